@@ -141,6 +141,9 @@ func (m *Machine) FeatureLevel() uint32 { return m.published.Load().cluster.feat
 // HasBoltRows reports whether all nodes know rows in Bolt's form.
 func (m *Machine) HasBoltRows() bool { return m.FeatureLevel() >= command.LevelBoltRows }
 
+// AllowsSegments reports whether no node will go back to a release that keeps its Raft log in one file.
+func (m *Machine) AllowsSegments() bool { return m.FeatureLevel() >= command.LevelSegments }
+
 // CheckSearch returns a *LevelError unless all nodes know vectors as values, and vector and full-text indexes. A draft takes it
 // as [graph.DraftLimits].NoSearch.
 func (m *Machine) CheckSearch() error {

@@ -30,6 +30,8 @@ type Machine interface {
 	RemovedMember(nodeID string) bool
 	// DrainingMember reports whether a node is being drained: it must not lead, and votes only as long as needed.
 	DrainingMember(nodeID string) bool
+	// AllowsSegments reports whether the log may be moved into segments, which earlier releases cannot open.
+	AllowsSegments() bool
 }
 
 // Config is what [Open] needs. Raft's timeouts are multiplied by TimeoutFactor.
@@ -37,7 +39,7 @@ type Config struct {
 	NodeID    string // a UUID made by "cluster init"
 	Name      string // the operator's name for the node
 	ClusterID string
-	DataDir   string // must exist; holds raft.db
+	DataDir   string // must exist; holds the log
 
 	// PeerListen is the host:port of the peer port. Empty: a single node without any port (standalone mode).
 	PeerListen    string

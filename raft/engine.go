@@ -36,7 +36,7 @@ func (n *Node) startEngine() (*engine, error) {
 	if err := n.refuseMissingEntries(); err != nil {
 		return nil, err
 	}
-	if err := n.countFromSnapshot(); err != nil {
+	if err := n.continueFromSnapshot(first, last); err != nil {
 		return nil, err
 	}
 	cache := disk.NewCache(n.store)
@@ -74,8 +74,9 @@ func (n *Node) network(e *engine) hraft.Transport {
 	return e.network
 }
 
-// countFromSnapshot makes the log count its growth from the newest snapshot.
-func (n *Node) countFromSnapshot() error {
+// continueFromSnapshot makes the log count its growth from the newest snapshot. A log that ends before it is deleted, as
+// the library does after installing one unless a crash comes first: the next entry would leave a gap.
+func (n *Node) continueFromSnapshot(first, last uint64) error {
 	list, err := n.config.Snapshots.List()
 	if err != nil {
 		return fmt.Errorf("list snapshots: %w", err)
@@ -85,6 +86,9 @@ func (n *Node) countFromSnapshot() error {
 		index = list[0].Index
 	}
 	n.store.Snapshotted(index)
+	if last != 0 && last < index {
+		return n.store.DeleteRange(first, last)
+	}
 	return nil
 }
 

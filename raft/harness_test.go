@@ -178,6 +178,8 @@ func (m *listMachine) RemovedMember(id string) bool {
 	return m.removed[id]
 }
 
+func (m *listMachine) AllowsSegments() bool { return true }
+
 func (m *listMachine) DrainingMember(id string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -43,9 +43,9 @@ func (n *Node) maintenanceLoop() {
 		n.checkCluster()
 		n.recordDataHolders()
 		n.checkRemovals()
-		if time.Now().After(notBefore) && n.compactionDue() {
-			if err := n.Compact(); err != nil {
-				n.config.Logger.Warn("could not compact the raft log", "error", err.Error())
+		if time.Now().After(notBefore) {
+			if err := n.maintainLog(); err != nil {
+				n.config.Logger.Warn("could not compact or move the raft log", "error", err.Error())
 				notBefore = time.Now().Add(compactRetry)
 			}
 		}
@@ -59,6 +59,17 @@ func (n *Node) checkCluster() {
 	if id := n.machine.ClusterID(); id != "" && id != n.config.ClusterID {
 		n.config.Fatal(fmt.Sprintf("the replicated log belongs to cluster %s, but this node's files are for cluster %s", id, n.config.ClusterID))
 	}
+}
+
+// maintainLog compacts the log when that is due, and moves it into segments once the cluster allows them.
+func (n *Node) maintainLog() (err error) {
+	if n.compactionDue() {
+		err = n.Compact()
+	}
+	if n.store.InSegments() || !n.machine.AllowsSegments() {
+		return err
+	}
+	return errors.Join(err, n.store.MoveToSegments())
 }
 
 func (n *Node) compactionDue() bool {

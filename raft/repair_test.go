@@ -19,7 +19,19 @@ import (
 // damage flips a byte of every copy of a text in a node's log.
 func (n *testNode) damage(t *testing.T, text string) {
 	t.Helper()
-	file, err := os.OpenFile(filepath.Join(n.config.DataDir, disk.FileName), os.O_RDWR, 0)
+	paths, _ := filepath.Glob(filepath.Join(n.config.DataDir, disk.SegmentsName, "*.wal"))
+	found := 0
+	for _, path := range append(paths, filepath.Join(n.config.DataDir, disk.FileName)) {
+		found += damageFile(t, path, text)
+	}
+	if found == 0 {
+		t.Fatalf("%q is not in the log", text)
+	}
+}
+
+func damageFile(t *testing.T, path, text string) int {
+	t.Helper()
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,9 +51,7 @@ func (n *testNode) damage(t *testing.T, text string) {
 			t.Fatal(err)
 		}
 	}
-	if found == 0 {
-		t.Fatalf("%q is not in the log", text)
-	}
+	return found
 }
 
 func TestLog_ADamagedEntryComesFromAnotherNode(t *testing.T) {

@@ -4,31 +4,22 @@ import (
 	"fmt"
 	"path/filepath"
 	"testing"
-
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 )
 
-// BenchmarkStoreLogs measures durable appends of sixteen entries, with seals and without.
+// BenchmarkStoreLogs measures durable appends to raft.db and to segments.
 func BenchmarkStoreLogs(b *testing.B) {
-	for _, sizeBytes := range []int{200, 20_000} {
-		for _, kind := range []string{"sealed", "unsealed"} {
-			b.Run(fmt.Sprintf("%s/bytes=%d", kind, sizeBytes), func(b *testing.B) {
-				path := filepath.Join(b.TempDir(), FileName)
-				var store Store
-				var err error
-				if kind == "sealed" {
-					store, err = openSealed(path)
-				} else {
-					store, err = raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: boltOptions()})
-				}
-				if err != nil {
-					b.Fatal(err)
+	for _, sizeBytes := range []int{200, 8000, 256_000} {
+		for _, kind := range []string{"bolt", "segments"} {
+			b.Run(fmt.Sprintf("bytes=%d/%s", sizeBytes, kind), func(b *testing.B) {
+				log, err := Open(b.TempDir(), func(reason string) { b.Log(reason) })
+				must(b, err)
+				defer log.Close()
+				if kind == "segments" {
+					must(b, log.MoveToSegments())
 				}
 				b.ReportAllocs()
-				for i := range uint64(b.N) {
-					if err := store.StoreLogs(entries(16*i+1, 16*i+16, 1, sizeBytes)); err != nil {
-						b.Fatal(err)
-					}
+				for entry := entryOf(1, 1, sizeBytes); b.Loop(); entry.Index++ {
+					must(b, log.StoreLog(entry))
 				}
 			})
 		}

@@ -23,14 +23,7 @@ var errNotFound = errors.New("not found")
 // lastKey is the key, among the stable values, of the index and term of the log's last entry.
 const lastKey = "nexus/last"
 
-// position is the index and term of an entry.
-type position struct{ index, term uint64 }
-
-func (p position) encode() []byte {
-	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, p.index), p.term)
-}
-
-// sealed is the store beneath the log: bbolt with checksums over all that it holds. Each entry has a seal. The stable
+// sealed is raft.db: bbolt with checksums over all that it holds. Each entry has a seal. The stable
 // values (the term, the vote) are kept in memory. The sum of their checksums is stored in the otherwise unused sequence
 // number of their bucket, with the id of the transaction that wrote it. An earlier release leaves another id there, and
 // then its values are accepted without a check.
@@ -95,50 +88,19 @@ func (s *sealed) load(f *file) error {
 	if uint32(sequence>>32) != s.sum {
 		return damaged("the term and vote fail their checksum")
 	}
-	return s.checkEnd()
+	return s.checkEnd(&entries)
 }
 
 // checkEnd compares the end of the log with the position that the last transaction recorded.
-func (s *sealed) checkEnd() error {
+func (s *sealed) checkEnd(entries *entryCheck) error {
 	said := s.stable[lastKey]
-	if len(said) != 16 {
+	if len(said) != positionBytes {
 		return damaged("the position of the last log entry is missing")
 	}
-	want := position{binary.BigEndian.Uint64(said), binary.BigEndian.Uint64(said[8:])}
-	if count := len(s.damages); count > 0 && s.damages[count-1] == (Damage{Index: want.index}) {
-		s.damages[count-1].Term, s.last.term = want.term, want.term
+	if err := entries.endsAt(decodePosition(said)); err != nil {
+		return err
 	}
-	if s.last != want {
-		return damaged("the log ends at entry %d, not %d", s.last.index, want.index)
-	}
-	return nil
-}
-
-// entryCheck checks the log's entries in order.
-type entryCheck struct {
-	damages []Damage
-	last    position
-}
-
-func (c *entryCheck) look(_ uint32, key, value []byte) error {
-	if len(key) != 8 {
-		return damaged("a log entry has a key of %d bytes", len(key))
-	}
-	index := binary.BigEndian.Uint64(key)
-	found := openSeal(index, value)
-	term := found.term(index)
-	before := found.seal.before
-	if damage := len(c.damages); damage > 0 && c.damages[damage-1].Index == index-1 && c.damages[damage-1].Term == 0 {
-		c.damages[damage-1].Term, c.last.term = before, before // only this entry still knows the term of the one before it
-	}
-	follows := c.last.index != 0 && c.last.index == index-1
-	if before != 0 && c.last.index != 0 && (!follows || c.last.term != before) {
-		return damaged("entry %d does not follow the one before it", index)
-	}
-	if term == 0 || found.sealed && !found.whole {
-		c.damages = append(c.damages, Damage{Index: index, Term: term})
-	}
-	c.last = position{index, term}
+	s.last = entries.last
 	return nil
 }
 
@@ -201,14 +163,14 @@ func (c *change) write(entry *hraft.Log) error {
 	if entry.Index != c.last.index+1 {
 		before = termIn(c.logs, entry.Index-1)
 	}
-	encoded, err := Encode(entry)
+	value, err := sealEntry(entry, before)
 	if err != nil {
 		return err
 	}
 	if entry.Index >= c.last.index {
 		c.last = position{entry.Index, entry.Term}
 	}
-	return c.logs.Put(keyOf(entry.Index), appendSeal(encoded, entry.Index, seal{entry.Term, before}))
+	return c.logs.Put(keyOf(entry.Index), value)
 }
 
 func keyOf(index uint64) []byte { return binary.BigEndian.AppendUint64(nil, index) }
@@ -224,6 +186,8 @@ func termIn(logs *bbolt.Bucket, index uint64) uint64 {
 
 // StoreLog implements hraft.LogStore.
 func (s *sealed) StoreLog(entry *hraft.Log) error { return s.StoreLogs([]*hraft.Log{entry}) }
+
+func (s *sealed) replace(entry *hraft.Log) error { return s.StoreLog(entry) }
 
 // StoreLogs implements hraft.LogStore.
 func (s *sealed) StoreLogs(entries []*hraft.Log) error {

@@ -29,7 +29,7 @@ func entries(from, to, term uint64, sizeBytes int) (made []*hraft.Log) {
 }
 
 // must fails the test on an error.
-func must(t *testing.T, errs ...error) {
+func must(t testing.TB, errs ...error) {
 	t.Helper()
 	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)

@@ -11,7 +11,9 @@
 //     node can neither transfer leadership nor answer, and only ending the process helps. After a failed write there is no
 //     other, because the content of the disk is unknown.
 //  4. [Log.Since] returns the entries and bytes since the last snapshot, which trigger the next one.
-//  5. [Free] returns the free space on a directory's disk.
+//  5. [Log.MoveToSegments] moves the entries from raft.db into the segments of hashicorp/raft-wal, where an append costs
+//     less. [Open] checks those too before the library sees them.
+//  6. [Free] returns the free space on a directory's disk.
 //
 // Invariants: writes are synced before they are acknowledged; the counters never go below zero.
 //

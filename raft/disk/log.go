@@ -4,14 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
 
 	hraft "github.com/hashicorp/raft"
+	wal "github.com/hashicorp/raft-wal"
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 )
@@ -25,10 +24,10 @@ const slowDiskBytesPerSecond = 8 << 20
 // lockTimeout bounds the wait for another process to release raft.db.
 const lockTimeout = time.Second
 
-// FileName is the name of the log's file in the data directory.
+// FileName is the name of the file with the term and the vote in the data directory.
 const FileName = "raft.db"
 
-// Store is the durable store beneath the log: raft.db, or a test's store.
+// Store is the durable store beneath the log: a data directory, or a test's store.
 type Store interface {
 	hraft.LogStore
 	hraft.StableStore
@@ -36,13 +35,12 @@ type Store interface {
 
 // Log is Raft's log and stable store with a watchdog and counters. Raft calls it from several goroutines.
 type Log struct {
-	store   Store
-	closer  func() error
-	damages []Damage // found by Open
-	limit   time.Duration
-	fatal   func(reason string)
-	broken  atomic.Pointer[error]  // the error of the first failed write, after which there is no other
-	repair  atomic.Pointer[Repair] // nil: there are no copies
+	store  Store
+	folder *folder // the same store; nil for that of a test
+	limit  time.Duration
+	fatal  func(reason string)
+	broken atomic.Pointer[error]  // the error of the first failed write, after which there is no other
+	repair atomic.Pointer[Repair] // nil: there are no copies
 
 	scanning atomic.Bool // count the entries that are read
 	mu       sync.Mutex
@@ -52,15 +50,18 @@ type Log struct {
 	stored   atomic.Uint64
 }
 
-// Open opens raft.db in a directory. It calls fatal, at most once per write, for a write that hangs.
+// Open opens the log in a directory. It calls fatal, at most once per write, for a write that hangs.
 func Open(directory string, fatal func(reason string)) (*Log, error) {
-	path := filepath.Join(directory, FileName)
-	bolt, err := openCompact(path, minCompactBytes)
+	return openWith(directory, segmentOptions{files: segmentFiles{}, sizeBytes: segmentBytes}, fatal)
+}
+
+func openWith(directory string, options segmentOptions, fatal func(reason string)) (*Log, error) {
+	opened, err := openFolder(directory, options)
 	if err != nil {
 		return nil, err
 	}
-	log := Watch(bolt, HangLimit, fatal)
-	log.closer, log.damages = bolt.Close, bolt.damages
+	log := Watch(opened, HangLimit, fatal)
+	log.folder = opened
 	return log, nil
 }
 
@@ -71,7 +72,12 @@ type Repair func(damage Damage) (*hraft.Log, error)
 func (l *Log) RepairWith(repair Repair) { l.repair.Store(&repair) }
 
 // Damaged lists the entries that failed their check when the log was opened, in order.
-func (l *Log) Damaged() []Damage { return l.damages }
+func (l *Log) Damaged() []Damage {
+	if l.folder == nil {
+		return nil
+	}
+	return l.folder.damages
+}
 
 // openError explains why the log cannot be opened, and what to do about it.
 func openError(path string, err error) error {
@@ -87,15 +93,20 @@ func openError(path string, err error) error {
 
 // Watch wraps a store, such as a test's store that hangs.
 func Watch(store Store, limit time.Duration, fatal func(reason string)) *Log {
-	return &Log{store: store, closer: func() error { return nil }, limit: limit, fatal: fatal}
+	return &Log{store: store, limit: limit, fatal: fatal}
 }
 
 func boltOptions() *bbolt.Options {
 	return &bbolt.Options{Timeout: lockTimeout, FreelistType: bbolt.FreelistMapType, NoFreelistSync: true}
 }
 
-// Close closes the file.
-func (l *Log) Close() error { return l.closer() }
+// Close closes the files.
+func (l *Log) Close() error {
+	if l.folder == nil {
+		return nil
+	}
+	return l.folder.Close()
+}
 
 // IsMonotonic makes Raft delete old entries after it has installed a snapshot.
 func (l *Log) IsMonotonic() bool { return true }
@@ -153,7 +164,7 @@ func (l *Log) replace(damage Damage, entry *hraft.Log) error {
 
 // Replace overwrites a damaged entry with the right one.
 func (l *Log) Replace(entry *hraft.Log) error {
-	return l.write("StoreLogs", len(entry.Data), func() error { return l.store.StoreLogs([]*hraft.Log{entry}) })
+	return l.write("Replace", len(entry.Data), func() error { return l.folder.replace(entry) })
 }
 
 // StoreLog implements hraft.LogStore.
@@ -216,7 +227,7 @@ func (l *Log) once(name string, write func() error) (err error) {
 func harmless(err error) bool {
 	var path *fs.PathError
 	full := errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
-	return full && errors.As(err, &path) || errors.Is(err, berrors.ErrDatabaseNotOpen)
+	return full && errors.As(err, &path) || errors.Is(err, berrors.ErrDatabaseNotOpen) || errors.Is(err, wal.ErrClosed)
 }
 
 // guard turns a panic of the store, which trusts its pages, into a fatal error with a reason.
@@ -293,66 +304,4 @@ func (l *Log) watch(write string, sizeBytes int) (over func()) {
 		ended.Store(true)
 		first.Stop()
 	}
-}
-
-// openCompact opens raft.db. If the file has at least minBytes and more than half of it is free, it is rewritten first.
-// Only then is it opened twice, since each opening reads every page in use.
-func openCompact(path string, minBytes int64) (*sealed, error) {
-	bolt, err := openSealed(path)
-	if err != nil {
-		return nil, err
-	}
-	info, err := os.Stat(path)
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("inspect raft log: %w", err), bolt.Close())
-	}
-	free := int64(bolt.db.Stats().FreePageN) * int64(os.Getpagesize())
-	if info.Size() < minBytes || free*2 <= info.Size() {
-		return bolt, nil
-	}
-	if err := errors.Join(bolt.Close(), rewrite(path)); err != nil {
-		return nil, fmt.Errorf("compact raft log: %w", err)
-	}
-	return openSealed(path)
-}
-
-const (
-	// minCompactBytes is the size below which raft.db is not rewritten.
-	minCompactBytes = 16 << 20
-	// compactTxBytes bounds one transaction of the rewrite.
-	compactTxBytes = 8 << 20
-)
-
-func rewrite(path string) error {
-	beside := path + ".compact"
-	if err := os.Remove(beside); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("remove an unfinished copy: %w", err)
-	}
-	source, err := bbolt.Open(path, 0o600, boltOptions())
-	if err != nil {
-		return err
-	}
-	defer source.Close()
-	target, err := bbolt.Open(beside, 0o600, boltOptions())
-	if err != nil {
-		return err
-	}
-	if err := bbolt.Compact(target, source, compactTxBytes); err != nil {
-		return errors.Join(err, target.Close())
-	}
-	if err := errors.Join(target.Sync(), target.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(beside, path); err != nil {
-		return err
-	}
-	return syncDirectory(filepath.Dir(path))
-}
-
-func syncDirectory(directory string) error {
-	handle, err := os.Open(directory)
-	if err != nil {
-		return fmt.Errorf("sync directory: %w", err)
-	}
-	return errors.Join(handle.Sync(), handle.Close())
 }

@@ -72,6 +72,15 @@ func Decode(encoded []byte, into *hraft.Log) error {
 // seal holds the two terms of an entry's seal.
 type seal struct{ term, before uint64 }
 
+// sealEntry returns an entry as it is stored, after one of the given term.
+func sealEntry(entry *hraft.Log, before uint64) ([]byte, error) {
+	encoded, err := Encode(entry)
+	if err != nil {
+		return nil, err
+	}
+	return appendSeal(encoded, entry.Index, seal{entry.Term, before}), nil
+}
+
 // appendSeal appends the seal to an encoded entry. It does not change the entry, which the library sends as it is.
 func appendSeal(encoded []byte, index uint64, s seal) []byte {
 	sum := crc32.Checksum(encoded, castagnoli)
@@ -88,7 +97,7 @@ func sumOfSeal(index uint64, fields []byte) uint32 {
 	return crc32.Update(sum, castagnoli, fields)
 }
 
-// stored is a value of the log bucket, not decoded.
+// stored is an entry as it is on the disk, not decoded.
 type stored struct {
 	encoded []byte
 	seal    seal // zero if sealed is false

@@ -1,0 +1,113 @@
+package disk
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/hashicorp/raft-wal/types"
+)
+
+const (
+	// aheadBytes is how many zeros are written after a small append that lengthens a segment. The next appends overwrite
+	// them, and such a sync costs half as much: the file system has no new length or block to record.
+	aheadBytes = 256 << 10
+	// smallAppendBytes is the size from which writing everything twice costs more than it saves.
+	smallAppendBytes = 32 << 10
+)
+
+var zeros [aheadBytes]byte
+
+// segmentFiles is the file system beneath raft-wal. Its files are private to the user and grow as needed.
+type segmentFiles struct{}
+
+// ListDir implements types.VFS.
+func (segmentFiles) ListDir(directory string) (names []string, err error) {
+	found, err := os.ReadDir(directory)
+	for _, entry := range found {
+		names = append(names, entry.Name())
+	}
+	return names, err
+}
+
+// Create implements types.VFS. The segment is listed already, so not even a full disk is a harmless failure.
+func (segmentFiles) Create(directory, name string, _ uint64) (types.WritableFile, error) {
+	handle, err := os.OpenFile(filepath.Join(directory, name), os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, final(err)
+	}
+	if err := syncDirectory(directory); err != nil {
+		return nil, final(errors.Join(err, handle.Close()))
+	}
+	return &segmentFile{File: handle}, nil
+}
+
+// Delete implements types.VFS. A file that a crash brings back is not listed, and is deleted again.
+func (segmentFiles) Delete(directory, name string) error {
+	return os.Remove(filepath.Join(directory, name))
+}
+
+// OpenReader implements types.VFS.
+func (segmentFiles) OpenReader(directory, name string) (types.ReadableFile, error) {
+	return os.Open(filepath.Join(directory, name))
+}
+
+// OpenWriter implements types.VFS.
+func (segmentFiles) OpenWriter(directory, name string) (types.WritableFile, error) {
+	handle, err := os.OpenFile(filepath.Join(directory, name), os.O_RDWR, 0)
+	if err != nil {
+		return nil, err
+	}
+	return &segmentFile{File: handle}, nil
+}
+
+// segmentFile is the segment that is appended to. Nothing but zeros follows its last append.
+type segmentFile struct {
+	*os.File
+	zerosEnd int64
+}
+
+// WriteAt appends. If it fails, nothing of the data stays.
+func (f *segmentFile) WriteAt(data []byte, offset int64) (int, error) {
+	if _, err := f.File.WriteAt(data, offset); err != nil {
+		f.zerosEnd = 0
+		if cut := f.Truncate(offset); cut != nil {
+			return 0, final(errors.Join(err, cut))
+		}
+		return 0, err
+	}
+	if end := offset + int64(len(data)); end > f.zerosEnd && len(data) < smallAppendBytes {
+		written, _ := f.File.WriteAt(zeros[:], end) // without room for them, appends are only slower
+		f.zerosEnd = end + int64(written)
+	}
+	return len(data), nil
+}
+
+// Sync makes the appends durable.
+func (f *segmentFile) Sync() error { return syncData(f.File) }
+
+// final hides the kind of an error, so that it never counts as harmless.
+func final(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%v", err)
+}
+
+// changeFile changes an existing file durably.
+func changeFile(path string, change func(*os.File) error) error {
+	handle, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(change(handle), syncData(handle), handle.Close())
+}
+
+func syncDirectory(directory string) error {
+	handle, err := os.Open(directory)
+	if err != nil {
+		return fmt.Errorf("sync directory: %w", err)
+	}
+	return errors.Join(handle.Sync(), handle.Close())
+}

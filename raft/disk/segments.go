@@ -1,0 +1,224 @@
+package disk
+
+import (
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/hashicorp/go-hclog"
+	hraft "github.com/hashicorp/raft"
+	wal "github.com/hashicorp/raft-wal"
+	"github.com/hashicorp/raft-wal/segment"
+	"github.com/hashicorp/raft-wal/types"
+)
+
+// SegmentsName is the name of the folder with the log's segments in the data directory.
+const SegmentsName = "wal"
+
+// segmentBytes is the size at which a segment is full. A segment is read whole when it is checked.
+const segmentBytes = 16 << 20
+
+// segmentOptions say where segments are and how they are written.
+type segmentOptions struct {
+	directory string
+	files     types.VFS
+	sizeBytes int
+}
+
+// segments holds sealed entries in files that are only appended to (hashicorp/raft-wal): one sync for an append, where
+// bbolt needs two.
+type segments struct {
+	segmentOptions
+	list *segmentList
+	mark endMark
+	last atomic.Pointer[position]
+
+	writing sync.Mutex   // held during every change
+	mu      sync.RWMutex // held too while files are closed or overwritten, from which the library does not protect readers
+	library *wal.WAL     // guarded by either
+}
+
+// openSegments checks the listed segments and opens them. It also returns the entries that fail their check.
+func openSegments(options segmentOptions, list *segmentList) (*segments, []Damage, error) {
+	mark, err := openEndMark(options.directory)
+	if err != nil {
+		return nil, nil, err
+	}
+	s := &segments{segmentOptions: options, list: list, mark: mark}
+	damages, err := s.open()
+	if err != nil {
+		return nil, nil, errors.Join(err, mark.file.Close())
+	}
+	return s, damages, nil
+}
+
+// open starts an instance of the library on what the disk holds, in the place of the one before.
+func (s *segments) open() ([]Damage, error) {
+	durable, err := s.mark.read()
+	if err != nil {
+		return nil, err
+	}
+	found, listed := recovery{directory: s.directory, durable: durable}, s.list.current()
+	recovered, err := found.run(listed)
+	if err == nil && recovered.NextSegmentID != listed.NextSegmentID {
+		err = s.list.CommitState(recovered)
+	}
+	if err == nil {
+		err = s.endAt(found.last)
+	}
+	if err != nil {
+		return nil, err
+	}
+	library, err := wal.Open(s.directory, wal.WithCodec(sealedCodec{}), wal.WithMetaStore(s.list), wal.WithSegmentSize(s.sizeBytes),
+		wal.WithSegmentFiler(sealedFiler{segment.NewFiler(s.directory, s.files)}), wal.WithLogger(hclog.NewNullLogger()))
+	if errors.Is(err, wal.ErrCorrupt) {
+		return nil, damaged("the header or name of a segment: %v", err)
+	} else if err != nil {
+		return nil, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.library != nil {
+		err = s.library.Close()
+	}
+	s.library = library
+	return found.damages, err
+}
+
+// endAt records the last durable entry.
+func (s *segments) endAt(last position) error {
+	s.last.Store(&last)
+	return s.mark.advance(last)
+}
+
+// StoreLogs appends entries.
+func (s *segments) StoreLogs(entries []*hraft.Log) error {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	last, carriers := *s.last.Load(), make([]*hraft.Log, len(entries))
+	for i, entry := range entries {
+		value, err := sealEntry(entry, last.term)
+		if err != nil {
+			return err
+		}
+		last, carriers[i] = position{entry.Index, entry.Term}, &hraft.Log{Index: entry.Index, Data: value}
+	}
+	err := s.library.StoreLogs(carriers)
+	if errors.Is(err, wal.ErrSealed) { // it could not begin the next segment, as on a full disk, and never tries again
+		if _, err = s.open(); err == nil {
+			err = s.library.StoreLogs(carriers)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return s.endAt(last)
+}
+
+// DeleteRange deletes entries at the beginning or at the end.
+func (s *segments) DeleteRange(low, high uint64) error {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	last := *s.last.Load()
+	if low <= last.index && last.index <= high {
+		last = position{}
+		if term := s.termOf(low - 1); term != 0 {
+			last = position{low - 1, term}
+		}
+		if err := s.mark.fix(last); err != nil {
+			return err
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.library.DeleteRange(low, high); err != nil {
+		return err
+	}
+	s.last.Store(&last)
+	return nil
+}
+
+// replace overwrites a damaged entry.
+func (s *segments) replace(entry *hraft.Log) error {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	value, err := sealEntry(entry, s.termOf(entry.Index-1))
+	if err != nil {
+		return err
+	}
+	if term := s.termOf(entry.Index); term != entry.Term {
+		return nil // it was deleted while the copy was fetched
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, info := range slices.Backward(s.list.current().Segments) {
+		if info.MinIndex <= entry.Index {
+			if err := overwrite(s.directory, info, entry.Index, value); err != nil {
+				return openError(s.directory, err)
+			}
+			return nil
+		}
+	}
+	return hraft.ErrLogNotFound
+}
+
+// stored reads an entry without decoding it. One whose frame cannot be read is empty, and so fails its check.
+func (s *segments) stored(index uint64) (stored, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if first, err := s.library.FirstIndex(); err != nil {
+		return stored{}, err
+	} else if index < first { // the library still finds what was deleted from the last segment
+		return stored{}, hraft.ErrLogNotFound
+	}
+	var carrier hraft.Log
+	if err := s.library.GetLog(index, &carrier); errors.Is(err, hraft.ErrLogNotFound) {
+		return stored{}, err
+	}
+	return openSeal(index, carrier.Data), nil
+}
+
+// termOf returns the term of an entry, even of a damaged one; 0 if there is none or nothing tells.
+func (s *segments) termOf(index uint64) uint64 {
+	if last := s.last.Load(); last.index == index {
+		return last.term
+	}
+	if own, err := s.stored(index); err != nil || own.sealed {
+		return own.seal.term
+	}
+	next, _ := s.stored(index + 1)
+	return next.seal.before
+}
+
+// GetLog reads an entry. The error is a *Damage for one that fails its check.
+func (s *segments) GetLog(index uint64, into *hraft.Log) error {
+	found, err := s.stored(index)
+	if err == nil && found.read(index, into) != nil {
+		return &Damage{Index: index, Term: s.termOf(index)}
+	}
+	return err
+}
+
+// FirstIndex returns 0 for an empty log.
+func (s *segments) FirstIndex() (uint64, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.library.FirstIndex()
+}
+
+// LastIndex returns 0 for an empty log.
+func (s *segments) LastIndex() (uint64, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.library.LastIndex()
+}
+
+// Close closes the files.
+func (s *segments) Close() error {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return errors.Join(s.library.Close(), syncData(s.mark.file), s.mark.file.Close())
+}
