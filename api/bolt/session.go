@@ -147,6 +147,7 @@ func (s *session) handle(m message) error {
 	if err := reader.End(); err != nil {
 		return err
 	}
+	m.load.Rest() // the query takes turns of its own
 	return r.handle(s, fields[:count])
 }
 

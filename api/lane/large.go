@@ -100,6 +100,9 @@ func (w *largeWrite) end() {
 // send proposes a part that is not the last, once few enough are under way, and returns the limits of the next one.
 func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	machine, l, pace := w.lane.set.config.Machine, w.lane, w.lane.set.pace()
+	if pacer := w.ticket.job.Options.Pacer; pacer != nil {
+		pacer.Over() // waiting for the log takes no turn
+	}
 	if err := w.drain(pace.underWay - 1); err != nil {
 		return next, err
 	}

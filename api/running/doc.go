@@ -8,10 +8,8 @@
 //	Query.End       frees the place
 //	Table.Load      counts a request's other resources: memory for its body, parameters and answer, and the time to read them
 //
-// Turns: a short query needs none. Once a query has run for longAfter, or its tenant has used up its credit of processor
-// time, it runs only while it holds a turn. There are fewer turns than processors. After a slice, a turn passes to the
-// tenant that was served least recently. So a tenant with many long queries cannot take more than the turns, and several
-// such tenants share them evenly. Queries that need turns run at low operating system priority.
+// Turns: after a short head start (evaluation.go), which its tenant's credit bounds (credit.go), a query runs only while it
+// holds a turn. There is one for each processor; they last a millisecond and go to the tenants in fair rounds (scheduler.go).
 //
 // Invariants: places, queues and turns are bounded; a waiting query notices its deadline, a kill and changes of the
 // registry; the reason why a query was ended is the cause of its context.

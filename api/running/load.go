@@ -2,7 +2,6 @@ package running
 
 import (
 	"context"
-	"math"
 	"time"
 
 	"github.com/hivellm/nexus/tenancy"
@@ -12,7 +11,7 @@ const (
 	// smallRequest is how much memory a request may hold without being counted.
 	smallRequest = 64 << 10
 	// arrivalRate is how many bytes per second of a tenant's large bodies a node accepts. The operating system copies
-	// incoming data regardless of priorities, so a few fast clients could otherwise take all processors.
+	// incoming data outside of any turn, so a few fast clients could otherwise take all processors.
 	arrivalRate = 64 << 20
 )
 
@@ -25,10 +24,10 @@ type Load struct {
 	of      tenancy.ID
 	context context.Context
 
-	tenant *tenant // nil up to smallRequest
-	wanted int64   // total requested
-	held   int64   // the part that the table has counted
-	work   *Query  // holds the turn; nil before the first Pace and after Rest
+	tenant *tenant     // nil up to smallRequest
+	wanted int64       // total requested
+	held   int64       // the part that the table has counted
+	work   *evaluation // holds the turn; nil before the first Pace and after Rest
 }
 
 // Load returns a counter for a request of a tenant. Its methods wait no longer than ctx lasts.
@@ -86,13 +85,23 @@ func (l *Load) Pace() error {
 	if l == nil {
 		return nil
 	}
-	if l.work == nil {
-		l.table.mu.Lock()
-		owner := l.table.owner(l.of)
-		l.table.mu.Unlock()
-		l.work = &Query{table: l.table, tenant: owner, started: time.Now(), context: l.context}
+	if err := context.Cause(l.context); err != nil {
+		return err
 	}
-	return l.work.Pace(0, 0)
+	if l.work == nil {
+		l.begin()
+	}
+	if now := time.Now(); l.work.due(now) {
+		return l.work.await(l.context, now)
+	}
+	return nil
+}
+
+func (l *Load) begin() {
+	l.table.mu.Lock()
+	defer l.table.mu.Unlock()
+	l.work = &evaluation{scheduler: &l.table.scheduler, tenant: l.table.owner(l.of)}
+	l.work.tenant.loads++
 }
 
 // Piece runs work without checkpoints in a single turn. If it returns an error, the work did not run.
@@ -101,23 +110,27 @@ func (l *Load) Piece(work func()) error {
 		work()
 		return nil
 	}
+	l.Rest()
+	l.begin()
 	defer l.Rest()
+	l.work.neverWaits = true
 	if err := l.Pace(); err != nil {
 		return err
 	}
-	began := time.Now()
-	l.work.seen.Store(math.MaxInt64 / 2) // keeps reap from taking the turn
 	work()
-	l.work.tenant.use(time.Now(), time.Since(began))
 	return nil
 }
 
 // Rest gives the turn back. What follows waits, or has checkpoints of its own.
 func (l *Load) Rest() {
-	if l != nil && l.work != nil {
-		l.work.Over()
-		l.work = nil
+	if l == nil || l.work == nil {
+		return
 	}
+	l.work.over()
+	l.table.mu.Lock()
+	defer l.table.mu.Unlock()
+	l.work.tenant.loads--
+	l.work = nil
 }
 
 // Release frees everything that was counted.

@@ -74,22 +74,8 @@ type Query struct {
 	state        atomic.Uint32
 	rows, memory atomic.Int64
 	changes      atomic.Int64
-	seen         atomic.Int64 // time of the last checkpoint, in nanoseconds since started
-	long         atomic.Bool  // it has needed a turn
 
-	// thread is the one whose priority is lowered, 0 for none. hurried: it was restored, so that a query that waits for this
-	// one's turn gets it soon.
-	thread  atomic.Int64
-	hurried atomic.Bool
-
-	// Guarded by the table's turns:
-	turn      bool
-	turnSince time.Time
-
-	// The rest belongs to the goroutine that evaluates the query.
-	last    time.Time     // time of the last checkpoint
-	used    time.Duration // running time so far
-	lowered func() bool   // cancels the call of restorePriority; nil unless the thread's priority is lowered
+	work evaluation
 }
 
 // Set sets the query's state.
@@ -97,14 +83,6 @@ func (q *Query) Set(s State) { q.state.Store(uint32(s)) }
 
 // Ended returns why the query was told to end, nil if it was not.
 func (q *Query) Ended() error { return context.Cause(q.context) }
-
-const (
-	// longAfter is how long a query runs before it needs turns.
-	longAfter = 20 * time.Millisecond
-	// idleAfter is the time without a checkpoint after which a query counts as waiting, not running: for its lane, or for a
-	// client that reads slowly.
-	idleAfter = 100 * time.Millisecond
-)
 
 // Pace is a checkpoint. It records the number of rows returned so far and the bytes held, and returns when the query may
 // continue, or the reason to end it.
@@ -120,47 +98,19 @@ func (q *Query) Pace(rows uint64, memory int64) error {
 	if err := q.table.hold(q, memory); err != nil {
 		return err
 	}
-	step := now.Sub(q.last)
-	if q.last.IsZero() || step > idleAfter {
-		step = 0
-	}
-	q.last = now
-	q.seen.Store(int64(now.Sub(q.started)))
-	q.used += step
-	if heavy := q.tenant.use(now, step); !heavy && q.used < longAfter {
+	if !q.work.due(now) {
 		return nil
 	}
-	q.long.Store(true)
-	if q.lowered == nil {
-		if thread := lowerThread(); thread != 0 {
-			q.thread.Store(int64(thread))
-			q.lowered = context.AfterFunc(q.context, func() { restorePriority(thread) })
-		}
-	}
-	err := q.table.turns.take(q, now)
-	if q.hurried.Swap(false) && err == nil {
-		lowerAgain()
-	}
-	q.last = time.Now() // waiting does not count as running
-	return err
+	q.Set(Paused)
+	defer q.Set(Running)
+	return q.work.await(q.context, now)
 }
 
 // Wrote counts further changes of a large write. They take effect when it ends.
 func (q *Query) Wrote(changes int) { q.changes.Add(int64(changes)) }
 
-// Over gives the turn back when the evaluation is over. The query keeps its place until End. It must be called on the
-// goroutine that called Pace.
-func (q *Query) Over() {
-	if q.lowered != nil {
-		q.thread.Store(0)
-		q.lowered()
-		q.lowered = nil
-		raiseThread()
-	}
-	if q.long.Load() {
-		q.table.turns.leave(q)
-	}
-}
+// Over gives the turn back when the evaluation ends or has to wait. The query keeps its place until End.
+func (q *Query) Over() { q.work.over() }
 
 // State returns what the query is doing.
 func (q *Query) State() State { return State(q.state.Load()) }

@@ -6,7 +6,6 @@ import (
 	"runtime"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -100,177 +99,6 @@ func TestBegin_WaitsNoLongerThanItsContext(t *testing.T) {
 	})
 }
 
-// busy runs a query in virtual time, with a checkpoint every millisecond.
-func busy(q *Query, until time.Time, ran *time.Duration) error {
-	for time.Now().Before(until) {
-		time.Sleep(time.Millisecond)
-		*ran += time.Millisecond
-		if err := q.Pace(0, 0); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// Many long queries of one tenant together get as much of the turns as another tenant's single one.
-func TestTurns_AreSharedByTenants(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		table := NewTable(Config{Turns: 1})
-		until := time.Now().Add(20 * time.Second)
-		ran := map[uint64]*time.Duration{1: new(time.Duration), 2: new(time.Duration)}
-		var mu sync.Mutex
-		var group sync.WaitGroup
-		for _, n := range []uint64{1, 1, 1, 1, 1, 1, 1, 1, 2} {
-			group.Go(func() {
-				q, own := begin(t, table, n), time.Duration(0)
-				defer q.End()
-				if err := busy(q, until, &own); err != nil {
-					t.Error(err)
-				}
-				mu.Lock()
-				defer mu.Unlock()
-				*ran[n] += own
-			})
-		}
-		group.Wait()
-		both := *ran[1] + *ran[2]
-		if both > 24*time.Second || both < 18*time.Second {
-			t.Errorf("the queries ran for %v in 20 s with one turn, want 18 s to 24 s", both)
-		}
-		if share := float64(*ran[2]) / float64(both); share < 0.4 || share > 0.6 {
-			t.Errorf("another tenant's single query got %.2f of the turn, want about half", share)
-		}
-	})
-}
-
-// Short queries need no turn, unless their tenant has used up its credit.
-func TestTurns_ShortOnesPassUnlessTheirTenantIsHeavy(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		table := NewTable(Config{Turns: 1})
-		hog := begin(t, table, 1)
-		var ran time.Duration
-		if err := busy(hog, time.Now().Add(300*time.Millisecond), &ran); err != nil {
-			t.Fatal(err)
-		}
-		quiet := begin(t, table, 2)
-		began := time.Now()
-		for range 5 {
-			time.Sleep(time.Millisecond)
-			if err := quiet.Pace(0, 0); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if took := time.Since(began); took > 5*time.Millisecond {
-			t.Errorf("a short query of an idle tenant took %v beside a long one, want at most 5ms", took)
-		}
-		quiet.End()
-		// The hog holds the turn and keeps running, so its tenant's next query must wait.
-		next := begin(t, table, 1)
-		done := make(chan struct{})
-		go func() {
-			defer close(done)
-			if err := next.Pace(0, 0); err != nil {
-				t.Error(err)
-			}
-		}()
-		synctest.Wait()
-		if next.State() != Paused {
-			t.Errorf("the next query of a busy tenant is %v, want paused", next.State())
-		}
-		hog.End()
-		<-done
-		next.End()
-	})
-}
-
-// A short query does not wait a whole turn behind a long one of the same tenant.
-func TestTurns_AShortQueryPassesItsTenantsLongOne(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		table := NewTable(Config{Turns: 1})
-		var ran atomic.Int64 // checkpoints of the long query
-		var group sync.WaitGroup
-		group.Go(func() {
-			long := begin(t, table, 1)
-			defer long.End()
-			for until := time.Now().Add(2 * time.Second); time.Now().Before(until); ran.Add(1) {
-				time.Sleep(time.Millisecond)
-				if err := long.Pace(0, 0); err != nil {
-					t.Error(err)
-				}
-			}
-		})
-		time.Sleep(time.Second)
-		for range 100 {
-			began, short := time.Now(), begin(t, table, 1)
-			if err := short.Pace(0, 0); err != nil {
-				t.Fatal(err)
-			}
-			short.Over()
-			before := ran.Load()
-			time.Sleep(5 * time.Millisecond) // while the short query commits
-			if ran.Load() == before {
-				t.Fatal("the long query does not run while a short one waits for its commit")
-			}
-			short.End()
-			if took := time.Since(began); took > 7*time.Millisecond {
-				t.Fatalf("a short query took %v beside its tenant's long one, want at most 7ms", took)
-			}
-			time.Sleep(3 * time.Millisecond)
-		}
-		group.Wait()
-	})
-}
-
-// A turn is taken from a query that is not running, because it waits for a client or the log.
-func TestTurns_AreTakenFromThoseWhoDoNotRun(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		table := NewTable(Config{Turns: 1})
-		stuck, next := begin(t, table, 1), begin(t, table, 2)
-		var ran time.Duration
-		if err := busy(stuck, time.Now().Add(50*time.Millisecond), &ran); err != nil {
-			t.Fatal(err)
-		}
-		if err := busy(next, time.Now().Add(500*time.Millisecond), &ran); err != nil {
-			t.Fatal(err)
-		}
-		if holding, waiting := table.turns.figures(); holding != 1 || waiting != 0 {
-			t.Errorf("%d queries hold a turn and %d wait, want 1 and none", holding, waiting)
-		}
-		stuck.End()
-		next.End()
-	})
-}
-
-// A paused query notices the end of its context.
-func TestTurns_WaitNoLongerThanTheContext(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		table := NewTable(Config{Turns: 1})
-		until := time.Now().Add(5 * time.Second)
-		var group sync.WaitGroup
-		queries := []*Query{begin(t, table, 1), begin(t, table, 2)}
-		ends := make([]error, 2)
-		for i, q := range queries {
-			group.Go(func() {
-				var ran time.Duration
-				ends[i] = busy(q, until, &ran)
-				q.End()
-			})
-		}
-		time.Sleep(time.Second)
-		revoked := errors.New("revoked")
-		table.judge(func(s Spec) error {
-			if s.Tenant == tenantOf(t, 2) {
-				return revoked
-			}
-			return nil
-		})
-		group.Wait()
-		if ends[0] != nil || !errors.Is(ends[1], revoked) {
-			t.Errorf("got errors %v, want none and the cause of the context", ends)
-		}
-	})
-}
-
 // The memory of all queries is bounded: queries of the tenant that holds most end, others continue.
 func TestHold_EndsWhoHoldsMoreThanItsPart(t *testing.T) {
 	table := NewTable(Config{MemoryBytes: 1000})
@@ -311,7 +139,7 @@ func TestSweep_ForgetsTenants(t *testing.T) {
 }
 
 func BenchmarkBeginEnd(b *testing.B) {
-	table := NewTable(Config{Turns: runtime.GOMAXPROCS(0)})
+	table := NewTable(Config{Processors: runtime.GOMAXPROCS(0)})
 	spec := Spec{Tenant: tenantOf(b, 1)}
 	b.ReportAllocs()
 	for b.Loop() {

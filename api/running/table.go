@@ -19,8 +19,8 @@ type Config struct {
 	Total int
 	// MemoryBytes limits the memory of all queries together.
 	MemoryBytes int64
-	// Turns is how many long queries run at the same time.
-	Turns int
+	// Processors is how many evaluations hold a turn at the same time.
+	Processors int
 }
 
 // The defaults.
@@ -36,8 +36,8 @@ const judgeEvery = 100 * time.Millisecond
 
 // Table holds the queries in progress on a node. It is safe for concurrent use.
 type Table struct {
-	config Config
-	turns  turns
+	config    Config
+	scheduler scheduler
 
 	mu      sync.Mutex // guards all below
 	queries map[uint64]*Query
@@ -67,7 +67,7 @@ func NewTable(c Config) *Table {
 	for _, f := range []struct {
 		of *int
 		or int
-	}{{&c.PerTenant, DefaultPerTenant}, {&c.QueuePerTenant, DefaultQueuePerTenant}, {&c.Total, DefaultTotal}, {&c.Turns, 1}} {
+	}{{&c.PerTenant, DefaultPerTenant}, {&c.QueuePerTenant, DefaultQueuePerTenant}, {&c.Total, DefaultTotal}, {&c.Processors, 1}} {
 		if *f.of <= 0 {
 			*f.of = f.or
 		}
@@ -76,7 +76,7 @@ func NewTable(c Config) *Table {
 		c.MemoryBytes = DefaultMemoryBytes
 	}
 	return &Table{
-		config: c, turns: turns{free: c.Turns, most: c.Turns, holders: map[*Query]struct{}{}},
+		config: c, scheduler: scheduler{processors: c.Processors},
 		queries: map[uint64]*Query{}, tenants: map[tenancy.ID]*tenant{},
 	}
 }
@@ -114,7 +114,7 @@ func (t *Table) enter(q *Query) (*ticket, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	owner := t.owner(q.spec.Tenant)
-	q.tenant = owner
+	q.tenant, q.work = owner, evaluation{scheduler: &t.scheduler, tenant: owner}
 	free := len(t.queries)-t.queued < t.config.Total && owner.running < t.config.PerTenant && len(owner.waiting) == 0
 	if !free && len(owner.waiting) >= t.config.QueuePerTenant {
 		t.counts.refused.Add(1)
@@ -139,7 +139,7 @@ func (t *Table) enter(q *Query) (*ticket, error) {
 func (t *Table) owner(id tenancy.ID) *tenant {
 	owner := t.tenants[id]
 	if owner == nil {
-		owner = &tenant{id: id, counted: time.Now()}
+		owner = &tenant{id: id, credit: credit{processors: t.config.Processors}}
 		t.tenants[id] = owner
 	}
 	return owner
@@ -291,7 +291,7 @@ func (t *Table) Figures() Figures {
 		Started: t.counts.started.Load(), Killed: t.counts.killed.Load(), Revoked: t.counts.revoked.Load(),
 		Refused: t.counts.refused.Load(), Waited: t.counts.queued.Load(), OverMemory: t.counts.overMemory.Load(),
 	}
-	f.LongRunning, f.LongWaiting = t.turns.figures()
+	f.LongRunning, f.LongWaiting = t.scheduler.figures()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	f.Queued, f.MemoryBytes = t.queued, t.held
@@ -336,7 +336,7 @@ func (t *Table) sweep() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for id, owner := range t.tenants {
-		if owner.running == 0 && len(owner.waiting) == 0 && owner.held == 0 && owner.creditComplete(now) {
+		if owner.running == 0 && len(owner.waiting) == 0 && owner.held == 0 && owner.loads == 0 && owner.credit.full(now) {
 			delete(t.tenants, id)
 		}
 	}

@@ -63,10 +63,10 @@ func memoryFlags(nodes int) []string {
 // minQueryMemory is the memory for all running queries on the smallest node.
 const minQueryMemory = 256 << 20
 
-// queryLimits leaves one processor to short queries, and gives all queries together half of the memory budget.
+// queryLimits gives all queries together the processors and half of the memory budget.
 func queryLimits(budget uint64, processors int) running.Config {
 	return running.Config{
-		Turns:       max(1, processors-1),
+		Processors:  processors,
 		MemoryBytes: max(minQueryMemory, int64(budget/2)),
 	}
 }

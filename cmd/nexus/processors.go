@@ -3,19 +3,19 @@ package main
 import (
 	"os"
 	"runtime"
+	"sync"
 )
 
-// minProcs is the minimum of GOMAXPROCS. With more threads than processors, the kernel schedules them, which favours
-// threads that just woke up; Go's scheduler would let each goroutine run for 10 ms. Compactions of the store beside a
-// long write take two threads.
-const minProcs = 4
+// spareProcs is how many more goroutines run at once than there are processors. While evaluations hold all turns, these
+// serve the network, the log and short queries: the kernel favours a thread that just woke up, whereas Go's scheduler would
+// let each evaluation run for 10 ms.
+const spareProcs = 2
 
-// setProcs raises GOMAXPROCS to minProcs, unless the environment sets it, and returns the number of available
-// processors.
-func setProcs() (processors int) {
+// setProcs raises GOMAXPROCS by spareProcs, unless the environment sets it, and returns the number of available processors.
+var setProcs = sync.OnceValue(func() (processors int) {
 	processors = runtime.GOMAXPROCS(0)
-	if processors < minProcs && os.Getenv("GOMAXPROCS") == "" {
-		runtime.GOMAXPROCS(minProcs)
+	if os.Getenv("GOMAXPROCS") == "" {
+		runtime.GOMAXPROCS(processors + spareProcs)
 	}
 	return processors
-}
+})

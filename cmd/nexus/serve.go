@@ -20,7 +20,6 @@ import (
 	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
-	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
@@ -170,9 +169,6 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 		os.Exit(refusal.ExitFailure)
 	}
 	budget := limitMemory(c, n.logger)
-	if err := running.PrioritiesFixed(); err != nil {
-		n.logger.Warn("cannot lower the priority of long queries: the process lacks CAP_SYS_NICE", "error", err)
-	}
 	if n.audit, err = openAudit(c, files.identity.NodeID, n.logger); err != nil {
 		return err
 	}

@@ -1,0 +1,62 @@
+package running
+
+import (
+	"context"
+	"time"
+)
+
+// headStart is how long an evaluation runs before it needs a turn, while its tenant has credit. Most end within it, and
+// waiting for a turn would cost more than they do.
+const headStart = 100 * time.Microsecond
+
+// evaluation is work with checkpoints that takes turns: running a query, or decoding a request. It belongs to one goroutine at
+// a time.
+type evaluation struct {
+	scheduler *scheduler
+	tenant    *tenant
+	// neverWaits says that it computes all the time, however long it goes without a checkpoint.
+	neverWaits bool
+
+	began   time.Time     // its first checkpoint; zero while it does not run
+	until   time.Time     // the end of its head start or slice
+	granted chan struct{} // tells of a turn; nil during the head start
+}
+
+// due is a checkpoint. It reports whether the evaluation must call await before it goes on.
+func (e *evaluation) due(now time.Time) bool {
+	if e.began.IsZero() {
+		e.began, e.until = now, now
+		if !e.neverWaits && e.tenant.credit.left(now) {
+			e.until = now.Add(headStart)
+		}
+	}
+	return !now.Before(e.until)
+}
+
+// await waits for the next turn. The error is the cause of ctx.
+func (e *evaluation) await(ctx context.Context, now time.Time) error {
+	if e.granted == nil {
+		e.tenant.credit.spend(now, now.Sub(e.began))
+		e.granted = make(chan struct{}, 1)
+	}
+	if err := e.scheduler.turn(ctx, e, now); err != nil {
+		e.began, e.granted = time.Time{}, nil
+		return err
+	}
+	e.until = time.Now().Add(slice)
+	return nil
+}
+
+// over says that the evaluation needs no processor until its next checkpoint.
+func (e *evaluation) over() {
+	if e.began.IsZero() {
+		return
+	}
+	if now := time.Now(); e.granted != nil {
+		e.scheduler.leave(e, now)
+	} else {
+		e.tenant.credit.spend(now, now.Sub(e.began))
+		e.scheduler.passed(&e.tenant.share, now)
+	}
+	e.began, e.granted = time.Time{}, nil
+}
