@@ -144,6 +144,9 @@ func (m *Machine) HasBoltRows() bool { return m.FeatureLevel() >= command.LevelB
 // AllowsSegments reports whether no node will go back to a release that keeps its Raft log in one file.
 func (m *Machine) AllowsSegments() bool { return m.FeatureLevel() >= command.LevelSegments }
 
+// AllowsLeases reports whether no node will go back to a release that knows no read leases.
+func (m *Machine) AllowsLeases() bool { return m.FeatureLevel() >= command.LevelSegments }
+
 // CheckSearch returns a *LevelError unless all nodes know vectors as values, and vector and full-text indexes. A draft takes it
 // as [graph.DraftLimits].NoSearch.
 func (m *Machine) CheckSearch() error {

@@ -32,6 +32,8 @@ type Machine interface {
 	DrainingMember(nodeID string) bool
 	// AllowsSegments reports whether the log may be moved into segments, which earlier releases cannot open.
 	AllowsSegments() bool
+	// AllowsLeases reports whether every voter keeps its promises, even if it restarts (R3).
+	AllowsLeases() bool
 }
 
 // Config is what [Open] needs. Raft's timeouts are multiplied by TimeoutFactor.
@@ -57,6 +59,8 @@ type Config struct {
 	Join      []string // peer addresses of a running cluster to join if the data directory is empty
 
 	TimeoutFactor float64 // 0 means 1
+	// NoReadLease makes this node neither give promises nor count on any: strong reads then depend on no clock (R3).
+	NoReadLease bool
 	// MaxRequestBytes is the largest request that another node may send; 0 = peer.DefaultMaxRequestBytes.
 	MaxRequestBytes int64
 

@@ -11,7 +11,7 @@
 //     ClusterInit. Only then does [Node.Leadership] report that it leads (R1).
 //  4. [Node.Propose] passes a command to group commit (package proposer) and reports its outcome.
 //  5. [Node.ReadIndex] returns the index for a linearizable read on any node. On the leader it is the commit index,
-//     confirmed by a round among the voters (package round). A follower asks the leader, with one shared call for all
+//     confirmed by the voters: by a round or their lease (package round). A follower asks the leader, with one shared call for all
 //     waiting reads (R3, R4).
 //  6. [Node.Freshness] measures how old this node's data may be (R5).
 //  7. [Node.HandleCall], [Node.HandleStream], [Node.Call] and [Node.Stream] carry forwarded requests between nodes.

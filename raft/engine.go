@@ -48,7 +48,7 @@ func (n *Node) startEngine() (*engine, error) {
 		transport = n.network(e)
 	}
 	err = n.store.Scan(func() error {
-		e.raft, err = hraft.NewRaft(n.config.library(n.notify), watchedMachine{n.machine}, cache, n.store, n.snapshots, transport)
+		e.raft, err = hraft.NewRaft(n.config.library(n.notify), watchedMachine{n.machine}, cache, promisedStore{n.store, n.promises}, n.snapshots, transport)
 		return err
 	})
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -39,6 +40,8 @@ const testCluster = "0b0e7a52-4d0e-4d0b-9f5e-000000000001"
 
 // listMachine is a real, small machine: it keeps every command in order.
 type listMachine struct {
+	leases atomic.Bool
+
 	mu       sync.Mutex
 	state    listState
 	progress chan struct{}
@@ -179,6 +182,8 @@ func (m *listMachine) RemovedMember(id string) bool {
 }
 
 func (m *listMachine) AllowsSegments() bool { return true }
+
+func (m *listMachine) AllowsLeases() bool { return m.leases.Load() }
 
 func (m *listMachine) DrainingMember(id string) bool {
 	m.mu.Lock()

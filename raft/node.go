@@ -44,6 +44,7 @@ type Node struct {
 
 	proposer    *proposer.Proposer
 	round       *round.Round
+	promises    *round.Promises
 	leaderReads *round.Group[confirmed]
 	remoteReads *round.Group[uint64]
 	fresh       freshness
@@ -100,7 +101,7 @@ func open(config Config, machine Machine, store *disk.Log) (*Node, error) {
 }
 
 func newNode(config Config, machine Machine, store *disk.Log) *Node {
-	n := &Node{config: config, machine: machine, store: store,
+	n := &Node{config: config, machine: machine, store: store, promises: round.NewPromises(),
 		notify: make(chan bool, signalBuffer), rebuild: make(chan string, 1), removed: make(chan struct{})}
 	n.snapshots = watchedSnapshots{config.Snapshots, n}
 	n.ctx, n.cancel = context.WithCancel(context.Background())

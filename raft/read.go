@@ -26,7 +26,7 @@ const (
 // then waits ([Node.WaitApplied]) and reads from its own machine. Errors: ErrNoLeader, or the context's.
 func (n *Node) ReadIndex(ctx context.Context) (uint64, error) {
 	if _, leading := n.Leadership(); leading {
-		at, err := n.leaderReads.Do(ctx)
+		at, err := n.confirm(ctx)
 		return at.index, err
 	}
 	return n.remoteReads.Do(ctx)
@@ -36,7 +36,7 @@ func (n *Node) ReadIndex(ctx context.Context) (uint64, error) {
 // that very term. The index of another leader would prove nothing about such a result. Errors: ErrNoLeader, or the
 // context's.
 func (n *Node) ConfirmTerm(ctx context.Context, term uint64) (uint64, error) {
-	at, err := n.leaderReads.Do(ctx)
+	at, err := n.confirm(ctx)
 	if err == nil && at.term != term {
 		err = fmt.Errorf("%w: term %d is over", ErrNoLeader, term)
 	}
@@ -51,6 +51,15 @@ func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
 
 // confirmed is a leader's read index and the term that its round confirmed.
 type confirmed struct{ index, term uint64 }
+
+// confirm returns the leader's read index: at once under a lease, which is looked at last, otherwise after a shared round.
+func (n *Node) confirm(ctx context.Context) (confirmed, error) {
+	term, leading := n.Leadership()
+	if at := (confirmed{n.raft().CommitIndex(), term}); leading && n.round.Leased(term) {
+		return at, nil
+	}
+	return n.leaderReads.Do(ctx)
+}
 
 // leaderIndex is the shared call for reads on the leader. It begins after all of them have arrived.
 func (n *Node) leaderIndex(ctx context.Context) (confirmed, error) {
@@ -83,7 +92,7 @@ func (n *Node) remoteIndex(ctx context.Context) (uint64, error) {
 
 // serveReadIndex answers a follower. Its reads arrived before it sent the call, and so before this round begins.
 func (n *Node) serveReadIndex(ctx context.Context, _ string, _ []byte) ([]byte, error) {
-	at, err := n.leaderReads.Do(ctx)
+	at, err := n.confirm(ctx)
 	if errors.Is(err, ErrNoLeader) {
 		return nil, peer.Refuse(codeNoLeader, "%v", err)
 	}
@@ -91,26 +100,6 @@ func (n *Node) serveReadIndex(ctx context.Context, _ string, _ []byte) ([]byte, 
 		return nil, err
 	}
 	return binary.BigEndian.AppendUint64(nil, at.index), nil
-}
-
-// serveTerm answers a round of the leader.
-func (n *Node) serveTerm(context.Context, string, []byte) ([]byte, error) {
-	return binary.BigEndian.AppendUint64(nil, n.raft().CurrentTerm()), nil
-}
-
-// askTerm asks a voter for its current term.
-func (n *Node) askTerm(ctx context.Context, voter string) (uint64, error) {
-	if counter := n.askCount.Load(); counter != nil {
-		counter.Add(1)
-	}
-	answer, err := n.control(ctx, voter, methodTerm, nil)
-	if err != nil {
-		return 0, err
-	}
-	if len(answer) != 8 {
-		return 0, fmt.Errorf("node %s sent a term of %d bytes instead of 8", voter, len(answer))
-	}
-	return binary.BigEndian.Uint64(answer), nil
 }
 
 // freshness measures how old this node's data may be (R5), on the monotonic clock.

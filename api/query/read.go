@@ -118,6 +118,9 @@ func (e *Engine) strongIndex(ctx context.Context) (index uint64, here bool, err 
 	if index, err = e.leader.ReadIndex(ctx); err != nil {
 		return 0, false, err
 	}
+	if e.machine.Applied() >= index {
+		return index, true, nil
+	}
 	if e.leader.Term() != 0 {
 		return index, true, e.node.WaitApplied(ctx, index)
 	}

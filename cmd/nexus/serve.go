@@ -354,7 +354,8 @@ func raftConfig(c *config.Config, files nodeFiles, machine *fsm.Machine, logger 
 		PeerListen: c.Peer.Listen, PeerAdvertise: c.Peer.Advertise, HTTPAddress: c.HTTP.Listen, TLS: files.identity,
 		GossipListen: c.Gossip.Listen, GossipKey: files.gossipKey, ClusterSecret: files.secret,
 		Bootstrap: c.Cluster.Bootstrap && files.operator != nil, Peers: c.Cluster.Peers, Join: c.Cluster.Join,
-		TimeoutFactor: c.TimeoutFactor, ResidentBytes: machine.ResidentBytes, Snapshots: machine.Snapshots(), BeforeStart: machine.BeforeStart, Pack: fsm.Pack,
+		TimeoutFactor: c.TimeoutFactor, NoReadLease: !c.ReadLease,
+		ResidentBytes: machine.ResidentBytes, Snapshots: machine.Snapshots(), BeforeStart: machine.BeforeStart, Pack: fsm.Pack,
 		TermStart: func(term uint64) []byte {
 			return mustEncode(&fsm.TermStart{Header: systemHeader(term), NodeID: files.identity.NodeID})
 		},

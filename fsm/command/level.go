@@ -18,7 +18,7 @@ const (
 	LevelBoltRows = 4
 	// LevelSearch adds vectors as values, and vector and full-text indexes.
 	LevelSearch = 5
-	// LevelSegments moves the entries of the Raft log into segments. It changes nothing in what Apply decides.
+	// LevelSegments moves the entries of the Raft log into segments, and adds read leases. Apply decides as before.
 	LevelSegments = 6
 
 	// FeatureLevel is the highest level that this program can apply.

@@ -52,7 +52,7 @@ func (f *folder) openSegments() error {
 	if errors.Is(err, errNotFound) {
 		// Segments may be left by a move that did not end. But a node that has never seen a term has begun none.
 		_, missing := os.Stat(f.options.directory)
-		if _, err := f.bolt.Get([]byte(termKey)); err != nil && missing == nil {
+		if _, err := f.bolt.Get([]byte(TermKey)); err != nil && missing == nil {
 			return damaged("%s, which belongs to it, was lost", FileName)
 		}
 		return nil
@@ -65,8 +65,8 @@ func (f *folder) openSegments() error {
 	return err
 }
 
-// termKey is the key under which Raft stores its term.
-const termKey = "CurrentTerm"
+// TermKey is the key under which Raft stores its term.
+const TermKey = "CurrentTerm"
 
 // entries returns where the entries are. The caller holds mu.
 func (f *folder) entries() entryStore {

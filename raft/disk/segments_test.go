@@ -62,7 +62,7 @@ func newSmall(t *testing.T, directory string, files types.VFS) *Log {
 	t.Helper()
 	log, err := openSmall(t, directory, files)
 	must(t, err)
-	must(t, log.SetUint64([]byte(termKey), 1), log.MoveToSegments())
+	must(t, log.SetUint64([]byte(TermKey), 1), log.MoveToSegments())
 	return log
 }
 
@@ -126,7 +126,7 @@ func TestSegments_AKillAtAnyStepLosesNothing(t *testing.T) {
 	must(t, err)
 	defer log.Close()
 	want, next, kills := entries(5, 6, 1, 50), uint64(7), 0
-	must(t, log.SetUint64([]byte(termKey), 1), log.StoreLogs(want))
+	must(t, log.SetUint64([]byte(TermKey), 1), log.StoreLogs(want))
 	random := rand.New(rand.NewPCG(1, 2))
 	for step := range uint64(40) {
 		before := slices.Clone(want)
@@ -299,7 +299,7 @@ func TestMove_TakesALogOfTheFirstRelease(t *testing.T) {
 	old, err := raftboltdb.New(options)
 	must(t, err)
 	want := entries(50, 200, 1, 100)
-	must(t, old.SetUint64([]byte(termKey), 1), old.StoreLogs(entries(1, 3, 1, moveBatchBytes/2)), old.StoreLogs(want[:50]), old.Close())
+	must(t, old.SetUint64([]byte(TermKey), 1), old.StoreLogs(entries(1, 3, 1, moveBatchBytes/2)), old.StoreLogs(want[:50]), old.Close())
 	var full error = &fs.PathError{Op: "write", Err: syscall.ENOSPC}
 	log, err := openSmall(t, directory, watchedFiles{step: func() error { return full }})
 	must(t, err)

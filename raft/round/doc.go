@@ -9,8 +9,10 @@
 //     configuration for its current term.
 //  4. The round succeeds if a majority of the voters, the leader included, answers exactly that term. Learners are not asked.
 //  5. Answers that arrive after the decision are still awaited, because cancelling a call costs a connection.
+//  6. A voter may promise with its answer to stay in the term for a moment ([Promises]). While a majority has, [Round.Leased]
+//     tells without a round what one would confirm.
 //
-// Invariants: an answer counts only for the round that asked for it; the requests to one voter are bounded.
+// Invariants: an answer without a promise counts only for the round that asked for it; the requests to one voter are bounded.
 //
 // It must never know the peer channel, Raft's library or what a read reads.
 package round

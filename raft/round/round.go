@@ -17,27 +17,34 @@ const maxQuestions = 4
 // Config is what [New] needs.
 type Config struct {
 	Self   string
-	Voters func() []string                                         // the voters of the latest configuration
-	Own    func() uint64                                           // this node's current term
-	Ask    func(ctx context.Context, voter string) (uint64, error) // a voter's current term
+	Voters func() []string // the voters of the latest configuration
+	Own    func() uint64   // this node's current term
+	Ask    func(ctx context.Context, voter string) (Answer, error)
 	// AnswerTimeout bounds one request.
 	AnswerTimeout time.Duration
 }
 
+// Answer is what a voter says.
+type Answer struct {
+	Term     uint64 // its current one
+	Promised bool   // it stays in it for PromiseFor
+}
+
 // Round asks voters for their terms. Its methods may be called from any goroutine.
 type Round struct {
-	config  Config
-	mu      sync.Mutex
-	asking  map[string]int // guarded by mu: requests in progress, by voter
-	running sync.WaitGroup
-	ctx     context.Context
-	cancel  context.CancelFunc
+	config   Config
+	mu       sync.Mutex
+	asking   map[string]int     // guarded by mu: requests in progress, by voter
+	promises map[string]promise // guarded by mu: the last one, by voter
+	running  sync.WaitGroup
+	ctx      context.Context
+	cancel   context.CancelFunc
 }
 
 // New returns a round.
 func New(config Config) *Round {
 	ctx, cancel := context.WithCancel(context.Background())
-	return &Round{config: config, asking: map[string]int{}, ctx: ctx, cancel: cancel}
+	return &Round{config: config, asking: map[string]int{}, promises: map[string]promise{}, ctx: ctx, cancel: cancel}
 }
 
 // Confirm asks every voter and returns nil once a majority, this node included, has answered exactly term. In a cluster
@@ -47,10 +54,10 @@ func (r *Round) Confirm(ctx context.Context, term uint64) error {
 	needed := len(voters)/2 + 1
 	agreed, others := 0, make([]string, 0, len(voters))
 	for _, voter := range voters {
-		if voter != r.config.Self {
-			others = append(others, voter)
-		} else if r.config.Own() == term {
+		if voter == r.config.Self {
 			agreed++
+		} else {
+			others = append(others, voter)
 		}
 	}
 	if agreed < needed {
@@ -66,16 +73,20 @@ func (r *Round) Confirm(ctx context.Context, term uint64) error {
 
 // Close cancels the requests in progress and waits for them.
 func (r *Round) Close() {
+	r.mu.Lock()
 	r.cancel()
+	r.mu.Unlock()
 	r.running.Wait()
 }
 
 // askAll asks all others concurrently. It returns once enough have agreed, or too few still can.
 func (r *Round) askAll(ctx context.Context, term uint64, others []string, needed int) error {
 	answers := make(chan bool, len(others))
+	r.mu.Lock()
 	for _, voter := range others {
-		r.ask(voter, term, answers)
+		r.askLocked(voter, term, answers)
 	}
+	r.mu.Unlock()
 	for left := len(others); needed > 0; left-- {
 		if left < needed {
 			return ErrNotConfirmed
@@ -92,37 +103,26 @@ func (r *Round) askAll(ctx context.Context, term uint64, others []string, needed
 	return nil
 }
 
-// ask sends a request in the background and puts one result into answers.
-func (r *Round) ask(voter string, term uint64, answers chan<- bool) {
-	if !r.begin(voter) {
+// askLocked sends a request in the background and puts one result into answers. The caller holds mu.
+func (r *Round) askLocked(voter string, term uint64, answers chan<- bool) {
+	if r.asking[voter] >= maxQuestions || r.ctx.Err() != nil {
 		answers <- false
 		return
 	}
-	go func() {
-		defer r.end(voter)
+	r.asking[voter]++
+	r.running.Go(func() {
 		ctx, cancel := context.WithTimeout(r.ctx, r.config.AnswerTimeout)
 		defer cancel()
-		answered, err := r.config.Ask(ctx, voter)
-		answers <- err == nil && answered == term
-	}()
-}
-
-func (r *Round) begin(voter string) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.asking[voter] >= maxQuestions || r.ctx.Err() != nil {
-		return false
-	}
-	r.asking[voter]++
-	r.running.Add(1)
-	return true
-}
-
-func (r *Round) end(voter string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.asking[voter]--; r.asking[voter] == 0 {
-		delete(r.asking, voter)
-	}
-	r.running.Done()
+		asked := time.Now()
+		answer, err := r.config.Ask(ctx, voter)
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.asking[voter]--
+		if err == nil && answer.Promised {
+			r.promises[voter] = promise{answer.Term, asked}
+		} else {
+			delete(r.promises, voter)
+		}
+		answers <- err == nil && answer.Term == term
+	})
 }

@@ -129,11 +129,11 @@ func TestRound_NeedsAMajorityOfExactlyTheTerm(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := New(Config{Self: "self", Voters: func() []string { return c.voters }, Own: func() uint64 { return c.own },
 				AnswerTimeout: time.Second,
-				Ask: func(_ context.Context, voter string) (uint64, error) {
+				Ask: func(_ context.Context, voter string) (Answer, error) {
 					if term := c.terms[voter]; term != down {
-						return term, nil
+						return Answer{Term: term}, nil
 					}
-					return 0, errors.New("down")
+					return Answer{}, errors.New("down")
 				}})
 			defer r.Close()
 			if err := r.Confirm(bounded(t), 5); (err == nil) != c.confirm {
@@ -147,13 +147,13 @@ func TestRound_DoesNotWaitForTheSlowAndBoundsItsQuestions(t *testing.T) {
 	asked := make(chan string, 100)
 	r := New(Config{Self: "self", Voters: func() []string { return []string{"self", "fast", "slow"} },
 		Own: func() uint64 { return 5 }, AnswerTimeout: time.Minute,
-		Ask: func(ctx context.Context, voter string) (uint64, error) {
+		Ask: func(ctx context.Context, voter string) (Answer, error) {
 			if voter == "slow" {
 				asked <- voter
 				<-ctx.Done()
-				return 0, ctx.Err()
+				return Answer{}, ctx.Err()
 			}
-			return 5, nil
+			return Answer{Term: 5}, nil
 		}})
 	defer r.Close()
 	for range 10 {

@@ -38,6 +38,8 @@ type Config struct {
 	Cluster Cluster
 	// TimeoutFactor scales Raft's timeouts.
 	TimeoutFactor float64
+	// ReadLease lets the leader answer strong reads without a round while the voters' promises last.
+	ReadLease bool
 	// MaxStaleness is how long a node that lost contact with the leader keeps authorizing requests (R5).
 	MaxStaleness time.Duration
 	// AuthRequired reports whether a request requires a key. It is always true in a cluster.
@@ -140,6 +142,7 @@ func defaults() *Config {
 		Mode:          ModeCluster,
 		HTTP:          HTTP{MaxBodyBytes: DefaultMaxBodyBytes},
 		TimeoutFactor: DefaultTimeoutFactor,
+		ReadLease:     true,
 		MaxStaleness:  DefaultMaxStaleness,
 		Audit:         Audit{Enabled: true, MaxBytes: DefaultAuditBytes},
 		Log:           Log{Level: "info", Format: "text"},

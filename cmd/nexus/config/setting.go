@@ -55,6 +55,7 @@ var settings = []setting{
 	{"cluster.join", kindList, "peer addresses of a running cluster to join", addresses(func(c *Config) *[]string { return &c.Cluster.Join })},
 	{"cluster.secret_file", kindText, "file with the cluster's secret", path(func(c *Config) *string { return &c.Cluster.SecretFile })},
 	{"cluster.token_file", kindText, "", unsupported("joining by a one-time token")},
+	{"raft.read_lease", kindBool, "let strong reads rely on the voters' promises, and so on clocks that run (default true)", boolean(func(c *Config) *bool { return &c.ReadLease })},
 	{"raft.timeout_factor", kindNumber, "factor for Raft's timeouts, 0.1 to 100", factor(func(c *Config) *float64 { return &c.TimeoutFactor })},
 	{"memory.budget", kindNumber, "memory limit for databases, such as 4GiB (default: half of the machine's memory)", budget},
 	{"audit.enabled", kindBool, "write an audit log (cluster mode; default true)", boolean(func(c *Config) *bool { return &c.Audit.Enabled })},

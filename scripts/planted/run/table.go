@@ -16,6 +16,11 @@ type row struct {
 var table = []row{
 	{"term-start-skipped", "R1", "./raft", "TestLeadership_WaitsForItsOwnMachine"},
 	{"verify-leader", "R3", "./raft", "TestRound_CountsVotersOnly"},
+	{"promise-not-kept", "R3", "./raft", "TestLease_ATransferWaitsForThePromises"},
+	{"promise-forgotten", "R3", "./raft/round", "TestLease_EndsBeforeAVoterLeavesTheTerm"},
+	{"promise-while-leaving", "R3", "./raft/round", "TestLease_EndsBeforeAVoterLeavesTheTerm"},
+	{"lease-from-answer", "R3", "./raft/round", "TestLease_EndsBeforeAVoterLeavesTheTerm"},
+	{"damage-taken-for-torn", "R28", "./raft/disk", "TestSegments_AFlippedByteIsDetectedOrHarmless"},
 	{"read-applied", "R4", "./raft", "TestRead_IndexIsTheCommitIndexNotTheLeadersApplied"},
 	{"raft-applied-index", "R4", "./raft", "TestRead_IndexIsTheCommitIndexNotTheLeadersApplied"},
 	{"join-sent-round", "R4", "./raft/round", "TestGroup_ServesOnlyThoseWhoArrivedBeforeItWasSent"},

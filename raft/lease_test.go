@@ -1,0 +1,53 @@
+package raft
+
+import (
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/raft/round"
+)
+
+// TestLease_ATransferWaitsForThePromises: a transfer is the fastest way to a new leader, and the library lets it pass all its
+// own checks.
+func TestLease_ATransferWaitsForThePromises(t *testing.T) {
+	t.Parallel()
+	c := startAll(t, 3)
+	for _, node := range c.nodes {
+		node.machine.leases.Store(true)
+	}
+	for range 5 {
+		var leader, next *testNode
+		var asked time.Time
+		var answer round.Answer
+		wait(t, "a promise", func() bool {
+			leader, next, asked = c.leader(), c.follower(), time.Now()
+			answer, _ = leader.askTerm(testContext(t), next.config.NodeID)
+			return answer.Promised
+		})
+		_ = leader.TransferLeadership(testContext(t), next.config.NodeID) // the promise holds whether it succeeds or not
+		if next.raft().CurrentTerm() != answer.Term && time.Since(asked) < round.PromiseFor {
+			t.Fatalf("a voter left term %d within %v of its promise", answer.Term, time.Since(asked))
+		}
+	}
+}
+
+func TestLease_NeedsTheLevelAndBothNodesConsent(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3)
+	c.nodes[2].config.NoReadLease = true
+	for _, node := range c.nodes {
+		c.start(node)
+	}
+	c.leader()
+	c.nodes[0].machine.leases.Store(true)
+	c.nodes[2].machine.leases.Store(true)
+	for _, pair := range [][2]int{{1, 0}, {0, 2}, {2, 0}} {
+		wait(t, "an answer", func() bool {
+			answer, err := c.nodes[pair[0]].askTerm(testContext(t), c.nodes[pair[1]].config.NodeID)
+			if answer.Promised {
+				t.Errorf("node %d got a promise from node %d", pair[0], pair[1])
+			}
+			return err == nil
+		})
+	}
+}
