@@ -45,7 +45,7 @@ mcp-conformance: ## the public conformance suite for MCP against our door, both 
 	npm install --prefix $(CONFORMANCE) --no-audit --no-fund --loglevel=error $(CONFORMANCE_PACKAGES)
 	NEXUS_MCP_CONFORMANCE=$(CURDIR)/$(CONFORMANCE) $(GO) test ./mcp -count=1 -timeout 10m -v -run '^(TestConformance|TestMemory_RecordIsTrue)$$'
 
-bench: ## three real nodes and the client on this machine; docs/BENCHMARKS.md tells more
+bench: ## Nexus beside its peers on this machine; docs/BENCHMARKS.md tells more
 	$(GO) run ./scripts/bench
 
 cost: ## what safety costs: admission, cluster mode, quotas, audit and tenants, with and without, side by side

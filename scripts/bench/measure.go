@@ -2,123 +2,122 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
-	"syscall"
+	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
-	"github.com/hivellm/nexus/scripts/bench/load"
-	"github.com/hivellm/nexus/scripts/bench/sample"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/workload"
 )
 
-// warmUp is how long a workload runs before it is measured.
-const warmUp = time.Second
+// entrant is a side in a contest, and what was measured of it.
+type entrant struct {
+	side   side
+	server server
+	crowd  *workload.Crowd
 
-// measure runs a workload and prints its row.
-func (b *bench) measure(ctx context.Context, w workload) error {
-	targets, closeAll, err := b.targets(w)
+	rates, residentMiB     []float64 // by round
+	latencies              load.Histogram
+	operations             float64
+	serverTime, clientTime time.Duration
+}
+
+// hold measures a contest and adds it to the report.
+func (s *stage) hold(ctx context.Context, c contest) error {
+	w, err := workload.New(c.workload, s.size)
 	if err != nil {
 		return err
 	}
-	defer closeAll()
-	numbers := &load.Numbers{Step: w.step, Modulo: w.modulo}
-	if err := sample.Check(targets[0]); err != nil {
-		return err
-	}
-	if _, err := load.Run(ctx, targets, numbers, warmUp); err != nil {
-		return err
-	}
-	var rates []float64
-	var latencies load.Histogram
-	nodes, client, span := b.nodeTime(), ownTime(), time.Duration(0)
-	for range b.options.runs {
-		result, err := b.run(ctx, w, targets, numbers)
-		if err != nil {
+	if w.Writes() || w.Data.Name != s.data {
+		if err := s.clear(); err != nil {
 			return err
 		}
-		rates = append(rates, result.PerSecond()*float64(w.each))
-		latencies.Merge(&result.Latencies)
-		span += result.Elapsed
 	}
-	slices.Sort(rates)
-	target := "–"
-	if w.target > 0 {
-		target = fmt.Sprintf("%.0f", w.target)
+	var entrants []*entrant
+	for _, side := range c.sides() {
+		if !s.takesPart(side.system) {
+			continue
+		}
+		e, err := s.enter(ctx, c, w, side)
+		if err == nil {
+			defer e.crowd.Close()
+			err = s.prepare(ctx, c, e)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", side, err)
+		}
+		entrants = append(entrants, e)
 	}
-	fmt.Printf("| %s | %d | %.0f (%.0f – %.0f) | %s | %.2f ms | %.2f ms | %.2f + %.2f |\n", w.unit, w.clients,
-		rates[len(rates)/2], rates[0], rates[len(rates)-1], target,
-		ms(latencies.Quantile(0.5)), ms(latencies.Quantile(0.99)),
-		(b.nodeTime()-nodes).Seconds()/span.Seconds(), (ownTime()-client).Seconds()/span.Seconds())
+	for round := range s.runs {
+		for i := range entrants {
+			e := entrants[(round+i)%len(entrants)] // another one begins each round
+			if err := e.turn(ctx, s.span, w.Each); err != nil {
+				return fmt.Errorf("%s: %w", e.side, err)
+			}
+		}
+	}
+	s.report.add(c, entrants)
+	return s.examine(ctx, c, entrants)
+}
+
+func (s *stage) enter(ctx context.Context, c contest, w *workload.Workload, side side) (*entrant, error) {
+	server, err := s.server(ctx, side.system, w.Data)
+	if err != nil {
+		return nil, err
+	}
+	dial, err := server.dialer(ctx, side)
+	if err != nil {
+		return nil, err
+	}
+	crowd, err := w.Connect(c.clients, dial)
+	return &entrant{side: side, server: server, crowd: crowd}, err
+}
+
+// prepare verifies a side's answers and warms it up.
+func (s *stage) prepare(ctx context.Context, c contest, e *entrant) error {
+	switch right, err := e.crowd.Verify(ctx); {
+	case errors.Is(err, workload.ErrWrong) && c.excuses(e.side):
+		s.report.note("%s, %s: %v.", c.what, e.side, err)
+	case err != nil:
+		return err
+	case c.isNamed("search"):
+		s.report.note("%s, %s: recall %.3f.", c.what, e.side, right)
+	}
+	err := e.crowd.WarmUp(ctx, s.span)
+	awaitQuiet(e.server)
+	return err
+}
+
+// turn measures one run. What the server does after its last answer counts as its processor time, and disturbs nobody else.
+func (e *entrant) turn(ctx context.Context, span time.Duration, each int) error {
+	server, client := usageOf(e.server.Processes()), ownUsage()
+	result, err := e.crowd.Run(ctx, span)
+	if err != nil {
+		return err
+	}
+	e.clientTime += ownUsage().since(client)
+	e.serverTime += awaitQuiet(e.server).since(server)
+	e.rates = append(e.rates, result.PerSecond()*float64(each))
+	e.residentMiB = append(e.residentMiB, largestMiB(e.server.Processes()))
+	e.operations += float64(result.Latencies.Count()) * float64(each)
+	e.latencies.Merge(&result.Latencies)
 	return nil
 }
 
-func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
-
-// targets connects a workload's clients, spread over the nodes or all to the leader.
-func (b *bench) targets(w workload) (targets []*load.Target, closeAll func(), err error) {
-	closeAll = func() {
-		for _, t := range targets {
-			_ = t.Conn.Close()
+// examine checks that the nodes of Nexus still agree, and writes their profiles if that is asked for.
+func (s *stage) examine(ctx context.Context, c contest, entrants []*entrant) (err error) {
+	for _, e := range entrants {
+		n, own := e.server.(*nexus)
+		if !own {
+			continue
 		}
-	}
-	for i := range w.clients {
-		node := b.leader
-		if !w.leader {
-			node = b.c.Nodes[i%len(b.c.Nodes)]
+		if s.profile != "" {
+			name := strings.NewReplacer(",", "", " ", "-").Replace(strings.ToLower(c.name + " " + e.side.String()))
+			err = errors.Join(err, n.profile(ctx, e.crowd, filepath.Join(s.profile, name), s.span))
 		}
-		conn, err := load.Dial(node.HTTP)
-		if err != nil {
-			closeAll()
-			return nil, nil, err
-		}
-		targets = append(targets, &load.Target{Conn: conn, Request: load.NewRequest(node.HTTP, "/cypher", b.tenant.Key(), w.body)})
+		err = errors.Join(err, n.agree(ctx))
 	}
-	return targets, closeAll, nil
-}
-
-// run is one measured run, with profiles if requested.
-func (b *bench) run(ctx context.Context, w workload, targets []*load.Target, numbers *load.Numbers) (*load.Result, error) {
-	if b.options.profile == "" {
-		return load.Run(ctx, targets, numbers, b.options.span)
-	}
-	var profiles errgroup.Group
-	for _, n := range b.c.Nodes {
-		profiles.Go(func() error { return b.profile(ctx, n, w.name) })
-	}
-	result, err := load.Run(ctx, targets, numbers, b.options.span+time.Second) // a profile lasts whole seconds
-	if failed := profiles.Wait(); err == nil {
-		err = failed
-	}
-	return result, err
-}
-
-// profile writes a CPU profile of a node during a run.
-func (b *bench) profile(ctx context.Context, n *cluster.Node, workload string) error {
-	role := "follower"
-	if n == b.leader {
-		role = "leader"
-	}
-	return n.Profile(ctx, filepath.Join(b.options.profile, fmt.Sprintf("%s-%s-%s.pprof", workload, n.Name, role)), b.options.span)
-}
-
-// nodeTime returns the processor time that all nodes have used.
-func (b *bench) nodeTime() time.Duration {
-	used, err := b.c.CPUTime()
-	if err != nil {
-		return 0 // not available on this system: the column is 0
-	}
-	return used
-}
-
-// ownTime returns the processor time of this process, the client.
-func ownTime() time.Duration {
-	var usage syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
-		return 0
-	}
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+	return err
 }

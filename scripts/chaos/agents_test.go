@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	bench "github.com/hivellm/nexus/scripts/bench/load"
+	bench "github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/scripts/cluster"
 )
 
@@ -71,16 +71,17 @@ func (a *callType) String() string {
 
 // ask has all clients send requests for the given time. The latencies are kept if counts is set.
 func (a *callType) ask(ctx context.Context, n *cluster.Node, key string, span time.Duration, counts bool) error {
+	endpoint := bench.Endpoint{Address: n.HTTP, Key: key}
 	targets := make([]*bench.Target, agentClients)
 	for i := range targets {
-		conn, err := bench.Dial(n.HTTP)
+		conn, err := endpoint.DialHTTP()
 		if err != nil {
 			return err
 		}
 		defer conn.Close()
-		targets[i] = &bench.Target{Conn: conn, Request: bench.NewRequest(n.HTTP, a.path, key, a.body)}
+		targets[i] = &bench.Target{Conn: conn, Request: endpoint.Post(a.path, a.body)}
 	}
-	_, answer, err := targets[0].Conn.Exchange(targets[0].Request.Numbered(0))
+	answer, err := targets[0].Conn.(*bench.HTTPConn).Body(targets[0].Request.Numbered(0))
 	if err != nil {
 		return err
 	}

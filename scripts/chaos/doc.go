@@ -37,5 +37,5 @@
 // `go test` runs quick sizes, NEXUS_FULL=1 (`make chaos`) the full ones, and -short skips all of it. NEXUS_SEED
 // repeats random choices.
 //
-// Packages of the product are imported only to damage files and to list Cypher's functions.
+// Packages of the product are imported only to put load on nodes, to damage files and to list Cypher's functions.
 package chaos

@@ -10,7 +10,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	bench "github.com/hivellm/nexus/scripts/bench/load"
+	bench "github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/scripts/cluster"
 )
 
@@ -44,9 +44,10 @@ func TestSoak(t *testing.T) {
 	}
 	askWithRetry(t, ctx, owner.Client, c.Nodes[0], cluster.Query{Text: "CREATE INDEX FOR (s:Soak) ON (s.id)"})
 	askWithRetry(t, ctx, owner.Client, c.Nodes[0], cluster.Query{Text: "UNWIND range(0, $last) AS i CREATE (:Soak {id: i, n: 0})", Parameters: map[string]any{"last": soakSessions - 1}})
-	idle := make([]*bench.BoltConn, soakIdle)
+	idle := make([]bench.Conn, soakIdle)
 	for i := range idle {
-		if idle[i], err = bench.DialBolt(c.Nodes[i%len(c.Nodes)].Bolt(), owner.Key()); err != nil {
+		endpoint := bench.Endpoint{Address: c.Nodes[i%len(c.Nodes)].Bolt(), Key: owner.Key()}
+		if idle[i], err = endpoint.DialBolt(); err != nil {
 			t.Fatalf("idle connection %d: %v", i, err)
 		}
 		defer func() { _ = idle[i].Close() }()
@@ -75,9 +76,8 @@ func TestSoak(t *testing.T) {
 	if rate < 0.95*soakRate {
 		t.Errorf("%.0f transactions a second, want %d", rate, soakRate)
 	}
-	request := bench.NewBoltRequest("RETURN $id")
 	for i, conn := range idle {
-		if _, _, err := conn.Exchange(request.Numbered(0)); err != nil {
+		if _, err := bench.Ask(ctx, conn, bench.Statement{Text: "RETURN 1"}); err != nil {
 			t.Fatalf("idle connection %d after %v: %v", i, span, err)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/bench/load"
+	"github.com/hivellm/nexus/cmd/nexus/load"
 )
 
 // measureBolt compares requests over HTTP with the same ones over Bolt, and measures how fast rows stream.

@@ -14,5 +14,5 @@
 // it, which other processes affect the least. `make cost` runs everything on one processor, as waking another one can
 // take a virtual machine longer than a request.
 //
-// It must not import packages of the product.
+// Of the product it must import only the clients for load.
 package main

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/bench/load"
+	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/scripts/cluster"
 )
 

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"os"
 
-	"github.com/hivellm/nexus/scripts/bench/sample"
 	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/cost/sample"
 )
 
 // start starts a cluster with one node.

@@ -11,9 +11,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/hivellm/nexus/scripts/bench/load"
-	"github.com/hivellm/nexus/scripts/bench/sample"
+	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/cost/sample"
 )
 
 // slice is how long each side runs at a time.
@@ -31,15 +31,14 @@ type side struct {
 type request struct {
 	name, what string
 	query      string
-	body       string
 	clients    int
 	reads      bool
 }
 
 var (
-	pointRead = request{name: "point-read", what: "point read", query: sample.PointRead, body: sample.Body(sample.PointRead, sample.Numbered, ""), clients: 4, reads: true}
-	twoHops   = request{name: "two-hops", what: "two-hop read (5 × 5)", query: sample.TwoHops, body: sample.Body(sample.TwoHops, sample.Numbered, ""), clients: 4, reads: true}
-	create    = request{name: "create", what: "single create", query: sample.Create, body: sample.Body(sample.Create, sample.Numbered, ""), clients: 4}
+	pointRead = request{name: "point-read", what: "point read", query: sample.PointRead, clients: 4, reads: true}
+	twoHops   = request{name: "two-hops", what: "two-hop read (5 × 5)", query: sample.TwoHops, clients: 4, reads: true}
+	create    = request{name: "create", what: "single create", query: sample.Create, clients: 4}
 )
 
 // compare measures a request on both sides and prints a row.
@@ -116,12 +115,16 @@ const (
 
 // dial connects to the side's node.
 func (s side) dial(r request) (*load.Target, error) {
+	dial := load.Endpoint{Address: s.node.HTTP, Key: s.tenant.Key()}.DialHTTP
 	if s.bolt {
-		conn, err := load.DialBolt(s.node.Bolt(), s.tenant.Key())
-		return &load.Target{Conn: conn, Request: load.NewBoltRequest(r.query)}, err
+		dial = load.Endpoint{Address: s.node.Bolt(), Key: s.tenant.Key()}.DialBolt
 	}
-	conn, err := load.Dial(s.node.HTTP)
-	return &load.Target{Conn: conn, Request: load.NewRequest(s.node.HTTP, "/cypher", s.tenant.Key(), r.body)}, err
+	conn, err := dial()
+	if err != nil {
+		return nil, err
+	}
+	request, err := conn.Prepare(load.Statement{Text: r.query, Parameters: map[string]any{"id": load.FirstNumber}})
+	return &load.Target{Conn: conn, Request: request}, err
 }
 
 func newTurn(ctx context.Context, o options, s side, r request) (*turn, error) {
@@ -141,7 +144,7 @@ func newTurn(ctx context.Context, o options, s side, r request) (*turn, error) {
 	defer cancel()
 	var last error
 	err := cluster.Until(ctx, s.name+" to answer without a pause", func() (bool, error) {
-		if last = sample.Check(t.targets[0]); last == nil {
+		if last = sample.Check(ctx, t.targets[0], r.reads); last == nil {
 			_, last = load.Run(ctx, t.targets, t.numbers, warmUp)
 		}
 		return last == nil, nil

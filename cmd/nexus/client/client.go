@@ -50,6 +50,7 @@ type Client struct {
 	key      tenancy.Secret
 	patience time.Duration
 	http     *http.Client
+	roots    *x509.CertPool // nil for those of the system
 }
 
 // Unreachable is the error when no address responded.
@@ -80,18 +81,19 @@ func New(o Options) (*Client, error) {
 		IdleConnTimeout:     30 * time.Second,
 		ForceAttemptHTTP2:   true,
 	}
+	var roots *x509.CertPool
 	if o.CAFile != "" {
 		pem, err := os.ReadFile(o.CAFile)
 		if err != nil {
 			return nil, fmt.Errorf("read the CA certificate: %w", err)
 		}
-		roots := x509.NewCertPool()
+		roots = x509.NewCertPool()
 		if !roots.AppendCertsFromPEM(pem) {
 			return nil, fmt.Errorf("%s contains no PEM certificate", o.CAFile)
 		}
 		transport.TLSClientConfig = &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
 	}
-	c := &Client{key: o.Key, patience: o.Patience, http: &http.Client{Transport: transport}}
+	c := &Client{key: o.Key, patience: o.Patience, http: &http.Client{Transport: transport}, roots: roots}
 	for _, address := range o.Addresses {
 		base, err := baseOf(address)
 		if err != nil {

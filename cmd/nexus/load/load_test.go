@@ -27,15 +27,15 @@ func TestRun_SendsWholeNumberedRequests(t *testing.T) {
 		_, _ = io.WriteString(w, answer)
 	}))
 	defer server.Close()
-	host := strings.TrimPrefix(server.URL, "http://")
+	endpoint := Endpoint{Address: server.Listener.Addr().String(), Key: "key"}
 	var targets []*Target
 	for range 3 {
-		c, err := Dial(host)
+		c, err := endpoint.DialHTTP()
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer c.Close()
-		targets = append(targets, &Target{Conn: c, Request: NewRequest(host, "/cypher", "key", `{"i":`+Hole+`,"j":`+Hole+`}`)})
+		targets = append(targets, &Target{Conn: c, Request: endpoint.Post("/cypher", `{"i":`+Hole+`,"j":`+Hole+`}`)})
 	}
 	result, err := Run(t.Context(), targets, &Numbers{}, 100*time.Millisecond)
 	if err != nil {
@@ -56,13 +56,13 @@ func TestRun_EndsWithAnErrorResponse(t *testing.T) {
 		_, _ = io.WriteString(w, "no")
 	}))
 	defer server.Close()
-	host := strings.TrimPrefix(server.URL, "http://")
-	c, err := Dial(host)
+	endpoint := Endpoint{Address: server.Listener.Addr().String(), Key: "key"}
+	c, err := endpoint.DialHTTP()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	_, err = Run(t.Context(), []*Target{{Conn: c, Request: NewRequest(host, "/", "k", "{}")}}, &Numbers{}, time.Minute)
+	_, err = Run(t.Context(), []*Target{{Conn: c, Request: endpoint.Post("/", "{}")}}, &Numbers{}, time.Minute)
 	if err == nil || !strings.Contains(err.Error(), "503: no") {
 		t.Errorf("got the error %v, want one with the response \"503: no\"", err)
 	}

@@ -1,15 +1,13 @@
-// Package sample contains the graph and the queries of all benchmarks, so that their figures are comparable.
+// Package sample contains the graph and the queries of all measurements of cost, so that their figures are comparable.
 //
-// It must not import packages of the product.
+// Of the product it must import only the clients for load.
 package sample
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"net/http"
 
-	"github.com/hivellm/nexus/scripts/bench/load"
+	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/scripts/cluster"
 )
 
@@ -20,26 +18,13 @@ const (
 	Create    = "CREATE (:Single {id: $id, name: 'a single one'})"
 )
 
-// Numbered is the parameter $id of each request.
-const Numbered = `"id":` + load.Hole
-
-// Body returns a request to /cypher. Its parameters and more fields after them are JSON members.
-func Body(query, parameters, more string) string {
-	return fmt.Sprintf(`{"query":%q,"parameters":{%s}%s}`, query, parameters, more)
-}
-
-// Check sends one request and checks that it returns data.
-func Check(t *load.Target) error {
-	request := t.Request.Numbered(0)
-	status, body, err := t.Conn.Exchange(request)
-	if err != nil {
-		return err
+// Check sends one request, and checks that one which reads returns data.
+func Check(ctx context.Context, t *load.Target, reads bool) error {
+	rows, err := t.Rows(ctx, 0)
+	if err == nil && reads && (len(rows) == 0 || rows[0][0] == "0") {
+		return fmt.Errorf("answered the rows %v", rows)
 	}
-	empty := bytes.Contains(body, []byte(`"rows":[]`)) || bytes.Contains(body, []byte(`"rows":[[0]]`))
-	if status != http.StatusOK || empty && bytes.Contains(request, []byte("RETURN")) {
-		return fmt.Errorf("answered %d: %.300s", status, body)
-	}
-	return nil
+	return err
 }
 
 const (

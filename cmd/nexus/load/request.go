@@ -3,7 +3,6 @@ package load
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
 	"strconv"
 )
 
@@ -19,19 +18,27 @@ const maxNumber = 9_000_000_000
 // maxBinary limits the numbers so that they fit into 32 bits with a sign.
 const maxBinary = 1 << 30
 
-// Request is a complete request, over HTTP/1.1 or Bolt.
+// Request is a complete request, of any protocol.
 type Request struct {
 	text   []byte
 	holes  []int // for the number as text
 	binary int   // for the number as 32 bits; 0 for none
+	// choices, if there are any, are what the number chooses from.
+	choices []Request
 }
 
-// NewRequest returns a POST to path. Each use replaces every [Hole] in body with its number.
-func NewRequest(host, path, key, body string) Request {
-	text := fmt.Appendf(nil, "POST %s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nAccept: */*\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s",
-		path, host, key, len(body), body)
+// OneOf returns a request whose number chooses among several.
+func OneOf(choices []Request) Request {
+	if len(choices) == 1 {
+		return choices[0]
+	}
+	return Request{choices: choices}
+}
+
+// NewRequest returns a request that owns text. Each use replaces every [Hole] with its number.
+func NewRequest(text []byte) Request {
 	r := Request{text: text}
-	for from := bytes.Index(text, []byte("\r\n\r\n")); ; {
+	for from := 0; ; {
 		at := bytes.Index(text[from:], []byte(Hole))
 		if at < 0 {
 			return r
@@ -43,6 +50,9 @@ func NewRequest(host, path, key, body string) Request {
 
 // Numbered inserts a number, counted from 0, and returns the bytes of the request, which are valid until the next call.
 func (r *Request) Numbered(number uint64) []byte {
+	if r.choices != nil {
+		return r.choices[number%uint64(len(r.choices))].text
+	}
 	var digits [10]byte
 	shown := strconv.AppendUint(digits[:0], FirstNumber+number%maxNumber, 10)
 	for _, at := range r.holes {

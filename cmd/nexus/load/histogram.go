@@ -7,8 +7,9 @@ import (
 
 // Histogram counts durations in buckets about 3 % wide, from a microsecond up. The zero value is empty.
 type Histogram struct {
-	counts [64 * subBuckets]uint64
-	total  uint64
+	counts  [64 * subBuckets]uint64
+	total   uint64
+	longest time.Duration
 }
 
 // subBuckets is the number of buckets from one power of two to the next.
@@ -35,6 +36,7 @@ func topOf(bucket int) uint64 {
 func (h *Histogram) Add(d time.Duration) {
 	h.counts[bucketOf(uint64(max(0, d.Microseconds())))]++
 	h.total++
+	h.longest = max(h.longest, d)
 }
 
 // Merge adds the counts of another histogram.
@@ -43,17 +45,21 @@ func (h *Histogram) Merge(o *Histogram) {
 		h.counts[i] += n
 	}
 	h.total += o.total
+	h.longest = max(h.longest, o.longest)
 }
 
 // Count returns how many durations were added.
 func (h *Histogram) Count() uint64 { return h.total }
+
+// Max returns the longest duration.
+func (h *Histogram) Max() time.Duration { return h.longest }
 
 // Quantile returns the duration that the given share of all durations (0 to 1) does not exceed, to within a bucket.
 func (h *Histogram) Quantile(part float64) time.Duration {
 	wanted, seen := uint64(part*float64(h.total)), uint64(0)
 	for i, n := range h.counts {
 		if seen += n; n > 0 && seen > wanted || seen == h.total && seen > 0 {
-			return time.Duration(topOf(i)) * time.Microsecond
+			return min(h.longest, time.Duration(topOf(i))*time.Microsecond)
 		}
 	}
 	return 0

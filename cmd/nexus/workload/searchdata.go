@@ -1,4 +1,4 @@
-package main
+package workload
 
 import (
 	"cmp"
@@ -13,10 +13,9 @@ const (
 	nearest = 10  // hits of each search
 )
 
-// vectorSet is vectors in clusters, as embeddings are, with queries near them and their exact answers.
+// vectorSet is vectors in clusters, as embeddings are, with queries near them.
 type vectorSet struct {
 	vectors, queries [][]float32
-	want             [][]int
 }
 
 // newVectorSet makes count vectors in one cluster for every 200, with unit length.
@@ -33,7 +32,6 @@ func newVectorSet(count, dimensions int) *vectorSet {
 	for range queries {
 		q := near(random, centres[random.IntN(len(centres))], 0.6)
 		s.queries = append(s.queries, q)
-		s.want = append(s.want, s.exact(q))
 	}
 	return s
 }
@@ -45,7 +43,7 @@ func near(random *rand.Rand, centre []float32, spread float64) []float32 {
 		x := float64(c) + random.NormFloat64()*spread/math.Sqrt(float64(len(centre)))
 		v[i], length = float32(x), length+x*x
 	}
-	for i := range v { // four decimals: FalkorDB reads them as text, which takes most of its loading
+	for i := range v { // four decimals, which keeps them short where they travel as text
 		v[i] = float32(math.Round(float64(v[i])/math.Sqrt(length)*1e4) / 1e4)
 	}
 	return v
@@ -64,22 +62,11 @@ func (s *vectorSet) exact(q []float32) []int {
 		}
 	}
 	slices.SortFunc(hits, func(a, b hit) int { return cmp.Compare(b.dot, a.dot) })
-	best := make([]int, nearest)
+	best := make([]int, min(nearest, len(hits)))
 	for i := range best {
 		best[i] = hits[i].at
 	}
 	return best
-}
-
-// recall returns the share of the exact answer that was found.
-func recall(want, got []int) float64 {
-	found := 0
-	for _, id := range got {
-		if slices.Contains(want, id) {
-			found++
-		}
-	}
-	return float64(found) / float64(len(want))
 }
 
 // newTexts makes texts of 20 to 60 words, as frequent as in a language, and queries of two of them.

@@ -1,0 +1,147 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/workload"
+)
+
+// Options say what is measured.
+type Options struct {
+	Workloads []string
+	Size      workload.Size
+	// Bolt has the host:port of nodes. Without any, only HTTP is measured.
+	Bolt []string
+	// Span is the duration of each of the Runs.
+	Span time.Duration
+	Runs int
+	// Clients is 0 for each workload's usual number.
+	Clients int
+	// Local makes reads over HTTP local ones.
+	Local bool
+	// Note reports progress.
+	Note func(format string, args ...any)
+}
+
+// Result is one workload over one protocol. Rates are operations a second, times are those of requests.
+type Result struct {
+	Workload   string  `json:"workload"`
+	Protocol   string  `json:"protocol"`
+	Clients    int     `json:"clients"`
+	PerSecond  float64 `json:"per_second"`
+	SlowestRun float64 `json:"slowest_run"`
+	FastestRun float64 `json:"fastest_run"`
+	P50Ms      float64 `json:"p50_ms"`
+	P99Ms      float64 `json:"p99_ms"`
+	MaxMs      float64 `json:"max_ms"`
+}
+
+// door is a protocol and the nodes that are asked over it.
+type door struct {
+	protocol  string
+	dial      func(load.Endpoint) (load.Conn, error)
+	endpoints []load.Endpoint
+}
+
+// Run measures the workloads. With an error it returns the results so far.
+func Run(ctx context.Context, cluster *client.Client, o Options) (results []Result, err error) {
+	endpoints, err := cluster.Endpoints()
+	if err != nil {
+		return nil, err
+	}
+	d := &database{cluster: cluster, note: o.Note}
+	defer func() { err = errors.Join(err, d.drop(ctx)) }()
+	for _, name := range o.Workloads {
+		w, err := workload.New(name, o.Size)
+		if err != nil {
+			return results, err
+		}
+		for _, door := range o.doors(endpoints) {
+			result, err := o.measure(ctx, d, w, door)
+			if err != nil {
+				return results, fmt.Errorf("%s over %s: %w", name, door.protocol, problemOf(err))
+			}
+			o.Note("%s over %s: %.0f a second", name, door.protocol, result.PerSecond)
+			results = append(results, result)
+		}
+	}
+	return results, nil
+}
+
+func (o Options) doors(endpoints []load.Endpoint) []door {
+	http, bolt := door{"http", load.Endpoint.DialHTTP, endpoints}, door{"bolt", load.Endpoint.DialBolt, nil}
+	if len(o.Bolt) == 0 {
+		return []door{http}
+	}
+	for _, address := range o.Bolt {
+		bolt.endpoints = append(bolt.endpoints, load.Endpoint{Address: address, TLS: endpoints[0].TLS, Key: endpoints[0].Key})
+	}
+	return []door{http, bolt}
+}
+
+func (o Options) measure(ctx context.Context, d *database, w *workload.Workload, door door) (Result, error) {
+	r := Result{Workload: w.Name, Protocol: door.protocol, Clients: cmp.Or(o.Clients, w.Clients)}
+	if err := d.prepare(ctx, w); err != nil {
+		return r, err
+	}
+	crowd, err := w.Connect(r.Clients, func(i int) (load.Conn, error) {
+		e := door.endpoints[i%len(door.endpoints)]
+		e.Database, e.Local = d.name, o.Local && !w.Writes()
+		return door.dial(e)
+	})
+	if err != nil {
+		return r, err
+	}
+	defer crowd.Close()
+	if _, err := crowd.Verify(ctx); err != nil {
+		return r, err
+	}
+	if err := crowd.WarmUp(ctx, o.Span); err != nil {
+		return r, err
+	}
+	var rates []float64
+	var latencies load.Histogram
+	for range o.Runs {
+		run, err := crowd.Run(ctx, o.Span)
+		if err != nil {
+			return r, err
+		}
+		rates = append(rates, math.Round(run.PerSecond()*float64(w.Each)*10)/10)
+		latencies.Merge(&run.Latencies)
+	}
+	slices.Sort(rates)
+	r.SlowestRun, r.PerSecond, r.FastestRun = rates[0], rates[(len(rates)-1)/2], rates[len(rates)-1]
+	r.P50Ms, r.P99Ms, r.MaxMs = ms(latencies.Quantile(0.5)), ms(latencies.Quantile(0.99)), ms(latencies.Max())
+	return r, nil
+}
+
+func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
+
+// problemOf makes a refusal under load an error like those of other commands, which has an exit code.
+func problemOf(err error) error {
+	var refused *load.Refusal
+	if !errors.As(err, &refused) {
+		return err
+	}
+	p := &client.Problem{Code: refusal.Code(refused.Code), Detail: refused.Detail}
+	switch {
+	case strings.HasSuffix(refused.Code, ".RateLimitExceeded"):
+		p.Code = refusal.RateLimitExceeded
+	case strings.HasPrefix(refused.Code, "Neo."):
+		return err
+	}
+	if p.Exit() == refusal.ExitQuota {
+		p.Hint = "the tenant's limits end before the cluster's: use a tenant on the plan unlimited"
+	}
+	return p
+}

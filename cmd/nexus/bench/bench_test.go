@@ -1,0 +1,114 @@
+package bench
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/pem"
+	"errors"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/bolt"
+	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// serve starts a node with both doors behind TLS, and returns a tenant's client and options for the shortest run.
+func serve(t *testing.T) (*client.Client, Options) {
+	c, logger := apitest.StartWith(t, 1, apitest.Options{Bolt: true}), slog.New(slog.DiscardHandler)
+	n := c.Nodes[0]
+	door, err := rest.New(rest.Config{Service: n.Service, Listen: "127.0.0.1:0", Logger: logger})
+	must(t, err)
+	web := httptest.NewTLSServer(door.Handler())
+	drivers := bolt.New(bolt.Config{Service: n.Service, Listener: n.Bolt, MaxMessageBytes: 1 << 20, Logger: logger, TLS: &tls.Config{Certificates: web.TLS.Certificates}})
+	served := make(chan error, 1)
+	go func() { served <- drivers.Serve() }()
+	t.Cleanup(func() {
+		web.Close()
+		must(t, errors.Join(drivers.Shutdown(context.Background()), <-served))
+	})
+	authority := filepath.Join(t.TempDir(), "ca.pem")
+	must(t, os.WriteFile(authority, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: web.Certificate().Raw}), 0o600))
+	_, key := c.Tenant(t, "acme")
+	cluster, err := client.New(client.Options{Addresses: []string{web.URL}, Key: tenancy.NewSecret(key), CAFile: authority})
+	must(t, err)
+	return cluster, Options{Workloads: workload.Names(), Size: workload.Size{People: 100, Documents: 100, Dimensions: 8},
+		Bolt: []string{n.Bolt.Addr().String()}, Span: time.Nanosecond, Runs: 1, Clients: 1, Local: true, Note: t.Logf}
+}
+
+func TestRun_LeavesTheTenantAsItWas(t *testing.T) {
+	t.Parallel()
+	cluster, o := serve(t)
+	_, err := cluster.Do(t.Context(), http.MethodPost, "/cypher", map[string]string{"query": "CREATE (:Person {id: 1000000000}), (:Item)"})
+	must(t, err)
+	databases := func() string {
+		list, err := cluster.Do(t.Context(), http.MethodGet, "/databases", nil)
+		must(t, err)
+		return string(list)
+	}
+	before := databases()
+	if results, err := Run(t.Context(), cluster, o); err != nil || len(results) != 2*len(o.Workloads) {
+		t.Errorf("got %d results and %v, want each workload over both protocols", len(results), err)
+	}
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	o.Note = func(string, ...any) { interrupt() }
+	if _, err := Run(ctx, cluster, o); !errors.Is(err, context.Canceled) {
+		t.Errorf("an interrupted run returned %v", err)
+	}
+	if after := databases(); after != before {
+		t.Errorf("the databases are %s, want %s", after, before)
+	}
+}
+
+// misled sends other statements than it is given.
+type misled struct {
+	load.Conn
+	from, to string
+}
+
+func (m misled) Prepare(s load.Statement) (load.Request, error) {
+	s.Text = strings.ReplaceAll(s.Text, m.from, m.to)
+	return m.Conn.Prepare(s)
+}
+
+func TestMeasure_RefusesWrongAnswers(t *testing.T) {
+	t.Parallel()
+	cluster, o := serve(t)
+	endpoints, err := cluster.Endpoints()
+	must(t, err)
+	d := &database{cluster: cluster, note: t.Logf}
+	for _, c := range []struct{ workload, from, to string }{
+		{"hop3", "DISTINCT", ""},
+		{"group", "avg", "max"},
+		{"create", "CREATE (:Item", "CREATE (:Lost"},
+		{"vectors", "node.n", "node.n + 1"},
+	} {
+		w, err := workload.New(c.workload, o.Size)
+		must(t, err)
+		_, err = o.measure(t.Context(), d, w, door{"http", func(e load.Endpoint) (load.Conn, error) {
+			conn, err := e.DialHTTP()
+			return misled{conn, c.from, c.to}, err
+		}, endpoints})
+		if !errors.Is(err, workload.ErrWrong) {
+			t.Errorf("%s with %q for %q: got %v, want a wrong answer", c.workload, c.to, c.from, err)
+		}
+	}
+}

@@ -1,0 +1,11 @@
+// Package bench measures a running cluster, for `nexus bench`.
+//
+// A walk:
+//
+//	database    made under a random name and filled for a workload; deleted after writes, and whenever the run ends
+//	Run         for each workload and protocol: connects, verifies answers, warms up, measures
+//
+// Invariant: it writes to and deletes no database that it has not created.
+//
+// It must never need more than a tenant's key.
+package bench

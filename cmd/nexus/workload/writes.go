@@ -1,0 +1,45 @@
+package workload
+
+import (
+	"fmt"
+	"math/rand/v2"
+
+	"github.com/hivellm/nexus/cmd/nexus/load"
+)
+
+// rowsOfUnwind is how many nodes one request creates.
+const rowsOfUnwind = 1_000
+
+// writes returns a workload of statements that each create so many items.
+func writes(each int, statements []load.Statement) *Workload {
+	return &Workload{Each: each, statements: statements, count: load.Statement{Name: "count", Text: "MATCH (i:Item) RETURN count(i)"}}
+}
+
+func create(Size) *Workload {
+	return writes(1, numbered("CREATE (:Item {id: $id, name: 'a single one'})"))
+}
+
+func unwindRows(Size) *Workload {
+	return writes(rowsOfUnwind, batches("unwind", "CREATE (:Item {id: row.id, name: row.name})", rowsOfUnwind, rowsOfUnwind, func(i int) Row {
+		return Row{"id": i, "name": fmt.Sprint("row ", i)}
+	}))
+}
+
+func unwindRange(Size) *Workload {
+	return writes(rowsOfUnwind, numbered("UNWIND range(1, 1000) AS i CREATE (:Item {id: $id + i})"))
+}
+
+// turned is the embedding $v, turned by another place for each request.
+const turned = "$v[$id % 768..] + $v[..$id % 768]"
+
+// embedded returns creates with an embedding of 768 numbers in a vector index.
+func embedded(expression string) *Workload {
+	random, embedding := rand.New(rand.NewPCG(7, 68)), make([]float32, 768)
+	for i := range embedding {
+		embedding[i] = float32(random.NormFloat64())
+	}
+	w := writes(1, numbered("CREATE (:Item {id: $id, v: "+expression+"})"))
+	w.statements[0].Parameters["v"] = embedding
+	w.Data = Data{Name: "embeddings", Fill: []load.Statement{{Name: "index-items", Text: "CREATE VECTOR INDEX items FOR (i:Item) ON i.v"}}}
+	return w
+}

@@ -1,0 +1,115 @@
+package peer
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/user"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/scripts/cluster"
+)
+
+// inSQL has the statements by their names. $1 is the parameter $id, or else each is an array of a column of $rows.
+// Items have no index, as they have none in Nexus.
+var inSQL = map[string]struct {
+	text    string
+	columns []string
+}{
+	"tables": {text: `CREATE SCHEMA bench
+		CREATE TABLE person (id bigint NOT NULL, name text, age int, city text)
+		CREATE TABLE knows (source bigint, target bigint, PRIMARY KEY (source, target))
+		CREATE TABLE item (id bigint, name text)`},
+	"index-people": {text: "CREATE UNIQUE INDEX ON person (id)"},
+	"fill-people":  {"INSERT INTO person SELECT * FROM unnest($1::bigint[], $2::text[], $3::int[], $4::text[])", []string{"id", "name", "age", "city"}},
+	"fill-knows":   {"INSERT INTO knows SELECT * FROM unnest($1::bigint[], $2::bigint[])", []string{"source", "target"}},
+	"vacuum":       {text: "VACUUM ANALYZE person, knows"},
+	"point":        {text: "SELECT name FROM person WHERE id = $1"},
+	"hop1":         {text: "SELECT q.name FROM knows a JOIN person q ON q.id = a.target WHERE a.source = $1"},
+	"hop2":         {text: "SELECT count(DISTINCT b.target) FROM knows a JOIN knows b ON b.source = a.target WHERE a.source = $1"},
+	"hop3": {text: `SELECT count(DISTINCT c.target) FROM knows a JOIN knows b ON b.source = a.target JOIN knows c ON c.source = b.target
+		WHERE a.source = $1`},
+	"create": {text: "INSERT INTO item VALUES ($1, 'a single one')"},
+	"unwind": {"INSERT INTO item SELECT unnest($1::bigint[]), unnest($2::text[])", []string{"id", "name"}},
+	"range":  {text: "INSERT INTO item (id) SELECT $1::bigint + generate_series(1, 1000)"},
+	"count":  {text: "SELECT count(*) FROM item"},
+}
+
+// StartPostgres starts one server of the programs in a folder. Its settings are the defaults, by which commits are synced,
+// but that it knows its data to be in memory and plans a prepared statement once.
+func StartPostgres(ctx context.Context, programs string) (*Server, error) {
+	return start(ctx, 1, func(ctx context.Context, s *Server, addresses []string) (err error) {
+		program, data, password := filepath.Join(programs, "postgres"), filepath.Join(s.dir, "data"), rand.Text()
+		if s.Version, err = versionOf(ctx, program); err != nil {
+			return err
+		}
+		passwordFile := filepath.Join(s.dir, "password") // only the folder's owner gets at it
+		if err := os.WriteFile(passwordFile, []byte(password), 0o644); err != nil {
+			return err
+		}
+		host, port, _ := strings.Cut(addresses[0], ":")
+		create := cluster.Child(filepath.Join(programs, "initdb"), "-D", data, "-U", "bench", "-A", "password", "--pwfile", passwordFile, "--no-locale")
+		serve := cluster.Child(program, "-D", data, "-h", host, "-p", port, "-k", "",
+			"-c", "shared_buffers=512MB", "-c", "random_page_cost=1.1", "-c", "plan_cache_mode=force_generic_plan")
+		if err := unprivileged(s.dir, create, serve); err != nil {
+			return err
+		}
+		if out, err := create.CombinedOutput(); err != nil {
+			return fmt.Errorf("initdb: %w: %s", err, out)
+		}
+		if err := s.launch(serve); err != nil {
+			return err
+		}
+		s.stop = syscall.SIGQUIT // which ends its children too
+		s.Dial = func(int) (load.Conn, error) { return dialPostgres(addresses[0], password) }
+		s.settle = func(ctx context.Context, conn load.Conn) error {
+			return workload.Send(ctx, conn, []load.Statement{{Name: "vacuum"}})
+		}
+		_, err = s.await(ctx, 0, load.Statement{Name: "tables"})
+		return err
+	})
+}
+
+// unprivileged gives a folder and commands to the user nobody if this is root, as whom PostgreSQL does not run.
+func unprivileged(dir string, commands ...*exec.Cmd) error {
+	if os.Geteuid() != 0 {
+		return nil
+	}
+	nobody, err := user.Lookup("nobody")
+	if err != nil {
+		return err
+	}
+	uid, badUser := strconv.Atoi(nobody.Uid)
+	gid, badGroup := strconv.Atoi(nobody.Gid)
+	if err := errors.Join(badUser, badGroup); err != nil {
+		return err
+	}
+	for _, command := range commands {
+		command.SysProcAttr.Credential = &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}
+	}
+	return os.Chown(dir, uid, gid)
+}
+
+// sqlOf returns a statement in SQL, and its parameters as text.
+func sqlOf(s load.Statement) (text string, parameters []string, err error) {
+	sql, known := inSQL[s.Name]
+	if !known {
+		return "", nil, errUnknown(s)
+	}
+	if id, numbered := s.Parameters["id"]; numbered {
+		return sql.text, []string{literal(id)}, nil
+	}
+	rows, _ := s.Parameters["rows"].([]workload.Row)
+	for _, column := range sql.columns {
+		parameters = append(parameters, "{"+join(rows, func(row workload.Row) string { return literal(row[column]) })+"}")
+	}
+	return sql.text, parameters, nil
+}
