@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // BenchmarkApply measures a replica's apply of writes: 1 operation an entry, and 1 000. R16 allows 10 µs an operation.
@@ -30,11 +31,12 @@ func benchmarkApply(b *testing.B, count int, cold bool) {
 	if err != nil {
 		b.Fatal(err)
 	}
+	properties := value.NewMap([]string{"id", "name"}, []value.Value{value.Int(4711), value.String("somebody")})
 	var entries []*hraft.Log
 	for range b.N {
 		write, next := r.writeOn(base, id, 0, func(d *graph.Draft) {
 			for range count {
-				if _, err := d.CreateNode([]string{"Person"}, nil); err != nil {
+				if _, err := d.CreateNode([]string{"Person"}, properties); err != nil {
 					b.Fatal(err)
 				}
 			}

@@ -43,6 +43,8 @@ type database struct {
 	guard atomic.Pointer[guard]
 	// unbuildable is set once an index of it cannot be built on this node.
 	unbuildable atomic.Pointer[IndexError]
+	// columnBytes is the part of accounted that is for its columns. Stored under the machine's apply lock, loaded by anybody.
+	columnBytes atomic.Uint64
 
 	// All below are guarded by the machine's apply lock.
 

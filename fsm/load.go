@@ -67,7 +67,7 @@ func (m *Machine) load(at place) (Pinned, error) {
 	if v := d.published.Load(); v.graph != nil {
 		m.residency.pin(t.home)
 		m.apply.Unlock()
-		return Pinned{v.graph, v.index, m, t.home}, nil
+		return Pinned{v.graph, v.index, m, d}, nil
 	}
 	l, first := d.loading, false
 	if l == nil {
@@ -89,7 +89,7 @@ func (m *Machine) load(at place) (Pinned, error) {
 		m.unpin(t.home)
 		return Pinned{}, l.err
 	}
-	return Pinned{l.version.graph, l.version.index, m, t.home}, nil
+	return Pinned{l.version.graph, l.version.index, m, d}, nil
 }
 
 // findToLoad finds a database in the open store. It needs apply.

@@ -16,16 +16,17 @@ type Pinned struct {
 	// least that index is true of what is read in it.
 	Index uint64
 
-	machine *Machine
-	home    *residence
+	machine  *Machine
+	database *database
 }
 
 // Release lets the tenant be evicted again. The graph may be used on: it is whole for as long as somebody holds it, but
 // nobody accounts for it any more. A second call does nothing; calls must not be concurrent.
 func (p *Pinned) Release() {
-	if p.home != nil {
-		p.machine.unpin(p.home)
-		p.home = nil
+	if p.database != nil {
+		p.machine.countColumns(p.database)
+		p.machine.unpin(p.database.home)
+		p.database = nil
 	}
 }
 
@@ -71,7 +72,7 @@ func (m *Machine) pinResident(at place) (Pinned, bool) {
 		m.unpin(t.home)
 		return Pinned{}, false
 	}
-	return Pinned{v.graph, v.index, m, t.home}, true
+	return Pinned{v.graph, v.index, m, d}, true
 }
 
 // Budget returns memory.budget in bytes, 0 for none.

@@ -62,11 +62,17 @@ func (r *residency) wake() {
 	}
 }
 
-// account sets the memory that a database takes. The caller holds apply.
+// account sets the memory that a database takes, to which it adds that of its columns. The caller holds apply.
 func (r *residency) account(d *database, bytes uint64) {
 	if d.dropped {
 		bytes = 0
 	}
+	columns := uint64(0)
+	if bytes > 0 {
+		columns = d.published.Load().columnBytes()
+	}
+	d.columnBytes.Store(columns)
+	bytes += columns
 	before, had := d.accounted, d.home.bytes
 	d.accounted = bytes
 	d.home.bytes += bytes - before
@@ -116,6 +122,9 @@ func (m *Machine) makeRoom(more uint64) bool {
 		number, home := m.residency.oldest()
 		if home == nil {
 			return false
+		}
+		if m.dropColumns(number) && m.residency.fits(more) {
+			return true
 		}
 		m.evict(number, home)
 	}

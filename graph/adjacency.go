@@ -169,19 +169,21 @@ func (a *adjacency) degree(d Direction, t Type, all bool) uint64 {
 	}
 	from, to := a.span(d)
 	if !all {
-		from, to = a.typeSpan(from, to, t)
+		return uint64(len(ofType(a.small[from:to], t)))
 	}
 	return uint64(to - from)
 }
 
-// typeSpan narrows a span to one type.
-func (a *adjacency) typeSpan(from, to int, t Type) (int, int) {
-	low, _ := slices.BinarySearchFunc(a.small[from:to], edgeKey(t, 0), compareEdge)
-	high := to - from
-	if t < MaxNames-1 {
-		high, _ = slices.BinarySearchFunc(a.small[from:to], edgeKey(t+1, 0), compareEdge)
+// ofType narrows the few edges of one direction to one type.
+func ofType(edges []edge, t Type) []edge {
+	from, to := 0, len(edges)
+	for from < to && keyType(edges[from].key) < t {
+		from++
 	}
-	return from + low, from + high
+	for from < to && keyType(edges[to-1].key) > t {
+		to--
+	}
+	return edges[from:to]
 }
 
 // loopDegree counts the relationships from the node to itself, of all types or one.
@@ -193,9 +195,8 @@ func (a *adjacency) loopDegree(self NodeID, t Type, all bool) uint64 {
 		n, _ := a.large.loops.Get(uint64(t))
 		return n
 	}
-	from, to := a.typeSpan(0, a.out, t)
 	loops := uint64(0)
-	for _, e := range a.small[from:to] {
+	for _, e := range ofType(a.small[:a.out], t) {
 		if e.other == self {
 			loops++
 		}

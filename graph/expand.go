@@ -69,6 +69,9 @@ func (e *Expansion) Next() bool {
 }
 
 func (e *Expansion) walkNext() (uint64, NodeID, bool) {
+	if e.a.large == nil {
+		return 0, 0, false
+	}
 	key, other, ok := e.walk.Next()
 	if !ok || key >= e.until {
 		e.walk.End()
@@ -109,10 +112,9 @@ func (e *Expansion) nextSpan() bool {
 func (e *Expansion) open(t, end Type, all bool) {
 	if e.a.large == nil {
 		from, to := e.a.span(e.d)
-		if !all {
-			from, to = e.a.typeSpan(from, to, t)
+		if e.small = e.a.small[from:to]; !all {
+			e.small = ofType(e.small, t)
 		}
-		e.small = e.a.small[from:to]
 		return
 	}
 	e.until = uint64(end) << 48

@@ -18,10 +18,11 @@ type Graph struct {
 	keyUses       table[uint64]
 	setBytes      uint64 // memory of the sets in labelSets and typeSets
 	schema        schema
+	columns       *columns // shared by all versions of the database
 }
 
 // Empty returns the version of a new database.
-func Empty() *Graph { return &Graph{token: 1} }
+func Empty() *Graph { return &Graph{token: 1, columns: &columns{}} }
 
 // Meta returns the figures of the version.
 func (g *Graph) Meta() Meta {
@@ -221,6 +222,17 @@ func (g *Graph) TypeCount(t Type) uint64 {
 		g.reads.count(g, typeNames, uint32(t))
 	}
 	return setCount(&g.typeSets, uint64(t))
+}
+
+// TypesCount returns the number of relationships of some different types, or of all if types is nil.
+func (g *Graph) TypesCount(types []Type) (n uint64) {
+	if types == nil {
+		return g.Meta().Relationships
+	}
+	for _, t := range types {
+		n += g.TypeCount(t)
+	}
+	return n
 }
 
 func setCount(sets *table[idSet], id uint64) uint64 {

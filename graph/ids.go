@@ -65,6 +65,17 @@ const (
 	Both
 )
 
+// Opposite returns the direction as seen from the other end.
+func (d Direction) Opposite() Direction {
+	switch d {
+	case Outgoing:
+		return Incoming
+	case Incoming:
+		return Outgoing
+	}
+	return d
+}
+
 // Relationship is a relationship without its properties.
 type Relationship struct {
 	Type       Type

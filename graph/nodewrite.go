@@ -157,6 +157,7 @@ func (m *mutation) writeNode(id NodeID, old, record []byte) error {
 
 func (g *Graph) putNode(id NodeID, record []byte) {
 	p, slot := ownNodePage(&g.nodes, id, g.token), uint64(id&pageMask)
+	g.nodes.branch(uint64(id) >> segmentBits).edition = g.columns.editions.Add(1)
 	g.nodes.bytes -= p.records.memory()
 	if record == nil {
 		p.live &^= 1 << slot

@@ -122,7 +122,7 @@ func (a *adjacency) edges(d Direction, t Type, all bool) []edge {
 	if a.large == nil {
 		from, to := a.span(d)
 		if !all {
-			from, to = a.typeSpan(from, to, t)
+			return ofType(a.small[from:to], t)
 		}
 		return a.small[from:to]
 	}

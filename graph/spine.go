@@ -17,8 +17,9 @@ const (
 )
 
 type branch[P any] struct {
-	token uint64
-	pages [fan]*P
+	token   uint64
+	edition uint64 // of the records, in a spine of nodes. Unlike a token it differs between two drafts on one base
+	pages   [fan]*P
 }
 
 type middle[P any] struct {
@@ -49,6 +50,9 @@ func (s *spine[P]) page(i uint64) *P {
 	}
 	return b.pages[i&(fan-1)]
 }
+
+// branch returns branch i, which must exist.
+func (s *spine[P]) branch(i uint64) *branch[P] { return s.top[i>>fanBits].branches[i&(fan-1)] }
 
 // slot returns the place of page i, and makes the path to it writable for token. The page itself may be nil or belong
 // to another token.
@@ -95,6 +99,9 @@ func (s *spine[P]) ownTop(size int, token uint64) {
 
 // next returns the first page whose number is at least i, or nil.
 func (s *spine[P]) next(i uint64) (uint64, *P) {
+	if p := s.page(i); p != nil {
+		return i, p
+	}
 	for t := i >> (2 * fanBits); t < uint64(len(s.top)); t++ {
 		if m := s.top[t]; m != nil {
 			if at, p := m.next(t<<(2*fanBits), i); p != nil {

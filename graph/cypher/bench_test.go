@@ -112,6 +112,14 @@ func BenchmarkRead(b *testing.B) {
 		{"average10k", `MATCH (p:Person) RETURN p.city, avg(p.age)`},
 		{"group10k", `MATCH (p:Person) RETURN p.city AS city, count(*) AS n`},
 		{"filter10k", `MATCH (p:Person) WHERE p.age > 88 RETURN count(*) AS n`},
+		{"totals10k", `MATCH (p:Person) RETURN sum(p.age), min(p.age), max(p.id)`},
+		{"twokeys10k", `MATCH (p:Person) WHERE p.city ENDS WITH '1' RETURN p.city, p.age / 10, count(*) AS n ORDER BY n`},
+		{"unique10k", `MATCH (p:Person) RETURN p.name, count(*)`},
+		{"paths1", `MATCH (a:Person)-[:KNOWS]->(b:Person) RETURN count(*)`},
+		{"paths2", `MATCH (a:Person)-[:KNOWS]->(b)-[:KNOWS]->(c) RETURN count(*)`},
+		{"paths3", `MATCH (a:Person)-[:KNOWS]->(b)-[:KNOWS]->(c)-[:KNOWS]->(d) RETURN count(d)`},
+		{"hop3count", `MATCH (:Person {id: $id})-[:KNOWS]->()-[:KNOWS]->()-[:KNOWS]->(f) RETURN count(f)`},
+		{"hop3distinct", `MATCH (:Person {id: $id})-[:KNOWS]->()-[:KNOWS]->()-[:KNOWS]->(f) RETURN count(DISTINCT f)`},
 		{"top10of10k", `MATCH (p:Person) RETURN p.name AS name ORDER BY p.age DESC, name LIMIT 10`},
 		{"count", `MATCH (p:Person) RETURN count(p) AS n`},
 		{"shortest", `MATCH (a:Person {id: 1}), (b:Person {id: 5000}) MATCH p = shortestPath((a)-[:KNOWS*]-(b)) RETURN length(p) AS n`},
@@ -130,6 +138,34 @@ func BenchmarkRead(b *testing.B) {
 			if sink.rows == 0 {
 				b.Fatal("no rows")
 			}
+		})
+	}
+}
+
+// BenchmarkScan runs scans under harder conditions: the graph has other labels and types, and a write precedes each scan.
+func BenchmarkScan(b *testing.B) {
+	g := write(b, people(b, 10_000), nil, `CREATE (:Tag)-[:NEAR]->(:Tag)`)
+	set := mustPrepare(b, `MATCH (p:Person {id: $id}) SET p.age = p.age + 1`)
+	for _, c := range []struct{ name, text string }{
+		{"average10k", `MATCH (p:Person) RETURN p.city, avg(p.age)`},
+		{"paths2", `MATCH (a:Person)-[:KNOWS]->(b)-[:KNOWS]->(c) RETURN count(*)`},
+		{"paths2labelled", `MATCH (a:Person)-[:KNOWS]->(b:Person)-[:KNOWS]->(c:Person) RETURN count(*)`},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			q := mustPrepare(b, c.text)
+			measured(b, func() {
+				for i := int64(0); b.Loop(); i++ {
+					options := cypher.Options{Parameters: named(map[string]value.Value{"id": value.Int(i * 7919 % 10_000)})}
+					d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
+					if _, err := cypher.Write(context.Background(), set, d, options, &discard{}); err != nil {
+						b.Fatal(err)
+					}
+					g = d.Graph()
+					if _, err := cypher.Read(context.Background(), q, g, options, &discard{}); err != nil {
+						b.Fatal(err)
+					}
+				}
+			})
 		})
 	}
 }

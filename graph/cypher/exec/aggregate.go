@@ -32,7 +32,7 @@ type aggregate struct {
 	next   operator
 	pipe   *pipe
 	shared *grouping
-	groups *rowSet
+	groups rowSet
 	states []fn.Accumulator // len(calls) for each group
 	args   [2]value.Value
 	held   int64
@@ -47,7 +47,8 @@ func (c *compiler) aggregate(o *plan.Aggregate) stage {
 		g.calls = append(g.calls, call{a.Function, a.Distinct, a.Function.Fixed && !a.Distinct, c.exprs(a.Args), a.Slot, a.Call})
 	}
 	return func(next operator, p *pipe) operator {
-		return &aggregate{next: next, pipe: p, shared: g, groups: newRowSet(len(g.keySlots))}
+		p.aggregate = &aggregate{next: next, pipe: p, shared: g, groups: rowSet{width: len(g.keySlots)}}
+		return p.aggregate
 	}
 }
 
@@ -55,23 +56,50 @@ func (o *aggregate) push(r *run) error {
 	if err := r.step(); err != nil {
 		return err
 	}
-	if err := compute(r, o.shared.keys); err != nil {
+	at, err := o.groupOf(r)
+	if err != nil {
 		return err
 	}
-	at, hash := o.groups.find(r, o.shared.keySlots)
-	if at < 0 {
-		var err error
-		if at, err = o.group(r, hash); err != nil {
-			return err
-		}
-	}
-	base := int(at) * len(o.shared.calls)
 	for i := range o.shared.calls {
-		if err := o.add(r, &o.shared.calls[i], o.states[base+i]); err != nil {
+		if err := o.add(r, &o.shared.calls[i], o.state(at, i)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// count is push for n rows with the keys of the current one, if all calls count rows.
+func (o *aggregate) count(r *run, n int64) error {
+	if n == 0 {
+		return nil
+	}
+	at, err := o.groupOf(r)
+	if err != nil {
+		return err
+	}
+	for i := range o.shared.calls {
+		fn.CountRows(o.state(at, i), n)
+	}
+	return r.step()
+}
+
+// groupOf returns the group of the current row, which it adds if necessary.
+func (o *aggregate) groupOf(r *run) (int32, error) {
+	if len(o.shared.keys) == 0 && o.groups.count() > 0 {
+		return 0, nil
+	}
+	if err := compute(r, o.shared.keys); err != nil {
+		return 0, err
+	}
+	at, hash := o.groups.find(r, o.shared.keySlots)
+	if at < 0 {
+		return o.group(r, hash)
+	}
+	return at, nil
+}
+
+func (o *aggregate) state(group int32, call int) fn.Accumulator {
+	return o.states[int(group)*len(o.shared.calls)+call]
 }
 
 // group adds a group.
@@ -124,14 +152,13 @@ func (o *aggregate) finish(r *run) error {
 			return err
 		}
 	}
-	calls := len(o.shared.calls)
 	for at := range o.groups.count() {
 		for i, slot := range o.shared.keySlots {
 			r.row[slot] = o.groups.at(at, i)
 		}
 		for i := range o.shared.calls {
 			c := &o.shared.calls[i]
-			state := o.states[at*calls+i]
+			state := o.state(int32(at), i)
 			if slow, ok := state.(fn.Settling); ok {
 				if err := slow.Settle(r.step); err != nil {
 					return err
@@ -155,6 +182,6 @@ func (o *aggregate) finish(r *run) error {
 	}
 	o.groups.release(r)
 	r.release(o.held)
-	o.groups, o.states, o.held = newRowSet(len(o.shared.keySlots)), nil, 0
+	o.groups, o.states, o.held = rowSet{width: len(o.shared.keySlots)}, nil, 0
 	return o.next.finish(r)
 }

@@ -145,6 +145,12 @@ func (c *compiler) clauseStage(op plan.Op) stage {
 		return c.project(o)
 	case *plan.Aggregate:
 		return c.aggregate(o)
+	case *plan.ReadColumns:
+		return c.readColumns(o)
+	case *plan.CountPaths:
+		return c.countPaths(o)
+	case *plan.CountDegree:
+		return c.countDegree(o)
 	case *plan.Distinct:
 		return c.distinct(o)
 	case *plan.Sort:

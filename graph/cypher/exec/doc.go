@@ -4,7 +4,8 @@
 // expressions become closures (expr.go and the files for each kind) over the slots of one row. run.go is one execution:
 // the row, the version of the graph that the current clause reads, names resolved to ids, the budget. pipe.go connects
 // stages to a push-based pipeline; buffer.go holds rows back where a clause must process all of them first.
-// transactions.go runs CALL { } IN TRANSACTIONS, whose batches the caller commits.
+// transactions.go runs CALL { } IN TRANSACTIONS, whose batches the caller commits. columns.go and pathcount.go are the
+// shortcuts that feed an aggregation without rows.
 //
 // Invariants: a program is immutable and shared, while all state is in the run and its operators; every symbol has its
 // own slot, so a row is only copied to keep it; a writing clause passes no row on before it has processed the last one,

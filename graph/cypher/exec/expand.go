@@ -111,7 +111,7 @@ func (o *expand) between(r *run, from graph.NodeID, types []graph.Type) error {
 		return nil
 	}
 	other, direction, g := to.NodeID(), o.direction, r.graph()
-	if back := opposite(direction); g.Degree(other, back, types) < g.Degree(from, direction, types) {
+	if back := direction.Opposite(); g.Degree(other, back, types) < g.Degree(from, direction, types) {
 		from, other, direction = other, from, back
 	}
 	r.hit()
@@ -129,16 +129,6 @@ func (o *expand) between(r *run, from graph.NodeID, types []graph.Type) error {
 		}
 	}
 	return nil
-}
-
-func opposite(d graph.Direction) graph.Direction {
-	switch d {
-	case graph.Outgoing:
-		return graph.Incoming
-	case graph.Incoming:
-		return graph.Outgoing
-	}
-	return d
 }
 
 // takeRelationship binds the nodes of a known relationship, both ways round if the pattern has no direction.

@@ -124,7 +124,7 @@ type trail struct {
 // longer looks for the shortest path that meets the conditions among those longer than beyond, one length after another.
 func (o *shortest) longer(r *run, from, to graph.NodeID, beyond int64, want []value.Value) error {
 	types, _ := o.choice.types(r, nil)
-	end := newSide(to, opposite(o.direction))
+	end := newSide(to, o.direction.Opposite())
 	defer func() { r.release(reachedBytes * int64(len(end.seen)-1)) }()
 	for len(end.layer) > 0 {
 		if err := o.grow(r, end, types, want); err != nil {

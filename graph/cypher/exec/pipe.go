@@ -7,7 +7,10 @@ type operator interface {
 }
 
 // pipe is one execution of a pipeline. It is also the error with which LIMIT ends it early.
-type pipe struct{ _ byte }
+type pipe struct {
+	// aggregate is the one that was opened last. Stages are opened from the end, so a shortcut finds the one that it feeds.
+	aggregate *aggregate
+}
 
 // Error implements error. It is never shown.
 func (p *pipe) Error() string { return "enough rows" }
@@ -55,6 +58,8 @@ func (p *pipe) absorb(err error) error {
 type through struct{ next operator }
 
 func (t *through) finish(r *run) error { return t.next.finish(r) }
+
+func (t *through) following() operator { return t.next }
 
 // tailFunc is a tail that calls a function for each row.
 type tailFunc func(r *run) error

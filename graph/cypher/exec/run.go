@@ -213,6 +213,12 @@ func (r *run) step() error {
 	return r.checkpoint()
 }
 
+// steps is step for work that is worth n more steps.
+func (r *run) steps(n int) error {
+	r.stride.left -= min(r.stride.left, uint32(n))
+	return r.step()
+}
+
 func (r *run) checkpoint() error {
 	now := time.Now()
 	r.stride.next(now)
@@ -224,6 +230,9 @@ func (r *run) hold(bytes int64) error {
 	r.memory += bytes
 	return r.checkMemory(0)
 }
+
+// tryHold is hold for memory that only saves time. It refuses more than a quarter of what the run has left.
+func (r *run) tryHold(bytes int64) bool { return r.checkMemory(4*bytes) == nil && r.hold(bytes) == nil }
 
 func (r *run) release(bytes int64) { r.memory -= bytes }
 

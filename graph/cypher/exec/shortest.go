@@ -80,7 +80,7 @@ func (o *shortest) push(r *run) error {
 		return o.judge.enough(o.emit(r, nil, nil))
 	}
 	left := newSide(from.NodeID(), o.direction)
-	right := newSide(to.NodeID(), opposite(o.direction))
+	right := newSide(to.NodeID(), o.direction.Opposite())
 	meet, err := o.search(r, left, right, want)
 	for _, at := range meet {
 		if err != nil {

@@ -47,7 +47,7 @@ func (p *planner) part(part *bind.Part) Pipeline {
 	if counted := p.count(part); counted != nil {
 		return counted
 	}
-	return p.clauses(part.Clauses, nil)
+	return p.clauses(part.Clauses, p.countPaths(part.Clauses))
 }
 
 func (p *planner) clauses(clauses []bind.Clause, ops Pipeline) Pipeline {
@@ -130,7 +130,10 @@ func (p *planner) matchClause(ops Pipeline, c *bind.Match) Pipeline {
 
 func (p *planner) project(ops Pipeline, c *bind.Project) Pipeline {
 	if c.Aggregating {
-		ops = append(p.minOrMax(ops, c), &Aggregate{c.Items, c.Aggregates})
+		ops = p.minOrMax(ops, c)
+		ops = p.readColumns(ops, c)
+		ops = p.countDegree(ops, c)
+		ops = append(ops, &Aggregate{c.Items, c.Aggregates})
 		if len(c.After) > 0 {
 			ops = append(ops, &Project{c.After})
 		}

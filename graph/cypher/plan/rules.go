@@ -38,6 +38,12 @@ const (
 	RuleIndexEdge
 	// RuleRelationshipIndex starts a pattern at the relationships in an index.
 	RuleRelationshipIndex
+	// RuleColumns aggregates a label scan from columns of properties.
+	RuleColumns
+	// RulePathCount counts the matches of a short chain in the whole graph by multiplying degrees.
+	RulePathCount
+	// RuleDegreeCount counts the last relationships of a pattern by the degree of their node.
+	RuleDegreeCount
 	endOfRules
 )
 
@@ -48,6 +54,7 @@ const AllRules = endOfRules - 1
 var RuleNames = []string{
 	"start-by-counts", "label-scan", "index-seek", "index-in", "index-range", "expand-into", "push-filters", "top-k", "count",
 	"node-by-id", "type-scan", "index-composite", "index-prefix", "index-exists", "index-order", "index-min-max", "relationship-index",
+	"columns", "path-count", "degree-count",
 }
 
 func (r Rules) has(rule Rules) bool { return r&rule != 0 }

@@ -228,6 +228,12 @@ func (o *CountStore) line() string {
 	return "CountStore nodes " + o.Label
 }
 
+func (o *ReadColumns) line() string {
+	return "ReadColumns " + name(o.Scan.Node.Symbol) + ":" + o.Scan.Label
+}
+func (o *CountPaths) line() string  { return fmt.Sprint("CountPaths of length ", len(o.Hops)) }
+func (o *CountDegree) line() string { return o.Expand.text("CountDegree") }
+
 func (o *Distinct) line() string { return "Distinct " + symbols(o.Out) }
 
 func (o *Sort) line() string {

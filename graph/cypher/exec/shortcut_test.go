@@ -1,0 +1,180 @@
+package exec_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/exec"
+	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+const shortcuts = plan.RuleColumns | plan.RulePathCount | plan.RuleDegreeCount
+
+// sameWithoutShortcuts checks that a query returns the same rows in the same order under some rules as without any
+// shortcut, or fails in both cases.
+func sameWithoutShortcuts(t require, g *graph.Graph, text string, rules ...plan.Rules) {
+	t.Helper()
+	q := prepare(t, text)
+	run := func(rules plan.Rules) ([]string, error) {
+		var sink rows
+		_, err := exec.RunWith(context.Background(), q, &exec.Plans{}, g, nil, exec.Inputs{}, &sink, rules)
+		return sink.list, err
+	}
+	want, wantErr := run(plan.AllRules &^ shortcuts)
+	for _, with := range rules {
+		if got, err := run(with); !slices.Equal(got, want) || (err == nil) != (wantErr == nil) {
+			t.Fatalf("%s\nreturns %q, %v\nwithout shortcuts %q, %v", text, got, err, want, wantErr)
+		}
+	}
+}
+
+func pick[T any](random *rand.Rand, from ...T) T { return from[random.IntN(len(from))] }
+
+// palettes are what a property may be over a stretch of nodes.
+var palettes = [][]value.Value{
+	{value.Int(0), value.Int(1), value.Int(2), value.Int(-3)},
+	{value.Int(1), value.Int(5), value.Null},
+	{value.Int(math.MaxInt64), value.Int(math.MinInt64), value.Int(1<<53 + 1), value.Int(1)},
+	{value.Float(0.1), value.Float(1), value.Float(1 << 53), value.Float(-2.7), value.Null},
+	{value.Float(math.NaN()), value.Float(math.Inf(-1)), value.Float(0), value.Float(math.Copysign(0, -1))},
+	{value.Int(1), value.Float(1), value.Float(1.5)},
+	{value.String("u"), value.String(""), value.Bool(true), value.List([]value.Value{value.Int(1)}), value.Null},
+	{value.String(strings.Repeat("u", 200)), value.Null},
+}
+
+// stretches returns a graph in which each of three segments has some nodes with the label A and its own palettes.
+func stretches(t *testing.T, random *rand.Rand) *graph.Graph {
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	for _, every := range []int{8, pick(random, 16, 100), 16} {
+		x, y := pick(random, palettes[:6]...), pick(random, palettes...)
+		for i := range graph.SegmentSize {
+			var labels []string
+			var b value.MapBuilder
+			if i%every == 0 {
+				labels = []string{"A", pick(random, "B", "C")}
+				b.Set("x", pick(random, x...))
+				b.Set("y", pick(random, y...))
+				b.Set("z", value.Int(random.Int64N(100)))
+			}
+			if _, err := d.CreateNode(labels, b.Map()); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	return d.Graph()
+}
+
+func aggregation(random *rand.Rand) string {
+	comparison := pick(random, "a.x", "a.y") + pick(random, " = ", " <> ", " < ", " <= ", " > ", " >= ") + pick(random, "0", "1", "1.0", "0.5", "9007199254740993")
+	where := pick(random, "true", comparison, comparison, "a.z > 30 AND "+comparison, "a.x = a.y", "a.y IS NULL", "a.y STARTS WITH 'u'", "a:B",
+		"a.x IN [1, 2]", "a.none IS NULL", "a.x <> 0 AND 1 / a.x > 0", "id(a) % 3 = 0", "exists { MATCH (a:B) }", "a['x'] = 1", "a{.x} = {x: 1}")
+	keys := pick(random, "", "", "a.x, ", "a.y, ", "a.x, a.y, ", "a.z, ", "toString(a.x), ", "a.none, ", "labels(a), ", "7, ")
+	call := pick(random, "count", "sum", "avg", "min", "max", "collect") + "(" + pick(random, "a.x", "a.x", "a.x", "a.y", "DISTINCT a.x", "a.z + 1") + ")"
+	return "MATCH " + pick(random, "(a:A)", "(a:A)", "(a:A)", "(a:A:B)", "(a:A {x: 1})", "(a:A {x: a.y})") + " WHERE " + where +
+		" RETURN " + keys + call + " AS v, " + pick(random, "count(*)", "count(a)", "sum(a.z)") + pick(random, "", "", " ORDER BY v LIMIT 3")
+}
+
+// TestReadColumns_AnswersAsRowsDo asks versions that share their columns: older and newer ones, and several on one base.
+func TestReadColumns_AnswersAsRowsDo(t *testing.T) {
+	for seed := range uint64(20) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		versions := []*graph.Graph{stretches(t, random)}
+		for range 6 {
+			change := pick(random, "SET a.x = 2", "SET a.x = 4", "SET a.y = a.z", "REMOVE a.x", "REMOVE a:A", "DELETE a", "CREATE (:A {x: 1})")
+			versions = append(versions, write(t, pick(random, versions...), fmt.Sprintf("MATCH (a:A) WHERE a.z %% 30 = %d %s", random.IntN(30), change)))
+			for range 10 {
+				sameWithoutShortcuts(t, pick(random, versions...), aggregation(random), plan.AllRules)
+			}
+		}
+		if versions[0].ColumnBytes() == 0 {
+			t.Fatal("no column was made, so the test proves nothing")
+		}
+	}
+}
+
+// counting returns a query that counts the matches of a chain.
+func counting(random *rand.Rand, most int) string {
+	labels := func() string { return pick(random, "", "", "", "", "", "", ":A", ":A", ":B", ":B", ":A:B", ":!A") }
+	text, hops := "MATCH (n0"+labels()+")", 1+random.IntN(most)
+	for i := 1; i <= hops; i++ {
+		inner := pick(random, "", "", ":R", ":R", ":S", ":R|S", ":S|None")
+		if hops < most && i == 1 {
+			inner += pick(random, "", "", "*2", "*0..2")
+		}
+		text += fmt.Sprintf(pick(random, "-[%s]->", "<-[%s]-", "-[%s]-")+"(n%d%s)", inner, i, labels())
+	}
+	return text + " RETURN " + pick(random, "count(*)", "count(*)", "count(n1), count(*)", "n0, count(*)", "n1.x, count(n1)")
+}
+
+func TestCountPaths_AnswersAsRowsDo(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		g, random := randomGraph(t), rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0))
+		for range 15 {
+			sameWithoutShortcuts(t, g, counting(random, 3), plan.AllRules, plan.AllRules&^plan.RulePathCount)
+		}
+	})
+}
+
+// TestCountPaths_AtAHub counts where a node keeps its relationships in trees, and nodes fill several pages.
+func TestCountPaths_AtAHub(t *testing.T) {
+	g := write(t, graph.Empty(), `CREATE (h:A)-[:R]->(h)-[:S]->(h) WITH h UNWIND range(1, 24) AS i
+		CREATE (h)-[:R]->(b:B)-[:S]->(h), (b)-[:R]->(), (:A:B)-[:R]->(h)`)
+	random := rand.New(rand.NewPCG(1, 0))
+	for range 100 {
+		sameWithoutShortcuts(t, g, counting(random, 3), plan.AllRules, plan.AllRules&^plan.RulePathCount)
+	}
+}
+
+var withShortcuts = []string{
+	"MATCH (a:A) RETURN a.x, sum(a.x)", "MATCH (:A)-->()-->() RETURN count(*)", "MATCH (a:A)-->() RETURN a.x, count(*)",
+}
+
+// impatient is a Pacer that ends a run at its third checkpoint.
+type impatient struct{ checkpoints int }
+
+func (*impatient) Over() {}
+func (p *impatient) Pace(uint64, int64) error {
+	if p.checkpoints++; p.checkpoints >= 3 {
+		return context.Canceled
+	}
+	return nil
+}
+
+func TestShortcuts_HaveCheckpoints(t *testing.T) {
+	g := write(t, graph.Empty(), "UNWIND range(1, 5000) AS i CREATE (a:A {x: 1})-[:R]->(a)")
+	for _, text := range withShortcuts {
+		sameWithoutShortcuts(t, g, text, plan.AllRules) // now the columns exist
+		_, err := exec.Run(t.Context(), prepare(t, text), &exec.Plans{}, g, nil, exec.Inputs{Pacer: &impatient{}}, &rows{})
+		if !errors.Is(err, context.Canceled) {
+			t.Errorf("%s: got %v, want the Pacer's error", text, err)
+		}
+	}
+}
+
+func TestShortcuts_LeaveReadSetsAsTheyAre(t *testing.T) {
+	g := write(t, graph.Empty(), "UNWIND range(1, 100) AS i CREATE (a:A {x: 1})-[:R]->(a)")
+	for _, text := range withShortcuts {
+		var sets []*graph.ReadSet
+		for _, rules := range []plan.Rules{plan.AllRules, plan.AllRules &^ shortcuts} {
+			d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: 2}, graph.DraftLimits{})
+			sets = append(sets, d.Track())
+			if _, err := exec.RunWith(t.Context(), prepare(t, text), &exec.Plans{}, d.View(), d, exec.Inputs{}, &rows{}, rules); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if !reflect.DeepEqual(sets[0], sets[1]) {
+			t.Errorf("%s: the read set is %+v, without shortcuts %+v", text, sets[0], sets[1])
+		}
+	}
+}

@@ -1,0 +1,191 @@
+package graph
+
+import (
+	"math"
+	"math/bits"
+	"slices"
+)
+
+// MaxCountedHops is the length of the longest chain whose paths CountPaths counts.
+const MaxCountedHops = 3
+
+// Chain is a pattern of one to MaxCountedHops hops from any node with some labels.
+type Chain struct {
+	Labels []Label
+	Hops   []Hop
+}
+
+// pathCounter counts the paths of a chain from its middle: the ways to the left times the ways to the right, less those that
+// take a relationship twice.
+type pathCounter struct {
+	graph *Graph
+	pause func() error
+	total uint64
+}
+
+// CountPaths returns the number of paths that match a chain and take no relationship twice, or math.MaxUint64 if they are
+// more. It does not enumerate them: its time is at most proportional to node ids and relationships. It calls pause regularly
+// and returns its error. The version must not be tracked.
+func (g *Graph) CountPaths(c Chain, pause func() error) (n uint64, err error) {
+	p, first := pathCounter{graph: g, pause: pause}, c.Hops[0]
+	back := Hop{first.Direction.Opposite(), first.Types, c.Labels}
+	switch len(c.Hops) {
+	case 1:
+		err = p.oneHop(c.Labels, first)
+	case 2:
+		err = p.twoHops(back, first.Labels, c.Hops[1])
+	default:
+		err = p.threeHops(back, first.Labels, c.Hops[1], c.Hops[2])
+	}
+	return p.total, err
+}
+
+// CountPathsCost returns about how many nodes CountPaths visits, and how much memory it takes at most.
+func (g *Graph) CountPathsCost(c Chain) (nodes, bytes uint64) {
+	ids := g.meta.NextNode
+	nodes, bytes = ids/pageSize, ids/2 // every page is looked at, and up to four sets are flat
+	switch len(c.Hops) {
+	case 1:
+		return nodes + g.MostWith(c.Labels), bytes
+	case 2:
+		return nodes + g.MostWith(c.Hops[0].Labels), bytes
+	}
+	return nodes + g.MostWith(c.Hops[0].Labels) + g.MostWith(c.Hops[1].Labels), bytes + 16*ids
+}
+
+// MostWith returns an upper bound for the number of nodes that have all of some labels.
+func (g *Graph) MostWith(labels []Label) uint64 {
+	most := g.Meta().Nodes
+	for _, l := range labels {
+		most = min(most, g.LabelCount(l))
+	}
+	return most
+}
+
+func (p *pathCounter) oneHop(labels []Label, h Hop) error {
+	reach := p.reach(h)
+	return p.eachNode(labels, func(a *adjacency, id NodeID) error {
+		n, err := reach.count(a, id, p.pause)
+		p.total += n
+		return err
+	})
+}
+
+func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
+	left, right, both := p.reach(back), p.reach(on), p.reach(common(back, on))
+	onlyLoops := back.Direction != Both && on.Direction == back.Direction.Opposite()
+	return p.eachNode(labels, func(a *adjacency, id NodeID) error {
+		lefts, err := left.count(a, id, p.pause)
+		if err != nil || lefts == 0 {
+			return err
+		}
+		rights, err := right.count(a, id, p.pause)
+		twice := uint64(0)
+		if err == nil && !onlyLoops {
+			twice, err = both.count(a, id, p.pause)
+		} else if a.loops > 0 {
+			twice = both.loops(a, id)
+		}
+		p.add(lefts, rights, twice)
+		return err
+	})
+}
+
+// threeHops counts for each relationship that the middle hop takes, from a node b to a node c.
+func (p *pathCounter) threeHops(back Hop, labels []Label, over, on Hop) error {
+	left, middle, right := p.reach(back), p.reach(over), p.reach(on)
+	// For each c: the ways to the right, and how many of them are also ways to the left from the current b.
+	ways := make([]struct{ right, twice uint64 }, p.graph.meta.NextNode)
+	err := p.eachNode(over.Labels, func(a *adjacency, c NodeID) (err error) {
+		ways[c].right, err = right.count(a, c, p.pause)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	var marked []NodeID
+	return p.eachNode(labels, func(a *adjacency, b NodeID) error {
+		for _, c := range marked {
+			ways[c].twice = 0
+		}
+		marked = marked[:0]
+		mark := func(x Relationship, c NodeID) {
+			if right.takes(c, x) {
+				if ways[c].twice++; ways[c].twice == 1 {
+					marked = append(marked, c)
+				}
+			}
+		}
+		lefts := uint64(0)
+		err := left.each(a, b, p.pause, func(x Relationship, other NodeID) {
+			lefts++
+			mark(x, b)
+			if other != b {
+				mark(x, other)
+			}
+		})
+		if err != nil || lefts == 0 {
+			return err
+		}
+		return middle.each(a, b, p.pause, func(x Relationship, c NodeID) {
+			inLeft, inRight := oneIf(left.takes(b, x)), oneIf(right.takes(c, x))
+			p.add(lefts-inLeft, ways[c].right-inRight, ways[c].twice-inLeft*inRight)
+		})
+	})
+}
+
+// common returns the hop that takes what two hops from one node both take. If their directions are opposite, only its loops do.
+func common(a, b Hop) Hop {
+	both := Hop{a.Direction, a.Types, slices.Concat(a.Labels, b.Labels)}
+	if a.Direction == Both {
+		both.Direction = b.Direction
+	}
+	if a.Types == nil {
+		both.Types = b.Types
+	} else if b.Types != nil {
+		both.Types = slices.DeleteFunc(slices.Clone(a.Types), func(t Type) bool { return !slices.Contains(b.Types, t) })
+	}
+	return both
+}
+
+func (p *pathCounter) reach(h Hop) Reach {
+	r := p.graph.Reach(h)
+	r.ends.flatten(p.graph.meta.NextNode)
+	return r
+}
+
+// add adds lefts × rights − twice.
+func (p *pathCounter) add(lefts, rights, twice uint64) {
+	high, low := bits.Mul64(lefts, rights)
+	total, carry := bits.Add64(p.total, low-twice, 0)
+	if p.total = total; high|carry != 0 {
+		p.total = math.MaxUint64
+	}
+}
+
+// eachNode visits the nodes that have the labels and relationships. It pauses for each page.
+func (p *pathCounter) eachNode(labels []Label, visit func(*adjacency, NodeID) error) error {
+	set, nodes := p.graph.nodesWith(labels), &p.graph.nodes
+	for number, page := nodes.next(0); page != nil; number, page = nodes.next(number + 1) {
+		if err := p.pause(); err != nil {
+			return err
+		}
+		first := number << pageBits
+		for rest := page.live & uint32(set.word(first>>6)>>(first&63)); rest != 0; rest &= rest - 1 {
+			slot := uint64(bits.TrailingZeros32(rest))
+			if a := page.adjacency[slot]; a != nil {
+				if err := visit(a, NodeID(first+slot)); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func oneIf(holds bool) uint64 {
+	if holds {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,127 @@
+package graph
+
+import "slices"
+
+// Hop is a step of a pattern: along a relationship to a node.
+type Hop struct {
+	Direction Direction
+	// Types is nil for any type. A type may be listed only once.
+	Types []Type
+	// Labels are those that the node at the far end must have.
+	Labels []Label
+}
+
+// Reach counts the relationships that a hop can take from a node. It is valid as long as its version does not change.
+type Reach struct {
+	graph     *Graph
+	direction Direction
+	types     []Type
+	ends      nodeSet
+}
+
+// Reach resolves a hop. Nothing that it reads is recorded, so the version must not be tracked.
+func (g *Graph) Reach(h Hop) Reach {
+	g.mustBeUntracked()
+	r := Reach{g, h.Direction, h.Types, g.nodesWith(h.Labels)}
+	if g.TypesCount(h.Types) == g.meta.Relationships { // no other type needs to be told apart
+		r.types = nil
+	}
+	return r
+}
+
+// Count returns the number of relationships that the hop can take from a node. If it has to visit many, it calls pause for
+// each and returns its error.
+func (r *Reach) Count(from NodeID, pause func() error) (uint64, error) {
+	if a := r.graph.adjacencyOf(from); a != nil {
+		return r.count(a, from, pause)
+	}
+	return 0, nil
+}
+
+// Takes reports whether a relationship is among those that Count counts.
+func (r *Reach) Takes(from NodeID, id RelationshipID) bool {
+	found, ok := r.graph.relationshipAt(id)
+	return ok && r.takes(from, found)
+}
+
+func (r *Reach) takes(from NodeID, x Relationship) bool {
+	switch {
+	case x.Start == from && r.direction != Incoming:
+		return r.allows(x.Type) && r.ends.has(x.End)
+	case x.End == from && r.direction != Outgoing:
+		return r.allows(x.Type) && r.ends.has(x.Start)
+	}
+	return false
+}
+
+func (r *Reach) allows(t Type) bool { return r.types == nil || slices.Contains(r.types, t) }
+
+func (r *Reach) count(a *adjacency, from NodeID, pause func() error) (uint64, error) {
+	switch {
+	case a.large != nil:
+		return r.countLarge(from, pause)
+	case r.direction == Outgoing:
+		return r.among(a.small[:a.out]), nil
+	case r.direction == Incoming:
+		return r.among(a.small[a.out:]), nil
+	}
+	return r.among(a.small[:a.out]) + r.among(a.small[a.out:]) - r.loops(a, from), nil
+}
+
+// among counts in the edges of one direction.
+func (r *Reach) among(edges []edge) (n uint64) {
+	if r.types == nil {
+		return r.ends.count(edges)
+	}
+	for _, t := range r.types {
+		n += r.ends.count(ofType(edges, t))
+	}
+	return n
+}
+
+func (r *Reach) countLarge(from NodeID, pause func() error) (n uint64, err error) {
+	if r.ends.all() {
+		return r.graph.Degree(from, r.direction, r.types), nil
+	}
+	e := r.graph.Expand(from, r.direction, r.types)
+	for ; err == nil && e.Next(); err = pause() {
+		if r.ends.has(e.Other()) {
+			n++
+		}
+	}
+	return n, err
+}
+
+// loops counts the relationships from a node to itself that the hop can take, which it can in any direction.
+func (r *Reach) loops(a *adjacency, self NodeID) (n uint64) {
+	if a.loops == 0 || !r.ends.has(self) {
+		return 0
+	}
+	if r.types == nil {
+		return a.loops
+	}
+	for _, t := range r.types {
+		n += a.loopDegree(self, t, false)
+	}
+	return n
+}
+
+// each visits the relationships that the hop can take from a node, with their far ends. It pauses as Count does.
+func (r *Reach) each(a *adjacency, from NodeID, pause func() error, visit func(x Relationship, to NodeID)) error {
+	e := r.graph.Expand(from, r.direction, r.types)
+	for e.Next() {
+		if a.large != nil {
+			if err := pause(); err != nil {
+				return err
+			}
+		}
+		switch to := e.Other(); {
+		case !r.ends.has(to):
+		case e.Outgoing():
+			visit(Relationship{e.Type(), from, to}, to)
+		default:
+			visit(Relationship{e.Type(), to, from}, to)
+		}
+	}
+	return nil
+}
