@@ -252,8 +252,9 @@ func (n *Node) servers() []hraft.Server {
 
 // voters lists the voters of the latest configuration.
 func (n *Node) voters() []string {
-	var voters []string
-	for _, server := range n.servers() {
+	servers := n.servers()
+	voters := make([]string, 0, len(servers))
+	for _, server := range servers {
 		if server.Suffrage == hraft.Voter {
 			voters = append(voters, string(server.ID))
 		}

@@ -85,7 +85,7 @@ func appendLine(dst []byte, r *Record, node string, seq uint64, prev string) (li
 	dst = append(dst, `,"prev":"`...)
 	dst = append(dst, prev...)
 	dst = append(dst, `","time":"`...)
-	dst = r.Time.UTC().AppendFormat(dst, timeFormat)
+	dst = appendTime(dst, r.Time.UTC())
 	dst = append(dst, '"')
 	dst = appendText(dst, "node", node)
 	dst = appendText(dst, "tenant_id", r.TenantID)
@@ -110,6 +110,12 @@ func appendLine(dst []byte, r *Record, node string, seq uint64, prev string) (li
 	dst = hex.AppendEncode(dst, sum[:])
 	hash = string(dst[len(dst)-hashHex:])
 	return append(dst, lineEnd...), hash
+}
+
+// appendTime appends a time in timeFormat. The library is several times as fast for whole seconds in RFC 3339.
+func appendTime(dst []byte, utc time.Time) []byte {
+	dst, ms := utc.AppendFormat(dst, time.RFC3339), utc.Nanosecond()/1e6
+	return append(dst[:len(dst)-1], '.', byte('0'+ms/100), byte('0'+ms/10%10), byte('0'+ms%10), 'Z')
 }
 
 // appendText appends a text field, as null if the text is empty.

@@ -1,6 +1,7 @@
 package bolt
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -13,14 +14,14 @@ type extra struct {
 	err     error // of the first option of a wrong kind
 }
 
-func extraOf(v value.Value) *extra {
+func extraOf(v value.Value) extra {
 	switch v.Kind() {
 	case value.KindMap:
-		return &extra{options: v.Map()}
+		return extra{options: v.Map()}
 	case value.KindNull:
-		return &extra{}
+		return extra{}
 	}
-	return &extra{err: broken(codeInvalid, "The options of a request must be a map, not %s", v.Kind())}
+	return extra{err: broken(codeInvalid, "The options of a request must be a map, not %s", v.Kind())}
 }
 
 // option returns an option that has the kind, or ok = false.
@@ -82,7 +83,7 @@ func statementOptionsOf(v value.Value) (statementOptions, error) {
 	e := extraOf(v)
 	o := statementOptions{
 		bookmarks: e.texts("bookmarks"), database: strings.ToLower(e.text("db")), readOnly: e.text("mode") == "r",
-		timeout: time.Duration(max(0, e.int("tx_timeout", 0))) * time.Millisecond, wishes: preferencesOf(e),
+		timeout: time.Duration(max(0, e.int("tx_timeout", 0))) * time.Millisecond, wishes: preferencesOf(&e),
 	}
 	if m, ok := e.option("tx_metadata", value.KindMap); ok {
 		o.metadata = m.Map()
@@ -96,12 +97,9 @@ func statementOptionsOf(v value.Value) (statementOptions, error) {
 // preferencesOf returns nil if the request has none.
 func preferencesOf(e *extra) *preferences {
 	disabled := append(e.texts("notifications_disabled_categories"), e.texts("notifications_disabled_classifications")...)
-	p := &preferences{severity: e.text("notifications_minimum_severity")}
-	for _, category := range disabled {
-		p.disabled = p.disabled || category == "GENERIC"
-	}
-	if p.severity == "" && len(disabled) == 0 {
+	severity := e.text("notifications_minimum_severity")
+	if severity == "" && len(disabled) == 0 {
 		return nil
 	}
-	return p
+	return &preferences{severity: severity, disabled: slices.Contains(disabled, "GENERIC")}
 }

@@ -126,11 +126,13 @@ func (in *inbox) admitted(count func() *running.Load, most int) {
 
 // chunk reads the size of the next chunk.
 func (in *inbox) chunk() (int, error) {
-	var head [2]byte
-	if _, err := io.ReadFull(in.reader, head[:]); err != nil {
+	head, err := in.reader.Peek(2)
+	if err != nil {
 		return 0, err
 	}
-	return int(binary.BigEndian.Uint16(head[:])), nil
+	size := int(binary.BigEndian.Uint16(head))
+	_, err = in.reader.Discard(2)
+	return size, err
 }
 
 // received returns the number of bytes of messages so far.

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"net"
+	"slices"
 	"sync"
 
 	"github.com/hivellm/nexus/api/running"
@@ -25,6 +26,7 @@ type inbox struct {
 	queue   []message
 	reading bool // a goroutine uses the reader: no other one may
 	busy    bool // the session runs a query
+	seen    bool // ahead has found that query
 	active  bool // the session answers a message
 	stopped bool
 	bytes   uint64
@@ -84,10 +86,7 @@ func (in *inbox) stop() (idle bool) {
 // pop needs mu and a message.
 func (in *inbox) pop() message {
 	m := in.queue[0]
-	in.queue[0] = message{}
-	if in.queue = in.queue[1:]; len(in.queue) == 0 {
-		in.queue = nil
-	}
+	in.queue = slices.Delete(in.queue, 0, 1)
 	in.arrived.Broadcast() // there is room
 	return m
 }
@@ -133,19 +132,23 @@ func (in *inbox) giveBack(m message) {
 func (in *inbox) work(busy bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.busy = busy
+	in.busy, in.seen = busy, false
 	in.arrived.Broadcast()
 }
 
-// ahead starts to read while the session is busy, unless that is under way. It reports whether the session is busy.
+// ahead reports whether the session runs the same query as at the last call, and if so reads on meanwhile.
 func (in *inbox) ahead() bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if in.busy && !in.reading {
+	if !in.seen {
+		in.seen = in.busy
+		return false
+	}
+	if !in.reading {
 		in.reading = true
 		go in.readAhead()
 	}
-	return in.busy
+	return true
 }
 
 // working reports whether the session runs a query.

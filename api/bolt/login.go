@@ -22,7 +22,7 @@ const loginTimeout = 15 * time.Second
 // hello is HELLO. Before Bolt 5.1 it has the credentials too.
 func (s *session) hello(f []value.Value) error {
 	e := extraOf(f[0])
-	if wishes := preferencesOf(e); wishes != nil {
+	if wishes := preferencesOf(&e); wishes != nil {
 		s.wishes = *wishes
 	}
 	for _, patch := range e.texts("patch_bolt") {
@@ -66,8 +66,8 @@ func (s *session) logoff([]value.Value) error {
 }
 
 // login checks the credentials. After a refusal the connection ends.
-func (s *session) login(e *extra) error {
-	credential, err := s.credentialOf(e)
+func (s *session) login(e extra) error {
+	credential, err := s.credentialOf(&e)
 	if err != nil {
 		return err
 	}

@@ -36,8 +36,9 @@ type result struct {
 	columns  int
 	answered bool // RUN was answered
 	row      []byte
-	count    uint64 // rows so far
-	replaced bool   // a row has a map in the place of a vector
+	firstRow [64]byte // room for row, as long as it fits
+	count    uint64   // rows so far
+	replaced bool     // a row has a map in the place of a vector
 
 	serving bool  // a request for rows is being answered
 	credit  int64 // rows that it still gets
@@ -59,7 +60,7 @@ var errDeserted = errors.New("the client has ended the result")
 // Columns implements query.Sink: it answers RUN.
 func (r *result) Columns(names []string) error {
 	r.columns, r.answered = len(names), true
-	f := &fields{}
+	f := r.session.fields()
 	f.key("fields")
 	f.bytes = packstream.AppendListSize(f.bytes, len(names))
 	for _, name := range names {
@@ -133,7 +134,7 @@ func (r *result) pass(row []byte) error {
 // more ends the answer to a request for rows: there are others.
 func (r *result) more() error {
 	r.serving = false
-	f := &fields{}
+	f := r.session.fields()
 	f.bool("has_more", true)
 	return r.session.succeed(f)
 }
@@ -157,8 +158,7 @@ func (r *result) await() error {
 	if err := r.session.out.flush(); err != nil {
 		return err
 	}
-	r.patience.Pause()
-	defer r.patience.Resume()
+	defer r.patience.Pause()()
 	conn := r.session.conn
 	if err := conn.SetReadDeadline(time.Now().Add(clientPatience)); err != nil {
 		return fmt.Errorf("wait for the client: %w", err)

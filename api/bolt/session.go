@@ -26,6 +26,7 @@ type session struct {
 	in      *inbox
 	out     *outbox
 	scratch []byte // for one answer
+	entries fields // of one answer
 
 	stage      stage
 	failed     bool // requests are ignored until a RESET
@@ -176,6 +177,12 @@ func (s *session) message(tag byte, fields int) []byte {
 func (s *session) send(message []byte) error {
 	s.scratch = message
 	return s.out.add(message)
+}
+
+// fields begins the entries of an answer, in the place of those of the last one.
+func (s *session) fields() *fields {
+	s.entries = fields{bytes: s.entries.bytes[:0]}
+	return &s.entries
 }
 
 func (s *session) succeed(f *fields) error { return s.send(f.appendTo(s.message(tagSuccess, 1))) }

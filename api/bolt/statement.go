@@ -23,6 +23,7 @@ func (s *session) run(f []value.Value) error {
 		return err
 	}
 	r := &result{session: s, started: time.Now(), inTx: s.tx != nil}
+	r.row = r.firstRow[:0]
 	request := query.Request{
 		Query: f[0].Str(), Parameters: f[1].Map(), Format: s.version.format(s.utc), Patience: &r.patience,
 		Route: "BOLT RUN", ArrivedMs: r.started.UnixMilli(), Since: r.started,

@@ -56,7 +56,7 @@ func typeOf(function string, columns int) string {
 
 // summary describes the end of a result.
 func (r *result) summaryFields(v version) *fields {
-	f := &fields{}
+	f := r.session.fields()
 	s := r.summary
 	if s.Bookmark != "" && !r.inTx {
 		f.text("bookmark", s.Bookmark)
@@ -87,6 +87,9 @@ func (r *result) summaryFields(v version) *fields {
 }
 
 func addStats(to *fields, s cypher.Stats, databases int) {
+	if s == (cypher.Stats{}) && databases == 0 {
+		return
+	}
 	stats := &fields{}
 	for _, c := range []struct {
 		name  string

@@ -15,20 +15,23 @@ var (
 
 // work is what runs for a session, and can be interrupted by another goroutine.
 type work struct {
-	mu     sync.Mutex // guards all below
-	cancel context.CancelCauseFunc
-	resets int // that have arrived and were not answered yet
+	mu      sync.Mutex // guards all below
+	context context.Context
+	cancel  context.CancelCauseFunc
+	resets  int // that have arrived and were not answered yet
 }
 
-// begin returns a context that an interruption ends.
-func (w *work) begin(ctx context.Context) (context.Context, context.CancelCauseFunc) {
-	ctx, cancel := context.WithCancelCause(ctx)
+// begin returns a context that an interruption ends. It is the same for all requests up to the next interruption.
+func (w *work) begin(session context.Context) context.Context {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.cancel = cancel; w.resets > 0 {
-		cancel(errInterrupted)
+	if w.context == nil || w.context.Err() != nil {
+		w.context, w.cancel = context.WithCancelCause(session)
 	}
-	return ctx, cancel
+	if w.resets > 0 {
+		w.cancel(errInterrupted)
+	}
+	return w.context
 }
 
 // interrupt ends what runs. lost says that the connection is gone; otherwise a RESET has arrived.
@@ -59,9 +62,8 @@ func (w *work) resetDone() {
 }
 
 const (
-	// lookAfter is how long a query runs at most before the session looks at its connection, and lookEvery how often it does then.
-	lookAfter = 10 * time.Millisecond
-	lookEvery = 20 * time.Millisecond
+	// lookEvery is how often a busy session is looked at. Its connection is watched once a query is found there twice.
+	lookEvery = 25 * time.Millisecond
 	// receiveTimeout is told to clients: a connection without a byte for so long is dead.
 	receiveTimeout = 30 * time.Second
 	// quietTime is the longest silence during a query.
@@ -71,12 +73,11 @@ const (
 // during runs a query while the connection is watched: a RESET or a lost client ends it, and a waiting client gets what is
 // ready.
 func (s *session) during(run func(context.Context) error) error {
-	ctx, cancel := s.work.begin(s.context)
-	defer cancel(context.Canceled)
+	ctx := s.work.begin(s.context)
 	s.in.work(true)
 	defer s.in.work(false)
 	if s.looking.CompareAndSwap(false, true) {
-		s.look.Reset(lookAfter)
+		s.look.Reset(lookEvery)
 	}
 	return run(ctx)
 }

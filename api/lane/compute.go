@@ -56,7 +56,7 @@ func (l *lane) compute() *batch {
 	applied := pinned.Graph
 	current, started, size := applied, time.Now(), 0
 	hasRoom := func() bool {
-		return len(b.members) < l.room && size < maxBatchBytes && time.Since(started) < maxBatchTime
+		return len(b.members) < l.room && size < maxBatchBytes && time.Since(started) < l.span
 	}
 	for t := range l.waiting(hasRoom) {
 		if l.aside(t, current) {

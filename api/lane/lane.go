@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
@@ -31,6 +32,8 @@ type lane struct {
 	sequence uint64
 	// room is how many jobs the next batch may have; only the working goroutine touches it.
 	room int
+	// span is how long the next batch may be computed; only the working goroutine touches it.
+	span time.Duration
 	// free are the ids above those of all entities that were computed, by graph.EntityKind. It is set while no job is being
 	// computed, and guarded by mu.
 	free *[2]uint64
@@ -41,7 +44,7 @@ type lane struct {
 
 func newLane(set *Lanes, place fsm.Place, term uint64) *lane {
 	alive, end := context.WithCancel(context.Background())
-	return &lane{set: set, place: place, term: term, alive: alive, end: end, room: maxBatchJobs}
+	return &lane{set: set, place: place, term: term, alive: alive, end: end, room: maxBatchJobs, span: minBatchTime}
 }
 
 // push appends a ticket and starts the lane's goroutine when none works. The lane is open: who pushes holds the lock under
@@ -135,8 +138,10 @@ func (l *lane) batch() {
 		b.large.end()
 		return
 	}
+	began := time.Now()
 	l.propose(b)
 	l.settle(b)
+	l.span = min(max(minBatchTime, 2*time.Since(began)), maxBatchTime)
 }
 
 // more tells whether work is left; when none is, the lane's goroutine is over.

@@ -13,13 +13,14 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Bounds of a lane. A batch closes when nothing waits, at maxBatchBytes, at maxBatchJobs, or after maxBatchTime of
-// running (R7).
+// Bounds of a lane. A batch closes when nothing waits, at maxBatchBytes, at maxBatchJobs, or when it has run for twice as
+// long as the last one took to commit, within minBatchTime and maxBatchTime (R7): what it leaves waits for a whole commit.
 const (
 	maxQueue      = 4096
 	maxBatchJobs  = 1024
 	maxBatchBytes = 4 << 20
-	maxBatchTime  = 2 * time.Millisecond
+	minBatchTime  = 2 * time.Millisecond
+	maxBatchTime  = 10 * time.Millisecond
 )
 
 // Config is what lanes stand on.

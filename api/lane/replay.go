@@ -1,6 +1,7 @@
 package lane
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"time"
@@ -173,8 +174,14 @@ func decodeRefusal(encoded []byte) error {
 }
 
 func encodeSummary(s cypher.Summary) []byte {
-	encoded, _ := msgpack.Marshal(&s) // as above
-	return encoded
+	encoded := bytes.NewBuffer(make([]byte, 0, 64))
+	encoder := msgpack.GetEncoder()
+	defer msgpack.PutEncoder(encoder)
+	encoder.Reset(encoded)
+	encoder.SetOmitEmpty(true) // the names of all counts would be most of a small write's command
+	encoder.UseCompactInts(true)
+	_ = encoder.Encode(&s) // as above
+	return encoded.Bytes()
 }
 
 func decodeSummary(encoded []byte) (cypher.Summary, error) {

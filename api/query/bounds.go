@@ -11,15 +11,16 @@ import (
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// setLimits sets the deadline and limits of a run from the tenant's limits. If the request asks for more, it is capped and
-// gets a notification.
-func (r *run) setLimits(ctx context.Context, limits tenancy.Limits) context.Context {
+// setLimits sets the limits of a run from the tenant's, and returns that of its time. If the request asks for more, it is
+// capped and gets a notification.
+func (r *run) setLimits(limits tenancy.Limits) running.TimeLimit {
 	r.options = cypher.Options{
 		Parameters: r.request.Parameters,
 		Now:        cmp.Or(r.request.now, r.started),
@@ -42,16 +43,10 @@ func (r *run) setLimits(ctx context.Context, limits tenancy.Limits) context.Cont
 		}
 	}
 	if timeout == 0 {
-		r.cancel = func() {}
-		return ctx
+		return running.TimeLimit{Patience: r.request.Patience}
 	}
 	r.limit = &refusal.TimeLimitError{Name: name, Ms: uint64(timeout.Milliseconds())}
-	if r.request.Patience != nil {
-		ctx, r.cancel = r.request.Patience.Limit(ctx, r.started.Add(timeout), r.limit)
-	} else {
-		ctx, r.cancel = context.WithDeadlineCause(ctx, r.started.Add(timeout), r.limit)
-	}
-	return ctx
+	return running.TimeLimit{Ends: r.started.Add(timeout), Cause: r.limit, Patience: r.request.Patience}
 }
 
 // realtime is the clock of datetime.realtime() and similar functions.

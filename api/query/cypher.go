@@ -29,8 +29,7 @@ type run struct {
 	options  cypher.Options
 	notes    []cypher.Notification
 	started  time.Time
-	system   bool // it runs on the system database
-	cancel   context.CancelFunc
+	system   bool                    // it runs on the system database
 	running  *running.Query          // nil until it may run
 	limit    *refusal.TimeLimitError // nil for none
 }
@@ -40,7 +39,6 @@ func (r *run) end() {
 	if r.running != nil {
 		r.running.End()
 	}
-	r.cancel()
 }
 
 // Cypher runs one query for a principal. Errors are *refusal.Error.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/hivellm/nexus/api/answer"
@@ -155,16 +154,15 @@ const answerGrace = time.Second
 // knows the outcome, so that a hanging leader does not hide it.
 func (e *Engine) askLeader(ctx context.Context, node string, request []byte, watch *fsm.Watch, guarded *startSink) ([]byte, error) {
 	ctx, giveUp := pastDeadline(ctx)
-	var patience sync.WaitGroup
-	defer patience.Wait()
 	defer giveUp()
-	patience.Go(func() {
+	patience := time.AfterFunc(answerGrace/4, func() { // most answers come sooner, and need no goroutine
 		afterOutcome(ctx, watch, func() {
 			if guarded.abandon() {
 				giveUp()
 			}
 		})
 	})
+	defer patience.Stop()
 	return forward.Do(ctx, e.node, node, MethodCypher, request, guarded)
 }
 

@@ -47,9 +47,8 @@ func (e *Engine) prepare(ctx context.Context, request Request) (context.Context,
 	if err := refuseZeroLimits(account.Limits); err != nil {
 		return nil, nil, err
 	}
-	ctx, err = e.begin(r.setLimits(ctx, account.Limits), r)
+	ctx, err = e.begin(ctx, r, r.setLimits(account.Limits))
 	if err != nil {
-		r.cancel()
 		return nil, nil, err
 	}
 	r.options.Server = &told{e, request.Principal, r.database, request.Metadata}

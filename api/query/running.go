@@ -73,10 +73,10 @@ func (l *queryList) all() []RunningQuery {
 }
 
 // begin waits until the run has a place among the queries of this node.
-func (e *Engine) begin(ctx context.Context, r *run) (context.Context, error) {
+func (e *Engine) begin(ctx context.Context, r *run, limit running.TimeLimit) (context.Context, error) {
 	spec := r.spec()
-	spec.Text = r.request.Query
-	spec.Fingerprint = func() string { return e.fingerprint(spec.Tenant, r.request.Query) }
+	spec.Text, spec.Limit = r.request.Query, limit
+	spec.Fingerprint = func() string { return e.fingerprint(r.request.Principal.Tenant(), r.request.Query) }
 	ctx, query, err := e.running.Begin(ctx, spec)
 	if err != nil {
 		return nil, err

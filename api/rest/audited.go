@@ -21,6 +21,8 @@ const unknownPath = "unknown path"
 
 // requestRecord is what the audit log and the metrics record when a request ends.
 type requestRecord struct {
+	id         string
+	principal  tenancy.Principal // zero without a valid key
 	started    time.Time
 	function   string
 	object     string // what was accessed, if the path or the response names it
@@ -60,9 +62,8 @@ func (s *Server) finishRecord(c echo.Context, a *requestRecord) {
 	status := c.Response().Status
 	s.requestMetrics.observe(a.function, status, took)
 	record := audit.Record{Function: a.function}
-	principal, known := c.Get(keyPrincipal).(tenancy.Principal)
-	switch {
-	case known:
+	switch principal := a.principal; {
+	case !principal.IsZero():
 		record.KeyID, record.TenantID = principal.KeyID(), a.tenant
 		if !principal.Tenant().IsZero() {
 			record.TenantID = principal.Tenant().String()
@@ -74,7 +75,7 @@ func (s *Server) finishRecord(c echo.Context, a *requestRecord) {
 		record.Function = unknownPath
 	}
 	record.Time, record.Duration, record.Object, record.Rows = a.started, took, a.object, a.rows
-	record.RequestID, _ = c.Get(keyRequestID).(string)
+	record.RequestID = a.id
 	record.Outcome, record.Code = api.OutcomeOf(a.refused)
 	s.service.Record(record)
 }

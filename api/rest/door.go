@@ -25,7 +25,7 @@ import (
 const (
 	headerRequestID      = "X-Request-Id"
 	headerNode           = "X-Nexus-Node"
-	headerAPIKey         = "X-API-Key"
+	headerAPIKey         = "X-Api-Key"
 	headerIdempotencyKey = "Idempotency-Key"
 )
 
@@ -78,13 +78,6 @@ func (c *call) query(name string) (string, error) {
 	return "", refusal.New(refusal.BadRequest, "The query parameter %q is repeated %d times", name, len(values))
 }
 
-// Keys in echo's context, set by admit for serve.
-const (
-	keyPrincipal = "principal"
-	keyRequestID = "request id"
-	keyArrivedMs = "arrived ms"
-)
-
 // admit authenticates every request, whether or not a route matches, and turns errors into responses.
 func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) (err error) {
@@ -92,10 +85,8 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		named := [...]string{requestID, s.nodeName, "no-store"} // one allocation for three headers
 		header := c.Response().Header()
 		header[headerRequestID], header[headerNode], header[echo.HeaderCacheControl] = named[0:1:1], named[1:2:2], named[2:3:3]
-		c.Set(keyRequestID, requestID)
-		a := &requestRecord{started: time.Now(), rows: -1}
+		a := &requestRecord{id: requestID, started: time.Now(), rows: -1}
 		c.Set(keyRecord, a)
-		c.Set(keyArrivedMs, a.started.UnixMilli())
 		defer s.finishRecord(c, a)
 		defer func() {
 			if thrown := recover(); thrown != nil {
@@ -119,7 +110,7 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 			s.damp(c, credential, err)
 			return err
 		}
-		c.Set(keyPrincipal, principal)
+		a.principal = principal
 		if c.Request().Method == http.MethodOptions {
 			return refuseOptions(c)
 		}
@@ -148,7 +139,7 @@ func (s *Server) recovered(c echo.Context, thrown any) error {
 	if thrown == http.ErrAbortHandler {
 		panic(thrown)
 	}
-	s.logger.Error("panic in a handler", "request_id", c.Get(keyRequestID), "panic", thrown, "stack", string(debug.Stack()))
+	s.logger.Error("panic in a handler", "request_id", recordOf(c).id, "panic", thrown, "stack", string(debug.Stack()))
 	return refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
 }
 
@@ -159,8 +150,9 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		return s.serveSigned(r)
 	}
 	return func(c echo.Context) error {
-		principal, ok := c.Get(keyPrincipal).(tenancy.Principal)
-		if !ok {
+		record := recordOf(c)
+		principal := record.principal
+		if principal.IsZero() {
 			return errors.New("a route was reached without a principal")
 		}
 		audited := s.beginRecord(c, r)
@@ -195,8 +187,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		ctx, cancel := s.bound(c, r)
 		defer cancel()
 		request := &call{context: ctx, principal: principal, load: load, since: time.Now(), body: data, request: c.Request(), response: c.Response(), echo: c}
-		request.requestID, _ = c.Get(keyRequestID).(string)
-		request.arrivedMs, _ = c.Get(keyArrivedMs).(int64)
+		request.requestID, request.arrivedMs = record.id, record.started.UnixMilli()
 		if !principal.Tenant().IsZero() {
 			request.response.Before(request.setCost)
 			defer s.countTraffic(principal, request)
@@ -259,7 +250,7 @@ func (s *Server) bound(c echo.Context, r route) (context.Context, context.Cancel
 // credentialOf returns the key of a request, "" if there is none. A malformed header returns a text that is never a
 // valid key.
 func credentialOf(header http.Header) string {
-	bearers, keys := header.Values("Authorization"), header.Values(headerAPIKey)
+	bearers, keys := header["Authorization"], header[headerAPIKey]
 	switch {
 	case len(bearers)+len(keys) == 0:
 		return ""

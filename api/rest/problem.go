@@ -84,7 +84,7 @@ func (s *Server) refusalOf(c echo.Context, err error) *refusal.Error {
 	case c.Request().Context().Err() != nil:
 		return refusal.New(refusal.BadRequest, "The client disconnected before the request was complete")
 	}
-	s.logger.Error("internal error", "request_id", c.Get(keyRequestID), "error", err)
+	s.logger.Error("internal error", "request_id", recordOf(c).id, "error", err)
 	return refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
 }
 
@@ -126,11 +126,11 @@ func problemOf(e *refusal.Error, requestID string) problem {
 func (s *Server) refuse(c echo.Context, err error) {
 	recordOf(c).refused = s.refusalOf(c, err)
 	if c.Response().Committed {
-		s.logger.Info("response cut off", "request_id", c.Get(keyRequestID), "error", err)
+		s.logger.Info("response cut off", "request_id", recordOf(c).id, "error", err)
 		panic(http.ErrAbortHandler)
 	}
 	refused := recordOf(c).refused
-	requestID, _ := c.Get(keyRequestID).(string)
+	requestID := recordOf(c).id
 	if refused.Code == refusal.Internal {
 		s.logger.Error("request failed with an internal error", "request_id", requestID, "error", errors.Unwrap(refused))
 	}

@@ -27,6 +27,7 @@ type Spec struct {
 	Metadata *value.Map
 	// Forwarded means that another node sent the query.
 	Forwarded bool
+	Limit     TimeLimit
 }
 
 // State is what a query is doing.
@@ -68,8 +69,7 @@ type Query struct {
 	started time.Time
 	table   *Table
 	tenant  *tenant
-	context context.Context
-	cancel  context.CancelCauseFunc
+	context limitedContext
 
 	state        atomic.Uint32
 	rows, memory atomic.Int64
@@ -82,12 +82,12 @@ type Query struct {
 func (q *Query) Set(s State) { q.state.Store(uint32(s)) }
 
 // Ended returns why the query was told to end, nil if it was not.
-func (q *Query) Ended() error { return context.Cause(q.context) }
+func (q *Query) Ended() error { return context.Cause(q.context.Context) }
 
 // Pace is a checkpoint. It records the number of rows returned so far and the bytes held, and returns when the query may
 // continue, or the reason to end it.
 func (q *Query) Pace(rows uint64, memory int64) error {
-	if err := context.Cause(q.context); err != nil {
+	if err := context.Cause(q.context.Context); err != nil {
 		return err
 	}
 	now := time.Now()
@@ -103,7 +103,7 @@ func (q *Query) Pace(rows uint64, memory int64) error {
 	}
 	q.Set(Paused)
 	defer q.Set(Running)
-	return q.work.await(q.context, now)
+	return q.work.await(q.context.Context, now)
 }
 
 // Wrote counts further changes of a large write. They take effect when it ends.

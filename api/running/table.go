@@ -90,11 +90,12 @@ type ticket struct {
 // Begin gives a query a place, at once or after waiting in its tenant's queue. The query must run with the returned context,
 // whose cause tells why it was ended. The error is ErrFull or the cause of ctx.
 func (t *Table) Begin(ctx context.Context, spec Spec) (context.Context, *Query, error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	q := &Query{spec: spec, started: time.Now(), table: t, context: ctx, cancel: cancel}
+	q := &Query{spec: spec, started: time.Now(), table: t}
+	q.context.begin(ctx, spec.Limit, q.started)
+	ctx = &q.context
 	wait, err := t.enter(q)
 	if err != nil {
-		cancel(err)
+		q.context.end()
 		return nil, nil, err
 	}
 	if wait == nil {
@@ -105,6 +106,7 @@ func (t *Table) Begin(ctx context.Context, spec Spec) (context.Context, *Query, 
 		return ctx, q, nil
 	case <-ctx.Done():
 		t.leave(wait)
+		q.context.end()
 		return nil, nil, context.Cause(ctx)
 	}
 }
@@ -161,8 +163,8 @@ func (t *Table) leave(wait *ticket) {
 }
 
 func (t *Table) end(q *Query) {
-	q.cancel(context.Canceled) // only the first cause counts
-	q.Over()                   // if the evaluation did not do it
+	q.context.end()
+	q.Over() // if the evaluation did not do it
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	q.tenant.running--
@@ -241,7 +243,7 @@ func (t *Table) Kill(number uint64) bool {
 		return false
 	}
 	t.counts.killed.Add(1)
-	q.cancel(ErrKilled)
+	q.context.cancel(ErrKilled)
 	return true
 }
 
@@ -299,7 +301,7 @@ func (t *Table) Figures() Figures {
 	return f
 }
 
-// Watch ends queries that are no longer allowed, until ctx ends. changed is called often and reports whether they need to be
+// Watch ends queries that are no longer allowed or run out of time, until ctx ends. changed is called often and reports whether they need to be
 // checked again; may returns the reason to end a query, or nil.
 func (t *Table) Watch(ctx context.Context, changed func() bool, may func(Spec) error) {
 	tick := time.NewTicker(judgeEvery)
@@ -313,6 +315,9 @@ func (t *Table) Watch(ctx context.Context, changed func() bool, may func(Spec) e
 		if changed() {
 			t.judge(may)
 		}
+		for _, q := range t.all() {
+			q.context.arm()
+		}
 		t.sweep()
 	}
 }
@@ -325,7 +330,7 @@ func (t *Table) judge(may func(Spec) error) {
 		}
 		if err := may(q.spec); err != nil {
 			t.counts.revoked.Add(1)
-			q.cancel(err)
+			q.context.cancel(err)
 		}
 	}
 }

@@ -22,13 +22,17 @@ type Extended interface {
 	Extension() any
 }
 
+// usualBytes is room for a forwarded query or its summary.
+const usualBytes = 256
+
 // Marshal encodes v, which is a pointer to a struct or a plain value.
 func Marshal(v any) ([]byte, error) {
-	var buffer bytes.Buffer
+	buffer := bytes.NewBuffer(make([]byte, 0, usualBytes))
 	encoder := msgpack.GetEncoder()
 	defer msgpack.PutEncoder(encoder)
-	encoder.Reset(&buffer)
+	encoder.Reset(buffer)
 	encoder.UseArrayEncodedStructs(true)
+	encoder.UseCompactInts(true)
 	if err := encoder.Encode(v); err != nil {
 		return nil, fmt.Errorf("encode %T: %w", v, err)
 	}
