@@ -11,8 +11,11 @@ import (
 )
 
 const (
-	// patience is how long a request waits for more of a rate or quota; askEvery is how often it asks.
-	patience = time.Second
+	// longestBucketWait bounds a request's wait for an empty bucket.
+	longestBucketWait = 100 * time.Millisecond
+	// lenderYouth is how long a lender counts as new.
+	lenderYouth = time.Second
+	// askEvery is how often a waiting request asks for more of a rate or quota.
 	askEvery = 250 * time.Millisecond
 )
 
@@ -73,13 +76,13 @@ func (t *Tenant) Rate(ctx context.Context) error {
 		}
 	}
 	err := ErrRate
-	if lends && t.emptyNs.Load()-now > int64(maxBucketWait(p.whole)) {
+	if lends && t.emptyNs.Load()-now > int64(t.meter.maxBucketWait(p.whole, now)) {
 		t.meter.counts.rateRefused.Add(1) // no need to ask
 		return err
 	}
-	if (lends || p.mayGrow) && t.waits.enter() {
+	if room := headroom(p.whole.Burst); (lends || p.mayGrow) && t.waits.enter(room) {
 		defer t.waits.leave()
-		err = t.awaitRate(ctx)
+		err = t.awaitRate(ctx, room)
 	} else {
 		t.starved.Add(1)
 	}
@@ -110,20 +113,22 @@ func (t *Tenant) Look(ctx context.Context) error {
 }
 
 // maxBucketWait is how long a request waits for an empty bucket. A tenant that stays below its rate and is a little early
-// gets in; one that sends as fast as it can is refused.
-func maxBucketWait(whole ledger.Rate) time.Duration {
-	const most = 100 * time.Millisecond
-	if whole.PerSecond == 0 {
+// gets in; one that sends as fast as it can is refused. A new lender's bucket is empty whatever the tenant has sent.
+func (m *Meter) maxBucketWait(whole ledger.Rate, now int64) time.Duration {
+	switch {
+	case whole.PerSecond == 0:
 		return 0
+	case now < m.borrower.youngNs.Load():
+		return longestBucketWait
 	}
-	return min(most, time.Duration(uint64(time.Second)*ledger.Micro/whole.PerSecond/2))
+	return min(longestBucketWait, time.Duration(uint64(time.Second)*ledger.Micro/whole.PerSecond/2))
 }
 
 // awaitRate asks the lender. If nobody lends, it waits until this node has a share of its own.
-func (t *Tenant) awaitRate(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (t *Tenant) awaitRate(ctx context.Context, room headroom) error {
+	ctx, cancel := context.WithTimeout(ctx, room.patience())
 	defer cancel()
-	spare := maxBucketWait(t.pace.Load().whole)
+	spare := t.meter.maxBucketWait(t.pace.Load().whole, t.meter.now())
 	for {
 		if t.meter.lends(t.meter.now()) {
 			switch got := t.borrow(ctx); {
@@ -196,9 +201,9 @@ func (t *Tenant) Spend(ctx context.Context, write bool) error {
 		return nil
 	}
 	err := ErrDry
-	if t.waits.enter() {
+	if room := t.unitsLeft(write); t.waits.enter(room) {
 		defer t.waits.leave()
-		err = t.awaitUnits(ctx, write)
+		err = t.awaitUnits(ctx, write, room)
 	}
 	if err != nil {
 		t.meter.counts.periodRefused.Add(1)
@@ -206,8 +211,8 @@ func (t *Tenant) Spend(ctx context.Context, write bool) error {
 	return err
 }
 
-func (t *Tenant) awaitUnits(ctx context.Context, write bool) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (t *Tenant) awaitUnits(ctx context.Context, write bool, room headroom) error {
+	ctx, cancel := context.WithTimeout(ctx, room.patience())
 	defer cancel()
 	for {
 		changed := t.waits.next()

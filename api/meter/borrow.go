@@ -27,6 +27,8 @@ type borrower struct {
 	woken chan struct{}
 	// againNs is when the next call may be made after a failure.
 	againNs atomic.Int64
+	// youngNs is until when the lender is new.
+	youngNs atomic.Int64
 	mu      sync.Mutex
 	due     []*Tenant // guarded by mu; no duplicates
 }
@@ -170,5 +172,8 @@ func (m *Meter) Rest(to, over ledger.Lender, leads func() bool) ledger.Word {
 	}
 	word := m.rest.Give(to, over, m.now())
 	m.restsNs.Store(m.rest.EndsNs())
+	if !word.Again {
+		m.borrower.youngNs.Store(m.now() + int64(lenderYouth))
+	}
 	return word
 }
