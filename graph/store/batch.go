@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"fmt"
+	"io"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -16,11 +17,14 @@ type Batch struct {
 	store *Store
 	batch *pebble.Batch
 	err   error
+	// run is the kind of nodes or relationships that was written last, runBytes how much of it the cuts do not know of.
+	run      kindPrefix
+	runBytes int
 }
 
 // NewBatch returns a batch whose own writes can be read through its spaces.
 func (s *Store) NewBatch() *Batch {
-	return &Batch{store: s, batch: s.db.NewIndexedBatch()}
+	return &Batch{store: s, batch: s.db.NewBatch()}
 }
 
 // Commit atomically writes the batch together with its position in the log, which must be above the store's. It does
@@ -34,6 +38,7 @@ func (b *Batch) Commit(index, term uint64) error {
 	if b.err != nil {
 		return fmt.Errorf("write to a batch: %w", b.err)
 	}
+	b.endRun()
 	b.store.awaitRoom(b.batch.Len())
 	if err := b.batch.Commit(pebble.NoSync); err != nil {
 		return failure("commit to", err)
@@ -47,6 +52,7 @@ func (b *Batch) commitInPlace() error {
 	if b.err != nil {
 		return errors.Join(fmt.Errorf("write to a batch: %w", b.err), b.Discard())
 	}
+	b.endRun()
 	b.store.awaitRoom(b.batch.Len())
 	if err := b.batch.Commit(pebble.NoSync); err != nil {
 		return failure("commit to", err)
@@ -64,6 +70,18 @@ func (b *Batch) set(key, value []byte) {
 	if b.err == nil {
 		b.err = b.batch.Set(key, value, nil)
 	}
+	if key[0] != partTenant || Kind(key[spacePrefixSize]) != Node && Kind(key[spacePrefixSize]) != Relationship {
+		return
+	}
+	if kindPrefix(key) != b.run {
+		b.endRun()
+	}
+	b.run, b.runBytes = kindPrefix(key), b.runBytes+len(key)+len(value)
+}
+
+func (b *Batch) endRun() {
+	b.store.cuts.wrote(b.run, b.runBytes)
+	b.runBytes = 0
 }
 
 func (b *Batch) delete(key []byte) {
@@ -80,6 +98,35 @@ func (b *Batch) deleteBetween(first, end []byte) {
 	}
 }
 
+// batchReader reads the store with a batch's writes. Most batches are never read, so only the first read gives one an index.
+type batchReader struct{ of *Batch }
+
+// Get implements reader.
+func (r batchReader) Get(key []byte) ([]byte, io.Closer, error) {
+	if err := r.of.index(); err != nil {
+		return nil, nil, err
+	}
+	return r.of.batch.Get(key)
+}
+
+// NewIter implements reader.
+func (r batchReader) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
+	if err := r.of.index(); err != nil {
+		return nil, err
+	}
+	return r.of.batch.NewIter(o)
+}
+
+func (b *Batch) index() error {
+	if b.batch.Indexed() {
+		return nil
+	}
+	plain := b.batch
+	b.batch = b.store.db.NewIndexedBatch()
+	b.err = errors.Join(b.err, b.batch.Apply(plain, nil), plain.Close())
+	return b.err
+}
+
 // BatchSpace is one tenant's database within a batch. Reads include the batch's own writes.
 type BatchSpace struct {
 	Space
@@ -88,7 +135,7 @@ type BatchSpace struct {
 
 // Space returns one tenant's database within the batch.
 func (b *Batch) Space(t tenancy.ID, db tenancy.DatabaseID) BatchSpace {
-	return BatchSpace{Space: Space{from: b.batch, prefix: spacePrefix(t, db)}, batch: b}
+	return BatchSpace{Space: Space{from: batchReader{b}, prefix: spacePrefix(t, db)}, batch: b}
 }
 
 // Set writes a record. Key and value are copied.
@@ -119,7 +166,9 @@ type BatchSystem struct {
 }
 
 // System returns the system space within the batch.
-func (b *Batch) System() BatchSystem { return BatchSystem{System: System{from: b.batch}, batch: b} }
+func (b *Batch) System() BatchSystem {
+	return BatchSystem{System: System{from: batchReader{b}}, batch: b}
+}
 
 // Set writes a record. Key and value are copied.
 func (s BatchSystem) Set(kind SystemKind, suffix, value []byte) {

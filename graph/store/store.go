@@ -58,6 +58,7 @@ type Store struct {
 	dir     string
 	fs      vfs.FS
 	health  *health
+	cuts    *cuts
 	applied atomic.Pointer[position]
 
 	// unmeasured is the size of the data committed since the compactions were last checked. Only the committing
@@ -85,7 +86,8 @@ func Open(dir string, o Options) (*Store, error) {
 	defer lock.Close() // an open store holds its own reference
 	health := newHealth(o)
 	p := pebbleOptions(o, health)
-	p.Lock = lock
+	cuts := &cuts{}
+	p.Lock, p.Experimental.SpanPolicyFunc = lock, cuts.policy
 	if err := checkFiles(fs, dir); err != nil {
 		return nil, fmt.Errorf("open the store: %w", err)
 	}
@@ -93,7 +95,7 @@ func Open(dir string, o Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, openFailure(err))
 	}
-	s := &Store{db: db, dir: dir, fs: fs, health: health, memTableBytes: int(p.MemTableSize)}
+	s := &Store{db: db, dir: dir, fs: fs, health: health, cuts: cuts, memTableBytes: int(p.MemTableSize)}
 	if err := s.check(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the store in %s: %w", dir, err), db.Close())
 	}

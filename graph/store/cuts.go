@@ -1,0 +1,59 @@
+package store
+
+import (
+	"bytes"
+	"slices"
+	"sync"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// New nodes and relationships get rising ids, so a table of them overlaps no older one and could sink through the levels without
+// being written again. But every batch also writes system and meta records, and a table that has both kinds spans all older
+// records in between, which each compaction then rewrites. So tables are cut around the kinds of records that get most writes.
+// Cutting around all would make thousands of tiny tables where thousands of tenants write.
+
+const (
+	// sampleEveryBytes is how much is written between two samples, and samples how many are kept: about a memtable's worth.
+	sampleEveryBytes = 128 << 10
+	samples          = 32
+	// busySamples is how many of them make a kind busy, so at most eight are.
+	busySamples = 4
+)
+
+// kindPrefix is what the keys of one kind of records of one database begin with.
+type kindPrefix [spacePrefixSize + 1]byte
+
+// cuts decides where tables end. It changes how records are spread over files, never what is read. Safe for concurrent use.
+type cuts struct {
+	mu      sync.Mutex // guards all below
+	sampled []kindPrefix
+	bytes   int // written since the last sample
+}
+
+// wrote notes that records of one kind were written.
+func (c *cuts) wrote(prefix kindPrefix, sizeBytes int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for c.bytes += sizeBytes; c.bytes >= sampleEveryBytes; c.bytes -= sampleEveryBytes {
+		c.sampled = append(c.sampled[max(0, len(c.sampled)+1-samples):], prefix)
+	}
+}
+
+// policy implements pebble.SpanPolicyFunc: a table that begins at start ends at the next border of a busy kind.
+func (c *cuts) policy(start []byte) (policy pebble.SpanPolicy, end []byte, err error) {
+	c.mu.Lock()
+	sorted := slices.Clone(c.sampled)
+	c.mu.Unlock()
+	slices.SortFunc(sorted, func(a, b kindPrefix) int { return bytes.Compare(a[:], b[:]) })
+	for i := busySamples - 1; i < len(sorted); i++ {
+		switch prefix := sorted[i][:]; {
+		case sorted[i] != sorted[i+1-busySamples]:
+		case bytes.HasPrefix(start, prefix):
+			return policy, after(prefix), nil
+		case bytes.Compare(start, prefix) < 0:
+			return policy, prefix, nil
+		}
+	}
+	return policy, nil, nil
+}
