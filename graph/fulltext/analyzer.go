@@ -25,6 +25,8 @@ type analyzer struct {
 	words analysis.DefaultAnalyzer
 	// forms are the filters that also apply to a pattern or a bound in a query: those that change letters, not words.
 	forms []analysis.TokenFilter
+	// plain says that it only separates words as Unicode does and puts them in lower case.
+	plain bool
 }
 
 // Analyzers returns all analysers, sorted by name.
@@ -53,6 +55,19 @@ func findAnalyzer(name string) (*analyzer, error) {
 
 // analyze returns the words of a text. They may point into the text, which is overwritten.
 func (a *analyzer) analyze(text []byte) analysis.TokenStream { return a.words.Analyze(text) }
+
+// appendWords is analyze for a text that follows a position.
+func (a *analyzer) appendWords(dst []occurrence, text []byte, after int) []occurrence {
+	if a.plain && isASCII(text) {
+		return appendLowerWords(dst, text, after)
+	}
+	tokens := a.analyze(text)
+	dst = slices.Grow(dst, len(tokens))
+	for _, token := range tokens {
+		dst = append(dst, occurrence{token.Term, after + token.Position})
+	}
+	return dst
+}
 
 // form returns the form in which the index has a part of a word: in lower case, say.
 func (a *analyzer) form(part string) string {

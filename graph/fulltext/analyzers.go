@@ -64,6 +64,7 @@ type recipe struct {
 func general(name, description string, r recipe) analyzerEntry {
 	return analyzerEntry{name, sync.OnceValue(func() *analyzer {
 		a := &analyzer{info: AnalyzerInfo{Name: name, Description: description}}
+		a.plain = r.lower && r.split == nil && r.first == nil && r.last == nil && !r.fold && !r.width && !r.stops
 		if r.fold {
 			a.words.CharFilters = []analysis.CharFilter{asciifolding.New()}
 		}

@@ -1,6 +1,8 @@
 package fulltext
 
 import (
+	"slices"
+
 	"github.com/blevesearch/bleve/v2/analysis"
 	words "github.com/blevesearch/bleve/v2/analysis/tokenizer/unicode"
 )
@@ -36,26 +38,48 @@ var letterKinds = func() (kinds [256]letterKind) {
 
 // Tokenize implements analysis.Tokenizer.
 func (t *unicodeWords) Tokenize(text []byte) analysis.TokenStream {
-	for _, b := range text {
-		if b >= 0x80 {
-			return t.library.Tokenize(text)
-		}
+	if !isASCII(text) {
+		return t.library.Tokenize(text)
 	}
-	const usualWord = 6
-	all := make([]analysis.Token, 0, len(text)/usualWord+4)
-	for at := 0; at < len(text); at++ {
-		if kind := letterKinds[text[at]]; kind == between || kind > joint {
-			continue
-		}
-		from := at
-		at = wordEnd(text, at)
-		all = append(all, analysis.Token{Term: text[from:at], Start: from, End: at, Position: len(all) + 1})
+	all := make([]analysis.Token, 0, usualWords(text))
+	for from, to := nextWord(text, 0); from < to; from, to = nextWord(text, to) {
+		all = append(all, analysis.Token{Term: text[from:to], Start: from, End: to, Position: len(all) + 1})
 	}
 	stream := make(analysis.TokenStream, len(all))
 	for i := range all {
 		stream[i] = &all[i]
 	}
 	return stream
+}
+
+// appendLowerWords puts an ASCII text in lower case and appends its words, which follow a position.
+func appendLowerWords(dst []occurrence, text []byte, position int) []occurrence {
+	for i, b := range text {
+		if b-'A' < 26 {
+			text[i] += 'a' - 'A'
+		}
+	}
+	dst = slices.Grow(dst, usualWords(text))
+	for from, to := nextWord(text, 0); from < to; from, to = nextWord(text, to) {
+		position++
+		dst = append(dst, occurrence{text[from:to], position})
+	}
+	return dst
+}
+
+func isASCII(text []byte) bool {
+	return !slices.ContainsFunc(text, func(b byte) bool { return b >= 0x80 })
+}
+
+// usualWords guesses the number of words in a text.
+func usualWords(text []byte) int { return len(text)/6 + 4 }
+
+// nextWord returns the first word from an offset on. It is empty if there is none.
+func nextWord(text []byte, at int) (from, to int) {
+	for at < len(text) && (letterKinds[text[at]] == between || letterKinds[text[at]] > joint) {
+		at++
+	}
+	return at, wordEnd(text, at)
 }
 
 // wordEnd returns the end of the word that has the character at an offset.

@@ -32,3 +32,18 @@ func TestUnicodeWords_AreThoseOfTheLibrary(t *testing.T) {
 	}
 	extend()
 }
+
+func TestAppendWords_AreThoseOfTheAnalyzer(t *testing.T) {
+	const text = "The QUICK fox's A_Z@az.org [3.5] `running` {x:Y}"
+	for _, entry := range analyzers {
+		a := entry.load()
+		got, want := a.appendWords(nil, []byte(text), 7), a.analyze([]byte(text))
+		same := len(got) == len(want)
+		for i := 0; same && i < len(got); i++ {
+			same = string(got[i].text) == string(want[i].Term) && got[i].position == 7+want[i].Position
+		}
+		if !same {
+			t.Errorf("%s: got %v, want %v", entry.name, got, want)
+		}
+	}
+}

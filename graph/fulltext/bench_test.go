@@ -48,9 +48,11 @@ func inventWord(source *rand.Rand, syllables int) string {
 
 func buildIndex(c *corpus) Index {
 	x := newIndex("", "text")
+	b := x.Build(1, nil) // only a pause can fail
 	for id, text := range c.texts {
-		x.Move(uint64(id)*3, nil, []Text{{0, text}}, 1)
+		_ = b.Add(uint64(id)*3, []Text{{0, text}})
 	}
+	_ = b.Finish()
 	return x
 }
 

@@ -84,6 +84,26 @@ func (d *dictionary) add(w *word, one posting, token uint64) {
 	}
 }
 
+// file adds a word that is not there, with all its postings.
+func (d *dictionary) file(text []byte, l *list, token uint64) {
+	key, p := d.edit(text, token)
+	d.bytes -= p.size()
+	i, _ := p.find(text)
+	p.insert(i, text)
+	d.words++
+	var buffer [smallBytes]byte
+	if small, ok := l.pack(buffer[:0], smallBytes); ok {
+		p.setSmall(i, small)
+	} else {
+		p.setList(i, l)
+		d.bytes += l.size()
+	}
+	d.bytes += p.size()
+	if p.isFull() {
+		d.split(key, p, token)
+	}
+}
+
 // store sets the postings of a word without a list. They get one if they are too large for the page.
 func (d *dictionary) store(p *page, i int, b *block, token uint64) {
 	var buffer [smallBytes]byte

@@ -1,7 +1,8 @@
 // Package fulltext is the full-text index of one database version: it finds entities by the words of their texts.
 //
 // Overview: New returns an empty Index for an analyser and named fields. Move adds, changes and removes entities. ParseQuery
-// reads a query in Lucene's classic syntax, and Search returns the entities that match, ranked by BM25.
+// reads a query in Lucene's classic syntax, and Search returns the entities that match, ranked by BM25. A Builder fills an
+// empty index with many entities at once.
 //
 // An analyser turns a text into words (analyzer.go). Each field has a dictionary of its words (dictionary.go), and each word a
 // list of postings (postings.go): the entities that have it, how often, where, and how long their text is.

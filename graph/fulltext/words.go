@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"math/bits"
 	"slices"
-
-	"github.com/blevesearch/bleve/v2/analysis"
 )
 
 // textGap is the distance between two texts of a field: a phrase does not reach from one into the next.
@@ -31,61 +29,77 @@ type fieldWords struct {
 func (x *Index) read(texts []Text) document {
 	d := make(document, len(x.fields))
 	for i := range d {
-		var tokens analysis.TokenStream
-		next := 0
-		for _, t := range texts {
-			if t.Field != i {
-				continue
-			}
-			more := x.analyzer.analyze([]byte(t.Text))
-			if next > 0 {
-				for _, token := range more {
-					token.Position += next
-				}
-			}
-			if len(more) > 0 {
-				next = more[len(more)-1].Position + textGap
-				tokens = append(tokens, more...)
-			}
-		}
-		d[i] = fieldWords{group(tokens), uint32(len(tokens))}
+		d[i] = new(splitter).split(x.analyzer, i, texts)
 	}
 	return d
 }
 
+// splitter turns texts into words. It uses its memory again, so a result is valid until the next call.
+type splitter struct {
+	text      []byte
+	tokens    []occurrence
+	words     []word
+	numbers   []int32
+	positions []uint32
+}
+
+// occurrence is a word at one position.
+type occurrence struct {
+	text     []byte
+	position int
+}
+
+// split returns the words of the texts of one field.
+func (s *splitter) split(a *analyzer, field int, texts []Text) fieldWords {
+	s.text, s.tokens = s.text[:0], s.tokens[:0]
+	for _, t := range texts {
+		if t.Field != field {
+			continue
+		}
+		after := 0
+		if len(s.tokens) > 0 {
+			after = s.tokens[len(s.tokens)-1].position + textGap
+		}
+		s.text = append(s.text, t.Text...)
+		s.tokens = a.appendWords(s.tokens, slices.Clip(s.text[len(s.text)-len(t.Text):]), after)
+	}
+	return fieldWords{s.group(s.tokens), uint32(len(s.tokens))}
+}
+
 // group joins the occurrences of each word.
-func group(tokens analysis.TokenStream) []word {
+func (s *splitter) group(tokens []occurrence) []word {
 	if len(tokens) == 0 {
 		return nil
 	}
-	words := make([]word, 0, len(tokens))
-	table := make([]int32, 2<<bits.Len(uint(len(tokens)))) // the numbers of the words by their hashes, from 1
-	numbers := make([]int32, len(tokens))
-	counts := make([]int32, len(tokens))
+	n := len(tokens)
+	s.words, s.positions = slices.Grow(s.words, n), slices.Grow(s.positions, n)
+	s.numbers = append(s.numbers[:0], make([]int32, 2*n+2<<bits.Len(uint(n)))...)
+	words, numbers, counts := s.words, s.numbers[:n], s.numbers[n:2*n]
+	table := s.numbers[2*n:] // the numbers of the words by their hashes, from 1
 	for i, token := range tokens {
-		if len(token.Term) == 0 || len(token.Term) > maxWordBytes {
+		if len(token.text) == 0 || len(token.text) > maxWordBytes {
 			numbers[i] = -1
 			continue
 		}
-		hash := hashOf(token.Term)
+		hash := hashOf(token.text)
 		slot := hash & uint32(len(table)-1)
-		for table[slot] != 0 && !words[table[slot]-1].is(token.Term, hash) {
+		for table[slot] != 0 && !words[table[slot]-1].is(token.text, hash) {
 			slot = (slot + 1) & uint32(len(table)-1)
 		}
 		if table[slot] == 0 {
-			words = append(words, word{text: token.Term, hash: hash})
+			words = append(words, word{text: token.text, hash: hash})
 			table[slot] = int32(len(words))
 		}
 		numbers[i] = table[slot] - 1
 		counts[numbers[i]]++
 	}
-	positions := make([]uint32, len(tokens))
+	positions := s.positions[:n]
 	for i := range words {
 		words[i].positions, positions = positions[:0:counts[i]], positions[counts[i]:]
 	}
 	for i, token := range tokens {
 		if n := numbers[i]; n >= 0 {
-			words[n].positions = append(words[n].positions, uint32(token.Position))
+			words[n].positions = append(words[n].positions, uint32(token.position))
 		}
 	}
 	return words
