@@ -62,11 +62,11 @@ func EstimateMemory(m Meta) uint64 {
 
 // memory returns the memory of a page's records.
 func (p *packed) memory() uint64 {
-	total := versioned.Allocated(uint64(cap(p.arena)))
+	total := versioned.Allocated(uint64(cap(p.arena))) + uint64(p.slabBytes)
 	if len(p.large) > 0 {
 		total += versioned.Allocated(uint64(cap(p.large)) * uint64(unsafe.Sizeof(largeRecord{})))
 		for i := range p.large {
-			total += versioned.Allocated(uint64(cap(p.large[i].data)))
+			total += versioned.Allocated(uint64(p.large[i].ownBytes()))
 		}
 	}
 	return total

@@ -18,16 +18,18 @@ const (
 // packed holds the records of a page in one arena. Bytes are only appended, never overwritten, so returned slices do
 // not change.
 type packed struct {
-	start   [pageSize]uint32
-	length  [pageSize]uint16
-	garbage uint32
-	arena   []byte
-	large   []largeRecord
+	start     [pageSize]uint32
+	length    [pageSize]uint16
+	garbage   uint32
+	slabBytes uint32 // memory of the slab that large records share, if any
+	arena     []byte
+	large     []largeRecord
 }
 
 type largeRecord struct {
-	slot uint8
-	data []byte
+	slot   uint8
+	inSlab bool
+	data   []byte
 }
 
 // at returns the record of a slot, empty if there is none.
@@ -52,7 +54,7 @@ func (p *packed) at(slot uint64) []byte {
 func (p *packed) set(slot uint64, record []byte) {
 	p.remove(slot)
 	if len(record) > maxInline {
-		p.large = append(p.large, largeRecord{uint8(slot), slices.Clone(record)})
+		p.large = append(p.large, largeRecord{slot: uint8(slot), data: slices.Clone(record)})
 		p.length[slot] = lengthLarge
 		return
 	}
@@ -74,6 +76,9 @@ func (p *packed) remove(slot uint64) {
 		return
 	case lengthLarge:
 		p.large = slices.DeleteFunc(p.large, func(l largeRecord) bool { return uint64(l.slot) == slot })
+		if p.slabBytes > 0 {
+			p.tidy(changedWaste)
+		}
 	default:
 		p.garbage += uint32(n)
 	}
@@ -105,6 +110,7 @@ func (p *packed) trim() {
 	if cap(p.arena) > len(p.arena)+len(p.arena)/8 || p.garbage > 0 {
 		p.compact(0)
 	}
+	p.tidy(fullWaste)
 }
 
 // share prepares a copied struct for a new owner: from now on, appends allocate new memory.
