@@ -154,17 +154,18 @@ func schemaDifference(a, b *Graph) (ids []uint64) {
 // WriteTo writes the changed records, the new names and the meta record. It may be called once.
 func (o *Output) WriteTo(w Writer) error {
 	o.writeNames(w)
+	put := putter(w)
 	for _, id := range unique(o.log.schema) {
-		put(w, store.Schema, id, o.m.g.schemaRecord(id))
+		put(store.Schema, id, o.m.g.schemaRecord(id))
 	}
 	for _, id := range unique(o.log.nodes) {
 		record, err := o.m.node(NodeID(id))
 		if err != nil {
 			return err
 		}
-		put(w, store.Node, id, record)
+		put(store.Node, id, record)
 	}
-	var scratch []byte
+	scratch := make([]byte, 0, 96)
 	for _, id := range unique(o.log.relationships) {
 		r, properties, found, err := o.m.relationship(RelationshipID(id))
 		if err != nil {
@@ -174,21 +175,23 @@ func (o *Output) WriteTo(w Writer) error {
 		if found {
 			scratch = appendRelationshipRecord(scratch, r, properties)
 		}
-		put(w, store.Relationship, id, scratch)
+		put(store.Relationship, id, scratch)
 	}
-	w.Set(store.Meta, nil, appendMeta(nil, o.Meta))
+	w.Set(store.Meta, nil, appendMeta(scratch[:0], o.Meta))
 	return nil
 }
 
-// put writes a record, or deletes it if record is empty.
-func put(w Writer, kind store.Kind, id uint64, record []byte) {
+// putter returns a function that writes a record, or deletes it if record is empty.
+func putter(w Writer) func(kind store.Kind, id uint64, record []byte) {
 	var suffix [8]byte
-	binary.BigEndian.PutUint64(suffix[:], id)
-	if len(record) == 0 {
-		w.Delete(kind, suffix[:])
-		return
+	return func(kind store.Kind, id uint64, record []byte) {
+		binary.BigEndian.PutUint64(suffix[:], id)
+		if len(record) == 0 {
+			w.Delete(kind, suffix[:])
+			return
+		}
+		w.Set(kind, suffix[:], record)
 	}
-	w.Set(kind, suffix[:], record)
 }
 
 func (o *Output) writeNames(w Writer) {

@@ -95,7 +95,7 @@ func BenchmarkSupernode(b *testing.B) {
 				}
 			}
 			for i := range size {
-				if _, err := d.CreateRelationship("R", 0, graph.NodeID(1+i%999), nil); err != nil {
+				if _, err := d.CreateRelationship("R", 0, graph.NodeID(1+i%499), nil); err != nil {
 					b.Fatal(err)
 				}
 			}
@@ -104,7 +104,7 @@ func BenchmarkSupernode(b *testing.B) {
 			b.ResetTimer()
 			for i := range b.N {
 				d := graph.NewDraft(g, graph.Stamp{Sequence: 2}, wide)
-				if _, err := d.CreateRelationship("R", 0, graph.NodeID(1+i%999), nil); err != nil {
+				if _, err := d.CreateRelationship("R", 0, graph.NodeID(500+i%500), nil); err != nil { // only one end is a supernode
 					b.Fatal(err)
 				}
 			}

@@ -2,32 +2,23 @@ package graph
 
 import (
 	"encoding/binary"
-	"hash"
 	"math/bits"
-
-	"golang.org/x/crypto/blake2b"
 
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// digestKey is public and never changes: the digest detects divergence, not forgery (docs/specs/digest.md).
-const digestKey = "nexus graph digest, key number 1"
+// maxCopiedBytes is the size above which a value is hashed where it is.
+const maxCopiedBytes = 128
 
 // digester hashes records, with names as text. Only one goroutine may use it.
 type digester struct {
-	hash   hash.Hash
+	hash   resumableHash
 	buffer []byte
 	sum    [16]byte
 }
 
-func newDigester() digester {
-	h, err := blake2b.New(len(Digest{}), []byte(digestKey))
-	if err != nil {
-		panic("graph: " + err.Error())
-	}
-	return digester{hash: h}
-}
+func newDigester() digester { return digester{hash: newHash()} }
 
 // node hashes a node's record.
 func (d *digester) node(g *Graph, id NodeID, record []byte) Digest {
@@ -54,9 +45,10 @@ func (d *digester) schema(id uint64, record []byte) Digest {
 	return d.finish(append(b[:len(b)-1], record...))
 }
 
-// begin begins the input of a hash: kind, id, format.
+// begin begins the input of a hash: kind, id, format. It returns what has not been hashed yet.
 func (d *digester) begin(kind store.Kind, id uint64) []byte {
-	b := binary.BigEndian.AppendUint64(append(d.buffer[:0], byte(kind)), id)
+	mustHash(d.hash.UnmarshalBinary(keyedStates[kind]))
+	b := binary.BigEndian.AppendUint64(d.buffer[:0], id)
 	return append(b, recordFormat)
 }
 
@@ -65,14 +57,19 @@ func (d *digester) properties(g *Graph, b, properties []byte) []byte {
 	b = appendMap(b, s.left)
 	for p, ok := s.next(); ok; p, ok = s.next() {
 		b = value.AppendEncodedString(b, g.PropertyKeyName(p.key))
-		b = append(b, p.value...)
+		if len(p.value) <= maxCopiedBytes {
+			b = append(b, p.value...)
+			continue
+		}
+		d.hash.Write(b)
+		d.hash.Write(p.value)
+		b = b[:0]
 	}
 	return b
 }
 
 func (d *digester) finish(b []byte) Digest {
 	d.buffer = b
-	d.hash.Reset()
 	d.hash.Write(b)
 	return Digest(d.hash.Sum(d.sum[:0]))
 }

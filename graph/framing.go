@@ -139,7 +139,7 @@ func (r *frameReader) raw() []byte {
 	if r.bad {
 		return nil
 	}
-	if n := value.EncodedFloats(r.rest); n > 0 && n <= value.MaxPropertyBytes {
+	if n := plainSize(r.rest); n > 0 {
 		raw := r.rest[:n]
 		r.rest = r.rest[n:]
 		return raw
@@ -152,6 +152,17 @@ func (r *frameReader) raw() []byte {
 	raw := r.rest[:len(r.rest)-len(rest)]
 	r.rest = rest
 	return raw
+}
+
+// plainSize returns the size of the value that untrusted bytes begin with if it is seen to be storable without decoding it, else 0.
+func plainSize(b []byte) int {
+	if n := value.EncodedScalar(b); n > 0 {
+		return n
+	}
+	if n := value.EncodedFloats(b); n <= value.MaxPropertyBytes {
+		return n
+	}
+	return 0
 }
 
 // byte reads one plain byte.

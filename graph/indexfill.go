@@ -46,6 +46,9 @@ func (m *mutation) eachCovered(entity EntityKind, name uint32, fn func(id uint64
 	c, n := setCursor{set: m.g.covered(entity).at(uint64(name))}, 0
 	for id, ok := c.next(); ok; id, ok = c.next() {
 		if n++; n%entitiesPerPause == 0 && m.pause != nil {
+			if m.progress != nil {
+				m.progress.done.Add(entitiesPerPause)
+			}
 			if err := m.pause(); err != nil {
 				return err
 			}
@@ -87,6 +90,9 @@ func (m *mutation) eachIn(x *Index, fn func(id uint64, properties []byte) error)
 // fill adds every covered entity to a new index, using token. If the index belongs to a constraint that the data
 // violates, the error names the first pair.
 func (m *mutation) fill(x *Index, token uint64) error {
+	if t, ok := x.searched.(*texts); ok && t.unknown == nil {
+		return m.fillTexts(x, t.index.Build(token, m.pause))
+	}
 	if x.searched != nil {
 		return m.eachIn(x, func(id uint64, properties []byte) error {
 			x.bytes += x.entryBytes(properties)

@@ -13,7 +13,7 @@ type Reader interface {
 	Scan(kind store.Kind, from []byte, fn func(suffix, value []byte) error) error
 }
 
-// Writer writes the records of one database. store.BatchSpace implements it.
+// Writer writes the records of one database, and copies what it keeps. store.BatchSpace implements it.
 type Writer interface {
 	Set(kind store.Kind, suffix, value []byte)
 	Delete(kind store.Kind, suffix []byte)

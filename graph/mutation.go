@@ -19,6 +19,7 @@ type mutation struct {
 	log        *touchedLog  // everything touched, for Output; nil in drafts
 	decides    bool         // a draft, which decides about constraints; for the log they are already decided
 	pause      func() error // called regularly while many entities are visited; may be nil
+	progress   *progress    // counts the entities visited for an index; may be nil
 	incomplete incomplete   // entities that may lack a required property
 
 	properties         []property // scratch
@@ -37,7 +38,7 @@ type mutationBuffers struct {
 	properties, resolvedProperties [4]property
 	labels, resolved               [2]Label
 	ids                            [2][2]uint64
-	record                         [96]byte
+	record, hashed                 [96]byte
 	values, others                 [32]byte
 }
 
@@ -102,6 +103,7 @@ func newMutation(g *Graph) *mutation {
 	m.properties, m.resolvedProperties = r.properties[:0], r.resolvedProperties[:0]
 	m.labels, m.resolved = r.labels[:0], r.resolved[:0]
 	m.record, m.values, m.others = r.record[:0], r.values[:0], r.others[:0]
+	m.digests.buffer = r.hashed[:0]
 	m.touched.nodes.ids, m.touched.relationships.ids = r.ids[0][:0], r.ids[1][:0]
 	m.touched.nodes.reset(g.meta.NextNode)
 	m.touched.relationships.reset(g.meta.NextRelationship)

@@ -73,11 +73,15 @@ type opReader struct {
 	frame   frameReader
 	strings int
 	current op
+	// Room for the lists of a small operation, to allocate them together with the reader.
+	names      [4]uint32
+	properties [4]opProperty
 }
 
 // readOps returns a reader for changes.
 func readOps(c Changes) (*opReader, error) {
 	r := &opReader{frame: frameReader{rest: c.Ops}, strings: len(c.Strings)}
+	r.current.names, r.current.properties = r.names[:0], r.properties[:0]
 	if len(c.Strings) > math.MaxInt32 || (len(c.Ops) > 0 && r.frame.byte() != opsFormat) {
 		return nil, malformed("operations of an unknown format")
 	}
@@ -321,13 +325,16 @@ func storable(dst []byte, key string, v value.Value) ([]byte, error) {
 	if isPlain(v) {
 		return value.AppendEncoded(dst, v), nil
 	}
+	if stored, ok := value.AppendStoredFloats(dst, v); ok {
+		return stored, nil
+	}
 	v = value.Stored(v)
 	if err := value.Storable(v); err != nil {
 		return dst, &PropertyTypeError{Key: key, Err: err}
 	}
 	from := len(dst)
 	dst = value.AppendEncoded(dst, v)
-	if value.EncodedFloats(dst[from:]) > 0 {
+	if plainSize(dst[from:]) > 0 {
 		return dst, nil
 	}
 	if _, _, err := value.DecodeAliasing(dst[from:]); err != nil {

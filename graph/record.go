@@ -95,7 +95,7 @@ func afterLabels(record []byte) []byte {
 	return record[at:]
 }
 
-// propertyScan iterates over an encoded map of properties.
+// propertyScan iterates over an encoded map of properties. As for findProperty, nothing may follow the map.
 type propertyScan struct {
 	rest []byte
 	left int
@@ -115,7 +115,10 @@ func (s *propertyScan) next() (property, bool) {
 	}
 	key, size := readUint(s.rest)
 	s.rest = s.rest[size:]
-	n := sizeOf(s.rest)
+	n := len(s.rest)
+	if s.left > 1 {
+		n = sizeOf(s.rest)
+	}
 	p := property{PropertyKey(key), s.rest[:n:n]}
 	s.rest = s.rest[n:]
 	s.left--
@@ -128,13 +131,16 @@ func findProperty(properties []byte, key PropertyKey) []byte {
 		return nil
 	}
 	n, at := readCount(properties, 0x80, 0xde)
-	for range n {
+	for ; n > 0; n-- {
 		found, width := uint64(properties[at]), 1
 		if found >= 0x80 {
 			found, width = readUint(properties[at:])
 		}
 		at += width
-		end := at + sizeOf(properties[at:])
+		end := len(properties) // of the last one, which need not be measured
+		if n > 1 {
+			end = at + sizeOf(properties[at:])
+		}
 		if found == uint64(key) {
 			return properties[at:end:end]
 		}

@@ -31,6 +31,20 @@ func (t *texts) move(id uint64, keys []PropertyKey, had, has []byte, token uint6
 	clear(t.has)
 }
 
+// fillTexts is fill for a full-text index.
+func (m *mutation) fillTexts(x *Index, b *fulltext.Builder) error {
+	var has []fulltext.Text
+	err := m.eachIn(x, func(id uint64, properties []byte) error {
+		x.bytes += x.entryBytes(properties)
+		has = appendTextsOf(has[:0], x.keys, properties)
+		return b.Add(id, has)
+	})
+	if err != nil {
+		return err
+	}
+	return b.Finish()
+}
+
 // appendTextsOf appends the strings of an entity's properties, and of those that are lists of strings. Other values are
 // not in the index.
 func appendTextsOf(dst []fulltext.Text, keys []PropertyKey, properties []byte) []fulltext.Text {

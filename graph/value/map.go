@@ -17,17 +17,23 @@ type Map struct {
 // NewMap returns a map and takes ownership of both slices, which must have the same length. Of equal keys, the last one
 // wins.
 func NewMap(keys []string, values []Value) *Map {
+	m := SortedMap(keys, values)
+	if slices.IsSortedFunc(keys, strings.Compare) && !hasEqualNeighbours(keys) {
+		return m
+	}
+	sort.Stable(byKey{m})
+	m.dropEarlier()
+	return m
+}
+
+// SortedMap is NewMap for keys that are sorted and different. It never changes them, so maps can share them.
+func SortedMap(keys []string, values []Value) *Map {
 	if len(keys) != len(values) {
 		panic("graph/value: a map needs as many keys as values")
 	}
 	m := &Map{keys: keys, values: values}
 	m.depth, m.spread = around(values)
 	m.spread = addSpread(m.spread, namesSpread(keys))
-	if slices.IsSortedFunc(keys, strings.Compare) && !hasEqualNeighbours(keys) {
-		return m
-	}
-	sort.Stable(byKey{m})
-	m.dropEarlier()
 	return m
 }
 

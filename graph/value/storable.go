@@ -1,6 +1,11 @@
 package value
 
-import "fmt"
+import (
+	"encoding/binary"
+	"fmt"
+	"math"
+	"slices"
+)
 
 // Limits of properties (R7).
 const (
@@ -72,6 +77,27 @@ func Stored(v Value) Value {
 		}
 	}
 	return List(list)
+}
+
+// AppendStoredFloats does the work of Stored, Storable and AppendEncoded in one pass if v is an embedding: a list of 16 to
+// 65 535 numbers that are not all integers. Otherwise it returns false.
+func AppendStoredFloats(dst []byte, v Value) ([]byte, bool) {
+	if v.kind != KindList || v.number < 16 || v.number > math.MaxUint16 ||
+		!slices.ContainsFunc(v.List(), func(item Value) bool { return item.kind == KindFloat }) {
+		return dst, false
+	}
+	list := v.List()
+	stored := binary.BigEndian.AppendUint16(append(slices.Grow(dst, 3+9*len(list)), 0xdc), uint16(len(list)))
+	for i := range list {
+		bits := list[i].number
+		if kind := list[i].kind; kind == KindInt {
+			bits = math.Float64bits(float64(int64(bits)))
+		} else if kind != KindFloat {
+			return dst, false
+		}
+		stored = binary.BigEndian.AppendUint64(append(stored, 0xcb), bits)
+	}
+	return stored, true
 }
 
 func scalar(k Kind) bool {
