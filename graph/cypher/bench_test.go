@@ -155,13 +155,8 @@ func BenchmarkScan(b *testing.B) {
 			q := mustPrepare(b, c.text)
 			measured(b, func() {
 				for i := int64(0); b.Loop(); i++ {
-					options := cypher.Options{Parameters: named(map[string]value.Value{"id": value.Int(i * 7919 % 10_000)})}
-					d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
-					if _, err := cypher.Write(context.Background(), set, d, options, &discard{}); err != nil {
-						b.Fatal(err)
-					}
-					g = d.Graph()
-					if _, err := cypher.Read(context.Background(), q, g, options, &discard{}); err != nil {
+					g = writeOnce(b, g, set, "id", value.Int(i*7919%10_000)).Graph()
+					if _, err := cypher.Read(context.Background(), q, g, cypher.Options{}, &discard{}); err != nil {
 						b.Fatal(err)
 					}
 				}
@@ -210,10 +205,10 @@ func BenchmarkWrite(b *testing.B) {
 	})
 }
 
-// BenchmarkScale runs the same queries on 10 000 and on 100 000 people who know five each, starting from a different
-// person each time: the cost of a read must not depend on the size of the graph.
+// BenchmarkScale runs the same queries on 10 000 and on 1 000 000 people who know five each, starting from a different
+// person each time: the cost of an operation must not depend on the size of the graph.
 func BenchmarkScale(b *testing.B) {
-	for _, nodes := range []int{10_000, 100_000} {
+	for _, nodes := range []int{10_000, 1_000_000} {
 		g := graph.Empty()
 		for from := 0; from < nodes; from += 10_000 {
 			g = write(b, g, map[string]value.Value{"from": value.Int(int64(from))},
@@ -245,6 +240,14 @@ func BenchmarkScale(b *testing.B) {
 				}
 			})
 		}
+		b.Run(fmt.Sprint("create/", nodes), func(b *testing.B) {
+			q := mustPrepare(b, `CREATE (:Person {id: $id, name: 'somebody'})`)
+			measured(b, func() {
+				for i := 0; b.Loop(); i++ {
+					writeOnce(b, g, q, "id", value.Int(int64(nodes+i)))
+				}
+			})
+		})
 	}
 }
 

@@ -37,6 +37,9 @@ func withPosition(text string, err error) error {
 
 // convertError converts errors of functions, values and drafts to openCypher's types and details.
 func convertError(at ast.Node, err error) error {
+	if err == nil { // before the targets below are allocated
+		return nil
+	}
 	var (
 		function  *fn.Error
 		operand   *value.OperandError
@@ -52,8 +55,6 @@ func convertError(at ast.Node, err error) error {
 		no        *graph.UnsupportedError
 	)
 	switch {
-	case err == nil:
-		return nil
 	case errors.As(err, &function):
 		return fail(at, function.Type, function.Detail, "%s", function.Message)
 	case errors.As(err, &operand):

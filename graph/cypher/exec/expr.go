@@ -192,18 +192,27 @@ func literals(list []ast.Expr) ([]value.Value, bool) {
 	return values, true
 }
 
+// mapLiteral evaluates the entries as they are written, each into its place among the sorted keys, which all its maps share.
 func (c *compiler) mapLiteral(x *ast.MapLiteral) eval {
 	keys := make([]string, len(x.Entries))
-	items := make([]eval, len(x.Entries))
 	for i, entry := range x.Entries {
-		keys[i], items[i] = entry.Key.Text, c.expr(entry.Value)
+		keys[i] = entry.Key.Text
 	}
-	return func(r *run) (value.Value, error) {
-		values, err := evaluate(r, items)
-		if err != nil {
-			return value.Null, err
+	slices.Sort(keys)
+	keys = slices.Compact(keys)
+	items, places := make([]eval, len(x.Entries)), make([]int, len(x.Entries))
+	for i, entry := range x.Entries {
+		items[i] = c.expr(entry.Value)
+		places[i], _ = slices.BinarySearch(keys, entry.Key.Text)
+	}
+	return func(r *run) (v value.Value, err error) {
+		values := make([]value.Value, len(keys))
+		for i, item := range items {
+			if values[places[i]], err = item(r); err != nil {
+				return value.Null, err
+			}
 		}
-		return value.MapOf(value.NewMap(slices.Clone(keys), values)), nil
+		return value.MapOf(value.SortedMap(keys, values)), nil
 	}
 }
 

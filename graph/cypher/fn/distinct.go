@@ -7,6 +7,7 @@ const distinctEntryBytes = 64
 
 // distinctSet is a set of values under value.Equivalent.
 type distinctSet struct {
+	nodes nodeSet // apart from the rest, as they are the most common and need only their ids
 	first map[uint64]value.Value
 	// more holds the values whose hash is already taken in first.
 	more  map[uint64][]value.Value
@@ -15,6 +16,13 @@ type distinctSet struct {
 
 // add adds v and reports whether it was new.
 func (s *distinctSet) add(v value.Value) bool {
+	if v.Kind() == value.KindNode {
+		fresh := s.nodes.add(v.NodeID())
+		if fresh {
+			s.bytes += nodeEntryBytes
+		}
+		return fresh
+	}
 	if s.first == nil {
 		s.first = map[uint64]value.Value{}
 	}
