@@ -74,6 +74,8 @@ type Options struct {
 	MaxStaleness time.Duration
 	// QueriesAtOnce and QueriesQueued are a tenant's limits on one node; 0 = the defaults of api/running.
 	QueriesAtOnce, QueriesQueued int
+	// QueryMemoryBytes is the memory of all queries of a node; 0 = the default.
+	QueryMemoryBytes int64
 	// Unaudited is audit.enabled = false.
 	Unaudited bool
 	// Logger receives the logs of all nodes; nil discards them.
@@ -208,7 +210,7 @@ func startNode(t testing.TB, c *Cluster, addresses []string, i int, authority *p
 		}
 		service, err := api.New(api.Config{
 			Audit: n.Audit, AuditHeadsEvery: c.options.AuditHeadsEvery,
-			Control: plane, Queries: running.Config{PerTenant: c.options.QueriesAtOnce, QueuePerTenant: c.options.QueriesQueued},
+			Control: plane, Queries: running.Config{PerTenant: c.options.QueriesAtOnce, QueuePerTenant: c.options.QueriesQueued, MemoryBytes: c.options.QueryMemoryBytes},
 			Machine: machine, Node: n.Raft, Secret: c.secret(), ClusterID: clusterID,
 			MaxStaleness: cmp.Or(c.options.MaxStaleness, 10*time.Second), Version: "test", Logger: c.options.Logger,
 			SpendingDir: filepath.Join(n.dir, "spending"),

@@ -2,6 +2,7 @@ package bolt
 
 import (
 	"bufio"
+	"context"
 	"encoding/binary"
 	"errors"
 	"net"
@@ -63,6 +64,28 @@ func (in *inbox) next() message {
 	in.reading = false
 	in.queue = append(in.queue, m)
 	return in.take()
+}
+
+// await returns when next would not wait, or with the cause of ctx. The session must be busy.
+func (in *inbox) await(ctx context.Context) error {
+	defer context.AfterFunc(ctx, func() {
+		in.mu.Lock()
+		defer in.mu.Unlock()
+		in.arrived.Broadcast()
+	})()
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for len(in.queue) == 0 && !in.stopped {
+		if err := context.Cause(ctx); err != nil {
+			return err
+		}
+		if !in.reading {
+			in.reading = true
+			go in.readAhead()
+		}
+		in.arrived.Wait()
+	}
+	return nil
 }
 
 // take returns the first message, unless the server stops. It needs mu and a message.

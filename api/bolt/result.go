@@ -46,6 +46,7 @@ type result struct {
 
 	kept     [][]byte // messages that the client has not asked for
 	size     int      // their bytes
+	counted  int      // the most that they have been, which load counts
 	detached bool     // the client has gone on: all rows are kept
 	deserted bool     // the client wants no answer
 
@@ -105,9 +106,10 @@ func (r *result) deliver(row []byte) error {
 	if r.credit != 0 {
 		return r.pass(row)
 	}
-	if err := r.load.Grow(int64(len(row))); err != nil {
+	if err := r.load.Grow(int64(r.size + len(row) - r.counted)); err != nil {
 		return err
 	}
+	r.counted = max(r.counted, r.size+len(row))
 	r.kept, r.size = append(r.kept, append(make([]byte, 0, len(row)), row...)), r.size+len(row)
 	for r.size > keptBytes && !r.detached {
 		if err := r.await(); err != nil {
@@ -153,19 +155,24 @@ func (r *result) listen() error {
 	return nil
 }
 
-// await waits for the client's next request. The query's time stands still meanwhile.
+// await waits for the client's next request. The query's time stands still meanwhile, but it can be ended: then it lets go
+// of its version, and the client learns why after the rows that are kept.
 func (r *result) await() error {
 	if err := r.session.out.flush(); err != nil {
 		return err
 	}
-	defer r.patience.Pause()()
+	ended, resume := r.patience.Pause()
+	defer resume()
 	conn := r.session.conn
 	if err := conn.SetReadDeadline(time.Now().Add(clientPatience)); err != nil {
 		return fmt.Errorf("wait for the client: %w", err)
 	}
-	m := r.session.in.next()
+	err := r.session.in.await(ended)
 	_ = conn.SetReadDeadline(time.Time{}) // a lost connection shows at the next message
-	return r.take(m)
+	if err != nil {
+		return err
+	}
+	return r.take(r.session.in.next())
 }
 
 // take handles a request that came while the query runs.

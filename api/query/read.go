@@ -81,6 +81,7 @@ func (e *Engine) evaluate(ctx context.Context, r *run, index uint64, summary Sum
 	}
 	defer func() { pinned.Release() }()
 	rows, began := newRowSink(sink, r.request.Format), time.Now()
+	rows.keeps = e.keeper(r)
 	done, err := cypher.Read(ctx, r.query, pinned.Graph, r.options, rows)
 	if errors.Is(err, graph.ErrBuilding) && !rows.begun { // it searches in an index that this node will have soon
 		pinned.Release()

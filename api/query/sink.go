@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -40,9 +41,19 @@ type rowSink struct {
 	format answer.Format
 	direct DirectSink // the same sink, if it is a DirectSink
 	buffer []byte
-	seen   *seenRows // records what is passed on; may be nil
-	named  bool      // the columns were passed on
-	begun  bool      // a row was
+	seen   *seenRows          // records what is passed on; may be nil
+	named  bool               // the columns were passed on
+	keeps  func(*graph.Graph) // is told the version once the client may hold the query up; may be nil
+	bytes  int
+	begun  bool // a row was
+}
+
+// bufferedBytes is how many bytes of rows every door takes without waiting for its client.
+const bufferedBytes = 4 << 10
+
+// keeper returns a function that counts a version as a run's memory.
+func (e *Engine) keeper(r *run) func(*graph.Graph) {
+	return func(g *graph.Graph) { r.running.Keep(fsm.Kept{Machine: e.machine, Place: r.place(), Graph: g}) }
 }
 
 func newRowSink(sink Sink, format answer.Format) *rowSink {
@@ -69,6 +80,10 @@ func (r *rowSink) Row(g *graph.Graph, row []value.Value) error {
 	encoded, err := r.format.AppendRow(buffer, g, row)
 	if err != nil {
 		return err
+	}
+	if r.bytes += len(encoded) - start; r.bytes > bufferedBytes && r.keeps != nil {
+		r.keeps(g)
+		r.keeps = nil
 	}
 	if r.seen != nil {
 		r.seen.add(encoded[start:])

@@ -116,6 +116,9 @@ func (e *Engine) runPrepared(ctx context.Context, r *run, transaction *tx.Transa
 	if transaction.ReadOnly() && r.query.Writes() {
 		return Summary{}, errReadOnlyTx
 	}
+	if !transaction.Changed() && !r.query.Writes() { // else the rows come from a draft, which is not safe to share
+		rows.keeps = e.keeper(r)
+	}
 	began := time.Now()
 	done, err := transaction.Run(ctx, r.query, r.options, rows)
 	if enough := (*EnoughError)(nil); errors.As(err, &enough) && !r.query.Writes() {

@@ -74,6 +74,8 @@ type Query struct {
 	state        atomic.Uint32
 	rows, memory atomic.Int64
 	changes      atomic.Int64
+	version      atomic.Pointer[Version] // nil before Keep
+	kept         atomic.Int64            // its bytes
 
 	work evaluation
 }
@@ -95,7 +97,7 @@ func (q *Query) Pace(rows uint64, memory int64) error {
 	if q.State() != Running {
 		q.Set(Running)
 	}
-	if err := q.table.hold(q, memory); err != nil {
+	if err := q.table.hold(q, &q.memory, memory); err != nil {
 		return err
 	}
 	if !q.work.due(now) {
@@ -139,6 +141,6 @@ func (q *Query) info() Info {
 	return Info{
 		Number: q.number, Tenant: q.spec.Tenant, KeyID: q.spec.KeyID, Function: q.spec.Function, Database: q.spec.DatabaseName,
 		Fingerprint: q.spec.Fingerprint(), Started: q.started, State: q.State(), Forwarded: q.spec.Forwarded,
-		Rows: q.rows.Load(), MemoryBytes: q.memory.Load(), Changes: q.changes.Load(),
+		Rows: q.rows.Load(), MemoryBytes: q.memory.Load() + q.kept.Load(), Changes: q.changes.Load(),
 	}
 }

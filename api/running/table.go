@@ -175,7 +175,7 @@ func (t *Table) end(q *Query) {
 // forget removes a query. The caller holds mu.
 func (t *Table) forget(q *Query) {
 	delete(t.queries, q.number)
-	held := q.memory.Swap(0)
+	held := q.memory.Swap(0) + q.kept.Swap(0)
 	t.held -= held
 	q.tenant.held -= held
 }
@@ -199,15 +199,17 @@ func (t *Table) promote() {
 	}
 }
 
-// hold records the memory of a query. If all queries hold too much, those of tenants above their share end.
-func (t *Table) hold(q *Query, memory int64) error {
-	before := q.memory.Load()
-	if memory == before {
+// hold sets one of a query's counts of memory. If all queries hold too much, those of tenants above their share end.
+func (t *Table) hold(q *Query, count *atomic.Int64, memory int64) error {
+	if memory == count.Load() {
 		return nil
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	q.memory.Store(memory)
+	if t.queries[q.number] == nil { // it has just ended
+		return nil
+	}
+	before := count.Swap(memory)
 	t.held += memory - before
 	q.tenant.held += memory - before
 	if memory <= before {
@@ -306,8 +308,12 @@ func (t *Table) Figures() Figures {
 func (t *Table) Watch(ctx context.Context, changed func() bool, may func(Spec) error) {
 	tick := time.NewTicker(judgeEvery)
 	defer tick.Stop()
+	weigh := time.NewTicker(weighEvery)
+	defer weigh.Stop()
 	for {
 		select {
+		case <-weigh.C:
+			t.weigh()
 		case <-tick.C:
 		case <-ctx.Done():
 			return

@@ -94,17 +94,17 @@ func (c *limitedContext) Err() error {
 // the goroutine that begins the query.
 type Patience struct{ of *limitedContext }
 
-// Pause stops the time until resume is called.
-func (p *Patience) Pause() (resume func()) {
+// Pause stops the time until resume is called. The context is the query's, which may be ended for other reasons.
+func (p *Patience) Pause() (ctx context.Context, resume func()) {
 	c := p.of
 	if c == nil {
-		return func() {}
+		return context.Background(), func() {}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.disarm()
 	c.paused = time.Now()
-	return func() {
+	return c, func() {
 		c.mu.Lock()
 		c.ends, c.paused = c.ends.Add(time.Since(c.paused)), time.Time{}
 		c.mu.Unlock()

@@ -14,7 +14,7 @@ func TestPatience_StandsStillWhilePaused(t *testing.T) {
 		var p Patience
 		ctx := beginLimited(t, TimeLimit{time.Now().Add(10 * time.Second), over, &p})
 		time.Sleep(4 * time.Second)
-		resume := p.Pause()
+		_, resume := p.Pause()
 		time.Sleep(time.Minute)
 		resume()
 		if ends, _ := ctx.Deadline(); time.Until(ends) != 6*time.Second {
@@ -28,7 +28,8 @@ func TestPatience_StandsStillWhilePaused(t *testing.T) {
 		if context.Cause(ctx) != over {
 			t.Errorf("got the cause %v, want %v", context.Cause(ctx), over)
 		}
-		p.Pause()()
+		_, resume = p.Pause()
+		resume()
 	})
 }
 

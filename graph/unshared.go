@@ -1,0 +1,28 @@
+package graph
+
+// BytesBeyond estimates the memory that this version takes in addition to another one of its database: its own, by the part
+// of its pages that the other does not share. It takes time in proportion to what differs.
+func (g *Graph) BytesBeyond(other *Graph) uint64 {
+	own := g.nodes.pagesBeyond(&other.nodes) + g.relationships.pagesBeyond(&other.relationships)
+	if own == 0 {
+		return 0
+	}
+	meta := g.Meta()
+	all := max(own, (meta.Nodes+meta.Relationships)/pageSize)
+	return g.MemoryBytes() / all * own
+}
+
+// pagesBeyond counts the pages that another spine does not share.
+func (s *spine[P]) pagesBeyond(other *spine[P]) (count uint64) {
+	for t, m := range s.top {
+		if t < len(other.top) && other.top[t] == m {
+			continue
+		}
+		for i := uint64(t) * fan * fan; i < uint64(t+1)*fan*fan; i++ {
+			if p := s.page(i); p != nil && p != other.page(i) {
+				count++
+			}
+		}
+	}
+	return count
+}
