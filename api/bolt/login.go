@@ -123,7 +123,7 @@ func (s *session) renew() error {
 	principal, err := s.server.config.Service.Authenticate(s.credential)
 	var refused *refusal.Error
 	if errors.As(err, &refused) && refused.Code == refusal.InvalidToken {
-		return &failure{codeAuthExpired, "The API key was revoked or has expired"}
+		return errAuthExpired
 	}
 	s.principal = principal
 	return err

@@ -57,10 +57,10 @@ func init() { // the handlers refer to the table
 		tagRun:       {"RUN", 3, ready | inTx, version{4, 4}, (*session).run},
 		tagPull:      {"PULL", 1, ready | inTx, version{4, 4}, (*session).pull},
 		tagDiscard:   {"DISCARD", 1, ready | inTx, version{4, 4}, (*session).discard},
-		tagBegin:     {"BEGIN", 1, ready, version{4, 4}, (*session).begin},
-		tagCommit:    {"COMMIT", 0, inTx, version{4, 4}, (*session).commit},
+		tagBegin:     {"BEGIN", 1, ready, version{4, 4}, recordingDenials((*session).begin)},
+		tagCommit:    {"COMMIT", 0, inTx, version{4, 4}, recordingDenials((*session).commit)},
 		tagRollback:  {"ROLLBACK", 0, inTx, version{4, 4}, (*session).rollback},
-		tagRoute:     {"ROUTE", 3, ready, version{4, 4}, (*session).route},
+		tagRoute:     {"ROUTE", 3, ready, version{4, 4}, recordingDenials((*session).route)},
 		tagTelemetry: {"TELEMETRY", 1, ready | inTx, version{5, 4}, (*session).telemetry},
 	}
 }

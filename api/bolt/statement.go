@@ -118,6 +118,9 @@ func outcomeOf(err error) (audit.Outcome, string) {
 	if err == nil {
 		return audit.OK, ""
 	}
+	if err == errAuthExpired {
+		return audit.Denied, string(refusal.InvalidToken)
+	}
 	if refused, ok := refusedBy(err); ok {
 		return api.OutcomeOf(refused)
 	}
