@@ -15,8 +15,8 @@ type reader interface {
 	NewIter(o *pebble.IterOptions) (*pebble.Iterator, error)
 }
 
-// Space is read access to one tenant's database. It is a small value, safe for concurrent use while its store, snapshot
-// or batch is open.
+// Space is read access to one tenant's database. It is a small value, safe for concurrent use while its store or
+// snapshot is open. That of a batch is for the batch's goroutine.
 type Space struct {
 	from   reader
 	prefix [spacePrefixSize]byte
