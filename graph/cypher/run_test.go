@@ -257,3 +257,21 @@ func TestCache_HasAMaximumSize(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// A condition with rand() is drawn for each match, however few of the pattern's variables it names.
+func TestRead_DrawsARandomConditionForEachMatch(t *testing.T) {
+	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	fill, err := cypher.Prepare(`CREATE (a:Hub {share: 0.5}) FOREACH (i IN range(1, 200) | CREATE (a)-[:TO]->(:Leaf))`)
+	if err == nil {
+		_, err = cypher.Write(t.Context(), fill, draft, cypher.Options{}, &lines{})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, match := range []string{`(b:Leaf) WHERE rand() < 0.5`, `(a:Hub)-->(b) WHERE rand() < a.share`} {
+		out, err := readWith(t.Context(), t, draft.Graph(), `MATCH `+match+` RETURN b`, cypher.Options{Seed: 1})
+		if rows := strings.Count(out, "\n"); err != nil || rows < 70 || rows > 130 {
+			t.Errorf("%s: %d rows, %v; want about 100", match, rows, err)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package plan
 import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/library"
 )
 
 // condition is one condition of a pattern, with the pattern's own symbols that it needs.
@@ -11,6 +12,8 @@ type condition struct {
 	// test is set instead of expr for a property in the pattern.
 	test  *PropertyFilter
 	needs []*bind.Symbol
+	// drawn says that it calls a function like rand(), and so must be evaluated for each whole match.
+	drawn bool
 	// placed is true once the condition is in the pipeline.
 	placed bool
 }
@@ -71,8 +74,20 @@ func (o *ordering) property(symbol *bind.Symbol, test bind.PropertyTest) {
 
 func (o *ordering) conditions(list []ast.Expr) {
 	for _, e := range list {
-		o.filters = append(o.filters, &condition{expr: e, needs: o.needs(e)})
+		o.filters = append(o.filters, &condition{expr: e, needs: o.needs(e), drawn: o.draws(e)})
 	}
+}
+
+// draws reports whether an expression calls a function that may give another result each time, whatever the graph holds.
+func (o *ordering) draws(e ast.Expr) (found bool) {
+	ast.Walk(e, func(n ast.Node) bool {
+		if call, ok := n.(*ast.FunctionCall); ok {
+			f, known := library.Lookup(call.FullName())
+			found = found || known && f.Volatile && !f.Reads
+		}
+		return o.query.Volatile && !found
+	})
+	return found
 }
 
 // needs returns the pattern's own symbols that an expression reads.
@@ -89,7 +104,7 @@ func (o *ordering) needs(e ast.Expr) []*bind.Symbol {
 // placeFilters appends every condition whose symbols are known to the pipeline, or all remaining ones.
 func (o *ordering) placeFilters(all bool) {
 	for _, c := range o.filters {
-		if c.placed || !all && !o.ready(c) {
+		if c.placed || !all && (c.drawn || !o.ready(c)) {
 			continue
 		}
 		if !all && !o.rules.has(RulePushFilters) {
