@@ -129,5 +129,5 @@ func encodeParameters(m *value.Map) []byte {
 	if m == nil {
 		m = value.NewMap(nil, nil)
 	}
-	return value.AppendEncoded(nil, value.MapOf(m))
+	return value.AppendEncoded(make([]byte, 0, value.EncodedLen(value.MapOf(m))), value.MapOf(m))
 }

@@ -166,7 +166,7 @@ func (d *decoder) length(size, least int) (int, error) {
 
 // mostAtOnce bounds the memory that is allocated for a list or map before its items are decoded, because its count may
 // be wrong, and counts of nested lists would multiply.
-const mostAtOnce = 256
+const mostAtOnce = 1024
 
 func (d *decoder) list(n, depth int) (Value, error) {
 	if n > len(d.bytes) {

@@ -165,6 +165,9 @@ func (p *jsonParser) array(depth int) (Value, error) {
 		if err != nil {
 			return Null, err
 		}
+		if len(items) == 0 && v.kind == KindFloat { // an embedding, most likely
+			items = make([]Value, 0, 1+p.numbersAhead())
+		}
 		items = Append(items, v)
 	}
 	p.at++
@@ -258,56 +261,6 @@ func (p *jsonParser) hex(i int) (rune, bool) {
 	}
 	n, err := strconv.ParseUint(string(p.text[i+2:i+6]), 16, 16)
 	return rune(n), err == nil
-}
-
-func (p *jsonParser) number() (Value, error) {
-	start := p.at
-	if p.peek() == '-' {
-		p.at++
-	}
-	digits := p.digits()
-	if digits == 0 || digits > 1 && p.text[p.at-digits] == '0' {
-		return Null, p.fault("malformed number")
-	}
-	whole := true
-	if p.peek() == '.' {
-		whole = false
-		p.at++
-		if p.digits() == 0 {
-			return Null, p.fault("malformed number")
-		}
-	}
-	if c := p.peek(); c == 'e' || c == 'E' {
-		whole = false
-		p.at++
-		if c := p.peek(); c == '+' || c == '-' {
-			p.at++
-		}
-		if p.digits() == 0 {
-			return Null, p.fault("malformed number")
-		}
-	}
-	text := string(p.text[start:p.at])
-	if whole {
-		n, err := strconv.ParseInt(text, 10, 64)
-		if err != nil {
-			return Null, p.fault("the integer %s does not fit into 64 bits", clip(text))
-		}
-		return Int(n), nil
-	}
-	f, err := strconv.ParseFloat(text, 64)
-	if err != nil {
-		return Null, p.fault("the number %s does not fit into a float", clip(text))
-	}
-	return Float(f), nil
-}
-
-func (p *jsonParser) digits() int {
-	start := p.at
-	for c := p.peek(); c >= '0' && c <= '9'; c = p.peek() {
-		p.at++
-	}
-	return p.at - start
 }
 
 // clip shortens a text for an error message.
