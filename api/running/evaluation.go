@@ -17,9 +17,9 @@ type evaluation struct {
 	// neverWaits says that it computes all the time, however long it goes without a checkpoint.
 	neverWaits bool
 
-	began   time.Time     // its first checkpoint; zero while it does not run
-	until   time.Time     // the end of its head start or slice
-	granted chan struct{} // tells of a turn; nil during the head start
+	began   time.Time          // its first checkpoint; zero while it does not run
+	until   time.Time          // the end of its head start or slice
+	granted chan time.Duration // tells of a turn and its length; nil during the head start
 }
 
 // due is a checkpoint. It reports whether the evaluation must call await before it goes on.
@@ -37,13 +37,14 @@ func (e *evaluation) due(now time.Time) bool {
 func (e *evaluation) await(ctx context.Context, now time.Time) error {
 	if e.granted == nil {
 		e.tenant.credit.spend(now, now.Sub(e.began))
-		e.granted = make(chan struct{}, 1)
+		e.granted = make(chan time.Duration, 1)
 	}
-	if err := e.scheduler.turn(ctx, e, now); err != nil {
+	length, err := e.scheduler.turn(ctx, e, now)
+	if err != nil {
 		e.began, e.granted = time.Time{}, nil
 		return err
 	}
-	e.until = time.Now().Add(slice)
+	e.until = time.Now().Add(length)
 	return nil
 }
 

@@ -11,6 +11,9 @@ import (
 const (
 	// slice is how long a turn lasts while others wait, and what a tenant earns in each round.
 	slice = time.Millisecond
+	// briefSlice is the length of a turn while a processor is kept free. Each change of turns lets in what woke up on the
+	// same processor; always changing so often would cost long queries too much.
+	briefSlice = slice / 4
 	// idleAfter is how long a turn may last without a checkpoint. Then its holder counts as waiting, as for a slow client,
 	// and loses it.
 	idleAfter = 50 * time.Millisecond
@@ -59,8 +62,9 @@ func (h *share) pop() *evaluation {
 	return next
 }
 
-// turn gives up the evaluation's turn, if it has one, and waits for the next. The error is the cause of ctx.
-func (s *scheduler) turn(ctx context.Context, e *evaluation, now time.Time) error {
+// turn gives up the evaluation's turn, if it has one, and waits for the next, whose length it returns. The error is the
+// cause of ctx.
+func (s *scheduler) turn(ctx context.Context, e *evaluation, now time.Time) (time.Duration, error) {
 	s.mu.Lock()
 	queue, own := 0, &e.tenant.share
 	if s.takeBack(e, now) {
@@ -73,11 +77,11 @@ func (s *scheduler) turn(ctx context.Context, e *evaluation, now time.Time) erro
 	s.grant(now)
 	s.mu.Unlock()
 	select {
-	case <-e.granted:
-		return nil
+	case length := <-e.granted:
+		return length, nil
 	case <-ctx.Done():
 		s.leave(e, time.Now())
-		return context.Cause(ctx)
+		return 0, context.Cause(ctx)
 	}
 }
 
@@ -109,9 +113,9 @@ func (s *scheduler) passed(own *share, now time.Time) {
 
 // grant gives the free turns away. The caller holds mu.
 func (s *scheduler) grant(now time.Time) {
-	turns := s.processors
+	turns, length := s.processors, slice
 	if now.Before(s.spareUntil) {
-		turns = max(1, turns-1)
+		turns, length = max(1, turns-1), briefSlice
 	}
 	for len(s.holders) < turns && len(s.round) > 0 {
 		first := s.round[0]
@@ -123,7 +127,7 @@ func (s *scheduler) grant(now time.Time) {
 			first.deficit -= slice // in advance
 			first.holding++
 			s.holders = append(s.holders, holder{next, now})
-			next.granted <- struct{}{}
+			next.granted <- length
 		}
 		s.round = slices.Delete(s.round, 0, 1)
 		if first.waiters() > 0 {

@@ -16,15 +16,9 @@ const (
 	// the store and the log, running queries, and versions that are being replaced. Memory outside the heap, about 180
 	// MiB of mapped files, comes on top; in total the process stays below the budget plus 512 MiB.
 	goOverhead = 288 << 20
-	// ballastBytes is the minimum garbage between two collections. Without it, a node with little data would collect
-	// after every 4 MiB, hundreds of times a second during a query, which slows down all others.
-	ballastBytes = 64 << 20
 	// fallbackBudget is the budget if the machine's memory is unknown.
 	fallbackBudget = 1 << 30
 )
-
-// ballast counts as used heap, which delays collections. It is never touched, so it takes no physical memory.
-var ballast []byte
 
 // limitMemory returns the memory budget and sets Go's memory limit accordingly, so that the heap does not grow to twice
 // the budget between two collections. A GOMEMLIMIT in the environment takes precedence.
@@ -34,12 +28,11 @@ func limitMemory(c *config.Config, logger *slog.Logger) uint64 {
 		budget = defaultBudget(machineMemory())
 	}
 	limit := debug.SetMemoryLimit(-1)
-	ballast = make([]byte, ballastBytes)
 	if limit == math.MaxInt64 {
-		limit = budget + goOverhead + ballastBytes
+		limit = budget + goOverhead
 		debug.SetMemoryLimit(limit)
 	}
-	logger.Info("memory limits", "budget_bytes", budget, "go_limit_bytes", limit, "least_garbage_bytes", len(ballast))
+	logger.Info("memory limits", "budget_bytes", budget, "go_limit_bytes", limit)
 	return uint64(budget)
 }
 

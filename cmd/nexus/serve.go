@@ -118,6 +118,11 @@ type node struct {
 // serve runs a node until the context ends or the node has been removed from its cluster. Only this file wires the
 // packages together.
 func serve(ctx context.Context, c *config.Config, logger *slog.Logger) error {
+	ctx, cancel := context.WithCancel(ctx)
+	var collector sync.WaitGroup
+	defer collector.Wait()
+	defer cancel()
+	collector.Go(func() { paceCollector(ctx) })
 	n, err := open(ctx, c, logger)
 	if err != nil {
 		return explainStart(err, c)

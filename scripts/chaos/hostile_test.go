@@ -18,7 +18,8 @@ const (
 	hostileFloor = time.Millisecond
 	// hostileSpan is the length of one measurement.
 	hostileSpan = 4 * time.Second
-	// hostileClients send one hostile query after another, to all nodes in turn.
+	// hostileClients send one hostile query after another, to the quiet tenant's node: nodes that share a machine do not
+	// know of each other's turns.
 	hostileClients = 8
 )
 
@@ -57,7 +58,7 @@ func checkHostile(t *testing.T, c *cluster.Cluster) {
 	var alone, loaded []time.Duration
 	for range cluster.Size(1, 5) { // alternating, as the speed of the machine varies
 		one := pointReads(ctx, t, quiet.Client, leader, hostileSpan)
-		stop := attack(ctx, c, hostile.Client)
+		stop := attack(ctx, leader, hostile.Client)
 		other := pointReads(ctx, t, quiet.Client, leader, hostileSpan)
 		answered := stop()
 		t.Logf("alone: %s; alongside %d clients of a hostile tenant: %s; %d of its queries completed", one, hostileClients, other, answered)
@@ -82,7 +83,7 @@ func checkHostile(t *testing.T, c *cluster.Cluster) {
 }
 
 // attack sends hostile queries until stop, which returns the number of responses.
-func attack(ctx context.Context, c *cluster.Cluster, k *cluster.Client) (stop func() int) {
+func attack(ctx context.Context, n *cluster.Node, k *cluster.Client) (stop func() int) {
 	ctx, cancel := context.WithCancel(ctx)
 	var group sync.WaitGroup
 	var mu sync.Mutex // guards answered
@@ -91,7 +92,7 @@ func attack(ctx context.Context, c *cluster.Cluster, k *cluster.Client) (stop fu
 		group.Go(func() {
 			for i := client; ctx.Err() == nil; i++ {
 				q := cluster.Query{Text: hostileQueries[i%len(hostileQueries)], Consistency: "strong", TimeoutMs: 5_000}
-				if _, _, err := k.Cypher(ctx, c.Nodes[i%len(c.Nodes)], q); err == nil { // most are refused by a limit
+				if _, _, err := k.Cypher(ctx, n, q); err == nil { // most are refused by a limit
 					mu.Lock()
 					answered++
 					mu.Unlock()

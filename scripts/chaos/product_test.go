@@ -23,6 +23,7 @@ func TestProduct(t *testing.T) {
 		{"Northwind", checkNorthwind},
 		{"Lanes", checkLanes},
 		{"Hostile", checkHostile},
+		{"Waves", checkWaves},
 		{"Agents", checkAgents},
 		{"Idle", checkIdle},
 		{"Damage", checkDamage},
