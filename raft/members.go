@@ -2,6 +2,7 @@ package raft
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -104,11 +105,16 @@ func (n *Node) Leader() (Contact, bool) {
 	return leader, true
 }
 
-// Live returns this node and the members that gossip reaches. Without gossip it asks them, which takes at most half a second.
+// Live returns this node and the members that gossip reaches. Unless gossip has heard of all, which it has not just after a
+// start, it asks them. That takes at most half a second.
 func (n *Node) Live(ctx context.Context) []Contact {
 	live := []Contact{n.Self()}
 	gossiping := n.gossip.Load()
-	if gossiping == nil {
+	unheard := func(server hraft.Server) bool {
+		_, found := gossiping.Node(string(server.ID))
+		return !found
+	}
+	if gossiping == nil || slices.ContainsFunc(n.servers(), unheard) {
 		for _, m := range n.Members(ctx) {
 			if m.State == StateAlive && m.ID != n.config.NodeID {
 				live = append(live, Contact{ID: m.ID, Name: m.Name, HTTP: m.HTTP, Peer: m.Peer, Bolt: m.Bolt})

@@ -3,11 +3,13 @@ package chaos
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+	"github.com/neo4j/neo4j-go-driver/v5/neo4j/config"
 
 	"github.com/hivellm/nexus/scripts/cluster"
 )
@@ -27,7 +29,15 @@ func TestDrivers(t *testing.T) {
 	c := cluster.New(t, cluster.Options{})
 	ctx := cluster.Within(t, 10*time.Minute)
 	owner := tenant(t, ctx, c, "drivers")
-	driver, err := neo4j.NewDriverWithContext("neo4j://"+c.Nodes[0].Bolt(), neo4j.BasicAuth("", owner.Key(), ""))
+	driver, err := neo4j.NewDriverWithContext("neo4j://"+c.Nodes[0].Bolt(), neo4j.BasicAuth("", owner.Key(), ""), func(settings *config.Config) {
+		// The driver forgets each node that fails, and here all do within seconds. Then it goes back to its first address.
+		settings.AddressResolver = func(config.ServerAddress) (all []config.ServerAddress) {
+			for _, n := range c.Nodes {
+				all = append(all, &url.URL{Host: n.Bolt()})
+			}
+			return all
+		}
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
