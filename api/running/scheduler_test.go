@@ -69,6 +69,7 @@ func load(t *testing.T, group *sync.WaitGroup, table *Table, tenant uint64, clie
 					}
 					time.Sleep(step)
 				}
+				q.Over()
 				q.End()
 				mu.Lock()
 				took = append(took, time.Since(began))
@@ -133,6 +134,7 @@ func TestTurns_LeaveAProcessorToAQuietTenant(t *testing.T) {
 		if err := quiet.Pace(0, 0); err != nil || time.Since(began) != 0 {
 			t.Errorf("the quiet tenant waited %v: %v", time.Since(began), err)
 		}
+		quiet.Over()
 		quiet.End()
 		holdAfter(2*slice, 2)
 		holdAfter(spareFor, 3)
@@ -226,4 +228,23 @@ func TestTurns_WaitNoLongerThanTheContext(t *testing.T) {
 			t.Errorf("got errors %v, want none and the cause of the context", ends)
 		}
 	})
+}
+
+// A write that runs again in its lane may be answered, and so ended, while it is evaluated.
+func TestTurns_EndMayComeDuringTheEvaluation(t *testing.T) {
+	table := NewTable(Config{Processors: 1})
+	var group sync.WaitGroup
+	for range 20 {
+		q := begin(t, table, 1)
+		group.Go(func() {
+			defer q.Over()
+			for q.Pace(0, 0) == nil {
+			}
+		})
+		time.AfterFunc(2*slice, q.End)
+	}
+	group.Wait()
+	if holding, waiting := table.scheduler.figures(); holding+waiting != 0 {
+		t.Errorf("%d turns are held and %d are waited for, want none", holding, waiting)
+	}
 }

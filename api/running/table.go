@@ -164,7 +164,9 @@ func (t *Table) leave(wait *ticket) {
 
 func (t *Table) end(q *Query) {
 	q.context.end()
-	q.Over() // if the evaluation did not do it
+	if t.scheduler.busy.Load() { // not Over: a lane may still be evaluating a write whose client was answered
+		t.scheduler.leave(&q.work, time.Now())
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	q.tenant.running--
