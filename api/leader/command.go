@@ -46,6 +46,8 @@ func (l *Leader) Command(ctx context.Context, make func(fsm.Header) fsm.Command)
 	if err != nil {
 		return fsm.Result{}, err
 	}
+	// A watch is told before the registry is published, in which the caller's next request looks things up.
+	_ = l.machine.WaitApplied(ctx, outcome.Result.Index) // the outcome stands if the wait is cut short
 	return resultOf(outcome)
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/hivellm/nexus/scripts/cluster"
 )
@@ -25,12 +26,13 @@ type keyRow struct {
 	Text string `json:"key"`
 }
 
-// operateWithRetry runs operate, and starts again if an outcome is unknown because leadership changed.
-func operateWithRetry(ctx context.Context, c *cluster.Cluster, via *cluster.Node, name string) error {
+// operateWithRetry runs operate, and starts again if an outcome is unknown because leadership changed, or after a
+// refusal with an excused code.
+func operateWithRetry(ctx context.Context, c *cluster.Cluster, via *cluster.Node, name string, excused ...string) error {
 	for attempt := 1; ; attempt++ {
 		err := operate(ctx, c, via, fmt.Sprintf("%s, attempt %d", name, attempt))
 		refusal := (*cluster.Refusal)(nil)
-		if attempt == operateAttempts || !errors.As(err, &refusal) || refusal.Code != "UNKNOWN_OUTCOME" {
+		if attempt == operateAttempts || !errors.As(err, &refusal) || refusal.Code != "UNKNOWN_OUTCOME" && !slices.Contains(excused, refusal.Code) {
 			return err
 		}
 	}

@@ -91,9 +91,13 @@ func (u *upgrade) checkMixed(t *testing.T, ctx context.Context, l *load, sides .
 		u.makeLeader(t, ctx, leader)
 		l.awaitProgress(t, ctx)
 		u.mixtures++
+		var excused []string
+		if u.runs[leader] == u.previous { // it answers a moment before it finds what it has created
+			excused = []string{"NOT_FOUND"}
+		}
 		for _, via := range u.c.Nodes {
 			name := fmt.Sprintf("mixture %d through %s", u.mixtures, via.Name)
-			if err := operateWithRetry(ctx, u.c, via, name); err != nil {
+			if err := operateWithRetry(ctx, u.c, via, name, excused...); err != nil {
 				t.Fatalf("%s, %s leads: %v", name, leader.Name, err)
 			}
 			if err := drain(ctx, u.c, via, u.data.tenants[0].Client); err != nil {
