@@ -137,7 +137,6 @@ func pebbleOptions(o Options, h *health) *pebble.Options {
 	}
 	for i := range p.Levels {
 		p.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
-		p.Levels[i].BlockSize = blockBytes
 	}
 	return p
 }
@@ -252,7 +251,3 @@ func (l pebbleLogger) Errorf(format string, args ...any) {
 func (l pebbleLogger) Fatalf(format string, args ...any) {
 	panic("graph/store: " + fmt.Sprintf(format, args...))
 }
-
-// blockBytes is the size of a block of a table. Pebble writes each with system calls of its own, and records are mostly read
-// in order.
-const blockBytes = 16 << 10
