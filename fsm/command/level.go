@@ -20,7 +20,9 @@ const (
 	LevelSearch = 5
 	// LevelSegments moves the entries of the Raft log into segments, and adds read leases. Apply decides as before.
 	LevelSegments = 6
+	// LevelOperations adds what restores, imports and the operation of a cluster need, and more kinds of indexes and constraints.
+	LevelOperations = 7
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelSegments
+	FeatureLevel = LevelOperations
 )
