@@ -1,0 +1,102 @@
+package script
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/hivellm/nexus/graph/cypher/parse"
+)
+
+// MaxBytes bounds a line and a statement that a Reader reads.
+const MaxBytes = 32 << 20
+
+// ErrTooLong says that a line or a statement has more than MaxBytes.
+var ErrTooLong = fmt.Errorf("a line or a statement has more than %d MiB: a quote or a semicolon may be missing", MaxBytes>>20)
+
+// Statement is a statement without its semicolon, or a command with its colon.
+type Statement struct {
+	Text string
+	// Line is where it begins, from 1.
+	Line    int
+	Command bool
+}
+
+// Splitter splits a script that arrives line by line. The zero value is ready for use.
+type Splitter struct {
+	statements  parse.Statements
+	line, began int // the last line, and the first one of the open statement
+}
+
+// Add takes a line without its end, and returns what it completes.
+func (s *Splitter) Add(line string) (ended []Statement) {
+	s.line++
+	if text := strings.TrimSpace(line); !s.Unfinished() && strings.HasPrefix(text, ":") {
+		return []Statement{{Text: strings.TrimRight(text, "; \t"), Line: s.line, Command: true}}
+	}
+	if open := s.statements.Open(); open == "" || open == "/*" {
+		s.began = s.line
+	}
+	for _, text := range s.statements.Add(line + "\n") {
+		ended = append(ended, Statement{Text: text, Line: s.began})
+		s.began = s.line
+	}
+	return ended
+}
+
+// Unfinished reports whether a statement or a comment has begun and not ended.
+func (s *Splitter) Unfinished() bool { return s.statements.Open() != "" }
+
+// Within returns what the last line ended inside of: a quote, a backtick, or '*' for a comment; otherwise 0.
+func (s *Splitter) Within() byte { return s.statements.Within() }
+
+// Flush returns the unfinished statement, if there is one, and forgets it.
+func (s *Splitter) Flush() (Statement, bool) {
+	open := strings.TrimSpace(s.statements.Open())
+	s.statements = parse.Statements{}
+	return Statement{Text: open, Line: s.began}, open != ""
+}
+
+// Reader reads the statements of a script in UTF-8.
+type Reader struct {
+	lines    *bufio.Scanner
+	splitter Splitter
+	ended    []Statement
+}
+
+// NewReader returns a reader that holds one line and one statement at a time.
+func NewReader(r io.Reader) *Reader {
+	lines := bufio.NewScanner(r)
+	lines.Buffer(make([]byte, 0, 64<<10), MaxBytes)
+	return &Reader{lines: lines}
+}
+
+// Next returns the next statement, or io.EOF. The last one needs no semicolon, unless the stream broke off with an error.
+func (r *Reader) Next() (Statement, error) {
+	for len(r.ended) == 0 {
+		if !r.lines.Scan() {
+			return r.last()
+		}
+		r.ended = r.splitter.Add(r.lines.Text())
+		if len(r.splitter.statements.Open()) > MaxBytes {
+			return Statement{}, fmt.Errorf("line %d: %w", r.splitter.began, ErrTooLong)
+		}
+	}
+	next := r.ended[0]
+	r.ended = r.ended[1:]
+	return next, nil
+}
+
+func (r *Reader) last() (Statement, error) {
+	if err := r.lines.Err(); errors.Is(err, bufio.ErrTooLong) {
+		return Statement{}, fmt.Errorf("line %d: %w", r.splitter.line+1, ErrTooLong)
+	} else if err != nil {
+		return Statement{}, err
+	}
+	if last, found := r.splitter.Flush(); found {
+		return last, nil
+	}
+	return Statement{}, io.EOF
+}

@@ -1,0 +1,38 @@
+package script
+
+import (
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"testing/iotest"
+)
+
+func TestReader_SplitsAndNumbers(t *testing.T) {
+	r := NewReader(strings.NewReader(":begin\r\n/* a;\n */ RETURN ';'; MATCH (`a;`\n:A) // ;\nRETURN 1;;\n:commit;\nRETURN 2"))
+	want := []Statement{{":begin", 1, true}, {"RETURN ';'", 3, false}, {"MATCH (`a;`\n:A) // ;\nRETURN 1", 3, false}, {":commit", 6, true}, {"RETURN 2", 7, false}}
+	var got []Statement
+	for s, err := r.Next(); err == nil; s, err = r.Next() {
+		got = append(got, s)
+	}
+	if !slices.Equal(got, want) {
+		t.Fatalf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestReader_KeepsBackWhatWasCutOff(t *testing.T) {
+	r := NewReader(io.MultiReader(strings.NewReader("MATCH (n) DELETE n"), iotest.ErrReader(io.ErrUnexpectedEOF)))
+	if s, err := r.Next(); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Fatalf("got %+v, %v", s, err)
+	}
+}
+
+func TestSplitter_TellsWhatIsUnfinished(t *testing.T) {
+	for line, want := range map[string]bool{"RETURN 1;": false, "// ;": false, "RETURN 1": true, "RETURN ';": true, "/* ;": true} {
+		var s Splitter
+		if s.Add(line); s.Unfinished() != want {
+			t.Errorf("%s: unfinished is %v", line, !want)
+		}
+	}
+}
