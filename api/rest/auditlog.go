@@ -91,16 +91,32 @@ func (c *call) auditQuery() (q api.AuditQuery, err error) {
 	return q, nil
 }
 
+type auditPage struct {
+	Records []auditRow `json:"records"`
+	Next    string     `json:"next"`
+	Missing []string   `json:"missing"`
+}
+
 func (c *call) answerAudit(page api.AuditPage, chained bool) error {
 	rows := make([]auditRow, 0, len(page.Entries))
 	for i := range page.Entries {
 		rows = append(rows, auditRowOf(&page.Entries[i], chained))
 	}
-	return c.answer(http.StatusOK, struct {
-		Records []auditRow `json:"records"`
-		Next    string     `json:"next"`
-		Missing []string   `json:"missing"`
-	}{rows, page.Next, orEmpty(page.Missing)})
+	return c.answer(http.StatusOK, auditPage{rows, page.Next, orEmpty(page.Missing)})
+}
+
+type auditHeadRow struct {
+	NodeID  string  `json:"node_id"`
+	Seq     uint64  `json:"seq"`
+	Hash    string  `json:"hash"`
+	NotedAt *string `json:"noted_at"`
+}
+
+type auditHeadList struct {
+	Heads      []auditHeadRow `json:"heads"`
+	AdminSeq   uint64         `json:"admin_seq"`
+	AdminChain string         `json:"admin_chain"`
+	At         *string        `json:"at"`
 }
 
 // auditHeads is GET /admin/audit/heads: what "nexus audit verify" compares a node's files with.
@@ -112,20 +128,9 @@ func (s *Server) auditHeads(c *call) error {
 	if err != nil {
 		return err
 	}
-	type headRow struct {
-		NodeID  string  `json:"node_id"`
-		Seq     uint64  `json:"seq"`
-		Hash    string  `json:"hash"`
-		NotedAt *string `json:"noted_at"`
-	}
-	rows := make([]headRow, 0, len(heads))
+	rows := make([]auditHeadRow, 0, len(heads))
 	for _, h := range heads {
-		rows = append(rows, headRow{h.NodeID, h.Seq, hex.EncodeToString(h.Hash[:]), timestamp(h.NotedMs)})
+		rows = append(rows, auditHeadRow{h.NodeID, h.Seq, hex.EncodeToString(h.Hash[:]), timestamp(h.NotedMs)})
 	}
-	return c.answer(http.StatusOK, struct {
-		Heads      []headRow `json:"heads"`
-		AdminSeq   uint64    `json:"admin_seq"`
-		AdminChain string    `json:"admin_chain"`
-		At         *string   `json:"at"`
-	}{rows, seq, hex.EncodeToString(chain[:]), timestamp(time.Now().UnixMilli())})
+	return c.answer(http.StatusOK, auditHeadList{rows, seq, hex.EncodeToString(chain[:]), timestamp(time.Now().UnixMilli())})
 }

@@ -62,6 +62,20 @@ func hubRowOf(s control.Status) hubRow {
 	return row
 }
 
+type clusterRow struct {
+	ClusterID         string         `json:"cluster_id"`
+	Leader            *string        `json:"leader"`
+	Term              uint64         `json:"term"`
+	CommitIndex       uint64         `json:"commit_index"`
+	Quorum            bool           `json:"quorum"`
+	FailuresTolerated int            `json:"failures_tolerated"`
+	Nodes             []memberRow    `json:"nodes"`
+	HiveHub           hubRow         `json:"hivehub"`
+	FeatureLevel      uint32         `json:"feature_level"`
+	PossibleLevel     uint32         `json:"possible_feature_level"` // what all members support; 0 while one does not respond
+	Unreadable        unreadableRows `json:"unreadable_commands"`
+}
+
 func (s *Server) clusterStatus(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
@@ -75,19 +89,7 @@ func (s *Server) clusterStatus(c *call) error {
 		return err
 	}
 	features := s.service.FeaturesOf(status)
-	return c.answer(http.StatusOK, struct {
-		ClusterID         string         `json:"cluster_id"`
-		Leader            *string        `json:"leader"`
-		Term              uint64         `json:"term"`
-		CommitIndex       uint64         `json:"commit_index"`
-		Quorum            bool           `json:"quorum"`
-		FailuresTolerated int            `json:"failures_tolerated"`
-		Nodes             []memberRow    `json:"nodes"`
-		HiveHub           hubRow         `json:"hivehub"`
-		FeatureLevel      uint32         `json:"feature_level"`
-		PossibleLevel     uint32         `json:"possible_feature_level"` // what all members support; 0 while one does not respond
-		Unreadable        unreadableRows `json:"unreadable_commands"`
-	}{
+	return c.answer(http.StatusOK, clusterRow{
 		status.ClusterID, orNull(status.Leader), status.Term, status.CommitIndex, status.Quorum, status.FailuresTolerated,
 		memberRows(status.Members), hubRowOf(hub), features.Level, features.Possible, unreadableRowsOf(features),
 	})
@@ -115,6 +117,10 @@ func unreadableRowsOf(f members.Features) unreadableRows {
 	return rows
 }
 
+type upgradeRow struct {
+	FeatureLevel uint32 `json:"feature_level"`
+}
+
 // finalizeUpgrade is POST /cluster/upgrade: it raises the cluster's feature level to what all members support.
 func (s *Server) finalizeUpgrade(c *call) error {
 	if err := c.noBody(); err != nil {
@@ -124,7 +130,11 @@ func (s *Server) finalizeUpgrade(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, map[string]uint32{"feature_level": level})
+	return c.answer(http.StatusOK, upgradeRow{level})
+}
+
+type memberList struct {
+	Members []memberRow `json:"members"`
 }
 
 func (s *Server) clusterMembers(c *call) error {
@@ -135,7 +145,7 @@ func (s *Server) clusterMembers(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, map[string]any{"members": memberRows(status.Members)})
+	return c.answer(http.StatusOK, memberList{memberRows(status.Members)})
 }
 
 type digestRow struct {
@@ -170,6 +180,14 @@ func differenceRows(list []digest.Difference) []differenceRow {
 	return rows
 }
 
+type digestList struct {
+	Node         string      `json:"node"`
+	AppliedIndex uint64      `json:"applied_index"`
+	Databases    []digestRow `json:"databases"`
+	// Differences are from the last comparison that this node made as the leader.
+	Differences []differenceRow `json:"differences"`
+}
+
 func (s *Server) clusterDigest(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
@@ -192,13 +210,11 @@ func (s *Server) clusterDigest(c *call) error {
 			Damaged: d.Damaged, ReadOnly: d.ReadOnly,
 		})
 	}
-	return c.answer(http.StatusOK, struct {
-		Node         string      `json:"node"`
-		AppliedIndex uint64      `json:"applied_index"`
-		Databases    []digestRow `json:"databases"`
-		// Differences are from the last comparison that this node made as the leader.
-		Differences []differenceRow `json:"differences"`
-	}{s.nodeID, applied, rows, differenceRows(differences)})
+	return c.answer(http.StatusOK, digestList{s.nodeID, applied, rows, differenceRows(differences)})
+}
+
+type leaderRow struct {
+	Node *string `json:"node"`
 }
 
 // transferLeadership is POST /cluster/leader {"node"?}. Without a node, the cluster chooses one.
@@ -210,7 +226,5 @@ func (s *Server) transferLeadership(c *call) error {
 	if err := s.service.TransferLeadership(c.context, c.principal, to); err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, struct {
-		Node *string `json:"node"`
-	}{orNull(to)})
+	return c.answer(http.StatusOK, leaderRow{orNull(to)})
 }

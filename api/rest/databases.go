@@ -14,6 +14,10 @@ type databaseRow struct {
 	Bytes         uint64  `json:"bytes"`
 }
 
+type databaseList struct {
+	Databases []databaseRow `json:"databases"`
+}
+
 func (s *Server) listDatabases(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
@@ -26,7 +30,12 @@ func (s *Server) listDatabases(c *call) error {
 	for _, d := range databases {
 		rows = append(rows, databaseRow{d.Name, timestamp(d.CreatedAtMs), d.Nodes, d.Relationships, d.Bytes})
 	}
-	return c.answer(http.StatusOK, map[string]any{"databases": rows})
+	return c.answer(http.StatusOK, databaseList{rows})
+}
+
+type newDatabaseRow struct {
+	Name      string  `json:"name"`
+	CreatedAt *string `json:"created_at"`
 }
 
 func (s *Server) createDatabase(c *call) error {
@@ -38,10 +47,7 @@ func (s *Server) createDatabase(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusCreated, struct {
-		Name      string  `json:"name"`
-		CreatedAt *string `json:"created_at"`
-	}{made.Name, timestamp(made.CreatedAtMs)})
+	return c.answer(http.StatusCreated, newDatabaseRow{made.Name, timestamp(made.CreatedAtMs)})
 }
 
 func (s *Server) dropDatabase(c *call) error {

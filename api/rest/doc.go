@@ -2,7 +2,8 @@
 //
 // A walk:
 //
-//	routes             the only table {method, path, function, handler}; nothing else is served (LAW 5)
+//	routes             the only table {method, path, function, handler, doc}; nothing else is served (LAW 5)
+//	referenceOf        /openapi.json, from that table; the tests hold each request and response against it
 //	Server.admit       X-Request-Id → authenticate 401 → freshness 503 → tenant 403, before routing
 //	 (echo's router)   404, 405
 //	Server.serve       function 403 → body size 413 → rate 429 → the handler: body format 400 → the service

@@ -26,6 +26,7 @@ func TestDoor(t *testing.T) {
 		test func(*testing.T, *world)
 	}{
 		{"Law5", testLaw5},
+		{"DescribedFields", testDescribedFields},
 		{"Metrics", testMetrics},
 		{"Canaries", testCanaries},
 		{"Import", testImport},

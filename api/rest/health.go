@@ -2,16 +2,24 @@ package rest
 
 import "net/http"
 
+type identityRow struct {
+	Name    string `json:"name"`
+	Version string `json:"version"`
+	Node    string `json:"node"`
+}
+
 // index is GET /: the name and version of the node.
 func (s *Server) index(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, struct {
-		Name    string `json:"name"`
-		Version string `json:"version"`
-		Node    string `json:"node"`
-	}{"nexus", s.version, s.nodeName})
+	return c.answer(http.StatusOK, identityRow{"nexus", s.version, s.nodeName})
+}
+
+type healthRow struct {
+	Status  string `json:"status"`
+	Version string `json:"version"`
+	Node    string `json:"node"`
 }
 
 // health is GET /health: the process is running.
@@ -19,11 +27,14 @@ func (s *Server) health(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, struct {
-		Status  string `json:"status"`
-		Version string `json:"version"`
-		Node    string `json:"node"`
-	}{"ok", s.version, s.nodeName})
+	return c.answer(http.StatusOK, healthRow{"ok", s.version, s.nodeName})
+}
+
+type readinessRow struct {
+	Ready        bool    `json:"ready"`
+	Leader       bool    `json:"leader"`
+	AppliedIndex *uint64 `json:"applied_index,omitempty"`
+	Reason       string  `json:"reason,omitempty"`
 }
 
 // ready is GET /ready: whether the node should get traffic. Only operators see the Raft index (R6).
@@ -32,12 +43,7 @@ func (s *Server) ready(c *call) error {
 		return err
 	}
 	readiness := s.service.Ready()
-	answer := struct {
-		Ready        bool    `json:"ready"`
-		Leader       bool    `json:"leader"`
-		AppliedIndex *uint64 `json:"applied_index,omitempty"`
-		Reason       string  `json:"reason,omitempty"`
-	}{Ready: readiness.Ready, Leader: readiness.Leader, Reason: readiness.Reason}
+	answer := readinessRow{Ready: readiness.Ready, Leader: readiness.Leader, Reason: readiness.Reason}
 	if c.principal.Operator() {
 		answer.AppliedIndex = &readiness.AppliedIndex
 	}

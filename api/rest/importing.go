@@ -6,6 +6,13 @@ import (
 	"github.com/hivellm/nexus/api"
 )
 
+type copyRow struct {
+	Digest        string `json:"digest"` // hexadecimal
+	Nodes         uint64 `json:"nodes"`
+	Relationships uint64 `json:"relationships"`
+	Bytes         uint64 `json:"bytes"`
+}
+
 // importTenant imports a piece of a copy. An empty body only returns the state of the import.
 func (s *Server) importTenant(c *call) error {
 	database, err := c.query("database")
@@ -22,10 +29,5 @@ func (s *Server) importTenant(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, struct {
-		Digest        string `json:"digest"` // hexadecimal
-		Nodes         uint64 `json:"nodes"`
-		Relationships uint64 `json:"relationships"`
-		Bytes         uint64 `json:"bytes"`
-	}{state.Digest.String(), state.Nodes, state.Relationships, state.Bytes})
+	return c.answer(http.StatusOK, copyRow{state.Digest.String(), state.Nodes, state.Relationships, state.Bytes})
 }

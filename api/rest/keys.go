@@ -40,6 +40,10 @@ func newKeyRow(made api.NewKey) keyRow {
 	return row
 }
 
+type keyList struct {
+	Keys []keyRow `json:"keys"`
+}
+
 func (s *Server) listKeys(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
@@ -52,7 +56,7 @@ func (s *Server) listKeys(c *call) error {
 	for _, r := range records {
 		rows = append(rows, keyRowOf(r))
 	}
-	return c.answer(http.StatusOK, map[string]any{"keys": rows})
+	return c.answer(http.StatusOK, keyList{rows})
 }
 
 func (s *Server) showKey(c *call) error {

@@ -61,6 +61,8 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"tenant_id":"`+w.tenantA+`"`) }}, true
 	case "GET /", "GET /health":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"node":"n1"`) }}, true
+	case "GET /openapi.json":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"/tx/{id}/commit":{"post":`) }}, true
 	case "GET /ready":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"ready":true`) }}, true
 	case "GET /cluster/status":

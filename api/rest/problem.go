@@ -1,7 +1,6 @@
 package rest
 
 import (
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strconv"
@@ -33,8 +32,8 @@ type problem struct {
 	ResetsAt          *string          `json:"resets_at,omitempty"`
 	Function          string           `json:"function,omitempty"`
 	// Stats and Bookmark belong to a write that was applied although its result is lost.
-	Stats    json.RawMessage `json:"stats,omitempty"`
-	Bookmark string          `json:"bookmark,omitempty"`
+	Stats    *queryStats `json:"stats,omitempty"`
+	Bookmark string      `json:"bookmark,omitempty"`
 	// Batches is how many batches of the query were committed before the error.
 	Batches uint64 `json:"committed_batches,omitempty"`
 }
@@ -113,7 +112,7 @@ func problemOf(e *refusal.Error, requestID string) problem {
 		p.Position = &problemPosition{e.Position.Line, e.Position.Column, e.Position.Offset}
 	}
 	if e.Applied != nil {
-		p.Stats, p.Bookmark = appendStats(nil, e.Applied.Stats), e.Applied.Bookmark
+		p.Stats, p.Bookmark = new(queryStats(e.Applied.Stats)), e.Applied.Bookmark
 	}
 	if e.Cypher != nil {
 		p.Error = &problemCypher{e.Cypher.Type, e.Cypher.Phase, e.Cypher.Detail}

@@ -32,6 +32,11 @@ func rowOfQuery(q query.RunningQuery) queryRow {
 	}
 }
 
+type queryList struct {
+	Queries []queryRow `json:"queries"`
+	Missing []string   `json:"missing"`
+}
+
 // listQueries is GET /admin/queries: the running queries of all nodes.
 func (s *Server) listQueries(c *call) error {
 	if err := c.noBody(); err != nil {
@@ -45,10 +50,7 @@ func (s *Server) listQueries(c *call) error {
 	for _, q := range list {
 		rows = append(rows, rowOfQuery(q))
 	}
-	return c.answer(http.StatusOK, struct {
-		Queries []queryRow `json:"queries"`
-		Missing []string   `json:"missing"`
-	}{rows, orEmpty(missing)})
+	return c.answer(http.StatusOK, queryList{rows, orEmpty(missing)})
 }
 
 // showQuery is GET /admin/queries/{id}.

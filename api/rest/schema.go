@@ -50,18 +50,24 @@ func (s *Server) readSchema(c *call) (api.Schema, error) {
 	return s.service.Schema(c.context, c.principal, database)
 }
 
+type schemaRow struct {
+	Labels            []nameCount     `json:"labels"`
+	RelationshipTypes []nameCount     `json:"relationship_types"`
+	PropertyKeys      []string        `json:"property_keys"`
+	Indexes           []indexRow      `json:"indexes"`
+	Constraints       []constraintRow `json:"constraints"`
+}
+
 func (s *Server) schema(c *call) error {
 	schema, err := s.readSchema(c)
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, struct {
-		Labels            []nameCount     `json:"labels"`
-		RelationshipTypes []nameCount     `json:"relationship_types"`
-		PropertyKeys      []string        `json:"property_keys"`
-		Indexes           []indexRow      `json:"indexes"`
-		Constraints       []constraintRow `json:"constraints"`
-	}{nameCounts(schema.Labels), nameCounts(schema.RelationshipTypes), listOf(schema.PropertyKeys), indexRows(schema), constraintRows(schema)})
+	return c.answer(http.StatusOK, schemaRow{nameCounts(schema.Labels), nameCounts(schema.RelationshipTypes), listOf(schema.PropertyKeys), indexRows(schema), constraintRows(schema)})
+}
+
+type labelList struct {
+	Labels []nameCount `json:"labels"`
 }
 
 func (s *Server) schemaLabels(c *call) error {
@@ -69,7 +75,11 @@ func (s *Server) schemaLabels(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, map[string]any{"labels": nameCounts(schema.Labels)})
+	return c.answer(http.StatusOK, labelList{nameCounts(schema.Labels)})
+}
+
+type typeList struct {
+	RelationshipTypes []nameCount `json:"relationship_types"`
 }
 
 func (s *Server) schemaTypes(c *call) error {
@@ -77,7 +87,12 @@ func (s *Server) schemaTypes(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, map[string]any{"relationship_types": nameCounts(schema.RelationshipTypes)})
+	return c.answer(http.StatusOK, typeList{nameCounts(schema.RelationshipTypes)})
+}
+
+type indexList struct {
+	Indexes     []indexRow      `json:"indexes"`
+	Constraints []constraintRow `json:"constraints"`
 }
 
 func (s *Server) schemaIndexes(c *call) error {
@@ -85,10 +100,17 @@ func (s *Server) schemaIndexes(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, struct {
-		Indexes     []indexRow      `json:"indexes"`
-		Constraints []constraintRow `json:"constraints"`
-	}{indexRows(schema), constraintRows(schema)})
+	return c.answer(http.StatusOK, indexList{indexRows(schema), constraintRows(schema)})
+}
+
+type databaseStats struct {
+	NodeCount         uint64      `json:"node_count"`
+	RelationshipCount uint64      `json:"relationship_count"`
+	Labels            countsByKey `json:"labels"`
+	RelationshipTypes countsByKey `json:"relationship_types"`
+	PropertyKeys      int         `json:"property_keys"`
+	Indexes           int         `json:"indexes"`
+	StorageBytes      uint64      `json:"storage_bytes"`
 }
 
 // stats is GET /stats. Its objects are sorted by name.
@@ -104,15 +126,7 @@ func (s *Server) stats(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, struct {
-		NodeCount         uint64      `json:"node_count"`
-		RelationshipCount uint64      `json:"relationship_count"`
-		Labels            countsByKey `json:"labels"`
-		RelationshipTypes countsByKey `json:"relationship_types"`
-		PropertyKeys      int         `json:"property_keys"`
-		Indexes           int         `json:"indexes"`
-		StorageBytes      uint64      `json:"storage_bytes"`
-	}{stats.Nodes, stats.Relationships, stats.Labels, stats.RelationshipTypes, stats.PropertyKeys, stats.Indexes, stats.StorageBytes})
+	return c.answer(http.StatusOK, databaseStats{stats.Nodes, stats.Relationships, stats.Labels, stats.RelationshipTypes, stats.PropertyKeys, stats.Indexes, stats.StorageBytes})
 }
 
 // countsByKey is encoded as an object from name to count, in the list's order.

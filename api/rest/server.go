@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/labstack/echo/v4"
@@ -78,6 +79,7 @@ func loopbackHost(host string) bool {
 type Server struct {
 	config         Config
 	routes         []route
+	reference      func() ([]byte, error) // /openapi.json, written once
 	service        *api.Service
 	logger         *slog.Logger
 	nodeID         string
@@ -109,6 +111,7 @@ func New(c Config) (*Server, error) {
 	}
 	s.nodeID, s.nodeName, s.version = c.Service.Self()
 	s.requestMetrics = newRequestMetrics(c.Service)
+	s.reference = sync.OnceValues(referenceOf(s.routes, s.version).JSON)
 	s.echo = s.router()
 	s.http = &http.Server{
 		Handler:           s.Handler(),

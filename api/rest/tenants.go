@@ -59,6 +59,10 @@ func readLimits(o *body.Object) (limits tenancy.Limits) {
 	return limits
 }
 
+type tenantList struct {
+	Tenants []tenantRow `json:"tenants"`
+}
+
 func (s *Server) listTenants(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
@@ -71,7 +75,7 @@ func (s *Server) listTenants(c *call) error {
 	for _, a := range accounts {
 		rows = append(rows, tenantRowOf(a))
 	}
-	return c.answer(http.StatusOK, map[string]any{"tenants": rows})
+	return c.answer(http.StatusOK, tenantList{rows})
 }
 
 func (s *Server) createTenant(c *call) error {

@@ -2,17 +2,20 @@ package rest
 
 import (
 	"net/http"
-	"strconv"
 	"time"
 
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
-	"github.com/hivellm/nexus/graph/value"
 )
 
 // maxIdleMs keeps timeout_ms of POST /tx within a time.Duration. The service's maximum is far lower.
 const maxIdleMs = 1 << 40
+
+type transactionRow struct {
+	ID        string  `json:"id"`
+	ExpiresAt *string `json:"expires_at"`
+}
 
 // beginTx is POST /tx.
 func (s *Server) beginTx(c *call) error {
@@ -35,10 +38,7 @@ func (s *Server) beginTx(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusCreated, struct {
-		ID        string  `json:"id"`
-		ExpiresAt *string `json:"expires_at"`
-	}{begun.ID, timestamp(begun.ExpiresAtMs)})
+	return c.answer(http.StatusCreated, transactionRow{begun.ID, timestamp(begun.ExpiresAtMs)})
 }
 
 // txStatement is POST /tx/{id}: it runs a statement and returns its rows as JSON or NDJSON.
@@ -76,6 +76,12 @@ func (s *Server) txStatement(c *call) error {
 	return s.answerJSON(c, run)
 }
 
+type commitRow struct {
+	Bookmark string     `json:"bookmark"`
+	Stats    queryStats `json:"stats"`
+	Replayed bool       `json:"replayed,omitempty"`
+}
+
 // commitTx is POST /tx/{id}/commit.
 func (s *Server) commitTx(c *call) error {
 	if err := c.noBody(); err != nil {
@@ -85,18 +91,7 @@ func (s *Server) commitTx(c *call) error {
 	if err != nil {
 		return err
 	}
-	out := append([]byte(nil), `{"bookmark":`...)
-	out = value.AppendJSONString(out, done.Bookmark)
-	out = append(appendStats(append(out, `,"stats":`...), done.Stats), '}')
-	if done.Replayed {
-		out = append(out[:len(out)-1], `,"replayed":true}`...)
-	}
-	header := c.response.Header()
-	header.Set("Content-Type", "application/json")
-	header.Set("Content-Length", strconv.Itoa(len(out)))
-	c.response.WriteHeader(http.StatusOK)
-	_, err = c.response.Write(out)
-	return err
+	return c.answer(http.StatusOK, commitRow{done.Bookmark, queryStats(done.Stats), done.Replayed})
 }
 
 // rollbackTx is DELETE /tx/{id}.

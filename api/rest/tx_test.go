@@ -59,7 +59,7 @@ func testTxShapes(t *testing.T, w *world) {
 	done := w.want(w.do("POST", tx+"/commit", w.keyA, ""), 200)
 	wantNumber(w, done.fields["stats"], "nodes_created", "1")
 	again := w.want(w.do("POST", tx+"/commit", w.keyA, ""), 200)
-	if !strings.HasSuffix(again.raw, `,"replayed":true}`) || strings.Contains(done.raw, "replayed") {
+	if !strings.HasSuffix(again.raw, `,"replayed":true}`+"\n") || strings.Contains(done.raw, "replayed") {
 		t.Errorf("got %s, then %s, want only the second one replayed", done.raw, again.raw)
 	}
 	w.want(w.do("POST", "/cypher", w.keyA, `{"query":"RETURN 1 AS x","bookmark":"`+done.text("bookmark")+`"}`), 200)

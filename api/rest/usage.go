@@ -118,6 +118,11 @@ func (s *Server) usage(c *call) error {
 	return c.answer(http.StatusOK, usageRowOf(found))
 }
 
+type usageHistory struct {
+	usageRow
+	Periods []totalsRow `json:"periods"`
+}
+
 // tenantUsage is GET /admin/tenants/{id}/usage: the same for an operator, with the usage of earlier months.
 func (s *Server) tenantUsage(c *call) error {
 	if err := c.noBody(); err != nil {
@@ -131,8 +136,5 @@ func (s *Server) tenantUsage(c *call) error {
 	for _, m := range found.Months {
 		periods = append(periods, totalsRowOf(m))
 	}
-	return c.answer(http.StatusOK, struct {
-		usageRow
-		Periods []totalsRow `json:"periods"`
-	}{usageRowOf(found), periods})
+	return c.answer(http.StatusOK, usageHistory{usageRowOf(found), periods})
 }

@@ -88,6 +88,7 @@ func (w *world) do(method, path, key, body string, headers ...string) *httptest.
 	if recorder.Header().Get(headerRequestID) == "" || recorder.Header().Get(headerNode) == "" {
 		w.t.Errorf("%s %s: the response lacks %s or %s", method, path, headerRequestID, headerNode)
 	}
+	w.conforms(request, body, recorder)
 	return recorder
 }
 

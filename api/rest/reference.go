@@ -1,0 +1,70 @@
+package rest
+
+import (
+	"encoding/json"
+	"net/http"
+	"reflect"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/rest/openapi"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// openAPI is GET /openapi.json.
+func (s *Server) openAPI(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	document, err := s.reference()
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, json.RawMessage(document))
+}
+
+// referenceOf describes a table of routes.
+func referenceOf(table []route, version string) openapi.API {
+	reference := openapi.API{
+		Title: "Nexus", Version: version, Problem: problem{}, Custom: customSchemas(),
+		Description: "A replicated property-graph database. Every node answers every request. Times are RFC 3339 in UTC. " +
+			"Unknown fields of a request are refused; later versions may add fields to responses.",
+		Schemes: map[string]openapi.Scheme{
+			"bearer":  {Type: "http", Scheme: "bearer", Description: "An API key."},
+			"apiKey":  {Type: "apiKey", In: "header", Name: "X-API-Key", Description: "An API key."},
+			"hivehub": {Type: "apiKey", In: "header", Name: hivehub.HeaderSignature, Description: "HiveHub's signature of an event."},
+		},
+	}
+	for _, r := range table {
+		described := openapi.Route{Method: r.method, Path: r.path, Operation: r.doc, Schemes: []string{"bearer", "apiKey"}}
+		switch {
+		case r.function == tenancy.FunctionByPlan:
+			described.Description = "The key needs the function that the query needs: `cypher.read`, `cypher.write`, `schema.read` or `schema.write`."
+		case r.function == tenancy.FunctionAnyKey:
+			described.Description = "Any valid key may ask."
+		case r.function.Authenticator() == tenancy.ByHubSignature:
+			described.Description, described.Schemes = "Only HiveHub may ask.", []string{"hivehub"}
+		default:
+			described.Description = "The key needs the function `" + r.function.Name() + "`."
+		}
+		reference.Routes = append(reference.Routes, described)
+	}
+	return reference
+}
+
+// customSchemas describes the types that have a MarshalJSON.
+func customSchemas() map[reflect.Type]*openapi.Schema {
+	stats := &openapi.Schema{Type: "object", Description: "What a query changed.", Properties: map[string]*openapi.Schema{}}
+	for _, field := range api.StatFields {
+		stats.Properties[field.Name], stats.Required = openapi.Integer(), append(stats.Required, field.Name)
+	}
+	limit := openapi.Integer().OrNull()
+	limit.Description = "null: no limit."
+	functions := openapi.Schema{Type: "array", Items: &openapi.Schema{Type: "string"}, Description: "null: every function of the role."}
+	return map[reflect.Type]*openapi.Schema{
+		reflect.TypeFor[queryStats]():          stats,
+		reflect.TypeFor[countsByKey]():         {Type: "object", AdditionalProperties: openapi.Integer()},
+		reflect.TypeFor[tenancy.Limit]():       limit,
+		reflect.TypeFor[tenancy.FunctionSet](): functions.OrNull(),
+	}
+}
