@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/cmd/nexus/input"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/cmd/nexus/input"
 	"github.com/hivellm/nexus/graph/cypher/parse"
 )
 
