@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/labstack/echo/v4"
@@ -92,6 +93,7 @@ type Server struct {
 	echo           *echo.Echo
 	http           *http.Server
 	listener       net.Listener
+	certificate    atomic.Pointer[tls.Certificate] // nil without TLS
 }
 
 // ErrInsecure says that an address other than loopback was configured without TLS and without Insecure.
@@ -152,13 +154,10 @@ func (s *Server) Listen() error {
 	if !secure && !c.Insecure && !loopback(c.Listen) {
 		return fmt.Errorf("%w on %s: set http.tls_cert_file and http.tls_key_file, or http.insecure = true", ErrInsecure, c.Listen)
 	}
-	if secure {
-		pair, err := tls.LoadX509KeyPair(c.TLSCertFile, c.TLSKeyFile)
-		if err != nil {
-			return fmt.Errorf("read http.tls_cert_file and http.tls_key_file: %w", err)
-		}
-		s.http.TLSConfig = &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12}
+	if err := s.LoadCertificate(); err != nil {
+		return err
 	}
+	s.http.TLSConfig = s.TLSConfig()
 	listener, err := net.Listen("tcp", c.Listen)
 	if err != nil {
 		return fmt.Errorf("listen on http.listen: %w", err)

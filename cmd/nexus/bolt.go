@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"crypto/tls"
 	"fmt"
 	"net"
 
@@ -60,17 +59,10 @@ func (n *node) openBolt(c *config.Config, open rest.Open, damping *damping.Dampi
 		return nil
 	}
 	settings := bolt.Config{
-		Service: n.service, Listener: n.boltListener, MaxMessageBytes: int(c.HTTP.MaxBodyBytes), Damping: damping, Logger: n.logger,
+		Service: n.service, Listener: n.boltListener, TLS: n.http.TLSConfig(), MaxMessageBytes: int(c.HTTP.MaxBodyBytes), Damping: damping, Logger: n.logger,
 	}
 	if open.Everywhere {
 		settings.OpenKey = open.Key
-	}
-	if c.HTTP.TLSCertFile != "" {
-		pair, err := tls.LoadX509KeyPair(c.HTTP.TLSCertFile, c.HTTP.TLSKeyFile)
-		if err != nil {
-			return fmt.Errorf("read http.tls_cert_file and http.tls_key_file: %w", err)
-		}
-		settings.TLS = &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12}
 	}
 	n.bolt = bolt.New(settings)
 	return nil

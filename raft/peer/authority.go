@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// certificateLife is the validity of the certificates of authorities and nodes.
-const certificateLife = 10 * 365 * 24 * time.Hour
+// CertificateLife is the validity of the certificates of authorities and nodes.
+const CertificateLife = 10 * 365 * 24 * time.Hour
 
 // backdate allows for small differences between the clocks of the issuer and the nodes.
 const backdate = 10 * time.Minute
@@ -117,6 +117,29 @@ func (a *Authority) Issue(nodeID string, hosts []string) (certificatePEM, keyPEM
 	return encodePEM("CERTIFICATE", der), encodePEM("PRIVATE KEY", keyDER), nil
 }
 
+// Renew returns a certificate that the authority signed, its own too, with a validity that begins now. Names and keys stay,
+// so old and new certificates accept each other.
+func (a *Authority) Renew(certificatePEM []byte, life time.Duration) ([]byte, error) {
+	old, err := parseCertificate(certificatePEM)
+	if err != nil {
+		return nil, err
+	}
+	if err := old.CheckSignatureFrom(a.certificate); err != nil {
+		return nil, fmt.Errorf("%q was not signed by the authority of cluster %s", old.Subject.CommonName, a.clusterID)
+	}
+	renewed := *old
+	renewed.SerialNumber = nil // a random one
+	renewed.NotBefore, renewed.NotAfter = time.Now().Add(-backdate), time.Now().Add(life)
+	der, err := x509.CreateCertificate(rand.Reader, &renewed, a.certificate, old.PublicKey, a.key)
+	if err != nil {
+		return nil, fmt.Errorf("sign %q: %w", old.Subject.CommonName, err)
+	}
+	return encodePEM("CERTIFICATE", der), nil
+}
+
+// Expiry returns when the authority's certificate ends.
+func (a *Authority) Expiry() time.Time { return a.certificate.NotAfter }
+
 func template(commonName string, san *url.URL) (*x509.Certificate, error) {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
@@ -127,7 +150,7 @@ func template(commonName string, san *url.URL) (*x509.Certificate, error) {
 		SerialNumber: serial,
 		Subject:      pkix.Name{CommonName: commonName},
 		NotBefore:    now.Add(-backdate),
-		NotAfter:     now.Add(certificateLife),
+		NotAfter:     now.Add(CertificateLife),
 		URIs:         []*url.URL{san},
 	}, nil
 }

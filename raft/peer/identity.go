@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -9,17 +10,84 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"sync/atomic"
+	"time"
 )
 
 // sanScheme is the scheme of the URI SAN that names a node: nexus://<cluster id>/<node id>.
 const sanScheme = "nexus"
 
-// Identity is a node's certificate and key, and the authority to check others with. The key is a secret.
+// Identity is a node's certificate and key, and the authority to check others with. The key is a secret. Copies share what
+// [Identity.Replace] changes.
 type Identity struct {
-	ClusterID   string
-	NodeID      string
+	ClusterID string
+	NodeID    string
+	current   *atomic.Pointer[credentials]
+}
+
+// credentials are what a handshake uses. Immutable.
+type credentials struct {
 	certificate tls.Certificate
 	roots       *x509.CertPool
+	authority   *x509.Certificate // the root that signed the certificate
+}
+
+// Expiry returns when the certificates of the node and of its authority end; zero times for an identity without them.
+func (i Identity) Expiry() (node, authority time.Time) {
+	if i.current == nil {
+		return node, authority
+	}
+	c := i.current.Load()
+	return c.certificate.Leaf.NotAfter, c.authority.NotAfter
+}
+
+// CertificatePEM returns the node's certificate.
+func (i Identity) CertificatePEM() []byte {
+	return encodePEM("CERTIFICATE", i.current.Load().certificate.Leaf.Raw)
+}
+
+// Replace makes new connections use the certificates of another identity of the same node.
+func (i Identity) Replace(by Identity) error {
+	if by.String() != i.String() {
+		return fmt.Errorf("the certificate belongs to %s, but this is %s", by, i)
+	}
+	i.current.Store(by.current.Load())
+	return nil
+}
+
+// CheckRenewal returns an error unless the certificates are valid now and are for the same keys and the same node as the
+// identity's. Only the holder of the authority's key can make such certificates.
+func (i Identity) CheckRenewal(certificatePEM, authorityPEM []byte) error {
+	held := i.current.Load()
+	roots := x509.NewCertPool()
+	for _, pair := range []struct {
+		old *x509.Certificate
+		pem []byte
+	}{{held.authority, authorityPEM}, {held.certificate.Leaf, certificatePEM}} {
+		renewed, err := parseCertificate(pair.pem)
+		if err != nil {
+			return err
+		}
+		if !bytes.Equal(renewed.RawSubjectPublicKeyInfo, pair.old.RawSubjectPublicKeyInfo) || !bytes.Equal(renewed.RawSubject, pair.old.RawSubject) ||
+			renewed.CheckSignatureFrom(held.authority) != nil {
+			return fmt.Errorf("the certificate is not a renewal of %q by this cluster's authority", pair.old.Subject.CommonName)
+		}
+		if renewed.IsCA {
+			roots.AddCert(renewed)
+		} else if _, err := verifyChain(renewed, roots); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// parseCertificate reads PEM that holds exactly one certificate.
+func parseCertificate(text []byte) (*x509.Certificate, error) {
+	block, rest := pem.Decode(text)
+	if block == nil || block.Type != "CERTIFICATE" || len(block.Headers) > 0 || len(bytes.TrimSpace(rest)) > 0 {
+		return nil, errors.New("expected one certificate in PEM")
+	}
+	return x509.ParseCertificate(block.Bytes)
 }
 
 // String shows the cluster and node, never the key.
@@ -53,20 +121,29 @@ func NewIdentity(certificatePEM, keyPEM, authorityPEM []byte) (Identity, error) 
 	if !roots.AppendCertsFromPEM(authorityPEM) {
 		return Identity{}, errors.New("peer authority file contains no certificate")
 	}
-	if err := verifyChain(leaf, roots); err != nil {
-		return Identity{}, fmt.Errorf("peer certificate was not signed by this cluster's authority: %w", err)
+	authority, err := verifyChain(leaf, roots)
+	if err != nil {
+		return Identity{}, err
 	}
 	cluster, node, err := nameOf(leaf)
 	if err != nil {
 		return Identity{}, err
 	}
-	return Identity{ClusterID: cluster, NodeID: node, certificate: pair, roots: roots}, nil
+	identity := Identity{ClusterID: cluster, NodeID: node, current: new(atomic.Pointer[credentials])}
+	identity.current.Store(&credentials{certificate: pair, roots: roots, authority: authority})
+	return identity, nil
 }
 
-// verifyChain checks that leaf was signed by one of roots and is within its validity.
-func verifyChain(leaf *x509.Certificate, roots *x509.CertPool) error {
-	_, err := leaf.Verify(x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
-	return err
+// verifyChain returns the one of roots that signed leaf, if both are within their validity.
+func verifyChain(leaf *x509.Certificate, roots *x509.CertPool) (*x509.Certificate, error) {
+	chains, err := leaf.Verify(x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
+	if invalid := (x509.CertificateInvalidError{}); errors.As(err, &invalid) && invalid.Reason == x509.Expired {
+		return nil, fmt.Errorf("%s: %w: check the clock, or run \"nexus cluster renew --offline --authority\"", invalid.Cert.Subject.CommonName, err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("peer certificate was not signed by this cluster's authority: %w", err)
+	}
+	return chains[0][len(chains[0])-1], nil
 }
 
 // sanOf returns the URI SAN of a node.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -42,7 +43,6 @@ type ListenerConfig struct {
 // Listener serves the peer port. All methods may be called from any goroutine.
 type Listener struct {
 	config   ListenerConfig
-	tls      *tls.Config
 	socket   net.Listener
 	raft     chan net.Conn
 	methods  methods
@@ -52,6 +52,8 @@ type Listener struct {
 	shaking  chan struct{}
 	mu       sync.Mutex
 	accepted map[net.Conn]string // guarded by mu: every open connection, with its node once known
+
+	invitations invitations
 
 	large         *semaphore.Weighted // bytes of requests in parts
 	handlers      atomic.Int64        // running
@@ -76,7 +78,6 @@ func Listen(config ListenerConfig) (*Listener, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &Listener{
 		config:   config,
-		tls:      serverConfig(config.Identity, config.Gate),
 		socket:   socket,
 		raft:     make(chan net.Conn, raftBacklog),
 		ctx:      ctx,
@@ -177,10 +178,18 @@ func (l *Listener) pause() bool {
 // welcome does the handshake and passes the connection to its protocol.
 func (l *Listener) welcome(raw net.Conn) {
 	secured, err := l.handshake(raw)
+	guest := err == nil && secured.ConnectionState().NegotiatedProtocol == protocolJoin
+	if guest { // it has shown no certificate, so all of its visit counts as a handshake
+		err = l.invitations.serve(secured)
+	}
 	<-l.shaking
 	if err != nil {
 		l.forget(raw)
 		l.logRefusal(raw, err)
+		return
+	}
+	if guest {
+		l.forget(raw)
 		return
 	}
 	l.name(raw, nodeOf(secured))
@@ -211,11 +220,19 @@ func (l *Listener) logRefusal(raw net.Conn, reason error) {
 func (l *Listener) handshake(raw net.Conn) (*tls.Conn, error) {
 	ctx, cancel := context.WithTimeout(l.ctx, handshakeTimeout)
 	defer cancel()
-	secured := tls.Server(raw, l.tls)
+	secured := tls.Server(raw, &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: l.configFor})
 	if err := secured.HandshakeContext(ctx); err != nil {
 		return nil, err
 	}
 	return secured, nil
+}
+
+// configFor returns the configuration of one handshake, with the certificates of this moment.
+func (l *Listener) configFor(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+	if slices.Equal(hello.SupportedProtos, []string{protocolJoin}) && l.invitations.pending() {
+		return joinConfig(l.config.Identity), nil
+	}
+	return serverConfig(l.config.Identity, l.config.Gate), nil
 }
 
 // track records a connection. It returns false at the limit and after Close.

@@ -79,9 +79,9 @@ func TestAdmission_FollowsCertificateAndMembership(t *testing.T) {
 	foreign := authority(t, "home") // the same name under another key
 	elsewhere := authority(t, "elsewhere")
 	mixed := identity(t, home, "member")
-	mixed.certificate = identity(t, foreign, "member").certificate
+	mixed.current.Load().certificate = identity(t, foreign, "member").current.Load().certificate
 	other := identity(t, home, "member")
-	other.certificate = identity(t, elsewhere, "member").certificate
+	other.current.Load().certificate = identity(t, elsewhere, "member").current.Load().certificate
 	cases := []struct {
 		name, node, method string
 		identity           Identity

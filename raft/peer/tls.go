@@ -61,7 +61,7 @@ type admission func(state tls.ConnectionState, node string) error
 func baseConfig(identity Identity, wantNode string, admit admission) *tls.Config {
 	return &tls.Config{
 		MinVersion:                  tls.VersionTLS13,
-		Certificates:                []tls.Certificate{identity.certificate},
+		Certificates:                []tls.Certificate{identity.current.Load().certificate},
 		SessionTicketsDisabled:      true,
 		DynamicRecordSizingDisabled: true, // sends a batch of frames as one record from the start
 		VerifyConnection: func(state tls.ConnectionState) error {
@@ -76,8 +76,8 @@ func verifyConnection(state tls.ConnectionState, identity Identity, wantNode str
 		return errors.New("peer sent no certificate")
 	}
 	leaf := state.PeerCertificates[0]
-	if err := verifyChain(leaf, identity.roots); err != nil {
-		return fmt.Errorf("peer certificate was not signed by this cluster's authority: %w", err)
+	if _, err := verifyChain(leaf, identity.current.Load().roots); err != nil {
+		return err
 	}
 	cluster, node, err := nameOf(leaf)
 	switch {
