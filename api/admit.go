@@ -18,6 +18,31 @@ func (s *Service) Authenticate(credential string) (tenancy.Principal, error) {
 // Allow checks that the principal may use a function. Errors are *refusal.Error.
 func (s *Service) Allow(p tenancy.Principal, f tenancy.Function) error { return s.gate.Allow(p, f) }
 
+// Admit passes a request that has arrived whole through the checks after authentication: its function, the audit log, a
+// drain and the rate. leave must be called when it has ended. Errors are *refusal.Error.
+func (s *Service) Admit(ctx context.Context, p tenancy.Principal, f tenancy.Function) (leave func(), err error) {
+	switch {
+	case f != tenancy.FunctionByPlan:
+		err = s.Allow(p, f)
+	case p.Tenant().IsZero(): // an operator has no tenant, and so no queries
+		err = s.Allow(p, tenancy.FunctionCypherRead)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := s.Audited(f); err != nil {
+		return nil, err
+	}
+	if leave, err = s.Enter(f); err != nil {
+		return nil, err
+	}
+	if _, err := s.Rate(ctx, p); err != nil {
+		leave()
+		return nil, err
+	}
+	return leave, nil
+}
+
 // Rate admits one request under its tenant's rate, and returns where the tenant stands. Errors are *refusal.Error.
 func (s *Service) Rate(ctx context.Context, p tenancy.Principal) (meter.Standing, error) {
 	return s.gate.Rate(ctx, p)

@@ -1,6 +1,6 @@
 // Package bolt is the door for Neo4j's drivers and the programs written for them.
 //
-//	Server.Serve       accepts connections, with TLS and over WebSocket
+//	Server.Serve       accepts connections through package socket, with TLS and over WebSocket
 //	 ├ handshake       chooses a version of the protocol (version.go)
 //	 └ session.run     answers one message after another: login.go, statement.go, transaction.go, route.go
 //	    ├ inbox        reads messages; while a query runs it reads ahead, so that RESET and a lost connection end the query

@@ -2,12 +2,12 @@ package bolt
 
 import (
 	"errors"
-	"net"
 	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -15,9 +15,6 @@ import (
 // ServerAgent is the name and version that clients see. Drivers insist on the name, and clients choose the syntax of their
 // queries by the version.
 const ServerAgent = "Neo4j/5.26.0"
-
-// loginTimeout is how long a connection may take until it has a valid key.
-const loginTimeout = 15 * time.Second
 
 // hello is HELLO. Before Bolt 5.1 it has the credentials too.
 func (s *session) hello(f []value.Value) error {
@@ -60,8 +57,8 @@ func (s *session) logon(f []value.Value) error {
 
 func (s *session) logoff([]value.Value) error {
 	s.stage, s.credential, s.principal = greeted, "", tenancy.Principal{}
-	s.in.admitted(nil, maxLoginMessage)
-	s.loggedIn.Reset(loginTimeout)
+	s.in.admitted(nil, socket.MaxLoginMessage)
+	s.client.LoggedOut()
 	return s.succeed(&fields{})
 }
 
@@ -75,11 +72,10 @@ func (s *session) login(e extra) error {
 	principal, err := s.server.config.Service.Authenticate(credential)
 	if err != nil {
 		s.recordDenial(began, credential, err)
-		s.damp(credential, err)
+		s.client.Damp(s.server.config.Damping, credential, err)
 		return &brokenError{failureOf(err)}
 	}
-	s.loggedIn.Stop()
-	s.known()
+	s.client.LoggedIn()
 	s.stage, s.credential, s.principal = ready, credential, principal
 	s.in.admitted(s.newLoad, s.server.config.MaxMessageBytes)
 	return nil
@@ -94,28 +90,18 @@ func (s *session) credentialOf(e *extra) (string, error) {
 	case (scheme == "basic" || scheme == "bearer") && key != "":
 		return key, nil
 	case scheme == "none" || scheme == "" || key == "":
-		return s.server.openKey(s.conn), nil
+		return s.openKey(), nil
 	}
 	return "", broken(codeUnauthorized, "The scheme %q is not supported: use basic, with any name and an API key as the password, or bearer", scheme)
 }
 
 // openKey returns the key for a client without one, "" if it must have one. Pages in a browser get none.
-func (s *Server) openKey(conn net.Conn) string {
-	_, page := conn.(browserConn)
-	address, ok := conn.RemoteAddr().(*net.TCPAddr)
-	if s.config.OpenKey.IsZero() || page || !ok || !address.IP.IsLoopback() {
+func (s *session) openKey() string {
+	key := s.server.config.OpenKey
+	if _, page := s.conn.(browserConn); key.IsZero() || page || !s.client.Local() {
 		return ""
 	}
-	return s.config.OpenKey.Reveal()
-}
-
-// damp delays the answer to invalid credentials if there were too many.
-func (s *session) damp(credential string, err error) {
-	var refused *refusal.Error
-	host, _, _ := net.SplitHostPort(s.conn.RemoteAddr().String())
-	if errors.As(err, &refused) && refused.Code == refusal.InvalidToken && s.server.config.Damping.Failed(time.Now(), host, credential) {
-		s.server.config.Damping.Delay(s.context)
-	}
+	return key.Reveal()
 }
 
 // renew checks the session's key again, since it may have been revoked or have lost functions.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -20,7 +21,8 @@ import (
 // session is one client's connection after the handshake.
 type session struct {
 	server  *Server
-	conn    net.Conn
+	client  *socket.Conn
+	conn    net.Conn // client, within TLS and WebSocket
 	id      string
 	version version
 	in      *inbox
@@ -32,8 +34,6 @@ type session struct {
 	failed     bool // requests are ignored until a RESET
 	context    context.Context
 	wait       context.CancelFunc // ends context, which lives as long as the connection
-	loggedIn   *time.Timer        // closes a connection without a login
-	known      func()             // tells the server of the login
 	utc        bool
 	wishes     preferences
 	credential string
@@ -213,7 +213,6 @@ func (s *session) close() {
 	s.results.drop()
 	s.endTx()
 	s.wait()
-	s.loggedIn.Stop()
 	s.look.Stop()
 	_ = s.conn.Close()
 }
@@ -221,10 +220,10 @@ func (s *session) close() {
 func (s *session) telemetry([]value.Value) error { return s.succeed(&fields{}) }
 
 // newSession returns a session that has not begun.
-func newSession(server *Server, conn net.Conn, in *inbox, v version) *session {
-	ctx, cancel := context.WithCancel(server.context)
+func newSession(server *Server, client *socket.Conn, conn net.Conn, in *inbox, v version) *session {
+	ctx, cancel := context.WithCancel(client.Context())
 	s := &session{
-		server: server, conn: conn, version: v, in: in, out: &outbox{conn: conn, last: time.Now()},
+		server: server, client: client, conn: conn, version: v, in: in, out: &outbox{conn: conn, last: time.Now()},
 		stage: opened, context: ctx, wait: cancel, id: "bolt-" + strconv.FormatUint(server.last.Add(1), 10),
 	}
 	in.interrupt = s.work.interrupt

@@ -48,20 +48,11 @@ func (s *session) execute(r *result, request query.Request, bookmarks []string) 
 	if err := s.renew(); err != nil {
 		return err
 	}
-	if s.principal.Tenant().IsZero() { // an operator has no tenant, and so no queries
-		return service.Allow(s.principal, tenancy.FunctionCypherRead)
-	}
-	if err := service.Audited(tenancy.FunctionByPlan); err != nil {
-		return err
-	}
-	leave, err := service.Enter(tenancy.FunctionByPlan)
+	leave, err := service.Admit(s.context, s.principal, tenancy.FunctionByPlan)
 	if err != nil {
 		return err
 	}
 	defer leave()
-	if _, err := service.Rate(s.context, s.principal); err != nil {
-		return err
-	}
 	r.load = s.newLoad()
 	if err := s.results.add(r); err != nil {
 		return err

@@ -6,9 +6,10 @@ import (
 	"net"
 	"net/http"
 	"sync"
-	"time"
 
 	"github.com/coder/websocket"
+
+	"github.com/hivellm/nexus/api/socket"
 )
 
 // browserConn is a connection that a page in a browser may have opened.
@@ -16,16 +17,16 @@ type browserConn struct{ net.Conn }
 
 // overWebSocket serves Bolt inside WebSocket, as Neo4j Browser speaks it. Any page may connect, since a page has no key but
 // the one that its user types.
-func (s *Server) overWebSocket(conn net.Conn, reader *bufio.Reader, late *time.Timer, known func()) {
-	served := &http.Server{ReadHeaderTimeout: loginTimeout, MaxHeaderBytes: maxLoginMessage}
+func (s *Server) overWebSocket(conn net.Conn, reader *bufio.Reader, client *socket.Conn) {
+	served := &http.Server{ReadHeaderTimeout: socket.LoginTimeout, MaxHeaderBytes: socket.MaxLoginMessage}
 	served.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		accepted, err := websocket.Accept(w, r, &websocket.AcceptOptions{InsecureSkipVerify: true, CompressionMode: websocket.CompressionDisabled})
 		if err != nil {
 			return // Accept has answered
 		}
 		accepted.SetReadLimit(-1) // the inbox bounds messages
-		inner := browserConn{websocket.NetConn(s.context, accepted, websocket.MessageBinary)}
-		s.greet(inner, bufio.NewReaderSize(inner, readerBytes), late, known)
+		inner := browserConn{websocket.NetConn(client.Context(), accepted, websocket.MessageBinary)}
+		s.greet(inner, bufio.NewReaderSize(inner, readerBytes), client)
 	})
 	_ = served.Serve(&oneConnection{conn: bufferedConn{conn, reader}})
 }

@@ -1,0 +1,128 @@
+package socket
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"sync"
+	"time"
+)
+
+const (
+	// maxConnections bounds the memory that idle connections take.
+	maxConnections = 20_000
+	// maxStrangers is how many connections may be without a login at the same time.
+	maxStrangers = 1024
+	// LoginTimeout is how long a connection may take until it has a valid key.
+	LoginTimeout = 15 * time.Second
+	// MaxLoginMessage bounds a message before the login.
+	MaxLoginMessage = 16 << 10
+)
+
+// Server gives each connection of a listener to a handler, in a goroutine of its own.
+type Server struct {
+	listener net.Listener
+	handle   func(*Conn)
+	logger   *slog.Logger
+	context  context.Context // ends when connections are closed
+	cancel   context.CancelFunc
+	handlers sync.WaitGroup
+
+	strangers chan struct{} // one element for each connection without a login
+
+	mu       sync.Mutex // guards all below
+	stopping bool
+	open     map[*Conn]func() // with what asks it to end
+}
+
+// New returns a server. A connection is closed when its handler returns.
+func New(listener net.Listener, logger *slog.Logger, handle func(*Conn)) *Server {
+	ctx, cancel := context.WithCancel(context.Background())
+	return &Server{
+		listener: listener, handle: handle, logger: logger, context: ctx, cancel: cancel,
+		strangers: make(chan struct{}, maxStrangers), open: map[*Conn]func(){},
+	}
+}
+
+// Serve accepts connections until Shutdown, after which it returns nil.
+func (s *Server) Serve() error {
+	for {
+		conn, err := s.listener.Accept()
+		var temporary net.Error
+		switch {
+		case err == nil:
+			s.accept(conn)
+		case errors.Is(err, net.ErrClosed):
+			return nil
+		case errors.As(err, &temporary): // too many open files, for example
+			s.logger.Warn("a connection was not accepted", "listen", s.listener.Addr(), "error", err)
+			time.Sleep(100 * time.Millisecond)
+		default:
+			return fmt.Errorf("serve %s: %w", s.listener.Addr(), err)
+		}
+	}
+}
+
+// accept serves a connection, unless there are too many.
+func (s *Server) accept(conn net.Conn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	hangUp := func() { _ = conn.Close() }
+	if s.stopping || len(s.open) >= maxConnections || len(s.strangers) == maxStrangers {
+		hangUp()
+		return
+	}
+	s.strangers <- struct{}{}
+	c := &Conn{Conn: conn, server: s, late: time.AfterFunc(LoginTimeout, hangUp), known: sync.OnceFunc(func() { <-s.strangers })}
+	s.open[c] = hangUp
+	s.handlers.Go(func() {
+		defer s.release(c)
+		s.handle(c)
+	})
+}
+
+func (s *Server) release(c *Conn) {
+	_ = c.Close()
+	c.late.Stop()
+	c.known()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.open, c)
+}
+
+// Connections returns how many are open.
+func (s *Server) Connections() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.open)
+}
+
+// Shutdown stops accepting connections, asks each to end and waits for them. When ctx ends, it closes them.
+func (s *Server) Shutdown(ctx context.Context) error {
+	err := s.listener.Close()
+	if errors.Is(err, net.ErrClosed) { // it was stopped before
+		err = nil
+	}
+	defer context.AfterFunc(ctx, s.closeAll)()
+	s.mu.Lock()
+	s.stopping = true
+	for _, stop := range s.open {
+		stop()
+	}
+	s.mu.Unlock()
+	s.handlers.Wait()
+	s.cancel()
+	return err
+}
+
+// closeAll ends all connections, whatever they do.
+func (s *Server) closeAll() {
+	s.cancel()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for c := range s.open {
+		_ = c.Close()
+	}
+}
