@@ -45,6 +45,14 @@ mcp-conformance: ## the public conformance suite for MCP against our door, both 
 	npm install --prefix $(CONFORMANCE) --no-audit --no-fund --loglevel=error $(CONFORMANCE_PACKAGES)
 	NEXUS_MCP_CONFORMANCE=$(CURDIR)/$(CONFORMANCE) $(GO) test ./mcp -count=1 -timeout 10m -v -run '^(TestConformance|TestMemory_RecordIsTrue)$$'
 
+.PHONY: clients
+CLIENTS ?= $(CURDIR)/bin/clients
+CLIENTS_PACKAGES := @hivehub/nexus-sdk@2.1.0 openapi-typescript@7 openapi-fetch@0 typescript@5 @types/node@20 @seriousme/openapi-schema-validator@2
+clients: ## the npm SDK in both modes, and a client generated from /openapi.json, against a follower
+	mkdir -p $(CLIENTS)
+	npm install --prefix $(CLIENTS) --ignore-scripts --no-audit --no-fund --loglevel=error $(CLIENTS_PACKAGES)
+	NEXUS_CLIENTS=$(CLIENTS) $(GO) test ./scripts/clients -count=1 -v
+
 bench: ## Nexus beside its peers on this machine; docs/BENCHMARKS.md tells more
 	$(GO) run ./scripts/bench
 

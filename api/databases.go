@@ -63,6 +63,14 @@ func (s *Service) DropDatabase(ctx context.Context, p tenancy.Principal, name st
 	return err
 }
 
+// CheckDatabase refuses a name that no database of the principal's tenant has.
+func (s *Service) CheckDatabase(ctx context.Context, p tenancy.Principal, name string) error {
+	if err := s.checkExistence(ctx, p.Tenant(), name, true); err != nil {
+		return s.Explain(err)
+	}
+	return nil
+}
+
 // refuseAlias refuses to create a database under the other name of the default one.
 func refuseAlias(name string) error {
 	if name != tenancy.DatabaseAlias {

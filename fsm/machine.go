@@ -141,6 +141,9 @@ func (m *Machine) FeatureLevel() uint32 { return m.published.Load().cluster.feat
 // HasBoltRows reports whether all nodes know rows in Bolt's form.
 func (m *Machine) HasBoltRows() bool { return m.FeatureLevel() >= command.LevelBoltRows }
 
+// HasRPCRows reports whether all nodes know rows in the form of RPC.
+func (m *Machine) HasRPCRows() bool { return m.FeatureLevel() >= command.LevelOperations }
+
 // AllowsSegments reports whether no node will go back to a release that keeps its Raft log in one file.
 func (m *Machine) AllowsSegments() bool { return m.FeatureLevel() >= command.LevelSegments }
 

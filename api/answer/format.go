@@ -16,16 +16,20 @@ const (
 	Bolt4     Format = 2 // 4.4 with the patch "utc"
 	Bolt4Zone Format = 3 // 4.4: zoned times in local seconds
 	Bolt6     Format = 4 // 6.0: vectors. Nodes below command.LevelSearch do not know it
+	RPC       Format = 5 // tagged MessagePack. Nodes below command.LevelOperations do not know it
 )
 
 // Known reports whether this node can write the format.
-func (f Format) Known() bool { return f <= Bolt6 }
+func (f Format) Known() bool { return f <= RPC }
 
 // AppendRow appends one row. Entities are read in g, the version the row was computed on. The error is a
 // [*cypher.LimitError].
 func (f Format) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
-	if f == JSON {
+	switch f {
+	case JSON:
 		return AppendRow(dst, g, row)
+	case RPC:
+		return appendRPCRow(dst, g, row)
 	}
 	return f.appendBoltRow(dst, g, row)
 }

@@ -102,6 +102,8 @@ func (e *Engine) checkFormat(format answer.Format) error {
 	case format == answer.JSON:
 	case !format.Known():
 		return refusal.New(refusal.BadRequest, "This node does not know the form %d of rows", format)
+	case format == answer.RPC && !e.machine.HasRPCRows():
+		return refusal.New(refusal.NotReady, "The cluster answers queries over RPC once an operator has finished its upgrade with nexus upgrade finalize")
 	case !e.machine.HasBoltRows():
 		return errBoltNotReady
 	}

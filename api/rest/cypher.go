@@ -6,6 +6,7 @@ import (
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/sdk"
 )
 
 // cypher is POST /cypher: it runs a query and returns its rows as JSON or NDJSON.
@@ -36,6 +37,9 @@ func (s *Server) cypher(c *call) error {
 	}
 	if len(keys) == 1 {
 		request.IdempotencyKey = keys[0]
+	}
+	if err := sdk.AddFigures(c.context, s.service, &request); err != nil {
+		return err
 	}
 	run := func(sink query.Sink) (query.Summary, error) { return s.service.Cypher(c.context, request, sink) }
 	if wantsNDJSON(c.request.Header.Values("Accept")) {

@@ -259,6 +259,12 @@ func credentialOf(header http.Header) string {
 	case len(keys) == 1:
 		return orMalformed(strings.TrimSpace(keys[0]))
 	}
+	if _, key, basic := (&http.Request{Header: header}).BasicAuth(); basic { // its owner may have any name
+		if header.Get("Origin") != "" { // a browser adds a password that it remembers to the requests of any page
+			return "a password from a web page"
+		}
+		return orMalformed(strings.TrimSpace(key))
+	}
 	scheme, token, _ := strings.Cut(bearers[0], " ")
 	if !strings.EqualFold(scheme, "Bearer") {
 		return "another scheme"

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"io"
@@ -147,6 +148,8 @@ func testDoorCredentials(t *testing.T, w *world) {
 	}{
 		"X-API-Key":     {[]string{"X-API-Key", w.keyA}, 200},
 		"bearer":        {[]string{"Authorization", "bearer " + w.keyA}, 200},
+		"password":      {[]string{"Authorization", "Basic " + base64.StdEncoding.EncodeToString([]byte("ann:"+w.keyA))}, 200},
+		"from a page":   {[]string{"Authorization", "Basic " + base64.StdEncoding.EncodeToString([]byte("ann:"+w.keyA)), "Origin", "null"}, 401},
 		"basic":         {[]string{"Authorization", "Basic " + w.keyA}, 401},
 		"empty bearer":  {[]string{"Authorization", "Bearer "}, 401},
 		"two of a kind": {[]string{"Authorization", "Bearer " + w.keyA, "X-API-Key", w.keyA}, 401},

@@ -33,6 +33,10 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path, `{"query":"CREATE (p:Person) RETURN 1 AS x"}`, 200, func(w *world, a answer) { wantNumber(w, a.fields["stats"], "nodes_created", "1") }}, true
 	case "POST /tx", "POST /tx/:id", "POST /tx/:id/commit", "DELETE /tx/:id":
 		return txSample(w, method, path), true
+	case "POST /data/nodes":
+		return sample{path, `{"labels":["Zone"],"external_id":"str:a"}`, 200, func(w *world, a answer) { wantIn(w, a, "Node created") }}, true
+	case "GET /data/nodes/by-external-id":
+		return sample{path + "?external_id=str:a", "", 200, func(w *world, a answer) { wantIn(w, a, `"labels":["Zone"]`) }}, true
 	case "POST /mcp":
 		return sample{path, `{"jsonrpc":"2.0","id":1,"method":"tools/list"}`, 200, func(w *world, a answer) { wantIn(w, a, `"tools":[]`) }}, true
 	case "GET /mcp", "DELETE /mcp":

@@ -32,11 +32,12 @@ func referenceOf(table []route, version string) openapi.API {
 		Schemes: map[string]openapi.Scheme{
 			"bearer":  {Type: "http", Scheme: "bearer", Description: "An API key."},
 			"apiKey":  {Type: "apiKey", In: "header", Name: "X-API-Key", Description: "An API key."},
+			"basic":   {Type: "http", Scheme: "basic", Description: "Any name, and an API key as the password."},
 			"hivehub": {Type: "apiKey", In: "header", Name: hivehub.HeaderSignature, Description: "HiveHub's signature of an event."},
 		},
 	}
 	for _, r := range table {
-		described := openapi.Route{Method: r.method, Path: r.path, Operation: r.doc, Schemes: []string{"bearer", "apiKey"}}
+		described := openapi.Route{Method: r.method, Path: r.path, Operation: r.doc, Schemes: []string{"bearer", "apiKey", "basic"}}
 		switch {
 		case r.function == tenancy.FunctionByPlan:
 			described.Description = "The key needs the function that the query needs: `cypher.read`, `cypher.write`, `schema.read` or `schema.write`."

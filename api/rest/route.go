@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/rest/openapi"
+	"github.com/hivellm/nexus/api/sdk"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -38,6 +39,11 @@ var routes = []route{
 		doc: openapi.Describe("commitTransaction", "Commit a transaction").Returns(200, commitRow{})},
 	{method: http.MethodDelete, path: "/tx/:id", function: tenancy.FunctionTx, handle: (*Server).rollbackTx,
 		doc: openapi.Describe("rollbackTransaction", "Roll a transaction back").Returns(204, nil)},
+
+	{method: http.MethodPost, path: "/data/nodes", function: tenancy.FunctionCypherWrite, handle: (*Server).createNode,
+		doc: openapi.Describe("createNode", "Create a node, unless one has its external id").Query("database").Takes(nodeRequest{}).Returns(200, sdk.CreatedNode{})},
+	{method: http.MethodGet, path: "/data/nodes/by-external-id", function: tenancy.FunctionCypherRead, handle: (*Server).findNode,
+		doc: openapi.Describe("findNode", "Find a node by its external id").RequiredQuery("external_id").Query("database").Returns(200, sdk.FoundNode{})},
 
 	{method: http.MethodPost, path: pathAgents, function: tenancy.FunctionAnyKey, handle: (*Server).agents, streams: true,
 		doc: openapi.Describe("mcp", "Send a message of the Model Context Protocol").Takes(anyObject{}).Returns(200, anyObject{}).Returns(202, nil).Returns(400, anyObject{})},

@@ -30,6 +30,13 @@ type beginRequest struct {
 	TimeoutMs  int64  `json:"timeout_ms,omitempty" doc:"How long the transaction may wait for its next request."`
 }
 
+type nodeRequest struct {
+	Labels         []string  `json:"labels,omitempty"`
+	Properties     anyObject `json:"properties,omitempty"`
+	ExternalID     string    `json:"external_id,omitempty" doc:"Begins with uuid:, str:, bytes:, sha256:, sha512: or blake3:."`
+	ConflictPolicy string    `json:"conflict_policy,omitempty" enum:"error,match,replace" doc:"What happens if a node has the external id."`
+}
+
 type databaseRequest struct {
 	Name string `json:"name" doc:"A lower-case letter, then at most 62 lower-case letters, digits, _ or -."`
 }

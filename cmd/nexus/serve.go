@@ -20,6 +20,7 @@ import (
 	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
@@ -112,6 +113,7 @@ type node struct {
 	// boltListener is nil if Bolt is not served, and bolt until the service is open.
 	boltListener net.Listener
 	bolt         *bolt.Server
+	rpc          *rpc.Server // nil if RPC is not served
 	logger       *slog.Logger
 }
 
@@ -127,8 +129,11 @@ func serve(ctx context.Context, c *config.Config, logger *slog.Logger) error {
 	if err != nil {
 		return explainStart(err, c)
 	}
-	served := make(chan error, 2)
+	served := make(chan error, 3)
 	go func() { served <- n.http.Serve() }()
+	if n.rpc != nil {
+		go func() { served <- n.rpc.Serve() }()
+	}
 	if n.bolt != nil {
 		go func() { served <- n.bolt.Serve() }()
 	}
@@ -228,6 +233,9 @@ func (n *node) openDoors(ctx context.Context, c *config.Config) (err error) {
 	if err := n.http.Listen(); err != nil {
 		return err
 	}
+	if err := n.openRPC(c, settings.Open, settings.Damping); err != nil {
+		return err
+	}
 	return n.openBolt(c, settings.Open, settings.Damping)
 }
 
@@ -282,6 +290,7 @@ func (n *node) closeDoors() {
 		})
 	}
 	doors.Go(func() { n.closeBolt(ctx) })
+	doors.Go(func() { n.closeRPC(ctx) })
 	doors.Wait()
 	cancel()
 	others.Wait()

@@ -69,6 +69,7 @@ func main() {
 func list(fuzzTime time.Duration) ([]check, error) {
 	checks := []check{
 		{name: "authorization matrix", command: []string{"go", "test", "-count=1", "-v", "-run", "TestDoor/Law5$", "./api/rest"}, says: regexp.MustCompile(`\d+ routes, \d+ cells.*`)},
+		{name: "authorization matrix of RPC", command: []string{"go", "test", "-count=1", "-v", "-run", "TestDoor/Matrix$", "./api/rpc"}, says: regexp.MustCompile(`\d+ verbs, \d+ refusals`)},
 		{name: "peer methods", command: []string{"go", "test", "-count=1", "-v", "-run", "TestPeerMethods", "./api"}, says: regexp.MustCompile(`\d+ peer methods.*`)},
 		{name: "isolation", command: []string{"go", "test", "-count=1", "-v", "./scripts/isolation"}, says: regexp.MustCompile(`\d+ answers, \d+ differ from the run alone`)},
 		{name: "canary secrets", command: []string{"go", "test", "-count=1", "-v", "-run", "TestDoor/Canaries$", "./api/rest"}, says: regexp.MustCompile(`\d+ canaries.*`)},

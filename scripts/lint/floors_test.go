@@ -19,6 +19,8 @@ const module = "github.com/hivellm/nexus"
 var floors = map[string]int{
 	"cmd/nexus":    7,
 	"api/rest":     6,
+	"api/bolt":     6,
+	"api/rpc":      6,
 	"mcp":          6,
 	"api":          5,
 	"raft":         4,

@@ -68,6 +68,12 @@ func (o *Object) End() error {
 	return nil
 }
 
+// Whole returns the object for another package to check. All its fields count as read.
+func (o *Object) Whole() value.Value {
+	o.read = nil
+	return value.MapOf(o.fields)
+}
+
 // Has reports whether the field is present and not null. It does not count as reading it.
 func (o *Object) Has(field string) bool {
 	v, ok := o.fields.Lookup(field)

@@ -33,6 +33,7 @@ type Config struct {
 	Node    Node
 	HTTP    HTTP
 	Bolt    Bolt
+	RPC     RPC
 	Peer    Peer
 	Gossip  Gossip
 	Cluster Cluster
@@ -71,26 +72,45 @@ type HTTP struct {
 // Bolt configures the port for Neo4j's drivers.
 type Bolt struct{ Listen, Advertise string }
 
-// BoltOff is the value of bolt.listen that closes the port.
-const BoltOff = "off"
+// RPC configures the port for the binary mode of the npm SDK.
+type RPC struct{ Listen string }
 
-// boltOffset is the distance of the usual port from that of HTTP.
-const boltOffset = 4
+// portOff is the value of bolt.listen and rpc.listen that closes the port.
+const portOff = "off"
+
+// The distances of the usual ports from that of HTTP.
+const (
+	rpcOffset  = 1
+	boltOffset = 4
+)
 
 // BoltListen returns the address to listen on, "" for none. named is false for the usual one.
 func (c *Config) BoltListen() (address string, named bool) {
-	switch c.Bolt.Listen {
-	case BoltOff:
+	return c.besideHTTP(c.Bolt.Listen, boltOffset)
+}
+
+// RPCListen is BoltListen for RPC. Its protocol has no TLS, so the usual address is always one of this machine only.
+func (c *Config) RPCListen() (address string, named bool) {
+	address, named = c.besideHTTP(c.RPC.Listen, rpcOffset)
+	if host, port, err := net.SplitHostPort(address); err == nil && !named && !net.ParseIP(host).IsLoopback() {
+		address = net.JoinHostPort("127.0.0.1", port)
+	}
+	return address, named
+}
+
+func (c *Config) besideHTTP(listen string, offset int) (address string, named bool) {
+	switch listen {
+	case portOff:
 		return "", true
 	case "":
 		host, port, err := net.SplitHostPort(c.HTTP.Listen)
 		number, notNumber := strconv.Atoi(port)
-		if err != nil || notNumber != nil || number == 0 || number+boltOffset > 65535 {
+		if err != nil || notNumber != nil || number == 0 || number+offset > 65535 {
 			return "", false
 		}
-		return net.JoinHostPort(host, strconv.Itoa(number+boltOffset)), false
+		return net.JoinHostPort(host, strconv.Itoa(number+offset)), false
 	}
-	return c.Bolt.Listen, true
+	return listen, true
 }
 
 // Peer configures the port for other nodes.

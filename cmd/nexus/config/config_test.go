@@ -163,3 +163,19 @@ func TestLoad_VariableAliases(t *testing.T) {
 		t.Errorf("got %+v, %v; want the URL and the key file of NEXUS_HIVEHUB_*", c.HiveHub, err)
 	}
 }
+
+func TestRPCListen_IsPublicOnlyWhereNamed(t *testing.T) {
+	for _, c := range []struct{ http, rpc, want string }{
+		{"127.0.0.2:80", "", "127.0.0.2:81"},
+		{"0.0.0.0:80", "", "127.0.0.1:81"},
+		{":80", "", "127.0.0.1:81"},
+		{"db.example:80", "", "127.0.0.1:81"},
+		{":80", ":90", ":90"},
+		{":80", "off", ""},
+		{":65535", "", ""},
+	} {
+		if got, _ := (&Config{HTTP: HTTP{Listen: c.http}, RPC: RPC{c.rpc}}).RPCListen(); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}

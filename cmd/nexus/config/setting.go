@@ -41,8 +41,9 @@ var settings = []setting{
 	{"http.tls_key_file", kindText, "private key of http.tls_cert_file", path(func(c *Config) *string { return &c.HTTP.TLSKeyFile })},
 	{"http.insecure", kindBool, "allow HTTP without TLS on addresses other than loopback", boolean(func(c *Config) *bool { return &c.HTTP.Insecure })},
 	{"http.max_body_bytes", kindNumber, "maximum size of a request body, such as 16MiB", size(func(c *Config) *int64 { return &c.HTTP.MaxBodyBytes })},
-	{"bolt.listen", kindText, `host:port for Neo4j's drivers, or "off" (default: the host of http.listen and its port + 4)`, boltListen},
+	{"bolt.listen", kindText, `host:port for Neo4j's drivers, or "off" (default: the host of http.listen and its port + 4)`, addressOrOff(func(c *Config) *string { return &c.Bolt.Listen })},
 	{"bolt.advertise", kindText, "host:port that drivers connect to", address(func(c *Config) *string { return &c.Bolt.Advertise })},
+	{"rpc.listen", kindText, `host:port for the npm SDK, or "off" (default: loopback, the port of http.listen + 1)`, addressOrOff(func(c *Config) *string { return &c.RPC.Listen })},
 	{"peer.listen", kindText, "host:port for other nodes", address(func(c *Config) *string { return &c.Peer.Listen })},
 	{"peer.advertise", kindText, "host:port that other nodes connect to", address(func(c *Config) *string { return &c.Peer.Advertise })},
 	{"peer.cert_file", kindText, "certificate of the node", path(func(c *Config) *string { return &c.Peer.CertFile })},
@@ -96,12 +97,14 @@ func serviceKeyFile(c *Config, text string) error {
 	return path(func(c *Config) *string { return &c.HiveHub.ServiceKeyFile })(c, text)
 }
 
-func boltListen(c *Config, text string) error {
-	if text == BoltOff {
-		c.Bolt.Listen = text
-		return nil
+func addressOrOff(field func(*Config) *string) func(*Config, string) error {
+	return func(c *Config, text string) error {
+		if text == portOff {
+			*field(c) = text
+			return nil
+		}
+		return address(field)(c, text)
 	}
-	return address(func(c *Config) *string { return &c.Bolt.Listen })(c, text)
 }
 
 func expired(c *Config, text string) error {

@@ -1,0 +1,55 @@
+package answer
+
+import (
+	"strconv"
+
+	"github.com/hivellm/nexus/api/tagged"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// The fields of entities, which are those that they have in JSON, sorted.
+var (
+	nodeFields         = []string{"elementId", "id", "labels", "properties"}
+	relationshipFields = []string{"elementId", "endNodeId", "id", "properties", "startNodeId", "type"}
+	pathFields         = []string{"nodes", "relationships"}
+)
+
+// appendRPCRow appends one row as a tagged list.
+func appendRPCRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
+	w := tagged.Writer{Bytes: dst, End: len(dst) + MaxRowBytes, Entity: func(v value.Value) value.Value { return value.MapOf(fieldsOf(g, v)) }}
+	if w.List(row); w.Full() {
+		return dst, &cypher.LimitError{Limit: "row bytes", Value: MaxRowBytes}
+	}
+	return w.Bytes, nil
+}
+
+// fieldsOf returns a node, relationship or path as a map.
+func fieldsOf(g *graph.Graph, v value.Value) *value.Map {
+	switch v.Kind() {
+	case value.KindNode:
+		id := v.NodeID()
+		return value.SortedMap(nodeFields, []value.Value{
+			value.String("n:" + strconv.FormatUint(uint64(id), 10)), value.Int(int64(id)),
+			ListOf(g.LabelStrings(id), value.String), value.MapOf(g.NodeProperties(id)),
+		})
+	case value.KindRelationship:
+		id := v.RelationshipID()
+		r, _ := g.Relationship(id)
+		return value.SortedMap(relationshipFields, []value.Value{
+			value.String("r:" + strconv.FormatUint(uint64(id), 10)), value.Int(int64(r.End)), value.Int(int64(id)),
+			value.MapOf(g.RelationshipProperties(id)), value.Int(int64(r.Start)), value.String(g.TypeName(r.Type)),
+		})
+	}
+	return value.SortedMap(pathFields, []value.Value{ListOf(v.Path().Nodes, value.Node), ListOf(v.Path().Relationships, value.Relationship)})
+}
+
+// ListOf returns the list of the values of items.
+func ListOf[T any](items []T, valueOf func(T) value.Value) value.Value {
+	list := make([]value.Value, len(items))
+	for i, item := range items {
+		list[i] = valueOf(item)
+	}
+	return value.List(list)
+}

@@ -1,0 +1,164 @@
+package rpc
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"strconv"
+	"time"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/tagged"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+const (
+	// operationTimeout limits all requests but queries, which have their tenant's limit.
+	operationTimeout = 30 * time.Second
+	// decodedBytes is the memory of a decoded value, without its text.
+	decodedBytes = 96
+)
+
+// call is one request, from its arrival to its record.
+type call struct {
+	session *session
+	service *api.Service
+	id      uint32
+	name    string
+	verb    verb
+	size    int
+	body    []byte // the encoded arguments
+	started time.Time
+	err     error // why it must not run
+
+	context   context.Context
+	principal tenancy.Principal
+	database  string
+	arguments []value.Value
+	load      *running.Load
+	charge    admission.Charge
+	out       tagged.Writer
+
+	record  audit.Record
+	rows    int64          // returned; -1 for none
+	refused *refusal.Error // also set for an error that a successful response carries
+}
+
+// authenticate gives the call the principal of the session's key. It is for the session's goroutine.
+func (c *call) authenticate() (err error) {
+	if c.principal, err = c.session.authenticate(); err != nil {
+		c.record = api.Denial(c.session.credential)
+		return err
+	}
+	c.record.KeyID, c.record.TenantID = c.principal.KeyID(), c.principal.Tenant().String()
+	if c.verb.needsKey() {
+		c.record.Function = c.verb.function.Name()
+	}
+	if c.load == nil {
+		c.load = c.service.Load(c.session.context, c.principal)
+	}
+	return nil
+}
+
+// run answers and records the request.
+func (c *call) run() {
+	c.out.Bytes = make([]byte, prefixBytes, 1<<10)
+	c.out.Ok(c.id)
+	if c.err == nil {
+		c.err = c.admit()
+	}
+	if c.err != nil {
+		c.refused = c.refusalOf(c.err)
+		c.out.Bytes = c.out.Bytes[:prefixBytes]
+		c.out.Err(c.id, messageOf(c.refused))
+	}
+	c.session.write(c.out.Bytes)
+	c.load.Release()
+	c.finish()
+}
+
+// admit passes the gate, reads the arguments and calls the verb's handler.
+func (c *call) admit() (err error) {
+	defer func() {
+		if thrown := recover(); thrown != nil {
+			err = fmt.Errorf("panic in an RPC request: %v\n%s", thrown, debug.Stack())
+		}
+	}()
+	c.context = c.session.context
+	if !c.verb.long {
+		var cancel context.CancelFunc
+		c.context, cancel = context.WithTimeout(c.context, operationTimeout)
+		defer cancel()
+	}
+	if c.verb.needsKey() {
+		leave, err := c.service.Admit(c.context, c.principal, c.verb.function)
+		if err != nil {
+			return err
+		}
+		defer leave()
+	}
+	if c.verb.handle == nil {
+		return refusal.New(refusal.NotFound, "The command %q is not supported", c.name)
+	}
+	c.arguments, err = tagged.ReadArguments(c.body, c.decoded)
+	if c.load.Rest(); err != nil {
+		return err
+	}
+	if !c.verb.takes(c.arguments) {
+		return refusal.New(refusal.BadRequest, "The command is written as %s", c.verb.usage(c.name))
+	}
+	return c.verb.handle(c)
+}
+
+// decoded counts the memory and the time of another value.LookEvery values.
+func (c *call) decoded() error {
+	if err := c.load.Grow(value.LookEvery * decodedBytes); err != nil {
+		return err
+	}
+	return c.load.Pace()
+}
+
+func (c *call) finish() {
+	server := c.session.server
+	if server.requests.Add(1); c.refused != nil {
+		server.refused.Add(1)
+	}
+	if !c.principal.Tenant().IsZero() {
+		c.service.Count(c.principal, admission.Traffic{BytesIn: uint64(c.size), BytesOut: uint64(len(c.out.Bytes))})
+	}
+	if c.record.Function == "" { // a greeting or a login
+		return
+	}
+	c.record.Time, c.record.Duration, c.record.Rows = c.started, time.Since(c.started), c.rows
+	c.record.RequestID = c.session.id + "." + strconv.FormatUint(uint64(c.id), 10)
+	c.record.Outcome, c.record.Code = api.OutcomeOf(c.refused)
+	c.service.Record(c.record)
+}
+
+func (c *call) refusalOf(err error) *refusal.Error {
+	if errors.Is(err, tagged.ErrMalformed) || errors.Is(err, value.ErrJSON) {
+		return refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
+	}
+	return c.service.Explain(err)
+}
+
+// messageOf returns an error as the protocol has it: one text. It begins with the code.
+func messageOf(e *refusal.Error) string {
+	message := e.Error()
+	if e.Position != nil {
+		message += fmt.Sprintf(" (line %d, column %d)", e.Position.Line, e.Position.Column)
+	}
+	if e.Hint != "" {
+		message += "; " + e.Hint
+	}
+	if wait := e.RetryAfter(); wait > 0 {
+		message += fmt.Sprintf("; retry after %d s", wait/time.Second)
+	}
+	return message
+}

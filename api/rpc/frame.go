@@ -1,0 +1,97 @@
+package rpc
+
+import (
+	"encoding/binary"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/tagged"
+)
+
+const (
+	// prefixBytes is the size of the length before each message, which is little-endian.
+	prefixBytes = 4
+	// stepBytes is how much of a message is read or written at once. A length is believed no further.
+	stepBytes = 256 << 10
+	// messageTimeout is how long a request may take to arrive once it has begun.
+	messageTimeout = 60 * time.Second
+	// deliveryTimeout is how long a client may take to read one step of a response.
+	deliveryTimeout = 30 * time.Second
+)
+
+// read reads the next request, whose first byte has arrived. One that is too large is passed over, and returned with its
+// refusal. After an error the connection cannot go on: without an id there is nothing to answer.
+func (s *session) read() (*call, error) {
+	s.readUntil(time.Now().Add(messageTimeout))
+	var prefix [prefixBytes]byte
+	if _, err := io.ReadFull(s.reader, prefix[:]); err != nil {
+		return nil, err
+	}
+	size := int(binary.LittleEndian.Uint32(prefix[:]))
+	first, _ := s.reader.Peek(min(size, 1))
+	if len(first) == 0 || first[0] < 0x80 { // text, such as HTTP, whose sender waits for an answer
+		return nil, fmt.Errorf("%w: it is not MessagePack", tagged.ErrMalformed)
+	}
+	first, err := s.reader.Peek(min(size, tagged.MaxHeadBytes))
+	if err != nil {
+		return nil, err
+	}
+	head, err := tagged.ReadHead(first)
+	if err != nil {
+		return nil, err
+	}
+	_, _ = s.reader.Discard(head.Size) // it is in the buffer
+	c := &call{session: s, service: s.server.config.Service, id: head.ID, name: strings.ToUpper(head.Command), size: size, rows: -1}
+	switch limit := s.server.config.MaxMessageBytes; {
+	case s.principal.IsZero() && size > socket.MaxLoginMessage:
+		c.err = refusal.New(refusal.PayloadTooLarge, "Before AUTH has succeeded, a request may have at most %d bytes", socket.MaxLoginMessage)
+	case int64(size) > limit:
+		c.err = refusal.New(refusal.PayloadTooLarge, "The request is larger than %d bytes", limit)
+	case !s.principal.IsZero():
+		c.load = c.service.Load(s.context, s.principal)
+	}
+	if err := s.readBody(c, size-head.Size); err != nil {
+		c.load.Release()
+		return nil, err
+	}
+	return c, nil
+}
+
+// readBody reads the arguments of a request as far as its tenant has memory for them.
+func (s *session) readBody(c *call, left int) error {
+	for left > 0 && c.err == nil {
+		at, step := len(c.body), min(left, stepBytes)
+		if c.err = c.load.Grow(2 * int64(step)); c.err != nil { // decoding copies texts
+			break
+		}
+		c.body = slices.Grow(c.body, step)[:at+step]
+		if _, err := io.ReadFull(s.reader, c.body[at:]); err != nil {
+			return err
+		}
+		if left -= step; left > 0 {
+			c.err = c.load.Arrived(step)
+		}
+	}
+	_, err := s.reader.Discard(left)
+	return err
+}
+
+// write sends a response that has room for its length at the front. If that fails, the session ends.
+func (s *session) write(frame []byte) {
+	binary.LittleEndian.PutUint32(frame, uint32(len(frame)-prefixBytes))
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	for step := range slices.Chunk(frame, stepBytes) {
+		_ = s.conn.SetWriteDeadline(time.Now().Add(deliveryTimeout)) // fails only if Write does
+		if _, err := s.conn.Write(step); err != nil {
+			s.cancel()
+			_ = s.conn.Close()
+			return
+		}
+	}
+}

@@ -1,0 +1,46 @@
+package rpc
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// protocol is the only version of the protocol.
+const protocol = 1
+
+func (c *call) hello() error {
+	if version, given := c.given(0); given && version.Int() != protocol {
+		return refusal.New(refusal.BadRequest, "Version %d of the protocol is not supported, only version %d", version.Int(), protocol)
+	}
+	return c.answer(fields{"server": value.String("nexus"), "proto": value.Int(protocol)}.value())
+}
+
+// auth takes a key, or any name and a key. The session keeps a refused key too: the SDK goes on using its connection, and
+// each of its requests then learns the reason, or succeeds if that has passed.
+func (c *call) auth() error {
+	key, given := c.given(1)
+	if !given {
+		key = c.arguments[0]
+	}
+	c.session.credential, c.session.database = cmp.Or(strings.TrimSpace(key.Str()), "an empty credential"), tenancy.DefaultDatabase
+	if err := c.authenticate(); err != nil {
+		return err
+	}
+	return c.answer(value.String("OK"))
+}
+
+func (c *call) quit() error {
+	c.session.stop()
+	return c.answer(value.String("OK"))
+}
+
+func (c *call) ping() error { return c.answer(value.String("PONG")) }
+
+func (c *call) health() error {
+	_, node, version := c.service.Self()
+	return c.answer(fields{"status": value.String("ok"), "version": value.String(version), "node": value.String(node)}.value())
+}

@@ -1,0 +1,163 @@
+package rpc
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"os"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+const (
+	// maxCalls is how many requests of a connection run at once. Further ones are not read meanwhile.
+	maxCalls = 64
+	// The SDK sends calls that a program makes during its handshake ahead of AUTH. Up to maxEarlyBytes of them wait for it,
+	// for earlyPatience. Each counts callBytes more than its size.
+	maxEarlyBytes = 128 << 10
+	callBytes     = 512
+	earlyPatience = time.Second
+)
+
+// session is one client's connection.
+type session struct {
+	server   *Server
+	conn     *socket.Conn
+	id       string
+	context  context.Context // ends when the client is gone
+	cancel   context.CancelFunc
+	calls    errgroup.Group
+	writing  sync.Mutex // held while a response is sent
+	stopping atomic.Bool
+
+	// The rest belongs to the goroutine of serve.
+	reader     *bufio.Reader
+	credential string
+	principal  tenancy.Principal // of the last valid key; zero before
+	database   string
+	early      []*call
+	earlyBytes int
+}
+
+func newSession(server *Server, conn *socket.Conn) *session {
+	s := &session{
+		server: server, conn: conn, reader: bufio.NewReader(conn), database: tenancy.DefaultDatabase,
+		id: "rpc-" + strconv.FormatUint(server.last.Add(1), 10),
+	}
+	s.context, s.cancel = context.WithCancel(conn.Context())
+	s.calls.SetLimit(maxCalls)
+	if conn.Local() && !server.config.OpenKey.IsZero() {
+		s.credential = server.config.OpenKey.Reveal()
+		_, _ = s.authenticate() // lifts the limits of a stranger; each request checks the key again
+	}
+	return s
+}
+
+// serve answers requests until the connection ends. If it was asked to stop, those that run are answered first.
+func (s *session) serve() (err error) {
+	defer s.cancel()
+	if !s.conn.OnStop(s.stop) {
+		return nil
+	}
+	for err == nil && !s.stopping.Load() && s.context.Err() == nil {
+		err = s.next()
+	}
+	if s.stopping.Load() {
+		err = nil
+	} else {
+		s.cancel()
+	}
+	return errors.Join(err, s.calls.Wait())
+}
+
+// stop lets the session read no more requests. Any goroutine may call it.
+func (s *session) stop() {
+	s.stopping.Store(true)
+	_ = s.conn.SetReadDeadline(time.Now()) // fails only if reading does
+}
+
+// readUntil sets the deadline for reading, without undoing a stop.
+func (s *session) readUntil(deadline time.Time) {
+	_ = s.conn.SetReadDeadline(deadline)
+	if s.stopping.Load() {
+		s.stop()
+	}
+}
+
+// next waits for one request and starts it.
+func (s *session) next() error {
+	var deadline time.Time
+	if len(s.early) > 0 {
+		deadline = s.early[0].started.Add(earlyPatience)
+	}
+	s.readUntil(deadline)
+	if _, err := s.reader.Peek(1); errors.Is(err, os.ErrDeadlineExceeded) {
+		s.startEarly()
+		return nil
+	} else if err != nil {
+		return err
+	}
+	c, err := s.read()
+	if err != nil {
+		return err
+	}
+	c.started, c.verb = time.Now(), verbNamed(c.name)
+	if s.earlyBytes += len(c.body) + callBytes; s.credential == "" && c.verb.needsKey() && s.earlyBytes <= maxEarlyBytes {
+		s.early = append(s.early, c)
+		return nil
+	}
+	s.start(c)
+	s.startEarly()
+	return nil
+}
+
+func (s *session) startEarly() {
+	for _, c := range s.early {
+		s.start(c)
+	}
+	s.early = nil
+}
+
+// start checks the key, which may have been revoked since the last request, and runs a call: beside others if it can.
+func (s *session) start(c *call) {
+	c.database = s.database
+	if c.verb.needsKey() {
+		if err := c.authenticate(); err != nil {
+			c.err = err
+		}
+	}
+	if c.err != nil || !c.verb.needsKey() || c.verb.changesSession {
+		c.run()
+		return
+	}
+	select {
+	case s.server.workers <- struct{}{}:
+		s.calls.Go(func() error {
+			defer func() { <-s.server.workers }()
+			c.run()
+			return nil
+		})
+	default:
+		c.run()
+	}
+}
+
+func (s *session) authenticate() (tenancy.Principal, error) {
+	principal, err := s.server.config.Service.Authenticate(s.credential)
+	if err != nil {
+		s.conn.Damp(s.server.config.Damping, s.credential, err)
+		return principal, err
+	}
+	if s.principal.IsZero() {
+		s.conn.LoggedIn()
+	}
+	s.principal = principal
+	return principal, nil
+}

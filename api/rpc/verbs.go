@@ -1,0 +1,114 @@
+package rpc
+
+import (
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// verb is a row of the table.
+type verb struct {
+	// function is what the key needs. It is zero for the verbs that need no key, which run in the session's goroutine.
+	function  tenancy.Function
+	arguments []argument
+	handle    func(*call) error
+	// changesSession marks a verb that is answered before the next request is read.
+	changesSession bool
+	// long marks a verb whose time the service limits.
+	long bool
+}
+
+type argument struct {
+	name     string
+	kind     value.Kind
+	optional bool // it may be absent or Null
+}
+
+func text(name string) argument { return argument{name: name, kind: value.KindString} }
+
+func optional(name string, kind value.Kind) argument { return argument{name, kind, true} }
+
+// verbs is the table. With FunctionByPlan, the service checks the function that the query's plan needs.
+var verbs = map[string]verb{
+	"HELLO": {arguments: []argument{optional("version", value.KindInt)}, handle: (*call).hello},
+	"AUTH":  {arguments: []argument{text("key-or-user"), optional("key", value.KindString)}, handle: (*call).auth},
+	"QUIT":  {handle: (*call).quit},
+
+	"PING":   {function: tenancy.FunctionHealthRead, handle: (*call).ping},
+	"HEALTH": {function: tenancy.FunctionHealthRead, handle: (*call).health},
+
+	"CYPHER":             {function: tenancy.FunctionByPlan, arguments: []argument{text("query"), optional("parameters", value.KindMap)}, handle: (*call).cypher, long: true},
+	"NODE_CREATE_EXT":    {function: tenancy.FunctionCypherWrite, arguments: []argument{text("json")}, handle: (*call).createNode},
+	"NODE_GET_BY_EXT_ID": {function: tenancy.FunctionCypherRead, arguments: []argument{text("id")}, handle: (*call).findNode},
+
+	"STATS":         {function: tenancy.FunctionStatsRead, handle: (*call).stats},
+	"LABELS":        {function: tenancy.FunctionSchemaRead, handle: fromSchema(labels)},
+	"REL_TYPES":     {function: tenancy.FunctionSchemaRead, handle: fromSchema(relationshipTypes)},
+	"PROPERTY_KEYS": {function: tenancy.FunctionSchemaRead, handle: fromSchema(propertyKeys)},
+	"INDEXES":       {function: tenancy.FunctionSchemaRead, handle: fromSchema(indexes)},
+
+	"DB_LIST":    {function: tenancy.FunctionDatabaseRead, handle: (*call).listDatabases},
+	"DB_CREATE":  {function: tenancy.FunctionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).createDatabase},
+	"DB_DROP":    {function: tenancy.FunctionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).dropDatabase},
+	"DB_USE":     {function: tenancy.FunctionAnyKey, arguments: []argument{text("name")}, handle: (*call).useDatabase, changesSession: true},
+	"DB_CURRENT": {function: tenancy.FunctionAnyKey, handle: (*call).currentDatabase},
+}
+
+// verbNamed returns a row of the table. An unknown verb has no handler, and only a valid key learns that.
+func verbNamed(name string) verb {
+	if v, known := verbs[name]; known {
+		return v
+	}
+	return verb{function: tenancy.FunctionAnyKey}
+}
+
+func (v verb) needsKey() bool { return !v.function.IsZero() }
+
+// takes reports whether the arguments have the verb's number and types.
+func (v verb) takes(given []value.Value) bool {
+	for i, a := range v.arguments {
+		if absent := i >= len(given) || given[i].IsNull(); absent && !a.optional || !absent && given[i].Kind() != a.kind {
+			return false
+		}
+	}
+	return len(given) <= len(v.arguments)
+}
+
+// tags are the protocol's names for the types of arguments.
+var tags = map[value.Kind]string{value.KindString: "Str", value.KindInt: "Int", value.KindMap: "Map"}
+
+// usage returns how a verb is written, such as "CYPHER query:Str [parameters:Map]".
+func (v verb) usage(name string) string {
+	for _, a := range v.arguments {
+		written := a.name + ":" + tags[a.kind]
+		if a.optional {
+			written = "[" + written + "]"
+		}
+		name += " " + written
+	}
+	return name
+}
+
+// given returns an optional argument, and whether it is there.
+func (c *call) given(i int) (value.Value, bool) {
+	if i >= len(c.arguments) {
+		return value.Null, false
+	}
+	return c.arguments[i], !c.arguments[i].IsNull()
+}
+
+// fields is a map in a response.
+type fields map[string]value.Value
+
+func (f fields) value() value.Value {
+	var m value.MapBuilder
+	for key, v := range f {
+		m.Set(key, v)
+	}
+	return value.MapOf(m.Map())
+}
+
+// answer writes the value of a successful response.
+func (c *call) answer(v value.Value) error {
+	c.out.Value(v)
+	return nil
+}
