@@ -15,6 +15,12 @@ func (s *Service) Authenticate(credential string) (tenancy.Principal, error) {
 	return s.gate.Authenticate(credential)
 }
 
+// Observer admits an operator who wants to look at a node whose keys are stale. The principal must be used for that
+// function only.
+func (s *Service) Observer(credential string, f tenancy.Function) (tenancy.Principal, bool) {
+	return s.gate.Observer(credential, f)
+}
+
 // Allow checks that the principal may use a function. Errors are *refusal.Error.
 func (s *Service) Allow(p tenancy.Principal, f tenancy.Function) error { return s.gate.Allow(p, f) }
 

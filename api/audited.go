@@ -86,6 +86,8 @@ func (s *Service) Record(r audit.Record) {
 		return
 	case r.Outcome == audit.OK && unrecorded[r.Function]:
 		return
+	case r.Function == tenancy.FunctionClusterRead.Name() && s.audit.Check() != nil:
+		return // it would wait for the disk, and the status is how an operator learns of that
 	case r.Function == actAuthenticate && !s.authFailures.ownRecord(r.Time):
 		return
 	}

@@ -81,6 +81,7 @@ func (s *Service) queryFigures() []Figure {
 		{Name: "nexus_queries_ended_total", Help: "Queries ended early, by reason.", Counter: true, Label: "reason", Of: "limit", Value: float64(s.Limited())},
 		{Name: "nexus_queries_refused_total", Help: "Queries refused because their tenant's queue was full.", Counter: true, Value: float64(f.Refused)},
 		{Name: "nexus_queries_waited_total", Help: "Queries that waited for a place.", Counter: true, Value: float64(f.Waited)},
+		{Name: "nexus_queries_slow_total", Help: "Queries that took log.slow_query or longer.", Counter: true, Value: float64(s.running.Slow())},
 		{Name: "nexus_plan_cache_entries", Help: "Prepared queries in the plan cache.", Value: float64(s.Plans())},
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/digest"
+	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
@@ -45,6 +46,8 @@ type Config struct {
 	AuditHeadsEvery time.Duration
 	// Control configures the control plane; nil for none.
 	Control *control.Settings
+	// Host measures the system beneath the node; nil if nothing is known of it.
+	Host func() health.Host
 	// SpendingDir is the directory of the spending files (api/meter). It contains nothing else.
 	SpendingDir string
 	Version     string
@@ -66,6 +69,7 @@ type Service struct {
 	reads   *tx.Table // held by connections, and have only read
 	running *running.Table
 	digests *digest.Keeper
+	health  *health.Monitor
 	control *control.Plane // nil if no hub is configured
 	ledger  *meter.Link
 	audit   *audit.Log // nil if nothing is recorded
@@ -134,6 +138,9 @@ func (s *Service) openParts(c Config) (err error) {
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Meter: s.ledger.Meter, Control: s.control,
 		MaxStaleness: c.MaxStaleness, Explainer: s.Explainer,
 	})
+	s.health = health.New(health.Config{
+		Machine: c.Machine, Node: c.Node, Gate: s.gate, Digests: s.digests, Control: s.control, Audit: c.Audit, Host: c.Host, Logger: c.Logger,
+	})
 	s.Group = members.New(members.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Transactions: s.openTransactions, Unsettled: s.ledger.Meter.Unsettled, Logger: c.Logger,
 	})
@@ -143,6 +150,9 @@ func (s *Service) openParts(c Config) (err error) {
 	})
 	return err
 }
+
+// Health returns what tells operators how the cluster is.
+func (s *Service) Health() *health.Monitor { return s.health }
 
 // openTransactions returns how many transactions of several statements this node holds.
 func (s *Service) openTransactions() int { return s.txs.Count() + s.reads.Count() }

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	hraft "github.com/hashicorp/raft"
 	"github.com/tidwall/btree"
@@ -167,6 +168,19 @@ func (m *Machine) Registry() *Registry { return m.published.Load().registry }
 
 // Snapshots returns the store of Raft's snapshots.
 func (m *Machine) Snapshots() hraft.SnapshotStore { return m.snapshots }
+
+// SnapshotTaken returns when the newest snapshot was written; zero if there is none.
+func (m *Machine) SnapshotTaken() (time.Time, error) { return m.snapshots.Taken() }
+
+// Flush writes what has been applied to disk, so that a start has it without the log.
+func (m *Machine) Flush() error {
+	m.handles.RLock()
+	defer m.handles.RUnlock()
+	if m.store == nil {
+		return errClosed
+	}
+	return m.store.Flush()
+}
 
 // DiskUsage returns how many bytes of disk the live store takes.
 func (m *Machine) DiskUsage() uint64 {

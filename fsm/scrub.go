@@ -19,6 +19,17 @@ type scrub struct {
 	after   place           // guarded by mu: the last database that was scrubbed
 	view    *store.Snapshot // guarded by mu: nil between databases
 	recount *graph.Recount  // guarded by mu
+	all     bool            // guarded by mu: this round includes the databases in memory
+}
+
+// ScrubAll begins a new round, which includes the databases that are in memory.
+func (m *Machine) ScrubAll() error {
+	m.handles.RLock()
+	defer m.handles.RUnlock()
+	m.scrub.mu.Lock()
+	defer m.scrub.mu.Unlock()
+	m.scrub.after, m.scrub.all = place{}, true
+	return m.scrub.end()
 }
 
 // ScrubStep does a bounded part of the scrub: it verifies more records of the current database, or selects the next
@@ -45,13 +56,13 @@ func (m *Machine) ScrubStep() (round bool, err error) {
 	return false, errors.Join(m.scrubbed(err), s.end())
 }
 
-// scrubNext starts with the next database that is not in memory. The caller holds handles and the scrub's lock.
+// scrubNext starts with the next database. The caller holds handles and the scrub's lock.
 func (m *Machine) scrubNext() (round bool, err error) {
 	m.apply.Lock()
-	d := m.nextCold(m.scrub.after)
+	d := m.nextToScrub(m.scrub.after)
 	if d == nil {
 		m.apply.Unlock()
-		m.scrub.after = place{}
+		m.scrub.after, m.scrub.all = place{}, false
 		return true, nil
 	}
 	view := m.store.Snapshot()
@@ -65,13 +76,13 @@ func (m *Machine) scrubNext() (round bool, err error) {
 	return false, nil
 }
 
-// nextCold returns the first database after a place that is not in memory and not known to be damaged. The caller holds
-// apply.
-func (m *Machine) nextCold(after place) (found *database) {
+// nextToScrub returns the round's first database after a place that is not known to be damaged. The caller holds apply
+// and the scrub's lock.
+func (m *Machine) nextToScrub(after place) (found *database) {
 	m.Registry().tenants.Ascend(after.tenant.Number(), func(_ uint64, t *tenant) bool {
 		for _, d := range t.databases {
 			behind := d.place.tenant != after.tenant || d.place.database > after.database
-			if behind && d.published.Load().graph == nil && d.standing().damage == nil {
+			if behind && (m.scrub.all || d.published.Load().graph == nil) && d.standing().damage == nil {
 				found = d
 				return false
 			}

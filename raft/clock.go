@@ -41,18 +41,12 @@ func (n *Node) clockOffsets() []time.Duration {
 	offsets := make([]time.Duration, 0, len(servers))
 	asked := time.Now()
 	answers := n.askStatuses(n.ctx, servers)
-	// The answers were given at some moment since the question: half the time is the best guess.
-	now, took := n.config.Clock(), time.Since(asked)
-	if took > clockBound/2 {
+	if time.Since(asked) > clockBound/2 {
 		return nil
 	}
-	middle := now.Add(-took / 2)
-	for i, answer := range answers {
-		switch {
-		case string(servers[i].ID) == n.config.NodeID:
-			offsets = append(offsets, 0)
-		case answer != nil && answer.ClockMs != 0:
-			offsets = append(offsets, time.UnixMilli(answer.ClockMs).Sub(middle))
+	for _, answer := range answers {
+		if answer != nil && answer.ClockMs != 0 {
+			offsets = append(offsets, answer.clockOffset)
 		}
 	}
 	return offsets

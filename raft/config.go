@@ -84,6 +84,10 @@ type Config struct {
 	// Clock is this host's clock. Nil: time.Now.
 	Clock func() time.Time
 
+	// Disk watches the disk of DataDir. Nil: growth is never refused for this node.
+	Disk Disk
+	// Revision is the commit that this program was built from, for the status.
+	Revision string
 	// ResidentBytes is reported in the status. May be nil.
 	ResidentBytes func() uint64
 	// Fatal ends the process after an error that it cannot recover from. Nil: log it and exit with status 1.
@@ -112,6 +116,9 @@ func (c Config) normalize(machine Machine) (Config, error) {
 	}
 	if c.TimeoutFactor == 0 {
 		c.TimeoutFactor = 1
+	}
+	if c.Disk == nil {
+		c.Disk = unwatchedDisk{}
 	}
 	if c.Clock == nil {
 		c.Clock = time.Now

@@ -39,7 +39,7 @@ func (n *Node) startEngine() (*engine, error) {
 	if err := n.continueFromSnapshot(first, last); err != nil {
 		return nil, err
 	}
-	cache := disk.NewCache(n.store)
+	cache := timedLog{disk.NewCache(n.store), n.latencies.sync}
 	e := &engine{}
 	var transport hraft.Transport
 	if n.listener == nil {
@@ -71,7 +71,7 @@ func (n *Node) network(e *engine) hraft.Transport {
 		MaxRPCsInFlight:       1, // pipelining can deadlock
 		Timeout:               transportTimeout,
 	})
-	return e.network
+	return recordingTransport{e.network, &n.replication}
 }
 
 // continueFromSnapshot makes the log count its growth from the newest snapshot. A log that ends before it is deleted, as

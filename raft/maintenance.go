@@ -77,6 +77,15 @@ func (n *Node) compactionDue() bool {
 	return entries >= compactEntries || sizeBytes >= compactBytes || n.compactAsked.Load()
 }
 
+// overdueFactor is by how much the log must have outgrown the size for a snapshot before that is a fault.
+const overdueFactor = 4
+
+// SinceSnapshot returns the size of the log after the last snapshot, and whether another should long have been taken.
+func (n *Node) SinceSnapshot() (sizeBytes uint64, overdue bool) {
+	entries, sizeBytes := n.store.Since()
+	return sizeBytes, entries >= overdueFactor*compactEntries || sizeBytes >= overdueFactor*compactBytes
+}
+
 // Compact takes a snapshot now and deletes all but about 64 MiB of the log behind it.
 func (n *Node) Compact() error {
 	if err := n.adaptTrailing(); err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/reserve"
 )
 
 // Roles and states of members in the status.
@@ -41,7 +42,20 @@ type Member struct {
 	DiskFree      uint64        // bytes
 	ResidentBytes uint64
 	Level         uint32 // newest feature level that it can apply; 0 if it did not answer
+
+	// These are zero if the member did not answer, or runs a release that does not report them.
+	Revision                           string
+	Disk                               reserve.State
+	DiskTotal                          uint64        // bytes
+	ClockOffset                        time.Duration // how far its clock is ahead of this node's
+	CertificateExpiry, AuthorityExpiry time.Time
+
+	Progress *Progress // nil for the leader, and if the leader did not tell
+	Stalled  bool      // it takes no log, whether or not it answers
 }
+
+// Healthy reports whether the member answers and takes the log.
+func (m Member) Healthy() bool { return m.State == StateAlive && !m.Stalled }
 
 // firstLevel is the feature level of a node that does not report one.
 const firstLevel = 1
@@ -52,7 +66,7 @@ type Status struct {
 	Leader            string // node id, or ""
 	Term              uint64
 	CommitIndex       uint64 // the highest seen
-	Quorum            bool   // a majority of the voters answered
+	Quorum            bool   // a majority of the voters is healthy
 	FailuresTolerated int    // how many more voters may fail
 	Members           []Member
 }
@@ -71,6 +85,16 @@ type selfStatus struct {
 	ClockMs  int64  `msgpack:"clock_ms"` // Unix milliseconds at the time of the answer
 	Level    uint32 `msgpack:"level"`    // absent means firstLevel
 	Bolt     string `msgpack:"bolt"`
+
+	Revision          string              `msgpack:"revision"`
+	Disk              reserve.State       `msgpack:"disk"`
+	DiskTotal         uint64              `msgpack:"disk_total"`
+	CertificateExpiry time.Time           `msgpack:"certificate_expiry,omitempty"`
+	AuthorityExpiry   time.Time           `msgpack:"authority_expiry,omitempty"`
+	Term              uint64              `msgpack:"term"`
+	Followers         map[string]Progress `msgpack:"followers"` // nil unless it leads
+
+	clockOffset time.Duration // estimated by the node that asked
 }
 
 // Contact says who a node is and how to reach it. Name and HTTP of another node come from gossip and may be empty
@@ -146,7 +170,8 @@ func (n *Node) Status(ctx context.Context) Status {
 	for i, server := range servers {
 		status.Members = append(status.Members, n.describe(server, answers[i], status))
 	}
-	now := status.Without(func(string) bool { return false })
+	n.addProgress(status.Members, answers)
+	now := status.Voters()
 	status.Quorum, status.FailuresTolerated = now.Bearable(), now.FailuresTolerated()
 	return status
 }
@@ -173,6 +198,7 @@ func (n *Node) askStatus(ctx context.Context, nodeID string) *selfStatus {
 		own := n.ownStatus()
 		return &own
 	}
+	asked := time.Now()
 	answer, err := n.control(ctx, nodeID, methodStatus, nil)
 	if err != nil {
 		return nil // shown as suspect or dead
@@ -181,6 +207,9 @@ func (n *Node) askStatus(ctx context.Context, nodeID string) *selfStatus {
 	if err := msgpack.Unmarshal(answer, &status); err != nil {
 		return nil
 	}
+	if status.ClockMs != 0 { // it answered at some moment since the question: half the time is the best guess
+		status.clockOffset = time.UnixMilli(status.ClockMs).Sub(n.config.Clock().Add(-time.Since(asked) / 2))
+	}
 	return &status
 }
 
@@ -188,8 +217,11 @@ func (n *Node) ownStatus() selfStatus {
 	status := selfStatus{Name: n.config.Name, Peer: n.advertise, HTTP: n.config.HTTPAddress, Version: n.config.Version,
 		Applied: n.machine.Applied(), Commit: n.raft().CommitIndex(),
 		Last: n.raft().LastIndex(), ClockMs: n.config.Clock().UnixMilli(), Level: n.config.Level, Bolt: n.config.BoltAddress}
-	if free, err := disk.Free(n.config.DataDir); err == nil {
-		status.DiskFree = free
+	status.Revision, status.Disk = n.config.Revision, n.config.Disk.State()
+	status.Term, status.Followers = n.raft().CurrentTerm(), n.followers()
+	status.CertificateExpiry, status.AuthorityExpiry = n.CertificateExpiry()
+	if free, total, err := disk.Space(n.config.DataDir); err == nil {
+		status.DiskFree, status.DiskTotal = free, total
 	}
 	if n.config.ResidentBytes != nil {
 		status.Resident = n.config.ResidentBytes()
@@ -228,7 +260,9 @@ func (n *Node) describe(server hraft.Server, answer *selfStatus, status Status) 
 	}
 	if answer != nil {
 		member.State, member.Name, member.HTTP, member.Version = StateAlive, answer.Name, answer.HTTP, answer.Version
-		member.Bolt = answer.Bolt
+		member.Bolt, member.Revision, member.ClockOffset = answer.Bolt, answer.Revision, answer.clockOffset
+		member.Disk, member.DiskTotal = answer.Disk, answer.DiskTotal
+		member.CertificateExpiry, member.AuthorityExpiry = answer.CertificateExpiry, answer.AuthorityExpiry
 		member.Peer, member.AppliedIndex, member.DiskFree = answer.Peer, answer.Applied, answer.DiskFree
 		member.ResidentBytes, member.Level = answer.Resident, max(firstLevel, answer.Level)
 		member.Behind = status.CommitIndex - min(status.CommitIndex, answer.Applied)

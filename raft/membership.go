@@ -9,7 +9,7 @@ import (
 
 // Loss describes the voters that would remain if some members were gone.
 type Loss struct {
-	// Voters is the number of remaining voters, Answering the number of those that answer now. Silent names the others.
+	// Voters is the number of remaining voters, Answering the number of those that are healthy. Silent names the others.
 	Voters, Answering int
 	Silent            []string
 }
@@ -23,6 +23,9 @@ func (l Loss) Bearable() bool { return l.Voters > 0 && l.Answering >= l.Majority
 // FailuresTolerated is how many more voters could then fail.
 func (l Loss) FailuresTolerated() int { return max(0, l.Answering-l.Majority()) }
 
+// Voters counts the voters as they are.
+func (s Status) Voters() Loss { return s.Without(func(string) bool { return false }) }
+
 // Without returns the voters that would remain without the members for which gone returns true.
 func (s Status) Without(gone func(nodeID string) bool) Loss {
 	var left Loss
@@ -30,7 +33,7 @@ func (s Status) Without(gone func(nodeID string) bool) Loss {
 		switch {
 		case !m.Voter || gone(m.ID):
 			continue
-		case m.State == StateAlive:
+		case m.Healthy():
 			left.Answering++
 		default:
 			left.Silent = append(left.Silent, m.Title())

@@ -56,6 +56,10 @@ type Node struct {
 	removed     chan struct{} // closed when this node learns that it was removed
 	removedOnce sync.Once
 
+	replication replication
+	surveyed    atomic.Pointer[Status]
+	latencies   latencies
+
 	installs    installWatch
 	transfers   transfers
 	rebuild     chan string // carries the reason
@@ -105,6 +109,8 @@ func newNode(config Config, machine Machine, store *disk.Log) *Node {
 		notify: make(chan bool, signalBuffer), rebuild: make(chan string, 1), removed: make(chan struct{})}
 	n.snapshots = watchedSnapshots{config.Snapshots, n}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
+	n.latencies = newLatencies()
+	store.AwaitRoomWith(config.Disk.Await)
 	n.leadership.changed = make(chan struct{})
 	n.contacts.last = map[string]time.Time{}
 	n.dataHolders.known = map[string]bool{}
@@ -142,6 +148,7 @@ func (n *Node) start() error {
 	n.run(n.leadershipLoop)
 	n.run(n.freshnessLoop)
 	n.run(n.maintenanceLoop)
+	n.run(n.surveyLoop)
 	if n.listener == nil {
 		return n.bootstrapAlone()
 	}

@@ -29,11 +29,12 @@ type libraryLog struct{ node *Node }
 
 // Append implements proposer.Log.
 func (l libraryLog) Append(entry []byte) proposer.Appended {
-	return appended{l.node, l.node.raft().Apply(entry, enqueueTimeout)}
+	return appended{l.node, time.Now(), l.node.raft().Apply(entry, enqueueTimeout)}
 }
 
 type appended struct {
 	node   *Node
+	began  time.Time
 	future hraft.ApplyFuture
 }
 
@@ -43,6 +44,7 @@ func (a appended) Outcome() proposer.Outcome {
 	a.node.checkTransferStuck(err)
 	switch {
 	case err == nil:
+		a.node.latencies.commit.Observe(time.Since(a.began).Seconds())
 		return proposer.Outcome{Kind: proposer.Applied, Result: a.future.Response(), Index: a.future.Index()}
 	case definitelyNotAppended(err):
 		return proposer.Outcome{Kind: proposer.NotAppended, Err: err}

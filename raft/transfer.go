@@ -10,6 +10,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/reserve"
 )
 
 // TransferLeadership transfers leadership to a voter, or to the one that is furthest ahead if nodeID is "". It can be
@@ -87,7 +88,7 @@ func (n *Node) successor(ctx context.Context, nodeID string) (hraft.Server, erro
 			continue
 		}
 		known = true
-		if answers[i] != nil && (best < 0 || answers[i].Applied > answers[best].Applied) {
+		if answers[i] != nil && answers[i].Disk != reserve.Full && (best < 0 || answers[i].Applied > answers[best].Applied) {
 			best = i
 		}
 	}
@@ -100,7 +101,7 @@ func (n *Node) successor(ctx context.Context, nodeID string) (hraft.Server, erro
 		return hraft.Server{}, fmt.Errorf("%w: %w", ErrUnknownNode,
 			peer.Refuse(codeUnknownNode, "there is no %s in the configuration that is not being drained", wanted))
 	case best < 0:
-		return hraft.Server{}, fmt.Errorf("transfer leadership: no %s answers", wanted)
+		return hraft.Server{}, fmt.Errorf("transfer leadership: no %s answers and has room on its disk", wanted)
 	}
 	return servers[best], nil
 }

@@ -58,6 +58,26 @@ func (g *Gate) Authenticate(credential string) (tenancy.Principal, error) {
 	return principal, nil
 }
 
+// observing lists the functions by which an operator looks at a node. None changes anything or reads a tenant's graph.
+var observing = map[tenancy.Function]bool{
+	tenancy.FunctionHealthRead: true, tenancy.FunctionMetricsRead: true, tenancy.FunctionClusterRead: true, tenancy.FunctionAuditAdmin: true,
+}
+
+// Observer is the exception to R5, for a request that Authenticate has refused as stale: by the keys that this node knew
+// last, an operator may still look at it. The principal must be used for that function only.
+func (g *Gate) Observer(credential string, function tenancy.Function) (tenancy.Principal, bool) {
+	principal, err := g.rules.Authenticate(g.config.Machine.Registry(), credential, leader.NowMs())
+	if err != nil || !principal.Operator() || !observing[function] {
+		return tenancy.Principal{}, false
+	}
+	return principal, true
+}
+
+// Stale reports whether this node's keys are too old to authorize by.
+func (g *Gate) Stale() bool {
+	return g.rules.CheckFreshness(g.staleness(), g.config.MaxStaleness.Milliseconds()) != nil
+}
+
 // maybeUnseen reports whether a refused credential is a well-formed key, which this node may not have seen yet if it is
 // behind. Such a node must not call the key invalid.
 func maybeUnseen(refused error, credential string) bool {

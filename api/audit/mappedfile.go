@@ -1,13 +1,14 @@
 package audit
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/hivellm/nexus/raft/reserve"
 )
 
 // mappedFile is a memory-mapped file that is being written. What is written survives a killed process, and writing takes no
@@ -49,7 +50,7 @@ func reopenMapped(s segment, textBytes, sizeBytes int64) (*mappedFile, error) {
 
 // mapFile allocates space in a file and maps it. On an error it closes the file.
 func mapFile(file *os.File, textBytes, sizeBytes int64) (*mappedFile, error) {
-	err := reserve(file, textBytes, sizeBytes)
+	err := reserve.Allocate(file, textBytes, sizeBytes)
 	if err == nil {
 		var memory []byte
 		memory, err = unix.Mmap(int(file.Fd()), 0, int(sizeBytes), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
@@ -101,17 +102,4 @@ func (s *mappedFile) finish() error {
 	file := s.file
 	s.file = nil
 	return file.Close()
-}
-
-// reserveByWriting allocates disk space where the system has no call for it.
-func reserveByWriting(file *os.File, from, to int64) error {
-	zeros := bytes.Repeat([]byte{0}, 256<<10)
-	for from < to {
-		n, err := file.WriteAt(zeros[:min(int64(len(zeros)), to-from)], from)
-		if err != nil {
-			return err
-		}
-		from += int64(n)
-	}
-	return nil
 }

@@ -54,6 +54,7 @@ type Keeper struct {
 	config       Config
 	nudges       chan struct{} // a node reported damage: mark soon
 	jobs         chan job      // the next repair
+	recounts     chan *recount // the next recount
 	storeDamaged chan struct{} // the store's files may be damaged
 	stop         func()
 	owned        sync.WaitGroup
@@ -63,6 +64,7 @@ type Keeper struct {
 	mu          sync.Mutex
 	notified    map[string]bool // guarded by mu: nodes whose last verdict named a database
 	differences []Difference    // guarded by mu: of the last mark this node judged
+	recount     *recount        // guarded by mu: the last one asked for
 	judged      *judgement      // guarded by mu: for the same mark; nil while this node does not lead
 }
 
@@ -75,6 +77,7 @@ func New(config Config) *Keeper {
 		config.ScrubEvery = DefaultScrubEvery
 	}
 	k := &Keeper{config: config, nudges: make(chan struct{}, 1), jobs: make(chan job, 1), storeDamaged: make(chan struct{}, 1), notified: map[string]bool{}}
+	k.recounts = make(chan *recount, 1)
 	k.register()
 	ctx, cancel := context.WithCancel(context.Background())
 	k.stop = cancel
@@ -89,6 +92,13 @@ func New(config Config) *Keeper {
 func (k *Keeper) Close() {
 	k.stop()
 	k.owned.Wait()
+}
+
+// Compared reports whether this node leads and has judged a mark in its term.
+func (k *Keeper) Compared() bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.judged != nil
 }
 
 // Differences returns what this node found, as the leader, at its last mark.

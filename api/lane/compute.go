@@ -182,13 +182,21 @@ func (l *lane) stage(m *member, base *graph.Graph, draft *graph.Draft) (*member,
 		return m, nil
 	}
 	built := draft.Graph()
-	if err := l.set.config.Machine.CheckRoom(l.place.Tenant, l.place.Database, base, built); err != nil {
+	if err := l.checkRoom(base, built); err != nil {
 		m.result, m.err = Result{}, err
 		return m, nil
 	}
 	write := l.command(m, draft.Changes())
 	addRows(m, write)
 	return l.rehearse(m, write, base, built)
+}
+
+// checkRoom refuses growth for which a voter's disk (R28) or this node's memory (R21) has no room.
+func (l *lane) checkRoom(base, built *graph.Graph) error {
+	if err := l.set.config.Node.CheckDisks(); err != nil && built.Meta().Bytes > base.Meta().Bytes {
+		return err
+	}
+	return l.set.config.Machine.CheckRoom(l.place.Tenant, l.place.Database, base, built)
 }
 
 // addRows lets the answer travel with its command where somebody may ask for it without this node.

@@ -109,7 +109,7 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	if err := w.rest(pace); err != nil {
 		return next, err
 	}
-	if err := machine.CheckRoom(l.place.Tenant, l.place.Database, w.base, p.Built); err != nil {
+	if err := l.checkRoom(w.base, p.Built); err != nil {
 		return next, err
 	}
 	write := &fsm.GraphWrite{

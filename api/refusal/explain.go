@@ -137,6 +137,7 @@ func explainTyped(err error) *Error {
 		grant    *tenancy.FunctionNameError
 		plan     *tenancy.UnknownPlanError
 		index    *fsm.IndexError
+		disk     *raft.DiskError
 		big      *fsm.TooBigError
 		used     *meter.ExhaustedError
 		invalid  *fsm.InvalidError
@@ -147,6 +148,8 @@ func explainTyped(err error) *Error {
 		return explainCypher(query)
 	case errors.As(err, &timed):
 		return &Error{Code: QueryLimitExceeded, Detail: Sentence(timed.Error()), Quota: timed.Name, Limit: timed.Ms, Used: timed.Ms, Hint: hintTime}
+	case errors.As(err, &disk):
+		return New(Overloaded, "disk: %s", disk.Error())
 	case errors.Is(err, running.ErrFull):
 		return New(Overloaded, "queries: %s", running.ErrFull.Error())
 	case errors.Is(err, running.ErrMemory):

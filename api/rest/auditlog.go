@@ -95,6 +95,7 @@ type auditPage struct {
 	Records []auditRow `json:"records"`
 	Next    string     `json:"next"`
 	Missing []string   `json:"missing"`
+	Stale   bool       `json:"stale,omitempty"`
 }
 
 func (c *call) answerAudit(page api.AuditPage, chained bool) error {
@@ -102,7 +103,7 @@ func (c *call) answerAudit(page api.AuditPage, chained bool) error {
 	for i := range page.Entries {
 		rows = append(rows, auditRowOf(&page.Entries[i], chained))
 	}
-	return c.answer(http.StatusOK, auditPage{rows, page.Next, orEmpty(page.Missing)})
+	return c.answer(http.StatusOK, auditPage{rows, page.Next, orEmpty(page.Missing), c.stale()})
 }
 
 type auditHeadRow struct {

@@ -3,10 +3,13 @@ package rest
 import (
 	"encoding/hex"
 	"fmt"
+	"math"
 	"net/http"
+	"time"
 
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/digest"
+	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/raft"
@@ -27,6 +30,42 @@ type memberRow struct {
 	DiskFree      uint64 `json:"disk_free_bytes"`
 	ResidentBytes uint64 `json:"resident_bytes"`
 	FeatureLevel  uint32 `json:"feature_level"` // the highest that it supports; 0 while it does not respond
+
+	Revision        string       `json:"revision,omitempty"`
+	Stalled         bool         `json:"stalled"`
+	Disk            string       `json:"disk,omitempty" enum:"ok,low,full"`
+	DiskTotal       uint64       `json:"disk_total_bytes,omitempty"`
+	ClockOffsetMs   int64        `json:"clock_offset_ms"`
+	CertificateDays *int64       `json:"certificate_days_left,omitempty"`
+	AuthorityDays   *int64       `json:"authority_days_left,omitempty"`
+	Progress        *progressRow `json:"progress,omitempty"`
+	Note            string       `json:"note,omitempty"`
+}
+
+// progressRow is how a member takes the log, as the leader sees it.
+type progressRow struct {
+	SilenceMs        int64  `json:"silence_ms"`
+	EntriesPerSecond int64  `json:"entries_per_second"`
+	BytesPerSecond   int64  `json:"snapshot_bytes_per_second"`
+	LeftMs           *int64 `json:"left_ms"` // null: it does not gain on the leader
+}
+
+func progressRowOf(p *raft.Progress) *progressRow {
+	if p == nil {
+		return nil
+	}
+	row := &progressRow{SilenceMs: p.Silence.Milliseconds(), EntriesPerSecond: int64(p.EntriesPerSecond), BytesPerSecond: int64(p.BytesPerSecond)}
+	if p.Left >= 0 {
+		row.LeftMs = new(p.Left.Milliseconds())
+	}
+	return row
+}
+
+func daysLeft(expiry time.Time) *int64 {
+	if expiry.IsZero() {
+		return nil
+	}
+	return new(int64(math.Floor(health.DaysLeft(expiry))))
 }
 
 func memberRows(members []raft.Member) []memberRow {
@@ -36,6 +75,9 @@ func memberRows(members []raft.Member) []memberRow {
 			ID: m.ID, Name: m.Name, HTTP: m.HTTP, Peer: m.Peer, State: m.State, Role: m.Role,
 			AppliedIndex: m.AppliedIndex, Behind: m.Behind, Version: m.Version,
 			DiskFree: m.DiskFree, ResidentBytes: m.ResidentBytes, FeatureLevel: m.Level,
+			Revision: m.Revision, Stalled: m.Stalled, Disk: string(m.Disk), DiskTotal: m.DiskTotal, ClockOffsetMs: m.ClockOffset.Milliseconds(),
+			CertificateDays: daysLeft(m.CertificateExpiry), AuthorityDays: daysLeft(m.AuthorityExpiry),
+			Progress: progressRowOf(m.Progress), Note: health.Note(m),
 		}
 		if m.LastContact >= 0 {
 			ms := m.LastContact.Milliseconds()
@@ -63,6 +105,10 @@ func hubRowOf(s control.Status) hubRow {
 }
 
 type clusterRow struct {
+	Condition         string         `json:"condition" enum:"healthy,degraded,down"`
+	Summary           string         `json:"summary"`
+	Next              string         `json:"next,omitempty"`
+	Stale             bool           `json:"stale"`
 	ClusterID         string         `json:"cluster_id"`
 	Leader            *string        `json:"leader"`
 	Term              uint64         `json:"term"`
@@ -88,8 +134,9 @@ func (s *Server) clusterStatus(c *call) error {
 	if err != nil {
 		return err
 	}
-	features := s.service.FeaturesOf(status)
+	features, words := s.service.FeaturesOf(status), health.Summarize(status)
 	return c.answer(http.StatusOK, clusterRow{
+		string(words.Condition), words.Text, words.Next, c.stale(),
 		status.ClusterID, orNull(status.Leader), status.Term, status.CommitIndex, status.Quorum, status.FailuresTolerated,
 		memberRows(status.Members), hubRowOf(hub), features.Level, features.Possible, unreadableRowsOf(features),
 	})

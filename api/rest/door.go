@@ -105,7 +105,7 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 			credential = s.config.Open.credential(c.Request(), c.Path())
 		}
 		a.credential = credential
-		principal, err := s.service.Authenticate(credential)
+		principal, err := s.authenticate(c, credential)
 		if err != nil {
 			s.damp(c, credential, err)
 			return err

@@ -20,6 +20,7 @@ type healthRow struct {
 	Status  string `json:"status"`
 	Version string `json:"version"`
 	Node    string `json:"node"`
+	Stale   bool   `json:"stale,omitempty"`
 }
 
 // health is GET /health: the process is running.
@@ -27,7 +28,7 @@ func (s *Server) health(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, healthRow{"ok", s.version, s.nodeName})
+	return c.answer(http.StatusOK, healthRow{"ok", s.version, s.nodeName, c.stale()})
 }
 
 type readinessRow struct {
@@ -35,6 +36,7 @@ type readinessRow struct {
 	Leader       bool    `json:"leader"`
 	AppliedIndex *uint64 `json:"applied_index,omitempty"`
 	Reason       string  `json:"reason,omitempty"`
+	Stale        bool    `json:"stale,omitempty"`
 }
 
 // ready is GET /ready: whether the node should get traffic. Only operators see the Raft index (R6).
@@ -43,7 +45,7 @@ func (s *Server) ready(c *call) error {
 		return err
 	}
 	readiness := s.service.Ready()
-	answer := readinessRow{Ready: readiness.Ready, Leader: readiness.Leader, Reason: readiness.Reason}
+	answer := readinessRow{Ready: readiness.Ready, Leader: readiness.Leader, Reason: readiness.Reason, Stale: c.stale()}
 	if c.principal.Operator() {
 		answer.AppliedIndex = &readiness.AppliedIndex
 	}

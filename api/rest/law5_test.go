@@ -71,6 +71,10 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"ready":true`) }}, true
 	case "GET /cluster/status":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"cluster_id":"`+w.cluster.ID+`"`) }}, true
+	case "GET /cluster/doctor":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"check":"quorum","result":"ok"`) }}, true
+	case "GET /cluster/debug":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"name":"n1"`) }}, true
 	case "GET /cluster/members":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"role":"leader"`) }}, true
 	case "GET /cluster/digest":

@@ -31,7 +31,7 @@ func newRequestMetrics(service *api.Service) *requestMetrics {
 			Name: "nexus_request_seconds", Help: "Time from the arrival of an HTTP request to the end of its response, by function.", Buckets: latencies,
 		}, []string{"function"}),
 	}
-	s.registry.MustRegister(s.requests, s.seconds, nodeMetrics{service},
+	s.registry.MustRegister(s.requests, s.seconds, nodeMetrics{service}, service.Health(),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return s
 }

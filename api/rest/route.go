@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/rest/openapi"
 	"github.com/hivellm/nexus/api/sdk"
 	"github.com/hivellm/nexus/hivehub"
@@ -86,6 +87,10 @@ var routes = []route{
 
 	{method: http.MethodGet, path: "/cluster/status", function: tenancy.FunctionClusterRead, handle: (*Server).clusterStatus,
 		doc: openapi.Describe("getCluster", "Show the state of the cluster").Returns(200, clusterRow{})},
+	{method: http.MethodGet, path: "/cluster/doctor", function: tenancy.FunctionClusterRead, handle: (*Server).doctor,
+		doc: openapi.Describe("diagnoseCluster", "Check the cluster and every node").Returns(200, health.Diagnosis{})},
+	{method: http.MethodGet, path: "/cluster/debug", function: tenancy.FunctionClusterRead, handle: (*Server).debug,
+		doc: openapi.Describe("getDebugFiles", "Return this node's settings, recent log and profiles").Returns(200, debugRow{})},
 	{method: http.MethodGet, path: "/cluster/members", function: tenancy.FunctionClusterRead, handle: (*Server).clusterMembers,
 		doc: openapi.Describe("listMembers", "List the members").Returns(200, memberList{})},
 	{method: http.MethodGet, path: "/cluster/digest", function: tenancy.FunctionClusterRead, handle: (*Server).clusterDigest,

@@ -42,6 +42,8 @@ type Config struct {
 	MaxBodyBytes int64
 	// Agents serves /mcp; without it, the path answers 404.
 	Agents Agents
+	// DebugFiles returns the files of /cluster/debug; nil for none.
+	DebugFiles func() (map[string][]byte, error)
 	// Open allows access without a key on a standalone node. By default every request needs a key.
 	Open Open
 	// Damping is shared with other doors; nil = one of its own.

@@ -21,6 +21,8 @@ type Config struct {
 	MemoryBytes int64
 	// Processors is how many evaluations hold a turn at the same time.
 	Processors int
+	// Slow logs queries that took long; nil for none.
+	Slow *SlowLog
 }
 
 // The defaults.
@@ -163,6 +165,9 @@ func (t *Table) leave(wait *ticket) {
 }
 
 func (t *Table) end(q *Query) {
+	if t.config.Slow != nil {
+		t.config.Slow.note(q)
+	}
 	q.context.end()
 	if t.scheduler.busy.Load() { // not Over: a lane may still be evaluating a write whose client was answered
 		t.scheduler.leave(&q.work, time.Now())

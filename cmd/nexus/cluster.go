@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
-	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
@@ -126,69 +124,6 @@ func (p *program) printNodes(made provision.Made) error {
 		rows = append(rows, row{n.ID, n.Name, n.HTTP(), n.Peer(), n.Gossip(), n.Dir, made.ClusterID})
 	}
 	return p.printValue(map[string]any{"nodes": rows}, "nodes", []string{"name", "id", "http", "peer", "data"})
-}
-
-func (p *program) clusterStatusCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "status",
-		Short: "Show the cluster's nodes with their roles and replication state",
-		Args:  cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			answer, err := p.fetch(c.Context(), http.MethodGet, "/cluster/status", nil)
-			if err != nil {
-				return err
-			}
-			printer := p.printer()
-			if err := printer.Data(answer, func() (output.Table, error) { return statusTable(answer) }); err != nil {
-				return err
-			}
-			if printer.Format != output.FormatTable {
-				return nil
-			}
-			tree, err := output.ParseTree(answer)
-			if err != nil {
-				return err
-			}
-			noteUpgrade(printer, tree)
-			printer.Note("cluster %s, term %s, commit index %s, quorum %s, failures tolerated %s", tree.Member("cluster_id").Text,
-				tree.Member("term").Text, tree.Member("commit_index").Text, tree.Member("quorum").Text, tree.Member("failures_tolerated").Text)
-			return nil
-		},
-	}
-}
-
-// noteUpgrade prints what an operator should know: an upgrade that can be finalized, and commands that had no effect.
-func noteUpgrade(printer *output.Printer, status output.Tree) {
-	level, _ := strconv.Atoi(status.Member("feature_level").Text)
-	if possible, _ := strconv.Atoi(status.Member("possible_feature_level").Text); level > 0 && possible > level {
-		printer.Note("all nodes support a higher feature level than %d: run nexus upgrade finalize", level)
-	}
-	unreadable := status.Member("unreadable_commands")
-	if count := unreadable.Member("count").Text; count != "" && count != "0" {
-		last := unreadable.Member("last").Items
-		printer.Note("%s malformed commands in the log had no effect on any node; the last one is in entry %s", count, last[len(last)-1].Member("index").Text)
-	}
-}
-
-// statusTable returns a table with a row for each node.
-func statusTable(answer []byte) (output.Table, error) {
-	tree, err := output.ParseTree(answer)
-	if err != nil {
-		return output.Table{}, err
-	}
-	table := output.Table{Columns: []string{"name", "id", "address", "state", "role", "term", "applied", "behind", "last contact", "version", "disk free", "resident"}}
-	for _, n := range tree.Member("nodes").Items {
-		contact := "never"
-		if ms := n.Member("last_contact_ms"); !ms.Null() {
-			contact = ms.Text + " ms"
-		}
-		table.Rows = append(table.Rows, []string{
-			n.Member("name").Cell(), n.Member("id").Cell(), n.Member("http").Cell(), n.Member("state").Cell(), n.Member("role").Cell(),
-			tree.Member("term").Text, n.Member("applied_index").Text, n.Member("behind").Text, contact, n.Member("version").Cell(),
-			humanBytes(n.Member("disk_free_bytes").Text), humanBytes(n.Member("resident_bytes").Text),
-		})
-	}
-	return table, nil
 }
 
 func (p *program) clusterMembersCommand() *cobra.Command {

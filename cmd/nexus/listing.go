@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
 
@@ -71,22 +72,9 @@ func cells(item output.Tree, columns []string) []string {
 
 // humanBytes formats a number of bytes with a unit.
 func humanBytes(text string) string {
-	n, err := strconv.ParseFloat(text, 64)
+	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
 		return text
 	}
-	for _, unit := range []string{"B", "KiB", "MiB", "GiB"} {
-		if n < 1024 {
-			return strconv.FormatFloat(n, 'f', precision(n, unit), 64) + " " + unit
-		}
-		n /= 1024
-	}
-	return strconv.FormatFloat(n, 'f', 1, 64) + " TiB"
-}
-
-func precision(n float64, unit string) int {
-	if unit == "B" || n >= 100 {
-		return 0
-	}
-	return 1
+	return health.Size(n)
 }

@@ -57,8 +57,9 @@ func memoryFlags(nodes int) []string {
 const minQueryMemory = 256 << 20
 
 // queryLimits gives all queries together the processors and half of the memory budget.
-func queryLimits(budget uint64, processors int) running.Config {
+func queryLimits(budget uint64, processors int, slow *running.SlowLog) running.Config {
 	return running.Config{
+		Slow:        slow,
 		Processors:  processors,
 		MemoryBytes: max(minQueryMemory, int64(budget/2)),
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,6 +31,7 @@ const retryTime = 10 * time.Second
 const (
 	environmentAddress = "NEXUS_ADDR"
 	environmentKey     = "NEXUS_API_KEY"
+	environmentCA      = "NEXUS_CA_FILE"
 )
 
 // program is one run of the command line: its streams and global flags.
@@ -91,9 +93,10 @@ func (p *program) root() *cobra.Command {
 	flags.StringVarP(&p.format, "output", "o", "", "output format: table, json or yaml (default: table on a terminal, else json)")
 	flags.StringSliceVar(&p.addresses, "addr", nil, "addresses of nodes, tried in order (default: $"+environmentAddress+" or "+defaultAddress+")")
 	flags.StringVar(&p.keyFile, "key-file", "", "file with the API key (default: the key in $"+environmentKey+")")
-	flags.StringVar(&p.caFile, "ca-file", "", "CA certificate of the nodes' HTTP certificates (default: the system's)")
+	flags.StringVar(&p.caFile, "ca-file", "", "CA certificate of the nodes' HTTP certificates (default: $"+environmentCA+" or the system's)")
 	root.AddCommand(p.serveCommand(), p.devCommand(), p.queryCommand(), p.shellCommand(), p.mcpCommand(), p.clusterCommand(), p.upgradeCommand(),
 		p.tenantCommand(), p.keyCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
+	root.AddCommand(p.doctorCommand(), p.debugCommand())
 	return root
 }
 
@@ -123,10 +126,13 @@ func (p *program) exitCode(err error) int {
 		unreachable *client.Unreachable
 		interrupted *client.Interrupted
 		partly      *partlyDone
+		verdict     *unwell
 	)
 	switch {
 	case !p.began, errors.As(err, &usageErr), errors.As(err, &settings):
 		return refusal.ExitUsage
+	case errors.As(err, &verdict):
+		return verdict.exit
 	case errors.As(err, &partly):
 		return refusal.ExitPartlyDone
 	case errors.As(err, &problem):
@@ -183,7 +189,7 @@ func (p *program) client() (*client.Client, error) {
 			return nil, usage("%s", err)
 		}
 	}
-	made, err := client.New(client.Options{Addresses: addresses, Key: key, CAFile: p.caFile, Patience: retryTime})
+	made, err := client.New(client.Options{Addresses: addresses, Key: key, CAFile: cmp.Or(p.caFile, os.Getenv(environmentCA)), Patience: retryTime})
 	if err != nil {
 		return nil, usage("%s", err)
 	}

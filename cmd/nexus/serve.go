@@ -18,14 +18,18 @@ import (
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/damping"
+	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/inspect"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/reserve"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -115,6 +119,12 @@ type node struct {
 	bolt         *bolt.Server
 	rpc          *rpc.Server // nil if RPC is not served
 	logger       *slog.Logger
+
+	reserve       *reserve.Reserve
+	journal       inspect.Journal
+	probe         *health.Probe // nil without health.listen
+	observing     sync.WaitGroup
+	stopObserving func() // nil until the node is open
 }
 
 // serve runs a node until the context ends or the node has been removed from its cluster. Only this file wires the
@@ -129,6 +139,8 @@ func serve(ctx context.Context, c *config.Config, logger *slog.Logger) error {
 	if err != nil {
 		return explainStart(err, c)
 	}
+	n.observe(ctx, c)
+	logger = n.logger
 	served := make(chan error, 3)
 	go func() { served <- n.http.Serve() }()
 	if n.rpc != nil {
@@ -141,6 +153,7 @@ func serve(ctx context.Context, c *config.Config, logger *slog.Logger) error {
 	select {
 	case <-ctx.Done():
 		logger.Info("node is stopping")
+		defer logger.Info("node stopped")
 		return n.close()
 	case <-n.raft.Removed():
 		logger.Warn("node is stopping: it was removed from the cluster, and its data folder cannot be used again", "node", c.Node.Name, "data", c.DataDir)
@@ -152,7 +165,11 @@ func serve(ctx context.Context, c *config.Config, logger *slog.Logger) error {
 
 // open opens all components. After an error, those that were opened are closed again.
 func open(ctx context.Context, c *config.Config, logger *slog.Logger) (n *node, err error) {
-	n = &node{logger: logger}
+	n = &node{}
+	n.logger = n.journal.Beside(logger)
+	if err := n.openProbe(c); err != nil {
+		return n, err
+	}
 	if err = n.openService(ctx, c); err == nil {
 		err = n.openDoors(ctx, c)
 	}
@@ -174,6 +191,10 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	if n.lock, err = lockData(c.DataDir); err != nil {
 		return err
 	}
+	n.reserve, err = reserve.Keep(ctx, reserve.Config{Dir: c.DataDir, SizeBytes: uint64(c.DiskReserve), Space: disk.Space, Logger: n.logger})
+	if err != nil {
+		return err
+	}
 	fatal := func(index uint64, err error) {
 		n.logger.Error("fatal error: the node cannot continue", "index", index, "error", err)
 		os.Exit(refusal.ExitFailure)
@@ -188,6 +209,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	n.machine, err = fsm.Open(fsm.Config{
 		Dir: filepath.Join(c.DataDir, "machine"), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
 		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries,
+		Store: fsm.StoreOptions{}.OnDiskFull(func() { n.reserve.Await() }),
 	})
 	if err != nil {
 		return fmt.Errorf("open the state machine: %w", err)
@@ -199,6 +221,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	}
 	settings := raftConfig(c, files, n.machine, n.logger)
 	settings.BoltAddress = n.boltAddress(c)
+	settings.Disk, settings.Revision = n.reserve, revision()
 	if n.raft, err = raft.Open(ctx, settings, n.machine); err != nil {
 		return err
 	}
@@ -211,7 +234,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 		Control: plane,
 		Machine: n.machine, Node: n.raft, Secret: files.secret, ClusterID: files.identity.ClusterID,
 		MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, "spending"), Version: version, Logger: n.logger,
-		Queries: queryLimits(budget, setProcs()), Audit: n.audit,
+		Queries: queryLimits(budget, setProcs(), n.slowLog(c)), Audit: n.audit, Host: hostOf(c, budget),
 	})
 	return err
 }
@@ -221,6 +244,7 @@ func (n *node) openDoors(ctx context.Context, c *config.Config) (err error) {
 	settings := rest.Config{
 		Service: n.service, Listen: c.HTTP.Listen, TLSCertFile: c.HTTP.TLSCertFile, TLSKeyFile: c.HTTP.TLSKeyFile,
 		Insecure: c.HTTP.Insecure, MaxBodyBytes: c.HTTP.MaxBodyBytes, Agents: mcpHandler(n.service, n.logger), Logger: n.logger, Damping: damping.New(),
+		DebugFiles: func() (map[string][]byte, error) { return n.journal.Files(c) },
 	}
 	if c.Mode == config.ModeStandalone {
 		if settings.Open, err = prepareStandalone(ctx, c, n.service); err != nil {
@@ -256,7 +280,7 @@ func openAudit(c *config.Config, nodeID string, logger *slog.Logger) (*audit.Log
 
 // close closes all components from the top down. It may be called once, also on a node that is only partly open.
 func (n *node) close() error {
-	var faults []error
+	faults := []error{n.closeObservers()}
 	n.closeDoors()
 	if n.service != nil {
 		n.transferLeadership()
@@ -270,6 +294,9 @@ func (n *node) close() error {
 	}
 	if n.machine != nil {
 		faults = append(faults, n.machine.Close())
+	}
+	if n.probe != nil {
+		faults = append(faults, n.probe.Close())
 	}
 	if n.lock != nil {
 		faults = append(faults, n.lock.release())

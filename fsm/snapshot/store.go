@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	hraft "github.com/hashicorp/raft"
 
@@ -184,6 +185,15 @@ func (s *Store) List() ([]*hraft.SnapshotMeta, error) {
 		out[i] = &list[i].Raft
 	}
 	return out, nil
+}
+
+// Taken returns when the newest snapshot was written; zero if there is none.
+func (s *Store) Taken() (time.Time, error) {
+	list, err := s.List()
+	if err != nil || len(list) == 0 {
+		return time.Time{}, err
+	}
+	return s.files.Modified(s.path(list[0].ID))
 }
 
 // Open implements hraft.SnapshotStore. The stream must be closed; until then the snapshot is kept.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -62,6 +63,15 @@ func (f Files) Size(path string) (int64, error) {
 		return 0, err
 	}
 	return info.Size(), nil
+}
+
+// Modified returns when a file or directory was last changed.
+func (f Files) Modified(path string) (time.Time, error) {
+	info, err := f.fs.Stat(path)
+	if err != nil {
+		return time.Time{}, err
+	}
+	return info.ModTime(), nil
 }
 
 // IsDir reports whether path is a directory.

@@ -45,6 +45,12 @@ func (o Options) WithFS(fs vfs.FS) Options {
 	return o
 }
 
+// OnDiskFull returns options with which a write that finds the disk full calls await, and is then tried once more. Other
+// writes wait meanwhile.
+func (o Options) OnDiskFull(await func()) Options {
+	return o.WithFS(vfs.OnDiskFull(o.fileSystem(), await))
+}
+
 func (o Options) fileSystem() vfs.FS {
 	if o.fs != nil {
 		return o.fs

@@ -41,6 +41,7 @@ type Log struct {
 	fatal  func(reason string)
 	broken atomic.Pointer[error]  // the error of the first failed write, after which there is no other
 	repair atomic.Pointer[Repair] // nil: there are no copies
+	room   func() bool            // nil: nobody waits for room
 
 	scanning atomic.Bool // count the entries that are read
 	mu       sync.Mutex
@@ -196,7 +197,20 @@ func (l *Log) DeleteRange(low, high uint64) error {
 
 // Set implements hraft.StableStore under the watchdog.
 func (l *Log) Set(key, value []byte) error {
-	return l.write("Set", len(value), func() error { return l.store.Set(key, value) })
+	return l.writePatiently("Set", len(value), func() error { return l.store.Set(key, value) })
+}
+
+// AwaitRoomWith sets how to wait for room on a full disk; await returns false to give up. Call it before the first write.
+func (l *Log) AwaitRoomWith(await func() bool) { l.room = await }
+
+// writePatiently is write for the term and the vote, which waits out a full disk: the library panics if it cannot store a term.
+func (l *Log) writePatiently(name string, sizeBytes int, write func() error) error {
+	for {
+		err := l.write(name, sizeBytes, write)
+		if !errors.Is(err, syscall.ENOSPC) || !harmless(err) || l.room == nil || !l.room() {
+			return err
+		}
+	}
 }
 
 // write runs one write under the watchdog.
@@ -243,7 +257,7 @@ func (l *Log) Get(key []byte) ([]byte, error) { return l.store.Get(key) }
 
 // SetUint64 implements hraft.StableStore under the watchdog.
 func (l *Log) SetUint64(key []byte, value uint64) error {
-	return l.write("SetUint64", 8, func() error { return l.store.SetUint64(key, value) })
+	return l.writePatiently("SetUint64", 8, func() error { return l.store.SetUint64(key, value) })
 }
 
 // GetUint64 implements hraft.StableStore.

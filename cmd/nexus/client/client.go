@@ -93,7 +93,7 @@ func New(o Options) (*Client, error) {
 		}
 		transport.TLSClientConfig = &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
 	}
-	c := &Client{key: o.Key, patience: o.Patience, http: &http.Client{Transport: transport}, roots: roots}
+	c := &Client{key: o.Key, patience: o.Patience, http: &http.Client{Transport: markingTransport{transport}}, roots: roots}
 	for _, address := range o.Addresses {
 		base, err := baseOf(address)
 		if err != nil {
@@ -193,9 +193,13 @@ func contentOf(in any) (*content, error) {
 	return &content{encoded, "application/json", nil, nil}, nil
 }
 
-// tryAll tries each address once.
+// errStale comes with the answer of a node that has lost its leader.
+var errStale = errors.New("the answer is stale")
+
+// tryAll tries each address once. It returns a stale answer only if no node has another.
 func (c *Client) tryAll(ctx context.Context, method, path string, body *content) ([]byte, error) {
 	var tried []error
+	var stale []byte
 	var refused *Problem
 	for _, base := range c.bases {
 		answer, err := c.send(ctx, method, base+path, body)
@@ -203,6 +207,8 @@ func (c *Client) tryAll(ctx context.Context, method, path string, body *content)
 		switch {
 		case err == nil:
 			return answer, nil
+		case errors.Is(err, errStale):
+			stale = answer
 		case ctx.Err() != nil:
 			return nil, context.Cause(ctx)
 		case errors.As(err, &problem) && problem.retryElsewhere():
@@ -213,6 +219,9 @@ func (c *Client) tryAll(ctx context.Context, method, path string, body *content)
 			return nil, &Interrupted{err}
 		}
 		tried = append(tried, err)
+	}
+	if stale != nil {
+		return stale, nil
 	}
 	if refused != nil {
 		return nil, refused
@@ -265,14 +274,10 @@ func (c *Client) send(ctx context.Context, method, target string, body *content)
 		return nil, fmt.Errorf("the response is larger than %d bytes", maxAnswerBytes)
 	case response.StatusCode >= 400:
 		return answer, problemOf(response, answer)
+	case response.Header.Get("X-Nexus-Stale") != "":
+		return answer, errStale
 	}
 	return answer, nil
-}
-
-// neverSent reports whether a request certainly did not reach a node.
-func neverSent(err error) bool {
-	var operation *net.OpError
-	return errors.As(err, &operation) && operation.Op == "dial"
 }
 
 // Problem is an error response of the cluster.
@@ -307,6 +312,10 @@ func (p *Problem) Exit() int { return p.Code.Traits().Exit }
 func (p *Problem) retryElsewhere() bool { return p.Status == http.StatusServiceUnavailable }
 
 func problemOf(response *http.Response, answer []byte) error {
+	if response.StatusCode == http.StatusBadRequest && bytes.HasPrefix(answer, []byte("Client sent an HTTP request to an HTTPS server")) {
+		return &Problem{Status: response.StatusCode, Code: refusal.BadRequest, Detail: "the node speaks TLS, and nothing was done",
+			Hint: "use --addr https://" + response.Request.URL.Host + " with --ca-file or NEXUS_CA_FILE"}
+	}
 	p := &Problem{Raw: answer}
 	if json.Unmarshal(answer, p) != nil || p.Code == "" {
 		// /ready responds with 503 and a body of its own; a proxy may respond with anything.

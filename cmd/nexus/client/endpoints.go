@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"crypto/tls"
 	"net"
+	"net/http"
 	"net/url"
+	"time"
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
 )
@@ -36,4 +38,14 @@ func (c *Client) Each() []*Client {
 		clients[i] = &one
 	}
 	return clients
+}
+
+// Address returns the first address as a URL.
+func (c *Client) Address() string { return c.bases[0] }
+
+// Within returns a client that gives up on a node after a time.
+func (c *Client) Within(timeout time.Duration) *Client {
+	hurried := *c
+	hurried.http = &http.Client{Transport: c.http.Transport, Timeout: timeout}
+	return &hurried
 }

@@ -50,6 +50,10 @@ type Config struct {
 	HiveHub      HiveHub
 	Audit        Audit
 	Log          Log
+	// DiskReserve is the disk space that is kept in reserve, in bytes; 0 = the default of raft/reserve.
+	DiskReserve int64
+	// HealthListen is the address for balancers' checks; "" for none.
+	HealthListen string
 	// SkipEntries are the indexes of log entries to skip at this start (--skip-entry); they cannot be set in a file.
 	SkipEntries []uint64
 
@@ -152,7 +156,12 @@ type Audit struct {
 }
 
 // Log configures the node's log.
-type Log struct{ Level, Format string }
+type Log struct {
+	Level, Format string
+	// SlowQuery is the time from which a query is logged, 0 for never; with SlowQueryText its text is logged too.
+	SlowQuery     time.Duration
+	SlowQueryText bool
+}
 
 // File returns the path of the configuration file, "" if none.
 func (c *Config) File() string { return c.file }
@@ -165,6 +174,6 @@ func defaults() *Config {
 		ReadLease:     true,
 		MaxStaleness:  DefaultMaxStaleness,
 		Audit:         Audit{Enabled: true, MaxBytes: DefaultAuditBytes},
-		Log:           Log{Level: "info", Format: "text"},
+		Log:           Log{Level: "info", Format: "text", SlowQuery: time.Second},
 	}
 }

@@ -40,6 +40,7 @@ var settings = []setting{
 	{"http.tls_cert_file", kindText, "TLS certificate for clients", path(func(c *Config) *string { return &c.HTTP.TLSCertFile })},
 	{"http.tls_key_file", kindText, "private key of http.tls_cert_file", path(func(c *Config) *string { return &c.HTTP.TLSKeyFile })},
 	{"http.insecure", kindBool, "allow HTTP without TLS on addresses other than loopback", boolean(func(c *Config) *bool { return &c.HTTP.Insecure })},
+	{"health.listen", kindText, "host:port for balancers' checks, without a key or TLS (default: none)", address(func(c *Config) *string { return &c.HealthListen })},
 	{"http.max_body_bytes", kindNumber, "maximum size of a request body, such as 16MiB", size(func(c *Config) *int64 { return &c.HTTP.MaxBodyBytes })},
 	{"bolt.listen", kindText, `host:port for Neo4j's drivers, or "off" (default: the host of http.listen and its port + 4)`, addressOrOff(func(c *Config) *string { return &c.Bolt.Listen })},
 	{"bolt.advertise", kindText, "host:port that drivers connect to", address(func(c *Config) *string { return &c.Bolt.Advertise })},
@@ -59,6 +60,7 @@ var settings = []setting{
 	{"raft.read_lease", kindBool, "let strong reads rely on the voters' promises, and so on clocks that run (default true)", boolean(func(c *Config) *bool { return &c.ReadLease })},
 	{"raft.timeout_factor", kindNumber, "factor for Raft's timeouts, 0.1 to 100", factor(func(c *Config) *float64 { return &c.TimeoutFactor })},
 	{"memory.budget", kindNumber, "memory limit for databases, such as 4GiB (default: half of the machine's memory)", budget},
+	{"disk.reserve", kindNumber, "disk space kept in reserve; with less free beside it, data does not grow (default: 256MiB, at most a tenth of the disk)", size(func(c *Config) *int64 { return &c.DiskReserve })},
 	{"audit.enabled", kindBool, "write an audit log (cluster mode; default true)", boolean(func(c *Config) *bool { return &c.Audit.Enabled })},
 	{"audit.max_bytes", kindNumber, "maximum size of the audit log, such as 1GiB; the oldest records are deleted first", size(func(c *Config) *int64 { return &c.Audit.MaxBytes })},
 	{"auth.max_staleness", kindText, "how long a node without a leader keeps authorizing requests", duration(func(c *Config) *time.Duration { return &c.MaxStaleness })},
@@ -73,6 +75,8 @@ var settings = []setting{
 	{"hivehub.expired", kindList, `what is allowed after hivehub.stale: "read", "write" or "refuse", also per plan as "<plan>=<policy>" (default read)`, expired},
 	{"tenant.retention", kindText, "how long a deleted user's data is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Retention })},
 	{"log.level", kindText, "debug, info, warn or error", oneOf(func(c *Config) *string { return &c.Log.Level }, "debug", "info", "warn", "error")},
+	{"log.slow_query", kindText, `log queries that take this long, or "off" (default 1s)`, slowQuery},
+	{"log.slow_query_text", kindBool, "log the text of slow queries too, which may hold tenants' data", boolean(func(c *Config) *bool { return &c.Log.SlowQueryText })},
 	{"log.format", kindText, "text or json", oneOf(func(c *Config) *string { return &c.Log.Format }, "text", "json")},
 }
 
@@ -105,6 +109,14 @@ func addressOrOff(field func(*Config) *string) func(*Config, string) error {
 		}
 		return address(field)(c, text)
 	}
+}
+
+func slowQuery(c *Config, text string) error {
+	if text == "off" {
+		c.Log.SlowQuery = 0
+		return nil
+	}
+	return duration(func(c *Config) *time.Duration { return &c.Log.SlowQuery })(c, text)
 }
 
 func expired(c *Config, text string) error {

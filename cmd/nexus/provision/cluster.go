@@ -80,7 +80,8 @@ func Add(dir string, node NodeSpec, join []string) (Made, error) {
 		return Made{}, err
 	}
 	if _, err := os.Stat(filepath.Join(dir, node.Name)); err == nil {
-		return Made{}, fmt.Errorf("%w: %s already has a node %s", ErrExists, dir, node.Name)
+		return Made{}, fmt.Errorf("%w with a node %[2]s. To use the name again, remove that node (nexus cluster remove %[2]s), "+
+			"delete the folder %[3]s, and repeat this command", ErrExists, node.Name, filepath.Join(dir, node.Name))
 	}
 	added, err := writeNode(dir, authority, node, false, join)
 	if err != nil {

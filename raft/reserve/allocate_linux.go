@@ -1,4 +1,4 @@
-package audit
+package reserve
 
 import (
 	"errors"
@@ -7,14 +7,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// reserve allocates disk space for a part of a file, which then reads as zeros.
-func reserve(file *os.File, from, to int64) error {
+// Allocate allocates disk space for a part of a file, which then reads as zeros.
+func Allocate(file *os.File, from, to int64) error {
 	if from >= to {
 		return nil
 	}
 	err := unix.Fallocate(int(file.Fd()), 0, from, to-from)
 	if errors.Is(err, unix.EOPNOTSUPP) {
-		return reserveByWriting(file, from, to)
+		return writeZeros(file, from, to)
 	}
 	return err
 }

@@ -1,4 +1,4 @@
-package audit
+package reserve
 
 import (
 	"os"
@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestReserveByWriting_AllocatesOrFails tests the replacement for systems without fallocate.
-func TestReserveByWriting_AllocatesOrFails(t *testing.T) {
+// TestWriteZeros_AllocatesOrFails tests the replacement for systems without fallocate.
+func TestWriteZeros_AllocatesOrFails(t *testing.T) {
 	file, err := os.Create(filepath.Join(t.TempDir(), "sheet"))
 	if err != nil {
 		t.Fatal(err)
@@ -17,7 +17,7 @@ func TestReserveByWriting_AllocatesOrFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	const size = 600 << 10
-	if err := reserveByWriting(file, 4, size); err != nil {
+	if err := writeZeros(file, 4, size); err != nil {
 		t.Fatal(err)
 	}
 	content, err := os.ReadFile(file.Name())
@@ -29,7 +29,7 @@ func TestReserveByWriting_AllocatesOrFails(t *testing.T) {
 		t.Skip(err)
 	}
 	defer full.Close()
-	if err := reserveByWriting(full, 0, size); err == nil {
+	if err := writeZeros(full, 0, size); err == nil {
 		t.Error("allocating space on a full disk succeeded")
 	}
 }

@@ -1,0 +1,146 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/reserve"
+)
+
+// Condition is the state of a cluster in one word.
+type Condition string
+
+// The conditions.
+const (
+	Healthy  Condition = "healthy"
+	Degraded Condition = "degraded" // it serves, but a voter needs attention
+	Down     Condition = "down"     // it takes no writes
+)
+
+// Summary is a status in words.
+type Summary struct {
+	Condition Condition
+	Text      string
+	Next      string // what to do; "" if nothing
+}
+
+// String implements fmt.Stringer.
+func (s Summary) String() string {
+	if s.Next == "" {
+		return s.Text
+	}
+	return s.Text + "; next: " + s.Next
+}
+
+// Summarize describes a status.
+func Summarize(status raft.Status) Summary {
+	voters := status.Voters()
+	count := fmt.Sprintf("%d of %s", voters.Answering, plural(voters.Voters, "voter"))
+	var steps []string
+	var short, gone bool
+	for _, m := range status.Members {
+		if fault, remedy := trouble(m, status.Quorum); m.Voter && fault != "" {
+			steps = append(steps, fmt.Sprintf("%s %s: %s", m.Title(), fault, remedy))
+			short, gone = short || m.Disk.Short(), gone || m.State != raft.StateAlive
+		}
+	}
+	s := Summary{Degraded, count + ", tolerates " + plural(status.FailuresTolerated, "failure"), strings.Join(steps, "; ")}
+	switch {
+	case voters.Voters == 0:
+		return Summary{Down, "this node is not in a cluster yet", "start the other nodes; this node's log says what it waits for"}
+	case !status.Quorum:
+		if gone {
+			s.Next += "; only if a majority is lost for good: nexus cluster recover"
+		}
+		return Summary{Down, fmt.Sprintf("%s: quorum is lost, writes need %d", count, voters.Majority()), s.Next}
+	case status.Leader == "":
+		return Summary{Down, count + ", but this node knows no leader", cmp.Or(s.Next, "wait a few seconds for the election, then run nexus doctor")}
+	case len(steps) == 0:
+		s.Condition = Healthy
+	case status.FailuresTolerated == 0 && voters.Answering < voters.Voters:
+		s.Text = fmt.Sprintf("%d of %d: another loss stops writes", voters.Answering, voters.Voters)
+	}
+	if short {
+		s.Text += "; writes that add data are refused"
+	}
+	return s
+}
+
+// trouble returns what is wrong with a member, to follow its name, and what helps; "" if nothing is.
+func trouble(m raft.Member, quorum bool) (fault, remedy string) {
+	network := "check the network to and from " + m.Peer
+	switch {
+	case m.State != raft.StateAlive && quorum:
+		return "does not answer", "start it or " + network + " (if it is lost for good: nexus cluster remove " + m.Title() + ")"
+	case m.State != raft.StateAlive:
+		return "does not answer", "start it or " + network
+	case m.Disk == reserve.Full:
+		return "has a full disk and takes no log", remedyDisk
+	case m.Disk == reserve.Low:
+		return "is short of disk space", remedyDisk
+	case m.Stalled && m.Progress.BytesPerSecond > 0:
+		return "receives a snapshot " + pace(*m.Progress), "wait"
+	case m.Stalled:
+		return fmt.Sprintf("answers but has taken no log for %v", m.Progress.Silence.Round(time.Second)), "read its log, and " + network
+	}
+	return "", ""
+}
+
+const remedyDisk = "free space on its disk or enlarge it; it goes on by itself"
+
+// Note describes a member that is in trouble or catches up, to follow its name; "" for others.
+func Note(m raft.Member) string {
+	if fault, _ := trouble(m, true); fault != "" {
+		return fault
+	}
+	switch {
+	case m.Progress == nil || m.Role != raft.RoleLearner && m.Behind <= MaxLag:
+		return ""
+	case m.Progress.BytesPerSecond > 0:
+		return "receives a snapshot " + pace(*m.Progress)
+	case m.Progress.Left == 0:
+		return fmt.Sprintf("has the whole log, with %d entries left to apply", m.Behind)
+	}
+	return fmt.Sprintf("is %d entries behind and takes the log %s", m.Behind, pace(*m.Progress))
+}
+
+func pace(p raft.Progress) string {
+	speed := fmt.Sprintf("at %.0f entries/s", p.EntriesPerSecond)
+	if p.BytesPerSecond > 0 {
+		speed = "at " + Size(uint64(p.BytesPerSecond)) + "/s"
+	}
+	if p.Left < 0 {
+		return speed + ", time left unknown"
+	}
+	return fmt.Sprintf("%s, about %v left", speed, max(time.Second, p.Left.Round(time.Second)))
+}
+
+// DaysLeft returns the days until a moment; negative after it.
+func DaysLeft(expiry time.Time) float64 { return time.Until(expiry).Hours() / 24 }
+
+// Size formats a number of bytes with a unit.
+func Size(bytes uint64) string {
+	n := float64(bytes)
+	for _, unit := range []string{"B", "KiB", "MiB", "GiB"} {
+		switch {
+		case n >= 1024:
+			n /= 1024
+		case unit == "B" || n >= 100:
+			return fmt.Sprintf("%.0f %s", n, unit)
+		default:
+			return fmt.Sprintf("%.1f %s", n, unit)
+		}
+	}
+	return fmt.Sprintf("%.1f TiB", n)
+}
+
+func plural(count int, noun string) string {
+	if count != 1 {
+		noun += "s"
+	}
+	return strconv.Itoa(count) + " " + noun
+}

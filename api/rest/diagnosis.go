@@ -1,0 +1,66 @@
+package rest
+
+import (
+	"net/http"
+
+	"github.com/labstack/echo/v4"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// headerStale marks an answer of a node whose keys may be out of date.
+const headerStale = "X-Nexus-Stale"
+
+// authenticate identifies the caller. A node whose keys are stale still admits an operator to the routes that only look at it.
+func (s *Server) authenticate(c echo.Context, credential string) (tenancy.Principal, error) {
+	principal, err := s.service.Authenticate(credential)
+	if err == nil || refusal.CodeOf(err) != refusal.AuthStale {
+		return principal, err
+	}
+	for _, r := range s.routes {
+		if r.method != c.Request().Method || r.path != c.Path() || r.method != http.MethodGet {
+			continue
+		}
+		if observer, admitted := s.service.Observer(credential, r.function); admitted {
+			c.Response().Header().Set(headerStale, "true")
+			return observer, nil
+		}
+	}
+	return principal, err
+}
+
+// stale reports whether the request was admitted by keys that may be out of date.
+func (c *call) stale() bool { return c.response.Header().Get(headerStale) != "" }
+
+// doctor is GET /cluster/doctor: all checks, on all nodes.
+func (s *Server) doctor(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	diagnosis, err := s.service.Health().Diagnose(c.context, c.principal)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, diagnosis)
+}
+
+type debugRow struct {
+	ID    string            `json:"id"`
+	Name  string            `json:"name"`
+	Files map[string][]byte `json:"files"`
+}
+
+// debug is GET /cluster/debug: this node's files for a maintainer.
+func (s *Server) debug(c *call) (err error) {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	row := debugRow{s.nodeID, s.nodeName, map[string][]byte{}}
+	if s.config.DebugFiles != nil {
+		if row.Files, err = s.config.DebugFiles(); err != nil {
+			return err
+		}
+	}
+	return c.answer(http.StatusOK, row)
+}

@@ -1,0 +1,64 @@
+package running
+
+import (
+	"fmt"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
+)
+
+const (
+	// slowLinesPerSecond and slowLinesBurst bound the slow-query log: in an outage every query is slow.
+	slowLinesPerSecond = 10
+	slowLinesBurst     = 100
+	// slowTextRunes is how much of a query's text is logged.
+	slowTextRunes = 2000
+)
+
+// SlowLog logs queries that took long. It is safe for concurrent use.
+type SlowLog struct {
+	logger         *slog.Logger
+	threshold      time.Duration
+	withText       bool
+	lines          *rate.Limiter
+	count, omitted atomic.Uint64
+}
+
+// NewSlowLog returns a log of the queries that take threshold or longer. Their texts may hold tenants' data.
+func NewSlowLog(logger *slog.Logger, threshold time.Duration, withText bool) *SlowLog {
+	return &SlowLog{logger: logger, threshold: threshold, withText: withText, lines: rate.NewLimiter(slowLinesPerSecond, slowLinesBurst)}
+}
+
+// Slow returns the number of slow queries since the start, logged or not.
+func (t *Table) Slow() uint64 {
+	if t.config.Slow == nil {
+		return 0
+	}
+	return t.config.Slow.count.Load()
+}
+
+// note looks at a query that is about to end.
+func (l *SlowLog) note(q *Query) {
+	took := time.Since(q.started)
+	if took < l.threshold {
+		return
+	}
+	l.count.Add(1)
+	if !l.lines.Allow() {
+		l.omitted.Add(1)
+		return
+	}
+	info := q.info()
+	line := []any{"elapsed_ms", took.Milliseconds(), "tenant", info.Tenant.String(), "database", info.Database, "key_id", info.KeyID,
+		"function", info.Function.Name(), "fingerprint", info.Fingerprint, "memory_bytes", info.MemoryBytes, "forwarded", info.Forwarded,
+		"interrupted", q.Ended() != nil}
+	if omitted := l.omitted.Swap(0); omitted > 0 {
+		line = append(line, "omitted_before", omitted)
+	}
+	if l.withText {
+		line = append(line, "query", fmt.Sprintf("%.*s", slowTextRunes, q.spec.Text))
+	}
+	l.logger.Warn("slow query", line...)
+}

@@ -1,0 +1,119 @@
+package inspect
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/cmd/nexus/output"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/reserve"
+)
+
+// StatusPath is the route that answers with a Status.
+const StatusPath = "/cluster/status"
+
+// Status is the state of a cluster as one node sees it.
+type Status struct {
+	ClusterID         string `json:"cluster_id"`
+	Leader            string
+	Term              uint64
+	CommitIndex       uint64 `json:"commit_index"`
+	Quorum, Stale     bool
+	FailuresTolerated int `json:"failures_tolerated"`
+	Condition         health.Condition
+	Summary, Next     string
+	Nodes             []Node
+	Level             uint32 `json:"feature_level"`
+	PossibleLevel     uint32 `json:"possible_feature_level"`
+	Unreadable        struct {
+		Count uint64
+		Last  []struct{ Index uint64 }
+	} `json:"unreadable_commands"`
+}
+
+// Node is a member in a Status.
+type Node struct {
+	ID, Name, HTTP, Peer, State, Role string
+	Version, Revision, Note           string
+	Stalled                           bool
+	Applied                           uint64 `json:"applied_index"`
+	Behind                            uint64
+	LastContactMs                     *int64 `json:"last_contact_ms"`
+	Disk                              reserve.State
+	DiskFree                          uint64 `json:"disk_free_bytes"`
+	Resident                          uint64 `json:"resident_bytes"`
+	Level                             uint32 `json:"feature_level"`
+	CertificateDays                   *int64 `json:"certificate_days_left"`
+	AuthorityDays                     *int64 `json:"authority_days_left"`
+}
+
+// ParseStatus decodes an answer. It adds the words that a node of the previous release does not have.
+func ParseStatus(answer []byte) (s Status, err error) {
+	if err := json.Unmarshal(answer, &s); err != nil {
+		return s, fmt.Errorf("unexpected response to GET %s: %w", StatusPath, err)
+	}
+	if s.Condition == "" {
+		plain := raft.Status{Leader: s.Leader, Quorum: s.Quorum, FailuresTolerated: s.FailuresTolerated}
+		for _, n := range s.Nodes {
+			plain.Members = append(plain.Members, n.member())
+		}
+		words := health.Summarize(plain)
+		s.Condition, s.Summary, s.Next = words.Condition, words.Text, words.Next
+	}
+	return s, nil
+}
+
+func (n Node) member() raft.Member {
+	return raft.Member{ID: n.ID, Name: n.Name, Peer: n.Peer, State: n.State, Voter: n.Role != raft.RoleLearner}
+}
+
+// Table has a row for each node.
+func (s Status) Table() (output.Table, error) {
+	table := output.Table{Columns: []string{"name", "id", "address", "state", "role", "term", "applied", "behind", "last contact", "version",
+		"disk free", "resident", "certificate"}}
+	for _, n := range s.Nodes {
+		state, contact, certificate := n.State, "never", "-"
+		applied, behind, free, resident := "-", "-", "-", "-"
+		if n.State == raft.StateAlive {
+			applied, behind, free, resident = fmt.Sprint(n.Applied), fmt.Sprint(n.Behind), health.Size(n.DiskFree), health.Size(n.Resident)
+			if n.Stalled {
+				state = "stalled"
+			}
+		}
+		if n.LastContactMs != nil {
+			contact = fmt.Sprintf("%d ms", *n.LastContactMs)
+		}
+		if n.CertificateDays != nil && n.AuthorityDays != nil {
+			certificate = fmt.Sprintf("%d days", min(*n.CertificateDays, *n.AuthorityDays))
+		}
+		table.Rows = append(table.Rows, []string{n.Name, n.ID, n.HTTP, state, n.Role, fmt.Sprint(s.Term), applied, behind, contact,
+			health.Build(n.Version, n.Revision), free, resident, certificate})
+	}
+	return table, nil
+}
+
+// Sentence returns the summary with the next step.
+func (s Status) Sentence() string { return health.Summary{Text: s.Summary, Next: s.Next}.String() }
+
+// Notes returns the lines between the table and the sentence.
+func (s Status) Notes() []string {
+	notes := []string{fmt.Sprintf("cluster %s, term %d, commit index %d, quorum %t, failures tolerated %d",
+		s.ClusterID, s.Term, s.CommitIndex, s.Quorum, s.FailuresTolerated)}
+	if s.Stale {
+		notes = append(notes, "stale: the node that answered is not up to date with a leader, and tells what it sees itself")
+	}
+	if s.Level > 0 && s.PossibleLevel > s.Level {
+		notes = append(notes, fmt.Sprintf("all nodes support a higher feature level than %d: run nexus upgrade finalize", s.Level))
+	}
+	if last := s.Unreadable.Last; len(last) > 0 {
+		notes = append(notes, fmt.Sprintf("%d malformed commands in the log had no effect on any node; the last one is in entry %d",
+			s.Unreadable.Count, last[len(last)-1].Index))
+	}
+	for _, n := range s.Nodes {
+		if n.Note != "" {
+			notes = append(notes, fmt.Sprintf("%s %s %s", n.Role, n.member().Title(), n.Note))
+		}
+	}
+	return notes
+}

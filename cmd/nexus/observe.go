@@ -1,0 +1,80 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"os"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+)
+
+// openProbe opens the address for balancers, if there is one. It comes first, so that a long start counts as alive.
+func (n *node) openProbe(c *config.Config) error {
+	if c.HealthListen == "" {
+		return nil
+	}
+	listener, err := net.Listen("tcp", c.HealthListen)
+	if err != nil {
+		return fmt.Errorf("listen on health.listen: %w", err)
+	}
+	n.probe = health.ServeProbe(listener)
+	return nil
+}
+
+// observe starts what tells operators about an open node. close ends it.
+func (n *node) observe(ctx context.Context, c *config.Config) {
+	ctx, n.stopObserving = context.WithCancel(ctx)
+	if n.probe != nil {
+		n.probe.Follow(func() bool { return ctx.Err() == nil && n.service.Ready().Ready })
+	}
+	if c.Mode == config.ModeCluster {
+		n.observing.Go(func() { n.service.Health().Watch(ctx) })
+		n.observing.Go(func() { n.service.Health().SaveOperators(ctx) })
+	}
+}
+
+// slowLog returns the slow-query log, nil if it is off.
+func (n *node) slowLog(c *config.Config) *running.SlowLog {
+	if c.Log.SlowQuery == 0 {
+		return nil
+	}
+	return running.NewSlowLog(n.logger, c.Log.SlowQuery, c.Log.SlowQueryText)
+}
+
+// hostOf returns a function that measures the system's limits. What cannot be read stays zero.
+func hostOf(c *config.Config, budget uint64) func() health.Host {
+	return func() health.Host {
+		host := health.Host{MemoryBytes: uint64(machineMemory()), BudgetBytes: budget}
+		var limit unix.Rlimit
+		if unix.Getrlimit(unix.RLIMIT_NOFILE, &limit) == nil {
+			host.MaxFiles = limit.Cur
+		}
+		if open, err := os.ReadDir("/dev/fd"); err == nil {
+			host.OpenFiles = uint64(len(open))
+		}
+		if c.HTTP.TLSCertFile != c.Peer.CertFile {
+			if pair, err := tls.LoadX509KeyPair(c.HTTP.TLSCertFile, c.HTTP.TLSKeyFile); err == nil {
+				host.ClientCertificate = pair.Leaf.NotAfter
+			}
+		}
+		return host
+	}
+}
+
+// closeObservers comes first in close: without the reserve, nothing waits for a full disk any more.
+func (n *node) closeObservers() (err error) {
+	if n.reserve != nil {
+		err = n.reserve.Close()
+	}
+	if n.stopObserving != nil {
+		n.stopObserving()
+	}
+	n.observing.Wait()
+	return err
+}

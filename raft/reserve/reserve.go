@@ -1,0 +1,193 @@
+package reserve
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// State says how much room a disk has. It is empty if that is unknown.
+type State string
+
+// The states.
+const (
+	OK   State = "ok"
+	Low  State = "low"
+	Full State = "full"
+)
+
+// Short reports whether data must not grow.
+func (s State) Short() bool { return s == Low || s == Full }
+
+const (
+	// FileName is the name of the ballast in the data directory.
+	FileName = "ballast"
+	// The default reserve is defaultBytes, or a smallDiskShare-th of the disk if that is less.
+	defaultBytes   = 256 << 20
+	smallDiskShare = 10
+	// checkEvery is how often the disk is measured.
+	checkEvery = 250 * time.Millisecond
+)
+
+// Config is what Keep needs.
+type Config struct {
+	Dir string
+	// SizeBytes is the reserve; 0 = the default.
+	SizeBytes uint64
+	// Space measures the disk of a directory.
+	Space  func(dir string) (freeBytes, totalBytes uint64, err error)
+	Logger *slog.Logger
+}
+
+// Reserve watches the disk of a data directory. It is safe for concurrent use.
+type Reserve struct {
+	config   Config
+	ctx      context.Context
+	stop     func()
+	watching sync.WaitGroup
+	state    atomic.Value // State
+
+	mu   sync.Mutex
+	held bool // guarded by mu: the ballast exists
+}
+
+// Keep watches a disk until ctx ends or Close is called. The caller must own the directory.
+func Keep(ctx context.Context, c Config) (*Reserve, error) {
+	_, total, err := c.Space(c.Dir)
+	if err != nil {
+		return nil, err
+	}
+	c.SizeBytes = cmp.Or(c.SizeBytes, min(defaultBytes, total/smallDiskShare))
+	r := &Reserve{config: c}
+	if err := r.release(); err != nil { // that of a killed process
+		return nil, err
+	}
+	r.ctx, r.stop = context.WithCancel(ctx)
+	r.state.Store(OK)
+	r.check()
+	r.watching.Go(func() {
+		for r.pause() {
+			r.check()
+		}
+	})
+	return r, nil
+}
+
+// State returns the result of the last measurement.
+func (r *Reserve) State() State { return r.state.Load().(State) }
+
+// Await is for a writer that has found the disk full. It returns true once there is room, false if the node stops first.
+func (r *Reserve) Await() bool {
+	for r.pause() {
+		if r.check() != Full {
+			return true
+		}
+	}
+	return false
+}
+
+// Close ends all waits and deletes the ballast, so that the folder of a stopped node holds only its data.
+func (r *Reserve) Close() error {
+	r.stop()
+	r.watching.Wait()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.release()
+}
+
+func (r *Reserve) pause() bool {
+	select {
+	case <-time.After(checkEvery):
+		return true
+	case <-r.ctx.Done():
+		return false
+	}
+}
+
+// check measures the disk and logs a change of its state.
+func (r *Reserve) check() State {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	before := r.State()
+	free, _, err := r.config.Space(r.config.Dir)
+	if err != nil || r.ctx.Err() != nil {
+		return before // a disk that is gone fails the next write
+	}
+	now, err := r.adjust(free, before)
+	r.state.Store(now)
+	if now != before {
+		r.log(now, free, err)
+	}
+	return now
+}
+
+// adjust takes or releases the ballast. A disk that was short needs a margin to be ok, so that the state does not flap.
+func (r *Reserve) adjust(free uint64, before State) (State, error) {
+	size := r.config.SizeBytes
+	mark := r.mark(before)
+	switch {
+	case r.held && free < size/2:
+		return Low, r.release()
+	case free < size/16:
+		return Full, nil
+	case free < mark:
+		return Low, nil
+	case r.held:
+		return OK, nil
+	}
+	if err := r.take(); err != nil {
+		return Low, errors.Join(err, r.release())
+	}
+	return OK, nil
+}
+
+// mark is how much must be free for a disk in a state to count as ok.
+func (r *Reserve) mark(state State) uint64 {
+	mark := r.config.SizeBytes
+	if !r.held {
+		mark += r.config.SizeBytes
+	}
+	if state.Short() {
+		mark += r.config.SizeBytes / 8
+	}
+	return mark
+}
+
+func (r *Reserve) log(state State, free uint64, err error) {
+	logger := r.config.Logger.With("data", r.config.Dir, "free_bytes", free)
+	if err != nil {
+		logger = logger.With("error", err)
+	}
+	switch state {
+	case OK:
+		logger.Info("the disk has room again")
+	case Low:
+		logger.Error("the disk is nearly full: writes that add data are refused until there is room", "needed_bytes", r.mark(state))
+	case Full:
+		logger.Error("the disk is full: this node waits until there is room", "needed_bytes", r.mark(state))
+	}
+}
+
+func (r *Reserve) take() error {
+	file, err := os.OpenFile(filepath.Join(r.config.Dir, FileName), os.O_CREATE|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	r.held = true
+	return errors.Join(Allocate(file, 0, int64(r.config.SizeBytes)), file.Close())
+}
+
+func (r *Reserve) release() error {
+	if err := os.Remove(filepath.Join(r.config.Dir, FileName)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	r.held = false
+	return nil
+}
