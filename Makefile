@@ -28,6 +28,10 @@ planted: ## every planted bug, and the test that catches it
 chaos: ## whole-product checks in full size: kills, histories, isolation, lanes; then planted bugs caught from outside
 	NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -count=1 -timeout 60m -v ./scripts/chaos ./scripts/isolation
 
+.PHONY: faults
+faults: ## as root: nodes in network namespaces under kills, full disks, cuts and wrong clocks; the alerts in Prometheus
+	NEXUS_FULL=1 $(GO) test -count=1 -timeout 0 -v ./scripts/chaos -run '^TestHosts_'
+
 upgrade: ## a cluster goes from the release before to this one and back, under load, in full size
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 60m -v ./scripts/upgrade
 

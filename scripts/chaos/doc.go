@@ -32,6 +32,8 @@
 //	TestMigrate          a standalone database is migrated into a tenant; the command is interrupted and repeated
 //	TestWorst            one tenant on each plan does its worst alongside another one
 //	TestIndexBuild       an index over many nodes is built under writers, whose p99 hardly changes
+//	TestHosts_…          nodes on hosts of their own (`make faults`, as root): Faults counts writes under kills, full and
+//	                     damaged disks, one-way cuts and delay; Outage tries the alerts in Prometheus; Clocks; RollingRestart
 //	TestPlanted_…        the list of planted bugs, and the scenario that catches each
 //
 // `go test` runs quick sizes, NEXUS_FULL=1 (`make chaos`) the full ones, and -short skips all of it. NEXUS_SEED

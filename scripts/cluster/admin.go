@@ -89,13 +89,14 @@ func (c *Cluster) up() *Node {
 
 // Member is a node as /cluster/status shows it.
 type Member struct {
-	ID           string `json:"id"`
-	Name         string `json:"name"`
-	HTTP         string `json:"http"`
-	State        string `json:"state"`
-	Role         string `json:"role"`
-	AppliedIndex uint64 `json:"applied_index"`
-	Behind       uint64 `json:"behind"`
+	ID              string `json:"id"`
+	Name            string `json:"name"`
+	HTTP            string `json:"http"`
+	State           string `json:"state"`
+	Role            string `json:"role"`
+	AppliedIndex    uint64 `json:"applied_index"`
+	Behind          uint64 `json:"behind"`
+	CertificateDays int    `json:"certificate_days_left"`
 	// ResidentBytes is the memory that the tenants' data take on the node.
 	ResidentBytes uint64 `json:"resident_bytes"`
 }
@@ -108,6 +109,8 @@ type Status struct {
 	CommitIndex uint64  `json:"commit_index"`
 	Quorum      bool    `json:"quorum"`
 	Tolerated   int     `json:"failures_tolerated"`
+	Condition   string  `json:"condition"`
+	Next        string  `json:"next"`
 	// FeatureLevel is 0 if the node's release does not report it.
 	FeatureLevel uint64   `json:"feature_level"`
 	Nodes        []Member `json:"nodes"`

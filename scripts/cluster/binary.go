@@ -23,6 +23,8 @@ type Variant struct {
 	// Profile adds a listener for net/http/pprof at the address in NEXUS_BENCH_PPROF. It comes from an overlay, as the
 	// product itself has none.
 	Profile bool
+	// Clock lets Node.SetClock shift the wall clock of one process, by an overlay of package time.
+	Clock bool
 }
 
 func (v Variant) name() string {
@@ -30,7 +32,7 @@ func (v Variant) name() string {
 	for _, part := range []struct {
 		on   bool
 		name string
-	}{{v.Planted, "planted"}, {v.Race, "race"}, {v.Profile, "profile"}} {
+	}{{v.Planted, "planted"}, {v.Race, "race"}, {v.Profile, "profile"}, {v.Clock, "clock"}} {
 		if part.on {
 			parts = append(parts, part.name)
 		}
@@ -112,7 +114,7 @@ func build(ctx context.Context, v Variant, root, dir string) (string, error) {
 		args = append(args, "-race")
 		env = append(os.Environ(), "CGO_ENABLED=1")
 	}
-	if v.Profile || v.Planted {
+	if v.Profile || v.Planted || v.Clock {
 		overlay, err := v.overlay(root, dir)
 		if err != nil {
 			return "", err
@@ -127,11 +129,16 @@ func build(ctx context.Context, v Variant, root, dir string) (string, error) {
 	return path, nil
 }
 
-// overlay writes the overlay with profileSource or the planted bugs.
+// overlay writes the overlay of a variant.
 func (v Variant) overlay(root, dir string) (file string, err error) {
 	replace := map[string]string{}
 	if v.Planted {
 		if replace, err = patch.Overlay(root, dir); err != nil {
+			return "", err
+		}
+	}
+	if v.Clock {
+		if err := overlayClock(dir, replace); err != nil {
 			return "", err
 		}
 	}

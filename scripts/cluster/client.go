@@ -193,7 +193,7 @@ type reply struct {
 }
 
 func (k *Client) send(ctx context.Context, method string, n *Node, path string, header http.Header, body []byte) (reply, error) {
-	request, err := http.NewRequestWithContext(ctx, method, "http://"+n.HTTP+path, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, method, n.URL()+path, bytes.NewReader(body))
 	if err != nil {
 		return reply{}, fmt.Errorf("%s %s: %w", method, path, err)
 	}

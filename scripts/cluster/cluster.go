@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/hivellm/nexus/scripts/cluster/hosts"
 )
 
 // Options configure a cluster. The zero value is three nodes with the plain binary.
@@ -27,6 +29,8 @@ type Options struct {
 	Env []string
 	// Hub also runs a development hub, which the nodes use and which pushes events to them.
 	Hub bool
+
+	onHosts bool // see OnHosts
 }
 
 const (
@@ -46,6 +50,8 @@ type Cluster struct {
 	Operator string
 	// Hub is nil without Options.Hub.
 	Hub *Hub
+	// Network is nil outside OnHosts.
+	Network *hosts.Network
 
 	options Options
 	binary  string
@@ -76,6 +82,11 @@ func Start(ctx context.Context, dir string, options Options) (*Cluster, error) {
 	c := &Cluster{Dir: dir, options: options, binary: binary, web: newWeb()}
 	if err := c.provision(ctx); err != nil {
 		return nil, err
+	}
+	if options.onHosts {
+		if err := c.openHosts(); err != nil {
+			return nil, errors.Join(err, c.Close())
+		}
 	}
 	if c.Hub != nil {
 		if err := c.Hub.Begin(ctx); err != nil {
@@ -114,7 +125,11 @@ func (c *Cluster) provision(ctx context.Context) error {
 	for i := range c.options.Nodes {
 		name, port := fmt.Sprintf("n%d", i+1), base+i*portsPerNode
 		c.Nodes = append(c.Nodes, newNode(c, name, port))
-		args = append(args, "--node", fmt.Sprintf("%s=127.0.0.1:%d", name, port+peerOffset))
+		peer := fmt.Sprintf("127.0.0.1:%d", port+peerOffset)
+		if c.options.onHosts {
+			peer = c.Nodes[i].moveTo(hosts.Host(i + 1))
+		}
+		args = append(args, "--node", name+"="+peer)
 	}
 	if out, err := exec.CommandContext(ctx, c.binary, args...).CombinedOutput(); err != nil {
 		release()
@@ -144,6 +159,7 @@ func (c *Cluster) Close() error {
 		errs = append(errs, n.Kill())
 	}
 	c.web.CloseIdleConnections()
+	errs = append(errs, c.closeHosts())
 	if c.release != nil {
 		c.release()
 		c.release = nil

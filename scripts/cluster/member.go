@@ -50,10 +50,13 @@ func (c *Cluster) Nexus(ctx context.Context, arguments ...string) (string, error
 func (c *Cluster) NexusOf(ctx context.Context, binary string, arguments ...string) (string, error) {
 	var addresses []string
 	for _, n := range c.Nodes {
-		addresses = append(addresses, n.HTTP)
+		addresses = append(addresses, n.URL())
 	}
 	command := exec.CommandContext(ctx, binary, arguments...)
 	command.Env = append(os.Environ(), "NEXUS_API_KEY="+c.Operator, "NEXUS_ADDR="+strings.Join(addresses, ","))
+	if c.Network != nil {
+		command.Env = append(command.Env, "NEXUS_CA_FILE="+c.CAFile())
+	}
 	var out bytes.Buffer
 	command.Stdout, command.Stderr = &out, &out
 	err := command.Run()

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+
+	"github.com/hivellm/nexus/scripts/cluster/hosts"
 )
 
 // State is the state of a node's process, as the harness last set it.
@@ -29,6 +31,9 @@ type Node struct {
 	Name string
 	HTTP string // host:port
 	Dir  string
+	// Host and Disk are zero outside OnHosts.
+	Host hosts.Host
+	Disk hosts.Disk
 
 	arguments []string
 	env       []string
@@ -66,7 +71,8 @@ func (n *Node) Start() error {
 		return fmt.Errorf("start %s: %w", n.Name, err)
 	}
 	defer out.Close()
-	command := exec.Command(n.binary, n.arguments...)
+	line := append(n.Host.Command(n.binary), n.arguments...)
+	command := exec.Command(line[0], line[1:]...)
 	command.Stdout, command.Stderr = out, out
 	command.Env = append(append(os.Environ(), n.env...), "NEXUS_BENCH_PPROF="+n.pprof)
 	command.SysProcAttr = attributes()
