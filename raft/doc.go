@@ -17,6 +17,8 @@
 //  7. [Node.HandleCall], [Node.HandleStream], [Node.Call] and [Node.Stream] carry forwarded requests between nodes.
 //  8. [Node.Status] and [Node.TransferLeadership] are for operators. [Status.Without], [Node.Demote] and [Node.Expel] are
 //     the steps of removing a member; [Node.Removed] tells a node that it was removed.
+//     A voter counts while it acknowledges log (replication.go). [Node.Surveyed] is a recent status, by which
+//     [Node.CheckDisks] refuses growth (R28, package reserve).
 //  9. The log is compacted by size (R26). The library's instance is rebuilt after two faults: snapshot installs without
 //     progress, and refused entries after a leadership transfer has ended.
 //

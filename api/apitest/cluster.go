@@ -48,6 +48,8 @@ type Node struct {
 	Bolt net.Listener
 	// Ahead is how many nanoseconds the node's clock, as its group sees it, is ahead of the others'.
 	Ahead atomic.Int64
+	// Disk is what the node says of its disk.
+	Disk Disk
 	// MemoryBudgetBytes is the machine's budget, 0 for none. Change it between Stop and Restart.
 	MemoryBudgetBytes uint64
 
@@ -195,6 +197,7 @@ func startNode(t testing.TB, c *Cluster, addresses []string, i int, authority *p
 			Dial:          c.Links.dial(name),
 			Listen:        c.ports.Listen,
 			Clock:         clock,
+			Disk:          &n.Disk,
 			TimeoutFactor: c.options.TimeoutFactor,
 			Logger:        c.options.Logger,
 		}, &fsmtest.Machine{Machine: machine, Gate: n.Gate})

@@ -123,8 +123,8 @@ func checkCertificates(f *facts, m raft.Member) Finding {
 		name, remedy string
 		expiry       time.Time
 	}{
-		{"authority", "nexus cluster renew --authority", m.AuthorityExpiry},
-		{"node", "nexus cluster renew", m.CertificateExpiry},
+		{"authority", "nexus cluster renew --data DIR --authority, where ca.key is", m.AuthorityExpiry},
+		{"node", "nexus cluster renew --data DIR, where ca.key is", m.CertificateExpiry},
 		{"clients", "replace http.tls_cert_file and its key, then send SIGHUP", f.examined[m.ID].ClientCertificate},
 	} {
 		if c.expiry.IsZero() {

@@ -1,0 +1,86 @@
+package health
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/reserve"
+)
+
+// world is a healthy cluster of three, and its leader n1 to be changed.
+type world struct {
+	facts
+	m *raft.Member
+	e examination
+}
+
+// complaints returns all findings that are not ok after a change.
+func complaints(t *testing.T, change func(*world)) (text string) {
+	w := world{e: examination{Host: Host{MaxFiles: 65536}, Compared: true}}
+	w.Leader, w.level, w.hub.State, w.examined = "n1", 7, hivehub.StateFresh, map[string]examination{}
+	for _, id := range []string{"n1", "n2", "n3"} {
+		w.Members = append(w.Members, raft.Member{ID: id, Voter: true, State: raft.StateAlive, Level: 7, Version: "1", DiskFree: 500, DiskTotal: 1000})
+		w.examined[id] = w.e
+	}
+	w.m = &w.Members[0]
+	change(&w)
+	w.examined["n1"], w.Quorum, w.FailuresTolerated = w.e, w.Voters().Bearable(), w.Voters().FailuresTolerated()
+	for _, f := range w.diagnose().Findings {
+		if (f.Result == OK) != (f.Remedy == "") {
+			t.Errorf("%+v: trouble, and only trouble, has a remedy", f)
+		}
+		if f.Result != OK {
+			text += fmt.Sprintf("%s %s: %s\n", f.Result, strings.TrimSpace(f.Check+" "+f.Node), f.Why)
+		}
+	}
+	return text
+}
+
+func TestChecks_NameEachFault(t *testing.T) {
+	if got := complaints(t, func(*world) {}); got != "" {
+		t.Errorf("a healthy cluster: %s", got)
+	}
+	for _, c := range []struct {
+		want   string
+		change func(*world)
+	}{
+		{"warning quorum: 2 of 3: another loss stops writes\nfailure lag n1: does not answer", func(w *world) { w.m.State = raft.StateDead }},
+		{"failure quorum: 3 of 3 voters, but this node knows no leader", func(w *world) { w.Leader = "" }},
+		{"failure quorum: this node is not in a cluster yet", func(w *world) { w.Members = nil }},
+		{"warning quorum: 2 of 2 voters, tolerates 0 failures", func(w *world) { w.m.Voter = false }},
+		{"warning lag n1: is 5000 entries behind and takes the log at 900 entries/s, about 7s left", func(w *world) {
+			w.m.Behind, w.m.Progress = 5000, &raft.Progress{EntriesPerSecond: 900, Left: 7 * time.Second}
+		}},
+		{"warning lag n1: receives a snapshot at 2.0 MiB/s, about 1m0s left", func(w *world) {
+			w.m.Stalled, w.m.Progress = true, &raft.Progress{BytesPerSecond: 2 << 20, Left: time.Minute}
+		}},
+		{"warning disks n1", func(w *world) { w.m.DiskFree = 100 }},
+		{"writes that add data are refused\nfailure disks n1", func(w *world) { w.m.Disk = reserve.Low }},
+		{"failure disks n1", func(w *world) { w.e.AuditFails = true }},
+		{"warning clocks n1", func(w *world) { w.m.ClockOffset = -time.Second }},
+		{"failure clocks n1", func(w *world) { w.Members[1].ClockOffset, w.Members[2].ClockOffset = time.Hour, time.Hour }},
+		{"warning certificates n1: days left: authority 10", func(w *world) { w.m.AuthorityExpiry = time.Now().Add(250 * time.Hour) }},
+		{"failure certificates n1: days left: clients -1", func(w *world) { w.e.ClientCertificate = time.Now().Add(-time.Hour) }},
+		{"warning snapshots n1: 1h0m0s old", func(w *world) { w.e.SnapshotAge, w.e.SnapshotOverdue = time.Hour, true }},
+		{"warning snapshots n2: not examined", func(w *world) { delete(w.examined, "n2") }},
+		{"warning hub", func(w *world) { w.hub.State = hivehub.StateStale }},
+		{"failure hub", func(w *world) { w.hub.State = hivehub.StateExpired }},
+		{"warning versions: n1 runs 1 (abc)", func(w *world) { w.m.Revision = "abc" }},
+		{"the cluster is at level 6", func(w *world) { w.level = 6 }},
+		{"failure recount n1: damaged: x and 2 more", func(w *world) { w.e.Damaged = sample{3, "x"} }},
+		{"warning recount n1", func(w *world) { w.e.Recounting = true }},
+		{"failure digests: no majority", func(w *world) { w.e.ReadOnly.Count = 1 }},
+		{"failure digests: a node differs", func(w *world) { w.e.Differing.Count = 1 }},
+		{"warning limits n1", func(w *world) { w.e.MaxFiles = 1024 }},
+		{"failure limits n1", func(w *world) { w.e.OpenFiles = 65000 }},
+		{"warning limits n1: memory.budget", func(w *world) { w.e.MemoryBytes, w.e.BudgetBytes = 1<<30, 1<<30 }},
+	} {
+		if got := complaints(t, c.change); !strings.Contains(got, c.want) {
+			t.Errorf("got %q, want %q in it", got, c.want)
+		}
+	}
+}

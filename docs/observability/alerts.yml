@@ -1,0 +1,131 @@
+# One job for each cluster; its name begins with "nexus".
+groups:
+  - name: nexus
+    interval: 5s
+    rules:
+      - alert: NexusQuorumLost
+        expr: max by (job) (nexus_cluster_quorum) == 0
+        for: 10s
+        labels: {severity: critical}
+        annotations:
+          summary: "No node sees a healthy majority of voters: writes are down"
+          runbook: docs/observability/RUNBOOKS.md#nexusquorumlost
+      - alert: NexusNoLeader
+        expr: sum by (job) (nexus_raft_leading) == 0
+        for: 10s
+        labels: {severity: critical}
+        annotations:
+          summary: "No node leads: writes are down"
+          runbook: docs/observability/RUNBOOKS.md#nexusnoleader
+      - alert: NexusClusterUnreachable
+        expr: max by (job) (up{job=~"nexus.*"}) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "No node can be scraped"
+          runbook: docs/observability/RUNBOOKS.md#nexusclusterunreachable
+      - alert: NexusNodeDown
+        expr: up{job=~"nexus.*"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped"
+          runbook: docs/observability/RUNBOOKS.md#nexusnodedown
+      - alert: NexusVoterUnhealthy
+        expr: min by (job, peer) (nexus_peer_healthy and nexus_peer_voter == 1) == 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "Voter {{ $labels.peer }} does not answer or takes no log"
+          runbook: docs/observability/RUNBOOKS.md#nexusvoterunhealthy
+      - alert: NexusNoSpareVoter
+        expr: max by (job) (nexus_cluster_failures_tolerated) == 0 and max by (job) (nexus_cluster_voters) > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster tolerates no further failure"
+          runbook: docs/observability/RUNBOOKS.md#nexusnosparevoter
+      - alert: NexusNodeStale
+        expr: nexus_registry_age_seconds > 5 or nexus_stale == 1
+        for: 10s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is not up to date with a leader"
+          runbook: docs/observability/RUNBOOKS.md#nexusnodestale
+      - alert: NexusNodeBehind
+        expr: max by (job, peer) (nexus_peer_lag_entries) > 10000
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.peer }} is {{ $value }} entries behind"
+          runbook: docs/observability/RUNBOOKS.md#nexusnodebehind
+      - alert: NexusDiskFilling
+        expr: nexus_disk_free_bytes / nexus_disk_total_bytes < 0.2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Less than 20 % of the disk of {{ $labels.instance }} is free"
+          runbook: docs/observability/RUNBOOKS.md#nexusdiskfilling
+      - alert: NexusDiskShort
+        expr: nexus_disk_short == 1
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is below its reserve: data cannot grow"
+          runbook: docs/observability/RUNBOOKS.md#nexusdiskshort
+      - alert: NexusSlowDisk
+        expr: histogram_quantile(0.99, rate(nexus_raft_sync_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} syncs its log slowly"
+          runbook: docs/observability/RUNBOOKS.md#nexusslowdisk
+      - alert: NexusAuditRefusing
+        expr: nexus_audit_refusing == 1
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its audit log"
+          runbook: docs/observability/RUNBOOKS.md#nexusauditrefusing
+      - alert: NexusClockOff
+        expr: abs(nexus_clock_offset_seconds) > 0.5
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is off"
+          runbook: docs/observability/RUNBOOKS.md#nexusclockoff
+      - alert: NexusCertificateExpiring
+        expr: nexus_certificate_days_left < 30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 30 days"
+          runbook: docs/observability/RUNBOOKS.md#nexuscertificateexpiring
+      - alert: NexusHubNotFresh
+        expr: nexus_hub_state{state="fresh"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no fresh data from HiveHub"
+          runbook: docs/observability/RUNBOOKS.md#nexushubnotfresh
+      - alert: NexusDataDiffers
+        expr: nexus_digests_differ == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Nodes hold different data"
+          runbook: docs/observability/RUNBOOKS.md#nexusdatadiffers
+      - alert: NexusUnreadableCommands
+        expr: increase(nexus_unreadable_commands_total[10m]) > 0
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "A command in the log had no effect"
+          runbook: docs/observability/RUNBOOKS.md#nexusunreadablecommands
+      - alert: NexusSlowRequests
+        expr: histogram_quantile(0.99, sum by (job, le, function) (rate(nexus_request_seconds_bucket{function=~"cypher.*"}[5m]))) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One {{ $labels.function }} in a hundred takes over a second"
+          runbook: docs/observability/RUNBOOKS.md#nexusslowrequests
