@@ -6,6 +6,13 @@ GO ?= go
 build: ## the one binary
 	CGO_ENABLED=0 $(GO) build -o bin/nexus ./cmd/nexus
 
+.PHONY: dist dist-check
+dist: ## archives, Debian packages, bills of materials and checksums in bin/dist; TARGETS=linux/amd64,… VERSION=1.2.3
+	$(GO) run ./scripts/dist -targets '$(TARGETS)' -version '$(VERSION)'
+
+dist-check: ## after dist, as root: the linters, and the package in a fresh root
+	scripts/dist/check.sh bin/dist
+
 test: ## the README's test command
 	$(GO) test ./...
 

@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/manpage"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/tenancy"
@@ -73,6 +74,7 @@ func (p *program) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "nexus",
 		Short:         "A replicated, multi-tenant property-graph database",
+		Version:       versionLine(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          cobra.NoArgs,
@@ -89,6 +91,7 @@ func (p *program) root() *cobra.Command {
 			return nil
 		},
 	}
+	root.AddCommand(manpage.Command())
 	flags := root.PersistentFlags()
 	flags.StringVarP(&p.format, "output", "o", "", "output format: table, json or yaml (default: table on a terminal, else json)")
 	flags.StringSliceVar(&p.addresses, "addr", nil, "addresses of nodes, tried in order (default: $"+environmentAddress+" or "+defaultAddress+")")

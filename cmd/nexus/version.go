@@ -1,30 +1,62 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
+	"regexp"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
 
+// sourceVersion is the version of a build that knows no other.
+const sourceVersion = "0.1.0"
+
+// linkedVersion and linkedRevision are set by the linker for a release (scripts/dist).
+var linkedVersion, linkedRevision string
+
+var moduleVersion, moduleRevision = versionOf(debug.ReadBuildInfo())
+
 // version is the release that this node reports to other nodes and clients.
-const version = "0.1.0"
+var version = cmp.Or(linkedVersion, moduleVersion)
 
 // revision returns the commit that the binary was built from, "" if unknown.
-func revision() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return ""
+func revision() string { return cmp.Or(linkedRevision, moduleRevision) }
+
+// pseudoVersion matches the end of the version that Go gives a commit without a tag.
+var pseudoVersion = regexp.MustCompile(`\d{14}-([0-9a-f]{12})(\+dirty)?$`)
+
+// versionOf reads what Go recorded: the version that go install was given, or the tag and the commit of a checkout.
+func versionOf(info *debug.BuildInfo, known bool) (version, revision string) {
+	if !known {
+		return sourceVersion, ""
 	}
 	for _, setting := range info.Settings {
 		if setting.Key == "vcs.revision" {
-			return setting.Value
+			revision = setting.Value
 		}
 	}
-	return ""
+	version, named := strings.CutPrefix(info.Main.Version, "v")
+	switch untagged := pseudoVersion.FindStringSubmatch(version); {
+	case !named, untagged != nil && revision != "":
+		return sourceVersion, revision
+	case untagged != nil:
+		return version, untagged[1]
+	}
+	return version, revision
+}
+
+// versionLine is what --version shows.
+func versionLine() string {
+	details := runtime.Version() + ", " + runtime.GOOS + "/" + runtime.GOARCH
+	if revision() != "" {
+		details = "revision " + revision() + ", " + details
+	}
+	return version + " (" + details + ")"
 }
 
 func (p *program) versionCommand() *cobra.Command {
