@@ -160,6 +160,14 @@ func (m *Machine) CheckSearch() error {
 	return nil
 }
 
+// CheckTypedSchema is CheckSearch for [graph.DraftLimits].NoTypedSchema.
+func (m *Machine) CheckTypedSchema() error {
+	if has := m.FeatureLevel(); has < command.LevelOperations {
+		return &LevelError{What: "text, point and lookup indexes and property type constraints", Needs: command.LevelOperations, Has: has}
+	}
+	return nil
+}
+
 // MaxDatabaseBytes returns what one database may hold in storage bytes.
 func (m *Machine) MaxDatabaseBytes() uint64 { return m.published.Load().cluster.maxDatabaseBytes }
 

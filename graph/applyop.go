@@ -116,7 +116,7 @@ func (m *mutation) applySchema(t *stringTable, o *op) error {
 		return m.createIndex(d, o.bytes)
 	}
 	return m.createConstraint(ConstraintDefinition{
-		Name: name, Kind: o.constraint, Entity: o.entity, LabelOrType: d.LabelsOrTypes[0], Properties: d.Properties,
+		Name: name, Kind: o.constraint, Entity: o.entity, LabelOrType: d.LabelsOrTypes[0], Properties: d.Properties, PropertyType: o.allowed,
 	}, o.bytes)
 }
 

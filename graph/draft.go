@@ -20,6 +20,8 @@ type DraftLimits struct {
 	MaxOperationBytes int
 	// NoSearch is the error for writing a vector, or creating a vector or full-text index; nil if that is possible.
 	NoSearch error
+	// NoTypedSchema is the same for creating a text, point or lookup index, or a property type constraint.
+	NoTypedSchema error
 }
 
 // Draft is a private version on top of a base, with the operations that lead to it. Only one goroutine may use it, but

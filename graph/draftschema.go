@@ -40,6 +40,9 @@ func (d *Draft) CreateIndex(definition IndexDefinition) (IndexDefinition, error)
 // constraint, the error is a *UniqueViolation that names the first pair, or a *MissingPropertyError that names the
 // first entity without a property.
 func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDefinition, error) {
+	if definition.Kind == Typed && d.limits.NoTypedSchema != nil {
+		return ConstraintDefinition{}, d.limits.NoTypedSchema
+	}
 	if definition.Name == "" {
 		definition.Name = generatedName(constraintWords[definition.Kind], definition.Entity, []string{definition.LabelOrType}, definition.Properties)
 	}
@@ -60,7 +63,7 @@ func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDef
 			return ConstraintDefinition{}, err
 		}
 	}
-	if err := d.define(opCreateConstraint, definition.Kind, &index, built.storageBytes()); err != nil {
+	if err := d.define(opCreateConstraint, &definition, &index, built.storageBytes()); err != nil {
 		return ConstraintDefinition{}, err
 	}
 	s := &d.m.g.schema
@@ -83,11 +86,11 @@ func checkNameBytes(name string, over, properties []string) error {
 }
 
 // indexWords are the prefixes of generated names, by kind.
-var indexWords = [...]string{"index", "vector", "fulltext"}
+var indexWords = [...]string{"index", "vector", "fulltext", "text", "point", "lookup"}
 
 // constraintWords are the prefixes of generated names, by kind: constraints of different kinds may cover the same
 // properties.
-var constraintWords = [...]string{"constraint", "existence", "key"}
+var constraintWords = [...]string{"constraint", "existence", "key", "type"}
 
 // buildOwned builds the index of a constraint, separately from the version.
 func (d *Draft) buildOwned(index IndexDefinition) (*Index, error) {
@@ -109,7 +112,10 @@ func (x *Index) storageBytes() uint64 {
 // defineIndex records the creation of an index.
 func (d *Draft) defineIndex(x *IndexDefinition, bytes uint64) error {
 	if x.Kind == RangeIndex {
-		return d.define(opCreateIndex, 0, x, bytes)
+		return d.define(opCreateIndex, &ConstraintDefinition{}, x, bytes)
+	}
+	if x.Kind > FulltextIndex && d.limits.NoTypedSchema != nil {
+		return d.limits.NoTypedSchema
 	}
 	if err := d.CheckSearch(); err != nil {
 		return err
@@ -125,10 +131,10 @@ func (d *Draft) defineIndex(x *IndexDefinition, bytes uint64) error {
 	return err
 }
 
-func (d *Draft) define(code byte, kind ConstraintKind, x *IndexDefinition, bytes uint64) error {
+func (d *Draft) define(code byte, c *ConstraintDefinition, x *IndexDefinition, bytes uint64) error {
 	strings := len(d.table.strings)
 	o := d.begin(code, 0)
-	o.constraint, o.entity, o.bytes = kind, x.Entity, bytes
+	o.constraint, o.allowed, o.entity, o.bytes = c.Kind, c.PropertyType, x.Entity, bytes
 	d.nameLabels([]string{x.Name, x.LabelsOrTypes[0]})
 	d.nameLabels(x.Properties)
 	_, err := d.run(o, strings)
@@ -176,7 +182,7 @@ func (d *Draft) redefine(o *op, strings []string) error {
 		return err
 	}
 	_, err := d.CreateConstraint(ConstraintDefinition{
-		Name: name, Kind: o.constraint, Entity: o.entity, LabelOrType: definition.LabelsOrTypes[0], Properties: definition.Properties,
+		Name: name, Kind: o.constraint, Entity: o.entity, LabelOrType: definition.LabelsOrTypes[0], Properties: definition.Properties, PropertyType: o.allowed,
 	})
 	return err
 }

@@ -136,11 +136,17 @@ type MissingPropertyError struct {
 	Over       string // the label or relationship type
 	Key        string
 	ID         uint64
+	// Type is not 0 if the property exists, but lacks this type that a constraint requires.
+	Type PropertyType
 }
 
 // Error implements error.
 func (e *MissingPropertyError) Error() string {
 	words := entityWords[e.Entity]
+	if e.Type != 0 {
+		return fmt.Sprintf("the property `%s` of %s %d with %s `%s` must be of type %s (constraint `%s`)",
+			e.Key, words[0], e.ID, words[1], e.Over, e.Type, e.Constraint)
+	}
 	return fmt.Sprintf("%s %d with %s `%s` must have the property `%s` (constraint `%s`)",
 		words[0], e.ID, words[1], e.Over, e.Key, e.Constraint)
 }

@@ -52,7 +52,7 @@ func (x *Index) appendEntry(dst []byte, properties []byte) (key []byte, size uin
 	size = indexEntryBytes
 	for _, k := range x.keys {
 		raw := findProperty(properties, k)
-		if raw == nil {
+		if !x.holds(raw) {
 			return dst, 0, false
 		}
 		size += uint64(len(raw))
@@ -69,7 +69,7 @@ func (x *Index) entryBytes(properties []byte) uint64 {
 	size := uint64(indexEntryBytes)
 	for _, k := range x.keys {
 		raw := findProperty(properties, k)
-		if raw == nil {
+		if !x.holds(raw) {
 			return 0
 		}
 		size += uint64(len(raw))

@@ -28,7 +28,7 @@ const (
 	opDropIndex
 	opCreateConstraint
 	opDropConstraint
-	opCreateSearch // a vector or full-text index; only since feature level LevelSearch
+	opCreateSearch // an index that is no range index; only since feature level LevelSearch
 )
 
 // Changes are the operations of a draft, with explicit ids. They refer to labels, types and keys by their own table of
@@ -50,7 +50,8 @@ type op struct {
 	properties []opProperty // exactly one for a set operation
 	entity     EntityKind
 	constraint ConstraintKind
-	bytes      uint64 // storage size of the entries of an index that is created or dropped
+	allowed    PropertyType // of a constraint of kind Typed
+	bytes      uint64       // storage size of the entries of an index that is created or dropped
 	search     searchOp
 }
 
@@ -133,20 +134,23 @@ func (r *opReader) next() (*op, error) {
 func (r *opReader) definition() {
 	r.current.constraint = ConstraintKind(r.frame.uint())
 	r.current.entity = EntityKind(r.frame.uint())
-	if r.current.constraint > Key || r.current.entity > RelationshipEntity {
+	if r.current.constraint > Typed || r.current.entity > RelationshipEntity {
 		r.frame.bad = true
 	}
 	r.name()
 	r.name()
 	r.nameList()
 	r.current.bytes = r.frame.uint()
+	if r.current.constraint == Typed {
+		r.current.allowed = PropertyType(r.frame.uint32())
+	}
 }
 
 // searchDefinition reads the definition of a vector or full-text index.
 func (r *opReader) searchDefinition() {
 	o, f := &r.current, &r.frame
 	kind, entity := f.uint(), f.uint()
-	if kind == uint64(RangeIndex) || kind > uint64(FulltextIndex) || entity > uint64(RelationshipEntity) {
+	if kind == uint64(RangeIndex) || kind > uint64(LookupIndex) || entity > uint64(RelationshipEntity) {
 		f.bad = true
 	}
 	o.search.kind, o.entity = IndexKind(kind), EntityKind(entity)
@@ -156,7 +160,7 @@ func (r *opReader) searchDefinition() {
 	r.nameList()
 	o.bytes = f.uint()
 	settings, rest, err := value.Decode(f.rest)
-	if f.bad || err != nil || settings.Kind() != value.KindMap || o.search.over < 1 || len(o.names) < o.search.over+2 {
+	if f.bad || err != nil || settings.Kind() != value.KindMap || !o.search.kind.takes(o.search.over, len(o.names)-1-o.search.over) {
 		f.bad = true
 		return
 	}
@@ -367,7 +371,11 @@ func appendOp(dst []byte, o *op) []byte {
 	case opCreateIndex, opCreateConstraint:
 		dst = appendUint(appendUint(dst, uint64(o.constraint)), uint64(o.entity))
 		dst = appendUint(appendUint(dst, uint64(o.names[0])), uint64(o.names[1]))
-		return appendUint(appendNameList(dst, o.names[2:]), o.bytes)
+		dst = appendUint(appendNameList(dst, o.names[2:]), o.bytes)
+		if o.constraint == Typed {
+			dst = appendUint(dst, uint64(o.allowed))
+		}
+		return dst
 	case opCreateSearch:
 		dst = appendUint(appendUint(dst, uint64(o.search.kind)), uint64(o.entity))
 		dst = appendNameList(appendUint(dst, uint64(o.names[0])), o.names[1:1+o.search.over])

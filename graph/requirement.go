@@ -1,7 +1,7 @@
 package graph
 
 // requirement is what a constraint of kind Exists or Key requires of every entity that it covers: that it has all of the
-// properties. Names are resolved to numbers, so that writes only compare numbers.
+// properties. One of kind Typed requires a type instead. Names are resolved to numbers, so that writes only compare numbers.
 type requirement struct {
 	constraint string
 	entity     EntityKind
@@ -9,6 +9,7 @@ type requirement struct {
 	over       string
 	keys       []PropertyKey
 	properties []string
+	allowed    PropertyType // 0 unless of kind Typed
 }
 
 // resolveRequirements derives the requirements from the constraints of the schema.
@@ -39,7 +40,7 @@ func (g *Graph) requirementOf(c *ConstraintDefinition) (requirement, bool) {
 		}
 		return id
 	}
-	d := requirement{constraint: c.Name, entity: c.Entity, over: c.LabelOrType, properties: c.Properties}
+	d := requirement{constraint: c.Name, entity: c.Entity, over: c.LabelOrType, properties: c.Properties, allowed: c.PropertyType}
 	d.name = resolve(c.Entity.names(), c.LabelOrType)
 	for _, p := range c.Properties {
 		d.keys = append(d.keys, PropertyKey(resolve(keyNames, p)))
@@ -47,10 +48,11 @@ func (g *Graph) requirementOf(c *ConstraintDefinition) (requirement, bool) {
 	return d, complete
 }
 
-// firstMissing returns the index of the first property that is missing, or -1.
+// firstMissing returns the index of the first property that is missing or of a wrong type, or -1.
 func (d *requirement) firstMissing(properties []byte) int {
 	for i, k := range d.keys {
-		if findProperty(properties, k) == nil {
+		raw := findProperty(properties, k)
+		if d.allowed == 0 && raw == nil || d.allowed != 0 && raw != nil && !d.allowed.has(decodeProperty(raw)) {
 			return i
 		}
 	}
@@ -137,7 +139,7 @@ func (m *mutation) missing(d *requirement, at int, id uint64) error {
 			r.setProperty(m.g, &r.relationships, ofRelationships, id, d.properties[at])
 		}
 	}
-	return &MissingPropertyError{Constraint: d.constraint, Entity: d.entity, Over: d.over, Key: d.properties[at], ID: id}
+	return &MissingPropertyError{Constraint: d.constraint, Entity: d.entity, Over: d.over, Key: d.properties[at], ID: id, Type: d.allowed}
 }
 
 // validate checks whether the data satisfies a constraint that is about to be created. A *MissingPropertyError names

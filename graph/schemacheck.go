@@ -4,7 +4,7 @@ import "slices"
 
 // checkIndex returns an error for a definition that is malformed or already exists.
 func (g *Graph) checkIndex(d *IndexDefinition) error {
-	if err := g.checkDefinition(d.Name, d.LabelsOrTypes, d.Properties); err != nil {
+	if err := g.checkDefinition(d); err != nil {
 		return err
 	}
 	for _, x := range g.schema.indexes {
@@ -36,22 +36,43 @@ func (g *Graph) checkConstraint(d *ConstraintDefinition) error {
 // checkExists checks a constraint without an index. There may also be an index, or a constraint of another kind, for
 // the same properties.
 func (g *Graph) checkExists(d *ConstraintDefinition) error {
-	if err := g.checkDefinition(d.Name, []string{d.LabelOrType}, d.Properties); err != nil {
+	index := d.index()
+	if err := g.checkDefinition(&index); err != nil {
 		return err
+	}
+	if !d.PropertyType.fits(d.Kind) {
+		return malformed("the property type of constraint `%s`", d.Name)
+	}
+	if len(d.Properties) > 1 && d.Kind == Typed {
+		return &UnsupportedError{Feature: "a type constraint over several properties (make one for each)"}
 	}
 	if len(d.Properties) > 1 {
 		return &UnsupportedError{Feature: "an existence constraint over several properties (make one for each)"}
 	}
 	for _, have := range g.schema.constraints {
-		if have.Kind == Exists && have.Entity == d.Entity && have.LabelOrType == d.LabelOrType && slices.Equal(have.Properties, d.Properties) {
+		if have.Kind == d.Kind && have.Entity == d.Entity && have.LabelOrType == d.LabelOrType && slices.Equal(have.Properties, d.Properties) {
+			if have.PropertyType != d.PropertyType {
+				return &UnsupportedError{Feature: "a second type for a property (drop the constraint `" + have.Name + "` first)"}
+			}
 			return &AlreadyExistsError{What: "constraint", Name: have.Name, SameSchema: true}
 		}
 	}
 	return g.checkName(d.Name)
 }
 
-func (g *Graph) checkDefinition(name string, over, properties []string) error {
-	if name == "" || len(over) == 0 || slices.Contains(over, "") || len(properties) == 0 || slices.Contains(properties, "") {
+// takes reports whether an index of this kind can have so many labels or types, and properties.
+func (k IndexKind) takes(over, properties int) bool {
+	switch k {
+	case LookupIndex:
+		return over == 0 && properties == 0
+	case TextIndex, PointIndex:
+		return over == 1 && properties == 1
+	}
+	return k <= FulltextIndex && over > 0 && properties > 0
+}
+
+func (g *Graph) checkDefinition(d *IndexDefinition) error {
+	if d.Name == "" || !d.Kind.takes(len(d.LabelsOrTypes), len(d.Properties)) || slices.Contains(d.LabelsOrTypes, "") || slices.Contains(d.Properties, "") {
 		return malformed("an index or constraint without a name, label or property")
 	}
 	if n := len(g.schema.indexes) + len(g.schema.constraints); n >= MaxSchema-1 {

@@ -8,7 +8,7 @@ import (
 const (
 	schemaIndex      = 0 // a range index
 	schemaConstraint = 1
-	schemaSearch     = 2 // a vector or full-text index
+	schemaSearch     = 2 // an index of another kind
 )
 
 // appendIndexRecord appends the record of an index (docs/specs/records.md).
@@ -19,7 +19,7 @@ func appendIndexRecord(dst []byte, d IndexDefinition) []byte {
 	return appendSchemaRecord(dst, schemaIndex, 0, d.Name, d.Entity, d.LabelsOrTypes[0], d.Properties, d.OwningConstraint)
 }
 
-// appendSearchRecord appends the record of a vector or full-text index.
+// appendSearchRecord appends the record of an index that is no range index.
 func appendSearchRecord(dst []byte, d IndexDefinition) []byte {
 	dst = append(dst, recordFormat, 0x97, schemaSearch, byte(d.Kind))
 	dst = append(value.AppendEncodedString(dst, d.Name), byte(d.Entity))
@@ -37,7 +37,11 @@ func appendTexts(dst []byte, list []string) []byte {
 
 // appendConstraintRecord appends the record of a constraint.
 func appendConstraintRecord(dst []byte, d ConstraintDefinition) []byte {
-	return appendSchemaRecord(dst, schemaConstraint, d.Kind, d.Name, d.Entity, d.LabelOrType, d.Properties, d.OwnedIndex)
+	partner := d.OwnedIndex
+	if d.Kind == Typed {
+		partner = d.PropertyType.String()
+	}
+	return appendSchemaRecord(dst, schemaConstraint, d.Kind, d.Name, d.Entity, d.LabelOrType, d.Properties, partner)
 }
 
 func appendSchemaRecord(dst []byte, what byte, kind ConstraintKind, name string, entity EntityKind, over string, properties []string, partner string) []byte {
@@ -57,24 +61,28 @@ func decodeSchemaRecord(id uint64, record []byte) (*IndexDefinition, *Constraint
 	}
 	name, entity, over := r.text(), r.byte(), r.text()
 	properties, partner := r.texts(), r.text()
+	var allowed PropertyType
+	if ConstraintKind(kind) == Typed {
+		allowed, partner = ParsePropertyType(partner), ""
+	}
 	if r.bad || len(r.rest) > 0 || format != recordFormat || shape != 0x97 || what > schemaConstraint ||
-		kind > byte(Key) || entity > byte(RelationshipEntity) || len(properties) == 0 {
+		kind > byte(Typed) || !allowed.fits(ConstraintKind(kind)) || entity > byte(RelationshipEntity) || len(properties) == 0 {
 		return nil, nil, malformed("schema record %d", id)
 	}
 	if what == schemaIndex {
 		return &IndexDefinition{ID: id, Name: name, Entity: EntityKind(entity), LabelsOrTypes: []string{over}, Properties: properties, OwningConstraint: partner}, nil, nil
 	}
-	return nil, &ConstraintDefinition{id, name, ConstraintKind(kind), EntityKind(entity), over, properties, partner}, nil
+	return nil, &ConstraintDefinition{id, name, ConstraintKind(kind), EntityKind(entity), over, properties, partner, allowed}, nil
 }
 
-// decodeSearchRecord decodes the record of a vector or full-text index.
+// decodeSearchRecord decodes the record of an index that is no range index.
 func decodeSearchRecord(id uint64, record []byte) (*IndexDefinition, error) {
 	r := frameReader{rest: record}
 	format, shape, _, kind := r.byte(), r.byte(), r.byte(), r.byte()
 	d := &IndexDefinition{ID: id, Kind: IndexKind(kind), Name: r.text(), Entity: EntityKind(r.byte()), LabelsOrTypes: r.texts(), Properties: r.texts()}
 	settings, rest, err := value.Decode(r.rest)
 	if r.bad || err != nil || len(rest) > 0 || format != recordFormat || shape != 0x97 || settings.Kind() != value.KindMap ||
-		d.Kind == RangeIndex || d.Kind > FulltextIndex || d.Entity > RelationshipEntity || len(d.LabelsOrTypes) == 0 || len(d.Properties) == 0 {
+		d.Kind == RangeIndex || d.Entity > RelationshipEntity || !d.Kind.takes(len(d.LabelsOrTypes), len(d.Properties)) {
 		return nil, malformed("schema record %d", id)
 	}
 	d.Settings = settings.Map()

@@ -2,6 +2,7 @@ package graph
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -40,6 +41,21 @@ var searchSettings = [...][]setting{
 		{settingAnalyzer, value.String("standard-no-stop-words"), analyzer},
 		{"fulltext.eventually_consistent", value.Bool(false), yesOrNo},
 	},
+	PointIndex:  slices.Concat(extent("cartesian", 2), extent("cartesian-3d", 3), extent("wgs-84", 2), extent("wgs-84-3d", 3)),
+	LookupIndex: nil,
+}
+
+// extent returns the settings for the corners of a coordinate system. They are kept for programs that read them back: a
+// point index needs no bounds.
+func extent(system string, dimensions int) []setting {
+	corner := func(v value.Value) (value.Value, string) {
+		other := func(item value.Value) bool { f, ok := item.Number(); return !ok || math.IsNaN(f) || math.IsInf(f, 0) }
+		if v.Kind() != value.KindList || len(v.List()) != dimensions || slices.ContainsFunc(v.List(), other) {
+			return v, fmt.Sprintf("a list of %d numbers", dimensions)
+		}
+		return v, ""
+	}
+	return []setting{{"spatial." + system + ".max", value.Null, corner}, {"spatial." + system + ".min", value.Null, corner}}
 }
 
 func whole(from, to int64) func(value.Value) (value.Value, string) {
@@ -87,10 +103,10 @@ func (e *SettingError) Error() string {
 	return fmt.Sprintf("the setting `%s` must be %s", e.Name, e.Allowed)
 }
 
-// settle checks the settings of a vector or full-text index and adds those that were left out, so that a later release
+// settle checks the settings of an index and adds those that were left out, so that a later release
 // with other standards keeps the index as it is.
 func (d *IndexDefinition) settle() error {
-	if d.Kind == RangeIndex {
+	if d.Kind == RangeIndex && d.Settings.Len() == 0 {
 		return nil
 	}
 	var keys []string

@@ -101,6 +101,7 @@ func (l *lane) base() (fsm.Pinned, error) {
 func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
 	stamp := l.next(on.Stamp())
 	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes, NoSearch: l.set.config.Machine.CheckSearch()}
+	limits.NoTypedSchema = l.set.config.Machine.CheckTypedSchema()
 	if !first || !l.set.config.Machine.Can(anyPart) {
 		return graph.NewDraft(on, stamp, limits), nil
 	}

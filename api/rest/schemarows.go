@@ -20,6 +20,7 @@ func constraintRows(schema api.Schema) []constraintRow {
 		rows = append(rows, constraintRow{
 			ID: d.ID, Name: d.Name, Type: d.Type(), EntityType: d.Entity.String(),
 			LabelsOrTypes: []string{d.LabelOrType}, Properties: listOf(d.Properties), OwnedIndex: orNull(d.OwnedIndex),
+			PropertyType: orNull(d.PropertyType.String()),
 		})
 	}
 	return rows

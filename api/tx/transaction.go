@@ -55,8 +55,8 @@ type Spec struct {
 	GiveBack func(unused [2]graph.Block)
 	// InParts means that a commit may be larger than one command.
 	InParts bool
-	// NoSearch is that of its draft.
-	NoSearch error
+	// NoSearch and NoTypedSchema are those of its draft.
+	NoSearch, NoTypedSchema error
 	// Now is when the transaction began, for Cypher's transaction clock.
 	Now time.Time
 }
@@ -115,7 +115,7 @@ func New(s Spec) *Transaction {
 		if s.InParts { // limited by its memory alone
 			limits = graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: MaxTenantBytes, MaxOperationBytes: lane.MaxCommandBytes}
 		}
-		limits.NoSearch = s.NoSearch
+		limits.NoSearch, limits.NoTypedSchema = s.NoSearch, s.NoTypedSchema
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)
 		t.reads = t.draft.Track()
