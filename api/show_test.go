@@ -49,9 +49,14 @@ func TestShow_TellsATenantOnlyOfItself(t *testing.T) {
 	}
 	list := listed(t, c, leader, len(queries))
 	defer func() {
-		for _, q := range list {
-			if err := leader.Service.KillQuery(t.Context(), c.Operator(t, leader), q.ID); err != nil {
-				t.Errorf("kill %s: %v", q.ID, err)
+		for _, name := range names { // each key names all queries, and ends its own two on whichever node
+			var ids []string
+			for _, q := range list {
+				ids = append(ids, "'"+q.ID+"'")
+			}
+			got := must(t, follower, keys[name], "TERMINATE TRANSACTIONS "+strings.Join(ids, ", ")).text()
+			if strings.Count(got, "Transaction terminated.") != 2 || strings.Count(got, "Transaction not found.") != 2 {
+				t.Errorf("%s terminates: got %s, want two of the four", name, got)
 			}
 		}
 		for _, q := range queries {

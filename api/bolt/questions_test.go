@@ -28,6 +28,8 @@ func TestDriver_AnswersWhatProgramsAskFirst(t *testing.T) {
 			UNION ALL MATCH () RETURN {name: 'nodes', data: count(*)} AS result`, 3},
 		{"", "SHOW CONSTRAINTS YIELD *", 0},
 		{"", "SHOW TRANSACTIONS", 1},
+		{"system", "USE neo4j MATCH (n) RETURN n", 2},
+		{"", "USE system SHOW DATABASES", 1},
 	} {
 		for _, mode := range []neo4j.ExecuteQueryConfigurationOption{neo4j.ExecuteQueryWithReadersRouting(), neo4j.ExecuteQueryWithWritersRouting()} {
 			got, err := neo4j.ExecuteQuery(t.Context(), driver, one.query, nil, neo4j.EagerResultTransformer, neo4j.ExecuteQueryWithDatabase(one.database), mode)

@@ -82,6 +82,9 @@ func (t *HeldTx) prepare(request *Request) (*cypher.Query, error) {
 	if err == nil {
 		err = checkDatabase(request.Database, tenancy.CanonicalDatabase(t.spec.Database))
 	}
+	if err == nil {
+		err = t.use(query, request)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -90,6 +93,18 @@ func (t *HeldTx) prepare(request *Request) (*cypher.Query, error) {
 		t.began = time.Now()
 	}
 	return query, nil
+}
+
+// use follows the USE of a statement. The first statement may choose the database of the transaction.
+func (t *HeldTx) use(query *cypher.Query, request *Request) error {
+	database, err := query.Database(t.spec.Database, request.Parameters)
+	if err != nil {
+		return err
+	}
+	if t.began.IsZero() {
+		t.spec.Database = database
+	}
+	return checkDatabase(database, tenancy.CanonicalDatabase(t.spec.Database))
 }
 
 // authorize checks the key again, which may have changed since the connection showed it.

@@ -25,7 +25,10 @@ func (e *Engine) prepare(ctx context.Context, request Request) (context.Context,
 	if err != nil {
 		return nil, nil, err
 	}
-	r.query = query
+	if request.Database, err = query.Database(request.Database, request.Parameters); err != nil {
+		return nil, nil, err
+	}
+	r.query, r.request.Database = query, request.Database
 	if err := e.checkPlan(request, query.Kind()); err != nil {
 		return nil, nil, err
 	}
@@ -51,7 +54,7 @@ func (e *Engine) prepare(ctx context.Context, request Request) (context.Context,
 	if err != nil {
 		return nil, nil, err
 	}
-	r.options.Server = &told{e, request.Principal, r.database, request.Metadata}
+	r.options.Server = &told{ctx, e, request.Principal, r.database, request.Metadata}
 	return ctx, r, nil
 }
 

@@ -166,6 +166,10 @@ func (e *Engine) KillQuery(ctx context.Context, p tenancy.Principal, id string) 
 	if err := e.gate.Allow(p, tenancy.FunctionQueryAdmin); err != nil {
 		return err
 	}
+	return e.kill(ctx, id)
+}
+
+func (e *Engine) kill(ctx context.Context, id string) error {
 	unknown := refusal.New(refusal.NotFound, "There is no running query %q", id)
 	node, digits, ok := strings.Cut(id, ".")
 	number, err := strconv.ParseUint(digits, 10, 64)

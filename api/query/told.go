@@ -2,9 +2,13 @@ package query
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -16,6 +20,7 @@ import (
 // told is what a query may learn about the server. Everything comes from the principal that asks: its tenant's databases and
 // limits, and the queries of its own key.
 type told struct {
+	ctx       context.Context // of the query
 	engine    *Engine
 	principal tenancy.Principal
 	database  fsm.Database
@@ -74,6 +79,28 @@ func (t *told) Running() []fn.RunningQuery {
 		})
 	}
 	return list
+}
+
+// Terminate implements fn.Server.
+func (t *told) Terminate(ids []string) (ended []string, err error) {
+	e := t.engine
+	answers, missing := members.Everyone(t.ctx, e.node, methodQueries, nil, func(context.Context) (queryList, error) { return e.ownQueries(), nil })
+	for i := range answers {
+		for _, q := range answers[i].all() {
+			if q.KeyID != t.principal.KeyID() || !slices.Contains(ids, q.ID) {
+				continue
+			}
+			if err := e.kill(t.ctx, q.ID); err == nil {
+				ended = append(ended, q.ID)
+			} else if !admission.IsNotFound(err) {
+				return nil, err
+			}
+		}
+	}
+	if len(missing) > 0 && len(ended) < len(ids) {
+		return nil, refusal.New(refusal.NotReady, "%d of %d queries were ended; the others may run on nodes that do not reply", len(ended), len(ids))
+	}
+	return ended, nil
 }
 
 // Indexes implements fn.Server.

@@ -51,7 +51,7 @@ func (e *Engine) beginHere(ctx context.Context, term uint64, p tenancy.Principal
 	begun := tx.New(tx.Spec{
 		ID: id, Place: place, Database: database.Name, ReadOnly: start.ReadOnly, Idle: start.Idle,
 		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: start.at,
-		InParts: e.machine.Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: e.machine.CheckSearch(),
+		InParts: e.machine.Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: e.machine.CheckSearch(), NoTypedSchema: e.machine.CheckTypedSchema(),
 		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
 			return e.lanes.Reserve(ctx, term, place, kind, count)
 		},
@@ -95,6 +95,9 @@ func (e *Engine) runStatement(ctx context.Context, transaction *tx.Transaction, 
 		return Summary{}, err
 	}
 	defer r.end()
+	if err := checkDatabase(r.request.Database, transaction.Database()); err != nil { // that of USE
+		return Summary{}, err
+	}
 	return e.runPrepared(ctx, r, transaction, newRowSink(sink, request.Format))
 }
 

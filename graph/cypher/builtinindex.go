@@ -31,18 +31,39 @@ func indexProcedures() []*fn.Procedure {
 			Name: "db.awaitIndex", Description: "no rows, once this node has built the index",
 			Params: []fn.Param{{Name: "indexName", Types: fn.Text}, seconds}, Optional: 1,
 			Call: func(c *fn.Context, args []value.Value, _ func([]value.Value) error) error {
-				name := ""
-				if !args[0].IsNull() {
-					name = args[0].Str()
-				}
-				named := func(x graph.IndexDefinition) bool { return x.Name == name }
-				if !slices.ContainsFunc(c.Graph.Indexes(), named) {
-					return &fn.Error{Type: fn.ArgumentError, Detail: fn.InvalidArgumentValue, Message: fmt.Sprintf("there is no index %q", name)}
+				named, err := indexNamed(c, args[0])
+				if err != nil {
+					return err
 				}
 				return awaitIndexes(c, args[1], named)
 			},
 		},
+		{
+			Name: "db.resampleIndex", Description: "no rows: the statistics of an index are always exact",
+			Params: []fn.Param{{Name: "indexName", Types: fn.Text}},
+			Call: func(c *fn.Context, args []value.Value, _ func([]value.Value) error) error {
+				_, err := indexNamed(c, args[0])
+				return err
+			},
+		},
+		{
+			Name: "db.resampleOutdatedIndexes", Description: "no rows: no index is ever outdated",
+			Call: func(*fn.Context, []value.Value, func([]value.Value) error) error { return nil },
+		},
 	}
+}
+
+// indexNamed returns the test for the index with a name, which must exist.
+func indexNamed(c *fn.Context, v value.Value) (func(graph.IndexDefinition) bool, error) {
+	name := ""
+	if !v.IsNull() {
+		name = v.Str()
+	}
+	named := func(x graph.IndexDefinition) bool { return x.Name == name }
+	if !slices.ContainsFunc(c.Graph.Indexes(), named) {
+		return nil, &fn.Error{Type: fn.ArgumentError, Detail: fn.InvalidArgumentValue, Message: fmt.Sprintf("there is no index %q", name)}
+	}
+	return named, nil
 }
 
 // awaitIndexes returns when the chosen indexes are complete, or an error after some seconds. The context's budget ends it

@@ -57,7 +57,7 @@ func eachProperty(c *fn.Context, entity graph.EntityKind, groups []describe.Grou
 		}
 		for _, p := range g.Properties {
 			mandatory := g.Whole && p.Count == g.Sampled || slices.ContainsFunc(constraints, func(d graph.ConstraintDefinition) bool {
-				return d.Entity == entity && d.Kind != graph.Unique && slices.Contains(g.Names, d.LabelOrType) && slices.Contains(d.Properties, p.Name)
+				return d.Entity == entity && d.Kind.Mandatory() && slices.Contains(g.Names, d.LabelOrType) && slices.Contains(d.Properties, p.Name)
 			})
 			if err := yield(g, []value.Value{value.String(p.Name), value.List(textValues(p.Kinds)), value.Bool(mandatory)}); err != nil {
 				return err

@@ -41,3 +41,12 @@ func (q *Query) changesDatabases() bool {
 	}
 	return false
 }
+
+// Database returns the database on which the query runs: the one after USE, or else that of its request.
+func (q *Query) Database(requested string, parameters *value.Map) (string, error) {
+	if q.bound.Use == nil {
+		return requested, nil
+	}
+	name, err := exec.SchemaName(q.bound.Use, parameters)
+	return strings.ToLower(name), convertError(err)
+}

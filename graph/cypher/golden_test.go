@@ -160,6 +160,9 @@ func TestRun_Scenarios(t *testing.T) { scenarios(t, "scenarios.txt") }
 // TestRun_APOC does the same with APOC's functions and procedures.
 func TestRun_APOC(t *testing.T) { scenarios(t, "apoc.txt") }
 
+// TestRun_Cypher5 does the same with what Cypher 5 adds to openCypher.
+func TestRun_Cypher5(t *testing.T) { scenarios(t, "cypher5.txt") }
+
 func scenarios(t *testing.T, name string) {
 	golden(t, name, func(t *testing.T, input string) string {
 		statements := strings.Split(input, "\n")
@@ -194,6 +197,11 @@ func scenarios(t *testing.T, name string) {
 			fmt.Fprintf(&out, "%+v\n", summary.Stats)
 		}
 		out.WriteString(summary.Profile)
+		for _, n := range summary.Notifications {
+			if n.Severity == "WARNING" {
+				fmt.Fprintln(&out, n.Code, n.Description)
+			}
+		}
 		if digest, bytes := d.Graph().RecomputeDigest(); digest != d.Graph().Meta().Digest || bytes != d.Graph().Meta().Bytes {
 			fmt.Fprintln(&out, "THE DIGEST DIFFERS FROM THE RECOMPUTED ONE")
 		}

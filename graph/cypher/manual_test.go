@@ -46,7 +46,7 @@ func TestManual_HasEveryProcedure(t *testing.T) {
 	_, section, _ := strings.Cut(readManual(t, manual), "\n## Procedures\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	documented := map[string]string{}
-	for _, row := range regexp.MustCompile("(?m)^\\| `(.+?)` \\| (.+) \\|$").FindAllStringSubmatch(section, -1) {
+	for _, row := range regexp.MustCompile("(?m)^\\| `(.+?)` \\| (.+?) \\| ").FindAllStringSubmatch(section, -1) {
 		documented[row[1]] = row[2]
 	}
 	for _, p := range builtins {
@@ -89,6 +89,52 @@ func TestManual_ExamplesRun(t *testing.T) {
 		if want := spaced(example[2]); err == nil && want != "" && answer != want {
 			t.Errorf("%s\nreturns\n%s\nwant\n%s", example[1], answer, want)
 		}
+	}
+}
+
+// beforeExpression makes a query of an example in a table that is an expression.
+const beforeExpression = "MATCH path = (p:Person {name: 'Ada'})-[r:KNOWS]->(q) RETURN "
+
+// TestManual_TablesHaveExamples runs the last column of the tables, which must call each function or procedure of its row.
+func TestManual_TablesHaveExamples(t *testing.T) {
+	page, g := readManual(t, manual), graph.Empty()
+	_, indexes, _ := strings.Cut(page, "The searches above use these indexes:\n\n```cypher\n")
+	indexes, _, _ = strings.Cut(indexes, "```")
+	for _, text := range append([]string{manualGraph}, strings.Split(indexes, ";")...) {
+		var err error
+		if g, _, err = ask(t, g, text); err != nil {
+			t.Fatal(err)
+		}
+	}
+	signature, example := regexp.MustCompile("`([\\w.]+\\()[^`]*\\) :: "), regexp.MustCompile("^`([^`]+)`(?: → `([^`]*)`)?$")
+	for _, heading := range []string{"Clauses", "Expressions", "Functions", "Procedures"} {
+		_, section, _ := strings.Cut(page, "\n## "+heading+"\n")
+		section, _, _ = strings.Cut(section, "\n## ")
+		for _, row := range regexp.MustCompile("(?m)^\\| (`.+) \\| (.+) \\|$").FindAllStringSubmatch(section, -1) {
+			for _, name := range signature.FindAllStringSubmatch(row[1], -1) {
+				if !strings.Contains(row[2], name[1]) {
+					t.Errorf("%s) has no example", name[1])
+				}
+			}
+			for text := range strings.SplitSeq(strings.ReplaceAll(row[2], `\|`, "|"), "<br>") {
+				parts := example.FindStringSubmatch(text)
+				if parts == nil {
+					t.Fatalf("%s has no example", row[1])
+				}
+				checkExample(t, g, parts[1], parts[2])
+			}
+		}
+	}
+}
+
+func checkExample(t *testing.T, g *graph.Graph, text, want string) {
+	query := text
+	if _, err := parse.Parse(text); err != nil {
+		query = beforeExpression + text
+	}
+	_, answer, err := ask(t, g, query)
+	if got := strings.Join(strings.Split(answer, "\n")[1:], "; "); err != nil || want != "" && got != want {
+		t.Errorf("`%s` → `%s`, want `%s` (%v)", text, got, want, err)
 	}
 }
 

@@ -2,6 +2,7 @@ package cypher
 
 import (
 	"context"
+	"slices"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/bind"
@@ -120,6 +121,9 @@ func runWith(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, in e
 	summary := Summary{Stats: result.Stats, Rows: result.Rows, Profile: result.Profile, Plan: result.Plan}
 	if q.bound.CrossProduct {
 		summary.Notifications = append(summary.Notifications, crossProduct)
+	}
+	for _, n := range slices.Concat(q.bound.Warnings, result.Warnings) {
+		summary.Notifications = append(summary.Notifications, Notification{Code: n.Code, Severity: "WARNING", Title: n.Title, Description: n.Description})
 	}
 	if summary.Profile != "" {
 		summary.Notifications = append(summary.Notifications, Notification{

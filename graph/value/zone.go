@@ -84,6 +84,7 @@ func parseZone(text string) (zone, error) {
 	if offset, rest, ok := scanOffset(text); ok && rest == "" {
 		return zone{offset: offset}, nil
 	}
+	text = strings.ReplaceAll(text, " ", "_")
 	location, err := loadZone(text)
 	if err != nil {
 		return zone{}, err

@@ -90,8 +90,8 @@ func (s *schema) guarded(entity graph.EntityKind, labelOrType, property string) 
 		if constraint.Entity != entity || constraint.LabelOrType != labelOrType || !slices.Contains(constraint.Properties, property) {
 			continue
 		}
-		unique = unique || constraint.Kind != graph.Exists && len(constraint.Properties) == 1
-		existence = existence || constraint.Kind != graph.Unique
+		unique = unique || constraint.OwnedIndex != "" && len(constraint.Properties) == 1
+		existence = existence || constraint.Kind.Mandatory()
 	}
 	return unique, indexed, existence
 }

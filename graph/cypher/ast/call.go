@@ -3,6 +3,7 @@ package ast
 // Call is CALL of a procedure, alone or within a query.
 type Call struct {
 	Span
+	Optional bool
 	// Namespace is the procedure's name without its last part.
 	Namespace []Name
 	Name      Name
@@ -35,7 +36,10 @@ type YieldItem struct {
 // CallSubquery is CALL { query } or CALL (a, b) { query }.
 type CallSubquery struct {
 	Span
-	Query *RegularQuery
+	Query    *RegularQuery
+	Optional bool
+	// Braced is a query in braces without CALL: it sees all variables, and its columns are those of the query around it.
+	Braced bool
 	// Scoped is true when a variable scope `(…)` is written; ImportAll for `(*)`.
 	Scoped    bool
 	ImportAll bool

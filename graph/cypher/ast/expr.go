@@ -131,6 +131,8 @@ type CountStar struct{ Span }
 type Case struct {
 	Span
 	Subject Expr
+	// Operand stands for the subject in the tests of alternatives; nil if there are none.
+	Operand *CaseOperand
 	// Alternatives has at least one element.
 	Alternatives []CaseAlternative
 	// Else is nil when absent.
@@ -140,8 +142,15 @@ type Case struct {
 // CaseAlternative is WHEN condition THEN result; with a subject, When is the value to compare it with.
 type CaseAlternative struct {
 	When Expr
-	Then Expr
+	// Tests is set instead of When for `WHEN 1, > 5, IS NULL`: conditions on the operand, of which one must hold.
+	Tests []Expr
+	Then  Expr
 }
+
+// CaseOperand is the left side that a test in CASE leaves out.
+type CaseOperand struct{ Span }
+
+func (*CaseOperand) expr() {}
 
 // MapProjection is `subject {.key, key: value, variable, .*}`.
 type MapProjection struct {

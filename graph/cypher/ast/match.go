@@ -4,6 +4,9 @@ package ast
 type Match struct {
 	Span
 	Optional bool
+	// Repeatable is REPEATABLE ELEMENTS: a match may have a relationship more than once.
+	Repeatable bool
+	Hints      []*Hint
 	// Paths has at least one element.
 	Paths []*PathPattern
 	// Search is nil when absent.
@@ -28,3 +31,26 @@ type Search struct {
 	Limit Expr
 	Score *Variable
 }
+
+// Hint is USING INDEX, USING SCAN or USING JOIN.
+type Hint struct {
+	Span
+	Kind HintKind
+	// Index is the kind of index that is asked for; nil for any.
+	Index *IndexKind
+	// Variables has one element, except for a join.
+	Variables  []*Variable
+	Over       Name
+	Properties []Name
+}
+
+// HintKind is what a hint asks for.
+type HintKind uint8
+
+// The kinds of hint.
+const (
+	HintIndex HintKind = iota
+	HintSeek
+	HintScan
+	HintJoin
+)

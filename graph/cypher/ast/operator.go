@@ -26,6 +26,9 @@ const (
 	OpDivide
 	OpModulo
 	OpPower
+	OpConcat
+	OpNormalized // the right operand is the name of the normal form, a *StringLiteral
+	OpNotNormalized
 	OpPlus  // unary +
 	OpMinus // unary -
 )
@@ -35,7 +38,7 @@ var operatorText = [...]string{
 	OpEqual: "=", OpNotEqual: "<>", OpLess: "<", OpLessEqual: "<=", OpGreater: ">", OpGreaterEqual: ">=",
 	OpIn: "IN", OpStartsWith: "STARTS WITH", OpEndsWith: "ENDS WITH", OpContains: "CONTAINS", OpMatches: "=~",
 	OpAdd: "+", OpSubtract: "-", OpMultiply: "*", OpDivide: "/", OpModulo: "%", OpPower: "^",
-	OpPlus: "+", OpMinus: "-",
+	OpPlus: "+", OpMinus: "-", OpConcat: "||", OpNormalized: "IS", OpNotNormalized: "IS NOT",
 }
 
 // String returns the operator as it is written.

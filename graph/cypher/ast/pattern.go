@@ -16,9 +16,21 @@ type PathPattern struct {
 	// Variable is the name of the path, nil when anonymous.
 	Variable *Variable
 	Shortest Shortest
+	// Selector is nil if all paths are wanted.
+	Selector *Selector
+	// Where is the condition in the parentheses around the path, nil when absent.
+	Where Expr
 	// Nodes has one element more than Relationships; Relationships[i] connects Nodes[i] and Nodes[i+1].
 	Nodes         []*NodePattern
 	Relationships []*RelationshipPattern
+}
+
+// Selector keeps the shortest paths between each pair of end nodes. ANY k is read as SHORTEST k, and ALL SHORTEST as
+// SHORTEST 1 GROUP.
+type Selector struct {
+	// Count is an *IntegerLiteral or a *Parameter: the number of paths or, with Groups, of different lengths.
+	Count  Expr
+	Groups bool
 }
 
 // NodePattern is `(variable:Labels {properties} WHERE where)`.
@@ -54,6 +66,9 @@ type RelationshipPattern struct {
 	Types LabelExpr
 	// Length is nil for exactly one relationship.
 	Length *Length
+	// Repeated is the path of a quantified pattern, `((a)-->(b)){1,3}`, which stands between two nodes like a relationship.
+	// Only Length is set besides, and counts repetitions.
+	Repeated *PathPattern
 	// Properties is nil, a *MapLiteral or a *Parameter.
 	Properties Expr
 	// Where is nil when absent.

@@ -14,8 +14,10 @@ const (
 type Query struct {
 	Span
 	// Text is the text that the spans of the tree refer to.
-	Text      string
-	Mode      Mode
+	Text string
+	Mode Mode
+	// Use is the database after USE, nil when absent.
+	Use       *SchemaName
 	Statement Statement
 }
 
@@ -26,6 +28,8 @@ type RegularQuery struct {
 	Parts []*SingleQuery
 	// All is true for UNION ALL; it has no meaning with a single part.
 	All bool
+	// When has a condition for each part of WHEN … THEN … ELSE …, nil for ELSE. Only the first part that applies runs.
+	When []Expr
 }
 
 func (*RegularQuery) statement() {}

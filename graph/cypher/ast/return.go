@@ -8,6 +8,11 @@ type Return struct {
 
 func (*Return) clause() {}
 
+// Finish is FINISH, which ends a query without rows.
+type Finish struct{ Span }
+
+func (*Finish) clause() {}
+
 // Projection is the part that WITH and RETURN have in common.
 type Projection struct {
 	Distinct bool
@@ -31,12 +36,21 @@ type ReturnItem struct {
 	Source Span
 }
 
-// Column returns the name of the column: the alias, the variable's name, or the exact source text.
-func (i *ReturnItem) Column(text string) string {
+// Named returns what names the item: its alias, the variable that it is, or the subject of a map projection; or nil.
+func (i *ReturnItem) Named() *Variable {
 	if i.Alias != nil {
-		return i.Alias.Name
+		return i.Alias
 	}
-	if v, ok := i.Expr.(*Variable); ok {
+	if m, ok := i.Expr.(*MapProjection); ok {
+		return m.Subject
+	}
+	v, _ := i.Expr.(*Variable)
+	return v
+}
+
+// Column returns the name of the column: that of Named, or the exact source text.
+func (i *ReturnItem) Column(text string) string {
+	if v := i.Named(); v != nil {
 		return v.Name
 	}
 	return i.Source.Text(text)

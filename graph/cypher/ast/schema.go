@@ -17,6 +17,7 @@ const (
 	ConstraintUnique  ConstraintKind = iota // IS UNIQUE
 	ConstraintNotNull                       // IS NOT NULL
 	ConstraintKey                           // IS NODE KEY, IS RELATIONSHIP KEY
+	ConstraintTyped                         // IS :: type
 )
 
 // IndexKind is what an index finds.
@@ -27,7 +28,13 @@ const (
 	IndexRange    IndexKind = iota // CREATE [RANGE] INDEX
 	IndexVector                    // CREATE VECTOR INDEX
 	IndexFulltext                  // CREATE FULLTEXT INDEX
+	IndexText                      // CREATE TEXT INDEX
+	IndexPoint                     // CREATE POINT INDEX
+	IndexLookup                    // CREATE LOOKUP INDEX, whose target has neither labels nor properties
 )
+
+// String returns the keyword.
+func (k IndexKind) String() string { return indexText[k] }
 
 // Target is what an index or constraint is on: `(n:Label)` or `()-[r:TYPE]-()`, and the properties in order.
 type Target struct {
@@ -74,6 +81,10 @@ type CreateConstraint struct {
 	IfNotExists bool
 	Target      Target
 	Kind        ConstraintKind
+	// Type is what ConstraintTyped allows, as TypesText writes it.
+	Type string
+	// Options is nil when absent.
+	Options Expr
 }
 
 // DropConstraint is DROP CONSTRAINT name.

@@ -1,6 +1,10 @@
 package ast
 
-// Show is SHOW. It is the first clause of its query, and only RETURN can follow.
+// Terminate is the Listing of TERMINATE TRANSACTIONS, which is written like SHOW.
+const Terminate = "TERMINATE TRANSACTIONS"
+
+// Show is SHOW. It is the first clause of its query, and only RETURN can follow. Those about transactions can also follow
+// each other.
 type Show struct {
 	Span
 	// Listing is what it lists, in upper case and in the plural: "RANGE INDEXES".

@@ -36,6 +36,8 @@ func (p *printer) node(node Node) {
 		p.removeItem(n)
 	case LabelExpr:
 		p.labels(n, false)
+	case *Hint:
+		p.hint(n)
 	case *PathPattern:
 		p.path(n)
 	case *NodePattern:
@@ -184,6 +186,10 @@ func (p *printer) operation(e Expr) {
 	case *Binary:
 		p.operand(x.Left)
 		p.write(" ", x.Operator.String(), " ")
+		if x.Operator == OpNormalized || x.Operator == OpNotNormalized {
+			p.write(x.Right.(*StringLiteral).Value, " NORMALIZED")
+			return
+		}
 		p.operand(x.Right)
 	case *Chain:
 		p.operand(x.Operands[0])
@@ -273,6 +279,7 @@ func (p *printer) caseExpr(c *Case) {
 	for i := range c.Alternatives {
 		p.write("WHEN ")
 		p.expr(c.Alternatives[i].When)
+		p.list(c.Alternatives[i].Tests)
 		p.write(" THEN ")
 		p.expr(c.Alternatives[i].Then)
 		p.write(" ")

@@ -7,6 +7,15 @@ func (p *printer) query(q *Query) {
 	case ModeProfile:
 		p.write("PROFILE ")
 	}
+	if q.Use != nil {
+		p.write("USE graph.byName(")
+		if q.Use.Parameter != nil {
+			p.expr(q.Use.Parameter)
+		} else {
+			p.quote(q.Use.Text)
+		}
+		p.write(") ")
+	}
 	p.statement(q.Statement)
 }
 
@@ -21,10 +30,19 @@ func (p *printer) statement(s Statement) {
 
 func (p *printer) regular(q *RegularQuery) {
 	for i, part := range q.Parts {
-		if i > 0 && q.All {
-			p.write(" UNION ALL ")
-		} else if i > 0 {
-			p.write(" UNION ")
+		if i > 0 {
+			p.write(" ")
+		}
+		switch {
+		case q.When != nil && q.When[i] == nil:
+			p.write("ELSE ")
+		case q.When != nil:
+			p.bound("WHEN ", q.When[i])
+			p.write(" THEN ")
+		case i > 0 && q.All:
+			p.write("UNION ALL ")
+		case i > 0:
+			p.write("UNION ")
 		}
 		p.single(part)
 	}
@@ -42,11 +60,16 @@ func (p *printer) single(q *SingleQuery) {
 func (p *printer) clause(clause Clause) {
 	switch c := clause.(type) {
 	case *Match:
-		if c.Optional {
-			p.write("OPTIONAL ")
-		}
+		p.optional(c.Optional)
 		p.write("MATCH ")
+		if c.Repeatable {
+			p.write("REPEATABLE ELEMENTS ")
+		}
 		p.paths(c.Paths)
+		for _, hint := range c.Hints {
+			p.write(" ")
+			p.hint(hint)
+		}
 		p.search(c.Search)
 		p.where(c.Where)
 	case *Unwind:
@@ -61,6 +84,8 @@ func (p *printer) clause(clause Clause) {
 	case *Return:
 		p.write("RETURN ")
 		p.projection(&c.Projection)
+	case *Finish:
+		p.write("FINISH")
 	case *Call:
 		p.call(c)
 	case *CallSubquery:
@@ -206,7 +231,14 @@ func (p *printer) sortItem(key *SortItem) {
 	}
 }
 
+func (p *printer) optional(yes bool) {
+	if yes {
+		p.write("OPTIONAL ")
+	}
+}
+
 func (p *printer) call(c *Call) {
+	p.optional(c.Optional)
 	p.write("CALL ")
 	for i := range c.Namespace {
 		p.write(QuoteName(c.Namespace[i].Text), ".")
@@ -236,7 +268,10 @@ func (p *printer) call(c *Call) {
 }
 
 func (p *printer) callSubquery(c *CallSubquery) {
-	p.write("CALL ")
+	p.optional(c.Optional)
+	if !c.Braced {
+		p.write("CALL ")
+	}
 	if c.Scoped {
 		p.write("(")
 		if c.ImportAll {
@@ -255,7 +290,10 @@ func (p *printer) callSubquery(c *CallSubquery) {
 }
 
 func (p *printer) show(c *Show) {
-	p.write("SHOW ", c.Listing)
+	if c.Listing != Terminate {
+		p.write("SHOW ")
+	}
+	p.write(c.Listing)
 	if c.Names != nil {
 		p.write(" ")
 		p.expr(c.Names)
@@ -298,7 +336,8 @@ func (p *printer) schema(s Statement) {
 		if several {
 			p.write(")")
 		}
-		p.write(constraintText[x.Kind])
+		p.write(constraintText[x.Kind], x.Type)
+		p.bound(" OPTIONS ", x.Options)
 	case *DropConstraint:
 		p.write("DROP CONSTRAINT ")
 		p.schemaName(&x.Name)
@@ -333,7 +372,9 @@ func (p *printer) createIndex(x *CreateIndex) {
 	p.target(&x.Target)
 	variable := QuoteVariable(x.Target.Variable.Name)
 	switch x.Kind {
-	case IndexRange:
+	case IndexLookup:
+		p.write(" ON EACH ", [...]string{EntityNode: "labels", EntityRelationship: "type"}[x.Target.Entity], "(", variable, ")")
+	case IndexRange, IndexText, IndexPoint:
 		p.write(" ON (")
 		p.targetProperties(variable, x.Target.Properties)
 		p.write(")")
@@ -357,10 +398,10 @@ func (p *printer) createIndex(x *CreateIndex) {
 	}
 }
 
-var indexText = [...]string{IndexRange: "RANGE", IndexVector: "VECTOR", IndexFulltext: "FULLTEXT"}
+var indexText = [...]string{IndexRange: "RANGE", IndexVector: "VECTOR", IndexFulltext: "FULLTEXT", IndexText: "TEXT", IndexPoint: "POINT", IndexLookup: "LOOKUP"}
 
 var constraintText = [...]string{
-	ConstraintUnique: " IS UNIQUE", ConstraintNotNull: " IS NOT NULL", ConstraintKey: " IS KEY",
+	ConstraintUnique: " IS UNIQUE", ConstraintNotNull: " IS NOT NULL", ConstraintKey: " IS KEY", ConstraintTyped: " IS :: ",
 }
 
 func (p *printer) schemaName(name *SchemaName) {

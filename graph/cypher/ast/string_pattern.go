@@ -22,11 +22,24 @@ func (p *printer) path(path *PathPattern) {
 		p.variable(path.Variable)
 		p.write(" = ")
 	}
+	if path.Selector != nil {
+		p.write(path.Selector.String(), " ")
+	}
 	switch path.Shortest {
 	case ShortestOne:
 		p.write("shortestPath(")
 	case ShortestAll:
 		p.write("allShortestPaths(")
+	}
+	p.elements(path, path.Where != nil)
+	if path.Shortest != ShortestNone {
+		p.write(")")
+	}
+}
+
+func (p *printer) elements(path *PathPattern, parentheses bool) {
+	if parentheses {
+		p.write("(")
 	}
 	for i, node := range path.Nodes {
 		p.nodePattern(node)
@@ -34,9 +47,54 @@ func (p *printer) path(path *PathPattern) {
 			p.relationship(path.Relationships[i])
 		}
 	}
-	if path.Shortest != ShortestNone {
+	if parentheses {
+		p.where(path.Where)
 		p.write(")")
 	}
+}
+
+// String returns the selector as it is written.
+func (s *Selector) String() string {
+	if s.Groups {
+		return "SHORTEST " + String(s.Count) + " GROUPS"
+	}
+	return "SHORTEST " + String(s.Count)
+}
+
+func (p *printer) quantified(r *RelationshipPattern) {
+	p.write(" ")
+	p.elements(r.Repeated, true)
+	p.write("{")
+	writeInt(&p.Builder, *r.Length.Min)
+	p.write(",")
+	if r.Length.Max != nil {
+		writeInt(&p.Builder, *r.Length.Max)
+	}
+	p.write("} ")
+}
+
+func (p *printer) hint(h *Hint) {
+	p.write("USING ")
+	if h.Index != nil {
+		p.write(h.Index.String(), " ")
+	}
+	p.write([...]string{HintIndex: "INDEX ", HintSeek: "INDEX SEEK ", HintScan: "SCAN ", HintJoin: "JOIN ON "}[h.Kind])
+	for i, v := range h.Variables {
+		p.comma(i)
+		p.variable(v)
+	}
+	if h.Kind != HintJoin {
+		p.write(":", QuoteName(h.Over.Text))
+	}
+	if len(h.Properties) == 0 {
+		return
+	}
+	p.write("(")
+	for i, key := range h.Properties {
+		p.comma(i)
+		p.write(QuoteName(key.Text))
+	}
+	p.write(")")
 }
 
 func (p *printer) nodePattern(n *NodePattern) {
@@ -46,6 +104,10 @@ func (p *printer) nodePattern(n *NodePattern) {
 }
 
 func (p *printer) relationship(r *RelationshipPattern) {
+	if r.Repeated != nil {
+		p.quantified(r)
+		return
+	}
 	if r.Direction == DirectionLeft {
 		p.write("<")
 	}

@@ -105,3 +105,15 @@ func (p *printer) valueTypes(types []ValueType) {
 		p.write(">")
 	}
 }
+
+// TypesText returns the canonical text of a union of types.
+func TypesText(types []ValueType) string {
+	var p printer
+	for i := range types {
+		if i > 0 {
+			p.write(" | ")
+		}
+		p.valueTypes(types[i : i+1])
+	}
+	return p.String()
+}

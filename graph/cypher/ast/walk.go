@@ -6,9 +6,13 @@ package ast
 func Children(node Node, visit func(Node)) {
 	switch n := node.(type) {
 	case *Query:
+		schemaNameChild(n.Use, visit)
 		visit(n.Statement)
 	case *RegularQuery:
-		for _, part := range n.Parts {
+		for i, part := range n.Parts {
+			if n.When != nil {
+				visitExpr(n.When[i], visit)
+			}
 			visit(part)
 		}
 	case *SingleQuery:
@@ -26,6 +30,7 @@ func Children(node Node, visit func(Node)) {
 		schemaNameChild(&n.Name, visit)
 	case *CreateConstraint:
 		schemaNameChild(n.Name, visit)
+		visitExpr(n.Options, visit)
 	case *DropConstraint:
 		schemaNameChild(&n.Name, visit)
 	case Clause:
@@ -184,11 +189,18 @@ func partChildren(node Node, visit func(Node)) {
 				visit(n.Relationships[i])
 			}
 		}
+		if n.Selector != nil {
+			visit(n.Selector.Count)
+		}
+		visitExpr(n.Where, visit)
 	case *NodePattern:
 		visitLabels([]LabelExpr{n.Labels}, visit)
 		visitExpr(n.Properties, visit)
 		visitExpr(n.Where, visit)
 	case *RelationshipPattern:
+		if n.Repeated != nil {
+			visit(n.Repeated)
+		}
 		visitLabels([]LabelExpr{n.Types}, visit)
 		visitExpr(n.Properties, visit)
 		visitExpr(n.Where, visit)
@@ -265,7 +277,8 @@ func exprChildren(e Expr, visit func(Node)) {
 func caseChildren(c *Case, visit func(Node)) {
 	visitExpr(c.Subject, visit)
 	for i := range c.Alternatives {
-		visit(c.Alternatives[i].When)
+		visitExpr(c.Alternatives[i].When, visit)
+		visitExprs(c.Alternatives[i].Tests, visit)
 		visit(c.Alternatives[i].Then)
 	}
 	visitExpr(c.Else, visit)

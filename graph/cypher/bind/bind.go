@@ -28,7 +28,7 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	b := &binder{
 		text: tree.Text, procedures: procedures, firstAt: map[string]int{},
 		query: &Query{
-			Text: tree.Text, Mode: tree.Mode, Refs: map[*ast.Variable]*Symbol{}, Slots: map[ast.Expr]int{},
+			Text: tree.Text, Mode: tree.Mode, Use: tree.Use, Refs: map[*ast.Variable]*Symbol{}, Slots: map[ast.Expr]int{},
 			Patterns: map[ast.Expr]*PatternUse{}, Subqueries: map[*ast.Subquery]*Union{}, Dynamic: map[*ast.LabelDynamic]int{},
 		},
 	}
@@ -103,15 +103,24 @@ func (b *binder) parameter(p *ast.Parameter) {
 }
 
 func (b *binder) schema(tree *ast.Query) (*Query, error) {
-	if tree.Mode != ast.ModeRun {
-		return nil, b.unsupported(tree, "EXPLAIN and PROFILE of a schema command", "")
-	}
-	b.query.Schema = tree.Statement
-	if create, ok := tree.Statement.(*ast.CreateIndex); ok && create.Options != nil {
-		if _, err := b.expr(create.Options, &scope{}); err != nil {
-			return nil, err
+	var err error
+	switch s := tree.Statement.(type) {
+	case *ast.CreateIndex:
+		err = b.exprs(&scope{}, s.Options)
+	case *ast.CreateConstraint:
+		err = b.exprs(&scope{}, s.Options)
+	case *ast.CreateDatabase, *ast.DropDatabase:
+		if tree.Mode != ast.ModeRun {
+			err = b.unsupported(tree, "EXPLAIN and PROFILE of a database command", "")
 		}
 	}
+	if err != nil {
+		return nil, err
+	}
+	if len(b.query.Patterns)+len(b.query.Subqueries) > 0 {
+		return nil, b.unsupported(tree, "a pattern or subquery in OPTIONS", "")
+	}
+	b.query.Schema = tree.Statement
 	b.setParameters()
 	b.query.Writes, b.query.ReadsGraph = true, true
 	return b.query, nil
@@ -151,7 +160,16 @@ const (
 
 // union binds all parts of a query, each starting with the given scope.
 func (b *binder) union(root *ast.RegularQuery, outer *scope, at place) (*Union, error) {
-	u := &Union{All: root.All}
+	u := &Union{All: root.All, When: root.When}
+	for _, condition := range root.When {
+		seen := outer
+		if at == placeCall {
+			seen = &scope{}
+		}
+		if err := b.predicate(condition, seen); err != nil {
+			return nil, err
+		}
+	}
 	for _, single := range root.Parts {
 		part, err := b.part(single, outer, at)
 		if err != nil {
@@ -159,6 +177,9 @@ func (b *binder) union(root *ast.RegularQuery, outer *scope, at place) (*Union, 
 		}
 		u.Parts = append(u.Parts, part)
 		if !part.reorder(u.Parts[0].Columns) {
+			if u.When != nil {
+				return nil, b.fail(single, ast.SyntaxError, "DifferentColumnsInUnion", "all branches of WHEN must return the same columns")
+			}
 			return nil, b.fail(single, ast.SyntaxError, "DifferentColumnsInUnion", "all parts of a UNION must return the same columns")
 		}
 	}
@@ -213,6 +234,9 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 		if c, ok := clause.(*ast.CallSubquery); ok && c.Transactions != nil && at != placeTop {
 			return nil, b.fail(c.Transactions, ast.SyntaxError, "InvalidClauseComposition", "CALL { … } IN TRANSACTIONS cannot be used in another subquery")
 		}
+		if c, ok := clause.(*ast.CallSubquery); ok && c.Braced {
+			return b.braced(c, s, at)
+		}
 		bound, next, err := b.clause(clause, s)
 		if err != nil {
 			return nil, err
@@ -236,7 +260,8 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 			b.columns(part, bound)
 		}
 		s = next
-		if _, ok := bound.(*Project); ok && (at == placeExpression || at == placeScoped) {
+		if p, ok := bound.(*Project); ok && (at == placeExpression || at == placeScoped) {
+			b.warnOfShadows(p, outer)
 			s = &scope{symbols: s.symbols, parent: outer}
 			if at == placeScoped {
 				s.imported = outer
@@ -304,11 +329,14 @@ func (b *binder) clause(clause ast.Clause, s *scope) (Clause, *scope, error) {
 	case *ast.Foreach:
 		bound, err = b.foreach(c, s)
 	case *ast.Call:
-		bound, err = b.call(c, s)
+		if bound, err = b.call(c, s); err == nil && c.Optional {
+			bound = b.optionalCall(bound, s)
+		}
+	case *ast.Finish:
 	case *ast.CallSubquery:
 		bound, err = b.callSubquery(c, s)
 	case *ast.Show:
-		return b.show(c)
+		return b.show(c, s)
 	default:
 		err = b.unsupported(clause, fmt.Sprintf("%T", clause), "")
 	}

@@ -3,7 +3,6 @@ package bind
 import (
 	"slices"
 
-	"github.com/hivellm/nexus/graph/cypher/apoc"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
@@ -12,7 +11,7 @@ import (
 func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 	name := c.FullName()
 	p, ok := b.procedures[name]
-	if instead, refused := apoc.Instead(name); !ok && refused {
+	if instead, refused := insteadOf(name); !ok && refused {
 		return nil, b.unsupported(c, name, instead)
 	}
 	if !ok {
@@ -39,6 +38,17 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 		return call, err
 	}
 	return b.isolate(call, s), nil
+}
+
+// optionalCall puts the call of a procedure, with its condition, into a subquery that has at least one row.
+func (b *binder) optionalCall(call Clause, s *scope) Clause {
+	part := &Part{Clauses: []Clause{call}, Writes: writes(call)}
+	if b.columns(part, call); len(part.Out) == 0 || commits(call) != nil {
+		return call
+	}
+	return &CallSubquery{
+		Query: &Union{Parts: []*Part{part}, Out: part.Out, Optional: true}, Returns: true, Writes: part.Writes, Live: s.all(), Yields: part.Out,
+	}
 }
 
 // isolate puts the call of a procedure that writes into a subquery, so that it sees what was written for earlier rows,
@@ -88,6 +98,9 @@ func (b *binder) implicit(c *ast.Call, p *fn.Procedure) []ast.Expr {
 		parameter := &ast.Parameter{Span: c.Span, Name: param.Name}
 		b.parameter(parameter)
 		args[i] = parameter
+		if i >= len(p.Params)-p.Optional {
+			b.query.Omissible = append(b.query.Omissible, param.Name)
+		}
 	}
 	slices.Sort(b.parameters)
 	b.parameters = slices.Compact(b.parameters)

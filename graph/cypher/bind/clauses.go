@@ -172,6 +172,7 @@ func (b *binder) callSubquery(c *ast.CallSubquery, s *scope) (Clause, error) {
 		return nil, err
 	}
 	sub.Returns, sub.Writes = len(sub.Query.Out) > 0, sub.Query.writes()
+	sub.Query.Optional = c.Optional
 	for i, out := range sub.Query.Out {
 		if s.lookup(out.Name) != nil {
 			return nil, b.fail(c, ast.SyntaxError, "VariableAlreadyBound", "variable `%s` is already declared outside the subquery", sub.Query.Out[i].Name)
@@ -187,12 +188,25 @@ func (b *binder) callSubquery(c *ast.CallSubquery, s *scope) (Clause, error) {
 	return sub, nil
 }
 
+// braced binds a part that is a query in braces.
+func (b *binder) braced(c *ast.CallSubquery, s *scope, at place) (*Part, error) {
+	if at != placeExpression {
+		at = placeScoped
+	}
+	u, err := b.union(c.Query, s, at)
+	if err != nil {
+		return nil, err
+	}
+	sub := &CallSubquery{Query: u, Returns: len(u.Out) > 0 || at == placeExpression, Writes: u.writes(), Live: slices.Concat(s.all(), u.Out), Yields: u.Out}
+	return &Part{Clauses: []Clause{sub}, Columns: u.Parts[0].Columns, Out: u.Out, Writes: sub.Writes}, nil
+}
+
 // imports splits an importing WITH off the clauses of CALL { }: the subquery sees only the variables that it lists. A
 // leading WITH that uses no variable of the outer query imports nothing and is an ordinary clause.
 func (b *binder) imports(clauses []ast.Clause, outer *scope) (*scope, []ast.Clause, error) {
 	s := &scope{}
 	with, ok := clauses[0].(*ast.With)
-	if !ok || len(clauses) == 1 || !with.Projection.Star && !usesAny(with, outer) {
+	if !ok || with.Short != "" || len(clauses) == 1 || !with.Projection.Star && !usesAny(with, outer) {
 		return s, clauses, nil
 	}
 	p := &with.Projection

@@ -1,6 +1,8 @@
 package bind
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
@@ -31,6 +33,9 @@ func (b *binder) create(c *ast.Create, s *scope) (Clause, error) {
 func (k *creator) path(path *ast.PathPattern) error {
 	if path.Shortest != ast.ShortestNone {
 		return k.fail(path, ast.SyntaxError, "UnexpectedSyntax", "shortestPath and allShortestPaths cannot be used in CREATE or MERGE")
+	}
+	if path.Selector != nil || path.Where != nil || slices.ContainsFunc(path.Relationships, func(r *ast.RelationshipPattern) bool { return r.Repeated != nil }) {
+		return k.fail(path, ast.SyntaxError, "UnexpectedSyntax", "selectors, quantifiers and WHERE cannot be used in the pattern of CREATE or MERGE")
 	}
 	use := &PathUse{}
 	for _, n := range path.Nodes {
@@ -101,7 +106,11 @@ func (k *creator) properties(e ast.Expr) error {
 		return nil
 	}
 	if k.merge {
-		return k.exprs(k.before, e)
+		err := k.exprs(k.before, e)
+		if err != nil && k.exprs(k.scope, e) == nil {
+			return k.unsupported(e, "a variable of the same MERGE in its properties", "give that node a MERGE of its own before")
+		}
+		return err
 	}
 	ast.Walk(e, func(n ast.Node) bool {
 		if v, ok := n.(*ast.Variable); ok && k.before.lookup(v.Name) == nil {

@@ -1,6 +1,9 @@
 package bind
 
 import (
+	"math"
+	"strings"
+
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
@@ -50,9 +53,12 @@ func (b *binder) expr(e ast.Expr, s *scope) (Type, error) {
 		return kinds(fn.Boolean), nil
 	case *ast.NullLiteral:
 		return Type{}, nil
-	case *ast.Parameter:
+	case *ast.Parameter, *ast.CaseOperand:
 		return AnyType, nil
 	case *ast.Variable:
+		if _, ok := NamedFloat(x.Name); ok && s.lookup(x.Name) == nil {
+			return kinds(fn.Float), nil
+		}
 		symbol, err := b.use(s, x)
 		if err != nil {
 			return AnyType, err
@@ -95,6 +101,14 @@ func (b *binder) expr(e ast.Expr, s *scope) (Type, error) {
 	default:
 		return b.compound(e, s)
 	}
+}
+
+// NamedFloat returns the number that Inf, Infinity or NaN stands for where no variable has that name.
+func NamedFloat(name string) (float64, bool) {
+	if strings.EqualFold(name, "NaN") {
+		return math.NaN(), true
+	}
+	return math.Inf(1), strings.EqualFold(name, "Inf") || strings.EqualFold(name, "Infinity")
 }
 
 func (b *binder) compound(e ast.Expr, s *scope) (Type, error) {
@@ -188,12 +202,15 @@ func (b *binder) caseOf(x *ast.Case, s *scope) (Type, error) {
 	if err := b.exprs(s, x.Subject); err != nil {
 		return AnyType, err
 	}
+	if x.Operand != nil {
+		b.query.Slots[x.Operand] = b.symbol("", AnyType).Slot
+	}
 	for i, alternative := range x.Alternatives {
 		var err error
 		if x.Subject == nil {
 			err = b.predicate(alternative.When, s)
-		} else {
-			err = b.exprs(s, alternative.When)
+		} else if err = b.exprs(s, alternative.When); err == nil {
+			err = b.exprs(s, alternative.Tests...)
 		}
 		if err != nil {
 			return AnyType, err

@@ -3,7 +3,6 @@ package bind
 import (
 	"strings"
 
-	"github.com/hivellm/nexus/graph/cypher/apoc"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/library"
@@ -22,10 +21,10 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 		return kinds(fn.Boolean), err
 	}
 	f, ok := library.Lookup(name)
-	if instead, refused := apoc.Instead(name); !ok && refused {
-		return AnyType, b.unsupported(x, name+"()", instead)
-	}
 	if !ok {
+		if instead, refused := insteadOf(name); refused {
+			return AnyType, b.unsupported(x, name+"()", instead)
+		}
 		return AnyType, b.fail(x, ast.SyntaxError, "UnknownFunction", "unknown function %s()", name)
 	}
 	if !f.Accepts(len(x.Args)) {

@@ -1,6 +1,8 @@
 package bind
 
 import (
+	"cmp"
+
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
@@ -35,6 +37,9 @@ func (b *binder) binary(x *ast.Binary, s *scope) (Type, error) {
 	switch x.Operator {
 	case ast.OpIn:
 		return kinds(fn.Boolean), b.requireType(x.Right, right, fn.List, "the expression after IN")
+	case ast.OpConcat:
+		const what = "the operand of ||"
+		return sum(left, right), cmp.Or(b.requireType(x.Left, left, fn.Text|fn.List, what), b.requireType(x.Right, right, fn.Text|fn.List, what))
 	case ast.OpAdd:
 		return sum(left, right), nil
 	case ast.OpSubtract, ast.OpMultiply, ast.OpDivide, ast.OpModulo, ast.OpPower:

@@ -1,12 +1,14 @@
 package bind
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
 
 // allHint is how to put a condition on the relationships of a variable-length one.
-const allHint = "write MATCH (a)-[r*]->(b) WHERE all(x IN r WHERE …)"
+const allHint = "use a quantifier: MATCH (a)-[r WHERE …]->+(b)"
 
 // matcher binds one pattern of MATCH or of an expression.
 type matcher struct {
@@ -18,6 +20,8 @@ type matcher struct {
 	// closed is true if the pattern must not declare variables.
 	closed bool
 	later  []func() error
+	// repeated counts the nodes and relationships in quantified paths.
+	repeated int
 }
 
 func (b *binder) match(c *ast.Match, s *scope) (Clause, error) {
@@ -32,6 +36,9 @@ func (b *binder) match(c *ast.Match, s *scope) (Clause, error) {
 	if err := b.predicate(c.Where, s); err != nil {
 		return nil, err
 	}
+	if err := b.matchOptions(c, pattern, s); err != nil {
+		return nil, err
+	}
 	b.query.CrossProduct = b.query.CrossProduct || pattern.disconnected()
 	return &Match{Optional: c.Optional, Search: search, Pattern: pattern, Where: c.Where}, nil
 }
@@ -43,7 +50,10 @@ func (b *binder) pattern(paths []*ast.PathPattern, s *scope, closed bool) (*Patt
 		if err := m.path(path); err != nil {
 			return nil, err
 		}
-		if len(m.pattern.Nodes)+len(m.pattern.Relationships) > 2*maxPattern {
+		if path.Selector != nil && len(paths) > 1 {
+			return nil, b.fail(path, ast.SyntaxError, "UnexpectedSyntax", "a path with a selector must be the only one of its MATCH: use another MATCH for the others")
+		}
+		if len(m.pattern.Nodes)+len(m.pattern.Relationships)+m.repeated > 2*maxPattern {
 			return nil, b.fail(path, ast.SyntaxError, "LimitExceeded", "the pattern has more than %d nodes and relationships: split it into several MATCH clauses", 2*maxPattern)
 		}
 	}
@@ -74,7 +84,7 @@ func (m *matcher) path(path *ast.PathPattern) error {
 		relationship.Shortest = path.Shortest
 		use.Relationships = append(use.Relationships, relationship)
 	}
-	if path.Shortest != ast.ShortestNone && len(path.Relationships) != 1 {
+	if path.Shortest != ast.ShortestNone && (len(path.Relationships) != 1 || use.Relationships[0].Body != nil) {
 		return m.fail(path, ast.SyntaxError, "UnexpectedSyntax", "shortestPath and allShortestPaths need a pattern with exactly one relationship")
 	}
 	if path.Variable != nil {
@@ -83,8 +93,12 @@ func (m *matcher) path(path *ast.PathPattern) error {
 		}
 		use.Symbol = m.declare(m.scope, path.Variable, kinds(fn.Path))
 	}
+	if path.Where != nil {
+		nodes[0].Wheres = append(nodes[0].Wheres, path.Where)
+		m.later = append(m.later, func() error { return m.predicate(path.Where, m.scope) })
+	}
 	m.pattern.Paths = append(m.pattern.Paths, use)
-	return nil
+	return m.selector(path, use)
 }
 
 func (m *matcher) node(n *ast.NodePattern) (*Node, error) {
@@ -168,6 +182,12 @@ func (m *matcher) properties(e ast.Expr) ([]PropertyTest, error) {
 }
 
 func (m *matcher) relationship(r *ast.RelationshipPattern, left, right *Node) (*Relationship, error) {
+	if r.Repeated != nil {
+		if err := m.checkGroupNames(r.Repeated); err != nil {
+			return nil, err
+		}
+		r = simplified(r)
+	}
 	out := &Relationship{Left: left, Right: right, Direction: r.Direction, Types: r.Types, Where: r.Where, Min: 1, Max: 1}
 	if r.Length != nil {
 		out.Variable, out.Max = true, -1
@@ -183,6 +203,11 @@ func (m *matcher) relationship(r *ast.RelationshipPattern, left, right *Node) (*
 	}
 	if err := m.relationshipSymbol(r, out); err != nil {
 		return nil, err
+	}
+	if r.Repeated != nil {
+		if err := m.body(r.Repeated, out); err != nil {
+			return nil, err
+		}
 	}
 	if r.Properties != nil {
 		tests, err := m.properties(r.Properties)
@@ -238,7 +263,8 @@ func (m *matcher) relationshipSymbol(r *ast.RelationshipPattern, out *Relationsh
 	}
 	m.query.Refs[r.Variable] = symbol
 	for _, other := range m.pattern.Relationships {
-		if other.Symbol == symbol && symbol.Type.can(want) {
+		grouped := slices.ContainsFunc(other.Groups, func(g Group) bool { return g.List == symbol })
+		if (other.Symbol == symbol || grouped) && symbol.Type.can(want) {
 			return m.fail(r.Variable, ast.SyntaxError, "RelationshipUniquenessViolation",
 				"relationship variable `%s` is used twice in the same pattern", symbol.Name)
 		}

@@ -8,6 +8,11 @@ import (
 )
 
 func (b *binder) with(c *ast.With, s *scope) (Clause, *scope, error) {
+	if c.Short != "" {
+		if err := b.checkLet(c.Items, s); err != nil {
+			return nil, nil, err
+		}
+	}
 	p, sorted, err := b.projection(&c.Projection, s, false, c)
 	if err != nil {
 		return nil, nil, err
@@ -19,6 +24,19 @@ func (b *binder) with(c *ast.With, s *scope) (Clause, *scope, error) {
 		return nil, nil, err
 	}
 	return p, &scope{symbols: p.Out}, nil
+}
+
+// checkLet checks that the items only add variables to each row.
+func (b *binder) checkLet(items []*ast.ReturnItem, s *scope) error {
+	for _, item := range items {
+		if s.lookup(item.Alias.Name) != nil {
+			return b.alreadyBound(item.Alias)
+		}
+		if aggregates(item.Expr) {
+			return b.fail(item, ast.SyntaxError, "InvalidAggregation", "LET cannot aggregate: use WITH")
+		}
+	}
+	return nil
 }
 
 // withWhere binds the WHERE of a WITH, which sees the same names as ORDER BY.
@@ -41,13 +59,12 @@ func (b *binder) returns(c *ast.Return, s *scope) (Clause, *scope, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	p.Returns = true
 	return p, &scope{symbols: p.Out}, nil
 }
 
 // projection binds the part that WITH and RETURN have in common. It returns the scope of ORDER BY and WHERE.
 func (b *binder) projection(c *ast.Projection, s *scope, returns bool, at ast.Node) (*Project, *scope, error) {
-	p := &Project{Distinct: c.Distinct, Skip: c.Skip, Limit: c.Limit}
+	p := &Project{Distinct: c.Distinct, Skip: c.Skip, Limit: c.Limit, Returns: returns}
 	if err := b.star(p, c, s, returns, at); err != nil {
 		return nil, nil, err
 	}
@@ -58,6 +75,7 @@ func (b *binder) projection(c *ast.Projection, s *scope, returns bool, at ast.No
 	for _, out := range p.Out {
 		columns[out.Name] = true
 	}
+	names := columnNames{text: b.text, of: c, returns: returns}
 	for _, item := range c.Items {
 		b.collect = collect
 		t, err := b.expr(item.Expr, s)
@@ -65,7 +83,7 @@ func (b *binder) projection(c *ast.Projection, s *scope, returns bool, at ast.No
 		if err != nil {
 			return nil, nil, err
 		}
-		name := item.Column(b.text)
+		name := names.name(item)
 		if columns[name] {
 			return nil, nil, b.fail(item, ast.SyntaxError, "ColumnNameConflict", "duplicate column name `%s`", name)
 		}
@@ -104,8 +122,9 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 		return nil
 	}
 	replaced := make(map[string]bool, len(c.Items))
+	names := columnNames{text: b.text, of: c, returns: returns}
 	for _, item := range c.Items {
-		replaced[item.Column(b.text)] = true
+		replaced[names.name(item)] = true
 	}
 	for _, symbol := range sortedByName(s.all()) {
 		if symbol.Name == "" || replaced[symbol.Name] || returns && s.imported.lookup(symbol.Name) != nil {
@@ -130,8 +149,11 @@ func (b *binder) orderBy(p *Project, c *ast.Projection, s *scope) (*scope, error
 	if grouped {
 		sorted.parent = nil
 	}
+	subjects := sortedBySubject(c)
 	for _, out := range p.Out {
-		sorted.add(out)
+		if grouped || !p.Returns || !subjects[out.Name] {
+			sorted.add(out)
+		}
 	}
 	items := p.all()
 	for _, key := range c.OrderBy {

@@ -17,6 +17,9 @@ type Symbol struct {
 type Query struct {
 	Text string
 	Mode ast.Mode
+	// Use is the database that the query names, or nil.
+	Use      *ast.SchemaName
+	Warnings Warnings
 	// Root is nil for a schema command, which is in Schema.
 	Root   *Union
 	Schema ast.Statement
@@ -26,7 +29,9 @@ type Query struct {
 	Parameters []string
 	// ParameterAt holds the byte offset of each parameter's first use.
 	ParameterAt []int
-	Writes      bool
+	// Omissible holds the parameters that count as null if they are missing: optional arguments of an implicit call.
+	Omissible []string
+	Writes    bool
 	// ReadsGraph reports whether the query may use the nodes, relationships or schema of the graph.
 	ReadsGraph bool
 	// ReadsSchema reports whether the query shows the schema, which needs a permission of its own.
@@ -65,6 +70,10 @@ type PatternUse struct {
 type Union struct {
 	All   bool
 	Parts []*Part
+	// When has a condition for each part, nil for ELSE, if only the first that applies runs.
+	When []ast.Expr
+	// Optional is true if a row of nulls stands in for no rows.
+	Optional bool
 	// Out holds the symbols of the columns. Each part writes them.
 	Out []*Symbol
 }
@@ -300,6 +309,11 @@ type Pattern struct {
 	Nodes         []*Node
 	Relationships []*Relationship
 	Paths         []*PathUse
+	// Selector is not nil if only some matches of the single path are wanted.
+	Selector *ast.Selector
+	// Repeatable is true if a match may have a relationship more than once.
+	Repeatable bool
+	Hints      []*ast.Hint
 	// Dynamic holds the dynamic labels and types in the pattern.
 	Dynamic []*ast.LabelDynamic
 }
@@ -336,6 +350,11 @@ type Relationship struct {
 	Where      ast.Expr
 	// Shortest is the shortest-path function around the relationship, if any.
 	Shortest ast.Shortest
+	// Body is one repetition of a quantified path, as a pattern of one path; Min and Max then count repetitions, and Symbol
+	// lists the relationships of them all. Under a selector every relationship has a body.
+	Body *Pattern
+	// Groups are the variables of the body, as they are seen from outside.
+	Groups []Group
 }
 
 // PathUse is a path of a pattern, with its symbols from left to right.

@@ -8,15 +8,15 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/show"
 )
 
-func (b *binder) show(c *ast.Show) (Clause, *scope, error) {
+func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 	listing, ok := show.Lookup(c.Listing)
 	if !ok {
 		return nil, nil, b.unsupported(c, "SHOW "+c.Listing, "")
 	}
 	b.query.ReadsSchema, b.query.ReadsGraph, b.query.Volatile = listing.Schema, listing.Graph, true
-	bound, rows := &Show{Listing: listing, Names: c.Names}, &scope{}
+	bound, rows := &Show{Listing: listing, Names: c.Names}, s.inner()
 	if c.Names != nil {
-		t, err := b.expr(c.Names, &scope{})
+		t, err := b.expr(c.Names, s)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -36,6 +36,13 @@ func (b *binder) show(c *ast.Show) (Clause, *scope, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	for _, earlier := range s.all() {
+		if sorted.own(earlier.Name) != nil {
+			return nil, nil, b.alreadyBound(&ast.Variable{Span: c.Span, Name: earlier.Name})
+		}
+		sorted.add(earlier)
+	}
+	yield.Out = slices.Concat(s.all(), yield.Out)
 	bound.Yield = yield
 	return bound, &scope{symbols: yield.Out}, b.withWhere(yield, c.Where, rows, sorted)
 }

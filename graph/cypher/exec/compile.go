@@ -67,7 +67,13 @@ func (c *compiler) label(name string) int { return c.token(&c.program.labels, na
 func (c *compiler) typ(name string) int   { return c.token(&c.program.types, name) }
 
 func (c *compiler) union(u *plan.Union) *union {
-	out := &union{distinct: !u.Bound.All}
+	out := &union{distinct: !u.Bound.All, optional: u.Bound.Optional}
+	for _, e := range u.Bound.When {
+		if e == nil {
+			e = &ast.BooleanLiteral{Value: true}
+		}
+		out.when = append(out.when, c.condition(e))
+	}
 	for i, part := range u.Parts {
 		out.parts = append(out.parts, c.pipeline(part))
 		out.from = append(out.from, slots(u.Bound.Parts[i].Out))
@@ -108,6 +114,8 @@ func (c *compiler) stage(op plan.Op) stage {
 		return c.dynamicScan(o)
 	case *plan.IndexScan:
 		return c.indexScan(o)
+	case *plan.IndexSieve:
+		return c.indexSieve(o)
 	case *plan.CheckNode:
 		return c.checkNode(o)
 	case *plan.NodeFilter:
@@ -120,6 +128,14 @@ func (c *compiler) stage(op plan.Op) stage {
 		return c.expand(o)
 	case *plan.VarExpand:
 		return c.varExpand(o)
+	case *plan.Repeat:
+		return c.repeat(o)
+	case *plan.ListGroups:
+		return c.listGroups(o)
+	case *plan.CheckRepetitions:
+		return c.checkRepetitions(o)
+	case *plan.SelectPaths:
+		return c.selectPaths(o)
 	case *plan.TakeList:
 		return c.takeList(o)
 	case *plan.ShortestPath:

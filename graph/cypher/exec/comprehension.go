@@ -14,7 +14,10 @@ func each(r *run, list eval, at ast.Node, slot int, visit func(r *run) (more boo
 		return false, err
 	}
 	if v.Kind() != value.KindList {
-		return false, fail(at, ast.TypeError, "InvalidArgumentType", "the expression after IN must be LIST, found %s", v.Kind())
+		if !storable.Has(v.Kind()) {
+			return false, fail(at, ast.TypeError, "InvalidArgumentType", "the expression after IN must be LIST, found %s", v.Kind())
+		}
+		v = value.List([]value.Value{v}) // a property may hold one value or several
 	}
 	for _, item := range v.List() {
 		if err := r.step(); err != nil {
@@ -217,7 +220,7 @@ func (c *compiler) patternComprehension(x *ast.PatternComprehension) eval {
 func (c *compiler) subquery(x *ast.Subquery) eval {
 	planned := c.plan.Subqueries[x]
 	u := c.union(planned)
-	if len(u.parts) == 1 && x.Kind != ast.SubqueryCollect {
+	if len(u.parts) == 1 && u.when == nil && x.Kind != ast.SubqueryCollect {
 		return c.countRows(x.Kind, u.parts[0], planned.Parts[0])
 	}
 	switch x.Kind {

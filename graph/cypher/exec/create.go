@@ -181,6 +181,7 @@ func (m *maker) node(r *run, n *madeNode, properties *value.Map) error {
 	if err != nil {
 		return convertError(n.at, err)
 	}
+	r.noteAllStored(properties)
 	r.stats.NodesCreated++
 	r.stats.LabelsAdded += uint64(distinctCount(labels))
 	r.stats.PropertiesSet += uint64(present(properties))
@@ -205,6 +206,7 @@ func (m *maker) relationship(r *run, made *madeRelationship, properties *value.M
 	if err != nil {
 		return convertError(made.at, err)
 	}
+	r.noteAllStored(properties)
 	r.stats.RelationshipsCreated++
 	r.stats.PropertiesSet += uint64(present(properties))
 	r.row[made.slot] = value.Relationship(id)

@@ -53,6 +53,7 @@ func convertError(at ast.Node, err error) error {
 		exists    *graph.AlreadyExistsError
 		owned     *graph.OwnedIndexError
 		no        *graph.UnsupportedError
+		setting   *graph.SettingError
 	)
 	switch {
 	case errors.As(err, &function):
@@ -73,6 +74,10 @@ func convertError(at ast.Node, err error) error {
 		return fail(at, constraintFailed, "DeleteConnectedNode", "%s", connected.Error())
 	case errors.As(err, &unique):
 		return fail(at, constraintFailed, "UniqueConstraintViolation", "%s", unique.Error())
+	case errors.As(err, &setting):
+		return fail(at, "ArgumentError", "InvalidArgumentValue", "%s", setting.Error())
+	case errors.As(err, &lacking) && lacking.Type != 0:
+		return fail(at, constraintFailed, "PropertyTypeViolation", "%s", lacking.Error())
 	case errors.As(err, &lacking):
 		return fail(at, constraintFailed, "PropertyExistenceViolation", "%s", lacking.Error())
 	case errors.As(err, &missing) && missing.Name != "":

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/library"
 	"github.com/hivellm/nexus/graph/value"
@@ -100,6 +101,9 @@ func (c *compiler) exprOf(e ast.Expr) eval {
 		i := c.parameter(x.Name)
 		return func(r *run) (value.Value, error) { return r.params[i], nil }
 	case *ast.Variable:
+		if f, ok := bind.NamedFloat(x.Name); ok && c.query.Refs[x] == nil {
+			return constant(value.Float(f))
+		}
 		return slotEval(c.slot(x))
 	case *ast.ListLiteral:
 		return c.list(x)
@@ -226,26 +230,37 @@ func (c *compiler) isNull(x *ast.IsNull) eval {
 
 func (c *compiler) caseOf(x *ast.Case) eval {
 	subject, otherwise := c.optionalExpr(x.Subject), c.optionalExpr(x.Else)
-	var when, then []eval
-	for _, alternative := range x.Alternatives {
-		when, then = append(when, c.expr(alternative.When)), append(then, c.expr(alternative.Then))
+	type branch struct {
+		when, then eval
+		test       bool // when is a condition, and not a value for the subject
 	}
-	return func(r *run) (value.Value, error) {
-		want := value.Bool(true)
-		if subject != nil {
-			v, err := subject(r)
-			if err != nil {
-				return value.Null, err
-			}
-			want = v
+	var branches []branch
+	for _, alternative := range x.Alternatives {
+		then := c.expr(alternative.Then)
+		if alternative.When != nil {
+			branches = append(branches, branch{c.expr(alternative.When), then, subject == nil})
 		}
-		for i := range when {
-			v, err := when[i](r)
+		for _, test := range alternative.Tests {
+			branches = append(branches, branch{c.expr(test), then, true})
+		}
+	}
+	operand, tested := c.query.Slots[x.Operand]
+	return func(r *run) (of value.Value, err error) {
+		if subject != nil {
+			if of, err = subject(r); err != nil {
+				return value.Null, err
+			}
+		}
+		if tested {
+			r.row[operand] = of
+		}
+		for _, b := range branches {
+			v, err := b.when(r)
 			if err != nil {
 				return value.Null, err
 			}
-			if value.Equal(want, v) == value.True {
-				return then[i](r)
+			if b.test && v.Kind() == value.KindBool && v.Bool() || !b.test && value.Equal(of, v) == value.True {
+				return b.then(r)
 			}
 		}
 		if otherwise == nil {

@@ -46,6 +46,8 @@ func (r *run) allows(q *bind.Query) error {
 	switch {
 	case q.Schema != nil || q.ReadsSchema:
 		return refused("UnsupportedFeature", "a schema command cannot run inside another query")
+	case q.Use != nil:
+		return refused("UnsupportedFeature", "USE cannot stand inside another query")
 	case q.InTransactions:
 		return refused("UnsupportedFeature", "CALL { … } IN TRANSACTIONS cannot run inside another query")
 	case q.Mode != ast.ModeRun:
@@ -91,6 +93,7 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 // takeOver makes a run continue where another one stopped.
 func (r *run) takeOver(from *run) {
 	r.stride, r.courtesy, r.stats, r.doomed = from.stride, from.courtesy, from.stats, from.doomed
+	r.mixedList = from.mixedList
 }
 
 // passOut passes the rows of an inner query to the outer one.

@@ -109,8 +109,8 @@ func (*judge) enough(err error) error {
 	return err
 }
 
-// trail walks along all paths of one length between two nodes.
-type trail struct {
+// detour walks along all paths of one length between two nodes.
+type detour struct {
 	*shortest
 	types []graph.Type
 	want  []value.Value
@@ -131,7 +131,7 @@ func (o *shortest) longer(r *run, from, to graph.NodeID, beyond int64, want []va
 			return err
 		}
 	}
-	t := trail{shortest: o, types: types, want: want, left: end.seen, length: beyond, more: true}
+	t := detour{shortest: o, types: types, want: want, left: end.seen, length: beyond, more: true}
 	for t.more && o.judge.rejected() && (o.max < 0 || t.length < o.max) {
 		t.length++
 		t.more = false
@@ -142,7 +142,7 @@ func (o *shortest) longer(r *run, from, to graph.NodeID, beyond int64, want []va
 	return nil
 }
 
-func (t *trail) walk(r *run, at graph.NodeID) error {
+func (t *detour) walk(r *run, at graph.NodeID) error {
 	depth, end := int64(len(t.path)), t.left[at]
 	switch {
 	case end == nil:

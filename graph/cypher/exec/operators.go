@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/regex"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -54,9 +55,11 @@ func (c *compiler) binary(x *ast.Binary) eval {
 		return c.logic(x)
 	case ast.OpMatches:
 		return c.matches(x)
+	case ast.OpNormalized, ast.OpNotNormalized:
+		return c.normalized(x)
 	}
 	left, right := c.expr(x.Left), c.expr(x.Right)
-	compute, joins := operation(x), x.Operator == ast.OpAdd
+	compute, joins := operation(x), x.Operator == ast.OpAdd || x.Operator == ast.OpConcat
 	return func(r *run) (value.Value, error) {
 		before := r.built
 		a, err := left(r)
@@ -108,6 +111,8 @@ func operation(x *ast.Binary) func(a, b value.Value) (value.Value, error) {
 	switch x.Operator {
 	case ast.OpAdd:
 		return value.Add
+	case ast.OpConcat:
+		return func(a, b value.Value) (value.Value, error) { return concat(x, a, b) }
 	case ast.OpSubtract:
 		return value.Sub
 	case ast.OpMultiply:
@@ -228,5 +233,31 @@ func (c *compiler) matches(x *ast.Binary) eval {
 			return value.Null, fail(x.Right, "ArgumentError", "InvalidArgumentValue", "%v", err)
 		}
 		return value.Bool(matched), err
+	}
+}
+
+// concat is ||, which unlike + converts nothing.
+func concat(x *ast.Binary, a, b value.Value) (value.Value, error) {
+	switch {
+	case a.IsNull() || b.IsNull():
+		return value.Null, nil
+	case a.Kind() != b.Kind() || a.Kind() != value.KindString && a.Kind() != value.KindList:
+		return value.Null, fail(x, ast.TypeError, "InvalidArgumentType", "|| joins two texts or two lists, found %s and %s", a.Kind(), b.Kind())
+	}
+	return value.Add(a, b)
+}
+
+// normalized compiles IS NORMALIZED, which is null for anything but a text.
+func (c *compiler) normalized(x *ast.Binary) eval {
+	operand, form := c.expr(x.Left), x.Right.(*ast.StringLiteral).Value
+	return func(r *run) (value.Value, error) {
+		before := r.built
+		v, err := operand(r)
+		if err != nil || v.Kind() != value.KindString {
+			return value.Null, err
+		}
+		text, err := fn.Normalized(&r.fn, v.Str(), form)
+		r.built = before
+		return value.Bool((text == v.Str()) == (x.Operator == ast.OpNormalized)), convertError(x, err)
 	}
 }

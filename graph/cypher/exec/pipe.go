@@ -1,5 +1,7 @@
 package exec
 
+import "github.com/hivellm/nexus/graph/value"
+
 // operator processes rows: push is called for each one, with the current row of the run, and finish once at the end.
 type operator interface {
 	push(r *run) error
@@ -73,11 +75,49 @@ type union struct {
 	from     [][]int // per part, the slots of its columns
 	to       []int
 	distinct bool
+	optional bool
+	// when has a condition for each part if only the first that applies runs.
+	when []func(r *run) (bool, error)
 }
 
 // run passes the rows of all parts to the tail, with their columns in the slots `to`.
 func (u *union) run(r *run, tail operator) error {
-	if len(u.parts) == 1 {
+	if !u.optional {
+		return u.runParts(r, tail)
+	}
+	found := false
+	err := u.runParts(r, tailFunc(func(r *run) error {
+		found = true
+		return tail.push(r)
+	}))
+	if err == nil && !found {
+		for _, slot := range u.to {
+			r.row[slot] = value.Null
+		}
+		err = tail.push(r)
+	}
+	if err != nil {
+		return err
+	}
+	return tail.finish(r)
+}
+
+// chosen returns the range of the parts that run.
+func (u *union) chosen(r *run) (first, end int, err error) {
+	for i, holds := range u.when {
+		if ok, err := holds(r); ok || err != nil {
+			return i, i + 1, err
+		}
+	}
+	return len(u.when), len(u.parts), nil
+}
+
+func (u *union) runParts(r *run, tail operator) error {
+	first, end, err := u.chosen(r)
+	if err != nil {
+		return err
+	}
+	if len(u.parts) == 1 && first == 0 {
 		return u.parts[0].run(r, tail)
 	}
 	var seen *rowSet
@@ -85,8 +125,8 @@ func (u *union) run(r *run, tail operator) error {
 		seen = newRowSet(len(u.to))
 		defer seen.release(r)
 	}
-	for i, part := range u.parts {
-		from := u.from[i]
+	for i, part := range u.parts[first:end] {
+		from := u.from[first+i]
 		join := tailFunc(func(r *run) error {
 			for j, slot := range u.to {
 				r.row[slot] = r.row[from[j]]

@@ -114,7 +114,7 @@ func RunWith(
 			return Result{}, withPosition(q.Text, err)
 		}
 	}
-	result := Result{Stats: r.stats, Rows: out.count}
+	result := Result{Stats: r.stats, Rows: out.count, Warnings: r.warnings()}
 	if r.program.profile != nil {
 		result.Profile, result.Plan = r.profiled()
 	}
@@ -124,7 +124,7 @@ func RunWith(
 // explainPlan returns a plan as a tree, and as rows of text unless only that is wanted.
 func explainPlan(p *plan.Plan, g *graph.Graph, only bool, sink Sink) (Result, error) {
 	if only {
-		return Result{Plan: p.Tree(g, nil)}, sink.Columns(nil)
+		return Result{Plan: p.Tree(g, nil), Warnings: p.Warnings}, sink.Columns(nil)
 	}
 	if err := sink.Columns(slices.Clone(bind.ExplainColumns)); err != nil {
 		return Result{}, err
@@ -136,7 +136,7 @@ func explainPlan(p *plan.Plan, g *graph.Graph, only bool, sink Sink) (Result, er
 		}
 		rows++
 	}
-	return Result{Rows: rows, Plan: p.Tree(g, nil)}, nil
+	return Result{Rows: rows, Plan: p.Tree(g, nil), Warnings: p.Warnings}, nil
 }
 
 // holds reports whether rows must be held back because a later part of a UNION may still write.

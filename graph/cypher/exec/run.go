@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 	"unsafe"
 
@@ -77,6 +78,8 @@ type Result struct {
 	Profile string
 	// Plan is the plan as a tree, for EXPLAIN and PROFILE only.
 	Plan *plan.Node
+	// Warnings are those of the plan and of the run.
+	Warnings bind.Warnings
 }
 
 // LimitError is the error of a run that reached a limit: "time", "rows", "memory", or a limit for a single value
@@ -133,6 +136,8 @@ type run struct {
 	bySlot   []int64 // inRow for each slot; nil while it is 0
 	seed     uint64
 	courtesy Courtesy
+	// mixedList is the key of the first list of mixed types that was stored, or "".
+	mixedList string
 	// granted is true while a procedure runs that may write, and depth is how many queries this one runs in.
 	granted bool
 	// commits is true while a procedure runs that commits by itself.
@@ -169,7 +174,7 @@ func (r *run) bindParameters(p *program, in *Inputs) error {
 	r.params = make([]value.Value, len(p.params))
 	for i, name := range p.params {
 		v, ok := in.Parameters.Lookup(name)
-		if !ok {
+		if !ok && !slices.Contains(p.plan.Query.Omissible, name) {
 			return missingParameter(name, p.paramAt[i])
 		}
 		r.params[i] = v

@@ -21,6 +21,12 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 		d.OnLongWork(func() error { return checkpoint(ctx, time.Now(), &courtesy, in.Pacer, 0, 0) })
 	}
 	var result Result
+	if q.Mode != ast.ModeRun {
+		result.Plan = &plan.Node{Operator: "Schema", Details: ast.String(q.Schema), Measured: q.Mode == ast.ModeProfile}
+	}
+	if q.Mode == ast.ModeExplain {
+		return result, nil
+	}
 	var err error
 	switch s := q.Schema.(type) {
 	case *ast.CreateIndex:
@@ -28,7 +34,7 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 	case *ast.DropIndex:
 		err = dropIndex(s, d, in, &result.Stats)
 	case *ast.CreateConstraint:
-		err = createConstraint(s, d, in, &result.Stats)
+		err = createConstraint(ctx, q, s, d, in, &result.Stats)
 	case *ast.DropConstraint:
 		err = dropConstraint(s, d, in, &result.Stats)
 	default:
@@ -75,7 +81,7 @@ func createIndex(ctx context.Context, q *bind.Query, s *ast.CreateIndex, d *grap
 	if err != nil {
 		return err
 	}
-	settings, err := indexSettings(ctx, q, s, d, in)
+	settings, err := indexSettings(ctx, q, s.Options, d, in)
 	if err != nil {
 		return err
 	}
@@ -88,23 +94,24 @@ func createIndex(ctx context.Context, q *bind.Query, s *ast.CreateIndex, d *grap
 
 var indexKinds = [...]graph.IndexKind{
 	ast.IndexRange: graph.RangeIndex, ast.IndexVector: graph.VectorIndex, ast.IndexFulltext: graph.FulltextIndex,
+	ast.IndexText: graph.TextIndex, ast.IndexPoint: graph.PointIndex, ast.IndexLookup: graph.LookupIndex,
 }
 
 // indexSettings returns what OPTIONS says of an index: the map in its entry indexConfig.
-func indexSettings(ctx context.Context, q *bind.Query, s *ast.CreateIndex, d *graph.Draft, in *Inputs) (*value.Map, error) {
-	if s.Options == nil {
+func indexSettings(ctx context.Context, q *bind.Query, e ast.Expr, d *graph.Draft, in *Inputs) (*value.Map, error) {
+	if e == nil {
 		return nil, nil
 	}
-	options, err := withoutRow(ctx, q, s.Options, d, in)
+	options, err := withoutRow(ctx, q, e, d, in)
 	if err != nil {
 		return nil, err
 	}
 	if options.Kind() != value.KindMap {
-		return nil, fail(s.Options, ast.TypeError, "InvalidArgumentType", "OPTIONS must be a MAP, found %s", options.Kind())
+		return nil, fail(e, ast.TypeError, "InvalidArgumentType", "OPTIONS must be a MAP, found %s", options.Kind())
 	}
 	for i := range options.Map().Len() {
 		if name, v := options.Map().At(i); name != "indexConfig" && name != "indexProvider" || name == "indexConfig" && v.Kind() != value.KindMap {
-			return nil, fail(s.Options, ast.SemanticError, "InvalidArgumentValue", "OPTIONS takes the map `indexConfig`, not `%s`: %s", name, v.Kind())
+			return nil, fail(e, ast.SemanticError, "InvalidArgumentValue", "OPTIONS takes the map `indexConfig`, not `%s`: %s", name, v.Kind())
 		}
 	}
 	settings, _ := options.Map().Lookup("indexConfig")
@@ -125,20 +132,29 @@ func withoutRow(ctx context.Context, q *bind.Query, e ast.Expr, d *graph.Draft, 
 	return eval(r)
 }
 
-func createConstraint(s *ast.CreateConstraint, d *graph.Draft, in *Inputs, stats *Stats) error {
+var constraintKinds = [...]graph.ConstraintKind{
+	ast.ConstraintUnique: graph.Unique, ast.ConstraintNotNull: graph.Exists, ast.ConstraintKey: graph.Key, ast.ConstraintTyped: graph.Typed,
+}
+
+func createConstraint(ctx context.Context, q *bind.Query, s *ast.CreateConstraint, d *graph.Draft, in *Inputs, stats *Stats) error {
 	name, err := SchemaName(s.Name, in.Parameters)
 	if err != nil {
 		return err
 	}
-	kind := graph.Unique
-	switch s.Kind {
-	case ast.ConstraintNotNull:
-		kind = graph.Exists
-	case ast.ConstraintKey:
-		kind = graph.Key
+	settings, err := indexSettings(ctx, q, s.Options, d, in)
+	kind, allowed := constraintKinds[s.Kind], graph.ParsePropertyType(s.Type)
+	switch {
+	case err != nil:
+		return err
+	case settings.Len() > 0:
+		return fail(s.Options, "ArgumentError", "InvalidArgumentValue", "the index of a constraint has no settings")
+	case kind == graph.Typed && allowed == 0:
+		return fail(s, ast.SemanticError, "InvalidPropertyType",
+			"a constraint cannot require %s: it takes types of properties such as STRING or LIST<INTEGER NOT NULL>, and unions of them", s.Type)
 	}
 	_, err = d.CreateConstraint(graph.ConstraintDefinition{
 		Name: name, Kind: kind, Entity: entity(&s.Target), LabelOrType: s.Target.Labels[0].Text, Properties: textsOf(s.Target.Properties),
+		PropertyType: allowed,
 	})
 	return counted(s, err, s.IfNotExists, &stats.ConstraintsAdded)
 }

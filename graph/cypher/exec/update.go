@@ -161,6 +161,7 @@ func (w *write) set(r *run, target value.Value, key string, v value.Value) error
 		return fail(w.At, ast.TypeError, "InvalidArgumentType", "properties can only be set on nodes and relationships, found %s", target.Kind())
 	}
 	if changed || err == nil && !v.IsNull() {
+		r.noteStored(key, v)
 		r.stats.PropertiesSet++
 	}
 	return convertError(w.At, err)

@@ -26,13 +26,21 @@ func invalidPoint(format string, args ...any) error {
 }
 
 // makePoint creates a point from {x, y[, z]} or {longitude, latitude[, height]}, with an optional crs or srid. If a
-// coordinate is null, so is the point.
+// value is null, so is the point.
 func makePoint(_ *Context, args []value.Value) (value.Value, error) {
 	m := args[0].Map()
+	for i := range m.Len() {
+		if _, v := m.At(i); v.IsNull() {
+			return value.Null, nil
+		}
+	}
 	geographic := has(m, "longitude") || has(m, "latitude")
 	names := [3]string{"x", "y", "z"}
 	if geographic {
 		names = [3]string{"longitude", "latitude", "height"}
+	}
+	if !has(m, names[2]) { // either name will do for the third
+		names[2] = map[string]string{"z": "height", "height": "z"}[names[2]]
 	}
 	var at [3]float64
 	three := has(m, names[2])
@@ -40,9 +48,6 @@ func makePoint(_ *Context, args []value.Value) (value.Value, error) {
 		v, ok := m.Lookup(name)
 		if !ok {
 			return value.Null, invalidPoint("%s is missing", name)
-		}
-		if v.IsNull() {
-			return value.Null, nil
 		}
 		if at[i], ok = v.Number(); !ok {
 			return value.Null, invalidPoint("%s must be a number, found %s", name, v.Kind())
@@ -55,6 +60,9 @@ func makePoint(_ *Context, args []value.Value) (value.Value, error) {
 	p := value.Point{SRID: srid, X: at[0], Y: at[1], Z: at[2]}
 	if isGeographic(srid) && !(math.Abs(p.Y) <= 90) {
 		return value.Null, invalidPoint("latitude must be between -90 and 90, found %g", p.Y)
+	}
+	if isGeographic(srid) && math.Abs(p.X) > 180 {
+		p.X = math.Remainder(p.X, 360)
 	}
 	return value.PointOf(p), nil
 }

@@ -21,7 +21,7 @@ func roundingFunctions() []*Function {
 
 func round(_ *Context, args []value.Value) (value.Value, error) {
 	x, _ := args[0].Number()
-	if len(args) == 1 {
+	if len(args) == 1 || len(args) == 2 && args[1].Int() == 0 {
 		return value.Float(roundHalfUp(x)), nil
 	}
 	precision := args[1].Int()

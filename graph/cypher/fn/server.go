@@ -15,6 +15,8 @@ type Server interface {
 	Databases() []Database
 	// Running returns the user's own queries that run on this server.
 	Running() []RunningQuery
+	// Terminate ends those of the user's own queries that have one of the ids, on any server, and returns their ids.
+	Terminate(ids []string) (ended []string, err error)
 	// Indexes returns the indexes of the query's database as they are now. The query itself sees those of its own version.
 	Indexes() ([]graph.IndexDefinition, error)
 	// Settings returns the settings that apply to the user, sorted by name.

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -154,15 +155,45 @@ func (p *parser) function() ast.Expr {
 	f := &ast.FunctionCall{}
 	f.Namespace, f.Name = p.qualifiedName("a function name")
 	p.expect('(')
-	f.Distinct = p.acceptKeyword(keywordDistinct)
-	f.Args = p.arguments(')')
+	if f.Distinct = p.distinct(); f.Namespace == nil && strings.EqualFold(f.Name.Text, "trim") && !p.is(')') {
+		p.trimArguments(f)
+	} else {
+		f.Args = p.arguments(')')
+	}
 	f.Span = p.span(start)
 	readKeywordArgument(f)
 	return f
 }
 
+// trimmers are the functions that trim() stands for, by the ends that it names.
+var trimmers = map[string]string{"BOTH": "btrim", "LEADING": "ltrim", "TRAILING": "rtrim"}
+
+// trimArguments reads `BOTH characters FROM text)`, of which the first two parts are optional, or plain arguments.
+func (p *parser) trimArguments(f *ast.FunctionCall) {
+	if name, ok := trimmers[p.textOf(p.peek())]; ok && p.operandFollows() {
+		f.Name.Text = name
+		p.step()
+	}
+	if !p.isText("FROM") || !p.operandFollows() {
+		f.Args = append(f.Args, p.expr())
+	}
+	if p.acceptWord("FROM") {
+		f.Args = slices.Insert(f.Args, 0, p.expr())
+	}
+	for p.accept(',') {
+		f.Args = append(f.Args, p.expr())
+	}
+	p.expectOneOf(')', ',')
+}
+
+// operandFollows reports whether the token after the next one begins an operand, so that the next one is no variable.
+func (p *parser) operandFollows() bool {
+	t := p.peekAt(1)
+	return isName(t) || t.kind == kindString || t.kind == kindParameter || t.kind == '('
+}
+
 // keywordArguments holds the functions with an argument that is a keyword, and its position.
-var keywordArguments = map[string]int{"vector": 2, "vector_distance": 2, "vector_norm": 1}
+var keywordArguments = map[string]int{"vector": 2, "vector_distance": 2, "vector_norm": 1, "normalize": 1}
 
 // readKeywordArgument turns an argument such as FLOAT32, which was read as a variable, into a text.
 func readKeywordArgument(f *ast.FunctionCall) {
@@ -197,7 +228,7 @@ func (p *parser) caseExpr() ast.Expr {
 		c.Subject = p.expr()
 	}
 	for p.acceptKeyword(keywordWhen) {
-		c.Alternatives = append(c.Alternatives, p.alternative(c.Subject == nil))
+		c.Alternatives = append(c.Alternatives, p.alternative(c))
 	}
 	if len(c.Alternatives) == 0 {
 		p.unexpected("WHEN", keywordWhen)
@@ -212,13 +243,47 @@ func (p *parser) caseExpr() ast.Expr {
 	return c
 }
 
-func (p *parser) alternative(condition bool) ast.CaseAlternative {
-	when := p.expr()
-	if condition {
-		p.claim(when)
+func (p *parser) alternative(c *ast.Case) (a ast.CaseAlternative) {
+	switch {
+	case c.Subject == nil:
+		a.When = p.predicate()
+	case !p.atCaseTest():
+		a.When = p.expr()
+	}
+	if c.Subject != nil && (a.When == nil || p.is(',')) {
+		if c.Operand == nil {
+			c.Operand = &ast.CaseOperand{Span: c.Subject.Pos()}
+		}
+		a.When, a.Tests = nil, []ast.Expr{p.caseTest(c.Operand, a.When)}
+		for p.accept(',') {
+			a.Tests = append(a.Tests, p.caseTest(c.Operand, nil))
+		}
 	}
 	p.expectKeyword(keywordThen)
-	return ast.CaseAlternative{When: when, Then: p.expr()}
+	a.Then = p.expr()
+	return a
+}
+
+// atCaseTest reports whether a comparison without its left side comes next.
+func (p *parser) atCaseTest() bool {
+	_, binds := infix(p.peek())
+	next := p.peekAt(1)
+	return binds == levelCompare || binds == levelPredicate && next.keyword != keywordThen && next.kind != '.'
+}
+
+// caseTest reads such a comparison, or a value that the operand must equal, unless that was read already.
+func (p *parser) caseTest(operand, value ast.Expr) ast.Expr {
+	start, operator := p.start(), ast.OpEqual
+	if value == nil && p.atCaseTest() {
+		if _, binds := infix(p.peek()); binds == levelPredicate {
+			return p.infixPredicate(start, operand)
+		}
+		operator = comparisonOperator(p.step().kind)
+	}
+	if value == nil {
+		value = p.expr()
+	}
+	return &ast.Binary{Span: value.Pos(), Operator: operator, Left: operand, Right: value}
 }
 
 // mapProjection reads the items after the variable.

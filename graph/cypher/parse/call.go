@@ -5,11 +5,12 @@ import "github.com/hivellm/nexus/graph/cypher/ast"
 // callClause reads CALL of a procedure or of a subquery.
 func (p *parser) callClause() ast.Clause {
 	start := p.start()
+	optional := p.acceptKeyword(keywordOptional)
 	p.step()
 	if p.is('{') || p.is('(') {
-		return p.callSubquery(start)
+		return p.callSubquery(start, optional)
 	}
-	c := &ast.Call{}
+	c := &ast.Call{Optional: optional}
 	c.Namespace, c.Name = p.qualifiedName("a procedure name, { or (")
 	if p.accept('(') {
 		c.Args = p.arguments(')')
@@ -58,10 +59,10 @@ func (p *parser) yieldItem() *ast.YieldItem {
 }
 
 // callSubquery reads the scope and the body of CALL (a, b) { query }.
-func (p *parser) callSubquery(start int) ast.Clause {
+func (p *parser) callSubquery(start int, optional bool) ast.Clause {
 	outer := p.enter()
 	defer p.leave(outer)
-	c := &ast.CallSubquery{}
+	c := &ast.CallSubquery{Optional: optional}
 	if p.accept('(') {
 		p.importScope(c)
 	}
@@ -93,7 +94,7 @@ func (p *parser) importScope(c *ast.CallSubquery) {
 
 // checkCalls marks a call that is the whole query as standalone, and checks all others.
 func (p *parser) checkCalls(q *ast.RegularQuery) {
-	if len(q.Parts) == 1 && len(q.Parts[0].Clauses) == 1 {
+	if q.When == nil && len(q.Parts) == 1 && len(q.Parts[0].Clauses) == 1 {
 		if call, ok := q.Parts[0].Clauses[0].(*ast.Call); ok {
 			call.Standalone = true
 			return

@@ -2,7 +2,7 @@ package parse
 
 import "github.com/hivellm/nexus/graph/cypher/ast"
 
-// create reads CREATE of paths. Schema commands never get here.
+// create reads CREATE or INSERT of paths. Schema commands never get here.
 func (p *parser) create() ast.Clause {
 	start := p.start()
 	p.step()

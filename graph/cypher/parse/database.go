@@ -1,6 +1,10 @@
 package parse
 
-import "github.com/hivellm/nexus/graph/cypher/ast"
+import (
+	"strings"
+
+	"github.com/hivellm/nexus/graph/cypher/ast"
+)
 
 // createDatabase reads what follows CREATE DATABASE.
 func (p *parser) createDatabase(start int) ast.Statement {
@@ -38,4 +42,52 @@ func (p *parser) wait() {
 			return
 		}
 	}
+}
+
+const oneDatabaseHint = "a query runs on one database: name it with USE at its start"
+
+// use reads `USE name` or `USE graph.byName(name)`, or returns nil.
+func (p *parser) use() *ast.SchemaName {
+	if !p.acceptKeyword(keywordUse) {
+		return nil
+	}
+	start := p.start()
+	name := &ast.SchemaName{}
+	if p.callFollows() {
+		p.graphByName(name)
+	} else if *name = p.schemaName("a database name"); p.is('.') {
+		p.unsupported("USE of a composite database", oneDatabaseHint)
+	}
+	if name.Span = p.span(start); name.Text == "" && name.Parameter == nil {
+		p.failAt(start, detailUnsupported, "USE of a computed or empty name is not supported", "write USE name or USE graph.byName($name)")
+	}
+	return name
+}
+
+// graphByName reads a call, and sets the name if it is graph.byName of a text or a parameter.
+func (p *parser) graphByName(name *ast.SchemaName) {
+	call := p.function().(*ast.FunctionCall)
+	if !strings.EqualFold(call.FullName(), "graph.byName") || len(call.Args) != 1 {
+		return
+	}
+	switch x := call.Args[0].(type) {
+	case *ast.StringLiteral:
+		name.Text = x.Value
+	case *ast.Parameter:
+		name.Parameter = x
+	}
+}
+
+// useAgain reads USE in a subquery or after UNION, which can only repeat that of the query.
+func (p *parser) useAgain() {
+	if name := p.use(); name != nil && (p.database == nil || !sameDatabase(name, p.database)) {
+		p.failAt(name.Start, detailUnsupported, "USE of another database inside a query is not supported", oneDatabaseHint)
+	}
+}
+
+func sameDatabase(a, b *ast.SchemaName) bool {
+	if a.Parameter != nil && b.Parameter != nil {
+		return a.Parameter.Name == b.Parameter.Name
+	}
+	return strings.EqualFold(a.Text, b.Text)
 }

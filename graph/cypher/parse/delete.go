@@ -5,7 +5,7 @@ import "github.com/hivellm/nexus/graph/cypher/ast"
 // deleteClause reads DELETE or DETACH DELETE.
 func (p *parser) deleteClause() ast.Clause {
 	start := p.start()
-	c := &ast.Delete{Detach: p.acceptKeyword(keywordDetach)}
+	c := &ast.Delete{Detach: !p.acceptKeyword(keywordNodetach) && p.acceptKeyword(keywordDetach)}
 	p.expectKeyword(keywordDelete)
 	c.Targets = append(c.Targets, p.deleteTarget())
 	for p.accept(',') {

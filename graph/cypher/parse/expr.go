@@ -2,6 +2,7 @@ package parse
 
 import (
 	"math"
+	"slices"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
@@ -96,6 +97,8 @@ func infix(t token) (ast.Operator, level) {
 		return comparisonOperator(t.kind), levelCompare
 	case '+':
 		return ast.OpAdd, levelAdd
+	case kindConcat:
+		return ast.OpConcat, levelAdd
 	case '-':
 		return ast.OpSubtract, levelAdd
 	case '*':
@@ -185,19 +188,40 @@ func (p *parser) infixPredicate(start int, left ast.Expr) ast.Expr {
 	return &ast.Binary{Span: p.span(start), Operator: operator, Left: left, Right: right}
 }
 
-// afterIs reads what follows IS: [NOT] NULL, or [NOT] :: and a type.
+// afterIs reads what follows IS: [NOT] NULL, [NOT] :: and a type, [NOT] [form] NORMALIZED, or labels.
 func (p *parser) afterIs(start int, operand ast.Expr) ast.Expr {
 	negated := p.acceptKeyword(keywordNot)
+	_, variable := operand.(*ast.Variable)
 	switch {
 	case p.atDoubleColon():
 		p.at += 2
 		return p.typeTest(start, operand, negated)
 	case p.acceptWord("TYPED"):
 		return p.typeTest(start, operand, negated)
-	case !p.acceptKeyword(keywordNull):
+	case p.acceptKeyword(keywordNull):
+	case p.isText("NORMALIZED") || slices.ContainsFunc(normalForms, p.isText):
+		return p.normalized(start, operand, negated)
+	case variable && !negated && !reserved[p.peek().keyword] && !p.is(kindEnd):
+		labels := p.labelExpr("NULL, NOT NULL, :: and a type, or a label")
+		return &ast.LabelTest{Span: p.span(start), Target: operand, Labels: labels}
+	default:
 		p.unexpected("NULL, NOT NULL or :: and a type", keywordNull, keywordNot)
 	}
 	return &ast.IsNull{Span: p.span(start), Operand: operand, Negated: negated}
+}
+
+var normalForms = []string{"NFC", "NFD", "NFKC", "NFKD"}
+
+func (p *parser) normalized(start int, operand ast.Expr, negated bool) ast.Expr {
+	form, operator := &ast.StringLiteral{Span: p.spanOf(p.peek()), Value: "NFC"}, ast.OpNormalized
+	if !p.acceptWord("NORMALIZED") {
+		form.Value = p.textOf(p.step())
+		p.expectWord("NORMALIZED")
+	}
+	if negated {
+		operator = ast.OpNotNormalized
+	}
+	return &ast.Binary{Span: p.span(start), Operator: operator, Left: operand, Right: form}
 }
 
 // prefix reads NOT where the level allows it, or an operand with its signs.

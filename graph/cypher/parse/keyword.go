@@ -40,6 +40,7 @@ const (
 	keywordExists
 	keywordExplain
 	keywordFalse
+	keywordFilter
 	keywordFinish
 	keywordFor
 	keywordForeach
@@ -48,17 +49,21 @@ const (
 	keywordIn
 	keywordIndex
 	keywordIndexes
+	keywordInsert
 	keywordIs
 	keywordKey
+	keywordLet
 	keywordLimit
 	keywordLoad
 	keywordLookup
 	keywordMatch
 	keywordMerge
 	keywordNode
+	keywordNodetach
 	keywordNone
 	keywordNot
 	keywordNull
+	keywordOffset
 	keywordOn
 	keywordOptional
 	keywordOptions
@@ -131,6 +136,7 @@ var keywordWords = [...]string{
 	keywordExists:           "EXISTS",
 	keywordExplain:          "EXPLAIN",
 	keywordFalse:            "FALSE",
+	keywordFilter:           "FILTER",
 	keywordFinish:           "FINISH",
 	keywordFor:              "FOR",
 	keywordForeach:          "FOREACH",
@@ -139,17 +145,21 @@ var keywordWords = [...]string{
 	keywordIn:               "IN",
 	keywordIndex:            "INDEX",
 	keywordIndexes:          "INDEXES",
+	keywordInsert:           "INSERT",
 	keywordIs:               "IS",
 	keywordKey:              "KEY",
+	keywordLet:              "LET",
 	keywordLimit:            "LIMIT",
 	keywordLoad:             "LOAD",
 	keywordLookup:           "LOOKUP",
 	keywordMatch:            "MATCH",
 	keywordMerge:            "MERGE",
 	keywordNode:             "NODE",
+	keywordNodetach:         "NODETACH",
 	keywordNone:             "NONE",
 	keywordNot:              "NOT",
 	keywordNull:             "NULL",
+	keywordOffset:           "OFFSET",
 	keywordOn:               "ON",
 	keywordOptional:         "OPTIONAL",
 	keywordOptions:          "OPTIONS",

@@ -258,6 +258,8 @@ func (l *lexer) punctuation(c byte) {
 	switch c {
 	case '+':
 		l.pair(c, '=', kindPlusEqual)
+	case '|':
+		l.pair(c, '|', kindConcat)
 	case '>':
 		l.pair(c, '=', kindGreaterEqual)
 	case '=':
@@ -274,7 +276,7 @@ func (l *lexer) punctuation(c byte) {
 			return
 		}
 		l.add('!', start, start+1)
-	case '(', ')', '[', ']', '{', '}', ',', ':', ';', '|', '&', '-', '*', '/', '%', '^':
+	case '(', ')', '[', ']', '{', '}', ',', ':', ';', '&', '-', '*', '/', '%', '^':
 		l.add(kind(c), start, start+1)
 	default:
 		l.bad(start, start+1, detailSyntax, "unexpected "+quoteRune(rune(c)), "")

@@ -52,9 +52,12 @@ func (l *lexer) decimal(start int) (int, kind) {
 	return end, k
 }
 
+// digits returns the end of the digits at an offset. A single underscore may stand between two.
 func (l *lexer) digits(offset int) int {
 	for offset < len(l.text) && isDigit(l.text[offset]) {
-		offset++
+		if offset++; offset+1 < len(l.text) && l.text[offset] == '_' && isDigit(l.text[offset+1]) {
+			offset++
+		}
 	}
 	return offset
 }
@@ -62,7 +65,7 @@ func (l *lexer) digits(offset int) int {
 func (l *lexer) prefixed(start int, digits, what string) {
 	end := nameEnd(l.text, start+2)
 	body := l.text[start+2 : end]
-	if body == "" || strings.Trim(body, digits) != "" || strings.IndexFunc(body, notIn(digits)) >= 0 {
+	if body == "" || strings.Contains(body+"_", "__") || strings.IndexFunc(body, notIn(digits+"_")) >= 0 {
 		l.badNumber(start, end, l.text[start:start+2]+" must be followed by "+what+" digits")
 		return
 	}

@@ -3,6 +3,7 @@ package parse
 import (
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
@@ -12,6 +13,7 @@ const maxInteger = math.MaxInt64
 
 // integerDigits returns the arguments of strconv.ParseUint for an integer token.
 func integerDigits(token string) (digits string, base, bits int) {
+	token = strings.ReplaceAll(token, "_", "")
 	if len(token) > 2 && token[0] == '0' {
 		switch token[1] {
 		case 'x', 'X':
@@ -46,7 +48,7 @@ func (p *parser) integer(start int, negative bool) ast.Expr {
 // float reads a float token; start is the offset of its minus sign if negative.
 func (p *parser) float(start int, negative bool) ast.Expr {
 	t := p.step()
-	f, err := strconv.ParseFloat(p.text[t.start:t.end], 64)
+	f, err := strconv.ParseFloat(strings.ReplaceAll(p.text[t.start:t.end], "_", ""), 64)
 	literal := &ast.FloatLiteral{Span: p.span(start)}
 	if err != nil {
 		p.failAt(start, detailFloatOverflow, "the float "+quoteText(literal.Text(p.text))+" is too large", "")

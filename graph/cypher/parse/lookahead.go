@@ -29,7 +29,7 @@ func (p *parser) nodeFollows(n int) bool {
 	case ')', ':', '{', kindParameter:
 		return true
 	}
-	return first.keyword == keywordWhere
+	return first.keyword == keywordWhere || first.keyword == keywordIs
 }
 
 // skipBrackets returns the index after the bracket that closes the one at index at, or the index of the end.

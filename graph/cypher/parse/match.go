@@ -6,13 +6,14 @@ import "github.com/hivellm/nexus/graph/cypher/ast"
 func (p *parser) match() ast.Clause {
 	start := p.start()
 	c := &ast.Match{Optional: p.acceptKeyword(keywordOptional)}
-	if c.Optional && p.isKeyword(keywordCall) {
-		p.unsupported("OPTIONAL CALL", "")
-	}
 	p.expectKeyword(keywordMatch)
+	c.Repeatable = p.matchMode()
 	c.Paths = p.paths()
+	for p.isText("USING") {
+		p.checkInRow(len(c.Hints), "hints")
+		c.Hints = append(c.Hints, p.using())
+	}
 	c.Search = p.search()
-	p.refuseHint()
 	c.Where = p.optionalWhere()
 	c.Span = p.span(start)
 	return c
@@ -52,11 +53,50 @@ func (p *parser) search() *ast.Search {
 	return x
 }
 
-// refuseHint notes an error at a planner hint.
-func (p *parser) refuseHint() {
-	if p.peek().kind == kindName && p.peek().keyword == notKeyword {
-		p.refuseClause()
+// using reads a hint for the planner.
+func (p *parser) using() *ast.Hint {
+	start := p.start()
+	p.step()
+	h := &ast.Hint{}
+	switch {
+	case p.acceptWord("JOIN"):
+		h.Kind = ast.HintJoin
+		p.expectKeyword(keywordOn)
+		for more := true; more; more = p.accept(',') {
+			h.Variables = append(h.Variables, p.variable())
+		}
+	case p.acceptWord("SCAN"):
+		h.Kind = ast.HintScan
+		p.hinted(h)
+	default:
+		p.usingIndex(h)
 	}
+	h.Span = p.span(start)
+	return h
+}
+
+func (p *parser) usingIndex(h *ast.Hint) {
+	if kind, named := indexKinds[p.peek().keyword]; named {
+		p.step()
+		h.Index = &kind
+	}
+	p.expectKeyword(keywordIndex)
+	if p.peekAt(1).kind != ':' && p.acceptWord("SEEK") {
+		h.Kind = ast.HintSeek
+	}
+	p.hinted(h)
+	p.expect('(')
+	for more := true; more; more = p.accept(',') {
+		h.Properties = append(h.Properties, p.name("a property key"))
+	}
+	p.expect(')')
+}
+
+// hinted reads `variable:Label`.
+func (p *parser) hinted(h *ast.Hint) {
+	h.Variables = append(h.Variables, p.variable())
+	p.expect(':')
+	h.Over = p.name("a label or relationship type")
 }
 
 // paths reads path patterns separated by commas.

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -24,6 +25,8 @@ type parser struct {
 	pipeEnds bool
 	// readOnly is true in a subquery expression, where writing clauses are not allowed.
 	readOnly bool
+	// database is the one after USE at the start of the query, nil without.
+	database *ast.SchemaName
 	// barePatterns are patterns that were read as expressions and that no predicate has claimed yet.
 	barePatterns []*ast.PatternExpr
 }
@@ -88,6 +91,15 @@ func (p *parser) acceptWord(word string) bool {
 	return true
 }
 
+// acceptAny is acceptWord for one of several words.
+func (p *parser) acceptAny(words ...string) bool { return slices.ContainsFunc(words, p.acceptWord) }
+
+func (p *parser) expectWord(word string) {
+	if !p.acceptWord(word) {
+		p.unexpected(word)
+	}
+}
+
 func (p *parser) expect(k kind) {
 	if !p.accept(k) {
 		p.unexpected(quoteText(string(rune(k))))
@@ -145,6 +157,16 @@ func (p *parser) checkHeight() {
 	if p.height > MaxHeight && p.err == nil {
 		p.fail(detailLimit, "the expression has more than "+strconv.Itoa(MaxHeight)+" operators in a row",
 			"use a list with IN, UNWIND or reduce()")
+	}
+}
+
+// maxInRow is how many hints, or commands about transactions, can follow each other.
+const maxInRow = 100
+
+// checkInRow fails if no more of them can follow.
+func (p *parser) checkInRow(have int, what string) {
+	if have >= maxInRow {
+		p.fail(detailLimit, "more than "+strconv.Itoa(maxInRow)+" "+what+" follow each other", "")
 	}
 }
 

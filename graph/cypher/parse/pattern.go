@@ -13,6 +13,9 @@ func (p *parser) path() *ast.PathPattern {
 		variable := p.variable()
 		p.step()
 		path := p.anonymousPath()
+		if path.Variable != nil {
+			p.failAt(path.Variable.Start, detailUnsupported, "a second name for a path is not supported", "use one name inside and outside of the parentheses")
+		}
 		path.Variable = variable
 		path.Span = p.span(start)
 		return path
@@ -24,8 +27,12 @@ func (p *parser) anonymousPath() *ast.PathPattern {
 	if p.atShortest() {
 		return p.shortest()
 	}
-	p.refuseSelector()
-	return p.element()
+	start := p.start()
+	selector := p.selector()
+	p.pathMode()
+	path := p.element()
+	path.Selector, path.Span = selector, p.span(start)
+	return path
 }
 
 func (p *parser) atShortest() bool {
@@ -48,50 +55,34 @@ func (p *parser) shortest() *ast.PathPattern {
 	return path
 }
 
-// refuseSelector notes an error at a path selector such as ANY SHORTEST.
-func (p *parser) refuseSelector() {
-	t, next := p.peek(), p.peekAt(1)
-	if t.kind != kindName || next.kind != kindName && next.kind != kindInteger {
-		return
-	}
-	if t.keyword == keywordAny || t.keyword == keywordAll || p.textOf(t) == "SHORTEST" {
-		p.unsupported("the path selector "+p.textOf(t), "use shortestPath(…) or allShortestPaths(…)")
-	}
-}
-
-// element reads nodes joined by relationships, with optional parentheses.
+// element reads nodes joined by relationships and quantified paths, with optional parentheses around all of them.
 func (p *parser) element() *ast.PathPattern {
 	outer := p.enter()
 	defer p.leave(outer)
 	start := p.start()
-	if p.is('(') && p.peekAt(1).kind == '(' {
-		return p.parenthesizedElement(start)
-	}
-	path := &ast.PathPattern{Nodes: []*ast.NodePattern{p.nodePattern()}}
-	for p.atRelationship() {
-		path.Relationships = append(path.Relationships, p.relationship())
+	path := &ast.PathPattern{}
+	if !p.atParenthesizedPath() {
 		path.Nodes = append(path.Nodes, p.nodePattern())
+	} else if inner := p.parenthesizedPath(); p.atQuantifier() {
+		path.Nodes = append(path.Nodes, &ast.NodePattern{Span: inner.Span})
+		p.appendQuantified(path, inner)
+	} else {
+		if p.atRelationship() {
+			p.unexpected("the end of the path: a path in parentheses cannot be continued")
+		}
+		return inner
 	}
-	path.Span = p.span(start)
-	return path
-}
-
-func (p *parser) parenthesizedElement(start int) *ast.PathPattern {
-	p.step()
-	path := p.element()
-	p.expect(')')
-	p.refuseQuantifier()
-	if p.atRelationship() {
-		p.unexpected("the end of the path: a path in parentheses cannot be continued")
-	}
-	path.Span = p.span(start)
-	return path
-}
-
-// refuseQuantifier notes an error at the quantifier of a path or relationship.
-func (p *parser) refuseQuantifier() {
-	if p.is('+') || p.is('*') || p.is('{') {
-		p.unsupported("a quantified path pattern", "use a variable-length relationship: -[*1..3]->")
+	for {
+		switch {
+		case p.atRelationship():
+			path.Relationships = append(path.Relationships, p.quantifiedRelationship(p.relationship()))
+			path.Nodes = append(path.Nodes, p.nodePattern())
+		case p.atParenthesizedPath():
+			p.appendQuantified(path, p.parenthesizedPath())
+		default:
+			path.Span = p.span(start)
+			return path
+		}
 	}
 }
 
@@ -107,7 +98,7 @@ func (p *parser) nodePattern() *ast.NodePattern {
 	}
 	pipeEnds := p.pipeEnds
 	p.pipeEnds = false
-	if p.accept(':') {
+	if p.accept(':') || p.acceptKeyword(keywordIs) {
 		n.Labels = p.labelExpr("a label")
 	}
 	n.Properties = p.patternProperties()
@@ -174,7 +165,6 @@ func (p *parser) relationship() *ast.RelationshipPattern {
 		r.Direction = ast.DirectionRight
 	}
 	r.Span = p.span(start)
-	p.refuseQuantifier()
 	return r
 }
 
@@ -184,7 +174,7 @@ func (p *parser) relationshipDetail(r *ast.RelationshipPattern) {
 	}
 	pipeEnds := p.pipeEnds
 	p.pipeEnds = false
-	if p.accept(':') {
+	if p.accept(':') || p.acceptKeyword(keywordIs) {
 		r.Types = p.labelExpr("a relationship type")
 	}
 	if p.is(kindDotDot) {

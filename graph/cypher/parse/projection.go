@@ -14,6 +14,28 @@ func (p *parser) with() ast.Clause {
 	return c
 }
 
+// shortWith reads a clause that stands for WITH *: LET, FILTER, or ORDER BY, SKIP and LIMIT.
+func (p *parser) shortWith() ast.Clause {
+	start := p.start()
+	c := &ast.With{Short: keywordWords[p.peek().keyword], Projection: ast.Projection{Star: true}}
+	switch {
+	case p.acceptKeyword(keywordFilter):
+		p.acceptKeyword(keywordWhere)
+		c.Where = p.predicate()
+	case p.acceptKeyword(keywordLet):
+		for more := true; more; more = p.accept(',') {
+			name := p.variable()
+			p.expect('=')
+			e := p.expr()
+			c.Items = append(c.Items, &ast.ReturnItem{Span: p.span(name.Start), Expr: e, Alias: name, Source: e.Pos()})
+		}
+	default:
+		p.sortAndLimit(&c.Projection)
+	}
+	c.Span = p.span(start)
+	return c
+}
+
 // returnClause reads RETURN.
 func (p *parser) returnClause() ast.Clause {
 	start := p.start()
@@ -44,7 +66,7 @@ func (p *parser) brief(span ast.Span) string {
 
 // projection reads the part that WITH and RETURN have in common.
 func (p *parser) projection(c *ast.Projection) {
-	c.Distinct = p.acceptKeyword(keywordDistinct)
+	c.Distinct = p.distinct()
 	c.Star = p.accept('*')
 	if !c.Star || p.accept(',') {
 		c.Items = append(c.Items, p.returnItem())
@@ -64,7 +86,7 @@ func (p *parser) sortAndLimit(c *ast.Projection) {
 			c.OrderBy = append(c.OrderBy, p.sortItem())
 		}
 	}
-	if p.acceptKeyword(keywordSkip) {
+	if p.acceptKeyword(keywordSkip) || p.acceptKeyword(keywordOffset) {
 		c.Skip = p.expr()
 	}
 	if p.acceptKeyword(keywordLimit) {

@@ -1,13 +1,18 @@
 package parse
 
-import "github.com/hivellm/nexus/graph/cypher/ast"
+import (
+	"cmp"
+
+	"github.com/hivellm/nexus/graph/cypher/ast"
+)
 
 // query reads the whole text.
 func (p *parser) query() *ast.Query {
 	q := &ast.Query{Text: p.text}
 	start := p.start()
 	q.Mode = p.preamble()
-	q.Statement = p.statement()
+	p.database = p.use()
+	q.Use, q.Statement = p.database, p.statement()
 	q.Span = p.span(start)
 	if p.accept(';') && !p.is(kindEnd) {
 		p.fail(detailSyntax, "one query at a time: nothing may follow the semicolon", "")
@@ -34,6 +39,9 @@ const (
 
 // regularQuery reads single queries joined by UNION.
 func (p *parser) regularQuery(end ending) *ast.RegularQuery {
+	if p.isKeyword(keywordWhen) {
+		return p.conditional(end)
+	}
 	q := &ast.RegularQuery{}
 	start := p.start()
 	q.Parts = append(q.Parts, p.singleQuery(end))
@@ -54,8 +62,40 @@ func (p *parser) regularQuery(end ending) *ast.RegularQuery {
 	return q
 }
 
+// conditional reads WHEN condition THEN query, once or more, and ELSE query.
+func (p *parser) conditional(end ending) *ast.RegularQuery {
+	q := &ast.RegularQuery{All: true}
+	start := p.start()
+	for p.acceptKeyword(keywordWhen) {
+		q.When = append(q.When, p.predicate())
+		p.expectKeyword(keywordThen)
+		q.Parts = append(q.Parts, p.singleQuery(end))
+	}
+	if p.acceptKeyword(keywordElse) {
+		q.When, q.Parts = append(q.When, nil), append(q.Parts, p.singleQuery(end))
+	}
+	q.Span = p.span(start)
+	return q
+}
+
+// braced reads `{ query }` as a part of a union or of a conditional query.
+func (p *parser) braced(end ending) *ast.SingleQuery {
+	outer := p.enter()
+	defer p.leave(outer)
+	start := p.start()
+	p.step()
+	c := &ast.CallSubquery{Braced: true, Query: p.regularQuery(end)}
+	p.checkInQueryCalls(c.Query)
+	p.expect('}')
+	c.Span = p.span(start)
+	return &ast.SingleQuery{Span: c.Span, Clauses: []ast.Clause{c}}
+}
+
 // singleQuery reads clauses until none follows or RETURN has been read.
 func (p *parser) singleQuery(end ending) *ast.SingleQuery {
+	if p.useAgain(); p.is('{') {
+		return p.braced(end)
+	}
 	q := &ast.SingleQuery{}
 	start := p.start()
 	for {
@@ -64,6 +104,9 @@ func (p *parser) singleQuery(end ending) *ast.SingleQuery {
 			break
 		}
 		q.Clauses = append(q.Clauses, clause)
+		if _, ok := clause.(*ast.Finish); ok {
+			break
+		}
 		if _, ok := clause.(*ast.Return); ok {
 			p.nothingAfterReturn()
 			break
@@ -75,7 +118,10 @@ func (p *parser) singleQuery(end ending) *ast.SingleQuery {
 }
 
 func (p *parser) nothingAfterReturn() {
-	if startsClause(p.peek().keyword) {
+	p.refuseClause()
+	if k := p.peek().keyword; k == keywordOrder || k == keywordSkip || k == keywordOffset {
+		p.fail(detailSyntax, "unexpected "+p.describe(p.peek()), "after RETURN the order is ORDER BY, SKIP, LIMIT")
+	} else if startsClause(k) {
 		p.fail(detailSyntax, p.describe(p.peek())+" cannot follow RETURN, which ends a query", "use WITH instead of RETURN to continue")
 	}
 }
@@ -93,13 +139,13 @@ func (p *parser) checkEnding(q *ast.SingleQuery, end ending) {
 		return
 	}
 	var name string
-	switch q.Clauses[len(q.Clauses)-1].(type) {
+	switch c := q.Clauses[len(q.Clauses)-1].(type) {
 	case *ast.Match:
 		name = "MATCH"
 	case *ast.Unwind:
 		name = "UNWIND"
 	case *ast.With:
-		name = "WITH"
+		name = cmp.Or(c.Short, "WITH")
 	default:
 		return
 	}
@@ -110,7 +156,8 @@ func (p *parser) checkEnding(q *ast.SingleQuery, end ending) {
 func startsClause(k keyword) bool {
 	switch k {
 	case keywordMatch, keywordOptional, keywordUnwind, keywordWith, keywordReturn, keywordCreate, keywordMerge,
-		keywordSet, keywordRemove, keywordDelete, keywordDetach, keywordForeach, keywordCall, keywordUse, keywordLoad:
+		keywordSet, keywordRemove, keywordDelete, keywordDetach, keywordForeach, keywordCall, keywordUse, keywordLoad,
+		keywordInsert, keywordNodetach, keywordFinish, keywordLet, keywordFilter, keywordOrder, keywordSkip, keywordOffset, keywordLimit:
 		return true
 	}
 	return false
@@ -120,7 +167,16 @@ func startsClause(k keyword) bool {
 func (p *parser) clause() ast.Clause {
 	switch p.peek().keyword {
 	case keywordMatch, keywordOptional:
+		if p.isKeywords(keywordOptional, keywordCall) {
+			return p.callClause()
+		}
 		return p.match()
+	case keywordLet, keywordFilter, keywordOrder, keywordSkip, keywordOffset, keywordLimit:
+		return p.shortWith()
+	case keywordFinish:
+		return &ast.Finish{Span: p.spanOf(p.step())}
+	case keywordUse:
+		p.unsupported("USE after another clause", oneDatabaseHint)
 	case keywordUnwind:
 		return p.unwind()
 	case keywordWith:
@@ -141,7 +197,7 @@ func (p *parser) clause() ast.Clause {
 func (p *parser) writingClause() ast.Clause {
 	k := p.peek().keyword
 	switch k {
-	case keywordCreate, keywordMerge, keywordSet, keywordRemove, keywordDelete, keywordDetach, keywordForeach:
+	case keywordCreate, keywordMerge, keywordSet, keywordRemove, keywordDelete, keywordDetach, keywordForeach, keywordInsert, keywordNodetach:
 	default:
 		return nil
 	}
@@ -149,7 +205,7 @@ func (p *parser) writingClause() ast.Clause {
 		p.fail(detailComposition, keywordWords[k]+" cannot be used in EXISTS, COUNT or COLLECT { … }, which only read", "use CALL { … } to write")
 	}
 	switch k {
-	case keywordCreate:
+	case keywordCreate, keywordInsert:
 		return p.create()
 	case keywordMerge:
 		return p.merge()

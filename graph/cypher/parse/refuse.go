@@ -7,33 +7,27 @@ type refusal struct{ name, hint string }
 
 // refusals holds, by its first word, each unsupported clause or command that has an error message of its own.
 var refusals = map[string]refusal{
-	"USE":       {"USE", "name the database in the request"},
-	"LOAD":      {"LOAD CSV", "send the rows as a parameter and use UNWIND"},
-	"ALTER":     {"ALTER", "manage databases and tenants over HTTP"},
-	"GRANT":     {"GRANT", keyHint},
-	"DENY":      {"DENY", keyHint},
-	"REVOKE":    {"REVOKE", keyHint},
-	"RENAME":    {"RENAME", ""},
-	"TERMINATE": {"TERMINATE", "end queries over HTTP (/admin/queries)"},
-	"START":     {"START", "use MATCH"},
-	"STOP":      {"STOP", ""},
-	"INSERT":    {"INSERT", "use CREATE"},
-	"FINISH":    {"FINISH", "leave it out: a query can end with a writing clause"},
-	"FILTER":    {"FILTER", "use WITH … WHERE"},
-	"LET":       {"LET", "use WITH"},
-	"BEGIN":     {"BEGIN", transactionHint},
-	"COMMIT":    {"COMMIT", transactionHint},
-	"ROLLBACK":  {"ROLLBACK", transactionHint},
-	"PERIODIC":  {"PERIODIC COMMIT", "leave it out: a single query can write any number of rows"},
-	"USING":     {"USING", "leave it out: the planner takes no hints, and a single query can write any number of rows"},
+	"LOAD":     {"LOAD CSV", "the server reads no file and no URL: load the file with nexus import, or send its rows as a parameter to UNWIND $rows"},
+	"ALTER":    {"ALTER", "manage databases and tenants over HTTP"},
+	"GRANT":    {"GRANT", keyHint},
+	"DENY":     {"DENY", keyHint},
+	"REVOKE":   {"REVOKE", keyHint},
+	"RENAME":   {"RENAME", ""},
+	"START":    {"START", "use MATCH"},
+	"STOP":     {"STOP", ""},
+	"NEXT":     {"NEXT", "use WITH, or CALL { … }"},
+	"BEGIN":    {"BEGIN", transactionHint},
+	"COMMIT":   {"COMMIT", transactionHint},
+	"ROLLBACK": {"ROLLBACK", transactionHint},
+	"PERIODIC": {"PERIODIC COMMIT", "leave it out: a single query can write any number of rows"},
+	"USING":    {"USING in this place", "a hint stands between the pattern of MATCH and WHERE; a single query can write any number of rows without PERIODIC COMMIT"},
 }
 
 // schemaRefusals holds the words that are refused after CREATE, DROP and SHOW, with a hint.
 var schemaRefusals = map[string]string{
 	"DATABASE": databaseHint, "DATABASES": databaseHint, "ALIAS": databaseHint, "ALIASES": databaseHint, "COMPOSITE": databaseHint,
 	"USER": keyHint, "USERS": keyHint, "ROLE": keyHint, "ROLES": keyHint, "PRIVILEGE": keyHint, "PRIVILEGES": keyHint,
-	"BTREE": rangeHint, "TEXT": rangeHint, "POINT": rangeHint,
-	"LOOKUP": "labels and types are always indexed", "OR": "use DROP … IF EXISTS, then CREATE",
+	"BTREE": rangeHint, "OR": "use DROP … IF EXISTS, then CREATE",
 	"UNIQUE": "write CREATE CONSTRAINT … FOR (n:Label) REQUIRE n.key IS UNIQUE", "SERVER": "", "SERVERS": "", "SUPPORTED": keyHint, "ALL": keyHint,
 }
 

@@ -21,7 +21,7 @@ func (p *parser) removeItem() ast.RemoveItem {
 	case *ast.Property, *ast.Index:
 		return &ast.RemoveProperty{Span: p.span(start), Property: t}
 	case *ast.Variable:
-		if !p.is(':') {
+		if !p.is(':') && !p.isKeyword(keywordIs) {
 			p.unexpected("a property (.key) or a label (:Label)")
 		}
 		item := &ast.RemoveLabels{Variable: t, Labels: p.labelNames()}

@@ -15,29 +15,31 @@ func (p *parser) schemaStatement() ast.Statement {
 		return p.createSchema(start, next)
 	case keywordDrop:
 		return p.dropSchema(start, next)
-	case keywordShow:
+	}
+	if p.atShow() {
 		return p.show(start)
 	}
 	return nil
 }
 
+// indexKinds holds the words that can come before INDEX.
+var indexKinds = map[keyword]ast.IndexKind{
+	keywordRange: ast.IndexRange, keywordVector: ast.IndexVector, keywordFullText: ast.IndexFulltext,
+	keywordText: ast.IndexText, keywordPoint: ast.IndexPoint, keywordLookup: ast.IndexLookup,
+}
+
 func (p *parser) createSchema(start int, next token) ast.Statement {
 	after := p.peekAt(2)
+	kind, named := indexKinds[next.keyword]
 	switch {
 	case next.kind == kindName && after.kind == '=':
 		return nil
 	case next.keyword == keywordIndex:
 		p.at += 2
 		return p.createIndex(start, ast.IndexRange)
-	case next.keyword == keywordRange && after.keyword == keywordIndex:
+	case named && after.keyword == keywordIndex:
 		p.at += 3
-		return p.createIndex(start, ast.IndexRange)
-	case next.keyword == keywordVector && after.keyword == keywordIndex:
-		p.at += 3
-		return p.createIndex(start, ast.IndexVector)
-	case next.keyword == keywordFullText && after.keyword == keywordIndex:
-		p.at += 3
-		return p.createIndex(start, ast.IndexFulltext)
+		return p.createIndex(start, kind)
 	case next.keyword == keywordConstraint:
 		p.at += 2
 		return p.createConstraint(start)
@@ -54,24 +56,33 @@ func (p *parser) createIndex(start int, kind ast.IndexKind) ast.Statement {
 	}
 	s := &ast.CreateIndex{Name: p.newSchemaName(keywordFor), IfNotExists: p.ifNotExists(), Kind: kind}
 	p.expectKeyword(keywordFor)
-	p.schemaTarget(&s.Target, kind != ast.IndexRange)
+	p.schemaTarget(&s.Target, kind)
 	p.expectKeyword(keywordOn)
 	switch kind {
-	case ast.IndexRange:
-		p.schemaProperties(&s.Target)
-		p.refuseOptions()
 	case ast.IndexVector:
 		p.vectorProperties(&s.Target)
-		s.Options = p.indexOptions()
 	case ast.IndexFulltext:
-		if !p.acceptWord("EACH") {
-			p.unexpected("EACH")
-		}
+		p.expectWord("EACH")
 		p.listedProperties(&s.Target)
-		s.Options = p.indexOptions()
+	case ast.IndexLookup:
+		p.lookedUp(&s.Target)
+	default:
+		if p.schemaProperties(&s.Target); kind != ast.IndexRange && len(s.Target.Properties) > 1 {
+			p.failAt(s.Target.Properties[1].Start, detailSyntax, "a text or point index has a single property", "create one for each")
+		}
 	}
+	s.Options = p.indexOptions()
 	s.Span = p.span(start)
 	return s
+}
+
+// lookedUp reads `EACH labels(n)` or `EACH type(r)`.
+func (p *parser) lookedUp(t *ast.Target) {
+	p.acceptWord("EACH")
+	p.expectWord([...]string{ast.EntityNode: "labels", ast.EntityRelationship: "type"}[t.Entity])
+	p.expect('(')
+	p.schemaVariable(t)
+	p.expect(')')
 }
 
 func (p *parser) createConstraint(start int) ast.Statement {
@@ -80,20 +91,28 @@ func (p *parser) createConstraint(start int) ast.Statement {
 	}
 	s := &ast.CreateConstraint{Name: p.newSchemaName(keywordFor), IfNotExists: p.ifNotExists()}
 	p.expectKeyword(keywordFor)
-	p.schemaTarget(&s.Target, false)
+	p.schemaTarget(&s.Target, ast.IndexRange)
 	p.expectKeyword(keywordRequire)
 	p.schemaProperties(&s.Target)
-	p.expectKeyword(keywordIs)
-	s.Kind = p.constraintKind(s.Target.Entity)
-	p.refuseOptions()
+	if !p.atDoubleColon() {
+		p.expectKeyword(keywordIs)
+	}
+	if s.Kind = p.constraintKind(s.Target.Entity); s.Kind == ast.ConstraintTyped {
+		s.Type = ast.TypesText(p.valueTypes(true))
+	}
+	s.Options = p.indexOptions()
 	s.Span = p.span(start)
 	return s
 }
 
 // constraintKind reads the part after IS.
 func (p *parser) constraintKind(entity ast.Entity) ast.ConstraintKind {
-	if p.is(':') || p.acceptWord("TYPED") {
-		p.unsupported("a property type constraint", "")
+	if p.atDoubleColon() {
+		p.at += 2
+		return ast.ConstraintTyped
+	}
+	if p.acceptWord("TYPED") {
+		return ast.ConstraintTyped
 	}
 	if p.acceptKeyword(keywordNot) {
 		p.expectKeyword(keywordNull)
@@ -188,11 +207,11 @@ func (p *parser) ifExists() bool {
 	return true
 }
 
-// schemaTarget reads `(n:Label)` or `()-[r:TYPE]-()`. several says that there may be more than one label or type.
-func (p *parser) schemaTarget(t *ast.Target, several bool) {
+// schemaTarget reads `(n:Label)` or `()-[r:TYPE]-()`, with as many labels or types as an index of the kind can have.
+func (p *parser) schemaTarget(t *ast.Target, kind ast.IndexKind) {
 	p.expect('(')
 	if !p.accept(')') {
-		t.Variable, t.Labels = p.schemaLabels("a label", several)
+		t.Variable, t.Labels = p.schemaLabels("a label", kind)
 		p.expect(')')
 		return
 	}
@@ -200,7 +219,7 @@ func (p *parser) schemaTarget(t *ast.Target, several bool) {
 	p.acceptLeftArrow()
 	p.expectDash()
 	p.expect('[')
-	t.Variable, t.Labels = p.schemaLabels("a relationship type", several)
+	t.Variable, t.Labels = p.schemaLabels("a relationship type", kind)
 	p.expect(']')
 	p.expectDash()
 	p.acceptRightArrow()
@@ -208,8 +227,11 @@ func (p *parser) schemaTarget(t *ast.Target, several bool) {
 	p.expect(')')
 }
 
-func (p *parser) schemaLabels(what string, several bool) (*ast.Variable, []ast.Name) {
-	variable := p.variable()
+func (p *parser) schemaLabels(what string, kind ast.IndexKind) (*ast.Variable, []ast.Name) {
+	variable, several := p.variable(), kind == ast.IndexVector || kind == ast.IndexFulltext
+	if kind == ast.IndexLookup {
+		return variable, nil
+	}
 	p.expect(':')
 	labels := []ast.Name{p.name(what)}
 	for several && p.accept('|') {
@@ -272,12 +294,16 @@ func (p *parser) refuseEach() {
 	}
 }
 
-func (p *parser) schemaProperty(t *ast.Target) ast.Name {
+func (p *parser) schemaVariable(t *ast.Target) {
 	start := p.start()
 	variable := p.variable()
 	if variable.Name != t.Variable.Name && p.err == nil {
 		p.failAt(start, detailUndefined, quoteText(variable.Name)+" is not defined", "the pattern after FOR declares "+quoteText(t.Variable.Name))
 	}
+}
+
+func (p *parser) schemaProperty(t *ast.Target) ast.Name {
+	p.schemaVariable(t)
 	p.expect('.')
 	return p.name("a property key")
 }

@@ -37,7 +37,7 @@ func (p *parser) setItem() ast.SetItem {
 }
 
 func (p *parser) setVariable(v *ast.Variable, start int) ast.SetItem {
-	if p.is(':') {
+	if p.is(':') || p.isKeyword(keywordIs) {
 		item := &ast.SetLabels{Variable: v, Labels: p.labelNames()}
 		item.Span = p.span(start)
 		return item
@@ -62,7 +62,7 @@ func (p *parser) target() ast.Expr {
 // labelNames reads `:A:$(b)`.
 func (p *parser) labelNames() []ast.LabelExpr {
 	var labels []ast.LabelExpr
-	for p.accept(':') {
+	for p.accept(':') || labels == nil && p.acceptKeyword(keywordIs) {
 		if dynamic := p.dynamicLabel(); dynamic != nil {
 			labels = append(labels, dynamic)
 			continue

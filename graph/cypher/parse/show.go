@@ -36,20 +36,52 @@ var shownNames = map[string]shownName{
 // maxShownWords is how many words the name of a listing can have.
 const maxShownWords = 4
 
-// show reads SHOW with what can follow it: a query of one or two clauses.
-func (p *parser) show(start int) ast.Statement {
+// showClause reads SHOW or TERMINATE with YIELD and WHERE. After the first one, names can be variables.
+func (p *parser) showClause(first bool) *ast.Show {
+	start, terminates := p.start(), p.isText("TERMINATE")
 	p.step()
 	c := &ast.Show{}
-	if !p.listing(c) && !p.refuseSchema("SHOW", 0) {
+	if terminates && !p.isText("TRANSACTION") && !p.isText("TRANSACTIONS") {
+		p.unexpected("TRANSACTIONS", keywordTransactions)
+	}
+	if !p.listing(c, first) && !p.refuseSchema("SHOW", 0) {
 		p.unexpected("INDEXES, CONSTRAINTS, FUNCTIONS, PROCEDURES, DATABASES, TRANSACTIONS, SETTINGS or CURRENT USER",
 			keywordIndexes, keywordConstraints, keywordDatabases, keywordTransactions)
 	}
+	if terminates {
+		if c.Listing = ast.Terminate; c.Names == nil {
+			p.unexpected("the id of a transaction")
+		}
+	}
 	if p.acceptKeyword(keywordYield) {
 		p.shownColumns(c)
+	} else if terminates && p.isKeyword(keywordWhere) {
+		p.fail(detailSyntax, "WHERE after TERMINATE needs YIELD", "it filters the answer, not what is terminated")
 	}
 	c.Where = p.optionalWhere()
 	c.Span = p.span(start)
+	return c
+}
+
+func (p *parser) atShow() bool { return p.isKeyword(keywordShow) || p.isText("TERMINATE") }
+
+// combines reports whether a clause can stand beside others of its kind.
+func combines(c *ast.Show) bool {
+	return c.HasYield && !c.Star && (c.Listing == ast.Terminate || c.Listing == shownTransactions.plural)
+}
+
+// show reads SHOW or TERMINATE with what can follow it.
+func (p *parser) show(start int) ast.Statement {
+	c := p.showClause(true)
 	query := &ast.SingleQuery{Clauses: []ast.Clause{c}}
+	for p.atShow() {
+		p.checkInRow(len(query.Clauses), "commands")
+		next := p.showClause(false)
+		if !combines(c) || !combines(next) {
+			p.failAt(next.Start, detailComposition, "only SHOW TRANSACTIONS and TERMINATE TRANSACTIONS can be combined, and each must name its columns with YIELD", "")
+		}
+		c, query.Clauses = next, append(query.Clauses, next)
+	}
 	switch {
 	case p.isKeyword(keywordReturn) && c.HasYield:
 		query.Clauses = append(query.Clauses, p.returnClause())
@@ -62,7 +94,7 @@ func (p *parser) show(start int) ast.Statement {
 }
 
 // listing reads the name of a listing and what can follow it, and reports whether there is one.
-func (p *parser) listing(c *ast.Show) bool {
+func (p *parser) listing(c *ast.Show, first bool) bool {
 	var words []string
 	for n := range maxShownWords {
 		t := p.peekAt(n)
@@ -81,7 +113,7 @@ func (p *parser) listing(c *ast.Show) bool {
 		p.at += n + 1
 		c.Listing = strings.Join(append(words, name.plural), " ")
 		if name.named {
-			c.Names = p.shownRows()
+			c.Names = p.shownRows(first)
 		}
 		if name.executable && p.acceptWord("EXECUTABLE") {
 			p.executableBy()
@@ -98,8 +130,8 @@ func (p *parser) executableBy() {
 	}
 }
 
-// shownRows reads the names of single rows, or returns nil if there are none.
-func (p *parser) shownRows() ast.Expr {
+// shownRows reads the names of single rows, or returns nil if there are none. With bare, a name needs no quotes.
+func (p *parser) shownRows(bare bool) ast.Expr {
 	t := p.peek()
 	switch t.keyword {
 	case keywordYield, keywordWhere, keywordReturn:
@@ -108,7 +140,7 @@ func (p *parser) shownRows() ast.Expr {
 	if t.kind == kindEnd || t.kind == ';' {
 		return nil
 	}
-	if isName(t) && p.peekAt(1).kind != '(' {
+	if bare && isName(t) && p.peekAt(1).kind != '(' {
 		name := p.name("a name")
 		return &ast.StringLiteral{Span: name.Span, Value: name.Text}
 	}

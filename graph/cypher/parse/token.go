@@ -18,6 +18,7 @@ const (
 	kindLessEqual                // <=
 	kindGreaterEqual             // >=
 	kindMatches                  // =~
+	kindConcat                   // ||
 	kindDash                     // a dash other than '-', allowed in patterns only
 	kindLeftArrow                // an arrow head other than '<', allowed in patterns only
 	kindRightArrow               // an arrow head other than '>', allowed in patterns only

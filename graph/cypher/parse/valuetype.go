@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -30,6 +31,9 @@ const longestTypeName = 4
 // typeTest reads the type after IS :: and its like.
 func (p *parser) typeTest(start int, operand ast.Expr, negated bool) ast.Expr {
 	types := p.valueTypes(!p.pipeEnds)
+	if slices.ContainsFunc(types, func(t ast.ValueType) bool { return t.NotNull != types[0].NotNull }) {
+		p.failAt(start, detailSyntax, "either all types of a union are NOT NULL or none", "")
+	}
 	return &ast.TypeTest{Span: p.span(start), Operand: operand, Types: types, Negated: negated}
 }
 
@@ -61,6 +65,15 @@ func (p *parser) valueType() []ast.ValueType {
 		types = p.valueTypes(true)
 		p.expect('>')
 	}
+	types = p.nullability(types)
+	for depth := p.depth; depth < MaxNesting && p.acceptAny("LIST", "ARRAY"); depth++ {
+		types = p.nullability([]ast.ValueType{{Name: ast.TypeList, Items: types}})
+	}
+	return types
+}
+
+// nullability reads NOT NULL after types, if it is there.
+func (p *parser) nullability(types []ast.ValueType) []ast.ValueType {
 	notNull := p.accept('!')
 	if p.isKeywords(keywordNot, keywordNull) {
 		p.at += 2

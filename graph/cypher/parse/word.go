@@ -11,7 +11,7 @@ func (p *parser) wordIsVariable() bool {
 	}
 	switch next.kind {
 	case kindEnd, '.', ',', ')', ']', '}', ':', ';', '|', '=', '<', '>', '/', '%', '^',
-		kindNotEqual, kindLessEqual, kindGreaterEqual, kindMatches, kindPlusEqual, kindDotDot:
+		kindNotEqual, kindLessEqual, kindGreaterEqual, kindMatches, kindConcat, kindPlusEqual, kindDotDot:
 		return true
 	case '+', '-', '*', '[':
 		return t.keyword != keywordNot && t.keyword != keywordCase // NOT and CASE can be followed by a sign or a list
@@ -32,4 +32,18 @@ func wordSet(words ...keyword) (set [len(keywordWords)]bool) {
 		set[word] = true
 	}
 	return set
+}
+
+// distinct reads DISTINCT or ALL, if one comes before an operand, and reports whether it was DISTINCT.
+func (p *parser) distinct() bool {
+	if !p.isKeyword(keywordAll) {
+		return p.acceptKeyword(keywordDistinct)
+	}
+	switch next := p.peekAt(1); next.kind {
+	case kindName, kindQuoted, kindInteger, kindFloat, kindString, kindParameter:
+		if !afterOperand[next.keyword] && !startsClause(next.keyword) {
+			p.step()
+		}
+	}
+	return false
 }

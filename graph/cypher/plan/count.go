@@ -52,6 +52,9 @@ func (p *planner) countOnly(project *bind.Project, pattern *bind.Pattern) bool {
 
 // countable returns the count in the graph's statistics that equals the number of matches, or nil.
 func countable(pattern *bind.Pattern) *CountStore {
+	if !pattern.Plain() {
+		return nil
+	}
 	for _, path := range pattern.Paths {
 		if path.Symbol != nil {
 			return nil

@@ -37,6 +37,8 @@ func (t *treeBuilder) estimate(op Op, rows, inner float64) float64 {
 		return rows * t.nodes() * dynamicShare
 	case *NodeByID:
 		return rows
+	case *IndexSieve:
+		return rows * o.rows
 	case *IndexScan:
 		return rows * t.indexed(o)
 	case *TypeScan:
@@ -54,6 +56,8 @@ func (t *treeBuilder) estimate(op Op, rows, inner float64) float64 {
 		return rows * share(o.Expr)
 	case *Expand:
 		return rows * t.degree(o)
+	case *Repeat:
+		return rows * t.walks(&o.Expand)
 	case *VarExpand:
 		return rows * t.walks(&o.Expand)
 	default:
@@ -249,7 +253,7 @@ func (t *treeBuilder) walks(o *Expand) float64 {
 	if o.Relationship.Max < 0 {
 		most = least + assumedSteps
 	}
-	for steps := least; steps <= most; steps++ {
+	for steps := least; steps <= most && steps >= least; steps++ { // the largest bound wraps around
 		sum += math.Pow(degree, float64(steps))
 	}
 	if o.Into {

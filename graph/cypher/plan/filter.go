@@ -12,6 +12,10 @@ type condition struct {
 	// test is set instead of expr for a property in the pattern.
 	test  *PropertyFilter
 	needs []*bind.Symbol
+	// each is set instead of both for a condition of a quantified path that had to wait for other symbols.
+	each *CheckRepetitions
+	// after says that it follows the pattern, and so a selector.
+	after bool
 	// drawn says that it calls a function like rand(), and so must be evaluated for each whole match.
 	drawn bool
 	// placed is true once the condition is in the pipeline.
@@ -53,7 +57,11 @@ func (o *ordering) gather(where []ast.Expr) {
 		}
 		o.conditions(conjuncts(r.Where))
 	}
+	inside := len(o.filters)
 	o.conditions(where)
+	for _, c := range o.filters[inside:] {
+		c.after = true
+	}
 	for _, c := range o.filters {
 		for _, of := range o.requires(c) {
 			if o.owned[of.symbol] {
@@ -111,12 +119,19 @@ func (o *ordering) placeFilters(all bool) {
 			continue
 		}
 		c.placed = true
-		if c.test != nil {
-			o.ops = append(o.ops, c.test)
-		} else {
-			o.ops = append(o.ops, &Filter{c.expr})
-		}
+		o.ops = append(o.ops, c.op())
 	}
+}
+
+// op returns the operator that checks a condition.
+func (c *condition) op() Op {
+	switch {
+	case c.test != nil:
+		return c.test
+	case c.each != nil:
+		return c.each
+	}
+	return &Filter{c.expr}
 }
 
 func (o *ordering) ready(c *condition) bool {

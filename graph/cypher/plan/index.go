@@ -95,13 +95,14 @@ const smallCost = 0.5
 // index returns the best use of an index on a label or type, and the estimated number of results; count is the number
 // of nodes or relationships with the label or type.
 func (o *ordering) index(x indexed, over string, count float64) (Op, float64) {
-	var best *IndexScan
+	var best Op
 	cost := 0.0
-	for _, d := range o.stats.indexes(x.entity(), over) {
-		op, rows := o.indexUse(x, d)
+	all := o.stats.indexes(x.entity(), over)
+	for _, d := range all {
+		op, rows := o.use(x, d)
 		switch {
-		case op == nil:
-		case len(op.used()) == 0 && existsFactor*rows >= count:
+		case op == nil || outdone(op, all):
+		case scansWhole(op) && existsFactor*rows >= count:
 		case best == nil || rows < cost:
 			best, cost = op, rows
 		}
@@ -112,7 +113,23 @@ func (o *ordering) index(x indexed, over string, count float64) (Op, float64) {
 	return best, min(cost, max(count-smallCost, 0)-smallCost)
 }
 
-// indexUse returns the scan of one index that answers the most conditions. It is nil if the index answers none, or if
+// use returns how one index finds the candidates, and about how many; nil if it cannot.
+func (o *ordering) use(x indexed, d graph.IndexDefinition) (Op, float64) {
+	if d.Kind != graph.RangeIndex {
+		return o.sieve(x, d)
+	}
+	if op, rows := o.indexUse(x, d); op != nil {
+		return op, rows
+	}
+	return nil, 0
+}
+
+func scansWhole(op Op) bool {
+	scan, ok := op.(*IndexScan)
+	return ok && len(scan.used()) == 0
+}
+
+// indexUse returns the scan of one range index that answers the most conditions. It is nil if the index answers none, or if
 // it may miss results: an index does not contain what lacks one of its properties.
 func (o *ordering) indexUse(x indexed, d graph.IndexDefinition) (*IndexScan, float64) {
 	op := &IndexScan{Node: x.node, Relationship: x.relationship, Over: d.LabelsOrTypes[0], Keys: d.Properties}

@@ -119,6 +119,9 @@ func (p *planner) matchClause(ops Pipeline, c *bind.Match) Pipeline {
 		if !relationship.Bound {
 			optional.Nulls = append(optional.Nulls, relationship.Symbol)
 		}
+		for _, group := range relationship.Groups {
+			optional.Nulls = append(optional.Nulls, group.List)
+		}
 	}
 	for _, path := range c.Pattern.Paths {
 		if path.Symbol != nil {

@@ -24,16 +24,21 @@ type ordering struct {
 	judged []*bind.PathUse
 }
 
-func (p *planner) match(pattern *bind.Pattern, where []ast.Expr) Pipeline {
+func (p *planner) ordering(pattern *bind.Pattern, where []ast.Expr) *ordering {
 	o := &ordering{
 		planner: p, pattern: pattern, owned: map[*bind.Symbol]bool{}, known: map[*bind.Symbol]bool{},
 		done: map[*bind.Relationship]bool{}, visited: map[*bind.Node]bool{},
 	}
 	o.collectOwned()
+	o.gather(where)
+	return o
+}
+
+func (p *planner) match(pattern *bind.Pattern, where []ast.Expr) Pipeline {
+	o := p.ordering(pattern, where)
 	if len(pattern.Dynamic) > 0 {
 		o.ops = append(o.ops, &NameLabels{pattern.Dynamic})
 	}
-	o.gather(where)
 	o.findJudged()
 	o.placeFilters(false)
 	for _, node := range pattern.Nodes {
@@ -41,6 +46,10 @@ func (p *planner) match(pattern *bind.Pattern, where []ast.Expr) Pipeline {
 			o.ops = append(o.ops, &CheckNode{node})
 			o.bindNode(node)
 		}
+	}
+	o.obeyHints()
+	if pattern.Selector != nil {
+		return o.selected()
 	}
 	o.expandAll()
 	for o.start() {
@@ -90,6 +99,8 @@ func uniqueOf(op Op) []*bind.Relationship {
 		return o.Unique
 	case *VarExpand:
 		return o.Unique
+	case *Repeat:
+		return o.Unique
 	case *TakeList:
 		return o.Unique
 	case *ShortestPath:
@@ -109,6 +120,9 @@ func (o *ordering) collectOwned() {
 	for _, relationship := range o.pattern.Relationships {
 		if !relationship.Bound {
 			o.owned[relationship.Symbol] = true
+		}
+		for _, group := range relationship.Groups {
+			o.owned[group.List] = true
 		}
 	}
 	for _, path := range o.pattern.Paths {
@@ -198,11 +212,10 @@ func (o *ordering) rank(r *bind.Relationship) int {
 
 // take follows a relationship from a known node; judge holds the conditions on a shortest path.
 func (o *ordering) take(r *bind.Relationship, judge *Judge) {
-	o.done[r] = true
-	unique := append([]*bind.Relationship(nil), o.taken...)
-	if r.Shortest == ast.ShortestNone {
-		o.taken = append(o.taken, r)
+	if r.Body != nil {
+		o.startAtMentioned(r, o.pattern.Nodes)
 	}
+	unique := o.distinctFrom(r)
 	if r.Bound && !r.Variable {
 		o.takeEnds(r, unique)
 		return
@@ -213,9 +226,23 @@ func (o *ordering) take(r *bind.Relationship, judge *Judge) {
 		e.From, e.To, e.Reversed = r.Right, r.Left, true
 	}
 	e.Direction = direction(r.Direction, e.Reversed)
+	if r.Body != nil {
+		o.repeat(e)
+		return
+	}
 	o.ops = append(o.ops, expansion(e, judge))
 	o.bindRelationship(r)
 	o.bindNodeOnce(e.To)
+}
+
+// distinctFrom notes that a relationship is matched now, and returns those that it must differ from.
+func (o *ordering) distinctFrom(r *bind.Relationship) []*bind.Relationship {
+	o.done[r] = true
+	unique := slices.Clone(o.taken)
+	if r.Shortest == ast.ShortestNone && !o.pattern.Repeatable {
+		o.taken = append(o.taken, r)
+	}
+	return unique
 }
 
 // takeEnds binds the nodes of a known relationship.

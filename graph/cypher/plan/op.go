@@ -14,6 +14,8 @@ type Plan struct {
 	// Patterns and Subqueries hold the plans of patterns and subqueries in expressions.
 	Patterns   map[ast.Expr]Pipeline
 	Subqueries map[*ast.Subquery]*Union
+	// Warnings tell of the hints that the plan does not follow.
+	Warnings bind.Warnings
 	// facts are the statistics that the plan is based on.
 	facts []fact
 }
@@ -40,6 +42,8 @@ type LabelScan struct {
 	// Sought is how an index on one property would be scanned instead; nil if the conditions do not restrict one. Without
 	// the index it is no faster, but a transaction reads less.
 	Sought *IndexScan
+	// Hinted is true if the query asks for this scan.
+	Hinted bool
 }
 
 // NameLabels computes the dynamic labels and types of a pattern.
@@ -65,6 +69,7 @@ type NodeByID struct {
 type TypeScan struct {
 	Relationship *bind.Relationship
 	Types        []string
+	Hinted       bool
 }
 
 // CheckNode passes on rows in which the symbol is an existing node.

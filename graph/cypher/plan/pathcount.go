@@ -51,7 +51,7 @@ func (p *planner) countPaths(clauses []bind.Clause) Pipeline {
 // chainOf returns a pattern of one path as a chain, or nil if it is too long or asks for more than labels and types.
 func chainOf(pattern *bind.Pattern) *CountPaths {
 	steps := pattern.Paths[0].Relationships
-	if len(steps) == 0 || len(pattern.Nodes) != len(steps)+1 {
+	if len(steps) == 0 || !pattern.Plain() || len(pattern.Nodes) != len(steps)+1 {
 		return nil
 	}
 	for _, node := range pattern.Nodes {

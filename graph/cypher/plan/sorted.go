@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 )
@@ -133,8 +134,14 @@ func (p *planner) scanInOrder(ops Pipeline, keys []property, how orderedScan) bo
 		first.Order = how.order
 		return true
 	case *LabelScan:
+		if first.Hinted {
+			return false
+		}
 		whole = p.wholeIndex(ofNode(first.Node), first.Label, names, how.nulls)
 	case *TypeScan:
+		if first.Hinted {
+			return false
+		}
 		whole = p.wholeTypeIndex(first.Relationship, first.Types, names, how.nulls)
 	case *AllNodes:
 		if e := followed(ops[at:], first); e != nil && how.partly {
@@ -187,7 +194,7 @@ func without(names, fixed []string) []string {
 // them; such rows can only be added if the index has a single property.
 func (p *planner) wholeIndex(x indexed, over string, names []string, nulls bool) *IndexScan {
 	for _, d := range p.stats.indexes(x.entity(), over) {
-		if !slices.Equal(d.Properties, names) {
+		if d.Kind != graph.RangeIndex || !slices.Equal(d.Properties, names) {
 			continue
 		}
 		op := &IndexScan{Node: x.node, Relationship: x.relationship, Over: over, Keys: d.Properties}

@@ -10,35 +10,48 @@ import (
 
 // start chooses the cheapest node or relationship to start from. It returns false if all nodes are known.
 func (o *ordering) start() bool {
-	var best *bind.Node
-	var bestOp Op
-	cost := 0.0
-	for _, node := range o.pattern.Nodes {
+	node, op, cost := o.cheapest(o.pattern.Nodes)
+	if node == nil {
+		return false
+	}
+	if scan, r := o.relationshipStart(cost); scan != nil {
+		o.startAtRelationship(r, scan)
+	} else {
+		o.startAt(node, op)
+	}
+	return true
+}
+
+// cheapest returns the unknown node with the fewest candidates and how to find them, or nil.
+func (o *ordering) cheapest(nodes []*bind.Node) (best *bind.Node, bestOp Op, cost float64) {
+	// From each candidate that passes its conditions a whole search begins, which costs more than finding them.
+	searches := slices.ContainsFunc(o.pattern.Relationships, func(r *bind.Relationship) bool { return r.Body != nil || r.Max < 0 })
+	for _, node := range nodes {
 		if o.visited[node] {
 			continue
 		}
 		op, c := o.access(node)
+		if _, scans := op.(*LabelScan); searches && (scans || isAll(op)) && o.sought(node, "") != nil {
+			c *= equalShare
+		}
 		if best == nil || o.rules.has(RuleStartByCounts) && c < cost {
 			best, bestOp, cost = node, op, c
 		}
 	}
-	if best == nil {
-		return false
+	return best, bestOp, cost
+}
+
+func (o *ordering) startAt(node *bind.Node, op Op) {
+	if scan, ok := op.(*LabelScan); ok {
+		scan.Sought = o.sought(node, scan.Label)
 	}
-	if scan, r := o.relationshipStart(cost); scan != nil {
-		o.done[r] = true
-		o.ops = append(o.ops, scan)
-		unique := append([]*bind.Relationship(nil), o.taken...)
-		o.taken = append(o.taken, r)
-		o.takeEnds(r, unique)
-		return true
-	}
-	if scan, ok := bestOp.(*LabelScan); ok {
-		scan.Sought = o.sought(best, scan.Label)
-	}
-	o.ops = append(o.ops, bestOp)
-	o.bindNodeBy(best, scanned(bestOp))
-	return true
+	o.ops = append(o.ops, op)
+	o.bindNodeBy(node, scanned(op))
+}
+
+func (o *ordering) startAtRelationship(r *bind.Relationship, scan Op) {
+	o.ops = append(o.ops, scan)
+	o.takeEnds(r, o.distinctFrom(r))
 }
 
 // relationshipFactor is the cost of starting at a relationship relative to a node.
@@ -208,6 +221,8 @@ func scanned(op Op) string {
 	switch o := op.(type) {
 	case *LabelScan:
 		return o.Label
+	case *IndexSieve:
+		return o.Scan.Over
 	case *IndexScan:
 		return o.Over
 	}

@@ -134,7 +134,8 @@ func indexesOver(g *graph.Graph, entity graph.EntityKind, over string) []graph.I
 		return nil
 	}
 	return slices.DeleteFunc(g.Indexes(), func(d graph.IndexDefinition) bool {
-		return d.Kind != graph.RangeIndex || d.Entity != entity || d.LabelsOrTypes[0] != over || d.State != graph.IndexOnline
+		planned := d.Kind == graph.RangeIndex || d.Kind == graph.TextIndex || d.Kind == graph.PointIndex
+		return !planned || d.Entity != entity || d.LabelsOrTypes[0] != over || d.State != graph.IndexOnline
 	})
 }
 
@@ -145,7 +146,7 @@ func requiredProperties(g *graph.Graph, entity graph.EntityKind, over string) []
 	}
 	var keys []string
 	for _, c := range g.Constraints() {
-		if c.Kind != graph.Unique && c.Entity == entity && c.LabelOrType == over {
+		if c.Kind.Mandatory() && c.Entity == entity && c.LabelOrType == over {
 			keys = append(keys, c.Properties...)
 		}
 	}
@@ -165,5 +166,5 @@ func (p *Plan) Holds(g *graph.Graph) bool {
 }
 
 func sameIndex(a, b graph.IndexDefinition) bool {
-	return a.Name == b.Name && slices.Equal(a.Properties, b.Properties)
+	return a.Name == b.Name && a.Kind == b.Kind && slices.Equal(a.Properties, b.Properties)
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,7 +29,10 @@ type textWriter struct {
 
 func (w *textWriter) union(u *Union, depth int) {
 	for i, part := range u.Parts {
-		if i > 0 {
+		if u.Bound != nil && u.Bound.When != nil {
+			w.indent(depth)
+			w.WriteString("When " + cmp.Or(ast.String(u.Bound.When[i]), "true") + "\n")
+		} else if i > 0 {
 			w.indent(depth)
 			w.WriteString(map[bool]string{true: "UnionAll\n", false: "Union\n"}[u.Bound.All])
 		}

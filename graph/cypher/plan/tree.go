@@ -64,6 +64,9 @@ func (t *treeBuilder) union(u *Union, rows float64, names []string) *Node {
 		return t.pipeline(u.Parts[0], rows, names)
 	}
 	n := &Node{Operator: map[bool]string{true: "UnionAll", false: "Union"}[u.Bound.All], Identifiers: outNames(u.Bound.Out)}
+	if u.Bound.When != nil {
+		n.Operator = "When"
+	}
 	for _, part := range u.Parts {
 		child := t.pipeline(part, rows, names)
 		n.EstimatedRows += child.EstimatedRows
@@ -153,6 +156,12 @@ func innerPlans(op Op) []*Union {
 	switch o := op.(type) {
 	case *Optional:
 		return one(o.Inner)
+	case *Repeat:
+		return one(o.Body.Ops)
+	case *CheckRepetitions:
+		return one(o.Check)
+	case *SelectPaths:
+		return o.inner()
 	case *Merge:
 		return one(o.Match)
 	case *Foreach:
@@ -235,6 +244,8 @@ func boundNames(op Op) []string {
 		return one(o.Node.Symbol)
 	case *NodeByID:
 		return one(o.Node.Symbol)
+	case *IndexSieve:
+		return one(o.Scan.symbol())
 	case *IndexScan:
 		return one(o.symbol())
 	case *TypeScan:
@@ -245,6 +256,12 @@ func boundNames(op Op) []string {
 		return []string{name(o.Relationship.Symbol), name(o.To.Symbol)}
 	case *VarExpand:
 		return []string{name(o.Relationship.Symbol), name(o.To.Symbol)}
+	case *Repeat:
+		return one(o.To.Symbol)
+	case *ListGroups:
+		return outNames(o.lists())
+	case *SelectPaths:
+		return patternNames(o.Pattern)
 	case *TakeList:
 		return one(o.To.Symbol)
 	case *ShortestPath:

@@ -67,6 +67,7 @@ var functionTexts = map[string][]functionText{
 		{"replace", "the text with occurrences of another one replaced"},
 		{"split", "the parts of a text between delimiters"},
 		{"trim btrim", "the text without white space or given characters at both ends"},
+		{"normalize", "the text in a Unicode normal form"},
 		{"ltrim", "the text without white space or given characters at its start"},
 		{"rtrim", "the text without white space or given characters at its end"},
 		{"toString toStringOrNull", "the value converted to a text"},

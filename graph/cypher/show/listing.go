@@ -3,6 +3,7 @@ package show
 import (
 	"slices"
 
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -93,6 +94,7 @@ var listings = index(slices.Concat(indexListings(), constraintListings(), functi
 	databases.listing("HOME DATABASES", isDefault).without("default", "home"),
 	transactions.listing("TRANSACTIONS", nil),
 	settings.listing("SETTINGS", nil),
+	{Name: ast.Terminate, Columns: []string{"transactionId", "username", "message"}, Brief: []int{0, 1, 2}, Rows: terminate},
 	users.listing("CURRENT USER", nil),
 }))
 

@@ -24,8 +24,8 @@ var indexes = source[shownIndex]{
 		{"populationPercent", true, func(x shownIndex) value.Value { return value.Float(x.Percent) }},
 		{"type", true, func(x shownIndex) value.Value { return value.String(x.Kind.String()) }},
 		{"entityType", true, func(x shownIndex) value.Value { return value.String(x.Entity.String()) }},
-		{"labelsOrTypes", true, func(x shownIndex) value.Value { return texts(x.LabelsOrTypes...) }},
-		{"properties", true, func(x shownIndex) value.Value { return texts(x.Properties...) }},
+		{"labelsOrTypes", true, func(x shownIndex) value.Value { return textsOrNull(x.LabelsOrTypes) }},
+		{"properties", true, func(x shownIndex) value.Value { return textsOrNull(x.Properties) }},
 		{"indexProvider", false, nil},
 		{"owningConstraint", true, func(x shownIndex) value.Value { return textOrNull(x.OwningConstraint) }},
 		{"lastRead", false, nil},
@@ -35,6 +35,13 @@ var indexes = source[shownIndex]{
 		{"failureMessage", false, constant[shownIndex](value.String(""))},
 		{"createStatement", false, createsIndex},
 	},
+}
+
+func textsOrNull(list []string) value.Value {
+	if len(list) == 0 {
+		return value.Null
+	}
+	return texts(list...)
 }
 
 // optionsOf returns the options of an index. Programs look for its settings even where there are none.
@@ -72,7 +79,7 @@ var constraints = source[graph.ConstraintDefinition]{
 		{"labelsOrTypes", true, func(d graph.ConstraintDefinition) value.Value { return texts(d.LabelOrType) }},
 		{"properties", true, func(d graph.ConstraintDefinition) value.Value { return texts(d.Properties...) }},
 		{"ownedIndex", true, func(d graph.ConstraintDefinition) value.Value { return textOrNull(d.OwnedIndex) }},
-		{"propertyType", true, nil},
+		{"propertyType", true, func(d graph.ConstraintDefinition) value.Value { return textOrNull(d.PropertyType.String()) }},
 		{"options", false, func(d graph.ConstraintDefinition) value.Value {
 			if d.OwnedIndex == "" {
 				return value.MapOf(nil)
@@ -114,16 +121,16 @@ func createsIndex(x shownIndex) value.Value {
 	create := &ast.CreateIndex{
 		Name: nameOf(x.Name), Kind: indexKinds[x.Kind], Target: targetOf(x.Entity, x.LabelsOrTypes, x.Properties),
 	}
-	if x.Kind != graph.RangeIndex {
+	if x.Settings.Len() > 0 {
 		create.Options = literal(optionsOf(x.Settings))
 	}
 	return value.String(ast.String(create))
 }
 
 func createsConstraint(d *graph.ConstraintDefinition) value.Value {
-	kind := [...]ast.ConstraintKind{graph.Unique: ast.ConstraintUnique, graph.Exists: ast.ConstraintNotNull, graph.Key: ast.ConstraintKey}[d.Kind]
+	kind := [...]ast.ConstraintKind{graph.Unique: ast.ConstraintUnique, graph.Exists: ast.ConstraintNotNull, graph.Key: ast.ConstraintKey, graph.Typed: ast.ConstraintTyped}[d.Kind]
 	return value.String(ast.String(&ast.CreateConstraint{
-		Name: nameOf(d.Name), Kind: kind, Target: targetOf(d.Entity, []string{d.LabelOrType}, d.Properties),
+		Name: nameOf(d.Name), Kind: kind, Type: d.PropertyType.String(), Target: targetOf(d.Entity, []string{d.LabelOrType}, d.Properties),
 	}))
 }
 
@@ -131,6 +138,7 @@ func nameOf(name string) *ast.SchemaName { return &ast.SchemaName{Name: ast.Name
 
 var indexKinds = [...]ast.IndexKind{
 	graph.RangeIndex: ast.IndexRange, graph.VectorIndex: ast.IndexVector, graph.FulltextIndex: ast.IndexFulltext,
+	graph.TextIndex: ast.IndexText, graph.PointIndex: ast.IndexPoint, graph.LookupIndex: ast.IndexLookup,
 }
 
 // literal writes a setting's value, or a map of them, as an expression.
@@ -143,6 +151,14 @@ func literal(v value.Value) ast.Expr {
 			m.Entries = append(m.Entries, ast.MapEntry{Key: ast.Name{Text: key}, Value: literal(item)})
 		}
 		return m
+	case value.KindList:
+		list := &ast.ListLiteral{}
+		for _, item := range v.List() {
+			list.Items = append(list.Items, literal(item))
+		}
+		return list
+	case value.KindFloat:
+		return &ast.FloatLiteral{Value: v.Float()}
 	case value.KindBool:
 		return &ast.BooleanLiteral{Value: v.Bool()}
 	case value.KindInt:

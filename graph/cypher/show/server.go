@@ -1,6 +1,7 @@
 package show
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -104,6 +105,27 @@ var transactions = source[fn.RunningQuery]{
 		{"currentQueryPageFaults", false, nil},
 		{"initializationStackTrace", false, constant[fn.RunningQuery](value.String(""))},
 	},
+}
+
+// terminate ends queries, and has a row for each id.
+func terminate(c *fn.Context, ids []string, yield func([]value.Value) error) (err error) {
+	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
+	var ended []string
+	if c.Server != nil {
+		if ended, err = c.Server.Terminate(ids); err != nil {
+			return err
+		}
+	}
+	for _, id := range ids {
+		user, message := "", "Transaction not found."
+		if slices.Contains(ended, id) {
+			user, message = c.Server.User(), "Transaction terminated."
+		}
+		if err := yield([]value.Value{value.String(id), textOrNull(user), value.String(message)}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func started(q fn.RunningQuery) value.Value {

@@ -1,0 +1,158 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/bind"
+)
+
+// SelectPaths searches the shortest matches of a path from a known node, for each node at its other end.
+type SelectPaths struct {
+	Pattern *bind.Pattern
+	// Reversed is true if the search begins at the right end.
+	Reversed bool
+	From     *bind.Node
+	// Legs has one for each relationship pattern, in the order of the search.
+	Legs []Leg
+	// Targets finds the nodes that can end a path, by looking at about TargetCost nodes. It is nil if the end is known, or is
+	// left to the search.
+	Targets    Pipeline
+	TargetCost float64
+	// Judge holds conditions for every node or relationship.
+	Judge *Judge
+	// Accept completes the row of a path, and checks the conditions that the search could not.
+	Accept Pipeline
+}
+
+// Leg is a relationship pattern of a selected path with the node after it.
+type Leg struct {
+	Relationship      *bind.Relationship
+	Forward, Backward Repetition
+	To                *bind.Node
+	// Known is true if the node has its value before the search. Otherwise Check tests a candidate.
+	Known bool
+	Check Pipeline
+}
+
+func (o *SelectPaths) line() string {
+	text := "SelectPaths " + o.Pattern.Selector.String() + " (" + name(o.From.Symbol) + ")"
+	for _, leg := range o.Legs {
+		text += quantifierText(leg.Relationship) + "(" + name(leg.To.Symbol) + ")"
+	}
+	return text + o.Judge.text()
+}
+
+// inner returns the pipelines that the search runs.
+func (o *SelectPaths) inner() (list []*Union) {
+	all := []Pipeline{o.Targets}
+	for _, leg := range o.Legs {
+		all = append(all, leg.Forward.Ops, leg.Backward.Ops, leg.Check)
+	}
+	for _, p := range append(all, o.Accept) {
+		if len(p) > 0 {
+			list = append(list, &Union{Parts: []Pipeline{p}})
+		}
+	}
+	return list
+}
+
+// selected plans a pattern with a selector. Conditions in the pattern hold before paths are selected and those of WHERE
+// afterwards, which is the same for conditions on the two ends alone.
+func (o *ordering) selected() Pipeline {
+	from, to := ends(o.pattern)
+	if !o.visited[from] && !o.visited[to] {
+		node, op, _ := o.cheapest([]*bind.Node{from, to})
+		o.startAt(node, op)
+	}
+	s := &SelectPaths{Pattern: o.pattern, Reversed: !o.visited[from]}
+	steps := slices.Clone(o.pattern.Relationships)
+	if s.Reversed {
+		from, to = to, from
+		slices.Reverse(steps)
+	}
+	s.From = from
+	for _, r := range steps {
+		o.startAtMentioned(r, []*bind.Node{to})
+	}
+	o.ops = append(o.ops, o.conditionsOn(nil, true)...)
+	if !o.visited[to] && o.rules.has(RuleBothEnds) {
+		op, cost := o.access(to)
+		s.Targets, s.TargetCost = Pipeline{op}, cost
+	}
+	checks := map[*bind.Node]Pipeline{}
+	for _, node := range o.pattern.Nodes {
+		if !o.visited[node] && len(node.Labels) > 0 {
+			checks[node] = Pipeline{&NodeFilter{node}}
+		}
+		checks[node] = append(checks[node], o.conditionsOn(node.Symbol, node == to)...)
+	}
+	for _, r := range steps {
+		s.Legs = append(s.Legs, o.leg(r, s.Reversed, checks))
+	}
+	s.Judge = o.elementTests()
+	s.Accept = o.accept()
+	o.ops = append(o.ops, s)
+	o.placeFilters(true)
+	return o.ops
+}
+
+func (o *ordering) leg(r *bind.Relationship, reversed bool, checks map[*bind.Node]Pipeline) Leg {
+	leg := Leg{Relationship: r, To: r.Right}
+	if reversed {
+		leg.To = r.Left
+	}
+	leg.Known, leg.Check = o.visited[leg.To], checks[leg.To]
+	var waiting []*condition
+	leg.Forward, waiting = o.repetition(r, reversed)
+	leg.Backward, _ = o.repetition(r, !reversed)
+	o.filters = append(o.filters, waiting...)
+	if !r.Variable {
+		own := o.conditionsOn(r.Symbol, false)
+		leg.Forward.Ops, leg.Backward.Ops = append(leg.Forward.Ops, own...), append(leg.Backward.Ops, own...)
+	}
+	return leg
+}
+
+// conditionsOn takes the conditions that need no unknown symbol but one; with after, also those of WHERE.
+func (o *ordering) conditionsOn(symbol *bind.Symbol, after bool) (ops Pipeline) {
+	for _, c := range o.filters {
+		other := slices.ContainsFunc(c.needs, func(s *bind.Symbol) bool { return s != symbol && !o.known[s] })
+		if !c.placed && !c.drawn && !other && (after || !c.after) {
+			c.placed, ops = true, append(ops, c.op())
+		}
+	}
+	return ops
+}
+
+// elementTests takes the conditions in the pattern that are about each of nodes(p) or relationships(p).
+func (o *ordering) elementTests() *Judge {
+	j := &Judge{Path: o.pattern.Paths[0]}
+	for _, c := range o.filters {
+		test, ok := o.elementTest(c.expr, j.Path)
+		if !ok || c.placed || c.after || c.drawn || !o.computable(test.Expr.Where) {
+			continue
+		}
+		if _, ofPath := test.Expr.List.(*ast.FunctionCall); ofPath || len(j.Path.Relationships) == 1 {
+			c.placed, j.Elements = true, append(j.Elements, test)
+		}
+	}
+	return j
+}
+
+func (o *ordering) accept() (ops Pipeline) {
+	for _, r := range o.pattern.Relationships {
+		if len(r.Groups) > 0 {
+			ops = append(ops, &ListGroups{r})
+		}
+	}
+	if path := o.pattern.Paths[0]; path.Symbol != nil {
+		ops = append(ops, &BuildPath{path})
+	}
+	for _, c := range o.filters {
+		if !c.placed && !c.after {
+			c.placed, ops = true, append(ops, c.op())
+		}
+	}
+	return ops
+}
