@@ -14,6 +14,9 @@ type operations struct {
 	importTenant   operation.Operation[Import, ImportState]
 	createKey      operation.Operation[KeySpec, NewKey]
 	revokeKey      operation.Operation[string, tenancy.KeyRecord]
+	forceRevokeKey operation.Operation[string, tenancy.KeyRecord]
+	adoptTenant    operation.Operation[[]byte, tenancy.Account]
+	adoptKey       operation.Operation[[]byte, tenancy.KeyRecord]
 	rotateKey      operation.Operation[KeyRotation, NewKey]
 	createDatabase operation.Operation[string, DatabaseInfo]
 	dropDatabase   operation.Operation[string, struct{}]
@@ -31,7 +34,10 @@ func (s *Service) addOperations() {
 		deleteTenant:   operation.Add(t, "tenant.delete", tenancy.FunctionTenantWrite, s.deleteTenant),
 		importTenant:   operation.Add(t, "tenant.import", tenancy.FunctionTenantWrite, s.importTenant),
 		createKey:      operation.Add(t, "key.create", tenancy.FunctionKeyWrite, s.createKey),
-		revokeKey:      operation.Add(t, "key.revoke", tenancy.FunctionKeyWrite, s.revokeKey),
+		revokeKey:      operation.Add(t, "key.revoke", tenancy.FunctionKeyWrite, s.revokeSpareKey),
+		forceRevokeKey: operation.Add(t, "key.force_revoke", tenancy.FunctionKeyWrite, s.revokeKey),
+		adoptTenant:    operation.Add(t, "tenant.adopt", tenancy.FunctionTenantWrite, s.adoptTenant),
+		adoptKey:       operation.Add(t, "key.adopt", tenancy.FunctionKeyWrite, s.adoptKey),
 		rotateKey:      operation.Add(t, "key.rotate", tenancy.FunctionKeyWrite, s.rotateKey),
 		createDatabase: operation.Add(t, "database.create", tenancy.FunctionDatabaseWrite, s.createDatabase),
 		dropDatabase:   operation.Add(t, "database.drop", tenancy.FunctionDatabaseWrite, s.dropDatabase),

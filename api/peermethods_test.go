@@ -21,8 +21,9 @@ import (
 var peerMethods = map[string]tenancy.Function{
 	"raft.entry": tenancy.FunctionPeerRaft, "raft.term": tenancy.FunctionPeerRound, "raft.read_index": tenancy.FunctionPeerReadIndex, "member.status": tenancy.FunctionPeerStatus,
 	"leader.transfer": tenancy.FunctionPeerDrain, "member.join": tenancy.FunctionPeerBootstrap, "member.probe": tenancy.FunctionPeerBootstrap,
-	"api.examine": tenancy.FunctionPeerStatus,
-	"api.cypher":  tenancy.FunctionPeerForward, "api.tx": tenancy.FunctionPeerForward, "api.operation": tenancy.FunctionPeerForward,
+	"api.examine":  tenancy.FunctionPeerStatus,
+	"member.greet": tenancy.FunctionPeerBootstrap, "api.certificate": tenancy.FunctionPeerStatus,
+	"api.cypher": tenancy.FunctionPeerForward, "api.tx": tenancy.FunctionPeerForward, "api.operation": tenancy.FunctionPeerForward,
 	"api.work": tenancy.FunctionPeerDrain, "api.queries": tenancy.FunctionPeerQuery, "api.kill": tenancy.FunctionPeerQuery,
 	"api.audit": tenancy.FunctionPeerAudit, "api.audit_head": tenancy.FunctionPeerAudit, "ledger.report": tenancy.FunctionPeerStatus,
 	"ledger.borrow": tenancy.FunctionPeerStatus, "ledger.rest": tenancy.FunctionPeerStatus,

@@ -48,6 +48,8 @@ type Config struct {
 	Control *control.Settings
 	// Host measures the system beneath the node; nil if nothing is known of it.
 	Host func() health.Host
+	// Renew stores renewed certificates of the node and its authority, and uses them; nil if it has none.
+	Renew func(certificatePEM, authorityPEM []byte) error
 	// SpendingDir is the directory of the spending files (api/meter). It contains nothing else.
 	SpendingDir string
 	Version     string
@@ -83,6 +85,8 @@ type Service struct {
 	authFailures    authFailures
 	// accounts is held while an account is read and replaced, below the feature level that changes accounts in place.
 	accounts sync.Mutex
+	// operatorKeys is held while an operator's key is revoked, so that two cannot each count on the other.
+	operatorKeys sync.Mutex
 
 	stop  func()
 	owned sync.WaitGroup
@@ -143,6 +147,7 @@ func (s *Service) openParts(c Config) (err error) {
 	})
 	s.Group = members.New(members.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Transactions: s.openTransactions, Unsettled: s.ledger.Meter.Unsettled, Logger: c.Logger,
+		Renew: c.Renew, Record: s.recordEvent,
 	})
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -38,6 +39,24 @@ func (b *batch) createTenant(c *CreateTenant) Result {
 	return Result{Value: account}
 }
 
+// maxAdoptedNumber keeps an adopted tenant from using up the numbers of later ones.
+const maxAdoptedNumber = 1 << 40
+
+func (b *batch) adoptTenant(c *AdoptTenant) Result {
+	account := c.Account
+	if _, taken := b.state.names.Get(account.Name); taken {
+		return Result{Err: ErrTenantExists}
+	}
+	if _, used := b.state.tenants.Get(account.ID.Number()); used || account.ID.Number() > maxAdoptedNumber {
+		account.ID = tenancy.ID{}
+	}
+	account.UserID, account.Status = "", tenancy.StatusActive
+	if _, err := b.addTenant(&account); err != nil {
+		return Result{Err: err}
+	}
+	return Result{Value: &account}
+}
+
 // userTaken reports whether a hub user id already belongs to a tenant, or to a user that the hub has reported.
 func (b *batch) userTaken(userID string) bool {
 	_, taken := b.state.users.Get(userID)
@@ -45,16 +64,17 @@ func (b *batch) userTaken(userID string) bool {
 	return taken || known
 }
 
-// addTenant creates a tenant with its default database. The account gets its number and creation time here.
+// addTenant creates a tenant with its default database. The account gets its creation time here, and the next number
+// unless it has one.
 func (b *batch) addTenant(account *tenancy.Account) (*tenancy.Account, error) {
-	number := b.state.clock.nextTenant
+	number := cmp.Or(account.ID.Number(), b.state.clock.nextTenant)
 	account.ID, account.CreatedAtMs = tenancy.IDFromNumber(number), b.state.clock.logTimeMs
 	t := newTenant(account)
 	t.usage.publish()
 	if err := b.setTenant(t); err != nil {
 		return nil, err
 	}
-	b.state.clock.nextTenant = number + 1
+	b.state.clock.nextTenant = max(b.state.clock.nextTenant, number+1)
 	b.state.names.Set(account.Name, number)
 	b.state.noteUser(account)
 	b.addDatabase(t, tenancy.DefaultDatabase)

@@ -155,6 +155,8 @@ func (b *batch) command(c Command) Result {
 		return b.clusterInit(c)
 	case *CreateTenant:
 		return b.createTenant(c)
+	case *AdoptTenant:
+		return b.adoptTenant(c)
 	case *UpdateTenant:
 		return b.updateTenant(c)
 	case *ChangeTenant:

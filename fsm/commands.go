@@ -25,6 +25,7 @@ type (
 	AuditHash         = command.AuditHash
 
 	CreateTenant   = command.CreateTenant
+	AdoptTenant    = command.AdoptTenant
 	UpdateTenant   = command.UpdateTenant
 	ChangeTenant   = command.ChangeTenant
 	PlanLimits     = command.PlanLimits

@@ -21,7 +21,7 @@ func (h Hub) Outbox(after hivehub.OutboxPlace, limit int) []hivehub.UsageReport 
 		}
 		for i := range book.Months {
 			if m := &book.Months[i]; m.Acked < m.Seq {
-				list = append(list, reportOf(now.cluster.id, t, m))
+				list = append(list, reportOf(now.cluster.billedAs(), t, m))
 			}
 		}
 		return true

@@ -133,7 +133,7 @@ func (m *Machine) LogTimeMs() int64 { return m.published.Load().clock.logTimeMs 
 // ClusterID returns the id that ClusterInit gave, "" before it.
 func (m *Machine) ClusterID() string { return m.published.Load().cluster.id }
 
-// Epoch returns how often the cluster was recovered from a backup.
+// Epoch returns how often the cluster was restored or recovered.
 func (m *Machine) Epoch() uint32 { return m.published.Load().cluster.epoch }
 
 // FeatureLevel returns the level that the leader may propose (R17).

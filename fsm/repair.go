@@ -98,7 +98,7 @@ func recountAll(ctx context.Context, s *store.Store, st *state, places []Place) 
 			err = count.Check()
 		}
 		if err != nil {
-			return fmt.Errorf("database %d of tenant %s is damaged on the other node too: %w", p.Database, p.Tenant, err)
+			return fmt.Errorf("database %d of tenant %s is damaged in the copy: %w", p.Database, p.Tenant, err)
 		}
 	}
 	return nil
@@ -122,16 +122,7 @@ func (m *Machine) follow(ctx context.Context, twin *Machine, entries Entries) er
 }
 
 // replay applies this node's log up to an index.
-func (m *Machine) replay(ctx context.Context, to uint64, entries Entries) (err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			fatal, ok := p.(*fatalError)
-			if !ok {
-				panic(p)
-			}
-			err = fatal
-		}
-	}()
+func (m *Machine) replay(ctx context.Context, to uint64, entries Entries) error {
 	for m.Applied() < to {
 		if err := context.Cause(ctx); err != nil {
 			return err
@@ -145,7 +136,9 @@ func (m *Machine) replay(ctx context.Context, to uint64, entries Entries) (err e
 		if err != nil {
 			return fmt.Errorf("read this node's log from index %d: %w", first, err)
 		}
-		m.ApplyBatch(batch)
+		if err := catchFatal(func() { m.ApplyBatch(batch) }); err != nil {
+			return err
+		}
 	}
 	return nil
 }

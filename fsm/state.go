@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -22,7 +23,12 @@ type clusterRecord struct {
 	epoch            uint32
 	featureLevel     uint32
 	maxDatabaseBytes uint64
+	// origin is the first cluster that this one was restored from; "" for none. It has a record of its own.
+	origin string
 }
+
+// billedAs is the id under which the hub knows the usage. Reports are cumulative: under a new id it would be billed twice.
+func (c clusterRecord) billedAs() string { return cmp.Or(c.origin, c.id) }
 
 // clockRecord is what nearly every command moves.
 type clockRecord struct {
@@ -56,9 +62,10 @@ type state struct {
 	nextExpiryMs int64
 }
 
-// Suffixes of the two records of the whole cluster.
+// Suffixes of the records of the whole cluster.
 var (
 	clusterSuffix = []byte("cluster")
+	originSuffix  = []byte("origin")
 	clockSuffix   = []byte("clock")
 )
 
@@ -125,6 +132,10 @@ func (st *state) loadCluster(sys store.System) error {
 			return err
 		}
 	}
+	if raw, _, err = sys.Read(store.Cluster, originSuffix); err != nil {
+		return err
+	}
+	st.cluster.origin = string(raw)
 	raw, found, err = sys.Read(store.Cluster, clockSuffix)
 	if err != nil || !found {
 		return err

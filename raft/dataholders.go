@@ -73,6 +73,7 @@ func (n *Node) refuseLostData() error {
 	if err != nil {
 		return fmt.Errorf("look for raft state: %w", err)
 	}
+	n.hadState = existing
 	if existing || n.client == nil || len(addresses) == 0 {
 		return nil
 	}

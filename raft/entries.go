@@ -20,6 +20,9 @@ func (n *Node) Learners() []string {
 	return learners
 }
 
+// FirstIndex returns the index of the oldest entry of this node's own log, 0 if it is empty.
+func (n *Node) FirstIndex() (uint64, error) { return n.store.FirstIndex() }
+
 // Entries visits the entries first to last of this node's own log, in order. Entries that the machine has applied are
 // committed and do not change until they are compacted away. A missing entry is an error.
 func (n *Node) Entries(first, last uint64, visit func(*hraft.Log) error) error {

@@ -17,6 +17,7 @@ const (
 	methodTransfer  = "leader.transfer"
 	methodProbe     = "member.probe"
 	methodJoin      = "member.join"
+	methodGreet     = "member.greet"
 	methodEntry     = "raft.entry"
 )
 

@@ -12,6 +12,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/generation"
 	"github.com/hivellm/nexus/raft/gossip"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/proposer"
@@ -53,7 +54,9 @@ type Node struct {
 	askCount    atomic.Pointer[atomic.Int64] // set by tests to count the requests of rounds
 	bootstrap   bootstrapState
 	dataHolders dataHolders
-	removed     chan struct{} // closed when this node learns that it was removed
+	hadState    bool                 // the data directory was not empty at the start
+	generations *generation.Register // nil without a peer port
+	removed     chan struct{}        // closed when this node learns that it was removed
 	removedOnce sync.Once
 
 	replication replication
@@ -135,6 +138,9 @@ func (n *Node) start() error {
 	if err := n.refuseLostData(); err != nil {
 		return err
 	}
+	if err := n.refuseOlderCopy(); err != nil {
+		return err
+	}
 	if err := n.repairLog(); err != nil {
 		return err
 	}
@@ -157,6 +163,7 @@ func (n *Node) start() error {
 		return err
 	}
 	n.run(n.discoveryLoop)
+	n.run(n.generationLoop)
 	return nil
 }
 

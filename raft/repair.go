@@ -87,7 +87,7 @@ func (n *Node) entryHolders() []string {
 	addresses := slices.Concat(n.config.Peers, n.config.Join)
 	servers := n.servers()
 	if n.engine.Load() == nil {
-		servers = n.storedServers()
+		servers = storedServers(n.store, n.config.Snapshots)
 	}
 	for _, server := range servers {
 		address := string(server.Address)
@@ -101,17 +101,17 @@ func (n *Node) entryHolders() []string {
 }
 
 // storedServers returns the last readable configuration on disk.
-func (n *Node) storedServers() (servers []hraft.Server) {
-	if list, err := n.config.Snapshots.List(); err == nil && len(list) > 0 {
+func storedServers(store *disk.Log, snapshots hraft.SnapshotStore) (servers []hraft.Server) {
+	if list, err := snapshots.List(); err == nil && len(list) > 0 {
 		servers = list[0].Configuration.Servers
 	}
-	first, errFirst := n.store.FirstIndex()
-	last, errLast := n.store.LastIndex()
+	first, errFirst := store.FirstIndex()
+	last, errLast := store.LastIndex()
 	if errors.Join(errFirst, errLast) != nil || first == 0 {
 		return servers
 	}
 	for index := last; index >= first; index-- {
-		if entry, err := n.store.Entry(index); err == nil && entry.Type == hraft.LogConfiguration {
+		if entry, err := store.Entry(index); err == nil && entry.Type == hraft.LogConfiguration {
 			return hraft.DecodeConfiguration(entry.Data).Servers
 		}
 	}

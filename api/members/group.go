@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/fsm"
@@ -21,7 +22,11 @@ type Config struct {
 	// Transactions returns the number of open transactions on this node, Unsettled that of tenants whose spending here is
 	// not completely in the ledger yet.
 	Transactions, Unsettled func() int
-	Logger                  *slog.Logger
+	// Renew stores and uses renewed certificates; nil on a node that has none.
+	Renew func(certificatePEM, authorityPEM []byte) error
+	// Record writes an event to the audit log.
+	Record func(audit.Record)
+	Logger *slog.Logger
 }
 
 // Group is the cluster's members as this node sees them. It is safe for concurrent use.
@@ -38,6 +43,7 @@ type Group struct {
 func New(c Config) *Group {
 	g := &Group{config: c}
 	c.Node.HandleCall(methodWork, tenancy.FunctionPeerDrain, g.serveWork)
+	c.Node.HandleCall(methodCertificate, tenancy.FunctionPeerStatus, g.serveCertificate)
 	return g
 }
 

@@ -135,7 +135,13 @@ func (s *Server) revokeKey(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	record, err := s.service.RevokeKey(c.context, c.principal, c.parameter("id"))
+	revoke := s.service.RevokeKey
+	if force, err := c.query("force"); err != nil {
+		return err
+	} else if force == "true" {
+		revoke = s.service.ForceRevokeKey
+	}
+	record, err := revoke(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
 	}

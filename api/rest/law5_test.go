@@ -105,6 +105,16 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{"/admin/tenants/" + w.tenantB + "/resume", "", 200, func(w *world, _ answer) {
 			w.want(w.do("GET", "/health", w.keyB, ""), 200)
 		}}, true
+	case "GET /admin/backup", "GET /admin/tenants/:id/export", "POST /admin/restore/tenants", "POST /admin/restore/keys":
+		return backupSample(w, path), true
+	case "GET /cluster/certificates":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, "BEGIN CERTIFICATE") }}, true
+	case "POST /cluster/certificates":
+		body := `{"authority":"x","nodes":["` + w.cluster.Nodes[0].Raft.Self().ID + `"],"certificates":["x"]}`
+		return sample{path, body, 200, func(w *world, a answer) { wantIn(w, a, `"refusal":"expected one certificate`) }}, true
+	case "POST /cluster/invitations":
+		body := `{"ticket_sha256":"` + strings.Repeat("A", 43) + `=","sealed":"AAAA"}`
+		return sample{path, body, 201, func(w *world, a answer) { wantIn(w, a, w.cluster.Nodes[0].Raft.Self().Peer) }}, true
 	case "POST /admin/tenants/:id/import":
 		return importSample(w), true
 	case "GET /admin/keys", "GET /admin/keys/:id":

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 
@@ -20,12 +21,7 @@ func (p *program) keyCommand() *cobra.Command {
 			},
 		},
 		p.keyCreateCommand(),
-		&cobra.Command{
-			Use: "revoke KEY_ID", Short: "Revoke a key", Args: cobra.ExactArgs(1),
-			RunE: func(c *cobra.Command, arguments []string) error {
-				return p.printObject(c.Context(), http.MethodPost, "/admin/keys/"+url.PathEscape(arguments[0])+"/revoke", nil, keyColumns)
-			},
-		},
+		p.keyRevokeCommand(),
 		p.keyRotateCommand(),
 	)
 	return command
@@ -35,8 +31,8 @@ func (p *program) keyCommand() *cobra.Command {
 var newKeyColumns = []string{"key_id", "name", "role", "tenant_id", "key"}
 
 func (p *program) keyCreateCommand() *cobra.Command {
-	var name, tenant, expires string
-	var operator bool
+	var name, tenant, expires, dir string
+	var operator, offline bool
 	var allow []string
 	command := &cobra.Command{
 		Use: "create --name NAME (--tenant ID | --operator)", Short: "Create a key; its text is shown only once", Args: cobra.NoArgs,
@@ -45,6 +41,10 @@ func (p *program) keyCreateCommand() *cobra.Command {
 			switch {
 			case name == "":
 				return usage("--name is required")
+			case offline != (dir != ""), offline && (tenant != "" || expires != "" || c.Flags().Changed("allow")):
+				return usage("--offline goes with --data and creates an operator key with all functions")
+			case offline:
+				return p.createOfflineKey(c.Context(), dir, name)
 			case operator == (tenant != ""):
 				return usage("either --tenant ID or --operator is required")
 			case operator:
@@ -65,8 +65,22 @@ func (p *program) keyCreateCommand() *cobra.Command {
 	flags.StringVar(&name, "name", "", "name that describes the key")
 	flags.StringVar(&tenant, "tenant", "", "id of the key's tenant")
 	flags.BoolVar(&operator, "operator", false, "create an operator key")
+	flags.BoolVar(&offline, "offline", false, "without a key, on the machine of a node: replace a lost operator key")
+	flags.StringVar(&dir, "data", "", "with --offline: the node's data folder")
 	flags.StringSliceVar(&allow, "allow", nil, "functions that the key may use (default: all of its role)")
 	flags.StringVar(&expires, "expires", "", "when the key expires, such as 2027-01-31T12:00:00Z (default: never)")
+	return command
+}
+
+func (p *program) keyRevokeCommand() *cobra.Command {
+	var force bool
+	command := &cobra.Command{
+		Use: "revoke KEY_ID", Short: "Revoke a key", Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, arguments []string) error {
+			return p.printObject(c.Context(), http.MethodPost, fmt.Sprintf("/admin/keys/%s/revoke?force=%t", url.PathEscape(arguments[0]), force), nil, keyColumns)
+		},
+	}
+	command.Flags().BoolVar(&force, "force", false, "also if it is the last operator key that can create keys")
 	return command
 }
 

@@ -35,6 +35,19 @@ func (p *program) printObject(ctx context.Context, method, path string, body any
 	if err != nil {
 		return err
 	}
+	return p.printEncodedRow(answer, columns)
+}
+
+// printRow prints an object that the command itself created.
+func (p *program) printRow(value any, columns []string) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return fmt.Errorf("encode the output: %w", err)
+	}
+	return p.printEncodedRow(text, columns)
+}
+
+func (p *program) printEncodedRow(answer []byte, columns []string) error {
 	return p.printer().Data(answer, func() (output.Table, error) {
 		tree, err := output.ParseTree(answer)
 		return output.Table{Columns: columns, Rows: [][]string{cells(tree, columns)}}, err

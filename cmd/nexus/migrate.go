@@ -104,9 +104,10 @@ func findTarget(ctx context.Context, cluster *client.Client, name string) (targe
 	return target{}, &client.Problem{Code: refusal.NotFound, Status: http.StatusNotFound, Detail: fmt.Sprintf("there is no tenant %q; create it with \"nexus tenant create\"", name)}
 }
 
-// source is a standalone node that is open without serving clients.
+// source is a tenant in a machine that serves no clients.
 type source struct {
-	node      *node
+	node      *node // the standalone node that the machine belongs to, if any
+	machine   *fsm.Machine
 	tenant    tenancy.ID
 	databases []fsm.Database
 }
@@ -120,10 +121,11 @@ func openSource(ctx context.Context, dir string) (s *source, err error) {
 		return nil, usage("%s is not the data folder of a standalone node", dir)
 	}
 	settings := config.Standalone(dir)
-	s = &source{node: &node{logger: slog.New(slog.DiscardHandler)}}
+	opened := &node{logger: slog.New(slog.DiscardHandler)}
+	s = &source{node: opened}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, s.node.close())
+			err = errors.Join(err, opened.close())
 		}
 	}()
 	if err = s.node.openService(ctx, settings); err != nil {
@@ -132,7 +134,8 @@ func openSource(ctx context.Context, dir string) (s *source, err error) {
 	if _, err = prepareStandalone(ctx, settings, s.node.service); err != nil {
 		return nil, err
 	}
-	registry := s.node.machine.Registry()
+	s.machine = s.node.machine
+	registry := s.machine.Registry()
 	for _, a := range registry.Tenants() {
 		if a.Name == standaloneTenant {
 			s.tenant, s.databases = a.ID, registry.Databases(a.ID)
@@ -162,7 +165,7 @@ func (s *source) migrate(ctx context.Context, p *program, cluster *client.Client
 func (s *source) checkFits(limits tenancy.Limits) error {
 	sum := tenancy.Usage{Databases: uint64(len(s.databases))}
 	for _, d := range s.databases {
-		meta, err := s.node.machine.Meta(s.tenant, d.Number)
+		meta, err := s.machine.Meta(s.tenant, d.Number)
 		if err != nil {
 			return err
 		}
@@ -175,7 +178,7 @@ func (s *source) checkFits(limits tenancy.Limits) error {
 }
 
 func (s *source) migrateDatabase(ctx context.Context, p *program, to importTarget, d fsm.Database, dryRun bool) (migratedDatabase, error) {
-	pinned, err := s.node.machine.Pin(ctx, s.tenant, d.Number)
+	pinned, err := s.machine.Pin(ctx, s.tenant, d.Number)
 	if err != nil {
 		return migratedDatabase{}, err
 	}

@@ -100,6 +100,7 @@ func (p *program) root() *cobra.Command {
 	root.AddCommand(p.serveCommand(), p.devCommand(), p.queryCommand(), p.shellCommand(), p.mcpCommand(), p.clusterCommand(), p.upgradeCommand(),
 		p.tenantCommand(), p.keyCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
 	root.AddCommand(p.doctorCommand(), p.debugCommand())
+	root.AddCommand(p.backupCommand())
 	return root
 }
 

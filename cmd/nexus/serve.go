@@ -8,8 +8,11 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,6 +28,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/inspect"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/disk"
@@ -53,14 +57,12 @@ func (p *program) serveCommand() *cobra.Command {
 			if len(join) > 0 {
 				settings.Cluster.Join, settings.Cluster.Bootstrap = join, false
 			}
-			for _, entry := range skip {
-				settings.SkipEntries = append(settings.SkipEntries, uint64(entry))
-			}
+			settings.SkipEntries = indexesOf(skip)
 			if len(skip) > 0 {
 				if stopWithInput {
 					return usage("--skip-entry and --stop-with-input both use standard input and cannot be combined")
 				}
-				if err := p.confirmSkip(settings.SkipEntries); err != nil {
+				if err := p.confirmSkip(c.Context(), settings.SkipEntries); err != nil {
 					return err
 				}
 			}
@@ -108,7 +110,7 @@ func newLogger(out io.Writer, settings config.Log) *slog.Logger {
 
 // node is a running node: its components, from the bottom up.
 type node struct {
-	lock    *dataLock
+	lock    *provision.DataLock
 	machine *fsm.Machine
 	raft    *raft.Node
 	audit   *audit.Log // nil if disabled
@@ -124,7 +126,10 @@ type node struct {
 	journal       inspect.Journal
 	probe         *health.Probe // nil without health.listen
 	observing     sync.WaitGroup
-	stopObserving func() // nil until the node is open
+	stopObserving func()      // nil until the node is open
+	started       atomic.Bool // all of the above is open
+	certificates  sync.Mutex  // held while they are written and loaded
+	stopUpkeep    func()      // nil unless it was started
 }
 
 // serve runs a node until the context ends or the node has been removed from its cluster. Only this file wires the
@@ -135,6 +140,9 @@ func serve(ctx context.Context, c *config.Config, logger *slog.Logger) error {
 	defer collector.Wait()
 	defer cancel()
 	collector.Go(func() { paceCollector(ctx) })
+	hangups := make(chan os.Signal, 1)
+	signal.Notify(hangups, syscall.SIGHUP)
+	defer signal.Stop(hangups)
 	n, err := open(ctx, c, logger)
 	if err != nil {
 		return explainStart(err, c)
@@ -142,6 +150,8 @@ func serve(ctx context.Context, c *config.Config, logger *slog.Logger) error {
 	n.observe(ctx, c)
 	logger = n.logger
 	served := make(chan error, 3)
+	n.started.Store(true)
+	n.startUpkeep(c, hangups)
 	go func() { served <- n.http.Serve() }()
 	if n.rpc != nil {
 		go func() { served <- n.rpc.Serve() }()
@@ -184,11 +194,17 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	if err := checkMode(c); err != nil {
 		return err
 	}
+	if err := joinByToken(ctx, c); err != nil {
+		return err
+	}
 	files, err := readFiles(c)
 	if err != nil {
 		return err
 	}
-	if n.lock, err = lockData(c.DataDir); err != nil {
+	if n.lock, err = provision.LockData(c.DataDir); err != nil {
+		return err
+	}
+	if err := restore.FinishRecovery(c.DataDir); err != nil {
 		return err
 	}
 	n.reserve, err = reserve.Keep(ctx, reserve.Config{Dir: c.DataDir, SizeBytes: uint64(c.DiskReserve), Space: disk.Space, Logger: n.logger})
@@ -207,7 +223,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 		return err
 	}
 	n.machine, err = fsm.Open(fsm.Config{
-		Dir: filepath.Join(c.DataDir, "machine"), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
+		Dir: filepath.Join(c.DataDir, provision.FolderMachine), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
 		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries,
 		Store: fsm.StoreOptions{}.OnDiskFull(func() { n.reserve.Await() }),
 	})
@@ -232,9 +248,12 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	}
 	n.service, err = api.New(api.Config{
 		Control: plane,
+		Renew: func(certificate, authority []byte) error {
+			return n.loadCertificates(c, map[string][]byte{c.Peer.CertFile: certificate, c.Peer.CAFile: authority})
+		},
 		Machine: n.machine, Node: n.raft, Secret: files.secret, ClusterID: files.identity.ClusterID,
-		MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, "spending"), Version: version, Logger: n.logger,
 		Queries: queryLimits(budget, setProcs(), n.slowLog(c)), Audit: n.audit, Host: hostOf(c, budget),
+		MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, provision.FolderSpending), Version: version, Logger: n.logger,
 	})
 	return err
 }
@@ -282,6 +301,9 @@ func openAudit(c *config.Config, nodeID string, logger *slog.Logger) (*audit.Log
 func (n *node) close() error {
 	faults := []error{n.closeObservers()}
 	n.closeDoors()
+	if n.stopUpkeep != nil {
+		n.stopUpkeep()
+	}
 	if n.service != nil {
 		n.transferLeadership()
 		n.service.Close()
@@ -299,7 +321,7 @@ func (n *node) close() error {
 		faults = append(faults, n.probe.Close())
 	}
 	if n.lock != nil {
-		faults = append(faults, n.lock.release())
+		faults = append(faults, n.lock.Release())
 	}
 	return errors.Join(faults...)
 }
@@ -370,23 +392,8 @@ func readFiles(c *config.Config) (files nodeFiles, err error) {
 			return files, err
 		}
 	}
-	files.operator, err = readOperator(filepath.Join(c.DataDir, provision.FileOperatorHash))
+	files.operator, err = provision.ReadOperator(c.DataDir)
 	return files, err
-}
-
-// readOperator reads the record of the first operator key, nil if the file is missing.
-func readOperator(path string) (*tenancy.KeyRecord, error) {
-	id, hash, err := provision.ReadOperatorHash(path)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	return &tenancy.KeyRecord{
-		ID: id, SecretSHA256: hash, Name: "operator", Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator,
-		AllowedFunctions: tenancy.EveryFunction(), AuthVersion: 1,
-	}, nil
 }
 
 func raftConfig(c *config.Config, files nodeFiles, machine *fsm.Machine, logger *slog.Logger) raft.Config {

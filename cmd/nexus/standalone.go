@@ -56,7 +56,7 @@ func standaloneFiles(c *config.Config) (files nodeFiles, err error) {
 	if files.secret, err = provision.ReadSecret(filepath.Join(c.DataDir, provision.FileSecret)); err != nil {
 		return files, err
 	}
-	files.operator, err = readOperator(filepath.Join(c.DataDir, provision.FileOperatorHash))
+	files.operator, err = provision.ReadOperator(c.DataDir)
 	return files, err
 }
 

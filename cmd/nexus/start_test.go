@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
 func TestExplainStart_SaysWhatToDo(t *testing.T) {
@@ -29,21 +30,21 @@ func TestExplainStart_SaysWhatToDo(t *testing.T) {
 
 func TestLockData_OneProcessAtATime(t *testing.T) {
 	dir := t.TempDir()
-	lock, err := lockData(dir)
+	lock, err := provision.LockData(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := lockData(dir); err == nil || !strings.Contains(err.Error(), "in use by process "+strconv.Itoa(os.Getpid())) {
+	if _, err := provision.LockData(dir); err == nil || !strings.Contains(err.Error(), "in use by process "+strconv.Itoa(os.Getpid())) {
 		t.Errorf("second lock: got %v, want an error that this process uses the folder", err)
 	}
-	if err := lock.release(); err != nil {
+	if err := lock.Release(); err != nil {
 		t.Fatal(err)
 	}
-	again, err := lockData(dir)
+	again, err := provision.LockData(dir)
 	if err != nil {
 		t.Fatalf("lock after the release: %v", err)
 	}
-	if err := again.release(); err != nil {
+	if err := again.Release(); err != nil {
 		t.Error(err)
 	}
 }

@@ -25,6 +25,8 @@ func (p *program) tenantCommand() *cobra.Command {
 		p.tenantAction("resume TENANT", "Reactivate a suspended tenant", http.MethodPost, "/resume"),
 		p.tenantUsageCommand(),
 		p.tenantDeleteCommand(),
+		p.tenantExportCommand(),
+		p.tenantImportCommand(),
 	)
 	return command
 }

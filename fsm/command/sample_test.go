@@ -76,6 +76,7 @@ func samples() []struct {
 		{"cluster-init", &ClusterInit{Header: h, ClusterID: testCluster, Epoch: 1, OperatorKey: operatorKey(), FeatureLevel: 1, MaxDatabaseBytes: 1 << 31}},
 		{"create-tenant", &CreateTenant{Header: h, Name: "acme", UserID: "u", Plan: "free", Explicit: tenancy.Limits{MaxNodes: tenancy.LimitOf(9)}, Limits: noLimits()}},
 		{"update-tenant", &UpdateTenant{Header: h, Account: account}},
+		{"adopt-tenant", &AdoptTenant{Header: h, Account: account}},
 		{"delete-tenant", &DeleteTenant{Header: h, Tenant: tenancy.IDFromNumber(1 << 40)}},
 		{"create-key", &CreateKey{Header: h, Record: tenantKey("1", account.ID)}},
 		{"create-key-rotation", &CreateKey{Header: h, Record: tenantKey("1", account.ID), Rotation: &Rotation{KeyID: "old", GraceMs: 60000}}},

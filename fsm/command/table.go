@@ -26,6 +26,7 @@ const (
 	kindSizedWrite        kind = 20
 	kindWritePart         kind = 21
 	kindGiveUpWrite       kind = 22
+	kindAdoptTenant       kind = 23
 )
 
 // row describes a kind.
@@ -61,6 +62,7 @@ var table = [...]row{
 	kindSizedWrite:        {make: func() Command { return &GraphWrite{Size: &Size{}} }, level: LevelSizedWrites},
 	kindWritePart:         {make: func() Command { return &GraphWrite{Size: &Size{}, Part: &Part{}} }, level: LevelLargeWrites},
 	kindGiveUpWrite:       {make: func() Command { return &GiveUpWrite{} }, level: LevelLargeWrites},
+	kindAdoptTenant:       {make: func() Command { return &AdoptTenant{} }, level: LevelOperations, administrative: true},
 }
 
 // known returns the row of a kind.

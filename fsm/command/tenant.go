@@ -24,6 +24,19 @@ func (c *CreateTenant) fields(f *fields.Codec) {
 	fields.Value(f, &c.Limits)
 }
 
+// AdoptTenant creates an active tenant without a hub user from the account in a backup. It keeps the account's number unless
+// the cluster has used that. The result is a *tenancy.Account.
+type AdoptTenant struct {
+	Header
+	Account tenancy.Account
+}
+
+func (*AdoptTenant) kind() kind { return kindAdoptTenant }
+
+func (c *AdoptTenant) fields(f *fields.Codec) {
+	fields.Encoded(f, &c.Account, maxRecordBytes, tenancy.EncodeAccount, tenancy.DecodeAccount)
+}
+
 // UpdateTenant replaces the account with the same id. Its limit version may not go back. It cannot change the number,
 // user id, time of creation or deletion. The result is a *tenancy.Account. Concurrent updates overwrite each other,
 // unlike those with ChangeTenant.

@@ -15,6 +15,22 @@ var ErrBusy = errors.New("too many checkpoints are being streamed")
 // Stream streams a checkpoint that is not a Raft snapshot: it is never listed, and closing the stream removes it.
 // checkpoint works as in Sink.Adopt.
 func (s *Store) Stream(checkpoint func(dir string) (Header, error)) (io.ReadCloser, error) {
+	c, err := s.Checkpoint(checkpoint)
+	if err != nil {
+		return nil, err
+	}
+	return newStream(s.files, c.Dir, c.Header, nil, c.Remove), nil
+}
+
+// Checkpoint is a checkpoint that is not a Raft snapshot. Its user must call Remove, once.
+type Checkpoint struct {
+	Dir    string
+	Header Header
+	Remove func() error
+}
+
+// Checkpoint makes one. checkpoint works as in Sink.Adopt.
+func (s *Store) Checkpoint(checkpoint func(dir string) (Header, error)) (*Checkpoint, error) {
 	s.mu.Lock()
 	if s.checkpointStreams == maxCheckpointStreams {
 		s.mu.Unlock()
@@ -34,7 +50,7 @@ func (s *Store) Stream(checkpoint func(dir string) (Header, error)) (io.ReadClos
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("checkpoint for a stream: %w", err), gone())
 	}
-	return newStream(s.files, s.files.Join(dir, checkpointName), h, nil, gone), nil
+	return &Checkpoint{Dir: s.files.Join(dir, checkpointName), Header: h, Remove: gone}, nil
 }
 
 func (s *Store) checkpointIn(dir string, checkpoint func(dir string) (Header, error)) (Header, error) {

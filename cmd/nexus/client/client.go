@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -167,6 +168,7 @@ type content struct {
 	mediaType string
 	header    http.Header
 	each      func(event []byte)
+	download  download
 }
 
 // Message is an encoded JSON body with additional headers.
@@ -182,15 +184,17 @@ func contentOf(in any) (*content, error) {
 	case nil:
 		return nil, nil
 	case Raw:
-		return &content{in, "application/octet-stream", nil, nil}, nil
+		return &content{bytes: in, mediaType: "application/octet-stream"}, nil
 	case Message:
-		return &content{in.Body, "application/json", in.Header, in.Each}, nil
+		return &content{bytes: in.Body, mediaType: "application/json", header: in.Header, each: in.Each}, nil
+	case download:
+		return &content{mediaType: "application/json", header: http.Header{"Accept": {"*/*"}}, download: in}, nil
 	}
 	encoded, err := json.Marshal(in)
 	if err != nil {
 		return nil, fmt.Errorf("encode the request: %w", err)
 	}
-	return &content{encoded, "application/json", nil, nil}, nil
+	return &content{bytes: encoded, mediaType: "application/json"}, nil
 }
 
 // errStale comes with the answer of a node that has lost its leader.
@@ -229,6 +233,16 @@ func (c *Client) tryAll(ctx context.Context, method, path string, body *content)
 	return nil, &Unreachable{tried}
 }
 
+// download takes the body of a successful response.
+type download func(io.Reader)
+
+// Download is a GET whose response may have any size. Once read was called, no other node is tried.
+func (c *Client) Download(ctx context.Context, path string, read func(io.Reader) error) error {
+	failed := errors.New("the response has no content")
+	_, err := c.Do(ctx, http.MethodGet, path, download(func(body io.Reader) { failed = read(body) }))
+	return cmp.Or(err, failed)
+}
+
 // Into is Do with the response decoded into out.
 func (c *Client) Into(ctx context.Context, method, path string, in, out any) error {
 	answer, err := c.Do(ctx, method, path, in)
@@ -265,6 +279,10 @@ func (c *Client) send(ctx context.Context, method, target string, body *content)
 	defer response.Body.Close()
 	if body != nil && body.each != nil && strings.HasPrefix(response.Header.Get("Content-Type"), "text/event-stream") {
 		return nil, readEvents(response.Body, body.each)
+	}
+	if body != nil && body.download != nil && response.StatusCode == http.StatusOK {
+		body.download(response.Body)
+		return nil, nil
 	}
 	answer, err := io.ReadAll(io.LimitReader(response.Body, maxAnswerBytes+1))
 	switch {

@@ -37,6 +37,7 @@ type Config struct {
 	Peer    Peer
 	Gossip  Gossip
 	Cluster Cluster
+	Backup  Backup
 	// TimeoutFactor scales Raft's timeouts.
 	TimeoutFactor float64
 	// ReadLease lets the leader answer strong reads without a round while the voters' promises last.
@@ -132,6 +133,14 @@ type Cluster struct {
 	Peers      []string
 	Join       []string
 	SecretFile string
+	// TokenFile has a token with which a node without files fetches them.
+	TokenFile string
+}
+
+// Backup configures the archive of the log, which is off without a folder.
+type Backup struct {
+	ArchiveDir       string
+	ArchiveRetention time.Duration
 }
 
 // HiveHub configures the control plane, which is disabled without a URL. Zero values mean the defaults of api/control.
@@ -171,6 +180,7 @@ func defaults() *Config {
 		Mode:          ModeCluster,
 		HTTP:          HTTP{MaxBodyBytes: DefaultMaxBodyBytes},
 		TimeoutFactor: DefaultTimeoutFactor,
+		Backup:        Backup{ArchiveRetention: 7 * 24 * time.Hour},
 		ReadLease:     true,
 		MaxStaleness:  DefaultMaxStaleness,
 		Audit:         Audit{Enabled: true, MaxBytes: DefaultAuditBytes},

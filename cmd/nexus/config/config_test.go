@@ -100,14 +100,14 @@ func TestLoad_FlagsOverEnvironmentOverFile(t *testing.T) {
 
 func TestLoad_Refuses(t *testing.T) {
 	for name, c := range map[string]struct{ content, want string }{
-		"unknown key":     {completeFile + "[http2]\nx = 1\n", `line 28, column 1: unknown setting "http2.x"`},
-		"unknown nested":  {strings.Replace(completeFile, "insecure =", "  insecur =", 1), `line 7, column 3: unknown setting "http.insecur"`},
-		"inline":          {"hivehub = { url = \"x\", zzz = 1 }\n", `line 1`},
-		"wrong type":      {strings.Replace(completeFile, "insecure = true", `insecure = "yes"`, 1), "line 7, column 1: http.insecure: must be true or false"},
-		"syntax":          {"mode = \n", "line 1, column"},
-		"size":            {strings.Replace(completeFile, "1MiB", "1Mo", 1), "invalid size"},
-		"address":         {strings.Replace(completeFile, "127.0.0.1:15474", "here", 1), "invalid address"},
-		"unsupported":     {strings.Replace(completeFile, "bootstrap = true", "bootstrap = true\ntoken_file = \"t\"", 1), "not supported by this version"},
+		"unknown key":    {completeFile + "[http2]\nx = 1\n", `line 28, column 1: unknown setting "http2.x"`},
+		"unknown nested": {strings.Replace(completeFile, "insecure =", "  insecur =", 1), `line 7, column 3: unknown setting "http.insecur"`},
+		"inline":         {"hivehub = { url = \"x\", zzz = 1 }\n", `line 1`},
+		"wrong type":     {strings.Replace(completeFile, "insecure = true", `insecure = "yes"`, 1), "line 7, column 1: http.insecure: must be true or false"},
+		"syntax":         {"mode = \n", "line 1, column"},
+		"size":           {strings.Replace(completeFile, "1MiB", "1Mo", 1), "invalid size"},
+		"address":        {strings.Replace(completeFile, "127.0.0.1:15474", "here", 1), "invalid address"},
+
 		"hub without key": {completeFile + "[hivehub]\nurl = \"http://x\"\n", "requires hivehub.service_key_file"},
 		"hub's key alone": {completeFile + "[hivehub]\nservice_key_file = \"k\"\n", "require hivehub.url"},
 		"hub's ages":      {completeFile + "[hivehub]\nurl = \"http://x\"\nservice_key_file = \"k\"\nfresh = \"2h\"\nstale = \"1h\"\n", "must not be shorter"},

@@ -25,9 +25,6 @@ func (e *Error) Error() string { return e.Where + ": " + e.What }
 func Flags(flags *pflag.FlagSet) {
 	for _, s := range settings {
 		flags.String(s.key, "", s.help)
-		if s.help == "" { // an unsupported setting
-			_ = flags.MarkHidden(s.key)
-		}
 	}
 }
 

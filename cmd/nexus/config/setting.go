@@ -56,7 +56,9 @@ var settings = []setting{
 	{"cluster.peers", kindList, "peer addresses of all nodes of a new cluster", addresses(func(c *Config) *[]string { return &c.Cluster.Peers })},
 	{"cluster.join", kindList, "peer addresses of a running cluster to join", addresses(func(c *Config) *[]string { return &c.Cluster.Join })},
 	{"cluster.secret_file", kindText, "file with the cluster's secret", path(func(c *Config) *string { return &c.Cluster.SecretFile })},
-	{"cluster.token_file", kindText, "", unsupported("joining by a one-time token")},
+	{"cluster.token_file", kindText, "file with a one-time token, with which a new node fetches its files into data_dir", path(func(c *Config) *string { return &c.Cluster.TokenFile })},
+	{"backup.archive_dir", kindText, "folder in which the log is archived, for restores to any moment (default: none)", path(func(c *Config) *string { return &c.Backup.ArchiveDir })},
+	{"backup.archive_retention", kindText, "how long the archive is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.Backup.ArchiveRetention })},
 	{"raft.read_lease", kindBool, "let strong reads rely on the voters' promises, and so on clocks that run (default true)", boolean(func(c *Config) *bool { return &c.ReadLease })},
 	{"raft.timeout_factor", kindNumber, "factor for Raft's timeouts, 0.1 to 100", factor(func(c *Config) *float64 { return &c.TimeoutFactor })},
 	{"memory.budget", kindNumber, "memory limit for databases, such as 4GiB (default: half of the machine's memory)", budget},
@@ -285,13 +287,6 @@ func parseSize(text string) (int64, error) {
 		return n * unit.bytes, nil
 	}
 	return 0, fmt.Errorf("invalid size %q: use a value such as \"64MiB\" (B, KiB, MiB or GiB)", text)
-}
-
-// unsupported rejects a setting that this version does not support.
-func unsupported(what string) func(*Config, string) error {
-	return func(*Config, string) error {
-		return fmt.Errorf("%s is not supported by this version", what)
-	}
 }
 
 // required sets auth.required; the allowed values depend on the mode.

@@ -75,7 +75,7 @@ func Init(dir string, nodes []NodeSpec) (Made, error) {
 // Add creates the folder of another node with the certificate authority in dir. The node joins through the given peer
 // addresses.
 func Add(dir string, node NodeSpec, join []string) (Made, error) {
-	authority, err := loadAuthority(dir)
+	authority, err := LoadAuthority(dir)
 	if err != nil {
 		return Made{}, err
 	}
@@ -90,7 +90,8 @@ func Add(dir string, node NodeSpec, join []string) (Made, error) {
 	return Made{ClusterID: authority.ClusterID(), Nodes: []MadeNode{added}}, nil
 }
 
-func loadAuthority(dir string) (*peer.Authority, error) {
+// LoadAuthority reads the certificate authority in the folder of "cluster init".
+func LoadAuthority(dir string) (*peer.Authority, error) {
 	certificate, err := os.ReadFile(filepath.Join(dir, FileAuthority))
 	if err != nil {
 		return nil, fmt.Errorf("read the cluster's certificate authority: %w", err)
@@ -153,32 +154,36 @@ func writeNode(dir string, authority *peer.Authority, spec NodeSpec, bootstrap b
 	if err := os.Mkdir(node.Dir, 0o700); err != nil {
 		return MadeNode{}, fmt.Errorf("create the folder of node %s: %w", spec.Name, err)
 	}
-	certificate, key, err := authority.Issue(node.ID, []string{spec.Host})
+	contents, err := filesOf(dir, authority, node, bootstrap, peers)
 	if err != nil {
 		return MadeNode{}, err
 	}
-	config, err := configOf(spec, bootstrap, peers)
-	if err != nil {
-		return MadeNode{}, err
-	}
-	for _, name := range nodeCopies {
-		content, err := os.ReadFile(filepath.Join(dir, name))
-		if err != nil {
-			return MadeNode{}, fmt.Errorf("read %s: %w", name, err)
-		}
-		if err := writeNew(filepath.Join(node.Dir, name), content); err != nil {
-			return MadeNode{}, err
-		}
-	}
-	for _, file := range []struct {
-		name    string
-		content []byte
-	}{{FileCertificate, certificate}, {FileKey, key}, {FileConfig, config}, {FileNodeID, []byte(node.ID + "\n")}} {
-		if err := writeNew(filepath.Join(node.Dir, file.name), file.content); err != nil {
+	for _, name := range nodeFiles {
+		if err := writeNew(filepath.Join(node.Dir, name), contents[name]); err != nil {
 			return MadeNode{}, err
 		}
 	}
 	return node, nil
+}
+
+// nodeFiles are all files of a new node. The id is last: it marks a folder as complete.
+var nodeFiles = slices.Concat(nodeCopies, []string{FileCertificate, FileKey, FileConfig, FileNodeID})
+
+// filesOf returns the contents of a new node's files, by name.
+func filesOf(dir string, authority *peer.Authority, node MadeNode, bootstrap bool, peers []string) (contents map[string][]byte, err error) {
+	contents = map[string][]byte{FileNodeID: []byte(node.ID + "\n")}
+	if contents[FileCertificate], contents[FileKey], err = authority.Issue(node.ID, []string{node.Host}); err != nil {
+		return nil, err
+	}
+	if contents[FileConfig], err = configOf(node.NodeSpec, bootstrap, peers); err != nil {
+		return nil, err
+	}
+	for _, name := range nodeCopies {
+		if contents[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
+			return nil, fmt.Errorf("read %s: %w", name, err)
+		}
+	}
+	return contents, nil
 }
 
 // ReadKey reads an API key from a file in any encoding that package input reads.

@@ -25,7 +25,18 @@ const (
 	FileSecret       = "cluster.secret"
 	FileGossipKey    = "gossip.key"
 	FileConfig       = "nexus.toml"
+	// FilePendingKey holds the record of an operator key until the node has added it to its cluster.
+	FilePendingKey = "operator.pending"
 )
+
+// Folders in a data directory.
+const (
+	FolderMachine  = "machine"
+	FolderSpending = "spending"
+)
+
+// ModePublic is the mode of files without a secret, which one user may write and another read.
+const ModePublic fs.FileMode = 0o644
 
 // secretBytes is the length of the cluster secret and of the gossip key.
 const secretBytes = 32
@@ -105,4 +116,44 @@ func newUUID() string {
 	b[6] = b[6]&0x0f | 0x40
 	b[8] = b[8]&0x3f | 0x80
 	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
+}
+
+// ReadOperator reads the record of the first operator key in a folder, nil if the file is missing.
+func ReadOperator(dir string) (*tenancy.KeyRecord, error) {
+	id, hash, err := ReadOperatorHash(filepath.Join(dir, FileOperatorHash))
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &tenancy.KeyRecord{
+		ID: id, SecretSHA256: hash, Name: "operator", Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator,
+		AllowedFunctions: tenancy.EveryFunction(), AuthVersion: 1,
+	}, nil
+}
+
+// ReplaceFile replaces the content of a file, or creates it, at one moment and durably.
+func ReplaceFile(path string, content []byte, mode fs.FileMode) error {
+	temporary := path + "." + rand.Text()
+	defer os.Remove(temporary)
+	if err := writeNew(temporary, content); err != nil {
+		return err
+	}
+	if err := os.Chmod(temporary, mode); err != nil {
+		return err
+	}
+	return Move(temporary, path)
+}
+
+// Move renames a file or folder durably.
+func Move(from, to string) error {
+	if err := os.Rename(from, to); err != nil {
+		return err
+	}
+	dir, err := os.Open(filepath.Dir(to))
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
 }

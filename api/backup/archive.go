@@ -1,0 +1,149 @@
+package backup
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/hivellm/nexus/fsm"
+)
+
+// Archive is the archived log of one epoch of one cluster. Several nodes may write to it: they archive only what they have
+// applied, so entries with the same index are the same.
+type Archive struct{ dir string }
+
+// ArchiveOf returns the archive of an epoch within the folder that backup.archive_dir names.
+func ArchiveOf(folder, clusterID string, epoch uint32) Archive {
+	return Archive{filepath.Join(folder, fmt.Sprintf("%s-%d", clusterID, epoch))}
+}
+
+const archiveSuffix = ".nxl"
+
+// segment is a file of the archive, named FIRST-NODE.nxl. Its entries follow each other.
+type segment struct {
+	path, node string
+	first      uint64
+}
+
+func (a Archive) pathOf(first uint64, node string) string {
+	return filepath.Join(a.dir, fmt.Sprintf("%020d-%s%s", first, node, archiveSuffix))
+}
+
+// segments lists the files by their first index.
+func (a Archive) segments() (list []segment, err error) {
+	files, err := os.ReadDir(a.dir)
+	for _, file := range files {
+		name, ours := strings.CutSuffix(file.Name(), archiveSuffix)
+		number, node, _ := strings.Cut(name, "-")
+		if first, err := strconv.ParseUint(number, 10, 64); ours && err == nil {
+			list = append(list, segment{path: filepath.Join(a.dir, file.Name()), node: node, first: first})
+		}
+	}
+	return list, err
+}
+
+// GapError says that an archive has lost entries.
+type GapError struct {
+	// After is the last index before the gap.
+	After uint64
+	// Cause names damaged files, if there are any.
+	Cause error
+}
+
+// Error implements error.
+func (e *GapError) Error() string {
+	return errors.Join(fmt.Errorf("the archive lacks entry %d", e.After+1), e.Cause).Error()
+}
+
+// Entries visits the entries after an index in order, to the end of the archive or to a *GapError. Where one node's file is
+// damaged, those of the others make up for it.
+func (a Archive) Entries(after uint64, visit func(*fsm.Entry) error) error {
+	list, err := a.segments()
+	if err != nil {
+		return fmt.Errorf("the archive has nothing of this backup's cluster: %w", err)
+	}
+	var damage error // met since the last entry
+	for i, s := range list {
+		if s.first > after+1 {
+			return &GapError{after, damage}
+		}
+		if s.endsBy(after, list[i+1:]) {
+			continue
+		}
+		err := s.entries(func(entry *fsm.Entry) error {
+			if entry.Index <= after {
+				return nil
+			}
+			after, damage = entry.Index, nil
+			return visit(entry)
+		})
+		if errors.Is(err, ErrDamaged) {
+			damage = errors.Join(damage, fmt.Errorf("%s is %w", s.path, err))
+		} else if err != nil {
+			return err
+		}
+	}
+	if damage != nil {
+		return &GapError{after, damage}
+	}
+	return nil
+}
+
+// endsBy reports whether the node's next file shows that this one has nothing after an index.
+func (s segment) endsBy(index uint64, later []segment) bool {
+	for _, next := range later {
+		if next.node == s.node {
+			return next.first <= index+1
+		}
+	}
+	return false
+}
+
+// entryKeyBytes is the length of an entry's index, term and kind.
+const entryKeyBytes = 8 + 8 + 1
+
+func appendEntry(to []byte, entry *fsm.Entry) []byte {
+	key := binary.BigEndian.AppendUint64(make([]byte, 0, entryKeyBytes), entry.Index)
+	key = append(binary.BigEndian.AppendUint64(key, entry.Term), byte(entry.Type))
+	return appendPair(to, key, entry.Data)
+}
+
+// entries visits the entries of the file. It may end anywhere: its node may have died, or still be writing.
+func (s segment) entries(visit func(*fsm.Entry) error) error {
+	file, err := os.Open(s.path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	next := s.first
+	frames, err := newFrameReader(file, archiveMagic)
+	for err == nil {
+		err = readEntries(frames, func(key, data []byte) error {
+			if len(key) != entryKeyBytes || binary.BigEndian.Uint64(key) != next {
+				return damaged("entry %d is not in its place", next)
+			}
+			next++
+			return visit(&fsm.Entry{Index: next - 1, Term: binary.BigEndian.Uint64(key[8:]), Type: fsm.EntryKind(key[16]), Data: data})
+		})
+	}
+	if errors.Is(err, errCutOff) {
+		return nil
+	}
+	return err
+}
+
+func readEntries(frames *frameReader, visit func(key, data []byte) error) error {
+	kind, body, err := frames.next()
+	if err != nil {
+		return err
+	}
+	pairs, err := decompressor().DecodeAll(body, nil)
+	if kind != frameEntries || err != nil {
+		return damaged("an unknown frame ends at byte %d", frames.offset)
+	}
+	return visitPairs(pairs, visit)
+}

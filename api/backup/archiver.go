@@ -1,0 +1,202 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/hivellm/nexus/fsm"
+)
+
+const (
+	// archiveEvery is how often new entries are appended and synced.
+	archiveEvery = 250 * time.Millisecond
+	// A file is closed at this size or age, so that old ones can be deleted or carried away.
+	segmentBytes = 64 << 20
+	segmentAge   = time.Hour
+)
+
+// ArchiverConfig is what an Archiver needs.
+type ArchiverConfig struct {
+	Folder string
+	NodeID string
+	// Retention is how long a file is kept after its last entry.
+	Retention time.Duration
+	Machine   interface {
+		ClusterID() string
+		Epoch() uint32
+		Applied() uint64
+	}
+	Log interface {
+		FirstIndex() (uint64, error)
+		Entries(first, last uint64, visit func(*fsm.Entry) error) error
+	}
+	Logger *slog.Logger
+}
+
+// Archiver copies what a node has applied into an archive. The node never waits for it.
+type Archiver struct {
+	config   ArchiverConfig
+	archived atomic.Uint64 // the last index that was written
+
+	file    *os.File // nil before the first entry, and after an error
+	opened  time.Time
+	written int
+}
+
+// NewArchiver returns an archiver that does nothing before Run.
+func NewArchiver(config ArchiverConfig) *Archiver { return &Archiver{config: config} }
+
+// Behind returns how many applied entries are not in the archive yet. Safe for concurrent use.
+func (a *Archiver) Behind() uint64 {
+	applied := a.config.Machine.Applied()
+	return applied - min(applied, a.archived.Load())
+}
+
+// Run archives until the context ends, and once more then.
+func (a *Archiver) Run(ctx context.Context) {
+	defer a.closeFile()
+	every := time.NewTicker(archiveEvery)
+	defer every.Stop()
+	for failing, last := false, false; !last; {
+		select {
+		case <-every.C:
+		case <-ctx.Done():
+			last = true
+		}
+		err := a.step()
+		if err != nil {
+			a.closeFile()
+			a.archived.Store(0) // the files say how far it came
+		}
+		switch {
+		case err != nil && !failing:
+			a.config.Logger.Error("the log is not being archived: check backup.archive_dir", "error", err)
+		case err == nil && failing:
+			a.config.Logger.Info("the log is being archived again")
+		}
+		failing = err != nil
+	}
+}
+
+func (a *Archiver) step() error {
+	machine := a.config.Machine
+	if machine.ClusterID() == "" {
+		return nil
+	}
+	archive, last := ArchiveOf(a.config.Folder, machine.ClusterID(), machine.Epoch()), machine.Applied()
+	first, err := a.nextIndex(archive)
+	if err != nil || first == 0 || first > last {
+		return err
+	}
+	var pairs []byte
+	err = a.config.Log.Entries(first, last, func(entry *fsm.Entry) error {
+		if pairs = appendEntry(pairs, entry); len(pairs) < maxChunkBytes && entry.Index < last {
+			return nil
+		}
+		err := a.append(archive, first, pairs)
+		pairs, first = pairs[:0], entry.Index+1
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := a.file.Sync(); err != nil {
+		return err
+	}
+	a.archived.Store(last)
+	if a.written >= segmentBytes || time.Since(a.opened) >= segmentAge {
+		a.closeFile()
+	}
+	return nil
+}
+
+// nextIndex returns the first entry to archive, 0 if the log is empty.
+func (a *Archiver) nextIndex(archive Archive) (uint64, error) {
+	if a.archived.Load() == 0 {
+		if err := a.resume(archive); err != nil {
+			return 0, err
+		}
+	}
+	oldest, err := a.config.Log.FirstIndex()
+	if err != nil || oldest == 0 {
+		return 0, err
+	}
+	archived := a.archived.Load()
+	if archived != 0 && oldest > archived+1 {
+		a.config.Logger.Warn("this node's archive has a gap: make a backup, unless another node has archived these entries", "from", archived+1, "to", oldest-1)
+		a.closeFile()
+		a.archived.Store(oldest - 1)
+	}
+	return max(oldest, archived+1), nil
+}
+
+// resume finds the last entry that can be read from this node's files.
+func (a *Archiver) resume(archive Archive) error {
+	if err := os.MkdirAll(archive.dir, 0o700); err != nil {
+		return err
+	}
+	list, err := archive.segments()
+	for _, s := range slices.Backward(list) {
+		if s.node != a.config.NodeID {
+			continue
+		}
+		a.archived.Store(s.first - 1)
+		err = s.entries(func(entry *fsm.Entry) error {
+			a.archived.Store(entry.Index)
+			return nil
+		})
+		break
+	}
+	if errors.Is(err, ErrDamaged) { // the rest is archived again
+		return nil
+	}
+	return err
+}
+
+func (a *Archiver) append(archive Archive, first uint64, pairs []byte) error {
+	var data []byte
+	if a.file == nil {
+		if err := a.openFile(archive, first); err != nil {
+			return err
+		}
+		data = []byte(archiveMagic)
+	}
+	n, err := a.file.Write(appendFrame(data, frameEntries, compressor().EncodeAll(pairs, nil)))
+	a.written += n
+	return err
+}
+
+// openFile begins a file. One of the same name holds no readable entry.
+func (a *Archiver) openFile(archive Archive, first uint64) (err error) {
+	if err := a.prune(archive); err != nil {
+		return err
+	}
+	if a.file, err = os.OpenFile(archive.pathOf(first, a.config.NodeID), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600); err != nil {
+		return err
+	}
+	a.opened, a.written = time.Now(), 0
+	return fsm.StoreOptions{}.Files().SyncDir(archive.dir)
+}
+
+// prune deletes this node's files that are older than the retention.
+func (a *Archiver) prune(archive Archive) error {
+	list, err := archive.segments()
+	for _, s := range list {
+		if info, missing := os.Stat(s.path); s.node == a.config.NodeID && missing == nil && time.Since(info.ModTime()) > a.config.Retention {
+			err = errors.Join(err, os.Remove(s.path))
+		}
+	}
+	return err
+}
+
+func (a *Archiver) closeFile() {
+	if a.file != nil {
+		_ = a.file.Close() // what counts as archived was synced
+		a.file = nil
+	}
+}

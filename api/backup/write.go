@@ -1,0 +1,143 @@
+package backup
+
+import (
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"hash"
+	"hash/crc32"
+	"io"
+	"time"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Header describes a backup.
+type Header struct {
+	ID string `json:"id"`
+	// Base is the id of the backup whose chunks this one refers to; "" for a full one.
+	Base      string `json:"base,omitempty"`
+	ClusterID string `json:"cluster_id"`
+	Epoch     uint32 `json:"epoch"`
+	// Index is that of the last entry in the backup. Nothing in it happened after Time.
+	Index uint64    `json:"index"`
+	Time  time.Time `json:"time"`
+	// Tenant is set if the backup has only that one.
+	Tenant string `json:"tenant_id,omitempty"`
+	// Entities is about how many records follow.
+	Entities uint64 `json:"entities"`
+}
+
+// A chunk ends after one key in meanChunkRecords, or when it has maxChunkBytes.
+const (
+	meanChunkRecords = 509
+	maxChunkBytes    = 256 << 10
+)
+
+// chunkID is the SHA-256 of a chunk's records. The body of a chunk or reference begins with it and with their number.
+type chunkID [sha256.Size]byte
+
+const chunkPrefix = sha256.Size + 4
+
+// Write writes a full backup of a machine or, unless only is zero, of one tenant. It calls out once for each chunk, and not at
+// all if the machine refuses a dump. now tells the moment of the machine's state.
+func Write(out io.Writer, machine *fsm.Machine, only tenancy.ID, now func() time.Time) (err error) {
+	dump, err := machine.Dump(only)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, dump.Close()) }()
+	return write(out, Header{
+		ID: rand.Text(), ClusterID: machine.ClusterID(), Epoch: machine.Epoch(), Index: dump.Index,
+		Time: now().UTC().Truncate(time.Millisecond), Tenant: only.String(), Entities: dump.Entities,
+	}, dump.Records)
+}
+
+func write(out io.Writer, header Header, records func(fsm.VisitRecord) error) error {
+	w, err := newWriter(out, header)
+	if err == nil {
+		err = records(w.record)
+	}
+	if err != nil {
+		return err
+	}
+	return w.end()
+}
+
+// writer writes the frames of a backup.
+type writer struct {
+	out           io.Writer
+	sum           hash.Hash
+	chunk         []byte // the records that are not written yet
+	records       uint32 // in chunk
+	body, pending []byte
+}
+
+func newWriter(out io.Writer, header Header) (*writer, error) {
+	encoded, err := json.Marshal(header)
+	if err != nil {
+		return nil, err
+	}
+	w := &writer{out: out, sum: sha256.New(), pending: []byte(backupMagic)}
+	return w, w.frame(frameHeader, encoded)
+}
+
+func (w *writer) frame(kind frameKind, body []byte) error {
+	w.sum.Write(body)
+	framed := appendFrame(w.pending, kind, body)
+	w.pending = framed[:0]
+	_, err := w.out.Write(framed)
+	return err
+}
+
+func (w *writer) record(key, value []byte) error {
+	w.chunk = appendPair(w.chunk, key, value)
+	w.records++
+	if len(w.chunk) < maxChunkBytes && crc32.Checksum(key, castagnoli)%meanChunkRecords != 0 {
+		return nil
+	}
+	return w.endChunk()
+}
+
+func (w *writer) endChunk() error {
+	if w.records == 0 {
+		return nil
+	}
+	id := sha256.Sum256(w.chunk)
+	w.body = binary.BigEndian.AppendUint32(append(w.body[:0], id[:]...), w.records)
+	w.body = compressor().EncodeAll(w.chunk, w.body)
+	w.chunk, w.records = w.chunk[:0], 0
+	return w.frame(frameChunk, w.body)
+}
+
+func (w *writer) end() error {
+	if err := w.endChunk(); err != nil {
+		return err
+	}
+	return w.frame(frameEnd, w.sum.Sum(nil))
+}
+
+// Copy writes the backup that from reads. If base is not nil, chunks that it has or refers to become references.
+func Copy(out io.Writer, from *Reader, base *Contents) error {
+	header := from.Header
+	if base != nil {
+		header.Base = base.Header.ID
+	}
+	w, err := newWriter(out, header)
+	if err != nil {
+		return err
+	}
+	err = from.chunks(func(kind frameKind, body []byte) error {
+		if base != nil && base.chunks[chunkID(body)] {
+			kind, body = frameReference, body[:chunkPrefix]
+		}
+		return w.frame(kind, body)
+	})
+	if err != nil {
+		return err
+	}
+	return w.end()
+}

@@ -1,0 +1,98 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph/cypher/exec"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Backup writes a backup of the cluster or, unless tenant is "", of one tenant, with everything that was acknowledged before the
+// call. Errors are *refusal.Error; after one, what was written is not a valid backup.
+func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string, out io.Writer) error {
+	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionBackup)
+	if err != nil {
+		return err
+	}
+	var only tenancy.ID
+	if tenant != "" {
+		account, err := admission.FindTenant(registry, tenant)
+		if err != nil {
+			return s.Explain(err)
+		}
+		only = account.ID
+	}
+	switch err := backup.Write(&backupStream{service: s, principal: p, out: out, courtesy: exec.Background()}, s.machine, only, time.Now); {
+	case errors.Is(err, fsm.ErrBusy):
+		return refusal.New(refusal.Overloaded, "backups: this node is already sending two copies of its store")
+	case err != nil:
+		return s.Explain(err)
+	}
+	return nil
+}
+
+// busyFor is how long a node counts as busy after a sign of other work.
+const busyFor = 200 * time.Millisecond
+
+// backupStream slows a backup down while the node has other work, and ends it with its key.
+type backupStream struct {
+	service   *Service
+	principal tenancy.Principal
+	out       io.Writer
+	courtesy  exec.Courtesy
+	applied   uint64
+	busyAt    time.Time
+}
+
+// Write implements io.Writer.
+func (b *backupStream) Write(chunk []byte) (int, error) {
+	s := b.service
+	if err := s.gate.Still(s.machine.Registry(), b.principal.KeyID(), b.principal.AuthVersion(), tenancy.FunctionBackup); err != nil {
+		return 0, err
+	}
+	if applied := s.machine.Applied(); applied != b.applied || s.Requests() > 1 {
+		b.applied, b.busyAt = applied, time.Now()
+	}
+	if time.Since(b.busyAt) < busyFor {
+		b.courtesy.Offer()
+	}
+	return b.out.Write(chunk)
+}
+
+// AdoptTenant creates an empty tenant from an account as a backup has it (tenancy.EncodeAccount).
+func (s *Service) AdoptTenant(ctx context.Context, p tenancy.Principal, encoded []byte) (tenancy.Account, error) {
+	return s.operations.adoptTenant.Do(ctx, p, encoded)
+}
+
+func (s *Service) adoptTenant(ctx context.Context, _ tenancy.Principal, encoded []byte) (tenancy.Account, uint64, error) {
+	account, err := tenancy.DecodeAccount(encoded)
+	if err != nil {
+		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "The body is not the account of a tenant: %s", err)
+	}
+	return operation.Made[tenancy.Account](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
+		return &fsm.AdoptTenant{Header: h, Account: *account}
+	}))
+}
+
+// AdoptKey adds a tenant's key as a backup has it (tenancy.EncodeKeyRecord), so that its text works here too.
+func (s *Service) AdoptKey(ctx context.Context, p tenancy.Principal, encoded []byte) (tenancy.KeyRecord, error) {
+	return s.operations.adoptKey.Do(ctx, p, encoded)
+}
+
+func (s *Service) adoptKey(ctx context.Context, _ tenancy.Principal, encoded []byte) (tenancy.KeyRecord, uint64, error) {
+	record, err := tenancy.DecodeKeyRecord(encoded)
+	if err != nil || record.Role != tenancy.RoleTenant {
+		return tenancy.KeyRecord{}, 0, refusal.New(refusal.BadRequest, "The body is not the record of a tenant's key")
+	}
+	return operation.Made[tenancy.KeyRecord](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
+		return &fsm.CreateKey{Header: h, Record: *record}
+	}))
+}

@@ -1,0 +1,93 @@
+package members
+
+import (
+	"context"
+	"time"
+
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// methodCertificate asks a node for its certificate, and brings it a renewed one.
+const methodCertificate = "api.certificate"
+
+// Renewal holds certificates in PEM. The zero value renews nothing.
+type Renewal struct {
+	Authority string
+	// Certificates are those of the nodes, by id.
+	Certificates map[string]string
+}
+
+// Certificate is what a node uses.
+type Certificate struct {
+	NodeID, Name, PEM         string
+	Expires, AuthorityExpires time.Time
+	// Refusal is why the node did not take its renewed certificate.
+	Refusal string
+}
+
+// Certificates gives each member its part of a renewal, and returns what all use then. missing names those that did not answer.
+// Errors are *refusal.Error.
+func (g *Group) Certificates(ctx context.Context, p tenancy.Principal, renewal Renewal) (list []Certificate, missing []string, err error) {
+	function := tenancy.FunctionClusterRead
+	if len(renewal.Certificates) > 0 {
+		function = tenancy.FunctionClusterWrite
+	}
+	if err := g.config.Gate.Allow(p, function); err != nil {
+		return nil, nil, err
+	}
+	if g.config.Node.Self().Peer == "" {
+		return nil, nil, refusal.New(refusal.Conflict, "A standalone node has no certificates")
+	}
+	request, err := wire.Marshal(&renewal)
+	if err != nil {
+		return nil, nil, g.config.Gate.Explain(err)
+	}
+	list, missing = Everyone(ctx, g.config.Node, methodCertificate, request, func(context.Context) (Certificate, error) { return g.renew(renewal), nil })
+	return list, missing, nil
+}
+
+func (g *Group) serveCertificate(_ context.Context, _ string, request []byte) ([]byte, error) {
+	var renewal Renewal
+	if err := wire.Unmarshal(request, &renewal); err != nil {
+		return nil, peer.Refuse(peer.CodeRefused, "malformed renewal: %v", err)
+	}
+	own := g.renew(renewal)
+	return wire.Marshal(&own)
+}
+
+// renew takes this node's part of a renewal. The authority's signature counts, not who brought it.
+func (g *Group) renew(renewal Renewal) Certificate {
+	self, identity := g.config.Node.Self(), g.config.Node.Identity()
+	own := Certificate{NodeID: self.ID, Name: self.Name}
+	if renewed, found := renewal.Certificates[self.ID]; found {
+		err := identity.CheckRenewal([]byte(renewed), []byte(renewal.Authority))
+		if err == nil {
+			err = g.config.Renew([]byte(renewed), []byte(renewal.Authority))
+		}
+		if err != nil {
+			own.Refusal = err.Error()
+		}
+	}
+	own.PEM = string(identity.CertificatePEM())
+	own.Expires, own.AuthorityExpires = identity.Expiry()
+	return own
+}
+
+// Invite holds an invitation on this node, and returns the address at which it can be claimed. Errors are *refusal.Error.
+func (g *Group) Invite(p tenancy.Principal, invitation peer.Invitation) (string, error) {
+	if err := g.config.Gate.Allow(p, tenancy.FunctionClusterWrite); err != nil {
+		return "", err
+	}
+	invitation.Claimed = func(by string) {
+		g.config.Logger.Info("invitation claimed", "remote", by)
+		g.config.Record(audit.Record{Function: tenancy.FunctionPeerJoin.Name(), KeyID: p.KeyID(), Outcome: audit.OK, Object: by, Rows: -1})
+	}
+	if err := g.config.Node.Invite(invitation); err != nil {
+		return "", refusal.New(refusal.Conflict, "The invitation was not taken: %s", err)
+	}
+	return g.config.Node.Self().Peer, nil
+}

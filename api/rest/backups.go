@@ -1,0 +1,64 @@
+package rest
+
+import (
+	"bufio"
+	"net/http"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+)
+
+// mediaBinary is the media type of backups and of the records in them.
+const mediaBinary = "application/octet-stream"
+
+// backupBufferBytes makes one write to the connection of several chunks.
+const backupBufferBytes = 64 << 10
+
+// backup is GET /admin/backup and GET /admin/tenants/{id}/export.
+func (s *Server) backup(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	out := bufio.NewWriterSize(binaryResponse{c}, backupBufferBytes)
+	err := s.service.Backup(c.context, c.principal, c.parameter("id"), out)
+	if err == nil {
+		err = out.Flush()
+	}
+	if err != nil && c.response.Committed { // only a broken connection can still say so
+		recordOf(c.echo).refused = s.service.Explain(err)
+		panic(http.ErrAbortHandler)
+	}
+	return err
+}
+
+// binaryResponse begins a response at its first byte, so that an earlier error can still be a problem.
+type binaryResponse struct{ *call }
+
+// Write implements io.Writer.
+func (r binaryResponse) Write(data []byte) (int, error) {
+	r.response.Header().Set("Content-Type", mediaBinary)
+	_ = http.NewResponseController(r.response).SetWriteDeadline(time.Now().Add(writeTimeout)) // a recorder of a test has no deadlines
+	n, err := r.response.Write(data)
+	if err != nil {
+		return n, refusal.New(refusal.BadRequest, "The client did not take the response")
+	}
+	return n, nil
+}
+
+func (s *Server) adoptTenant(c *call) error {
+	account, err := s.service.AdoptTenant(c.context, c.principal, c.body)
+	if err != nil {
+		return err
+	}
+	recordOf(c.echo).object = account.ID.String()
+	return c.answer(http.StatusCreated, tenantRowOf(account))
+}
+
+func (s *Server) adoptKey(c *call) error {
+	record, err := s.service.AdoptKey(c.context, c.principal, c.body)
+	if err != nil {
+		return err
+	}
+	recordOf(c.echo).object = record.ID
+	return c.answer(http.StatusCreated, keyRowOf(record))
+}

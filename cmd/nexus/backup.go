@@ -1,0 +1,165 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+func (p *program) backupCommand() *cobra.Command {
+	command := &cobra.Command{Use: "backup", Short: "Back up a cluster, verify a backup, restore it", Args: cobra.NoArgs, RunE: needsSubcommand}
+	command.AddCommand(p.backupCreateCommand(), p.backupVerifyCommand(), p.backupRestoreCommand())
+	return command
+}
+
+// saveOptions say where and how a backup is written.
+type saveOptions struct {
+	path, secretFile string
+	recipients       []string
+	incremental      bool
+}
+
+func (o *saveOptions) addFlags(command *cobra.Command) {
+	command.Flags().StringVar(&o.secretFile, "secret-file", "", "encrypt with the passphrase or the age key in this file")
+	command.Flags().StringArrayVar(&o.recipients, "recipient", nil, "encrypt to this public age key")
+}
+
+func (p *program) backupCreateCommand() *cobra.Command {
+	var o saveOptions
+	var stopped string
+	command := &cobra.Command{
+		Use: "create FILE|FOLDER/|-", Short: "Back up the whole cluster at one index, from any node (operator key)", Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, arguments []string) error {
+			o.path = arguments[0]
+			if stopped != "" {
+				return p.save(o, func(read func(io.Reader) error) error { return p.readStopped(c.Context(), stopped, read) })
+			}
+			cluster, err := p.client()
+			if err != nil {
+				return err
+			}
+			return p.save(o, func(read func(io.Reader) error) error { return cluster.Download(c.Context(), "/admin/backup", read) })
+		},
+	}
+	o.addFlags(command)
+	command.Flags().BoolVar(&o.incremental, "incremental", false, "store only what the newest backup in FOLDER lacks")
+	command.Flags().StringVar(&stopped, "data", "", "read the data folder of a stopped node instead of a cluster")
+	return command
+}
+
+func (p *program) tenantExportCommand() *cobra.Command {
+	var o saveOptions
+	command := &cobra.Command{
+		Use: "export TENANT FILE|-", Short: "Write a tenant's databases, limits and keys to a file", Args: cobra.ExactArgs(2),
+		RunE: func(c *cobra.Command, arguments []string) error {
+			cluster, err := p.client()
+			if err != nil {
+				return err
+			}
+			tenant, err := findTarget(c.Context(), cluster, arguments[0])
+			if err != nil {
+				return err
+			}
+			o.path = arguments[1]
+			return p.save(o, func(read func(io.Reader) error) error {
+				return cluster.Download(c.Context(), "/admin/tenants/"+tenant.ID+"/export", read)
+			})
+		},
+	}
+	o.addFlags(command)
+	return command
+}
+
+// readStopped makes a backup of a stopped node.
+func (p *program) readStopped(ctx context.Context, dir string, read func(io.Reader) error) error {
+	return p.withImage(ctx, &sourceOptions{path: dir}, func(image *restore.Image) error {
+		in, out := io.Pipe()
+		var writer sync.WaitGroup
+		defer writer.Wait()
+		defer in.Close()
+		writer.Go(func() {
+			out.CloseWithError(backup.Write(out, image.Machine, tenancy.ID{}, func() time.Time { return image.Time }))
+		})
+		return read(in)
+	})
+}
+
+func openVault(secretFile string, recipients []string) (vault restore.Vault, err error) {
+	var secret tenancy.Secret
+	if secretFile != "" {
+		secret, err = provision.ReadKey(secretFile)
+	}
+	if err == nil {
+		vault, err = restore.NewVault(secret.Reveal(), recipients)
+	}
+	if err != nil {
+		return vault, usage("%s", err)
+	}
+	return vault, nil
+}
+
+// save stores the backup that fetch brings.
+func (p *program) save(o saveOptions, fetch func(read func(io.Reader) error) error) error {
+	vault, err := openVault(o.secretFile, o.recipients)
+	if err != nil {
+		return err
+	}
+	var base *backup.Contents
+	switch {
+	case o.path == "-" && isTerminal(p.out):
+		return usage("a backup is not for a terminal: redirect the output, or name a file")
+	case o.incremental && !restore.IsFolder(o.path):
+		return usage("--incremental needs a folder of backups, such as backups/")
+	case o.incremental:
+		if base, err = vault.Base(o.path); err != nil {
+			return err
+		}
+		if base == nil {
+			p.printer().Note("%s holds no backup yet: this one is full", o.path)
+		}
+	}
+	return fetch(func(in io.Reader) error { return p.store(o.path, vault, base, in) })
+}
+
+func (p *program) store(path string, vault restore.Vault, base *backup.Contents, in io.Reader) error {
+	r, err := backup.NewReader(in)
+	if err != nil {
+		return fmt.Errorf("what the node sent is not a backup: %w", err)
+	}
+	progress := p.progress("records")
+	r.Progress = func() error {
+		progress.update(min(r.Records, r.Header.Entities), r.Header.Entities)
+		return nil
+	}
+	if path == "-" {
+		err = vault.Write(p.out, r, nil)
+	} else {
+		path, err = vault.Save(path, r, base)
+	}
+	progress.end()
+	switch {
+	case errors.Is(err, backup.ErrDamaged):
+		return fmt.Errorf("no backup was made: what the node sent is %w; see its log, or try another node", err)
+	case err != nil || path == "-":
+		return err
+	}
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	return p.printRow(map[string]any{
+		"file": path, "cluster_id": r.Header.ClusterID, "index": r.Header.Index, "time": restore.Format(r.Header.Time),
+		"records": r.Records, "bytes": info.Size(), "incremental": base != nil,
+	}, []string{"file", "index", "time", "records", "bytes"})
+}

@@ -1,0 +1,124 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+)
+
+func (p *program) inviteCommand() *cobra.Command {
+	var dir string
+	var valid time.Duration
+	command := &cobra.Command{
+		Use: "invite NAME=HOST:PEERPORT --data DIR", Short: "Print a one-time token with which a new node fetches its files", Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, arguments []string) error {
+			nodes, err := parseNodes(arguments)
+			if err != nil {
+				return err
+			}
+			if dir == "" || valid < time.Second || valid > 24*time.Hour {
+				return usage("--data is required, the folder of \"cluster init\", and --valid must be from 1s to 24h")
+			}
+			return p.invite(c.Context(), dir, nodes[0], valid)
+		},
+	}
+	command.Flags().StringVar(&dir, "data", "", "folder of \"cluster init\", with the authority's key")
+	command.Flags().DurationVar(&valid, "valid", time.Hour, "how long the token can be used")
+	return command
+}
+
+func (p *program) invite(ctx context.Context, dir string, node provision.NodeSpec, valid time.Duration) error {
+	cluster, err := p.client()
+	if err != nil {
+		return err
+	}
+	var status struct {
+		ClusterID string                        `json:"cluster_id"`
+		Nodes     []struct{ Name, Peer string } `json:"nodes"`
+	}
+	if err := cluster.Into(ctx, http.MethodGet, "/cluster/status", nil, &status); err != nil {
+		return err
+	}
+	var peers []string
+	for _, member := range status.Nodes {
+		if member.Name == node.Name || member.Peer == node.Peer() {
+			return usage("a member has this name or address (%s at %s): choose others, or remove it first with \"nexus cluster remove\"", member.Name, member.Peer)
+		}
+		peers = append(peers, member.Peer)
+	}
+	token := provision.NewToken()
+	sealed, err := token.Invite(dir, status.ClusterID, node, peers)
+	if err != nil {
+		return err
+	}
+	hash := token.Ticket().Hash()
+	request := map[string]any{"ticket_sha256": hash[:], "sealed": sealed, "valid_seconds": int(valid.Seconds())}
+	var held struct{ Peer string }
+	if err := cluster.Into(ctx, http.MethodPost, "/cluster/invitations", request, &held); err != nil {
+		return err
+	}
+	token.Peer = held.Peer
+	defer p.printer().Note("next, on %s within %s: nexus cluster join --data DIR, and paste the token", node.Host, valid)
+	if p.format != "" {
+		return p.printRow(map[string]any{"name": node.Name, "token": token.Reveal()}, []string{"name", "token"})
+	}
+	_, err = fmt.Fprintln(p.out, token.Reveal())
+	return err
+}
+
+func (p *program) joinCommand() *cobra.Command {
+	var dir, tokenFile string
+	command := &cobra.Command{
+		Use: "join --data DIR", Short: "Fetch the files of a new node with the token of \"cluster invite\"", Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			if dir == "" {
+				return usage("--data is required: the new node's data folder")
+			}
+			token, err := p.readToken(c.Context(), tokenFile)
+			if err != nil {
+				return usage("%s", err)
+			}
+			if err := token.Join(c.Context(), dir); err != nil {
+				return err
+			}
+			p.printer().Note("next: nexus serve --config %s", filepath.Join(dir, provision.FileConfig))
+			return nil
+		},
+	}
+	command.Flags().StringVar(&dir, "data", "", "data folder of the new node")
+	command.Flags().StringVar(&tokenFile, "token-file", "", "file with the token (default: standard input)")
+	return command
+}
+
+func (p *program) readToken(ctx context.Context, file string) (provision.Token, error) {
+	if file != "" {
+		return provision.ReadToken(file)
+	}
+	if isTerminal(p.in) {
+		fmt.Fprint(p.notes, "token: ")
+	}
+	line, err := p.readLine(ctx)
+	if err != nil {
+		return provision.Token{}, err
+	}
+	return provision.ParseToken(line)
+}
+
+// joinByToken fetches the files of a node with cluster.token_file, at its first start.
+func joinByToken(ctx context.Context, c *config.Config) error {
+	if id, err := provision.ReadNodeID(c.DataDir); c.Cluster.TokenFile == "" || id != "" || err != nil {
+		return err
+	}
+	token, err := provision.ReadToken(c.Cluster.TokenFile)
+	if err != nil {
+		return err
+	}
+	return token.Join(ctx, c.DataDir)
+}

@@ -1,0 +1,153 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
+)
+
+// sourceHelp explains the argument of the commands that read a backup.
+const sourceHelp = "SOURCE is a backup, a folder of backups (the newest that fits is taken), the data folder of a stopped node, or - for\nstandard input."
+
+// sourceOptions say which state of a cluster to read.
+type sourceOptions struct {
+	path, secretFile, archive, moment, work string
+	skip                                    []uint
+}
+
+func (o *sourceOptions) addFlags(command *cobra.Command) {
+	flags := command.Flags()
+	flags.StringVar(&o.secretFile, "secret-file", "", "file with the passphrase or the age key of an encrypted backup")
+	flags.StringVar(&o.archive, "archive", "", "go on from the backup through the log in this folder (backup.archive_dir)")
+	flags.StringVar(&o.moment, "to", "", "with --archive: stop at this moment, such as 2027-01-31T12:00:00Z (default: its end)")
+	flags.UintSliceVar(&o.skip, "skip-entry", nil, "skip this log entry, as the cluster did")
+	flags.StringVar(&o.work, "work-dir", "", "folder with room for an unencrypted copy of the data (default: --data, or $TMPDIR)")
+}
+
+// withImage reads and checks a source, for the time of use.
+func (p *program) withImage(ctx context.Context, o *sourceOptions, use func(*restore.Image) error) (err error) {
+	progress := p.progress("records")
+	source := restore.Source{Path: o.path, Input: p.in, Archive: o.archive, SkipEntries: indexesOf(o.skip), Progress: progress.update}
+	if source.Vault, err = openVault(o.secretFile, nil); err != nil {
+		return err
+	}
+	if o.moment != "" {
+		if o.archive == "" {
+			return usage("--to needs --archive: without the log, only the moment of a backup can be restored")
+		}
+		if source.Moment, err = time.Parse(time.RFC3339, strings.Replace(o.moment, " ", "T", 1)); err != nil {
+			return usage("--to must be a time with its zone, such as 2027-01-31T12:00:00Z or 2027-01-31T13:00:00+01:00")
+		}
+	}
+	image, err := restore.Open(ctx, source, o.work)
+	progress.end()
+	if err != nil {
+		return err
+	}
+	if image.Warning != "" {
+		p.printer().Note("warning: %s", image.Warning)
+	}
+	return errors.Join(use(image), image.Close())
+}
+
+func (p *program) backupVerifyCommand() *cobra.Command {
+	var o sourceOptions
+	command := &cobra.Command{
+		Use: "verify SOURCE", Short: "Read a backup back, without a cluster, and list what it holds", Args: cobra.ExactArgs(1),
+		Long: "Restores into a temporary folder and compares every database with its digest.\n" + sourceHelp,
+		RunE: func(c *cobra.Command, arguments []string) error {
+			o.path = arguments[0]
+			return p.withImage(c.Context(), &o, p.printImage)
+		},
+	}
+	o.addFlags(command)
+	return command
+}
+
+func (p *program) printImage(image *restore.Image) error {
+	rows := []map[string]any{}
+	for _, tenant := range image.Registry().Tenants() {
+		for _, d := range image.Registry().Databases(tenant.ID) {
+			meta, err := image.Meta(tenant.ID, d.Number)
+			if err != nil {
+				return err
+			}
+			rows = append(rows, map[string]any{"tenant_id": tenant.ID.String(), "tenant": tenant.Name, "database": d.Name,
+				"nodes": meta.Nodes, "relationships": meta.Relationships, "bytes": meta.Bytes, "digest": meta.Digest.String()})
+		}
+	}
+	p.printer().Note("intact: cluster %s at index %d, %s", image.ClusterID(), image.Applied(), restore.Format(image.Time))
+	return p.printValue(map[string]any{"cluster_id": image.ClusterID(), "index": image.Applied(), "time": restore.Format(image.Time), "databases": rows},
+		"databases", []string{"tenant_id", "tenant", "database", "nodes", "relationships", "digest"})
+}
+
+func (p *program) backupRestoreCommand() *cobra.Command {
+	var (
+		o          sourceOptions
+		one        tenantOptions
+		dir        string
+		nodes      []string
+		standalone bool
+	)
+	command := &cobra.Command{
+		Use:   "restore SOURCE (--data DIR --node NAME=HOST:PEERPORT ... | --data DIR --standalone | --tenant TENANT)",
+		Short: "Restore a backup as a new cluster, or one tenant of it into a running cluster",
+		Long:  "With --data it creates the files of a new cluster, as \"cluster init\" does, with the data in each node's folder.\n" + sourceHelp,
+		Args:  cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, arguments []string) error {
+			o.path = arguments[0]
+			switch {
+			case one.tenant != "" && dir == "" && len(nodes) == 0 && !standalone:
+				return p.importTenant(c.Context(), &o, one)
+			case one != tenantOptions{} || dir == "" || standalone == (len(nodes) > 0):
+				return usage("use either --data with --node for each node of the new cluster, --data with --standalone, or --tenant")
+			}
+			return p.restoreCluster(c.Context(), &o, dir, nodes)
+		},
+	}
+	o.addFlags(command)
+	one.addFlags(command)
+	flags := command.Flags()
+	flags.StringVar(&dir, "data", "", "new folder for the cluster's files")
+	flags.StringArrayVar(&nodes, "node", nil, "a node of the new cluster, as NAME=HOST:PEERPORT")
+	flags.BoolVar(&standalone, "standalone", false, "create the folder of a standalone node, to look at the data")
+	return command
+}
+
+// restoreCluster creates a cluster or, without nodes, a standalone node.
+func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir string, texts []string) error {
+	nodes, err := parseNodes(texts)
+	if err != nil {
+		return err
+	}
+	if err := restore.PrepareTarget(dir); err != nil {
+		return err
+	}
+	o.work = cmp.Or(o.work, dir)
+	return p.withImage(ctx, o, func(image *restore.Image) error {
+		state := fmt.Sprintf("restored index %d of cluster %s, %s", image.Applied(), image.ClusterID(), restore.Format(image.Time))
+		if len(nodes) == 0 {
+			if err := image.SeedStandalone(dir); err != nil {
+				return err
+			}
+			p.printer().Note("%s\nnext: nexus serve --mode standalone --data_dir %s", state, dir)
+			return nil
+		}
+		made, err := image.SeedCluster(dir, nodes)
+		if err != nil {
+			return err
+		}
+		defer p.printer().Note("%s\nthe backup's keys work, and so does %s\nnext: copy each folder to its node and start it; clients need %s",
+			state, filepath.Join(dir, provision.FileOperatorKey), filepath.Join(dir, provision.FileAuthority))
+		return p.printNodes(made)
+	})
+}

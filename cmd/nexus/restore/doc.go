@@ -1,0 +1,12 @@
+// Package restore turns backups and the folders of stopped nodes into something that runs again.
+//
+//	Vault.Save     a backup's stream into a file or a folder of backups: incremental, encrypted
+//	Open           an Image: a machine in a temporary folder, from a backup with its bases or from a stopped node,
+//	               carried forward through the log archive, and recounted
+//	Image.Seed     the image as the first state of a new cluster's nodes
+//	Survivor       a stopped node: where its log ends, and Recover, which makes it a cluster of one
+//
+// Nothing is written to where it is meant to stay before all of it was read and checked.
+//
+// It must never know flags, output formats, or a running cluster.
+package restore

@@ -1,0 +1,77 @@
+package restore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/fsm"
+)
+
+// replayArchive applies the archive up to the source's moment, and reads the rest for what was withdrawn since.
+func (i *Image) replayArchive(ctx context.Context, source Source) error {
+	archive := backup.ArchiveOf(source.Archive, i.ClusterID(), i.Epoch())
+	switch {
+	case i.Tenant != "":
+		return errors.New("the archive continues a backup of the cluster, not the export of a tenant")
+	case i.departsFrom(archive):
+		return errors.New("the source ends with entries of a stopped node that the cluster did not commit: use an earlier backup with this archive")
+	case !source.Moment.IsZero() && source.Moment.Before(i.Time):
+		return fmt.Errorf("the backup was made at %s, after %s: name an earlier one, or their folder", Format(i.Time), Format(source.Moment))
+	}
+	reached := false
+	err := archive.Entries(i.Applied(), func(entry *fsm.Entry) error {
+		commands := fsm.CommandsOf(entry)
+		if reached = reached || !source.Moment.IsZero() && timeOf(commands).After(source.Moment); !reached {
+			return i.replay(ctx, entry, commands)
+		}
+		for _, c := range commands {
+			i.Withdrawn.Note(c)
+		}
+		return context.Cause(ctx)
+	})
+	switch gap := (*backup.GapError)(nil); {
+	case errors.As(err, &gap) && reached:
+		i.Warning = fmt.Sprintf("%v: keys revoked and tenants deleted after it are not known", gap)
+	case gap != nil:
+		return fmt.Errorf("%w\n  it is whole until %s: restore --to a moment before that, or from a later backup", err, Format(i.Time))
+	case err != nil:
+		return err
+	case !reached && !source.Moment.IsZero():
+		return fmt.Errorf("the archive ends at %s, before %s: leave out --to to restore all of it", Format(i.Time), Format(source.Moment))
+	}
+	if reached {
+		i.Time = source.Moment
+	}
+	return nil
+}
+
+// departsFrom reports whether the archive has another entry in the place of the image's last one.
+func (i *Image) departsFrom(archive backup.Archive) (departs bool) {
+	_ = archive.Entries(i.Applied()-1, func(entry *fsm.Entry) error { // the archive may begin after it
+		departs = !i.EndsWith(entry)
+		return io.EOF
+	})
+	return departs
+}
+
+func (i *Image) replay(ctx context.Context, entry *fsm.Entry, commands []fsm.Command) error {
+	if at := timeOf(commands); at.After(i.Time) {
+		i.Time = at
+	}
+	return cmp.Or(context.Cause(ctx), i.Replay(entry))
+}
+
+// timeOf returns when the leader made the last of some commands, zero for none.
+func timeOf(commands []fsm.Command) (latest time.Time) {
+	for _, c := range commands {
+		if at := time.UnixMilli(c.Head().TimeMs); at.After(latest) {
+			latest = at
+		}
+	}
+	return latest
+}

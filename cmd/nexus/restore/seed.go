@@ -1,0 +1,132 @@
+package restore
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+)
+
+// SeedCluster creates the files of a new cluster in dir, as "cluster init" does, whose nodes begin with the image. The cluster has
+// its own id, authority and secrets, so no node of the old one can talk to it.
+func (i *Image) SeedCluster(dir string, nodes []provision.NodeSpec) (made provision.Made, err error) {
+	err = i.create(dir, func(staged string) error {
+		if made, err = provision.Init(staged, nodes); err != nil {
+			return err
+		}
+		term, err := i.forkAs(made.ClusterID, staged)
+		if err != nil {
+			return err
+		}
+		var voters []raft.Contact
+		for _, n := range made.Nodes {
+			voters = append(voters, raft.Contact{ID: n.ID, Peer: n.Peer()})
+		}
+		for k, n := range made.Nodes {
+			if err := i.seed(n.Dir, term, voters); err != nil {
+				return err
+			}
+			made.Nodes[k].Dir = filepath.Join(dir, n.Name)
+		}
+		return nil
+	})
+	return made, err
+}
+
+// SeedStandalone creates the folder of a standalone node that begins with the image.
+func (i *Image) SeedStandalone(dir string) error {
+	return i.create(dir, func(staged string) error {
+		if err := provision.Standalone(staged); err != nil {
+			return err
+		}
+		clusterID, err := provision.StandaloneID(staged)
+		if err != nil {
+			return err
+		}
+		nodeID, err := provision.ReadNodeID(staged)
+		if err != nil {
+			return err
+		}
+		term, err := i.forkAs(clusterID, staged)
+		if err != nil {
+			return err
+		}
+		return i.seed(staged, term, []raft.Contact{{ID: nodeID}})
+	})
+}
+
+// PrepareTarget creates the folder for a restore, or checks that it is empty.
+func PrepareTarget(dir string) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	files, err := os.ReadDir(dir)
+	if slices.ContainsFunc(files, func(f fs.DirEntry) bool { return f.Name() != "lost+found" }) {
+		return fmt.Errorf("%s is not empty: a restore creates a new cluster in a new folder, and replaces nothing", dir)
+	}
+	return err
+}
+
+// create fills a hidden folder and then moves its content to dir: the files of a node without its data would start an empty
+// cluster.
+func (i *Image) create(dir string, fill func(staged string) error) error {
+	if i.Tenant != "" {
+		return fmt.Errorf(`this is the export of tenant %s, not a backup of a cluster: use "nexus tenant import"`, i.Tenant)
+	}
+	staged, err := os.MkdirTemp(dir, ".unfinished-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(staged)
+	if err := fill(staged); err != nil {
+		return err
+	}
+	files, err := os.ReadDir(staged)
+	for _, file := range files {
+		err = errors.Join(err, provision.Move(filepath.Join(staged, file.Name()), filepath.Join(dir, file.Name())))
+	}
+	return err
+}
+
+// forkAs gives the image to another cluster, with the operator key whose hash is in dir.
+func (i *Image) forkAs(clusterID, dir string) (term uint64, err error) {
+	operator, err := provision.ReadOperator(dir)
+	if err != nil {
+		return 0, err
+	}
+	operator.CreatedAtMs = time.Now().UnixMilli()
+	return i.Fork(fsm.Fork{ClusterID: clusterID, Operator: operator, Withdrawn: i.Withdrawn})
+}
+
+// seed writes a machine and a log into a data directory.
+func (i *Image) seed(dir string, term uint64, voters []raft.Contact) error {
+	machine, err := copyOf(i.Offline, fsm.Config{Dir: filepath.Join(dir, provision.FolderMachine)})
+	if err != nil {
+		return err
+	}
+	return errors.Join(raft.Seed(dir, machine, machine.Snapshots(), term, voters), machine.Close())
+}
+
+// copyOf copies a machine as a snapshot travels, with all its checks.
+func copyOf(source *fsm.Offline, config fsm.Config) (*fsm.Offline, error) {
+	stream, err := source.Stream()
+	if err != nil {
+		return nil, err
+	}
+	defer stream.Close()
+	machine, err := fsm.OpenOffline(config)
+	if err != nil {
+		return nil, err
+	}
+	if err := machine.Restore(stream); err != nil {
+		return nil, errors.Join(err, machine.Close())
+	}
+	return machine, nil
+}

@@ -1,0 +1,185 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// tenantOptions say which tenant of a backup goes where.
+type tenantOptions struct{ tenant, name, into string }
+
+func (o *tenantOptions) addFlags(command *cobra.Command) {
+	flags := command.Flags()
+	flags.StringVar(&o.tenant, "tenant", "", "the tenant to take from a backup of a cluster, by id or name")
+	flags.StringVar(&o.name, "name", "", "name of the new tenant (default: its own, or NAME-restored if that is taken)")
+	flags.StringVar(&o.into, "into", "", "fill this tenant instead of a new one: an empty one, or that of an interrupted run")
+}
+
+func (p *program) tenantImportCommand() *cobra.Command {
+	var o sourceOptions
+	var one tenantOptions
+	command := &cobra.Command{
+		Use: "import SOURCE", Short: "Create a tenant from an export or a backup", Long: sourceHelp, Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, arguments []string) error {
+			o.path = arguments[0]
+			return p.importTenant(c.Context(), &o, one)
+		},
+	}
+	o.addFlags(command)
+	one.addFlags(command)
+	return command
+}
+
+func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenantOptions) error {
+	cluster, err := p.client()
+	if err != nil {
+		return err
+	}
+	t := tenantImport{program: p, cluster: cluster}
+	for _, path := range []string{"/cluster/status", "/admin/tenants", "/admin/keys"} { // before the long part
+		if err := cluster.Into(ctx, http.MethodGet, path, nil, &t.living); err != nil {
+			return err
+		}
+	}
+	return p.withImage(ctx, from, func(image *restore.Image) error {
+		t.image = image
+		if err := t.choose(cmp.Or(o.tenant, image.Tenant)); err != nil {
+			return err
+		}
+		to, err := t.target(ctx, o)
+		if err != nil {
+			return err
+		}
+		if err = t.fill(ctx, to); err != nil && o.into == "" {
+			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  go on with the same command and --into %[1]s, or delete it", to.ID, err)}
+		}
+		return err
+	})
+}
+
+// tenantImport copies one tenant of an image into a running cluster.
+type tenantImport struct {
+	*program
+	cluster *client.Client
+	living  struct {
+		ClusterID string        `json:"cluster_id"`
+		Tenants   []target      `json:"tenants"`
+		Keys      []importedKey `json:"keys"`
+	}
+	image   *restore.Image
+	account tenancy.Account
+}
+
+// importedKey is a key in the command's output.
+type importedKey struct {
+	ID        string `json:"key_id"`
+	Name      string `json:"name"`
+	Tenant    string `json:"tenant_id"`
+	RevokedAt string `json:"revoked_at,omitempty"`
+	Text      string `json:"key,omitempty"` // of a new key
+}
+
+func (t *tenantImport) choose(name string) error {
+	if name == "" {
+		return usage("this is a backup of a whole cluster: choose with --tenant")
+	}
+	accounts := t.image.Registry().Tenants()
+	at := slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.ID.String() == name })
+	if at < 0 {
+		at = slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.Name == name })
+	}
+	if at < 0 {
+		return &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them`, name, restore.Format(t.image.Time))}
+	}
+	t.account = accounts[at]
+	return nil
+}
+
+// target finds or creates the tenant to fill.
+func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to target, err error) {
+	if o.into != "" {
+		return findTarget(ctx, t.cluster, o.into)
+	}
+	account := t.account
+	if slices.ContainsFunc(t.living.Tenants, func(other target) bool { return other.Name == account.Name }) {
+		account.Name += "-restored"
+	}
+	account.Name = cmp.Or(o.name, account.Name)
+	encoded, err := tenancy.EncodeAccount(&account)
+	if err == nil {
+		err = t.cluster.Into(ctx, http.MethodPost, "/admin/restore/tenants", client.Raw(encoded), &to)
+	}
+	if err != nil {
+		return to, fmt.Errorf("create tenant %q (--name chooses another name): %w", account.Name, err)
+	}
+	return to, nil
+}
+
+// fill copies the databases, and then the keys: nobody can write before all is there.
+func (t *tenantImport) fill(ctx context.Context, to target) error {
+	from := source{machine: t.image.Machine, tenant: t.account.ID, databases: t.image.Registry().Databases(t.account.ID)}
+	databases, err := from.migrate(ctx, t.program, t.cluster, to, false)
+	if err != nil {
+		return err
+	}
+	if t.account.Status == tenancy.StatusSuspended {
+		if _, err := t.cluster.Do(ctx, http.MethodPost, "/admin/tenants/"+to.ID+"/suspend", nil); err != nil {
+			return err
+		}
+	}
+	keys, err := t.copyKeys(ctx, to)
+	if err != nil {
+		return err
+	}
+	t.printer().Note("tenant %s (%s) holds what %s held at %s; the digests of its databases are equal", to.ID, to.Name, t.account.ID, restore.Format(t.image.Time))
+	return t.printValue(map[string]any{"id": to.ID, "name": to.Name, "time": restore.Format(t.image.Time), "databases": databases, "keys": keys},
+		"keys", []string{"tenant_id", "key_id", "name", "key"})
+}
+
+// copyKeys gives the tenant those of its keys that still count. Beside its original, and without the hub that could revoke them,
+// it gets new ones with the same rights.
+func (t *tenantImport) copyKeys(ctx context.Context, to target) ([]importedKey, error) {
+	keys := []importedKey{}
+	for _, record := range t.image.Registry().Keys() {
+		if record.Tenant != t.account.ID || record.RevokedAtMs != 0 || !record.Live(time.Now().UnixMilli()) || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
+			continue
+		}
+		at := slices.IndexFunc(t.living.Keys, func(k importedKey) bool { return k.ID == record.ID })
+		if at >= 0 && (t.living.Keys[at].RevokedAt != "" || t.living.Keys[at].Tenant == to.ID) {
+			continue
+		}
+		key, err := t.copyKey(ctx, record, to, at >= 0 || t.living.ClusterID == t.image.ClusterID() || t.account.UserID != "")
+		if err != nil {
+			return nil, fmt.Errorf("key %s: %w", record.ID, err)
+		}
+		keys = append(keys, key)
+	}
+	return keys, nil
+}
+
+func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to target, renew bool) (key importedKey, err error) {
+	if record.Tenant, err = tenancy.ParseID(to.ID); err != nil {
+		return key, err
+	}
+	if renew {
+		if key.Text, err = newSecretFor(&record); err != nil {
+			return key, err
+		}
+	}
+	encoded, err := tenancy.EncodeKeyRecord(&record)
+	if err == nil {
+		err = t.cluster.Into(ctx, http.MethodPost, "/admin/restore/keys", client.Raw(encoded), &key)
+	}
+	return key, err
+}

@@ -1,0 +1,104 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/raft/peer"
+)
+
+// expiryWarning is how long before the end of a certificate the log says so every day.
+const expiryWarning = 30 * 24 * time.Hour
+
+// startUpkeep begins what a node does with its files while it runs. stopUpkeep ends it.
+func (n *node) startUpkeep(c *config.Config, hangups <-chan os.Signal) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	n.stopUpkeep = func() {
+		cancel()
+		running.Wait()
+	}
+	running.Go(func() { n.watchFiles(ctx, c, hangups) })
+	if c.Backup.ArchiveDir == "" {
+		return
+	}
+	archiver := backup.NewArchiver(backup.ArchiverConfig{
+		Folder: c.Backup.ArchiveDir, Retention: c.Backup.ArchiveRetention, NodeID: n.raft.Self().ID, Machine: n.machine, Log: n.raft, Logger: n.logger,
+	})
+	n.service.AddFigures(func() []api.Figure {
+		return []api.Figure{{Name: "nexus_archive_behind_entries", Help: "Applied log entries that are not in backup.archive_dir yet.", Value: float64(archiver.Behind())}}
+	})
+	running.Go(func() { archiver.Run(ctx) })
+}
+
+func (n *node) watchFiles(ctx context.Context, c *config.Config, hangups <-chan os.Signal) {
+	n.logExpiry()
+	seconds, days := time.Tick(time.Second), time.Tick(24*time.Hour)
+	for failing := false; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-days:
+			n.logExpiry()
+		case <-hangups:
+			if err := n.loadCertificates(c, nil); err != nil {
+				n.logger.Error("certificates were not reloaded; the node keeps those that it has", "error", err)
+			}
+		case <-seconds:
+			err := n.takeOfflineKey(ctx, c.DataDir)
+			if err != nil && !failing {
+				n.logger.Warn("the operator key in this node's folder is not added yet", "reason", err)
+			}
+			failing = err != nil
+		}
+	}
+}
+
+// loadCertificates makes all ports use what the files hold, after it has written the given contents to them, by path.
+func (n *node) loadCertificates(c *config.Config, renewed map[string][]byte) error {
+	if !n.started.Load() {
+		return errors.New("the node is starting")
+	}
+	n.certificates.Lock()
+	defer n.certificates.Unlock()
+	for path, content := range renewed {
+		if err := provision.ReplaceFile(path, content, provision.ModePublic); err != nil {
+			return err
+		}
+	}
+	if c.Mode == config.ModeCluster {
+		identity, err := peer.LoadIdentity(c.Peer.CertFile, c.Peer.KeyFile, c.Peer.CAFile)
+		if err == nil {
+			err = n.raft.Identity().Replace(identity)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := n.http.LoadCertificate(); err != nil {
+		return err
+	}
+	n.logger.Info("certificates reloaded")
+	n.logExpiry()
+	return nil
+}
+
+func (n *node) logExpiry() {
+	own, authority := n.raft.CertificateExpiry()
+	if own.IsZero() {
+		return
+	}
+	logger := n.logger.With("node_days_left", int(time.Until(own).Hours()/24), "authority_days_left", int(time.Until(authority).Hours()/24))
+	if min(time.Until(own), time.Until(authority)) < expiryWarning {
+		logger.Warn("a certificate is near its end: run nexus cluster renew --authority")
+	} else {
+		logger.Info("certificates are valid")
+	}
+}

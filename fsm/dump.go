@@ -1,0 +1,100 @@
+package fsm
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"github.com/hivellm/nexus/fsm/snapshot"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// VisitRecord is called with the key and the value of a record of the store, which are only valid during the call.
+type VisitRecord = store.Visit
+
+// ErrBusy says that the store is being copied as often as it may be at once.
+var ErrBusy = snapshot.ErrBusy
+
+// Dump is the state of a machine at one index, while the machine goes on. It holds no lock.
+type Dump struct {
+	// Index is that of the last entry in it.
+	Index uint64
+	// Entities is about how many nodes and relationships it has.
+	Entities uint64
+
+	checkpoint *snapshot.Checkpoint
+	options    StoreOptions
+	only       tenancy.ID
+}
+
+// Dump returns everything applied so far or, unless only is zero, what belongs to that tenant. It refuses a database that is
+// known to be damaged here (ErrDamaged). The caller must close it.
+func (m *Machine) Dump(only tenancy.ID) (*Dump, error) {
+	checkpoint, err := m.snapshots.Checkpoint((&machineSnapshot{m, m.Applied()}).checkpoint)
+	if err != nil {
+		return nil, err
+	}
+	dump := &Dump{Index: checkpoint.Header.Applied, checkpoint: checkpoint, options: m.config.Store, only: only}
+	m.Registry().tenants.Scan(func(_ uint64, t *tenant) bool {
+		if !only.IsZero() && t.account.ID != only {
+			return true
+		}
+		for _, d := range t.databases {
+			meta := d.published.Load().meta
+			dump.Entities += meta.Nodes + meta.Relationships
+			err = errors.Join(err, d.refusal())
+		}
+		return err == nil
+	})
+	if err != nil {
+		return nil, errors.Join(err, dump.Close())
+	}
+	return dump, nil
+}
+
+// Close frees the disk space that only the dump still holds.
+func (d *Dump) Close() error { return d.checkpoint.Remove() }
+
+// Records visits the records in the order of their keys. [Rebuild] makes a machine of them.
+func (d *Dump) Records(visit VisitRecord) error {
+	if d.only.IsZero() {
+		return store.Dump(d.checkpoint.Dir, d.options, d.only, visit)
+	}
+	return store.Dump(d.checkpoint.Dir, d.options, d.only, func(key, value []byte) error {
+		if own, err := belongsTo(d.only, key, value); !own {
+			return err
+		}
+		return visit(key, value)
+	})
+}
+
+// belongsTo reports whether a machine with only one tenant needs a record. What is not named here stays out.
+func belongsTo(id tenancy.ID, key, value []byte) (bool, error) {
+	k, err := store.DecodeKey(key)
+	if err != nil || !k.System {
+		return k.Tenant == id, err
+	}
+	switch k.SystemKind {
+	case store.Cluster:
+		return bytes.Equal(k.Suffix, clusterSuffix) || bytes.Equal(k.Suffix, clockSuffix), nil
+	case store.Tenants, store.Databases, store.Layers:
+		return bytes.HasPrefix(k.Suffix, tenantSuffix(id)), nil
+	case store.Keys:
+		record, err := tenancy.DecodeKeyRecord(value)
+		return err == nil && record.Tenant == id, err
+	}
+	return k.Positional(), nil
+}
+
+// Rebuild makes a machine in an empty directory from the records of a dump, in any order.
+func Rebuild(config Config, records func(put VisitRecord) error) (*Offline, error) {
+	fresh, err := store.NewLive(config.Dir, config.Store).Open(config.Store)
+	if err != nil {
+		return nil, fmt.Errorf("create a store: %w", err)
+	}
+	if err := errors.Join(fresh.Fill(records), fresh.Close()); err != nil {
+		return nil, err
+	}
+	return OpenOffline(config)
+}
