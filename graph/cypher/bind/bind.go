@@ -120,6 +120,9 @@ func (b *binder) schema(tree *ast.Query) (*Query, error) {
 	if len(b.query.Patterns)+len(b.query.Subqueries) > 0 {
 		return nil, b.unsupported(tree, "a pattern or subquery in OPTIONS", "")
 	}
+	if tree.Mode == ast.ModeExplain {
+		b.query.Columns = slices.Clone(ExplainColumns)
+	}
 	b.query.Schema = tree.Statement
 	b.setParameters()
 	b.query.Writes, b.query.ReadsGraph = true, true

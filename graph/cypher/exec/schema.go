@@ -13,6 +13,9 @@ import (
 
 // runSchema runs a schema command. One that reads much data pauses like any long run, and ends with the context.
 func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, sink Sink) (Result, error) {
+	if q.Mode == ast.ModeExplain {
+		return explainSchema(q, d, in.PlanOnly, sink)
+	}
 	if err := sink.Columns(q.Columns); err != nil {
 		return Result{}, err
 	}
@@ -21,11 +24,8 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 		d.OnLongWork(func() error { return checkpoint(ctx, time.Now(), &courtesy, in.Pacer, 0, 0) })
 	}
 	var result Result
-	if q.Mode != ast.ModeRun {
-		result.Plan = &plan.Node{Operator: "Schema", Details: ast.String(q.Schema), Measured: q.Mode == ast.ModeProfile}
-	}
-	if q.Mode == ast.ModeExplain {
-		return result, nil
+	if q.Mode == ast.ModeProfile {
+		result.Plan = schemaPlan(q)
 	}
 	var err error
 	switch s := q.Schema.(type) {
@@ -41,6 +41,22 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 		err = fail(q.Schema, ast.SemanticError, "UnsupportedFeature", "%T is not supported", q.Schema)
 	}
 	return result, withPosition(q.Text, err)
+}
+
+func schemaPlan(q *bind.Query) *plan.Node {
+	return &plan.Node{Operator: "Schema", Details: ast.String(q.Schema), Measured: q.Mode == ast.ModeProfile}
+}
+
+// explainSchema is explainPlan for a schema command.
+func explainSchema(q *bind.Query, d *graph.Draft, only bool, sink Sink) (Result, error) {
+	p := schemaPlan(q)
+	if only {
+		return Result{Plan: p}, sink.Columns(nil)
+	}
+	if err := sink.Columns(q.Columns); err != nil {
+		return Result{}, err
+	}
+	return Result{Plan: p, Rows: 1}, sink.Row(d.View(), []value.Value{value.String(p.Operator + " " + p.Details)})
 }
 
 func entity(t *ast.Target) graph.EntityKind {

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -147,6 +148,7 @@ func (o *batches) flush(r *run) error {
 		return err
 	}
 	r.stats.Add(b.stats)
+	r.mixedList = cmp.Or(r.mixedList, b.mixedList)
 	r.seed, o.newest = b.seed, g
 	if err := r.hold(b.results.held); err != nil {
 		return err
@@ -208,9 +210,10 @@ type batch struct {
 	rows   *buffer
 
 	// Set by write:
-	results buffer
-	stats   Stats
-	seed    uint64
+	results   buffer
+	stats     Stats
+	seed      uint64
+	mixedList string
 }
 
 // write runs the subquery for the rows of the batch, one after another. It can run again, on another draft.
@@ -226,7 +229,7 @@ func (b *batch) write(d *graph.Draft) error {
 		return nil
 	})
 	if err == nil {
-		b.stats, b.seed = r.stats, r.seed
+		b.stats, b.seed, b.mixedList = r.stats, r.seed, r.mixedList
 	}
 	return err
 }
