@@ -1,7 +1,7 @@
 # Nexus: the project's targets. `make check` is what must hold before a change lands.
 GO ?= go
 
-.PHONY: build test check lint bench chaos planted kit fuzz audit cover mcp-conformance cost upgrade
+.PHONY: build test check lint bench chaos planted kit fuzz audit cover mcp-conformance mcp-clients cost upgrade
 
 build: ## the one binary
 	CGO_ENABLED=0 $(GO) build -o bin/nexus ./cmd/nexus
@@ -63,6 +63,13 @@ clients: ## the npm SDK in both modes, and a client generated from /openapi.json
 	mkdir -p $(CLIENTS)
 	npm install --prefix $(CLIENTS) --ignore-scripts --no-audit --no-fund --loglevel=error $(CLIENTS_PACKAGES)
 	NEXUS_CLIENTS=$(CLIENTS) $(GO) test ./scripts/clients -count=1 -v
+
+MCP_CLIENTS ?= $(CURDIR)/bin/mcp-clients
+mcp-clients: ## the programs of docs/MEMORY.md with their libraries from npm and a scripted model
+	mkdir -p $(MCP_CLIENTS)
+	npm install --prefix $(MCP_CLIENTS) --no-audit --no-fund --loglevel=error @modelcontextprotocol/sdk@1 @anthropic-ai/sdk@1 openai@6 \
+		@langchain/core@1 @langchain/langgraph@1 @langchain/openai@1 @langchain/mcp-adapters@2
+	NEXUS_MCP_CLIENTS=$(MCP_CLIENTS) $(GO) test ./mcp -count=1 -v -run '^TestManual_Clients$$'
 
 bench: ## Nexus beside its peers on this machine; docs/BENCHMARKS.md tells more
 	$(GO) run ./scripts/bench

@@ -5,6 +5,8 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/describe"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
@@ -95,6 +97,14 @@ func (s *Service) ToolTenantUsage(ctx context.Context, p tenancy.Principal, id s
 		return TenantUsage{}, s.Explain(err)
 	}
 	return TenantUsage{Account: *account, Usage: registry.Usage(account.ID)}, nil
+}
+
+// CheckMemory returns an error unless all nodes know the functions and the analyser of the agents' memory.
+func (s *Service) CheckMemory() error {
+	if has := s.machine.FeatureLevel(); has < command.LevelOperations {
+		return s.Explain(&fsm.LevelError{What: "remember, forget and merge_entities", Needs: command.LevelOperations, Has: has})
+	}
+	return nil
 }
 
 // beginTool authorizes a tenant's call, and charges it after all checks that could refuse it.

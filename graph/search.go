@@ -112,6 +112,12 @@ func (s Search) Words(w Words) ([]Hit, error) {
 	return hitsOf(hits, func(h fulltext.Hit) Hit { return Hit(h) }), err
 }
 
+// Texts returns the version's full-text index itself, to be read only.
+func (s Search) Texts() (*fulltext.Index, error) {
+	t := s.x.searched.(*texts)
+	return &t.index, t.unknown
+}
+
 func hitsOf[H any](found []H, hit func(H) Hit) []Hit {
 	hits := slices.Grow([]Hit(nil), len(found))
 	for _, h := range found {

@@ -85,7 +85,7 @@ var (
 		{name: "success", kind: boolean, required: true, description: "Whether the call succeeded."},
 		{name: "message", kind: text, required: true, description: "What was done."},
 	}
-	answerGraph = []field{fieldEntities, fieldRelationsFound, fieldTruncatedOptional}
+	answerGraph = []field{fieldEntities, fieldRelationsFound, fieldTruncatedOptional, {name: "next_cursor", kind: text, description: "The cursor of the next page."}}
 
 	answerCluster = []field{
 		{name: "cluster_id", kind: text, required: true, description: "The cluster's id."},

@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -26,7 +27,8 @@ type kind struct {
 	enum       []string
 	items      *kind
 	fields     []field // of an object; nil = any
-	additional bool    // whether an object may have other fields, which are ignored
+	additional bool    // whether an object may have other fields
+	orText     bool    // whether a string may stand for an object with only its first field
 }
 
 // The kinds of arguments.
@@ -54,11 +56,16 @@ func listUpTo(most int64, items kind) kind { return kind{name: "array", max: mos
 
 func object(fields ...field) kind { return kind{name: "object", fields: fields} }
 
-// openObject ignores unknown fields, as the reference memory server does: its clients send some.
+func textOr(fields ...field) kind { return kind{name: "object", fields: fields, orText: true} }
+
+// openObject accepts unknown fields, as the reference memory server does: its clients send some.
 func openObject(fields ...field) kind { return kind{name: "object", fields: fields, additional: true} }
 
 // schema returns the JSON schema of a kind.
 func (k kind) schema() map[string]any {
+	if k.orText {
+		return map[string]any{"anyOf": []any{text.schema(), object(k.fields...).schema()}}
+	}
 	s := map[string]any{}
 	if k.name != "" {
 		s["type"] = k.name
@@ -76,7 +83,9 @@ func (k kind) schema() map[string]any {
 		properties, required := map[string]any{}, []string{}
 		for _, f := range k.fields {
 			p := f.kind.schema()
-			p["description"] = f.description
+			if f.description != "" {
+				p["description"] = f.description
+			}
 			properties[f.name] = p
 			if f.required {
 				required = append(required, f.name)
@@ -94,6 +103,9 @@ var kindOf = map[string]value.Kind{
 
 // check returns an error if a value does not match. The error calls the value at.
 func (k kind) check(at string, v value.Value) error {
+	if k.orText && v.Kind() == value.KindString {
+		return k.fields[0].kind.check(at, v)
+	}
 	if want, named := kindOf[k.name]; named && v.Kind() != want {
 		return fmt.Errorf("%s must be of type %s, not %s", at, k.name, strings.ToLower(v.Kind().String()))
 	}
@@ -148,7 +160,7 @@ func (k kind) checkFields(at string, members *value.Map) error {
 	}
 	for _, f := range k.fields {
 		if v, given := members.Lookup(f.name); f.required && (!given || v.IsNull() && f.kind.name != "") {
-			return fmt.Errorf("%s.%s is required: %s", at, f.name, f.description)
+			return fmt.Errorf("%s.%s is required: %s", at, f.name, cmp.Or(f.description, "a "+f.kind.name))
 		}
 	}
 	return nil
@@ -195,6 +207,14 @@ func argumentsOf(v value.Value, fields []field, grow func(int64) error) (argumen
 	v, err := coerceArguments(v, fields, grow)
 	if err != nil {
 		return arguments{}, err
+	}
+	for _, f := range fields { // the parameters of a query stay as they are: it has date()
+		if given := member(v, f.name); given.Depth() > 1 && f.name != fieldValues.name {
+			if given, err = withDates(given); err != nil {
+				return arguments{}, err
+			}
+			v = withMember(v, f.name, given)
+		}
 	}
 	if err := object(fields...).check("arguments", v); err != nil {
 		return arguments{}, err

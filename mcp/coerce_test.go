@@ -27,6 +27,7 @@ func TestArguments_EquivalentForms(t *testing.T) {
 	for i := range table {
 		for _, f := range table[i].fields {
 			seen[f.kind.name]++
+			f.kind.min = min(f.kind.min, 5)
 			read := func(form string) (value.Value, error) {
 				a, err := readArguments(json.RawMessage(`{"`+f.name+`":`+form+`}`), []field{f}, unlimited)
 				if err != nil {

@@ -60,8 +60,14 @@ func getSchema(w *work, a arguments) (*result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return shrinkToFit(schemaOf(d))
+	s, limit := schemaOf(d), a.limit(maxRows)
+	s.Truncated = s.Truncated || max(len(s.Labels), len(s.RelationshipTypes), len(s.Patterns), len(s.Indexes), len(s.Constraints)) > limit
+	s.Labels, s.RelationshipTypes, s.Patterns = upTo(s.Labels, limit), upTo(s.RelationshipTypes, limit), upTo(s.Patterns, limit)
+	s.Indexes, s.Constraints = upTo(s.Indexes, limit), upTo(s.Constraints, limit)
+	return shrinkToFit(s)
 }
+
+func upTo[T any](list []T, limit int) []T { return list[:min(len(list), limit)] }
 
 func schemaOf(d describe.Description) schemaRow {
 	s := schemaRow{
@@ -124,7 +130,7 @@ func getStats(w *work, a arguments) (*result, error) {
 	if err != nil {
 		return nil, err
 	}
-	labels, types := countRows(s.Labels), countRows(s.RelationshipTypes)
+	labels, types := upTo(countRows(s.Labels), a.limit(maxRows)), upTo(countRows(s.RelationshipTypes), a.limit(maxRows))
 	return resultOf(struct {
 		NodeCount         uint64     `json:"node_count"`
 		RelationshipCount uint64     `json:"relationship_count"`
@@ -156,7 +162,7 @@ func countRows(counts []describe.NameCount) []countRow {
 	return list
 }
 
-func listDatabases(w *work, _ arguments) (*result, error) {
+func listDatabases(w *work, a arguments) (*result, error) {
 	databases, err := w.service.ToolDatabases(w.context, w.Principal, w.Told.Charge)
 	if err != nil {
 		return nil, err
@@ -171,5 +177,6 @@ func listDatabases(w *work, _ arguments) (*result, error) {
 	for _, d := range databases {
 		list = append(list, row{d.Name, d.Nodes, d.Relationships, d.Bytes})
 	}
-	return resultOf(map[string]any{"databases": list})
+	limit := a.limit(int64(len(list)))
+	return resultOf(map[string]any{"databases": upTo(list, limit), "truncated": len(list) > limit})
 }

@@ -4,10 +4,12 @@
 //
 //	Door.Serve       handles one HTTP request that api/rest has authenticated; there are no sessions
 //	plain            answers ordinary tool calls without the SDK, which is slower
-//	gate             hides the tools that the key may not call
+//	gate             hides the tools that the key may not call; a profile shortens the list further
 //	table            the tools, one row each: function, description, hints, arguments, result, implementation
 //	arguments        parses arguments and checks them against the row's fields
 //	Service.Cypher   runs nearly every tool as one query, with the tool's function, charged and audited as usual
+//	memory           the agents' memory: it reads through Service.View, and writes with one query
+//	advice           hints for refused queries, notes for empty results
 //	result           formats rows and errors: limited in size, with control characters escaped
 //
 // Invariants: only tools in the table are served. A query counts as reading by its plan, not its text. Descriptions are

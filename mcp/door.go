@@ -15,6 +15,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -25,12 +26,15 @@ const instructions = "A property graph that is queried with Cypher. Start with g
 type Config struct {
 	Service *api.Service
 	Logger  *slog.Logger
+	// Embedders are the services that callers may name.
+	Embedders []embedding.Service
 }
 
 // Door serves the MCP endpoint. Safe for concurrent use.
 type Door struct {
-	service *api.Service
-	logger  *slog.Logger
+	service   *api.Service
+	logger    *slog.Logger
+	embedders []embedding.Service
 	// granted returns the function of a tool, resource or prompt, and whether the caller has it.
 	granted func(p tenancy.Principal, what, name string) (f tenancy.Function, may bool)
 	// wantsStream reports whether a request gets an event stream, whose last event is the response.
@@ -44,7 +48,7 @@ type Door struct {
 
 // New returns a Door.
 func New(c Config) *Door {
-	d := &Door{service: c.Service, logger: c.Logger, granted: granted, wantsStream: hasProgressToken, progressEvery: progressEvery}
+	d := &Door{service: c.Service, logger: c.Logger, embedders: c.Embedders, granted: granted, wantsStream: hasProgressToken, progressEvery: progressEvery}
 	if d.logger == nil {
 		d.logger = slog.New(slog.DiscardHandler)
 	}
@@ -120,6 +124,7 @@ func (c Caller) grow(bytes int64) error {
 type caller struct {
 	Caller
 	request context.Context // ends when the client disconnects
+	profile *profile        // nil for none
 }
 
 type callerKey struct{}
@@ -141,17 +146,21 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	if trimmed := bytes.TrimLeft(body, " \t\r\n"); len(trimmed) > 0 && trimmed[0] == '[' {
 		return ErrBatch
 	}
+	chosen, err := findProfile(r.URL.Query().Get("profile"))
+	if err != nil {
+		return err
+	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	acceptsJSON, acceptsEvents := accepted(r.Header)
 	streamed := acceptsEvents && d.wantsStream(body)
 	if !streamed {
 		if call, isPlain := d.readPlain(r, body, c); isPlain {
-			d.answerPlain(w, caller{c, ctx}, call)
+			d.answerPlain(w, caller{c, ctx, chosen}, call)
 			return nil
 		}
 	}
-	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx}))
+	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen}))
 	inside.Body = io.NopCloser(bytes.NewReader(body))
 	if acceptsJSON {
 		inside.Header = maps.Clone(r.Header)
@@ -176,7 +185,10 @@ type work struct {
 	Caller
 	context  context.Context
 	function tenancy.Function
-	reads    bool // only reading is allowed
+	reads    bool     // only reading is allowed
+	requests int      // made so far
+	notes    []string // about the arguments, for the result of its query
+	bookmark string   // of its query
 }
 
 // withTimeout returns a context that ends after callTimeout, or when the client disconnects.
@@ -216,9 +228,11 @@ func (d *Door) run(ctx context.Context, c caller, t *tool, a arguments, invalid 
 	}
 	ctx, end := c.withTimeout(ctx)
 	defer end()
-	done, err := t.run(&work{Door: d, Caller: c.Caller, context: ctx, function: t.function, reads: t.hints.reads}, a)
+	w := &work{Door: d, Caller: c.Caller, context: ctx, function: t.function, reads: t.hints.reads}
+	done, err := t.run(w, a)
 	if err != nil {
 		return c.errorResult(err)
 	}
+	done.addBookmark(w.bookmark)
 	return done.answer()
 }

@@ -42,7 +42,11 @@ func findNodes(w *work, a arguments) (*result, error) {
 	where := a.object("properties")
 	for i := range where.Len() {
 		key, v := where.At(i)
-		terms = append(terms, fmt.Sprintf("n.%s = $p%d", quote(key), i))
+		operator := "="
+		if temporal, is := shownAs(v); is {
+			operator, v = "IN", value.List([]value.Value{v, temporal})
+		}
+		terms = append(terms, fmt.Sprintf("n.%s %s $p%d", quote(key), operator, i))
 		values.Set(fmt.Sprintf("p%d", i), v)
 	}
 	if len(terms) > 0 {

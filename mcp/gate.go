@@ -34,7 +34,7 @@ func (d *Door) gate(next mcp.MethodHandler) mcp.MethodHandler {
 		if err != nil {
 			return nil, err
 		}
-		d.hide(c.Principal, answer)
+		d.hide(c, answer)
 		return answer, nil
 	}
 }
@@ -93,15 +93,20 @@ func (d *Door) refuseUnknown(c Caller, request mcp.Request) error {
 	return &jsonrpc.Error{Code: jsonrpc.CodeInvalidParams, Message: fmt.Sprintf("unknown %s %q", what, clip(name))}
 }
 
-// hide removes items from a listing that do not exist for the caller.
-func (d *Door) hide(p tenancy.Principal, answer mcp.Result) {
+// hide removes items from a listing that do not exist for the caller, and applies its profile.
+func (d *Door) hide(c caller, answer mcp.Result) {
 	hidden := func(what, name string) bool {
-		_, may := d.granted(p, what, name)
+		_, may := d.granted(c.Principal, what, name)
 		return !may
 	}
 	switch a := answer.(type) {
 	case *mcp.ListToolsResult:
 		a.Tools = slices.DeleteFunc(a.Tools, func(t *mcp.Tool) bool { return hidden(toolItem, t.Name) })
+		a.Tools = listing(c.profile, a.Tools)
+	case *mcp.InitializeResult:
+		a.Instructions = c.profile.introduction()
+	case *mcp.DiscoverResult:
+		a.Instructions = c.profile.introduction()
 	case *mcp.ListResourcesResult:
 		a.Resources = slices.DeleteFunc(a.Resources, func(r *mcp.Resource) bool { return hidden(resourceItem, r.URI) })
 	case *mcp.ListPromptsResult:

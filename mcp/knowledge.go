@@ -1,112 +1,153 @@
 package mcp
 
 import (
-	"encoding/json"
+	"fmt"
+	"strings"
 
-	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/mcp/memory"
 )
 
-// The read tools of the reference memory server. They return entities and the relations from or to them.
+// The nine tools of the reference memory server (@modelcontextprotocol/server-memory), with its arguments and results.
 
-type entity struct {
-	Name         json.RawMessage `json:"name"`
-	EntityType   json.RawMessage `json:"entityType"`
-	Observations json.RawMessage `json:"observations"`
-}
-
-// entityOf returns an entity of the documented shape. The properties may have been written with Cypher, so each can be
-// a string, a list, a number or absent.
-func entityOf(name, entityType, observations json.RawMessage) (entity, error) {
-	var items []json.RawMessage
-	if observations[0] != '[' && string(observations) != "null" {
-		items = append(items, observations)
-	} else if err := json.Unmarshal(observations, &items); err != nil {
-		return entity{}, err
-	}
-	texts := make([]json.RawMessage, len(items))
-	for i, item := range items {
-		texts[i] = textOf(item)
-	}
-	listed, err := json.Marshal(texts)
+// listResult returns the first items of a list under a name. Its text is only the list.
+func listResult[T any](a arguments, name string, list []T, err error) (*result, error) {
 	if err != nil {
-		return entity{}, err
+		return nil, err
 	}
-	return entity{textOf(name), textOf(entityType), listed}, nil
-}
-
-// textOf converts a JSON value to a JSON string: a string stays as it is, a list of one item becomes that item, null
-// becomes "", anything else becomes its JSON text.
-func textOf(v json.RawMessage) json.RawMessage {
-	var items []json.RawMessage
-	switch {
-	case v[0] == '"':
-		return v
-	case string(v) == "null":
-		return json.RawMessage(`""`)
-	case v[0] == '[' && json.Unmarshal(v, &items) == nil && len(items) == 1:
-		return textOf(items[0])
+	shown := orEmpty(upTo(list, a.limit(maxRows)))
+	for sizeOf(shown) > maxAnswerBytes {
+		shown = shown[:len(shown)*3/4]
 	}
-	return value.AppendJSONString(nil, string(v))
+	members := map[string]any{name: shown}
+	if len(shown) < len(list) {
+		members["truncated"], members["count"] = true, len(list)
+	}
+	whole, err := resultOf(members)
+	if err != nil {
+		return nil, err
+	}
+	items, err := resultOf(shown)
+	if err != nil {
+		return nil, err
+	}
+	whole.text = items.text
+	return whole, nil
 }
 
-type relation struct {
-	From         json.RawMessage `json:"from"`
-	To           json.RawMessage `json:"to"`
-	RelationType json.RawMessage `json:"relationType"`
+func observationsOf(texts []string) []memory.Observation {
+	list := make([]memory.Observation, len(texts))
+	for i, text := range texts {
+		list[i].Text = text
+	}
+	return list
 }
 
-// Parts of read queries. Their rows are entities ('e') and relations ('r').
-const (
-	entityRow        = "RETURN 'e' AS kind, n.name AS a, n.entityType AS b, n.observations AS c"
-	relationRow      = "RETURN 'r' AS kind, startNode(r).name AS a, endNode(r).name AS b, type(r) AS c"
-	relationsOfMatch = "MATCH (n)-[r]-(:Entity) WITH DISTINCT r " + relationRow
-)
+// byEntity merges the items of a list that name the same entity.
+func byEntity(items []arguments, texts string) (list []memory.Entity) {
+	places := map[string]int{}
+	for _, item := range items {
+		name := item.text("entityName")
+		if _, known := places[name]; !known {
+			places[name], list = len(list), append(list, memory.Entity{Name: name})
+		}
+		e := &list[places[name]]
+		e.Observations = append(e.Observations, observationsOf(item.texts(texts))...)
+	}
+	return list
+}
+
+func relationsOf(a arguments) (list []memory.Relation) {
+	for _, r := range a.objects("relations") {
+		list = append(list, memory.Relation{Subject: r.text("from"), Type: r.text("relationType"), Object: r.text("to"), Properties: r.further(relationFields)})
+	}
+	return list
+}
+
+func createEntities(w *work, a arguments) (*result, error) {
+	var entities []memory.Entity
+	for _, e := range a.objects("entities") {
+		entities = append(entities, memory.Entity{
+			Name: e.text("name"), Type: e.text("entityType"), Observations: observationsOf(e.texts("observations")), Extras: e.further(entityFields),
+		})
+	}
+	written, err := w.memory(a).CreateEntities(w.context, entities)
+	return listResult(a, "entities", written, err)
+}
+
+func createRelations(w *work, a arguments) (*result, error) {
+	written, err := w.memory(a).CreateRelations(w.context, relationsOf(a))
+	return listResult(a, "relations", written, err)
+}
+
+func addObservations(w *work, a arguments) (*result, error) {
+	added, err := w.memory(a).AddObservations(w.context, byEntity(a.objects("observations"), "contents"))
+	return listResult(a, "results", added, err)
+}
+
+func deleteEntities(w *work, a arguments) (*result, error) {
+	deleted, err := w.memory(a).DeleteEntities(w.context, a.texts("entityNames"), a.limit(reportLines))
+	return deletedResult("Entities", deleted, err)
+}
+
+func deleteObservations(w *work, a arguments) (*result, error) {
+	deleted, err := w.memory(a).DeleteObservations(w.context, byEntity(a.objects("deletions"), "observations"), a.limit(reportLines))
+	return deletedResult("Observations", deleted, err)
+}
+
+func deleteRelations(w *work, a arguments) (*result, error) {
+	deleted, err := w.memory(a).DeleteRelations(w.context, relationsOf(a), a.limit(reportLines))
+	return deletedResult("Relations", deleted, err)
+}
+
+// deletedResult has the reference server's message only if everything was found.
+func deletedResult(what string, d memory.Deleted, err error) (*result, error) {
+	if err != nil {
+		return nil, err
+	}
+	counts := fmt.Sprintf("entities: %d, observations: %d, relations: %d", d.Counts.Entities, d.Counts.Observations, d.Counts.Relations)
+	message := what + " deleted successfully"
+	text := message + " (" + counts + ")"
+	if d.NotFoundCount > 0 {
+		missing := make([]string, len(d.NotFound))
+		for i, m := range d.NotFound {
+			missing[i] = m.String()
+		}
+		message = fmt.Sprintf("Deleted %s. %d not found: %s", counts, d.NotFoundCount, strings.Join(missing, ", "))
+		text = escapeText(message)
+	}
+	done, err := resultOf(struct {
+		Success bool   `json:"success"`
+		Message string `json:"message"`
+		memory.Deleted
+	}{true, message, d})
+	if err != nil {
+		return nil, err
+	}
+	done.text = text
+	return done, nil
+}
+
+func (a arguments) paging() memory.Paging {
+	return memory.Paging{Cursor: a.text("cursor"), Limit: a.limit(maxRows), Budget: int(a.integer("max_characters", pageCharacters))}
+}
+
+func (w *work) graphResult(page memory.Page, err error) (*result, error) {
+	w.Told.Rows = int64(len(page.Entities) + len(page.Relations))
+	return answered(page, err)
+}
 
 func readGraph(w *work, a arguments) (*result, error) {
-	return w.knowledge(a, "MATCH (n:Entity) WHERE NOT n:MentionedOnly "+entityRow+" UNION ALL MATCH (:Entity)-[r]->(:Entity) "+relationRow, nil)
+	return w.graphResult(w.memory(a).Read(a.paging()))
 }
 
 func searchNodes(w *work, a arguments) (*result, error) {
-	// A list begins each sum, so that whatever a property holds is an item of it, or several.
-	const matching = "MATCH (n:Entity) WHERE NOT n:MentionedOnly AND any(t IN [] + coalesce(n.name, []) + coalesce(n.entityType, []) + " +
-		"coalesce(n.observations, []) WHERE toLower(toStringOrNull(t)) CONTAINS toLower($query)) "
-	return w.knowledge(a, matching+entityRow+" UNION ALL "+matching+relationsOfMatch, parameters("query", a.value("query")))
+	embedding, err := w.queryEmbedding(a)
+	if err != nil {
+		return nil, err
+	}
+	return w.graphResult(w.memory(a).Search(a.text("query"), embedding, a.paging()))
 }
 
 func openNodes(w *work, a arguments) (*result, error) {
-	const named = "UNWIND $names AS name MATCH (n:Entity {name: name}) WHERE NOT n:MentionedOnly WITH DISTINCT n "
-	return w.knowledge(a, named+entityRow+" UNION ALL "+named+relationsOfMatch, parameters("names", value.List(a.list("names"))))
-}
-
-// knowledge reads entities and relations with one query, so that they are consistent.
-func (w *work) knowledge(a arguments, query string, values *value.Map) (*result, error) {
-	out, err := w.query(a, query, values, maxRows)
-	if err != nil {
-		return nil, err
-	}
-	cells, err := out.cells()
-	if err != nil {
-		return nil, err
-	}
-	graph := struct {
-		Entities  []entity   `json:"entities"`
-		Relations []relation `json:"relations"`
-		Truncated bool       `json:"truncated,omitempty"`
-		More      string     `json:"more,omitempty"`
-	}{Entities: []entity{}, Relations: []relation{}, Truncated: out.truncated}
-	if out.truncated {
-		graph.More = "the graph has more: use search_nodes, open_nodes, or read_cypher with SKIP and LIMIT"
-	}
-	for _, row := range cells {
-		if string(row[0]) == `"e"` {
-			e, err := entityOf(row[1], row[2], row[3])
-			if err != nil {
-				return nil, err
-			}
-			graph.Entities = append(graph.Entities, e)
-		} else {
-			graph.Relations = append(graph.Relations, relation{textOf(row[1]), textOf(row[2]), row[3]})
-		}
-	}
-	return resultOf(graph)
+	return w.graphResult(w.memory(a).Open(a.texts("names"), a.paging()))
 }

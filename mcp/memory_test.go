@@ -77,6 +77,12 @@ func playMemory(t *testing.T, s *sdk.ClientSession) (called map[string]bool) {
 			}
 			continue
 		}
+		if data, _ := got.StructuredContent.(map[string]any); data["deleted"] != nil { // Nexus adds counts, and tells what it did not find
+			if want := r.Data.(map[string]any); data["success"] != want["success"] || data["not_found"] == nil && data["message"] != want["message"] {
+				t.Errorf("%s %s: got %v, want %v", r.Tool, r.Arguments, data, want)
+			}
+			continue
+		}
 		var parsed any
 		if json.Unmarshal([]byte(text), &parsed) != nil {
 			parsed = text

@@ -34,8 +34,8 @@ func withSummary(out *queryResult, members map[string]any) (*result, error) {
 	if e.Stats != nil {
 		members["stats"] = e.Stats
 	}
-	if e.Bookmark != "" {
-		members["bookmark"] = e.Bookmark
+	if out.notes != nil {
+		members["notes"] = out.notes
 	}
 	return resultOf(members)
 }
@@ -47,6 +47,7 @@ func nodeNotFound(id int64) *refusal.Error {
 }
 
 func createNode(w *work, a arguments) (*result, error) {
+	w.noteDates(a.object("properties"))
 	query := "CREATE (n" + labelPattern(a.texts("labels")) + ") SET n = $properties RETURN n"
 	out, err := w.query(a, query, parameters("properties", value.MapOf(a.object("properties"))), 1)
 	if err != nil {
@@ -56,6 +57,7 @@ func createNode(w *work, a arguments) (*result, error) {
 }
 
 func createRelationship(w *work, a arguments) (*result, error) {
+	w.noteDates(a.object("properties"))
 	query := "MATCH (a), (b) WHERE id(a) = $from AND id(b) = $to CREATE (a)-[r" + typePattern([]string{a.text("type")}) + "]->(b) SET r = $properties RETURN r"
 	out, err := w.query(a, query, parameters("from", a.value("from"), "to", a.value("to"), "properties", value.MapOf(a.object("properties"))), 1)
 	if err != nil {
@@ -67,6 +69,7 @@ func createRelationship(w *work, a arguments) (*result, error) {
 }
 
 func updateNode(w *work, a arguments) (*result, error) {
+	w.noteDates(a.object("set"))
 	var b strings.Builder
 	b.WriteString("MATCH (n) WHERE id(n) = $id")
 	changes := parameters("id", a.value("id"))
@@ -100,6 +103,9 @@ func deleteNode(w *work, a arguments) (*result, error) {
 		verb = "DETACH DELETE"
 	}
 	out, err := w.query(a, "MATCH (n) WHERE id(n) = $id "+verb+" n", parameters("id", a.value("id")), 1)
+	if err != nil && asRefusal(err).Code == refusal.ConstraintViolation {
+		return nil, withHint(err, "pass detach: true to delete its relationships too")
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -121,8 +127,8 @@ func (a *queryResult) page(name string, list []json.RawMessage, more string) map
 	if a.truncated {
 		members["more"] = more
 	}
-	if a.summary.Bookmark != "" {
-		members["bookmark"] = a.summary.Bookmark
+	if a.notes != nil {
+		members["notes"] = a.notes
 	}
 	return members
 }

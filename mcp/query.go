@@ -16,7 +16,7 @@ const route = "POST /mcp"
 
 // Arguments of several tools.
 var (
-	fieldDatabase = field{name: "database", kind: name, description: "Name of the database; by default the default database."}
+	fieldDatabase = field{name: "database", kind: name, description: "Only for another than the default one."}
 	fieldBookmark = field{name: "bookmark", kind: text, description: "A bookmark from an earlier result: the read sees at least that state."}
 	fieldLimit    = field{name: "limit", kind: integer(1, maxRows), description: "Maximum number of rows to return: 1 to 1000, by default 100."}
 	fieldQuery    = field{name: "query", kind: text, required: true, description: "One Cypher query. Pass values as parameters, written $name."}
@@ -24,16 +24,24 @@ var (
 	fieldTimeout  = field{name: "timeout_ms", kind: integer(1, 3_600_000), description: "Time limit in milliseconds; by default the tenant's limit."}
 )
 
-// query runs a query with the tool's function and keeps at most limit rows.
-func (w *work) query(a arguments, text string, parameters *value.Map, limit int) (*queryResult, error) {
-	out := &queryResult{rowSink: rowSink{limit: limit, stopsEarly: w.reads}}
-	w.Told.Rows = 0 // none yet
-	summary, err := w.service.Cypher(w.context, query.Request{
+// request returns the next request of a call, with the tool's function. Only the first one is charged.
+func (w *work) request(a arguments) query.Request {
+	w.requests++
+	return query.Request{
 		Principal: w.Principal, Function: w.function, ReadOnly: w.reads,
-		Query: text, Parameters: parameters, Database: a.text("database"), Bookmark: a.text("bookmark"),
+		Database: a.text("database"), Bookmark: a.text("bookmark"),
 		Timeout: time.Duration(a.integer("timeout_ms", 0)) * time.Millisecond,
-		Route:   route, ArrivedMs: w.ArrivedMs, Charge: w.Told.Charge,
-	}, &out.rowSink)
+		Route:   route, ArrivedMs: w.ArrivedMs, Charge: w.Told.Charge, Paid: w.requests > 1,
+	}
+}
+
+// execute runs a query and keeps at most limit rows.
+func (w *work) execute(a arguments, text string, parameters *value.Map, limit int) (*queryResult, error) {
+	out := &queryResult{rowSink: rowSink{limit: limit, stopsEarly: w.reads}, notes: w.notes}
+	w.Told.Rows = 0 // none yet
+	request := w.request(a)
+	request.Query, request.Parameters = text, parameters
+	summary, err := w.service.Cypher(w.context, request, &out.rowSink)
 	if err != nil {
 		return nil, err
 	}
@@ -42,13 +50,24 @@ func (w *work) query(a arguments, text string, parameters *value.Map, limit int)
 	return out, nil
 }
 
+// query is execute for a query whose rows the caller gets.
+func (w *work) query(a arguments, text string, parameters *value.Map, limit int) (*queryResult, error) {
+	out, err := w.execute(a, text, parameters, limit)
+	if err != nil {
+		return nil, err
+	}
+	w.bookmark = out.summary.Bookmark
+	w.explainEmpty(a, out, text, parameters)
+	return out, nil
+}
+
 // runCypher is read_cypher, write_cypher and execute_cypher. They differ only in what the query may do.
 func runCypher(w *work, a arguments) (*result, error) {
 	out, err := w.query(a, a.text("query"), a.object("parameters"), int(a.integer("limit", defaultRows)))
 	if err != nil {
-		return nil, err
+		return nil, advised(err, a.text("query"))
 	}
-	notes := make([]string, 0, len(out.summary.Notifications))
+	notes := out.notes
 	for _, n := range out.summary.Notifications {
 		notes = append(notes, n.Description)
 	}
@@ -67,9 +86,9 @@ func explainCypher(w *work, a arguments) (*result, error) {
 	if explains(text) {
 		return nil, refusal.New(refusal.BadRequest, "send the query without EXPLAIN or PROFILE: this tool only shows its plan")
 	}
-	out, err := w.query(a, "EXPLAIN\n"+text, a.object("parameters"), maxRows)
+	out, err := w.execute(a, "EXPLAIN\n"+text, a.object("parameters"), maxRows)
 	if err != nil {
-		return nil, removeFirstLine(err)
+		return nil, advised(removeFirstLine(err), text)
 	}
 	lines, err := out.first()
 	if err != nil {

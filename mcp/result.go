@@ -12,6 +12,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // result is the result of a tool: a JSON object, and a text for clients that ignore structured content.
@@ -30,6 +31,22 @@ func resultOf(v any) (*result, error) {
 	}
 	encoded := escapeJSON(bytes.TrimSuffix(b.Bytes(), []byte("\n")))
 	return &result{encoded, string(encoded)}, nil
+}
+
+// sizeOf returns the length of a value in a result. One that cannot be encoded fails when the result is.
+func sizeOf(v any) int {
+	encoded, err := resultOf(v)
+	if err != nil {
+		return 0
+	}
+	return len(encoded.data)
+}
+
+// addBookmark adds a bookmark for programs. The text, which a language model reads, stays without it.
+func (r *result) addBookmark(bookmark string) {
+	if bookmark != "" {
+		r.data = append(value.AppendJSONString(append(r.data[:len(r.data)-1], `,"bookmark":`...), bookmark), '}')
+	}
 }
 
 func (r *result) answer() *mcp.CallToolResult {

@@ -52,6 +52,7 @@ func (r *rowSink) Row(encoded []byte) error {
 type queryResult struct {
 	rowSink
 	summary query.Summary
+	notes   []string
 }
 
 // queryEnd holds the fields that every result of a query ends with.
@@ -59,7 +60,6 @@ type queryEnd struct {
 	Truncated bool              `json:"truncated"`
 	More      string            `json:"more,omitempty"`
 	Stats     map[string]uint64 `json:"stats,omitempty"`
-	Bookmark  string            `json:"bookmark,omitempty"`
 }
 
 const (
@@ -68,9 +68,9 @@ const (
 	moreTooLarge = "the first row is too large to return: return fewer properties, or only part of the value"
 )
 
-// summaryFields describes truncation, changes and the bookmark.
+// summaryFields describes truncation and changes.
 func (a *queryResult) summaryFields() queryEnd {
-	e := queryEnd{Truncated: a.truncated, Bookmark: a.summary.Bookmark}
+	e := queryEnd{Truncated: a.truncated}
 	switch {
 	case !a.truncated:
 	case len(a.rows) == 0 && a.limit > 0:

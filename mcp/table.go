@@ -12,7 +12,7 @@ var (
 	fieldID         = field{name: "id", kind: entityID, required: true, description: "The node's id, from an earlier result."}
 	fieldFrom       = field{name: "from", kind: entityID, required: true, description: "The id of the start node."}
 	fieldTo         = field{name: "to", kind: entityID, required: true, description: "The id of the end node."}
-	fieldProperties = field{name: "properties", kind: anyObject, description: "Properties by name: strings, numbers, booleans, or lists of them."}
+	fieldProperties = field{name: "properties", kind: anyObject, description: `Strings, numbers, booleans, {"$date": "2026-01-31"}, {"$datetime": …}, or lists of them.`}
 	fieldTypes      = field{name: "types", kind: names, description: "Follow only these relationship types; by default all."}
 	fieldDirection  = field{name: "direction", kind: oneOf("out", "in", "both"), description: "The direction in which to follow relationships; by default both."}
 	fieldSkip       = field{name: "skip", kind: integer(0, 1_000_000_000), description: "Number of items to skip, to continue a truncated result."}
@@ -30,7 +30,7 @@ var (
 )
 
 // table lists all tools.
-var table = []tool{
+var table = append([]tool{
 	{
 		tenancy.FunctionMCPReadCypher, "Read with Cypher",
 		"Run a Cypher query that only reads, and return its rows. A query that writes is rejected.",
@@ -49,7 +49,7 @@ var table = []tool{
 	{
 		tenancy.FunctionMCPGetSchema, "Schema",
 		"Return the labels, relationship types, their properties with types, the patterns that connect them, indexes and constraints. Start here. Counts are exact; properties and patterns come from a sample.",
-		reading, []field{fieldDatabase}, answerSchema, getSchema,
+		reading, []field{fieldLines, fieldDatabase}, answerSchema, getSchema,
 	},
 	{
 		tenancy.FunctionMCPExplainCypher, "Explain Cypher",
@@ -59,7 +59,7 @@ var table = []tool{
 	{
 		tenancy.FunctionMCPGetStats, "Counts",
 		"Return exact counts of nodes, relationships, labels and types, and the storage size.",
-		reading, []field{fieldDatabase}, answerStats, getStats,
+		reading, []field{fieldLines, fieldDatabase}, answerStats, getStats,
 	},
 	{
 		tenancy.FunctionMCPCreateNode, "Create a node",
@@ -143,17 +143,17 @@ var table = []tool{
 	{
 		tenancy.FunctionMCPListDatabases, "Databases",
 		"List the databases with their sizes.",
-		reading, []field{}, answerDatabases, listDatabases,
+		reading, []field{fieldLines}, answerDatabases, listDatabases,
 	},
 	{
 		tenancy.FunctionMCPCreateEntities, "Create entities",
-		"Create multiple new entities in the knowledge graph. Entities whose names already exist stay unchanged.",
-		merging, []field{{name: "entities", kind: listOf(openObject(entityFields...)), required: true, description: "The entities."}, fieldDatabase}, answerEntities, createEntities,
+		"Create multiple new entities in the knowledge graph. An entity whose name exists gets the new observations, and is returned as merged.",
+		merging, []field{{name: "entities", kind: listOf(openObject(entityFields...)), required: true, description: "The entities."}, fieldLines, fieldDatabase}, answerEntities, createEntities,
 	},
 	{
 		tenancy.FunctionMCPCreateRelations, "Create relations",
-		"Create multiple new relations between entities in the knowledge graph. Relations should be in active voice. An entity that does not exist can be created later.",
-		merging, []field{fieldRelations, fieldDatabase}, answerRelations, createRelations,
+		"Create multiple new relations between entities in the knowledge graph. Relations should be in active voice. Further fields are stored as properties. An entity that does not exist can be created later.",
+		merging, []field{fieldRelations, fieldLines, fieldDatabase}, answerRelations, createRelations,
 	},
 	{
 		tenancy.FunctionMCPAddObservations, "Add observations",
@@ -163,13 +163,13 @@ var table = []tool{
 				field{name: "entityName", kind: memoryName, required: true, description: "The name of the entity."},
 				field{name: "contents", kind: listOf(text), required: true, description: "The observations to add."},
 			)), required: true, description: "The observations to add, by entity."},
-			fieldDatabase,
+			fieldLines, fieldDatabase,
 		}, answerAdded, addObservations,
 	},
 	{
 		tenancy.FunctionMCPDeleteEntities, "Delete entities",
 		"Delete entities and their relations from the knowledge graph.",
-		removing, []field{{name: "entityNames", kind: listOf(text), required: true, description: "The names of the entities."}, fieldDatabase}, answerDone, deleteEntities,
+		removing, []field{{name: "entityNames", kind: listOf(text), required: true, description: "The names of the entities."}, fieldLines, fieldDatabase}, answerDone, deleteEntities,
 	},
 	{
 		tenancy.FunctionMCPDeleteObservations, "Delete observations",
@@ -179,28 +179,28 @@ var table = []tool{
 				field{name: "entityName", kind: memoryName, required: true, description: "The name of the entity."},
 				field{name: "observations", kind: listOf(text), required: true, description: "The observations to delete."},
 			)), required: true, description: "The observations to delete, by entity."},
-			fieldDatabase,
+			fieldLines, fieldDatabase,
 		}, answerDone, deleteObservations,
 	},
 	{
 		tenancy.FunctionMCPDeleteRelations, "Delete relations",
 		"Delete relations from the knowledge graph.",
-		removing, []field{fieldRelations, fieldDatabase}, answerDone, deleteRelations,
+		removing, []field{fieldRelations, fieldLines, fieldDatabase}, answerDone, deleteRelations,
 	},
 	{
 		tenancy.FunctionMCPReadGraph, "Read the knowledge graph",
-		"Read the knowledge graph: at most 1000 entities and relations in total.",
-		reading, []field{fieldDatabase, fieldBookmark}, answerGraph, readGraph,
+		"Read the knowledge graph page by page: entities, each with its current observations and relations.",
+		reading, pageFields, answerGraph, readGraph,
 	},
 	{
 		tenancy.FunctionMCPSearchNodes, "Search entities",
-		"Find entities whose name, type or observations contain a text, with their relations.",
-		reading, []field{{name: "query", kind: text, required: true, description: "The text to search for, ignoring case."}, fieldDatabase, fieldBookmark}, answerGraph, searchNodes,
+		"Find entities whose name, type or observations contain a text or its words, the best first, with their relations.",
+		reading, with(pageFields, field{name: "query", kind: text, required: true, description: "What to search for, ignoring case and accents."}, fieldEmbedding, fieldEmbedder), answerGraph, searchNodes,
 	},
 	{
 		tenancy.FunctionMCPOpenNodes, "Open entities",
 		"Read entities by name, with their relations.",
-		reading, []field{{name: "names", kind: listOf(text), required: true, description: "The names of the entities."}, fieldDatabase, fieldBookmark}, answerGraph, openNodes,
+		reading, with(pageFields, field{name: "names", kind: listOf(text), required: true, description: "The names of the entities."}), answerGraph, openNodes,
 	},
 	{
 		tenancy.FunctionMCPClusterStatus, "Cluster status",
@@ -217,4 +217,4 @@ var table = []tool{
 		"Return what a tenant stores, and its limits. For operators.",
 		reading, []field{{name: "tenant_id", kind: text, required: true, description: "The tenant's id."}}, answerUsage, tenantUsage,
 	},
-}
+}, memoryTools...)

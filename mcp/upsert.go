@@ -2,10 +2,12 @@ package mcp
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -58,10 +60,13 @@ func (b *batch) statement() (string, *value.Map, error) {
 // upsertGraph creates or updates nodes by their natural keys, and relationships between them.
 func upsertGraph(w *work, a arguments) (*result, error) {
 	var b batch
+	keys := keyUses{}
 	for _, n := range a.objects("nodes") {
 		if err := n.checkKey("key"); err != nil {
 			return nil, err
 		}
+		keys.count(n)
+		w.noteDates(n.object("properties"))
 		text := "MERGE (n" + n.pattern("label", "key", "k") + ") SET n += row.p"
 		if more := n.texts("labels"); len(more) > 0 {
 			text += " SET n" + labelPattern(more)
@@ -74,7 +79,9 @@ func upsertGraph(w *work, a arguments) (*result, error) {
 			if err := end.checkKey("key"); err != nil {
 				return nil, err
 			}
+			keys.count(end)
 		}
+		w.noteDates(r.object("properties"))
 		text := "MERGE (a" + from.pattern("label", "key", "f") + ") MERGE (b" + to.pattern("label", "key", "t") + ") MERGE (a)-[r" + typePattern([]string{r.text("type")}) + "]->(b) SET r += row.p"
 		b.add(text, value.MapOf(parameters("f", value.List(from.keyValues("key")), "t", value.List(to.keyValues("key")), "p", value.MapOf(r.object("properties")))))
 	}
@@ -82,6 +89,9 @@ func upsertGraph(w *work, a arguments) (*result, error) {
 		return nil, refusal.New(refusal.BadRequest, "pass nodes or relationships")
 	}
 	query, values, err := b.statement()
+	if err == nil {
+		err = w.indexKeys(a, keys)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -124,4 +134,45 @@ func (a arguments) keyValues(key string) []value.Value {
 		_, values[i] = properties.At(i)
 	}
 	return values
+}
+
+// keyUses counts how often a call looks for nodes by each natural key, written as in CREATE INDEX.
+type keyUses map[string]int
+
+// indexedFrom is the number of uses from which a key gets an index. Without one, each use reads all nodes of its label.
+const indexedFrom = 500
+
+func (k keyUses) count(node arguments) {
+	properties := make([]string, node.object("key").Len())
+	for i := range properties {
+		name, _ := node.object("key").At(i)
+		properties[i] = "n." + quote(name)
+	}
+	k["(n:"+quote(node.text("label"))+") ON ("+strings.Join(properties, ", ")+")"]++
+}
+
+// indexKeys creates the indexes that a large call needs, and waits for them.
+func (w *work) indexKeys(a arguments, keys keyUses) error {
+	created := false
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		if keys[key] < indexedFrom {
+			continue
+		}
+		out, err := w.execute(a, "CREATE INDEX IF NOT EXISTS FOR "+key, nil, 0)
+		if err != nil {
+			return err
+		}
+		if out.summary.Stats.IndexesAdded > 0 {
+			created, w.notes = true, append(w.notes, "created an index FOR "+key)
+		}
+	}
+	if !created {
+		return nil
+	}
+	return database{w, a}.View(func(g *graph.Graph, _ func(int64) error) error {
+		if g.Unbuilt(graph.NeedRanges) {
+			return graph.ErrBuilding
+		}
+		return nil
+	})
 }

@@ -28,7 +28,7 @@ var (
 	FunctionHealthRead    = Function{12} // health.read
 )
 
-// The functions of tenants' MCP tools. The last nine have the names of the public memory server's tools.
+// The functions of tenants' MCP tools. Those from create_entities to open_nodes have the names of the public memory server's tools.
 var (
 	FunctionMCPReadCypher         = Function{13} // mcp.read_cypher
 	FunctionMCPWriteCypher        = Function{14} // mcp.write_cypher
@@ -54,43 +54,48 @@ var (
 	FunctionMCPReadGraph          = Function{34} // mcp.read_graph
 	FunctionMCPSearchNodes        = Function{35} // mcp.search_nodes
 	FunctionMCPOpenNodes          = Function{36} // mcp.open_nodes
+	FunctionMCPRemember           = Function{37} // mcp.remember
+	FunctionMCPRecall             = Function{38} // mcp.recall
+	FunctionMCPForget             = Function{39} // mcp.forget
+	FunctionMCPMergeEntities      = Function{40} // mcp.merge_entities
+	FunctionMCPConnect            = Function{41} // mcp.connect
 )
 
 // The administrative functions, the operator's tools last. Operators have no tenant, so none is charged.
 var (
-	FunctionMetricsRead      = Function{37} // metrics.read
-	FunctionClusterRead      = Function{38} // cluster.read
-	FunctionClusterWrite     = Function{39} // cluster.write
-	FunctionTenantRead       = Function{40} // tenant.read
-	FunctionTenantWrite      = Function{41} // tenant.write
-	FunctionKeyRead          = Function{42} // key.read
-	FunctionKeyWrite         = Function{43} // key.write
-	FunctionBackup           = Function{44} // backup
-	FunctionQueryAdmin       = Function{45} // query.admin
-	FunctionAuditAdmin       = Function{46} // audit.admin
-	FunctionMCPClusterStatus = Function{47} // mcp.cluster_status
-	FunctionMCPListTenants   = Function{48} // mcp.list_tenants
-	FunctionMCPTenantUsage   = Function{49} // mcp.tenant_usage
+	FunctionMetricsRead      = Function{42} // metrics.read
+	FunctionClusterRead      = Function{43} // cluster.read
+	FunctionClusterWrite     = Function{44} // cluster.write
+	FunctionTenantRead       = Function{45} // tenant.read
+	FunctionTenantWrite      = Function{46} // tenant.write
+	FunctionKeyRead          = Function{47} // key.read
+	FunctionKeyWrite         = Function{48} // key.write
+	FunctionBackup           = Function{49} // backup
+	FunctionQueryAdmin       = Function{50} // query.admin
+	FunctionAuditAdmin       = Function{51} // audit.admin
+	FunctionMCPClusterStatus = Function{52} // mcp.cluster_status
+	FunctionMCPListTenants   = Function{53} // mcp.list_tenants
+	FunctionMCPTenantUsage   = Function{54} // mcp.tenant_usage
 )
 
 // Functions that keys cannot have: for the hub's events, and for calls between nodes.
 var (
-	FunctionHiveHubEvents = Function{50} // hivehub.events
-	FunctionPeerRaft      = Function{51} // peer.raft
-	FunctionPeerBootstrap = Function{52} // peer.bootstrap
-	FunctionPeerRound     = Function{53} // peer.round
-	FunctionPeerReadIndex = Function{54} // peer.read_index
-	FunctionPeerForward   = Function{55} // peer.forward
-	FunctionPeerStatus    = Function{56} // peer.status
-	FunctionPeerDigest    = Function{57} // peer.digest
-	FunctionPeerAudit     = Function{58} // peer.audit
-	FunctionPeerQuery     = Function{59} // peer.query
-	FunctionPeerDrain     = Function{60} // peer.drain
-	FunctionPeerJoin      = Function{61} // peer.join
+	FunctionHiveHubEvents = Function{55} // hivehub.events
+	FunctionPeerRaft      = Function{56} // peer.raft
+	FunctionPeerBootstrap = Function{57} // peer.bootstrap
+	FunctionPeerRound     = Function{58} // peer.round
+	FunctionPeerReadIndex = Function{59} // peer.read_index
+	FunctionPeerForward   = Function{60} // peer.forward
+	FunctionPeerStatus    = Function{61} // peer.status
+	FunctionPeerDigest    = Function{62} // peer.digest
+	FunctionPeerAudit     = Function{63} // peer.audit
+	FunctionPeerQuery     = Function{64} // peer.query
+	FunctionPeerDrain     = Function{65} // peer.drain
+	FunctionPeerJoin      = Function{66} // peer.join
 )
 
 // lastListed is the number of the last function; the markers follow it.
-const lastListed = 61
+const lastListed = 66
 
 // Markers for routes that require a key but no fixed function. They cannot be granted.
 var (
@@ -141,6 +146,11 @@ var functionTable = [...]functionRow{
 	{name: "mcp.read_graph", authenticator: ByKey, charged: true},
 	{name: "mcp.search_nodes", authenticator: ByKey, charged: true},
 	{name: "mcp.open_nodes", authenticator: ByKey, charged: true},
+	{name: "mcp.remember", authenticator: ByKey, charged: true, writes: true},
+	{name: "mcp.recall", authenticator: ByKey, charged: true},
+	{name: "mcp.forget", authenticator: ByKey, charged: true, writes: true},
+	{name: "mcp.merge_entities", authenticator: ByKey, charged: true, writes: true},
+	{name: "mcp.connect", authenticator: ByKey, charged: true},
 	{name: "metrics.read", authenticator: ByKey, administrative: true},
 	{name: "cluster.read", authenticator: ByKey, administrative: true},
 	{name: "cluster.write", authenticator: ByKey, administrative: true},

@@ -62,7 +62,7 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 	if r.system && r.query.Writes() {
 		return Summary{}, errSystemWrite
 	}
-	if err := e.gate.Charge(ctx, request.Principal, r.query.Writes(), request.Charge); err != nil {
+	if err := e.pay(ctx, request, r.query.Writes()); err != nil {
 		return Summary{}, err
 	}
 	var summary Summary
@@ -81,4 +81,12 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 	summary.Notifications = append(summary.Notifications, r.notes...)
 	summary.Elapsed = time.Since(r.started)
 	return summary, nil
+}
+
+// pay charges a request that is not paid yet.
+func (e *Engine) pay(ctx context.Context, request Request, writes bool) error {
+	if request.Paid {
+		return nil
+	}
+	return e.gate.Charge(ctx, request.Principal, writes, request.Charge)
 }

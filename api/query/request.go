@@ -65,6 +65,8 @@ type Request struct {
 	now       time.Time // the statement's time for Cypher; zero = when it started
 	// Charge receives the request's cost before the request runs; may be nil.
 	Charge *admission.Charge
+	// Paid marks a further step of a call that was charged as a whole.
+	Paid bool
 }
 
 // Summary is the end of a successful answer.

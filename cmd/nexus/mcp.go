@@ -15,6 +15,7 @@ import (
 
 	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/mcp"
 )
 
 // Limits of the bridge.
@@ -26,25 +27,35 @@ const (
 )
 
 func (p *program) mcpCommand() *cobra.Command {
-	return &cobra.Command{
+	var profile string
+	command := &cobra.Command{
 		Use:   "mcp",
 		Short: "Serve MCP on standard input and output, for programs that start MCP servers themselves",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
+			if err := mcp.CheckProfile(profile); err != nil {
+				return usage("%s", err)
+			}
 			cluster, err := p.client()
 			if err != nil {
 				return err
 			}
-			b := &bridge{cluster: cluster, out: p.out, running: map[string]context.CancelFunc{}}
+			b := &bridge{cluster: cluster, path: "/mcp", out: p.out, running: map[string]context.CancelFunc{}}
+			if profile != "" {
+				b.path += "?profile=" + profile
+			}
 			return b.run(c.Context(), p.in)
 		},
 	}
+	command.Flags().StringVar(&profile, "profile", "", "list only the tools for memory, or for graph (default: all tools)")
+	return command
 }
 
 // bridge forwards each message to the cluster's /mcp, and each response back. It only parses what it needs for headers
 // and cancellation.
 type bridge struct {
 	cluster *client.Client
+	path    string
 
 	writing sync.Mutex // guards out
 	out     io.Writer
@@ -134,7 +145,7 @@ func (b *bridge) forward(ctx context.Context, line []byte, m *message) {
 		}
 		b.write(answer)
 	}
-	answer, err := b.cluster.Do(ctx, http.MethodPost, "/mcp", client.Message{Body: line, Header: b.header(m), Each: respond})
+	answer, err := b.cluster.Do(ctx, http.MethodPost, b.path, client.Message{Body: line, Header: b.header(m), Each: respond})
 	var problem *client.Problem
 	switch {
 	case m.ID == nil || ctx.Err() != nil: // no response is expected

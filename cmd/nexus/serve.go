@@ -262,7 +262,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 func (n *node) openDoors(ctx context.Context, c *config.Config) (err error) {
 	settings := rest.Config{
 		Service: n.service, Listen: c.HTTP.Listen, TLSCertFile: c.HTTP.TLSCertFile, TLSKeyFile: c.HTTP.TLSKeyFile,
-		Insecure: c.HTTP.Insecure, MaxBodyBytes: c.HTTP.MaxBodyBytes, Agents: mcpHandler(n.service, n.logger), Logger: n.logger, Damping: damping.New(),
+		Insecure: c.HTTP.Insecure, MaxBodyBytes: c.HTTP.MaxBodyBytes, Agents: mcpHandler(n.service, c.Embedders, n.logger), Logger: n.logger, Damping: damping.New(),
 		DebugFiles: func() (map[string][]byte, error) { return n.journal.Files(c) },
 	}
 	if c.Mode == config.ModeStandalone {

@@ -39,6 +39,7 @@ var analyzerCases = []struct{ name, text, words string }{
 	{"sorani", "پیاوەکان", "پیاو"},
 	{"spanish", "Las niñas y los libros", "niñ|libr"},
 	{"swedish", "Husen och bilarna", "hus|bil"},
+	{"english-folding", "Jürgen GROẞ migrated billing_services 東京", "jurgen|gross|migrat|bill|servic|東|京"},
 	{"turkish", "Evlerde ve kitaplar", "ev|kitap"},
 }
 

@@ -24,7 +24,7 @@ type analyzerEntry struct {
 	load func() *analyzer
 }
 
-// analyzers has all analysers under Neo4j's names.
+// analyzers has Neo4j's analysers under their names, and FoldingAnalyzer.
 var analyzers = append([]analyzerEntry{
 	general("standard-no-stop-words", "words as Unicode separates them, in lower case", recipe{lower: true}),
 	general("standard", "words as Unicode separates them, in lower case, without English stop words",
@@ -48,6 +48,7 @@ var analyzers = append([]analyzerEntry{
 		recipe{width: true, lower: true, stops: true, last: cjk.NewCJKBigramFilter(false)}),
 	general("english", "stems of English words, without stop words",
 		recipe{first: en.NewPossessiveFilter(), lower: true, stops: true, last: porter.NewPorterStemmer()}),
+	{FoldingAnalyzer, sync.OnceValue(foldingAnalyzer)},
 }, languages()...)
 
 // recipe lists the steps of an analyser, in their order.

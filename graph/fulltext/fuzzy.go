@@ -143,3 +143,12 @@ func (d *distance) row() int {
 	}
 	return least
 }
+
+// Within reports whether at most some edits turn one text into the other.
+func Within(a, b string, edits int) bool {
+	if more := utf8.RuneCountInString(a) - utf8.RuneCountInString(b); more > edits || -more > edits {
+		return false
+	}
+	needed, _ := newDistance([]rune(a), edits).to([]byte(b))
+	return needed <= edits
+}

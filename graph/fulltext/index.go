@@ -60,6 +60,12 @@ func New(c Config) (Index, error) {
 // Len returns the number of entities.
 func (x *Index) Len() uint64 { return x.entities.count }
 
+// Count returns the number of entities that have an analysed word in a field.
+func (x *Index) Count(field int, word string) uint64 {
+	found, _ := x.fields[field].words.get(word)
+	return found.count
+}
+
 // Same reports whether two indexes are the same version. It can be false although they have the same contents.
 func (x *Index) Same(other *Index) bool {
 	return x.changes == other.changes && &x.fields[0] == &other.fields[0]

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -55,6 +56,8 @@ type Config struct {
 	DiskReserve int64
 	// HealthListen is the address for balancers' checks; "" for none.
 	HealthListen string
+	// Embedders are the services for embeddings that agents may name.
+	Embedders []embedding.Service
 	// SkipEntries are the indexes of log entries to skip at this start (--skip-entry); they cannot be set in a file.
 	SkipEntries []uint64
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -76,6 +77,7 @@ var settings = []setting{
 	{"hivehub.stale", kindText, "maximum age until which the last known limits apply (default 24h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Stale })},
 	{"hivehub.expired", kindList, `what is allowed after hivehub.stale: "read", "write" or "refuse", also per plan as "<plan>=<policy>" (default read)`, expired},
 	{"tenant.retention", kindText, "how long a deleted user's data is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Retention })},
+	{"mcp.embedders", kindList, `services for embeddings that agents may name, each as "NAME URL MODEL [KEY_FILE]"`, embedders},
 	{"log.level", kindText, "debug, info, warn or error", oneOf(func(c *Config) *string { return &c.Log.Level }, "debug", "info", "warn", "error")},
 	{"log.slow_query", kindText, `log queries that take this long, or "off" (default 1s)`, slowQuery},
 	{"log.slow_query_text", kindBool, "log the text of slow queries too, which may hold tenants' data", boolean(func(c *Config) *bool { return &c.Log.SlowQueryText })},
@@ -119,6 +121,21 @@ func slowQuery(c *Config, text string) error {
 		return nil
 	}
 	return duration(func(c *Config) *time.Duration { return &c.Log.SlowQuery })(c, text)
+}
+
+func embedders(c *Config, text string) error {
+	c.Embedders = nil
+	for item := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
+		service, err := embedding.Parse(item)
+		if err == nil {
+			err = path(func(*Config) *string { return &service.KeyFile })(c, service.KeyFile)
+		}
+		if err != nil {
+			return err
+		}
+		c.Embedders = append(c.Embedders, service)
+	}
+	return nil
 }
 
 func expired(c *Config, text string) error {

@@ -1,0 +1,112 @@
+package mcp
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/mcp/embedding"
+)
+
+// TestCalls plays the files in testdata/calls, each as a new tenant. A line is a tool with its arguments, or about the
+// answer before it: + for what it contains, - for what it does not, ! for what its error contains.
+func TestCalls(t *testing.T) {
+	w := newWorld(t)
+	files, err := filepath.Glob("testdata/calls/*.txt")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no files: %v", err)
+	}
+	for _, file := range files {
+		_, key := w.tenant(filepath.Base(file))
+		lines := append(linesOf(t, file), "#")
+		var last called
+		for i, line := range lines {
+			switch word, rest, _ := strings.Cut(line, " "); word {
+			case "#":
+			case "+", "-", "!":
+				if strings.Contains(last.text, rest) == (word == "-") {
+					t.Errorf("%s:%d: %s\ngot %s", file, i+1, line, last.text)
+				}
+			default:
+				if last = w.call(key, word, rest); last.failed != strings.HasPrefix(lines[i+1], "!") || last.protocol != "" {
+					t.Errorf("%s:%d: got %s", file, i+1, last.raw)
+				}
+			}
+		}
+	}
+}
+
+func linesOf(t testing.TB, file string) []string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Split(strings.TrimSpace(string(text)), "\n")
+}
+
+// repeated joins a format for the numbers from one up to another.
+func repeated(from, to int, format string) string {
+	var items []string
+	for i := from; i < to; i++ {
+		items = append(items, fmt.Sprintf(format, i))
+	}
+	return strings.Join(items, ",")
+}
+
+func TestProfiles_AreShortAndOnlyList(t *testing.T) {
+	w := newWorld(t)
+	const list = `{"jsonrpc":"2.0","id":1,"method":"tools/list"}`
+	for _, p := range profiles {
+		own := w.key(w.ownerA(), strings.Fields("mcp."+strings.Join(p.tools, " mcp."))...)
+		for path, key := range map[string]string{"/mcp?profile=" + p.name: w.keyA, "/mcp": own} {
+			_, answer, _ := w.do("POST", path, key, list, agentHeaders...)
+			t.Logf("%s at %s: %d bytes", p.name, path, len(answer))
+			if n := strings.Count(answer, `"inputSchema"`); n != len(p.tools) || len(answer) > 12_000 || strings.Contains(answer, "bookmark") {
+				t.Errorf("%s at %s: %d tools in %d bytes, want %d in at most 12000, without bookmarks", p.name, path, n, len(answer), len(p.tools))
+			}
+		}
+	}
+	call := `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"remember","arguments":{"entities":[{"name":"a"}]}}}`
+	_, answer, header := w.do("POST", "/mcp?profile=graph", w.keyA, call, agentHeaders...)
+	if cost := header.Get("X-Nexus-Cost"); !strings.Contains(answer, `"entities_created":1`) || cost != "requests=1, writes=1" {
+		t.Errorf("a tool that is not listed: got %s for %s", answer, cost)
+	}
+	if status, answer, _ := w.do("POST", "/mcp?profile=other", w.keyA, list, agentHeaders...); status != 400 {
+		t.Errorf("an unknown profile: status %d %s, want 400", status, answer)
+	}
+}
+
+func TestEmbedder_ComputesWhatIsMissing(t *testing.T) {
+	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var asked struct{ Input []string }
+		if json.NewDecoder(r.Body).Decode(&asked) != nil || r.URL.Path == "/moved" {
+			http.Redirect(w, r, "/", http.StatusTemporaryRedirect)
+			return
+		}
+		var data []string
+		for i, text := range asked.Input {
+			data = append(data, fmt.Sprintf(`{"index":%d,"embedding":[%d,0.1]}`, i, strings.Count(text, "bees")+strings.Count(text, "honey")))
+		}
+		fmt.Fprintf(w, `{"data":[%s]}`, strings.Join(data, ","))
+	}))
+	defer service.Close()
+	w := newWorldWith(t, func(s *api.Service) *Door {
+		return New(Config{Service: s, Embedders: []embedding.Service{{Name: "good", URL: service.URL}, {Name: "moved", URL: service.URL + "/moved"}}})
+	})
+	lesson := `{"entities":[{"name":"Mia","observations":[` + repeated(0, 70, `"note %d"`) + `,"Keeps bees"]}],"embedder":`
+	before := w.digests()
+	if got := w.call(w.keyA, "remember", lesson+`"moved"}`); !strings.Contains(got.text, "status 307") || w.digests() != before {
+		t.Errorf("a redirect: got %s, want an error and no change", got.text)
+	}
+	w.works(w.keyA, "remember", lesson+`"good"}`)
+	if got := w.works(w.keyA, "recall", `{"query":"honey","embedder":"good","limit":1}`); !strings.Contains(got.text, `"fact":"Keeps bees"`) {
+		t.Errorf("got %s, want the bees", got.text)
+	}
+}

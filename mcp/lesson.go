@@ -1,0 +1,145 @@
+package mcp
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/mcp/memory"
+)
+
+// reader turns arguments into what the memory takes. It keeps the first error.
+type reader struct{ err error }
+
+func (r *reader) refuse(format string, arguments ...any) {
+	if r.err == nil {
+		r.err = refusal.New(refusal.BadRequest, format, arguments...)
+	}
+}
+
+func (r *reader) span(a arguments, name string) memory.Span {
+	s, valid := memory.ParseSpan(a.text(name))
+	if a.has(name) && !valid {
+		r.refuse("%s must be written like 2026, 2026-01, 2026-01-31 or 2026-01-31T12:30:00Z, not %q", name, clip(a.text(name)))
+	}
+	return s
+}
+
+func (r *reader) ordered(s memory.Span) memory.Span {
+	if !s.To.IsZero() && !s.To.After(s.From) {
+		r.refuse("the time that begins on %s ends before it begins", s.From.Format(time.DateOnly))
+	}
+	return s
+}
+
+// validity reads when a fact held. The properties since and until stand in for absent arguments.
+func (r *reader) validity(a arguments, p memory.Properties) memory.Span {
+	since, _ := memory.ParseSpan(memory.TextOf(p["since"]))
+	until, _ := memory.ParseSpan(memory.TextOf(p["until"]))
+	from, to := cmp.Or(r.span(a, "valid_from"), since), cmp.Or(r.span(a, "valid_to"), until)
+	if !to.From.After(from.From) { // from a day to the same day
+		return r.ordered(memory.Span{From: from.From, To: to.To})
+	}
+	return memory.Span{From: from.From, To: to.From}
+}
+
+func (r *reader) embedding(a arguments) value.Value {
+	var numbers []float32
+	for _, item := range a.list("embedding") {
+		x, isNumber := item.Number()
+		if numbers = append(numbers, float32(x)); !isNumber {
+			r.refuse("an embedding must be a list of numbers")
+		}
+	}
+	v, err := vectorOf(numbers)
+	if err != nil && numbers != nil {
+		r.refuse("%s", err)
+	}
+	return v
+}
+
+// words returns a text without the space around it, and refuses one that has nothing else.
+func (r *reader) words(text string) string {
+	if text = strings.TrimSpace(text); text == "" {
+		r.refuse("a name, type or observation is blank")
+	}
+	return text
+}
+
+func (r *reader) lesson(a arguments) memory.Lesson {
+	l := memory.Lesson{Source: memory.Source{Episode: a.text("episode"), Speaker: a.text("speaker"), SaidAt: r.span(a, "said_at").From}}
+	for _, e := range a.objects("entities") {
+		l.Entities = append(l.Entities, r.entity(e))
+	}
+	for _, link := range a.objects("relations") {
+		l.Relations = append(l.Relations, r.relation(link))
+	}
+	if len(l.Entities)+len(l.Relations) == 0 {
+		r.refuse("pass entities or relations")
+	}
+	return l
+}
+
+func (r *reader) entity(a arguments) memory.Entity {
+	e := memory.Entity{Name: r.words(a.text("name")), Type: a.text("entityType"), Embedding: r.embedding(a)}
+	for _, alias := range a.texts("aliases") {
+		e.Aliases = append(e.Aliases, r.words(alias))
+	}
+	for _, item := range a.list("observations") {
+		if item.Kind() == value.KindString {
+			item = value.MapOf(parameters("text", item))
+		}
+		o := arguments{item.Map()}
+		e.Observations = append(e.Observations, memory.Observation{
+			Text: r.words(o.text("text")), Topic: o.text("topic"), Replaces: o.text("replaces"), Span: r.validity(o, nil), Embedding: r.embedding(o),
+		})
+	}
+	for i := range a.object("properties").Len() {
+		name, v := a.object("properties").At(i)
+		e.Observations = append(e.Observations, memory.Observation{Text: name + ": " + cmp.Or(memory.TextOf(v), "none"), Topic: r.words(name)})
+	}
+	return e
+}
+
+func (r *reader) relation(a arguments) memory.Relation {
+	p := a.further(lessonRelation.fields)
+	for _, name := range []string{"episode", "speaker", "said_at", "valid_from", "valid_to", "memory_entry"} {
+		if _, has := p[name]; has {
+			r.refuse("%s cannot be a property: valid_from and valid_to are fields of a relation; episode, speaker and said_at are arguments of the call", name)
+		}
+	}
+	return memory.Relation{
+		Subject: r.words(a.text("from")), Type: r.words(a.text("relationType")), Object: r.words(a.text("to")), Properties: p,
+		Replaces: a.flag("replaces"), TakesOver: a.flag("takes_over"), Span: r.validity(a, p), Embedding: r.embedding(a),
+	}
+}
+
+// further returns the members of an object that are not among its fields, together with those of its member properties.
+// What a property cannot hold becomes its JSON text.
+func (a arguments) further(fields []field) memory.Properties {
+	p := memory.Properties{}
+	keep := func(name string, v value.Value) {
+		if v.IsNull() {
+			return
+		}
+		if value.Storable(v) != nil {
+			v = value.String(string(value.AppendJSON(nil, v)))
+		}
+		p[name] = v
+	}
+	for i := range a.members.Len() {
+		switch name, v := a.members.At(i); {
+		case name == "properties" && v.Kind() == value.KindMap:
+			for j := range v.Map().Len() {
+				keep(v.Map().At(j))
+			}
+		case name == "type" && slices.Contains([]string{"entity", "relation"}, memory.TextOf(v)): // a line of the public server's file
+		case !slices.ContainsFunc(fields, func(f field) bool { return f.name == name }):
+			keep(name, v)
+		}
+	}
+	return p
+}

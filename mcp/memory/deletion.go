@@ -1,0 +1,112 @@
+package memory
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/hivellm/nexus/graph"
+)
+
+// Counts are numbers of entities and facts.
+type Counts struct {
+	Entities     int `json:"entities"`
+	Observations int `json:"observations"`
+	Relations    int `json:"relations"`
+}
+
+func (c *Counts) count(f *fact) {
+	if f.object == nil {
+		c.Observations++
+	} else {
+		c.Relations++
+	}
+}
+
+// Deleted says what a call deleted, and what it did not find.
+type Deleted struct {
+	Counts        Counts    `json:"deleted"`
+	NotFound      []Missing `json:"not_found,omitempty"`
+	NotFoundCount int       `json:"not_found_count,omitempty"`
+}
+
+// deletion is a plan that erases.
+type deletion struct {
+	*plan
+	limit  int
+	report Deleted
+}
+
+func (m Memory) delete(ctx context.Context, limit int, choose func(*deletion)) (report Deleted, err error) {
+	err = m.write(ctx, func(p *plan) error {
+		d := &deletion{plan: p, limit: limit}
+		choose(d)
+		report = d.finish(m)
+		return nil
+	})
+	return report, err
+}
+
+// lacks counts something that was not found, and describes it if the report has room.
+func (d *deletion) lacks(describe func() Missing) {
+	if d.report.NotFoundCount++; d.report.NotFoundCount <= d.limit {
+		d.report.NotFound = append(d.report.NotFound, describe())
+	}
+}
+
+func (d *deletion) finish(m Memory) Deleted {
+	for _, r := range d.touched {
+		if r.erased {
+			d.report.Counts.Entities++
+		}
+	}
+	for _, f := range d.erased {
+		d.report.Counts.count(f)
+	}
+	d.report.NotFound = fitting(m, d.report.NotFound, maxListBytes)
+	return d.report
+}
+
+// missingFact describes a text that no fact has, with those that share the most words with it.
+func missingFact(text string, among []*fact) Missing {
+	m := Missing{Name: shorten(text, maxLine)}
+	wanted := first(keywords(text), maxTerms)
+	most := max(1, (len(wanted)+1)/2)
+	for _, f := range first(among, maxScanned) {
+		shared, words := 0, wordsOf(f.sentence())
+		for _, w := range wanted {
+			if slices.ContainsFunc(words, func(own string) bool { return alike(own, w) }) {
+				shared++
+			}
+		}
+		if shared > most {
+			most, m.Similar = shared, nil
+		}
+		if shared == most && len(m.Similar) < maxSimilar {
+			m.Similar = append(m.Similar, f.cited())
+		}
+	}
+	return m
+}
+
+// cited is a fact's line with its id.
+func (f *fact) cited() string { return "[" + f.handle() + "] " + f.line() }
+
+// byHandle returns the fact with an id, or nil.
+func (v *view) byHandle(handle string) *fact {
+	var letter rune
+	var id uint64
+	if _, err := fmt.Sscanf(handle, "%c%d", &letter, &id); err != nil || id >= 1<<48 {
+		return nil
+	}
+	candidates := []*fact{v.factAt(graph.NodeID(id)), v.relation(graph.RelationshipID(id))}
+	if e := v.entity(graph.NodeID(id)); e != nil {
+		candidates = append(candidates, v.items(e)...)
+	}
+	for _, f := range candidates {
+		if f != nil && f.handle() == handle {
+			return f
+		}
+	}
+	return nil
+}

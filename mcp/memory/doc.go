@@ -1,0 +1,18 @@
+// Package memory keeps what agents learn in a tenant's graph: entities, and facts about them with their sources and times.
+// docs/MEMORY.md describes the nodes and relationships.
+//
+// A walk:
+//
+//	Memory     one call's access to a database: it reads versions and runs statements
+//	view       reads entities and facts from one version
+//	names      finds an entity by name, alias or another spelling, and similar ones
+//	plan       the changes that a call wants, made on a view: remember, timeline, plain, forget, merge
+//	statement  writes a plan with one query, which first checks that nobody has changed what the plan relies on
+//	question   turns a question into weighted terms; rank scores facts by them; recall fits the best into a budget
+//	pages      entities with their relations, for the tools of the public memory server
+//
+// Invariants: a fact is stored in one place. A call changes all or nothing. Only forgetting erases. What is not stored as
+// it was given is reported. No caller's text becomes a part of a statement.
+//
+// It must never know tenants, keys or the protocol.
+package memory

@@ -1,0 +1,190 @@
+package memory
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+)
+
+// Selection says what to forget: the facts that meet all conditions that are given. Entities alone go themselves too.
+type Selection struct {
+	// Entities selects their facts and those that mention them.
+	Entities []string
+	// Facts are ids or whole texts.
+	Facts   []string
+	Episode string
+	// Said selects by the time of saying, Began by the start of validity.
+	Said, Began Span
+	Preview     bool
+	// Limit bounds each list of the report.
+	Limit int
+}
+
+func (s *Selection) narrows() bool {
+	return len(s.Facts) > 0 || s.Episode != "" || !s.Said.open() || !s.Began.open()
+}
+
+// Forgotten says what was erased, or with Preview what would be.
+type Forgotten struct {
+	Deleted
+	Preview  bool     `json:"preview,omitempty"`
+	Entities []string `json:"entities,omitempty"`
+	Facts    []string `json:"facts,omitempty"`
+	// Unsourced counts facts that stay, without the speaker or episode that named a forgotten entity.
+	Unsourced int `json:"sources_removed,omitempty"`
+	// Kept may mean a forgotten entity, or something else.
+	Kept    []string `json:"kept_but_may_mention,omitempty"`
+	Omitted int      `json:"omitted,omitempty"`
+}
+
+// Forget erases facts of all times.
+func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err error) {
+	if len(s.Entities) == 0 && !s.narrows() {
+		return report, refusal.New(refusal.BadRequest, "say what to forget: entities, facts, an episode, or from and to")
+	}
+	choose := func(p *plan) error {
+		f := &forgetting{deletion: deletion{plan: p, limit: s.Limit}, Selection: s, wanted: map[string][]*fact{}}
+		err := f.choose()
+		report = f.told
+		report.Deleted, report.Preview = f.finish(m), s.Preview
+		report.Facts = each(first(p.erased, s.Limit), (*fact).cited)
+		report.Omitted = len(p.erased) - len(report.Facts)
+		return err
+	}
+	if s.Preview {
+		err = m.read(func(v *view) error { return choose(newPlan(v)) })
+	} else {
+		err = m.write(ctx, choose)
+	}
+	report.Omitted += m.trim(s.Limit, &report.Entities, &report.Facts, &report.Kept)
+	return report, err
+}
+
+type forgetting struct {
+	deletion
+	Selection
+	told     Forgotten
+	targets  []*entity
+	mentions mentions
+	wanted   map[string][]*fact // what each of Facts has selected, by textKey
+}
+
+func (f *forgetting) choose() error {
+	if err := f.findTargets(); err != nil {
+		return err
+	}
+	for _, text := range f.Facts {
+		f.wanted[textKey(text)] = nil
+	}
+	candidates := f.allFacts()
+	if byID := each(f.Facts, f.byHandle); len(byID) > 0 && !slices.Contains(byID, nil) {
+		candidates = slices.Values(byID)
+	}
+	for candidate := range candidates {
+		f.consider(candidate)
+	}
+	for _, text := range f.Facts {
+		found := f.wanted[textKey(text)]
+		if len(found) == 0 {
+			f.lacks(func() Missing { return missingFact(text, f.about(text)) })
+		} else if len(f.Entities) == 0 && slices.ContainsFunc(found, func(o *fact) bool { return o.subject != found[0].subject }) {
+			return refusal.New(refusal.BadRequest, "Several entities have this fact: %q. Pass ids, or entities as well. Nothing was changed", each(first(found, maxSimilar), (*fact).cited))
+		}
+	}
+	if !f.narrows() {
+		for _, e := range f.targets {
+			f.eraseEntity(e)
+			f.told.Entities = append(f.told.Entities, shorten(e.name, maxLine))
+		}
+	}
+	return nil
+}
+
+func (f *forgetting) findTargets() error {
+	f.mentions = mentions{names: map[string][]spelling{}, parts: map[string]bool{}}
+	for _, name := range f.Entities {
+		found := f.called(name)
+		switch {
+		case len(found) == 0:
+			f.lacks(func() Missing { return f.missing(name) })
+			f.mentions.add(name, perhaps)
+		case len(found) > 1 && found[0].name != name:
+			return ambiguous(name, found)
+		}
+		for _, e := range found {
+			if !slices.Contains(f.targets, e) {
+				f.targets = append(f.targets, e)
+				f.mentions.addEntity(e)
+			}
+		}
+	}
+	if len(f.targets) == 0 {
+		return nil
+	}
+	var namesakes []string
+	for id := range f.nodes(labelEntity) {
+		if e := f.entity(id); !slices.Contains(f.targets, e) {
+			for _, name := range e.names() {
+				if f.mentions.in(name) != never {
+					namesakes = append(namesakes, name)
+				}
+			}
+			if !f.narrows() && f.mentions.in(strings.Join(e.names(), ", ")+", "+f.extras(e).String()) == surely {
+				f.told.Kept = append(f.told.Kept, "the entity "+shorten(e.name, maxLine))
+			}
+		}
+	}
+	for _, name := range namesakes {
+		f.mentions.addNamesake(name)
+	}
+	return nil
+}
+
+func (f *forgetting) consider(c *fact) {
+	within := func(s Span, t time.Time) bool { return s.open() || !t.IsZero() && s.has(t) }
+	if f.Episode != "" && c.Episode != f.Episode || !within(f.Said, c.SaidAt) || !within(f.Began, c.From) {
+		return
+	}
+	key, named := f.naming(c)
+	if len(f.Facts) > 0 && !named {
+		return
+	}
+	certainty := surely
+	if len(f.Entities) > 0 && !slices.Contains(f.targets, c.subject) && !slices.Contains(f.targets, c.object) {
+		certainty = f.mentions.in(c.text + ", " + c.topic + ", " + c.properties.String())
+	}
+	switch certainty {
+	case surely:
+		if f.erase(c); named {
+			f.wanted[key] = append(f.wanted[key], c)
+		}
+		return
+	case perhaps:
+		f.told.Kept = append(f.told.Kept, c.cited())
+	}
+	for _, source := range []*string{&c.Speaker, &c.Episode} {
+		if !f.narrows() && f.mentions.in(*source) == surely {
+			f.change(c)
+			*source, f.told.Unsourced = "", len(f.changed)
+		} else if !f.narrows() && certainty == never && f.mentions.in(*source) == perhaps {
+			f.told.Kept = append(f.told.Kept, c.cited()+" (from "+shorten(*source, maxLine)+")")
+		}
+	}
+}
+
+// naming returns the one of Facts that names a fact.
+func (f *forgetting) naming(c *fact) (key string, found bool) {
+	if len(f.wanted) == 0 {
+		return "", false
+	}
+	bare := fact{subject: c.subject, object: c.object, text: c.text}
+	for _, name := range []string{c.handle(), c.sentence(), bare.sentence(), c.line()} {
+		if _, found := f.wanted[textKey(name)]; found {
+			return textKey(name), true
+		}
+	}
+	return "", false
+}

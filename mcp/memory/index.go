@@ -1,0 +1,147 @@
+package memory
+
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/fulltext"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+func (v *view) hasIndex(name string) bool {
+	return slices.ContainsFunc(v.g.Indexes(), func(d graph.IndexDefinition) bool { return d.Name == name })
+}
+
+func (v *view) hasNameIndex() bool {
+	return slices.ContainsFunc(v.g.Indexes(), func(d graph.IndexDefinition) bool {
+		return d.Kind == graph.RangeIndex && slices.Equal(d.LabelsOrTypes, []string{labelEntity}) && slices.Equal(d.Properties, []string{"name"})
+	})
+}
+
+// named returns the entities with exactly this name. Only Cypher can make several.
+func (v *view) named(name string) (found []*entity) {
+	label, hasLabel := v.g.Label(labelEntity)
+	key, hasKey := v.g.PropertyKey("name")
+	if !hasLabel || !hasKey || !v.step() {
+		return nil
+	}
+	if index, ok := v.g.NodeIndex(label, []graph.PropertyKey{key}); ok {
+		cursor := index.Seek([]value.Value{value.String(name)})
+		for id, more := cursor.Next(); more; id, more = cursor.Next() {
+			found = append(found, v.entity(id))
+		}
+		return found
+	}
+	if v.byName == nil {
+		if v.hasNameIndex() { // the checks of a statement need it too
+			v.fail(graph.ErrBuilding)
+		}
+		v.byName = map[string][]*entity{}
+		for id := range v.nodes(labelEntity) {
+			e := v.entity(id)
+			v.byName[e.name] = append(v.byName[e.name], e)
+		}
+	}
+	return v.byName[name]
+}
+
+// words returns the index of words; nil after an error. For a memory that has none yet, it builds one for this view.
+func (v *view) words() *fulltext.Index {
+	if v.index == nil && v.err == nil {
+		open := v.buildWords
+		if v.hasIndex(wordIndex) {
+			open = v.openWords
+		}
+		index, err := open()
+		if v.fail(err); err == nil {
+			v.index = index
+		}
+	}
+	return v.index
+}
+
+func (v *view) openWords() (*fulltext.Index, error) {
+	s, err := v.search(wordIndex, graph.FulltextIndex, wordFields)
+	if err != nil {
+		return nil, err
+	}
+	return s.Texts()
+}
+
+// search returns one of the memory's indexes, and refuses another one that has its name.
+func (v *view) search(name string, kind graph.IndexKind, properties []string) (graph.Search, error) {
+	for _, d := range v.g.Indexes() {
+		if d.Name == name && (d.Kind != kind || !slices.Equal(d.Properties, properties) || !slices.Contains(d.LabelsOrTypes, labelFact)) {
+			return graph.Search{}, refusal.New(refusal.Conflict, "The memory needs the index name %s, which another index has: create that one under another name", name)
+		}
+	}
+	return v.g.Search(name, kind)
+}
+
+func (v *view) buildWords() (*fulltext.Index, error) {
+	index, err := fulltext.New(fulltext.Config{Analyzer: fulltext.FoldingAnalyzer, Fields: wordFields})
+	if err != nil {
+		return nil, err
+	}
+	var ids []graph.NodeID
+	for _, label := range []string{labelEntity, labelFact, labelEntry} {
+		ids = slices.AppendSeq(ids, v.nodes(label))
+	}
+	slices.Sort(ids)
+	builder := index.Build(1, func() error { return v.pace(v.bytes) })
+	for _, id := range slices.Compact(ids) {
+		var texts []fulltext.Text
+		for field, name := range wordFields {
+			for _, text := range textsOf(v.property(id, name)) {
+				texts = append(texts, fulltext.Text{Field: field, Text: text})
+				v.bytes += int64(len(text))
+			}
+		}
+		if v.fail(builder.Add(uint64(id), texts)); !v.step() {
+			return nil, v.err
+		}
+	}
+	return &index, builder.Finish()
+}
+
+// verbatim is the analyser for queries whose words are stems already.
+const verbatim = "whitespace"
+
+// find returns the best nodes for a query of stems in Lucene's syntax.
+func (v *view) find(query string, limit int) []graph.NodeID {
+	index := v.words()
+	if query == "" || !v.step() {
+		return nil
+	}
+	parsed, err := index.ParseQuery(query, verbatim)
+	if v.fail(err); err != nil {
+		return nil
+	}
+	hits, err := index.Search(parsed, 0, limit, v.meter())
+	v.fail(err)
+	return each(hits, func(h fulltext.Hit) graph.NodeID { return graph.NodeID(h.ID) })
+}
+
+// meter counts the memory of one search.
+func (v *view) meter() func(int) error {
+	held := v.bytes
+	return func(bytes int) error {
+		held += int64(bytes)
+		return v.pace(held)
+	}
+}
+
+// nearest returns the nodes whose embeddings are nearest to one.
+func (v *view) nearest(embedding []float32, limit int) []graph.Hit {
+	if embedding == nil || !v.hasIndex(meaningIndex) {
+		return nil
+	}
+	s, err := v.search(meaningIndex, graph.VectorIndex, []string{"embedding"})
+	if v.fail(err); err != nil {
+		return nil
+	}
+	hits, err := s.Nearest(graph.Nearest{Vector: embedding, K: limit, Charge: v.meter()})
+	v.fail(err)
+	return hits
+}

@@ -1,0 +1,210 @@
+package memory
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/fulltext"
+)
+
+// Bounds of a search for a name.
+const (
+	maxNameWords  = 8
+	maxWordBytes  = 64 // longer words are not searched for with typing errors
+	maxCandidates = 20
+	maxSimilar    = 3
+)
+
+var (
+	// A name may be written with or without one of these.
+	titles     = setOf("the dr prof mr mrs ms sir")
+	legalForms = setOf("inc corp corporation ltd limited llc plc gmbh ag")
+
+	spellUmlauts = strings.NewReplacer("ä", "ae", "ö", "oe", "ü", "ue", "ø", "oe", "å", "aa")
+	dropUmlauts  = strings.NewReplacer("ae", "a", "oe", "o", "ue", "u", "aa", "a")
+)
+
+func setOf(words string) map[string]bool {
+	set := map[string]bool{}
+	for word := range strings.FieldsSeq(words) {
+		set[word] = true
+	}
+	return set
+}
+
+func wordsOf(text string) []string { return slices.Collect(fulltext.Split(fulltext.Fold(text))) }
+
+// nameKey is a name without letter case, accents and the differences between separators. Other signs count: C is not C++.
+func nameKey(name string) string {
+	name = fulltext.Fold(strings.TrimSpace(name))
+	separates := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune("_-.,", r) }
+	inner := strings.TrimLeftFunc(name, separates)
+	key := name[:len(name)-len(inner)] + strings.Join(strings.FieldsFunc(inner, separates), " ") // .NET is not net
+	if strings.HasSuffix(inner, "-") {
+		key += "-"
+	}
+	return key
+}
+
+// core returns a key without title and legal form.
+func core(key string) string {
+	if title, rest, found := strings.Cut(key, " "); found && titles[title] {
+		key = rest
+	}
+	if at := strings.LastIndexByte(key, ' '); at > 0 && legalForms[key[at+1:]] {
+		key = key[:at]
+	}
+	return key
+}
+
+func spelledOut(name string) string { return nameKey(spellUmlauts.Replace(strings.ToLower(name))) }
+
+// sameName reports whether two names are spellings of one. Mr Lee is Lee, but not Mrs Lee.
+func sameName(a, b string) bool {
+	same := func(a, b string) bool { return a == b || core(a) == b || a == core(b) }
+	return same(nameKey(a), nameKey(b)) || same(spelledOut(a), spelledOut(b))
+}
+
+// looseKey is equal for the spellings of a name, and for a few other names.
+func looseKey(name string) string { return dropUmlauts.Replace(core(nameKey(name))) }
+
+func (e *entity) answersTo(name string) bool {
+	return slices.ContainsFunc(e.names(), func(own string) bool { return sameName(own, name) })
+}
+
+// nameQuery finds the entities that may answer to a name.
+func nameQuery(name string) string {
+	var parts []string
+	for _, key := range []string{core(nameKey(name)), core(spelledOut(name)), looseKey(name)} {
+		phrase := strings.Join(each(first(wordsOf(key), maxCandidates), fulltext.Stem), " ")
+		if part := `name:"` + phrase + `" aliases:"` + phrase + `"`; phrase != "" && !slices.Contains(parts, part) {
+			parts = append(parts, part)
+		}
+	}
+	return strings.Join(parts, " ")
+}
+
+// called returns the entities with exactly this name, or else those that answer to it.
+func (v *view) called(name string) []*entity {
+	found := v.named(name)
+	if len(found) > 0 {
+		return found
+	}
+	for _, id := range v.find(nameQuery(name), maxCandidates) {
+		if e := v.entity(id); e != nil && e.answersTo(name) {
+			found = append(found, e)
+		}
+	}
+	return found
+}
+
+// only returns the one entity that a name means.
+func (v *view) only(name string) (*entity, error) {
+	switch found := v.called(name); {
+	case len(found) == 0:
+		return nil, refusal.New(refusal.NotFound, "There is no entity %s", v.missing(name))
+	case len(found) > 1 && found[0].name != name:
+		return nil, ambiguous(name, found)
+	default:
+		return found[0], nil
+	}
+}
+
+func ambiguous(name string, found []*entity) error {
+	return refusal.New(refusal.BadRequest, "%q can mean %q: use one of these names. Nothing was changed", shorten(name, maxLine), namesOf(found))
+}
+
+func namesOf(list []*entity) []string {
+	return each(list, func(e *entity) string { return shorten(e.name, maxLine) })
+}
+
+// Missing is something that was asked for and does not exist.
+type Missing struct {
+	Name    string   `json:"name"`
+	Similar []string `json:"similar,omitempty"`
+}
+
+// String implements fmt.Stringer.
+func (m Missing) String() string {
+	if len(m.Similar) == 0 {
+		return fmt.Sprintf("%q", m.Name)
+	}
+	return fmt.Sprintf("%q (similar: %s)", m.Name, strings.Join(m.Similar, "; "))
+}
+
+func (v *view) missing(name string) Missing {
+	return Missing{shorten(name, maxLine), namesOf(v.similar(name))}
+}
+
+// typos returns how many typing errors a word may have and still be recognised.
+func typos(word string) int {
+	switch {
+	case len(word) < 4 || len(word) > maxWordBytes || strings.ContainsFunc(word, unicode.IsDigit):
+		return 0
+	case len(word) < 8:
+		return 1
+	}
+	return 2
+}
+
+// similar returns entities with another name that may mean the same.
+func (v *view) similar(name string) (found []*entity) {
+	words := first(wordsOf(core(nameKey(name))), maxNameWords)
+	if len(words) == 0 {
+		return nil
+	}
+	query := fulltext.Stem(strings.Join(words, ""))
+	for _, word := range words {
+		stem := fulltext.Stem(word)
+		if query += " " + stem; len(stem) > 2 && v.frequency(stem, nameFields) == 0 && typos(word+"x") > 0 {
+			query += fmt.Sprintf("~%d %s*", max(1, typos(word)), stem)
+		}
+	}
+	for _, id := range v.find("name:("+query+") aliases:("+query+")", maxCandidates) {
+		e := v.entity(id)
+		if e != nil && e.name != name && slices.ContainsFunc(e.names(), func(own string) bool { return resemble(words, wordsOf(own)) }) {
+			found = append(found, e)
+		}
+	}
+	return first(found, maxSimilar)
+}
+
+// nameFields is how many of wordFields hold names.
+const nameFields = 2
+
+// frequency returns how often a stem occurs in the first fields of the index.
+func (v *view) frequency(stem string, fields int) (count uint64) {
+	if index := v.words(); index != nil {
+		for field := range fields {
+			count += index.Count(field, stem)
+		}
+	}
+	return count
+}
+
+// resemble reports whether each word of the shorter name is in the longer one: whole, shortened or mistyped.
+func resemble(a, b []string) bool {
+	if len(a) > len(b) {
+		a, b = b, a
+	}
+	if len(a) == 1 && a[0] == strings.Join(b, "") {
+		return true
+	}
+	for _, x := range slices.Backward(a) { // names differ most at their ends
+		if !slices.ContainsFunc(b, func(y string) bool { return alike(x, y) }) {
+			return false
+		}
+	}
+	return len(a) > 0
+}
+
+func alike(x, y string) bool {
+	if len(x) > len(y) {
+		x, y = y, x
+	}
+	edits := typos(y)
+	return x == y || edits > 0 && (strings.HasPrefix(y, x) || (x[0] == y[0] || len(x) > 4) && fulltext.Within(x, y, edits))
+}

@@ -1,0 +1,210 @@
+package memory
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/hivellm/nexus/api/refusal"
+)
+
+// The writes of the public memory server. They compare names and texts exactly, and keep neither sources nor times.
+
+// Written is an entity of CreateEntities that is new or was changed.
+type Written struct {
+	Shown
+	// Merged says that the entity existed. Observations are then those that it did not have.
+	Merged bool   `json:"merged,omitempty"`
+	Note   string `json:"note,omitempty"`
+}
+
+// CreateEntities creates entities, and adds to those that exist.
+func (m Memory) CreateEntities(ctx context.Context, entities []Entity) (written []Written, err error) {
+	if err := m.createIndexes(false); err != nil {
+		return nil, err
+	}
+	err = m.write(ctx, func(p *plan) error {
+		written = nil
+		for _, given := range entities {
+			if w := p.createEntity(given); !w.Merged || w.Note != "" || len(w.Observations)+len(w.Aliases)+len(w.Properties) > 0 {
+				written = append(written, w)
+			}
+		}
+		return nil
+	})
+	return written, err
+}
+
+func (p *plan) createEntity(given Entity) Written {
+	e := p.mention(given.Name)
+	w := Written{Merged: !e.mentioned}
+	p.confirm(e)
+	if e.kind == "" {
+		p.setKind(e, given.Type)
+	} else if e.kind != given.Type {
+		w.Note = fmt.Sprintf("it keeps its type, not %q", shorten(given.Type, maxLine))
+	}
+	w.Shown = Shown{Name: e.name, Type: e.kind, Observations: p.addItems(e, given.Observations)}
+	for _, alias := range textsOf(given.Extras["aliases"]) {
+		if p.alias(e, alias) {
+			w.Aliases = append(w.Aliases, alias)
+		}
+	}
+	extras := Properties{}
+	for name, v := range given.Extras {
+		switch name {
+		case "aliases":
+		case "name", "entityType", "observations": // from within properties
+			extras["properties."+name] = v
+		default:
+			extras[name] = v
+		}
+	}
+	if adds, contradicts := p.extras(e).compare(extras); adds || contradicts {
+		r := p.record(e)
+		r.set, w.Properties = r.set.with(extras), brief(extras)
+	}
+	return w
+}
+
+// mention returns the entity with a name, or a placeholder for it.
+func (p *plan) mention(name string) *entity {
+	e := p.exactly(name)
+	if e == nil {
+		e = p.create(name)
+		e.mentioned = true
+	}
+	return e
+}
+
+// current returns the facts that hold now and are written exactly like one.
+func (p *plan) current(like *fact) (found []*fact) {
+	for _, f := range p.peek(like.subject, like.identity()) {
+		if f.text == like.text && !f.endedBy(p.now) {
+			found = append(found, f)
+		}
+	}
+	return found
+}
+
+// addItems adds the observations that are new to an entity's list, and returns them.
+func (p *plan) addItems(e *entity, observations []Observation) []string {
+	added := []string{}
+	for _, o := range observations {
+		if f := itemOf(e, o.Text); p.step() && len(p.current(f)) == 0 {
+			p.add(f)
+			added = append(added, o.Text)
+		}
+	}
+	return added
+}
+
+// CreateRelations creates relations, and sets the properties of those that exist. It returns what it changed.
+func (m Memory) CreateRelations(ctx context.Context, relations []Relation) (written []Link, err error) {
+	if err := m.createIndexes(false); err != nil {
+		return nil, err
+	}
+	err = m.write(ctx, func(p *plan) error {
+		written = nil
+		for _, r := range relations {
+			f := &fact{form: asRelationship, subject: p.mention(r.Subject), object: p.mention(r.Object), text: r.Type, properties: r.Properties}
+			p.relyOn(f.subject, f.identity())
+			if known := p.current(f); len(known) == 0 {
+				p.add(f)
+				written = append(written, linkOf(f))
+			} else if adds, contradicts := known[0].properties.compare(r.Properties); adds || contradicts {
+				p.change(known[0])
+				known[0].properties = known[0].properties.with(r.Properties)
+				link := linkOf(known[0])
+				link.Merged = true
+				written = append(written, link)
+			}
+		}
+		return nil
+	})
+	return written, err
+}
+
+// Added are the new observations of an entity.
+type Added struct {
+	Name         string   `json:"entityName"`
+	Observations []string `json:"addedObservations"`
+}
+
+// AddObservations adds observations. If one of the entities does not exist, nothing is added.
+func (m Memory) AddObservations(ctx context.Context, entities []Entity) (added []Added, err error) {
+	err = m.write(ctx, func(p *plan) error {
+		added = nil
+		for _, given := range entities {
+			e := p.exactly(given.Name)
+			if e == nil || e.mentioned {
+				refused := refusal.New(refusal.NotFound, "Entity with name %s not found; nothing was added", shorten(given.Name, maxLine))
+				if similar := p.similar(given.Name); len(similar) > 0 {
+					refused.Hint = fmt.Sprintf("similar names: %q", namesOf(similar))
+				}
+				return refused
+			}
+			added = append(added, Added{e.name, p.addItems(e, given.Observations)})
+		}
+		return nil
+	})
+	return added, err
+}
+
+// DeleteEntities deletes entities with their facts.
+func (m Memory) DeleteEntities(ctx context.Context, names []string, limit int) (Deleted, error) {
+	return m.delete(ctx, limit, func(d *deletion) {
+		for _, name := range names {
+			found := d.named(name)
+			if len(found) == 0 {
+				d.lacks(func() Missing { return d.missing(name) })
+			}
+			for _, e := range found {
+				d.eraseEntity(e)
+			}
+		}
+	})
+}
+
+// DeleteObservations deletes observations that hold now.
+func (m Memory) DeleteObservations(ctx context.Context, entities []Entity, limit int) (Deleted, error) {
+	return m.delete(ctx, limit, func(d *deletion) {
+		for _, given := range entities {
+			if e := d.existing(given.Name); e != nil {
+				for _, o := range given.Observations {
+					d.eraseLike(itemOf(e, o.Text))
+				}
+			}
+		}
+	})
+}
+
+// DeleteRelations deletes relations that hold now.
+func (m Memory) DeleteRelations(ctx context.Context, relations []Relation, limit int) (Deleted, error) {
+	return m.delete(ctx, limit, func(d *deletion) {
+		for _, r := range relations {
+			if ends := []*entity{d.existing(r.Subject), d.existing(r.Object)}; !slices.Contains(ends, nil) {
+				d.eraseLike(&fact{form: asRelationship, subject: ends[0], object: ends[1], text: r.Type})
+			}
+		}
+	})
+}
+
+// existing returns the entity with a name, or reports it as missing.
+func (d *deletion) existing(name string) *entity {
+	e := d.exactly(name)
+	if e == nil {
+		d.lacks(func() Missing { return d.missing(name) })
+	}
+	return e
+}
+
+func (d *deletion) eraseLike(like *fact) {
+	found := d.current(like)
+	if len(found) == 0 {
+		d.lacks(func() Missing { return missingFact(like.sentence(), d.facts(like.subject)) })
+	}
+	for _, f := range found {
+		d.erase(f)
+	}
+}

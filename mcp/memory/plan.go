@@ -1,0 +1,222 @@
+package memory
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// plan is the changes that one call wants to make to a version. What it reads through a record includes them.
+type plan struct {
+	*view
+	records  map[*entity]*record
+	touched  []*record // in order
+	created  int
+	newNames map[string][]*entity // new names and aliases, by looseKey
+	claimed  []string             // names to which no further entity may answer
+
+	added   []*fact
+	changed []*fact
+	noted   map[*fact]bool // those in changed
+	erased  []*fact
+	gone    map[factKey]bool
+	known   map[factKey]*fact // so that a relation is the same from both ends
+}
+
+// record is an entity that a plan relies on, with its changes.
+type record struct {
+	*entity
+	set                       Properties
+	newAliases, newLabels     []string
+	newItems, erasedItems     []string
+	confirmed, erased, loaded bool // confirmed: it loses labelMentioned
+	slots                     map[slot][]*fact
+	// The plan is outdated if the entity gets another fact in one of these slots, or with whole any change at all.
+	read  map[slot]bool
+	whole bool
+}
+
+// slot names facts of an entity that have to be compared with each other.
+type slot struct {
+	by    grouping
+	name  string
+	other *entity
+}
+
+type grouping uint8
+
+const (
+	byText     grouping = iota // the same observation
+	byTopic                    // observations of a topic
+	byEnds                     // the same relation
+	byOutgoing                 // relations of a type from the entity
+	byIncoming                 // and to it
+)
+
+// textKey is equal for texts that say the same. The checks of a statement compute it too.
+func textKey(text string) string { return strings.ToLower(strings.Trim(text, " ")) }
+
+// typeKey is equal for WORKS_AT, worksAt and "works at". The checks of a statement compute it too.
+func typeKey(name string) string { return withoutSeparators.Replace(strings.ToLower(name)) }
+
+var withoutSeparators = strings.NewReplacer(" ", "", "_", "")
+
+// identity is the slot of its subject in which a fact is with its repetitions.
+func (f *fact) identity() slot {
+	if f.object == nil {
+		return slot{by: byText, name: textKey(f.text)}
+	}
+	return slot{byEnds, typeKey(f.text), f.object}
+}
+
+func newPlan(v *view) *plan {
+	return &plan{
+		view: v, records: map[*entity]*record{}, newNames: map[string][]*entity{},
+		noted: map[*fact]bool{}, gone: map[factKey]bool{}, known: map[factKey]*fact{},
+	}
+}
+
+func (p *plan) record(e *entity) *record {
+	r := p.records[e]
+	if r == nil {
+		r = &record{entity: e, set: Properties{}, slots: map[slot][]*fact{}, read: map[slot]bool{}}
+		p.records[e], p.touched = r, append(p.touched, r)
+		p.bytes += itemBytes
+	}
+	return r
+}
+
+// file puts a fact into its slots.
+func (r *record) file(f *fact) {
+	put := func(belongs bool, s slot) {
+		if belongs {
+			r.slots[s] = append(r.slots[s], f)
+		}
+	}
+	own := f.identity()
+	put(f.subject == r.entity, own)
+	put(f.topic != "", slot{by: byTopic, name: typeKey(f.topic)})
+	put(f.subject == r.entity && f.object != nil, slot{by: byOutgoing, name: own.name})
+	put(f.object == r.entity, slot{by: byIncoming, name: own.name})
+}
+
+// peek returns the facts in a slot of an entity.
+func (p *plan) peek(e *entity, s slot) []*fact {
+	r := p.record(e)
+	if !r.loaded {
+		r.loaded = true
+		for _, f := range p.facts(e) {
+			if f.form == asRelationship && p.known[f.key()] != nil {
+				f = p.known[f.key()]
+			}
+			p.known[f.key()] = f
+			p.bytes += itemBytes
+			r.file(f)
+		}
+	}
+	return r.slots[s]
+}
+
+// relyOn is peek for a decision that another fact in the slot would make wrong.
+func (p *plan) relyOn(e *entity, s slot) []*fact {
+	p.record(e).read[s] = true
+	return p.peek(e, s)
+}
+
+// create adds an entity.
+func (p *plan) create(name string) *entity {
+	e := &entity{id: graph.NodeID(p.created), fresh: true, name: name}
+	p.created++
+	p.record(e).set["name"] = value.String(name)
+	p.register(e, name)
+	return e
+}
+
+func (p *plan) register(e *entity, name string) {
+	if key := looseKey(name); !slices.Contains(p.newNames[key], e) {
+		p.newNames[key] = append(p.newNames[key], e)
+	}
+}
+
+// exactly returns the stored or new entity with this name, or nil.
+func (p *plan) exactly(name string) *entity {
+	for _, e := range slices.Concat(p.named(name), p.newNames[looseKey(name)]) {
+		if e.name == name {
+			return e
+		}
+	}
+	return nil
+}
+
+// confirm makes an entity of one that was only mentioned.
+func (p *plan) confirm(e *entity) {
+	if e.mentioned {
+		e.mentioned, p.record(e).confirmed = false, true
+	}
+}
+
+func (p *plan) setKind(e *entity, kind string) {
+	e.kind, p.record(e).set["entityType"] = kind, value.String(kind)
+}
+
+// alias gives an entity another name, and reports whether that is new.
+func (p *plan) alias(e *entity, name string) bool {
+	if slices.Contains(e.names(), name) {
+		return false
+	}
+	r := p.record(e)
+	e.aliases, r.newAliases = append(e.aliases, name), append(r.newAliases, name)
+	p.register(e, name)
+	return true
+}
+
+// add adds a fact.
+func (p *plan) add(f *fact) {
+	f.fresh = true
+	for _, e := range f.ends() {
+		p.record(e).file(f)
+	}
+	if r := p.record(f.subject); f.form == asItem {
+		r.newItems = append(r.newItems, f.text)
+	} else {
+		p.added = append(p.added, f)
+	}
+}
+
+// change is called before a fact is changed. An item of a list becomes a node, which has room for times.
+func (p *plan) change(f *fact) {
+	if f.form == asItem {
+		p.erase(itemOf(f.subject, f.text))
+		f.form, f.fresh = asNode, true
+		p.added = append(p.added, f)
+	}
+	if !p.noted[f] && !f.fresh {
+		p.record(f.subject)
+		p.noted[f], p.changed = true, append(p.changed, f)
+	}
+}
+
+// erase deletes a stored fact.
+func (p *plan) erase(f *fact) {
+	if p.gone[f.key()] {
+		return
+	}
+	p.gone[f.key()], p.erased = true, append(p.erased, f)
+	p.bytes += itemBytes
+	if f.form == asItem {
+		r := p.record(f.subject)
+		r.erasedItems = append(r.erasedItems, f.text)
+	}
+}
+
+// eraseEntity deletes a stored entity with its facts.
+func (p *plan) eraseEntity(e *entity) {
+	if r := p.record(e); !r.erased {
+		r.erased = true
+		for _, f := range p.facts(e) {
+			p.erase(f)
+		}
+	}
+}

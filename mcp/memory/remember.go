@@ -1,0 +1,259 @@
+package memory
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// Entity is what a caller says about a person or thing.
+type Entity struct {
+	Name, Type   string
+	Aliases      []string
+	Observations []Observation
+	// Extras are further properties of its node.
+	Extras    Properties
+	Embedding value.Value
+}
+
+// Observation is a fact about one entity.
+type Observation struct {
+	Text string
+	// Topic names what has one value at a time: a new observation ends the others of its topic.
+	Topic string
+	// Replaces is the text or id of an observation that this one ends.
+	Replaces  string
+	Embedding value.Value
+	Span
+}
+
+// Relation is a fact about two entities.
+type Relation struct {
+	Subject, Type, Object string
+	Properties            Properties
+	// Replaces ends the subject's other relations of the type, TakesOver those of others to the object.
+	Replaces, TakesOver bool
+	Embedding           value.Value
+	Span
+}
+
+// Lesson is what one call wants remembered.
+type Lesson struct {
+	Entities  []Entity
+	Relations []Relation
+	Source
+}
+
+// Embeddings calls visit for everything that can have an embedding, with the text that it stands for.
+func (l *Lesson) Embeddings(visit func(text string, embedding *value.Value)) {
+	for i := range l.Entities {
+		e := &l.Entities[i]
+		visit(e.Name+" "+e.Type, &e.Embedding)
+		for j := range e.Observations {
+			visit(e.Name+": "+e.Observations[j].Text, &e.Observations[j].Embedding)
+		}
+	}
+	for i := range l.Relations {
+		r := &l.Relations[i]
+		visit(fmt.Sprint(r.Subject, " ", r.Type, " ", r.Object, " ", r.Properties.String()), &r.Embedding)
+	}
+}
+
+// Remembered says what a lesson changed. Each of its facts counts as added, updated or known.
+type Remembered struct {
+	EntitiesCreated int      `json:"entities_created"`
+	Added           int      `json:"facts_added"`
+	Updated         int      `json:"facts_updated"`
+	Known           int      `json:"facts_known"`
+	EndedCount      int      `json:"facts_ended"`
+	Merged          []string `json:"merged,omitempty"`
+	Similar         []string `json:"similar,omitempty"`
+	Ended           []string `json:"ended,omitempty"`
+	Notes           []string `json:"notes,omitempty"`
+	// Omitted counts the lines that the lists have no room for.
+	Omitted int `json:"omitted,omitempty"`
+}
+
+// learner plans a lesson.
+type learner struct {
+	*plan
+	source   Source
+	report   Remembered
+	resolved map[string]*entity
+	fresh    []wordedEntity
+}
+
+type wordedEntity struct {
+	*entity
+	words []string
+}
+
+// Remember merges a lesson with what is known. Each list of the report has at most limit lines.
+func (m Memory) Remember(ctx context.Context, lesson Lesson, limit int) (Remembered, error) {
+	embeddings := false
+	lesson.Embeddings(func(_ string, e *value.Value) { embeddings = embeddings || !e.IsNull() })
+	if err := m.createIndexes(embeddings); err != nil {
+		return Remembered{}, err
+	}
+	var r Remembered
+	err := m.write(ctx, func(p *plan) error {
+		l := learner{plan: p, source: lesson.Source, resolved: map[string]*entity{}}
+		l.source.SaidAt = cmp.Or(l.source.SaidAt, p.now)
+		err := l.learn(lesson)
+		r = l.report
+		return err
+	})
+	r.Omitted = m.trim(limit, &r.Merged, &r.Similar, &r.Ended, &r.Notes)
+	return r, err
+}
+
+// maxListBytes is the room for one list of a report.
+const maxListBytes = 4500
+
+// trim shortens the lists of a report, and returns how many lines it dropped.
+func (m Memory) trim(limit int, lists ...*[]string) (omitted int) {
+	for _, list := range lists {
+		kept := fitting(m, first(*list, limit), maxListBytes)
+		omitted, *list = omitted+len(*list)-len(kept), kept
+	}
+	return omitted
+}
+
+// fitting returns the first items of a list that fit into some room.
+func fitting[T any](m Memory, list []T, room int) []T {
+	for i, item := range list {
+		if room -= m.Size(item) + 1; room < 0 {
+			return list[:i]
+		}
+	}
+	return list
+}
+
+func (l *learner) learn(lesson Lesson) error {
+	for _, given := range lesson.Entities {
+		e, err := l.resolve(given)
+		if err != nil {
+			return err
+		}
+		l.describe(e, given)
+		for _, o := range given.Observations {
+			if err := l.observe(e, o); err != nil {
+				return err
+			}
+		}
+	}
+	for _, r := range lesson.Relations {
+		subject, err := l.resolve(Entity{Name: r.Subject})
+		if err != nil {
+			return err
+		}
+		object, err := l.resolve(Entity{Name: r.Object})
+		if err != nil {
+			return err
+		}
+		l.relate(subject, object, r)
+	}
+	l.noteCompetitors()
+	return nil
+}
+
+func (l *learner) note(format string, arguments ...any) {
+	l.report.Notes = append(l.report.Notes, shorten(fmt.Sprintf(format, arguments...), 3*maxLine))
+}
+
+// resolve returns the entity that is meant, which may be a new one.
+func (l *learner) resolve(given Entity) (*entity, error) {
+	e := l.exactly(given.Name)
+	if e == nil {
+		found := l.answering(given.Name, given.Type)
+		for i := 0; len(found) == 0 && i < len(given.Aliases); i++ { // it may be known under one of its aliases
+			found = slices.DeleteFunc(l.answering(given.Aliases[i], given.Type), func(e *entity) bool {
+				return !sameName(e.name, given.Aliases[i]) || len(e.aliases) > 0 // Alex, once known to be Alex Kim, is not Alex Roe
+			})
+		}
+		if len(found) > 1 {
+			return nil, ambiguous(given.Name, found)
+		}
+		if len(found) == 0 {
+			return l.introduce(given), nil
+		}
+		if e = found[0]; l.resolved[given.Name] != e {
+			l.resolved[given.Name] = e
+			l.report.Merged = append(l.report.Merged, fmt.Sprintf("%s → %s", shorten(given.Name, maxLine), shorten(e.name, maxLine)))
+		}
+	}
+	l.confirm(e)
+	return e, nil
+}
+
+// answering returns the stored and new entities that answer to a name. A name of one word needs the same type, if both
+// have one: Apple the company is not apple the fruit.
+func (l *learner) answering(name, kind string) (found []*entity) {
+	for _, e := range slices.Concat(l.called(name), l.newNames[looseKey(name)]) {
+		otherKind := kind != "" && e.kind != "" && typeKey(kind) != typeKey(e.kind) && len(wordsOf(name)) == 1 && !slices.Contains(e.aliases, name)
+		if e.answersTo(name) && !otherKind && !slices.Contains(found, e) {
+			found = append(found, e)
+		}
+	}
+	return found
+}
+
+// maxCompared is how many new entities of a call are compared with similar ones.
+const maxCompared = 500
+
+// introduce creates an entity, and tells which others may be the same.
+func (l *learner) introduce(given Entity) *entity {
+	e := l.create(given.Name)
+	l.claimed = append(append(l.claimed, given.Name), given.Aliases...)
+	if l.report.EntitiesCreated++; l.report.EntitiesCreated == maxCompared+1 {
+		l.note("only the first %d new entities were compared with similar names", maxCompared)
+	}
+	if l.report.EntitiesCreated > maxCompared {
+		return e
+	}
+	similar, words := l.similar(e.name), first(wordsOf(e.name), maxNameWords)
+	for _, other := range l.fresh {
+		if l.step() && resemble(words, other.words) {
+			similar = append(similar, other.entity)
+		}
+	}
+	l.fresh = append(l.fresh, wordedEntity{e, words})
+	similar = slices.DeleteFunc(similar, func(o *entity) bool {
+		return given.Type != "" && o.kind != "" && typeKey(given.Type) != typeKey(o.kind) && !o.answersTo(e.name)
+	})
+	if len(similar) > 0 {
+		line := fmt.Sprintf("%s was stored as new; if it is %s, call merge_entities", shorten(e.name, maxLine), strings.Join(namesOf(first(similar, maxSimilar)), " or "))
+		l.report.Similar = append(l.report.Similar, line)
+	}
+	return e
+}
+
+// describe sets the type, aliases and embedding of an entity.
+func (l *learner) describe(e *entity, given Entity) {
+	if given.Type != "" && typeKey(given.Type) != typeKey(e.kind) {
+		if e.kind != "" {
+			l.note("the type of %s is now %s; it was %s", e.name, given.Type, e.kind)
+		}
+		l.setKind(e, given.Type)
+	}
+	if !e.answersTo(given.Name) {
+		l.alias(e, given.Name)
+	}
+	for _, alias := range given.Aliases {
+		others := slices.DeleteFunc(l.answering(alias, ""), func(o *entity) bool { return o == e })
+		switch {
+		case !l.alias(e, alias):
+		case len(others) > 0:
+			l.note("the alias %s of %s also names %s; if they are the same, call merge_entities", alias, e.name, others[0].name)
+		case !e.fresh:
+			l.note("%s has the new alias %s", e.name, alias)
+		}
+	}
+	if !given.Embedding.IsNull() {
+		l.record(e).set["embedding"] = given.Embedding
+	}
+}

@@ -1,0 +1,89 @@
+package memory
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/fulltext"
+)
+
+const (
+	// searchDepth is how many facts a search for entities ranks.
+	searchDepth = 200
+	// maxPartial bounds the entities that match only a part of a search.
+	maxPartial = 10
+)
+
+// Search returns a page of entities, the best first: those that contain the text, as in the public memory server, and those
+// that have all its words. Where there are none, or with an embedding, the best partial matches count too.
+func (m Memory) Search(text string, embedding []float32, paging Paging) (Page, error) {
+	return m.page(paging, func(p *pager) {
+		part := fulltext.Fold(text)
+		var containing, best, others []*entity
+		contains := map[*entity]bool{}
+		for id := range p.nodes(labelEntity) {
+			if e := p.entity(id); !e.mentioned && p.contains(e, part) {
+				containing, contains[e] = append(containing, e), true
+			}
+		}
+		r := p.rank(text, embedding, moment(p.now), searchDepth)
+		complete := func(e *match) bool { return len(r.terms) > 0 && slices.Min(e.own[:len(r.terms)]) >= guessedWeight }
+		loose := embedding != nil || len(containing) == 0 && !slices.ContainsFunc(r.subjects(false), complete)
+		for _, e := range r.subjects(loose) {
+			switch {
+			case e.answersTo(text):
+				best = slices.Insert(best, 0, e.entity)
+			case contains[e.entity] || loose && len(best) < maxPartial && e.score >= leastShare*r.candidates[0].score:
+				best = append(best, e.entity)
+			case complete(e):
+				others = append(others, e.entity)
+			}
+		}
+		p.addAll(slices.Concat(best, containing, others))
+	})
+}
+
+// contains reports whether a folded text is a part of an entity's names, type or current observations.
+func (v *view) contains(e *entity, part string) bool {
+	has := func(text string) bool { return strings.Contains(fulltext.Fold(text), part) }
+	if has(e.kind) || slices.ContainsFunc(e.names(), has) || slices.ContainsFunc(textsOf(v.property(e.id, "observations")), has) {
+		return true
+	}
+	for x := range v.links(e, graph.Incoming) {
+		if id := x.Other(); v.is(id, labelFact) && has(v.text(id, "text")) && v.observation(e, id).has(v.now) {
+			return true
+		}
+	}
+	return false
+}
+
+// match is an entity with the score of its best fact, and with what its names and observations cover.
+type match struct {
+	*entity
+	score float32
+	own   cover
+}
+
+// subjects returns the entities of the facts that match by themselves, the best first; with relations, also both ends of
+// those that match.
+func (r *ranking) subjects(relations bool) (list []*match) {
+	found := map[*entity]*match{}
+	for _, c := range r.candidates {
+		for _, e := range c.ends() {
+			own := &c.own
+			if c.object != nil {
+				own = &r.standing(e).own
+			}
+			if *own == (cover{}) && c.meaning == 0 && (!relations || c.own == cover{}) {
+				continue
+			}
+			if found[e] == nil {
+				found[e] = &match{entity: e, score: c.score}
+				list = append(list, found[e])
+			}
+			found[e].own.raise(own, 1)
+		}
+	}
+	return list
+}

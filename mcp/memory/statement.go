@@ -1,0 +1,260 @@
+package memory
+
+import (
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// outdated is the error of a statement whose plan no longer fits the graph.
+const outdated = "the memory has changed since this write was planned"
+
+// check is a query that finds something if a plan is outdated. Like a step, it runs for each of its rows.
+type check string
+
+const (
+	nameTaken   check = "MATCH (:Entity {name: row})"
+	nameClaimed check = "CALL db.index.fulltext.queryNodes('" + wordIndex + "', row.query, row.options) YIELD node WITH row, node WHERE NOT id(node) IN row.seen"
+	entityGone  check = "WITH row WHERE NOT EXISTS { MATCH (n) WHERE id(n) = row }"
+	slotFilled  check = "MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) WHERE id(r) > row.newest AND (row.whole OR id(o) IN row.others OR " +
+		"toLower(trim(toStringOrNull(o.text), ' ')) IN row.names OR " +
+		"replace(replace(toLower(CASE WHEN o:MemoryFact THEN toStringOrNull(o.topic) ELSE type(r) END), ' ', ''), '_', '') IN row.names)"
+	entityChanged       check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
+	nodeChanged         check = "WITH row WHERE NOT EXISTS { MATCH (f) WHERE id(f) = row.id AND properties(f) = row.properties }"
+	relationshipChanged check = "WITH row WHERE NOT EXISTS { MATCH ()-[f]->() WHERE id(f) = row.id AND properties(f) = row.properties }"
+)
+
+// step is a part of a statement that writes. Rows name a new entity by -1 - its place in made.
+type step string
+
+const (
+	matchFrom = "WITH row, made, CASE WHEN row.from < 0 THEN made[-1 - row.from] ELSE row.from END AS i MATCH (n) WHERE id(n) = i "
+	matchTo   = "WITH row, n, CASE WHEN row.to < 0 THEN made[-1 - row.to] ELSE row.to END AS j MATCH (o) WHERE id(o) = j "
+
+	// createEntity defines made, the ids of the new entities.
+	createEntity step = "CREATE (n:$(row.labels)) SET n = row.set RETURN collect(id(n)) AS made"
+	setNode      step = "MATCH (n) WHERE id(n) = row.id SET n += row.set"
+	relabel      step = "MATCH (n) WHERE id(n) = row.id SET n:$(row.labels) REMOVE n:MentionedOnly"
+	// editList works on the list as it is then, so that writers of different items do not meet.
+	editList step = "MATCH (n) WHERE id(n) = row.id WITH row, n, [x IN [] + coalesce(n[row.key], []) WHERE NOT toString(x) IN row.erase | toString(x)] AS kept " +
+		"SET n[row.key] = kept + [x IN row.add WHERE NOT x IN kept]"
+	createNode         step = matchFrom + "CREATE (f:$(row.label))-[:" + typeAbout + "]->(n) SET f = row.set"
+	createRelationship step = matchFrom + matchTo + "CREATE (n)-[f:$(row.type)]->(o) SET f = row.set"
+	setRelationship    step = "MATCH ()-[f]->() WHERE id(f) = row.id SET f += row.set"
+	deleteRelationship step = "MATCH ()-[f]->() WHERE id(f) = row DELETE f"
+	deleteNode         step = "MATCH (f) WHERE id(f) = row DETACH DELETE f"
+	deleteEntity       step = "MATCH (n) WHERE id(n) = row OPTIONAL MATCH (n)<-[:" + typeAbout + "]-(f:MemoryFact|MemoryRelation) DETACH DELETE f, n"
+	deleteUnmentioned  step = "MATCH (n:MentionedOnly) WHERE id(n) = row AND NOT (n)--() DELETE n"
+)
+
+// The order in a statement.
+var (
+	allChecks = []check{nameTaken, nameClaimed, entityGone, slotFilled, entityChanged, nodeChanged, relationshipChanged}
+	allSteps  = []step{
+		deleteRelationship, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createRelationship, setRelationship, deleteUnmentioned,
+	}
+)
+
+// statement is a plan as the rows of checks and steps.
+type statement struct {
+	checks map[check][]value.Value
+	steps  map[step][]value.Value
+}
+
+func (s statement) check(c check, row value.Value) { s.checks[c] = append(s.checks[c], row) }
+
+func (s statement) do(t step, row value.Value) { s.steps[t] = append(s.steps[t], row) }
+
+// query returns the statement in Cypher, without the parts that have no rows.
+func (s statement) query() (string, *value.Map) {
+	var parameters value.MapBuilder
+	unwind := func(rows []value.Value) string {
+		name := fmt.Sprintf("p%d", parameters.Len())
+		parameters.Set(name, value.List(rows))
+		return "UNWIND $" + name + " AS row "
+	}
+	var b strings.Builder
+	b.WriteString("WITH false")
+	for _, c := range allChecks {
+		if rows := s.checks[c]; len(rows) > 0 {
+			fmt.Fprintf(&b, "\nOR EXISTS { %s%s RETURN 1 }", unwind(rows), c)
+		}
+	}
+	fmt.Fprintf(&b, " AS stale\nCALL apoc.util.validate(stale, '%s', [])\nCALL () { %s%s }", outdated, unwind(s.steps[createEntity]), createEntity)
+	for _, t := range allSteps {
+		if rows := s.steps[t]; len(rows) > 0 || t == setNode { // a query cannot end with createEntity
+			fmt.Fprintf(&b, "\nCALL (made) { %s%s }", unwind(rows), t)
+		}
+	}
+	return b.String(), parameters.Map()
+}
+
+func idValue[T ~uint64](id T) value.Value { return value.Int(int64(id)) }
+
+func (e *entity) reference() value.Value {
+	if e.fresh {
+		return value.Int(-1 - int64(e.id))
+	}
+	return idValue(e.id)
+}
+
+func (p *plan) statement() statement {
+	s := statement{map[check][]value.Value{}, map[step][]value.Value{}}
+	options := Properties{"limit": value.Int(maxCandidates), "analyzer": value.String(verbatim)}.value()
+	for _, name := range p.claimed {
+		if query := nameQuery(name); query != "" {
+			seen := value.List(each(p.find(query, maxCandidates), idValue))
+			s.check(nameClaimed, Properties{"query": value.String(query), "options": options, "seen": seen}.value())
+		}
+	}
+	for _, r := range p.touched {
+		if r.fresh {
+			s.create(r)
+		} else {
+			p.guard(s, r)
+			s.update(r)
+		}
+	}
+	for _, f := range p.added {
+		p.writeNew(s, f)
+	}
+	for _, f := range p.changed {
+		p.writeChanged(s, f)
+	}
+	for _, f := range p.erased {
+		p.writeErased(s, f)
+	}
+	return s
+}
+
+func (s statement) create(r *record) {
+	labels := []string{labelEntity}
+	if r.mentioned {
+		labels = append(labels, labelMentioned)
+	} else {
+		r.set["observations"] = listOf(r.newItems)
+	}
+	if len(r.aliases) > 0 {
+		r.set["aliases"] = listOf(r.aliases)
+	}
+	s.check(nameTaken, value.String(r.name))
+	s.do(createEntity, Properties{"labels": listOf(labels), "set": r.set.value()}.value())
+}
+
+func (s statement) update(r *record) {
+	id := idValue(r.id)
+	if r.erased {
+		s.do(deleteEntity, id)
+		return
+	}
+	if len(r.set) > 0 {
+		s.do(setNode, Properties{"id": id, "set": r.set.value()}.value())
+	}
+	if r.confirmed || len(r.newLabels) > 0 {
+		s.do(relabel, Properties{"id": id, "labels": listOf(r.newLabels)}.value())
+	}
+	edit := func(key string, add, erase []string) {
+		s.do(editList, Properties{"id": id, "key": value.String(key), "add": listOf(add), "erase": listOf(erase)}.value())
+	}
+	if r.confirmed || len(r.newItems)+len(r.erasedItems) > 0 {
+		edit("observations", r.newItems, r.erasedItems)
+	}
+	if len(r.newAliases) > 0 {
+		edit("aliases", r.newAliases, nil)
+	}
+}
+
+// guard adds the checks for what the plan has read of a stored entity.
+func (p *plan) guard(s statement, r *record) {
+	id := idValue(r.id)
+	s.check(entityGone, id)
+	if r.whole {
+		s.check(entityChanged, Properties{"id": id, "properties": value.MapOf(p.g.NodeProperties(r.id))}.value())
+	} else if len(r.read) == 0 {
+		return
+	}
+	var names, others []value.Value
+	for read := range r.read {
+		if read.other == nil {
+			names = append(names, value.String(read.name))
+		} else {
+			others = append(others, read.other.reference())
+		}
+	}
+	newest := int64(-1)
+	for x := range p.links(r.entity, graph.Both) {
+		newest = max(newest, int64(x.Relationship()))
+	}
+	s.check(slotFilled, Properties{
+		"id": id, "newest": value.Int(newest), "whole": value.Bool(r.whole), "names": value.List(names), "others": value.List(others),
+	}.value())
+}
+
+// guardFact adds the check that a stored fact is as it was.
+func (p *plan) guardFact(s statement, f *fact) {
+	row := Properties{"id": idValue(f.id)}
+	switch f.form {
+	case asNode:
+		row["properties"] = value.MapOf(p.g.NodeProperties(graph.NodeID(f.id)))
+		s.check(nodeChanged, row.value())
+	case asRelationship:
+		row["properties"] = value.MapOf(p.g.RelationshipProperties(graph.RelationshipID(f.id)))
+		s.check(relationshipChanged, row.value())
+	}
+}
+
+func (p *plan) writeNew(s statement, f *fact) {
+	row := Properties{"from": f.subject.reference()}
+	if f.form == asNode {
+		row["label"], row["set"] = value.String(labelFact), f.stored().value()
+		s.do(createNode, row.value())
+		return
+	}
+	p.writeEntry(s, f)
+	row["to"], row["type"], row["set"] = f.object.reference(), value.String(f.text), f.stored().value()
+	s.do(createRelationship, row.value())
+}
+
+func (p *plan) writeChanged(s statement, f *fact) {
+	p.guardFact(s, f)
+	set := setNode
+	if f.form == asRelationship {
+		set = setRelationship
+		p.writeEntry(s, f)
+	}
+	s.do(set, Properties{"id": idValue(f.id), "set": f.stored().value()}.value())
+}
+
+// writeEntry puts a remembered relation into the indexes, if it says more than its type and ends.
+func (p *plan) writeEntry(s statement, f *fact) {
+	set := Properties{"text": value.String(f.properties.String()), "about": value.String(f.subject.name + " " + f.object.name), "embedding": p.embeddingOf(f)}
+	if id, found := p.indexed(f); found {
+		s.do(setNode, Properties{"id": idValue(id), "set": set.value()}.value())
+	} else if !f.embedding.IsNull() || len(f.properties) > 0 && !f.SaidAt.IsZero() {
+		f.entry = rand.Text()
+		set["memory_entry"] = value.String(f.entry)
+		s.do(createNode, Properties{"from": f.subject.reference(), "label": value.String(labelEntry), "set": set.value()}.value())
+	}
+}
+
+func (p *plan) writeErased(s statement, f *fact) {
+	if slices.ContainsFunc(f.ends(), func(e *entity) bool { return p.records[e] != nil && p.records[e].whole }) {
+		p.guardFact(s, f)
+	}
+	if id, found := p.indexed(f); found {
+		s.do(deleteNode, idValue(id))
+	}
+	if f.form != asRelationship {
+		return
+	}
+	s.do(deleteRelationship, idValue(f.id))
+	for _, e := range f.ends() {
+		if e.mentioned {
+			s.do(deleteUnmentioned, idValue(e.id))
+		}
+	}
+}

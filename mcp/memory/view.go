@@ -1,0 +1,233 @@
+package memory
+
+import (
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/fulltext"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// view reads the memory in one version. After an error its loops end early, and Memory.read returns that error.
+type view struct {
+	g   *graph.Graph
+	now time.Time
+	err error
+
+	pace  func(int64) error
+	steps int
+	bytes int64
+
+	entities map[graph.NodeID]*entity            // so that an entity has one address
+	entries  map[*entity]map[string]graph.NodeID // their nodes with labelEntry, once they were needed
+	index    *fulltext.Index                     // nil until words is called
+	byName   map[string][]*entity                // instead of a missing index; nil until it is needed
+}
+
+const (
+	stepsPerPace = 64
+	// itemBytes estimates the memory of an entity or fact that is kept.
+	itemBytes = 256
+)
+
+func newView(g *graph.Graph, pace func(int64) error) *view {
+	return &view{
+		g: g, pace: pace, now: time.Now().UTC().Truncate(time.Millisecond),
+		entities: map[graph.NodeID]*entity{}, entries: map[*entity]map[string]graph.NodeID{},
+	}
+}
+
+// step counts a little work, and reports whether to go on.
+func (v *view) step() bool {
+	if v.steps++; v.steps%stepsPerPace == 0 {
+		v.fail(v.pace(v.bytes))
+	}
+	return v.err == nil
+}
+
+// fail keeps the first error.
+func (v *view) fail(err error) {
+	if v.err == nil {
+		v.err = err
+	}
+}
+
+func (v *view) is(id graph.NodeID, label string) bool {
+	l, known := v.g.Label(label)
+	return known && v.g.HasLabel(id, l)
+}
+
+func (v *view) property(id graph.NodeID, name string) value.Value {
+	if key, known := v.g.PropertyKey(name); known {
+		return v.g.NodeProperty(id, key)
+	}
+	return value.Null
+}
+
+func (v *view) text(id graph.NodeID, name string) string { return TextOf(v.property(id, name)) }
+
+// nodes returns the nodes with a label, by id.
+func (v *view) nodes(label string) iter.Seq[graph.NodeID] {
+	return func(yield func(graph.NodeID) bool) {
+		l, known := v.g.Label(label)
+		if !known {
+			return
+		}
+		for cursor := v.g.NodesWithLabel(l); v.step(); {
+			if id, more := cursor.Next(); !more || !yield(id) {
+				return
+			}
+		}
+	}
+}
+
+// entity returns nil for a node that is none.
+func (v *view) entity(id graph.NodeID) *entity {
+	e := v.entities[id]
+	if e == nil && v.is(id, labelEntity) {
+		e = &entity{
+			id: id, name: v.text(id, "name"), kind: v.text(id, "entityType"), aliases: textsOf(v.property(id, "aliases")),
+			mentioned: v.is(id, labelMentioned),
+		}
+		v.entities[id] = e
+		v.bytes += itemBytes
+	}
+	return e
+}
+
+// ownProperties are those of an entity's node that the memory gives a meaning.
+var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding"}
+
+// extras returns the other properties of an entity's node.
+func (v *view) extras(e *entity) Properties {
+	p := Properties{}
+	if !e.fresh {
+		v.g.VisitNodeProperties(e.id, func(key graph.PropertyKey, x value.Value) bool {
+			if name := v.g.PropertyKeyName(key); !slices.Contains(ownProperties, name) {
+				p[name] = x
+			}
+			return true
+		})
+	}
+	return p
+}
+
+// links returns the relationships of an entity's node.
+func (v *view) links(e *entity, d graph.Direction) iter.Seq[*graph.Expansion] {
+	return func(yield func(*graph.Expansion) bool) {
+		if e.fresh {
+			return
+		}
+		x := v.g.Expand(e.id, d, nil)
+		for v.step() && x.Next() && yield(&x) {
+		}
+	}
+}
+
+// items returns the observations in an entity's list.
+func (v *view) items(e *entity) []*fact {
+	if e.fresh {
+		return nil
+	}
+	return each(textsOf(v.property(e.id, "observations")), func(text string) *fact { return itemOf(e, text) })
+}
+
+// facts returns an entity's observations and its relations in both directions, of all times.
+func (v *view) facts(e *entity) []*fact {
+	list := v.items(e)
+	for x := range v.links(e, graph.Both) {
+		if f := v.linked(e, x); f != nil {
+			list = append(list, f)
+		}
+	}
+	return list
+}
+
+// linked returns the fact behind a relationship of an entity's node, or nil.
+func (v *view) linked(e *entity, x *graph.Expansion) *fact {
+	if v.is(x.Other(), labelFact) {
+		return v.observation(e, x.Other())
+	}
+	return v.relation(x.Relationship())
+}
+
+// allFacts returns every fact once.
+func (v *view) allFacts() iter.Seq[*fact] {
+	return func(yield func(*fact) bool) {
+		for id := range v.nodes(labelEntity) {
+			for _, f := range v.facts(v.entity(id)) {
+				if f.subject.id == id && (!v.step() || !yield(f)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (v *view) observation(e *entity, id graph.NodeID) *fact {
+	f := &fact{form: asNode, id: uint64(id), subject: e, text: v.text(id, "text"), topic: v.text(id, "topic")}
+	for _, name := range [...]string{"episode", "speaker", "said_at", "valid_from", "valid_to"} {
+		f.load(name, v.property(id, name))
+	}
+	return f
+}
+
+// relation returns nil for a relationship that does not connect two entities.
+func (v *view) relation(id graph.RelationshipID) *fact {
+	r, exists := v.g.Relationship(id)
+	if !exists || v.entity(r.Start) == nil || v.entity(r.End) == nil {
+		return nil
+	}
+	f := &fact{form: asRelationship, id: uint64(id), subject: v.entity(r.Start), object: v.entity(r.End), text: v.g.TypeName(r.Type)}
+	v.g.VisitRelationshipProperties(id, func(key graph.PropertyKey, x value.Value) bool {
+		f.load(v.g.PropertyKeyName(key), x)
+		return true
+	})
+	return f
+}
+
+// factAt returns the fact that a node with labelFact or labelEntry stands for; nil if Cypher has deleted a part of it.
+func (v *view) factAt(id graph.NodeID) *fact {
+	about := v.g.Expand(id, graph.Outgoing, nil)
+	if !about.Next() || v.entity(about.Other()) == nil {
+		return nil
+	}
+	e := v.entity(about.Other())
+	if v.is(id, labelFact) {
+		return v.observation(e, id)
+	}
+	key, _ := v.g.PropertyKey("memory_entry")
+	if entry := v.property(id, "memory_entry"); !entry.IsNull() {
+		for x := range v.links(e, graph.Outgoing) {
+			if value.Equivalent(v.g.RelationshipProperty(x.Relationship(), key), entry) {
+				return v.relation(x.Relationship())
+			}
+		}
+	}
+	return nil
+}
+
+// indexed is the reverse of factAt.
+func (v *view) indexed(f *fact) (id graph.NodeID, found bool) {
+	if f.entry == "" {
+		return graph.NodeID(f.id), f.form == asNode && !f.fresh
+	}
+	if v.entries[f.subject] == nil {
+		v.entries[f.subject] = map[string]graph.NodeID{}
+		for x := range v.links(f.subject, graph.Incoming) {
+			v.entries[f.subject][v.text(x.Other(), "memory_entry")] = x.Other()
+		}
+	}
+	id, found = v.entries[f.subject][f.entry]
+	return id, found
+}
+
+// embeddingOf returns the embedding that a fact was given, now or earlier.
+func (v *view) embeddingOf(f *fact) value.Value {
+	if id, found := v.indexed(f); found && f.embedding.IsNull() {
+		return v.property(id, "embedding")
+	}
+	return f.embedding
+}

@@ -1,0 +1,208 @@
+package mcp
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/mcp/memory"
+)
+
+func decoded[T any](t testing.TB, c called) (answer T) {
+	t.Helper()
+	if err := json.Unmarshal(c.data, &answer); err != nil {
+		t.Fatal(err)
+	}
+	return answer
+}
+
+// TestRecall_VagueQuestions asks model-labelled questions. The right entity must be among the first five that are named.
+func TestRecall_VagueQuestions(t *testing.T) {
+	w := newWorld(t)
+	for file, key := range map[string]string{"testdata/office.txt": w.keyA, "testdata/home.txt": w.keyB} {
+		var entities, relations []any
+		var questions [][]string
+		for _, line := range linesOf(t, file)[1:] {
+			switch cells := strings.Split(line, "|"); cells[0] {
+			case "?":
+				questions = append(questions, cells[1:])
+			case ">":
+				relations = append(relations, map[string]any{"from": cells[1], "relationType": cells[2], "to": cells[3]})
+			default:
+				entities = append(entities, map[string]any{"name": cells[0], "entityType": cells[1], "observations": cells[2:]})
+			}
+		}
+		lesson, err := json.Marshal(map[string]any{"entities": entities, "relations": relations})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.works(key, "remember", string(lesson))
+		for _, tool := range []string{"recall", "search_nodes"} {
+			found := 0
+			for _, q := range questions {
+				if names := firstNames(t, w.works(key, tool, `{"query":`+quoted(q[0])+`}`)); slices.Contains(names, q[1]) {
+					found++
+				} else {
+					t.Logf("%s %q: got %q, want %s", tool, q[0], names, q[1])
+				}
+			}
+			if t.Logf("%s, %s: %d of %d", file, tool, found, len(questions)); found*100 < len(questions)*95 {
+				t.Errorf("%s, %s: fewer than 95 %% were found", file, tool)
+			}
+		}
+	}
+}
+
+func firstNames(t *testing.T, c called) (names []string) {
+	add := func(name string) {
+		if name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	answer := decoded[memory.Recalled](t, c)
+	for _, f := range answer.Facts {
+		add(f.Entity)
+		add(f.To)
+	}
+	for _, e := range answer.Entities {
+		add(e.Name)
+	}
+	return upTo(names, 5)
+}
+
+// No answer is larger than its budget, and the pages together have everything.
+func TestMemory_Budgets(t *testing.T) {
+	w := newWorld(t)
+	w.works(w.keyA, "remember", `{"entities":[{"name":"hub","observations":[`+repeated(0, 60, `"nöte \u200b\"%d\""`)+`,"`+strings.Repeat("long ", 900)+`"]}],`+
+		`"relations":[`+repeated(0, 40, `{"from":"hub","relationType":"has","to":"part %d"}`)+`]}`)
+	for _, budget := range []int{500, 777, 3000} {
+		within := func(tool, arguments string) called {
+			c := w.works(w.keyA, tool, fmt.Sprintf(`{%s,"max_characters":%d}`, arguments, budget))
+			if len(c.text) > budget || len(c.data) > budget {
+				t.Errorf("%s %s: %d bytes, want at most %d", tool, arguments, len(c.text), budget)
+			}
+			return c
+		}
+		for _, query := range []string{"hub", "long", "note zeppelin"} {
+			if got := within("recall", `"limit":1000,"query":`+quoted(query)); len(decoded[memory.Recalled](t, got).Facts) == 0 {
+				t.Errorf("%s within %d: got no fact", query, budget)
+			}
+		}
+		observations, entities := 0, map[string]bool{}
+		for page := (memory.Page{Next: "0-0"}); page.Next != ""; {
+			page = decoded[memory.Page](t, within("read_graph", `"cursor":`+quoted(page.Next)))
+			for _, e := range page.Entities {
+				observations, entities[e.Name] = observations+len(e.Observations), true
+				if e.Name != "hub" && !slices.ContainsFunc(page.Relations, func(l memory.Link) bool { return l.To == e.Name }) {
+					t.Errorf("%s is on a page without its relation", e.Name)
+				}
+			}
+		}
+		if observations != 61 || len(entities) != 41 {
+			t.Errorf("pages of %d have %d entities and %d observations, want 41 and 61", budget, len(entities), observations)
+		}
+	}
+}
+
+// Agents on three nodes tell the same facts in different spellings, and contradict each other about one topic.
+func TestRemember_AtOnce(t *testing.T) {
+	cluster := apitest.Start(t, 3)
+	w := worldOf(t, cluster, cluster.Nodes[0], plainDoor)
+	var doors []*world
+	for _, n := range cluster.Nodes {
+		there := w.at(n, plainDoor)
+		apitest.WaitFor(t, "the key", func() bool { status, _ := there.message(w.keyA, "ping", map[string]any{}); return status == 200 })
+		doors = append(doors, there)
+	}
+	const rounds = 8
+	for i := range rounds {
+		for _, lesson := range []string{
+			`{"entities":[{"name":"%[1]s"}]}`,
+			`{"entities":[{"name":"%[1]s","observations":["Is here"]}]}`,
+			`{"relations":[{"from":"%[1]s","relationType":"uses","to":"hub"}]}`,
+			`{"entities":[{"name":"hub","properties":{"Last_user":"%[1]s"}}]}`,
+		} {
+			var agents sync.WaitGroup
+			for agent, name := range []string{"Jürgen %d", "JURGEN %d", "jurgen-%d"} {
+				agents.Go(func() {
+					if got := doors[agent].call(w.keyA, "remember", fmt.Sprintf(lesson, fmt.Sprintf(name, i))); got.failed {
+						t.Error(got.text)
+					}
+				})
+			}
+			agents.Wait()
+		}
+	}
+	for pattern, want := range map[string]int{
+		"(:Entity)": rounds + 1, "({text: 'Is here'})": rounds, "()-[:uses]->()": rounds,
+		"({topic: 'Last_user'})": 3 * rounds, "(f {topic: 'Last_user'}) WHERE f.valid_to IS NULL": 1,
+	} {
+		if got := fmt.Sprint(firstCell(w.cypher(w.keyA, "MATCH "+pattern+" RETURN count(*)"))); got != fmt.Sprint(want) {
+			t.Errorf("%s: got %s, want %d", pattern, got, want)
+		}
+	}
+}
+
+// BenchmarkMemory measures calls over HTTP. The memory has 100 000 facts about 10 000 entities, with words by Zipf's law.
+func BenchmarkMemory(b *testing.B) {
+	w := newWorld(b)
+	random := rand.New(rand.NewPCG(1, 2))
+	zipf := rand.NewZipf(random, 1.1, 10, 20_000)
+	word := func(n int) (text string) {
+		for n += 100; n > 0; n /= 70 {
+			text += string("bdfgklmnprstvz"[n%14]) + string("aeiou"[n/14%5])
+		}
+		return text
+	}
+	words := func(n int) (text string) {
+		for range n {
+			text += " " + word(int(zipf.Uint64()))
+		}
+		return text
+	}
+	name := func(i int) string { return word(30_000+i%300) + " " + word(40_000+i/3) }
+	known := 0
+	lesson := func(size int) string {
+		var entities, relations []string
+		for ; size > 0; size, known = size-1, known+1 {
+			for range 8 {
+				entities = append(entities, fmt.Sprintf(`{"name":%q,"entityType":"person","observations":[%q]}`, name(known), words(8)))
+			}
+			for _, kind := range []string{"knows", "works_with"} {
+				relations = append(relations, fmt.Sprintf(`{"from":%q,"relationType":%q,"to":%q}`, name(known), kind, name(random.IntN(known+1))))
+			}
+		}
+		return `{"entities":[` + strings.Join(entities, ",") + `],"relations":[` + strings.Join(relations, ",") + `]}`
+	}
+	for range 20 {
+		w.works(w.keyA, "remember", lesson(500))
+	}
+	measure := func(title, key, tool string, arguments func() string) {
+		b.Run(title, func(b *testing.B) {
+			var times []time.Duration
+			for b.Loop() {
+				text := arguments()
+				began := time.Now()
+				w.works(key, tool, text)
+				times = append(times, time.Since(began))
+			}
+			slices.Sort(times)
+			b.ReportMetric(times[len(times)/2].Seconds()*1000, "p50-ms")
+		})
+	}
+	ask := func(text string) string { return `{"query":` + quoted(text) + `}` }
+	measure("recall/words", w.keyA, "recall", func() string { return ask(words(3)) })
+	measure("recall/name", w.keyA, "recall", func() string { return ask("who works with " + name(random.IntN(known)) + " on" + words(1)) })
+	measure("recall/typo", w.keyA, "recall", func() string { return ask(name(random.IntN(known)) + "x" + words(1)) })
+	measure("remember300", w.keyA, "remember", func() string { return lesson(30) })
+	measure("create5000", w.keyB, "create_entities", func() string {
+		known += 5000
+		return `{"entities":[` + repeated(known, known+5000, `{"name":"entity %d","entityType":"thing","observations":["is there"]}`) + `]}`
+	})
+}
