@@ -108,7 +108,7 @@ func TestPeer_RefusesRemovedAndUnknownNodes(t *testing.T) {
 	}
 	for _, method := range leader.Methods() {
 		want := "peer certificate of a member"
-		if method.Name == methodProbe || method.Name == methodJoin {
+		if method.Name == methodProbe || method.Name == methodJoin || method.Name == methodGreet {
 			want = "peer certificate"
 		}
 		if method.Admission.String() != want {

@@ -87,12 +87,15 @@ type invitationRow struct {
 func (s *Server) invite(c *call) error {
 	var invitation peer.Invitation
 	err := c.fields(func(o *body.Object) {
-		hash := readBase64(o, "ticket_sha256")
-		if copy(invitation.TicketHash[:], hash); len(hash) != sha256.Size {
-			o.Refuse("ticket_sha256", "must have %d bytes", sha256.Size)
-		}
-		invitation.Sealed = readBase64(o, "sealed")
+		encodedHash, sealed := o.RequiredText("ticket_sha256"), o.RequiredText("sealed")
 		invitation.Expires = time.Now().Add(cmp.Or(time.Duration(o.Integer("valid_seconds", 1, 24*60*60))*time.Second, time.Hour))
+		hash, err := base64.StdEncoding.DecodeString(encodedHash)
+		if copy(invitation.TicketHash[:], hash); err != nil || len(hash) != sha256.Size {
+			o.Refuse("ticket_sha256", "must be %d bytes in base64", sha256.Size)
+		}
+		if invitation.Sealed, err = base64.StdEncoding.DecodeString(sealed); err != nil {
+			o.Refuse("sealed", "must be base64")
+		}
 	})
 	if err != nil {
 		return err
@@ -102,12 +105,4 @@ func (s *Server) invite(c *call) error {
 		return err
 	}
 	return c.answer(http.StatusCreated, invitationRow{Peer: address, ExpiresAt: timestamp(invitation.Expires.UnixMilli())})
-}
-
-func readBase64(o *body.Object, field string) []byte {
-	decoded, err := base64.StdEncoding.DecodeString(o.RequiredText(field))
-	if err != nil {
-		o.Refuse(field, "must be base64")
-	}
-	return decoded
 }

@@ -190,6 +190,9 @@ func testDescribedFields(t *testing.T, w *world) {
 			}
 			for _, required := range schema.Required {
 				fields[required] = "x"
+				if schema.Properties[required].Items != nil {
+					fields[required] = []any{}
+				}
 			}
 			fields[name] = 0.5
 			sent, _ := json.Marshal(fields)

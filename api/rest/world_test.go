@@ -115,7 +115,7 @@ func (w *world) want(r *httptest.ResponseRecorder, status int) answer {
 		w.t.Fatalf("status %d %s, want %d", r.Code, r.Body, status)
 	}
 	a := answer{w.t, nil, r.Body.String()}
-	if r.Body.Len() > 0 {
+	if r.Body.Len() > 0 && r.Header().Get("Content-Type") != mediaBinary {
 		decoder := json.NewDecoder(bytes.NewReader(r.Body.Bytes()))
 		decoder.UseNumber()
 		if err := decoder.Decode(&a.fields); err != nil {
