@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"context"
 	"math"
 	"net/http"
 	"time"
@@ -44,11 +45,16 @@ type keyList struct {
 	Keys []keyRow `json:"keys"`
 }
 
-func (s *Server) listKeys(c *call) error {
+func (s *Server) listKeys(c *call) error { return c.answerKeys(s.service.Keys) }
+
+// ownKeys is GET /keys.
+func (s *Server) ownKeys(c *call) error { return c.answerKeys(s.service.OwnKeys) }
+
+func (c *call) answerKeys(list func(context.Context, tenancy.Principal) ([]tenancy.KeyRecord, error)) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	records, err := s.service.Keys(c.context, c.principal)
+	records, err := list(c.context, c.principal)
 	if err != nil {
 		return err
 	}

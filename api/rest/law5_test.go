@@ -61,6 +61,15 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"indexes":[`) }}, true
 	case "GET /stats":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"labels":{"Person":`) }}, true
+	case "GET /keys":
+		return sample{path, "", 200, func(w *world, a answer) {
+			wantIn(w, a, keyID(w.keyA))
+			for _, hidden := range []string{secretOf(w.keyA), keyID(w.keyB), keyID(w.operator)} {
+				if strings.Contains(a.raw, hidden) {
+					w.t.Errorf("a tenant's list of keys shows %s", hidden)
+				}
+			}
+		}}, true
 	case "GET /cluster/stats/self":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"tenant_id":"`+w.tenantA+`"`) }}, true
 	case "GET /", "GET /health":

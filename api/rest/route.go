@@ -153,6 +153,8 @@ var routes = []route{
 	{method: http.MethodPost, path: "/admin/restore/keys", function: tenancy.FunctionKeyWrite, handle: (*Server).adoptKey,
 		doc: openapi.Describe("adoptKey", "Add a tenant's key from its record in a backup").TakesMedia(mediaBinary).Returns(201, keyRow{})},
 
+	{method: http.MethodGet, path: "/keys", function: tenancy.FunctionAuditRead, handle: (*Server).ownKeys,
+		doc: openapi.Describe("listOwnKeys", "List the tenant's keys, without secrets").Returns(200, keyList{})},
 	{method: http.MethodGet, path: "/audit", function: tenancy.FunctionAuditRead, handle: (*Server).ownAudit,
 		doc: openapi.Describe("listAuditRecords", "Read the tenant's audit records").Query("since", "limit").Returns(200, auditPage{})},
 	{method: http.MethodGet, path: "/admin/audit", function: tenancy.FunctionAuditAdmin, handle: (*Server).allAudit,
