@@ -26,6 +26,20 @@ check: lint planted ## everything but benches and chaos
 	$(GO) test -race ./...
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 30m -v ./scripts/virtual
 
+WEB := cmd/nexus/console/_web
+.PHONY: console console-check console-screenshots console-bench
+console: ## the console's embedded files, from their sources; needs npm
+	cd $(WEB) && npm ci --prefer-offline && npm run format && npx tsc && rm -rf ../dist && node build.js
+
+console-check: build ## the embedded files against their sources, and the console in Chromium
+	$(WEB)/check.sh
+
+console-screenshots: build ## the same, and it renews the pictures in docs/console
+	SCREENSHOTS=$(CURDIR)/docs/console $(WEB)/check.sh
+
+console-bench: build ## the console's frame rates with 5 000 nodes and with a million rows
+	cd $(WEB) && npm ci --prefer-offline && node test/measure.js
+
 kit: ## the openCypher TCK, totals by category
 	$(GO) test ./graph/cypher/tck -run 'TestKit' -v | tail -60
 

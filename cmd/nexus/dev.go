@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/console"
 	"github.com/hivellm/nexus/cmd/nexus/launch"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/tenancy"
@@ -94,6 +95,7 @@ type development struct {
 	temporary bool
 	nodes     []*devNode
 	hub       *devHub // nil with --no-hub
+	console   *console.Server
 	operator  tenancy.Secret
 	state     devState
 	described bool // dev.json describes this run
@@ -129,7 +131,7 @@ func (d *development) steps() []func(context.Context) error {
 	if d.options.standalone {
 		return d.standaloneSteps()
 	}
-	return []func(context.Context) error{d.prepareFolder, d.prepare, d.start, d.enroll, d.awaitReady, d.populate, d.describe}
+	return []func(context.Context) error{d.prepareFolder, d.prepare, d.start, d.enroll, d.awaitReady, d.populate, d.startConsole, d.describe}
 }
 
 // prepareFolder sets the data folder, and creates a temporary one by default.
@@ -359,6 +361,9 @@ func (d *development) stop() error {
 		}()
 	}
 	var all []error
+	if d.console != nil {
+		all = append(all, d.console.Close())
+	}
 	for range d.nodes {
 		all = append(all, <-faults)
 	}

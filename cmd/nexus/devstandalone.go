@@ -17,7 +17,7 @@ import (
 
 // standaloneSteps returns the steps of a start with --standalone.
 func (d *development) standaloneSteps() []func(context.Context) error {
-	return []func(context.Context) error{d.prepareFolder, d.startStandalone, d.awaitReady, d.populateStandalone, d.describeStandalone}
+	return []func(context.Context) error{d.prepareFolder, d.startStandalone, d.awaitReady, d.populateStandalone, d.startConsole, d.describeStandalone}
 }
 
 // startStandalone starts the node.

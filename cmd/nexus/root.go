@@ -101,6 +101,7 @@ func (p *program) root() *cobra.Command {
 		p.tenantCommand(), p.keyCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
 	root.AddCommand(p.doctorCommand(), p.debugCommand())
 	root.AddCommand(p.backupCommand())
+	root.AddCommand(p.consoleCommand())
 	return root
 }
 

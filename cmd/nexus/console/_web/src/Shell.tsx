@@ -1,0 +1,166 @@
+// The frame around the pages: navigation, and the choice of key and database.
+import { Building2, Database, Gauge, KeyRound, LogOut, Server, Shapes, SunMoon, Waypoints } from "lucide-preact";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { type Key, send, type Session, signOut } from "./api/http";
+import type { Schema } from "./api/shapes";
+import { BrowsePage } from "./browse/BrowsePage";
+import { ClusterPage } from "./cluster/ClusterPage";
+import { GraphPage } from "./graph/GraphPage";
+import { TenantPage } from "./tenant/TenantPage";
+import { recall, remember, route, toggleTheme } from "./ui/browser";
+import { Button } from "./ui/controls";
+import { Dialog } from "./ui/Dialog";
+import { clip, sentence } from "./ui/format";
+import { useGet, useWindowEvent } from "./ui/hooks";
+import { askForKey, Failure, State } from "./ui/states";
+
+const PAGES = { graph: Waypoints, browse: Shapes, tenant: Gauge, cluster: Server };
+
+/** A standalone node serves its own machine without a key. */
+const NO_KEY: Key = { id: "", name: "no key", operator: false };
+
+export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded(): void }) {
+  const [place, setPlace] = useState(route);
+  const [keyId, setKeyId] = useState(() => recall("key", ""));
+  const [database, setDatabase] = useState(place.parameters.get("database") ?? "default");
+  const [dialog, setDialog] = useState<"key" | "sign out">();
+  const tenants = session.keys.filter((key) => !key.operator);
+  const operator = session.keys.findLast((key) => key.operator);
+  const key = tenants.find(({ id }) => id === keyId) ?? tenants[0] ?? NO_KEY;
+  const target = useMemo(() => ({ key, database }), [key.id, database]);
+  const page = Object.hasOwn(PAGES, place.page) ? place.page : operator && !tenants.length ? "cluster" : "graph";
+  const schema = useGet<Schema>(key, "/schema?" + new URLSearchParams({ database }));
+  const refused = ["AUTHENTICATION_REQUIRED", "INVALID_TOKEN"].includes(schema.problem?.code ?? "");
+
+  useWindowEvent("askforkey", () => setDialog("key"));
+  useWindowEvent("graphchange", schema.reload);
+  useWindowEvent("focus", schema.reload);
+  useWindowEvent("hashchange", () => {
+    setPlace(route());
+    setDatabase(route().parameters.get("database") ?? database);
+    schema.reload();
+  });
+  useEffect(() => {
+    document.title = `${sentence(page)} · Nexus`;
+  }, [page]);
+
+  function choose(id: string) {
+    setKeyId(id);
+    remember("key", id);
+    setDatabase("default");
+  }
+
+  async function addKey(form: FormData) {
+    const added: Key = await (await send("/session/keys", { method: "POST", body: Object.fromEntries(form) })).json();
+    if (added.operator) location.hash = "/cluster";
+    else choose(added.id);
+    onKeyAdded();
+  }
+
+  function content() {
+    if (page === "cluster") return operator ? <ClusterPage operator={operator} /> : <KeyNeeded whose="an operator’s" />;
+    if (refused) return key.id ? <Failure problem={schema.problem!} retry={schema.reload} /> : <KeyNeeded whose="a tenant’s" />;
+    if (page === "browse") return <BrowsePage key={key.id + database} target={target} schema={schema} />;
+    return page === "tenant" && <TenantPage key={key.id} tenant={key} />;
+  }
+
+  return (
+    <>
+      <header class="top">
+        <span class="brand" title={session.addresses.join("\n")}>
+          <img src="/dist/icon.svg" alt="" />
+          <span>Nexus</span>
+        </span>
+        <nav>
+          {Object.entries(PAGES).map(([name, Icon]) => (
+            <a href={`#/${name}`} aria-current={name === page && "page"}>
+              <Icon size={16} />
+              {sentence(name)}
+            </a>
+          ))}
+        </nav>
+        <span class="grow" />
+        {page !== "cluster" && key.id && (
+          <label class="picker">
+            <Building2 size={14} />
+            <select aria-label="Tenant’s key" value={key.id} onChange={(event) => choose(event.currentTarget.value)}>
+              {tenants.map(({ id, name }) => (
+                <option value={id}>{clip(name)}</option>
+              ))}
+            </select>
+          </label>
+        )}
+        {(page === "graph" || page === "browse") && !refused && (
+          <Databases tenant={key} value={database} onChange={setDatabase} />
+        )}
+        <Button icon={KeyRound} label="Add a key" onClick={askForKey} />
+        <Button icon={SunMoon} label="Switch between light and dark" onClick={toggleTheme} />
+        <Button icon={LogOut} label="Sign out" onClick={() => setDialog("sign out")} />
+      </header>
+      <main>
+        {/* It stays alive behind the other pages, with its picture and its running query. */}
+        <GraphPage
+          hidden={page !== "graph" || refused}
+          target={target}
+          schema={schema}
+          link={place.parameters}
+          preview={session.preview}
+        />
+        {content()}
+      </main>
+      {dialog === "key" && (
+        <Dialog title="Add a key" action="Use this key" onSubmit={addKey} onClose={() => setDialog(undefined)}>
+          <p>
+            It stays in the memory of the console’s process until you sign out, and is sent only to {session.addresses.join(", ")}
+            .
+          </p>
+          <label class="field">
+            API key
+            <input name="key" type="password" required autocomplete="off" placeholder="nx_live_… or nx_op_…" />
+          </label>
+          <label class="field">
+            Name to show
+            <input name="name" maxLength={60} autocomplete="off" placeholder="optional" />
+          </label>
+        </Dialog>
+      )}
+      {dialog === "sign out" && (
+        <Dialog title="Sign out?" action="Sign out" onSubmit={signOut} onClose={() => setDialog(undefined)}>
+          <p>
+            The keys that you added and the history of queries are forgotten. To come back, use the newest link in the terminal.
+          </p>
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+function Databases({ tenant, value, onChange }: { tenant: Key; value: string; onChange(name: string): void }) {
+  const { data, problem, reload } = useGet<{ databases: { name: string }[] }>(tenant, "/databases");
+  const names = new Set([...(data?.databases.map(({ name }) => name) ?? []), value]);
+  return (
+    <label class="picker">
+      <Database size={14} />
+      {problem?.code === "FUNCTION_NOT_ALLOWED" ? (
+        <input aria-label="Database" size={10} value={value} onChange={(event) => onChange(event.currentTarget.value)} />
+      ) : (
+        <select aria-label="Database" value={value} onFocus={reload} onChange={(event) => onChange(event.currentTarget.value)}>
+          {[...names].map((name) => (
+            <option value={name}>{clip(name)}</option>
+          ))}
+        </select>
+      )}
+    </label>
+  );
+}
+
+function KeyNeeded({ whose }: { whose: string }) {
+  return (
+    <State icon={KeyRound} title={`This page needs ${whose} key`}>
+      <p>A tenant’s key opens its graphs and its usage. An operator’s key opens the cluster, but no tenant’s data.</p>
+      <Button kind="primary" onClick={askForKey}>
+        Enter a key
+      </Button>
+    </State>
+  );
+}

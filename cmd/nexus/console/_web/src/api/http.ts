@@ -1,0 +1,94 @@
+// Requests to the console's own server, which passes those under /api on to the cluster.
+
+export interface Key {
+  id: string;
+  name: string;
+  operator: boolean;
+}
+
+export interface Session {
+  keys: Key[];
+  addresses: string[];
+  preview: boolean;
+}
+
+/** An error of the cluster (docs/HTTP.md), or one of the console in the same form. */
+export interface Problem {
+  code: string;
+  title: string;
+  detail: string;
+  hint?: string;
+  position?: { line: number; column: number; offset: number } | null;
+}
+
+export class Refusal extends Error {
+  constructor(readonly problem: Problem) {
+    super(problem.detail);
+  }
+}
+
+export function problemOf(error: unknown): Problem {
+  return error instanceof Refusal
+    ? error.problem
+    : { code: "FAILED", title: "This did not work", detail: error instanceof Error ? error.message : String(error) };
+}
+
+interface Options {
+  key?: Key;
+  method?: string;
+  body?: unknown;
+  accept?: string;
+  token?: string;
+  signal?: AbortSignal;
+}
+
+/** Sends a request; anything but success is thrown as a Refusal. */
+export async function send(path: string, options: Options = {}): Promise<Response> {
+  const { key, method, body, signal, accept = "application/json", token = localStorage.getItem("token") ?? "" } = options;
+  const headers = { Accept: accept, "X-Console-Token": token, "X-Console-Key": key?.id ?? "" };
+  const response = await fetch(path, { method, headers, body: JSON.stringify(body), signal }).catch(() => {
+    throw new Refusal({
+      code: "UNREACHABLE",
+      title: "The console has stopped",
+      detail: "Start nexus console or nexus dev again, and open its link.",
+    });
+  });
+  if (response.ok) return response;
+  const problem = await response.json().catch(() => null);
+  throw new Refusal(
+    problem?.code
+      ? problem
+      : {
+          code: "FAILED",
+          title: "This is no answer of Nexus",
+          detail: `The server responded with ${response.status}. Check --addr.`,
+        },
+  );
+}
+
+export async function get<T>(key: Key, path: string, signal?: AbortSignal): Promise<T> {
+  return (await send("/api" + path, { key, signal })).json();
+}
+
+export async function change(key: Key, method: "POST" | "PATCH" | "DELETE", path: string, body?: unknown) {
+  await send("/api" + path, { key, method, body });
+}
+
+/** Continues this browser's session, or else opens one with the ticket in the address. */
+export async function openSession(): Promise<Session> {
+  const ticket = /^#ticket=(\w+)/.exec(location.hash)?.[1];
+  if (ticket) history.replaceState(null, "", "/");
+  try {
+    return await (await send("/session")).json();
+  } catch (error) {
+    if (!ticket) throw error;
+    const { token } = await (await send("/session", { method: "POST", token: ticket })).json();
+    localStorage.setItem("token", token);
+    return openSession();
+  }
+}
+
+export async function signOut() {
+  localStorage.removeItem("history");
+  await send("/session", { method: "DELETE" }).finally(() => location.replace("/"));
+}

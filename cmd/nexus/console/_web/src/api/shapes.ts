@@ -1,0 +1,125 @@
+// The fields of the cluster's answers that the console reads (docs/HTTP.md). Optional ones are absent on older nodes.
+
+export interface Counted {
+  name: string;
+  count: number;
+}
+
+export interface Definition {
+  name: string;
+  type: string;
+  labelsOrTypes: string[];
+  properties: string[];
+  state?: string;
+  populationPercent?: number;
+}
+
+export interface Schema {
+  labels: Counted[];
+  relationship_types: Counted[];
+  property_keys: string[];
+  indexes: Definition[];
+  constraints: Definition[];
+}
+
+export type Limit = number | null;
+
+export interface Quota {
+  used: number;
+  limit: Limit;
+}
+
+export interface Usage {
+  tenant_id: string;
+  plan: string;
+  status: string;
+  storage: { used_bytes: number; limit_bytes: Limit };
+  nodes: Quota;
+  relationships: Quota;
+  databases: Quota;
+  rate: { limit_per_second: Limit; burst: Limit };
+  period: { requests_used: number; requests_limit: Limit; writes_used: number; writes_limit: Limit; resets_at: string };
+}
+
+export interface KeyRecord {
+  key_id: string;
+  name: string;
+  allowed_functions: string[] | null;
+  created_at: string | null;
+  expires_at: string | null;
+  revoked_at: string | null;
+  grace_until?: string;
+}
+
+export interface AuditRecord {
+  time: string;
+  node: string;
+  tenant_id: string | null;
+  key_id: string | null;
+  function: string;
+  outcome: "ok" | "denied" | "failed";
+  code?: string;
+  object?: string;
+  rows?: number;
+  duration_ms: number;
+  request_id: string | null;
+}
+
+export interface Member {
+  id: string;
+  name: string;
+  http: string;
+  state: string;
+  role: string;
+  behind: number;
+  last_contact_ms: number | null;
+  version: string;
+  disk_free_bytes: number;
+  resident_bytes: number;
+  disk_total_bytes?: number;
+  note?: string;
+}
+
+export interface Status {
+  leader: string | null;
+  term: number;
+  commit_index: number;
+  quorum: boolean;
+  failures_tolerated: number;
+  nodes: Member[];
+  hivehub: { state: string; last_pull: string | null; outbox: number; breaker: string | null };
+  condition?: "healthy" | "degraded" | "down";
+  summary?: string;
+  next?: string;
+}
+
+export interface Drain {
+  state: string;
+  held_by: string;
+  requests_left: number;
+  transactions_open: number;
+  voters: number;
+  failures_tolerated: number;
+}
+
+export interface Tenant {
+  id: string;
+  name: string;
+  user_id: string | null;
+  status: string;
+  plan: string;
+  limits: Record<string, Limit>;
+}
+
+export interface RunningQuery {
+  id: string;
+  node: string;
+  tenant_id: string;
+  function: string;
+  database: string;
+  fingerprint: string;
+  state: string;
+  elapsed_ms: number;
+  rows: number;
+  memory_bytes: number;
+}

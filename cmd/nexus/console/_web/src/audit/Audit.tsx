@@ -1,0 +1,71 @@
+import { useMemo, useState } from "preact/hooks";
+import type { Key } from "../api/http";
+import type { AuditRecord } from "../api/shapes";
+import { Badge, Card, Search, Segments, Text } from "../ui/controls";
+import { duration, moment, number } from "../ui/format";
+import { useLoad, useSettled } from "../ui/hooks";
+import { Await, Missing, Notice } from "../ui/states";
+import { Table } from "../ui/Table";
+import { Chart } from "./Chart";
+import { MAX_RECORDS, Scan } from "./scan";
+
+const SPANS: Record<string, number> = { "5 min": 300_000, "1 h": 3_600_000, "24 h": 86_400_000, "7 d": 604_800_000 };
+
+/** Requests as a chart and as records: a tenant's own, or for an operator everybody's. */
+export function Audit({ reader }: { reader: Key }) {
+  const [span, setSpan] = useState("5 min");
+  const [typed, setTyped] = useState("");
+  const [monitoring, setMonitoring] = useState(false);
+  const search = useSettled(typed);
+  const scan = useMemo(
+    () => new Scan(reader, SPANS[span], search.toLowerCase().match(/\S+/g) ?? [], monitoring),
+    [reader.id, span, search, monitoring],
+  );
+  const loaded = useLoad((signal) => scan.advance(signal), [scan], 2000);
+  const tools = (
+    <>
+      <label class="line muted" title="Reads of status, usage, schema and audit log, such as this page makes">
+        <input type="checkbox" checked={monitoring || !!search} disabled={!!search} onChange={() => setMonitoring(!monitoring)} />
+        With monitoring
+      </label>
+      <Search label="Search the audit log" value={typed} onChange={setTyped} />
+      <Segments label="Time span" options={Object.keys(SPANS)} value={span} onChange={setSpan} />
+    </>
+  );
+  return (
+    <Card title="Requests and audit log" tools={tools}>
+      <Await of={loaded}>
+        {() => (
+          <>
+            <Missing nodes={scan.missing} />
+            {scan.reached && <Notice tone="accent">Still reading: the log is covered up to {moment(scan.reached)}.</Notice>}
+            <Chart scan={scan} />
+            <Table<AuditRecord>
+              rows={scan.records}
+              size={8}
+              empty="No such requests in this time."
+              columns={{
+                Time: (r) => moment(r.time),
+                Function: (r) => (
+                  <code>
+                    <Text of={`${r.function} ${r.object ?? ""}`} />
+                  </code>
+                ),
+                Outcome: (r) => <Badge tone={r.outcome === "ok" ? "good" : "bad"}>{r.code ?? r.outcome}</Badge>,
+                ...(reader.operator && { Tenant: (r: AuditRecord) => r.tenant_id }),
+                Key: (r) => <code>{r.key_id}</code>,
+                Node: (r) => <Text of={r.node} />,
+                Rows: (r) => r.rows !== undefined && number(r.rows),
+                Took: (r) => duration(r.duration_ms),
+                Request: (r) => <code class="muted">{r.request_id}</code>,
+              }}
+            />
+            {scan.records.length === MAX_RECORDS && (
+              <Notice tone="plain">The newest {number(MAX_RECORDS)} are listed. A search covers the whole time.</Notice>
+            )}
+          </>
+        )}
+      </Await>
+    </Card>
+  );
+}

@@ -1,0 +1,136 @@
+// The nodes or relationships that have a label, a type or a property key.
+import { ChevronLeft, ChevronRight, SearchX } from "lucide-preact";
+import { useMemo, useState } from "preact/hooks";
+import { rowsOf, type Target } from "../api/query";
+import { type Entity, type GraphNode, isNode, quoted, Subgraph } from "../api/values";
+import { Inspector } from "../entity/Inspector";
+import { Cell, Name } from "../graph/Rows";
+import { Picture } from "../picture/Explorer";
+import { Button, Search, Segments, Text } from "../ui/controls";
+import { useLoad, useSettled } from "../ui/hooks";
+import { Await, State } from "../ui/states";
+
+export interface Subject {
+  kind: "all" | "label" | "type" | "key";
+  name: string;
+}
+
+type Row = [entity: Entity, from: GraphNode | null, to: GraphNode | null];
+
+const PAGE = 50;
+const MAX_COLUMNS = 12;
+
+function queryOf({ kind, name }: Subject, searching: boolean) {
+  const where =
+    (kind === "key" ? "e[$name] IS NOT NULL" : "true") +
+    (searching ? " AND any(k IN keys(e) WHERE toLower(toStringOrNull(e[k])) CONTAINS $search)" : "");
+  const named = kind === "label" || kind === "type" ? ":" + quoted(name) : "";
+  const nodes = `MATCH (e${named}) WHERE ${where} RETURN e, null AS a, null AS b`;
+  const relationships = `MATCH (a)-[e${named}]->(b) WHERE ${where} RETURN e, a, b`;
+  const all =
+    kind === "key" ? `CALL { ${nodes} UNION ALL ${relationships} } RETURN e, a, b` : kind === "type" ? relationships : nodes;
+  return `${all} SKIP $skip LIMIT ${PAGE + 1}`;
+}
+
+export function Listing({ target, subject }: { target: Target; subject: Subject }) {
+  const [page, setPage] = useState(0);
+  const [view, setView] = useState<"Table" | "Picture">("Table");
+  const [typed, setTyped] = useState("");
+  const search = useSettled(typed).toLowerCase();
+  const loaded = useLoad(
+    (signal) => rowsOf<Row>(target, queryOf(subject, !!search), { name: subject.name, search, skip: page * PAGE }, signal),
+    [page, search, view],
+  );
+  const graph = useMemo(() => new Subgraph().collect(loaded.data?.slice(0, PAGE)), [loaded.data]);
+
+  function content(rows: Row[]) {
+    if (!rows.length) return <State icon={SearchX} title="Nothing found" tone="plain" />;
+    return view === "Table" ? (
+      <Entities rows={rows.slice(0, PAGE)} target={target} onChange={loaded.reload} />
+    ) : (
+      <Picture key={graph} graph={graph} target={target} />
+    );
+  }
+
+  return (
+    <section class="card fill">
+      <header class="bar">
+        <h2 class="grow">
+          <Text of={subject.name} />
+        </h2>
+        <Search
+          label="Search the values"
+          value={typed}
+          onChange={(text) => {
+            setTyped(text);
+            setPage(0);
+          }}
+        />
+        <Segments<typeof view> label="View" options={["Table", "Picture"]} value={view} onChange={setView} />
+        <Button icon={ChevronLeft} label="Previous page" disabled={!page} onClick={() => setPage(page - 1)} />
+        <small>Page {page + 1}</small>
+        <Button
+          icon={ChevronRight}
+          label="Next page"
+          disabled={loaded.data && loaded.data.length <= PAGE}
+          onClick={() => setPage(page + 1)}
+        />
+      </header>
+      <Await of={loaded}>{content}</Await>
+    </section>
+  );
+}
+
+function Entities({ rows, target, onChange }: { rows: Row[]; target: Target; onChange(): void }) {
+  const [id, select] = useState("");
+  const selected = rows.find(([entity]) => entity.elementId === id)?.[0];
+  const keys = [...new Set(rows.flatMap(([entity]) => Object.keys(entity.properties)))].slice(0, MAX_COLUMNS);
+  return (
+    <div class="split">
+      <div class="scroll grow">
+        <table class="selectable">
+          <thead>
+            <tr>
+              <th />
+              {keys.map((key) => (
+                <th>
+                  <Text of={key} />
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map(([entity, from, to]) => (
+              <tr key={entity.elementId} aria-current={entity === selected} onClick={() => select(entity.elementId)}>
+                <td>
+                  <button class="line">
+                    {isNode(entity) ? (
+                      <Name node={entity} />
+                    ) : (
+                      <>
+                        <Name node={from!} />→<Name node={to!} />
+                      </>
+                    )}
+                  </button>
+                </td>
+                {keys.map((key) => (
+                  <td>{Object.hasOwn(entity.properties, key) && <Cell value={entity.properties[key]} />}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+      {selected && (
+        <Inspector
+          key={id}
+          entity={selected}
+          target={target}
+          onEdited={onChange}
+          onDeleted={onChange}
+          onClose={() => select("")}
+        />
+      )}
+    </div>
+  );
+}

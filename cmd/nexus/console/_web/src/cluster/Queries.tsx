@@ -1,0 +1,57 @@
+import { useState } from "preact/hooks";
+import { change, type Key } from "../api/http";
+import type { RunningQuery, Tenant } from "../api/shapes";
+import { Badge, Button, Card, Text } from "../ui/controls";
+import { Dialog } from "../ui/Dialog";
+import { bytes, duration, number } from "../ui/format";
+import { useGet } from "../ui/hooks";
+import { Await, Missing } from "../ui/states";
+import { Table } from "../ui/Table";
+
+/** The running queries, the oldest first. */
+export function Queries({ operator, tenants }: { operator: Key; tenants: Tenant[] }) {
+  const loaded = useGet<{ queries: RunningQuery[]; missing: string[] }>(operator, "/admin/queries", 1000);
+  const [chosen, choose] = useState<RunningQuery>();
+  const owner = ({ tenant_id }: RunningQuery) => <Text of={tenants.find(({ id }) => id === tenant_id)?.name ?? tenant_id} />;
+  return (
+    <Card title="Running queries">
+      <Await of={loaded}>
+        {({ queries, missing }) => (
+          <>
+            <Missing nodes={missing} />
+            <Table
+              rows={queries.toSorted((a, b) => b.elapsed_ms - a.elapsed_ms)}
+              empty="Nothing is running."
+              columns={{
+                Tenant: owner,
+                Database: (q) => q.database,
+                Function: (q) => <code>{q.function}</code>,
+                Fingerprint: (q) => <code class="muted">{q.fingerprint}</code>,
+                Node: (q) => <Text of={q.node} />,
+                State: (q) => <Badge tone="accent">{q.state}</Badge>,
+                For: (q) => duration(q.elapsed_ms),
+                Rows: (q) => number(q.rows),
+                Memory: (q) => bytes(q.memory_bytes),
+                "": (q) => <Button onClick={() => choose(q)}>Kill…</Button>,
+              }}
+            />
+          </>
+        )}
+      </Await>
+      {chosen && (
+        <Dialog
+          title="Kill this query?"
+          action="Kill"
+          danger
+          onClose={() => choose(undefined)}
+          onSubmit={() => change(operator, "DELETE", "/admin/queries/" + encodeURIComponent(chosen.id)).then(loaded.reload)}
+        >
+          <p>
+            It belongs to {owner(chosen)} and has run for {duration(chosen.elapsed_ms)}. Its client is told that an operator ended
+            it.
+          </p>
+        </Dialog>
+      )}
+    </Card>
+  );
+}

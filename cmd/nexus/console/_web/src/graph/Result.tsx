@@ -1,0 +1,132 @@
+import { Check, CircleStop, Download, Hourglass, SearchX } from "lucide-preact";
+import { useEffect, useState } from "preact/hooks";
+import type { Run } from "../api/query";
+import { Picture } from "../picture/Explorer";
+import { Badge, Button, Segments, Text } from "../ui/controls";
+import { count, duration, number } from "../ui/format";
+import { useAction, useCounter } from "../ui/hooks";
+import { Failure, Notice, ProblemNotice, Progress, State } from "../ui/states";
+import { exportRows } from "./export";
+import { Plan } from "./Plan";
+import { JsonRows, TableRows } from "./Rows";
+
+type View = "Picture" | "Table" | "JSON" | "Plan";
+
+const SLOW_MS = 1000;
+
+export function Result({ run }: { run: Run }) {
+  const [chosen, setView] = useState<View>();
+  const exporting = useAction();
+  if (run.state === "running") return <Running run={run} />;
+  const { summary, lines, graph } = run;
+  if (!lines.length && !summary?.plan) return <NoRows run={run} />;
+
+  const view = chosen ?? (summary?.plan ? "Plan" : graph.size ? "Picture" : "Table");
+  return (
+    <>
+      <header class="bar">
+        <Segments<View>
+          label="View"
+          options={[...(graph.size ? ["Picture" as const] : []), "Table", "JSON", "Plan"]}
+          value={view}
+          onChange={setView}
+        />
+        <span class="muted grow" role="status">
+          {count(lines.length, "row")}
+          {summary && ` · ${summary.execution_time_ms ? duration(summary.execution_time_ms) : "<1 ms"} on ${summary.node}`}
+        </span>
+        <Changes run={run} />
+        {(["csv", "json"] as const).map((format) => (
+          <Button
+            icon={Download}
+            kind="quiet"
+            label={`Save as ${format.toUpperCase()}`}
+            disabled={exporting.busy}
+            onClick={() => exporting.perform(() => exportRows(run, format))}
+          >
+            {format.toUpperCase()}
+          </Button>
+        ))}
+      </header>
+      <ProblemNotice problem={exporting.problem} />
+      <ProblemNotice problem={run.problem}>The rows are incomplete.</ProblemNotice>
+      {run.state === "stopped" && <Notice>You stopped the query. These are the rows that had arrived.</Notice>}
+      {run.state === "truncated" && (
+        <Notice>The page holds no more rows, so the query was ended. Use nexus query for all of them.</Notice>
+      )}
+      {summary?.notifications
+        .filter(({ code }) => code !== "PROFILE")
+        .map(({ description }) => (
+          <Notice>
+            <Text of={description} length={400} />
+          </Notice>
+        ))}
+      {graph.size > 0 && (
+        <div class="fill" hidden={view !== "Picture"}>
+          <Picture graph={graph} target={run.target} />
+        </div>
+      )}
+      {view === "Table" && <TableRows run={run} />}
+      {view === "JSON" && <JsonRows run={run} />}
+      {view === "Plan" && <Plan run={run} />}
+    </>
+  );
+}
+
+const Changes = ({ run }: { run: Run }) => (
+  <>
+    {run.changes.map(([name, n]) => (
+      <Badge tone="good">
+        {name.replace("_", " ")}: {number(n)}
+      </Badge>
+    ))}
+  </>
+);
+
+function Running({ run }: { run: Run }) {
+  const [, tick] = useCounter();
+  useEffect(() => {
+    const timer = setInterval(tick, 200);
+    return () => clearInterval(timer);
+  }, []);
+  const elapsed = performance.now() - run.started;
+  if (elapsed < SLOW_MS)
+    return (
+      <div class="state">
+        <Progress />
+      </div>
+    );
+  return (
+    <State icon={Hourglass} title={`Running for ${duration(elapsed - (elapsed % 1000))}`}>
+      <p>
+        {run.lines.length ? `${count(run.lines.length, "row")} so far.` : "No rows yet."} It goes on while you look at other
+        pages.
+      </p>
+      <Progress />
+      <Button onClick={() => run.stop()}>End it on the server</Button>
+    </State>
+  );
+}
+
+function NoRows({ run }: { run: Run }) {
+  if (run.problem) return <Failure problem={run.problem} />;
+  if (run.state === "stopped")
+    return (
+      <State icon={CircleStop} title="Stopped" tone="plain">
+        <p>The server ends the query. What it had already committed stays.</p>
+      </State>
+    );
+  if (run.changes.length)
+    return (
+      <State icon={Check} title="Done" tone="good">
+        <div class="row">
+          <Changes run={run} />
+        </div>
+      </State>
+    );
+  return (
+    <State icon={SearchX} title="No rows, no changes" tone="plain">
+      <p>If you expected some: labels, types and property keys are case-sensitive, and arrows have a direction.</p>
+    </State>
+  );
+}

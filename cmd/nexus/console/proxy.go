@@ -1,0 +1,65 @@
+package console
+
+import (
+	"errors"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httputil"
+	"slices"
+
+	"github.com/hivellm/nexus/cmd/nexus/client"
+)
+
+const (
+	// headerKey is the id of the key to send. Without it no key is sent, which a standalone node may accept.
+	headerKey = "X-Console-Key"
+	// maxBodyBytes bounds a request, which is held in memory so that another node can be tried.
+	maxBodyBytes = 64 << 20
+)
+
+// proxy passes a request on to the cluster and streams the response back. Of the headers, only media types pass in
+// either direction: a node never sees the session's token, and cannot redirect the browser.
+func (s *Server) proxy(w http.ResponseWriter, r *http.Request, current *session) {
+	header := http.Header{"Accept": r.Header["Accept"], "Content-Type": {"application/json"}}
+	if id := r.Header.Get(headerKey); id != "" {
+		keys := current.list()
+		i := slices.IndexFunc(keys, func(k Key) bool { return k.ID == id })
+		if i < 0 {
+			refuse(w, http.StatusUnauthorized, "INVALID_TOKEN", "This session does not have the key", "Add it again.")
+			return
+		}
+		header.Set("Authorization", "Bearer "+keys[i].secret.Reveal())
+	}
+	r.Body = http.MaxBytesReader(w, r.Body, maxBodyBytes)
+	proxy := httputil.ReverseProxy{
+		Transport: s.relay,
+		Rewrite:   func(p *httputil.ProxyRequest) { p.Out.Header = header },
+		ModifyResponse: func(response *http.Response) error {
+			response.Header = http.Header{"Content-Type": response.Header["Content-Type"]}
+			return nil
+		},
+		ErrorHandler: explain,
+		ErrorLog:     log.New(io.Discard, "", 0), // the page reports a response that was cut off
+	}
+	proxy.ServeHTTP(w, r)
+}
+
+// explain responds to a request that no node served.
+func explain(w http.ResponseWriter, _ *http.Request, err error) {
+	var (
+		problem     *client.Problem
+		interrupted *client.Interrupted
+		tooLarge    *http.MaxBytesError
+	)
+	switch {
+	case errors.As(err, &problem):
+		respond(w, problem.Status, problem)
+	case errors.As(err, &interrupted):
+		refuse(w, http.StatusConflict, "UNKNOWN_OUTCOME", "The node was lost before it answered", err.Error())
+	case errors.As(err, &tooLarge):
+		refuse(w, http.StatusRequestEntityTooLarge, "PAYLOAD_TOO_LARGE", "The request is too large", err.Error())
+	default:
+		refuse(w, http.StatusBadGateway, "UNREACHABLE", "No node answers", err.Error())
+	}
+}
