@@ -6,6 +6,9 @@ import (
 	"time"
 
 	hraft "github.com/hashicorp/raft"
+
+	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/reserve"
 )
 
 const (
@@ -21,6 +24,9 @@ const (
 	maxTrailing = 1 << 16
 	// compactRetry is the pause after a failed snapshot.
 	compactRetry = 10 * time.Second
+	// reclaimEvery is the time between snapshots on a disk that is low; flushBytes is about the most that one writes.
+	reclaimEvery = 15 * time.Second
+	flushBytes   = 16 << 20
 )
 
 // maintenanceLoop compacts the log, rebuilds a stuck instance, promotes learners, closes the connections of removed
@@ -31,6 +37,7 @@ func (n *Node) maintenanceLoop() {
 	learners := &promotion{closeSince: map[string]time.Time{}}
 	clocks := &clockWatch{}
 	var notBefore time.Time
+	reclaimed := time.Now()
 	for {
 		select {
 		case reason := <-n.rebuild:
@@ -43,6 +50,7 @@ func (n *Node) maintenanceLoop() {
 		n.checkCluster()
 		n.recordDataHolders()
 		n.checkRemovals()
+		reclaimed = n.reclaim(reclaimed)
 		if time.Now().After(notBefore) {
 			if err := n.maintainLog(); err != nil {
 				n.config.Logger.Warn("could not compact or move the raft log", "error", err.Error())
@@ -70,6 +78,20 @@ func (n *Node) maintainLog() (err error) {
 		return err
 	}
 	return errors.Join(err, n.store.MoveToSegments())
+}
+
+// reclaim asks for snapshots while the disk is low, and returns since when it waits for the next. Without growth none would be
+// due, and the last snapshot and the log would keep all that is deleted meanwhile.
+func (n *Node) reclaim(last time.Time) time.Time {
+	if n.DiskState() != reserve.Low {
+		return time.Now()
+	}
+	_, unflushed := n.store.Since()
+	if free, _, err := disk.Space(n.config.DataDir); err != nil || free < min(unflushed, flushBytes) || time.Since(last) < reclaimEvery {
+		return last
+	}
+	n.AskCompact()
+	return time.Now()
 }
 
 func (n *Node) compactionDue() bool {
@@ -118,6 +140,9 @@ func (n *Node) adaptTrailing() error {
 	}
 	settings := n.raft().ReloadableConfig()
 	settings.TrailingLogs = trailingEntries(entries, sizeBytes)
+	if n.DiskState().Short() {
+		settings.TrailingLogs = maxAppendEntries
+	}
 	if err := n.raft().ReloadConfig(settings); err != nil {
 		return fmt.Errorf("set trailing logs: %w", err)
 	}

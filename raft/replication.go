@@ -12,8 +12,10 @@ const (
 	// stallAfter is how long a member may acknowledge no log before it stops counting. Even an idle leader sends an empty
 	// append ten times a second.
 	stallAfter = 3 * time.Second
-	// rateWindow is the least time over which a member's speed is measured.
-	rateWindow = time.Second
+	// newestWeight is the share of the last survey in a member's speed. Entries are applied in bursts.
+	newestWeight = 0.3
+	// longestEstimate bounds Progress.Left.
+	longestEstimate = 7 * 24 * time.Hour
 )
 
 // Progress is how a member takes the log, as the leader sees it.
@@ -23,7 +25,7 @@ type Progress struct {
 	// EntriesPerSecond is its speed. While it receives a snapshot, BytesPerSecond is.
 	EntriesPerSecond float64 `msgpack:"entries_per_second"`
 	BytesPerSecond   float64 `msgpack:"bytes_per_second"`
-	// Left is the time until it has the snapshot or the whole log; negative if it does not gain on the leader.
+	// Left is the time until it has the snapshot or has caught up; negative if it does not gain on the leader.
 	Left time.Duration `msgpack:"left"`
 }
 
@@ -36,12 +38,11 @@ type replication struct {
 
 type follower struct {
 	acknowledged time.Time // at first, when the leader began to wait
-	index        uint64
 
-	// The last measurement of speed, and its result.
-	measured                   time.Time
-	measuredIndex, measuredLag uint64
-	speed, gain                float64 // entries a second
+	// What it had applied at the last survey, and how fast that changed.
+	measured        time.Time
+	applied, behind uint64
+	speed, gain     float64 // entries a second
 
 	snapshotBegan            time.Time
 	snapshotBytes, sentBytes int64 // 0 unless a snapshot is being sent
@@ -63,37 +64,50 @@ func (r *replication) update(term uint64, nodeID string, change func(*follower))
 	change(r.followers[nodeID])
 }
 
-// acknowledge records that the member holds the log up to index, of which commit was committed when it was sent.
-func (f *follower) acknowledge(now time.Time, index, commit uint64) {
-	f.acknowledged, f.index = now, index
-	span := now.Sub(f.measured)
-	if span < rateWindow {
-		return
+// measure takes a member's speed from what it has applied: it stores the log much faster than that.
+func (f *follower) measure(now time.Time, applied, behind uint64) {
+	if span := now.Sub(f.measured).Seconds(); !f.measured.IsZero() && span > 0 {
+		weight := 1.0
+		if f.speed > 0 {
+			weight = newestWeight
+		}
+		f.speed += weight * (float64(applied-min(applied, f.applied))/span - f.speed)
+		f.gain += weight * ((float64(f.behind)-float64(behind))/span - f.gain)
 	}
-	lag := commit - min(commit, index)
-	if !f.measured.IsZero() {
-		f.speed = float64(index-min(index, f.measuredIndex)) / span.Seconds()
-		f.gain = (float64(f.measuredLag) - float64(lag)) / span.Seconds()
-	}
-	f.measured, f.measuredIndex, f.measuredLag = now, index, lag
+	f.measured, f.applied, f.behind = now, applied, behind
 }
 
-func (f *follower) progress(now time.Time, commit uint64) Progress {
-	p := Progress{Silence: now.Sub(f.acknowledged), Left: -1}
-	lag := commit - min(commit, f.index)
+func (f *follower) progress(now time.Time) Progress {
+	p := Progress{Silence: now.Sub(f.acknowledged), EntriesPerSecond: f.speed, Left: -1}
 	switch {
 	case f.sentBytes > 0 && now.After(f.snapshotBegan):
 		p.BytesPerSecond = float64(f.sentBytes) / now.Sub(f.snapshotBegan).Seconds()
-		p.Left = time.Duration(float64(f.snapshotBytes-f.sentBytes) / p.BytesPerSecond * float64(time.Second))
-	case p.Silence > stallAfter || f.index == 0:
-	case lag <= maxAppendEntries:
-		p.EntriesPerSecond, p.Left = f.speed, 0
-	case f.gain > 0:
-		p.EntriesPerSecond, p.Left = f.speed, time.Duration(float64(lag)/f.gain*float64(time.Second))
+		p.Left = timeFor(float64(f.snapshotBytes-f.sentBytes), p.BytesPerSecond)
+	case now.Sub(f.measured) > stallAfter:
+		p.EntriesPerSecond = 0
+	case f.behind <= maxAppendEntries:
+		p.Left = 0
 	default:
-		p.EntriesPerSecond = f.speed
+		p.Left = timeFor(float64(f.behind), f.gain)
 	}
 	return p
+}
+
+// timeFor returns how long an amount takes; negative if no end is in sight.
+func timeFor(amount, perSecond float64) time.Duration {
+	if amount >= perSecond*longestEstimate.Seconds() {
+		return -1
+	}
+	return time.Duration(amount / perSecond * float64(time.Second))
+}
+
+// measureFollowers takes a survey that this node made as the leader.
+func (n *Node) measureFollowers(status Status) {
+	for _, m := range status.Members {
+		if m.State == StateAlive {
+			n.replication.update(status.Term, m.ID, func(f *follower) { f.measure(time.Now(), m.AppliedIndex, m.Behind) })
+		}
+	}
 }
 
 // followers returns the progress of the other members; nil unless this node leads.
@@ -102,10 +116,10 @@ func (n *Node) followers() map[string]Progress {
 	if !elected {
 		return nil
 	}
-	all, commit := map[string]Progress{}, n.raft().CommitIndex()
+	all := map[string]Progress{}
 	for _, server := range n.servers() {
 		if id := string(server.ID); id != n.config.NodeID {
-			n.replication.update(term, id, func(f *follower) { all[id] = f.progress(time.Now(), commit) })
+			n.replication.update(term, id, func(f *follower) { all[id] = f.progress(time.Now()) })
 		}
 	}
 	return all
@@ -120,8 +134,8 @@ type recordingTransport struct {
 // AppendEntries implements hraft.Transport.
 func (t recordingTransport) AppendEntries(id hraft.ServerID, target hraft.ServerAddress, request *hraft.AppendEntriesRequest, response *hraft.AppendEntriesResponse) error {
 	err := t.NetworkTransport.AppendEntries(id, target, request, response)
-	if index := request.PrevLogEntry + uint64(len(request.Entries)); err == nil && response.Success && index > 0 { // 0 in a heartbeat
-		t.replication.update(request.Term, string(id), func(f *follower) { f.acknowledge(time.Now(), index, request.LeaderCommitIndex) })
+	if heartbeat := request.PrevLogEntry == 0 && len(request.Entries) == 0; err == nil && response.Success && !heartbeat {
+		t.replication.update(request.Term, string(id), func(f *follower) { f.acknowledged = time.Now() })
 	}
 	return err
 }
@@ -130,8 +144,14 @@ func (t recordingTransport) AppendEntries(id hraft.ServerID, target hraft.Server
 func (t recordingTransport) InstallSnapshot(id hraft.ServerID, target hraft.ServerAddress, request *hraft.InstallSnapshotRequest, response *hraft.InstallSnapshotResponse, data io.Reader) error {
 	update := func(change func(*follower)) { t.replication.update(request.Term, string(id), change) }
 	update(func(f *follower) { f.snapshotBegan, f.snapshotBytes = time.Now(), request.Size })
-	defer update(func(f *follower) { f.snapshotBytes, f.sentBytes, f.measured = 0, 0, time.Time{} })
-	return t.NetworkTransport.InstallSnapshot(id, target, request, response, io.TeeReader(data, sentCounter(update)))
+	err := t.NetworkTransport.InstallSnapshot(id, target, request, response, io.TeeReader(data, sentCounter(update)))
+	update(func(f *follower) {
+		f.snapshotBytes, f.sentBytes, f.measured = 0, 0, time.Time{}
+		if err == nil && response.Success {
+			f.acknowledged = time.Now()
+		}
+	})
+	return err
 }
 
 // sentCounter counts the bytes of a snapshot in a member's record.

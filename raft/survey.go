@@ -69,6 +69,7 @@ func (n *Node) surveyLoop() {
 		pause := followerSurveyEvery
 		switch status.Leader {
 		case n.config.NodeID:
+			n.measureFollowers(status)
 			n.leaveFullDisk(status)
 			pause = leaderSurveyEvery
 		case "":

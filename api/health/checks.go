@@ -64,8 +64,8 @@ func checkQuorum(f *facts) Finding {
 func checkLag(f *facts, m raft.Member) Finding {
 	fault, remedy := trouble(m, f.Quorum)
 	switch {
-	case m.State == raft.StateAlive && m.Progress != nil && m.Progress.BytesPerSecond > 0:
-		return Warning.Because("%s", Note(m)).Next("wait; nexus cluster status shows how far it is")
+	case receivesSnapshot(m):
+		return Warning.Because("%s", fault).Next(remedy)
 	case !m.Healthy():
 		return Failure.Because("%s", fault).Next(remedy)
 	case f.examined[m.ID].Stale:

@@ -56,7 +56,7 @@ func TestChecks_NameEachFault(t *testing.T) {
 			w.m.Behind, w.m.Progress = 5000, &raft.Progress{EntriesPerSecond: 900, Left: 7 * time.Second}
 		}},
 		{"warning lag n1: receives a snapshot at 2.0 MiB/s, about 1m0s left", func(w *world) {
-			w.m.Stalled, w.m.Progress = true, &raft.Progress{BytesPerSecond: 2 << 20, Left: time.Minute}
+			w.m.State, w.m.Progress = raft.StateSuspect, &raft.Progress{BytesPerSecond: 2 << 20, Left: time.Minute}
 		}},
 		{"warning disks n1", func(w *world) { w.m.DiskFree = 100 }},
 		{"writes that add data are refused\nfailure disks n1", func(w *world) { w.m.Disk = reserve.Low }},

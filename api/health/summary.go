@@ -74,6 +74,8 @@ func Summarize(status raft.Status) Summary {
 func trouble(m raft.Member, quorum bool) (fault, remedy string) {
 	network := "check the network to and from " + m.Peer
 	switch {
+	case receivesSnapshot(m): // a new node knows no members before that, and answers none
+		return "receives a snapshot " + pace(*m.Progress), "wait; nexus cluster status shows how far it is"
 	case m.State != raft.StateAlive && quorum:
 		return "does not answer", "start it or " + network + " (if it is lost for good: nexus cluster remove " + m.Title() + ")"
 	case m.State != raft.StateAlive:
@@ -82,12 +84,14 @@ func trouble(m raft.Member, quorum bool) (fault, remedy string) {
 		return "has a full disk and takes no log", remedyDisk
 	case m.Disk == reserve.Low:
 		return "is short of disk space", remedyDisk
-	case m.Stalled && m.Progress.BytesPerSecond > 0:
-		return "receives a snapshot " + pace(*m.Progress), "wait"
 	case m.Stalled:
 		return fmt.Sprintf("answers but has taken no log for %v", m.Progress.Silence.Round(time.Second)), "read its log, and " + network
 	}
 	return "", ""
+}
+
+func receivesSnapshot(m raft.Member) bool {
+	return m.Progress != nil && m.Progress.BytesPerSecond > 0 && !m.Disk.Short()
 }
 
 const remedyDisk = "free space on its disk or enlarge it; it goes on by itself"
@@ -100,10 +104,8 @@ func Note(m raft.Member) string {
 	switch {
 	case m.Progress == nil || m.Role != raft.RoleLearner && m.Behind <= MaxLag:
 		return ""
-	case m.Progress.BytesPerSecond > 0:
-		return "receives a snapshot " + pace(*m.Progress)
-	case m.Progress.Left == 0:
-		return fmt.Sprintf("has the whole log, with %d entries left to apply", m.Behind)
+	case m.Progress.Left == 0 && m.Behind <= MaxLag:
+		return fmt.Sprintf("has caught up (%.0f entries/s), and votes within seconds", m.Progress.EntriesPerSecond)
 	}
 	return fmt.Sprintf("is %d entries behind and takes the log %s", m.Behind, pace(*m.Progress))
 }

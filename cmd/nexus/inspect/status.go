@@ -1,8 +1,10 @@
 package inspect
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/cmd/nexus/output"
@@ -87,8 +89,8 @@ func (s Status) Table() (output.Table, error) {
 		if n.CertificateDays != nil && n.AuthorityDays != nil {
 			certificate = fmt.Sprintf("%d days", min(*n.CertificateDays, *n.AuthorityDays))
 		}
-		table.Rows = append(table.Rows, []string{n.Name, n.ID, n.HTTP, state, n.Role, fmt.Sprint(s.Term), applied, behind, contact,
-			health.Build(n.Version, n.Revision), free, resident, certificate})
+		table.Rows = append(table.Rows, []string{cmp.Or(n.Name, "-"), n.ID, cmp.Or(n.HTTP, "-"), state, n.Role, fmt.Sprint(s.Term), applied, behind, contact,
+			cmp.Or(health.Build(n.Version, n.Revision), "-"), free, resident, certificate})
 	}
 	return table, nil
 }
@@ -111,7 +113,7 @@ func (s Status) Notes() []string {
 			s.Unreadable.Count, last[len(last)-1].Index))
 	}
 	for _, n := range s.Nodes {
-		if n.Note != "" {
+		if n.Note != "" && !strings.Contains(s.Next, n.member().Title()+" "+n.Note) {
 			notes = append(notes, fmt.Sprintf("%s %s %s", n.Role, n.member().Title(), n.Note))
 		}
 	}
