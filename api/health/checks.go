@@ -56,7 +56,7 @@ func checkQuorum(f *facts) Finding {
 	case s.Condition == Degraded:
 		return Warning.Because("%s", s.Text).Next(s.Next)
 	case f.Voters().Voters == 2:
-		return Warning.Because("%s", s.Text).Next("add a third node: nexus cluster join --help")
+		return Warning.Because("%s", s.Text).Next("add a third node: nexus cluster invite NAME=HOST:PEERPORT --data DIR")
 	}
 	return OK.Because("%s", s.Text)
 }

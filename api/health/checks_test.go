@@ -84,3 +84,11 @@ func TestChecks_NameEachFault(t *testing.T) {
 		}
 	}
 }
+
+func TestSize_HasAUnit(t *testing.T) {
+	for bytes, want := range map[uint64]string{0: "0 B", 1023: "1023 B", 1536: "1.5 KiB", 150 << 20: "150 MiB", 5 << 40: "5.0 TiB"} {
+		if got := Size(bytes); got != want {
+			t.Errorf("Size(%d) = %q, want %q", bytes, got, want)
+		}
+	}
+}

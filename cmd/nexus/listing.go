@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"strconv"
 
-	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
 
@@ -81,13 +79,4 @@ func cells(item output.Tree, columns []string) []string {
 		row = append(row, item.Member(column).Cell())
 	}
 	return row
-}
-
-// humanBytes formats a number of bytes with a unit.
-func humanBytes(text string) string {
-	n, err := strconv.ParseUint(text, 10, 64)
-	if err != nil {
-		return text
-	}
-	return health.Size(n)
 }

@@ -48,11 +48,3 @@ func TestLockData_OneProcessAtATime(t *testing.T) {
 		t.Error(err)
 	}
 }
-
-func TestHumanBytes(t *testing.T) {
-	for text, want := range map[string]string{"0": "0 B", "1023": "1023 B", "1536": "1.5 KiB", "157286400": "150 MiB", "5497558138880": "5.0 TiB", "x": "x"} {
-		if got := humanBytes(text); got != want {
-			t.Errorf("humanBytes(%q) = %q, want %q", text, got, want)
-		}
-	}
-}

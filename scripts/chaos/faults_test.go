@@ -8,6 +8,7 @@ import (
 	mathrand "math/rand/v2"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,6 +41,7 @@ var hostFaults = []hostFault{
 	{"one-way cuts", "NEXUS_CUTS", 4, (*faulted).cut},
 	{"delays", "NEXUS_DELAYS", 1, (*faulted).delay},
 	{"damaged disks", "NEXUS_DAMAGED_DISKS", 1, (*faulted).damage},
+	{"folders put back", "NEXUS_OLD_FOLDERS", 1, (*faulted).putBack},
 }
 
 // faulted is a cluster under writers.
@@ -208,4 +210,28 @@ func (f *faulted) damage(n *cluster.Node) {
 	changeFiles(f.t, filesOf(f.t, n, "", ".sst"), f.random.Float64())
 	f.must(errors.Join(n.Start(), f.c.Ready(f.ctx)))
 	f.awaitOutput(`ok +recount +`+n.Name, "doctor")
+}
+
+// putBack starts a node on an older copy of its folder, which must be refused, and then on the right one.
+func (f *faulted) putBack(n *cluster.Node) {
+	older, newer := f.t.TempDir(), f.t.TempDir()
+	f.must(errors.Join(n.Stop(f.ctx), replaceFolder(older, n.Dir)))
+	f.must(errors.Join(n.Start(), f.c.Ready(f.ctx), f.flows(f.ctx)))
+	f.must(errors.Join(n.Stop(f.ctx), replaceFolder(newer, n.Dir)))
+	f.must(errors.Join(replaceFolder(n.Dir, older), n.Start()))
+	code, err := n.AwaitEnd(f.ctx)
+	f.must(err)
+	if told, err := n.Logged("is an older copy"); code == 0 || !told {
+		f.t.Fatalf("%s ended with %d, and did not refuse the older copy (%v)", n.Name, code, err)
+	}
+	f.must(errors.Join(replaceFolder(n.Dir, newer), n.Start()))
+}
+
+// replaceFolder gives a folder, which may be a disk's, the content of another.
+func replaceFolder(dir, from string) error {
+	entries, err := os.ReadDir(dir)
+	for _, entry := range entries {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, entry.Name())))
+	}
+	return errors.Join(err, os.CopyFS(dir, os.DirFS(from)))
 }
