@@ -14,6 +14,8 @@ const (
 	// maxAcronym is the most letters of an acronym, and maxSpelled how many nodes are read for what it stands for.
 	maxAcronym = 5
 	maxSpelled = 300
+	// maxForEndings is the most texts among which words are searched by their ends, which reads the whole dictionary.
+	maxForEndings = 50_000
 )
 
 // guess finds what the memory has in place of a word that it lacks.
@@ -88,7 +90,7 @@ func (r *ranking) guessKin(t *term) {
 		}
 	}
 	query := fmt.Sprintf("%s* name:%s~2", root, t.stem)
-	if r.index.Len() <= maxScanned { // it reads the whole dictionary
+	if r.index.Len() <= maxForEndings {
 		query += " *" + t.stem
 	}
 	r.visitWords(query, maxCandidates, kin)

@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"slices"
@@ -12,6 +13,9 @@ import (
 
 // outdated is the error of a statement whose plan no longer fits the graph.
 const outdated = "the memory has changed since this write was planned"
+
+// matchRelationship finds a relationship from one of its ends. By its id alone, the whole graph would be read.
+const matchRelationship = "MATCH (n) WHERE id(n) = row.near MATCH (n)-[f]-() WHERE id(f) = row.id "
 
 // check is a query that finds something if a plan is outdated. Like a step, it runs for each of its rows.
 type check string
@@ -25,7 +29,7 @@ const (
 		"replace(replace(toLower(CASE WHEN o:MemoryFact THEN toStringOrNull(o.topic) ELSE type(r) END), ' ', ''), '_', '') IN row.names)"
 	entityChanged       check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
 	nodeChanged         check = "WITH row WHERE NOT EXISTS { MATCH (f) WHERE id(f) = row.id AND properties(f) = row.properties }"
-	relationshipChanged check = "WITH row WHERE NOT EXISTS { MATCH ()-[f]->() WHERE id(f) = row.id AND properties(f) = row.properties }"
+	relationshipChanged check = "WITH row WHERE NOT EXISTS { " + matchRelationship + "AND properties(f) = row.properties }"
 )
 
 // step is a part of a statement that writes. Rows name a new entity by -1 - its place in made.
@@ -35,17 +39,17 @@ const (
 	matchFrom = "WITH row, made, CASE WHEN row.from < 0 THEN made[-1 - row.from] ELSE row.from END AS i MATCH (n) WHERE id(n) = i "
 	matchTo   = "WITH row, n, CASE WHEN row.to < 0 THEN made[-1 - row.to] ELSE row.to END AS j MATCH (o) WHERE id(o) = j "
 
-	// createEntity defines made, the ids of the new entities.
-	createEntity step = "CREATE (n:$(row.labels)) SET n = row.set RETURN collect(id(n)) AS made"
+	// createEntity defines made, the ids of the new entities. Labels come last, so that a node is indexed once.
+	createEntity step = "CREATE (n) SET n = row.set SET n:$(row.labels) RETURN collect(id(n)) AS made"
 	setNode      step = "MATCH (n) WHERE id(n) = row.id SET n += row.set"
 	relabel      step = "MATCH (n) WHERE id(n) = row.id SET n:$(row.labels) REMOVE n:MentionedOnly"
 	// editList works on the list as it is then, so that writers of different items do not meet.
 	editList step = "MATCH (n) WHERE id(n) = row.id WITH row, n, [x IN [] + coalesce(n[row.key], []) WHERE NOT toString(x) IN row.erase | toString(x)] AS kept " +
 		"SET n[row.key] = kept + [x IN row.add WHERE NOT x IN kept]"
-	createNode         step = matchFrom + "CREATE (f:$(row.label))-[:" + typeAbout + "]->(n) SET f = row.set"
+	createNode         step = matchFrom + "CREATE (f)-[:" + typeAbout + "]->(n) SET f = row.set SET f:$(row.label)"
 	createRelationship step = matchFrom + matchTo + "CREATE (n)-[f:$(row.type)]->(o) SET f = row.set"
-	setRelationship    step = "MATCH ()-[f]->() WHERE id(f) = row.id SET f += row.set"
-	deleteRelationship step = "MATCH ()-[f]->() WHERE id(f) = row DELETE f"
+	setRelationship    step = matchRelationship + "SET f += row.set"
+	deleteRelationship step = matchRelationship + "DELETE f"
 	deleteNode         step = "MATCH (f) WHERE id(f) = row DETACH DELETE f"
 	deleteEntity       step = "MATCH (n) WHERE id(n) = row OPTIONAL MATCH (n)<-[:" + typeAbout + "]-(f:MemoryFact|MemoryRelation) DETACH DELETE f, n"
 	deleteUnmentioned  step = "MATCH (n:MentionedOnly) WHERE id(n) = row AND NOT (n)--() DELETE n"
@@ -194,9 +198,17 @@ func (p *plan) guard(s statement, r *record) {
 	}.value())
 }
 
+// locate returns the row that finds a stored fact: a relation from the end that has fewer.
+func (p *plan) locate(f *fact) Properties {
+	near := slices.MinFunc(f.ends(), func(a, b *entity) int {
+		return cmp.Compare(p.g.Degree(a.id, graph.Both, nil), p.g.Degree(b.id, graph.Both, nil))
+	})
+	return Properties{"id": idValue(f.id), "near": idValue(near.id)}
+}
+
 // guardFact adds the check that a stored fact is as it was.
 func (p *plan) guardFact(s statement, f *fact) {
-	row := Properties{"id": idValue(f.id)}
+	row := p.locate(f)
 	switch f.form {
 	case asNode:
 		row["properties"] = value.MapOf(p.g.NodeProperties(graph.NodeID(f.id)))
@@ -226,7 +238,7 @@ func (p *plan) writeChanged(s statement, f *fact) {
 		set = setRelationship
 		p.writeEntry(s, f)
 	}
-	s.do(set, Properties{"id": idValue(f.id), "set": f.stored().value()}.value())
+	s.do(set, p.locate(f).with(Properties{"set": f.stored().value()}).value())
 }
 
 // writeEntry puts a remembered relation into the indexes, if it says more than its type and ends.
@@ -251,7 +263,7 @@ func (p *plan) writeErased(s statement, f *fact) {
 	if f.form != asRelationship {
 		return
 	}
-	s.do(deleteRelationship, idValue(f.id))
+	s.do(deleteRelationship, p.locate(f).value())
 	for _, e := range f.ends() {
 		if e.mentioned {
 			s.do(deleteUnmentioned, idValue(e.id))
