@@ -44,7 +44,7 @@ func (p *program) queryCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return p.runQuery(c.Context(), cluster, q)
+			return p.runQuery(c.Context(), cluster, "/cypher", q)
 		},
 	}
 	flags := command.Flags()
@@ -101,8 +101,8 @@ func parseParameters(list []string) (map[string]json.RawMessage, error) {
 }
 
 // runQuery runs a query and prints its result. With a table, notes show the changes.
-func (p *program) runQuery(ctx context.Context, cluster *client.Client, q queryRequest) error {
-	answer, err := cluster.Do(ctx, http.MethodPost, "/cypher", q)
+func (p *program) runQuery(ctx context.Context, cluster *client.Client, path string, q queryRequest) error {
+	answer, err := cluster.Do(ctx, http.MethodPost, path, q)
 	if err != nil {
 		return withCaret(err, q.Query)
 	}

@@ -1,0 +1,122 @@
+package shell
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/graph/cypher/script"
+)
+
+// Query is a statement with what it runs with.
+type Query struct {
+	Text       string                     `json:"query"`
+	Parameters map[string]json.RawMessage `json:"parameters,omitempty"`
+	Database   string                     `json:"database,omitempty"`
+}
+
+// Session is the state of a shell. Set the exported fields, then call Batch or Interact once.
+type Session struct {
+	Cluster  *client.Client
+	Database string
+	// Run posts a query to a path and prints its result. Report prints an error.
+	Run    func(ctx context.Context, path string, q Query) error
+	Report func(error)
+	// Notes gets everything but results.
+	Notes io.Writer
+	// FailFast ends a script at its first error.
+	FailFast bool
+
+	parameters map[string]json.RawMessage
+	tx         *transaction // nil outside of one
+	mode       string       // EXPLAIN or PROFILE for the next statement
+	reading    []string     // the scripts that are being read, one within the other
+	functions  []string     // for completion; nil until they are needed
+	outcome    Outcome
+	quit       bool
+}
+
+// Outcome counts the statements of a script. A command counts only if it fails.
+type Outcome struct {
+	Ran, Failed int
+	// Kept is how many succeeded and were not rolled back.
+	Kept int
+}
+
+// Batch runs a script. Its error says why it could not be read to its end.
+func (s *Session) Batch(ctx context.Context, in io.Reader) (Outcome, error) {
+	err := s.script(ctx, in, "standard input")
+	s.leave(ctx)
+	return s.outcome, err
+}
+
+// leave rolls back a transaction that is still open, which is a failure.
+func (s *Session) leave(ctx context.Context) {
+	if s.tx != nil {
+		s.fail(errors.Join(errors.New("the transaction was not committed, and is rolled back"), s.rollback(ctx, "")))
+	}
+}
+
+func (s *Session) script(ctx context.Context, in io.Reader, name string) error {
+	s.reading = append(s.reading, name)
+	defer func() { s.reading = s.reading[:len(s.reading)-1] }()
+	statements, before := script.NewReader(input.NewReader(in)), s.outcome.Failed
+	for !s.quit && (!s.FailFast || s.outcome.Failed == before) {
+		if ctx.Err() != nil {
+			return fmt.Errorf("interrupted: the rest of %s was not run", name)
+		}
+		statement, err := statements.Next()
+		if err == io.EOF {
+			break
+		}
+		if err != nil {
+			return fmt.Errorf("read %s: %w", name, err)
+		}
+		if err := s.do(ctx, statement); err != nil {
+			s.fail(fmt.Errorf("%s, line %d: %w", name, statement.Line, err))
+			s.spoil()
+		}
+	}
+	return nil
+}
+
+func (s *Session) fail(err error) {
+	s.outcome.Ran++
+	s.outcome.Failed++
+	s.Report(err)
+}
+
+func (s *Session) do(ctx context.Context, statement script.Statement) error {
+	if err := input.Check(statement.Text); err != nil {
+		return fmt.Errorf("the query is not UTF-8: %w", err)
+	}
+	if statement.Command {
+		return s.command(ctx, statement.Text)
+	}
+	return s.query(ctx, statement.Text)
+}
+
+func (s *Session) query(ctx context.Context, text string) error {
+	text, s.mode = s.mode+text, ""
+	path, err := s.path()
+	if err == nil {
+		err = s.Run(ctx, path, Query{text, s.parameters, s.Database})
+	}
+	switch {
+	case err != nil && ctx.Err() != nil:
+		s.spoil()
+		return errors.New("the query was ended; if it writes, it may have finished before")
+	case err != nil:
+		return err
+	case s.tx != nil:
+		s.tx.statements++
+	default:
+		s.outcome.Kept++
+	}
+	s.outcome.Ran++
+	return nil
+}

@@ -1,0 +1,134 @@
+package shell
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+
+	"github.com/reeflective/readline"
+	"golang.org/x/term"
+
+	"github.com/hivellm/nexus/graph/cypher/script"
+)
+
+// Terminal are the settings of an interactive session.
+type Terminal struct {
+	// HistoryFile keeps what was typed; "" for none.
+	HistoryFile string
+	Color       bool
+}
+
+// Interact runs what is typed on standard input, until Ctrl-D, :quit or a signal to terminate. It does not end with ctx,
+// which Ctrl-C cancels for all other commands.
+func (s *Session) Interact(ctx context.Context, t Terminal) error {
+	ctx, stop := signal.NotifyContext(context.WithoutCancel(ctx), syscall.SIGTERM, syscall.SIGHUP)
+	defer stop()
+	defer s.leave(ctx)
+	editor, err := s.editor(t)
+	if err != nil {
+		return err
+	}
+	for !s.quit && ctx.Err() == nil {
+		editor.Completer = s.completer(ctx)
+		switch text, err := read(ctx, editor); {
+		case errors.Is(err, readline.ErrInterrupt):
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return err
+		default:
+			s.enter(ctx, text)
+		}
+	}
+	return nil
+}
+
+func (s *Session) editor(t Terminal) (*readline.Shell, error) {
+	editor := readline.NewShell()
+	for name, on := range map[string]bool{
+		"enable-bracketed-paste": true, "completion-ignore-case": true, "menu-complete-display-prefix": true,
+		"convert-meta": false, "input-meta": true, "output-meta": true,
+	} {
+		if err := editor.Config.Set(name, on); err != nil {
+			return nil, err
+		}
+	}
+	editor.Prompt.Primary(s.prompt)
+	editor.PasteTransformer = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace
+	editor.AcceptMultiline = func(text []rune) bool {
+		_, finished := split(string(text))
+		return finished
+	}
+	if t.Color {
+		editor.SyntaxHighlighter = func(text []rune) string { return highlight(string(text)) }
+	}
+	h, err := openHistory(t.HistoryFile)
+	if err != nil {
+		fmt.Fprintf(s.Notes, "note: the history is not saved: %v\n", err)
+	}
+	editor.History.Add("history", h)
+	return editor, nil
+}
+
+// read waits for input. Reading a terminal cannot be interrupted, so once ctx has ended, the reader stays until the program
+// exits.
+func read(ctx context.Context, editor *readline.Shell) (string, error) {
+	state, err := term.GetState(int(os.Stdin.Fd()))
+	if err != nil {
+		return "", err
+	}
+	var text string
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		text, err = editor.Readline()
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return text, err
+	case <-ctx.Done():
+		return "", errors.Join(context.Cause(ctx), term.Restore(int(os.Stdin.Fd()), state))
+	}
+}
+
+func (s *Session) prompt() string {
+	prompt := "nexus"
+	if s.Database != "" {
+		prompt += ":" + s.Database
+	}
+	switch {
+	case s.tx == nil:
+		return prompt + "> "
+	case s.tx.spoiled:
+		return prompt + "! "
+	}
+	return prompt + "# "
+}
+
+func split(text string) (statements []script.Statement, finished bool) {
+	var splitter script.Splitter
+	for line := range strings.SplitSeq(text, "\n") {
+		statements = append(statements, splitter.Add(line)...)
+	}
+	return statements, !splitter.Unfinished()
+}
+
+// enter runs one input, until Ctrl-C. Several statements at once are like a script: nobody has seen an error before :commit.
+func (s *Session) enter(ctx context.Context, text string) {
+	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
+	defer stop()
+	statements, _ := split(text)
+	for i := 0; i < len(statements) && ctx.Err() == nil && !s.quit; i++ {
+		if err := s.do(ctx, statements[i]); err != nil {
+			if s.fail(err); len(statements) > 1 {
+				s.spoil()
+			}
+		}
+	}
+}
