@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // TestLoad_ServesRaftWhileItLoads: what Raft asks for is known at once, and what it applies waits for the tenants.
@@ -27,6 +28,9 @@ func TestLoad_ServesRaftWhileItLoads(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.m = m
+	if _, found := m.Hub().User("nobody"); found || m.Ledger().Book(tenancy.ID{}) != nil { // as they stay if Load meets damage
+		t.Error("the hub's users and the ledger are not empty before Load")
+	}
 	go m.Load()
 	if m.Applied() != applied || m.AppliedTerm() != term || m.ClusterID() != testCluster || !m.RemovedMember("gone") {
 		t.Errorf("applied %d, term %d, cluster %q", m.Applied(), m.AppliedTerm(), m.ClusterID())
