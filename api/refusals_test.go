@@ -87,6 +87,8 @@ func argumentsOf(ctx context.Context, method reflect.Type, p tenancy.Principal) 
 			arguments = append(arguments, reflect.ValueOf(ctx))
 		case reflect.TypeFor[tenancy.Principal]():
 			arguments, takes = append(arguments, reflect.ValueOf(p)), true
+		case reflect.TypeFor[query.Transfer]():
+			arguments, takes = append(arguments, reflect.ValueOf(query.Transfer{Principal: p})), true
 		case reflect.TypeFor[query.Request]():
 			arguments, takes = append(arguments, reflect.ValueOf(query.Request{Principal: p, Query: "CREATE (:X)"})), true
 		default:

@@ -19,6 +19,8 @@ const (
 	idempotencyWindowMs = 10 * 60 * 1000
 	// idempotencyLifeMs is how long a key is remembered.
 	idempotencyLifeMs = 20 * 60 * 1000
+	// ImportLifeMs is how long the steps of an import are remembered.
+	ImportLifeMs = 7 * 24 * 60 * 60 * 1000
 	// maxIdempotencyKeys bounds the remembered keys of a tenant.
 	maxIdempotencyKeys = 100_000
 	// maxRecordedRowsBytes bounds the rows stored for one key, maxTenantRowsBytes those of all keys of a tenant.
@@ -153,7 +155,15 @@ func (b *batch) idempotencyExpiry(c *GraphWrite) int64 {
 	if b.since(command.LevelSizedWrites) {
 		from = max(from, c.TimeMs)
 	}
+	if b.resumable(c) {
+		return from + ImportLifeMs
+	}
 	return from + idempotencyLifeMs
+}
+
+// resumable reports whether a command with a key is one of several steps of an import, which may be sent again much later.
+func (b *batch) resumable(c *GraphWrite) bool {
+	return !c.Idempotency.Last && b.since(command.LevelOperations)
 }
 
 // expired is the expiry record of a key whose time has passed.
@@ -206,7 +216,12 @@ func (b *batch) forget(sys store.BatchSystem, e *expired) {
 
 // IdempotencyRecord returns the record of a tenant's idempotency key, as far as this node has applied the log.
 func (m *Machine) IdempotencyRecord(t tenancy.ID, key string) (*IdempotencyRecord, bool) {
-	if checkIdempotencyKey(key) != nil || t.IsZero() {
+	return m.PartRecord(t, &IdempotencyKey{Key: key, Last: true})
+}
+
+// PartRecord is IdempotencyRecord for any part of a request.
+func (m *Machine) PartRecord(t tenancy.ID, key *IdempotencyKey) (*IdempotencyRecord, bool) {
+	if checkIdempotencyKey(key.Key) != nil || t.IsZero() {
 		return nil, false
 	}
 	m.handles.RLock()
@@ -214,7 +229,7 @@ func (m *Machine) IdempotencyRecord(t tenancy.ID, key string) (*IdempotencyRecor
 	if m.store == nil {
 		return nil, false
 	}
-	raw, found, err := m.store.System().Read(store.IdempotencyRecords, idempotencySuffix(t, []byte(key)))
+	raw, found, err := m.store.System().Read(store.IdempotencyRecords, idempotencySuffix(t, idempotencyName(key)))
 	if err == nil && !found {
 		return nil, false
 	}

@@ -205,6 +205,23 @@ func TestIdempotency_PartsHaveTheirOwnRecords(t *testing.T) {
 	}
 }
 
+func TestIdempotency_StepsOfAnImportLastAWeek(t *testing.T) {
+	r := newRig(t)
+	id := r.tenant("acme")
+	part := r.keptWrite(id, "import", 1)
+	part.Idempotency.Last = false
+	r.must(part)
+	r.clock(ImportLifeMs - 1)
+	if _, found := r.m.PartRecord(id, part.Idempotency); !found {
+		t.Fatal("forgotten early")
+	}
+	r.clock(expireSlackMs + 1)
+	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
+	if _, found := r.m.PartRecord(id, part.Idempotency); found {
+		t.Fatal("never forgotten")
+	}
+}
+
 func TestIdempotency_RecordRoundTrip(t *testing.T) {
 	k := &IdempotencyRecord{
 		Hash: [32]byte{1, 2}, Index: 9, ArrivedMs: -4, Stats: []byte("s"), Rows: []byte("r"), Refusal: []byte("f"),

@@ -23,7 +23,7 @@ func (b *batch) maxDatabaseBytes() uint64 {
 
 // refuseByQuota answers a write that would grow beyond a limit, and remembers the answer under the client's key.
 func (b *batch) refuseByQuota(t *tenant, c *GraphWrite, refused error) Result {
-	if c.Idempotency != nil {
+	if c.Idempotency != nil && !b.resumable(c) { // an import goes on once there is room
 		b.keep(t, c, IdempotencyRecord{Hash: c.Idempotency.Hash, Index: b.entry, ArrivedMs: c.Idempotency.ArrivedMs, Err: refused})
 	}
 	return Result{Err: refused, Usage: t.usage.working}

@@ -153,6 +153,9 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 		if job.NewIDs {
 			l.passReserved(draft, current.Meta())
 		}
+		if job.FreeIDs != nil {
+			*job.FreeIDs = l.freeIDs(current.Meta())
+		}
 		summary, err := runDraft(job, current, draft)
 		m.result = Result{Summary: summary}
 		return err

@@ -45,6 +45,8 @@ type Job struct {
 	Draft func(on *graph.Graph, draft *graph.Draft) (cypher.Summary, error)
 	// NewIDs means that Draft creates nodes and relationships with ids that are free now, and not with reserved ones.
 	NewIDs bool
+	// FreeIDs, if not nil, gets the lowest of those before each call of Draft, by graph.EntityKind.
+	FreeIDs *[2]uint64
 	// Patience is how long the outcome of a write in the log is waited for after its context has ended.
 	Patience time.Duration
 	// Unused is what is left of the blocks that were reserved for Draft; the lane may give it to others.

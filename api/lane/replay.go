@@ -30,7 +30,7 @@ func (l *lane) replay(m *member) bool {
 	if kept == nil {
 		return false
 	}
-	record, ok := l.set.config.Machine.IdempotencyRecord(l.place.Tenant, kept.Key)
+	record, ok := l.set.config.Machine.PartRecord(l.place.Tenant, kept)
 	if !ok {
 		return false
 	}
@@ -45,7 +45,7 @@ func (l *lane) replay(m *member) bool {
 
 // Replay looks for a finished write under a client's key, for a request whose own attempt is over.
 func Replay(machine *fsm.Machine, place fsm.Place, kept *fsm.IdempotencyKey) (Result, bool, error) {
-	record, ok := machine.IdempotencyRecord(place.Tenant, kept.Key)
+	record, ok := machine.PartRecord(place.Tenant, kept)
 	switch {
 	case !ok:
 		return Result{}, false, nil

@@ -117,6 +117,15 @@ func nextIDs(meta graph.Meta) [2]uint64 {
 	return [2]uint64{graph.NodeEntity: meta.NextNode, graph.RelationshipEntity: meta.NextRelationship}
 }
 
+// freeIDs returns the lowest ids above those of entities and of reserved blocks.
+func (l *lane) freeIDs(meta graph.Meta) [2]uint64 {
+	free := nextIDs(meta)
+	for kind := range free {
+		free[kind] = max(free[kind], l.reserved[kind])
+	}
+	return free
+}
+
 // passReserved makes a draft take its ids above the blocks that were reserved.
 func (l *lane) passReserved(draft *graph.Draft, meta graph.Meta) {
 	next := nextIDs(meta)

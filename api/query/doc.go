@@ -7,6 +7,7 @@
 //	 └ batches.go      CALL { … } IN TRANSACTIONS: many writes in the lane, while the query runs on the leader
 //	Engine.BeginTx     … TxCypher, CommitTx, RollbackTx: each step runs on the node that holds the transaction; a commit joins
 //	                   the lane's next batch, and its outcome comes from the machine (R14)
+//	Engine.Ingest      files → steps, each a write like any other (step.go); Export writes a version as a file
 //	Engine.KillQuery   ends a query on any node; RunningQueries lists them
 //
 // To add a field to a query, extend Request, the door that reads it (api/rest/cypher.go), and, if the leader needs it,

@@ -62,6 +62,9 @@ func (e *Engine) prepare(ctx context.Context, request Request) (context.Context,
 const longText = 16 << 10
 
 func (e *Engine) prepareText(request Request) (query *cypher.Query, err error) {
+	if request.isStep() {
+		return e.plans.Prepare(anyWrite)
+	}
 	if len(request.Query) < longText {
 		return e.plans.Prepare(request.Query)
 	}

@@ -31,6 +31,9 @@ func (e *Engine) write(ctx context.Context, r *run, sink Sink) (Summary, error) 
 
 // writeHere runs a write in this node's lane of the term it is meant for.
 func (e *Engine) writeHere(ctx context.Context, r *run, id fsm.RequestID, term uint64, sink Sink) (Summary, error) {
+	if r.request.isStep() {
+		return e.writeStep(ctx, r, id, term, sink)
+	}
 	if r.query.InTransactions() {
 		return e.writeInBatches(ctx, r, term, sink)
 	}
@@ -107,6 +110,9 @@ func (r *run) place() fsm.Place {
 func (r *run) idempotency() *fsm.IdempotencyKey {
 	if r.request.IdempotencyKey == "" {
 		return nil
+	}
+	if r.request.isStep() {
+		return r.stepKey()
 	}
 	return &fsm.IdempotencyKey{Key: r.request.IdempotencyKey, Hash: r.hash(), ArrivedMs: r.request.ArrivedMs, Last: true}
 }

@@ -15,10 +15,6 @@ func (s *Server) cypher(c *call) error {
 	if err != nil {
 		return err
 	}
-	keys := c.request.Header.Values(headerIdempotencyKey)
-	if len(keys) > 1 || len(keys) == 1 && keys[0] == "" {
-		return refusal.New(refusal.BadRequest, "Idempotency-Key must be sent only once and must not be empty")
-	}
 	request := query.Request{
 		Principal:    c.principal,
 		OnPlan:       recordOf(c.echo).onPlan,
@@ -35,8 +31,8 @@ func (s *Server) cypher(c *call) error {
 		Load:         c.load,
 		Charge:       &c.charge,
 	}
-	if len(keys) == 1 {
-		request.IdempotencyKey = keys[0]
+	if request.IdempotencyKey, err = c.idempotencyKey(); err != nil {
+		return err
 	}
 	if err := sdk.AddFigures(c.context, s.service, &request); err != nil {
 		return err
@@ -46,6 +42,15 @@ func (s *Server) cypher(c *call) error {
 		return s.answerNDJSON(c, run)
 	}
 	return s.answerJSON(c, run)
+}
+
+// idempotencyKey returns the client's key, "" if there is none.
+func (c *call) idempotencyKey() (string, error) {
+	keys := c.request.Header.Values(headerIdempotencyKey)
+	if len(keys) > 1 || len(keys) == 1 && keys[0] == "" {
+		return "", refusal.New(refusal.BadRequest, "Idempotency-Key must be sent only once and must not be empty")
+	}
+	return c.request.Header.Get(headerIdempotencyKey), nil
 }
 
 // queryBody parses the body of a request that runs a query.

@@ -46,6 +46,7 @@ type call struct {
 	arrivedMs int64
 	since     time.Time // when the body had been read
 	body      []byte    // valid until the handler returns
+	uploaded  uint64    // the bytes of a body that the handler has read
 	load      *running.Load
 	charge    admission.Charge
 	request   *http.Request
@@ -179,7 +180,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		}
 		load := s.service.Load(c.Request().Context(), principal)
 		defer load.Release()
-		data, release, err := body.Read(c.Request(), s.maxBodyBytes, load)
+		data, release, err := s.readBody(c.Request(), r, load)
 		if err != nil {
 			return err
 		}
@@ -200,6 +201,14 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		}
 		return r.handle(s, request)
 	}
+}
+
+// readBody reads the body, unless the route's handler does.
+func (s *Server) readBody(request *http.Request, r route, load *running.Load) (data []byte, release func(), err error) {
+	if r.uploads {
+		return nil, func() {}, nil
+	}
+	return body.Read(request, s.maxBodyBytes, load)
 }
 
 // reserveMemory reserves the memory that parsing the body takes.

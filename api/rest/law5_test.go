@@ -55,6 +55,14 @@ func samples(w *world, method, path string) (sample, bool) {
 		}}, true
 	case "GET /schema", "GET /schema/labels":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"Person"`) }}, true
+	case "POST /ingest":
+		return sample{path, ":LABEL\nPerson\n", 200, func(w *world, a answer) { wantNumber(w, a.fields, "nodes", "1") }}, true
+	case "POST /ingest/check":
+		return sample{path + "?nodes=1", "", 200, func(_ *world, a answer) { a.text("identity") }}, true
+	case "POST /ingest/steps":
+		return sample{path, "\x01\x02\x04\x00", 200, func(w *world, a answer) { wantNumber(w, a.fields, "nodes", "1") }}, true
+	case "GET /export":
+		return sample{path + "?only=nodes", "", 200, func(w *world, a answer) { wantIn(w, a, `"labels":["Person"]`) }}, true
 	case "GET /schema/rel_types":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"relationship_types":[`) }}, true
 	case "GET /schema/indexes":

@@ -138,5 +138,5 @@ func (s *Server) countTraffic(p tenancy.Principal, c *call) {
 	if _, headOnly := c.response.Writer.(headWriter); headOnly {
 		sent = 0
 	}
-	s.service.Count(p, admission.Traffic{BytesIn: uint64(len(c.body)), BytesOut: sent})
+	s.service.Count(p, admission.Traffic{BytesIn: uint64(len(c.body)) + c.uploaded, BytesOut: sent})
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/rest/openapi"
 	"github.com/hivellm/nexus/api/sdk"
+	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -22,6 +23,8 @@ type route struct {
 	doc openapi.Operation
 	// streams marks a route whose response may take long. Its handler sets the write deadlines.
 	streams bool
+	// uploads marks a route whose body is not JSON. Its handler reads it, and sets the read deadlines.
+	uploads bool
 	// ownUsage marks the route that shows a tenant its usage. A few such requests are served even when the rate is used
 	// up.
 	ownUsage bool
@@ -52,6 +55,13 @@ var routes = []route{
 		doc: openapi.Describe("mcpStream", "Refused: MCP is served without streams").Returns(405, nil)},
 	{method: http.MethodDelete, path: pathAgents, function: tenancy.FunctionAnyKey, handle: (*Server).agents,
 		doc: openapi.Describe("mcpEndSession", "Refused: MCP is served without sessions").Returns(405, nil)},
+
+	{method: http.MethodPost, path: "/ingest", function: tenancy.FunctionDataImport, handle: (*Server).ingest, streams: true, uploads: true, doc: describeIngest()},
+	{method: http.MethodPost, path: "/ingest/check", function: tenancy.FunctionDataImport, handle: (*Server).checkImport,
+		doc: openapi.Describe("checkImport", "Ask whether the quotas have room for an import").Query("database", "nodes", "relationships", "bytes").Returns(200, importTarget{})},
+	{method: http.MethodPost, path: "/ingest/steps", function: tenancy.FunctionDataImport, handle: (*Server).importStep, streams: true, uploads: true,
+		doc: openapi.Describe("importStep", "Write a step of nexus import").Query("database", "number", "on_error").Header(headerIdempotencyKey).TakesMedia(step.MediaType).Returns(200, step.Receipt{})},
+	{method: http.MethodGet, path: "/export", function: tenancy.FunctionDataExport, handle: (*Server).export, streams: true, doc: describeExport()},
 
 	{method: http.MethodGet, path: "/databases", function: tenancy.FunctionDatabaseRead, handle: (*Server).listDatabases,
 		doc: openapi.Describe("listDatabases", "List the tenant's databases").Returns(200, databaseList{})},

@@ -3,6 +3,7 @@
 //
 // The tests:
 //
+//	TestImport           make import: a large import is killed and resumed twice
 //	TestProduct          one cluster, one check after another, each with its own tenant:
 //	  Counts             many writers through all nodes; strong counts and digests are the same on each
 //	  Merge              many clients merge overlapping entities: no duplicates, and no client has to retry

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/cypher/parse"
 )
@@ -19,30 +20,41 @@ var ErrTooLong = fmt.Errorf("a line or a statement has more than %d MiB: a quote
 // Statement is a statement without its semicolon, or a command with its colon.
 type Statement struct {
 	Text string
-	// Line is where it begins, from 1.
-	Line    int
-	Command bool
+	// Line and Column are where it begins, from 1.
+	Line, Column int
+	Command      bool
 }
 
 // Splitter splits a script that arrives line by line. The zero value is ready for use.
 type Splitter struct {
-	statements  parse.Statements
-	line, began int // the last line, and the first one of the open statement
+	statements parse.Statements
+	line       int
+	began      Statement // the position of the open statement
 }
 
 // Add takes a line without its end, and returns what it completes.
 func (s *Splitter) Add(line string) (ended []Statement) {
 	s.line++
 	if text := strings.TrimSpace(line); !s.Unfinished() && strings.HasPrefix(text, ":") {
-		return []Statement{{Text: strings.TrimRight(text, "; \t"), Line: s.line, Command: true}}
+		return []Statement{{Text: strings.TrimRight(text, "; \t"), Line: s.line, Column: 1, Command: true}}
 	}
-	if open := s.statements.Open(); open == "" || open == "/*" {
-		s.began = s.line
+	open := s.statements.Open()
+	continues, rest, column := open != "" && open != "/*", line+"\n", 1
+	locate := func(text string) { // finds where a statement begins, and moves behind it
+		if continues {
+			continues, text = false, text[len(open):]
+		} else {
+			at := max(0, strings.Index(rest, text))
+			column, rest = column+utf8.RuneCountInString(rest[:at]), rest[at:]
+			s.began = Statement{Line: s.line, Column: column}
+		}
+		column, rest = column+utf8.RuneCountInString(text), strings.TrimPrefix(rest, text)
 	}
-	for _, text := range s.statements.Add(line + "\n") {
-		ended = append(ended, Statement{Text: text, Line: s.began})
-		s.began = s.line
+	for _, text := range s.statements.Add(rest) {
+		locate(text)
+		ended = append(ended, Statement{Text: text, Line: s.began.Line, Column: s.began.Column})
 	}
+	locate(s.statements.Open())
 	return ended
 }
 
@@ -56,7 +68,7 @@ func (s *Splitter) Within() byte { return s.statements.Within() }
 func (s *Splitter) Flush() (Statement, bool) {
 	open := strings.TrimSpace(s.statements.Open())
 	s.statements = parse.Statements{}
-	return Statement{Text: open, Line: s.began}, open != ""
+	return Statement{Text: open, Line: s.began.Line, Column: s.began.Column}, open != ""
 }
 
 // Reader reads the statements of a script in UTF-8.
@@ -81,7 +93,7 @@ func (r *Reader) Next() (Statement, error) {
 		}
 		r.ended = r.splitter.Add(r.lines.Text())
 		if len(r.splitter.statements.Open()) > MaxBytes {
-			return Statement{}, fmt.Errorf("line %d: %w", r.splitter.began, ErrTooLong)
+			return Statement{}, fmt.Errorf("line %d: %w", r.splitter.began.Line, ErrTooLong)
 		}
 	}
 	next := r.ended[0]

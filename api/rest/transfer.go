@@ -1,0 +1,178 @@
+package rest
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/labstack/echo/v4"
+
+	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest/openapi"
+	"github.com/hivellm/nexus/api/transfer"
+	"github.com/hivellm/nexus/api/transfer/export"
+	"github.com/hivellm/nexus/api/transfer/source"
+	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// ingestParameters are those of POST /ingest beside source.Options.
+var ingestParameters = []string{"database", "dry_run", "on_error", "step_size"}
+
+func describeIngest() openapi.Operation {
+	o := openapi.Describe("ingest", "Import CSV, JSON Lines, a Cypher script or GraphML").Header(headerIdempotencyKey).Query(ingestParameters...)
+	for _, option := range source.Options {
+		o = o.Query(strings.ReplaceAll(option.Name, "-", "_"))
+	}
+	for _, format := range export.Formats {
+		o = o.TakesMedia(format.MediaType)
+	}
+	return o.TakesMedia(echo.MIMEMultipartForm).Returns(http.StatusOK, transfer.Report{})
+}
+
+func describeExport() openapi.Operation {
+	o := openapi.Describe("exportDatabase", "Export a database").Query("database", "format", "only")
+	for _, format := range export.Formats {
+		o = o.ReturnsMedia(http.StatusOK, format.MediaType)
+	}
+	return o
+}
+
+// transfer reads what all routes of this file have in common.
+func (c *call) transfer() (query.Transfer, error) {
+	database, err := c.query("database")
+	key, keyErr := c.idempotencyKey()
+	return query.Transfer{Principal: c.principal, Database: database, IdempotencyKey: key, Charge: &c.charge}, cmp.Or(err, keyErr)
+}
+
+// parsed reads a query parameter into a variable, which an absent one leaves as it is.
+func parsed[T any](c *call, name string, into *T, parse func(string) (T, error)) error {
+	text, err := c.query(name)
+	if err != nil || !c.request.URL.Query().Has(name) {
+		return err
+	}
+	if *into, err = parse(text); err != nil {
+		return refusal.New(refusal.BadRequest, "The query parameter %s is invalid: %v", name, err)
+	}
+	return nil
+}
+
+// ingest is POST /ingest.
+func (s *Server) ingest(c *call) error {
+	in := query.Ingestion{Load: c.load, Options: source.Given{}}
+	t, err := c.transfer()
+	err = cmp.Or(err, parsed(c, "dry_run", &in.DryRun, func(text string) (bool, error) { return strconv.ParseBool(cmp.Or(text, "true")) }),
+		parsed(c, "on_error", &in.Skip, transfer.ParseOnError), parsed(c, "step_size", &in.StepSize, transfer.ParseStepSize))
+	if err != nil {
+		return err
+	}
+	if strings.Contains(c.request.URL.RawQuery, ";") { // net/url would drop the parameter
+		return refusal.New(refusal.BadRequest, "A semicolon in a query parameter must be written %%3B")
+	}
+	for name, values := range c.request.URL.Query() {
+		if !slices.Contains(ingestParameters, name) {
+			in.Options[strings.ReplaceAll(name, "_", "-")] = values
+		}
+	}
+	if in.Files, err = c.files(s.maxBodyBytes, in.Options); err != nil {
+		return err
+	}
+	report, err := s.service.Ingest(c.context, t, in)
+	if err != nil {
+		return err
+	}
+	return c.answerInTime(report)
+}
+
+// answerInTime answers on a route that has no write deadline of its own.
+func (c *call) answerInTime(answer any) error {
+	c.allowDelivery()
+	return c.answer(http.StatusOK, answer)
+}
+
+func (c *call) allowDelivery() {
+	_ = http.NewResponseController(c.response).SetWriteDeadline(time.Now().Add(deliveryTimeout)) // a recorder of a test has no deadlines
+}
+
+// importTarget names a database for as long as it exists.
+type importTarget struct {
+	Identity string `json:"identity"`
+}
+
+// checkImport is POST /ingest/check.
+func (s *Server) checkImport(c *call) error {
+	var growth tenancy.Usage
+	count := func(text string) (uint64, error) { return strconv.ParseUint(text, 10, 60) }
+	t, err := c.transfer()
+	err = cmp.Or(err, c.noBody(), parsed(c, "nodes", &growth.Nodes, count), parsed(c, "relationships", &growth.Relationships, count), parsed(c, "bytes", &growth.Bytes, count))
+	if err != nil {
+		return err
+	}
+	identity, err := s.service.CheckImport(c.context, t, growth)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, importTarget{identity})
+}
+
+// importStep is POST /ingest/steps.
+func (s *Server) importStep(c *call) error {
+	var one step.Step
+	t, err := c.transfer()
+	err = cmp.Or(err, parsed(c, "on_error", &one.Skip, transfer.ParseOnError), parsed(c, "number", &one.Number, func(text string) (uint32, error) {
+		n, err := strconv.ParseUint(text, 10, 32)
+		return uint32(n), err
+	}))
+	if err != nil {
+		return err
+	}
+	if one.Data, err = c.hold(&upload{call: c}, step.MaxBytes); err != nil {
+		return err
+	}
+	if len(one.Data) > step.MaxBytes {
+		return refusal.New(refusal.PayloadTooLarge, "A step has at most %d bytes", step.MaxBytes)
+	}
+	receipt, err := s.service.ImportStep(c.context, t, one)
+	if err != nil {
+		return err
+	}
+	return c.answerInTime(receipt)
+}
+
+// export is GET /export. An error after the first bytes closes the connection.
+func (s *Server) export(c *call) error {
+	t, err := c.transfer()
+	format, formatErr := c.query("format")
+	only, onlyErr := c.query("only")
+	what, whatErr := export.New(format, only)
+	if err := cmp.Or(err, formatErr, onlyErr, whatErr); err != nil {
+		return err
+	}
+	items, err := s.service.Export(c.context, t, what, download{c, what.Format})
+	recordOf(c.echo).rows = int64(items)
+	return err
+}
+
+// download is the body of an export.
+type download struct {
+	call   *call
+	format export.Format
+}
+
+// Write implements io.Writer.
+func (d download) Write(p []byte) (int, error) {
+	if header := d.call.response.Header(); !d.call.response.Committed {
+		header.Set(echo.HeaderContentType, d.format.MediaType+"; charset=utf-8")
+		header.Set(echo.HeaderContentDisposition, `attachment; filename="export.`+d.format.Name+`"`)
+	}
+	d.call.allowDelivery()
+	n, err := d.call.response.Write(p)
+	if err != nil {
+		return n, refusal.New(refusal.BadRequest, "The client did not read the export to its end")
+	}
+	return n, nil
+}

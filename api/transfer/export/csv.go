@@ -1,0 +1,114 @@
+package export
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// column holds the values of one type of one property.
+type column struct {
+	key string
+	typ record.Type
+}
+
+// columns returns the columns that the items need, in order, and the position of each.
+func (w *walk) columns(typeOf func(value.Value) record.Type) ([]column, map[column]int, error) {
+	positions := map[column]int{}
+	err := w.each(func(it *item) error {
+		for i := range it.properties.Len() {
+			key, v := it.properties.At(i)
+			positions[column{key, typeOf(v)}] = 0
+		}
+		return nil
+	})
+	columns := slices.SortedFunc(maps.Keys(positions), func(a, b column) int {
+		return cmp.Or(strings.Compare(a.key, b.key), strings.Compare(a.typ.String(), b.typ.String()))
+	})
+	for i, c := range columns {
+		positions[c] = i
+	}
+	return columns, positions, err
+}
+
+// table writes one table with neo4j-admin's header. Each row fills the columns of its kind.
+type table struct {
+	first      [record.Schema + 1]int // by kind: where its columns begin
+	properties int                    // where theirs begin; the column of ids is before them
+	positions  map[column]int
+	cells      []string
+}
+
+var kindColumns = [...][]string{
+	record.Node: {":ID", ":LABEL"}, record.Relationship: {":START_ID", ":END_ID", ":TYPE"}, record.Schema: {record.ColumnSchema},
+}
+
+func beginCSV(w *walk) (encoder, []byte, error) {
+	columns, positions, err := w.columns(record.TypeOf)
+	t := &table{positions: positions}
+	for kind, names := range kindColumns {
+		if t.first[kind] = len(t.cells); w.kinds[record.Kind(kind)] || record.Kind(kind) == record.Node && !w.kinds[record.Relationship] {
+			t.cells = append(t.cells, names...)
+		}
+	}
+	t.cells = append(t.cells, record.ColumnID)
+	t.properties = len(t.cells)
+	for _, c := range columns {
+		t.cells = append(t.cells, record.Defuse(c.key+":"+c.typ.String()))
+	}
+	return t, t.appendRow(nil), err
+}
+
+func (t *table) item(dst []byte, it *item) []byte {
+	id, own := strconv.FormatUint(it.id, 10), t.cells[t.first[it.kind]:]
+	switch t.cells[t.properties-1] = id; it.kind {
+	case record.Node:
+		own[0], own[1] = id, record.Defuse(joinLabels(it.names, "", record.Separator))
+	case record.Relationship:
+		own[0], own[1], own[2] = strconv.FormatUint(it.start, 10), strconv.FormatUint(it.end, 10), record.Defuse(it.names[0])
+	default:
+		own[0] = it.names[0]
+	}
+	for i := range it.properties.Len() {
+		key, v := it.properties.At(i)
+		typ := record.TypeOf(v)
+		cell := typ.Format(v)
+		if n, isNumber := v.Number(); !isNumber || math.IsInf(n, 0) {
+			cell = record.Defuse(cell)
+		}
+		t.cells[t.properties+t.positions[column{key, typ}]] = cell
+	}
+	return t.appendRow(dst)
+}
+
+func (*table) end(dst []byte) []byte { return dst }
+
+// appendRow appends the cells, and empties them.
+func (t *table) appendRow(dst []byte) []byte {
+	for _, cell := range t.cells {
+		if strings.ContainsAny(cell, "\",;|{\t\r\n") || cell != strings.TrimSpace(cell) {
+			cell = `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
+		}
+		dst = append(append(dst, cell...), ',')
+	}
+	clear(t.cells)
+	dst[len(dst)-1] = '\n'
+	return dst
+}
+
+// joinLabels returns labels as one text, or as a list in JSON if that could not be split again.
+func joinLabels(labels []string, before, between string) string {
+	if slices.ContainsFunc(labels, func(l string) bool { return strings.ContainsAny(l, between+"[") || l != strings.TrimSpace(l) }) {
+		return string(appendNames(nil, labels))
+	}
+	if len(labels) == 0 {
+		return ""
+	}
+	return before + strings.Join(labels, between)
+}

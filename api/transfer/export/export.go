@@ -1,0 +1,177 @@
+package export
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/parse"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// Format is a file format. Its name is its files' extension too.
+type Format struct {
+	Name, MediaType string
+	// begin returns an encoder, and the beginning of the file.
+	begin func(*walk) (encoder, []byte, error)
+}
+
+// Formats is the table of formats; the first is the default.
+var Formats = []Format{
+	{"jsonl", "application/x-ndjson", beginJSONLines},
+	{"csv", "text/csv", beginCSV},
+	{"cypher", "application/x-cypher-query", beginScript},
+	{"graphml", "application/graphml+xml", beginGraphML},
+}
+
+// encoder appends the text of a format.
+type encoder interface {
+	item(dst []byte, it *item) []byte
+	end(dst []byte) []byte
+}
+
+// item is a node, a relationship, an index or a constraint.
+type item struct {
+	kind           record.Kind
+	id, start, end uint64
+	names          []string // as in record.Record
+	properties     *value.Map
+}
+
+// Export says what to write.
+type Export struct {
+	Format
+	kinds map[record.Kind]bool
+}
+
+var kindNames = map[string]record.Kind{"schema": record.Schema, "nodes": record.Node, "relationships": record.Relationship}
+
+// New reads the name of a format and a list such as "nodes,relationships"; "" is the default format, and everything.
+func New(format, only string) (Export, error) {
+	at := slices.IndexFunc(Formats, func(f Format) bool { return format == "" || f.Name == format })
+	if at < 0 {
+		return Export{}, refusal.New(refusal.BadRequest, "The format must be jsonl, csv, cypher or graphml, not %.40q", format)
+	}
+	e := Export{Formats[at], map[record.Kind]bool{}}
+	for name := range strings.SplitSeq(cmp.Or(only, "schema,nodes,relationships"), ",") {
+		kind, known := kindNames[name]
+		if !known {
+			return e, refusal.New(refusal.BadRequest, "An export holds schema, nodes and relationships, not %.40q", name)
+		}
+		e.kinds[kind] = true
+	}
+	if e.Name == "cypher" && e.kinds[record.Relationship] && !e.kinds[record.Node] {
+		return e, refusal.New(refusal.BadRequest, "A script cannot create relationships without their nodes")
+	}
+	return e, nil
+}
+
+const (
+	chunkBytes = 64 << 10
+	paceEvery  = 128
+)
+
+// Write writes a version and returns the number of items. pace is called regularly; its error ends the export.
+func (e Export) Write(ctx context.Context, out io.Writer, g *graph.Graph, pace func() error) (items uint64, err error) {
+	w := &walk{ctx, g, e.kinds, pace}
+	format, text, err := e.begin(w)
+	if err != nil {
+		return 0, err
+	}
+	err = w.each(func(it *item) (err error) {
+		if text, items = format.item(text, it), items+1; len(text) >= chunkBytes {
+			_, err = out.Write(text)
+			text = text[:0]
+		}
+		return err
+	})
+	if err == nil {
+		_, err = out.Write(format.end(text))
+	}
+	return items, err
+}
+
+// walk visits what is exported.
+type walk struct {
+	ctx   context.Context
+	graph *graph.Graph
+	kinds map[record.Kind]bool
+	pace  func() error
+}
+
+func (w *walk) each(visit func(*item) error) error {
+	schema, err := w.schema()
+	g, count, it := w.graph, 0, new(item)
+	next := func(found item) {
+		*it, count = found, count+1
+		if err = visit(it); err == nil && count%paceEvery == 0 {
+			err = w.pace()
+		}
+	}
+	for i := 0; err == nil && i < len(schema); i++ {
+		next(schema[i])
+	}
+	nodes, relationships := g.Nodes(), g.Relationships()
+	for id, more := nodes.Next(); more && err == nil && w.kinds[record.Node]; id, more = nodes.Next() {
+		next(item{kind: record.Node, id: uint64(id), names: g.LabelStrings(id), properties: g.NodeProperties(id)})
+	}
+	for id, more := relationships.Next(); more && err == nil && w.kinds[record.Relationship]; id, more = relationships.Next() {
+		r, _ := g.Relationship(id)
+		next(item{record.Relationship, uint64(id), uint64(r.Start), uint64(r.End), []string{g.TypeName(r.Type)}, g.RelationshipProperties(id)})
+	}
+	return err
+}
+
+// schemaQueries give each definition once, with the first id that it takes: that of a constraint's index, if it has one.
+var schemaQueries = []string{
+	"SHOW INDEXES YIELD id, createStatement",
+	"SHOW CONSTRAINTS YIELD id, createStatement, ownedIndex WHERE ownedIndex IS NULL",
+}
+
+func (w *walk) schema() ([]item, error) {
+	if !w.kinds[record.Schema] {
+		return nil, nil
+	}
+	var found definitions
+	for _, text := range schemaQueries {
+		query, err := cypher.Prepare(text)
+		if err == nil {
+			_, err = cypher.Read(w.ctx, query, w.graph, cypher.Options{}, &found)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("list the schema: %w", err)
+		}
+	}
+	slices.SortFunc(found, func(a, b item) int { return cmp.Compare(a.id, b.id) })
+	return found, nil
+}
+
+// definitions collects the rows of schemaQueries.
+type definitions []item
+
+// Columns implements cypher.Sink.
+func (*definitions) Columns([]string) error { return nil }
+
+// Row implements cypher.Sink.
+func (d *definitions) Row(_ *graph.Graph, row []value.Value) error {
+	query, err := parse.Parse(row[1].Str())
+	if err != nil {
+		return err
+	}
+	switch create := query.Statement.(type) {
+	case *ast.CreateIndex:
+		create.IfNotExists = true
+	case *ast.CreateConstraint:
+		create.IfNotExists = true
+	}
+	*d = append(*d, item{kind: record.Schema, id: uint64(row[0].Int()), names: []string{ast.String(query.Statement)}})
+	return nil
+}

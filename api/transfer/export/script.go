@@ -1,0 +1,155 @@
+package export
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+const (
+	// A statement is full with this many items or bytes.
+	statementItems = 200
+	statementBytes = 64 << 10
+	// literalBytes bounds a statement's values; beyond it they are parameters, since a query's text has at most 1 MiB.
+	literalBytes = 512 << 10
+	// unmarkNodes is the number of nodes that one statement takes the mark from.
+	unmarkNodes = 1000
+)
+
+// script writes Cypher that any server can run. Relationships find their nodes by a mark: a label, a property and a
+// constraint of one name, which the end of the script removes.
+type script struct {
+	mark   string
+	nodes  int
+	unmark []uint64 // the ids at which the statements that remove the mark begin
+
+	// The open statement, whose items have consecutive ids:
+	first      item
+	count      uint64
+	text       []byte
+	parameters value.MapBuilder
+}
+
+func beginScript(w *walk) (encoder, []byte, error) {
+	s := &script{mark: fmt.Sprintf("_import_%.8s", w.graph.Meta().Digest)}
+	return s, []byte("// Written by nexus export. nexus import keeps the ids in the comments.\n"), nil
+}
+
+func (s *script) item(dst []byte, it *item) []byte {
+	if it.kind != s.first.kind || it.id != s.first.id+s.count || it.kind != record.Node && !slices.Equal(it.names, s.first.names) ||
+		s.count == statementItems || len(s.text) > statementBytes || s.parameters.Len() > 0 {
+		dst = s.flush(dst)
+	}
+	if s.count++; s.count == 1 {
+		s.first = *it
+	} else {
+		s.text = append(s.text, ',')
+	}
+	switch it.kind {
+	case record.Schema:
+		s.text = append(s.text, strings.TrimPrefix(it.names[0], "CREATE")...)
+	case record.Node:
+		dst = s.node(dst, it)
+	default:
+		s.text = fmt.Appendf(s.text, "\n  [%d, %d, {", it.start, it.end)
+		s.properties(it.properties, "")
+		s.text = append(s.text, "}]"...)
+	}
+	return dst
+}
+
+func (s *script) node(dst []byte, it *item) []byte {
+	if s.nodes == 0 {
+		dst = fmt.Appendf(dst, "CREATE CONSTRAINT %s FOR (n:%[1]s) REQUIRE n.%[1]s IS UNIQUE;\n", s.mark)
+	}
+	if s.nodes++; s.nodes%unmarkNodes == 1 {
+		s.unmark = append(s.unmark, it.id)
+	}
+	s.text = append(s.text, "\n  ("...)
+	for _, label := range it.names {
+		s.text = append(append(s.text, ':'), ast.QuoteName(label)...)
+	}
+	s.text = fmt.Appendf(s.text, ":%s {%[1]s: %d", s.mark, it.id)
+	s.properties(it.properties, ", ")
+	s.text = append(s.text, "})"...)
+	return dst
+}
+
+func (s *script) properties(properties *value.Map, before string) {
+	for i := range properties.Len() {
+		key, v := properties.At(i)
+		named := fmt.Appendf(s.text, "%s%s: ", before, ast.QuoteName(key))
+		text, written := appendLiteral(named, v)
+		if !written || len(text) > literalBytes {
+			name := "p" + strconv.Itoa(i)
+			s.parameters.Set(name, v)
+			text = append(named, "$"+name...)
+		}
+		s.text, before = text, ", "
+	}
+}
+
+// flush ends the open statement.
+func (s *script) flush(dst []byte) []byte {
+	if s.count == 0 {
+		return dst
+	}
+	directive := appendHead(nil, &s.first)
+	if s.parameters.Len() > 0 {
+		directive = bytes.ReplaceAll(appendValues(directive, "parameters", s.parameters.Map()), []byte("*"), []byte(`\u002a`))
+	}
+	if s.first.kind == record.Relationship {
+		dst = fmt.Appendf(dst, "UNWIND %s%s}*/ [%s\n] AS row MATCH (a:%s {%[4]s: row[0]}) MATCH (b:%[4]s {%[4]s: row[1]}) CREATE (a)-[r:%s]->(b) SET r = row[2];\n",
+			record.Directive, directive, s.text, s.mark, ast.QuoteName(s.first.names[0]))
+	} else {
+		dst = fmt.Appendf(dst, "CREATE %s%s}*/%s;\n", record.Directive, directive, s.text)
+	}
+	s.count, s.text, s.parameters = 0, s.text[:0], value.MapBuilder{}
+	return dst
+}
+
+func (s *script) end(dst []byte) []byte {
+	if dst = s.flush(dst); s.nodes == 0 {
+		return dst
+	}
+	for _, from := range slices.Backward(s.unmark) {
+		dst = fmt.Appendf(dst, "MATCH (n:%s) WHERE n.%[1]s >= %d REMOVE n:%[1]s, n.%[1]s;\n", s.mark, from)
+	}
+	return fmt.Appendf(dst, "DROP CONSTRAINT %s;\n", s.mark)
+}
+
+// appendLiteral appends an expression for a value, or returns false: Cypher has none for bytes.
+func appendLiteral(dst []byte, v value.Value) (_ []byte, written bool) {
+	switch v.Kind() {
+	case value.KindBytes:
+		return dst, false
+	case value.KindBool, value.KindInt, value.KindString:
+		return value.AppendJSON(dst, v), true
+	case value.KindFloat:
+		if f := v.Float(); math.IsNaN(f) || math.IsInf(f, 0) {
+			return fmt.Appendf(dst, "toFloat('%s')", value.FormatFloat(f)), true
+		}
+		return value.AppendJSON(dst, v), true
+	case value.KindList:
+		dst, written = append(dst, '['), true
+		for i := 0; written && i < len(v.List()); i++ {
+			if i > 0 {
+				dst = append(dst, ", "...)
+			}
+			dst, written = appendLiteral(dst, v.List()[i])
+		}
+		return append(dst, ']'), written
+	case value.KindVector:
+		return fmt.Appendf(dst, "vector(%s, %d, %s)", value.AppendJSON(nil, v), v.Vector().Len(), v.Vector().Type()), true
+	case value.KindPoint:
+		return fmt.Appendf(dst, "point(%s)", record.TypeOf(v).Format(v)), true
+	}
+	return fmt.Appendf(dst, "%s('%s')", record.TypeOf(v), value.FormatTemporal(v)), true
+}

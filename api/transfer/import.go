@@ -1,0 +1,134 @@
+package transfer
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/source"
+	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Target is the database of an import. What it refuses is a *refusal.Error.
+type Target interface {
+	// Write writes a step at most once.
+	Write(ctx context.Context, s step.Step) (step.Receipt, error)
+	// Query runs a read, and returns its only row as JSON.
+	Query(ctx context.Context, text string) ([]byte, error)
+}
+
+// Config holds what an import depends on. The functions may be nil.
+type Config struct {
+	Target Target
+	// Skip leaves bad lines out; otherwise the first one ends the import.
+	Skip bool
+	// StepSize bounds the records of a step; 0 = the default.
+	StepSize int
+	// Grow is asked for the memory that finding nodes takes.
+	Grow func(bytes int64) error
+	// Rest is called by the goroutine that reads files, before it waits and when it ends.
+	Rest func()
+	// Written is told after each step; Skipped, of each line that Write leaves out.
+	Written func(Report)
+	Skipped func(*record.Fault)
+}
+
+// MaxFaults bounds the faults in a report.
+const MaxFaults = 100
+
+// Report says what an import has written, or would write.
+type Report struct {
+	DryRun bool `json:"dry_run,omitempty"`
+	// Nodes and Relationships include those of statements only once these have run.
+	Nodes         uint64 `json:"nodes"`
+	Relationships uint64 `json:"relationships"`
+	Statements    uint64 `json:"statements"`
+	// Steps were written, Replayed of them by an earlier attempt.
+	Steps    uint64 `json:"steps"`
+	Replayed uint64 `json:"replayed_steps"`
+	// BadLines counts all faults; Faults has the first.
+	BadLines uint64          `json:"bad_lines"`
+	Faults   []*record.Fault `json:"errors,omitempty"`
+	Mapping  []string        `json:"mapping,omitempty"`
+	Notes    []string        `json:"notes,omitempty"`
+	Bookmark string          `json:"bookmark,omitempty"`
+
+	// Records measures progress. Bytes is the least storage that they take.
+	Records uint64 `json:"-"`
+	Bytes   uint64 `json:"-"`
+}
+
+func (r *Report) add(f *record.Fault) {
+	if r.BadLines++; len(r.Faults) < MaxFaults {
+		r.Faults = append(r.Faults, f)
+	}
+}
+
+// Growth returns the least that the import adds to its tenant's usage.
+func (r *Report) Growth() tenancy.Usage {
+	return tenancy.Usage{Nodes: r.Nodes, Relationships: r.Relationships, Bytes: r.Bytes}
+}
+
+// Import is a plan with its target.
+type Import struct {
+	plan   *source.Plan
+	config Config
+	stored map[string]*space
+	grown  int64 // the memory that a pass has been granted; the next one takes its place
+}
+
+// New prepares an import.
+func New(ctx context.Context, plan *source.Plan, c Config) (_ *Import, err error) {
+	if c.Grow == nil {
+		c.Grow = func(int64) error { return nil }
+	}
+	if c.Rest == nil {
+		c.Rest = func() {}
+	}
+	im := &Import{plan: plan, config: c, stored: map[string]*space{}}
+	for _, l := range plan.Lookups {
+		if im.stored[l.Space], err = im.lookUp(ctx, l); err != nil {
+			return nil, err
+		}
+	}
+	return im, nil
+}
+
+// ParseStepSize reads Config.StepSize; "" is the default.
+func ParseStepSize(text string) (int, error) {
+	n, err := strconv.Atoi(text)
+	if text != "" && (err != nil || n < 1 || n > step.MaxRecords) {
+		return 0, &source.OptionError{Name: "step-size", Value: text, Why: fmt.Sprintf("use a number from 1 to %d", step.MaxRecords)}
+	}
+	return n, nil
+}
+
+// ParseOnError reads Config.Skip; "" is stop.
+func ParseOnError(text string) (skip bool, err error) {
+	if text != "" && text != "stop" && text != "skip" {
+		return false, &source.OptionError{Name: "on-error", Value: text, Why: "use stop or skip"}
+	}
+	return text == "skip", nil
+}
+
+// Check finds the bad lines and counts the others. Of a stream it reads the head, unless this is a dry run, which no Write follows.
+func (im *Import) Check(ctx context.Context, dryRun bool) (Report, error) {
+	report, read := Report{DryRun: dryRun}, source.Part.Look
+	if dryRun {
+		read = source.Part.Read
+	}
+	counts := [...]*uint64{record.Node: &report.Nodes, record.Relationship: &report.Relationships, record.Statement: &report.Statements, record.Schema: &report.Statements}
+	err := im.read(ctx, read, func(e entry) error {
+		*counts[e.Kind]++
+		report.Records++
+		report.Bytes += uint64(e.storageBytes)
+		return nil
+	}, func(f *record.Fault) error {
+		report.add(f)
+		return nil
+	})
+	report.Mapping, report.Notes = im.plan.Mapping, im.plan.Notes
+	return report, err
+}

@@ -1,0 +1,159 @@
+package transfer
+
+import (
+	"context"
+	"maps"
+	"strconv"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/source"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// entry is a record that can be written.
+type entry struct {
+	*record.Record
+	file         string
+	ends         [2]node // of a relationship
+	storageBytes int
+}
+
+// pass is one reading of all files. It numbers the nodes and finds the ends of relationships.
+type pass struct {
+	*Import
+	ctx    context.Context
+	good   func(entry) error
+	bad    func(*record.Fault) error
+	file   string
+	spaces map[string]*space
+	nodes  node
+	bytes  int64 // of the spaces
+}
+
+func (im *Import) read(ctx context.Context, read func(source.Part, source.Sink) error, good func(entry) error, bad func(*record.Fault) error) error {
+	defer im.config.Rest()
+	p := &pass{Import: im, ctx: ctx, good: good, bad: bad, spaces: maps.Clone(im.stored)}
+	for _, part := range im.plan.Parts {
+		p.file = part.File()
+		if err := read(part, p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Fault implements source.Sink.
+func (p *pass) Fault(f *record.Fault) error {
+	f.File = p.file
+	return p.bad(f)
+}
+
+// growBytes is how much memory is asked for at once.
+const growBytes = 64 << 10
+
+// Record implements source.Sink.
+func (p *pass) Record(r *record.Record) error {
+	if p.ctx.Err() != nil {
+		return context.Cause(p.ctx)
+	}
+	if more := p.bytes - p.grown; more > growBytes {
+		if err := p.config.Grow(more); err != nil {
+			return err
+		}
+		p.grown = p.bytes
+	}
+	e := entry{Record: r, file: p.file}
+	fault := e.measure()
+	switch {
+	case fault != nil:
+	case r.Kind == record.Node:
+		fault = p.addNode(r)
+	case r.Kind == record.Relationship && r.Table != "":
+		var found bool
+		if e.ends[0], found = p.space(r.Table).find(strconv.Itoa(r.Line)); !found {
+			return nil
+		}
+		e.ends[1], fault = p.find(r.Line, r.To)
+	case r.Kind == record.Relationship:
+		if e.ends[0], fault = p.find(r.Line, r.From); fault == nil {
+			e.ends[1], fault = p.find(r.Line, r.To)
+		}
+	}
+	if fault != nil {
+		return p.Fault(fault)
+	}
+	return p.good(e)
+}
+
+func (p *pass) space(name string) *space {
+	s := p.spaces[name]
+	if s == nil {
+		s = newSpace()
+		p.spaces[name] = s
+	}
+	return s
+}
+
+func (p *pass) addNode(r *record.Record) *record.Fault {
+	if key := r.Key; key.Text != "" {
+		s := p.space(key.Space)
+		if _, twice := s.find(key.Text); twice {
+			return record.Faultf(r.Line, key.Column, "an earlier node has the id %.60q%s too", key.Text, among(key))
+		}
+		p.bytes += int64(s.set(key.Text, p.nodes))
+	}
+	if r.Table != "" {
+		p.bytes += int64(p.space(r.Table).set(strconv.Itoa(r.Line), p.nodes))
+	}
+	p.nodes++
+	return nil
+}
+
+func (p *pass) find(line int, key record.Key) (node, *record.Fault) {
+	switch n, found := p.space(key.Space).find(key.Text); {
+	case key.Text == "":
+		return 0, record.Faultf(line, key.Column, "the relationship lacks the id of its start or end")
+	case !found:
+		return 0, record.Faultf(line, key.Column, "no node so far has the id %.60q%s", key.Text, among(key))
+	case n == several:
+		return 0, record.Faultf(line, key.Column, "several nodes have the id %.60q%s", key.Text, among(key))
+	default:
+		return n, nil
+	}
+}
+
+func among(key record.Key) string {
+	if key.Space == "" {
+		return ""
+	}
+	return " (" + key.Space + ")"
+}
+
+// leastBytes is the storage of an entity without names and properties (docs/specs/records.md).
+var leastBytes = [...]int{record.Node: 13, record.Relationship: 14}
+
+// measure checks what a database would refuse whatever it holds.
+func (e *entry) measure() *record.Fault {
+	if e.Kind > record.Relationship {
+		return nil
+	}
+	for _, names := range [][]string{e.Names, e.Keys} {
+		for _, name := range names {
+			if name == "" || len(name) > graph.MaxNameBytes {
+				return record.Faultf(e.Line, 0, "the name %.40q must have 1 to %d bytes", name, graph.MaxNameBytes)
+			}
+		}
+	}
+	e.storageBytes = leastBytes[e.Kind] + min(1, len(e.Names))
+	for i, v := range e.Values {
+		if err := value.Storable(v); err != nil {
+			return record.Faultf(e.Line, 0, "%s: %v", e.Keys[i], err)
+		}
+		e.storageBytes += 1 + value.EncodedLen(v)
+	}
+	if e.storageBytes > graph.MaxRecordBytes+leastBytes[e.Kind] {
+		return record.Faultf(e.Line, 0, "the properties have %d bytes together, and the limit is %d", e.storageBytes, graph.MaxRecordBytes)
+	}
+	return nil
+}

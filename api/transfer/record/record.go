@@ -1,0 +1,125 @@
+package record
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// Kind says what a record is. Steps contain the numbers.
+type Kind byte
+
+// The kinds.
+const (
+	Node Kind = iota
+	Relationship
+	Statement
+	// Schema is a statement that creates or drops an index or a constraint.
+	Schema
+)
+
+// Key is what a file calls a node.
+type Key struct {
+	// Space is the group within which Text is unique.
+	Space, Text string
+	// Column is where the key stands, from 1; 0 if the format has no columns.
+	Column int
+}
+
+// ID is the id that something had in the database from which it was exported. The zero ID is none.
+type ID uint64
+
+// IDOf returns the ID for a number.
+func IDOf(number uint64) ID { return ID(number + 1) }
+
+// Bounds of the ids that an import keeps: a database's memory grows with its highest id.
+const (
+	maxID  = 1 << 32
+	maxGap = 1 << 24
+)
+
+// Or returns the id that a record gets where free is the lowest one that was never given: its own, if possible.
+func (id ID) Or(free uint64) uint64 {
+	if own := uint64(id) - 1; own < maxID && own >= free && own-free < maxGap {
+		return own
+	}
+	return free
+}
+
+// Record is one thing to write. Readers reuse it and its slices.
+type Record struct {
+	Kind Kind
+	Line int
+	// ID is that of the entity or index. For a statement it is that of the first entity of the kind Creates.
+	ID      ID
+	Creates Kind
+	// Key names a node, if its Text is not empty. From and To name the ends of a relationship.
+	Key, From, To Key
+	// Table is set where one row makes a node and its relationships. These start at the node of the same Table and Line, and
+	// are left out with it.
+	Table string
+	// Names are the labels, the type, or the text of a statement.
+	Names []string
+	// Keys are sorted; with Values they are the properties, or a statement's parameters.
+	Keys   []string
+	Values []value.Value
+}
+
+// Reset empties the record for another line.
+func (r *Record) Reset(kind Kind, line int) {
+	*r = Record{Kind: kind, Line: line, Names: r.Names[:0], Keys: r.Keys[:0], Values: r.Values[:0]}
+}
+
+// Set adds a property, in the order of the keys. Null is left out.
+func (r *Record) Set(key string, v value.Value) {
+	if !v.IsNull() {
+		r.Keys, r.Values = append(r.Keys, key), append(r.Values, v)
+	}
+}
+
+// Fault says what is wrong with a line. The lines after it can still be read.
+type Fault struct {
+	File string `json:"file,omitempty"`
+	Line int    `json:"line"`
+	// Column counts from 1: the fields of a table, otherwise characters. 0 is the whole line.
+	Column  int    `json:"column,omitempty"`
+	Message string `json:"message"`
+}
+
+// Faultf returns a fault with a formatted message.
+func Faultf(line, column int, format string, args ...any) *Fault {
+	return &Fault{Line: line, Column: column, Message: fmt.Sprintf(format, args...)}
+}
+
+// Error implements error.
+func (f *Fault) Error() string {
+	at := fmt.Sprintf("line %d", f.Line)
+	if f.Column > 0 {
+		at += fmt.Sprintf(", column %d", f.Column)
+	}
+	if f.File != "" {
+		at = f.File + ", " + at
+	}
+	return at + ": " + f.Message
+}
+
+// The columns that only an export has. neo4j-admin ignores them.
+const (
+	ColumnID     = "_id:IGNORE"
+	ColumnSchema = "_schema:IGNORE"
+)
+
+// Directive begins the comment, after the first word of an exported statement, that holds its ids and parameters as JSON.
+const Directive = "/*nexus "
+
+// Defuse puts an apostrophe before a cell that a spreadsheet would take for a formula, or that has one there already.
+func Defuse(cell string) string {
+	if rest := strings.TrimLeft(cell, " "); rest != "" && strings.ContainsRune("=+-@\t\r\n'", rune(rest[0])) {
+		return "'" + cell
+	}
+	return cell
+}
+
+// Undefuse reverses Defuse.
+func Undefuse(cell string) string { return strings.TrimPrefix(cell, "'") }

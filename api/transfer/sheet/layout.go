@@ -1,0 +1,170 @@
+package sheet
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+)
+
+// How much of a file shows its layout.
+const (
+	sampleBytes = 256 << 10
+	sampleRows  = 200
+	titleRows   = 30
+)
+
+// Layout says where a table's cells are. What is zero is found out.
+type Layout struct {
+	Separator  byte
+	HeaderLine int
+	// IsHeader recognizes a cell that only a header has. The rows below such a header are never mended.
+	IsHeader func(cell string) bool
+}
+
+// sampled is the shape of a row.
+type sampled struct {
+	line, width, filled int
+	header              bool
+}
+
+// separatorLine tells Excel the separator.
+var separatorLine = regexp.MustCompile(`^"?(?i:sep)=([[:ascii:]])"?[\r\n]`)
+
+// Open reads a text in UTF-8 up to the end of its header.
+func Open(text io.Reader, l Layout) (*Reader, error) {
+	in := bufio.NewReaderSize(text, sampleBytes)
+	head, err := in.Peek(sampleBytes)
+	if err != nil && err != io.EOF {
+		return nil, err
+	}
+	if told := separatorLine.FindSubmatch(head); told != nil && l.Separator == 0 {
+		l.Separator = told[1][0]
+	}
+	if l.Separator == 0 {
+		l.Separator = l.findSeparator(head)
+	}
+	if l.HeaderLine == 0 {
+		l.HeaderLine = findHeader(l.sample(head, l.Separator))
+	}
+	r := &Reader{lines: Lines(in), Separator: l.Separator}
+	for err = nil; err == nil && r.read < l.HeaderLine-1; {
+		_, err = r.line()
+	}
+	if err == nil {
+		err = r.row()
+	}
+	if err == io.EOF || err == nil && filled(r.cells) == 0 {
+		return nil, fmt.Errorf("line %d has no header", l.HeaderLine)
+	} else if err != nil {
+		return nil, err
+	}
+	r.cells, r.joins = joinOptions(r.cells), l.Separator == ','
+	for i, cell := range r.cells {
+		if !utf8.ValidString(cell.Text) {
+			return nil, record.Faultf(r.Line, i+1, "%.40q is not UTF-8", cell.Text)
+		}
+		r.Header, r.joins = append(r.Header, cell.Text), r.joins && !cell.spaced && !l.IsHeader(cell.Text)
+	}
+	return r, nil
+}
+
+// openOptions is the beginning of a name such as id:ID{label:A,id-type:long}, which is written without quotes.
+var openOptions = regexp.MustCompile(`:[\w()]+\{[^{}]*$`)
+
+func joinOptions(cells []Cell) (joined []Cell) {
+	for _, cell := range cells {
+		if n := len(joined) - 1; n >= 0 && !joined[n].Quoted && strings.HasSuffix(cell.Text, "}") && openOptions.MatchString(joined[n].Text) {
+			joined[n].Text += "," + cell.Text
+		} else {
+			joined = append(joined, cell)
+		}
+	}
+	return joined
+}
+
+func (l Layout) sample(head []byte, separator byte) (rows []sampled) {
+	r := &Reader{lines: Lines(bytes.NewReader(head)), Separator: separator}
+	for len(rows) < sampleRows {
+		if err := r.row(); errors.As(err, new(*record.Fault)) {
+			continue
+		} else if err != nil {
+			break
+		}
+		if r.Line >= l.HeaderLine {
+			header := len(rows) < titleRows && slices.ContainsFunc(joinOptions(r.cells), func(c Cell) bool { return l.IsHeader(c.Text) })
+			rows = append(rows, sampled{r.Line, len(r.cells), filled(r.cells), header})
+		}
+	}
+	return rows
+}
+
+// findSeparator returns the one that makes the best table: without lines of one field below its header; of those the one that
+// begins first; of those the largest. If none makes a table, there is one column.
+func (l Layout) findSeparator(head []byte) byte {
+	best, highest := byte(','), []int(nil)
+	for _, separator := range []byte("\t;,|") {
+		rows := l.sample(head, separator)
+		width, count := usualWidth(rows)
+		header, unsplit := findHeader(rows), 0
+		if slices.ContainsFunc(rows, func(r sampled) bool { return r.line == header && r.width == 1 }) {
+			continue
+		}
+		for _, row := range rows {
+			if row.line >= header && row.width == 1 {
+				unsplit += row.filled
+			}
+		}
+		if rank := []int{-unsplit, -header, count * width}; width > 1 && slices.Compare(rank, highest) > 0 {
+			best, highest = separator, rank
+		}
+	}
+	return best
+}
+
+// usualWidth returns the most frequent number of fields, and how many rows have it. Lines of one field above the others count
+// only if they are too many for a title.
+func usualWidth(rows []sampled) (width, count int) {
+	counts := map[int]int{}
+	if first := slices.IndexFunc(rows, func(r sampled) bool { return r.width > 1 }); first > 0 && first < min(titleRows, len(rows)-1) {
+		rows = rows[first:]
+	}
+	for _, row := range rows {
+		if row.filled == 0 {
+			continue
+		}
+		if counts[row.width]++; counts[row.width] > count {
+			width, count = row.width, counts[row.width]
+		}
+	}
+	return width, count
+}
+
+// findHeader returns the line of the first row that is no title. A title fills at most half of the columns, or not all of them
+// if an empty row sets it apart.
+func findHeader(rows []sampled) int {
+	width, _ := usualWidth(rows)
+	full := 1
+	for _, row := range rows {
+		if row.width == width {
+			full = max(full, row.filled)
+		}
+	}
+	first := slices.IndexFunc(rows, func(r sampled) bool { return r.header || r.filled >= full })
+	if first >= 0 && (rows[first].header || first > 0 && rows[first-1].filled == 0) {
+		return rows[first].line
+	}
+	for _, row := range rows[:min(len(rows), titleRows)] {
+		if 2*row.filled > full {
+			return row.line
+		}
+	}
+	return 1
+}

@@ -1,0 +1,216 @@
+package sheet
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+)
+
+// MaxRowBytes bounds a row or a line. The largest node, with every byte escaped, is smaller.
+const MaxRowBytes = 16 << 20
+
+// maxCells bounds the fields of a row; a spreadsheet has as many columns.
+const maxCells = 1 << 14
+
+// Cell is a field of a row. Spaces around it, outside of quotes, are not part of it.
+type Cell struct {
+	Text   string
+	Quoted bool
+	spaced bool // a space follows the separator before it
+}
+
+// Lines returns a scanner of lines with their ends, which are \n, \r\n or \r. It never returns a line that an error cut off.
+func Lines(r io.Reader) *bufio.Scanner {
+	in := &watched{Reader: r}
+	lines := bufio.NewScanner(in)
+	lines.Buffer(make([]byte, 0, 64<<10), MaxRowBytes)
+	lines.Split(func(data []byte, last bool) (int, []byte, error) {
+		end := bytes.IndexAny(data, "\r\n") + 1
+		switch {
+		case end == 0 && last && len(data) > 0 && in.err == io.EOF:
+			end = len(data)
+		case end == 0, end == len(data) && data[end-1] == '\r' && !last:
+			return 0, nil, nil
+		case end < len(data) && data[end-1] == '\r' && data[end] == '\n':
+			end++
+		}
+		return end, data[:end], nil
+	})
+	return lines
+}
+
+// watched remembers how a reader ended.
+type watched struct {
+	io.Reader
+	err error
+}
+
+// Read implements io.Reader.
+func (w *watched) Read(p []byte) (n int, _ error) {
+	n, w.err = w.Reader.Read(p)
+	return n, w.err
+}
+
+// End returns why a scanner of Lines has stopped after a line: io.EOF or an error.
+func End(lines *bufio.Scanner, line int) error {
+	switch err := lines.Err(); {
+	case errors.Is(err, bufio.ErrTooLong):
+		return fmt.Errorf("line %d has more than %d MiB", line+1, MaxRowBytes>>20)
+	case err != nil:
+		return err
+	}
+	return io.EOF
+}
+
+// Reader reads the rows of a table.
+type Reader struct {
+	// Header has the names of the columns; Line is where the last row began.
+	Header    []string
+	Line      int
+	Separator byte
+	// Joined counts the rows in which a comma without quotes was taken for text; FirstJoined is the line of the first.
+	Joined, FirstJoined int
+
+	lines    *bufio.Scanner
+	read     int // lines
+	rowBytes int
+	cells    []Cell
+	joins    bool // separators are commas without a space after them
+}
+
+// Next returns the next row that is not empty, with a cell for each column. It is valid until the next call. After a
+// *record.Fault reading can go on.
+func (r *Reader) Next() ([]Cell, error) {
+	for {
+		if err := r.row(); err != nil {
+			return nil, err
+		}
+		if filled(r.cells) == 0 || len(r.cells) == 1 && r.cells[0].Text == fence {
+			continue
+		}
+		if len(r.cells) > len(r.Header) && r.joins {
+			r.join()
+		}
+		return r.fit()
+	}
+}
+
+// fence stands around a table that was copied from Markdown.
+const fence = "```"
+
+func (r *Reader) fit() ([]Cell, error) {
+	width := len(r.Header)
+	switch {
+	case len(r.cells) > width && filled(r.cells[width:]) > 0:
+		return nil, record.Faultf(r.Line, width+1, "the row has %d fields, the header %d: a text with %q in it needs quotes", len(r.cells), width, r.Separator)
+	case len(r.cells) < width && strings.Join(r.Header[len(r.cells):], "") != "":
+		return nil, record.Faultf(r.Line, len(r.cells)+1, "the row has %d fields, the header %d", len(r.cells), width)
+	}
+	for len(r.cells) < width {
+		r.cells = append(r.cells, Cell{})
+	}
+	for i, cell := range r.cells[:width] {
+		if !utf8.ValidString(cell.Text) {
+			return nil, record.Faultf(r.Line, i+1, "%.40q is not UTF-8, unlike the text before it: save the whole file in one encoding", cell.Text)
+		}
+	}
+	return r.cells[:width], nil
+}
+
+// join mends a row with a text such as `24, place Kléber` that lacks its quotes: if it has exactly as many fields too many as
+// commas that a space follows.
+func (r *Reader) join() {
+	var joined []Cell
+	for i, cell := range r.cells {
+		if i > 0 && cell.spaced && !cell.Quoted && !r.cells[i-1].Quoted && len(r.cells) < 2*len(r.Header)+8 {
+			joined[len(joined)-1].Text += ", " + cell.Text
+		} else {
+			joined = append(joined, cell)
+		}
+	}
+	if len(joined) != len(r.Header) {
+		return
+	}
+	if r.cells, r.Joined = joined, r.Joined+1; r.Joined == 1 {
+		r.FirstJoined = r.Line
+	}
+}
+
+func filled(cells []Cell) (n int) {
+	for _, cell := range cells {
+		if cell.Text != "" {
+			n++
+		}
+	}
+	return n
+}
+
+func (r *Reader) line() (string, error) {
+	if !r.lines.Scan() {
+		return "", End(r.lines, r.read)
+	}
+	r.read++
+	r.rowBytes += len(r.lines.Bytes())
+	return r.lines.Text(), nil
+}
+
+// row reads the cells of the next row, however many they are.
+func (r *Reader) row() error {
+	r.Line, r.cells, r.rowBytes = r.read+1, r.cells[:0], 0
+	rest, err := r.line()
+	for err == nil {
+		cell := Cell{spaced: strings.HasPrefix(rest, " ")}
+		if rest, cell.Quoted = strings.CutPrefix(strings.TrimLeft(rest, " "), `"`); cell.Quoted {
+			if cell.Text, rest, err = r.quoted(rest); err != nil {
+				break
+			}
+		}
+		end := strings.IndexByte(rest, r.Separator)
+		if end < 0 {
+			end = len(rest)
+		}
+		if text := strings.TrimSpace(rest[:end]); !cell.Quoted {
+			cell.Text = text
+		} else if text != "" {
+			return record.Faultf(r.Line, len(r.cells)+1, "%.20q follows the closing quote in line %d: a quote within quotes is written twice", text, r.read)
+		}
+		if r.cells = append(r.cells, cell); end == len(rest) {
+			break
+		}
+		if rest = rest[end+1:]; len(r.cells) == maxCells {
+			return record.Faultf(r.Line, maxCells, "the row has too many fields")
+		}
+	}
+	return err
+}
+
+// quoted reads from after an opening quote to after the closing one.
+func (r *Reader) quoted(from string) (text, rest string, err error) {
+	var whole strings.Builder
+	for {
+		part, after, found := strings.Cut(from, `"`)
+		closed := found && !strings.HasPrefix(after, `"`)
+		if closed && whole.Len() == 0 {
+			return part, after, nil
+		}
+		switch whole.WriteString(part); {
+		case closed:
+			return whole.String(), after, nil
+		case found:
+			whole.WriteByte('"')
+			from = after[1:]
+			continue
+		}
+		if from, err = r.line(); err == io.EOF || r.rowBytes > MaxRowBytes {
+			return "", "", fmt.Errorf("line %d, column %d: the quote is never closed", r.Line, len(r.cells)+1)
+		} else if err != nil {
+			return "", "", err
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package source
+
+import (
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+)
+
+// listing is a Sink that writes a line for all it gets.
+type listing struct{ strings.Builder }
+
+func (l *listing) Record(r *record.Record) error {
+	fmt.Fprint(l, r.Names, r.Key.Text)
+	if r.Kind == record.Relationship {
+		fmt.Fprint(l, r.From.Text, ">", r.To.Text)
+	}
+	for i, v := range r.Values {
+		fmt.Fprintf(l, " %s:%s=%s", r.Keys[i], record.TypeOf(v), record.TypeOf(v).Format(v))
+	}
+	return l.WriteByte('\n')
+}
+
+func (l *listing) Fault(f *record.Fault) error {
+	_, err := fmt.Fprintln(l, f)
+	return err
+}
+
+// list reads a text with options in the form of a URL's query.
+func list(text, options string) string {
+	given, _ := url.ParseQuery(options)
+	plan, err := NewPlan([]File{{Name: "items", Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil }}}, Given(given))
+	var l listing
+	for i := 0; err == nil && i < len(plan.Parts); i++ {
+		err = plan.Parts[i].Read(&l)
+	}
+	if err != nil {
+		l.WriteString("refused: " + err.Error())
+	}
+	return l.String()
+}
+
+func TestTable_AsPeopleSaveIt(t *testing.T) {
+	const clean = "id,name,price,day\n1,\"Café, \"\"x\"\"\nb\",1234.5,2024-01-31\n2,€,0.25,2024-02-01\n"
+	const want = "[Item]1 day:date=2024-01-31 id:long=1 name:string=Café, \"x\"\nb price:double=1234.5\n" +
+		"[Item]2 day:date=2024-02-01 id:long=2 name:string=€ price:double=0.25\n"
+	with := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(clean) }
+	german := with("1234.5", "1.234,5", "0.25", "0,25", "2024-01-31", "31.01.2024", "2024-02-01", "1.2.2024", ", ", ", ", ",", ";", "\n", "\r\n")
+	windows, _ := charmap.Windows1252.NewEncoder().String(german)
+	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(with(", ", ", ", ",", "\t"))
+	for name, text := range map[string]string{
+		"clean": clean, "mark": "\ufeff" + clean, "German": german, "Windows-1252": windows, "UTF-16 with tabs": wide,
+		"title": "Report,,,\n,,,\n" + clean, "title with a comma": "Report, May\n" + german, "details": "By,me,today\n\n" + clean, "sep": "sep=;\n" + german,
+		"empty rows and columns": with("id,", ",id,", "\n1,", ",\n\n,1,", "\n2,", ",\n,,,,,\n,2,"),
+		"upper case":             with("id,name,price,day", "ID,NAME,PRICE,DAY"),
+		"American":               with("1234.5", `"1,234.5"`, "2024-01-31", "1/31/2024", "2024-02-01", "2/1/2024"),
+		"British":                with("2024-01-31", "31/01/2024", "2024-02-01", "01/02/2024"),
+		"names of months":        with("2024-01-31", "31 Jan 2024", "2024-02-01", `"February 1, 2024"`),
+		"old Mac":                with("\nb", "\nb", "\n", "\r", "é", "e\u0301"),
+	} {
+		if got := list(text, ""); got != want {
+			t.Errorf("%s: got\n%s", name, got)
+		}
+	}
+}
+
+var readings = []struct{ text, options, want string }{
+	{"a;b\nx;1,234\n", "", `refused: items, line 2, column 2: b: "1,234" may have a decimal mark`},
+	{"a;b\nx;1,234\n", "decimal=comma", "b:double=1.234"},
+	{"a;b\n0,5;1.234\n", "", "a:double=0.5 b:long=1234"},
+	{"a,b\nx,1.234\n", "", "b:double=1.234"},
+	{"a,b\nx,01/02/2024\n", "", "may begin with the day or with the month"},
+	{"a,b\nx,01/02/2024 12:30 AM\n", "dates=mdy", "b:localdatetime=2024-01-02T00:30:00"},
+	{"a,b\n01581,99999999999999999999\n", "", "a:string=01581 b:string=9"},
+	{"a,b\n1,1\n2,2\n3,n/a\n4,4\n", "", `line 4, column 2: b: "n/a" is not a long`},
+	{"a,b\n1,24, place Kléber\n2,x\n", "", "b:string=24, place Kléber"},
+	{"a,b\n1,x,y\n2,x\n", "", "line 2, column 3: the row has 3 fields"},
+	{"a;b;c\nx;1,5;y\nx;2,5;y;z\nx;3,5;y;z\nx;4,5;y\n", "", "b:double=1.5"},
+	{"a,b\n1,x;y;z\n2,x;y;z\n", "", "a:long=1 b:string=x;y;z"},
+	{"a,b\n1,\"x\n2,y\n", "", "refused: items: line 2, column 2: the quote is never closed"},
+	{"1,x\n2,y\n", "", "looks like data"},
+	{"a,a\n1,2\n", "", `column 1 is called "a" too`},
+	{"a,b\n1,\xcc\xee\xf1\xea\xe2\xe0\n", "", "--encoding"},
+	{"a,b\n1,\xcc\xee\xf1\xea\xe2\xe0\n", "encoding=cp1251", "Москва"},
+	{"UNIT PRICE,B\n1,2\n", "column=unitPrice:double&column=b:ignore", "[Item] unitPrice:double=1.0\n"},
+	{"a,b\n1,2\n", "column=c:long", "no table has this column"},
+	{"a,b,w\n1,2,3\n", "from=a:A&to=b:B&type=T", "[T]1>2 w:long=3\n"},
+	{"k:ID(S),n,e,l:int[],x:IGNORE,:LABEL\n7,NULL,\"\",1;2,x,A;B\n", "", `[A B]7 e:json="" k:string=7 l:long[]=1;2 n:string=NULL` + "\n"},
+	{"k:ID{label:A,id-type:long},t:datetime{timezone:Europe/Berlin},p:point\n7,2024-07-01T10:00,\"{latitude:1, longitude:2}\"\n", "",
+		"[A]7 k:long=7 p:point={srid:4326,x:2.0,y:1.0} t:datetime=2024-07-01T10:00:00+02:00[Europe/Berlin]"},
+	{":ID,n:number\n", "", `line 1, column 2: "number" is no type`},
+	{":START_ID,:END_ID\n1,2\n", "", "have no type"},
+	{`{"type":"node","id":1,"properties":{"p":{"crs":"wgs-84","latitude":1.0,"longitude":2.0,"height":null}}}`, "", "[]1 p:point={srid:4326,x:2.0,y:1.0}"},
+	{"\n" + `{"type":"node",x}`, "", "line 2, column 16"},
+	{`{"type":"node","properties":{"m":{}}}`, "", `line 1, column 30: "m"`},
+	{`{"type":"schema","statement":"MATCH (n) DELETE n"}`, "", "neither an index nor a constraint"},
+	{":begin\nCREATE (); RETURN x;\n:commit\n", "", "[CREATE ()]\nline 2, column 19"},
+	{"CREATE ();\n:rollback\n", "", "refused: items: line 2: the command :rollback"},
+	{`<graphml><key id="w" for="edge" attr.type="int"><default>1</default></key><graph><node id="a"/><edge source="a" target="a"/></graph></graphml>`, "", "[]a\n[RELATED]a>a w:long=1\n"},
+}
+
+func TestPlan_ReadsOrNamesTheCause(t *testing.T) {
+	for _, c := range readings {
+		if got := list(c.text, c.options); !strings.Contains(got, c.want) {
+			t.Errorf("%q with %q: got\n%s\nwant %s", c.text, c.options, got, c.want)
+		}
+	}
+}
+
+func FuzzPlan(f *testing.F) {
+	for _, c := range readings {
+		f.Add(c.text, c.options)
+	}
+	f.Fuzz(func(t *testing.T, text, options string) {
+		if first, second := list(text, options), list(text, options); first != second {
+			t.Fatalf("read as\n%s\nand as\n%s", first, second)
+		}
+	})
+}

@@ -1,0 +1,225 @@
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/transfer"
+	"github.com/hivellm/nexus/api/transfer/record"
+	sources "github.com/hivellm/nexus/api/transfer/source"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/importer"
+	"github.com/hivellm/nexus/cmd/nexus/output"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// importRun is one run of nexus import.
+type importRun struct {
+	*program
+	onError, stepSize, stateDir  string
+	dryRun, yes, resume, restart bool
+	options                      sources.Given
+
+	remote  importer.Remote
+	journal *importer.Journal
+	bar     *progress
+	records uint64    // of the whole import
+	told    time.Time // when progress was last printed as a line
+}
+
+func (p *program) importCommand() *cobra.Command {
+	r := &importRun{program: p, options: sources.Given{}, bar: p.progress("importing")}
+	command := &cobra.Command{
+		Use:   "import FILE...",
+		Short: "Import CSV, JSON Lines, Cypher scripts or GraphML into a database",
+		Long: `Import CSV, JSON Lines, Cypher scripts or GraphML into a database. FILE may be gzipped, a folder, or - for standard input.
+
+All files are checked before anything is written. After a break, the same command goes on where it was.
+An option about files applies to all of them, or to one if its value begins with FILE=.`,
+		Example: `  nexus import --dry-run northwind/
+  nexus import people.csv --label Person --id email --column zip:string
+  nexus import knows.csv --type KNOWS --from a:Person.email --to b:Person.email`,
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(c *cobra.Command, paths []string) error { return importError(r.run(c.Context(), paths)) },
+	}
+	flags := command.Flags()
+	flags.StringVar(&r.remote.Database, "database", "", "database (default: default)")
+	flags.BoolVar(&r.dryRun, "dry-run", false, "check the files and the quotas, and write nothing")
+	flags.StringVar(&r.onError, "on-error", "stop", "what to do about a bad line: stop or skip")
+	flags.BoolVarP(&r.yes, "yes", "y", false, "on a terminal, do not ask whether a guessed mapping is right")
+	flags.BoolVar(&r.resume, "resume", false, "fail unless there is an unfinished import of these files to go on with")
+	flags.BoolVar(&r.restart, "restart", false, "begin anew although an import of these files is unfinished; what that wrote stays")
+	flags.StringVar(&r.stepSize, "step-size", "", "`NUMBER` of records in one write (default: 8192, or 256 statements)")
+	flags.StringVar(&r.stateDir, "state-dir", "", "`FOLDER` that remembers unfinished imports (default: ~/.local/state/nexus)")
+	for _, option := range sources.Options {
+		flags.Func(option.Name, option.Help, func(text string) error {
+			r.options[option.Name] = append(r.options[option.Name], text)
+			return nil
+		})
+	}
+	return command
+}
+
+// importError gives an error the type that decides its exit code.
+func importError(err error) error {
+	var refused *refusal.Error
+	switch {
+	case errors.As(err, new(*sources.OptionError)):
+		return usage("%s", err)
+	case errors.As(err, &refused):
+		return &client.Problem{Code: refused.Code, Detail: refused.Detail, Hint: refused.Hint}
+	}
+	return err
+}
+
+func (r *importRun) run(ctx context.Context, paths []string) error {
+	var files importer.Files
+	defer files.Close()
+	skip, skipErr := transfer.ParseOnError(r.onError)
+	size, sizeErr := transfer.ParseStepSize(r.stepSize)
+	if err := cmp.Or(skipErr, sizeErr); err != nil {
+		return err
+	}
+	if err := files.Open(paths, r.in); err != nil {
+		return err
+	}
+	if err := r.connect(ctx, &files); err != nil {
+		return err
+	}
+	plan, err := sources.NewPlan(files.List, r.options)
+	if err != nil {
+		return err
+	}
+	job, err := transfer.New(ctx, plan, transfer.Config{Target: &r.remote, Skip: skip, StepSize: size, Written: r.written, Skipped: r.skipped})
+	if err != nil {
+		return err
+	}
+	if err := r.check(ctx, job, skip); err != nil || r.dryRun {
+		return err
+	}
+	if plan.Guessed && !r.yes && !r.journal.Unfinished && isTerminal(r.in) && isTerminal(r.notes) && !r.agreed(ctx) {
+		return errors.New("nothing was written")
+	}
+	return r.write(ctx, job)
+}
+
+// connect finds the database, and the import that is to go on.
+func (r *importRun) connect(ctx context.Context, files *importer.Files) (err error) {
+	if r.remote.Client, err = r.client(); err != nil {
+		return err
+	}
+	database, err := r.remote.Check(ctx, tenancy.Usage{})
+	if err != nil {
+		return err
+	}
+	if r.journal, err = importer.OpenJournal(r.stateDir, database, files, r.restart); err != nil {
+		return err
+	}
+	if r.remote.Key = r.journal.Key; r.journal.Unfinished {
+		fmt.Fprintf(r.notes, "resuming the import that began at %s; --restart begins anew\n", r.journal.Began.Format(time.DateTime))
+	} else if r.resume {
+		return errors.New("no import of these files into this database is unfinished")
+	}
+	return nil
+}
+
+// check shows what will be written, and refuses bad lines and what the quotas have no room for.
+func (r *importRun) check(ctx context.Context, job *transfer.Import, skip bool) error {
+	report, err := job.Check(ctx, r.dryRun)
+	for _, line := range report.Mapping {
+		fmt.Fprintln(r.notes, "mapping:", line)
+	}
+	for _, line := range report.Notes {
+		fmt.Fprintln(r.notes, "note:", line)
+	}
+	if r.records = report.Records; r.dryRun || !skip {
+		for _, fault := range report.Faults {
+			fmt.Fprintln(r.notes, fault)
+		}
+	}
+	if err == nil && r.dryRun {
+		err = r.print(report)
+	}
+	switch {
+	case err != nil:
+	case report.BadLines > 0 && !skip:
+		err = fmt.Errorf("bad lines: %d. Nothing was written; --on-error skip imports the rest", report.BadLines)
+	case !r.journal.Unfinished: // or what was written would count twice
+		_, err = r.remote.Check(ctx, report.Growth())
+	}
+	return err
+}
+
+func (r *importRun) agreed(ctx context.Context) bool {
+	fmt.Fprint(r.notes, "Import with this mapping? [y/N] ")
+	answer := make(chan string, 1)
+	go func() { // reading from a terminal cannot be interrupted; it ends with the process
+		line, _ := bufio.NewReader(r.in).ReadString('\n')
+		answer <- line
+	}()
+	select {
+	case line := <-answer:
+		return strings.HasPrefix(strings.ToLower(line), "y")
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func (r *importRun) write(ctx context.Context, job *transfer.Import) error {
+	if err := r.journal.Begin(); err != nil {
+		return err
+	}
+	r.told = time.Now()
+	report, err := job.Write(ctx)
+	r.bar.end()
+	if err != nil && (report.Steps > 0 || r.journal.Unfinished || r.remote.InDoubt) {
+		r.printError(importError(err))
+		return &partlyDone{fmt.Sprintf("the import stopped at record %d of %d. What it wrote stays; once the cause is gone, the same command goes on", report.Records, r.records)}
+	}
+	if err := cmp.Or(err, r.journal.End()); err != nil {
+		return err
+	}
+	if err := r.print(report); err != nil || report.BadLines == 0 {
+		return err
+	}
+	return &partlyDone{fmt.Sprintf("bad lines that were skipped: %d", report.BadLines)}
+}
+
+// progressEvery is the time between two lines of progress where there is no terminal.
+const progressEvery = 2 * time.Second
+
+func (r *importRun) written(report transfer.Report) {
+	r.bar.update(min(report.Records, r.records), r.records)
+	if !isTerminal(r.notes) && time.Since(r.told) >= progressEvery {
+		r.told = time.Now()
+		fmt.Fprintf(r.notes, "imported %d of %d records\n", report.Records, r.records)
+	}
+}
+
+func (r *importRun) skipped(fault *record.Fault) {
+	r.bar.end()
+	r.bar.shown = false
+	fmt.Fprintln(r.notes, "skipped:", fault)
+}
+
+func (r *importRun) print(report transfer.Report) error {
+	text, err := json.Marshal(report)
+	if err != nil {
+		return err
+	}
+	return r.printer().Data(text, func() (output.Table, error) {
+		return output.Table{
+			Columns: []string{"nodes", "relationships", "statements", "bad lines", "written"},
+			Rows:    [][]string{strings.Fields(fmt.Sprint(report.Nodes, report.Relationships, report.Statements, report.BadLines, !report.DryRun))},
+		}, nil
+	})
+}

@@ -1,0 +1,9 @@
+// Package importer is what nexus import adds to package transfer: files on disk, a cluster behind HTTP, and a memory of
+// unfinished imports.
+//
+//	Files     paths → files that can be read several times
+//	Remote    sends steps, and sends them again until it knows their outcome
+//	Journal   keeps an import's key from before its first step until after its last
+//
+// Invariant: the cluster alone knows which steps are written; the journal cannot disagree with it.
+package importer

@@ -1,0 +1,86 @@
+package importer
+
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/fsm"
+)
+
+// resumeWithin is a day less than the cluster remembers a step.
+const resumeWithin = fsm.ImportLifeMs*time.Millisecond - 24*time.Hour
+
+// Journal says that an import has begun and not ended.
+type Journal struct {
+	Key   string    `json:"key"`
+	Began time.Time `json:"began"`
+	// Unfinished is set if an earlier run has left it.
+	Unfinished bool `json:"-"`
+	path       string
+}
+
+// OpenJournal returns the journal of these files and this database in a folder, "" for the user's own. With restart, one that
+// an earlier run has left is ignored.
+func OpenJournal(folder, database string, files *Files, restart bool) (*Journal, error) {
+	if folder == "" {
+		state := os.Getenv("XDG_STATE_HOME")
+		home, err := os.UserHomeDir()
+		if state == "" && err != nil {
+			return nil, fmt.Errorf("%w: name a folder for the import's journal with --state-dir", err)
+		}
+		folder = filepath.Join(cmp.Or(state, filepath.Join(home, ".local", "state")), "nexus")
+	}
+	name := sha256.Sum256([]byte(database + "\x00" + strings.Join(slices.Sorted(slices.Values(files.identity)), "\x00")))
+	j := &Journal{Key: "import-" + rand.Text(), Began: time.Now(), path: filepath.Join(folder, fmt.Sprintf("import-%x.json", name[:16]))}
+	text, err := os.ReadFile(j.path)
+	if restart || errors.Is(err, fs.ErrNotExist) {
+		return j, nil
+	}
+	if err := cmp.Or(err, json.Unmarshal(text, j)); err != nil {
+		return nil, fmt.Errorf("read the journal %s: %w", j.path, err)
+	}
+	if j.Unfinished = true; time.Since(j.Began) > resumeWithin {
+		return nil, fmt.Errorf("an import of these files broke off on %s, too long ago to resume it: remove what it wrote, then use --restart", j.Began.Format(time.DateOnly))
+	}
+	return j, nil
+}
+
+// Begin puts the journal on disk.
+func (j *Journal) Begin() error {
+	if err := j.write(); err != nil {
+		return fmt.Errorf("write the import's journal (--state-dir names another folder): %w", err)
+	}
+	return nil
+}
+
+func (j *Journal) write() error {
+	if err := os.MkdirAll(filepath.Dir(j.path), 0o700); err != nil {
+		return err
+	}
+	folder, err := os.Open(filepath.Dir(j.path))
+	if err != nil {
+		return err
+	}
+	defer folder.Close()
+	file, err := os.Create(j.path + ".new")
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(json.NewEncoder(file).Encode(j), file.Sync(), file.Close()); err != nil {
+		return err
+	}
+	return errors.Join(os.Rename(file.Name(), j.path), folder.Sync())
+}
+
+// End removes the journal: the next import of the files is a new one.
+func (j *Journal) End() error { return os.RemoveAll(j.path) }

@@ -1,0 +1,94 @@
+package importer
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A request is repeated for patience after it has first failed.
+const (
+	patience = 30 * time.Second
+	pause    = 200 * time.Millisecond
+)
+
+// Remote is a database of a cluster. It implements transfer.Target.
+type Remote struct {
+	Client   *client.Client
+	Database string
+	// Key is the import's Idempotency-Key.
+	Key string
+	// InDoubt is set once a step was sent that may have been written without an answer.
+	InDoubt bool
+}
+
+// Check asks whether the quotas have room, and returns the database's identity.
+func (r *Remote) Check(ctx context.Context, growth tenancy.Usage) (string, error) {
+	var answer struct{ Identity string }
+	path := fmt.Sprintf("/ingest/check?database=%s&nodes=%d&relationships=%d&bytes=%d", url.QueryEscape(r.Database), growth.Nodes, growth.Relationships, growth.Bytes)
+	err := r.post(ctx, path, nil, &answer, tooFast)
+	return answer.Identity, err
+}
+
+// Query implements transfer.Target.
+func (r *Remote) Query(ctx context.Context, text string) ([]byte, error) {
+	var answer struct{ Rows [1]json.RawMessage }
+	err := r.post(ctx, "/cypher", struct {
+		Query    string `json:"query"`
+		Database string `json:"database,omitempty"`
+	}{text, r.Database}, &answer, tooFast)
+	return answer.Rows[0], err
+}
+
+// Write implements transfer.Target.
+func (r *Remote) Write(ctx context.Context, s step.Step) (receipt step.Receipt, err error) {
+	path := fmt.Sprintf("/ingest/steps?database=%s&number=%d", url.QueryEscape(r.Database), s.Number)
+	if s.Skip {
+		path += "&on_error=skip"
+	}
+	body := client.Message{Body: s.Data, Header: http.Header{"Content-Type": {step.MediaType}, "Idempotency-Key": {r.Key}}}
+	var problem *client.Problem
+	err = r.post(ctx, path, body, &receipt, func(err error) bool {
+		unknown := !errors.As(err, &problem) || problem.Code == refusal.UnknownOutcome || problem.Status >= http.StatusInternalServerError
+		r.InDoubt = r.InDoubt || unknown
+		return unknown || tooFast(err)
+	})
+	if !errors.As(err, &problem) {
+		return receipt, err
+	}
+	refused := &refusal.Error{Code: problem.Code, Detail: problem.Detail, Hint: problem.Hint}
+	if problem.Position != nil {
+		refused.Position = &refusal.Position{Line: problem.Position.Line}
+	}
+	if refused.Code == refusal.IdempotencyMismatch {
+		refused.Detail, refused.Hint = "the files or options are not those with which this step was written", "undo the change; or remove what was written, and use --restart"
+	}
+	return receipt, refused
+}
+
+func tooFast(err error) bool {
+	var problem *client.Problem
+	return errors.As(err, &problem) && problem.Code == refusal.RateLimitExceeded
+}
+
+func (r *Remote) post(ctx context.Context, path string, in, out any, again func(error) bool) error {
+	err := r.Client.Into(ctx, http.MethodPost, path, in, out)
+	for until := time.Now().Add(patience); err != nil && again(err) && time.Now().Before(until); {
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+		err = r.Client.Into(ctx, http.MethodPost, path, in, out)
+	}
+	return err
+}
