@@ -75,7 +75,7 @@ mcp-conformance: ## the public conformance suite for MCP against our door, both 
 	npm install --prefix $(CONFORMANCE) --no-audit --no-fund --loglevel=error $(CONFORMANCE_PACKAGES)
 	NEXUS_MCP_CONFORMANCE=$(CURDIR)/$(CONFORMANCE) $(GO) test ./mcp -count=1 -timeout 10m -v -run '^(TestConformance|TestMemory_RecordIsTrue)$$'
 
-.PHONY: clients
+.PHONY: clients manual
 CLIENTS ?= $(CURDIR)/bin/clients
 CLIENTS_PACKAGES := @hivehub/nexus-sdk@2.1.0 openapi-typescript@7 openapi-fetch@0 typescript@5 @types/node@20 @seriousme/openapi-schema-validator@2
 clients: ## the npm SDK in both modes, and a client generated from /openapi.json, against a follower
@@ -89,6 +89,11 @@ mcp-clients: ## the programs of docs/MEMORY.md with their libraries from npm and
 	npm install --prefix $(MCP_CLIENTS) --no-audit --no-fund --loglevel=error @modelcontextprotocol/sdk@1 @anthropic-ai/sdk@1 openai@6 \
 		@langchain/core@1 @langchain/langgraph@1 @langchain/openai@1 @langchain/mcp-adapters@2
 	NEXUS_MCP_CLIENTS=$(MCP_CLIENTS) $(GO) test ./mcp -count=1 -v -run '^TestManual_Clients$$'
+
+manual: ## the commands of README.md and docs/, as they are written; PAGE=HTTP for one page
+	mkdir -p $(CLIENTS)
+	npm install --prefix $(CLIENTS) --ignore-scripts --no-audit --no-fund --loglevel=error $$(grep -om1 '@modelcontextprotocol/inspector@[0-9.]*' docs/MCP.md)
+	NEXUS_MANUAL=$(CLIENTS) $(GO) test ./scripts/manual -count=1 -timeout 60m -v -run 'TestPages/$(PAGE)'
 
 bench: ## Nexus beside its peers on this machine; docs/BENCHMARKS.md tells more
 	$(GO) run ./scripts/bench

@@ -84,6 +84,6 @@ for (let i = 0; i < 200; i++) {
 }
 same((await Promise.all(calls)).map((n) => n.properties.i), [...calls.keys()]);
 
-for (const client of clients) client.close(); // its promise may never settle
+for (const client of clients) await client.close();
 same([...unused], []);
 console.log(`${methods.length} methods called; the SDK itself refuses ${binary ? 0 : binaryOnly.length} in this mode`);

@@ -1,0 +1,11 @@
+// Package manual runs the commands in the shell blocks of README.md and docs/ as they are written: `make manual`.
+//
+// Each page gets one shell, in namespaces of its own (Linux), so the ports, addresses and paths of its examples are free, no
+// other host can be reached, and all that it starts ends with it. Only the placeholder nx_live_… is replaced, by a key.
+//
+//	testdata/reader.sh  runs one command after another, and names those that it cannot run
+//	testdata/pages.sh   what a page asks of its reader in prose, such as "start the three nodes"
+//
+// A page that is not in pages.sh finds `nexus dev` running and a tenant's key set. Package runbook runs the pages that need a
+// broken cluster.
+package manual

@@ -1,0 +1,75 @@
+# What the pages ask of their reader in prose.
+
+declare -A nodes # processes by name
+
+dev() {
+	start "nexus dev --data dev"
+	export NEXUS_API_KEY=$key NEXUS_ADDR=127.0.0.1:15474
+}
+
+as_operator() { export NEXUS_API_KEY=$(cat dev/operator.key); }
+
+start_nodes() {
+	for name in "$@"; do
+		start "nexus serve --config acme/$name/nexus.toml"
+		nodes[$name]=$server
+	done
+}
+
+acme() { nexus --addr https://10.0.0.2:15474 --ca-file acme/ca.crt --key-file acme/operator.key "$@"; }
+
+# members succeeds if a condition of jq holds for the members of acme.
+members() { acme cluster members | jq -e "$1"; }
+
+before_page() {
+	case $page in
+	README | BENCHMARKS | BOLT | CLUSTER | CLUSTER_MODE | CYPHER | DEPLOYMENT_GUIDE | HIVEHUB_INTEGRATION | PACKAGES | PLANTED) ;;
+	CONFIGURATION) awk '/^```$/ { exit } inside; /^```toml/ { inside = 1 }' "$repository/docs/$page.md" >nexus.toml ;;
+	AUTHENTICATION | observability/*) dev && as_operator ;;
+	MCP)
+		dev && as_operator
+		ln -s "$NEXUS_MANUAL/node_modules" .
+		export HOME=$scratch npm_config_offline=true
+		;;
+	MIGRATION)
+		start "nexus serve --mode standalone --data_dir alone"
+		await nexus query 'MERGE (:Order)'
+		stop $server
+		dev && cp dev/operator.key .
+		;;
+	*) dev ;;
+	esac
+}
+
+before_command() {
+	case $page:$command in
+	CLUSTER:*--skip-entry*) stop "${nodes[n1]}" && ln -s acme/n1 . && typed="skip entry 81734" ;;
+	CLUSTER:*"remove n3"*) stop "${nodes[n3]}" && await members 'any(.members[]; .name == "n3" and .state == "dead")' ;;
+	CLUSTER:./nexus*) # the new release, and a third node again
+		ln -s "$binary" nexus
+		nexus cluster init --data acme --add n5=10.0.0.5:15476 --join 10.0.0.2:15476
+		start_nodes n5
+		NEXUS_ADDR=https://10.0.0.2:15474,https://10.0.0.4:15474,https://10.0.0.5:15474
+		;;
+	COMMANDS:*schema.cypher*) echo 'CREATE INDEX IF NOT EXISTS FOR (o:Order) ON (o.id);' >schema.cypher ;;
+	COMMANDS:*"bench --addr 127"*)
+		as_operator
+		NEXUS_API_KEY=$(nexus key create --name bench --tenant "$(nexus tenant create bench | jq -r .id)" | jq -r .key)
+		;;
+	COMMANDS:*https://10.0.0.1*)
+		stop $server
+		nexus cluster init --data acme --node n1=10.0.0.1:15476 --node n2=10.0.0.2:15476
+		start_nodes n1 n2
+		await acme tenant create bench
+		NEXUS_API_KEY=$(acme key create --name bench --tenant t1 | jq -r .key)
+		;;
+	esac
+}
+
+after_command() {
+	case $page:$command in
+	*"cluster init --data acme"*"--node n3"*) start_nodes n1 n2 n3 ;;
+	*"--add n4"*) start_nodes n4 && await members '[.members[] | select(.role != "learner" and .state == "alive")] | length == 4' ;;
+	MCP:*"key create"*) NEXUS_API_KEY=$(grep -o 'nx_live_\w*' "$scratch/out" | tail -n 1) ;;
+	esac
+}
