@@ -6,5 +6,5 @@
 //	pack.go      the archive, and the Debian package from the files in deb/
 //	check.sh     installs and runs the results; lints the unit, the Dockerfile and compose.yaml
 //
-// Invariant: the same commit and tools give the same bytes. It must not import packages of the product.
+// Invariant: no file holds the time or a path of the build. It must not import packages of the product.
 package main
