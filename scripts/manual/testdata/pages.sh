@@ -23,7 +23,7 @@ members() { acme cluster members | jq -e "$1"; }
 
 before_page() {
 	case $page in
-	README | BENCHMARKS | BOLT | CLUSTER | CLUSTER_MODE | CYPHER | DEPLOYMENT_GUIDE | HIVEHUB_INTEGRATION | PACKAGES | PLANTED) ;;
+	README | BENCHMARKS | BOLT | CLUSTER | CLUSTER_MODE | CONSOLE | CYPHER | DEPLOYMENT_GUIDE | HIVEHUB_INTEGRATION | PACKAGES | PLANTED) ;;
 	CONFIGURATION) awk '/^```$/ { exit } inside; /^```toml/ { inside = 1 }' "$repository/docs/$page.md" >nexus.toml ;;
 	AUTHENTICATION | observability/*) dev && as_operator ;;
 	MCP)
@@ -51,6 +51,7 @@ before_command() {
 		start_nodes n5
 		NEXUS_ADDR=https://10.0.0.2:15474,https://10.0.0.4:15474,https://10.0.0.5:15474
 		;;
+	CONSOLE:"nexus console"*) nexus cluster init --data acme --node n1=10.0.0.1:15476 && cp acme/ca.crt . && echo "$key" >app.key ;;
 	COMMANDS:*schema.cypher*) echo 'CREATE INDEX IF NOT EXISTS FOR (o:Order) ON (o.id);' >schema.cypher ;;
 	COMMANDS:*"bench --addr 127"*)
 		as_operator

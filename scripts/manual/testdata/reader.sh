@@ -27,13 +27,14 @@ await() {
 
 # start runs a server as in another terminal, where $typed is typed, and waits until it serves. $server is its process.
 start() {
-	local log
+	local log serves='node started|curl |query .*MATCH|service.key'
+	[[ $1 != "nexus console"* ]] || serves=http://
 	log=$(mktemp "$scratch/XXXX.log")
 	bash -c "exec $1" <<<"$typed" >"$log" 2>&1 &
 	server=$!
-	patience=600 await eval "grep -E 'node started|curl |query .*MATCH|service.key' $log || ! kill -0 $server" # go run may have to compile
+	patience=600 await eval "grep -E '$serves' $log || ! kill -0 $server" # go run may have to compile
 	kill -0 $server
-	key=$(grep -om1 'nx_live_\w*' "$log" || echo "$key")
+	key=$(grep -om1 'nx_live_\w*' "$log" | sed -n 1p || echo "$key")
 }
 
 stop() { kill "$1" && wait "$1"; }
@@ -62,7 +63,7 @@ for command in "$@"; do
 		continue
 	fi
 	before_command
-	if [[ $command =~ ^(go\ run\ ./cmd/)?nexus\ (dev|serve|hub)( |$) ]]; then
+	if [[ $command =~ ^(go\ run\ ./cmd/)?nexus\ (dev|serve|hub|console)( |$) ]]; then
 		start "$command"
 	else
 		eval "${command//nx_live_…/$key}"
