@@ -2,9 +2,12 @@ package raft
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -55,6 +58,9 @@ func (s *logSink) Accept(_ string, level hclog.Level, message string, args ...an
 	case hclog.Error:
 		ours = slog.LevelWarn
 	}
+	if slices.ContainsFunc(args, closedHere) {
+		ours = slog.LevelDebug
+	}
 	ctx := context.Background()
 	if !s.logger.Enabled(ctx, ours) || (ours > slog.LevelDebug && s.repeats(message)) {
 		return
@@ -67,4 +73,10 @@ func (s *logSink) Accept(_ string, level hclog.Level, message string, args ...an
 		}
 	}
 	s.logger.Log(ctx, ours, "raft: "+message, args...)
+}
+
+// closedHere reports whether an argument is the error of a connection that this node has closed, as it does when it stops.
+func closedHere(arg any) bool {
+	err, _ := arg.(error)
+	return errors.Is(err, net.ErrClosed)
 }

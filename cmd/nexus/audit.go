@@ -17,9 +17,6 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
-// auditFolder is the folder of the audit log in the data directory.
-const auditFolder = "audit"
-
 func (p *program) auditCommand() *cobra.Command {
 	command := &cobra.Command{Use: "audit", Short: "Check a node's audit log", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(p.auditVerifyCommand(), p.auditHeadsCommand())
@@ -81,7 +78,7 @@ func (p *program) verifyAudit(ctx context.Context, data, headsFile string, offli
 			return fmt.Errorf("get the node's latest record from the cluster (without a key here, pass the output of nexus audit heads with --heads, or use --offline to skip this): %w", err)
 		}
 	}
-	report, err := audit.Verify(filepath.Join(data, auditFolder), id, heads...)
+	report, err := audit.Verify(filepath.Join(data, provision.FolderAudit), id, heads...)
 	var broken *audit.BrokenError
 	if errors.As(err, &broken) {
 		return broken

@@ -17,6 +17,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/console"
 	"github.com/hivellm/nexus/cmd/nexus/launch"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/cmd/nexus/server"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -262,7 +263,7 @@ func (d *development) start(context.Context) error {
 	for _, n := range d.nodes {
 		n.process, err = launch.Start(launch.Spec{
 			Name: n.Name, Executable: executable, LogFile: filepath.Join(n.dir, "nexus.log"),
-			Arguments: append([]string{"serve", "--config", filepath.Join(n.dir, provision.FileConfig), "--stop-with-input"}, memoryFlags(len(d.nodes))...),
+			Arguments: append([]string{"serve", "--config", filepath.Join(n.dir, provision.FileConfig), "--stop-with-input"}, server.MemoryFlags(len(d.nodes))...),
 		})
 		if err != nil {
 			return err

@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/launch"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/cmd/nexus/server"
 )
 
 // standaloneSteps returns the steps of a start with --standalone.
@@ -69,7 +70,7 @@ func (d *development) describeStandalone(context.Context) error {
 	if err != nil {
 		return err
 	}
-	tenant := devTenantState{Name: standaloneTenant, Key: key.Reveal()}
+	tenant := devTenantState{Name: server.StandaloneTenant, Key: key.Reveal()}
 	d.described = true
 	if err := writeDevState(d.dir, devState{Nodes: []devNodeState{n.devNodeState}, Tenants: []devTenantState{tenant}}); err != nil {
 		return err

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
@@ -109,16 +108,4 @@ func (p *program) readToken(ctx context.Context, file string) (provision.Token, 
 		return provision.Token{}, err
 	}
 	return provision.ParseToken(line)
-}
-
-// joinByToken fetches the files of a node with cluster.token_file, at its first start.
-func joinByToken(ctx context.Context, c *config.Config) error {
-	if id, err := provision.ReadNodeID(c.DataDir); c.Cluster.TokenFile == "" || id != "" || err != nil {
-		return err
-	}
-	token, err := provision.ReadToken(c.Cluster.TokenFile)
-	if err != nil {
-		return err
-	}
-	return token.Join(ctx, c.DataDir)
 }

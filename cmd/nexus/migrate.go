@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"net/url"
 
@@ -12,9 +11,9 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/migrate"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/cmd/nexus/server"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -65,12 +64,16 @@ func (p *program) migrate(ctx context.Context, o migrateOptions) error {
 	if err != nil {
 		return err
 	}
-	source, err := openSource(ctx, o.from)
-	if err != nil {
+	switch id, err := provision.StandaloneID(o.from); {
+	case err != nil:
 		return err
+	case id == "":
+		return usage("%s is not the data folder of a standalone node", o.from)
 	}
-	list, err := source.migrate(ctx, p, cluster, target, o.dryRun)
-	return errors.Join(err, source.node.close(), p.printMigrated(list, o.dryRun))
+	return server.ReadStandalone(ctx, o.from, func(machine *fsm.Machine, tenant tenancy.ID) error {
+		list, err := sourceOf(machine, tenant).migrate(ctx, p, cluster, target, o.dryRun)
+		return errors.Join(err, p.printMigrated(list, o.dryRun))
+	})
 }
 
 func (p *program) printMigrated(list []migratedDatabase, dryRun bool) error {
@@ -106,42 +109,13 @@ func findTarget(ctx context.Context, cluster *client.Client, name string) (targe
 
 // source is a tenant in a machine that serves no clients.
 type source struct {
-	node      *node // the standalone node that the machine belongs to, if any
 	machine   *fsm.Machine
 	tenant    tenancy.ID
 	databases []fsm.Database
 }
 
-// openSource opens a standalone node's folder, which also applies the end of its log.
-func openSource(ctx context.Context, dir string) (s *source, err error) {
-	switch id, err := provision.StandaloneID(dir); {
-	case err != nil:
-		return nil, err
-	case id == "":
-		return nil, usage("%s is not the data folder of a standalone node", dir)
-	}
-	settings := config.Standalone(dir)
-	opened := &node{logger: slog.New(slog.DiscardHandler)}
-	s = &source{node: opened}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, opened.close())
-		}
-	}()
-	if err = s.node.openService(ctx, settings); err != nil {
-		return nil, explainStart(err, settings)
-	}
-	if _, err = prepareStandalone(ctx, settings, s.node.service); err != nil {
-		return nil, err
-	}
-	s.machine = s.node.machine
-	registry := s.machine.Registry()
-	for _, a := range registry.Tenants() {
-		if a.Name == standaloneTenant {
-			s.tenant, s.databases = a.ID, registry.Databases(a.ID)
-		}
-	}
-	return s, nil
+func sourceOf(machine *fsm.Machine, tenant tenancy.ID) *source {
+	return &source{machine, tenant, machine.Registry().Databases(tenant)}
 }
 
 // migrate copies all databases, or only checks the limits.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -62,27 +61,4 @@ func awaitRemoval(ctx context.Context, path string) bool {
 			}
 		}
 	}
-}
-
-// takeOfflineKey adds the key that waits in the node's folder, if there is one.
-func (n *node) takeOfflineKey(ctx context.Context, dir string) error {
-	path := filepath.Join(dir, provision.FilePendingKey)
-	encoded, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	record, err := tenancy.DecodeKeyRecord(encoded)
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, offlineKeyWait)
-	defer cancel()
-	if err := n.service.AddOfflineKey(ctx, *record); err != nil {
-		return err
-	}
-	n.logger.Warn("an operator key was added from this node's folder", "key_id", record.ID, "name", record.Name)
-	return os.Remove(path)
 }

@@ -5,20 +5,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/cmd/nexus/server"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -80,7 +78,7 @@ func (p *program) recoverCluster(ctx context.Context, o recoverOptions) (err err
 		return err
 	}
 	from := fmt.Sprintf("index %d term %d", best.Log.EndIndex, best.Log.EndTerm)
-	kept, err := best.Recover(ctx, indexesOf(o.skip), func() error { return recordRecovery(settings, best.NodeID, from) })
+	kept, err := best.Recover(ctx, indexesOf(o.skip), func() error { return server.RecordRecovery(settings, best.NodeID, from) })
 	if err != nil {
 		return err
 	}
@@ -122,12 +120,4 @@ func checkAlone(ctx context.Context, c *config.Config, s *restore.Survivor) erro
 		}
 	}
 	return nil
-}
-
-func recordRecovery(c *config.Config, nodeID, from string) error {
-	log, err := openAudit(c, nodeID, slog.New(slog.DiscardHandler))
-	if log == nil {
-		return err
-	}
-	return errors.Join(log.Append(audit.Record{Time: time.Now(), Function: "cluster.recover", Outcome: audit.OK, Object: from, Rows: -1}), log.Close())
 }

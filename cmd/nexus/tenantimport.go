@@ -128,8 +128,7 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to target, 
 
 // fill copies the databases, and then the keys: nobody can write before all is there.
 func (t *tenantImport) fill(ctx context.Context, to target) error {
-	from := source{machine: t.image.Machine, tenant: t.account.ID, databases: t.image.Registry().Databases(t.account.ID)}
-	databases, err := from.migrate(ctx, t.program, t.cluster, to, false)
+	databases, err := sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ func TestBackup(t *testing.T) {
 	leaked := o.read(o.run("nexus key create --name leaked --tenant " + shop.ID))
 	o.write(shop.Client, "CREATE CONSTRAINT FOR (o:Order) REQUIRE o.id IS UNIQUE")
 	o.write(shop.Client, "UNWIND range(1, 1000) AS i CREATE (:Order {id: i})-[:ON {day: date()}]->()")
+	o.must(o.CreateDatabase(o.ctx, shop, "empty"))
 	once := cluster.Query{Text: "CREATE ()", Key: "once"}
 	o.must(o.ask(neighbour.Client, once).Err())
 	o.follow("BACKUP.md", "Back up")
@@ -33,7 +34,7 @@ func TestBackup(t *testing.T) {
 	o.run("nexus tenant delete --yes " + gone.ID)
 	before := o.archived()
 	restored := o.read(o.follow("BACKUP.md", "Restore one tenant"))
-	if len(restored.Keys) != 1 || restored.ID == shop.ID || !slices.Equal(o.digests()[:2], before) {
+	if len(restored.Keys) != 1 || restored.ID == shop.ID || !slices.Equal(o.digests()[:len(before)], before) {
 		t.Fatalf("restored %+v; digests before %v, after %v", restored, before, o.digests())
 	}
 	o.wantNodes(o.Client(restored.Keys[0].Key), 2001)
@@ -62,6 +63,7 @@ func TestBackup(t *testing.T) {
 		t.Errorf("tenant %s arrived as %s", shop.ID, moved.ID)
 	}
 	o.wantNodes(shop.Client, 2000)
+	o.must(o.ask(shop.Client, cluster.Query{Text: "RETURN 1", Database: "empty"}).Err())
 }
 
 // archived waits until the archive has all that is applied, and returns the digests.

@@ -84,6 +84,11 @@ func Database(ctx context.Context, source *graph.Graph, target Target, progress 
 		report.Pieces++
 		progress(made.Nodes+made.Relationships, report.Source.Nodes+report.Source.Relationships)
 	}
+	if report.Pieces+report.Skipped == 0 { // an empty database is created too
+		if report.Target, err = send(ctx, target, &api.ImportPiece{}); err != nil {
+			return report, err
+		}
+	}
 	if report.Target.Digest != report.Source.Digest.String() {
 		return report, fmt.Errorf("after the last piece the target's digest is %s, but the source's is %s: another client is writing to the target", report.Target.Digest, report.Source.Digest)
 	}

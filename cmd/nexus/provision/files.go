@@ -32,6 +32,7 @@ const (
 // Folders in a data directory.
 const (
 	FolderMachine  = "machine"
+	FolderAudit = "audit"
 	FolderSpending = "spending"
 )
 

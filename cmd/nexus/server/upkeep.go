@@ -1,9 +1,12 @@
-package main
+package server
 
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -12,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // expiryWarning is how long before the end of a certificate the log says so every day.
@@ -101,4 +105,30 @@ func (n *node) logExpiry() {
 	} else {
 		logger.Info("certificates are valid")
 	}
+}
+
+// offlineKeyTimeout bounds one attempt to add a key.
+const offlineKeyTimeout = 10 * time.Second
+
+// takeOfflineKey adds the key that waits in the node's folder, if there is one.
+func (n *node) takeOfflineKey(ctx context.Context, dir string) error {
+	path := filepath.Join(dir, provision.FilePendingKey)
+	encoded, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	record, err := tenancy.DecodeKeyRecord(encoded)
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, offlineKeyTimeout)
+	defer cancel()
+	if err := n.service.AddOfflineKey(ctx, *record); err != nil {
+		return err
+	}
+	n.logger.Warn("an operator key was added from this node's folder", "key_id", record.ID, "name", record.Name)
+	return os.Remove(path)
 }

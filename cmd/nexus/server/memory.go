@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"fmt"
@@ -44,8 +44,8 @@ func defaultBudget(machine int64) int64 {
 	return max(machine/2, config.MinMemoryBudget)
 }
 
-// memoryFlags returns flags that divide the memory among nodes on the same machine, unless the environment sets it.
-func memoryFlags(nodes int) []string {
+// MemoryFlags returns flags that divide the memory among nodes on the same machine, unless the environment sets it.
+func MemoryFlags(nodes int) []string {
 	if os.Getenv("NEXUS_MEMORY_BUDGET") != "" {
 		return nil
 	}

@@ -1,10 +1,11 @@
-package main
+package server
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"path/filepath"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -20,8 +22,8 @@ import (
 // request without a key is authenticated with a key of that tenant, which the node keeps in its folder.
 
 const (
-	// standaloneTenant is the name of the only tenant.
-	standaloneTenant = "default"
+	// StandaloneTenant is the name of the only tenant.
+	StandaloneTenant = "default"
 	// standaloneTimeout is how long to wait for the node to become the leader.
 	standaloneTimeout = 60 * time.Second
 )
@@ -83,7 +85,7 @@ func prepareStandalone(ctx context.Context, c *config.Config, service *api.Servi
 	if !errors.Is(err, fs.ErrNotExist) && !(errors.As(err, &refused) && refused.Code == refusal.InvalidToken) {
 		return rest.Open{}, err
 	}
-	made, err := service.CreateKey(ctx, operator, api.KeySpec{Tenant: account.ID.String(), Name: standaloneTenant, Functions: tenancy.EveryFunction()})
+	made, err := service.CreateKey(ctx, operator, api.KeySpec{Tenant: account.ID.String(), Name: StandaloneTenant, Functions: tenancy.EveryFunction()})
 	if err != nil {
 		return rest.Open{}, err
 	}
@@ -118,9 +120,27 @@ func standaloneAccount(ctx context.Context, service *api.Service, operator tenan
 		return tenancy.Account{}, err
 	}
 	for _, a := range accounts {
-		if a.Name == standaloneTenant {
+		if a.Name == StandaloneTenant {
 			return a, nil
 		}
 	}
-	return service.CreateTenant(ctx, operator, api.TenantSpec{Name: standaloneTenant})
+	return service.CreateTenant(ctx, operator, api.TenantSpec{Name: StandaloneTenant})
+}
+
+// ReadStandalone opens a standalone node without serving clients, which applies the end of its log, for the time of read.
+func ReadStandalone(ctx context.Context, dir string, read func(*fsm.Machine, tenancy.ID) error) (err error) {
+	settings, n := config.Standalone(dir), &node{logger: slog.New(slog.DiscardHandler)}
+	defer func() { err = errors.Join(err, n.close()) }()
+	if err := n.openService(ctx, settings); err != nil {
+		return explainStart(err, settings)
+	}
+	open, err := prepareStandalone(ctx, settings, n.service)
+	if err != nil {
+		return err
+	}
+	owner, err := n.service.Authenticate(open.Key.Reveal())
+	if err != nil {
+		return err
+	}
+	return read(n.machine, owner.Tenant())
 }

@@ -1,0 +1,10 @@
+// Package server runs one node. It is the only place where the packages are wired together.
+//
+//	start.go    opens the folder, the machine, Raft, the service and the doors, from the bottom up
+//	node.go     Run: serves until a signal, an error or the node's removal
+//	observe.go  the address for balancers, the slow-query log, the limits of the system
+//	upkeep.go   certificates on SIGHUP, offline keys, the archive of the log
+//	stop.go     closes from the top down, also what is only partly open
+//
+// It must never know flags or output formats.
+package server

@@ -1,0 +1,94 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"os"
+	"os/signal"
+	"sync"
+	"sync/atomic"
+	"syscall"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/bolt"
+	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/api/rpc"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/inspect"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/reserve"
+)
+
+// Release names the program, for other nodes and for clients.
+type Release struct{ Version, Revision string }
+
+// node is a running node: its components, from the bottom up.
+type node struct {
+	release Release
+	lock    *provision.DataLock
+	machine *fsm.Machine
+	raft    *raft.Node
+	audit   *audit.Log // nil if disabled
+	service *api.Service
+	http    *rest.Server
+	// boltListener is nil if Bolt is not served, and bolt until the service is open.
+	boltListener net.Listener
+	bolt         *bolt.Server
+	rpc          *rpc.Server // nil if RPC is not served
+	logger       *slog.Logger
+
+	reserve       *reserve.Reserve
+	journal       inspect.Journal
+	probe         *health.Probe // nil without health.listen
+	observing     sync.WaitGroup
+	stopObserving func()      // nil until the node is open
+	started       atomic.Bool // all of the above is open
+	certificates  sync.Mutex  // held while they are written and loaded
+	stopUpkeep    func()      // nil unless it was started
+}
+
+// Run runs a node until the context ends or the node has been removed from its cluster.
+func Run(ctx context.Context, c *config.Config, release Release, logger *slog.Logger) error {
+	ctx, cancel := context.WithCancel(ctx)
+	var collector sync.WaitGroup
+	defer collector.Wait()
+	defer cancel()
+	collector.Go(func() { paceCollector(ctx) })
+	hangups := make(chan os.Signal, 1)
+	signal.Notify(hangups, syscall.SIGHUP)
+	defer signal.Stop(hangups)
+	n, err := open(ctx, c, release, logger)
+	if err != nil {
+		return explainStart(err, c)
+	}
+	n.observe(ctx, c)
+	logger = n.logger
+	n.started.Store(true)
+	n.startUpkeep(c, hangups)
+	served := make(chan error, 3)
+	go func() { served <- n.http.Serve() }()
+	if n.rpc != nil {
+		go func() { served <- n.rpc.Serve() }()
+	}
+	if n.bolt != nil {
+		go func() { served <- n.bolt.Serve() }()
+	}
+	logger.Info("node started", "node", c.Node.Name, "http", n.http.Address(), "bolt", n.boltAddress(c), "peer", c.Peer.Listen, "data", c.DataDir, "version", release.Version)
+	select {
+	case <-ctx.Done():
+		logger.Info("node is stopping")
+		defer logger.Info("node stopped")
+		return n.close()
+	case <-n.raft.Removed():
+		logger.Warn("node is stopping: it was removed from the cluster, and its data folder cannot be used again", "node", c.Node.Name, "data", c.DataDir)
+		return n.close()
+	case err := <-served:
+		return errors.Join(err, n.close())
+	}
+}

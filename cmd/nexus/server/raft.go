@@ -1,0 +1,55 @@
+package server
+
+import (
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/peer"
+)
+
+func raftConfig(c *config.Config, files nodeFiles, machine *fsm.Machine, logger *slog.Logger) raft.Config {
+	made := raft.Config{
+		NodeID: files.identity.NodeID, Name: c.Node.Name, ClusterID: files.identity.ClusterID, DataDir: c.DataDir,
+		PeerListen: c.Peer.Listen, PeerAdvertise: c.Peer.Advertise, HTTPAddress: c.HTTP.Listen, TLS: files.identity,
+		GossipListen: c.Gossip.Listen, GossipKey: files.gossipKey, ClusterSecret: files.secret,
+		Bootstrap: c.Cluster.Bootstrap && files.operator != nil, Peers: c.Cluster.Peers, Join: c.Cluster.Join,
+		TimeoutFactor: c.TimeoutFactor, NoReadLease: !c.ReadLease,
+		ResidentBytes: machine.ResidentBytes, Snapshots: machine.Snapshots(), BeforeStart: machine.BeforeStart, Pack: fsm.Pack,
+		TermStart: func(term uint64) []byte {
+			return mustEncode(&fsm.TermStart{Header: systemHeader(term), NodeID: files.identity.NodeID})
+		},
+		MaxRequestBytes: max(peer.DefaultMaxRequestBytes, peerEncodingFactor*c.HTTP.MaxBodyBytes),
+		Logger:          logger, Level: fsm.FeatureLevel,
+	}
+	if files.operator != nil {
+		made.ClusterInit = func(term uint64, level uint32) []byte {
+			header := systemHeader(term)
+			operator := *files.operator
+			operator.CreatedAtMs = header.TimeMs
+			return mustEncode(&fsm.ClusterInit{
+				Header: header, ClusterID: files.identity.ClusterID, OperatorKey: operator, FeatureLevel: level,
+			})
+		}
+	}
+	return made
+}
+
+// peerEncodingFactor is how much larger a request may be between nodes than over HTTP: "9e9," becomes nine bytes.
+const peerEncodingFactor = 3
+
+func systemHeader(term uint64) fsm.Header {
+	return fsm.Header{Term: term, TimeMs: time.Now().UnixMilli()}
+}
+
+// mustEncode encodes a command that the node itself creates. An error is a bug.
+func mustEncode(command fsm.Command) []byte {
+	encoded, err := fsm.Encode(command)
+	if err != nil {
+		panic(fmt.Sprintf("encode a system command: %v", err))
+	}
+	return encoded
+}

@@ -1,0 +1,156 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/damping"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/reserve"
+)
+
+// open opens all components. After an error, those that were opened are closed again.
+func open(ctx context.Context, c *config.Config, release Release, logger *slog.Logger) (n *node, err error) {
+	n = &node{release: release}
+	n.logger = n.journal.Beside(logger)
+	if err := n.openProbe(c); err != nil {
+		return n, err
+	}
+	if err = n.openService(ctx, c); err == nil {
+		err = n.openDoors(ctx, c)
+	}
+	if err != nil {
+		err = errors.Join(err, n.close())
+	}
+	return n, err
+}
+
+// openFolder takes the data directory and reads the files that say who the node is.
+func (n *node) openFolder(ctx context.Context, c *config.Config) (files nodeFiles, err error) {
+	if err := checkMode(c); err != nil {
+		return files, err
+	}
+	if err := joinByToken(ctx, c); err != nil {
+		return files, err
+	}
+	if files, err = readFiles(c); err != nil {
+		return files, err
+	}
+	if n.lock, err = provision.LockData(c.DataDir); err != nil {
+		return files, err
+	}
+	if err := restore.FinishRecovery(c.DataDir); err != nil {
+		return files, err
+	}
+	n.reserve, err = reserve.Keep(ctx, reserve.Config{Dir: c.DataDir, SizeBytes: uint64(c.DiskReserve), Space: disk.Space, Logger: n.logger})
+	return files, err
+}
+
+// openService opens everything below the HTTP server.
+func (n *node) openService(ctx context.Context, c *config.Config) error {
+	files, err := n.openFolder(ctx, c)
+	if err != nil {
+		return err
+	}
+	fatal := func(index uint64, err error) {
+		n.logger.Error("fatal error: the node cannot continue", "index", index, "error", err)
+		os.Exit(refusal.ExitFailure)
+	}
+	budget := limitMemory(c, n.logger)
+	if n.audit, err = openAudit(c, files.identity.NodeID, n.logger); err != nil {
+		return err
+	}
+	if err := n.recordSkip(c.SkipEntries); err != nil {
+		return err
+	}
+	n.machine, err = fsm.Open(fsm.Config{
+		Dir: filepath.Join(c.DataDir, provision.FolderMachine), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
+		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries,
+		Store: fsm.StoreOptions{}.OnDiskFull(func() { n.reserve.Await() }),
+	})
+	if err != nil {
+		return fmt.Errorf("open the state machine: %w", err)
+	}
+	go n.machine.Load()
+	n.logger.Info("store opened", "store_index", n.machine.Applied())
+	if err := n.listenBolt(c); err != nil {
+		return err
+	}
+	settings := raftConfig(c, files, n.machine, n.logger)
+	settings.BoltAddress = n.boltAddress(c)
+	settings.Disk, settings.Version, settings.Revision = n.reserve, n.release.Version, n.release.Revision
+	if n.raft, err = raft.Open(ctx, settings, n.machine); err != nil {
+		return err
+	}
+	n.machine.AwaitLoad()
+	plane, err := controlSettings(c, n.logger)
+	if err != nil {
+		return err
+	}
+	n.service, err = api.New(api.Config{
+		Control: plane,
+		Renew: func(certificate, authority []byte) error {
+			return n.loadCertificates(c, map[string][]byte{c.Peer.CertFile: certificate, c.Peer.CAFile: authority})
+		},
+		Machine: n.machine, Node: n.raft, Secret: files.secret, ClusterID: files.identity.ClusterID,
+		Queries: queryLimits(budget, setProcs(), n.slowLog(c)), Audit: n.audit, Host: hostOf(c, budget),
+		MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, provision.FolderSpending), Version: n.release.Version, Logger: n.logger,
+	})
+	return err
+}
+
+// openDoors opens the servers for clients.
+func (n *node) openDoors(ctx context.Context, c *config.Config) (err error) {
+	settings := rest.Config{
+		Service: n.service, Listen: c.HTTP.Listen, TLSCertFile: c.HTTP.TLSCertFile, TLSKeyFile: c.HTTP.TLSKeyFile,
+		Insecure: c.HTTP.Insecure, MaxBodyBytes: c.HTTP.MaxBodyBytes, Agents: mcpHandler(n.service, c.Embedders, n.logger), Logger: n.logger, Damping: damping.New(),
+		DebugFiles: func() (map[string][]byte, error) { return n.journal.Files(c) },
+	}
+	if c.Mode == config.ModeStandalone {
+		if settings.Open, err = prepareStandalone(ctx, c, n.service); err != nil {
+			return err
+		}
+	}
+	if n.http, err = rest.New(settings); err != nil {
+		return err
+	}
+	if err := n.http.Listen(); err != nil {
+		return err
+	}
+	if err := n.openRPC(c, settings.Open, settings.Damping); err != nil {
+		return err
+	}
+	return n.openBolt(c, settings.Open, settings.Damping)
+}
+
+// explainStart adds advice to an error that prevents a node from starting.
+func explainStart(err error, c *config.Config) error {
+	advice := ""
+	switch {
+	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+		advice = fmt.Sprintf("the disk of %s is full: free some space and start again; no acknowledged write is lost", c.DataDir)
+	case errors.Is(err, syscall.EADDRINUSE):
+		advice = "another process uses this address: stop it, or configure other ports in " + c.File()
+	case errors.Is(err, fs.ErrPermission):
+		advice = "the process has no permission for this file: start it as the files' owner"
+	case errors.Is(err, fs.ErrNotExist):
+		advice = "a file is missing: copy the node's complete folder, as \"nexus cluster init\" created it"
+	default:
+		return err
+	}
+	return fmt.Errorf("%w\n  %s", err, advice)
+}
