@@ -88,6 +88,7 @@ func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
 	err := im.read(ctx, source.Part.Read, func(e entry) error {
 		if !b.takes(e.Kind, im.config.StepSize) {
 			next := &batch{records: make([]place, 0, len(b.records)), ends: make([]node, 0, len(b.ends))}
+			next.builder.Grow(b.builder.Len() * 9 / 8)
 			send(b)
 			b = next
 		}

@@ -31,7 +31,7 @@ func Lines(r io.Reader) *bufio.Scanner {
 	lines := bufio.NewScanner(in)
 	lines.Buffer(make([]byte, 0, 64<<10), MaxRowBytes)
 	lines.Split(func(data []byte, last bool) (int, []byte, error) {
-		end := bytes.IndexAny(data, "\r\n") + 1
+		end := lineEnd(data) + 1
 		switch {
 		case end == 0 && last && len(data) > 0 && in.err == io.EOF:
 			end = len(data)
@@ -43,6 +43,18 @@ func Lines(r io.Reader) *bufio.Scanner {
 		return end, data[:end], nil
 	})
 	return lines
+}
+
+// lineEnd returns the position of the first \n or \r, or -1.
+func lineEnd(data []byte) int {
+	feed := bytes.IndexByte(data[:min(len(data), 1<<10)], '\n') // not far, for there may be none in the whole file
+	if feed < 0 {
+		return bytes.IndexAny(data, "\r\n")
+	}
+	if at := bytes.IndexByte(data[:feed], '\r'); at >= 0 {
+		return at
+	}
+	return feed
 }
 
 // watched remembers how a reader ended.
@@ -80,6 +92,7 @@ type Reader struct {
 	lines    *bufio.Scanner
 	read     int // lines
 	rowBytes int
+	invalid  bool // the row is not UTF-8
 	cells    []Cell
 	joins    bool // separators are commas without a space after them
 }
@@ -116,7 +129,7 @@ func (r *Reader) fit() ([]Cell, error) {
 		r.cells = append(r.cells, Cell{})
 	}
 	for i, cell := range r.cells[:width] {
-		if !utf8.ValidString(cell.Text) {
+		if r.invalid && !utf8.ValidString(cell.Text) {
 			return nil, record.Faultf(r.Line, i+1, "%.40q is not UTF-8, unlike the text before it: save the whole file in one encoding", cell.Text)
 		}
 	}
@@ -156,13 +169,14 @@ func (r *Reader) line() (string, error) {
 		return "", End(r.lines, r.read)
 	}
 	r.read++
+	r.invalid = r.invalid || !utf8.Valid(r.lines.Bytes())
 	r.rowBytes += len(r.lines.Bytes())
 	return r.lines.Text(), nil
 }
 
 // row reads the cells of the next row, however many they are.
 func (r *Reader) row() error {
-	r.Line, r.cells, r.rowBytes = r.read+1, r.cells[:0], 0
+	r.Line, r.cells, r.rowBytes, r.invalid = r.read+1, r.cells[:0], 0, false
 	rest, err := r.line()
 	for err == nil {
 		cell := Cell{spaced: strings.HasPrefix(rest, " ")}

@@ -30,6 +30,9 @@ type Style struct {
 func (s Style) Plain(kind value.Kind, text string) string {
 	switch kind {
 	case value.KindInt, value.KindFloat:
+		if isDigits(text) {
+			return text
+		}
 		plain, ok := number(strings.TrimSpace(text), s.Decimal)
 		switch {
 		case !ok && s.Decimal == ',' && strings.Contains(text, "."):

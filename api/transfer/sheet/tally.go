@@ -64,6 +64,8 @@ func (t *Tally) Add(line int, text string) {
 	switch {
 	case t.texts.count > plainText && 2*t.texts.count > t.all:
 		t.texts.count++
+	case len(text) < 19 && isDigits(text) && text[0] != '0': // the most common number, which says nothing about a style
+		t.numbers++
 	case t.addNumber(line, text), t.addDate(line, text):
 	case strings.EqualFold(text, "true"), strings.EqualFold(text, "false"):
 		t.booleans++

@@ -87,6 +87,9 @@ func (b *Builder) Add(r *record.Record) {
 	}
 }
 
+// Grow makes room for records of a size.
+func (b *Builder) Grow(bytes int) { b.records = slices.Grow(b.records, bytes) }
+
 // Len returns the size of the records.
 func (b *Builder) Len() int { return len(b.records) }
 
