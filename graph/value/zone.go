@@ -84,7 +84,9 @@ func parseZone(text string) (zone, error) {
 	if offset, rest, ok := scanOffset(text); ok && rest == "" {
 		return zone{offset: offset}, nil
 	}
-	text = strings.ReplaceAll(text, " ", "_")
+	if len(text) <= zoneNameSize { // a longer text names no zone, and is not worth a copy
+		text = strings.ReplaceAll(text, " ", "_")
+	}
 	location, err := loadZone(text)
 	if err != nil {
 		return zone{}, err
