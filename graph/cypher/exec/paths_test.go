@@ -97,6 +97,21 @@ func TestSelector_KeepsTheShortestOfAllMatches(t *testing.T) {
 	})
 }
 
+// Here the searches from both ends meet long before they have seen all nodes.
+func TestSelector_FindsDetoursInAWideGraph(t *testing.T) {
+	g := write(t, graph.Empty(), `UNWIND range(0, 100) AS i CREATE (n:N {i: i}) WITH collect(n) AS all
+UNWIND all AS a UNWIND [a.i * a.i + 1, a.i * 7 + 3] AS to WITH a, all[to % 101] AS b CREATE (a)-[:R]->(b)`)
+	for _, between := range []string{"--{1,5}", "-->{,8}", "-->{1,3}()<--{,3}", " (()-->()--()){1,2} ()-->{,2}"} {
+		path := "({i: 5})" + between + "(b WHERE b.i % 9 = 5)"
+		want, _ := readWithin(t, time.Minute, g, "MATCH p = "+path+` WITH b, length(p) AS l, collect(p) AS ps ORDER BY l
+WITH b, collect(ps)[..3] AS kept UNWIND kept AS ps UNWIND ps AS p RETURN p`, 0)
+		got, _ := readWithin(t, time.Minute, g, "MATCH p = SHORTEST 3 GROUPS "+path+" RETURN p", plan.AllRules)
+		if len(want) == 0 || !slices.Equal(sortedRows(got), sortedRows(want)) {
+			t.Errorf("%s: got %q, want %q", path, sortedRows(got), sortedRows(want))
+		}
+	}
+}
+
 // A grid has too many paths to list them, and a dead end has no second one.
 func TestSelector_SearchesWhereListingWouldNotEnd(t *testing.T) {
 	g := write(t, graph.Empty(), `UNWIND range(0, 143) AS i CREATE (n:N {i: i}) WITH collect(n) AS all

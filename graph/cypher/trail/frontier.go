@@ -25,6 +25,7 @@ type frontier struct {
 	route    *Route
 	backward bool
 	avoid    taken
+	admits   filter
 	marks    map[state]*mark
 	// layers holds the marks that were not expanded yet; radius is their least distance, endless if there are none.
 	layers map[int][]*mark
@@ -38,9 +39,33 @@ type frontier struct {
 
 func (r *Route) frontier(backward bool, avoid taken) *frontier {
 	return &frontier{
-		account: account{graph: r.graph}, route: r, backward: backward, avoid: avoid,
+		account: account{graph: r.graph}, route: r, backward: backward, avoid: avoid, admits: r.admits,
 		marks: map[state]*mark{}, layers: map[int][]*mark{}, shortest: endless,
 	}
+}
+
+// facing returns a search from each end.
+func (r *Route) facing(avoid taken) (near, far *frontier) {
+	near, far = r.frontier(false, avoid), r.frontier(true, avoid)
+	near.other, far.other = far, near
+	return near, far
+}
+
+// begin starts the search at a state, as leave does, and its other at a node.
+func (f *frontier) begin(from state, except []Move, to graph.NodeID) error {
+	err := f.route.entrances(len(f.route.legs), to, func(s state) error { return f.other.reach(&mark{}, Move{to: s}) })
+	if err != nil {
+		return err
+	}
+	return f.leave(from, except)
+}
+
+// smaller returns the search or its other, whichever has less to expand next.
+func (f *frontier) smaller() *frontier {
+	if len(f.layer()) <= len(f.other.layer()) {
+		return f
+	}
+	return f.other
 }
 
 // leave makes the first moves from a state, except for some. The state gets no mark, since a walk may come back to it.
@@ -59,7 +84,7 @@ func (f *frontier) leave(from state, except []Move) error {
 func (f *frontier) reach(from *mark, m Move) error {
 	distance, bytes := from.distance+len(m.Over), m.bytes()
 	to := f.marks[m.to]
-	if to != nil && to.distance < distance || f.avoid.blocks(m) {
+	if to != nil && to.distance < distance || f.avoid.blocks(m) || f.admits != nil && !f.admits(m.to, distance) {
 		return nil
 	}
 	if to == nil || distance < to.distance {
@@ -159,20 +184,12 @@ func (r *Route) connect(b *branch, from, to graph.NodeID, used taken, visit func
 		avoid.add(m)
 		start = m.to
 	}
-	near, far := r.frontier(false, avoid), r.frontier(true, avoid)
+	near, far := r.facing(avoid)
 	defer near.close()
 	defer far.close()
-	near.other, far.other = far, near
-	err := r.entrances(len(r.legs), to, func(s state) error { return far.reach(&mark{}, Move{to: s}) })
-	if err == nil {
-		err = near.leave(start, b.except)
-	}
+	err := near.begin(start, b.except, to)
 	for err == nil && near.radius+far.radius < min(near.shortest, far.shortest, r.longest-begun) {
-		if len(near.layer()) <= len(far.layer()) {
-			err = near.grow()
-		} else {
-			err = far.grow()
-		}
+		err = near.smaller().grow()
 	}
 	length := min(near.shortest, far.shortest)
 	if err != nil || begun+length > r.longest {

@@ -16,13 +16,14 @@ type branch struct {
 
 func (b *branch) bytes() int64 { return markBytes + moveBytes*int64(len(b.except)+len(b.walk)) }
 
-// longer offers the paths beyond the shortest walks, by Yen's method: it takes the shortest walk of all branches, and splits
+// deviate offers the remaining paths of a route, by Yen's method: it takes the shortest walk of all branches, and splits
 // the rest of its branch by where they leave that walk. A search avoids the relationships of its prefix, so a branch from
 // which no path reaches the end is given up at once.
-func (p *partition) longer() error {
+func (p *partition) deviate(r *Route) error {
 	memory := account{graph: p.Route.graph}
 	defer memory.close()
 	queue := &branches{{}}
+	search := func(b *branch) ([]*branch, error) { return p.search(r, b) }
 	for queue.Len() > 0 {
 		b := heap.Pop(queue).(*branch)
 		if !p.wants(b.length) {
@@ -30,7 +31,7 @@ func (p *partition) longer() error {
 		}
 		step := p.split
 		if b.walk == nil {
-			step = p.search
+			step = search
 		}
 		next, err := step(b)
 		if err != nil {
@@ -52,8 +53,8 @@ func (p *partition) longer() error {
 }
 
 // search returns a branch with its shortest walk, or nothing.
-func (p *partition) search(b *branch) (found []*branch, err error) {
-	_, err = p.Route.connect(b, p.From, p.to, nil, func(rest []Move) error {
+func (p *partition) search(r *Route, b *branch) (found []*branch, err error) {
+	_, err = r.connect(b, p.From, p.to, nil, func(rest []Move) error {
 		walk := slices.Concat(b.prefix, rest)
 		found = append(found, &branch{b.prefix, b.except, walk, lengthOf(walk)})
 		return errEnough

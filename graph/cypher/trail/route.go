@@ -53,7 +53,11 @@ type Route struct {
 	// longest bounds the length of a path.
 	longest    int
 	repeatable bool
+	admits     filter
 }
+
+// filter reports whether a search may reach a state at a distance. Nil admits all.
+type filter func(s state, distance int) bool
 
 // endless is longer than any path, and can be added to itself.
 const endless = math.MaxInt32 / 4

@@ -77,7 +77,7 @@ func (s *Selection) Run() error {
 		return err
 	}
 	for _, p := range w.order {
-		if p.found < s.Count && p.offered < s.Route.longest {
+		if p.open() {
 			if err := unlessEnough(p.longer()); err != nil {
 				return err
 			}
