@@ -170,6 +170,27 @@ func txStepsOnAnyNode(t *testing.T, c *apitest.Cluster, key string) {
 	wantCode(t, "a rollback after the commit", s.rollback(), "")
 }
 
+func TestTerminate_RollsBackTheTransactionThatWasShown(t *testing.T) {
+	c := apitest.Start(t, 1)
+	_, key := c.Tenant(t, "ann")
+	s := mustBegin(t, c, key, query.TxSpec{})
+	s.mustRun(t, "CREATE (:Never)", "")
+	ended := make(chan error, 1)
+	go func() {
+		_, err := s.run(endless + counted)
+		ended <- err
+	}()
+	listed(t, c, c.Nodes[0], 1)
+	got := must(t, c.Nodes[0], key, `SHOW TRANSACTIONS YIELD transactionId AS id, currentQuery WHERE NOT currentQuery STARTS WITH 'SHOW'
+		TERMINATE TRANSACTIONS id YIELD message RETURN message`).text()
+	if got != `["Transaction terminated."]` {
+		t.Errorf("terminate: got %s", got)
+	}
+	wantCode(t, "the statement", <-ended, refusal.QueryKilled)
+	_, err := s.commit()
+	wantCode(t, "the commit", err, refusal.NotFound)
+}
+
 func txFailedStatement(t *testing.T, c *apitest.Cluster, key string) {
 	s := mustBegin(t, c, key, query.TxSpec{})
 	s.mustRun(t, "CREATE (:Kept)", "")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
@@ -84,7 +85,22 @@ func (t *told) Running() []fn.RunningQuery {
 // Terminate implements fn.Server.
 func (t *told) Terminate(ids []string) (ended []string, err error) {
 	e := t.engine
-	answers, missing := members.Everyone(t.ctx, e.node, methodQueries, nil, func(context.Context) (queryList, error) { return e.ownQueries(), nil })
+	here := e.node.Self().ID + "."
+	if others := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return strings.HasPrefix(id, here) }); len(others) > 0 {
+		ended, err = t.terminateElsewhere(others)
+	}
+	for _, q := range e.running.OfKey(t.principal.KeyID()) { // last, since this query may be among them
+		if id := e.queryID(q.Number); slices.Contains(ids, id) && e.running.Kill(q.Number) {
+			ended = append(ended, id)
+		}
+	}
+	return ended, err
+}
+
+// terminateElsewhere ends the key's queries on other nodes.
+func (t *told) terminateElsewhere(ids []string) (ended []string, err error) {
+	e := t.engine
+	answers, missing := members.Everyone(t.ctx, e.node, methodQueries, nil, func(context.Context) (queryList, error) { return queryList{}, nil })
 	for i := range answers {
 		for _, q := range answers[i].all() {
 			if q.KeyID != t.principal.KeyID() || !slices.Contains(ids, q.ID) {
@@ -98,7 +114,7 @@ func (t *told) Terminate(ids []string) (ended []string, err error) {
 		}
 	}
 	if len(missing) > 0 && len(ended) < len(ids) {
-		return nil, refusal.New(refusal.NotReady, "%d of %d queries were ended; the others may run on nodes that do not reply", len(ended), len(ids))
+		return nil, refusal.New(refusal.NotReady, "%d of %d queries of other nodes were ended; the others may run on nodes that do not reply", len(ended), len(ids))
 	}
 	return ended, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -80,6 +81,10 @@ func (e *Engine) statementHere(ctx context.Context, id tx.ID, request Request, s
 	if errors.Is(err, leader.ErrNotTaken) { // ids could not be reserved: the term is over, and nothing was committed
 		e.txs.End(transaction, tx.End{Kind: tx.Lost, Err: tx.ErrLost})
 		return Summary{}, tx.ErrLost
+	}
+	if errors.Is(err, running.ErrKilled) {
+		e.txs.End(transaction, tx.End{Kind: tx.RolledBack})
+		return Summary{}, err
 	}
 	e.txs.Release(transaction)
 	return summary, err
