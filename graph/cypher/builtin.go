@@ -23,7 +23,7 @@ func nameProcedures() []*fn.Procedure {
 // nameProcedure returns a procedure without arguments that yields one name per row.
 func nameProcedure(name, column, description string, names func(c *fn.Context) []string) *fn.Procedure {
 	return &fn.Procedure{
-		Name: name, Description: description, Columns: []string{column},
+		Name: name, Description: description, Columns: []string{column}, Yields: []fn.Types{fn.Text},
 		Call: func(c *fn.Context, _ []value.Value, yield func(row []value.Value) error) error {
 			for _, one := range names(c) {
 				if err := yield([]value.Value{value.String(one)}); err != nil {

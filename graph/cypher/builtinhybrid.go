@@ -26,7 +26,8 @@ func hybridProcedure() *fn.Procedure {
 			{Name: "vectorIndex", Types: fn.Text}, {Name: "vector", Types: fn.List | fn.Vector},
 			{Name: "fulltextIndex", Types: fn.Text}, {Name: "text", Types: fn.Text}, {Name: "limit", Types: fn.Integer},
 		},
-		Columns: []string{"node", "score", "vectorScore", "textScore"}, Ranked: true, Call: searchBoth,
+		Columns: []string{"node", "score", "vectorScore", "textScore"}, Yields: []fn.Types{fn.Node, fn.Float, fn.Float, fn.Float},
+		Ranked: true, Call: searchBoth,
 	}
 }
 

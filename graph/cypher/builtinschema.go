@@ -16,6 +16,7 @@ func schemaProcedures() []*fn.Procedure {
 		{
 			Name: "db.schema.nodeTypeProperties", Description: "the properties of each combination of labels, from a sample of each label",
 			Columns: []string{"nodeType", "nodeLabels", "propertyName", "propertyTypes", "mandatory"},
+			Yields:  []fn.Types{fn.Text, fn.List, fn.Text, fn.List, fn.Boolean},
 			Call: func(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
 				groups, err := describe.Nodes(c.Graph, javaType, pauseOf(c))
 				return eachProperty(c, graph.NodeEntity, groups, err, func(g describe.Group, property []value.Value) error {
@@ -26,6 +27,7 @@ func schemaProcedures() []*fn.Procedure {
 		{
 			Name: "db.schema.relTypeProperties", Description: "the properties of each relationship type, from a sample",
 			Columns: []string{"relType", "propertyName", "propertyTypes", "mandatory"},
+			Yields:  []fn.Types{fn.Text, fn.Text, fn.List, fn.Boolean},
 			Call: func(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
 				groups, err := describe.Relationships(c.Graph, javaType, pauseOf(c))
 				return eachProperty(c, graph.RelationshipEntity, groups, err, func(g describe.Group, property []value.Value) error {
@@ -35,7 +37,7 @@ func schemaProcedures() []*fn.Procedure {
 		},
 		{
 			Name: "db.schema.visualization", Description: "a node for each label, and the relationships that a sample finds between them",
-			Columns: []string{"nodes", "relationships"}, Apart: true, Call: visualization,
+			Columns: []string{"nodes", "relationships"}, Yields: []fn.Types{fn.List, fn.List}, Apart: true, Call: visualization,
 		},
 	}
 }

@@ -20,6 +20,8 @@ type binder struct {
 	inAggregate bool
 	// apart is a call whose rows have a graph of their own; nil if there is none.
 	apart *ast.Call
+	// projectionTexts holds the variables in the query that look like `m{.a}`.
+	projectionTexts map[string]bool
 }
 
 // Bind checks a syntax tree and resolves its names. Procedures may be nil. The query sees variables with the names in
@@ -69,6 +71,8 @@ func (b *binder) gather(root ast.Node) {
 		switch x := n.(type) {
 		case *ast.Parameter:
 			b.parameter(x)
+		case *ast.Variable:
+			b.noteProjectionText(x)
 		case *ast.Delete:
 			b.query.Deletes = true
 		case *ast.PathPattern:

@@ -173,6 +173,7 @@ func (b *binder) callSubquery(c *ast.CallSubquery, s *scope) (Clause, error) {
 	}
 	sub.Returns, sub.Writes = len(sub.Query.Out) > 0, sub.Query.writes()
 	sub.Query.Optional = c.Optional
+	b.renameProjections(c.Query.Parts[0], sub.Query.Out, s)
 	for i, out := range sub.Query.Out {
 		if s.lookup(out.Name) != nil {
 			return nil, b.fail(c, ast.SyntaxError, "VariableAlreadyBound", "variable `%s` is already declared outside the subquery", sub.Query.Out[i].Name)

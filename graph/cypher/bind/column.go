@@ -2,6 +2,7 @@ package bind
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
@@ -16,14 +17,15 @@ func projected(item *ast.ReturnItem) *ast.MapProjection {
 
 // columnNames names the items of a projection.
 type columnNames struct {
-	text    string
+	*binder
 	of      *ast.Projection
 	returns bool
 	// uses counts the items by their usual name; nil until a map projection needs it.
 	uses map[string]int
 }
 
-// name returns the name of an item. In RETURN, a map projection is named by its text if another column has its subject's name.
+// name returns the name of an item. In RETURN, a map projection is named by its text if another column has its subject's name,
+// or if the query uses that text as a variable.
 func (c *columnNames) name(item *ast.ReturnItem) string {
 	name := item.Column(c.text)
 	if !c.returns || projected(item) == nil {
@@ -35,10 +37,34 @@ func (c *columnNames) name(item *ast.ReturnItem) string {
 			c.uses[other.Column(c.text)]++
 		}
 	}
-	if c.of.Star || c.uses[name] > 1 {
-		return item.Source.Text(c.text)
+	if text := item.Source.Text(c.text); c.of.Star || c.uses[name] > 1 || c.projectionTexts[text] {
+		return text
 	}
 	return name
+}
+
+// renameProjections names the map projections that a subquery returns by their text, if the outer query has their subjects.
+func (b *binder) renameProjections(part *ast.SingleQuery, columns []*Symbol, outer *scope) {
+	last, ok := part.Clauses[len(part.Clauses)-1].(*ast.Return)
+	if !ok || len(last.Items) != len(columns) {
+		return
+	}
+	for i, item := range last.Items {
+		if projected(item) != nil && outer.lookup(columns[i].Name) != nil {
+			columns[i].Name = item.Source.Text(b.text)
+		}
+	}
+}
+
+// noteProjectionText notes a variable that may be the text of a map projection.
+func (b *binder) noteProjectionText(v *ast.Variable) {
+	if !strings.HasSuffix(v.Name, "}") {
+		return
+	}
+	if b.projectionTexts == nil {
+		b.projectionTexts = map[string]bool{}
+	}
+	b.projectionTexts[v.Name] = true
 }
 
 // sortedBySubject returns the names that ORDER BY takes for the subject of a map projection and not for the map, because it

@@ -7,8 +7,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
 
-// creator binds one CREATE or MERGE. The properties in CREATE may refer to earlier parts of the clause, those in MERGE
-// only to what was there before it.
+// creator binds one CREATE or MERGE. Properties may refer to earlier parts of the clause.
 type creator struct {
 	*binder
 	scope  *scope
@@ -102,15 +101,8 @@ func (k *creator) properties(e ast.Expr) error {
 	if _, ok := e.(*ast.Parameter); ok && k.merge {
 		return k.fail(e, ast.SyntaxError, "InvalidParameterUse", "a parameter cannot be used as the property map in MERGE: write out the keys, as in {id: $map.id}")
 	}
-	if e == nil {
+	if e == nil || k.merge && k.exprs(k.before, e) == nil {
 		return nil
-	}
-	if k.merge {
-		err := k.exprs(k.before, e)
-		if err != nil && k.exprs(k.scope, e) == nil {
-			return k.unsupported(e, "a variable of the same MERGE in its properties", "give that node a MERGE of its own before")
-		}
-		return err
 	}
 	ast.Walk(e, func(n ast.Node) bool {
 		if v, ok := n.(*ast.Variable); ok && k.before.lookup(v.Name) == nil {

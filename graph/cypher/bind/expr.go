@@ -97,6 +97,7 @@ func (b *binder) expr(e ast.Expr, s *scope) (Type, error) {
 	case *ast.IsNull:
 		return kinds(fn.Boolean), b.exprs(s, x.Operand)
 	case *ast.TypeTest:
+		b.warnOfMixedUnion(x.Types)
 		return kinds(fn.Boolean), b.exprs(s, x.Operand)
 	default:
 		return b.compound(e, s)

@@ -75,7 +75,7 @@ func (b *binder) projection(c *ast.Projection, s *scope, returns bool, at ast.No
 	for _, out := range p.Out {
 		columns[out.Name] = true
 	}
-	names := columnNames{text: b.text, of: c, returns: returns}
+	names := columnNames{binder: b, of: c, returns: returns}
 	for _, item := range c.Items {
 		b.collect = collect
 		t, err := b.expr(item.Expr, s)
@@ -122,7 +122,7 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 		return nil
 	}
 	replaced := make(map[string]bool, len(c.Items))
-	names := columnNames{text: b.text, of: c, returns: returns}
+	names := columnNames{binder: b, of: c, returns: returns}
 	for _, item := range c.Items {
 		replaced[names.name(item)] = true
 	}

@@ -22,6 +22,16 @@ func (l *Warnings) Add(w Warning) {
 	}
 }
 
+// warnOfMixedUnion notes a union of which only some types are NOT NULL.
+func (b *binder) warnOfMixedUnion(types []ast.ValueType) {
+	if slices.ContainsFunc(types, func(t ast.ValueType) bool { return t.NotNull != types[0].NotNull }) {
+		b.query.Warnings.Add(Warning{
+			"MIXED_NULLABILITY", "Only some types of a union are NOT NULL",
+			"The union includes null. Neo4j refuses this: write NOT NULL after all of its types or after none",
+		})
+	}
+}
+
 // warnOfShadows notes the names of the outer query to which a projection in a subquery gives other values.
 func (b *binder) warnOfShadows(p *Project, outer *scope) {
 	for _, item := range p.all() {

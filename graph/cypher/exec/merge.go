@@ -19,12 +19,19 @@ type merging struct {
 	onCreate, onMatch *updater
 	found             []int // slots that a match sets
 	bound             []int // slots that must already contain a node
+	searches          bool  // a property matches a pattern or runs a subquery
 }
 
 func (c *compiler) merge(o *plan.Merge) stage {
 	m := &merging{
 		match: c.pipeline(o.Match), maker: c.maker(o.Clause.Create, true),
 		onCreate: c.updater(o.Clause.OnCreate), onMatch: c.updater(o.Clause.OnMatch),
+	}
+	for _, node := range o.Clause.Create.Nodes {
+		m.searches = m.searches || searches(node.Properties)
+	}
+	for _, relationship := range o.Clause.Create.Relationships {
+		m.searches = m.searches || searches(relationship.Properties)
 	}
 	for _, node := range o.Clause.Pattern.Nodes {
 		if node.Bound {
@@ -56,15 +63,13 @@ func (o *merge) push(r *run) error {
 			}
 		}
 	}
-	properties, err := m.maker.evaluate(r, o.buf)
-	if err != nil {
-		return err
-	}
-	o.buf = properties
 	began := r.graph()
 	matches := buffer{slots: m.found}
-	r.setGraph(r.draft.Peek())
-	err = m.match.run(r, tailFunc(matches.add))
+	r.seeWrites(m.searches)
+	err := o.evaluate(r)
+	if err == nil {
+		err = m.match.run(r, tailFunc(matches.add))
+	}
 	r.setGraph(began)
 	if err != nil {
 		return err
@@ -72,10 +77,20 @@ func (o *merge) push(r *run) error {
 	if matches.count > 0 {
 		err = o.matched(r, &matches)
 	} else {
-		err = o.made(r, properties)
+		err = o.made(r)
 	}
 	r.setGraph(began)
 	r.release(matches.held)
+	return err
+}
+
+// evaluate computes the names in the pattern, and its properties unless they depend on the pattern itself.
+func (o *merge) evaluate(r *run) (err error) {
+	m := o.shared.maker
+	if m.ordered {
+		return r.name(m.dynamic)
+	}
+	o.buf, err = m.evaluate(r, o.buf)
 	return err
 }
 
@@ -95,8 +110,13 @@ func (o *merge) matched(r *run, matches *buffer) error {
 	return nil
 }
 
-func (o *merge) made(r *run, properties made) error {
-	if err := o.shared.maker.make(r, properties); err != nil {
+func (o *merge) made(r *run) (err error) {
+	if m := o.shared.maker; m.ordered {
+		err = m.makeInOrder(r)
+	} else {
+		err = m.make(r, o.buf)
+	}
+	if err != nil {
 		return err
 	}
 	if err := o.shared.onCreate.apply(r); err != nil {

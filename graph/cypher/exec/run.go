@@ -136,8 +136,7 @@ type run struct {
 	bySlot   []int64 // inRow for each slot; nil while it is 0
 	seed     uint64
 	courtesy Courtesy
-	// mixedList is the key of the first list of mixed types that was stored, or "".
-	mixedList string
+	remarks
 	// granted is true while a procedure runs that may write, and depth is how many queries this one runs in.
 	granted bool
 	// commits is true while a procedure runs that commits by itself.

@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 
@@ -148,7 +147,7 @@ func (o *batches) flush(r *run) error {
 		return err
 	}
 	r.stats.Add(b.stats)
-	r.mixedList = cmp.Or(r.mixedList, b.mixedList)
+	r.remarks.include(b.remarks)
 	r.seed, o.newest = b.seed, g
 	if err := r.hold(b.results.held); err != nil {
 		return err
@@ -210,10 +209,10 @@ type batch struct {
 	rows   *buffer
 
 	// Set by write:
-	results   buffer
-	stats     Stats
-	seed      uint64
-	mixedList string
+	results buffer
+	stats   Stats
+	seed    uint64
+	remarks remarks
 }
 
 // write runs the subquery for the rows of the batch, one after another. It can run again, on another draft.
@@ -229,7 +228,7 @@ func (b *batch) write(d *graph.Draft) error {
 		return nil
 	})
 	if err == nil {
-		b.stats, b.seed, b.mixedList = r.stats, r.seed, r.mixedList
+		b.stats, b.seed, b.remarks = r.stats, r.seed, r.remarks
 	}
 	return err
 }

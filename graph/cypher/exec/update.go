@@ -21,6 +21,7 @@ type write struct {
 	key    eval // nil for a key that is written out
 	names  writtenLabels
 	value  eval
+	unseen bool // the query returns nothing
 }
 
 // written is the target, the key and the value of an item. All of them are evaluated before the first one is written.
@@ -33,7 +34,7 @@ type written struct {
 func (c *compiler) updater(items []bind.Write) *updater {
 	u := &updater{}
 	for _, item := range items {
-		u.writes = append(u.writes, write{item, c.expr(item.Target), c.optionalExpr(item.KeyValue), c.writtenLabels(item.Labels), c.optionalExpr(item.Value)})
+		u.writes = append(u.writes, write{item, c.expr(item.Target), c.optionalExpr(item.KeyValue), c.writtenLabels(item.Labels), c.optionalExpr(item.Value), len(c.query.Columns) == 0})
 		u.searches = u.searches || searches(item.Target) || searches(item.Value)
 	}
 	return u
@@ -54,6 +55,13 @@ func searches(e ast.Expr) (found bool) {
 	return found
 }
 
+// seeWrites lets expressions read what was written so far. Those that search need a frozen version.
+func (r *run) seeWrites(searches bool) {
+	if r.setGraph(r.draft.Peek()); searches {
+		r.setGraph(r.draft.Graph())
+	}
+}
+
 // apply runs the items for one row. They see what the clause wrote for earlier rows, but not what the others write:
 // `SET n.x = n.y, n.y = n.x` swaps the properties.
 func (u *updater) apply(r *run) error {
@@ -62,9 +70,7 @@ func (u *updater) apply(r *run) error {
 	}
 	began := r.graph()
 	defer r.setGraph(began)
-	if r.setGraph(r.draft.Peek()); u.searches {
-		r.setGraph(r.draft.Graph())
-	}
+	r.seeWrites(u.searches)
 	if len(u.writes) == 1 {
 		one, err := u.writes[0].evaluate(r)
 		if err != nil {
@@ -126,13 +132,23 @@ func (w *write) apply(r *run, one written) error {
 	if target.IsNull() {
 		return nil
 	}
+	var err error
 	switch w.Kind {
 	case bind.SetLabels, bind.RemoveLabels:
 		return w.labels(r, target)
 	case bind.ReplaceProperties, bind.AddProperties:
-		return w.properties(r, target, v)
+		err = w.properties(r, target, v)
+	default:
+		err = w.set(r, target, one.key, v)
 	}
-	return w.set(r, target, one.key, v)
+	if err != nil && w.unseen && isDeleted(r.draft.Peek(), target) { // the properties would have gone with it
+		return nil
+	}
+	return err
+}
+
+func isDeleted(g *graph.Graph, v value.Value) bool {
+	return v.Kind() == value.KindNode && !g.HasNode(v.NodeID()) || v.Kind() == value.KindRelationship && !hasRelationship(g, v)
 }
 
 func (w *write) labels(r *run, target value.Value) error {

@@ -26,21 +26,19 @@ func invalidPoint(format string, args ...any) error {
 }
 
 // makePoint creates a point from {x, y[, z]} or {longitude, latitude[, height]}, with an optional crs or srid. If a
-// value is null, so is the point.
+// coordinate or the system is null, so is the point. Other keys are ignored.
 func makePoint(_ *Context, args []value.Value) (value.Value, error) {
 	m := args[0].Map()
-	for i := range m.Len() {
-		if _, v := m.At(i); v.IsNull() {
+	geographic := has(m, "longitude") || has(m, "latitude")
+	names := [3]string{"x", "y"}
+	if geographic {
+		names = [3]string{"longitude", "latitude"}
+	}
+	names[2] = thirdName(m, geographic)
+	for _, name := range [...]string{names[0], names[1], names[2], "crs", "srid"} {
+		if v, ok := m.Lookup(name); ok && v.IsNull() {
 			return value.Null, nil
 		}
-	}
-	geographic := has(m, "longitude") || has(m, "latitude")
-	names := [3]string{"x", "y", "z"}
-	if geographic {
-		names = [3]string{"longitude", "latitude", "height"}
-	}
-	if !has(m, names[2]) { // either name will do for the third
-		names[2] = map[string]string{"z": "height", "height": "z"}[names[2]]
 	}
 	var at [3]float64
 	three := has(m, names[2])
@@ -61,7 +59,7 @@ func makePoint(_ *Context, args []value.Value) (value.Value, error) {
 	if isGeographic(srid) && !(math.Abs(p.Y) <= 90) {
 		return value.Null, invalidPoint("latitude must be between -90 and 90, found %g", p.Y)
 	}
-	if isGeographic(srid) && math.Abs(p.X) > 180 {
+	if isGeographic(srid) && math.Abs(p.X) > 180 && !math.IsInf(p.X, 0) {
 		p.X = math.Remainder(p.X, 360)
 	}
 	return value.PointOf(p), nil
@@ -77,6 +75,22 @@ func btoi(b bool) int {
 		return 1
 	}
 	return 0
+}
+
+// thirdName returns the key of the third coordinate. A number under the other usual name will do if the map names a system
+// with three dimensions, or has a longitude and names none.
+func thirdName(m *value.Map, geographic bool) string {
+	usual, other := "z", "height"
+	if geographic {
+		usual, other = other, usual
+	}
+	if v, _ := m.Lookup(other); has(m, usual) || !Number.Has(v.Kind()) || v.IsNull() {
+		return usual
+	}
+	if srid, err := namedReference(m); err == nil && (srid == 0 && geographic || value.Point{SRID: srid}.ThreeDimensional()) {
+		return other
+	}
+	return usual
 }
 
 func isGeographic(srid int32) bool { return srid == value.SRIDWGS84_2D || srid == value.SRIDWGS84_3D }

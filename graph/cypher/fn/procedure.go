@@ -21,6 +21,8 @@ type Procedure struct {
 	// Columns are the columns in order, as YIELD names them. A procedure without columns returns no rows; within a
 	// query, it passes the existing rows on.
 	Columns []string
+	// Yields holds the types of the columns for SHOW PROCEDURES; nil if they are not declared.
+	Yields []Types
 	// Volatile: two calls with equal arguments in the same statement may return different rows.
 	Volatile bool
 	// Writes: the procedure may change the graph.

@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
@@ -31,9 +30,6 @@ const longestTypeName = 4
 // typeTest reads the type after IS :: and its like.
 func (p *parser) typeTest(start int, operand ast.Expr, negated bool) ast.Expr {
 	types := p.valueTypes(!p.pipeEnds)
-	if slices.ContainsFunc(types, func(t ast.ValueType) bool { return t.NotNull != types[0].NotNull }) {
-		p.failAt(start, detailSyntax, "either all types of a union are NOT NULL or none", "")
-	}
 	return &ast.TypeTest{Span: p.span(start), Operand: operand, Types: types, Negated: negated}
 }
 

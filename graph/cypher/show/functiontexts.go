@@ -45,6 +45,7 @@ var functionTexts = map[string][]functionText{
 		{"labels", "the labels of a node"},
 		{"nodes", "the nodes of a path"},
 		{"relationships", "the relationships of a path"},
+		{"reduce", "the value that an expression accumulates over the items of a list"},
 		{"tail", "all items of a list but the first"},
 		{"reverse", "a list or text in reverse order"},
 		{"range", "the integers from one to another, both included"},
@@ -54,6 +55,10 @@ var functionTexts = map[string][]functionText{
 		{"toStringList", "each item converted to a text, or null"},
 	},
 	"Predicate": {
+		{"all", "whether a condition holds for every item of a list"},
+		{"any", "whether a condition holds for some item of a list"},
+		{"none", "whether a condition holds for no item of a list"},
+		{"single", "whether a condition holds for exactly one item of a list"},
 		{"exists", "whether a value is not null, or a pattern has a match"},
 		{"isEmpty", "whether a list, text or map is empty"},
 		{"isNaN", "whether a number is NaN"},

@@ -43,6 +43,9 @@ var functions = source[shownFunction]{
 	},
 }
 
+// listForms holds the results of the functions that have a syntax of their own, and so are not in the library.
+var listForms = map[string]fn.Types{"all": fn.Boolean, "any": fn.Boolean, "none": fn.Boolean, "single": fn.Boolean, "reduce": fn.Any}
+
 func allFunctions() []shownFunction {
 	var all []shownFunction
 	for _, f := range library.Functions() {
@@ -54,6 +57,10 @@ func allFunctions() []shownFunction {
 	}
 	for _, a := range fn.Aggregates() {
 		all = append(all, shownFunction{aboutFunctions[a.Name], a.Name, a.Params, len(a.Params), a.Result, true, true})
+	}
+	for name, result := range listForms {
+		params := []fn.Param{{Name: "variable", Types: fn.Any}, {Name: "list", Types: fn.List}}
+		all = append(all, shownFunction{aboutFunctions[name], name, params, len(params), result, false, true})
 	}
 	slices.SortFunc(all, func(a, b shownFunction) int { return cmp.Compare(a.name, b.name) })
 	return all
@@ -100,11 +107,14 @@ func allProcedures(c *fn.Context) []*fn.Procedure {
 	return all
 }
 
-// yielded returns the columns of a procedure as parameters of any type.
+// yielded returns the columns of a procedure as parameters.
 func yielded(p *fn.Procedure) []fn.Param {
 	list := make([]fn.Param, len(p.Columns))
 	for i, name := range p.Columns {
 		list[i] = fn.Param{Name: name, Types: fn.Any}
+		if p.Yields != nil {
+			list[i].Types = p.Yields[i]
+		}
 	}
 	return list
 }

@@ -1,12 +1,26 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
+
+// remarks is what a run did that Neo4j refuses.
+type remarks struct {
+	// mixedList is the key of the first list of mixed types that was stored, or "".
+	mixedList string
+	// projectedDeleted: `.*` was applied to a deleted node or relationship.
+	projectedDeleted bool
+}
+
+func (m *remarks) include(later remarks) {
+	m.mixedList = cmp.Or(m.mixedList, later.mixedList)
+	m.projectedDeleted = m.projectedDeleted || later.projectedDeleted
+}
 
 // noteStored looks whether a stored value is a list of mixed types. Integers among floats become floats.
 func (r *run) noteStored(key string, v value.Value) {
@@ -35,6 +49,12 @@ func (r *run) warnings() bind.Warnings {
 		list.Add(bind.Warning{
 			Code: "MIXED_LIST", Title: "A property holds a list of mixed types",
 			Description: "The list in `" + r.mixedList + "` was stored. Neo4j stores only lists whose items have one type",
+		})
+	}
+	if r.projectedDeleted {
+		list.Add(bind.Warning{
+			Code: "DELETED_ENTITY", Title: "A map projection reads what was deleted",
+			Description: "`.*` finds no properties in a deleted node or relationship. Project them in a WITH before DELETE",
 		})
 	}
 	return list
