@@ -1,14 +1,16 @@
 // Command nexus is the database server, its administration tool and its shell in one binary.
 //
-//	dev        runs a development cluster with two tenants and a sample graph
-//	serve      runs a node; serve.go is the only place where the packages are wired together
-//	query, shell, cluster, tenant, key   clients of a running cluster
-//	bench      measures a running cluster
-//	hub        runs a development HiveHub
-//	version, completion
+// The files of this package hold flags and output; docs/COMMANDS.md lists the commands. The work is done in subpackages:
 //
-// Subpackages: config (settings), provision (files of "cluster init"), launch (processes of dev), client (HTTP), importer (files
-// and steps of import), output (tables, JSON, YAML), migrate, bench with workload (what it sends) and load (its clients).
+//	server, config         a running node, and its settings
+//	provision              the files of a cluster and its nodes: certificates, secrets, tokens
+//	restore                backups and stopped nodes, brought back
+//	client, output         HTTP to a cluster; tables, JSON and YAML
+//	shell, console         the terminal's and the browser's way to a graph
+//	importer, migrate      files into a database; a database into a tenant
+//	inspect                doctor and debug
+//	launch                 the processes of dev
+//	bench, workload, load  a measurement, what it sends, and its clients
 //
 // Exit codes, defined in api/refusal: 0 ok, 1 failure, 2 usage, 3 not found, 4 authentication or permission,
 // 5 unavailable, 6 quota, 7 conflict, 8 partly done.
