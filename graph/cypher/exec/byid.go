@@ -5,13 +5,31 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// nodeByID finds a node by its id. The condition with the id is checked again on the row.
 func (c *compiler) nodeByID(o *plan.NodeByID) stage {
-	slot, e, element := o.Node.Symbol.Slot, c.expr(o.Value), o.Element
+	return c.byID(o.Node.Symbol.Slot, o.Value, func(g *graph.Graph, v value.Value) (value.Value, bool) {
+		id, ok := entityID(v, o.Element, "n:")
+		return value.Node(graph.NodeID(id)), ok && g.HasNode(graph.NodeID(id))
+	})
+}
+
+func (c *compiler) relationshipByID(o *plan.RelationshipByID) stage {
+	return c.byID(o.Relationship.Symbol.Slot, o.Value, func(g *graph.Graph, v value.Value) (value.Value, bool) {
+		id, ok := entityID(v, o.Element, "r:")
+		if ok {
+			_, ok = g.Relationship(graph.RelationshipID(id))
+		}
+		return value.Relationship(graph.RelationshipID(id)), ok
+	})
+}
+
+// byID finds an entity by its id. The condition with the id is checked again on the row.
+func (c *compiler) byID(slot int, id ast.Expr, find func(*graph.Graph, value.Value) (value.Value, bool)) stage {
+	e := c.expr(id)
 	return func(next operator, _ *pipe) operator {
 		return &pushFunc{through{next}, func(r *run) error {
 			v, err := e(r)
@@ -19,11 +37,11 @@ func (c *compiler) nodeByID(o *plan.NodeByID) stage {
 				return err
 			}
 			r.hit()
-			id, ok := nodeID(v, element)
-			if !ok || !r.graph().HasNode(id) {
+			entity, found := find(r.graph(), v)
+			if !found {
 				return nil
 			}
-			r.row[slot] = value.Node(id)
+			r.row[slot] = entity
 			return next.push(r)
 		}}
 	}
@@ -32,22 +50,22 @@ func (c *compiler) nodeByID(o *plan.NodeByID) stage {
 // maxID is larger than any id.
 const maxID = 1 << 48
 
-// nodeID converts a value to a node id: an integer, a float without a fraction, or the text of an element id.
-func nodeID(v value.Value, element bool) (graph.NodeID, bool) {
+// entityID converts a value to an id: an integer, a float without a fraction, or the text of an element id.
+func entityID(v value.Value, element bool, prefix string) (uint64, bool) {
 	if element {
 		if v.Kind() != value.KindString {
 			return 0, false
 		}
-		digits, ok := strings.CutPrefix(v.Str(), "n:")
+		digits, ok := strings.CutPrefix(v.Str(), prefix)
 		n, err := strconv.ParseUint(digits, 10, 64)
-		return graph.NodeID(n), ok && err == nil && n < maxID
+		return n, ok && err == nil && n < maxID
 	}
 	switch v.Kind() {
 	case value.KindInt:
-		return graph.NodeID(v.Int()), v.Int() >= 0 && v.Int() < maxID
+		return uint64(v.Int()), v.Int() >= 0 && v.Int() < maxID
 	case value.KindFloat:
 		f := v.Float()
-		return graph.NodeID(f), f >= 0 && f < maxID && f == float64(uint64(f))
+		return uint64(f), f >= 0 && f < maxID && f == float64(uint64(f))
 	}
 	return 0, false
 }

@@ -104,6 +104,8 @@ func (c *compiler) stage(op plan.Op) stage {
 		return c.allNodes(o)
 	case *plan.TypeScan:
 		return c.typeScan(o)
+	case *plan.RelationshipByID:
+		return c.relationshipByID(o)
 	case *plan.NodeByID:
 		return c.nodeByID(o)
 	case *plan.LabelScan:

@@ -54,7 +54,7 @@ func (r *run) tally(place int) *tally {
 func keepsNothing(p plan.Pipeline) bool {
 	for _, op := range p {
 		switch o := op.(type) {
-		case *plan.AllNodes, *plan.TypeScan, *plan.NodeByID, *plan.LabelScan, *plan.NameLabels, *plan.DynamicScan, *plan.IndexScan, *plan.CheckNode,
+		case *plan.AllNodes, *plan.TypeScan, *plan.NodeByID, *plan.RelationshipByID, *plan.LabelScan, *plan.NameLabels, *plan.DynamicScan, *plan.IndexScan, *plan.CheckNode,
 			*plan.NodeFilter, *plan.PropertyFilter, *plan.TakeRelationship, *plan.Expand, *plan.VarExpand, *plan.TakeList,
 			*plan.IndexSieve, *plan.Repeat, *plan.ListGroups, *plan.CheckRepetitions, *plan.SelectPaths, *plan.BuildPath, *plan.Filter, *plan.Unwind, *plan.Project:
 		case *plan.Optional:

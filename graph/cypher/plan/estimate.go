@@ -35,7 +35,7 @@ func (t *treeBuilder) estimate(op Op, rows, inner float64) float64 {
 		return rows * t.label(o.Label)
 	case *DynamicScan:
 		return rows * t.nodes() * dynamicShare
-	case *NodeByID:
+	case *NodeByID, *RelationshipByID:
 		return rows
 	case *IndexSieve:
 		return rows * o.rows

@@ -65,6 +65,13 @@ type NodeByID struct {
 	Element bool
 }
 
+// RelationshipByID is NodeByID for a relationship. A TakeRelationship follows.
+type RelationshipByID struct {
+	Relationship *bind.Relationship
+	Value        ast.Expr
+	Element      bool
+}
+
 // TypeScan finds the relationships of the given types. A TakeRelationship follows, which binds their nodes.
 type TypeScan struct {
 	Relationship *bind.Relationship

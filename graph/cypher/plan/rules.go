@@ -22,7 +22,7 @@ const (
 	RuleTopK
 	// RuleCount reads the count of all nodes, of a label or of a type from the graph's statistics.
 	RuleCount
-	// RuleNodeByID looks up a node by its id or elementId.
+	// RuleNodeByID looks up a node, or a relationship, by its id or elementId.
 	RuleNodeByID
 	// RuleTypeScan starts a pattern at the relationships of a type if there are fewer of them than candidate nodes.
 	RuleTypeScan

@@ -213,7 +213,7 @@ func (p *planner) wholeIndex(x indexed, over string, names []string, nulls bool)
 // reorders reports whether an operator may change the order of rows.
 func reorders(op Op) bool {
 	switch op.(type) {
-	case *AllNodes, *LabelScan, *NodeByID, *TypeScan, *IndexScan, *CheckNode, *NodeFilter, *PropertyFilter, *Filter,
+	case *AllNodes, *LabelScan, *NodeByID, *RelationshipByID, *TypeScan, *IndexScan, *CheckNode, *NodeFilter, *PropertyFilter, *Filter,
 		*TakeRelationship, *Expand, *VarExpand, *TakeList, *ShortestPath, *BuildPath, *Optional, *Unwind, *Project, *Distinct:
 		return false
 	}

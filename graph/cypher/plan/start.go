@@ -57,7 +57,7 @@ func (o *ordering) startAtRelationship(r *bind.Relationship, scan Op) {
 // relationshipFactor is the cost of starting at a relationship relative to a node.
 const relationshipFactor = 1.5
 
-// relationshipStart returns the cheapest relationship pattern to start from, by a scan of its types or an index, or nil
+// relationshipStart returns the cheapest relationship pattern to start from, by its id, a scan of its types or an index, or nil
 // if starting at a node costs less.
 func (o *ordering) relationshipStart(nodeCost float64) (Op, *bind.Relationship) {
 	var best Op
@@ -70,6 +70,9 @@ func (o *ordering) relationshipStart(nodeCost float64) (Op, *bind.Relationship) 
 	for _, r := range o.pattern.Relationships {
 		if o.done[r] || r.Bound || r.Variable || r.Shortest != ast.ShortestNone || o.visited[r.Left] || o.visited[r.Right] {
 			continue
+		}
+		if id, element := o.knownID(r.Symbol); id != nil {
+			return &RelationshipByID{Relationship: r, Value: id, Element: element}, r
 		}
 		scan, count := o.typeScan(r)
 		if scan == nil {
@@ -107,8 +110,8 @@ func (o *ordering) typeScan(r *bind.Relationship) (*TypeScan, float64) {
 
 // access returns the cheapest way to find the candidates for a node, and their estimated number.
 func (o *ordering) access(node *bind.Node) (Op, float64) {
-	if op := o.byID(node); op != nil {
-		return op, byIDCost
+	if id, element := o.knownID(node.Symbol); id != nil {
+		return &NodeByID{Node: node, Value: id, Element: element}, byIDCost
 	}
 	cost := o.stats.nodes()
 	var op Op = &AllNodes{node}
@@ -178,10 +181,10 @@ func (o *ordering) dynamicScan(node *bind.Node) Op {
 // byIDCost makes a lookup by id win over everything else.
 const byIDCost = -2
 
-// byID returns a lookup by id(n) or elementId(n), or nil if no condition has a known id.
-func (o *ordering) byID(node *bind.Node) Op {
+// knownID returns the known value that a condition wants for id(x) or elementId(x), or nil.
+func (o *ordering) knownID(x *bind.Symbol) (id ast.Expr, element bool) {
 	if !o.rules.has(RuleNodeByID) {
-		return nil
+		return nil, false
 	}
 	for _, c := range o.filters {
 		b, ok := c.expr.(*ast.Binary)
@@ -189,22 +192,22 @@ func (o *ordering) byID(node *bind.Node) Op {
 			continue
 		}
 		for _, side := range [2][2]ast.Expr{{b.Left, b.Right}, {b.Right, b.Left}} {
-			if element, ok := o.isID(side[0], node); ok && o.computable(side[1]) {
-				return &NodeByID{Node: node, Value: side[1], Element: element}
+			if element, ok := o.isID(side[0], x); ok && o.computable(side[1]) {
+				return side[1], element
 			}
 		}
 	}
-	return nil
+	return nil, false
 }
 
-// isID reports whether an expression is id(node) or elementId(node).
-func (o *ordering) isID(e ast.Expr, node *bind.Node) (element, ok bool) {
+// isID reports whether an expression is id(x) or elementId(x).
+func (o *ordering) isID(e ast.Expr, x *bind.Symbol) (element, ok bool) {
 	call, isCall := e.(*ast.FunctionCall)
 	if !isCall || len(call.Args) != 1 {
 		return false, false
 	}
 	v, isVariable := call.Args[0].(*ast.Variable)
-	if !isVariable || o.query.Refs[v] != node.Symbol {
+	if !isVariable || o.query.Refs[v] != x {
 		return false, false
 	}
 	switch name := call.FullName(); {

@@ -164,6 +164,10 @@ func (o *NodeByID) line() string {
 	return "NodeByID " + name(o.Node.Symbol) + " " + ast.String(o.Value)
 }
 
+func (o *RelationshipByID) line() string {
+	return "RelationshipByID " + name(o.Relationship.Symbol) + " " + ast.String(o.Value)
+}
+
 func (o *TypeScan) line() string {
 	return "TypeScan " + name(o.Relationship.Symbol) + ":" + strings.Join(o.Types, "|")
 }

@@ -248,6 +248,8 @@ func boundNames(op Op) []string {
 		return one(o.Scan.symbol())
 	case *IndexScan:
 		return one(o.symbol())
+	case *RelationshipByID:
+		return one(o.Relationship.Symbol)
 	case *TypeScan:
 		return one(o.Relationship.Symbol)
 	case *TakeRelationship:
