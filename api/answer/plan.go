@@ -7,8 +7,8 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// AppendPlan appends the plan of EXPLAIN or PROFILE: an operator, with its inputs as children. Only PROFILE has rows and
-// hits.
+// AppendPlan appends the plan of EXPLAIN or PROFILE: an operator, with its inputs as children. Only PROFILE has rows,
+// hits and time.
 func AppendPlan(dst []byte, n *cypher.PlanNode) []byte {
 	dst = append(dst, `{"operator":`...)
 	dst = value.AppendJSONString(dst, n.Operator)
@@ -23,6 +23,8 @@ func AppendPlan(dst []byte, n *cypher.PlanNode) []byte {
 		dst = strconv.AppendUint(dst, n.Rows, 10)
 		dst = append(dst, `,"hits":`...)
 		dst = strconv.AppendUint(dst, n.Hits, 10)
+		dst = append(dst, `,"time_ms":`...)
+		dst = strconv.AppendFloat(dst, n.Time.Seconds()*1000, 'f', 3, 64)
 	}
 	dst = append(dst, `,"children":[`...)
 	for i, child := range n.Children {

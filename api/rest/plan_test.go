@@ -2,6 +2,7 @@ package rest
 
 import (
 	"encoding/json"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -49,6 +50,9 @@ func TestExplain_ReturnsTextAndTree(t *testing.T) {
 	}
 	a = w.cypher(w.keyA, "PROFILE MATCH (p:P) WHERE p.id > 10 SET p.seen = true RETURN p.id AS id")
 	read(a.raw)
+	if strings.Count(a.raw, `"time_ms":`) != 5 || strings.Contains(a.raw, `"time_ms":-`) {
+		t.Errorf("want a time for each operator: %s", a.raw)
+	}
 	filter := tree.Plan.Children[0].Children[0].Children[0]
 	if filter.Operator != "Filter" || *filter.Rows != 10 || *filter.Hits != 20 {
 		t.Errorf("the profile has %+v, want a Filter with 10 rows and 20 hits", filter)
@@ -89,7 +93,7 @@ func TestExplain_DoesNotDependOnOtherTenants(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				out = append(out, string(encoded))
+				out = append(out, regexp.MustCompile(`"time_ms":[0-9.]+`).ReplaceAllString(string(encoded), ""))
 			}
 		}
 		return out

@@ -102,5 +102,6 @@ type planRow struct {
 	EstimatedRows float64   `json:"estimated_rows"`
 	Rows          uint64    `json:"rows,omitempty"`
 	Hits          uint64    `json:"hits,omitempty"`
+	TimeMs        float64   `json:"time_ms,omitempty"`
 	Children      []planRow `json:"children"`
 }

@@ -2,14 +2,18 @@ package exec
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// measure is what PROFILE counts for an operator: the rows it passed on and its accesses to the graph.
-type measure struct{ rows, hits uint64 }
+// measure is what PROFILE counts for an operator: the rows it passed on, its accesses to the graph and its own time.
+type measure struct {
+	rows, hits uint64
+	spent      time.Duration
+}
 
 // counter follows an operator and counts the rows that it passes on.
 type counter struct {
@@ -22,26 +26,33 @@ func (o *counter) push(r *run) error {
 	return o.next.push(r)
 }
 
-// entrance precedes an operator and attributes accesses to the graph to it until it returns.
+// entrance precedes an operator and attributes time and accesses to the graph to it until it returns.
 type entrance struct {
 	operator
 	place int
 }
 
 func (o *entrance) push(r *run) error {
-	before := r.current
+	before, began := r.current, time.Now()
 	r.current = o.place
 	err := o.operator.push(r)
-	r.current = before
+	r.returnTo(before, time.Since(began))
 	return err
 }
 
 func (o *entrance) finish(r *run) error {
-	before := r.current
+	before, began := r.current, time.Now()
 	r.current = o.place
 	err := o.operator.finish(r)
-	r.current = before
+	r.returnTo(before, time.Since(began))
 	return err
+}
+
+// returnTo moves the time of a call from the calling operator to the current one, and makes the caller current again.
+func (r *run) returnTo(caller int, took time.Duration) {
+	r.counts[r.current].spent += took
+	r.counts[caller].spent -= took
+	r.current = caller
 }
 
 // counted adds the counters to a stage.
@@ -102,8 +113,8 @@ func (r *run) profiled() (string, *plan.Node) {
 		m := of(op)
 		return fmt.Sprintf(" (rows: %d, hits: %d)", m.rows, m.hits)
 	})
-	return text, r.program.plan.Tree(r.fn.Before, func(op plan.Op) (rows, hits uint64) {
+	return text, r.program.plan.Tree(r.fn.Before, func(op plan.Op) (rows, hits uint64, spent time.Duration) {
 		m := of(op)
-		return m.rows, m.hits
+		return m.rows, m.hits, m.spent
 	})
 }

@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -24,7 +25,9 @@ type Node struct {
 	Measured bool
 	// Rows is how many rows it passed on, Hits how often it accessed the graph.
 	Rows, Hits uint64
-	Children   []*Node
+	// Time is how long it ran or waited, without the operators that it called.
+	Time     time.Duration
+	Children []*Node
 }
 
 // maxIdentifiers limits the size of the plan of a query with very many names, as each operator repeats the names of
@@ -32,7 +35,7 @@ type Node struct {
 const maxIdentifiers = 100_000
 
 // Measure returns the counts of an operator in a run.
-type Measure func(op Op) (rows, hits uint64)
+type Measure func(op Op) (rows, hits uint64, spent time.Duration)
 
 // Tree returns the plan as a tree, with estimates from the statistics of a graph. measure is nil for a plan that was
 // not run.
@@ -113,7 +116,7 @@ func (t *treeBuilder) operator(op, last Op, before *Node) *Node {
 	}
 	if t.measure != nil {
 		n.Measured = true
-		n.Rows, n.Hits = t.measure(op)
+		n.Rows, n.Hits, n.Time = t.measure(op)
 	}
 	return n
 }
