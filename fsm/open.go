@@ -38,7 +38,7 @@ func Open(config Config) (*Machine, error) {
 		return nil, err
 	}
 	applied, _ := m.store.Applied()
-	m.publish(applied, nil, m.state.members.Copy(), m.state.ledger.shown(), m.state.hub.copied()) // empty, and all that readers get if Load meets damage // tenants are missing until Load has finished
+	m.publish(applied, nil, m.state.members.Copy(), m.state.ledger.shown(), m.state.hub.copied()) // only the members until Load has finished, which damage may prevent
 	m.watches.endAll(OutcomeSnapshot, m.state.clock.term)                      // there are no watches yet: this sets the term
 	m.apply.Lock()                                                             // released by Load
 	return m, nil

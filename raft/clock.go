@@ -63,6 +63,18 @@ func offMedian(offsets []time.Duration) time.Duration {
 	return max(0, low, -high)
 }
 
+// clockWasOff reports whether this node's clock was off the voters' median at the last survey. It asks nobody, so that an
+// election does not wait for a dead node.
+func (n *Node) clockWasOff() bool {
+	var offsets []time.Duration
+	for _, m := range n.Surveyed().Members {
+		if m.Voter && m.State == StateAlive {
+			offsets = append(offsets, m.ClockOffset)
+		}
+	}
+	return offMedian(offsets) > clockBound
+}
+
 // unfit returns why this node should not lead: the configured reason, or its clock.
 func (n *Node) unfit(clocks *clockWatch) string {
 	if n.config.Unfit != nil {

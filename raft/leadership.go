@@ -134,6 +134,9 @@ func (n *Node) publishLeadership() {
 // again.
 func (n *Node) openTerm(term uint64) bool {
 	if !n.opened(term) {
+		if n.clockWasOff() { // until it has handed over, each of its commands would move log time, which never goes back
+			return false
+		}
 		n.proposeSystem(n.config.TermStart(term))
 		if n.machine.AppliedTerm() != term {
 			return false
