@@ -65,6 +65,9 @@ func (s *Service) DropDatabase(ctx context.Context, p tenancy.Principal, name st
 
 // CheckDatabase refuses a name that no database of the principal's tenant has.
 func (s *Service) CheckDatabase(ctx context.Context, p tenancy.Principal, name string) error {
+	if err := s.gate.Allow(p, tenancy.FunctionDatabaseRead); err != nil {
+		return err
+	}
 	if err := s.checkExistence(ctx, p.Tenant(), name, true); err != nil {
 		return s.Explain(err)
 	}

@@ -46,7 +46,7 @@ var samples = []sample{
 	{"STATS", "stats.read", ``, `"node_count":3`},
 	{"DB_CREATE", "database.write", `"more"`, `"success":true`},
 	{"DB_LIST", "database.read", ``, `"name":"more"`},
-	{"DB_USE", "", `"more"`, `"success":true`},
+	{"DB_USE", "database.read", `"more"`, `"success":true`},
 	{"DB_CURRENT", "", ``, `"default"`},
 	{"DB_DROP", "database.write", `"more"`, `"success":true`},
 }
@@ -89,7 +89,7 @@ func testMatrix(t *testing.T, w *world) {
 	for range samples {
 		stranger.expect("AUTHENTICATION_REQUIRED")
 	}
-	operator.ask("DB_USE", `"default"`, "NOT_FOUND")
+	operator.ask("DB_USE", `"default"`, "FUNCTION_NOT_ALLOWED")
 	from := uint64(0)
 	apitest.WaitFor(t, "a record of every missing function", func() bool {
 		page := must(w.node.Audit.Read(from, audit.Filter{}, audit.MaxPage))

@@ -49,7 +49,7 @@ var verbs = map[string]verb{
 	"DB_LIST":    {function: tenancy.FunctionDatabaseRead, handle: (*call).listDatabases},
 	"DB_CREATE":  {function: tenancy.FunctionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).createDatabase},
 	"DB_DROP":    {function: tenancy.FunctionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).dropDatabase},
-	"DB_USE":     {function: tenancy.FunctionAnyKey, arguments: []argument{text("name")}, handle: (*call).useDatabase, changesSession: true},
+	"DB_USE":     {function: tenancy.FunctionDatabaseRead, arguments: []argument{text("name")}, handle: (*call).useDatabase, changesSession: true},
 	"DB_CURRENT": {function: tenancy.FunctionAnyKey, handle: (*call).currentDatabase},
 }
 
