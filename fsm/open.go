@@ -39,8 +39,8 @@ func Open(config Config) (*Machine, error) {
 	}
 	applied, _ := m.store.Applied()
 	m.publish(applied, nil, m.state.members.Copy(), m.state.ledger.shown(), m.state.hub.copied()) // only the members until Load has finished, which damage may prevent
-	m.watches.endAll(OutcomeSnapshot, m.state.clock.term)                      // there are no watches yet: this sets the term
-	m.apply.Lock()                                                             // released by Load
+	m.watches.endAll(OutcomeSnapshot, m.state.clock.term)                                         // there are no watches yet: this sets the term
+	m.apply.Lock()                                                                                // released by Load
 	return m, nil
 }
 

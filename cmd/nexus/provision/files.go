@@ -32,7 +32,7 @@ const (
 // Folders in a data directory.
 const (
 	FolderMachine  = "machine"
-	FolderAudit = "audit"
+	FolderAudit    = "audit"
 	FolderSpending = "spending"
 )
 
