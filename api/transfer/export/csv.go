@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -105,7 +106,7 @@ func (t *table) appendRow(dst []byte) []byte {
 // joinLabels returns labels as one text, or as a list in JSON if that could not be split again.
 func joinLabels(labels []string, before, between string) string {
 	if slices.ContainsFunc(labels, func(l string) bool { return strings.ContainsAny(l, between+"[") || l != strings.TrimSpace(l) }) {
-		return string(appendNames(nil, labels))
+		return string(answer.AppendTexts(nil, labels))
 	}
 	if len(labels) == 0 {
 		return ""

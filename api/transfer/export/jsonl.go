@@ -3,6 +3,7 @@ package export
 import (
 	"strconv"
 
+	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
@@ -20,7 +21,7 @@ func (j jsonLines) item(dst []byte, it *item) []byte {
 	case record.Schema:
 		dst = value.AppendJSONString(append(dst, `,"statement":`...), it.names[0])
 	case record.Node:
-		dst = appendValues(appendNames(append(dst, `,"labels":`...), it.names), "properties", it.properties)
+		dst = appendValues(answer.AppendTexts(append(dst, `,"labels":`...), it.names), "properties", it.properties)
 	default:
 		dst = appendValues(value.AppendJSONString(append(dst, `,"label":`...), it.names[0]), "properties", it.properties)
 		dst = j.appendEnd(append(dst, `,"start":`...), it.start)
@@ -33,24 +34,13 @@ func (jsonLines) end(dst []byte) []byte { return dst }
 
 func (j jsonLines) appendEnd(dst []byte, id uint64) []byte {
 	dst = strconv.AppendUint(append(dst, `{"id":"`...), id, 10)
-	return append(appendNames(append(dst, `","labels":`...), j.graph.LabelStrings(graph.NodeID(id))), '}')
+	return append(answer.AppendTexts(append(dst, `","labels":`...), j.graph.LabelStrings(graph.NodeID(id))), '}')
 }
 
 // appendHead opens an object with an item's type and id.
 func appendHead(dst []byte, it *item) []byte {
 	dst = append(append(dst, `{"type":"`...), typeWords[it.kind]...)
 	return append(strconv.AppendUint(append(dst, `","id":"`...), it.id, 10), '"')
-}
-
-func appendNames(dst []byte, names []string) []byte {
-	dst = append(dst, '[')
-	for i, name := range names {
-		if i > 0 {
-			dst = append(dst, ',')
-		}
-		dst = value.AppendJSONString(dst, name)
-	}
-	return append(dst, ']')
 }
 
 // appendValues appends a field with a map, and the field "types" if that needs one.

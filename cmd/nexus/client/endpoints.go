@@ -40,9 +40,6 @@ func (c *Client) Each() []*Client {
 	return clients
 }
 
-// Address returns the first address as a URL.
-func (c *Client) Address() string { return c.bases[0] }
-
 // Within returns a client that gives up on a node after a time.
 func (c *Client) Within(timeout time.Duration) *Client {
 	hurried := *c

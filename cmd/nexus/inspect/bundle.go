@@ -50,7 +50,7 @@ func Collect(ctx context.Context, cluster *client.Client) (*Bundle, error) {
 	var failures []string
 	for _, node := range all.Each() {
 		if err := b.addNode(ctx, node, collected); err != nil {
-			failures = append(failures, fmt.Sprintf("%s: %v", node.Address(), err))
+			failures = append(failures, fmt.Sprintf("%s: %v", node.Addresses()[0], err))
 		}
 	}
 	for _, n := range status.Nodes {

@@ -76,7 +76,7 @@ func checkReady(ctx context.Context, node *client.Client) health.Finding {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	if _, err := node.Do(ctx, http.MethodGet, "/ready", nil); err != nil {
-		return health.Failure.Because("%s is not ready: %v", node.Address(), err).Next("wait for it, or read its log")
+		return health.Failure.Because("%s is not ready: %v", node.Addresses()[0], err).Next("wait for it, or read its log")
 	}
-	return health.OK.Because("%s serves clients", node.Address())
+	return health.OK.Because("%s serves clients", node.Addresses()[0])
 }
