@@ -120,6 +120,13 @@ step("completion, errors, plans, history and links", async () => {
   await world.write("MATCH (s");
   await page.keyboard.type(":Se");
   await page.getByRole("option", { name: /^Service/ }).waitFor();
+  await world.write("MATCH (p");
+  await page.getByRole("textbox", { name: "Query" }).evaluate((field) => {
+    field.dispatchEvent(new KeyboardEvent("keydown", { key: " ", ctrlKey: true })); // asks for completions
+    field.blur();
+  });
+  await page.locator(".cm-tooltip-autocomplete").waitFor({ state: "attached" });
+  assert.equal(await page.getByRole("listbox").isVisible(), false);
   await world.run('WITH "é😀" AS a\nRETRUN a');
   assert.equal(await page.locator(".cm-lintRange-error").innerText(), "RETRUN");
   await world.write("MATCH (p:Person) DETACH DELETE p");

@@ -106,6 +106,7 @@ export class World {
     await this.page.getByRole("textbox", { name: "Query" }).focus();
     await this.page.keyboard.press("ControlOrMeta+a");
     await this.page.keyboard.insertText(query);
+    await this.page.keyboard.press("Escape"); // completions would cover what is clicked next
   }
 
   async run(query) {
