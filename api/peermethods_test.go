@@ -24,7 +24,7 @@ var peerMethods = map[string]tenancy.Function{
 	"api.examine":  tenancy.FunctionPeerStatus,
 	"member.greet": tenancy.FunctionPeerBootstrap, "api.certificate": tenancy.FunctionPeerStatus,
 	"api.cypher": tenancy.FunctionPeerForward, "api.tx": tenancy.FunctionPeerForward, "api.operation": tenancy.FunctionPeerForward,
-	"api.work": tenancy.FunctionPeerDrain, "api.queries": tenancy.FunctionPeerQuery, "api.kill": tenancy.FunctionPeerQuery,
+	"api.work": tenancy.FunctionPeerDrain, "api.queries": tenancy.FunctionPeerQuery, "api.kill": tenancy.FunctionPeerQuery, "api.terminate": tenancy.FunctionPeerQuery,
 	"api.audit": tenancy.FunctionPeerAudit, "api.audit_head": tenancy.FunctionPeerAudit, "ledger.report": tenancy.FunctionPeerStatus,
 	"ledger.borrow": tenancy.FunctionPeerStatus, "ledger.rest": tenancy.FunctionPeerStatus,
 	"digest.votes": tenancy.FunctionPeerDigest, "digest.verdict": tenancy.FunctionPeerDigest, "digest.damage": tenancy.FunctionPeerDigest,

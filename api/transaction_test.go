@@ -191,6 +191,23 @@ func TestTerminate_RollsBackTheTransactionThatWasShown(t *testing.T) {
 	wantCode(t, "the commit", err, refusal.NotFound)
 }
 
+func TestKill_LeavesTheTransactionOpen(t *testing.T) {
+	c := apitest.Start(t, 1)
+	_, key := c.Tenant(t, "ann")
+	n, s := c.Nodes[0], mustBegin(t, c, key, query.TxSpec{})
+	s.mustRun(t, "CREATE (:Kept)", "")
+	ended := make(chan error, 1)
+	go func() {
+		_, err := s.run(endless + counted)
+		ended <- err
+	}()
+	wantCode(t, "the kill", n.Service.KillQuery(t.Context(), c.Operator(t, n), listed(t, c, n, 1)[0].ID), "")
+	wantCode(t, "the statement", <-ended, refusal.QueryKilled)
+	if done := s.mustCommit(t); done.Stats.NodesCreated != 1 {
+		t.Errorf("got commit %+v, want 1 node created", done)
+	}
+}
+
 func txFailedStatement(t *testing.T, c *apitest.Cluster, key string) {
 	s := mustBegin(t, c, key, query.TxSpec{})
 	s.mustRun(t, "CREATE (:Kept)", "")

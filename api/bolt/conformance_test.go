@@ -2,6 +2,7 @@ package bolt
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -22,6 +23,7 @@ func TestConformance(t *testing.T) {
 		"stored values keep their types":   storedValuesKeepTypes,
 		"PULL goes on where it stopped":    pullContinues,
 		"RESET drops what is half read":    resetDropsResults,
+		"SHOW INDEXES has Neo4j's columns": indexesHaveAllColumns,
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := *shared
@@ -101,6 +103,14 @@ func storedValuesKeepTypes(w *world, driver neo4j.DriverWithContext) {
 	} {
 		w.run(driver, "MERGE (n:Typed) SET n.v = "+expression)
 		w.wantValue(session, "MATCH (n:Typed) RETURN n.v", want)
+	}
+}
+
+func indexesHaveAllColumns(w *world, driver neo4j.DriverWithContext) {
+	result, err := w.send(driver, "SHOW RANGE INDEXES WHERE name = ''", nil)
+	w.must(err)
+	if want := []string{"indexProvider", "owningConstraint", "lastRead", "readCount"}; !slices.Equal(result.Keys[8:], want) {
+		w.t.Errorf("got the columns %v, want %v at their end", result.Keys, want)
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
@@ -26,7 +25,7 @@ func (r *run) setLimits(limits tenancy.Limits) running.TimeLimit {
 		Now:        cmp.Or(r.request.now, r.started),
 		Clock:      fn.Clock{Realtime: realtime},
 		Seed:       rand.Uint64(),
-		PlanOnly:   r.request.Format != answer.JSON && r.request.Format != answer.RPC, // Neo4j's EXPLAIN has no rows
+		PlanOnly:   r.request.expectsNeo4j(), // Neo4j's EXPLAIN has no rows
 		Limits: cypher.Limits{
 			MaxRows:        number(limits.MaxResultRows),
 			MaxMemoryBytes: number(limits.MaxQueryMemoryBytes),

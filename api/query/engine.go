@@ -86,7 +86,8 @@ func New(c Config) (*Engine, error) {
 	c.Node.HandleStream(MethodCypher, tenancy.FunctionPeerForward, e.serveCypher)
 	c.Node.HandleStream(MethodTx, tenancy.FunctionPeerForward, e.serveTx)
 	c.Node.HandleCall(methodQueries, tenancy.FunctionPeerQuery, e.serveQueries)
-	c.Node.HandleCall(methodKill, tenancy.FunctionPeerQuery, e.serveKill)
+	e.serveKills(byOperator)
+	e.serveKills(byOwnKey)
 	return e, nil
 }
 

@@ -66,13 +66,18 @@ func (e *Engine) prepareText(request Request) (query *cypher.Query, err error) {
 		return e.plans.Prepare(anyWrite)
 	}
 	if len(request.Query) < longText {
-		return e.plans.Prepare(request.Query)
-	}
-	if refused := request.Load.Piece(func() { query, err = e.plans.Prepare(request.Query) }); refused != nil {
+		query, err = e.plans.Prepare(request.Query)
+	} else if refused := request.Load.Piece(func() { query, err = e.plans.Prepare(request.Query) }); refused != nil {
 		return nil, refused
 	}
-	return query, err
+	if err != nil || !request.expectsNeo4j() {
+		return query, err
+	}
+	return query.AsNeo4j()
 }
+
+// expectsNeo4j reports whether the request came over Bolt.
+func (r *Request) expectsNeo4j() bool { return r.Format != answer.JSON && r.Format != answer.RPC }
 
 // requiredFunction returns the function that a request needs: its own, or the plan's.
 func (r *Request) requiredFunction(kind cypher.Kind) tenancy.Function {

@@ -27,7 +27,6 @@ import (
 // Calls between nodes: list the queries in progress, and end one.
 const (
 	methodQueries = "api.queries"
-	methodKill    = "api.kill"
 )
 
 // fingerprintBytes is the length of a fingerprint.
@@ -166,10 +165,10 @@ func (e *Engine) KillQuery(ctx context.Context, p tenancy.Principal, id string) 
 	if err := e.gate.Allow(p, tenancy.FunctionQueryAdmin); err != nil {
 		return err
 	}
-	return e.kill(ctx, id)
+	return e.kill(ctx, id, byOperator)
 }
 
-func (e *Engine) kill(ctx context.Context, id string) error {
+func (e *Engine) kill(ctx context.Context, id string, by killer) error {
 	unknown := refusal.New(refusal.NotFound, "There is no running query %q", id)
 	node, digits, ok := strings.Cut(id, ".")
 	number, err := strconv.ParseUint(digits, 10, 64)
@@ -177,7 +176,7 @@ func (e *Engine) kill(ctx context.Context, id string) error {
 		return unknown
 	}
 	if node == e.node.Self().ID {
-		if !e.running.Kill(number) {
+		if !e.running.Kill(number, by.cause) {
 			return unknown
 		}
 		return nil
@@ -191,7 +190,7 @@ func (e *Engine) kill(ctx context.Context, id string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, members.AskPatience)
 	defer cancel()
-	answer, err := e.node.Call(ctx, node, methodKill, request)
+	answer, err := e.node.Call(ctx, node, by.method, request)
 	var found bool
 	if err == nil {
 		err = wire.Unmarshal(answer, &found)
@@ -230,13 +229,26 @@ func (e *Engine) serveQueries(context.Context, string, []byte) ([]byte, error) {
 	return wire.Marshal(&own)
 }
 
-func (e *Engine) serveKill(_ context.Context, _ string, request []byte) ([]byte, error) {
-	var number uint64
-	if err := wire.Unmarshal(request, &number); err != nil {
-		return nil, peer.Refuse(peer.CodeRefused, "malformed request to kill a query: %v", err)
-	}
-	found := e.running.Kill(number)
-	return wire.Marshal(&found)
+// killer is who ends a query: the method that tells another node, and the query's error.
+type killer struct {
+	method string
+	cause  error
+}
+
+var (
+	byOperator = killer{"api.kill", running.ErrKilled}
+	byOwnKey   = killer{"api.terminate", running.ErrTerminated}
+)
+
+func (e *Engine) serveKills(by killer) {
+	e.node.HandleCall(by.method, tenancy.FunctionPeerQuery, func(_ context.Context, _ string, request []byte) ([]byte, error) {
+		var number uint64
+		if err := wire.Unmarshal(request, &number); err != nil {
+			return nil, peer.Refuse(peer.CodeRefused, "malformed request to kill a query: %v", err)
+		}
+		found := e.running.Kill(number, by.cause)
+		return wire.Marshal(&found)
+	})
 }
 
 // Load starts to count the resources of a request other than its query's. The caller must release it.

@@ -90,7 +90,7 @@ func (t *told) Terminate(ids []string) (ended []string, err error) {
 		ended, err = t.terminateElsewhere(others)
 	}
 	for _, q := range e.running.OfKey(t.principal.KeyID()) { // last, since this query may be among them
-		if id := e.queryID(q.Number); slices.Contains(ids, id) && e.running.Kill(q.Number) {
+		if id := e.queryID(q.Number); slices.Contains(ids, id) && e.running.Kill(q.Number, byOwnKey.cause) {
 			ended = append(ended, id)
 		}
 	}
@@ -106,7 +106,7 @@ func (t *told) terminateElsewhere(ids []string) (ended []string, err error) {
 			if q.KeyID != t.principal.KeyID() || !slices.Contains(ids, q.ID) {
 				continue
 			}
-			if err := e.kill(t.ctx, q.ID); err == nil {
+			if err := e.kill(t.ctx, q.ID, byOwnKey); err == nil {
 				ended = append(ended, q.ID)
 			} else if !admission.IsNotFound(err) {
 				return nil, err

@@ -82,7 +82,7 @@ func (e *Engine) statementHere(ctx context.Context, id tx.ID, request Request, s
 		e.txs.End(transaction, tx.End{Kind: tx.Lost, Err: tx.ErrLost})
 		return Summary{}, tx.ErrLost
 	}
-	if errors.Is(err, running.ErrKilled) {
+	if errors.Is(err, running.ErrTerminated) {
 		e.txs.End(transaction, tx.End{Kind: tx.RolledBack})
 		return Summary{}, err
 	}

@@ -40,6 +40,7 @@ var sentinels = []struct {
 	{tenancy.ErrControlPlaneExpired, ControlPlaneExpired},
 	{bookmark.ErrInvalid, BookmarkInvalid},
 	{running.ErrKilled, QueryKilled},
+	{running.ErrTerminated, QueryKilled},
 	{fsm.ErrConflict, Conflict},
 	{fsm.ErrMemberRemoved, Conflict},
 	{fsm.ErrIdempotencyMismatch, IdempotencyMismatch},

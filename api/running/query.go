@@ -53,7 +53,9 @@ func (s State) String() string {
 // Reasons to end or refuse a query.
 var (
 	// ErrKilled means that an administrator ended the query.
-	ErrKilled = errors.New("the query was killed by an administrator or by TERMINATE TRANSACTION")
+	ErrKilled = errors.New("the query was killed by an administrator")
+	// ErrTerminated means that its own key ended the query, and with it its transaction.
+	ErrTerminated = errors.New("the query was ended by TERMINATE TRANSACTION")
 	// ErrFull means that the tenant's queue on this node is full.
 	ErrFull = errors.New("the tenant has too many running and waiting queries on this node")
 	// ErrMemory means that all queries of this node together hold too much memory, and this query's tenant more than its

@@ -87,7 +87,7 @@ func TestBegin_WaitsNoLongerThanItsContext(t *testing.T) {
 		}()
 		synctest.Wait()
 		list := table.List()
-		if len(list) != 2 || !table.Kill(list[1].Number) || table.Kill(99) {
+		if len(list) != 2 || !table.Kill(list[1].Number, ErrKilled) || table.Kill(99, ErrKilled) {
 			t.Fatalf("got queries %+v, want 2, of which the second can be killed", list)
 		}
 		if err := <-killed; !errors.Is(err, ErrKilled) {

@@ -243,8 +243,8 @@ func (t *Table) overMemory(of *tenant) error {
 	return ErrMemory
 }
 
-// Kill ends a query. It returns false if there is none with the number, or if another node runs it.
-func (t *Table) Kill(number uint64) bool {
+// Kill ends a query with ErrKilled or ErrTerminated. It returns false if there is none with the number, or if another node runs it.
+func (t *Table) Kill(number uint64, cause error) bool {
 	t.mu.Lock()
 	q := t.queries[number]
 	t.mu.Unlock()
@@ -252,7 +252,7 @@ func (t *Table) Kill(number uint64) bool {
 		return false
 	}
 	t.counts.killed.Add(1)
-	q.context.cancel(ErrKilled)
+	q.context.cancel(cause)
 	return true
 }
 

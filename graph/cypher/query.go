@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -30,8 +31,7 @@ type Query struct {
 	plans exec.Plans
 }
 
-// Prepare parses and checks a query. CALL can use the built-in procedures db.labels(), db.relationshipTypes() and
-// db.propertyKeys(). Errors are *Error.
+// Prepare parses and checks a query. Errors are *Error.
 func Prepare(text string) (*Query, error) { return PrepareWith(text, builtins) }
 
 // PrepareWith is Prepare with other procedures instead of the built-in ones.
@@ -40,6 +40,28 @@ func PrepareWith(text string, procedures fn.Procedures) (*Query, error) {
 	if err != nil {
 		return nil, convertError(err)
 	}
+	return bindQuery(tree, procedures)
+}
+
+// AsNeo4j returns the query for programs that were written for Neo4j, where SHOW INDEXES has three more columns.
+func (q *Query) AsNeo4j() (*Query, error) {
+	if !q.bound.FewerColumns {
+		return q, nil
+	}
+	tree, err := parse.Parse(q.Text())
+	if err != nil {
+		return nil, convertError(err)
+	}
+	ast.Walk(tree, func(n ast.Node) bool {
+		if show, ok := n.(*ast.Show); ok {
+			show.AsNeo4j = true
+		}
+		return true
+	})
+	return bindQuery(tree, builtins)
+}
+
+func bindQuery(tree *ast.Query, procedures fn.Procedures) (*Query, error) {
 	bound, err := bind.Bind(tree, procedures)
 	if err != nil {
 		return nil, convertError(err)

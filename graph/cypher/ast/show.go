@@ -13,6 +13,8 @@ type Show struct {
 	Names Expr
 	// HasYield is true when YIELD is written. The items of the projection are columns.
 	HasYield bool
+	// AsNeo4j asks for the columns that Neo4j returns without YIELD. No text sets it.
+	AsNeo4j bool
 	Projection
 	// Where is nil when absent.
 	Where Expr

@@ -16,6 +16,14 @@ func String(node Node) string {
 // printer writes canonical text.
 type printer struct {
 	strings.Builder
+	defining bool // see Definition
+}
+
+// Definition returns CREATE INDEX or CREATE CONSTRAINT as Neo4j shows it: all names of the schema are in backticks.
+func Definition(s Statement) string {
+	p := printer{defining: true}
+	p.statement(s)
+	return p.String()
 }
 
 func (p *printer) node(node Node) {

@@ -328,15 +328,19 @@ func (p *printer) schema(s Statement) {
 		p.newSchemaName(x.Name, x.IfNotExists)
 		p.target(&x.Target)
 		p.write(" REQUIRE ")
-		several := len(x.Target.Properties) > 1
-		if several {
+		enclosed := len(x.Target.Properties) > 1 || p.defining
+		if enclosed {
 			p.write("(")
 		}
 		p.targetProperties(QuoteVariable(x.Target.Variable.Name), x.Target.Properties)
-		if several {
+		if enclosed {
 			p.write(")")
 		}
-		p.write(constraintText[x.Kind], x.Type)
+		if x.Kind == ConstraintKey && p.defining {
+			p.write([...]string{EntityNode: " IS NODE KEY", EntityRelationship: " IS RELATIONSHIP KEY"}[x.Target.Entity])
+		} else {
+			p.write(constraintText[x.Kind], x.Type)
+		}
 		p.bound(" OPTIONS ", x.Options)
 	case *DropConstraint:
 		p.write("DROP CONSTRAINT ")
@@ -409,7 +413,15 @@ func (p *printer) schemaName(name *SchemaName) {
 		p.expr(name.Parameter)
 		return
 	}
-	p.write(QuoteVariable(name.Text))
+	p.defined(name.Text, QuoteVariable)
+}
+
+// defined writes a name of the schema.
+func (p *printer) defined(name string, quote func(string) string) {
+	if p.defining {
+		quote = backtick
+	}
+	p.write(quote(name))
 }
 
 func (p *printer) newSchemaName(name *SchemaName, ifNotExists bool) {
@@ -441,7 +453,7 @@ func (p *printer) target(t *Target) {
 		} else {
 			p.write("|")
 		}
-		p.write(QuoteName(l.Text))
+		p.defined(l.Text, QuoteName)
 	}
 	p.write(end)
 }
@@ -449,6 +461,7 @@ func (p *printer) target(t *Target) {
 func (p *printer) targetProperties(variable string, properties []Name) {
 	for i, name := range properties {
 		p.comma(i)
-		p.write(variable, ".", QuoteName(name.Text))
+		p.write(variable, ".")
+		p.defined(name.Text, QuoteName)
 	}
 }

@@ -36,6 +36,8 @@ type Query struct {
 	ReadsGraph bool
 	// ReadsSchema reports whether the query shows the schema, which needs a permission of its own.
 	ReadsSchema bool
+	// FewerColumns reports whether it is a SHOW for which Neo4j returns more columns.
+	FewerColumns bool
 	// InTransactions reports whether the query has a CALL { … } IN TRANSACTIONS.
 	InTransactions bool
 	// Given are the variables that have a value before the first clause.

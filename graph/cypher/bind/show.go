@@ -64,7 +64,12 @@ func (b *binder) shownColumns(c *ast.Show, listing *show.Listing, columns *ast.P
 		for i := range listing.Columns {
 			add(i)
 		}
+	case c.AsNeo4j:
+		for _, i := range listing.BriefInNeo4j {
+			add(i)
+		}
 	case !c.HasYield:
+		b.query.FewerColumns = listing.BriefInNeo4j != nil
 		for _, i := range listing.Brief {
 			add(i)
 		}

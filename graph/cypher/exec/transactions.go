@@ -141,7 +141,7 @@ func (o *batches) flush(r *run) error {
 	name, g, err := r.inputs.Transactions.Commit(b.write)
 	if failed := (*BatchError)(nil); errors.As(err, &failed) && o.shared.onError != ast.OnErrorFail {
 		o.stopped = o.shared.onError == ast.OnErrorBreak
-		return o.passFailed(r, &rows, status(true, name, failed.Message))
+		return o.passFailed(r, &rows, status(true, name, b.reported(failed)))
 	}
 	if err != nil {
 		return err
@@ -188,6 +188,14 @@ func (o *batches) readNewest(r *run) {
 	}
 }
 
+// reported returns an error as REPORT STATUS has it: a division by zero in Neo4j's words, which programs match.
+func (b *batch) reported(failed *BatchError) string {
+	if e := (*ast.Error)(nil); errors.As(b.err, &e) && e.Detail == "DivisionByZero" {
+		return "/ by zero"
+	}
+	return failed.Message
+}
+
 // status is the value of REPORT STATUS. message is the error of a batch that was not committed.
 func status(started bool, name, message string) value.Value {
 	id, reason := value.Null, value.Null
@@ -204,6 +212,7 @@ func status(started bool, name, message string) value.Value {
 
 // batch is the rows of one transaction.
 type batch struct {
+	err    error // of its last attempt
 	shared *batching
 	outer  *run
 	rows   *buffer
@@ -227,7 +236,7 @@ func (b *batch) write(d *graph.Draft) error {
 		}
 		return nil
 	})
-	if err == nil {
+	if b.err = err; err == nil {
 		b.stats, b.seed, b.remarks = r.stats, r.seed, r.remarks
 	}
 	return err

@@ -14,7 +14,7 @@ func pointFunctions() []*Function {
 	two := params(Param{"from", Point}, Param{"to", Point})
 	distance := define("point.distance", Float, two, pointDistance)
 	return []*Function{
-		define("point", Point, params(Param{"coordinates", Map}), makePoint),
+		define("point", Point, params(Param{"coordinates", Map | Node | Relationship}), makePoint, reads),
 		distance, alias(distance, "distance"),
 		define("point.withinBBox", Boolean, params(Param{"point", Point}, Param{"lowerLeft", Point},
 			Param{"upperRight", Point}), withinBox),
@@ -27,8 +27,11 @@ func invalidPoint(format string, args ...any) error {
 
 // makePoint creates a point from {x, y[, z]} or {longitude, latitude[, height]}, with an optional crs or srid. If a
 // coordinate or the system is null, so is the point. Other keys are ignored.
-func makePoint(_ *Context, args []value.Value) (value.Value, error) {
-	m := args[0].Map()
+func makePoint(c *Context, args []value.Value) (value.Value, error) {
+	m, err := PropertiesOf(c, args[0])
+	if err != nil {
+		return value.Null, err
+	}
 	geographic := has(m, "longitude") || has(m, "latitude")
 	names := [3]string{"x", "y"}
 	if geographic {

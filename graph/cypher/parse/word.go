@@ -44,6 +44,10 @@ func (p *parser) distinct() bool {
 		if !afterOperand[next.keyword] && !startsClause(next.keyword) {
 			p.step()
 		}
+	case '(':
+		if p.peekAt(3).keyword != keywordIn { // all(x IN …) is the predicate
+			p.step()
+		}
 	}
 	return false
 }

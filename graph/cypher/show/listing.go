@@ -15,6 +15,8 @@ type Listing struct {
 	// Columns are all columns in order. Brief holds the indexes of those that a command without YIELD returns.
 	Columns []string
 	Brief   []int
+	// BriefInNeo4j is set where Neo4j returns more of them than programs written for Nexus expect.
+	BriefInNeo4j []int
 	// Schema: the listing is about the schema or the language, which needs the permission to read the schema.
 	Schema bool
 	// Graph: it depends on the database.

@@ -1,6 +1,7 @@
 package show
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph"
@@ -26,12 +27,12 @@ var indexes = source[shownIndex]{
 		{"entityType", true, func(x shownIndex) value.Value { return value.String(x.Entity.String()) }},
 		{"labelsOrTypes", true, func(x shownIndex) value.Value { return textsOrNull(x.LabelsOrTypes) }},
 		{"properties", true, func(x shownIndex) value.Value { return textsOrNull(x.Properties) }},
-		{"indexProvider", false, nil},
+		{"indexProvider", true, func(x shownIndex) value.Value { return value.String(providers[x.Kind]) }},
 		{"owningConstraint", true, func(x shownIndex) value.Value { return textOrNull(x.OwningConstraint) }},
-		{"lastRead", false, nil},
-		{"readCount", false, nil},
+		{"lastRead", true, nil},
+		{"readCount", true, nil},
 		{"trackedSince", false, nil},
-		{"options", false, func(x shownIndex) value.Value { return optionsOf(x.Settings) }},
+		{"options", false, func(x shownIndex) value.Value { return optionsOf(x.Kind, x.Settings) }},
 		{"failureMessage", false, constant[shownIndex](value.String(""))},
 		{"createStatement", false, createsIndex},
 	},
@@ -45,8 +46,14 @@ func textsOrNull(list []string) value.Value {
 }
 
 // optionsOf returns the options of an index. Programs look for its settings even where there are none.
-func optionsOf(settings *value.Map) value.Value {
-	return value.MapOf(value.NewMap([]string{"indexConfig"}, []value.Value{value.MapOf(settings)}))
+func optionsOf(kind graph.IndexKind, settings *value.Map) value.Value {
+	return value.MapOf(value.NewMap([]string{"indexConfig", "indexProvider"}, []value.Value{value.MapOf(settings), value.String(providers[kind])}))
+}
+
+// providers are Neo4j's names for the kinds of index.
+var providers = [...]string{
+	graph.RangeIndex: "range-1.0", graph.VectorIndex: "vector-2.0", graph.FulltextIndex: "fulltext-1.0",
+	graph.TextIndex: "text-2.0", graph.PointIndex: "point-1.0", graph.LookupIndex: "token-lookup-1.0",
 }
 
 func allIndexes(c *fn.Context) []shownIndex {
@@ -66,6 +73,10 @@ func indexListings() []*Listing {
 	for _, kind := range []string{"RANGE", "TEXT", "POINT", "LOOKUP", "FULLTEXT", "VECTOR"} {
 		all = append(all, indexes.listing(kind+" INDEXES", func(x shownIndex) bool { return x.Kind.String() == kind }))
 	}
+	for _, l := range all {
+		l.BriefInNeo4j = slices.Clone(l.Brief)
+		l.without("indexProvider", "lastRead", "readCount")
+	}
 	return all
 }
 
@@ -82,9 +93,9 @@ var constraints = source[graph.ConstraintDefinition]{
 		{"propertyType", true, func(d graph.ConstraintDefinition) value.Value { return textOrNull(d.PropertyType.String()) }},
 		{"options", false, func(d graph.ConstraintDefinition) value.Value {
 			if d.OwnedIndex == "" {
-				return value.MapOf(nil)
+				return value.Null
 			}
-			return optionsOf(nil)
+			return optionsOf(graph.RangeIndex, nil)
 		}},
 		{"createStatement", false, func(d graph.ConstraintDefinition) value.Value { return createsConstraint(&d) }},
 	},
@@ -122,14 +133,14 @@ func createsIndex(x shownIndex) value.Value {
 		Name: nameOf(x.Name), Kind: indexKinds[x.Kind], Target: targetOf(x.Entity, x.LabelsOrTypes, x.Properties),
 	}
 	if x.Settings.Len() > 0 {
-		create.Options = literal(optionsOf(x.Settings))
+		create.Options = literal(optionsOf(x.Kind, x.Settings))
 	}
-	return value.String(ast.String(create))
+	return value.String(ast.Definition(create))
 }
 
 func createsConstraint(d *graph.ConstraintDefinition) value.Value {
 	kind := [...]ast.ConstraintKind{graph.Unique: ast.ConstraintUnique, graph.Exists: ast.ConstraintNotNull, graph.Key: ast.ConstraintKey, graph.Typed: ast.ConstraintTyped}[d.Kind]
-	return value.String(ast.String(&ast.CreateConstraint{
+	return value.String(ast.Definition(&ast.CreateConstraint{
 		Name: nameOf(d.Name), Kind: kind, Type: d.PropertyType.String(), Target: targetOf(d.Entity, []string{d.LabelOrType}, d.Properties),
 	}))
 }
