@@ -89,6 +89,7 @@ func belongsTo(id tenancy.ID, key, value []byte) (bool, error) {
 
 // Rebuild makes a machine in an empty directory from the records of a dump, in any order.
 func Rebuild(config Config, records func(put VisitRecord) error) (*Offline, error) {
+	config.Store.Brief = true
 	fresh, err := store.NewLive(config.Dir, config.Store).Open(config.Store)
 	if err != nil {
 		return nil, fmt.Errorf("create a store: %w", err)

@@ -25,6 +25,7 @@ type Offline struct{ *Machine }
 
 // OpenOffline opens and loads a machine.
 func OpenOffline(config Config) (*Offline, error) {
+	config.Store.Brief = true
 	m, err := Open(config)
 	if err != nil {
 		return nil, err

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -20,6 +21,8 @@ type Batch struct {
 	// run is the kind of nodes or relationships that was written last, runBytes how much of it the cuts do not know of.
 	run      kindPrefix
 	runBytes int
+	// changed has a bit for each region of keys that the batch may have changed.
+	changed uint64
 }
 
 // NewBatch returns a batch whose own writes can be read through its spaces.
@@ -66,7 +69,16 @@ func (b *Batch) Discard() error { return b.batch.Close() }
 // Len returns the size of the pending writes in bytes.
 func (b *Batch) Len() int { return b.batch.Len() }
 
+// regionOf returns a key's bit in Batch.changed: all tenants share one, and each kind of system record has another.
+func regionOf(key []byte) uint64 {
+	if key[0] == partTenant {
+		return 1
+	}
+	return 2 << (key[1] % 63)
+}
+
 func (b *Batch) set(key, value []byte) {
+	b.changed |= regionOf(key)
 	if b.err == nil {
 		b.err = b.batch.Set(key, value, nil)
 	}
@@ -85,6 +97,7 @@ func (b *Batch) endRun() {
 }
 
 func (b *Batch) delete(key []byte) {
+	b.changed |= regionOf(key)
 	if b.err == nil {
 		b.err = b.batch.Delete(key, nil)
 	}
@@ -93,16 +106,20 @@ func (b *Batch) delete(key []byte) {
 func (b *Batch) deleteRange(prefix []byte) { b.deleteBetween(prefix, after(prefix)) }
 
 func (b *Batch) deleteBetween(first, end []byte) {
+	b.changed = math.MaxUint64
 	if b.err == nil {
 		b.err = b.batch.DeleteRange(first, end, nil)
 	}
 }
 
-// batchReader reads the store with a batch's writes. Most batches are never read, so only the first read gives one an index.
+// batchReader reads the store with a batch's writes. An index slows writes down, so a batch gets one only when a read needs it.
 type batchReader struct{ of *Batch }
 
 // Get implements reader.
 func (r batchReader) Get(key []byte) ([]byte, io.Closer, error) {
+	if r.of.changed&regionOf(key) == 0 {
+		return r.of.store.db.Get(key)
+	}
 	if err := r.of.index(); err != nil {
 		return nil, nil, err
 	}

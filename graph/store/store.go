@@ -28,6 +28,8 @@ type Options struct {
 	CacheBytes    int64
 	MemTableBytes uint64
 	Logger        *slog.Logger
+	// Brief says that the store is closed soon, so that compactions are put off as long as writes allow.
+	Brief bool
 	// Failed is called when committed data cannot be written to files because the disk is full, broken or gone. Without
 	// it the store would retry forever and block once its memory is full. It may be called on any goroutine and must
 	// not use the store.
@@ -140,6 +142,9 @@ func pebbleOptions(o Options, h *health) *pebble.Options {
 		L0StopWritesThreshold: math.MaxInt32, // awaitRoom limits writes instead
 		Logger:                pebbleLogger{o.Logger},
 		EventListener:         h.listener(),
+	}
+	if o.Brief {
+		p.L0CompactionThreshold = stopSublevels
 	}
 	for i := range p.Levels {
 		p.Levels[i].FilterPolicy = bloom.FilterPolicy(10)

@@ -63,6 +63,9 @@ func EncodedLen(v Value) int {
 	switch v.kind {
 	case KindNull, KindBool:
 		return 1
+	case KindInt:
+		var scratch [9]byte
+		return len(appendInt(scratch[:0], int64(v.number)))
 	case KindFloat:
 		return 9
 	case KindString:
@@ -89,8 +92,8 @@ func EncodedLen(v Value) int {
 	case KindVector:
 		return vectorHeader + len(v.Vector().coordinates)
 	}
-	var scratch [80]byte // large enough for any integer or extension except a path or a vector
-	return len(AppendEncoded(scratch[:0], v))
+	var scratch [80]byte // large enough for any extension except a path or a vector
+	return len(appendExtension(scratch[:0], v))
 }
 
 func encodedStringLen(n int) int {

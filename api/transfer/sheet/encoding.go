@@ -3,10 +3,10 @@ package sheet
 import (
 	"bufio"
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -62,16 +62,24 @@ func (d *detector) Read(p []byte) (int, error) {
 		return 0, err
 	}
 	ahead, _ := d.in.Peek(min(len(p), d.in.Buffered()))
-	switch plain := slices.IndexFunc(ahead, func(c byte) bool { return c >= utf8.RuneSelf }); {
-	case plain < 0:
-		return d.in.Read(p[:len(ahead)])
-	case plain > 0:
+	if plain := asciiPrefix(ahead); plain > 0 || len(p) == 0 {
 		return d.in.Read(p[:plain])
 	}
 	if err := d.decide(); err != nil {
 		return 0, err
 	}
 	return d.decided.Read(p)
+}
+
+// asciiPrefix returns how many bytes of ASCII a text begins with.
+func asciiPrefix(text []byte) (n int) {
+	for n+8 <= len(text) && binary.LittleEndian.Uint64(text[n:])&0x8080808080808080 == 0 {
+		n += 8
+	}
+	for n < len(text) && text[n] < utf8.RuneSelf {
+		n++
+	}
+	return n
 }
 
 func (d *detector) decide() error {
