@@ -12,6 +12,11 @@ import (
 
 // Authenticate turns a credential into a principal, or refuses it. Errors are *refusal.Error.
 func (s *Service) Authenticate(credential string) (tenancy.Principal, error) {
+	return s.Reauthenticate(tenancy.ParseCredential(credential))
+}
+
+// Reauthenticate is Authenticate for the further requests of a connection.
+func (s *Service) Reauthenticate(credential tenancy.Credential) (tenancy.Principal, error) {
 	return s.gate.Authenticate(credential)
 }
 

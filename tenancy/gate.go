@@ -39,16 +39,31 @@ type Gate struct{}
 // admit: a key without a record is always refused.
 var decoyHash = HashSecret("no key has this secret")
 
-// Authenticate returns the principal of a credential, the text of a key, at nowMs. The error is ErrAuthenticationRequired
+// Credential is what a client gives as its key. A connection parses it once for all its requests. The zero value is none.
+type Credential struct {
+	key               ParsedKey
+	given, wellFormed bool
+}
+
+// ParseCredential parses any text.
+func ParseCredential(text string) Credential {
+	key, err := ParseKey(text)
+	return Credential{key, text != "", err == nil}
+}
+
+// Key returns the key, if the text has the form of one.
+func (c Credential) Key() (ParsedKey, bool) { return c.key, c.wellFormed }
+
+// Authenticate returns the principal of a credential at nowMs. The error is ErrAuthenticationRequired
 // without a credential. It is ErrInvalidToken for a key that is malformed, unknown, wrong, of another kind than its record,
 // revoked, expired, or of a deleted tenant. Before the cluster has a registry, it is ErrClusterNotReady for any well-formed
 // key.
-func (Gate) Authenticate(directory Directory, credential string, nowMs int64) (Principal, error) {
-	if credential == "" {
+func (Gate) Authenticate(directory Directory, credential Credential, nowMs int64) (Principal, error) {
+	if !credential.given {
 		return Principal{}, ErrAuthenticationRequired
 	}
-	key, err := ParseKey(credential)
-	if err != nil {
+	key, wellFormed := credential.Key()
+	if !wellFormed {
 		return Principal{}, ErrInvalidToken
 	}
 	if !directory.ClusterReady() {

@@ -118,7 +118,7 @@ func TestGate_Authenticate(t *testing.T) {
 		{"wrong checksum", valid[:len(valid)-1] + "!", 0, ErrInvalidToken},
 	} {
 		h.lookups = 0
-		principal, err := Gate{}.Authenticate(h, c.credential, 1000)
+		principal, err := Gate{}.Authenticate(h, ParseCredential(c.credential), 1000)
 		if err != c.want || h.lookups != c.lookups || principal.IsZero() != (err != nil) {
 			t.Errorf("%s: got error %v, %d look-ups and %+v; want error %v and %d look-ups", c.name, err, h.lookups, principal, c.want, c.lookups)
 		}
@@ -132,7 +132,7 @@ func TestGate_AuthenticateBeforeTheClusterIsReady(t *testing.T) {
 	h := newHouse(t)
 	h.notReady = true
 	for credential, want := range map[string]error{"": ErrAuthenticationRequired, "x": ErrInvalidToken, h.text["t1"]: ErrClusterNotReady} {
-		if _, err := (Gate{}).Authenticate(h, credential, 0); err != want {
+		if _, err := (Gate{}).Authenticate(h, ParseCredential(credential), 0); err != want {
 			t.Errorf("%q: got %v, want %v", credential, err, want)
 		}
 	}
@@ -145,14 +145,14 @@ func TestGate_DecoyAdmitsNobody(t *testing.T) {
 	before := decoyHash
 	decoyHash = HashSecret(secret)
 	defer func() { decoyHash = before }()
-	if principal, err := (Gate{}).Authenticate(h, sealed("nx_op_0000000000000000_"+secret), 0); err != ErrInvalidToken || !principal.IsZero() {
+	if principal, err := (Gate{}).Authenticate(h, ParseCredential(sealed("nx_op_0000000000000000_"+secret)), 0); err != ErrInvalidToken || !principal.IsZero() {
 		t.Errorf("got %+v and error %v, want ErrInvalidToken", principal, err)
 	}
 }
 
 func principalNamed(t testing.TB, h *house, name string) Principal {
 	t.Helper()
-	principal, err := Gate{}.Authenticate(h, h.text[name], 1000)
+	principal, err := Gate{}.Authenticate(h, ParseCredential(h.text[name]), 1000)
 	if err != nil {
 		t.Fatalf("%s: %v", name, err)
 	}
@@ -311,11 +311,11 @@ func TestGate_AllocatesNothing(t *testing.T) {
 	var gate Gate
 	var directory Directory = h
 	allocations := testing.AllocsPerRun(1000, func() {
-		principal, err := gate.Authenticate(directory, valid, 1000)
+		principal, err := gate.Authenticate(directory, ParseCredential(valid), 1000)
 		if err != nil || gate.Admit(directory, principal, FunctionCypherRead) != nil {
 			t.Fatal(err)
 		}
-		if _, err := gate.Authenticate(directory, unknown, 1000); err != ErrInvalidToken {
+		if _, err := gate.Authenticate(directory, ParseCredential(unknown), 1000); err != ErrInvalidToken {
 			t.Fatal(err)
 		}
 	})
@@ -337,7 +337,7 @@ func BenchmarkGate(b *testing.B) {
 		b.Run(c.name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if _, err := gate.Authenticate(h, c.credential, 1000); err != c.want {
+				if _, err := gate.Authenticate(h, ParseCredential(c.credential), 1000); err != c.want {
 					b.Fatal(err)
 				}
 			}

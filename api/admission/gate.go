@@ -38,7 +38,7 @@ func New(c Config) *Gate { return &Gate{Explainer: c.Explainer, config: c} }
 
 // Authenticate identifies the credential's owner, then checks that this node's registry is recent enough, then that the
 // tenant is active: 401, 503, 403, in this order. Errors are *refusal.Error.
-func (g *Gate) Authenticate(credential string) (tenancy.Principal, error) {
+func (g *Gate) Authenticate(credential tenancy.Credential) (tenancy.Principal, error) {
 	registry := g.config.Machine.Registry()
 	principal, err := g.rules.Authenticate(registry, credential, leader.NowMs())
 	if err != nil && g.learn(registry, credential, err) {
@@ -66,7 +66,7 @@ var observing = map[tenancy.Function]bool{
 // Observer is the exception to R5, for a request that Authenticate has refused as stale: by the keys that this node knew
 // last, an operator may still look at it. The principal must be used for that function only.
 func (g *Gate) Observer(credential string, function tenancy.Function) (tenancy.Principal, bool) {
-	principal, err := g.rules.Authenticate(g.config.Machine.Registry(), credential, leader.NowMs())
+	principal, err := g.rules.Authenticate(g.config.Machine.Registry(), tenancy.ParseCredential(credential), leader.NowMs())
 	if err != nil || !principal.Operator() || !observing[function] {
 		return tenancy.Principal{}, false
 	}
@@ -80,22 +80,19 @@ func (g *Gate) Stale() bool {
 
 // maybeUnseen reports whether a refused credential is a well-formed key, which this node may not have seen yet if it is
 // behind. Such a node must not call the key invalid.
-func maybeUnseen(refused error, credential string) bool {
-	if !errors.Is(refused, tenancy.ErrInvalidToken) {
-		return false
-	}
-	_, malformed := tenancy.ParseKey(credential)
-	return malformed == nil
+func maybeUnseen(refused error, credential tenancy.Credential) bool {
+	_, wellFormed := credential.Key()
+	return wellFormed && errors.Is(refused, tenancy.ErrInvalidToken)
 }
 
 // learn asks the hub, for at most hivehub.LearnWait, about a key that this node does not know, and reports whether the key
 // may be known now. It never asks about a known key, whatever is wrong with it.
-func (g *Gate) learn(registry *fsm.Registry, credential string, refused error) bool {
+func (g *Gate) learn(registry *fsm.Registry, credential tenancy.Credential, refused error) bool {
 	if g.config.Control == nil || !errors.Is(refused, tenancy.ErrInvalidToken) {
 		return false
 	}
-	key, err := tenancy.ParseKey(credential)
-	if err != nil || key.Kind == tenancy.KeyOperator {
+	key, wellFormed := credential.Key()
+	if !wellFormed || key.Kind == tenancy.KeyOperator {
 		return false
 	}
 	if _, known := registry.Key(key.ID); known {

@@ -56,7 +56,7 @@ func (s *session) logon(f []value.Value) error {
 }
 
 func (s *session) logoff([]value.Value) error {
-	s.stage, s.credential, s.principal = greeted, "", tenancy.Principal{}
+	s.stage, s.credential, s.parsed, s.principal = greeted, "", tenancy.Credential{}, tenancy.Principal{}
 	s.in.admitted(nil, socket.MaxLoginMessage)
 	s.client.LoggedOut()
 	return s.succeed(&fields{})
@@ -76,7 +76,7 @@ func (s *session) login(e extra) error {
 		return &brokenError{failureOf(err)}
 	}
 	s.client.LoggedIn()
-	s.stage, s.credential, s.principal = ready, credential, principal
+	s.stage, s.credential, s.parsed, s.principal = ready, credential, tenancy.ParseCredential(credential), principal
 	s.in.admitted(s.newLoad, s.server.config.MaxMessageBytes)
 	return nil
 }
@@ -106,9 +106,8 @@ func (s *session) openKey() string {
 
 // renew checks the session's key again, since it may have been revoked or have lost functions.
 func (s *session) renew() error {
-	principal, err := s.server.config.Service.Authenticate(s.credential)
-	var refused *refusal.Error
-	if errors.As(err, &refused) && refused.Code == refusal.InvalidToken {
+	principal, err := s.server.config.Service.Reauthenticate(s.parsed)
+	if refused, ok := errors.AsType[*refusal.Error](err); ok && refused.Code == refusal.InvalidToken {
 		return errAuthExpired
 	}
 	s.principal = principal

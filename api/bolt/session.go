@@ -20,6 +20,9 @@ import (
 
 // session is one client's connection after the handshake.
 type session struct {
+	// The fields of the last RUN and the last PULL.
+	lastRun, lastPull packstream.Fields
+
 	server  *Server
 	client  *socket.Conn
 	conn    net.Conn // client, within TLS and WebSocket
@@ -37,6 +40,7 @@ type session struct {
 	utc        bool
 	wishes     preferences
 	credential string
+	parsed     tenancy.Credential
 	principal  tenancy.Principal
 
 	work    work
@@ -93,11 +97,10 @@ func (s *session) answer(m message) error {
 	default:
 		err = s.handle(m)
 	}
-	var broken *brokenError
-	switch {
+	switch _, broken := errors.AsType[*brokenError](err); {
 	case err == nil:
 		return nil
-	case errors.As(err, &broken), errors.Is(err, packstream.ErrMalformed):
+	case broken, errors.Is(err, packstream.ErrMalformed):
 		_ = s.fail(err) // the connection ends either way
 		return err
 	}
@@ -139,17 +142,23 @@ func (s *session) handle(m message) error {
 	if r.stages&s.stage == 0 {
 		return broken(codeInvalid, "%s cannot be sent now", r.name)
 	}
-	var fields [3]value.Value
-	for i := range count {
-		if fields[i], err = reader.Value(); err != nil {
-			return err
-		}
-	}
-	if err := reader.End(); err != nil {
+	fields, err := s.fieldsOf(tag).Read(reader, count)
+	if err != nil {
 		return err
 	}
 	m.load.Rest() // the query takes turns of its own
-	return r.handle(s, fields[:count])
+	return r.handle(s, fields)
+}
+
+// fieldsOf returns what reads the fields of a request. Drivers repeat most of RUN and all of PULL.
+func (s *session) fieldsOf(tag byte) *packstream.Fields {
+	switch tag {
+	case tagRun:
+		return &s.lastRun
+	case tagPull:
+		return &s.lastPull
+	}
+	return new(packstream.Fields)
 }
 
 // decodedBytes is the memory of a decoded value, without its text.

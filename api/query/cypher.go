@@ -70,7 +70,7 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 		summary, err = e.write(ctx, r, sink)
 	} else {
 		summary, err = e.read(ctx, r, sink)
-		if enough := (*EnoughError)(nil); errors.As(err, &enough) { // the leader served the read, and its summary was not received
+		if enough, ok := errors.AsType[*EnoughError](err); ok { // the leader served the read, and its summary was not received
 			summary, err = Summary{Consistency: r.level(), Node: e.node.Self().Name, Leader: e.leader.Name(), Rows: enough.Rows}, nil
 		}
 	}

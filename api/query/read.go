@@ -70,7 +70,8 @@ func (e *Engine) readStrong(ctx context.Context, r *run, summary Summary, sink S
 // servedElsewhere reports whether a read failed because of this node's own copy or memory, so that another node may serve
 // it.
 func servedElsewhere(err error) bool {
-	return errors.Is(err, fsm.ErrDamaged) || errors.Is(err, fsm.ErrMemoryFull) || errors.As(err, new(*fsm.TooBigError))
+	_, tooBig := errors.AsType[*fsm.TooBigError](err)
+	return tooBig || errors.Is(err, fsm.ErrDamaged) || errors.Is(err, fsm.ErrMemoryFull)
 }
 
 // evaluate runs the query on this node's applied version, which is at least as new as index.
@@ -90,7 +91,7 @@ func (e *Engine) evaluate(ctx context.Context, r *run, index uint64, summary Sum
 		}
 		done, err = cypher.Read(ctx, r.query, pinned.Graph, r.options, rows)
 	}
-	if enough := (*EnoughError)(nil); errors.As(err, &enough) {
+	if enough, ok := errors.AsType[*EnoughError](err); ok {
 		done.Rows = enough.Rows
 	} else if err != nil {
 		return Summary{}, err

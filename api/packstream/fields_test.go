@@ -1,0 +1,32 @@
+package packstream
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/graph/value"
+)
+
+func TestFields_ReadAlikeWhateverCameBefore(t *testing.T) {
+	pieces := rapid.SampledFrom([][]byte{
+		{1}, {0xa0}, {0x91, 1}, {0x91, 2}, {0x92, 1}, {0x81, 0xff}, {0xb1, 'D', 0xcb, 0x7f, 0, 0, 0, 0, 0, 0, 0}, nil,
+		AppendString(nil, "a"), AppendString(nil, "ab"), AppendString(nil, strings.Repeat("a", maxRepeatedBytes)),
+	})
+	read := func(f *Fields, message []byte) string {
+		values, err := f.Read(NewReader(message, nil), 2)
+		return fmt.Sprintf("%s, %v", value.AppendJSON(nil, value.List(values)), err)
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		var used Fields
+		for range 50 {
+			message := slices.Concat(pieces.Draw(t, "first"), pieces.Draw(t, "second"))
+			if got, want := read(&used, message), read(new(Fields), message); got != want {
+				t.Fatalf("%x: got %s, want %s", message, got, want)
+			}
+		}
+	})
+}
