@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -25,7 +26,10 @@ func decoded[T any](t testing.TB, c called) (answer T) {
 // TestRecall_VagueQuestions asks model-labelled questions. The right entity must be among the first five that are named.
 func TestRecall_VagueQuestions(t *testing.T) {
 	w := newWorld(t)
-	for file, key := range map[string]string{"testdata/office.txt": w.keyA, "testdata/home.txt": w.keyB} {
+	files, _ := filepath.Glob("testdata/questions/*.txt")
+	asked, found := 0, map[string]int{"recall": 0, "search_nodes": 0}
+	for _, file := range files {
+		_, key := w.cluster.Tenant(t, strings.TrimSuffix(filepath.Base(file), ".txt"))
 		var entities, relations []any
 		var questions [][]string
 		for _, line := range linesOf(t, file)[1:] {
@@ -43,18 +47,32 @@ func TestRecall_VagueQuestions(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.works(key, "remember", string(lesson))
-		for _, tool := range []string{"recall", "search_nodes"} {
-			found := 0
+		asked += len(questions)
+		for tool := range found {
 			for _, q := range questions {
 				if names := firstNames(t, w.works(key, tool, `{"query":`+quoted(q[0])+`}`)); slices.Contains(names, q[1]) {
-					found++
+					found[tool]++
 				} else {
 					t.Logf("%s %q: got %q, want %s", tool, q[0], names, q[1])
 				}
 			}
-			if t.Logf("%s, %s: %d of %d", file, tool, found, len(questions)); found*100 < len(questions)*95 {
-				t.Errorf("%s, %s: fewer than 95 %% were found", file, tool)
-			}
+		}
+	}
+	for tool, n := range found {
+		if t.Logf("%s: %d of %d", tool, n, asked); n == 0 || n*100 < asked*95 {
+			t.Errorf("%s: fewer than 95 %% were found", tool)
+		}
+	}
+}
+
+// What is only similar is marked so, and neither another person nor another subject is similar.
+func TestSearch_ConfirmsNothingFalsely(t *testing.T) {
+	w := newWorld(t)
+	w.works(w.keyA, "remember", `{"entities":[{"name":"Nancy","observations":["Keeps a rabbit"]}]}`)
+	for query, want := range map[string]string{"rabbits": "1 false", "bunny": "1 true", "Susan": "0 false", "invoice": "0 false"} {
+		page := decoded[memory.Page](t, w.works(w.keyA, "search_nodes", `{"query":`+quoted(query)+`}`))
+		if got := fmt.Sprint(len(page.Entities), page.Note != ""); got != want {
+			t.Errorf("%s: got entities and note %s, want %s", query, got, want)
 		}
 	}
 }

@@ -8,7 +8,8 @@
 //	names      finds an entity by name, alias or another spelling, and similar ones
 //	plan       the changes that a call wants, made on a view: remember, timeline, plain, forget, merge
 //	statement  writes a plan with one query, which first checks that nobody has changed what the plan relies on
-//	question   turns a question into weighted terms; rank scores facts by them; recall fits the best into a budget
+//	question   turns a question into weighted terms, which guess and associate widen;
+//	           rank scores facts by them; recall fits the best into a budget
 //	pages      entities with their relations, for the tools of the public memory server
 //
 // Invariants: a fact is stored in one place. A call changes all or nothing. Only forgetting erases. What is not stored as

@@ -58,6 +58,7 @@ type Page struct {
 	Entities  []Shown   `json:"entities"`
 	Relations []Link    `json:"relations"`
 	NotFound  []Missing `json:"not_found,omitempty"`
+	Note      string    `json:"note,omitempty"`
 	Truncated bool      `json:"truncated,omitempty"`
 	Next      string    `json:"next_cursor,omitempty"`
 	More      string    `json:"more,omitempty"`

@@ -30,7 +30,7 @@ const (
 )
 
 var stopWords = setOf(`a about again all also am an and any anybody anyone anything are as at be been being but by can could
-	currently d did do does doing don doesn for from had has have he her here him his how i if in into is it its ll m me much my now of on one or
+	currently d did do does doing don doesn for from had has have he her here him his how i if in into is it its ll m many me might much my nothing now of on one or
 	our please re s she should so some something t than that the their them then there these they thing this those to us ve was we
 	were what when where which who whom whose why will with would you your`)
 
@@ -93,10 +93,11 @@ func (c *cover) raise(other *cover, share float32) {
 
 // question is a question as it is compared with texts.
 type question struct {
-	terms     []term
-	typeWords []string          // those of the relationship types, which no index has
-	initials  [256]bool         // the first bytes of the words that can match
-	words     map[string]*cover // those seen so far; nil for no match
+	terms       []term
+	occurrences func(stem string) uint64 // in the memory
+	typeWords   []string                 // those of the relationship types, which no index has
+	initials    [256]bool                // the first bytes of the words that can match
+	words       map[string]*cover        // those seen so far; nil for no match
 }
 
 var innerCapital = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
@@ -128,10 +129,10 @@ func (v *view) understand(text string, types map[graph.Type]string) *question {
 			q.typeWords = append(q.typeWords, word)
 		}
 	}
-	frequency := func(stem string) uint64 { return v.frequency(stem, len(wordFields)-1) + inTypes[stem] }
+	q.occurrences = func(stem string) uint64 { return v.frequency(stem, len(wordFields)-1) + inTypes[stem] }
 	words, all := first(keywords(text), maxKeywords), float64(v.words().Len()+v.g.Meta().Relationships)
 	for i, word := range words {
-		if t := termOf(words, i, frequency, all); !slices.ContainsFunc(q.terms, func(o term) bool { return o.stem == t.stem }) && len(word) <= maxLine {
+		if t := termOf(words, i, q.occurrences, all); !slices.ContainsFunc(q.terms, func(o term) bool { return o.stem == t.stem }) && len(word) <= maxLine {
 			t.acronym = capitalised(strings.ToUpper(word)) && strings.Contains(text, strings.ToUpper(word))
 			q.terms = append(q.terms, t)
 		}

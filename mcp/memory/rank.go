@@ -76,6 +76,9 @@ func (v *view) rank(text string, embedding []float32, when Span, depth int) *ran
 		if r.terms[i].guess {
 			r.guess(&r.terms[i])
 		}
+		if r.step() {
+			r.associate(&r.terms[i])
+		}
 	}
 	for t, words := range types {
 		if c, _ := r.match(words); c != (cover{}) {

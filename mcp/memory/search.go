@@ -13,6 +13,8 @@ const (
 	searchDepth = 200
 	// maxPartial bounds the entities that match only a part of a search.
 	maxPartial = 10
+	// onlySimilar keeps an agent from taking those for what it looked for.
+	onlySimilar = "no entity has all these words; these come nearest"
 )
 
 // Search returns a page of entities, the best first: those that contain the text, as in the public memory server, and those
@@ -30,6 +32,12 @@ func (m Memory) Search(text string, embedding []float32, paging Paging) (Page, e
 		r := p.rank(text, embedding, moment(p.now), searchDepth)
 		complete := func(e *match) bool { return len(r.terms) > 0 && slices.Min(e.own[:len(r.terms)]) >= guessedWeight }
 		loose := embedding != nil || len(containing) == 0 && !slices.ContainsFunc(r.subjects(false), complete)
+		if loose && embedding == nil {
+			if !slices.ContainsFunc(r.candidates, r.comesClose) {
+				return
+			}
+			p.Note, p.room = onlySimilar, p.room-len(`,"note":""`+onlySimilar)
+		}
 		for _, e := range r.subjects(loose) {
 			switch {
 			case e.answersTo(text):
@@ -42,6 +50,16 @@ func (m Memory) Search(text string, embedding []float32, paging Paging) (Page, e
 		}
 		p.addAll(slices.Concat(best, containing, others))
 	})
+}
+
+// comesClose reports whether a fact has a meaningful word of the question, or one close to it.
+func (r *ranking) comesClose(c *candidate) bool {
+	for i, t := range r.terms {
+		if c.own[i] >= closeWeight && !stopWords[t.word] {
+			return true
+		}
+	}
+	return false
 }
 
 // contains reports whether a folded text is a part of an entity's names, type or current observations.

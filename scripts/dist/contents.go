@@ -74,7 +74,8 @@ func contentsOf(binary, work string) (tree, error) {
 		return nil, err
 	}
 	return files, errors.Join(files.read(pages, manDir), files.read("docs", docDir+"/docs"),
-		files.read("README.md", docDir+"/README.md"), files.read("LICENSE", docDir+"/LICENSE"))
+		files.read("README.md", docDir+"/README.md"), files.read("LICENSE", docDir+"/LICENSE"),
+		files.read("mcp/memory/lexicon/CREDITS", docDir+"/THIRD-PARTY.lexicon"), files.read("cmd/nexus/console/dist/licenses.txt", docDir+"/THIRD-PARTY.console"))
 }
 
 // filesOf returns all files of one target.
