@@ -4,7 +4,7 @@ import "github.com/hivellm/nexus/mcp/memory/lexicon"
 
 const (
 	// Of a term's associates, maxTried are looked up and maxAssociates count.
-	maxTried      = 400
+	maxTried      = 600
 	maxAssociates = 16
 	// maxAssociatedTexts is in how many texts a term and its associates are found when it needs no more of them.
 	maxAssociatedTexts = 200

@@ -142,3 +142,16 @@ func activities(word string) []string {
 	}
 	return nil
 }
+
+// acronyms returns the initials of two or three words in a row, one of which is at a position: "cfo" for "chief financial officer".
+func acronyms(words []string, at int) (all []string) {
+	for from := max(0, at-2); from <= at; from++ {
+		initials := ""
+		for i, word := range first(words[from:], 3) {
+			if initials += word[:1]; i > 0 && from+i >= at && !stopWords[initials] {
+				all = append(all, initials)
+			}
+		}
+	}
+	return all
+}

@@ -172,8 +172,8 @@ func termOf(words []string, at int, frequency func(string) uint64, all float64) 
 			allow(stem, relatedWeight)
 		}
 	}
-	for i := max(0, at-2); t.guess && i <= at && i+3 <= len(words); i++ { // "chief financial officer" for "CFO"
-		if initials := words[i][:1] + words[i+1][:1] + words[i+2][:1]; !stopWords[initials] {
+	if t.guess {
+		for _, initials := range acronyms(words, at) {
 			allow(initials, relatedWeight)
 		}
 	}

@@ -45,6 +45,7 @@ func run(arguments []string) error {
 		}
 		words = append(words, strings.Fields(string(list))...)
 	}
+	words = append(words, unlisted(known, words)...)
 	words = strings.Fields(fulltext.Fold(strings.Join(withoutPeople(known, words), " ")))
 	slices.Sort(words)
 	stems, vectors := byStem(known, slices.Compact(words))
@@ -55,6 +56,27 @@ func run(arguments []string) error {
 	}
 	_, err = os.Stdout.Write(entries)
 	return err
+}
+
+// unlisted returns the compounds that the lists lack, such as "timesheet" and "backend". Unlike most of the model's typing
+// errors, they have a plural or another ending.
+func unlisted(known *model, words []string) (compounds []string) {
+	const minPart = 3
+	listed := map[string]bool{}
+	for _, word := range words {
+		listed[word] = true
+	}
+	for _, word := range known.words {
+		if !plainWord.MatchString(word) || listed[strings.ToUpper(word[:1])+word[1:]] || known.vector(word+"s") == nil && known.vector(word+"ing") == nil {
+			continue
+		}
+		for at := minPart; at <= len(word)-minPart; at++ {
+			if listed[word[:at]] && listed[word[at:]] {
+				compounds = append(compounds, word)
+			}
+		}
+	}
+	return compounds
 }
 
 // withoutPeople drops the names of people, which are all used alike: a question about Alice must not find Bob.

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -18,12 +19,14 @@ import (
 type model struct {
 	rows   map[uint64]int // by the hash of a word
 	matrix []byte
+	words  []string
 }
 
 func readModel(folder string) (*model, error) {
 	rows, rowsErr := os.ReadFile(filepath.Join(folder, "key2row"))
+	words, wordsErr := os.ReadFile(filepath.Join(folder, "strings.json"))
 	array, err := os.ReadFile(filepath.Join(folder, "vectors"))
-	if err := errors.Join(rowsErr, err); err != nil {
+	if err := errors.Join(rowsErr, wordsErr, err); err != nil {
 		return nil, err
 	}
 	header, matrix, _ := bytes.Cut(array, []byte("\n")) // NumPy's format
@@ -31,7 +34,7 @@ func readModel(folder string) (*model, error) {
 		return nil, fmt.Errorf("the vectors are not rows of %d float32: %.100q", lexicon.Dimensions, header)
 	}
 	m := &model{matrix: matrix}
-	return m, msgpack.Unmarshal(rows, &m.rows)
+	return m, errors.Join(msgpack.Unmarshal(rows, &m.rows), json.Unmarshal(words, &m.words))
 }
 
 // vector returns that of a word, or nil.
