@@ -3,6 +3,7 @@ package sheet
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 
@@ -62,7 +63,7 @@ type Tally struct {
 func (t *Tally) Add(line int, text string) {
 	t.all++
 	switch {
-	case t.texts.count > plainText && 2*t.texts.count > t.all:
+	case t.texts.count > plainText && 2*(t.texts.count-t.amounts.count-t.shortDates.count) > t.all:
 		t.texts.count++
 	case len(text) < 19 && isDigits(text) && text[0] != '0': // the most common number, which says nothing about a style
 		t.numbers++
@@ -99,10 +100,15 @@ func (t *Tally) addNumber(line int, text string) bool {
 			return true
 		}
 	}
-	t.broken = t.broken || Whole(withPoint) == withPoint && Whole(withComma) == withComma
+	t.broken = t.broken || !isWhole(withPoint) && !isWhole(withComma)
 	t.fractions[0] = t.fractions[0] || point && strings.ContainsAny(withPoint, ".eE")
 	t.fractions[1] = t.fractions[1] || comma && strings.ContainsAny(withComma, ".eE")
 	return true
+}
+
+func isWhole(number string) bool {
+	x, err := strconv.ParseFloat(number, 64)
+	return err == nil && x == math.Trunc(x)
 }
 
 func (t *Tally) addDate(line int, text string) bool {

@@ -123,3 +123,18 @@ func FuzzPlan(f *testing.F) {
 		}
 	})
 }
+
+func TestTable_TellsOfASurprisingType(t *testing.T) {
+	for cell, want := range map[string]string{"$14.00": "have a unit", "1/2/24": "no year of four digits", "12.0": "is a double", "5.467E+03": "is a double"} {
+		for _, rows := range []int{3, 5000} {
+			text := "name,x\n" + strings.Repeat("a,"+cell+"\n", rows)
+			plan, err := NewPlan([]File{{Name: "items", Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil }}}, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if !strings.Contains(fmt.Sprint(plan.Notes), want) {
+				t.Errorf("%d rows of %s: got the notes %q, want %q", rows, cell, plan.Notes, want)
+			}
+		}
+	}
+}
