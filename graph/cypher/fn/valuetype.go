@@ -1,7 +1,7 @@
 package fn
 
 import (
-	"errors"
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,28 +14,100 @@ func typeFunctions() []*Function {
 }
 
 func valueType(c *Context, args []value.Value) (value.Value, error) {
-	text, err := c.typeText(args[0])
-	if err != nil || args[0].IsNull() {
-		return value.String(text), err
+	t, err := c.typeOf(args)
+	if err != nil {
+		return value.Null, err
 	}
-	return value.String(text + notNull), nil
+	return value.String(string(t.appendTo(nil))), nil
 }
 
 const notNull = " NOT NULL"
 
-// typeText returns the type of a value in Cypher's type syntax, without NOT NULL.
-func (c *Context) typeText(v value.Value) (string, error) {
-	switch v.Kind() {
-	case value.KindNull:
-		return "NULL", nil
-	case value.KindList:
-		items, err := c.itemTypes(v.List())
-		return "LIST<" + items + ">", errors.Join(err, c.Charge(2*len(items)))
-	case value.KindVector:
-		vector := v.Vector()
-		return "VECTOR<" + coordinateText(vector.Type()) + notNull + ">(" + strconv.Itoa(vector.Len()) + ")", nil
+// typeOrder is the order of the types in a union.
+var typeOrder = []value.Kind{
+	value.KindBool, value.KindString, value.KindInt, value.KindFloat, value.KindDate, value.KindLocalTime, value.KindTime, value.KindLocalDateTime,
+	value.KindDateTime, value.KindDuration, value.KindPoint, value.KindNode, value.KindRelationship, value.KindVector, value.KindMap, value.KindBytes,
+	value.KindList, value.KindPath,
+}
+
+// unionType is a normalized type: its members are sorted, and none includes another.
+type unionType struct {
+	members  []memberType
+	nullable bool
+}
+
+type memberType struct {
+	kind  value.Kind
+	name  string
+	items unionType // of a list
+}
+
+// memberTypeBytes is the memory of a member and of its text.
+const memberTypeBytes = 96
+
+// typeOf returns the narrowest type of some values.
+func (c *Context) typeOf(values []value.Value) (t unionType, err error) {
+	steps := 0
+	for _, v := range values {
+		m := memberType{kind: v.Kind(), name: v.Kind().String()}
+		switch m.kind {
+		case value.KindList:
+			m.items, err = c.typeOf(v.List())
+		case value.KindVector:
+			m.name = "VECTOR<" + coordinateText(v.Vector().Type()) + notNull + ">(" + strconv.Itoa(v.Vector().Len()) + ")"
+		}
+		for end := steps + len(t.members); steps <= end && err == nil; steps++ { // it is compared with each
+			err = c.Poll(steps)
+		}
+		switch {
+		case err != nil:
+		case v.IsNull():
+			t.nullable = true
+		case !t.has(m):
+			t.members, err = append(slices.DeleteFunc(t.members, m.includes), m), c.Charge(memberTypeBytes)
+		}
+		if err != nil {
+			return t, err
+		}
 	}
-	return v.Kind().String(), nil
+	slices.SortFunc(t.members, memberType.compare)
+	return t, nil
+}
+
+func (t unionType) has(m memberType) bool {
+	return slices.ContainsFunc(t.members, func(own memberType) bool { return own.includes(m) })
+}
+
+func (m memberType) includes(o memberType) bool {
+	return m.name == o.name && (m.items.nullable || !o.items.nullable) &&
+		!slices.ContainsFunc(o.items.members, func(item memberType) bool { return !m.items.has(item) })
+}
+
+func (m memberType) compare(o memberType) int {
+	return cmp.Or(slices.Index(typeOrder, m.kind)-slices.Index(typeOrder, o.kind), strings.Compare(m.name, o.name),
+		len(m.items.members)-len(o.items.members), slices.CompareFunc(m.items.members, o.items.members, memberType.compare))
+}
+
+// appendTo appends the type in Cypher's syntax.
+func (t unionType) appendTo(text []byte) []byte {
+	switch {
+	case len(t.members) == 0 && t.nullable:
+		return append(text, "NULL"...)
+	case len(t.members) == 0:
+		return append(text, "NOTHING"...)
+	}
+	for i, m := range t.members {
+		if i > 0 {
+			text = append(text, " | "...)
+		}
+		if text = append(text, m.name...); m.kind == value.KindList {
+			text = append(m.items.appendTo(append(text, '<')), '>')
+		}
+		if !t.nullable {
+			text = append(text, notNull...)
+		}
+	}
+	return text
 }
 
 // coordinateText returns a type as Cypher names it outside of vectors, where it has 64 bits.
@@ -44,37 +116,4 @@ func coordinateText(t value.CoordinateType) string {
 		return strings.TrimSuffix(t.String(), "64")
 	}
 	return t.String()
-}
-
-// itemTypes returns the type of a list's items: a sorted union if there are several, NOTHING for an empty list.
-func (c *Context) itemTypes(items []value.Value) (string, error) {
-	null := false
-	var names []string
-	for i, v := range items {
-		if err := c.Poll(i); err != nil {
-			return "", err
-		}
-		if v.IsNull() {
-			null = true
-			continue
-		}
-		name, err := c.typeText(v)
-		if err != nil {
-			return "", err
-		}
-		if at, known := slices.BinarySearch(names, name); !known {
-			names = slices.Insert(names, at, name)
-		}
-	}
-	switch {
-	case len(names) == 0 && null:
-		return "NULL", nil
-	case len(names) == 0:
-		return "NOTHING", nil
-	case !null:
-		for i := range names {
-			names[i] += notNull
-		}
-	}
-	return strings.Join(names, " | "), nil
 }
