@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
+
 	"github.com/hivellm/nexus/scripts/cluster"
 )
 
@@ -24,6 +26,7 @@ func TestBackup(t *testing.T) {
 	o.must(o.ask(neighbour.Client, once).Err())
 	o.follow("BACKUP.md", "Back up")
 	o.follow("BACKUP.md", "Encrypt")
+	o.checkPublicKey()
 	o.run("nexus tenant export shop early.nxb")
 	o.checkBadBackups()
 
@@ -120,4 +123,16 @@ func TestBackup_BillsNothingTwice(t *testing.T) {
 	spend(1, 5)
 	o.moveTo("new", 1)
 	spend(4, 7)
+}
+
+// checkPublicKey encrypts a backup to a public key, which only its own secret opens.
+func (o *operator) checkPublicKey() {
+	identity, err := age.GenerateX25519Identity()
+	o.must(err)
+	o.run("printf '# as age-keygen writes it\\n%s\\n' " + identity.String() + " > age.key")
+	o.run("nexus backup create - --recipient " + identity.Recipient().String() + " > public.age")
+	o.run("nexus backup verify public.age --secret-file age.key")
+	if _, _, code := o.try("nexus backup verify public.age --secret-file backup.secret"); code == 0 {
+		o.Error("another secret opens the backup")
+	}
 }
