@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// BenchmarkSearch finds the ten nearest of clustered vectors. Up to 16 384 vectors of 768 numbers the answer is exact.
+// BenchmarkSearch finds the ten nearest of clustered vectors. Up to 10 240 vectors of 768 numbers the answer is exact.
 func BenchmarkSearch(b *testing.B) {
 	for _, size := range []struct{ n, dimensions int }{{10_000, 768}, {100_000, 128}, {100_000, 768}} {
 		b.Run(fmt.Sprintf("%d_of_%d", size.n, size.dimensions), func(b *testing.B) {

@@ -6,11 +6,12 @@ import (
 	"slices"
 )
 
-// exactWork bounds the work for an exact answer that no query has to ask for: the number of vectors times their components
-// and rowWork, which stands for what a vector costs besides. With 768 components 16 384 vectors are searched exactly.
+// An answer that no query has to ask for is exact up to exactVectors, and up to exactWork: the number of vectors times their
+// components and rowWork, which stands for what a vector costs besides. The second bound is the lower one above 1 536 components.
 const (
-	exactWork = 20 << 20
-	rowWork   = 512
+	exactVectors = 10 << 10
+	exactWork    = 20 << 20
+	rowWork      = 512
 )
 
 // search is one search of a version.
@@ -55,8 +56,8 @@ const (
 // Search returns the nearest vectors, best first, equal scores by id. The answer is exact if the index is small, or if the
 // query asks for it.
 func (x *Index) Search(q Query) ([]Hit, error) {
-	work := x.Len() * uint64(x.config.size()+rowWork)
-	return x.search(&q, q.Exact || work <= exactWork || uint64(max(q.K, 0)) > x.Len()/exactShare)
+	small := x.Len() <= uint64(min(exactVectors, exactWork/(x.config.size()+rowWork)))
+	return x.search(&q, q.Exact || small || uint64(max(q.K, 0)) > x.Len()/exactShare)
 }
 
 func (x *Index) search(q *Query, exact bool) ([]Hit, error) {
