@@ -39,6 +39,9 @@ func (p *packed) at(slot uint64) []byte {
 		return nil
 	}
 	if n == lengthLarge {
+		if slot < uint64(len(p.large)) && uint64(p.large[slot].slot) == slot { // as in a page of embeddings
+			return p.large[slot].data
+		}
 		for i := range p.large {
 			if uint64(p.large[i].slot) == slot {
 				return p.large[i].data

@@ -81,6 +81,12 @@ func (s Search) Nearest(n Nearest) ([]Hit, error) {
 			dst, _ = value.AppendFloats(dst, findProperty(s.g.propertiesOf(s.x.definition.Entity, id), s.x.keys[0]))
 			return dst
 		},
+		Record: func(id uint64) []byte {
+			if s.x.definition.Entity == NodeEntity {
+				return s.g.nodeRecord(NodeID(id))
+			}
+			return s.g.propertiesOf(RelationshipEntity, id)
+		},
 	})
 	return hitsOf(hits, func(h vector.Hit) Hit { return Hit(h) }), err
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // readerBytes is the size of a connection's buffer for reading.
-const readerBytes = 4 << 10
+const readerBytes = 8 << 10
 
 // Config configures a Server. All fields but TLS, OpenKey and Damping are required.
 type Config struct {

@@ -156,7 +156,10 @@ func (r *Reader) text(n int) (value.Value, error) {
 
 func (r *Reader) list(n, depth int) (value.Value, error) {
 	items := make([]value.Value, 0, min(n, value.LookEvery))
-	for range n {
+	if depth < value.MaxNesting {
+		items = r.floats(items)
+	}
+	for len(items) < n {
 		item, err := r.value(depth + 1)
 		if err != nil {
 			return value.Null, err
@@ -164,6 +167,16 @@ func (r *Reader) list(n, depth int) (value.Value, error) {
 		items = value.Append(items, item)
 	}
 	return value.List(items), nil
+}
+
+// floats fills a list's room as long as floats come, as they do in an embedding, and no look is due.
+func (r *Reader) floats(items []value.Value) []value.Value {
+	rest, most := r.bytes, min(cap(items), value.LookEvery-1-r.seen%value.LookEvery)
+	for ; len(items) < most && len(rest) >= 9 && rest[0] == markFloat; rest = rest[9:] {
+		items = append(items, value.Float(math.Float64frombits(binary.BigEndian.Uint64(rest[1:]))))
+	}
+	r.bytes, r.seen = rest, r.seen+len(items)
+	return items
 }
 
 func (r *Reader) mapOf(n, depth int) (value.Value, error) {

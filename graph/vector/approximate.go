@@ -24,6 +24,8 @@ const (
 	fewChanges  = 64 // the reciprocal of the share of the best that are few
 	// shortRow is the size up to which signs tell too little and rows are compared at once.
 	shortRow = 64
+	// aheadBytes is how far before their turn signs are asked of the memory.
+	aheadBytes = 2 << 10
 )
 
 // near finds the vectors that are probably the nearest: it goes through the partitions whose centres are nearest, compares
@@ -32,6 +34,7 @@ func (s *search) near() error {
 	// After the rotation an error has no preferred direction: hardly more than a share of it changes a distance.
 	share := min(1, errorDeviations/math.Sqrt(float64(s.size)))
 	near := s.nearest(max(s.k+spare, minJudged), share)
+	defer func() { s.dropBeyond(near.furthest) }()
 	looked, judged := 0, max(minLooked, int(s.root.places.Len()/lookedShare))
 	for i := 0; len(s.order.items) > 0; i++ {
 		if near.bounds.full() && looked >= judged {
@@ -46,6 +49,9 @@ func (s *search) near() error {
 		at := s.order.take()
 		p := s.root.partition(at.partition())
 		looked += p.n
+		if len(s.order.items) > 0 {
+			prefetchAll(s.root.partition(s.order.items[0].partition()).blocks)
+		}
 		if near.beyond(p, at.distance()) {
 			continue
 		}
@@ -72,11 +78,15 @@ func (n *nearest) compareLikely(p *partition, distance float64) error {
 	for _, b := range p.blocks {
 		prefetchBlock(b)
 	}
+	signsAhead := max(1, aheadBytes/(n.size/8*slots)) // in blocks
+	for _, b := range p.blocks[:min(len(p.blocks), signsAhead)] {
+		prefetchAll(b.signs)
+	}
 	// The rows of a block are compared after the signs of the next one, when they have come from memory.
 	var before likely
 	for i, b := range p.blocks {
-		if i+1 < len(p.blocks) {
-			prefetchSigns(p.blocks[i+1])
+		if i+signsAhead < len(p.blocks) {
+			prefetchAll(p.blocks[i+signsAhead].signs)
 		}
 		terms.limit = float32(n.furthest * n.furthest)
 		now := likely{b, scan(b.signs, n.target.table, &b.add, &b.factor, &terms)}
@@ -84,7 +94,7 @@ func (n *nearest) compareLikely(p *partition, distance float64) error {
 			now.slots &= 1<<left - 1
 		}
 		for set := now.slots; set != 0; set &= set - 1 {
-			prefetchRow(b.row(bits.TrailingZeros32(set), n.size))
+			prefetchAll(b.row(bits.TrailingZeros32(set), n.size))
 		}
 		if err := n.compare(before); err != nil {
 			return err

@@ -1,6 +1,9 @@
 package vector
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // tiny is a distance at which scores do not differ from that of an equal vector.
 const tiny = 1e-7
@@ -57,6 +60,10 @@ func (n *nearest) beyond(p *partition, distance float64) bool {
 
 // compareAll considers all vectors of a partition.
 func (n *nearest) compareAll(p *partition, _ float64) error {
+	for _, b := range p.blocks {
+		prefetchBlock(b)
+		prefetchCodes(b)
+	}
 	for i := 0; i < p.n; i += group {
 		b, slot := p.blocks[i/slots], i%slots
 		dots(n.s.products[:group], n.target.wide, b.rows[slot/group])
@@ -75,13 +82,8 @@ const minRoom = 128
 // find adds a candidate. When there is no room, it first drops those beyond the furthest distance.
 func (s *search) find(c candidate, furthest float64) error {
 	if len(s.found) == cap(s.found) {
-		kept := s.found[:0]
-		for _, old := range s.found {
-			if old.least <= furthest {
-				kept = append(kept, old)
-			}
-		}
-		if s.found = kept; len(kept) >= cap(kept)/2 {
+		s.dropBeyond(furthest)
+		if kept := s.found; len(kept) >= cap(kept)/2 {
 			room := 2 * cap(kept)
 			if err := s.charge(room * candidateBytes); err != nil {
 				return err
@@ -91,4 +93,9 @@ func (s *search) find(c candidate, furthest float64) error {
 	}
 	s.found = append(s.found, c)
 	return nil
+}
+
+// dropBeyond removes the candidates that later ones have ruled out.
+func (s *search) dropBeyond(furthest float64) {
+	s.found = slices.DeleteFunc(s.found, func(c candidate) bool { return c.least > furthest })
 }

@@ -48,9 +48,8 @@ func (c Config) prepare(v, origin []float32, s *scratch) (lost float64) {
 	to := s.vector
 	for i, f := range v {
 		scaled := float32(float64(f) * factor)
-		to[i] = max(-maxComponent, min(maxComponent, scaled))
-		if to[i] != scaled {
-			lost = math.Inf(1)
+		if to[i] = scaled; scaled > maxComponent || scaled < -maxComponent {
+			to[i], lost = max(-maxComponent, min(maxComponent, scaled)), math.Inf(1)
 		}
 	}
 	clear(to[len(v):])

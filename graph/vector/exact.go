@@ -3,6 +3,7 @@ package vector
 // all finds every vector that may be among the k nearest.
 func (s *search) all() error {
 	near := s.nearest(s.k, 1)
+	defer func() { s.dropBeyond(near.furthest) }()
 	for i := 0; len(s.order.items) > 0; i++ {
 		if err := s.pause(i); err != nil {
 			return err

@@ -133,9 +133,13 @@ func distanceAVX2(sums *partial, a, b *float32, length int)
 // row.
 func prefetchBlock(b *block) { prefetch(unsafe.Pointer(b), int(unsafe.Offsetof(b.low))) }
 
-func prefetchSigns(b *block) { prefetch(unsafe.Pointer(&b.signs[0]), len(b.signs)) }
+func prefetchCodes(b *block) {
+	prefetch(unsafe.Pointer(&b.low), int(unsafe.Sizeof(*b)-unsafe.Offsetof(b.low)))
+}
 
-func prefetchRow(row []int8) { prefetch(unsafe.Pointer(&row[0]), len(row)) }
+func prefetchAll[T any](items []T) {
+	prefetch(unsafe.Pointer(unsafe.SliceData(items)), len(items)*int(unsafe.Sizeof(items[0])))
+}
 
 //go:noescape
 func prefetch(p unsafe.Pointer, length int)

@@ -26,6 +26,6 @@ func addDistance(*partial, []float32, []float32) int { return 0 }
 
 func prefetchBlock(*block) {}
 
-func prefetchSigns(*block) {}
+func prefetchCodes(*block) {}
 
-func prefetchRow([]int8) {}
+func prefetchAll[T any]([]T) {}

@@ -23,6 +23,8 @@ type Query struct {
 	// nothing is left.
 	Keep  func(id uint64) bool
 	Fetch Fetch
+	// Record returns the memory that Fetch will read, so that it can be loaded for many entities at once. It may be nil.
+	Record func(id uint64) []byte
 	// Charge is told of memory before it is taken, and called with 0 from time to time. Its error ends the search. It may
 	// be nil.
 	Charge func(bytes int) error

@@ -105,9 +105,8 @@ func (s *search) rank() {
 
 // settle computes the exact scores of the candidates that may be among the best, and returns the best.
 func (s *search) settle() ([]Hit, error) {
-	slices.SortFunc(s.found, func(a, b candidate) int {
-		return cmp.Or(cmp.Compare(a.least, b.least), cmp.Compare(a.id, b.id))
-	})
+	slices.SortFunc(s.found, func(a, b candidate) int { return cmp.Compare(a.least, b.least) })
+	s.prefetchBest()
 	room := min(2*s.k, len(s.found))
 	if err := s.charge(room * hitBytes); err != nil {
 		return nil, err
@@ -135,6 +134,22 @@ func (s *search) settle() ([]Hit, error) {
 	s.s.exact = v
 	slices.SortFunc(hits, compareHits)
 	return hits[:min(s.k, len(hits))], nil
+}
+
+// prefetchBest loads the beginnings of the records that settle will read for certain.
+func (s *search) prefetchBest() {
+	const headBytes = 1 << 10 // the processor foresees the rest
+	if s.Record == nil {
+		return
+	}
+	var room [16][]byte
+	records := room[:min(len(room), s.k, len(s.found))]
+	for i := range records { // in a loop of its own, the misses of the cache overlap
+		records[i] = s.Record(s.found[i].id)
+	}
+	for _, record := range records {
+		prefetchAll(record[:min(len(record), headBytes)])
+	}
 }
 
 // chargeInterval is the number of vectors between two calls of Charge.

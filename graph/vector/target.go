@@ -23,9 +23,9 @@ const maxWide = math.MaxInt16
 // targetOf prepares a query's vector in the working memory.
 func (c Config) targetOf(v, origin []float32, s *scratch) target {
 	lost := c.prepare(v, origin, s)
-	most, square := 0.0, 0.0
+	most, square := float64(greatest(s.vector)), 0.0
 	for _, f := range s.vector {
-		most, square = max(most, math.Abs(float64(f))), square+float64(f)*float64(f)
+		square += float64(f) * float64(f)
 	}
 	length := math.Sqrt(square)
 	most = max(most, minScale)
@@ -64,12 +64,8 @@ func (t *target) tabulate(v []float32, most float64) {
 		for j, f := range v[i : i+4] {
 			worth := uint64(math.Abs(float64(f))/t.unit + 0.5)
 			t.sum += int(worth)
-			wrong := patterns[j]
-			if f < 0 {
-				wrong[0] ^= 0x0101010101010101
-				wrong[1] ^= 0x0101010101010101
-			}
-			low, high = low+worth*wrong[0], high+worth*wrong[1]
+			negative := uint64(math.Float32bits(f)>>31) * 0x0101010101010101
+			low, high = low+worth*(patterns[j][0]^negative), high+worth*(patterns[j][1]^negative)
 		}
 		binary.LittleEndian.PutUint64(t.table[i*4:], low)
 		binary.LittleEndian.PutUint64(t.table[i*4+8:], high)

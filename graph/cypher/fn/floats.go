@@ -17,11 +17,11 @@ func Floats(v value.Value) ([]float32, bool) {
 	if v.Kind() != value.KindList {
 		return nil, false
 	}
-	list := make([]float32, len(v.List()))
-	for i, item := range v.List() {
-		n, ok := item.Number()
-		list[i] = float32(n)
-		if !ok || math.IsInf(float64(list[i]), 0) || n != n {
+	items := v.List()
+	list := make([]float32, len(items))
+	for i := range items {
+		n, ok := items[i].Number()
+		if list[i] = float32(n); !ok || list[i]*0 != 0 { // only a finite number gives 0
 			return nil, false
 		}
 	}
