@@ -34,11 +34,15 @@ func TestSealer_OpensWhatItSealed(t *testing.T) {
 func TestSealer_RefusesWhatIsNotItsOwn(t *testing.T) {
 	s, one, two := sealer(t, "secret", "cluster"), tenancy.IDFromNumber(1), tenancy.IDFromNumber(2)
 	text := s.Seal(one, Position{Epoch: 1, Index: 7})
+	changed := []byte(text)
+	if changed[50] = 'A'; string(changed) == text {
+		changed[50] = 'B'
+	}
 	for name, open := range map[string]func() (Position, error){
 		"another tenant":  func() (Position, error) { return s.Open(two, text) },
 		"another cluster": func() (Position, error) { return sealer(t, "secret", "other").Open(one, text) },
 		"another secret":  func() (Position, error) { return sealer(t, "other", "cluster").Open(one, text) },
-		"changed":         func() (Position, error) { return s.Open(one, text[:len(text)-2]+"AA") },
+		"changed":         func() (Position, error) { return s.Open(one, string(changed)) },
 		"cut":             func() (Position, error) { return s.Open(one, text[:20]) },
 		"long":            func() (Position, error) { return s.Open(one, prefix+strings.Repeat("A", 1000)) },
 		"empty":           func() (Position, error) { return s.Open(one, "") },

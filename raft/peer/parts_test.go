@@ -97,7 +97,7 @@ func TestRequest_LargeOnesTakeTurns(t *testing.T) {
 		})
 	}
 	asking.Wait()
-	if !l.large.TryAcquire(10 << 20) {
+	if l.large.Acquire(bounded(t), 10<<20) != nil { // a handler ends after its answer was sent
 		t.Error("the space of a finished request was not released")
 	}
 }

@@ -86,7 +86,7 @@ Feature: Own
       """
     Then the result should be, in any order:
       | i            | s    | f    | v                                           | n    | c   |
-      | [1, null, 2] | null | null | 'LIST<INTEGER NOT NULL \| STRING NOT NULL> NOT NULL' | null | 'c' |
+      | [1, null, 2] | null | null | 'LIST<STRING NOT NULL \| INTEGER NOT NULL> NOT NULL' | null | 'c' |
 
   Scenario: ids
     Given an empty graph
