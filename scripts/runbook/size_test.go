@@ -33,8 +33,11 @@ func TestMillions(t *testing.T) {
 
 	before := o.archived()
 	began := time.Now()
-	o.follow("BACKUP.md", "Restore a cluster")
+	o.run("nexus backup restore backups/ --data plain --node n1=10.0.0.1:15476 --node n2=10.0.0.2:15476 --node n3=10.0.0.3:15476")
 	t.Logf("restored into three folders: %.0f records/s", records/time.Since(began).Seconds())
+	began = time.Now()
+	o.follow("BACKUP.md", "Restore a cluster")
+	t.Logf("the same with the archive: %.0f records/s", records/time.Since(began).Seconds())
 	o.moveTo("acme2", 3)
 	if after := o.digests(); !slices.Equal(after, before) {
 		t.Fatalf("digests before %v, after %v", before, after)

@@ -68,7 +68,7 @@ func (s *Survivor) prepare(ctx context.Context, staged string, skip []uint64) (e
 	if err != nil {
 		return err
 	}
-	return image.seed(staged, term, voters)
+	return image.seed(term, voters, staged)
 }
 
 // FinishRecovery completes a recovery of a locked data directory, if there is one. It can be interrupted anywhere.

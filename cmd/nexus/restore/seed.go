@@ -1,13 +1,17 @@
 package restore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
@@ -26,16 +30,12 @@ func (i *Image) SeedCluster(dir string, nodes []provision.NodeSpec) (made provis
 			return err
 		}
 		var voters []raft.Contact
-		for _, n := range made.Nodes {
-			voters = append(voters, raft.Contact{ID: n.ID, Peer: n.Peer()})
-		}
+		var folders []string
 		for k, n := range made.Nodes {
-			if err := i.seed(n.Dir, term, voters); err != nil {
-				return err
-			}
+			voters, folders = append(voters, raft.Contact{ID: n.ID, Peer: n.Peer()}), append(folders, n.Dir)
 			made.Nodes[k].Dir = filepath.Join(dir, n.Name)
 		}
-		return nil
+		return i.seed(term, voters, folders...)
 	})
 	return made, err
 }
@@ -58,7 +58,7 @@ func (i *Image) SeedStandalone(dir string) error {
 		if err != nil {
 			return err
 		}
-		return i.seed(staged, term, []raft.Contact{{ID: nodeID}})
+		return i.seed(term, []raft.Contact{{ID: nodeID}}, staged)
 	})
 }
 
@@ -105,13 +105,40 @@ func (i *Image) forkAs(clusterID, dir string) (term uint64, err error) {
 	return i.Fork(fsm.Fork{ClusterID: clusterID, Operator: operator, Withdrawn: i.Withdrawn})
 }
 
-// seed writes a machine and a log into a data directory.
-func (i *Image) seed(dir string, term uint64, voters []raft.Contact) error {
-	machine, err := copyOf(i.Offline, fsm.Config{Dir: filepath.Join(dir, provision.FolderMachine)})
+// seed writes a machine and a log into each data directory, from one reading of the image.
+func (i *Image) seed(term uint64, voters []raft.Contact, dirs ...string) error {
+	stream, err := i.Stream()
 	if err != nil {
 		return err
 	}
-	return errors.Join(raft.Seed(dir, machine, machine.Snapshots(), term, voters), machine.Close())
+	defer stream.Close()
+	return fanOut(stream, len(dirs), func(k int, copied io.ReadCloser) error {
+		machine, err := receive(copied, fsm.Config{Dir: filepath.Join(dirs[k], provision.FolderMachine)})
+		if err != nil {
+			return err
+		}
+		return errors.Join(raft.Seed(dirs[k], machine, machine.Snapshots(), term, voters), machine.Close())
+	})
+}
+
+// fanOut lets n readers read all of a stream at once. The error of one ends the others.
+func fanOut(stream io.Reader, n int, read func(k int, copied io.ReadCloser) error) error {
+	var readers errgroup.Group
+	pipes, all := make([]*io.PipeWriter, n), io.Discard
+	for k := range n {
+		out, in := io.Pipe()
+		pipes[k], all = in, io.MultiWriter(all, in)
+		readers.Go(func() error {
+			err := read(k, out)
+			out.CloseWithError(err)
+			return err
+		})
+	}
+	_, err := io.Copy(all, stream)
+	for _, in := range pipes {
+		in.CloseWithError(err)
+	}
+	return cmp.Or(err, readers.Wait())
 }
 
 // copyOf copies a machine as a snapshot travels, with all its checks.
@@ -121,6 +148,10 @@ func copyOf(source *fsm.Offline, config fsm.Config) (*fsm.Offline, error) {
 		return nil, err
 	}
 	defer stream.Close()
+	return receive(stream, config)
+}
+
+func receive(stream io.ReadCloser, config fsm.Config) (*fsm.Offline, error) {
 	machine, err := fsm.OpenOffline(config)
 	if err != nil {
 		return nil, err
