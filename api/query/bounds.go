@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -94,10 +95,16 @@ func (r *run) endCause(ctx context.Context, err error) error {
 		return r.limit // the leader reports the remaining time, not the whole limit
 	}
 	cause := context.Cause(ctx)
-	if cause == nil || !interrupted(err) {
-		return err
+	if cause != nil && (interrupted(err) || errors.Is(err, leader.ErrNone) && deliberate(cause)) {
+		return cause
 	}
-	return cause
+	return err
+}
+
+// deliberate reports whether the node ended a query, as for a kill or a drop. That cuts the search for a leader short, and
+// does not mean that there is none.
+func deliberate(cause error) bool {
+	return !interrupted(cause) && !errors.As(cause, new(*refusal.TimeLimitError))
 }
 
 // interrupted reports whether an error only says that a context ended.
