@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -51,7 +52,7 @@ func TestClient_TriesAgainWhatMayPass(t *testing.T) {
 		"other user": {always(200, `{"user_id":"u2"}`), 1, ErrWrongTenant},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				client, hub := clientOf(t, c.respond)
 				defer client.Close()
 				began := time.Now()
@@ -78,7 +79,7 @@ func TestClient_TriesAgainWhatMayPass(t *testing.T) {
 }
 
 func TestClient_RecoversWithinACall(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n := 0
 		client, hub := clientOf(t, func(*http.Request) (int, string, error) {
 			if n++; n < 3 {
@@ -148,7 +149,7 @@ func TestClient_RefusesAnswersThatSayLessThanAsked(t *testing.T) {
 }
 
 func TestClient_Breaker(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		client, hub := clientOf(t, always(500, ""))
 		defer client.Close()
 		ask := func() error { return client.Health(t.Context()) }
@@ -175,7 +176,7 @@ func TestClient_Breaker(t *testing.T) {
 }
 
 func TestClient_CancelledCallsDoNotOpenTheBreaker(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		client, _ := clientOf(t, slow)
 		defer client.Close()
 		for range 2 * BreakerAfter {
@@ -193,7 +194,7 @@ func TestClient_CancelledCallsDoNotOpenTheBreaker(t *testing.T) {
 }
 
 func TestClient_ConcurrentKeyLookupsShareARequest(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		answered := make(chan struct{})
 		client, hub := clientOf(t, func(r *http.Request) (int, string, error) {
 			select {
@@ -227,7 +228,7 @@ func TestClient_ConcurrentKeyLookupsShareARequest(t *testing.T) {
 }
 
 func TestClient_CloseCancelsCalls(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		client, _ := clientOf(t, slow)
 		errs := make(chan error, 2)
 		go func() { errs <- client.Health(context.Background()) }()

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -88,7 +89,7 @@ func userJSON(id, plan string, version int, more string) string {
 }
 
 func TestReconciler_PullsUsersKeysAndMovesCursorsWithThem(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		s.set("/api/internal/nexus/users?since=", `{"users":[`+userJSON("u1", "pro", 3, `,"max_nodes":7,"max_relationships":null`)+`],"next":"a"}`)
 		s.set("/api/internal/nexus/users?since=a", `{"users":[],"next":"a"}`)
@@ -126,7 +127,7 @@ func TestReconciler_PullsUsersKeysAndMovesCursorsWithThem(t *testing.T) {
 }
 
 func TestReconciler_OlderTwiceAndOutOfOrder(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		// The first page has a newer row before an older one, and a duplicate.
 		s.set("/api/internal/nexus/users?since=", `{"users":[`+userJSON("u1", "pro", 5, "")+`,`+userJSON("u1", "free", 4, "")+`,`+userJSON("u1", "pro", 5, "")+`],"next":"a"}`)
@@ -168,7 +169,7 @@ func TestReconciler_GapsNeverBecomeNoLimit(t *testing.T) {
 }
 
 func TestReconciler_KeysThatMustNotBeTaken(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		revoked := strings.Replace(keyJSON, `"name"`, `"revoked_at":"2026-11-01T00:00:00Z","name"`, 1)
 		s.set("/api/internal/nexus/users?since=", `{"users":[`+userJSON("u1", "pro", 1, "")+`,`+userJSON("u2", "pro", 1, "")+`],"next":"a"}`)
@@ -192,7 +193,7 @@ func TestReconciler_KeysThatMustNotBeTaken(t *testing.T) {
 }
 
 func TestReconciler_KeyOfANewUser(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		s.set("/api/internal/nexus/keys?since=", `{"keys":[`+keyJSON+`],"next":"k"}`)
 		s.set("/api/internal/nexus/keys?since=k", `{"keys":[],"next":"k"}`)
@@ -206,7 +207,7 @@ func TestReconciler_KeyOfANewUser(t *testing.T) {
 }
 
 func TestReconciler_UnknownCursorPullsEverything(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		s.machine.cursors = Cursors{"old", "old"}
 		s.set("/api/internal/nexus/users?since=old", "400")
@@ -222,7 +223,7 @@ func TestReconciler_UnknownCursorPullsEverything(t *testing.T) {
 }
 
 func TestReconciler_FreshStaleExpiredAndBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		stop := s.run(t)
 		defer stop()
@@ -250,7 +251,7 @@ func TestReconciler_FreshStaleExpiredAndBack(t *testing.T) {
 }
 
 func TestReconciler_PullNow(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		if err := s.PullNow(t.Context()); !errors.Is(err, ErrNotRunning) {
 			t.Errorf("before Run: got %v, want ErrNotRunning", err)
@@ -297,7 +298,7 @@ func TestReconciler_PullNow(t *testing.T) {
 }
 
 func TestReconciler_ReportsUsageUntilItIsAccepted(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		taken := map[string]UsageReport{}
 		var mu sync.Mutex
@@ -358,7 +359,7 @@ func TestReconciler_ReportsUsageUntilItIsAccepted(t *testing.T) {
 }
 
 func TestReconciler_RejectedReportDoesNotBlockOthers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		s.hub.respond = func(r *http.Request) (int, string, error) {
 			if r.Method != http.MethodPost {
@@ -388,7 +389,7 @@ func TestReconciler_RejectedReportDoesNotBlockOthers(t *testing.T) {
 }
 
 func TestReconciler_FetchesNewPeriods(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		now := time.Now()
 		resets := now.Add(time.Hour).UTC().Format(time.RFC3339)
@@ -409,7 +410,7 @@ func TestReconciler_FetchesNewPeriods(t *testing.T) {
 }
 
 func TestReconciler_Learn(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		if err := s.Learn(t.Context(), keyID); !errors.Is(err, ErrNotRunning) {
 			t.Errorf("before Run: got %v, want ErrNotRunning", err)
@@ -480,7 +481,7 @@ func TestReconciler_InvalidConfig(t *testing.T) {
 }
 
 func TestReconciler_FailedProposalChangesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		s.set("/api/internal/nexus/users?since=", `{"users":[`+userJSON("u1", "pro", 1, "")+`],"next":"a"}`)
 		s.set("/api/internal/nexus/users?since=a", `{"users":[],"next":"a"}`)
@@ -521,7 +522,7 @@ func TestRows_MoveForwardOnly(t *testing.T) {
 
 // A large page is proposed in changes of limited size, and an endless list of pages does not block the reconciler.
 func TestReconciler_LargeAndEndlessPages(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		var users, keys []string
 		for i := range 2*MaxChangeRows + 5 {
@@ -554,7 +555,7 @@ func TestReconciler_LargeAndEndlessPages(t *testing.T) {
 }
 
 func TestReconciler_LearnFails(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := newTestReconciler(t)
 		stop := s.run(t)
 		defer stop()

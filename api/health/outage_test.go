@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/scripts/bubble"
 )
 
 // door asks one node over HTTP.
@@ -39,7 +40,7 @@ func (d door) want(key, request, body, pattern string) string {
 
 // TestOutage_IsSeenAtEachStep runs in virtual time.
 func TestOutage_IsSeenAtEachStep(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var log apitest.Logged
 		network := &apitest.Network{}
 		c := apitest.StartWith(t, 3, apitest.Options{Network: network, Control: apitest.StartHubOn(t, network).Settings(nil), Logger: slog.New(slog.NewTextHandler(&log, nil))})

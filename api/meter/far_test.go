@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -51,7 +52,7 @@ var hitches = []hitch{
 func TestMeter_NeverRefusesFarFromTheLimits(t *testing.T) {
 	for _, h := range hitches {
 		t.Run(h.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				a := planned(1, plan{10_000, 20_000})
 				a.Limits.RequestsPerMonth = tenancy.LimitOf(1_000_000_000)
 				if admitted, refused := h.meet(t, a); len(refused) > 0 {
@@ -67,7 +68,7 @@ func TestMeter_WaitingDoesNotExceedTheRate(t *testing.T) {
 	const rate, burst = 100, 200
 	for _, h := range hitches {
 		t.Run(h.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				admitted, refused := h.meet(t, planned(1, plan{rate, burst}))
 				level, last := float64(burst), admitted[0]
 				for i, at := range admitted {

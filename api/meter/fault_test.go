@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -27,7 +28,7 @@ func rated(number uint64) *tenancy.Account {
 func TestMeter_ARateOutlivesTheLeader(t *testing.T) {
 	for name, start := range map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"lent": newLendingRig, "shared": newRig} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { outliveTheLeader(t, start(t, 3, rated(1))) })
+			bubble.Test(t, func(t *testing.T) { outliveTheLeader(t, start(t, 3, rated(1))) })
 		})
 	}
 }
@@ -74,7 +75,7 @@ func outliveTheLeader(t *testing.T, r *rig) {
 // TestMeter_AShareEndsByItself exactly with its lease, even if the node's control path stands still. Then only the floor
 // remains.
 func TestMeter_AShareEndsByItself(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, rated(1))
 		defer r.close()
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
@@ -101,7 +102,7 @@ func TestMeter_AShareEndsByItself(t *testing.T) {
 // TestMeter_RefusesAtOnceWhatWouldWaitTooLong: three nodes share one request per second. Requests beyond that are refused at
 // once, not after a second.
 func TestMeter_RefusesAtOnceWhatWouldWaitTooLong(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, account(1, func(l *tenancy.Limits) { l.RequestsPerSecond, l.Burst = tenancy.LimitOf(1), tenancy.LimitOf(3) }))
 		defer r.close()
 		id, admitted, atOnce := tenancy.IDFromNumber(1), 0, 0
@@ -129,7 +130,7 @@ func TestMeter_RefusesAtOnceWhatWouldWaitTooLong(t *testing.T) {
 // full.
 func TestMeter_AdmitsAClientThatAlternatesBetweenNodes(t *testing.T) {
 	for _, rate := range []uint64{1, 2} { // also the burst
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			r := newRig(t, 3, account(1, func(l *tenancy.Limits) { l.RequestsPerSecond, l.Burst = tenancy.LimitOf(rate), tenancy.LimitOf(rate) }))
 			defer r.close()
 			admitted := uint64(0)
@@ -159,7 +160,7 @@ func TestPace_ABucketBeingReplacedIsNoReasonToRefuse(t *testing.T) {
 // TestMeter_ALoweredLimitCallsUnitsBack: granted but unspent units are returned, so that the lower limit holds for all nodes
 // together.
 func TestMeter_ALoweredLimitCallsUnitsBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, monthly(1, 100_000))
 		defer r.close()
 		id, spent := tenancy.IDFromNumber(1), uint64(0)
@@ -186,7 +187,7 @@ func TestMeter_ALoweredLimitCallsUnitsBack(t *testing.T) {
 
 // TestMeter_MoreTenantsThanAReportHolds: all are settled, and Unreported returns what is missing until then.
 func TestMeter_MoreTenantsThanAReportHolds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const tenants = ledger.MaxReportEntries + 100
 		var accounts []*tenancy.Account
 		for number := range uint64(tenants) {
@@ -223,7 +224,7 @@ func TestMeter_ADiskThatIsFull(t *testing.T) {
 		t.Skip(err)
 	}
 	defer full.Close()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 1, account(1, func(*tenancy.Limits) {}), account(2, func(*tenancy.Limits) {}))
 		defer r.close()
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
@@ -259,7 +260,7 @@ func TestMeter_ADiskThatIsFull(t *testing.T) {
 
 // TestMeter_ALogThatRefusesLosesNothing: ticks are not applied for a while, but reports are cumulative and repeated.
 func TestMeter_ALogThatRefusesLosesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 2, account(1, func(*tenancy.Limits) {}))
 		defer r.close()
 		id := tenancy.IDFromNumber(1)
@@ -281,7 +282,7 @@ func TestMeter_ALogThatRefusesLosesNothing(t *testing.T) {
 
 // TestMeter_FewWaitForOneTenant: when too many requests of a tenant wait for units, further ones are refused at once.
 func TestMeter_FewWaitForOneTenant(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 1, monthly(1, 100_000))
 		defer r.close()
 		n := r.nodes[0]
@@ -314,7 +315,7 @@ func TestMeter_FewWaitForOneTenant(t *testing.T) {
 
 // TestMeter_ATenantGoneAtOnce: the tenant disappears from the ledger without having been shown as deleted.
 func TestMeter_ATenantGoneAtOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 1, monthly(1, 100))
 		defer r.close()
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]

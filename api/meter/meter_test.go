@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -33,7 +34,7 @@ func (n *node) clients(group *sync.WaitGroup, count int, id tenancy.ID, admitted
 }
 
 func TestMeter_AMonthIsSpentToTheLastUnitAndNotBeyond(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const limit = 5000
 		r := newRig(t, 3, monthly(1, limit))
 		defer r.close()
@@ -57,7 +58,7 @@ func TestMeter_AMonthIsSpentToTheLastUnitAndNotBeyond(t *testing.T) {
 
 // TestMeter_ProcessesThatDiedInARowAreAllBilled: the next process reports for each of them, once.
 func TestMeter_ProcessesThatDiedInARowAreAllBilled(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 1, account(1, func(*tenancy.Limits) {}))
 		defer r.close()
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
@@ -80,7 +81,7 @@ func TestMeter_ProcessesThatDiedInARowAreAllBilled(t *testing.T) {
 
 // TestMeter_KillsLoseNothing: everything admitted is billed, however often processes are killed and leaders replaced.
 func TestMeter_KillsLoseNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, monthly(1, 4000), account(2, func(*tenancy.Limits) {}))
 		defer r.close()
 		limited, free := tenancy.IDFromNumber(1), tenancy.IDFromNumber(2)
@@ -136,7 +137,7 @@ func TestMeter_KillsLoseNothing(t *testing.T) {
 }
 
 func TestMeter_RateHoldsInEveryWindow(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, account(1, func(l *tenancy.Limits) {
 			l.RequestsPerSecond, l.Burst = tenancy.LimitOf(100), tenancy.LimitOf(200)
 		}))
@@ -194,7 +195,7 @@ func TestMeter_RateHoldsInEveryWindow(t *testing.T) {
 // TestMeter_AfterAShareWasGivenBackRequestsWaitForTheNext: two requests at once must be admitted at a rate of 100, however
 // long the tenant was idle.
 func TestMeter_AfterAShareWasGivenBackRequestsWaitForTheNext(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, account(1, func(l *tenancy.Limits) {
 			l.RequestsPerSecond, l.Burst = tenancy.LimitOf(100), tenancy.LimitOf(200)
 		}))
@@ -212,7 +213,7 @@ func TestMeter_AfterAShareWasGivenBackRequestsWaitForTheNext(t *testing.T) {
 }
 
 func TestMeter_IdleCausesNoTicks(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, monthly(1, 1000), account(2, func(l *tenancy.Limits) {
 			l.RequestsPerSecond, l.Burst = tenancy.LimitOf(10), tenancy.LimitOf(20)
 		}))
@@ -246,7 +247,7 @@ func TestMeter_IdleCausesNoTicks(t *testing.T) {
 }
 
 func TestMeter_APeriodTurns(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 2, monthly(1, 50), account(2, func(*tenancy.Limits) {}))
 		defer r.close()
 		id, free := tenancy.IDFromNumber(1), tenancy.IDFromNumber(2)
@@ -287,7 +288,7 @@ func TestMeter_APeriodTurns(t *testing.T) {
 }
 
 func TestMeter_ADeletedTenantIsSettledAndForgotten(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 1, account(1, func(*tenancy.Limits) {}))
 		defer r.close()
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
@@ -328,7 +329,7 @@ func TestMeter_ADeletedTenantIsSettledAndForgotten(t *testing.T) {
 }
 
 func TestMeter_WithoutALeader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, monthly(1, 1000))
 		defer r.close()
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
@@ -356,7 +357,7 @@ func TestMeter_WithoutALeader(t *testing.T) {
 }
 
 func TestMeter_CountsAndStanding(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := account(1, func(l *tenancy.Limits) {
 			l.RequestsPerSecond, l.Burst, l.WritesPerMonth = tenancy.LimitOf(10), tenancy.LimitOf(20), tenancy.LimitOf(40)
 		})

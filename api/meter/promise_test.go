@@ -7,9 +7,9 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -47,7 +47,7 @@ func TestRate_IsWhatThePlanPromises(t *testing.T) {
 	for _, plan := range []plan{{1, 1}, {2, 5}, {10, 20}, {100, 200}, {100, 10}} {
 		for _, pattern := range patterns {
 			t.Run(fmt.Sprint(plan, "/", pattern.name), func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) {
+				bubble.Test(t, func(t *testing.T) {
 					r := newLendingRig(t, 3, planned(1, plan))
 					defer r.close()
 					time.Sleep(5 * time.Second) // until the nodes know each other
@@ -106,7 +106,7 @@ func (n *node) rate(id tenancy.ID) error {
 func TestRate_OutlivesNodes(t *testing.T) {
 	for _, plan := range []plan{{1, 1}, {2, 5}, {10, 20}, {100, 200}} {
 		t.Run(plan.String(), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				r := newLendingRig(t, 3, planned(1, plan))
 				defer r.close()
 				time.Sleep(5 * time.Second)
@@ -161,7 +161,7 @@ func (r *rig) dies(leads bool) {
 func TestRate_OutlivesAPause(t *testing.T) {
 	for _, plan := range []plan{{2, 5}, {10, 20}, {100, 200}} {
 		t.Run(plan.String(), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				r := newLendingRig(t, 3, planned(1, plan))
 				defer r.close()
 				time.Sleep(5 * time.Second)
@@ -188,7 +188,7 @@ func TestRate_OutlivesAPause(t *testing.T) {
 
 // TestRate_AFloodIsRefusedWithoutTheLeader: a node that knows when the next request can be admitted does not ask before.
 func TestRate_AFloodIsRefusedWithoutTheLeader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := newLendingRig(t, 3, planned(1, plan{10, 20}))
 		defer r.close()
 		time.Sleep(5 * time.Second)
@@ -211,7 +211,7 @@ func TestRate_AFloodIsRefusedWithoutTheLeader(t *testing.T) {
 
 // TestRate_RareRequestsAreNeverRefused: nodes' leases end between the requests, and one request comes right after.
 func TestRate_RareRequestsAreNeverRefused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		both := func(number uint64) *tenancy.Account {
 			return account(number, func(l *tenancy.Limits) {
 				l.RequestsPerSecond, l.Burst, l.RequestsPerMonth = tenancy.LimitOf(100), tenancy.LimitOf(200), tenancy.LimitOf(100_000)

@@ -3,13 +3,14 @@ package running
 import (
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/hivellm/nexus/scripts/bubble"
 )
 
 // TestLoad_LargeBodiesComeAtATenantsRate: all clients of a tenant share the rate, and another tenant has its own.
 func TestLoad_LargeBodiesComeAtATenantsRate(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		table, began := NewTable(Config{MemoryBytes: 1 << 30}), time.Now()
 		send := func(tenant uint64, bodyBytes int) time.Duration {
 			load := table.Load(t.Context(), tenantOf(t, tenant))

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -29,7 +30,7 @@ func begin(t testing.TB, table *Table, n uint64) *Query {
 
 // A tenant's places and queue are bounded, and a free place goes to the tenant with the fewest queries in progress.
 func TestBegin_PlacesAreBoundedAndFair(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{PerTenant: 2, QueuePerTenant: 1, Total: 3})
 		one := []*Query{begin(t, table, 1), begin(t, table, 1)}
 		other := begin(t, table, 2)
@@ -71,7 +72,7 @@ func TestBegin_PlacesAreBoundedAndFair(t *testing.T) {
 
 // A query that waits for a place notices its deadline and a kill.
 func TestBegin_WaitsNoLongerThanItsContext(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{PerTenant: 1})
 		begin(t, table, 1)
 		late := errors.New("too late")
@@ -121,7 +122,7 @@ func TestHold_EndsWhoHoldsMoreThanItsPart(t *testing.T) {
 
 // A table removes tenants that have nothing in progress.
 func TestSweep_ForgetsTenants(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{})
 		ctx, stop := context.WithCancel(t.Context())
 		var group sync.WaitGroup

@@ -6,8 +6,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/hivellm/nexus/scripts/bubble"
 )
 
 // busy runs a query in virtual time, with a checkpoint every millisecond.
@@ -24,7 +25,7 @@ func busy(q *Query, until time.Time, ran *time.Duration) error {
 
 // Many long queries of one tenant together get as much of the turns as another tenant's single one.
 func TestTurns_AreSharedByTenants(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{Processors: 1})
 		until := time.Now().Add(20 * time.Second)
 		ran := map[uint64]*time.Duration{1: new(time.Duration), 2: new(time.Duration)}
@@ -84,7 +85,7 @@ func load(t *testing.T, group *sync.WaitGroup, table *Table, tenant uint64, clie
 func TestTurns_NobodyStarvesInAWave(t *testing.T) {
 	const clients, step = 16, 100 * time.Microsecond
 	for _, steps := range []int{9, 12, 25, 200} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			var group sync.WaitGroup
 			took := load(t, &group, NewTable(Config{Processors: 2}), 1, clients, steps, step)
 			group.Wait()
@@ -102,7 +103,7 @@ func TestTurns_NobodyStarvesInAWave(t *testing.T) {
 // Neither rare checkpoints nor queries that end before their second one get a tenant more than its share and its credit.
 func TestTurns_ArePaidByTheirTime(t *testing.T) {
 	for _, step := range []time.Duration{80 * time.Microsecond, 8 * time.Millisecond} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			var group sync.WaitGroup
 			table := NewTable(Config{Processors: 1})
 			flood := load(t, &group, table, 1, 8, 1, step)
@@ -119,7 +120,7 @@ func TestTurns_ArePaidByTheirTime(t *testing.T) {
 
 // A short query never waits for another tenant's long ones, which then leave it a processor.
 func TestTurns_LeaveAProcessorToAQuietTenant(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var group sync.WaitGroup
 		table := NewTable(Config{Processors: 3})
 		load(t, &group, table, 1, 8, 800, time.Millisecond)
@@ -144,7 +145,7 @@ func TestTurns_LeaveAProcessorToAQuietTenant(t *testing.T) {
 
 // A short query does not wait a whole turn behind a long one of the same tenant.
 func TestTurns_AShortQueryPassesItsTenantsLongOne(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{Processors: 1})
 		var ran atomic.Int64 // checkpoints of the long query
 		var group sync.WaitGroup
@@ -182,7 +183,7 @@ func TestTurns_AShortQueryPassesItsTenantsLongOne(t *testing.T) {
 
 // A turn is taken from a query that is not running, because it waits for a client or the log.
 func TestTurns_AreTakenFromThoseWhoDoNotRun(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{Processors: 1})
 		stuck, next := begin(t, table, 1), begin(t, table, 2)
 		var ran time.Duration
@@ -202,7 +203,7 @@ func TestTurns_AreTakenFromThoseWhoDoNotRun(t *testing.T) {
 
 // A paused query notices the end of its context.
 func TestTurns_WaitNoLongerThanTheContext(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{Processors: 1})
 		until := time.Now().Add(5 * time.Second)
 		var group sync.WaitGroup

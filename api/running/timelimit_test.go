@@ -4,12 +4,13 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/hivellm/nexus/scripts/bubble"
 )
 
 func TestPatience_StandsStillWhilePaused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		over := errors.New("over")
 		var p Patience
 		ctx := beginLimited(t, TimeLimit{time.Now().Add(10 * time.Second), over, &p})
@@ -46,7 +47,7 @@ func beginLimited(t *testing.T, limit TimeLimit) context.Context {
 
 func TestTimeLimit_IsExactNearAndFar(t *testing.T) {
 	for _, limit := range []time.Duration{0, time.Millisecond, farOff + time.Millisecond} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			began, over := time.Now(), errors.New("over")
 			ctx := beginLimited(t, TimeLimit{Ends: began.Add(limit), Cause: over})
 			<-ctx.Done()

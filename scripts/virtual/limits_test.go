@@ -6,12 +6,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/scripts/cluster"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -46,7 +46,7 @@ type span struct{ asked, answered time.Time }
 // month can be used up, and all of it is billed.
 func TestLimits_UnderFaults(t *testing.T) {
 	length, random := time.Duration(cluster.Size(3, 30))*time.Minute, cluster.Random(t)
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newLimited(t, random)
 		monthID, monthKey := w.tenant("month", tenancy.Limits{RequestsPerMonth: tenancy.LimitOf(month)})
 		_, rateKey := w.tenant("rate", tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(rate), Burst: tenancy.LimitOf(burst)})

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"testing/synctest"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/bubble"
 )
 
 // target applies pieces like a leader. fault can make it fail.
@@ -76,7 +76,7 @@ var errInterrupted = errors.New("interrupted")
 // TestDatabase_ResumesAfterAnInterruption interrupts a migration after a piece and resumes it over a connection that
 // loses responses.
 func TestDatabase_ResumesAfterAnInterruption(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		from := source(t)
 		to := &target{t: t, graph: graph.Empty(), fault: func(call int, _ bool) error {
 			if call == 2 {
@@ -115,7 +115,7 @@ func TestDatabase_ResumesAfterAnInterruption(t *testing.T) {
 
 // TestDatabase_Fails for a target with other data, which it does not change, and for one that never confirms a piece.
 func TestDatabase_Fails(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		other := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
 		if _, err := other.CreateNode([]string{"Other"}, nil); err != nil {
 			t.Fatal(err)
