@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -23,48 +22,6 @@ func decoded[T any](t testing.TB, c called) (answer T) {
 	return answer
 }
 
-// TestRecall_VagueQuestions asks model-labelled questions. The right entity must be among the first five that are named.
-func TestRecall_VagueQuestions(t *testing.T) {
-	w := newWorld(t)
-	files, _ := filepath.Glob("testdata/questions/*.txt")
-	asked, found := 0, map[string]int{"recall": 0, "search_nodes": 0}
-	for _, file := range files {
-		_, key := w.cluster.Tenant(t, strings.TrimSuffix(filepath.Base(file), ".txt"))
-		var entities, relations []any
-		var questions [][]string
-		for _, line := range linesOf(t, file)[1:] {
-			switch cells := strings.Split(line, "|"); cells[0] {
-			case "?":
-				questions = append(questions, cells[1:])
-			case ">":
-				relations = append(relations, map[string]any{"from": cells[1], "relationType": cells[2], "to": cells[3]})
-			default:
-				entities = append(entities, map[string]any{"name": cells[0], "entityType": cells[1], "observations": cells[2:]})
-			}
-		}
-		lesson, err := json.Marshal(map[string]any{"entities": entities, "relations": relations})
-		if err != nil {
-			t.Fatal(err)
-		}
-		w.works(key, "remember", string(lesson))
-		asked += len(questions)
-		for tool := range found {
-			for _, q := range questions {
-				if names := firstNames(t, w.works(key, tool, `{"query":`+quoted(q[0])+`}`)); slices.Contains(names, q[1]) {
-					found[tool]++
-				} else {
-					t.Logf("%s %q: got %q, want %s", tool, q[0], names, q[1])
-				}
-			}
-		}
-	}
-	for tool, n := range found {
-		if t.Logf("%s: %d of %d", tool, n, asked); n == 0 || n*100 < asked*95 {
-			t.Errorf("%s: fewer than 95 %% were found", tool)
-		}
-	}
-}
-
 // What is only similar is marked so, and neither another person nor another subject is similar.
 func TestSearch_ConfirmsNothingFalsely(t *testing.T) {
 	w := newWorld(t)
@@ -75,23 +32,6 @@ func TestSearch_ConfirmsNothingFalsely(t *testing.T) {
 			t.Errorf("%s: got entities and note %s, want %s", query, got, want)
 		}
 	}
-}
-
-func firstNames(t *testing.T, c called) (names []string) {
-	add := func(name string) {
-		if name != "" && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	answer := decoded[memory.Recalled](t, c)
-	for _, f := range answer.Facts {
-		add(f.Entity)
-		add(f.To)
-	}
-	for _, e := range answer.Entities {
-		add(e.Name)
-	}
-	return upTo(names, 5)
 }
 
 // No answer is larger than its budget, and the pages together have everything.

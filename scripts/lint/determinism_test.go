@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -54,6 +55,7 @@ func law4Findings(t *testing.T) []finding {
 	config := &packages.Config{
 		Mode: packages.NeedName | packages.NeedFiles | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo | packages.NeedImports,
 		Dir:  root(t),
+		Env:  append(os.Environ(), "CGO_ENABLED=0"), // as the product is built, so that nothing is compiled again
 	}
 	patterns := make([]string, len(deterministic))
 	for i, d := range deterministic {
