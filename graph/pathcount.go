@@ -74,7 +74,7 @@ func (p *pathCounter) oneHop(labels []Label, h Hop) error {
 func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
 	left, right, both := p.reach(back), p.reach(on), p.reach(common(back, on))
 	onlyLoops := back.Direction != Both && on.Direction == back.Direction.Opposite()
-	return p.eachNode(labels, func(a *adjacency, id NodeID) error {
+	visit := func(a *adjacency, id NodeID) error {
 		lefts, err := left.count(a, id, p.pause)
 		if err != nil || lefts == 0 {
 			return err
@@ -88,7 +88,30 @@ func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
 		}
 		p.add(lefts, rights, twice)
 		return err
+	}
+	return p.eachPage(labels, func(page *nodePage, first NodeID, slots uint32) error {
+		if onlyLoops && left.takesAll() && right.takesAll() {
+			slots = p.throughSmall(page, slots)
+		}
+		return page.each(first, slots, visit)
 	})
+}
+
+// throughSmall counts the ways in and out again of a page's nodes with few relationships and no loop, and returns the slots of
+// the others. The loop calls nothing, so that its misses of the cache overlap.
+func (p *pathCounter) throughSmall(page *nodePage, slots uint32) (others uint32) {
+	paths := 0
+	for ; slots != 0; slots &= slots - 1 {
+		switch a := page.adjacency[bits.TrailingZeros32(slots)&pageMask]; {
+		case a == nil:
+		case a.large != nil || a.loops > 0:
+			others |= slots & -slots
+		default:
+			paths += a.out * (len(a.small) - a.out)
+		}
+	}
+	p.add(uint64(paths), 1, 0)
+	return others
 }
 
 // threeHops counts for each relationship that the middle hop takes, from a node b to a node c.
@@ -165,18 +188,31 @@ func (p *pathCounter) add(lefts, rights, twice uint64) {
 
 // eachNode visits the nodes that have the labels and relationships. It pauses for each page.
 func (p *pathCounter) eachNode(labels []Label, visit func(*adjacency, NodeID) error) error {
+	return p.eachPage(labels, func(page *nodePage, first NodeID, slots uint32) error { return page.each(first, slots, visit) })
+}
+
+// eachPage visits the pages of nodes, each with a bit for every slot whose node has the labels. It pauses for each.
+func (p *pathCounter) eachPage(labels []Label, visit func(page *nodePage, first NodeID, slots uint32) error) error {
 	set, nodes := p.graph.nodesWith(labels), &p.graph.nodes
 	for number, page := nodes.next(0); page != nil; number, page = nodes.next(number + 1) {
 		if err := p.pause(); err != nil {
 			return err
 		}
 		first := number << pageBits
-		for rest := page.live & uint32(set.word(first>>6)>>(first&63)); rest != 0; rest &= rest - 1 {
-			slot := uint64(bits.TrailingZeros32(rest))
-			if a := page.adjacency[slot]; a != nil {
-				if err := visit(a, NodeID(first+slot)); err != nil {
-					return err
-				}
+		if err := visit(page, NodeID(first), page.live&uint32(set.word(first>>6)>>(first&63))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// each visits those of some slots whose nodes have relationships. first is the id of the page's first node.
+func (p *nodePage) each(first NodeID, slots uint32, visit func(*adjacency, NodeID) error) error {
+	for ; slots != 0; slots &= slots - 1 {
+		slot := bits.TrailingZeros32(slots)
+		if a := p.adjacency[slot]; a != nil {
+			if err := visit(a, first+NodeID(slot)); err != nil {
+				return err
 			}
 		}
 	}

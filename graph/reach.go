@@ -54,6 +54,9 @@ func (r *Reach) takes(from NodeID, x Relationship) bool {
 	return false
 }
 
+// takesAll reports whether neither a type nor a label keeps the hop from any relationship of its direction.
+func (r *Reach) takesAll() bool { return r.types == nil && r.ends.all() }
+
 func (r *Reach) allows(t Type) bool { return r.types == nil || slices.Contains(r.types, t) }
 
 func (r *Reach) count(a *adjacency, from NodeID, pause func() error) (uint64, error) {

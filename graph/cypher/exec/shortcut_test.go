@@ -128,11 +128,14 @@ func TestCountPaths_AnswersAsRowsDo(t *testing.T) {
 
 // TestCountPaths_AtAHub counts where a node keeps its relationships in trees, and nodes fill several pages.
 func TestCountPaths_AtAHub(t *testing.T) {
-	g := write(t, graph.Empty(), `CREATE (h:A)-[:R]->(h)-[:S]->(h) WITH h UNWIND range(1, 24) AS i
-		CREATE (h)-[:R]->(b:B)-[:S]->(h), (b)-[:R]->(), (:A:B)-[:R]->(h)`)
-	random := rand.New(rand.NewPCG(1, 0))
-	for range 100 {
-		sameWithoutShortcuts(t, g, counting(random, 3), plan.AllRules, plan.AllRules&^plan.RulePathCount)
+	for _, hub := range []string{"(h:A)-[:R]->(h)-[:S]->(h)", "(h:A)"} {
+		g := write(t, graph.Empty(), "CREATE "+hub+` WITH h UNWIND range(1, 24) AS i
+			CREATE (h)-[:R]->(b:B)-[:S]->(h), (b)-[:R]->(), (:A:B)-[:R]->(h)`)
+		sameWithoutShortcuts(t, g, "MATCH ()-->()-->() RETURN count(*)", plan.AllRules)
+		random := rand.New(rand.NewPCG(1, 0))
+		for range 100 {
+			sameWithoutShortcuts(t, g, counting(random, 3), plan.AllRules, plan.AllRules&^plan.RulePathCount)
+		}
 	}
 }
 
