@@ -36,6 +36,6 @@ func FindDatabase(registry *fsm.Registry, tenant tenancy.ID, name string) (fsm.D
 
 // IsNotFound reports whether err is a NOT_FOUND refusal.
 func IsNotFound(err error) bool {
-	var refused *refusal.Error
-	return errors.As(err, &refused) && refused.Code == refusal.NotFound
+	refused, ok := errors.AsType[*refusal.Error](err)
+	return ok && refused.Code == refusal.NotFound
 }

@@ -81,6 +81,9 @@ type statementOptions struct {
 
 func statementOptionsOf(v value.Value) (statementOptions, error) {
 	e := extraOf(v)
+	if e.options.Len() == 0 { // as for each statement within a transaction
+		return statementOptions{}, e.err
+	}
 	o := statementOptions{
 		bookmarks: e.texts("bookmarks"), database: strings.ToLower(e.text("db")), readOnly: e.text("mode") == "r",
 		timeout: time.Duration(max(0, e.int("tx_timeout", 0))) * time.Millisecond, wishes: preferencesOf(&e),

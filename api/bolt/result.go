@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/running"
@@ -31,6 +32,7 @@ type result struct {
 	started  time.Time
 	patience running.Patience
 	load     *running.Load
+	charge   admission.Charge
 
 	function string // that the plan needs
 	columns  int

@@ -107,6 +107,5 @@ func (s *Server) figures() []api.Figure {
 
 // refusedBy returns the refusal within an error.
 func refusedBy(err error) (*refusal.Error, bool) {
-	var refused *refusal.Error
-	return refused, errors.As(err, &refused)
+	return errors.AsType[*refusal.Error](err)
 }

@@ -1,6 +1,7 @@
 package bolt
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -42,9 +43,8 @@ func (s *session) run(f []value.Value) error {
 // execute admits a statement as every door does, and runs it.
 func (s *session) execute(r *result, request query.Request, bookmarks []string) (err error) {
 	service := s.server.config.Service
-	record := audit.Record{Time: r.started, Function: tenancy.FunctionByPlan.Name(), Rows: -1}
-	in, out := s.in.received(), s.out.sent()
-	defer func() { s.finish(r, record, err, in, out) }()
+	rows, in, out := int64(-1), s.in.received(), s.out.sent()
+	defer func() { s.finish(r, rows, err, in, out) }()
 	if err := s.renew(); err != nil {
 		return err
 	}
@@ -57,11 +57,11 @@ func (s *session) execute(r *result, request query.Request, bookmarks []string) 
 	if err := s.results.add(r); err != nil {
 		return err
 	}
-	request.Principal, request.Load, request.Charge = s.principal, r.load, &admission.Charge{}
-	request.OnPlan = func(f tenancy.Function) { r.function, record.Function = f.Name(), f.Name() }
+	request.Principal, request.Load, request.Charge = s.principal, r.load, &r.charge
+	request.OnPlan = func(f tenancy.Function) { r.function = f.Name() }
 	return s.during(func(ctx context.Context) error {
 		summary, err := s.evaluate(ctx, r, request, bookmarks)
-		record.Rows = int64(summary.Rows)
+		rows = int64(summary.Rows)
 		return r.finish(summary, s.causeOf(ctx, err))
 	})
 }
@@ -90,13 +90,16 @@ func (s *session) causeOf(ctx context.Context, err error) error {
 	return err
 }
 
-// finish records a statement that was answered, at least in part.
-func (s *session) finish(r *result, record audit.Record, err error, in, out uint64) {
+// finish records a statement that was answered, at least in part. rows is -1 if it did not run.
+func (s *session) finish(r *result, rows int64, err error, in, out uint64) {
 	service := s.server.config.Service
 	if err == nil {
 		err = r.err
 	}
-	record.KeyID, record.Duration, record.RequestID = s.principal.KeyID(), time.Since(r.started), s.id
+	record := audit.Record{
+		Time: r.started, Duration: time.Since(r.started), RequestID: s.id, KeyID: s.principal.KeyID(),
+		Function: cmp.Or(r.function, tenancy.FunctionByPlan.Name()), Rows: rows,
+	}
 	if !s.principal.Tenant().IsZero() {
 		record.TenantID = s.principal.Tenant().String()
 		service.Count(s.principal, admission.Traffic{BytesIn: s.in.received() - in, BytesOut: s.out.sent() - out})

@@ -179,8 +179,11 @@ func (r *Reader) floats(items []value.Value) []value.Value {
 	return items
 }
 
+// trustedEntries is how many entries of a map get room before they have been read.
+const trustedEntries = 8
+
 func (r *Reader) mapOf(n, depth int) (value.Value, error) {
-	var entries value.MapBuilder
+	keys, items := make([]string, 0, min(n, trustedEntries)), make([]value.Value, 0, min(n, trustedEntries))
 	for range n {
 		key, err := r.value(depth + 1)
 		if err != nil {
@@ -193,9 +196,9 @@ func (r *Reader) mapOf(n, depth int) (value.Value, error) {
 		if err != nil {
 			return value.Null, err
 		}
-		entries.Set(key.Str(), item)
+		keys, items = append(keys, key.Str()), append(items, item)
 	}
-	return value.MapOf(entries.Map()), nil
+	return value.MapOf(value.NewMap(keys, items)), nil
 }
 
 func (r *Reader) structure(n, depth int) (value.Value, error) {
