@@ -179,11 +179,8 @@ func (r *Reader) floats(items []value.Value) []value.Value {
 	return items
 }
 
-// trustedEntries is how many entries of a map get room before they have been read.
-const trustedEntries = 8
-
 func (r *Reader) mapOf(n, depth int) (value.Value, error) {
-	keys, items := make([]string, 0, min(n, trustedEntries)), make([]value.Value, 0, min(n, trustedEntries))
+	var entries value.MapBuilder
 	for range n {
 		key, err := r.value(depth + 1)
 		if err != nil {
@@ -196,9 +193,9 @@ func (r *Reader) mapOf(n, depth int) (value.Value, error) {
 		if err != nil {
 			return value.Null, err
 		}
-		keys, items = append(keys, key.Str()), append(items, item)
+		entries.Set(key.Str(), item)
 	}
-	return value.MapOf(value.NewMap(keys, items)), nil
+	return value.MapOf(entries.Map()), nil
 }
 
 func (r *Reader) structure(n, depth int) (value.Value, error) {
