@@ -24,7 +24,7 @@
 //
 // Invariants: leadership is never taken from a signal but read from the term and the machine together; nothing waits for
 // raft.AppliedIndex; the library's VerifyLeader, Barrier, Restore and RestoreCommittedLogs are not used; only the Raft
-// configuration decides who is a member.
+// configuration decides who is a member; only the library's main goroutine changes the term (heartbeats.go).
 //
 // It must never know what a command means, what a tenant is, or how a query runs.
 package raft

@@ -11,8 +11,8 @@ import (
 // engine is one instance of the Raft library with its transport. A node runs one at a time; a rebuild replaces it.
 type engine struct {
 	raft    *hraft.Raft
-	streams *streamLayer            // nil without a peer port
-	network *hraft.NetworkTransport // nil without a peer port
+	streams *streamLayer      // nil without a peer port
+	network *orderedTransport // nil without a peer port
 }
 
 // raft returns the current instance.
@@ -57,13 +57,16 @@ func (n *Node) startEngine() (*engine, error) {
 		}
 		return nil, fmt.Errorf("start raft: %w", err)
 	}
+	if e.network != nil {
+		e.network.instance.Store(e.raft)
+	}
 	return e, nil
 }
 
 // network creates the transport over the shared peer port.
 func (n *Node) network(e *engine) hraft.Transport {
 	e.streams = newStreamLayer(n)
-	e.network = hraft.NewNetworkTransportWithConfig(&hraft.NetworkTransportConfig{
+	network := hraft.NewNetworkTransportWithConfig(&hraft.NetworkTransportConfig{
 		ServerAddressProvider: serverAddresses{n},
 		Logger:                libraryLogger(n.config.Logger),
 		Stream:                e.streams,
@@ -71,7 +74,8 @@ func (n *Node) network(e *engine) hraft.Transport {
 		MaxRPCsInFlight:       1, // pipelining can deadlock
 		Timeout:               transportTimeout,
 	})
-	return recordingTransport{e.network, &n.replication}
+	e.network = newOrderedTransport(recordingTransport{network, &n.replication})
+	return e.network
 }
 
 // continueFromSnapshot makes the log count its growth from the newest snapshot. A log that ends before it is deleted, as
