@@ -69,25 +69,36 @@ func TestDrop_EndsWhatRuns(t *testing.T) {
 			return leader.Service.DeleteTenant(t.Context(), c.Operator(t, leader), account.ID.String())
 		}},
 	}
-	survivor := run(follower, other, "another tenant's read", query.Request{Query: endless + counted, Consistency: query.Local, Timeout: 4 * time.Second})
 	for _, one := range cases {
+		survivor := run(follower, other, "another tenant's read", query.Request{Query: endless + counted, Consistency: query.Local})
 		started := queries(one.database)
-		must(t, follower, other, "CREATE (:Beside)") // by now the queries have started, or will not find the database
+		listed(t, c, leader, len(started)+1)
 		if err := one.drop(); err != nil {
 			t.Fatal(err)
 		}
+		dropped := time.Now()
 		for _, r := range started {
-			select {
-			case err := <-r.err:
-				if code(err) != refusal.NotFound {
-					t.Errorf("%s dropped: %s ended with %v, want NOT_FOUND", one.what, r.what, err)
-				}
-			case <-time.After(3 * time.Second):
-				t.Errorf("%s dropped: %s is still running", one.what, r.what)
-			}
+			r.what += " in a dropped " + one.what
+			endedWith(t, r, dropped, refusal.NotFound)
 		}
+		if err := leader.Service.KillQuery(t.Context(), c.Operator(t, leader), listed(t, c, leader, 1)[0].ID); err != nil {
+			t.Fatal(err)
+		}
+		endedWith(t, survivor, time.Now(), refusal.QueryKilled)
 	}
-	if err := <-survivor.err; code(err) != refusal.QueryLimitExceeded {
-		t.Errorf("another tenant's read: got %v, want it to reach its own time limit", err)
+}
+
+// A follower has admitted a request whose tenant is gone when it reaches the leader. The key is invalid, not out of date:
+// the client must not be told to try another node.
+func TestDrop_RefusesWhatIsOnItsWay(t *testing.T) {
+	s := newScene(t)
+	admitted := apitest.Authenticate(t, s.follower, s.key)
+	defer s.follower.Gate.Hold()()
+	if err := s.leader.Service.DeleteTenant(t.Context(), s.Operator(t, s.leader), admitted.Tenant().String()); err != nil {
+		t.Fatal(err)
 	}
+	_, err := askAs(s.follower, admitted, query.Request{Query: "CREATE (:Late)"})
+	wantCode(t, "a write", err, refusal.InvalidToken)
+	_, err = s.follower.Service.BeginTx(t.Context(), admitted, query.TxSpec{})
+	wantCode(t, "a transaction", err, refusal.InvalidToken)
 }

@@ -82,7 +82,7 @@ func TestPeers_TheLeaderJudgesForItself(t *testing.T) {
 		want refusal.Code
 	}{
 		"a query of a key that ended":      {&query.Hop{Term: term, KeyID: ended.Record.ID, Query: "CREATE (:A)", Parameters: none}, refusal.InvalidToken},
-		"a query of a key nobody knows":    {&query.Hop{Term: term, KeyID: "x", Query: "CREATE (:A)", Parameters: none}, refusal.AuthStale},
+		"a query of a key nobody knows":    {&query.Hop{Term: term, KeyID: "x", Query: "CREATE (:A)", Parameters: none}, refusal.InvalidToken},
 		"a query's parameters":             {&query.Hop{Term: term, KeyID: good, Query: "CREATE (:A)", Parameters: garbage}, refusal.Internal},
 		"a query for an unknown tool":      {&query.Hop{Term: term, KeyID: good, Query: "CREATE (:A)", Parameters: none, Function: "mcp.of_tomorrow"}, refusal.NotFound},
 		"a query that is none":             {&query.Hop{Term: term, KeyID: good, Query: "CREATE (", Parameters: none}, refusal.QuerySyntax},

@@ -80,12 +80,21 @@ func (Gate) Authenticate(directory Directory, credential Credential, nowMs int64
 	return principalIn(directory, record, nowMs)
 }
 
-// Reauthorize is the leader's own check of a request that another node authenticated and forwarded with the key's id and the
-// version of its record. If this registry lacks that record or version, the error is ErrAuthStale; the other node will learn
-// itself when the key is gone.
+// Knows reports whether a directory has a key's record in that version or a later one. If not, either the directory is
+// behind the one that authenticated the key, or the key was removed with its tenant.
+func (Gate) Knows(directory Directory, keyID string, authVersion uint64) bool {
+	record, found := directory.Key(keyID)
+	return found && record.AuthVersion >= authVersion
+}
+
+// Reauthorize checks a key again by its id and the version of its record. The directory must not be behind the one that
+// authenticated the key: a record that it lacks was removed (ErrInvalidToken). An older version is ErrAuthStale.
 func (Gate) Reauthorize(directory Directory, keyID string, authVersion uint64, nowMs int64) (Principal, error) {
 	record, found := directory.Key(keyID)
-	if !found || record.AuthVersion < authVersion {
+	switch {
+	case !found:
+		return Principal{}, ErrInvalidToken
+	case record.AuthVersion < authVersion:
 		return Principal{}, ErrAuthStale
 	}
 	return principalIn(directory, record, nowMs)

@@ -249,8 +249,8 @@ func TestGate_Reauthorize(t *testing.T) {
 			t.Errorf("%s: Reauthorize and Authenticate returned different principals", c.key)
 		}
 	}
-	if _, err := (Gate{}).Reauthorize(h, "0000000000000000", 1, 1000); err != ErrAuthStale {
-		t.Errorf("a key that is unknown here: got %v, want ErrAuthStale", err)
+	if _, err := (Gate{}).Reauthorize(h, "0000000000000000", 1, 1000); err != ErrInvalidToken {
+		t.Errorf("a key that is gone: got %v, want ErrInvalidToken", err)
 	}
 }
 

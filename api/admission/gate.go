@@ -139,7 +139,18 @@ func (g *Gate) CheckControl(p tenancy.Principal, function tenancy.Function) erro
 	return err
 }
 
-// Reauthorize is the leader's own check of a request that another node authenticated.
+// Forwarded is the leader's own check of a request that another node authenticated. That node may have applied more of the
+// log, so this one catches up before it judges a key that it does not know.
+func (g *Gate) Forwarded(ctx context.Context, keyID string, authVersion uint64) (tenancy.Principal, error) {
+	if !g.rules.Knows(g.config.Machine.Registry(), keyID, authVersion) {
+		if err := g.config.Leader.CatchUp(ctx); err != nil {
+			return tenancy.Principal{}, err
+		}
+	}
+	return g.Reauthorize(keyID, authVersion)
+}
+
+// Reauthorize returns what a key that this node admitted earlier is allowed now.
 func (g *Gate) Reauthorize(keyID string, authVersion uint64) (tenancy.Principal, error) {
 	registry := g.config.Machine.Registry()
 	principal, err := g.rules.Reauthorize(registry, keyID, authVersion, leader.NowMs())

@@ -190,7 +190,7 @@ func (t *Table) runFor(ctx context.Context, term uint64, r row, request *Request
 	if err := t.catchUp(ctx, term, r); err != nil {
 		return Result{}, err
 	}
-	p, err := t.config.Gate.Reauthorize(request.KeyID, request.AuthVersion)
+	p, err := t.config.Gate.Forwarded(ctx, request.KeyID, request.AuthVersion)
 	if err != nil {
 		return Result{}, err
 	}

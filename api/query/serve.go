@@ -37,7 +37,7 @@ func (e *Engine) serveCypher(ctx context.Context, _ string, stream *peer.ServerS
 }
 
 func (e *Engine) runRemote(ctx context.Context, remote Hop, sink Sink) (Summary, error) {
-	principal, err := e.gate.Reauthorize(remote.KeyID, remote.AuthVersion)
+	principal, err := e.gate.Forwarded(ctx, remote.KeyID, remote.AuthVersion)
 	if err != nil {
 		return Summary{}, err
 	}

@@ -215,7 +215,7 @@ func (e *Engine) serveTx(ctx context.Context, _ string, stream *peer.ServerStrea
 }
 
 func (e *Engine) runTx(ctx context.Context, step TxHop, sink Sink) (answer txAnswer, err error) {
-	p, err := e.gate.Reauthorize(step.KeyID, step.AuthVersion)
+	p, err := e.gate.Forwarded(ctx, step.KeyID, step.AuthVersion)
 	if err != nil {
 		return answer, err
 	}
