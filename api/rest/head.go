@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/api/meter"
+	"github.com/hivellm/nexus/raft/tcp"
 )
 
 // responseHead is the head of a response that has not been sent: net/http's header map, and lines that bypass it.
@@ -48,7 +49,7 @@ func (h responseHead) extraLines() []byte {
 
 // setExtraLines takes lines as HTTP/1.1 sends them: "Name: value" with a canonical name, each ended by endOfLine.
 func (h responseHead) setExtraLines(lines []byte) {
-	if h.connection != nil && h.connection.TCPConn != nil {
+	if h.connection != nil && h.connection.Conn != nil {
 		h.connection.extraLines = lines
 		return
 	}
@@ -60,10 +61,10 @@ func (h responseHead) setExtraLines(lines []byte) {
 
 // connection writes extra header lines after the status line of the next response. net/http takes much longer for a
 // response with more than eight headers, since the map grows and is copied and sorted; a response with limits has
-// eleven, so those five lines are written here. Otherwise limits would cost a point read more than `make cost` allows. With TLS, TCPConn is nil and the lines go into the map: HTTP/2 has many
+// eleven, so those five lines are written here. Otherwise limits would cost a point read more than `make cost` allows. With TLS, Conn is nil and the lines go into the map: HTTP/2 has many
 // requests on a connection.
 type connection struct {
-	*net.TCPConn
+	tcp.Conn
 	extraLines []byte                         // for the next response
 	buffer     []byte                         // reused for the first write of a response
 	template   atomic.Pointer[headerTemplate] // of the last request's tenant
@@ -73,11 +74,11 @@ type connection struct {
 func (c *connection) Write(p []byte) (int, error) {
 	end := bytes.IndexByte(p, '\n') + 1
 	if len(c.extraLines) == 0 || end == 0 || interim(p) {
-		return c.TCPConn.Write(p)
+		return c.Conn.Write(p)
 	}
 	c.buffer = append(append(append(c.buffer[:0], p[:end]...), c.extraLines...), p[end:]...)
 	c.extraLines = c.extraLines[:0]
-	if _, err := c.TCPConn.Write(c.buffer); err != nil {
+	if _, err := c.Conn.Write(c.buffer); err != nil {
 		return 0, fmt.Errorf("write a response: %w", err)
 	}
 	return len(p), nil
@@ -92,8 +93,8 @@ type connectionListener struct{ net.Listener }
 // Accept implements net.Listener.
 func (l connectionListener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
-	if tcp, ok := c.(*net.TCPConn); ok {
-		return &connection{TCPConn: tcp}, nil
+	if plain, ok := c.(tcp.Conn); ok {
+		return &connection{Conn: plain}, nil
 	}
 	return c, err
 }

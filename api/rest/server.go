@@ -17,6 +17,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/damping"
+	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -160,7 +161,7 @@ func (s *Server) Listen() error {
 		return err
 	}
 	s.http.TLSConfig = s.TLSConfig()
-	listener, err := net.Listen("tcp", c.Listen)
+	listener, err := tcp.Listen("tcp", c.Listen)
 	if err != nil {
 		return fmt.Errorf("listen on http.listen: %w", err)
 	}

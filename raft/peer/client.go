@@ -5,8 +5,9 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"net"
 	"sync"
+
+	"github.com/hivellm/nexus/raft/tcp"
 )
 
 // Class keeps control calls (read rounds, status) from waiting behind forwarded work.
@@ -41,7 +42,7 @@ type Client struct {
 // NewClient returns a client without connections.
 func NewClient(config ClientConfig) *Client {
 	if config.Dial == nil {
-		config.Dial = (&net.Dialer{}).DialContext
+		config.Dial = tcp.Dial
 	}
 	return &Client{config: config, links: map[string]*[classes]*link{}, open: map[*conn]struct{}{}}
 }

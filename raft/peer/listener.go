@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/semaphore"
+
+	"github.com/hivellm/nexus/raft/tcp"
 )
 
 const (
@@ -63,7 +65,7 @@ type Listener struct {
 // Listen opens the port and starts accepting. Methods may be registered before and after.
 func Listen(config ListenerConfig) (*Listener, error) {
 	if config.Open == nil {
-		config.Open = net.Listen
+		config.Open = tcp.Listen
 	}
 	socket, err := config.Open("tcp", config.Address)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/raft/tcp"
 )
 
 // listenBolt opens the port for Neo4j's drivers, before the node tells others its address. Configurations from before Bolt do
@@ -21,7 +22,7 @@ func (n *node) listenBolt(c *config.Config) error {
 	if c.HTTP.TLSCertFile == "" && !c.HTTP.Insecure && !loopbackAddress(address) {
 		return fmt.Errorf("refusing to serve Bolt without TLS on %s: set http.tls_cert_file and http.tls_key_file, or http.insecure = true", address)
 	}
-	listener, err := net.Listen("tcp", address)
+	listener, err := tcp.Listen("tcp", address)
 	switch {
 	case err == nil:
 		n.boltListener = listener

@@ -3,12 +3,12 @@ package server
 import (
 	"context"
 	"fmt"
-	"net"
 
 	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/raft/tcp"
 )
 
 // openRPC opens the port for the npm SDK. It is the last port to be opened: a configuration that does not name it may use
@@ -24,7 +24,7 @@ func (n *node) openRPC(c *config.Config, open rest.Open, damping *damping.Dampin
 		}
 		n.logger.Warn("serving RPC without TLS: keys and data are sent in plain text", "listen", address)
 	}
-	listener, err := net.Listen("tcp", address)
+	listener, err := tcp.Listen("tcp", address)
 	switch {
 	case err != nil && named:
 		return fmt.Errorf("listen on rpc.listen: %w", err)

@@ -1,0 +1,101 @@
+package tcp
+
+import (
+	"errors"
+	"io"
+	"net"
+	"os"
+	"sync"
+	"syscall"
+)
+
+// maxCallBytes bounds what one system call copies, since the garbage collector has to wait for it.
+const maxCallBytes = 128 << 10
+
+// conn reads and writes without telling the scheduler.
+type conn struct {
+	Conn
+	socket  syscall.RawConn
+	in, out transfer
+}
+
+// transfer is the read or the write in progress.
+type transfer struct {
+	try func(fd uintptr) (over bool) // made once, since a closure for each call would be allocated
+
+	mu    sync.Mutex // guards all below
+	data  []byte
+	done  int
+	errno syscall.Errno
+}
+
+func adopt(plain net.Conn, err error) (net.Conn, error) {
+	accepted, isTCP := plain.(*net.TCPConn)
+	if err != nil || !isTCP {
+		return plain, err
+	}
+	socket, err := accepted.SyscallConn()
+	if err != nil {
+		return nil, errors.Join(err, plain.Close())
+	}
+	c := &conn{Conn: accepted, socket: socket}
+	c.in.try, c.out.try = c.in.tryRead, c.out.tryWrite
+	return c, nil
+}
+
+// Read implements net.Conn.
+func (c *conn) Read(into []byte) (int, error) {
+	if len(into) == 0 {
+		return c.Conn.Read(into)
+	}
+	n, err := c.run("read", &c.in, into, c.socket.Read)
+	if n == 0 && err == nil {
+		return 0, io.EOF
+	}
+	return n, err
+}
+
+// Write implements net.Conn.
+func (c *conn) Write(data []byte) (int, error) { return c.run("write", &c.out, data, c.socket.Write) }
+
+// run makes a transfer. poll calls try again whenever the socket is ready, until it is over. Errors are those of package net.
+func (c *conn) run(op string, t *transfer, data []byte, poll func(try func(uintptr) bool) error) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.data, t.done, t.errno = data, 0, 0
+	err := poll(t.try)
+	t.data = nil
+	if err == nil && t.errno == 0 {
+		return t.done, nil
+	}
+	if waiting, failed := errors.AsType[*net.OpError](err); failed {
+		err = waiting.Err
+	} else if err == nil {
+		err = os.NewSyscallError(op, t.errno)
+	}
+	return t.done, &net.OpError{Op: op, Net: "tcp", Source: c.LocalAddr(), Addr: c.RemoteAddr(), Err: err}
+}
+
+func (t *transfer) tryRead(fd uintptr) (over bool) { return t.call(receive, fd) != syscall.EAGAIN }
+
+func (t *transfer) tryWrite(fd uintptr) (over bool) {
+	for t.done < len(t.data) {
+		if errno := t.call(send, fd); errno != 0 {
+			return errno != syscall.EAGAIN
+		}
+	}
+	return true
+}
+
+// call moves the next bytes.
+func (t *transfer) call(move func(fd uintptr, data []byte) (int, syscall.Errno), fd uintptr) syscall.Errno {
+	next := t.data[t.done:min(len(t.data), t.done+maxCallBytes)]
+	n, errno := move(fd, next)
+	for errno == syscall.EINTR {
+		n, errno = move(fd, next)
+	}
+	if t.errno = errno; errno == 0 {
+		t.done += n
+	}
+	return errno
+}
