@@ -302,6 +302,27 @@ func (n *Node) voters() []string {
 	return voters
 }
 
+// committedVoters are the voters at a committed index, which never change.
+type committedVoters struct {
+	index  uint64
+	voters []string
+}
+
+// leadingVoters is voters on the leader, for every strong read. While the whole log is committed it spares them the library's
+// copy of the configuration. The caller must not change the list.
+func (n *Node) leadingVoters() []string {
+	instance := n.raft()
+	committed := instance.CommitIndex()
+	if known := n.lastVoters.Load(); known != nil && known.index == instance.LastIndex() {
+		return known.voters
+	}
+	voters := n.voters()
+	if instance.State() == hraft.Leader && committed == instance.LastIndex() {
+		n.lastVoters.Store(&committedVoters{committed, voters})
+	}
+	return voters
+}
+
 // configured looks a node up in the latest configuration.
 func (n *Node) configured(nodeID string) (hraft.Server, bool) {
 	for _, server := range n.servers() {

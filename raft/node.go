@@ -61,6 +61,7 @@ type Node struct {
 
 	replication replication
 	surveyed    atomic.Pointer[Status]
+	lastVoters  atomic.Pointer[committedVoters]
 	latencies   latencies
 
 	installs    installWatch
@@ -117,7 +118,7 @@ func newNode(config Config, machine Machine, store *disk.Log) *Node {
 	n.leadership.changed = make(chan struct{})
 	n.contacts.last = map[string]time.Time{}
 	n.dataHolders.known = map[string]bool{}
-	n.round = round.New(round.Config{Self: config.NodeID, Voters: n.voters, Own: func() uint64 { return n.raft().CurrentTerm() },
+	n.round = round.New(round.Config{Self: config.NodeID, Voters: n.leadingVoters, Own: func() uint64 { return n.raft().CurrentTerm() },
 		Ask: n.askTerm, AnswerTimeout: roundTimeout})
 	n.leaderReads = round.NewGroup(roundTimeout, n.leaderIndex)
 	n.remoteReads = round.NewGroup(remoteReadTimeout, n.remoteIndex)

@@ -97,6 +97,26 @@ func statementOptionsOf(v value.Value) (statementOptions, error) {
 	return o, e.err
 }
 
+// repeatedOptions remembers the options of a RUN. If the next one has the same bytes, it has the same map.
+type repeatedOptions struct {
+	from    *value.Map
+	options statementOptions
+}
+
+func (r *repeatedOptions) of(v value.Value) (statementOptions, error) {
+	if v.Kind() == value.KindMap && v.Map() == r.from {
+		return r.options, nil
+	}
+	options, err := statementOptionsOf(v)
+	if *r = (repeatedOptions{}); err == nil && v.Kind() == value.KindMap && v.Spread() <= maxRepeatedBytes {
+		*r = repeatedOptions{v.Map(), options}
+	}
+	return options, err
+}
+
+// maxRepeatedBytes bounds the options that an idle session keeps.
+const maxRepeatedBytes = 2 << 10
+
 // preferencesOf returns nil if the request has none.
 func preferencesOf(e *extra) *preferences {
 	disabled := append(e.texts("notifications_disabled_categories"), e.texts("notifications_disabled_classifications")...)

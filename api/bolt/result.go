@@ -262,5 +262,8 @@ func (r *result) end() error {
 	if r.err != nil {
 		return r.err
 	}
+	if r.load, r.kept = nil, nil; cap(r.row) == len(r.firstRow) { // an idle session keeps no large row
+		r.session.results.spare = r
+	}
 	return r.session.succeed(r.summaryFields(r.session.version))
 }

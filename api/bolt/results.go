@@ -10,6 +10,19 @@ import (
 type openResults struct {
 	all  []*result
 	last int64 // id
+	// spare has succeeded and was read to its end, so that nothing refers to it any more; may be nil.
+	spare *result
+}
+
+// next returns an empty result.
+func (o *openResults) next() *result {
+	r := o.spare
+	if o.spare = nil; r == nil {
+		r = new(result)
+	}
+	*r = result{}
+	r.row = r.firstRow[:0]
+	return r
 }
 
 const maxOpenResults = 1000

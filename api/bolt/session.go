@@ -22,6 +22,7 @@ import (
 type session struct {
 	// The fields of the last RUN and the last PULL.
 	lastRun, lastPull packstream.Fields
+	lastOptions       repeatedOptions
 
 	server  *Server
 	client  *socket.Conn

@@ -19,12 +19,12 @@ func (s *session) run(f []value.Value) error {
 	if f[0].Kind() != value.KindString || f[1].Kind() != value.KindMap {
 		return broken(codeInvalid, "RUN needs a text and a map of parameters")
 	}
-	options, err := statementOptionsOf(f[2])
+	options, err := s.lastOptions.of(f[2])
 	if err != nil {
 		return err
 	}
-	r := &result{session: s, started: time.Now(), inTx: s.tx != nil}
-	r.row = r.firstRow[:0]
+	r := s.results.next()
+	r.session, r.started, r.inTx = s, time.Now(), s.tx != nil
 	request := query.Request{
 		Query: f[0].Str(), Parameters: f[1].Map(), Format: s.version.format(s.utc), Patience: &r.patience,
 		Route: "BOLT RUN", ArrivedMs: r.started.UnixMilli(), Since: r.started,

@@ -27,6 +27,7 @@ type run struct {
 	query    *cypher.Query
 	database fsm.Database
 	options  cypher.Options
+	told     told
 	notes    []cypher.Notification
 	started  time.Time
 	system   bool                    // it runs on the system database

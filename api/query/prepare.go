@@ -54,7 +54,8 @@ func (e *Engine) prepare(ctx context.Context, request Request) (context.Context,
 	if err != nil {
 		return nil, nil, err
 	}
-	r.options.Server = &told{ctx, e, request.Principal, r.database, request.Metadata}
+	r.told = told{ctx, e, request.Principal, r.database, request.Metadata}
+	r.options.Server = &r.told
 	return ctx, r, nil
 }
 

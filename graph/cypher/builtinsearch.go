@@ -98,9 +98,16 @@ func queryVectors(entity graph.EntityKind) func(*fn.Context, []value.Value, func
 		if !ok {
 			return invalid("the vector to search for must be a list of finite numbers")
 		}
-		return nearest(c, s, vector, int(args[1].Int()), func(h graph.Hit) error {
-			return yield([]value.Value{entityOf(entity, h.ID), value.Float(h.Score)})
-		})
+		return nearest(c, s, vector, int(args[1].Int()), hitRows(entity, yield))
+	}
+}
+
+// hitRows returns a function that yields the row of a hit.
+func hitRows(entity graph.EntityKind, yield func([]value.Value) error) func(graph.Hit) error {
+	row := make([]value.Value, 2)
+	return func(h graph.Hit) error {
+		row[0], row[1] = entityOf(entity, h.ID), value.Float(h.Score)
+		return yield(row)
 	}
 }
 
@@ -132,9 +139,7 @@ func queryTexts(entity graph.EntityKind) func(*fn.Context, []value.Value, func([
 			hits, err := s.Words(w)
 			return hits, depth > 0 && len(hits) == depth, searchFault(err)
 		}
-		return widen(w.Limit, w.Limit, find, func(h graph.Hit) uint64 { return h.ID }, func(h graph.Hit) error {
-			return yield([]value.Value{entityOf(entity, h.ID), value.Float(h.Score)})
-		})
+		return widen(w.Limit, w.Limit, find, func(h graph.Hit) uint64 { return h.ID }, hitRows(entity, yield))
 	}
 }
 

@@ -21,7 +21,7 @@ type nearest struct {
 
 func (s *search) nearest(most int, share float64) nearest {
 	n := nearest{search: s, furthest: math.Inf(1), share: share}
-	n.bounds = top[float64]{items: make([]float64, 0, min(most, minRoom)), most: most}
+	n.bounds = top[float64]{items: s.s.bounds[:0], most: most}
 	return n
 }
 

@@ -10,6 +10,8 @@ type scratch struct {
 	products      [pageSize]int32
 	table         []byte
 	order         []reach
+	found         [minRoom]candidate
+	bounds        [minRoom]float64
 	exact         []float32
 }
 

@@ -69,8 +69,8 @@ func (x *Index) search(q *Query, exact bool) ([]Hit, error) {
 	if err := q.charge(minRoom*candidateBytes + partitions*reachBytes + 16*s.size); err != nil {
 		return nil, err
 	}
-	s.found = make([]candidate, 0, minRoom)
 	s.s = borrow(s.size)
+	s.found = s.s.found[:0]
 	defer scratches.Put(s.s)
 	s.target = x.config.targetOf(q.Vector, x.root.origin, s.s)
 	s.rank()

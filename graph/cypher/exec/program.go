@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/graph"
@@ -76,6 +77,21 @@ func Run(
 	return RunWith(ctx, q, plans, g, d, in, sink, plan.AllRules)
 }
 
+// statement is the state of an outermost run. Allocating it would take a tenth of a point read.
+type statement struct {
+	inputs Inputs
+	run    run
+	out    produce
+}
+
+var statements = sync.Pool{New: func() any { return new(statement) }}
+
+// release forgets everything, since another tenant may be next.
+func (s *statement) release() {
+	*s = statement{}
+	statements.Put(s)
+}
+
 // RunWith is Run with a choice of planner rules, for tests.
 func RunWith(
 	ctx context.Context, q *bind.Query, plans *Plans, g *graph.Graph, d *graph.Draft, in Inputs, sink Sink, rules plan.Rules,
@@ -83,8 +99,13 @@ func RunWith(
 	if in.Pacer != nil {
 		defer in.Pacer.Over()
 	}
+	s := statements.Get().(*statement)
+	if in.Transactions == nil { // a batch of transactions runs in a lane, which may still look at it after a cancellation
+		defer s.release()
+	}
+	s.inputs = in
 	if q.Schema != nil {
-		return runSchema(ctx, q, d, &in, sink)
+		return runSchema(ctx, q, d, &s.inputs, sink)
 	}
 	if q.Mode == ast.ModeExplain {
 		return explainPlan(plan.Make(q, g.Untracked(), rules), g, in.PlanOnly, sink)
@@ -92,8 +113,8 @@ func RunWith(
 	if q.InTransactions && in.Transactions == nil {
 		return Result{}, withPosition(q.Text, fail(nil, ast.SemanticError, "InvalidClauseComposition", "CALL { … } IN TRANSACTIONS cannot run in a transaction"))
 	}
-	r, err := newRun(ctx, plans.program(q, g.Untracked(), rules), g, d, &in)
-	if err != nil {
+	r, out := &s.run, &s.out
+	if err := r.begin(ctx, plans.program(q, g.Untracked(), rules), g, d, &s.inputs); err != nil {
 		return Result{}, withPosition(q.Text, err)
 	}
 	if err := r.checkpoint(); err != nil {
@@ -102,7 +123,7 @@ func RunWith(
 	if err := sink.Columns(r.program.columns); err != nil {
 		return Result{}, err
 	}
-	out := &produce{sink: sink, slots: r.program.out, row: make([]value.Value, len(r.program.out)), hold: r.program.holds()}
+	*out = produce{sink: sink, slots: r.program.out, row: make([]value.Value, len(r.program.out)), hold: r.program.holds()}
 	if err := r.program.root.run(r, out); err != nil {
 		return Result{}, withPosition(q.Text, err)
 	}

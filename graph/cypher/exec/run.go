@@ -145,7 +145,14 @@ type run struct {
 }
 
 func newRun(ctx context.Context, p *program, g *graph.Graph, d *graph.Draft, in *Inputs) (*run, error) {
-	r := &run{ctx: ctx, done: ctx.Done(), program: p, draft: d, nodes: graph.NewNodeReader(g), inputs: in, seed: in.Seed, row: make([]value.Value, p.width)}
+	r := new(run)
+	return r, r.begin(ctx, p, g, d, in)
+}
+
+// begin prepares a zero run.
+func (r *run) begin(ctx context.Context, p *program, g *graph.Graph, d *graph.Draft, in *Inputs) error {
+	r.ctx, r.done, r.program, r.draft, r.nodes = ctx, ctx.Done(), p, d, graph.NewNodeReader(g)
+	r.inputs, r.seed, r.row = in, in.Seed, make([]value.Value, p.width)
 	tokens := make([]int64, len(p.keys)+len(p.labels)+len(p.types))
 	for i := range tokens {
 		tokens[i] = -1
@@ -163,7 +170,7 @@ func newRun(ctx context.Context, p *program, g *graph.Graph, d *graph.Draft, in 
 	if !p.plan.Query.ReadsSchema { // its permission is not that of other queries
 		r.fn.Queries = r
 	}
-	return r, r.bindParameters(p, in)
+	return r.bindParameters(p, in)
 }
 
 func (r *run) bindParameters(p *program, in *Inputs) error {
