@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 
@@ -42,6 +43,7 @@ func (l *loading) add(c graph.Changes) {
 		l.overflow()
 		return
 	}
+	c.Ops = bytes.Clone(c.Ops) // they are a part of a whole log entry
 	l.queue = append(l.queue, c)
 }
 

@@ -4,7 +4,11 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+	"sync"
 )
+
+// recordBuffers outlive a mutation, most of which write one node: with an embedding that takes several KiB.
+var recordBuffers = sync.Pool{New: func() any { return new([]byte) }}
 
 // createNode creates a node. labels may be unsorted and have duplicates. Both slices may be modified.
 func (m *mutation) createNode(id NodeID, labels []Label, properties []property) error {
@@ -21,8 +25,10 @@ func (m *mutation) createNode(id NodeID, labels []Label, properties []property) 
 	if err := m.sortProperties(properties); err != nil {
 		return err
 	}
-	m.record = appendNodeRecord(m.record[:0], m.sortLabels(labels), properties)
-	return m.writeNode(id, nil, m.record)
+	record := recordBuffers.Get().(*[]byte)
+	defer recordBuffers.Put(record)
+	*record = appendNodeRecord((*record)[:0], m.sortLabels(labels), properties)
+	return m.writeNode(id, nil, *record)
 }
 
 // setNodeProperty sets a property, or removes it if raw is nil, and reports whether anything changed.
@@ -39,9 +45,10 @@ func (m *mutation) setNodeProperty(id NodeID, key PropertyKey, raw []byte) (bool
 	if err != nil {
 		return false, err
 	}
-	m.record = append(m.record[:0], old[:len(old)-len(properties)]...)
-	m.record = appendProperties(m.record, list)
-	return true, m.writeNode(id, old, m.record)
+	record := recordBuffers.Get().(*[]byte)
+	defer recordBuffers.Put(record)
+	*record = appendProperties(append((*record)[:0], old[:len(old)-len(properties)]...), list)
+	return true, m.writeNode(id, old, *record)
 }
 
 // withProperty returns the properties with one of them set or, if raw is nil, removed.

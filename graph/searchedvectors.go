@@ -2,6 +2,7 @@ package graph
 
 import (
 	"slices"
+	"sync"
 	"unsafe"
 
 	"github.com/hivellm/nexus/graph/value"
@@ -12,7 +13,6 @@ import (
 type vectors struct {
 	config vector.Config
 	parts  []vectorPart // sorted by dimensions
-	floats []float32    // scratch of move
 }
 
 type vectorPart struct {
@@ -34,26 +34,29 @@ func newVectors(settings *value.Map) *vectors {
 // clone implements searched.
 func (v *vectors) clone() searched { return &vectors{config: v.config, parts: slices.Clone(v.parts)} }
 
+// floatBuffers are for move. An index is cloned for each write, so it cannot keep one.
+var floatBuffers = sync.Pool{New: func() any { return new([]float32) }}
+
 // move implements searched.
 func (v *vectors) move(id uint64, keys []PropertyKey, had, has []byte, token uint64) {
-	before, after := findProperty(had, keys[0]), findProperty(has, keys[0])
-	left := v.read(before)
-	if left != nil {
+	floats := floatBuffers.Get().(*[]float32)
+	defer floatBuffers.Put(floats)
+	if left := v.read(floats, findProperty(had, keys[0])); left != nil {
 		left.index.Remove(id, token)
 	}
-	if part := v.read(after); part != nil {
-		part.index.Set(id, v.floats, token)
+	if part := v.read(floats, findProperty(has, keys[0])); part != nil {
+		part.index.Set(id, *floats, token)
 	}
 }
 
-// read decodes a property into v.floats and returns the part that has its vector, or nil if there is none: other values,
-// other dimensions, and for cosine vectors without a direction are not in the index.
-func (v *vectors) read(raw []byte) *vectorPart {
+// read decodes a property and returns the part that has its vector, or nil if there is none: other values, other
+// dimensions, and for cosine vectors without a direction are not in the index.
+func (v *vectors) read(into *[]float32, raw []byte) *vectorPart {
 	if raw == nil {
 		return nil
 	}
-	floats, ok := value.AppendFloats(v.floats[:0], raw)
-	v.floats = floats
+	floats, ok := value.AppendFloats((*into)[:0], raw)
+	*into = floats
 	if !ok || !v.compares(floats) || v.config.Dimensions != 0 && v.config.Dimensions != len(floats) {
 		return nil
 	}

@@ -48,8 +48,8 @@ func tooLarge(found int) error {
 	return fmt.Errorf("encode a command: %w", &graph.LimitError{Limit: "command bytes", Max: MaxBytes, Found: uint64(found)})
 }
 
-// Decode decodes the result of Encode. Errors wrap fields.ErrMalformed or ErrUnknown. The command shares no memory with
-// data.
+// Decode decodes the result of Encode. Errors wrap fields.ErrMalformed or ErrUnknown. Only the operations of a
+// GraphWrite share memory with data.
 func Decode(data []byte) (Command, error) {
 	if len(data) < 2 || len(data) > MaxBytes {
 		return nil, fields.Malformed("a command of %d bytes", len(data))

@@ -73,7 +73,7 @@ func (c *GraphWrite) fields(f *fields.Codec) {
 	if f.Reading() {
 		c.Changes.Count = int(count)
 	}
-	f.Bytes(&c.Changes.Ops, MaxBytes)
+	f.Shared(&c.Changes.Ops, MaxBytes)
 	f.Bytes(&c.Stats, MaxBytes)
 	f.Bytes(&c.Rows, MaxBytes)
 	f.Bytes(&c.Refusal, MaxBytes)

@@ -37,7 +37,8 @@ type Codec struct {
 	buffer  bytes.Buffer
 	encoder *msgpack.Encoder // nil while reading
 
-	source  bytes.Reader
+	data    []byte
+	source  bytes.Reader // of data
 	decoder msgpack.Decoder
 
 	err error
@@ -53,10 +54,10 @@ func Write(head []byte, describe func(*Codec)) ([]byte, error) {
 	return f.buffer.Bytes(), f.err
 }
 
-// Read sets the fields that describe visits. It must consume all of data. Errors wrap ErrMalformed. The fields share no
-// memory with data.
+// Read sets the fields that describe visits. It must consume all of data. Errors wrap ErrMalformed. Only fields described by
+// Shared share memory with data.
 func Read(data []byte, describe func(*Codec)) error {
-	f := &Codec{}
+	f := &Codec{data: data}
 	f.source.Reset(data)
 	f.decoder.Reset(&f.source)
 	f.decoder.DisallowUnknownFields(true)
@@ -141,6 +142,13 @@ func Text[T ~string](f *Codec, v *T, limit int) {
 
 // Bytes describes a byte string of at most limit bytes. An empty one is read as nil.
 func (f *Codec) Bytes(v *[]byte, limit int) {
+	if f.Shared(v, limit); f.Reading() {
+		*v = bytes.Clone(*v)
+	}
+}
+
+// Shared is Bytes without a copy: what is read is a part of the data, and keeps all of it in memory.
+func (f *Codec) Shared(v *[]byte, limit int) {
 	switch {
 	case f.Reading():
 		*v = f.readBytes(limit)
@@ -156,7 +164,7 @@ func (f *Codec) Bytes(v *[]byte, limit int) {
 // Fixed describes a byte string of exactly the length of v.
 func (f *Codec) Fixed(v []byte) {
 	raw := v
-	f.Bytes(&raw, len(v))
+	f.Shared(&raw, len(v))
 	if !f.Reading() {
 		return
 	}

@@ -1,6 +1,7 @@
 package fields
 
 import (
+	"io"
 	"unicode/utf8"
 
 	"github.com/vmihailenco/msgpack/v5/msgpcode"
@@ -81,6 +82,7 @@ func (f *Codec) readBytes(limit int) []byte {
 	return f.readRaw(limit)
 }
 
+// readRaw returns a part of the data.
 func (f *Codec) readRaw(limit int) []byte {
 	length, err := f.decoder.DecodeBytesLen()
 	switch {
@@ -93,12 +95,9 @@ func (f *Codec) readRaw(limit int) []byte {
 	case length == 0:
 		return nil
 	}
-	raw := make([]byte, length)
-	if err := f.decoder.ReadFull(raw); err != nil {
-		f.Fail(err)
-		return nil
-	}
-	return raw
+	end, err := f.source.Seek(int64(length), io.SeekCurrent) // the decoder reads no further than it must
+	f.Fail(err)
+	return f.data[int(end)-length : end : end]
 }
 
 func (f *Codec) readLength(limit int) int {

@@ -163,7 +163,7 @@ func (c *change) write(entry *hraft.Log) error {
 	if entry.Index != c.last.index+1 {
 		before = termIn(c.logs, entry.Index-1)
 	}
-	value, err := sealEntry(entry, before)
+	value, err := sealEntry(nil, entry, before)
 	if err != nil {
 		return err
 	}

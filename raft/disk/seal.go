@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"slices"
 
 	"github.com/hashicorp/go-msgpack/v2/codec"
 	hraft "github.com/hashicorp/raft"
@@ -46,8 +47,16 @@ func (d *Damage) Error() string {
 }
 
 // Encode encodes an entry as it is stored and sent, but without the seal.
-func Encode(entry *hraft.Log) ([]byte, error) {
-	encoded := make([]byte, 0, len(entry.Data)+len(entry.Extensions)+encodedOverhead+sealBytes)
+func Encode(entry *hraft.Log) ([]byte, error) { return encodeIn(nil, entry) }
+
+// storedBytes is room for a sealed entry.
+func storedBytes(entry *hraft.Log) int {
+	return len(entry.Data) + len(entry.Extensions) + encodedOverhead + sealBytes
+}
+
+// encodeIn is Encode that overwrites room, if that is large enough.
+func encodeIn(room []byte, entry *hraft.Log) ([]byte, error) {
+	encoded := slices.Grow(room[:0], storedBytes(entry))
 	if err := codec.NewEncoderBytes(&encoded, format).Encode(entry); err != nil {
 		return nil, fmt.Errorf("encode log entry %d: %w", entry.Index, err)
 	}
@@ -72,9 +81,9 @@ func Decode(encoded []byte, into *hraft.Log) error {
 // seal holds the two terms of an entry's seal.
 type seal struct{ term, before uint64 }
 
-// sealEntry returns an entry as it is stored, after one of the given term.
-func sealEntry(entry *hraft.Log, before uint64) ([]byte, error) {
-	encoded, err := Encode(entry)
+// sealEntry returns an entry as it is stored, after one of the given term. It overwrites room, if that is large enough.
+func sealEntry(room []byte, entry *hraft.Log, before uint64) ([]byte, error) {
+	encoded, err := encodeIn(room, entry)
 	if err != nil {
 		return nil, err
 	}

@@ -37,7 +37,11 @@ type segments struct {
 	writing sync.Mutex   // held during every change
 	mu      sync.RWMutex // held too while files are closed or overwritten, from which the library does not protect readers
 	library *wal.WAL     // guarded by either
+	room    []byte       // guarded by writing: for the entries of an append, which the library copies
 }
+
+// appendRoomBytes is how much of an append needs no memory of its own.
+const appendRoomBytes = 1 << 20
 
 // openSegments checks the listed segments and opens them. It also returns the entries that fail their check.
 func openSegments(options segmentOptions, list *segmentList) (*segments, []Damage, error) {
@@ -45,7 +49,7 @@ func openSegments(options segmentOptions, list *segmentList) (*segments, []Damag
 	if err != nil {
 		return nil, nil, err
 	}
-	s := &segments{segmentOptions: options, list: list, mark: mark}
+	s := &segments{segmentOptions: options, list: list, mark: mark, room: make([]byte, appendRoomBytes)}
 	damages, err := s.open()
 	if err != nil {
 		return nil, nil, errors.Join(err, mark.file.Close())
@@ -97,11 +101,13 @@ func (s *segments) StoreLogs(entries []*hraft.Log) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	last, carriers := *s.last.Load(), make([]*hraft.Log, len(entries))
+	room := s.room
 	for i, entry := range entries {
-		value, err := sealEntry(entry, last.term)
+		value, err := sealEntry(room, entry, last.term)
 		if err != nil {
 			return err
 		}
+		room = room[min(len(room), max(len(value), storedBytes(entry))):]
 		last, carriers[i] = position{entry.Index, entry.Term}, &hraft.Log{Index: entry.Index, Data: value}
 	}
 	err := s.library.StoreLogs(carriers)
@@ -143,7 +149,7 @@ func (s *segments) DeleteRange(low, high uint64) error {
 func (s *segments) replace(entry *hraft.Log) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
-	value, err := sealEntry(entry, s.termOf(entry.Index-1))
+	value, err := sealEntry(nil, entry, s.termOf(entry.Index-1))
 	if err != nil {
 		return err
 	}
