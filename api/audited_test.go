@@ -15,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -140,60 +141,62 @@ func TestAudit_MayBeOff(t *testing.T) {
 // Each node's head is written to the replicated log, so that a truncated audit log is found. The chain of administrative
 // commands is the same on all nodes.
 func TestAudit_HeadsAreReplicated(t *testing.T) {
-	c := apitest.StartWith(t, 3, apitest.Options{AuditHeadsEvery: 50 * time.Millisecond})
-	c.Tenant(t, "ann")
-	for i, n := range c.Nodes {
-		for range 5 + i {
-			n.Service.Record(audit.Record{Time: time.Now(), Function: "cypher.read", Outcome: audit.OK})
+	bubble.Test(t, func(t *testing.T) {
+		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}, AuditHeadsEvery: 50 * time.Millisecond})
+		c.Tenant(t, "ann")
+		for i, n := range c.Nodes {
+			for range 5 + i {
+				n.Service.Record(audit.Record{Time: time.Now(), Function: "cypher.read", Outcome: audit.OK})
+			}
 		}
-	}
-	leader := c.Leader(t)
-	known := func() map[string]audit.Head {
-		heads, _, _, err := leader.Service.AuditHeads(c.Operator(t, leader))
-		if err != nil {
+		leader := c.Leader(t)
+		known := func() map[string]audit.Head {
+			heads, _, _, err := leader.Service.AuditHeads(c.Operator(t, leader))
+			if err != nil {
+				t.Fatal(err)
+			}
+			byNode := map[string]audit.Head{}
+			for _, h := range heads {
+				byNode[h.NodeID] = audit.Head{Seq: h.Seq, Hash: hex.EncodeToString(h.Hash[:])}
+			}
+			return byNode
+		}
+		id := func(n *apitest.Node) string { return n.Raft.Self().ID }
+		apitest.WaitFor(t, "all heads in the log", func() bool {
+			heads := known()
+			for _, n := range c.Nodes {
+				if heads[id(n)] != n.Audit.Head() {
+					return false
+				}
+			}
+			return true
+		})
+		heads := known()
+		apitest.WaitFor(t, "one chain", func() bool {
+			seq, hash := c.Nodes[0].Machine.AdminChain()
+			for _, n := range c.Nodes[1:] {
+				if otherSeq, other := n.Machine.AdminChain(); otherSeq != seq || other != hash {
+					return false
+				}
+			}
+			return seq >= 3 // the cluster, the tenant, its key
+		})
+		victim := c.Follower(t)
+		node := id(victim)
+		victim.Stop(t)
+		if _, err := audit.Verify(victim.AuditDir(), node, heads[node]); err != nil {
+			t.Fatalf("an unchanged audit log was found broken: %v", err)
+		}
+		files, err := filepath.Glob(filepath.Join(victim.AuditDir(), "*.jsonl"))
+		if err != nil || len(files) != 1 {
+			t.Fatalf("got files %v and error %v, want one file", files, err)
+		}
+		if err := os.Truncate(files[0], 0); err != nil {
 			t.Fatal(err)
 		}
-		byNode := map[string]audit.Head{}
-		for _, h := range heads {
-			byNode[h.NodeID] = audit.Head{Seq: h.Seq, Hash: hex.EncodeToString(h.Hash[:])}
+		var broken *audit.BrokenError
+		if _, err := audit.Verify(victim.AuditDir(), node, heads[node]); !errors.As(err, &broken) {
+			t.Errorf("a truncated audit log: got %v, want a BrokenError", err)
 		}
-		return byNode
-	}
-	id := func(n *apitest.Node) string { return n.Raft.Self().ID }
-	apitest.WaitFor(t, "all heads in the log", func() bool {
-		heads := known()
-		for _, n := range c.Nodes {
-			if heads[id(n)] != n.Audit.Head() {
-				return false
-			}
-		}
-		return true
 	})
-	heads := known()
-	apitest.WaitFor(t, "one chain", func() bool {
-		seq, hash := c.Nodes[0].Machine.AdminChain()
-		for _, n := range c.Nodes[1:] {
-			if otherSeq, other := n.Machine.AdminChain(); otherSeq != seq || other != hash {
-				return false
-			}
-		}
-		return seq >= 3 // the cluster, the tenant, its key
-	})
-	victim := c.Follower(t)
-	node := id(victim)
-	victim.Stop(t)
-	if _, err := audit.Verify(victim.AuditDir(), node, heads[node]); err != nil {
-		t.Fatalf("an unchanged audit log was found broken: %v", err)
-	}
-	files, err := filepath.Glob(filepath.Join(victim.AuditDir(), "*.jsonl"))
-	if err != nil || len(files) != 1 {
-		t.Fatalf("got files %v and error %v, want one file", files, err)
-	}
-	if err := os.Truncate(files[0], 0); err != nil {
-		t.Fatal(err)
-	}
-	var broken *audit.BrokenError
-	if _, err := audit.Verify(victim.AuditDir(), node, heads[node]); !errors.As(err, &broken) {
-		t.Errorf("a truncated audit log: got %v, want a BrokenError", err)
-	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/bubble"
 )
 
 // stuckAfter writes rows in batches of one, and never ends with the row after the given ones.
@@ -28,7 +29,7 @@ func afterBatches(t *testing.T, err error, code refusal.Code, batches uint64) *r
 
 // TestBatches_CommitOneByOne runs queries with CALL { … } IN TRANSACTIONS on the leader and on a follower.
 func TestBatches_CommitOneByOne(t *testing.T) {
-	s := newScene(t)
+	s := newRealScene(t)
 	must(t, s.leader, s.key, "CREATE CONSTRAINT FOR (u:Unique) REQUIRE u.x IS UNIQUE")
 	for _, n := range []*apitest.Node{s.leader, s.follower} {
 		t.Run("on "+map[bool]string{true: "the leader", false: "a follower"}[n == s.leader], func(t *testing.T) {
@@ -66,7 +67,7 @@ func TestBatches_CommitOneByOne(t *testing.T) {
 
 // TestBatches_EndBetweenTwo: what was committed before the end of a query stays, and the error tells how much that is.
 func TestBatches_EndBetweenTwo(t *testing.T) {
-	s := newScene(t)
+	s := newRealScene(t)
 	rows := func(n int64) *value.Map { return value.NewMap([]string{"rows"}, []value.Value{value.Int(n)}) }
 	for i, n := range []*apitest.Node{s.leader, s.follower} {
 		_, err := ask(n, s.key, query.Request{Query: stuckAfter, Parameters: rows(2), Timeout: time.Second})
@@ -87,7 +88,7 @@ func TestBatches_EndBetweenTwo(t *testing.T) {
 
 // TestBatches_ALostAnswerIsNotRepeated loses the connection of a follower while the leader writes for it.
 func TestBatches_ALostAnswerIsNotRepeated(t *testing.T) {
-	s := newScene(t)
+	s := newRealScene(t)
 	lost := run(s.follower, s.key, "batches", query.Request{Query: stuckAfter, Parameters: value.NewMap([]string{"rows"}, []value.Value{value.Int(1)})})
 	apitest.WaitFor(t, "a batch", func() bool { return s.count(t, s.third, "Stuck") == "[1]" })
 	s.Links.Sever(s.follower.Name, s.leader.Name)
@@ -99,25 +100,27 @@ func TestBatches_ALostAnswerIsNotRepeated(t *testing.T) {
 
 // TestBatches_InATransaction: such a query commits by itself, so it can only be the single one of a connection's transaction.
 func TestBatches_InATransaction(t *testing.T) {
-	const batches = "UNWIND [1, 2] AS x CALL (x) { CREATE (:N) } IN TRANSACTIONS OF 1 ROWS RETURN count(*)"
-	s := newScene(t)
-	_, err := mustBegin(t, s.Cluster, s.key, query.TxSpec{}).run(batches)
-	wantCode(t, "in a transaction over HTTP", err, refusal.BadRequest)
-	for _, n := range []*apitest.Node{s.leader, s.follower} {
-		c := connection{t, n, s.key}
-		alone := c.hold(query.TxSpec{})
-		alone.mustRun(batches, "[2]")
-		_, err := alone.run("RETURN 1")
-		wantCode(t, "a query after it", err, refusal.BadRequest)
-		if done := alone.mustCommit(); done.Bookmark == "" {
-			t.Error("the commit has no bookmark")
+	bubble.Test(t, func(t *testing.T) {
+		const batches = "UNWIND [1, 2] AS x CALL (x) { CREATE (:N) } IN TRANSACTIONS OF 1 ROWS RETURN count(*)"
+		s := newScene(t)
+		_, err := mustBegin(t, s.Cluster, s.key, query.TxSpec{}).run(batches)
+		wantCode(t, "in a transaction over HTTP", err, refusal.BadRequest)
+		for _, n := range []*apitest.Node{s.leader, s.follower} {
+			c := connection{t, n, s.key}
+			alone := c.hold(query.TxSpec{})
+			alone.mustRun(batches, "[2]")
+			_, err := alone.run("RETURN 1")
+			wantCode(t, "a query after it", err, refusal.BadRequest)
+			if done := alone.mustCommit(); done.Bookmark == "" {
+				t.Error("the commit has no bookmark")
+			}
+			second := c.hold(query.TxSpec{})
+			second.mustRun("RETURN 1", "[1]")
+			_, err = second.run(batches)
+			wantCode(t, "after another query", err, refusal.BadRequest)
 		}
-		second := c.hold(query.TxSpec{})
-		second.mustRun("RETURN 1", "[1]")
-		_, err = second.run(batches)
-		wantCode(t, "after another query", err, refusal.BadRequest)
-	}
-	if got := s.count(t, s.third, "N"); got != "[4]" {
-		t.Errorf("got %s nodes, want 4", got)
-	}
+		if got := s.count(t, s.third, "N"); got != "[4]" {
+			t.Errorf("got %s nodes, want 4", got)
+		}
+	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -77,110 +78,112 @@ func (e exits) await(via *apitest.Node, id, state, held string) {
 
 // TestMembers_Leave drains, undrains, refuses and removes members in a group of four, down to two.
 func TestMembers_Leave(t *testing.T) {
-	c := apitest.Start(t, 4)
-	e := exits{t, c}
-	_, key := c.Tenant(t, "ann")
-	leader, follower := c.Leader(t), c.Follower(t)
-	via := e.via(leader, follower)
+	bubble.Test(t, func(t *testing.T) {
+		c := apitest.StartWith(t, 4, apitest.Options{Network: &apitest.Network{}})
+		e := exits{t, c}
+		_, key := c.Tenant(t, "ann")
+		leader, follower := c.Leader(t), c.Follower(t)
+		via := e.via(leader, follower)
 
-	// A busy follower accepts nothing new, and its drain waits. After the drain is cancelled it accepts work again.
-	leave, err := follower.Service.Enter(tenancy.FunctionCypherRead)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if d := e.must(via, (*api.Service).DrainMember, follower.Name); d.State != members.DrainUnder || d.Voters != 3 || d.FailuresTolerated != 1 {
-		t.Fatalf("got drain %+v, want it in progress, with 3 voters and 1 failure tolerated", d)
-	}
-	e.await(via, follower.Name, members.DrainUnder, "1 requests left")
-	_, err = follower.Service.Enter(tenancy.FunctionCypherRead)
-	e.refused(err, refusal.Draining, "another node")
-	if r := follower.Service.Ready(); r.Ready || !strings.Contains(r.Reason, "drained") {
-		t.Fatalf("a node that is being drained: got readiness %+v, want not ready", r)
-	}
-	if steer, err := follower.Service.Enter(tenancy.FunctionClusterRead); err != nil {
-		t.Fatalf("a node that is being drained refused to show the cluster: %v", err)
-	} else {
-		steer()
-	}
-	for _, again := range []string{e.id(follower), follower.Name} {
-		e.must(via, (*api.Service).DrainMember, again) // asking twice changes nothing
-	}
-	if d := e.must(follower, (*api.Service).DrainOf, follower.Name); d.State != members.DrainUnder || d.Requests != 1 {
-		t.Fatalf("the node's own view: got %+v, want a drain in progress with 1 request", d)
-	}
-	e.refused(via.Service.TransferLeadership(t.Context(), c.Operator(t, via), follower.Name), refusal.Conflict, "cannot lead")
-	if d := e.must(via, (*api.Service).UndrainMember, follower.Name); d.State != members.DrainNone {
-		t.Fatalf("after cancelling: got %+v, want no drain", d)
-	}
-	leave()
-	apitest.WaitFor(t, "the follower to take work", func() bool {
-		again, err := follower.Service.Enter(tenancy.FunctionCypherRead)
-		if err == nil {
-			again()
+		// A busy follower accepts nothing new, and its drain waits. After the drain is cancelled it accepts work again.
+		leave, err := follower.Service.Enter(tenancy.FunctionCypherRead)
+		if err != nil {
+			t.Fatal(err)
 		}
-		return err == nil
-	})
+		if d := e.must(via, (*api.Service).DrainMember, follower.Name); d.State != members.DrainUnder || d.Voters != 3 || d.FailuresTolerated != 1 {
+			t.Fatalf("got drain %+v, want it in progress, with 3 voters and 1 failure tolerated", d)
+		}
+		e.await(via, follower.Name, members.DrainUnder, "1 requests left")
+		_, err = follower.Service.Enter(tenancy.FunctionCypherRead)
+		e.refused(err, refusal.Draining, "another node")
+		if r := follower.Service.Ready(); r.Ready || !strings.Contains(r.Reason, "drained") {
+			t.Fatalf("a node that is being drained: got readiness %+v, want not ready", r)
+		}
+		if steer, err := follower.Service.Enter(tenancy.FunctionClusterRead); err != nil {
+			t.Fatalf("a node that is being drained refused to show the cluster: %v", err)
+		} else {
+			steer()
+		}
+		for _, again := range []string{e.id(follower), follower.Name} {
+			e.must(via, (*api.Service).DrainMember, again) // asking twice changes nothing
+		}
+		if d := e.must(follower, (*api.Service).DrainOf, follower.Name); d.State != members.DrainUnder || d.Requests != 1 {
+			t.Fatalf("the node's own view: got %+v, want a drain in progress with 1 request", d)
+		}
+		e.refused(via.Service.TransferLeadership(t.Context(), c.Operator(t, via), follower.Name), refusal.Conflict, "cannot lead")
+		if d := e.must(via, (*api.Service).UndrainMember, follower.Name); d.State != members.DrainNone {
+			t.Fatalf("after cancelling: got %+v, want no drain", d)
+		}
+		leave()
+		apitest.WaitFor(t, "the follower to take work", func() bool {
+			again, err := follower.Service.Enter(tenancy.FunctionCypherRead)
+			if err == nil {
+				again()
+			}
+			return err == nil
+		})
 
-	// The leader, with a request and a transaction in progress, waits a while for the transaction. Then leadership moves,
-	// the request ends, and the node leaves. New transactions begin on the next leader.
-	leave, err = leader.Service.Enter(tenancy.FunctionCypherWrite)
-	if err != nil {
-		t.Fatal(err)
-	}
-	mustBegin(t, c, key, query.TxSpec{})
-	marked := time.Now()
-	e.must(via, (*api.Service).DrainMember, leader.Name)
-	apitest.WaitFor(t, "a transaction at the next leader", func() bool {
-		p := apitest.Authenticate(t, via, key)
-		next, err := via.Service.BeginTx(t.Context(), p, query.TxSpec{})
-		return err == nil && via.Service.RollbackTx(t.Context(), p, next.ID) == nil
-	})
-	if waited := time.Since(marked); waited < 3*time.Second {
-		t.Fatalf("leadership moved after %v, want at least 3s for the open transaction", waited)
-	}
-	apitest.WaitFor(t, "leadership to move", func() bool { return !leader.Service.Ready().Leader && c.Leader(t) != leader })
-	e.await(via, leader.Name, members.DrainUnder, "1 requests left")
-	looked := time.Now()
-	apitest.WaitFor(t, "some looks of the new leader", func() bool {
-		if _, voter := via.Raft.Suffrage(e.id(leader)); !voter {
-			t.Fatal("a node was demoted while it had a request in progress")
+		// The leader, with a request and a transaction in progress, waits a while for the transaction. Then leadership moves,
+		// the request ends, and the node leaves. New transactions begin on the next leader.
+		leave, err = leader.Service.Enter(tenancy.FunctionCypherWrite)
+		if err != nil {
+			t.Fatal(err)
 		}
-		return time.Since(looked) > time.Second
-	})
-	leave()
-	e.await(via, e.id(leader), members.DrainRemoved, "")
-	<-leader.Raft.Removed()
-	_, err = e.ask(leader, (*api.Service).DrainOf, e.id(leader))
-	e.refused(err, refusal.Draining, "another node")
-	apitest.WaitFor(t, "the configuration without it", func() bool { member, _ := via.Raft.Suffrage(e.id(leader)); return !member })
-	_, err = e.ask(via, (*api.Service).UndrainMember, e.id(leader))
-	e.refused(err, refusal.Conflict, "removed from this cluster for good")
+		mustBegin(t, c, key, query.TxSpec{})
+		marked := time.Now()
+		e.must(via, (*api.Service).DrainMember, leader.Name)
+		apitest.WaitFor(t, "a transaction at the next leader", func() bool {
+			p := apitest.Authenticate(t, via, key)
+			next, err := via.Service.BeginTx(t.Context(), p, query.TxSpec{})
+			return err == nil && via.Service.RollbackTx(t.Context(), p, next.ID) == nil
+		})
+		if waited := time.Since(marked); waited < 3*time.Second {
+			t.Fatalf("leadership moved after %v, want at least 3s for the open transaction", waited)
+		}
+		apitest.WaitFor(t, "leadership to move", func() bool { return !leader.Service.Ready().Leader && c.Leader(t) != leader })
+		e.await(via, leader.Name, members.DrainUnder, "1 requests left")
+		looked := time.Now()
+		apitest.WaitFor(t, "some looks of the new leader", func() bool {
+			if _, voter := via.Raft.Suffrage(e.id(leader)); !voter {
+				t.Fatal("a node was demoted while it had a request in progress")
+			}
+			return time.Since(looked) > time.Second
+		})
+		leave()
+		e.await(via, e.id(leader), members.DrainRemoved, "")
+		<-leader.Raft.Removed()
+		_, err = e.ask(leader, (*api.Service).DrainOf, e.id(leader))
+		e.refused(err, refusal.Draining, "another node")
+		apitest.WaitFor(t, "the configuration without it", func() bool { member, _ := via.Raft.Suffrage(e.id(leader)); return !member })
+		_, err = e.ask(via, (*api.Service).UndrainMember, e.id(leader))
+		e.refused(err, refusal.Conflict, "removed from this cluster for good")
 
-	// Of the three that remain, one is cut off. No other node can be drained now, the silent one can be removed, a live one
-	// cannot.
-	gone := leader
-	next := c.Leader(t)
-	dead, other := e.via(gone, next), next
-	for _, n := range c.Nodes {
-		if n != gone && n != next && n != dead {
-			other = n
+		// Of the three that remain, one is cut off. No other node can be drained now, the silent one can be removed, a live one
+		// cannot.
+		gone := leader
+		next := c.Leader(t)
+		dead, other := e.via(gone, next), next
+		for _, n := range c.Nodes {
+			if n != gone && n != next && n != dead {
+				other = n
+			}
 		}
-	}
-	_, err = e.ask(next, (*api.Service).RemoveMember, other.Name)
-	e.refused(err, refusal.Conflict, "nexus cluster drain "+other.Name)
-	c.Links.Isolate(dead.Name) // without gossip its name is unknown
-	apitest.WaitFor(t, "its silence", func() bool { return next.Raft.Status(t.Context()).FailuresTolerated == 0 })
-	_, err = e.ask(next, (*api.Service).DrainMember, other.Name)
-	e.refused(err, refusal.Conflict, "of the 2 voters that remain 2 must answer, and 1 does ("+e.id(dead)+" does not)")
-	e.refused(err, refusal.Conflict, "nexus cluster remove "+e.id(dead))
-	_, err = e.ask(next, (*api.Service).DrainMember, "nobody")
-	e.refused(err, refusal.NotFound, "nobody")
-	if d := e.must(next, (*api.Service).RemoveMember, e.id(dead)); d.State != members.DrainRemoved || d.Voters != 2 || d.FailuresTolerated != 0 {
-		t.Fatalf("after the removal: got %+v, want it removed, with 2 voters and no failure tolerated", d)
-	}
-	if d := e.must(next, (*api.Service).RemoveMember, e.id(dead)); d.State != members.DrainRemoved {
-		t.Fatalf("after a repeated removal: got %+v, want it still removed", d)
-	}
-	c.Links.Heal(dead.Name)
-	<-dead.Raft.Removed() // the node learns of it, although it does not get the log
+		_, err = e.ask(next, (*api.Service).RemoveMember, other.Name)
+		e.refused(err, refusal.Conflict, "nexus cluster drain "+other.Name)
+		c.Links.Isolate(dead.Name) // without gossip its name is unknown
+		apitest.WaitFor(t, "its silence", func() bool { return next.Raft.Status(t.Context()).FailuresTolerated == 0 })
+		_, err = e.ask(next, (*api.Service).DrainMember, other.Name)
+		e.refused(err, refusal.Conflict, "of the 2 voters that remain 2 must answer, and 1 does ("+e.id(dead)+" does not)")
+		e.refused(err, refusal.Conflict, "nexus cluster remove "+e.id(dead))
+		_, err = e.ask(next, (*api.Service).DrainMember, "nobody")
+		e.refused(err, refusal.NotFound, "nobody")
+		if d := e.must(next, (*api.Service).RemoveMember, e.id(dead)); d.State != members.DrainRemoved || d.Voters != 2 || d.FailuresTolerated != 0 {
+			t.Fatalf("after the removal: got %+v, want it removed, with 2 voters and no failure tolerated", d)
+		}
+		if d := e.must(next, (*api.Service).RemoveMember, e.id(dead)); d.State != members.DrainRemoved {
+			t.Fatalf("after a repeated removal: got %+v, want it still removed", d)
+		}
+		c.Links.Heal(dead.Name)
+		<-dead.Raft.Removed() // the node learns of it, although it does not get the log
+	})
 }

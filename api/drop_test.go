@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/bubble"
 )
 
 // endless is a query that would run for minutes.
@@ -91,14 +92,16 @@ func TestDrop_EndsWhatRuns(t *testing.T) {
 // A follower has admitted a request whose tenant is gone when it reaches the leader. The key is invalid, not out of date:
 // the client must not be told to try another node.
 func TestDrop_RefusesWhatIsOnItsWay(t *testing.T) {
-	s := newScene(t)
-	admitted := apitest.Authenticate(t, s.follower, s.key)
-	defer s.follower.Gate.Hold()()
-	if err := s.leader.Service.DeleteTenant(t.Context(), s.Operator(t, s.leader), admitted.Tenant().String()); err != nil {
-		t.Fatal(err)
-	}
-	_, err := askAs(s.follower, admitted, query.Request{Query: "CREATE (:Late)"})
-	wantCode(t, "a write", err, refusal.InvalidToken)
-	_, err = s.follower.Service.BeginTx(t.Context(), admitted, query.TxSpec{})
-	wantCode(t, "a transaction", err, refusal.InvalidToken)
+	bubble.Test(t, func(t *testing.T) {
+		s := newScene(t)
+		admitted := apitest.Authenticate(t, s.follower, s.key)
+		defer s.follower.Gate.Hold()()
+		if err := s.leader.Service.DeleteTenant(t.Context(), s.Operator(t, s.leader), admitted.Tenant().String()); err != nil {
+			t.Fatal(err)
+		}
+		_, err := askAs(s.follower, admitted, query.Request{Query: "CREATE (:Late)"})
+		wantCode(t, "a write", err, refusal.InvalidToken)
+		_, err = s.follower.Service.BeginTx(t.Context(), admitted, query.TxSpec{})
+		wantCode(t, "a transaction", err, refusal.InvalidToken)
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -64,25 +65,27 @@ func TestService_ANodeThatIsGrantedNoMore(t *testing.T) {
 		"requests_per_month": {RequestsPerMonth: tenancy.LimitOf(100_000)}, "writes_per_month": {WritesPerMonth: tenancy.LimitOf(100_000), RequestsPerMonth: tenancy.NoLimit()},
 	} {
 		t.Run(quota, func(t *testing.T) {
-			s := newScene(t)
-			p := apitest.Authenticate(t, s.follower, s.key)
-			_, err := s.leader.Service.UpdateTenant(t.Context(), s.Operator(t, s.leader), api.TenantChange{ID: p.Tenant().String(), Limits: &limits})
-			if err != nil {
-				t.Fatal(err)
-			}
-			apitest.WaitFor(t, "the limit heeded", func() bool { standing, _ := s.follower.Service.Rate(t.Context(), p); return standing.Terms != nil })
-			release := s.leader.Gate.Hold()
-			defer release()
-			for spent := 0; err == nil && spent < 100_000; spent++ {
-				err = s.follower.Service.Charge(t.Context(), p, true)
-			}
-			var refused *refusal.Error
-			if !errors.As(err, &refused) || refused.Code != refusal.RateLimitExceeded || refused.Quota != quota || refused.Limit != 100_000 ||
-				refused.Used >= refused.Limit || refused.ResetsAtMs == 0 || refused.RetryAfter() == 0 {
-				t.Fatalf("got %+v, want a retryable refusal with the quota's numbers", err)
-			}
-			release()
-			apitest.WaitFor(t, "more granted", func() bool { return s.follower.Service.Charge(t.Context(), p, true) == nil })
+			bubble.Test(t, func(t *testing.T) {
+				s := newScene(t)
+				p := apitest.Authenticate(t, s.follower, s.key)
+				_, err := s.leader.Service.UpdateTenant(t.Context(), s.Operator(t, s.leader), api.TenantChange{ID: p.Tenant().String(), Limits: &limits})
+				if err != nil {
+					t.Fatal(err)
+				}
+				apitest.WaitFor(t, "the limit heeded", func() bool { standing, _ := s.follower.Service.Rate(t.Context(), p); return standing.Terms != nil })
+				release := s.leader.Gate.Hold()
+				defer release()
+				for spent := 0; err == nil && spent < 100_000; spent++ {
+					err = s.follower.Service.Charge(t.Context(), p, true)
+				}
+				var refused *refusal.Error
+				if !errors.As(err, &refused) || refused.Code != refusal.RateLimitExceeded || refused.Quota != quota || refused.Limit != 100_000 ||
+					refused.Used >= refused.Limit || refused.ResetsAtMs == 0 || refused.RetryAfter() == 0 {
+					t.Fatalf("got %+v, want a retryable refusal with the quota's numbers", err)
+				}
+				release()
+				apitest.WaitFor(t, "more granted", func() bool { return s.follower.Service.Charge(t.Context(), p, true) == nil })
+			})
 		})
 	}
 }

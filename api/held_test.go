@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -383,49 +384,53 @@ func heldApart(c connection, cluster *apitest.Cluster) {
 // TestHeld_OutcomeAfterItsLeaderFell: the commit is on a majority when the leader fails without an answer. The node that the
 // client asked learns from its own machine that it was applied, and a commit that never got there was not.
 func TestHeld_OutcomeAfterItsLeaderFell(t *testing.T) {
-	s := newScene(t)
-	c := connection{t, s.follower, s.key}
-	logged, lost := c.hold(query.TxSpec{}), c.hold(query.TxSpec{})
-	logged.mustRun("CREATE (:Logged)", "")
-	lost.mustRun("CREATE (:Lost)", "")
-	release := s.leader.Gate.Hold()
-	defer release()
-	done := make(chan error, 1)
-	go func() {
-		_, err := logged.commit()
-		done <- err
-	}()
-	apitest.WaitFor(t, "the commit on a majority", func() bool {
-		got, err := ask(s.third, s.key, query.Request{Query: "MATCH (n:Logged) RETURN count(n) AS n", Consistency: query.Local})
-		return err == nil && got.text() == "[1]"
+	bubble.Test(t, func(t *testing.T) {
+		s := newScene(t)
+		c := connection{t, s.follower, s.key}
+		logged, lost := c.hold(query.TxSpec{}), c.hold(query.TxSpec{})
+		logged.mustRun("CREATE (:Logged)", "")
+		lost.mustRun("CREATE (:Lost)", "")
+		release := s.leader.Gate.Hold()
+		defer release()
+		done := make(chan error, 1)
+		go func() {
+			_, err := logged.commit()
+			done <- err
+		}()
+		apitest.WaitFor(t, "the commit on a majority", func() bool {
+			got, err := ask(s.third, s.key, query.Request{Query: "MATCH (n:Logged) RETURN count(n) AS n", Consistency: query.Local})
+			return err == nil && got.text() == "[1]"
+		})
+		s.Links.Isolate(s.leader.Name)
+		defer s.Links.Heal(s.leader.Name)
+		if err := <-done; err != nil {
+			t.Errorf("a commit that was applied: %v", err)
+		}
+		_, err := lost.commit()
+		wantSaid(t, "a commit after its leader fell", err, refusal.Conflict, "nothing was applied")
+		if got := eventually(t, s.follower, s.key, "MATCH (n) WHERE n:Logged OR n:Lost RETURN labels(n) AS l").text(); !strings.Contains(got, "Logged") || strings.Contains(got, "Lost") {
+			t.Errorf("got %s, want only what was committed", got)
+		}
 	})
-	s.Links.Isolate(s.leader.Name)
-	defer s.Links.Heal(s.leader.Name)
-	if err := <-done; err != nil {
-		t.Errorf("a commit that was applied: %v", err)
-	}
-	_, err := lost.commit()
-	wantSaid(t, "a commit after its leader fell", err, refusal.Conflict, "nothing was applied")
-	if got := eventually(t, s.follower, s.key, "MATCH (n) WHERE n:Logged OR n:Lost RETURN labels(n) AS l").text(); !strings.Contains(got, "Logged") || strings.Contains(got, "Lost") {
-		t.Errorf("got %s, want only what was committed", got)
-	}
 }
 
 // TestHeld_UnknownIsNotRetried: the leader cannot apply the commit in time.
 func TestHeld_UnknownIsNotRetried(t *testing.T) {
-	s := newScene(t)
-	for name, at := range map[string]*apitest.Node{"leader": s.leader, "follower": s.follower} {
-		h := connection{t, at, s.key}.hold(query.TxSpec{})
-		h.mustRun("CREATE (:Maybe)", "")
-		releases := []func(){s.leader.Gate.Hold(), s.follower.Gate.Hold()}
-		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-		_, err := h.held.Commit(ctx)
-		cancel()
-		for _, release := range releases {
-			release()
+	bubble.Test(t, func(t *testing.T) {
+		s := newScene(t)
+		for name, at := range map[string]*apitest.Node{"leader": s.leader, "follower": s.follower} {
+			h := connection{t, at, s.key}.hold(query.TxSpec{})
+			h.mustRun("CREATE (:Maybe)", "")
+			releases := []func(){s.leader.Gate.Hold(), s.follower.Gate.Hold()}
+			ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+			_, err := h.held.Commit(ctx)
+			cancel()
+			for _, release := range releases {
+				release()
+			}
+			wantCode(t, "a commit at the "+name, err, refusal.UnknownOutcome)
 		}
-		wantCode(t, "a commit at the "+name, err, refusal.UnknownOutcome)
-	}
+	})
 }
 
 // TestHeld_WaitsForTheUpgrade: a leader of the previous release does not know the steps of held transactions.

@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/bubble"
 )
 
 // TestTransactions_Apart: transactions do not affect other tenants or databases, and end with their database.
@@ -244,19 +245,21 @@ func txTransfer(t *testing.T, c *apitest.Cluster, key string) {
 // TestTransactions_BeginWhoseAnswerIsLost: the connection breaks while the leader begins a transaction. That one expires,
 // and the client is told to begin again.
 func TestTransactions_BeginWhoseAnswerIsLost(t *testing.T) {
-	s := newScene(t)
-	p := apitest.Authenticate(t, s.follower, s.key)
-	letter := s.Links.LoseAnswers(s.follower.Name, 1)
-	done := make(chan error, 1)
-	go func() {
-		ctx, cancel := patient()
-		defer cancel()
-		_, err := s.follower.Service.BeginTx(ctx, p, query.TxSpec{})
-		done <- err
-	}()
-	<-letter.Answered
-	s.Links.Sever(s.follower.Name, s.leader.Name)
-	wantCode(t, "a begin whose answer is lost", <-done, refusal.NoLeader)
+	bubble.Test(t, func(t *testing.T) {
+		s := newScene(t)
+		p := apitest.Authenticate(t, s.follower, s.key)
+		letter := s.Links.LoseAnswers(s.follower.Name, 1)
+		done := make(chan error, 1)
+		go func() {
+			ctx, cancel := patient()
+			defer cancel()
+			_, err := s.follower.Service.BeginTx(ctx, p, query.TxSpec{})
+			done <- err
+		}()
+		<-letter.Answered
+		s.Links.Sever(s.follower.Name, s.leader.Name)
+		wantCode(t, "a begin whose answer is lost", <-done, refusal.NoLeader)
+	})
 }
 
 // txSteps: fifteen requests wait for their turn, and one more is refused.

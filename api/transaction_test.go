@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -465,80 +466,84 @@ func txForgotten(t *testing.T, c *apitest.Cluster, key string) {
 // TestTransactions_LostWithTheirTerm: after a change of term an open transaction has a conflict, and a committed one is
 // replayed.
 func TestTransactions_LostWithTheirTerm(t *testing.T) {
-	c := apitest.Start(t, 3)
-	_, key := c.Tenant(t, "ann")
-	for _, n := range c.Nodes {
-		apitest.Authenticate(t, n, key)
-	}
-	done, open := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{})
-	done.mustRun(t, "CREATE (:Done)", "")
-	open.mustRun(t, "CREATE (:Open)", "")
-	first := done.mustCommit(t)
-	moveOnce(t, c)
-	for range 3 {
-		again := done.mustCommit(t)
-		if !again.Replayed || again.Stats != first.Stats {
-			t.Errorf("a repeated commit after the move: got %+v, want a replay with the same stats", again)
+	bubble.Test(t, func(t *testing.T) {
+		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}})
+		_, key := c.Tenant(t, "ann")
+		for _, n := range c.Nodes {
+			apitest.Authenticate(t, n, key)
 		}
-		_, err := open.run("RETURN 1 AS x")
-		wantSaid(t, "a statement of a lost one", err, refusal.Conflict, "leadership moved")
-		_, err = open.commit()
-		wantSaid(t, "a commit of a lost one", err, refusal.Conflict, "leadership moved")
-	}
-	_, err := done.run("RETURN 1 AS x")
-	wantCode(t, "a statement of a committed one", err, refusal.NotFound)
-	if got := must(t, c.Nodes[0], key, "MATCH (n) RETURN labels(n) AS l").text(); got != `[["Done"]]` {
-		t.Errorf("got labels %s, want only Done", got)
-	}
+		done, open := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{})
+		done.mustRun(t, "CREATE (:Done)", "")
+		open.mustRun(t, "CREATE (:Open)", "")
+		first := done.mustCommit(t)
+		moveOnce(t, c)
+		for range 3 {
+			again := done.mustCommit(t)
+			if !again.Replayed || again.Stats != first.Stats {
+				t.Errorf("a repeated commit after the move: got %+v, want a replay with the same stats", again)
+			}
+			_, err := open.run("RETURN 1 AS x")
+			wantSaid(t, "a statement of a lost one", err, refusal.Conflict, "leadership moved")
+			_, err = open.commit()
+			wantSaid(t, "a commit of a lost one", err, refusal.Conflict, "leadership moved")
+		}
+		_, err := done.run("RETURN 1 AS x")
+		wantCode(t, "a statement of a committed one", err, refusal.NotFound)
+		if got := must(t, c.Nodes[0], key, "MATCH (n) RETURN labels(n) AS l").text(); got != `[["Done"]]` {
+			t.Errorf("got labels %s, want only Done", got)
+		}
+	})
 }
 
 // TestTransactions_CommitWhoseAnswerIsLost: the entry is on a majority when the leader fails, and the client sends the
 // commit again. It is applied, and no answer says otherwise.
 func TestTransactions_CommitWhoseAnswerIsLost(t *testing.T) {
-	c := apitest.Start(t, 3)
-	_, key := c.Tenant(t, "ann")
-	for _, n := range c.Nodes {
-		apitest.Authenticate(t, n, key)
-	}
-	leader := c.Leader(t)
-	s := mustBegin(t, c, key, query.TxSpec{})
-	s.mustRun(t, "CREATE (:Once)", "")
-	release := leader.Gate.Hold()
-	defer release()
-	p := apitest.Authenticate(t, leader, key)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
-	_, err := leader.Service.CommitTx(ctx, p, s.id, time.Now().UnixMilli())
-	if code(err) != refusal.UnknownOutcome {
-		t.Fatalf("a commit that is not applied in time: got %v, want UNKNOWN_OUTCOME", err)
-	}
-	c.Links.Isolate(leader.Name)
-	defer c.Links.Heal(leader.Name)
-	var next *apitest.Node
-	apitest.WaitFor(t, "another leader", func() bool {
+	bubble.Test(t, func(t *testing.T) {
+		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}})
+		_, key := c.Tenant(t, "ann")
 		for _, n := range c.Nodes {
-			if n != leader && n.Service.Ready().Leader {
-				next = n
-			}
+			apitest.Authenticate(t, n, key)
 		}
-		return next != nil
+		leader := c.Leader(t)
+		s := mustBegin(t, c, key, query.TxSpec{})
+		s.mustRun(t, "CREATE (:Once)", "")
+		release := leader.Gate.Hold()
+		defer release()
+		p := apitest.Authenticate(t, leader, key)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		_, err := leader.Service.CommitTx(ctx, p, s.id, time.Now().UnixMilli())
+		if code(err) != refusal.UnknownOutcome {
+			t.Fatalf("a commit that is not applied in time: got %v, want UNKNOWN_OUTCOME", err)
+		}
+		c.Links.Isolate(leader.Name)
+		defer c.Links.Heal(leader.Name)
+		var next *apitest.Node
+		apitest.WaitFor(t, "another leader", func() bool {
+			for _, n := range c.Nodes {
+				if n != leader && n.Service.Ready().Leader {
+					next = n
+				}
+			}
+			return next != nil
+		})
+		p = apitest.Authenticate(t, next, key)
+		ctx, cancel = patient()
+		defer cancel()
+		done, err := next.Service.CommitTx(ctx, p, s.id, time.Now().UnixMilli())
+		if err != nil || !done.Replayed || done.Stats.NodesCreated != 1 {
+			t.Errorf("a repeated commit on another node: got %+v and error %v, want a replay with 1 node created", done, err)
+		}
+		if got := must(t, next, key, "MATCH (n:Once) RETURN count(n) AS n").text(); got != "[1]" {
+			t.Errorf("the transaction was applied %s times, want once", got)
+		}
+		c.Links.Heal(leader.Name)
+		release()
+		p = apitest.Authenticate(t, leader, key)
+		if done, err := leader.Service.CommitTx(ctx, p, s.id, time.Now().UnixMilli()); err != nil || !done.Replayed {
+			t.Errorf("a repeated commit on the old leader: got %+v and error %v, want a replay", done, err)
+		}
 	})
-	p = apitest.Authenticate(t, next, key)
-	ctx, cancel = patient()
-	defer cancel()
-	done, err := next.Service.CommitTx(ctx, p, s.id, time.Now().UnixMilli())
-	if err != nil || !done.Replayed || done.Stats.NodesCreated != 1 {
-		t.Errorf("a repeated commit on another node: got %+v and error %v, want a replay with 1 node created", done, err)
-	}
-	if got := must(t, next, key, "MATCH (n:Once) RETURN count(n) AS n").text(); got != "[1]" {
-		t.Errorf("the transaction was applied %s times, want once", got)
-	}
-	c.Links.Heal(leader.Name)
-	release()
-	p = apitest.Authenticate(t, leader, key)
-	if done, err := leader.Service.CommitTx(ctx, p, s.id, time.Now().UnixMilli()); err != nil || !done.Replayed {
-		t.Errorf("a repeated commit on the old leader: got %+v and error %v, want a replay", done, err)
-	}
 }
 
 // moveOnce moves leadership to another node and waits until that node leads.

@@ -9,39 +9,42 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // TestUpgrade_TheLevelRisesWhenAllMembersKnowIt, and only when an operator asks for it.
 func TestUpgrade_TheLevelRisesWhenAllMembersKnowIt(t *testing.T) {
-	for _, earlier := range []string{"n3", ""} {
-		c := apitest.StartWith(t, 3, apitest.Options{Born: command.LevelFirst, Earlier: earlier})
-		asked := c.Nodes[1]
-		operator := c.Operator(t, asked)
-		account, _ := c.Tenant(t, "ann")
-		rename := func(name string) {
-			t.Helper()
-			changed, err := asked.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: account.ID.String(), Name: &name})
-			if err != nil || changed.Name != name {
-				t.Errorf("renaming a tenant at feature level %d failed: %v", asked.Machine.FeatureLevel(), err)
+	bubble.Test(t, func(t *testing.T) {
+		for _, earlier := range []string{"n3", ""} {
+			c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}, Born: command.LevelFirst, Earlier: earlier})
+			asked := c.Nodes[1]
+			operator := c.Operator(t, asked)
+			account, _ := c.Tenant(t, "ann")
+			rename := func(name string) {
+				t.Helper()
+				changed, err := asked.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: account.ID.String(), Name: &name})
+				if err != nil || changed.Name != name {
+					t.Errorf("renaming a tenant at feature level %d failed: %v", asked.Machine.FeatureLevel(), err)
+				}
+			}
+			rename("before")
+			level, err := asked.Service.FinalizeUpgrade(t.Context(), operator)
+			if earlier != "" {
+				if code(err) != refusal.Conflict || !strings.Contains(err.Error(), earlier) || asked.Machine.FeatureLevel() != command.LevelFirst {
+					t.Errorf("while %s runs an earlier release: got level %d and error %v, want a CONFLICT that names it", earlier, level, err)
+				}
+				continue
+			}
+			if err != nil || level != fsm.FeatureLevel || asked.Machine.FeatureLevel() != level {
+				t.Errorf("got level %d, on this node %d, and error %v; want the newest level", level, asked.Machine.FeatureLevel(), err)
+			}
+			rename("after")
+			if again, err := asked.Service.FinalizeUpgrade(t.Context(), operator); err != nil || again != level {
+				t.Errorf("a repeated call: got level %d and error %v, want the same level", again, err)
 			}
 		}
-		rename("before")
-		level, err := asked.Service.FinalizeUpgrade(t.Context(), operator)
-		if earlier != "" {
-			if code(err) != refusal.Conflict || !strings.Contains(err.Error(), earlier) || asked.Machine.FeatureLevel() != command.LevelFirst {
-				t.Errorf("while %s runs an earlier release: got level %d and error %v, want a CONFLICT that names it", earlier, level, err)
-			}
-			continue
-		}
-		if err != nil || level != fsm.FeatureLevel || asked.Machine.FeatureLevel() != level {
-			t.Errorf("got level %d, on this node %d, and error %v; want the newest level", level, asked.Machine.FeatureLevel(), err)
-		}
-		rename("after")
-		if again, err := asked.Service.FinalizeUpgrade(t.Context(), operator); err != nil || again != level {
-			t.Errorf("a repeated call: got level %d and error %v, want the same level", again, err)
-		}
-	}
+	})
 }
 
 // TestTenant_ConcurrentChangesAreAllKept: one operator suspends a tenant while another renames it and a third raises a

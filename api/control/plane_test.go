@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -147,68 +148,70 @@ func TestPlane_UnknownKeysAreAskedForOnce(t *testing.T) {
 // TestPlane_StaleThenExpired: while the hub fails, known tenants continue and new ones cannot be created; later only reads
 // are allowed. When the hub is back, everything works again.
 func TestPlane_StaleThenExpired(t *testing.T) {
-	t.Parallel()
-	hub := apitest.StartHub(t)
-	policies, err := control.ParsePolicies([]string{"read", "enterprise=write", "free=refuse"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := apitest.StartWith(t, 1, apitest.Options{Control: hub.Settings(func(s *control.Settings) {
-		s.Poll, s.Expired = 20*time.Millisecond, policies
-		s.Windows = hivehub.Windows{Fresh: 400 * time.Millisecond, Stale: 800 * time.Millisecond}
-	})})
-	n := c.Nodes[0]
-	keys, plans := map[string]string{}, []string{"free", "pro", "enterprise"}
-	for _, plan := range plans {
-		_, token := hub.User(plan+"@example.org", plan)
-		_, keys[plan] = hub.Key(token, "")
-		apitest.Authenticate(t, n, keys[plan])
-	}
-	if _, err := n.Service.CreateTenant(t.Context(), c.Operator(t, n), api.TenantSpec{Name: "x", UserID: "u"}); err == nil {
-		t.Error("a user's tenant was created through /admin")
-	}
-	state := func(want hivehub.State) {
-		t.Helper()
-		apitest.WaitFor(t, string(want), func() bool {
-			got, err := n.Service.ControlStatus(t.Context(), c.Operator(t, n))
-			return err == nil && got.State == want
+	bubble.Test(t, func(t *testing.T) {
+		network := &apitest.Network{}
+		hub := apitest.StartHubOn(t, network)
+		policies, err := control.ParsePolicies([]string{"read", "enterprise=write", "free=refuse"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := apitest.StartWith(t, 1, apitest.Options{Network: network, Control: hub.Settings(func(s *control.Settings) {
+			s.Poll, s.Expired = 20*time.Millisecond, policies
+			s.Windows = hivehub.Windows{Fresh: 400 * time.Millisecond, Stale: 800 * time.Millisecond}
+		})})
+		n := c.Nodes[0]
+		keys, plans := map[string]string{}, []string{"free", "pro", "enterprise"}
+		for _, plan := range plans {
+			_, token := hub.User(plan+"@example.org", plan)
+			_, keys[plan] = hub.Key(token, "")
+			apitest.Authenticate(t, n, keys[plan])
+		}
+		if _, err := n.Service.CreateTenant(t.Context(), c.Operator(t, n), api.TenantSpec{Name: "x", UserID: "u"}); err == nil {
+			t.Error("a user's tenant was created through /admin")
+		}
+		state := func(want hivehub.State) {
+			t.Helper()
+			apitest.WaitFor(t, string(want), func() bool {
+				got, err := n.Service.ControlStatus(t.Context(), c.Operator(t, n))
+				return err == nil && got.State == want
+			})
+		}
+		state(hivehub.StateFresh)
+		apitest.WaitFor(t, "the plans known", func() bool { // a key may become known before its user's change of plan
+			accounts, err := n.Service.Tenants(t.Context(), c.Operator(t, n))
+			return err == nil && !slices.ContainsFunc(plans, func(plan string) bool {
+				return !slices.ContainsFunc(accounts, func(a tenancy.Account) bool { return a.Plan == plan })
+			})
 		})
-	}
-	state(hivehub.StateFresh)
-	apitest.WaitFor(t, "the plans known", func() bool { // a key may become known before its user's change of plan
-		accounts, err := n.Service.Tenants(t.Context(), c.Operator(t, n))
-		return err == nil && !slices.ContainsFunc(plans, func(plan string) bool {
-			return !slices.ContainsFunc(accounts, func(a tenancy.Account) bool { return a.Plan == plan })
-		})
+		local, localKey := c.Tenant(t, "local")
+		hub.Faults(`{"status":500}`)
+		state(hivehub.StateStale)
+		if _, err := n.Service.CreateTenant(t.Context(), c.Operator(t, n), api.TenantSpec{Name: "late"}); err == nil {
+			t.Error("a tenant was created while the hub was out of contact")
+		}
+		for _, key := range keys {
+			if got := code(t, n, key, "CREATE (n)"); got != "" {
+				t.Errorf("a write was refused while the state was stale: %q", got)
+			}
+		}
+		state(hivehub.StateExpired)
+		for _, one := range []struct {
+			plan, query string
+			want        refusal.Code
+		}{
+			{"pro", "MATCH (n) RETURN count(n)", ""}, {"pro", "CREATE (n)", refusal.ControlPlaneExpired}, {"pro", "CREATE INDEX FOR (n:A) ON (n.x)", refusal.ControlPlaneExpired},
+			{"free", "MATCH (n) RETURN count(n)", refusal.ControlPlaneExpired}, {"enterprise", "CREATE (n)", ""},
+		} {
+			if got := code(t, n, keys[one.plan], one.query); got != one.want {
+				t.Errorf("expired, plan %s, %s: got %q, want %q", one.plan, one.query, got, one.want)
+			}
+		}
+		if got := code(t, n, localKey, "CREATE (n)"); got != "" {
+			t.Errorf("tenant %s does not belong to the hub, but was refused with %q", local.ID, got)
+		}
+		hub.Faults(`{}`)
+		apitest.WaitFor(t, "writes go on", func() bool { return code(t, n, keys["pro"], "CREATE (n)") == "" })
 	})
-	local, localKey := c.Tenant(t, "local")
-	hub.Faults(`{"status":500}`)
-	state(hivehub.StateStale)
-	if _, err := n.Service.CreateTenant(t.Context(), c.Operator(t, n), api.TenantSpec{Name: "late"}); err == nil {
-		t.Error("a tenant was created while the hub was out of contact")
-	}
-	for _, key := range keys {
-		if got := code(t, n, key, "CREATE (n)"); got != "" {
-			t.Errorf("a write was refused while the state was stale: %q", got)
-		}
-	}
-	state(hivehub.StateExpired)
-	for _, one := range []struct {
-		plan, query string
-		want        refusal.Code
-	}{
-		{"pro", "MATCH (n) RETURN count(n)", ""}, {"pro", "CREATE (n)", refusal.ControlPlaneExpired}, {"pro", "CREATE INDEX FOR (n:A) ON (n.x)", refusal.ControlPlaneExpired},
-		{"free", "MATCH (n) RETURN count(n)", refusal.ControlPlaneExpired}, {"enterprise", "CREATE (n)", ""},
-	} {
-		if got := code(t, n, keys[one.plan], one.query); got != one.want {
-			t.Errorf("expired, plan %s, %s: got %q, want %q", one.plan, one.query, got, one.want)
-		}
-	}
-	if got := code(t, n, localKey, "CREATE (n)"); got != "" {
-		t.Errorf("tenant %s does not belong to the hub, but was refused with %q", local.ID, got)
-	}
-	hub.Faults(`{}`)
-	apitest.WaitFor(t, "writes go on", func() bool { return code(t, n, keys["pro"], "CREATE (n)") == "" })
 }
 
 // TestPlane_TheHubsTenantsAreNotAdmins: /admin can change only the name, suspension and keys of the hub's tenants.

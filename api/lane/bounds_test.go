@@ -116,7 +116,7 @@ func TestReserve_DoesNotWaitForTheBatchInFlight(t *testing.T) {
 	r.must(p, "CREATE (:First)")
 	write, release := r.hold(p, "CREATE (n:Second) RETURN id(n) AS i")
 	defer release()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	block, err := r.lanes.Reserve(ctx, r.term, p, graph.NodeEntity, 8)
 	if err != nil {

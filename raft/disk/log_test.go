@@ -12,6 +12,8 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 	"go.uber.org/goleak"
+
+	"github.com/hivellm/nexus/scripts/bubble"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -28,26 +30,28 @@ func (s hangingStore) StoreLogs(entries []*hraft.Log) error {
 }
 
 func TestLog_AHangingWriteIsFatal(t *testing.T) {
-	store := hangingStore{hraft.NewInmemStore(), make(chan struct{})}
-	reasons := make(chan string, 1)
-	log := Watch(store, 20*time.Millisecond, func(reason string) { reasons <- reason })
-	done := make(chan error, 1)
-	go func() { done <- log.StoreLog(&hraft.Log{Index: 1}) }()
-	if reason := <-reasons; !strings.Contains(reason, "StoreLogs") || !strings.Contains(reason, "hangs") {
-		t.Errorf("fatal with %q, want a hanging StoreLogs", reason)
-	}
-	close(store.release)
-	if err := <-done; err != nil {
-		t.Error(err)
-	}
-	if err := log.StoreLog(&hraft.Log{Index: 2}); err != nil {
-		t.Error(err)
-	}
-	select {
-	case reason := <-reasons:
-		t.Errorf("a write that did not hang is fatal: %s", reason)
-	case <-time.After(50 * time.Millisecond):
-	}
+	bubble.Test(t, func(t *testing.T) {
+		store := hangingStore{hraft.NewInmemStore(), make(chan struct{})}
+		reasons := make(chan string, 1)
+		log := Watch(store, 20*time.Millisecond, func(reason string) { reasons <- reason })
+		done := make(chan error, 1)
+		go func() { done <- log.StoreLog(&hraft.Log{Index: 1}) }()
+		if reason := <-reasons; !strings.Contains(reason, "StoreLogs") || !strings.Contains(reason, "hangs") {
+			t.Errorf("fatal with %q, want a hanging StoreLogs", reason)
+		}
+		close(store.release)
+		if err := <-done; err != nil {
+			t.Error(err)
+		}
+		if err := log.StoreLog(&hraft.Log{Index: 2}); err != nil {
+			t.Error(err)
+		}
+		select {
+		case reason := <-reasons:
+			t.Errorf("a write that did not hang is fatal: %s", reason)
+		case <-time.After(50 * time.Millisecond):
+		}
+	})
 }
 
 // failingStore returns its errors, one per write, and then reports success.
