@@ -22,7 +22,7 @@ import (
 // A tenant's records come from all nodes, page by page, each once. A node that does not reply is named, and its records come
 // when it is back. Records of others never appear.
 func TestAudit_OwnRecordsOfAllNodes(t *testing.T) {
-	c := apitest.Start(t, 3)
+	c := apitest.StartWith(t, 3, apitest.Options{})
 	account, key := c.Tenant(t, "ann")
 	at := time.Now().Truncate(time.Millisecond)
 	want := map[string]bool{}

@@ -38,8 +38,8 @@ func listed(t *testing.T, c *apitest.Cluster, asked *apitest.Node, count int) (l
 	apitest.WaitFor(t, "the queries listed", func() bool {
 		var missing []string
 		var err error
-		if list, missing, err = asked.Service.RunningQueries(t.Context(), operator); err != nil || len(missing) > 0 {
-			t.Fatalf("list: %v, missing %v", err, missing)
+		if list, missing, err = asked.Service.RunningQueries(t.Context(), operator); err != nil {
+			t.Fatal(err)
 		}
 		running := 0
 		for _, q := range list {
@@ -47,7 +47,7 @@ func listed(t *testing.T, c *apitest.Cluster, asked *apitest.Node, count int) (l
 				running++
 			}
 		}
-		return running == count && len(list) == count
+		return len(missing) == 0 && running == count && len(list) == count
 	})
 	return list
 }

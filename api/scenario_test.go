@@ -29,17 +29,17 @@ type scene struct {
 
 // newScene is for a bubble. In virtual time no deadline passes and no leader falls because the machine is busy.
 func newScene(t *testing.T) *scene {
-	return newSceneWith(t, apitest.Options{Network: &apitest.Network{}})
+	return sceneOf(t, apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}}))
 }
 
 // newRealScene is for subtests, and for queries that compute until they are ended: a bubble's clock would wait for them.
 func newRealScene(t *testing.T) *scene {
 	t.Parallel()
-	return newSceneWith(t, apitest.Options{})
+	return sceneOf(t, apitest.Start(t, 3))
 }
 
-func newSceneWith(t *testing.T, options apitest.Options) *scene {
-	s := &scene{Cluster: apitest.StartWith(t, 3, options)}
+func sceneOf(t *testing.T, c *apitest.Cluster) *scene {
+	s := &scene{Cluster: c}
 	_, s.key = s.Tenant(t, "ann")
 	s.leader = s.Leader(t)
 	for _, n := range s.Nodes {
@@ -146,7 +146,7 @@ func TestScenario_ForwardedWriteWhoseAnswerIsLost(t *testing.T) {
 func TestScenario_HolderAnswersByItsOwnMachine(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		// The leader's own commands take places in the log, which a hanging machine does not free.
-		s := newSceneWith(t, apitest.Options{Network: &apitest.Network{}, DigestEvery: time.Hour, AuditHeadsEvery: time.Hour})
+		s := sceneOf(t, apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}, DigestEvery: time.Hour, AuditHeadsEvery: time.Hour}))
 		must(t, s.leader, s.key, "CREATE CONSTRAINT one FOR (u:User) REQUIRE u.mail IS UNIQUE")
 		must(t, s.leader, s.key, "CREATE (:User {mail: 'a'})")
 		many := "UNWIND range(1, 200) AS i CREATE (m:Many) RETURN '" + strings.Repeat("x", 100) + "' AS i"

@@ -19,7 +19,7 @@ const historyAccounts = 6
 // TestTransactions_HistoryIsSerializable: clients transfer money, provoke write skew, count and read through all nodes,
 // while leadership moves or leaders are cut off. What each transaction read and wrote must fit one serial order.
 func TestTransactions_HistoryIsSerializable(t *testing.T) {
-	c := apitest.Start(t, 3)
+	c := apitest.StartWith(t, 3, apitest.Options{})
 	_, key := c.Tenant(t, "ann")
 	for _, n := range c.Nodes {
 		apitest.Authenticate(t, n, key)

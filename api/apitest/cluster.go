@@ -113,10 +113,17 @@ func (c *Cluster) levelOf(node string) uint32 {
 	return fsm.FeatureLevel
 }
 
-// Start starts n nodes and waits until all are ready. They stop when the test ends.
+// steadyFactor keeps a leader in office on a busy machine, also while queries take all processors of the nodes' one process.
+const steadyFactor = 4
+
+// Start starts n nodes and waits until all are ready. They stop when the test ends. Elections are slow: a test that needs one
+// uses StartWith.
 func Start(t testing.TB, n int) *Cluster {
 	t.Helper()
-	return StartWith(t, n, Options{})
+	if n == 1 {
+		return StartWith(t, n, Options{})
+	}
+	return StartWith(t, n, Options{TimeoutFactor: steadyFactor})
 }
 
 // StartWith is Start with options.

@@ -38,7 +38,7 @@ func newRig(t *testing.T) *rig { return newRigOf(t, 1) }
 // newRigOf is a rig on the leader of so many nodes.
 func newRigOf(t *testing.T, nodes int) *rig {
 	t.Parallel()
-	r := &rig{t: t, c: apitest.Start(t, nodes)}
+	r := &rig{t: t, c: apitest.StartWith(t, nodes, apitest.Options{})}
 	apitest.WaitFor(t, "a leader that stays", func() (leading bool) {
 		r.node = r.c.Leader(t)
 		r.term, leading = r.node.Raft.Leadership()
