@@ -51,3 +51,16 @@ func TestLease_NeedsTheLevelAndBothNodesConsent(t *testing.T) {
 		})
 	}
 }
+
+// A read lease needs a majority of the latest configuration, also after reads have found the one before.
+func TestLease_FollowsTheConfiguration(t *testing.T) {
+	t.Parallel()
+	c := startAll(t, 1)
+	leader := c.leader()
+	wait(t, "the voters to be kept", func() bool { return len(leader.leadingVoters()) == 1 && leader.lastVoters.Load() != nil })
+	leader.raft().AddVoter("node-9", "node-9", 0, 0) // never committed, since the node does not exist
+	wait(t, "the new configuration", func() bool { return len(leader.voters()) == 2 })
+	if got := leader.leadingVoters(); len(got) != 2 {
+		t.Errorf("a read counts the voters %v, want two", got)
+	}
+}
