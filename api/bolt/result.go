@@ -262,8 +262,7 @@ func (r *result) end() error {
 	if r.err != nil {
 		return r.err
 	}
-	if r.load, r.kept = nil, nil; cap(r.row) == len(r.firstRow) { // an idle session keeps no large row
-		r.session.results.spare = r
-	}
-	return r.session.succeed(r.summaryFields(r.session.version))
+	s, summary := r.session, r.summaryFields(r.session.version)
+	s.results.recycle(r)
+	return s.succeed(summary)
 }

@@ -8,10 +8,9 @@ import (
 
 // openResults are the results that the client has not read to their end. Only a transaction has more than one.
 type openResults struct {
-	all  []*result
-	last int64 // id
-	// spare has succeeded and was read to its end, so that nothing refers to it any more; may be nil.
-	spare *result
+	all   []*result
+	last  int64   // id
+	spare *result // may be nil
 }
 
 // next returns an empty result.
@@ -23,6 +22,13 @@ func (o *openResults) next() *result {
 	*r = result{}
 	r.row = r.firstRow[:0]
 	return r
+}
+
+// recycle keeps a result for the next statement. It must have succeeded and been read to its end, so that no query refers to it.
+// Only what its audit record needs stays: an idle session must not hold on to parameters, rows or a version of the graph.
+func (o *openResults) recycle(r *result) {
+	*r = result{started: r.started, function: r.function}
+	o.spare = r
 }
 
 const maxOpenResults = 1000
