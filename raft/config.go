@@ -92,7 +92,7 @@ type Config struct {
 	ResidentBytes func() uint64
 	// Fatal ends the process after an error that it cannot recover from. Nil: log it and exit with status 1.
 	Fatal func(reason string)
-	// Dial opens connections to peers and Listen opens the peer port. Nil: those of package net.
+	// Dial opens connections to peers and Listen opens the peer port. Nil: those of package tcp.
 	Dial    peer.Dial
 	Listen  peer.Open
 	Logger  *slog.Logger

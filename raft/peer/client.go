@@ -26,7 +26,7 @@ type ClientConfig struct {
 	Identity Identity
 	Gate     Gate
 	Address  func(nodeID string) (string, bool) // current address of a node
-	Dial     Dial                               // nil: the net package's
+	Dial     Dial                               // nil: package tcp's
 }
 
 // Client calls other nodes. All methods may be called from any goroutine.

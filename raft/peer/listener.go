@@ -33,7 +33,7 @@ const (
 // ListenerConfig is what [Listen] needs.
 type ListenerConfig struct {
 	Address  string // host:port
-	Open     Open   // nil: the net package's
+	Open     Open   // nil: package tcp's
 	Identity Identity
 	Gate     Gate                     // nil: every node of the cluster
 	Member   func(nodeID string) bool // reports whether a node is in the Raft configuration

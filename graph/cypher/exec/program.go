@@ -77,7 +77,7 @@ func Run(
 	return RunWith(ctx, q, plans, g, d, in, sink, plan.AllRules)
 }
 
-// statement is the state of an outermost run. Allocating it would take a tenth of a point read.
+// statement is the state of an outermost run. It is reused, since it is the largest allocation of a point read.
 type statement struct {
 	inputs Inputs
 	run    run
