@@ -22,6 +22,7 @@ import (
 
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/proposer"
+	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
 func TestMain(m *testing.M) {
@@ -324,16 +325,6 @@ type harness struct {
 	nodes     []*testNode
 }
 
-func freeAddress(t testing.TB) string {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	return listener.Addr().String()
-}
-
 func identity(t testing.TB, authority *peer.Authority, id string) peer.Identity {
 	t.Helper()
 	certificate, key, err := authority.Issue(id, []string{"127.0.0.1"})
@@ -370,7 +361,7 @@ func newCluster(t testing.TB, count int) *harness {
 // add prepares one more node.
 func (c *harness) add(id string) *testNode {
 	c.t.Helper()
-	address := freeAddress(c.t)
+	address := tcptest.Reserve(c.t)
 	c.links.mu.Lock()
 	c.links.owner[address] = id
 	c.links.mu.Unlock()

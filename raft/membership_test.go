@@ -11,6 +11,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
 // mark sets a mark on every machine, as a command of the log would.
@@ -183,7 +184,7 @@ func TestMember_IsFoundAtOtherPorts(t *testing.T) {
 	}
 	moved.Node = nil
 	old := moved.config.PeerListen
-	moved.config.PeerListen = freeAddress(t)
+	moved.config.PeerListen = tcptest.Reserve(t)
 	c.links.mu.Lock()
 	delete(c.links.owner, old)
 	c.links.owner[moved.config.PeerListen] = id

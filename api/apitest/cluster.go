@@ -102,7 +102,6 @@ type Cluster struct {
 	ID          string
 
 	authority *peer.Authority
-	ports     *heldPorts
 	options   Options
 }
 
@@ -144,8 +143,7 @@ func StartWith(t testing.TB, n int, options Options) *Cluster {
 		t.Fatal(err)
 	}
 	c.authority = authority
-	c.ports = holdPorts(t, options.Network, n)
-	addresses := c.ports.addresses
+	addresses := options.Network.addresses(t, n)
 	c.Links = newLinks(addresses, options.Network)
 	for i := range n {
 		c.Nodes = append(c.Nodes, startNode(t, c, addresses, i, authority, *init))
@@ -202,7 +200,7 @@ func startNode(t testing.TB, c *Cluster, addresses []string, i int, authority *p
 			Fatal:         fatal,
 			Level:         c.levelOf(name),
 			Dial:          c.Links.dial(name),
-			Listen:        c.ports.Listen,
+			Listen:        c.options.Network.listen(),
 			Clock:         clock,
 			Disk:          &n.Disk,
 			TimeoutFactor: c.options.TimeoutFactor,

@@ -2,10 +2,10 @@ package apitest
 
 import (
 	"context"
-	"net"
 	"testing"
 
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
 // Ghost adds a learner that dies at once, and returns its id: a member that never answers.
@@ -24,19 +24,8 @@ func (c *Cluster) Ghost(t testing.TB) string {
 	defer client.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
-	if _, _, err := client.CallAddress(ctx, leader.Raft.Self().Peer, "member.join", []byte(silentAddress(t))); err != nil {
+	if _, _, err := client.CallAddress(ctx, leader.Raft.Self().Peer, "member.join", []byte(tcptest.Reserve(t))); err != nil {
 		t.Fatal(err)
 	}
 	return id
-}
-
-// silentAddress returns an address where nobody answers.
-func silentAddress(t testing.TB) string {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = listener.Close() }()
-	return listener.Addr().String()
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
 // Network is a network in memory, for clusters in a testing/synctest bubble, whose clock stands still while a goroutine
@@ -22,6 +23,25 @@ type Network struct {
 
 	mu    sync.Mutex
 	ports map[string]*port // guarded by mu, by address
+}
+
+// addresses returns the peer addresses of so many nodes.
+func (n *Network) addresses(t testing.TB, count int) []string {
+	t.Helper()
+	addresses := make([]string, count)
+	for i := range addresses {
+		if addresses[i] = nodeName(i) + ".test:1"; n == nil {
+			addresses[i] = tcptest.Reserve(t)
+		}
+	}
+	return addresses
+}
+
+func (n *Network) listen() peer.Open {
+	if n == nil {
+		return net.Listen
+	}
+	return n.Listen
 }
 
 func (n *Network) dial() peer.Dial {
