@@ -24,7 +24,7 @@ const (
 	fewChanges  = 64 // the reciprocal of the share of the best that are few
 	// shortRow is the size up to which signs tell too little and rows are compared at once.
 	shortRow = 64
-	// aheadBytes is how far before their turn signs are asked of the memory.
+	// aheadBytes is how far before their turn signs and rows are asked of the memory.
 	aheadBytes = 2 << 10
 )
 
@@ -36,6 +36,7 @@ func (s *search) near() error {
 	near := s.nearest(max(s.k+spare, minJudged), share)
 	defer func() { s.dropBeyond(near.furthest) }()
 	looked, judged := 0, max(minLooked, int(s.root.places.Len()/lookedShare))
+	home, horizon := s.homeAt(s.order.items[0]), math.Inf(1)
 	for i := 0; len(s.order.items) > 0; i++ {
 		if near.bounds.full() && looked >= judged {
 			if near.changes <= near.bounds.most/fewChanges {
@@ -49,11 +50,11 @@ func (s *search) near() error {
 		at := s.order.take()
 		p := s.root.partition(at.partition())
 		looked += p.n
+		if near.beyond(p, at.distance()) || s.outside(p, at) && s.border(&home, at) > horizon {
+			continue
+		}
 		if len(s.order.items) > 0 {
 			prefetchAll(s.root.partition(s.order.items[0].partition()).blocks)
-		}
-		if near.beyond(p, at.distance()) {
-			continue
 		}
 		compare := near.compareLikely
 		if !near.bounds.full() || s.size <= shortRow {
@@ -62,6 +63,7 @@ func (s *search) near() error {
 		if err := compare(p, at.distance()); err != nil {
 			return err
 		}
+		horizon = near.horizon()
 	}
 	return nil
 }

@@ -64,7 +64,12 @@ func (n *nearest) compareAll(p *partition, _ float64) error {
 		prefetchBlock(b)
 		prefetchCodes(b)
 	}
+	ahead := group * max(1, aheadBytes/(group*n.size)) // in vectors
 	for i := 0; i < p.n; i += group {
+		if later := i + ahead; later < p.n {
+			rows := p.blocks[later/slots].rows[later%slots/group]
+			prefetchAll(rows[:min(len(rows), aheadBytes)])
+		}
 		b, slot := p.blocks[i/slots], i%slots
 		dots(n.s.products[:group], n.target.wide, b.rows[slot/group])
 		for j, product := range n.s.products[:min(group, p.n-i)] {

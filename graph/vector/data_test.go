@@ -58,6 +58,32 @@ func (c *clusters) next() []float32 {
 	return v
 }
 
+// overlapping makes vectors in clusters that are wider than their centres are far from zero.
+func overlapping(random *rand.Rand, dimensions, count int) func() []float32 {
+	centres := newClusters(random.Uint64(), dimensions, count).centres
+	return func() []float32 {
+		v := randomVector(random, dimensions)
+		for i, f := range centres[random.IntN(count)] {
+			v[i] = 1.1*v[i] + f
+		}
+		return v
+	}
+}
+
+// flat makes vectors that are sums of a few fixed ones.
+func flat(random *rand.Rand, dimensions, few int) func() []float32 {
+	axes := newClusters(random.Uint64(), dimensions, few).centres
+	return func() []float32 {
+		v := make([]float32, dimensions)
+		for at, share := range randomVector(random, few) {
+			for i, f := range axes[at] {
+				v[i] += share * f
+			}
+		}
+		return v
+	}
+}
+
 // filled returns an index of vectors that next makes, with ids from 0 on, and their records.
 func filled(config Config, n int, next func() []float32) (*Index, records) {
 	x, all := New(config), make(records, n)

@@ -5,13 +5,13 @@
 //
 // Overview: a vector is rotated, so that no component tells more than another, and rounded to 8 bits a component (code.go).
 // It belongs to the partition with the nearest centre (directory.go). A partition that is full is split around two new
-// centres, and one with few vectors left is given up (split.go, index.go). Vectors are stored in blocks (block.go), together
-// with the signs of their differences from the centre. The index does not keep the exact components: a search fetches them for
-// the few candidates that are left.
+// centres and hands its strays to others, and one with few vectors left is given up (split.go, strays.go, index.go). Vectors
+// are stored in blocks (block.go), together with the signs of their differences from the centre. The index does not keep the
+// exact components: a search fetches them for the few candidates that are left.
 //
 // A search of a small index, or one that asks for it, compares all rows and fetches every vector that may be among the
 // nearest by the bounds of its rounding, so its answer is exact (exact.go). Other searches go through the nearest partitions
-// only, and compare signs before rows (approximate.go).
+// only, pass over those whose border is far away (border.go), and compare signs before rows (approximate.go).
 //
 // Every vector is in a partition, so a search that goes on reaches all of them. The same writes in the same order give the
 // same index, and a search gives the same answer, on every machine: kernels with vector instructions give the same bits as

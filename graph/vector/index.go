@@ -79,9 +79,7 @@ func (x *Index) Remove(id, token uint64) bool {
 	r, size := x.own(token), x.config.size()
 	r.places.Remove(id, token)
 	p := r.ownPartition(int(number))
-	r.bytes -= memory(p.n, size)
-	p.remove(p.find(id), size)
-	r.bytes += memory(p.n, size)
+	r.remove(p, p.find(id), size)
 	switch {
 	case r.places.Len() == 0:
 		x.root = nil
@@ -98,6 +96,13 @@ func (r *root) add(number int, id uint64, m member) {
 	p.add(id, m, r.centre(number, size))
 	r.bytes += memory(p.n, size)
 	r.places.Set(id, uint32(number), r.token)
+}
+
+// remove removes a member of a partition that the token owns. Its entry among the places stays.
+func (r *root) remove(p *partition, i, size int) {
+	r.bytes -= memory(p.n, size)
+	p.remove(i, size)
+	r.bytes += memory(p.n, size)
 }
 
 // dissolve moves the members of a small partition to the one with the nearest centre, if that has room.

@@ -3,6 +3,15 @@
 // The kernels of kernels.go with AVX2. Operands are in Go's order: the destination is last, and of a - b or a < b, b is
 // first.
 
+// DOT adds the products of 32 components of a row with those in Y6 and Y7.
+#define DOT(row, sum) \
+	VPMOVSXBW (row)(AX*1), Y4   \
+	VPMOVSXBW 16(row)(AX*1), Y5 \
+	VPMADDWD  Y6, Y4, Y4        \
+	VPMADDWD  Y7, Y5, Y5        \
+	VPADDD    Y4, Y5, Y4        \
+	VPADDD    Y4, sum, sum
+
 // func dotsAVX2(out *int32, rows int, q *int16, length int, codes *int8)
 TEXT ·dotsAVX2(SB), NOSPLIT, $0-40
 	MOVQ out+0(FP), DI
@@ -10,6 +19,40 @@ TEXT ·dotsAVX2(SB), NOSPLIT, $0-40
 	MOVQ q+16(FP), SI
 	MOVQ length+24(FP), CX
 	MOVQ codes+32(FP), DX
+
+four:
+	CMPQ  R8, $4
+	JLT   row
+	LEAQ  (DX)(CX*1), R9
+	LEAQ  (DX)(CX*2), R10
+	LEAQ  (R9)(CX*2), R11
+	VPXOR Y0, Y0, Y0
+	VPXOR Y1, Y1, Y1
+	VPXOR Y2, Y2, Y2
+	VPXOR Y3, Y3, Y3
+	XORQ  AX, AX
+
+fourColumns:
+	VMOVDQU (SI)(AX*2), Y6
+	VMOVDQU 32(SI)(AX*2), Y7
+	DOT(DX, Y0)
+	DOT(R9, Y1)
+	DOT(R10, Y2)
+	DOT(R11, Y3)
+	ADDQ    $32, AX
+	CMPQ    AX, CX
+	JLT     fourColumns
+
+	VPHADDD      Y1, Y0, Y0
+	VPHADDD      Y3, Y2, Y2
+	VPHADDD      Y2, Y0, Y0
+	VEXTRACTI128 $1, Y0, X1
+	VPADDD       X1, X0, X0
+	VMOVDQU      X0, (DI)
+	ADDQ         $16, DI
+	LEAQ         (DX)(CX*4), DX
+	SUBQ         $4, R8
+	JMP          four
 
 row:
 	TESTQ R8, R8

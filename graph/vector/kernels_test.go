@@ -25,11 +25,11 @@ func TestKernels_VectorInstructionsChangeNothing(t *testing.T) {
 		return all
 	}
 	for size := step; size <= MaxDimensions; size += step {
-		q, rows := make([]int16, size), codes(3*size)
+		q, rows := make([]int16, size), codes(11*size) // two rounds of four, and three more
 		for i := range q {
 			q[i] = int16(random.IntN(8000) - 4000)
 		}
-		var got, want [3]int32
+		var got, want [11]int32
 		dots(got[:], q, rows)
 		dotsGo(want[:], q, rows)
 		if got != want {

@@ -6,7 +6,7 @@ import "sync"
 type scratch struct {
 	vector, spare []float32
 	row           []int8
-	wide          []int16
+	wide, home    []int16
 	products      [pageSize]int32
 	table         []byte
 	order         []reach
@@ -22,9 +22,10 @@ func borrow(size int) *scratch {
 	s := scratches.Get().(*scratch)
 	if cap(s.vector) < size {
 		s.vector, s.spare = make([]float32, size), make([]float32, size)
+		s.home = make([]int16, size)
 		s.row, s.wide, s.table = make([]int8, size), make([]int16, size), make([]byte, 4*size)
 	}
 	s.vector, s.spare, s.row, s.wide = s.vector[:size], s.spare[:size], s.row[:size], s.wide[:size]
-	s.table = s.table[:4*size]
+	s.home, s.table = s.home[:size], s.table[:4*size]
 	return s
 }

@@ -19,6 +19,8 @@ type lean struct {
 	at int
 }
 
+func compareLeans(a, b lean) int { return cmp.Or(cmp.Compare(a.by, b.by), cmp.Compare(a.at, b.at)) }
+
 // split divides a partition around two new centres. The larger part keeps the number.
 func (r *root) split(number, size int, s *scratch) {
 	old := r.partition(number)
@@ -34,6 +36,8 @@ func (r *root) split(number, size int, s *scratch) {
 	for _, l := range leave {
 		r.places.Set(old.id(l.at), uint32(other), r.token)
 	}
+	r.rehome(number, size, s)
+	r.rehome(other, size, s)
 }
 
 // fill copies members of another partition into an empty one that the token owns.
@@ -65,7 +69,7 @@ func (p *partition) divide(centre member, size int, s *scratch) (more, less []le
 		}
 		p.lean(leans, p.middle(sides[0], size, s), p.middle(sides[1], size, s), size, s)
 	}
-	slices.SortFunc(leans, func(a, b lean) int { return cmp.Or(cmp.Compare(a.by, b.by), cmp.Compare(a.at, b.at)) })
+	slices.SortFunc(leans, compareLeans)
 	half := boundary(leans)
 	if more, less = leans[:half], leans[half:]; len(more) < len(less) {
 		more, less = less, more

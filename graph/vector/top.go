@@ -49,18 +49,19 @@ func (h *top[T]) order() {
 
 func (h *top[T]) sink(i int) {
 	items := h.items
-	for {
-		child := 2*i + 1
-		if child >= len(items) {
-			return
-		}
-		if child+1 < len(items) && items[child+1] > items[child] {
-			child++
-		}
-		if items[child] <= items[i] {
-			return
-		}
-		items[i], items[child] = items[child], items[i]
-		i = child
+	if i >= len(items) {
+		return
 	}
+	item := items[i]
+	for child := 2*i + 1; child < len(items); child = 2*i + 1 {
+		right := 0 // set without a jump, which no processor could foresee
+		if items[min(child+1, len(items)-1)] > items[child] {
+			right = 1
+		}
+		if child += right; items[child] <= item {
+			break
+		}
+		items[i], i = items[child], child
+	}
+	items[i] = item
 }
