@@ -76,6 +76,10 @@ func (v Value) Spread() int64 {
 func around(values []Value) (depth uint16, spread uint32) {
 	deepest, bytes := uint16(0), int64(0)
 	for i := range values {
+		if values[i].kind == KindFloat { // embeddings are long, and Spread is a call
+			bytes += int64(valueBytes)
+			continue
+		}
 		deepest = max(deepest, values[i].depth)
 		bytes += values[i].Spread()
 	}

@@ -53,6 +53,9 @@ func (p *pace) step() error {
 	return p.look()
 }
 
+// stepsLeft returns how many values may be read without step.
+func (p *pace) stepsLeft() int { return LookEvery - 1 - p.steps%LookEvery }
+
 func (p *jsonParser) fault(format string, args ...any) error {
 	return fmt.Errorf("%w at byte %d: %s", ErrJSON, p.at, fmt.Sprintf(format, args...))
 }
@@ -168,7 +171,9 @@ func (p *jsonParser) array(depth int) (Value, error) {
 		if len(items) == 0 && v.kind == KindFloat { // an embedding, most likely
 			items = make([]Value, 0, 1+p.numbersAhead())
 		}
-		items = Append(items, v)
+		if items = Append(items, v); v.kind == KindFloat {
+			items = p.fractions(items)
+		}
 	}
 	p.at++
 	return List(items), nil

@@ -2,7 +2,9 @@ package value
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math"
+	"math/bits"
 	"strconv"
 )
 
@@ -56,6 +58,56 @@ func (p *jsonParser) number() (Value, error) {
 		return Null, p.fault("the number %s does not fit into a float", clip(string(text)))
 	}
 	return Float(f), nil
+}
+
+// fractions appends the next items of a list while they are written as in most embeddings, with a sign or none, one digit, a
+// point and few enough decimals to be exact; as far as items has room and no look is due. It leaves the rest to number.
+func (p *jsonParser) fractions(items []Value) []Value {
+	const longest = len(", -0.") + 2*8 // what is read of an item
+	room, read := items[len(items):min(cap(items), len(items)+p.stepsLeft())], 0
+	for ; read < len(room) && len(p.text)-p.at >= longest && p.text[p.at] == ','; read++ {
+		text, at := p.text[p.at:], 1
+		if text[at] == ' ' {
+			at++
+		}
+		sign := uint64(0)
+		if text[at] == '-' {
+			sign = 1
+		}
+		at += int(sign)
+		first := uint64(text[at] - '0')
+		if first > 9 || text[at+1] != '.' {
+			break
+		}
+		mantissa, decimals := eightDigits(first, text[at+2:])
+		if decimals == 8 {
+			var more int
+			mantissa, more = eightDigits(mantissa, text[at+2+8:])
+			decimals += more
+		}
+		if at += 2 + decimals; decimals == 0 || 1+decimals > exactDigits || text[at]|0x20 == 'e' {
+			break
+		}
+		f := float64(int64(mantissa)) / float64(int64(powersOfTen[decimals]))
+		room[read].kind, room[read].number = KindFloat, math.Float64bits(f)|sign<<63
+		p.at += at
+	}
+	p.steps += read
+	return items[:len(items)+read]
+}
+
+var powersOfTen = [exactDigits]uint64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14}
+
+// eightDigits reads the digits with which eight bytes begin, all at once, and returns the number that they continue and their count.
+func eightDigits(number uint64, text []byte) (uint64, int) {
+	const each = 0x0101010101010101
+	word := binary.LittleEndian.Uint64(text) ^ '0'*each
+	count := bits.TrailingZeros64(((word+0x76*each)|word)&(0x80*each)) / 8 // the first byte above 9
+	word <<= 8 * (8 - count)                                               // as if zeros stood before them
+	word = (word*10 + word>>8) & 0x00ff00ff00ff00ff
+	word = (word*100 + word>>16) & 0x0000ffff0000ffff
+	word = (word*10000 + word>>32) & 0xffffffff
+	return number*powersOfTen[count] + word, count
 }
 
 // digits reads digits, and returns the number that they continue, modulo 2^64, and their count.

@@ -129,6 +129,14 @@ func (v Value) Part(from, to int) Value {
 	return Value{tag: tag{kind: KindList, depth: v.depth, spread: v.spread}, number: uint64(len(items)), pointer: unsafe.Pointer(unsafe.SliceData(items))}
 }
 
+// Slice returns the items of a list in [from, to) as a list that keeps at most twice their size in memory.
+func (v Value) Slice(from, to int) Value {
+	if count := to - from; count > fewItems && 2*count*valueBytes >= int(v.spread) {
+		return v.Part(from, to)
+	}
+	return List(Clone(v.List()[from:to]))
+}
+
 // MapOf returns a map value. Nil is the empty map.
 func MapOf(m *Map) Value {
 	if m == nil {

@@ -3,6 +3,7 @@ package value
 import (
 	"errors"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 	"unsafe"
@@ -145,6 +146,25 @@ func TestStorable_RefusesOtherKinds(t *testing.T) {
 	for _, v := range []Value{Null, Int(1), List([]Value{Int(1), Int(2)}), List(nil), DateOf(Date{}), PointOf(Point{})} {
 		if err := Storable(v); err != nil {
 			t.Error(err)
+		}
+	}
+}
+
+// TestSlice_CountsWhatItKeeps takes one item after another off a list.
+func TestSlice_CountsWhatItKeeps(t *testing.T) {
+	items := make([]Value, 1000)
+	for i := range items {
+		items[i] = Int(int64(i))
+	}
+	list, kept := List(items), len(items)
+	for left := len(items) - 1; left > 0; left-- {
+		next := list.Slice(1, left+1)
+		if &next.List()[0] != &list.List()[1] {
+			kept = left
+		}
+		list = next
+		if !slices.Equal(list.List(), items[len(items)-left:]) || kept > 2*left || list.Spread() < int64(kept*valueBytes) {
+			t.Fatalf("%d items keep %d and count as %d bytes", left, kept, list.Spread())
 		}
 	}
 }

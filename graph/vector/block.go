@@ -9,7 +9,7 @@ import (
 
 const (
 	slots  = 32 // vectors in a block
-	group  = 8  // vectors whose rows are stored and copied together
+	group  = 4  // vectors whose rows are stored and copied together
 	groups = slots / group
 )
 

@@ -57,6 +57,19 @@ func butterflyGo(a, b []float32) {
 	}
 }
 
+// band is the number of rows that turn takes.
+const band = 4
+
+// turnGo writes count columns of a band of rows as rows, and changes the signs that flips has bits for. count is a multiple of
+// 8 up to 64; the strides are the lengths of whole rows.
+func turnGo(to []float32, toStride int, from []float32, fromStride, count int, flips *[band]uint64) {
+	for row, flip := range flips {
+		for column, f := range from[row*fromStride:][:count] {
+			to[column*toStride+row] = math.Float32frombits(math.Float32bits(f) ^ uint32(flip>>column)<<31)
+		}
+	}
+}
+
 // residue is what residueOf tells of the difference r between a vector and its centre c.
 type residue struct {
 	absolute float32 // the sum of |r|

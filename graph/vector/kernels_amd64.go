@@ -41,6 +41,17 @@ func butterfly(a, b []float32) {
 	butterflyAVX2(&a[0], &b[0], len(a))
 }
 
+func turn(to []float32, toStride int, from []float32, fromStride, count int, flips *[band]uint64) {
+	if !vectorised {
+		turnGo(to, toStride, from, fromStride, count, flips)
+		return
+	}
+	if len(to) < (count-1)*toStride+band || len(from) < (band-1)*fromStride+count {
+		panic("vector: a band reaches beyond its matrix")
+	}
+	turnAVX2(&to[0], toStride, &from[0], fromStride, count, flips)
+}
+
 func residueOf(signs []byte, codes []int8, scale float32, centre []int8, centreScale float32) residue {
 	if !vectorised {
 		return residueGo(signs, codes, scale, centre, centreScale)
@@ -97,6 +108,9 @@ func scanAVX2(signs, table *byte, length int, add *[slots]float32, factor *[slot
 
 //go:noescape
 func butterflyAVX2(a, b *float32, length int)
+
+//go:noescape
+func turnAVX2(to *float32, toStride int, from *float32, fromStride, count int, flips *[band]uint64)
 
 //go:noescape
 func residueAVX2(r *residue, signs *byte, codes *int8, length int, scale float32, centre *int8, centreScale float32)

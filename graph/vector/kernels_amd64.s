@@ -360,3 +360,58 @@ eight:
 	VMOVD   X9, 32(DI)
 	VZEROUPPER
 	RET
+
+// FLIPPED loads eight components and changes the signs that a byte of flips has bits for.
+#define FLIPPED(components, flips, to) \
+	VPBROADCASTB flips, to        \
+	VPSLLVD      Y14, to, to      \
+	VPAND        Y15, to, to      \
+	VPXOR        components, to, to
+
+// func turnAVX2(to *float32, toStride int, from *float32, fromStride, count int, flips *[band]uint64)
+TEXT ·turnAVX2(SB), NOSPLIT, $0-48
+	MOVQ      to+0(FP), DI
+	MOVQ      toStride+8(FP), R8
+	MOVQ      from+16(FP), SI
+	MOVQ      fromStride+24(FP), R9
+	MOVQ      count+32(FP), CX
+	MOVQ      flips+40(FP), DX
+	SHLQ      $2, R8
+	SHLQ      $2, R9
+	LEAQ      (R8)(R8*2), R10
+	LEAQ      (R9)(R9*2), R11
+	MOVQ      $0x18191a1b1c1d1e1f, AX // how far each bit of a byte is from the sign
+	VMOVQ     AX, X14
+	VPMOVZXBD X14, Y14
+	VPCMPEQD  Y15, Y15, Y15
+	VPSLLD    $31, Y15, Y15
+
+eight:
+	FLIPPED((SI), (DX), Y0)
+	FLIPPED((SI)(R9*1), 8(DX), Y1)
+	FLIPPED((SI)(R9*2), 16(DX), Y2)
+	FLIPPED((SI)(R11*1), 24(DX), Y3)
+	VUNPCKLPS    Y1, Y0, Y4
+	VUNPCKHPS    Y1, Y0, Y5
+	VUNPCKLPS    Y3, Y2, Y6
+	VUNPCKHPS    Y3, Y2, Y7
+	VUNPCKLPD    Y6, Y4, Y0
+	VUNPCKHPD    Y6, Y4, Y1
+	VUNPCKLPD    Y7, Y5, Y2
+	VUNPCKHPD    Y7, Y5, Y3
+	VMOVUPS      X0, (DI)
+	VMOVUPS      X1, (DI)(R8*1)
+	VMOVUPS      X2, (DI)(R8*2)
+	VMOVUPS      X3, (DI)(R10*1)
+	LEAQ         (DI)(R8*4), DI
+	VEXTRACTF128 $1, Y0, (DI)
+	VEXTRACTF128 $1, Y1, (DI)(R8*1)
+	VEXTRACTF128 $1, Y2, (DI)(R8*2)
+	VEXTRACTF128 $1, Y3, (DI)(R10*1)
+	LEAQ         (DI)(R8*4), DI
+	ADDQ         $32, SI
+	INCQ         DX
+	SUBQ         $8, CX
+	JG           eight
+	VZEROUPPER
+	RET

@@ -10,6 +10,10 @@ func scan(signs, table []byte, add *[slots]float32, factor *[slots]short, t *sca
 
 func butterfly(a, b []float32) { butterflyGo(a, b) }
 
+func turn(to []float32, toStride int, from []float32, fromStride, count int, flips *[band]uint64) {
+	turnGo(to, toStride, from, fromStride, count, flips)
+}
+
 func residueOf(signs []byte, codes []int8, scale float32, centre []int8, centreScale float32) residue {
 	return residueGo(signs, codes, scale, centre, centreScale)
 }

@@ -36,6 +36,14 @@ func TestKernels_VectorInstructionsChangeNothing(t *testing.T) {
 			t.Fatalf("dots of %d: got %v, want %v", size, got, want)
 		}
 
+		count, flips := 8+size/step%8*8, [band]uint64{random.Uint64(), random.Uint64(), random.Uint64(), random.Uint64()}
+		matrix, turned, plain := randomVector(random, band*72), make([]float32, count*8), make([]float32, count*8)
+		turn(turned, 8, matrix, 72, count, &flips)
+		turnGo(plain, 8, matrix, 72, count, &flips)
+		if !slices.Equal(turned, plain) {
+			t.Fatalf("turn of %d: got %v, want %v", count, turned, plain)
+		}
+
 		signs, table := bytes(size*slots/8, 256), bytes(size*slots/8, 64)
 		terms := scanTerms{-0.01, 1, 2, 2}
 		var add [slots]float32

@@ -47,14 +47,13 @@ func (r rotation) apply(v, spare []float32) {
 
 // transpose writes the columns of from as rows, with random signs.
 func (r rotation) transpose(to, from []float32, round uint64) {
-	for row := range r.rows {
-		flips := uint64(0)
-		for column, f := range from[row*r.columns:][:r.columns] {
-			if column%64 == 0 {
-				flips = mix(round<<32 | uint64(row)<<16 | uint64(column))
+	for row := 0; row < r.rows; row += band {
+		for column := 0; column < r.columns; column += 64 {
+			var flips [band]uint64
+			for i := range flips {
+				flips[i] = mix(round<<32 | uint64(row+i)<<16 | uint64(column))
 			}
-			to[column*r.rows+row] = math.Float32frombits(math.Float32bits(f) ^ uint32(flips)<<31)
-			flips >>= 1
+			turn(to[column*r.rows+row:], r.rows, from[row*r.columns+column:], r.columns, min(64, r.columns-column), &flips)
 		}
 	}
 }

@@ -94,8 +94,13 @@ type sealedCodec struct{}
 // ID implements wal.Codec.
 func (sealedCodec) ID() uint64 { return sealedCodecID }
 
-// Encode implements wal.Codec.
+// Encode implements wal.Codec. The library gives each entry a new buffer, which it only reads until the append returns: that
+// buffer can have the entry's own bytes instead of a copy.
 func (sealedCodec) Encode(carrier *hraft.Log, to io.Writer) error {
+	if buffer, ok := to.(*bytes.Buffer); ok && buffer.Cap() == 0 {
+		*buffer = *bytes.NewBuffer(slices.Clip(carrier.Data))
+		return nil
+	}
 	_, err := to.Write(carrier.Data)
 	return err
 }

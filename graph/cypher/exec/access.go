@@ -168,7 +168,7 @@ func (c *compiler) slice(x *ast.Slice) eval {
 		if low >= high {
 			return value.List(nil), nil
 		}
-		return value.List(value.Clone(list[low:high])), nil
+		return v.Slice(low, high), nil
 	}
 }
 
