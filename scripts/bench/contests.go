@@ -12,6 +12,7 @@ type system string
 const (
 	threeNodes   system = "three nodes"
 	oneNode      system = "one node"
+	grownNode    system = "one node with 100 × the graph"
 	falkorDB     system = "FalkorDB"
 	falkorSynced system = "FalkorDB, synced AOF"
 	postgreSQL   system = "PostgreSQL"
@@ -19,7 +20,10 @@ const (
 	bareRaft     system = "bare Raft"
 )
 
-func (s system) isNexus() bool { return s == threeNodes || s == oneNode }
+func (s system) isNexus() bool { return s == threeNodes || s == oneNode || s == grownNode }
+
+// growth is how many times the people grownNode holds.
+const growth = 100
 
 // role is the node that all clients ask. Without one they are spread over the nodes.
 type role string
@@ -31,6 +35,8 @@ type side struct {
 	system      system
 	at          role
 	bolt, local bool
+	// instead is the workload of this side, if it is not the contest's. It runs on the data of the contest's.
+	instead string
 }
 
 func (s side) String() string {
@@ -41,6 +47,9 @@ func (s side) String() string {
 	if s.at != "" {
 		text = string(s.at) + " of " + text
 	}
+	if s.instead != "" {
+		text = "`" + s.instead + "` at " + text
+	}
 	switch {
 	case s.bolt:
 		return text + ", Bolt"
@@ -50,7 +59,7 @@ func (s side) String() string {
 	return text + ", HTTP"
 }
 
-// pair is a row of the table of ratios. Without another side, Nexus is only measured.
+// pair is a row of the table of ratios.
 type pair struct {
 	own, other side
 	wanted     float64 // 0 for none
@@ -74,6 +83,7 @@ var (
 	atLeaderLocal   = side{system: threeNodes, at: leader, local: true}
 	atFollower      = side{system: threeNodes, at: follower}
 	atFollowerLocal = side{system: threeNodes, at: follower, local: true}
+	plainCreates    = side{system: threeNodes, instead: "create"}
 	single          = side{system: oneNode}
 	singleBolt      = side{system: oneNode, bolt: true}
 	falkor          = side{system: falkorDB}
@@ -85,6 +95,11 @@ var (
 // reads returns the pairs of a short read. Bolt's are always strong, which three nodes pay a round for and PostgreSQL does not.
 func reads(overPostgres float64) []pair {
 	return []pair{{spreadLocal, falkor, 4}, {singleBolt, postgres, overPostgres}, {spreadBolt, postgres, 0}, {spreadLocal, postgres, 0}}
+}
+
+// grown returns the pair of a contest of growth.
+func grown() []pair {
+	return []pair{{side{system: grownNode, bolt: true}, singleBolt, 1.5}}
 }
 
 // contests begin with memory, while the servers have done nothing else.
@@ -105,17 +120,26 @@ var contests = []contest{
 	{"creates-256", "single creates", "create", 256, replicatedWrites},
 	{"unwind-rows", "nodes by `UNWIND $rows` of 1 000", "unwind", 8, []pair{{spread, postgres, 1}}},
 	{"unwind-range", "nodes by `UNWIND range` of 1 000", "range", 8, []pair{{spread, postgres, 0}}},
-	{"embedding-list", "creates with an indexed embedding of 768 numbers", "embedding", 64, []pair{{own: spread}}},
-	{"embedding-vector", "creates with that embedding as a vector of FLOAT32", "embedding32", 64, []pair{{own: spread}}},
-	{"search-vectors", "searches by a vector", "vectors", 4, []pair{{singleBolt, falkor, 0}}},
-	{"search-words", "searches by two words", "words", 4, []pair{{singleBolt, falkor, 0}}},
+	{"embedding-list", "cost of a create with an indexed embedding of 768 numbers", "embedding", 64, []pair{{spread, plainCreates, 3}}},
+	{"embedding-vector", "cost of a create with that embedding as a vector of FLOAT32", "embedding32", 64, []pair{{spread, plainCreates, 3}}},
+	{"search-vectors", "searches by a vector", "vectors", 4, []pair{{singleBolt, falkor, 2}}},
+	{"search-words", "searches by two words", "words", 4, []pair{{singleBolt, falkor, 2}}},
+	{"growth-point", "cost of a point read", "point", 16, grown()},
+	{"growth-hop1", "cost of 1 hop", "hop1", 16, grown()},
+	{"growth-hop2", "cost of 2 hops", "hop2", 16, grown()},
+	{"growth-hop3", "cost of 3 hops", "hop3", 16, grown()},
+	{"growth-link", "cost of a new node with a relationship", "link", 64, grown()},
+	{"growth-star", "cost of a node's millionth relationship", "star", 64, []pair{{singleBolt, side{system: oneNode, bolt: true, instead: "link"}, 2}}},
 }
+
+// comparesCost reports whether the contest's ratios are of the time for an operation, and not of operations in a time.
+func (c contest) comparesCost() bool { return c.isNamed("embedding") || c.isNamed("growth") }
 
 // sides returns each side once.
 func (c contest) sides() (sides []side) {
 	for _, p := range c.pairs {
 		for _, s := range []side{p.own, p.other} {
-			if s.system != "" && !slices.Contains(sides, s) {
+			if !slices.Contains(sides, s) {
 				sides = append(sides, s)
 			}
 		}

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"time"
 
@@ -63,9 +65,17 @@ func (s *stage) hold(ctx context.Context, c contest) error {
 }
 
 func (s *stage) enter(ctx context.Context, c contest, w *workload.Workload, side side) (*entrant, error) {
+	w, err := s.workloadOf(side, w)
+	if err != nil {
+		return nil, err
+	}
 	server, err := s.server(ctx, side.system, w.Data)
 	if err != nil {
 		return nil, err
+	}
+	if side.system == grownNode {
+		w.Data.Fill = nil // gigabytes, which the clients' garbage collector would go through
+		runtime.GC()
 	}
 	dial, err := server.dialer(ctx, side)
 	if err != nil {
@@ -73,6 +83,21 @@ func (s *stage) enter(ctx context.Context, c contest, w *workload.Workload, side
 	}
 	crowd, err := w.Connect(c.clients, dial)
 	return &entrant{side: side, server: server, crowd: crowd}, err
+}
+
+// workloadOf returns what a side does in a contest of w.
+func (s *stage) workloadOf(side side, w *workload.Workload) (*workload.Workload, error) {
+	size := s.size
+	if side.system == grownNode {
+		size.People *= growth
+	} else if side.instead == "" {
+		return w, nil
+	}
+	own, err := workload.New(cmp.Or(side.instead, w.Name), size)
+	if err == nil && side.instead != "" {
+		own.Data = w.Data
+	}
+	return own, err
 }
 
 // prepare verifies a side's answers and warms it up.

@@ -46,15 +46,13 @@ func (r *report) add(c contest, entrants []*entrant) {
 		fmt.Fprint(os.Stderr, line)
 	}
 	for _, p := range c.pairs {
-		if p.other.system != "" {
-			r.ratios = append(r.ratios, c.ratioRow(p, figures[p.own], figures[p.other]))
-		}
+		r.ratios = append(r.ratios, c.ratioRow(p, figures[p.own], figures[p.other]))
 	}
 }
 
 // ratioRow compares the figures of two sides round by round. other is empty for a side that is absent.
 func (c contest) ratioRow(p pair, own, other []float64) string {
-	wanted, atMost := "–", c.name == memoryContest
+	wanted, atMost := "–", c.name == memoryContest || c.comparesCost()
 	if atMost {
 		wanted = fmt.Sprintf("≤ %g ×", p.wanted)
 	} else if p.wanted > 0 {
@@ -65,7 +63,9 @@ func (c contest) ratioRow(p pair, own, other []float64) string {
 	}
 	ratios := make([]float64, len(own))
 	for round := range ratios {
-		ratios[round] = own[round] / other[round]
+		if ratios[round] = own[round] / other[round]; c.comparesCost() {
+			ratios[round] = 1 / ratios[round]
+		}
 	}
 	verdict := "**missed**"
 	switch ratio := median(ratios); {

@@ -18,6 +18,7 @@ func TestRatio_IsOfTheSameRound(t *testing.T) {
 		{"reads", []float64{2, 40, 30}, "| 3.00 (1.00 – 5.00) × | ≥ 2 × | met |"},
 		{"reads", own, "| ≥ 2 × | **missed** |"},
 		{"reads", nil, "| FalkorDB | **ABSENT** |"},
+		{"growth-point", []float64{30, 40, 270}, "| 3.00 (1.00 – 3.00) × | ≤ 2 × | **missed** |"},
 		{memoryContest, own, "| ≤ 2 × | met |"},
 		{memoryContest, []float64{2, 40, 30}, "| ≤ 2 × | **missed** |"},
 	} {

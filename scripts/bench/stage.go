@@ -92,7 +92,7 @@ func (s *stage) start(ctx context.Context, system system) (_ server, err error) 
 	switch system {
 	case threeNodes:
 		return startNexus(ctx, 3, s.options)
-	case oneNode:
+	case oneNode, grownNode:
 		return startNexus(ctx, 1, s.options)
 	case falkorDB, falkorSynced:
 		started, err = peer.FalkorDB{Programs: s.falkordb, Durable: system == falkorSynced, Dimensions: s.size.Dimensions, Candidates: s.candidates}.Start(ctx)

@@ -70,6 +70,8 @@ var table = []struct {
 	{"group", 16, group},
 	{"paths", 16, paths},
 	{"create", 64, create},
+	{"link", 64, link},
+	{"star", 64, linkOfStar},
 	{"unwind", 8, unwindRows},
 	{"range", 8, unwindRange},
 	{"embedding", 64, func(Size) *Workload { return embedded(turned) }},

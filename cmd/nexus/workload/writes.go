@@ -29,6 +29,24 @@ func unwindRange(Size) *Workload {
 	return writes(rowsOfUnwind, numbered("UNWIND range(1, 1000) AS i CREATE (:Item {id: $id + i})"))
 }
 
+// link gives another person a relationship each time, to a new item.
+func link(size Size) *Workload {
+	w := writes(1, numbered("MATCH (p:Person {id: $id}) CREATE (p)-[:SAW]->(:Item)"))
+	w.Data, w.variety = newPeople(size.People).data(), uint64(size.People)
+	return w
+}
+
+// linkOfStar gives all of them to the first person, who has a hundred for each of the people before: a million, by default.
+func linkOfStar(size Size) *Workload {
+	w := link(size)
+	w.Data.Name, w.variety = "people and a star", 1
+	for range 100 {
+		w.Data.Fill = append(w.Data.Fill, load.Statement{Name: "fill-star", Parameters: map[string]any{"id": load.FirstNumber},
+			Text: "MATCH (star:Person {id: $id}) MATCH (p:Person) CREATE (star)-[:SAW]->(p)"})
+	}
+	return w
+}
+
 // turned is the embedding $v, turned by another place for each request.
 const turned = "$v[$id % 768..] + $v[..$id % 768]"
 
