@@ -83,6 +83,20 @@ func (o *aggregate) count(r *run, n int64) error {
 	return r.step()
 }
 
+// countNodes is push for rows with the keys of the current one, if the only call counts distinct nodes.
+func (o *aggregate) countNodes(r *run, nodes []value.NodeID) error {
+	at, err := o.groupOf(r)
+	if err != nil {
+		return err
+	}
+	state := o.state(at, 0)
+	before := state.Size()
+	fn.CountNodes(state, nodes)
+	grown := state.Size() - before
+	o.held += grown
+	return r.hold(grown)
+}
+
 // groupOf returns the group of the current row, which it adds if necessary.
 func (o *aggregate) groupOf(r *run) (int32, error) {
 	if len(o.shared.keys) == 0 && o.groups.count() > 0 {

@@ -169,6 +169,8 @@ func (c *compiler) clauseStage(op plan.Op) stage {
 		return c.countPaths(o)
 	case *plan.CountDegree:
 		return c.countDegree(o)
+	case *plan.CountEnds:
+		return c.countEnds(o)
 	case *plan.Distinct:
 		return c.distinct(o)
 	case *plan.Sort:

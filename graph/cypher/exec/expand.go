@@ -37,6 +37,26 @@ func (u *unique) used(r *run, id graph.RelationshipID) bool {
 	return false
 }
 
+// matched appends the relationships that are used in the current row.
+func (u *unique) matched(r *run, ids []graph.RelationshipID) []graph.RelationshipID {
+	add := func(values ...value.Value) {
+		for _, v := range values {
+			if v.Kind() == value.KindRelationship {
+				ids = append(ids, v.RelationshipID())
+			}
+		}
+	}
+	for _, slot := range u.single {
+		add(r.row[slot])
+	}
+	for _, slot := range u.lists {
+		if v := r.row[slot]; v.Kind() == value.KindList {
+			add(v.List()...)
+		}
+	}
+	return ids
+}
+
 func listed(list []value.Value, id graph.RelationshipID) bool {
 	for _, v := range list {
 		if v.Kind() == value.KindRelationship && v.RelationshipID() == id {

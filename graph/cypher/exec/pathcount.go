@@ -19,6 +19,13 @@ func (c *compiler) hop(h plan.Hop) hop {
 	return hop{h.Direction, c.typeChoice(h.Types), c.labelList(h.Labels)}
 }
 
+func (c *compiler) hops(planned []plan.Hop) (list []hop) {
+	for _, h := range planned {
+		list = append(list, c.hop(h))
+	}
+	return list
+}
+
 func (c *compiler) labelList(names []string) (list []int) {
 	for _, name := range names {
 		list = append(list, c.label(name))
@@ -56,10 +63,7 @@ type countPaths struct {
 const visitsPerStart = 16
 
 func (c *compiler) countPaths(o *plan.CountPaths) stage {
-	labels, hops := c.labelList(o.Labels), make([]hop, len(o.Hops))
-	for i, h := range o.Hops {
-		hops[i] = c.hop(h)
-	}
+	labels, hops := c.labelList(o.Labels), c.hops(o.Hops)
 	return func(next operator, p *pipe) operator { return &countPaths{through{next}, p.aggregate, labels, hops} }
 }
 
@@ -119,6 +123,7 @@ type countDegree struct {
 	version *graph.Graph
 	reach   graph.Reach
 	known   bool
+	matched []graph.RelationshipID // buffer for the current row
 }
 
 func (c *compiler) countDegree(o *plan.CountDegree) stage {
@@ -144,23 +149,11 @@ func (o *countDegree) push(r *run) error {
 	if err != nil || n == 0 {
 		return err
 	}
-	for _, slot := range o.unique.single {
-		n -= o.taken(from.NodeID(), r.row[slot])
-	}
-	for _, slot := range o.unique.lists {
-		if v := r.row[slot]; v.Kind() == value.KindList {
-			n -= o.taken(from.NodeID(), v.List()...)
+	o.matched = o.unique.matched(r, o.matched[:0])
+	for _, id := range o.matched {
+		if o.reach.Takes(from.NodeID(), id) { // it was counted again
+			n--
 		}
 	}
 	return o.into.count(r, int64(n))
-}
-
-// taken returns how many relationships that the pattern has matched already were counted again.
-func (o *countDegree) taken(from graph.NodeID, matched ...value.Value) (n uint64) {
-	for _, v := range matched {
-		if v.Kind() == value.KindRelationship && o.reach.Takes(from, v.RelationshipID()) {
-			n++
-		}
-	}
-	return n
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-const shortcuts = plan.RuleColumns | plan.RulePathCount | plan.RuleDegreeCount
+const shortcuts = plan.RuleColumns | plan.RulePathCount | plan.RuleDegreeCount | plan.RuleEndCount
 
 // sameWithoutShortcuts checks that a query returns the same rows in the same order under some rules as without any
 // shortcut, or fails in both cases.
@@ -114,13 +114,20 @@ func counting(random *rand.Rand, most int) string {
 		}
 		text += fmt.Sprintf(pick(random, "-[%s]->", "<-[%s]-", "-[%s]-")+"(n%d%s)", inner, i, labels())
 	}
+	if random.IntN(3) == 0 {
+		last := fmt.Sprint("n", hops)
+		if random.IntN(4) == 0 { // relationships of another MATCH may be taken again
+			text, last = text+" MATCH ("+last+")--(further)", "further"
+		}
+		return text + " RETURN " + pick(random, "", "", "n0, ", "n1.x, ") + "count(DISTINCT " + pick(random, last, last, last, "n0", "n1") + ")"
+	}
 	return text + " RETURN " + pick(random, "count(*)", "count(*)", "count(n1), count(*)", "n0, count(*)", "n1.x, count(n1)")
 }
 
 func TestCountPaths_AnswersAsRowsDo(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		g, random := randomGraph(t), rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0))
-		for range 15 {
+		for range 20 {
 			sameWithoutShortcuts(t, g, counting(random, 3), plan.AllRules, plan.AllRules&^plan.RulePathCount)
 		}
 	})
@@ -141,6 +148,7 @@ func TestCountPaths_AtAHub(t *testing.T) {
 
 var withShortcuts = []string{
 	"MATCH (a:A) RETURN a.x, sum(a.x)", "MATCH (:A)-->()-->() RETURN count(*)", "MATCH (a:A)-->() RETURN a.x, count(*)",
+	"MATCH (a:A)-->(b) RETURN count(DISTINCT b)",
 }
 
 // impatient is a Pacer that ends a run at its third checkpoint.
@@ -179,5 +187,15 @@ func TestShortcuts_LeaveReadSetsAsTheyAre(t *testing.T) {
 		if !reflect.DeepEqual(sets[0], sets[1]) {
 			t.Errorf("%s: the read set is %+v, without shortcuts %+v", text, sets[0], sets[1])
 		}
+	}
+}
+
+func TestCountEnds_HasCheckpointsWithinOneWalk(t *testing.T) {
+	g := write(t, graph.Empty(), "CREATE (h:Hub) WITH h UNWIND range(1, 20000) AS i CREATE (h)-[:R]->(:A)")
+	sameWithoutShortcuts(t, g, "MATCH (h:Hub)-->()-[:None]-(x) RETURN h, count(DISTINCT x)", plan.AllRules)
+	text := "MATCH (h:Hub)-->()--(x) RETURN count(DISTINCT x)"
+	_, err := exec.Run(t.Context(), prepare(t, text), &exec.Plans{}, g, nil, exec.Inputs{Pacer: &impatient{}}, &rows{})
+	if !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want the Pacer's error", err)
 	}
 }

@@ -16,6 +16,12 @@ type Bulk struct {
 // CountRows adds n rows to a state of count without distinct.
 func CountRows(state Accumulator, n int64) { unguarded(state).(*countRows).n += n }
 
+// CountNodes adds rows with nodes to a state of count with distinct.
+func CountNodes(state Accumulator, nodes []value.NodeID) {
+	g := state.(*guard)
+	g.state.(*countRows).n += g.seen.addNodes(nodes)
+}
+
 func unguarded(state Accumulator) Accumulator {
 	if g, ok := state.(*guard); ok && g.seen == nil {
 		return g.state

@@ -49,6 +49,18 @@ func (s *distinctSet) add(v value.Value) bool {
 	return true
 }
 
+// addNodes adds nodes and returns how many were new.
+func (s *distinctSet) addNodes(ids []value.NodeID) (fresh int64) {
+	s.nodes.reserve(len(ids))
+	for _, id := range ids {
+		if s.nodes.add(id) {
+			fresh++
+		}
+	}
+	s.bytes += fresh * nodeEntryBytes
+	return fresh
+}
+
 // valueBytes is the size of a Value without what it points to.
 const valueBytes = 24
 

@@ -22,7 +22,7 @@ type nodeSet struct {
 // add adds a node and reports whether it was new.
 func (s *nodeSet) add(id value.NodeID) bool {
 	if 2*s.count >= len(s.places) {
-		s.grow()
+		s.resize(max(leastNodePlaces, 2*len(s.places)))
 	}
 	place := s.place(id + 1)
 	if *place != 0 {
@@ -43,9 +43,16 @@ func (s *nodeSet) place(entry value.NodeID) *value.NodeID {
 	}
 }
 
-func (s *nodeSet) grow() {
+// reserve gives an empty set room for so many nodes at once.
+func (s *nodeSet) reserve(count int) {
+	if s.places == nil && 2*count > leastNodePlaces {
+		s.resize(1 << bits.Len(uint(2*count-1)))
+	}
+}
+
+func (s *nodeSet) resize(places int) {
 	old := s.places
-	s.places = make([]value.NodeID, max(leastNodePlaces, 2*len(old)))
+	s.places = make([]value.NodeID, places)
 	for _, entry := range old {
 		if entry != 0 {
 			*s.place(entry) = entry

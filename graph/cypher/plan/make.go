@@ -136,6 +136,7 @@ func (p *planner) project(ops Pipeline, c *bind.Project) Pipeline {
 		ops = p.minOrMax(ops, c)
 		ops = p.readColumns(ops, c)
 		ops = p.countDegree(ops, c)
+		ops = p.countEnds(ops, c)
 		ops = append(ops, &Aggregate{c.Items, c.Aggregates})
 		if len(c.After) > 0 {
 			ops = append(ops, &Project{c.After})

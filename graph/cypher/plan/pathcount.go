@@ -79,9 +79,18 @@ func chainOf(pattern *bind.Pattern) *CountPaths {
 
 // countDegree adds the shortcut to a pipeline that ends with an Expand whose rows the projection only counts.
 func (p *planner) countDegree(ops Pipeline, c *bind.Project) Pipeline {
-	at := len(ops) - 1
-	if at < 1 || !p.mayShortcut(RuleDegreeCount) {
+	e, at := lastPlainExpand(ops)
+	if e == nil || !p.mayShortcut(RuleDegreeCount) || !p.onlyCountsRows(c, e.From.Symbol, e.Relationship.Symbol, e.To.Symbol) || !p.ignores(c, e) {
 		return ops
+	}
+	return slices.Insert(ops, at, Op(&CountDegree{e, hopOf(e)}))
+}
+
+// lastPlainExpand returns the Expand with which a pipeline ends, and its place, if it asks for nothing but labels and types; else nil.
+func lastPlainExpand(ops Pipeline) (*Expand, int) {
+	at := len(ops) - 1
+	if at < 1 {
+		return nil, 0
 	}
 	filter, filters := ops[at].(*NodeFilter)
 	if filters {
@@ -89,13 +98,17 @@ func (p *planner) countDegree(ops Pipeline, c *bind.Project) Pipeline {
 	}
 	e, ok := ops[at].(*Expand)
 	if !ok || e.Into || filters && filter.Node != e.To || !plainLabels(e.To) || !plainTypes(e.Relationship) {
-		return ops
+		return nil, 0
 	}
-	to, over, keys := e.To.Symbol, e.Relationship.Symbol, itemExprs(c.Items)
-	if !p.onlyCountsRows(c, e.From.Symbol, over, to) || !p.dependence(to, keys...).none() || !p.dependence(over, keys...).none() {
-		return ops
-	}
-	return slices.Insert(ops, at, Op(&CountDegree{e, Hop{e.Direction, e.Relationship.Types, labels(e.To)}}))
+	return e, at
+}
+
+func hopOf(e *Expand) Hop { return Hop{e.Direction, e.Relationship.Types, labels(e.To)} }
+
+// ignores reports whether the keys of a projection read nothing of what an Expand finds.
+func (p *planner) ignores(c *bind.Project, e *Expand) bool {
+	keys := itemExprs(c.Items)
+	return p.dependence(e.To.Symbol, keys...).none() && p.dependence(e.Relationship.Symbol, keys...).none()
 }
 
 // plainLabels reports whether a node's labels are only names that it must all have.

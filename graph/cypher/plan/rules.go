@@ -44,6 +44,8 @@ const (
 	RulePathCount
 	// RuleDegreeCount counts the last relationships of a pattern by the degree of their node.
 	RuleDegreeCount
+	// RuleEndCount counts the distinct nodes at the end of a short chain without a row for each path.
+	RuleEndCount
 	// RuleBothEnds searches selected paths from both ends if few nodes can end them.
 	RuleBothEnds
 	// RuleIndexText and RuleIndexPoint use text and point indexes.
@@ -59,7 +61,7 @@ const AllRules = endOfRules - 1
 var RuleNames = []string{
 	"start-by-counts", "label-scan", "index-seek", "index-in", "index-range", "expand-into", "push-filters", "top-k", "count",
 	"node-by-id", "type-scan", "index-composite", "index-prefix", "index-exists", "index-order", "index-min-max", "relationship-index",
-	"columns", "path-count", "degree-count", "both-ends", "index-text", "index-point",
+	"columns", "path-count", "degree-count", "end-count", "both-ends", "index-text", "index-point",
 }
 
 func (r Rules) has(rule Rules) bool { return r&rule != 0 }

@@ -242,6 +242,10 @@ func (o *ReadColumns) line() string {
 func (o *CountPaths) line() string  { return fmt.Sprint("CountPaths of length ", len(o.Hops)) }
 func (o *CountDegree) line() string { return o.Expand.text("CountDegree") }
 
+func (o *CountEnds) line() string {
+	return fmt.Sprint("CountEnds from ", name(o.First.From.Symbol), " of length ", len(o.Hops))
+}
+
 func (o *Distinct) line() string { return "Distinct " + symbols(o.Out) }
 
 func (o *Sort) line() string {
