@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
 
 	hraft "github.com/hashicorp/raft"
 
@@ -99,6 +100,7 @@ func (b *batch) apply(entry *hraft.Log) []any {
 		return nil
 	}
 	results := make([]any, len(commands))
+	b.news = slices.Grow(b.news, len(commands))
 	for i, raw := range commands {
 		c, err := command.Decode(raw)
 		if err != nil {

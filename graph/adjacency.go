@@ -2,6 +2,7 @@ package graph
 
 import (
 	"slices"
+	"unsafe"
 
 	"github.com/hivellm/nexus/graph/versioned"
 )
@@ -38,34 +39,70 @@ type largeAdjacency struct {
 	loops  versioned.Tree[uint64, uint64]    // by type
 }
 
-// ownAdjacency returns a node's adjacency for writing. token must own the page.
-func ownAdjacency(p *nodePage, id NodeID, token uint64) *adjacency {
-	at := &p.adjacency[id&pageMask]
-	switch a := *at; {
-	case a == nil:
-		*at = &adjacency{token: token}
-	case a.token != token:
-		owned := *a
-		owned.token = token
-		owned.small = a.small[:len(a.small):len(a.small)]
-		if a.large == nil {
-			owned.small = append(make([]edge, 0, len(a.small)+1), a.small...)
-		} else {
-			large := *a.large
-			owned.large = &large
-		}
-		*at = &owned
+// ownAdjacency returns a node's adjacency for writing, if it grows with room for another edge. token must own the page.
+func ownAdjacency(p *nodePage, id NodeID, token uint64, grows bool) *adjacency {
+	var old adjacency
+	if a := p.adjacency[id&pageMask]; a != nil {
+		old = *a
 	}
-	return *at
+	room := len(old.small)
+	if grows && old.large == nil {
+		room++
+	}
+	if old.token == token && room <= cap(old.small) {
+		return p.adjacency[id&pageMask]
+	}
+	var a *adjacency
+	if room > smallEdges {
+		a = &adjacency{large: old.trees(id, token)}
+	} else {
+		a = newAdjacency(room)
+		a.out, a.small = old.out, append(a.small, old.small...)
+	}
+	if a.token, a.loops = token, old.loops; old.large != nil {
+		a.large = new(*old.large)
+	}
+	p.adjacency[id&pageMask] = a
+	return a
 }
 
-// add adds one end of a relationship to the node self.
+// roomy is an adjacency in one piece of memory with its edges, which saves every reader a wait for memory, and the garbage
+// collector an object.
+type roomy[Edges any] struct {
+	adjacency
+	edges Edges
+}
+
+func withRoom[Edges any]() *adjacency {
+	r := new(roomy[Edges])
+	r.small = unsafe.Slice((*edge)(unsafe.Pointer(&r.edges)), unsafe.Sizeof(r.edges)/unsafe.Sizeof(edge{}))[:0]
+	return &r.adjacency
+}
+
+// rooms are the numbers of edges that fill the allocator's sizes.
+var rooms = [...]struct {
+	edges int
+	make  func() *adjacency
+}{
+	{0, func() *adjacency { return new(adjacency) }},
+	{1, withRoom[[1]edge]}, {2, withRoom[[2]edge]}, {4, withRoom[[4]edge]}, {6, withRoom[[6]edge]}, {9, withRoom[[9]edge]},
+	{12, withRoom[[12]edge]}, {16, withRoom[[16]edge]}, {22, withRoom[[22]edge]}, {28, withRoom[[28]edge]},
+	{36, withRoom[[36]edge]}, {44, withRoom[[44]edge]}, {52, withRoom[[52]edge]}, {smallEdges, withRoom[[smallEdges]edge]},
+}
+
+// newAdjacency returns an empty adjacency with room for at least so many edges, up to smallEdges.
+func newAdjacency(edges int) *adjacency {
+	at := 0
+	for rooms[at].edges < edges {
+		at++
+	}
+	return rooms[at].make()
+}
+
+// add adds one end of a relationship to the node self. ownAdjacency has made room for it.
 func (a *adjacency) add(d Direction, e edge, self NodeID) {
 	if e.other == self && d == Outgoing {
 		a.loops++
-	}
-	if a.large == nil && len(a.small) >= smallEdges {
-		a.grow(self)
 	}
 	if a.large != nil {
 		a.large.add(d, e, e.other == self, a.token)
@@ -117,17 +154,17 @@ func (a *adjacency) span(d Direction) (from, to int) {
 	return a.out, len(a.small)
 }
 
-// grow moves the slice into trees.
-func (a *adjacency) grow(self NodeID) {
+// trees returns the edges of small in trees.
+func (a *adjacency) trees(self NodeID, token uint64) *largeAdjacency {
 	large := &largeAdjacency{}
 	for i, e := range a.small {
 		d := Outgoing
 		if i >= a.out {
 			d = Incoming
 		}
-		large.add(d, e, e.other == self, a.token)
+		large.add(d, e, e.other == self, token)
 	}
-	a.large, a.small, a.out = large, nil, 0
+	return large
 }
 
 func (l *largeAdjacency) add(d Direction, e edge, loop bool, token uint64) {

@@ -3,6 +3,7 @@ package graph
 import (
 	"encoding/binary"
 	"fmt"
+	"sync"
 
 	"github.com/hivellm/nexus/graph/store"
 )
@@ -24,8 +25,7 @@ type Output struct {
 	Meta  Meta
 	Graph *Graph // nil if the database is not in memory
 
-	m     *mutation
-	base  Meta     // before the changes
+	made  entities
 	names nameMark // number of names before the changes
 	log   touchedLog
 }
@@ -43,12 +43,17 @@ func Apply(in Input) (*Output, error) {
 	if in.Graph != nil && in.Built != nil && in.Built.meta.Stamp == in.Changes.Stamp {
 		return applyBuilt(in)
 	}
-	m, err := in.mutation()
+	of, err := in.entities()
 	if err != nil {
 		return nil, err
 	}
-	m.log = &touchedLog{}
-	names := m.markNames()
+	m := idleMutations.Get().(*mutation).begin(of)
+	defer func() {
+		m.end()
+		idleMutations.Put(m)
+	}()
+	out := &Output{made: of, names: m.markNames()}
+	m.log = &out.log
 	m.g.meta.Stamp = in.Changes.Stamp
 	if err := m.applyAll(in.Changes); err != nil {
 		return nil, err
@@ -61,27 +66,24 @@ func Apply(in Input) (*Output, error) {
 	if err := m.settle(); err != nil {
 		return nil, err
 	}
-	out := &Output{Meta: m.g.meta, m: m, base: in.Meta, names: names, log: *m.log}
-	if m.cold == nil {
+	if out.Meta = m.g.meta; m.cold == nil {
 		out.Graph = m.g
 	}
 	return out, nil
 }
 
-// mutation returns a mutation of the version in memory, or of the stored records.
-func (in *Input) mutation() (*mutation, error) {
-	if in.Graph != nil {
-		g := *in.Graph
-		g.token++
-		return newMutation(&g), nil
+// idleMutations are for Apply, whose mutations end with the call. Most make one small change, and are larger than it.
+var idleMutations = sync.Pool{New: func() any { return newIdleMutation() }}
+
+// entities returns a private successor of the version in memory, or of the stored records.
+func (in *Input) entities() (entities, error) {
+	if in.Graph == nil {
+		g, cold, err := loadCold(in.Reader, in.Meta)
+		return entities{g, cold}, err
 	}
-	g, cold, err := loadCold(in.Reader, in.Meta)
-	if err != nil {
-		return nil, err
-	}
-	m := newMutation(g)
-	m.cold = cold
-	return m, nil
+	g := *in.Graph
+	g.token++
+	return entities{g: &g}, nil
 }
 
 // applyAll applies all operations of changes.
@@ -90,6 +92,7 @@ func (m *mutation) applyAll(c Changes) error {
 	if err != nil {
 		return err
 	}
+	defer r.close()
 	table := stringTable{strings: c.Strings}
 	for n := 0; ; n++ {
 		o, err := r.next()
@@ -114,7 +117,8 @@ func applyBuilt(in Input) (*Output, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &Output{Meta: in.Built.meta, Graph: in.Built, m: &mutation{g: in.Built}, base: in.Meta}
+	defer r.close()
+	out := &Output{Meta: in.Built.meta, Graph: in.Built, made: entities{g: in.Built}}
 	for i := range out.names {
 		out.names[i] = in.Graph.names[i].count
 	}
@@ -156,10 +160,10 @@ func (o *Output) WriteTo(w Writer) error {
 	o.writeNames(w)
 	put := putter(w)
 	for _, id := range unique(o.log.schema) {
-		put(store.Schema, id, o.m.g.schemaRecord(id))
+		put(store.Schema, id, o.made.g.schemaRecord(id))
 	}
 	for _, id := range unique(o.log.nodes) {
-		record, err := o.m.node(NodeID(id))
+		record, err := o.made.node(NodeID(id))
 		if err != nil {
 			return err
 		}
@@ -167,7 +171,7 @@ func (o *Output) WriteTo(w Writer) error {
 	}
 	scratch := make([]byte, 0, 96)
 	for _, id := range unique(o.log.relationships) {
-		r, properties, found, err := o.m.relationship(RelationshipID(id))
+		r, properties, found, err := o.made.relationship(RelationshipID(id))
 		if err != nil {
 			return err
 		}
@@ -196,7 +200,7 @@ func putter(w Writer) func(kind store.Kind, id uint64, record []byte) {
 
 func (o *Output) writeNames(w Writer) {
 	for kind := range nameKinds {
-		n := &o.m.g.names[kind]
+		n := &o.made.g.names[kind]
 		for id := o.names[kind]; id < n.count; id++ {
 			w.Set(store.Name, nameSuffix(kind, uint32(id)), appendNameRecord(nil, n.name(uint32(id))))
 		}

@@ -12,7 +12,7 @@ func (g *Graph) RecountMemory() (kept, counted uint64) {
 		}
 		return total
 	})
-	counted += recountSpine(&g.relationships, func(p *relationshipPage) uint64 { return p.properties.memory() })
+	counted += recountSpine(&g.relationships, func(p *relationshipPage) uint64 { return p.propertyBytes() })
 	counted += recountSpine(&g.keyUses.pages, nil)
 	for _, sets := range []*table[idSet]{&g.labelSets, &g.typeSets} {
 		counted += recountSpine(&sets.pages, func(p *tablePage[idSet]) (total uint64) {

@@ -154,13 +154,13 @@ func (g *Graph) relationshipAt(id RelationshipID) (Relationship, bool) {
 	if p == nil || p.live&(1<<at) == 0 {
 		return Relationship{}, false
 	}
-	return Relationship{p.types[at], p.starts[at], p.ends[at]}, true
+	return p.links[at].relationship(), true
 }
 
 // relationshipProperties returns the encoded properties of a relationship, or nil if there are none.
 func (g *Graph) relationshipProperties(id RelationshipID) []byte {
 	p := g.relationships.page(uint64(id) >> pageBits)
-	if p == nil {
+	if p == nil || p.properties == nil {
 		return nil
 	}
 	return p.properties.at(uint64(id & pageMask))

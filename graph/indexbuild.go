@@ -74,7 +74,7 @@ func (b *Build) Run(pause func() error) error {
 		p := x.progress
 		p.total.Store(b.at.coveredCount(x))
 		p.done.Store(0)
-		m := mutation{g: b.at, pause: pause, progress: p}
+		m := mutation{entities: entities{g: b.at}, pause: pause, progress: p}
 		x.progress = nil
 		if err := m.fill(x, b.token); err != nil {
 			return fmt.Errorf("build index %s: %w", x.definition.Name, err)

@@ -77,7 +77,7 @@ func (a *adjacency) memory() uint64 {
 	if a == nil {
 		return 0
 	}
-	total := versioned.AllocatedFor[adjacency]() + versioned.Allocated(uint64(cap(a.small))*uint64(unsafe.Sizeof(edge{})))
+	total := versioned.Allocated(uint64(unsafe.Sizeof(*a) + uintptr(cap(a.small))*unsafe.Sizeof(edge{})))
 	if l := a.large; l != nil {
 		total += versioned.AllocatedFor[largeAdjacency]() + l.loops.Bytes(nil)
 		for d := range l.trees {

@@ -12,8 +12,7 @@ import (
 // The size and digest of an entity are subtracted when it is first touched and added again by settle, so an entity that is
 // changed ten times is hashed only twice.
 type mutation struct {
-	g          *Graph       // private; has the entities only if cold is nil
-	cold       *coldRecords // the entities of a database that is not in memory
+	entities
 	digests    digester
 	touched    touchedIDs
 	log        *touchedLog  // everything touched, for Output; nil in drafts
@@ -31,6 +30,12 @@ type mutation struct {
 	values             []byte     // scratch for index entries
 	others             []byte     // scratch for index entries
 	buffers            mutationBuffers
+}
+
+// entities are the nodes and relationships of a version, wherever they are.
+type entities struct {
+	g    *Graph       // has the entities only if cold is nil
+	cold *coldRecords // those of a database that is not in memory
 }
 
 // mutationBuffers holds the scratch buffers of a small mutation, to allocate them together with the mutation.
@@ -97,9 +102,14 @@ type touchedLog struct {
 	nodes, relationships, schema []uint64
 }
 
-func newMutation(g *Graph) *mutation {
-	m := &mutation{g: g, digests: newDigester()}
-	r := &m.buffers
+func newMutation(g *Graph) *mutation { return newIdleMutation().begin(entities{g: g}) }
+
+func newIdleMutation() *mutation { return &mutation{digests: newDigester()} }
+
+// begin starts a mutation that is idle: new, or ended.
+func (m *mutation) begin(of entities) *mutation {
+	m.entities = of
+	g, r := of.g, &m.buffers
 	m.properties, m.resolvedProperties = r.properties[:0], r.resolvedProperties[:0]
 	m.labels, m.resolved = r.labels[:0], r.resolved[:0]
 	m.record, m.values, m.others = r.record[:0], r.values[:0], r.others[:0]
@@ -109,6 +119,9 @@ func newMutation(g *Graph) *mutation {
 	m.touched.relationships.reset(g.meta.NextRelationship)
 	return m
 }
+
+// end makes the mutation idle. It keeps nothing of its version.
+func (m *mutation) end() { *m = mutation{digests: digester{hash: m.digests.hash}} }
 
 // settle adds the size and digest of the touched entities to meta.
 func (m *mutation) settle() error {
@@ -185,11 +198,11 @@ func (m *mutation) relationshipBytes(r Relationship, properties []byte) uint64 {
 }
 
 // node returns a node's record, or nil if it does not exist.
-func (m *mutation) node(id NodeID) ([]byte, error) {
-	if m.cold != nil {
-		return m.cold.node(m.g, id)
+func (e *entities) node(id NodeID) ([]byte, error) {
+	if e.cold != nil {
+		return e.cold.node(e.g, id)
 	}
-	return m.g.nodeRecord(id), nil
+	return e.g.nodeRecord(id), nil
 }
 
 // existingNode returns a node's record or a NotFoundError.
@@ -201,15 +214,15 @@ func (m *mutation) existingNode(id NodeID) ([]byte, error) {
 	return record, err
 }
 
-func (m *mutation) relationship(id RelationshipID) (Relationship, []byte, bool, error) {
-	if m.cold != nil {
-		return m.cold.relationship(m.g, id)
+func (e *entities) relationship(id RelationshipID) (Relationship, []byte, bool, error) {
+	if e.cold != nil {
+		return e.cold.relationship(e.g, id)
 	}
-	r, found := m.g.relationshipAt(id)
+	r, found := e.g.relationshipAt(id)
 	if !found {
 		return r, nil, false, nil
 	}
-	return r, m.g.relationshipProperties(id), true, nil
+	return r, e.g.relationshipProperties(id), true, nil
 }
 
 func (m *mutation) existingRelationship(id RelationshipID) (Relationship, []byte, error) {

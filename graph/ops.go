@@ -3,6 +3,7 @@ package graph
 import (
 	"math"
 	"slices"
+	"sync"
 
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -79,9 +80,18 @@ type opReader struct {
 	properties [4]opProperty
 }
 
+var closedOpReaders = sync.Pool{New: func() any { return new(opReader) }}
+
+// close lets the reader's memory be used again, also that of its last operation. A reader need not be closed.
+func (r *opReader) close() {
+	*r = opReader{}
+	closedOpReaders.Put(r)
+}
+
 // readOps returns a reader for changes.
 func readOps(c Changes) (*opReader, error) {
-	r := &opReader{frame: frameReader{rest: c.Ops}, strings: len(c.Strings)}
+	r := closedOpReaders.Get().(*opReader)
+	r.frame.rest, r.strings = c.Ops, len(c.Strings)
 	r.current.names, r.current.properties = r.names[:0], r.properties[:0]
 	if len(c.Strings) > math.MaxInt32 || (len(c.Ops) > 0 && r.frame.byte() != opsFormat) {
 		return nil, malformed("operations of an unknown format")

@@ -32,14 +32,46 @@ func ownNodePage(s *spine[nodePage], id NodeID, token uint64) *nodePage {
 	return *at
 }
 
-// relationshipPage holds pageSize relationships. The packed records contain only their properties.
+// relationshipPage holds pageSize relationships.
 type relationshipPage struct {
 	token      uint64
+	properties *packed // nil until one has any; owned with the page
 	live       uint32
-	types      [pageSize]Type
-	starts     [pageSize]NodeID
-	ends       [pageSize]NodeID
-	properties packed
+	links      [pageSize]link
+}
+
+// link is a Relationship in 16 bytes: types are below 2^16 and ids below 2^48.
+type link struct {
+	typeAndStart uint64
+	end          NodeID
+}
+
+func linkOf(r Relationship) link { return link{uint64(r.Type)<<48 | uint64(r.Start), r.End} }
+
+func (l link) relationship() Relationship {
+	return Relationship{Type(l.typeAndStart >> 48), NodeID(l.typeAndStart & (maxID - 1)), l.end}
+}
+
+// setProperties stores the encoded properties of a slot.
+func (p *relationshipPage) setProperties(slot uint64, properties []byte) {
+	if p.properties == nil {
+		if len(properties) == 0 {
+			return
+		}
+		p.properties = &packed{}
+	}
+	p.properties.set(slot, properties)
+	if slot == pageMask {
+		p.properties.trim()
+	}
+}
+
+// propertyBytes returns the memory of the page's properties.
+func (p *relationshipPage) propertyBytes() uint64 {
+	if p.properties == nil {
+		return 0
+	}
+	return versioned.AllocatedFor[packed]() + p.properties.memory()
 }
 
 // ownRelationshipPage returns the page of a relationship for writing.
@@ -52,9 +84,11 @@ func ownRelationshipPage(s *spine[relationshipPage], id RelationshipID, token ui
 	case p.token != token:
 		owned := *p
 		owned.token = token
-		s.bytes -= owned.properties.memory()
-		owned.properties.share()
-		s.bytes += owned.properties.memory()
+		if p.properties != nil {
+			owned.properties = new(*p.properties)
+			owned.properties.share()
+			s.bytes += owned.propertyBytes() - p.propertyBytes()
+		}
 		*at = &owned
 	}
 	return *at

@@ -100,17 +100,14 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 
 func (g *Graph) putRelationship(id RelationshipID, r Relationship, properties []byte, existed, exists bool) {
 	p, slot := ownRelationshipPage(&g.relationships, id, g.token), uint64(id&pageMask)
-	g.relationships.bytes -= p.properties.memory()
-	p.properties.set(slot, properties)
+	g.relationships.bytes -= p.propertyBytes()
+	p.setProperties(slot, properties)
+	g.relationships.bytes += p.propertyBytes()
+	p.links[slot] = linkOf(r)
 	if existed != exists {
 		p.live ^= 1 << slot
 		g.link(id, r, exists)
 	}
-	p.types[slot], p.starts[slot], p.ends[slot] = r.Type, r.Start, r.End
-	if slot == pageMask {
-		p.properties.trim()
-	}
-	g.relationships.bytes += p.properties.memory()
 }
 
 // link adds a relationship to the set of its type and to its nodes' relationships, or removes it.
@@ -125,7 +122,7 @@ func (g *Graph) link(id RelationshipID, r Relationship, exists bool) {
 func (g *Graph) linkEnd(d Direction, self NodeID, e edge, exists bool) {
 	p := ownNodePage(&g.nodes, self, g.token)
 	g.nodes.bytes -= p.adjacency[self&pageMask].memory()
-	a := ownAdjacency(p, self, g.token)
+	a := ownAdjacency(p, self, g.token, exists)
 	if exists {
 		a.add(d, e, self)
 	} else {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"sync"
 	"unicode/utf8"
 
 	"github.com/vmihailenco/msgpack/v5"
@@ -54,10 +55,18 @@ func Write(head []byte, describe func(*Codec)) ([]byte, error) {
 	return f.buffer.Bytes(), f.err
 }
 
+// idleReaders are for Read: a codec is larger than most commands.
+var idleReaders = sync.Pool{New: func() any { return new(Codec) }}
+
 // Read sets the fields that describe visits. It must consume all of data. Errors wrap ErrMalformed. Only fields described by
 // Shared share memory with data.
 func Read(data []byte, describe func(*Codec)) error {
-	f := &Codec{data: data}
+	f := idleReaders.Get().(*Codec)
+	defer func() {
+		*f = Codec{}
+		idleReaders.Put(f)
+	}()
+	f.data = data
 	f.source.Reset(data)
 	f.decoder.Reset(&f.source)
 	f.decoder.DisallowUnknownFields(true)
