@@ -5,18 +5,25 @@ import (
 	"io"
 	"net"
 	"os"
+	"runtime"
 	"sync"
+	"sync/atomic"
 	"syscall"
 )
 
 // maxCallBytes bounds what one system call copies, since the garbage collector has to wait for it.
 const maxCallBytes = 128 << 10
 
+// maxStreak is how many reads of a connection may find data at once before its goroutine yields. A goroutine that never waits
+// lets no thread look at the other sockets, for up to 20 ms, though a processor may be idle. Yielding wakes that one.
+const maxStreak = 4
+
 // conn reads and writes without telling the scheduler.
 type conn struct {
 	Conn
 	socket  syscall.RawConn
 	in, out transfer
+	streak  atomic.Uint32 // reads since the last one that had to wait
 }
 
 // transfer is the read or the write in progress.
@@ -39,7 +46,7 @@ func adopt(plain net.Conn, err error) (net.Conn, error) {
 		return nil, errors.Join(err, plain.Close())
 	}
 	c := &conn{Conn: accepted, socket: socket}
-	c.in.try, c.out.try = c.in.tryRead, c.out.tryWrite
+	c.in.try, c.out.try = c.tryRead, c.out.tryWrite
 	return c, nil
 }
 
@@ -51,6 +58,9 @@ func (c *conn) Read(into []byte) (int, error) {
 	n, err := c.run("read", &c.in, into, c.socket.Read)
 	if n == 0 && err == nil {
 		return 0, io.EOF
+	}
+	if c.streak.Add(1)%maxStreak == 0 {
+		runtime.Gosched()
 	}
 	return n, err
 }
@@ -76,7 +86,12 @@ func (c *conn) run(op string, t *transfer, data []byte, poll func(try func(uintp
 	return t.done, &net.OpError{Op: op, Net: "tcp", Source: c.LocalAddr(), Addr: c.RemoteAddr(), Err: err}
 }
 
-func (t *transfer) tryRead(fd uintptr) (over bool) { return t.call(receive, fd) != syscall.EAGAIN }
+func (c *conn) tryRead(fd uintptr) (over bool) {
+	if over = c.in.call(receive, fd) != syscall.EAGAIN; !over {
+		c.streak.Store(0)
+	}
+	return over
+}
 
 func (t *transfer) tryWrite(fd uintptr) (over bool) {
 	for t.done < len(t.data) {

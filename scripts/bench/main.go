@@ -58,7 +58,7 @@ func parseFlags() options {
 	flag.IntVar(&o.size.People, "people", o.size.People, "nodes of the graph for reads, with five relationships each")
 	flag.IntVar(&o.size.Documents, "documents", o.size.Documents, "vectors and texts to search in")
 	flag.IntVar(&o.size.Dimensions, "dimensions", o.size.Dimensions, "numbers in each of those vectors")
-	flag.IntVar(&o.candidates, "candidates", 40, "FalkorDB's efRuntime: choose it so that both find equally many of the nearest vectors")
+	flag.IntVar(&o.candidates, "candidates", 60, "FalkorDB's efRuntime: choose it so that both find equally many of the nearest vectors")
 	flag.Parse()
 	return o
 }
