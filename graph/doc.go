@@ -16,7 +16,8 @@
 // LoadWithin stops loading a version that takes too much.
 //
 // For aggregations there are reads in bulk: a Column holds a property of a label's nodes side by side, Reach and
-// CountPaths count relationships and paths by degrees, and a Walk finds the ends of many paths at once. Columns are all that readers write; they have a lock of their own.
+// CountPaths count relationships and paths by degrees, and a Walk finds the ends of many paths at once. Columns are all
+// that readers write; they have a lock of their own.
 //
 // Invariants: a page is changed in place only by the mutation whose token it has; a frozen version is never written; interned
 // ids are private to one database and are never removed; ids of entities are never reused; the Meta of a frozen version is
