@@ -161,7 +161,7 @@ func (s *Server) Listen() error {
 		return err
 	}
 	s.http.TLSConfig = s.TLSConfig()
-	listener, err := tcp.Listen("tcp", c.Listen)
+	listener, err := tcp.ListenForClients(c.Listen)
 	if err != nil {
 		return fmt.Errorf("listen on http.listen: %w", err)
 	}

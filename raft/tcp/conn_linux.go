@@ -24,6 +24,7 @@ type conn struct {
 	socket  syscall.RawConn
 	in, out transfer
 	streak  atomic.Uint32 // reads since the last one that had to wait
+	cohort  *cohort       // nil for none
 }
 
 // transfer is the read or the write in progress.
@@ -36,16 +37,16 @@ type transfer struct {
 	errno syscall.Errno
 }
 
-func adopt(plain net.Conn, err error) (net.Conn, error) {
+func adopt(plain net.Conn, among *cohort) (net.Conn, error) {
 	accepted, isTCP := plain.(*net.TCPConn)
-	if err != nil || !isTCP {
-		return plain, err
+	if !isTCP {
+		return plain, nil
 	}
 	socket, err := accepted.SyscallConn()
 	if err != nil {
 		return nil, errors.Join(err, plain.Close())
 	}
-	c := &conn{Conn: accepted, socket: socket}
+	c := &conn{Conn: accepted, socket: socket, cohort: among}
 	c.in.try, c.out.try = c.tryRead, c.out.tryWrite
 	return c, nil
 }
@@ -59,14 +60,17 @@ func (c *conn) Read(into []byte) (int, error) {
 	if n == 0 && err == nil {
 		return 0, io.EOF
 	}
-	if c.streak.Add(1)%maxStreak == 0 {
+	if gathered := n > 0 && c.cohort.gather(); c.streak.Add(1)%maxStreak == 0 && !gathered {
 		runtime.Gosched()
 	}
 	return n, err
 }
 
 // Write implements net.Conn.
-func (c *conn) Write(data []byte) (int, error) { return c.run("write", &c.out, data, c.socket.Write) }
+func (c *conn) Write(data []byte) (int, error) {
+	c.cohort.gather()
+	return c.run("write", &c.out, data, c.socket.Write)
+}
 
 // run makes a transfer. poll calls try again whenever the socket is ready, until it is over. Errors are those of package net.
 func (c *conn) run(op string, t *transfer, data []byte, poll func(try func(uintptr) bool) error) (int, error) {

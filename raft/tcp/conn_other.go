@@ -4,4 +4,4 @@ package tcp
 
 import "net"
 
-func adopt(plain net.Conn, err error) (net.Conn, error) { return plain, err }
+func adopt(plain net.Conn, _ *cohort) (net.Conn, error) { return plain, nil }

@@ -9,6 +9,7 @@ package tcp
 import (
 	"context"
 	"net"
+	"runtime"
 )
 
 // Conn is a TCP connection.
@@ -18,20 +19,41 @@ type Conn interface {
 }
 
 // Listen is net.Listen. What it accepts is a Conn.
-func Listen(network, address string) (net.Listener, error) {
+func Listen(network, address string) (net.Listener, error) { return listen(network, address, nil) }
+
+// ListenForClients is Listen for a port with many connections that each ask and are answered. Under load they advance in
+// cohorts.
+func ListenForClients(address string) (net.Listener, error) {
+	return listen("tcp", address, &cohort{yield: runtime.Gosched})
+}
+
+func listen(network, address string, among *cohort) (net.Listener, error) {
 	plain, err := net.Listen(network, address)
 	if err != nil {
 		return nil, err
 	}
-	return listener{plain}, nil
+	return listener{plain, among}, nil
 }
 
-type listener struct{ net.Listener }
+type listener struct {
+	net.Listener
+	cohort *cohort
+}
 
 // Accept implements net.Listener.
-func (l listener) Accept() (net.Conn, error) { return adopt(l.Listener.Accept()) }
+func (l listener) Accept() (net.Conn, error) {
+	plain, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return adopt(plain, l.cohort)
+}
 
 // Dial is DialContext of the zero net.Dialer.
 func Dial(ctx context.Context, network, address string) (net.Conn, error) {
-	return adopt(new(net.Dialer).DialContext(ctx, network, address))
+	plain, err := new(net.Dialer).DialContext(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return adopt(plain, nil)
 }
