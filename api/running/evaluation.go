@@ -20,12 +20,18 @@ type evaluation struct {
 	began   time.Time          // its first checkpoint; zero while it does not run
 	until   time.Time          // the end of its head start or slice
 	granted chan time.Duration // tells of a turn and its length; nil during the head start
+	held    time.Duration      // how long it has held turns; guarded by the scheduler's mu
 }
+
+// nextTurn returns how long its next turn may last. Turns grow with what it has had, so that equal evaluations end together,
+// however short they are. The caller holds the scheduler's mu.
+func (e *evaluation) nextTurn() time.Duration { return min(max(headStart, e.held/4), slice) }
 
 // due is a checkpoint. It reports whether the evaluation must call await before it goes on.
 func (e *evaluation) due(now time.Time) bool {
 	if e.began.IsZero() {
 		e.began, e.until = now, now
+		e.scheduler.way.arrivals.Add(1)
 		if !e.neverWaits && e.tenant.credit.left(now) {
 			e.until = now.Add(headStart)
 		}
@@ -35,6 +41,7 @@ func (e *evaluation) due(now time.Time) bool {
 
 // await waits for the next turn. The error is the cause of ctx.
 func (e *evaluation) await(ctx context.Context, now time.Time) error {
+	ran := now.After(e.began)
 	if e.granted == nil {
 		e.tenant.credit.spend(now, now.Sub(e.began))
 		e.granted = make(chan time.Duration, 1)
@@ -44,7 +51,10 @@ func (e *evaluation) await(ctx context.Context, now time.Time) error {
 		e.began, e.granted = time.Time{}, nil
 		return err
 	}
-	e.until = time.Now().Add(length)
+	if now = time.Now(); ran && now.Sub(e.began) < arrivalTime && !e.scheduler.contended.Load() {
+		now = e.scheduler.way.give(now)
+	}
+	e.until = now.Add(length)
 	return nil
 }
 

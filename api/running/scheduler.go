@@ -3,13 +3,14 @@ package running
 import (
 	"context"
 	"slices"
+	"sort"
 	"sync"
 	"sync/atomic"
 	"time"
 )
 
 const (
-	// slice is how long a turn lasts while others wait, and what a tenant earns in each round.
+	// slice is the length of the longest turns, and what a tenant earns in each round.
 	slice = time.Millisecond
 	// briefSlice is the length of a turn while a processor is kept free. Each change of turns lets in what woke up on the
 	// same processor; always changing so often would cost long queries too much.
@@ -27,6 +28,8 @@ const (
 type scheduler struct {
 	processors int
 	busy       atomic.Bool // a turn is held
+	contended  atomic.Bool // a turn is waited for
+	way        way
 
 	mu         sync.Mutex // guards all below, and each tenant's share
 	holders    []holder
@@ -44,21 +47,28 @@ type holder struct {
 // share is what the scheduler knows of a tenant.
 type share struct {
 	deficit time.Duration // the time that it may still use in this round
+	held    time.Duration // how long its evaluations have held turns
 	holding int
-	// waiting has the evaluations that have had no turn yet, and the others. The two queues are served alternately: a short
-	// query does not wait behind all long ones, and new queries cannot starve those. Both are bounded by the requests.
-	waiting [2][]*evaluation
-	served  int // the queue that was served last
+	waiting []waiter // by due; bounded by the requests
 }
 
-func (h *share) waiters() int { return len(h.waiting[0]) + len(h.waiting[1]) }
+// waiter is an evaluation without a turn.
+type waiter struct {
+	*evaluation
+	due time.Duration // by its tenant's held
+}
+
+// push queues an evaluation. It lets the others have two rounds of turns as long as its own: so a short query passes long
+// ones, who came late catches up, and everybody gets at least half of an equal share.
+func (h *share) push(e *evaluation) {
+	due := h.held + 2*time.Duration(len(h.waiting))*e.nextTurn()
+	at := sort.Search(len(h.waiting), func(i int) bool { return h.waiting[i].due > due })
+	h.waiting = slices.Insert(h.waiting, at, waiter{e, due})
+}
 
 func (h *share) pop() *evaluation {
-	if other := 1 - h.served; len(h.waiting[other]) > 0 {
-		h.served = other
-	}
-	next := h.waiting[h.served][0]
-	h.waiting[h.served] = slices.Delete(h.waiting[h.served], 0, 1)
+	next := h.waiting[0].evaluation
+	h.waiting = slices.Delete(h.waiting, 0, 1)
 	return next
 }
 
@@ -66,14 +76,12 @@ func (h *share) pop() *evaluation {
 // cause of ctx.
 func (s *scheduler) turn(ctx context.Context, e *evaluation, now time.Time) (time.Duration, error) {
 	s.mu.Lock()
-	queue, own := 0, &e.tenant.share
-	if s.takeBack(e, now) {
-		queue = 1
-	}
-	if own.waiters() == 0 {
+	s.takeBack(e, now)
+	own := &e.tenant.share
+	if len(own.waiting) == 0 {
 		s.round = append(s.round, own)
 	}
-	own.waiting[queue] = append(own.waiting[queue], e)
+	own.push(e)
 	s.grant(now)
 	s.mu.Unlock()
 	select {
@@ -90,10 +98,8 @@ func (s *scheduler) leave(e *evaluation, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if own := &e.tenant.share; !s.takeBack(e, now) {
-		for i, queue := range own.waiting {
-			own.waiting[i] = slices.DeleteFunc(queue, func(other *evaluation) bool { return other == e })
-		}
-		s.round = slices.DeleteFunc(s.round, func(h *share) bool { return h.waiters() == 0 })
+		own.waiting = slices.DeleteFunc(own.waiting, func(w waiter) bool { return w.evaluation == e })
+		s.round = slices.DeleteFunc(s.round, func(h *share) bool { return len(h.waiting) == 0 })
 	}
 	s.grant(now)
 }
@@ -106,7 +112,7 @@ func (s *scheduler) passed(own *share, now time.Time) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.holders) > 0 && own.holding+own.waiters() == 0 {
+	if len(s.holders) > 0 && own.holding+len(own.waiting) == 0 {
 		s.spareUntil = now.Add(spareFor)
 	}
 }
@@ -127,14 +133,15 @@ func (s *scheduler) grant(now time.Time) {
 			first.deficit -= slice // in advance
 			first.holding++
 			s.holders = append(s.holders, holder{next, now})
-			next.granted <- length
+			next.granted <- min(length, next.nextTurn())
 		}
 		s.round = slices.Delete(s.round, 0, 1)
-		if first.waiters() > 0 {
+		if len(first.waiting) > 0 {
 			s.round = append(s.round, first)
 		}
 	}
 	s.busy.Store(len(s.holders) > 0)
+	s.contended.Store(len(s.round) > 0)
 	if len(s.round) > 0 && !s.watching {
 		s.watching = true
 		time.AfterFunc(idleAfter/2, s.takeBackIdle)
@@ -148,8 +155,11 @@ func (s *scheduler) takeBack(e *evaluation, now time.Time) bool {
 		return false
 	}
 	own := &e.tenant.share
+	held := now.Sub(s.holders[i].since)
+	e.held += held
+	own.held += held
 	own.holding--
-	own.deficit = max(-maxDebt, min(slice, own.deficit+slice-now.Sub(s.holders[i].since)))
+	own.deficit = max(-maxDebt, min(slice, own.deficit+slice-held))
 	s.holders = slices.Delete(s.holders, i, i+1)
 	if at := slices.Index(s.round, own); at > 0 && own.deficit > 0 { // its visit goes on with what is left
 		s.round = slices.Insert(slices.Delete(s.round, at, at+1), 0, own)
@@ -178,7 +188,7 @@ func (s *scheduler) figures() (holding, waiting int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, h := range s.round {
-		waiting += h.waiters()
+		waiting += len(h.waiting)
 	}
 	return len(s.holders), waiting
 }

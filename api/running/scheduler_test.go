@@ -54,8 +54,21 @@ func TestTurns_AreSharedByTenants(t *testing.T) {
 	})
 }
 
-// load runs clients of a tenant for a virtual second. Each of their queries has so many steps between checkpoints. The
-// result holds how long each query took, once the group is done.
+// ask runs a query that has so many steps between checkpoints.
+func ask(t *testing.T, table *Table, tenant uint64, steps int, step time.Duration) {
+	q := begin(t, table, tenant)
+	defer q.End()
+	defer q.Over()
+	for range steps {
+		if err := q.Pace(0, 0); err != nil {
+			t.Error(err)
+		}
+		time.Sleep(step)
+	}
+}
+
+// load runs clients of a tenant that ask for a virtual second. The result holds how long each query took, once the group
+// is done.
 func load(t *testing.T, group *sync.WaitGroup, table *Table, tenant uint64, clients, steps int, step time.Duration) *[]time.Duration {
 	var mu sync.Mutex
 	var took []time.Duration
@@ -63,15 +76,7 @@ func load(t *testing.T, group *sync.WaitGroup, table *Table, tenant uint64, clie
 	for range clients {
 		group.Go(func() {
 			for began := time.Now(); began.Before(until); began = time.Now() {
-				q := begin(t, table, tenant)
-				for range steps {
-					if err := q.Pace(0, 0); err != nil {
-						t.Error(err)
-					}
-					time.Sleep(step)
-				}
-				q.Over()
-				q.End()
+				ask(t, table, tenant, steps, step)
 				mu.Lock()
 				took = append(took, time.Since(began))
 				mu.Unlock()
@@ -95,6 +100,83 @@ func TestTurns_NobodyStarvesInAWave(t *testing.T) {
 			}
 			if slowest, mean := slices.Max(*took), alone*clients/2; slowest > 2*mean {
 				t.Errorf("a query of %v took %v, want at most twice %v", alone, slowest, mean)
+			}
+		})
+	}
+}
+
+// The first query of a wave has done a quarter of its work when the others arrive.
+func TestTurns_AWaveEndsTogether(t *testing.T) {
+	const clients, step = 16, 50 * time.Microsecond
+	for _, steps := range []int{20, 40, 120, 800} {
+		bubble.Test(t, func(t *testing.T) {
+			table, began := NewTable(Config{Processors: 2}), time.Now()
+			took := make([]time.Duration, clients)
+			var wave sync.WaitGroup
+			for i := range took {
+				wave.Go(func() {
+					ask(t, table, 1, steps, step)
+					took[i] = time.Since(began)
+				})
+				if i == 0 {
+					time.Sleep(time.Duration(steps/4) * step)
+				}
+			}
+			wave.Wait()
+			if first, last := slices.Min(took), slices.Max(took); last > 2*first {
+				t.Errorf("queries of %v ended after %v to %v, want the last within twice the time of the first", time.Duration(steps)*step, first, last)
+			}
+		})
+	}
+}
+
+// Short queries pass a long one of their tenant, but leave it a part of the time.
+func TestTurns_ALongQueryGoesOnAmongShortOnes(t *testing.T) {
+	const clients, steps, step = 8, 200, 100 * time.Microsecond
+	bubble.Test(t, func(t *testing.T) {
+		var group sync.WaitGroup
+		table := NewTable(Config{Processors: 1})
+		load(t, &group, table, 1, clients, 3, step)
+		long := load(t, &group, table, 1, 1, steps, step)
+		group.Wait()
+		if took, equal := slices.Max(*long), (clients+1)*steps*step; took > 3*equal {
+			t.Errorf("the long query took %v, want at most three times the %v of an equal share", took, equal)
+		}
+	})
+}
+
+func TestWay_IsGivenUnlessAnotherProgramTakesIt(t *testing.T) {
+	for _, c := range []struct {
+		name            string
+		lasts           time.Duration
+		arrives, pauses bool
+	}{
+		{name: "nobody waits"},
+		{name: "a request arrives", lasts: 3 * slice, arrives: true},
+		{name: "another program runs", lasts: 3 * slice, pauses: true},
+	} {
+		bubble.Test(t, func(t *testing.T) {
+			table, offers := NewTable(Config{Processors: 2}), 0
+			table.scheduler.way.yield = func() {
+				offers++
+				time.Sleep(c.lasts)
+				if c.arrives {
+					ask(t, table, 1, 1, 0)
+				}
+			}
+			offered := func(steps int) bool {
+				offers = 0
+				ask(t, table, 1, steps, headStart)
+				return offers > 0
+			}
+			if offered(1) || !offered(5) {
+				t.Errorf("%s: want an offer by a query that outlasts its head start, and by no other", c.name)
+			}
+			if offered(5) == c.pauses {
+				t.Errorf("%s: the next query made %d offers", c.name, offers)
+			}
+			if time.Sleep(wayPenalty * c.lasts); !offered(1000) || offers > int(arrivalTime/headStart) {
+				t.Errorf("%s: a later, long query made %d offers, want some at its beginning only", c.name, offers)
 			}
 		})
 	}

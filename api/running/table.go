@@ -78,7 +78,7 @@ func NewTable(c Config) *Table {
 		c.MemoryBytes = DefaultMemoryBytes
 	}
 	return &Table{
-		config: c, scheduler: scheduler{processors: c.Processors},
+		config: c, scheduler: scheduler{processors: c.Processors, way: way{yield: yieldThread}},
 		queries: map[uint64]*Query{}, tenants: map[tenancy.ID]*tenant{},
 	}
 }

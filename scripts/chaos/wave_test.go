@@ -18,7 +18,7 @@ func checkWaves(t *testing.T, c *cluster.Cluster) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, rows := range []int{10_000, 200_000} {
+	for _, rows := range []int{4_000, 10_000, 30_000, 200_000} {
 		q := cluster.Query{Text: `UNWIND range(1, $rows) AS i RETURN i % 10, avg(i)`, Parameters: map[string]any{"rows": rows}}
 		var spreads []float64
 		var all []time.Duration
@@ -40,7 +40,7 @@ func checkWaves(t *testing.T, c *cluster.Cluster) {
 		slices.Sort(spreads)
 		spread := spreads[len(spreads)/2]
 		t.Logf("waves of %d groupings of %d rows: the last takes %.2f × the time of the first; %s", clients, rows, spread, latenciesOf(all))
-		if cluster.Full() && rows > 10_000 && spread > 2 { // a query of about one slice ends before the others have had theirs
+		if cluster.Full() && rows > 10_000 && spread > 2 { // a shorter query may end before these clients have sent the last
 			t.Errorf("the last query of a wave takes %.2f × the time of the first, want at most 2", spread)
 		}
 	}

@@ -1,0 +1,7 @@
+//go:build !linux
+
+package running
+
+import "runtime"
+
+func yieldThread() { runtime.Gosched() }
