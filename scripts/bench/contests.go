@@ -18,6 +18,7 @@ const (
 	postgreSQL   system = "PostgreSQL"
 	etcd         system = "etcd"
 	bareRaft     system = "bare Raft"
+	emptyHTTP    system = "three HTTP servers that do nothing"
 )
 
 func (s system) isNexus() bool { return s == threeNodes || s == oneNode || s == grownNode }
@@ -88,13 +89,14 @@ var (
 	singleBolt      = side{system: oneNode, bolt: true}
 	falkor          = side{system: falkorDB}
 	postgres        = side{system: postgreSQL}
+	empty           = side{system: emptyHTTP}
 
 	replicatedWrites = []pair{{spread, side{system: etcd}, 2}, {spread, side{system: bareRaft}, 1}, {atLeader, side{system: bareRaft}, 0}}
 )
 
 // reads returns the pairs of a short read. Bolt's are always strong, which three nodes pay a round for and PostgreSQL does not.
 func reads(overPostgres float64) []pair {
-	return []pair{{spreadLocal, falkor, 4}, {singleBolt, postgres, overPostgres}, {spreadBolt, postgres, 0}, {spreadLocal, postgres, 0}}
+	return []pair{{spreadLocal, falkor, 4}, {singleBolt, postgres, overPostgres}, {spreadBolt, postgres, 0}, {spreadLocal, postgres, 0}, {empty, falkor, 0}}
 }
 
 // grown returns the pair of a contest of growth.

@@ -17,5 +17,5 @@
 //
 // Invariants: a ratio is of two turns of one round; a contest of writes has servers of its own.
 //
-// Of the product it must import only the workloads and the clients of `nexus bench`.
+// Of the product it must import only the workloads and the clients of `nexus bench`, and the sockets of package tcp.
 package main

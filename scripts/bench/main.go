@@ -29,10 +29,13 @@ type options struct {
 	size                     workload.Size
 }
 
+// peerPrograms are the peers that run as this program, by their first argument.
+var peerPrograms = map[string]func(arguments []string) error{peer.RaftMemberCommand: peer.RaftMember, peer.EmptyServerCommand: peer.EmptyServer}
+
 func main() {
 	var err error
-	if len(os.Args) > 1 && os.Args[1] == peer.RaftMemberCommand {
-		err = peer.RaftMember(os.Args[2:])
+	if len(os.Args) > 1 && peerPrograms[os.Args[1]] != nil {
+		err = peerPrograms[os.Args[1]](os.Args[2:])
 	} else {
 		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 		err = run(ctx, parseFlags())

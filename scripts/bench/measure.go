@@ -103,6 +103,7 @@ func (s *stage) workloadOf(side side, w *workload.Workload) (*workload.Workload,
 // prepare verifies a side's answers and warms it up.
 func (s *stage) prepare(ctx context.Context, c contest, e *entrant) error {
 	switch right, err := e.crowd.Verify(ctx); {
+	case errors.Is(err, workload.ErrWrong) && e.side == empty:
 	case errors.Is(err, workload.ErrWrong) && c.excuses(e.side):
 		s.report.note("%s, %s: %v.", c.what, e.side, err)
 	case err != nil:

@@ -73,7 +73,9 @@ func (s *stage) server(ctx context.Context, system system, data workload.Data) (
 	if err != nil {
 		return nil, fmt.Errorf("start: %w", err)
 	}
-	s.servers[system], s.data = started, data.Name
+	if s.servers[system], s.data = started, data.Name; system == emptyHTTP {
+		return started, nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
 	if err := started.Load(ctx, data.Fill); err != nil || data.Index == nil {
@@ -102,6 +104,8 @@ func (s *stage) start(ctx context.Context, system system) (_ server, err error) 
 		started, err = peer.StartEtcd(ctx, s.etcd)
 	case bareRaft:
 		started, err = peer.StartRaft(ctx)
+	case emptyHTTP:
+		started, err = peer.StartEmpty(ctx)
 	}
 	if err != nil {
 		return nil, err

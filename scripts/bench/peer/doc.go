@@ -7,6 +7,7 @@
 //	postgres    one server, and the workloads in SQL; pgwire.go is its client, with prepared statements
 //	etcd        three members, over gRPC
 //	raft        three members of hashicorp/raft with nothing around it; raftmember.go is their program
+//	empty       three HTTP servers that do nothing: the most that a database behind net/http could reach
 //
 // Invariants: like those of Nexus, the clients encode a request once and decode answers only for checks; Close ends and
 // deletes everything.
