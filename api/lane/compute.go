@@ -242,6 +242,6 @@ func (l *lane) command(m *member, changes graph.Changes) *fsm.GraphWrite {
 		Database:    l.place.Database,
 		Idempotency: m.ticket.job.Idempotency,
 		Changes:     changes,
-		Stats:       encodeSummary(m.result.Summary),
+		Stats:       l.summary.encode(m.result.Summary),
 	}
 }

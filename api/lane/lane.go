@@ -34,6 +34,8 @@ type lane struct {
 	room int
 	// span is how long the next batch may be computed; only the working goroutine touches it.
 	span time.Duration
+	// summary is that of the last write; only the working goroutine touches it.
+	summary lastSummary
 	// free are the ids above those of all entities that were computed, by graph.EntityKind. It is set while no job is being
 	// computed, and guarded by mu.
 	free *[2]uint64

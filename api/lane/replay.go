@@ -173,6 +173,23 @@ func decodeRefusal(encoded []byte) error {
 	return &e
 }
 
+// lastSummary spares encoding a summary that repeats, as those of small writes do.
+type lastSummary struct {
+	stats   cypher.Stats
+	rows    uint64
+	encoded []byte // never changed; nil for none
+}
+
+func (l *lastSummary) encode(s cypher.Summary) []byte {
+	if len(s.Notifications) > 0 || s.Profile != "" {
+		return encodeSummary(s)
+	}
+	if l.encoded == nil || s.Stats != l.stats || s.Rows != l.rows {
+		*l = lastSummary{s.Stats, s.Rows, encodeSummary(s)}
+	}
+	return l.encoded
+}
+
 func encodeSummary(s cypher.Summary) []byte {
 	encoded := bytes.NewBuffer(make([]byte, 0, 64))
 	encoder := msgpack.GetEncoder()
