@@ -24,7 +24,7 @@ type evaluation struct {
 }
 
 // nextTurn returns how long its next turn may last. Turns grow with what it has had, so that equal evaluations end together,
-// however short they are. The caller holds the scheduler's mu.
+// also short ones. The caller holds the scheduler's mu.
 func (e *evaluation) nextTurn() time.Duration { return min(max(headStart, e.held/4), slice) }
 
 // due is a checkpoint. It reports whether the evaluation must call await before it goes on.
@@ -41,8 +41,8 @@ func (e *evaluation) due(now time.Time) bool {
 
 // await waits for the next turn. The error is the cause of ctx.
 func (e *evaluation) await(ctx context.Context, now time.Time) error {
-	ran := now.After(e.began)
-	if e.granted == nil {
+	first := e.granted == nil
+	if first {
 		e.tenant.credit.spend(now, now.Sub(e.began))
 		e.granted = make(chan time.Duration, 1)
 	}
@@ -51,7 +51,10 @@ func (e *evaluation) await(ctx context.Context, now time.Time) error {
 		e.began, e.granted = time.Time{}, nil
 		return err
 	}
-	if now = time.Now(); ran && now.Sub(e.began) < arrivalTime && !e.scheduler.contended.Load() {
+	switch now = time.Now(); {
+	case first: // many end within it, and a change of turns would cost them a tenth
+		length = briefSlice
+	case now.Sub(e.began) < arrivalTime && !e.scheduler.contended.Load():
 		now = e.scheduler.way.give(now)
 	}
 	e.until = now.Add(length)

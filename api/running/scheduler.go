@@ -12,8 +12,8 @@ import (
 const (
 	// slice is the length of the longest turns, and what a tenant earns in each round.
 	slice = time.Millisecond
-	// briefSlice is the length of a turn while a processor is kept free. Each change of turns lets in what woke up on the
-	// same processor; always changing so often would cost long queries too much.
+	// briefSlice is the length of a first turn, and the most while a processor is kept free. Each change of turns lets in what
+	// woke up on the same processor; always changing so often would cost long queries too much.
 	briefSlice = slice / 4
 	// idleAfter is how long a turn may last without a checkpoint. Then its holder counts as waiting, as for a slow client,
 	// and loses it.
@@ -59,7 +59,7 @@ type waiter struct {
 }
 
 // push queues an evaluation. It lets the others have two rounds of turns as long as its own: so a short query passes long
-// ones, who came late catches up, and everybody gets at least half of an equal share.
+// ones, a late one catches up, and a long one keeps about half of an equal share.
 func (h *share) push(e *evaluation) {
 	due := h.held + 2*time.Duration(len(h.waiting))*e.nextTurn()
 	at := sort.Search(len(h.waiting), func(i int) bool { return h.waiting[i].due > due })

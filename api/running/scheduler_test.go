@@ -169,10 +169,10 @@ func TestWay_IsGivenUnlessAnotherProgramTakesIt(t *testing.T) {
 				ask(t, table, 1, steps, headStart)
 				return offers > 0
 			}
-			if offered(1) || !offered(5) {
-				t.Errorf("%s: want an offer by a query that outlasts its head start, and by no other", c.name)
+			if offered(4) || !offered(8) {
+				t.Errorf("%s: want an offer by a query that outlasts its first turn, and by no other", c.name)
 			}
-			if offered(5) == c.pauses {
+			if offered(8) == c.pauses {
 				t.Errorf("%s: the next query made %d offers", c.name, offers)
 			}
 			if time.Sleep(wayPenalty * c.lasts); !offered(1000) || offers > int(arrivalTime/headStart) {
