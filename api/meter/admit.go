@@ -128,21 +128,23 @@ func (m *Meter) maxBucketWait(whole ledger.Rate, now int64) time.Duration {
 func (t *Tenant) awaitRate(ctx context.Context, room headroom) error {
 	ctx, cancel := context.WithTimeout(ctx, room.patience())
 	defer cancel()
-	spare := t.meter.maxBucketWait(t.pace.Load().whole, t.meter.now())
+	var spare, waited time.Duration // what it may wait for the bucket in any case, and what it has
 	for {
 		if t.meter.lends(t.meter.now()) {
-			switch got := t.borrow(ctx); {
+			got := t.borrow(ctx)
+			most := max(spare, t.meter.maxBucketWait(t.pace.Load().whole, t.meter.now())) // the lender may have begun just now
+			switch {
 			case got.admitted:
 				return nil
 			case got.err != nil: // nobody is lending now
-			case got.next > spare || !pause(ctx, nil, got.next+time.Microsecond):
+			case got.next > most-waited || !pause(ctx, nil, got.next+time.Microsecond):
 				return ErrRate
 			default:
-				spare -= got.next
+				waited += got.next
 				continue
 			}
 		}
-		spare = patience // a new lender starts with an empty bucket
+		spare, waited = patience, 0 // a new lender starts with an empty bucket
 		changed := t.waits.next()
 		verdict, p := t.take(t.meter.now())
 		wait := askEvery

@@ -27,7 +27,7 @@ type borrower struct {
 	woken chan struct{}
 	// againNs is when the next call may be made after a failure.
 	againNs atomic.Int64
-	// youngNs is until when the lender is new.
+	// youngNs is until when the lender is new, or back after a lapse.
 	youngNs atomic.Int64
 	mu      sync.Mutex
 	due     []*Tenant // guarded by mu; no duplicates
@@ -170,10 +170,12 @@ func (m *Meter) Rest(to, over ledger.Lender, leads func() bool) ledger.Word {
 	if m.rest.To().Node == m.header.node && !leads() {
 		over = m.rest.To()
 	}
-	word := m.rest.Give(to, over, m.now())
-	m.restsNs.Store(m.rest.EndsNs())
-	if !word.Again {
-		m.borrower.youngNs.Store(m.now() + int64(lenderYouth))
+	now := m.now()
+	lapsed := now >= m.rest.EndsNs()
+	word := m.rest.Give(to, over, now)
+	if lapsed || !word.Again { // before the floors are suspended, which sends requests to the lender
+		m.borrower.youngNs.Store(now + int64(lenderYouth))
 	}
+	m.restsNs.Store(m.rest.EndsNs())
 	return word
 }

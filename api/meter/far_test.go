@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // hitch is something that a busy cluster does now and then.
@@ -113,4 +114,22 @@ func (h hitch) meet(t *testing.T, a *tenancy.Account) (admitted []time.Time, ref
 	}
 	all.Wait()
 	return admitted, refused
+}
+
+// A lender that comes back after its consent has lapsed has an empty bucket, like a new one.
+func TestMeter_WaitsForALenderThatIsBack(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := newLendingRig(t, 3, planned(1, plan{10_000, 20_000}))
+		defer r.close()
+		time.Sleep(5 * time.Second)
+		m, rate := r.nodes[1].Meter, ledger.Rate{PerSecond: 10_000 * ledger.Micro}
+		if wait := m.maxBucketWait(rate, m.now()); wait >= longestBucketWait {
+			t.Fatalf("a request waits %v for a lender of long standing", wait)
+		}
+		lasting(6*time.Second, (*rig).hush)(r)
+		time.Sleep(lenderYouth / 2)
+		if wait := m.maxBucketWait(rate, m.now()); wait != longestBucketWait {
+			t.Errorf("a request waits %v for a lender that is back, want %v", wait, longestBucketWait)
+		}
+	})
 }
