@@ -40,6 +40,15 @@ func election(span time.Duration) func(*rig) {
 
 func cutOff(r *rig, cut bool) { r.nodes[1].set(&r.nodes[1].cut, cut) }
 
+// lateConsent is a lapse of all consent, after which the clients' node misses a round.
+func lateConsent(r *rig) {
+	late := r.nodes[1]
+	late.set(&late.unheard, true)
+	lasting(6*time.Second, (*rig).hush)(r)
+	time.Sleep(ledger.RestEvery / 2)
+	late.set(&late.unheard, false)
+}
+
 var hitches = []hitch{
 	{"many clients begin at once", 300, time.Second, 0, func(*rig) {}},
 	{"the log stalls", 16, 50 * time.Millisecond, 0, lasting(1500*time.Millisecond, (*rig).refuse)},
@@ -47,6 +56,7 @@ var hitches = []hitch{
 	{"a new lender has just begun", 16, 50 * time.Millisecond, -soon, election(0)},
 	{"a leader is elected", 16, 50 * time.Millisecond, 100 * time.Millisecond, election(1500 * time.Millisecond)},
 	{"consent lapses until there are shares", 16, 50 * time.Millisecond, 0, lasting(6*time.Second, (*rig).hush)},
+	{"one node consents a round after the others", 16, 50 * time.Millisecond, 0, lateConsent},
 }
 
 // TestMeter_NeverRefusesFarFromTheLimits: the tenant uses a thirtieth of its rate, and next to nothing of its month.
@@ -127,7 +137,7 @@ func TestMeter_WaitsForALenderThatIsBack(t *testing.T) {
 			t.Fatalf("a request waits %v for a lender of long standing", wait)
 		}
 		lasting(6*time.Second, (*rig).hush)(r)
-		time.Sleep(lenderYouth / 2)
+		time.Sleep(ledger.RestEvery + soon) // the node may have missed the round in which the others consented again
 		if wait := m.maxBucketWait(rate, m.now()); wait != longestBucketWait {
 			t.Errorf("a request waits %v for a lender that is back, want %v", wait, longestBucketWait)
 		}

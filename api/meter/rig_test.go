@@ -74,6 +74,7 @@ type node struct {
 	id       string
 	news     chan struct{}
 	cut      bool
+	unheard  bool // the leader's requests for consent do not reach it
 	dead     bool
 	draining bool
 }
@@ -205,7 +206,7 @@ func (r *rig) word(_ context.Context, id string, to, over ledger.Lender) (ledger
 	r.mu.Lock()
 	i := slices.IndexFunc(r.nodes, func(n *node) bool { return n.id == id })
 	n := r.nodes[i]
-	m, cut, leads := n.Meter, n.cut || n.dead || r.quiet, r.self == id
+	m, cut, leads := n.Meter, n.cut || n.dead || n.unheard || r.quiet, r.self == id
 	r.mu.Unlock()
 	if m == nil || cut {
 		return ledger.Word{}, errors.New("cut off")
