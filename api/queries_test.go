@@ -184,35 +184,45 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 	c := apitest.Start(t, 3)
 	leader, follower := c.Leader(t), c.Follower(t)
 	operator := c.Operator(t, leader)
-	account, key := c.Tenant(t, "ann")
-	limits := account.Limits
-	limits.MaxQueryMs, limits.MaxResultRows, limits.MaxQueryMemoryBytes = tenancy.LimitOf(400), tenancy.LimitOf(50), tenancy.LimitOf(1<<20)
-	if _, err := leader.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: account.ID.String(), Limits: &limits}); err != nil {
-		t.Fatal(err)
+	doors := []*apitest.Node{leader, follower}
+	limited := func(name string, change func(*tenancy.Limits)) (key string) {
+		account, key := c.Tenant(t, name)
+		limits := account.Limits
+		change(&limits)
+		if _, err := leader.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: account.ID.String(), Limits: &limits}); err != nil {
+			t.Fatal(err)
+		}
+		for _, n := range doors {
+			apitest.WaitFor(t, "the limits known", func() bool {
+				known, err := n.Service.Tenant(t.Context(), c.Operator(t, n), account.ID.String())
+				return err == nil && known.Limits == limits
+			})
+		}
+		return key
 	}
-	for _, n := range []*apitest.Node{leader, follower} {
-		principal := apitest.Authenticate(t, n, key)
-		apitest.WaitFor(t, "the limits known", func() bool {
-			known, err := n.Service.Tenant(t.Context(), c.Operator(t, n), account.ID.String())
-			return err == nil && known.Limits == limits
-		})
+	// Two tenants, so that a slow machine does not reach the limit of time before one of size.
+	brief := limited("ann", func(l *tenancy.Limits) { l.MaxQueryMs = tenancy.LimitOf(400) })
+	small := limited("bob", func(l *tenancy.Limits) {
+		l.MaxResultRows, l.MaxQueryMemoryBytes = tenancy.LimitOf(50), tenancy.LimitOf(1<<20)
+	})
+	for _, n := range doors {
 		for _, one := range []struct {
-			what, query string
-			timeout     time.Duration
-			quota       string
-			limit       uint64
+			key, what, query string
+			timeout          time.Duration
+			quota            string
+			limit            uint64
 		}{
-			{"a read", endless + counted, 0, "max_query_ms", 400},
-			{"a write", endless + " CREATE (:Never)", 0, "max_query_ms", 400},
-			{"a write with a time of its own", endless + " CREATE (:Never)", 200 * time.Millisecond, "timeout_ms", 200},
-			{"a read with a time of its own", endless + counted, 200 * time.Millisecond, "timeout_ms", 200},
-			{"rows", "UNWIND range(1, 100) AS i RETURN i", 0, "max_result_rows", 50},
-			{"rows of a write", "UNWIND range(1, 100) AS i CREATE (n:Never) RETURN i", 0, "max_result_rows", 50},
-			{"memory", "WITH reduce(t = 'x', k IN range(1, 10) | t + t) AS t UNWIND range(1, 1000000) AS i RETURN size(collect(t + i)) AS n", 0, "max_query_memory_bytes", 1 << 20},
-			{"memory of a write", "WITH reduce(t = 'x', k IN range(1, 10) | t + t) AS t UNWIND range(1, 1000000) AS i WITH collect(t + i) AS l CREATE (:Never {n: size(l)})", 0, "max_query_memory_bytes", 1 << 20},
+			{brief, "a read", endless + counted, 0, "max_query_ms", 400},
+			{brief, "a write", endless + " CREATE (:Never)", 0, "max_query_ms", 400},
+			{brief, "a write with a time of its own", endless + " CREATE (:Never)", 200 * time.Millisecond, "timeout_ms", 200},
+			{brief, "a read with a time of its own", endless + counted, 200 * time.Millisecond, "timeout_ms", 200},
+			{small, "rows", "UNWIND range(1, 100) AS i RETURN i", 0, "max_result_rows", 50},
+			{small, "rows of a write", "UNWIND range(1, 100) AS i CREATE (n:Never) RETURN i", 0, "max_result_rows", 50},
+			{small, "memory", "WITH reduce(t = 'x', k IN range(1, 10) | t + t) AS t UNWIND range(1, 1000000) AS i RETURN size(collect(t + i)) AS n", 0, "max_query_memory_bytes", 1 << 20},
+			{small, "memory of a write", "WITH reduce(t = 'x', k IN range(1, 10) | t + t) AS t UNWIND range(1, 1000000) AS i WITH collect(t + i) AS l CREATE (:Never {n: size(l)})", 0, "max_query_memory_bytes", 1 << 20},
 		} {
-			request := query.Request{Query: one.query, Timeout: one.timeout}
-			refused := endedWith(t, run(n, key, one.what, request), time.Now(), refusal.QueryLimitExceeded)
+			principal, request := apitest.Authenticate(t, n, one.key), query.Request{Query: one.query, Timeout: one.timeout}
+			refused := endedWith(t, run(n, one.key, one.what, request), time.Now(), refusal.QueryLimitExceeded)
 			if refused.Quota != one.quota || refused.Limit != one.limit {
 				t.Errorf("%s on %s: got %s %d (%s), want %s %d", one.what, n.Name, refused.Quota, refused.Limit, refused.Detail, one.quota, one.limit)
 			}
@@ -230,8 +240,32 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 			}
 		}
 	}
-	if got := must(t, leader, key, "MATCH (n:Never) RETURN count(n)").text(); got != "[0]" {
-		t.Errorf("got %s nodes from writes that a limit ended, want 0", got)
+	for _, key := range []string{brief, small} {
+		if got := must(t, leader, key, "MATCH (n:Never) RETURN count(n)").text(); got != "[0]" {
+			t.Errorf("got %s nodes from writes that a limit ended, want 0", got)
+		}
+	}
+}
+
+// A follower without room for the database has the leader serve its reads. Their limit of time is named all the same.
+func TestLimits_AreNamedWhenTheLeaderServesARead(t *testing.T) {
+	c := apitest.Start(t, 3)
+	_, key := c.Tenant(t, "ann")
+	write(t, c.Leader(t), key, 6)
+	follower := c.Follower(t)
+	again(t, follower, 2<<20)
+	if served := must(t, follower, key, countAll); served.summary.Node == follower.Name {
+		t.Fatal("the follower serves the read itself")
+	}
+	for range 40 {
+		var refused *refusal.Error
+		apitest.WaitFor(t, "a read that reaches the leader in time", func() bool {
+			_, err := ask(follower, key, query.Request{Query: endless + counted, Timeout: 25 * time.Millisecond})
+			return errors.As(err, &refused) && refused.Code == refusal.QueryLimitExceeded
+		})
+		if refused.Quota != "timeout_ms" || refused.Limit != 25 {
+			t.Errorf("got %q %d (%s), want timeout_ms 25", refused.Quota, refused.Limit, refused.Detail)
+		}
 	}
 }
 

@@ -90,7 +90,7 @@ func (e *Engine) forwardRead(ctx context.Context, r *run, sink Sink) (Summary, e
 	}
 	defer r.running.Set(running.Waiting)
 	r.running.Set(running.Elsewhere)
-	end, err := forward.Do(ctx, e.node, to.ID, MethodCypher, request, sink)
+	end, err := forward.Do(lateDeadline{ctx}, e.node, to.ID, MethodCypher, request, sink)
 	var failure *forward.Failure
 	switch {
 	case err == nil:
@@ -103,6 +103,16 @@ func (e *Engine) forwardRead(ctx context.Context, r *run, sink Sink) (Summary, e
 		return Summary{}, context.Cause(ctx)
 	}
 	return Summary{}, fmt.Errorf("%w: %w", leader.ErrNotTaken, err)
+}
+
+// lateDeadline ends with its context, but tells the other node a deadline that is answerGrace later. There the query must
+// end by the time limit in its Hop, which has a name, and not by the deadline of the call, which has none.
+type lateDeadline struct{ context.Context }
+
+// Deadline implements context.Context.
+func (c lateDeadline) Deadline() (time.Time, bool) {
+	deadline, bounded := c.Context.Deadline()
+	return deadline.Add(answerGrace), bounded
 }
 
 // forwardWrite sends a write to the leader. Meanwhile this node watches its own machine for the write, so that it learns the
