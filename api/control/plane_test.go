@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// once is how long a change at the hub may take to reach every node after its event was answered.
+// once is how much virtual time a change at the hub may take to reach every node after its event was answered.
 const once = time.Second
 
 // nowhere is a Sink that discards the answer.
@@ -75,42 +75,44 @@ func soon(t *testing.T, c *apitest.Cluster, since time.Time, key string, want re
 // has not heard of it. Then the user is suspended, resumed and deleted, and the key revoked. Every node follows right after
 // each event.
 func TestPlane_TheLifeOfAUser(t *testing.T) {
-	t.Parallel()
-	hub := apitest.StartHub(t)
-	c := apitest.StartWith(t, 3, apitest.Options{Control: hub.Settings(func(s *control.Settings) { s.Poll = time.Hour })})
-	follower := c.Follower(t)
-	apitest.WaitFor(t, "the first pull", func() bool { return !follower.Machine.Hub().LastPull().IsZero() })
+	bubble.Test(t, func(t *testing.T) {
+		network := &apitest.Network{}
+		hub := apitest.StartHubOn(t, network)
+		c := apitest.StartWith(t, 3, apitest.Options{Network: network, Control: hub.Settings(func(s *control.Settings) { s.Poll = time.Hour })})
+		follower := c.Follower(t)
+		apitest.WaitFor(t, "the first pull", func() bool { return !follower.Machine.Hub().LastPull().IsZero() })
 
-	user, token := hub.User("ann@example.org", "pro")
-	keyID, key := hub.Key(token, `["cypher.read"]`)
-	if _, err := follower.Service.Authenticate(key); err != nil {
-		t.Fatalf("a new user's key was refused: %v", err)
-	}
-	soon(t, c, time.Now(), key, "")
-	if got := code(t, follower, key, "CREATE (n)"); got != refusal.FunctionNotAllowed {
-		t.Errorf("a write with a read-only key: got %q, want FUNCTION_NOT_ALLOWED", got)
-	}
-	account := c.Operator(t, follower)
-	list, err := follower.Service.Tenants(t.Context(), account)
-	if err != nil || len(list) != 1 || list[0].UserID != user || list[0].Plan != "pro" {
-		t.Fatalf("got tenants %+v and error %v, want one of user %s with plan pro", list, err, user)
-	}
+		user, token := hub.User("ann@example.org", "pro")
+		keyID, key := hub.Key(token, `["cypher.read"]`)
+		if _, err := follower.Service.Authenticate(key); err != nil {
+			t.Fatalf("a new user's key was refused: %v", err)
+		}
+		soon(t, c, time.Now(), key, "")
+		if got := code(t, follower, key, "CREATE (n)"); got != refusal.FunctionNotAllowed {
+			t.Errorf("a write with a read-only key: got %q, want FUNCTION_NOT_ALLOWED", got)
+		}
+		account := c.Operator(t, follower)
+		list, err := follower.Service.Tenants(t.Context(), account)
+		if err != nil || len(list) != 1 || list[0].UserID != user || list[0].Plan != "pro" {
+			t.Fatalf("got tenants %+v and error %v, want one of user %s with plan pro", list, err, user)
+		}
 
-	hub.Change(user, `{"status":"suspended"}`)
-	soon(t, c, event(t, follower, hub), key, refusal.TenantSuspended)
-	hub.Change(user, `{"status":"active"}`)
-	soon(t, c, event(t, c.Leader(t), hub), key, "")
-	hub.Revoke(token, keyID)
-	soon(t, c, event(t, follower, hub), key, refusal.InvalidToken)
-	_, second := hub.Key(token, "")
-	soon(t, c, event(t, follower, hub), second, "")
-	hub.Change(user, `{"status":"deleted"}`)
-	soon(t, c, event(t, follower, hub), second, refusal.InvalidToken)
+		hub.Change(user, `{"status":"suspended"}`)
+		soon(t, c, event(t, follower, hub), key, refusal.TenantSuspended)
+		hub.Change(user, `{"status":"active"}`)
+		soon(t, c, event(t, c.Leader(t), hub), key, "")
+		hub.Revoke(token, keyID)
+		soon(t, c, event(t, follower, hub), key, refusal.InvalidToken)
+		_, second := hub.Key(token, "")
+		soon(t, c, event(t, follower, hub), second, "")
+		hub.Change(user, `{"status":"deleted"}`)
+		soon(t, c, event(t, follower, hub), second, refusal.InvalidToken)
 
-	status, err := follower.Service.ControlStatus(t.Context(), c.Operator(t, follower))
-	if err != nil || status.State != hivehub.StateFresh || status.Breaker != hivehub.BreakerClosed {
-		t.Errorf("got status %+v and error %v, want a fresh state and a closed breaker", status, err)
-	}
+		status, err := follower.Service.ControlStatus(t.Context(), c.Operator(t, follower))
+		if err != nil || status.State != hivehub.StateFresh || status.Breaker != hivehub.BreakerClosed {
+			t.Errorf("got status %+v and error %v, want a fresh state and a closed breaker", status, err)
+		}
+	})
 }
 
 // TestPlane_UnknownKeysAreAskedForOnce: unknown keys get 401 in time, are remembered, and cause a bounded number of calls.
