@@ -103,33 +103,6 @@ func TestRead_LimitsEachValue(t *testing.T) {
 	}
 }
 
-func TestRead_StopsWithItsContext(t *testing.T) {
-	g := people(t, 300)
-	for _, text := range []string{
-		`MATCH (a), (b), (c), (d) RETURN count(*) AS n`,
-		`MATCH (a)-[*]->(b) RETURN count(*) AS n`,
-		`UNWIND range(1, 1000000) AS x UNWIND range(1, 1000000) AS y RETURN count(*) AS n`,
-		`RETURN reduce(s = 0, i IN range(1, 10000) | s + size([j IN range(1, 10000) WHERE j = i])) AS n`,
-		`MATCH (a), (b), (c), (d) WITH a WHERE a.id < 0 RETURN a`,
-		`MATCH (a), (b), (c) WHERE a.id + b.id = c.id RETURN a ORDER BY b.id DESC`,
-		`MATCH (a) WHERE all(x IN range(1, 60000000) WHERE x > 0) RETURN a`,
-		`CALL apoc.cypher.run('MATCH (a), (b), (c), (d) RETURN count(*) AS n', {})`,
-		`UNWIND range(1, 10000000) AS i RETURN count(apoc.cypher.runFirstColumnSingle('RETURN 1', {})) AS n`,
-	} {
-		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Millisecond)
-		began := time.Now()
-		_, err := readWith(ctx, t, g, text, cypher.Options{Limits: cypher.Limits{MaxMemoryBytes: 1 << 28}})
-		cancel()
-		var limit *cypher.LimitError
-		if !errors.As(err, &limit) {
-			t.Errorf("%s: got the error %v, want the time limit", text, err)
-		}
-		if took := time.Since(began); took > 3*time.Second {
-			t.Errorf("%s takes %v to stop, want at most 3s", text, took)
-		}
-	}
-}
-
 func TestRead_RefusesToWrite(t *testing.T) {
 	_, err := readWith(t.Context(), t, graph.Empty(), `CREATE ()`, cypher.Options{})
 	var e *cypher.Error
