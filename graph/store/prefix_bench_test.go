@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"errors"
 	"testing"
 	"time"
 
@@ -88,20 +89,16 @@ func openPlain(b *testing.B) *pebble.DB {
 	return db
 }
 
-// fill commits a batch of new records as the store would.
+// fill commits a batch of new records to Pebble as the store would. A [Batch] takes no key without the prefix.
 func fill(b *testing.B, db *pebble.DB, prefix []byte, from uint64) {
 	b.Helper()
-	batch := &Batch{batch: db.NewIndexedBatch()}
+	batch := db.NewBatch()
 	for at := from; at < from+recordsOfApply; at++ {
-		batch.set(AppendID(append(make([]byte, 0, len(prefix)+8), prefix...), at), recordBytes)
+		if err := batch.Set(AppendID(append(make([]byte, 0, len(prefix)+8), prefix...), at), recordBytes, nil); err != nil {
+			b.Fatal(err)
+		}
 	}
-	if batch.err == nil {
-		batch.err = batch.batch.Commit(pebble.NoSync)
-	}
-	if batch.err != nil {
-		b.Fatal(batch.err)
-	}
-	if err := batch.batch.Close(); err != nil {
+	if err := errors.Join(batch.Commit(pebble.NoSync), batch.Close()); err != nil {
 		b.Fatal(err)
 	}
 }
