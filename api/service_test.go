@@ -12,18 +12,17 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/leaks"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 func TestMain(m *testing.M) {
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
+	leaks.Main(m)
 }
 
 // answer collects an answer as text.

@@ -23,6 +23,7 @@ import (
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/proposer"
 	"github.com/hivellm/nexus/raft/tcp/tcptest"
+	"github.com/hivellm/nexus/scripts/leaks"
 )
 
 func TestMain(m *testing.M) {
@@ -30,9 +31,8 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "5"); err != nil { // clusters mostly wait for each other
 		panic(err)
 	}
-	// A memberlist probe in progress when gossip closes ends within its timeout. What the library leaks after a
-	// leadership transfer that it lost track of stays until the process ends.
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"),
+	// What the library leaks after a leadership transfer that it lost track of stays until the process ends.
+	leaks.Main(m,
 		goleak.IgnoreAnyFunction("github.com/hashicorp/raft.(*Raft).leadershipTransfer"),
 		goleak.IgnoreTopFunction("github.com/hashicorp/raft.(*Raft).leaderLoop.func2"))
 }

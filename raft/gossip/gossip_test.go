@@ -7,13 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
+	"github.com/hivellm/nexus/scripts/leaks"
 )
 
-func TestMain(m *testing.M) {
-	// A memberlist probe in progress when gossip closes ends within its timeout.
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
-}
+func TestMain(m *testing.M) { leaks.Main(m) }
 
 func start(t *testing.T, id, cluster, key string) *Gossip {
 	t.Helper()
