@@ -18,6 +18,7 @@ func (b *batch) setTenant(t *tenant) error {
 	}
 	b.records.System().Set(store.Tenants, tenantSuffix(t.account.ID), encoded)
 	b.state.tenants.Set(t.account.ID.Number(), t)
+	b.changedTenants = append(b.changedTenants, t.account.ID)
 	b.registryChanged = true
 	return nil
 }

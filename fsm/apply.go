@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // maxBatchBytes closes a store batch at the end of the entry that reached it.
@@ -30,6 +31,8 @@ type batch struct {
 	touched []*database
 	used    []*usageCell
 	news    []news
+	// changedTenants are those whose account or book has changed.
+	changedTenants []tenancy.ID
 	// registryChanged and membersChanged say what must be published anew.
 	registryChanged, membersChanged bool
 	clusterChanged, hubChanged      bool
@@ -242,8 +245,8 @@ func (b *batch) commit() {
 	if b.hubChanged {
 		hub = b.state.hub.copied()
 	}
-	m.publish(b.entry, registry, members, books, hub)
-	if b.ledgerChanged || b.registryChanged {
+	m.ledgerChanges.record(b.changedTenants, false, func() { m.publish(b.entry, registry, members, books, hub) })
+	if b.ledgerChanged || b.registryChanged || b.clusterChanged {
 		m.tellLedger()
 	}
 	m.makeRoom(0)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -41,6 +42,9 @@ func (m *Machine) Ledger() *Ledger {
 	now := m.published.Load()
 	return &Ledger{cluster: now.ledger.cluster, books: now.ledger.books, registry: now.registry, logTimeMs: now.clock.logTimeMs}
 }
+
+// AllowsStandby reports whether all nodes know local rate tokens and standby units.
+func (m *Machine) AllowsStandby() bool { return m.FeatureLevel() >= command.LevelStandby }
 
 // LedgerNews signals that the ledger or an account has changed, or may have. It holds one signal, for one listener.
 func (m *Machine) LedgerNews() <-chan struct{} { return m.ledgerNews }
@@ -152,13 +156,13 @@ func (b *batch) setBook(book *ledger.Book) {
 	b.must(err)
 	b.records.System().Set(store.Ledger, tenantSuffix(book.Tenant), encoded)
 	b.state.ledger.books.Set(book.Tenant.Number(), book)
-	b.ledgerChanged = true
+	b.ledgerChanged, b.changedTenants = true, append(b.changedTenants, book.Tenant)
 }
 
 func (b *batch) dropBook(id tenancy.ID) {
 	b.records.System().Delete(store.Ledger, tenantSuffix(id))
 	b.state.ledger.books.Delete(id.Number())
-	b.ledgerChanged = true
+	b.ledgerChanged, b.changedTenants = true, append(b.changedTenants, id)
 }
 
 // fullySettled reports whether everything spent is settled and acknowledged.

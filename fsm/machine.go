@@ -73,6 +73,8 @@ type Machine struct {
 	// ledgerNews and wanted are told by apply; each holds one.
 	ledgerNews chan struct{}
 	wanted     chan []tenancy.ID
+
+	ledgerChanges ledgerChanges
 	// disagreements are the last ones found by digest marks; guarded by apply.
 	disagreements []Disagreement
 }
@@ -237,9 +239,10 @@ func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
 
 // publishAll shows the whole state as it stands at an applied index. It needs apply, or nobody else yet.
 func (m *Machine) publishAll(applied uint64) {
-	m.publish(applied, &Registry{
-		ready: m.state.cluster.id != "", tenants: m.state.tenants.Copy(), keys: m.state.keys.Copy(),
-	}, m.state.members.Copy(), m.state.ledger.shown(), m.state.hub.copied())
+	registry := &Registry{ready: m.state.cluster.id != "", tenants: m.state.tenants.Copy(), keys: m.state.keys.Copy()}
+	m.ledgerChanges.record(nil, true, func() {
+		m.publish(applied, registry, m.state.members.Copy(), m.state.ledger.shown(), m.state.hub.copied())
+	})
 	m.tellLedger()
 }
 

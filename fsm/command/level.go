@@ -22,7 +22,9 @@ const (
 	LevelSegments = 6
 	// LevelOperations adds what restores, imports and the operation of a cluster need, and more kinds of indexes and constraints.
 	LevelOperations = 7
+	// LevelStandby lets nodes keep local rate tokens and standby units of quiet tenants. Apply decides as before.
+	LevelStandby = 8
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelOperations
+	FeatureLevel = LevelStandby
 )
