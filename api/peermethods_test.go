@@ -27,6 +27,7 @@ var peerMethods = map[string]tenancy.Function{
 	"api.work": tenancy.FunctionPeerDrain, "api.queries": tenancy.FunctionPeerQuery, "api.kill": tenancy.FunctionPeerQuery, "api.terminate": tenancy.FunctionPeerQuery,
 	"api.audit": tenancy.FunctionPeerAudit, "api.audit_head": tenancy.FunctionPeerAudit, "ledger.report": tenancy.FunctionPeerStatus,
 	"ledger.borrow": tenancy.FunctionPeerStatus, "ledger.rest": tenancy.FunctionPeerStatus,
+	"ledger.local": tenancy.FunctionPeerStatus, "ledger.recall": tenancy.FunctionPeerStatus,
 	"digest.votes": tenancy.FunctionPeerDigest, "digest.verdict": tenancy.FunctionPeerDigest, "digest.damage": tenancy.FunctionPeerDigest,
 	"digest.store": tenancy.FunctionPeerDigest, "digest.sources": tenancy.FunctionPeerDigest,
 }

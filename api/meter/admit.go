@@ -51,16 +51,27 @@ func (e *ExhaustedError) Error() string {
 }
 
 // Rate admits one request under the tenant's rate, or refuses it with ErrRate. If this node holds nothing of the rate, it
-// asks the leader (R31). A request that is admitted at once costs no lock, allocation or log entry.
+// asks the leader (R31). A request that is admitted at once costs no call or log entry.
 func (t *Tenant) Rate(ctx context.Context) error {
+	t.current()
 	p := t.pace.Load()
 	if !p.limited {
 		return nil
 	}
 	now := t.meter.now()
-	t.arrived.Add(1)
 	t.lastNs.Store(now)
+	if t.takeLocal(p, now) {
+		t.owe(p, now)
+		return nil
+	}
+	t.arrived.Add(1)
+	if now >= t.meter.restsNs.Load() {
+		defer t.touch() // the leader divides the rate by demand
+	}
 	taken, ask := t.advance.take(now)
+	if taken {
+		t.owe(p, now)
+	}
 	if ask && t.meter.lends(now) {
 		t.advance.asked(now + int64(time.Second))
 		t.meter.enqueue(t)
@@ -125,22 +136,34 @@ func (m *Meter) maxBucketWait(whole ledger.Rate, now int64) time.Duration {
 }
 
 // awaitRate asks the lender. If nobody lends, it waits until this node has a share of its own.
-func (t *Tenant) awaitRate(ctx context.Context, room headroom) error {
-	ctx, cancel := context.WithTimeout(ctx, room.patience())
+func (t *Tenant) awaitRate(request context.Context, room headroom) error {
+	ctx, cancel := context.WithTimeout(request, room.patience())
 	defer cancel()
 	var spare, waited time.Duration // what it may wait for the bucket in any case, and what it has
-	for {
-		if t.meter.lends(t.meter.now()) {
-			got := t.borrow(ctx)
+	patient := false                // the lender has found it within the tenant's rate
+	for first := true; ; first = false {
+		if asked := t.meter.now(); t.meter.lends(asked) {
+			got := t.borrow(ctx, patient)
+			if first { // requests that met in one call did not arrive at one moment
+				spare = min(time.Duration(t.meter.now()-asked), longestBucketWait)
+			}
+			if got.patient && !patient {
+				var cancel context.CancelFunc
+				ctx, cancel = context.WithTimeout(request, ledger.GraceWait+patience)
+				defer cancel()
+				patient = true
+			}
 			most := max(spare, t.meter.maxBucketWait(t.pace.Load().whole, t.meter.now())) // the lender may have begun just now
 			switch {
 			case got.admitted:
 				return nil
 			case got.err != nil: // nobody is lending now
-			case got.next > most-waited || !pause(ctx, nil, got.next+time.Microsecond):
+			case !patient && !got.again && got.next > most-waited || !pause(ctx, nil, min(got.next, patience)+time.Microsecond):
 				return ErrRate
 			default:
-				waited += got.next
+				if !got.again {
+					waited += min(got.next, patience)
+				}
 				continue
 			}
 		}
@@ -149,7 +172,7 @@ func (t *Tenant) awaitRate(ctx context.Context, room headroom) error {
 		verdict, p := t.take(t.meter.now())
 		wait := askEvery
 		switch {
-		case verdict == ledger.Admitted:
+		case verdict == ledger.Admitted, t.takeLocal(p, t.meter.now()):
 			return nil
 		case p.mayGrow:
 			t.starved.Add(1)
@@ -191,9 +214,10 @@ func pause(ctx context.Context, changed <-chan struct{}, wait time.Duration) boo
 }
 
 // Spend charges one request, and one write if write is set. The error is an *ExhaustedError, ErrDry or ErrNoLeader. A node
-// that has run out asks for more at once and waits a moment (R30). A request that is charged at once costs no lock,
-// allocation or log entry.
+// that has run out asks for more at once and waits a moment (R30). A request that is charged at once costs no call
+// or log entry.
 func (t *Tenant) Spend(ctx context.Context, write bool) error {
+	t.current()
 	var now int64
 	if t.limited.Load() != 0 {
 		now = t.meter.now()
@@ -213,11 +237,12 @@ func (t *Tenant) Spend(ctx context.Context, write bool) error {
 	return err
 }
 
-func (t *Tenant) awaitUnits(ctx context.Context, write bool, room headroom) error {
-	ctx, cancel := context.WithTimeout(ctx, room.patience())
+func (t *Tenant) awaitUnits(request context.Context, write bool, room headroom) error {
+	ctx, cancel := context.WithTimeout(request, room.patience())
 	defer cancel()
 	for {
 		changed := t.waits.next()
+		t.current()
 		verdict := t.spend(write, t.meter.now())
 		if verdict == ledger.Admitted {
 			return nil
@@ -225,13 +250,17 @@ func (t *Tenant) awaitUnits(ctx context.Context, write bool, room headroom) erro
 		if refused := t.meter.exhausted(t, write); refused != nil {
 			return refused
 		}
-		if verdict == ledger.WritesDry {
+		if write && ledger.Rooms(t.month.Load().rooms.Load()).Units().Writes == 0 {
 			t.dryWrites.Add(1)
-		} else {
+		}
+		if verdict != ledger.WritesDry {
 			t.dryRequests.Add(1)
 		}
 		t.meter.ask(t)
 		if !pause(ctx, changed, askEvery) {
+			if request.Err() == nil {
+				t.futileNs.Store(t.meter.now() + int64(ledger.LeaseDuration))
+			}
 			if !t.meter.config.HasLeader() {
 				return ErrNoLeader
 			}
@@ -240,8 +269,8 @@ func (t *Tenant) awaitUnits(ctx context.Context, write bool, room headroom) erro
 	}
 }
 
-// exhausted returns the error for a request if the leader has no more units to grant, and nil if asking may help. While other
-// nodes may still return units, it lets a request ask once in a while.
+// exhausted returns the error for a request if the leader has no more units to grant, and nil if asking may help. Other nodes'
+// units are recalled for it. If that has been in vain, or they cannot be recalled, it lets a request ask once in a while.
 func (m *Meter) exhausted(t *Tenant, write bool) error {
 	view := m.config.View()
 	account, ok := view.Account(t.id)
@@ -261,7 +290,7 @@ func (m *Meter) exhausted(t *Tenant, write bool) error {
 	} else {
 		left = ledger.Month{}.Left(account.Limits)
 	}
-	dry := false
+	dry, recalls := false, m.config.Standby.allowed() && m.now() >= t.futileNs.Load()
 	for _, one := range []struct {
 		quota      string
 		limit      tenancy.Limit
@@ -276,7 +305,7 @@ func (m *Meter) exhausted(t *Tenant, write bool) error {
 		case !limited || !one.asked:
 		case one.used >= number:
 			return &ExhaustedError{Quota: one.quota, Limit: number, Used: one.used, ResetsAtMs: period.EndsAtMs()}
-		case one.left == 0 && !t.mayAskAgain(m.now()):
+		case one.left == 0 && !recalls && !t.mayAskAgain(m.now()):
 			dry = true
 		}
 	}

@@ -35,24 +35,28 @@ type borrower struct {
 
 // queue is the queue of a tenant's requests that wait for the next answer.
 type queue struct {
-	due     atomic.Bool // the tenant is in borrower.due
-	mu      sync.Mutex
-	waiting []chan loanAnswer // guarded by mu
+	due atomic.Bool // the tenant is in borrower.due
+	mu  sync.Mutex
+	// patient are those that the lender has told to wait; they are served first. Both lists are guarded by mu.
+	patient, waiting []chan loanAnswer
 }
 
 // loanAnswer is the answer for one request.
 type loanAnswer struct {
 	admitted bool
-	next     time.Duration // until the bucket admits one more
-	err      error         // there was no answer
+	// patient means that the request is within the tenant's rate and should wait for the bucket; again, that it should ask again.
+	patient, again bool
+	next           time.Duration // until the bucket admits one more
+	err            error         // there was no answer
 }
 
-func (l *queue) leave() []chan loanAnswer {
+// leave empties the queue. It returns the requests in order, and how many of them are patient.
+func (l *queue) leave() (waiting []chan loanAnswer, patient int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	waiting := l.waiting
-	l.waiting = nil
-	return waiting
+	waiting, patient = append(l.patient, l.waiting...), len(l.patient)
+	l.patient, l.waiting = nil, nil
+	return waiting, patient
 }
 
 // lends reports whether a lender can be called now.
@@ -69,10 +73,7 @@ func (m *Meter) enqueue(t *Tenant) {
 	b.mu.Lock()
 	b.due = append(b.due, t)
 	b.mu.Unlock()
-	select {
-	case b.woken <- struct{}{}:
-	default: // a signal is pending already
-	}
+	signal(b.woken)
 }
 
 func (b *borrower) next() []*Tenant {
@@ -85,10 +86,14 @@ func (b *borrower) next() []*Tenant {
 }
 
 // borrow waits for the lender's answer for one request.
-func (t *Tenant) borrow(ctx context.Context) loanAnswer {
+func (t *Tenant) borrow(ctx context.Context, patient bool) loanAnswer {
 	answer := make(chan loanAnswer, 1)
 	t.queue.mu.Lock()
-	t.queue.waiting = append(t.queue.waiting, answer)
+	if patient {
+		t.queue.patient = append(t.queue.patient, answer)
+	} else {
+		t.queue.waiting = append(t.queue.waiting, answer)
+	}
 	t.queue.mu.Unlock()
 	t.meter.enqueue(t)
 	select {
@@ -118,12 +123,14 @@ func (m *Meter) borrow(ctx context.Context, tenants []*Tenant) {
 	ctx, cancel := context.WithTimeout(ctx, borrowTimeout)
 	defer cancel()
 	asks, lines := make([]ledger.Ask, len(tenants)), make([][]chan loanAnswer, len(tenants))
+	sent := m.now()
 	for i, t := range tenants {
 		t.queue.due.Store(false) // before the queue is emptied, so that later requests make it due again
-		lines[i] = t.queue.leave()
-		asks[i] = ledger.Ask{Tenant: t.id.Number(), Spent: t.advance.spent.Load(), Waiting: uint64(len(lines[i]))}
+		line, patient := t.queue.leave()
+		lines[i], asks[i] = line, ledger.Ask{
+			Tenant: t.id.Number(), Spent: t.advance.spent.Load(), Waiting: uint64(len(line)), Patient: uint64(patient), DebtNs: t.takeDebt(sent),
+		}
 	}
-	sent := m.now()
 	loans, err := m.config.Borrow(ctx, m.header.incarnation, asks)
 	if err == nil && len(loans) != len(asks) {
 		err = errors.New("the answer does not match the request")
@@ -133,7 +140,7 @@ func (m *Meter) borrow(ctx context.Context, tenants []*Tenant) {
 		return
 	}
 	for i, t := range tenants {
-		t.distribute(lines[i], loans[i], sent)
+		t.distribute(lines[i], asks[i].Patient, loans[i], sent)
 	}
 }
 
@@ -153,12 +160,20 @@ func (m *Meter) failWaiting(tenants []*Tenant, lines [][]chan loanAnswer, err er
 }
 
 // distribute distributes what a tenant was lent, in order of arrival.
-func (t *Tenant) distribute(waiting []chan loanAnswer, loan ledger.Loan, sent int64) {
+func (t *Tenant) distribute(waiting []chan loanAnswer, patient uint64, loan ledger.Loan, sent int64) {
 	t.advance.fill(loan.Ahead, sent)
-	t.lenderBucket.Store(int64(t.pace.Load().known.Told(loan.Left, t.meter.now())))
-	t.emptyNs.Store(sent + min(loan.NextNs, int64(patience))) // counted from the request, since the answer may have taken long
+	now, p := t.meter.now(), t.pace.Load()
+	t.lenderBucket.Store(int64(p.known.Told(loan.Left+t.advance.left(now), now)))
+	// Requests ask maxBucketWait before the bucket has a token, or as soon as the lender would tell them to wait.
+	empty := min(loan.NextNs-max(0, loan.SoonerNs-int64(t.meter.maxBucketWait(p.whole, now))), int64(patience))
+	if loan.Again {
+		empty = 0
+	}
+	t.emptyNs.Store(sent + empty) // counted from the request, since the answer may have taken long
 	for i, answer := range waiting {
-		answer <- loanAnswer{admitted: uint64(i) < loan.Now, next: time.Duration(loan.NextNs)}
+		answer <- loanAnswer{
+			admitted: uint64(i) < loan.Now, patient: uint64(i) < max(loan.Now, patient)+loan.Patient, again: loan.Again, next: time.Duration(loan.NextNs),
+		}
 	}
 }
 

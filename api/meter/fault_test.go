@@ -26,7 +26,7 @@ func rated(number uint64) *tenancy.Account {
 // TestMeter_ARateOutlivesTheLeader: without a leader each node still has its floor, and with a new leader the whole rate is
 // back.
 func TestMeter_ARateOutlivesTheLeader(t *testing.T) {
-	for name, start := range map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"lent": newLendingRig, "shared": newRig} {
+	for name, start := range map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"standby": newLendingRig, "lent": newLevel7Rig, "shared": newRig} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) { outliveTheLeader(t, start(t, 3, rated(1))) })
 		})
@@ -325,7 +325,7 @@ func TestMeter_ATenantGoneAtOnce(t *testing.T) {
 		handle, _ := n.Tenant(id)
 		r.change(func(s *state) { s.timeMs = ledger.PeriodOf(testTimeMs).EndsAtMs() + 1 }) // while a month is being closed
 		synctest.Wait()
-		r.change(func(s *state) { s.accounts, s.books = nil, nil })
+		r.change(func(s *state) { s.accounts = nil; s.books.Clear() })
 		time.Sleep(2 * time.Second)
 		synctest.Wait()
 		if len(n.file.free) != segmentSlots {

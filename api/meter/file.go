@@ -22,10 +22,12 @@ const (
 	headerBytes  = 64 << 10
 	segmentSlots = 1024
 	segmentBytes = segmentSlots * slotBytes
-	// maxSegments bounds the tenants and periods of one process to 65 536.
-	maxSegments = 64
+	// maxSegments bounds the tenants and periods of one process to 8 388 608.
+	maxSegments = 8192
 	// cleanAt is where the header records that the process ended normally, with everything written to the disk.
 	cleanAt = 1024
+	// grantedAt is a byte that is 1 once the process may be granted units of tenants for which it has no slot.
+	grantedAt = 1040
 	// maxName bounds the node, cluster and boot ids in the header.
 	maxName = 128
 	// order detects the byte order in which the words were written.
@@ -84,6 +86,9 @@ type file struct {
 	segments [][]byte
 	free     []*slot
 	sync     syncer
+	// most bounds segments.
+	most    int
+	granted bool
 }
 
 // syncer writes a file to the disk. Only the first call after a write can be trusted: after a failure the kernel may drop
@@ -101,7 +106,7 @@ func create(path string, h header) (*file, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create the spending file: %w", err)
 	}
-	f := &file{path: path, handle: handle, header: h, sync: (*os.File).Sync}
+	f := &file{path: path, handle: handle, header: h, sync: (*os.File).Sync, most: maxSegments}
 	if err := f.begin(); err != nil {
 		return nil, errors.Join(fmt.Errorf("create the spending file %s: %w", path, err), f.unmap(), handle.Close(), os.Remove(path))
 	}
@@ -147,7 +152,7 @@ func slotsOf(memory []byte) []slot {
 // take returns a free slot, or ErrFull.
 func (f *file) take() (*slot, error) {
 	if len(f.free) == 0 {
-		if len(f.segments) >= maxSegments {
+		if len(f.segments) >= f.most {
 			return nil, ErrFull
 		}
 		if err := f.extend(); err != nil {
@@ -197,6 +202,15 @@ func syncedToDisk(path string, sync syncer) (bool, error) {
 		err = os.Truncate(path, 0) // a second sync would report success
 	}
 	return whole, errors.Join(err, handle.Close())
+}
+
+// markGranted makes the next process keep this file even if no slot is in use: it proves that nothing was spent.
+func (f *file) markGranted() (err error) {
+	if !f.granted {
+		_, err = f.handle.WriteAt([]byte{1}, grantedAt)
+		f.granted = err == nil
+	}
+	return err
 }
 
 func (f *file) markClean() error {

@@ -49,9 +49,9 @@ func TestFile_KillLosesNothing(t *testing.T) {
 	dir := t.TempDir()
 	f := written(t, dir)
 	list, err := read(dir, ownHeader())
-	at := place{tenancy.IDFromNumber(3), 202611}
+	counts := func(p past) pastCounts { return p.counts(tenancy.IDFromNumber(3), 202611) }
 	want := ledger.Totals{Requests: 2, Writes: 1, Reads: 1, BytesOut: 100, ComputeMs: 1}
-	if err != nil || len(list) != 1 || !list[0].trusted || list[0].spent[at] != want || list[0].drawn[at] != (ledger.Units{Requests: 2, Writes: 1}) {
+	if err != nil || len(list) != 1 || !list[0].trusted || counts(list[0]).spent != want || counts(list[0]).drawn != (ledger.Units{Requests: 2, Writes: 1}) {
 		t.Fatalf("got %+v and error %v, want one trusted file with exactly what was counted", list, err)
 	}
 	if err := f.close(); err != nil {
@@ -59,7 +59,7 @@ func TestFile_KillLosesNothing(t *testing.T) {
 	}
 	other := ownHeader()
 	other.boot = "another"
-	if list, err := read(dir, other); err != nil || len(list) != 1 || !list[0].trusted || list[0].spent[at] != want {
+	if list, err := read(dir, other); err != nil || len(list) != 1 || !list[0].trusted || counts(list[0]).spent != want {
 		t.Fatalf("after another boot: got %+v and error %v, want the closed file trusted", list, err)
 	}
 }
@@ -219,7 +219,8 @@ func TestFile_IsFullAtItsBound(t *testing.T) {
 		t.Fatal(err)
 	}
 	var last *slot
-	for i := range maxSegments * segmentSlots {
+	f.most = 70 // beyond 65 536 slots
+	for i := range f.most * segmentSlots {
 		if last, err = f.take(); err != nil {
 			t.Fatalf("slot %d: %v", i, err)
 		}

@@ -13,13 +13,14 @@ import (
 // ErrNotLeading means that this node does not lead the ledger, so a report must go to another.
 var ErrNotLeading = errors.New("this node does not lead the ledger")
 
-// LeaderConfig holds what a Leader depends on. All fields are required but Words and Logger.
+// LeaderConfig holds what a Leader depends on. All fields are required but Words, Recalls and Logger.
 type LeaderConfig struct {
 	View func() View
 	// Propose puts a tick into the log, in the current term, and returns once it is applied here or never will be.
 	Propose func(ctx context.Context, tick *ledger.Tick) error
 	// Words lets the leader get the nodes' consent to lend. Without Words.Ask it never lends.
-	Words Words
+	Words   Words
+	Recalls Recalls
 	// MaxStaleness is auth.max_staleness.
 	MaxStaleness time.Duration
 	Logger       *slog.Logger
@@ -30,6 +31,8 @@ type Leader struct {
 	config LeaderConfig
 	began  time.Time
 	woken  chan struct{}
+	// recalling signals that the planner has recalls to send.
+	recalling chan struct{}
 
 	mu      sync.Mutex
 	planner *ledger.Planner // guarded by mu; nil while this node does not lead
@@ -40,7 +43,7 @@ func NewLeader(c LeaderConfig) *Leader {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Leader{config: c, began: time.Now(), woken: make(chan struct{}, 1)}
+	return &Leader{config: c, began: time.Now(), woken: make(chan struct{}, 1), recalling: make(chan struct{}, 1)}
 }
 
 func (l *Leader) now() int64 { return int64(time.Since(l.began)) + 1 }
@@ -66,25 +69,24 @@ func (l *Leader) Report(from string, encoded []byte) error {
 }
 
 // Wake makes the leader check for work, because the machine has changed.
-func (l *Leader) Wake() {
-	select {
-	case l.woken <- struct{}{}:
-	default: // a signal is pending already
-	}
-}
+func (l *Leader) Wake() { signal(l.woken) }
 
 // Lead plans ticks, and lends, until the context ends, which must happen when the term ends. Call it once the term's
 // TermStart is applied here. One tick is in flight at a time, and none if there is nothing to report.
 func (l *Leader) Lead(ctx context.Context, term uint64) {
 	l.mu.Lock()
 	own := ledger.NewPlanner(l.config.MaxStaleness, l.now())
+	l.followLevel(own)
 	l.planner = own
-	l.mu.Unlock()
+	var beside sync.WaitGroup
+	defer beside.Wait()
 	if l.config.Words.Ask != nil {
 		own.Hope(l.now())
-		var lending sync.WaitGroup
-		lending.Go(func() { l.keepConsent(ctx, own, term) })
-		defer lending.Wait()
+		beside.Go(func() { l.keepConsent(ctx, own, term) })
+	}
+	l.mu.Unlock()
+	if l.config.Recalls.Send != nil {
+		beside.Go(func() { l.keepRecalling(ctx, own) })
 	}
 	defer func() {
 		l.mu.Lock()
@@ -110,6 +112,8 @@ func (l *Leader) Lead(ctx context.Context, term uint64) {
 func (l *Leader) next(p *ledger.Planner) (tick *ledger.Tick, wait int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	defer l.wakeRecalls(p)
+	l.followLevel(p)
 	view, now := l.config.View(), l.now()
 	p.Observe(view.Cluster(), now)
 	at, due := p.Due(view, now)

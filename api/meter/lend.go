@@ -35,6 +35,7 @@ func (l *Leader) Lend(from string, incarnation uint64, asks []ledger.Ask) ([]led
 	if l.planner == nil {
 		return nil, ErrNotLeading
 	}
+	defer l.wakeRecalls(l.planner)
 	return l.planner.Lend(l.config.View(), from, incarnation, asks, l.now())
 }
 

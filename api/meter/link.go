@@ -23,14 +23,11 @@ const (
 	methodBorrow = "ledger.borrow"
 	// methodRest asks a node to suspend its floors and to consent to a single lender.
 	methodRest = "ledger.rest"
+	// methodLocal asks the lender for the right to use local tokens.
+	methodLocal = "ledger.local"
+	// methodRecall asks a node for its local tokens and standby units of some tenants.
+	methodRecall = "ledger.recall"
 )
-
-type borrowRequest struct {
-	Incarnation uint64
-	Asks        []ledger.Ask
-}
-
-type borrowAnswer struct{ Loans []ledger.Loan }
 
 type restRequest struct{ To, Over ledger.Lender }
 
@@ -63,9 +60,14 @@ type Link struct {
 func Connect(c LinkConfig) (l *Link, err error) {
 	l = &Link{config: c, news: make(chan struct{}, 1)}
 	view := func() View { return c.Machine.Ledger() }
-	l.Ledger = NewLeader(LeaderConfig{View: view, Propose: l.propose, Words: l.words(), MaxStaleness: c.MaxStaleness, Logger: c.Logger})
+	l.Ledger = NewLeader(LeaderConfig{
+		View: view, Propose: l.propose, Words: l.words(), Recalls: Recalls{Allowed: c.Machine.AllowsStandby, Send: l.recall},
+		MaxStaleness: c.MaxStaleness, Logger: c.Logger,
+	})
 	l.Meter, err = Open(Config{
 		Dir: c.Dir, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.news, Report: l.report, Borrow: l.borrow,
+		Changes:   func() (View, []tenancy.ID, bool) { return c.Machine.LedgerChanges() },
+		Standby:   Standby{Allowed: c.Machine.AllowsStandby, Renew: l.renewLocal},
 		HasLeader: c.Leader.Known, Draining: c.Draining, NowMs: leader.NowMs, Logger: c.Logger,
 	})
 	if err != nil {
@@ -74,6 +76,8 @@ func Connect(c LinkConfig) (l *Link, err error) {
 	c.Node.HandleCall(methodSpent, tenancy.FunctionPeerStatus, l.serveReport)
 	c.Node.HandleCall(methodBorrow, tenancy.FunctionPeerStatus, l.serveBorrow)
 	c.Node.HandleCall(methodRest, tenancy.FunctionPeerStatus, l.serveRest)
+	c.Node.HandleCall(methodLocal, tenancy.FunctionPeerStatus, l.serveLocal)
+	c.Node.HandleCall(methodRecall, tenancy.FunctionPeerStatus, l.serveRecall)
 	return l, nil
 }
 
@@ -86,10 +90,7 @@ func (l *Link) Follow(ctx context.Context) {
 		case <-l.config.Machine.LedgerNews():
 		}
 		l.Ledger.Wake()
-		select {
-		case l.news <- struct{}{}:
-		default: // a signal is pending already
-		}
+		signal(l.news)
 	}
 }
 
@@ -128,11 +129,11 @@ func (l *Link) borrow(ctx context.Context, incarnation uint64, asks []ledger.Ask
 		return l.Ledger.Lend(l.config.Node.Self().ID, incarnation, asks)
 	}, func(node string, _ uint64) ([]ledger.Loan, error) {
 		var answer borrowAnswer
-		err := l.config.Leader.Ask(ctx, node, methodBorrow, &borrowRequest{incarnation, asks}, &answer)
+		err := l.config.Leader.Ask(ctx, node, methodBorrow, newBorrowRequest(incarnation, asks), &answer)
 		if peer.CodeOf(err) == peer.CodeUnknownMethod {
 			return nil, ErrForeignLeader
 		}
-		return answer.Loans, err
+		return answer.loans(), err
 	})
 }
 
@@ -141,14 +142,14 @@ func (l *Link) serveBorrow(_ context.Context, from string, encoded []byte) ([]by
 	if err := wire.Unmarshal(encoded, &request); err != nil || len(request.Asks) > ledger.MaxAsks {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed request for the rates of %d tenants: %v", len(request.Asks), err)
 	}
-	loans, err := l.Ledger.Lend(from, request.Incarnation, request.Asks)
+	loans, err := l.Ledger.Lend(from, request.Incarnation, request.asks())
 	switch {
 	case errors.Is(err, ErrNotLeading), errors.Is(err, ledger.ErrNotLending):
 		return nil, leader.NotHere("%v", err)
 	case err != nil:
 		return nil, err
 	}
-	return wire.Marshal(&borrowAnswer{loans})
+	return wire.Marshal(newBorrowAnswer(loans))
 }
 
 // words returns how this node gets the consent to lend.
@@ -175,4 +176,40 @@ func (l *Link) serveRest(_ context.Context, from string, encoded []byte) ([]byte
 	}
 	word := l.Meter.Rest(request.To, request.Over, l.Ledger.Leads)
 	return wire.Marshal(&word)
+}
+
+// renewLocal asks the leader for the right to use local tokens.
+func (l *Link) renewLocal(ctx context.Context, request ledger.LocalRequest) (bool, error) {
+	return leader.Once(l.config.Leader, func(uint64) (bool, error) {
+		return l.Ledger.RenewLocal(l.config.Node.Self().ID, request), nil
+	}, func(node string, _ uint64) (granted bool, err error) {
+		err = l.config.Leader.Ask(ctx, node, methodLocal, &request, &granted)
+		return granted, err
+	})
+}
+
+func (l *Link) serveLocal(_ context.Context, from string, encoded []byte) ([]byte, error) {
+	var request ledger.LocalRequest
+	if err := wire.Unmarshal(encoded, &request); err != nil {
+		return nil, peer.Refuse(peer.CodeRefused, "malformed request for local tokens: %v", err)
+	}
+	return wire.Marshal(l.Ledger.RenewLocal(from, request))
+}
+
+// recall sends a recall to a node, possibly this one.
+func (l *Link) recall(ctx context.Context, r ledger.Recall) (answer ledger.RecallAnswer, err error) {
+	if r.Node == l.config.Node.Self().ID {
+		return l.Meter.Recall(r), nil
+	}
+	err = l.config.Leader.Ask(ctx, r.Node, methodRecall, &r, &answer)
+	return answer, err
+}
+
+func (l *Link) serveRecall(_ context.Context, _ string, encoded []byte) ([]byte, error) {
+	var r ledger.Recall
+	if err := wire.Unmarshal(encoded, &r); err != nil || max(len(r.Tokens), len(r.Units)) > ledger.MaxAsks {
+		return nil, peer.Refuse(peer.CodeRefused, "malformed recall for %d and %d tenants: %v", len(r.Tokens), len(r.Units), err)
+	}
+	answer := l.Meter.Recall(r)
+	return wire.Marshal(&answer)
 }

@@ -23,7 +23,7 @@ type View interface {
 	Books(visit func(*ledger.Book) bool)
 }
 
-// Config holds what a meter depends on. All fields are required but Logger and Borrow.
+// Config holds what a meter depends on. All fields are required but Changes, Borrow, Standby and Logger.
 type Config struct {
 	// Dir is the directory of this node's spending files. It contains nothing else.
 	Dir string
@@ -32,6 +32,11 @@ type Config struct {
 	// View returns the latest published state; News signals that it may have changed.
 	View func() View
 	News <-chan struct{}
+	// Changes is View with the tenants whose account or book has changed since its last call; all means any of them. Without
+	// it, each round looks at every tenant.
+	Changes func() (view View, tenants []tenancy.ID, all bool)
+	// Standby needs Changes.
+	Standby Standby
 	// Report sends a report to the leader. It is called from one goroutine at a time.
 	Report func(ctx context.Context, encoded []byte) error
 	// Borrow asks the leader for requests of tenants' rates ([Leader.Lend]); nil if nobody lends.
@@ -43,13 +48,8 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-const (
-	shards = 256
-	// roundEvery is the interval of the control path without a signal.
-	roundEvery = ledger.TickEvery
-	// reportTimeout bounds the call that sends a report.
-	reportTimeout = 2 * time.Second
-)
+// reportTimeout bounds the call that sends a report.
+const reportTimeout = 2 * time.Second
 
 // Meter counts what tenants spend on this node, and enforces what the ledger grants it. It is safe for concurrent use.
 type Meter struct {
@@ -57,7 +57,12 @@ type Meter struct {
 	header header
 	began  time.Time
 
-	shards [shards]atomic.Pointer[map[tenancy.ID]*Tenant]
+	// tenants maps a tenancy.ID to its *Tenant. It is changed under mu.
+	tenants sync.Map
+	// epoch counts the changes that concern all tenants; followedSeq is the tick that the last round followed.
+	epoch, followedSeq atomic.Uint64
+	local              local
+	due                due
 	// endsNs is when this node's lease ends, by the meter's clock.
 	endsNs atomic.Int64
 	// restsNs is until when the floors are suspended, by the meter's clock; 0 if they never were.
@@ -71,26 +76,39 @@ type Meter struct {
 	restMu sync.Mutex
 	rest   ledger.Rest // guarded by restMu
 
-	mu sync.Mutex // guards all below, and the control part of every tenant
-	// tenants holds those of shards, in order of creation.
-	tenants []*Tenant
-	file    *file
-	pasts   []past
-	settled bool // everything of earlier processes is settled
-	clock   ledger.Clock
-	seq     uint64 // number of the last report
-	sending bool
-	allDue  bool // a complete report is due
-	closed  bool
+	mu    sync.Mutex // guards all below, and the control part of every tenant
+	count int        // of tenants
+	shape shape
+	// sweep holds the tenants that have not followed the shape yet.
+	sweep []tenancy.ID
+	// watched are followed every second, because they hold something that time takes away. reported are checked a second
+	// after their report, which may have been lost.
+	watched  map[*Tenant]struct{}
+	reported []*Tenant
+	// homeless are tenants that must be counted here, but for which the file had no slot.
+	homeless map[tenancy.ID]struct{}
+	file     *file
+	pasts    []past
+	// unsettled are the tenants of which earlier processes have left something to settle; settled means that nothing is left.
+	unsettled  map[tenancy.ID]struct{}
+	settled    bool
+	clock      ledger.Clock
+	seq        uint64 // number of the last report
+	sending    bool
+	regularDue bool // the regular report is due
+	closed     bool
 }
 
-// counts are metrics.
-type counts struct{ reports, failed, rateRefused, periodRefused atomic.Uint64 }
+// counts are metrics. visits counts the looks of the control path at a tenant.
+type counts struct{ visits, reports, failed, rateRefused, periodRefused atomic.Uint64 }
 
 // Open reads what earlier processes of this node spent, creates this process's file and starts the control path.
 func Open(c Config) (*Meter, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
+	}
+	if c.Standby.Allowed != nil && c.Changes == nil {
+		return nil, errors.New("a meter with Standby needs Changes")
 	}
 	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create the directory of the spending files: %w", err)
@@ -105,15 +123,17 @@ func Open(c Config) (*Meter, error) {
 	if m.file, err = create(filepath.Join(c.Dir, name), m.header); err != nil {
 		return nil, err
 	}
-	for i := range m.shards {
-		m.shards[i].Store(&map[tenancy.ID]*Tenant{})
-	}
+	m.watched, m.homeless, m.unsettled = map[*Tenant]struct{}{}, map[tenancy.ID]struct{}{}, map[tenancy.ID]struct{}{}
+	m.shape = m.shapeOf(c.View())
+	m.local.lease.Store(&ledger.LocalLease{})
+	m.local.woken = make(chan struct{}, 1)
 	m.rest = ledger.NewRest(m.now())
 	m.borrower.woken = make(chan struct{}, 1)
 	ctx, cancel := context.WithCancel(context.Background())
 	m.stop = cancel
 	m.owned.Go(func() { m.borrowAll(ctx) })
 	m.owned.Go(func() { m.run(ctx) })
+	m.owned.Go(func() { m.keepLocal(ctx) })
 	return m, nil
 }
 
@@ -143,9 +163,9 @@ func (m *Meter) Close() error {
 		return nil
 	}
 	m.closed = true
-	for _, t := range m.tenants {
-		old := t.month.Swap(deadMonth(t.control.slot.Period))
-		old.awaitUsers()
+	for _, id := range m.ids() {
+		t := m.find(id)
+		t.month.Swap(deadMonth(t.control.slot.Period)).awaitUsers()
 	}
 	return m.file.close()
 }
@@ -153,46 +173,57 @@ func (m *Meter) Close() error {
 // deadMonth returns a month whose counts nobody reads, for a deleted tenant or a closed meter.
 func deadMonth(period ledger.Period) *month { return newMonth(period, &slot{}) }
 
-// shard returns the part of the map that holds a tenant.
-func (m *Meter) shard(id tenancy.ID) *atomic.Pointer[map[tenancy.ID]*Tenant] {
-	return &m.shards[id.Number()%shards]
+// find returns a tenant's meter, nil if it is not counted here.
+func (m *Meter) find(id tenancy.ID) *Tenant {
+	found, _ := m.tenants.Load(id)
+	t, _ := found.(*Tenant)
+	return t
 }
 
 // Tenant returns a tenant's meter, creating it if necessary. Errors are ErrFull if this node's file has no slot left,
 // ErrClosed after Close, and ledger.ErrTenant if the tenant does not exist.
 func (m *Meter) Tenant(id tenancy.ID) (*Tenant, error) {
-	if t := (*m.shard(id).Load())[id]; t != nil {
+	if t := m.find(id); t != nil {
 		return t, nil
 	}
-	return m.begin(id)
-}
-
-func (m *Meter) begin(id tenancy.ID) (*Tenant, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	shard := m.shard(id)
-	if t := (*shard.Load())[id]; t != nil {
+	return m.begin(id, m.config.View(), m.now())
+}
+
+// begin is Tenant for a caller that holds mu.
+func (m *Meter) begin(id tenancy.ID, view View, now int64) (*Tenant, error) {
+	if t := m.find(id); t != nil {
 		return t, nil
 	}
 	if m.closed {
 		return nil, ErrClosed
 	}
-	view, now := m.config.View(), m.now()
-	h, ok := ledger.HoldingOf(view, m.header.node, m.header.incarnation, id)
-	if account, _ := view.Account(id); !ok || account.Status == tenancy.StatusDeleted {
+	if account, ok := view.Account(id); !ok || account.Status == tenancy.StatusDeleted {
 		return nil, ledger.ErrTenant
 	}
-	t := &Tenant{id: id, meter: m}
+	return m.add(id, view, now)
+}
+
+// add begins to count a tenant that the ledger knows. A deleted one is added only to be settled. The caller holds mu.
+func (m *Meter) add(id tenancy.ID, view View, now int64) (*Tenant, error) {
+	h, _ := ledger.HoldingOf(view, m.header.node, m.header.incarnation, id)
+	account, _ := view.Account(id)
+	t := &Tenant{id: id, meter: m, billed: account.UserID != ""}
 	t.control.slot = ledger.NewSlot(id, h.Period, m.header.incarnation)
-	opened, err := m.month(id, h.Period)
-	if err != nil {
+	t.pace.Store(&pace{})
+	t.lastNs.Store(now)
+	if account.Status == tenancy.StatusDeleted {
+		t.control.over = true
+		t.month.Store(deadMonth(h.Period))
+	} else if opened, err := m.month(id, h.Period); err == nil {
+		t.month.Store(opened)
+	} else {
 		return nil, err
 	}
-	t.month.Store(opened)
-	t.lastNs.Store(now)
 	m.follow(t, view, now)
-	m.tenants = append(m.tenants, t)
-	m.updateShard(shard, func(next map[tenancy.ID]*Tenant) { next[id] = t })
+	m.tenants.Store(id, t)
+	m.count++
 	return t, nil
 }
 
@@ -204,50 +235,6 @@ func (m *Meter) month(id tenancy.ID, period ledger.Period) (*month, error) {
 	}
 	s.name(id, period, m.header.incarnation)
 	return newMonth(period, s), nil
-}
-
-// updateShard replaces the map of a shard. Concurrent readers see the old one or the new one.
-func (m *Meter) updateShard(shard *atomic.Pointer[map[tenancy.ID]*Tenant], change func(map[tenancy.ID]*Tenant)) {
-	old := *shard.Load()
-	next := make(map[tenancy.ID]*Tenant, len(old)+1)
-	for id, t := range old {
-		next[id] = t
-	}
-	change(next)
-	shard.Store(&next)
-}
-
-// ask asks the leader for more of a tenant's units at once.
-func (m *Meter) ask(t *Tenant) {
-	t.waits.asking.Store(true)
-	m.wake()
-}
-
-func (m *Meter) wake() {
-	select {
-	case m.asked <- struct{}{}:
-	default: // a signal is pending already
-	}
-}
-
-// run is the control path.
-func (m *Meter) run(ctx context.Context) {
-	every := time.NewTicker(roundEvery)
-	defer every.Stop()
-	for {
-		all := false
-		select {
-		case <-ctx.Done():
-			return
-		case <-m.config.News:
-		case <-m.asked:
-		case <-every.C:
-			all = true
-		}
-		if reports := m.round(all); len(reports) > 0 {
-			m.owned.Go(func() { m.send(ctx, reports) })
-		}
-	}
 }
 
 // send sends the reports of a round to the leader, in order.

@@ -310,7 +310,7 @@ func TestMeter_ADeletedTenantIsSettledAndForgotten(t *testing.T) {
 		if got := r.used(id); got.Requests != 2 || got.RowsOut != 0 || !r.view().Book(id).Months[0].Settled() {
 			t.Errorf("got %+v settled, want 2 requests, no rows, and a settled month", got)
 		}
-		r.change(func(s *state) { s.accounts, s.books = nil, nil })
+		r.change(func(s *state) { s.accounts = nil; s.books.Clear() })
 		time.Sleep(time.Second)
 		if _, err := n.Tenant(id); !errors.Is(err, ledger.ErrTenant) {
 			t.Errorf("got %v, want ErrTenant", err)

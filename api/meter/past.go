@@ -23,10 +23,11 @@ const (
 	maxPast = 256
 )
 
-// place identifies a lease of an earlier process.
-type place struct {
-	tenant tenancy.ID
+// pastCounts is what an earlier process spent of a tenant's period.
+type pastCounts struct {
 	period ledger.Period
+	drawn  ledger.Units
+	spent  ledger.Totals
 }
 
 // past is what an earlier process of this node left behind.
@@ -35,8 +36,19 @@ type past struct {
 	path        string
 	// trusted means that spent is complete; otherwise it is unknown what the process spent.
 	trusted bool
-	drawn   map[place]ledger.Units
-	spent   map[place]ledger.Totals
+	// granted means that it may have been granted units for which it has no slot.
+	granted bool
+	spent   map[tenancy.ID][]pastCounts
+}
+
+// counts returns what was spent of a tenant's period.
+func (p past) counts(id tenancy.ID, period ledger.Period) pastCounts {
+	for _, counts := range p.spent[id] {
+		if counts.period == period {
+			return counts
+		}
+	}
+	return pastCounts{}
 }
 
 // readPast reads the files of earlier processes, ordered by incarnation. One that is incomplete, or that a power loss may
@@ -63,7 +75,7 @@ func readPast(dir string, own header, sync syncer, logger *slog.Logger) ([]past,
 		case !p.trusted:
 			logger.Warn("spending file may have lost counts in a power loss or on a failing disk, counting all units granted to it as spent", "file", p.path)
 		}
-		if p.trusted && len(p.spent) == 0 { // without a slot there was no lease, and nothing to settle
+		if p.trusted && len(p.spent) == 0 && !p.granted { // there was no lease, and nothing is to settle
 			if err := os.Remove(p.path); err != nil {
 				return nil, fmt.Errorf("remove an empty spending file: %w", err)
 			}
@@ -103,12 +115,13 @@ func readFile(path string, incarnation uint64, own header, sync syncer) (past, e
 			return p, err
 		}
 	}
+	p.granted = raw[grantedAt] != 0
 	return p, p.read(raw[headerBytes:])
 }
 
 // read extracts the counts from a file's segments. If one slot is damaged, nothing in the file is trusted.
 func (p *past) read(raw []byte) error {
-	p.drawn, p.spent = map[place]ledger.Units{}, map[place]ledger.Totals{}
+	p.spent = map[tenancy.ID][]pastCounts{}
 	for ; len(raw) >= slotBytes; raw = raw[slotBytes:] {
 		var s slot
 		s.decode(raw)
@@ -116,11 +129,11 @@ func (p *past) read(raw []byte) error {
 			continue
 		}
 		if !s.intact(p.incarnation) {
-			p.drawn, p.spent = nil, nil
+			p.spent = nil
 			return fmt.Errorf("%w: a slot is incomplete", errTorn)
 		}
-		at := place{tenancy.IDFromNumber(s.tenant.Load()), ledger.Period(s.period.Load())}
-		p.drawn[at], p.spent[at] = s.drawn(), s.spent()
+		id := tenancy.IDFromNumber(s.tenant.Load())
+		p.spent[id] = append(p.spent[id], pastCounts{ledger.Period(s.period.Load()), s.drawn(), s.spent()})
 	}
 	p.trusted = true
 	return nil
@@ -141,64 +154,4 @@ func (s *slot) decode(raw []byte) {
 	s.bytesIn.Store(word(9))
 	s.bytesOut.Store(word(10))
 	s.computeUs.Store(word(11))
-}
-
-// settle returns the entries about earlier processes that are still to be reported: leases that the machine shows as open,
-// with the counts of their files, and everything else in the files. It removes files that are settled.
-func (m *Meter) settle(view View, node ledger.Node) (entries []ledger.Entry) {
-	if m.settled {
-		return nil
-	}
-	seen := map[place]map[uint64]bool{}
-	note := func(e ledger.Entry) {
-		at := place{e.Tenant, e.Period}
-		if seen[at] == nil {
-			seen[at] = map[uint64]bool{}
-		}
-		seen[at][e.Incarnation] = true
-		entries = append(entries, e)
-	}
-	view.Books(func(b *ledger.Book) bool {
-		for _, e := range ledger.Past(b, node.Number, m.header.incarnation) {
-			m.known(&e)
-			note(e)
-		}
-		return true
-	})
-	m.pasts = slices.DeleteFunc(m.pasts, func(p past) bool {
-		open := false
-		for at, spent := range p.spent {
-			if _, living := view.Account(at.tenant); !living || view.Book(at.tenant).Closed(node.Number, p.incarnation, at.period) {
-				continue
-			}
-			open = true
-			if !seen[at][p.incarnation] {
-				note(ledger.Entry{Tenant: at.tenant, Period: at.period, Incarnation: p.incarnation, Drawn: p.drawn[at], Spent: spent, Closed: true})
-			}
-		}
-		caught := node.Incarnation == m.header.incarnation // the machine will not open leases of older processes any more
-		if open || !caught || slices.ContainsFunc(entries, func(e ledger.Entry) bool { return e.Incarnation == p.incarnation }) {
-			return false
-		}
-		m.removePast(p)
-		return true
-	})
-	m.settled = len(entries) == 0 && len(m.pasts) == 0 && node.Incarnation == m.header.incarnation
-	return entries
-}
-
-// known fills in the counts from the file of the entry's process.
-func (m *Meter) known(e *ledger.Entry) {
-	i := slices.IndexFunc(m.pasts, func(p past) bool { return p.incarnation == e.Incarnation })
-	if i < 0 || !m.pasts[i].trusted {
-		return
-	}
-	at := place{e.Tenant, e.Period}
-	e.Unknown, e.Drawn, e.Spent = false, m.pasts[i].drawn[at], m.pasts[i].spent[at]
-}
-
-func (m *Meter) removePast(p past) {
-	if err := os.Remove(p.path); err != nil && !errors.Is(err, os.ErrNotExist) {
-		m.config.Logger.Warn("removing a settled spending file failed", "file", p.path, "error", err)
-	}
 }

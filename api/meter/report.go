@@ -14,23 +14,30 @@ const (
 )
 
 // gather returns the reports that are due; none while others are in flight. The caller holds mu.
-func (m *Meter) gather(view View, now int64, all bool) (encoded [][]byte) {
-	m.allDue = m.allDue || all
+func (m *Meter) gather(view View, now int64, regular bool) (encoded [][]byte) {
+	m.regularDue = m.regularDue || regular
 	if m.sending {
 		return nil
 	}
-	all, m.allDue = m.allDue, false
+	regular, m.regularDue = m.regularDue, false
 	node, _ := view.Cluster().NodeByID(m.header.node)
-	var entries []ledger.Entry
-	for _, t := range m.tenants {
-		if all || t.waits.asking.Load() {
-			entries = append(entries, m.entriesOf(t, view, node, now, all)...)
+	var tenants []*Tenant
+	if regular {
+		m.recheck(view, node, now)
+		tenants = m.due.takeRegular(m.shape.draining)
+	}
+	for _, t := range m.due.takeUrgent() {
+		if now-t.control.sentNs < m.reportGap(t) {
+			m.due.urge(t) // for a later round
+		} else {
+			tenants = append(tenants, t)
 		}
 	}
-	if (all || len(entries) > 0) && !node.Departed { // earlier processes must be settled first: a report of a later one closes their leases
-		entries = append(entries, m.settle(view, node)...)
+	var entries []ledger.Entry
+	for _, t := range tenants {
+		entries = m.appendEntries(entries, t, view, node, now)
 	}
-	if len(entries) == 0 && !(all && view.Cluster().Awaits(m.header.node, m.header.incarnation)) {
+	if len(entries) == 0 && !(regular && view.Cluster().Awaits(m.header.node, m.header.incarnation)) {
 		return nil
 	}
 	slices.SortFunc(entries, func(a, b ledger.Entry) int {
@@ -59,35 +66,89 @@ func fitting(entries []ledger.Entry) int {
 	return n
 }
 
-// entriesOf returns the entries that are due for a tenant: for its closed slots and the current one.
-func (m *Meter) entriesOf(t *Tenant, view View, node ledger.Node, now int64, all bool) (entries []ledger.Entry) {
-	c := &t.control
-	if !all && now-c.sentNs < m.reportGap(t) {
-		return nil // asking stays set, for the next round
-	}
-	t.waits.asking.Store(false)
-	book := view.Book(t.id)
-	one := func(s *ledger.Slot, u ledger.Use) {
-		urgency := s.Urgency(u, c.holding, book.Known(node.Number, m.header.incarnation, s.Period))
-		if urgency == ledger.AtOnce || all && urgency == ledger.NextTick {
-			entries = append(entries, s.Report(u, c.holding, now))
+// recheck makes the tenants that were reported due again, unless the machine shows all that they had to say.
+func (m *Meter) recheck(view View, node ledger.Node, now int64) {
+	for _, t := range m.reported {
+		if t.control.rechecks = false; !t.touched.Load() && m.hasNews(t, view.Book(t.id), node) {
+			t.touch()
 		}
 	}
-	for _, closed := range c.closing {
-		u := ledger.Use{Drawn: closed.use.drawn(), Spent: closed.use.spent()}
-		one(closed.slot, u)
+	m.reported = nil
+	tried := 0
+	for id := range m.homeless {
+		if tried++; tried > sweepPerRound || m.visit(id, view, now) == nil {
+			break
+		}
 	}
-	if !c.over {
-		one(c.slot, t.use(t.month.Load().slot))
+}
+
+// slots visits a tenant's closed slots and the current one.
+func (t *Tenant) slots(visit func(*ledger.Slot, ledger.Use) bool) {
+	for _, closed := range t.control.closing {
+		var use ledger.Use
+		if closed.use != nil {
+			use = ledger.Use{Drawn: closed.use.drawn(), Spent: closed.use.spent()}
+		}
+		if !visit(closed.slot, use) {
+			return
+		}
 	}
-	if len(entries) > 0 {
-		c.sentNs = now
+	if !t.control.over {
+		visit(t.control.slot, t.use(t.month.Load().slot))
+	}
+}
+
+// hasNews reports whether a tenant has something to say that the machine does not show.
+func (m *Meter) hasNews(t *Tenant, book *ledger.Book, node ledger.Node) bool {
+	m.counts.visits.Add(1)
+	if t.control.gone {
+		return false
+	}
+	for s, use := range t.slots {
+		if s.Urgency(use, t.control.holding, book.Known(node.Number, m.header.incarnation, s.Period)) != ledger.Quiet {
+			return true
+		}
+	}
+	_, past := m.unsettled[t.id]
+	return past
+}
+
+// appendEntries adds the entries that are due for a tenant. Those about earlier processes always come with them, because a
+// report of a later one closes their leases.
+func (m *Meter) appendEntries(entries []ledger.Entry, t *Tenant, view View, node ledger.Node, now int64) []ledger.Entry {
+	m.counts.visits.Add(1)
+	c, book, before := &t.control, view.Book(t.id), len(entries)
+	if c.gone || c.lastReport == m.seq+1 { // it may be both regular and urgent
+		return entries
+	}
+	t.prompt.Store(false)
+	if !node.Departed {
+		entries = append(entries, m.pastEntries(t.id, book, node)...)
+	}
+	if len(entries) > before && !c.over {
+		m.restock(t) // the process before had standby units
+	}
+	for s, use := range t.slots {
+		if s.Urgency(use, c.holding, book.Known(node.Number, m.header.incarnation, s.Period)) == ledger.Quiet {
+			continue
+		}
+		e := s.Report(use, c.holding, now)
+		if m.shape.standby && (e.AskRequests || e.AskWrites) {
+			e.Demand = max(e.Demand, t.demand(use.Spent.Requests, now))
+		}
+		entries = append(entries, e)
+	}
+	if len(entries) > before {
+		c.sentNs, c.lastReport = now, m.seq+1
+		if !c.rechecks {
+			c.rechecks, m.reported = true, append(m.reported, t)
+		}
 	}
 	return entries
 }
 
 func (m *Meter) reportGap(t *Tenant) int64 {
-	if t.waits.count.Load() > 0 {
+	if t.waits.count.Load() > 0 || t.prompt.Load() {
 		return atOnceWaiting
 	}
 	return atOnceElse

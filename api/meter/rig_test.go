@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tidwall/btree"
+
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -35,15 +37,17 @@ type rig struct {
 	lends bool // the leader lends
 	quiet bool // no node gives its consent
 
-	borrowed atomic.Int64 // calls to the lender
-	terms    uint64
+	standby   atomic.Bool  // the feature level allows standby
+	borrowed  atomic.Int64 // calls to the lender
+	tickBytes int
+	terms     uint64
 }
 
 // state is the machine's state, immutable once published.
 type state struct {
 	cluster  *ledger.Cluster
-	books    []*ledger.Book
-	accounts []*tenancy.Account
+	books    *btree.Map[uint64, *ledger.Book]
+	accounts []*tenancy.Account // that of tenant n is at n − 1
 	timeMs   int64
 }
 
@@ -51,18 +55,17 @@ func (s *state) Cluster() *ledger.Cluster       { return s.cluster }
 func (s *state) StorageBytes(tenancy.ID) uint64 { return 7 }
 func (s *state) LogTimeMs() int64               { return s.timeMs }
 func (s *state) Books(f func(*ledger.Book) bool) {
-	_ = !slices.ContainsFunc(s.books, func(b *ledger.Book) bool { return !f(b) })
+	s.books.Scan(func(_ uint64, b *ledger.Book) bool { return f(b) })
 }
+
 func (s *state) Book(id tenancy.ID) *ledger.Book {
-	if i := slices.IndexFunc(s.books, func(b *ledger.Book) bool { return b.Tenant == id }); i >= 0 {
-		return s.books[i]
-	}
-	return nil
+	b, _ := s.books.Get(id.Number())
+	return b
 }
 
 func (s *state) Account(id tenancy.ID) (*tenancy.Account, bool) {
-	if i := slices.IndexFunc(s.accounts, func(a *tenancy.Account) bool { return a.ID == id }); i >= 0 {
-		return s.accounts[i], true
+	if n := id.Number(); n >= 1 && n <= uint64(len(s.accounts)) {
+		return s.accounts[n-1], true
 	}
 	return nil, false
 }
@@ -77,20 +80,27 @@ type node struct {
 	unheard  bool // the leader's requests for consent do not reach it
 	dead     bool
 	draining bool
+	changed  []tenancy.ID // since the meter last asked
 }
 
 // newRig starts n meters with a leader.
 func newRig(t *testing.T, n int, accounts ...*tenancy.Account) *rig {
-	return startRig(t, n, false, accounts...)
+	return startRig(t, n, false, false, accounts...)
 }
 
-// newLendingRig is newRig with a leader that lends.
+// newLendingRig is newRig with a leader that lends, at a feature level that allows standby.
 func newLendingRig(t *testing.T, n int, accounts ...*tenancy.Account) *rig {
-	return startRig(t, n, true, accounts...)
+	return startRig(t, n, true, true, accounts...)
 }
 
-func startRig(t *testing.T, n int, lends bool, accounts ...*tenancy.Account) *rig {
-	r := &rig{t: t, dir: t.TempDir(), state: &state{timeMs: testTimeMs, accounts: accounts}, lends: lends}
+// newLevel7Rig is newLendingRig at the feature level before standby.
+func newLevel7Rig(t *testing.T, n int, accounts ...*tenancy.Account) *rig {
+	return startRig(t, n, true, false, accounts...)
+}
+
+func startRig(t *testing.T, n int, lends, standby bool, accounts ...*tenancy.Account) *rig {
+	r := &rig{t: t, dir: t.TempDir(), state: &state{timeMs: testTimeMs, accounts: accounts, books: &btree.Map[uint64, *ledger.Book]{}}, lends: lends}
+	r.standby.Store(standby)
 	r.lead()
 	for i := range n {
 		one := &node{rig: r, id: fmt.Sprintf("n%d", i+1), news: make(chan struct{}, 1)}
@@ -128,29 +138,51 @@ func (r *rig) propose(_ context.Context, tick *ledger.Tick) error {
 		return errors.New("the log takes nothing")
 	}
 	r.ticks++
-	change, err := ledger.Apply(r.state, tick)
+	encoded, err := ledger.EncodeTick(tick)
+	r.tickBytes += len(encoded)
 	r.mu.Unlock()
 	if err != nil {
+		r.t.Errorf("the leader proposed a malformed tick: %v", err)
 		return err
 	}
-	r.change(func(s *state) {
+	r.apply(func(s *state) (changed []tenancy.ID) {
+		change, _ := ledger.Apply(s, tick)
 		s.cluster = change.Cluster
 		for _, b := range change.Books {
-			s.books = slices.DeleteFunc(s.books, func(o *ledger.Book) bool { return o.Tenant == b.Tenant })
-			s.books = append(s.books, b)
+			s.books.Set(b.Tenant.Number(), b)
+			changed = append(changed, b.Tenant)
 		}
+		return changed
 	})
 	return nil
 }
 
-// change applies an entry of the log and signals all nodes.
+// change applies an entry of the log that may change accounts.
 func (r *rig) change(do func(*state)) {
+	r.apply(func(s *state) (changed []tenancy.ID) {
+		before := s.accounts
+		s.accounts = slices.Clone(before)
+		do(s)
+		for _, a := range before {
+			if now, _ := s.Account(a.ID); now != a {
+				changed = append(changed, a.ID)
+			}
+		}
+		return changed
+	})
+}
+
+// apply applies an entry of the log and signals all nodes.
+func (r *rig) apply(do func(*state) (changed []tenancy.ID)) {
 	r.mu.Lock()
 	next := *r.state
-	next.books, next.accounts = slices.Clone(next.books), slices.Clone(next.accounts)
-	do(&next)
+	next.books = next.books.Copy()
+	changed := do(&next)
 	r.state = &next
 	nodes := slices.Clone(r.nodes)
+	for _, n := range nodes {
+		n.changed = append(n.changed, changed...)
+	}
 	r.mu.Unlock()
 	r.leader().Wake()
 	for _, n := range nodes {
@@ -168,6 +200,7 @@ func (r *rig) leadAt(self string) {
 	c := LeaderConfig{View: r.view, Propose: r.propose, MaxStaleness: 10 * time.Second}
 	if r.lends {
 		c.Words = Words{Self: self, Voters: r.members, Members: r.members, Ask: r.word}
+		c.Recalls = Recalls{Allowed: r.standby.Load, Send: r.recall}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	r.endsAt = cancel
@@ -212,6 +245,35 @@ func (r *rig) word(_ context.Context, id string, to, over ledger.Lender) (ledger
 		return ledger.Word{}, errors.New("cut off")
 	}
 	return m.Rest(to, over, func() bool { return leads && r.leader().Leads() }), nil
+}
+
+// recall sends a recall to a node.
+func (r *rig) recall(_ context.Context, call ledger.Recall) (ledger.RecallAnswer, error) {
+	time.Sleep(300 * time.Microsecond)
+	r.mu.Lock()
+	n := r.nodes[slices.IndexFunc(r.nodes, func(n *node) bool { return n.id == call.Node })]
+	m, cut := n.Meter, n.cut || n.dead
+	r.mu.Unlock()
+	if m == nil || cut {
+		return ledger.RecallAnswer{}, errors.New("cut off")
+	}
+	return m.Recall(call), nil
+}
+
+// changes returns the state and what has changed in it since the node's last call.
+func (n *node) changes() (View, []tenancy.ID, bool) {
+	n.rig.mu.Lock()
+	defer n.rig.mu.Unlock()
+	changed := n.changed
+	n.changed = nil
+	return n.rig.state, changed, false
+}
+
+func (n *node) renewLocal(_ context.Context, request ledger.LocalRequest) (bool, error) {
+	if n.isSet(&n.cut) {
+		return false, errors.New("cut off")
+	}
+	return n.rig.leader().RenewLocal(n.id, request), nil
 }
 
 func (r *rig) setAway(away bool) {
@@ -260,8 +322,8 @@ func (n *node) reopen() error {
 		}
 	}
 	m, err := Open(Config{
-		Borrow: borrow,
-		Dir:    filepath.Join(n.rig.dir, n.id), Node: n.id, Cluster: "c", View: n.rig.view, News: n.news, HasLeader: n.rig.hasLeader,
+		Borrow: borrow, Changes: n.changes, Standby: Standby{Allowed: n.rig.standby.Load, Renew: n.renewLocal},
+		Dir: filepath.Join(n.rig.dir, n.id), Node: n.id, Cluster: "c", View: n.rig.view, News: n.news, HasLeader: n.rig.hasLeader,
 		Draining: func() bool { return n.isSet(&n.draining) }, NowMs: func() int64 { return time.Now().UnixMilli() },
 		Report: func(_ context.Context, encoded []byte) error {
 			if n.isSet(&n.cut) {

@@ -1,6 +1,8 @@
 package meter
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -56,12 +58,10 @@ func (t *Tenant) Standing() (s Standing) {
 	if s.Terms = t.terms.Load(); s.Terms == nil {
 		return s
 	}
-	if p, last := t.pace.Load(), t.lastNs.Load(); p.limited && last < t.meter.restsNs.Load() {
-		s.Level, s.FullInNs = p.known.Level(ledger.Bucket(t.lenderBucket.Load()), last)
-		s.NextInNs = p.known.Wait(ledger.Bucket(t.lenderBucket.Load()), last)
-		if ahead := t.advance.left(last); ahead > 0 {
-			s.Level, s.NextInNs = min(s.Burst, s.Level+ahead), 0
-		}
+	if p, last := t.pace.Load(), t.lastNs.Load(); p.limited && last < max(t.meter.restsNs.Load(), t.meter.local.lease.Load().EndsNs) {
+		word := ledger.Bucket(max(t.lenderBucket.Load(), last) + max(0, t.debt.Load()-last))
+		s.Level, s.FullInNs = p.known.Level(word, last)
+		s.NextInNs = p.known.Wait(word, last)
 	} else if p.limited {
 		word := ledger.Bucket(p.word.Load())
 		s.Level, s.FullInNs = p.allowance.Level(word, last)
@@ -77,7 +77,7 @@ func (t *Tenant) Standing() (s Standing) {
 
 // Unreported returns what this process has spent of a tenant's current period and the machine does not show yet.
 func (m *Meter) Unreported(id tenancy.ID) ledger.Totals {
-	t := (*m.shard(id).Load())[id]
+	t := m.find(id)
 	if t == nil {
 		return ledger.Totals{}
 	}
@@ -105,7 +105,7 @@ func (m *Meter) Figures() Figures {
 	defer m.mu.Unlock()
 	return Figures{
 		Reports: m.counts.reports.Load(), Failed: m.counts.failed.Load(), RateRefused: m.counts.rateRefused.Load(),
-		PeriodRefused: m.counts.periodRefused.Load(), Tenants: len(m.tenants), Past: len(m.pasts),
+		PeriodRefused: m.counts.periodRefused.Load(), Tenants: m.count, Past: len(m.pasts),
 	}
 }
 
@@ -113,14 +113,33 @@ func (m *Meter) Figures() Figures {
 // on this node. A node that is being drained waits until it is zero.
 func (m *Meter) Unsettled() (count int) {
 	m.mu.Lock()
+	ids, count := m.ids(), len(m.homeless)+len(m.sweep)
+	for id := range m.unsettled {
+		if m.find(id) == nil {
+			count++
+		}
+	}
+	m.mu.Unlock()
+	for part := range slices.Chunk(ids, sweepPerRound) {
+		count += m.unsettledOf(part)
+	}
+	return count
+}
+
+func (m *Meter) unsettledOf(ids []tenancy.ID) (count int) {
+	m.mu.Lock()
 	defer m.mu.Unlock()
 	view := m.config.View()
 	node, _ := view.Cluster().NodeByID(m.header.node)
-	for _, t := range m.tenants {
-		c, book := &t.control, view.Book(t.id)
-		running := t.month.Load()
-		known := book.Known(node.Number, m.header.incarnation, c.slot.Period)
-		if len(c.closing) > 0 || !c.over && (known.Spent != running.slot.spent() || running.rooms.Load() != 0 || known.Outstanding() != ledger.Units{}) {
+	for _, id := range ids {
+		t := m.find(id)
+		if t == nil {
+			continue
+		}
+		c, running := &t.control, t.month.Load()
+		known := view.Book(id).Known(node.Number, m.header.incarnation, c.slot.Period)
+		_, past := m.unsettled[id]
+		if past || len(c.closing) > 0 || !c.over && (known.Spent != running.slot.spent() || running.rooms.Load() != 0 || known.Outstanding() != ledger.Units{}) {
 			count++
 		}
 	}

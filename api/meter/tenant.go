@@ -12,7 +12,18 @@ import (
 type Tenant struct {
 	id    tenancy.ID
 	meter *Meter
+	// billed means that a hub bills the tenant.
+	billed bool
 
+	// epoch is that of the meter when the tenant last followed the machine.
+	epoch atomic.Uint64
+	// touched and asking mean that the tenant is among the regular and the urgent ones that are due. prompt means that its
+	// urgent report must not wait for the usual gap.
+	touched, asking, prompt atomic.Bool
+
+	tokens ledger.LocalTokens
+	// debt is a word of the whole bucket, from which only what this node admitted without telling the lender is taken.
+	debt    atomic.Int64
 	advance advance
 	pace    atomic.Pointer[pace]
 	month   atomic.Pointer[month]
@@ -29,6 +40,8 @@ type Tenant struct {
 	figuresBucket atomic.Int64
 	// askedAgainNs is when mayAskAgain last returned true.
 	askedAgainNs atomic.Int64
+	// futileNs is until when waiting for other nodes' units is not expected to help.
+	futileNs atomic.Int64
 	// elsewhere* is what other nodes and processes have used of the period, according to the machine.
 	elsewhereRequests, elsewhereWrites atomic.Uint64
 
@@ -48,17 +61,24 @@ const (
 	limitsWrites
 )
 
+// rate is a tenant's rate limit, as the hot path needs it.
+type rate struct {
+	limited bool
+	local   ledger.Local
+	// whole is the tenant's bucket. A request grows back in it in intervalNs; known describes it, to compute a Standing.
+	intervalNs int64
+	whole      ledger.Rate
+	known      ledger.Allowance
+}
+
 // pace is an allowance and the word of its bucket.
 type pace struct {
+	rate
 	allowance ledger.Allowance
 	word      atomic.Int64
-	limited   bool
 	// mayGrow means that a refused request may wait, because the rate is more than this node's floor and the node has no
 	// share.
 	mayGrow bool
-	whole   ledger.Rate
-	// known describes the whole bucket, to compute a Standing.
-	known ledger.Allowance
 	// rested is the end of the suspension after which the word started empty.
 	rested int64
 }
@@ -70,11 +90,15 @@ type month struct {
 	// users is the number of goroutines that are about to count. The slot is closed when it is zero.
 	users atomic.Int64
 	rooms atomic.Uint64
-	slot  *slot
+	// low is the rooms at which more units are requested in the background; for each kind, ledger.MaxRoom for never.
+	low  atomic.Uint64
+	slot *slot
 }
 
 func newMonth(period ledger.Period, s *slot) *month {
-	return &month{period: period, endsAtMs: period.EndsAtMs(), slot: s}
+	m := &month{period: period, endsAtMs: period.EndsAtMs(), slot: s}
+	m.low.Store(uint64(ledger.RoomsOf(never)))
+	return m
 }
 
 // enter returns the current month, which stays open until leave.
@@ -132,10 +156,14 @@ func (t *Tenant) spend(write bool, now int64) ledger.Verdict {
 	defer m.leave()
 	limited := t.limited.Load()
 	if limited == 0 {
+		first := t.billed && m.slot.requests.Load() == 0
 		m.slot.count(write, ledger.Units{})
+		if t.touch(); first { // only an open lease keeps the book of a deleted tenant until it is billed
+			t.meter.ask(t)
+		}
 		return ledger.Admitted
 	}
-	terms := ledger.Meter{Requests: limited&limitsRequests != 0, Writes: limited&limitsWrites != 0, EndsNs: t.meter.endsNs.Load()}
+	terms := ledger.Meter{Requests: limited&limitsRequests != 0, Writes: limited&limitsWrites != 0, EndsNs: t.meter.spendsUntil()}
 	for {
 		rooms := m.rooms.Load()
 		next, drawn, verdict := terms.Spend(ledger.Rooms(rooms), write, now)
@@ -144,6 +172,8 @@ func (t *Tenant) spend(write bool, now int64) ledger.Verdict {
 			return verdict
 		case uint64(next) == rooms || m.rooms.CompareAndSwap(rooms, uint64(next)):
 			m.slot.count(write, drawn)
+			t.touch()
+			t.topUp(next.Units(), ledger.Rooms(m.low.Load()).Units(), drawn)
 			return verdict
 		}
 	}
@@ -168,4 +198,5 @@ func (t *Tenant) Count(d Done) {
 			one.word.Add(one.more)
 		}
 	}
+	t.touch()
 }

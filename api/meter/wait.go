@@ -49,8 +49,6 @@ type waits struct {
 	count   atomic.Int64
 	mu      sync.Mutex
 	changed chan struct{} // guarded by mu; closed by the next change; nil while nobody waits
-	// asking means that the leader should be asked at once.
-	asking atomic.Bool
 }
 
 // enter returns false if too many requests are waiting; otherwise leave must follow.

@@ -36,6 +36,9 @@ func PaceOf(r Rate) Pace {
 	return Pace{interval: interval, tolerance: interval * burst}
 }
 
+// IntervalNs returns the time in which one request grows back; 0 for a pace that admits nothing.
+func (p Pace) IntervalNs() int64 { return p.interval }
+
 // Empty returns the value of an empty bucket.
 func (p Pace) Empty(now int64) Bucket { return Bucket(now + p.tolerance) }
 

@@ -1,4 +1,4 @@
-// Package ledger lets many nodes share one limit exactly, without communication while a request waits. It consists of pure
+// Package ledger lets many nodes share one limit exactly, without communication while a request waits. It consists of
 // functions over values, without a clock, I/O or goroutines.
 //
 // Three parties use it. The machine (fsm) stores the state; every node reports what it spent; the leader decides.
@@ -9,6 +9,7 @@
 //	leader                Planner.Report, Planner.Due, Planner.Plan(view, now) → Tick: proposed, one at a time
 //	                      Planner.Observe, after the leader's machine has applied it
 //	                      Planner.Heard, Planner.Entrust, Planner.Lend: lending of rates, with the nodes' consent (Rest)
+//	                      Planner.RenewLocal, Planner.Recalls: the nodes' LocalTokens and Standby units of quiet tenants
 //	machine               Apply(view, tick) → Change: the Cluster and the changed Books, to be stored
 //	                      Cluster.Remove, when a member is removed; Encode… and Decode… for the records
 //
@@ -19,9 +20,9 @@
 //
 // In api/meter, a tenant has a Bucket next to an immutable Allowance, and a Rooms word for each period; what was spent is
 // counted in the spending file. A request takes from the bucket, then from the rooms, then counts Spent, then Drawn, then
-// runs. The control path is one goroutine. It runs after every applied tick that names one of its tenants, and once a
-// second. It calls Clock.Saw, then HoldingOf for each slot; adds granted units to the rooms; replaces a changed Allowance
-// after closing its bucket (BucketClosed); returns the units of idle slots by swapping in empty rooms; and sends one Report,
+// runs. The control path is one goroutine. It runs after every applied tick, and once a
+// second. It calls Clock.Saw, then HoldingOf for each changed tenant; adds granted units to the rooms; replaces a changed Allowance
+// after closing its bucket (BucketClosed); returns what idle slots have in excess (Holding.Excess); and sends one Report,
 // whose Applied is the Cluster.Seq on which all of this was based. At the start it settles what earlier processes left
 // (Past), with the help of their files.
 //
@@ -29,7 +30,8 @@
 //   - settled + lost + Σ outstanding ≤ limit. If the limit was lowered, nothing is granted until this holds again. Only the
 //     holder can return units; no clock frees them.
 //   - Σ floors + Σ shares in force ≤ rate and burst, so no window of length w admits more than burst + rate·w. A share
-//     becomes free when its holder gives it up, or when the leader has waited until its lease is over.
+//     becomes free when its holder gives it up, or when the leader has waited until its lease is over. The lender's pool
+//     lacks the local tokens of every node that may be using them.
 //   - Exactly what was reported is billed, once. What nobody knows counts against the limit and is never billed.
 //   - A node ends its lease by its own clock, counted from when it asked for the renewal, even if it hears nothing.
 //   - The hot path takes no lock, allocates nothing, and computes only with its arguments.

@@ -24,6 +24,14 @@ type Holding struct {
 	ShareSeq, Fill uint64
 	// FloorSeq is the tick that reserved the floor.
 	FloorSeq uint64
+	// Local is the size of the node's local tokens; none while any node has a share. Shared means that one has ever had one.
+	Local  Local
+	Shared bool
+	// Left is what the period has left to grant, Nodes is N, and Active means that the tenant is neither suspended nor
+	// deleted.
+	Left   Units
+	Nodes  uint64
+	Active bool
 }
 
 // HoldingOf returns what a node holds in an incarnation. That is nothing until a tick has renewed its lease, because the
@@ -41,6 +49,8 @@ func HoldingOf(view View, id string, incarnation uint64, tenant tenancy.ID) (Hol
 		Period:   book.Running(cluster, account),
 		Requests: !account.Limits.RequestsPerMonth.None(),
 		Writes:   !account.Limits.WritesPerMonth.None(),
+		Nodes:    cluster.Size(),
+		Active:   account.Status == tenancy.StatusActive,
 	}
 	h.Whole, h.Limited = RateOf(account.Limits)
 	node, found := cluster.NodeByID(id)
@@ -57,7 +67,7 @@ func (h *Holding) units(book *Book, node Node, limits tenancy.Limits) {
 	if !ok {
 		return
 	}
-	h.Recalled = month.over(limits)
+	h.Recalled, h.Left = month.over(limits), month.Left(limits)
 	lease, ok := month.Lease(node.Number)
 	switch {
 	case !ok:
@@ -73,6 +83,9 @@ func (h *Holding) rates(cluster *Cluster, book *Book, node Node) {
 		return
 	}
 	h.Floor, h.FloorSeq = cluster.floorOf(book, &node, h.Whole), book.Floor.Seq
+	if h.Shared = book.Floor.Seq != 0; len(book.Shares) == 0 {
+		h.Local = LocalOf(h.Whole, h.Nodes)
+	}
 	share, ok := book.Share(node.Number)
 	if !ok {
 		return

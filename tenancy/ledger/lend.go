@@ -17,6 +17,9 @@ var ErrNotLending = errors.New("not enough nodes have consented to lending by th
 // MaxAsks bounds the tenants in one request.
 const MaxAsks = 1024
 
+// plentyBurst is plenty, however large the burst: a pool with a huge one would take minutes to be half full.
+const plentyBurst = 10_000
+
 // Ask is a node's request for one tenant.
 type Ask struct {
 	// Tenant is the tenant's number.
@@ -24,6 +27,11 @@ type Ask struct {
 	// Spent counts what the process has spent of what it was lent in advance, since its start. Waiting is the number of
 	// waiting requests.
 	Spent, Waiting uint64
+	// Patient is how many of them, the first ones, an earlier Loan has told to wait. Like DebtNs it is not a field of the
+	// message, but of its extension.
+	Patient uint64 `msgpack:"-"`
+	// DebtNs is how long the whole bucket would take to regain what the node has admitted by itself since it last said so.
+	DebtNs int64 `msgpack:"-"`
 }
 
 // Loan is the answer to an Ask.
@@ -35,6 +43,13 @@ type Loan struct {
 	// Left is the level of the bucket in requests, and NextNs how long until it admits another one; math.MaxInt64 for never.
 	Left   uint64
 	NextNs int64
+	// Patient is how many more of the waiting requests are within the tenant's rate, and should wait up to GraceWait for the
+	// bucket. Like the fields below it is not a field of the message, but of its extension.
+	Patient uint64 `msgpack:"-"`
+	// SoonerNs is how long before NextNs another request may be told so.
+	SoonerNs int64 `msgpack:"-"`
+	// Again means that recalled tokens are on their way: all waiting requests should ask again after NextNs.
+	Again bool `msgpack:"-"`
 }
 
 // loan is what a node was lent in advance.
@@ -79,33 +94,48 @@ func (p *Planner) Lend(view View, node string, incarnation uint64, asks []Ask, n
 	}
 	loans := make([]Loan, len(asks))
 	for i, ask := range asks {
-		id := tenancy.IDFromNumber(ask.Tenant)
-		account, ok := view.Account(id) // nodes refuse requests of suspended tenants themselves
-		if !ok {
-			loans[i].NextNs = forever
+		x, bucket := p.poolOf(view, tenancy.IDFromNumber(ask.Tenant), now)
+		if x == nil {
+			if _, ok := view.Account(tenancy.IDFromNumber(ask.Tenant)); !ok {
+				loans[i].NextNs = forever
+			}
 			continue
 		}
-		if bucket, limited := RateOf(account.Limits); limited {
-			book := view.Book(id)
-			if book == nil {
-				book = &Book{}
-			}
-			x := p.pool(view.Cluster(), book, account, len(book.Shares) > 0, now)
-			loans[i] = x.lend(x.borrower(node, incarnation, ask.Spent, now), ask, bucket.Burst, ahead(bucket, view.Cluster().Size()), now)
-		}
+		loans[i] = x.lend(x.borrower(node, incarnation, ask.Spent, now), ask, bucket, ahead(bucket, view.Cluster().Size()), now)
+		expected := p.recallTokens(view.Cluster(), x, ask.Tenant, bucket, loans[i].Now < ask.Waiting, now)
+		x.grace(&loans[i], ask, PaceOf(bucket), expected, now)
 	}
 	p.demands.sweep(now)
 	return loans, nil
 }
 
-// lend takes the waiting requests from the pool, then some in advance: only from the upper half of the burst, at most most,
-// and no more than a few times what the node has spent since its last request.
-func (x *tenantDemand) lend(l *loan, ask Ask, burst, most uint64, now int64) (answer Loan) {
+// poolOf returns a tenant's entry and bucket; nil if it does not exist or has no rate limit. Nodes refuse the requests of
+// suspended tenants themselves.
+func (p *Planner) poolOf(view View, id tenancy.ID, now int64) (*tenantDemand, Rate) {
+	account, ok := view.Account(id)
+	if !ok {
+		return nil, Rate{}
+	}
+	bucket, limited := RateOf(account.Limits)
+	if !limited {
+		return nil, Rate{}
+	}
+	book := view.Book(id)
+	if book == nil {
+		book = &Book{}
+	}
+	return p.pool(view.Cluster(), book, account, len(book.Shares) > 0, now), bucket
+}
+
+// lend takes the waiting requests from the pool, then some in advance: only while half of the burst or plentyBurst requests remain,
+// at most most, and no more than a few times what the node has spent since its last request.
+func (x *tenantDemand) lend(l *loan, ask Ask, bucket Rate, most uint64, now int64) (answer Loan) {
 	spent := minus(ask.Spent, l.spent)
 	l.spent, l.ahead, l.until = max(l.spent, ask.Spent), max(l.ahead, ask.Spent), now+int64(LeaseWait)
 	x.resize(now)
 	x.pool, answer.Now = x.pace.Take(x.pool, now, ask.Waiting)
-	plenty := minus(x.pace.level(x.pool, now)/Micro, burst/2)
+	x.lent = plus(x.lent, spent+answer.Now)
+	plenty := minus(x.pace.level(x.pool, now)/Micro, min(bucket.Burst/2, plentyBurst))
 	if wanted := minus(min(most, 4*(spent+answer.Now)), l.ahead-l.spent); wanted > 0 && plenty > 0 {
 		var more uint64
 		x.pool, more = x.pace.Take(x.pool, now, min(wanted, plenty))
@@ -134,18 +164,29 @@ func (p *Planner) pool(cluster *Cluster, book *Book, account *tenancy.Account, s
 	bucket, _ := RateOf(account.Limits)
 	free := cluster.Free(book, bucket)
 	resting := p.suspendedFloors(cluster, book, bucket, now)
-	x := p.demands.of(account.ID, free, shared, now)
+	part, floored := p.localPart(cluster, bucket), cluster.Size()-cluster.newcomers()
+	allLocal := Rate{part.PerSecond * floored, part.Burst * floored}
+	x := p.demands.of(account.ID, free.minus(allLocal), shared, now)
 	if x.seen == 0 && resting.all && !shared { // the floors were suspended too, and have filled like the rest
-		whole := PaceOf(free.plus(resting.Rate))
+		whole := PaceOf(free.plus(resting.Rate).minus(allLocal))
 		if pool := whole.Empty(max(resting.since, p.demands.since)); whole.level(pool, now) > x.pace.level(x.pool, now) {
 			x.pool, x.pace = pool, whole
 		}
 	}
+	local, shrank := p.localReserve(cluster, x, bucket, now), forever
 	if x.suspended.Rate != (Rate{}) && x.suspended.ends <= now && (x.suspended.Rate != resting.Rate || resting.since > x.seen) { // some floors have been in use since
-		x.suspended.Rate = Rate{}
-		x.resize(max(x.seen, x.suspended.ends))
+		x.suspended.Rate, shrank = Rate{}, x.suspended.ends
 	}
-	x.free, x.suspended, x.seen, x.unknown = free.minus(p.leaving[account.ID]), resting, now, 0
+	if x.seen != 0 && (x.local.grows <= now || p.holders.changed >= x.seen && allLocal != (Rate{}) || !local.within(x.local.Rate)) { // and so have local tokens
+		if shrank = min(shrank, x.local.grows); x.local.grows > now || p.holders.changed >= x.seen {
+			shrank = x.seen
+		}
+		x.local.Rate = allLocal
+	}
+	if shrank != forever {
+		x.resize(max(x.seen, shrank))
+	}
+	x.free, x.suspended, x.local, x.seen, x.unknown = free.minus(p.leaving[account.ID]), resting, local, now, 0
 	if now < p.consents.since+int64(LeaseWait) {
 		x.unknown = cluster.Size() * ahead(bucket, cluster.Size())
 	}
@@ -180,11 +221,16 @@ func (p *Planner) suspendedFloors(c *Cluster, book *Book, bucket Rate, now int64
 	return found
 }
 
-// resize adapts the pool to what is unreserved, plus suspended floors, minus what nodes hold in advance.
-func (x *tenantDemand) resize(now int64) {
-	size := x.free.plus(x.suspended.Rate)
+// size returns what is unreserved, plus suspended floors, minus what nodes hold in advance and as local tokens.
+func (x *tenantDemand) size(now int64) Rate {
+	size := x.free.plus(x.suspended.Rate).minus(x.local.Rate)
 	size.Burst = minus(size.Burst, x.out(now))
-	if pace := PaceOf(size); pace != x.pace {
+	return size
+}
+
+// resize adapts the pool to its size.
+func (x *tenantDemand) resize(now int64) {
+	if pace := PaceOf(x.size(now)); pace != x.pace {
 		x.pool, x.pace = x.pace.Switch(x.pool, now, pace, 0), pace
 	}
 }

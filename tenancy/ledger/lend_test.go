@@ -22,7 +22,7 @@ func lender(t *testing.T, rate, burst uint64) *world {
 
 // lend asks the leader to admit waiting requests of the only tenant.
 func (w *world) lend(node *rigNode, spent, waiting uint64) (Loan, error) {
-	loans, err := w.planner.Lend(w.top(), node.id, node.incarnation, []Ask{{w.tenants[0].id.Number(), spent, waiting}}, w.leader.now())
+	loans, err := w.planner.Lend(w.top(), node.id, node.incarnation, []Ask{{Tenant: w.tenants[0].id.Number(), Spent: spent, Waiting: waiting}}, w.leader.now())
 	if err != nil {
 		return Loan{}, err
 	}
@@ -89,7 +89,7 @@ func TestLend_WhatIsLeftAfterAnotherLent(t *testing.T) {
 	for !first.Lends(node.now()) {
 		w.round(second/100, 1)
 	}
-	loans, err := first.Lend(w.top(), w.nodes[2].id, 1, []Ask{{w.tenants[0].id.Number(), 0, 20}}, node.now())
+	loans, err := first.Lend(w.top(), w.nodes[2].id, 1, []Ask{{Tenant: w.tenants[0].id.Number(), Spent: 0, Waiting: 20}}, node.now())
 	if err != nil || loans[0].Now != 0 {
 		t.Errorf("the first leader: got %+v and error %v, want nothing lent", loans, err)
 	}

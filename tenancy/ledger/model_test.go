@@ -25,13 +25,17 @@ func modelTenants() []tenancy.Limits {
 }
 
 // options select what can happen in a model.
-type options struct{ skew, power, members, limits, periods, lends bool }
+type options struct{ skew, power, members, limits, periods, lends, standby bool }
 
 // drive runs a random history.
 func drive(t *rapid.T, o options) *world {
 	w := newWorld(modelTenants(), 3, o.skew, t.Fatalf)
 	if w.lends = o.lends; o.lends {
 		w.elect(w.nodes[0])
+	}
+	if o.standby && rapid.Bool().Draw(t, "born with standby") {
+		w.enableStandby()
+		w.round(int64(TickEvery), 6)
 	}
 	steps := rapid.IntRange(100, 400).Draw(t, "steps")
 	for range steps {
@@ -50,6 +54,9 @@ func (w *world) step(t *rapid.T, o options) {
 		write := pick("write", 3) == 0
 		for range 1 + pick("requests", 60) {
 			node.request(tenant, write)
+			if len(w.recalls) > 0 && pick("recall", 8) == 0 {
+				w.advanceRecall(pick("which", len(w.recalls)), pick("lost", 6) == 0)
+			}
 		}
 	case what < 24:
 		w.round(int64(1+pick("ms", 1500))*1_000_000, 1+pick("rounds", 3))
@@ -90,6 +97,9 @@ func (w *world) round(ns int64, rounds int) {
 		w.wallMs += ns / 1_000_000
 		if w.lends {
 			w.words()
+			for len(w.recalls) > 0 {
+				w.advanceRecall(0, false)
+			}
 		}
 		for _, n := range w.nodes {
 			n.contact()
@@ -128,6 +138,9 @@ func (w *world) changeLeader(t *rapid.T) {
 }
 
 func (w *world) rare(t *rapid.T, o options, node *rigNode) {
+	if o.standby {
+		w.enableStandby()
+	}
 	switch rapid.IntRange(0, 3).Draw(t, "rare") {
 	case 0:
 		if o.members && len(w.nodes) < 7 {
@@ -228,10 +241,10 @@ func (w *world) checkSettled() {
 }
 
 func model(t *testing.T, o options) {
-	admitted, lent := 0, 0
+	admitted, lent, local, recalled := 0, 0, 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		w := drive(t, o)
-		defer func() { lent += w.lent }()
+		defer func() { lent, local, recalled = lent+w.lent, local+w.local, recalled+w.recalled }()
 		w.heal()
 		w.checkSettled()
 		for _, tenant := range w.tenants {
@@ -246,7 +259,10 @@ func model(t *testing.T, o options) {
 	if o.lends && lent == 0 {
 		t.Fatal("nothing was lent, so the model has checked nothing")
 	}
-	t.Logf("%d requests admitted, %d by the lender itself", admitted, lent)
+	if o.standby && (local == 0 || recalled == 0) {
+		t.Fatal("no local token was used, or none recalled, so the model has checked nothing")
+	}
+	t.Logf("%d requests admitted, %d by the lender itself, %d by local tokens; %d recalls", admitted, lent, local, recalled)
 }
 
 // Kills, partitions, lost, late, repeated and reordered reports, and changes of the leader.
@@ -265,3 +281,13 @@ func TestModel_LimitsAndPeriods(t *testing.T) {
 
 // Leaders that lend, some of them deposed and cut off with some of the nodes, and clocks with different speeds.
 func TestModel_Lending(t *testing.T) { model(t, options{lends: true, skew: true, power: true}) }
+
+// Local tokens and standby units, with late and lost recalls. The feature level is raised at some point.
+func TestModel_Standby(t *testing.T) {
+	model(t, options{lends: true, standby: true, skew: true, power: true})
+}
+
+// The same with changes of members, monthly limits and periods, and clocks that leave no margin.
+func TestModel_StandbyAndChanges(t *testing.T) {
+	model(t, options{lends: true, standby: true, members: true, limits: true, periods: true})
+}

@@ -3,8 +3,6 @@ package ledger
 import (
 	"cmp"
 	"slices"
-
-	"github.com/hivellm/nexus/tenancy"
 )
 
 // reportedEntry is an entry of a report, together with its sender.
@@ -100,59 +98,4 @@ func newest(entries []reportedEntry) []reportedEntry {
 func lastOf[T any](list []T, key, order func(a, b T) int) []T {
 	slices.SortStableFunc(list, func(a, b T) int { return cmp.Or(key(a, b), -order(a, b)) })
 	return slices.CompactFunc(list, func(a, b T) bool { return key(a, b) == 0 })
-}
-
-// grants decides on units for the nodes that asked.
-func (p *Planner) grants(view View, tick *Tick, entries []reportedEntry) {
-	cluster := view.Cluster()
-	given := map[tenancy.ID]Units{}
-	for _, e := range entries {
-		node, ok := cluster.Node(e.node)
-		account, living := view.Account(e.Tenant)
-		if !e.AskRequests && !e.AskWrites || !ok || node.Incarnation != e.incarnation || !living || account.Status != tenancy.StatusActive || len(tick.Grants) >= MaxTickItems {
-			continue
-		}
-		if i := len(tick.Grants) - 1; i >= 0 && tick.Grants[i].Tenant == e.Tenant && tick.Grants[i].Node == e.node {
-			continue
-		}
-		units := p.slice(view, account, e, given[e.Tenant])
-		if units == (Units{}) {
-			continue
-		}
-		given[e.Tenant] = given[e.Tenant].plus(units)
-		tick.Grants = append(tick.Grants, Grant{
-			Tenant: e.Tenant, Node: e.node, Incarnation: e.incarnation, Period: view.Book(e.Tenant).Running(cluster, account), Units: units,
-		})
-	}
-	slices.SortFunc(tick.Grants, compareGrants)
-	tick.Grants = slices.CompactFunc(tick.Grants, func(a, b Grant) bool { return compareGrants(a, b) == 0 })
-}
-
-// slice returns the units that a node is given of a tenant's current period.
-func (p *Planner) slice(view View, account *tenancy.Account, e reportedEntry, given Units) Units {
-	month, ok := view.Book(e.Tenant).Month(view.Book(e.Tenant).Running(view.Cluster(), account))
-	if !ok {
-		return Units{}
-	}
-	lease, has := month.Lease(e.node)
-	if has && lease.Incarnation != e.incarnation && !lease.Closed {
-		return Units{} // the old lease must be settled first
-	}
-	left, have := month.Left(account.Limits).minus(given), lease.Outstanding()
-	nodes := view.Cluster().Size()
-	one := func(asked bool, limit tenancy.Limit, left, have uint64) uint64 {
-		number, limited := limit.Number()
-		if !asked || !limited {
-			return 0
-		}
-		slice := min(Slice(left, number, nodes), MaxRoom/2)
-		if have >= 2*slice {
-			return 0
-		}
-		return slice
-	}
-	return Units{
-		one(e.AskRequests, account.Limits.RequestsPerMonth, left.Requests, have.Requests),
-		one(e.AskWrites, account.Limits.WritesPerMonth, left.Writes, have.Writes),
-	}
 }

@@ -32,6 +32,8 @@ type Planner struct {
 	shared       uint64 // Seq of the last tick that set a share
 	consents     consents
 	hopesUntil   int64 // until when no shares are given, set by Hope
+	holders      holders
+	recallsUntil int64 // until when recalled units are expected, so that no report waits
 	// leaving is what the current tick turns from unused rate into shares; nil if there is no tick in flight.
 	leaving map[tenancy.ID]Rate
 }
@@ -68,7 +70,7 @@ func (p *Planner) Report(r *Report, now int64) error {
 		return ErrBusy
 	}
 	urgent := slices.ContainsFunc(r.Entries, func(e Entry) bool { return e.AskRequests || e.AskWrites || e.Starved || e.GaveUp != 0 })
-	p.reports = append(p.reports, pending{r, now, urgent || len(r.Entries) == 0})
+	p.reports = append(p.reports, pending{r, now, urgent || len(r.Entries) == 0 || now < p.recallsUntil})
 	return nil
 }
 
@@ -92,12 +94,19 @@ func (p *Planner) Observe(cluster *Cluster, now int64) {
 			held = old.expiredSeq < p.shared
 		}
 		next = append(next, w)
+		if n.FlooredSeq > p.seen {
+			p.holders.changed = now
+		}
 		if n.ExpiredSeq > p.seen && held || n.FlooredSeq > p.seen {
 			p.demands.since = now // shares ended or floors changed, and it is unknown how much of them was used
 		}
 	}
 	if len(next) != len(p.watched) {
-		p.demands.since = now
+		p.demands.since, p.holders.changed = now, now
+		p.holders.list = slices.DeleteFunc(p.holders.list, func(h *holder) bool {
+			_, member := cluster.NodeByID(h.node)
+			return !member
+		})
 	}
 	p.watched, p.seen = next, cluster.Seq
 }
@@ -160,7 +169,7 @@ func (p *Planner) Plan(view View, now int64) *Tick {
 		return nil // unreachable: facts come from checked reports
 	}
 	after := &overlay{View: view, change: change}
-	p.grants(after, tick, entries)
+	p.grants(after, tick, entries, now)
 	if p.shares(after, tick, entries, now); len(tick.Shares) > 0 {
 		p.shared = after.Cluster().Seq
 	}

@@ -43,6 +43,13 @@ type tenantDemand struct {
 	// loans are held by nodes in advance; unknown is what an earlier leader may have lent them.
 	loans   []loan
 	unknown uint64
+	// local is what the nodes' local tokens took at the time seen. lent counts the requests since recalledAt, the last recall.
+	local      localReserve
+	recalls    []recall
+	lent       uint64
+	recalledAt int64
+	// known is the whole bucket, less the requests that are known for certain.
+	known Bucket
 }
 
 // nodeDemand is the demand of a node.
@@ -95,7 +102,8 @@ func (w *demandTable) sweep(now int64) {
 		seen++
 		quiet := !slices.ContainsFunc(x.nodes, func(n nodeDemand) bool { return now-n.at < int64(LeaseWait) })
 		lent := slices.ContainsFunc(x.loans, func(l loan) bool { return now < l.until })
-		if quiet && !lent && x.pool <= Bucket(now) {
+		recalled := len(x.recalls) > 0 && now < max(x.recalledAt+int64(RecallDuration), int64(x.pool)+2*x.pace.tolerance) // it fills more slowly afterwards
+		if quiet && !lent && !recalled && x.pool <= Bucket(now) {
 			over = append(over, number)
 		}
 		return seen < sweepEach
@@ -139,7 +147,11 @@ func (p *Planner) shares(view *overlay, tick *Tick, entries []reportedEntry, now
 			continue
 		}
 		before := view.View.Book(id)
-		x := p.pool(view.Cluster(), book, account, before != nil && len(before.Shares) > 0, now)
+		shared := before != nil && len(before.Shares) > 0
+		if !shared && p.Lends(now) {
+			continue
+		}
+		x := p.pool(view.Cluster(), book, account, shared, now)
 		if account.Status != tenancy.StatusActive || len(tick.Shares)+MaxNodes > MaxTickItems {
 			continue
 		}
@@ -153,7 +165,7 @@ func (p *Planner) shares(view *overlay, tick *Tick, entries []reportedEntry, now
 			n, _ := view.Cluster().Node(wish.node)
 			return p.Has(n.ID, now)
 		})
-		if now < max(p.hopesUntil, p.consents.until+int64(RestWait)) {
+		if now < p.sharesFrom() {
 			continue
 		}
 		d := division{cluster: view.Cluster(), book: book, bucket: bucket, demand: x, tenant: id}
@@ -165,6 +177,15 @@ func (p *Planner) shares(view *overlay, tick *Tick, entries []reportedEntry, now
 	}
 	p.leaving = leaving
 	p.demands.sweep(now)
+}
+
+// sharesFrom returns when rates may be divided into shares: when nobody lends any more, and no node uses local tokens.
+func (p *Planner) sharesFrom() int64 {
+	from := max(p.hopesUntil, p.consents.until+int64(RestWait))
+	if p.holders.enabled {
+		from += int64(LeaseWait)
+	}
+	return from
 }
 
 // division computes how one tenant's bucket is divided.

@@ -25,6 +25,10 @@ type world struct {
 	lendings []*lending
 	terms    uint64
 	lent     int
+	standby  bool // the feature level allows standby
+	// local counts requests admitted by local tokens, recalled the tenants whose tokens a lender got back.
+	local, recalled int
+	recalls         []*rigRecall // in flight
 }
 
 // machineState is the state after a log entry.
@@ -188,6 +192,9 @@ func (w *world) elect(n *rigNode) {
 	if n != nil {
 		n.applied = len(w.states) - 1
 		w.planner = NewPlanner(LeaseDuration, n.clock(w.now))
+		if w.standby {
+			w.planner.EnableStandby(n.clock(w.now))
+		}
 		w.planner.Observe(w.top().cluster, n.clock(w.now))
 		if w.lends {
 			w.lead(n)

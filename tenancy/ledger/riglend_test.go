@@ -18,6 +18,10 @@ type lending struct {
 type purse struct {
 	spent, ahead uint64
 	ends         int64
+	// The local tokens are kept here too. hadLocal means that their size was set in this process.
+	tokens   LocalTokens
+	local    Local
+	hadLocal bool
 }
 
 // reaches reports whether two nodes can communicate. Nodes that are cut off reach each other.
@@ -50,6 +54,8 @@ func (w *world) words() {
 		for range 2 { // nodes that name a lender that has stopped are asked again
 			w.ask(l)
 		}
+		w.renewLocal(l)
+		w.sendRecalls(l)
 	}
 }
 
@@ -99,11 +105,7 @@ func (n *rigNode) leads() *lending {
 
 // borrow asks the lender to admit a request. lent is false if there is none.
 func (n *rigNode) borrow(t *truth) (admitted, lent bool) {
-	p := n.purses[t.id]
-	if p == nil {
-		p = &purse{}
-		n.purses[t.id] = p
-	}
+	p := n.purse(t.id)
 	if n.now() < p.ends && p.spent < p.ahead {
 		p.spent++
 		return true, true
@@ -113,12 +115,13 @@ func (n *rigNode) borrow(t *truth) (admitted, lent bool) {
 			continue
 		}
 		view := n.world.states[l.node.applied]
-		loans, err := l.Lend(view, n.id, n.incarnation, []Ask{{t.id.Number(), p.spent, 1}}, l.node.clock(n.world.now))
+		loans, err := l.Lend(view, n.id, n.incarnation, []Ask{{Tenant: t.id.Number(), Spent: p.spent, Waiting: 1}}, l.node.clock(n.world.now))
 		if err != nil {
 			continue
 		}
 		p.ahead, p.ends = loans[0].Ahead, n.now()+int64(LeaseDuration)
 		n.world.lent += int(loans[0].Now)
+		n.world.sendRecalls(l)
 		return loans[0].Now == 1, true
 	}
 	return false, false

@@ -28,6 +28,8 @@ type rigNode struct {
 	file        map[fileKey]Totals // survives a kill
 	rest        Rest
 	purses      map[tenancy.ID]*purse
+	lease       LocalLease
+	nodes       uint64 // N, as last followed
 }
 
 type fileKey struct {
@@ -86,6 +88,7 @@ func (n *rigNode) control() {
 	}
 	view, now := n.state(), n.now()
 	n.ticker.Saw(view.cluster, n.id, n.incarnation, now)
+	n.followStandby(view, now)
 	urgency := Quiet
 	var holdings []Holding
 	for _, s := range slices.Clone(n.slots) {
@@ -188,9 +191,15 @@ func (n *rigNode) follow(s *rigSlot, h Holding, now int64) {
 	if h.Recalled && s.use.Rooms != 0 {
 		s.Recall(take())
 	}
-	if s.Idle(s.use, &n.ticker, now) && s.Holds(s.use) {
-		s.GiveBack(take())
+	spare := s.use.Rooms
+	if n.world.standby {
+		spare = RoomsOf(h.Excess(spare))
 	}
+	if s.Idle(s.use, &n.ticker, now) && s.Holds(Use{Rooms: spare}) {
+		s.GiveBack(spare)
+		s.use.Rooms -= spare
+	}
+	n.purse(s.Tenant).resize(h, now)
 	if now < n.rest.EndsNs() {
 		s.Yield()
 	}
@@ -214,6 +223,7 @@ func (n *rigNode) pace(s *rigSlot, h Holding, now int64) {
 // slot returns the slot for a tenant's requests.
 func (n *rigNode) slot(t *truth, now int64) *rigSlot {
 	view := n.state()
+	n.followNodes(view, now)
 	h, _ := HoldingOf(view, n.id, n.incarnation, t.id)
 	for _, s := range n.slots {
 		if s.Tenant == t.id && !s.closed {
@@ -247,7 +257,7 @@ func (n *rigNode) request(t *truth, write bool) {
 	}
 	n.world.rate(t)
 	limits := n.state().accounts[t.id].Limits
-	meter := Meter{!limits.RequestsPerMonth.None(), !limits.WritesPerMonth.None(), n.ticker.EndsNs()}
+	meter := Meter{!limits.RequestsPerMonth.None(), !limits.WritesPerMonth.None(), max(n.ticker.EndsNs(), n.lease.EndsNs)}
 	rooms, drawn, verdict := meter.Spend(s.use.Rooms, write, now)
 	switch verdict {
 	case Admitted:
@@ -267,6 +277,10 @@ func (n *rigNode) request(t *truth, write bool) {
 // admit checks a request against the rate: first with what was lent, then with the node's own part.
 func (n *rigNode) admit(t *truth, s *rigSlot, now int64) bool {
 	if !s.allowance.unlimited && n.world.lends {
+		if p := n.purse(t.id); now < n.lease.EndsNs && p.tokens.Take(p.local, n.lease.SinceNs, now) {
+			n.world.local++
+			return true
+		}
 		if admitted, lent := n.borrow(t); lent {
 			return admitted
 		}
@@ -306,7 +320,7 @@ func (n *rigNode) spend(s *rigSlot, write bool) {
 // stop kills the process. A power loss also makes the spending file useless.
 func (n *rigNode) stop(powerLoss bool) {
 	n.dead = true
-	n.slots, n.ticker = nil, Clock{}
+	n.slots, n.ticker, n.lease = nil, Clock{}, LocalLease{}
 	if powerLoss {
 		n.lossy = n.incarnation
 		n.file = map[fileKey]Totals{}

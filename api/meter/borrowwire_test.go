@@ -1,0 +1,54 @@
+package meter
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/tenancy/ledger"
+)
+
+// TestBorrow_IsUnderstoodByTheReleaseBefore, whose messages have no extension, and the other way round.
+func TestBorrow_IsUnderstoodByTheReleaseBefore(t *testing.T) {
+	type oldAsk struct{ Tenant, Spent, Waiting uint64 }
+	type oldLoan struct {
+		Now, Ahead, Left uint64
+		NextNs           int64
+	}
+	type oldRequest struct {
+		Incarnation uint64
+		Asks        []oldAsk
+	}
+	type oldAnswer struct{ Loans []oldLoan }
+	pass := func(from, to any) {
+		t.Helper()
+		encoded, err := wire.Marshal(from)
+		if err == nil {
+			err = wire.Unmarshal(encoded, to)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	asks := []ledger.Ask{{Tenant: 1, Spent: 2, Waiting: 3, Patient: 1, DebtNs: 5}}
+	loans := []ledger.Loan{{Now: 1, Ahead: 2, Left: 3, NextNs: 4, Patient: 5, SoonerNs: 6, Again: true}}
+	var request, fromOld borrowRequest
+	var answer, fromOldAnswer borrowAnswer
+	var old oldRequest
+	var oldLoans oldAnswer
+	pass(newBorrowRequest(7, asks), &request)
+	pass(newBorrowRequest(7, asks), &old)
+	pass(&old, &fromOld)
+	pass(newBorrowAnswer(loans), &answer)
+	pass(newBorrowAnswer(loans), &oldLoans)
+	pass(&oldLoans, &fromOldAnswer)
+	if !slices.Equal(request.asks(), asks) || !slices.Equal(answer.loans(), loans) {
+		t.Errorf("within this release: got %+v and %+v", request.asks(), answer.loans())
+	}
+	if got := fromOld.asks(); fromOld.Incarnation != 7 || !slices.Equal(got, []ledger.Ask{{Tenant: 1, Spent: 2, Waiting: 3}}) {
+		t.Errorf("through the release before: got %+v", got)
+	}
+	if got := fromOldAnswer.loans(); !slices.Equal(got, []ledger.Loan{{Now: 1, Ahead: 2, Left: 3, NextNs: 4}}) {
+		t.Errorf("through the release before: got %+v", got)
+	}
+}

@@ -1,0 +1,330 @@
+package meter
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/tenancy/ledger"
+)
+
+// onPlan returns tenants with the limits of a real plan.
+func onPlan(name string, count int) (accounts []*tenancy.Account) {
+	_, limits, err := tenancy.ResolveLimits(name, tenancy.Limits{})
+	if err != nil {
+		panic(err)
+	}
+	for number := range uint64(count) {
+		accounts = append(accounts, account(number+1, func(l *tenancy.Limits) { *l = limits }))
+	}
+	return accounts
+}
+
+var first = tenancy.IDFromNumber(1)
+
+// startedRig returns three nodes that have been running for a while.
+func startedRig(t *testing.T, accounts ...*tenancy.Account) *rig {
+	r := newLendingRig(t, 3, accounts...)
+	time.Sleep(20 * time.Second)
+	return r
+}
+
+// useAll makes one write of every tenant, at the nodes in turn, and waits until everything is reported.
+func (r *rig) useAll(accounts []*tenancy.Account) {
+	var clients sync.WaitGroup
+	for part := range slices.Chunk(accounts, max(1, len(accounts)/64)) {
+		clients.Go(func() {
+			for _, a := range part {
+				if err := r.nodes[a.ID.Number()%3].ask(a.ID, true); err != nil {
+					r.t.Errorf("tenant %s: %v", a.ID, err)
+					return
+				}
+			}
+		})
+	}
+	clients.Wait()
+	time.Sleep(time.Minute)
+}
+
+// askAlone makes a write that must be admitted without any wait or call.
+func (r *rig) askAlone(n *node, id tenancy.ID, when string) {
+	r.t.Helper()
+	began, borrowed := time.Now(), r.borrowed.Load()
+	if err := n.ask(id, true); err != nil || time.Since(began) != 0 || r.borrowed.Load() != borrowed {
+		r.t.Fatalf("%s, tenant %s at %s: got error %v after %v and %d calls to the lender, want none", when, id, n.id, err, time.Since(began), r.borrowed.Load()-borrowed)
+	}
+}
+
+// TestStandby_AQuietTenantWaitsForNobody: it has used one node, once. Whatever has happened since, any node admits it at once.
+func TestStandby_AQuietTenantWaitsForNobody(t *testing.T) {
+	events := map[string]func(*rig){
+		"nothing":      func(*rig) {},
+		"a new leader": election(1500 * time.Millisecond),
+		"a restart":    func(r *rig) { r.dies(false) },
+		"a new month":  func(r *rig) { r.change(func(s *state) { s.timeMs = ledger.PeriodOf(testTimeMs).EndsAtMs() + 1 }) },
+		"a new plan":   func(r *rig) { r.change(func(s *state) { s.accounts = onPlan("pro", len(s.accounts)) }) },
+		"a busy minute": func(r *rig) {
+			r.steadily(plan{10, 20}, patterns[2], time.Minute)
+		},
+	}
+	for name, happen := range events {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				accounts := onPlan("free", 6)
+				r := startedRig(t, accounts...)
+				defer r.close()
+				r.useAll(accounts)
+				happen(r)
+				time.Sleep(10 * time.Minute)
+				for _, a := range accounts {
+					for _, n := range r.nodes {
+						r.askAlone(n, a.ID, "after "+name)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestStandby_OutlastsAnElection(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		accounts := onPlan("free", 1)
+		r := startedRig(t, accounts...)
+		defer r.close()
+		r.useAll(accounts)
+		var elected sync.WaitGroup
+		elected.Go(func() { election(3 * time.Second)(r) })
+		for i := range 30 {
+			time.Sleep(500 * time.Millisecond)
+			r.askAlone(r.nodes[i%3], first, fmt.Sprint("request ", i))
+		}
+		elected.Wait()
+	})
+}
+
+// TestStandby_IsToppedUpInTheBackground: the tenant spends several times what a node keeps.
+func TestStandby_IsToppedUpInTheBackground(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		accounts := onPlan("free", 1)
+		r := startedRig(t, accounts...)
+		defer r.close()
+		r.useAll(accounts)
+		for i := range 600 {
+			r.askAlone(r.nodes[1], first, fmt.Sprint("request ", i))
+			time.Sleep(time.Second)
+		}
+	})
+}
+
+func TestStandby_IsAHundredthOfWhatIsLeft(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := startedRig(t, monthly(1, 100_000))
+		defer r.close()
+		for _, spend := range []int{1, 50_000, 45_000, 4_000} {
+			for range spend {
+				if err := r.nodes[1].ask(first, false); err != nil {
+					t.Fatal(err)
+				}
+			}
+			time.Sleep(time.Minute)
+			month := r.view().Book(first).Months[0]
+			left := 100_000 - month.Totals.Requests
+			if held := month.Committed().Requests - month.Totals.Requests; held == 0 || held > left/100 {
+				t.Errorf("idle nodes hold %d of the %d units that are left, want some and at most a hundredth", held, left)
+			}
+		}
+	})
+}
+
+// TestStandby_TheLastUnitIsUsableAnywhere: no request is refused before the limit is reached, wherever the units are.
+func TestStandby_TheLastUnitIsUsableAnywhere(t *testing.T) {
+	const requests, writes = 3000, 1000
+	for _, clients := range []int{1, 7, 48} {
+		for _, where := range []string{"one node", "any node"} {
+			t.Run(fmt.Sprint(clients, " clients, ", where), func(t *testing.T) {
+				bubble.Test(t, func(t *testing.T) {
+					a := monthly(1, requests)
+					a.Limits.WritesPerMonth = tenancy.LimitOf(writes)
+					r := startedRig(t, a)
+					defer r.close()
+					r.useAll([]*tenancy.Account{a})
+					var admitted atomic.Uint64
+					for _, write := range []bool{true, false} {
+						var group sync.WaitGroup
+						for range clients {
+							group.Go(func() { r.exhaust(where == "any node", write, &admitted) })
+						}
+						group.Wait()
+						if want := map[bool]uint64{true: writes, false: requests}[write]; admitted.Load()+1 != want {
+							t.Errorf("%d admitted until the limit of %d was reported", admitted.Load()+1, want)
+						}
+					}
+					time.Sleep(3 * time.Second)
+					if got := r.used(first); got.Requests != requests || got.Writes != writes {
+						t.Errorf("billed %+v, want exactly the limits", got)
+					}
+				})
+			})
+		}
+	}
+}
+
+// exhaust sends requests until one is refused, which must be because the period is used up.
+func (r *rig) exhaust(anyNode, write bool, admitted *atomic.Uint64) {
+	for {
+		n := r.nodes[2]
+		if anyNode {
+			n = r.nodes[rand.IntN(3)]
+		}
+		err := n.ask(first, write)
+		if err != nil {
+			if _, exhausted := errors.AsType[*ExhaustedError](err); !exhausted {
+				r.t.Errorf("after %d requests: %v", admitted.Load(), err)
+			}
+			return
+		}
+		admitted.Add(1)
+		time.Sleep(time.Millisecond)
+	}
+}
+
+// TestStandby_ADeadNodeStrandsLittle, and its next process returns it: even one that had never seen the tenant.
+func TestStandby_ADeadNodeStrandsLittle(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		const limit = 10_000
+		r := startedRig(t, monthly(1, limit))
+		defer r.close()
+		dead := r.nodes[2]
+		dead.set(&dead.dead, true)
+		dead.kill() // the leader does not know it yet
+		spend := func() (admitted uint64) {
+			for r.nodes[1].ask(first, false) == nil {
+				admitted++
+			}
+			return admitted
+		}
+		admitted := spend()
+		if admitted < limit-limit/100 || admitted == limit {
+			t.Errorf("%d admitted, want all but the dead node's standby units", admitted)
+		}
+		if began := time.Now(); r.nodes[1].ask(first, false) == nil || r.nodes[1].ask(first, false) == nil || time.Since(began) > patience {
+			t.Errorf("two more requests took %v, want them refused, and at most one of them after waiting", time.Since(began))
+		}
+		dead.open()
+		dead.set(&dead.dead, false)
+		time.Sleep(15 * time.Second)
+		if admitted += spend(); admitted != limit || r.view().Book(first).Months[0].Lost != (ledger.Units{}) {
+			t.Errorf("%d admitted, and the book has %+v, want the limit and nothing lost", admitted, r.view().Book(first).Months[0])
+		}
+	})
+}
+
+func TestStandby_ADrainedNodeKeepsNothing(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		accounts := onPlan("pro", 30)
+		r := startedRig(t, accounts...)
+		defer r.close()
+		r.useAll(accounts[:20])
+		n := r.nodes[2]
+		if n.Unsettled() != 20 {
+			t.Errorf("%d tenants are unsettled, want the 20 of which it holds units", n.Unsettled())
+		}
+		n.set(&n.draining, true)
+		time.Sleep(3 * time.Second)
+		for _, a := range accounts {
+			if err := r.nodes[0].ask(a.ID, true); err != nil {
+				t.Fatal(err)
+			}
+		}
+		self, _ := r.view().Cluster().NodeByID(n.id)
+		r.view().Books(func(b *ledger.Book) bool {
+			if lease, _ := b.Months[0].Lease(self.Number); lease.Outstanding() != (ledger.Units{}) || n.Unsettled() != 0 {
+				t.Errorf("%d tenants are unsettled, and tenant %s has the lease %+v", n.Unsettled(), b.Tenant, lease)
+			}
+			return true
+		})
+	})
+}
+
+// work is what the nodes and the leader have done so far.
+type work struct{ visits, reports, ticks, tickBytes, borrowed uint64 }
+
+func (r *rig) work() (w work) {
+	for _, n := range r.nodes {
+		w.visits, w.reports = w.visits+n.counts.visits.Load(), w.reports+n.counts.reports.Load()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	w.ticks, w.tickBytes, w.borrowed = uint64(r.ticks), uint64(r.tickBytes), uint64(r.borrowed.Load())
+	return w
+}
+
+func (w work) since(before work) work {
+	return work{w.visits - before.visits, w.reports - before.reports, w.ticks - before.ticks, w.tickBytes - before.tickBytes, w.borrowed - before.borrowed}
+}
+
+// TestRound_CostsNothingForIdleTenants counts the work of an idle minute, and of one in which ten tenants are used.
+func TestRound_CostsNothingForIdleTenants(t *testing.T) {
+	for name, start := range map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"standby": newLendingRig, "level 7": newLevel7Rig} {
+		measure := func(tenants int) (idle, busy work) {
+			bubble.Test(t, func(t *testing.T) {
+				accounts := onPlan("pro", tenants)
+				r := start(t, 3, accounts...)
+				defer r.close()
+				time.Sleep(20 * time.Second)
+				r.useAll(accounts)
+				before := r.work()
+				time.Sleep(time.Minute)
+				idle, before = r.work().since(before), r.work()
+				for i := range 600 {
+					if err := r.nodes[i%3].ask(accounts[i%10].ID, true); err != nil {
+						t.Fatal(err)
+					}
+					time.Sleep(100 * time.Millisecond)
+				}
+				busy = r.work().since(before)
+			})
+			return idle, busy
+		}
+		_, few := measure(10)
+		idle, many := measure(2000)
+		t.Logf("%s: beside no idle tenants %+v, beside 1 990 %+v", name, few, many)
+		if idle != (work{}) {
+			t.Errorf("%s: an idle minute cost %+v, want nothing", name, idle)
+		}
+		if near := func(a, b uint64) bool { return b <= a+a/2 }; few.visits == 0 || !near(few.visits, many.visits) || !near(few.reports, many.reports) ||
+			!near(few.ticks, many.ticks) || !near(few.tickBytes, many.tickBytes) || !near(few.borrowed, many.borrowed) {
+			t.Errorf("%s: the work has grown with idle tenants", name)
+		}
+	}
+}
+
+// TestReports_OfManyTenantsAreSpread: the log gets fewer entries than there are requests, and everything soon after the last.
+func TestReports_OfManyTenantsAreSpread(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		const seconds = 8
+		accounts := onPlan("unlimited", 4*leastPerSecond)
+		r := newLendingRig(t, 1, accounts...)
+		defer r.close()
+		time.Sleep(5 * time.Second)
+		for range seconds {
+			for _, a := range accounts {
+				r.askAlone(r.nodes[0], a.ID, "under load")
+			}
+			time.Sleep(time.Second)
+		}
+		time.Sleep(spreadSeconds * time.Second)
+		for _, a := range accounts {
+			if month := r.view().Book(a.ID).Months[0]; month.Totals.Requests != seconds || month.Seq > seconds/2 {
+				t.Fatalf("tenant %s: %d requests were settled in %d steps, want %d in at most half as many", a.ID, month.Totals.Requests, month.Seq, seconds)
+			}
+		}
+	})
+}
