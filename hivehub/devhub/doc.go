@@ -7,6 +7,7 @@
 //	internal.go          the calls of Nexus, with the service key
 //	account.go, accesskey.go   the calls of users: register, login, plans, upgrade, keys
 //	dev.go               routes for tests: users, usage, calls, faults, pushes
+//	bulk.go              many users with keys in one call, for benchmarks
 //	state.go, journal.go the data in memory; each change is a line in the journal
 //	push.go              sends signed events to the configured addresses, with retries
 //	fault.go             simulates latency, errors, lost, duplicate and reordered responses

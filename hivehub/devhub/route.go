@@ -54,6 +54,7 @@ var routes = []route{
 	{"GET", "/v1/access-keys", person, false, (*Hub).listKeys},
 	{"DELETE", "/v1/access-keys/{keyId}", person, false, (*Hub).revokeKey},
 	{"GET", "/dev/users", operator, false, (*Hub).devUsers},
+	{"POST", "/dev/users", operator, false, (*Hub).createUsers},
 	{"PATCH", "/dev/users/{userId}", operator, false, (*Hub).patchUser},
 	{"GET", "/dev/usage", operator, false, (*Hub).devUsage},
 	{"GET", "/dev/audit", operator, false, (*Hub).devAudit},

@@ -15,7 +15,7 @@ import (
 
 // Maximum numbers of rows.
 const (
-	maxUsers       = 100_000
+	maxUsers       = 250_000
 	maxKeysPerUser = 1_000
 	maxTokens      = 16 // per user
 	maxUsageRows   = 1_000_000
