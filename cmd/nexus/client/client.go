@@ -30,6 +30,8 @@ const (
 	maxAnswerBytes = 1 << 30
 	// retryPause is the pause between two passes over the addresses.
 	retryPause = 200 * time.Millisecond
+	// maxIdleConnections is how many connections to a node are kept. More concurrent calls than these open a new one each.
+	maxIdleConnections = 64
 	// MaxAddresses bounds the addresses of a client.
 	MaxAddresses = 64
 )
@@ -78,7 +80,7 @@ func New(o Options) (*Client, error) {
 	transport := &http.Transport{
 		DialContext:         (&net.Dialer{Timeout: dialTimeout}).DialContext,
 		TLSHandshakeTimeout: dialTimeout,
-		MaxIdleConnsPerHost: 4,
+		MaxIdleConnsPerHost: maxIdleConnections,
 		IdleConnTimeout:     30 * time.Second,
 		ForceAttemptHTTP2:   true,
 	}
