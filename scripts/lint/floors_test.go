@@ -33,6 +33,9 @@ var floors = map[string]int{
 	"tenancy":      0,
 }
 
+// annexes are packages that belong to a listed one but lie outside its folder, so that the tools can import them too.
+var annexes = map[string]string{"internal/tenantbench": "cmd/nexus"}
+
 // free lists folders outside the floors: tools that use the product. The product never imports them.
 var free = []string{"scripts"}
 
@@ -178,6 +181,9 @@ func owns(from, o string) bool {
 
 // house returns the listed package that path belongs to, and its floor.
 func house(path string) (string, int) {
+	if owner, ok := annexes[path]; ok {
+		path = owner
+	}
 	best := ""
 	for name := range floors {
 		if within(path, name) && len(name) > len(best) {

@@ -1,0 +1,194 @@
+package tenantbench
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Options say what Run measures.
+type Options struct {
+	GroupSpec
+	// Hub has the service key of the cluster's development hub; nil creates the tenants through /admin.
+	Hub *client.Client
+	// Keep leaves the tenants in the cluster.
+	Keep      bool
+	Workloads []Workload
+	Accesses  []Access
+	// Span is how long each side runs in each of the Rounds.
+	Span   time.Duration
+	Rounds int
+	// Clients is 0 for each workload's usual number.
+	Clients int
+	// Note reports progress.
+	Note func(format string, args ...any)
+}
+
+// Result is one side of a comparison. Rates and times are those of the requests that succeeded.
+type Result struct {
+	Workload string `json:"workload"`
+	Access   Access `json:"access"`
+	Tenants  int    `json:"tenants"`
+	Active   int    `json:"active"`
+	Plan     string `json:"plan"`
+	Clients  int    `json:"clients"`
+	// PerSecond is the median of the rounds.
+	PerSecond  float64 `json:"per_second"`
+	SlowestRun float64 `json:"slowest_run"`
+	FastestRun float64 `json:"fastest_run"`
+	// Ratio is the median of each round's rate over that of the one tenant in the same round.
+	Ratio        float64 `json:"ratio"`
+	LowestRatio  float64 `json:"lowest_ratio"`
+	HighestRatio float64 `json:"highest_ratio"`
+	P50Ms        float64 `json:"p50_ms"`
+	P99Ms        float64 `json:"p99_ms"`
+	MaxMs        float64 `json:"max_ms"`
+	// Succeeded, OverLimit and BelowLimit add up to the requests of all rounds. See [Tally].
+	Succeeded        uint64   `json:"succeeded"`
+	OverLimit        uint64   `json:"refused_over_limit"`
+	BelowLimit       uint64   `json:"refused_below_limit"`
+	OverLimitByCode  Refusals `json:"refused_over_limit_by_code,omitempty"`
+	BelowLimitByCode Refusals `json:"refused_below_limit_by_code,omitempty"`
+}
+
+// Run creates the tenants and one without limits, measures both, and removes them. For each access and workload it
+// returns the result of the one tenant and then that of the many; with an error, the results so far.
+func Run(ctx context.Context, operator *client.Client, o Options) (results []Result, err error) {
+	population := NewPopulation(operator, o.Hub)
+	defer func() { err = errors.Join(problemOf(err), o.finish(ctx, population)) }()
+	groups, err := o.prepare(ctx, population)
+	if err != nil {
+		return nil, err
+	}
+	for _, access := range o.Accesses {
+		for _, w := range o.Workloads {
+			one, many, err := o.compare(ctx, groups, w, access)
+			if err != nil {
+				return results, fmt.Errorf("%s, %s: %w", w.Name, access, err)
+			}
+			o.Note("%s, %s: %.0f a second, %.2f of one tenant's", w.Name, access, many.PerSecond, many.Ratio)
+			for _, r := range []Result{one, many} {
+				if r.OverLimit+r.BelowLimit > 0 {
+					o.Note("  refused on the plan %s: over its limits %s; below them %s", r.Plan, r.OverLimitByCode, r.BelowLimitByCode)
+				}
+			}
+			results = append(results, one, many)
+		}
+	}
+	return results, nil
+}
+
+// prepare returns the group of the one tenant and that of the many, filled and warm.
+func (o Options) prepare(ctx context.Context, population *Population) (groups [2]*Group, err error) {
+	o.Note("creating %d tenants on the plan %s, named %s…", o.Tenants, o.Plan, population.Prefix())
+	started := time.Now()
+	for i, spec := range []GroupSpec{{Plan: tenancy.PlanUnlimited, Tenants: 1, Active: 1, Local: o.Local}, o.GroupSpec} {
+		if groups[i], err = population.Add(ctx, spec); err != nil {
+			return groups, err
+		}
+	}
+	o.Note("created in %.1f s; filling and warming up %d of them", time.Since(started).Seconds(), o.Active)
+	for _, g := range groups {
+		if err := g.Fill(ctx); err != nil {
+			return groups, err
+		}
+		for _, w := range o.Workloads {
+			if err := g.Warm(ctx, w); err != nil {
+				return groups, err
+			}
+		}
+	}
+	o.Note("ready after %.1f s", time.Since(started).Seconds())
+	return groups, nil
+}
+
+func (o Options) finish(ctx context.Context, population *Population) error {
+	if o.Keep {
+		o.Note("keeping the tenants named %s…", population.Prefix())
+		return nil
+	}
+	o.Note("removing the tenants")
+	return population.Remove(ctx)
+}
+
+// side is one group in a comparison.
+type side struct {
+	driver *Driver
+	rates  []float64 // of each round
+	total  Tally
+}
+
+// compare measures both groups in alternating order, so that a drift in the machine's speed affects both alike.
+func (o Options) compare(ctx context.Context, groups [2]*Group, w Workload, access Access) (one, many Result, err error) {
+	clients := cmp.Or(o.Clients, w.Clients)
+	var sides [2]side
+	for i, g := range groups {
+		if sides[i].driver, err = g.Connect(w, access, clients); err != nil {
+			return one, many, err
+		}
+		defer sides[i].driver.Close()
+		if _, err := sides[i].driver.RunFor(ctx, min(o.Span/4, time.Second)); err != nil {
+			return one, many, err
+		}
+	}
+	for round := range o.Rounds {
+		for turn := range sides {
+			s := &sides[(round+turn)%len(sides)]
+			tally, err := s.driver.RunFor(ctx, o.Span)
+			if err != nil {
+				return one, many, err
+			}
+			s.rates = append(s.rates, tally.PerSecond())
+			s.total.Add(tally)
+		}
+	}
+	one = Result{Workload: w.Name, Access: access, Tenants: 1, Active: 1, Plan: tenancy.PlanUnlimited, Clients: clients}
+	many = Result{Workload: w.Name, Access: access, Tenants: o.Tenants, Active: o.Active, Plan: o.Plan, Clients: clients}
+	sides[0].summarize(&one, sides[0].rates)
+	sides[1].summarize(&many, sides[0].rates)
+	return one, many, nil
+}
+
+// summarize fills in the side's figures. A round in which the baseline had no success has no ratio.
+func (s *side) summarize(r *Result, baseline []float64) {
+	var ratios []float64
+	for i, rate := range s.rates {
+		if baseline[i] > 0 {
+			ratios = append(ratios, rate/baseline[i])
+		}
+	}
+	r.SlowestRun, r.PerSecond, r.FastestRun = spread(s.rates, 10)
+	r.LowestRatio, r.Ratio, r.HighestRatio = spread(ratios, 1000)
+	latencies := &s.total.Latencies
+	r.P50Ms, r.P99Ms, r.MaxMs = ms(latencies.Quantile(0.5)), ms(latencies.Quantile(0.99)), ms(latencies.Max())
+	r.Succeeded, r.OverLimit, r.BelowLimit = latencies.Count(), s.total.OverLimit.Total(), s.total.BelowLimit.Total()
+	r.OverLimitByCode, r.BelowLimitByCode = s.total.OverLimit, s.total.BelowLimit
+}
+
+// spread returns the minimum, median and maximum, rounded to multiples of 1/scale.
+func spread(numbers []float64, scale float64) (least, median, most float64) {
+	if len(numbers) == 0 {
+		return 0, 0, 0
+	}
+	sorted := slices.Sorted(slices.Values(numbers))
+	at := func(i int) float64 { return math.Round(sorted[i]*scale) / scale }
+	return at(0), at((len(sorted) - 1) / 2), at(len(sorted) - 1)
+}
+
+func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
+
+// problemOf gives a refusal during the preparation the exit code that it has in other commands.
+func problemOf(err error) error {
+	if refused := refusalOf(err); refused != nil {
+		return &client.Problem{Code: refusal.Code(refused.Code), Detail: err.Error()}
+	}
+	return err
+}
