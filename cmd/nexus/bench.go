@@ -20,14 +20,20 @@ var benchColumns = []string{"workload", "protocol", "clients", "per_second", "sl
 
 func (p *program) benchCommand() *cobra.Command {
 	o, consistency := bench.Options{Size: workload.DefaultSize()}, ""
+	var tenants tenantBenchFlags
 	command := &cobra.Command{
 		Use:   "bench",
 		Short: "Measure a running cluster, in a database that is made for it and deleted afterwards",
 		Long: "Measure a running cluster, in a database that is made for it and deleted afterwards.\n\n" +
 			"The clients are spread over all of --addr. Their requests and data count against the tenant's limits and bill:\n" +
-			"use a tenant of its own, on the plan unlimited.\n\nWorkloads: " + strings.Join(workload.Names(), ", "),
+			"use a tenant of its own, on the plan unlimited.\n\nWorkloads: " + strings.Join(workload.Names(), ", ") + "\n\n" +
+			"With --tenants and an operator's key, it creates that many tenants and one without limits, measures both in turn,\n" +
+			"and removes them. The defaults are then --only point,create --consistency local --for 1s --runs 7.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
+			if err := checkBenchFlags(c.Flags().Changed); err != nil {
+				return err
+			}
 			if err := checkBench(o, consistency); err != nil {
 				return err
 			}
@@ -36,6 +42,9 @@ func (p *program) benchCommand() *cobra.Command {
 				return err
 			}
 			o.Local, o.Note = consistency == "local", p.printer().Note
+			if c.Flags().Changed("tenants") {
+				return p.benchTenants(c, cluster, &tenants, o)
+			}
 			results, err := bench.Run(c.Context(), cluster, o)
 			if len(results) == 0 {
 				return err
@@ -53,6 +62,7 @@ func (p *program) benchCommand() *cobra.Command {
 	flags.IntVar(&o.Size.People, "people", o.Size.People, "nodes of the graph for reads, with five relationships each")
 	flags.IntVar(&o.Size.Documents, "documents", o.Size.Documents, "vectors and texts to search in")
 	flags.IntVar(&o.Size.Dimensions, "dimensions", o.Size.Dimensions, "numbers in each of those vectors")
+	tenants.register(command)
 	return command
 }
 

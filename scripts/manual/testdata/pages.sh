@@ -57,6 +57,10 @@ before_command() {
 		as_operator
 		NEXUS_API_KEY=$(nexus key create --name bench --tenant "$(nexus tenant create bench | jq -r .id)" | jq -r .key)
 		;;
+	COMMANDS:*"bench --tenants"*"--plan"*)
+		stop "${nodes[n1]}" && stop "${nodes[n2]}"
+		dev && as_operator
+		;;
 	COMMANDS:*https://10.0.0.1*)
 		stop $server
 		nexus cluster init --data acme --node n1=10.0.0.1:15476 --node n2=10.0.0.2:15476
