@@ -25,6 +25,9 @@ type Variant struct {
 	Profile bool
 	// Clock lets Node.SetClock shift the wall clock of one process, by an overlay of package time.
 	Clock bool
+	// NoRateHeaders omits the rate limit headers by an overlay, so that tenants with and without limits get the same
+	// responses. Limits are enforced as usual.
+	NoRateHeaders bool
 }
 
 func (v Variant) name() string {
@@ -32,7 +35,7 @@ func (v Variant) name() string {
 	for _, part := range []struct {
 		on   bool
 		name string
-	}{{v.Planted, "planted"}, {v.Race, "race"}, {v.Profile, "profile"}, {v.Clock, "clock"}} {
+	}{{v.Planted, "planted"}, {v.Race, "race"}, {v.Profile, "profile"}, {v.Clock, "clock"}, {v.NoRateHeaders, "norateheaders"}} {
 		if part.on {
 			parts = append(parts, part.name)
 		}
@@ -114,7 +117,7 @@ func build(ctx context.Context, v Variant, root, dir string) (string, error) {
 		args = append(args, "-race")
 		env = append(os.Environ(), "CGO_ENABLED=1")
 	}
-	if v.Profile || v.Planted || v.Clock {
+	if v.Profile || v.Planted || v.Clock || v.NoRateHeaders {
 		overlay, err := v.overlay(root, dir)
 		if err != nil {
 			return "", err
@@ -139,6 +142,11 @@ func (v Variant) overlay(root, dir string) (file string, err error) {
 	}
 	if v.Clock {
 		if err := overlayClock(dir, replace); err != nil {
+			return "", err
+		}
+	}
+	if v.NoRateHeaders {
+		if err := overlayRateHeaders(root, dir, replace); err != nil {
 			return "", err
 		}
 	}
