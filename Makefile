@@ -100,7 +100,7 @@ bench: ## Nexus beside its peers on this machine; docs/BENCHMARKS.md tells more
 
 cost: ## what safety costs: admission, cluster mode, quotas, audit and tenants, with and without, side by side
 	$(GO) build -o bin/cost ./scripts/cost
-	taskset -c 0 bin/cost
+	taskset -c 0 bin/cost -plans free,pro
 
 FUZZTIME ?= 30s
 fuzz: ## every fuzz target in turn, FUZZTIME each

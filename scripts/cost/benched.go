@@ -107,7 +107,7 @@ func measureAdmission(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
-	printPairs("admission, quotas on and off", 0, pairs) // measureQuotas measures a whole point read
+	printPairs("admission, quotas on and off", 0, pairs) // measureBusyTenant measures a whole point read
 	return nil
 }
 

@@ -1,10 +1,11 @@
 // Command cost measures what safety costs, by comparisons side by side (`make cost`).
 //
-//	go run ./scripts/cost [-runs 10] [-for 1s] [-only PART,…] [-profile DIR]
+//	go run ./scripts/cost [-runs 10] [-for 1s] [-only PART,…] [-profile DIR] [-tenants 10000] [-plans pro,…] [-rate-headers]
 //
 // A walk:
 //
-//	parts      what can be measured by itself: admission, tenant, mode, quotas, audit, and noise, which compares equals
+//	parts      what can be measured by itself: admission, tenant, mode, quotas, busy, audit, bolt, and noise, which compares equals
+//	quotas     two clusters of three nodes with many tenants, with a plan's limits and without; busy is one tenant on one node
 //	served     two nodes, or two tenants of one node, answer the same requests in turn, for 20 ms at a time
 //	benched    benchmarks of the packages, run in turn
 //	row        a row of the table: median and range of the pairs, and the target
@@ -14,5 +15,5 @@
 // it, which other processes affect the least. `make cost` runs everything on one processor, as waking another one can
 // take a virtual machine longer than a request.
 //
-// Of the product it must import only the clients for load.
+// Of the product it must import only the clients and the table of plans.
 package main

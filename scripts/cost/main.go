@@ -13,6 +13,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // options are the flags.
@@ -22,6 +23,10 @@ type options struct {
 	profile string
 	points  int
 	dir     string // the folder of this run
+	// Of the part quotas.
+	tenants     int
+	plans       []string
+	rateHeaders bool
 }
 
 // parts holds what can be measured by itself, in the order of the table.
@@ -33,6 +38,7 @@ var parts = []struct {
 	{"tenant", measureTenant},
 	{"mode", measureMode},
 	{"quotas", measureQuotas},
+	{"busy", measureBusyTenant},
 	{"audit", measureAudit},
 	{"bolt", measureBolt},
 	{"noise", measureNoise},
@@ -49,7 +55,11 @@ func main() {
 	only := flag.String("only", "", "comma-separated parts to run: "+strings.Join(names, ", ")+" (default all)")
 	flag.StringVar(&o.profile, "profile", "", "write a CPU profile of each side and request to this folder")
 	flag.IntVar(&o.points, "points", 20_000, "number of nodes in the graph (with five relationships each)")
+	flag.IntVar(&o.tenants, "tenants", 10_000, "quotas: number of tenants on each side")
+	plans := flag.String("plans", "pro", "quotas: comma-separated plans to compare with no limits")
+	flag.BoolVar(&o.rateHeaders, "rate-headers", false, "quotas: include the rate limit headers, which only tenants with limits get")
 	flag.Parse()
+	o.plans = strings.Split(*plans, ",")
 	if *only != "" {
 		names = strings.Split(*only, ",")
 	}
@@ -62,8 +72,13 @@ func main() {
 }
 
 func run(ctx context.Context, o options, names []string) (err error) {
-	if o.runs < 1 {
-		return errors.New("-runs must be at least 1")
+	if o.runs < 1 || o.tenants < 1 || o.span <= 0 {
+		return errors.New("-runs, -tenants and -for must be more than 0")
+	}
+	for _, plan := range o.plans {
+		if _, err := tenancy.LookupPlan(plan); err != nil {
+			return fmt.Errorf("-plans: %w", err)
+		}
 	}
 	if o.dir, err = os.MkdirTemp("", "nexus-cost-"); err != nil {
 		return fmt.Errorf("create a temporary folder: %w", err)

@@ -66,9 +66,9 @@ var (
 	lifted = map[string]any{"requests_per_second": nil, "burst": nil, "requests_per_month": nil, "writes_per_month": nil}
 )
 
-// measureQuotas compares a tenant with limits and one without on the same node, since two nodes differ by more than
+// measureBusyTenant compares a tenant with limits and one without on the same node, since two nodes differ by more than
 // this costs. Each run has its own node, so that the result does not depend on one start.
-func measureQuotas(ctx context.Context, o options) error {
+func measureBusyTenant(ctx context.Context, o options) error {
 	runs := o.runs
 	o.runs, o.span = 1, 2*o.span
 	requests := []request{pointRead, create}
@@ -84,7 +84,7 @@ func measureQuotas(ctx context.Context, o options) error {
 		o.profile = "" // only the first run is profiled
 	}
 	for i, r := range requests {
-		printPairs(r.what+", quotas on and off", 2, measured[i])
+		printPairs(r.what+", one busy tenant, quotas on and off", 2, measured[i])
 	}
 	return nil
 }

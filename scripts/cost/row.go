@@ -20,6 +20,9 @@ type pair struct{ without, with figure }
 // more returns by how many percent a request takes longer.
 func (p pair) more() float64 { return more(p.without.time, p.with.time) }
 
+// moreProcessor returns by how many percent a request takes more processor time.
+func (p pair) moreProcessor() float64 { return more(p.without.processor, p.with.processor) }
+
 // mean is the mean of some pairs.
 func mean(pairs []pair) (m pair) {
 	for _, p := range pairs {
@@ -39,7 +42,7 @@ func more(a, b time.Duration) float64 { return 100 * (float64(b)/float64(a) - 1)
 func printPairs(what string, target float64, pairs []pair) {
 	longer, processor := spread(pairs, pair.more), "–"
 	if pairs[0].with.processor > 0 {
-		processor = spread(pairs, func(p pair) float64 { return more(p.without.processor, p.with.processor) }).percent()
+		processor = spread(pairs, pair.moreProcessor).percent()
 	}
 	printRow(what,
 		short(spread(pairs, func(p pair) float64 { return float64(p.without.time) }).median),
