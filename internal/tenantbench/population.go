@@ -146,8 +146,10 @@ func (p *Population) ChangePlan(ctx context.Context, g *Group, plan string) erro
 		return nil
 	}
 	err := forEach(ctx, len(g.tenants), func(ctx context.Context, i int) error {
-		_, err := p.operator.Do(ctx, http.MethodPatch, "/admin/tenants/"+g.tenants[i].tenantID, map[string]string{"plan": plan})
-		return err
+		return retry(ctx, outcomeUnknown, func() error {
+			_, err := p.operator.Do(ctx, http.MethodPatch, "/admin/tenants/"+g.tenants[i].tenantID, map[string]string{"plan": plan})
+			return err
+		})
 	})
 	if err != nil {
 		return fmt.Errorf("change the plan to %s: %w", plan, err)
