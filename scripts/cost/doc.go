@@ -15,5 +15,7 @@
 // it, which other processes affect the least. `make cost` runs everything on one processor, as waking another one can
 // take a virtual machine longer than a request.
 //
+// With `-plans unlimited` the part quotas compares equals, which shows its noise; more -runs reduce it.
+//
 // Of the product it must import only the clients and the table of plans.
 package main

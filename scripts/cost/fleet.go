@@ -54,8 +54,17 @@ func (f *fleet) populate(ctx context.Context, o options) error {
 	return f.group.Fill(ctx)
 }
 
-func (f *fleet) changePlan(ctx context.Context, plan string) error {
-	return f.population.ChangePlan(ctx, f.group, plan)
+// prepare moves the tenants to a plan and warms them up.
+func (f *fleet) prepare(ctx context.Context, plan string) error {
+	if err := f.population.ChangePlan(ctx, f.group, plan); err != nil {
+		return err
+	}
+	for _, w := range tenantbench.Workloads() {
+		if err := f.group.Warm(ctx, w); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // headerNames returns the sorted names of the headers in the response to a tenant's query.

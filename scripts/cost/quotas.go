@@ -71,17 +71,16 @@ type series struct {
 
 // measureHalf returns a series for each workload.
 func measureHalf(ctx context.Context, o options, without, with *fleet, plan string) (all []series, err error) {
-	if err := errors.Join(without.changePlan(ctx, tenancy.PlanUnlimited), with.changePlan(ctx, plan)); err != nil {
+	// Both at once: what the side that is prepared last defers would count against it.
+	var group errgroup.Group
+	group.Go(func() error { return without.prepare(ctx, tenancy.PlanUnlimited) })
+	group.Go(func() error { return with.prepare(ctx, plan) })
+	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	// The first rounds begin when the work for the change is over, and as much work is deferred into them as out of the
-	// last ones.
+	// The first rounds begin when the work of the preparation is over, and as much work is deferred into them as out of
+	// the last ones.
 	steady := time.Now().Add(reportDelay)
-	for _, w := range tenantbench.Workloads() {
-		if err := errors.Join(without.group.Warm(ctx, w), with.group.Warm(ctx, w)); err != nil {
-			return nil, err
-		}
-	}
 	if err := compareHeaders(ctx, o, without, with); err != nil {
 		return nil, err
 	}
