@@ -4,13 +4,10 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"github.com/hivellm/nexus/raft/tcp"
 	"net"
 	"net/http"
 	"strings"
-	"sync/atomic"
-
-	"github.com/hivellm/nexus/api/meter"
-	"github.com/hivellm/nexus/raft/tcp"
 )
 
 // responseHead is the head of a response that has not been sent: net/http's header map, and lines that bypass it.
@@ -24,19 +21,6 @@ const endOfLine = "\r\n"
 func headOf(r *http.Request, header http.Header) responseHead {
 	c, _ := r.Context().Value(connectionKey{}).(*connection)
 	return responseHead{c, header}
-}
-
-// template returns the template for a tenant's limits. The connection caches the last one.
-func (h responseHead) template(terms *meter.Terms) *headerTemplate {
-	if h.connection == nil {
-		return newHeaderTemplate(terms)
-	}
-	kept := h.connection.template.Load()
-	if kept == nil || kept.terms != terms {
-		kept = newHeaderTemplate(terms)
-		h.connection.template.Store(kept)
-	}
-	return kept
 }
 
 // extraLines returns the lines set so far.
@@ -65,9 +49,8 @@ func (h responseHead) setExtraLines(lines []byte) {
 // requests on a connection.
 type connection struct {
 	tcp.Conn
-	extraLines []byte                         // for the next response
-	buffer     []byte                         // reused for the first write of a response
-	template   atomic.Pointer[headerTemplate] // of the last request's tenant
+	extraLines []byte // for the next response
+	buffer     []byte // reused for the first write of a response
 }
 
 // Write implements net.Conn. Each response begins with a new write of at most 4 KiB.

@@ -3,6 +3,7 @@ package rest
 import (
 	"fmt"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
@@ -30,9 +31,35 @@ func (s *Server) checkRate(c *call, r route) error {
 	}
 	if standing.Terms != nil {
 		answer := headOf(c.request, c.response.Header())
-		answer.setExtraLines(answer.template(standing.Terms).fill(answer.extraLines(), standing, c.arrivedMs))
+		answer.setExtraLines(s.templates.of(standing.Terms).fill(answer.extraLines(), standing, c.arrivedMs))
 	}
 	return err
+}
+
+// maxTemplates bounds the different limits whose templates are kept. Most tenants have those of one of a few plans.
+const maxTemplates = 1024
+
+// templates holds the header templates by limits. It is safe for concurrent use.
+type templates struct {
+	mu       sync.RWMutex
+	byLimits map[meter.Terms]*headerTemplate // guarded by mu
+}
+
+func (t *templates) of(terms *meter.Terms) *headerTemplate {
+	t.mu.RLock()
+	template := t.byLimits[*terms]
+	t.mu.RUnlock()
+	if template != nil {
+		return template
+	}
+	template = newHeaderTemplate(terms)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.byLimits == nil || len(t.byLimits) >= maxTemplates {
+		t.byLimits = map[meter.Terms]*headerTemplate{}
+	}
+	t.byLimits[*terms] = template
+	return template
 }
 
 // headerTemplate holds the rate limit headers for a tenant's limits, with placeholders for the numbers that change with

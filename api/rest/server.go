@@ -91,6 +91,7 @@ type Server struct {
 	version        string
 	maxBodyBytes   int64
 	requestMetrics *requestMetrics
+	templates      templates
 	inFlight       chan struct{}    // one element for each request being served
 	damping        *damping.Damping // nil in tests that send many invalid keys
 	echo           *echo.Echo
