@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,10 +14,16 @@ import (
 
 // Neighbour is the commit of the previous release. Nodes of both releases run side by side while a cluster is upgraded.
 // Update it with each release.
-const Neighbour = "a90bc24b8ea8"
+const Neighbour = "6e0b9c8bf14b"
+
+// EnvNeighbour is the commit of another earlier release to test with.
+const EnvNeighbour = "NEXUS_NEIGHBOUR"
+
+// NeighbourCommit returns the commit of the release that BuildNeighbour builds.
+func NeighbourCommit() string { return cmp.Or(os.Getenv(EnvNeighbour), Neighbour) }
 
 // ErrNoNeighbour is the error if the previous release is not in the repository's history.
-var ErrNoNeighbour = errors.New("the previous release (" + Neighbour + ") is not in the history; if this is a shallow clone, run git fetch --unshallow")
+var ErrNoNeighbour = errors.New("the previous release (" + NeighbourCommit() + ") is not in the history; if this is a shallow clone, run git fetch --unshallow")
 
 // BuildNeighbour builds the previous release from the repository's history, once, and returns the binary's path.
 func BuildNeighbour(ctx context.Context) (string, error) {
@@ -33,7 +40,7 @@ func BuildNeighbour(ctx context.Context) (string, error) {
 		return "", err
 	}
 	defer unlock()
-	path := filepath.Join(dir, "nexus-"+Neighbour)
+	path := filepath.Join(dir, "nexus-"+NeighbourCommit())
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		return path, err
 	}
@@ -47,7 +54,7 @@ func buildNeighbour(ctx context.Context, root, path string) error {
 		return fmt.Errorf("remove an interrupted build of the previous release: %w", err)
 	}
 	defer os.RemoveAll(source)
-	archive := exec.CommandContext(ctx, "git", "archive", "--format=tar", Neighbour)
+	archive := exec.CommandContext(ctx, "git", "archive", "--format=tar", NeighbourCommit())
 	var content, trouble bytes.Buffer
 	archive.Dir, archive.Stdout, archive.Stderr = root, &content, &trouble
 	if err := archive.Run(); err != nil {

@@ -24,20 +24,30 @@ type expected struct {
 	Digest [][][4]any `json:"digest"`
 }
 
-// TestCompat opens the data folder of killed nodes of the previous release and finds all data. After changes, stopped
-// or killed, the previous release opens it again.
+// TestCompat opens the data folder of killed nodes of each earlier release and finds all data. After changes, stopped
+// or killed, the previous release opens its own again.
 func TestCompat(t *testing.T) {
+	for _, commit := range []string{"a90bc24", "6e0b9c8"} {
+		t.Run(commit, func(t *testing.T) { checkCompat(t, commit) })
+	}
+}
+
+func checkCompat(t *testing.T, commit string) {
 	previous, current := releases(t)
-	archive, there := cluster.Shared("compat", cluster.Neighbour[:7]+".tar.gz")
+	archive, there := cluster.Shared("compat", commit+".tar.gz")
 	if !there {
-		t.Skipf("SKIPPED: there is no %s, a data folder of the previous release", archive)
+		t.Skipf("SKIPPED: there is no %s, a data folder of an earlier release", archive)
+	}
+	endings := []string{"stopped", "killed"}
+	if !strings.HasPrefix(cluster.NeighbourCommit(), commit) {
+		previous, endings = current, endings[1:]
 	}
 	release, err := cluster.Alone(cluster.Within(t, 10*time.Minute))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(release)
-	for _, how := range []string{"stopped", "killed"} {
+	for _, how := range endings {
 		t.Run(how, func(t *testing.T) {
 			ctx := cluster.Within(t, 3*time.Minute)
 			dir, want := unpack(t, archive)

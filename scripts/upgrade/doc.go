@@ -4,8 +4,8 @@
 // The tests:
 //
 //	TestUpgrade  a cluster is upgraded node by node under load, in both orders, downgraded and upgraded again; every
-//	             response is checked, and operators can use every node in every mix of releases
-//	TestCompat   the data folder of a killed node of the previous release opens without loss, in both releases
+//	             response is checked, operators can use every node, and monthly limits are exact, in every mix of releases
+//	TestCompat   the data folders of killed nodes of earlier releases open without loss; that of the previous one in both
 //
 // `go test` runs quick sizes, NEXUS_FULL=1 (`make upgrade`) larger ones, and -short skips all of it. Both tests are
 // skipped if the repository's history does not contain the previous release.

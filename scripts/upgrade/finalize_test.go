@@ -48,6 +48,10 @@ func (u *upgrade) finalize(t *testing.T, ctx context.Context) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	limited := newQuota(t, ctx, u.c, "quota across the upgrade")
+	for i := range quotaLimit / 2 {
+		limited.send(t, ctx, u.c.Nodes[i%len(u.c.Nodes)])
+	}
 	for range 2 { // the second time, it is finalized already
 		if _, err := u.c.NexusOf(ctx, u.current, "upgrade", "finalize"); err != nil {
 			t.Fatal(err)
@@ -55,6 +59,7 @@ func (u *upgrade) finalize(t *testing.T, ctx context.Context) {
 		l.awaitProgress(t, ctx)
 	}
 	u.awaitLevel(t, ctx, before.FeatureLevel)
+	limited.exhaust(t, ctx, u.c.Nodes[:1]) // the others' units must be recalled
 	for _, n := range u.c.Nodes {
 		u.restart(t, ctx, n, u.current)
 		l.awaitProgress(t, ctx)

@@ -105,6 +105,7 @@ func (u *upgrade) checkMixed(t *testing.T, ctx context.Context, l *load, sides .
 			}
 		}
 		u.data.check(t, ctx, u.c)
+		newQuota(t, ctx, u.c, fmt.Sprint("quota ", u.mixtures)).exhaust(t, ctx, u.c.Nodes)
 		u.checkFinalizeRefused(t, ctx, leader)
 	}
 }
