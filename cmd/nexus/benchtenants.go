@@ -9,8 +9,8 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/bench"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/internal/tenantbench"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
-	"github.com/hivellm/nexus/internal/tenantbench"
 )
 
 const (

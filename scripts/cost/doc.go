@@ -5,7 +5,8 @@
 // A walk:
 //
 //	parts      what can be measured by itself: admission, tenant, mode, quotas, busy, audit, bolt, and noise, which compares equals
-//	quotas     two clusters of three nodes with many tenants, with a plan's limits and without; busy is one tenant on one node
+//	quotas     two clusters of three nodes with many tenants, with a plan's limits and without (cmd/nexus/internal/quotacost);
+//	           busy is one tenant on one node
 //	served     two nodes, or two tenants of one node, answer the same requests in turn, for 20 ms at a time
 //	benched    benchmarks of the packages, run in turn
 //	row        a row of the table: median and range of the pairs, and the target

@@ -2,217 +2,73 @@ package main
 
 import (
 	"context"
-	"errors"
+	"encoding/json"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"slices"
+	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
-	"github.com/hivellm/nexus/internal/tenantbench"
-	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/scripts/cluster"
 )
 
-const (
-	// reportDelay is the longest that a node defers the work of reporting a request's usage.
-	reportDelay = 15 * time.Second
-	// turnRequests is how many requests a side gets at a time.
-	turnRequests = 256
-	// rateShare is the part of their rate that the tenants use at most. Only a few hundred tenants are slowed down by it.
-	rateShare = 0.5
-	// quotasTarget is in percent of a request's processor time.
-	quotasTarget = 2
-)
+// quotasTarget is in percent of a request's processor time.
+const quotasTarget = 2
 
-// measureQuotas compares the processor time of a request for many tenants with a plan's limits and without.
-//
-// Limits cause work long after a request, so each side is a cluster of its own, whose processor time is counted also
-// while the other side has its turn. Both get the same number of requests in the same time, so what they use when idle
-// weighs the same. Two equal clusters differ by more than limits cost, so the clusters change sides halfway, and a pair
-// is the mean of one round from each half.
-func measureQuotas(ctx context.Context, o options) (err error) {
-	var fleets [2]*fleet
-	for i := range fleets {
-		if fleets[i], err = startFleet(ctx, o); err != nil {
-			return err
-		}
-		defer func() { err = errors.Join(err, fleets[i].cluster.Close()) }()
-	}
-	var group errgroup.Group
-	for _, f := range fleets {
-		group.Go(func() error { return f.populate(ctx, o) })
-	}
-	if err := group.Wait(); err != nil {
+// measureQuotas compares the processor time of a request for many tenants with a plan's limits and without. The program
+// quotacost measures it.
+func measureQuotas(ctx context.Context, o options) error {
+	root, err := cluster.Root()
+	if err != nil {
 		return err
 	}
-	for _, plan := range o.plans {
-		var halves [2][]series
-		for i := range halves {
-			if halves[i], err = measureHalf(ctx, o, fleets[i], fleets[1-i], plan); err != nil {
-				return fmt.Errorf("plan %s: %w", plan, err)
-			}
-			o.profile = "" // only the first half is profiled
-		}
-		for i, w := range tenantbench.Workloads() {
-			printQuotas(fmt.Sprintf("%s, %d tenants, %s and no limits", w.Name, o.tenants, plan), halves[0][i], halves[1][i])
-		}
-		fleets[0], fleets[1] = fleets[1], fleets[0] // the next plan begins with the cluster that has no limits now
-	}
-	return nil
-}
-
-// series is the rounds of one workload in one half.
-type series struct {
-	rounds  []pair
-	refused tenantbench.Tally // of both sides
-}
-
-// measureHalf returns a series for each workload.
-func measureHalf(ctx context.Context, o options, without, with *fleet, plan string) (all []series, err error) {
-	// Both at once: what the side that is prepared last defers would count against it.
-	var group errgroup.Group
-	group.Go(func() error { return without.prepare(ctx, tenancy.PlanUnlimited) })
-	group.Go(func() error { return with.prepare(ctx, plan) })
-	if err := group.Wait(); err != nil {
-		return nil, err
-	}
-	// The first rounds begin when the work of the preparation is over, and as much work is deferred into them as out of
-	// the last ones.
-	steady := time.Now().Add(reportDelay)
-	if err := compareHeaders(ctx, o, without, with); err != nil {
-		return nil, err
-	}
-	for _, w := range tenantbench.Workloads() {
-		s, err := measureSeries(ctx, o, [2]*fleet{without, with}, w, steady)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", w.Name, err)
-		}
-		all = append(all, s)
-	}
-	return all, nil
-}
-
-// measureSeries sends a workload to both sides, and measures from the time steady on, for at least reportDelay.
-func measureSeries(ctx context.Context, o options, fleets [2]*fleet, w tenantbench.Workload, steady time.Time) (s series, err error) {
-	d := duel{fleets: fleets}
-	for i, f := range fleets {
-		if d.drivers[i], err = f.group.Connect(w, tenantbench.Uniform, w.Clients); err != nil {
-			return s, err
-		}
-		defer d.drivers[i].Close()
-	}
-	if _, err := d.round(ctx, max(warmUp, time.Until(steady)), &tenantbench.Tally{}); err != nil {
-		return s, err
-	}
-	for range max(o.runs, int((reportDelay+o.span-1)/o.span)) {
-		one, err := d.round(ctx, o.span, &s.refused)
-		if err != nil {
-			return s, err
-		}
-		s.rounds = append(s.rounds, one)
-	}
 	if o.profile != "" {
-		err = d.profile(ctx, filepath.Join(o.profile, "quotas-"+w.Name))
-	}
-	return s, err
-}
-
-// duel is both sides under one workload: first the one without limits.
-type duel struct {
-	fleets  [2]*fleet
-	drivers [2]*tenantbench.Driver
-	turns   int
-}
-
-// round gives both sides turns for a span, and adds their outcomes to a tally.
-func (d *duel) round(ctx context.Context, span time.Duration, outcomes *tenantbench.Tally) (pair, error) {
-	before, err := d.processorTimes()
-	if err != nil {
-		return pair{}, err
-	}
-	var tallies [2]tenantbench.Tally
-	for started := time.Now(); time.Since(started) < span; {
-		if err := d.turn(ctx, &tallies); err != nil {
-			return pair{}, err
-		}
-	}
-	after, err := d.processorTimes()
-	if err != nil {
-		return pair{}, err
-	}
-	var figures [2]figure
-	for i := range tallies {
-		succeeded := time.Duration(tallies[i].Latencies.Count())
-		if succeeded == 0 {
-			return pair{}, fmt.Errorf("all requests were refused: %v %v", tallies[i].BelowLimit, tallies[i].OverLimit)
-		}
-		figures[i] = figure{time: tallies[i].Elapsed / succeeded, processor: (after[i] - before[i]) / succeeded}
-		outcomes.Add(&tallies[i])
-	}
-	return pair{figures[0], figures[1]}, nil
-}
-
-// turn sends turnRequests to each side, in alternating order, and waits if the tenants would come near their rate.
-func (d *duel) turn(ctx context.Context, tallies *[2]tenantbench.Tally) error {
-	started := time.Now()
-	d.turns++
-	for i := range d.drivers {
-		side := (d.turns + i) % len(d.drivers)
-		tally, err := d.drivers[side].RunCount(ctx, turnRequests)
-		if err != nil {
+		if o.profile, err = filepath.Abs(o.profile); err != nil {
 			return err
 		}
-		tallies[side].Add(tally)
 	}
-	if rate, limited := d.fleets[1].group.Rate(); limited && rate > 0 {
-		time.Sleep(time.Duration(turnRequests/(rateShare*rate)*float64(time.Second)) - time.Since(started))
+	run := exec.CommandContext(ctx, "go", "run", "./cmd/nexus/internal/quotacost", "-dir", o.dir, "-plans", strings.Join(o.plans, ","), "-profile", o.profile,
+		fmt.Sprint("-runs=", o.runs), fmt.Sprint("-for=", o.span), fmt.Sprint("-tenants=", o.tenants), fmt.Sprint("-rate-headers=", o.rateHeaders))
+	run.Dir, run.Stderr = root, os.Stderr
+	out, err := run.Output()
+	if err != nil {
+		return fmt.Errorf("run quotacost: %w", err)
+	}
+	var all []struct {
+		What   string
+		Halves [2][][2]struct{ Time, Processor time.Duration }
+	}
+	if err := json.Unmarshal(out, &all); err != nil {
+		return fmt.Errorf("read the result of quotacost: %w", err)
+	}
+	for _, one := range all {
+		var halves [2][]pair
+		for i, rounds := range one.Halves {
+			for _, r := range rounds {
+				halves[i] = append(halves[i], pair{figure{r[0].Time, r[0].Processor}, figure{r[1].Time, r[1].Processor}})
+			}
+		}
+		printQuotas(one.What, halves[0], halves[1])
 	}
 	return nil
-}
-
-func (d *duel) processorTimes() (used [2]time.Duration, err error) {
-	for i, f := range d.fleets {
-		if used[i], err = f.cluster.CPUTime(); err != nil {
-			return used, err
-		}
-	}
-	return used, nil
-}
-
-// profile writes a CPU profile of every node under load, to files whose names begin with prefix.
-func (d *duel) profile(ctx context.Context, prefix string) error {
-	var group errgroup.Group
-	for i, name := range []string{"without", "with"} {
-		for _, n := range d.fleets[i].cluster.Nodes {
-			group.Go(func() error { return n.Profile(ctx, fmt.Sprintf("%s-%s-%s.pprof", prefix, name, n.Name), reportDelay) })
-		}
-	}
-	_, err := d.round(ctx, reportDelay, &tenantbench.Tally{})
-	return errors.Join(err, group.Wait())
 }
 
 // printQuotas prints the median pair, and then the mean of all rounds: a median hides work that is done in few of them.
 // The target applies to the processor time.
-func printQuotas(what string, first, second series) {
-	pairs := make([]pair, len(first.rounds))
+func printQuotas(what string, first, second []pair) {
+	pairs := make([]pair, len(first))
 	for i := range pairs {
-		pairs[i] = mean([]pair{first.rounds[i], second.rounds[i]})
+		pairs[i] = mean([]pair{first[i], second[i]})
 	}
 	without := func(p pair) float64 { return float64(p.without.processor) }
 	with := func(p pair) float64 { return float64(p.with.processor) }
 	processor := spread(pairs, pair.moreProcessor)
 	printRow(fmt.Sprintf("%s: processor time, %d pairs", what, len(pairs)), short(spread(pairs, without).median), short(spread(pairs, with).median),
 		spread(pairs, pair.more).percent(), processor.percent(), quotasTarget, processor.median)
-	whole, halves := mean(pairs), []pair{mean(first.rounds), mean(second.rounds)}
+	whole, halves := mean(pairs), []pair{mean(first), mean(second)}
 	printRow("the same over the whole run, and its halves", short(without(whole)), short(with(whole)),
 		spreadAround(whole, halves, pair.more).percent(), spreadAround(whole, halves, pair.moreProcessor).percent(), quotasTarget, whole.moreProcessor())
-	first.refused.Add(&second.refused)
-	if refused := &first.refused; refused.BelowLimit.Total()+refused.OverLimit.Total() > 0 {
-		fmt.Fprintf(os.Stderr, "%s: %d requests succeeded; refused below the limits %v, over them %v\n",
-			what, refused.Latencies.Count(), refused.BelowLimit, refused.OverLimit)
-	}
 }
 
 // spreadAround returns a number of the whole with its range among the parts.
@@ -220,20 +76,4 @@ func spreadAround(whole pair, parts []pair, number func(pair) float64) spreading
 	s := spread(parts, number)
 	s.median = number(whole)
 	return s
-}
-
-// compareHeaders checks that responses have the same headers on both sides, unless the options ask for the real ones.
-func compareHeaders(ctx context.Context, o options, without, with *fleet) error {
-	if o.rateHeaders {
-		return nil
-	}
-	a, errA := without.headerNames(ctx)
-	b, errB := with.headerNames(ctx)
-	if err := errors.Join(errA, errB); err != nil {
-		return err
-	}
-	if !slices.Equal(a, b) {
-		return fmt.Errorf("responses have the headers %v without limits and %v with them", a, b)
-	}
-	return nil
 }

@@ -33,11 +33,8 @@ var floors = map[string]int{
 	"tenancy":      0,
 }
 
-// annexes are packages that belong to a listed one but lie outside its folder, so that the tools can import them too.
-var annexes = map[string]string{"internal/tenantbench": "cmd/nexus"}
-
 // free lists folders outside the floors: tools that use the product. The product never imports them.
-var free = []string{"scripts"}
+var free = []string{"scripts", "cmd/nexus/internal/quotacost"}
 
 // imports holds the external packages that only some packages may import: a law, the prefix of the import and its
 // owners.
@@ -181,9 +178,6 @@ func owns(from, o string) bool {
 
 // house returns the listed package that path belongs to, and its floor.
 func house(path string) (string, int) {
-	if owner, ok := annexes[path]; ok {
-		path = owner
-	}
 	best := ""
 	for name := range floors {
 		if within(path, name) && len(name) > len(best) {

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/internal/tenantbench"
+	"github.com/hivellm/nexus/cmd/nexus/internal/tenantbench"
 	"github.com/hivellm/nexus/scripts/cluster"
 	"github.com/hivellm/nexus/tenancy"
 )
