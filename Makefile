@@ -53,13 +53,18 @@ chaos: ## whole-product checks in full size: kills, histories, isolation, lanes;
 faults: ## as root: nodes in network namespaces under kills, full disks, cuts and wrong clocks; the alerts in Prometheus
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 0 -v ./scripts/chaos -run '^TestHosts_'
 
+.PHONY: scale
+scale: ## many tenants on three nodes: events that concern them all, an idle cluster, more data than memory
+	NEXUS_FULL=1 $(GO) test -count=1 -timeout 90m -v ./scripts/scale
+
 .PHONY: import
 IMPORT_SIZE ?= 5000000
 import: ## an import of IMPORT_SIZE relationships is killed and resumed twice; time and memory of imports
 	NEXUS_IMPORT_SIZE=$(IMPORT_SIZE) $(GO) test -count=1 -timeout 40m -v ./scripts/chaos -run '^TestImport$$'
 
-upgrade: ## a cluster goes from the release before to this one and back, under load, in full size
+upgrade: ## a cluster goes from the release before to this one and back, under load, in full size; then from the first release
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 60m -v ./scripts/upgrade
+	NEXUS_NEIGHBOUR=a90bc24b8ea8 $(GO) test -count=1 -timeout 60m -v ./scripts/upgrade
 
 audit: ## authorization, isolation, canaries, vulnerabilities, static analysis and a minute of each fuzz target, in one table
 	$(GO) run ./scripts/audit

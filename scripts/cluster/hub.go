@@ -91,6 +91,30 @@ func (h *Hub) Register(ctx context.Context, name, plan string) (*User, error) {
 	return u, u.own.Call(ctx, http.MethodPost, h.Node, "/api/subscriptions/upgrade", map[string]string{"plan": plan}, nil)
 }
 
+// RegisterMany creates users of a plan with a key each. They cannot log in, so Key and Revoke do not work for them.
+func (h *Hub) RegisterMany(ctx context.Context, plan string, count int) (users []*User, keys []*Client, err error) {
+	const perCall = 1000
+	for len(users) < count {
+		emails := make([]string, min(perCall, count-len(users)))
+		for i := range emails {
+			emails[i] = strings.ToLower(rand.Text()) + "@example.org"
+		}
+		var made struct {
+			Users []struct {
+				ID  string `json:"user_id"`
+				Key string `json:"access_key"`
+			} `json:"users"`
+		}
+		if err := h.operator.Call(ctx, http.MethodPost, h.Node, "/dev/users", map[string]any{"plan": plan, "emails": emails}, &made); err != nil {
+			return nil, nil, err
+		}
+		for _, one := range made.Users {
+			users, keys = append(users, &User{ID: one.ID, hub: h}), append(keys, h.c.Client(one.Key))
+		}
+	}
+	return users, keys, nil
+}
+
 // Key creates a key with the given functions, or with all if there are none. id is the hub's id of the key.
 func (u *User) Key(ctx context.Context, functions ...string) (id string, k *Client, err error) {
 	var made struct {
@@ -117,12 +141,19 @@ func (u *User) Change(ctx context.Context, change map[string]any) error {
 
 // Billed returns what the hub would bill the user for.
 func (u *User) Billed(ctx context.Context) (total Cost, err error) {
+	return u.hub.billed(ctx, "?user_id="+u.ID)
+}
+
+// Billed returns what the hub would bill all users for.
+func (h *Hub) Billed(ctx context.Context) (Cost, error) { return h.billed(ctx, "") }
+
+func (h *Hub) billed(ctx context.Context, query string) (total Cost, err error) {
 	var usage struct {
 		Rows []struct {
 			Totals Cost `json:"totals"`
 		} `json:"rows"`
 	}
-	err = u.hub.operator.Call(ctx, http.MethodGet, u.hub.Node, "/dev/usage?user_id="+u.ID, nil, &usage)
+	err = h.operator.Call(ctx, http.MethodGet, h.Node, "/dev/usage"+query, nil, &usage)
 	for _, row := range usage.Rows {
 		total.Requests += row.Totals.Requests
 		total.Writes += row.Totals.Writes
