@@ -4,8 +4,6 @@ import (
 	"math"
 	"sync/atomic"
 
-	"github.com/tidwall/btree"
-
 	"github.com/hivellm/nexus/graph"
 )
 
@@ -15,8 +13,13 @@ import (
 
 // residence tracks the memory that a tenant's databases take, and who uses them.
 type residence struct {
-	// used is the time of the last use, from residency.clock.
+	// used is the time of the last use, from recency.clock.
 	used atomic.Uint64
+	// stacked says that the tenant is on recency's stack, above below. below belongs to whoever set stacked, then to
+	// whoever empties the stack.
+	stacked atomic.Bool
+	below   *residence
+	rank    rank // guarded by recency.mu
 	// pins counts the current users. A pinned tenant is not evicted.
 	pins atomic.Int64
 	// bytes is the memory taken by its databases and reserved for loading them; guarded by the machine's apply lock.
@@ -27,11 +30,10 @@ type residence struct {
 type residency struct {
 	budgetBytes uint64 // math.MaxUint64 for no limit
 
-	clock atomic.Uint64 // advances when a tenant is used that was not the last one used
 	// bytes is the total of all tenants. It is written under the machine's apply lock.
 	bytes atomic.Uint64
-	// tenants are those that take memory, by number; guarded by the machine's apply lock.
-	tenants btree.Map[uint64, *residence]
+	// tenants are those that take memory. They are added and removed under the machine's apply lock.
+	tenants recency
 
 	// freed is signalled when a pin or memory was released; waiting counts the goroutines that wait for it.
 	freed   progress
@@ -44,16 +46,12 @@ func (r *residency) setBudget(bytes uint64) {
 		bytes = math.MaxUint64
 	}
 	r.budgetBytes = bytes
-	r.clock.Store(1) // 0 is a tenant that was never used
 }
 
-// pin keeps a tenant in memory until unpin and marks it as the last one used. The clock only moves if another tenant
-// was used meanwhile, so readers of one tenant do not write to a shared cache line.
+// pin keeps a tenant in memory until unpin and marks it as the last one used.
 func (r *residency) pin(home *residence) {
 	home.pins.Add(1)
-	if home.used.Load() != r.clock.Load() {
-		home.used.Store(r.clock.Add(1))
-	}
+	r.tenants.use(home)
 }
 
 func (r *residency) wake() {
@@ -78,10 +76,11 @@ func (r *residency) account(d *database, bytes uint64) {
 	d.home.bytes += bytes - before
 	r.bytes.Add(bytes - before)
 	switch {
+	case d.home.bytes == had:
 	case d.home.bytes == 0:
-		r.tenants.Delete(d.place.tenant.Number())
+		r.tenants.remove(d.home)
 	case had == 0:
-		r.tenants.Set(d.place.tenant.Number(), d.home)
+		r.tenants.add(d.place.tenant.Number(), d.home)
 	}
 	if bytes < before {
 		r.wake()
@@ -90,19 +89,19 @@ func (r *residency) account(d *database, bytes uint64) {
 
 // clear resets everything after the store was replaced. The caller holds apply.
 func (r *residency) clear() {
-	r.tenants.Clear()
+	r.tenants.clear()
 	r.bytes.Store(0)
 	r.wake()
 }
 
 // oldest returns the least recently used tenant that nobody is using.
 func (r *residency) oldest() (number uint64, home *residence) {
-	r.tenants.Scan(func(n uint64, one *residence) bool {
+	r.tenants.oldestFirst(func(n uint64, one *residence) bool {
 		free := one.pins.Load() == 0
-		if free && (home == nil || one.used.Load() < home.used.Load()) {
+		if free {
 			number, home = n, one
 		}
-		return true
+		return !free
 	})
 	return number, home
 }
@@ -115,10 +114,10 @@ func (r *residency) fits(more uint64) bool {
 // makeRoom evicts tenants until this many more bytes fit, and reports whether they do. The caller holds apply, between
 // batches.
 func (m *Machine) makeRoom(more uint64) bool {
-	for range m.residency.tenants.Len() {
-		if m.residency.fits(more) {
-			return true
-		}
+	if m.residency.fits(more) {
+		return true
+	}
+	for range m.residency.tenants.len() {
 		number, home := m.residency.oldest()
 		if home == nil {
 			return false
@@ -126,9 +125,11 @@ func (m *Machine) makeRoom(more uint64) bool {
 		if m.dropColumns(number) && m.residency.fits(more) {
 			return true
 		}
-		m.evict(number, home)
+		if m.evict(number, home); m.residency.fits(more) {
+			return true
+		}
 	}
-	return m.residency.fits(more)
+	return false
 }
 
 // evict removes a tenant from memory, unless it is being pinned at the same time. The user pins first and then checks;

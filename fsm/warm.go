@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/hivellm/nexus/tenancy"
@@ -12,19 +11,11 @@ import (
 
 // ResidentTenants returns the tenants in memory, sorted by number: the most recently used ones, at most MaxResident.
 func (m *Machine) ResidentTenants() []tenancy.ID {
-	type one struct{ number, used uint64 }
-	m.apply.Lock()
-	list := make([]one, 0, m.residency.tenants.Len())
-	m.residency.tenants.Scan(func(n uint64, home *residence) bool {
-		list = append(list, one{n, home.used.Load()})
-		return true
-	})
-	m.apply.Unlock()
-	slices.SortFunc(list, func(a, b one) int { return cmp.Or(-cmp.Compare(a.used, b.used), cmp.Compare(a.number, b.number)) })
 	ids := make([]tenancy.ID, 0, MaxResident)
-	for _, o := range list[:min(len(list), MaxResident)] {
-		ids = append(ids, tenancy.IDFromNumber(o.number))
-	}
+	m.residency.tenants.newestFirst(func(number uint64) bool {
+		ids = append(ids, tenancy.IDFromNumber(number))
+		return len(ids) < MaxResident
+	})
 	slices.SortFunc(ids, tenancy.ID.Compare)
 	return ids
 }

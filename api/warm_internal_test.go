@@ -1,0 +1,35 @@
+package api
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+func TestResidents_AFullListIsRarelyRenewed(t *testing.T) {
+	const ticks, pause = 300, 100 * time.Millisecond
+	for size, want := range map[int]int{fsm.MaxResident: int(ticks * pause / fullListEvery), fsm.MaxResident - 1: ticks} {
+		synctest.Test(t, func(t *testing.T) {
+			var r residents
+			listed, sent := 0, 0
+			changing := func() []tenancy.ID {
+				listed++
+				list := make([]tenancy.ID, size)
+				list[0] = tenancy.IDFromNumber(uint64(listed))
+				return list
+			}
+			for range ticks {
+				if r.changed(changing) != nil {
+					sent++
+				}
+				time.Sleep(pause)
+			}
+			if listed != want || sent != want {
+				t.Errorf("%d residents were listed %d times and sent %d times, want %d", size, listed, sent, want)
+			}
+		})
+	}
+}

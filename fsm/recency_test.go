@@ -1,0 +1,71 @@
+package fsm
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/tidwall/btree"
+
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// tenants creates tenants in one entry. They are in memory, and were never used.
+func (r *rig) tenants(count int) (ids []tenancy.ID) {
+	commands := make([]Command, count)
+	for i := range commands {
+		commands[i] = &CreateTenant{Header: r.header(), Name: fmt.Sprint("t", len(r.log), "-", i), Plan: tenancy.PlanUnlimited, Limits: noLimits()}
+	}
+	for _, result := range r.apply(commands...) {
+		ids = append(ids, result.Value.(*tenancy.Account).ID)
+	}
+	return ids
+}
+
+func TestRecency_EvictionVisitsOnlyTenantsInUse(t *testing.T) {
+	r := newRig(t)
+	ids := r.tenants(2000)
+	for _, id := range ids {
+		p := pin(t, r.m, id, 0)
+		p.Release()
+	}
+	order := &r.m.residency.tenants
+	r.m.ResidentTenants() // ranks these uses
+	comparisons, ranked := 0, order.order
+	order.order = btree.NewBTreeG(func(a, b *residence) bool { comparisons++; return ranked.Less(a, b) })
+	for _, home := range ranked.Items() {
+		order.order.Set(home)
+	}
+	comparisons = 0
+	p := pin(t, r.m, ids[0], 0)
+	p.Release()
+	if number, _ := r.m.residency.oldest(); number != ids[1].Number() {
+		t.Errorf("tenant %d is the oldest, want %d", number, ids[1].Number())
+	}
+	if comparisons > 60 {
+		t.Errorf("%d comparisons after one use, want those of three lookups", comparisons)
+	}
+}
+
+func TestResidentTenants_AreTheNewestAndNeedNoApplyLock(t *testing.T) {
+	r := newRig(t)
+	ids := r.tenants(3 * MaxResident)
+	want := ids[100 : 100+MaxResident]
+	var readers sync.WaitGroup
+	for range 4 {
+		readers.Go(func() {
+			for _, id := range want {
+				p, _ := r.m.pinResident(place{id, 0})
+				p.Release()
+				r.m.ResidentTenants()
+			}
+		})
+	}
+	readers.Wait()
+	r.m.apply.Lock()
+	defer r.m.apply.Unlock()
+	if got := r.m.ResidentTenants(); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
