@@ -49,7 +49,7 @@ func (s *Service) groupFigures() []Figure {
 		{Name: "nexus_draining", Help: "1 while this node takes no new work.", Value: oneIf(s.Draining())},
 		{Name: "nexus_requests_under_way", Help: "Requests in progress, from clients and from other nodes.", Value: float64(s.Requests())},
 		{Name: "nexus_transactions_open", Help: "Open transactions of several statements.", Value: float64(s.openTransactions())},
-		{Name: "nexus_tenants", Help: "Tenants in this node's registry.", Value: float64(len(s.machine.Registry().Tenants()))},
+		{Name: "nexus_tenants", Help: "Tenants in this node's registry.", Value: float64(s.machine.Registry().TenantCount())},
 		{Name: "nexus_feature_level", Help: "The cluster's feature level; nexus upgrade finalize raises it.", Value: float64(s.machine.FeatureLevel())},
 		{Name: "nexus_unreadable_commands_total", Help: "Malformed commands in the replicated log, which every node skipped.", Counter: true, Value: s.unreadable()},
 		{Name: "nexus_admin_chain_records_total", Help: "Administrative commands in the replicated chain.", Counter: true, Value: s.adminSeq()},

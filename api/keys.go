@@ -60,17 +60,12 @@ func (s *Service) Keys(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyR
 }
 
 // OwnKeys lists the keys of the principal's tenant. It needs the function of the audit log, whose records name them.
-func (s *Service) OwnKeys(ctx context.Context, p tenancy.Principal) (own []tenancy.KeyRecord, _ error) {
+func (s *Service) OwnKeys(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
 	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionAuditRead)
 	if err != nil {
 		return nil, err
 	}
-	for _, record := range registry.Keys() {
-		if record.Tenant == p.Tenant() {
-			own = append(own, record)
-		}
-	}
-	return own, nil
+	return registry.KeysOf(p.Tenant()), nil
 }
 
 func (s *Service) createKey(ctx context.Context, _ tenancy.Principal, spec KeySpec) (NewKey, uint64, error) {

@@ -26,7 +26,7 @@ func (s *Service) revokeSpareKey(ctx context.Context, p tenancy.Principal, id st
 	if key, known := s.machine.Registry().Key(id); known && createsKeys(key) {
 		s.operatorKeys.Lock()
 		defer s.operatorKeys.Unlock()
-		if !slices.ContainsFunc(s.machine.Registry().Keys(), func(other tenancy.KeyRecord) bool { return other.ID != id && createsKeys(&other) }) {
+		if !slices.ContainsFunc(s.machine.Registry().KeysOf(tenancy.ID{}), func(other tenancy.KeyRecord) bool { return other.ID != id && createsKeys(&other) }) {
 			return tenancy.KeyRecord{}, 0, refusal.New(refusal.Conflict,
 				"Key %s is the last operator key that can create keys: rotate it, create another one first, or revoke it with --force (?force=true)", id)
 		}

@@ -17,7 +17,7 @@ func (b *batch) setTenant(t *tenant) error {
 		return &InvalidError{Err: err}
 	}
 	b.records.System().Set(store.Tenants, tenantSuffix(t.account.ID), encoded)
-	b.state.tenants.Set(t.account.ID.Number(), t)
+	b.state.putTenant(t)
 	b.changedTenants = append(b.changedTenants, t.account.ID)
 	b.registryChanged = true
 	return nil
@@ -150,21 +150,10 @@ func (b *batch) drop(t *tenant) Result {
 	for _, d := range t.databases {
 		b.gone(d)
 	}
-	for _, id := range b.keysOf(account.ID) {
+	for _, id := range b.state.deleteKeys(account.ID) {
 		sys.Delete(store.Keys, []byte(id))
-		b.state.keys.Delete(id)
 	}
 	return Result{Value: &account}
-}
-
-func (b *batch) keysOf(id tenancy.ID) (ids []string) {
-	b.state.keys.Scan(func(key string, record *tenancy.KeyRecord) bool {
-		if record.Tenant == id {
-			ids = append(ids, key)
-		}
-		return true
-	})
-	return ids
 }
 
 func (b *batch) living(id tenancy.ID) (*tenant, bool) {
@@ -179,7 +168,7 @@ func (b *batch) setKey(record *tenancy.KeyRecord) error {
 		return &InvalidError{Err: err}
 	}
 	b.records.System().Set(store.Keys, []byte(record.ID), encoded)
-	b.state.keys.Set(record.ID, record)
+	b.state.putKey(record)
 	b.registryChanged = true
 	return nil
 }

@@ -220,6 +220,7 @@ func (b *batch) commit() {
 	if b.auditChanged {
 		sys.Set(store.Cluster, auditSuffix, encodeAudit(b.state.audit))
 	}
+	b.updateOutbox()
 	b.must(b.records.Commit(b.entry, b.term))
 	for _, d := range b.touched {
 		b.show(d)
@@ -231,9 +232,7 @@ func (b *batch) commit() {
 	now := m.published.Load()
 	registry, members, hub := now.registry, now.members, now.hub
 	if b.registryChanged || b.clusterChanged {
-		registry = &Registry{
-			ready: b.state.cluster.id != "", tenants: b.state.tenants.Copy(), keys: b.state.keys.Copy(),
-		}
+		registry = b.state.registry()
 	}
 	if b.membersChanged {
 		members = b.state.members.Copy()

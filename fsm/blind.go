@@ -45,9 +45,9 @@ func (m *Machine) goBlind(index uint64, why error) {
 	m.blind.Store(&why)
 	now := *m.published.Load()
 	now.applied = max(now.applied, index)
-	seen := &Registry{tenants: &btree.Map[uint64, *tenant]{}, keys: &btree.Map[string, *tenancy.KeyRecord]{}}
+	seen := &Registry{tenants: &btree.Map[uint64, *tenant]{}, keys: &btree.Map[string, *tenancy.KeyRecord]{}, tenantKeys: newMultimap[uint64, string]()}
 	if now.registry != nil {
-		seen.tenants = now.registry.tenants
+		seen.tenants, seen.living = now.registry.tenants, now.registry.living
 	}
 	now.registry = seen
 	seen.tenants.Scan(func(_ uint64, t *tenant) bool {

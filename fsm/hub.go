@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"math"
+	"slices"
 	"time"
 
 	"github.com/tidwall/btree"
@@ -26,6 +28,9 @@ type hubState struct {
 	cursors  hivehub.Cursors
 	pulledMs int64 // start of the last full pull, in Unix milliseconds of the leader's clock; 0: never
 	users    *btree.Map[string, *hubUser]
+	// resets has the active users by the end of their period, deleted those whose data is still kept, by deletedMs.
+	resets, deleted *btree.BTreeG[indexEntry[int64, string]]
+	outbox          *btree.BTreeG[outboxEntry]
 }
 
 // hubUser is a user of the hub with its tenant. It is replaced, never changed.
@@ -40,11 +45,15 @@ type hubUser struct {
 	droppedPeriod string
 }
 
-func newHubState() hubState { return hubState{users: &btree.Map[string, *hubUser]{}} }
+func newHubState() hubState {
+	return hubState{
+		users: &btree.Map[string, *hubUser]{}, resets: newMultimap[int64, string](), deleted: newMultimap[int64, string](), outbox: newOutbox(),
+	}
+}
 
 // copied returns a copy for readers.
 func (h hubState) copied() hubState {
-	h.users = h.users.Copy()
+	h.users, h.resets, h.deleted, h.outbox = h.users.Copy(), h.resets.Copy(), h.deleted.Copy(), h.outbox.Copy()
 	return h
 }
 
@@ -90,26 +99,33 @@ func (h Hub) Key(id string) (hivehub.KeyRow, bool) {
 	return keyRowOf(record, userOf(registry.tenants, record)), true
 }
 
-// PeriodsOver implements hivehub.Machine.
+// PeriodsOver implements hivehub.Machine. Of the users whose periods end at the same time, it visits at most limit.
 func (h Hub) PeriodsOver(now time.Time, after string, limit int) (ids []string) {
-	h.now().hub.users.Ascend(after, func(id string, user *hubUser) bool {
-		row := &user.row
-		if id != after && row.Status == tenancy.StatusActive && row.ResetsAtMs != 0 && row.ResetsAtMs <= now.UnixMilli() {
-			ids = append(ids, id)
+	resets := h.now().hub.resets.Iter()
+	defer resets.Release()
+	for endMs := int64(math.MinInt64); resets.Seek(indexEntry[int64, string]{key: endMs}) && resets.Item().key <= now.UnixMilli(); endMs++ {
+		endMs = resets.Item().key
+		most := len(ids) + limit
+		for ok := resets.Seek(indexEntry[int64, string]{endMs, after}); ok && resets.Item().key == endMs && len(ids) < most; ok = resets.Next() {
+			if id := resets.Item().value; id != after {
+				ids = append(ids, id)
+			}
 		}
-		return len(ids) < limit
-	})
-	return ids
+	}
+	slices.Sort(ids)
+	return ids[:min(len(ids), limit)]
 }
 
 // Overdue lists the tenants, at most MaxHubDrops, whose users the hub reported as deleted at least retention of log
 // time ago.
 func (h Hub) Overdue(retention time.Duration) (ids []tenancy.ID) {
 	now := h.now()
-	now.hub.users.Scan(func(_ string, user *hubUser) bool {
-		if user.overdue(now.clock.logTimeMs, retention.Milliseconds()) {
-			ids = append(ids, user.tenant)
+	now.hub.deleted.Scan(func(p indexEntry[int64, string]) bool {
+		user, _ := now.hub.users.Get(p.value)
+		if !user.overdue(now.clock.logTimeMs, retention.Milliseconds()) {
+			return false
 		}
+		ids = append(ids, user.tenant)
 		return len(ids) < MaxHubDrops
 	})
 	return ids
@@ -160,7 +176,7 @@ func (st *state) loadHub(sys store.System) error {
 			if err != nil {
 				return err
 			}
-			st.hub.users.Set(user.row.UserID, user)
+			st.hub.putUser(user)
 			if t, ok := st.tenants.Get(user.tenant.Number()); ok && user.deletedMs != 0 {
 				st.names.Set(t.account.Name, user.tenant.Number()) // the name stays reserved until the data is dropped
 			}

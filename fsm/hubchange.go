@@ -70,7 +70,7 @@ func (b *batch) hubUser(row *hivehub.UserRow, out *HubOutcome) {
 
 func (b *batch) setHubUser(u *hubUser) {
 	b.records.System().Set(store.Hub, []byte(hubUserPrefix+u.row.UserID), encodeHubUser(u))
-	b.state.hub.users.Set(u.row.UserID, u)
+	b.state.hub.putUser(u)
 	b.hubChanged = true
 }
 

@@ -9,54 +9,6 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// Outbox implements hivehub.Machine: the totals of every month that the hub has not acknowledged, of all its tenants
-// including dropped ones.
-func (h Hub) Outbox(after hivehub.OutboxPlace, limit int) []hivehub.UsageReport {
-	now := h.now()
-	var list []hivehub.UsageReport
-	now.ledger.books.Scan(func(number uint64, book *ledger.Book) bool {
-		t, ok := now.registry.tenants.Get(number)
-		if !ok || t.account.UserID == "" {
-			return true
-		}
-		for i := range book.Months {
-			if m := &book.Months[i]; m.Acked < m.Seq {
-				list = append(list, reportOf(now.cluster.billedAs(), t, m))
-			}
-		}
-		return true
-	})
-	slices.SortFunc(list, func(a, b hivehub.UsageReport) int { return comparePlaces(placeOf(&a), placeOf(&b)) })
-	from, _ := slices.BinarySearchFunc(list, after, func(r hivehub.UsageReport, place hivehub.OutboxPlace) int {
-		return cmp.Or(comparePlaces(placeOf(&r), place), -1) // after the place itself
-	})
-	return list[from:min(from+limit, len(list))]
-}
-
-// Waiting returns the number of months that the hub has not acknowledged yet.
-func (h Hub) Waiting() (count int) {
-	now := h.now()
-	now.ledger.books.Scan(func(number uint64, book *ledger.Book) bool {
-		if t, ok := now.registry.tenants.Get(number); ok && t.account.UserID != "" {
-			for i := range book.Months {
-				if book.Months[i].Acked < book.Months[i].Seq {
-					count++
-				}
-			}
-		}
-		return true
-	})
-	return count
-}
-
-func placeOf(r *hivehub.UsageReport) hivehub.OutboxPlace {
-	return hivehub.OutboxPlace{UserID: r.UserID, Period: r.Period}
-}
-
-func comparePlaces(a, b hivehub.OutboxPlace) int {
-	return cmp.Or(cmp.Compare(a.UserID, b.UserID), cmp.Compare(a.Period, b.Period))
-}
-
 func reportOf(clusterID string, t *tenant, m *ledger.Month) hivehub.UsageReport {
 	totals := m.Totals
 	return hivehub.UsageReport{
@@ -127,7 +79,7 @@ func (b *batch) acks(list []hivehub.UsageAck) []ledger.Ack {
 
 // tenantOf returns the tenant of a user that has a month: the current one, or a dropped one. A period belongs to only
 // one of them.
-func (b *batch) tenantOf(userID string, period ledger.Period) (found tenancy.ID) {
+func (b *batch) tenantOf(userID string, period ledger.Period) tenancy.ID {
 	if user, ok := b.state.hub.users.Get(userID); ok {
 		if book, ok := b.state.ledger.books.Get(user.tenant.Number()); ok {
 			if _, ok := book.Month(period); ok {
@@ -135,14 +87,12 @@ func (b *batch) tenantOf(userID string, period ledger.Period) (found tenancy.ID)
 			}
 		}
 	}
-	b.state.ledger.books.Scan(func(number uint64, book *ledger.Book) bool {
-		t, ok := b.state.tenants.Get(number)
-		if ok && t.account.UserID == userID && userID != "" {
+	for _, number := range valuesOf(b.state.userTenants, userID) {
+		if book, ok := b.state.ledger.books.Get(number); ok {
 			if _, ok := book.Month(period); ok {
-				found = book.Tenant
+				return book.Tenant
 			}
 		}
-		return found.IsZero()
-	})
-	return found
+	}
+	return tenancy.ID{}
 }

@@ -240,9 +240,8 @@ func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
 
 // publishAll shows the whole state as it stands at an applied index. It needs apply, or nobody else yet.
 func (m *Machine) publishAll(applied uint64) {
-	registry := &Registry{ready: m.state.cluster.id != "", tenants: m.state.tenants.Copy(), keys: m.state.keys.Copy()}
 	m.ledgerChanges.record(nil, true, func() {
-		m.publish(applied, registry, m.state.members.Copy(), m.state.ledger.shown(), m.state.hub.copied())
+		m.publish(applied, m.state.registry(), m.state.members.Copy(), m.state.ledger.shown(), m.state.hub.copied())
 	})
 	m.tellLedger()
 }

@@ -12,6 +12,9 @@ type Registry struct {
 	ready   bool
 	tenants *btree.Map[uint64, *tenant]
 	keys    *btree.Map[string, *tenancy.KeyRecord]
+	// living and tenantKeys are as in state.
+	living     int
+	tenantKeys *btree.BTreeG[indexEntry[uint64, string]]
 }
 
 var _ tenancy.Directory = (*Registry)(nil)
@@ -53,6 +56,18 @@ func (r *Registry) Tenants() []tenancy.Account {
 		}
 		return true
 	})
+	return list
+}
+
+// TenantCount returns the number of tenants that are not deleted.
+func (r *Registry) TenantCount() int { return r.living }
+
+// KeysOf returns the records of a tenant's keys, by id; for the zero ID those of the operators.
+func (r *Registry) KeysOf(tenant tenancy.ID) (list []tenancy.KeyRecord) {
+	for _, id := range valuesOf(r.tenantKeys, tenant.Number()) {
+		record, _ := r.keys.Get(id)
+		list = append(list, *record)
+	}
 	return list
 }
 

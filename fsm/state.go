@@ -48,6 +48,12 @@ type state struct {
 	names   *btree.Map[string, uint64] // of tenants that hold something
 	users   *btree.Map[string, uint64] // the hub's user ids of tenants that are not deleted
 	keys    *btree.Map[string, *tenancy.KeyRecord]
+	// living counts the tenants that are not deleted.
+	living int
+	// userTenants has the numbers of all tenants that each hub user has or had, tenantKeys the ids of each tenant's keys.
+	userTenants *btree.BTreeG[indexEntry[string, uint64]]
+	tenantKeys  *btree.BTreeG[indexEntry[uint64, string]]
+
 	members *btree.Map[string, memberMark]
 	ledger  ledgerState
 	hub     hubState
@@ -86,6 +92,8 @@ func beginState(s *store.Store) (*state, error) {
 		users:        &btree.Map[string, uint64]{},
 		hub:          newHubState(),
 		keys:         &btree.Map[string, *tenancy.KeyRecord]{},
+		userTenants:  newMultimap[string, uint64](),
+		tenantKeys:   newMultimap[uint64, string](),
 		members:      &btree.Map[string, memberMark]{},
 		ledger:       ledgerState{books: &btree.Map[uint64, *ledger.Book]{}},
 		nextExpiryMs: math.MaxInt64,
@@ -110,7 +118,18 @@ func (st *state) load(s *store.Store) error {
 		}
 		return errors.Join(loadSystem(s.System(), st.loadHub, st.loadLost), st.loadLayers(s))
 	})
-	return parts.Wait()
+	if err := parts.Wait(); err != nil {
+		return err
+	}
+	st.loadOutbox()
+	return nil
+}
+
+// registry returns a copy for readers.
+func (st *state) registry() *Registry {
+	return &Registry{
+		ready: st.cluster.id != "", living: st.living, tenants: st.tenants.Copy(), keys: st.keys.Copy(), tenantKeys: st.tenantKeys.Copy(),
+	}
 }
 
 func loadSystem(sys store.System, loads ...func(store.System) error) error {
@@ -150,7 +169,7 @@ func (st *state) loadKeys(sys store.System) error {
 		if err != nil {
 			return err
 		}
-		st.keys.Set(record.ID, record)
+		st.putKey(record)
 		return nil
 	})
 }

@@ -29,7 +29,7 @@ func (st *state) loadTenants(s *store.Store, applied uint64) error {
 	}
 	for i := range ranges {
 		for _, t := range ranges[i].tenants {
-			st.tenants.Set(t.account.ID.Number(), t)
+			st.putTenant(t)
 			if t.account.Status != tenancy.StatusDeleted {
 				st.names.Set(t.account.Name, t.account.ID.Number())
 				st.noteUser(t.account)

@@ -90,10 +90,8 @@ func (m *Monitor) SaveOperators(ctx context.Context) {
 			return
 		}
 		var now []version
-		for _, key := range m.config.Machine.Registry().Keys() {
-			if key.Role == tenancy.RoleOperator {
-				now = append(now, version{key.ID, key.AuthVersion})
-			}
+		for _, key := range m.config.Machine.Registry().KeysOf(tenancy.ID{}) {
+			now = append(now, version{key.ID, key.AuthVersion})
 		}
 		if !slices.Equal(now, saved) {
 			if err := m.config.Machine.Flush(); err != nil {

@@ -1,0 +1,90 @@
+package fsm
+
+import (
+	"cmp"
+
+	"github.com/tidwall/btree"
+
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Indexes of the state in memory, so that nothing has to scan all tenants, keys or users to find a few. They are built
+// when the state is loaded, and never stored.
+
+// newIndex returns an ordered set that is published by Copy, like the maps of the state.
+func newIndex[T any](compare func(a, b T) int) *btree.BTreeG[T] {
+	return btree.NewBTreeGOptions(func(a, b T) bool { return compare(a, b) < 0 }, btree.Options{NoLocks: true})
+}
+
+// indexEntry is an entry of an index that finds the values of a key.
+type indexEntry[K, V cmp.Ordered] struct {
+	key   K
+	value V
+}
+
+func newMultimap[K, V cmp.Ordered]() *btree.BTreeG[indexEntry[K, V]] {
+	return newIndex(func(a, b indexEntry[K, V]) int {
+		if a.key != b.key {
+			return cmp.Compare(a.key, b.key)
+		}
+		return cmp.Compare(a.value, b.value)
+	})
+}
+
+// valuesOf returns the values of a key in order. None may be below the zero value.
+func valuesOf[K, V cmp.Ordered](index *btree.BTreeG[indexEntry[K, V]], key K) (values []V) {
+	index.Ascend(indexEntry[K, V]{key: key}, func(p indexEntry[K, V]) bool {
+		if p.key == key {
+			values = append(values, p.value)
+		}
+		return p.key == key
+	})
+	return values
+}
+
+// putTenant sets a tenant whose account is new or has changed.
+func (st *state) putTenant(t *tenant) {
+	number := t.account.ID.Number()
+	old, replaced := st.tenants.Set(number, t)
+	if replaced && old.account.Status != tenancy.StatusDeleted {
+		st.living--
+	}
+	if t.account.Status != tenancy.StatusDeleted {
+		st.living++
+	}
+	if !replaced && t.account.UserID != "" { // an account never changes its user
+		st.userTenants.Set(indexEntry[string, uint64]{t.account.UserID, number})
+	}
+}
+
+func (st *state) putKey(record *tenancy.KeyRecord) {
+	if old, replaced := st.keys.Set(record.ID, record); replaced {
+		st.tenantKeys.Delete(indexEntry[uint64, string]{old.Tenant.Number(), old.ID})
+	}
+	st.tenantKeys.Set(indexEntry[uint64, string]{record.Tenant.Number(), record.ID})
+}
+
+// deleteKeys deletes the keys of a tenant and returns their ids.
+func (st *state) deleteKeys(tenant tenancy.ID) []string {
+	ids := valuesOf(st.tenantKeys, tenant.Number())
+	for _, id := range ids {
+		st.keys.Delete(id)
+		st.tenantKeys.Delete(indexEntry[uint64, string]{tenant.Number(), id})
+	}
+	return ids
+}
+
+// putUser sets a user of the hub, with the times at which something is due for it.
+func (h *hubState) putUser(u *hubUser) {
+	id := u.row.UserID
+	if old, replaced := h.users.Set(id, u); replaced {
+		h.resets.Delete(indexEntry[int64, string]{old.row.ResetsAtMs, id})
+		h.deleted.Delete(indexEntry[int64, string]{old.deletedMs, id})
+	}
+	if u.row.Status == tenancy.StatusActive && u.row.ResetsAtMs != 0 {
+		h.resets.Set(indexEntry[int64, string]{u.row.ResetsAtMs, id})
+	}
+	if u.deletedMs != 0 && !u.tenant.IsZero() {
+		h.deleted.Set(indexEntry[int64, string]{u.deletedMs, id})
+	}
+}

@@ -1,0 +1,102 @@
+package fsm
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"github.com/tidwall/btree"
+
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy/ledger"
+)
+
+// The outbox is an index of the books: the months of the hub's tenants, dropped ones included, whose totals the hub has not
+// acknowledged. It is derived, never stored.
+
+// outboxEntry is such a month.
+type outboxEntry struct {
+	userID string
+	period ledger.Period
+	tenant uint64
+}
+
+func newOutbox() *btree.BTreeG[outboxEntry] {
+	return newIndex(func(a, b outboxEntry) int {
+		return cmp.Or(cmp.Compare(a.userID, b.userID), cmp.Compare(a.period, b.period), cmp.Compare(a.tenant, b.tenant))
+	})
+}
+
+// Outbox implements hivehub.Machine.
+func (h Hub) Outbox(after hivehub.OutboxPlace, limit int) (list []hivehub.UsageReport) {
+	now := h.now()
+	now.hub.outbox.Ascend(outboxEntry{userID: after.UserID}, func(e outboxEntry) bool {
+		if len(list) >= limit {
+			return false
+		}
+		if e.userID == after.UserID && e.period.String() <= after.Period {
+			return true
+		}
+		t, _ := now.registry.tenants.Get(e.tenant)
+		book, _ := now.ledger.books.Get(e.tenant)
+		at := slices.IndexFunc(book.Months, func(m ledger.Month) bool { return m.Period == e.period })
+		list = append(list, reportOf(now.cluster.billedAs(), t, &book.Months[at]))
+		return true
+	})
+	return list
+}
+
+// Waiting returns the number of months that the hub has not acknowledged yet.
+func (h Hub) Waiting() (count int) { return h.now().hub.outbox.Len() }
+
+// updateOutbox follows the books that the batch has written or deleted. It goes by the batch's records, so that no way of
+// changing a book can leave usage unreported.
+func (b *batch) updateOutbox() {
+	b.must(b.records.System().Changed(store.Ledger, func(suffix []byte) {
+		if len(suffix) == 8 && b.state.indexBook(binary.BigEndian.Uint64(suffix)) {
+			b.hubChanged = true
+		}
+	}))
+}
+
+// loadOutbox needs the tenants and the books.
+func (st *state) loadOutbox() {
+	st.ledger.books.Scan(func(number uint64, _ *ledger.Book) bool {
+		st.indexBook(number)
+		return true
+	})
+}
+
+// indexBook makes the outbox match a tenant's book, and reports whether that changed it.
+func (st *state) indexBook(number uint64) bool {
+	t, ok := st.tenants.Get(number)
+	if !ok || t.account.UserID == "" {
+		return false
+	}
+	userID := t.account.UserID
+	var had, has []outboxEntry
+	st.hub.outbox.Ascend(outboxEntry{userID: userID}, func(e outboxEntry) bool {
+		if e.tenant == number {
+			had = append(had, e)
+		}
+		return e.userID == userID
+	})
+	if book, ok := st.ledger.books.Get(number); ok {
+		for i := range book.Months {
+			if m := &book.Months[i]; m.Acked < m.Seq {
+				has = append(has, outboxEntry{userID, m.Period, number})
+			}
+		}
+	}
+	if slices.Equal(had, has) {
+		return false
+	}
+	for _, e := range had {
+		st.hub.outbox.Delete(e)
+	}
+	for _, e := range has {
+		st.hub.outbox.Set(e)
+	}
+	return true
+}
