@@ -4,7 +4,7 @@
 // A walk:
 //
 //	Lanes.Run(job)            a door's write arrives, with the term it is meant for
-//	 └ lane.work              one goroutine while there is work
+//	 └ lane.work              one goroutine while there is work; idle ones serve other lanes (workers.go)
 //	    ├ compute             runs what waits, each on its predecessor's result: a batch
 //	    │  └ cypher.Write     on a private draft; the rows are encoded and held
 //	    ├ rehearse            the same store path into a discarded output (R12)

@@ -49,7 +49,7 @@ func newLane(set *Lanes, place fsm.Place, term uint64) *lane {
 	return &lane{set: set, place: place, term: term, alive: alive, end: end, room: maxBatchJobs, span: minBatchTime}
 }
 
-// push appends a ticket and starts the lane's goroutine when none works. The lane is open: who pushes holds the lock under
+// push appends a ticket and gives the lane a worker when it has none. The lane is open: who pushes holds the lock under
 // which lanes are shut.
 func (l *lane) push(t *ticket) error {
 	l.mu.Lock()
@@ -60,7 +60,7 @@ func (l *lane) push(t *ticket) error {
 	l.queue = append(l.queue, t)
 	if !l.working {
 		l.working = true
-		l.set.owned.Go(l.work)
+		l.set.workers.start(l.work)
 	}
 	return nil
 }
@@ -146,7 +146,7 @@ func (l *lane) batch() {
 	l.span = min(max(minBatchTime, 2*time.Since(began)), maxBatchTime)
 }
 
-// more tells whether work is left; when none is, the lane's goroutine is over.
+// more tells whether work is left; when none is, the lane's worker leaves it.
 func (l *lane) more() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

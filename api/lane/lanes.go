@@ -41,6 +41,7 @@ type Lanes struct {
 
 	mu       sync.Mutex // guards all below
 	term     uint64     // 0 while not leading
+	workers  *workers
 	lanes    map[fsm.Place]*lane
 	inFlight map[idempotencyScope]*ticket
 	owned    sync.WaitGroup
@@ -65,7 +66,7 @@ func (l *Lanes) Open(term uint64) {
 		return
 	}
 	l.shut()
-	l.term = term
+	l.term, l.workers = term, newWorkers(&l.owned)
 	l.lanes = map[fsm.Place]*lane{}
 	l.inFlight = map[idempotencyScope]*ticket{}
 }
@@ -85,7 +86,10 @@ func (l *Lanes) shut() {
 	for _, one := range l.lanes {
 		one.shut()
 	}
-	l.term, l.lanes, l.inFlight = 0, nil, nil
+	if l.workers != nil {
+		l.workers.close()
+	}
+	l.term, l.workers, l.lanes, l.inFlight = 0, nil, nil, nil
 }
 
 // Term returns the term that the lanes are open for, 0 while they are closed.
