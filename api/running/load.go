@@ -52,11 +52,9 @@ func (l *Load) Grow(bytes int64) error {
 		l.tenant = t.owner(l.of)
 	}
 	more := l.wanted + bytes - l.held
-	t.held += more
-	l.tenant.held += more
+	t.charge(l.tenant, more)
 	if err := t.overMemory(l.tenant); err != nil {
-		t.held -= more
-		l.tenant.held -= more
+		t.charge(l.tenant, -more)
 		return err
 	}
 	l.wanted += bytes
@@ -144,7 +142,6 @@ func (l *Load) Release() {
 	}
 	l.table.mu.Lock()
 	defer l.table.mu.Unlock()
-	l.table.held -= l.held
-	l.tenant.held -= l.held
+	l.table.charge(l.tenant, -l.held)
 	l.tenant, l.held, l.wanted = nil, 0, 0
 }

@@ -41,12 +41,14 @@ type Table struct {
 	config    Config
 	scheduler scheduler
 
-	mu      sync.Mutex // guards all below
-	queries map[uint64]*Query
-	tenants map[tenancy.ID]*tenant
-	queued  int    // how many of queries wait for a place
-	last    uint64 // the last number given
-	held    int64  // bytes held by all queries
+	mu       sync.Mutex // guards all below
+	queries  map[uint64]*Query
+	tenants  map[tenancy.ID]*tenant
+	eligible eligible
+	holding  int64  // how many of tenants hold memory
+	queued   int    // how many of queries wait for a place
+	last     uint64 // the last number given
+	held     int64  // bytes held by all queries
 
 	counts counts
 }
@@ -136,6 +138,7 @@ func (t *Table) enter(q *Query) (*ticket, error) {
 	t.counts.queued.Add(1)
 	wait := &ticket{query: q, given: make(chan struct{})}
 	owner.waiting = append(owner.waiting, wait)
+	t.eligible.update(owner, t.config.PerTenant)
 	return wait, nil
 }
 
@@ -182,27 +185,30 @@ func (t *Table) end(q *Query) {
 // forget removes a query. The caller holds mu.
 func (t *Table) forget(q *Query) {
 	delete(t.queries, q.number)
-	held := q.memory.Swap(0) + q.kept.Swap(0)
-	t.held -= held
-	q.tenant.held -= held
+	t.charge(q.tenant, -(q.memory.Swap(0) + q.kept.Swap(0)))
+	t.eligible.update(q.tenant, t.config.PerTenant)
+}
+
+// charge adds to the memory that a tenant holds; bytes may be negative. The caller holds mu.
+func (t *Table) charge(owner *tenant, bytes int64) {
+	if owner.held > 0 {
+		t.holding--
+	}
+	t.held += bytes
+	if owner.held += bytes; owner.held > 0 {
+		t.holding++
+	}
 }
 
 // promote gives free places to waiting queries, first to the tenant with the fewest in progress. The caller holds mu.
 func (t *Table) promote() {
-	for t.queued > 0 && len(t.queries)-t.queued < t.config.Total {
-		var next *tenant
-		for _, owner := range t.tenants {
-			if len(owner.waiting) > 0 && owner.running < t.config.PerTenant && (next == nil || owner.running < next.running) {
-				next = owner
-			}
-		}
-		if next == nil {
-			return
-		}
+	for len(t.eligible) > 0 && len(t.queries)-t.queued < t.config.Total {
+		next := t.eligible[0]
 		close(next.waiting[0].given)
 		next.waiting = slices.Delete(next.waiting, 0, 1)
 		next.running++
 		t.queued--
+		t.eligible.update(next, t.config.PerTenant)
 	}
 }
 
@@ -217,8 +223,7 @@ func (t *Table) hold(q *Query, count *atomic.Int64, memory int64) error {
 		return nil
 	}
 	before := count.Swap(memory)
-	t.held += memory - before
-	q.tenant.held += memory - before
+	t.charge(q.tenant, memory-before)
 	if memory <= before {
 		return nil
 	}
@@ -227,16 +232,7 @@ func (t *Table) hold(q *Query, count *atomic.Int64, memory int64) error {
 
 // overMemory returns ErrMemory if all queries hold too much and the tenant more than its share. The caller holds mu.
 func (t *Table) overMemory(of *tenant) error {
-	if t.held <= t.config.MemoryBytes {
-		return nil
-	}
-	holding := int64(0)
-	for _, owner := range t.tenants {
-		if owner.held > 0 {
-			holding++
-		}
-	}
-	if of.held <= t.config.MemoryBytes/holding {
+	if t.held <= t.config.MemoryBytes || of.held <= t.config.MemoryBytes/t.holding {
 		return nil
 	}
 	t.counts.overMemory.Add(1)
@@ -348,7 +344,7 @@ func (t *Table) judge(may func(Spec) error) {
 	}
 }
 
-// sweep removes tenants without queries, memory or used credit.
+// sweep removes tenants without queries, memory or used credit. So the next sweep visits only those that were active since.
 func (t *Table) sweep() {
 	now := time.Now()
 	t.mu.Lock()

@@ -12,9 +12,10 @@ type tenant struct {
 	id tenancy.ID
 
 	// Guarded by the table:
-	running int
-	held    int64 // bytes held by its queries
-	waiting []*ticket
+	running  int
+	held     int64 // bytes held by its queries
+	waiting  []*ticket
+	position int // in the table's eligible, counted from 1; 0 if it is not in it
 
 	loads int // that take turns
 
