@@ -272,3 +272,22 @@ func TestClient_ChecksIDsBeforeSending(t *testing.T) {
 		t.Errorf("%d requests were sent, want none", hub.count())
 	}
 }
+
+// A new month ends the periods of all users at once.
+func TestReconciler_NewPeriodsDoNotWaitForPolls(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newTestReconciler(t)
+		const users = 3*maxPeriods + 1
+		for i := range users {
+			id := fmt.Sprint("u", i)
+			s.machine.users[id] = UserRow{UserID: id, Status: tenancy.StatusActive, Plan: "pro", LimitVersion: 1, Period: "2026-11", ResetsAtMs: 1}
+			s.set("/api/internal/nexus/user/"+id+"/quota", `{"limit_version":1,"plan":"pro","period":"2026-12","resets_at":"2099-01-01T00:00:00Z"}`)
+		}
+		stop := s.run(t)
+		defer stop()
+		time.Sleep(time.Second)
+		if left, asked := s.machine.PeriodsOver(time.Now(), "", users), s.client.Calls()[callUserQuota].Tries; len(left) != 0 || asked != users {
+			t.Errorf("%d users still have the old period after %d lookups, want none after %d", len(left), asked, users)
+		}
+	})
+}

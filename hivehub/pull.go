@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -263,7 +264,8 @@ func (r *Reconciler) fetchUser(ctx context.Context, id string) (row UserRow, fou
 }
 
 // pullPeriods fetches users whose period has ended. If there are many, the next pull continues after the last one, so
-// that users whose period never changes do not block the others.
+// that users whose period never changes do not block the others. While periods do begin, that pull follows at once: a
+// new month ends the periods of all users, and keys must not wait for them all.
 func (r *Reconciler) pullPeriods(ctx context.Context) error {
 	over := r.machine.PeriodsOver(time.Now(), r.lastPeriodUser, maxPeriods)
 	r.lastPeriodUser = ""
@@ -280,9 +282,16 @@ func (r *Reconciler) pullPeriods(ctx context.Context) error {
 			changed.add(row)
 		}
 	}
-	if rows := changed.rows(); len(rows) > 0 {
-		r.ReportNow() // report the ended periods promptly
-		return r.propose(ctx, Change{Users: rows})
+	rows := changed.rows()
+	if len(rows) == 0 {
+		return nil
+	}
+	r.ReportNow() // report the ended periods promptly
+	if err := r.propose(ctx, Change{Users: rows}); err != nil {
+		return err
+	}
+	if r.lastPeriodUser != "" && slices.ContainsFunc(rows, func(row UserRow) bool { return row.ResetsAtMs > time.Now().UnixMilli() }) {
+		wake(r.wakePull)
 	}
 	return nil
 }
