@@ -99,7 +99,7 @@ func (m *Machine) noteDamage(d *database, found *damage) {
 		"database", d.Name, "found", found.reason)
 	next := *d.standing()
 	next.damage = found
-	d.guard.Store(&next)
+	m.setGuard(d, &next)
 	m.tellDamaged()
 }
 

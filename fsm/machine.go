@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -48,6 +49,8 @@ type Machine struct {
 	watches   *watches
 	offers    *offers
 	voted     marks
+	window    windowCursor
+	impaired  impaired
 	scrub     scrub
 	progress  progress
 	damaged   chan struct{}
@@ -226,15 +229,22 @@ func (m *Machine) Meta(t tenancy.ID, db tenancy.DatabaseID) (graph.Meta, error) 
 // Digests returns the figures of all databases, by tenant and number, at one applied index. Where this node found its
 // records damaged, the digest is theirs and not what the meta record says.
 func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
-	m.apply.Lock()
-	defer m.apply.Unlock()
+	registry := m.Registry()
+	databases := slices.Collect(registry.databasesFrom(Place{}))
+	versions := make([]*version, 0, len(databases))
+	m.apply.Lock() // only while a pointer is read for each database
 	now := m.published.Load()
-	now.registry.tenants.Scan(func(_ uint64, t *tenant) bool {
-		for _, d := range t.databases {
-			list = append(list, digestOf(d))
-		}
-		return true
-	})
+	if now.registry != registry {
+		databases = slices.AppendSeq(databases[:0], now.registry.databasesFrom(Place{}))
+	}
+	for _, d := range databases {
+		versions = append(versions, d.published.Load())
+	}
+	m.apply.Unlock()
+	list = slices.Grow(list, len(databases))
+	for i, d := range databases {
+		list = append(list, digestOf(d, versions[i].meta))
+	}
 	return now.applied, list
 }
 

@@ -51,18 +51,13 @@ type marks struct {
 // NextMark makes the DigestMark that a leader proposes: its digests, at most MaxMarkDigests of them, from a position on
 // that the last mark gave (0 at first), so that marks go round all databases.
 func (m *Machine) NextMark(h Header, from int) (mark *DigestMark, next int) {
-	_, list := m.Digests()
-	if from >= len(list) {
-		from = 0
-	}
-	end := min(len(list), from+MaxMarkDigests)
-	mark = &DigestMark{Header: h}
-	for _, d := range list[from:end] {
-		mark.Digests = append(mark.Digests, StampedDigest{
-			Tenant: d.Tenant, Database: d.Database, Stamp: d.Meta.Stamp, Digest: d.Meta.Digest,
-		})
-	}
-	return mark, end
+	votes, next := m.Window(from)
+	return markOf(h, votes), next
+}
+
+// vote is what this node holds of a database whose figures are meta.
+func (d *database) vote(meta graph.Meta) Vote {
+	return Vote{Place: Place{d.place.tenant, d.place.database}, Stamp: meta.Stamp, Digest: d.observed(meta), Whole: d.standing().damage == nil}
 }
 
 // digestMark notes what this node holds of the databases that a mark names: all nodes note it at the same entry, so that
@@ -80,8 +75,7 @@ func (b *batch) digestMark(c *DigestMark) Result {
 		if d == nil {
 			continue
 		}
-		meta := d.current().meta
-		vote := Vote{Place: Place{d.place.tenant, d.place.database}, Stamp: meta.Stamp, Digest: d.observed(meta), Whole: d.standing().damage == nil}
+		vote := d.vote(d.current().meta)
 		votes = append(votes, vote)
 		if vote.Stamp == mark.Stamp && vote.Digest != mark.Digest {
 			b.machine.disagree(Disagreement{
@@ -166,7 +160,7 @@ func (m *Machine) setStanding(d *database, halted, readOnly bool) {
 	}
 	m.config.Logger.Error("a database's standing on this node changes", "tenant", d.place.tenant.String(), "database", d.Name,
 		"reads stopped", halted || before.damage != nil, "read-only", readOnly)
-	d.guard.Store(&guard{damage: before.damage, halted: halted, readOnly: readOnly})
+	m.setGuard(d, &guard{damage: before.damage, halted: halted, readOnly: readOnly})
 }
 
 func containsPlace(list []Place, p Place) bool {

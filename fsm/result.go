@@ -50,8 +50,7 @@ type DatabaseDigest struct {
 }
 
 // digestOf needs the machine's apply lock.
-func digestOf(d *database) DatabaseDigest {
-	meta := d.published.Load().meta
+func digestOf(d *database, meta graph.Meta) DatabaseDigest {
 	meta.Digest = d.observed(meta)
 	return DatabaseDigest{
 		Tenant: d.place.tenant, Database: d.place.database, Name: d.Name, Meta: meta,

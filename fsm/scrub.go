@@ -9,14 +9,17 @@ import (
 	"github.com/hivellm/nexus/graph/store"
 )
 
-// scrubStepBytes is roughly how much one step of the scrub reads.
-const scrubStepBytes = 256 << 10
+// One step of the scrub reads roughly scrubStepBytes, or skips at most scrubStepDatabases that need no scrub.
+const (
+	scrubStepBytes     = 256 << 10
+	scrubStepDatabases = 1024
+)
 
 // scrub verifies databases that are not in memory, one at a time (R18). Its view of the store is closed before the
 // store is.
 type scrub struct {
 	mu      sync.Mutex
-	after   place           // guarded by mu: the last database that was scrubbed
+	after   place           // guarded by mu: the last database that was scrubbed or skipped
 	view    *store.Snapshot // guarded by mu: nil between databases
 	recount *graph.Recount  // guarded by mu
 	all     bool            // guarded by mu: this round includes the databases in memory
@@ -58,17 +61,22 @@ func (m *Machine) ScrubStep() (round bool, err error) {
 
 // scrubNext starts with the next database. The caller holds handles and the scrub's lock.
 func (m *Machine) scrubNext() (round bool, err error) {
-	m.apply.Lock()
-	d := m.nextToScrub(m.scrub.after)
-	if d == nil {
-		m.apply.Unlock()
+	d, round := m.nextToScrub()
+	if round {
 		m.scrub.after, m.scrub.all = place{}, false
-		return true, nil
+	}
+	if d == nil {
+		return round, nil
+	}
+	m.apply.Lock()
+	if d.dropped {
+		m.apply.Unlock()
+		return false, nil
 	}
 	view := m.store.Snapshot()
 	records := view.Space(d.place.tenant, d.place.database).Seen(d.view())
 	m.apply.Unlock()
-	m.scrub.after, m.scrub.view = d.place, view
+	m.scrub.view = view
 	m.scrub.recount, err = graph.NewRecount(records)
 	if err != nil {
 		return false, errors.Join(m.scrubbed(err), m.scrub.end())
@@ -76,20 +84,20 @@ func (m *Machine) scrubNext() (round bool, err error) {
 	return false, nil
 }
 
-// nextToScrub returns the round's first database after a place that is not known to be damaged. The caller holds apply
-// and the scrub's lock.
-func (m *Machine) nextToScrub(after place) (found *database) {
-	m.Registry().tenants.Ascend(after.tenant.Number(), func(_ uint64, t *tenant) bool {
-		for _, d := range t.databases {
-			behind := d.place.tenant != after.tenant || d.place.database > after.database
-			if behind && (m.scrub.all || d.published.Load().graph == nil) && d.standing().damage == nil {
-				found = d
-				return false
-			}
+// nextToScrub advances to the round's next database that is not known to be damaged. It returns nil if the step is used
+// up, or the round is over. The caller holds the scrub's lock.
+func (m *Machine) nextToScrub() (found *database, round bool) {
+	skipped := 0
+	for d := range m.Registry().databasesFrom(Place{m.scrub.after.tenant, m.scrub.after.database + 1}) {
+		m.scrub.after = d.place
+		if (m.scrub.all || d.published.Load().graph == nil) && d.standing().damage == nil {
+			return d, false
 		}
-		return true
-	})
-	return found
+		if skipped++; skipped == scrubStepDatabases {
+			return nil, false
+		}
+	}
+	return nil, true
 }
 
 // scrubbed records the result for the current database. The caller holds the scrub's lock.
