@@ -103,3 +103,11 @@ func (s *Service) mark(ctx context.Context, from int) (index uint64, next int, e
 	})
 	return result.Index, next, err
 }
+
+// markPlaces proposes a mark of this leader's digests of some databases, and returns its log index.
+func (s *Service) markPlaces(ctx context.Context, places []fsm.Place) (index uint64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, markTimeout)
+	defer cancel()
+	result, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command { return s.machine.MarkOf(h, places) })
+	return result.Index, err
+}

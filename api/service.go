@@ -136,7 +136,8 @@ func (s *Service) openParts(c Config) (err error) {
 		}
 	}
 	s.digests = digest.New(digest.Config{
-		Machine: c.Machine, Node: c.Node, Logger: c.Logger, Mark: s.mark, Every: c.DigestEvery, ScrubEvery: c.ScrubEvery,
+		Machine: c.Machine, Node: c.Node, Logger: c.Logger, Mark: s.mark, MarkPlaces: s.markPlaces,
+		Every: c.DigestEvery, ScrubEvery: c.ScrubEvery,
 	})
 	s.gate = admission.New(admission.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Meter: s.ledger.Meter, Control: s.control,

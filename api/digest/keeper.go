@@ -36,6 +36,9 @@ type Config struct {
 	// Mark proposes a mark that starts at a position in the list of databases. It returns the mark's log index once this
 	// node has applied it, and where the next mark starts.
 	Mark func(ctx context.Context, from int) (index uint64, next int, err error)
+	// MarkPlaces proposes a mark of these databases, and returns its log index once this node has applied it. If it is nil,
+	// nothing is screened.
+	MarkPlaces func(ctx context.Context, places []fsm.Place) (index uint64, err error)
 	// Every is the interval between marks, 0 = DefaultEvery. ScrubEvery is the pause between rounds of the scrub, 0 =
 	// DefaultScrubEvery.
 	Every, ScrubEvery time.Duration
@@ -136,7 +139,7 @@ func (k *Keeper) Lead(ctx context.Context) {
 
 // round proposes one mark, compares the votes, and sends the verdicts.
 func (k *Keeper) round(ctx context.Context, from int) (next int, err error) {
-	index, next, err := k.config.Mark(ctx, from)
+	index, next, nodes, err := k.mark(ctx, from, slices.Concat(k.config.Node.Voters(), k.config.Node.Learners()))
 	if err != nil {
 		return from, err
 	}
@@ -145,7 +148,6 @@ func (k *Keeper) round(ctx context.Context, from int) (next int, err error) {
 		return next, errors.New("the votes at the mark were discarded before they could be compared")
 	}
 	voters, learners := k.config.Node.Voters(), k.config.Node.Learners()
-	nodes := slices.Concat(voters, learners)
 	answers := k.collectVotes(ctx, index, own, nodes)
 	j := judge(voters, learners, answers)
 	k.note(index, nodes, j)

@@ -40,13 +40,21 @@ type voteOnWire struct {
 type question struct {
 	Index uint64
 	Sum   []byte
+	more  screening
 }
+
+// Extension implements wire.Extended.
+func (q *question) Extension() any { return &q.more }
 
 // ballot is the answer: Same, or Known and the votes. Neither is set if the node does not remember the mark.
 type ballot struct {
 	Same, Known bool
 	Votes       []voteOnWire
+	more        screened
 }
+
+// Extension implements wire.Extended.
+func (b *ballot) Extension() any { return &b.more }
 
 // verdict is the leader's decision for one node.
 type verdict struct {
@@ -165,6 +173,9 @@ func (k *Keeper) serveVotes(ctx context.Context, _ string, request []byte) ([]by
 	var q question
 	if err := wire.Unmarshal(request, &q); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "%v", err)
+	}
+	if q.more.Screen {
+		return k.serveScreening(ctx, q)
 	}
 	if err := k.config.Machine.WaitApplied(ctx, q.Index); err != nil {
 		return nil, err

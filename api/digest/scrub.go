@@ -6,10 +6,14 @@ import (
 )
 
 const (
-	// scrubShare is the ratio of pause to work: the scrub uses at most a twentieth of a processor.
-	scrubShare = 19
-	// shortestRest is the pause after a step that took no time.
-	shortestRest = time.Millisecond
+	// scrubShare is the ratio of pause to work: the scrub uses at most a two-hundredth of a processor.
+	scrubShare = 199
+	// longestRest bounds a pause: a slice that took longer than its share of this has waited, not computed.
+	longestRest = time.Second
+	// recountShare is that ratio for the recounts that are asked for.
+	recountShare = 19
+	// workSlice is how long steps follow each other without a pause. Waking up costs more than recounting a small database.
+	workSlice = time.Millisecond
 	// firstScrub is how long after the start the scrub begins, unless its rounds are more frequent.
 	firstScrub = time.Minute
 )
@@ -19,7 +23,10 @@ func (k *Keeper) scrub(ctx context.Context) {
 	for rest := min(firstScrub, k.config.ScrubEvery); k.rest(ctx, rest); {
 		started := time.Now()
 		round, err := k.config.Machine.ScrubStep()
-		rest = max(scrubShare*time.Since(started), shortestRest)
+		for !round && err == nil && time.Since(started) < workSlice {
+			round, err = k.config.Machine.ScrubStep()
+		}
+		rest = min(scrubShare*max(time.Since(started), workSlice), longestRest)
 		if err != nil && ctx.Err() == nil {
 			k.config.Logger.Warn("scrub failed", "error", err.Error())
 		}
@@ -56,8 +63,8 @@ type recount struct {
 }
 
 // Recount has all databases on this node's disk recounted, and reports whether that was done before ctx ended. It goes on
-// in any case. What it finds wrong is marked as damaged. A result is used again for so long that recounts take no more of
-// a processor than the scrub does.
+// in any case. What it finds wrong is marked as damaged. A result is used again for so long that recounts take at most a
+// twentieth of a processor.
 func (k *Keeper) Recount(ctx context.Context) (done bool, err error) {
 	k.mu.Lock()
 	if k.recount == nil || !k.recount.expires.IsZero() && time.Now().After(k.recount.expires) {
@@ -80,7 +87,7 @@ func (k *Keeper) recountAll(ctx context.Context, r *recount) {
 	r.err = k.config.Machine.ScrubAll()
 	for round, rested := false, began; !round && r.err == nil; {
 		round, r.err = k.config.Machine.ScrubStep()
-		if worked := time.Since(rested); worked > shortestRest {
+		if worked := time.Since(rested); worked > workSlice {
 			if !pause(ctx, worked) {
 				r.err = ctx.Err()
 			}
@@ -89,7 +96,7 @@ func (k *Keeper) recountAll(ctx context.Context, r *recount) {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	r.expires = time.Now().Add(max(leastRecountLife, scrubShare*time.Since(began)/2))
+	r.expires = time.Now().Add(max(leastRecountLife, recountShare*time.Since(began)/2))
 	close(r.done)
 }
 

@@ -1,0 +1,141 @@
+package digest
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft/peer"
+)
+
+// A mark costs log space for each database that it names, but it is only needed where the nodes do not evidently agree.
+// So the leader first screens a window of databases outside the log. One that has the same stamp and digest everywhere is
+// equal everywhere. The others are being written or damaged, and only votes at one log index can tell which.
+
+// maxUnscreened is the number of databases up to which a cluster's marks name them all: screening would save nothing.
+const maxUnscreened = 16
+
+// errCannotScreen says that a node runs a release that only votes at marks.
+var errCannotScreen = errors.New("the node does not screen digests")
+
+// screening extends a question: it asks what a node holds now of the window that begins at First, once it has applied the
+// log up to Applied.
+type screening struct {
+	Screen  bool
+	Applied uint64
+	First   placeOnWire
+}
+
+// screened extends the ballot that answers it. Impaired are not limited to the window.
+type screened struct {
+	Screened bool
+	Impaired []placeOnWire
+}
+
+// mark proposes the mark of the window at a position. It returns the nodes whose votes count: one that did not answer the
+// screening is left out, since the mark omits databases of which nothing is known there.
+func (k *Keeper) mark(ctx context.Context, from int, nodes []string) (index uint64, next int, voting []string, err error) {
+	if k.config.MarkPlaces != nil {
+		own, next := k.config.Machine.Window(from)
+		if next > maxUnscreened {
+			if suspects, answered, ok := k.screen(ctx, own, nodes); ok {
+				index, err = k.config.MarkPlaces(ctx, suspects)
+				return index, next, answered, err
+			}
+		}
+	}
+	index, next, err = k.config.Mark(ctx, from)
+	return index, next, nodes, err
+}
+
+// screen returns the databases that a mark must name, and the nodes that answered. ok is false if one cannot screen.
+func (k *Keeper) screen(ctx context.Context, own []fsm.Vote, nodes []string) (suspects []fsm.Place, answered []string, ok bool) {
+	ctx, cancel := context.WithTimeout(ctx, min(answerTimeout, k.config.Every))
+	defer cancel()
+	request, _ := wire.Marshal(&question{Sum: sumOf(own), more: screening{ // numbers and bytes always encode
+		Screen: true, Applied: k.config.Machine.Applied(), First: placesOnWire([]fsm.Place{own[0].Place})[0],
+	}})
+	ballots, errs := make([]ballot, len(nodes)), make([]error, len(nodes))
+	var asking sync.WaitGroup
+	for i, node := range nodes {
+		if node == k.config.Node.Self().ID {
+			ballots[i] = ballot{Same: true, more: screened{Impaired: placesOnWire(k.config.Machine.Impaired())}}
+			continue
+		}
+		asking.Go(func() { ballots[i], errs[i] = k.askToScreen(ctx, node, request) })
+	}
+	asking.Wait()
+	var received []ballot
+	for i, node := range nodes {
+		switch {
+		case errors.Is(errs[i], errCannotScreen):
+			return nil, nil, false
+		case errs[i] != nil:
+			k.config.Logger.Debug("no digests received", "node", node, "error", errs[i].Error())
+		default:
+			answered, received = append(answered, node), append(received, ballots[i])
+		}
+	}
+	return suspectsOf(own, received), answered, true
+}
+
+func (k *Keeper) askToScreen(ctx context.Context, node string, request []byte) (answer ballot, err error) {
+	encoded, err := k.config.Node.Call(ctx, node, methodVotes, request)
+	if err == nil {
+		err = wire.Unmarshal(encoded, &answer)
+	}
+	if err == nil && !answer.more.Screened {
+		err = errCannotScreen
+	}
+	return answer, err
+}
+
+// suspectsOf returns, in order, the databases of the leader's window that some node does not hold alike and intact, and
+// as many of the impaired ones as a mark has room for.
+func suspectsOf(own []fsm.Vote, ballots []ballot) []fsm.Place {
+	suspects := map[fsm.Place]bool{}
+	for _, b := range ballots {
+		theirs := own
+		if !b.Same {
+			theirs = votesOf(b.Votes)
+		}
+		for _, vote := range own {
+			for len(theirs) > 0 && theirs[0].Place.Compare(vote.Place) < 0 {
+				theirs = theirs[1:]
+			}
+			if !vote.Whole || len(theirs) == 0 || theirs[0] != vote {
+				suspects[vote.Place] = true
+			}
+		}
+	}
+	for _, b := range ballots {
+		for _, p := range b.more.Impaired {
+			if len(suspects) < fsm.MaxMarkDigests {
+				suspects[p.place()] = true
+			}
+		}
+	}
+	return slices.SortedFunc(maps.Keys(suspects), fsm.Place.Compare)
+}
+
+// serveScreening answers a question with a screening.
+func (k *Keeper) serveScreening(ctx context.Context, q question) ([]byte, error) {
+	machine := k.config.Machine
+	if err := machine.WaitApplied(ctx, q.more.Applied); err != nil {
+		return nil, err
+	}
+	if err := machine.Blind(); err != nil {
+		return nil, peer.Refuse(peer.CodeRefused, "%v", err)
+	}
+	answer := ballot{Known: true, more: screened{Screened: true, Impaired: placesOnWire(machine.Impaired())}}
+	votes := machine.WindowAt(q.more.First.place())
+	if answer.Same = bytes.Equal(sumOf(votes), q.Sum); !answer.Same {
+		answer.Votes = votesOnWire(votes)
+	}
+	return wire.Marshal(&answer)
+}
