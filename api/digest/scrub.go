@@ -8,8 +8,8 @@ import (
 const (
 	// scrubShare is the ratio of pause to work: the scrub uses at most a two-hundredth of a processor.
 	scrubShare = 199
-	// longestRest bounds a pause: a slice that took longer than its share of this has waited, not computed.
-	longestRest = time.Second
+	// shortestRest and longestRest bound a pause. A slice that would earn a longer one has waited, not computed.
+	shortestRest, longestRest = 500 * time.Millisecond, time.Second
 	// recountShare is that ratio for the recounts that are asked for.
 	recountShare = 19
 	// workSlice is how long steps follow each other without a pause. Waking up costs more than recounting a small database.
@@ -26,7 +26,7 @@ func (k *Keeper) scrub(ctx context.Context) {
 		for !round && err == nil && time.Since(started) < workSlice {
 			round, err = k.config.Machine.ScrubStep()
 		}
-		rest = min(scrubShare*max(time.Since(started), workSlice), longestRest)
+		rest = min(max(scrubShare*time.Since(started), shortestRest), longestRest, k.config.ScrubEvery)
 		if err != nil && ctx.Err() == nil {
 			k.config.Logger.Warn("scrub failed", "error", err.Error())
 		}
