@@ -2,12 +2,10 @@ package fsm
 
 import (
 	"cmp"
-	"encoding/binary"
 	"slices"
 
 	"github.com/tidwall/btree"
 
-	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -50,14 +48,13 @@ func (h Hub) Outbox(after hivehub.OutboxPlace, limit int) (list []hivehub.UsageR
 // Waiting returns the number of months that the hub has not acknowledged yet.
 func (h Hub) Waiting() (count int) { return h.now().hub.outbox.Len() }
 
-// updateOutbox follows the books that the batch has written or deleted. It goes by the batch's records, so that no way of
-// changing a book can leave usage unreported.
+// updateOutbox follows the books that the batch has written or deleted.
 func (b *batch) updateOutbox() {
-	b.must(b.records.System().Changed(store.Ledger, func(suffix []byte) {
-		if len(suffix) == 8 && b.state.indexBook(binary.BigEndian.Uint64(suffix)) {
+	for _, id := range b.changedTenants {
+		if b.state.indexBook(id.Number()) {
 			b.hubChanged = true
 		}
-	}))
+	}
 }
 
 // loadOutbox needs the tenants and the books.

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -199,25 +198,4 @@ func (s BatchSystem) Delete(kind SystemKind, suffix []byte) { s.batch.delete(sys
 // DropPrefix removes the records of a kind whose suffixes begin with prefix.
 func (s BatchSystem) DropPrefix(kind SystemKind, prefix []byte) {
 	s.batch.deleteRange(systemKey(kind, prefix))
-}
-
-// Changed visits the suffixes of the records of a kind that the batch has set or deleted one by one, once for each write.
-// They are only valid during the call, which must not write to the batch.
-func (s BatchSystem) Changed(kind SystemKind, visit func(suffix []byte)) error {
-	prefix := [...]byte{partSystem, byte(kind)}
-	if s.batch.changed&regionOf(prefix[:]) == 0 {
-		return nil
-	}
-	for writes := s.batch.batch.Reader(); ; {
-		op, key, _, ok, err := writes.Next()
-		if err != nil {
-			return fmt.Errorf("read the writes of a batch: %w", err)
-		}
-		if !ok {
-			return nil
-		}
-		if suffix, found := bytes.CutPrefix(key, prefix[:]); found && op != pebble.InternalKeyKindRangeDelete {
-			visit(suffix)
-		}
-	}
 }
