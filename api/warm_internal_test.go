@@ -2,17 +2,17 @@ package api
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 func TestResidents_AFullListIsRarelyRenewed(t *testing.T) {
 	const ticks, pause = 300, 100 * time.Millisecond
 	for size, want := range map[int]int{fsm.MaxResident: int(ticks * pause / fullListEvery), fsm.MaxResident - 1: ticks} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			var r residents
 			listed, sent := 0, 0
 			changing := func() []tenancy.ID {

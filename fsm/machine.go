@@ -103,6 +103,7 @@ func newMachine(config Config) *Machine {
 		config: config, watches: newWatches(), offers: newOffers(), damaged: make(chan struct{}, 1), indexWork: make(chan struct{}, 1),
 		foldWork: make(chan struct{}, 1), ledgerNews: make(chan struct{}, 1), wanted: make(chan []tenancy.ID, 1),
 	}
+	m.impaired.places = newIndex(Place.Compare)
 	m.residency.tenants.init()
 	m.residency.setBudget(config.MemoryBudgetBytes)
 	m.wantFold() // a node that stopped may have left some

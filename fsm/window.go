@@ -3,8 +3,9 @@ package fsm
 import (
 	"cmp"
 	"iter"
-	"slices"
 	"sync"
+
+	"github.com/tidwall/btree"
 )
 
 // Digests are compared a window of databases at a time (R18). Nothing here takes the apply lock: each database is read as
@@ -96,7 +97,7 @@ func markOf(h Header, votes []Vote) *DigestMark {
 // impaired holds the places of the databases that got a guard, and of some that no longer have one.
 type impaired struct {
 	mu     sync.Mutex
-	places map[Place]struct{} // guarded by mu
+	places *btree.BTreeG[Place] // guarded by mu
 }
 
 // setGuard needs apply.
@@ -104,10 +105,7 @@ func (m *Machine) setGuard(d *database, g *guard) {
 	d.guard.Store(g)
 	m.impaired.mu.Lock()
 	defer m.impaired.mu.Unlock()
-	if m.impaired.places == nil {
-		m.impaired.places = map[Place]struct{}{}
-	}
-	m.impaired.places[Place{d.place.tenant, d.place.database}] = struct{}{}
+	m.impaired.places.Set(Place{d.place.tenant, d.place.database})
 }
 
 // Impaired returns, in order, at most MaxMarkDigests databases that this node has found damaged, or of which a judgement
@@ -116,13 +114,17 @@ func (m *Machine) Impaired() (list []Place) {
 	m.impaired.mu.Lock()
 	defer m.impaired.mu.Unlock()
 	registry := m.Registry()
-	for p := range m.impaired.places {
+	var recovered []Place
+	m.impaired.places.Scan(func(p Place) bool {
 		if d := registry.find(place{p.Tenant, p.Database}); d == nil || *d.standing() == (guard{}) {
-			delete(m.impaired.places, p)
-		} else if list = append(list, p); len(list) == MaxMarkDigests {
-			break
+			recovered = append(recovered, p)
+		} else {
+			list = append(list, p)
 		}
+		return len(list) < MaxMarkDigests
+	})
+	for _, p := range recovered {
+		m.impaired.places.Delete(p)
 	}
-	slices.SortFunc(list, Place.Compare)
 	return list
 }
