@@ -55,7 +55,7 @@ func (m *Meter) follow(t *Tenant, view View, now int64) {
 	if c.over {
 		return
 	}
-	if old := t.terms.Load(); t.terms.Swap(termsOf(account.Limits, old)) != t.terms.Load() && t.touched.Load() {
+	if old := t.terms.Load(); t.terms.Swap(m.termsOf(account.Limits, old)) != t.terms.Load() && t.touched.Load() {
 		m.ask(t) // new limits must apply to everything that was spent
 	}
 	used := t.remember(h, book, node.Number)
@@ -109,10 +109,10 @@ func (m *Meter) pace(t *Tenant, h ledger.Holding, now int64) {
 		}
 		next = old.allowance
 	}
-	p := &pace{rate: rate{
+	p := &pace{rate: m.rates.of(rate{
 		limited: h.Limited, whole: h.Whole, known: ledger.AllowanceOf(h.Whole, ledger.Rate{}, 0), local: h.Local,
 		intervalNs: ledger.PaceOf(h.Whole).IntervalNs(),
-	}, allowance: next, mayGrow: !next.Shared() && h.Whole != ledger.Rate{}}
+	}), allowance: next, mayGrow: !next.Shared() && h.Whole != ledger.Rate{}}
 	// The tokens of a tenant that was never shared have been unused since this node got the right to them.
 	if old.local != h.Local && (c.hadLocal || h.Shared) {
 		t.tokens.Resize(old.local, h.Local, now)

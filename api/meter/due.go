@@ -2,21 +2,25 @@ package meter
 
 import (
 	"sync"
+	"sync/atomic"
 
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // A node reports the tenants that have spent something, in the order in which they began to. It reports up to leastPerSecond
-// of them every second. If there are more, it takes spreadSeconds for all, so that an entry of the log covers several
-// requests of a tenant; but never more than mostPerSecond, which is what one tick holds.
+// of them every second. If there are more, it takes spreadSeconds for all, so that an item of the log covers several
+// requests of a tenant. It reports mostPerSecond when it has too few requests to gain anything by that, and never more.
 const (
-	leastPerSecond = 512
-	mostPerSecond  = ledger.MaxTickItems
-	spreadSeconds  = 15
+	leastPerSecond = 256
+	mostPerSecond  = ledger.MaxTickItems / 2
+	spreadSeconds  = 30
 )
 
 // due holds the tenants that must be reported. A tenant is in each list at most once.
 type due struct {
+	// charged counts the requests since the last regular report.
+	charged atomic.Uint64
+
 	mu sync.Mutex // guards all below
 	// regular waits for its turn, urgent for the next report.
 	regular, urgent []*Tenant
@@ -63,13 +67,13 @@ func (d *due) takeUrgent() []*Tenant {
 	return taken
 }
 
-// takeRegular removes one second's tenants.
+// takeRegular removes one second's tenants; with hurry, as many as possible.
 func (d *due) takeRegular(hurry bool) []*Tenant {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.peak = max(d.peak, len(d.regular))
 	count := min(max(leastPerSecond, (d.peak+spreadSeconds-1)/spreadSeconds), mostPerSecond)
-	if hurry {
+	if charged := d.charged.Swap(0); hurry || charged < leastPerSecond {
 		count = mostPerSecond
 	}
 	taken := takeFirst(&d.regular, count)

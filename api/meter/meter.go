@@ -79,6 +79,8 @@ type Meter struct {
 	mu    sync.Mutex // guards all below, and the control part of every tenant
 	count int        // of tenants
 	shape shape
+	rates interned[rate]
+	terms interned[Terms]
 	// sweep holds the tenants that have not followed the shape yet.
 	sweep []tenancy.ID
 	// watched are followed every second, because they hold something that time takes away. reported are checked a second
@@ -211,7 +213,7 @@ func (m *Meter) add(id tenancy.ID, view View, now int64) (*Tenant, error) {
 	account, _ := view.Account(id)
 	t := &Tenant{id: id, meter: m, billed: account.UserID != ""}
 	t.control.slot = ledger.NewSlot(id, h.Period, m.header.incarnation)
-	t.pace.Store(&pace{})
+	t.pace.Store(&pace{rate: m.rates.of(rate{})})
 	t.lastNs.Store(now)
 	if account.Status == tenancy.StatusDeleted {
 		t.control.over = true

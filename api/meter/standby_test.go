@@ -310,7 +310,7 @@ func TestRound_CostsNothingForIdleTenants(t *testing.T) {
 func TestReports_OfManyTenantsAreSpread(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const seconds = 8
-		accounts := onPlan("unlimited", 4*leastPerSecond)
+		accounts := onPlan("unlimited", 8*leastPerSecond)
 		r := newLendingRig(t, 1, accounts...)
 		defer r.close()
 		time.Sleep(5 * time.Second)
@@ -320,7 +320,7 @@ func TestReports_OfManyTenantsAreSpread(t *testing.T) {
 			}
 			time.Sleep(time.Second)
 		}
-		time.Sleep(spreadSeconds * time.Second)
+		time.Sleep(4 * time.Second)
 		for _, a := range accounts {
 			if month := r.view().Book(a.ID).Months[0]; month.Totals.Requests != seconds || month.Seq > seconds/2 {
 				t.Fatalf("tenant %s: %d requests were settled in %d steps, want %d in at most half as many", a.ID, month.Totals.Requests, month.Seq, seconds)

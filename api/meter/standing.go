@@ -16,8 +16,8 @@ type Terms struct {
 	Requests, Writes tenancy.Limit
 }
 
-// termsOf returns nil if there is no limit, and old if nothing has changed.
-func termsOf(limits tenancy.Limits, old *Terms) *Terms {
+// termsOf returns nil if there is no limit, and old if nothing has changed. The caller holds mu.
+func (m *Meter) termsOf(limits tenancy.Limits, old *Terms) *Terms {
 	rate, rated := ledger.RateOf(limits)
 	terms := Terms{rated, rate.Burst, rate.PerSecond / ledger.Micro, limits.RequestsPerMonth, limits.WritesPerMonth}
 	_, requests := terms.Requests.Number()
@@ -28,7 +28,7 @@ func termsOf(limits tenancy.Limits, old *Terms) *Terms {
 	case old != nil && *old == terms:
 		return old
 	}
-	return &terms
+	return m.terms.of(terms)
 }
 
 // Standing is where a tenant stands on this node, for the headers of an answer.

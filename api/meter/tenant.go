@@ -10,47 +10,47 @@ import (
 
 // Tenant is one tenant's meter on this node, as the hot path uses it. It is safe for concurrent use.
 type Tenant struct {
-	id    tenancy.ID
+	// What a quiet tenant's request uses comes first, in two cache lines: it finds none of them in the cache.
 	meter *Meter
-	// billed means that a hub bills the tenant.
-	billed bool
-
 	// epoch is that of the meter when the tenant last followed the machine.
 	epoch atomic.Uint64
-	// touched and asking mean that the tenant is among the regular and the urgent ones that are due. prompt means that its
-	// urgent report must not wait for the usual gap.
-	touched, asking, prompt atomic.Bool
-
-	tokens ledger.LocalTokens
-	// debt is a word of the whole bucket, from which only what this node admitted without telling the lender is taken.
-	debt    atomic.Int64
-	advance advance
-	pace    atomic.Pointer[pace]
-	month   atomic.Pointer[month]
+	pace  atomic.Pointer[pace]
+	month atomic.Pointer[month]
+	terms atomic.Pointer[Terms] // nil if there is no limit
 	// limited is a set of limitsRequests and limitsWrites.
 	limited atomic.Uint32
-	terms   atomic.Pointer[Terms] // nil if there is no limit
-
-	// arrived counts requests that a rate applied to, starved those that it refused, dry* those that found no units left.
-	arrived, starved       atomic.Uint64
-	dryRequests, dryWrites atomic.Uint64
+	// touched means that the tenant is among the regular ones that are due.
+	touched atomic.Bool
 	// lastNs is when the last request arrived, by the meter's clock; only kept if there is a limit.
 	lastNs atomic.Int64
+	// debt is a word of the whole bucket, from which only what this node admitted without telling the lender is taken.
+	debt atomic.Int64
+	// lenderBucket is the level of the tenant's whole bucket in the lender's last answer, as a word under pace.known.
+	lenderBucket atomic.Int64
+	// elsewhere* is what other nodes and processes have used of the period, according to the machine.
+	elsewhereRequests, elsewhereWrites atomic.Uint64
+	// billed means that a hub bills the tenant.
+	billed bool
+	tokens ledger.LocalTokens
+
+	id      tenancy.ID
+	advance advance
+	// asking means that the tenant is among the urgent ones that are due, prompt that it need not wait for the usual gap.
+	asking, prompt atomic.Bool
+	// arrived counts requests that found no local token, starved those that the rate refused, dry* those that asked for units.
+	arrived, starved       atomic.Uint64
+	dryRequests, dryWrites atomic.Uint64
 	// figuresBucket is the bucket of figuresRate.
 	figuresBucket atomic.Int64
 	// askedAgainNs is when mayAskAgain last returned true.
 	askedAgainNs atomic.Int64
 	// futileNs is until when waiting for other nodes' units is not expected to help.
 	futileNs atomic.Int64
-	// elsewhere* is what other nodes and processes have used of the period, according to the machine.
-	elsewhereRequests, elsewhereWrites atomic.Uint64
+	// emptyNs is until when the lender's bucket admits nothing.
+	emptyNs atomic.Int64
 
 	waits waits
 	queue queue
-	// lenderBucket is the level of the tenant's whole bucket in the lender's last answer, as a word under pace.known.
-	lenderBucket atomic.Int64
-	// emptyNs is until when that bucket admits nothing.
-	emptyNs atomic.Int64
 	// control belongs to the control path; guarded by Meter.mu.
 	control control
 }
@@ -61,7 +61,7 @@ const (
 	limitsWrites
 )
 
-// rate is a tenant's rate limit, as the hot path needs it.
+// rate is a tenant's rate limit, as the hot path needs it. It is immutable.
 type rate struct {
 	limited bool
 	local   ledger.Local
@@ -73,7 +73,7 @@ type rate struct {
 
 // pace is an allowance and the word of its bucket.
 type pace struct {
-	rate
+	*rate
 	allowance ledger.Allowance
 	word      atomic.Int64
 	// mayGrow means that a refused request may wait, because the rate is more than this node's floor and the node has no
@@ -152,6 +152,7 @@ func (t *Tenant) take(now int64) (ledger.Verdict, *pace) {
 
 // spend takes a request's units from what this node holds, and counts them.
 func (t *Tenant) spend(write bool, now int64) ledger.Verdict {
+	t.meter.due.charged.Add(1)
 	m := t.enter()
 	defer m.leave()
 	limited := t.limited.Load()

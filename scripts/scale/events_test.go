@@ -13,8 +13,8 @@ import (
 const (
 	eventTenants   = 10_000
 	eventPerSecond = 1_500
-	// eventAfter is how long the load is measured after an event: its reports are spread over 15 s.
-	eventAfter = 20 * time.Second
+	// eventAfter is how long the load is measured after an event: its reports are spread over 30 s.
+	eventAfter = 32 * time.Second
 )
 
 // TestEvents measures requests of many tenants while things happen that concern all of them.

@@ -17,7 +17,7 @@ import (
 
 const (
 	// reportDelay is the longest that a node defers the work of reporting a request's usage.
-	reportDelay = 15 * time.Second
+	reportDelay = 30 * time.Second
 	// turnRequests is how many requests a side gets at a time.
 	turnRequests = 256
 	// rateShare is the part of their rate that the tenants use at most. Only a few hundred tenants are slowed down by it.
