@@ -25,7 +25,7 @@ func TestEvents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	awaitKey(t, ctx, c, clients[len(clients)-1])
+	each(t, len(clients), func(i int) error { return awaitKey(ctx, c, clients[i]) })
 	each(t, len(clients), func(i int) error { return once(ctx, clients[i], c.Nodes[i%3], create) })
 	for _, n := range c.Nodes {
 		each(t, len(clients), func(i int) error { return once(ctx, clients[i], n, read) })

@@ -60,20 +60,22 @@ func adminTenants(t *testing.T, ctx context.Context, c *cluster.Cluster, name, p
 		clients[i] = c.Client(made.Key)
 		return err
 	})
-	awaitKey(t, ctx, c, clients[count-1])
+	if err := awaitKey(ctx, c, clients[count-1]); err != nil {
+		t.Fatal(err)
+	}
 	return clients
 }
 
 // awaitKey waits until every node knows a key.
-func awaitKey(t *testing.T, ctx context.Context, c *cluster.Cluster, k *cluster.Client) {
-	t.Helper()
+func awaitKey(ctx context.Context, c *cluster.Cluster, k *cluster.Client) error {
 	for _, n := range c.Nodes {
-		if err := cluster.Until(ctx, n.Name+" to know the last key", func() (bool, error) {
+		if err := cluster.Until(ctx, n.Name+" to know a key", func() (bool, error) {
 			return k.Call(ctx, http.MethodGet, n, "/cluster/stats/self", nil, nil) == nil, nil
 		}); err != nil {
-			t.Fatal(err)
+			return err
 		}
 	}
+	return nil
 }
 
 // once runs a query that must succeed at the first attempt.
