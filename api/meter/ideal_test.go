@@ -66,14 +66,15 @@ func (c *traffic) check(t *testing.T, p plan) {
 
 // TestRate_TheWholeBurstIsUsableAnywhere, however the tenant has used the other nodes before.
 func TestRate_TheWholeBurstIsUsableAnywhere(t *testing.T) {
-	for _, p := range []plan{{1, 1}, {2, 5}, {5, 6}, {10, 20}, {100, 200}, {100, 10}} {
+	for _, p := range []plan{{1, 1}, {2, 5}, {5, 6}, {10, 20}, {100, 200}, {100, 10}, {1, 40}, {3, 60}, {10, 150}} {
 		t.Run(p.String(), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				r := startedRig(t, planned(1, p))
 				defer r.close()
 				var c traffic
 				refill := time.Duration(p.burst)*time.Second/time.Duration(p.rate) + 10*time.Millisecond
-				for range 60 {
+				time.Sleep(2 * refill) // a new lender's bucket is empty
+				for range 40 {
 					for range rand.Uint64N(p.burst + 1) {
 						c.send(r.nodes[rand.IntN(3)])
 					}

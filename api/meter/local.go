@@ -96,15 +96,15 @@ func (m *Meter) Recall(r ledger.Recall) ledger.RecallAnswer {
 		return answer
 	}
 	view, now, lease := m.config.View(), m.now(), m.local.lease.Load()
-	for i, number := range r.Tokens {
-		t, err := m.begin(tenancy.IDFromNumber(number), view, now)
+	for i, one := range r.Tokens {
+		t, err := m.begin(tenancy.IDFromNumber(one.Tenant), view, now)
 		if err != nil {
 			continue
 		}
 		if m.follow(t, view, now); t.pace.Load().local.Tokens == 0 {
 			continue // it may get some later, which this recall would not cover
 		}
-		micro := t.tokens.Recall(t.pace.Load().local, lease.SinceNs, now)
+		micro := t.tokens.Recall(t.pace.Load().local, one.ForNs, lease.SinceNs, now)
 		if now >= lease.EndsNs {
 			micro = 0 // they are not this node's
 		}

@@ -9,9 +9,19 @@ import "time"
 const (
 	// GraceWait bounds how long such a request is expected to wait.
 	GraceWait = 2 * time.Second
+	// What the pool lacks must grow back in that time: the local tokens of all nodes, what is lent in advance, and what was
+	// taken from it while it had only half the rate, before the local tokens were recalled.
+	localGrace   = GraceWait / 2
+	advanceGrace = GraceWait * 3 / 10
+	drainGrace   = GraceWait - localGrace - advanceGrace
 	// recallPoll is when requests ask again while recalled tokens are on their way.
 	recallPoll = int64(time.Millisecond)
 )
+
+// grown returns each of N nodes' part of the requests that grow back in a bucket during a span.
+func grown(bucket Rate, span time.Duration, nodes uint64) uint64 {
+	return bucket.PerSecond * uint64(span.Milliseconds()) / (1000 * Micro * max(nodes, 1))
+}
 
 // owe takes requests from the second bucket: admitted ones, and a debt in the time that it takes to grow back.
 func (x *tenantDemand) owe(whole Pace, debtNs int64, admitted uint64, now int64) {

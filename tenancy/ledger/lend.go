@@ -101,7 +101,8 @@ func (p *Planner) Lend(view View, node string, incarnation uint64, asks []Ask, n
 			}
 			continue
 		}
-		loans[i] = x.lend(x.borrower(node, incarnation, ask.Spent, now), ask, bucket, ahead(bucket, view.Cluster().Size()), now)
+		most := min(ahead(bucket, view.Cluster().Size()), grown(bucket, advanceGrace, view.Cluster().Size()))
+		loans[i] = x.lend(x.borrower(node, incarnation, ask.Spent, now), ask, bucket, most, now)
 		expected := p.recallTokens(view.Cluster(), x, ask.Tenant, bucket, loans[i].Now < ask.Waiting, now)
 		x.grace(&loans[i], ask, PaceOf(bucket), expected, now)
 	}

@@ -1,9 +1,6 @@
 package ledger
 
-import (
-	"sync/atomic"
-	"time"
-)
+import "sync/atomic"
 
 // A node admits the requests of a quiet tenant from a few tokens of its own, which return by themselves, so that neither the
 // request nor anything after it involves the leader. The local tokens of all nodes are at most half of a tenant's bucket.
@@ -13,10 +10,6 @@ const (
 	MaxLocalTokens = 8
 	// LocalRenewEvery is how often a node renews its right to use local tokens. That right lasts LeaseDuration.
 	LocalRenewEvery = LeaseDuration / 5
-	// RecallDuration is how long a lender may use recalled tokens, from when it sent the recall.
-	RecallDuration = 5 * time.Second
-	// recallWait is how long the node does without them, from when it got the recall, by its own clock.
-	recallWait = RecallDuration + RecallDuration/10
 )
 
 // Local is the size of a node's local part of a bucket. The zero value has no tokens.
@@ -26,8 +19,8 @@ type Local struct {
 	ReturnNs int64
 }
 
-// LocalOf returns the local part of each of N nodes: a 2N-th of the rate, and of the burst up to MaxLocalTokens. A burst
-// below 2N leaves none.
+// LocalOf returns the local part of each of N nodes: a 2N-th of the rate, and of the burst up to MaxLocalTokens and to what
+// grows back in localGrace. That leaves none of a burst below 2N, or of a very low rate.
 func LocalOf(bucket Rate, nodes uint64) Local {
 	part := localRate(bucket, nodes)
 	if part.Burst == 0 {
@@ -39,10 +32,11 @@ func LocalOf(bucket Rate, nodes uint64) Local {
 // localRate returns the part of a bucket that LocalOf's tokens stay within.
 func localRate(bucket Rate, nodes uint64) Rate {
 	parts := 2 * max(nodes, 1)
-	if bucket.Burst < parts {
+	tokens := min(bucket.Burst/parts, MaxLocalTokens, grown(bucket, localGrace, nodes))
+	if tokens == 0 {
 		return Rate{}
 	}
-	return Rate{PerSecond: bucket.PerSecond / parts, Burst: min(bucket.Burst/parts, MaxLocalTokens)}
+	return Rate{PerSecond: bucket.PerSecond / parts, Burst: tokens}
 }
 
 // LocalTokens are a tenant's local tokens on a node. Its methods are safe for concurrent use. Times are nanoseconds of the
@@ -78,11 +72,11 @@ func (t *LocalTokens) Resize(from, to Local, now int64) {
 	}
 }
 
-// Recall suspends all tokens for the duration of a recall, after which they count as just used. It returns how much of them
-// had returned, in millionths of a token.
-func (t *LocalTokens) Recall(l Local, since, now int64) (micro uint64) {
+// Recall suspends all tokens for the duration of a recall and a tenth more, since the lender counts it by another clock.
+// Afterwards they count as just used. It returns how much of them had returned, in millionths of a token.
+func (t *LocalTokens) Recall(l Local, forNs, since, now int64) (micro uint64) {
 	for i := range t.ready {
-		was := t.update(i, func(ready int64) int64 { return max(ready, now+int64(recallWait)+l.ReturnNs) })
+		was := t.update(i, func(ready int64) int64 { return max(ready, now+forNs+forNs/10+l.ReturnNs) })
 		if missing := max(was, since+l.ReturnNs, now) - now; i < l.Tokens && missing < l.ReturnNs {
 			micro += part(Micro, uint64(l.ReturnNs-missing), uint64(l.ReturnNs))
 		}

@@ -38,6 +38,8 @@ func TestLocalOf_IsAtMostHalfOfTheBucket(t *testing.T) {
 		{10, 20, 3, Local{3, 1_800_000_723}},
 		{100, 200, 5, Local{8, 800_000_000}},
 		{10, 5, 3, Local{}},
+		{3, 60, 3, Local{1, 2_000_000_000}},
+		{1, 100, 3, Local{}},
 		{0, 20, 3, Local{}},
 	} {
 		bucket, _ := RateOf(limitsOf(tenancy.LimitOf(c.rate), tenancy.LimitOf(c.burst), tenancy.NoLimit(), tenancy.NoLimit()))

@@ -8,6 +8,9 @@ import (
 )
 
 const (
+	// A recall lasts shortestRecall and the time in which the whole bucket fills, since the pool lacks half of the rate
+	// afterwards; at most longestRecall. It is renewed after half of shortestRecall.
+	shortestRecall, longestRecall = int64(5 * time.Second), int64(5 * time.Minute)
 	// recallAgain is the shortest time between two recalls of a tenant's tokens from a node.
 	recallAgain = int64(time.Second)
 	// recallExpected is how long requests wait for the answer to a recall.
@@ -32,7 +35,8 @@ type holder struct {
 	// standby means that it accepts units that it has not asked for.
 	standby bool
 	// tokens and units are the tenants whose recall is not sent yet.
-	tokens, units []uint64
+	tokens []TokenRecall
+	units  []uint64
 	// calling means that a recall is in flight, failed that the last one got no answer.
 	calling, failed bool
 }
@@ -54,9 +58,9 @@ type recall struct {
 	// asked is when they were last recalled; pending means that the answer is missing.
 	asked   int64
 	pending bool
-	// The process incarnation has answered a recall that was sent at sent.
+	// The process incarnation has answered a recall that was sent at sent and lasts until until.
 	incarnation uint64
-	sent        int64
+	sent, until int64
 }
 
 // EnableStandby lets nodes use local tokens and keep standby units from now on. Call it as soon as the cluster's feature
@@ -112,7 +116,7 @@ func (p *Planner) recalledUntil(x *tenantDemand, n Node) int64 {
 	if i < 0 || x.recalls[i].incarnation < max(1, p.holders.of(n.ID).incarnation) || x.recalls[i].sent < p.consents.since {
 		return 0
 	}
-	return x.recalls[i].sent + int64(RecallDuration)
+	return x.recalls[i].until
 }
 
 // localReserve is the part of a bucket that is in the nodes' local tokens.
@@ -147,17 +151,18 @@ func (p *Planner) recallTokens(c *Cluster, x *tenantDemand, tenant uint64, bucke
 		return false
 	}
 	size := x.size(now).Burst
-	drained := unserved || size-min(size, x.pace.level(x.pool, now)/Micro) >= max(2, size/4)
+	drained := unserved || size-min(size, x.pace.level(x.pool, now)/Micro) >= max(2, min(size/4, grown(bucket, drainGrace, 1)))
+	lasts := min(shortestRecall+PaceOf(bucket).tolerance, longestRecall)
 	busy := x.lent > uint64((now-x.recalledAt)/PaceOf(part).interval)
 	asked := false
 	for _, n := range c.Nodes {
 		until := p.recalledUntil(x, n)
-		if !p.mayUseLocal(n, now) || until-now > int64(RecallDuration)/2 || !drained && !(busy && now < until) {
+		if !p.mayUseLocal(n, now) || until-now > lasts-shortestRecall/2 || !drained && !(busy && now < until) {
 			continue
 		}
 		r, h := x.recall(n.Number), p.holders.of(n.ID)
 		if (r.asked == 0 || now-r.asked >= recallAgain) && len(h.tokens) < maxDemands {
-			r.asked, r.pending, h.tokens, asked = now, true, append(h.tokens, tenant), true
+			r.asked, r.pending, h.tokens, asked = now, true, append(h.tokens, TokenRecall{tenant, lasts}), true
 		}
 		expected = expected || r.pending && now >= until && now-r.asked < recallExpected && !h.failed
 	}
@@ -176,13 +181,21 @@ func (x *tenantDemand) recall(node NodeNumber) *recall {
 	return &x.recalls[i]
 }
 
-// Recall asks a node for what it holds of some tenants. Each list has at most MaxAsks tenant numbers.
+// Recall asks a node for what it holds of some tenants. Each list has at most MaxAsks items.
 type Recall struct {
 	Node string
 	// Tokens are to be suspended and returned in the answer ([LocalTokens.Recall]).
-	Tokens []uint64
-	// Units are to be returned in a report, at once.
+	Tokens []TokenRecall
+	// Units are the numbers of the tenants whose units are to be returned in a report, at once.
 	Units []uint64
+}
+
+// TokenRecall recalls a tenant's local tokens.
+type TokenRecall struct {
+	// Tenant is the tenant's number.
+	Tenant uint64
+	// ForNs is how long the lender will use them, from when it sends the recall.
+	ForNs int64
 }
 
 // RecallAnswer is a node's answer to a Recall.
@@ -229,7 +242,7 @@ func (p *Planner) Recalled(view View, call Recall, answer *RecallAnswer, sent, n
 		return
 	}
 	for i, returned := range answer.Tokens {
-		x, bucket := p.poolOf(view, tenancy.IDFromNumber(call.Tokens[i]), now)
+		x, bucket := p.poolOf(view, tenancy.IDFromNumber(call.Tokens[i].Tenant), now)
 		if x == nil {
 			continue
 		}
@@ -237,7 +250,7 @@ func (p *Planner) Recalled(view View, call Recall, answer *RecallAnswer, sent, n
 		if r.pending = false; !returned.Suspended {
 			continue
 		}
-		r.incarnation, r.sent = answer.Incarnation, sent
+		r.incarnation, r.sent, r.until = answer.Incarnation, sent, sent+call.Tokens[i].ForNs
 		x.local = p.localReserve(view.Cluster(), x, bucket, now)
 		x.resize(now)
 		x.pool = x.pace.at(x.pace.level(x.pool, now)+min(returned.Micro, minus(before, x.local.Burst)*Micro), now)

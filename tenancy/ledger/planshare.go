@@ -102,7 +102,8 @@ func (w *demandTable) sweep(now int64) {
 		seen++
 		quiet := !slices.ContainsFunc(x.nodes, func(n nodeDemand) bool { return now-n.at < int64(LeaseWait) })
 		lent := slices.ContainsFunc(x.loans, func(l loan) bool { return now < l.until })
-		recalled := len(x.recalls) > 0 && now < max(x.recalledAt+int64(RecallDuration), int64(x.pool)+2*x.pace.tolerance) // it fills more slowly afterwards
+		// After a recall has ended, the pool fills more slowly than its word says.
+		recalled := slices.ContainsFunc(x.recalls, func(r recall) bool { return now < max(r.until, int64(x.pool)+2*x.pace.tolerance) })
 		if quiet && !lent && !recalled && x.pool <= Bucket(now) {
 			over = append(over, number)
 		}

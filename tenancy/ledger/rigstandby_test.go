@@ -94,13 +94,13 @@ func (w *world) advanceRecall(i int, lost bool) {
 
 func (n *rigNode) recall(call Recall) *RecallAnswer {
 	answer, now := &RecallAnswer{Incarnation: n.incarnation}, n.now()
-	for _, number := range call.Tokens {
-		t := n.world.tenants[number-1]
+	for _, one := range call.Tokens {
+		t := n.world.tenants[one.Tenant-1]
 		n.slot(t, now)
 		p := n.purse(t.id)
 		returned := Returned{Suspended: p.local.Tokens > 0}
 		if returned.Suspended {
-			if micro := p.tokens.Recall(p.local, n.lease.SinceNs, now); now < n.lease.EndsNs {
+			if micro := p.tokens.Recall(p.local, one.ForNs, n.lease.SinceNs, now); now < n.lease.EndsNs {
 				returned.Micro = micro
 			}
 		}
