@@ -1,6 +1,6 @@
 // Command cost measures what safety costs, by comparisons side by side (`make cost`).
 //
-//	go run ./scripts/cost [-runs 10] [-for 1s] [-only PART,…] [-profile DIR] [-tenants 10000] [-plans pro,…] [-rate-headers]
+//	go run ./scripts/cost [-runs 10] [-for 1s] [-only PART,…] [-profile DIR] [-tenants 10000] [-plans pro,…] [-rate-headers] [-reads]
 //
 // A walk:
 //

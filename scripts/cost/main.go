@@ -24,9 +24,9 @@ type options struct {
 	points  int
 	dir     string // the folder of this run
 	// Of the part quotas.
-	tenants     int
-	plans       []string
-	rateHeaders bool
+	tenants            int
+	plans              []string
+	rateHeaders, reads bool
 }
 
 // parts holds what can be measured by itself, in the order of the table.
@@ -58,6 +58,7 @@ func main() {
 	flag.IntVar(&o.tenants, "tenants", 10_000, "quotas: number of tenants on each side")
 	plans := flag.String("plans", "pro", "quotas: comma-separated plans to compare with no limits")
 	flag.BoolVar(&o.rateHeaders, "rate-headers", false, "quotas: include the rate limit headers, which only tenants with limits get")
+	flag.BoolVar(&o.reads, "reads", false, "quotas: measure only reads")
 	flag.Parse()
 	o.plans = strings.Split(*plans, ",")
 	if *only != "" {

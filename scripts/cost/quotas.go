@@ -29,7 +29,7 @@ func measureQuotas(ctx context.Context, o options) error {
 		}
 	}
 	run := exec.CommandContext(ctx, "go", "run", "./cmd/nexus/internal/quotacost", "-dir", o.dir, "-plans", strings.Join(o.plans, ","), "-profile", o.profile,
-		fmt.Sprint("-runs=", o.runs), fmt.Sprint("-for=", o.span), fmt.Sprint("-tenants=", o.tenants), fmt.Sprint("-rate-headers=", o.rateHeaders))
+		fmt.Sprint("-runs=", o.runs), fmt.Sprint("-for=", o.span), fmt.Sprint("-tenants=", o.tenants), fmt.Sprint("-rate-headers=", o.rateHeaders), fmt.Sprint("-reads=", o.reads))
 	run.Dir, run.Stderr = root, os.Stderr
 	out, err := run.Output()
 	if err != nil {

@@ -55,16 +55,11 @@ func (f *fleet) populate(ctx context.Context, o options) error {
 }
 
 // prepare moves the tenants to a plan and warms them up.
-func (f *fleet) prepare(ctx context.Context, plan string) error {
+func (f *fleet) prepare(ctx context.Context, plan string, w tenantbench.Workload) error {
 	if err := f.population.ChangePlan(ctx, f.group, plan); err != nil {
 		return err
 	}
-	for _, w := range tenantbench.Workloads() {
-		if err := f.group.Warm(ctx, w); err != nil {
-			return err
-		}
-	}
-	return nil
+	return f.group.Warm(ctx, w)
 }
 
 // headerNames returns the sorted names of the headers in the response to a tenant's query.

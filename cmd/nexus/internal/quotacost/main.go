@@ -9,6 +9,8 @@ import (
 	"os/signal"
 	"strings"
 	"time"
+
+	"github.com/hivellm/nexus/cmd/nexus/internal/tenantbench"
 )
 
 // options are the flags, which scripts/cost describes and has checked.
@@ -16,6 +18,7 @@ type options struct {
 	runs, tenants int
 	span          time.Duration
 	plans         []string
+	workloads     []tenantbench.Workload
 	profile, dir  string
 	rateHeaders   bool
 }
@@ -41,7 +44,11 @@ func main() {
 	flag.StringVar(&o.profile, "profile", "", "folder for CPU profiles")
 	flag.StringVar(&o.dir, "dir", "", "folder for the clusters")
 	flag.BoolVar(&o.rateHeaders, "rate-headers", false, "include the rate limit headers")
+	reads := flag.Bool("reads", false, "measure only reads")
 	flag.Parse()
+	if o.workloads = tenantbench.Workloads(); *reads {
+		o.workloads = o.workloads[:1]
+	}
 	o.plans = strings.Split(*plans, ",")
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()

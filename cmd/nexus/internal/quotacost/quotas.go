@@ -47,18 +47,17 @@ func measureQuotas(ctx context.Context, o options) (all []comparison, err error)
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	for _, plan := range o.plans {
-		var halves [2][]series
-		for i := range halves {
-			if halves[i], err = measureHalf(ctx, o, fleets[i], fleets[1-i], plan); err != nil {
-				return nil, fmt.Errorf("plan %s: %w", plan, err)
+	for _, w := range o.workloads { // reads come first: the store goes on compacting long after writes
+		for _, plan := range o.plans {
+			var halves [2]series
+			for i := range halves {
+				if halves[i], err = measureHalf(ctx, o, fleets[i], fleets[1-i], plan, w); err != nil {
+					return nil, fmt.Errorf("%s on the plan %s: %w", w.Name, plan, err)
+				}
 			}
-			o.profile = "" // only the first half is profiled
+			all = append(all, compare(fmt.Sprintf("%s, %d tenants, %s and no limits", w.Name, o.tenants, plan), halves[0], halves[1]))
+			fleets[0], fleets[1] = fleets[1], fleets[0] // the next one begins with the cluster that has no limits now
 		}
-		for i, w := range tenantbench.Workloads() {
-			all = append(all, compare(fmt.Sprintf("%s, %d tenants, %s and no limits", w.Name, o.tenants, plan), halves[0][i], halves[1][i]))
-		}
-		fleets[0], fleets[1] = fleets[1], fleets[0] // the next plan begins with the cluster that has no limits now
 	}
 	return all, nil
 }
@@ -69,29 +68,22 @@ type series struct {
 	refused tenantbench.Tally // of both sides
 }
 
-// measureHalf returns a series for each workload.
-func measureHalf(ctx context.Context, o options, without, with *fleet, plan string) (all []series, err error) {
+// measureHalf measures a workload with one of the clusters on the plan.
+func measureHalf(ctx context.Context, o options, without, with *fleet, plan string, w tenantbench.Workload) (series, error) {
 	// Both at once: what the side that is prepared last defers would count against it.
 	var group errgroup.Group
-	group.Go(func() error { return without.prepare(ctx, tenancy.PlanUnlimited) })
-	group.Go(func() error { return with.prepare(ctx, plan) })
+	group.Go(func() error { return without.prepare(ctx, tenancy.PlanUnlimited, w) })
+	group.Go(func() error { return with.prepare(ctx, plan, w) })
 	if err := group.Wait(); err != nil {
-		return nil, err
+		return series{}, err
 	}
 	// The first rounds begin when the work of the preparation is over, and as much work is deferred into them as out of
 	// the last ones.
 	steady := time.Now().Add(reportDelay)
 	if err := compareHeaders(ctx, o, without, with); err != nil {
-		return nil, err
+		return series{}, err
 	}
-	for _, w := range tenantbench.Workloads() {
-		s, err := measureSeries(ctx, o, [2]*fleet{without, with}, w, steady)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", w.Name, err)
-		}
-		all = append(all, s)
-	}
-	return all, nil
+	return measureSeries(ctx, o, [2]*fleet{without, with}, w, steady)
 }
 
 // measureSeries sends a workload to both sides, and measures from the time steady on, for at least reportDelay.
