@@ -291,3 +291,27 @@ func TestReconciler_NewPeriodsDoNotWaitForPolls(t *testing.T) {
 		}
 	})
 }
+
+// The reports of many users are spread out, and all arrive.
+func TestReconciler_PacesUsageReports(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newTestReconciler(t)
+		s.set("/api/internal/nexus/usage/update", `{"accepted_seq":1}`)
+		const users = 1500
+		for i := range users {
+			place := OutboxPlace{UserID: fmt.Sprint("u", i), Period: "2026-11"}
+			s.machine.outbox[place] = UsageReport{ClusterID: "c", UserID: place.UserID, Period: place.Period, Seq: 1}
+		}
+		stop := s.run(t)
+		defer stop()
+		s.ReportNow()
+		time.Sleep(time.Second)
+		if sent := s.counts.reports.Load(); sent < 200 || sent > 300 {
+			t.Errorf("%d reports in the first second, want about 250", sent)
+		}
+		time.Sleep(6 * time.Second)
+		if left := s.machine.outboxSize(); left != 0 {
+			t.Errorf("%d reports are left after 7 s, want none", left)
+		}
+	})
+}

@@ -377,6 +377,7 @@ func TestReconciler_RejectedReportDoesNotBlockOthers(t *testing.T) {
 		}
 		stop := s.run(t)
 		defer stop()
+		time.Sleep((MaxAcks/reportsTogether + 1) * reportsEvery)
 		if left := s.machine.Outbox(OutboxPlace{}, 9999); len(left) != 1 || left[0].UserID != "user-0" {
 			t.Errorf("%d reports are left in the outbox, want only that of user-0", len(left))
 		}

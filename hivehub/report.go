@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 )
 
 const (
@@ -11,6 +12,10 @@ const (
 	MaxAcks = 1_000
 	// reporters is how many reports are sent concurrently.
 	reporters = 4
+	// A report is one call for each user. Sent at once, those of many users would slow down their requests, and the hub. So
+	// reportsTogether are sent every reportsEvery: 250 a second.
+	reportsTogether = 25
+	reportsEvery    = 100 * time.Millisecond
 )
 
 // report sends the outbox to the hub in batches. A failed report stays in the outbox; sending cumulative totals again
@@ -57,7 +62,15 @@ func (r *Reconciler) send(ctx context.Context, batch []UsageReport) (acks []Usag
 			}
 		})
 	}
-	for _, report := range batch {
+	every := time.NewTicker(reportsEvery)
+	defer every.Stop()
+	for i, report := range batch {
+		if i > 0 && i%reportsTogether == 0 {
+			select {
+			case <-every.C:
+			case <-ctx.Done():
+			}
+		}
 		mu.Lock()
 		stop := !reachable
 		mu.Unlock()
