@@ -24,21 +24,32 @@ func TestOverBudget(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	fill := cluster.Query{Text: "UNWIND range(1, 100) AS i CREATE (:P {a: i, name: 'person ' + i})-[:KNOWS]->(:P {a: -i})"}
-	fills, size := 0, uint64(0) // the first tenant shows how much each needs
-	for ; size*budgetTenants < 4*budgetBytes; fills++ {
-		if err := once(ctx, clients[0], leader, fill); err != nil {
-			t.Fatal(err)
-		}
+	fill := cluster.Query{Text: "UNWIND range(1, 550) AS i CREATE (:P {a: i, name: 'person ' + i})-[:KNOWS]->(:P {a: -i})"}
+	resident := func() (most uint64) {
 		status, err := c.Status(ctx, leader)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, member := range status.Nodes {
-			size = max(size, member.ResidentBytes)
+			most = max(most, member.ResidentBytes)
 		}
+		return most
 	}
-	each(t, (budgetTenants-1)*fills, func(i int) error { return once(ctx, clients[1+i/fills], leader, fill) })
+	empty := resident()
+	if err := once(ctx, clients[0], leader, fill); err != nil { // the first tenant shows how much each takes
+		t.Fatal(err)
+	}
+	var size uint64
+	if err := cluster.Until(ctx, "the status to show the first tenant's data", func() (bool, error) {
+		size = max(resident(), empty) - empty
+		return size*budgetTenants >= 3*budgetBytes, nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	each(t, budgetTenants-1, func(i int) error { return once(ctx, clients[1+i], leader, fill) })
+	if _, err := c.Agree(ctx); err != nil { // followers apply the fill for some seconds longer
+		t.Fatal(err)
+	}
 	t.Logf("%d tenants of %d KiB each: %.1f times the budget", budgetTenants, size>>10, float64(size*budgetTenants)/budgetBytes)
 	zipf := rand.NewZipf(cluster.Random(t), 1.05, 1, budgetTenants-1)
 	l := startLoad(ctx, c.Nodes, budgetPerSecond, func(int) *cluster.Client { return clients[zipf.Uint64()] })
