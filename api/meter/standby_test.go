@@ -214,8 +214,11 @@ func TestStandby_ADeadNodeStrandsLittle(t *testing.T) {
 		if admitted < limit-limit/100 || admitted == limit {
 			t.Errorf("%d admitted, want all but the dead node's standby units", admitted)
 		}
-		if began := time.Now(); r.nodes[1].ask(first, false) == nil || r.nodes[1].ask(first, false) == nil || time.Since(began) > patience {
-			t.Errorf("two more requests took %v, want them refused, and at most one of them after waiting", time.Since(began))
+		began := time.Now()
+		for range 2 {
+			if err := r.nodes[1].ask(first, false); !errors.Is(err, ErrDry) || time.Since(began) > patience {
+				t.Errorf("after %v: got %v, want two more requests refused, and at most one of them after waiting", time.Since(began), err)
+			}
 		}
 		dead.open()
 		dead.set(&dead.dead, false)
