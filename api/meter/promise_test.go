@@ -94,7 +94,10 @@ func (r *rig) steadily(p plan, how pattern, length time.Duration) (admitted, ask
 
 // rate checks a request against the rate, as a door does.
 func (n *node) rate(id tenancy.ID) error {
-	t, err := n.Tenant(id)
+	n.rig.mu.Lock() // the node may be restarted
+	m := n.Meter
+	n.rig.mu.Unlock()
+	t, err := m.Tenant(id)
 	if err != nil {
 		return err
 	}
