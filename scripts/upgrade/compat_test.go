@@ -126,7 +126,7 @@ func checkExpected(t *testing.T, ctx context.Context, d *cluster.Development, wa
 		for question, answer := range answers {
 			database, text, _ := strings.Cut(question, " ")
 			for _, n := range d.Nodes {
-				got := ask(t, ctx, d.Tenants[i], n, cluster.Query{Text: text, Database: database})
+				got := askBuilt(t, ctx, d.Tenants[i], n, cluster.Query{Text: text, Database: database})
 				if !same(got.Columns, answer[0]) || !same(got.RawRows, answer[1]) {
 					t.Errorf("%s, %s: %s: got\n%s%s, want\n%s%s", n.Name, d.Tenants[i].Name, question, got.Columns, got.RawRows, answer[0], answer[1])
 				}
@@ -143,6 +143,19 @@ func checkExpected(t *testing.T, ctx context.Context, d *cluster.Development, wa
 			t.Errorf("digests: got\n%v, want\n%v", rows, look)
 		}
 	}
+}
+
+// askBuilt repeats a query while it shows an index that is being built, as some are after their database was loaded.
+func askBuilt(t *testing.T, ctx context.Context, k *cluster.Tenant, n *cluster.Node, q cluster.Query) (answer *cluster.Answer) {
+	t.Helper()
+	err := cluster.Until(ctx, "the indexes to be built", func() (bool, error) {
+		answer = ask(t, ctx, k, n, q)
+		return !bytes.Contains(answer.RawRows, []byte(`"POPULATING"`)), nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return answer
 }
 
 // same compares JSON regardless of spaces and escapes; numbers are compared as text.
@@ -209,7 +222,7 @@ func makeChanges(t *testing.T, ctx context.Context, d *cluster.Development, aske
 		answers := map[string][2]json.RawMessage{}
 		for question := range asked.Answers[i] {
 			database, text, _ := strings.Cut(question, " ")
-			answer := ask(t, ctx, k, d.Nodes[2], cluster.Query{Text: text, Database: database})
+			answer := askBuilt(t, ctx, k, d.Nodes[2], cluster.Query{Text: text, Database: database})
 			answers[question] = [2]json.RawMessage{answer.Columns, answer.RawRows}
 		}
 		r.want.Answers = append(r.want.Answers, answers)
