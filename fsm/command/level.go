@@ -24,7 +24,9 @@ const (
 	LevelOperations = 7
 	// LevelStandby lets nodes keep local rate tokens and standby units of quiet tenants. Apply decides as before.
 	LevelStandby = 8
+	// LevelBounds adds bounds on what indexes and databases take, and the formats that docs/specs/commands.md lists for it.
+	LevelBounds = 9
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelStandby
+	FeatureLevel = LevelBounds
 )
