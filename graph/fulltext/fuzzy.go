@@ -57,7 +57,7 @@ func (n fuzzyNode) find(s *search, f *field) []alike {
 	var beyond []byte
 	d := newDistance(n.word, n.edits)
 	all := f.words.from(nil)
-	for text, ok := all.next(); ok && s.meter.poll(); text, ok = all.next() {
+	for text, ok := all.next(); ok && s.meter.poll() && s.meter.spend(len(text)); text, ok = all.next() {
 		edits, far := d.to(text)
 		if far > 0 {
 			beyond = append(append(beyond[:0], text[:far]...), 0xff)
@@ -84,16 +84,25 @@ type distance struct {
 	word []rune
 	most int
 	last []rune
-	// rows has a row for each character of last, after that for none: the edits to the beginnings of word.
-	rows [][]int
+	// rows has a row for each character of last, after that for none: the edits to the beginnings of word. Row n has only the
+	// beginnings of n-most to n+most characters, because the others need more edits.
+	rows []int
 }
 
 func newDistance(word []rune, most int) *distance {
-	first := make([]int, len(word)+1)
-	for i := range first {
-		first[i] = i
+	d := &distance{word: word, most: most, rows: make([]int, 2*most+1)}
+	for i := range most + 1 {
+		d.rows[most+i] = i
 	}
-	return &distance{word: word, most: most, rows: [][]int{first}}
+	return d
+}
+
+// at returns the edits between the first n characters of last and the first i of word, or more than most.
+func (d *distance) at(n, i int) int {
+	if i < max(0, n-d.most) || i > n+d.most {
+		return d.most + 1
+	}
+	return d.rows[n*2*d.most+i+d.most]
 }
 
 // to returns the number of edits to a text. If more than the most that are allowed are needed for all texts that begin like
@@ -118,27 +127,28 @@ func (d *distance) to(text []byte) (edits, far int) {
 			return d.most + 1, read
 		}
 	}
-	return d.rows[len(d.last)][len(d.word)], 0
+	return d.at(len(d.last), len(d.word)), 0
 }
 
 // row sets the row of the last character and returns its lowest number.
 func (d *distance) row() int {
 	n := len(d.last)
-	if n == len(d.rows) {
-		d.rows = append(d.rows, make([]int, len(d.word)+1))
+	if size := (n + 1) * (2*d.most + 1); size > len(d.rows) {
+		d.rows = append(d.rows, make([]int, size-len(d.rows))...)
 	}
-	back, row, r := d.rows[n-1], d.rows[n], d.last[n-1]
-	row[0] = n
-	least := n
-	for i, w := range d.word {
-		edits := back[i]
-		if w != r {
-			edits = 1 + min(back[i], back[i+1], row[i])
-			if i > 0 && n > 1 && w == d.last[n-2] && d.word[i-1] == r {
-				edits = min(edits, d.rows[n-2][i-1]+1)
+	r, least := d.last[n-1], d.most+1
+	for i := max(0, n-d.most); i <= min(len(d.word), n+d.most); i++ {
+		edits := n
+		if i > 0 {
+			edits = d.at(n-1, i-1)
+		}
+		if i > 0 && d.word[i-1] != r {
+			edits = 1 + min(edits, d.at(n-1, i), d.at(n, i-1))
+			if i > 1 && n > 1 && d.word[i-1] == d.last[n-2] && d.word[i-2] == r {
+				edits = min(edits, d.at(n-2, i-2)+1)
 			}
 		}
-		row[i+1] = edits
+		d.rows[n*2*d.most+i+d.most] = edits
 		least = min(least, edits)
 	}
 	return least
@@ -149,6 +159,7 @@ func Within(a, b string, edits int) bool {
 	if more := utf8.RuneCountInString(a) - utf8.RuneCountInString(b); more > edits || -more > edits {
 		return false
 	}
+	edits = min(edits, max(len(a), len(b)))
 	needed, _ := newDistance([]rune(a), edits).to([]byte(b))
 	return needed <= edits
 }

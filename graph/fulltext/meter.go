@@ -5,6 +5,7 @@ type meter struct {
 	charge func(bytes int) error
 	err    error
 	polls  int
+	steps  int
 }
 
 // pollEvery is how many blocks are read between two calls of charge.
@@ -21,6 +22,18 @@ func (m *meter) take(bytes int) bool {
 // poll reports whether the search may go on. It is called for each block, or for as much work.
 func (m *meter) poll() bool {
 	if m.polls++; m.polls%pollEvery == 0 {
+		return m.take(0)
+	}
+	return m.err == nil
+}
+
+// stepsPerCharge is how many steps, a few nanoseconds each, lie between two calls of charge.
+const stepsPerCharge = 1 << 14
+
+// spend counts steps of work whose amount depends on the query, and reports whether the search may go on.
+func (m *meter) spend(steps int) bool {
+	if m.steps += steps; m.steps >= stepsPerCharge {
+		m.steps = 0
 		return m.take(0)
 	}
 	return m.err == nil

@@ -13,12 +13,17 @@ const (
 	maxParts = 4096
 	// maxDepth is how deep groups can be nested.
 	maxDepth = 100
+	// maxQueryBytes bounds a query, whose analysis cannot be interrupted.
+	maxQueryBytes = 256 << 10
+	// queryByteBytes is the memory of tokens, words and nodes for each byte of a query.
+	queryByteBytes = 128
 )
 
 // parser builds a query from tokens. Its grammar is that of Lucene's classic parser, with OR between clauses.
 type parser struct {
 	index    *Index
 	analyzer *analyzer
+	charge   func(bytes int) error
 	tokens   []token
 	parts    int
 	depth    int
@@ -31,10 +36,24 @@ type scope struct {
 	any bool
 }
 
-// ParseQuery parses a query in Lucene's classic syntax. Its words are analysed as the index does, or by the named analyser.
-// An error in the text is a *QueryError.
+// ParseQuery is ParseQueryWithin without a budget.
 func (x *Index) ParseQuery(text, analyzer string) (*Query, error) {
-	p := parser{index: x, analyzer: x.analyzer}
+	return x.ParseQueryWithin(text, analyzer, nil)
+}
+
+// ParseQueryWithin parses a query in Lucene's classic syntax. Its words are analysed as the index does, or by the named
+// analyser. charge is as for Search. An error in the text is a *QueryError.
+func (x *Index) ParseQueryWithin(text, analyzer string, charge func(bytes int) error) (*Query, error) {
+	if charge == nil {
+		charge = func(int) error { return nil }
+	}
+	if len(text) > maxQueryBytes {
+		return nil, &QueryError{1, fmt.Sprintf("the query is longer than %d KiB", maxQueryBytes>>10)}
+	}
+	if err := charge(queryByteBytes * len(text)); err != nil {
+		return nil, err
+	}
+	p := parser{index: x, analyzer: x.analyzer, charge: charge}
 	if analyzer != "" {
 		other, err := findAnalyzer(analyzer)
 		if err != nil {

@@ -12,7 +12,7 @@ import (
 type pattern struct {
 	from string // the first word that can match
 	// match reports whether a word matches. more is false if no word after it can. If it is nil, all words match.
-	match func(word []byte) (matches, more bool)
+	match func(word []byte, m *meter) (matches, more bool)
 }
 
 // patternNode matches the entities with a word that a pattern finds, all with the same score.
@@ -30,7 +30,7 @@ func (n patternNode) scorer(s *search, boost float64) scorer {
 	words := f.words.from([]byte(n.pattern.from))
 	var r reader
 	for word, ok := words.next(); ok && s.meter.poll(); word, ok = words.next() {
-		matches, more := n.pattern.match(word)
+		matches, more := n.pattern.match(word, &s.meter)
 		if !more {
 			break
 		}
@@ -78,7 +78,7 @@ func hasPrefix(word []byte, prefix string) bool {
 }
 
 func prefixPattern(prefix string) pattern {
-	return pattern{prefix, func(word []byte) (bool, bool) {
+	return pattern{prefix, func(word []byte, _ *meter) (bool, bool) {
 		matches := hasPrefix(word, prefix)
 		return matches, matches
 	}}
@@ -93,7 +93,7 @@ func (p *parser) rangePattern(s span) pattern {
 	if open && from == "" {
 		return pattern{}
 	}
-	return pattern{from, func(word []byte) (bool, bool) {
+	return pattern{from, func(word []byte, _ *meter) (bool, bool) {
 		below := open || string(word) < to || s.withTo && string(word) == to
 		return below && (s.withFrom || string(word) != from), below
 	}}
@@ -119,7 +119,9 @@ func (p *parser) wildcards(text string) []rune {
 			if text[0] == '*' {
 				wildcard = anyRunes
 			}
-			all = append(all, wildcard)
+			if wildcard == anyRune || len(all) == 0 || all[len(all)-1] != anyRunes {
+				all = append(all, wildcard)
+			}
 			text = text[1:]
 		}
 	}
@@ -129,16 +131,16 @@ func (p *parser) wildcards(text string) []rune {
 func wildcardPattern(wanted []rune) pattern {
 	literal := slices.IndexFunc(wanted, func(r rune) bool { return r < 0 })
 	prefix := string(wanted[:literal])
-	return pattern{prefix, func(word []byte) (bool, bool) {
+	return pattern{prefix, func(word []byte, m *meter) (bool, bool) {
 		if !hasPrefix(word, prefix) {
 			return false, false
 		}
-		return matchWildcards(word[len(prefix):], wanted[literal:]), true
+		return matchWildcards(word[len(prefix):], wanted[literal:], m), true
 	}}
 }
 
 // matchWildcards matches a whole word. On a mismatch it returns to the last * only, as that can take more characters.
-func matchWildcards(word []byte, wanted []rune) bool {
+func matchWildcards(word []byte, wanted []rune, m *meter) bool {
 	at, retryAt := 0, -1
 	var retryWord []byte
 	for len(word) > 0 {
@@ -151,6 +153,9 @@ func matchWildcards(word []byte, wanted []rune) bool {
 			at++
 			word = word[size:]
 		case retryAt >= 0:
+			if !m.spend(at - retryAt + 1) {
+				return false
+			}
 			_, size = utf8.DecodeRune(retryWord)
 			retryWord = retryWord[size:]
 			word, at = retryWord, retryAt

@@ -19,7 +19,10 @@ type phraseWord struct {
 
 func (n phraseNode) scorer(s *search, boost float64) scorer {
 	f := &s.index.fields[n.field]
-	p := &phraseScorer{slop: n.slop, words: make([]phraseReader, len(n.words))}
+	if !s.meter.spend(len(n.words) * len(n.words)) { // for first
+		return nothing{}
+	}
+	p := &phraseScorer{meter: &s.meter, slop: n.slop, words: make([]phraseReader, len(n.words))}
 	rarity := 0.0
 	for i, w := range n.words {
 		found, ok := f.words.get(w.text)
@@ -42,6 +45,7 @@ func (n phraseNode) first(i int) int {
 
 // phraseScorer matches the entities with a phrase.
 type phraseScorer struct {
+	meter     *meter
 	words     []phraseReader
 	slop      int
 	weight    weight
@@ -66,6 +70,9 @@ func (r *phraseReader) start() int { return int(r.places[r.at]) - r.offset }
 
 func (s *phraseScorer) seek(id uint64) uint64 {
 	for i := 0; i < len(s.words); i++ {
+		if !s.meter.spend(1) {
+			return end
+		}
 		if at := s.words[i].seek(id); at > id {
 			if at == end {
 				return end
@@ -83,6 +90,9 @@ func (s *phraseScorer) score() float64 {
 	return s.weight.score(s.frequency, first.lengths[first.at])
 }
 
+// placeBytes is the size of a position.
+const placeBytes = 4
+
 // count sets the frequency of the phrase in the current entity and reports whether it is there, and wanted.
 func (s *phraseScorer) count() bool {
 	if s.least > 0 && s.limit()*slack <= s.least {
@@ -90,6 +100,16 @@ func (s *phraseScorer) count() bool {
 	}
 	for i := range s.words {
 		r := &s.words[i]
+		n := int(r.frequencies[r.reader.at])
+		if n > cap(r.places) {
+			if !s.meter.take(2 * placeBytes * (n - cap(r.places)/2)) {
+				return false
+			}
+			r.places = make([]uint32, 0, 2*n)
+		}
+		if !s.meter.spend(n) {
+			return false
+		}
 		r.places, r.at = r.positions(r.places[:0]), 0
 	}
 	if s.slop == 0 {
@@ -117,7 +137,7 @@ func (s *phraseScorer) limit() float64 {
 // exact counts the places where all words are in their order.
 func (s *phraseScorer) exact() (found int) {
 	first := &s.words[0]
-	for ; first.at < len(first.places); first.at++ {
+	for ; first.at < len(first.places) && s.meter.spend(len(s.words)); first.at++ {
 		start, all := first.start(), true
 		for i := 1; i < len(s.words) && all; i++ {
 			r := &s.words[i]
@@ -148,6 +168,9 @@ func (s *phraseScorer) sloppy() (frequency float64) {
 		next := s.secondStart(lowest)
 		r := &s.words[lowest]
 		for r.at++; r.at < len(r.places) && r.start() <= next; r.at++ {
+			if !s.meter.spend(len(s.words)) {
+				return 0
+			}
 			if !s.collides(lowest, len(s.words)) {
 				width = min(width, highest-r.start())
 			}
@@ -195,14 +218,18 @@ func (s *phraseScorer) collides(i, n int) bool {
 	return false
 }
 
-// separate moves words on until none collides with one before it. It returns false if a word has no other position.
+// separate moves words on until none collides with one before it. It returns false if a word has no other position, or
+// the search has ended.
 func (s *phraseScorer) separate() bool {
 	for i := range s.words {
 		r := &s.words[i]
-		for s.collides(i, i) {
+		for s.meter.spend(i+1) && s.collides(i, i) {
 			if r.at++; r.at == len(r.places) {
 				return false
 			}
+		}
+		if s.meter.err != nil {
+			return false
 		}
 	}
 	return true

@@ -1,9 +1,16 @@
 package fulltext
 
 import (
+	"errors"
 	"regexp"
+	"regexp/syntax"
 	"strings"
+
+	"github.com/hivellm/nexus/graph/internal/regexcost"
 )
+
+// maxRegexpSize bounds a regular expression with its counted repetitions written out.
+const maxRegexpSize = 50_000
 
 // regexpPattern returns the pattern of a regular expression. Go's expressions run in linear time; what Lucene writes
 // otherwise is translated or refused.
@@ -12,15 +19,40 @@ func (p *parser) regexpPattern(t token) (pattern, error) {
 	if err != nil {
 		return pattern{}, err
 	}
-	free, err := regexp.Compile("(?s:" + text + ")")
+	if err := regexcost.ReserveParse(text, p.charge); err != nil {
+		return pattern{}, regexpError(t, err)
+	}
+	free, err := regexcost.Compile("(?s:"+text+")", maxRegexpSize, p.charge)
 	if err != nil {
-		return pattern{}, fail(t, "%s", strings.Replace(err.Error(), "error parsing regexp", "the regular expression is wrong", 1))
+		return pattern{}, regexpError(t, err)
 	}
 	prefix, _ := free.LiteralPrefix()
-	compiled, err := regexp.Compile("^" + free.String() + "$")
-	return pattern{prefix, func(word []byte) (bool, bool) {
-		return compiled.Match(word), hasPrefix(word, prefix)
-	}}, err
+	whole, err := regexcost.Compile("^"+free.String()+"$", 2*maxRegexpSize, p.charge)
+	if err != nil {
+		return pattern{}, regexpError(t, err)
+	}
+	return pattern{prefix, func(word []byte, m *meter) (bool, bool) {
+		if !hasPrefix(word, prefix) {
+			return false, false
+		}
+		if whole.Quick(len(word)) {
+			return m.spend(len(word)*whole.Size) && whole.Match(word), true
+		}
+		matches, _ := whole.Matches(string(word), func(bytes int) error { m.take(bytes); return m.err })
+		return matches, true
+	}}, nil
+}
+
+// regexpError gives a mistake in a regular expression its position.
+func regexpError(t token, err error) error {
+	var wrong *syntax.Error
+	switch {
+	case errors.As(err, &wrong):
+		return fail(t, "the regular expression is wrong: %s: `%.100s`", wrong.Code, wrong.Expr)
+	case errors.Is(err, regexcost.ErrTooComplex):
+		return fail(t, "the regular expression is %v", err)
+	}
+	return err
 }
 
 // translateRegexp writes a regular expression of Lucene in Go's syntax.
