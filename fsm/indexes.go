@@ -87,6 +87,7 @@ func (m *Machine) buildIndexes(d *database, pause Pause) error {
 	if build == nil {
 		return nil
 	}
+	build.LimitMemory(func(bytes uint64) bool { return m.roomForIndexes(d, bytes) })
 	stopped, round, awaited := error(nil), 0, build.Searches()
 	watched := func() error {
 		stopped = pause(awaited || round >= hurriedRounds)
@@ -120,6 +121,21 @@ func (m *Machine) buildIndexes(d *database, pause Pause) error {
 	m.config.Logger.Error("an index cannot be built", "tenant", d.place.tenant.String(), "database", d.Name, "error", err.Error())
 	m.progress.broadcast()
 	return nil
+}
+
+// roomForIndexes reports whether a database may take this much memory with the indexes that are being built. It evicts other
+// tenants for what exceeds the estimate that is accounted for.
+func (m *Machine) roomForIndexes(d *database, bytes uint64) bool {
+	if bytes > m.mostFor(d) {
+		m.config.Logger.Error("an index does not fit in memory.budget", "tenant", d.place.tenant.String(), "database", d.Name, "bytes", bytes)
+		return false
+	}
+	if more := bytes - min(bytes, d.published.Load().memoryBytes); more > 0 && !m.residency.fits(more) {
+		m.apply.Lock()
+		defer m.apply.Unlock()
+		m.makeRoom(more)
+	}
+	return true
 }
 
 // installIndexes publishes the newest version with the indexes that were built; false when too much was written since the

@@ -32,6 +32,10 @@ func (b *batch) writePart(t *tenant, d *database, c *GraphWrite) Result {
 		return Result{Err: ErrConflict}
 	}
 	s := d.layers.staged
+	if refused := b.checkStatedSize(t, d, c); refused != nil {
+		b.giveUp(d)
+		return b.refuseByQuota(t, c, refused)
+	}
 	made, err := b.make(d, c, b.stagedGround(d))
 	if err != nil {
 		b.giveUp(d)

@@ -70,6 +70,9 @@ func after(a, b graph.Stamp) bool {
 func (b *batch) write(t *tenant, d *database, c *GraphWrite) Result {
 	b.giveUp(d)
 	now := d.current()
+	if refused := b.checkStatedSize(t, d, c); refused != nil {
+		return b.refuseByQuota(t, c, refused)
+	}
 	made, err := b.make(d, c, ground{now.meta, now.graph, b.space(d)})
 	if err != nil {
 		return Result{Err: err}
@@ -82,6 +85,21 @@ func (b *batch) write(t *tenant, d *database, c *GraphWrite) Result {
 	}
 	b.install(d, c, made)
 	return b.wrote(t, c, made.meta, next)
+}
+
+// checkStatedSize refuses a write by the size that its command states, so that no node computes what a quota will refuse.
+// The decision is the same as from the computed figures.
+func (b *batch) checkStatedSize(t *tenant, d *database, c *GraphWrite) error {
+	if c.Size == nil {
+		return nil
+	}
+	before, used := d.current().meta, t.usage.working
+	after := lostOutcome(before, c).meta
+	refused := b.checkQuota(t, used, replaced(used, usageOf(before), usageOf(after)), before.Bytes, after.Bytes)
+	if refused != nil {
+		b.machine.offers.take(d.place, c.Changes.Stamp)
+	}
+	return refused
 }
 
 // wrote notes what a write left of its tenant's quotas, and its answer under the client's key.

@@ -13,7 +13,8 @@
 // entities that lacked a property when they were written are checked again.
 //
 // Every version knows how much memory it takes (MemoryBytes): pages are counted as they are written, trees by their size.
-// LoadWithin stops loading a version that takes too much.
+// LoadWithin stops loading a version that takes too much, a draft estimates index entries before it builds them
+// (indexcost.go), and a Build gives up an index that does not fit.
 //
 // For aggregations there are reads in bulk: a Column holds a property of a label's nodes side by side, Reach and
 // CountPaths count relationships and paths by degrees, and a Walk finds the ends of many paths at once. Columns are all

@@ -18,6 +18,11 @@ type DraftLimits struct {
 	MaxBytes      int // of operations and strings together
 	// MaxOperationBytes bounds one operation; 0 means MaxBytes.
 	MaxOperationBytes int
+	// MaxIndexBytes bounds IndexBytes; 0 means no limit.
+	MaxIndexBytes uint64
+	// BoundIndexWork limits the index entries that the operations change to a multiple of MaxBytes, so that they are quick
+	// to apply as one command.
+	BoundIndexWork bool
 	// NoSearch is the error for writing a vector, or creating a vector or full-text index; nil if that is possible.
 	NoSearch error
 	// NoTypedSchema is the same for creating a text, point or lookup index, or a property type constraint.
@@ -31,6 +36,7 @@ type Draft struct {
 	base   Stamp
 	limits DraftLimits
 	frozen *Graph // the current version, or nil if something was written since
+	origin *Graph // the base
 	begun  *Graph // the base, until the first operation
 	table  stringTable
 	ops    []byte
@@ -69,7 +75,7 @@ func NewDraft(base *Graph, stamp Stamp, limits DraftLimits) *Draft {
 	g := *base
 	g.token++
 	g.meta.Stamp = stamp
-	d := &Draft{m: newMutation(&g), base: base.meta.Stamp, limits: limits, begun: base}
+	d := &Draft{m: newMutation(&g), base: base.meta.Stamp, limits: limits, origin: base, begun: base}
 	d.m.decides = true
 	r := &d.buffers
 	d.table.strings = r.strings[:0]
@@ -221,7 +227,8 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 		}
 		ops, strings = 0, 0
 	}
-	switch {
+	switch err = d.checkIndexCost(); {
+	case err != nil:
 	case d.count >= d.limits.MaxOperations:
 		err = &LimitError{Limit: "operations", Max: uint64(d.limits.MaxOperations), Found: uint64(d.count) + 1}
 	case d.Bytes() > d.limits.MaxBytes:
@@ -270,6 +277,9 @@ func (d *Draft) encodeProperties(props *value.Map) (err error) {
 		}
 		if d.values, err = storable(d.values, key, v); err != nil {
 			return err
+		}
+		if len(d.values) > MaxRecordBytes { // before a map of many large values is encoded whole
+			return checkRecordSize(len(d.values))
 		}
 		d.offsets = append(d.offsets, len(d.values))
 		d.op.properties = append(d.op.properties, opProperty{key: d.table.ref(key)})

@@ -70,6 +70,7 @@ func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDef
 	if built != nil {
 		owned := s.ownIndex(s.index(index.Name), d.m.g.token)
 		owned.entries, owned.distinct, owned.progress = built.entries, built.distinct, nil
+		d.m.cost.built(d.m.g.indexBytes(owned))
 	}
 	return s.constraints[s.constraint(definition.Name)], nil
 }

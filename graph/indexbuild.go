@@ -2,6 +2,8 @@ package graph
 
 import (
 	"bytes"
+	"cmp"
+	"errors"
 	"fmt"
 	"math/bits"
 	"slices"
@@ -20,6 +22,7 @@ type Build struct {
 	indexes []*Index // private, sorted by id
 	token   uint64   // for writing their entries: above every token of the first version
 	scratch mutation
+	fits    func(bytes uint64) bool // nil for no limit
 }
 
 // IndexNeed says which indexes something needs to be complete.
@@ -35,7 +38,7 @@ const (
 // Unbuilt reports whether one of the needed indexes is incomplete.
 func (g *Graph) Unbuilt(need IndexNeed) bool {
 	return slices.ContainsFunc(g.schema.indexes, func(x *Index) bool {
-		return !x.whole() && (x.constraint != "" || need == NeedAll || need == NeedRanges && x.searched == nil)
+		return x.awaited() && (x.constraint != "" || need == NeedAll || need == NeedRanges && x.searched == nil)
 	})
 }
 
@@ -55,7 +58,7 @@ func (g *Graph) UnbuiltMark() uint64 {
 func NewBuild(g *Graph) *Build {
 	b := &Build{at: g, token: g.token + 1}
 	for _, x := range g.schema.indexes {
-		if !x.whole() {
+		if x.awaited() {
 			b.indexes = append(b.indexes, &Index{
 				token: b.token, definition: x.definition, constraint: x.constraint, names: x.names, keys: x.keys, progress: x.progress,
 				searched: newSearched(&x.definition),
@@ -68,15 +71,22 @@ func NewBuild(g *Graph) *Build {
 	return b
 }
 
-// Run adds all entities of the version to the indexes. It calls pause regularly; an error of pause ends the build.
+// Run adds all entities of the version to the indexes. It calls pause regularly; an error of pause ends the build. An index
+// that exceeds LimitMemory fails, and the others go on.
 func (b *Build) Run(pause func() error) error {
-	for _, x := range b.indexes {
+	for _, x := range slices.Clone(b.indexes) {
 		p := x.progress
 		p.total.Store(b.at.coveredCount(x))
 		p.done.Store(0)
-		m := mutation{entities: entities{g: b.at}, pause: pause, progress: p}
+		m := mutation{entities: entities{g: b.at}, progress: p, pause: func() error { return cmp.Or(pause(), b.checkMemory(x)) }}
 		x.progress = nil
-		if err := m.fill(x, b.token); err != nil {
+		err := m.fill(x, b.token)
+		if err == nil {
+			err = b.checkMemory(x)
+		}
+		if errors.Is(err, ErrIndexTooLarge) {
+			b.giveUp(x, p)
+		} else if err != nil {
 			return fmt.Errorf("build index %s: %w", x.definition.Name, err)
 		}
 	}
@@ -116,6 +126,7 @@ func (b *Build) CatchUp(to *Graph, pause func() error) error {
 			relationships = append(relationships, x)
 		}
 	}
+	b.scratch.g = to
 	var err error
 	look := func(page uint64, live uint32, one func(id uint64)) bool {
 		if pause != nil && err == nil {

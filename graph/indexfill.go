@@ -2,11 +2,14 @@ package graph
 
 import "sync/atomic"
 
-// entitiesPerPause is the number of entities visited between two calls of pause.
-const entitiesPerPause = 256
+// entitiesPerPause and bytesPerPause bound the entities that are visited between two calls of pause.
+const entitiesPerPause, bytesPerPause = 256, 1 << 20
 
-// progress is how far the build of an index has come. All versions of a database share it. It is only for display.
-type progress struct{ done, total atomic.Uint64 }
+// progress is how far the build of an index has come. All versions of a database share it.
+type progress struct {
+	done, total atomic.Uint64 // only for display
+	failed      atomic.Bool
+}
 
 func newProgress(total uint64) *progress {
 	p := &progress{}
@@ -18,6 +21,9 @@ func newProgress(total uint64) *progress {
 func (x *Index) state() (IndexState, float64) {
 	if x.whole() {
 		return IndexOnline, 100
+	}
+	if x.failed() {
+		return IndexFailed, 0
 	}
 	done, total := x.progress.done.Load(), x.progress.total.Load()
 	return IndexBuilding, 100 * float64(min(done, total)) / float64(max(1, total))
@@ -43,17 +49,19 @@ func (g *Graph) covered(entity EntityKind) *table[idSet] {
 
 // eachCovered calls fn for all entities in memory with a label or type, given by its interned id, and their properties.
 func (m *mutation) eachCovered(entity EntityKind, name uint32, fn func(id uint64, properties []byte) error) error {
-	c, n := setCursor{set: m.g.covered(entity).at(uint64(name))}, 0
+	c, n, size := setCursor{set: m.g.covered(entity).at(uint64(name))}, uint64(0), 0
 	for id, ok := c.next(); ok; id, ok = c.next() {
-		if n++; n%entitiesPerPause == 0 && m.pause != nil {
+		properties := m.g.propertiesOf(entity, id)
+		if n, size = n+1, size+len(properties); m.pause != nil && (n >= entitiesPerPause || size >= bytesPerPause) {
 			if m.progress != nil {
-				m.progress.done.Add(entitiesPerPause)
+				m.progress.done.Add(n)
 			}
 			if err := m.pause(); err != nil {
 				return err
 			}
+			n, size = 0, 0
 		}
-		if err := fn(id, m.g.propertiesOf(entity, id)); err != nil {
+		if err := fn(id, properties); err != nil {
 			return err
 		}
 	}
@@ -96,7 +104,7 @@ func (m *mutation) fill(x *Index, token uint64) error {
 	if x.searched != nil {
 		return m.eachIn(x, func(id uint64, properties []byte) error {
 			x.bytes += x.entryBytes(properties)
-			x.searched.move(id, x.keys, nil, properties, token)
+			x.searched.move(searchedIn{m.g, x}, id, nil, properties, token)
 			return nil
 		})
 	}

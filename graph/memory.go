@@ -89,21 +89,24 @@ func (a *adjacency) memory() uint64 {
 
 func sizeOfKey(k string) uint64 { return versioned.Allocated(uint64(len(k))) }
 
-// memoryCheckInterval is the number of records between two checks of the memory limit.
-const memoryCheckInterval = 256
+// memoryCheckInterval and memoryCheckBytes bound the records between two checks of the memory limit. Indexes can multiply
+// their size.
+const memoryCheckInterval, memoryCheckBytes = 256, 64 << 10
 
 // boundedReader ends a scan once the version that is being loaded takes too much memory.
 type boundedReader struct {
 	Reader
 	g        *Graph
 	maxBytes uint64
-	records  uint64
+	// records and bytes count what was read since the last check.
+	records, bytes int
 }
 
 // Scan implements Reader.
 func (b *boundedReader) Scan(kind store.Kind, from []byte, fn func(suffix, value []byte) error) error {
 	return b.Reader.Scan(kind, from, func(suffix, value []byte) error {
-		if b.records++; b.records%memoryCheckInterval == 0 {
+		if b.records, b.bytes = b.records+1, b.bytes+len(value); b.records >= memoryCheckInterval || b.bytes >= memoryCheckBytes {
+			b.records, b.bytes = 0, 0
 			if found := b.g.MemoryBytes(); found > b.maxBytes {
 				return &TooLargeError{MaxBytes: b.maxBytes, FoundBytes: found}
 			}

@@ -20,6 +20,7 @@ type mutation struct {
 	pause      func() error // called regularly while many entities are visited; may be nil
 	progress   *progress    // counts the entities visited for an index; may be nil
 	incomplete incomplete   // entities that may lack a required property
+	cost       indexCost    // of a draft
 
 	properties         []property // scratch
 	labels             []Label    // scratch

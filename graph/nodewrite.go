@@ -88,10 +88,11 @@ func (m *mutation) addLabels(id NodeID, labels []Label) (int, error) {
 	})
 }
 
-// removeLabels removes labels and returns how many of them the node had.
+// removeLabels removes labels and returns how many of them the node had. labels may be modified.
 func (m *mutation) removeLabels(id NodeID, labels []Label) (int, error) {
+	slices.Sort(labels)
 	n, err := m.changeLabels(id, func(has []Label) []Label {
-		return slices.DeleteFunc(has, func(l Label) bool { return slices.Contains(labels, l) })
+		return slices.DeleteFunc(has, func(l Label) bool { _, found := slices.BinarySearch(labels, l); return found })
 	})
 	return -n, err
 }
@@ -144,6 +145,9 @@ func (m *mutation) writeNode(id NodeID, old, record []byte) error {
 		if err := m.checkNode(id, old, record); err != nil {
 			return err
 		}
+		if err := m.reserveNodeEntries(old, record); err != nil {
+			return err
+		}
 	}
 	m.touchNode(id, old)
 	switch {
@@ -185,14 +189,17 @@ func (g *Graph) putNode(id NodeID, record []byte) {
 func (m *mutation) deriveNode(id NodeID, old, record []byte) {
 	before, after := scanLabels(old), scanLabels(record)
 	if before.left != after.left {
-		for l, ok := before.next(); ok; l, ok = before.next() {
-			if !recordHasLabel(record, l) {
-				m.g.toggle(&m.g.labelSets, uint64(l), uint64(id), false)
-			}
+		// Both have the same order, and one contains the other.
+		more, fewer, added := after, before, after.left > before.left
+		if !added {
+			more, fewer = before, after
 		}
-		for l, ok := after.next(); ok; l, ok = after.next() {
-			if !recordHasLabel(old, l) {
-				m.g.toggle(&m.g.labelSets, uint64(l), uint64(id), true)
+		shared, remains := fewer.next()
+		for l, ok := more.next(); ok; l, ok = more.next() {
+			if remains && l == shared {
+				shared, remains = fewer.next()
+			} else {
+				m.g.toggle(&m.g.labelSets, uint64(l), uint64(id), added)
 			}
 		}
 	}

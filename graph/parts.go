@@ -9,8 +9,8 @@ type Part struct {
 	On, Built *Graph
 }
 
-// PartLimits bounds the number of operations in a part and their size. A single operation may be as large as
-// DraftLimits allows.
+// PartLimits bounds the number of operations in a part and their size. The index entries that they change are
+// bounded by a multiple of that size. A single operation may be as large as DraftLimits allows.
 type PartLimits struct{ MaxOperations, MaxBytes int }
 
 // parts is the state of a draft that hands out its changes in parts.
@@ -35,7 +35,11 @@ func (d *Draft) LastPart() Part { return Part{Changes: d.Changes(), On: d.parts.
 
 // partFull reports whether the operation that was just recorded belongs to the next part.
 func (d *Draft) partFull() bool {
-	return d.parts != nil && d.count > 0 && (d.count >= d.parts.limits.MaxOperations || d.Bytes() > d.parts.limits.MaxBytes)
+	if d.parts == nil || d.count == 0 {
+		return false
+	}
+	limits := d.parts.limits
+	return d.count >= limits.MaxOperations || d.Bytes() > limits.MaxBytes || d.m.cost.changed/indexWorkFactor > uint64(limits.MaxBytes)
 }
 
 // nextPart hands out all operations but the current one, whose bytes begin at from and whose own strings begin at
@@ -51,7 +55,7 @@ func (d *Draft) nextPart(o *op, from, strings int) error {
 	}
 	d.parts.on, d.parts.taken, d.parts.limits = p.Built, d.parts.taken+d.count, next
 	d.base, d.m.g.meta.Stamp, d.frozen = p.Changes.Stamp, d.parts.stamp(), nil
-	d.ops, d.count = d.ops[:0], 0
+	d.ops, d.count, d.m.cost.changed = d.ops[:0], 0, 0
 	d.table.truncate(0)
 	for i, ref := range o.names {
 		o.names[i] = d.table.ref(named[ref])

@@ -76,6 +76,13 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 			}
 		}
 	}
+	err := m.reserveEntries(had, has, func(x *Index) (was, is bool) {
+		covers := x.coversType(r.Type)
+		return covers && existed, covers && exists
+	})
+	if err != nil {
+		return err
+	}
 	m.touchRelationship(id, r, had, existed)
 	switch {
 	case !existed:

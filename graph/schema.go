@@ -14,12 +14,17 @@ type IndexState uint8
 const (
 	IndexOnline IndexState = iota
 	IndexBuilding
+	// IndexFailed is the state of a vector or full-text index for which this node has no room.
+	IndexFailed
 )
 
 // String returns Neo4j's name for the state.
 func (s IndexState) String() string {
-	if s == IndexBuilding {
+	switch s {
+	case IndexBuilding:
 		return "POPULATING"
+	case IndexFailed:
+		return "FAILED"
 	}
 	return "ONLINE"
 }

@@ -22,7 +22,7 @@ type Search struct {
 }
 
 // Search returns the vector or full-text index with this name. A search counts as having read the whole index. The error
-// is a *NotFoundError, a *SearchKindError, or wraps ErrBuilding.
+// is a *NotFoundError, a *SearchKindError, or wraps ErrBuilding or ErrIndexTooLarge.
 func (g *Graph) Search(name string, kind IndexKind) (Search, error) {
 	i := g.schema.index(name)
 	if i < 0 {
@@ -31,6 +31,9 @@ func (g *Graph) Search(name string, kind IndexKind) (Search, error) {
 	x := g.schema.indexes[i]
 	if x.definition.Kind != kind {
 		return Search{}, &SearchKindError{Index: name, Is: x.definition.Kind, Want: kind}
+	}
+	if x.failed() {
+		return Search{}, fmt.Errorf("search in `%s`: %w", name, ErrIndexTooLarge)
 	}
 	if !x.whole() {
 		return Search{}, fmt.Errorf("search in `%s`: %w", name, ErrBuilding)
@@ -76,7 +79,7 @@ func (s Search) Nearest(n Nearest) ([]Hit, error) {
 	if !found {
 		return nil, nil
 	}
-	hits, err := v.parts[i].index.Search(vector.Query{
+	hits, err := v.parts[i].search(vector.Query{
 		Vector: n.Vector, K: n.K, Keep: n.Keep, Charge: n.Charge, Fetch: func(id uint64, dst []float32) []float32 {
 			dst, _ = value.AppendFloats(dst, findProperty(s.g.propertiesOf(s.x.definition.Entity, id), s.x.keys[0]))
 			return dst
@@ -110,7 +113,7 @@ func (s Search) Words(w Words) ([]Hit, error) {
 	if t.unknown != nil {
 		return nil, t.unknown
 	}
-	q, err := t.index.ParseQuery(w.Query, w.Analyzer)
+	q, err := t.index.ParseQueryWithin(w.Query, w.Analyzer, w.Charge)
 	if err != nil {
 		return nil, err
 	}

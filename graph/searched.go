@@ -9,13 +9,27 @@ import (
 // searched is what a vector or full-text index holds of one version.
 type searched interface {
 	// move replaces an entity's old properties with its new ones; nil where the index does not cover the entity.
-	move(id uint64, keys []PropertyKey, had, has []byte, token uint64)
+	move(in searchedIn, id uint64, had, has []byte, token uint64)
 	// clone returns a copy for the writes of another token.
 	clone() searched
 	// same may be false for equal contents, but is true only for the same.
 	same(other searched) bool
 	entries() uint64
 	memory() uint64
+}
+
+// searchedIn is an index with the version whose entities it is being updated for.
+type searchedIn struct {
+	g *Graph
+	x *Index
+}
+
+// property returns the first indexed property of an entity, nil if it has none or does not exist.
+func (in searchedIn) property(id uint64) []byte {
+	if in.x.definition.Entity == NodeEntity && !in.g.HasNode(NodeID(id)) {
+		return nil
+	}
+	return findProperty(in.g.propertiesOf(in.x.definition.Entity, id), in.x.keys[0])
 }
 
 // newSearched returns an empty index of the definition's kind, nil for a range index. The settings were checked by the
@@ -43,7 +57,7 @@ func (m *mutation) moveSearched(x *Index, own func() *Index, token, id uint64, h
 	}
 	owned := own()
 	owned.bytes += owned.searchedBytes(has) - owned.searchedBytes(had)
-	owned.searched.move(id, x.keys, had, has, token)
+	owned.searched.move(searchedIn{m.g, x}, id, had, has, token)
 }
 
 func sameProperties(keys []PropertyKey, had, has []byte) bool {

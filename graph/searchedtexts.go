@@ -21,11 +21,11 @@ func newTexts(settings *value.Map, properties []string) *texts {
 func (t *texts) clone() searched { return &texts{index: t.index, unknown: t.unknown} }
 
 // move implements searched.
-func (t *texts) move(id uint64, keys []PropertyKey, had, has []byte, token uint64) {
+func (t *texts) move(in searchedIn, id uint64, had, has []byte, token uint64) {
 	if t.unknown != nil {
 		return
 	}
-	t.had, t.has = appendTextsOf(t.had[:0], keys, had), appendTextsOf(t.has[:0], keys, has)
+	t.had, t.has = appendTextsOf(t.had[:0], in.x.keys, had), appendTextsOf(t.has[:0], in.x.keys, has)
 	t.index.Move(id, t.had, t.has, token)
 	clear(t.had) // their strings belong to records
 	clear(t.has)

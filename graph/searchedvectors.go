@@ -15,11 +15,6 @@ type vectors struct {
 	parts  []vectorPart // sorted by dimensions
 }
 
-type vectorPart struct {
-	dimensions int
-	index      vector.Index
-}
-
 func newVectors(settings *value.Map) *vectors {
 	v := &vectors{config: vector.Config{Quantized: settingOf(settings, settingQuantized) == value.Bool(true)}}
 	if n := settingOf(settings, settingDimensions); n.Kind() == value.KindInt {
@@ -38,29 +33,36 @@ func (v *vectors) clone() searched { return &vectors{config: v.config, parts: sl
 var floatBuffers = sync.Pool{New: func() any { return new([]float32) }}
 
 // move implements searched.
-func (v *vectors) move(id uint64, keys []PropertyKey, had, has []byte, token uint64) {
+func (v *vectors) move(in searchedIn, id uint64, had, has []byte, token uint64) {
 	floats := floatBuffers.Get().(*[]float32)
 	defer floatBuffers.Put(floats)
-	if left := v.read(floats, findProperty(had, keys[0])); left != nil {
-		left.index.Remove(id, token)
+	if v.read(floats, findProperty(had, in.x.keys[0])) {
+		if i, found := v.find(len(*floats)); found {
+			if v.parts[i].remove(id, token); v.parts[i].len() == 0 {
+				v.parts = slices.Delete(v.parts, i, i+1)
+			}
+		}
 	}
-	if part := v.read(floats, findProperty(has, keys[0])); part != nil {
-		part.index.Set(id, *floats, token)
+	if !v.read(floats, findProperty(has, in.x.keys[0])) {
+		return
 	}
+	v.part(len(*floats)).set(id, *floats, func(other uint64, dst []float32) []float32 {
+		if !v.read(&dst, in.property(other)) || len(dst) != len(*floats) {
+			return nil
+		}
+		return dst
+	}, token)
 }
 
-// read decodes a property and returns the part that has its vector, or nil if there is none: other values, other
-// dimensions, and for cosine vectors without a direction are not in the index.
-func (v *vectors) read(into *[]float32, raw []byte) *vectorPart {
+// read decodes a property and reports whether it belongs in the index: other values, other dimensions, and for cosine
+// vectors without a direction do not.
+func (v *vectors) read(into *[]float32, raw []byte) bool {
 	if raw == nil {
-		return nil
+		return false
 	}
 	floats, ok := value.AppendFloats((*into)[:0], raw)
 	*into = floats
-	if !ok || !v.compares(floats) || v.config.Dimensions != 0 && v.config.Dimensions != len(floats) {
-		return nil
-	}
-	return v.part(len(floats))
+	return ok && v.compares(floats) && (v.config.Dimensions == 0 || v.config.Dimensions == len(floats))
 }
 
 // compares reports whether a vector can be compared with others: cosine needs a direction.
@@ -75,27 +77,25 @@ func (v *vectors) part(dimensions int) *vectorPart {
 	if !found {
 		config := v.config
 		config.Dimensions = dimensions
-		v.parts = slices.Insert(v.parts, i, vectorPart{dimensions, vector.New(config)})
+		v.parts = slices.Insert(v.parts, i, vectorPart{index: vector.New(config)})
 	}
 	return &v.parts[i]
 }
 
 func (v *vectors) find(dimensions int) (int, bool) {
-	return slices.BinarySearchFunc(v.parts, dimensions, func(p vectorPart, n int) int { return p.dimensions - n })
+	return slices.BinarySearchFunc(v.parts, dimensions, func(p vectorPart, n int) int { return p.dimensions() - n })
 }
 
 // same implements searched.
 func (v *vectors) same(other searched) bool {
 	o := other.(*vectors)
-	return slices.EqualFunc(v.parts, o.parts, func(a, b vectorPart) bool {
-		return a.dimensions == b.dimensions && a.index.Same(&b.index)
-	})
+	return slices.EqualFunc(v.parts, o.parts, func(a, b vectorPart) bool { return a.same(&b) })
 }
 
 // entries implements searched.
 func (v *vectors) entries() (n uint64) {
 	for i := range v.parts {
-		n += v.parts[i].index.Len()
+		n += v.parts[i].len()
 	}
 	return n
 }
@@ -104,7 +104,7 @@ func (v *vectors) entries() (n uint64) {
 func (v *vectors) memory() uint64 {
 	total := uint64(unsafe.Sizeof(*v))
 	for i := range v.parts {
-		total += v.parts[i].index.MemoryBytes()
+		total += v.parts[i].memory()
 	}
 	return total
 }

@@ -159,6 +159,8 @@ func explainTyped(err error) *Error {
 		return explainLimit(limit)
 	case errors.As(err, &draft) && draft.Limit == graph.LimitNameBytes:
 		return New(QueryLimitExceeded, "A name may have at most %d bytes, but one has %d", draft.Max, draft.Found)
+	case errors.As(err, &draft) && draft.Limit == graph.LimitIndexBytes:
+		return New(QueryLimitExceeded, "%s; write less at once, or drop indexes that cover large values", Sentence(draft.Error()))
 	case errors.As(err, &draft):
 		return New(QueryLimitExceeded, "%s; split the write, for example by passing fewer rows to UNWIND", Sentence(draft.Error()))
 	case errors.As(err, &step):
@@ -199,6 +201,8 @@ func explainTyped(err error) *Error {
 		return New(Overloaded, "idempotency: this tenant has reached the maximum number of remembered keys; try again in a few minutes")
 	case errors.Is(err, tx.ErrTooMany), errors.Is(err, tx.ErrNodeFull), errors.Is(err, tx.ErrBusy):
 		return New(Overloaded, "transactions: %s", err.Error())
+	case errors.Is(err, graph.ErrIndexTooLarge):
+		return New(QueryLimitExceeded, "%s", Sentence(err.Error()))
 	case errors.Is(err, graph.ErrBuilding):
 		return New(Overloaded, "indexes: %s", graph.ErrBuilding.Error())
 	case errors.Is(err, lane.ErrReserved):

@@ -115,6 +115,7 @@ func New(s Spec) *Transaction {
 		if s.InParts { // limited by its memory alone
 			limits = graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: MaxTenantBytes, MaxOperationBytes: lane.MaxCommandBytes}
 		}
+		limits.MaxIndexBytes = MaxTenantBytes
 		limits.NoSearch, limits.NoTypedSchema = s.NoSearch, s.NoTypedSchema
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)
@@ -236,5 +237,5 @@ func recovered(run func() (cypher.Summary, error)) (summary cypher.Summary, err 
 
 // bytes estimates the transaction's memory.
 func (t *Transaction) bytes() int {
-	return t.draft.Bytes() + t.draft.Operations()*bytesPerOperation + t.reads.Bytes()
+	return max(t.draft.Bytes()+t.draft.Operations()*bytesPerOperation, int(t.draft.IndexBytes())) + t.reads.Bytes()
 }

@@ -1,0 +1,47 @@
+package graph
+
+import (
+	"errors"
+	"slices"
+)
+
+// The memory of a vector or full-text index depends on its contents, and may be several times the estimate by which its
+// creation was accepted. So a build watches what it takes, and gives up an index for which there is no room.
+
+// ErrIndexTooLarge says that a vector or full-text index has failed on this node. It is built again when its database is
+// loaded next.
+var ErrIndexTooLarge = errors.New("the index does not fit in this node's memory.budget: drop it, or have the budget raised")
+
+// LimitMemory sets a function that Run asks regularly whether there is room for the version with what is built so far.
+func (b *Build) LimitMemory(fits func(bytes uint64) bool) { b.fits = fits }
+
+// checkMemory returns ErrIndexTooLarge if there is no room for an index that is being filled.
+func (b *Build) checkMemory(filling *Index) error {
+	if b.fits == nil || filling.searched == nil {
+		return nil
+	}
+	total := b.at.MemoryBytes()
+	for _, x := range b.indexes {
+		if x.searched != nil {
+			estimate := b.at.indexBytes(b.at.indexOf(x.definition.ID))
+			total += max(x.searched.memory(), estimate) - estimate
+		}
+	}
+	if !b.fits(total) {
+		return ErrIndexTooLarge
+	}
+	return nil
+}
+
+// giveUp takes an index out of the build, and marks it as failed in all versions.
+func (b *Build) giveUp(x *Index, p *progress) {
+	p.failed.Store(true)
+	b.indexes = slices.DeleteFunc(b.indexes, func(other *Index) bool { return other == x })
+	x.searched = nil
+}
+
+// failed reports whether the build of the index was given up.
+func (x *Index) failed() bool { return x.progress != nil && x.progress.failed.Load() }
+
+// awaited reports whether the index is still to be built.
+func (x *Index) awaited() bool { return !x.whole() && !x.failed() }

@@ -1,0 +1,121 @@
+package graph
+
+// One operation can change an entry in each of a thousand indexes, so its size says little about the memory and time that it
+// takes. A draft estimates the entries before it builds them, and checks the estimate against its limits.
+
+const (
+	// entryOverheadBytes is the memory of an index entry in addition to its storage size.
+	entryOverheadBytes = 48
+	// textFactor is how many times its size a text takes in a full-text index, if all its words are new.
+	textFactor = 6
+	// reserveFromBytes is the size from which the entries of one entity are announced to the draft's Reserver.
+	reserveFromBytes = 1 << 20
+	// indexWorkFactor is how many times the byte limit of a part its operations may change in index entries. This bounds the
+	// time that applying it takes.
+	indexWorkFactor = 8
+)
+
+// MaxEntityIndexBytes bounds the memory of the index entries that one operation adds.
+const MaxEntityIndexBytes = 128 << 20
+
+// LimitIndexBytes is the Limit of a *LimitError about index entries.
+const LimitIndexBytes = "bytes of index entries"
+
+// Reserver is asked before a draft allocates much memory at once. Its error ends the operation.
+type Reserver interface {
+	Reserve(bytes int64) error
+}
+
+// indexCost is a draft's account of index entries, in estimated bytes of memory.
+type indexCost struct {
+	reserver Reserver
+	added    uint64
+	// changed counts entries that were added or removed since the draft, or its current part, began.
+	changed uint64
+	// largestBuilt is the size of the largest index that was built for a constraint.
+	largestBuilt uint64
+}
+
+// entryMemory estimates the memory of an entity's entry, 0 if it has none.
+func (x *Index) entryMemory(properties []byte, covered bool) uint64 {
+	size := x.coveredBytes(properties, covered)
+	if size == 0 {
+		return 0
+	}
+	if x.definition.Kind == FulltextIndex {
+		size *= textFactor
+	}
+	return size + entryOverheadBytes
+}
+
+// reserveEntries is called before an entity's properties change. covers says whether an index covers it before and after.
+// Only drafts have limits: everything in the log must be applied.
+func (m *mutation) reserveEntries(had, has []byte, covers func(x *Index) (was, is bool)) error {
+	if !m.decides {
+		return nil
+	}
+	var added, removed uint64
+	for _, x := range m.g.schema.indexes {
+		if was, is := covers(x); was != is || is && !sameProperties(x.keys, had, has) {
+			added, removed = added+x.entryMemory(has, is), removed+x.entryMemory(had, was)
+		}
+	}
+	if added >= reserveFromBytes && m.cost.reserver != nil {
+		if err := m.cost.reserver.Reserve(int64(added)); err != nil {
+			return err
+		}
+	}
+	if added > MaxEntityIndexBytes {
+		return &LimitError{Limit: LimitIndexBytes, Max: MaxEntityIndexBytes, Found: added}
+	}
+	m.cost.added += added
+	m.cost.changed += added + removed
+	return nil
+}
+
+func (m *mutation) reserveNodeEntries(old, record []byte) error {
+	if !m.decides || len(m.g.schema.indexes) == 0 {
+		return nil
+	}
+	var had, has []byte
+	if old != nil {
+		had = nodeProperties(old)
+	}
+	if record != nil {
+		has = nodeProperties(record)
+	}
+	return m.reserveEntries(had, has, func(x *Index) (was, is bool) { return x.coversNode(old), x.coversNode(record) })
+}
+
+// built counts the index of a new constraint. The largest one is left out: it is no larger than the data, and a constraint
+// must be possible on a database of any size.
+func (c *indexCost) built(bytes uint64) {
+	c.added += min(bytes, c.largestBuilt)
+	c.largestBuilt = max(bytes, c.largestBuilt)
+}
+
+// SetReserver sets who is asked for the memory of index entries; nil for nobody.
+func (d *Draft) SetReserver(r Reserver) { d.m.cost.reserver = r }
+
+// IndexBytes estimates the memory that the draft's writes have added in index entries.
+func (d *Draft) IndexBytes() uint64 {
+	if d.m.cost.added == 0 {
+		return 0
+	}
+	now := d.m.g.MemoryBytes()
+	return min(d.m.cost.added, now-min(now, d.origin.MemoryBytes()))
+}
+
+// checkIndexCost refuses another operation if the earlier ones have reached a limit for index entries.
+func (d *Draft) checkIndexCost() error {
+	cost, limits := &d.m.cost, &d.limits
+	if most := uint64(limits.MaxBytes) * indexWorkFactor; limits.BoundIndexWork && cost.changed > most {
+		return &LimitError{Limit: LimitIndexBytes, Max: most, Found: cost.changed}
+	}
+	if most := limits.MaxIndexBytes; most > 0 && cost.added > most {
+		if cost.added = d.IndexBytes(); cost.added > most {
+			return &LimitError{Limit: LimitIndexBytes, Max: most, Found: cost.added}
+		}
+	}
+	return nil
+}
