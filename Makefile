@@ -49,6 +49,10 @@ planted: ## every planted bug, and the test that catches it
 chaos: ## whole-product checks in full size: kills, histories, isolation, lanes; then planted bugs caught from outside
 	NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -count=1 -timeout 60m -v ./scripts/chaos ./scripts/isolation
 
+.PHONY: amplify
+amplify: ## every function and procedure with all pairs of amplifying arguments, against its charges
+	NEXUS_FULL=1 $(GO) test -count=1 -timeout 60m ./graph/cypher -run '^TestAmplifying'
+
 .PHONY: faults
 faults: ## as root: nodes in network namespaces under kills, full disks, cuts and wrong clocks; the alerts in Prometheus
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 0 -v ./scripts/chaos -run '^TestHosts_'

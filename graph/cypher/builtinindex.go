@@ -85,6 +85,9 @@ func awaitIndexes(c *fn.Context, seconds value.Value, chosen func(graph.IndexDef
 		if building < 0 {
 			return nil
 		}
+		if now[building].State == graph.IndexFailed {
+			return &fn.Error{Type: fn.ArgumentError, Detail: "IndexNotOnline", Message: fmt.Sprintf("the index %s has failed: %v", now[building].Name, graph.ErrIndexTooLarge)}
+		}
 		if waited >= patience {
 			return &fn.Error{Type: fn.ArgumentError, Detail: "IndexNotOnline", Message: fmt.Sprintf("the index %s is not complete after %v", now[building].Name, waited.Round(time.Second))}
 		}

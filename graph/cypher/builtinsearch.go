@@ -69,7 +69,8 @@ func searchFault(err error) error {
 		dimensions *graph.DimensionsError
 		query      *fulltext.QueryError
 	)
-	if errors.As(err, &kind) || errors.As(err, &dimensions) || errors.As(err, &query) || errors.Is(err, graph.ErrVector) {
+	if errors.As(err, &kind) || errors.As(err, &dimensions) || errors.As(err, &query) || errors.Is(err, graph.ErrVector) ||
+		errors.Is(err, graph.ErrIndexTooLarge) {
 		return invalid("%s", err.Error())
 	}
 	return err

@@ -41,9 +41,12 @@ func (b *bag) add(item value.Value) (bool, error) {
 		known.count++
 		return false, b.context.Charge(0)
 	}
+	if err := b.context.Charge(entryBytes); err != nil {
+		return false, err
+	}
 	b.entries = value.Append(b.entries, entry{item: item, count: 1, older: b.newest[hash]})
 	b.newest[hash] = int32(len(b.entries))
-	return true, b.context.Charge(entryBytes)
+	return true, nil
 }
 
 func (b *bag) lookup(item value.Value, hash uint64) *entry {
@@ -88,8 +91,11 @@ type items struct {
 const grownBytes = 72
 
 func (l *items) add(v value.Value) error {
+	if err := l.context.Charge(grownBytes); err != nil {
+		return err
+	}
 	l.list = value.Append(l.list, v)
-	return l.context.Charge(grownBytes)
+	return nil
 }
 
 func (l *items) value() value.Value { return value.List(l.list) }

@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -109,6 +110,12 @@ var numericComponents = map[rune]string{
 	'H': "hour", 'h': "hour", 'k': "hour", 'K': "hour", 'm': "minute", 's': "second", 'n': "nanosecond",
 }
 
+// otherComponents maps the other letters to the components that they write.
+var otherComponents = map[rune]string{
+	'S': "nanosecond", letterFraction: "nanosecond", 'a': "hour", 'E': "dayOfWeek", 'z': "timezone", 'V': "timezone", letterZoneName: "timezone",
+	'X': "offsetSeconds", 'x': "offsetSeconds", 'Z': "offsetSeconds", 'O': "offsetSeconds",
+}
+
 // format writes a temporal value.
 func (p datePattern) format(v value.Value) (string, error) {
 	var b strings.Builder
@@ -127,38 +134,24 @@ func (p datePattern) format(v value.Value) (string, error) {
 }
 
 func (e dateElement) format(v value.Value) (string, error) {
-	part := func(name string) (value.Value, error) {
-		found, ok := value.Component(v, name)
-		if !ok {
-			return found, invalid("%s has no %s for the date format", v.Kind(), name)
-		}
-		return found, nil
+	name := cmp.Or(otherComponents[e.letter], numericComponents[e.letter])
+	part, ok := value.Component(v, name)
+	if !ok {
+		return "", invalid("%s has no %s for the date format", v.Kind(), name)
 	}
 	switch e.letter {
 	case 'S', letterFraction:
-		nanos, err := part("nanosecond")
-		return e.fraction(nanos.Int()), err
+		return e.fraction(part.Int()), nil
 	case 'a':
-		hour, err := part("hour")
-		return map[bool]string{true: "AM", false: "PM"}[hour.Int() < 12], err
+		return map[bool]string{true: "AM", false: "PM"}[part.Int() < 12], nil
 	case 'E':
-		day, err := part("dayOfWeek")
-		if err != nil {
-			return "", err
-		}
-		return e.shortened(dayNames[day.Int()-1]), nil
+		return e.shortened(dayNames[part.Int()-1]), nil
 	case 'z', 'V', letterZoneName:
-		zone, err := part("timezone")
-		return e.zone(zone.Str()), err
+		return e.zone(part.Str()), nil
 	case 'X', 'x', 'Z', 'O':
-		offset, err := part("offsetSeconds")
-		return e.offset(offset.Int()), err
+		return e.offset(part.Int()), nil
 	}
-	n, err := part(numericComponents[e.letter])
-	if err != nil {
-		return "", err
-	}
-	return e.number(n.Int()), nil
+	return e.number(part.Int()), nil
 }
 
 func (e dateElement) number(n int64) string {

@@ -15,8 +15,11 @@ type entries struct {
 const mapEntryBytes = 96
 
 func (e *entries) set(key string, v value.Value) error {
+	if err := e.context.Charge(mapEntryBytes); err != nil {
+		return err
+	}
 	e.builder.Set(key, v)
-	return e.context.Charge(mapEntryBytes)
+	return nil
 }
 
 // setAll adds all entries of a map.

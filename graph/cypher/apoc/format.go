@@ -1,7 +1,7 @@
 package apoc
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -22,21 +22,20 @@ const maxDirective = 64
 
 // formatText replaces the directives of a text as Java's String.format does.
 func formatText(c *fn.Context, text string, args []value.Value) (string, error) {
-	if err := c.Charge(2 * len(text)); err != nil {
-		return "", err
-	}
-	var b strings.Builder
-	next := 0
+	b, next := c.NewTextBuilder(), 0
 	for {
+		if err := cmp.Or(b.Err(), c.Charge(0)); err != nil {
+			return "", err
+		}
 		before, rest, found := strings.Cut(text, "%")
-		b.WriteString(before)
+		b.Add(before)
 		if !found {
-			return b.String(), value.CheckText(b.Len())
+			return b.Text()
 		}
 		text = text[len(before):]
 		part := directive.FindStringSubmatch(text[:min(len(text), maxDirective)])
 		if part == nil {
-			b.WriteByte('%')
+			b.AddRune('%')
 			text = rest
 			continue
 		}
@@ -44,10 +43,10 @@ func formatText(c *fn.Context, text string, args []value.Value) (string, error) 
 		d := shape{flags: part[2], width: part[3], precision: part[4], verb: part[5]}
 		switch d.verb {
 		case "%":
-			b.WriteByte('%')
+			b.AddRune('%')
 			continue
 		case "n":
-			b.WriteByte('\n')
+			b.AddRune('\n')
 			continue
 		}
 		at := next
@@ -63,10 +62,7 @@ func formatText(c *fn.Context, text string, args []value.Value) (string, error) 
 		if err != nil {
 			return "", err
 		}
-		b.WriteString(written)
-		if err := errors.Join(value.CheckText(b.Len()), c.Charge(2*len(written)+textBytes)); err != nil {
-			return "", err
-		}
+		b.Add(written)
 	}
 }
 
@@ -117,6 +113,9 @@ func (d shape) grouped(number string) string {
 		return number
 	}
 	start := strings.IndexAny(number, "0123456789")
+	if start < 0 { // NaN or an infinity
+		return number
+	}
 	end := start + len(number[start:]) - len(strings.TrimLeft(number[start:], "0123456789"))
 	return number[:start] + thousands(number[start:end], ",") + number[end:]
 }

@@ -33,7 +33,10 @@ func (w *jsonWriter) value(v value.Value) error {
 		return w.items(len(v.List()), func(i int) error { return w.value(v.List()[i]) })
 	case value.KindMap:
 		return w.entries(v.Map())
-	case value.KindNode, value.KindRelationship, value.KindPath:
+	case value.KindPath: // one element at a time
+		elements := pathElements(v.Path())
+		return w.items(len(elements), func(i int) error { return w.value(elements[i]) })
+	case value.KindNode, value.KindRelationship:
 		document, err := documentOf(w.context, v)
 		if err != nil {
 			return err

@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -38,27 +39,23 @@ func letterFunctions() []*fn.Function {
 // eachRune returns the body of a function that maps each character; before is the one in front of it, or 0.
 func eachRune(change func(r, before rune) rune) fn.Body {
 	return func(c *fn.Context, args []value.Value) (value.Value, error) {
-		return mapRunes(c, args[0].Str(), func(b *strings.Builder, r, before rune) { b.WriteRune(change(r, before)) })
+		return mapRunes(c, args[0].Str(), func(b *fn.TextBuilder, r, before rune) { b.AddRune(change(r, before)) })
 	}
 }
 
 // mapRunes writes something for each character of a text.
-func mapRunes(c *fn.Context, text string, write func(b *strings.Builder, r, before rune)) (value.Value, error) {
-	if err := c.Charge(2 * len(text)); err != nil {
-		return value.Null, err
-	}
-	var b strings.Builder
-	b.Grow(len(text))
+func mapRunes(c *fn.Context, text string, write func(b *fn.TextBuilder, r, before rune)) (value.Value, error) {
+	b := c.NewTextBuilder()
 	before, step := rune(0), 0
 	for _, r := range text {
-		write(&b, r, before)
-		if err := c.Poll(step); err != nil {
+		write(b, r, before)
+		if err := cmp.Or(b.Err(), c.Poll(step)); err != nil {
 			return value.Null, err
 		}
 		before = r
 		step++
 	}
-	return value.String(b.String()), value.CheckText(b.Len())
+	return b.Value()
 }
 
 // first changes only the first character, and initials the first one of each word.
@@ -130,20 +127,23 @@ func joinWords(delimiter string, changeFirst, changeRest func(word string) strin
 }
 
 func joined(c *fn.Context, text, delimiter string, inner bool, change func(word string, at int) string) (value.Value, error) {
-	var b strings.Builder
+	b := c.NewTextBuilder()
 	at := 0
 	err := eachWord(c, text, inner, func(word string) error {
 		if at > 0 {
-			b.WriteString(delimiter)
+			b.Add(delimiter)
 		}
-		b.WriteString(change(word, at))
-		at++
-		if err := value.CheckText(b.Len()); err != nil {
+		if err := c.Charge(runeBytes * len(word)); err != nil { // for changing it
 			return err
 		}
-		return c.Charge(4*len(word) + 2*len(delimiter))
+		b.Add(change(word, at))
+		at++
+		return b.Err()
 	})
-	return value.String(b.String()), err
+	if err != nil {
+		return value.Null, err
+	}
+	return b.Value()
 }
 
 func slug(c *fn.Context, args []value.Value) (value.Value, error) {
@@ -154,9 +154,9 @@ func slug(c *fn.Context, args []value.Value) (value.Value, error) {
 var spelled = map[rune]string{'ä': "ae", 'ö': "oe", 'ü': "ue", 'Ä': "ae", 'Ö': "oe", 'Ü': "ue", 'ß': "ss"}
 
 func cleanText(c *fn.Context, args []value.Value) (value.Value, error) {
-	return mapRunes(c, args[0].Str(), func(b *strings.Builder, r, _ rune) {
+	return mapRunes(c, args[0].Str(), func(b *fn.TextBuilder, r, _ rune) {
 		if plain, ok := spelled[r]; ok {
-			b.WriteString(plain)
+			b.Add(plain)
 			return
 		}
 		if r >= 0x80 {
@@ -164,7 +164,7 @@ func cleanText(c *fn.Context, args []value.Value) (value.Value, error) {
 			r, _ = utf8.DecodeRune(norm.NFD.Properties(utf8.AppendRune(buf[:0], r)).Decomposition())
 		}
 		if r < 0x80 && inWord(r) {
-			b.WriteRune(unicode.ToLower(r))
+			b.AddRune(unicode.ToLower(r))
 		}
 	})
 }

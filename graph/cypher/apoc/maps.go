@@ -292,7 +292,7 @@ func flattenMap(c *fn.Context, args []value.Value) (value.Value, error) {
 	visit = func(prefix string, m *value.Map) error {
 		for i := range m.Len() {
 			key, v := m.At(i)
-			if err := c.Charge(len(prefix) + len(key)); err != nil {
+			if err := c.Charge(len(prefix) + len(key) + len(args[1].Str())); err != nil {
 				return err
 			}
 			var err error

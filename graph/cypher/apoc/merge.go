@@ -31,13 +31,16 @@ func mergeProcedures() []*fn.Procedure {
 func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 func mergeNode(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
-	pattern := "(made"
+	pattern := c.NewTextBuilder()
+	pattern.Add("MERGE (made")
 	if !args[0].IsNull() {
 		for _, label := range args[0].List() {
 			if label.Kind() != value.KindString || label.Str() == "" {
 				return invalid("labels must be texts that are not empty. For a node without labels, pass an empty list")
 			}
-			pattern += ":" + quoted(label.Str())
+			if pattern.Add(":" + quoted(label.Str())); pattern.Err() != nil {
+				return pattern.Err()
+			}
 		}
 	}
 	return merge(c, pattern, ")", args[1], args[2], args[3], nil, yield)
@@ -50,28 +53,33 @@ func mergeRelationship(c *fn.Context, args []value.Value, yield func([]value.Val
 	var ends value.MapBuilder
 	ends.Set("from", args[0])
 	ends.Set("to", args[4])
-	return merge(c, "(from)-[made:"+quoted(args[1].Str()), "]->(to)", args[2], args[3], args[5], &ends, yield)
+	pattern := c.NewTextBuilder()
+	pattern.Add("MERGE (from)-[made:" + quoted(args[1].Str()))
+	return merge(c, pattern, "]->(to)", args[2], args[3], args[5], &ends, yield)
 }
 
-// merge runs a MERGE of a pattern. Its text depends only on names, so that many rows share one prepared query, which
+// merge completes and runs a MERGE that ends before its properties. Its text depends only on names, so that many rows share one prepared query, which
 // finds its matches by an index like any other.
-func merge(c *fn.Context, before, after string, identity, onCreate, onMatch value.Value, given *value.MapBuilder, yield func([]value.Value) error) error {
-	var text strings.Builder
-	text.WriteString("MERGE " + before + " {")
+func merge(c *fn.Context, text *fn.TextBuilder, after string, identity, onCreate, onMatch value.Value, given *value.MapBuilder, yield func([]value.Value) error) error {
+	text.Add(" {")
 	keys := mapOrEmpty(identity)
 	for i := range keys.Len() {
 		if i > 0 {
-			text.WriteString(", ")
+			text.Add(", ")
 		}
 		key, _ := keys.At(i)
-		text.WriteString(quoted(key) + ": $identity." + quoted(key))
+		text.Add(quoted(key) + ": $identity." + quoted(key))
 	}
-	text.WriteString("}" + after + " ON CREATE SET made += $created ON MATCH SET made += $matched RETURN made")
+	text.Add("}" + after + " ON CREATE SET made += $created ON MATCH SET made += $matched RETURN made")
 	if given == nil {
 		given = &value.MapBuilder{}
 	}
 	given.Set("identity", value.MapOf(keys))
 	given.Set("created", value.MapOf(mapOrEmpty(onCreate)))
 	given.Set("matched", value.MapOf(mapOrEmpty(onMatch)))
-	return c.Queries.Run(text.String(), given.Map(), func(_ []string, row []value.Value) error { return yield(row) })
+	query, err := text.Text()
+	if err != nil {
+		return err
+	}
+	return c.Queries.Run(query, given.Map(), func(_ []string, row []value.Value) error { return yield(row) })
 }

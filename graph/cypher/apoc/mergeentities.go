@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -17,7 +18,7 @@ type mergeRule struct {
 
 // mergeRules reads the properties of a configuration: a mode, or a map from keys or regular expressions to modes. As a
 // map has no order, longer expressions come first, and .* last.
-func mergeRules(config value.Value) ([]mergeRule, error) {
+func mergeRules(c *fn.Context, config value.Value) ([]mergeRule, error) {
 	given, _ := mapOrEmpty(config).Lookup("properties")
 	if given.Kind() != value.KindMap {
 		mode, err := mergeMode(given)
@@ -30,9 +31,11 @@ func mergeRules(config value.Value) ([]mergeRule, error) {
 		if err != nil {
 			return nil, err
 		}
-		pattern, err := regex.Compile(key)
-		if err != nil {
-			return nil, invalid("the key %q is not a regular expression: %v", key, err)
+		pattern, err := regex.CompileWithin(key, c.Charge)
+		if errors.As(err, new(*regex.SyntaxError)) {
+			return nil, invalid("the key %q is not a regular expression: %v", key, err.Error())
+		} else if err != nil {
+			return nil, err
 		}
 		rules = append(rules, mergeRule{key, pattern, mode})
 	}
@@ -98,7 +101,7 @@ func modeOf(c *fn.Context, key string, rules []mergeRule) (string, error) {
 		if rule.pattern == nil {
 			return rule.mode, nil
 		}
-		if matches, err := rule.pattern.Match(key, func() error { return c.Charge(0) }); err != nil || matches {
+		if matches, err := rule.pattern.MatchWithin(key, c.Charge); err != nil || matches {
 			return rule.mode, err
 		}
 	}
@@ -136,12 +139,15 @@ func distinctEntities(c *fn.Context, list value.Value, kind value.Kind) ([]value
 		return nil, err
 	}
 	kept, err := set.list(func(e *entry) bool { return !e.item.IsNull() })
+	if err != nil {
+		return nil, err
+	}
 	for _, v := range kept.List() {
 		if v.Kind() != kind {
 			return nil, invalid("expected a list of %s, found %s", kind.String(), v.Kind())
 		}
 	}
-	return kept.List(), err
+	return kept.List(), nil
 }
 
 // The steps of merging nodes. The others are deleted before the first one gets their properties, as a constraint may
@@ -165,7 +171,7 @@ func mergeNodes(c *fn.Context, args []value.Value, yield func([]value.Value) err
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	rules, err := mergeRules(args[1])
+	rules, err := mergeRules(c, args[1])
 	if err != nil {
 		return err
 	}
@@ -241,7 +247,7 @@ func mergeRelationships(c *fn.Context, args []value.Value, yield func([]value.Va
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	rules, err := mergeRules(args[1])
+	rules, err := mergeRules(c, args[1])
 	if err != nil {
 		return err
 	}

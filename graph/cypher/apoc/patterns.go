@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"errors"
 	"strconv"
 	"strings"
@@ -25,13 +26,12 @@ func patternFunctions() []*fn.Function {
 // eachMatch calls visit for each match of an expression.
 func eachMatch(c *fn.Context, text, expression string, visit func(m regex.Match) error) error {
 	finder, err := c.Finder(expression)
-	if err != nil {
-		return invalid("the regular expression %q is invalid: %v", expression, err)
-	}
-	if err := c.Charge(runeBytes * len(text)); err != nil {
+	if errors.As(err, new(*regex.SyntaxError)) {
+		return invalid("the regular expression %q is invalid: %v", expression, err.Error())
+	} else if err != nil {
 		return err
 	}
-	err = finder.Each(text, func() error { return c.Charge(0) }, func(m regex.Match) error {
+	err = finder.EachWithin(text, c.Charge, func(m regex.Match) error {
 		if err := c.Charge(matchBytes * len(m.Groups)); err != nil {
 			return err
 		}
@@ -48,36 +48,35 @@ const matchBytes = 64
 
 func replaceMatches(c *fn.Context, args []value.Value) (value.Value, error) {
 	text, replacement, end := args[0].Str(), args[2].Str(), 0
-	var b strings.Builder
+	b := c.NewTextBuilder()
 	err := eachMatch(c, text, args[1].Str(), func(m regex.Match) error {
-		began := b.Len()
-		b.WriteString(text[end:m.Start])
+		b.Add(text[end:m.Start])
 		end = m.End
-		if err := substitute(&b, replacement, m.Groups); err != nil {
-			return err
-		}
-		return errors.Join(value.CheckText(b.Len()), c.Charge(2*(b.Len()-began)))
+		return substitute(c, b, replacement, m.Groups)
 	})
 	if err != nil {
 		return value.Null, err
 	}
-	b.WriteString(text[end:])
-	return value.String(b.String()), errors.Join(value.CheckText(b.Len()), c.Charge(2*(len(text)-end)))
+	b.Add(text[end:])
+	return b.Value()
 }
 
 // substitute writes a replacement, in which $1 stands for a group and a backslash makes the next character literal.
-func substitute(b *strings.Builder, replacement string, groups []regex.Group) error {
-	for {
+func substitute(c *fn.Context, b *fn.TextBuilder, replacement string, groups []regex.Group) error {
+	for step := 0; ; step++ {
+		if err := cmp.Or(b.Err(), c.Poll(step)); err != nil {
+			return err
+		}
 		at := strings.IndexAny(replacement, `$\`)
 		if at < 0 {
-			b.WriteString(replacement)
-			return nil
+			b.Add(replacement)
+			return b.Err()
 		}
-		b.WriteString(replacement[:at])
+		b.Add(replacement[:at])
 		rest := replacement[at+1:]
 		if replacement[at] == '\\' {
 			_, width := utf8.DecodeRuneInString(rest)
-			b.WriteString(rest[:width])
+			b.Add(rest[:width])
 			replacement = rest[width:]
 			continue
 		}
@@ -86,14 +85,14 @@ func substitute(b *strings.Builder, replacement string, groups []regex.Group) er
 		if err != nil || group >= len(groups) {
 			return invalid("the replacement %q names a group that the regular expression does not have", replacement)
 		}
-		for digits < len(rest) { // as many digits as there are groups
+		for digits < min(len(rest), maxDigits) { // as many digits as there are groups
 			longer, err := strconv.Atoi(rest[:digits+1])
 			if err != nil || longer >= len(groups) {
 				break
 			}
 			group, digits = longer, digits+1
 		}
-		b.WriteString(groups[group].Text)
+		b.Add(groups[group].Text)
 		replacement = rest[digits:]
 	}
 }

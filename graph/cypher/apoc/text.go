@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -197,20 +198,17 @@ func randomText(c *fn.Context, args []value.Value) (value.Value, error) {
 		count += int(r[1]-r[0]) + 1
 		ends[i] = count
 	}
-	if err := errors.Join(value.CheckText(int(length)), c.Charge(int(length)*utf8.UTFMax)); err != nil {
-		return value.Null, err
-	}
-	var b strings.Builder
+	b := c.NewTextBuilder()
 	for i := range int(length) {
 		at, err := random(c, count)
 		if err == nil {
-			err = c.Poll(i)
+			err = cmp.Or(b.Err(), c.Poll(i))
 		}
 		if err != nil {
 			return value.Null, err
 		}
 		within, _ := slices.BinarySearch(ends, at+1)
-		b.WriteRune(ranges[within][1] - rune(ends[within]-at-1))
+		b.AddRune(ranges[within][1] - rune(ends[within]-at-1))
 	}
-	return value.String(b.String()), nil
+	return b.Value()
 }

@@ -20,6 +20,8 @@ type compiler struct {
 	// scope and scoped are the last scope that waiting saw, and its slots.
 	scope  **bind.Symbol
 	scoped []int
+	// regexBytes is the memory of the regular expressions that the program holds.
+	regexBytes int
 }
 
 // nameOf is a name in one of the program's tables.

@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
@@ -245,17 +247,13 @@ func present(m *value.Map) int {
 }
 
 func distinctCount(labels []string) int {
-	n := 0
-	for i, label := range labels {
-		repeated := false
-		for _, before := range labels[:i] {
-			repeated = repeated || before == label
-		}
-		if !repeated {
-			n++
-		}
+	if len(labels) < 2 {
+		return len(labels)
 	}
-	return n
+	var few [8]string
+	sorted := append(few[:0], labels...)
+	slices.Sort(sorted)
+	return len(slices.Compact(sorted))
 }
 
 type create struct {

@@ -38,9 +38,41 @@ func (r *run) name(labels []dynamic) error {
 		if v.Kind() != value.KindList || slices.ContainsFunc(v.List(), func(name value.Value) bool { return name.Kind() != value.KindString || name.Str() == "" }) {
 			return fail(labels[i].at.Value, ast.TypeError, "InvalidArgumentType", "a dynamic label or type must be a text or a list of texts, none of them empty")
 		}
+		if v, err = r.distinctNames(v); err != nil {
+			return err
+		}
 		r.row[labels[i].slot] = v
 	}
 	return nil
+}
+
+// fewNames is how many dynamic labels are taken as they come.
+const fewNames = 16
+
+// distinctNames returns a long list of names without repetitions, so that the work of a write follows its size.
+func (r *run) distinctNames(names value.Value) (value.Value, error) {
+	if len(names.List()) <= fewNames {
+		return names, nil
+	}
+	const nameBytes = 96 // in the set and the list
+	before, seen, distinct := r.built, map[string]struct{}{}, []value.Value(nil)
+	defer func() { r.built = before }()
+	for _, name := range names.List() {
+		if err := r.steps(len(name.Str()) / bytesPerStep); err != nil {
+			return names, err
+		}
+		if _, known := seen[name.Str()]; known {
+			continue
+		}
+		if err := r.Charge(nameBytes); err != nil {
+			return names, err
+		}
+		seen[name.Str()], distinct = struct{}{}, append(distinct, name)
+	}
+	if len(distinct) == 1 { // as a type, several equal names stay an error
+		distinct = append(distinct, distinct[0])
+	}
+	return value.List(distinct), nil
 }
 
 // nameLabels computes the dynamic labels of a pattern before the first node is found.

@@ -1,12 +1,10 @@
 package exec
 
 import (
-	"errors"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/regex"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -203,36 +201,6 @@ func (c *compiler) chain(x *ast.Chain) eval {
 			left = right
 		}
 		return all.Value(), nil
-	}
-}
-
-// matches compiles =~, which must match the whole text. A literal pattern is compiled once.
-func (c *compiler) matches(x *ast.Binary) eval {
-	left, right := c.expr(x.Left), c.expr(x.Right)
-	var fixed *regex.Pattern
-	if literal, ok := x.Right.(*ast.StringLiteral); ok {
-		fixed, _ = regex.Compile(literal.Value)
-	}
-	return func(r *run) (value.Value, error) {
-		a, err := left(r)
-		if err != nil {
-			return value.Null, err
-		}
-		b, err := right(r)
-		if err != nil || a.Kind() != value.KindString || b.Kind() != value.KindString {
-			return value.Null, err
-		}
-		pattern := fixed
-		if pattern == nil {
-			if pattern, err = regex.Compile(b.Str()); err != nil {
-				return value.Null, fail(x.Right, "ArgumentError", "InvalidArgumentValue", "invalid regular expression: %v", err)
-			}
-		}
-		matched, err := pattern.Match(a.Str(), r.step)
-		if errors.Is(err, regex.ErrTime) {
-			return value.Null, fail(x.Right, "ArgumentError", "InvalidArgumentValue", "%v", err)
-		}
-		return value.Bool(matched), err
 	}
 }
 

@@ -117,6 +117,10 @@ func RunWith(
 	if err := r.begin(ctx, plans.program(q, g.Untracked(), rules), g, d, &s.inputs); err != nil {
 		return Result{}, withPosition(q.Text, err)
 	}
+	if d != nil {
+		d.SetReserver(r)
+		defer d.SetReserver(nil)
+	}
 	if err := r.checkpoint(); err != nil {
 		return Result{}, err
 	}

@@ -262,6 +262,9 @@ func (r *run) checkMemory(more int64) error {
 // checkpoint.
 const largePiece = 1 << 20
 
+// bytesPerStep is how much memory takes as long to fill as a step takes.
+const bytesPerStep = 512
+
 // Charge implements fn.Budget. The bytes count until the end of the expression that uses them, or as long as its value
 // is in the row.
 func (r *run) Charge(bytes int64) error {
@@ -272,7 +275,16 @@ func (r *run) Charge(bytes int64) error {
 	if bytes >= largePiece {
 		return r.checkpoint()
 	}
-	return r.step()
+	return r.steps(int(max(bytes, 0) / bytesPerStep))
+}
+
+// Reserve implements graph.Reserver. Index entries count as the query's memory while they are built, and as the database's
+// afterwards.
+func (r *run) Reserve(bytes int64) error {
+	before := r.built
+	err := r.Charge(bytes)
+	r.built = before
+	return err
 }
 
 // retain releases what was built since before, except for what v itself can hold.

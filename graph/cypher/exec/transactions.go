@@ -249,6 +249,8 @@ func (r *run) fill(d *graph.Draft, at ast.Node, write func(inner *run) error) (*
 		return nil, err
 	}
 	defer inner.rest()
+	d.SetReserver(inner)
+	defer d.SetReserver(nil)
 	inner.seed, inner.rows, inner.counts, inner.current = r.seed, r.rows, r.counts, r.current
 	inner.memory, inner.depth = r.memory+r.inRow+r.built, r.depth
 	if err = write(inner); err == nil {

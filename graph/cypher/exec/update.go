@@ -165,9 +165,15 @@ func (w *write) labels(r *run, target value.Value) error {
 	return convertError(w.At, err)
 }
 
+// setSteps is what setting a property counts for. It writes the whole record again.
+const setSteps = 16
+
 func (w *write) set(r *run, target value.Value, key string, v value.Value) error {
 	var changed bool
-	var err error
+	err := r.steps(setSteps)
+	if err != nil {
+		return err
+	}
 	switch target.Kind() {
 	case value.KindNode:
 		changed, err = r.draft.SetNodeProperty(target.NodeID(), key, v)

@@ -41,7 +41,8 @@ type Context struct {
 	Queries Queries
 	// Procedures are those that the query can call.
 	Procedures Procedures
-	finders    map[string]*regex.Finder
+	finders    regexCache[regex.Finder]
+	patterns   regexCache[regex.Pattern]
 	// vectors and short are scratch for the coordinates of two vectors.
 	vectors [2][]float64
 	short   [2][]float32
@@ -79,6 +80,19 @@ func (c *Context) Poll(i int) error {
 		return nil
 	}
 	return c.Charge(0)
+}
+
+// workBytes is how much of a value can be hashed, compared or decoded in one step.
+const workBytes = 1 << 10
+
+// Worked counts the steps of having read all of a value, and checks the budget. It allocates nothing.
+func (c *Context) Worked(v value.Value) error {
+	for range min(v.Spread()/workBytes, pollEvery) {
+		if err := c.Charge(0); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (c *Context) realtime() value.Instant {

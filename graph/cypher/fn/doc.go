@@ -9,7 +9,8 @@
 // graph/value.
 //
 // Invariants: the tables never change; a Function is safe for concurrent use, an Accumulator is not; no function keeps
-// its slice of arguments; the memory of every result of variable size is charged to the budget before it is allocated.
+// its slice of arguments; the memory of every result of variable size is charged to the budget before it is allocated
+// (TextBuilder and ListOf do so). A generated test in package cypher checks that for every function in the tables.
 //
 // To add a function: a row in the table of its subject, its text in show/functiontexts.go and a line in docs/CYPHER.md;
 // `go test -rewrite` writes its signature to testdata. The tests name what is missing.

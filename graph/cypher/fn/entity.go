@@ -79,15 +79,20 @@ func PropertiesOf(c *Context, v value.Value) (*value.Map, error) {
 		if !c.Graph.HasNode(v.NodeID()) {
 			return nil, Deleted(v)
 		}
-		return c.Graph.NodeProperties(v.NodeID()), nil
+		return c.decoded(c.Graph.NodeProperties(v.NodeID()))
 	case value.KindRelationship:
 		if _, ok := c.Graph.Relationship(v.RelationshipID()); !ok {
 			return nil, Deleted(v)
 		}
-		return c.Graph.RelationshipProperties(v.RelationshipID()), nil
+		return c.decoded(c.Graph.RelationshipProperties(v.RelationshipID()))
 	default:
 		return v.Map(), nil
 	}
+}
+
+// decoded counts the work of decoding properties. Their memory is charged by whoever keeps them.
+func (c *Context) decoded(properties *value.Map) (*value.Map, error) {
+	return properties, c.Worked(value.MapOf(properties))
 }
 
 func keys(c *Context, args []value.Value) (value.Value, error) {

@@ -2,21 +2,40 @@ package fn
 
 import "github.com/hivellm/nexus/graph/cypher/regex"
 
-// maxFinders is how many regular expressions are kept for the next call, and maxKeptExpression their maximum length.
-const maxFinders, maxKeptExpression = 16, 1 << 10
+// maxKeptRegexBytes bounds the compiled regular expressions that are kept for the next call, besides the last one.
+const maxKeptRegexBytes = 1 << 20
 
-// Finder returns a compiled regular expression. It keeps the last ones, since each row often has the same.
-func (c *Context) Finder(expression string) (*regex.Finder, error) {
-	if known := c.finders[expression]; known != nil {
+// regexCache keeps the last compiled expressions, since each row often has the same.
+type regexCache[T any] struct {
+	kept  map[string]*T
+	bytes int
+}
+
+func (k *regexCache[T]) get(c *Context, expression string, compile func(string, func(int) error) (*T, error)) (*T, error) {
+	if known := k.kept[expression]; known != nil {
 		return known, nil
 	}
-	made, err := regex.CompileFinder(expression)
-	if err != nil || len(expression) > maxKeptExpression {
-		return made, err
+	size := grownBytes
+	made, err := compile(expression, func(bytes int) error {
+		size += bytes
+		return c.Charge(bytes)
+	})
+	if err != nil {
+		return nil, err
 	}
-	if c.finders == nil || len(c.finders) >= maxFinders {
-		c.finders = map[string]*regex.Finder{}
+	if k.kept == nil || k.bytes > maxKeptRegexBytes {
+		k.kept, k.bytes = map[string]*T{}, 0
 	}
-	c.finders[expression] = made
+	k.kept[expression], k.bytes = made, k.bytes+size
 	return made, nil
+}
+
+// Finder compiles a regular expression to search for, within the budget. A mistake in it is a *regex.SyntaxError.
+func (c *Context) Finder(expression string) (*regex.Finder, error) {
+	return c.finders.get(c, expression, regex.CompileFinderWithin)
+}
+
+// Pattern is Finder for an expression that must match a whole string.
+func (c *Context) Pattern(expression string) (*regex.Pattern, error) {
+	return c.patterns.get(c, expression, regex.CompileWithin)
 }

@@ -2,6 +2,7 @@ package regex
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"unicode/utf8"
 )
@@ -10,7 +11,7 @@ import (
 // Java allows nested classes; they are translated to alternatives and lookaheads.
 type class struct {
 	negated bool
-	plain   string   // characters and ranges, as written in brackets
+	plain   []byte   // characters and ranges, as written in brackets
 	pieces  []string // other alternatives, each an expression for one character
 	also    []class  // the classes after &&
 }
@@ -18,12 +19,12 @@ type class struct {
 // group returns the class as an expression that matches one character.
 func (c class) group() string {
 	any := c.pieces
-	if c.plain != "" {
-		any = append([]string{"[" + c.plain + "]"}, any...)
+	if len(c.plain) > 0 {
+		any = append([]string{"[" + string(c.plain) + "]"}, any...)
 	}
-	if len(c.also) == 0 && len(any) == 1 && c.plain != "" {
+	if len(c.also) == 0 && len(any) == 1 && len(c.plain) > 0 {
 		if c.negated {
-			return "[^" + c.plain + "]"
+			return "[^" + string(c.plain) + "]"
 		}
 		return any[0]
 	}
@@ -46,6 +47,10 @@ func (c class) group() string {
 func (t *translator) class() (class, error) {
 	t.at++
 	c := class{}
+	if t.classes++; t.classes > maxClassDepth {
+		return c, fmt.Errorf("classes are nested deeper than %d", maxClassDepth)
+	}
+	defer func() { t.classes-- }()
 	if strings.HasPrefix(t.in[t.at:], "^") {
 		c.negated = true
 		t.at++
@@ -105,7 +110,7 @@ func (t *translator) right() (class, error) {
 func (t *translator) member(c *class) error {
 	if t.in[t.at] != '\\' {
 		_, size := utf8.DecodeRuneInString(t.in[t.at:])
-		c.plain += t.in[t.at : t.at+size]
+		c.plain = append(c.plain, t.in[t.at:t.at+size]...)
 		t.at += size
 		return nil
 	}
@@ -114,6 +119,6 @@ func (t *translator) member(c *class) error {
 		c.pieces = append(c.pieces, "[^"+inside+"]")
 		return err
 	}
-	c.plain += inside
+	c.plain = append(c.plain, inside...)
 	return err
 }

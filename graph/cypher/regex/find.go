@@ -2,10 +2,9 @@ package regex
 
 import (
 	"fmt"
-	"regexp"
 	"unicode/utf8"
 
-	"github.com/dlclark/regexp2"
+	"github.com/hivellm/nexus/graph/internal/regexcost"
 )
 
 // maxGroups is the maximum number of groups of an expression that is searched for.
@@ -13,11 +12,11 @@ const maxGroups = 100
 
 // Finder finds an expression in a text, as Java's Matcher.find does. It is safe for concurrent use.
 type Finder struct {
-	first *regexp.Regexp // nil if the expression needs backtracking
+	first *regexcost.Program // nil if the expression needs backtracking
 	// next finds the next match in a text that begins with the character before the place to search from. So ^ and \b see
 	// what is before that place.
-	next *regexp.Regexp
-	back *regexp2.Regexp
+	next *regexcost.Program
+	back *backtracker
 }
 
 // Match is a match: its place in the text, in bytes, and its groups. Group 0 is the whole match.
@@ -32,43 +31,63 @@ type Group struct {
 	Found bool
 }
 
-// CompileFinder compiles an expression.
-func CompileFinder(expression string) (*Finder, error) {
-	if len(expression) > MaxExpression {
-		return nil, fmt.Errorf("longer than %d bytes", MaxExpression)
-	}
-	translated, java, err := translate(expression)
+// CompileFinder is CompileFinderWithin without a budget.
+func CompileFinder(expression string) (*Finder, error) { return CompileFinderWithin(expression, free) }
+
+var errGroups = &SyntaxError{fmt.Errorf("more than %d groups", maxGroups)}
+
+// groupBytes is the memory of a group's position, which the matcher may keep for each instruction.
+const groupBytes = 16
+
+// CompileFinderWithin compiles an expression, with errors and charges like CompileWithin.
+func CompileFinderWithin(expression string, charge func(bytes int) error) (*Finder, error) {
+	translated, java, err := prepare(expression, charge)
 	if err != nil {
 		return nil, err
 	}
 	if !java {
-		first, err := regexp.Compile(`(` + expression + `)`)
-		if err == nil && first.NumSubexp() > maxGroups {
-			return nil, fmt.Errorf("more than %d groups", maxGroups)
+		first, err := compileLinear(`(`+expression+`)`, charge)
+		if err != nil {
+			return nil, err
 		}
-		if err == nil {
-			next, err := regexp.Compile(`\A(?s:.)(?s:.*?)(` + expression + `)`)
-			return &Finder{first: first, next: next}, err
+		if first != nil {
+			return linearFinder(expression, first, charge)
 		}
 	}
-	back, err := regexp2.Compile(translated, regexp2.None)
+	back, err := compileBacktracker(translated, charge)
 	if err != nil {
 		return nil, err
 	}
-	if len(back.GetGroupNumbers()) > maxGroups {
-		return nil, fmt.Errorf("more than %d groups", maxGroups)
+	if len(back.first.GetGroupNumbers()) > maxGroups {
+		return nil, errGroups
 	}
-	back.MatchTimeout = MatchTime
 	return &Finder{back: back}, nil
 }
 
-// Each calls visit for each match, from left to right, until one of them returns an error. It calls check regularly.
+func linearFinder(expression string, first *regexcost.Program, charge func(int) error) (*Finder, error) {
+	if first.NumSubexp() > maxGroups {
+		return nil, errGroups
+	}
+	if err := charge(groupBytes * first.Size * first.NumSubexp()); err != nil {
+		return nil, err
+	}
+	next, err := regexcost.Compile(`\A(?s:.)(?s:.*?)(`+expression+`)`, 2*maxSize, charge)
+	return &Finder{first: first, next: next}, err
+}
+
+// Each is EachWithin for a caller that counts no memory.
 func (f *Finder) Each(text string, check func() error, visit func(m Match) error) error {
+	return f.EachWithin(text, func(int) error { return check() }, visit)
+}
+
+// EachWithin calls visit for each match, from left to right, until it or charge returns an error. charge is told of memory
+// before it is taken, and is called with 0 regularly.
+func (f *Finder) EachWithin(text string, charge func(bytes int) error, visit func(m Match) error) error {
 	if f.back != nil {
-		return f.eachBack(text, check, visit)
+		return f.back.each(text, charge, visit)
 	}
 	for from := 0; from <= len(text); {
-		if err := check(); err != nil {
+		if err := charge(0); err != nil {
 			return err
 		}
 		expression, begin := f.first, 0
@@ -76,7 +95,7 @@ func (f *Finder) Each(text string, check func() error, visit func(m Match) error
 			_, width := utf8.DecodeLastRuneInString(text[:from])
 			expression, begin = f.next, from-width
 		}
-		found, err := find(expression, text[begin:], check)
+		found, err := expression.Find(text[begin:], charge)
 		if err != nil || found == nil {
 			return err
 		}
@@ -95,40 +114,6 @@ func (f *Finder) Each(text string, check func() error, visit func(m Match) error
 			_, width := utf8.DecodeRuneInString(text[from:])
 			from += max(1, width)
 		}
-	}
-	return nil
-}
-
-func find(expression *regexp.Regexp, text string, check func() error) ([]int, error) {
-	if len(text) <= longText {
-		return expression.FindStringSubmatchIndex(text), nil
-	}
-	reader := &interruptibleReader{text: text, check: check}
-	found := expression.FindReaderSubmatchIndex(reader)
-	return found, reader.err
-}
-
-func (f *Finder) eachBack(text string, check func() error, visit func(m Match) error) error {
-	m, err := f.back.FindStringMatch(text)
-	runes, bytes := 0, 0 // the same place, counted in both
-	for ; m != nil && err == nil; m, err = f.back.FindNextMatch(m) {
-		if err := check(); err != nil {
-			return err
-		}
-		for ; runes < m.Index; runes++ {
-			_, width := utf8.DecodeRuneInString(text[bytes:])
-			bytes += width
-		}
-		found := Match{Start: bytes, End: bytes + len(m.String())}
-		for _, g := range m.Groups() {
-			found.Groups = append(found.Groups, Group{Text: g.String(), Found: len(g.Captures) > 0})
-		}
-		if err := visit(found); err != nil {
-			return err
-		}
-	}
-	if err != nil {
-		return ErrTime
 	}
 	return nil
 }

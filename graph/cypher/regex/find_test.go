@@ -8,7 +8,7 @@ import (
 )
 
 func TestFinder_FindsWhatJavaFinds(t *testing.T) {
-	long := strings.Repeat("é ", longText)
+	long := strings.Repeat("é ", 1<<18)
 	for _, c := range []struct{ expression, text, want string }{
 		{`a*`, "baaac", "0-0 1-4 4-4 5-5"},
 		{`(?=b)`, "abab", "1-1 3-3"},

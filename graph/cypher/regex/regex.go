@@ -3,12 +3,10 @@ package regex
 import (
 	"errors"
 	"fmt"
-	"io"
-	"regexp"
+	"regexp/syntax"
 	"time"
-	"unicode/utf8"
 
-	"github.com/dlclark/regexp2"
+	"github.com/hivellm/nexus/graph/internal/regexcost"
 )
 
 // MatchTime is the time limit of a match that needs backtracking.
@@ -17,78 +15,88 @@ const MatchTime = 500 * time.Millisecond
 // MaxExpression is the maximum length of an expression in bytes. It is limited because compiling cannot be interrupted.
 const MaxExpression = 128 << 10
 
-// longText is the length from which a match is interruptible.
-const longText = 64 << 10
+// maxSize bounds an expression with its counted repetitions written out, for the same reason.
+const maxSize = 2 * MaxExpression
 
-// ErrTime is the error of a match that reached MatchTime.
+// ErrTime is the error of a match that reached MatchTime, or the most that it may remember for backtracking.
 var ErrTime = errors.New("the regular expression took too long to match")
+
+// SyntaxError says that an expression is invalid, or too large.
+type SyntaxError struct{ Err error }
+
+// Error implements error.
+func (e *SyntaxError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the cause.
+func (e *SyntaxError) Unwrap() error { return e.Err }
 
 // Pattern is a compiled expression. It is safe for concurrent use.
 type Pattern struct {
-	linear *regexp.Regexp  // nil if the expression needs backtracking
-	back   *regexp2.Regexp // nil if linear is set
+	linear *regexcost.Program // nil if the expression needs backtracking
+	back   *backtracker       // nil if linear is set
 }
 
-// Compile compiles an expression.
-func Compile(expression string) (*Pattern, error) {
-	if len(expression) > MaxExpression {
-		return nil, fmt.Errorf("longer than %d bytes", MaxExpression)
-	}
-	translated, java, err := translate(expression)
+// Compile is CompileWithin without a budget.
+func Compile(expression string) (*Pattern, error) { return CompileWithin(expression, free) }
+
+func free(int) error { return nil }
+
+// CompileWithin compiles an expression. charge is told of memory before it is taken. Errors are *SyntaxError, or come from
+// charge.
+func CompileWithin(expression string, charge func(bytes int) error) (*Pattern, error) {
+	translated, java, err := prepare(expression, charge)
 	if err != nil {
 		return nil, err
 	}
 	if !java {
-		if linear, err := regexp.Compile(`^(?:` + expression + `)$`); err == nil {
-			return &Pattern{linear: linear}, nil
+		if linear, err := compileLinear(`^(?:`+expression+`)$`, charge); linear != nil || err != nil {
+			return &Pattern{linear: linear}, err
 		}
 	}
-	back, err := regexp2.Compile(`\A(?:`+translated+`)\z`, regexp2.None)
-	if err != nil {
-		return nil, err
-	}
-	back.MatchTimeout = MatchTime
-	return &Pattern{back: back}, nil
+	back, err := compileBacktracker(`\A(?:`+translated+`)\z`, charge)
+	return &Pattern{back: back}, err
 }
 
-// Match reports whether the whole text matches. It calls check regularly while it matches a long text, and stops with
-// its error.
+// prepare charges for parsing an expression, and translates it.
+func prepare(expression string, charge func(int) error) (translated string, java bool, err error) {
+	if len(expression) > MaxExpression {
+		return "", false, &SyntaxError{fmt.Errorf("longer than %d bytes", MaxExpression)}
+	}
+	if err := regexcost.ReserveParse(expression, charge); err != nil {
+		return "", false, invalidIfComplex(err)
+	}
+	if translated, java, err = translate(expression); err != nil {
+		return "", false, &SyntaxError{err}
+	}
+	return translated, java, nil
+}
+
+// compileLinear returns nil without an error if Go's engine cannot read the expression.
+func compileLinear(expression string, charge func(int) error) (*regexcost.Program, error) {
+	program, err := regexcost.Compile(expression, maxSize, charge)
+	if errors.As(err, new(*syntax.Error)) {
+		return nil, nil
+	}
+	return program, invalidIfComplex(err)
+}
+
+func invalidIfComplex(err error) error {
+	if errors.Is(err, regexcost.ErrTooComplex) {
+		return &SyntaxError{err}
+	}
+	return err
+}
+
+// Match is MatchWithin for a caller that counts no memory.
 func (p *Pattern) Match(text string, check func() error) (bool, error) {
+	return p.MatchWithin(text, func(int) error { return check() })
+}
+
+// MatchWithin reports whether the whole text matches. charge is told of memory before it is taken, and is called with 0
+// during a long match; its error ends the match.
+func (p *Pattern) MatchWithin(text string, charge func(bytes int) error) (matched bool, err error) {
 	if p.back != nil {
-		if err := check(); err != nil {
-			return false, err
-		}
-		matched, err := p.back.MatchString(text)
-		if err != nil {
-			return false, ErrTime // the only possible error
-		}
-		return matched, nil
+		return p.back.matches(text, charge)
 	}
-	if len(text) <= longText {
-		return p.linear.MatchString(text), nil
-	}
-	reader := &interruptibleReader{text: text, check: check}
-	matched := p.linear.MatchReader(reader)
-	return matched, reader.err
-}
-
-// interruptibleReader reads a text rune by rune, until check fails.
-type interruptibleReader struct {
-	text  string
-	read  int
-	check func() error
-	err   error // of check
-}
-
-// ReadRune implements io.RuneReader.
-func (l *interruptibleReader) ReadRune() (char rune, size int, err error) {
-	if l.read++; l.err == nil && l.read%256 == 0 {
-		l.err = l.check()
-	}
-	if l.err != nil || l.text == "" {
-		return 0, 0, io.EOF
-	}
-	char, size = utf8.DecodeRuneInString(l.text)
-	l.text = l.text[size:]
-	return char, size, nil
+	return p.linear.Matches(text, charge)
 }

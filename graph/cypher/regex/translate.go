@@ -1,27 +1,33 @@
 package regex
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
-	"github.com/dlclark/regexp2"
+	"github.com/dlclark/regexp2/v2"
 )
 
 // translator translates Java's syntax to that of regexp2. It copies what is the same in both.
 type translator struct {
 	in  string
 	at  int
-	out strings.Builder
+	out bytes.Buffer
 	// atom is the start of the last operand in out, or -1.
 	atom int
 	// groups holds the start of each open group in out.
 	groups []int
 	// java is true if the expression contains something that Go's engine reads differently or not at all.
 	java bool
+	// classes is the number of open brackets.
+	classes int
 }
+
+// maxGroupDepth and maxClassDepth bound nesting. The translation copies what is nested for each level.
+const maxGroupDepth, maxClassDepth = 1000, 100
 
 // translate returns the expression for regexp2, and whether only regexp2 reads it as Java does.
 func translate(expression string) (translated string, java bool, err error) {
@@ -45,6 +51,9 @@ func (t *translator) next() error {
 		}
 		t.operand(class.group())
 	case '(':
+		if len(t.groups) >= maxGroupDepth {
+			return fmt.Errorf("groups are nested deeper than %d", maxGroupDepth)
+		}
 		t.groups = append(t.groups, t.out.Len())
 		t.out.WriteByte(c)
 		t.atom = -1
@@ -90,9 +99,10 @@ func (t *translator) quantifier(text string) {
 	}
 	t.at++
 	t.java = true
-	written := t.out.String()
-	t.out.Reset()
-	t.out.WriteString(written[:t.atom] + "(?>" + written[t.atom:] + text + ")")
+	operand := string(t.out.Bytes()[t.atom:])
+	t.out.Truncate(t.atom)
+	t.out.WriteString("(?>" + operand + text + ")")
+	t.atom = -1
 }
 
 // classNames holds the classes that Java has and regexp2 lacks, as they are written in brackets.

@@ -101,6 +101,7 @@ var table = []row{
 	{"meter-visits-all", "ledger", "./api/meter", "TestRound_CostsNothingForIdleTenants"},
 	{"meter-file-forgotten", "R30", "./api/meter", "TestMeter_KillsLoseNothing"},
 	{"charge-skipped", "R13", "./api/rest", "TestLimits_EachDoorIsChargedOnce"},
+	{"builder-uncharged", "memory", "./graph/cypher", "TestAmplifyingArguments_AreCharged"},
 	{"mcp-tool-not-hidden", "LAW 5", "./mcp", "TestTools_Walk"},
 	{"mcp-reader-writes", "MCP", "./mcp", "TestReadCypher_NeverWrites"},
 	{"mcp-loud-answers", "MCP", "./mcp", "TestHostile_StaysHome"},

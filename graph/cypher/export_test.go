@@ -1,0 +1,4 @@
+package cypher
+
+// Builtins are the built-in procedures.
+var Builtins = builtins
