@@ -124,7 +124,7 @@ func (e *Engine) ingest(ctx context.Context, t Transfer, in Ingestion) (report t
 	if err := e.gate.Charge(ctx, t.Principal, !in.DryRun, t.Charge); err != nil {
 		return report, err
 	}
-	plan, err := source.NewPlan(in.Files, in.Options)
+	plan, err := source.NewPlanWithin(in.Files, in.Options, in.Load.Grow)
 	if in.Load.Rest(); err != nil {
 		return report, err
 	}

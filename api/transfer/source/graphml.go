@@ -17,30 +17,12 @@ import (
 
 // graphKey declares a property in GraphML.
 type graphKey struct {
-	ID      string  `xml:"id,attr"`
-	For     string  `xml:"for,attr"`
-	Name    string  `xml:"attr.name,attr"`
-	Type    string  `xml:"attr.type,attr"`
-	List    string  `xml:"attr.list,attr"`  // APOC's
-	Exact   string  `xml:"nexus.type,attr"` // of an export
-	Default *string `xml:"default"`
-	typ     record.Type
-}
+	ID, For, Name, Type string
 
-// graphElement is a node, an edge, or data of the graph.
-type graphElement struct {
-	ID     string    `xml:"id,attr"`
-	Key    string    `xml:"key,attr"`
-	Labels string    `xml:"labels,attr"`
-	Label  string    `xml:"label,attr"`
-	Source string    `xml:"source,attr"`
-	Target string    `xml:"target,attr"`
-	Text   string    `xml:",chardata"`
-	Nested *struct{} `xml:"graph"`
-	Data   []struct {
-		Key  string `xml:"key,attr"`
-		Text string `xml:",chardata"`
-	} `xml:"data"`
+	List    string // APOC's
+	Exact   string // of an export
+	Default *string
+	typ     record.Type
 }
 
 // graphML is a file that is being read.
@@ -49,22 +31,24 @@ type graphML struct {
 	keys     map[string]*graphKey
 	defaults []*graphKey
 	record   record.Record
+	depth    int  // of open elements
 	began    bool // a node or an edge has been read
 }
 
 // readGraphML reads what nexus export and apoc.export.graphml write. An edge without a label gets the type RELATED, as in APOC.
-func readGraphML(text io.Reader, sink Sink) error {
+func (p *Plan) readGraphML(text io.Reader, sink Sink) error {
 	limited := &io.LimitedReader{R: text, N: sheet.MaxRowBytes}
 	g := &graphML{decoder: xml.NewDecoder(limited), keys: map[string]*graphKey{}}
 	g.decoder.CharsetReader = func(_ string, decoded io.Reader) (io.Reader, error) { return decoded, nil }
 	for rooted := false; ; {
-		token, err := g.decoder.Token()
+		token, err := g.token()
 		if start, ok := token.(xml.StartElement); ok {
 			if rooted = rooted || start.Name.Local == "graphml"; !rooted {
 				return errors.New("the file is XML, but not GraphML")
 			}
 			if err = g.element(&start, sink); err == nil && (start.Name.Local == "node" || start.Name.Local == "edge") {
 				limited.N = sheet.MaxRowBytes
+				p.memory.next()
 			}
 		}
 		if err != nil && limited.N == 0 {
@@ -86,14 +70,14 @@ func (g *graphML) element(start *xml.StartElement, sink Sink) error {
 	case name == "graph", name == "graphml":
 		return nil
 	}
-	var e graphElement
-	if err := g.decoder.DecodeElement(&e, start); err != nil {
+	e, err := g.readElement(start)
+	if err != nil {
 		return err
 	}
 	switch r.ID = ownID(strings.TrimLeft(e.ID, "nes")); {
 	case name == "data" && e.Key == "nexus.schema":
 		return give(sink, r, takeSchema(r, e.Text))
-	case e.Nested != nil:
+	case e.Nested:
 		return fmt.Errorf("line %d: nested graphs are not supported", line)
 	case name == "node", name == "edge":
 		g.began = true
@@ -102,9 +86,9 @@ func (g *graphML) element(start *xml.StartElement, sink Sink) error {
 	return nil
 }
 
-func (g *graphML) declare(start *xml.StartElement) (err error) {
-	key := &graphKey{}
-	if err := g.decoder.DecodeElement(key, start); err != nil {
+func (g *graphML) declare(start *xml.StartElement) error {
+	key, err := g.readKey(start)
+	if err != nil {
 		return err
 	}
 	if key.List != "" {

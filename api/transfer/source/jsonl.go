@@ -21,11 +21,11 @@ var relationshipFirst = regexp.MustCompile(`^[^\n]*"type"\s*:\s*"relationship"`)
 // jsonParts returns one part, or two if the file begins with a relationship, whose nodes must come from elsewhere.
 func (in *input) jsonParts(start []byte) []Part {
 	if in.Head != nil || !relationshipFirst.Match(start) {
-		return []Part{{in, nodes, readJSONLines}}
+		return []Part{{in, nodes, in.plan.readJSONLines}}
 	}
 	return []Part{
-		{in, nodes, func(text io.Reader, sink Sink) error { return readJSONLines(text, only{sink, false}) }},
-		{in, relationships, func(text io.Reader, sink Sink) error { return readJSONLines(text, only{sink, true}) }},
+		{in, nodes, func(text io.Reader, sink Sink) error { return in.plan.readJSONLines(text, only{sink, false}) }},
+		{in, relationships, func(text io.Reader, sink Sink) error { return in.plan.readJSONLines(text, only{sink, true}) }},
 	}
 }
 
@@ -52,10 +52,10 @@ func (o only) Fault(f *record.Fault) error {
 }
 
 // readJSONLines reads what apoc.export.json writes.
-func readJSONLines(text io.Reader, sink Sink) error {
+func (p *Plan) readJSONLines(text io.Reader, sink Sink) error {
 	var r record.Record
 	lines, number := sheet.Lines(text), 0
-	for lines.Scan() {
+	for ; lines.Scan(); p.memory.next() {
 		number++
 		if line := bytes.TrimRight(lines.Bytes(), " \t\r\n"); len(line) > 0 {
 			r.Reset(record.Node, number)

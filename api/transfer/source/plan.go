@@ -45,6 +45,8 @@ type Plan struct {
 	Guessed bool
 	// Notes tell what was decided about the files.
 	Notes []string
+
+	memory *recordMemory
 }
 
 // Lookup asks for the keys of nodes in the database.
@@ -91,9 +93,13 @@ type input struct {
 	plan  *Plan
 }
 
-// NewPlan reads the files as far as is needed to know how to import them.
-func NewPlan(files []File, given Given) (*Plan, error) {
-	p := &Plan{}
+// NewPlan is NewPlanWithin without a bound on memory.
+func NewPlan(files []File, given Given) (*Plan, error) { return NewPlanWithin(files, given, nil) }
+
+// NewPlanWithin reads the files as far as is needed to know how to import them. Now and when its parts are read, one at a
+// time, grow is asked for the memory of a record before it is parsed. Its error ends the reading.
+func NewPlanWithin(files []File, given Given, grow func(bytes int64) error) (*Plan, error) {
+	p := &Plan{memory: newRecordMemory(grow)}
 	var tables []*table
 	scripts := firstScripts
 	for _, file := range files {
@@ -110,10 +116,10 @@ func NewPlan(files []File, given Given) (*Plan, error) {
 		case "":
 			in.note("the file is empty")
 		case "cypher":
-			p.Parts = append(p.Parts, Part{in, scripts, readScript})
+			p.Parts = append(p.Parts, Part{in, scripts, p.readScript})
 			continue
 		case "graphml":
-			p.Parts = append(p.Parts, Part{in, nodes, readGraphML})
+			p.Parts = append(p.Parts, Part{in, nodes, p.readGraphML})
 		case "jsonl":
 			p.Parts = append(p.Parts, in.jsonParts(start)...)
 		case "csv":
@@ -186,7 +192,7 @@ func (in *input) with(open func() (io.ReadCloser, error), read func(text io.Read
 	defer raw.Close()
 	text, err := sheet.Decode(raw, in.given.one("encoding"), func(note string) { in.note("%s", note) })
 	if err == nil {
-		err = read(text)
+		err = read(in.plan.memory.watch(text))
 	}
 	return in.named(err)
 }

@@ -16,11 +16,12 @@ import (
 
 // each reads the rows of the table.
 func (t *table) each(text io.Reader, row func(line int, cells []sheet.Cell) error, bad func(*record.Fault) error) error {
+	t.plan.memory.separatesItems(t.separator)
 	r, err := sheet.Open(text, t.layout)
 	if err == nil && len(r.Header) != len(t.columns) {
 		return fmt.Errorf("the header in line %d has changed while the file was read", r.Line)
 	}
-	for err == nil {
+	for ; err == nil; t.plan.memory.next() {
 		var cells []sheet.Cell
 		if cells, err = r.Next(); err == nil {
 			err = row(r.Line, cells)

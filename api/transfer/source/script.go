@@ -15,9 +15,9 @@ import (
 )
 
 // readScript reads Cypher statements. Steps take the place of the transactions that a dump asks for.
-func readScript(text io.Reader, sink Sink) error {
+func (p *Plan) readScript(text io.Reader, sink Sink) error {
 	var r record.Record
-	for statements := script.NewReader(text); ; {
+	for statements := script.NewReader(text); ; p.memory.next() {
 		s, err := statements.Next()
 		switch {
 		case err != nil:

@@ -47,7 +47,7 @@ func (t *table) tally(r *sheet.Reader) error {
 	open := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool {
 		return c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind)
 	})
-	for first, line := "", 0; len(open) > 0 || t.plain; {
+	for first, line := "", 0; len(open) > 0 || t.plain; t.plan.memory.next() {
 		cells, err := r.Next()
 		if _, bad := err.(*record.Fault); bad {
 			continue
