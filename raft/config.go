@@ -81,6 +81,10 @@ type Config struct {
 	// nil.
 	Unfit func() string
 
+	// AllowsStableConversion reports whether raft.db may be converted to the format that releases below feature level 9
+	// cannot open. It is asked once the entries are in segments. Nil: never.
+	AllowsStableConversion func() bool
+
 	// Clock is this host's clock. Nil: time.Now.
 	Clock func() time.Time
 

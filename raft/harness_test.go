@@ -375,6 +375,8 @@ func (c *harness) add(id string) *testNode {
 		TermStart:   func(term uint64) []byte { return fmt.Appendf(nil, "T%d", term) },
 		ClusterInit: func(uint64, uint32) []byte { return []byte("I" + testCluster) },
 		Dial:        c.links.dial(id), Version: "test",
+
+		AllowsStableConversion: func() bool { return true },
 		Fatal: func(reason string) {
 			if strings.Contains(reason, "no answer from the disk") {
 				c.t.Logf("node %s: %s", id, reason) // may happen on a disk shared with other tests

@@ -53,7 +53,7 @@ func (n *Node) maintenanceLoop() {
 		reclaimed = n.reclaim(reclaimed)
 		if time.Now().After(notBefore) {
 			if err := n.maintainLog(); err != nil {
-				n.config.Logger.Warn("could not compact or move the raft log", "error", err.Error())
+				n.config.Logger.Warn("could not compact, move or convert the raft log", "error", err.Error())
 				notBefore = time.Now().Add(compactRetry)
 			}
 		}
@@ -69,15 +69,18 @@ func (n *Node) checkCluster() {
 	}
 }
 
-// maintainLog compacts the log when that is due, and moves it into segments once the cluster allows them.
+// maintainLog compacts the log when that is due, and brings it into each newer format once the cluster allows that.
 func (n *Node) maintainLog() (err error) {
 	if n.compactionDue() {
 		err = n.Compact()
 	}
-	if n.store.InSegments() || !n.machine.AllowsSegments() {
-		return err
+	if n.machine.AllowsSegments() {
+		err = errors.Join(err, n.store.MoveToSegments())
 	}
-	return errors.Join(err, n.store.MoveToSegments())
+	if allows := n.config.AllowsStableConversion; allows != nil && n.store.InSegments() && allows() {
+		err = errors.Join(err, n.store.ConvertStable())
+	}
+	return err
 }
 
 // reclaim asks for snapshots while the disk is low, and returns since when it waits for the next. Without growth none would be

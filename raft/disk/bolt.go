@@ -3,12 +3,14 @@ package disk
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
-	"hash/crc32"
+	"maps"
+	"os"
 	"sync"
 
 	hraft "github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
+	berrors "go.etcd.io/bbolt/errors"
 )
 
 // The buckets and their content have the format of raft-boltdb, so that the previous release can open the file.
@@ -17,19 +19,16 @@ var (
 	bucketConf = []byte("conf")
 )
 
-// errNotFound must have this text, because the library compares it.
-var errNotFound = errors.New("not found")
-
 // lastKey is the key, among the stable values, of the index and term of the log's last entry.
 const lastKey = "nexus/last"
 
-// sealed is raft.db: bbolt with checksums over all that it holds. Each entry has a seal. The stable
+// sealed is raft.db below feature level 9, in the format that earlier releases read. Each entry has a seal. The stable
 // values (the term, the vote) are kept in memory. The sum of their checksums is stored in the otherwise unused sequence
 // number of their bucket, with the id of the transaction that wrote it. An earlier release leaves another id there, and
 // then its values are accepted without a check.
 type sealed struct {
 	db      *bbolt.DB
-	damages []Damage // found by openSealed, in order
+	damages []Damage // found by load, in order
 
 	writing sync.Mutex        // held during a transaction, and to change the fields below
 	mu      sync.RWMutex      // held too for a change; for reading, either lock is enough
@@ -38,26 +37,19 @@ type sealed struct {
 	last    position          // guarded by mu
 }
 
-// checkOf is the checksum that one stable value adds to the sum.
-func checkOf(key string, value []byte) uint32 {
-	sum := crc32.Update(0, castagnoli, binary.BigEndian.AppendUint32(nil, uint32(len(key))))
-	return crc32.Update(crc32.Update(sum, castagnoli, []byte(key)), castagnoli, value)
-}
-
-// openSealed checks raft.db and opens it.
-func openSealed(path string) (*sealed, error) {
-	s := &sealed{stable: map[string][]byte{}}
-	if err := inspect(path, s.load); err != nil {
-		return nil, openError(path, err)
-	}
-	var err error
-	if s.db, err = bbolt.Open(path, 0o600, boltOptions()); err != nil {
-		return nil, openError(path, err)
+// open opens the file that load has checked, or creates it.
+func (s *sealed) open(system fileSystem, path string) (err error) {
+	info, missing := os.Stat(path)
+	if s.db, err = system.openBolt(path); err != nil {
+		if isNew := errors.Is(missing, os.ErrNotExist) || missing == nil && info.Size() == 0; isNew && !errors.Is(err, berrors.ErrTimeout) {
+			err = errors.Join(err, os.RemoveAll(path)) // a part of its first pages would count as damage
+		}
+		return err
 	}
 	if err := s.update(func(*change) error { return nil }); err != nil { // creates the buckets and writes the sum
-		return nil, openError(path, errors.Join(err, s.db.Close()))
+		return errors.Join(err, s.db.Close())
 	}
-	return s, nil
+	return nil
 }
 
 // load reads and checks the content of a file before bbolt opens it.
@@ -184,10 +176,7 @@ func termIn(logs *bbolt.Bucket, index uint64) uint64 {
 	return openSeal(index, value).term(index)
 }
 
-// StoreLog implements hraft.LogStore.
-func (s *sealed) StoreLog(entry *hraft.Log) error { return s.StoreLogs([]*hraft.Log{entry}) }
-
-func (s *sealed) replace(entry *hraft.Log) error { return s.StoreLog(entry) }
+func (s *sealed) replace(entry *hraft.Log) error { return s.StoreLogs([]*hraft.Log{entry}) }
 
 // StoreLogs implements hraft.LogStore.
 func (s *sealed) StoreLogs(entries []*hraft.Log) error {
@@ -299,32 +288,24 @@ func (s *sealed) Set(key, value []byte) error {
 	return s.update(func(c *change) error { return c.put(string(key), value) })
 }
 
-// Get implements hraft.StableStore. It answers from the values in memory, which were checked by openSealed.
+// Get implements hraft.StableStore. It answers from the values in memory, which load has checked.
 func (s *sealed) Get(key []byte) ([]byte, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	value, found := s.stable[string(key)]
 	if !found {
-		return nil, errNotFound
+		return nil, raftboltdb.ErrKeyNotFound
 	}
 	return append([]byte{}, value...), nil
 }
 
-// SetUint64 implements hraft.StableStore.
-func (s *sealed) SetUint64(key []byte, value uint64) error {
-	return s.Set(key, binary.BigEndian.AppendUint64(nil, value))
-}
-
-// GetUint64 implements hraft.StableStore.
-func (s *sealed) GetUint64(key []byte) (uint64, error) {
-	value, err := s.Get(key)
-	if err != nil {
-		return 0, err
-	}
-	if len(value) != 8 {
-		return 0, fmt.Errorf("stable value %q has %d bytes", key, len(value))
-	}
-	return binary.BigEndian.Uint64(value), nil
+// values returns the stable values that are not part of this format.
+func (s *sealed) values() map[string][]byte {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	values := maps.Clone(s.stable)
+	delete(values, lastKey)
+	return values
 }
 
 // Close closes the file.

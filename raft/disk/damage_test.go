@@ -28,6 +28,11 @@ func entries(from, to, term uint64, sizeBytes int) (made []*hraft.Log) {
 	return made
 }
 
+// openSealed opens a raft.db of the old format, without a watchdog.
+func openSealed(path string) (*folder, error) {
+	return openFolder(filepath.Dir(path), segmentOptions{system: osFiles{}})
+}
+
 // must fails the test on an error.
 func must(t testing.TB, errs ...error) {
 	t.Helper()
@@ -137,16 +142,17 @@ func TestOpen_AFlippedByteIsDetectedOrHarmless(t *testing.T) {
 // judge opens a damaged file and returns what happened.
 func judge(t *testing.T, path string, at int, want []*hraft.Log) string {
 	t.Helper()
-	store := &sealed{stable: map[string][]byte{}}
-	if err := inspect(path, store.load); err != nil { // what Open begins with
+	bolt := &sealed{stable: map[string][]byte{}}
+	if err := inspect(path, bolt.load); err != nil { // what Open begins with
 		if !strings.Contains(openError(path, err).Error(), path+" is damaged") {
 			t.Fatalf("byte %d: error %v, want one that says that the file is damaged", at, err)
 		}
 		return "refused"
 	}
 	var err error
-	store.db, err = bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, PreLoadFreelist: true}) // reads all pages, without a sync
+	bolt.db, err = bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, PreLoadFreelist: true}) // reads all pages, without a sync
 	must(t, err)
+	store := &folder{bolt: bolt, stable: bolt, damages: bolt.damages}
 	defer store.Close()
 	outcome := "right"
 	for _, entry := range want {

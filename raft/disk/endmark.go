@@ -14,21 +14,21 @@ const endMarkName = "END"
 // endMark records a position up to which the log is durable. It tells an append that a crash tore, which nobody was told
 // about, from one that was damaged later; raft-wal alone drops both.
 //
-// The mark follows each append without a sync of its own. So it is exact unless the machine itself went down, and never
-// ahead. A crash cannot tear it, since it lies within one sector.
-type endMark struct{ file *os.File }
+// The mark follows each append without a sync of its own. So it is exact unless the machine itself went down or the
+// disk was full, and never ahead. A crash cannot tear it, since it lies within one sector.
+type endMark struct{ file writableFile }
 
 // createEndMark creates the mark of an empty log.
-func createEndMark(directory string) error {
-	handle, err := os.OpenFile(filepath.Join(directory, endMarkName), os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
+func createEndMark(system fileSystem, directory string) error {
+	handle, err := system.open(filepath.Join(directory, endMarkName), os.O_CREATE|os.O_EXCL|os.O_RDWR)
 	if err != nil {
 		return err
 	}
 	return errors.Join(endMark{handle}.fix(position{}), handle.Close())
 }
 
-func openEndMark(directory string) (endMark, error) {
-	handle, err := os.OpenFile(filepath.Join(directory, endMarkName), os.O_RDWR, 0)
+func openEndMark(system fileSystem, directory string) (endMark, error) {
+	handle, err := system.open(filepath.Join(directory, endMarkName), os.O_RDWR)
 	if errors.Is(err, os.ErrNotExist) {
 		err = damaged("the file %s is missing", endMarkName)
 	}
@@ -50,7 +50,7 @@ func (m endMark) read() (position, error) {
 func (m endMark) advance(to position) error {
 	content := to.encode()
 	_, err := m.file.WriteAt(binary.BigEndian.AppendUint32(content, crc32.Checksum(content, castagnoli)), 0)
-	return final(err)
+	return err
 }
 
 // fix sets the mark durably, as it must be before entries at the end are deleted.
@@ -58,5 +58,5 @@ func (m endMark) fix(at position) error {
 	if err := m.advance(at); err != nil {
 		return err
 	}
-	return syncData(m.file)
+	return m.file.Sync()
 }

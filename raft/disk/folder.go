@@ -1,8 +1,10 @@
 package disk
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"sync"
@@ -12,52 +14,77 @@ import (
 
 // entryStore holds the entries: raft.db or segments.
 type entryStore interface {
-	FirstIndex() (uint64, error)
-	LastIndex() (uint64, error)
-	GetLog(index uint64, into *hraft.Log) error
+	entrySource
 	StoreLogs(entries []*hraft.Log) error
 	DeleteRange(low, high uint64) error
 	replace(entry *hraft.Log) error
 }
 
+// valueStore holds the stable values: raft.db in either format. Raft compares the text of Get's error for a missing key with
+// that of raftboltdb.ErrKeyNotFound.
+type valueStore interface {
+	Set(key, value []byte) error
+	Get(key []byte) ([]byte, error)
+	Close() error
+}
+
 // folder is the log in a data directory. The stable values are in raft.db; so are the entries, until they are moved into
 // segments.
 type folder struct {
-	hraft.StableStore
-	bolt    *sealed
+	path    string  // of raft.db
+	bolt    *sealed // raft.db in the old format; not open once that is converted
 	options segmentOptions
 	damages []Damage // found by openFolder, in order
 
 	deleting sync.Mutex   // held to delete entries, and while they are moved
 	mu       sync.RWMutex // held for writing only to change where the entries are
 	segments *segments    // guarded by mu; nil before the move
+
+	converting sync.RWMutex // held for writing only to replace raft.db; taken after mu
+	stable     valueStore   // guarded by converting
 }
 
 func openFolder(directory string, options segmentOptions) (*folder, error) {
-	bolt, err := openCompact(filepath.Join(directory, FileName), minCompactBytes)
-	if err != nil {
-		return nil, err
-	}
 	options.directory = filepath.Join(directory, SegmentsName)
-	f := &folder{StableStore: bolt, bolt: bolt, options: options, damages: bolt.damages}
+	f := &folder{path: filepath.Join(directory, FileName), options: options}
+	if err := f.openFile(); err != nil {
+		return nil, openError(f.path, err)
+	}
 	if err := f.openSegments(); err != nil {
-		return nil, openError(options.directory, errors.Join(err, bolt.Close()))
+		return nil, openError(options.directory, errors.Join(err, f.stable.Close()))
 	}
 	return f, nil
 }
 
+// openFile checks the pages of raft.db, and opens it in the format that it has.
+func (f *folder) openFile() (err error) {
+	f.bolt = &sealed{stable: map[string][]byte{}}
+	if err := inspect(f.path, f.bolt.load); err != nil {
+		return err
+	}
+	if hasCheckedValues(f.bolt.stable) {
+		f.stable, err = openStable(f.options.system, f.path)
+		return err
+	}
+	if _, listed := f.bolt.stable[segmentsKey]; !listed && f.bolt.last.index == signpostIndex {
+		return damaged("the list of segments is missing")
+	}
+	f.stable, f.damages = f.bolt, f.bolt.damages
+	return f.bolt.open(f.options.system, f.path)
+}
+
 // openSegments opens the segments that raft.db lists.
 func (f *folder) openSegments() error {
-	encoded, err := f.bolt.Get([]byte(segmentsKey))
-	if errors.Is(err, errNotFound) {
+	encoded, err := f.Get([]byte(segmentsKey))
+	if err != nil {
 		// Segments may be left by a move that did not end. But a node that has never seen a term has begun none.
 		_, missing := os.Stat(f.options.directory)
-		if _, err := f.bolt.Get([]byte(TermKey)); err != nil && missing == nil {
+		if _, err := f.Get([]byte(TermKey)); err != nil && missing == nil {
 			return damaged("%s, which belongs to it, was lost", FileName)
 		}
 		return nil
 	}
-	list := &segmentList{stable: f.bolt}
+	list := &segmentList{stable: f}
 	if err := json.Unmarshal(encoded, &list.state); err != nil {
 		return damaged("the list of segments: %v", err)
 	}
@@ -122,6 +149,37 @@ func (f *folder) replace(entry *hraft.Log) error {
 	return f.entries().replace(entry)
 }
 
+// Set implements hraft.StableStore.
+func (f *folder) Set(key, value []byte) error {
+	f.converting.RLock()
+	defer f.converting.RUnlock()
+	return f.stable.Set(key, value)
+}
+
+// Get implements hraft.StableStore.
+func (f *folder) Get(key []byte) ([]byte, error) {
+	f.converting.RLock()
+	defer f.converting.RUnlock()
+	return f.stable.Get(key)
+}
+
+// SetUint64 implements hraft.StableStore.
+func (f *folder) SetUint64(key []byte, value uint64) error {
+	return f.Set(key, binary.BigEndian.AppendUint64(nil, value))
+}
+
+// GetUint64 implements hraft.StableStore.
+func (f *folder) GetUint64(key []byte) (uint64, error) {
+	value, err := f.Get(key)
+	if err != nil {
+		return 0, err
+	}
+	if len(value) != 8 {
+		return 0, fmt.Errorf("stable value %q has %d bytes", key, len(value))
+	}
+	return binary.BigEndian.Uint64(value), nil
+}
+
 // Close closes all files.
 func (f *folder) Close() (err error) {
 	f.mu.RLock()
@@ -129,5 +187,7 @@ func (f *folder) Close() (err error) {
 	if f.segments != nil {
 		err = f.segments.Close()
 	}
-	return errors.Join(err, f.bolt.Close())
+	f.converting.RLock()
+	defer f.converting.RUnlock()
+	return errors.Join(err, f.stable.Close())
 }

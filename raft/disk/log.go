@@ -11,7 +11,6 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
-	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 )
 
@@ -43,6 +42,8 @@ type Log struct {
 	repair atomic.Pointer[Repair] // nil: there are no copies
 	room   func() bool            // nil: nobody waits for room
 
+	truncated atomic.Bool // entries at the end were deleted, and none has been appended since
+
 	scanning atomic.Bool // count the entries that are read
 	mu       sync.Mutex
 	after    uint64 // guarded by mu: only entries after this index are counted
@@ -53,7 +54,7 @@ type Log struct {
 
 // Open opens the log in a directory. It calls fatal, at most once per write, for a write that hangs.
 func Open(directory string, fatal func(reason string)) (*Log, error) {
-	return openWith(directory, segmentOptions{files: segmentFiles{}, sizeBytes: segmentBytes}, fatal)
+	return openWith(directory, segmentOptions{system: osFiles{}, files: segmentFiles{osFiles{}}, sizeBytes: segmentBytes}, fatal)
 }
 
 func openWith(directory string, options segmentOptions, fatal func(reason string)) (*Log, error) {
@@ -95,10 +96,6 @@ func openError(path string, err error) error {
 // Watch wraps a store, such as a test's store that hangs.
 func Watch(store Store, limit time.Duration, fatal func(reason string)) *Log {
 	return &Log{store: store, limit: limit, fatal: fatal}
-}
-
-func boltOptions() *bbolt.Options {
-	return &bbolt.Options{Timeout: lockTimeout, FreelistType: bbolt.FreelistMapType, NoFreelistSync: true}
 }
 
 // Close closes the files.
@@ -171,15 +168,21 @@ func (l *Log) Replace(entry *hraft.Log) error {
 // StoreLog implements hraft.LogStore.
 func (l *Log) StoreLog(entry *hraft.Log) error { return l.StoreLogs([]*hraft.Log{entry}) }
 
-// StoreLogs implements hraft.LogStore under the watchdog.
+// StoreLogs implements hraft.LogStore under the watchdog. The append after a truncation waits out a full disk: if it fails,
+// the library believes that the log still has the deleted entries, and refuses every append in their place.
 func (l *Log) StoreLogs(entries []*hraft.Log) error {
 	size := 0
 	for _, entry := range entries {
 		size += len(entry.Data)
 	}
-	if err := l.write("StoreLogs", size, func() error { return l.store.StoreLogs(entries) }); err != nil {
+	write := l.write
+	if l.truncated.Load() {
+		write = l.writePatiently
+	}
+	if err := write("StoreLogs", size, func() error { return l.store.StoreLogs(entries) }); err != nil {
 		return err
 	}
+	l.truncated.Store(false)
 	for _, entry := range entries {
 		l.count(entry)
 	}
@@ -191,8 +194,19 @@ func (l *Log) StoreLogs(entries []*hraft.Log) error {
 func (l *Log) Stored() uint64 { return l.stored.Load() }
 
 // DeleteRange implements hraft.LogStore. It has no time limit: deleting much may take long, and nothing waits for it.
+// Deleting the end of the log waits out a full disk: after installing a snapshot the library tries only once, and goes on
+// with entries that the snapshot contradicts.
 func (l *Log) DeleteRange(low, high uint64) error {
-	return l.once("DeleteRange", func() error { return l.store.DeleteRange(low, high) })
+	remove := func() error { return l.once("DeleteRange", func() error { return l.store.DeleteRange(low, high) }) }
+	last, err := l.store.LastIndex()
+	if err != nil {
+		return err
+	}
+	if last < low || high < last {
+		return remove()
+	}
+	l.truncated.Store(true)
+	return l.awaitRoom(remove)
 }
 
 // Set implements hraft.StableStore under the watchdog.
@@ -203,11 +217,16 @@ func (l *Log) Set(key, value []byte) error {
 // AwaitRoomWith sets how to wait for room on a full disk; await returns false to give up. Call it before the first write.
 func (l *Log) AwaitRoomWith(await func() bool) { l.room = await }
 
-// writePatiently is write for the term and the vote, which waits out a full disk: the library panics if it cannot store a term.
+// writePatiently is write that waits out a full disk, as the term must: the library panics if it cannot store one.
 func (l *Log) writePatiently(name string, sizeBytes int, write func() error) error {
+	return l.awaitRoom(func() error { return l.write(name, sizeBytes, write) })
+}
+
+// awaitRoom repeats a write that found the disk full, until it succeeds or the node stops.
+func (l *Log) awaitRoom(write func() error) error {
 	for {
-		err := l.write(name, sizeBytes, write)
-		if !errors.Is(err, syscall.ENOSPC) || !harmless(err) || l.room == nil || !l.room() {
+		err := write()
+		if !diskFull(err) || !harmless(err) || l.room == nil || !l.room() {
 			return err
 		}
 	}
@@ -240,8 +259,11 @@ func (l *Log) once(name string, write func() error) (err error) {
 // If a sync fails because the disk is full, its error does not name a file.
 func harmless(err error) bool {
 	var path *fs.PathError
-	full := errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
-	return full && errors.As(err, &path) || errors.Is(err, berrors.ErrDatabaseNotOpen) || errors.Is(err, wal.ErrClosed)
+	return diskFull(err) && errors.As(err, &path) || errors.Is(err, berrors.ErrDatabaseNotOpen) || errors.Is(err, wal.ErrClosed)
+}
+
+func diskFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
 // guard turns a panic of the store, which trusts its pages, into a fatal error with a reason.

@@ -134,64 +134,6 @@ func TestLog_CountsSinceTheSnapshot(t *testing.T) {
 	}
 }
 
-func TestOpen_RewritesAFileThatIsMostlyFree(t *testing.T) {
-	directory := t.TempDir()
-	log := open(t, directory)
-	data := make([]byte, 180_000)
-	var batch []*hraft.Log
-	for index := uint64(1); index <= 20; index++ {
-		batch = append(batch, &hraft.Log{Index: index, Data: data})
-	}
-	if err := log.StoreLogs(batch); err != nil {
-		t.Fatal(err)
-	}
-	if err := log.DeleteRange(1, 19); err != nil {
-		t.Fatal(err)
-	}
-	if err := log.SetUint64([]byte("term"), 7); err != nil {
-		t.Fatal(err)
-	}
-	if err := log.Close(); err != nil {
-		t.Fatal(err)
-	}
-	before := size(t, directory)
-	path := filepath.Join(directory, FileName)
-	reopen := func(least int64) int64 {
-		bolt, err := openCompact(path, least)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := bolt.Close(); err != nil {
-			t.Fatal(err)
-		}
-		return size(t, directory)
-	}
-	if after := reopen(before + 1); after != before {
-		t.Fatalf("a small file was rewritten: %d bytes before, %d after", before, after)
-	}
-	if after := reopen(before); after*2 > before {
-		t.Errorf("the file has %d bytes after it had %d, want less than half", after, before)
-	}
-	log = open(t, directory)
-	defer log.Close()
-	var kept hraft.Log
-	if err := log.GetLog(20, &kept); err != nil || len(kept.Data) != len(data) {
-		t.Errorf("entry 20 has %d bytes, want %d; error %v", len(kept.Data), len(data), err)
-	}
-	if term, err := log.GetUint64([]byte("term")); err != nil || term != 7 {
-		t.Errorf("term %d, %v; want 7", term, err)
-	}
-}
-
-func size(t *testing.T, directory string) int64 {
-	t.Helper()
-	info, err := os.Stat(filepath.Join(directory, FileName))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return info.Size()
-}
-
 func TestOpen_ExplainsFailures(t *testing.T) {
 	directory := t.TempDir()
 	log := open(t, directory)

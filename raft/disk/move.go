@@ -66,7 +66,7 @@ func (l *Log) moveInto(target *segments) error {
 		if err := target.mark.fix(*target.last.Load()); err != nil {
 			return err
 		}
-		if err := target.list.takeOver(f.bolt); err != nil {
+		if err := target.list.takeOver(f); err != nil {
 			return err
 		}
 		f.segments = target
@@ -79,19 +79,26 @@ func createSegments(options segmentOptions) (*segments, error) {
 	if err := os.RemoveAll(options.directory); err != nil {
 		return nil, err
 	}
-	if err := os.Mkdir(options.directory, 0o700); err != nil {
+	if err := options.system.mkdir(options.directory); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(createEndMark(options.directory), syncDirectory(filepath.Dir(options.directory))); err != nil {
+	if err := errors.Join(createEndMark(options.system, options.directory), options.system.syncDirectory(filepath.Dir(options.directory))); err != nil {
 		return nil, err
 	}
 	created, _, err := openSegments(options, &segmentList{})
 	return created, err
 }
 
+// entrySource is what copyEntries reads.
+type entrySource interface {
+	FirstIndex() (uint64, error)
+	LastIndex() (uint64, error)
+	GetLog(index uint64, into *hraft.Log) error
+}
+
 // copyEntries appends the entries that the target lacks. raft.db may have a gap where a snapshot was installed: what
 // stands before it is left behind.
-func copyEntries(source hraft.LogStore, target *segments) error {
+func copyEntries(source entrySource, target *segments) error {
 	last, errLast := source.LastIndex()
 	first, errFirst := source.FirstIndex()
 	if err := errors.Join(errFirst, errLast); err != nil {
@@ -123,6 +130,8 @@ func copyEntries(source hraft.LogStore, target *segments) error {
 // begins far beyond its data, and does not start. With an empty log it would vote as if it had acknowledged nothing.
 const signpostIndex = 1 << 62
 
+func signpost() *hraft.Log { return &hraft.Log{Index: signpostIndex, Term: 1, Type: hraft.LogNoop} }
+
 // giveUpEntries replaces the entries of raft.db by the list of the segments that hold them.
 func (s *sealed) giveUpEntries(list []byte) error {
 	return s.update(func(c *change) (err error) {
@@ -133,6 +142,6 @@ func (s *sealed) giveUpEntries(list []byte) error {
 		if c.logs, err = tx.CreateBucket(bucketLogs); err != nil {
 			return err
 		}
-		return errors.Join(c.write(&hraft.Log{Index: signpostIndex, Term: 1, Type: hraft.LogNoop}), c.put(segmentsKey, list))
+		return errors.Join(c.write(signpost()), c.put(segmentsKey, list))
 	})
 }

@@ -17,6 +17,7 @@ import (
 
 // recovery is one pass over the segments.
 type recovery struct {
+	system    fileSystem
 	directory string
 	durable   position // by the end mark
 	entryCheck
@@ -107,15 +108,18 @@ func (r *recovery) recoverTail(tail types.SegmentInfo) (types.SegmentInfo, error
 	if last.entries == 0 {
 		return tail, os.RemoveAll(path) // the library creates it
 	}
-	return tail, changeFile(path, func(handle *os.File) error {
+	return tail, changeFile(r.system, path, func(handle writableFile) error {
 		// The seals have judged the entries. The library would drop them all for the checksum of their batch.
 		_, err := handle.WriteAt(little.AppendUint32(nil, found.checksum(last)), int64(last.commit+frameLengthAt))
-		return errors.Join(err, handle.Truncate(int64(last.commit+frameHeaderBytes)))
+		if err != nil {
+			return err
+		}
+		return handle.Truncate(int64(last.commit + frameHeaderBytes))
 	})
 }
 
 // overwrite puts a stored value in the place of a damaged one, which had the same length.
-func overwrite(directory string, info types.SegmentInfo, index uint64, value []byte) error {
+func overwrite(system fileSystem, directory string, info types.SegmentInfo, index uint64, value []byte) error {
 	found, err := readSegment(directory, info)
 	if err != nil {
 		return err
@@ -124,7 +128,7 @@ func overwrite(directory string, info types.SegmentInfo, index uint64, value []b
 	if entry >= len(found.entries) || padded(len(found.value(entry))) != padded(len(value)) {
 		return damaged("the place of entry %d is not found in %s", index, segment.FileName(info))
 	}
-	return changeFile(segmentPath(directory, info), func(handle *os.File) error {
+	return changeFile(system, segmentPath(directory, info), func(handle writableFile) error {
 		_, err := handle.WriteAt(append(little.AppendUint32(nil, uint32(len(value))), value...), int64(found.entries[entry]+frameLengthAt))
 		return err
 	})

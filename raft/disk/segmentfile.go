@@ -2,7 +2,6 @@ package disk
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 
@@ -19,8 +18,8 @@ const (
 
 var zeros [aheadBytes]byte
 
-// segmentFiles is the file system beneath raft-wal. Its files are private to the user and grow as needed.
-type segmentFiles struct{}
+// segmentFiles is the file system beneath raft-wal. Its files grow as needed.
+type segmentFiles struct{ system fileSystem }
 
 // ListDir implements types.VFS.
 func (segmentFiles) ListDir(directory string) (names []string, err error) {
@@ -31,16 +30,16 @@ func (segmentFiles) ListDir(directory string) (names []string, err error) {
 	return names, err
 }
 
-// Create implements types.VFS. The segment is listed already, so not even a full disk is a harmless failure.
-func (segmentFiles) Create(directory, name string, _ uint64) (types.WritableFile, error) {
-	handle, err := os.OpenFile(filepath.Join(directory, name), os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
+// Create implements types.VFS.
+func (f segmentFiles) Create(directory, name string, _ uint64) (types.WritableFile, error) {
+	handle, err := f.system.open(filepath.Join(directory, name), os.O_CREATE|os.O_EXCL|os.O_RDWR)
 	if err != nil {
-		return nil, final(err)
+		return nil, err
 	}
-	if err := syncDirectory(directory); err != nil {
+	if err := f.system.syncDirectory(directory); err != nil {
 		return nil, final(errors.Join(err, handle.Close()))
 	}
-	return &segmentFile{File: handle}, nil
+	return &segmentFile{writableFile: handle}, nil
 }
 
 // Delete implements types.VFS. A file that a crash brings back is not listed, and is deleted again.
@@ -54,23 +53,23 @@ func (segmentFiles) OpenReader(directory, name string) (types.ReadableFile, erro
 }
 
 // OpenWriter implements types.VFS.
-func (segmentFiles) OpenWriter(directory, name string) (types.WritableFile, error) {
-	handle, err := os.OpenFile(filepath.Join(directory, name), os.O_RDWR, 0)
+func (f segmentFiles) OpenWriter(directory, name string) (types.WritableFile, error) {
+	handle, err := f.system.open(filepath.Join(directory, name), os.O_RDWR)
 	if err != nil {
 		return nil, err
 	}
-	return &segmentFile{File: handle}, nil
+	return &segmentFile{writableFile: handle}, nil
 }
 
 // segmentFile is the segment that is appended to. Nothing but zeros follows its last append.
 type segmentFile struct {
-	*os.File
+	writableFile
 	zerosEnd int64
 }
 
 // WriteAt appends. If it fails, nothing of the data stays.
 func (f *segmentFile) WriteAt(data []byte, offset int64) (int, error) {
-	if _, err := f.File.WriteAt(data, offset); err != nil {
+	if _, err := f.writableFile.WriteAt(data, offset); err != nil {
 		f.zerosEnd = 0
 		if cut := f.Truncate(offset); cut != nil {
 			return 0, final(errors.Join(err, cut))
@@ -78,36 +77,8 @@ func (f *segmentFile) WriteAt(data []byte, offset int64) (int, error) {
 		return 0, err
 	}
 	if end := offset + int64(len(data)); end > f.zerosEnd && len(data) < smallAppendBytes {
-		written, _ := f.File.WriteAt(zeros[:], end) // without room for them, appends are only slower
+		written, _ := f.writableFile.WriteAt(zeros[:], end) // without room for them, appends are only slower
 		f.zerosEnd = end + int64(written)
 	}
 	return len(data), nil
-}
-
-// Sync makes the appends durable.
-func (f *segmentFile) Sync() error { return syncData(f.File) }
-
-// final hides the kind of an error, so that it never counts as harmless.
-func final(err error) error {
-	if err == nil {
-		return nil
-	}
-	return fmt.Errorf("%v", err)
-}
-
-// changeFile changes an existing file durably.
-func changeFile(path string, change func(*os.File) error) error {
-	handle, err := os.OpenFile(path, os.O_RDWR, 0)
-	if err != nil {
-		return err
-	}
-	return errors.Join(change(handle), syncData(handle), handle.Close())
-}
-
-func syncDirectory(directory string) error {
-	handle, err := os.Open(directory)
-	if err != nil {
-		return fmt.Errorf("sync directory: %w", err)
-	}
-	return errors.Join(handle.Sync(), handle.Close())
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	hraft "github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
@@ -17,7 +18,7 @@ import (
 // segmentsKey is the key, among the stable values, of the list of segments. The entries are in segments if it is there.
 const segmentsKey = "nexus/segments"
 
-// segmentList is raft-wal's list of its segments. It is kept in raft.db, under the checksum of the stable values.
+// segmentList is raft-wal's list of its segments. It is kept in raft.db as a stable value.
 type segmentList struct {
 	mu     sync.Mutex // guards all below
 	state  types.PersistentState
@@ -62,15 +63,15 @@ func (l *segmentList) CommitState(state types.PersistentState) error {
 }
 
 // takeOver makes the segments the log, in one transaction of raft.db.
-func (l *segmentList) takeOver(bolt *sealed) error {
+func (l *segmentList) takeOver(f *folder) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	encoded, err := json.Marshal(l.state)
 	if err == nil {
-		err = bolt.giveUpEntries(encoded)
+		err = f.bolt.giveUpEntries(encoded)
 	}
 	if err == nil {
-		l.stable = bolt
+		l.stable = f
 	}
 	return err
 }
@@ -112,10 +113,17 @@ func (sealedCodec) Decode(value []byte, carrier *hraft.Log) error {
 }
 
 // sealedFiler creates segments with sealedCodecID.
-type sealedFiler struct{ *segment.Filer }
+type sealedFiler struct {
+	*segment.Filer
+	failed *atomic.Bool // set if a segment that is listed already could not be created
+}
 
 // Create implements types.SegmentFiler.
 func (f sealedFiler) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
 	info.Codec = sealedCodecID
-	return f.Filer.Create(info)
+	created, err := f.Filer.Create(info)
+	if err != nil {
+		f.failed.Store(true)
+	}
+	return created, err
 }

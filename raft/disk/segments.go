@@ -22,7 +22,8 @@ const segmentBytes = 16 << 20
 // segmentOptions say where segments are and how they are written.
 type segmentOptions struct {
 	directory string
-	files     types.VFS
+	system    fileSystem
+	files     types.VFS // on system
 	sizeBytes int
 }
 
@@ -33,6 +34,9 @@ type segments struct {
 	list *segmentList
 	mark endMark
 	last atomic.Pointer[position]
+	// stale says that the library's state may differ from the disk's, so that it must not write again. It undoes a failed
+	// append, but not a failed rotation or truncation of the end: a repeated one would list a table that was never written.
+	stale atomic.Bool
 
 	writing sync.Mutex   // held during every change
 	mu      sync.RWMutex // held too while files are closed or overwritten, from which the library does not protect readers
@@ -45,7 +49,7 @@ const appendRoomBytes = 1 << 20
 
 // openSegments checks the listed segments and opens them. It also returns the entries that fail their check.
 func openSegments(options segmentOptions, list *segmentList) (*segments, []Damage, error) {
-	mark, err := openEndMark(options.directory)
+	mark, err := openEndMark(options.system, options.directory)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -63,7 +67,7 @@ func (s *segments) open() ([]Damage, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, listed := recovery{directory: s.directory, durable: durable}, s.list.current()
+	found, listed := recovery{system: s.system, directory: s.directory, durable: durable}, s.list.current()
 	recovered, err := found.run(listed)
 	if err == nil && recovered.NextSegmentID != listed.NextSegmentID {
 		err = s.list.CommitState(recovered)
@@ -75,7 +79,7 @@ func (s *segments) open() ([]Damage, error) {
 		return nil, err
 	}
 	library, err := wal.Open(s.directory, wal.WithCodec(sealedCodec{}), wal.WithMetaStore(s.list), wal.WithSegmentSize(s.sizeBytes),
-		wal.WithSegmentFiler(sealedFiler{segment.NewFiler(s.directory, s.files)}), wal.WithLogger(hclog.NewNullLogger()))
+		wal.WithSegmentFiler(sealedFiler{segment.NewFiler(s.directory, s.files), &s.stale}), wal.WithLogger(hclog.NewNullLogger()))
 	if errors.Is(err, wal.ErrCorrupt) {
 		return nil, damaged("the header or name of a segment: %v", err)
 	} else if err != nil {
@@ -90,16 +94,34 @@ func (s *segments) open() ([]Damage, error) {
 	return found.damages, err
 }
 
-// endAt records the last durable entry.
+// refresh replaces a stale instance of the library. The caller holds writing.
+func (s *segments) refresh() error {
+	if !s.stale.Load() {
+		return nil
+	}
+	if _, err := s.open(); err != nil {
+		return err
+	}
+	s.stale.Store(false)
+	return nil
+}
+
+// endAt records the last durable entry. On a full disk the mark stays behind, as it may: the entries are stored.
 func (s *segments) endAt(last position) error {
 	s.last.Store(&last)
-	return s.mark.advance(last)
+	if err := s.mark.advance(last); !harmless(err) {
+		return err
+	}
+	return nil
 }
 
 // StoreLogs appends entries.
 func (s *segments) StoreLogs(entries []*hraft.Log) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
+	if err := s.refresh(); err != nil {
+		return err
+	}
 	last, carriers := *s.last.Load(), make([]*hraft.Log, len(entries))
 	room := s.room
 	for i, entry := range entries {
@@ -112,7 +134,8 @@ func (s *segments) StoreLogs(entries []*hraft.Log) error {
 	}
 	err := s.library.StoreLogs(carriers)
 	if errors.Is(err, wal.ErrSealed) { // it could not begin the next segment, as on a full disk, and never tries again
-		if _, err = s.open(); err == nil {
+		s.stale.Store(true)
+		if err = s.refresh(); err == nil {
 			err = s.library.StoreLogs(carriers)
 		}
 	}
@@ -126,8 +149,12 @@ func (s *segments) StoreLogs(entries []*hraft.Log) error {
 func (s *segments) DeleteRange(low, high uint64) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
+	if err := s.refresh(); err != nil {
+		return err
+	}
 	last := *s.last.Load()
-	if low <= last.index && last.index <= high {
+	atEnd := low <= last.index && last.index <= high
+	if atEnd {
 		last = position{}
 		if term := s.termOf(low - 1); term != 0 {
 			last = position{low - 1, term}
@@ -139,6 +166,9 @@ func (s *segments) DeleteRange(low, high uint64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := s.library.DeleteRange(low, high); err != nil {
+		if atEnd {
+			s.stale.Store(true)
+		}
 		return err
 	}
 	s.last.Store(&last)
@@ -160,7 +190,7 @@ func (s *segments) replace(entry *hraft.Log) error {
 	defer s.mu.Unlock()
 	for _, info := range slices.Backward(s.list.current().Segments) {
 		if info.MinIndex <= entry.Index {
-			if err := overwrite(s.directory, info, entry.Index, value); err != nil {
+			if err := overwrite(s.system, s.directory, info, entry.Index, value); err != nil {
 				return openError(s.directory, err)
 			}
 			return nil
@@ -226,5 +256,5 @@ func (s *segments) Close() error {
 	defer s.writing.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return errors.Join(s.library.Close(), syncData(s.mark.file), s.mark.file.Close())
+	return errors.Join(s.library.Close(), s.mark.file.Sync(), s.mark.file.Close())
 }

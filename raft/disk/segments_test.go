@@ -18,6 +18,8 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
+var plainFiles = segmentFiles{osFiles{}}
+
 // watchedFiles calls a function around each change of a segment. Its error prevents a write.
 type watchedFiles struct {
 	segmentFiles
@@ -31,13 +33,17 @@ type watchedFile struct {
 
 func (w watchedFiles) Create(directory, name string, size uint64) (types.WritableFile, error) {
 	_ = w.step()
-	created, err := w.segmentFiles.Create(directory, name, size)
+	created, err := plainFiles.Create(directory, name, size)
 	return watchedFile{created, w.step}, err
+}
+
+func (watchedFiles) OpenWriter(directory, name string) (types.WritableFile, error) {
+	return plainFiles.OpenWriter(directory, name)
 }
 
 func (w watchedFiles) Delete(directory, name string) error {
 	_ = w.step()
-	return w.segmentFiles.Delete(directory, name)
+	return plainFiles.Delete(directory, name)
 }
 
 func (w watchedFile) WriteAt(data []byte, offset int64) (int, error) {
@@ -50,7 +56,7 @@ func (w watchedFile) WriteAt(data []byte, offset int64) (int, error) {
 
 // openSmall opens a log whose segments are full after a few entries.
 func openSmall(t *testing.T, directory string, files types.VFS) (*Log, error) {
-	log, err := openWith(directory, segmentOptions{files: files, sizeBytes: 700}, func(reason string) { t.Error(reason) })
+	log, err := openWith(directory, segmentOptions{system: osFiles{}, files: files, sizeBytes: 700}, func(reason string) { t.Error(reason) })
 	if err == nil {
 		log.limit = time.Hour
 	}
@@ -98,7 +104,7 @@ func contentOf(t *testing.T, log *Log) (all []*hraft.Log) {
 // goesOn opens a log, which must hold one of the wanted contents, take another entry and have it after a restart.
 func goesOn(t *testing.T, directory string, wanted ...[]*hraft.Log) {
 	t.Helper()
-	log, err := openSmall(t, directory, segmentFiles{})
+	log, err := openSmall(t, directory, plainFiles)
 	must(t, err)
 	got := contentOf(t, log)
 	if !slices.ContainsFunc(wanted, func(want []*hraft.Log) bool { return slices.EqualFunc(got, want, same) }) {
@@ -107,7 +113,7 @@ func goesOn(t *testing.T, directory string, wanted ...[]*hraft.Log) {
 	last, err := log.LastIndex()
 	next := entryOf(last+1, 999, 10)
 	must(t, err, log.MoveToSegments(), log.StoreLog(next), log.Close())
-	log, err = openSmall(t, directory, segmentFiles{})
+	log, err = openSmall(t, directory, plainFiles)
 	must(t, err)
 	defer log.Close()
 	holds(t, log, append(got, next), 1)
@@ -172,7 +178,7 @@ func segmentsIn(t *testing.T, directory string) []string {
 func TestSegments_ATornAppendIsDropped(t *testing.T) {
 	t.Parallel()
 	directory := t.TempDir()
-	log, want := newSmall(t, directory, segmentFiles{}), entries(1, 2, 1, 20)
+	log, want := newSmall(t, directory, plainFiles), entries(1, 2, 1, 20)
 	must(t, log.StoreLogs(want))
 	before := copyOf(t, directory)
 	must(t, log.StoreLogs(entries(3, 6, 1, 40)), log.Close())
@@ -192,7 +198,7 @@ func TestSegments_ATornAppendIsDropped(t *testing.T) {
 func TestSegments_AFlippedByteIsDetectedOrHarmless(t *testing.T) {
 	t.Parallel()
 	directory := t.TempDir()
-	log, want := newSmall(t, directory, segmentFiles{}), slices.Concat(entries(2, 3, 1, 1), entries(4, 6, 2, 1))
+	log, want := newSmall(t, directory, plainFiles), slices.Concat(entries(2, 3, 1, 1), entries(4, 6, 2, 1))
 	must(t, log.StoreLogs(entries(1, 4, 1, 1)), log.DeleteRange(4, 4), log.StoreLogs(want[2:3]), log.StoreLogs(want[3:]), log.DeleteRange(1, 1), log.Close())
 	options, listed := log.folder.options, log.folder.segments.list.current()
 	wholes := map[string][]byte{}
@@ -241,13 +247,13 @@ func TestSegments_AFlippedByteIsDetectedOrHarmless(t *testing.T) {
 
 func TestSegments_AMissingFileIsRefused(t *testing.T) {
 	directory := t.TempDir()
-	log := newSmall(t, directory, segmentFiles{})
+	log := newSmall(t, directory, plainFiles)
 	must(t, log.StoreLogs(entries(1, 9, 1, 50)), log.StoreLogs(entries(10, 10, 1, 50)), log.Close())
 	for _, path := range append(segmentsIn(t, directory), FileName, SegmentsName, filepath.Join(SegmentsName, endMarkName)) {
 		broken := copyOf(t, directory)
 		must(t, os.RemoveAll(filepath.Join(broken, strings.TrimPrefix(path, directory))))
 		for range 2 {
-			if _, err := openSmall(t, broken, segmentFiles{}); !errors.Is(err, errDamaged) {
+			if _, err := openSmall(t, broken, plainFiles); !errors.Is(err, errDamaged) {
 				t.Fatalf("without %s: error %v, want that the log is damaged", path, err)
 			}
 		}
@@ -279,7 +285,7 @@ func TestSegments_GoOnAfterAFullDisk(t *testing.T) {
 		}
 		directory, want := t.TempDir(), entries(1, 8, 1, 300)
 		log := newSmall(t, directory, watchedFiles{step: step})
-		log.folder.segments.list.stable = watchedStable{log.folder.bolt, step}
+		log.folder.segments.list.stable = watchedStable{log.folder, step}
 		room.Store(steps)
 		failed := slices.IndexFunc(want, func(entry *hraft.Log) bool { return log.StoreLog(entry) != nil })
 		if !slices.EqualFunc(contentOf(t, log), want[:failed], same) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -24,6 +25,8 @@ func raftConfig(c *config.Config, files nodeFiles, machine *fsm.Machine, logger 
 		},
 		MaxRequestBytes: max(peer.DefaultMaxRequestBytes, peerEncodingFactor*c.HTTP.MaxBodyBytes),
 		Logger:          logger, Level: fsm.FeatureLevel,
+
+		AllowsStableConversion: func() bool { return machine.FeatureLevel() >= command.LevelBounds },
 	}
 	if files.operator != nil {
 		made.ClusterInit = func(term uint64, level uint32) []byte {
