@@ -48,7 +48,7 @@ func (n *Node) startEngine() (*engine, error) {
 		transport = n.network(e)
 	}
 	err = n.store.Scan(func() error {
-		e.raft, err = hraft.NewRaft(n.config.library(n.notify), watchedMachine{n.machine}, cache, promisedStore{n.store, n.promises}, n.snapshots, transport)
+		e.raft, err = hraft.NewRaft(n.config.library(n.notify), watchedMachine{n.machine, &n.committedTo}, cache, promisedStore{n.store, n.promises}, n.snapshots, transport)
 		return err
 	})
 	if err != nil {
@@ -78,22 +78,32 @@ func (n *Node) network(e *engine) hraft.Transport {
 	return e.network
 }
 
-// continueFromSnapshot makes the log count its growth from the newest snapshot. A log that ends before it is deleted, as
-// the library does after installing one unless a crash comes first: the next entry would leave a gap.
+// continueFromSnapshot makes the log count its growth from the newest snapshot. A log that the snapshot supersedes is
+// deleted, as the library does after installing one unless a crash comes first.
 func (n *Node) continueFromSnapshot(first, last uint64) error {
 	list, err := n.config.Snapshots.List()
 	if err != nil {
 		return fmt.Errorf("list snapshots: %w", err)
 	}
-	var index uint64
-	if len(list) > 0 {
-		index = list[0].Index
+	if len(list) == 0 {
+		n.store.Snapshotted(0)
+		return nil
 	}
-	n.store.Snapshotted(index)
-	if last != 0 && last < index {
+	n.store.Snapshotted(list[0].Index)
+	if superseded(n.store, last, list[0]) {
 		return n.store.DeleteRange(first, last)
 	}
 	return nil
+}
+
+// superseded reports whether a log with a last index does not lead up to a snapshot: it ends before it, so that the next entry
+// would leave a gap, or has an entry of another term in its place, so that its end was never committed.
+func superseded(store *disk.Log, last uint64, snapshot *hraft.SnapshotMeta) bool {
+	if last < snapshot.Index {
+		return last != 0
+	}
+	entry, err := store.Entry(snapshot.Index) // not found if the log begins after it
+	return err == nil && entry.Term != snapshot.Term
 }
 
 // stop closes the instance's connections first, because its goroutines may be blocked on them.

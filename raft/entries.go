@@ -20,12 +20,23 @@ func (n *Node) Learners() []string {
 	return learners
 }
 
-// FirstIndex returns the index of the oldest entry of this node's own log, 0 if it is empty.
-func (n *Node) FirstIndex() (uint64, error) { return n.store.FirstIndex() }
+// FirstIndex returns the first index from which Entries can read up to what the machine has applied, or 0 if there is none:
+// the log is empty, or not known to be committed that far. The machine's index alone does not show that: a snapshot raises it
+// while the log may still hold what a former leader appended alone. So after a start or a snapshot the result is 0 until the
+// library has passed the machine an entry at or beyond its index.
+func (n *Node) FirstIndex() (uint64, error) {
+	if applied := n.machine.Applied(); applied > n.committedTo.Load() {
+		return 0, nil
+	}
+	return n.store.FirstIndex()
+}
 
-// Entries visits the entries first to last of this node's own log, in order. Entries that the machine has applied are
-// committed and do not change until they are compacted away. A missing entry is an error.
+// Entries visits the entries first to last of this node's own log, in order. They are committed, and do not change until they
+// are compacted away. An entry that is missing, or not known to be committed, is an error.
 func (n *Node) Entries(first, last uint64, visit func(*hraft.Log) error) error {
+	if committed := n.committedTo.Load(); last > committed {
+		return fmt.Errorf("entry %d: the log is known to be committed only up to entry %d", last, committed)
+	}
 	for index := first; index <= last; index++ {
 		entry := new(hraft.Log)
 		if err := n.store.GetLog(index, entry); err != nil {

@@ -70,6 +70,9 @@ type Node struct {
 	rebuilt     atomic.Int64
 	compactedTo atomic.Uint64 // the index of this node's own last snapshot
 
+	// committedTo is the last entry that the library has passed to the machine: up to it the log is committed.
+	committedTo atomic.Uint64
+
 	compactAsked atomic.Bool // take a snapshot whatever the size of the log
 
 	ctx     context.Context

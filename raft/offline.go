@@ -14,7 +14,7 @@ import (
 
 // StoppedLog is the log of a node that does not run.
 type StoppedLog struct {
-	// First and Last are the indexes of its entries, both 0 if there are none. The last ones may not be committed.
+	// First and Last are the indexes of its entries, both 0 if there are none or a snapshot supersedes them. The last ones may not be committed.
 	First, Last uint64
 	// EndIndex and EndTerm are the position of the last entry, or of the snapshot if that is later.
 	EndIndex, EndTerm uint64
@@ -40,9 +40,6 @@ func OpenStopped(dataDir string, snapshots hraft.SnapshotStore) (*StoppedLog, er
 }
 
 func (l *StoppedLog) read(snapshots hraft.SnapshotStore) (err error) {
-	for _, server := range storedServers(l.store, snapshots) {
-		l.Members = append(l.Members, Contact{ID: string(server.ID), Peer: string(server.Address)})
-	}
 	if l.CurrentTerm, err = l.store.GetUint64([]byte(disk.TermKey)); err != nil {
 		return fmt.Errorf("its term: %w", err)
 	}
@@ -53,8 +50,15 @@ func (l *StoppedLog) read(snapshots hraft.SnapshotStore) (err error) {
 		return err
 	}
 	list, err := snapshots.List()
+	servers := storedServers(l.store, snapshots)
 	if len(list) > 0 {
 		l.EndIndex, l.EndTerm = list[0].Index, list[0].Term
+		if superseded(l.store, l.Last, list[0]) {
+			l.First, l.Last, servers = 0, 0, list[0].Configuration.Servers
+		}
+	}
+	for _, server := range servers {
+		l.Members = append(l.Members, Contact{ID: string(server.ID), Peer: string(server.Address)})
 	}
 	if err != nil || l.Last <= l.EndIndex {
 		return err

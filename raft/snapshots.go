@@ -2,6 +2,7 @@ package raft
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	hraft "github.com/hashicorp/raft"
@@ -59,7 +60,16 @@ func (s watchedSnapshots) Create(version hraft.SnapshotVersion, index, term uint
 }
 
 // watchedMachine is the machine that the library uses. Persist is called only for this node's own snapshots.
-type watchedMachine struct{ hraft.BatchingFSM }
+type watchedMachine struct {
+	hraft.BatchingFSM
+	committedTo *atomic.Uint64
+}
+
+// ApplyBatch implements hraft.BatchingFSM. The library calls it instead of Apply, from one goroutine.
+func (m watchedMachine) ApplyBatch(entries []*hraft.Log) []any {
+	m.committedTo.Store(max(m.committedTo.Load(), entries[len(entries)-1].Index)) // a rebuilt instance passes entries again
+	return m.BatchingFSM.ApplyBatch(entries)
+}
 
 // Snapshot implements hraft.FSM.
 func (m watchedMachine) Snapshot() (hraft.FSMSnapshot, error) {

@@ -21,6 +21,8 @@ var table = []row{
 	{"promise-while-leaving", "R3", "./raft/round", "TestLease_EndsBeforeAVoterLeavesTheTerm"},
 	{"lease-from-answer", "R3", "./raft/round", "TestLease_EndsBeforeAVoterLeavesTheTerm"},
 	{"damage-taken-for-torn", "R28", "./raft/disk", "TestSegments_AFlippedByteIsDetectedOrHarmless"},
+	{"truncation-not-undone", "R28", "./raft/disk", "TestSegments_ATruncationIsRepeatedAfterAFullDisk"},
+	{"applied-taken-for-committed", "R24", "./raft", "TestEntries_AreOnlyCommittedOnes"},
 	{"read-applied", "R4", "./raft", "TestRead_IndexIsTheCommitIndexNotTheLeadersApplied"},
 	{"raft-applied-index", "R4", "./raft", "TestRead_IndexIsTheCommitIndexNotTheLeadersApplied"},
 	{"join-sent-round", "R4", "./raft/round", "TestGroup_ServesOnlyThoseWhoArrivedBeforeItWasSent"},
