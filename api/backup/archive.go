@@ -12,8 +12,8 @@ import (
 	"github.com/hivellm/nexus/fsm"
 )
 
-// Archive is the archived log of one epoch of one cluster. Several nodes may write to it: they archive only what they have
-// applied, so entries with the same index are the same.
+// Archive is the archived log of one epoch of one cluster. Several nodes may write to it: they archive only committed
+// entries, so those with the same index are the same. Earlier releases could archive others (see ConflictError).
 type Archive struct{ dir string }
 
 // ArchiveOf returns the archive of an epoch within the folder that backup.archive_dir names.
@@ -57,40 +57,6 @@ type GapError struct {
 // Error implements error.
 func (e *GapError) Error() string {
 	return errors.Join(fmt.Errorf("the archive lacks entry %d", e.After+1), e.Cause).Error()
-}
-
-// Entries visits the entries after an index in order, to the end of the archive or to a *GapError. Where one node's file is
-// damaged, those of the others make up for it.
-func (a Archive) Entries(after uint64, visit func(*fsm.Entry) error) error {
-	list, err := a.segments()
-	if err != nil {
-		return fmt.Errorf("the archive has nothing of this backup's cluster: %w", err)
-	}
-	var damage error // met since the last entry
-	for i, s := range list {
-		if s.first > after+1 {
-			return &GapError{after, damage}
-		}
-		if s.endsBy(after, list[i+1:]) {
-			continue
-		}
-		err := s.entries(func(entry *fsm.Entry) error {
-			if entry.Index <= after {
-				return nil
-			}
-			after, damage = entry.Index, nil
-			return visit(entry)
-		})
-		if errors.Is(err, ErrDamaged) {
-			damage = errors.Join(damage, fmt.Errorf("%s is %w", s.path, err))
-		} else if err != nil {
-			return err
-		}
-	}
-	if damage != nil {
-		return &GapError{after, damage}
-	}
-	return nil
 }
 
 // endsBy reports whether the node's next file shows that this one has nothing after an index.

@@ -18,10 +18,11 @@ func (i *Image) replayArchive(ctx context.Context, source Source) error {
 	switch {
 	case i.Tenant != "":
 		return errors.New("the archive continues a backup of the cluster, not the export of a tenant")
-	case i.departsFrom(archive):
-		return errors.New("the source ends with entries of a stopped node that the cluster did not commit: use an earlier backup with this archive")
 	case !source.Moment.IsZero() && source.Moment.Before(i.Time):
 		return fmt.Errorf("the backup was made at %s, after %s: name an earlier one, or their folder", Format(i.Time), Format(source.Moment))
+	}
+	if err := i.checkContinuedBy(archive); err != nil {
+		return err
 	}
 	reached := false
 	err := archive.Entries(i.Applied(), func(entry *fsm.Entry) error {
@@ -34,10 +35,10 @@ func (i *Image) replayArchive(ctx context.Context, source Source) error {
 		}
 		return context.Cause(ctx)
 	})
-	switch gap := (*backup.GapError)(nil); {
-	case errors.As(err, &gap) && reached:
-		i.Warning = fmt.Sprintf("%v: keys revoked and tenants deleted after it are not known", gap)
-	case gap != nil:
+	switch incomplete := errors.As(err, new(*backup.GapError)) || errors.As(err, new(*backup.ConflictError)); {
+	case incomplete && reached:
+		i.Warning = fmt.Sprintf("%v: keys revoked and tenants deleted after it are not known", err)
+	case incomplete:
 		return fmt.Errorf("%w\n  it is whole until %s: restore --to a moment before that, or from a later backup", err, Format(i.Time))
 	case err != nil:
 		return err
@@ -50,13 +51,21 @@ func (i *Image) replayArchive(ctx context.Context, source Source) error {
 	return nil
 }
 
-// departsFrom reports whether the archive has another entry in the place of the image's last one.
-func (i *Image) departsFrom(archive backup.Archive) (departs bool) {
-	_ = archive.Entries(i.Applied()-1, func(entry *fsm.Entry) error { // the archive may begin after it
+// checkContinuedBy returns an error if the archive has another entry in the place of the image's last one.
+func (i *Image) checkContinuedBy(archive backup.Archive) error {
+	departs := false
+	err := archive.Entries(i.Applied()-1, func(entry *fsm.Entry) error {
 		departs = !i.EndsWith(entry)
 		return io.EOF
 	})
-	return departs
+	switch {
+	case departs:
+		return fmt.Errorf("the source and the archive differ in entry %d: one of them, as a rule the folder of a stopped node, has entries "+
+			"that the cluster did not commit: use another backup with this archive", i.Applied())
+	case errors.As(err, new(*backup.ConflictError)):
+		return err
+	}
+	return nil // the archive may begin after it
 }
 
 func (i *Image) replay(ctx context.Context, entry *fsm.Entry, commands []fsm.Command) error {
