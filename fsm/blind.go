@@ -133,6 +133,5 @@ func (m *Machine) GiveUp() error {
 
 // alone says what to do where no other node has a copy.
 func alone(why error) error {
-	return fmt.Errorf("%w: no other node has a copy, so this one cannot make its store whole: look at the disk, and put back the copy "+
-		"of this node's whole folder that was taken last", why)
+	return fmt.Errorf("%w: no other node has a copy, so this one cannot repair its store: check the disk, and %s", why, restoreBackup)
 }

@@ -306,7 +306,7 @@ func TestScenario_NothingIsLeftOfTheOnlyStore(t *testing.T) {
 	disk := single.allFlipped()
 	for range 2 {
 		m, err := single.start(disk)
-		if err == nil || !strings.Contains(err.Error(), "put back the copy") || !strings.Contains(err.Error(), ".sst") {
+		if err == nil || !strings.Contains(err.Error(), "nexus backup restore") || !strings.Contains(err.Error(), ".sst") {
 			t.Fatalf("a node alone: %v", err)
 		}
 		if aside, err := m.live.Aside(); err != nil || aside == "" {
@@ -419,7 +419,7 @@ func TestSnapshot_ADamagedOneGoesToNobody(t *testing.T) {
 // TestBeforeStart_WithoutItsSnapshotALogThatWasCutOffIsRefused: Raft's library would end the process.
 func TestBeforeStart_WithoutItsSnapshotALogThatWasCutOffIsRefused(t *testing.T) {
 	r := newRig(t)
-	if err := r.m.BeforeStart(2, r.m.Applied(), r.m.Snapshots()); err == nil || !strings.Contains(err.Error(), "let a new one join") {
+	if err := r.m.BeforeStart(2, r.m.Applied(), r.m.Snapshots()); err == nil || !strings.Contains(err.Error(), "nexus cluster remove") {
 		t.Errorf("%v", err)
 	}
 }

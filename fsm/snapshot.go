@@ -11,6 +11,13 @@ import (
 	"github.com/hivellm/nexus/graph/store"
 )
 
+// What to do about a data directory that cannot be repaired. An older copy or an empty directory under the node's id is no
+// remedy: the node would have forgotten what it acknowledged.
+const (
+	restoreBackup = "restore a backup (nexus backup restore)"
+	replaceNode   = "remove this node (nexus cluster remove) and add a new one; if it is the only node, " + restoreBackup
+)
+
 // machineSnapshot is a snapshot that Raft has started. It must contain at least index.
 type machineSnapshot struct {
 	machine *Machine
@@ -139,7 +146,8 @@ func (m *Machine) checkRestored(fresh *store.Store, header snapshot.Header) (*st
 func (m *Machine) checkCluster(id string) error {
 	for _, own := range []string{m.config.ClusterID, m.ClusterID()} {
 		if id != "" && own != "" && id != own {
-			return fmt.Errorf("the snapshot is of cluster %s, this node belongs to cluster %s: the data directory has files of another cluster; move it away and let the node join its own", id, own)
+			return fmt.Errorf("the snapshot is of cluster %s, this node belongs to cluster %s: "+
+				"the data directory mixes files of two clusters; start the node with the files that came with its data, or %s", id, own, replaceNode)
 		}
 	}
 	return nil
@@ -200,15 +208,14 @@ func (m *Machine) BeforeStart(firstLogIndex, lastLogIndex uint64, snapshots hraf
 		}
 	}
 	if newest == nil && firstLogIndex > 1 {
-		return fmt.Errorf("the raft log begins at %d, and the snapshot of what is before it is gone or damaged: "+
-			"remove this node from the cluster and let a new one join, or put back the last copy of its whole folder", firstLogIndex)
+		return fmt.Errorf("the raft log begins at %d, and the snapshot of what is before it is gone or damaged: %s", firstLogIndex, replaceNode)
 	}
 	reach := max(lastLogIndex, header.Applied)
 	if aside, err := m.live.Aside(); err != nil || aside != "" && reach == 0 {
 		return errors.Join(err, alone(fmt.Errorf("the store is damaged (kept in %s), and the raft log is empty", aside)))
 	}
 	if applied := m.Applied(); applied > reach {
-		return fmt.Errorf("the store is at index %d, but the raft log ends at %d and the newest snapshot at %d: log or snapshots of this node were lost or replaced; move the whole data directory away and let the node join again from its peers", applied, lastLogIndex, header.Applied)
+		return fmt.Errorf("the store is at index %d, but the raft log ends at %d and the newest snapshot at %d: log or snapshots of this node were lost or replaced; %s", applied, lastLogIndex, header.Applied, replaceNode)
 	}
 	return nil
 }

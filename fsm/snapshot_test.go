@@ -208,7 +208,7 @@ func TestBeforeStart_Refuses(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := r.m.BeforeStart(1, r.m.Applied()-1, r.m.Snapshots())
-	if err == nil || !strings.Contains(err.Error(), "move the whole data directory away") {
+	if err == nil || !strings.Contains(err.Error(), "nexus cluster remove") {
 		t.Fatalf("a store ahead of its log: %v", err)
 	}
 	take(t, r.m)
