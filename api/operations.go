@@ -20,6 +20,8 @@ type operations struct {
 	rotateKey      operation.Operation[KeyRotation, NewKey]
 	createDatabase operation.Operation[string, DatabaseInfo]
 	dropDatabase   operation.Operation[string, struct{}]
+
+	setDatabaseLimit operation.Operation[uint64, struct{}]
 }
 
 // addOperations fills the table of operations.
@@ -41,5 +43,7 @@ func (s *Service) addOperations() {
 		rotateKey:      operation.Add(t, "key.rotate", tenancy.FunctionKeyWrite, s.rotateKey),
 		createDatabase: operation.Add(t, "database.create", tenancy.FunctionDatabaseWrite, s.createDatabase),
 		dropDatabase:   operation.Add(t, "database.drop", tenancy.FunctionDatabaseWrite, s.dropDatabase),
+
+		setDatabaseLimit: operation.Add(t, "cluster.database_limit", tenancy.FunctionClusterWrite, s.setDatabaseLimit),
 	}
 }

@@ -178,6 +178,8 @@ func (b *batch) command(c Command) Result {
 		return b.dropDatabase(c)
 	case *RaiseFeatureLevel:
 		return b.raiseFeatureLevel(c)
+	case *SetDatabaseLimit:
+		return b.setDatabaseLimit(c)
 	case *DigestMark:
 		return b.digestMark(c)
 	case *SetClock:

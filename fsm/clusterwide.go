@@ -49,7 +49,7 @@ func (b *batch) clusterInit(c *ClusterInit) Result {
 		id: c.ClusterID, epoch: c.Epoch, featureLevel: c.FeatureLevel, maxDatabaseBytes: c.MaxDatabaseBytes,
 	}
 	if c.MaxDatabaseBytes == 0 {
-		b.state.cluster.maxDatabaseBytes = DefaultMaxDatabaseBytes
+		b.state.cluster.maxDatabaseBytes = b.defaultDatabaseLimit()
 	}
 	b.clusterChanged = true
 	return Result{}
@@ -63,7 +63,11 @@ func (b *batch) raiseFeatureLevel(c *RaiseFeatureLevel) Result {
 		return Result{}
 	}
 	b.must(checkLevel(c.Level))
+	wasDefault := !b.since(command.LevelBounds) && b.maxDatabaseBytes() == DefaultMaxDatabaseBytes
 	b.state.cluster.featureLevel = c.Level
+	if wasDefault && b.since(command.LevelBounds) {
+		b.state.cluster.maxDatabaseBytes = b.defaultDatabaseLimit()
+	}
 	b.clusterChanged = true
 	return Result{}
 }

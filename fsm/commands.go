@@ -15,6 +15,7 @@ type (
 	TermStart         = command.TermStart
 	ClusterInit       = command.ClusterInit
 	RaiseFeatureLevel = command.RaiseFeatureLevel
+	SetDatabaseLimit  = command.SetDatabaseLimit
 	DigestMark        = command.DigestMark
 	StampedDigest     = command.StampedDigest
 	SetClock          = command.SetClock
@@ -57,7 +58,7 @@ const (
 	FeatureLevel      = command.FeatureLevel
 )
 
-// DefaultMaxDatabaseBytes is what one database may hold in storage bytes unless said otherwise (R21).
+// DefaultMaxDatabaseBytes is what one database may hold in storage bytes below command.LevelBounds (R21).
 const DefaultMaxDatabaseBytes = 2 << 30
 
 // ErrMalformed is wrapped by every failure to decode a command, an entry or a stored record.

@@ -175,7 +175,7 @@ func (m *Machine) CheckTypedSchema() error {
 	return nil
 }
 
-// MaxDatabaseBytes returns what one database may hold in storage bytes.
+// MaxDatabaseBytes returns what one database may hold in storage bytes; tenancy.MaxLimit stands for no limit.
 func (m *Machine) MaxDatabaseBytes() uint64 { return m.published.Load().cluster.maxDatabaseBytes }
 
 // Registry returns the newest published snapshot of tenants, keys and databases.

@@ -178,7 +178,7 @@ func explainTyped(err error) *Error {
 	case errors.Is(err, meter.ErrFull):
 		return New(Overloaded, "meter: %s", meter.ErrFull.Error())
 	case errors.As(err, &quota):
-		return &Error{Code: StorageQuotaExceeded, Detail: Sentence(quota.Error()), Quota: string(quota.Quota), Limit: quota.Limit, Used: quota.Used}
+		return explainStorageQuota(quota)
 	case errors.As(err, &big):
 		return explainTooBig(big)
 	case errors.Is(err, fsm.ErrMemoryFull):
@@ -244,6 +244,15 @@ func explainExhausted(e *meter.ExhaustedError) *Error {
 		Code: QuotaExceeded, Detail: Sentence(e.Error()), Quota: e.Quota, Limit: e.Limit, Used: e.Used, ResetsAtMs: e.ResetsAtMs,
 		RetryAfterSeconds: int(max(1, (e.ResetsAtMs-time.Now().UnixMilli()+999)/1000)),
 	}
+}
+
+// explainStorageQuota explains a write beyond a limit on stored data.
+func explainStorageQuota(e *tenancy.QuotaError) *Error {
+	out := &Error{Code: StorageQuotaExceeded, Detail: Sentence(e.Error()), Quota: string(e.Quota), Limit: e.Limit, Used: e.Used}
+	if e.Quota == tenancy.QuotaResidentBytes {
+		out.Hint = "this is the cluster's limit for one database, whatever the plan: delete data, or ask the operator to raise max_database_bytes (nexus cluster limits)"
+	}
+	return out
 }
 
 // explainTooBig explains that this node cannot hold a tenant in memory, or that a write would make it too large. Other

@@ -96,6 +96,12 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"role":"leader"`) }}, true
 	case "GET /cluster/digest":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"tenant_id":"`+w.tenantA+`"`) }}, true
+	case "GET /cluster/limits":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"max_database_bytes":`) }}, true
+	case "PATCH /cluster/limits":
+		return sample{path, `{"max_database_bytes":8589934592}`, 200, func(w *world, _ answer) {
+			wantIn(w, w.want(w.do("GET", path, w.operator, ""), 200), `"max_database_bytes":8589934592`)
+		}}, true
 	case "POST /cluster/leader":
 		return sample{path, `{"node":"n1"}`, 200, func(w *world, a answer) { wantIn(w, a, `"node":"n1"`) }}, true
 	case "POST /cluster/upgrade": // one member is dead

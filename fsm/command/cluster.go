@@ -26,7 +26,7 @@ type ClusterInit struct {
 	// OperatorKey is the record of the first key. It holds only the key's hash.
 	OperatorKey  tenancy.KeyRecord
 	FeatureLevel uint32
-	// MaxDatabaseBytes bounds the storage of every database (R21); 0 = the default.
+	// MaxDatabaseBytes bounds the storage of every database (R21); 0 = the default of the feature level.
 	MaxDatabaseBytes uint64
 }
 
@@ -39,6 +39,16 @@ func (c *ClusterInit) fields(f *fields.Codec) {
 	f.Uint32(&c.FeatureLevel)
 	f.Uint(&c.MaxDatabaseBytes)
 }
+
+// SetDatabaseLimit changes how large each database may grow (R21). A database above the limit keeps its data.
+type SetDatabaseLimit struct {
+	Header
+	// MaxBytes is in storage bytes, from 1 to tenancy.MaxLimit, which stands for no limit.
+	MaxBytes uint64
+}
+
+func (*SetDatabaseLimit) kind() kind               { return kindSetDatabaseLimit }
+func (c *SetDatabaseLimit) fields(f *fields.Codec) { f.Uint(&c.MaxBytes) }
 
 // RaiseFeatureLevel allows the leader to propose commands that earlier releases cannot apply (R17).
 type RaiseFeatureLevel struct {

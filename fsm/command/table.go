@@ -27,6 +27,7 @@ const (
 	kindWritePart         kind = 21
 	kindGiveUpWrite       kind = 22
 	kindAdoptTenant       kind = 23
+	kindSetDatabaseLimit  kind = 24
 )
 
 // row describes a kind.
@@ -63,6 +64,7 @@ var table = [...]row{
 	kindWritePart:         {make: func() Command { return &GraphWrite{Size: &Size{}, Part: &Part{}} }, level: LevelLargeWrites},
 	kindGiveUpWrite:       {make: func() Command { return &GiveUpWrite{} }, level: LevelLargeWrites},
 	kindAdoptTenant:       {make: func() Command { return &AdoptTenant{} }, level: LevelOperations, administrative: true},
+	kindSetDatabaseLimit:  {make: func() Command { return &SetDatabaseLimit{} }, level: LevelBounds, administrative: true},
 }
 
 // known returns the row of a kind.

@@ -291,6 +291,9 @@ var sizeUnits = []struct {
 // maxSize bounds a size so that sums of sizes do not overflow.
 const maxSize = 1 << 50
 
+// ParseSize returns the bytes of a size as settings write it, such as "64MiB".
+func ParseSize(text string) (int64, error) { return parseSize(text) }
+
 func parseSize(text string) (int64, error) {
 	for _, unit := range sizeUnits {
 		number, ok := strings.CutSuffix(text, unit.ending)
