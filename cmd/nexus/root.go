@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/internal/localpath"
 	"github.com/hivellm/nexus/cmd/nexus/manpage"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
@@ -81,14 +82,14 @@ func (p *program) root() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error {
 			return c.Help()
 		},
-		PersistentPreRunE: func(*cobra.Command, []string) error {
+		PersistentPreRunE: func(c *cobra.Command, arguments []string) error {
 			if p.format != "" {
 				if err := output.CheckFormat(p.format); err != nil {
 					return usage("%s", err)
 				}
 			}
 			p.began = true
-			return nil
+			return checkPaths(c, arguments)
 		},
 	}
 	root.AddCommand(manpage.Command())
@@ -194,6 +195,9 @@ func (p *program) client() (*client.Client, error) {
 		if key, err = provision.ReadKey(p.keyFile); err != nil {
 			return nil, usage("%s", err)
 		}
+	}
+	if err := localpath.Check(os.Getenv(environmentCA)); err != nil && p.caFile == "" {
+		return nil, usage("%s: %s", environmentCA, err)
 	}
 	made, err := client.New(client.Options{Addresses: addresses, Key: key, CAFile: cmp.Or(p.caFile, os.Getenv(environmentCA)), Patience: retryTime})
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/internal/localpath"
 )
 
 // command is a line that begins with a colon.
@@ -99,6 +100,9 @@ func (s *Session) source(ctx context.Context, name string) error {
 	name = strings.Trim(name, `"'`)
 	if slices.Contains(s.reading, name) || len(s.reading) == maxScripts {
 		return fmt.Errorf("%s includes itself, or files include each other more than %d deep", name, maxScripts)
+	}
+	if err := localpath.Check(name); err != nil {
+		return err
 	}
 	file, err := os.Open(name)
 	if err != nil {

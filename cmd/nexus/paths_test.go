@@ -1,0 +1,57 @@
+package main
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/hivellm/nexus/api/refusal"
+)
+
+func TestPaths_RefuseURLs(t *testing.T) {
+	dir := t.TempDir()
+	t.Chdir(dir)
+	for _, line := range []string{
+		"backup create URL", "backup create b/ --data URL", "backup create b/ --secret-file URL", "backup verify URL",
+		"backup verify b --archive URL", "backup verify b --work-dir URL", "backup restore URL --data d --standalone",
+		"backup restore b --data URL --standalone", "tenant export t1 URL", "tenant import URL", "export URL", "debug URL",
+		"import a.csv URL", "import a.csv --state-dir URL", "migrate --from URL --tenant t1", "cluster init --data URL",
+		"cluster recover --data d --data URL", "serve --config URL", "serve --backup.archive_dir URL", "serve --data_dir URL",
+	} {
+		var notes strings.Builder
+		arguments := strings.Fields(strings.Replace(line, "URL", "s3://bucket/x/", 1))
+		code := run(t.Context(), append(arguments, "--addr", "127.0.0.1:0"), strings.NewReader(""), &notes, &notes)
+		if code != refusal.ExitUsage || !strings.Contains(notes.String(), "URLs (s3://) are not supported") {
+			t.Errorf("%s: exit code %d, %s", line, code, &notes)
+		}
+	}
+	if made, err := os.ReadDir(dir); err != nil || len(made) > 0 {
+		t.Errorf("created: %v (%v)", made, err)
+	}
+}
+
+// TestPaths_AllFlagsAreKnown finds a new flag whose help speaks of a file or folder, and which would take a URL.
+func TestPaths_AllFlagsAreKnown(t *testing.T) {
+	aboutPaths := regexp.MustCompile(`(?i)^\W*(the |a |new |node's |data )*(file|folder|directory|path)\b`)
+	var visit func(c *cobra.Command)
+	visit = func(c *cobra.Command) {
+		c.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+			setting := c.Name() == "serve" && strings.ContainsAny(flag.Name, "._")
+			if aboutPaths.MatchString(flag.Usage) && !setting && !isPathFlag(c, flag.Name) {
+				t.Errorf("%s --%s seems to take a path: add it to pathFlags", c.CommandPath(), flag.Name)
+			}
+		})
+		if slices.Contains([]string{"query", "invite", "drain"}, c.Name()) && pathArgument(c, 0) != "" {
+			t.Errorf("the argument of %s is taken for a path", c.CommandPath())
+		}
+		for _, sub := range c.Commands() {
+			visit(sub)
+		}
+	}
+	visit((&program{}).root())
+}
