@@ -87,10 +87,20 @@ func belongsTo(id tenancy.ID, key, value []byte) (bool, error) {
 	return k.Positional(), nil
 }
 
-// Rebuild makes a machine in an empty directory from the records of a dump, in any order.
+// Rebuild makes a machine in an empty directory from the records of a dump, in any order. As in Open, a store that cannot write
+// its files calls Store.Failed, or else is fatal.
 func Rebuild(config Config, records func(put VisitRecord) error) (*Offline, error) {
-	config.Store.Brief = true
-	fresh, err := store.NewLive(config.Dir, config.Store).Open(config.Store)
+	options := config.Store
+	options.Brief = true
+	if options.Failed == nil { // the store would retry forever
+		options.Failed = func(err error) {
+			if config.Fatal != nil {
+				config.Fatal(0, err)
+			}
+			panic(&fatalError{0, err})
+		}
+	}
+	fresh, err := store.NewLive(config.Dir, options).Open(options)
 	if err != nil {
 		return nil, fmt.Errorf("create a store: %w", err)
 	}

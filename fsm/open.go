@@ -20,7 +20,9 @@ func Open(config Config) (*Machine, error) {
 		config.Store.Logger = config.Logger
 	}
 	m := newMachine(config)
-	m.config.Store.Failed = func(err error) { m.fail(m.publishedIndex(), err) }
+	if config.Store.Failed == nil {
+		m.config.Store.Failed = func(err error) { m.fail(m.publishedIndex(), err) }
+	}
 	m.config.Store.Damaged = func(error) { m.tellDamaged() }
 	files := config.Store.Files()
 	if err := files.MakeDir(config.Dir); err != nil {

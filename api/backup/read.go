@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 
 	"github.com/hivellm/nexus/fsm"
 )
@@ -79,15 +80,26 @@ func (r *Reader) checkEnd(sum []byte) error {
 type Contents struct {
 	Header Header
 	chunks map[chunkID]bool
+	// references are the chunks that only an earlier backup holds.
+	references map[chunkID]bool
 }
 
 // Contents reads the backup as the base of the next one.
 func (r *Reader) Contents() (*Contents, error) {
-	c := &Contents{Header: r.Header, chunks: map[chunkID]bool{}}
-	return c, r.chunks(func(_ frameKind, body []byte) error {
+	c := &Contents{Header: r.Header, chunks: map[chunkID]bool{}, references: map[chunkID]bool{}}
+	return c, r.chunks(func(kind frameKind, body []byte) error {
 		c.chunks[chunkID(body)] = true
+		if kind == frameReference {
+			c.references[chunkID(body)] = true
+		}
 		return nil
 	})
+}
+
+// Check returns a Restore that has read this backup and goes on with its bases. It checks their checksums and that they hold
+// every chunk, but unpacks none.
+func (c *Contents) Check() *Restore {
+	return &Restore{missing: maps.Clone(c.references), checkOnly: true}
 }
 
 // Restore collects the records of a backup: Read it, then its base, and so on until nothing is Missing. Records are put before
@@ -95,8 +107,9 @@ func (r *Reader) Contents() (*Contents, error) {
 type Restore struct {
 	Put fsm.VisitRecord
 
-	missing map[chunkID]bool // nil before the first Read
-	records []byte
+	missing   map[chunkID]bool // nil before the first Read
+	records   []byte
+	checkOnly bool
 }
 
 // Missing reports whether the base of the last backup is needed.
@@ -115,7 +128,9 @@ func (s *Restore) Read(r *Reader) error {
 			s.missing[id] = true
 		default:
 			delete(s.missing, id)
-			return s.unpack(id, body[chunkPrefix:])
+			if !s.checkOnly {
+				return s.unpack(id, body[chunkPrefix:])
+			}
 		}
 		return nil
 	})

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,13 +44,13 @@ func (p *program) backupCreateCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, arguments []string) error {
 			o.path = arguments[0]
 			if stopped != "" {
-				return p.save(o, func(read func(io.Reader) error) error { return p.readStopped(c.Context(), stopped, read) })
+				return p.save(c.Context(), o, func(read func(io.Reader) error) error { return p.readStopped(c.Context(), stopped, read) })
 			}
 			cluster, err := p.client()
 			if err != nil {
 				return err
 			}
-			return p.save(o, func(read func(io.Reader) error) error { return cluster.Download(c.Context(), "/admin/backup", read) })
+			return p.save(c.Context(), o, func(read func(io.Reader) error) error { return cluster.Download(c.Context(), "/admin/backup", read) })
 		},
 	}
 	o.addFlags(command)
@@ -72,7 +73,7 @@ func (p *program) tenantExportCommand() *cobra.Command {
 				return err
 			}
 			o.path = arguments[1]
-			return p.save(o, func(read func(io.Reader) error) error {
+			return p.save(c.Context(), o, func(read func(io.Reader) error) error {
 				return cluster.Download(c.Context(), "/admin/tenants/"+tenant.ID+"/export", read)
 			})
 		},
@@ -110,11 +111,12 @@ func openVault(secretFile string, recipients []string) (vault restore.Vault, err
 }
 
 // save stores the backup that fetch brings.
-func (p *program) save(o saveOptions, fetch func(read func(io.Reader) error) error) error {
+func (p *program) save(ctx context.Context, o saveOptions, fetch func(read func(io.Reader) error) error) error {
 	vault, err := openVault(o.secretFile, o.recipients)
 	if err != nil {
 		return err
 	}
+	vault = vault.WithContext(ctx)
 	var base *backup.Contents
 	switch {
 	case o.path == "-" && isTerminal(p.out):
@@ -123,16 +125,16 @@ func (p *program) save(o saveOptions, fetch func(read func(io.Reader) error) err
 		return usage("--incremental needs a folder of backups, such as backups/")
 	case o.incremental:
 		if base, err = vault.Base(o.path); err != nil {
-			return err
+			return cmp.Or(context.Cause(ctx), fmt.Errorf("no backup was made, since it could not be restored: %w\n  hint: without --incremental a full backup is made, which needs no other", err))
 		}
 		if base == nil {
 			p.printer().Note("%s holds no backup yet: this one is full", o.path)
 		}
 	}
-	return fetch(func(in io.Reader) error { return p.store(o.path, vault, base, in) })
+	return fetch(func(in io.Reader) error { return p.store(ctx, o.path, vault, base, in) })
 }
 
-func (p *program) store(path string, vault restore.Vault, base *backup.Contents, in io.Reader) error {
+func (p *program) store(ctx context.Context, path string, vault restore.Vault, base *backup.Contents, in io.Reader) error {
 	r, err := backup.NewReader(in)
 	if err != nil {
 		return fmt.Errorf("what the node sent is not a backup: %w", err)
@@ -140,7 +142,7 @@ func (p *program) store(path string, vault restore.Vault, base *backup.Contents,
 	progress := p.progress("records")
 	r.Progress = func() error {
 		progress.update(min(r.Records, r.Header.Entities), r.Header.Entities)
-		return nil
+		return context.Cause(ctx)
 	}
 	if path == "-" {
 		err = vault.Write(p.out, r, nil)

@@ -73,7 +73,7 @@ func (p *program) clusterInit(dir string, texts []string) error {
 	if err != nil {
 		return err
 	}
-	made, err := provision.Init(dir, nodes)
+	made, err := provisionOrRollBack(dir, func() (provision.Made, error) { return provision.Init(dir, nodes) })
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (p *program) clusterAdd(dir string, texts, join []string) error {
 		return usage("--add requires --join ADDR,...: peer addresses of the running cluster")
 	}
 	for i, node := range nodes {
-		made, err := provision.Add(dir, node, join)
+		made, err := provisionOrRollBack(dir, func() (provision.Made, error) { return provision.Add(dir, node, join) })
 		if err != nil {
 			if i > 0 {
 				return &partlyDone{fmt.Sprintf("%d of %d nodes were added, then an error occurred: %v", i, len(nodes), err)}

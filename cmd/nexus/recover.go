@@ -52,7 +52,7 @@ func (p *program) recoverCluster(ctx context.Context, o recoverOptions) (err err
 	}
 	var survivors []*restore.Survivor
 	for _, dir := range o.dirs {
-		s, unread := restore.OpenSurvivor(dir)
+		s, unread := restore.OpenSurvivorContext(ctx, dir)
 		if unread != nil {
 			return unread
 		}

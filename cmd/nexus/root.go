@@ -104,6 +104,7 @@ func (p *program) root() *cobra.Command {
 	root.AddCommand(p.doctorCommand(), p.debugCommand())
 	root.AddCommand(p.backupCommand())
 	root.AddCommand(p.consoleCommand())
+	superviseAll(root.Commands())
 	return root
 }
 

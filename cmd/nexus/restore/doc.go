@@ -6,7 +6,8 @@
 //	Image.Seed     the image as the first state of a new cluster's nodes
 //	Survivor       a stopped node: where its log ends, and Recover, which makes it a cluster of one
 //
-// Nothing is written to where it is meant to stay before all of it was read and checked.
+// Nothing is written to where it is meant to stay before all of it was read and checked. Under package supervise, a full
+// disk or an interruption ends the command and leaves no temporary files.
 //
 // It must never know flags, output formats, or a running cluster.
 package restore

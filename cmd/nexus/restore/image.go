@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 )
@@ -43,7 +44,8 @@ type Image struct {
 	// Warning is what the operator should know of the image; "" for nothing.
 	Warning string
 
-	config fsm.Config
+	config     fsm.Config
+	supervisor *supervise.Supervisor
 }
 
 // imageBudgetBytes keeps a replay of many tenants within memory: databases that do not fit are changed on disk.
@@ -64,7 +66,9 @@ func build(ctx context.Context, work string, skip []uint64, fill func(*Image) er
 	if err != nil {
 		return nil, err
 	}
-	i := &Image{config: fsm.Config{Dir: dir, SkipEntries: skip, MemoryBudgetBytes: imageBudgetBytes}}
+	i := &Image{supervisor: supervise.From(ctx)}
+	i.supervisor.Temporary(dir)
+	i.config = fsm.Config{Dir: dir, SkipEntries: skip, MemoryBudgetBytes: imageBudgetBytes, Store: i.supervisor.StoreOptions(filepath.Dir(dir))}
 	if err = fill(i); err == nil {
 		err = i.Recount(ctx)
 	}
@@ -90,7 +94,7 @@ func (i *Image) Close() (err error) {
 
 func (i *Image) read(ctx context.Context, source Source) (err error) {
 	if id, _ := provision.ReadNodeID(source.Path); id != "" { // anything else is read as a backup
-		survivor, err := OpenSurvivor(source.Path)
+		survivor, err := OpenSurvivorContext(ctx, source.Path)
 		if err != nil {
 			return err
 		}
@@ -111,7 +115,6 @@ type chain struct {
 	source  Source
 	records backup.Restore
 	newest  backup.Header
-	base    string // the id of the backup to read next
 }
 
 func (c *chain) read() error {
@@ -131,33 +134,14 @@ func (c *chain) read() error {
 		return fmt.Errorf("%s holds no backup of a cluster (*%s)", folder, suffix)
 	case errors.Is(err, errNoBackup):
 		return fmt.Errorf("%s holds no backup of a cluster from before %s", folder, Format(s.Moment))
-	case err != nil || !c.records.Missing():
+	case err != nil:
 		return err
 	}
-	return c.readBases(folder)
-}
-
-// readBases goes through a folder once: a base is older than what refers to it.
-func (c *chain) readBases(folder string) error {
-	paths, unread := backupsIn(folder)
-	for _, path := range paths {
-		needed := false
-		err := c.source.Vault.readFile(path, func(r *backup.Reader) error {
-			if needed = r.Header.ID == c.base; !needed {
-				return nil
-			}
-			return c.take(r)
-		})
-		if needed && (err != nil || !c.records.Missing()) {
-			return err
-		}
-		unread = errors.Join(unread, err)
-	}
-	return errors.Join(fmt.Errorf("the backup is incremental, and %s lacks one of those before it (id %s)", folder, c.base), unread)
+	return s.Vault.readBases(folder, c.newest.Base, &c.records, c.take)
 }
 
 func (c *chain) take(r *backup.Reader) error {
-	c.newest, c.base = cmp.Or(c.newest, r.Header), r.Header.Base
+	c.newest = cmp.Or(c.newest, r.Header)
 	r.Progress = func() error {
 		c.source.Progress(min(r.Records, r.Header.Entities), r.Header.Entities)
 		return context.Cause(c.ctx)

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
@@ -32,18 +33,24 @@ func (s *Survivor) Recover(ctx context.Context, skip []uint64, record func() err
 	if err := cmp.Or(os.RemoveAll(staged), os.Mkdir(staged, 0o700)); err != nil {
 		return "", err
 	}
+	supervisor := supervise.From(ctx)
+	supervisor.Temporary(staged)
 	defer os.RemoveAll(staged)
 	if err := errors.Join(s.prepare(ctx, staged, skip), s.closeData()); err != nil {
 		return "", err
 	}
-	if err := record(); err != nil {
-		return "", err
-	}
-	stamp := time.Now().UTC().Format(nameTime)
-	if err := provision.Move(staged, filepath.Join(s.Dir, recoveredName+stamp)); err != nil {
-		return "", err
-	}
-	return filepath.Join(s.Dir, keptName+stamp), FinishRecovery(s.Dir)
+	err = supervisor.Commit(func() error {
+		if err := record(); err != nil {
+			return err
+		}
+		stamp := time.Now().UTC().Format(nameTime)
+		if err := provision.Move(staged, filepath.Join(s.Dir, recoveredName+stamp)); err != nil {
+			return err
+		}
+		kept = filepath.Join(s.Dir, keptName+stamp)
+		return FinishRecovery(s.Dir)
+	})
+	return kept, err
 }
 
 func (s *Survivor) prepare(ctx context.Context, staged string, skip []uint64) (err error) {

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
@@ -75,7 +76,7 @@ func PrepareTarget(dir string) error {
 }
 
 // create fills a hidden folder and then moves its content to dir: the files of a node without its data would start an empty
-// cluster.
+// cluster. Afterwards the image can only be closed.
 func (i *Image) create(dir string, fill func(staged string) error) error {
 	if i.Tenant != "" {
 		return fmt.Errorf(`this is the export of tenant %s, not a backup of a cluster: use "nexus tenant import"`, i.Tenant)
@@ -84,15 +85,34 @@ func (i *Image) create(dir string, fill func(staged string) error) error {
 	if err != nil {
 		return err
 	}
+	i.supervisor.Temporary(staged)
 	defer os.RemoveAll(staged)
 	if err := fill(staged); err != nil {
 		return err
 	}
-	files, err := os.ReadDir(staged)
-	for _, file := range files {
-		err = errors.Join(err, provision.Move(filepath.Join(staged, file.Name()), filepath.Join(dir, file.Name())))
+	if err := i.Offline.Close(); err != nil { // its last writes must not fail a restore that is in place
+		return err
 	}
-	return err
+	return i.supervisor.Commit(func() error { return moveContent(staged, dir) })
+}
+
+// moveContent moves all that is in a folder to another one or, after an error, leaves nothing there.
+func moveContent(from, to string) error {
+	files, err := os.ReadDir(from)
+	if err != nil {
+		return err
+	}
+	for k, file := range files {
+		if err := provision.Move(filepath.Join(from, file.Name()), filepath.Join(to, file.Name())); err != nil {
+			for _, tried := range files[:k+1] {
+				if _, moved := os.Lstat(filepath.Join(from, tried.Name())); errors.Is(moved, fs.ErrNotExist) {
+					err = errors.Join(err, os.RemoveAll(filepath.Join(to, tried.Name())))
+				}
+			}
+			return err
+		}
+	}
+	return nil
 }
 
 // forkAs gives the image to another cluster, with the operator key whose hash is in dir.
@@ -112,8 +132,8 @@ func (i *Image) seed(term uint64, voters []raft.Contact, dirs ...string) error {
 		return err
 	}
 	defer stream.Close()
-	return fanOut(stream, len(dirs), func(k int, copied io.ReadCloser) error {
-		machine, err := receive(copied, fsm.Config{Dir: filepath.Join(dirs[k], provision.FolderMachine)})
+	return fanOut(interruptible{stream, i.supervisor}, len(dirs), func(k int, copied io.ReadCloser) error {
+		machine, err := receive(copied, fsm.Config{Dir: filepath.Join(dirs[k], provision.FolderMachine), Store: i.supervisor.StoreOptions(dirs[k])})
 		if err != nil {
 			return err
 		}
@@ -142,13 +162,27 @@ func fanOut(stream io.Reader, n int, read func(k int, copied io.ReadCloser) erro
 }
 
 // copyOf copies a machine as a snapshot travels, with all its checks.
-func copyOf(source *fsm.Offline, config fsm.Config) (*fsm.Offline, error) {
+func (i *Image) copyOf(source *fsm.Offline) (*fsm.Offline, error) {
 	stream, err := source.Stream()
 	if err != nil {
 		return nil, err
 	}
 	defer stream.Close()
-	return receive(stream, config)
+	return receive(interruptible{stream, i.supervisor}, i.config)
+}
+
+// interruptible is a stream that ends with an error once its command is interrupted.
+type interruptible struct {
+	io.ReadCloser
+	supervisor *supervise.Supervisor
+}
+
+// Read implements io.Reader.
+func (r interruptible) Read(p []byte) (int, error) {
+	if err := r.supervisor.Err(); err != nil {
+		return 0, err
+	}
+	return r.ReadCloser.Read(p)
 }
 
 func receive(stream io.ReadCloser, config fsm.Config) (*fsm.Offline, error) {

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
@@ -30,14 +31,19 @@ type Survivor struct {
 
 // OpenSurvivor opens a node's folder. It changes no more than a start would, and applies no entry.
 func OpenSurvivor(dir string) (*Survivor, error) {
+	return OpenSurvivorContext(context.Background(), dir)
+}
+
+// OpenSurvivorContext is OpenSurvivor for the command that ctx belongs to, which fails if the folder's disk is full.
+func OpenSurvivorContext(ctx context.Context, dir string) (*Survivor, error) {
 	s := &Survivor{Dir: dir}
-	if err := s.open(); err != nil {
+	if err := s.open(supervise.From(ctx).StoreOptions(dir)); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
 
-func (s *Survivor) open() (err error) {
+func (s *Survivor) open(options fsm.StoreOptions) (err error) {
 	if s.NodeID, err = provision.ReadNodeID(s.Dir); err != nil || s.NodeID == "" {
 		return cmp.Or(err, fmt.Errorf("%s is not the data folder of a node: it has no %s", s.Dir, provision.FileNodeID))
 	}
@@ -53,7 +59,7 @@ func (s *Survivor) open() (err error) {
 	if _, missing := os.Stat(filepath.Join(s.Dir, disk.FileName)); missing != nil {
 		return fmt.Errorf("%s holds no data: no node has run on it", s.Dir)
 	}
-	if s.machine, err = fsm.OpenOffline(fsm.Config{Dir: filepath.Join(s.Dir, provision.FolderMachine)}); err != nil {
+	if s.machine, err = fsm.OpenOffline(fsm.Config{Dir: filepath.Join(s.Dir, provision.FolderMachine), Store: options}); err != nil {
 		return err
 	}
 	if s.Log, err = raft.OpenStopped(s.Dir, s.machine.Snapshots()); err != nil {
@@ -107,7 +113,7 @@ func (s *Survivor) Compare(other *Survivor) int {
 
 // copyTo fills an image with the whole log applied. The last entries may not have been acknowledged, but any may have been.
 func (s *Survivor) copyTo(ctx context.Context, i *Image) (err error) {
-	if i.Offline, err = copyOf(s.machine, i.config); err != nil {
+	if i.Offline, err = i.copyOf(s.machine); err != nil {
 		return err
 	}
 	i.Time = s.Time

@@ -3,6 +3,7 @@ package restore
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
@@ -28,6 +30,13 @@ const ageMagic = "age-encryption.org/"
 type Vault struct {
 	recipients []age.Recipient
 	identities []age.Identity
+	supervisor *supervise.Supervisor
+}
+
+// WithContext returns the vault for the command that ctx belongs to, whose interruption ends Base and Save.
+func (v Vault) WithContext(ctx context.Context) Vault {
+	v.supervisor = supervise.From(ctx)
+	return v
 }
 
 // NewVault returns a vault for a secret, which is a passphrase or holds keys of age, and for public keys of age. Both may be
@@ -46,7 +55,7 @@ func NewVault(secret string, publicKeys []string) (v Vault, err error) {
 	case secret != "":
 		recipient, _ := age.NewScryptRecipient(secret) // both fail only for ""
 		identity, _ := age.NewScryptIdentity(secret)
-		v = Vault{[]age.Recipient{recipient}, []age.Identity{identity}}
+		v = Vault{recipients: []age.Recipient{recipient}, identities: []age.Identity{identity}}
 	}
 	return v, err
 }
@@ -109,24 +118,61 @@ func (v Vault) Save(path string, from *backup.Reader, base *backup.Contents) (st
 	if err != nil {
 		return "", err
 	}
+	v.supervisor.Temporary(file.Name())
 	defer os.Remove(file.Name())
 	out := bufio.NewWriterSize(file, 1<<20)
 	if err := cmp.Or(v.Write(out, from, base), out.Flush(), file.Sync(), file.Close()); err != nil {
 		return "", err
 	}
-	return path, provision.Move(file.Name(), path)
+	return path, v.supervisor.Commit(func() error { return provision.Move(file.Name(), path) })
 }
 
-// Base returns what the next backup in a folder may refer to; nil if the folder has no backup.
+// Base returns what the next backup in a folder may refer to; nil if the folder has no backup. It reads every file that a
+// restore of the newest backup would, and returns an error if one is missing or damaged.
 func (v Vault) Base(folder string) (base *backup.Contents, err error) {
+	if _, err := os.Stat(folder); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
 	err = v.newest(folder, func(h backup.Header) bool { return h.Tenant == "" }, func(r *backup.Reader) (err error) {
+		r.Progress = v.supervisor.Err
 		base, err = r.Contents()
 		return err
 	})
-	if errors.Is(err, errNoBackup) || errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, errNoBackup) {
 		return nil, nil
 	}
-	return base, err
+	if err != nil {
+		return nil, err
+	}
+	check := base.Check()
+	return base, v.readBases(folder, base.Header.Base, check, func(r *backup.Reader) error {
+		r.Progress = v.supervisor.Err
+		return check.Read(r)
+	})
+}
+
+// readBases passes the backup with an id and its bases to read, which passes them to records, until those lack nothing. It
+// goes through the folder once: a base is older than what refers to it.
+func (v Vault) readBases(folder, id string, records *backup.Restore, read func(*backup.Reader) error) error {
+	if !records.Missing() {
+		return nil
+	}
+	paths, unread := backupsIn(folder)
+	for _, path := range paths {
+		needed := false
+		err := v.readFile(path, func(r *backup.Reader) error {
+			if needed = r.Header.ID == id; !needed {
+				return nil
+			}
+			id = r.Header.Base
+			return read(r)
+		})
+		if needed && (err != nil || !records.Missing()) {
+			return err
+		}
+		unread = errors.Join(unread, err)
+	}
+	return errors.Join(fmt.Errorf("the backup is incremental, and %s lacks one of those before it (id %s)", folder, id), unread)
 }
 
 var errNoBackup = errors.New("no such backup")

@@ -66,7 +66,11 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	if err != nil {
 		return err
 	}
+	waiter := n.diskWaiter(ctx, c.DataDir)
 	fatal := func(index uint64, err error) {
+		if waiter.command != nil { // it has no log
+			waiter.command.Fail(fmt.Errorf("the node in %s cannot continue at index %d: %w", c.DataDir, index, err))
+		}
 		n.logger.Error("fatal error: the node cannot continue", "index", index, "error", err)
 		os.Exit(refusal.ExitFailure)
 	}
@@ -80,7 +84,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	n.machine, err = fsm.Open(fsm.Config{
 		Dir: filepath.Join(c.DataDir, provision.FolderMachine), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
 		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries,
-		Store: fsm.StoreOptions{}.OnDiskFull(func() { n.reserve.Await() }),
+		Store: fsm.StoreOptions{}.OnDiskFull(func() { waiter.Await() }),
 	})
 	if err != nil {
 		return fmt.Errorf("open the state machine: %w", err)
@@ -92,7 +96,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	}
 	settings := raftConfig(c, files, n.machine, n.logger)
 	settings.BoltAddress = n.boltAddress(c)
-	settings.Disk, settings.Version, settings.Revision = n.reserve, n.release.Version, n.release.Revision
+	settings.Disk, settings.Version, settings.Revision = waiter, n.release.Version, n.release.Revision
 	if n.raft, err = raft.Open(ctx, settings, n.machine); err != nil {
 		return err
 	}

@@ -1,0 +1,38 @@
+package supervise
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"syscall"
+	"testing"
+)
+
+func TestRun_FailureRemovesTemporaryFilesAndPreventsCommit(t *testing.T) {
+	dir, abandoned, committed := t.TempDir(), make(chan struct{}), make(chan error)
+	err := Run(t.Context(), func(ctx context.Context) error {
+		s := From(ctx)
+		s.Temporary(dir)
+		go s.DiskFull(dir)
+		<-abandoned
+		committed <- s.Commit(func() error { return nil })
+		return nil
+	})
+	if _, gone := os.Stat(dir); !errors.Is(err, syscall.ENOSPC) || !errors.Is(gone, fs.ErrNotExist) {
+		t.Errorf("got %v, and %v for the directory; want a full disk and no directory", err, gone)
+	}
+	close(abandoned)
+	if err := <-committed; !errors.Is(err, syscall.ENOSPC) {
+		t.Errorf("a commit of abandoned work: got %v, want the failure", err)
+	}
+}
+
+func TestCommit_RefusesAfterAnInterruption(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	err := Run(ctx, func(ctx context.Context) error { return From(ctx).Commit(func() error { return nil }) })
+	if !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want the interruption", err)
+	}
+}

@@ -1,0 +1,81 @@
+package restore
+
+import (
+	"bytes"
+	"crypto/rand"
+	"fmt"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// testCluster is a machine to back up.
+type testCluster struct {
+	t       *testing.T
+	machine *fsm.Offline
+	now     time.Time
+}
+
+func mustSucceed(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func newTestCluster(t *testing.T) *testCluster {
+	machine, err := fsm.OpenOffline(fsm.Config{Dir: filepath.Join(t.TempDir(), "machine")})
+	mustSucceed(t, err)
+	t.Cleanup(func() { mustSucceed(t, machine.Close()) })
+	c := &testCluster{t: t, machine: machine, now: time.UnixMilli(1_800_000_000_000)}
+	_, key, err := tenancy.GenerateKey(tenancy.KeyOperator, rand.Reader)
+	mustSucceed(t, err)
+	c.apply(&fsm.TermStart{Header: c.header(), NodeID: "n1"}, &fsm.ClusterInit{
+		Header: c.header(), ClusterID: "6f1d8f3e-0000-4000-8000-000000000001", FeatureLevel: fsm.FeatureLevel,
+		OperatorKey: tenancy.KeyRecord{ID: key.ID, SecretSHA256: key.SecretHash, Name: "operator", Role: tenancy.RoleOperator,
+			Kind: tenancy.KeyOperator, AllowedFunctions: tenancy.EveryFunction(), AuthVersion: 1},
+	})
+	return c
+}
+
+func (c *testCluster) header() fsm.Header { return fsm.Header{Term: 1, TimeMs: c.now.UnixMilli()} }
+
+func (c *testCluster) apply(commands ...fsm.Command) {
+	var encoded [][]byte
+	for _, command := range commands {
+		raw, err := fsm.Encode(command)
+		mustSucceed(c.t, err)
+		encoded = append(encoded, raw)
+	}
+	mustSucceed(c.t, c.machine.Replay(&fsm.Entry{Index: c.machine.Applied() + 1, Term: 1, Data: fsm.Pack(encoded)}))
+}
+
+func (c *testCluster) addTenants(count int) {
+	plan, limits, err := tenancy.ResolveLimits("free", tenancy.Limits{})
+	mustSucceed(c.t, err)
+	var commands []fsm.Command
+	for i := range count {
+		commands = append(commands, &fsm.CreateTenant{Header: c.header(), Name: fmt.Sprint(c.machine.Applied(), "-", i), Plan: plan, Limits: limits})
+	}
+	c.apply(commands...)
+}
+
+// backUp adds a backup to a folder, an incremental one unless it is the first, and returns its path.
+func (c *testCluster) backUp(folder string) string {
+	c.now = c.now.Add(time.Second)
+	var stream bytes.Buffer
+	mustSucceed(c.t, backup.Write(&stream, c.machine.Machine, tenancy.ID{}, func() time.Time { return c.now }))
+	r, err := backup.NewReader(&stream)
+	mustSucceed(c.t, err)
+	base, err := Vault{}.Base(folder)
+	mustSucceed(c.t, err)
+	path, err := Vault{}.Save(folder, r, base)
+	mustSucceed(c.t, err)
+	return path
+}
+
+func sourceAt(path string) Source { return Source{Path: path, Progress: func(_, _ uint64) {}} }
