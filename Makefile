@@ -59,7 +59,11 @@ faults: ## as root: nodes in network namespaces under kills, full disks, cuts an
 
 .PHONY: scale
 scale: ## many tenants on three nodes: events that concern them all, an idle cluster, more data than memory
-	NEXUS_FULL=1 $(GO) test -count=1 -timeout 90m -v ./scripts/scale
+	NEXUS_FULL=1 $(GO) test -count=1 -timeout 90m -v ./scripts/scale -skip '^TestLargeDatabase$$'
+
+.PHONY: large-database
+large-database: ## a database of 3 GiB is written, loaded cold, read, backed up and sent to a new node; needs 12 GiB of memory and 25 GiB of disk
+	NEXUS_FULL=1 $(GO) test -count=1 -timeout 60m -v ./scripts/scale -run '^TestLargeDatabase$$'
 
 .PHONY: import
 IMPORT_SIZE ?= 5000000

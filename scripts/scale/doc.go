@@ -8,5 +8,7 @@
 //
 // They take half an hour and run only with NEXUS_FULL=1 (`make scale`).
 //
+// TestLargeDatabase takes one database of 3 GiB through a restart, a backup and a snapshot (`make large-database`).
+//
 // It must not import packages of the product.
 package scale
