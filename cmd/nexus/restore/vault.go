@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"filippo.io/age"
 
@@ -157,7 +158,7 @@ func (v Vault) readBases(folder, id string, records *backup.Restore, read func(*
 	if !records.Missing() {
 		return nil
 	}
-	paths, unread := backupsIn(folder)
+	paths, unread := v.backupsIn(folder)
 	for _, path := range paths {
 		needed := false
 		err := v.readFile(path, func(r *backup.Reader) error {
@@ -179,7 +180,7 @@ var errNoBackup = errors.New("no such backup")
 
 // newest reads the newest backup in a folder that fits. A file that cannot be opened is an error: it may be the one.
 func (v Vault) newest(folder string, fits func(backup.Header) bool, read func(*backup.Reader) error) error {
-	paths, err := backupsIn(folder)
+	paths, err := v.backupsIn(folder)
 	if err != nil {
 		return err
 	}
@@ -199,14 +200,33 @@ func (v Vault) newest(folder string, fits func(backup.Header) bool, read func(*b
 }
 
 // backupsIn lists the backups of a folder, the newest first.
-func backupsIn(folder string) (paths []string, err error) {
+func (v Vault) backupsIn(folder string) (paths []string, err error) {
 	files, err := os.ReadDir(folder)
+	made := map[string]string{}
 	for _, file := range slices.Backward(files) {
-		if strings.HasSuffix(file.Name(), suffix) {
-			paths = append(paths, filepath.Join(folder, file.Name()))
+		if path := filepath.Join(folder, file.Name()); strings.HasSuffix(path, suffix) {
+			paths, made[path] = append(paths, path), v.timeOf(path)
 		}
 	}
+	slices.SortStableFunc(paths, func(a, b string) int { return strings.Compare(made[b], made[a]) })
 	return paths, err
+}
+
+// timeOf returns when a backup was made, in the form of nameTime. A file that somebody else has named is asked. If it cannot be
+// read it counts as the newest, which it may be.
+func (v Vault) timeOf(path string) string {
+	made, _, _ := strings.Cut(filepath.Base(path), "-")
+	if _, err := time.Parse(nameTime, made); err == nil {
+		return made
+	}
+	err := v.readFile(path, func(r *backup.Reader) error {
+		made = r.Header.Time.Format(nameTime)
+		return nil
+	})
+	if err != nil {
+		return "9999"
+	}
+	return made
 }
 
 func (v Vault) readFile(path string, read func(*backup.Reader) error) error {

@@ -39,12 +39,26 @@ func TestBase_RefusesABrokenChain(t *testing.T) {
 		mustSucceed(t, os.RemoveAll(path))
 		mustSucceed(t, os.WriteFile(path, intact, 0o600))
 	}
-	mustSucceed(t, os.WriteFile(filepath.Join(folder, "2000-full"+suffix), nil, 0o600)) // older than the chain
+	mustSucceed(t, os.WriteFile(filepath.Join(folder, "20000101T000000.000Z-full"+suffix), nil, 0o600)) // older than the chain
 	c.backUp(folder)
 	image, err := Open(t.Context(), sourceAt(folder), t.TempDir())
 	mustSucceed(t, err)
 	if got := len(image.Registry().Tenants()); got != 2001 {
 		t.Errorf("the intact chain holds %d tenants, want 2001", got)
+	}
+	mustSucceed(t, image.Close())
+}
+
+func TestOpen_TakesTheNewestBackupWhateverItsName(t *testing.T) {
+	c, folder := newTestCluster(t), t.TempDir()
+	c.addTenants(1)
+	mustSucceed(t, os.Rename(c.backUp(folder), filepath.Join(folder, "monday"+suffix)))
+	c.addTenants(1)
+	c.backUp(folder)
+	image, err := Open(t.Context(), sourceAt(folder), t.TempDir())
+	mustSucceed(t, err)
+	if got := len(image.Registry().Tenants()); got != 2 {
+		t.Errorf("got %d tenants, want the 2 of the later backup", got)
 	}
 	mustSucceed(t, image.Close())
 }
