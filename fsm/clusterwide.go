@@ -64,6 +64,9 @@ func (b *batch) raiseFeatureLevel(c *RaiseFeatureLevel) Result {
 	}
 	b.must(checkLevel(c.Level))
 	wasDefault := !b.since(command.LevelBounds) && b.maxDatabaseBytes() == DefaultMaxDatabaseBytes
+	if !b.since(command.LevelBounds) && c.Level >= command.LevelBounds {
+		b.leaveInheritedSeries()
+	}
 	b.state.cluster.featureLevel = c.Level
 	if wasDefault && b.since(command.LevelBounds) {
 		b.state.cluster.maxDatabaseBytes = b.defaultDatabaseLimit()

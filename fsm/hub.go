@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"bytes"
 	"math"
 	"slices"
 	"time"
@@ -31,6 +32,8 @@ type hubState struct {
 	// resets has the active users by the end of their period, deleted those whose data is still kept, by deletedMs.
 	resets, deleted *btree.BTreeG[indexEntry[int64, string]]
 	outbox          *btree.BTreeG[outboxEntry]
+	// closed has the closed series of each month, oldest first. Once loaded it is replaced, never changed.
+	closed map[tenantMonth][]closedSeries
 }
 
 // hubUser is a user of the hub with its tenant. It is replaced, never changed.
@@ -48,6 +51,7 @@ type hubUser struct {
 func newHubState() hubState {
 	return hubState{
 		users: &btree.Map[string, *hubUser]{}, resets: newMultimap[int64, string](), deleted: newMultimap[int64, string](), outbox: newOutbox(),
+		closed: map[tenantMonth][]closedSeries{},
 	}
 }
 
@@ -159,10 +163,11 @@ func keyRowOf(record *tenancy.KeyRecord, userID string) hivehub.KeyRow {
 	}
 }
 
-// Suffixes of the hub's records: one general record, and one for each user.
+// Suffixes of the hub's records: one general record, one for each user, and one for each closed series.
 const (
 	hubPulledSuffix = "p"
 	hubUserPrefix   = "u"
+	hubSeriesPrefix = "s"
 )
 
 // loadHub reads the hub's records. Accounts must already be loaded.
@@ -171,6 +176,8 @@ func (st *state) loadHub(sys store.System) error {
 		switch {
 		case string(suffix) == hubPulledSuffix:
 			return st.hub.decodePulled(value)
+		case bytes.HasPrefix(suffix, []byte(hubSeriesPrefix)):
+			return st.hub.loadSeries(value)
 		case len(suffix) > len(hubUserPrefix) && string(suffix[:len(hubUserPrefix)]) == hubUserPrefix:
 			user, err := decodeHubUser(string(suffix[len(hubUserPrefix):]), value)
 			if err != nil {

@@ -9,10 +9,11 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-func reportOf(clusterID string, t *tenant, m *ledger.Month) hivehub.UsageReport {
-	totals := m.Totals
+// reportOf returns the next report of a month.
+func (p *published) reportOf(t *tenant, m *ledger.Month) hivehub.UsageReport {
+	billedAs, seq, totals, closed := p.unreported(t.account.ID.Number(), m)
 	return hivehub.UsageReport{
-		ClusterID: clusterID, UserID: t.account.UserID, Period: m.Period.String(), Seq: m.Seq, State: t.usage.load(),
+		ClusterID: billedAs, UserID: t.account.UserID, Period: m.Period.String(), Seq: seq, State: t.usage.load(), Final: closed,
 		Totals: hivehub.UsageTotals{
 			Requests: totals.Requests, Reads: totals.Reads, Writes: totals.Writes, RowsOut: totals.RowsOut,
 			BytesIn: totals.BytesIn, BytesOut: totals.BytesOut, ComputeMs: totals.ComputeMs,

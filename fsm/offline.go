@@ -120,6 +120,8 @@ type Fork struct {
 	ClusterID string
 	// AfterTerm is the highest term that the old history is known to have used, if that is above the machine's.
 	AfterTerm uint64
+	// Nonce tells two recoveries of the same state apart, so that the hub bills the usage of both.
+	Nonce string
 	// Operator is a key to add; nil for none.
 	Operator *tenancy.KeyRecord
 	// Lost are the members that must never come back.
@@ -145,6 +147,13 @@ func (o *Offline) Fork(f Fork) (term uint64, err error) {
 func (b *batch) fork(f Fork) {
 	b.giveUpAll()
 	b.dropLeases()
+	if b.since(command.LevelBounds) {
+		series := f.ClusterID
+		if series == b.state.cluster.id {
+			series = seriesID(fmt.Sprint(series, " ", b.state.cluster.epoch, " ", b.entry, " ", f.Nonce))
+		}
+		b.beginSeries(series)
+	}
 	if f.ClusterID != b.state.cluster.id {
 		b.becomeCluster(f.ClusterID)
 	}
@@ -173,7 +182,11 @@ func (b *batch) dropLeases() {
 		b.setLedgerCluster(b.state.ledger.cluster.Forked())
 	}
 	b.state.ledger.books.Copy().Scan(func(_ uint64, book *ledger.Book) bool {
-		b.setBook(book.Forked())
+		if b.since(command.LevelBounds) {
+			b.setBook(book.WithoutLeases())
+		} else {
+			b.setBook(book.Forked())
+		}
 		return true
 	})
 }

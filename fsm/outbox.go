@@ -39,7 +39,7 @@ func (h Hub) Outbox(after hivehub.OutboxPlace, limit int) (list []hivehub.UsageR
 		t, _ := now.registry.tenants.Get(e.tenant)
 		book, _ := now.ledger.books.Get(e.tenant)
 		at := slices.IndexFunc(book.Months, func(m ledger.Month) bool { return m.Period == e.period })
-		list = append(list, reportOf(now.cluster.billedAs(), t, &book.Months[at]))
+		list = append(list, now.reportOf(t, &book.Months[at]))
 		return true
 	})
 	return list

@@ -23,11 +23,12 @@ type clusterRecord struct {
 	epoch            uint32
 	featureLevel     uint32
 	maxDatabaseBytes uint64
-	// origin is the first cluster that this one was restored from; "" for none. It has a record of its own.
+	// origin is the id of the current series of usage reports after a restore or a recovery; otherwise "". It has a record
+	// of its own.
 	origin string
 }
 
-// billedAs is the id under which the hub knows the usage. Reports are cumulative: under a new id it would be billed twice.
+// billedAs is the id under which the hub knows the usage. Reports are cumulative, so only beginSeries may change it.
 func (c clusterRecord) billedAs() string { return cmp.Or(c.origin, c.id) }
 
 // clockRecord is what nearly every command moves.

@@ -54,6 +54,7 @@ type Reconciler struct {
 	running context.Context // guarded by mu; nil while Run is not running
 	next    *pullRound      // guarded by mu; the next pull, if somebody waits for it
 	state   State           // guarded by mu; the last one logged
+	faults  ReportFaults    // guarded by mu
 }
 
 // pullRound is a pull that callers wait for.
@@ -135,7 +136,7 @@ func (r *Reconciler) Run(ctx context.Context) error {
 	work.Wait()
 
 	r.mu.Lock()
-	r.running = nil
+	r.running, r.faults = nil, ReportFaults{}
 	left := r.next
 	r.next = nil
 	r.mu.Unlock()

@@ -18,16 +18,49 @@ const (
 	reportsEvery    = 100 * time.Millisecond
 )
 
+// ReportFaults describes the usage reports that the hub did not accept in the last round.
+type ReportFaults struct {
+	// Refused counts those that it answered with a refusal, Failed those that did not reach it or met a server error.
+	Refused, Failed int
+	// Cause is the error of the first refusal, or else of the first failure.
+	Cause string
+}
+
+func (f *ReportFaults) add(err error) {
+	refused := !hubUnavailable(err) || errors.Is(err, ErrAuthentication)
+	if f.Refused == 0 && (refused || f.Failed == 0) {
+		f.Cause = err.Error()
+	}
+	if refused {
+		f.Refused++
+	} else {
+		f.Failed++
+	}
+}
+
+// ReportFaults returns the faults of the last round of usage reports; none while the reconciler does not run.
+func (r *Reconciler) ReportFaults() ReportFaults {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.faults
+}
+
 // report sends the outbox to the hub in batches. A failed report stays in the outbox; sending cumulative totals again
 // is harmless.
 func (r *Reconciler) report(ctx context.Context) {
 	var place OutboxPlace
+	var faults ReportFaults
+	defer func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.faults = faults
+	}()
 	for ctx.Err() == nil {
 		batch := r.machine.Outbox(place, MaxAcks)
 		if len(batch) == 0 {
 			return
 		}
-		acks, reachable := r.send(ctx, batch)
+		acks, reachable := r.send(ctx, batch, &faults)
 		if len(acks) > 0 {
 			if err := r.propose(ctx, Change{Acks: acks}); err != nil {
 				r.logger.Warn("accepted usage reports were not recorded: they will be sent again", "reports", len(acks), "error", err)
@@ -43,7 +76,7 @@ func (r *Reconciler) report(ctx context.Context) {
 }
 
 // send sends a batch. If the hub does not respond, reachable is false and the rest of the outbox waits.
-func (r *Reconciler) send(ctx context.Context, batch []UsageReport) (acks []UsageAck, reachable bool) {
+func (r *Reconciler) send(ctx context.Context, batch []UsageReport, faults *ReportFaults) (acks []UsageAck, reachable bool) {
 	var mu sync.Mutex
 	reachable = true
 	next := make(chan UsageReport)
@@ -55,8 +88,9 @@ func (r *Reconciler) send(ctx context.Context, batch []UsageReport) (acks []Usag
 				mu.Lock()
 				if err == nil {
 					acks = append(acks, ack)
-				} else if hubUnavailable(err) {
-					reachable = false
+				} else {
+					faults.add(err)
+					reachable = reachable && !hubUnavailable(err)
 				}
 				mu.Unlock()
 			}
@@ -86,6 +120,10 @@ func (r *Reconciler) send(ctx context.Context, batch []UsageReport) (acks []Usag
 
 func (r *Reconciler) sendOne(ctx context.Context, report UsageReport) (UsageAck, error) {
 	accepted, err := r.client.ReportUsage(ctx, report)
+	if report.Final && contradicted(err) { // it can never change, and would hold up the month's later usage
+		r.logger.Warn("the hub keeps other totals from before the restore or recovery", "user", report.UserID, "period", report.Period, "error", err)
+		return UsageAck{UserID: report.UserID, Period: report.Period, Seq: report.Seq, Accepted: report.Seq}, nil
+	}
 	if err != nil {
 		r.counts.reportFailures.Add(1)
 		if ctx.Err() == nil {
@@ -94,8 +132,8 @@ func (r *Reconciler) sendOne(ctx context.Context, report UsageReport) (UsageAck,
 		return UsageAck{}, err
 	}
 	r.counts.reports.Add(1)
-	if accepted > report.Seq {
-		r.logger.Warn("the hub has newer usage reports than this cluster: continuing after their sequence number", "user", report.UserID,
+	if accepted > report.Seq && !report.Final {
+		r.logger.Warn("the hub has newer usage reports than this cluster, and ignores this one", "user", report.UserID,
 			"period", report.Period, "seq", report.Seq, "accepted", accepted)
 	}
 	return UsageAck{UserID: report.UserID, Period: report.Period, Seq: report.Seq, Accepted: accepted}, nil
@@ -104,4 +142,10 @@ func (r *Reconciler) sendOne(ctx context.Context, report UsageReport) (UsageAck,
 // hubUnavailable reports whether an error means that no call will succeed now.
 func hubUnavailable(err error) bool {
 	return isTransient(err) || errors.Is(err, ErrServiceUnavailable) || errors.Is(err, ErrHTTP) || errors.Is(err, ErrAuthentication)
+}
+
+// contradicted reports whether the hub refused a report because it conflicts with one that the hub holds.
+func contradicted(err error) bool {
+	var call *CallError
+	return errors.As(err, &call) && call.Status != 0 && errors.Is(err, ErrValidation)
 }

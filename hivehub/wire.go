@@ -169,6 +169,8 @@ type UsageReport struct {
 	Seq       uint64        `json:"seq"`
 	Totals    UsageTotals   `json:"totals"`
 	State     tenancy.Usage `json:"state"`
+	// Final marks the last report under a cluster id that a restore or a recovery has replaced. It is not sent.
+	Final bool `json:"-"`
 }
 
 // usageAccepted is the response to a report: the highest sequence number that the hub has.

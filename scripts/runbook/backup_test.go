@@ -122,7 +122,7 @@ func TestBackup_BillsNothingTwice(t *testing.T) {
 	spend(1, 4)
 	spend(1, 5)
 	o.moveTo("new", 1)
-	spend(4, 7)
+	spend(4, 9)
 }
 
 // checkPublicKey encrypts a backup to a public key, which only its own secret opens.

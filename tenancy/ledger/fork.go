@@ -11,12 +11,18 @@ func (c *Cluster) Forked() *Cluster {
 	return &Cluster{Seq: c.Seq, Period: c.Period, LastNode: c.LastNode}
 }
 
-// Forked returns the book after a restore or a recovery: what was settled stays, leases and shares are gone.
-func (b *Book) Forked() *Book {
+// WithoutLeases returns the book after a restore or a recovery: what was settled stays, leases and shares are gone.
+func (b *Book) WithoutLeases() *Book {
 	next := &Book{Tenant: b.Tenant, Months: slices.Clone(b.Months), Floor: b.Floor}
 	for i := range next.Months {
 		next.Months[i].Leases = nil
 	}
+	return next
+}
+
+// Forked is WithoutLeases for a cluster that continues the lost history's usage reports: their numbers skip ahead.
+func (b *Book) Forked() *Book {
+	next := b.WithoutLeases()
 	running := &next.Months[len(next.Months)-1]
 	running.Seq += forkedReports
 	running.Acked += forkedReports

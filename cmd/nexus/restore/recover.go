@@ -3,6 +3,7 @@ package restore
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -59,7 +60,7 @@ func (s *Survivor) prepare(ctx context.Context, staged string, skip []uint64) (e
 		return err
 	}
 	defer func() { err = errors.Join(err, image.Close()) }()
-	fork := fsm.Fork{ClusterID: s.ClusterID, AfterTerm: s.Log.CurrentTerm}
+	fork := fsm.Fork{ClusterID: s.ClusterID, AfterTerm: s.Log.CurrentTerm, Nonce: rand.Text()}
 	var voters []raft.Contact
 	for _, member := range s.Log.Members {
 		if member.ID == s.NodeID {
