@@ -49,6 +49,8 @@ func (s *Service) groupFigures() []Figure {
 		{Name: "nexus_draining", Help: "1 while this node takes no new work.", Value: oneIf(s.Draining())},
 		{Name: "nexus_requests_under_way", Help: "Requests in progress, from clients and from other nodes.", Value: float64(s.Requests())},
 		{Name: "nexus_transactions_open", Help: "Open transactions of several statements.", Value: float64(s.openTransactions())},
+		{Name: "nexus_settings_differing", Help: "Settings that differ between nodes, if this node leads.", Value: float64(s.DifferingSettings())},
+		{Name: "nexus_hub_missing", Help: "1 if the cluster has had a hub and this node has none.", Value: oneIf(s.control == nil && !s.machine.Hub().LastPull().IsZero())},
 		{Name: "nexus_tenants", Help: "Tenants in this node's registry.", Value: float64(s.machine.Registry().TenantCount())},
 		{Name: "nexus_feature_level", Help: "The cluster's feature level; nexus upgrade finalize raises it.", Value: float64(s.machine.FeatureLevel())},
 		{Name: "nexus_unreadable_commands_total", Help: "Malformed commands in the replicated log, which every node skipped.", Counter: true, Value: s.unreadable()},
@@ -117,7 +119,9 @@ func (s *Service) controlFigures() []Figure {
 	}
 	hub, own := s.control.Counts()
 	state := s.control.State()
-	var list []Figure
+	list := []Figure{
+		{Name: "nexus_hub_reports_refused", Help: "Usage reports that HiveHub refused in this leader's last round.", Value: float64(s.control.ReportFaults().Refused)},
+	}
 	for _, one := range []hivehub.State{hivehub.StateFresh, hivehub.StateStale, hivehub.StateExpired} {
 		list = append(list, Figure{Name: "nexus_hub_state", Help: "1 for the state of this node's data from HiveHub.", Label: "state", Of: string(one), Value: oneIf(one == state)})
 	}

@@ -83,6 +83,7 @@ func (s *Service) followLeadership() {
 			endTerm = end
 			s.owned.Go(func() { s.digests.Lead(term) })
 			s.owned.Go(func() { s.Group.Steer(ctx, change.Term) })
+			s.owned.Go(func() { s.Group.WatchSettings(term) })
 			s.owned.Go(func() { s.noteHeads(term) })
 			if s.control != nil {
 				s.owned.Go(func() { s.control.Lead(term) })

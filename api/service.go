@@ -46,6 +46,8 @@ type Config struct {
 	AuditHeadsEvery time.Duration
 	// Control configures the control plane; nil for none.
 	Control *control.Settings
+	// Settings are those that must be equal on all nodes; zero for none.
+	Settings members.Settings
 	// Host measures the system beneath the node; nil if nothing is known of it.
 	Host func() health.Host
 	// Renew stores renewed certificates of the node and its authority, and uses them; nil if it has none.
@@ -143,12 +145,13 @@ func (s *Service) openParts(c Config) (err error) {
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Meter: s.ledger.Meter, Control: s.control,
 		MaxStaleness: c.MaxStaleness, Explainer: s.Explainer,
 	})
-	s.health = health.New(health.Config{
-		Machine: c.Machine, Node: c.Node, Gate: s.gate, Digests: s.digests, Control: s.control, Audit: c.Audit, Host: c.Host, Logger: c.Logger,
-	})
 	s.Group = members.New(members.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Transactions: s.openTransactions, Unsettled: s.ledger.Meter.Unsettled, Logger: c.Logger,
-		Renew: c.Renew, Record: s.recordEvent,
+		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: c.Control != nil,
+	})
+	s.health = health.New(health.Config{
+		Machine: c.Machine, Node: c.Node, Gate: s.gate, Digests: s.digests, Control: s.control, Audit: c.Audit, Host: c.Host, Logger: c.Logger,
+		Group: s.Group,
 	})
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,

@@ -75,6 +75,9 @@ func (n *Node) clockWasOff() bool {
 	return offMedian(offsets) > clockBound
 }
 
+// ClockOff reports whether this node's clock would make it give leadership away, by the last survey.
+func (n *Node) ClockOff() bool { return n.clockWasOff() }
+
 // unfit returns why this node should not lead: the configured reason, or its clock.
 func (n *Node) unfit(clocks *clockWatch) string {
 	if n.config.Unfit != nil {

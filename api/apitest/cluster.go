@@ -72,6 +72,8 @@ type Options struct {
 	DigestEvery, ScrubEvery, AuditHeadsEvery time.Duration
 	// Control makes a node's control-plane settings at each start; nil for none.
 	Control func() *control.Settings
+	// Configure adjusts the service's configuration of the named node at each start; it may be nil.
+	Configure func(node string, c *api.Config)
 	// MaxStaleness is auth.max_staleness; 0 = 10 s.
 	MaxStaleness time.Duration
 	// QueriesAtOnce and QueriesQueued are a tenant's limits on one node; 0 = the defaults of api/running.
@@ -216,14 +218,18 @@ func startNode(t testing.TB, c *Cluster, addresses []string, i int, authority *p
 			log, err := audit.Open(audit.Config{Dir: n.AuditDir(), NodeID: nodeID, Node: name, Logger: c.options.Logger})
 			n.Audit = must(t, log, err)
 		}
-		service, err := api.New(api.Config{
+		config := api.Config{
 			Audit: n.Audit, AuditHeadsEvery: c.options.AuditHeadsEvery,
 			Control: plane, Queries: running.Config{PerTenant: c.options.QueriesAtOnce, QueuePerTenant: c.options.QueriesQueued, MemoryBytes: c.options.QueryMemoryBytes},
 			Machine: machine, Node: n.Raft, Secret: c.secret(), ClusterID: clusterID,
 			MaxStaleness: cmp.Or(c.options.MaxStaleness, 10*time.Second), Version: "test", Logger: c.options.Logger,
 			SpendingDir: filepath.Join(n.dir, "spending"),
 			DigestEvery: c.options.DigestEvery, ScrubEvery: c.options.ScrubEvery,
-		})
+		}
+		if c.options.Configure != nil {
+			c.options.Configure(name, &config)
+		}
+		service, err := api.New(config)
 		n.Service = must(t, service, err)
 	}
 	n.open()

@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"slices"
@@ -18,6 +19,8 @@ const (
 	// A file is closed at this size or age, so that old ones can be deleted or carried away.
 	segmentBytes = 64 << 20
 	segmentAge   = time.Hour
+	// stallAfter is how long one step may take before the archive counts as failing: a lost mount hangs without an error.
+	stallAfter = time.Minute
 )
 
 // ArchiverConfig is what an Archiver needs.
@@ -41,7 +44,9 @@ type ArchiverConfig struct {
 // Archiver copies what a node has applied into an archive. The node never waits for it.
 type Archiver struct {
 	config   ArchiverConfig
-	archived atomic.Uint64 // the last index that was written
+	archived atomic.Uint64             // the last index that was written
+	failure  atomic.Pointer[error]     // of the last step; nil if it succeeded
+	stepping atomic.Pointer[time.Time] // when the running step began; nil between steps
 
 	file    *os.File // nil before the first entry, and after an error
 	opened  time.Time
@@ -57,6 +62,17 @@ func (a *Archiver) Behind() uint64 {
 	return applied - min(applied, a.archived.Load())
 }
 
+// Check returns why the archive cannot be written, or nil. Safe for concurrent use.
+func (a *Archiver) Check() error {
+	if err := a.failure.Load(); err != nil {
+		return *err
+	}
+	if began := a.stepping.Load(); began != nil && time.Since(*began) > stallAfter {
+		return fmt.Errorf("a write to %s has taken %v", a.config.Folder, time.Since(*began).Round(time.Second))
+	}
+	return nil
+}
+
 // Run archives until the context ends, and once more then.
 func (a *Archiver) Run(ctx context.Context) {
 	defer a.closeFile()
@@ -68,11 +84,7 @@ func (a *Archiver) Run(ctx context.Context) {
 		case <-ctx.Done():
 			last = true
 		}
-		err := a.step()
-		if err != nil {
-			a.closeFile()
-			a.archived.Store(0) // the files say how far it came
-		}
+		err := a.checkedStep()
 		switch {
 		case err != nil && !failing:
 			a.config.Logger.Error("the log is not being archived: check backup.archive_dir", "error", err)
@@ -81,6 +93,40 @@ func (a *Archiver) Run(ctx context.Context) {
 		}
 		failing = err != nil
 	}
+}
+
+// checkedStep takes a step and records its outcome for Check.
+func (a *Archiver) checkedStep() error {
+	a.stepping.Store(new(time.Now()))
+	defer a.stepping.Store(nil)
+	err := a.checkFile()
+	if err == nil {
+		err = a.step()
+	}
+	if err == nil {
+		a.failure.Store(nil)
+		return nil
+	}
+	a.failure.Store(&err)
+	a.closeFile()
+	a.archived.Store(0) // the files say how far it came
+	return err
+}
+
+// checkFile fails if the open file is no longer in the folder: writes to a deleted file succeed.
+func (a *Archiver) checkFile() error {
+	if a.file == nil {
+		return nil
+	}
+	open, err := a.file.Stat()
+	if err != nil {
+		return err
+	}
+	named, err := os.Stat(a.file.Name())
+	if err == nil && !os.SameFile(open, named) {
+		err = fmt.Errorf("%s was replaced while it was written", a.file.Name())
+	}
+	return err
 }
 
 func (a *Archiver) step() error {

@@ -128,6 +128,18 @@ func (p *Plane) Counts() (hivehub.Counts, Counts) {
 	}
 }
 
+// ReportFaults returns the usage reports that the hub did not accept in the last round; none unless this node leads.
+func (p *Plane) ReportFaults() hivehub.ReportFaults { return p.reconciler.ReportFaults() }
+
+// Configured reports whether another node has a hub. It works with every release.
+func Configured(ctx context.Context, node Node, nodeID string) (bool, error) {
+	_, err := node.Call(ctx, nodeID, methodStatus, nil)
+	if peer.CodeOf(err) == peer.CodeUnknownMethod {
+		return false, nil
+	}
+	return err == nil, err
+}
+
 // ask calls the leader.
 func (p *Plane) ask(ctx context.Context, method string, request []byte, into any) error {
 	leader, ok := p.config.Node.Leader()

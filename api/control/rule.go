@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -54,6 +55,24 @@ func ParsePolicies(items []string) (Policies, error) {
 		}
 	}
 	return p, nil
+}
+
+// Items returns the list that ParsePolicies parses into p, in a fixed order.
+func (p Policies) Items() []string {
+	items := []string{policyName(p.Default)}
+	for _, plan := range slices.Sorted(maps.Keys(p.ByPlan)) {
+		items = append(items, plan+"="+policyName(p.ByPlan[plan]))
+	}
+	return items
+}
+
+func policyName(policy hivehub.ExpiredPolicy) string {
+	for _, row := range policyNames {
+		if row.policy == policy {
+			return row.word
+		}
+	}
+	return fmt.Sprintf("%+v", policy) // no setting yields it
 }
 
 func (p Policies) of(plan string) hivehub.ExpiredPolicy {

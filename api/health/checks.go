@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/raft"
 )
 
@@ -41,7 +41,9 @@ var checks = []struct {
 	{name: "clocks", member: checkClock},
 	{name: "certificates", member: checkCertificates},
 	{name: "snapshots", examined: checkSnapshot},
+	{name: "archive", examined: checkArchive},
 	{name: "hub", cluster: checkHub},
+	{name: "settings", cluster: checkSettings},
 	{name: "versions", cluster: checkVersions},
 	{name: "recount", examined: checkRecount},
 	{name: "digests", cluster: checkDigests},
@@ -163,24 +165,22 @@ func checkSnapshot(e examination) Finding {
 	return OK.Because("%s", why)
 }
 
-func checkHub(f *facts) Finding {
-	const remedy = "check that the leader reaches hivehub.url with its service key; its log has the cause"
-	pulled := "never pulled"
-	if !f.hub.LastPull.IsZero() {
-		pulled = fmt.Sprintf("pulled %v ago", time.Since(f.hub.LastPull).Round(time.Second))
+func checkArchive(e examination) Finding {
+	switch {
+	case !e.Archives:
+		return OK.Because("backup.archive_dir is not set")
+	case e.ArchiveError != "":
+		return Failure.Because("the log is not being archived: %s", e.ArchiveError).Next("make backup.archive_dir writable; the node goes on by itself. Then: nexus backup create")
 	}
-	switch why := fmt.Sprintf("%s: %s, %s waiting", f.hub.State, pulled, plural(f.hub.Outbox, "usage report")); {
-	case f.hub.State == hivehub.StateOff:
-		return OK.Because("none is configured")
-	case f.hub.State == hivehub.StateExpired:
-		return Failure.Because("%s", why).Next(remedy)
-	case f.hub.State == hivehub.StateStale:
-		return Warning.Because("%s", why).Next(remedy)
-	case f.hub.Breaker == hivehub.BreakerOpen:
-		return Warning.Because("%s, but the last calls failed", why).Next(remedy)
-	default:
-		return OK.Because("%s", why)
+	return OK.Because("%d entries behind", e.ArchiveBehind)
+}
+
+func checkSettings(f *facts) Finding {
+	if differences := members.Differences(f.settings); len(differences) > 0 {
+		return Warning.Because("%s", strings.Join(differences, "; ")).Next("give all nodes the same values, and restart those that change")
 	}
+	reporting := slices.DeleteFunc(slices.Clone(f.settings), func(s members.NodeSettings) bool { return len(s.Settings.Values) == 0 })
+	return OK.Because("no difference; compared on %s", plural(len(reporting), "node"))
 }
 
 // Build names a release and the commit that it was built from, which may be unknown.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/reserve"
@@ -69,6 +70,13 @@ func TestChecks_NameEachFault(t *testing.T) {
 		{"warning snapshots n2: not examined", func(w *world) { delete(w.examined, "n2") }},
 		{"warning hub", func(w *world) { w.hub.State = hivehub.StateStale }},
 		{"failure hub", func(w *world) { w.hub.State = hivehub.StateExpired }},
+		{"failure hub: the hub refuses 2 usage reports: status 422", func(w *world) { w.e.Reports = hivehub.ReportFaults{Refused: 2, Cause: "status 422"} }},
+		{"did not arrive: status 500", func(w *world) { w.e.Reports = hivehub.ReportFaults{Failed: 1, Cause: "status 500"} }},
+		{"warning hub: this cluster had a hub", func(w *world) { w.hub.State, w.hub.LastPull = hivehub.StateOff, time.Now() }},
+		{"warning hub: no hivehub.url on n2", func(w *world) {
+			w.hub.State, w.settings = hivehub.StateOff, []members.NodeSettings{{ID: "n1", Hub: true}, {ID: "n2", Name: "n2"}}
+		}},
+		{"failure archive n1: the log is not being archived: full", func(w *world) { w.e.Archives, w.e.ArchiveError = true, "full" }},
 		{"warning versions: n1 runs 1 (abc)", func(w *world) { w.m.Revision = "abc" }},
 		{"the cluster is at level 6", func(w *world) { w.level = 6 }},
 		{"failure recount n1: damaged: x and 2 more", func(w *world) { w.e.Damaged = sample{3, "x"} }},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/members"
@@ -64,7 +65,9 @@ type facts struct {
 	raft.Status
 	examined map[string]examination // by node id
 	hub      control.Status
+	settings []members.NodeSettings
 	level    uint32
+	forked   bool // the cluster was restored or recovered
 }
 
 // Diagnose runs all checks. Errors are *refusal.Error.
@@ -74,7 +77,13 @@ func (m *Monitor) Diagnose(ctx context.Context, p tenancy.Principal) (Diagnosis,
 		return Diagnosis{}, err
 	}
 	f := facts{Status: c.Node.Status(ctx), examined: map[string]examination{}, hub: control.Status{State: hivehub.StateOff}, level: c.Machine.FeatureLevel()}
+	f.hub.LastPull, f.forked = c.Machine.Hub().LastPull(), c.Machine.Epoch() > 0
+	var asking sync.WaitGroup
+	if c.Group != nil {
+		asking.Go(func() { f.settings = c.Group.SettingsOf(ctx, f.Members) })
+	}
 	answers, _ := members.Everyone(ctx, c.Node, methodExamine, nil, func(ctx context.Context) (examined, error) { return m.examine(ctx), nil })
+	asking.Wait()
 	for _, answer := range answers {
 		f.examined[answer.NodeID] = answer.found
 	}

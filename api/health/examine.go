@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft/reserve"
 )
 
@@ -33,6 +34,12 @@ type examination struct {
 	SnapshotError   string
 	LogBytes        uint64 // since the snapshot
 	SnapshotOverdue bool
+
+	Archives      bool // backup.archive_dir is set
+	ArchiveError  string
+	ArchiveBehind uint64
+
+	Reports hivehub.ReportFaults // zero unless this node leads
 
 	Recounting   bool
 	RecountError string
@@ -83,6 +90,15 @@ func (m *Monitor) examine(ctx context.Context) examined {
 	e := examination{Stale: c.Gate.Stale(), AuditFails: c.Audit != nil && c.Audit.Check() != nil}
 	if c.Host != nil {
 		e.Host = c.Host()
+	}
+	if archiver := m.archiver.Load(); archiver != nil {
+		e.Archives, e.ArchiveBehind = true, archiver.Behind()
+		if err := archiver.Check(); err != nil {
+			e.ArchiveError = err.Error()
+		}
+	}
+	if c.Control != nil {
+		e.Reports = c.Control.ReportFaults()
 	}
 	e.LogBytes, e.SnapshotOverdue = c.Node.SinceSnapshot()
 	if taken, err := c.Machine.SnapshotTaken(); err != nil {

@@ -28,6 +28,8 @@ func (m *Monitor) Collect(out chan<- prometheus.Metric) {
 	g.add("nexus_cluster_failures_tolerated", "How many more voters may fail.", float64(status.FailuresTolerated))
 	g.flag("nexus_digests_differ", "1 if this node leads and found different data at its last comparison.",
 		m.config.Digests.Compared() && len(m.config.Digests.Differences()) > 0)
+	archiver := m.archiver.Load()
+	g.flag("nexus_archive_failing", "1 while backup.archive_dir cannot be written.", archiver != nil && archiver.Check() != nil)
 	for _, member := range status.Members {
 		if member.ID == node.Self().ID {
 			g.own(status, member)

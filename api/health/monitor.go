@@ -4,12 +4,15 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/backup"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/digest"
+	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
@@ -30,20 +33,27 @@ type Config struct {
 	Gate    *admission.Gate
 	Digests *digest.Keeper
 	Control *control.Plane // nil if no hub is configured
+	Group   *members.Group // nil if settings are not compared
 	Audit   *audit.Log     // nil if nothing is recorded
 	Host    func() Host    // nil if nothing is known of it
 	Logger  *slog.Logger
 }
 
 // Monitor looks at the cluster from one node. It is safe for concurrent use.
-type Monitor struct{ config Config }
+type Monitor struct {
+	config   Config
+	archiver atomic.Pointer[backup.Archiver] // nil without an archive
+}
 
 // New returns a monitor and registers its call.
 func New(c Config) *Monitor {
-	m := &Monitor{c}
+	m := &Monitor{config: c}
 	c.Node.HandleCall(methodExamine, tenancy.FunctionPeerStatus, m.serveExamination)
 	return m
 }
+
+// WatchArchive includes this node's log archive in checks and metrics.
+func (m *Monitor) WatchArchive(archiver *backup.Archiver) { m.archiver.Store(archiver) }
 
 // conditionLines are the log's lines.
 var conditionLines = map[Condition]struct {

@@ -5,6 +5,7 @@
 //	Group.DrainMember              marks a member in the log; the leader then takes it out step by step (Steer)
 //	Group.RemoveMember             removes a dead member
 //	Group.Enter                    counts requests in progress, and refuses new ones while the node is being drained
+//	Group.WatchSettings            on the leader: compares settings, and hands over if only other voters have the hub
 //	Group.FinalizeUpgrade          raises the cluster's feature level to what all members support
 //
 // Invariants: nothing here costs the quorum. The progress of a member that is leaving is in the log and the configuration,

@@ -24,6 +24,9 @@ type Config struct {
 	Transactions, Unsettled func() int
 	// Renew stores and uses renewed certificates; nil on a node that has none.
 	Renew func(certificatePEM, authorityPEM []byte) error
+	// Settings are compared with the other members', and Hub says that this node has HiveHub.
+	Settings Settings
+	Hub      bool
 	// Record writes an event to the audit log.
 	Record func(audit.Record)
 	Logger *slog.Logger
@@ -33,6 +36,7 @@ type Config struct {
 type Group struct {
 	config   Config
 	requests atomic.Int64 // in progress, from clients and from other nodes
+	watch    settingsWatch
 
 	transfer               operation.Operation[string, struct{}]
 	drain, undrain, remove operation.Operation[string, string]
@@ -44,6 +48,7 @@ func New(c Config) *Group {
 	g := &Group{config: c}
 	c.Node.HandleCall(methodWork, tenancy.FunctionPeerDrain, g.serveWork)
 	c.Node.HandleCall(methodCertificate, tenancy.FunctionPeerStatus, g.serveCertificate)
+	c.Node.HandleCall(methodSettings, tenancy.FunctionPeerStatus, g.serveSettings)
 	return g
 }
 

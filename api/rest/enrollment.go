@@ -106,3 +106,16 @@ func (s *Server) invite(c *call) error {
 	}
 	return c.answer(http.StatusCreated, invitationRow{Peer: address, ExpiresAt: timestamp(invitation.Expires.UnixMilli())})
 }
+
+type invitationSettingsRow struct {
+	Node   string `json:"node" doc:"The member whose settings these are; empty if none reports any."`
+	Sealed string `json:"sealed" doc:"The settings that must be equal on all nodes, encrypted with the cluster's secret, in base64."`
+}
+
+func (s *Server) invitationSettings(c *call) error {
+	found, err := s.service.InvitationSettings(c.context, c.principal)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, invitationSettingsRow{Node: found.Name, Sealed: base64.StdEncoding.EncodeToString(found.Settings.Sealed)})
+}

@@ -138,6 +138,8 @@ func samples(w *world, method, path string) (sample, bool) {
 	case "POST /cluster/invitations":
 		body := `{"ticket_sha256":"` + strings.Repeat("A", 43) + `=","sealed":"AAAA"}`
 		return sample{path, body, 201, func(w *world, a answer) { wantIn(w, a, w.cluster.Nodes[0].Raft.Self().Peer) }}, true
+	case "GET /cluster/invitations/settings":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"sealed"`) }}, true
 	case "POST /admin/tenants/:id/import":
 		return importSample(w), true
 	case "GET /admin/keys", "GET /admin/keys/:id":

@@ -111,6 +111,8 @@ var routes = []route{
 		doc: openapi.Describe("renewCertificates", "Give members their renewed certificates").Takes(renewalRequest{}).Returns(200, certificateList{})},
 	{method: http.MethodPost, path: "/cluster/invitations", function: tenancy.FunctionClusterWrite, handle: (*Server).invite,
 		doc: openapi.Describe("invite", "Hold the files of a new node until its token claims them").Takes(invitationRequest{}).Returns(201, invitationRow{})},
+	{method: http.MethodGet, path: "/cluster/invitations/settings", function: tenancy.FunctionClusterWrite, handle: (*Server).invitationSettings,
+		doc: openapi.Describe("getInvitationSettings", "Get the encrypted settings for a new node").Returns(200, invitationSettingsRow{})},
 	{method: http.MethodPost, path: "/cluster/upgrade", function: tenancy.FunctionClusterWrite, handle: (*Server).finalizeUpgrade,
 		doc: openapi.Describe("finalizeUpgrade", "Raise the feature level to what all members support").Returns(200, upgradeRow{})},
 	{method: http.MethodGet, path: "/cluster/limits", function: tenancy.FunctionClusterRead, handle: (*Server).clusterLimits,

@@ -108,6 +108,34 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no fresh data from HiveHub"
           runbook: docs/observability/RUNBOOKS.md#nexushubnotfresh
+      - alert: NexusUsageRefused
+        expr: max by (job) (nexus_hub_reports_refused) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "HiveHub refuses usage reports: that usage is not billed"
+          runbook: docs/observability/RUNBOOKS.md#nexususagerefused
+      - alert: NexusHubMissing
+        expr: nexus_hub_missing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no hub, but its cluster has had one"
+          runbook: docs/observability/RUNBOOKS.md#nexushubmissing
+      - alert: NexusSettingsDiffer
+        expr: max by (job) (nexus_settings_differing) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Nodes differ in settings that must be equal"
+          runbook: docs/observability/RUNBOOKS.md#nexussettingsdiffer
+      - alert: NexusArchiveFailing
+        expr: nexus_archive_failing == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its log archive"
+          runbook: docs/observability/RUNBOOKS.md#nexusarchivefailing
       - alert: NexusDataDiffers
         expr: nexus_digests_differ == 1
         for: 1m

@@ -1,0 +1,76 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/hivehub"
+)
+
+func checkHub(f *facts) Finding {
+	if finding, missing := missingHub(f); missing {
+		return finding
+	}
+	const remedy = "check that the leader reaches hivehub.url with its service key; its log has the cause"
+	pulled := "never pulled"
+	if !f.hub.LastPull.IsZero() {
+		pulled = fmt.Sprintf("pulled %v ago", time.Since(f.hub.LastPull).Round(time.Second))
+	}
+	reports := f.examined[f.Leader].Reports
+	switch why := fmt.Sprintf("%s: %s, %s waiting", f.hub.State, pulled, plural(f.hub.Outbox, "usage report")); {
+	case f.hub.State == hivehub.StateExpired:
+		return Failure.Because("%s", why).Next(remedy)
+	case reports.Refused > 0:
+		return Failure.Because("the hub refuses %s: %s", plural(reports.Refused, "usage report"), reports.Cause).Next(remedyRefused(f))
+	case f.hub.State == hivehub.StateOff && len(f.withHub(true)) > 0:
+		return Warning.Because("no hivehub.url on %s", strings.Join(f.withHub(false), ", ")).Next(remedyNoHub)
+	case f.hub.State == hivehub.StateOff:
+		return OK.Because("none is configured")
+	case f.hub.State == hivehub.StateStale:
+		return Warning.Because("%s", why).Next(remedy)
+	case f.hub.Breaker == hivehub.BreakerOpen:
+		return Warning.Because("%s, but the last calls failed", why).Next(remedy)
+	case reports.Failed > 0:
+		return Warning.Because("%s, but the last ones did not arrive: %s", why, reports.Cause).Next(remedy)
+	default:
+		return OK.Because("%s", why)
+	}
+}
+
+const remedyNoHub = "give every node the same [hivehub], and restart those that lacked it"
+
+// missingHub finds a cluster that needs its hub and does not talk to it.
+func missingHub(f *facts) (finding Finding, missing bool) {
+	const effect = "suspensions and revocations do not arrive, and usage is not reported"
+	with := f.withHub(true)
+	leader := slices.IndexFunc(f.settings, func(s members.NodeSettings) bool { return s.ID == f.Leader })
+	switch {
+	case len(with) > 0 && leader >= 0 && !f.settings[leader].Hub:
+		return Failure.Because("the leader %s has no hivehub.url, unlike %s: %s", f.settings[leader].Name, strings.Join(with, ", "), effect).Next(remedyNoHub), true
+	case len(with) == 0 && f.hub.State == hivehub.StateOff && !f.hub.LastPull.IsZero():
+		return Warning.Because("this cluster had a hub, last pulled %v ago, and no node that answers has one: %s", time.Since(f.hub.LastPull).Round(time.Second), effect).
+			Next("nothing if this is a drill; otherwise " + remedyNoHub), true
+	}
+	return Finding{}, false
+}
+
+func remedyRefused(f *facts) string {
+	if f.forked && f.level < command.LevelBounds {
+		return "the cluster was restored or recovered, and its totals may be below the hub's: nexus upgrade finalize"
+	}
+	return "the leader's log names the users; the reports are sent again until the hub takes them"
+}
+
+// withHub names the members that have the hub, or those that lack it.
+func (f *facts) withHub(has bool) (names []string) {
+	for _, s := range f.settings {
+		if s.Hub == has {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
