@@ -103,8 +103,8 @@ func (p *program) doctorCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "doctor",
 		Short: "Check the cluster and every node, and say how to mend what is wrong",
-		Long: "Checks quorum, lag, disks, clocks, certificates, snapshots, the hub, versions, the stored bytes, digests and the systems'\n" +
-			"limits. It needs one node that answers, and no quorum. Exit code: 0 all ok, 8 warnings, 1 failures, 5 no node reached.",
+		Long: "Checks quorum, lag, disks, clocks, certificates, snapshots, the log archive, the hub, settings, versions, the stored bytes,\n" +
+			"digests and the systems' limits. It needs one node that answers, and no quorum. Exit code: 0 all ok, 8 warnings, 1 failures, 5 no node reached.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var found health.Diagnosis

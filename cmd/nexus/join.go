@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
@@ -52,8 +54,12 @@ func (p *program) invite(ctx context.Context, dir string, node provision.NodeSpe
 		}
 		peers = append(peers, member.Peer)
 	}
+	shared, err := p.invitationSettings(ctx, cluster, dir)
+	if err != nil {
+		return err
+	}
 	token := provision.NewToken()
-	sealed, err := token.Invite(dir, status.ClusterID, node, peers)
+	sealed, err := token.InviteWith(dir, status.ClusterID, node, peers, shared)
 	if err != nil {
 		return err
 	}
@@ -70,6 +76,21 @@ func (p *program) invite(ctx context.Context, dir string, node provision.NodeSpe
 	}
 	_, err = fmt.Fprintln(p.out, token.Reveal())
 	return err
+}
+
+// invitationSettings fetches the settings that must be equal on all nodes. A node of an earlier release has none to give.
+func (p *program) invitationSettings(ctx context.Context, cluster *client.Client, dir string) (provision.Shared, error) {
+	var answer struct{ Sealed []byte }
+	err := cluster.Into(ctx, http.MethodGet, "/cluster/invitations/settings", nil, &answer)
+	var problem *client.Problem
+	if err != nil && (!errors.As(err, &problem) || problem.Status != http.StatusNotFound) {
+		return provision.Shared{}, err
+	}
+	if len(answer.Sealed) == 0 {
+		p.printer().Note("warning: the node runs an earlier release, so the invitation carries no settings: copy [hivehub] and the others to the new nexus.toml")
+		return provision.Shared{}, nil
+	}
+	return provision.OpenShared(dir, answer.Sealed)
 }
 
 func (p *program) joinCommand() *cobra.Command {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -33,10 +34,11 @@ func TestScripts(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits,
 			"freeport": func(ts *testscript.TestScript, _ bool, arguments []string) {
-				freePort(ts, &ranges, arguments[0])
+				freePort(ts, &ranges, arguments[0], arguments[1:]...)
 			},
 			"encode":            encode,
 			"await":             await,
+			"awaitOutput":       awaitOutput,
 			"awaitPort":         awaitPort,
 			"asTenant":          asTenant,
 			"killNode":          killNode,
@@ -92,12 +94,18 @@ const (
 	portsPerTest   = 30
 )
 
-// freePort sets a variable to the first of portsPerTest free ports.
-func freePort(ts *testscript.TestScript, ranges *atomic.Int32, name string) {
+// freePort sets a variable to the first of portsPerTest free ports, and others, given as NAME=OFFSET, to later ones.
+func freePort(ts *testscript.TestScript, ranges *atomic.Int32, name string, others ...string) {
 	for range testPortRanges {
 		base := firstTestPort + portsPerTest*((os.Getpid()+int(ranges.Add(1)))%testPortRanges)
 		if portsFree(base, portsPerTest) {
 			ts.Setenv(name, strconv.Itoa(base))
+			for _, other := range others {
+				name, text, _ := strings.Cut(other, "=")
+				offset, err := strconv.Atoi(text)
+				ts.Check(err)
+				ts.Setenv(name, strconv.Itoa(base+offset))
+			}
 			return
 		}
 	}
@@ -150,6 +158,17 @@ func awaitPort(ts *testscript.TestScript, _ bool, arguments []string) {
 			ts.Fatalf("no process listens on %s after %s", arguments[0], awaitTimeout)
 		}
 	}
+}
+
+// awaitOutput PATTERN ARGS...: runs nexus until its output matches, whatever its exit code.
+func awaitOutput(ts *testscript.TestScript, _ bool, arguments []string) {
+	pattern, deadline := regexp.MustCompile(arguments[0]), time.Now().Add(awaitTimeout)
+	for every := time.Tick(200 * time.Millisecond); time.Now().Before(deadline); <-every {
+		if _ = ts.Exec("nexus", arguments[1:]...); pattern.MatchString(ts.ReadFile("stdout")) {
+			return
+		}
+	}
+	ts.Fatalf("no output matches %s after %s", pattern, awaitTimeout)
 }
 
 // keyOf FILE: sets NEXUS_API_KEY to the key that "key create -o json" printed.

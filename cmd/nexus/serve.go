@@ -26,6 +26,14 @@ func (p *program) serveCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if settings.Cluster.TokenFile != "" {
+				if err := server.Join(c.Context(), settings); err != nil {
+					return err
+				}
+				if settings, err = config.Load(file, os.LookupEnv, c.Flags()); err != nil {
+					return err
+				}
+			}
 			if len(join) > 0 {
 				settings.Cluster.Join, settings.Cluster.Bootstrap = join, false
 			}

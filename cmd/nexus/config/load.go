@@ -29,9 +29,29 @@ func Flags(flags *pflag.FlagSet) {
 }
 
 // Load reads the file ("" = none), the environment and the flags, each overriding the one before, and validates the
-// result. Errors are an [*Error], or the file's own if it cannot be read.
+// result. Below the file are the settings that an invitation left in the data directory. Errors are an [*Error], or
+// the file's own if it cannot be read.
 func Load(file string, environment func(string) (string, bool), flags *pflag.FlagSet) (*Config, error) {
-	c := defaults()
+	c, err := defaults().load(file, environment, flags)
+	if err != nil {
+		return nil, err
+	}
+	shared := filepath.Join(c.DataDir, sharedFile)
+	if _, missing := os.Stat(shared); missing == nil && c.DataDir != "" && c.Mode == ModeCluster {
+		c = defaults()
+		if err := c.loadFile(shared); err != nil {
+			return nil, err
+		}
+		c.file = ""
+		if c, err = c.load(file, environment, flags); err != nil {
+			return nil, err
+		}
+	}
+	return c, c.check()
+}
+
+// load overrides c with the file, the environment and the flags.
+func (c *Config) load(file string, environment func(string) (string, bool), flags *pflag.FlagSet) (*Config, error) {
 	if file != "" {
 		if err := c.loadFile(file); err != nil {
 			return nil, err
@@ -60,7 +80,7 @@ func Load(file string, environment func(string) (string, bool), flags *pflag.Fla
 	if c.Mode == ModeStandalone {
 		c.setStandaloneDefaults()
 	}
-	return c, c.check()
+	return c, nil
 }
 
 // loadAliases reads the variables that HiveHub's own SDK uses.

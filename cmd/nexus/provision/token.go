@@ -3,11 +3,8 @@ package provision
 import (
 	"cmp"
 	"context"
-	"crypto/aes"
 	"crypto/cipher"
-	"crypto/hmac"
 	"crypto/rand"
-	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
@@ -64,23 +61,20 @@ func ReadToken(path string) (Token, error) {
 }
 
 // derive returns one of two keys, so that the node that sees the ticket cannot open the files.
-func (t Token) derive(purpose string) []byte {
-	mac := hmac.New(sha256.New, t.secret[:])
-	mac.Write([]byte(purpose))
-	return mac.Sum(nil)
-}
+func (t Token) derive(purpose string) []byte { return deriveKey(t.secret[:], purpose) }
 
 // Ticket returns what claims the invitation.
 func (t Token) Ticket() peer.Ticket { return peer.Ticket(t.derive("nexus join ticket")) }
 
-func (t Token) cipher() cipher.AEAD {
-	block, _ := aes.NewCipher(t.derive("nexus join files")) // both fail only for a key of another size
-	aead, _ := cipher.NewGCMWithRandomNonce(block)
-	return aead
-}
+func (t Token) cipher() cipher.AEAD { return cipherOf(t.derive("nexus join files")) }
 
 // Invite returns the files of a new node, encrypted, from the authority in dir. They are written nowhere.
 func (t Token) Invite(dir, clusterID string, node NodeSpec, join []string) (sealed []byte, err error) {
+	return t.InviteWith(dir, clusterID, node, join, Shared{})
+}
+
+// InviteWith is Invite for a node that also gets the cluster's settings.
+func (t Token) InviteWith(dir, clusterID string, node NodeSpec, join []string, shared Shared) (sealed []byte, err error) {
 	authority, err := LoadAuthority(dir)
 	if err != nil {
 		return nil, err
@@ -92,12 +86,21 @@ func (t Token) Invite(dir, clusterID string, node NodeSpec, join []string) (seal
 	if err != nil {
 		return nil, err
 	}
+	if contents[sharedEntry], err = json.Marshal(shared); err != nil {
+		return nil, err
+	}
 	plain, err := json.Marshal(contents)
 	return t.cipher().Seal(nil, nil, plain, nil), err
 }
 
-// Join fetches the files of the new node into a folder. A configuration that is there stays.
-func (t Token) Join(ctx context.Context, dir string) error {
+// Join fetches the files of the new node into a folder. A configuration that is there stays, and the cluster's settings
+// then go to FileShared.
+func (t Token) Join(ctx context.Context, dir string) error { return t.join(ctx, dir, false) }
+
+// JoinConfigured is Join for a node that has its configuration elsewhere: the cluster's settings always go to FileShared.
+func (t Token) JoinConfigured(ctx context.Context, dir string) error { return t.join(ctx, dir, true) }
+
+func (t Token) join(ctx context.Context, dir string, configured bool) error {
 	if id, err := ReadNodeID(dir); err != nil || id != "" {
 		return cmp.Or(err, fmt.Errorf("%s belongs to node %s: join with an empty folder", dir, id))
 	}
@@ -115,9 +118,31 @@ func (t Token) Join(ctx context.Context, dir string) error {
 	if plain, err := t.cipher().Open(nil, nil, sealed, nil); err != nil || json.Unmarshal(plain, &contents) != nil {
 		return fmt.Errorf("what %s sent was not made for this token", t.Peer)
 	}
-	var files []file
+	return install(dir, contents, configured)
+}
+
+// install writes the contents of an invitation.
+func install(dir string, contents map[string][]byte, configured bool) error {
+	var shared Shared
+	if encoded, carried := contents[sharedEntry]; carried { // not by the invitation of an earlier release
+		if err := json.Unmarshal(encoded, &shared); err != nil {
+			return fmt.Errorf("read the invitation's settings: %w", err)
+		}
+	}
+	_, missing := os.Stat(filepath.Join(dir, FileConfig))
+	target := FileConfig
+	if configured || missing == nil {
+		target = FileShared
+	}
+	settings, files, err := shared.addTo(contents[target])
+	if err != nil {
+		return err
+	}
+	if contents[target] = settings; target == FileShared && len(settings) > 0 {
+		files = append(files, file{FileShared, settings})
+	}
 	for _, name := range nodeFiles {
-		if _, missing := os.Stat(filepath.Join(dir, name)); name != FileConfig || missing != nil {
+		if name != FileConfig || missing != nil {
 			files = append(files, file{name, contents[name]})
 		}
 	}

@@ -8,36 +8,45 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
 )
 
+// hubSecrets are zero where none is configured.
+type hubSecrets struct{ serviceKey, events tenancy.Secret }
+
+func readHubSecrets(hub config.HiveHub) (s hubSecrets, err error) {
+	if hub.URL == "" {
+		return s, nil
+	}
+	s.serviceKey = hub.ServiceKey
+	if hub.ServiceKeyFile != "" {
+		if s.serviceKey, err = provision.ReadKey(hub.ServiceKeyFile); err != nil {
+			return s, fmt.Errorf("hivehub.service_key_file: %w", err)
+		}
+	}
+	if hub.EventsSecretFile != "" {
+		if s.events, err = provision.ReadKey(hub.EventsSecretFile); err != nil {
+			return s, fmt.Errorf("hivehub.events_secret_file: %w", err)
+		}
+	}
+	return s, nil
+}
+
 // controlSettings returns the settings for HiveHub, nil if none is configured.
-func controlSettings(c *config.Config, logger *slog.Logger) (*control.Settings, error) {
-	hub := c.HiveHub
+func controlSettings(hub config.HiveHub, secrets hubSecrets, logger *slog.Logger) (settings *control.Settings, err error) {
 	if hub.URL == "" {
 		return nil, nil
 	}
-	key := hub.ServiceKey
-	if hub.ServiceKeyFile != "" {
-		var err error
-		if key, err = provision.ReadKey(hub.ServiceKeyFile); err != nil {
-			return nil, fmt.Errorf("hivehub.service_key_file: %w", err)
-		}
-	}
-	settings := &control.Settings{
+	settings = &control.Settings{
 		Poll: hub.Poll, UsageEvery: hub.UsageEvery, Windows: hivehub.Windows{Fresh: hub.Fresh, Stale: hub.Stale},
 		Expired: hub.Expired, Retention: hub.Retention,
 	}
-	if hub.EventsSecretFile != "" {
-		secret, err := provision.ReadKey(hub.EventsSecretFile)
-		if err != nil {
-			return nil, fmt.Errorf("hivehub.events_secret_file: %w", err)
-		}
-		if settings.Verifier, err = hivehub.NewVerifier(secret); err != nil {
+	if !secrets.events.IsZero() {
+		if settings.Verifier, err = hivehub.NewVerifier(secrets.events); err != nil {
 			return nil, err
 		}
 	}
-	var err error
-	if settings.Client, err = hivehub.New(hivehub.Config{URL: hub.URL, ServiceKey: key, Logger: logger}); err != nil {
+	if settings.Client, err = hivehub.New(hivehub.Config{URL: hub.URL, ServiceKey: secrets.serviceKey, Logger: logger}); err != nil {
 		return nil, fmt.Errorf("hivehub.url: %w", err)
 	}
 	return settings, nil

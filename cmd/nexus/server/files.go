@@ -47,6 +47,19 @@ func readFiles(c *config.Config) (files nodeFiles, err error) {
 	return files, err
 }
 
+// Join fetches the files of a node with cluster.token_file. They may hold settings, so the caller loads the configuration
+// again before Run.
+func Join(ctx context.Context, c *config.Config) error {
+	err := checkMode(c)
+	if err == nil {
+		err = joinByToken(ctx, c)
+	}
+	if err != nil {
+		return explainStart(err, c)
+	}
+	return nil
+}
+
 // joinByToken fetches the files of a node with cluster.token_file, at its first start.
 func joinByToken(ctx context.Context, c *config.Config) error {
 	if id, err := provision.ReadNodeID(c.DataDir); c.Cluster.TokenFile == "" || id != "" || err != nil {
@@ -56,5 +69,5 @@ func joinByToken(ctx context.Context, c *config.Config) error {
 	if err != nil {
 		return err
 	}
-	return token.Join(ctx, c.DataDir)
+	return token.JoinConfigured(ctx, c.DataDir)
 }

@@ -101,12 +101,20 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 		return err
 	}
 	n.machine.AwaitLoad()
-	plane, err := controlSettings(c, n.logger)
+	secrets, err := readHubSecrets(c.HiveHub)
+	if err != nil {
+		return err
+	}
+	shared, err := sharedSettings(c, secrets, files.secret)
+	if err != nil {
+		return err
+	}
+	plane, err := controlSettings(c.HiveHub, secrets, n.logger)
 	if err != nil {
 		return err
 	}
 	n.service, err = api.New(api.Config{
-		Control: plane,
+		Control: plane, Settings: shared,
 		Renew: func(certificate, authority []byte) error {
 			return n.loadCertificates(c, map[string][]byte{c.Peer.CertFile: certificate, c.Peer.CAFile: authority})
 		},

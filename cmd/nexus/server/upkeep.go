@@ -36,6 +36,7 @@ func (n *node) startUpkeep(c *config.Config, hangups <-chan os.Signal) {
 	archiver := backup.NewArchiver(backup.ArchiverConfig{
 		Folder: c.Backup.ArchiveDir, Retention: c.Backup.ArchiveRetention, NodeID: n.raft.Self().ID, Machine: n.machine, Log: n.raft, Logger: n.logger,
 	})
+	n.service.Health().WatchArchive(archiver)
 	n.service.AddFigures(func() []api.Figure {
 		return []api.Figure{{Name: "nexus_archive_behind_entries", Help: "Applied log entries that are not in backup.archive_dir yet.", Value: float64(archiver.Behind())}}
 	})

@@ -1,0 +1,24 @@
+package server
+
+import (
+	"fmt"
+
+	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+)
+
+// sharedSettings returns the settings that this node compares with the others, and passes on to invitations.
+func sharedSettings(c *config.Config, hub hubSecrets, clusterSecret []byte) (s members.Settings, err error) {
+	shared := provision.Shared{Values: c.SharedChanges(), ServiceKey: hub.serviceKey.Reveal(), EventsSecret: hub.events.Reveal()}
+	s.Values = map[string]string{}
+	for key, value := range c.Shared() {
+		s.Values[key] = fmt.Sprint(value)
+	}
+	if c.HiveHub.URL != "" {
+		s.Values["hivehub.service_key_file"] = provision.Fingerprint(clusterSecret, shared.ServiceKey)
+		s.Values["hivehub.events_secret_file"] = provision.Fingerprint(clusterSecret, shared.EventsSecret)
+	}
+	s.Sealed, err = shared.Seal(clusterSecret)
+	return s, err
+}
