@@ -24,7 +24,8 @@ const (
 	LevelOperations = 7
 	// LevelStandby lets nodes keep local rate tokens and standby units of quiet tenants. Apply decides as before.
 	LevelStandby = 8
-	// LevelBounds adds bounds on what indexes and databases take, and the formats that docs/specs/commands.md lists for it.
+	// LevelBounds adds SetDatabaseLimit and lifts the default limit of a database, has raft-boltdb write the stable store, and
+	// begins a new series of usage reports after a restore or a recovery.
 	LevelBounds = 9
 
 	// FeatureLevel is the highest level that this program can apply.
