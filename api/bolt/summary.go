@@ -6,7 +6,6 @@ import (
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 // fields collects the entries of a map whose size is known only at its end.
@@ -41,18 +40,8 @@ func (f *fields) appendTo(dst []byte) []byte {
 	return append(packstream.AppendMapSize(dst, f.count), f.bytes...)
 }
 
-// typeOf returns Bolt's name for what a statement does.
-func typeOf(function string, columns int) string {
-	switch {
-	case function == tenancy.FunctionSchemaWrite.Name() || function == tenancy.FunctionDatabaseWrite.Name():
-		return "s"
-	case function == tenancy.FunctionCypherWrite.Name() && columns > 0:
-		return "rw"
-	case function == tenancy.FunctionCypherWrite.Name():
-		return "w"
-	}
-	return "r"
-}
+// queryTypes are Bolt's names for what a statement does.
+var queryTypes = [...]string{cypher.EffectRead: "r", cypher.EffectWrite: "w", cypher.EffectReadWrite: "rw", cypher.EffectSchema: "s"}
 
 // summary describes the end of a result.
 func (r *result) summaryFields(v version) *fields {
@@ -61,7 +50,7 @@ func (r *result) summaryFields(v version) *fields {
 	if s.Bookmark != "" && !r.inTx {
 		f.text("bookmark", s.Bookmark)
 	}
-	f.text("type", typeOf(r.function, r.columns))
+	f.text("type", queryTypes[s.Effect])
 	f.int("t_last", s.Elapsed.Milliseconds())
 	f.text("db", r.database)
 	addStats(f, s.Stats, s.Databases)

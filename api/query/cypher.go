@@ -80,7 +80,7 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 		return Summary{}, r.endCause(ctx, err)
 	}
 	summary.Notifications = append(summary.Notifications, r.notes...)
-	summary.Elapsed = time.Since(r.started)
+	summary.Elapsed, summary.Effect = time.Since(r.started), r.query.Effect()
 	return summary, nil
 }
 

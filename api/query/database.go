@@ -46,7 +46,7 @@ func (e *Engine) changeDatabase(ctx context.Context, r *run, sink Sink) (Summary
 	if command.Drop {
 		change, harmless = e.databases.DropDatabase, refusal.NotFound
 	}
-	summary := Summary{Databases: 1, Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: Strong}
+	summary := Summary{Databases: 1, Effect: r.query.Effect(), Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: Strong}
 	err = change(ctx, r.request.Principal, command.Name, r.request.Charge)
 	var refused *refusal.Error
 	if command.Lenient && errors.As(err, &refused) && refused.Code == harmless {

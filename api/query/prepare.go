@@ -29,7 +29,7 @@ func (e *Engine) prepare(ctx context.Context, request Request) (context.Context,
 		return nil, nil, err
 	}
 	r.query, r.request.Database = query, request.Database
-	if err := e.checkPlan(request, query.Kind()); err != nil {
+	if err := e.checkPlan(request, query); err != nil {
 		return nil, nil, err
 	}
 	if err := e.checkFormat(request.Format); err != nil {
@@ -89,7 +89,8 @@ func (r *Request) requiredFunction(kind cypher.Kind) tenancy.Function {
 }
 
 // checkPlan authorizes the request's function, and refuses a plan that writes if the request is read-only.
-func (e *Engine) checkPlan(request Request, kind cypher.Kind) error {
+func (e *Engine) checkPlan(request Request, query *cypher.Query) error {
+	kind := query.Kind()
 	if request.OnPlan != nil {
 		request.OnPlan(request.requiredFunction(kind))
 	}
@@ -99,7 +100,7 @@ func (e *Engine) checkPlan(request Request, kind cypher.Kind) error {
 	if err := e.gate.CheckControl(request.Principal, planFunctions[kind]); err != nil {
 		return err
 	}
-	if request.ReadOnly && kind != cypher.KindRead && kind != cypher.KindSchemaRead {
+	if request.ReadOnly && query.Writes() {
 		return refusal.New(refusal.BadRequest, "Only a query that reads can run here; this one would change the %s", changed[kind])
 	}
 	return nil

@@ -87,4 +87,6 @@ type Summary struct {
 	Compute time.Duration
 	// Databases is how many databases the query created or dropped. Such a query is not forwarded as a query.
 	Databases int `msgpack:"-"`
+	// Effect is what the query does. The node that the client asked sets it.
+	Effect cypher.Effect `msgpack:"-"`
 }

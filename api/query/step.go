@@ -161,7 +161,7 @@ func (e *Engine) runImported(ctx context.Context, r *run, draft *graph.Draft, te
 	if err != nil {
 		return cypher.Stats{}, err
 	}
-	if err := e.checkPlan(Request{Principal: r.request.Principal}, query.Kind()); err != nil {
+	if err := e.checkPlan(Request{Principal: r.request.Principal}, query); err != nil {
 		return cypher.Stats{}, err
 	}
 	if query.InTransactions() {

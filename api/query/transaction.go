@@ -111,7 +111,7 @@ func (e *Engine) charged(ctx context.Context, request Request, query *cypher.Que
 	if err != nil {
 		return Summary{}, e.Explain(err)
 	}
-	summary.Elapsed = time.Since(started)
+	summary.Elapsed, summary.Effect = time.Since(started), query.Effect()
 	return summary, nil
 }
 

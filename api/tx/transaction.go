@@ -191,7 +191,7 @@ func (t *Transaction) Run(ctx context.Context, q *cypher.Query, opts cypher.Opti
 
 // accepts checks what a statement may do after those before it.
 func (t *Transaction) accepts(q *cypher.Query) error {
-	defines := q.Kind() == cypher.KindSchemaWrite
+	defines := q.Kind() == cypher.KindSchemaWrite && q.Writes()
 	switch {
 	case t.busy >= MaxBusy:
 		return &LimitError{fmt.Sprintf("%v of running time", MaxBusy)}

@@ -58,7 +58,7 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	b.query.ReadsGraph = b.query.ReadsGraph || b.apart != nil
 	b.query.Root = union
 	b.setParameters()
-	b.query.Columns = union.Parts[0].Columns
+	b.query.Columns, b.query.Updates = union.Parts[0].Columns, b.query.Writes
 	if tree.Mode == ast.ModeExplain {
 		b.query.Columns, b.query.Writes, b.query.InTransactions = slices.Clone(ExplainColumns), false, false
 	}
@@ -129,7 +129,7 @@ func (b *binder) schema(tree *ast.Query) (*Query, error) {
 	}
 	b.query.Schema = tree.Statement
 	b.setParameters()
-	b.query.Writes, b.query.ReadsGraph = true, true
+	b.query.Writes, b.query.Updates, b.query.ReadsGraph = tree.Mode != ast.ModeExplain, true, true
 	return b.query, nil
 }
 

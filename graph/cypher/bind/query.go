@@ -32,6 +32,8 @@ type Query struct {
 	// Omissible holds the parameters that count as null if they are missing: optional arguments of an implicit call.
 	Omissible []string
 	Writes    bool
+	// Updates is Writes, but also true for an EXPLAIN of a query that writes.
+	Updates bool
 	// ReadsGraph reports whether the query may use the nodes, relationships or schema of the graph.
 	ReadsGraph bool
 	// ReadsSchema reports whether the query shows the schema, which needs a permission of its own.

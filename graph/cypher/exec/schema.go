@@ -14,7 +14,7 @@ import (
 // runSchema runs a schema command. One that reads much data pauses like any long run, and ends with the context.
 func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, sink Sink) (Result, error) {
 	if q.Mode == ast.ModeExplain {
-		return explainSchema(q, d, in.PlanOnly, sink)
+		return explainSchema(q, in.PlanOnly, sink)
 	}
 	if err := sink.Columns(q.Columns); err != nil {
 		return Result{}, err
@@ -48,7 +48,7 @@ func schemaPlan(q *bind.Query) *plan.Node {
 }
 
 // explainSchema is explainPlan for a schema command.
-func explainSchema(q *bind.Query, d *graph.Draft, only bool, sink Sink) (Result, error) {
+func explainSchema(q *bind.Query, only bool, sink Sink) (Result, error) {
 	p := schemaPlan(q)
 	if only {
 		return Result{Plan: p}, sink.Columns(nil)
@@ -56,7 +56,7 @@ func explainSchema(q *bind.Query, d *graph.Draft, only bool, sink Sink) (Result,
 	if err := sink.Columns(q.Columns); err != nil {
 		return Result{}, err
 	}
-	return Result{Plan: p, Rows: 1}, sink.Row(d.View(), []value.Value{value.String(p.Operator + " " + p.Details)})
+	return Result{Plan: p, Rows: 1}, sink.Row(graph.Empty(), []value.Value{value.String(p.Operator + " " + p.Details)})
 }
 
 func entity(t *ast.Target) graph.EntityKind {
