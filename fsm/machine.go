@@ -55,6 +55,7 @@ type Machine struct {
 	progress  progress
 	damaged   chan struct{}
 	residency residency
+	loads     loadCalls
 	blind     atomic.Pointer[error]
 	stale     atomic.Bool // Raft's snapshot is damaged
 	twinned   bool        // it is a twin: see Adopt

@@ -31,27 +31,26 @@ func (p *Pinned) Release() {
 }
 
 // Pin returns the applied version of a database and keeps its tenant in memory until Release. A cold database is loaded
-// first; while there is no room for it because all tenants in memory are in use, Pin waits, to the context's end. Errors:
-// ErrDatabaseUnknown, ErrDamaged, a *TooBigError, ErrMemoryFull when the wait was in vain, and what loading finds wrong.
+// first, once there is room: while all tenants in memory are in use, there is none. Pin waits for both no longer than ctx
+// lasts. Errors: ErrDatabaseUnknown, ErrDamaged, a *TooBigError, ErrMemoryFull if ctx ended while there was no room, the
+// cause of ctx if it ended during the load, and what loading finds wrong.
 func (m *Machine) Pin(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID) (Pinned, error) {
 	if p, ok := m.pinResident(place{t, db}); ok {
 		return p, nil
 	}
-	p, err := m.load(place{t, db})
-	if !errors.Is(err, errNoRoom) {
-		return p, err
-	}
 	m.residency.waiting.Add(1)
 	defer m.residency.waiting.Add(-1)
 	for {
-		changed := m.residency.freed.next()
-		if p, err = m.load(place{t, db}); !errors.Is(err, errNoRoom) {
+		p, freed, err := m.awaitLoad(ctx, place{t, db})
+		switch {
+		case errors.Is(err, errNoRoom):
+			select {
+			case <-freed:
+			case <-ctx.Done():
+				return Pinned{}, fmt.Errorf("%w (%w)", ErrMemoryFull, context.Cause(ctx))
+			}
+		case err != nil || p.Graph != nil:
 			return p, err
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return Pinned{}, fmt.Errorf("%w (%w)", ErrMemoryFull, context.Cause(ctx))
 		}
 	}
 }

@@ -98,6 +98,12 @@ func readPinned(t *testing.T, m *Machine, id tenancy.ID, db tenancy.DatabaseID, 
 	p, err := m.Pin(ctx, id, db)
 	var big *TooBigError
 	switch {
+	case err == context.DeadlineExceeded: // the load goes on, and must not outlive the readers
+		releasing.Add(1)
+		p, _, _ = m.awaitLoad(context.Background(), place{id, db})
+		p.Release()
+		releasing.Add(-1)
+		return
 	case errors.Is(err, ErrDatabaseUnknown), errors.Is(err, ErrMemoryFull), errors.As(err, &big):
 		return
 	case err != nil:

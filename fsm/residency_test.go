@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -124,10 +125,14 @@ func TestResidency_WaitsForRoom(t *testing.T) {
 	r, ids, each := filled(t, fs, 3, 300)
 	m := reopened(t, r, fs, each+each/2)
 	held := pin(t, m, ids[0], 0)
-	gone, cancel := context.WithCancel(context.Background())
-	cancel()
-	if _, err := m.Pin(gone, ids[1], 0); !errors.Is(err, ErrMemoryFull) {
-		t.Fatalf("%v", err)
+	for patience := time.Millisecond; ; patience *= 2 { // until the load has found that there is no room
+		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		_, err := m.Pin(ctx, ids[1], 0)
+		if cancel(); errors.Is(err, ErrMemoryFull) {
+			break
+		} else if !errors.Is(err, context.DeadlineExceeded) || patience > 10*time.Second {
+			t.Fatalf("got %v, want ErrMemoryFull", err)
+		}
 	}
 	waiters := make(chan error)
 	for _, id := range ids[1:] {

@@ -52,6 +52,8 @@ type Node struct {
 	Disk Disk
 	// MemoryBudgetBytes is the machine's budget, 0 for none. Change it between Stop and Restart.
 	MemoryBudgetBytes uint64
+	// Store configures the machine's store. Change it between Stop and Restart.
+	Store fsm.StoreOptions
 
 	dir  string
 	open func()
@@ -183,6 +185,7 @@ func startNode(t testing.TB, c *Cluster, addresses []string, i int, authority *p
 		machine, err := fsm.Open(fsm.Config{
 			Dir: n.MachineDir(), ClusterID: clusterID, Logger: c.options.Logger,
 			MemoryBudgetBytes: n.MemoryBudgetBytes,
+			Store:             n.Store,
 			Fatal:             func(index uint64, err error) { fatal(fmt.Sprintf("entry %d: %v", index, err)) },
 		})
 		n.Machine = must(t, machine, err)

@@ -46,7 +46,15 @@ func (t *HeldTx) move(ctx context.Context, request Request, sink Sink) (Summary,
 
 // firstHere runs the first step on this node, which leads term.
 func (e *Engine) firstHere(ctx context.Context, term uint64, first firstStep, sink Sink) (answer txAnswer, err error) {
+	if first.request.Since.IsZero() {
+		first.request.Since = time.Now()
+	}
+	loaded, err := e.pinIfCold(ctx, first.request)
+	if err != nil {
+		return answer, err
+	}
 	begun, err := e.beginHere(ctx, term, first.request.Principal, first.start)
+	loaded.Release()
 	if err != nil {
 		return answer, err
 	}
