@@ -113,7 +113,9 @@ func iterate(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 	began := seconds(c)
 	err := c.Queries.Run(args[0].Str(), i.params, i.add)
 	if err == nil && len(i.rows) > 0 {
-		err = i.commit()
+		if err = c.Charge(i.held); err == nil { // the end of the query has released what its rows were charged
+			err = i.commit()
+		}
 	}
 	if err != nil {
 		return err
