@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -124,7 +125,7 @@ func removeFirstLine(err error) error {
 }
 
 // quote returns a name as a Cypher identifier.
-func quote(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+func quote(name string) string { return ast.Backtick(name) }
 
 // labelPattern returns labels as they follow a variable in a pattern.
 func labelPattern(labels []string) string {

@@ -103,7 +103,8 @@ func (s *script) flush(dst []byte) []byte {
 	}
 	directive := appendHead(nil, &s.first)
 	if s.parameters.Len() > 0 {
-		directive = bytes.ReplaceAll(appendValues(directive, "parameters", s.parameters.Map()), []byte("*"), []byte(`\u002a`))
+		// A string must not end the comment. A Unicode escape would not do: Neo4j decodes those in comments too.
+		directive = bytes.ReplaceAll(appendValues(directive, "parameters", s.parameters.Map()), []byte("*/"), []byte(`*\/`))
 	}
 	if s.first.kind == record.Relationship {
 		dst = fmt.Appendf(dst, "UNWIND %s%s}*/ [%s\n] AS row MATCH (a:%s {%[4]s: row[0]}) MATCH (b:%[4]s {%[4]s: row[1]}) CREATE (a)-[r:%s]->(b) SET r = row[2];\n",

@@ -1,8 +1,7 @@
 package apoc
 
 import (
-	"strings"
-
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -28,7 +27,7 @@ func mergeProcedures() []*fn.Procedure {
 }
 
 // quoted returns a name in backticks.
-func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+func quoted(name string) string { return ast.Backtick(name) }
 
 func mergeNode(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	pattern := c.NewTextBuilder()

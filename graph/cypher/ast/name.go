@@ -1,6 +1,7 @@
 package ast
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 )
@@ -43,11 +44,11 @@ func IsNamePart(r rune) bool {
 func QuoteName(name string) string {
 	for i, r := range name {
 		if i == 0 && !IsNameStart(r) || i > 0 && !IsNamePart(r) {
-			return backtick(name)
+			return Backtick(name)
 		}
 	}
 	if name == "" {
-		return backtick(name)
+		return Backtick(name)
 	}
 	return name
 }
@@ -55,7 +56,7 @@ func QuoteName(name string) string {
 // QuoteVariable returns a variable as it is written in a query: in backticks if it needs them.
 func QuoteVariable(name string) string {
 	if contains(reserved[:], name) || contains(contextual[:], name) {
-		return backtick(name)
+		return Backtick(name)
 	}
 	return QuoteName(name)
 }
@@ -63,15 +64,42 @@ func QuoteVariable(name string) string {
 func quoteFunction(name string) string {
 	switch strings.ToUpper(name) {
 	case "ALL", "ANY", "NONE", "SINGLE", "REDUCE", "SHORTESTPATH", "ALLSHORTESTPATHS":
-		return backtick(name)
+		return Backtick(name)
 	}
 	if contains(reserved[:], name) {
-		return backtick(name)
+		return Backtick(name)
 	}
 	return QuoteName(name)
 }
 
-func backtick(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+// escapedBackslash is the only escape sequence of a name in backticks.
+const escapedBackslash = `\u005C`
+
+// backslashesBeforeU matches what Neo4j could take for the start of a Unicode escape.
+var backslashesBeforeU = regexp.MustCompile(`\\+u`)
+
+// Backtick returns a name in backticks, so that Nexus and Neo4j both read it as that name. Neo4j decodes \uXXXX once in the
+// whole query before it looks for the closing backtick, so backslashes before a u are escaped.
+func Backtick(name string) string {
+	if strings.Contains(name, `\u`) {
+		name = backslashesBeforeU.ReplaceAllStringFunc(name, func(run string) string {
+			return strings.Repeat(escapedBackslash, len(run)-1) + "u"
+		})
+	}
+	return "`" + strings.ReplaceAll(name, "`", "``") + "`"
+}
+
+// Unbacktick reverses Backtick. As in Neo4j, the second of two backslashes starts no escape. Other Unicode escapes than
+// \u005C are not decoded, so none can end a name.
+func Unbacktick(quoted string) string {
+	name := strings.ReplaceAll(quoted[1:len(quoted)-1], "``", "`")
+	if !strings.Contains(name, `\u`) {
+		return name
+	}
+	return nameEscapes.Replace(name)
+}
+
+var nameEscapes = strings.NewReplacer(`\\`, `\\`, escapedBackslash, `\`, strings.ToLower(escapedBackslash), `\`)
 
 func contains(words []string, word string) bool {
 	for _, w := range words {

@@ -169,7 +169,7 @@ func quoteParameter(name string) string {
 		}
 	}
 	if name == "" {
-		return backtick(name)
+		return Backtick(name)
 	}
 	return name
 }

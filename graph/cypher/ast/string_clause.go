@@ -419,7 +419,7 @@ func (p *printer) schemaName(name *SchemaName) {
 // defined writes a name of the schema.
 func (p *printer) defined(name string, quote func(string) string) {
 	if p.defining {
-		quote = backtick
+		quote = Backtick
 	}
 	p.write(quote(name))
 }

@@ -70,7 +70,7 @@ func (p *parser) parameter() *ast.Parameter {
 	t := p.step()
 	name := p.text[t.start+1 : t.end]
 	if name[0] == '`' {
-		name = unquote(name)
+		name = ast.Unbacktick(name)
 	}
 	return &ast.Parameter{Span: p.spanOf(t), Name: name}
 }

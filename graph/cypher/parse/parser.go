@@ -205,11 +205,7 @@ func (p *parser) nameText(t token) string {
 	if t.kind != kindQuoted {
 		return p.text[t.start:t.end]
 	}
-	return unquote(p.text[t.start:t.end])
-}
-
-func unquote(quoted string) string {
-	return strings.ReplaceAll(quoted[1:len(quoted)-1], "``", "`")
+	return ast.Unbacktick(p.text[t.start:t.end])
 }
 
 // name reads a name where any word is allowed; what describes it in the error message.

@@ -88,7 +88,8 @@ export function preview(value: unknown, room = 240): string {
 }
 
 /** A label, type or property key as it is written in a query. */
-export const quoted = (name: string) => (/^[A-Za-z_]\w*$/.test(name) ? name : "`" + name.replaceAll("`", "``") + "`");
+export const quoted = (name: string) =>
+  /^[A-Za-z_]\w*$/.test(name) ? name : "`" + name.replaceAll("`", "``").replace(/\\(?=\\*u)/g, "\\u005C") + "`";
 
 const MAX_NODES = 50_000;
 const MAX_RELATIONSHIPS = 150_000;
