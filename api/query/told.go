@@ -28,7 +28,15 @@ type told struct {
 	metadata  *value.Map
 }
 
-var _ fn.Server = (*told)(nil)
+var (
+	_ fn.Server      = (*told)(nil)
+	_ fn.SchemaGuard = (*told)(nil)
+)
+
+// CheckSchemaAccess implements fn.SchemaGuard.
+func (t *told) CheckSchemaAccess() error {
+	return t.engine.gate.Allow(t.principal, tenancy.FunctionSchemaRead)
+}
 
 // User returns the name of the key, or its id if it has no name.
 func (t *told) User() string {
@@ -121,7 +129,7 @@ func (t *told) terminateElsewhere(ids []string) (ended []string, err error) {
 
 // Indexes implements fn.Server.
 func (t *told) Indexes() ([]graph.IndexDefinition, error) {
-	pinned, err := t.engine.machine.Pin(context.Background(), t.principal.Tenant(), t.database.Number) // at once: the query has pinned it too
+	pinned, err := t.engine.machine.Pin(t.ctx, t.principal.Tenant(), t.database.Number)
 	if err != nil {
 		return nil, err
 	}

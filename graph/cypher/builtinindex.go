@@ -89,7 +89,11 @@ func awaitIndexes(c *fn.Context, seconds value.Value, chosen func(graph.IndexDef
 			return &fn.Error{Type: fn.ArgumentError, Detail: "IndexNotOnline", Message: fmt.Sprintf("the index %s has failed: %v", now[building].Name, graph.ErrIndexTooLarge)}
 		}
 		if waited >= patience {
-			return &fn.Error{Type: fn.ArgumentError, Detail: "IndexNotOnline", Message: fmt.Sprintf("the index %s is not complete after %v", now[building].Name, waited.Round(time.Second))}
+			which := "an index"
+			if c.CheckSchemaAccess() == nil {
+				which = "the index " + now[building].Name
+			}
+			return &fn.Error{Type: fn.ArgumentError, Detail: "IndexNotOnline", Message: fmt.Sprintf("%s is not complete after %v", which, waited.Round(time.Second))}
 		}
 		time.Sleep(pause)
 		waited += pause

@@ -50,7 +50,10 @@ func eachProperty(c *fn.Context, entity graph.EntityKind, groups []describe.Grou
 	if err != nil {
 		return err
 	}
-	constraints := c.Graph.Constraints()
+	var constraints []graph.ConstraintDefinition
+	if c.CheckSchemaAccess() == nil { // otherwise only the sample decides what is mandatory
+		constraints = c.Graph.Constraints()
+	}
 	for _, g := range groups {
 		if len(g.Properties) == 0 {
 			if err := yield(g, []value.Value{value.Null, value.Null, value.Bool(false)}); err != nil {
@@ -116,6 +119,9 @@ func javaType(v value.Value) string {
 
 // visualization yields a small graph that describes the real one. Its ids are above all of that.
 func visualization(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
+	if err := c.CheckSchemaAccess(); err != nil {
+		return err
+	}
 	found, err := describe.Graph(c.Graph, pauseOf(c))
 	if err != nil {
 		return err

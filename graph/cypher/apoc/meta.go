@@ -43,6 +43,8 @@ const metaGraph = `CALL db.schema.visualization() YIELD nodes, relationships
 type schema struct {
 	describe.Description
 	include, exclude map[string]bool
+	// restricted means that the query may not see indexes and constraints.
+	restricted bool
 }
 
 // survey describes the graph. The configuration can name the labels and types to include or exclude.
@@ -52,6 +54,7 @@ func survey(c *fn.Context, config value.Value) (*schema, error) {
 		return nil, err
 	}
 	s := &schema{Description: found, include: named(config, "includeLabels", "includeRels", "labels", "rels"), exclude: named(config, "excludeLabels", "excludeRels", "excludes")}
+	s.restricted = c.CheckSchemaAccess() != nil
 	s.Labels = slices.DeleteFunc(s.Labels, func(n describe.Name) bool { return s.leavesOut(n.Name) })
 	s.RelationshipTypes = slices.DeleteFunc(s.RelationshipTypes, func(n describe.Name) bool { return s.leavesOut(n.Name) })
 	s.Patterns = slices.DeleteFunc(s.Patterns, func(p describe.Pattern) bool {
@@ -81,8 +84,12 @@ func (s *schema) leavesOut(name string) bool {
 	return s.exclude[name] || len(s.include) > 0 && !s.include[name]
 }
 
-// guarded returns whether a property is unique, indexed and always there.
-func (s *schema) guarded(entity graph.EntityKind, labelOrType, property string) (unique, indexed, existence bool) {
+// guarded returns whether a property is unique, indexed and always there; nulls if the query may not know.
+func (s *schema) guarded(entity graph.EntityKind, labelOrType, property string) (_, _, _ value.Value) {
+	if s.restricted {
+		return value.Null, value.Null, value.Null
+	}
+	var unique, indexed, existence bool
 	for _, x := range s.Indexes {
 		indexed = indexed || x.Entity == entity && slices.Contains(x.LabelsOrTypes, labelOrType) && slices.Contains(x.Properties, property)
 	}
@@ -93,7 +100,7 @@ func (s *schema) guarded(entity graph.EntityKind, labelOrType, property string) 
 		unique = unique || constraint.OwnedIndex != "" && len(constraint.Properties) == 1
 		existence = existence || constraint.Kind.Mandatory()
 	}
-	return unique, indexed, existence
+	return value.Bool(unique), value.Bool(indexed), value.Bool(existence)
 }
 
 // ends is a type of relationship that leaves or reaches a label, with the labels at the other end.
@@ -151,7 +158,7 @@ func metaData(c *fn.Context, args []value.Value, yield func([]value.Value) error
 			for _, p := range name.Properties {
 				unique, indexed, existence := s.guarded(group.entity, name.Name, p.Name)
 				err := yield([]value.Value{
-					value.String(name.Name), value.String(p.Name), value.Int(int64(p.Count)), value.Bool(unique), value.Bool(indexed), value.Bool(existence),
+					value.String(name.Name), value.String(p.Name), value.Int(int64(p.Count)), unique, indexed, existence,
 					value.String(typeWord(p)), value.Bool(p.Kinds[0] == "LIST"), value.Null, value.Int(0), value.Int(0), empty, empty, value.String(group.word),
 				})
 				if err != nil {
@@ -221,8 +228,8 @@ func (s *schema) properties(entity graph.EntityKind, name describe.Name) value.V
 	for _, p := range name.Properties {
 		unique, indexed, existence := s.guarded(entity, name.Name, p.Name)
 		b.Set(p.Name, record(
-			"type", value.String(typeWord(p)), "array", value.Bool(p.Kinds[0] == "LIST"), "unique", value.Bool(unique), "indexed", value.Bool(indexed),
-			"existence", value.Bool(existence),
+			"type", value.String(typeWord(p)), "array", value.Bool(p.Kinds[0] == "LIST"), "unique", unique, "indexed", indexed,
+			"existence", existence,
 		))
 	}
 	return value.MapOf(b.Map())

@@ -28,6 +28,9 @@ func sameNames(names []string, list []value.Value) bool {
 
 func indexExists(entity graph.EntityKind) fn.Body {
 	return func(c *fn.Context, args []value.Value) (value.Value, error) {
+		if err := c.CheckSchemaAccess(); err != nil {
+			return value.Null, err
+		}
 		return value.Bool(slices.ContainsFunc(c.Graph.Indexes(), func(x graph.IndexDefinition) bool {
 			return x.Entity == entity && slices.Contains(x.LabelsOrTypes, args[0].Str()) && sameNames(x.Properties, args[1].List())
 		})), nil
@@ -36,6 +39,9 @@ func indexExists(entity graph.EntityKind) fn.Body {
 
 func constraintExists(entity graph.EntityKind) fn.Body {
 	return func(c *fn.Context, args []value.Value) (value.Value, error) {
+		if err := c.CheckSchemaAccess(); err != nil {
+			return value.Null, err
+		}
 		return value.Bool(slices.ContainsFunc(c.Graph.Constraints(), func(x graph.ConstraintDefinition) bool {
 			return x.Entity == entity && x.LabelOrType == args[0].Str() && sameNames(x.Properties, args[1].List())
 		})), nil
@@ -58,6 +64,9 @@ func schemaProcedures() []*fn.Procedure {
 // name the labels or types to include or exclude.
 func listSchema(entity graph.EntityKind, included string) func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	return func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+		if err := c.CheckSchemaAccess(); err != nil {
+			return err
+		}
 		filter := schema{include: named(args[0], included), exclude: named(args[0], "exclude"+strings.ToUpper(included[:1])+included[1:])}
 		for _, x := range c.Graph.Indexes() {
 			if x.Entity != entity || !slices.ContainsFunc(x.LabelsOrTypes, func(name string) bool { return !filter.leavesOut(name) }) {

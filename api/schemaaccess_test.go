@@ -1,0 +1,46 @@
+package api_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+func TestCypher_IndexesAndConstraintsNeedSchemaRead(t *testing.T) {
+	c := apitest.Start(t, 1)
+	n := c.Nodes[0]
+	account, full := c.Tenant(t, "acme")
+	must(t, n, full, "CREATE CONSTRAINT hidden FOR (a:A) REQUIRE a.k IS UNIQUE")
+	must(t, n, full, "CREATE (:A {k: 1})")
+	functions, err := tenancy.OnlyFunctions("cypher.read", "cypher.write")
+	if err != nil {
+		t.Fatal(err)
+	}
+	limited, err := n.Service.CreateKey(t.Context(), c.Operator(t, n), api.KeySpec{Tenant: account.ID.String(), Name: "data", Functions: functions})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{
+		"SHOW INDEXES", "CALL apoc.schema.nodes()", "CALL apoc.schema.relationships()", "CALL db.schema.visualization()",
+		"RETURN apoc.schema.node.indexExists('A', ['k'])", "RETURN apoc.schema.node.constraintExists('A', ['k'])",
+		"RETURN apoc.schema.relationship.indexExists('R', ['k'])", "RETURN apoc.schema.relationship.constraintExists('R', ['k'])",
+		"CALL apoc.cypher.run('CALL apoc.schema.nodes()', {})", "CALL apoc.schema.nodes() YIELD name CREATE (:Copy {name: name})",
+		"CALL apoc.refactor.rename.label('B', 'C')",
+	} {
+		_, err := ask(n, limited.Text, query.Request{Query: text})
+		wantSaid(t, text, err, refusal.FunctionNotAllowed, "schema.read")
+		must(t, n, full, text)
+	}
+	const flags = "CALL apoc.meta.data() YIELD label, unique, index WHERE label = 'A' RETURN unique, index"
+	if with, without := must(t, n, full, flags).text(), must(t, n, limited.Text, flags).text(); with != "[true,true]" || without != "[null,null]" {
+		t.Errorf("apoc.meta.data: got %s with the permission and %s without", with, without)
+	}
+	if got := must(t, n, limited.Text, "CALL apoc.meta.schema()").text(); !strings.Contains(got, `"indexed":null`) {
+		t.Errorf("apoc.meta.schema: got %s", got)
+	}
+}
