@@ -172,6 +172,10 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 			return err
 		}
 		defer leave()
+		if !s.tenantsInFlight.Take(principal.Tenant(), 1) {
+			return refusal.New(refusal.Overloaded, "requests: the tenant has used up its share of the %d that this node serves at once", maxInFlight)
+		}
+		defer s.tenantsInFlight.Add(principal.Tenant(), -1)
 		select {
 		case s.inFlight <- struct{}{}:
 			defer func() { <-s.inFlight }()

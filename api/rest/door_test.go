@@ -191,6 +191,17 @@ func testDoorBoundsRequestsInFlight(t *testing.T, w *world) {
 	for range maxInFlight {
 		<-w.server.inFlight
 	}
+	principal, err := w.server.service.Authenticate(w.keyA)
+	if err != nil {
+		t.Fatal(err)
+	}
+	taken := int64(0)
+	for w.server.tenantsInFlight.Take(principal.Tenant(), 1) {
+		taken++
+	}
+	w.refused(w.do("GET", "/health", w.keyA, ""), 503, "OVERLOADED")
+	w.want(w.do("GET", "/health", w.keyB, ""), 200)
+	w.server.tenantsInFlight.Add(principal.Tenant(), -taken)
 	w.want(w.do("GET", "/health", w.keyA, ""), 200)
 }
 

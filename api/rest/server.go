@@ -17,6 +17,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/damping"
+	"github.com/hivellm/nexus/api/internal/share"
 	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -81,23 +82,24 @@ func loopbackHost(host string) bool {
 
 // Server serves HTTP. Call Listen, then Serve; Serve returns after Shutdown.
 type Server struct {
-	config         Config
-	routes         []route
-	reference      func() ([]byte, error) // /openapi.json, written once
-	service        *api.Service
-	logger         *slog.Logger
-	nodeID         string
-	nodeName       string
-	version        string
-	maxBodyBytes   int64
-	requestMetrics *requestMetrics
-	templates      templates
-	inFlight       chan struct{}    // one element for each request being served
-	damping        *damping.Damping // nil in tests that send many invalid keys
-	echo           *echo.Echo
-	http           *http.Server
-	listener       net.Listener
-	certificate    atomic.Pointer[tls.Certificate] // nil without TLS
+	config          Config
+	routes          []route
+	reference       func() ([]byte, error) // /openapi.json, written once
+	service         *api.Service
+	logger          *slog.Logger
+	nodeID          string
+	nodeName        string
+	version         string
+	maxBodyBytes    int64
+	requestMetrics  *requestMetrics
+	templates       templates
+	inFlight        chan struct{}    // one element for each request being served
+	tenantsInFlight *share.Pool      // divides those among the tenants
+	damping         *damping.Damping // nil in tests that send many invalid keys
+	echo            *echo.Echo
+	http            *http.Server
+	listener        net.Listener
+	certificate     atomic.Pointer[tls.Certificate] // nil without TLS
 }
 
 // ErrInsecure says that an address other than loopback was configured without TLS and without Insecure.
@@ -112,6 +114,7 @@ func New(c Config) (*Server, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Server{config: c, routes: routes, service: c.Service, logger: c.Logger, maxBodyBytes: c.MaxBodyBytes, inFlight: make(chan struct{}, maxInFlight), damping: c.Damping}
+	s.tenantsInFlight = share.NewPool(maxInFlight, maxInFlight*3/4, 1)
 	if s.damping == nil {
 		s.damping = damping.New()
 	}
