@@ -38,7 +38,7 @@ func (c *call) useDatabase() error {
 	name := c.arguments[0].Str()
 	err := c.service.CheckDatabase(c.context, c.principal, name)
 	if err == nil {
-		c.session.database = cmp.Or(name, tenancy.DefaultDatabase)
+		c.session.use(cmp.Or(name, tenancy.DefaultDatabase))
 	}
 	return c.changed("Database selected", err)
 }

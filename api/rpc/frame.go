@@ -18,6 +18,8 @@ const (
 	prefixBytes = 4
 	// stepBytes is how much of a message is read or written at once. A length is believed no further.
 	stepBytes = 256 << 10
+	// uncountedBytes is how much of a request its load does not count. The connection counts it while it arrives.
+	uncountedBytes = 32 << 10
 	// messageTimeout is how long a request may take to arrive once it has begun.
 	messageTimeout = 60 * time.Second
 	// deliveryTimeout is how long a client may take to read one step of a response.
@@ -64,6 +66,11 @@ func (s *session) read() (*call, error) {
 
 // readBody reads the arguments of a request as far as its tenant has memory for them.
 func (s *session) readBody(c *call, left int) error {
+	if arriving := int64(min(left, uncountedBytes)); c.err == nil && left > s.reader.Size() {
+		if c.err = s.conn.Reserve(arriving); c.err == nil {
+			defer s.conn.Keep(-arriving)
+		}
+	}
 	for left > 0 && c.err == nil {
 		at, step := len(c.body), min(left, stepBytes)
 		if c.err = c.load.Grow(2 * int64(step)); c.err != nil { // decoding copies texts

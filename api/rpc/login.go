@@ -12,6 +12,9 @@ import (
 // protocol is the only version of the protocol.
 const protocol = 1
 
+// maxCredentialBytes is how much of a credential a session keeps. No key is that long.
+const maxCredentialBytes = 1 << 10
+
 func (c *call) hello() error {
 	if version, given := c.given(0); given && version.Int() != protocol {
 		return refusal.New(refusal.BadRequest, "Version %d of the protocol is not supported, only version %d", version.Int(), protocol)
@@ -26,10 +29,14 @@ func (c *call) auth() error {
 	if !given {
 		key = c.arguments[0]
 	}
-	c.session.credential, c.session.database = cmp.Or(strings.TrimSpace(key.Str()), "an empty credential"), tenancy.DefaultDatabase
+	credential := cmp.Or(strings.TrimSpace(key.Str()), "an empty credential")
+	c.session.credential = strings.Clone(credential[:min(len(credential), maxCredentialBytes)])
+	c.session.use(tenancy.DefaultDatabase)
 	if err := c.authenticate(); err != nil {
 		return err
 	}
+	c.session.busy()
+	defer c.session.done()
 	return c.answer(value.String("OK"))
 }
 

@@ -17,7 +17,7 @@ import (
 // request after another.
 const maxWorkers = 2048
 
-// Config configures a Server. All fields but OpenKey and Damping are required.
+// Config configures a Server. All fields but Limits, OpenKey and Damping are required.
 type Config struct {
 	Service  *api.Service
 	Listener net.Listener
@@ -27,6 +27,7 @@ type Config struct {
 	OpenKey tenancy.Secret
 	Damping *damping.Damping
 	Logger  *slog.Logger
+	Limits  socket.Limits
 }
 
 // Server serves RPC. Serve returns after Shutdown.
@@ -42,7 +43,7 @@ type Server struct {
 // New returns a server for a listener.
 func New(c Config) *Server {
 	s := &Server{config: c, workers: make(chan struct{}, maxWorkers)}
-	s.Server = socket.New(c.Listener, c.Logger, s.welcome)
+	s.Server = socket.NewWithLimits(c.Listener, c.Logger, c.Limits, s.welcome)
 	c.Service.AddFigures(s.figures)
 	return s
 }

@@ -36,6 +36,7 @@ type session struct {
 	calls    errgroup.Group
 	writing  sync.Mutex // held while a response is sent
 	stopping atomic.Bool
+	activity activity
 
 	// The rest belongs to the goroutine of serve.
 	reader     *bufio.Reader
@@ -53,6 +54,7 @@ func newSession(server *Server, conn *socket.Conn) *session {
 	}
 	s.context, s.cancel = context.WithCancel(conn.Context())
 	s.calls.SetLimit(maxCalls)
+	conn.StayWhile(s.mustStay)
 	if conn.Local() && !server.config.OpenKey.IsZero() {
 		s.credential = server.config.OpenKey.Reveal()
 		_, _ = s.authenticate() // lifts the limits of a stranger; each request checks the key again
@@ -133,13 +135,21 @@ func (s *session) start(c *call) {
 			c.err = err
 		}
 	}
-	if c.err != nil || !c.verb.needsKey() || c.verb.changesSession {
+	if c.err != nil || !c.verb.needsKey() {
+		c.run()
+		return
+	}
+	s.busy()
+	defer s.done()
+	if c.verb.changesSession {
 		c.run()
 		return
 	}
 	select {
 	case s.server.workers <- struct{}{}:
+		s.busy()
 		s.calls.Go(func() error {
+			defer s.done()
 			defer func() { <-s.server.workers }()
 			c.run()
 			return nil
@@ -155,8 +165,12 @@ func (s *session) authenticate() (tenancy.Principal, error) {
 		s.conn.Damp(s.server.config.Damping, s.credential, err)
 		return principal, err
 	}
-	if s.principal.IsZero() {
-		s.conn.LoggedIn()
+	if s.principal.IsZero() || s.principal.Tenant() != principal.Tenant() {
+		if err := s.conn.LoggedInAs(principal.Tenant()); err != nil {
+			return tenancy.Principal{}, err
+		}
+		s.busy() // the idle timeout replaces that of the login
+		s.done()
 	}
 	s.principal = principal
 	return principal, nil

@@ -16,6 +16,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/api/tagged"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -33,6 +34,7 @@ type world struct {
 	server      *Server
 	operator    tenancy.Principal
 	tenant, key string
+	limits      socket.Limits // of the next server
 }
 
 func must[T any](v T, err error) T {
@@ -53,7 +55,7 @@ func newWorld(t testing.TB, cluster *apitest.Cluster, node *apitest.Node) *world
 func (w *world) serve(openKey tenancy.Secret) {
 	server := New(Config{
 		Service: w.node.Service, Listener: must(net.Listen("tcp", "127.0.0.1:0")), MaxMessageBytes: maxMessage, OpenKey: openKey,
-		Logger: slog.New(slog.DiscardHandler),
+		Logger: slog.New(slog.DiscardHandler), Limits: w.limits,
 	})
 	served := make(chan error)
 	go func() { served <- server.Serve() }()

@@ -14,7 +14,9 @@ type Conn struct {
 	net.Conn
 	server *Server
 	late   *time.Timer // closes it without a login
-	known  func()      // frees its place among the strangers
+	host   string      // of the client
+	idle   idleTimer
+	owner  owner
 }
 
 // Context ends when the server no longer waits for its connections.
@@ -23,7 +25,9 @@ func (c *Conn) Context() context.Context { return c.server.context }
 // LoggedIn says that the client has shown a valid key, and may stay.
 func (c *Conn) LoggedIn() {
 	c.late.Stop()
-	c.known()
+	c.server.mu.Lock()
+	defer c.server.mu.Unlock()
+	c.server.strangers.remove(c)
 }
 
 // LoggedOut gives the client LoginTimeout for another login.
@@ -48,8 +52,7 @@ func (c *Conn) Local() bool {
 
 // Damp delays the answer to a refused credential if there were too many invalid ones.
 func (c *Conn) Damp(d *damping.Damping, credential string, refused error) {
-	host, _, _ := net.SplitHostPort(c.RemoteAddr().String())
-	if refusal.CodeOf(refused) == refusal.InvalidToken && d.Failed(time.Now(), host, credential) {
+	if refusal.CodeOf(refused) == refusal.InvalidToken && d.Failed(time.Now(), c.host, credential) {
 		d.Delay(c.Context())
 	}
 }

@@ -1,7 +1,8 @@
-// Package socket accepts the connections of the doors whose clients log in once and stay: Bolt and RPC.
+// Package socket accepts the connections of the frontends whose clients log in once and stay: Bolt and RPC.
 //
 // Invariants: the number of connections is bounded, that of connections without a login more tightly, and a connection
-// without a login is closed after LoginTimeout. Shutdown returns when every handler has.
+// without a login is closed after LoginTimeout. No tenant can take all connections or all of the memory that they keep, and
+// no address all places for logins. Shutdown returns when every handler has.
 //
 // It must never know a protocol or the service.
 package socket

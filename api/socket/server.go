@@ -8,17 +8,8 @@ import (
 	"net"
 	"sync"
 	"time"
-)
 
-const (
-	// maxConnections bounds the memory that idle connections take.
-	maxConnections = 20_000
-	// maxStrangers is how many connections may be without a login at the same time.
-	maxStrangers = 1024
-	// LoginTimeout is how long a connection may take until it has a valid key.
-	LoginTimeout = 15 * time.Second
-	// MaxLoginMessage bounds a message before the login.
-	MaxLoginMessage = 16 << 10
+	"github.com/hivellm/nexus/api/internal/share"
 )
 
 // Server gives each connection of a listener to a handler, in a goroutine of its own.
@@ -30,19 +21,29 @@ type Server struct {
 	cancel   context.CancelFunc
 	handlers sync.WaitGroup
 
-	strangers chan struct{} // one element for each connection without a login
+	limits              Limits
+	connections, memory *share.Pool
 
-	mu       sync.Mutex // guards all below
-	stopping bool
-	open     map[*Conn]func() // with what asks it to end
+	mu        sync.Mutex // guards all below
+	stopping  bool
+	open      map[*Conn]func() // with what asks it to end
+	strangers strangers
 }
 
-// New returns a server. A connection is closed when its handler returns.
+// New returns a server with the default limits. A connection is closed when its handler returns.
 func New(listener net.Listener, logger *slog.Logger, handle func(*Conn)) *Server {
+	return NewWithLimits(listener, logger, Limits{}, handle)
+}
+
+// NewWithLimits is New with other limits.
+func NewWithLimits(listener net.Listener, logger *slog.Logger, limits Limits, handle func(*Conn)) *Server {
 	ctx, cancel := context.WithCancel(context.Background())
+	limits = limits.withDefaults()
+	connections := int64(limits.Connections)
 	return &Server{
-		listener: listener, handle: handle, logger: logger, context: ctx, cancel: cancel,
-		strangers: make(chan struct{}, maxStrangers), open: map[*Conn]func(){},
+		listener: listener, handle: handle, logger: logger, context: ctx, cancel: cancel, limits: limits,
+		connections: share.NewPool(connections, connections/4, 1), memory: share.NewPool(limits.KeptBytes, limits.KeptBytes/2, guaranteedBytes),
+		open: map[*Conn]func(){}, strangers: strangers{byHost: map[string]int{}},
 	}
 }
 
@@ -70,12 +71,15 @@ func (s *Server) accept(conn net.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	hangUp := func() { _ = conn.Close() }
-	if s.stopping || len(s.open) >= maxConnections || len(s.strangers) == maxStrangers {
+	if s.stopping || len(s.open) >= s.limits.Connections {
 		hangUp()
 		return
 	}
-	s.strangers <- struct{}{}
-	c := &Conn{Conn: conn, server: s, late: time.AfterFunc(LoginTimeout, hangUp), known: sync.OnceFunc(func() { <-s.strangers })}
+	c := &Conn{Conn: conn, server: s, late: time.AfterFunc(LoginTimeout, hangUp)}
+	c.host, _, _ = net.SplitHostPort(conn.RemoteAddr().String())
+	if evicted := s.strangers.add(c); evicted != nil {
+		_ = evicted.Close()
+	}
 	s.open[c] = hangUp
 	s.handlers.Go(func() {
 		defer s.release(c)
@@ -86,9 +90,13 @@ func (s *Server) accept(conn net.Conn) {
 func (s *Server) release(c *Conn) {
 	_ = c.Close()
 	c.late.Stop()
-	c.known()
+	c.idle.stop()
+	c.owner.mu.Lock()
+	c.owner.leave(s)
+	c.owner.mu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.strangers.remove(c)
 	delete(s.open, c)
 }
 
