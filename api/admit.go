@@ -32,6 +32,18 @@ func (s *Service) Allow(p tenancy.Principal, f tenancy.Function) error { return 
 // Admit passes a request that has arrived whole through the checks after authentication: its function, the audit log, a
 // drain and the rate. leave must be called when it has ended. Errors are *refusal.Error.
 func (s *Service) Admit(ctx context.Context, p tenancy.Principal, f tenancy.Function) (leave func(), err error) {
+	if leave, err = s.AdmitRated(p, f); err != nil {
+		return nil, err
+	}
+	if _, err := s.Rate(ctx, p); err != nil {
+		leave()
+		return nil, err
+	}
+	return leave, nil
+}
+
+// AdmitRated is Admit for a request that has passed Rate already.
+func (s *Service) AdmitRated(p tenancy.Principal, f tenancy.Function) (leave func(), err error) {
 	switch {
 	case f != tenancy.FunctionByPlan:
 		err = s.Allow(p, f)
@@ -44,14 +56,7 @@ func (s *Service) Admit(ctx context.Context, p tenancy.Principal, f tenancy.Func
 	if err := s.Audited(f); err != nil {
 		return nil, err
 	}
-	if leave, err = s.Enter(f); err != nil {
-		return nil, err
-	}
-	if _, err := s.Rate(ctx, p); err != nil {
-		leave()
-		return nil, err
-	}
-	return leave, nil
+	return s.Enter(f)
 }
 
 // Rate admits one request under its tenant's rate, and returns where the tenant stands. Errors are *refusal.Error.

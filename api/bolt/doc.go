@@ -12,7 +12,8 @@
 //
 // Invariants: without a valid key a connection gets a handshake and the fixed answer to HELLO, and takes a bounded amount of
 // memory and time. A code that clients retry is never sent for a write that may have been applied. A session has one
-// goroutine, and a second one only while a query takes long.
+// goroutine, and a second one only while a query takes long. What it keeps between requests is small and bounded, or counts
+// for its tenant (idle.go).
 //
 // It knows no rule of permissions, quotas or transactions: package api has them for all doors.
 package bolt

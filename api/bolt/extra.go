@@ -1,7 +1,8 @@
 package bolt
 
 import (
-	"slices"
+	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -53,12 +54,13 @@ func (e *extra) int(name string, otherwise int64) int64 {
 	return otherwise
 }
 
+// texts returns nil only if the option is missing or wrong.
 func (e *extra) texts(name string) []string {
 	list, ok := e.option(name, value.KindList)
 	if !ok {
 		return nil
 	}
-	var texts []string
+	texts := []string{}
 	for _, item := range list.List() {
 		if item.Kind() != value.KindString {
 			e.err = broken(codeInvalid, "The option %s must be a list of texts", name)
@@ -76,8 +78,16 @@ type statementOptions struct {
 	metadata  *value.Map
 	readOnly  bool
 	database  string
-	wishes    *preferences
+	filter    notificationFilter
 }
+
+const (
+	// maxMetadataBytes bounds tx_metadata, which a transaction keeps and each of its statements takes to the leader.
+	maxMetadataBytes = 64 << 10
+	// maxDatabaseBytes bounds the option db, which a result keeps even if USE names another database.
+	maxDatabaseBytes = 1 << 10
+	maxTimeoutMs     = math.MaxInt64 / int64(time.Millisecond)
+)
 
 func statementOptionsOf(v value.Value) (statementOptions, error) {
 	e := extraOf(v)
@@ -86,10 +96,16 @@ func statementOptionsOf(v value.Value) (statementOptions, error) {
 	}
 	o := statementOptions{
 		bookmarks: e.texts("bookmarks"), database: strings.ToLower(e.text("db")), readOnly: e.text("mode") == "r",
-		timeout: time.Duration(max(0, e.int("tx_timeout", 0))) * time.Millisecond, wishes: preferencesOf(&e),
+		timeout: time.Duration(min(max(0, e.int("tx_timeout", 0)), maxTimeoutMs)) * time.Millisecond, filter: notificationFilterOf(&e),
 	}
 	if m, ok := e.option("tx_metadata", value.KindMap); ok {
+		if m.Spread() > maxMetadataBytes {
+			return o, &failure{codeInvalid, fmt.Sprintf("The option tx_metadata may take at most %d KiB: send larger values as parameters", maxMetadataBytes>>10)}
+		}
 		o.metadata = m.Map()
+	}
+	if len(o.database) > maxDatabaseBytes {
+		return o, &failure{codeInvalid, "The option db is too long to name a database"}
 	}
 	if e.err == nil && e.text("imp_user") != "" {
 		return o, &failure{"Neo.ClientError.Security.Forbidden", "Impersonation is not supported: use a key of the other user"}
@@ -116,13 +132,3 @@ func (r *repeatedOptions) of(v value.Value) (statementOptions, error) {
 
 // maxRepeatedBytes bounds the options that an idle session keeps.
 const maxRepeatedBytes = 2 << 10
-
-// preferencesOf returns nil if the request has none.
-func preferencesOf(e *extra) *preferences {
-	disabled := append(e.texts("notifications_disabled_categories"), e.texts("notifications_disabled_classifications")...)
-	severity := e.text("notifications_minimum_severity")
-	if severity == "" && len(disabled) == 0 {
-		return nil
-	}
-	return &preferences{severity: severity, disabled: slices.Contains(disabled, "GENERIC")}
-}

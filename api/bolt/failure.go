@@ -97,6 +97,15 @@ func failureOf(err error) *failure {
 	return &failure{codeInvalid, refusal.Sentence(err.Error())}
 }
 
+// afterCommit returns the failure for a transaction whose query has committed by itself. Drivers must not repeat that.
+func (f *failure) afterCommit() *failure {
+	after := &failure{f.code, strings.TrimSuffix(f.message, ".") + ". The transaction's query has committed by itself, and its changes stay"}
+	if strings.HasPrefix(f.code, "Neo.TransientError.") || f.code == failureCodes[refusal.NoLeader] || f.code == codeAuthExpired {
+		after.code = failureCodes[refusal.AnswerLost]
+	}
+	return after
+}
+
 func codeOf(e *refusal.Error) string {
 	switch {
 	case e.Code == refusal.QueryLimitExceeded && (e.Quota == refusal.LimitTimeout || e.Quota == refusal.LimitQueryMs):

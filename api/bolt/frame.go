@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/hivellm/nexus/api/running"
@@ -13,7 +14,7 @@ import (
 const (
 	// messageTimeout is how long a message may take from its first byte to its last one.
 	messageTimeout = 60 * time.Second
-	// smallMessage is the size up to which a message is not counted for its tenant.
+	// smallMessage is the size up to which a message counts for its tenant only while it arrives.
 	smallMessage = 64 << 10
 )
 
@@ -22,6 +23,8 @@ type message struct {
 	body []byte
 	// load counts the memory of a large message; nil for others.
 	load *running.Load
+	// reserved is what counts for a small message while it arrives.
+	reserved int64
 	// refused is why the body was not kept.
 	refused error
 	err     error // of the connection: there is no message
@@ -69,7 +72,7 @@ func (in *inbox) body(size int) (m message) {
 			m.refused = in.admit(&m, size)
 		}
 		if m.refused != nil { // the rest is read, since other messages follow
-			m.body = m.body[:min(len(m.body), 2)]
+			m.body = slices.Clone(m.body[:min(len(m.body), 2)])
 			_, m.err = in.reader.Discard(size)
 			continue
 		}
@@ -77,6 +80,7 @@ func (in *inbox) body(size int) (m message) {
 		m.body = append(m.body, make([]byte, size)...)
 		_, m.err = io.ReadFull(in.reader, m.body[at:])
 	}
+	in.client.Keep(-m.reserved)
 	if m.err != nil {
 		m.load.Release()
 		m.err = fmt.Errorf("read a message: %w", m.err)
@@ -93,8 +97,14 @@ func (in *inbox) admit(m *message, size int) error {
 	switch {
 	case total > in.limit():
 		return errTooLong
-	case total <= smallMessage:
+	case total <= readerBytes:
 		return nil
+	case total <= smallMessage:
+		err := in.client.Reserve(int64(total) - m.reserved)
+		if err == nil {
+			m.reserved = int64(total)
+		}
+		return err
 	case m.load == nil:
 		m.load = in.counter()
 		return m.load.Grow(int64(total))

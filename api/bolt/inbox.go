@@ -10,14 +10,20 @@ import (
 	"sync"
 
 	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/socket"
 )
 
-// maxAhead is how many messages are read while a query runs. A client that has sent more cannot interrupt the query.
-const maxAhead = 64
+// maxAhead is how many messages are read while a query runs, and maxAheadBytes how many bytes of those that no load counts. A
+// client that has sent more cannot interrupt the query.
+const (
+	maxAhead      = 64
+	maxAheadBytes = 32 << 10
+)
 
 // inbox reads messages. Its methods are for the session's goroutine; another one reads ahead while the session is busy.
 type inbox struct {
-	conn   net.Conn
+	client *socket.Conn
+	conn   net.Conn // client, within TLS and WebSocket
 	reader *bufio.Reader
 	// interrupt is called when a RESET arrives or the connection is lost while the session is busy.
 	interrupt func(lost bool)
@@ -30,14 +36,15 @@ type inbox struct {
 	seen    bool // ahead has found that query
 	active  bool // the session answers a message
 	stopped bool
+	closed  bool // the session has ended
 	bytes   uint64
 	most    int // bounds a message
 	// count returns a counter for the memory of a large message; nil before the login.
 	count func() *running.Load
 }
 
-func newInbox(conn net.Conn, reader *bufio.Reader, most int) *inbox {
-	in := &inbox{conn: conn, reader: reader, most: most}
+func newInbox(client *socket.Conn, conn net.Conn, reader *bufio.Reader, most int) *inbox {
+	in := &inbox{client: client, conn: conn, reader: reader, most: most}
 	in.arrived = sync.NewCond(&in.mu)
 	return in
 }
@@ -167,7 +174,7 @@ func (in *inbox) ahead() bool {
 		in.seen = in.busy
 		return false
 	}
-	if !in.reading {
+	if !in.reading && !in.full() {
 		in.reading = true
 		go in.readAhead()
 	}
@@ -181,18 +188,44 @@ func (in *inbox) working() bool {
 	return in.busy
 }
 
+// full reports whether enough was read ahead. It needs mu.
+func (in *inbox) full() bool {
+	bytes := 0
+	for _, m := range in.queue {
+		if m.load == nil {
+			bytes += len(m.body)
+		}
+	}
+	return len(in.queue) >= maxAhead || bytes >= maxAheadBytes
+}
+
+// discard releases the memory counted for messages that will not be answered, since the session has ended.
+func (in *inbox) discard() {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for _, m := range in.queue {
+		m.load.Release()
+	}
+	in.queue, in.closed = nil, true
+}
+
 // readAhead reads at least one message, and goes on as long as the session is busy.
 func (in *inbox) readAhead() {
 	for {
 		m := in.read()
 		in.mu.Lock()
+		if in.closed {
+			in.mu.Unlock()
+			m.load.Release()
+			return
+		}
 		if in.busy && (m.err != nil || m.tag() == tagReset) {
 			m.interrupts = m.err == nil
 			in.interrupt(m.err != nil)
 		}
 		in.queue = append(in.queue, m)
 		in.arrived.Broadcast()
-		for in.busy && len(in.queue) >= maxAhead {
+		for in.busy && in.full() {
 			in.arrived.Wait()
 		}
 		if !in.busy || m.err != nil {

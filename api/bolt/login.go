@@ -19,9 +19,7 @@ const ServerAgent = "Neo4j/5.26.0"
 // hello is HELLO. Before Bolt 5.1 it has the credentials too.
 func (s *session) hello(f []value.Value) error {
 	e := extraOf(f[0])
-	if wishes := preferencesOf(&e); wishes != nil {
-		s.wishes = *wishes
-	}
+	s.filter = notificationFilterOf(&e)
 	for _, patch := range e.texts("patch_bolt") {
 		s.utc = s.utc || patch == "utc"
 	}
@@ -56,7 +54,9 @@ func (s *session) logon(f []value.Value) error {
 }
 
 func (s *session) logoff([]value.Value) error {
-	s.stage, s.credential, s.parsed, s.principal = greeted, "", tenancy.Credential{}, tenancy.Principal{}
+	s.results.drop()
+	s.countTraffic()
+	s.stage, s.parsed, s.principal, s.credential = greeted, tenancy.Credential{}, tenancy.Principal{}, ""
 	s.in.admitted(nil, socket.MaxLoginMessage)
 	s.client.LoggedOut()
 	return s.succeed(&fields{})
@@ -75,7 +75,10 @@ func (s *session) login(e extra) error {
 		s.client.Damp(s.server.config.Damping, credential, err)
 		return &brokenError{failureOf(err)}
 	}
-	s.client.LoggedIn()
+	if err := s.client.LoggedInAs(principal.Tenant()); err != nil {
+		return &brokenError{failureOf(err)}
+	}
+	credential, s.usage.active = strings.Clone(credential), true // not the white space around it
 	s.stage, s.credential, s.parsed, s.principal = ready, credential, tenancy.ParseCredential(credential), principal
 	s.in.admitted(s.newLoad, s.server.config.MaxMessageBytes)
 	return nil
@@ -110,6 +113,6 @@ func (s *session) renew() error {
 	if refused, ok := errors.AsType[*refusal.Error](err); ok && refused.Code == refusal.InvalidToken {
 		return errAuthExpired
 	}
-	s.principal = principal
+	s.principal, s.usage.active = principal, err == nil
 	return err
 }

@@ -32,6 +32,9 @@ type outbox struct {
 func (o *outbox) add(message []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	if o.buffer == nil {
+		o.buffer = *buffers.Get().(*[]byte)
+	}
 	for ; len(message) > maxChunk; message = message[maxChunk:] {
 		o.buffer = append(binary.BigEndian.AppendUint16(o.buffer, maxChunk), message[:maxChunk]...)
 	}
@@ -48,6 +51,20 @@ func (o *outbox) flush() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.send()
+}
+
+// buffers holds the large buffers of outboxes that wait for their clients.
+var buffers = sync.Pool{New: func() any { return new([]byte) }}
+
+// shrink gives up an empty buffer that is too large for an idle connection.
+func (o *outbox) shrink() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if len(o.buffer) == 0 && cap(o.buffer) > maxIdleBuffer {
+		spare := o.buffer
+		o.buffer = nil
+		buffers.Put(&spare)
+	}
 }
 
 // send needs mu.

@@ -121,6 +121,8 @@ func options(pairs ...any) value.Value {
 			v = value.Int(int64(x))
 		case string:
 			v = value.String(x)
+		case value.Value:
+			v = x
 		}
 		m.Set(pairs[i].(string), v)
 	}

@@ -29,6 +29,7 @@ type result struct {
 	id       int64
 	inTx     bool
 	database string
+	filter   notificationFilter
 	started  time.Time
 	patience running.Patience
 	load     *running.Load
@@ -47,12 +48,13 @@ type result struct {
 	discard bool  // they are only counted
 
 	kept     [][]byte // messages that the client has not asked for
-	size     int      // their bytes
+	size     int      // their memory
 	counted  int      // the most that they have been, which load counts
 	detached bool     // the client has gone on: all rows are kept
 	deserted bool     // the client wants no answer
 
 	done    bool
+	held    int64 // what openResults counts for it
 	summary query.Summary
 	err     error
 }
@@ -108,11 +110,12 @@ func (r *result) deliver(row []byte) error {
 	if r.credit != 0 {
 		return r.pass(row)
 	}
-	if err := r.load.Grow(int64(r.size + len(row) - r.counted)); err != nil {
+	size := r.size + len(row) + rowBytes
+	if err := r.load.Grow(int64(size - r.counted)); err != nil {
 		return err
 	}
-	r.counted = max(r.counted, r.size+len(row))
-	r.kept, r.size = append(r.kept, append(make([]byte, 0, len(row)), row...)), r.size+len(row)
+	r.counted = max(r.counted, size)
+	r.kept, r.size = append(r.kept, append(make([]byte, 0, len(row)), row...)), size
 	for r.size > keptBytes && !r.detached {
 		if err := r.await(); err != nil {
 			return err
@@ -208,7 +211,7 @@ func (r *result) request(n int64, discard bool) error {
 	for len(r.kept) > 0 && r.credit != 0 {
 		row := r.kept[0]
 		r.kept[0] = nil
-		r.kept, r.size = r.kept[1:], r.size-len(row)
+		r.kept, r.size = r.kept[1:], r.size-len(row)-rowBytes
 		if r.credit > 0 {
 			r.credit--
 		}
@@ -229,12 +232,13 @@ func (r *result) request(n int64, discard bool) error {
 
 // finish ends the run of the statement. The error is the answer to the client's present request.
 func (r *result) finish(summary query.Summary, err error) error {
-	r.done, r.summary, r.err = true, summary, err
+	r.done, r.summary, r.err, r.row = true, summary, err, nil
+	r.patience = running.Patience{} // it refers to the query, with its text
 	s := r.session
 	if r.replaced {
 		r.summary.Notifications = append(r.summary.Notifications, vectorsReplaced)
 	}
-	s.wishes.filter(&r.summary)
+	r.summary.Notifications = r.filter.apply(r.summary.Notifications)
 	switch {
 	case r.deserted:
 		s.results.remove(r)
@@ -242,10 +246,12 @@ func (r *result) finish(summary query.Summary, err error) error {
 	case !r.answered && err != nil:
 		s.results.remove(r)
 		return err
-	case !r.answered:
-		return r.Columns(nil)
 	case r.serving:
 		return r.end()
+	}
+	s.results.count(r)
+	if !r.answered {
+		return r.Columns(nil)
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package bolt
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -9,6 +10,7 @@ import (
 // openResults are the results that the client has not read to their end. Only a transaction has more than one.
 type openResults struct {
 	all   []*result
+	bytes int64   // of those whose statements have ended
 	last  int64   // id
 	spare *result // may be nil
 }
@@ -43,6 +45,12 @@ func (o *openResults) add(r *result) error {
 	return nil
 }
 
+// count adds the memory of a result that stays open after its statement has ended.
+func (o *openResults) count(r *result) {
+	r.held = r.bytes()
+	o.bytes += r.held
+}
+
 // find returns a result by its id, or the last one for -1.
 func (o *openResults) find(id int64) *result {
 	for i := len(o.all) - 1; i >= 0; i-- {
@@ -56,7 +64,7 @@ func (o *openResults) find(id int64) *result {
 func (o *openResults) remove(r *result) {
 	for i, one := range o.all {
 		if one == r {
-			o.all = append(o.all[:i], o.all[i+1:]...)
+			o.all, o.bytes = slices.Delete(o.all, i, i+1), o.bytes-r.held
 			r.load.Release()
 			return
 		}
@@ -69,7 +77,7 @@ func (o *openResults) drop() {
 		r.kept, r.deserted = nil, true
 		r.load.Release()
 	}
-	o.all, o.last = nil, 0
+	o.all, o.bytes, o.last = nil, 0, 0
 }
 
 func (s *session) pull(f []value.Value) error { return s.rows(f[0], "PULL", false) }
@@ -90,5 +98,6 @@ func (s *session) rows(extra value.Value, name string, discard bool) error {
 	if n == 0 || n < everything {
 		return broken(codeInvalid, "%s must ask for at least one row, or -1 for all", name)
 	}
+	s.usage.active = true
 	return r.request(n, discard)
 }

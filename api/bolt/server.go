@@ -20,7 +20,7 @@ import (
 // readerBytes is the size of a connection's buffer for reading.
 const readerBytes = 8 << 10
 
-// Config configures a Server. All fields but TLS, OpenKey and Damping are required.
+// Config configures a Server. All fields but Limits, TLS, OpenKey and Damping are required.
 type Config struct {
 	Service *api.Service
 	// Listener accepts the connections.
@@ -33,6 +33,7 @@ type Config struct {
 	OpenKey tenancy.Secret
 	Damping *damping.Damping
 	Logger  *slog.Logger
+	Limits  socket.Limits
 }
 
 // Server serves Bolt. Serve returns after Shutdown.
@@ -46,7 +47,7 @@ type Server struct {
 // New returns a server for a listener.
 func New(c Config) *Server {
 	s := &Server{config: c}
-	s.Server = socket.New(c.Listener, c.Logger, s.welcome)
+	s.Server = socket.NewWithLimits(c.Listener, c.Logger, c.Limits, s.welcome)
 	c.Service.AddFigures(s.figures)
 	return s
 }
@@ -77,7 +78,7 @@ func (s *Server) greet(conn net.Conn, reader *bufio.Reader, client *socket.Conn)
 		_ = conn.Close()
 		return
 	}
-	session := newSession(s, client, conn, newInbox(conn, reader, socket.MaxLoginMessage), v)
+	session := newSession(s, client, conn, newInbox(client, conn, reader, socket.MaxLoginMessage), v)
 	if !client.OnStop(session.stop) {
 		session.close()
 		return
@@ -100,6 +101,7 @@ func (s *Server) observe(r audit.Record) {
 func (s *Server) figures() []api.Figure {
 	return []api.Figure{
 		{Name: "nexus_bolt_connections", Help: "Open Bolt connections.", Value: float64(s.Connections())},
+		{Name: "nexus_bolt_kept_bytes", Help: "Memory that Bolt connections keep outside of running queries.", Value: float64(s.KeptBytes())},
 		{Name: "nexus_bolt_statements_total", Help: "Statements answered over Bolt.", Counter: true, Value: float64(s.counts.statements.Load())},
 		{Name: "nexus_bolt_refused_total", Help: "Statements over Bolt that ended with a failure.", Counter: true, Value: float64(s.counts.refused.Load())},
 	}

@@ -39,7 +39,7 @@ type session struct {
 	context    context.Context
 	wait       context.CancelFunc // ends context, which lives as long as the connection
 	utc        bool
-	wishes     preferences
+	filter     notificationFilter // of HELLO
 	credential string
 	parsed     tenancy.Credential
 	principal  tenancy.Principal
@@ -49,6 +49,7 @@ type session struct {
 	looking atomic.Bool // look is running
 	tx      *transaction
 	results openResults
+	usage   usage
 }
 
 // errGoodbye ends a session without a failure.
@@ -69,13 +70,16 @@ func (s *session) serve() (err error) {
 			if err := s.out.flush(); err != nil {
 				return err
 			}
+			s.out.shrink()
 			m = s.in.next()
 		}
 		if m.err != nil {
 			return m.err
 		}
+		s.client.CloseAt(time.Time{})
 		err := s.answer(m)
 		m.load.Release()
+		s.settle()
 		if err != nil {
 			return errors.Join(err, s.out.flush())
 		}
@@ -202,9 +206,13 @@ func (s *session) ignore() error { return s.send(s.message(tagIgnored, 0)) }
 // fail sends a failure; what follows is ignored until a RESET. A transaction does not survive it.
 func (s *session) fail(err error) error {
 	s.failed = true
+	told := failureOf(err)
+	if s.tx != nil && s.tx.held.Committed() {
+		told = told.afterCommit()
+	}
 	s.results.drop()
 	s.endTx()
-	return s.send(failureOf(err).append(s.message(tagFailure, 1), s.version))
+	return s.send(told.append(s.message(tagFailure, 1), s.version))
 }
 
 // reset is RESET: it forgets everything but the login.
@@ -222,6 +230,8 @@ func (s *session) reset() error {
 func (s *session) close() {
 	s.results.drop()
 	s.endTx()
+	s.countTraffic()
+	s.in.discard()
 	s.wait()
 	s.look.Stop()
 	_ = s.conn.Close()

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
@@ -31,24 +30,23 @@ func (s *session) run(f []value.Value) error {
 	}
 	if r.inTx {
 		r.database, request.Timeout, request.Metadata = s.tx.database, s.tx.left(), s.tx.metadata
+		r.filter = s.tx.filter
 	} else {
 		r.database, request.Database = named(options.database), options.database
 		request.ReadOnly, request.Timeout = options.readOnly, options.timeout
-		request.Metadata = options.metadata
-		s.apply(options)
+		request.Metadata, r.filter = options.metadata, options.filter.over(s.filter)
 	}
 	return s.execute(r, request, options.bookmarks)
 }
 
 // execute admits a statement as every door does, and runs it.
 func (s *session) execute(r *result, request query.Request, bookmarks []string) (err error) {
-	service := s.server.config.Service
-	rows, in, out := int64(-1), s.in.received(), s.out.sent()
-	defer func() { s.finish(r, rows, err, in, out) }()
+	rows := int64(-1)
+	defer func() { s.finish(r, rows, err) }()
 	if err := s.renew(); err != nil {
 		return err
 	}
-	leave, err := service.Admit(s.context, s.principal, tenancy.FunctionByPlan)
+	leave, err := s.admit()
 	if err != nil {
 		return err
 	}
@@ -64,6 +62,19 @@ func (s *session) execute(r *result, request query.Request, bookmarks []string) 
 		rows = int64(summary.Rows)
 		return r.finish(summary, s.causeOf(ctx, err))
 	})
+}
+
+// admit admits a statement. BEGIN has passed the rate for the first one of its transaction.
+func (s *session) admit() (leave func(), err error) {
+	service := s.server.config.Service
+	if err := s.client.Reserve(0); err != nil {
+		return nil, err
+	}
+	if s.tx != nil && s.tx.prepaid {
+		s.tx.prepaid = false
+		return service.AdmitRated(s.principal, tenancy.FunctionByPlan)
+	}
+	return service.Admit(s.context, s.principal, tenancy.FunctionByPlan)
 }
 
 func (s *session) evaluate(ctx context.Context, r *result, request query.Request, bookmarks []string) (query.Summary, error) {
@@ -82,8 +93,11 @@ func (s *session) evaluate(ctx context.Context, r *result, request query.Request
 	return service.Cypher(ctx, request, r)
 }
 
-// causeOf returns why a statement ended, if the client ended it.
+// causeOf returns why a statement ended, if the client ended it. An error that tells of committed batches stays.
 func (s *session) causeOf(ctx context.Context, err error) error {
+	if refused, ok := refusedBy(err); ok && refused.More.Batches > 0 {
+		return err
+	}
 	if err != nil && context.Cause(ctx) == errInterrupted && refusal.CodeOf(err) == refusal.QueryLimitExceeded {
 		return errInterrupted
 	}
@@ -91,7 +105,7 @@ func (s *session) causeOf(ctx context.Context, err error) error {
 }
 
 // finish records a statement that was answered, at least in part. rows is -1 if it did not run.
-func (s *session) finish(r *result, rows int64, err error, in, out uint64) {
+func (s *session) finish(r *result, rows int64, err error) {
 	service := s.server.config.Service
 	if err == nil {
 		err = r.err
@@ -102,8 +116,8 @@ func (s *session) finish(r *result, rows int64, err error, in, out uint64) {
 	}
 	if !s.principal.Tenant().IsZero() {
 		record.TenantID = s.principal.Tenant().String()
-		service.Count(s.principal, admission.Traffic{BytesIn: s.in.received() - in, BytesOut: s.out.sent() - out})
 	}
+	s.countTraffic()
 	record.Outcome, record.Code = outcomeOf(err)
 	service.Record(record)
 	s.server.observe(record)

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
@@ -183,25 +182,4 @@ func (r *result) appendStatuses(dst []byte) []byte {
 		dst = f.appendTo(dst)
 	}
 	return dst
-}
-
-// filter drops the notifications that the client does not want.
-func (p preferences) filter(s *query.Summary) {
-	kept := s.Notifications[:0]
-	for _, n := range s.Notifications {
-		if p.wants(n) {
-			kept = append(kept, n)
-		}
-	}
-	s.Notifications = kept
-}
-
-// preferences say which notifications a client wants.
-type preferences struct {
-	severity string // the least one: "", "INFORMATION", "WARNING" or "OFF"
-	disabled bool   // the category that all have
-}
-
-func (p preferences) wants(n cypher.Notification) bool {
-	return !p.disabled && p.severity != "OFF" && (p.severity != "WARNING" || n.Severity == "WARNING")
 }

@@ -19,6 +19,17 @@ type transaction struct {
 	database string
 	metadata *value.Map
 	ends     time.Time // by the client's own limit; zero for none
+	filter   notificationFilter
+	// prepaid means that its next statement does not count against the rate, since BEGIN has.
+	prepaid bool
+}
+
+// bytes estimates what the transaction keeps on its connection; 0 for nil.
+func (t *transaction) bytes() int64 {
+	if t == nil {
+		return 0
+	}
+	return transactionBytes + value.MapOf(t.metadata).Spread() + t.held.Bytes()
 }
 
 // left returns the time until the client's own limit; 0 if there is none.
@@ -29,27 +40,27 @@ func (t *transaction) left() time.Duration {
 	return max(time.Millisecond, time.Until(t.ends))
 }
 
-func (s *session) apply(o statementOptions) {
-	if o.wishes != nil {
-		s.wishes = *o.wishes
-	}
-}
-
 func (s *session) begin(f []value.Value) error {
 	options, err := statementOptionsOf(f[0])
 	if err != nil {
 		return err
 	}
-	s.apply(options)
 	if err := s.renew(); err != nil {
 		return err
 	}
+	defer s.countTraffic()
 	service := s.server.config.Service
+	if _, err := service.Rate(s.context, s.principal); err != nil {
+		return err
+	}
+	if err := s.client.Reserve(0); err != nil {
+		return err
+	}
 	newest, err := service.NewestBookmark(s.principal.Tenant(), options.bookmarks)
 	if err != nil {
 		return err
 	}
-	opened := &transaction{database: named(options.database), metadata: options.metadata}
+	opened := &transaction{database: named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true}
 	if options.timeout > 0 {
 		opened.ends = time.Now().Add(options.timeout)
 	}
@@ -73,7 +84,7 @@ func (s *session) begin(f []value.Value) error {
 func (s *session) commit([]value.Value) error {
 	s.results.drop()
 	ending := s.tx
-	if !ending.ends.IsZero() && time.Now().After(ending.ends) {
+	if !ending.ends.IsZero() && time.Now().After(ending.ends) && !ending.held.Committed() {
 		return &failure{codeTimedOut, "The transaction took longer than its tx_timeout and was rolled back"}
 	}
 	s.tx, s.stage = nil, ready

@@ -24,6 +24,7 @@ func (s *Server) overWebSocket(conn net.Conn, reader *bufio.Reader, client *sock
 		if err != nil {
 			return // Accept has answered
 		}
+		r.Header = nil            // the request lives as long as the connection
 		accepted.SetReadLimit(-1) // the inbox bounds messages
 		inner := browserConn{websocket.NetConn(client.Context(), accepted, websocket.MessageBinary)}
 		s.greet(inner, bufio.NewReaderSize(inner, readerBytes), client)

@@ -11,6 +11,8 @@ const (
 	maxRequestFields = 3
 	// maxRepeatedBytes is the largest message that Fields remembers.
 	maxRepeatedBytes = 2 << 10
+	// maxRepeatedSpread bounds the memory of the values that it remembers: one byte can decode to dozens.
+	maxRepeatedSpread = 4 << 10
 )
 
 // Fields reads the fields of message after message. One that has the same bytes as in the message before is not decoded again.
@@ -38,6 +40,15 @@ func (f *Fields) Read(r *Reader, count int) (_ []value.Value, err error) {
 	}
 	if err != nil {
 		*f = Fields{}
+	}
+	spread := int64(0)
+	for _, v := range f.values {
+		spread += v.Spread()
+	}
+	if spread > maxRepeatedSpread {
+		values := f.values
+		*f = Fields{}
+		return values[:count], nil
 	}
 	return f.values[:count], err
 }

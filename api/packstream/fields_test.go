@@ -30,3 +30,12 @@ func TestFields_ReadAlikeWhateverCameBefore(t *testing.T) {
 		}
 	})
 }
+
+func TestFields_ForgetValuesThatTakeMuchMemory(t *testing.T) {
+	const items = maxRepeatedBytes - 8
+	var f Fields
+	values, err := f.Read(NewReader(append(AppendListSize(nil, items), make([]byte, items)...), nil), 1)
+	if err != nil || len(values[0].List()) != items || !f.values[0].IsNull() {
+		t.Errorf("got error %v; %d bytes are remembered", err, f.values[0].Spread())
+	}
+}

@@ -60,7 +60,11 @@ func (e *Engine) writeInBatches(ctx context.Context, r *run, term uint64, sink S
 	}
 	result := rows.Result()
 	result.Summary, result.Index, result.Compute = summary, b.index, time.Since(began)
-	return e.deliver(r, result, sink)
+	delivered, err := e.deliver(r, result, sink)
+	if err != nil {
+		return Summary{}, b.after(err)
+	}
+	return delivered, nil
 }
 
 // Commit implements cypher.Transactions.

@@ -22,17 +22,19 @@ type HeldTx struct {
 	spec      TxSpec
 	began     time.Time // zero before the first statement
 	over      bool
+	used      bool // it was given a statement
 
 	reading *reading // while it is on this node
 	leading tx.ID    // while it is on the leader
 	writes  bool     // a statement that writes has run there
-	// apart is set once a query has run that commits by itself.
-	apart bool
+	// apart is set once a query has run that commits by itself, and committed if that has succeeded.
+	apart, committed bool
 	// bookmark is that of the version on which it began, or of the query that ran apart.
 	bookmark string
 }
 
-// Hold begins a transaction for a connection. It needs no function but those of its statements.
+// Hold begins a transaction for a connection. It needs no function but those of its statements, and costs what they cost.
+// One that ends without a statement costs one request.
 func (e *Engine) Hold(_ context.Context, p tenancy.Principal, spec TxSpec) (*HeldTx, error) {
 	if err := e.checkHold(p, &spec); err != nil {
 		return nil, e.Explain(err)
@@ -56,6 +58,7 @@ func (e *Engine) checkHold(p tenancy.Principal, spec *TxSpec) error {
 // Cypher runs a statement. The request has the transaction's principal, and no consistency, bookmark or idempotency key. A
 // statement that fails leaves the transaction unchanged.
 func (t *HeldTx) Cypher(ctx context.Context, request Request, sink Sink) (Summary, error) {
+	t.used = true
 	query, err := t.prepare(&request)
 	if err != nil {
 		return Summary{}, t.engine.Explain(err)
@@ -63,10 +66,31 @@ func (t *HeldTx) Cypher(ctx context.Context, request Request, sink Sink) (Summar
 	if query.InTransactions() || t.engine.isSystemOf(t.principal.Tenant(), t.spec.Database) {
 		t.apart = query.InTransactions()
 		summary, err := t.engine.Cypher(ctx, request, sink)
-		t.bookmark = summary.Bookmark
+		if t.bookmark, t.committed = summary.Bookmark, t.apart && err == nil; t.committed {
+			summary.Notifications = append(summary.Notifications, committedApart)
+		}
 		return summary, err
 	}
 	return t.engine.charged(ctx, request, query, func() (Summary, error) { return t.run(ctx, query, request, sink) })
+}
+
+// committedApart goes with a query that commits by itself.
+var committedApart = cypher.Notification{
+	Code: "COMMITTED_OUTSIDE_TRANSACTION", Severity: "WARNING", Title: "The query has committed by itself, outside of its transaction",
+	Description: "A rollback does not undo it, and a driver that repeats the transaction applies it again. " +
+		"Send it as an auto-commit query, with session.run(), and not in a transaction function or with executeQuery()",
+}
+
+// Committed reports whether a query that commits by itself has succeeded in the transaction. Its changes stay, however the
+// transaction ends.
+func (t *HeldTx) Committed() bool { return t.committed }
+
+// Bytes estimates the memory of the statements that the transaction keeps, so that the leader can repeat them.
+func (t *HeldTx) Bytes() int64 {
+	if t.reading == nil {
+		return 0
+	}
+	return int64(t.reading.bytes)
 }
 
 // prepare checks a statement and completes its request.
@@ -159,7 +183,7 @@ func (t *HeldTx) Commit(ctx context.Context) (TxCommit, error) {
 	if t.over {
 		return TxCommit{}, t.engine.Explain(tx.ErrEnded)
 	}
-	defer t.end()
+	defer t.end(ctx)
 	if !t.onLeader() || !t.writes { // it has read one version, which was the newest
 		t.leave()
 		return TxCommit{Bookmark: t.bookmark}, nil
@@ -177,11 +201,12 @@ func (t *HeldTx) Commit(ctx context.Context) (TxCommit, error) {
 	return commit, nil
 }
 
-// Rollback ends the transaction without a trace. It does nothing if the transaction has ended.
-func (t *HeldTx) Rollback(context.Context) error {
+// Rollback ends the transaction and undoes its changes, except those that Committed reports. It does
+// nothing if the transaction has ended.
+func (t *HeldTx) Rollback(ctx context.Context) error {
 	if !t.over {
 		t.leave()
-		t.end()
+		t.end(ctx)
 	}
 	return nil
 }
@@ -193,7 +218,10 @@ func (t *HeldTx) leave() {
 	}
 }
 
-func (t *HeldTx) end() {
+func (t *HeldTx) end(ctx context.Context) {
 	t.over = true
+	if !t.used { // with the quota used up there is nothing to charge, and nothing left to refuse
+		_ = t.engine.gate.Charge(ctx, t.principal, false, nil)
+	}
 	t.endReading()
 }
