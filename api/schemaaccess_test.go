@@ -26,15 +26,22 @@ func TestCypher_IndexesAndConstraintsNeedSchemaRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, text := range []string{
-		"SHOW INDEXES", "CALL apoc.schema.nodes()", "CALL apoc.schema.relationships()", "CALL db.schema.visualization()",
+		"SHOW INDEXES", "CALL apoc.schema.nodes()", "CALL apoc.schema.relationships()",
 		"RETURN apoc.schema.node.indexExists('A', ['k'])", "RETURN apoc.schema.node.constraintExists('A', ['k'])",
 		"RETURN apoc.schema.relationship.indexExists('R', ['k'])", "RETURN apoc.schema.relationship.constraintExists('R', ['k'])",
 		"CALL apoc.cypher.run('CALL apoc.schema.nodes()', {})", "CALL apoc.schema.nodes() YIELD name CREATE (:Copy {name: name})",
-		"CALL apoc.refactor.rename.label('B', 'C')",
 	} {
 		_, err := ask(n, limited.Text, query.Request{Query: text})
 		wantSaid(t, text, err, refusal.FunctionNotAllowed, "schema.read")
 		must(t, n, full, text)
+	}
+	for _, text := range []string{"CALL db.schema.visualization()", "CALL apoc.meta.graph()", "CALL apoc.refactor.rename.label('A', 'B', [0]) YIELD constraints RETURN constraints"} {
+		if without := must(t, n, limited.Text, text).text(); strings.Contains(without, "(k)") {
+			t.Errorf("%s shows the constraint: %s", text, without)
+		}
+		if with := must(t, n, full, text).text(); !strings.Contains(with, "(k)") {
+			t.Errorf("%s lacks the constraint: %s", text, with)
+		}
 	}
 	const flags = "CALL apoc.meta.data() YIELD label, unique, index WHERE label = 'A' RETURN unique, index"
 	if with, without := must(t, n, full, flags).text(), must(t, n, limited.Text, flags).text(); with != "[true,true]" || without != "[null,null]" {

@@ -119,20 +119,18 @@ func javaType(v value.Value) string {
 
 // visualization yields a small graph that describes the real one. Its ids are above all of that.
 func visualization(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
-	if err := c.CheckSchemaAccess(); err != nil {
-		return err
-	}
 	found, err := describe.Graph(c.Graph, pauseOf(c))
 	if err != nil {
 		return err
 	}
+	permitted := c.CheckSchemaAccess() == nil
 	meta := c.Graph.Meta()
 	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	draft.UseIDs(meta.NextNode, meta.NextRelationship)
 	byLabel := map[string]graph.NodeID{}
 	var nodes, relationships []value.Value
 	for _, label := range found.Labels {
-		id, err := draft.CreateNode([]string{label.Name}, labelProperties(label.Name, &found))
+		id, err := draft.CreateNode([]string{label.Name}, labelProperties(label.Name, &found, permitted))
 		if err != nil {
 			return err
 		}
@@ -154,7 +152,11 @@ func visualization(c *fn.Context, _ []value.Value, yield func([]value.Value) err
 	return yield([]value.Value{value.List(nodes), value.List(relationships)})
 }
 
-func labelProperties(label string, found *describe.Description) *value.Map {
+// labelProperties leaves out indexes and constraints unless the query is permitted to see them.
+func labelProperties(label string, found *describe.Description, permitted bool) *value.Map {
+	if !permitted {
+		return value.NewMap([]string{"name"}, []value.Value{value.String(label)})
+	}
 	var indexes, constraints []string
 	for _, x := range found.Indexes {
 		if x.Entity == graph.NodeEntity && slices.Contains(x.LabelsOrTypes, label) {

@@ -80,10 +80,10 @@ const renamedRow = ` RETURN 1 AS batches, total, 0 AS timeTaken, total AS commit
 
 const (
 	// nodeSchema and relationshipSchema are what the old label or type still has, and must be created for the new one.
-	nodeSchema = `COLLECT { CALL apoc.schema.nodes({labels: [oldLabel]}) YIELD name, type WHERE type <> 'RANGE' RETURN name } AS constraints,
-		COLLECT { CALL apoc.schema.nodes({labels: [oldLabel]}) YIELD name, type WHERE type = 'RANGE' RETURN name } AS indexes`
-	relationshipSchema = `COLLECT { CALL apoc.schema.relationships({relationships: [oldType]}) YIELD name, type WHERE type <> 'RANGE' RETURN name } AS constraints,
-		COLLECT { CALL apoc.schema.relationships({relationships: [oldType]}) YIELD name, type WHERE type = 'RANGE' RETURN name } AS indexes`
+	nodeSchema = `COLLECT { CALL apoc.schema.nodes({labels: [oldLabel], ifPermitted: true}) YIELD name, type WHERE type <> 'RANGE' RETURN name } AS constraints,
+		COLLECT { CALL apoc.schema.nodes({labels: [oldLabel], ifPermitted: true}) YIELD name, type WHERE type = 'RANGE' RETURN name } AS indexes`
+	relationshipSchema = `COLLECT { CALL apoc.schema.relationships({relationships: [oldType], ifPermitted: true}) YIELD name, type WHERE type <> 'RANGE' RETURN name } AS constraints,
+		COLLECT { CALL apoc.schema.relationships({relationships: [oldType], ifPermitted: true}) YIELD name, type WHERE type = 'RANGE' RETURN name } AS indexes`
 )
 
 func renameProcedures() []*fn.Procedure {

@@ -61,10 +61,13 @@ func schemaProcedures() []*fn.Procedure {
 }
 
 // listSchema returns the code of a procedure that lists indexes, and the constraints without one. The configuration can
-// name the labels or types to include or exclude.
+// name the labels or types to include or exclude, and with ifPermitted ask for no rows instead of a denial.
 func listSchema(entity graph.EntityKind, included string) func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	return func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 		if err := c.CheckSchemaAccess(); err != nil {
+			if enabled(value.MapOf(mapOrEmpty(args[0])), "ifPermitted") {
+				return nil
+			}
 			return err
 		}
 		filter := schema{include: named(args[0], included), exclude: named(args[0], "exclude"+strings.ToUpper(included[:1])+included[1:])}

@@ -8,7 +8,7 @@ type row struct {
 	rule string
 	// pkg is the test's package, from the repository's root.
 	pkg string
-	// test is the name of one top-level test.
+	// test is the name of one test, or of one of its subtests.
 	test string
 }
 
@@ -103,7 +103,7 @@ var table = []row{
 	{"meter-visits-all", "ledger", "./api/meter", "TestRound_CostsNothingForIdleTenants"},
 	{"meter-file-forgotten", "R30", "./api/meter", "TestMeter_KillsLoseNothing"},
 	{"charge-skipped", "R13", "./api/rest", "TestLimits_EachDoorIsChargedOnce"},
-	{"builder-uncharged", "memory", "./graph/cypher", "TestAmplifyingArguments_AreCharged"},
+	{"builder-uncharged", "memory", "./graph/cypher", "TestAmplifyingArguments_AreCharged/apoc.text.slug#01"},
 	{"mcp-tool-not-hidden", "LAW 5", "./mcp", "TestTools_Walk"},
 	{"mcp-reader-writes", "MCP", "./mcp", "TestReadCypher_NeverWrites"},
 	{"mcp-loud-answers", "MCP", "./mcp", "TestHostile_StaysHome"},
