@@ -38,7 +38,8 @@ func TestConnections_CloseWhenIdleUnlessTheyHaveSwitchedTheirDatabase(t *testing
 	apitest.WaitFor(t, "a switch within the idle timeout", func() bool {
 		switched = w.dial()
 		must(switched.Write(append(frame(1, "AUTH", `"`+key.Text+`"`), frame(2, "DB_USE", `"second"`)...)))
-		return switched.receive() != "closed" && switched.receive() != "closed"
+		authenticated := switched.receive() != "closed"
+		return authenticated && switched.receive() != "closed"
 	})
 	for range 2 {
 		w.login(w.key).expect("closed")
