@@ -56,7 +56,9 @@ func (s *sealed) open(system fileSystem, path string) (err error) {
 func (s *sealed) load(f *file) error {
 	var sequence uint64
 	var entries entryCheck
+	buckets := 0
 	err := f.buckets(func(name string, own uint64, walk func(visitor) error) error {
+		buckets++
 		switch name {
 		case string(bucketConf):
 			sequence = own
@@ -72,6 +74,9 @@ func (s *sealed) load(f *file) error {
 	})
 	if err != nil {
 		return err
+	}
+	if buckets != 2 && f.txid > firstTransaction { // every release creates both with its first write
+		return damaged("it has %d of its two buckets", buckets)
 	}
 	s.damages, s.last = entries.damages, entries.last
 	if uint32(sequence) != uint32(f.txid) {

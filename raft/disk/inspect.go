@@ -31,6 +31,8 @@ const (
 	freelistPage    = 16
 	bucketElement   = 1
 	noFreelist      = ^uint64(0)
+	// firstTransaction is the id with which bbolt initializes an empty file.
+	firstTransaction = 1
 )
 
 var native = binary.NativeEndian
