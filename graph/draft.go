@@ -278,8 +278,8 @@ func (d *Draft) encodeProperties(props *value.Map) (err error) {
 		if d.values, err = storable(d.values, key, v); err != nil {
 			return err
 		}
-		if len(d.values) > MaxRecordBytes { // before a map of many large values is encoded whole
-			return checkRecordSize(len(d.values))
+		if most := d.limits.MaxOperationBytes; len(d.values) > max(most, MaxRecordBytes) { // before a huge map is encoded whole
+			return &LimitError{Limit: "command bytes", Max: uint64(most), Found: uint64(len(d.values))}
 		}
 		d.offsets = append(d.offsets, len(d.values))
 		d.op.properties = append(d.op.properties, opProperty{key: d.table.ref(key)})
