@@ -16,10 +16,11 @@ dist-check: ## after dist, as root: the linters, and the package in a fresh root
 test: ## the README's test command
 	$(GO) test ./...
 
-lint: ## laws of the house, format, vet, staticcheck
+lint: ## laws of the house, format, vet, staticcheck, the Go API
 	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { gofmt -l $$(git ls-files '*.go'); exit 1; }
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
+	.ci/apidiff
 	$(GO) test ./scripts/lint
 
 check: lint planted ## everything but benches and chaos
