@@ -57,7 +57,7 @@ func TestDoor(t *testing.T) {
 		{"Door/PanicIsHidden", testDoorPanicIsHidden},
 		{"Server/ServesAndShutsDown", testServerServesAndShutsDown},
 		{"Server/SpeaksTLS", testServerSpeaksTLS},
-		{"Head/LimitsAreSentOnce", testHeadLimitsAreSentOnce},
+		{"Limits/AreSentOnce", testLimitsAreSentOnce},
 		{"Door/ErrorsReachClientsThatStillSend", testErrorsReachClientsThatStillSend},
 	} {
 		t.Run(c.name, func(t *testing.T) { c.test(t, newWorld(t, cluster, server)) })

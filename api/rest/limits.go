@@ -1,9 +1,8 @@
 package rest
 
 import (
-	"fmt"
+	"net/http"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
@@ -30,110 +29,63 @@ func (s *Server) checkRate(c *call, r route) error {
 		standing, err = s.service.Rate(c.context, c.principal)
 	}
 	if standing.Terms != nil {
-		answer := headOf(c.request, c.response.Header())
-		answer.setExtraLines(s.templates.of(standing.Terms).fill(answer.extraLines(), standing, c.arrivedMs))
+		setRateHeaders(c.response.Header(), standing, c.arrivedMs)
 	}
 	return err
 }
 
-// maxTemplates bounds the different limits whose templates are kept. Most tenants have those of one of a few plans.
-const maxTemplates = 1024
-
-// templates holds the header templates by limits. It is safe for concurrent use.
-type templates struct {
-	mu       sync.RWMutex
-	byLimits map[meter.Terms]*headerTemplate // guarded by mu
+// quota is one of a tenant's limits as the headers show it. Times are in seconds.
+type quota struct {
+	name                       string
+	limit, window, left, reset uint64
 }
 
-func (t *templates) of(terms *meter.Terms) *headerTemplate {
-	t.mu.RLock()
-	template := t.byLimits[*terms]
-	t.mu.RUnlock()
-	if template != nil {
-		return template
-	}
-	template = newHeaderTemplate(terms)
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.byLimits == nil || len(t.byLimits) >= maxTemplates {
-		t.byLimits = map[meter.Terms]*headerTemplate{}
-	}
-	t.byLimits[*terms] = template
-	return template
-}
-
-// headerTemplate holds the rate limit headers for a tenant's limits, with placeholders for the numbers that change with
-// each request.
-type headerTemplate struct {
-	terms        *meter.Terms
-	placeholders []placeholder
-}
-
-// placeholder is a number in a template, with the text before it.
-type placeholder struct {
-	text   string
-	number byte // one of the constants below
-}
-
-// Placeholders as they appear in the template's text; fill has their values in this order.
-const (
-	rateLeft         = "\x00"
-	rateResets       = "\x01" // seconds until the bucket is full
-	requestsLeft     = "\x02"
-	writesLeft       = "\x03"
-	monthResets      = "\x04" // seconds until the month ends
-	placeholderCount = 5
-)
-
-// newHeaderTemplate builds a template. The X- headers show the first limit, which is the rate if there is one, since it
-// is the first to be exceeded.
-func newHeaderTemplate(terms *meter.Terms) *headerTemplate {
-	var policy, standing, first string
-	note := func(name string, limit, window uint64, left, whole string) {
-		between := ", "
-		if first == "" {
-			between = ""
-			first = fmt.Sprintf("%s: %d\r\n%s: %s\r\n%s: %s\r\n", headerLimit, limit, headerRemaining, left, headerReset, whole)
-		}
-		policy += fmt.Sprintf(`%s"%s";q=%d;w=%d`, between, name, limit, window)
-		standing += fmt.Sprintf(`%s"%s";r=%s;t=%s`, between, name, left, whole)
-	}
-	if terms.Rated {
+// appendQuotas appends the limits that a tenant has, the rate first. standing.Terms must not be nil.
+func appendQuotas(quotas []quota, standing meter.Standing, nowMs int64) []quota {
+	if standing.Rated {
 		window := uint64(1)
-		if terms.PerSecond > 0 {
-			window = max(1, (terms.Burst+terms.PerSecond-1)/terms.PerSecond)
+		if standing.PerSecond > 0 {
+			window = max(1, (standing.Burst+standing.PerSecond-1)/standing.PerSecond)
 		}
-		note("rate", terms.Burst, window, rateLeft, rateResets)
+		quotas = append(quotas, quota{"rate", standing.Burst, window, standing.Level, seconds(time.Duration(standing.FullInNs))})
 	}
 	const month = 31 * 24 * 3600
-	if limit, limited := terms.Requests.Number(); limited {
-		note("requests", limit, month, requestsLeft, monthResets)
+	reset := seconds(time.Duration(standing.EndsAtMs-nowMs) * time.Millisecond)
+	if limit, limited := standing.Requests.Number(); limited {
+		quotas = append(quotas, quota{"requests", limit, month, meter.Left(standing.Requests, standing.UsedRequests), reset})
 	}
-	if limit, limited := terms.Writes.Number(); limited {
-		note("writes", limit, month, writesLeft, monthResets)
+	if limit, limited := standing.Writes.Number(); limited {
+		quotas = append(quotas, quota{"writes", limit, month, meter.Left(standing.Writes, standing.UsedWrites), reset})
 	}
-	text := fmt.Sprintf("%s: %s\r\n%s: %s\r\n%s", headerPolicy, policy, headerRateLimit, standing, first)
-	f, begins := &headerTemplate{terms: terms}, 0
-	for i := range len(text) {
-		if text[i] < placeholderCount {
-			f.placeholders = append(f.placeholders, placeholder{text[begins:i], text[i]})
-			begins = i + 1
-		}
-	}
-	return f
+	return quotas
 }
 
-// fill appends the header lines with the tenant's current numbers.
-func (f *headerTemplate) fill(lines []byte, s meter.Standing, nowMs int64) []byte {
-	known := [placeholderCount]uint64{
-		s.Level, seconds(time.Duration(s.FullInNs)),
-		meter.Left(f.terms.Requests, s.UsedRequests), meter.Left(f.terms.Writes, s.UsedWrites),
-		seconds(time.Duration(s.EndsAtMs-nowMs) * time.Millisecond),
+// setRateHeaders sets the headers of a tenant that has at least one limit. The X- headers show the first one, which is
+// the rate if there is one, since it is the first to be exceeded.
+func setRateHeaders(header http.Header, standing meter.Standing, nowMs int64) {
+	quotas := appendQuotas(make([]quota, 0, 3), standing, nowMs)
+	policy, state := make([]byte, 0, 128), make([]byte, 0, 128)
+	for _, q := range quotas {
+		policy = appendItem(policy, q.name, ";q=", q.limit, ";w=", q.window)
+		state = appendItem(state, q.name, ";r=", q.left, ";t=", q.reset)
 	}
-	for _, b := range f.placeholders {
-		lines = strconv.AppendUint(append(lines, b.text...), known[b.number], 10)
+	first := quotas[0]
+	values := []string{ // one allocation for five headers
+		string(policy), string(state), strconv.FormatUint(first.limit, 10), strconv.FormatUint(first.left, 10), strconv.FormatUint(first.reset, 10),
 	}
-	return append(lines, endOfLine...) // the last line ends with a number
+	for i, name := range [...]string{headerPolicy, headerRateLimit, headerLimit, headerRemaining, headerReset} {
+		header[name] = values[i : i+1 : i+1]
+	}
+}
+
+// appendItem appends an item with two parameters to a list, such as `"rate";q=200;w=2`.
+func appendItem(list []byte, name, key1 string, value1 uint64, key2 string, value2 uint64) []byte {
+	if len(list) > 0 {
+		list = append(list, ", "...)
+	}
+	list = append(append(append(list, '"'), name...), '"')
+	list = strconv.AppendUint(append(list, key1...), value1, 10)
+	return strconv.AppendUint(append(list, key2...), value2, 10)
 }
 
 // seconds rounds a duration up to whole seconds.

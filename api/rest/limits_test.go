@@ -2,6 +2,7 @@ package rest
 
 import (
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -240,7 +241,7 @@ func TestLimits_NoHeadersWithoutLimits(t *testing.T) {
 	}
 }
 
-func TestHeaderTemplate(t *testing.T) {
+func TestRateHeaders_ShowEachLimit(t *testing.T) {
 	const nowMs, minute = 1_700_000_000_000, 60_000
 	standing := meter.Standing{Level: 150, FullInNs: 499_000_000, UsedRequests: 4990, UsedWrites: 9, EndsAtMs: nowMs + minute}
 	rated := meter.Terms{Rated: true, Burst: 200, PerSecond: 100, Requests: tenancy.LimitOf(5000), Writes: tenancy.LimitOf(7)}
@@ -259,20 +260,15 @@ X-Ratelimit-Remaining: 1
 X-Ratelimit-Reset: 60
 `: monthly,
 	} {
-		if got := strings.ReplaceAll(string(newHeaderTemplate(&terms).fill(nil, standing, nowMs)), "\r\n", "\n"); got != want {
+		header, got := http.Header{}, &strings.Builder{}
+		standing.Terms = &terms
+		setRateHeaders(header, standing, nowMs)
+		if err := header.Write(got); err != nil {
+			t.Fatal(err)
+		}
+		lines := func(text string) []string { return slices.Sorted(strings.Lines(strings.ReplaceAll(text, "\r", ""))) }
+		if !slices.Equal(lines(got.String()), lines(want)) {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
-	}
-}
-
-// BenchmarkHeaderTemplate measures what the headers cost each request of a tenant with limits.
-func BenchmarkHeaderTemplate(b *testing.B) {
-	const nowMs, minute = 1_700_000_000_000, 60_000
-	standing := meter.Standing{Level: 150, FullInNs: 499_000_000, UsedRequests: 4990, UsedWrites: 9, EndsAtMs: nowMs + minute}
-	template := newHeaderTemplate(&meter.Terms{Rated: true, Burst: 200, PerSecond: 100, Requests: tenancy.LimitOf(5000), Writes: tenancy.LimitOf(700_000)})
-	var lines []byte
-	b.ReportAllocs()
-	for b.Loop() {
-		lines = template.fill(lines[:0], standing, nowMs)
 	}
 }

@@ -92,7 +92,6 @@ type Server struct {
 	version         string
 	maxBodyBytes    int64
 	requestMetrics  *requestMetrics
-	templates       templates
 	inFlight        chan struct{}    // one element for each request being served
 	tenantsInFlight *share.Pool      // divides those among the tenants
 	damping         *damping.Damping // nil in tests that send many invalid keys
@@ -124,7 +123,6 @@ func New(c Config) (*Server, error) {
 	s.echo = s.router()
 	s.http = &http.Server{
 		Handler:           s.Handler(),
-		ConnContext:       withConnection,
 		ReadHeaderTimeout: readHeaderTimeout,
 		ReadTimeout:       readTimeout,
 		WriteTimeout:      writeTimeout,
@@ -190,7 +188,7 @@ func (s *Server) Serve() error {
 	if s.http.TLSConfig != nil {
 		err = s.http.ServeTLS(s.listener, "", "")
 	} else {
-		err = s.http.Serve(connectionListener{s.listener})
+		err = s.http.Serve(s.listener)
 	}
 	if errors.Is(err, http.ErrServerClosed) {
 		return nil

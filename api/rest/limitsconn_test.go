@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// testHeadLimitsAreSentOnce: on one connection, with and without TLS, a response to a tenant with limits has each
+// testLimitsAreSentOnce: on one connection, with and without TLS, a response to a tenant with limits has each
 // header once, and the next one to a tenant without limits has none.
-func testHeadLimitsAreSentOnce(t *testing.T, w *world) {
+func testLimitsAreSentOnce(t *testing.T, w *world) {
 	_, limited := w.limitedTenant("limited over a connection", `{"requests_per_month":1000}`)
 	certificate, key, roots := certified(t)
 	plain := Config{Service: w.cluster.Nodes[0].Service, Listen: "127.0.0.1:0"}
