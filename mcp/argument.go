@@ -187,25 +187,18 @@ func clip(s string) string {
 // arguments are the checked arguments of a call.
 type arguments struct{ members *value.Map }
 
-// readArguments parses and checks the arguments of a call.
-func readArguments(raw json.RawMessage, fields []field, grow func(int64) error) (arguments, error) {
-	if len(raw) == 0 {
-		return argumentsOf(value.Null, fields, grow)
+// readArguments parses and checks the arguments of a call. Absent ones count as an empty object.
+func readArguments(raw json.RawMessage, fields []field, grow func(int64) error) (_ arguments, err error) {
+	v := value.Null
+	if len(raw) > 0 {
+		if v, err = value.FromJSON(raw); err != nil {
+			return arguments{}, fmt.Errorf("arguments: %w", err)
+		}
 	}
-	v, err := value.FromJSON(raw)
-	if err != nil {
-		return arguments{}, fmt.Errorf("arguments: %w", err)
-	}
-	return argumentsOf(v, fields, grow)
-}
-
-// argumentsOf checks the arguments of a call. Absent ones count as an empty object.
-func argumentsOf(v value.Value, fields []field, grow func(int64) error) (arguments, error) {
 	if v.IsNull() {
 		v = value.MapOf(parameters())
 	}
-	v, err := coerceArguments(v, fields, grow)
-	if err != nil {
+	if v, err = coerceArguments(v, fields, grow); err != nil {
 		return arguments{}, err
 	}
 	for _, f := range fields { // the parameters of a query stay as they are: it has date()
@@ -220,6 +213,15 @@ func argumentsOf(v value.Value, fields []field, grow func(int64) error) (argumen
 		return arguments{}, err
 	}
 	return arguments{v.Map()}, nil
+}
+
+// member returns a member of an object, or null.
+func member(v value.Value, name string) value.Value {
+	if v.Kind() != value.KindMap {
+		return value.Null
+	}
+	found, _ := v.Map().Lookup(name)
+	return found
 }
 
 func (a arguments) value(name string) value.Value {

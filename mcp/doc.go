@@ -3,7 +3,6 @@
 // A walk:
 //
 //	Door.Serve       handles one HTTP request that api/rest has authenticated; there are no sessions
-//	plain            answers ordinary tool calls without the SDK, which is slower
 //	gate             hides the tools that the key may not call; a profile shortens the list further
 //	table            the tools, one row each: function, description, hints, arguments, result, implementation
 //	arguments        parses arguments and checks them against the row's fields

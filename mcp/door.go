@@ -3,7 +3,6 @@ package mcp
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"log/slog"
@@ -43,7 +42,6 @@ type Door struct {
 	progressEvery time.Duration
 	// The SDK's handlers for JSON responses and for event streams.
 	jsonHandler, streamHandler http.Handler
-	implementationJSON         []byte // implementation, encoded
 }
 
 // New returns a Door.
@@ -95,10 +93,6 @@ func (d *Door) createHandlers(server *mcp.Server) {
 		))
 	}
 	d.jsonHandler, d.streamHandler = handler(true), handler(false)
-	var err error
-	if d.implementationJSON, err = json.Marshal(d.implementation()); err != nil {
-		panic(err) // cannot happen: the struct has only strings
-	}
 }
 
 // Caller is who sent a request, as authenticated by api/rest.
@@ -140,8 +134,11 @@ func callerOf(ctx context.Context) (caller, error) {
 // ErrBatch says that a body has several messages, which would count only once against the rate.
 var ErrBatch = errors.New("batches are not supported: send each message in a request of its own")
 
+// sdkCopies is how many copies of a body the SDK holds while it decodes the body and runs a tool.
+const sdkCopies = 4
+
 // Serve handles a request that was authenticated and admitted. The body was read from r.Body before. If it returns an
-// error, nothing has been sent.
+// error, nothing has been sent: the request is invalid, or the error is that of c.Grow.
 func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Caller) error {
 	if trimmed := bytes.TrimLeft(body, " \t\r\n"); len(trimmed) > 0 && trimmed[0] == '[' {
 		return ErrBatch
@@ -150,16 +147,13 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	if err != nil {
 		return err
 	}
+	if err := c.grow(sdkCopies * int64(len(body))); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	acceptsJSON, acceptsEvents := accepted(r.Header)
 	streamed := acceptsEvents && d.wantsStream(body)
-	if !streamed {
-		if call, isPlain := d.readPlain(r, body, c); isPlain {
-			d.answerPlain(w, caller{c, ctx, chosen}, call)
-			return nil
-		}
-	}
 	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen}))
 	inside.Body = io.NopCloser(bytes.NewReader(body))
 	if acceptsJSON {

@@ -11,15 +11,26 @@ import (
 )
 
 // errorWriter replaces the SDK's plain-text responses with status 400 and 415 by JSON-RPC errors: clients that try an
-// optional method look for the error code.
+// optional method look for the error code. It also replaces the SDK's Cache-Control, which would let caches store
+// tenants' data.
 type errorWriter struct {
 	http.ResponseWriter
 	status int // of a replaced response; 0 for others
 	text   strings.Builder
 }
 
+// forbidStoring must be called before the header is sent. A proxy must not transform, and so buffer, an event stream.
+func (s *errorWriter) forbidStoring() {
+	control := "no-store"
+	if s.Header().Get("Content-Type") == "text/event-stream" {
+		control = "no-store, no-transform"
+	}
+	s.Header().Set("Cache-Control", control)
+}
+
 // WriteHeader implements http.ResponseWriter.
 func (s *errorWriter) WriteHeader(status int) {
+	s.forbidStoring()
 	if (status == http.StatusBadRequest || status == http.StatusUnsupportedMediaType) && strings.HasPrefix(s.Header().Get("Content-Type"), "text/plain") {
 		s.status = status
 		return
@@ -32,6 +43,7 @@ func (s *errorWriter) Write(p []byte) (int, error) {
 	if s.status != 0 {
 		return s.text.Write(p)
 	}
+	s.forbidStoring()
 	return s.ResponseWriter.Write(p)
 }
 

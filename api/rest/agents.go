@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"errors"
 	"net/http"
 
 	"github.com/hivellm/nexus/api"
@@ -22,7 +23,8 @@ type Agent struct {
 	Grow func(bytes int64) error
 }
 
-// Agents handles requests to the MCP endpoint. An error means that the request was invalid and nothing was sent yet.
+// Agents handles requests to the MCP endpoint. An error means that nothing was sent yet: it is that of Grow, or the
+// request was invalid.
 type Agents func(w http.ResponseWriter, r *http.Request, a Agent) error
 
 // agents passes a request to the MCP handler.
@@ -48,7 +50,9 @@ func (s *Server) agents(c *call) error {
 	err = s.config.Agents(c.response, c.request, Agent{
 		Principal: c.principal, RequestID: c.requestID, ArrivedMs: c.arrivedMs, Body: text, Told: &told, Grow: grow,
 	})
-	if err != nil {
+	if refused, ok := errors.AsType[*refusal.Error](err); ok {
+		return refused
+	} else if err != nil {
 		return refusal.New(refusal.BadRequest, "%s", err)
 	}
 	recorded := recordOf(c.echo)
