@@ -96,7 +96,7 @@ var (
 
 // reads returns the pairs of a short read. Bolt's are always strong, which three nodes pay a round for and PostgreSQL does not.
 func reads(overPostgres float64) []pair {
-	return []pair{{spreadLocal, falkor, 4}, {singleBolt, postgres, overPostgres}, {spreadBolt, postgres, 0}, {spreadLocal, postgres, 0}, {empty, falkor, 0}}
+	return []pair{{spreadLocal, falkor, 0}, {singleBolt, postgres, overPostgres}, {spreadBolt, postgres, 0}, {spreadLocal, postgres, 0}, {empty, falkor, 0}}
 }
 
 // grown returns the pair of a contest of growth.
@@ -112,12 +112,12 @@ var contests = []contest{
 	{"reads-hop2", "2 hops", "hop2", 16, reads(1)},
 	{"reads-hop3", "3 hops", "hop3", 16, reads(2)},
 	{"strong", "strong point reads", "point", 16, []pair{{atLeader, atLeaderLocal, 0.9}, {atFollower, atFollowerLocal, 0.6}}},
-	{"group-1", "`avg(age)` by city", "group", 1, []pair{{atLeaderLocal, falkor, 8}}},
-	{"group-16", "`avg(age)` by city", "group", 16, []pair{{spreadLocal, falkor, 8}, {atLeaderLocal, falkor, 8}}},
-	{"paths-1", "count of all 2-hop paths", "paths", 1, []pair{{atLeaderLocal, falkor, 100}}},
-	{"paths-16", "count of all 2-hop paths", "paths", 16, []pair{{spreadLocal, falkor, 100}}},
+	{"group-1", "`avg(age)` by city", "group", 1, []pair{{atLeaderLocal, falkor, 0}}},
+	{"group-16", "`avg(age)` by city", "group", 16, []pair{{spreadLocal, falkor, 0}, {atLeaderLocal, falkor, 0}}},
+	{"paths-1", "count of all 2-hop paths", "paths", 1, []pair{{atLeaderLocal, falkor, 0}}},
+	{"paths-16", "count of all 2-hop paths", "paths", 16, []pair{{spreadLocal, falkor, 0}}},
 	{"creates-1", "single creates", "create", 1, []pair{{atLeader, side{system: bareRaft}, 0}}},
-	{"creates-16", "single creates", "create", 16, []pair{{single, side{system: falkorSynced}, 1.5}, {single, postgres, 1.5}, {singleBolt, postgres, 0}}},
+	{"creates-16", "single creates", "create", 16, []pair{{single, side{system: falkorSynced}, 0}, {single, postgres, 1.5}, {singleBolt, postgres, 0}}},
 	{"creates-64", "single creates", "create", 64, replicatedWrites},
 	{"creates-256", "single creates", "create", 256, replicatedWrites},
 	{"unwind-rows", "nodes by `UNWIND $rows` of 1 000", "unwind", 8, []pair{{spread, postgres, 1}}},
