@@ -3,10 +3,14 @@ package mcp
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // A result has the id of its call and must not be stored by caches, in protocol versions with and without sessions.
@@ -68,4 +72,22 @@ func TestDoor_ChargesTheMemoryOfALargeBody(t *testing.T) {
 	}
 	w.works(w.keyA, "read_cypher", query(small))
 	apitest.WaitFor(t, "the memory to be released", func() bool { return cluster.Nodes[0].Figure("nexus_queries_memory_bytes") == 0 })
+}
+
+func TestDoor_AuditsAPanicAsAFailure(t *testing.T) {
+	w := newWorldWith(t, func(s *api.Service) *Door {
+		d := plainDoor(s)
+		d.granted = func(tenancy.Principal, string, string) (tenancy.Function, bool) { panic("canary") }
+		return d
+	})
+	_, answer, header := w.do("POST", "/mcp", w.keyA, `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"get_stats"}}`, agentHeaders...)
+	if !strings.Contains(answer, `"code":-32603`) || strings.Contains(answer, "canary") {
+		t.Errorf("got %s, want an internal error without details", answer)
+	}
+	apitest.WaitFor(t, "a record of the failure", func() bool {
+		page, err := w.cluster.Nodes[0].Audit.Read(0, audit.Filter{}, audit.MaxPage)
+		return err == nil && slices.ContainsFunc(page.Entries, func(e audit.Entry) bool {
+			return e.RequestID == header.Get("X-Request-Id") && e.Outcome == audit.Failed && e.Code == "INTERNAL"
+		})
+	})
 }

@@ -17,16 +17,17 @@ import (
 // exist.
 func (d *Door) gate(next mcp.MethodHandler) mcp.MethodHandler {
 	return func(ctx context.Context, method string, request mcp.Request) (answer mcp.Result, err error) {
-		defer func() {
-			if thrown := recover(); thrown != nil {
-				d.logger.Error("panic in a tool", "method", method, "panic", thrown, "stack", string(debug.Stack()))
-				answer, err = nil, &jsonrpc.Error{Code: jsonrpc.CodeInternalError, Message: "internal error"}
-			}
-		}()
 		c, err := callerOf(ctx)
 		if err != nil {
 			return nil, err
 		}
+		defer func() {
+			if thrown := recover(); thrown != nil {
+				d.logger.Error("panic in a tool", "method", method, "panic", thrown, "stack", string(debug.Stack()))
+				c.Told.Refused = refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
+				answer, err = nil, &jsonrpc.Error{Code: jsonrpc.CodeInternalError, Message: "internal error"}
+			}
+		}()
 		if err := d.refuseUnknown(c.Caller, request); err != nil {
 			return nil, err
 		}
