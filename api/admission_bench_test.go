@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -30,13 +31,15 @@ func BenchmarkAdmission(b *testing.B) {
 			b.Fatal(err)
 		}
 		b.Run(name, func(b *testing.B) {
+			request := node.Service.Pipeline().Begin(lifecycle.HTTP, "")
 			admit := func() error {
 				p, err := node.Service.Authenticate(made.Text)
 				if err == nil {
 					err = node.Service.Allow(p, tenancy.FunctionCypherRead)
 				}
 				if err == nil {
-					_, err = node.Service.Rate(b.Context(), p)
+					request.Principal = p
+					_, err = request.Rate(b.Context())
 				}
 				if err == nil {
 					err = node.Service.Charge(b.Context(), p, false)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
@@ -26,7 +27,7 @@ func (s *Service) serveAuditLog() {
 
 // Names of recorded acts that are not functions.
 const (
-	actAuthenticate = "authenticate"
+	actAuthenticate = lifecycle.Authenticate
 	actLeadership   = "leadership"
 )
 
@@ -94,27 +95,6 @@ func (s *Service) Record(r audit.Record) {
 	if err := s.audit.Append(r); err != nil {
 		s.logger.Error("request not recorded, the audit log is closed", "function", r.Function, "request_id", r.RequestID)
 	}
-}
-
-// Denial returns the record of a refused credential.
-func Denial(credential string) audit.Record {
-	r := audit.Record{Function: actAuthenticate, Rows: -1}
-	if key, err := tenancy.ParseKey(credential); err == nil {
-		r.KeyID = key.ID
-	}
-	return r
-}
-
-// OutcomeOf returns the outcome and the code of a request that ended with err.
-func OutcomeOf(err *refusal.Error) (audit.Outcome, string) {
-	if err == nil {
-		return audit.OK, ""
-	}
-	switch err.Traits().Status {
-	case 401, 403, 429:
-		return audit.Denied, string(err.Code)
-	}
-	return audit.Failed, string(err.Code)
 }
 
 // keepAuthFailures records, until ctx ends, the failed authentications that got no record of their own.

@@ -2,6 +2,7 @@
 //
 // A request passes through these packages:
 //
+//	lifecycle   admits, counts, times and audits it, for every frontend (api/internal)
 //	admission   turns a credential into a principal, checks permissions and charges
 //	query       runs Cypher and transactions: prepare, read, write, forward (running: the queries in progress on this node)
 //	lane        orders the writes to a database on the leader (tx: open transactions)

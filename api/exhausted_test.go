@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/bubble"
@@ -72,7 +73,9 @@ func TestService_ANodeThatIsGrantedNoMore(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				apitest.WaitFor(t, "the limit heeded", func() bool { standing, _ := s.follower.Service.Rate(t.Context(), p); return standing.Terms != nil })
+				request := s.follower.Service.Pipeline().Begin(lifecycle.HTTP, "")
+				request.Principal = p
+				apitest.WaitFor(t, "the limit heeded", func() bool { standing, _ := request.Rate(t.Context()); return standing.Terms != nil })
 				release := s.leader.Gate.Hold()
 				defer release()
 				for spent := 0; err == nil && spent < 100_000; spent++ {

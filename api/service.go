@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/digest"
 	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
@@ -81,6 +82,7 @@ type Service struct {
 	logger  *slog.Logger
 	doors   []func() []Figure // their metrics
 
+	pipeline        *lifecycle.Pipeline
 	operations      operations
 	residents       residents
 	auditHeadsEvery time.Duration
@@ -149,6 +151,7 @@ func (s *Service) openParts(c Config) (err error) {
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Transactions: s.openTransactions, Unsettled: s.ledger.Meter.Unsettled, Logger: c.Logger,
 		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: c.Control != nil,
 	})
+	s.pipeline = lifecycle.New(s.gate, s.Group, s)
 	s.health = health.New(health.Config{
 		Machine: c.Machine, Node: c.Node, Gate: s.gate, Digests: s.digests, Control: s.control, Audit: c.Audit, Host: c.Host, Logger: c.Logger,
 		Group: s.Group,

@@ -34,7 +34,7 @@ func (c *Charge) Cost() Cost {
 type Traffic struct{ BytesIn, BytesOut uint64 }
 
 // Rate admits a request under its tenant's rate, or refuses it with RATE_LIMIT_EXCEEDED. Either way it returns where the
-// tenant stands on this node. A door calls it once per request, after checking the route's function and the body's size.
+// tenant stands on this node. Package lifecycle calls it once per request, after checking its permission.
 // Errors are *refusal.Error.
 func (g *Gate) Rate(ctx context.Context, p tenancy.Principal) (meter.Standing, error) {
 	return g.rate(ctx, p, (*meter.Tenant).Rate)

@@ -6,6 +6,7 @@
 //	    ├ inbox        reads messages; while a query runs it reads ahead, so that RESET and a lost connection end the query
 //	    ├ outbox       writes messages in chunks, and signs of life during a long query
 //	    └ result       sends the rows that the client asks for, while the query runs (result.go)
+//	lifecycle.go       begins requests in api/internal/lifecycle, which admits, counts, times and audits them
 //	failure.go         the table from refusal codes to Neo4j's
 //
 // To add a message: a row in the table in requests.go. To add a refusal code: a row in failure.go.

@@ -57,7 +57,7 @@ func (s *session) settle() {
 func (s *session) countTraffic() {
 	before := s.usage.traffic
 	s.usage.traffic = admission.Traffic{BytesIn: s.in.received(), BytesOut: s.out.sent()}
-	s.server.config.Service.Count(s.principal, admission.Traffic{
+	s.server.config.Service.Pipeline().CountTraffic(s.principal, admission.Traffic{
 		BytesIn: s.usage.traffic.BytesIn - before.BytesIn, BytesOut: s.usage.traffic.BytesOut - before.BytesOut,
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/socket"
@@ -68,10 +69,12 @@ func (s *session) login(e extra) error {
 	if err != nil {
 		return err
 	}
-	began := time.Now()
+	request := s.server.config.Service.Pipeline().Begin(lifecycle.Bolt, s.id)
 	principal, err := s.server.config.Service.Authenticate(credential)
 	if err != nil {
-		s.recordDenial(began, credential, err)
+		request.RejectCredential(credential)
+		request.Err = recordedError(err)
+		request.Audit()
 		s.client.Damp(s.server.config.Damping, credential, err)
 		return &brokenError{failureOf(err)}
 	}
@@ -113,6 +116,6 @@ func (s *session) renew() error {
 	if refused, ok := errors.AsType[*refusal.Error](err); ok && refused.Code == refusal.InvalidToken {
 		return errAuthExpired
 	}
-	s.principal, s.usage.active = principal, err == nil
+	s.principal, s.current.Principal, s.usage.active = principal, principal, err == nil
 	return err
 }

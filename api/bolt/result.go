@@ -30,12 +30,10 @@ type result struct {
 	inTx     bool
 	database string
 	filter   notificationFilter
-	started  time.Time
 	patience running.Patience
 	load     *running.Load
 	charge   admission.Charge
 
-	function string // that the plan needs
 	columns  int
 	answered bool // RUN was answered
 	row      []byte
@@ -71,7 +69,7 @@ func (r *result) Columns(names []string) error {
 	for _, name := range names {
 		f.bytes = packstream.AppendString(f.bytes, name)
 	}
-	f.int("t_first", time.Since(r.started).Milliseconds())
+	f.int("t_first", time.Since(r.session.current.Started).Milliseconds())
 	if r.inTx {
 		f.int("qid", r.id)
 	}
@@ -132,7 +130,7 @@ func (r *result) pass(row []byte) error {
 	if !r.discard {
 		return r.session.out.add(row)
 	}
-	if r.credit == everything && !r.inTx && r.function == tenancy.FunctionCypherRead.Name() {
+	if r.credit == everything && !r.inTx && r.session.current.Permission == tenancy.FunctionCypherRead {
 		return &query.EnoughError{Rows: r.count}
 	}
 	return nil

@@ -27,9 +27,9 @@ func (o *openResults) next() *result {
 }
 
 // recycle keeps a result for the next statement. It must have succeeded and been read to its end, so that no query refers to it.
-// Only what its audit record needs stays: an idle session must not hold on to parameters, rows or a version of the graph.
+// It is cleared: an idle session must not hold on to parameters, rows or a version of the graph.
 func (o *openResults) recycle(r *result) {
-	*r = result{started: r.started, function: r.function}
+	*r = result{}
 	o.spare = r
 }
 

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/socket"
@@ -41,7 +40,6 @@ type Server struct {
 	*socket.Server
 	config Config
 	last   atomic.Uint64 // number of the last connection
-	counts counts
 }
 
 // New returns a server for a listener.
@@ -88,22 +86,10 @@ func (s *Server) greet(conn net.Conn, reader *bufio.Reader, client *socket.Conn)
 	}
 }
 
-// counts are totals since the start.
-type counts struct{ statements, refused atomic.Uint64 }
-
-func (s *Server) observe(r audit.Record) {
-	s.counts.statements.Add(1)
-	if r.Outcome != audit.OK {
-		s.counts.refused.Add(1)
-	}
-}
-
 func (s *Server) figures() []api.Figure {
 	return []api.Figure{
 		{Name: "nexus_bolt_connections", Help: "Open Bolt connections.", Value: float64(s.Connections())},
 		{Name: "nexus_bolt_kept_bytes", Help: "Memory that Bolt connections keep outside of running queries.", Value: float64(s.KeptBytes())},
-		{Name: "nexus_bolt_statements_total", Help: "Statements answered over Bolt.", Counter: true, Value: float64(s.counts.statements.Load())},
-		{Name: "nexus_bolt_refused_total", Help: "Statements over Bolt that ended with a failure.", Counter: true, Value: float64(s.counts.refused.Load())},
 	}
 }
 

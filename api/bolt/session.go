@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/socket"
@@ -44,6 +45,7 @@ type session struct {
 	parsed     tenancy.Credential
 	principal  tenancy.Principal
 
+	current lifecycle.Request // the RUN, BEGIN, COMMIT or ROUTE that is being handled; they never overlap
 	work    work
 	look    *time.Timer // watches a long query
 	looking atomic.Bool // look is running

@@ -50,7 +50,7 @@ func (s *session) begin(f []value.Value) error {
 	}
 	defer s.countTraffic()
 	service := s.server.config.Service
-	if _, err := service.Rate(s.context, s.principal); err != nil {
+	if _, err := s.current.Rate(s.context); err != nil {
 		return err
 	}
 	if err := s.client.Reserve(0); err != nil {

@@ -55,10 +55,10 @@ func (s *Server) agents(c *call) error {
 	} else if err != nil {
 		return refusal.New(refusal.BadRequest, "%s", err)
 	}
-	recorded := recordOf(c.echo)
-	recorded.rows, recorded.refused = told.Rows, told.Refused
+	recorded := lifecycleOf(c.echo)
+	recorded.Rows, recorded.Err = told.Rows, told.Refused
 	if !told.Function.IsZero() {
-		recorded.onPlan(told.Function)
+		recorded.OnPlan(told.Function)
 	}
 	return nil
 }

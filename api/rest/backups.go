@@ -25,7 +25,7 @@ func (s *Server) backup(c *call) error {
 		err = out.Flush()
 	}
 	if err != nil && c.response.Committed { // only a broken connection can still say so
-		recordOf(c.echo).refused = s.service.Explain(err)
+		lifecycleOf(c.echo).Err = s.service.Explain(err)
 		panic(http.ErrAbortHandler)
 	}
 	return err
@@ -50,7 +50,7 @@ func (s *Server) adoptTenant(c *call) error {
 	if err != nil {
 		return err
 	}
-	recordOf(c.echo).object = account.ID.String()
+	lifecycleOf(c.echo).Object = account.ID.String()
 	return c.answer(http.StatusCreated, tenantRowOf(account))
 }
 
@@ -59,6 +59,6 @@ func (s *Server) adoptKey(c *call) error {
 	if err != nil {
 		return err
 	}
-	recordOf(c.echo).object = record.ID
+	lifecycleOf(c.echo).Object = record.ID
 	return c.answer(http.StatusCreated, keyRowOf(record))
 }

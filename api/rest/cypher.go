@@ -17,7 +17,7 @@ func (s *Server) cypher(c *call) error {
 	}
 	request := query.Request{
 		Principal:    c.principal,
-		OnPlan:       recordOf(c.echo).onPlan,
+		OnPlan:       lifecycleOf(c.echo).OnPlan,
 		Query:        input.Query,
 		Parameters:   input.Parameters,
 		Database:     input.Database,
@@ -68,7 +68,7 @@ func (s *Server) answerJSON(c *call, run func(query.Sink) (query.Summary, error)
 	answer := newJSONAnswer(c.response, c.load)
 	defer answer.release()
 	summary, err := run(answer)
-	recordOf(c.echo).rows = answer.count
+	lifecycleOf(c.echo).Rows = answer.count
 	if err != nil {
 		return err
 	}
@@ -80,14 +80,14 @@ func (s *Server) answerNDJSON(c *call, run func(query.Sink) (query.Summary, erro
 	answer := newNDJSONAnswer(c.response)
 	defer answer.close()
 	summary, err := run(answer)
-	a := recordOf(c.echo)
-	a.rows = answer.count
+	a := lifecycleOf(c.echo)
+	a.Rows = answer.count
 	switch {
 	case err == nil:
 		return answer.finish(summary)
 	case !answer.begun():
 		return err
 	}
-	a.refused = s.refusalOf(c.echo, err)
-	return answer.fail(problemOf(a.refused, c.requestID))
+	a.Err = s.refusalOf(c.echo, err)
+	return answer.fail(problemOf(a.Err, c.requestID))
 }

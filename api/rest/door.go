@@ -14,6 +14,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/running"
@@ -86,9 +87,9 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		named := [...]string{requestID, s.nodeName, "no-store"} // one allocation for three headers
 		header := c.Response().Header()
 		header[headerRequestID], header[headerNode], header[echo.HeaderCacheControl] = named[0:1:1], named[1:2:2], named[2:3:3]
-		a := &requestRecord{id: requestID, started: time.Now(), rows: -1}
-		c.Set(keyRecord, a)
-		defer s.finishRecord(c, a)
+		request, credential := s.service.Pipeline().Begin(lifecycle.HTTP, requestID), ""
+		c.Set(keyLifecycle, &request)
+		defer func() { finish(c, &request, credential) }()
 		defer func() {
 			if thrown := recover(); thrown != nil {
 				err = s.recovered(c, thrown)
@@ -101,17 +102,15 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		if s.signedByHub(c.Request().Method, c.Path()) {
 			return next(c)
 		}
-		credential := credentialOf(c.Request().Header)
-		if credential == "" {
+		if credential = credentialOf(c.Request().Header); credential == "" {
 			credential = s.config.Open.credential(c.Request(), c.Path())
 		}
-		a.credential = credential
 		principal, err := s.authenticate(c, credential)
 		if err != nil {
 			s.damp(c, credential, err)
 			return err
 		}
-		a.principal = principal
+		request.Principal = principal
 		if c.Request().Method == http.MethodOptions {
 			return refuseOptions(c)
 		}
@@ -140,7 +139,7 @@ func (s *Server) recovered(c echo.Context, thrown any) error {
 	if thrown == http.ErrAbortHandler {
 		panic(thrown)
 	}
-	s.logger.Error("panic in a handler", "request_id", recordOf(c).id, "panic", thrown, "stack", string(debug.Stack()))
+	s.logger.Error("panic in a handler", "request_id", lifecycleOf(c).ID, "panic", thrown, "stack", string(debug.Stack()))
 	return refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
 }
 
@@ -151,23 +150,13 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		return s.serveSigned(r)
 	}
 	return func(c echo.Context) error {
-		record := recordOf(c)
-		principal := record.principal
+		record := lifecycleOf(c)
+		principal := record.Principal
 		if principal.IsZero() {
 			return errors.New("a route was reached without a principal")
 		}
-		audited := s.beginRecord(c, r)
-		if r.function == tenancy.FunctionByPlan {
-			if principal.Tenant().IsZero() { // an operator has no tenant, and so no queries
-				return s.service.Allow(principal, tenancy.FunctionCypherRead)
-			}
-		} else if err := s.service.Allow(principal, r.function); err != nil {
-			return err
-		}
-		if audited != nil {
-			return audited
-		}
-		leave, err := s.service.Enter(r.function)
+		setRoute(c, record, r)
+		leave, err := record.Enter()
 		if err != nil {
 			return err
 		}
@@ -192,12 +181,12 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		ctx, cancel := s.bound(c, r)
 		defer cancel()
 		request := &call{context: ctx, principal: principal, load: load, since: time.Now(), body: data, request: c.Request(), response: c.Response(), echo: c}
-		request.requestID, request.arrivedMs = record.id, record.started.UnixMilli()
+		request.requestID, request.arrivedMs = record.ID, record.Started.UnixMilli()
 		if !principal.Tenant().IsZero() {
 			request.response.Before(request.setCost)
 			defer s.countTraffic(principal, request)
 		}
-		if err := s.checkRate(request, r); err != nil {
+		if err := request.checkRate(record, r); err != nil {
 			return err
 		}
 		if err := request.reserveMemory(); err != nil {

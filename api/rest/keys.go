@@ -92,7 +92,7 @@ func (s *Server) createKey(c *call) error {
 	if err != nil {
 		return err
 	}
-	recordOf(c.echo).object = made.Record.ID
+	lifecycleOf(c.echo).Object = made.Record.ID
 	return c.answer(http.StatusCreated, newKeyRow(made))
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -21,12 +22,12 @@ const (
 )
 
 // checkRate counts the request against the tenant's rate and sets the rate limit headers, which docs/HTTP.md describes.
-func (s *Server) checkRate(c *call, r route) error {
+func (c *call) checkRate(request *lifecycle.Request, r route) error {
 	standing, err := meter.Standing{}, error(nil)
 	if r.ownUsage {
-		standing, err = s.service.Look(c.context, c.principal)
+		standing, err = request.RateUsageQuery(c.context)
 	} else {
-		standing, err = s.service.Rate(c.context, c.principal)
+		standing, err = request.Rate(c.context)
 	}
 	if standing.Terms != nil {
 		setRateHeaders(c.response.Header(), standing, c.arrivedMs)
@@ -117,5 +118,5 @@ func (s *Server) countTraffic(p tenancy.Principal, c *call) {
 	if _, headOnly := c.response.Writer.(headWriter); headOnly {
 		sent = 0
 	}
-	s.service.Count(p, admission.Traffic{BytesIn: uint64(len(c.body)) + c.uploaded, BytesOut: sent})
+	s.service.Pipeline().CountTraffic(p, admission.Traffic{BytesIn: uint64(len(c.body)) + c.uploaded, BytesOut: sent})
 }

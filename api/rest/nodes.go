@@ -23,7 +23,7 @@ func (s *Server) createNode(c *call) error {
 	if err != nil {
 		return err
 	}
-	recordOf(c.echo).refused = made.Refused
+	lifecycleOf(c.echo).Err = made.Refused
 	return c.answer(http.StatusOK, made)
 }
 
@@ -44,7 +44,7 @@ func (s *Server) findNode(c *call) error {
 	if err != nil {
 		return err
 	}
-	recordOf(c.echo).refused = found.Refused
+	lifecycleOf(c.echo).Err = found.Refused
 	return c.answer(http.StatusOK, found)
 }
 

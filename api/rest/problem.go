@@ -83,7 +83,7 @@ func (s *Server) refusalOf(c echo.Context, err error) *refusal.Error {
 	case c.Request().Context().Err() != nil:
 		return refusal.New(refusal.BadRequest, "The client disconnected before the request was complete")
 	}
-	s.logger.Error("internal error", "request_id", recordOf(c).id, "error", err)
+	s.logger.Error("internal error", "request_id", lifecycleOf(c).ID, "error", err)
 	return refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
 }
 
@@ -123,13 +123,13 @@ func problemOf(e *refusal.Error, requestID string) problem {
 // refuse sends an error response. If a response has already begun, the connection is closed instead, so that the client
 // does not take it for complete.
 func (s *Server) refuse(c echo.Context, err error) {
-	recordOf(c).refused = s.refusalOf(c, err)
+	lifecycleOf(c).Err = s.refusalOf(c, err)
 	if c.Response().Committed {
-		s.logger.Info("response cut off", "request_id", recordOf(c).id, "error", err)
+		s.logger.Info("response cut off", "request_id", lifecycleOf(c).ID, "error", err)
 		panic(http.ErrAbortHandler)
 	}
-	refused := recordOf(c).refused
-	requestID := recordOf(c).id
+	refused := lifecycleOf(c).Err
+	requestID := lifecycleOf(c).ID
 	if refused.Code == refusal.Internal {
 		s.logger.Error("request failed with an internal error", "request_id", requestID, "error", errors.Unwrap(refused))
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/labstack/echo/v4"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/damping"
@@ -91,7 +92,7 @@ type Server struct {
 	nodeName        string
 	version         string
 	maxBodyBytes    int64
-	requestMetrics  *requestMetrics
+	registry        *prometheus.Registry
 	inFlight        chan struct{}    // one element for each request being served
 	tenantsInFlight *share.Pool      // divides those among the tenants
 	damping         *damping.Damping // nil in tests that send many invalid keys
@@ -118,7 +119,7 @@ func New(c Config) (*Server, error) {
 		s.damping = damping.New()
 	}
 	s.nodeID, s.nodeName, s.version = c.Service.Self()
-	s.requestMetrics = newRequestMetrics(c.Service)
+	s.registry = newRegistry(c.Service)
 	s.reference = sync.OnceValues(referenceOf(s.routes, s.version).JSON)
 	s.echo = s.router()
 	s.http = &http.Server{

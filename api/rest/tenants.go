@@ -93,8 +93,8 @@ func (s *Server) createTenant(c *call) error {
 	if err != nil {
 		return err
 	}
-	a := recordOf(c.echo)
-	a.object, a.tenant = account.ID.String(), account.ID.String()
+	a := lifecycleOf(c.echo)
+	a.Object, a.TenantID = account.ID.String(), account.ID.String()
 	return c.answer(http.StatusCreated, tenantRowOf(account))
 }
 

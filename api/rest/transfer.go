@@ -153,7 +153,7 @@ func (s *Server) export(c *call) error {
 		return err
 	}
 	items, err := s.service.Export(c.context, t, what, download{c, what.Format})
-	recordOf(c.echo).rows = int64(items)
+	lifecycleOf(c.echo).Rows = int64(items)
 	return err
 }
 

@@ -55,7 +55,7 @@ func (s *Server) txStatement(c *call) error {
 	}
 	request := query.Request{
 		Principal:   c.principal,
-		OnPlan:      recordOf(c.echo).onPlan,
+		OnPlan:      lifecycleOf(c.echo).OnPlan,
 		Query:       input.Query,
 		Parameters:  input.Parameters,
 		Database:    input.Database,

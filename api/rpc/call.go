@@ -5,17 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
-	"strconv"
 	"time"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tagged"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -34,34 +32,27 @@ type call struct {
 	verb    verb
 	size    int
 	body    []byte // the encoded arguments
-	started time.Time
-	err     error // why it must not run
+	err     error  // why it must not run
 
 	context   context.Context
-	principal tenancy.Principal
 	database  string
 	arguments []value.Value
 	load      *running.Load
 	charge    admission.Charge
 	out       tagged.Writer
 
-	record  audit.Record
-	rows    int64          // returned; -1 for none
-	refused *refusal.Error // also set for an error that a successful response carries
+	lifecycle lifecycle.Request
 }
 
 // authenticate gives the call the principal of the session's key. It is for the session's goroutine.
 func (c *call) authenticate() (err error) {
-	if c.principal, err = c.session.authenticate(); err != nil {
-		c.record = api.Denial(c.session.credential)
+	if c.lifecycle.Principal, err = c.session.authenticate(); err != nil {
+		c.lifecycle.RejectCredential(c.session.credential)
 		return err
 	}
-	c.record.KeyID, c.record.TenantID = c.principal.KeyID(), c.principal.Tenant().String()
-	if c.verb.needsKey() {
-		c.record.Function = c.verb.function.Name()
-	}
+	c.lifecycle.Permission = c.verb.function
 	if c.load == nil {
-		c.load = c.service.Load(c.session.context, c.principal)
+		c.load = c.service.Load(c.session.context, c.lifecycle.Principal)
 	}
 	return nil
 }
@@ -74,13 +65,14 @@ func (c *call) run() {
 		c.err = c.admit()
 	}
 	if c.err != nil {
-		c.refused = c.refusalOf(c.err)
+		c.lifecycle.Err = c.refusalOf(c.err)
 		c.out.Bytes = c.out.Bytes[:prefixBytes]
-		c.out.Err(c.id, messageOf(c.refused))
+		c.out.Err(c.id, messageOf(c.lifecycle.Err))
 	}
 	c.session.write(c.out.Bytes)
 	c.load.Release()
-	c.finish()
+	c.service.Pipeline().CountTraffic(c.lifecycle.Principal, admission.Traffic{BytesIn: uint64(c.size), BytesOut: uint64(len(c.out.Bytes))})
+	c.lifecycle.Finish()
 }
 
 // admit passes the gate, reads the arguments and calls the verb's handler.
@@ -97,7 +89,7 @@ func (c *call) admit() (err error) {
 		defer cancel()
 	}
 	if c.verb.needsKey() {
-		leave, err := c.service.Admit(c.context, c.principal, c.verb.function)
+		leave, err := c.lifecycle.Admit(c.context)
 		if err != nil {
 			return err
 		}
@@ -122,23 +114,6 @@ func (c *call) decoded() error {
 		return err
 	}
 	return c.load.Pace()
-}
-
-func (c *call) finish() {
-	server := c.session.server
-	if server.requests.Add(1); c.refused != nil {
-		server.refused.Add(1)
-	}
-	if !c.principal.Tenant().IsZero() {
-		c.service.Count(c.principal, admission.Traffic{BytesIn: uint64(c.size), BytesOut: uint64(len(c.out.Bytes))})
-	}
-	if c.record.Function == "" { // a greeting or a login
-		return
-	}
-	c.record.Time, c.record.Duration, c.record.Rows = c.started, time.Since(c.started), c.rows
-	c.record.RequestID = c.session.id + "." + strconv.FormatUint(uint64(c.id), 10)
-	c.record.Outcome, c.record.Code = api.OutcomeOf(c.refused)
-	c.service.Record(c.record)
 }
 
 func (c *call) refusalOf(err error) *refusal.Error {

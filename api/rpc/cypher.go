@@ -19,8 +19,8 @@ const maxResultBytes = 256 << 20
 // request returns a request that lacks only its query.
 func (c *call) request() query.Request {
 	return query.Request{
-		Principal: c.principal, Database: c.database, ArrivedMs: c.started.UnixMilli(), Load: c.load, Charge: &c.charge,
-		OnPlan: func(f tenancy.Function) { c.record.Function = f.Name() },
+		Principal: c.lifecycle.Principal, Database: c.database, ArrivedMs: c.lifecycle.Started.UnixMilli(), Load: c.load, Charge: &c.charge,
+		OnPlan: c.lifecycle.OnPlan,
 	}
 }
 
@@ -43,7 +43,7 @@ func (c *call) cypher() error {
 	if rows.lost != nil {
 		return refusal.New(refusal.AnswerLost, "The write was applied, once, but its rows cannot be sent. %s", c.refusalOf(rows.lost).Detail)
 	}
-	c.rows = int64(rows.count)
+	c.lifecycle.Rows = int64(rows.count)
 	c.out.EndList(mark, rows.count)
 	c.out.Key("columns")
 	c.out.Value(answer.ListOf(rows.columns, value.String))
@@ -95,7 +95,7 @@ func (r *result) EndRow(buffer []byte) error {
 	if r.lost == nil {
 		r.lost = r.keep(buffer)
 	}
-	if r.call.record.Function == tenancy.FunctionCypherWrite.Name() {
+	if r.call.lifecycle.Permission == tenancy.FunctionCypherWrite {
 		return nil
 	}
 	return r.lost
@@ -120,7 +120,7 @@ func (c *call) createNode() error {
 	if err != nil {
 		return err
 	}
-	c.refused = made.Refused
+	c.lifecycle.Err = made.Refused
 	return c.answerAsJSON(made)
 }
 
@@ -129,7 +129,7 @@ func (c *call) findNode() error {
 	if err != nil {
 		return err
 	}
-	c.refused = found.Refused
+	c.lifecycle.Err = found.Refused
 	return c.answerAsJSON(found)
 }
 

@@ -15,7 +15,7 @@ import (
 )
 
 func (c *call) listDatabases() error {
-	databases, err := c.service.Databases(c.context, c.principal)
+	databases, err := c.service.Databases(c.context, c.lifecycle.Principal)
 	if err != nil {
 		return err
 	}
@@ -23,7 +23,7 @@ func (c *call) listDatabases() error {
 }
 
 func (c *call) createDatabase() error {
-	return c.changed("Database created", c.service.AddDatabase(c.context, c.principal, c.arguments[0].Str(), &c.charge))
+	return c.changed("Database created", c.service.AddDatabase(c.context, c.lifecycle.Principal, c.arguments[0].Str(), &c.charge))
 }
 
 func (c *call) dropDatabase() error {
@@ -31,12 +31,12 @@ func (c *call) dropDatabase() error {
 	if name == c.database && name != tenancy.DefaultDatabase {
 		return refusal.New(refusal.BadRequest, "This connection uses the database %q: switch to another one first", name)
 	}
-	return c.changed("Database deleted", c.service.DropDatabase(c.context, c.principal, name, &c.charge))
+	return c.changed("Database deleted", c.service.DropDatabase(c.context, c.lifecycle.Principal, name, &c.charge))
 }
 
 func (c *call) useDatabase() error {
 	name := c.arguments[0].Str()
-	err := c.service.CheckDatabase(c.context, c.principal, name)
+	err := c.service.CheckDatabase(c.context, c.lifecycle.Principal, name)
 	if err == nil {
 		c.session.use(cmp.Or(name, tenancy.DefaultDatabase))
 	}
@@ -48,7 +48,7 @@ func (c *call) changed(message string, err error) error {
 	if err != nil {
 		return err
 	}
-	c.record.Object = c.arguments[0].Str()
+	c.lifecycle.Object = c.arguments[0].Str()
 	return c.answer(fields{"success": value.Bool(true), "name": c.arguments[0], "message": value.String(message)}.value())
 }
 
@@ -56,7 +56,7 @@ func (c *call) currentDatabase() error { return c.answer(value.String(c.database
 
 // stats has the fields of GET /stats.
 func (c *call) stats() error {
-	s, err := c.service.Stats(c.context, c.principal, c.database)
+	s, err := c.service.Stats(c.context, c.lifecycle.Principal, c.database)
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func counts(list []describe.NameCount) value.Value {
 // fromSchema returns a handler that answers with a part of the database's schema.
 func fromSchema(part func(api.Schema) value.Value) func(*call) error {
 	return func(c *call) error {
-		schema, err := c.service.Schema(c.context, c.principal, c.database)
+		schema, err := c.service.Schema(c.context, c.lifecycle.Principal, c.database)
 		if err != nil {
 			return err
 		}

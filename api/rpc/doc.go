@@ -2,7 +2,7 @@
 //
 //	Server            accepts connections through package socket
 //	 └ session.serve  reads requests (frame.go), checks the key of each, and lets up to maxCalls run at once
-//	    └ call.run    admits a request as every door does, runs its verb, answers by its id and records it
+//	    └ call.run    runs a verb and answers by its id; api/internal/lifecycle admits, counts, times and audits the request
 //	verbs             the only table {name, function, arguments, handler}; nothing else is served (LAW 5)
 //
 // To add a verb: a row in verbs.go, a sample in TestDoor and a line in docs/SDK.md.

@@ -70,7 +70,7 @@ func testMatrix(t *testing.T, w *world) {
 	stranger, wrong, revoked, suspended, operator := w.dial(), w.login("nx_live_x"), w.login(victim.Text), w.login(otherKey), w.login(w.cluster.OperatorKey)
 	must(service.RevokeKey(t.Context(), w.operator, victim.Record.ID))
 	must(service.UpdateTenant(t.Context(), w.operator, api.TenantChange{ID: other.ID.String(), Status: new(tenancy.StatusSuspended)}))
-	unrecorded, before := map[string]string{}, w.server.refused.Load() // functions by key
+	unrecorded := map[string]string{} // functions by key
 	for _, s := range samples {
 		stranger.send(s.verb, s.arguments)
 		wrong.ask(s.verb, s.arguments, "INVALID_TOKEN")
@@ -101,7 +101,6 @@ func testMatrix(t *testing.T, w *world) {
 		}
 		return len(unrecorded) == 0
 	})
-	t.Logf("%d verbs, %d refusals", len(verbs), w.server.refused.Load()-before)
 }
 
 func testValues(_ *testing.T, w *world) {

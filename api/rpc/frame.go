@@ -48,7 +48,7 @@ func (s *session) read() (*call, error) {
 		return nil, err
 	}
 	_, _ = s.reader.Discard(head.Size) // it is in the buffer
-	c := &call{session: s, service: s.server.config.Service, id: head.ID, name: strings.ToUpper(head.Command), size: size, rows: -1}
+	c := &call{session: s, service: s.server.config.Service, id: head.ID, name: strings.ToUpper(head.Command), size: size}
 	switch limit := s.server.config.MaxMessageBytes; {
 	case s.principal.IsZero() && size > socket.MaxLoginMessage:
 		c.err = refusal.New(refusal.PayloadTooLarge, "Before AUTH has succeeded, a request may have at most %d bytes", socket.MaxLoginMessage)

@@ -36,8 +36,6 @@ type Server struct {
 	config  Config
 	workers chan struct{} // one element for each
 	last    atomic.Uint64 // number of the last connection
-
-	requests, refused atomic.Uint64
 }
 
 // New returns a server for a listener.
@@ -57,7 +55,5 @@ func (s *Server) welcome(conn *socket.Conn) {
 func (s *Server) figures() []api.Figure {
 	return []api.Figure{
 		{Name: "nexus_rpc_connections", Help: "Open RPC connections.", Value: float64(s.Connections())},
-		{Name: "nexus_rpc_requests_total", Help: "Requests answered over RPC.", Counter: true, Value: float64(s.requests.Load())},
-		{Name: "nexus_rpc_refused_total", Help: "Requests over RPC that ended with an error.", Counter: true, Value: float64(s.refused.Load())},
 	}
 }

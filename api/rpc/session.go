@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -97,7 +98,7 @@ func (s *session) readUntil(deadline time.Time) {
 func (s *session) next() error {
 	var deadline time.Time
 	if len(s.early) > 0 {
-		deadline = s.early[0].started.Add(earlyPatience)
+		deadline = s.early[0].lifecycle.Started.Add(earlyPatience)
 	}
 	s.readUntil(deadline)
 	if _, err := s.reader.Peek(1); errors.Is(err, os.ErrDeadlineExceeded) {
@@ -110,7 +111,8 @@ func (s *session) next() error {
 	if err != nil {
 		return err
 	}
-	c.started, c.verb = time.Now(), verbNamed(c.name)
+	c.verb = verbNamed(c.name)
+	c.lifecycle = c.service.Pipeline().Begin(lifecycle.RPC, s.id+"."+strconv.FormatUint(uint64(c.id), 10))
 	if s.earlyBytes += len(c.body) + callBytes; s.credential == "" && c.verb.needsKey() && s.earlyBytes <= maxEarlyBytes {
 		s.early = append(s.early, c)
 		return nil

@@ -1,0 +1,52 @@
+package bolt
+
+import (
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// errAuthExpired is the failure of a session whose key was valid at its login.
+var errAuthExpired = &failure{codeAuthExpired, "The API key was revoked or has expired"}
+
+// beginRequest starts the session's current request, with the principal of the previous one until renew.
+func (s *session) beginRequest() {
+	s.current = s.server.config.Service.Pipeline().Begin(lifecycle.Bolt, s.id)
+	s.current.Principal, s.current.Permission = s.principal, tenancy.FunctionByPlan
+}
+
+// endRequest forgets the current request: an idle session must not hold on to its error, which may quote a long query.
+func (s *session) endRequest() { s.current = lifecycle.Request{} }
+
+// recordingDenials wraps the handler of a request that is no statement, and so has no record in the audit log unless it is
+// denied.
+func recordingDenials(handle func(*session, []value.Value) error) func(*session, []value.Value) error {
+	return func(s *session, f []value.Value) error {
+		s.beginRequest()
+		defer s.endRequest()
+		before := s.principal // renew drops that of a suspended tenant
+		err := handle(s, f)
+		s.current.Err = recordedError(err)
+		if outcome, _ := lifecycle.OutcomeOf(s.current.Err); outcome == audit.Denied {
+			s.current.Principal, s.current.KeyID = before, lifecycle.KeyIDOf(s.credential)
+			s.current.Audit()
+		}
+		return err
+	}
+}
+
+// recordedError returns an error with the code that the audit log shows for it; nil for nil.
+func recordedError(err error) *refusal.Error {
+	if err == nil {
+		return nil
+	}
+	if err == errAuthExpired {
+		return &refusal.Error{Code: refusal.InvalidToken}
+	}
+	if refused, ok := refusedBy(err); ok {
+		return refused
+	}
+	return &refusal.Error{Code: refusal.BadRequest}
+}

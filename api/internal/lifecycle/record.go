@@ -1,0 +1,71 @@
+package lifecycle
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// What audit records and metrics show in the place of a permission.
+const (
+	// Authenticate stands for a failed authentication.
+	Authenticate = "authenticate"
+	// unknownPath stands for an HTTP request that reached no route.
+	unknownPath = "unknown path"
+)
+
+// name returns the request's permission or what stands for it; "" for a greeting or a successful login.
+func (r *Request) name() string {
+	switch {
+	case r.rejected:
+		return Authenticate
+	case !r.Permission.IsZero():
+		return r.Permission.Name()
+	case r.frontend == HTTP:
+		return unknownPath
+	}
+	return ""
+}
+
+// audit writes the record of a request that has a name.
+func (r *Request) audit(took time.Duration) {
+	record := audit.Record{
+		Time: r.Started, Duration: took, RequestID: r.ID, KeyID: r.KeyID, TenantID: r.TenantID,
+		Function: r.name(), Object: r.Object, Rows: r.Rows,
+	}
+	if record.Function == "" {
+		return
+	}
+	if !r.Principal.IsZero() {
+		record.KeyID = r.Principal.KeyID()
+	}
+	if tenant := r.Principal.Tenant(); !tenant.IsZero() {
+		record.TenantID = tenant.String()
+	}
+	record.Outcome, record.Code = OutcomeOf(r.Err)
+	r.pipeline.log.Record(record)
+}
+
+// OutcomeOf returns the outcome and the code of a request that ended with err.
+func OutcomeOf(err *refusal.Error) (audit.Outcome, string) {
+	if err == nil {
+		return audit.OK, ""
+	}
+	switch err.Traits().Status {
+	case http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests:
+		return audit.Denied, string(err.Code)
+	}
+	return audit.Failed, string(err.Code)
+}
+
+// KeyIDOf returns the id of the key that a credential names, "" if it does not have the form of a key.
+func KeyIDOf(credential string) string {
+	key, err := tenancy.ParseKey(credential)
+	if err != nil {
+		return ""
+	}
+	return key.ID
+}

@@ -1,0 +1,97 @@
+package lifecycle
+
+import (
+	"context"
+	"time"
+
+	"github.com/hivellm/nexus/api/meter"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Request is one request, from its arrival to its audit record. Its frontend sets the exported fields as it learns them.
+// It is not safe for concurrent use. The errors of its methods are *refusal.Error.
+type Request struct {
+	ID      string
+	Started time.Time
+	// Principal is zero without a valid key.
+	Principal tenancy.Principal
+	// Permission is what the request needs; zero if it names no route or verb that needs one. tenancy.FunctionByPlan stands
+	// until OnPlan replaces it.
+	Permission tenancy.Function
+	// KeyID and TenantID are recorded if the principal has none: the key that a credential names, and the tenant that an
+	// operator's request is about.
+	KeyID, TenantID string
+	// Object is what an administrative request is about.
+	Object string
+	// Rows is the number of rows returned; -1 for none.
+	Rows int64
+	// Err is nil if the request succeeded. It is also set for an error within a response that reports success.
+	Err *refusal.Error
+	// Status is that of an HTTP response.
+	Status int
+
+	pipeline *Pipeline
+	frontend Frontend
+	rejected bool // it is recorded as a failed authentication
+}
+
+// RejectCredential makes the request a failed authentication. Of the credential, only the key's id is kept.
+func (r *Request) RejectCredential(credential string) {
+	r.rejected, r.KeyID = true, KeyIDOf(credential)
+}
+
+// OnPlan sets the permission that the request's query plan needs.
+func (r *Request) OnPlan(permission tenancy.Function) { r.Permission = permission }
+
+// Admit is Enter and Rate, for a request that has been read completely. Without an error, leave must be called when it has
+// run.
+func (r *Request) Admit(ctx context.Context) (leave func(), err error) {
+	if leave, err = r.Enter(); err != nil {
+		return nil, err
+	}
+	if _, err := r.Rate(ctx); err != nil {
+		leave()
+		return nil, err
+	}
+	return leave, nil
+}
+
+// Enter checks the permission, that the audit log accepts records, and that the node is not being drained. Without an error,
+// the request is in progress, and a drain waits for it, until leave is called.
+func (r *Request) Enter() (leave func(), err error) {
+	p := r.pipeline
+	switch {
+	case r.Permission != tenancy.FunctionByPlan:
+		err = p.gate.Allow(r.Principal, r.Permission)
+	case r.Principal.Tenant().IsZero(): // an operator has no tenant, and so no queries
+		err = p.gate.Allow(r.Principal, tenancy.FunctionCypherRead)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := p.log.Audited(r.Permission); err != nil {
+		return nil, err
+	}
+	return p.group.Enter(r.Permission)
+}
+
+// Rate counts the request against its tenant's rate. It returns the tenant's limits and usage also with an error.
+func (r *Request) Rate(ctx context.Context) (meter.Standing, error) {
+	return r.pipeline.gate.Rate(ctx, r.Principal)
+}
+
+// RateUsageQuery is Rate for a request for the tenant's own usage. A few of those pass even when the rate is used up.
+func (r *Request) RateUsageQuery(ctx context.Context) (meter.Standing, error) {
+	return r.pipeline.gate.Look(ctx, r.Principal)
+}
+
+// Finish counts, times and audits a request that has been answered or cut off.
+func (r *Request) Finish() {
+	took := time.Since(r.Started)
+	r.pipeline.metrics.observe(r, took)
+	r.audit(took)
+}
+
+// Audit is Finish for a message that the frontend's metrics leave out, such as a Bolt login.
+func (r *Request) Audit() { r.audit(time.Since(r.Started)) }
