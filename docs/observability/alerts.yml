@@ -151,9 +151,14 @@ groups:
           summary: "A command in the log had no effect"
           runbook: docs/observability/RUNBOOKS.md#nexusunreadablecommands
       - alert: NexusSlowRequests
-        expr: histogram_quantile(0.99, sum by (job, le, function) (rate(nexus_request_seconds_bucket{function=~"cypher.*"}[5m]))) > 1
+        expr: |
+          histogram_quantile(0.99, sum by (job, le, function, frontend) (
+            label_replace(rate(nexus_request_seconds_bucket{function=~"cypher.*"}[5m]), "frontend", "HTTP", "", "")
+            or label_replace(rate(nexus_bolt_statement_seconds_bucket{function=~"cypher.*"}[5m]), "frontend", "Bolt", "", "")
+            or label_replace(rate(nexus_rpc_request_seconds_bucket{function=~"cypher.*"}[5m]), "frontend", "RPC", "", "")
+          )) > 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "One {{ $labels.function }} in a hundred takes over a second"
+          summary: "One {{ $labels.function }} in a hundred over {{ $labels.frontend }} takes more than a second"
           runbook: docs/observability/RUNBOOKS.md#nexusslowrequests
