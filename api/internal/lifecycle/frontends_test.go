@@ -1,0 +1,169 @@
+package lifecycle_test
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+	"github.com/vmihailenco/msgpack/v5"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/bolt"
+	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/api/rpc"
+	"github.com/hivellm/nexus/api/tagged"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/mcp"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// statement is a query, with the permission that its plan needs and the MCP tool that runs it.
+type statement struct {
+	query        string
+	byPlan, tool tenancy.Function
+}
+
+// client sends a statement as one request, and returns the error that it was answered with.
+type client func(statement) error
+
+// frontend is a way to send statements.
+type frontend struct {
+	name string
+	// connect returns an error if the frontend has a login, and that fails.
+	connect func(t *testing.T, n *node, key string) (client, error)
+	// permission is what a statement needs here.
+	permission func(statement) tenancy.Function
+	// histogram times its requests.
+	histogram string
+}
+
+func byPlan(s statement) tenancy.Function { return s.byPlan }
+
+var frontends = [...]frontend{
+	{"REST", connectREST, byPlan, "nexus_request_seconds"},
+	{"MCP", connectMCP, func(s statement) tenancy.Function { return s.tool }, "nexus_request_seconds"},
+	{"Bolt", connectBolt, byPlan, "nexus_bolt_statement_seconds"},
+	{"RPC", connectRPC, byPlan, "nexus_rpc_request_seconds"},
+}
+
+// node is a cluster of one that serves all frontends.
+type node struct {
+	*apitest.Node
+	cluster    *apitest.Cluster
+	http       http.Handler
+	rpcAddress string
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func startNode(t *testing.T) *node {
+	cluster := apitest.StartWith(t, 1, apitest.Options{Bolt: true})
+	n := &node{Node: cluster.Nodes[0], cluster: cluster}
+	tools := mcp.New(mcp.Config{Service: n.Service})
+	n.http = must(rest.New(rest.Config{Service: n.Service, Agents: func(w http.ResponseWriter, r *http.Request, a rest.Agent) error {
+		return tools.Serve(w, r, a.Body, mcp.Caller{Principal: a.Principal, RequestID: a.RequestID, ArrivedMs: a.ArrivedMs, Told: a.Told, Grow: a.Grow})
+	}})).Handler()
+	logger, listener := slog.New(slog.DiscardHandler), must(net.Listen("tcp", "127.0.0.1:0"))
+	n.rpcAddress = listener.Addr().String()
+	for _, server := range []interface {
+		Serve() error
+		Shutdown(context.Context) error
+	}{
+		bolt.New(bolt.Config{Service: n.Service, Listener: n.Bolt, MaxMessageBytes: 1 << 20, Logger: logger}),
+		rpc.New(rpc.Config{Service: n.Service, Listener: listener, MaxMessageBytes: 1 << 20, Logger: logger}),
+	} {
+		served := make(chan error, 1)
+		go func() { served <- server.Serve() }()
+		t.Cleanup(func() {
+			if err := errors.Join(server.Shutdown(context.Background()), <-served); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	return n
+}
+
+func (n *node) do(method, path, key, body string) *httptest.ResponseRecorder {
+	request, response := httptest.NewRequest(method, path, strings.NewReader(body)), httptest.NewRecorder()
+	request.Header.Set("Authorization", "Bearer "+key)
+	request.Header.Set("Content-Type", "application/json")
+	n.http.ServeHTTP(response, request)
+	return response
+}
+
+func connectREST(_ *testing.T, n *node, key string) (client, error) {
+	return func(s statement) error {
+		if r := n.do("POST", "/cypher", key, fmt.Sprintf(`{"query":%q}`, s.query)); r.Code != http.StatusOK {
+			return errors.New(r.Body.String())
+		}
+		return nil
+	}, nil
+}
+
+func connectMCP(_ *testing.T, n *node, key string) (client, error) {
+	const call = `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":%q,"arguments":{"query":%q}}}`
+	return func(s statement) error {
+		r := n.do("POST", "/mcp", key, fmt.Sprintf(call, strings.TrimPrefix(s.tool.Name(), "mcp."), s.query))
+		if !strings.Contains(r.Body.String(), `"structuredContent"`) {
+			return errors.New(r.Body.String())
+		}
+		return nil
+	}, nil
+}
+
+func connectBolt(t *testing.T, n *node, key string) (client, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), apitest.Patience)
+	t.Cleanup(cancel)
+	driver := must(neo4j.NewDriverWithContext("bolt://"+n.Bolt.Addr().String(), neo4j.BasicAuth("anyone", key, "")))
+	t.Cleanup(func() { _ = driver.Close(ctx) })
+	return func(s statement) error {
+		session := driver.NewSession(ctx, neo4j.SessionConfig{})
+		defer func() { _ = session.Close(ctx) }()
+		result, err := session.Run(ctx, s.query, nil)
+		if err == nil {
+			_, err = result.Collect(ctx)
+		}
+		return err
+	}, driver.VerifyConnectivity(ctx)
+}
+
+func connectRPC(t *testing.T, n *node, key string) (client, error) {
+	conn := must(net.Dial("tcp", n.rpcAddress))
+	t.Cleanup(func() { _ = conn.Close() })
+	if err := conn.SetDeadline(time.Now().Add(apitest.Patience)); err != nil {
+		t.Fatal(err)
+	}
+	call := func(verb, argument string) error {
+		var encoded tagged.Writer
+		encoded.Value(value.String(argument))
+		body := must(msgpack.Marshal([]any{1, verb, []msgpack.RawMessage{encoded.Bytes}}))
+		must(conn.Write(append(binary.LittleEndian.AppendUint32(nil, uint32(len(body))), body...)))
+		size := binary.LittleEndian.Uint32(must(io.ReadAll(io.LimitReader(conn, 4))))
+		var response struct {
+			Result struct{ Err string } `msgpack:"result"`
+		}
+		if err := msgpack.Unmarshal(must(io.ReadAll(io.LimitReader(conn, int64(size)))), &response); err != nil {
+			t.Fatal(err)
+		}
+		if response.Result.Err != "" {
+			return errors.New(response.Result.Err)
+		}
+		return nil
+	}
+	return func(s statement) error { return call("CYPHER", s.query) }, call("AUTH", key)
+}

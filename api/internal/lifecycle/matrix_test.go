@@ -1,0 +1,220 @@
+package lifecycle_test
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/tenancy/ledger"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+var (
+	read        = statement{"RETURN 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
+	write       = statement{"CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
+	readSchema  = statement{"SHOW INDEXES", tenancy.FunctionSchemaRead, tenancy.FunctionMCPExecuteCypher}
+	writeSchema = statement{"DROP INDEX none IF EXISTS", tenancy.FunctionSchemaWrite, tenancy.FunctionMCPExecuteCypher}
+	failing     = statement{"UNWIND [0] AS x RETURN 1 / x", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
+	malformed   = statement{"RETUR 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
+
+	free, oneRead, oneWrite = ledger.Units{}, ledger.Units{Requests: 1}, ledger.Units{Requests: 1, Writes: 1}
+)
+
+// caller is a kind of key.
+type caller uint8
+
+const (
+	permitted      caller = iota // has only the permission that the statement needs
+	otherwise                    // has all others
+	powerless                    // has none
+	operator                     // has no tenant
+	unknown                      // was never created
+	revoked                      // after its login
+	suspended                    // its tenant is, after its login
+	withoutRate                  // its tenant's rate is zero
+	withoutMonthly               // its tenant's monthly quota of writes is zero
+)
+
+// records describes the audit record of a request for each frontend: its function, and whether it has the caller's key and
+// tenant. "" stands for the statement's permission with both.
+type records [len(frontends)]string
+
+const (
+	unplanned = "(by plan), key, tenant"
+	stranger  = "authenticate, key"
+)
+
+// matrix is what every frontend must do with a request. Where their records differ, the order is REST, MCP, Bolt, RPC.
+var matrix = []struct {
+	name      string
+	caller    caller
+	statement statement
+	outcome   audit.Outcome
+	code      string
+	charge    ledger.Units
+	records   records
+}{
+	{"read", permitted, read, audit.OK, "", oneRead, records{}},
+	{"write", permitted, write, audit.OK, "", oneWrite, records{}},
+	{"read the schema", permitted, readSchema, audit.OK, "", oneRead, records{}},
+	{"write the schema", permitted, writeSchema, audit.OK, "", oneWrite, records{}},
+	{"fail while running", permitted, failing, audit.Failed, "QUERY_SEMANTIC", oneRead, records{}},
+	{"fail to parse", permitted, malformed, audit.Failed, "QUERY_SYNTAX", free, records{unplanned, "", unplanned, unplanned}},
+
+	{"read with other permissions", otherwise, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"write with other permissions", otherwise, write, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"read the schema with other permissions", otherwise, readSchema, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"write the schema with other permissions", otherwise, writeSchema, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"no permission", powerless, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"operator", operator, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{"(by plan), key", "mcp.read_cypher, key", "(by plan), key", "(by plan), key"}},
+
+	// A node records 20 failed authentications a second one by one. These are 8.
+	{"unknown key", unknown, write, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, stranger, stranger}},
+	{"revoked key", revoked, write, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, unplanned, stranger}},
+	{"suspended tenant", suspended, write, audit.Denied, "TENANT_SUSPENDED", free, records{"unknown path", "unknown path", "(by plan)", stranger}},
+
+	{"no rate", withoutRate, write, audit.Denied, "RATE_LIMIT_EXCEEDED", free, records{unplanned, "(any key), key, tenant", unplanned, unplanned}},
+	{"no quota", withoutMonthly, write, audit.Denied, "QUOTA_EXCEEDED", free, records{}},
+}
+
+// TestFrontends_AdmitChargeAndAuditOnce sends each row of the matrix through each frontend, as a tenant of its own on the plan
+// pro. The request must be answered, charged, audited and timed as the row says, and only once.
+func TestFrontends_AdmitChargeAndAuditOnce(t *testing.T) {
+	n := startNode(t)
+	log := &auditReader{log: n.Audit}
+	for i, f := range frontends {
+		for _, row := range matrix {
+			t.Run(f.name+"/"+row.name, func(t *testing.T) {
+				permission := f.permission(row.statement)
+				a := newAccount(t, n, row.caller, permission)
+				timed := n.timed(f.histogram)
+				send, err := f.connect(t, n, a.key)
+				loggedIn := err == nil
+				if loggedIn {
+					a.afterLogin(row.caller)
+					err = send(row.statement)
+				}
+				if (err == nil) != (row.outcome == audit.OK) {
+					t.Errorf("got the error %v, want the outcome %s", err, row.outcome)
+				}
+				want := fmt.Sprintf("%s %s: %s", row.outcome, row.code, cmp.Or(row.records[i], permission.Name()+", key, tenant"))
+				if got := a.describe(log.next(t)); got != want {
+					t.Errorf("audited as %q, want %q", got, want)
+				}
+				if got := a.charged(); got != row.charge {
+					t.Errorf("charged %+v, want %+v", got, row.charge)
+				}
+				if got := n.timed(f.histogram) - timed; loggedIn && got != 1 {
+					t.Errorf("%s has %d more observations, want 1", f.histogram, got)
+				}
+			})
+		}
+	}
+	n.do("GET", "/cluster/status", n.cluster.OperatorKey, "") // a second record of any request above is read in the place of the next
+	if last := log.next(t); last.Function != tenancy.FunctionClusterRead.Name() {
+		t.Errorf("the last request was audited again: %+v", last)
+	}
+}
+
+// account is a tenant and the key of a caller.
+type account struct {
+	t           *testing.T
+	service     *api.Service
+	operator    tenancy.Principal
+	tenant, key string
+}
+
+func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *account {
+	a := &account{t: t, service: n.Service, operator: n.cluster.Operator(t, n.Node)}
+	limits := map[caller]tenancy.Limits{
+		withoutRate:    {RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(0)},
+		withoutMonthly: {WritesPerMonth: tenancy.LimitOf(0)},
+	}
+	a.tenant = must(a.service.CreateTenant(t.Context(), a.operator, api.TenantSpec{Name: t.Name(), Plan: "pro", Limits: limits[c]})).ID.String()
+	permissions := []string{permission.Name()}
+	switch c {
+	case operator:
+		a.key = n.cluster.OperatorKey
+		return a
+	case unknown:
+		secret, _, err := tenancy.NewKeySecret("live", make([]byte, tenancy.KeyIDBytes), make([]byte, tenancy.KeySecretBytes))
+		a.key = must(secret, err).Reveal()
+		return a
+	case powerless:
+		permissions = nil
+	case otherwise:
+		permissions = nil
+		for _, f := range tenancy.Functions() {
+			if f.Grantable() && !f.Administrative() && f != permission {
+				permissions = append(permissions, f.Name())
+			}
+		}
+	}
+	spec := api.KeySpec{Tenant: a.tenant, Name: "k", Functions: must(tenancy.OnlyFunctions(permissions...))}
+	a.key = must(a.service.CreateKey(t.Context(), a.operator, spec)).Text
+	return a
+}
+
+func (a *account) keyID() string { return must(tenancy.ParseKey(a.key)).ID }
+
+func (a *account) afterLogin(c caller) {
+	switch c {
+	case revoked:
+		must(a.service.RevokeKey(a.t.Context(), a.operator, a.keyID()))
+	case suspended:
+		must(a.service.UpdateTenant(a.t.Context(), a.operator, api.TenantChange{ID: a.tenant, Status: new(tenancy.StatusSuspended)}))
+	}
+}
+
+func (a *account) charged() ledger.Units {
+	return must(a.service.TenantUsage(a.t.Context(), a.operator, a.tenant)).Running().Used()
+}
+
+// describe returns a record as the matrix writes it. The ids of others stay as they are.
+func (a *account) describe(r audit.Record) string {
+	names := map[string]string{a.keyID(): "key", a.tenant: "tenant"}
+	parts := []string{r.Function, cmp.Or(names[r.KeyID], r.KeyID), cmp.Or(names[r.TenantID], r.TenantID)}
+	return fmt.Sprintf("%s %s: %s", r.Outcome, r.Code, strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), ", "))
+}
+
+// auditReader reads the records of requests in their order.
+type auditReader struct {
+	log    *audit.Log
+	from   uint64
+	unread []audit.Entry
+}
+
+func (r *auditReader) next(t *testing.T) audit.Record {
+	t.Helper()
+	apitest.WaitFor(t, "an audit record", func() bool {
+		page := must(r.log.Read(r.from, audit.Filter{}, audit.MaxPage))
+		r.from = page.Next
+		r.unread = append(r.unread, slices.DeleteFunc(page.Entries, func(e audit.Entry) bool { return e.RequestID == "" })...)
+		return len(r.unread) > 0
+	})
+	first := r.unread[0]
+	r.unread = r.unread[1:]
+	return first.Record
+}
+
+// timed returns the number of observations that /metrics shows for a histogram, without those of the scrapes.
+func (n *node) timed(histogram string) (count int) {
+	text := n.do("GET", "/metrics", n.cluster.OperatorKey, "").Body.String()
+	for _, found := range regexp.MustCompile(`\n`+histogram+`_count\{function="(.*)"\} (\d+)`).FindAllStringSubmatch(text, -1) {
+		if found[1] != tenancy.FunctionMetricsRead.Name() {
+			count += must(strconv.Atoi(found[2]))
+		}
+	}
+	return count
+}
