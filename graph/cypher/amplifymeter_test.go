@@ -27,6 +27,9 @@ const (
 	overhead, unchargedBytes = 3, 16 << 20
 	// meteredTime is the processor time after which a query is ended at its next checkpoint.
 	meteredTime = 4 * time.Millisecond
+	// A query that has allocated suspectBytes beyond its charges goes on until it has allocated provingBytes, for provingTime at
+	// most. Otherwise memory that grows slowly would go unnoticed.
+	suspectBytes, provingBytes, provingTime = 1 << 20, 48 << 20, 200 * time.Millisecond
 	// maxGap is the processor time that a query may use between two checkpoints.
 	maxGap = 300 * time.Millisecond
 	// hangTime is the time after which a query is taken never to end.
@@ -38,11 +41,13 @@ var errEnough = errors.New("the query has run long enough")
 // meter is a Pacer that compares what a query takes with what it is charged. It counts the processor time of its thread,
 // which does not depend on what else the machine does.
 type meter struct {
-	taken   func() int64 // a figure of the process's memory
-	base    int64
-	charged int64 // the most so far
-	began   time.Duration
-	last    time.Duration
+	taken func() int64 // a figure of the process's memory
+	base  int64
+	// allocated is allocatedBytes at the start.
+	allocated int64
+	charged   int64 // the most so far
+	began     time.Duration
+	last      time.Duration
 
 	gap    time.Duration // the longest between two checkpoints
 	excess string        // the first checkpoint at which too much memory was taken
@@ -72,7 +77,9 @@ func residentBytes() int64 {
 
 func (m *meter) Pace(_ uint64, charged int64) error {
 	m.check(charged)
-	if m.last-m.began > meteredTime {
+	took, allocated := m.last-m.began, allocatedBytes()-m.allocated
+	suspect := allocated > overhead*m.charged+suspectBytes && allocated < provingBytes
+	if m.excess != "" || took > provingTime || took > meteredTime && !suspect {
 		return errEnough
 	}
 	return nil
@@ -95,7 +102,7 @@ func metered(g *graph.Graph, q *cypher.Query, parameters *value.Map, taken func(
 	hang := time.AfterFunc(hangTime, func() { panic("does not end: " + q.Text()) })
 	defer hang.Stop()
 	now := threadTime()
-	m := &meter{taken: taken, base: taken(), began: now, last: now}
+	m := &meter{taken: taken, base: taken(), allocated: allocatedBytes(), began: now, last: now}
 	options := cypher.Options{Parameters: parameters, Now: time.Unix(1e9, 0), Limits: cypher.Limits{MaxMemoryBytes: meteredLimit}, Pacer: m}
 	var err error
 	switch ctx := context.Background(); {

@@ -30,6 +30,9 @@ func TestLimits_CountEverythingInARow(t *testing.T) {
 		"entries of a map": `WITH {a: ` + list + repeated(more, `, a#: `+list) + `} AS m RETURN 1 AS n`,
 		"a comprehension":  `RETURN size([x IN range(1, 20) | ` + list + `]) AS n`,
 		"reduce":           `RETURN size(reduce(a = [], x IN range(1, 20) | a + [` + list + `])) AS n`,
+		"nested, sorted":   `UNWIND range(1, 20) AS i WITH i, {l: ` + list + `} AS m ORDER BY -i RETURN size(m.l) AS n`,
+		"nested, distinct": `UNWIND range(1, 20) AS i WITH DISTINCT [[i], ` + list + `] AS m RETURN size(m) AS n`,
+		"an inner query":   `RETURN size(apoc.cypher.runFirstColumnMany('UNWIND range(1, 20) AS i RETURN ` + list + `', {})) AS n`,
 		"a list to unwind": `UNWIND [` + list + repeated(more, `, `+list) + `] AS l RETURN size(l) AS n`,
 	} {
 		_, err := readWith(t.Context(), t, graph.Empty(), text, cypher.Options{Limits: cypher.Limits{MaxMemoryBytes: 16 << 20}})

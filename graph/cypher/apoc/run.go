@@ -23,7 +23,13 @@ func firstColumn(c *fn.Context, args []value.Value) (value.Value, error) {
 		return value.Null, noQueries()
 	}
 	out := items{context: c}
-	err := c.Queries.Run(args[0].Str(), args[1].Map(), func(_ []string, row []value.Value) error { return out.add(itemAt(row, 0)) })
+	err := c.Queries.Run(args[0].Str(), args[1].Map(), func(_ []string, row []value.Value) error {
+		v := itemAt(row, 0)
+		if err := c.Charge(int(v.Spread())); err != nil { // the inner query lets go of it with its next row
+			return err
+		}
+		return out.add(v)
+	})
 	return out.value(), err
 }
 

@@ -8,6 +8,7 @@ type buffer struct {
 	values []value.Value
 	count  int
 	held   int64
+	nested nestedBytes
 }
 
 // rowOverhead is the estimated size of a kept row without its slots.
@@ -24,6 +25,7 @@ func (b *buffer) add(r *run) error {
 		b.values = value.Append(b.values, v)
 		size += weight(v)
 	}
+	size += b.nested.of(r, b.values[len(b.values)-len(b.slots):])
 	b.count++
 	b.held += size
 	return r.hold(size)
@@ -51,6 +53,27 @@ func (b *buffer) replay(r *run, next operator, p *pipe) error {
 	r.release(b.held)
 	b.values, b.count, b.held = nil, 0, 0
 	return next.finish(r)
+}
+
+// nestedBytes counts what the rows that an operator keeps hold inside their lists and maps. Such values are often shared, as
+// those of a parameter are, so a row counts no more of them than the run has built since the row before.
+type nestedBytes struct {
+	begun bool
+	made  int64 // run.made at the row before
+}
+
+// of returns the bytes of a row beyond the weight of its values. The first row has none: it was within the limit when it was built.
+func (n *nestedBytes) of(r *run, row []value.Value) (bytes int64) {
+	fresh := r.made - n.made
+	if n.begun && fresh > 0 {
+		for _, v := range row {
+			if v.Kind() == value.KindList || v.Kind() == value.KindMap {
+				bytes += max(0, v.Spread()-weight(v))
+			}
+		}
+	}
+	n.begun, n.made = true, r.made
+	return min(bytes, max(fresh, 0))
 }
 
 // weight returns the approximate size of a value in bytes, without nested values.

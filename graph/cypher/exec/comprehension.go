@@ -37,7 +37,8 @@ func each(r *run, list eval, at ast.Node, slot int, visit func(r *run) (more boo
 
 // gather accounts for an item of a list that an expression is building.
 func (r *run) gather(v value.Value) error {
-	r.built += weight(v)
+	bytes := weight(v)
+	r.built, r.made = r.built+bytes, r.made+bytes
 	return r.checkMemory(0)
 }
 

@@ -93,7 +93,7 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 // takeOver makes a run continue where another one stopped.
 func (r *run) takeOver(from *run) {
 	r.stride, r.courtesy, r.stats, r.doomed = from.stride, from.courtesy, from.stats, from.doomed
-	r.remarks = from.remarks
+	r.remarks, r.made = from.remarks, from.made
 }
 
 // passOut passes the rows of an inner query to the outer one.

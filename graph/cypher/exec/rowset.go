@@ -9,6 +9,7 @@ type rowSet struct {
 	hashes []uint64
 	values []value.Value
 	held   int64
+	nested nestedBytes
 }
 
 func newRowSet(width int) *rowSet { return &rowSet{width: width} }
@@ -66,6 +67,7 @@ func (s *rowSet) insert(r *run, slots []int, hash uint64) (int32, error) {
 		s.values = value.Append(s.values, r.row[slot])
 		size += weight(r.row[slot])
 	}
+	size += s.nested.of(r, s.values[len(s.values)-len(slots):])
 	s.hashes = value.Append(s.hashes, hash)
 	if 4*len(s.hashes) > 3*len(s.places) {
 		s.grow()

@@ -132,6 +132,7 @@ type run struct {
 	alone    bool
 	memory   int64   // in bytes, held until release
 	built    int64   // by the current expression, and still in use
+	made     int64   // all that was ever built
 	inRow    int64   // by expressions whose values are in the row's slots
 	bySlot   []int64 // inRow for each slot; nil while it is 0
 	seed     uint64
@@ -268,7 +269,7 @@ const bytesPerStep = 512
 // Charge implements fn.Budget. The bytes count until the end of the expression that uses them, or as long as its value
 // is in the row.
 func (r *run) Charge(bytes int64) error {
-	r.built += bytes
+	r.built, r.made = r.built+bytes, r.made+bytes
 	if err := r.checkMemory(0); err != nil {
 		return err
 	}

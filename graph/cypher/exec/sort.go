@@ -30,6 +30,7 @@ type sorted struct {
 	most   int64 // number of rows needed; -1 for all
 	known  bool
 	held   int64
+	nested nestedBytes
 	// full is true once rows were cut. From then on, a new row must sort before the last one kept.
 	full    bool
 	scratch []value.Value
@@ -108,7 +109,7 @@ func (o *sorted) keep(r *run) error {
 	for _, slot := range o.shared.slots {
 		row = append(row, r.row[slot])
 	}
-	size := int64(rowOverhead + 24)
+	size := rowOverhead + 24 + o.nested.of(r, row)
 	for _, v := range row {
 		size += weight(v)
 	}
