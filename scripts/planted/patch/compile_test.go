@@ -48,7 +48,7 @@ func TestPatches_Compile(t *testing.T) {
 	}
 	replace, err := Overlay(root, t.TempDir())
 	if err != nil {
-		t.Skip("TestPatches_Apply says which patch does not apply")
+		t.Fatal(err)
 	}
 	patched, exports, packages := map[string]bool{}, map[string]string{}, listCompiled(t, root)
 	for path := range replace {
