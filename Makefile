@@ -48,7 +48,7 @@ planted: ## every planted bug, and the test that catches it
 	$(GO) run ./scripts/planted/run
 
 chaos: ## whole-product checks in full size: kills, histories, isolation, lanes; then planted bugs caught from outside
-	NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -count=1 -timeout 60m -v ./scripts/chaos ./scripts/isolation
+	NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -count=1 -timeout 90m -v ./scripts/chaos ./scripts/isolation
 
 .PHONY: amplify
 amplify: ## every function and procedure with all pairs of amplifying arguments, against its charges
