@@ -13,10 +13,19 @@ func String(node Node) string {
 	return p.String()
 }
 
+// Structure returns a string that is equal for two expressions if they have the same structure and identify returns the
+// same for their variables, in each place. It is for comparing, and need not parse.
+func Structure(e Expr, identify func(*Variable) string) string {
+	p := printer{identify: identify}
+	p.expr(e)
+	return p.String()
+}
+
 // printer writes canonical text.
 type printer struct {
 	strings.Builder
-	defining bool // see Definition
+	defining bool                   // see Definition
+	identify func(*Variable) string // see Structure
 }
 
 // Definition returns CREATE INDEX or CREATE CONSTRAINT as Neo4j shows it: all names of the schema are in backticks.
@@ -92,7 +101,13 @@ func (p *printer) comma(i int) {
 	}
 }
 
-func (p *printer) variable(v *Variable) { p.WriteString(QuoteVariable(v.Name)) }
+func (p *printer) variable(v *Variable) {
+	if p.identify != nil {
+		p.WriteString(p.identify(v))
+		return
+	}
+	p.WriteString(QuoteVariable(v.Name))
+}
 
 func (p *printer) expr(e Expr) {
 	switch x := e.(type) {
@@ -267,10 +282,14 @@ func (p *printer) slice(s *Slice) {
 }
 
 func (p *printer) function(f *FunctionCall) {
-	for i := range f.Namespace {
-		p.write(quoteFunction(f.Namespace[i].Text), ".")
+	if p.identify != nil {
+		p.write(Backtick(strings.ToLower(f.FullName())), "(")
+	} else {
+		for i := range f.Namespace {
+			p.write(quoteFunction(f.Namespace[i].Text), ".")
+		}
+		p.write(quoteFunction(f.Name.Text), "(")
 	}
-	p.write(quoteFunction(f.Name.Text), "(")
 	if f.Distinct {
 		p.write("DISTINCT ")
 	}
@@ -323,7 +342,7 @@ func (p *printer) mapProjectionItem(subject *Variable, item *MapProjectionItem) 
 			return
 		}
 	case *Variable:
-		if v.Name == item.Key.Text {
+		if v.Name == item.Key.Text && p.identify == nil {
 			p.variable(v)
 			return
 		}
@@ -354,7 +373,9 @@ func (p *printer) comprehension(e Expr) {
 		p.filter(x.Variable, x.List, x.Where)
 		p.write(")")
 	case *Reduce:
-		p.write("reduce(", QuoteVariable(x.Accumulator.Name), " = ")
+		p.write("reduce(")
+		p.variable(x.Accumulator)
+		p.write(" = ")
 		p.expr(x.Initial)
 		p.write(", ")
 		p.filter(x.Variable, x.List, nil)

@@ -259,7 +259,7 @@ func (p *printer) call(c *Call) {
 	for i, item := range c.Yield {
 		p.comma(i)
 		p.write(QuoteVariable(item.Field.Text))
-		if item.Variable.Name != item.Field.Text {
+		if item.Variable.Name != item.Field.Text || p.identify != nil {
 			p.write(" AS ")
 			p.variable(item.Variable)
 		}
@@ -366,7 +366,8 @@ func (p *printer) search(x *Search) {
 	p.expr(x.Limit)
 	p.write(")")
 	if x.Score != nil {
-		p.write(" SCORE AS ", QuoteVariable(x.Score.Name))
+		p.write(" SCORE AS ")
+		p.variable(x.Score)
 	}
 }
 

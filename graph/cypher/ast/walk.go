@@ -303,3 +303,15 @@ func comprehensionChildren(e Expr, visit func(Node)) {
 		visit(x.Step)
 	}
 }
+
+// PatternVariable returns the variable of a node or relationship pattern, which Children leaves out although it may be
+// a use. It returns nil for an anonymous pattern and for any other node.
+func PatternVariable(node Node) *Variable {
+	switch n := node.(type) {
+	case *NodePattern:
+		return n.Variable
+	case *RelationshipPattern:
+		return n.Variable
+	}
+	return nil
+}

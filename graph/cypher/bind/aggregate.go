@@ -1,8 +1,6 @@
 package bind
 
 import (
-	"slices"
-
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
@@ -22,8 +20,9 @@ func (b *binder) aggregate(call ast.Expr, f *fn.Aggregate, distinct bool, args [
 	if b.collect == nil {
 		return AnyType, b.fail(call, ast.SyntaxError, "InvalidAggregation", "%s() cannot be used here: aggregate functions are only allowed in WITH and RETURN", f.Name)
 	}
-	if _, done := b.query.Slots[call]; done {
-		return kinds(f.Result), nil
+	if g := b.grouping; g != nil && g.collect == b.collect {
+		s, b.grouping = g.rows, g.parent // the arguments are computed for each row
+		defer func() { b.grouping = g }()
 	}
 	b.inAggregate = true
 	defer func() { b.inAggregate = false }()
@@ -56,74 +55,19 @@ func (b *binder) aggregate(call ast.Expr, f *fn.Aggregate, distinct bool, args [
 func aggregates(e ast.Expr) bool {
 	found := false
 	ast.WalkExpr(e, func(x ast.Expr) bool {
-		switch call := x.(type) {
-		case *ast.CountStar:
-			found = true
-		case *ast.FunctionCall:
-			if _, ok := fn.LookupAggregate(call.FullName()); ok {
-				found = true
-			}
-		}
+		found = found || isAggregate(x)
 		return !found
 	})
 	return found
 }
 
-// shareKeys makes an expression that is computed once per group read the grouping keys it uses from their slots. A
-// variable that is neither in a key nor in an aggregate is ambiguous.
-func (b *binder) shareKeys(e ast.Expr, keys []Item, rows []*Symbol) error {
-	if _, done := b.query.Slots[e]; done {
-		return nil
+func isAggregate(e ast.Expr) bool {
+	switch call := e.(type) {
+	case *ast.CountStar:
+		return true
+	case *ast.FunctionCall:
+		_, ok := fn.LookupAggregate(call.FullName())
+		return ok
 	}
-	if simple(e) {
-		if key := sameItem(e, keys); key != nil {
-			b.query.Slots[e] = key.Out.Slot
-			return nil
-		}
-	}
-	if v, ok := e.(*ast.Variable); ok {
-		if slices.Contains(rows, b.query.Refs[v]) {
-			return b.fail(e, ast.SyntaxError, "AmbiguousAggregationExpression",
-				"`%s` is combined with an aggregate but is not a grouping key: add it as a column of its own", v.Name)
-		}
-		return nil
-	}
-	if m, ok := e.(*ast.MapProjection); ok {
-		if err := b.shareKeys(m.Subject, keys, rows); err != nil {
-			return err
-		}
-	}
-	var err error
-	ast.ExprChildren(e, func(child ast.Expr) {
-		if err == nil {
-			err = b.shareKeys(child, keys, rows)
-		}
-	})
-	return err
-}
-
-// simple reports whether an expression is a variable or a property of one.
-func simple(e ast.Expr) bool {
-	if p, ok := e.(*ast.Property); ok {
-		e = p.Target
-	}
-	_, ok := e.(*ast.Variable)
-	return ok
-}
-
-// sameItem finds the item that computes the same expression.
-func sameItem(e ast.Expr, items []Item) *Item {
-	text := ""
-	for i := range items {
-		if items[i].Expr == nil {
-			continue
-		}
-		if text == "" {
-			text = ast.String(e)
-		}
-		if ast.String(items[i].Expr) == text {
-			return &items[i]
-		}
-	}
-	return nil
+	return false
 }

@@ -16,12 +16,24 @@ type binder struct {
 	firstAt    map[string]int
 	// collect receives the aggregates of the projection being bound; nil where none are allowed.
 	collect *[]Aggregate
+	// grouping is the projection whose aggregating items or sort keys are being bound; nil outside of them.
+	grouping *grouping
+	// enclosing describes the query around the clauses that are being bound.
+	enclosing enclosing
 	// inAggregate is true in the arguments of an aggregate.
 	inAggregate bool
 	// apart is a call whose rows have a graph of their own; nil if there is none.
 	apart *ast.Call
 	// projectionTexts holds the variables in the query that look like `m{.a}`.
 	projectionTexts map[string]bool
+}
+
+// enclosing is what a sequence of clauses has from the query around it.
+type enclosing struct {
+	// slots is the first slot of the clauses. Symbols with lower ones keep their values while the clauses run.
+	slots int
+	// scope holds the names that no WITH can drop; nil if there are none.
+	scope *scope
 }
 
 // Bind checks a syntax tree and resolves its names. Procedures may be nil. The query sees variables with the names in
@@ -51,6 +63,9 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	}
 	if err := b.checkTransactions(union); err != nil {
 		return nil, err
+	}
+	if b.query.InTransactions {
+		b.markEager(root.Parts[0], union.Parts[0])
 	}
 	if b.apart != nil && b.query.ReadsGraph {
 		return nil, b.unsupported(b.apart, b.apart.FullName()+" beside clauses that read the graph", "use a query of its own")
@@ -228,6 +243,11 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 	part := &Part{}
 	s := outer.inner()
 	clauses := single.Clauses
+	defer func(before enclosing) { b.enclosing = before }(b.enclosing)
+	b.enclosing = enclosing{slots: b.query.Width}
+	if at == placeExpression || at == placeScoped {
+		b.enclosing.scope = outer
+	}
 	switch at {
 	case placeCall:
 		var err error
@@ -245,6 +265,9 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 			return b.braced(c, s, at)
 		}
 		bound, next, err := b.clause(clause, s)
+		if err != nil && at == placeCall && clause == single.Clauses[0] {
+			return nil, b.explainImport(err, clause, outer)
+		}
 		if err != nil {
 			return nil, err
 		}

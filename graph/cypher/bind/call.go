@@ -34,6 +34,9 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 	if err != nil {
 		return nil, err
 	}
+	if p.Commits {
+		call.Live, b.query.Deletes = s.all(), true
+	}
 	if err := b.predicate(c.Where, s); err != nil || !p.Writes || p.Commits {
 		return call, err
 	}

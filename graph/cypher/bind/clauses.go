@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -180,6 +181,7 @@ func (b *binder) callSubquery(c *ast.CallSubquery, s *scope) (Clause, error) {
 		}
 	}
 	for _, out := range sub.Query.Out {
+		out.source = nil // it is null if an optional subquery finds nothing, or a batch fails
 		s.add(out)
 	}
 	if sub.Transactions, err = b.transactions(c.Transactions, s); err != nil {
@@ -203,16 +205,16 @@ func (b *binder) braced(c *ast.CallSubquery, s *scope, at place) (*Part, error) 
 }
 
 // imports splits an importing WITH off the clauses of CALL { }: the subquery sees only the variables that it lists. A
-// leading WITH that uses no variable of the outer query imports nothing and is an ordinary clause.
+// leading WITH that lists no variable of the outer query imports nothing and is an ordinary clause.
 func (b *binder) imports(clauses []ast.Clause, outer *scope) (*scope, []ast.Clause, error) {
 	s := &scope{}
 	with, ok := clauses[0].(*ast.With)
-	if !ok || with.Short != "" || len(clauses) == 1 || !with.Projection.Star && !usesAny(with, outer) {
+	if !ok || with.Short != "" || len(clauses) == 1 || !with.Projection.Star && !listsAny(with, outer) {
 		return s, clauses, nil
 	}
 	p := &with.Projection
 	if p.Distinct || len(p.OrderBy) > 0 || p.Skip != nil || p.Limit != nil || with.Where != nil {
-		return nil, nil, b.fail(with, ast.SyntaxError, "InvalidClauseComposition", "an importing WITH can only list variables of the outer query")
+		return nil, nil, b.invalidImport(with)
 	}
 	if p.Star {
 		s.symbols = outer.all()
@@ -220,7 +222,7 @@ func (b *binder) imports(clauses []ast.Clause, outer *scope) (*scope, []ast.Clau
 	for _, item := range p.Items {
 		v, ok := item.Expr.(*ast.Variable)
 		if !ok || item.Alias != nil && item.Alias.Name != v.Name {
-			return nil, nil, b.fail(item, ast.SyntaxError, "InvalidClauseComposition", "an importing WITH can only list variables of the outer query")
+			return nil, nil, b.invalidImport(item)
 		}
 		symbol, err := b.use(outer, v)
 		if err != nil {
@@ -231,13 +233,39 @@ func (b *binder) imports(clauses []ast.Clause, outer *scope) (*scope, []ast.Clau
 	return s, clauses[1:], nil
 }
 
-// usesAny reports whether a part of the tree uses a name that is visible in a scope.
-func usesAny(part ast.Node, s *scope) bool {
-	found := false
-	ast.Walk(part, func(n ast.Node) bool {
-		v, ok := n.(*ast.Variable)
-		found = found || ok && s.lookup(v.Name) != nil
-		return !found
+// listsAny reports whether an item of a WITH is a variable of a scope.
+func listsAny(with *ast.With, s *scope) bool {
+	return slices.ContainsFunc(with.Items, func(item *ast.ReturnItem) bool {
+		v, ok := item.Expr.(*ast.Variable)
+		return ok && s.lookup(v.Name) != nil
 	})
-	return found
+}
+
+func (b *binder) invalidImport(at ast.Node) error {
+	return b.fail(at, ast.SyntaxError, "InvalidClauseComposition", "an importing WITH can only list variables of the outer query")
+}
+
+// explainImport returns the error for the first clause of CALL { }. If it is a WITH that computes something from a
+// variable of the outer query, it was meant to import it.
+func (b *binder) explainImport(err error, clause ast.Clause, outer *scope) error {
+	var failed *ast.Error
+	with, ok := clause.(*ast.With)
+	if !ok || with.Short != "" || !errors.As(err, &failed) || failed.Detail != "UndefinedVariable" {
+		return err
+	}
+	var item ast.Node = with
+	ast.Walk(with, func(n ast.Node) bool {
+		switch x := n.(type) {
+		case *ast.ReturnItem:
+			if item == ast.Node(with) && x.Start <= failed.Offset && failed.Offset < x.End {
+				item = x
+			}
+		case *ast.Variable:
+			if x.Start == failed.Offset && outer.lookup(x.Name) != nil {
+				err = b.invalidImport(item)
+			}
+		}
+		return true
+	})
+	return err
 }

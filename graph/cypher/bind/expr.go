@@ -56,7 +56,7 @@ func (b *binder) expr(e ast.Expr, s *scope) (Type, error) {
 	case *ast.Parameter, *ast.CaseOperand:
 		return AnyType, nil
 	case *ast.Variable:
-		if _, ok := NamedFloat(x.Name); ok && s.lookup(x.Name) == nil {
+		if _, ok := NamedFloat(x.Name); ok && b.resolve(s, x.Name) == nil {
 			return kinds(fn.Float), nil
 		}
 		symbol, err := b.use(s, x)

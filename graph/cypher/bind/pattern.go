@@ -141,8 +141,7 @@ func (m *matcher) nodeFor(n *ast.NodePattern) (*Node, error) {
 	symbol := m.scope.lookup(n.Variable.Name)
 	if symbol == nil {
 		if m.closed {
-			_, err := m.use(m.scope, n.Variable)
-			return nil, err
+			return nil, m.undefined(n.Variable)
 		}
 		return m.newNode(m.declare(m.scope, n.Variable, kinds(fn.Node)), false), nil
 	}
@@ -255,8 +254,7 @@ func (m *matcher) relationshipSymbol(r *ast.RelationshipPattern, out *Relationsh
 	symbol := m.scope.lookup(r.Variable.Name)
 	if symbol == nil {
 		if m.closed {
-			_, err := m.use(m.scope, r.Variable)
-			return err
+			return m.undefined(r.Variable)
 		}
 		out.Symbol = m.declare(m.scope, r.Variable, t)
 		return nil

@@ -20,7 +20,7 @@ func (b *binder) with(c *ast.With, s *scope) (Clause, *scope, error) {
 	if item := c.Unnamed(); item != nil {
 		return nil, nil, b.fail(item, ast.SyntaxError, "NoExpressionAlias", "an expression in WITH needs an alias: add AS")
 	}
-	if err := b.withWhere(p, c.Where, s, sorted); err != nil {
+	if err := b.withWhere(p, c.Where, sorted); err != nil {
 		return nil, nil, err
 	}
 	return p, &scope{symbols: p.Out}, nil
@@ -39,19 +39,24 @@ func (b *binder) checkLet(items []*ast.ReturnItem, s *scope) error {
 	return nil
 }
 
+// afterItems is what ORDER BY and WHERE see after the items of a projection.
+type afterItems struct {
+	*scope
+	// grouping is nil unless the projection aggregates or is DISTINCT.
+	grouping *grouping
+}
+
 // withWhere binds the WHERE of a WITH, which sees the same names as ORDER BY.
-func (b *binder) withWhere(p *Project, where ast.Expr, rows, sorted *scope) error {
+func (b *binder) withWhere(p *Project, where ast.Expr, sorted afterItems) error {
 	p.Where = where
-	if where == nil || !p.Aggregating && !p.Distinct || aggregates(where) {
-		return b.predicate(where, sorted)
+	if where == nil || sorted.grouping == nil {
+		return b.predicate(where, sorted.scope)
 	}
-	if err := b.sortGrouped(where, p.all(), rows, sorted, false); err != nil {
+	t, err := sorted.grouping.sortKey(where, sorted.scope, nil)
+	if err != nil {
 		return err
 	}
-	if _, done := b.query.Slots[where]; done {
-		return nil
-	}
-	return b.predicate(where, b.overlay(where, sorted))
+	return b.requireType(where, t, fn.Boolean, "a condition")
 }
 
 func (b *binder) returns(c *ast.Return, s *scope) (Clause, *scope, error) {
@@ -62,58 +67,77 @@ func (b *binder) returns(c *ast.Return, s *scope) (Clause, *scope, error) {
 	return p, &scope{symbols: p.Out}, nil
 }
 
-// projection binds the part that WITH and RETURN have in common. It returns the scope of ORDER BY and WHERE.
-func (b *binder) projection(c *ast.Projection, s *scope, returns bool, at ast.Node) (*Project, *scope, error) {
+// projection binds the part that WITH and RETURN have in common.
+func (b *binder) projection(c *ast.Projection, s *scope, returns bool, at ast.Node) (*Project, afterItems, error) {
 	p := &Project{Distinct: c.Distinct, Skip: c.Skip, Limit: c.Limit, Returns: returns}
+	g := grouping{binder: b, parent: b.grouping, project: p, rows: s, enclosing: b.enclosing, slots: b.query.Width}
 	if err := b.star(p, c, s, returns, at); err != nil {
-		return nil, nil, err
+		return nil, afterItems{}, err
 	}
-	collect := &p.Aggregates
-	var keys []Item
-	var computed []Item
+	if err := b.items(g, c); err != nil {
+		return nil, afterItems{}, err
+	}
+	sorted, err := b.orderBy(g, c, at)
+	if err != nil {
+		return nil, afterItems{}, err
+	}
+	return p, sorted, b.skipAndLimit(c)
+}
+
+// items binds the items of a projection: first the grouping keys, then those with aggregates, which can read the keys.
+func (b *binder) items(g grouping, c *ast.Projection) error {
+	p, first := g.project, len(g.project.Out)
 	columns := make(map[string]bool, len(p.Out)+len(c.Items))
 	for _, out := range p.Out {
 		columns[out.Name] = true
 	}
-	names := columnNames{binder: b, of: c, returns: returns}
+	names := columnNames{binder: b, of: c, returns: p.Returns}
+	defer b.forbidAggregates()()
 	for _, item := range c.Items {
-		b.collect = collect
-		t, err := b.expr(item.Expr, s)
-		b.collect = nil
-		if err != nil {
-			return nil, nil, err
+		aggregating, t := aggregates(item.Expr), AnyType
+		if !aggregating {
+			var err error
+			if t, err = b.expr(item.Expr, g.rows); err != nil {
+				return err
+			}
 		}
 		name := names.name(item)
 		if columns[name] {
-			return nil, nil, b.fail(item, ast.SyntaxError, "ColumnNameConflict", "duplicate column name `%s`", name)
+			return b.fail(item, ast.SyntaxError, "ColumnNameConflict", "duplicate column name `%s`", name)
 		}
 		columns[name] = true
+		if aggregating {
+			p.Out = append(p.Out, &Symbol{Name: name, declaration: item.Alias})
+			p.Aggregating = true
+			continue
+		}
 		out := b.symbol(name, t)
+		out.declaration, out.source = item.Alias, b.passedOn(item.Expr)
+		p.Items, p.Out = append(p.Items, Item{Expr: item.Expr, Out: out}), append(p.Out, out)
+	}
+	for i, item := range c.Items {
 		if item.Alias != nil {
-			b.query.Refs[item.Alias] = out
-		}
-		p.Out = append(p.Out, out)
-		bound := Item{Expr: item.Expr, Out: out}
-		if aggregates(item.Expr) {
-			computed = append(computed, bound)
-		} else {
-			keys = append(keys, bound)
+			b.query.Refs[item.Alias] = p.Out[first+i]
 		}
 	}
-	p.Items = append(p.Items, keys...)
-	p.After = computed
-	p.Aggregating = len(computed) > 0
-	rows := s.all()
-	for _, item := range computed {
-		if err := b.shareKeys(item.Expr, p.Items, rows); err != nil {
-			return nil, nil, err
-		}
+	if !p.Aggregating {
+		return nil
 	}
-	sorted, err := b.orderBy(p, c, s)
-	if err != nil {
-		return nil, nil, err
+	return g.aggregatingItems(c.Items, p.Out[first:])
+}
+
+// passedOn returns the source of a column that is only a variable, or nil. Within one sequence of clauses all copies of a
+// symbol have the same source.
+func (b *binder) passedOn(e ast.Expr) *Symbol {
+	v, ok := e.(*ast.Variable)
+	if !ok {
+		return nil
 	}
-	return p, sorted, b.skipAndLimit(c)
+	symbol := b.query.Refs[v]
+	if symbol != nil && symbol.source != nil && symbol.Slot >= b.enclosing.slots {
+		return symbol.source
+	}
+	return symbol
 }
 
 // star adds all names of the scope for `*`, except for those that the items after it give a new value.
@@ -127,12 +151,19 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 		replaced[names.name(item)] = true
 	}
 	for _, symbol := range sortedByName(s.all()) {
-		if symbol.Name == "" || replaced[symbol.Name] || returns && s.imported.lookup(symbol.Name) != nil {
+		if symbol.Name == "" || replaced[symbol.Name] || returns && s.imported.lookup(symbol.Name) != nil || b.ungrouped(symbol) {
 			continue
 		}
 		out := b.symbol(symbol.Name, symbol.Type)
 		v := &ast.Variable{Span: at.Pos(), Name: symbol.Name}
 		b.query.Refs[v] = symbol
+		out.source = b.passedOn(v)
+		if symbol.Slot < b.enclosing.slots {
+			if b.query.Starred == nil {
+				b.query.Starred = map[ast.Node][]*Symbol{}
+			}
+			b.query.Starred[at] = append(b.query.Starred[at], symbol)
+		}
 		p.Items = append(p.Items, Item{Expr: v, Out: out})
 		p.Out = append(p.Out, out)
 	}
@@ -143,11 +174,15 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 }
 
 // orderBy binds the sort keys. They see the new names and, if rows are not grouped, the old ones too.
-func (b *binder) orderBy(p *Project, c *ast.Projection, s *scope) (*scope, error) {
-	sorted := &scope{parent: s}
+func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems, error) {
+	p := g.project
+	sorted := afterItems{scope: &scope{parent: g.rows}}
 	grouped := p.Aggregating || p.Distinct
 	if grouped {
-		sorted.parent = nil
+		if with, ok := at.(*ast.With); len(c.OrderBy) == 0 && (!ok || with.Where == nil) {
+			return sorted, nil
+		}
+		sorted.grouping, sorted.parent = g.forSorting()
 	}
 	subjects := sortedBySubject(c)
 	for _, out := range p.Out {
@@ -155,138 +190,65 @@ func (b *binder) orderBy(p *Project, c *ast.Projection, s *scope) (*scope, error
 			sorted.add(out)
 		}
 	}
-	items := p.all()
+	redefinitions := b.redefinitions(c, g.rows)
 	for _, key := range c.OrderBy {
 		var err error
-		switch {
-		case !grouped && aggregates(key.Expr):
-			err = b.fail(key, ast.SyntaxError, "InvalidAggregation", "ORDER BY can only use aggregates that are also in its WITH or RETURN")
+		switch item := redefinitions.repeatedBy(key.Expr); {
+		case item != nil:
+			b.query.Slots[key.Expr] = item.Slot
 		case grouped:
-			err = b.sortGrouped(key.Expr, items, s, sorted, aggregates(key.Expr))
-			if err == nil {
-				_, err = b.sortExpr(key.Expr, sorted)
-			}
+			_, err = sorted.grouping.sortKey(key.Expr, sorted.scope, &[]Aggregate{})
+		case aggregates(key.Expr):
+			err = b.fail(key, ast.SyntaxError, "InvalidAggregation", "ORDER BY can only use aggregates that are also in its WITH or RETURN")
 		default:
-			_, err = b.expr(key.Expr, sorted)
+			_, err = b.expr(key.Expr, sorted.scope)
 		}
 		if err != nil {
-			return nil, err
+			return sorted, err
 		}
 		p.OrderBy = append(p.OrderBy, SortKey{Expr: key.Expr, Descending: key.Descending})
 	}
 	return sorted, nil
 }
 
-// sortExpr binds the parts of a sort key that are not read from a slot.
-func (b *binder) sortExpr(e ast.Expr, sorted *scope) (Type, error) {
-	if _, done := b.query.Slots[e]; done {
-		return AnyType, nil
+// redefinitions maps the structure of the items that compute a column from the variable of the same name to their columns.
+// A sort key that repeats one, as in `RETURN n.name AS n ORDER BY n.name`, means that column.
+type redefinitions map[string]*Symbol
+
+func (b *binder) redefinitions(c *ast.Projection, rows *scope) (found redefinitions) {
+	if len(c.OrderBy) == 0 {
+		return nil
 	}
-	collect := []Aggregate{}
-	b.collect = &collect
-	t, err := b.expr(e, b.overlay(e, sorted))
-	b.collect = nil
-	return t, err
+	for _, item := range c.Items {
+		if item.Alias == nil || rows.lookup(item.Alias.Name) == nil {
+			continue
+		}
+		old, reads := rows.lookup(item.Alias.Name), false
+		ast.Walk(item.Expr, func(n ast.Node) bool {
+			reads = reads || b.symbolAt(n) == old
+			return !reads
+		})
+		if _, plain := item.Expr.(*ast.Variable); reads && !plain {
+			if found == nil {
+				found = redefinitions{}
+			}
+			found[ast.Structure(item.Expr, nameOf)] = b.query.Refs[item.Alias]
+		}
+	}
+	return found
 }
 
-// overlay returns a scope for an expression with parts that are read from slots: it also has the names in those parts.
-func (b *binder) overlay(e ast.Expr, s *scope) *scope {
-	overlay := s.inner()
-	ast.WalkExpr(e, func(x ast.Expr) bool {
-		if _, done := b.query.Slots[x]; !done {
-			return true
-		}
-		ast.WalkExpr(x, func(y ast.Expr) bool {
-			if v, ok := y.(*ast.Variable); ok && s.lookup(v.Name) == nil {
-				overlay.add(&Symbol{Name: v.Name, Slot: -1, Type: AnyType})
-			}
-			return true
-		})
-		return false
-	})
-	return overlay
+func (r redefinitions) repeatedBy(key ast.Expr) *Symbol {
+	if r == nil {
+		return nil
+	}
+	return r[ast.Structure(key, nameOf)]
 }
+
+func nameOf(v *ast.Variable) string { return ast.Backtick(v.Name) }
 
 // all returns all projected items.
 func (p *Project) all() []Item { return append(append([]Item(nil), p.Items...), p.After...) }
-
-// sortGrouped makes a sort key read what the projection has already computed.
-func (b *binder) sortGrouped(e ast.Expr, items []Item, rows, sorted *scope, aggregating bool) error {
-	if v, ok := e.(*ast.Variable); ok && sorted.lookup(v.Name) != nil {
-		return nil
-	}
-	if item := sameItem(e, items); item != nil {
-		if aggregating && !simple(e) && !aggregates(e) {
-			return b.fail(e, ast.SyntaxError, "AmbiguousAggregationExpression",
-				"ORDER BY can combine an aggregate only with variables: give this expression an alias")
-		}
-		b.query.Slots[e] = item.Out.Slot
-		return nil
-	}
-	for _, item := range items {
-		if slot, ok := b.sameAggregate(e, item.Expr); ok {
-			b.query.Slots[e] = slot
-			return nil
-		}
-	}
-	if v, ok := e.(*ast.Variable); ok {
-		return b.undefinedUnlessInner(v, rows, sorted)
-	}
-	if isAggregate(e) {
-		var err error
-		ast.ExprChildren(e, func(child ast.Expr) {
-			if err == nil {
-				err = b.exprs(sorted, child)
-			}
-		})
-		if err == nil {
-			err = b.fail(e, ast.SyntaxError, "UndefinedVariable", "ORDER BY can only use aggregates that are also in its WITH or RETURN")
-		}
-		return err
-	}
-	var err error
-	ast.ExprChildren(e, func(child ast.Expr) {
-		if err == nil {
-			err = b.sortGrouped(child, items, rows, sorted, aggregating)
-		}
-	})
-	return err
-}
-
-// undefinedUnlessInner rejects a name that rows had only before they were grouped; other names are checked when bound.
-func (b *binder) undefinedUnlessInner(v *ast.Variable, rows, sorted *scope) error {
-	if rows.lookup(v.Name) != nil && sorted.lookup(v.Name) == nil {
-		_, err := b.use(sorted, v)
-		return err
-	}
-	return nil
-}
-
-// sameAggregate finds the aggregate e in an item.
-func (b *binder) sameAggregate(e, item ast.Expr) (int, bool) {
-	if !isAggregate(e) || item == nil {
-		return 0, false
-	}
-	text, slot, found := ast.String(e), 0, false
-	ast.WalkExpr(item, func(x ast.Expr) bool {
-		if isAggregate(x) && ast.String(x) == text {
-			slot, found = b.query.Slots[x], true
-		}
-		return !found
-	})
-	return slot, found
-}
-
-func isAggregate(e ast.Expr) bool {
-	switch call := e.(type) {
-	case *ast.CountStar:
-		return true
-	case *ast.FunctionCall:
-		_, ok := fn.LookupAggregate(call.FullName())
-		return ok
-	}
-	return false
-}
 
 // skipAndLimit binds SKIP and LIMIT, which are computed before the first row.
 func (b *binder) skipAndLimit(c *ast.Projection) error {
@@ -296,13 +258,13 @@ func (b *binder) skipAndLimit(c *ast.Projection) error {
 		}
 		matches := false
 		ast.WalkExpr(e, func(x ast.Expr) bool {
-			switch x.(type) {
-			case *ast.PatternExpr, *ast.Subquery, *ast.PatternComprehension:
-				matches = true
-			}
+			matches = matches || searches(x)
 			return !matches
 		})
+		g := b.grouping
+		b.grouping = nil
 		t, err := b.expr(e, &scope{}) // an empty scope: only variables that e itself declares are defined
+		b.grouping = g
 		if undefined := (*ast.Error)(nil); matches || errors.As(err, &undefined) && undefined.Detail == "UndefinedVariable" {
 			return b.fail(e, ast.SyntaxError, "NonConstantExpression", "SKIP and LIMIT cannot use variables or patterns")
 		}

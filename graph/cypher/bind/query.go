@@ -11,6 +11,10 @@ type Symbol struct {
 	Name string
 	Slot int
 	Type Type
+	// declaration is the variable that declares the symbol; nil if it takes its name from another one, as after WITH *.
+	declaration *ast.Variable
+	// source is a symbol that always has the same value, since a projection only passed it on; nil if there is none.
+	source *Symbol
 }
 
 // Query is a bound query.
@@ -52,6 +56,8 @@ type Query struct {
 	Deletes bool
 	// Refs maps a variable, used or declared, to its symbol.
 	Refs map[*ast.Variable]*Symbol
+	// Starred holds the symbols that the * of a WITH or RETURN in a subquery reads: no variable in the tree names them.
+	Starred map[ast.Node][]*Symbol
 	// Slots holds expressions that are read from a slot instead of computed: aggregates, and expressions that ORDER BY
 	// or an aggregating item shares with the projection.
 	Slots map[ast.Expr]int
@@ -257,6 +263,8 @@ type Call struct {
 	Arguments
 	// Commits: the procedure writes in transactions of its own.
 	Commits bool
+	// Live holds the symbols in scope after a call that commits.
+	Live []*Symbol
 	// Fields holds the indexes of the procedure's columns that are used, Out their symbols.
 	Fields []int
 	Out    []*Symbol

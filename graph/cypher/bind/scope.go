@@ -134,19 +134,44 @@ func (b *binder) symbol(name string, t Type) *Symbol {
 // declare declares a variable in a scope and returns its symbol.
 func (b *binder) declare(s *scope, v *ast.Variable, t Type) *Symbol {
 	symbol := b.symbol(v.Name, t)
+	symbol.declaration = v
 	b.query.Refs[v] = symbol
 	s.add(symbol)
 	return symbol
 }
 
+// resolve returns the symbol that a name in an expression stands for, or nil. After rows were grouped, that may be a
+// symbol that the projection has dropped: grouping.share then checks how it is used.
+func (b *binder) resolve(s *scope, name string) *Symbol {
+	symbol := s.lookup(name)
+	for g := b.grouping; symbol == nil && g != nil; g = g.parent {
+		if g.sorting {
+			symbol = g.rows.lookup(name)
+		}
+	}
+	return symbol
+}
+
 // use finds the symbol of a variable.
 func (b *binder) use(s *scope, v *ast.Variable) (*Symbol, error) {
-	symbol := s.lookup(v.Name)
+	symbol := b.resolve(s, v.Name)
 	if symbol == nil {
-		return nil, b.fail(v, ast.SyntaxError, "UndefinedVariable", "variable `%s` is not defined", v.Name)
+		return nil, b.undefined(v)
 	}
 	b.query.Refs[v] = symbol
 	return symbol, nil
+}
+
+// symbolAt returns the symbol of a bound variable, node pattern or relationship pattern; nil for any other node.
+func (b *binder) symbolAt(n ast.Node) *Symbol {
+	if v, ok := n.(*ast.Variable); ok {
+		return b.query.Refs[v]
+	}
+	return b.query.Refs[ast.PatternVariable(n)]
+}
+
+func (b *binder) undefined(v *ast.Variable) error {
+	return b.fail(v, ast.SyntaxError, "UndefinedVariable", "variable `%s` is not defined", v.Name)
 }
 
 func (b *binder) alreadyBound(v *ast.Variable) error {

@@ -44,7 +44,7 @@ func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 	}
 	yield.Out = slices.Concat(s.all(), yield.Out)
 	bound.Yield = yield
-	return bound, &scope{symbols: yield.Out}, b.withWhere(yield, c.Where, rows, sorted)
+	return bound, &scope{symbols: yield.Out}, b.withWhere(yield, c.Where, sorted)
 }
 
 // shownColumns checks the columns after YIELD, and adds them if they are not named: those of `*`, or the usual ones.

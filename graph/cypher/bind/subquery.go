@@ -7,7 +7,7 @@ import (
 
 // patternExpr binds a pattern that declares no variables: as a predicate, or in a shortest-path function.
 func (b *binder) patternExpr(x *ast.PatternExpr, s *scope) (Type, error) {
-	inner := s.inner()
+	inner := b.patternScope(x, s).inner()
 	pattern, err := b.pattern([]*ast.PathPattern{x.Pattern}, inner, true)
 	if err != nil {
 		return AnyType, err
@@ -26,7 +26,7 @@ func (b *binder) patternExpr(x *ast.PatternExpr, s *scope) (Type, error) {
 }
 
 func (b *binder) patternComprehension(x *ast.PatternComprehension, s *scope) (Type, error) {
-	inner := s.inner()
+	inner := b.patternScope(x, s).inner()
 	pattern, err := b.pattern([]*ast.PathPattern{x.Pattern}, inner, false)
 	if err != nil {
 		return AnyType, err
@@ -44,7 +44,7 @@ func (b *binder) subquery(x *ast.Subquery, s *scope) (Type, error) {
 	defer b.forbidAggregates()()
 	inAggregate := b.inAggregate
 	b.inAggregate = false
-	union, err := b.union(x.Query, s, placeExpression)
+	union, err := b.union(x.Query, b.patternScope(x, s), placeExpression)
 	b.inAggregate = inAggregate
 	if err != nil {
 		return AnyType, err

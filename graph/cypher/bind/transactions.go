@@ -13,6 +13,8 @@ type Transactions struct {
 	// Status is nil if it is not reported.
 	Status *Symbol
 	At     ast.Node
+	// Eager is true if later clauses may read what the subquery writes, so that its rows must wait for its last batch.
+	Eager bool
 }
 
 // transactions binds what follows a subquery that commits by itself.

@@ -191,6 +191,7 @@ func (o *aggregate) finish(r *run) error {
 			if o.pipe.absorb(err) == nil {
 				break
 			}
+			r.release(o.held + o.groups.held) // the query goes on if a LIMIT after this subquery has ended it
 			return err
 		}
 	}

@@ -47,6 +47,7 @@ func (b *buffer) replay(r *run, next operator, p *pipe) error {
 			if p.absorb(err) == nil {
 				break
 			}
+			r.release(b.held) // the query goes on if a LIMIT after this subquery has ended it
 			return err
 		}
 	}

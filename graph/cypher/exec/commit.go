@@ -15,7 +15,7 @@ func (r *run) Commit(write func(c *fn.Context) error) (changes value.Value, fail
 	}
 	var last *run
 	r.rest()
-	_, _, err = r.inputs.Transactions.Commit(func(d *graph.Draft) error {
+	_, g, err := r.inputs.Transactions.Commit(func(d *graph.Draft) error {
 		inner, err := r.fill(d, nil, func(inner *run) error {
 			inner.granted = true
 			return write(&inner.fn)
@@ -30,7 +30,7 @@ func (r *run) Commit(write func(c *fn.Context) error) (changes value.Value, fail
 		return value.Null, "", err
 	}
 	r.stats.Add(last.stats)
-	r.seed = last.seed
+	r.seed, r.committed = last.seed, g
 	return last.stats.changes(), "", nil
 }
 

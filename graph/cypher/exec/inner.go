@@ -80,6 +80,9 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 	inner.takeOver(r)
 	tail := &passOut{outer: r, row: make([]value.Value, len(inner.program.out)), yield: row, held: inner.memory}
 	err = inner.program.root.run(inner, tail)
+	if err == nil {
+		inner.auditEnd(tail.held)
+	}
 	r.takeOver(inner)
 	if q.Writes {
 		r.setGraph(r.draft.Graph()) // the procedure sees what it has written

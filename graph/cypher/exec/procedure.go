@@ -57,6 +57,9 @@ type procedureCall struct {
 type condition = func(r *run) (bool, error)
 
 func (c *compiler) call(o *plan.Call) stage {
+	if o.Clause.Commits {
+		return c.committingCall(o)
+	}
 	args := c.arguments(&o.Clause.Arguments)
 	conditions, floors := c.conditions(o.Conditions), c.conditions(o.Floors)
 	return func(next operator, _ *pipe) operator {

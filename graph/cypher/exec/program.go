@@ -104,6 +104,7 @@ func RunWith(
 		defer s.release()
 	}
 	s.inputs = in
+	s.inputs.auditLimits()
 	if q.Schema != nil {
 		return runSchema(ctx, q, d, &s.inputs, sink)
 	}
@@ -139,6 +140,7 @@ func RunWith(
 			return Result{}, withPosition(q.Text, err)
 		}
 	}
+	r.auditEnd(0)
 	result := Result{Stats: r.stats, Rows: out.count, Warnings: r.warnings()}
 	if r.program.profile != nil {
 		result.Profile, result.Plan = r.profiled()
@@ -208,6 +210,7 @@ func (o *produce) finish(r *run) error {
 		return nil
 	}
 	o.hold = false
+	defer r.release(o.kept.held)
 	for i := range o.kept.count {
 		o.kept.restore(r, i)
 		if err := o.emit(r); err != nil {

@@ -69,13 +69,20 @@ func (o *distinct) push(r *run) error {
 	if err != nil || !fresh {
 		return err
 	}
-	return o.next.push(r)
+	if err = o.next.push(r); err != nil { // no row follows, and finish may not be called
+		o.forget(r)
+	}
+	return err
 }
 
 func (o *distinct) finish(r *run) error {
+	o.forget(r)
+	return o.next.finish(r)
+}
+
+func (o *distinct) forget(r *run) {
 	o.seen.release(r)
 	o.seen = newRowSet(len(o.slots))
-	return o.next.finish(r)
 }
 
 type skip struct {

@@ -108,26 +108,27 @@ const valueBytes = int64(unsafe.Sizeof(value.Value{}))
 
 // run is one execution. It is not safe for concurrent use.
 type run struct {
-	ctx     context.Context
-	program *program
-	row     []value.Value
-	fn      fn.Context
-	draft   *graph.Draft
-	nodes   graph.NodeReader // for the version being read; only valid without a draft, as it never changes then
-	inputs  *Inputs
-	params  []value.Value
-	keys    []int64 // ids of the program's property keys, -1 if not resolved yet
-	labels  []int64
-	types   []int64
-	stats   Stats
-	written []written       // buffer for the items of SET for one row
-	doomed  []doomed        // nodes to delete once they have no relationships left
-	counts  []measure       // indexed by program.profile; nil without PROFILE
-	current int             // index of the operator that is running
-	tallies []*tally        // one for each of program.tallies
-	done    <-chan struct{} // the context's
-	stride  stride
-	rows    uint64 // returned
+	ctx       context.Context
+	program   *program
+	row       []value.Value
+	fn        fn.Context
+	draft     *graph.Draft
+	nodes     graph.NodeReader // for the version being read; only valid without a draft, as it never changes then
+	inputs    *Inputs
+	params    []value.Value
+	keys      []int64 // ids of the program's property keys, -1 if not resolved yet
+	labels    []int64
+	types     []int64
+	stats     Stats
+	written   []written       // buffer for the items of SET for one row
+	postponed []postponed     // writes of that row that wait for the others
+	doomed    []doomed        // nodes to delete once they have no relationships left
+	counts    []measure       // indexed by program.profile; nil without PROFILE
+	current   int             // index of the operator that is running
+	tallies   []*tally        // one for each of program.tallies
+	done      <-chan struct{} // the context's
+	stride    stride
+	rows      uint64 // returned
 	// alone is true if the current row is the only one of its pipeline and does not change until the pipeline ends.
 	alone    bool
 	memory   int64   // in bytes, held until release
@@ -142,7 +143,9 @@ type run struct {
 	granted bool
 	// commits is true while a procedure runs that commits by itself.
 	commits bool
-	depth   int
+	// committed is a version with all that the query has committed; nil before its first commit.
+	committed *graph.Graph
+	depth     int
 }
 
 func newRun(ctx context.Context, p *program, g *graph.Graph, d *graph.Draft, in *Inputs) (*run, error) {
@@ -246,13 +249,20 @@ func (r *run) hold(bytes int64) error {
 // tryHold is hold for memory that only saves time. It refuses more than a quarter of what the run has left.
 func (r *run) tryHold(bytes int64) bool { return r.checkMemory(4*bytes) == nil && r.hold(bytes) == nil }
 
-func (r *run) release(bytes int64) { r.memory -= bytes }
+func (r *run) release(bytes int64) {
+	if r.memory -= bytes; r.memory < 0 {
+		r.auditNegative()
+	}
+}
 
 // resetMemory restores the memory held before a pipeline that ended early and so could not release its own.
 func (r *run) resetMemory(before int64) { r.memory = before }
 
 // checkMemory fails if more bytes would exceed the limit, in addition to what is held, in the row or being built.
 func (r *run) checkMemory(more int64) error {
+	if r.memory|r.built < 0 {
+		r.auditNegative()
+	}
 	if most := r.inputs.MaxMemoryBytes; most > 0 && uint64(r.memory+r.inRow+r.built+more) > most {
 		return &LimitError{Limit: "memory", Value: most}
 	}

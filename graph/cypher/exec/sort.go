@@ -176,6 +176,7 @@ func (o *sorted) finish(r *run) error {
 			if o.pipe.absorb(err) == nil {
 				break
 			}
+			r.release(o.held) // the query goes on if a LIMIT after this subquery has ended it
 			return err
 		}
 	}

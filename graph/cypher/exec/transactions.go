@@ -42,6 +42,7 @@ type batching struct {
 	// clause follows.
 	before, after []int
 	kept          bool
+	eager         bool // rows go on only after the last batch
 	rows          eval // the size of a batch; nil for the default
 	at            ast.Node
 	onError       ast.OnError
@@ -49,14 +50,14 @@ type batching struct {
 }
 
 // batches collects rows, and runs the subquery for many of them in one transaction. The rows come from the version on which
-// the query began. They go on in a version that contains what was written for them.
+// the query began. They go on after the last batch, or after their own if the next clauses read nothing that batches write.
 type batches struct {
-	next   operator
-	pipe   *pipe
-	shared *batching
-	rows   buffer
-	size   int64        // of a batch; 0 before the first row
-	newest *graph.Graph // nil before the first commit
+	next    operator
+	pipe    *pipe
+	shared  *batching
+	rows    buffer
+	waiting buffer // the results so far, if they go on after the last batch
+	size    int64  // of a batch; 0 before the first row
 	// stopped is true after an error with ON ERROR BREAK. full is true once the next operators need no more rows: writing
 	// goes on.
 	stopped, full bool
@@ -64,7 +65,7 @@ type batches struct {
 
 func (c *compiler) batches(o *plan.CallSubquery) stage {
 	t := o.Clause.Transactions
-	shared := &batching{inner: c.union(o.Inner), returns: o.Clause.Returns, kept: !o.Last, at: t.At, onError: t.OnError, status: -1}
+	shared := &batching{inner: c.union(o.Inner), returns: o.Clause.Returns, kept: !o.Last, eager: t.Eager, at: t.At, onError: t.OnError, status: -1}
 	added := o.Clause.Query.Out
 	if t.Status != nil {
 		shared.status = t.Status.Slot
@@ -80,7 +81,7 @@ func (c *compiler) batches(o *plan.CallSubquery) stage {
 		shared.rows, shared.at = c.expr(t.Rows), t.Rows
 	}
 	return func(next operator, p *pipe) operator {
-		return &batches{next: next, pipe: p, shared: shared, rows: buffer{slots: shared.before}}
+		return &batches{next: next, pipe: p, shared: shared, rows: buffer{slots: shared.before}, waiting: buffer{slots: slices.Concat(shared.before, shared.after)}}
 	}
 }
 
@@ -106,8 +107,8 @@ func (o *batches) finish(r *run) error {
 			return err
 		}
 	}
-	o.readNewest(r)
-	return o.next.finish(r)
+	r.readCommitted()
+	return o.waiting.replay(r, o.next, o.pipe)
 }
 
 func (o *batches) setSize(r *run) error {
@@ -148,7 +149,7 @@ func (o *batches) flush(r *run) error {
 	}
 	r.stats.Add(b.stats)
 	r.remarks.include(b.remarks)
-	r.seed, o.newest = b.seed, g
+	r.seed, r.committed = b.seed, g
 	if err := r.hold(b.results.held); err != nil {
 		return err
 	}
@@ -168,24 +169,22 @@ func (o *batches) pass(r *run, rows *buffer, status value.Value) error {
 	if o.full || !o.shared.kept {
 		return nil
 	}
-	o.readNewest(r)
+	r.readCommitted()
+	next := o.next
+	if o.shared.eager {
+		next = tailFunc(o.waiting.add)
+	}
 	for i := range rows.count {
 		rows.restore(r, i)
 		if o.shared.status >= 0 {
 			r.row[o.shared.status] = status
 		}
-		if err := r.pass(o.next); err != nil {
+		if err := r.pass(next); err != nil {
 			o.full = o.pipe.absorb(err) == nil
 			return o.pipe.absorb(err)
 		}
 	}
 	return nil
-}
-
-func (o *batches) readNewest(r *run) {
-	if o.newest != nil {
-		r.readFrom(o.newest)
-	}
 }
 
 // reported returns an error as REPORT STATUS has it: a division by zero in Neo4j's words, which programs match.

@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
@@ -71,6 +73,14 @@ func (u *updater) apply(r *run) error {
 	began := r.graph()
 	defer r.setGraph(began)
 	r.seeWrites(u.searches)
+	r.postponed = r.postponed[:0]
+	if err := u.write(r); err != nil {
+		return err
+	}
+	return r.writePostponed()
+}
+
+func (u *updater) write(r *run) error {
 	if len(u.writes) == 1 {
 		one, err := u.writes[0].evaluate(r)
 		if err != nil {
@@ -156,8 +166,11 @@ func (w *write) labels(r *run, target value.Value) error {
 		return fail(w.At, ast.TypeError, "InvalidArgumentType", "only nodes have labels, found %s", target.Kind())
 	}
 	if w.Kind == bind.SetLabels {
-		n, err := r.draft.AddLabels(target.NodeID(), w.names.all(r))
-		r.stats.LabelsAdded += uint64(n)
+		err := r.addLabels(target, w.names.all(r))
+		if violatesUniqueness(err) {
+			r.postponed = append(r.postponed, postponed{write: w, target: target, labels: slices.Clone(w.names.all(r))})
+			return nil
+		}
 		return convertError(w.At, err)
 	}
 	n, err := r.draft.RemoveLabels(target.NodeID(), w.names.all(r))
@@ -165,28 +178,49 @@ func (w *write) labels(r *run, target value.Value) error {
 	return convertError(w.At, err)
 }
 
+func (r *run) addLabels(node value.Value, labels []string) error {
+	n, err := r.draft.AddLabels(node.NodeID(), labels)
+	r.stats.LabelsAdded += uint64(n)
+	return err
+}
+
 // setSteps is what setting a property counts for. It writes the whole record again.
 const setSteps = 16
 
 func (w *write) set(r *run, target value.Value, key string, v value.Value) error {
-	var changed bool
-	err := r.steps(setSteps)
-	if err != nil {
+	if err := r.steps(setSteps); err != nil {
 		return err
 	}
-	switch target.Kind() {
-	case value.KindNode:
-		changed, err = r.draft.SetNodeProperty(target.NodeID(), key, v)
-	case value.KindRelationship:
-		changed, err = r.draft.SetRelationshipProperty(target.RelationshipID(), key, v)
-	default:
+	if target.Kind() != value.KindNode && target.Kind() != value.KindRelationship {
 		return fail(w.At, ast.TypeError, "InvalidArgumentType", "properties can only be set on nodes and relationships, found %s", target.Kind())
 	}
+	if len(r.postponed) > 0 {
+		if err := r.supersede(target, func(p *postponed) bool { return p.labels == nil && p.key == key }); err != nil {
+			return err
+		}
+	}
+	err := r.store(target, key, v)
+	if violatesUniqueness(err) {
+		err = r.postpone(postponed{write: w, target: target, key: key, value: v})
+	}
+	return convertError(w.At, err)
+}
+
+// store sets a property of a node or relationship, and counts it.
+func (r *run) store(target value.Value, key string, v value.Value) error {
+	changed, err := r.setProperty(target, key, v)
 	if changed || err == nil && !v.IsNull() {
 		r.noteStored(key, v)
 		r.stats.PropertiesSet++
 	}
-	return convertError(w.At, err)
+	return err
+}
+
+func (r *run) setProperty(target value.Value, key string, v value.Value) (changed bool, err error) {
+	if target.Kind() == value.KindNode {
+		return r.draft.SetNodeProperty(target.NodeID(), key, v)
+	}
+	return r.draft.SetRelationshipProperty(target.RelationshipID(), key, v)
 }
 
 func (w *write) properties(r *run, target, v value.Value) error {
@@ -197,6 +231,9 @@ func (w *write) properties(r *run, target, v value.Value) error {
 		}
 		now, err := propertiesOf(w.At, r.draft.Peek(), target)
 		if err != nil {
+			return err
+		}
+		if err := r.supersede(target, func(p *postponed) bool { return p.labels == nil }); err != nil {
 			return err
 		}
 		var gone []string

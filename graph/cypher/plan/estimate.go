@@ -100,7 +100,7 @@ func estimateClause(op Op, rows, inner float64) float64 {
 }
 
 // rechecks reports whether a filter only repeats a condition that the preceding index scan has answered.
-func rechecks(op, last Op) bool {
+func (t *treeBuilder) rechecks(op, last Op) bool {
 	scan, ok := last.(*IndexScan)
 	if !ok {
 		return false
@@ -111,18 +111,18 @@ func rechecks(op, last Op) bool {
 		return o.Symbol == symbol && slices.Contains(keys, o.Test.Key)
 	case *Filter:
 		b, ok := o.Expr.(*ast.Binary)
-		return ok && (isKeyOf(b.Left, symbol, keys) || isKeyOf(b.Right, symbol, keys))
+		return ok && (t.isKeyOf(b.Left, symbol, keys) || t.isKeyOf(b.Right, symbol, keys))
 	}
 	return false
 }
 
-func isKeyOf(e ast.Expr, symbol *bind.Symbol, keys []string) bool {
+func (t *treeBuilder) isKeyOf(e ast.Expr, symbol *bind.Symbol, keys []string) bool {
 	p, ok := e.(*ast.Property)
 	if !ok || !slices.Contains(keys, p.Key.Text) {
 		return false
 	}
 	v, ok := p.Target.(*ast.Variable)
-	return ok && v.Name == symbol.Name
+	return ok && t.plan.Query.Refs[v] == symbol
 }
 
 // literal combines rows with the value of an integer literal, and ignores other expressions.

@@ -199,10 +199,12 @@ func (p *planner) visit(e ast.Node, fn func(*bind.Symbol)) {
 		switch x := n.(type) {
 		case *ast.Variable:
 			see(x)
-		case *ast.NodePattern:
-			see(x.Variable)
-		case *ast.RelationshipPattern:
-			see(x.Variable)
+		case *ast.With, *ast.Return:
+			for _, symbol := range p.query.Starred[n] {
+				fn(symbol)
+			}
+		default:
+			see(ast.PatternVariable(n))
 		}
 		return true
 	})

@@ -131,7 +131,7 @@ func (p *planner) scanInOrder(ops Pipeline, keys []property, how orderedScan) bo
 		if first.symbol() != keys[0].symbol || first.In != nil || !slices.Equal(first.Keys[len(first.Equal):], without(names, first.Keys[:len(first.Equal)])) {
 			return false
 		}
-		first.Order = how.order
+		first.Order, first.Nulls = how.order, first.Nulls && how.nulls // an earlier ORDER BY may have asked for them
 		return true
 	case *LabelScan:
 		if first.Hinted {

@@ -111,7 +111,7 @@ func (t *treeBuilder) operator(op, last Op, before *Node) *Node {
 		n.Children = append(n.Children, t.nested(e, before.Identifiers)...)
 	}
 	n.EstimatedRows = before.EstimatedRows
-	if !rechecks(op, last) {
+	if !t.rechecks(op, last) {
 		n.EstimatedRows = rounded(t.estimate(op, before.EstimatedRows, inner))
 	}
 	if t.measure != nil {

@@ -1,0 +1,14 @@
+// Package audit lets tests check how queries account for memory, without a change to each call. Nothing but package
+// plantest sets it, so it is off in the product.
+package audit
+
+// Settings say how runs are checked.
+type Settings struct {
+	// MaxRows and MaxMemoryBytes are the limits of the runs that have none of their own.
+	MaxRows, MaxMemoryBytes uint64
+	// Report is called when the account of a query is wrong.
+	Report func(query, problem string)
+}
+
+// Active is nil unless runs are checked. It is set before the first query runs, and never changes afterwards.
+var Active *Settings
