@@ -168,7 +168,7 @@ func (p *sortPacer) Over() {}
 func TestInterrupt_ASortHasCheckpoints(t *testing.T) {
 	q := mustPrepare(t, `UNWIND range(1, 50000) AS i RETURN i ORDER BY i % 1009, -i`)
 	p := &sortPacer{}
-	if _, err := cypher.Read(t.Context(), q, graph.Empty(), cypher.Options{Pacer: p}, &discard{}); err != nil {
+	if _, err := cypher.Read(t.Context(), q, graph.Empty(), cypher.Options{Pacer: p, Limits: anyMemory}, &discard{}); err != nil {
 		t.Fatal(err)
 	}
 	if p.sorting < 10 {

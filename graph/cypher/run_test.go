@@ -92,7 +92,7 @@ func TestRead_LimitsEachValue(t *testing.T) {
 		`RETURN size(reduce(s = 'x', i IN range(1, 40) | replace(s, 'x', 'xxxx'))) AS n`:        "text bytes",
 		`WITH [] AS a ` + strings.Repeat(`WITH collect(a) AS a `, 1100) + `RETURN size(a) AS n`: "nesting",
 	} {
-		_, err := readWith(t.Context(), t, graph.Empty(), text, cypher.Options{})
+		_, err := readWith(t.Context(), t, graph.Empty(), text, cypher.Options{Limits: anyMemory})
 		var reached *cypher.LimitError
 		if !errors.As(err, &reached) || reached.Limit != limit {
 			t.Errorf("%.100s: got the error %v, want the limit %q", text, err, limit)

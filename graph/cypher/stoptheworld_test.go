@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher"
 )
 
 // TestInterrupt_GrowingAListDoesNotBlockOthers checks that a query can be stopped quickly while a list of many
@@ -34,7 +33,7 @@ func longestStop(t *testing.T, text string) time.Duration {
 	t.Helper()
 	before := stopTimes()
 	over := make(chan error, 1)
-	go func() { over <- runHostile(t.Context(), t, graph.Empty(), text, cypher.Limits{}) }()
+	go func() { over <- runHostile(t.Context(), t, graph.Empty(), text, anyMemory) }()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
 	for {

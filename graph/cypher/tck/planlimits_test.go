@@ -1,0 +1,3 @@
+package tck
+
+import _ "github.com/hivellm/nexus/graph/cypher/internal/plantest" // all queries run under a plan's limits
