@@ -65,10 +65,10 @@ func (n fuzzyNode) find(s *search, f *field) []alike {
 			continue
 		}
 		shorter := min(utf8.RuneCount(text), len(n.word))
-		if edits > n.edits || edits > 0 && edits >= shorter {
+		if edits > n.edits {
 			continue
 		}
-		words = append(words, alike{string(text), all.postings(), 1 - float64(edits)/float64(shorter)})
+		words = append(words, alike{string(text), all.postings(), max(0, 1-float64(edits)/float64(max(shorter, 1)))})
 		if len(words) == 2*maxAlike {
 			slices.SortFunc(words, nearest)
 			words = words[:maxAlike]

@@ -63,7 +63,7 @@ func TestSearch_Syntax(t *testing.T) {
 		{"whle~1", []uint64{0, 3}},
 		{"whlae~1", []uint64{0, 3}},
 		{"moy~1", []uint64{0}},
-		{"x~1", nil},
+		{"x~1", []uint64{2}},
 		{"title:[fang TO moby]", []uint64{0, 1}},
 		{"title:{fang TO moby}", nil},
 		{"title:{fang TO *]", []uint64{0, 1, 2, 4}},

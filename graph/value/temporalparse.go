@@ -46,7 +46,7 @@ func unreadable(k Kind, s string) error {
 
 // parseClock parses a time of day and, for the kinds that have one, a time zone.
 func (p *parts) parseClock(k Kind, whole, s string) error {
-	nanos, rest, ok := scanClock(s, true)
+	nanos, rest, ok := scanClock(padClock(s), true)
 	if !ok {
 		return unreadable(k, whole)
 	}

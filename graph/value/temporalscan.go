@@ -116,14 +116,35 @@ func scanDate(s string) (dateFields, bool) {
 	case rest == "":
 		return f, !extended
 	case rest[0] == 'W':
-		return f, f.week.scan(&rest, 1, 2) && f.dayOfWeek.scanLast(rest, extended, 1)
+		return f, f.week.scan(&rest, 1, width(rest[1:], extended, 2)) && f.dayOfWeek.scanLast(rest, extended, 1)
 	case rest[0] == 'Q':
 		return f, f.quarter.scan(&rest, 1, 1) && f.dayOfQuarter.scanLast(rest, extended, 2)
 	}
 	if digitRun(rest) == 3 && len(rest) == 3 {
 		return f, f.ordinalDay.scan(&rest, 0, 3)
 	}
-	return f, f.month.scan(&rest, 0, 2) && f.day.scanLast(rest, extended, 2)
+	return f, f.month.scan(&rest, 0, width(rest, extended, 2)) && f.day.scanLast(rest, extended, 2)
+}
+
+// width returns the number of digits of the field at the beginning of s. In the extended format a single one is enough.
+func width(s string, extended bool, digits int) int {
+	if extended && digitRun(s) == 1 {
+		return 1
+	}
+	return digits
+}
+
+// padClock adds the leading zeros that the hour, minute and second of a time with colons may lack.
+func padClock(s string) string {
+	for at, part := 0, 0; part < 3; part++ {
+		if digitRun(s[at:]) == 1 {
+			s = s[:at] + "0" + s[at:]
+		}
+		if at += 3; at > len(s) || s[at-1] != ':' {
+			break
+		}
+	}
+	return s
 }
 
 func scanYear(s string) (int64, string, bool) {
@@ -163,5 +184,5 @@ func (f *field) scanLast(s string, extended bool, digits int) bool {
 		}
 		s = s[1:]
 	}
-	return f.scan(&s, 0, digits) && s == ""
+	return f.scan(&s, 0, width(s, extended, digits)) && s == ""
 }

@@ -36,6 +36,9 @@ func (b *binder) binary(x *ast.Binary, s *scope) (Type, error) {
 	}
 	switch x.Operator {
 	case ast.OpIn:
+		if !isLiteral(x.Right) { // any other single value counts as a list of one
+			return kinds(fn.Boolean), nil
+		}
 		return kinds(fn.Boolean), b.requireType(x.Right, right, fn.List, "the expression after IN")
 	case ast.OpConcat:
 		const what = "the operand of ||"
@@ -46,6 +49,14 @@ func (b *binder) binary(x *ast.Binary, s *scope) (Type, error) {
 		return b.arithmetic(x, left, right)
 	}
 	return kinds(fn.Boolean), nil
+}
+
+func isLiteral(e ast.Expr) bool {
+	switch e.(type) {
+	case *ast.IntegerLiteral, *ast.FloatLiteral, *ast.StringLiteral, *ast.BooleanLiteral, *ast.MapLiteral:
+		return true
+	}
+	return false
 }
 
 // sum returns what is known about the type of a + b.

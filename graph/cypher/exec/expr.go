@@ -279,9 +279,14 @@ func (c *compiler) function(x *ast.FunctionCall) eval {
 	if !ok {
 		panic("exec: the function " + x.FullName() + " was never bound")
 	}
-	args := c.exprs(x.Args)
-	if strings.EqualFold(x.FullName(), "coalesce") {
-		return coalesce(args)
+	var args []eval
+	switch f.Name {
+	case "coalesce":
+		return coalesce(c.exprs(x.Args))
+	case "range":
+		args = c.rangeBounds(x.Args)
+	default:
+		args = c.exprs(x.Args)
 	}
 	return func(r *run) (value.Value, error) {
 		before := r.built

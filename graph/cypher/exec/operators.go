@@ -122,7 +122,7 @@ func operation(x *ast.Binary) func(a, b value.Value) (value.Value, error) {
 	case ast.OpPower:
 		return value.Pow
 	case ast.OpIn:
-		return func(a, b value.Value) (value.Value, error) { return in(x, a, b) }
+		return func(a, b value.Value) (value.Value, error) { return in(a, b), nil }
 	case ast.OpStartsWith:
 		return texts(strings.HasPrefix)
 	case ast.OpEndsWith:
@@ -168,12 +168,10 @@ func compare(operator ast.Operator, a, b value.Value) value.Ternary {
 }
 
 // in reports, in three-valued logic, whether a list contains a value.
-func in(x *ast.Binary, a, list value.Value) (value.Value, error) {
-	if list.IsNull() {
-		return value.Null, nil
-	}
+// in evaluates IN. A single value counts as a list of one.
+func in(a, list value.Value) value.Value {
 	if list.Kind() != value.KindList {
-		return value.Null, fail(x.Right, ast.TypeError, "InvalidArgumentType", "the expression after IN must be LIST, found %s", list.Kind())
+		return value.Equal(a, list).Value()
 	}
 	found := value.False
 	for _, item := range list.List() {
@@ -181,7 +179,7 @@ func in(x *ast.Binary, a, list value.Value) (value.Value, error) {
 			break
 		}
 	}
-	return found.Value(), nil
+	return found.Value()
 }
 
 func (c *compiler) chain(x *ast.Chain) eval {

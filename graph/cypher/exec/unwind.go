@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"math"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -21,9 +22,29 @@ func (c *compiler) unwind(o *plan.Unwind) stage {
 	list, slot := c.expr(o.Clause.List), o.Clause.Out.Slot
 	var bounds []eval
 	if call, ok := o.Clause.List.(*ast.FunctionCall); ok && strings.EqualFold(call.FullName(), "range") {
-		bounds = c.exprs(call.Args)
+		bounds = c.rangeBounds(call.Args)
 	}
 	return func(next operator, _ *pipe) operator { return &unwind{through{next}, list, bounds, slot} }
+}
+
+// rangeBounds compiles the arguments of range(). A float without a fraction counts as an integer, as JavaScript sends all
+// numbers so, unless it is a literal, which openCypher refuses.
+func (c *compiler) rangeBounds(args []ast.Expr) []eval {
+	bounds := c.exprs(args)
+	for i, bound := range bounds {
+		switch args[i].(type) {
+		case *ast.FloatLiteral, *ast.IntegerLiteral:
+			continue
+		}
+		bounds[i] = func(r *run) (value.Value, error) {
+			v, err := bound(r)
+			if v.Kind() == value.KindFloat && v.Float() == math.Trunc(v.Float()) && math.Abs(v.Float()) < 1<<63 {
+				v = value.Int(int64(v.Float()))
+			}
+			return v, err
+		}
+	}
+	return bounds
 }
 
 func (o *unwind) push(r *run) error {

@@ -88,7 +88,11 @@ func (p *parser) quantifier(kind ast.QuantifierKind) ast.Expr {
 	start := p.start()
 	p.at += 2
 	q := &ast.Quantifier{Kind: kind}
-	q.Variable, q.List, q.Where = p.filter()
+	q.Variable = p.variable()
+	p.expectKeyword(keywordIn)
+	if q.List = p.expr(); p.acceptKeyword(keywordWhere) {
+		q.Where = p.predicate()
+	}
 	if !p.accept(')') {
 		p.unexpected(`WHERE or ")"`, keywordWhere)
 	}

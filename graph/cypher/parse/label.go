@@ -11,16 +11,41 @@ import (
 func (p *parser) labelExpr(what string) ast.LabelExpr {
 	start := p.start()
 	first := p.labelAnd(what)
-	if p.pipeEnds || !p.is('|') {
+	if !p.alternativeFollows() {
 		return first
 	}
 	or := &ast.LabelOr{Terms: []ast.LabelExpr{first}}
-	for p.accept('|') {
+	for p.alternativeFollows() {
+		p.step()
 		p.accept(':')
 		or.Terms = append(or.Terms, p.labelAnd(what))
 	}
 	or.Span = p.span(start)
 	return or
+}
+
+// alternativeFollows reports whether the next token is a `|` between two labels. In the condition of a comprehension it is one if
+// another `|` follows to begin the projection. If a label test lies between both, that one may be in the projection, as in
+// `WHERE n:A | n:B|C`: then the first is between labels only if no space surrounds it.
+func (p *parser) alternativeFollows() bool {
+	if !p.is('|') || !p.pipeEnds {
+		return p.is('|')
+	}
+	bar := p.peek()
+	tight := p.tokenAt(p.at-1).end == bar.start && p.peekAt(1).start == bar.end && p.peekAt(2).kind != ':'
+	for at := p.at + 1; at < len(p.tokens)-1; {
+		switch t := p.tokens[at]; {
+		case t.kind == '|':
+			return true
+		case t.kind == ')' || t.kind == ']' || t.kind == '}' || !tight && (t.kind == ':' || t.keyword == keywordIs):
+			return false
+		case t.kind == '(' || t.kind == '[' || t.kind == '{':
+			at = p.skipBrackets(at)
+		default:
+			at++
+		}
+	}
+	return false
 }
 
 func (p *parser) labelAnd(what string) ast.LabelExpr {

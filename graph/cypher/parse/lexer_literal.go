@@ -105,8 +105,6 @@ func (l *lexer) escape(start, at int) int {
 		return 1
 	}
 	switch c := l.text[at+1]; c {
-	case '\\', '\'', '"', '`', 'b', 'B', 'f', 'F', 'n', 'N', 'r', 'R', 't', 'T':
-		return 2
 	case 'u', 'U':
 		_, size := unicodeEscape(l.text[at:])
 		if size == 0 {
@@ -114,9 +112,7 @@ func (l *lexer) escape(start, at int) int {
 		}
 		return size
 	default:
-		r, size := utf8.DecodeRuneInString(l.text[at+1:])
-		l.badAt(at, start, at+1+size, detailSyntax, "unknown escape sequence "+quoteText(`\`+string(r))+" in a string", `write a backslash as \\`)
-		return 0
+		return 2
 	}
 }
 
@@ -196,8 +192,10 @@ func unescape(token string) string {
 			var r rune
 			r, size = unicodeEscape(body)
 			value = utf8.AppendRune(value, r)
-		default:
+		case '\\', '\'', '"', '`':
 			value = append(value, body[1])
+		default: // no escape: the backslash stays, as regular expressions need it
+			value = append(value, body[:2]...)
 		}
 		body = body[size:]
 		at = strings.IndexByte(body, '\\')
