@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/schemagraph"
 	"github.com/hivellm/nexus/graph/describe"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -117,58 +118,11 @@ func javaType(v value.Value) string {
 	return javaTypes[list[0].Kind()] + "Array"
 }
 
-// visualization yields a small graph that describes the real one. Its ids are above all of that.
+// visualization yields a small graph that describes the real one.
 func visualization(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
 	found, err := describe.Graph(c.Graph, pauseOf(c))
 	if err != nil {
 		return err
 	}
-	permitted := c.CheckSchemaAccess() == nil
-	meta := c.Graph.Meta()
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
-	draft.UseIDs(meta.NextNode, meta.NextRelationship)
-	byLabel := map[string]graph.NodeID{}
-	var nodes, relationships []value.Value
-	for _, label := range found.Labels {
-		id, err := draft.CreateNode([]string{label.Name}, labelProperties(label.Name, &found, permitted))
-		if err != nil {
-			return err
-		}
-		byLabel[label.Name], nodes = id, append(nodes, value.Node(id))
-	}
-	for _, p := range found.Patterns {
-		from, known := byLabel[p.From]
-		to, both := byLabel[p.To]
-		if !known || !both {
-			continue
-		}
-		id, err := draft.CreateRelationship(p.Type, from, to, nil)
-		if err != nil {
-			return err
-		}
-		relationships = append(relationships, value.Relationship(id))
-	}
-	c.Graph = draft.Graph()
-	return yield([]value.Value{value.List(nodes), value.List(relationships)})
-}
-
-// labelProperties leaves out indexes and constraints unless the query is permitted to see them.
-func labelProperties(label string, found *describe.Description, permitted bool) *value.Map {
-	if !permitted {
-		return value.NewMap([]string{"name"}, []value.Value{value.String(label)})
-	}
-	var indexes, constraints []string
-	for _, x := range found.Indexes {
-		if x.Entity == graph.NodeEntity && slices.Contains(x.LabelsOrTypes, label) {
-			indexes = append(indexes, strings.Join(x.Properties, ","))
-		}
-	}
-	for _, d := range found.Constraints {
-		if d.Entity == graph.NodeEntity && d.LabelOrType == label {
-			constraints = append(constraints, d.Type()+"("+strings.Join(d.Properties, ",")+")")
-		}
-	}
-	return value.NewMap([]string{"name", "indexes", "constraints"}, []value.Value{
-		value.String(label), value.List(textValues(indexes)), value.List(textValues(constraints)),
-	})
+	return schemagraph.Yield(c, &found, nil, yield)
 }

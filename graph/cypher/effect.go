@@ -15,7 +15,7 @@ const (
 // Effect returns what the query does.
 func (q *Query) Effect() Effect {
 	switch root := q.bound.Root; {
-	case q.bound.Schema != nil:
+	case q.bound.Schema != nil || q.bound.Defines:
 		return EffectSchema
 	case !q.bound.Updates:
 		return EffectRead

@@ -74,7 +74,7 @@ func (q *Query) Kind() Kind {
 	switch {
 	case q.changesDatabases():
 		return KindDatabase
-	case q.bound.Schema != nil:
+	case q.bound.Schema != nil || q.bound.Defines:
 		return KindSchemaWrite
 	case q.bound.ReadsSchema:
 		return KindSchemaRead

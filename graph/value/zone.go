@@ -102,6 +102,16 @@ func (t DateTime) zone() (zone, error) {
 	return zone{location: location, name: t.Zone}, err
 }
 
+// ZoneAbbreviation returns the short name of the time zone at this time, such as CEST, or "" if it is only an offset.
+func (t DateTime) ZoneAbbreviation() string {
+	z, err := t.zone()
+	if err != nil || z.location == nil {
+		return ""
+	}
+	name, _ := time.Unix(t.EpochSeconds, 0).In(z.location).Zone()
+	return name
+}
+
 // offsetAt returns the zone's offset at an instant.
 func (z zone) offsetAt(epochSeconds int64) int32 {
 	if z.location == nil {

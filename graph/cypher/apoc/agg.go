@@ -21,10 +21,10 @@ func aggregateFunctions() []*fn.Function {
 			return nth(args[1].Int())(c, args)
 		}, v, need("offset", fn.Integer)),
 		define("apoc.agg.slice", "aggregates: a list of `length` values from a place on", fn.List, sliceItems, v, or("from", fn.Integer, value.Int(0)), or("length", fn.Integer, value.Int(-1))),
-		define("apoc.agg.median", "aggregates: the median", fn.Number, median, number),
+		define("apoc.agg.median", "aggregates: the median of the numbers", fn.Float, median, number),
 		define("apoc.agg.product", "aggregates: the product", fn.Number, product, number),
 		define("apoc.agg.percentiles", "aggregates: a list of the given percentiles", fn.List, percentiles, number, shares),
-		define("apoc.agg.statistics", "aggregates: a map of `min`, `minNonZero`, `max`, `total`, `mean`, `stdev` and the given percentiles", fn.Map, statistics, number, shares),
+		define("apoc.agg.statistics", "aggregates: a map of `min`, `minNonZero`, `max`, `total` (the count), `mean`, `stdev` and the given percentiles", fn.Map, statistics, number, shares),
 		define("apoc.agg.maxItems", "aggregates: the highest `value` and the `items` that have it, as a map", fn.Map, extremeItems(1), need("item", fn.List), may("value", fn.Any), limit),
 		define("apoc.agg.minItems", "aggregates: the lowest `value` and the `items` that have it, as a map", fn.Map, extremeItems(-1), need("item", fn.List), may("value", fn.Any), limit),
 		reads(define("apoc.agg.graph", "aggregates: all `nodes` and `relationships` of paths and lists, as a map", fn.Map, graphOf, need("element", fn.List))),
@@ -80,13 +80,19 @@ func sortedNumbers(c *fn.Context, list value.Value) ([]value.Value, error) {
 }
 
 func median(c *fn.Context, args []value.Value) (value.Value, error) {
-	numbers, err := sortedNumbers(c, args[0])
-	middle := len(numbers) / 2
-	if err != nil || len(numbers)%2 == 1 || middle == 0 {
-		return itemAt(numbers, middle), err
+	only, err := filter(c, args[0].List(), func(v value.Value) bool { return fn.Number.Has(v.Kind()) })
+	if err != nil {
+		return value.Null, err
 	}
-	a, _ := numbers[middle-1].Number()
-	b, _ := numbers[middle].Number()
+	numbers, err := sortedNumbers(c, only)
+	if err != nil || len(numbers) == 0 {
+		return value.Null, err
+	}
+	a, _ := numbers[(len(numbers)-1)/2].Number()
+	b, _ := numbers[len(numbers)/2].Number()
+	if len(numbers)%2 == 1 {
+		return value.Float(a), nil
+	}
 	return value.Float((a + b) / 2), nil
 }
 
@@ -101,6 +107,9 @@ func product(c *fn.Context, args []value.Value) (value.Value, error) {
 		made = next
 		return outOfRange(err)
 	})
+	if made.IsNull() {
+		return value.Float(0), err
+	}
 	return made, err
 }
 
@@ -123,8 +132,11 @@ func percentiles(c *fn.Context, args []value.Value) (value.Value, error) {
 
 func statistics(c *fn.Context, args []value.Value) (value.Value, error) {
 	numbers, err := sortedNumbers(c, args[0])
-	if err != nil || len(numbers) == 0 {
+	if err != nil {
 		return value.Null, err
+	}
+	if len(numbers) == 0 {
+		return record("min", value.Null, "minNonZero", value.Null, "max", value.Null, "total", value.Int(0), "mean", value.Float(0), "stdev", value.Float(0)), nil
 	}
 	out, sorted := entries{context: c}, value.List(numbers)
 	for _, share := range args[1].List() {
@@ -143,7 +155,7 @@ func statistics(c *fn.Context, args []value.Value) (value.Value, error) {
 	notZero := value.Null
 	for i, v := range numbers {
 		if f, _ := v.Number(); f > 0 {
-			notZero = v
+			notZero = value.Float(f)
 			break
 		}
 		if err := c.Poll(i); err != nil {
@@ -159,7 +171,7 @@ func statistics(c *fn.Context, args []value.Value) (value.Value, error) {
 		return value.Null, err
 	}
 	return mergeMaps(c, []value.Value{out.value(), record(
-		"min", numbers[0], "minNonZero", notZero, "max", numbers[len(numbers)-1], "total", value.Float(sum), "mean", value.Float(sum/count), "stdev", spread,
+		"min", numbers[0], "minNonZero", notZero, "max", numbers[len(numbers)-1], "total", value.Int(int64(count)), "mean", value.Float(sum/count), "stdev", spread,
 	)})
 }
 

@@ -15,18 +15,18 @@ func listFunctions() []*fn.Function {
 		define("apoc.coll.containsSorted", "whether the sorted list contains the value", fn.Boolean, contains, none, item),
 		define("apoc.coll.indexOf", "the position of the value, or -1", fn.Integer, indexOf, none, item),
 		define("apoc.coll.insert", "the list with the value inserted at a position", fn.List, insert, coll, index, item),
-		define("apoc.coll.insertAll", "the list with a second one inserted at a position", fn.List, insertAll, coll, index, need("values", fn.List)),
+		define("apoc.coll.insertAll", "the list with a second one inserted at a position", fn.List, insertAll, coll, index, fill("values", fn.List, empty)),
 		define("apoc.coll.set", "the list with another value at a position", fn.List, setItem, coll, index, item),
 		define("apoc.coll.remove", "the list without `length` items from a position on", fn.List, removeItems, coll, index, or("length", fn.Integer, value.Int(1))),
-		define("apoc.coll.fill", "a list that repeats the item", fn.List, repeatItem, need("item", fn.Any), need("count", fn.Integer)),
-		define("apoc.coll.flatten", "the items of the lists in the list; of all inner lists if `recursive`", fn.List, flatten, coll, or("recursive", fn.Boolean, value.Bool(false))),
+		define("apoc.coll.fill", "a list that repeats the item", fn.List, repeatItem, may("item", fn.Any), need("count", fn.Integer)),
+		define("apoc.coll.flatten", "the items of the lists in the list; of all inner lists if `recursive`", fn.List, flatten, none, or("recursive", fn.Boolean, value.Bool(false))),
 		define("apoc.coll.pairs", "each item with the next one, the last with `null`", fn.List, pairs(1, false), coll),
 		define("apoc.coll.pairsMin", "each item with the next one", fn.List, pairs(1, true), coll),
 		define("apoc.coll.pairWithOffset", "each item with the one `offset` places further on, or `null`", fn.List, pairWithOffset, coll, need("offset", fn.Integer)),
-		define("apoc.coll.partition", "the list cut into lists of this size", fn.List, partition, coll, need("batchSize", fn.Integer)),
+		define("apoc.coll.partition", "the list cut into lists of this size", fn.List, partition, none, need("batchSize", fn.Integer)),
 		define("apoc.coll.zip", "pairs of the items at the same positions of two lists", fn.List, zip, need("first", fn.List), need("second", fn.List)),
 		define("apoc.coll.combinations", "all combinations of `minSelect` to `maxSelect` items", fn.List, combinations,
-			coll, need("minSelect", fn.Integer), or("maxSelect", fn.Integer, value.Int(-1))),
+			none, need("minSelect", fn.Integer), or("maxSelect", fn.Integer, value.Int(-1))),
 	}
 }
 
@@ -181,6 +181,9 @@ func pairWithOffset(c *fn.Context, args []value.Value) (value.Value, error) {
 
 func zip(c *fn.Context, args []value.Value) (value.Value, error) {
 	first, second := args[0].List(), args[1].List()
+	if len(second) == 0 {
+		return empty, nil
+	}
 	return pairUp(c, len(first), func(i int) (a, b value.Value) { return first[i], itemAt(second, i) })
 }
 
@@ -200,11 +203,11 @@ func combinations(c *fn.Context, args []value.Value) (value.Value, error) {
 	if most < 0 {
 		most = least
 	}
-	if least < 1 || least > int64(len(list)) {
+	if least < 1 || max(least, most) > int64(len(list)) {
 		return empty, nil
 	}
 	out := items{context: c}
-	for size := int(least); size <= int(min(most, int64(len(list)))); size++ {
+	for size := int(least); size <= int(most); size++ {
 		if err := combine(&out, list, size); err != nil {
 			return value.Null, err
 		}

@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"errors"
 	"strconv"
 	"strings"
@@ -15,7 +16,7 @@ func convertFunctions() []*fn.Function {
 	return []*fn.Function{
 		reads(define("apoc.convert.toJson", "the value as JSON. Nodes and relationships become maps with `id`, `type` and `properties`", fn.Text, toJSON, v)),
 		reads(define("apoc.convert.toSortedJsonMap", "a map or the properties of a node as JSON, sorted by key", fn.Text, toSortedJSON, need("value", holder), or("ignoreCase", fn.Boolean, value.Bool(true)))),
-		define("apoc.convert.fromJsonMap", "the map in a JSON text, or what `path` finds in it, such as `'$.a[0].b'`", fn.Map, fromJSON(fn.Map), need("map", fn.Text), path),
+		define("apoc.convert.fromJsonMap", "the map in a JSON text, or what `path` finds in it, such as `'$.a[0].b'`. Keys need no quotes; single quotes and comments are read too", fn.Map, fromJSON(fn.Map), need("map", fn.Text), path),
 		define("apoc.convert.fromJsonList", "the list in a JSON text, or what `path` finds in it", fn.List, fromJSON(fn.List), need("list", fn.Text), path),
 		define("apoc.json.path", "what `path` finds in a JSON text", fn.Any, fromJSON(fn.Any), need("json", fn.Text), or("path", fn.Text, value.String("$"))),
 		reads(define("apoc.convert.getJsonProperty", "the value of a property that is a JSON text", fn.Any, jsonProperty(fn.Any), node, key, path)),
@@ -67,7 +68,7 @@ func fromJSON(want fn.Types) fn.Body {
 		if err := c.Charge(jsonBytes * len(args[0].Str())); err != nil {
 			return value.Null, err
 		}
-		v, err := value.FromJSONWith([]byte(args[0].Str()), func() error { return c.Charge(0) })
+		v, err := parseJSON(c, args[0].Str())
 		if errors.Is(err, value.ErrJSON) {
 			return value.Null, invalid("%v", err.Error())
 		}
@@ -84,6 +85,23 @@ func fromJSON(want fn.Types) fn.Body {
 		}
 		return v, nil
 	}
+}
+
+// parseJSON reads JSON, or failing that what APOC takes for it.
+func parseJSON(c *fn.Context, text string) (value.Value, error) {
+	pause := func() error { return c.Charge(0) }
+	v, err := value.FromJSONWith([]byte(text), pause)
+	if !errors.Is(err, value.ErrJSON) {
+		return v, err
+	}
+	strict, failed := strictJSON(c, text)
+	if failed != nil || strict == text {
+		return value.Null, cmp.Or(failed, err)
+	}
+	if err := c.Charge(jsonBytes * len(strict)); err != nil {
+		return value.Null, err
+	}
+	return value.FromJSONWith([]byte(strict), pause)
 }
 
 // jsonBytes is the estimated size of a value for each byte of its text.

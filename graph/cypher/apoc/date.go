@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -16,13 +17,13 @@ func dateFunctions() []*fn.Function {
 	return []*fn.Function{
 		same("apoc.date.currentTimestamp", "the time when the query began, in milliseconds since 1970", "timestamp"),
 		define("apoc.date.systemTimezone", "`UTC`", fn.Text, func(*fn.Context, []value.Value) (value.Value, error) { return value.String("UTC"), nil }),
-		define("apoc.date.format", "a time since 1970 as a text. Units: `ms`, `s`, `m`, `h`, `d`", fn.Text, formatDate, time, unit, format, zone),
-		define("apoc.date.parse", "the time since 1970 of a text", fn.Integer, parseDate, need("time", fn.Text), unit, format, zone),
+		define("apoc.date.format", "a time since 1970 as a text, by a pattern of Java's `SimpleDateFormat`. Units: `ms`, `s`, `m`, `h`, `d`", fn.Text, formatDate, time, unit, format, zone),
+		define("apoc.date.parse", "the time since 1970 of a text. A year of two digits lies in the 80 years before or the 20 after now, and a 13th month in the next year", fn.Integer, parseDate, need("time", fn.Text), unit, format, zone),
 		define("apoc.date.convert", "a time in another unit", fn.Integer, convertUnit, time, need("unit", fn.Text), need("toUnit", fn.Text)),
 		define("apoc.date.add", "a time plus a number of units", fn.Integer, addUnits, time, need("unit", fn.Text), need("addValue", fn.Integer), need("addUnit", fn.Text)),
 		define("apoc.date.field", "a part of a time in milliseconds: `year`, `month`, `d`, `w`, `h`, `m`, `s` or `ms`", fn.Integer, dateField,
 			time, or("unit", fn.Text, value.String("d")), or("timezone", fn.Text, value.String("UTC"))),
-		define("apoc.date.fields", "a map of `years`, `months`, `days`, `weekdays`, `hours`, `minutes`, `seconds` and `zoneid`", fn.Map, dateFields, need("date", fn.Text), format),
+		define("apoc.date.fields", "a map of `years`, `months`, `days`, `weekdays`, `hours`, `minutes`, `seconds` and `zoneid`, as far as the format has them", fn.Map, dateFields, may("date", fn.Text), format),
 		define("apoc.date.toISO8601", "a time since 1970 as an ISO 8601 text", fn.Text, toISO8601, time, unit),
 		define("apoc.date.fromISO8601", "the milliseconds since 1970 of an ISO 8601 text", fn.Integer, fromISO8601, need("time", fn.Text)),
 		define("apoc.date.convertFormat", "a date in another format: a pattern such as `yyyy-MM-dd`, or a name such as `iso_offset_date_time`", fn.Text, convertFormat,
@@ -67,7 +68,7 @@ func instant(time, unit, zone value.Value) (value.Value, error) {
 	if len(zone.Str()) > maxPattern {
 		return value.Null, invalid("there is no time zone %q", zone.Str())
 	}
-	moved, err := value.MakeTemporal(value.KindDateTime, record("datetime", v, "timezone", zone), value.Instant{})
+	moved, err := value.MakeTemporal(value.KindDateTime, record("datetime", v, "timezone", value.String(zoneNamed(zone.Str()))), value.Instant{})
 	return moved, outOfRange(err)
 }
 
@@ -93,12 +94,14 @@ func formatDate(_ *fn.Context, args []value.Value) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
-	return written(v, args[2].Str())
+	return writtenAs(v, args[2].Str(), true)
 }
 
 // written returns a temporal value in a format.
-func written(v value.Value, format string) (value.Value, error) {
-	pattern, err := parsePattern(format)
+func written(v value.Value, format string) (value.Value, error) { return writtenAs(v, format, false) }
+
+func writtenAs(v value.Value, format string, simple bool) (value.Value, error) {
+	pattern, err := parsePattern(format, simple)
 	if err != nil {
 		return value.Null, err
 	}
@@ -107,22 +110,34 @@ func written(v value.Value, format string) (value.Value, error) {
 }
 
 // read returns the date and time in a text.
-func read(text, format, zone string, loose bool) (value.Value, error) {
-	if len(text) > maxPattern || len(zone) > maxPattern {
-		return value.Null, invalid("a date or time zone can have at most %d characters", maxPattern)
-	}
-	pattern, err := parsePattern(format)
+func read(text, format, zone string) (value.Value, error) {
+	r, err := readParts(text, format, zone, false, false)
 	if err != nil {
 		return value.Null, err
+	}
+	return r.value(text, nil)
+}
+
+func readParts(text, format, zone string, simple, loose bool) (*dateReader, error) {
+	if len(text) > maxPattern || len(zone) > maxPattern {
+		return nil, invalid("a date or time zone can have at most %d characters", maxPattern)
+	}
+	pattern, err := parsePattern(format, simple)
+	if err != nil {
+		return nil, err
 	}
 	return pattern.parse(text, zone, loose)
 }
 
-func parseDate(_ *fn.Context, args []value.Value) (value.Value, error) {
+func parseDate(c *fn.Context, args []value.Value) (value.Value, error) {
 	if strings.TrimSpace(args[0].Str()) == "" {
 		return value.Null, nil
 	}
-	v, err := read(args[0].Str(), args[2].Str(), args[3].Str(), true)
+	r, err := readParts(args[0].Str(), args[2].Str(), args[3].Str(), true, true)
+	if err != nil {
+		return value.Null, err
+	}
+	v, err := r.value(args[0].Str(), &c.Clock.Statement)
 	if err != nil {
 		return value.Null, err
 	}
@@ -171,17 +186,33 @@ func dateField(_ *fn.Context, args []value.Value) (value.Value, error) {
 	return part, nil
 }
 
+// dateFields returns only the fields that the pattern determines.
 func dateFields(_ *fn.Context, args []value.Value) (value.Value, error) {
-	v, err := read(args[0].Str(), args[1].Str(), "", true)
+	if args[0].IsNull() {
+		return noEntries, nil
+	}
+	r, err := readParts(args[0].Str(), cmp.Or(args[1].Str(), defaultFormat), "", false, true)
+	if err != nil {
+		return value.Null, err
+	}
+	has := func(name string) bool { _, ok := r.parts[name]; return ok }
+	date := has("year") && (has("ordinalDay") || has("month") && has("day"))
+	fields := []struct {
+		name, component string
+		known           bool
+	}{
+		{"years", "year", has("year")}, {"months", "month", date || has("month")}, {"days", "day", date || has("day")}, {"weekdays", "dayOfWeek", date},
+		{"hours", "hour", has("hour")}, {"minutes", "minute", has("hour") || has("minute")}, {"seconds", "second", has("hour") || has("second")}, {"zoneid", "timezone", true},
+	}
+	v, err := r.value(args[0].Str(), nil)
 	if err != nil {
 		return value.Null, err
 	}
 	var b value.MapBuilder
-	for name, component := range map[string]string{
-		"years": "year", "months": "month", "days": "day", "weekdays": "dayOfWeek", "hours": "hour", "minutes": "minute", "seconds": "second", "zoneid": "timezone",
-	} {
-		part, _ := value.Component(v, component)
-		b.Set(name, part)
+	for _, field := range fields {
+		if part, _ := value.Component(v, field.component); field.known {
+			b.Set(field.name, part)
+		}
 	}
 	return value.MapOf(b.Map()), nil
 }
@@ -203,7 +234,10 @@ func fromISO8601(_ *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func convertFormat(_ *fn.Context, args []value.Value) (value.Value, error) {
-	v, err := read(args[0].Str(), args[1].Str(), "", false)
+	if args[0].Str() == "" {
+		return value.Null, nil
+	}
+	v, err := read(args[0].Str(), args[1].Str(), "")
 	if err != nil {
 		return value.Null, err
 	}
@@ -215,5 +249,5 @@ func formatTemporal(_ *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func toZonedTemporal(_ *fn.Context, args []value.Value) (value.Value, error) {
-	return read(args[0].Str(), args[1].Str(), args[2].Str(), false)
+	return read(args[0].Str(), args[1].Str(), args[2].Str())
 }

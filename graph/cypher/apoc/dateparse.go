@@ -15,28 +15,35 @@ type dateReader struct {
 	// afternoon is 12 after PM.
 	afternoon int64
 	half      bool
+	// shortYear is true if the year had two digits.
+	shortYear bool
 }
 
-// parse returns the date and time in a text, in the given time zone unless the text has one. What the pattern lacks is
-// as in 1970-01-01T00:00. Text after the pattern is ignored if loose.
-func (p datePattern) parse(text, zone string, loose bool) (value.Value, error) {
-	r := dateReader{left: text, zone: zone, parts: map[string]int64{"year": 1970}}
+// parse reads a text into components, in the given time zone unless the text has one. Text after the pattern is ignored if loose.
+func (p datePattern) parse(text, zone string, loose bool) (*dateReader, error) {
+	r := &dateReader{left: text, zone: zoneNamed(zone), parts: map[string]int64{}}
 	for i, e := range p {
 		if !r.read(e, i+1 < len(p) && p[i+1].numeric()) {
-			return value.Null, invalid("%q does not match the date format at %q", text, r.left)
+			return nil, invalid("%q does not match the date format at %q", text, r.left)
 		}
 	}
 	if r.left != "" && !loose {
-		return value.Null, invalid("%q does not match the date format at %q", text, r.left)
+		return nil, invalid("%q does not match the date format at %q", text, r.left)
 	}
-	return r.value(text)
+	return r, nil
 }
 
 func (e dateElement) numeric() bool {
 	return e.letter == 'S' || numericComponents[e.letter] != "" && (e.count < 3 || e.letter != 'M' && e.letter != 'L')
 }
 
-func (r *dateReader) value(text string) (value.Value, error) {
+// value returns the date and time that was read. What the pattern lacks is as in 1970-01-01T00:00. With now, it follows the rules
+// of SimpleDateFormat.
+func (r *dateReader) value(text string, now *value.Instant) (value.Value, error) {
+	delete(r.parts, "dayOfWeek")
+	if _, ok := r.parts["year"]; !ok {
+		r.parts["year"] = 1970
+	}
 	if r.half {
 		r.parts["hour"] = r.parts["hour"]%12 + r.afternoon
 	}
@@ -47,6 +54,12 @@ func (r *dateReader) value(text string) (value.Value, error) {
 		if _, ok := r.parts["day"]; !ok {
 			r.parts["day"] = 1
 		}
+	}
+	if now != nil {
+		if r.shortYear {
+			inCentury(r.parts, *now)
+		}
+		r.parts = rolledOver(r.parts)
 	}
 	var b value.MapBuilder
 	for name, n := range r.parts {
@@ -146,7 +159,7 @@ func (r *dateReader) numberOf(e dateElement, exact bool) bool {
 	}
 	switch e.letter {
 	case 'y', 'u':
-		if e.count == 2 && len(digits) == 2 {
+		if r.shortYear = e.count == 2 && len(digits) == 2 && !negative; r.shortYear {
 			n += 2000
 		}
 	case 'h', 'K':
@@ -185,9 +198,9 @@ func (r *dateReader) zoneText(e dateElement) bool {
 	}
 	zone := r.left[:end]
 	r.left = r.left[end:]
-	if rest, ok := strings.CutPrefix(zone, "GMT"); ok && rest != "" {
-		zone = rest
+	r.zone = zoneNamed(zone)
+	if offset, ok := zoneAbbreviations[zone]; ok && e.letter != letterZoneName && e.letter != 'V' {
+		r.zone = offset
 	}
-	r.zone = zone
 	return zone != "" && (e.letter != letterZoneName || r.literal("]"))
 }

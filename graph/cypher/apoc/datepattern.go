@@ -42,8 +42,12 @@ const (
 	maxPattern, maxDigits = 1 << 10, 19
 )
 
-func parsePattern(text string) (datePattern, error) {
+// parsePattern compiles a pattern; with simple, one of SimpleDateFormat.
+func parsePattern(text string, simple bool) (datePattern, error) {
 	letters := patternLetters
+	if simple && text == "" {
+		text = defaultFormat
+	}
 	if named, ok := isoPatterns[strings.ToLower(text)]; ok {
 		text, letters = named, patternLetters+string(letterFraction)+string(letterZoneName)
 	}
@@ -66,8 +70,12 @@ func parsePattern(text string) (datePattern, error) {
 			if !strings.ContainsRune(letters, r) || count > maxDigits {
 				return nil, invalid("the date format %q has %q, which is not supported", text, strings.Repeat(string(r), count))
 			}
-			p = append(p, dateElement{letter: r, count: count})
-		case strings.ContainsRune("[]{}#", r):
+			e := dateElement{letter: r, count: count}
+			if simple {
+				e = e.simplified()
+			}
+			p = append(p, e)
+		case !simple && strings.ContainsRune("[]{}#", r):
 			return nil, invalid("the date format %q has %q, which is not supported", text, r)
 		default:
 			p = append(p, dateElement{literal: string(r)})
@@ -107,7 +115,7 @@ var (
 // numericComponents maps letters to the components that they write as numbers.
 var numericComponents = map[rune]string{
 	'y': "year", 'u': "year", 'M': "month", 'L': "month", 'd': "day", 'D': "ordinalDay", 'Q': "quarter", 'w': "week", 'Y': "weekYear",
-	'H': "hour", 'h': "hour", 'k': "hour", 'K': "hour", 'm': "minute", 's': "second", 'n': "nanosecond",
+	'H': "hour", 'h': "hour", 'k': "hour", 'K': "hour", 'm': "minute", 's': "second", 'n': "nanosecond", letterMillis: "millisecond", letterWeekday: "dayOfWeek",
 }
 
 // otherComponents maps the other letters to the components that they write.
@@ -146,7 +154,9 @@ func (e dateElement) format(v value.Value) (string, error) {
 		return map[bool]string{true: "AM", false: "PM"}[part.Int() < 12], nil
 	case 'E':
 		return e.shortened(dayNames[part.Int()-1]), nil
-	case 'z', 'V', letterZoneName:
+	case 'z':
+		return e.abbreviation(v, part.Str()), nil
+	case 'V', letterZoneName:
 		return e.zone(part.Str()), nil
 	case 'X', 'x', 'Z', 'O':
 		return e.offset(part.Int()), nil
@@ -199,10 +209,19 @@ func (e dateElement) zone(name string) string {
 		return ""
 	case e.letter == letterZoneName:
 		return "[" + name + "]"
-	case name == "Z" && e.letter == 'z':
-		return "UTC"
 	}
 	return name
+}
+
+// abbreviation writes the short name of a time zone, such as CET. With four letters it is the zone's full name.
+func (e dateElement) abbreviation(v value.Value, zone string) string {
+	if zone == "Z" {
+		return "UTC"
+	}
+	if v.Kind() != value.KindDateTime || v.DateTime().Zone == "" || e.count >= 4 {
+		return zone
+	}
+	return v.DateTime().ZoneAbbreviation()
 }
 
 // offset writes an offset from UTC, as +08, +0830, +08:30, GMT+8 or Z.

@@ -26,17 +26,18 @@ func parseSteps(pattern string) []step {
 	var steps []step
 	for part := range strings.SplitSeq(pattern, "|") {
 		name := strings.TrimSpace(part)
-		s := step{typ: strings.Trim(name, "<>"), text: name}
-		incoming, outgoing := strings.HasPrefix(name, "<"), strings.HasSuffix(name, ">")
+		s, arrows := step{direction: graph.Both, text: name}, name
+		if first, last := strings.IndexByte(name, '`'), strings.LastIndexByte(name, '`'); first < last {
+			s.typ, arrows = name[first+1:last], name[:first]+name[last:]
+		} else {
+			s.typ = strings.Trim(name, "<>: \t\n")
+		}
 		switch {
-		case incoming == outgoing:
-			s.direction = graph.Both
-		case incoming:
+		case strings.Contains(arrows, "<"):
 			s.direction = graph.Incoming
-		default:
+		case strings.Contains(arrows, ">"):
 			s.direction = graph.Outgoing
 		}
-		s.typ = strings.Trim(strings.TrimSpace(s.typ), "`:")
 		steps = append(steps, s)
 	}
 	return steps

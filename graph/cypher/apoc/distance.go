@@ -167,6 +167,9 @@ func common(c *fn.Context, a, b []rune) (matches, moved int, err error) {
 
 // sorensenDice compares the pairs of neighbouring letters in the words of both texts.
 func sorensenDice(c *fn.Context, args []value.Value) (value.Value, error) {
+	if language, _, _ := strings.Cut(args[2].Str(), "-"); language == "tr" || language == "az" || language == "lt" {
+		return value.Null, invalid("the languageTag %q is not supported: its letters have other cases", args[2].Str())
+	}
 	var bags [2]*bag
 	var sizes [2]int
 	for i := range bags {

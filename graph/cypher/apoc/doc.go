@@ -7,5 +7,6 @@
 //
 // To add one: a row in the table of its subject, a line in testdata, and go test -rewrite for docs/APOC.md.
 //
-// Invariants: nothing here reaches a file, a network or another database. Refused lists what is left out for that.
+// Invariants: nothing here reaches a file, a network or another database; refused.go lists what is left out for that. An
+// option that changes results is honoured or refused by name.
 package apoc

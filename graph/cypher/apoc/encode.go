@@ -2,9 +2,9 @@ package apoc
 
 import (
 	"encoding/base64"
+	"fmt"
+	"math"
 	"net/url"
-	"strconv"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -23,8 +23,15 @@ func encodingFunctions() []*fn.Function {
 			plain, err := url.QueryUnescape(s)
 			return []byte(plain), err
 		}), text),
-		define("apoc.text.hexValue", "the number in hexadecimal digits", fn.Text, func(_ *fn.Context, args []value.Value) (value.Value, error) {
-			return value.String(strings.ToUpper(strconv.FormatUint(uint64(args[0].Int()), 16))), nil
+		define("apoc.text.hexValue", "the number in 4, 8 or 16 hexadecimal digits", fn.Text, func(_ *fn.Context, args []value.Value) (value.Value, error) {
+			switch n := args[0].Int(); {
+			case n > math.MaxUint32:
+				return value.String(fmt.Sprintf("%016X", n)), nil
+			case n > math.MaxUint16 || n < 0:
+				return value.String(fmt.Sprintf("%08X", uint32(n))), nil
+			default:
+				return value.String(fmt.Sprintf("%04X", n)), nil
+			}
 		}, need("value", fn.Integer)),
 	}
 }

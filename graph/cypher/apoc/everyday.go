@@ -31,15 +31,16 @@ func everydayProcedures() []*fn.Procedure {
 		}, {
 			Name: "apoc.coll.zipToRows", Description: "pairs of the items at the same positions of two lists, each in a row",
 			Params: []fn.Param{{Name: "list1", Types: fn.List}, {Name: "list2", Types: fn.List}}, Columns: []string{"value"},
-			Query: `UNWIND apoc.coll.zip(list1, list2) AS value RETURN value`,
+			Query: `UNWIND range(0, size(list1) - 1) AS i RETURN [list1[i], list2[i]] AS value`,
 		}, {
 			Name: "apoc.nodes.delete", Description: "deletes nodes with their relationships, and returns how many", Writes: true,
 			Params: []fn.Param{manyNodes, {Name: "batchSize", Types: fn.Integer}}, Optional: 1, Columns: []string{"value"},
 			Query: `CALL apoc.nodes.get(nodes) YIELD node WITH DISTINCT node DETACH DELETE node RETURN count(*) AS value`,
 		}, {
-			Name: "apoc.nodes.link", Description: "connects each node of a list with the next one", Writes: true,
+			Name: "apoc.nodes.link", Description: "connects each node of a list with the next one; with `{avoidDuplicates: true}`, unless that type connects them already", Writes: true,
 			Params: []fn.Param{{Name: "nodes", Types: fn.List}, {Name: "type", Types: fn.Text}, {Name: "config", Types: fn.Map}}, Optional: 1,
-			Query: `UNWIND range(0, size(nodes) - 2) AS i WITH nodes[i] AS a, nodes[i + 1] AS b, type CREATE (a)-[:$(type)]->(b)`,
+			Query: `UNWIND range(0, size(nodes) - 2) AS i WITH nodes[i] AS a, nodes[i + 1] AS b, type, coalesce(toBoolean(config.avoidDuplicates), false) AS avoid
+				CALL (a, b, type, avoid) { FILTER NOT (avoid AND EXISTS { (a)-[:$(type)]-(b) }) CREATE (a)-[:$(type)]->(b) }`,
 		}, {
 			Name: "apoc.schema.properties.distinct", Description: "the values of a property as a list", Params: []fn.Param{{Name: "label", Types: fn.Text}, keyText},
 			Columns: []string{"value"}, Query: `MATCH (n:$(label)) RETURN collect(DISTINCT n[key]) AS value`,

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -22,6 +23,27 @@ const maxDirective = 64
 
 // formatText replaces the directives of a text as Java's String.format does.
 func formatText(c *fn.Context, text string, args []value.Value) (string, error) {
+	return formatIn(c, text, args, "en")
+}
+
+// commaLanguages write numbers as 1.234,5.
+var commaLanguages = []string{"da", "de", "el", "es", "id", "it", "nl", "pt", "ro", "tr"}
+
+var swapSeparators = strings.NewReplacer(".", ",", ",", ".")
+
+// localized returns a formatted number as a language writes it.
+func localized(number, language string) (string, error) {
+	switch {
+	case !strings.ContainsAny(number, ".,") || language == "" || strings.HasPrefix(language, "en"):
+		return number, nil
+	case slices.ContainsFunc(commaLanguages, func(one string) bool { return strings.EqualFold(one, language) }):
+		return swapSeparators.Replace(number), nil
+	}
+	return "", invalid("the language %q is not supported for numbers: use en or one of %s", language, strings.Join(commaLanguages, ", "))
+}
+
+// formatIn is formatText with the numbers of a language.
+func formatIn(c *fn.Context, text string, args []value.Value, language string) (string, error) {
 	b, next := c.NewTextBuilder(), 0
 	for {
 		if err := cmp.Or(b.Err(), c.Charge(0)); err != nil {
@@ -59,6 +81,9 @@ func formatText(c *fn.Context, text string, args []value.Value) (string, error) 
 			return "", invalid("there is no argument for %s", part[0])
 		}
 		written, err := d.write(c, args[at])
+		if err == nil && strings.Contains("dfegEG", d.verb) {
+			written, err = localized(written, language)
+		}
 		if err != nil {
 			return "", err
 		}

@@ -42,8 +42,26 @@ func (w *jsonWriter) value(v value.Value) error {
 			return err
 		}
 		return w.value(document)
+	case value.KindPoint:
+		return w.point(v.Point())
 	}
 	w.out = value.AppendJSON(w.out, v)
+	return w.charge()
+}
+
+func (w *jsonWriter) point(p value.Point) error {
+	names, coordinates := [...]string{"x", "y", "z"}, [...]value.Value{value.Float(p.X), value.Float(p.Y), value.Null}
+	if p.ThreeDimensional() {
+		coordinates[2] = value.Float(p.Z)
+	}
+	if p.SRID == value.SRIDWGS84_2D || p.SRID == value.SRIDWGS84_3D {
+		names, coordinates[0], coordinates[1] = [...]string{"latitude", "longitude", "height"}, coordinates[1], coordinates[0]
+	}
+	w.out = value.AppendJSONString(append(w.out, `{"crs":`...), p.CRS())
+	for i, name := range names {
+		w.out = value.AppendJSON(append(value.AppendJSONString(append(w.out, ','), name), ':'), coordinates[i])
+	}
+	w.out = append(w.out, '}')
 	return w.charge()
 }
 

@@ -30,9 +30,9 @@ func letterFunctions() []*fn.Function {
 		define("apoc.text.upperCamelCase", "the words joined as `CamelCase`", fn.Text, joinWords("", titleWord, titleWord), text),
 		define("apoc.text.snakeCase", "the words joined as `snake-case`", fn.Text, joinWords("-", lowerWord, lowerWord), text),
 		define("apoc.text.toUpperCase", "the words joined as `UPPER_CASE`", fn.Text, joinWords("_", strings.ToUpper, strings.ToUpper), text),
-		define("apoc.text.slug", "the words joined by a delimiter", fn.Text, slug, text, or("delim", fn.Text, value.String("-"))),
-		define("apoc.text.clean", "only the letters and digits of the text, in lower case and without accents", fn.Text, cleanText, text),
-		define("apoc.text.compareCleaned", "whether both texts are equal after `apoc.text.clean()`", fn.Boolean, compareCleaned, need("text1", fn.Text), need("text2", fn.Text)),
+		define("apoc.text.slug", "the text with a delimiter for all that is between its words", fn.Text, slug, text, or("delim", fn.Text, value.String("-"))),
+		define("apoc.text.clean", "only the letters and digits of the text, of any script, in lower case and without accents", fn.Text, cleanText, text),
+		define("apoc.text.compareCleaned", "whether both texts are equal after `apoc.text.clean()`", fn.Boolean, compareCleaned, may("text1", fn.Text), may("text2", fn.Text)),
 	}
 }
 
@@ -117,7 +117,7 @@ func eachWord(c *fn.Context, text string, inner bool, visit func(word string) er
 // joinWords returns the body of a function that changes words and joins them.
 func joinWords(delimiter string, changeFirst, changeRest func(word string) string) fn.Body {
 	return func(c *fn.Context, args []value.Value) (value.Value, error) {
-		return joined(c, args[0].Str(), delimiter, true, func(word string, at int) string {
+		return joined(c, args[0].Str(), delimiter, delimiter != "", func(word string, at int) string {
 			if at == 0 {
 				return changeFirst(word)
 			}
@@ -146,30 +146,54 @@ func joined(c *fn.Context, text, delimiter string, inner bool, change func(word 
 	return b.Value()
 }
 
+// slug replaces each run of other characters than letters, digits and underscores.
 func slug(c *fn.Context, args []value.Value) (value.Value, error) {
-	return joined(c, args[0].Str(), args[1].Str(), false, func(word string, _ int) string { return word })
+	kept := func(r rune) bool { return unicode.IsLetter(r) || r >= '0' && r <= '9' || r == '_' }
+	replaced := false
+	return mapRunes(c, strings.TrimSpace(args[0].Str()), func(b *fn.TextBuilder, r, _ rune) {
+		switch {
+		case kept(r):
+			b.AddRune(r)
+		case !replaced:
+			b.Add(args[1].Str())
+		}
+		replaced = !kept(r)
+	})
 }
 
 // spelled holds letters that are written as others where accents are left out.
 var spelled = map[rune]string{'ä': "ae", 'ö': "oe", 'ü': "ue", 'Ä': "ae", 'Ö': "oe", 'Ü': "ue", 'ß': "ss"}
 
 func cleanText(c *fn.Context, args []value.Value) (value.Value, error) {
+	var decomposed norm.Iter
+	var buf [utf8.UTFMax]byte
 	return mapRunes(c, args[0].Str(), func(b *fn.TextBuilder, r, _ rune) {
 		if plain, ok := spelled[r]; ok {
 			b.Add(plain)
 			return
 		}
-		if r >= 0x80 {
-			var buf [utf8.UTFMax]byte
-			r, _ = utf8.DecodeRune(norm.NFD.Properties(utf8.AppendRune(buf[:0], r)).Decomposition())
+		if r < utf8.RuneSelf {
+			if inWord(r) {
+				b.AddRune(unicode.ToLower(r))
+			}
+			return
 		}
-		if r < 0x80 && inWord(r) {
-			b.AddRune(unicode.ToLower(r))
+		decomposed.Init(norm.NFD, utf8.AppendRune(buf[:0], r))
+		for !decomposed.Done() {
+			for parts := decomposed.Next(); len(parts) > 0; {
+				part, size := utf8.DecodeRune(parts)
+				if parts = parts[size:]; unicode.IsLetter(part) || unicode.IsNumber(part) {
+					b.AddRune(unicode.ToLower(part))
+				}
+			}
 		}
 	})
 }
 
 func compareCleaned(c *fn.Context, args []value.Value) (value.Value, error) {
+	if args[0].IsNull() || args[1].IsNull() {
+		return value.Bool(false), nil
+	}
 	first, err := cleanText(c, args[:1])
 	if err != nil {
 		return value.Null, err

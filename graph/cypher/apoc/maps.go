@@ -24,9 +24,9 @@ func mapFunctions() []*fn.Function {
 		define("apoc.map.setPairs", "the map with the entries `[[key, value], …]`", fn.Map, setEntries(fromPairs), none, need("pairs", fn.List)),
 		define("apoc.map.setLists", "the map with the keys and values of two lists", fn.Map, setEntries(fromLists), none, keys, values),
 		define("apoc.map.setValues", "the map with the entries `[key, value, key, value, …]`", fn.Map, setEntries(fromValues), none, need("pairs", fn.List)),
-		define("apoc.map.removeKey", "the map without the key. With `{recursive: true}`, inner maps lack it too", fn.Map, removeKey, m, key, config),
+		define("apoc.map.removeKey", "the map without the key. With `{recursive: true}`, if the map has it, inner maps lack it too, and empty inner maps and lists are dropped", fn.Map, removeKey, m, key, config),
 		define("apoc.map.removeKeys", "the map without the keys", fn.Map, removeKeys, m, keys, config),
-		define("apoc.map.clean", "the map without these keys, these values, `null` and empty texts, lists and maps", fn.Map, clean, m, fill("keys", fn.List, empty), values),
+		define("apoc.map.clean", "the map without these keys, these values and `null`", fn.Map, clean, m, fill("keys", fn.List, empty), values),
 		define("apoc.map.dropNullValues", "the map without entries that are `null`", fn.Map, dropNullValues, m),
 		define("apoc.map.get", "the value of the key, or the default. If there is none, an error, or `null` without `fail`", fn.Any, getKey, m, key, opt("value", fn.Any), fail),
 		define("apoc.map.mget", "the same for a list of keys and one of defaults", fn.List, getKeys, m, keys, or("values", fn.List, empty), fail),
@@ -41,20 +41,18 @@ func mapFunctions() []*fn.Function {
 	}
 }
 
-// keyOf returns the text that a value is as a key.
-func keyOf(c *fn.Context, v value.Value) (string, error) {
-	if v.IsNull() {
-		return "", invalid("the key of a map cannot be null")
-	}
-	return textOf(c, v)
-}
-
-// paired collects a map from keys and values in turn.
+// paired collects a map from keys and values in turn, without those whose key is null.
 func paired(c *fn.Context, count int, pair func(i int) (k, v value.Value)) (value.Value, error) {
 	out := entries{context: c}
 	for i := range count {
 		k, v := pair(i)
-		key, err := keyOf(c, k)
+		if k.IsNull() {
+			if err := c.Poll(i); err != nil {
+				return value.Null, err
+			}
+			continue
+		}
+		key, err := textOf(c, k)
 		if err == nil {
 			err = out.set(key, v)
 		}
@@ -68,11 +66,11 @@ func paired(c *fn.Context, count int, pair func(i int) (k, v value.Value)) (valu
 func fromPairs(c *fn.Context, args []value.Value) (value.Value, error) {
 	pairs := args[0].List()
 	for _, pair := range pairs {
-		if pair.Kind() != value.KindList || len(pair.List()) != 2 {
+		if pair.Kind() != value.KindList {
 			return value.Null, invalid("a pair must be a list of a key and a value")
 		}
 	}
-	return paired(c, len(pairs), func(i int) (k, v value.Value) { return pairs[i].List()[0], pairs[i].List()[1] })
+	return paired(c, len(pairs), func(i int) (k, v value.Value) { return itemAt(pairs[i].List(), 0), itemAt(pairs[i].List(), 1) })
 }
 
 func fromLists(c *fn.Context, args []value.Value) (value.Value, error) {
@@ -135,6 +133,9 @@ func setEntries(made fn.Body) fn.Body {
 }
 
 func removeKey(c *fn.Context, args []value.Value) (value.Value, error) {
+	if _, found := args[0].Map().Lookup(args[1].Str()); !found {
+		return args[0], nil
+	}
 	return removeKeys(c, []value.Value{args[0], value.List(args[1:2]), args[2]})
 }
 
@@ -143,29 +144,39 @@ func removeKeys(c *fn.Context, args []value.Value) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
-	recursive := enabled(args[2], "recursive")
-	var without func(v value.Value) (value.Value, error)
-	without = func(v value.Value) (value.Value, error) {
-		switch {
-		case v.Kind() == value.KindMap:
-			return keepEntries(c, v.Map(), func(key string, _ value.Value) bool { return gone.count(value.String(key)) == 0 }, func(v value.Value) (value.Value, error) {
-				if !recursive {
-					return v, nil
-				}
-				return without(v)
-			})
-		case v.Kind() == value.KindList:
-			return c.ListOf(len(v.List()), func(i int) (value.Value, error) { return without(v.List()[i]) })
-		}
-		return v, nil
+	kept, err := keepEntries(c, args[0].Map(), func(key string, _ value.Value) bool { return gone.count(value.String(key)) == 0 }, unchanged)
+	if err != nil || !enabled(args[2], "recursive") {
+		return kept, err
 	}
-	return without(args[0])
+	return withoutKeys(c, kept, gone)
 }
 
-// enabled returns a boolean of a configuration, which is false unless it is there.
-func enabled(config value.Value, name string) bool {
-	v, _ := config.Map().Lookup(name)
-	return v.Kind() == value.KindBool && v.Bool()
+// withoutKeys removes keys from a map, from the maps in it and from those in its lists. It drops those that are empty afterwards.
+func withoutKeys(c *fn.Context, v value.Value, gone *bag) (value.Value, error) {
+	isEmptyMap := func(v value.Value) bool { return v.Kind() == value.KindMap && v.Map().Len() == 0 }
+	switch v.Kind() {
+	case value.KindMap:
+		changed, err := keepEntries(c, v.Map(), func(key string, _ value.Value) bool { return gone.count(value.String(key)) == 0 },
+			func(v value.Value) (value.Value, error) { return withoutKeys(c, v, gone) })
+		if err != nil {
+			return value.Null, err
+		}
+		return keepEntries(c, changed.Map(), func(_ string, v value.Value) bool {
+			return !isEmptyMap(v) && (v.Kind() != value.KindList || len(v.List()) > 0)
+		}, unchanged)
+	case value.KindList:
+		changed, err := c.ListOf(len(v.List()), func(i int) (value.Value, error) {
+			if item := v.List()[i]; item.Kind() != value.KindMap {
+				return item, nil
+			}
+			return withoutKeys(c, v.List()[i], gone)
+		})
+		if err != nil {
+			return value.Null, err
+		}
+		return filter(c, changed.List(), func(v value.Value) bool { return !isEmptyMap(v) })
+	}
+	return v, nil
 }
 
 // keepEntries returns a map of some entries, with their values changed.
@@ -198,23 +209,15 @@ func clean(c *fn.Context, args []value.Value) (value.Value, error) {
 		return value.Null, err
 	}
 	return keepEntries(c, args[0].Map(), func(key string, v value.Value) bool {
-		return keys.count(value.String(key)) == 0 && values.count(v) == 0 && !blank(v)
+		if v.IsNull() || keys.count(value.String(key)) > 0 || values.count(v) > 0 {
+			return false
+		}
+		if !(fn.Number | fn.Boolean).Has(v.Kind()) {
+			return true
+		}
+		text, err := textOf(c, v) // '0' stands for 0 as well
+		return err != nil || values.count(value.String(text)) == 0
 	}, unchanged)
-}
-
-// blank reports whether a value is null or empty.
-func blank(v value.Value) bool {
-	switch v.Kind() {
-	case value.KindNull:
-		return true
-	case value.KindString:
-		return v.Str() == ""
-	case value.KindList:
-		return len(v.List()) == 0
-	case value.KindMap:
-		return v.Map().Len() == 0
-	}
-	return false
 }
 
 func dropNullValues(c *fn.Context, args []value.Value) (value.Value, error) {
@@ -296,7 +299,7 @@ func flattenMap(c *fn.Context, args []value.Value) (value.Value, error) {
 				return err
 			}
 			var err error
-			if v.Kind() == value.KindMap && v.Map().Len() > 0 {
+			if v.Kind() == value.KindMap {
 				err = visit(prefix+key+args[1].Str(), v.Map())
 			} else {
 				err = out.set(prefix+key, v)
@@ -312,8 +315,8 @@ func flattenMap(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func unflattenMap(c *fn.Context, args []value.Value) (value.Value, error) {
-	if args[1].Str() == "" {
-		return value.Null, invalid("the delimiter cannot be empty")
+	if strings.TrimSpace(args[1].Str()) == "" {
+		return nested(c, args[0].Map(), ".")
 	}
 	return nested(c, args[0].Map(), args[1].Str())
 }

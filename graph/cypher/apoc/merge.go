@@ -8,7 +8,7 @@ import (
 
 func mergeProcedures() []*fn.Procedure {
 	node := fn.Procedure{
-		Name: "apoc.merge.node", Description: "`MERGE` of a node with these labels and identifying properties. The other maps are added `ON CREATE` and `ON MATCH`",
+		Name: "apoc.merge.node", Description: "`MERGE` of a node with these labels and at least one identifying property. The other maps are added `ON CREATE` and `ON MATCH`",
 		Params:   []fn.Param{{Name: "labels", Types: fn.List}, {Name: "identProps", Types: fn.Map}, {Name: "onCreateProps", Types: fn.Map}, {Name: "onMatchProps", Types: fn.Map}},
 		Optional: 2, Columns: []string{"node"}, Writes: true, Call: mergeNode,
 	}
@@ -30,6 +30,9 @@ func mergeProcedures() []*fn.Procedure {
 func quoted(name string) string { return ast.Backtick(name) }
 
 func mergeNode(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+	if mapOrEmpty(args[1]).Len() == 0 {
+		return invalid("a node needs at least one identifying property: without any, every node with the labels would match")
+	}
 	pattern := c.NewTextBuilder()
 	pattern.Add("MERGE (made")
 	if !args[0].IsNull() {

@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -16,10 +17,28 @@ type mergeRule struct {
 	mode    string
 }
 
-// mergeRules reads the properties of a configuration: a mode, or a map from keys or regular expressions to modes. As a
-// map has no order, longer expressions come first, and .* last.
-func mergeRules(c *fn.Context, config value.Value) ([]mergeRule, error) {
-	given, _ := mapOrEmpty(config).Lookup("properties")
+// merging is how the properties of nodes, or of relationships, are merged.
+type merging struct {
+	rules []mergeRule
+	// alwaysList keeps a combined property a list even if it has a single value.
+	alwaysList bool
+}
+
+// newMerging reads a configuration. Without its setting properties, those of nodes are overwritten and those of relationships combined.
+func newMerging(c *fn.Context, config value.Value, kind value.Kind) (m merging, err error) {
+	s := settings{m: mapOrEmpty(config)}
+	given := s.get("properties", fn.Any)
+	if given.IsNull() && kind == value.KindRelationship {
+		given = value.String("combine")
+	}
+	m.alwaysList = s.flag("singleElementAsArray", false)
+	m.rules, err = mergeRules(c, given)
+	return m, cmp.Or(err, s.err)
+}
+
+// mergeRules reads a mode, or a map from keys or regular expressions to modes. As a map has no order, longer expressions come
+// first, and .* last.
+func mergeRules(c *fn.Context, given value.Value) ([]mergeRule, error) {
 	if given.Kind() != value.KindMap {
 		mode, err := mergeMode(given)
 		return []mergeRule{{mode: mode}}, err
@@ -59,7 +78,7 @@ func mergeMode(v value.Value) (string, error) {
 }
 
 // mergedProperties returns the properties of several entities as one map.
-func mergedProperties(c *fn.Context, all []value.Value, rules []mergeRule) (value.Value, error) {
+func mergedProperties(c *fn.Context, all []value.Value, how merging) (value.Value, error) {
 	values := map[string]*items{}
 	var order []string
 	for _, v := range all {
@@ -79,7 +98,7 @@ func mergedProperties(c *fn.Context, all []value.Value, rules []mergeRule) (valu
 	}
 	out := entries{context: c}
 	for _, key := range order {
-		merged, err := mergeValues(c, key, values[key].list, rules)
+		merged, err := mergeValues(c, key, values[key].list, how)
 		if err == nil {
 			err = out.set(key, merged)
 		}
@@ -108,8 +127,8 @@ func modeOf(c *fn.Context, key string, rules []mergeRule) (string, error) {
 	return "", nil
 }
 
-func mergeValues(c *fn.Context, key string, values []value.Value, rules []mergeRule) (value.Value, error) {
-	mode, err := modeOf(c, key, rules)
+func mergeValues(c *fn.Context, key string, values []value.Value, how merging) (value.Value, error) {
+	mode, err := modeOf(c, key, how.rules)
 	switch {
 	case err != nil:
 		return value.Null, err
@@ -123,10 +142,20 @@ func mergeValues(c *fn.Context, key string, values []value.Value, rules []mergeR
 		return value.Null, err
 	}
 	set, err := toSet(c, []value.Value{flat})
-	if err == nil && len(set.List()) == 1 {
-		return set.List()[0], nil
+	if err != nil {
+		return value.Null, err
 	}
-	return set, err
+	list := set.List()
+	if len(list) == 1 && !how.alwaysList {
+		return list[0], nil
+	}
+	if !slices.ContainsFunc(list, func(v value.Value) bool { return v.Kind() != list[0].Kind() }) {
+		return set, nil
+	}
+	return c.ListOf(len(list), func(i int) (value.Value, error) { // values of different types are kept as strings
+		text, err := textOf(c, list[i])
+		return value.String(text), err
+	})
 }
 
 // distinctEntities returns the nodes or relationships of a list, each one once.
@@ -156,12 +185,15 @@ const (
 	moveRelationships = `UNWIND others AS other MATCH (other)-[r]-() WITH DISTINCT r, others, target, self
 		WITH r, type(r) AS name, properties(r) AS kept, startNode(r) = endNode(r) AS own, self,
 			CASE WHEN startNode(r) IN others THEN target ELSE startNode(r) END AS a, CASE WHEN endNode(r) IN others THEN target ELSE endNode(r) END AS b
-		DELETE r WITH * WHERE a <> b OR own OR self
+		DELETE r WITH * WHERE self OR NOT own
 		CREATE (a)-[new:$(name)]->(b) SET new = kept`
-	deleteOthers   = `UNWIND others AS other DELETE other`
-	changeFirst    = `SET target = properties SET target:$(labels)`
-	changeOne      = `SET target = properties`
-	parallelOnes   = `MATCH (target)-[r]-() WITH DISTINCT r WITH type(r) AS name, startNode(r) AS a, endNode(r) AS b, collect(r) AS all WHERE size(all) > 1 RETURN all`
+	deleteOthers = `UNWIND others AS other DELETE other`
+	changeFirst  = `SET target = properties SET target:$(labels)`
+	changeOne    = `SET target = properties`
+	loopsOfFirst = `MATCH (target)-[r]->(target) RETURN collect(r) AS loops`
+	deleteLoops  = `MATCH (target)-[r]->(target) WHERE NOT r IN preserved DELETE r`
+	parallelOnes = `MATCH (target)-[r]-() WHERE NOT r IN preserved WITH DISTINCT r ORDER BY id(r)
+		WITH type(r) AS name, startNode(r) AS a, endNode(r) AS b, collect(r) AS all WHERE size(all) > 1 RETURN all`
 	labelsOfAll    = `UNWIND all AS one UNWIND labels(one) AS label RETURN collect(DISTINCT label) AS labels`
 	betweenTheSame = `UNWIND all AS r WITH DISTINCT startNode(r) AS a, endNode(r) AS b RETURN count(*) = 1 AS same`
 )
@@ -171,11 +203,38 @@ func mergeNodes(c *fn.Context, args []value.Value, yield func([]value.Value) err
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	rules, err := mergeRules(c, args[1])
+	target := all[0]
+	if !exists(c, target) {
+		return fn.Deleted(target)
+	}
+	all = slices.DeleteFunc(all, func(v value.Value) bool { return !exists(c, v) }) // merged for an earlier row, for example
+	s := settings{m: mapOrEmpty(args[1])}
+	self, mergeRels, preserve := s.flag("produceSelfRel", true), s.flag("mergeRels", false), s.flag("preserveExistingSelfRels", true)
+	how, err := newMerging(c, args[1], value.KindNode)
+	if err = cmp.Or(err, s.err); err != nil {
+		return err
+	}
+	if len(all) == 1 {
+		return yield(all)
+	}
+	preserved := empty
+	if mergeRels && preserve {
+		if preserved, err = one(c, loopsOfFirst, record("target", target)); err != nil {
+			return err
+		}
+	}
+	if err = absorb(c, all, how, self); err == nil && mergeRels {
+		err = mergeParallel(c, record("target", target, "preserved", preserved), args[1], self)
+	}
 	if err != nil {
 		return err
 	}
-	properties, err := mergedProperties(c, all, rules)
+	return yield(all[:1])
+}
+
+// absorb gives the first node the relationships, labels and properties of the others, and deletes them. Without self, it drops their loops.
+func absorb(c *fn.Context, all []value.Value, how merging, self bool) error {
+	properties, err := mergedProperties(c, all, how)
 	if err != nil {
 		return err
 	}
@@ -183,23 +242,13 @@ func mergeNodes(c *fn.Context, args []value.Value, yield func([]value.Value) err
 	if err != nil {
 		return err
 	}
-	target, config := all[0], mapOrEmpty(args[1])
-	self, told := config.Lookup("produceSelfRel")
-	if !told {
-		self = value.Bool(true)
-	}
-	given := record("target", target, "others", value.List(all[1:]), "self", self, "properties", properties, "labels", labels)
+	given := record("target", all[0], "others", value.List(all[1:]), "self", value.Bool(self), "properties", properties, "labels", labels)
 	for _, step := range []string{moveRelationships, deleteOthers, changeFirst} {
 		if err := do(c, step, given); err != nil {
 			return err
 		}
 	}
-	if enabled(value.MapOf(config), "mergeRels") {
-		if err := mergeParallel(c, target, rules); err != nil {
-			return err
-		}
-	}
-	return yield([]value.Value{target})
+	return nil
 }
 
 // do runs a query without looking at its rows.
@@ -217,21 +266,29 @@ func one(c *fn.Context, text string, given value.Value) (value.Value, error) {
 	return found, err
 }
 
-// mergeParallel merges the relationships of a node that have the same type, start and end.
-func mergeParallel(c *fn.Context, node value.Value, rules []mergeRule) error {
+// mergeParallel merges the relationships of a target that have the same type, start and end, except for the preserved ones.
+// Without self, it deletes its loops instead.
+func mergeParallel(c *fn.Context, given, config value.Value, self bool) error {
+	how, err := newMerging(c, config, value.KindRelationship)
+	if err == nil && !self {
+		err = do(c, deleteLoops, given)
+	}
+	if err != nil {
+		return err
+	}
 	groups := items{context: c}
-	err := c.Queries.Run(parallelOnes, record("target", node).Map(), func(_ []string, row []value.Value) error { return groups.add(row[0]) })
+	err = c.Queries.Run(parallelOnes, given.Map(), func(_ []string, row []value.Value) error { return groups.add(row[0]) })
 	for _, group := range groups.list {
 		if err == nil {
-			err = mergeInto(c, group.List(), rules)
+			err = mergeInto(c, group.List(), how)
 		}
 	}
 	return err
 }
 
 // mergeInto merges relationships into the first one.
-func mergeInto(c *fn.Context, all []value.Value, rules []mergeRule) error {
-	properties, err := mergedProperties(c, all, rules)
+func mergeInto(c *fn.Context, all []value.Value, how merging) error {
+	properties, err := mergedProperties(c, all, how)
 	if err != nil {
 		return err
 	}
@@ -247,7 +304,7 @@ func mergeRelationships(c *fn.Context, args []value.Value, yield func([]value.Va
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	rules, err := mergeRules(c, args[1])
+	how, err := newMerging(c, args[1], value.KindRelationship)
 	if err != nil {
 		return err
 	}
@@ -258,7 +315,7 @@ func mergeRelationships(c *fn.Context, args []value.Value, yield func([]value.Va
 	if !same.Bool() {
 		return invalid("all relationships to merge must have the same start node and the same end node")
 	}
-	if err := mergeInto(c, all, rules); err != nil {
+	if err := mergeInto(c, all, how); err != nil {
 		return err
 	}
 	return yield(all[:1])

@@ -20,29 +20,21 @@ func metaProcedures() []*fn.Procedure {
 			Name: "apoc.meta.schema", Description: "the same as a map from each label and type to a description", Params: config, Optional: 1,
 			Columns: []string{"value"}, Call: metaSchema,
 		}, {
-			Name: "apoc.meta.graph", Description: "a node for each label, and the relationships that a sample finds between them", Params: config, Optional: 1,
-			Columns: []string{"nodes", "relationships"}, Query: metaGraph,
+			Name: "apoc.meta.graph", Description: "a node for each label, with its `name` and `count`, and the relationships that a sample finds between them, with `type`, `count`, `out` and `in`", Params: config, Optional: 1,
+			Columns: []string{"nodes", "relationships"}, Apart: true, Call: metaGraph,
 		}, {
 			Name: "apoc.meta.subGraph", Description: "the same for some `labels` and `rels`", Params: config,
-			Columns: []string{"nodes", "relationships"}, Query: metaGraph,
+			Columns: []string{"nodes", "relationships"}, Apart: true, Call: metaGraph,
 		}, {
-			Name: "apoc.meta.stats", Description: "exact counts of nodes, relationships, labels and types",
-			Columns: []string{"labelCount", "relTypeCount", "propertyKeyCount", "nodeCount", "relCount", "labels", "relTypes", "relTypesCount", "stats"}, Call: metaStats,
+			Name: "apoc.meta.stats", Description: "exact counts of nodes, relationships, labels and types. For `relTypes` and `stats` it reads all relationships",
+			Columns: statsColumns, Call: metaStats,
 		},
 	}
 }
 
-// metaGraph leaves out what the configuration does not want.
-const metaGraph = `CALL db.schema.visualization() YIELD nodes, relationships
-	WITH *, coalesce(config.includeLabels, config.labels, []) AS labels, coalesce(config.includeRels, config.rels, []) AS types,
-		coalesce(config.excludeLabels, []) + coalesce(config.excludeRels, []) + coalesce(config.excludes, []) AS without
-	WITH relationships, types, without, [n IN nodes WHERE NOT n.name IN without AND (labels = [] OR n.name IN labels)] AS nodes
-	RETURN nodes, [r IN relationships WHERE startNode(r) IN nodes AND endNode(r) IN nodes AND NOT type(r) IN without AND (types = [] OR type(r) IN types)] AS relationships`
-
 // schema is a description of a graph with look-ups.
 type schema struct {
 	describe.Description
-	include, exclude map[string]bool
 	// restricted means that the query may not see indexes and constraints.
 	restricted bool
 }
@@ -53,35 +45,51 @@ func survey(c *fn.Context, config value.Value) (*schema, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &schema{Description: found, include: named(config, "includeLabels", "includeRels", "labels", "rels"), exclude: named(config, "excludeLabels", "excludeRels", "excludes")}
-	s.restricted = c.CheckSchemaAccess() != nil
-	s.Labels = slices.DeleteFunc(s.Labels, func(n describe.Name) bool { return s.leavesOut(n.Name) })
-	s.RelationshipTypes = slices.DeleteFunc(s.RelationshipTypes, func(n describe.Name) bool { return s.leavesOut(n.Name) })
+	labels, err := newNameFilter(c, config, []string{"includeLabels", "labels"}, []string{"excludeLabels", "excludes"})
+	if err != nil {
+		return nil, err
+	}
+	types, err := newNameFilter(c, config, []string{"includeRels", "rels"}, []string{"excludeRels", "excludes"})
+	if err != nil {
+		return nil, err
+	}
+	s := &schema{Description: found, restricted: c.CheckSchemaAccess() != nil}
+	s.Labels = slices.DeleteFunc(s.Labels, func(n describe.Name) bool { return labels.leavesOut(n.Name) })
+	s.RelationshipTypes = slices.DeleteFunc(s.RelationshipTypes, func(n describe.Name) bool { return types.leavesOut(n.Name) })
 	s.Patterns = slices.DeleteFunc(s.Patterns, func(p describe.Pattern) bool {
-		return p.From == "" || p.To == "" || s.leavesOut(p.From) || s.leavesOut(p.Type) || s.leavesOut(p.To)
+		return p.From == "" || p.To == "" || labels.leavesOut(p.From) || types.leavesOut(p.Type) || labels.leavesOut(p.To)
 	})
 	return s, nil
 }
 
+// nameFilter holds the labels, or the types, that a configuration includes and excludes.
+type nameFilter struct{ include, exclude *bag }
+
+func newNameFilter(c *fn.Context, config value.Value, include, exclude []string) (f nameFilter, err error) {
+	if f.include, err = named(c, config, include); err == nil {
+		f.exclude, err = named(c, config, exclude)
+	}
+	return f, err
+}
+
 // named returns the names in some lists of a configuration.
-func named(config value.Value, keys ...string) map[string]bool {
-	names := map[string]bool{}
+func named(c *fn.Context, config value.Value, keys []string) (*bag, error) {
+	s := settings{m: mapOrEmpty(config)}
+	names, _ := bagOf(c, nil)
 	for _, key := range keys {
-		list, _ := mapOrEmpty(config).Lookup(key)
-		if list.Kind() != value.KindList {
-			continue
-		}
-		for _, name := range list.List() {
-			if name.Kind() == value.KindString {
-				names[name.Str()] = true
+		if list := s.get(key, fn.List); !list.IsNull() {
+			for _, name := range list.List() {
+				if _, err := names.add(name); err != nil {
+					return nil, err
+				}
 			}
 		}
 	}
-	return names
+	return names, s.err
 }
 
-func (s *schema) leavesOut(name string) bool {
-	return s.exclude[name] || len(s.include) > 0 && !s.include[name]
+func (f nameFilter) leavesOut(name string) bool {
+	return f.exclude.count(value.String(name)) > 0 || len(f.include.entries) > 0 && f.include.count(value.String(name)) == 0
 }
 
 // guarded returns whether a property is unique, indexed and always there; nulls if the query may not know.
@@ -243,25 +251,4 @@ func (s *schema) relationship(e ends, direction string) value.Value {
 		}
 	}
 	return record("direction", value.String(direction), "count", value.Int(int64(e.count)), "labels", texts(e.others), "properties", properties)
-}
-
-func metaStats(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
-	counts := func(list []describe.NameCount, before, after string) value.Value {
-		var b value.MapBuilder
-		for _, one := range list {
-			b.Set(before+one.Name+after, value.Int(int64(one.Count)))
-		}
-		return value.MapOf(b.Map())
-	}
-	labels, types, meta := describe.Labels(c.Graph), describe.RelationshipTypes(c.Graph), c.Graph.Meta()
-	stats := []any{
-		"labelCount", value.Int(int64(len(labels))), "relTypeCount", value.Int(int64(len(types))), "propertyKeyCount", value.Int(int64(len(c.Graph.PropertyKeyNames()))),
-		"nodeCount", value.Int(int64(meta.Nodes)), "relCount", value.Int(int64(meta.Relationships)), "labels", counts(labels, "", ""),
-		"relTypes", counts(types, "()-[:", "]->()"), "relTypesCount", counts(types, "", ""),
-	}
-	row := make([]value.Value, 0, len(stats)/2+1)
-	for i := 1; i < len(stats); i += 2 {
-		row = append(row, stats[i].(value.Value))
-	}
-	return yield(append(row, record(stats...)))
 }

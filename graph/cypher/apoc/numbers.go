@@ -2,6 +2,7 @@ package apoc
 
 import (
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -14,8 +15,8 @@ func numberFunctions() []*fn.Function {
 	angle := need("value", fn.Number)
 	all := []*fn.Function{
 		define("apoc.number.format", "the number as a text, by a pattern such as `'#,##0.00'`", fn.Text, formatNumber, need("number", fn.Number), pattern, lang),
-		define("apoc.number.parseInt", "the integer in a text such as `'1,234'`, or `null`", fn.Integer, parseNumber(true), text, pattern, lang),
-		define("apoc.number.parseFloat", "the number in a text such as `'1,234.5'`, or `null`", fn.Float, parseNumber(false), text, pattern, lang),
+		define("apoc.number.parseInt", "the integer at the start of a text such as `'1,234'`, or `null`", fn.Integer, parseNumber(true), text, pattern, lang),
+		define("apoc.number.parseFloat", "the number at the start of a text such as `'1,234.5'`, or `null`", fn.Float, parseNumber(false), text, pattern, lang),
 		define("apoc.number.arabicToRoman", "the number in Roman numerals", fn.Text, toRoman, need("number", fn.Integer)),
 		define("apoc.number.romanToArabic", "the number that Roman numerals stand for", fn.Integer, fromRoman, need("romanNumber", fn.Text)),
 		define("apoc.bitwise.op", "two integers combined bit by bit. Operators: `&`, `|`, `^`, `~`, `<<`, `>>`, `>>>`", fn.Integer, bitwise,
@@ -39,6 +40,9 @@ func numberFunctions() []*fn.Function {
 	} {
 		all = append(all, define("apoc.math."+one.name, one.description, fn.Float, func(_ *fn.Context, args []value.Value) (value.Value, error) {
 			x, _ := args[0].Number()
+			if x == 0 && math.IsInf(one.of(x), 0) {
+				return value.Null, nil
+			}
 			return value.Float(one.of(x)), nil
 		}, angle))
 	}
@@ -71,9 +75,6 @@ func parseDecimalPattern(text string) (decimalPattern, error) {
 
 func formatNumber(_ *fn.Context, args []value.Value) (value.Value, error) {
 	p, err := parseDecimalPattern(args[1].Str())
-	if err == nil {
-		err = onlyEnglish(args[2])
-	}
 	if err != nil {
 		return value.Null, err
 	}
@@ -101,28 +102,52 @@ func formatNumber(_ *fn.Context, args []value.Value) (value.Value, error) {
 	if negative {
 		whole = "-" + whole
 	}
-	return value.String(p.prefix + whole + p.suffix), nil
+	whole, err = localized(whole, args[2].Str())
+	return value.String(p.prefix + whole + p.suffix), err
 }
 
-// onlyEnglish refuses other languages, which separate numbers in another way.
-func onlyEnglish(lang value.Value) error {
-	if name := lang.Str(); name != "" && !strings.HasPrefix(name, "en") {
-		return invalid("the language %q is not supported: numbers are written in English", name)
+// numberIn returns the number that a text begins with, in English and without separators of thousands. It returns "" if the text
+// lacks what the pattern has around its digits.
+func numberIn(text, pattern, language string) (string, error) {
+	text = strings.TrimSpace(text)
+	var suffix string
+	if pattern != "" {
+		p, err := parseDecimalPattern(pattern)
+		if err != nil {
+			return "", err
+		}
+		unsigned, negative := strings.CutPrefix(text, "-")
+		if !strings.HasPrefix(unsigned, p.prefix) {
+			return "", nil
+		}
+		if text, suffix = unsigned[len(p.prefix):], p.suffix; negative {
+			text = "-" + text
+		}
 	}
-	return nil
+	rest := strings.TrimLeft(strings.TrimLeft(text, "+-"), "0123456789.,")
+	if exponent := exponentPart.FindString(rest); exponent != "" {
+		rest = rest[len(exponent):]
+	}
+	if !strings.HasPrefix(rest, suffix) {
+		return "", nil
+	}
+	number, err := localized(text[:len(text)-len(rest)], language) // it swaps both ways
+	return strings.ReplaceAll(number, ",", ""), err
 }
+
+var exponentPart = regexp.MustCompile(`^[eE][-+]?\d+`)
 
 func parseNumber(whole bool) fn.Body {
 	return func(c *fn.Context, args []value.Value) (value.Value, error) {
-		if err := onlyEnglish(args[2]); err != nil {
-			return value.Null, err
-		}
 		if len(args[0].Str()) > maxPattern {
 			return value.Null, nil
 		}
-		text := strings.ReplaceAll(strings.TrimSpace(args[0].Str()), ",", "")
+		text, err := numberIn(args[0].Str(), args[1].Str(), args[2].Str())
+		if err != nil {
+			return value.Null, err
+		}
 		f, err := strconv.ParseFloat(text, 64)
-		if err != nil || strings.ContainsAny(text, "xXpP_") {
+		if err != nil {
 			return value.Null, nil
 		}
 		if !whole {

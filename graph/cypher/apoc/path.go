@@ -82,7 +82,7 @@ func pathProcedures() []*fn.Procedure {
 			Name: "apoc.path.expandConfig", Params: []fn.Param{start, config}, Columns: path,
 			Description: "paths from a node. `config` can have `minLevel`, `maxLevel`, `relationshipFilter` (`'KNOWS|OWNS>|<LIKES'`), `labelFilter` " +
 				"(`'+Allowed|-Denied|>End|/Terminator'`), `sequence`, `uniqueness`, `bfs`, `limit`, `optional`, `filterStartNode`, `beginSequenceAtStart`, `endNodes`, " +
-				"`terminatorNodes`, `allowlistNodes` and `denylistNodes`",
+				"`terminatorNodes`, `allowlistNodes` and `denylistNodes`. A path must pass both the labels and the lists of nodes",
 			Call: eachPath(relationshipPath, func(b *branch) value.Value { return b.path() }),
 		}, {
 			Name: "apoc.path.spanningTree", Description: "one path to each node that can be reached, with the same `config`", Params: []fn.Param{start, config}, Columns: path,
@@ -137,6 +137,9 @@ func (p *pathConfig) each(start value.Value, visit func(b *branch) error, none f
 		}
 		return errEnough{}
 	}
+	if p.limit == 0 {
+		starts = nil
+	}
 	if err := p.run(starts); err != nil && err != (errEnough{}) {
 		return err
 	}
@@ -147,7 +150,7 @@ func (p *pathConfig) each(start value.Value, visit func(b *branch) error, none f
 }
 
 func expandPaths(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
-	config := record("relationshipFilter", args[1], "labelFilter", args[2], "minLevel", args[3], "maxLevel", args[4], "filterStartNode", value.Bool(true))
+	config := record("relationshipFilter", args[1], "labelFilter", args[2], "minLevel", args[3], "maxLevel", args[4])
 	return eachPath(relationshipPath, func(b *branch) value.Value { return b.path() })(c, []value.Value{args[0], config}, yield)
 }
 

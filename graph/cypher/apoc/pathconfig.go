@@ -12,9 +12,11 @@ import (
 // pathConfig is the configuration of apoc.path.expandConfig and its relatives.
 type pathConfig struct {
 	walk
-	limit    int64
+	limit    int64 // -1 for none
 	optional bool
 	labels   []labelFilter // for each depth, beginning again after the last one
+	// onlyEndLabels is true if a label filter names ends or terminators, so that no other path is returned.
+	onlyEndLabels bool
 	// filterStart: the filters apply to the first node too. offset is 1 if the first label filter is for the second node.
 	filterStart bool
 	offset      int
@@ -25,35 +27,51 @@ type pathConfig struct {
 // labelFilter is one part of a filter such as "+Person|-Bot|>Company|/Country".
 type labelFilter struct{ allowed, denied, ends, terminators []string }
 
+// filterBytes is the estimated size of a parsed filter for each byte of its text.
+const filterBytes = 256
+
+// newPathConfig reads a configuration. Its uniqueness counts unless the procedure needs NODE_GLOBAL.
 func newPathConfig(c *fn.Context, config value.Value, unique uniqueness) (*pathConfig, error) {
 	p := &pathConfig{walk: walk{context: c, unique: unique}}
 	r := settings{m: mapOrEmpty(config)}
 	p.min, p.max = int(r.number("minLevel", -1)), int(r.number("maxLevel", -1))
 	p.limit, p.optional, p.deep = r.number("limit", -1), r.flag("optional", false), !r.flag("bfs", true)
 	p.filterStart = r.flag("filterStartNode", false)
-	relationships, labels := r.text("relationshipFilter"), r.text("labelFilter")
-	if sequence := r.text("sequence"); sequence != "" {
-		relationships, labels = splitSequence(sequence, r.flag("beginSequenceAtStart", true))
-	}
-	if !r.flag("beginSequenceAtStart", true) {
-		p.offset = 1
-	}
-	if name := r.text("uniqueness"); name != "" {
+	if name := r.word("uniqueness"); name != "" && unique != nodeGlobal {
 		p.unique = uniqueness(name)
 		if !slices.Contains([]uniqueness{nodeGlobal, relationshipGlobal, nodePath, relationshipPath, unlimited}, p.unique) {
 			return nil, invalid("the uniqueness %q is not supported: use NODE_GLOBAL, RELATIONSHIP_GLOBAL, NODE_PATH, RELATIONSHIP_PATH or NONE", name)
 		}
 	}
-	for part := range strings.SplitSeq(relationships, ",") {
-		p.steps = append(p.steps, follows(c.Graph, parseSteps(part)))
+	if err := p.readFilters(&r); err != nil {
+		return nil, err
 	}
-	for part := range strings.SplitSeq(labels, ",") {
-		p.labels = append(p.labels, parseLabels(part))
-	}
-	p.ends, p.terminators = r.nodes("endNodes"), r.nodes("terminatorNodes")
-	p.allowed, p.denied = r.nodes("allowlistNodes", "whitelistNodes"), r.nodes("denylistNodes", "blacklistNodes")
+	p.ends, p.terminators = r.nodes(c, "endNodes"), r.nodes(c, "terminatorNodes")
+	p.allowed, p.denied = r.nodes(c, "allowlistNodes", "whitelistNodes"), r.nodes(c, "denylistNodes", "blacklistNodes")
 	p.judge = p.choose
 	return p, r.err
+}
+
+func (p *pathConfig) readFilters(r *settings) error {
+	relationships, labels, sequence := r.text("relationshipFilter"), r.text("labelFilter"), r.text("sequence")
+	if err := p.context.Charge(filterBytes * (len(relationships) + len(labels) + len(sequence))); err != nil {
+		return err
+	}
+	atStart := r.flag("beginSequenceAtStart", true)
+	if strings.TrimSpace(sequence) != "" {
+		relationships, labels = splitSequence(sequence, atStart)
+	}
+	for part := range strings.SplitSeq(relationships, ",") {
+		p.steps = append(p.steps, follows(p.context.Graph, parseSteps(part)))
+	}
+	for part := range strings.SplitSeq(labels, ",") {
+		f := parseLabels(part)
+		p.labels, p.onlyEndLabels = append(p.labels, f), p.onlyEndLabels || len(f.ends)+len(f.terminators) > 0
+	}
+	if !atStart {
+		p.offset, p.leadIn = 1, min(1, len(p.steps)-1)
+	}
+	return nil
 }
 
 // splitSequence separates the labels of a sequence from its relationships, which stand between them.
@@ -71,7 +89,7 @@ func splitSequence(sequence string, atStart bool) (relationships, labels string)
 }
 
 // parseLabels reads a filter in which each label has a sign: + or none, -, > for the end of a path, or / for an end that
-// is not passed. "A:B" stands for both labels.
+// is not passed. "A:B" stands for both labels, and "A\:B" for one with a colon.
 func parseLabels(text string) labelFilter {
 	var f labelFilter
 	for part := range strings.SplitSeq(text, "|") {
@@ -89,15 +107,18 @@ func parseLabels(text string) labelFilter {
 		case '+':
 			part = part[1:]
 		}
-		*list = append(*list, strings.TrimPrefix(part, ":"))
+		*list = append(*list, labelSeparators.Replace(strings.TrimPrefix(part, ":")))
 	}
 	return f
 }
 
+// labelSeparators joins the labels that a node must all have by a bar, which no label in a filter can contain.
+var labelSeparators = strings.NewReplacer(`\:`, ":", ":", "|")
+
 // matches reports whether a node has one of the labels.
 func matches(g *graph.Graph, id graph.NodeID, labels []string) bool {
 	return slices.ContainsFunc(labels, func(all string) bool {
-		for name := range strings.SplitSeq(all, ":") {
+		for name := range strings.SplitSeq(all, "|") {
 			label, ok := g.Label(strings.Trim(name, "`"))
 			if name != "*" && (!ok || !g.HasLabel(id, label)) {
 				return false
@@ -107,79 +128,58 @@ func matches(g *graph.Graph, id graph.NodeID, labels []string) bool {
 	})
 }
 
-// choose judges a path by its last node.
+// choose judges a path by its last node. The labels and the lists of nodes must both agree.
 func (p *pathConfig) choose(b *branch) (include, further bool) {
-	filter := p.labels[max(0, b.depth-p.offset)%len(p.labels)]
-	everywhere := len(p.ends)+len(p.terminators) == 0 && !slices.ContainsFunc(p.labels, func(f labelFilter) bool { return len(f.ends)+len(f.terminators) > 0 })
-	if b.depth == 0 && !p.filterStart {
-		return everywhere, true
+	include, further = p.byLabels(b)
+	listed, beyond := p.byNodes(b)
+	return include && listed, further && beyond
+}
+
+func (p *pathConfig) byLabels(b *branch) (include, further bool) {
+	if b.depth == 0 && (!p.filterStart || p.offset > 0) {
+		return !p.onlyEndLabels, true
 	}
-	g := p.context.Graph
-	switch {
-	case p.denied[b.node] || matches(g, b.node, filter.denied):
+	switch g, filter := p.context.Graph, p.labels[(b.depth-p.offset)%len(p.labels)]; {
+	case matches(g, b.node, filter.denied):
 		return false, false
-	case p.terminators[b.node] || matches(g, b.node, filter.terminators):
+	case matches(g, b.node, filter.terminators):
 		return true, b.depth < p.min
-	case p.ends[b.node] || matches(g, b.node, filter.ends):
+	case matches(g, b.node, filter.ends):
 		return true, true
-	case len(p.allowed) > 0 && !p.allowed[b.node] || len(filter.allowed) > 0 && !matches(g, b.node, filter.allowed):
+	case len(filter.allowed) > 0 && !matches(g, b.node, filter.allowed):
 		return false, false
 	}
-	return everywhere, true
+	return !p.onlyEndLabels, true
 }
 
-// settings reads the entries of a configuration. The first one of a wrong type is the error.
-type settings struct {
-	m   *value.Map
-	err error
-}
-
-func (s *settings) get(name string, want fn.Types) value.Value {
-	v, _ := s.m.Lookup(name)
-	if !v.IsNull() && !want.Has(v.Kind()) {
-		if s.err == nil {
-			s.err = invalid("%s must be %s, found %s", name, want.String(), v.Kind())
-		}
-		return value.Null
+func (p *pathConfig) byNodes(b *branch) (include, further bool) {
+	anywhere := len(p.ends)+len(p.terminators) == 0
+	switch {
+	case b.depth == 0 && !p.filterStart:
+	case p.denied[b.node]:
+		return false, false
+	case p.terminators[b.node]:
+		return true, b.depth < p.min
+	case p.ends[b.node]:
+		return true, true
+	case len(p.allowed) > 0 && !p.allowed[b.node]:
+		return false, false
 	}
-	return v
+	return anywhere, true
 }
 
-func (s *settings) number(name string, otherwise int64) int64 {
-	if v := s.get(name, fn.Integer); !v.IsNull() {
-		return min(max(v.Int(), -1), 1<<31)
-	}
-	return otherwise
-}
-
-func (s *settings) flag(name string, otherwise bool) bool {
-	if v := s.get(name, fn.Boolean); !v.IsNull() {
-		return v.Bool()
-	}
-	return otherwise
-}
-
-func (s *settings) text(name string) string {
-	if v := s.get(name, fn.Text); !v.IsNull() {
-		return v.Str()
-	}
-	return ""
-}
-
-func (s *settings) nodes(names ...string) map[graph.NodeID]bool {
+// nodes returns the nodes of the first of some settings that has any. They can also be given by their ids.
+func (s *settings) nodes(c *fn.Context, names ...string) map[graph.NodeID]bool {
 	found := map[graph.NodeID]bool{}
 	for _, name := range names {
-		list := s.get(name, fn.List)
-		if list.IsNull() {
-			continue
+		if len(found) > 0 {
+			break
 		}
-		for _, v := range list.List() {
-			if v.Kind() != value.KindNode {
-				s.err = invalid("%s must be a list of nodes, found %s", name, v.Kind())
-				return nil
-			}
-			found[v.NodeID()] = true
-		}
+		s.fail(eachEntity(value.KindNode)(c, []value.Value{s.get(name, fn.Any)}, func(row []value.Value) error {
+			err := c.Charge(seenBytes)
+			found[row[0].NodeID()] = true
+			return err
+		}))
 	}
 	return found
 }

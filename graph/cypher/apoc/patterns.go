@@ -19,7 +19,7 @@ func patternFunctions() []*fn.Function {
 		define("apoc.text.replace", "the text with all matches replaced. `$1` stands for a group", fn.Text, replaceMatches, text, pattern, replacement),
 		define("apoc.text.regreplace", "the same as `apoc.text.replace()`", fn.Text, replaceMatches, text, pattern, replacement),
 		define("apoc.text.split", "the parts between matches. A `limit` of 0 leaves out empty ones at the end", fn.List, splitMatches, text, pattern, or("limit", fn.Integer, value.Int(0))),
-		define("apoc.text.regexGroups", "for each match a list of the match and its groups", fn.List, regexGroups, text, pattern),
+		define("apoc.text.regexGroups", "for each match a list of the match and its groups", fn.List, regexGroups, may("text", fn.Text), may("regex", fn.Text)),
 	}
 }
 
@@ -118,6 +118,9 @@ func splitMatches(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func regexGroups(c *fn.Context, args []value.Value) (value.Value, error) {
+	if args[0].IsNull() || args[1].IsNull() {
+		return empty, nil
+	}
 	out := items{context: c}
 	err := eachMatch(c, args[0].Str(), args[1].Str(), func(m regex.Match) error {
 		groups := make([]value.Value, len(m.Groups))

@@ -1,6 +1,8 @@
 package apoc
 
 import (
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,7 +14,8 @@ func periodicProcedures() []*fn.Procedure {
 	return []*fn.Procedure{{
 		Name: "apoc.periodic.iterate", Writes: true, Commits: true, Call: iterate,
 		Description: "runs the second query for the rows of the first one, in batches that are committed one by one. The columns of the first query are variables of the " +
-			"second. `config` can have `batchSize` (10 000), `params`, `retries`, `failedParams` and `batchMode`: `'BATCH'`, `'BATCH_SINGLE'` or `'SINGLE'`",
+			"second. `config` can have `batchSize` (10 000), `params`, `retries`, `failedParams` and `batchMode`: `'BATCH'`, `'BATCH_SINGLE'` or `'SINGLE'`. " +
+			"A second query with its own `UNWIND $_batch AS …` runs once for each batch, and one with `$column AS …` once for each row",
 		Params: []fn.Param{{Name: "cypherIterate", Types: fn.Text}, {Name: "cypherAction", Types: fn.Text}, {Name: "config", Types: fn.Map}}, Optional: 1,
 		Columns: []string{
 			"batches", "total", "timeTaken", "committedOperations", "failedOperations", "failedBatches", "retries", "errorMessages", "batch", "operations", "wasTerminated",
@@ -20,7 +23,7 @@ func periodicProcedures() []*fn.Procedure {
 		},
 	}, {
 		Name: "apoc.periodic.commit", Writes: true, Commits: true, Call: commitRepeatedly,
-		Description: "runs a query again and again, and commits each time, until it returns 0. It must have a `LIMIT`",
+		Description: "runs a query again and again, and commits each time, until it returns 0. It must have a `LIMIT`. It gets the last result as `$_count`, and the sum so far as `$_total`",
 		Params:      []fn.Param{{Name: "statement", Types: fn.Text}, {Name: "params", Types: fn.Map}}, Optional: 1,
 		Columns: []string{"updates", "executions", "runtime", "batches", "failedBatches", "batchErrors", "failedCommits", "commitErrors", "wasTerminated"},
 	}}
@@ -41,6 +44,7 @@ type iteration struct {
 	held                    int
 	batches, total, retried int64
 	failedRows              int64
+	attempt                 int64 // of the current batch, from 0
 	errors                  failures
 	failed                  value.MapBuilder
 	changes                 value.Value
@@ -50,12 +54,14 @@ type iteration struct {
 type failures struct {
 	messages []string
 	counts   map[string]int64
+	total    int64
 }
 
 // maxMessages is how many different messages are kept.
 const maxMessages = 100
 
 func (f *failures) add(message string) {
+	f.total++
 	if f.counts == nil {
 		f.counts = map[string]int64{}
 	}
@@ -76,15 +82,14 @@ func (f *failures) value() value.Value {
 	return value.MapOf(b.Map())
 }
 
-func (f *failures) total() (n int64) {
-	for _, count := range f.counts {
-		n += count
-	}
-	return n
-}
-
 // defaultBatch is the size of a batch without batchSize, and maxBatch the maximum.
 const defaultBatch, maxBatch = 10_000, 1 << 20
+
+// noChanges is updateStatistics before the first commit.
+var noChanges = record(
+	"nodesCreated", value.Int(0), "nodesDeleted", value.Int(0), "relationshipsCreated", value.Int(0), "relationshipsDeleted", value.Int(0),
+	"propertiesSet", value.Int(0), "labelsAdded", value.Int(0), "labelsRemoved", value.Int(0),
+)
 
 func iterate(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	if args[0].IsNull() || args[1].IsNull() {
@@ -92,17 +97,23 @@ func iterate(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 	}
 	s := settings{m: mapOrEmpty(args[2])}
 	i := &iteration{
-		context: c, action: args[1].Str(), params: mapOrEmpty(s.get("params", fn.Map)), size: s.number("batchSize", defaultBatch), changes: noEntries,
+		context: c, action: args[1].Str(), params: mapOrEmpty(s.get("params", fn.Map)), size: s.number("batchSize", defaultBatch), changes: noChanges,
 		retries: s.number("retries", 0), failedParams: s.number("failedParams", -1),
 	}
-	switch mode := s.text("batchMode"); mode {
-	case "", "BATCH":
+	switch mode := s.word("batchMode"); mode {
+	case "":
+		i.unwound = s.flag("iterateList", true)
+		i.single = !i.unwound
+	case "BATCH":
 		i.unwound = true
 	case "SINGLE":
 		i.single = true
 	case "BATCH_SINGLE":
 	default:
 		return invalid("batchMode must be 'BATCH', 'BATCH_SINGLE' or 'SINGLE', found %q", mode)
+	}
+	if s.number("concurrency", 1) < 1 {
+		return invalid("concurrency must be at least 1")
 	}
 	if s.err != nil {
 		return s.err
@@ -134,6 +145,9 @@ func seconds(c *fn.Context) int64 {
 // add keeps a row, and commits the batch when it is full.
 func (i *iteration) add(columns []string, row []value.Value) error {
 	if i.text == "" {
+		if err := i.context.Charge(actionBytes * len(i.action)); err != nil {
+			return err
+		}
 		i.text = i.prepare(columns)
 	}
 	var b value.MapBuilder
@@ -149,10 +163,35 @@ func (i *iteration) add(columns []string, row []value.Value) error {
 	return i.commit()
 }
 
+// What shows that an action takes its rows itself: a column as a parameter that gets a name, or the batch in an UNWIND.
+var (
+	namedParameter = regexp.MustCompile("(?i)\\$([\\pL\\pN_]+|`[^`]+`)\\s+AS\\s")
+	unwindsBatch   = regexp.MustCompile(`(?i)UNWIND\s+\$_batch\s+AS\s`)
+)
+
+const (
+	// actionBytes is the estimated memory for searching one byte of an action.
+	actionBytes = 32
+	// withoutVariables goes before such an action, which declares names that are also those of its parameters.
+	withoutVariables = "WITH null AS _none "
+)
+
 // prepare returns the query for a batch, or for a row.
 func (i *iteration) prepare(columns []string) string {
+	for _, found := range namedParameter.FindAllStringSubmatch(i.action, -1) {
+		if slices.Contains(columns, strings.Trim(found[1], "`")) {
+			if i.single {
+				return i.action
+			}
+			i.single = true
+			return withoutVariables + i.action
+		}
+	}
 	if !i.unwound || len(columns) == 0 {
 		return i.action
+	}
+	if unwindsBatch.MatchString(i.action) {
+		return withoutVariables + i.action
 	}
 	names := make([]string, len(columns))
 	for at, column := range columns {
@@ -163,8 +202,10 @@ func (i *iteration) prepare(columns []string) string {
 
 // commit runs the action for the rows of the batch.
 func (i *iteration) commit() error {
+	i.attempt = 0
 	changes, failed, err := i.context.Queries.Commit(i.write)
-	for left := i.retries; err == nil && failed != "" && left > 0; left-- {
+	for err == nil && failed != "" && i.attempt < i.retries {
+		i.attempt++
 		i.retried++
 		changes, failed, err = i.context.Queries.Commit(i.write)
 	}
@@ -179,7 +220,7 @@ func (i *iteration) commit() error {
 		i.errors.add(failed)
 		i.failedRows += int64(len(i.rows))
 		if i.failedParams >= 0 && i.failed.Len() < maxMessages {
-			i.failed.Set(strconv.FormatInt(i.batches, 10), value.List(i.rows[:min(int64(len(i.rows)), i.failedParams)]))
+			i.failed.Set(strconv.FormatInt(i.batches-1, 10), value.List(slices.Clone(i.rows[:min(int64(len(i.rows)), i.failedParams+1)])))
 		}
 	}
 	i.rows = nil
@@ -190,12 +231,14 @@ func (i *iteration) commit() error {
 
 func (i *iteration) write(c *fn.Context) error {
 	nothing := func([]string, []value.Value) error { return nil }
-	if !i.single {
-		batch := record("_batch", value.List(i.rows), "_count", value.Int(int64(len(i.rows))))
-		return c.Queries.Run(i.text, merged(i.params, batch.Map()), nothing)
+	batch := func(count int) *value.Map {
+		return merged(i.params, record("_batch", value.List(i.rows), "_count", value.Int(i.total+int64(count)), "_retry", value.Int(i.attempt)).Map())
 	}
-	for _, row := range i.rows {
-		if err := c.Queries.Run(i.text, merged(i.params, row.Map()), nothing); err != nil {
+	if !i.single {
+		return c.Queries.Run(i.text, batch(len(i.rows)), nothing)
+	}
+	for at, row := range i.rows {
+		if err := c.Queries.Run(i.text, merged(batch(at), row.Map()), nothing); err != nil {
 			return err
 		}
 	}
@@ -228,7 +271,7 @@ func added(a, b value.Value) value.Value {
 }
 
 func (i *iteration) result(took int64) []value.Value {
-	failedBatches, errors := i.errors.total(), i.errors.value()
+	failedBatches, errors := i.errors.total, i.errors.value()
 	summary := func(total, failed int64) value.Value {
 		return record("total", value.Int(total), "committed", value.Int(total-failed), "failed", value.Int(failed), "errors", errors)
 	}
@@ -242,13 +285,14 @@ func commitRepeatedly(c *fn.Context, args []value.Value, yield func([]value.Valu
 	if args[0].IsNull() || !strings.Contains(strings.ToUpper(args[0].Str()), "LIMIT") {
 		return invalid("the query needs a LIMIT, and must return 0 at the end")
 	}
-	began, updates, executions := seconds(c), int64(0), int64(0)
+	var updates, executions, count int64
 	var errors failures
+	began := seconds(c)
 	for {
-		count := int64(0)
+		params := merged(record("_count", value.Int(count), "_total", value.Int(updates)).Map(), mapOrEmpty(args[1]))
 		_, failed, err := c.Queries.Commit(func(c *fn.Context) error {
 			count = 0
-			return c.Queries.Run(args[0].Str(), mapOrEmpty(args[1]), func(_ []string, row []value.Value) error {
+			return c.Queries.Run(args[0].Str(), params, func(_ []string, row []value.Value) error {
 				n := itemAt(row, 0)
 				if n.Kind() != value.KindInt {
 					return invalid("the query must return how much it has changed, found %s", n.Kind())
@@ -264,13 +308,13 @@ func commitRepeatedly(c *fn.Context, args []value.Value, yield func([]value.Valu
 			errors.add(failed)
 			count = 0
 		}
-		executions++
 		if updates += count; count <= 0 {
 			break
 		}
+		executions++
 	}
 	return yield([]value.Value{
-		value.Int(updates), value.Int(executions), value.Int(seconds(c) - began), value.Int(executions), value.Int(errors.total()), errors.value(), value.Int(0), noEntries,
+		value.Int(updates), value.Int(executions), value.Int(seconds(c) - began), value.Int(executions + 1), value.Int(errors.total), errors.value(), value.Int(0), noEntries,
 		value.Bool(false),
 	})
 }

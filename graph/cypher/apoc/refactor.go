@@ -7,14 +7,15 @@ func refactorProcedures() []*fn.Procedure {
 	config := fn.Param{Name: "config", Types: fn.Map}
 	changed := []string{"input", "output", "error"}
 	// moved replaces a relationship, as neither its type nor its nodes can change.
-	const moved = ` WITH *, id(relationship) AS input, properties(relationship) AS kept DELETE relationship
+	const moved = ` WHERE a IS NOT NULL AND b IS NOT NULL WITH *, id(relationship) AS input, properties(relationship) AS kept DELETE relationship
 		CREATE (a)-[output:$(name)]->(b) SET output = kept RETURN input, output, null AS error`
 	return []*fn.Procedure{
 		{
 			Name: "apoc.refactor.mergeNodes", Writes: true, Params: []fn.Param{nodes, config}, Optional: 1, Columns: []string{"node"}, Call: mergeNodes,
 			Description: "merges nodes into the first one, which gets all labels, relationships and properties. `{properties: …}` says what becomes of a property " +
 				"that several have: `'overwrite'` (the last one stays), `'discard'` (the first one), `'combine'` (a list), or a map from keys to these. " +
-				"With `{mergeRels: true}`, relationships of a type between the same nodes become one",
+				"Without it, nodes overwrite and relationships combine. With `{mergeRels: true}`, relationships of a type between the same nodes become one. " +
+				"`config` can also have `produceSelfRel`, `preserveExistingSelfRels` and `singleElementAsArray`",
 		}, {
 			Name: "apoc.refactor.mergeRelationships", Writes: true, Params: []fn.Param{rels, config}, Optional: 1, Columns: []string{"rel"}, Call: mergeRelationships,
 			Description: "merges relationships between the same nodes into the first one, with the same `properties`",
@@ -37,23 +38,23 @@ func refactorProcedures() []*fn.Procedure {
 		}, {
 			Name: "apoc.refactor.cloneNodes", Writes: true, Columns: changed, Optional: 2,
 			Params:      []fn.Param{nodes, {Name: "withRelationships", Types: fn.Boolean}, {Name: "skipProperties", Types: fn.List}},
-			Description: "copies nodes with their labels and properties, and with their relationships if asked to",
-			Query: `UNWIND nodes AS n
-				CREATE (output:$(labels(n))) SET output = apoc.map.removeKeys(properties(n), coalesce(skipProperties, []))
-				WITH n, output, withRelationships
-				CALL (n, output, withRelationships) {
-					MATCH (n)-[r]-() WHERE withRelationships
-					WITH DISTINCT r, CASE startNode(r) WHEN n THEN output ELSE startNode(r) END AS a, CASE endNode(r) WHEN n THEN output ELSE endNode(r) END AS b
-					CREATE (a)-[new:$(type(r))]->(b) SET new = properties(r)
-				}
-				RETURN id(n) AS input, output, null AS error`,
+			Description: "copies nodes with their labels and properties, and with their relationships if asked to. A copy that would not be unique gives an `error` instead",
+			Call:        cloneNodes,
 		}, {
 			Name: "apoc.refactor.collapseNode", Writes: true, Params: []fn.Param{{Name: "nodes", Types: fn.Any}, {Name: "relType", Types: fn.Text}}, Columns: changed,
-			Description: "replaces each node between two others by a relationship",
-			Query: `CALL apoc.nodes.get(nodes) YIELD node
-				MATCH (a)-[first]->(node)-[second]->(b)
-				WITH a, b, node, relType, id(node) AS input, apoc.map.mergeList([properties(node), properties(first), properties(second)]) AS kept
-				DETACH DELETE node CREATE (a)-[output:$(relType)]->(b) SET output = kept RETURN input, output, null AS error`,
+			Description: "replaces each node between two others by a relationship. A node without exactly one relationship in each direction stays, and gives an `error`",
+			Query: `CALL apoc.nodes.get(nodes) YIELD node WITH node, relType, id(node) AS input
+				CALL (node, relType) {
+					WHEN COUNT { (node)-->() } = 1 AND COUNT { (node)<--() } = 1 AND NOT (node)-->(node) THEN {
+						MATCH (a)-[first]->(node)-[second]->(b)
+						WITH a, b, apoc.map.mergeList([properties(second), properties(first), properties(node)]) AS kept
+						DETACH DELETE node CREATE (a)-[output:$(relType)]->(b) SET output = kept RETURN output, null AS error
+					} ELSE {
+						RETURN null AS output, 'node ' + id(node) + ' has ' + COUNT { (node)-->() } + ' outgoing and ' + COUNT { (node)<--() } +
+							' incoming relationships, but needs one to and one from another node' AS error
+					}
+				}
+				RETURN input, output, error`,
 		}, {
 			Name: "apoc.refactor.extractNode", Writes: true, Columns: changed,
 			Params:      []fn.Param{{Name: "rels", Types: fn.Any}, labelList, {Name: "outType", Types: fn.Text}, {Name: "inType", Types: fn.Text}},
@@ -65,7 +66,8 @@ func refactorProcedures() []*fn.Procedure {
 			Name: "apoc.refactor.normalizeAsBoolean", Writes: true,
 			Params:      []fn.Param{{Name: "entity", Types: fn.Entity}, {Name: "propertyKey", Types: fn.Text}, {Name: "trueValues", Types: fn.List}, {Name: "falseValues", Types: fn.List}},
 			Description: "replaces the values of a property by `true`, `false` or nothing",
-			Query:       `SET entity[propertyKey] = CASE WHEN entity[propertyKey] IN trueValues THEN true WHEN entity[propertyKey] IN falseValues THEN false END`,
+			Query: `WITH *, entity[propertyKey] AS old WITH *, coalesce(old IN trueValues, false) AS yes, coalesce(old IN falseValues, false) AS no
+				WHERE NOT (yes AND no) SET entity[propertyKey] = CASE WHEN yes THEN true WHEN no THEN false END`,
 		},
 	}
 }
@@ -80,10 +82,10 @@ const renamedRow = ` RETURN 1 AS batches, total, 0 AS timeTaken, total AS commit
 
 const (
 	// nodeSchema and relationshipSchema are what the old label or type still has, and must be created for the new one.
-	nodeSchema = `COLLECT { CALL apoc.schema.nodes({labels: [oldLabel], ifPermitted: true}) YIELD name, type WHERE type <> 'RANGE' RETURN name } AS constraints,
-		COLLECT { CALL apoc.schema.nodes({labels: [oldLabel], ifPermitted: true}) YIELD name, type WHERE type = 'RANGE' RETURN name } AS indexes`
-	relationshipSchema = `COLLECT { CALL apoc.schema.relationships({relationships: [oldType], ifPermitted: true}) YIELD name, type WHERE type <> 'RANGE' RETURN name } AS constraints,
-		COLLECT { CALL apoc.schema.relationships({relationships: [oldType], ifPermitted: true}) YIELD name, type WHERE type = 'RANGE' RETURN name } AS indexes`
+	nodeSchema = `COLLECT { CALL apoc.schema.nodes({labels: [oldLabel], ifPermitted: true}) YIELD name, status WHERE status = '' RETURN name } AS constraints,
+		COLLECT { CALL apoc.schema.nodes({labels: [oldLabel], ifPermitted: true}) YIELD name, status WHERE status <> '' RETURN name } AS indexes`
+	relationshipSchema = `COLLECT { CALL apoc.schema.relationships({relationships: [oldType], ifPermitted: true}) YIELD name, status WHERE status = '' RETURN name } AS constraints,
+		COLLECT { CALL apoc.schema.relationships({relationships: [oldType], ifPermitted: true}) YIELD name, status WHERE status <> '' RETURN name } AS indexes`
 )
 
 func renameProcedures() []*fn.Procedure {

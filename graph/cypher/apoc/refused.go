@@ -9,7 +9,6 @@ var refused = []struct{ prefix, instead string }{
 	{"apoc.export.", "return the rows, and write the file in your program"},
 	{"apoc.cypher.runfile", "read the file in your program, and send its queries"},
 	{"apoc.cypher.runschema", "send schema commands as queries of their own"},
-	{"apoc.schema.assert", "send CREATE INDEX and CREATE CONSTRAINT as queries of their own"},
 	{"apoc.trigger.", "make the change in the query itself"},
 	{"apoc.periodic.submit", "send the query from your program"},
 	{"apoc.periodic.repeat", "send the query from your program"},

@@ -19,11 +19,9 @@ func schemaFunctions() []*fn.Function {
 	}
 }
 
-// sameNames reports whether a list contains exactly these texts, in any order.
+// sameNames reports whether a list contains exactly these texts, in this order.
 func sameNames(names []string, list []value.Value) bool {
-	return len(names) == len(list) && !slices.ContainsFunc(list, func(v value.Value) bool {
-		return v.Kind() != value.KindString || !slices.Contains(names, v.Str())
-	})
+	return slices.EqualFunc(names, list, func(name string, v value.Value) bool { return v.Kind() == value.KindString && v.Str() == name })
 }
 
 func indexExists(entity graph.EntityKind) fn.Body {
@@ -57,33 +55,37 @@ func schemaProcedures() []*fn.Procedure {
 	}, {
 		Name: "apoc.schema.relationships", Description: "the indexes and constraints of relationships", Params: config, Optional: 1,
 		Columns: []string{"name", "type", "properties", "status", "relationshipType"}, Call: listSchema(graph.RelationshipEntity, "relationships"),
+	}, {
+		Name: "apoc.schema.assert", Writes: true, Defines: true, Call: assertSchema, Optional: 1, Columns: []string{"label", "key", "keys", "unique", "action"},
+		Params: []fn.Param{{Name: "indexes", Types: fn.Map}, {Name: "constraints", Types: fn.Map}, {Name: "dropExisting", Types: fn.Boolean}},
+		Description: "creates the indexes and uniqueness constraints in maps such as `{Person: ['name', ['city', 'age']]}`, and drops all others unless `dropExisting` is false. " +
+			"A list of keys as a constraint is a node key",
 	}}
 }
 
-// listSchema returns the code of a procedure that lists indexes, and the constraints without one. The configuration can
+// listSchema returns the code of a procedure that lists indexes and constraints. The configuration can
 // name the labels or types to include or exclude, and with ifPermitted ask for no rows instead of a denial.
 func listSchema(entity graph.EntityKind, included string) func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	return func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 		if err := c.CheckSchemaAccess(); err != nil {
-			if enabled(value.MapOf(mapOrEmpty(args[0])), "ifPermitted") {
+			if enabled(args[0], "ifPermitted") {
 				return nil
 			}
 			return err
 		}
-		filter := schema{include: named(args[0], included), exclude: named(args[0], "exclude"+strings.ToUpper(included[:1])+included[1:])}
+		filter, err := newNameFilter(c, args[0], []string{included}, []string{"exclude" + strings.ToUpper(included[:1]) + included[1:]})
+		if err != nil {
+			return err
+		}
 		for _, x := range c.Graph.Indexes() {
 			if x.Entity != entity || !slices.ContainsFunc(x.LabelsOrTypes, func(name string) bool { return !filter.leavesOut(name) }) {
 				continue
-			}
-			kind := x.Kind.String()
-			if x.OwningConstraint != "" {
-				kind = "UNIQUENESS"
 			}
 			size, selectivity := uint64(0), 0.0
 			if index, ok := c.Graph.Index(x.Name); ok && index.Len() > 0 {
 				size, selectivity = index.Len(), float64(index.DistinctEstimate())/float64(index.Len())
 			}
-			row := schemaRow(entity, strings.Join(x.LabelsOrTypes, "|"), x.Properties, x.State.String(), kind)
+			row := schemaRow(entity, x.LabelsOrTypes, x.Properties, x.State.String(), x.Kind.String())
 			if entity == graph.NodeEntity {
 				row = append(row, value.String("NO FAILURE"), value.Float(x.Percent), value.Int(int64(size)), value.Float(selectivity), value.String(x.Name))
 			}
@@ -92,10 +94,10 @@ func listSchema(entity graph.EntityKind, included string) func(c *fn.Context, ar
 			}
 		}
 		for _, x := range c.Graph.Constraints() {
-			if x.Entity != entity || x.OwnedIndex != "" || filter.leavesOut(x.LabelOrType) {
+			if x.Entity != entity || filter.leavesOut(x.LabelOrType) {
 				continue
 			}
-			row := schemaRow(entity, x.LabelOrType, x.Properties, "", x.Type())
+			row := schemaRow(entity, []string{x.LabelOrType}, x.Properties, "", x.Type())
 			if entity == graph.NodeEntity {
 				row = append(row, value.String("NO FAILURE"), value.Float(0), value.Int(0), value.Float(0), value.String(x.Name))
 			}
@@ -108,10 +110,14 @@ func listSchema(entity graph.EntityKind, included string) func(c *fn.Context, ar
 }
 
 // schemaRow returns the columns that nodes and relationships have in common.
-func schemaRow(entity graph.EntityKind, labelOrType string, properties []string, status, kind string) []value.Value {
-	name := ":" + labelOrType + "(" + strings.Join(properties, ",") + ")"
-	if entity == graph.RelationshipEntity {
-		return []value.Value{value.String(name), value.String(kind), texts(properties), value.String(status), value.String(labelOrType)}
+func schemaRow(entity graph.EntityKind, over, properties []string, status, kind string) []value.Value {
+	labelOrType := texts(over)
+	if len(over) == 1 {
+		labelOrType = value.String(over[0])
 	}
-	return []value.Value{value.String(name), value.String(labelOrType), texts(properties), value.String(status), value.String(kind)}
+	name := ":" + strings.Join(over, ",") + "(" + strings.Join(properties, ",") + ")"
+	if entity == graph.RelationshipEntity {
+		return []value.Value{value.String(name), value.String(kind), texts(properties), value.String(status), labelOrType}
+	}
+	return []value.Value{value.String(name), labelOrType, texts(properties), value.String(status), value.String(kind)}
 }

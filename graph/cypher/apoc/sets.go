@@ -10,20 +10,21 @@ import (
 // setFunctions compare items as DISTINCT does.
 func setFunctions() []*fn.Function {
 	coll, none, item := need("coll", fn.List), fill("coll", fn.List, empty), may("item", fn.Any)
-	first, second := fill("first", fn.List, empty), fill("second", fn.List, empty)
+	first, second, values := may("first", fn.List), may("second", fn.List), may("values", fn.List)
+	orEmpty := func(p param) param { return fill(p.Name, fn.List, empty) }
 	return []*fn.Function{
 		define("apoc.coll.toSet", "the items without duplicates", fn.List, toSet, coll),
-		define("apoc.coll.containsAll", "whether the list contains all of the values", fn.Boolean, containsAll, none, fill("values", fn.List, empty)),
-		define("apoc.coll.containsAllSorted", "whether the sorted list contains all of the values", fn.Boolean, containsAll, none, fill("values", fn.List, empty)),
+		define("apoc.coll.containsAll", "whether the list is not empty and contains all of the values", fn.Boolean, containsAll(false), may("coll", fn.List), values),
+		define("apoc.coll.containsAllSorted", "whether the sorted list contains all of the values", fn.Boolean, containsAll(true), may("coll", fn.List), values),
 		define("apoc.coll.containsDuplicates", "whether an item occurs twice", fn.Boolean, containsDuplicates, none),
-		define("apoc.coll.different", "whether no item occurs twice", fn.Boolean, different, coll),
+		define("apoc.coll.different", "whether no item occurs twice", fn.Boolean, different, may("coll", fn.List)),
 		define("apoc.coll.isEqualCollection", "whether both lists have the same items, equally often and in any order", fn.Boolean, isEqualCollection, first, second),
-		define("apoc.coll.union", "the items of both lists, without duplicates", fn.List, union, first, second),
-		define("apoc.coll.unionAll", "the items of both lists", fn.List, unionAll, first, second),
-		define("apoc.coll.intersection", "the items that are in both lists, without duplicates", fn.List, intersection, first, second),
-		define("apoc.coll.subtract", "the items that are only in the first list, without duplicates", fn.List, subtract, first, second),
-		define("apoc.coll.removeAll", "the first list without the items of the second", fn.List, removeAll, need("first", fn.List), second),
-		define("apoc.coll.disjunction", "the items that are in only one of the lists", fn.List, disjunction, first, second),
+		define("apoc.coll.union", "the items of both lists, without duplicates", fn.List, unlessNull(union), first, second),
+		define("apoc.coll.unionAll", "the items of both lists", fn.List, unlessNull(unionAll), first, second),
+		define("apoc.coll.intersection", "the items that are in both lists, without duplicates", fn.List, intersection, orEmpty(first), orEmpty(second)),
+		define("apoc.coll.subtract", "the items that are only in the first list, without duplicates", fn.List, unlessNull(subtract), need("first", fn.List), second),
+		define("apoc.coll.removeAll", "the first list without the items of the second", fn.List, removeAll, need("first", fn.List), orEmpty(second)),
+		define("apoc.coll.disjunction", "the items that are in only one of the lists, without duplicates", fn.List, unlessNull(disjunction), first, second),
 		define("apoc.coll.dropDuplicateNeighbors", "the list without items that equal the one before", fn.List, dropDuplicateNeighbors, coll),
 		define("apoc.coll.duplicates", "the items that occur more than once", fn.List, duplicates, none),
 		define("apoc.coll.duplicatesWithCount", "maps of each `item` that occurs more than once and its `count`", fn.List, counted(2), none),
@@ -41,20 +42,39 @@ func toSet(c *fn.Context, args []value.Value) (value.Value, error) {
 	return set.list(always)
 }
 
-func containsAll(c *fn.Context, args []value.Value) (value.Value, error) {
-	set, err := bagOf(c, args[0].List())
-	if err != nil {
-		return value.Null, err
+// unlessNull returns the body of a function of two lists that returns the other one if one is null.
+func unlessNull(run fn.Body) fn.Body {
+	return func(c *fn.Context, args []value.Value) (value.Value, error) {
+		switch {
+		case args[0].IsNull():
+			return args[1], nil
+		case args[1].IsNull():
+			return args[0], nil
+		}
+		return run(c, args)
 	}
-	for i, v := range args[1].List() {
-		if set.count(v) == 0 {
+}
+
+// containsAll returns the body of a function that is false for null, and ifEmpty for two empty lists.
+func containsAll(ifEmpty bool) fn.Body {
+	return func(c *fn.Context, args []value.Value) (value.Value, error) {
+		if args[0].IsNull() || args[1].IsNull() {
 			return value.Bool(false), nil
 		}
-		if err := c.Poll(i); err != nil {
+		set, err := bagOf(c, args[0].List())
+		if err != nil {
 			return value.Null, err
 		}
+		for i, v := range args[1].List() {
+			if set.count(v) == 0 {
+				return value.Bool(false), nil
+			}
+			if err := c.Poll(i); err != nil {
+				return value.Null, err
+			}
+		}
+		return value.Bool(ifEmpty || len(set.entries) > 0), nil
 	}
-	return value.Bool(len(set.entries) > 0), nil
 }
 
 func containsDuplicates(c *fn.Context, args []value.Value) (value.Value, error) {
@@ -66,6 +86,9 @@ func containsDuplicates(c *fn.Context, args []value.Value) (value.Value, error) 
 }
 
 func different(c *fn.Context, args []value.Value) (value.Value, error) {
+	if args[0].IsNull() {
+		return value.Bool(false), nil
+	}
 	twice, err := containsDuplicates(c, args)
 	if err != nil {
 		return value.Null, err
@@ -83,6 +106,9 @@ func both(c *fn.Context, args []value.Value) (first, second *bag, err error) {
 }
 
 func isEqualCollection(c *fn.Context, args []value.Value) (value.Value, error) {
+	if args[0].IsNull() || args[1].IsNull() {
+		return value.Bool(args[0].IsNull() && args[1].IsNull()), nil
+	}
 	first, second, err := both(c, args)
 	if err != nil || len(first.entries) != len(second.entries) {
 		return value.Bool(false), err
@@ -154,7 +180,6 @@ func filter(c *fn.Context, list []value.Value, keep func(v value.Value) bool) (v
 	return out.value(), nil
 }
 
-// disjunction returns an item as often as one list has it more often than the other.
 func disjunction(c *fn.Context, args []value.Value) (value.Value, error) {
 	first, second, err := both(c, args)
 	if err != nil {
@@ -166,7 +191,7 @@ func disjunction(c *fn.Context, args []value.Value) (value.Value, error) {
 			if err := c.Poll(i); err != nil {
 				return value.Null, err
 			}
-			for range e.count - min(e.count, pair[1].count(e.item)) {
+			if pair[1].count(e.item) == 0 {
 				if err := out.add(e.item); err != nil {
 					return value.Null, err
 				}

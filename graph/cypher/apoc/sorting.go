@@ -12,24 +12,24 @@ import (
 func sortFunctions() []*fn.Function {
 	coll, numbers, none := need("coll", fn.List), need("numbers", fn.List), fill("coll", fn.List, empty)
 	return []*fn.Function{
-		define("apoc.coll.sort", "the list in ascending order", fn.List, sortList, coll),
-		define("apoc.coll.sortText", "the texts in ascending order", fn.List, sortList, coll, or("conf", fn.Map, noEntries)),
-		reads(define("apoc.coll.sortNodes", "the nodes by a property, descending, or ascending for `'^name'`", fn.List, sortHolders, coll, need("prop", fn.Text))),
-		reads(define("apoc.coll.sortMaps", "the maps by a key, in the same way", fn.List, sortHolders, coll, need("prop", fn.Text))),
+		define("apoc.coll.sort", "the list in ascending order", fn.List, sortList, none),
+		define("apoc.coll.sortText", "the texts in the order of a dictionary: an English one, or that of `{locale: 'sv'}`", fn.List, sortText, none, or("conf", fn.Map, noEntries)),
+		reads(define("apoc.coll.sortNodes", "the nodes by a property, descending, or ascending for `'^name'`", fn.List, sortHolders, none, need("prop", fn.Text))),
+		reads(define("apoc.coll.sortMaps", "the maps by a key, in the same way", fn.List, sortHolders, none, need("prop", fn.Text))),
 		reads(define("apoc.coll.sortMulti", "the maps by several keys, in the same way", fn.List, sortMulti,
 			coll, or("orderFields", fn.List, empty), or("limit", fn.Integer, value.Int(-1)), or("skip", fn.Integer, value.Int(0)))),
 		define("apoc.coll.min", "the lowest item", fn.Any, extreme(-1), none),
 		define("apoc.coll.max", "the highest item", fn.Any, extreme(1), none),
-		define("apoc.coll.sum", "the sum of the numbers", fn.Float, sum, numbers),
+		define("apoc.coll.sum", "the sum of the numbers; `null` if there are none", fn.Float, sum, numbers),
 		define("apoc.coll.sumLongs", "the sum of the numbers, as an integer", fn.Integer, sumLongs, numbers),
 		define("apoc.coll.avg", "the average of the numbers", fn.Float, average, numbers),
-		define("apoc.coll.stdev", "the standard deviation of a sample, or of an entire population without `isBiasCorrected`", fn.Float, deviation,
+		define("apoc.coll.stdev", "the standard deviation of a sample, or of an entire population without `isBiasCorrected`", fn.Number, wholeDeviation,
 			numbers, or("isBiasCorrected", fn.Boolean, value.Bool(true))),
 		define("apoc.coll.runningTotal", "for each number the sum up to it", fn.List, runningTotal, numbers),
-		volatile(define("apoc.coll.shuffle", "the list in random order", fn.List, shuffle, coll)),
+		volatile(define("apoc.coll.shuffle", "the list in random order", fn.List, shuffle, none)),
 		volatile(define("apoc.coll.randomItem", "a random item", fn.Any, randomItem, none)),
 		volatile(define("apoc.coll.randomItems", "several random items, each at most once without `allowRepick`", fn.List, randomItems,
-			coll, need("itemCount", fn.Integer), or("allowRepick", fn.Boolean, value.Bool(false)))),
+			none, need("itemCount", fn.Integer), or("allowRepick", fn.Boolean, value.Bool(false)))),
 	}
 }
 
@@ -195,8 +195,11 @@ func total(c *fn.Context, list []value.Value) (sum, count float64, err error) {
 }
 
 func sum(c *fn.Context, args []value.Value) (value.Value, error) {
-	sum, _, err := total(c, args[0].List())
-	return value.Float(sum), err
+	sum, count, err := total(c, args[0].List())
+	if err != nil || count == 0 {
+		return value.Null, err
+	}
+	return value.Float(sum), nil
 }
 
 func sumLongs(c *fn.Context, args []value.Value) (value.Value, error) {
@@ -239,7 +242,23 @@ func deviation(c *fn.Context, args []value.Value) (value.Value, error) {
 	return value.Float(math.Sqrt(squares / count)), nil
 }
 
+func wholeDeviation(c *fn.Context, args []value.Value) (value.Value, error) {
+	v, err := deviation(c, args)
+	return integerIfWhole(v), err
+}
+
+// integerIfWhole returns a float without a fraction as an integer, and any other value as it is.
+func integerIfWhole(v value.Value) value.Value {
+	if v.Kind() == value.KindFloat && v.Float() == math.Trunc(v.Float()) && math.Abs(v.Float()) < 1<<63 {
+		return value.Int(int64(v.Float()))
+	}
+	return v
+}
+
 func runningTotal(c *fn.Context, args []value.Value) (value.Value, error) {
+	if len(args[0].List()) == 0 {
+		return value.Null, nil
+	}
 	sum, out := value.Int(0), items{context: c}
 	err := eachNumber(c, args[0].List(), func(v value.Value, _ float64) error {
 		added, err := value.Add(sum, v)
@@ -247,7 +266,7 @@ func runningTotal(c *fn.Context, args []value.Value) (value.Value, error) {
 			return outOfRange(err)
 		}
 		sum = added
-		return out.add(sum)
+		return out.add(integerIfWhole(sum))
 	})
 	return out.value(), err
 }

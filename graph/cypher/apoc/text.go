@@ -15,14 +15,14 @@ func textFunctions() []*fn.Function {
 	text, index := need("text", fn.Text), need("index", fn.Integer)
 	from, to := or("from", fn.Integer, value.Int(0)), or("to", fn.Integer, value.Int(-1))
 	return []*fn.Function{
-		define("apoc.text.join", "the texts with the delimiter between them", fn.Text, joinTexts, need("texts", fn.List), fill("delimiter", fn.Text, value.String(""))),
+		define("apoc.text.join", "the texts with the delimiter between them; `null` as the word", fn.Text, joinTexts, need("texts", fn.List), need("delimiter", fn.Text)),
 		define("apoc.text.repeat", "the text, this many times", fn.Text, repeatText, text, need("count", fn.Integer)),
-		define("apoc.text.lpad", "the text with `delim` in front, up to this length", fn.Text, pad(true), text, need("count", fn.Integer), or("delim", fn.Text, value.String(" "))),
-		define("apoc.text.rpad", "the text with `delim` after it, up to this length", fn.Text, pad(false), text, need("count", fn.Integer), or("delim", fn.Text, value.String(" "))),
+		define("apoc.text.lpad", "the text with the first character of `delim` in front, up to this length", fn.Text, pad(true), text, need("count", fn.Integer), or("delim", fn.Text, value.String(" "))),
+		define("apoc.text.rpad", "the text with the first character of `delim` after it, up to this length", fn.Text, pad(false), text, need("count", fn.Integer), or("delim", fn.Text, value.String(" "))),
 		define("apoc.text.format", "the text with `%s`, `%d`, `%.2f` and so on replaced by the parameters", fn.Text, format,
-			text, fill("params", fn.List, empty), or("language", fn.Text, value.String("en"))),
-		define("apoc.text.indexOf", "the position of the first occurrence between two positions, or -1", fn.Integer, indexOfText, text, need("lookup", fn.Text), from, to),
-		define("apoc.text.indexesOf", "the positions of all occurrences", fn.List, indexesOfText, text, need("lookup", fn.Text), from, to),
+			text, may("params", fn.List), or("language", fn.Text, value.String("en"))),
+		define("apoc.text.indexOf", "the position of the first occurrence between two positions, or -1", fn.Integer, indexOfText, text, may("lookup", fn.Text), from, to),
+		define("apoc.text.indexesOf", "the positions of all occurrences", fn.List, indexesOfText, text, may("lookup", fn.Text), from, to),
 		define("apoc.text.charAt", "the code point of a character", fn.Integer, charAt, text, index),
 		define("apoc.text.code", "the character of a code point", fn.Text, character, need("codepoint", fn.Integer)),
 		volatile(define("apoc.text.random", "a random text. `valid` lists characters and ranges, such as `'A-Z0-9_'`", fn.Text, randomText,
@@ -37,9 +37,6 @@ func joinTexts(c *fn.Context, args []value.Value) (value.Value, error) {
 	parts := make([]string, 0, 2*min(len(args[0].List()), 1<<10))
 	size := 0
 	for i, v := range args[0].List() {
-		if v.IsNull() {
-			continue
-		}
 		part, err := textOf(c, v)
 		if err != nil {
 			return value.Null, err
@@ -93,7 +90,8 @@ func pad(start bool) fn.Body {
 			return value.Null, invalid("a text cannot be padded to more than %d characters", maxItems)
 		}
 		text := args[0].Str()
-		padding, err := repeated(c, args[2].Str(), int(max(args[1].Int(), 0))-utf8.RuneCountInString(text))
+		_, width := utf8.DecodeRuneInString(args[2].Str())
+		padding, err := repeated(c, args[2].Str()[:width], int(max(args[1].Int(), 0))-utf8.RuneCountInString(text))
 		if start {
 			return value.String(padding + text), err
 		}
@@ -102,20 +100,27 @@ func pad(start bool) fn.Body {
 }
 
 func format(c *fn.Context, args []value.Value) (value.Value, error) {
-	text, err := formatText(c, args[0].Str(), args[1].List())
+	if args[1].IsNull() {
+		return args[0], nil
+	}
+	text, err := formatIn(c, args[0].Str(), args[1].List(), args[2].Str())
 	return value.String(text), err
 }
 
-// eachIndex calls visit with the position of each occurrence of a text between two positions, until it returns false.
-func eachIndex(c *fn.Context, args []value.Value, visit func(at int64) bool) error {
+// eachIndex calls visit with the position of each occurrence of a text that begins between two positions, until it returns false.
+// With whole, it must also end there.
+func eachIndex(c *fn.Context, args []value.Value, whole bool, visit func(at int64) bool) error {
+	if args[1].IsNull() {
+		return nil
+	}
 	text, lookup, from, to := args[0].Str(), args[1].Str(), max(args[2].Int(), 0), args[3].Int()
 	if to < 0 {
 		to = int64(len(text))
 	}
-	if lookup == "" {
-		return nil
+	length, at := int64(1), int64(0)
+	if whole {
+		length = int64(utf8.RuneCountInString(lookup))
 	}
-	length, at := int64(utf8.RuneCountInString(lookup)), int64(0)
 	for step := 0; text != ""; step++ {
 		if err := c.Poll(step); err != nil {
 			return err
@@ -136,7 +141,7 @@ func eachIndex(c *fn.Context, args []value.Value, visit func(at int64) bool) err
 
 func indexOfText(c *fn.Context, args []value.Value) (value.Value, error) {
 	first := int64(-1)
-	err := eachIndex(c, args, func(at int64) bool {
+	err := eachIndex(c, args, true, func(at int64) bool {
 		first = at
 		return false
 	})
@@ -145,7 +150,7 @@ func indexOfText(c *fn.Context, args []value.Value) (value.Value, error) {
 
 func indexesOfText(c *fn.Context, args []value.Value) (value.Value, error) {
 	out, stopped := items{context: c}, error(nil)
-	err := eachIndex(c, args, func(at int64) bool {
+	err := eachIndex(c, args, false, func(at int64) bool {
 		stopped = out.add(value.Int(at))
 		return stopped == nil
 	})

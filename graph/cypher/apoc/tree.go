@@ -14,16 +14,14 @@ func treeProcedures() []*fn.Procedure {
 		Name: "apoc.convert.toTree", Columns: []string{"value"}, Optional: 2, Call: toTree,
 		Params: []fn.Param{{Name: "paths", Types: fn.List | fn.Path}, {Name: "lowerCaseRels", Types: fn.Boolean}, {Name: "config", Types: fn.Map}},
 		Description: "the nodes of paths as nested maps: each node has a list of the next ones for each type. " +
-			"`{nodes: {Label: ['name']}, rels: {TYPE: ['-since']}}` chooses properties",
+			"`{nodes: {Label: ['name']}, rels: {TYPE: ['-since']}}` chooses properties. Longer paths come first, unless `sortPaths` is false",
 	}}
 }
 
-// leaf is a node of a tree, with the relationships that lead to the next ones.
+// leaf is a node in one place of a tree, with the relationships that lead to the next ones.
 type leaf struct {
 	node graph.NodeID
 	next []link
-	// open is true while the node is written, so that a cycle ends.
-	open bool
 }
 
 type link struct {
@@ -31,43 +29,53 @@ type link struct {
 	to           *leaf
 }
 
+// branching is a relationship that leaves a leaf.
+type branching struct {
+	from         *leaf
+	relationship graph.RelationshipID
+}
+
+// tree merges paths. Each relationship that is new at a leaf leads to a new leaf, so that cycles end, and a tree is no larger
+// than its paths.
 type tree struct {
 	context *fn.Context
-	leaves  map[graph.NodeID]*leaf
-	lower   bool
-	depth   int
+	// newest is the leaf at which paths go on from a node.
+	newest map[graph.NodeID]*leaf
+	linked map[branching]bool
+	lower  bool
+	depth  int
 	// nodes and rels are the properties to write, for labels and types.
 	nodes, rels *value.Map
 }
 
 func toTree(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	s := settings{m: mapOrEmpty(args[2])}
-	t := &tree{context: c, leaves: map[graph.NodeID]*leaf{}, lower: args[1].IsNull() || args[1].Bool(), nodes: mapOrEmpty(s.get("nodes", fn.Map)), rels: mapOrEmpty(s.get("rels", fn.Map))}
+	t := &tree{
+		context: c, newest: map[graph.NodeID]*leaf{}, linked: map[branching]bool{}, lower: args[1].IsNull() || args[1].Bool(),
+		nodes: mapOrEmpty(s.get("nodes", fn.Map)), rels: mapOrEmpty(s.get("rels", fn.Map)),
+	}
+	longestFirst := s.flag("sortPaths", true)
 	if s.err != nil {
 		return s.err
 	}
-	paths, err := toList(c, args)
-	if err != nil || paths.IsNull() {
-		return err
+	paths, _ := toList(c, args)
+	if paths.IsNull() || len(paths.List()) == 0 {
+		return yield([]value.Value{noEntries})
 	}
-	var roots []*leaf
+	roots, _ := bagOf(c, nil)
 	for _, v := range paths.List() {
 		if v.Kind() != value.KindPath {
 			return invalid("expected a list of paths, found %s", v.Kind())
 		}
-		root, err := t.add(v.Path())
-		if err != nil {
+		if _, err := roots.add(value.Node(v.Path().Nodes[0])); err != nil {
 			return err
 		}
-		if !slices.Contains(roots, root) {
-			roots = append(roots, root)
-		}
 	}
-	if len(roots) == 0 {
-		return yield([]value.Value{noEntries})
+	if err := t.addAll(paths, longestFirst); err != nil {
+		return err
 	}
-	for _, root := range roots {
-		written, err := t.write(root, nil)
+	for _, root := range roots.entries {
+		written, err := t.write(t.newest[root.item.NodeID()], nil)
 		if err == nil {
 			err = yield([]value.Value{written})
 		}
@@ -78,36 +86,44 @@ func toTree(c *fn.Context, args []value.Value, yield func([]value.Value) error) 
 	return nil
 }
 
-// leafBytes is the size of a leaf with its place in the map.
-const leafBytes = 96
-
-func (t *tree) leaf(id graph.NodeID) (*leaf, error) {
-	if known := t.leaves[id]; known != nil {
-		return known, nil
+func (t *tree) addAll(paths value.Value, longestFirst bool) (err error) {
+	if longestFirst {
+		if paths, err = sortedBy(t.context, paths.List(), func(a, b value.Value) int { return len(b.Path().Nodes) - len(a.Path().Nodes) }); err != nil {
+			return err
+		}
 	}
-	made := &leaf{node: id}
-	t.leaves[id] = made
-	return made, t.context.Charge(leafBytes)
+	for _, v := range paths.List() {
+		if err := t.add(v.Path()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// add adds a path and returns where it begins.
-func (t *tree) add(p *value.Path) (*leaf, error) {
-	root, err := t.leaf(p.Nodes[0])
-	at := root
-	for i, r := range p.Relationships {
-		if err != nil {
-			return nil, err
+// leafBytes is the size of a leaf with its link and its places in the maps.
+const leafBytes = 192
+
+func (t *tree) add(p *value.Path) error {
+	for i, id := range p.Nodes {
+		var from branching
+		if i > 0 {
+			from = branching{t.newest[p.Nodes[i-1]], p.Relationships[i-1]}
 		}
-		var next *leaf
-		if next, err = t.leaf(p.Nodes[i+1]); err != nil {
-			return nil, err
+		if i == 0 && t.newest[id] != nil || t.linked[from] {
+			if err := t.context.Charge(0); err != nil {
+				return err
+			}
+			continue
 		}
-		if !slices.ContainsFunc(at.next, func(l link) bool { return l.relationship == r }) {
-			at.next = append(at.next, link{r, next})
+		if err := t.context.Charge(leafBytes); err != nil {
+			return err
 		}
-		at = next
+		t.newest[id] = &leaf{node: id}
+		if i > 0 {
+			t.linked[from], from.from.next = true, append(from.from.next, link{from.relationship, t.newest[id]})
+		}
 	}
-	return root, err
+	return nil
 }
 
 // maxTreeDepth is the maximum length of a path in a tree. Each level nests a list and a map.
@@ -116,6 +132,9 @@ const maxTreeDepth = 400
 // write returns a node as a map, with the properties of the relationship that leads to it.
 func (t *tree) write(l *leaf, via *value.MapBuilder) (value.Value, error) {
 	g := t.context.Graph
+	if err := t.context.Charge(6 * mapEntryBytes); err != nil { // for the entries that every node has
+		return value.Null, err
+	}
 	properties, err := fn.PropertiesOf(t.context, value.Node(l.node))
 	if err != nil {
 		return value.Null, err
@@ -128,15 +147,14 @@ func (t *tree) write(l *leaf, via *value.MapBuilder) (value.Value, error) {
 	via.Set("_id", value.Int(int64(l.node)))
 	via.Set("_elementId", id)
 	via.Set("_type", value.String(strings.Join(labels, ":")))
-	if err := t.choose(via, "", properties, t.nodes, labels); err != nil || l.open {
+	if err := t.choose(via, "", properties, t.nodes, labels); err != nil {
 		return value.MapOf(via.Map()), err
 	}
 	if t.depth >= maxTreeDepth {
 		return value.Null, invalid("a tree can have at most %d levels", maxTreeDepth)
 	}
 	t.depth++
-	l.open = true
-	defer func() { t.depth, l.open = t.depth-1, false }()
+	defer func() { t.depth-- }()
 	children := map[string]*items{}
 	for _, one := range l.next {
 		known, _ := g.Relationship(one.relationship)
@@ -146,7 +164,10 @@ func (t *tree) write(l *leaf, via *value.MapBuilder) (value.Value, error) {
 			name = strings.ToLower(typ)
 		}
 		b := &value.MapBuilder{}
-		if err := t.choose(b, name+".", g.RelationshipProperties(one.relationship), t.rels, []string{typ}); err != nil {
+		id, _ := elementID.Eval(t.context, []value.Value{value.Relationship(one.relationship)})
+		b.Set(name+"._id", value.Int(int64(one.relationship)))
+		b.Set(name+"._elementId", id)
+		if err := t.choose(b, name+".", g.RelationshipProperties(one.relationship), t.rels, []string{name, typ}); err != nil {
 			return value.Null, err
 		}
 		written, err := t.write(one.to, b)
@@ -167,12 +188,12 @@ func (t *tree) write(l *leaf, via *value.MapBuilder) (value.Value, error) {
 	return made, value.CheckShape(made)
 }
 
-// choose adds the properties that the configuration wants for a label or type. A list of names with "-" leaves them out.
+// choose adds the properties that the configuration wants for the first label or type that it names. A list of names with "-" leaves them out.
 func (t *tree) choose(b *value.MapBuilder, prefix string, properties, chosen *value.Map, names []string) error {
 	var filter []string
 	for _, name := range names {
 		list, _ := chosen.Lookup(name)
-		if list.Kind() != value.KindList {
+		if list.Kind() != value.KindList || filter != nil {
 			continue
 		}
 		for _, key := range list.List() {
@@ -182,6 +203,9 @@ func (t *tree) choose(b *value.MapBuilder, prefix string, properties, chosen *va
 		}
 	}
 	without := len(filter) > 0 && strings.HasPrefix(filter[0], "-")
+	if slices.ContainsFunc(filter, func(key string) bool { return strings.HasPrefix(key, "-") != without }) {
+		return invalid("a list of properties can name either those to include or, with a minus sign, those to leave out")
+	}
 	for i := range properties.Len() {
 		key, v := properties.At(i)
 		wanted := len(filter) == 0 || !without && slices.Contains(filter, key) || without && !slices.Contains(filter, "-"+key)

@@ -54,6 +54,8 @@ type walk struct {
 	deep     bool
 	// steps are the relationships to follow at each depth, and begin again after the last ones.
 	steps [][]follow
+	// leadIn is how many of the first steps are not repeated.
+	leadIn int
 	// judge decides whether a path is passed on, and whether it is followed further.
 	judge func(b *branch) (include, further bool)
 	visit func(b *branch) error
@@ -127,7 +129,11 @@ func (w *walk) release(b *branch) error {
 
 func (w *walk) expand(b *branch) error {
 	began := len(w.queue)
-	err := eachRelationship(w.context, b.node, w.steps[b.depth%len(w.steps)], func(e *graph.Expansion) error {
+	step := b.depth
+	if step >= len(w.steps) {
+		step = w.leadIn + (step-w.leadIn)%(len(w.steps)-w.leadIn)
+	}
+	err := eachRelationship(w.context, b.node, w.steps[step], func(e *graph.Expansion) error {
 		longer := &branch{node: e.Other(), via: e.Relationship(), before: b, depth: b.depth + 1}
 		if w.repeats(longer) {
 			return nil

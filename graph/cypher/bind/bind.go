@@ -24,6 +24,8 @@ type binder struct {
 	inAggregate bool
 	// apart is a call whose rows have a graph of their own; nil if there is none.
 	apart *ast.Call
+	// defining is the last call of a procedure that changes the schema; nil if there is none.
+	defining *ast.Call
 	// projectionTexts holds the variables in the query that look like `m{.a}`.
 	projectionTexts map[string]bool
 }
@@ -63,6 +65,11 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	}
 	if err := b.checkTransactions(union); err != nil {
 		return nil, err
+	}
+	if b.defining != nil {
+		if err := b.checkDefining(root); err != nil {
+			return nil, err
+		}
 	}
 	if b.query.InTransactions {
 		b.markEager(root.Parts[0], union.Parts[0])

@@ -25,9 +25,12 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 		return b.callQuery(c, p, args, s)
 	}
 	b.query.Volatile = b.query.Volatile || p.Server || p.Volatile
-	b.query.ReadsGraph = b.query.ReadsGraph || !p.Server && !p.Apart
+	b.query.ReadsGraph = b.query.ReadsGraph || !p.Server && !p.Apart && !p.Defines
 	if p.Apart {
 		b.apart = c
+	}
+	if p.Defines {
+		b.defining = c
 	}
 	call := &Call{Arguments: args, Where: c.Where, Commits: p.Commits, Ranked: p.Ranked}
 	call.Fields, call.Out, err = b.yield(c, p, s, func(_ int, name string) *Symbol { return b.symbol(name, AnyType) })
@@ -41,6 +44,30 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 		return call, err
 	}
 	return b.isolate(call, s), nil
+}
+
+// checkDefining checks a query that calls a procedure which changes the schema. It needs only the permission for that, so it
+// can do nothing else but compute with the procedure's rows.
+func (b *binder) checkDefining(root *ast.RegularQuery) error {
+	clauses := root.Parts[0].Clauses
+	alone := len(root.Parts) == 1 && clauses[0] == ast.Clause(b.defining) && !b.query.ReadsGraph
+	for _, clause := range clauses[1:] {
+		switch clause.(type) {
+		case *ast.With, *ast.Return, *ast.Unwind, *ast.Finish:
+		default:
+			alone = false
+		}
+	}
+	ast.Walk(root, func(n ast.Node) bool {
+		_, subquery := n.(*ast.Subquery)
+		alone = alone && !subquery
+		return alone
+	})
+	if !alone {
+		return b.unsupported(b.defining, b.defining.FullName()+" as a part of a larger query", "call it first, and follow it only by WITH, UNWIND and RETURN")
+	}
+	b.query.Defines, b.query.ReadsGraph = true, true
+	return nil
 }
 
 // optionalCall puts the call of a procedure, with its condition, into a subquery that has at least one row.

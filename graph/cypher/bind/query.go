@@ -42,6 +42,8 @@ type Query struct {
 	ReadsGraph bool
 	// ReadsSchema reports whether the query shows the schema, which needs a permission of its own.
 	ReadsSchema bool
+	// Defines reports whether it calls a procedure that changes the schema, which makes it a schema command.
+	Defines bool
 	// FewerColumns reports whether it is a SHOW for which Neo4j returns more columns.
 	FewerColumns bool
 	// InTransactions reports whether the query has a CALL { … } IN TRANSACTIONS.

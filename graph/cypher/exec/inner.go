@@ -44,7 +44,7 @@ const perTextByte = 128
 // allows checks that an inner query does no more than the outer one may.
 func (r *run) allows(q *bind.Query) error {
 	switch {
-	case q.Schema != nil || q.ReadsSchema:
+	case q.Schema != nil || q.ReadsSchema || q.Defines:
 		return refused("UnsupportedFeature", "a schema command cannot run inside another query")
 	case q.Use != nil:
 		return refused("UnsupportedFeature", "USE cannot stand inside another query")

@@ -95,6 +95,7 @@ func (o *procedureCall) push(r *run) error {
 	if err != nil {
 		return err
 	}
+	r.fn.Yielded = o.clause.Fields
 	if len(procedure.Columns) == 0 {
 		if err := r.procedure(procedure, args, func([]value.Value) error { return nil }); err != nil {
 			return convertError(o.At, err)

@@ -121,6 +121,9 @@ func RunWith(
 	if d != nil {
 		d.SetReserver(r)
 		defer d.SetReserver(nil)
+		if q.Defines {
+			defer d.OnLongWork(nil)
+		}
 	}
 	if err := r.checkpoint(); err != nil {
 		return Result{}, err

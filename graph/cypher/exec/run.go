@@ -171,7 +171,10 @@ func (r *run) begin(ctx context.Context, p *program, g *graph.Graph, d *graph.Dr
 	if r.fn.Random == nil {
 		r.fn.Random = r.random
 	}
-	if !p.plan.Query.ReadsSchema { // its permission is not that of other queries
+	switch q := p.plan.Query; { // the permissions for the schema are not those of other queries
+	case q.Defines && d != nil:
+		r.fn.Schema = newSchemaWriter(r)
+	case !q.ReadsSchema:
 		r.fn.Queries = r
 	}
 	return r.bindParameters(p, in)

@@ -1,6 +1,8 @@
 package fn
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/regex"
 	"github.com/hivellm/nexus/graph/value"
@@ -41,8 +43,12 @@ type Context struct {
 	Queries Queries
 	// Procedures are those that the query can call.
 	Procedures Procedures
-	finders    regexCache[regex.Finder]
-	patterns   regexCache[regex.Pattern]
+	// Schema changes indexes and constraints; nil unless the query calls a procedure with Defines.
+	Schema SchemaWriter
+	// Yielded holds the indexes of the columns that the current CALL uses, until the procedure yields its first row.
+	Yielded  []int
+	finders  regexCache[regex.Finder]
+	patterns regexCache[regex.Pattern]
 	// vectors and short are scratch for the coordinates of two vectors.
 	vectors [2][]float64
 	short   [2][]float32
@@ -58,6 +64,9 @@ type Queries interface {
 	// another Commit may succeed. Only a procedure with Commits can use it.
 	Commit(write func(c *Context) error) (changes value.Value, failed string, err error)
 }
+
+// Yields reports whether the current CALL uses a column, so that a procedure can leave out one that takes long.
+func (c *Context) Yields(column int) bool { return slices.Contains(c.Yielded, column) }
 
 // Charge accounts for bytes that are about to be allocated, or only checks the budget if bytes is 0.
 func (c *Context) Charge(bytes int) error {

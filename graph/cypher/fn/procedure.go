@@ -37,6 +37,9 @@ type Procedure struct {
 	Ranked bool
 	// Commits: it does so in transactions of its own. Nothing else can write in the query that calls it.
 	Commits bool
+	// Defines: it changes indexes and constraints, through Context.Schema, and nothing else. It also has Writes. It must be the
+	// first clause of its query, in which nothing else may read or write the graph.
+	Defines bool
 	// Query is the procedure in Cypher, instead of Call. It sees the parameters as variables, and returns the columns.
 	// It becomes a part of the query that calls the procedure.
 	Query string

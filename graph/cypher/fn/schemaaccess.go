@@ -1,5 +1,15 @@
 package fn
 
+import "github.com/hivellm/nexus/graph"
+
+// SchemaWriter creates and drops indexes and constraints. A definition without a name gets one.
+type SchemaWriter interface {
+	CreateIndex(graph.IndexDefinition) error
+	CreateConstraint(graph.ConstraintDefinition) error
+	DropIndex(name string) error
+	DropConstraint(name string) error
+}
+
 // SchemaGuard is a Server that decides whether a query may see indexes and constraints.
 type SchemaGuard interface {
 	// CheckSchemaAccess returns an error unless the query's user may run SHOW INDEXES and SHOW CONSTRAINTS.

@@ -1,0 +1,115 @@
+package apoc
+
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/schemagraph"
+	"github.com/hivellm/nexus/graph/describe"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// labelledEnd is a label at the start, or at the end, of the relationships of a type.
+type labelledEnd struct {
+	label graph.Label
+	typ   graph.Type
+	start bool
+}
+
+// countEnds counts all relationships by their type and the labels at each end.
+func countEnds(c *fn.Context) (map[labelledEnd]int64, error) {
+	counts, all := map[labelledEnd]int64{}, c.Graph.Relationships()
+	var labels []graph.Label
+	for id, ok := all.Next(); ok; id, ok = all.Next() {
+		r, _ := c.Graph.Relationship(id)
+		for i, node := range [...]graph.NodeID{r.Start, r.End} {
+			labels = c.Graph.NodeLabels(node, labels[:0])
+			if err := c.Charge(0); err != nil {
+				return nil, err
+			}
+			for _, label := range labels {
+				end := labelledEnd{label, r.Type, i == 0}
+				if counts[end] == 0 {
+					if err := c.Charge(2 * seenBytes); err != nil {
+						return nil, err
+					}
+				}
+				counts[end]++
+			}
+		}
+	}
+	return counts, nil
+}
+
+func metaGraph(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+	s, err := survey(c, args[0])
+	if err != nil {
+		return err
+	}
+	ends, err := countEnds(c)
+	if err != nil {
+		return err
+	}
+	return schemagraph.Yield(c, &s.Description, func(p describe.Pattern) *value.Map {
+		typ, _ := c.Graph.Type(p.Type)
+		from, _ := c.Graph.Label(p.From)
+		to, _ := c.Graph.Label(p.To)
+		return record(
+			"type", value.String(p.Type), "count", value.Int(int64(c.Graph.TypeCount(typ))),
+			"out", value.Int(ends[labelledEnd{from, typ, true}]), "in", value.Int(ends[labelledEnd{to, typ, false}]),
+		).Map()
+	}, yield)
+}
+
+// statsColumns are the columns of apoc.meta.stats. The last one holds all others.
+var statsColumns = []string{"labelCount", "relTypeCount", "propertyKeyCount", "nodeCount", "relCount", "labels", "relTypes", "relTypesCount", "stats"}
+
+func metaStats(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
+	unused := func(n describe.NameCount) bool { return n.Count == 0 }
+	labels, types := slices.DeleteFunc(describe.Labels(c.Graph), unused), slices.DeleteFunc(describe.RelationshipTypes(c.Graph), unused)
+	byLabel, byType, byPattern := entries{context: c}, entries{context: c}, entries{context: c}
+	for _, one := range []struct {
+		into          *entries
+		names         []describe.NameCount
+		before, after string
+	}{{&byLabel, labels, "", ""}, {&byType, types, "", ""}, {&byPattern, types, "()-[:", "]->()"}} {
+		for _, n := range one.names {
+			if err := one.into.set(one.before+n.Name+one.after, value.Int(int64(n.Count))); err != nil {
+				return err
+			}
+		}
+	}
+	if c.Yields(slices.Index(statsColumns, "relTypes")) || c.Yields(len(statsColumns)-1) { // only these need a scan
+		if err := addPatternCounts(c, &byPattern); err != nil {
+			return err
+		}
+	}
+	meta := c.Graph.Meta()
+	row := []value.Value{
+		value.Int(int64(len(labels))), value.Int(int64(len(types))), value.Int(int64(len(c.Graph.PropertyKeyNames()))),
+		value.Int(int64(meta.Nodes)), value.Int(int64(meta.Relationships)), byLabel.value(), byPattern.value(), byType.value(),
+	}
+	return yield(append(row, value.MapOf(value.NewMap(slices.Clone(statsColumns[:len(row)]), slices.Clone(row)))))
+}
+
+func addPatternCounts(c *fn.Context, into *entries) error {
+	ends, err := countEnds(c)
+	if err != nil {
+		return err
+	}
+	for end, count := range ends {
+		label, typ := c.Graph.LabelName(end.label), c.Graph.TypeName(end.typ)
+		if err := c.Charge(len(label) + len(typ) + textBytes); err != nil {
+			return err
+		}
+		before, after := "()-[:"+typ, "]->(:"+label+")"
+		if end.start {
+			before, after = "(:"+label+")-[:"+typ, "]->()"
+		}
+		if err := into.set(before+after, value.Int(count)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
