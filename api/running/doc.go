@@ -10,7 +10,6 @@
 //
 // Turns: after a short head start (evaluation.go), which its tenant's credit bounds (credit.go), a query runs only while it
 // holds a turn. There is one for each processor; they last up to a millisecond and go to the tenants in fair rounds (scheduler.go).
-// A query that has just begun lets those that were sent with it arrive (way.go).
 //
 // Invariants: places, queues and turns are bounded; a waiting query notices its deadline, a kill and changes of the
 // registry; the reason why a query was ended is the cause of its context.

@@ -31,7 +31,6 @@ func (e *evaluation) nextTurn() time.Duration { return min(max(headStart, e.held
 func (e *evaluation) due(now time.Time) bool {
 	if e.began.IsZero() {
 		e.began, e.until = now, now
-		e.scheduler.way.arrivals.Add(1)
 		if !e.neverWaits && e.tenant.credit.left(now) {
 			e.until = now.Add(headStart)
 		}
@@ -51,13 +50,10 @@ func (e *evaluation) await(ctx context.Context, now time.Time) error {
 		e.began, e.granted = time.Time{}, nil
 		return err
 	}
-	switch now = time.Now(); {
-	case first: // many end within it, and a change of turns would cost them a tenth
+	if first { // many end within it, and a change of turns would cost them a tenth
 		length = briefSlice
-	case now.Sub(e.began) < arrivalTime && !e.scheduler.contended.Load():
-		now = e.scheduler.way.give(now)
 	}
-	e.until = now.Add(length)
+	e.until = time.Now().Add(length)
 	return nil
 }
 

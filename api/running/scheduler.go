@@ -28,8 +28,6 @@ const (
 type scheduler struct {
 	processors int
 	busy       atomic.Bool // a turn is held
-	contended  atomic.Bool // a turn is waited for
-	way        way
 
 	mu         sync.Mutex // guards all below, and each tenant's share
 	holders    []holder
@@ -141,7 +139,6 @@ func (s *scheduler) grant(now time.Time) {
 		}
 	}
 	s.busy.Store(len(s.holders) > 0)
-	s.contended.Store(len(s.round) > 0)
 	if len(s.round) > 0 && !s.watching {
 		s.watching = true
 		time.AfterFunc(idleAfter/2, s.takeBackIdle)

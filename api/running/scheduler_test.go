@@ -145,43 +145,6 @@ func TestTurns_ALongQueryGoesOnAmongShortOnes(t *testing.T) {
 	})
 }
 
-func TestWay_IsGivenUnlessAnotherProgramTakesIt(t *testing.T) {
-	for _, c := range []struct {
-		name            string
-		lasts           time.Duration
-		arrives, pauses bool
-	}{
-		{name: "nobody waits"},
-		{name: "a request arrives", lasts: 3 * slice, arrives: true},
-		{name: "another program runs", lasts: 3 * slice, pauses: true},
-	} {
-		bubble.Test(t, func(t *testing.T) {
-			table, offers := NewTable(Config{Processors: 2}), 0
-			table.scheduler.way.yield = func() {
-				offers++
-				time.Sleep(c.lasts)
-				if c.arrives {
-					ask(t, table, 1, 1, 0)
-				}
-			}
-			offered := func(steps int) bool {
-				offers = 0
-				ask(t, table, 1, steps, headStart)
-				return offers > 0
-			}
-			if offered(4) || !offered(8) {
-				t.Errorf("%s: want an offer by a query that outlasts its first turn, and by no other", c.name)
-			}
-			if offered(8) == c.pauses {
-				t.Errorf("%s: the next query made %d offers", c.name, offers)
-			}
-			if time.Sleep(wayPenalty * c.lasts); !offered(1000) || offers > int(arrivalTime/headStart) {
-				t.Errorf("%s: a later, long query made %d offers, want some at its beginning only", c.name, offers)
-			}
-		})
-	}
-}
-
 // Neither rare checkpoints nor queries that end before their second one get a tenant more than its share and its credit.
 func TestTurns_ArePaidByTheirTime(t *testing.T) {
 	for _, step := range []time.Duration{80 * time.Microsecond, 8 * time.Millisecond} {

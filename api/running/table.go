@@ -80,7 +80,7 @@ func NewTable(c Config) *Table {
 		c.MemoryBytes = DefaultMemoryBytes
 	}
 	return &Table{
-		config: c, scheduler: scheduler{processors: c.Processors, way: way{yield: yieldThread}},
+		config: c, scheduler: scheduler{processors: c.Processors},
 		queries: map[uint64]*Query{}, tenants: map[tenancy.ID]*tenant{},
 	}
 }

@@ -1,7 +1,0 @@
-//go:build !linux
-
-package running
-
-import "runtime"
-
-func yieldThread() { runtime.Gosched() }
