@@ -1,5 +1,3 @@
-//go:build !race
-
 package tcp
 
 import (
@@ -13,10 +11,14 @@ import (
 
 func receive(fd uintptr, into []byte) (int, syscall.Errno) {
 	n, _, errno := syscall.RawSyscall6(unix.SYS_RECVFROM, fd, uintptr(unsafe.Pointer(&into[0])), uintptr(len(into)), 0, 0, 0)
+	if errno == 0 {
+		raceReceived(fd, into[:n])
+	}
 	return int(n), errno
 }
 
 func send(fd uintptr, data []byte) (int, syscall.Errno) {
+	raceSending(data)
 	n, _, errno := syscall.RawSyscall6(unix.SYS_SENDTO, fd, uintptr(unsafe.Pointer(&data[0])), uintptr(len(data)), unix.MSG_NOSIGNAL, 0, 0)
 	return int(n), errno
 }

@@ -1,0 +1,7 @@
+//go:build !race
+
+package tcp
+
+func raceSending([]byte) {}
+
+func raceReceived(uintptr, []byte) {}
