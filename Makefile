@@ -16,6 +16,10 @@ dist-check: ## after dist, as root: the linters, and the package in a fresh root
 test: ## the README's test command
 	$(GO) test ./...
 
+.PHONY: quick
+quick: ## the tests without processes, in their small sizes
+	$(GO) test -short -vet=off -p 4 ./...
+
 lint: ## laws of the house, format, vet, staticcheck, the Go API
 	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { gofmt -l $$(git ls-files '*.go'); exit 1; }
 	$(GO) vet ./...

@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 // replicas are databases that got the same changes in different ways. All must contain the same bytes.
@@ -192,7 +193,7 @@ func TestDigest_AfterManyOperations(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	p := &program{choose: random.IntN, model: newModel(), schema: true}
 	version, stored := graph.Empty(), d.database()
-	for i := range 100 {
+	for i := range size.Of(20, 100) {
 		draft := graph.NewDraft(version, graph.Stamp{Term: 1, Sequence: uint64(i) + 1}, graph.DraftLimits{})
 		for draft.Operations() < 100 {
 			if err := p.step(draft); err != nil {

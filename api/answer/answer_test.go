@@ -2,13 +2,10 @@ package answer
 
 import (
 	"encoding/json"
-	"errors"
 	"math"
-	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -64,28 +61,6 @@ func TestAppendRow_ShapesOfTheInterface(t *testing.T) {
 	}
 	if !json.Valid(got) {
 		t.Errorf("not valid JSON: %s", got)
-	}
-}
-
-// TestAppendRow_ARowHasABound: a row of few values can be huge, because repeated values are written each time.
-func TestAppendRow_ARowHasABound(t *testing.T) {
-	text := value.String(strings.Repeat("x", 1<<20))
-	many := make([]value.Value, 1<<20)
-	for i := range many {
-		many[i] = text
-	}
-	held := make([]value.Value, 1<<20)
-	for i := range held {
-		held[i] = value.Node(0)
-	}
-	for name, row := range map[string][]value.Value{
-		"texts": {value.List(many)}, "texts in a map": {value.MapOf(properties("a", value.List(many)))}, "nodes": {value.List(held)},
-		"one text": {value.String(strings.Repeat("x", MaxRowBytes))},
-	} {
-		var limit *cypher.LimitError
-		if got, err := AppendRow([]byte("before"), small(t), row); !errors.As(err, &limit) || string(got) != "before" {
-			t.Errorf("%s: got %d bytes and error %v, want a LimitError and an unchanged buffer", name, len(got), err)
-		}
 	}
 }
 

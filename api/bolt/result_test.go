@@ -9,6 +9,7 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 // A path keeps the direction of its relationships, and entities their element ids.
@@ -40,7 +41,7 @@ func TestDriver_ReadsEntities(t *testing.T) {
 func TestDriver_ReadsInParts(t *testing.T) {
 	w := newWorld(t, 1)
 	driver := w.driver("bolt", w.cluster.Nodes[0])
-	const rows = 200_000
+	rows := size.Of[int64](10_000, 200_000)
 	session := driver.NewSession(w.context, neo4j.SessionConfig{FetchSize: 1000})
 	defer func() { _ = session.Close(w.context) }()
 	result, err := session.Run(w.context, "UNWIND range(1, $rows) AS i RETURN i, 'some text that takes space' AS text", map[string]any{"rows": rows})

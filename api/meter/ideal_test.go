@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 // ideal is a single token bucket, written without the ledger's code.
@@ -74,7 +75,7 @@ func TestRate_TheWholeBurstIsUsableAnywhere(t *testing.T) {
 				var c traffic
 				refill := time.Duration(p.burst)*time.Second/time.Duration(p.rate) + 10*time.Millisecond
 				time.Sleep(2 * refill) // a new lender's bucket is empty
-				for range 40 {
+				for range size.Of(8, 40) {
 					for range rand.Uint64N(p.burst + 1) {
 						c.send(r.nodes[rand.IntN(3)])
 					}
@@ -123,7 +124,7 @@ func TestRate_HugeLimitsRefuseNothing(t *testing.T) {
 // TestRate_HoldsWhileTheLevelIsRaised and nodes die, for a tenant that alternates between quiet times and floods.
 func TestRate_HoldsWhileTheLevelIsRaised(t *testing.T) {
 	for _, p := range []plan{{10, 20}, {100, 200}, {3, 60}} {
-		for seed := range uint64(3) {
+		for seed := range size.Of[uint64](1, 3) {
 			t.Run(fmt.Sprint(p, "/", seed), func(t *testing.T) {
 				bubble.Test(t, func(t *testing.T) {
 					r := newLevel7Rig(t, 3, planned(1, p))

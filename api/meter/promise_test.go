@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/size"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -51,7 +52,7 @@ func TestRate_IsWhatThePlanPromises(t *testing.T) {
 					r := newLendingRig(t, 3, planned(1, plan))
 					defer r.close()
 					time.Sleep(5 * time.Second) // until the nodes know each other
-					length := min(time.Hour, time.Duration(20_000/plan.rate)*time.Second)
+					length := min(size.Of(5*time.Minute, time.Hour), time.Duration(size.Of[uint64](1_000, 20_000)/plan.rate)*time.Second)
 					admitted, asked := r.steadily(plan, pattern, length)
 					t.Logf("%.2f %% of %d requests were admitted in %v", 100*float64(admitted)/float64(asked), asked, length)
 					if admitted*100 < asked*99 {
@@ -114,7 +115,7 @@ func TestRate_OutlivesNodes(t *testing.T) {
 				defer r.close()
 				time.Sleep(5 * time.Second)
 				var faults sync.WaitGroup
-				const length = 10 * time.Minute
+				length := size.Of(3*time.Minute, 10*time.Minute)
 				faults.Go(func() {
 					for fault := range int(length/time.Minute) - 1 {
 						time.Sleep(time.Minute - 5*time.Second)
@@ -162,7 +163,7 @@ func (r *rig) dies(leads bool) {
 // TestRate_OutlivesAPause: now and then no node renews its consent for a while, as if all were paused. The same leader then
 // lends again and still knows what is left. (A burst of one has no room for the request after one that had to wait.)
 func TestRate_OutlivesAPause(t *testing.T) {
-	for _, plan := range []plan{{2, 5}, {10, 20}, {100, 200}} {
+	for _, plan := range size.Of([]plan{{10, 20}}, []plan{{2, 5}, {10, 20}, {100, 200}}) {
 		t.Run(plan.String(), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				r := newLendingRig(t, 3, planned(1, plan))

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 // TestIndex_MatchesItsModel sets and removes vectors of all kinds, keeps versions, and holds the answers of each against the
@@ -198,10 +200,11 @@ func TestSet_CopiesLittle(t *testing.T) {
 
 // TestIndex_ShrinksWithWhatItHolds removes nearly all vectors, in an order that leaves some of each partition for long.
 func TestIndex_ShrinksWithWhatItHolds(t *testing.T) {
-	const n, left = 60_000, 1000
+	const left = 1000
+	n := size.Of(15_000, 60_000)
 	x, all := filled(Config{Dimensions: 32}, n, newClusters(11, 32, 300).next)
 	for i := range uint64(n - left) {
-		id := i * 7919 % n
+		id := i * 7919 % uint64(n)
 		x.Remove(id, 2+i/1000)
 		delete(all, id)
 	}

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 // narrowed is held while GOMAXPROCS is 1, so that parallel tests do not restore it under each other.
@@ -19,7 +21,7 @@ var narrowed sync.Mutex
 // Test is synctest.Test. Under the race detector the whole process runs on one thread meanwhile.
 func Test(t *testing.T, test func(*testing.T)) {
 	t.Helper()
-	if raceDetector {
+	if size.RaceDetector {
 		narrowed.Lock()
 		defer narrowed.Unlock()
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))

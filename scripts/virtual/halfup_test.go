@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 const (
@@ -56,7 +57,7 @@ type halfUp struct {
 // apply, requests of known tenants get the same responses as if it were always up, and every admitted request is billed
 // once.
 func TestHub_UpHalfOfTheTime(t *testing.T) {
-	length, random := time.Duration(cluster.Size(30, 24*60))*time.Minute, cluster.Random(t)
+	length, random := time.Duration(cluster.Size(size.Of(6, 30), 24*60))*time.Minute, cluster.Random(t)
 	bubble.Test(t, func(t *testing.T) {
 		turn := time.Now().UTC().AddDate(0, 1, 0) // a bubble begins with a month; half of the time is in the next one
 		time.Sleep(time.Until(turn.Add(-length / 2)))
@@ -101,14 +102,15 @@ func newHalfUp(t *testing.T, random *rand.Rand) *halfUp {
 // toggleHub lets the hub go up and down, with changes while it is up, and returns how long it was down.
 func (h *halfUp) toggleHub(length time.Duration) (down time.Duration) {
 	kinds := []string{`{"status":500}`, `{"drop":true}`, `{"latency_ms":10000}`, `{"status":401}`}
+	longest := min(longestSpell, length/3)
 	for end := time.Now().Add(length); time.Now().Before(end); {
-		for spell := randomDuration(h.random, longestSpell); spell > 0; {
-			pause := min(spell, randomDuration(h.random, longestSpell/2))
+		for spell := randomDuration(h.random, longest); spell > 0; {
+			pause := min(spell, randomDuration(h.random, longest/2))
 			time.Sleep(pause)
 			spell -= pause
 			h.changeUser(h.users[h.random.IntN(users)])
 		}
-		spell := min(time.Until(end), randomDuration(h.random, longestSpell))
+		spell := min(time.Until(end), randomDuration(h.random, longest))
 		h.hub.Faults(kinds[h.random.IntN(len(kinds))])
 		time.Sleep(spell)
 		h.hub.Faults(`{}`)

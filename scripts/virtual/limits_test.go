@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/size"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -45,7 +46,7 @@ type span struct{ asked, answered time.Time }
 // with wrong clocks. The limits are never exceeded, the rate limit in no time window. After the faults, the rest of the
 // month can be used up, and all of it is billed.
 func TestLimits_UnderFaults(t *testing.T) {
-	length, random := time.Duration(cluster.Size(3, 30))*time.Minute, cluster.Random(t)
+	length, random := time.Duration(cluster.Size(size.Of(1, 3), 30))*time.Minute, cluster.Random(t)
 	bubble.Test(t, func(t *testing.T) {
 		w := newLimited(t, random)
 		monthID, monthKey := w.tenant("month", tenancy.Limits{RequestsPerMonth: tenancy.LimitOf(month)})

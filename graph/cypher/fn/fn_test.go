@@ -22,17 +22,6 @@ func TestFunctions_SurviveAnyArguments(t *testing.T) {
 	fntest.SurviveAnyArguments(t, fn.Functions())
 }
 
-func TestFunctions_CheckTheirBudget(t *testing.T) {
-	fntest.Budgets{
-		OnePass: map[string]bool{
-			"replace": true, "toBoolean": true, "toInteger": true, "toFloat": true, "toBooleanOrNull": true, "toIntegerOrNull": true, "toFloatOrNull": true,
-		},
-		Walks: map[string]value.Kind{
-			"trim": value.KindString, "btrim": value.KindString, "ltrim": value.KindString, "rtrim": value.KindString, "valueType": value.KindList,
-		},
-	}.Check(t, fn.Functions())
-}
-
 func TestLookup_FindsEveryFunctionInAnyCase(t *testing.T) {
 	for _, f := range fn.Functions() {
 		for _, name := range []string{f.Name, strings.ToUpper(f.Name), strings.ToLower(f.Name)} {

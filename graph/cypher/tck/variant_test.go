@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/parse"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 // variant is the engine with other planner rules or indexes, which must not change any result.
@@ -85,9 +86,6 @@ func (s *variantSession) index() error {
 	return s.advance(draft)
 }
 
-// raceShare is the number of scenarios for each one that the variants run under the race detector.
-const raceShare = 5
-
 // TestVariants_GiveTheSameResults runs the TCK with other plans and with indexes: the same scenarios must pass.
 func TestVariants_GiveTheSameResults(t *testing.T) {
 	folder := kitFolder(t)
@@ -98,7 +96,7 @@ func TestVariants_GiveTheSameResults(t *testing.T) {
 			t.Parallel()
 			named := loadGraphs(t, folder, v)
 			for i, s := range scenarios {
-				if !wins[s.name] || raceEnabled && i%raceShare != 0 {
+				if !wins[s.name] || i%size.Of(5, 1) != 0 {
 					continue
 				}
 				if end := judge(v, named, s); end.verdict != passed {

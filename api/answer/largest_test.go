@@ -1,0 +1,35 @@
+//go:build !race
+
+package answer
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// TestAppendRow_ARowHasABound: a row of few values can be huge, because repeated values are written each time.
+// Nothing here runs at once, and the race detector would take long; .ci/run has a step without it.
+func TestAppendRow_ARowHasABound(t *testing.T) {
+	text := value.String(strings.Repeat("x", 1<<20))
+	many := make([]value.Value, 1<<20)
+	for i := range many {
+		many[i] = text
+	}
+	held := make([]value.Value, 1<<20)
+	for i := range held {
+		held[i] = value.Node(0)
+	}
+	for name, row := range map[string][]value.Value{
+		"texts": {value.List(many)}, "texts in a map": {value.MapOf(properties("a", value.List(many)))}, "nodes": {value.List(held)},
+		"one text": {value.String(strings.Repeat("x", MaxRowBytes))},
+	} {
+		var limit *cypher.LimitError
+		if got, err := AppendRow([]byte("before"), small(t), row); !errors.As(err, &limit) || string(got) != "before" {
+			t.Errorf("%s: got %d bytes and error %v, want a LimitError and an unchanged buffer", name, len(got), err)
+		}
+	}
+}

@@ -1,5 +1,0 @@
-//go:build !race
-
-package tck
-
-const raceEnabled = false
