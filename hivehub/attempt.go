@@ -77,6 +77,9 @@ func isTransient(err error) bool {
 func (a *attempts) run(ctx context.Context, what call, try func(context.Context) ([]byte, error)) ([]byte, error) {
 	tries := 0
 	data, err := a.retry.WithContext(ctx).Get(func() ([]byte, error) {
+		if err := a.pace(ctx, what); err != nil {
+			return nil, err
+		}
 		if !a.breaker.TryAcquirePermit() {
 			return nil, &CallError{Call: what.String(), Kind: ErrBreakerOpen}
 		}

@@ -16,6 +16,7 @@ const (
 	callUsers
 	callKeys
 	callKey
+	callValidate
 	callCount
 )
 
@@ -28,6 +29,7 @@ var callTable = [callCount]struct{ method, path string }{
 	callUsers:         {http.MethodGet, "/api/internal/nexus/users"},
 	callKeys:          {http.MethodGet, "/api/internal/nexus/keys"},
 	callKey:           {http.MethodGet, "/api/internal/nexus/keys/{keyId}"},
+	callValidate:      {http.MethodPost, "/v1/access-keys/validate"},
 }
 
 func (c call) method() string { return callTable[c].method }

@@ -134,7 +134,7 @@ func decodeUsers(data []byte) (Page[User], error) {
 	if err := decodeJSON(data, &page); err != nil {
 		return Page[User]{}, err
 	}
-	return decodeRows(page.Users, page.Next, "users", (*User).check, func(u *User) string { return u.UserID })
+	return decodeRows(page.Users, page.Next, "users", decodeUser, (*User).check, func(u *User) string { return u.UserID })
 }
 
 func decodeKeys(data []byte) (Page[Key], error) {
@@ -142,10 +142,12 @@ func decodeKeys(data []byte) (Page[Key], error) {
 	if err := decodeJSON(data, &page); err != nil {
 		return Page[Key]{}, err
 	}
-	return decodeRows(page.Keys, page.Next, "keys", (*Key).check, func(k *Key) string { return k.KeyID })
+	return decodeRows(page.Keys, page.Next, "keys", func(data []byte, k *Key) error { return decodeJSON(data, k) }, (*Key).check,
+		func(k *Key) string { return k.KeyID })
 }
 
-func decodeRows[Row any](raw rawRows, next *Cursor, name string, check func(*Row) error, id func(*Row) string) (Page[Row], error) {
+func decodeRows[Row any](raw rawRows, next *Cursor, name string, decode func([]byte, *Row) error, check func(*Row) error,
+	id func(*Row) string) (Page[Row], error) {
 	if raw == nil {
 		return Page[Row]{}, fmt.Errorf("the list %q is missing", name)
 	}
@@ -158,7 +160,7 @@ func decodeRows[Row any](raw rawRows, next *Cursor, name string, check func(*Row
 	page := Page[Row]{Next: *next}
 	for _, data := range raw {
 		var row Row
-		err := decodeJSON(data, &row)
+		err := decode(data, &row)
 		if err == nil {
 			err = check(&row)
 		}

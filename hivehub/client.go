@@ -182,45 +182,54 @@ func (c *Client) Health(ctx context.Context) error {
 	return nil
 }
 
-// UserDatabases returns a user's databases and quota.
+// UserDatabases returns a user's databases and quota. With [ErrNoLimits] it returns them too.
 func (c *Client) UserDatabases(ctx context.Context, userID string) (UserDatabases, error) {
-	if err := CheckUserID(userID); err != nil {
-		return UserDatabases{}, invalidRequest(callUserDatabases, err)
-	}
-	var answer UserDatabases
-	path := "/api/internal/nexus/user/" + url.PathEscape(userID) + "/databases"
-	if err := c.get(ctx, request{call: callUserDatabases, path: path}, &answer); err != nil {
+	answer, err := c.getQuota(ctx, callUserDatabases, userID)
+	if err != nil {
 		return UserDatabases{}, err
 	}
-	if answer.UserID != userID || answer.Quota.UserID != "" && answer.Quota.UserID != userID {
-		return UserDatabases{}, wrongTenant(callUserDatabases, answer.UserID)
+	if answer.UserID == "" && answer.Wrapped.UserID == "" {
+		return UserDatabases{}, wrongTenant(callUserDatabases, "")
 	}
-	answer.Quota.UserID = userID
-	if err := answer.Quota.check(); err != nil {
-		return UserDatabases{}, invalidResponse(callUserDatabases, err.Error())
+	quota, err := checkedQuota(callUserDatabases, answer, userID)
+	return UserDatabases{UserID: quota.UserID, Quota: quota, Databases: answer.databaseNames()}, err
+}
+
+// UserQuota returns a user's quota. The contract does not require the user's id in the response, but if there is one,
+// it must match. With [ErrNoLimits] it returns the quota too, which may have a status.
+func (c *Client) UserQuota(ctx context.Context, userID string) (Quota, error) {
+	answer, err := c.getQuota(ctx, callUserQuota, userID)
+	if err != nil {
+		return Quota{}, err
+	}
+	return checkedQuota(callUserQuota, answer, userID)
+}
+
+func (c *Client) getQuota(ctx context.Context, what call, userID string) (*quotaAnswer, error) {
+	if err := CheckUserID(userID); err != nil {
+		return nil, invalidRequest(what, err)
+	}
+	answer := &quotaAnswer{}
+	path := strings.Replace(callTable[what].path, "{userId}", url.PathEscape(userID), 1)
+	if err := c.get(ctx, request{call: what, path: path}, answer); err != nil {
+		return nil, err
+	}
+	if other := answer.otherUser(userID); other != "" {
+		return nil, wrongTenant(what, other)
 	}
 	return answer, nil
 }
 
-// UserQuota returns a user's quota. The contract does not require the user's id in the response, but if there is one,
-// it must match.
-func (c *Client) UserQuota(ctx context.Context, userID string) (Quota, error) {
-	if err := CheckUserID(userID); err != nil {
-		return Quota{}, invalidRequest(callUserQuota, err)
+func checkedQuota(what call, answer *quotaAnswer, userID string) (Quota, error) {
+	quota := answer.quota()
+	quota.UserID = userID
+	if err := quota.check(); err != nil {
+		return Quota{}, invalidResponse(what, err.Error())
 	}
-	var answer Quota
-	path := "/api/internal/nexus/user/" + url.PathEscape(userID) + "/quota"
-	if err := c.get(ctx, request{call: callUserQuota, path: path}, &answer); err != nil {
-		return Quota{}, err
+	if quota.empty() {
+		return quota, &CallError{Call: what.String(), Status: http.StatusOK, Kind: ErrNoLimits}
 	}
-	if answer.UserID != "" && answer.UserID != userID {
-		return Quota{}, wrongTenant(callUserQuota, answer.UserID)
-	}
-	answer.UserID = userID
-	if err := answer.check(); err != nil {
-		return Quota{}, invalidResponse(callUserQuota, err.Error())
-	}
-	return answer, nil
+	return quota, nil
 }
 
 // ReportUsage sends a user's cumulative totals. It returns the highest sequence number that the hub has for the

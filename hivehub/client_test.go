@@ -127,7 +127,7 @@ func TestClient_RefusesAnswersThatSayLessThanAsked(t *testing.T) {
 		"no users":               {`{"next":"a"}`, func(c *Client) error { _, err := c.Users(ctx, ""); return err }, ErrSerialization},
 		"no next":                {`{"keys":[]}`, func(c *Client) error { _, err := c.Keys(ctx, ""); return err }, ErrSerialization},
 		"no health":              {`{}`, func(c *Client) error { return c.Health(ctx) }, ErrSerialization},
-		"quota below zero":       {`{"max_nodes":-1}`, func(c *Client) error { _, err := c.UserQuota(ctx, "u1"); return err }, ErrSerialization},
+		"quota below zero":       {`{"max_nodes":-2}`, func(c *Client) error { _, err := c.UserQuota(ctx, "u1"); return err }, ErrSerialization},
 		"quota as text":          {`{"burst":"many"}`, func(c *Client) error { _, err := c.UserQuota(ctx, "u1"); return err }, ErrSerialization},
 		"unknown status":         {`{"status":"frozen"}`, func(c *Client) error { _, err := c.UserQuota(ctx, "u1"); return err }, ErrSerialization},
 		"sent: no user":          {`{}`, func(c *Client) error { _, err := c.UserQuota(ctx, ".."); return err }, ErrValidation},

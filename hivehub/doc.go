@@ -3,6 +3,8 @@
 // A walk:
 //
 //	wire.go, figure.go   the contract's types, parsed leniently; check.go checks what matters
+//	answer.go            the forms in which a hub may write a quota or an error
+//	published.go, accesskey.go, usagefields.go   the rows and calls of the published contract; api/internal/hubpoll makes them
 //	Client               all calls of the contract, with retries and a circuit breaker
 //	Verifier             verifies signed events, which only trigger a pull
 //	Windows              fresh, stale or expired, by the age of the last complete pull

@@ -36,6 +36,8 @@ var (
 	ErrBreakerOpen = fmt.Errorf("%w: the circuit breaker is open", ErrServiceUnavailable)
 	// ErrWrongTenant says that a response is about another tenant or key than requested. It is an ErrSerialization.
 	ErrWrongTenant = fmt.Errorf("%w: the response is about another tenant", ErrSerialization)
+	// ErrNoLimits says that a response has neither a plan nor limits. It is an ErrSerialization.
+	ErrNoLimits = fmt.Errorf("%w: the response has neither a plan nor limits", ErrSerialization)
 	// ErrClosed says that the client is closed. It is an ErrServiceUnavailable.
 	ErrClosed = fmt.Errorf("%w: the client is closed", ErrServiceUnavailable)
 )

@@ -1,6 +1,7 @@
 package hivehub
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -96,7 +97,9 @@ func (r *Reconciler) logRefused(rows []RowError) {
 func (r *Reconciler) applyUsers(ctx context.Context, page Page[User]) error {
 	changed := newUserChanges(r.machine)
 	for i := range page.Rows {
-		changed.add(rowOfQuota(&page.Rows[i].Quota))
+		if row, usable := r.rowOf(&page.Rows[i].Quota, changed.known); usable {
+			changed.add(row)
+		}
 	}
 	move := moveOf(r.machine.Cursors().Users, page.Next)
 	rows := changed.rows()
@@ -111,6 +114,24 @@ func (r *Reconciler) applyUsers(ctx context.Context, page Page[User]) error {
 	}
 	return r.propose(ctx, Change{Users: rows, UsersMove: move})
 }
+
+// rowOf converts a quota. One with neither plan nor limits is a fault: a known user keeps its limits, and takes only a
+// status that the hub names.
+func (r *Reconciler) rowOf(q *Quota, lookUp func(string) (UserRow, bool)) (row UserRow, usable bool) {
+	row = rowOfQuota(q)
+	if !q.empty() {
+		r.userFaults.Set(q.UserID, nil)
+		return row, true
+	}
+	r.userFaults.Set(q.UserID, ErrNoLimits)
+	r.logRefused([]RowError{{ID: clip(q.UserID), Err: ErrNoLimits}})
+	known, usable := lookUp(q.UserID)
+	row.Plan, row.Explicit, row.Limits, row.Status = known.Plan, known.Explicit, known.Limits, cmp.Or(q.Status, known.Status)
+	return row, usable
+}
+
+// LimitFaults describes the users whose last answer had neither plan nor limits; none while the reconciler does not run.
+func (r *Reconciler) LimitFaults() LimitFaults { return r.userFaults.Summary() }
 
 // moveOf returns the move of a cursor, nil if it stays.
 func moveOf(from, to Cursor) *CursorMove {
@@ -254,8 +275,9 @@ func (c *keyChanges) findUser(ctx context.Context, id string) (bool, error) {
 func (r *Reconciler) fetchUser(ctx context.Context, id string) (row UserRow, found bool, err error) {
 	quota, err := r.client.UserQuota(ctx, id)
 	switch {
-	case err == nil:
-		return rowOfQuota(&quota), true, nil
+	case err == nil, errors.Is(err, ErrNoLimits):
+		row, found = r.rowOf(&quota, r.machine.User)
+		return row, found, nil
 	case errors.Is(err, ErrNotFound), errors.Is(err, ErrSerialization), errors.Is(err, ErrBadRequest), errors.Is(err, ErrValidation):
 		r.logRefused([]RowError{{ID: clip(id), Err: fmt.Errorf("fetch the user: %w", err)}})
 		return UserRow{}, false, nil

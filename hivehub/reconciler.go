@@ -47,6 +47,7 @@ type Reconciler struct {
 	wakePull   chan struct{} // capacity 1
 	wakeSend   chan struct{} // capacity 1
 	learner    *Learner
+	userFaults UserFaults
 	// lastPeriodUser is the user after which the next pull looks for ended periods. Only pulls use it.
 	lastPeriodUser string
 
@@ -145,6 +146,7 @@ func (r *Reconciler) Run(ctx context.Context) error {
 		close(left.done)
 	}
 	r.learner.Close()
+	r.userFaults.Clear()
 	return nil
 }
 

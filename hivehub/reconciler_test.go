@@ -527,7 +527,7 @@ func TestReconciler_LargeAndEndlessPages(t *testing.T) {
 		s := newTestReconciler(t)
 		var users, keys []string
 		for i := range 2*MaxChangeRows + 5 {
-			users = append(users, fmt.Sprintf(`{"user_id":"u%d"}`, i))
+			users = append(users, fmt.Sprintf(`{"user_id":"u%d","plan":"free"}`, i))
 			keys = append(keys, strings.NewReplacer(`"u1"`, fmt.Sprintf(`"u%d"`, i), keyID, fmt.Sprintf("%016d", i)).Replace(keyJSON))
 		}
 		s.set("/api/internal/nexus/users?since=", `{"users":[`+strings.Join(users, ",")+`],"next":"a"}`)

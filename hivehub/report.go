@@ -26,8 +26,9 @@ type ReportFaults struct {
 	Cause string
 }
 
-func (f *ReportFaults) add(err error) {
-	refused := !hubUnavailable(err) || errors.Is(err, ErrAuthentication)
+// Add counts a report that failed with err.
+func (f *ReportFaults) Add(err error) {
+	refused := !Unavailable(err) || errors.Is(err, ErrAuthentication)
 	if f.Refused == 0 && (refused || f.Failed == 0) {
 		f.Cause = err.Error()
 	}
@@ -89,8 +90,8 @@ func (r *Reconciler) send(ctx context.Context, batch []UsageReport, faults *Repo
 				if err == nil {
 					acks = append(acks, ack)
 				} else {
-					faults.add(err)
-					reachable = reachable && !hubUnavailable(err)
+					faults.Add(err)
+					reachable = reachable && !Unavailable(err)
 				}
 				mu.Unlock()
 			}
@@ -139,8 +140,8 @@ func (r *Reconciler) sendOne(ctx context.Context, report UsageReport) (UsageAck,
 	return UsageAck{UserID: report.UserID, Period: report.Period, Seq: report.Seq, Accepted: accepted}, nil
 }
 
-// hubUnavailable reports whether an error means that no call will succeed now.
-func hubUnavailable(err error) bool {
+// Unavailable reports whether an error means that no call will succeed now.
+func Unavailable(err error) bool {
 	return isTransient(err) || errors.Is(err, ErrServiceUnavailable) || errors.Is(err, ErrHTTP) || errors.Is(err, ErrAuthentication)
 }
 

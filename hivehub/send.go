@@ -100,7 +100,7 @@ func (c *Client) try(ctx context.Context, what call, target string, header http.
 	if body != nil {
 		reader = bytes.NewReader(body)
 	}
-	sent, err := http.NewRequestWithContext(ctx, what.method(), target, reader)
+	sent, err := http.NewRequestWithContext(paceResends(ctx), what.method(), target, reader)
 	if err != nil {
 		return nil, invalidRequest(what, err)
 	}
@@ -134,12 +134,5 @@ func connectionError(what call, err error) error {
 
 // statusError returns the error of a response that is not 2xx.
 func statusError(what call, status int, data []byte) error {
-	var body struct {
-		Error string `json:"error"`
-	}
-	message := ""
-	if json.Unmarshal(data, &body) == nil {
-		message = clip(body.Error)
-	}
-	return &CallError{Call: what.String(), Status: status, Message: message, Kind: kindOfStatus(status)}
+	return &CallError{Call: what.String(), Status: status, Message: clip(errorMessage(data)), Kind: kindOfStatus(status)}
 }

@@ -63,7 +63,7 @@ func TestWire_NamesOfTheContract(t *testing.T) {
 
 func TestPage_InvalidRowsDoNotAffectOthers(t *testing.T) {
 	page, err := decodeUsers([]byte(`{"users":[{"user_id":"a","plan":"pro","status":"suspended"},{"user_id":7},{"user_id":"b","status":"frozen"},
-		{"user_id":"c","quota":{"max_nodes":-1}},{"user_id":"d","quota":{"user_id":"e"}},{},{"user_id":"f"}],"next":"x","more":1}`))
+		{"user_id":"c","quota":{"max_nodes":-2}},{"user_id":"d","quota":{"user_id":"e"}},{},{"user_id":"f"}],"next":"x","more":1}`))
 	if err != nil || page.Next != "x" || len(page.Rows) != 2 || len(page.Refused) != 5 {
 		t.Fatalf("got %+v, %v, want 2 valid and 5 refused rows", page, err)
 	}
