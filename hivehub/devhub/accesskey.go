@@ -83,7 +83,7 @@ func (h *Hub) createKey(q *request) (int, any, error) {
 	}
 	h.pusher.enqueue("key.created", row.KeyID)
 	return http.StatusCreated, newAccessKey{
-		KeyID: row.KeyID, AccessKey: text.Reveal(), UserID: q.user, Plan: plan, Name: row.Name, Environment: row.Environment,
+		KeyID: row.KeyID, AccessKey: h.keyText(text.Reveal()), UserID: q.user, Plan: plan, Name: row.Name, Environment: row.Environment,
 		AllowedFunctions: row.AllowedFunctions, CreatedAt: row.CreatedAt, ExpiresAt: row.ExpiresAt,
 	}, nil
 }

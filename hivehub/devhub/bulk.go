@@ -42,6 +42,9 @@ func (h *Hub) createUsers(q *request) (int, any, error) {
 	if err := h.write(func(s *state) (*change, error) { return rows, s.numberNewUsers(rows) }); err != nil {
 		return 0, nil, err
 	}
+	for i := range created {
+		created[i].AccessKey = h.keyText(created[i].AccessKey)
+	}
 	h.pusher.enqueue("key.created", created[len(created)-1].KeyID) // any event makes the cluster pull all changes
 	return http.StatusCreated, map[string]any{"users": created}, nil
 }

@@ -1,10 +1,11 @@
-// Package devhub is a working HiveHub for development and tests. It supports every call of the contract and stores its data in
-// one file.
+// Package devhub is a working HiveHub for development and tests. It supports every call of either contract and stores its data
+// in one file.
 //
 // A walk:
 //
 //	hub.go, route.go     [Open]; the table of routes with their callers and handlers
 //	internal.go          the calls of Nexus, with the service key
+//	published.go, gateway.go   those calls in the published contract, and its gateway
 //	account.go, accesskey.go   the calls of users: register, login, plans, upgrade, keys
 //	dev.go               routes for tests: users, usage, calls, faults, pushes
 //	bulk.go              many users with keys in one call, for benchmarks

@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -36,6 +37,10 @@ type Options struct {
 	Dir string
 	// ServiceKey is the key that Nexus must send.
 	ServiceKey tenancy.Secret
+	// Contract is hivehub.ContractPublished or, also if it is "", the extended one. Only the former has a Gateway, and only the
+	// latter pushes events.
+	Contract string
+	Gateway  Gateway
 	// Push are the URLs that events are sent to: a node's address, or its events route.
 	Push []string
 	// EventsSecret signs events; required with Push.
@@ -53,6 +58,7 @@ type Hub struct {
 	options  Options
 	logger   *slog.Logger
 	now      func() time.Time
+	table    []route
 	routes   http.Handler
 	calls    *callCounts
 	faults   *faultSwitch
@@ -71,8 +77,16 @@ func Open(options Options) (*Hub, error) {
 		return nil, fmt.Errorf("the service key must be at least %d printable ASCII characters without spaces", MinServiceKey)
 	}
 	h := &Hub{
-		options: options, logger: options.Logger, now: options.Now, state: newState(), calls: newCallCounts(),
+		options: options, logger: options.Logger, now: options.Now, state: newState(), table: routesOf(options.Contract),
 		hashing: make(chan struct{}, maxHashing), requests: make(chan struct{}, maxRequests),
+	}
+	if !slices.Contains([]string{"", hivehub.ContractExtended, hivehub.ContractPublished}, options.Contract) || h.published() && len(options.Push) > 0 {
+		return nil, errors.New(`the contract must be "extended" or "published", and only the former pushes events`)
+	}
+	h.calls = newCallCounts(h.table)
+	gateway, err := h.newGateway()
+	if err != nil {
+		return nil, err
 	}
 	if h.logger == nil {
 		h.logger = slog.New(slog.DiscardHandler)
@@ -85,7 +99,6 @@ func Open(options Options) (*Hub, error) {
 		chance = rand.Float64
 	}
 	h.faults = newFaultSwitch(chance, h.now)
-	var err error
 	if h.pusher, err = newPusher(options.Push, options.EventsSecret, h.faults, h.now, h.logger); err != nil {
 		return nil, err
 	}
@@ -97,7 +110,7 @@ func Open(options Options) (*Hub, error) {
 		h.logger.Warn("removed an incomplete, unacknowledged change from the end of the hub's journal", "bytes", torn)
 	}
 	h.journal = journal
-	h.routes = h.newRoutes()
+	h.routes = h.newRoutes(gateway)
 	h.pusher.start()
 	return h, nil
 }

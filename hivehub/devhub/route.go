@@ -35,7 +35,7 @@ type route struct {
 	handle    func(h *Hub, c *request) (int, any, error)
 }
 
-// routes lists all routes of the hub.
+// routes lists all routes of the extended contract.
 var routes = []route{
 	{"GET", "/health", anyone, true, (*Hub).health},
 	{"GET", "/api/internal/nexus/user/{userId}/databases", nexus, true, (*Hub).userDatabases},
@@ -64,8 +64,19 @@ var routes = []route{
 	{"POST", "/dev/faults", operator, false, (*Hub).setFaults},
 }
 
-// Routes returns all routes as method and path.
-func Routes() []string {
+// Routes returns all routes of the extended contract as method and path.
+func Routes() []string { return routeNames(routes) }
+
+// Routes returns the routes that the hub serves as method and path.
+func (h *Hub) Routes() []string {
+	list := routeNames(h.table)
+	if len(h.options.Gateway.Nodes) > 0 {
+		list = append(list, "ANY "+GatewayPath+"/{path}")
+	}
+	return list
+}
+
+func routeNames(routes []route) []string {
 	list := make([]string, 0, len(routes))
 	for _, r := range routes {
 		list = append(list, r.method+" "+r.path)
@@ -106,7 +117,7 @@ type callCounts struct {
 	counts []atomic.Uint64
 }
 
-func newCallCounts() *callCounts {
+func newCallCounts(routes []route) *callCounts {
 	c := &callCounts{counts: make([]atomic.Uint64, len(routes))}
 	for _, r := range routes {
 		name := r.method + " " + r.path
@@ -129,13 +140,17 @@ func (c *callCounts) nonZero() map[string]uint64 {
 	return called
 }
 
-func (h *Hub) newRoutes() http.Handler {
+func (h *Hub) newRoutes(gateway http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	methods := map[string][]string{}
-	for i, r := range routes {
+	for i, r := range h.table {
 		mux.HandleFunc(r.method+" "+r.path, func(w http.ResponseWriter, q *http.Request) { h.serve(w, q, i) })
 		methods[r.path] = append(methods[r.path], r.method)
 	}
+	if gateway != nil {
+		mux.Handle(GatewayPath+"/", gateway)
+	}
+	delete(methods, validatePath) // its other methods belong to the route of a key
 	for path, allowed := range methods {
 		allow := strings.Join(allowed, ", ")
 		mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) {
@@ -151,7 +166,7 @@ func (h *Hub) newRoutes() http.Handler {
 
 // serve serves a request, including simulated faults.
 func (h *Hub) serve(w http.ResponseWriter, q *http.Request, index int) {
-	r := routes[index]
+	r := h.table[index]
 	h.calls.counts[index].Add(1)
 	body, err := readBody(q)
 	if err != nil {
