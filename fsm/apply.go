@@ -192,6 +192,8 @@ func (b *batch) command(c Command) Result {
 		return b.ledgerTick(c)
 	case *HubChange:
 		return b.hubChange(c)
+	case *HubPoll:
+		return b.hubPoll(c)
 	case *AuditHeads:
 		return b.auditHeads(c)
 	}

@@ -43,6 +43,7 @@ type (
 	IdempotencyKey = command.IdempotencyKey
 	LedgerTick     = command.LedgerTick
 	HubChange      = command.HubChange
+	HubPoll        = command.HubPoll
 
 	// InvalidError says that a command asks for something that contradicts itself.
 	InvalidError = command.InvalidError

@@ -34,6 +34,7 @@ type hubState struct {
 	outbox          *btree.BTreeG[outboxEntry]
 	// closed has the closed series of each month, oldest first. Once loaded it is replaced, never changed.
 	closed map[tenantMonth][]closedSeries
+	polls  pollState
 }
 
 // hubUser is a user of the hub with its tenant. It is replaced, never changed.
@@ -46,18 +47,21 @@ type hubUser struct {
 	deletedMs int64
 	// droppedPeriod is the period in which the tenant was dropped. The user gets no new one before the next period.
 	droppedPeriod string
+	// checkedMs is when the published contract last read the user's limits; 0: never. It has a record of its own.
+	checkedMs int64
 }
 
 func newHubState() hubState {
 	return hubState{
 		users: &btree.Map[string, *hubUser]{}, resets: newMultimap[int64, string](), deleted: newMultimap[int64, string](), outbox: newOutbox(),
-		closed: map[tenantMonth][]closedSeries{},
+		closed: map[tenantMonth][]closedSeries{}, polls: newPollState(),
 	}
 }
 
 // copied returns a copy for readers.
 func (h hubState) copied() hubState {
 	h.users, h.resets, h.deleted, h.outbox = h.users.Copy(), h.resets.Copy(), h.deleted.Copy(), h.outbox.Copy()
+	h.polls = h.polls.copied()
 	return h
 }
 
@@ -75,9 +79,10 @@ func (h Hub) now() *published { return h.machine.published.Load() }
 // Cursors implements hivehub.Machine.
 func (h Hub) Cursors() hivehub.Cursors { return h.now().hub.cursors }
 
-// LastPull implements hivehub.Machine.
+// LastPull implements hivehub.Machine. In the published contract it is the last contact with the hub.
 func (h Hub) LastPull() time.Time {
-	if ms := h.now().hub.pulledMs; ms != 0 {
+	hub := &h.now().hub
+	if ms := max(hub.pulledMs, hub.polls.contactMs); ms != 0 {
 		return time.UnixMilli(ms)
 	}
 	return time.Time{}
@@ -176,6 +181,12 @@ func (st *state) loadHub(sys store.System) error {
 		switch {
 		case string(suffix) == hubPulledSuffix:
 			return st.hub.decodePulled(value)
+		case string(suffix) == hubContactSuffix:
+			return decodeTime(value, &st.hub.polls.contactMs)
+		case bytes.HasPrefix(suffix, []byte(hubKeyPrefix)):
+			return st.hub.loadValidatedKey(value)
+		case bytes.HasPrefix(suffix, []byte(hubCheckPrefix)):
+			return st.hub.loadCheck(string(suffix[len(hubCheckPrefix):]), value)
 		case bytes.HasPrefix(suffix, []byte(hubSeriesPrefix)):
 			return st.hub.loadSeries(value)
 		case len(suffix) > len(hubUserPrefix) && string(suffix[:len(hubUserPrefix)]) == hubUserPrefix:

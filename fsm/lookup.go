@@ -80,6 +80,10 @@ func (h *hubState) putUser(u *hubUser) {
 	if old, replaced := h.users.Set(id, u); replaced {
 		h.resets.Delete(indexEntry[int64, string]{old.row.ResetsAtMs, id})
 		h.deleted.Delete(indexEntry[int64, string]{old.deletedMs, id})
+		h.polls.checks.Delete(indexEntry[int64, string]{old.checkedMs, id})
+	}
+	if u.deletedMs == 0 && !u.tenant.IsZero() {
+		h.polls.checks.Set(indexEntry[int64, string]{u.checkedMs, id})
 	}
 	if u.row.Status == tenancy.StatusActive && u.row.ResetsAtMs != 0 {
 		h.resets.Set(indexEntry[int64, string]{u.row.ResetsAtMs, id})

@@ -27,7 +27,11 @@ func newOutbox() *btree.BTreeG[outboxEntry] {
 }
 
 // Outbox implements hivehub.Machine.
-func (h Hub) Outbox(after hivehub.OutboxPlace, limit int) (list []hivehub.UsageReport) {
+func (h Hub) Outbox(after hivehub.OutboxPlace, limit int) []hivehub.UsageReport {
+	return h.outbox(after, limit, (*published).reportOf)
+}
+
+func (h Hub) outbox(after hivehub.OutboxPlace, limit int, reportOf func(*published, *tenant, *ledger.Month) hivehub.UsageReport) (list []hivehub.UsageReport) {
 	now := h.now()
 	now.hub.outbox.Ascend(outboxEntry{userID: after.UserID}, func(e outboxEntry) bool {
 		if len(list) >= limit {
@@ -39,7 +43,7 @@ func (h Hub) Outbox(after hivehub.OutboxPlace, limit int) (list []hivehub.UsageR
 		t, _ := now.registry.tenants.Get(e.tenant)
 		book, _ := now.ledger.books.Get(e.tenant)
 		at := slices.IndexFunc(book.Months, func(m ledger.Month) bool { return m.Period == e.period })
-		list = append(list, now.reportOf(t, &book.Months[at]))
+		list = append(list, reportOf(now, t, &book.Months[at]))
 		return true
 	})
 	return list

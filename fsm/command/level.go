@@ -27,7 +27,9 @@ const (
 	// LevelBounds adds SetDatabaseLimit and lifts the default limit of a database, has raft-boltdb write the stable store, and
 	// begins a new series of usage reports after a restore or a recovery.
 	LevelBounds = 9
+	// LevelPublishedHub adds HubPoll, for HiveHub's published contract.
+	LevelPublishedHub = 10
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelBounds
+	FeatureLevel = LevelPublishedHub
 )

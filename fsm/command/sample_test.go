@@ -101,6 +101,14 @@ func samples() []struct {
 		}}},
 		{"audit-heads", &AuditHeads{Header: h, Heads: []AuditHead{{NodeID: "n1", Seq: 300, Hash: AuditHash{1, 31: 2}}}}},
 		{"mark-member", &MarkMember{Header: h, NodeID: "n3", Draining: true}},
+		{"hub-poll", &HubPoll{Header: h, Poll: hivehub.Poll{
+			Users: []hivehub.UserRow{userRow("u-1", 0, tenancy.StatusActive)}, Checks: []hivehub.UserCheck{{UserID: "u-1", AtMs: testTimeMs}},
+			NewMonth: []string{"u-2"}, RejectedKeys: []string{"hub:02"}, ForgetKeysBeforeMs: 5, ContactMs: testTimeMs,
+			Keys: []hivehub.ValidatedKey{{
+				ID: "hub:01", Hash: tenancy.SecretHash{1, 31: 2}, UserID: "u-1", HubID: "k-1", Functions: tenancy.EveryFunction(),
+				ValidatedAtMs: testTimeMs, ExpiresAtMs: testTimeMs + 1,
+			}},
+		}}},
 		{"hub-change", &HubChange{Header: h, Change: hivehub.Change{
 			Users: []hivehub.UserRow{userRow("u-1", 4, tenancy.StatusActive)}, Keys: []hivehub.KeyRow{someKeyRow(1, "u-1")},
 			UsersMove: &hivehub.CursorMove{From: "a", To: "b"}, PulledAt: time.UnixMilli(testTimeMs),

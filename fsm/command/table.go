@@ -28,6 +28,7 @@ const (
 	kindGiveUpWrite       kind = 22
 	kindAdoptTenant       kind = 23
 	kindSetDatabaseLimit  kind = 24
+	kindHubPoll           kind = 25
 )
 
 // row describes a kind.
@@ -65,6 +66,7 @@ var table = [...]row{
 	kindGiveUpWrite:       {make: func() Command { return &GiveUpWrite{} }, level: LevelLargeWrites},
 	kindAdoptTenant:       {make: func() Command { return &AdoptTenant{} }, level: LevelOperations, administrative: true},
 	kindSetDatabaseLimit:  {make: func() Command { return &SetDatabaseLimit{} }, level: LevelBounds, administrative: true},
+	kindHubPoll:           {make: func() Command { return &HubPoll{} }, level: LevelPublishedHub, administrative: true},
 }
 
 // known returns the row of a kind.
