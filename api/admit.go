@@ -9,10 +9,16 @@ import (
 
 // Authenticate turns a credential into a principal, or refuses it. Errors are *refusal.Error.
 func (s *Service) Authenticate(credential string) (tenancy.Principal, error) {
-	return s.Reauthenticate(tenancy.ParseCredential(credential))
+	return s.gate.AuthenticateText(credential)
 }
 
-// Reauthenticate is Authenticate for the further requests of a connection.
+// AuthenticateGateway is Authenticate for a user whom HiveHub's gateway has named. The caller must have checked that the
+// request comes from the gateway.
+func (s *Service) AuthenticateGateway(userID, accessKeyID string) (tenancy.Principal, error) {
+	return s.gate.AuthenticateGateway(userID, accessKeyID)
+}
+
+// Reauthenticate is Authenticate for the further requests of a connection with a key of Nexus.
 func (s *Service) Reauthenticate(credential tenancy.Credential) (tenancy.Principal, error) {
 	return s.gate.Authenticate(credential)
 }

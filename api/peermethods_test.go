@@ -31,11 +31,13 @@ var peerMethods = map[string]tenancy.Function{
 	"ledger.local": tenancy.FunctionPeerStatus, "ledger.recall": tenancy.FunctionPeerStatus,
 	"digest.votes": tenancy.FunctionPeerDigest, "digest.verdict": tenancy.FunctionPeerDigest, "digest.damage": tenancy.FunctionPeerDigest,
 	"digest.store": tenancy.FunctionPeerDigest, "digest.sources": tenancy.FunctionPeerDigest,
+	"control.learn": tenancy.FunctionPeerForward, "control.pull": tenancy.FunctionPeerForward, "control.status": tenancy.FunctionPeerStatus,
+	"control.admit": tenancy.FunctionPeerForward, "control.refresh": tenancy.FunctionPeerForward,
 }
 
 // TestPeerMethods_EachIsForMembersAndKnown checks all calls that are served (LAW 5).
 func TestPeerMethods_EachIsForMembersAndKnown(t *testing.T) {
-	c := apitest.Start(t, 1)
+	c := apitest.StartWith(t, 1, apitest.Options{Control: apitest.StartHub(t).Settings(nil)})
 	served := c.Nodes[0].Raft.Methods()
 	for _, m := range served {
 		function, known := peerMethods[m.Name]

@@ -65,6 +65,9 @@ func (s *Service) Tenant(ctx context.Context, p tenancy.Principal, id string) (t
 }
 
 func (s *Service) createTenant(ctx context.Context, _ tenancy.Principal, spec TenantSpec) (tenancy.Account, uint64, error) {
+	if spec.UserID != "" && s.control != nil && s.control.Polls() {
+		return s.createHubTenant(ctx, spec)
+	}
 	plan, limits, err := tenancy.ResolveLimits(spec.Plan, spec.Limits)
 	if err != nil {
 		return tenancy.Account{}, 0, err

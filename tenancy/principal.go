@@ -61,3 +61,9 @@ func (p Principal) Allows(f Function) bool {
 	}
 	return p.allowed.has(f)
 }
+
+// Within returns the principal with only those of its functions that the set also grants.
+func (p Principal) Within(set FunctionSet) Principal {
+	p.allowed = p.allowed.and(set.effective(p.role))
+	return p
+}

@@ -52,7 +52,7 @@ func (g *Gate) Authenticate(credential tenancy.Credential) (tenancy.Principal, e
 	if stale != nil {
 		return tenancy.Principal{}, g.Explain(stale)
 	}
-	if err := g.rules.CheckTenant(registry, principal); err != nil {
+	if err := g.checkTenant(registry, principal); err != nil {
 		return tenancy.Principal{}, g.Explain(err)
 	}
 	return principal, nil
@@ -142,7 +142,7 @@ func (g *Gate) CheckControl(p tenancy.Principal, function tenancy.Function) erro
 // Forwarded is the leader's own check of a request that another node authenticated. That node may have applied more of the
 // log, so this one catches up before it judges a key that it does not know.
 func (g *Gate) Forwarded(ctx context.Context, keyID string, authVersion uint64) (tenancy.Principal, error) {
-	if !g.rules.Knows(g.config.Machine.Registry(), keyID, authVersion) {
+	if !g.knows(keyID, authVersion) {
 		if err := g.config.Leader.CatchUp(ctx); err != nil {
 			return tenancy.Principal{}, err
 		}
@@ -153,7 +153,7 @@ func (g *Gate) Forwarded(ctx context.Context, keyID string, authVersion uint64) 
 // Reauthorize returns what a key that this node admitted earlier is allowed now.
 func (g *Gate) Reauthorize(keyID string, authVersion uint64) (tenancy.Principal, error) {
 	registry := g.config.Machine.Registry()
-	principal, err := g.rules.Reauthorize(registry, keyID, authVersion, leader.NowMs())
+	principal, err := g.principalOf(registry, keyID, authVersion)
 	if err != nil {
 		return tenancy.Principal{}, err
 	}
@@ -163,7 +163,7 @@ func (g *Gate) Reauthorize(keyID string, authVersion uint64) (tenancy.Principal,
 // Still checks again, with a newer registry, a principal that was admitted earlier. A strong read calls it once this node
 // has caught up, so a revoked key reads nothing on any node, however late the node hears of the revocation.
 func (g *Gate) Still(registry *fsm.Registry, keyID string, authVersion uint64, function tenancy.Function) error {
-	principal, err := g.rules.Reauthorize(registry, keyID, authVersion, leader.NowMs())
+	principal, err := g.principalOf(registry, keyID, authVersion)
 	if err != nil {
 		return err
 	}

@@ -112,10 +112,17 @@ func (s *session) openKey() string {
 
 // renew checks the session's key again, since it may have been revoked or have lost functions.
 func (s *session) renew() error {
-	principal, err := s.server.config.Service.Reauthenticate(s.parsed)
+	principal, err := s.reauthenticate()
 	if refused, ok := errors.AsType[*refusal.Error](err); ok && refused.Code == refusal.InvalidToken {
 		return errAuthExpired
 	}
 	s.principal, s.current.Principal, s.usage.active = principal, principal, err == nil
 	return err
+}
+
+func (s *session) reauthenticate() (tenancy.Principal, error) {
+	if _, own := s.parsed.Key(); own {
+		return s.server.config.Service.Reauthenticate(s.parsed)
+	}
+	return s.server.config.Service.Authenticate(s.credential) // a key of the hub, which renews it by its text
 }

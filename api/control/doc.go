@@ -7,8 +7,15 @@
 //	Plane.Rule    what a tenant may still do, by the age of the last complete pull: local, without I/O, called by the gate
 //	Plane.Status  the state for operators, partly from the leader
 //
-// Invariants: data from the hub becomes state only through the log; of these calls only Learn delays requests, by at most
-// hivehub.LearnWait; two nodes with the same state and time decide alike, whoever leads.
+// In the published contract api/internal/hubpoll runs in place of the reconciler, and there are no events and no Learn:
+//
+//	Plane.GatewayUser, Plane.AccessKey   identify a caller; one that is new waits for the hub, through the leader
+//	Plane.Principal                      authorizes such a caller again: local, without I/O
+//	Plane.Used                           tells the leader, in the background, whose limits are due
+//
+// Invariants: data from the hub becomes state only through the log; only the lookup of a new user or key delays a request, by
+// at most hivehub.LearnWait or AdmitWait; a caller whom the hub identifies never has an operator's permissions; two nodes with the
+// same state and time decide alike, whoever leads.
 //
 // It knows nothing of doors, queries, or how a command becomes a log entry.
 package control

@@ -97,11 +97,21 @@ type Status struct {
 	Outbox int
 	// Breaker is the state of the leader's circuit breaker; "" if the leader did not answer.
 	Breaker hivehub.BreakerState
+
+	// The rest is zero in the extended contract.
+
+	// Blocked is why the hub is not asked at all.
+	Blocked string
+	// ExpiredUsers is the number of users whose limits were last confirmed too long ago. It stops at 1000.
+	ExpiredUsers int
+	// UsageOff means that no usage is sent.
+	UsageOff bool
 }
 
 // Status returns the state as this node sees it. The circuit breaker's comes from the leader.
 func (p *Plane) Status(ctx context.Context) Status {
 	s := Status{State: p.State(), LastPull: p.hub.LastPull(), Outbox: p.hub.Waiting()}
+	p.addPolling(&s)
 	if leader, ok := p.config.Node.Leader(); ok && leader.ID == p.config.Node.Self().ID {
 		s.Breaker = p.reconciler.Status().Breaker
 		return s
@@ -122,14 +132,23 @@ func (p *Plane) serveStatus(context.Context, string, []byte) ([]byte, error) {
 
 // Counts returns what this node's reconciler and plane have counted since the start.
 func (p *Plane) Counts() (hivehub.Counts, Counts) {
-	return p.reconciler.Status().Counts, Counts{
+	hub := p.reconciler.Status().Counts
+	if p.Polls() {
+		hub = p.poller.Counts()
+	}
+	return hub, Counts{
 		Events: p.counts.events.Load(), EventsRefused: p.counts.eventsRefused.Load(), LearnQuestions: p.counts.learnQuestions.Load(),
 		ExpiredRefusals: p.counts.expiredRefusals.Load(), Dropped: p.counts.dropped.Load(),
 	}
 }
 
 // ReportFaults returns the usage reports that the hub did not accept in the last round; none unless this node leads.
-func (p *Plane) ReportFaults() hivehub.ReportFaults { return p.reconciler.ReportFaults() }
+func (p *Plane) ReportFaults() hivehub.ReportFaults {
+	if p.Polls() {
+		return p.poller.Faults().Reports
+	}
+	return p.reconciler.ReportFaults()
+}
 
 // Configured reports whether another node has a hub. It works with every release.
 func Configured(ctx context.Context, node Node, nodeID string) (bool, error) {

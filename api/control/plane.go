@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/hubpoll"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft"
@@ -36,6 +37,8 @@ type Settings struct {
 	Expired Policies
 	// Retention is how long a deleted user's data is kept.
 	Retention time.Duration
+	// Published selects the published contract; nil for the extended one.
+	Published *Published
 }
 
 // Node is what a plane needs from the group.
@@ -64,10 +67,17 @@ type Plane struct {
 	reconciler *hivehub.Reconciler
 	learner    *hivehub.Learner
 	logger     *slog.Logger
+	life       context.Context // ends with Close
 	end        context.CancelFunc
+	work       sync.WaitGroup
 	counts     counts
 	state      atomic.Pointer[hivehub.State] // the one that was logged last
 	leading    sync.Mutex                    // held while Lead runs, so that terms do not overlap
+
+	// In the published contract the poller runs in place of the reconciler; otherwise these are nil.
+	poller                       *hubpoll.Poller
+	due                          *dueList
+	waitingKnown, waitingUnknown chan struct{} // one element for each request that waits for the hub
 }
 
 type counts struct{ events, eventsRefused, learnQuestions, expiredRefusals, dropped atomic.Uint64 }
@@ -104,9 +114,20 @@ func New(c Config) (*Plane, error) {
 		return nil, err
 	}
 	p.learner = hivehub.NewLearner(hivehub.NodeQuestions, p.askLeader)
-	life, end := context.WithCancel(context.Background())
-	p.end = end
-	p.learner.Open(life)
+	if c.Published != nil {
+		if p.poller, err = newPoller(c); err != nil {
+			return nil, err
+		}
+		p.due, p.waitingKnown, p.waitingUnknown = newDueList(), make(chan struct{}, maxWaiting), make(chan struct{}, maxWaiting)
+	}
+	p.life, p.end = context.WithCancel(context.Background())
+	if p.Polls() {
+		p.work.Go(p.tellDue)
+	} else {
+		p.learner.Open(p.life)
+	}
+	c.Node.HandleCall(methodAdmit, tenancy.FunctionPeerForward, p.serveAdmit)
+	c.Node.HandleCall(methodRefresh, tenancy.FunctionPeerForward, p.serveRefresh)
 	c.Node.HandleCall(methodLearn, tenancy.FunctionPeerForward, p.serveLearn)
 	c.Node.HandleCall(methodPull, tenancy.FunctionPeerForward, p.servePull)
 	c.Node.HandleCall(methodStatus, tenancy.FunctionPeerStatus, p.serveStatus)
@@ -117,6 +138,7 @@ func New(c Config) (*Plane, error) {
 func (p *Plane) Close() {
 	p.end()
 	p.learner.Close()
+	p.work.Wait()
 	p.config.Client.Close()
 }
 
@@ -132,12 +154,16 @@ func (p *Plane) Propose(ctx context.Context, change hivehub.Change) error {
 	return nil
 }
 
-// Lead runs the reconciler until the context ends, which must happen when this node's term ends.
+// Lead runs the reconciler or the poller until the context ends, which must happen when this node's term ends.
 func (p *Plane) Lead(ctx context.Context) {
 	p.leading.Lock()
 	defer p.leading.Unlock()
 	var work sync.WaitGroup
-	work.Go(func() { _ = p.reconciler.Run(ctx) }) // it fails only if it runs already, which leading prevents
+	if p.Polls() {
+		work.Go(func() { p.poller.Run(ctx) })
+	} else {
+		work.Go(func() { _ = p.reconciler.Run(ctx) }) // it fails only if it runs already, which leading prevents
+	}
 	work.Go(func() { p.sweep(ctx) })
 	work.Wait()
 }

@@ -112,12 +112,20 @@ func (p *Plane) Rule(account *tenancy.Account) tenancy.ControlRule {
 	if account.UserID == "" {
 		return tenancy.ControlRule{}
 	}
-	state := p.State()
+	state := p.stateOf(account.UserID)
 	if state != hivehub.StateExpired {
 		return tenancy.ControlRule{}
 	}
 	policy := p.config.Expired.of(account.Plan)
 	return tenancy.ControlRule{RefuseReads: !state.AllowsReads(policy), RefuseWrites: !state.AllowsWrites(policy)}
+}
+
+// stateOf returns how recent a user's limits are. The extended contract confirms all users at once.
+func (p *Plane) stateOf(userID string) hivehub.State {
+	if p.Polls() {
+		return p.config.Windows.State(time.Now(), p.hub.CheckedAt(userID))
+	}
+	return p.State()
 }
 
 // Refused counts a call that was refused because of a Rule.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
@@ -40,6 +41,7 @@ type examination struct {
 	ArchiveBehind uint64
 
 	Reports hivehub.ReportFaults // zero unless this node leads
+	Hub     control.Faults       // likewise
 
 	Recounting   bool
 	RecountError string
@@ -98,7 +100,7 @@ func (m *Monitor) examine(ctx context.Context) examined {
 		}
 	}
 	if c.Control != nil {
-		e.Reports = c.Control.ReportFaults()
+		e.Reports, e.Hub = c.Control.ReportFaults(), c.Control.Faults()
 	}
 	e.LogBytes, e.SnapshotOverdue = c.Node.SinceSnapshot()
 	if taken, err := c.Machine.SnapshotTaken(); err != nil {

@@ -20,12 +20,25 @@ func checkHub(f *facts) Finding {
 	if !f.hub.LastPull.IsZero() {
 		pulled = fmt.Sprintf("pulled %v ago", time.Since(f.hub.LastPull).Round(time.Second))
 	}
-	reports := f.examined[f.Leader].Reports
-	switch why := fmt.Sprintf("%s: %s, %s waiting", f.hub.State, pulled, plural(f.hub.Outbox, "usage report")); {
+	usage := plural(f.hub.Outbox, "usage report") + " waiting"
+	if f.hub.UsageOff {
+		usage = "usage is not reported"
+	}
+	reports, faults := f.examined[f.Leader].Reports, f.examined[f.Leader].Hub
+	switch why := fmt.Sprintf("%s: %s, %s", f.hub.State, pulled, usage); {
+	case f.hub.Blocked != "":
+		return Failure.Because("the hub is not asked: %s", f.hub.Blocked).Next("nexus upgrade finalize")
 	case f.hub.State == hivehub.StateExpired:
 		return Failure.Because("%s", why).Next(remedy)
 	case reports.Refused > 0:
 		return Failure.Because("the hub refuses %s: %s", plural(reports.Refused, "usage report"), reports.Cause).Next(remedyRefused(f))
+	case faults.Validation != "":
+		return Failure.Because("keys cannot be validated: %s", faults.Validation).Next(remedyCheck)
+	case f.hub.ExpiredUsers > 0:
+		return Failure.Because("the limits of %s were not confirmed within hivehub.stale%s", plural(f.hub.ExpiredUsers, "user"), firstFault(faults.Limits)).
+			Next(remedyCheck + "; if nothing fails, raise hivehub.rate")
+	case faults.Limits.Users > 0 && f.hub.State == hivehub.StateFresh:
+		return Warning.Because("no usable answer for %s, whose last known limits stay%s", plural(faults.Limits.Users, "user"), firstFault(faults.Limits)).Next(remedyCheck)
 	case f.hub.State == hivehub.StateOff && len(f.withHub(true)) > 0:
 		return Warning.Because("no hivehub.url on %s", strings.Join(f.withHub(false), ", ")).Next(remedyNoHub)
 	case f.hub.State == hivehub.StateOff:
@@ -39,6 +52,15 @@ func checkHub(f *facts) Finding {
 	default:
 		return OK.Because("%s", why)
 	}
+}
+
+const remedyCheck = "nexus hub check shows how the hub's answers are understood"
+
+func firstFault(faults hivehub.LimitFaults) string {
+	if faults.Users == 0 {
+		return ""
+	}
+	return fmt.Sprintf(": user %s: %s", faults.UserID, faults.Cause)
 }
 
 const remedyNoHub = "give every node the same [hivehub], and restart those that lacked it"

@@ -94,11 +94,16 @@ func (r *run) spec() running.Spec {
 	}
 }
 
-// Watch ends, until ctx does, queries whose tenant, database or key the registry no longer allows (R20).
+// Watch ends, until ctx does, queries whose tenant, database or key the registry no longer allows (R20), or whose key
+// of the hub has reached the end of its lifetime.
 func (e *Engine) Watch(ctx context.Context) {
 	var seen *fsm.Registry
+	var judged time.Time
 	e.running.Watch(ctx, func() bool {
 		now := e.machine.Registry()
+		if e.gate.KeysExpire() && time.Since(judged) >= time.Second {
+			seen, judged = nil, time.Now()
+		}
 		changed := now != seen
 		seen = now
 		return changed

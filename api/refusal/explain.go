@@ -67,6 +67,7 @@ var sentinels = []struct {
 	{hivehub.ErrEventBody, BadRequest},
 	{hivehub.ErrEventOverload, Overloaded},
 	{control.ErrNotPulled, NotReady},
+	{control.ErrNotAsked, NotReady},
 	{meter.ErrNoLeader, NoLeader},
 	{meter.ErrClosed, NotReady},
 	{ledger.ErrTenant, NotFound},

@@ -102,15 +102,18 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		if s.signedByHub(c.Request().Method, c.Path()) {
 			return next(c)
 		}
-		if credential = credentialOf(c.Request().Header); credential == "" {
-			credential = s.config.Open.credential(c.Request(), c.Path())
+		if s.config.Gateway.sent(c.Request()) {
+			request.Principal, err = s.authenticateGateway(&request, c.Request().Header)
+		} else {
+			if credential = credentialOf(c.Request().Header); credential == "" {
+				credential = s.config.Open.credential(c.Request(), c.Path())
+			}
+			request.Principal, err = s.authenticate(c, credential)
 		}
-		principal, err := s.authenticate(c, credential)
 		if err != nil {
 			s.damp(c, credential, err)
 			return err
 		}
-		request.Principal = principal
 		if c.Request().Method == http.MethodOptions {
 			return refuseOptions(c)
 		}

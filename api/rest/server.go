@@ -49,6 +49,8 @@ type Config struct {
 	DebugFiles func() (map[string][]byte, error)
 	// Open allows access without a key on a standalone node. By default every request needs a key.
 	Open Open
+	// Gateway recognizes HiveHub's gateway; nil for none, and then its headers have no effect.
+	Gateway *Gateway
 	// Damping is shared with other doors; nil = one of its own.
 	Damping *damping.Damping
 	Logger  *slog.Logger
@@ -164,6 +166,7 @@ func (s *Server) Listen() error {
 		return err
 	}
 	s.http.TLSConfig = s.TLSConfig()
+	c.Gateway.askForCertificate(s.http.TLSConfig)
 	listener, err := tcp.ListenForClients(c.Listen)
 	if err != nil {
 		return fmt.Errorf("listen on http.listen: %w", err)

@@ -7,6 +7,8 @@
 //	                          do not notice, changes at the hub apply, and every admitted request is billed once
 //	TestLimits_UnderFaults    a monthly and a rate limit on nodes that are isolated, killed, slow and with wrong clocks:
 //	                          neither is ever exceeded, and in the end the month can be used up and is billed
+//	TestPublished_*           HiveHub's published contract, against the dev hub and an independent mock: a user's life, the
+//	                          rate of calls, an outage, and wrong answers
 //
 // Time stops while a goroutine waits for anything outside the bubble or for a mutex. Files do no harm, but sockets
 // would, so the nodes communicate through apitest.Network. Code that sleeps while it holds a contended mutex stops the

@@ -72,10 +72,13 @@ func must[T any](v T, err error) T {
 }
 
 func startNode(t *testing.T) *node {
-	cluster := apitest.StartWith(t, 1, apitest.Options{Bolt: true})
+	return serveNode(t, apitest.StartWith(t, 1, apitest.Options{Bolt: true}), nil)
+}
+
+func serveNode(t *testing.T, cluster *apitest.Cluster, gateway *rest.Gateway) *node {
 	n := &node{Node: cluster.Nodes[0], cluster: cluster}
 	tools := mcp.New(mcp.Config{Service: n.Service})
-	n.http = must(rest.New(rest.Config{Service: n.Service, Agents: func(w http.ResponseWriter, r *http.Request, a rest.Agent) error {
+	n.http = must(rest.New(rest.Config{Service: n.Service, Gateway: gateway, Agents: func(w http.ResponseWriter, r *http.Request, a rest.Agent) error {
 		return tools.Serve(w, r, a.Body, mcp.Caller{Principal: a.Principal, RequestID: a.RequestID, ArrivedMs: a.ArrivedMs, Told: a.Told, Grow: a.Grow})
 	}})).Handler()
 	logger, listener := slog.New(slog.DiscardHandler), must(net.Listen("tcp", "127.0.0.1:0"))

@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -38,7 +39,7 @@ type Request struct {
 
 // RejectCredential makes the request a failed authentication. Of the credential, only the key's id is kept.
 func (r *Request) RejectCredential(credential string) {
-	r.rejected, r.KeyID = true, KeyIDOf(credential)
+	r.rejected, r.KeyID = true, cmp.Or(KeyIDOf(credential), r.KeyID)
 }
 
 // OnPlan sets the permission that the request's query plan needs.

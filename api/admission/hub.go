@@ -1,0 +1,74 @@
+package admission
+
+import (
+	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// AuthenticateText is Authenticate for a credential as a client sent it, which may also be a key that the hub validates.
+func (g *Gate) AuthenticateText(text string) (tenancy.Principal, error) {
+	credential := tenancy.ParseCredential(text)
+	if _, own := credential.Key(); !own && g.KeysExpire() {
+		if key, ok := hivehub.ParseAccessKey(text); ok {
+			return g.authenticateByHub(func(plane *control.Plane) (tenancy.Principal, error) { return plane.AccessKey(key) })
+		}
+	}
+	return g.Authenticate(credential)
+}
+
+// AuthenticateGateway is Authenticate for a user whom HiveHub's gateway has named. The caller has checked the gateway's proof.
+func (g *Gate) AuthenticateGateway(userID, accessKeyID string) (tenancy.Principal, error) {
+	return g.authenticateByHub(func(plane *control.Plane) (tenancy.Principal, error) { return plane.GatewayUser(userID, accessKeyID) })
+}
+
+// KeysExpire reports whether the hub's keys are accepted, whose lifetime ends without a change of the registry.
+func (g *Gate) KeysExpire() bool { return g.config.Control != nil && g.config.Control.ValidatesKeys() }
+
+func (g *Gate) authenticateByHub(identify func(*control.Plane) (tenancy.Principal, error)) (principal tenancy.Principal, err error) {
+	switch {
+	case g.config.Control == nil:
+		err = tenancy.ErrInvalidToken
+	case g.Stale():
+		err = tenancy.ErrAuthStale
+	default:
+		principal, err = identify(g.config.Control)
+	}
+	if err == nil {
+		err = g.checkTenant(g.config.Machine.Registry(), principal)
+	}
+	if err != nil {
+		return tenancy.Principal{}, g.Explain(err)
+	}
+	return principal, nil
+}
+
+// checkTenant ends an authentication. The control plane hears of suspended tenants too, since the hub may have resumed them.
+func (g *Gate) checkTenant(registry *fsm.Registry, principal tenancy.Principal) error {
+	if plane := g.config.Control; plane != nil && plane.Polls() {
+		if account, ok := registry.Account(principal.Tenant()); ok {
+			plane.Used(account)
+		}
+	}
+	return g.rules.CheckTenant(registry, principal)
+}
+
+// principalOf returns what a caller who was authenticated earlier, here or by another member, is allowed now.
+func (g *Gate) principalOf(registry *fsm.Registry, keyID string, authVersion uint64) (tenancy.Principal, error) {
+	if g.config.Control != nil && control.IsHubIdentity(keyID) {
+		return g.config.Control.Principal(registry, keyID, authVersion)
+	}
+	return g.rules.Reauthorize(registry, keyID, authVersion, leader.NowMs())
+}
+
+// knows reports whether this node can judge a forwarded caller without catching up.
+func (g *Gate) knows(keyID string, authVersion uint64) bool {
+	registry := g.config.Machine.Registry()
+	if control.IsHubIdentity(keyID) {
+		_, err := g.principalOf(registry, keyID, authVersion)
+		return err == nil
+	}
+	return g.rules.Knows(registry, keyID, authVersion)
+}

@@ -1,0 +1,260 @@
+package hubpoll
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+const (
+	// absentMemory is how long a user whom the hub does not know is not looked up again.
+	absentMemory = 10 * time.Second
+	// queuedHold is longer than any wait in the queue of polls. The poll itself sets the hold anew.
+	queuedHold = 24 * time.Hour
+	// maxWitnesses is how many other users are asked for before a 404 is put down to the route; witnessCandidates how many
+	// are considered.
+	maxWitnesses, witnessCandidates = 3, 256
+	// idlePage is how many idle users are taken from the index at once.
+	idlePage = 64
+)
+
+// ErrUnknownUser says that the hub does not know a user, or that the user can have no tenant in this month.
+var ErrUnknownUser = errors.New("HiveHub does not know the user")
+
+// errUnconfirmed is the fault of a user whose 404 may be the route's.
+var errUnconfirmed = errors.New("the user is not suspended, because the route answers for no other user either")
+
+// AdmitUser gives a user a tenant if the hub confirms the user. It returns nil when the machine has the tenant.
+func (p *Poller) AdmitUser(ctx context.Context, userID string) error {
+	return p.await(ctx, func(t *term) *outcome { return t.admitUser(userID) })
+}
+
+func (t *term) admitUser(userID string) *outcome {
+	switch {
+	case t.hasTenant(userID):
+		return settled(nil)
+	case t.absent.has(userID):
+		return settled(ErrUnknownUser)
+	}
+	return t.newUsers.join(userID, "", nil, func(ctx context.Context) error {
+		recorded, err := t.poll(ctx, newUser, userID)
+		if err == nil {
+			err = recorded.wait(ctx)
+		}
+		if err == nil && !t.hasTenant(userID) || errors.Is(err, ErrUnknownUser) {
+			t.absent.set(userID, absentMemory)
+			return ErrUnknownUser
+		}
+		return err
+	})
+}
+
+func (p *Poller) hasTenant(userID string) bool {
+	_, ok := p.Machine.Registry().Account(p.hub.Tenant(userID))
+	return ok
+}
+
+// Confirm asks the hub about a user for whom the operator creates a tenant. Once the tenant exists, record puts the answer
+// into the log.
+func (p *Poller) Confirm(ctx context.Context, userID string) (row hivehub.UserRow, record func() error, err error) {
+	t := p.current.Load()
+	if t == nil {
+		return row, nil, hivehub.ErrNotRunning
+	}
+	asking, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	asked := time.Now()
+	quota, err := t.readLimits(asking, newUser, userID)
+	if errors.Is(err, hivehub.ErrNotFound) {
+		err = ErrUnknownUser
+	}
+	if err != nil {
+		return row, nil, err
+	}
+	row = hivehub.PublishedRow(&quota, t.Plan)
+	return row, func() error { return t.recordUser(row, asked).wait(ctx) }, nil
+}
+
+// Refresh has the limits of users with requests read again, if they are due. It does not wait.
+func (p *Poller) Refresh(userIDs []string) error {
+	t := p.current.Load()
+	if t == nil {
+		return hivehub.ErrNotRunning
+	}
+	for _, id := range userIDs {
+		if time.Since(t.hub.CheckedAt(id)) >= t.RefreshAfter() {
+			t.enqueue(id)
+		}
+	}
+	return nil
+}
+
+func (t *term) enqueue(userID string) {
+	if !t.polled.claim(userID, queuedHold) {
+		return
+	}
+	select {
+	case t.active <- userID:
+	default:
+		t.polled.set(userID, 0)
+	}
+}
+
+// findIdleUsers passes on the users that were not polled for long, the oldest first.
+func (t *term) findIdleUsers(ctx context.Context, idle chan<- string) {
+	var after hivehub.UserCheck
+	for {
+		page := t.hub.CheckedBefore(time.Now().Add(-t.idleAfter()), after, idlePage)
+		for _, after = range page {
+			if !t.polled.claim(after.UserID, queuedHold) {
+				continue
+			}
+			select {
+			case idle <- after.UserID:
+			case <-ctx.Done():
+				return
+			}
+		}
+		if len(page) < idlePage {
+			after = hivehub.UserCheck{}
+			if !sleep(ctx, min(time.Minute, t.idleAfter()/4)) {
+				return
+			}
+		}
+	}
+}
+
+// pollUsers polls the users of a queue until ctx ends. While the hub is down they stay in the queue.
+func (t *term) pollUsers(ctx context.Context, c class, queue <-chan string) {
+	for {
+		select {
+		case id := <-queue:
+			for t.Client.Breaker() == hivehub.BreakerOpen && sleep(ctx, hivehub.BreakerDelay) {
+			}
+			began := time.Now()
+			hold := time.Duration(0)
+			if _, err := t.poll(ctx, c, id); !notSent(ctx, err) {
+				hold = max(t.RefreshAfter()-time.Since(began), 2*t.recordEvery())
+			}
+			t.polled.set(id, hold)
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// poll reads a user's limits and records them. After an error the last known ones stay.
+func (t *term) poll(ctx context.Context, c class, userID string) (*outcome, error) {
+	asked := time.Now()
+	row, err := t.readUser(ctx, c, userID)
+	switch {
+	case notSent(ctx, err):
+		return nil, err
+	case errors.Is(err, ErrUnknownUser):
+		t.userFaults.Set(userID, nil)
+		return nil, err
+	case err != nil:
+		t.count(func(c *hivehub.Counts) { c.PullFailures++ })
+		t.userFaults.Set(userID, err)
+		t.Logger.Warn("a user's limits were not read: the last known ones stay", "user", userID, "error", err)
+		return nil, err
+	}
+	t.count(func(c *hivehub.Counts) { c.Pulls++ })
+	t.userFaults.Set(userID, nil)
+	return t.recordUser(row, asked), nil
+}
+
+// readUser returns the row that the hub's answer makes of a user.
+func (t *term) readUser(ctx context.Context, c class, userID string) (hivehub.UserRow, error) {
+	quota, err := t.readLimits(ctx, c, userID)
+	known, isKnown := t.hub.User(userID)
+	if errors.Is(err, hivehub.ErrNotFound) && isKnown && known.Status == tenancy.StatusActive {
+		t.notFound.set(userID, t.RefreshAfter())
+		if !t.routeAnswers(ctx, c) {
+			return known, fmt.Errorf("%w: %w", err, errUnconfirmed)
+		}
+		quota, err = t.readLimits(ctx, c, userID) // the route may have come back in between
+	}
+	ended := errors.Is(err, hivehub.ErrNotFound) || errors.Is(err, hivehub.ErrNoLimits) && quota.Status != "" && quota.Status != tenancy.StatusActive
+	switch {
+	case err == nil:
+		row := hivehub.PublishedRow(&quota, t.Plan)
+		if known.Status == tenancy.StatusDeleted && row.Status != tenancy.StatusActive { // by the extended contract
+			return row, ErrUnknownUser
+		}
+		return row, nil
+	case ended && (!isKnown || known.Status == tenancy.StatusDeleted):
+		return known, ErrUnknownUser
+	case ended:
+		known.Status = tenancy.StatusSuspended
+		return known, nil
+	}
+	return known, err
+}
+
+func (t *term) readLimits(ctx context.Context, c class, userID string) (hivehub.Quota, error) {
+	asked := time.Now()
+	quota, err := t.Client.UserLimits(t.pacer.paced(ctx, c), t.Route, userID)
+	if err == nil {
+		t.contactMs.Store(asked.UnixMilli())
+		t.notFound.set(userID, 0)
+	}
+	return quota, err
+}
+
+// routeAnswers reports whether the route of limits answers for some active user now. A hub that has lost or moved the route
+// answers 404 for everybody.
+func (t *term) routeAnswers(ctx context.Context, c class) bool {
+	asked := 0
+	for _, id := range t.hub.CheckedLast(witnessCandidates) {
+		if row, _ := t.hub.User(id); row.Status != tenancy.StatusActive || t.notFound.has(id) {
+			continue
+		}
+		_, err := t.readLimits(ctx, c, id)
+		if err == nil || hivehub.Unavailable(err) {
+			return err == nil
+		}
+		t.notFound.set(id, t.RefreshAfter())
+		if asked++; asked == maxWitnesses {
+			break
+		}
+	}
+	return false
+}
+
+// recordUser records a change at once, and a confirmation together with others.
+func (t *term) recordUser(row hivehub.UserRow, asked time.Time) *outcome {
+	known, _ := t.hub.User(row.UserID)
+	row.LimitVersion, row.Period, row.ResetsAtMs = 0, known.Period, known.ResetsAtMs
+	changed := row != known || known.ResetsAtMs == 0 || !t.hasTenant(row.UserID)
+	if changed && known.Status != "" && row.Status != known.Status {
+		t.Logger.Info("a hub user's status changed", "user", row.UserID, "from", known.Status, "to", row.Status)
+	}
+	expired := t.Windows.State(time.Now(), t.hub.CheckedAt(row.UserID)) == hivehub.StateExpired
+	return t.recorder.record(changed || expired, func(p *hivehub.Poll) {
+		if changed {
+			p.Users = append(p.Users, row)
+		}
+		p.Checks = append(p.Checks, hivehub.UserCheck{UserID: row.UserID, AtMs: asked.UnixMilli()})
+	})
+}
+
+// beginMonths begins the next month of the users whose month has ended. It needs no hub.
+func (t *term) beginMonths(ctx context.Context) {
+	for sleep(ctx, time.Second) {
+		for after := ""; ; {
+			over := t.hub.PeriodsOver(time.Now(), after, hivehub.MaxChangeRows)
+			if len(over) == 0 || t.propose(ctx, hivehub.Poll{NewMonth: over}) != nil {
+				break
+			}
+			if t.Machine.Ledger().LogTimeMs() < time.Now().Add(-proposeTimeout).UnixMilli() { // it is still catching up
+				break
+			}
+			after = over[len(over)-1]
+		}
+	}
+}

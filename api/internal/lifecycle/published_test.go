@@ -1,0 +1,174 @@
+package lifecycle_test
+
+import (
+	"crypto/tls"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+const (
+	gatewaySecret = "a-secret-of-the-gateway-for-tests"
+	hubUser       = "00000001-0000-4000-8000-000000000000"
+	hubKey        = "hh_live_0123456789abcdef"
+)
+
+// oneUserHub is a hub with one user and one key, without a port.
+type oneUserHub struct{ down, cancelled atomic.Bool }
+
+func (h *oneUserHub) RoundTrip(r *http.Request) (*http.Response, error) {
+	w, status := httptest.NewRecorder(), "active"
+	if h.cancelled.Load() {
+		status = "cancelled"
+	}
+	switch body := new(strings.Builder); {
+	case h.down.Load():
+		w.WriteHeader(http.StatusTooManyRequests) // which opens no breaker
+	case r.Method == http.MethodPost && (r.Write(body) != nil || !strings.Contains(body.String(), hubKey)):
+		w.WriteHeader(http.StatusUnauthorized)
+	default:
+		fmt.Fprintf(w, `{"user_id":%q,"plan":"Pro","status":%q}`, hubUser, status)
+	}
+	return w.Result(), nil
+}
+
+func startPublished(t *testing.T, hub *oneUserHub, settings control.Published) *node {
+	settings.Gateway, settings.ValidateKeys, settings.Rate = true, true, 100
+	cluster := apitest.StartWith(t, 1, apitest.Options{Bolt: true, Control: func() *control.Settings {
+		client := must(hivehub.New(hivehub.Config{URL: "https://hub.test", ServiceKey: tenancy.NewSecret("k"), Transport: hub}))
+		return &control.Settings{Client: client, Poll: 50 * time.Millisecond, Published: &settings}
+	}})
+	n := serveNode(t, cluster, must(rest.NewGateway(tenancy.NewSecret(gatewaySecret), nil, "")))
+	apitest.Authenticate(t, n.Node, hubKey)
+	return n
+}
+
+// withHeaders returns the node as a client reaches it that adds headers, given as names and values, to each request.
+func (n node) withHeaders(secure bool, headers ...string) *node {
+	inner := n.http
+	n.http = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if secure {
+			r.TLS = &tls.ConnectionState{}
+		}
+		for i := 0; i < len(headers); i += 2 {
+			r.Header.Add(headers[i], headers[i+1])
+		}
+		inner.ServeHTTP(w, r)
+	})
+	return &n
+}
+
+func try(t *testing.T, f frontend, n *node, key string, s statement) error {
+	send, err := f.connect(t, n, key)
+	if err != nil {
+		return err
+	}
+	return send(s)
+}
+
+func TestGateway_WithoutProofReachesNoTenant(t *testing.T) {
+	n := startPublished(t, &oneUserHub{}, control.Published{})
+	const user, secret = hivehub.HeaderUserID, hivehub.HeaderGatewaySecret
+	other, otherKey := n.cluster.Tenant(t, "other")
+	tenant := n.Machine.Hub().Tenant(hubUser)
+	proven := n.withHeaders(true, user, hubUser, secret, gatewaySecret)
+	for _, f := range frontends[:2] {
+		if err := try(t, f, proven, "any token", write); err != nil {
+			t.Fatalf("%s with the proof: %v", f.name, err)
+		}
+	}
+	refused := 0
+	for name, client := range map[string]*node{
+		"no proof":         n.withHeaders(true, user, hubUser, hivehub.HeaderAccessKeyID, "k1"),
+		"without TLS":      n.withHeaders(false, user, hubUser, secret, gatewaySecret, "X-Forwarded-Proto", "https"),
+		"a wrong secret":   n.withHeaders(true, user, hubUser, secret, gatewaySecret+"x"),
+		"an empty secret":  n.withHeaders(true, user, hubUser, secret, ""),
+		"two secrets":      n.withHeaders(true, user, hubUser, secret, gatewaySecret, secret, "x"),
+		"a service's name": n.withHeaders(true, user, hubUser, "X-Hivehub-Service", "nexus", hivehub.HeaderSignature, "00"),
+	} {
+		for _, f := range frontends[:2] {
+			if refused++; try(t, f, client, "any token", write) == nil {
+				t.Errorf("%s, %s: the request was served", f.name, name)
+			}
+			if err := try(t, f, client, otherKey, write); err != nil {
+				t.Errorf("%s, %s: the headers kept a key from working: %v", f.name, name, err)
+			}
+		}
+	}
+	validated, _ := hivehub.ParseAccessKey(hubKey)
+	for _, f := range frontends { // Bolt and RPC have no headers, only a credential
+		for _, credential := range []string{hubUser, gatewaySecret, control.GatewayKeyID(tenant, "k1"), validated.ID} {
+			if refused++; try(t, f, n, credential, write) == nil {
+				t.Errorf("%s accepts %q as a key", f.name, credential)
+			}
+		}
+	}
+	registry := n.Machine.Registry()
+	if own, others := registry.Usage(tenant).Nodes, registry.Usage(other.ID).Nodes; own != 2 || others != 12 {
+		t.Errorf("the user has %d nodes and the other tenant %d, want 2 and 12", own, others)
+	}
+	t.Logf("%d attempts without the proof", refused)
+}
+
+func TestGateway_HasOnlyThePermissionsThatTheOperatorSet(t *testing.T) {
+	n := startPublished(t, &oneUserHub{}, control.Published{Allowed: must(control.ParseAllowed([]string{"cypher.read", "writer=all"}))})
+	gateway := func(headers ...string) *node {
+		return n.withHeaders(true, append(headers, hivehub.HeaderGatewaySecret, gatewaySecret)...)
+	}
+	reader, writer := gateway(hivehub.HeaderUserID, hubUser), gateway(hivehub.HeaderUserID, hubUser, hivehub.HeaderAccessKeyID, "writer")
+	log := &auditReader{log: n.Audit}
+	if err := try(t, frontends[0], writer, "", write); err != nil {
+		t.Fatal(err)
+	}
+	if record := log.next(t); record.KeyID != "gateway:t1:writer" || record.TenantID != "t1" {
+		t.Errorf("audited as %+v, want the access key id and the tenant", record)
+	}
+	for key, client := range map[string]*node{"": reader, hubKey: n} {
+		if reads, writes := try(t, frontends[0], client, key, read), try(t, frontends[0], client, key, write); reads != nil || writes == nil {
+			t.Errorf("got %v for a read and %v for a write, want only the write refused", reads, writes)
+		}
+	}
+	for _, path := range []string{"/admin/tenants", "/admin/keys", "/cluster/status", "/metrics"} {
+		got := [...]int{
+			writer.do("GET", path, n.cluster.OperatorKey, "").Code, gateway().do("GET", path, n.cluster.OperatorKey, "").Code, n.do("GET", path, hubKey, "").Code,
+		}
+		if want := [...]int{403, 401, 403}; got != want {
+			t.Errorf("%s with the operator's key through the gateway, with and without a user, and with a key of the hub: got %v, want %v", path, got, want)
+		}
+	}
+}
+
+func TestHubKey_EndsOnOpenConnections(t *testing.T) {
+	hub := &oneUserHub{}
+	n := startPublished(t, hub, control.Published{KeyLifetime: time.Second})
+	var clients []client
+	for _, f := range frontends {
+		clients = append(clients, must(f.connect(t, n, hubKey)))
+	}
+	await := func(what string, served bool) {
+		t.Helper()
+		for i, send := range clients {
+			apitest.WaitFor(t, frontends[i].name+" "+what, func() bool {
+				err := send(read)
+				return served == (err == nil) && (served || !strings.Contains(strings.ToLower(err.Error()), "rate"))
+			})
+		}
+	}
+	await("serves the key", true)
+	hub.cancelled.Store(true)
+	await("refuses a cancelled user", false)
+	hub.cancelled.Store(false)
+	await("serves the user again", true)
+	hub.down.Store(true)
+	await("refuses the key after its lifetime", false)
+}
