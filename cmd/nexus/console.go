@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/console"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -69,7 +69,7 @@ func (d *development) startConsole(ctx context.Context) error {
 	if err == nil { // else the node's configuration was edited to a host name
 		o.Listen = fmt.Sprintf("127.0.0.1:%d", int(first.Port())+devConsoleOffset)
 	}
-	if o.Cluster, err = client.New(client.Options{Addresses: d.addresses()}); err != nil {
+	if o.Cluster, err = d.connect(tenancy.Secret{}); err != nil {
 		return err
 	}
 	for _, owner := range append([]devTenantState{{Name: "operator", Key: d.state.OperatorKey}}, d.state.Tenants...) {

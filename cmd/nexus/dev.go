@@ -18,6 +18,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/launch"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/cmd/nexus/server"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -41,6 +42,7 @@ type devOptions struct {
 	basePort   int
 	noSample   bool
 	noHub      bool
+	contract   string
 	standalone bool
 	nodesGiven bool
 }
@@ -68,6 +70,7 @@ func (p *program) devCommand() *cobra.Command {
 	flags.IntVar(&o.basePort, "base-port", devBasePort, "first port of the first node; each node uses the next ten")
 	flags.BoolVar(&o.noSample, "no-sample", false, "do not create the sample graph")
 	flags.BoolVar(&o.noHub, "no-hub", false, "do not start a development HiveHub; tenants are created with /admin")
+	flags.StringVar(&o.contract, "contract", "", `HiveHub's contract: "extended" (default) or "published", which adds a gateway and TLS`)
 	flags.BoolVar(&o.standalone, "standalone", false, "run a single standalone node")
 	return command
 }
@@ -77,6 +80,10 @@ func (o *devOptions) check(basePortGiven bool) error {
 	switch {
 	case o.standalone && o.nodesGiven:
 		return usage("--standalone runs one node and cannot be combined with --nodes")
+	case o.contract != "" && o.contract != hivehub.ContractExtended && o.contract != hivehub.ContractPublished:
+		return usage("--contract must be extended or published")
+	case o.contract != "" && (o.noHub || o.standalone):
+		return usage("--contract needs a HiveHub and cannot be combined with --no-hub or --standalone")
 	case o.nodes < 1 || o.nodes > maxDevNodes:
 		return usage("--nodes must be from 1 to %d", maxDevNodes)
 	case o.basePort < 2 || last > 65535:
@@ -194,7 +201,11 @@ func (d *development) makeCluster() error {
 	if _, err := provision.Init(d.dir, nodes); err != nil || d.options.noHub {
 		return err
 	}
-	return configureDevHub(d.dir, nodes, fmt.Sprintf("http://127.0.0.1:%d", base-1))
+	url := fmt.Sprintf("http://127.0.0.1:%d", base-1)
+	if d.options.contract == hivehub.ContractPublished {
+		return publishDevHub(d.dir, nodes, url)
+	}
+	return configureDevHub(d.dir, nodes, url)
 }
 
 // findNodes reads the nodes' folders, and returns an error if the flags contradict them.
@@ -286,7 +297,7 @@ func (d *development) awaitReady(ctx context.Context) error {
 }
 
 func (d *development) awaitNode(ctx context.Context, n *devNode) error {
-	node, err := client.New(client.Options{Addresses: []string{n.HTTP}, Key: d.operator})
+	node, err := d.connect(d.operator, n)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/launch"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -33,6 +34,7 @@ const (
 type devHub struct {
 	dir, address string
 	serviceKey   tenancy.Secret
+	caFile       string // of the nodes' TLS; "" unless the contract is the published one
 	process      *launch.Process
 	tenants      map[string]devTenantState // new sample tenants by name, without the ids that the cluster assigns
 }
@@ -77,6 +79,8 @@ func (d *development) findHub() error {
 	folder := filepath.Join(d.dir, devHubFolder)
 	address, err := os.ReadFile(filepath.Join(folder, devHubAddress))
 	switch {
+	case errors.Is(err, fs.ErrNotExist) && d.options.contract != "":
+		return usage("%s contains a cluster without a HiveHub: omit --contract or use another --data", d.dir)
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
 	case err != nil:
@@ -89,13 +93,19 @@ func (d *development) findHub() error {
 		return err
 	}
 	d.hub = h
-	return nil
+	return d.findContract(h)
 }
 
 func (h *devHub) url() string { return "http://" + h.address }
 
 // arguments returns the arguments of "nexus hub".
 func (h *devHub) arguments(nodes []string) []string {
+	if h.published() {
+		return []string{
+			"hub", "--data", h.dir, "--listen", h.address, "--contract", "published", "--gateway", "https://" + strings.Join(nodes, ",https://"),
+			"--gateway-secret-file", filepath.Join(h.dir, devHubGateway), "--ca-file", h.caFile,
+		}
+	}
 	push := make([]string, 0, len(nodes))
 	for _, n := range nodes {
 		push = append(push, "http://"+n)
@@ -129,7 +139,11 @@ func (h *devHub) state() *devHubState {
 	if h == nil {
 		return nil
 	}
-	return &devHubState{URL: h.url(), Pid: h.process.Pid(), ServiceKey: h.serviceKey.Reveal()}
+	state := &devHubState{URL: h.url(), Pid: h.process.Pid(), ServiceKey: h.serviceKey.Reveal(), CAFile: h.caFile}
+	if h.published() {
+		state.Gateway = h.url() + devhub.GatewayPath
+	}
+	return state
 }
 
 // enroll registers the sample tenants at the hub while the nodes start, unless an earlier run has done so.

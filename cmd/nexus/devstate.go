@@ -30,6 +30,9 @@ type devHubState struct {
 	URL        string `json:"url"`
 	Pid        int    `json:"pid"`
 	ServiceKey string `json:"service_key"`
+	// Gateway and CAFile are set in the published contract, in which the nodes serve TLS.
+	Gateway string `json:"gateway,omitempty"`
+	CAFile  string `json:"ca_file,omitempty"`
 }
 
 type devNodeState struct {

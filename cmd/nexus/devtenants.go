@@ -21,7 +21,7 @@ var devTenants = []string{"acme", "globex"}
 
 // populate creates the tenants, their keys and the sample graph, unless an earlier run has, and writes dev.json.
 func (d *development) populate(ctx context.Context) error {
-	admin, err := client.New(client.Options{Addresses: d.addresses(), Key: d.operator})
+	admin, err := d.connect(d.operator)
 	if err != nil {
 		return err
 	}
@@ -128,7 +128,7 @@ func (d *development) awaitKey(ctx context.Context, tenant devTenantState) error
 	ticker := time.NewTicker(10 * time.Millisecond)
 	defer ticker.Stop()
 	for _, n := range d.nodes {
-		node, err := client.New(client.Options{Addresses: []string{n.HTTP}, Key: tenancy.NewSecret(tenant.Key)})
+		node, err := d.connect(tenancy.NewSecret(tenant.Key), n)
 		if err != nil {
 			return err
 		}
@@ -149,9 +149,9 @@ func (d *development) awaitKey(ctx context.Context, tenant devTenantState) error
 // loadSampleFor creates the sample graph in a tenant's database.
 func (d *development) loadSampleFor(ctx context.Context, tenant devTenantState) error {
 	// Prefer the last node: it is probably a follower, and so tests forwarding.
-	addresses := d.addresses()
-	slices.Reverse(addresses)
-	own, err := client.New(client.Options{Addresses: addresses, Key: tenancy.NewSecret(tenant.Key)})
+	nodes := slices.Clone(d.nodes)
+	slices.Reverse(nodes)
+	own, err := d.connect(tenancy.NewSecret(tenant.Key), nodes...)
 	if err != nil {
 		return err
 	}
@@ -190,7 +190,7 @@ const sampleGraph = `CREATE
 
 // describe prints the nodes, the keys and three commands to try.
 func (d *development) describe(ctx context.Context) error {
-	admin, err := client.New(client.Options{Addresses: d.addresses(), Key: d.operator})
+	admin, err := d.connect(d.operator)
 	if err != nil {
 		return err
 	}
@@ -231,6 +231,9 @@ func (d *development) describe(ctx context.Context) error {
 
 // commands returns three commands to try: one for each of the first two nodes, and one for the operator.
 func (d *development) commands() string {
+	if d.hub.published() {
+		return d.publishedCommands()
+	}
 	first, last := d.nodes[0], d.nodes[min(1, len(d.nodes)-1)]
 	key := d.state.Tenants[0].Key
 	curl := func(n *devNode, query string) string {

@@ -1,8 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -10,6 +13,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -18,6 +22,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -33,6 +38,8 @@ const (
 type hubOptions struct {
 	dir, listen, keyFile, secretFile string
 	push                             []string
+	contract, gatewaySecretFile      string
+	gateway                          []string
 	stopWithInput                    bool
 }
 
@@ -58,8 +65,12 @@ func (p *program) hubCommand() *cobra.Command {
 	flags.StringVar(&o.keyFile, "service-key-file", "", "file with the key that nodes must send (default: "+serviceKeyName+" in the folder; created if missing)")
 	flags.StringSliceVar(&o.push, "push", nil, "nodes to send events to, such as http://127.0.0.1:15474")
 	flags.StringVar(&o.secretFile, "events-secret-file", "", "file with the secret that signs events")
+	flags.StringVar(&o.contract, "contract", hivehub.ContractExtended, `calls to serve: "extended" or "published"`)
+	flags.StringSliceVar(&o.gateway, "gateway", nil, "published contract: nodes to pass requests under "+devhub.GatewayPath+" on to, such as https://127.0.0.1:15474; see also --ca-file")
+	flags.StringVar(&o.gatewaySecretFile, "gateway-secret-file", "", "file with the secret that proves the gateway to the nodes")
 	flags.BoolVar(&o.stopWithInput, "stop-with-input", false, "stop when standard input ends")
 	_ = flags.MarkHidden("stop-with-input")
+	command.AddCommand(p.hubCheckCommand())
 	return command
 }
 
@@ -71,7 +82,10 @@ func (p *program) hub(ctx context.Context, o hubOptions) (err error) {
 	if (len(o.push) > 0) != (o.secretFile != "") {
 		return usage("--push and --events-secret-file must be used together, because events are signed")
 	}
-	options := devhub.Options{Dir: o.dir, Push: o.push, Logger: slog.New(slog.NewTextHandler(p.notes, nil))}
+	if err := o.checkContract(); err != nil {
+		return err
+	}
+	options := devhub.Options{Dir: o.dir, Contract: o.contract, Push: o.push, Logger: slog.New(slog.NewTextHandler(p.notes, nil))}
 	if options.ServiceKey, o.keyFile, err = serviceKey(o.dir, o.keyFile); err != nil {
 		return err
 	}
@@ -79,6 +93,9 @@ func (p *program) hub(ctx context.Context, o hubOptions) (err error) {
 		if options.EventsSecret, err = provision.ReadKey(o.secretFile); err != nil {
 			return usage("%s", err)
 		}
+	}
+	if options.Gateway, err = p.hubGateway(o); err != nil {
+		return usage("%s", err)
 	}
 	hub, err := devhub.Open(options)
 	if err != nil {
@@ -89,14 +106,51 @@ func (p *program) hub(ctx context.Context, o hubOptions) (err error) {
 	if err != nil {
 		return fmt.Errorf("listen on %s: %w", o.listen, err)
 	}
-	if err := p.describeHub(listener.Addr().String(), o); err != nil {
+	if err := p.describeHub(listener.Addr().String(), hub.Routes(), o); err != nil {
 		return errors.Join(err, listener.Close())
 	}
 	return hub.Serve(ctx, listener)
 }
 
+func (o hubOptions) checkContract() error {
+	published := o.contract == hivehub.ContractPublished
+	switch {
+	case !published && o.contract != hivehub.ContractExtended:
+		return usage("--contract must be extended or published")
+	case published && len(o.push) > 0:
+		return usage("--push requires --contract extended: the published one has no events")
+	case !published && len(o.gateway) > 0:
+		return usage("--gateway requires --contract published")
+	case (len(o.gateway) > 0) != (o.gatewaySecretFile != ""):
+		return usage("--gateway and --gateway-secret-file must be used together")
+	}
+	return nil
+}
+
+// hubGateway reads the files of the gateway, if there is one.
+func (p *program) hubGateway(o hubOptions) (gateway devhub.Gateway, err error) {
+	if gateway.Nodes = o.gateway; len(o.gateway) == 0 {
+		return gateway, nil
+	}
+	if gateway.Secret, err = provision.ReadKey(o.gatewaySecretFile); err != nil {
+		return gateway, err
+	}
+	transport := &http.Transport{TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12}}
+	gateway.Transport = transport
+	if file := cmp.Or(p.caFile, os.Getenv(environmentCA)); file != "" {
+		pem, err := os.ReadFile(file)
+		if err != nil {
+			return gateway, fmt.Errorf("read the CA certificate: %w", err)
+		}
+		if transport.TLSClientConfig.RootCAs = x509.NewCertPool(); !transport.TLSClientConfig.RootCAs.AppendCertsFromPEM(pem) {
+			return gateway, fmt.Errorf("%s contains no PEM certificate", file)
+		}
+	}
+	return gateway, nil
+}
+
 // describeHub prints the hub's routes and the file with its key.
-func (p *program) describeHub(address string, o hubOptions) error {
+func (p *program) describeHub(address string, routes []string, o hubOptions) error {
 	if host, _, err := net.SplitHostPort(address); err == nil && !net.ParseIP(host).IsLoopback() {
 		p.printer().Note("warning: this development hub can be reached from other machines at %s, without TLS", address)
 	}
@@ -106,13 +160,13 @@ func (p *program) describeHub(address string, o hubOptions) error {
 		ServiceKeyFile string   `json:"service_key_file"`
 		Push           []string `json:"push"`
 		Routes         []string `json:"routes"`
-	}{"http://" + address, o.dir, o.keyFile, append([]string{}, o.push...), devhub.Routes()})
+	}{"http://" + address, o.dir, o.keyFile, append([]string{}, o.push...), routes})
 	if err != nil {
 		return err
 	}
 	return p.printer().Data(text, func() (output.Table, error) {
 		table := output.Table{Columns: []string{"method", "url"}}
-		for _, route := range devhub.Routes() {
+		for _, route := range routes {
 			method, path, _ := strings.Cut(route, " ")
 			table.Rows = append(table.Rows, []string{method, "http://" + address + path})
 		}

@@ -159,6 +159,12 @@ type HiveHub struct {
 	Expired control.Policies
 	// Retention is how long a deleted user's data is kept.
 	Retention time.Duration
+	// Contract is hivehub.ContractPublished or, also if it is "", the extended one. Published and Gateway belong to the former.
+	Contract  string
+	Published control.Published
+	Gateway   HubGateway
+
+	allowSet bool // hivehub.allow was given
 }
 
 // Audit configures the audit log.

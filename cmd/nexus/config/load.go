@@ -201,6 +201,9 @@ func (c *Config) check() error {
 	case c.HiveHub.Fresh != 0 && c.HiveHub.Stale != 0 && c.HiveHub.Stale < c.HiveHub.Fresh:
 		return &Error{where, "hivehub.stale must not be shorter than hivehub.fresh"}
 	}
+	if err := c.checkContract(where); err != nil {
+		return err
+	}
 	c.AuthRequired = c.Mode == ModeCluster
 	if c.authRequired != nil {
 		c.AuthRequired = *c.authRequired

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localpath"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -70,13 +71,25 @@ var settings = []setting{
 	{"auth.max_staleness", kindText, "how long a node without a leader keeps authorizing requests", duration(func(c *Config) *time.Duration { return &c.MaxStaleness })},
 	{"auth.required", kindBool, "require a key for each request (default: true in a cluster, false standalone)", required},
 	{"hivehub.url", kindText, "base URL of HiveHub (default: no HiveHub)", text(func(c *Config) *string { return &c.HiveHub.URL })},
+	{"hivehub.contract", kindText, `which calls are made: "extended" (default) or "published"`, oneOf(func(c *Config) *string { return &c.HiveHub.Contract }, hivehub.ContractExtended, hivehub.ContractPublished)},
 	{"hivehub.service_key_file", kindText, "file with the key for HiveHub's API", serviceKeyFile},
 	{"hivehub.events_secret_file", kindText, "file with the secret that signs HiveHub's events", path(func(c *Config) *string { return &c.HiveHub.EventsSecretFile })},
-	{"hivehub.poll", kindText, "how often users and keys are fetched (default 10s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Poll })},
+	{"hivehub.poll", kindText, "how often users and keys are fetched (default 10s); in the published contract, an active user's limits (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Poll })},
 	{"hivehub.usage_every", kindText, "how often usage is reported (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.UsageEvery })},
 	{"hivehub.fresh", kindText, "maximum age of HiveHub's data in normal operation (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Fresh })},
 	{"hivehub.stale", kindText, "maximum age until which the last known limits apply (default 24h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Stale })},
 	{"hivehub.expired", kindList, `what is allowed after hivehub.stale: "read", "write" or "refuse", also per plan as "<plan>=<policy>" (default read)`, expired},
+	{"hivehub.rate", kindNumber, "published contract: calls to HiveHub per second, of the whole cluster (default 10)", callRate},
+	{"hivehub.limits_route", kindText, `published contract: where limits are read, "databases" (default) or "quota"`, oneOf(func(c *Config) *string { return &c.HiveHub.Published.Route }, hivehub.RouteDatabases, hivehub.RouteQuota)},
+	{"hivehub.plan", kindText, "published contract: plan with the limits that HiveHub omits (default free)", hubPlan},
+	{"hivehub.gateway_secret_file", kindText, "published contract: file with the secret that proves HiveHub's gateway", path(func(c *Config) *string { return &c.HiveHub.Gateway.SecretFile })},
+	{"hivehub.gateway_ca_file", kindText, "published contract: CA of the client certificate that proves HiveHub's gateway", path(func(c *Config) *string { return &c.HiveHub.Gateway.CAFile })},
+	{"hivehub.gateway_name", kindText, "published contract: DNS name in that client certificate", text(func(c *Config) *string { return &c.HiveHub.Gateway.Name })},
+	{"hivehub.validate_keys", kindBool, "published contract: accept keys that HiveHub issued, by asking it (default false)", boolean(func(c *Config) *bool { return &c.HiveHub.Published.ValidateKeys })},
+	{"hivehub.key_lifetime", kindText, "published contract: how long a validated key works before HiveHub must accept it again (default 5m)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Published.KeyLifetime })},
+	{"hivehub.allow", kindList, `published contract: permissions of the gateway's users and HiveHub's keys, also as "<access key id>=<permissions>" (default all)`, hubAllow},
+	{"hivehub.report_usage", kindBool, "published contract: send usage to HiveHub (default false)", boolean(func(c *Config) *bool { return &c.HiveHub.Published.ReportUsage })},
+	{"hivehub.usage_fields", kindList, `published contract: fields of a usage report, each as "<value>=<name>"`, usageFields},
 	{"tenant.retention", kindText, "how long a deleted user's data is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Retention })},
 	{"mcp.embedders", kindList, `services for embeddings that agents may name, each as "NAME URL MODEL [KEY_FILE]"`, embedders},
 	{"log.level", kindText, "debug, info, warn or error", oneOf(func(c *Config) *string { return &c.Log.Level }, "debug", "info", "warn", "error")},

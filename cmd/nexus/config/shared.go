@@ -29,6 +29,7 @@ func (c *Config) Shared() map[string]any {
 	if hub.URL != "" {
 		fresh := cmp.Or(hub.Fresh, hivehub.DefaultFresh)
 		maps.Copy(values, map[string]any{
+			"hivehub.contract":    cmp.Or(hub.Contract, hivehub.ContractExtended),
 			"hivehub.poll":        cmp.Or(hub.Poll, hivehub.DefaultPoll).String(),
 			"hivehub.usage_every": cmp.Or(hub.UsageEvery, hivehub.DefaultUsageEvery).String(),
 			"hivehub.fresh":       fresh.String(),
@@ -37,15 +38,18 @@ func (c *Config) Shared() map[string]any {
 			"tenant.retention":    cmp.Or(hub.Retention, control.DefaultRetention).String(),
 		})
 	}
+	if hub.Contract == hivehub.ContractPublished {
+		maps.Copy(values, hub.sharedPublished())
+	}
 	return values
 }
 
 // SharedChanges returns those of Shared that do not have their default.
 func (c *Config) SharedChanges() map[string]any {
 	plain := defaults()
-	plain.HiveHub.URL = c.HiveHub.URL
+	plain.HiveHub.URL, plain.HiveHub.Contract = c.HiveHub.URL, c.HiveHub.Contract
 	values, usual := c.Shared(), plain.Shared()
-	usual["hivehub.url"] = ""
+	usual["hivehub.url"], usual["hivehub.contract"] = "", hivehub.ContractExtended
 	maps.DeleteFunc(values, func(key string, value any) bool { return reflect.DeepEqual(value, usual[key]) })
 	return values
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -34,6 +35,9 @@ type Key struct {
 // NewKey checks the form of a key. Without a name, it is shown by its id.
 func NewKey(name, text string) (Key, error) {
 	parsed, err := tenancy.ParseKey(text)
+	if key, ok := hivehub.ParseAccessKey(text); ok { // only a cluster can tell whether HiveHub issued it
+		parsed, err = tenancy.ParsedKey{ID: key.ID}, nil
+	}
 	if err != nil {
 		return Key{}, err
 	}

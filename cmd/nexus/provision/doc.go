@@ -4,7 +4,7 @@
 //	DIR/ca.crt, cluster.secret, gossip.key, operator.sha256   copied to each node, also to nodes added later
 //	DIR/NAME/                            a node's folder, ready to copy to its machine:
 //	  node.id node.crt node.key ca.crt cluster.secret gossip.key operator.sha256 nexus.toml
-//	  hub.key hub-events.secret cluster.toml   only from an invitation, with the cluster's settings
+//	  hub.key hub-*.secret hub-*.crt cluster.toml   only from an invitation, with the cluster's settings
 //
 // Invariants: files have mode 0600 and are never overwritten; a node's folder has only the hash of the operator key.
 //

@@ -16,12 +16,14 @@ import (
 // Files that an invitation may add to a node's folder.
 const (
 	// FileShared has the cluster's settings on a node whose configuration was not written by the invitation.
-	FileShared     = "cluster.toml"
-	fileHubKey     = "hub.key"
-	fileHubEvents  = "hub-events.secret"
-	sharedEntry    = "shared settings" // in an invitation; an earlier release ignores it
-	sharedPurpose  = "nexus shared settings"
-	comparePurpose = "nexus compared secret "
+	FileShared        = "cluster.toml"
+	fileHubKey        = "hub.key"
+	fileHubEvents     = "hub-events.secret"
+	fileGatewaySecret = "hub-gateway.secret"
+	fileGatewayCA     = "hub-gateway-ca.crt"
+	sharedEntry       = "shared settings" // in an invitation; an earlier release ignores it
+	sharedPurpose     = "nexus shared settings"
+	comparePurpose    = "nexus compared secret "
 )
 
 // Shared holds the settings that must be equal on all nodes. It must not be printed.
@@ -31,6 +33,9 @@ type Shared struct {
 	// ServiceKey and EventsSecret are the hub's secrets, "" for none.
 	ServiceKey   string `json:"service_key"`
 	EventsSecret string `json:"events_secret"`
+	// GatewaySecret and GatewayCA, in PEM, prove the hub's gateway; "" for none.
+	GatewaySecret string `json:"gateway_secret,omitempty"`
+	GatewayCA     string `json:"gateway_ca,omitempty"`
 }
 
 // deriveKey returns the key for one purpose of a secret.
@@ -84,6 +89,7 @@ func (s Shared) addTo(configuration []byte) (_ []byte, secrets []file, err error
 	maps.Copy(values, s.Values)
 	for _, secret := range []struct{ key, name, text string }{
 		{"hivehub.service_key_file", fileHubKey, s.ServiceKey}, {"hivehub.events_secret_file", fileHubEvents, s.EventsSecret},
+		{"hivehub.gateway_secret_file", fileGatewaySecret, s.GatewaySecret}, {"hivehub.gateway_ca_file", fileGatewayCA, s.GatewayCA},
 	} {
 		if secret.text != "" {
 			values[secret.key], secrets = secret.name, append(secrets, file{secret.name, []byte(secret.text + "\n")})

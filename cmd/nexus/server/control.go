@@ -5,6 +5,7 @@ import (
 	"log/slog"
 
 	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/hivehub"
@@ -12,7 +13,10 @@ import (
 )
 
 // hubSecrets are zero where none is configured.
-type hubSecrets struct{ serviceKey, events tenancy.Secret }
+type hubSecrets struct {
+	serviceKey, events, gateway tenancy.Secret
+	gatewayCA                   string // in PEM
+}
 
 func readHubSecrets(hub config.HiveHub) (s hubSecrets, err error) {
 	if hub.URL == "" {
@@ -29,7 +33,27 @@ func readHubSecrets(hub config.HiveHub) (s hubSecrets, err error) {
 			return s, fmt.Errorf("hivehub.events_secret_file: %w", err)
 		}
 	}
+	if hub.Gateway.SecretFile != "" {
+		if s.gateway, err = provision.ReadKey(hub.Gateway.SecretFile); err != nil {
+			return s, fmt.Errorf("hivehub.gateway_secret_file: %w", err)
+		}
+	}
+	if hub.Gateway.CAFile != "" {
+		pem, err := provision.ReadKey(hub.Gateway.CAFile)
+		if err != nil {
+			return s, fmt.Errorf("hivehub.gateway_ca_file: %w", err)
+		}
+		s.gatewayCA = pem.Reveal()
+	}
 	return s, nil
+}
+
+// hubGateway returns what recognizes HiveHub's gateway, nil if none is configured.
+func hubGateway(hub config.HiveHub, secrets hubSecrets) (*rest.Gateway, error) {
+	if hub.Gateway == (config.HubGateway{}) {
+		return nil, nil
+	}
+	return rest.NewGateway(secrets.gateway, []byte(secrets.gatewayCA), hub.Gateway.Name)
 }
 
 // controlSettings returns the settings for HiveHub, nil if none is configured.
@@ -39,7 +63,7 @@ func controlSettings(hub config.HiveHub, secrets hubSecrets, logger *slog.Logger
 	}
 	settings = &control.Settings{
 		Poll: hub.Poll, UsageEvery: hub.UsageEvery, Windows: hivehub.Windows{Fresh: hub.Fresh, Stale: hub.Stale},
-		Expired: hub.Expired, Retention: hub.Retention,
+		Expired: hub.Expired, Retention: hub.Retention, Published: hub.PublishedSettings(),
 	}
 	if !secrets.events.IsZero() {
 		if settings.Verifier, err = hivehub.NewVerifier(secrets.events); err != nil {

@@ -37,6 +37,7 @@ type node struct {
 	audit   *audit.Log // nil if disabled
 	service *api.Service
 	http    *rest.Server
+	gateway *rest.Gateway // nil if none is configured
 	// boltListener is nil if Bolt is not served, and bolt until the service is open.
 	boltListener net.Listener
 	bolt         *bolt.Server

@@ -109,6 +109,9 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	if err != nil {
 		return err
 	}
+	if n.gateway, err = hubGateway(c.HiveHub, secrets); err != nil {
+		return err
+	}
 	plane, err := controlSettings(c.HiveHub, secrets, n.logger)
 	if err != nil {
 		return err
@@ -131,6 +134,7 @@ func (n *node) openDoors(ctx context.Context, c *config.Config) (err error) {
 		Service: n.service, Listen: c.HTTP.Listen, TLSCertFile: c.HTTP.TLSCertFile, TLSKeyFile: c.HTTP.TLSKeyFile,
 		Insecure: c.HTTP.Insecure, MaxBodyBytes: c.HTTP.MaxBodyBytes, Agents: mcpHandler(n.service, c.Embedders, n.logger), Logger: n.logger, Damping: damping.New(),
 		DebugFiles: func() (map[string][]byte, error) { return n.journal.Files(c) },
+		Gateway:    n.gateway,
 	}
 	if c.Mode == config.ModeStandalone {
 		if settings.Open, err = prepareStandalone(ctx, c, n.service); err != nil {
