@@ -70,6 +70,7 @@ type AlreadyExistsError struct {
 	What       string // "index" or "constraint": the existing object
 	Name       string // name of the existing object
 	SameSchema bool   // same label or type and properties; otherwise only the name is the same
+	SameName   bool   // with SameSchema: the name is the same too
 }
 
 func (e *AlreadyExistsError) Error() string {

@@ -10,7 +10,7 @@ func (g *Graph) checkIndex(d *IndexDefinition) error {
 	for _, x := range g.schema.indexes {
 		have := &x.definition
 		if have.Kind == d.Kind && have.Entity == d.Entity && slices.Equal(have.LabelsOrTypes, d.LabelsOrTypes) && slices.Equal(have.Properties, d.Properties) {
-			return &AlreadyExistsError{What: have.what(), Name: have.Name, SameSchema: true}
+			return &AlreadyExistsError{What: have.what(), Name: have.Name, SameSchema: true, SameName: have.Name == d.Name}
 		}
 	}
 	return g.checkName(d.Name)
@@ -54,7 +54,7 @@ func (g *Graph) checkExists(d *ConstraintDefinition) error {
 			if have.PropertyType != d.PropertyType {
 				return &UnsupportedError{Feature: "a second type for a property (drop the constraint `" + have.Name + "` first)"}
 			}
-			return &AlreadyExistsError{What: "constraint", Name: have.Name, SameSchema: true}
+			return &AlreadyExistsError{What: "constraint", Name: have.Name, SameSchema: true, SameName: have.Name == d.Name}
 		}
 	}
 	return g.checkName(d.Name)

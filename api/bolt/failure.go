@@ -17,7 +17,7 @@ const (
 	codeInvalid      = "Neo.ClientError.Request.Invalid"
 	codeNoDatabase   = "Neo.ClientError.Database.DatabaseNotFound"
 	codeNoTx         = "Neo.ClientError.Transaction.TransactionNotFound"
-	codeTimedOut     = "Neo.ClientError.Transaction.TransactionTimedOut"
+	codeTimedOut     = "Neo.ClientError.Transaction.TransactionTimedOutClientConfiguration"
 	codeUnavailable  = "Neo.TransientError.General.DatabaseUnavailable"
 	codeBusy         = "Neo.TransientError.Request.NoThreadsAvailable"
 )
@@ -60,17 +60,6 @@ var failureCodes = map[refusal.Code]string{
 	refusal.Internal:               "Neo.DatabaseError.General.UnknownError",
 }
 
-// detailCodes maps openCypher's names of errors to codes that programs look for.
-var detailCodes = map[string]string{
-	"ProcedureNotFound":   "Neo.ClientError.Procedure.ProcedureNotFound",
-	"DeletedEntityAccess": "Neo.ClientError.Statement.EntityNotFound",
-	"DivisionByZero":      "Neo.ClientError.Statement.ArithmeticError",
-	"IntegerOverflow":     "Neo.ClientError.Statement.ArithmeticError",
-	"SchemaNotFound":      "Neo.ClientError.Schema.IndexNotFound",
-	"UndefinedVariable":   "Neo.ClientError.Statement.SyntaxError",
-	"UnknownFunction":     "Neo.ClientError.Statement.SyntaxError",
-}
-
 // failure is an error as clients see it.
 type failure struct{ code, message string }
 
@@ -86,7 +75,7 @@ func failureOf(err error) *failure {
 	case errors.As(err, &known):
 		return known
 	case errors.As(err, &refused):
-		return &failure{codeOf(refused), textOf(refused)}
+		return translate(refused)
 	case errors.As(err, &unfit):
 		return &failure{"Neo.ClientError.Statement.TypeError", unfit.What}
 	case errors.Is(err, errTooLong):
@@ -104,33 +93,6 @@ func (f *failure) afterCommit() *failure {
 		after.code = failureCodes[refusal.AnswerLost]
 	}
 	return after
-}
-
-func codeOf(e *refusal.Error) string {
-	switch {
-	case e.Code == refusal.QueryLimitExceeded && (e.Quota == refusal.LimitTimeout || e.Quota == refusal.LimitQueryMs):
-		return codeTimedOut
-	case e.Code == refusal.QueryLimitExceeded && e.Quota == refusal.LimitMemory:
-		return "Neo.ClientError.General.TransactionOutOfMemoryError"
-	}
-	if e.Cypher != nil {
-		if code, ok := detailCodes[e.Cypher.Detail]; ok {
-			return code
-		}
-	}
-	if code, ok := failureCodes[e.Code]; ok {
-		return code
-	}
-	return failureCodes[refusal.Internal]
-}
-
-// textOf adds the hint and the place in the query to the message, since Bolt has no fields for them.
-func textOf(e *refusal.Error) string {
-	text := e.Detail
-	if e.Hint != "" {
-		text += " (" + e.Hint + ")"
-	}
-	return text
 }
 
 // GQL's status of an error without a closer one.

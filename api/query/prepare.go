@@ -101,7 +101,7 @@ func (e *Engine) checkPlan(request Request, query *cypher.Query) error {
 		return err
 	}
 	if request.ReadOnly && query.Writes() {
-		return refusal.New(refusal.BadRequest, "Only a query that reads can run here; this one would change the %s", changed[kind])
+		return refusal.ReadOnly("Only a query that reads can run here; this one would change the %s", changed[kind])
 	}
 	return nil
 }

@@ -115,7 +115,7 @@ func checkDatabase(named, own string) error {
 }
 
 // errReadOnlyTx refuses a statement that writes.
-var errReadOnlyTx = refusal.New(refusal.BadRequest, "The transaction began with access_mode read and accepts no statement that writes")
+var errReadOnlyTx = refusal.ReadOnly("The transaction began with access_mode read and accepts no statement that writes")
 
 func (e *Engine) runPrepared(ctx context.Context, r *run, transaction *tx.Transaction, rows *rowSink) (Summary, error) {
 	if r.database.Number != transaction.Place().Database {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
 // Error is an error as clients see it: a code and what helps to fix the problem. It is sent between nodes as it is, so
@@ -42,6 +43,8 @@ type Error struct {
 type More struct {
 	// Batches is how many batches of a query with CALL { … } IN TRANSACTIONS were committed before the error.
 	Batches uint64
+	// Condition says more exactly what went wrong, for Bolt; nil for most errors.
+	Condition *ast.Condition
 }
 
 // Extension implements wire.Extended.

@@ -98,7 +98,7 @@ func (x *Explainer) Explain(err error) *Error {
 	}
 	for _, row := range sentinels {
 		if errors.Is(err, row.is) {
-			return &Error{Code: row.code, Detail: Sentence(row.is.Error()), cause: err}
+			return &Error{Code: row.code, Detail: Sentence(row.is.Error()), More: More{Condition: conditions[row.is]}, cause: err}
 		}
 	}
 	if e := explainTyped(err); e != nil {
@@ -287,7 +287,7 @@ func explainCypher(e *cypher.Error) *Error {
 	}
 	out := &Error{
 		Code: code, Detail: e.Message, Hint: e.Hint,
-		Cypher: &CypherError{Type: e.Type, Phase: e.Phase, Detail: e.Detail},
+		Cypher: &CypherError{Type: e.Type, Phase: e.Phase, Detail: e.Detail}, More: More{Condition: e.Condition},
 	}
 	if line, column, ok := e.Position(); ok {
 		out.Position = &Position{Line: line, Column: column, Offset: e.Offset}

@@ -49,6 +49,8 @@ type Error struct {
 	Offset int
 	Line   int
 	Column int
+	// Condition is nil if type and detail say all. It is not stored with the outcome of a write.
+	Condition *ast.Condition `msgpack:"-"`
 }
 
 // Error returns type, detail, message and position in one line.
@@ -82,6 +84,6 @@ func convertError(err error) error {
 	}
 	return &Error{
 		Type: inner.Type, Phase: inner.Phase, Detail: detail, Message: inner.Message, Hint: inner.Hint,
-		Offset: inner.Offset, Line: inner.Line, Column: inner.Column,
+		Offset: inner.Offset, Line: inner.Line, Column: inner.Column, Condition: inner.Condition,
 	}
 }

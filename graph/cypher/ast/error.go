@@ -30,6 +30,8 @@ type Error struct {
 	// Message is for people. Hint is empty or one line of advice.
 	Message string
 	Hint    string
+	// Condition is nil if type and detail say all.
+	Condition *Condition
 }
 
 // NewError makes a compile-time SyntaxError at a byte offset of text.

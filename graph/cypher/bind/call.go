@@ -15,7 +15,8 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 		return nil, b.unsupported(c, name, instead)
 	}
 	if !ok {
-		return nil, b.fail(c, ast.ProcedureError, "ProcedureNotFound", "unknown procedure %s", name)
+		err := b.fail(c, ast.ProcedureError, "ProcedureNotFound", "unknown procedure %s", name)
+		return nil, ast.WithCondition(err, ast.NewCondition(ast.ConditionUnknownProcedure, name))
 	}
 	args, err := b.arguments(c, p, s)
 	switch {

@@ -25,7 +25,8 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 		if instead, refused := insteadOf(name); refused {
 			return AnyType, b.unsupported(x, name+"()", instead)
 		}
-		return AnyType, b.fail(x, ast.SyntaxError, "UnknownFunction", "unknown function %s()", name)
+		err := b.fail(x, ast.SyntaxError, "UnknownFunction", "unknown function %s()", name)
+		return AnyType, ast.WithCondition(err, ast.NewCondition(ast.ConditionUnknownFunction, name))
 	}
 	if !f.Accepts(len(x.Args)) {
 		return AnyType, b.wrongArguments(x, f.Name)

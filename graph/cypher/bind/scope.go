@@ -171,7 +171,8 @@ func (b *binder) symbolAt(n ast.Node) *Symbol {
 }
 
 func (b *binder) undefined(v *ast.Variable) error {
-	return b.fail(v, ast.SyntaxError, "UndefinedVariable", "variable `%s` is not defined", v.Name)
+	err := b.fail(v, ast.SyntaxError, "UndefinedVariable", "variable `%s` is not defined", v.Name)
+	return ast.WithCondition(err, ast.NewCondition(ast.ConditionUndefinedVariable, v.Name))
 }
 
 func (b *binder) alreadyBound(v *ast.Variable) error {

@@ -22,7 +22,7 @@ func fail(at ast.Node, typ, detail, format string, args ...any) error {
 func missingParameter(name string, offset int) error {
 	return &ast.Error{
 		Type: "ParameterMissing", Phase: ast.PhaseCompile, Detail: "MissingParameter", Offset: offset,
-		Message: fmt.Sprintf("parameter $%s is missing", name),
+		Message: fmt.Sprintf("parameter $%s is missing", name), Condition: ast.NewCondition(ast.ConditionMissingParameter, name),
 	}
 }
 
@@ -37,9 +37,17 @@ func withPosition(text string, err error) error {
 
 // convertError converts errors of functions, values and drafts to openCypher's types and details.
 func convertError(at ast.Node, err error) error {
-	if err == nil { // before the targets below are allocated
+	if err == nil {
 		return nil
 	}
+	if _, converted := err.(*ast.Error); converted {
+		return err
+	}
+	return ast.WithCondition(classify(at, err), conditionOf(at, err))
+}
+
+// classify returns a new *ast.Error or *LimitError for an error that it knows, and any other as it is.
+func classify(at ast.Node, err error) error {
 	var (
 		function  *fn.Error
 		operand   *value.OperandError

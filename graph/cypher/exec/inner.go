@@ -143,5 +143,13 @@ func innerError(text string, err error) error {
 		line, column := ast.Position(text, inner.Offset)
 		message = fmt.Sprintf("line %d, column %d of the inner query: %s", line, column, message)
 	}
-	return &fn.Error{Type: inner.Type, Detail: inner.Detail, Message: message}
+	return &innerFailure{&fn.Error{Type: inner.Type, Detail: inner.Detail, Message: message}, inner.Condition}
 }
+
+// innerFailure is the error of an inner query, which keeps its condition in the outer one.
+type innerFailure struct {
+	error
+	condition *ast.Condition
+}
+
+func (e *innerFailure) Unwrap() error { return e.error }

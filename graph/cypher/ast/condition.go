@@ -1,0 +1,52 @@
+package ast
+
+// Condition says what went wrong more exactly than openCypher's type and detail do, for a frontend that has its own code
+// and message for it. Immutable.
+type Condition struct {
+	Name string
+	// Arguments are what the comment of the name lists. They may hold the user's data, so they are never logged.
+	Arguments []string
+}
+
+// NewCondition returns a condition with its arguments.
+func NewCondition(name string, arguments ...string) *Condition {
+	return &Condition{Name: name, Arguments: arguments}
+}
+
+// The names of conditions, each with its arguments. They are sent between nodes and must not change.
+const (
+	ConditionUndefinedVariable = "UndefinedVariable" // name
+	ConditionUnknownFunction   = "UnknownFunction"   // name
+	ConditionUnknownProcedure  = "UnknownProcedure"  // name
+	ConditionMissingParameter  = "MissingParameter"  // name
+	ConditionCallFailed        = "CallFailed"        // "function" or "procedure", name
+	ConditionValidationFailed  = "ValidationFailed"  // "function" or "procedure", name
+	ConditionNoSearchIndex     = "NoSearchIndex"     // procedure, "fulltext" or "vector", index
+
+	ConditionNotUnique       = "NotUnique"       // "Node" or "Relationship", id, label or type, properties with values
+	ConditionMissingProperty = "MissingProperty" // "Node" or "Relationship", id, label or type, key
+	ConditionConnectedNode   = "ConnectedNode"   // id
+
+	ConditionEquivalentRule      = "EquivalentRule"      // "index" or "constraint", name
+	ConditionIndexNameTaken      = "IndexNameTaken"      // name
+	ConditionConstraintNameTaken = "ConstraintNameTaken" // name
+	ConditionAlreadyIndexed      = "AlreadyIndexed"      // name of the index
+	ConditionAlreadyConstrained  = "AlreadyConstrained"  // name of the constraint
+	ConditionDuplicatesExist     = "DuplicatesExist"     // constraint, "Node" or "Relationship", two ids, label or type, properties with values
+	ConditionViolationsExist     = "ViolationsExist"     // constraint
+	ConditionNoIndexToDrop       = "NoIndexToDrop"       // name
+	ConditionNoConstraintToDrop  = "NoConstraintToDrop"  // name
+	ConditionOwnedIndex          = "OwnedIndex"          // name of the constraint
+
+	ConditionReadOnly       = "ReadOnly"
+	ConditionSchemaAndData  = "SchemaAndData"
+	ConditionDatabaseExists = "DatabaseExists"
+)
+
+// WithCondition sets the condition of an *Error that was just made, and returns it. Other errors stay as they are.
+func WithCondition(err error, c *Condition) error {
+	if e, ok := err.(*Error); ok {
+		e.Condition = c
+	}
+	return err
+}

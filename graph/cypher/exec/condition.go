@@ -1,0 +1,146 @@
+package exec
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// conditionOf returns the condition for an error of a function or a draft at a place in the query, or nil.
+func conditionOf(at ast.Node, err error) *ast.Condition {
+	if e, ok := errors.AsType[*innerFailure](err); ok {
+		return e.condition
+	}
+	if e, ok := errors.AsType[*fn.Error](err); ok {
+		return callCondition(at, e)
+	}
+	if e, ok := errors.AsType[*graph.AlreadyExistsError](err); ok {
+		return clashCondition(at, e)
+	}
+	if e, ok := errors.AsType[*graph.NotFoundError](err); ok && e.Name != "" {
+		return notFoundCondition(at, e.Name)
+	}
+	if e, ok := errors.AsType[*graph.OwnedIndexError](err); ok {
+		return ast.NewCondition(ast.ConditionOwnedIndex, e.Constraint)
+	}
+	if e, ok := errors.AsType[*graph.ConnectedError](err); ok {
+		return ast.NewCondition(ast.ConditionConnectedNode, decimal(e.Node))
+	}
+	return violationCondition(at, err)
+}
+
+// callCondition tells APOC's own errors apart from those of Cypher.
+func callCondition(at ast.Node, e *fn.Error) *ast.Condition {
+	var kind, name string
+	switch x := at.(type) {
+	case *ast.FunctionCall:
+		kind, name = "function", x.FullName()
+	case *ast.Call:
+		kind, name = "procedure", x.FullName()
+	}
+	switch {
+	case e.Type != fn.ArgumentError || !strings.HasPrefix(strings.ToLower(name), "apoc."):
+		return nil
+	case e.Detail == "ValidationFailed":
+		return ast.NewCondition(ast.ConditionValidationFailed, kind, name)
+	}
+	return ast.NewCondition(ast.ConditionCallFailed, kind, name)
+}
+
+// clashCondition says how a new index or constraint clashes with an existing one.
+func clashCondition(at ast.Node, e *graph.AlreadyExistsError) *ast.Condition {
+	_, creatingIndex := at.(*ast.CreateIndex)
+	isIndex := e.What == "index"
+	nameTaken := e.SameName || !e.SameSchema
+	switch {
+	case e.SameSchema && e.SameName && creatingIndex == isIndex:
+		return ast.NewCondition(ast.ConditionEquivalentRule, e.What, e.Name)
+	case nameTaken && isIndex:
+		return ast.NewCondition(ast.ConditionIndexNameTaken, e.Name)
+	case nameTaken:
+		return ast.NewCondition(ast.ConditionConstraintNameTaken, e.Name)
+	case isIndex:
+		return ast.NewCondition(ast.ConditionAlreadyIndexed, e.Name)
+	}
+	return ast.NewCondition(ast.ConditionAlreadyConstrained, e.Name)
+}
+
+func notFoundCondition(at ast.Node, name string) *ast.Condition {
+	switch x := at.(type) {
+	case *ast.DropIndex:
+		return ast.NewCondition(ast.ConditionNoIndexToDrop, name)
+	case *ast.DropConstraint:
+		return ast.NewCondition(ast.ConditionNoConstraintToDrop, name)
+	case *ast.Call:
+		for _, kind := range []string{"fulltext", "vector"} {
+			if strings.HasPrefix(x.FullName(), "db.index."+kind+".query") {
+				return ast.NewCondition(ast.ConditionNoSearchIndex, x.FullName(), kind, name)
+			}
+		}
+	}
+	return nil
+}
+
+// violationCondition describes data that a constraint does not allow: that of a write, or what a new constraint finds.
+func violationCondition(at ast.Node, err error) *ast.Condition {
+	_, creating := at.(*ast.CreateConstraint)
+	if e, ok := errors.AsType[*graph.UniqueViolation](err); ok {
+		kind, over := entityWords(e.Entity, e.Label)
+		if creating {
+			return ast.NewCondition(ast.ConditionDuplicatesExist, e.Constraint, kind, decimal(e.Existing), decimal(e.Offending), over, duplicated(e))
+		}
+		return ast.NewCondition(ast.ConditionNotUnique, kind, decimal(e.Existing), over, duplicated(e))
+	}
+	e, ok := errors.AsType[*graph.MissingPropertyError](err)
+	switch {
+	case ok && creating:
+		return ast.NewCondition(ast.ConditionViolationsExist, e.Constraint)
+	case ok && e.Type == 0:
+		kind, over := entityWords(e.Entity, e.Over)
+		return ast.NewCondition(ast.ConditionMissingProperty, kind, decimal(e.ID), over, e.Key)
+	}
+	return nil
+}
+
+func entityWords(entity graph.EntityKind, labelOrType string) (kind, over string) {
+	if entity == graph.RelationshipEntity {
+		return "Relationship", "type `" + labelOrType + "`"
+	}
+	return "Node", "label `" + labelOrType + "`"
+}
+
+func decimal[ID ~uint64](id ID) string { return strconv.FormatUint(uint64(id), 10) }
+
+// duplicated lists the properties of a violation with their values.
+func duplicated(e *graph.UniqueViolation) string {
+	pairs := make([]string, len(e.Values))
+	for i, v := range e.Values {
+		pairs[i] = "`" + e.Keys[i] + "` = " + shown(v)
+	}
+	if len(pairs) == 1 {
+		return "property " + pairs[0]
+	}
+	return "properties " + strings.Join(pairs, ", ")
+}
+
+// maxShownBytes is how much of a value a condition holds.
+const maxShownBytes = 256
+
+func shown(v value.Value) string {
+	switch {
+	case v.Kind() == value.KindString && len(v.Str()) > maxShownBytes:
+		return "'" + strings.ToValidUTF8(v.Str()[:maxShownBytes], "") + "…'"
+	case v.Kind() == value.KindString:
+		return "'" + v.Str() + "'"
+	case v.Spread() > 8*maxShownBytes:
+		return "…"
+	case (fn.Temporal | fn.Duration).Has(v.Kind()):
+		return value.FormatTemporal(v)
+	}
+	return string(value.AppendJSON(nil, v))
+}
