@@ -125,7 +125,7 @@ func (f *failure) append(dst []byte, v version) []byte {
 	dst = appendField(dst, "gql_status", status)
 	dst = appendField(dst, "description", description+f.message)
 	dst = packstream.AppendString(dst, "diagnostic_record")
-	return appendDiagnosis(dst, f.classification(), "")
+	return diagnosis(f.classification()).appendTo(dst)
 }
 
 // classification returns GQL's name for the second part of the code.
@@ -139,21 +139,14 @@ func (f *failure) classification() string {
 	return "DATABASE_ERROR"
 }
 
-// appendDiagnosis appends a diagnostic record; severity is "" for an error.
-func appendDiagnosis(dst []byte, classification, severity string) []byte {
-	fields := 4
-	if severity != "" {
-		fields++
-	}
-	dst = packstream.AppendMapSize(dst, fields)
-	dst = appendField(dst, "OPERATION", "")
-	dst = appendField(dst, "OPERATION_CODE", "0")
-	dst = appendField(dst, "CURRENT_SCHEMA", "/")
-	dst = appendField(dst, "_classification", classification)
-	if severity != "" {
-		dst = appendField(dst, "_severity", severity)
-	}
-	return dst
+// diagnosis returns the fields that the diagnostic records of errors and notifications share.
+func diagnosis(classification string) *fields {
+	f := &fields{}
+	f.text("OPERATION", "")
+	f.text("OPERATION_CODE", "0")
+	f.text("CURRENT_SCHEMA", "/")
+	f.text("_classification", classification)
+	return f
 }
 
 func appendField(dst []byte, key, text string) []byte {

@@ -19,7 +19,52 @@ const (
 
 // notificationFilter says which notifications a client wants. That of HELLO holds for the connection. That of BEGIN or RUN
 // holds for its transaction or query only, and inherits each option that it lacks from HELLO.
-type notificationFilter struct{ severity, categories level }
+type notificationFilter struct {
+	severity level
+	disabled categories
+}
+
+// categories is a set of Neo4j's categories of notifications. It is 0 if the option is missing.
+type categories uint8
+
+const (
+	categoriesGiven categories = 1 << iota // no category: it tells an empty list from a missing one
+	generic
+	performance
+	unrecognized
+)
+
+var categoryNames = map[categories]string{generic: "GENERIC", performance: "PERFORMANCE", unrecognized: "UNRECOGNIZED"}
+
+// hide reports whether these disabled categories include one. GENERIC also covers PERFORMANCE, for the clients of releases
+// that had no other category.
+func (c categories) hide(category categories) bool {
+	return c&category != 0 || category == performance && c&generic != 0
+}
+
+// notificationKind is Neo4j's category of a notification, with GQL's status and the beginning of its description.
+type notificationKind struct {
+	category     categories
+	status, text string
+}
+
+// notificationKinds holds the notifications that are not generic.
+var notificationKinds = map[string]notificationKind{
+	cypher.NotificationUnknownLabel:       {unrecognized, "01N50", "warn: label does not exist. "},
+	cypher.NotificationUnknownType:        {unrecognized, "01N51", "warn: relationship type does not exist. "},
+	cypher.NotificationUnknownPropertyKey: {unrecognized, "01N52", "warn: property key does not exist. "},
+	"CARTESIAN_PRODUCT":                   {performance, "03N90", "info: cartesian product. "},
+}
+
+func kindOf(n cypher.Notification) notificationKind {
+	if kind, ok := notificationKinds[n.Code]; ok {
+		return kind
+	}
+	if n.Severity == "WARNING" {
+		return notificationKind{generic, "01N42", "warn: unknown warning. "}
+	}
+	return notificationKind{generic, "03N42", "info: unknown notification. "}
+}
 
 func notificationFilterOf(e *extra) (f notificationFilter) {
 	switch e.text("notifications_minimum_severity") {
@@ -32,11 +77,16 @@ func notificationFilterOf(e *extra) (f notificationFilter) {
 		f.severity = showAll
 	}
 	for _, option := range []string{"notifications_disabled_categories", "notifications_disabled_classifications"} {
-		switch disabled := e.texts(option); {
-		case slices.Contains(disabled, "GENERIC"): // the category of all notifications
-			f.categories = showNone
-		case disabled != nil:
-			f.categories = max(f.categories, showAll)
+		disabled := e.texts(option)
+		if disabled != nil {
+			f.disabled |= categoriesGiven
+		}
+		for _, name := range disabled {
+			for category, known := range categoryNames {
+				if name == known {
+					f.disabled |= category
+				}
+			}
 		}
 	}
 	return f
@@ -44,13 +94,12 @@ func notificationFilterOf(e *extra) (f notificationFilter) {
 
 // over returns the filter with its missing options taken from another one.
 func (f notificationFilter) over(base notificationFilter) notificationFilter {
-	return notificationFilter{cmp.Or(f.severity, base.severity), cmp.Or(f.categories, base.categories)}
+	return notificationFilter{cmp.Or(f.severity, base.severity), cmp.Or(f.disabled, base.disabled)}
 }
 
 // apply removes the notifications that the client does not want.
 func (f notificationFilter) apply(list []cypher.Notification) []cypher.Notification {
-	strictest := max(f.severity, f.categories)
 	return slices.DeleteFunc(list, func(n cypher.Notification) bool {
-		return strictest == showNone || strictest == showWarnings && n.Severity != "WARNING"
+		return f.severity == showNone || f.severity == showWarnings && n.Severity != "WARNING" || f.disabled.hide(kindOf(n).category)
 	})
 }

@@ -139,10 +139,24 @@ func appendNotification(dst []byte, n cypher.Notification) []byte {
 	f := &fields{}
 	f.text("code", notificationCode(n))
 	f.text("severity", n.Severity)
-	f.text("category", "GENERIC")
+	f.text("category", categoryNames[kindOf(n).category])
 	f.text("title", n.Title)
 	f.text("description", n.Description)
+	f.position("position", n.Position)
 	return f.appendTo(dst)
+}
+
+// position adds a place in the query, if it is known.
+func (f *fields) position(name string, at cypher.Position) {
+	if at.Line == 0 {
+		return
+	}
+	place := &fields{}
+	place.int("offset", int64(at.Offset))
+	place.int("line", int64(at.Line))
+	place.int("column", int64(at.Column))
+	f.key(name)
+	f.bytes = place.appendTo(f.bytes)
 }
 
 // notificationCode turns CARTESIAN_PRODUCT into Neo.ClientNotification.Statement.CartesianProduct.
@@ -167,18 +181,17 @@ func (r *result) appendStatuses(dst []byte) []byte {
 	}
 	dst = appendField(appendField(packstream.AppendMapSize(dst, 2), "gql_status", status), "status_description", text)
 	for _, n := range notifications {
-		f := &fields{}
-		status, text = "03N42", "info: unknown notification. "
-		if n.Severity == "WARNING" {
-			status, text = "01N42", "warn: unknown warning. "
-		}
-		f.text("gql_status", status)
-		f.text("status_description", text+n.Description)
+		f, kind := &fields{}, kindOf(n)
+		f.text("gql_status", kind.status)
+		f.text("status_description", kind.text+n.Description)
 		f.text("description", n.Description)
 		f.text("title", n.Title)
 		f.text("neo4j_code", notificationCode(n))
 		f.key("diagnostic_record")
-		f.bytes = appendDiagnosis(f.bytes, "GENERIC", n.Severity)
+		record := diagnosis(categoryNames[kind.category])
+		record.text("_severity", n.Severity)
+		record.position("_position", n.Position)
+		f.bytes = record.appendTo(f.bytes)
 		dst = f.appendTo(dst)
 	}
 	return dst

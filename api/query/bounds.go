@@ -31,6 +31,7 @@ func (r *run) setLimits(limits tenancy.Limits) running.TimeLimit {
 			MaxRows:        number(limits.MaxResultRows),
 			MaxMemoryBytes: number(limits.MaxQueryMemoryBytes),
 		},
+		WarnOfUnknownNames: r.request.expectsNeo4j(),
 	}
 	timeout, name := r.request.Timeout, refusal.LimitTimeout
 	if ms, limited := limits.MaxQueryMs.Number(); limited {

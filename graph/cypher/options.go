@@ -28,6 +28,8 @@ type Options struct {
 	Server fn.Server
 	// PlanOnly makes EXPLAIN return its plan in the Summary, without rows.
 	PlanOnly bool
+	// WarnOfUnknownNames makes a query that only reads warn of labels, types and property keys that the graph has never had.
+	WarnOfUnknownNames bool
 }
 
 // Limits are the limits of one run; 0 means none. The time limit is the deadline of the context.
@@ -54,7 +56,12 @@ type Notification struct {
 	Severity    string
 	Title       string
 	Description string
+	// Position is the place in the query's text. It is zero if unknown, and neither stored nor sent between nodes.
+	Position Position `msgpack:"-" json:"-"`
 }
+
+// Position is a place in the text of a query. Line and Column count from 1, Offset counts characters from 0.
+type Position struct{ Line, Column, Offset int }
 
 // Summary is the result of a successful run, without its rows.
 type Summary struct {

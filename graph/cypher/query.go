@@ -132,7 +132,11 @@ func Write(ctx context.Context, q *Query, d *graph.Draft, opts Options, sink Sin
 }
 
 func run(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, opts Options, sink Sink) (Summary, error) {
-	return runWith(ctx, q, g, d, opts.inputs(), sink)
+	summary, err := runWith(ctx, q, g, d, opts.inputs(), sink)
+	if err == nil && opts.WarnOfUnknownNames && !q.bound.Updates && !q.bound.ReadsSchema {
+		summary.Notifications = appendUnknownNames(summary.Notifications, q.bound, g)
+	}
+	return summary, err
 }
 
 func runWith(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, in exec.Inputs, sink Sink) (Summary, error) {

@@ -22,6 +22,8 @@ type binder struct {
 	enclosing enclosing
 	// inAggregate is true in the arguments of an aggregate.
 	inAggregate bool
+	// inProcedure is true in the query of a procedure, which is not the user's text.
+	inProcedure bool
 	// apart is a call whose rows have a graph of their own; nil if there is none.
 	apart *ast.Call
 	// defining is the last call of a procedure that changes the schema; nil if there is none.
@@ -101,7 +103,10 @@ func (b *binder) gather(root ast.Node) {
 			b.query.ReadsGraph = true
 		case *ast.FunctionCall:
 			collects(x)
+		case *ast.RelationshipPattern:
+			b.noteElement(TypeName, x.Types, x.Properties)
 		case *ast.NodePattern:
+			b.noteElement(LabelName, x.Labels, x.Properties)
 			if p, ok := x.Properties.(*ast.Parameter); ok {
 				b.parameter(p)
 			}

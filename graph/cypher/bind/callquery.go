@@ -15,6 +15,8 @@ func (b *binder) callQuery(c *ast.Call, p *fn.Procedure, args Arguments, s *scop
 	if err != nil {
 		return nil, fmt.Errorf("the procedure %s: %w", p.Name, err)
 	}
+	outside := b.inProcedure
+	b.inProcedure = true
 	b.gather(root)
 	given, inner := &Given{Arguments: args}, &scope{}
 	for _, param := range p.Params {
@@ -26,6 +28,7 @@ func (b *binder) callQuery(c *ast.Call, p *fn.Procedure, args Arguments, s *scop
 	if sub.Query, err = b.union(root, inner, placeScoped); err != nil {
 		return nil, err
 	}
+	b.inProcedure = outside
 	if columns := sub.Query.Parts[0].Columns; !slices.Equal(columns, p.Columns) {
 		return nil, fmt.Errorf("the procedure %s returns %v instead of %v", p.Name, columns, p.Columns)
 	}

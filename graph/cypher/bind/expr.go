@@ -87,6 +87,7 @@ func (b *binder) expr(e ast.Expr, s *scope) (Type, error) {
 		if err != nil {
 			return AnyType, err
 		}
+		b.noteLabelTest(x, t)
 		return kinds(fn.Boolean), b.requireType(x.Target, t, fn.Entity, "the expression before a label")
 	case *ast.Unary:
 		return b.unary(x, s)
@@ -158,6 +159,9 @@ func (b *binder) property(x *ast.Property, s *scope) (Type, error) {
 	t, err := b.expr(x.Target, s)
 	if err != nil {
 		return AnyType, err
+	}
+	if t.Kinds != 0 && t.is(fn.Entity) {
+		b.noteName(KeyName, &x.Key)
 	}
 	if t.can(fn.Entity | fn.Map | fn.Temporal | fn.Duration | fn.Point) {
 		return AnyType, nil

@@ -24,6 +24,8 @@ type Query struct {
 	// Use is the database that the query names, or nil.
 	Use      *ast.SchemaName
 	Warnings Warnings
+	// Names holds the first labels, types and property keys of the text, each once.
+	Names []NameUse
 	// Root is nil for a schema command, which is in Schema.
 	Root   *Union
 	Schema ast.Statement

@@ -1,0 +1,147 @@
+package cypher
+
+import (
+	"strings"
+	"unicode/utf8"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/bind"
+)
+
+// The codes of the warnings of Options.WarnOfUnknownNames.
+const (
+	NotificationUnknownLabel       = "UNKNOWN_LABEL_WARNING"
+	NotificationUnknownType        = "UNKNOWN_RELATIONSHIP_TYPE_WARNING"
+	NotificationUnknownPropertyKey = "UNKNOWN_PROPERTY_KEY_WARNING"
+)
+
+// nameKinds describes each kind of name. at returns the name with an id, or "" after the last one.
+var nameKinds = [...]struct {
+	code, word string
+	at         func(g *graph.Graph, id uint32) string
+}{
+	bind.LabelName: {NotificationUnknownLabel, "label", func(g *graph.Graph, id uint32) string { return g.LabelName(graph.Label(id)) }},
+	bind.TypeName:  {NotificationUnknownType, "relationship type", func(g *graph.Graph, id uint32) string { return g.TypeName(graph.Type(id)) }},
+	bind.KeyName:   {NotificationUnknownPropertyKey, "property key", func(g *graph.Graph, id uint32) string { return g.PropertyKeyName(graph.PropertyKey(id)) }},
+}
+
+const (
+	// maxUnknownNames bounds the warnings of a run.
+	maxUnknownNames = 16
+	// maxNearestSteps bounds the search for similar names in one run, to about a millisecond. A step looks at a name, or
+	// compares two bytes.
+	maxNearestSteps = 1 << 17
+	// maxNearestBytes is the length up to which names are compared, and shown in full.
+	maxNearestBytes = 64
+	// maxPositionBytes is how far into the text a warning has a position, which takes reading the text up to there.
+	maxPositionBytes = 16 << 10
+)
+
+// appendUnknownNames appends a warning for each name in a query that a graph has never had.
+func appendUnknownNames(list []Notification, q *bind.Query, g *graph.Graph) []Notification {
+	if len(q.Names) == 0 {
+		return list
+	}
+	g = g.Untracked() // a warning is no reason for a conflict
+	most, steps := len(list)+maxUnknownNames, maxNearestSteps
+	for _, use := range q.Names {
+		if len(list) < most && !knows(g, use) {
+			list = append(list, unknownName(q.Text, use, nearestName(g, use, &steps)))
+		}
+	}
+	return list
+}
+
+func knows(g *graph.Graph, use bind.NameUse) (known bool) {
+	switch use.Kind {
+	case bind.LabelName:
+		_, known = g.Label(use.Name.Text)
+	case bind.TypeName:
+		_, known = g.Type(use.Name.Text)
+	case bind.KeyName:
+		_, known = g.PropertyKey(use.Name.Text)
+	}
+	return known
+}
+
+func unknownName(text string, use bind.NameUse, nearest string) Notification {
+	kind, name := nameKinds[use.Kind], use.Name.Text
+	if len(name) > maxNearestBytes {
+		name = strings.ToValidUTF8(name[:maxNearestBytes], "") + "…"
+	}
+	n := Notification{
+		Code: kind.code, Severity: "WARNING", Title: "The provided " + kind.word + " is not in the database",
+		Description: "The " + kind.word + " " + ast.Backtick(name) + " does not exist.",
+	}
+	if nearest != "" {
+		n.Description += " Did you mean " + ast.Backtick(nearest) + "?"
+	}
+	if start := use.Name.Start; start <= maxPositionBytes {
+		n.Position.Line, n.Position.Column = ast.Position(text, start)
+		n.Position.Offset = utf8.RuneCountInString(text[:start])
+	}
+	return n
+}
+
+// nearestName returns the known name that is most like an unknown one, or "" if none is close. It stops when the steps
+// are used up.
+func nearestName(g *graph.Graph, use bind.NameUse, steps *int) (nearest string) {
+	name := use.Name.Text
+	if len(name) > maxNearestBytes {
+		return ""
+	}
+	within := min(len(name)/3, 3)
+	for id := uint32(0); *steps > 0 && within >= 0; id++ {
+		known := nameKinds[use.Kind].at(g, id)
+		if known == "" {
+			break
+		}
+		*steps--
+		if len(known) > min(len(name)+within, maxNearestBytes) || len(known) < len(name)-within {
+			continue
+		}
+		if d := editDistance(name, known, within, steps); d <= within {
+			nearest, within = known, d-1
+		}
+	}
+	return nearest
+}
+
+// editDistance counts the insertions, deletions, replacements and swaps of neighbours between two names, without regard
+// to the case of ASCII letters. It returns early with a larger number once the distance must exceed within.
+func editDistance(a, b string, within int, steps *int) int {
+	var rows [3][maxNearestBytes + 1]uint8
+	older, last, row := &rows[0], &rows[1], &rows[2]
+	for j := range len(b) + 1 {
+		last[j] = uint8(j)
+	}
+	for i := range len(a) {
+		row[0] = uint8(i + 1)
+		least := row[0]
+		for j := range len(b) {
+			cost := uint8(1)
+			if lower(a[i]) == lower(b[j]) {
+				cost = 0
+			}
+			d := min(last[j]+cost, last[j+1]+1, row[j]+1)
+			if i > 0 && j > 0 && lower(a[i]) == lower(b[j-1]) && lower(a[i-1]) == lower(b[j]) {
+				d = min(d, older[j-1]+1)
+			}
+			row[j+1], least = d, min(least, d)
+		}
+		*steps -= len(b)
+		if int(least) > within {
+			return int(least)
+		}
+		older, last, row = last, row, older
+	}
+	return int(last[len(b)])
+}
+
+func lower(c byte) byte {
+	if 'A' <= c && c <= 'Z' {
+		return c + 'a' - 'A'
+	}
+	return c
+}
