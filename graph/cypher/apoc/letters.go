@@ -28,7 +28,7 @@ func letterFunctions() []*fn.Function {
 		}), text),
 		define("apoc.text.camelCase", "the words joined as `camelCase`", fn.Text, joinWords("", lowerWord, titleWord), text),
 		define("apoc.text.upperCamelCase", "the words joined as `CamelCase`", fn.Text, joinWords("", titleWord, titleWord), text),
-		define("apoc.text.snakeCase", "the words joined as `snake-case`", fn.Text, joinWords("-", lowerWord, lowerWord), text),
+		define("apoc.text.snakeCase", "the words joined as `snake-case`", fn.Text, snakeCase, text),
 		define("apoc.text.toUpperCase", "the words joined as `UPPER_CASE`", fn.Text, joinWords("_", strings.ToUpper, strings.ToUpper), text),
 		define("apoc.text.slug", "the text with a delimiter for all that is between its words", fn.Text, slug, text, or("delim", fn.Text, value.String("-"))),
 		define("apoc.text.clean", "only the letters and digits of the text, of any script, in lower case and without accents", fn.Text, cleanText, text),
@@ -87,16 +87,15 @@ func titleWord(word string) string {
 	return string(lower)
 }
 
-// eachWord calls visit for each run of letters and digits. With inner, an upper-case letter after a lower-case one or a
-// digit begins a new word.
+// eachWord calls visit for each run of letters and digits. With inner, each upper-case letter begins a new word.
 func eachWord(c *fn.Context, text string, inner bool, visit func(word string) error) error {
-	start, before, step := -1, rune(0), 0
+	start, step := -1, 0
 	for i, r := range text {
 		if err := c.Poll(step); err != nil {
 			return err
 		}
 		step++
-		begins := start < 0 || inner && unicode.IsUpper(r) && !unicode.IsUpper(before)
+		begins := start < 0 || inner && unicode.IsUpper(r)
 		if start >= 0 && (!inWord(r) || begins) {
 			if err := visit(text[start:i]); err != nil {
 				return err
@@ -106,7 +105,6 @@ func eachWord(c *fn.Context, text string, inner bool, visit func(word string) er
 		if inWord(r) && begins {
 			start = i
 		}
-		before = r
 	}
 	if start < 0 {
 		return nil
@@ -124,6 +122,21 @@ func joinWords(delimiter string, changeFirst, changeRest func(word string) strin
 			return changeRest(word)
 		})
 	}
+}
+
+// snakeCase keeps the words of a text such as FOO_BAR whole. In any other text each capital begins a word.
+func snakeCase(c *fn.Context, args []value.Value) (value.Value, error) {
+	text, mixed, step := args[0].Str(), false, 0
+	for _, r := range text {
+		if mixed = !unicode.IsUpper(r) && r != '_' && (r < '0' || r > '9'); mixed {
+			break
+		}
+		if err := c.Poll(step); err != nil {
+			return value.Null, err
+		}
+		step++
+	}
+	return joined(c, text, "-", mixed, func(word string, _ int) string { return lowerWord(word) })
 }
 
 func joined(c *fn.Context, text, delimiter string, inner bool, change func(word string, at int) string) (value.Value, error) {

@@ -214,7 +214,7 @@ func neighborProcedures() []*fn.Procedure {
 		columns           []string
 		call              func(hops [][]value.Value, yield func([]value.Value) error) error
 	}{
-		{"tohop", "the nodes up to a distance. `relTypes` is a pattern such as `'KNOWS|OWNS>|<LIKES'`", []string{"node"}, eachHop},
+		{"tohop", "the nodes up to a distance. `relTypes` is a pattern such as `'KNOWS|OWNS>|<LIKES'`; without one there are no rows", []string{"node"}, eachHop},
 		{"athop", "the nodes at exactly this distance", []string{"node"}, func(hops [][]value.Value, yield func([]value.Value) error) error {
 			return eachHop(hops[len(hops)-1:], yield)
 		}},
@@ -278,7 +278,7 @@ func hopsOf(c *fn.Context, args []value.Value) ([][]value.Value, error) {
 	if !args[2].IsNull() {
 		distance = args[2].Int()
 	}
-	if args[0].IsNull() || distance < 1 {
+	if args[0].IsNull() || distance < 1 || args[1].IsNull() || args[1].Str() == "" {
 		return nil, nil
 	}
 	if distance > maxHops {
@@ -288,13 +288,9 @@ func hopsOf(c *fn.Context, args []value.Value) ([][]value.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	types := ""
-	if !args[1].IsNull() {
-		types = args[1].Str()
-	}
 	hops := make([][]value.Value, distance)
 	w := walk{
-		context: c, min: 1, max: int(distance), unique: nodeGlobal, steps: [][]follow{follows(c.Graph, parseSteps(types))},
+		context: c, min: 1, max: int(distance), unique: nodeGlobal, steps: [][]follow{follows(c.Graph, parseSteps(args[1].Str()))},
 		judge: func(*branch) (include, further bool) { return true, true },
 		visit: func(b *branch) error {
 			hops[b.depth-1] = value.Append(hops[b.depth-1], value.Node(b.node))

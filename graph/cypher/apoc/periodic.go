@@ -131,6 +131,7 @@ func iterate(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 	if err != nil {
 		return err
 	}
+	i.batches = max(i.batches, 1) // APOC counts an empty batch if there are no rows
 	return yield(i.result(seconds(c) - began))
 }
 

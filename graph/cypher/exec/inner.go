@@ -21,8 +21,28 @@ func (r *run) Run(text string, parameters *value.Map, row func(columns []string,
 	}
 	before := r.built
 	defer func() { r.built = before }()
-	if err := r.Charge(int64(len(text)) * perTextByte); err != nil {
+	prepared, err := r.prepareInner(text, parameters)
+	if err != nil {
 		return err
+	}
+	return r.runInner(prepared, parameters, row)
+}
+
+// Columns implements fn.ColumnLister.
+func (r *run) Columns(text string, parameters *value.Map) ([]string, error) {
+	before := r.built
+	defer func() { r.built = before }()
+	prepared, err := r.prepareInner(text, parameters)
+	if err != nil {
+		return nil, err
+	}
+	return prepared.Query.Columns, nil
+}
+
+// prepareInner charges for a query and prepares it.
+func (r *run) prepareInner(text string, parameters *value.Map) (*Prepared, error) {
+	if err := r.Charge(int64(len(text)) * perTextByte); err != nil {
+		return nil, err
 	}
 	given := make([]string, parameters.Len())
 	for i := range given {
@@ -30,12 +50,9 @@ func (r *run) Run(text string, parameters *value.Map, row func(columns []string,
 	}
 	prepared, err := r.inputs.Prepare(text, given)
 	if err != nil {
-		return innerError(text, err)
+		return nil, innerError(text, err)
 	}
-	if err := r.allows(prepared.Query); err != nil {
-		return err
-	}
-	return r.runInner(prepared, parameters, row)
+	return prepared, r.allows(prepared.Query)
 }
 
 // perTextByte is the estimated size of a prepared query for each byte of its text.
@@ -96,7 +113,7 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 // takeOver makes a run continue where another one stopped.
 func (r *run) takeOver(from *run) {
 	r.stride, r.courtesy, r.stats, r.doomed = from.stride, from.courtesy, from.stats, from.doomed
-	r.remarks, r.made = from.remarks, from.made
+	r.remarks, r.made, r.slept = from.remarks, from.made, from.slept
 }
 
 // passOut passes the rows of an inner query to the outer one.

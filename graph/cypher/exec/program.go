@@ -104,6 +104,7 @@ func RunWith(
 		defer s.release()
 	}
 	s.inputs = in
+	s.inputs.writes = q.Writes
 	s.inputs.auditLimits()
 	if q.Schema != nil {
 		return runSchema(ctx, q, d, &s.inputs, sink)

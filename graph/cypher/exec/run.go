@@ -30,6 +30,8 @@ type Inputs struct {
 	PlanOnly     bool
 	// Prepare prepares a query that runs inside this one and sees the given variables.
 	Prepare func(text string, given []string) (*Prepared, error)
+	// writes is true if the outermost query may write.
+	writes bool
 }
 
 // Prepared is a query with its plans.
@@ -138,6 +140,7 @@ type run struct {
 	bySlot   []int64 // inRow for each slot; nil while it is 0
 	seed     uint64
 	courtesy Courtesy
+	slept    time.Duration // while it had a draft
 	remarks
 	// granted is true while a procedure runs that may write, and depth is how many queries this one runs in.
 	granted bool

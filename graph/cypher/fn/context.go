@@ -65,6 +65,12 @@ type Queries interface {
 	Commit(write func(c *Context) error) (changes value.Value, failed string, err error)
 }
 
+// ColumnLister is a Queries that tells the columns of a query without running it.
+type ColumnLister interface {
+	// Columns returns the names that Run would pass with each row. The caller must not change them.
+	Columns(text string, parameters *value.Map) ([]string, error)
+}
+
 // Yields reports whether the current CALL uses a column, so that a procedure can leave out one that takes long.
 func (c *Context) Yields(column int) bool { return slices.Contains(c.Yielded, column) }
 

@@ -1,0 +1,105 @@
+package apoc
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+func exportSchema(e *export, _ []value.Value) error {
+	e.source = wholeGraph(e.context).describe("database")
+	w, err := newCypherExport(e)
+	if err != nil {
+		return err
+	}
+	w.schema(func(graph.EntityKind, string) bool { return true }, false)
+	return nil
+}
+
+// schema writes the indexes and constraints of the labels and types that are wanted.
+func (w *cypherExport) schema(wanted func(graph.EntityKind, string) bool, importIDs bool) {
+	indexes := slices.DeleteFunc(w.scratch.Graph.Indexes(), func(x graph.IndexDefinition) bool {
+		return !slices.ContainsFunc(x.LabelsOrTypes, func(name string) bool { return wanted(x.Entity, name) })
+	})
+	constraints := slices.DeleteFunc(w.scratch.Graph.Constraints(), func(x graph.ConstraintDefinition) bool { return !wanted(x.Entity, x.LabelOrType) })
+	if importIDs {
+		constraints = append(constraints, graph.ConstraintDefinition{Name: importConstraint, Kind: graph.Unique, LabelOrType: importLabel, Properties: []string{importKey}})
+	}
+	if len(indexes)+len(constraints) == 0 {
+		return
+	}
+	w.add(w.shell.begin)
+	for i := range indexes {
+		if indexes[i].OwningConstraint == "" {
+			w.index(&indexes[i])
+		}
+	}
+	for i := range constraints {
+		w.constraint(&constraints[i])
+	}
+	w.add(w.shell.commit, w.shell.schemaAwait)
+	if w.shell.awaitsIndexes && len(indexes) > 0 {
+		w.add("CALL db.awaitIndexes(", strconv.FormatInt(w.awaitSeconds, 10), ");\n")
+	}
+}
+
+func (w *cypherExport) index(x *graph.IndexDefinition) {
+	w.add("CREATE ", x.Kind.String(), " INDEX")
+	if w.indexNames || x.Kind == graph.FulltextIndex || x.Kind == graph.VectorIndex { // queries use the names of these
+		w.add(" ", ast.QuoteVariable(x.Name))
+	}
+	properties := w.target(x.Entity, "n", x.LabelsOrTypes, x.Properties)
+	if x.Kind == graph.FulltextIndex {
+		w.add(" ON EACH [", properties, "]")
+	} else {
+		w.add(" ON (", properties, ")")
+	}
+	if x.Settings.Len() > 0 {
+		w.add(" OPTIONS ")
+		writeLiteral(w.text, record("indexConfig", value.MapOf(x.Settings)))
+	}
+	w.add(";\n")
+}
+
+func (w *cypherExport) constraint(x *graph.ConstraintDefinition) {
+	w.add("CREATE CONSTRAINT ", ast.QuoteVariable(x.Name))
+	properties := w.target(x.Entity, "node", []string{x.LabelOrType}, x.Properties)
+	rule := "UNIQUE"
+	switch {
+	case x.Kind == graph.Exists:
+		rule = "NOT NULL"
+	case x.Kind == graph.Typed:
+		rule = ":: " + x.PropertyType.String()
+	case x.Kind == graph.Key && x.Entity == graph.NodeEntity:
+		rule = "NODE KEY"
+	case x.Kind == graph.Key:
+		rule = "RELATIONSHIP KEY"
+	}
+	w.add(" REQUIRE (", properties, ") IS ", rule, ";\n")
+}
+
+// target writes IF NOT EXISTS and FOR, and returns the properties as a list of expressions.
+func (w *cypherExport) target(entity graph.EntityKind, variable string, over, keys []string) string {
+	if w.ifNotExists {
+		w.add(" IF NOT EXISTS")
+	}
+	if entity == graph.NodeEntity {
+		w.add(" FOR (", variable, ":", joinNames(over, "", "|"), ")")
+	} else {
+		variable = "rel"
+		w.add(" FOR ()-[rel:", joinNames(over, "", "|"), "]-()")
+	}
+	return joinNames(keys, variable+".", ", ")
+}
+
+func joinNames(names []string, before, between string) string {
+	quoted := make([]string, len(names))
+	for i, name := range names {
+		quoted[i] = before + ast.QuoteName(name)
+	}
+	return strings.Join(quoted, between)
+}
