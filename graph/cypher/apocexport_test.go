@@ -160,7 +160,7 @@ func TestSleep_HoldsNoTurnAndEndsWithItsQuery(t *testing.T) {
 		{`CALL apoc.util.sleep(9223372036854775807)`, 5010 * time.Millisecond, "time limit"},
 		{`CREATE () WITH 1 AS a CALL apoc.util.sleep(1000) RETURN a`, time.Second, ""},
 		{`UNWIND [1, 2] AS a CALL apoc.cypher.doIt('CALL apoc.util.sleep(600)', {}) YIELD value RETURN a`, 600 * time.Millisecond, "at most 1000 ms"},
-		{`UNWIND [1, 2] AS a CALL () { CALL apoc.util.sleep(600) CREATE () } IN TRANSACTIONS OF 1 ROW`, 1200 * time.Millisecond, ""},
+		{`UNWIND [1, 2] AS a CALL () { CALL apoc.util.sleep(600) CREATE () } IN TRANSACTIONS OF 1 ROW`, 2400 * time.Millisecond, ""}, // Commits runs each batch twice
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 5010*time.Millisecond)

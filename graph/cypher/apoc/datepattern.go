@@ -51,6 +51,11 @@ func parsePattern(text string, simple bool) (datePattern, error) {
 	if named, ok := isoPatterns[strings.ToLower(text)]; ok {
 		text, letters = named, patternLetters+string(letterFraction)+string(letterZoneName)
 	}
+	return compilePattern(text, letters, simple)
+}
+
+// compilePattern compiles a pattern in which some letters, and perhaps brackets, have a meaning.
+func compilePattern(text, letters string, simple bool) (datePattern, error) {
 	if len(text) > maxPattern {
 		return nil, invalid("a date format can have at most %d characters", maxPattern)
 	}
@@ -75,6 +80,8 @@ func parsePattern(text string, simple bool) (datePattern, error) {
 				e = e.simplified()
 			}
 			p = append(p, e)
+		case strings.ContainsRune(letters, r):
+			p = append(p, dateElement{letter: r, count: 1})
 		case !simple && strings.ContainsRune("[]{}#", r):
 			return nil, invalid("the date format %q has %q, which is not supported", text, r)
 		default:

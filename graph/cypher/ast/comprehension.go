@@ -54,6 +54,8 @@ type Reduce struct {
 	Variable    *Variable
 	List        Expr
 	Step        Expr
+	// Predicate makes it `allReduce(… | step, predicate)`, which tests each value of the accumulator; nil when absent.
+	Predicate Expr
 }
 
 func (*ListComprehension) expr()    {}

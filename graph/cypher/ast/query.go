@@ -35,7 +35,7 @@ type RegularQuery struct {
 func (*RegularQuery) statement() {}
 
 // SingleQuery is a sequence of clauses in source order. The parser checks that a query ends with RETURN, an updating
-// clause or CALL, and that RETURN comes last. Inside EXISTS { } and COUNT { }, it may end with any clause.
+// clause or CALL, and that RETURN comes last or before NEXT. Inside EXISTS { } and COUNT { }, it may end with any clause.
 type SingleQuery struct {
 	Span
 	// Clauses has at least one element.

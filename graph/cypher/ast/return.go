@@ -13,6 +13,12 @@ type Finish struct{ Span }
 
 func (*Finish) clause() {}
 
+// Next is NEXT, which passes the rows of the clauses before it to those after it. A union or conditional query beside it is a
+// braced CallSubquery.
+type Next struct{ Span }
+
+func (*Next) clause() {}
+
 // Projection is the part that WITH and RETURN have in common.
 type Projection struct {
 	Distinct bool

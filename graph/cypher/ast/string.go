@@ -373,7 +373,11 @@ func (p *printer) comprehension(e Expr) {
 		p.filter(x.Variable, x.List, x.Where)
 		p.write(")")
 	case *Reduce:
-		p.write("reduce(")
+		if x.Predicate == nil {
+			p.write("reduce(")
+		} else {
+			p.write("allReduce(")
+		}
 		p.variable(x.Accumulator)
 		p.write(" = ")
 		p.expr(x.Initial)
@@ -381,6 +385,10 @@ func (p *printer) comprehension(e Expr) {
 		p.filter(x.Variable, x.List, nil)
 		p.write(" | ")
 		p.expr(x.Step)
+		if x.Predicate != nil {
+			p.write(", ")
+			p.expr(x.Predicate)
+		}
 		p.write(")")
 	}
 }

@@ -84,6 +84,8 @@ func (p *printer) clause(clause Clause) {
 	case *Return:
 		p.write("RETURN ")
 		p.projection(&c.Projection)
+	case *Next:
+		p.write("NEXT")
 	case *Finish:
 		p.write("FINISH")
 	case *Call:

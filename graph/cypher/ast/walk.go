@@ -301,6 +301,7 @@ func comprehensionChildren(e Expr, visit func(Node)) {
 		visit(x.Initial)
 		visit(x.List)
 		visit(x.Step)
+		visitExpr(x.Predicate, visit)
 	}
 }
 

@@ -273,10 +273,10 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 		if c, ok := clause.(*ast.CallSubquery); ok && c.Transactions != nil && at != placeTop {
 			return nil, b.fail(c.Transactions, ast.SyntaxError, "InvalidClauseComposition", "CALL { … } IN TRANSACTIONS cannot be used in another subquery")
 		}
-		if c, ok := clause.(*ast.CallSubquery); ok && c.Braced {
+		if c, ok := clause.(*ast.CallSubquery); ok && c.Braced && len(clauses) == 1 {
 			return b.braced(c, s, at)
 		}
-		bound, next, err := b.clause(clause, s)
+		bound, next, err := b.clauseAt(part, clauses, i, s, at)
 		if err != nil && at == placeCall && clause == single.Clauses[0] {
 			return nil, b.explainImport(err, clause, outer)
 		}

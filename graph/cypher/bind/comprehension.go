@@ -54,5 +54,8 @@ func (b *binder) reduce(x *ast.Reduce, s *scope) (Type, error) {
 	}
 	b.declare(inner, x.Accumulator, AnyType)
 	defer b.forbidAggregates()()
-	return AnyType, b.exprs(inner, x.Step)
+	if err := b.exprs(inner, x.Step); err != nil || x.Predicate == nil {
+		return AnyType, err
+	}
+	return kinds(fn.Boolean), b.predicate(x.Predicate, inner)
 }

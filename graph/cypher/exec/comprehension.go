@@ -148,7 +148,45 @@ func quantified(kind ast.QuantifierKind, yes, no, unknown int) value.Ternary {
 	return maybe(value.TernaryOf(yes == 1))
 }
 
+// allReduce is false as soon as the predicate is false after a step, else null if it was null after one.
+func (c *compiler) allReduce(x *ast.Reduce) eval {
+	initial, list, step, predicate := c.expr(x.Initial), c.expr(x.List), c.expr(x.Step), c.expr(x.Predicate)
+	accumulator, slot := c.slot(x.Accumulator), c.slot(x.Variable)
+	return func(r *run) (value.Value, error) {
+		defer func(before int64) { r.built = before }(r.built)
+		v, err := initial(r)
+		if err != nil {
+			return value.Null, err
+		}
+		r.row[accumulator] = v
+		result, before := value.True, int64(-1)
+		known, err := each(r, list, x.List, slot, func(r *run) (bool, error) {
+			if before < 0 {
+				before = r.built // with the list
+			}
+			v, err := step(r)
+			if err != nil {
+				return false, err
+			}
+			r.row[accumulator] = v
+			t, err := truth(r, predicate, x.Predicate)
+			r.retain(before, v)
+			if t != value.True {
+				result = t
+			}
+			return t != value.False, err
+		})
+		if err != nil || !known {
+			return value.Null, err
+		}
+		return result.Value(), nil
+	}
+}
+
 func (c *compiler) reduce(x *ast.Reduce) eval {
+	if x.Predicate != nil {
+		return c.allReduce(x)
+	}
 	initial, list, step := c.expr(x.Initial), c.expr(x.List), c.expr(x.Step)
 	accumulator, slot := c.slot(x.Accumulator), c.slot(x.Variable)
 	return func(r *run) (value.Value, error) {

@@ -114,9 +114,9 @@ func (p *parser) keywordAtom(t token) ast.Expr {
 		if p.declares(2, isIn) && isIn(p.peekAt(3)) {
 			return p.quantifier(quantifierKind(t.keyword))
 		}
-	case keywordReduce:
+	case keywordReduce, keywordAllReduce:
 		if p.declares(2, isEqualSign) && isEqualSign(p.peekAt(3)) {
-			return p.reduce()
+			return p.reduce(t.keyword == keywordAllReduce)
 		}
 	}
 	return nil

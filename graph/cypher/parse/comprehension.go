@@ -100,8 +100,8 @@ func (p *parser) quantifier(kind ast.QuantifierKind) ast.Expr {
 	return q
 }
 
-// reduce reads `reduce(accumulator = initial, variable IN list | step)`.
-func (p *parser) reduce() ast.Expr {
+// reduce reads `reduce(accumulator = initial, variable IN list | step)`, or allReduce with a predicate after the step.
+func (p *parser) reduce(all bool) ast.Expr {
 	outer := p.enter()
 	defer p.leave(outer)
 	start := p.start()
@@ -115,6 +115,10 @@ func (p *parser) reduce() ast.Expr {
 	r.List = p.exprBeforePipe()
 	p.expect('|')
 	r.Step = p.expr()
+	if all {
+		p.expect(',')
+		r.Predicate = p.predicate()
+	}
 	p.expect(')')
 	r.Span = p.span(start)
 	return r

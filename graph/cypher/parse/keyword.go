@@ -8,6 +8,7 @@ type keyword uint8
 const (
 	notKeyword keyword = iota
 	keywordAll
+	keywordAllReduce
 	keywordAllShortestPaths
 	keywordAnd
 	keywordAny
@@ -104,6 +105,7 @@ const (
 // keywordWords holds the text of each keyword.
 var keywordWords = [...]string{
 	keywordAll:              "ALL",
+	keywordAllReduce:        "ALLREDUCE",
 	keywordAllShortestPaths: "ALLSHORTESTPATHS",
 	keywordAnd:              "AND",
 	keywordAny:              "ANY",

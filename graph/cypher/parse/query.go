@@ -37,8 +37,35 @@ const (
 	endAny                     // any clause, for EXISTS { } and COUNT { }
 )
 
-// regularQuery reads single queries joined by UNION.
+// regularQuery reads queries joined by NEXT. Several become one sequence of clauses.
 func (p *parser) regularQuery(end ending) *ast.RegularQuery {
+	start := p.start()
+	q := p.union(end)
+	at := p.peek()
+	if !p.acceptWord("NEXT") {
+		return q
+	}
+	sequence := &ast.SingleQuery{Clauses: p.segment(q)}
+	for more := true; more && p.err == nil; more = p.acceptWord("NEXT") {
+		sequence.Clauses = append(sequence.Clauses, &ast.Next{Span: p.spanOf(at)})
+		sequence.Clauses = append(sequence.Clauses, p.segment(p.union(end))...)
+		at = p.peek()
+	}
+	sequence.Span = p.span(start)
+	return &ast.RegularQuery{Span: sequence.Span, Parts: []*ast.SingleQuery{sequence}}
+}
+
+// segment returns the clauses that stand for a query beside NEXT.
+func (p *parser) segment(q *ast.RegularQuery) []ast.Clause {
+	if len(q.Parts) == 1 && q.When == nil {
+		return q.Parts[0].Clauses
+	}
+	p.checkInQueryCalls(q)
+	return []ast.Clause{&ast.CallSubquery{Span: q.Span, Braced: true, Query: q}}
+}
+
+// union reads single queries joined by UNION, or a conditional query.
+func (p *parser) union(end ending) *ast.RegularQuery {
 	if p.isKeyword(keywordWhen) {
 		return p.conditional(end)
 	}

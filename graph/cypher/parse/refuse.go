@@ -15,7 +15,6 @@ var refusals = map[string]refusal{
 	"RENAME":   {"RENAME", ""},
 	"START":    {"START", "use MATCH"},
 	"STOP":     {"STOP", ""},
-	"NEXT":     {"NEXT", "use WITH, or CALL { … }"},
 	"BEGIN":    {"BEGIN", transactionHint},
 	"COMMIT":   {"COMMIT", transactionHint},
 	"ROLLBACK": {"ROLLBACK", transactionHint},

@@ -44,7 +44,7 @@ var functions = source[shownFunction]{
 }
 
 // listForms holds the results of the functions that have a syntax of their own, and so are not in the library.
-var listForms = map[string]fn.Types{"all": fn.Boolean, "any": fn.Boolean, "none": fn.Boolean, "single": fn.Boolean, "reduce": fn.Any}
+var listForms = map[string]fn.Types{"all": fn.Boolean, "any": fn.Boolean, "none": fn.Boolean, "single": fn.Boolean, "reduce": fn.Any, "allReduce": fn.Boolean}
 
 func allFunctions() []shownFunction {
 	var all []shownFunction

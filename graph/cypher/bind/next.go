@@ -1,0 +1,150 @@
+package bind
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/hivellm/nexus/graph/cypher/ast"
+)
+
+// The names of variables that NEXT adds. No query without backticks can mention them.
+const tableName, rowName, inputName = " table", " row", " input"
+
+// clauseAt binds clause i of a part, which may be NEXT or a query in braces beside it.
+func (b *binder) clauseAt(part *Part, clauses []ast.Clause, i int, s *scope, at place) (Clause, *scope, error) {
+	switch c := clauses[i].(type) {
+	case *ast.Next:
+		return b.next(part, clauses[:i], c, s)
+	case *ast.CallSubquery:
+		if c.Braced {
+			return b.segment(part, c, s, i == 0, at)
+		}
+	}
+	return b.clause(clauses[i], s)
+}
+
+// next makes the clauses before NEXT pass their columns on. If they have none, one empty row follows.
+func (b *binder) next(part *Part, before []ast.Clause, c *ast.Next, s *scope) (Clause, *scope, error) {
+	if len(before) == 0 { // only an importing WITH
+		return nil, s, nil
+	}
+	switch last := before[len(before)-1].(type) {
+	case *ast.Return:
+		if i := slices.IndexFunc(last.Items, func(item *ast.ReturnItem) bool { return item.Named() == nil }); i >= 0 {
+			return nil, nil, b.fail(last.Items[i], ast.SyntaxError, "NoExpressionAlias", "an expression before NEXT needs an alias: add AS")
+		}
+		part.Clauses[len(part.Clauses)-1].(*Project).Returns = false
+		return nil, s, nil
+	case *ast.CallSubquery:
+		if last.Braced && len(s.symbols) > 0 {
+			return nil, s, nil
+		}
+	}
+	count, _, err := b.with(withItems(c.Span, aliased(c.Span, &ast.CountStar{Span: c.Span}, rowName)), s)
+	if err != nil {
+		return nil, nil, err
+	}
+	part.Clauses = append(part.Clauses, count)
+	return nil, b.scopeOf(nil), nil
+}
+
+// scopeOf returns the scope after NEXT: its columns, and what a subquery has imported.
+func (b *binder) scopeOf(columns []*Symbol) *scope {
+	return &scope{symbols: slices.Clip(columns), parent: b.enclosing.scope, imported: b.enclosing.scope}
+}
+
+// segment binds a union or a conditional query beside NEXT. Each part of a union gets all incoming rows at once, so that it can
+// aggregate or sort them. A conditional query runs for each row.
+func (b *binder) segment(part *Part, c *ast.CallSubquery, s *scope, first bool, at place) (Clause, *scope, error) {
+	if at != placeExpression {
+		at = placeScoped
+	}
+	query, inner := *c.Query, s
+	if incoming := s.symbols; !first && len(incoming) > 0 {
+		var prefix func() []ast.Clause
+		var err error
+		if query.When != nil {
+			inner, prefix, err = b.byRow(&query, incoming, s)
+		} else {
+			inner, prefix, err = b.byTable(part, c.Span, incoming, s)
+			s = inner
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		query.Parts = slices.Clone(query.Parts)
+		for i, single := range query.Parts {
+			query.Parts[i] = &ast.SingleQuery{Span: single.Span, Clauses: append(prefix(), single.Clauses...)}
+		}
+	}
+	u, err := b.union(&query, inner, at)
+	if err != nil {
+		return nil, nil, err
+	}
+	u.When = c.Query.When
+	for _, out := range u.Out {
+		out.source = nil
+	}
+	sub := &CallSubquery{Query: u, Returns: len(u.Out) > 0 || at == placeExpression, Writes: u.writes(), Live: slices.Concat(s.all(), u.Out), Yields: u.Out}
+	return sub, b.scopeOf(u.Out), nil
+}
+
+// byRow binds the conditions and takes them out of the query. Its parts import the incoming columns under other names and
+// begin by giving them their own, so that they can drop or redefine them.
+func (b *binder) byRow(query *ast.RegularQuery, incoming []*Symbol, s *scope) (*scope, func() []ast.Clause, error) {
+	for _, condition := range query.When {
+		if err := b.predicate(condition, s); err != nil {
+			return nil, nil, err
+		}
+	}
+	query.When = nil
+	name := func(i int) string { return inputName + strconv.Itoa(i) }
+	aliases := make([]*Symbol, len(incoming))
+	for i, symbol := range incoming {
+		aliases[i] = &Symbol{Name: name(i), Slot: symbol.Slot, Type: symbol.Type}
+	}
+	return b.scopeOf(aliases), func() []ast.Clause {
+		return []ast.Clause{restoring(query.Span, incoming, func(i int) ast.Expr { return &ast.Variable{Span: query.Span, Name: name(i)} })}
+	}, nil
+}
+
+// byTable collects the incoming rows in a list, which each part unwinds.
+func (b *binder) byTable(part *Part, span ast.Span, incoming []*Symbol, s *scope) (*scope, func() []ast.Clause, error) {
+	variable := func(name string) *ast.Variable { return &ast.Variable{Span: span, Name: name} }
+	row := &ast.ListLiteral{Span: span}
+	for _, symbol := range incoming {
+		row.Items = append(row.Items, variable(symbol.Name))
+	}
+	collect := &ast.FunctionCall{Span: span, Name: ast.Name{Span: span, Text: "collect"}, Args: []ast.Expr{row}}
+	table := tableName + strconv.Itoa(b.query.Width) // unions may be nested
+	collected, after, err := b.with(withItems(span, aliased(span, collect, table)), s)
+	if err != nil {
+		return nil, nil, err
+	}
+	part.Clauses = append(part.Clauses, collected)
+	return b.scopeOf(after.symbols), func() []ast.Clause {
+		return []ast.Clause{
+			&ast.Unwind{Span: span, List: variable(table), Variable: variable(rowName)},
+			restoring(span, incoming, func(i int) ast.Expr {
+				return &ast.Index{Span: span, Target: variable(rowName), Index: &ast.IntegerLiteral{Span: span, Value: int64(i)}}
+			}),
+		}
+	}, nil
+}
+
+// restoring returns a WITH that declares the incoming columns again.
+func restoring(span ast.Span, incoming []*Symbol, from func(i int) ast.Expr) *ast.With {
+	with := withItems(span)
+	for i, symbol := range incoming {
+		with.Items = append(with.Items, aliased(span, from(i), symbol.Name))
+	}
+	return with
+}
+
+func withItems(span ast.Span, items ...*ast.ReturnItem) *ast.With {
+	return &ast.With{Span: span, Projection: ast.Projection{Items: items}}
+}
+
+func aliased(span ast.Span, e ast.Expr, name string) *ast.ReturnItem {
+	return &ast.ReturnItem{Span: span, Source: span, Expr: e, Alias: &ast.Variable{Span: span, Name: name}}
+}
