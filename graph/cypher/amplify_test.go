@@ -70,6 +70,14 @@ func callables() (all []callable) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(cypher.Builtins)) {
 		p := cypher.Builtins[name]
+		if name == "apoc.util.sleep" { // it allocates nothing, and would sleep for the largest integer
+			continue
+		}
+		if n := len(p.Params) - 2; strings.HasPrefix(name, "apoc.export.") { // they refuse a file, and need stream
+			arguments := strings.TrimPrefix(placeholders(0, n)+", null, {stream: true}", ", ")
+			all = append(all, callable{name, fmt.Sprintf("CALL %s(%s)", name, arguments), typesOf(p.Params[:n])})
+			continue
+		}
 		for _, n := range slices.Compact([]int{len(p.Params) - p.Optional, len(p.Params)}) {
 			all = append(all, callable{name, fmt.Sprintf("CALL %s(%s)", name, placeholders(0, n)), typesOf(p.Params[:n])})
 		}

@@ -129,6 +129,9 @@ func relationshipExists(c *fn.Context, args []value.Value) (value.Value, error) 
 }
 
 func relationshipsExist(c *fn.Context, args []value.Value) (value.Value, error) {
+	if args[1].Str() == "" {
+		return value.Null, nil
+	}
 	out := entries{context: c}
 	for _, s := range parseSteps(args[1].Str()) {
 		found, err := relationshipExists(c, []value.Value{args[0], value.String(s.text)})

@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -71,7 +72,7 @@ func levenshtein(c *fn.Context, args []value.Value) (value.Value, error) {
 
 func levenshteinSimilarity(c *fn.Context, args []value.Value) (value.Value, error) {
 	steps, longer, err := distance(c, args)
-	return value.Float(1 - float64(steps)/float64(max(1, longer))), err
+	return value.Float(float64(max(1, longer)-steps) / float64(max(1, longer))), err
 }
 
 func hamming(c *fn.Context, args []value.Value) (value.Value, error) {
@@ -172,13 +173,16 @@ func sorensenDice(c *fn.Context, args []value.Value) (value.Value, error) {
 	}
 	var bags [2]*bag
 	var sizes [2]int
+	var words [2][]string
 	for i := range bags {
 		bags[i] = &bag{context: c, newest: map[uint64]int32{}}
-		err := eachWord(c, args[i].Str(), false, func(word string) error {
-			letters := []rune(strings.ToUpper(word))
-			if err := c.Charge(runeBytes * len(word) * 2); err != nil {
+		err := eachRun(c, args[i].Str(), func(r rune) bool { return !strings.ContainsRune(" \t\n\v\f\r", r) }, func(word string) error {
+			if err := c.Charge(runeBytes*len(word)*3 + grownBytes); err != nil {
 				return err
 			}
+			upper := strings.ToUpper(word)
+			words[i] = value.Append(words[i], upper)
+			letters := []rune(upper)
 			for at := range max(0, len(letters)-1) {
 				sizes[i]++
 				if _, err := bags[i].add(value.String(string(letters[at : at+2]))); err != nil {
@@ -191,6 +195,9 @@ func sorensenDice(c *fn.Context, args []value.Value) (value.Value, error) {
 			return value.Null, err
 		}
 	}
+	if slices.Equal(words[0], words[1]) { // even without a pair
+		return value.Float(1), nil
+	}
 	shared := int64(0)
 	for i, e := range bags[0].entries {
 		shared += min(e.count, bags[1].count(e.item))
@@ -201,30 +208,64 @@ func sorensenDice(c *fn.Context, args []value.Value) (value.Value, error) {
 	return value.Float(2 * float64(shared) / float64(max(1, sizes[0]+sizes[1]))), nil
 }
 
+// eachRun calls visit for each run of the characters that belong to words.
+func eachRun(c *fn.Context, text string, belongs func(rune) bool, visit func(word string) error) error {
+	start, step := 0, 0
+	for i, r := range text {
+		err := c.Poll(step)
+		if step++; err == nil && !belongs(r) {
+			if start < i {
+				err = visit(text[start:i])
+			}
+			_, size := utf8.DecodeRuneInString(text[i:])
+			start = i + size
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if start == len(text) {
+		return nil
+	}
+	return visit(text[start:])
+}
+
 // soundex holds the digits of the letters A to Z. 0 separates equal digits, and H and W do not.
 const soundex = "01230120022455012623010202"
 
+// phonetic ends a word at any character but ASCII letters, digits and underscores, as APOC does.
 func phonetic(c *fn.Context, args []value.Value) (value.Value, error) {
-	return joined(c, args[0].Str(), "", false, func(word string, _ int) string {
-		code, last := []byte{}, byte('0')
-		for _, r := range strings.ToUpper(word) {
-			if r < 'A' || r > 'Z' || len(code) == 4 {
-				continue
-			}
-			digit := soundex[r-'A']
-			switch {
-			case len(code) == 0:
-				code = append(code, byte(r))
-			case r == 'H' || r == 'W':
-				continue
-			case digit != '0' && digit != last:
-				code = append(code, digit)
-			}
-			last = digit
-		}
-		if len(code) == 0 {
-			return ""
-		}
-		return (string(code) + "000")[:4]
+	b := c.NewTextBuilder()
+	err := eachRun(c, args[0].Str(), func(r rune) bool { return r == '_' || r < utf8.RuneSelf && inWord(r) }, func(word string) error {
+		b.Add(soundexOf(word))
+		return b.Err()
 	})
+	if err != nil {
+		return value.Null, err
+	}
+	return b.Value()
+}
+
+// soundexOf returns the code of an ASCII word, or "" if it has no letter.
+func soundexOf(word string) string {
+	code, length, last := [4]byte{'0', '0', '0', '0'}, 0, byte('0')
+	for i := 0; i < len(word) && length < len(code); i++ {
+		letter := word[i] &^ ('a' - 'A')
+		if letter < 'A' || letter > 'Z' || length > 0 && (letter == 'H' || letter == 'W') {
+			continue
+		}
+		digit := soundex[letter-'A']
+		switch {
+		case length == 0:
+			code[0], length = letter, 1
+		case digit != '0' && digit != last:
+			code[length] = digit
+			length++
+		}
+		last = digit
+	}
+	if length == 0 {
+		return ""
+	}
+	return string(code[:])
 }
