@@ -13,7 +13,7 @@ const defaultFormat = "yyyy-MM-dd HH:mm:ss"
 func dateFunctions() []*fn.Function {
 	time, unit := need("time", fn.Integer), or("unit", fn.Text, value.String("ms"))
 	format, zone := or("format", fn.Text, value.String(defaultFormat)), or("timezone", fn.Text, value.String(""))
-	dated := need("temporal", fn.Temporal)
+	dated := need("temporal", fn.Temporal|fn.Duration)
 	return []*fn.Function{
 		same("apoc.date.currentTimestamp", "the time when the query began, in milliseconds since 1970", "timestamp"),
 		define("apoc.date.systemTimezone", "`UTC`", fn.Text, func(*fn.Context, []value.Value) (value.Value, error) { return value.String("UTC"), nil }),
@@ -28,7 +28,8 @@ func dateFunctions() []*fn.Function {
 		define("apoc.date.fromISO8601", "the milliseconds since 1970 of an ISO 8601 text", fn.Integer, fromISO8601, need("time", fn.Text)),
 		define("apoc.date.convertFormat", "a date in another format: a pattern such as `yyyy-MM-dd`, or a name such as `iso_offset_date_time`", fn.Text, convertFormat,
 			need("temporal", fn.Text), need("currentFormat", fn.Text), or("convertTo", fn.Text, value.String("yyyy-MM-dd"))),
-		define("apoc.temporal.format", "a date or time as a text", fn.Text, formatTemporal, dated, or("format", fn.Text, value.String("yyyy-MM-dd"))),
+		define("apoc.temporal.format", "a date, time or duration as a text, by a pattern or a name such as `basic_date`", fn.Text, formatTemporal, dated, or("format", fn.Text, value.String("yyyy-MM-dd"))),
+		define("apoc.temporal.formatDuration", "a duration as a text. `H` and `d` are all of its hours and days", fn.Text, formatDurationComponents, need("input", fn.Duration), need("format", fn.Text)),
 		define("apoc.temporal.toZonedTemporal", "the date and time in a text", fn.DateTime, toZonedTemporal,
 			need("time", fn.Text), format, or("timezone", fn.Text, value.String("UTC"))),
 	}
@@ -244,7 +245,10 @@ func convertFormat(_ *fn.Context, args []value.Value) (value.Value, error) {
 	return written(v, args[2].Str())
 }
 
-func formatTemporal(_ *fn.Context, args []value.Value) (value.Value, error) {
+func formatTemporal(c *fn.Context, args []value.Value) (value.Value, error) {
+	if args[0].Kind() == value.KindDuration {
+		return formatDurationComponents(c, args)
+	}
 	return written(args[0], args[1].Str())
 }
 

@@ -48,7 +48,10 @@ func parsePattern(text string, simple bool) (datePattern, error) {
 	if simple && text == "" {
 		text = defaultFormat
 	}
-	if named, ok := isoPatterns[strings.ToLower(text)]; ok {
+	if named, ok := elasticPatterns[formatName(text)]; ok && !simple {
+		text = named
+	}
+	if named, ok := isoPatterns[formatName(text)]; ok {
 		text, letters = named, patternLetters+string(letterFraction)+string(letterZoneName)
 	}
 	return compilePattern(text, letters, simple)

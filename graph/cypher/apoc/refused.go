@@ -51,7 +51,6 @@ var refused = []struct{ prefix, instead string }{
 	{"apoc.search.", "use MATCH with WHERE, or a full-text index"},
 	{"apoc.spatial.sortbydistance", "use ORDER BY with point.distance()"},
 	{"apoc.stats.degrees", "aggregate COUNT { (n)--() }"},
-	{"apoc.temporal.formatduration", "use format()"},
 	{"apoc.text.doublemetaphone", "use apoc.text.phonetic()"},
 	{"apoc.text.phoneticdelta", "compare the results of apoc.text.phonetic()"},
 	{"apoc.text.regexgroupsbyname", "use apoc.text.regexGroups()"},

@@ -1,0 +1,85 @@
+package apoc
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// elasticPatterns are Elasticsearch's named formats, which APOC takes in place of a pattern. Those of weeks are left out.
+var elasticPatterns = makeElasticPatterns()
+
+func makeElasticPatterns() map[string]string {
+	all := map[string]string{"year": "yyyy", "year_month": "yyyy-MM", "year_month_day": "yyyy-MM-dd"}
+	days := map[string]string{"date": "yyyy-MM-dd", "ordinal_date": "yyyy-DDD"}
+	times := map[string]string{"time": "HH:mm:ss.SSSZ", "time_no_millis": "HH:mm:ssZ"}
+	withBasic := func(name, pattern string) {
+		all[name], all["basic_"+name] = pattern, strings.NewReplacer("-", "", ":", "").Replace(pattern)
+	}
+	for day, date := range days {
+		withBasic(day, date)
+		for name, time := range times {
+			withBasic(day+"_"+name, date+"'T'"+time)
+			withBasic("t_"+name, "'T'"+time)
+			withBasic(name, time)
+		}
+	}
+	for suffix, rest := range map[string]string{
+		"": "", "_minute": ":mm", "_minute_second": ":mm:ss", "_minute_second_millis": ":mm:ss.SSS", "_minute_second_fraction": ":mm:ss.SSS",
+	} {
+		all["hour"+suffix], all["date_hour"+suffix] = "HH"+rest, "yyyy-MM-dd'T'HH"+rest
+	}
+	return all
+}
+
+// maxFormatName is longer than the name of any format.
+const maxFormatName = 48
+
+// formatName returns a format as the tables of names have it.
+func formatName(format string) string {
+	return strings.ToLower(format[:min(len(format), maxFormatName)])
+}
+
+// durationComponents maps letters to the components of a duration. Unlike in format(), they do not depend on each other.
+var durationComponents = map[rune]string{
+	'y': "years", 'Y': "years", 'u': "years", 'q': "quartersOfYear", 'Q': "quartersOfYear", 'M': "monthsOfYear", 'L': "monthsOfYear",
+	'w': "weeks", 'W': "weeks", 'd': "days", 'D': "days", 'h': "hours", 'H': "hours", 'k': "hours", 'K': "hours",
+	'm': "minutesOfHour", 's': "secondsOfMinute", 'A': "milliseconds", 'N': "nanoseconds",
+}
+
+func formatDurationComponents(c *fn.Context, args []value.Value) (value.Value, error) {
+	text, name := args[1].Str(), formatName(args[1].Str())
+	if name == "iso_date_time" {
+		name = "iso_local_date_time"
+	}
+	text = cmp.Or(isoPatterns[name], elasticPatterns[name], text)
+	if err := c.Charge(perPatternByte * min(len(text), maxPattern)); err != nil {
+		return value.Null, err
+	}
+	pattern, err := compilePattern(text, durationLetters+"I"+string(letterFraction), false)
+	if err != nil {
+		return value.Null, err
+	}
+	var b strings.Builder
+	for _, e := range pattern {
+		switch e.letter {
+		case 0:
+			b.WriteString(e.literal)
+		case 'I':
+			e.letter = letterFraction
+			fallthrough
+		case 'n', 'S', letterFraction:
+			b.WriteString(e.fraction(int64(args[0].Duration().Nanos)))
+		default:
+			part, ok := value.Component(args[0], durationComponents[e.letter])
+			if !ok || part.Kind() != value.KindInt {
+				return value.Null, invalid("the %s of the duration do not fit in an integer", durationComponents[e.letter])
+			}
+			fmt.Fprintf(&b, "%0*d", e.count, part.Int())
+		}
+	}
+	return value.String(b.String()), nil
+}
