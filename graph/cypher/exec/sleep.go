@@ -25,9 +25,9 @@ func (r *run) Sleep(d time.Duration) error {
 		}
 		r.slept += d
 	}
-	for ; d > 0; d -= sleepSlice {
+	for began, left := time.Now(), d; left > 0; left = d - time.Since(began) {
 		r.rest()
-		timer := time.NewTimer(min(d, sleepSlice))
+		timer := time.NewTimer(min(left, sleepSlice))
 		select {
 		case <-timer.C:
 		case <-r.done:
