@@ -63,23 +63,23 @@ func formatDurationComponents(c *fn.Context, args []value.Value) (value.Value, e
 	if err != nil {
 		return value.Null, err
 	}
-	var b strings.Builder
+	b := c.NewTextBuilder()
 	for _, e := range pattern {
 		switch e.letter {
 		case 0:
-			b.WriteString(e.literal)
+			b.Add(e.literal)
 		case 'I':
 			e.letter = letterFraction
 			fallthrough
 		case 'n', 'S', letterFraction:
-			b.WriteString(e.fraction(int64(args[0].Duration().Nanos)))
+			b.Add(e.fraction(int64(args[0].Duration().Nanos)))
 		default:
 			part, ok := value.Component(args[0], durationComponents[e.letter])
 			if !ok || part.Kind() != value.KindInt {
 				return value.Null, invalid("the %s of the duration do not fit in an integer", durationComponents[e.letter])
 			}
-			fmt.Fprintf(&b, "%0*d", e.count, part.Int())
+			b.Add(fmt.Sprintf("%0*d", e.count, part.Int()))
 		}
 	}
-	return value.String(b.String()), nil
+	return b.Value()
 }
