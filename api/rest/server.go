@@ -167,7 +167,7 @@ func (s *Server) Listen() error {
 	}
 	s.http.TLSConfig = s.TLSConfig()
 	c.Gateway.askForCertificate(s.http.TLSConfig)
-	listener, err := tcp.ListenForClients(c.Listen)
+	listener, err := tcp.Listen("tcp", c.Listen)
 	if err != nil {
 		return fmt.Errorf("listen on http.listen: %w", err)
 	}

@@ -24,7 +24,6 @@ type conn struct {
 	socket  syscall.RawConn
 	in, out transfer
 	streak  atomic.Uint32 // reads since the last one that had to wait
-	cohort  *cohort       // nil for none
 }
 
 // transfer is the read or the write in progress.
@@ -37,7 +36,7 @@ type transfer struct {
 	errno syscall.Errno
 }
 
-func adopt(plain net.Conn, among *cohort) (net.Conn, error) {
+func adopt(plain net.Conn) (net.Conn, error) {
 	accepted, isTCP := plain.(*net.TCPConn)
 	if !isTCP {
 		return plain, nil
@@ -46,7 +45,7 @@ func adopt(plain net.Conn, among *cohort) (net.Conn, error) {
 	if err != nil {
 		return nil, errors.Join(err, plain.Close())
 	}
-	c := &conn{Conn: accepted, socket: socket, cohort: among}
+	c := &conn{Conn: accepted, socket: socket}
 	c.in.try, c.out.try = c.tryRead, c.out.tryWrite
 	return c, nil
 }
@@ -60,7 +59,7 @@ func (c *conn) Read(into []byte) (int, error) {
 	if n == 0 && err == nil {
 		return 0, io.EOF
 	}
-	if gathered := n > 0 && c.cohort.gather(); c.streak.Add(1)%maxStreak == 0 && !gathered {
+	if c.streak.Add(1)%maxStreak == 0 {
 		runtime.Gosched()
 	}
 	return n, err
@@ -68,7 +67,6 @@ func (c *conn) Read(into []byte) (int, error) {
 
 // Write implements net.Conn.
 func (c *conn) Write(data []byte) (int, error) {
-	c.cohort.gather()
 	return c.run("write", &c.out, data, c.socket.Write)
 }
 

@@ -4,4 +4,4 @@ package tcp
 
 import "net"
 
-func adopt(plain net.Conn, _ *cohort) (net.Conn, error) { return plain, nil }
+func adopt(plain net.Conn) (net.Conn, error) { return plain, nil }

@@ -9,7 +9,6 @@ package tcp
 import (
 	"context"
 	"net"
-	"runtime"
 )
 
 // Conn is a TCP connection.
@@ -19,26 +18,15 @@ type Conn interface {
 }
 
 // Listen is net.Listen. What it accepts is a Conn.
-func Listen(network, address string) (net.Listener, error) { return listen(network, address, nil) }
-
-// ListenForClients is Listen for a port with many connections that each ask and are answered. Under load they advance in
-// cohorts.
-func ListenForClients(address string) (net.Listener, error) {
-	return listen("tcp", address, &cohort{yield: runtime.Gosched})
-}
-
-func listen(network, address string, among *cohort) (net.Listener, error) {
+func Listen(network, address string) (net.Listener, error) {
 	plain, err := net.Listen(network, address)
 	if err != nil {
 		return nil, err
 	}
-	return listener{plain, among}, nil
+	return listener{plain}, nil
 }
 
-type listener struct {
-	net.Listener
-	cohort *cohort
-}
+type listener struct{ net.Listener }
 
 // Accept implements net.Listener.
 func (l listener) Accept() (net.Conn, error) {
@@ -46,7 +34,7 @@ func (l listener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return adopt(plain, l.cohort)
+	return adopt(plain)
 }
 
 // Dial is DialContext of the zero net.Dialer.
@@ -55,5 +43,5 @@ func Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return adopt(plain, nil)
+	return adopt(plain)
 }

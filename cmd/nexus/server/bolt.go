@@ -22,7 +22,7 @@ func (n *node) listenBolt(c *config.Config) error {
 	if c.HTTP.TLSCertFile == "" && !c.HTTP.Insecure && !loopbackAddress(address) {
 		return fmt.Errorf("refusing to serve Bolt without TLS on %s: set http.tls_cert_file and http.tls_key_file, or http.insecure = true", address)
 	}
-	listener, err := tcp.ListenForClients(address)
+	listener, err := tcp.Listen("tcp", address)
 	switch {
 	case err == nil:
 		n.boltListener = listener

@@ -24,7 +24,7 @@ func (n *node) openRPC(c *config.Config, open rest.Open, damping *damping.Dampin
 		}
 		n.logger.Warn("serving RPC without TLS: keys and data are sent in plain text", "listen", address)
 	}
-	listener, err := tcp.ListenForClients(address)
+	listener, err := tcp.Listen("tcp", address)
 	switch {
 	case err != nil && named:
 		return fmt.Errorf("listen on rpc.listen: %w", err)

@@ -44,7 +44,7 @@ func EmptyServer(arguments []string) error {
 	if len(arguments) != 1 {
 		return errors.New("an empty server needs its address")
 	}
-	listener, err := tcp.ListenForClients(arguments[0])
+	listener, err := tcp.Listen("tcp", arguments[0])
 	if err != nil {
 		return err
 	}
