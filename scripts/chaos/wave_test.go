@@ -9,7 +9,8 @@ import (
 	"github.com/hivellm/nexus/scripts/cluster"
 )
 
-// checkWaves sends equal queries to one node at once. The last of a wave must end within twice the time of the first.
+// checkWaves sends equal queries to one node at once. They must end together: one after another, the last would
+// take nearly twice the median time. The first says nothing, as it may end before these clients have sent the others.
 func checkWaves(t *testing.T, c *cluster.Cluster) {
 	const clients = 16
 	ctx := cluster.Within(t, time.Minute)
@@ -35,13 +36,14 @@ func checkWaves(t *testing.T, c *cluster.Cluster) {
 				})
 			}
 			wave.Wait()
-			spreads, all = append(spreads, float64(slices.Max(took))/float64(slices.Min(took))), append(all, took...)
+			slices.Sort(took)
+			spreads, all = append(spreads, float64(took[clients-1])/float64(took[clients/2])), append(all, took...)
 		}
 		slices.Sort(spreads)
 		spread := spreads[len(spreads)/2]
-		t.Logf("waves of %d groupings of %d rows: the last takes %.2f × the time of the first; %s", clients, rows, spread, latenciesOf(all))
-		if cluster.Full() && rows > 10_000 && spread > 2 { // a shorter query may end before these clients have sent the last
-			t.Errorf("the last query of a wave takes %.2f × the time of the first, want at most 2", spread)
+		t.Logf("waves of %d groupings of %d rows: the last takes %.2f × the median time; %s", clients, rows, spread, latenciesOf(all))
+		if cluster.Full() && rows > 10_000 && spread > 1.3 { // a shorter query may end before these clients have sent the last
+			t.Errorf("the last query of a wave takes %.2f × the median time, want at most 1.3", spread)
 		}
 	}
 }

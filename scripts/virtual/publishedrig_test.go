@@ -9,8 +9,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"runtime/debug"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -27,6 +25,7 @@ import (
 	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/size"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -50,11 +49,8 @@ type publishedHub interface {
 	reportedNodes(t *testing.T, u hubUser) int
 }
 
-// reduced reports whether this is a quick run under the race detector, which makes everything several times as expensive.
-func reduced() bool {
-	info, _ := debug.ReadBuildInfo()
-	return !cluster.Full() && info != nil && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
-}
+// reduced reports whether tests run in their small size.
+func reduced() bool { return !cluster.Full() && size.Of(true, false) }
 
 // onBothHubs runs a test in virtual time against the development hub and against the mock; a reduced run only against the mock.
 func onBothHubs(t *testing.T, test func(*testing.T, publishedHub)) {
