@@ -47,7 +47,7 @@ type Reconciler struct {
 	wakePull   chan struct{} // capacity 1
 	wakeSend   chan struct{} // capacity 1
 	learner    *Learner
-	userFaults UserFaults
+	userFaults *UserFaults
 	// lastPeriodUser is the user after which the next pull looks for ended periods. Only pulls use it.
 	lastPeriodUser string
 
@@ -114,6 +114,7 @@ func NewReconciler(config ReconcilerConfig) (*Reconciler, error) {
 	r := &Reconciler{
 		client: config.Client, machine: config.Machine, proposer: config.Proposer, poll: config.Poll, usageEvery: config.UsageEvery,
 		windows: config.Windows, logger: config.Logger, wakePull: make(chan struct{}, 1), wakeSend: make(chan struct{}, 1),
+		userFaults: &UserFaults{},
 	}
 	r.learner = NewLearner(ClusterQuestions, r.learn)
 	return r, nil
