@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	hraft "github.com/hashicorp/raft"
-	"github.com/tidwall/btree"
 
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -45,7 +45,7 @@ func (m *Machine) goBlind(index uint64, why error) {
 	m.blind.Store(&why)
 	now := *m.published.Load()
 	now.applied = max(now.applied, index)
-	seen := &Registry{tenants: &btree.Map[uint64, *tenant]{}, keys: &btree.Map[string, *tenancy.KeyRecord]{}, tenantKeys: newMultimap[uint64, string]()}
+	seen := &Registry{tenants: ordered.NewMap[uint64, *tenant](), keys: ordered.NewMap[string, *tenancy.KeyRecord](), tenantKeys: newMultimap[uint64, string]()}
 	if now.registry != nil {
 		seen.tenants, seen.living = now.registry.tenants, now.registry.living
 	}

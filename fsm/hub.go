@@ -6,10 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tidwall/btree"
-
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -28,10 +27,10 @@ type HubOutcome struct {
 type hubState struct {
 	cursors  hivehub.Cursors
 	pulledMs int64 // start of the last full pull, in Unix milliseconds of the leader's clock; 0: never
-	users    *btree.Map[string, *hubUser]
+	users    ordered.Map[string, *hubUser]
 	// resets has the active users by the end of their period, deleted those whose data is still kept, by deletedMs.
-	resets, deleted *btree.BTreeG[indexEntry[int64, string]]
-	outbox          *btree.BTreeG[outboxEntry]
+	resets, deleted ordered.Set[indexEntry[int64, string]]
+	outbox          ordered.Set[outboxEntry]
 	// closed has the closed series of each month, oldest first. Once loaded it is replaced, never changed.
 	closed map[tenantMonth][]closedSeries
 	polls  pollState
@@ -53,7 +52,7 @@ type hubUser struct {
 
 func newHubState() hubState {
 	return hubState{
-		users: &btree.Map[string, *hubUser]{}, resets: newMultimap[int64, string](), deleted: newMultimap[int64, string](), outbox: newOutbox(),
+		users: ordered.NewMap[string, *hubUser](), resets: newMultimap[int64, string](), deleted: newMultimap[int64, string](), outbox: newOutbox(),
 		closed: map[tenantMonth][]closedSeries{}, polls: newPollState(),
 	}
 }
@@ -110,16 +109,23 @@ func (h Hub) Key(id string) (hivehub.KeyRow, bool) {
 
 // PeriodsOver implements hivehub.Machine. Of the users whose periods end at the same time, it visits at most limit.
 func (h Hub) PeriodsOver(now time.Time, after string, limit int) (ids []string) {
-	resets := h.now().hub.resets.Iter()
-	defer resets.Release()
-	for endMs := int64(math.MinInt64); resets.Seek(indexEntry[int64, string]{key: endMs}) && resets.Item().key <= now.UnixMilli(); endMs++ {
-		endMs = resets.Item().key
+	resets := h.now().hub.resets
+	for from, more := (indexEntry[int64, string]{math.MinInt64, after}), true; more; {
 		most := len(ids) + limit
-		for ok := resets.Seek(indexEntry[int64, string]{endMs, after}); ok && resets.Item().key == endMs && len(ids) < most; ok = resets.Next() {
-			if id := resets.Item().value; id != after {
-				ids = append(ids, id)
+		more = false
+		resets.Ascend(from, func(e indexEntry[int64, string]) bool {
+			switch {
+			case e.key > now.UnixMilli():
+				return false
+			case e.key != from.key: // begin again at the next end, after the same user
+				from.key, more = e.key, true
+			case len(ids) == most:
+				from.key, more = e.key+1, true
+			case e.value != after:
+				ids = append(ids, e.value)
 			}
-		}
+			return !more
+		})
 	}
 	slices.Sort(ids)
 	return ids[:min(len(ids), limit)]
@@ -153,7 +159,7 @@ func (u *hubUser) overdue(logTimeMs, retentionMs int64) bool {
 }
 
 // userOf returns the hub user that a key belongs to, or "".
-func userOf(tenants *btree.Map[uint64, *tenant], record *tenancy.KeyRecord) string {
+func userOf(tenants ordered.Map[uint64, *tenant], record *tenancy.KeyRecord) string {
 	if t, ok := tenants.Get(record.Tenant.Number()); ok {
 		return t.account.UserID
 	}

@@ -1,10 +1,9 @@
 package fsm
 
 import (
-	"github.com/tidwall/btree"
-
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -28,14 +27,14 @@ const (
 type pollState struct {
 	contactMs int64 // when the hub last answered, in Unix milliseconds of the leader's clock; 0: never
 	// checks has the users that have a tenant and are not deleted, by checkedMs.
-	checks *btree.BTreeG[indexEntry[int64, string]]
+	checks ordered.Set[indexEntry[int64, string]]
 	// keys has the validated keys by id, keysByAge their ids by the time of their validation.
-	keys      *btree.Map[string, *hivehub.ValidatedKey]
-	keysByAge *btree.BTreeG[indexEntry[int64, string]]
+	keys      ordered.Map[string, *hivehub.ValidatedKey]
+	keysByAge ordered.Set[indexEntry[int64, string]]
 }
 
 func newPollState() pollState {
-	return pollState{checks: newMultimap[int64, string](), keys: &btree.Map[string, *hivehub.ValidatedKey]{}, keysByAge: newMultimap[int64, string]()}
+	return pollState{checks: newMultimap[int64, string](), keys: ordered.NewMap[string, *hivehub.ValidatedKey](), keysByAge: newMultimap[int64, string]()}
 }
 
 // copied returns a copy for readers.

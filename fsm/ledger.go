@@ -3,9 +3,8 @@ package fsm
 import (
 	"fmt"
 
-	"github.com/tidwall/btree"
-
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -14,7 +13,7 @@ import (
 // ledgerState is the ledger's part of the state. Package tenancy/ledger has the rules; the records are here.
 type ledgerState struct {
 	cluster *ledger.Cluster // nil before the first tick
-	books   *btree.Map[uint64, *ledger.Book]
+	books   ordered.Map[uint64, *ledger.Book]
 }
 
 // shown returns a copy to publish.
@@ -30,7 +29,7 @@ var ledgerClusterSuffix = []byte("cluster")
 // leases are settled and the hub has acknowledged every month.
 type Ledger struct {
 	cluster   *ledger.Cluster
-	books     *btree.Map[uint64, *ledger.Book]
+	books     ordered.Map[uint64, *ledger.Book]
 	registry  *Registry
 	logTimeMs int64
 }
@@ -83,7 +82,7 @@ func (l *Ledger) StorageBytes(id tenancy.ID) uint64 { return l.registry.Usage(id
 func (l *Ledger) LogTimeMs() int64 { return l.logTimeMs }
 
 // ledgerAccount returns an account that the ledger may still change.
-func ledgerAccount(tenants *btree.Map[uint64, *tenant], books *btree.Map[uint64, *ledger.Book], id tenancy.ID) (*tenancy.Account, bool) {
+func ledgerAccount(tenants ordered.Map[uint64, *tenant], books ordered.Map[uint64, *ledger.Book], id tenancy.ID) (*tenancy.Account, bool) {
 	t, found := tenants.Get(id.Number())
 	if !found {
 		return nil, false

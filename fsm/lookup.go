@@ -3,8 +3,7 @@ package fsm
 import (
 	"cmp"
 
-	"github.com/tidwall/btree"
-
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -12,8 +11,8 @@ import (
 // when the state is loaded, and never stored.
 
 // newIndex returns an ordered set that is published by Copy, like the maps of the state.
-func newIndex[T any](compare func(a, b T) int) *btree.BTreeG[T] {
-	return btree.NewBTreeGOptions(func(a, b T) bool { return compare(a, b) < 0 }, btree.Options{NoLocks: true})
+func newIndex[T any](compare func(a, b T) int) ordered.Set[T] {
+	return ordered.NewSet(func(a, b T) bool { return compare(a, b) < 0 })
 }
 
 // indexEntry is an entry of an index that finds the values of a key.
@@ -22,7 +21,7 @@ type indexEntry[K, V cmp.Ordered] struct {
 	value V
 }
 
-func newMultimap[K, V cmp.Ordered]() *btree.BTreeG[indexEntry[K, V]] {
+func newMultimap[K, V cmp.Ordered]() ordered.Set[indexEntry[K, V]] {
 	return newIndex(func(a, b indexEntry[K, V]) int {
 		if a.key != b.key {
 			return cmp.Compare(a.key, b.key)
@@ -32,7 +31,7 @@ func newMultimap[K, V cmp.Ordered]() *btree.BTreeG[indexEntry[K, V]] {
 }
 
 // valuesOf returns the values of a key in order. None may be below the zero value.
-func valuesOf[K, V cmp.Ordered](index *btree.BTreeG[indexEntry[K, V]], key K) (values []V) {
+func valuesOf[K, V cmp.Ordered](index ordered.Set[indexEntry[K, V]], key K) (values []V) {
 	index.Ascend(indexEntry[K, V]{key: key}, func(p indexEntry[K, V]) bool {
 		if p.key == key {
 			values = append(values, p.value)

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	hraft "github.com/hashicorp/raft"
-	"github.com/tidwall/btree"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/snapshot"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
@@ -91,7 +91,7 @@ type published struct {
 	cluster  clusterRecord
 	clock    clockRecord
 	registry *Registry
-	members  *btree.Map[string, memberMark]
+	members  ordered.Map[string, memberMark]
 	ledger   ledgerState
 	hub      hubState
 	audit    auditState
@@ -258,7 +258,7 @@ func (m *Machine) publishAll(applied uint64) {
 	m.tellLedger()
 }
 
-func (m *Machine) publish(applied uint64, registry *Registry, members *btree.Map[string, memberMark], books ledgerState, hub hubState) {
+func (m *Machine) publish(applied uint64, registry *Registry, members ordered.Map[string, memberMark], books ledgerState, hub hubState) {
 	m.published.Store(&published{
 		applied: applied, cluster: m.state.cluster, clock: m.state.clock, registry: registry, members: members,
 		ledger: books, hub: hub, audit: m.state.audit, passed: m.state.unreadable, lost: m.state.lost,

@@ -4,8 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/tidwall/btree"
-
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -20,7 +19,7 @@ type outboxEntry struct {
 	tenant uint64
 }
 
-func newOutbox() *btree.BTreeG[outboxEntry] {
+func newOutbox() ordered.Set[outboxEntry] {
 	return newIndex(func(a, b outboxEntry) int {
 		return cmp.Or(cmp.Compare(a.userID, b.userID), cmp.Compare(a.period, b.period), cmp.Compare(a.tenant, b.tenant))
 	})

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/tidwall/btree"
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 )
 
 // recency orders the tenants in memory by their last use. A request must not take a lock to record its use, so it only
@@ -16,7 +16,7 @@ type recency struct {
 	moved atomic.Pointer[residence] // top of the stack of tenants that were used since they were ranked
 
 	mu    sync.Mutex // guards order and each residence's rank; taken after the machine's apply lock
-	order *btree.BTreeG[*residence]
+	order ordered.Set[*residence]
 }
 
 // rank is a tenant's position in the order.
@@ -24,9 +24,11 @@ type rank struct{ used, number uint64 }
 
 func (r *recency) init() {
 	r.clock.Store(1) // 0 is a tenant that was never used
-	r.order = btree.NewBTreeGOptions(func(a, b *residence) bool {
-		return cmp.Or(cmp.Compare(a.rank.used, b.rank.used), cmp.Compare(a.rank.number, b.rank.number)) < 0
-	}, btree.Options{NoLocks: true})
+	r.order = ordered.NewSet(usedEarlier)
+}
+
+func usedEarlier(a, b *residence) bool {
+	return cmp.Or(cmp.Compare(a.rank.used, b.rank.used), cmp.Compare(a.rank.number, b.rank.number)) < 0
 }
 
 // use marks a tenant as the last one used. The clock only moves if another tenant was used meanwhile, so readers of one

@@ -6,8 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/tidwall/btree"
-
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -33,10 +32,8 @@ func TestRecency_EvictionVisitsOnlyTenantsInUse(t *testing.T) {
 	order := &r.m.residency.tenants
 	r.m.ResidentTenants() // ranks these uses
 	comparisons, ranked := 0, order.order
-	order.order = btree.NewBTreeG(func(a, b *residence) bool { comparisons++; return ranked.Less(a, b) })
-	for _, home := range ranked.Items() {
-		order.order.Set(home)
-	}
+	order.order = ordered.NewSet(func(a, b *residence) bool { comparisons++; return usedEarlier(a, b) })
+	ranked.Scan(func(home *residence) bool { order.order.Set(home); return true })
 	comparisons = 0
 	p := pin(t, r.m, ids[0], 0)
 	p.Release()

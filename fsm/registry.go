@@ -1,8 +1,7 @@
 package fsm
 
 import (
-	"github.com/tidwall/btree"
-
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -10,11 +9,11 @@ import (
 // Usage, which is always that of now. It implements tenancy.Directory. Safe for concurrent use.
 type Registry struct {
 	ready   bool
-	tenants *btree.Map[uint64, *tenant]
-	keys    *btree.Map[string, *tenancy.KeyRecord]
+	tenants ordered.Map[uint64, *tenant]
+	keys    ordered.Map[string, *tenancy.KeyRecord]
 	// living and tenantKeys are as in state.
 	living     int
-	tenantKeys *btree.BTreeG[indexEntry[uint64, string]]
+	tenantKeys ordered.Set[indexEntry[uint64, string]]
 }
 
 var _ tenancy.Directory = (*Registry)(nil)

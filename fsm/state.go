@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/tidwall/btree"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -45,17 +45,17 @@ type clockRecord struct {
 type state struct {
 	cluster clusterRecord
 	clock   clockRecord
-	tenants *btree.Map[uint64, *tenant]
-	names   *btree.Map[string, uint64] // of tenants that hold something
-	users   *btree.Map[string, uint64] // the hub's user ids of tenants that are not deleted
-	keys    *btree.Map[string, *tenancy.KeyRecord]
+	tenants ordered.Map[uint64, *tenant]
+	names   ordered.Map[string, uint64] // of tenants that hold something
+	users   ordered.Map[string, uint64] // the hub's user ids of tenants that are not deleted
+	keys    ordered.Map[string, *tenancy.KeyRecord]
 	// living counts the tenants that are not deleted.
 	living int
 	// userTenants has the numbers of all tenants that each hub user has or had, tenantKeys the ids of each tenant's keys.
-	userTenants *btree.BTreeG[indexEntry[string, uint64]]
-	tenantKeys  *btree.BTreeG[indexEntry[uint64, string]]
+	userTenants ordered.Set[indexEntry[string, uint64]]
+	tenantKeys  ordered.Set[indexEntry[uint64, string]]
 
-	members *btree.Map[string, memberMark]
+	members ordered.Map[string, memberMark]
 	ledger  ledgerState
 	hub     hubState
 	audit   auditState
@@ -88,15 +88,15 @@ func loadState(s *store.Store) (*state, error) {
 // beginState reads what Raft must know before it applies anything: the cluster, its clock and its members.
 func beginState(s *store.Store) (*state, error) {
 	st := &state{
-		tenants:      &btree.Map[uint64, *tenant]{},
-		names:        &btree.Map[string, uint64]{},
-		users:        &btree.Map[string, uint64]{},
+		tenants:      ordered.NewMap[uint64, *tenant](),
+		names:        ordered.NewMap[string, uint64](),
+		users:        ordered.NewMap[string, uint64](),
 		hub:          newHubState(),
-		keys:         &btree.Map[string, *tenancy.KeyRecord]{},
+		keys:         ordered.NewMap[string, *tenancy.KeyRecord](),
 		userTenants:  newMultimap[string, uint64](),
 		tenantKeys:   newMultimap[uint64, string](),
-		members:      &btree.Map[string, memberMark]{},
-		ledger:       ledgerState{books: &btree.Map[uint64, *ledger.Book]{}},
+		members:      ordered.NewMap[string, memberMark](),
+		ledger:       ledgerState{books: ordered.NewMap[uint64, *ledger.Book]()},
 		nextExpiryMs: math.MaxInt64,
 		clock:        clockRecord{nextTenant: 1},
 	}

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"sync"
 
-	"github.com/tidwall/btree"
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 )
 
 // Digests are compared a window of databases at a time (R18). Nothing here takes the apply lock: each database is read as
@@ -97,7 +97,7 @@ func markOf(h Header, votes []Vote) *DigestMark {
 // impaired holds the places of the databases that got a guard, and of some that no longer have one.
 type impaired struct {
 	mu     sync.Mutex
-	places *btree.BTreeG[Place] // guarded by mu
+	places ordered.Set[Place] // guarded by mu
 }
 
 // setGuard needs apply.
