@@ -156,12 +156,30 @@ func (i *iteration) add(columns []string, row []value.Value) error {
 	for at, column := range columns {
 		b.Set(column, row[at])
 		bytes += mapEntryBytes
+		if !i.holds(column, row[at]) { // the first query lets go of it with its next row
+			bytes += int(row[at].Spread())
+		}
 	}
 	i.rows, i.held = append(i.rows, value.MapOf(b.Map())), i.held+bytes
 	if err := i.context.Charge(bytes); err != nil || int64(len(i.rows)) < i.size {
 		return err
 	}
 	return i.commit()
+}
+
+// holds reports whether the last row of the batch has the very same list or map in a column.
+func (i *iteration) holds(column string, v value.Value) bool {
+	if len(i.rows) == 0 {
+		return false
+	}
+	switch last, _ := i.rows[len(i.rows)-1].Map().Lookup(column); {
+	case last.Kind() != v.Kind():
+		return false
+	case v.Kind() == value.KindList:
+		return len(v.List()) > 0 && len(v.List()) == len(last.List()) && &v.List()[0] == &last.List()[0]
+	default:
+		return v.Kind() == value.KindMap && v.Map() == last.Map()
+	}
 }
 
 // What shows that an action takes its rows itself: a column as a parameter that gets a name, or the batch in an UNWIND.
