@@ -35,7 +35,7 @@ func TestMemory_AnIndexThatDoesNotFitFailsAndCanBeDropped(t *testing.T) {
 	must(t, n, key, "MATCH (a:A) WHERE a.i > 9 DELETE a")
 	must(t, n, key, "DROP INDEX words")
 	must(t, n, key, "CREATE FULLTEXT INDEX words FOR (a:A) ON EACH [a.text]")
-	if got := must(t, n, key, "CALL db.index.fulltext.queryNodes('words', 'a') YIELD node RETURN node.i").text(); got != "[0]" {
+	if got := must(t, n, key, "CALL db.index.fulltext.queryNodes('words', '000a') YIELD node RETURN node.i").text(); got != "[0]" {
 		t.Errorf("a smaller index finds %s", got)
 	}
 }
