@@ -121,7 +121,7 @@ func iterate(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 	if i.size < 1 || i.size > maxBatch {
 		return invalid("batchSize must be from 1 to %d", maxBatch)
 	}
-	began := seconds(c)
+	began := milliseconds(c)
 	err := c.Queries.Run(args[0].Str(), i.params, i.add)
 	if err == nil && len(i.rows) > 0 {
 		if err = c.Charge(i.held); err == nil { // the end of the query has released what its rows were charged
@@ -132,15 +132,7 @@ func iterate(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 		return err
 	}
 	i.batches = max(i.batches, 1) // APOC counts an empty batch if there are no rows
-	return yield(i.result(seconds(c) - began))
-}
-
-// seconds returns the current time.
-func seconds(c *fn.Context) int64 {
-	if c.Clock.Realtime == nil {
-		return c.Clock.Statement.EpochSeconds
-	}
-	return c.Clock.Realtime().EpochSeconds
+	return yield(i.result((milliseconds(c) - began) / 1000))
 }
 
 // add keeps a row, and commits the batch when it is full.
@@ -306,7 +298,7 @@ func commitRepeatedly(c *fn.Context, args []value.Value, yield func([]value.Valu
 	}
 	var updates, executions, count int64
 	var errors failures
-	began := seconds(c)
+	began := milliseconds(c)
 	for {
 		params := merged(record("_count", value.Int(count), "_total", value.Int(updates)).Map(), mapOrEmpty(args[1]))
 		_, failed, err := c.Queries.Commit(func(c *fn.Context) error {
@@ -333,7 +325,7 @@ func commitRepeatedly(c *fn.Context, args []value.Value, yield func([]value.Valu
 		executions++
 	}
 	return yield([]value.Value{
-		value.Int(updates), value.Int(executions), value.Int(seconds(c) - began), value.Int(executions + 1), value.Int(errors.total), errors.value(), value.Int(0), noEntries,
+		value.Int(updates), value.Int(executions), value.Int((milliseconds(c) - began) / 1000), value.Int(executions + 1), value.Int(errors.total), errors.value(), value.Int(0), noEntries,
 		value.Bool(false),
 	})
 }

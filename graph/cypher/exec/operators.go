@@ -167,8 +167,7 @@ func compare(operator ast.Operator, a, b value.Value) value.Ternary {
 	return value.TernaryOf(c >= 0)
 }
 
-// in reports, in three-valued logic, whether a list contains a value.
-// in evaluates IN. A single value counts as a list of one.
+// in reports, in three-valued logic, whether a list contains a value. A single value counts as a list of one.
 func in(a, list value.Value) value.Value {
 	if list.Kind() != value.KindList {
 		return value.Equal(a, list).Value()
