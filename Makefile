@@ -29,6 +29,7 @@ lint: ## laws of the house, format, vet, staticcheck, the Go API
 
 check: lint planted ## everything but benches and chaos
 	$(GO) test -race ./...
+	$(GO) test ./...
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 30m -v ./scripts/virtual
 
 WEB := cmd/nexus/console/_web
