@@ -7,9 +7,9 @@
 //	    ├ outbox       writes messages in chunks, and signs of life during a long query
 //	    └ result       sends the rows that the client asks for, while the query runs (result.go)
 //	lifecycle.go       begins requests in api/internal/lifecycle, which admits, counts, times and audits them
-//	failure.go         the table from refusal codes to Neo4j's
+//	failure.go         sends errors, with the codes of api/internal/neostatus
 //
-// To add a message: a row in the table in requests.go. To add a refusal code: a row in failure.go.
+// To add a message: a row in the table in requests.go.
 //
 // Invariants: without a valid key a connection gets a handshake and the fixed answer to HELLO, and takes a bounded amount of
 // memory and time. A code that clients retry is never sent for a write that may have been applied. A session has one

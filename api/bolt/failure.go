@@ -4,61 +4,23 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 )
 
-// Codes of Neo4j that clients react to. Drivers retry a transaction after a code with TransientError, after NotALeader and
-// after AuthorizationExpired, and after no other.
+// Codes of Neo4j that this package gives by itself.
 const (
-	codeUnauthorized = "Neo.ClientError.Security.Unauthorized"
-	codeAuthExpired  = "Neo.ClientError.Security.AuthorizationExpired"
-	codeInvalid      = "Neo.ClientError.Request.Invalid"
-	codeNoDatabase   = "Neo.ClientError.Database.DatabaseNotFound"
-	codeNoTx         = "Neo.ClientError.Transaction.TransactionNotFound"
-	codeTimedOut     = "Neo.ClientError.Transaction.TransactionTimedOutClientConfiguration"
-	codeUnavailable  = "Neo.TransientError.General.DatabaseUnavailable"
-	codeBusy         = "Neo.TransientError.Request.NoThreadsAvailable"
+	codeUnauthorized = neostatus.CodeUnauthorized
+	codeAuthExpired  = neostatus.CodeAuthExpired
+	codeInvalid      = neostatus.CodeInvalid
+	codeNoDatabase   = neostatus.CodeNoDatabase
+	codeNoTx         = neostatus.CodeNoTx
+	codeTimedOut     = neostatus.CodeTimedOut
+	codeUnavailable  = neostatus.CodeUnavailable
+	codeBusy         = neostatus.CodeBusy
 )
-
-// failureCodes maps refusal codes to Neo4j's. A code is transient exactly if the request certainly had no effect and may
-// succeed later; a test compares them with the refusals' own table.
-var failureCodes = map[refusal.Code]string{
-	refusal.AuthenticationRequired: codeUnauthorized,
-	refusal.InvalidToken:           codeUnauthorized,
-	refusal.FunctionNotAllowed:     "Neo.ClientError.Security.Forbidden",
-	refusal.TenantSuspended:        "Neo.ClientError.Security.Forbidden",
-	refusal.ControlPlaneExpired:    "Neo.ClientError.Security.Forbidden",
-	refusal.StorageQuotaExceeded:   "Neo.ClientError.Quota.StorageExceeded",
-	refusal.QuotaExceeded:          "Neo.ClientError.Quota.PeriodExceeded",
-	refusal.RateLimitExceeded:      "Neo.TransientError.Request.RateLimitExceeded",
-	refusal.NotFound:               codeNoDatabase,
-	refusal.MethodNotAllowed:       codeInvalid,
-	refusal.BadRequest:             codeInvalid,
-	refusal.PayloadTooLarge:        codeInvalid,
-	refusal.IdempotencyMismatch:    codeInvalid,
-	refusal.QuerySyntax:            "Neo.ClientError.Statement.SyntaxError",
-	refusal.QuerySemantic:          "Neo.ClientError.Statement.SemanticError",
-	refusal.QueryType:              "Neo.ClientError.Statement.TypeError",
-	refusal.ParameterMissing:       "Neo.ClientError.Statement.ParameterMissing",
-	refusal.BookmarkInvalid:        "Neo.ClientError.Transaction.InvalidBookmark",
-	refusal.ConstraintViolation:    "Neo.ClientError.Schema.ConstraintValidationFailed",
-	refusal.AlreadyExists:          "Neo.ClientError.Schema.EquivalentSchemaRuleAlreadyExists",
-	refusal.Conflict:               "Neo.TransientError.Transaction.Outdated",
-	refusal.UnknownOutcome:         "Neo.DatabaseError.Transaction.TransactionCommitFailed",
-	refusal.AnswerLost:             "Neo.DatabaseError.Transaction.AnswerLost",
-	refusal.QueryLimitExceeded:     "Neo.ClientError.Quota.QueryLimitExceeded",
-	refusal.QueryKilled:            "Neo.ClientError.Transaction.Terminated",
-	refusal.NoLeader:               "Neo.ClientError.Cluster.NotALeader",
-	refusal.NotReady:               codeUnavailable,
-	refusal.Draining:               codeUnavailable,
-	refusal.AuthStale:              codeUnavailable,
-	refusal.DatabaseUnavailable:    codeUnavailable,
-	refusal.Stale:                  "Neo.TransientError.Transaction.BookmarkTimeout",
-	refusal.Overloaded:             codeBusy,
-	refusal.Internal:               "Neo.DatabaseError.General.UnknownError",
-}
 
 // failure is an error as clients see it.
 type failure struct{ code, message string }
@@ -75,7 +37,8 @@ func failureOf(err error) *failure {
 	case errors.As(err, &known):
 		return known
 	case errors.As(err, &refused):
-		return translate(refused)
+		f := neostatus.Translate(refused)
+		return &failure{f.Code, f.Message}
 	case errors.As(err, &unfit):
 		return &failure{"Neo.ClientError.Statement.TypeError", unfit.What}
 	case errors.Is(err, errTooLong):
@@ -89,8 +52,8 @@ func failureOf(err error) *failure {
 // afterCommit returns the failure for a transaction whose query has committed by itself. Drivers must not repeat that.
 func (f *failure) afterCommit() *failure {
 	after := &failure{f.code, strings.TrimSuffix(f.message, ".") + ". The transaction's query has committed by itself, and its changes stay"}
-	if strings.HasPrefix(f.code, "Neo.TransientError.") || f.code == failureCodes[refusal.NoLeader] || f.code == codeAuthExpired {
-		after.code = failureCodes[refusal.AnswerLost]
+	if neostatus.Retried(f.code) {
+		after.code = neostatus.CodeOf(refusal.AnswerLost)
 	}
 	return after
 }

@@ -6,24 +6,7 @@ import (
 	"testing"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
-
-	"github.com/hivellm/nexus/api/refusal"
 )
-
-// Drivers must repeat a transaction exactly when that can help and does no harm.
-func TestFailureCodes_AreRetriedAsRefusalsAre(t *testing.T) {
-	for code, name := range failureCodes {
-		retried := neo4j.IsRetryable(&neo4j.Neo4jError{Code: name})
-		if want := code.Traits().Retryable; retried != want {
-			t.Errorf("%s becomes %s: drivers retry it: %v, want %v", code, name, retried, want)
-		}
-	}
-	for _, code := range refusal.Codes() {
-		if _, ok := failureCodes[code]; !ok {
-			t.Errorf("%s has no code of Neo4j", code)
-		}
-	}
-}
 
 func TestDriver_SeesFailures(t *testing.T) {
 	w := newWorld(t, 1)

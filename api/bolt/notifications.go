@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
@@ -42,28 +43,15 @@ func (c categories) hide(category categories) bool {
 	return c&category != 0 || category == performance && c&generic != 0
 }
 
-// notificationKind is Neo4j's category of a notification, with GQL's status and the beginning of its description.
-type notificationKind struct {
-	category     categories
-	status, text string
-}
-
-// notificationKinds holds the notifications that are not generic.
-var notificationKinds = map[string]notificationKind{
-	cypher.NotificationUnknownLabel:       {unrecognized, "01N50", "warn: label does not exist. "},
-	cypher.NotificationUnknownType:        {unrecognized, "01N51", "warn: relationship type does not exist. "},
-	cypher.NotificationUnknownPropertyKey: {unrecognized, "01N52", "warn: property key does not exist. "},
-	"CARTESIAN_PRODUCT":                   {performance, "03N90", "info: cartesian product. "},
-}
-
-func kindOf(n cypher.Notification) notificationKind {
-	if kind, ok := notificationKinds[n.Code]; ok {
-		return kind
+// categoryOf returns the category of a notification.
+func categoryOf(n cypher.Notification) categories {
+	name := neostatus.KindOf(n).Category
+	for category, known := range categoryNames {
+		if name == known {
+			return category
+		}
 	}
-	if n.Severity == "WARNING" {
-		return notificationKind{generic, "01N42", "warn: unknown warning. "}
-	}
-	return notificationKind{generic, "03N42", "info: unknown notification. "}
+	return generic
 }
 
 func notificationFilterOf(e *extra) (f notificationFilter) {
@@ -100,6 +88,6 @@ func (f notificationFilter) over(base notificationFilter) notificationFilter {
 // apply removes the notifications that the client does not want.
 func (f notificationFilter) apply(list []cypher.Notification) []cypher.Notification {
 	return slices.DeleteFunc(list, func(n cypher.Notification) bool {
-		return f.severity == showNone || f.severity == showWarnings && n.Severity != "WARNING" || f.disabled.hide(kindOf(n).category)
+		return f.severity == showNone || f.severity == showWarnings && n.Severity != "WARNING" || f.disabled.hide(categoryOf(n))
 	})
 }

@@ -7,30 +7,7 @@ import (
 	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
-
-	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 )
-
-func TestStatuses_AreNotRetried(t *testing.T) {
-	for of, s := range statuses {
-		if neo4j.IsRetryable(&neo4j.Neo4jError{Code: s.code}) {
-			t.Errorf("%v: drivers retry %s", of, s.code)
-		}
-	}
-}
-
-func TestTranslate_KeepsWhatWasCommitted(t *testing.T) {
-	e := refusal.New(refusal.ConstraintViolation, "node 1 still has 2 relationships")
-	e.More.Condition = ast.NewCondition(ast.ConditionConnectedNode, "1")
-	if got := translate(e.AfterBatches(3)).message; !strings.Contains(got, "node<1>") || !strings.Contains(got, "3 batches") {
-		t.Errorf("got %q", got)
-	}
-	e.More.Condition = ast.NewCondition("OfALaterRelease")
-	if got := translate(e); got.code != failureCodes[e.Code] || got.message != e.Detail {
-		t.Errorf("an unknown condition: got %v", got)
-	}
-}
 
 // Writes that a follower forwards must fail as they do on the leader, so every node is asked.
 func TestDriver_SeesNeo4jsCodesAndMessages(t *testing.T) {

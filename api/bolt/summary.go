@@ -1,8 +1,7 @@
 package bolt
 
 import (
-	"strings"
-
+	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/graph/cypher"
 )
@@ -137,9 +136,9 @@ func appendPlan(dst []byte, p *cypher.PlanNode) []byte {
 
 func appendNotification(dst []byte, n cypher.Notification) []byte {
 	f := &fields{}
-	f.text("code", notificationCode(n))
+	f.text("code", neostatus.NotificationCode(n))
 	f.text("severity", n.Severity)
-	f.text("category", categoryNames[kindOf(n).category])
+	f.text("category", neostatus.KindOf(n).Category)
 	f.text("title", n.Title)
 	f.text("description", n.Description)
 	f.position("position", n.Position)
@@ -159,15 +158,6 @@ func (f *fields) position(name string, at cypher.Position) {
 	f.bytes = place.appendTo(f.bytes)
 }
 
-// notificationCode turns CARTESIAN_PRODUCT into Neo.ClientNotification.Statement.CartesianProduct.
-func notificationCode(n cypher.Notification) string {
-	code := "Neo.ClientNotification.Statement."
-	for word := range strings.SplitSeq(n.Code, "_") {
-		code += word[:1] + strings.ToLower(word[1:])
-	}
-	return code
-}
-
 // appendStatuses appends GQL's status of the result, then one for each notification.
 func (r *result) appendStatuses(dst []byte) []byte {
 	notifications := r.summary.Notifications
@@ -181,14 +171,14 @@ func (r *result) appendStatuses(dst []byte) []byte {
 	}
 	dst = appendField(appendField(packstream.AppendMapSize(dst, 2), "gql_status", status), "status_description", text)
 	for _, n := range notifications {
-		f, kind := &fields{}, kindOf(n)
-		f.text("gql_status", kind.status)
-		f.text("status_description", kind.text+n.Description)
+		f, kind := &fields{}, neostatus.KindOf(n)
+		f.text("gql_status", kind.Status)
+		f.text("status_description", kind.Text+n.Description)
 		f.text("description", n.Description)
 		f.text("title", n.Title)
-		f.text("neo4j_code", notificationCode(n))
+		f.text("neo4j_code", neostatus.NotificationCode(n))
 		f.key("diagnostic_record")
-		record := diagnosis(categoryNames[kind.category])
+		record := diagnosis(kind.Category)
 		record.text("_severity", n.Severity)
 		record.position("_position", n.Position)
 		f.bytes = record.appendTo(f.bytes)

@@ -1,4 +1,4 @@
-package bolt
+package neostatus
 
 import (
 	"cmp"
@@ -78,7 +78,7 @@ var statuses = map[subject]status{
 	errorType(cypher.ArithmeticError): {statementError + "ArithmeticError", ""},
 	errorType(cypher.EntityNotFound):  {statementError + "EntityNotFound", ""},
 
-	limit(refusal.LimitTimeout): {codeTimedOut, "The transaction has been terminated. {message}"},
+	limit(refusal.LimitTimeout): {CodeTimedOut, "The transaction has been terminated. {message}"},
 	limit(refusal.LimitQueryMs): {"Neo.ClientError.Transaction.TransactionTimedOut", "The transaction has been terminated. {message}"},
 	limit(refusal.LimitMemory):  {"Neo.ClientError.General.TransactionOutOfMemoryError", ""},
 }
@@ -99,16 +99,16 @@ func statusOf(e *refusal.Error) (status, []string) {
 	return status{}, nil
 }
 
-// translate returns an error of the service as Neo4j would report it. Bolt has no fields for the hint and the place in the
+// Translate returns an error of the service as Neo4j would report it. Neo4j has no fields for the hint and the place in the
 // query, so the message gets them.
-func translate(e *refusal.Error) *failure {
+func Translate(e *refusal.Error) Failure {
 	s, arguments := statusOf(e)
-	f := &failure{cmp.Or(s.code, failureCodes[e.Code], failureCodes[refusal.Internal]), s.fill(e, arguments)}
+	f := Failure{cmp.Or(s.code, failureCodes[e.Code], failureCodes[refusal.Internal]), s.fill(e, arguments)}
 	if e.Hint != "" {
-		f.message += " (" + e.Hint + ")"
+		f.Message += " (" + e.Hint + ")"
 	}
 	if at := e.Position; at != nil && e.Code == refusal.QuerySyntax {
-		f.message += fmt.Sprintf(" (line %d, column %d (offset: %d))", at.Line, at.Column, at.Offset)
+		f.Message += fmt.Sprintf(" (line %d, column %d (offset: %d))", at.Line, at.Column, at.Offset)
 	}
 	return f
 }
