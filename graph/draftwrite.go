@@ -47,6 +47,7 @@ func (d *Draft) CreateRelationship(typ string, from, to NodeID, props *value.Map
 
 // SetNodeProperty sets a property, or removes it if v is null, and reports whether anything changed.
 func (d *Draft) SetNodeProperty(id NodeID, key string, v value.Value) (bool, error) {
+	d.Lock(NodeEntity, uint64(id))
 	if r := d.m.g.reads; r != nil {
 		r.setProperty(d.m.g, &r.nodes, ofNodes, uint64(id), key)
 	}
@@ -61,6 +62,7 @@ func (d *Draft) SetNodeProperty(id NodeID, key string, v value.Value) (bool, err
 
 // SetRelationshipProperty sets a property, or removes it if v is null, and reports whether anything changed.
 func (d *Draft) SetRelationshipProperty(id RelationshipID, key string, v value.Value) (bool, error) {
+	d.Lock(RelationshipEntity, uint64(id))
 	if r := d.m.g.reads; r != nil {
 		r.setProperty(d.m.g, &r.relationships, ofRelationships, uint64(id), key)
 	}
@@ -103,6 +105,7 @@ func (d *Draft) RemoveLabels(id NodeID, labels []string) (removed int, err error
 }
 
 func (d *Draft) changeLabels(code byte, id NodeID, labels []string) (int, error) {
+	d.Lock(NodeEntity, uint64(id))
 	if r := d.m.g.reads; r != nil {
 		r.nodeLabels(id)
 	}
@@ -114,12 +117,14 @@ func (d *Draft) changeLabels(code byte, id NodeID, labels []string) (int, error)
 
 // DeleteRelationship deletes a relationship.
 func (d *Draft) DeleteRelationship(id RelationshipID) error {
+	d.Lock(RelationshipEntity, uint64(id))
 	_, err := d.run(d.begin(opDeleteRelationship, uint64(id)), len(d.table.strings))
 	return err
 }
 
 // DeleteNode deletes a node. If it still has relationships, the error is a *ConnectedError.
 func (d *Draft) DeleteNode(id NodeID) error {
+	d.Lock(NodeEntity, uint64(id))
 	_, err := d.run(d.begin(opDeleteNode, uint64(id)), len(d.table.strings))
 	return err
 }

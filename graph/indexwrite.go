@@ -76,6 +76,11 @@ func (m *mutation) checkNode(id NodeID, old, record []byte) error {
 	}
 	for _, x := range m.g.schema.indexes {
 		if x.constraint != "" && x.coversNode(record) {
+			var had []byte
+			if m.locking.locker != nil && x.coversNode(old) {
+				had = nodeProperties(old)
+			}
+			m.lockEntry(x, had, nodeProperties(record))
 			if err := m.checkEntry(x, uint64(id), nodeProperties(record)); err != nil {
 				return err
 			}
@@ -88,6 +93,7 @@ func (m *mutation) checkNode(id NodeID, old, record []byte) error {
 func (m *mutation) checkRelationship(id RelationshipID, t Type, properties []byte) error {
 	for _, x := range m.g.schema.indexes {
 		if x.constraint != "" && x.coversType(t) {
+			m.lockEntry(x, nil, properties)
 			if err := m.checkEntry(x, uint64(id), properties); err != nil {
 				return err
 			}

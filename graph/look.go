@@ -73,7 +73,11 @@ type oneLook struct {
 func (r *ReadSet) look(g *Graph, l Label, k PropertyKey, s Span) {
 	label, _ := r.ref(g, labelNames, uint32(l))
 	key, _ := r.ref(g, keyNames, uint32(k))
-	one := oneLook{label, key, s}
+	r.addLook(oneLook{label, key, s})
+}
+
+func (r *ReadSet) addLook(one oneLook) {
+	label, key, s := one.label, one.key, one.span
 	if _, seen := r.seenLooks[one]; seen {
 		return
 	}

@@ -21,6 +21,7 @@ type mutation struct {
 	progress   *progress    // counts the entities visited for an index; may be nil
 	incomplete incomplete   // entities that may lack a required property
 	cost       indexCost    // of a draft
+	locking    locking      // of a draft
 
 	properties         []property // scratch
 	labels             []Label    // scratch

@@ -30,10 +30,17 @@ type ReadSet struct {
 	seenSpans map[indexSpan]struct{} // looked up only
 	looks     []looks
 	seenLooks map[oneLook]struct{} // looked up only
+	pairs     []pairRead
+	seenPairs map[pairRead]struct{} // looked up only
 	// everything means that too much was read to record it. Then only the same version counts as unchanged.
 	everything bool
 	bytes      int
+
+	sealed *ReadSet // what was read before Seal; nil for nothing
 }
+
+// noIDs is ReadSet.beyond when no such id was read.
+var noIDs = [2]uint64{math.MaxUint64, math.MaxUint64}
 
 // Limits of what is recorded individually.
 const (
@@ -65,10 +72,7 @@ type indexSpan struct {
 // must be called before the draft is used.
 func (d *Draft) Track() *ReadSet {
 	g := d.m.g
-	r := &ReadSet{
-		names: d.m.markNames(), next: [2]uint64{g.meta.NextNode, g.meta.NextRelationship},
-		beyond: [2]uint64{math.MaxUint64, math.MaxUint64},
-	}
+	r := &ReadSet{names: d.m.markNames(), next: [2]uint64{g.meta.NextNode, g.meta.NextRelationship}, beyond: noIDs}
 	g.reads, d.frozen = r, nil
 	return r
 }
@@ -84,7 +88,12 @@ func (g *Graph) Untracked() *Graph {
 }
 
 // Bytes estimates the memory that the set takes.
-func (r *ReadSet) Bytes() int { return r.bytes }
+func (r *ReadSet) Bytes() int {
+	if r.sealed != nil {
+		return r.bytes + r.sealed.bytes
+	}
+	return r.bytes
+}
 
 // far records an id that is so high that no entity had it, and reports whether it is.
 func (r *ReadSet) far(kind int, id uint64) bool {
@@ -181,11 +190,12 @@ func (r *ReadSet) noteName(set *nameReads, name nameRef) {
 }
 
 // span records that a range of an index was read, even if it was empty.
-func (r *ReadSet) span(x *Index, from, to string) {
+func (r *ReadSet) span(x *Index, from, to string) { r.addSpan(indexSpan{x.definition.ID, from, to}) }
+
+func (r *ReadSet) addSpan(s indexSpan) {
 	if len(r.spans) >= maxReadSpans {
-		from, to = "", "\xff"
+		s.from, s.to = "", "\xff"
 	}
-	s := indexSpan{x.definition.ID, from, to}
 	if _, seen := r.seenSpans[s]; seen {
 		return
 	}
@@ -194,7 +204,7 @@ func (r *ReadSet) span(x *Index, from, to string) {
 	}
 	r.seenSpans[s] = struct{}{}
 	r.spans = append(r.spans, s)
-	r.bytes += spanBytes + len(from) + len(to)
+	r.bytes += spanBytes + len(s.from) + len(s.to)
 }
 
 // spanBytes is the memory of a span in the list and in the map, without its keys.

@@ -48,6 +48,9 @@ func (l looks) any() look {
 	case 2:
 		return l.ofRelationship(graph.RelationshipID(l.id()))
 	case 3:
+		if l.r.IntN(2) == 0 {
+			return l.between(graph.NodeID(l.id()%6), graph.NodeID(l.id()%6))
+		}
 		return l.expansion(graph.NodeID(l.id()))
 	case 4:
 		return l.members()

@@ -14,6 +14,14 @@ import (
 // so the cost depends on what was read where something was written. It may name something although nothing that was read has
 // changed, if the set has names that base did not know or too many spans, but never nothing if something has.
 func (r *ReadSet) Difference(base, current *Graph) string {
+	if about := r.SealedDifference(base, current); about != "" {
+		return about
+	}
+	return r.RecentDifference(base, current)
+}
+
+// RecentDifference is Difference for what was read since Seal.
+func (r *ReadSet) RecentDifference(base, current *Graph) string {
 	if base.meta.Stamp == current.meta.Stamp {
 		return ""
 	}
@@ -24,7 +32,7 @@ func (r *ReadSet) Difference(base, current *Graph) string {
 		return "the schema"
 	case r.everything:
 		return "the database, of which it read too much to tell what"
-	case c.figures(r) && c.names(r) && c.entities(r) && c.expansions(r) && c.members(r) && c.looked(r) && c.spans(r):
+	case c.figures(r) && c.names(r) && c.entities(r) && c.expansions(r) && c.paired(r) && c.members(r) && c.looked(r) && c.spans(r):
 		return ""
 	}
 	return c.difference
@@ -54,15 +62,20 @@ func (c *comparison) text(kind nameKind, name nameRef) string {
 // unknownName is an id that no name can have.
 const unknownName = math.MaxUint32
 
-// resolve returns a name's ids in both versions, unknownName if there is none.
+// resolve returns a name's ids in both versions, unknownName if there is none. The base may know a name that was recorded as text,
+// if the draft was rebased since.
 func (c *comparison) resolve(kind nameKind, name nameRef) (inBase, inCurrent uint32) {
 	if name.name == "" {
 		return name.id, name.id
 	}
-	if id, ok := c.current.names[kind].id(name.name); ok {
+	id, ok := c.current.names[kind].id(name.name)
+	switch {
+	case !ok:
+		return unknownName, unknownName
+	case uint64(id) >= c.base.names[kind].count:
 		return unknownName, id
 	}
-	return unknownName, unknownName
+	return id, id
 }
 
 // figures compares totals, and ids that no entity had.

@@ -130,7 +130,8 @@ func (o *expand) between(r *run, from graph.NodeID, types []graph.Type) error {
 	if to.Kind() != value.KindNode {
 		return nil
 	}
-	other, direction, g := to.NodeID(), o.direction, r.graph()
+	other, direction := to.NodeID(), o.direction
+	g := r.graph().Between(from, other, direction, types)
 	if back := direction.Opposite(); g.Degree(other, back, types) < g.Degree(from, direction, types) {
 		from, other, direction = other, from, back
 	}

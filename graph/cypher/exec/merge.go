@@ -119,10 +119,29 @@ func (o *merge) made(r *run) (err error) {
 	if err != nil {
 		return err
 	}
+	o.shared.lock(r)
 	if err := o.shared.onCreate.apply(r); err != nil {
 		return err
 	}
 	return o.keep(r)
+}
+
+// lock reports the lock key of the pattern that was just created, so that others who merge it wait.
+func (m *merging) lock(r *run) {
+	lock, wanted := r.draft.LockMerge()
+	if !wanted {
+		return
+	}
+	for _, slot := range m.bound {
+		lock.KnownNode(r.row[slot].NodeID())
+	}
+	for i := range m.maker.nodes {
+		lock.NewNode(r.row[m.maker.nodes[i].slot].NodeID())
+	}
+	for i := range m.maker.rels {
+		lock.NewRelationship(r.row[m.maker.rels[i].slot].RelationshipID())
+	}
+	lock.Report()
 }
 
 func (o *merge) finish(r *run) error { return o.open(r) }
