@@ -1,0 +1,240 @@
+package lock
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hivellm/nexus/graph"
+)
+
+// Key names a lock.
+type Key = graph.LockKey
+
+// DefaultWait is the default of Settings.Wait. It leaves a query of the smallest plan half of its time.
+const DefaultWait = 5 * time.Second
+
+// Settings are shared by all tables of a node.
+type Settings struct {
+	// Wait bounds all waits of one statement together.
+	Wait time.Duration
+	// Waiting counts the statements that wait now; the others are totals.
+	Waiting                   atomic.Int64
+	Waits, Expired, Deadlocks atomic.Uint64
+}
+
+// Table holds the locks of one database in one term. It is safe for concurrent use.
+type Table struct {
+	settings *Settings
+
+	mu        sync.Mutex // guards all below, and the marked fields of its owners
+	exclusive map[Key]*Owner
+	shared    map[Key]int // how often each is held
+	queues    map[Key][]*request
+	grown     bool   // a map has been large: it is dropped once it is empty, since it would never shrink
+	tickets   uint64 // the last one given
+	closed    error
+}
+
+// largeMap is the number of entries from which a map is large.
+const largeMap = 64
+
+// request is a wait for a set of locks. It stands in the queue of each.
+type request struct {
+	owner  *Owner
+	keys   []Key // sorted, each once
+	ticket uint64
+	// blocked is the index of the key that was last found unavailable.
+	blocked int
+	done    chan error // gets nil with the locks, or why it will never get them
+	woken   bool       // it is in the list of a running wake
+}
+
+// NewTable returns an empty table.
+func NewTable(settings *Settings) *Table { return &Table{settings: settings} }
+
+// Close ends all waits with an error, now and later.
+func (t *Table) Close(err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.closed = err
+	for _, queue := range t.queues {
+		for _, r := range queue {
+			if r.owner.waiting == r {
+				r.owner.waiting = nil
+				r.done <- err
+			}
+		}
+	}
+	t.queues = nil
+}
+
+// The methods below need mu.
+
+// available reports whether an owner with a ticket may take a lock. Ticket 0 is behind all others.
+func (t *Table) available(o *Owner, ticket uint64, key Key) bool {
+	switch holder := t.exclusive[key]; {
+	case holder != nil:
+		return holder == o
+	case o.exclusive && t.shared[key] > 0:
+		return false
+	}
+	return len(o.held) > 0 || t.ahead(o, ticket, key) == nil
+}
+
+// ahead returns the first earlier request for a key that excludes the owner's; nil if there is none.
+func (t *Table) ahead(o *Owner, ticket uint64, key Key) *request {
+	for _, r := range t.queues[key] {
+		if ticket != 0 && r.ticket >= ticket {
+			break
+		}
+		if o.exclusive || r.owner.exclusive {
+			return r
+		}
+	}
+	return nil
+}
+
+// take gives an owner locks that are available, up to MaxHeld.
+func (t *Table) take(o *Owner, keys []Key) {
+	for _, key := range keys {
+		switch {
+		case len(o.held) >= MaxHeld:
+			continue
+		case !o.exclusive:
+			if t.shared == nil {
+				t.shared = map[Key]int{}
+			}
+			t.shared[key]++
+		case t.exclusive[key] == o:
+			continue
+		default:
+			if t.exclusive == nil {
+				t.exclusive = map[Key]*Owner{}
+			}
+			t.exclusive[key] = o
+		}
+		o.held = append(o.held, key)
+	}
+	t.grown = t.grown || len(t.exclusive)+len(t.shared) > largeMap
+}
+
+// drop takes an owner's locks away from the index from on. It returns the requests that wake must look at.
+func (t *Table) drop(o *Owner, from int, waiting []*request) []*request {
+	keys := o.held[from:]
+	for _, key := range keys {
+		switch {
+		case o.exclusive:
+			delete(t.exclusive, key)
+		case t.shared[key] > 1:
+			t.shared[key]--
+		default:
+			delete(t.shared, key)
+		}
+	}
+	o.held, o.kept = o.held[:from], min(o.kept, from)
+	return t.queuedFor(keys, waiting)
+}
+
+// queuedFor adds the requests for some keys to a list for wake.
+func (t *Table) queuedFor(keys []Key, list []*request) []*request {
+	if len(t.queues) == 0 {
+		return list
+	}
+	for _, key := range keys {
+		for _, r := range t.queues[key] {
+			if !r.woken {
+				r.woken, list = true, append(list, r)
+			}
+		}
+	}
+	return list
+}
+
+// wake grants those of some requests whose locks are available, the oldest first.
+func (t *Table) wake(list []*request) {
+	slices.SortFunc(list, func(a, b *request) int { return cmp.Compare(a.ticket, b.ticket) })
+	for _, r := range list {
+		r.woken = false
+		if r.owner.waiting == r && t.grantable(r) {
+			t.dequeue(r)
+			t.take(r.owner, r.keys)
+			r.done <- nil
+		}
+	}
+	if t.grown && len(t.exclusive)+len(t.shared)+len(t.queues) == 0 {
+		t.exclusive, t.shared, t.queues, t.grown = nil, nil, nil, false
+	}
+}
+
+// grantable reports whether all locks of a request are available. It begins with the one that was not, which mostly still is not.
+func (t *Table) grantable(r *request) bool {
+	for range r.keys {
+		if !t.available(r.owner, r.ticket, r.keys[r.blocked]) {
+			return false
+		}
+		r.blocked = (r.blocked + 1) % len(r.keys)
+	}
+	return true
+}
+
+func (t *Table) enqueue(r *request) {
+	if t.queues == nil {
+		t.queues = map[Key][]*request{}
+	}
+	for _, key := range r.keys {
+		queue := t.queues[key]
+		t.queues[key] = slices.Insert(queue, position(queue, r), r)
+	}
+	r.owner.waiting = r
+	t.grown = t.grown || len(t.queues) > largeMap
+}
+
+func (t *Table) dequeue(r *request) {
+	for _, key := range r.keys {
+		queue := t.queues[key]
+		if len(queue) == 1 {
+			delete(t.queues, key)
+			continue
+		}
+		at := position(queue, r)
+		t.queues[key] = slices.Delete(queue, at, at+1)
+	}
+	r.owner.waiting = nil
+}
+
+func position(queue []*request, r *request) int {
+	at, _ := slices.BinarySearchFunc(queue, r.ticket, func(other *request, ticket uint64) int { return cmp.Compare(other.ticket, ticket) })
+	return at
+}
+
+// holders returns the other transactions that hold keys of a request, each once.
+func (t *Table) holders(r *request) (list []*Owner) {
+	for _, key := range r.keys {
+		if holder := t.exclusive[key]; holder != nil && holder != r.owner && !slices.Contains(list, holder) {
+			list = append(list, holder)
+		}
+	}
+	return list
+}
+
+// closesCycle reports whether a request would wait, through holders that wait themselves, for its own transaction.
+func (t *Table) closesCycle(r *request) bool {
+	if len(r.owner.held) == 0 {
+		return false
+	}
+	seen := map[*Owner]bool{}
+	for next := []*request{r}; len(next) > 0; next = next[1:] {
+		for _, holder := range t.holders(next[0]) {
+			if holder == r.owner {
+				return true
+			}
+			if holder.waiting != nil && !seen[holder] {
+				seen[holder], next = true, append(next, holder.waiting)
+			}
+		}
+	}
+	return false
+}

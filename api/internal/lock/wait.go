@@ -1,0 +1,123 @@
+package lock
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+)
+
+var (
+	// ErrDeadlock means that waiting would have closed a cycle. The transaction must end.
+	ErrDeadlock = errors.New("deadlock: the transaction waited for a lock of another one that waits for it, and was rolled back. Nothing was applied: begin again")
+	// ErrReleased means that the owner was released, because its transaction has ended.
+	ErrReleased = errors.New("the transaction has ended while it waited for a lock")
+)
+
+// StoppedError means that a statement's context ended while it waited for a lock.
+type StoppedError struct{ Cause error }
+
+// Error implements error.
+func (e *StoppedError) Error() string { return "wait for a lock: " + e.Cause.Error() }
+
+// Unwrap returns the cause.
+func (e *StoppedError) Unwrap() error { return e.Cause }
+
+// Waiter is the query of a statement that may wait.
+type Waiter interface {
+	// Number identifies the query on its node.
+	Number() uint64
+	// Block is called before a wait, with the memory that the wait takes. Unless it fails, Unblock follows.
+	Block(o *Owner, bytes int64) error
+	Unblock()
+}
+
+// Wait waits for the locks that Try could not take. It returns nil once it has them, and also when the bound has passed: then the
+// transactions that were in its way all the time lose their locks, so that the next statement need not wait for them again. Errors
+// are ErrDeadlock, ErrReleased, a *StoppedError, and those of Table.Close and the waiter.
+func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
+	settings := o.table.settings
+	o.compact()
+	o.Identify(waiter.Number())
+	if err := waiter.Block(o, int64(len(o.wanted))*wantedBytes); err != nil {
+		return err
+	}
+	defer waiter.Unblock()
+	if o.deadline.IsZero() {
+		o.deadline = time.Now().Add(settings.Wait)
+		settings.Waits.Add(1)
+	}
+	r := &request{owner: o, keys: o.wanted, done: make(chan error, 1)}
+	holders, err := o.table.request(r)
+	if err != nil {
+		return err
+	}
+	settings.Waiting.Add(1)
+	defer settings.Waiting.Add(-1)
+	whole := time.Until(o.deadline) > settings.Wait/2 // a later wait of the statement may be too short to blame anybody
+	bound := time.NewTimer(time.Until(o.deadline))
+	defer bound.Stop()
+	select {
+	case err := <-r.done:
+		return err
+	case <-ctx.Done():
+		o.table.withdraw(r, nil)
+		return &StoppedError{context.Cause(ctx)}
+	case <-bound.C:
+	}
+	o.expired = true
+	settings.Expired.Add(1)
+	if !whole {
+		holders = nil
+	}
+	o.table.withdraw(r, holders)
+	select {
+	case err := <-r.done:
+		return err
+	default:
+		return nil
+	}
+}
+
+// request puts a request into the queues, and returns the transactions that hold its keys. The statement's other locks are released.
+func (t *Table) request(r *request) (holders []*Owner, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	o := r.owner
+	switch {
+	case t.closed != nil:
+		return nil, t.closed
+	case o.released:
+		return nil, ErrReleased
+	}
+	t.wake(t.drop(o, o.kept, nil))
+	if t.closesCycle(r) {
+		t.settings.Deadlocks.Add(1)
+		return nil, ErrDeadlock
+	}
+	r.ticket = o.ticket
+	t.enqueue(r)
+	holders = t.holders(r)
+	t.wake([]*request{r})
+	return holders, nil
+}
+
+// withdraw ends a request. Before that, those of some transactions that still hold its keys lose all their locks, which may grant it.
+func (t *Table) withdraw(r *request, overdue []*Owner) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if r.owner.waiting != r {
+		return
+	}
+	var waiting []*request
+	for _, holder := range t.holders(r) {
+		if slices.Contains(overdue, holder) {
+			waiting = t.drop(holder, 0, waiting)
+		}
+	}
+	t.wake(waiting)
+	if r.owner.waiting == r {
+		t.dequeue(r)
+		t.wake(t.queuedFor(r.keys, nil))
+	}
+}
