@@ -19,7 +19,7 @@ type Figure struct {
 // Figures returns this node's metrics. They come from its memory: no other node is asked, no disk is read and nothing is
 // loaded.
 func (s *Service) Figures() []Figure {
-	return slices.Concat(s.groupFigures(), s.queryFigures(), s.memoryFigures(), s.auditFigures(), s.controlFigures(), s.doorFigures())
+	return slices.Concat(s.groupFigures(), s.queryFigures(), s.lockFigures(), s.memoryFigures(), s.auditFigures(), s.controlFigures(), s.doorFigures())
 }
 
 // AddFigures adds metrics of a door. It must be called before the node serves requests.
@@ -85,6 +85,17 @@ func (s *Service) queryFigures() []Figure {
 		{Name: "nexus_queries_waited_total", Help: "Queries that waited for a place.", Counter: true, Value: float64(f.Waited)},
 		{Name: "nexus_queries_slow_total", Help: "Queries that took log.slow_query or longer.", Counter: true, Value: float64(s.running.Slow())},
 		{Name: "nexus_plan_cache_entries", Help: "Prepared queries in the plan cache.", Value: float64(s.Plans())},
+	}
+}
+
+func (s *Service) lockFigures() []Figure {
+	locks := s.lanes.LockSettings()
+	return []Figure{
+		{Name: "nexus_lock_waiting", Help: "Statements that wait for locks.", Value: float64(locks.Waiting.Load())},
+		{Name: "nexus_lock_waits_total", Help: "Statements that had to wait for locks.", Counter: true, Value: float64(locks.Waits.Load())},
+		{Name: "nexus_lock_waits_expired_total", Help: "Statements that waited for the whole of transactions.lock_wait.", Counter: true, Value: float64(locks.Expired.Load())},
+		{Name: "nexus_lock_deadlocks_total", Help: "Transactions ended to break a cycle of waits.", Counter: true, Value: float64(locks.Deadlocks.Load())},
+		{Name: "nexus_transaction_conflicts_total", Help: "Transactions ended because what they had read was changed.", Counter: true, Value: float64(s.Conflicts())},
 	}
 }
 

@@ -41,6 +41,8 @@ type Config struct {
 	DigestEvery, ScrubEvery time.Duration
 	// Queries limits the queries on this node; zero values stand for the defaults of api/running.
 	Queries running.Config
+	// LockWait is transactions.lock_wait: how long a statement waits for locks; 0 = 5 s, negative = no locks are taken.
+	LockWait time.Duration
 	// Audit records who did what; nil for none. Its owner closes it after the service.
 	Audit *audit.Log
 	// AuditHeadsEvery is how often the heads of the audit logs are written to the replicated log; 0 = 10 s.
@@ -107,7 +109,7 @@ func New(c Config) (*Service, error) {
 		txs: tx.NewTable(), reads: tx.NewTable(), running: running.NewTable(c.Queries),
 	}
 	s.reads.Open(tx.HereTerm)
-	s.lanes = lane.New(lane.Config{Machine: c.Machine, Node: c.Node, Logger: c.Logger, NowMs: leader.NowMs})
+	s.lanes = lane.New(lane.Config{Machine: c.Machine, Node: c.Node, Logger: c.Logger, NowMs: leader.NowMs, LockWait: c.LockWait})
 	s.leader = leader.New(c.Node, c.Machine, s.lanes.Term)
 	if err := s.openParts(c); err != nil {
 		return nil, err

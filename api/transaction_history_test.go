@@ -134,6 +134,7 @@ type stepper interface {
 	run(text string) (string, error)
 	// settle commits and returns the outcome.
 	settle() fate
+	rollback() error
 }
 
 func beginAnywhere(c *apitest.Cluster, key string, at int, spec query.TxSpec) (stepper, error) {
@@ -174,6 +175,8 @@ func (h heldAt) run(text string) (string, error) {
 	return out.text(), err
 }
 
+func (h heldAt) rollback() error { return h.Rollback(context.Background()) }
+
 // settle sends the commit once: whatever is not unknown must be true.
 func (h heldAt) settle() fate {
 	ctx, cancel := patient()
@@ -188,18 +191,31 @@ func (h heldAt) settle() fate {
 }
 
 func (d *deed) do(c *apitest.Cluster, key string, r *rand.Rand) {
-	kind, a := r.IntN(10), r.IntN(historyAccounts)
+	kind, a := r.IntN(16), r.IntN(historyAccounts)
 	b := (a + 1 + r.IntN(historyAccounts-1)) % historyAccounts
 	d.fate = abandoned
 	open := beginAnywhere
 	if r.IntN(2) == 0 {
 		open = holdAnywhere
 	}
-	s, err := open(c, key, r.IntN(3), query.TxSpec{ReadOnly: kind == 0})
+	s, err := open(c, key, r.IntN(3), query.TxSpec{ReadOnly: kind == 0, Locks: r.IntN(4) > 0})
 	if err != nil {
 		return
 	}
+	defer func() {
+		if d.fate == abandoned {
+			_ = s.rollback() // otherwise it expires
+		}
+	}()
 	switch {
+	case kind >= 13: // write skew: read one, then update another, perhaps on a later version
+		if err = d.look(s, pair(a, a)); err == nil {
+			err = d.update(s, b, 0)
+		}
+	case kind >= 10: // transfer money without reading first
+		if err = d.update(s, a, -1); err == nil {
+			err = d.update(s, b, 1)
+		}
 	case kind == 0: // read everything
 		err = d.look(s, "MATCH (a:Account) RETURN a.id AS i, a.v AS v")
 	case kind < 4: // write skew: read both, write one
@@ -254,6 +270,12 @@ func (d *deed) write(s stepper, account, amount int) error {
 	d.writes[account] = true
 	_, err := s.run(fmt.Sprintf("MATCH (a:Account {number: %d}) SET a.balance = a.balance + %d, a.v = '%s'", account, amount, d.name))
 	return err
+}
+
+// update reads and writes an account in one statement.
+func (d *deed) update(s stepper, account, amount int) error {
+	d.writes[account] = true
+	return d.look(s, fmt.Sprintf("MATCH (a:Account {id: %d}) WITH a, a.v AS v SET a.balance = a.balance + %d, a.v = '%s' RETURN a.id AS i, v", account, amount, d.name))
 }
 
 func checkHistory(t *testing.T, history []*deed, final, logged string) {

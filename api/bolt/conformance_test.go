@@ -47,7 +47,7 @@ func conflictIsTransient(w *world, driver neo4j.DriverWithContext) {
 	const raise = "MATCH (c:Counter) SET c.n = c.n + 1"
 	w.run(driver, "CREATE (:Counter {n: 0})")
 	session := w.session(driver, neo4j.SessionConfig{})
-	late := w.begin(session, raise)
+	late := w.begin(session, "MATCH (c:Counter) CREATE (:Copy {n: c.n})")
 	w.run(driver, raise)
 	var failed *neo4j.Neo4jError
 	if err := late.Commit(w.context); !errors.As(err, &failed) || failed.Classification() != "TransientError" || !neo4j.IsRetryable(err) {

@@ -72,6 +72,10 @@ func (l *lane) compute() *batch {
 			l.again([]*ticket{t})
 			break
 		}
+		if m.err == errLocked {
+			t.answer(Result{}, errLocked)
+			continue
+		}
 		b.members = append(b.members, m)
 		if m.write != nil {
 			last, current = m, built
@@ -125,12 +129,15 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 	if replayed := l.replay(m); replayed {
 		return m, nil
 	}
-	err := l.run(m, current, draft)
+	err := l.runLocking(m, current, draft)
 	if large.begun() {
 		large.member, large.err = m, err
 		return nil, nil
 	}
 	switch {
+	case err == errLocked:
+		m.err = err
+		return m, nil
 	case large == nil && l.tooLarge(err):
 		return nil, nil
 	case err != nil && t.job.Idempotency != nil && isRefusal(err):
@@ -145,6 +152,25 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 		return m, nil
 	}
 	return l.stage(m, current, draft)
+}
+
+// runLocking is run, and takes the job's locks. The error is errLocked if it cannot.
+func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) error {
+	job := m.ticket.job
+	if job.locks == nil {
+		return l.run(m, current, draft)
+	}
+	job.locked = false
+	job.locks.Begin()
+	draft.ReportLocks(job.locks)
+	err := l.run(m, current, draft)
+	switch {
+	case job.locked: // a part of a large write could not, whatever the query has made of that error
+		return errLocked
+	case err != nil:
+		return err
+	}
+	return job.tryLocks()
 }
 
 // run has the job write on a draft over current, and notes its answer.

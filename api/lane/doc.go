@@ -12,6 +12,8 @@
 //	    ├ writeLarge          alone: what no command holds goes to the log in parts while it is computed
 //	    └ settle              waits for each; answers, or runs again, in arrival order
 //
+// A job that would write what a transaction has locked leaves the lane, waits, and joins it again (locks.go).
+//
 // Invariants: one batch in flight a lane (R7). Nothing computed here reaches a client before the machine has made the
 // version it was computed on (R9). A lane belongs to one term and dies with it (R2). What is refused because of its
 // predecessor runs again, first and in arrival order (R11).

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -64,7 +65,11 @@ type Job struct {
 	Wrote func(operations int)
 	// Encode appends one row, as it goes to the client, to dst. It is called in the lane's goroutine.
 	Encode func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error)
+	// Waiter, if not nil, makes the job wait while transactions have locked what it writes.
+	Waiter lock.Waiter
 
+	locks       *lock.Owner // nil without a Waiter, or if locks are turned off
+	locked      bool        // its last run was ended by tryLocks
 	reservation *reservation
 	returns     bool // it only gives Unused back
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -20,6 +21,7 @@ type lane struct {
 	// alive ends when the lane is shut.
 	alive context.Context
 	end   context.CancelFunc
+	locks *lock.Table // nil if locks are turned off
 
 	mu      sync.Mutex // guards the three below
 	queue   []*ticket
@@ -46,7 +48,11 @@ type lane struct {
 
 func newLane(set *Lanes, place fsm.Place, term uint64) *lane {
 	alive, end := context.WithCancel(context.Background())
-	return &lane{set: set, place: place, term: term, alive: alive, end: end, room: maxBatchJobs, span: minBatchTime}
+	l := &lane{set: set, place: place, term: term, alive: alive, end: end, room: maxBatchJobs, span: minBatchTime}
+	if set.locks.Wait > 0 {
+		l.locks = lock.NewTable(&set.locks)
+	}
+	return l
 }
 
 // push appends a ticket and gives the lane a worker when it has none. The lane is open: who pushes holds the lock under
@@ -123,6 +129,9 @@ func (l *lane) shut() {
 	l.queue = nil
 	l.mu.Unlock()
 	l.end()
+	if l.locks != nil {
+		l.locks.Close(leader.ErrNotTaken)
+	}
 	failAll(queued, leader.ErrNotTaken)
 }
 

@@ -1,12 +1,14 @@
 package lane
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
@@ -30,6 +32,8 @@ type Config struct {
 	Logger  *slog.Logger
 	// NowMs returns the host's wall clock in milliseconds: log time as this leader proposes it (R29).
 	NowMs func() int64
+	// LockWait bounds a statement's wait for locks; 0 = lock.DefaultWait, negative = no locks are taken.
+	LockWait time.Duration
 }
 
 // Lanes holds the lanes of the term that this node leads. Safe for concurrent use.
@@ -38,6 +42,7 @@ type Lanes struct {
 	began  time.Time
 	// proposed is when an ordinary write was last proposed, in nanoseconds since began.
 	proposed atomic.Int64
+	locks    lock.Settings
 
 	mu       sync.Mutex // guards all below
 	term     uint64     // 0 while not leading
@@ -55,7 +60,7 @@ type idempotencyScope struct {
 
 // New returns lanes that are closed until Open.
 func New(config Config) *Lanes {
-	return &Lanes{config: config, began: time.Now()}
+	return &Lanes{config: config, began: time.Now(), locks: lock.Settings{Wait: cmp.Or(config.LockWait, lock.DefaultWait)}}
 }
 
 // Open opens lanes for a term that this node leads and whose TermStart its machine has applied (R1).
@@ -99,11 +104,8 @@ func (l *Lanes) Term() uint64 {
 	return l.term
 }
 
-// Run runs a job in its place's lane and waits for its answer. term is the term the request is meant for: a node takes
-// it only while it leads exactly that term (R10), else leader.ErrNotTaken. At the deadline of ctx a job that has not begun is
-// withdrawn (ErrExpired), and one that is computed ends with what its query says of it; one that is in the log, or must
-// wait for what is, is leader.ErrUnknownOutcome.
-func (l *Lanes) Run(ctx context.Context, term uint64, place fsm.Place, job *Job) (Result, error) {
+// runOnce runs a job in its lane, without waiting for locks.
+func (l *Lanes) runOnce(ctx context.Context, term uint64, place fsm.Place, job *Job) (Result, error) {
 	for {
 		t, first, err := l.enqueue(ctx, term, place, job)
 		if err != nil {
@@ -154,7 +156,11 @@ func (l *Lanes) enqueue(ctx context.Context, term uint64, place fsm.Place, job *
 		}
 	}
 	t = newTicket(ctx, job)
-	if err := l.lane(place, job).push(t); err != nil {
+	one := l.lane(place)
+	if job.Waiter != nil && job.locks == nil && one.locks != nil {
+		job.locks = one.locks.Statement()
+	}
+	if err := one.push(t); err != nil {
 		return nil, false, err
 	}
 	if job.Idempotency != nil {
@@ -164,13 +170,11 @@ func (l *Lanes) enqueue(ctx context.Context, term uint64, place fsm.Place, job *
 }
 
 // lane needs mu.
-func (l *Lanes) lane(place fsm.Place, job *Job) *lane {
-	key := place
-	one, ok := l.lanes[key]
+func (l *Lanes) lane(place fsm.Place) *lane {
+	one, ok := l.lanes[place]
 	if !ok {
 		one = newLane(l, place, l.term)
-		one.sequence = uint64(key.Database - place.Database)
-		l.lanes[key] = one
+		l.lanes[place] = one
 	}
 	return one
 }

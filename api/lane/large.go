@@ -103,6 +103,9 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	if pacer := w.ticket.job.Options.Pacer; pacer != nil {
 		pacer.Over() // waiting for the log takes no turn
 	}
+	if err := w.ticket.job.tryLocks(); err != nil {
+		return next, err
+	}
 	if err := w.drain(pace.underWay - 1); err != nil {
 		return next, err
 	}

@@ -76,7 +76,7 @@ func (b *batches) Commit(write func(d *graph.Draft) error) (name string, g *grap
 		Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 			return cypher.Summary{}, write(draft)
 		},
-		Request: id, Wrote: b.run.running.Wrote, NewIDs: true, Patience: batchPatience,
+		Request: id, Wrote: b.run.running.Wrote, NewIDs: true, Patience: batchPatience, Waiter: b.run.running,
 	})
 	if err != nil {
 		return name, nil, b.failed(err)

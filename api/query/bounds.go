@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
@@ -93,6 +94,9 @@ func (r *run) endCause(ctx context.Context, err error) error {
 		return err
 	}
 	if told != nil && told.Code == refusal.QueryLimitExceeded && told.Quota == refusal.LimitTimeout && r.limit != nil {
+		if told.WaitedForLock() {
+			return &lock.StoppedError{Cause: r.limit}
+		}
 		return r.limit // the leader reports the remaining time, not the whole limit
 	}
 	cause := context.Cause(ctx)

@@ -61,6 +61,7 @@ type Engine struct {
 	txs          *tx.Table
 	reads        *tx.Table
 	held         atomic.Uint64 // numbers the transactions in reads
+	conflicts    atomic.Uint64
 	abandoned    chan abandoned
 	txIDs        *tx.Sealer
 	running      *running.Table
@@ -86,6 +87,7 @@ func New(c Config) (*Engine, error) {
 	c.Node.HandleStream(MethodCypher, tenancy.FunctionPeerForward, e.serveCypher)
 	c.Node.HandleStream(MethodTx, tenancy.FunctionPeerForward, e.serveTx)
 	c.Node.HandleCall(methodQueries, tenancy.FunctionPeerQuery, e.serveQueries)
+	c.Node.HandleCall(methodTransactions, tenancy.FunctionPeerQuery, e.serveTransactions)
 	e.serveKills(byOperator)
 	e.serveKills(byOwnKey)
 	return e, nil

@@ -70,6 +70,7 @@ func (e *Engine) firstHere(ctx context.Context, term uint64, first firstStep, si
 	}
 	if err != nil {
 		e.txs.End(transaction, tx.End{Kind: tx.RolledBack})
+		e.countConflict(err)
 		return txAnswer{}, err
 	}
 	e.txs.Release(transaction)

@@ -10,7 +10,6 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -77,32 +76,20 @@ func shownName(database string) string {
 // Metadata implements fn.Server.
 func (t *told) Metadata() *value.Map { return t.metadata }
 
-// Running implements fn.Server.
-func (t *told) Running() []fn.RunningQuery {
-	var list []fn.RunningQuery
-	user, now := t.User(), time.Now()
-	for _, q := range t.engine.running.OfKey(t.principal.KeyID()) {
-		list = append(list, fn.RunningQuery{
-			ID: t.engine.queryID(q.Number), Database: shownName(q.Database), User: user, Text: q.Text, Started: q.Started, Elapsed: now.Sub(q.Started),
-			Waiting: q.State != running.Running, MemoryBytes: q.MemoryBytes, Metadata: q.Metadata,
-		})
-	}
-	return list
-}
-
 // Terminate implements fn.Server.
 func (t *told) Terminate(ids []string) (ended []string, err error) {
-	e := t.engine
-	here := e.node.Self().ID + "."
-	if others := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return strings.HasPrefix(id, here) }); len(others) > 0 {
-		ended, err = t.terminateElsewhere(others)
+	here := t.engine.node.Self().ID + "."
+	others := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return strings.HasPrefix(id, here) })
+	if len(others) > 0 {
+		ended = t.askLeader(others).Ended
+		others = slices.DeleteFunc(others, func(id string) bool { return slices.Contains(ended, id) })
 	}
-	for _, q := range e.running.OfKey(t.principal.KeyID()) { // last, since this query may be among them
-		if id := e.queryID(q.Number); slices.Contains(ids, id) && e.running.Kill(q.Number, byOwnKey.cause) {
-			ended = append(ended, id)
-		}
+	if len(others) > 0 {
+		var more []string
+		more, err = t.terminateElsewhere(others)
+		ended = append(ended, more...)
 	}
-	return ended, err
+	return append(ended, t.engine.terminateHere(t.principal.KeyID(), ids)...), err // last, since this query may be among them
 }
 
 // terminateElsewhere ends the key's queries on other nodes.

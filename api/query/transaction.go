@@ -22,6 +22,8 @@ type TxSpec struct {
 	Bookmark string
 	// Idle is how long the transaction may wait for its next step; 0 = 30 s, at most 300 s.
 	Idle time.Duration
+	// Locks makes its statements wait for other writers, instead of conflicting with them. Held transactions always do.
+	Locks bool `msgpack:"-"`
 }
 
 // TxInfo names an open transaction.
@@ -29,6 +31,8 @@ type TxInfo struct {
 	ID string
 	// ExpiresAtMs is when it ends without another step, in Unix milliseconds.
 	ExpiresAtMs int64
+	// Locks means that it takes locks. It does not if they are turned off, or if the leader is of a release without them.
+	Locks bool `msgpack:"-"`
 }
 
 // TxCommit is the result of a commit.
@@ -60,7 +64,7 @@ func infoOf(begun *tx.Transaction) TxInfo {
 	if begun == nil {
 		return TxInfo{}
 	}
-	return TxInfo{ID: begun.ID().Text, ExpiresAtMs: time.Now().Add(begun.Idle()).UnixMilli()}
+	return TxInfo{ID: begun.ID().Text, ExpiresAtMs: time.Now().Add(begun.Idle()).UnixMilli(), Locks: begun.TakesLocks()}
 }
 
 func (e *Engine) checkBegin(p tenancy.Principal, spec *TxSpec) error {

@@ -61,6 +61,8 @@ type TxHopMore struct {
 	BeganNs  int64
 	Reads    []Read
 	Metadata []byte // canonical
+	// Locks is Spec.Locks.
+	Locks bool
 }
 
 // Extension implements wire.Extended.
@@ -71,7 +73,12 @@ type txAnswer struct {
 	Info    TxInfo
 	Summary Summary
 	Commit  TxCommit
+
+	More struct{ Locks bool } `msgpack:"-"` // Info.Locks
 }
+
+// Extension implements wire.Extended.
+func (a *txAnswer) Extension() any { return &a.More }
 
 // forwardTx sends a step to a node. ErrNotTaken means that the step certainly did not begin there, and a *refusal.Error is
 // that node's answer. Any other error leaves the outcome open.
@@ -100,7 +107,8 @@ func (e *Engine) forwardTx(ctx context.Context, node string, step TxHop, p tenan
 
 // forwardBegin begins a transaction on the leader. If the answer is lost, a transaction that was begun expires by itself.
 func (e *Engine) forwardBegin(ctx context.Context, node string, term uint64, p tenancy.Principal, spec TxSpec) (TxInfo, error) {
-	answer, err := e.forwardTx(ctx, node, TxHop{Step: StepBegin, Term: term, Spec: spec}, p, discard{})
+	answer, err := e.forwardTx(ctx, node, TxHop{Step: StepBegin, Term: term, Spec: spec, More: TxHopMore{Locks: spec.Locks}}, p, discard{})
+	answer.Info.Locks = answer.More.Locks
 	var refused *refusal.Error
 	if err == nil || errors.As(err, &refused) || errors.Is(err, leader.ErrNotTaken) || ctx.Err() != nil {
 		return answer.Info, err
@@ -221,7 +229,9 @@ func (e *Engine) runTx(ctx context.Context, step TxHop, sink Sink) (answer txAns
 	}
 	switch step.Step {
 	case StepBegin:
+		step.Spec.Locks = step.More.Locks
 		answer.Info, err = e.runBegin(ctx, p, step)
+		answer.More.Locks = answer.Info.Locks
 		return answer, err
 	case StepFirst:
 		return e.runFirst(ctx, p, step, sink)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/bookmark"
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
@@ -49,7 +50,7 @@ func (e *Engine) beginHere(ctx context.Context, term uint64, p tenancy.Principal
 		return nil, err
 	}
 	place := fsm.Place{Tenant: p.Tenant(), Database: database.Number}
-	begun := tx.New(tx.Spec{
+	spec := tx.Spec{
 		ID: id, Place: place, Database: database.Name, ReadOnly: start.ReadOnly, Idle: start.Idle,
 		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: start.at,
 		InParts: e.machine.Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: e.machine.CheckSearch(), NoTypedSchema: e.machine.CheckTypedSchema(),
@@ -57,7 +58,16 @@ func (e *Engine) beginHere(ctx context.Context, term uint64, p tenancy.Principal
 			return e.lanes.Reserve(ctx, term, place, kind, count)
 		},
 		GiveBack: func(unused [2]graph.Block) { e.lanes.GiveBack(term, place, unused) },
-	})
+	}
+	if start.Locks || start.held {
+		spec.Locks = e.lanes.Locks(term, place)
+		spec.Newest = func(ctx context.Context) (*graph.Graph, uint64, error) {
+			newest, err := e.machine.Writable(ctx, place.Tenant, place.Database, graph.NeedConstraints)
+			defer newest.Release() // the transaction's own pin keeps the tenant in memory
+			return newest.Graph, newest.Index, err
+		}
+	}
+	begun := tx.New(spec)
 	err = e.txs.Begin(begun)
 	if err != nil {
 		pinned.Release()
@@ -78,17 +88,31 @@ func (e *Engine) statementHere(ctx context.Context, id tx.ID, request Request, s
 		return Summary{}, err
 	}
 	summary, err := e.runStatement(ctx, transaction, request, sink)
-	if errors.Is(err, leader.ErrNotTaken) { // ids could not be reserved: the term is over, and nothing was committed
-		e.txs.End(transaction, tx.End{Kind: tx.Lost, Err: tx.ErrLost})
-		return Summary{}, tx.ErrLost
-	}
-	if errors.Is(err, running.ErrTerminated) {
+	switch {
+	case errors.Is(err, leader.ErrNotTaken): // it waited for ids or locks: the term is over, and nothing was committed
+		err = tx.ErrLost
+		e.txs.End(transaction, tx.End{Kind: tx.Lost, Err: err})
+	case e.countConflict(err), errors.Is(err, lock.ErrDeadlock):
+		e.txs.End(transaction, tx.End{Kind: tx.Lost, Err: err})
+	case errors.Is(err, running.ErrTerminated):
 		e.txs.End(transaction, tx.End{Kind: tx.RolledBack})
-		return Summary{}, err
+	default:
+		e.txs.Release(transaction)
 	}
-	e.txs.Release(transaction)
 	return summary, err
 }
+
+// countConflict counts an error that is a conflict, and reports whether it is.
+func (e *Engine) countConflict(err error) bool {
+	conflict := errors.Is(err, lane.ErrConflict)
+	if conflict {
+		e.conflicts.Add(1)
+	}
+	return conflict
+}
+
+// Conflicts returns how many transactions have ended on this node because what they had read was changed.
+func (e *Engine) Conflicts() uint64 { return e.conflicts.Load() }
 
 func (e *Engine) runStatement(ctx context.Context, transaction *tx.Transaction, request Request, sink Sink) (Summary, error) {
 	if err := checkDatabase(request.Database, transaction.Database()); err != nil {
@@ -127,7 +151,8 @@ func (e *Engine) runPrepared(ctx context.Context, r *run, transaction *tx.Transa
 	if !transaction.Changed() && !r.query.Writes() { // else the rows come from a draft, which is not safe to share
 		rows.keeps = e.keeper(r)
 	}
-	began := time.Now()
+	transaction.SetClient(r.request.Principal.KeyID(), r.request.Metadata, r.running)
+	began, waited := time.Now(), transaction.Waited()
 	done, err := transaction.Run(ctx, r.query, r.options, rows)
 	if enough := (*EnoughError)(nil); errors.As(err, &enough) && !r.query.Writes() {
 		done.Rows = enough.Rows
@@ -135,7 +160,7 @@ func (e *Engine) runPrepared(ctx context.Context, r *run, transaction *tx.Transa
 		return Summary{}, r.endCause(ctx, err)
 	}
 	return Summary{
-		Rows: done.Rows, Compute: time.Since(began),
+		Rows: done.Rows, Compute: time.Since(began) - (transaction.Waited() - waited),
 		Stats: done.Stats, Notifications: append(done.Notifications, r.notes...), Plan: done.Plan,
 		Node: e.node.Self().Name, Leader: e.leader.Name(),
 	}, nil
@@ -168,6 +193,7 @@ func (e *Engine) commitOnce(ctx context.Context, p tenancy.Principal, transactio
 		result, err = e.lanes.Run(ctx, transaction.ID().Term, transaction.Place(), job)
 	}
 	e.txs.End(transaction, tx.End{Kind: tx.Committed})
+	e.countConflict(err)
 	switch {
 	case errors.Is(err, tx.ErrGone): // it reached its maximum age while this call waited for its turn
 		return TxCommit{}, e.closedTxError(ctx, p, transaction.ID())
@@ -195,7 +221,7 @@ func (e *Engine) commitAgain(ctx context.Context, p tenancy.Principal, transacti
 	case errors.Is(err, leader.ErrNotTaken) && !again:
 		err = tx.ErrLost
 		fallthrough
-	case errors.Is(err, lane.ErrConflict):
+	case e.countConflict(err):
 		e.txs.End(transaction, tx.End{Kind: tx.Lost, Err: err})
 		return TxCommit{}, err
 	case notBegun(err):

@@ -39,7 +39,7 @@ func (e *Engine) writeHere(ctx context.Context, r *run, id fsm.RequestID, term u
 	}
 	job := &lane.Job{
 		Query: r.query, Options: r.options, Request: id, Idempotency: r.idempotency(), Forwarded: r.request.forwarded, Encode: r.request.Format.AppendRow,
-		Wrote: r.running.Wrote,
+		Wrote: r.running.Wrote, Waiter: r.running,
 	}
 	result, err := e.lanes.Run(ctx, term, r.place(), job)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/meter"
@@ -60,6 +61,8 @@ var sentinels = []struct {
 	{tx.ErrEnding, NotFound},
 	{tx.ErrEnded, NotFound},
 	{tx.ErrLost, Conflict},
+	{lock.ErrDeadlock, Conflict},
+	{lock.ErrReleased, Conflict},
 	{tx.ErrSchemaAfterData, BadRequest},
 	{tx.ErrDataAfterSchema, BadRequest},
 	{raft.ErrNoLeader, NoLeader},
@@ -95,6 +98,9 @@ func (x *Explainer) Explain(err error) *Error {
 	var known *Error
 	if errors.As(err, &known) {
 		return known
+	}
+	if stopped, ok := errors.AsType[*lock.StoppedError](err); ok {
+		return whileWaiting(x.Explain(stopped.Cause))
 	}
 	for _, row := range sentinels {
 		if errors.Is(err, row.is) {

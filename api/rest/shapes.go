@@ -28,6 +28,7 @@ type beginRequest struct {
 	AccessMode string `json:"access_mode,omitempty" enum:"write,read"`
 	Bookmark   string `json:"bookmark,omitempty"`
 	TimeoutMs  int64  `json:"timeout_ms,omitempty" doc:"How long the transaction may wait for its next request."`
+	Locks      bool   `json:"locks,omitempty" doc:"Whether its statements wait for other writers, instead of conflicting with them."`
 }
 
 type nodeRequest struct {

@@ -15,6 +15,7 @@ const maxIdleMs = 1 << 40
 type transactionRow struct {
 	ID        string  `json:"id"`
 	ExpiresAt *string `json:"expires_at"`
+	Locks     bool    `json:"locks,omitempty" doc:"Whether the transaction takes locks."`
 }
 
 // beginTx is POST /tx.
@@ -23,6 +24,7 @@ func (s *Server) beginTx(c *call) error {
 	err := c.optionalFields(func(o *body.Object) {
 		spec.Database, spec.Bookmark = o.Text("database"), o.Text("bookmark")
 		spec.Idle = time.Duration(o.Integer("timeout_ms", 1, maxIdleMs)) * time.Millisecond
+		spec.Locks = o.Flag("locks")
 		switch mode := o.Text("access_mode"); mode {
 		case "", "write":
 		case "read":
@@ -38,7 +40,7 @@ func (s *Server) beginTx(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusCreated, transactionRow{begun.ID, timestamp(begun.ExpiresAtMs)})
+	return c.answer(http.StatusCreated, transactionRow{begun.ID, timestamp(begun.ExpiresAtMs), begun.Locks})
 }
 
 // txStatement is POST /tx/{id}: it runs a statement and returns its rows as JSON or NDJSON.

@@ -3,6 +3,7 @@
 //	Table.Begin     gives a query a place: at once, after waiting in its tenant's queue, or not at all (ErrFull)
 //	Query.Pace      is called by the evaluator at its checkpoints: it records progress, counts memory, and makes a long query
 //	                wait for its turn
+//	Query.Block     frees the place while the query waits for locks
 //	Table.Kill      ends a query by its number
 //	Table.judge     ends queries whose tenant, database or key the registry no longer allows (R20)
 //	Query.End       frees the place

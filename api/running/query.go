@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -35,7 +36,7 @@ type State uint32
 
 // The states.
 const (
-	// Waiting: for a place, the leader, this node to catch up, or its lane.
+	// Waiting: for a place, the leader, this node to catch up, its lane, or locks.
 	Waiting State = iota
 	// Running: it is being evaluated here.
 	Running
@@ -76,8 +77,10 @@ type Query struct {
 	state        atomic.Uint32
 	rows, memory atomic.Int64
 	changes      atomic.Int64
-	version      atomic.Pointer[Version] // nil before Keep
-	kept         atomic.Int64            // its bytes
+	version      atomic.Pointer[Version]    // nil before Keep
+	kept         atomic.Int64               // its bytes
+	blocked      atomic.Pointer[lock.Owner] // nil unless it waits for locks
+	placeless    bool                       // it has given its place up meanwhile; guarded by the table
 
 	work evaluation
 }

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -47,6 +48,7 @@ type Table struct {
 	eligible eligible
 	holding  int64  // how many of tenants hold memory
 	queued   int    // how many of queries wait for a place
+	blocked  int    // how many of queries wait for locks without a place
 	last     uint64 // the last number given
 	held     int64  // bytes held by all queries
 
@@ -121,7 +123,7 @@ func (t *Table) enter(q *Query) (*ticket, error) {
 	defer t.mu.Unlock()
 	owner := t.owner(q.spec.Tenant)
 	q.tenant, q.work = owner, evaluation{scheduler: &t.scheduler, tenant: owner}
-	free := len(t.queries)-t.queued < t.config.Total && owner.running < t.config.PerTenant && len(owner.waiting) == 0
+	free := t.hasPlace() && owner.running < t.config.PerTenant && len(owner.waiting) == 0
 	if !free && len(owner.waiting) >= t.config.QueuePerTenant {
 		t.counts.refused.Add(1)
 		return nil, ErrFull
@@ -141,6 +143,9 @@ func (t *Table) enter(q *Query) (*ticket, error) {
 	t.eligible.update(owner, t.config.PerTenant)
 	return wait, nil
 }
+
+// hasPlace reports whether the node has a free place. The caller holds mu.
+func (t *Table) hasPlace() bool { return len(t.queries)-t.queued-t.blocked < t.config.Total }
 
 // owner returns the entry of a tenant, creating it if necessary. The caller holds mu.
 func (t *Table) owner(id tenancy.ID) *tenant {
@@ -202,7 +207,7 @@ func (t *Table) charge(owner *tenant, bytes int64) {
 
 // promote gives free places to waiting queries, first to the tenant with the fewest in progress. The caller holds mu.
 func (t *Table) promote() {
-	for len(t.eligible) > 0 && len(t.queries)-t.queued < t.config.Total {
+	for len(t.eligible) > 0 && t.hasPlace() {
 		next := t.eligible[0]
 		close(next.waiting[0].given)
 		next.waiting = slices.Delete(next.waiting, 0, 1)
@@ -268,6 +273,8 @@ type KeyQuery struct {
 	Info
 	Text     string
 	Metadata *value.Map
+	// Blocked is the owner that waits for locks; nil if the query does not.
+	Blocked *lock.Owner
 }
 
 // OfKey returns the queries of a key that run on this node, the oldest first.
@@ -275,7 +282,7 @@ func (t *Table) OfKey(id string) []KeyQuery {
 	var list []KeyQuery
 	for _, q := range t.all() {
 		if q.spec.KeyID == id && q.State() != Elsewhere {
-			list = append(list, KeyQuery{q.info(), q.spec.Text, q.spec.Metadata})
+			list = append(list, KeyQuery{q.info(), q.spec.Text, q.spec.Metadata, q.blocked.Load()})
 		}
 	}
 	return list
@@ -350,7 +357,7 @@ func (t *Table) sweep() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for id, owner := range t.tenants {
-		if owner.running == 0 && len(owner.waiting) == 0 && owner.held == 0 && owner.loads == 0 && owner.credit.full(now) {
+		if owner.running == 0 && owner.blocked == 0 && len(owner.waiting) == 0 && owner.held == 0 && owner.loads == 0 && owner.credit.full(now) {
 			delete(t.tenants, id)
 		}
 	}

@@ -13,6 +13,7 @@ type tenant struct {
 
 	// Guarded by the table:
 	running  int
+	blocked  int   // queries that wait for locks without a place
 	held     int64 // bytes held by its queries
 	waiting  []*ticket
 	position int // in the table's eligible, counted from 1; 0 if it is not in it

@@ -28,8 +28,9 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*lane.Job, er
 	}, nil
 }
 
-// returnIDs gives the unused ids of an ended transaction back.
-func (t *Transaction) returnIDs() {
+// finish releases the locks of an ended transaction, and gives its unused ids back.
+func (t *Transaction) finish() {
+	t.locks.Release()
 	if t.draft == nil {
 		return
 	}

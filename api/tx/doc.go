@@ -3,9 +3,10 @@
 //	Table.Begin        a private draft of the applied version, with a read set, and an id that only its tenant can use
 //	Table.Take         begins a step, one at a time; the idle timer stops during it
 //	 ├ Run             runs a statement behind a savepoint; the graph records what it reads
+//	 │  └ runLocking   takes its locks, or undoes it, waits, moves the transaction to a later version, and runs it again
 //	 ├ Commit          freezes the transaction and turns it into a job of the lane
 //	 │  └ draft        checks on the lane's newest version that nothing read has changed, and replays the operations there
-//	 └ End             records how the transaction ended, and returns unused ids to the lane
+//	 └ End             records how the transaction ended, releases its locks, and returns unused ids to the lane
 //	Table.Close        ends all transactions, because leadership moved
 //
 // Invariants: a transaction belongs to one term, one tenant and one database. A statement that fails leaves the draft

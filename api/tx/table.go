@@ -150,7 +150,7 @@ func (t *Table) enter(id ID) (*Transaction, error) {
 	return transaction, nil
 }
 
-// leave undoes enter. The last step of a transaction that has ended returns its ids, since nobody else uses it any more.
+// leave undoes enter. The last step of a transaction that has ended finishes it, since nobody else uses it any more.
 func (t *Table) leave(transaction *Transaction) {
 	t.mu.Lock()
 	transaction.steps--
@@ -160,7 +160,7 @@ func (t *Table) leave(transaction *Transaction) {
 	}
 	t.mu.Unlock()
 	if last && !open {
-		transaction.returnIDs()
+		transaction.finish()
 	}
 }
 
@@ -211,7 +211,7 @@ func (t *Table) expire(transaction *Transaction) {
 	}
 	t.remove(transaction, end)
 	t.mu.Unlock()
-	transaction.returnIDs()
+	transaction.finish()
 }
 
 // remove ends a transaction and records how. It does nothing if the transaction has ended before, or with its term. The

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -59,6 +61,10 @@ type Spec struct {
 	NoSearch, NoTypedSchema error
 	// Now is when the transaction began, for Cypher's transaction clock.
 	Now time.Time
+	// Locks, if not nil, is the table in which its statements take locks. Newest then returns the applied version of the database,
+	// with its log index.
+	Locks  *lock.Table
+	Newest func(ctx context.Context) (*graph.Graph, uint64, error)
 }
 
 // Transaction is an open transaction. Between Table.Take and Release or End it belongs to the caller of Take.
@@ -68,10 +74,11 @@ type Transaction struct {
 	database string
 	readOnly bool
 	idleFor  time.Duration
-	base     *graph.Graph
-	index    uint64
 	release  func()
 	began    value.Instant
+	locks    *lock.Owner // nil if it takes none
+	newest   func(ctx context.Context) (*graph.Graph, uint64, error)
+	client   atomic.Pointer[client] // nil before the first statement, and without locks
 
 	turn chan struct{} // full while a step runs
 
@@ -84,6 +91,11 @@ type Transaction struct {
 	held  int         // bytes counted for it
 
 	// The rest belongs to the running step.
+	base       *graph.Graph
+	index      uint64
+	hasRead    bool        // a statement has run
+	waiter     lock.Waiter // the running statement's query
+	waited     time.Duration
 	draft      *graph.Draft   // nil for a read-only transaction
 	reads      *graph.ReadSet // the draft's
 	reserve    func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error)
@@ -120,6 +132,9 @@ func New(s Spec) *Transaction {
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)
 		t.reads = t.draft.Track()
+		if s.Locks != nil {
+			t.locks, t.newest = s.Locks.Transaction(), s.Newest
+		}
 	}
 	return t
 }
@@ -139,7 +154,7 @@ func (t *Transaction) ReadOnly() bool { return t.readOnly }
 // Idle returns how long it may wait for its next step.
 func (t *Transaction) Idle() time.Duration { return t.idleFor }
 
-// Index returns the log index at which a strong read saw the version that it began on.
+// Index returns the log index at which a strong read saw the version that it began on, or has moved to.
 func (t *Transaction) Index() uint64 { return t.index }
 
 // Committing reports whether its commit has begun.
@@ -170,8 +185,10 @@ func (t *Transaction) block(kind graph.EntityKind) (graph.Block, error) {
 }
 
 // Run runs one statement. A statement that fails leaves the transaction unchanged. Errors are those of cypher.Write and
-// Spec.Reserve, a *LimitError, ErrNodeFull, ErrEnding, ErrSchemaAfterData and ErrDataAfterSchema.
+// Spec.Reserve, a *LimitError, ErrNodeFull, ErrEnding, ErrSchemaAfterData and ErrDataAfterSchema. With locks they are also those of
+// lock.Owner.Wait and a *lane.ConflictError; after a conflict or a deadlock the caller must end the transaction.
 func (t *Transaction) Run(ctx context.Context, q *cypher.Query, opts cypher.Options, sink cypher.Sink) (cypher.Summary, error) {
+	defer func() { t.hasRead, t.waiter = true, nil }()
 	if t.committing {
 		return cypher.Summary{}, ErrEnding
 	}
@@ -182,11 +199,10 @@ func (t *Transaction) Run(ctx context.Context, q *cypher.Query, opts cypher.Opti
 	if err := t.accepts(q); err != nil {
 		return cypher.Summary{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, MaxBusy-t.busy)
-	defer cancel()
-	started := time.Now()
-	defer func() { t.busy += time.Since(started) }()
-	return t.write(ctx, q, opts, sink)
+	if t.locks != nil && q.Kind() == cypher.KindWrite && q.Writes() {
+		return t.runLocking(ctx, q, opts, sink)
+	}
+	return t.write(ctx, q, opts, sink, nil)
 }
 
 // accepts checks what a statement may do after those before it.
@@ -205,11 +221,18 @@ func (t *Transaction) accepts(q *cypher.Query) error {
 	return nil
 }
 
-func (t *Transaction) write(ctx context.Context, q *cypher.Query, opts cypher.Options, sink cypher.Sink) (cypher.Summary, error) {
+// write runs a statement on the draft, and undoes it if it or check fails. check may be nil.
+func (t *Transaction) write(ctx context.Context, q *cypher.Query, opts cypher.Options, sink cypher.Sink, check func() error) (cypher.Summary, error) {
+	ctx, cancel := context.WithTimeout(ctx, MaxBusy-t.busy)
+	defer cancel()
+	started := time.Now()
 	t.statement = ctx
-	defer func() { t.statement = nil }()
+	defer func() { t.statement, t.busy = nil, t.busy+time.Since(started) }()
 	saved, before := t.draft.Savepoint(), t.draft.Operations()
 	summary, err := recovered(func() (cypher.Summary, error) { return cypher.Write(ctx, q, t.draft, opts, sink) })
+	if err == nil && check != nil {
+		err = check()
+	}
 	if err == nil {
 		err = t.table.hold(t, t.bytes())
 	}
@@ -237,5 +260,9 @@ func recovered(run func() (cypher.Summary, error)) (summary cypher.Summary, err 
 
 // bytes estimates the transaction's memory.
 func (t *Transaction) bytes() int {
-	return max(t.draft.Bytes()+t.draft.Operations()*bytesPerOperation, int(t.draft.IndexBytes())) + t.reads.Bytes()
+	bytes := max(t.draft.Bytes()+t.draft.Operations()*bytesPerOperation, int(t.draft.IndexBytes())) + t.reads.Bytes() + t.locks.Bytes()
+	if c := t.client.Load(); c != nil && c.metadata != nil {
+		bytes += int(value.MapOf(c.metadata).Spread())
+	}
+	return bytes
 }

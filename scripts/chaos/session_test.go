@@ -43,13 +43,14 @@ var txKinds = []struct {
 	{"skew", (*session).skew}, {"skew", (*session).skew}, {"count", (*session).countUp},
 	{"snapshot", (*session).snapshot}, {"claim", (*session).claim}, {"duty", (*session).duty},
 	{"book", (*session).book}, {"book", (*session).book},
+	{"update", (*session).updateTwo}, {"update", (*session).updateTwo}, {"late skew", (*session).lateSkew},
 }
 
 // play runs one transaction. It returns violations, and errors that end the check.
 func (s *session) play(ctx context.Context) error {
 	chosen := txKinds[s.random.IntN(len(txKinds))]
 	s.kind = chosen.kind
-	spec := cluster.TxSpec{Database: s.w.database, TimeoutMs: txIdleMs}
+	spec := cluster.TxSpec{Database: s.w.database, TimeoutMs: txIdleMs, Locks: s.random.IntN(4) > 0}
 	if s.kind == "snapshot" {
 		spec.AccessMode = "read"
 	}
@@ -153,6 +154,32 @@ func (s *session) transfer(ctx context.Context) error {
 		return err
 	}
 	return s.write(ctx, b, amount, 0)
+}
+
+// update reads and writes an account in one statement, which may wait for a lock and run on a later version.
+func (s *session) update(ctx context.Context, account, amount int) error {
+	s.writes[fmt.Sprint("account ", account)] = true
+	_, err := s.look(ctx, "MATCH (a:Account {id: $id}) WITH a, a.v AS v SET a.balance = a.balance + $amount, a.v = $v RETURN a.id, v",
+		map[string]any{"id": account, "amount": amount, "v": s.name})
+	return err
+}
+
+// updateTwo transfers money without reading first.
+func (s *session) updateTwo(ctx context.Context) error {
+	a, b := s.two()
+	if err := s.update(ctx, a, -1); err != nil {
+		return err
+	}
+	return s.update(ctx, b, 1)
+}
+
+// lateSkew reads one account, and then updates another.
+func (s *session) lateSkew(ctx context.Context) error {
+	a, b := s.two()
+	if err := s.lookAt(ctx, a); err != nil {
+		return err
+	}
+	return s.update(ctx, b, 0)
 }
 
 // skew reads two accounts and writes one.
@@ -284,6 +311,8 @@ func (s *session) refused(ctx context.Context, answer *cluster.Answer) error {
 		if s.kind == "snapshot" {
 			return violation("a read-only transaction is in conflict: %s", detail)
 		}
+		return nil
+	case strings.HasPrefix(detail, "Deadlock"):
 		return nil
 	case strings.Contains(detail, "leadership moved"):
 		s.conflict = conflictLost

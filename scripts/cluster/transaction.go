@@ -16,6 +16,7 @@ type TxSpec struct {
 	Database   string `json:"database,omitempty"`
 	AccessMode string `json:"access_mode,omitempty"`
 	TimeoutMs  int    `json:"timeout_ms,omitempty"`
+	Locks      bool   `json:"locks,omitempty"`
 }
 
 // Tx is a transaction of several statements. Each request may go to another node.

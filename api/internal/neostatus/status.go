@@ -37,7 +37,7 @@ const (
 )
 
 // statuses holds every error for which Neo4j has a closer code than that of failureCodes, or a message that programs match.
-// The codes are those of Neo4j 5's Status.java. None is one that drivers retry.
+// The codes are those of Neo4j 5's Status.java. Drivers retry none but that of a deadlock.
 var statuses = map[subject]status{
 	condition(ast.ConditionUndefinedVariable): {"", "Variable `{0}` not defined"},
 	condition(ast.ConditionUnknownFunction):   {"", "Unknown function '{0}'"},
@@ -69,6 +69,9 @@ var statuses = map[subject]status{
 	condition(ast.ConditionReadOnly):       {statementError + "AccessMode", "Writing in read access mode not allowed. {message}"},
 	condition(ast.ConditionSchemaAndData):  {"Neo.ClientError.Transaction.ForbiddenDueToTransactionType", ""},
 	condition(ast.ConditionDatabaseExists): {"Neo.ClientError.Database.ExistingDatabaseFound", "Database name or alias already exists. {message}"},
+
+	condition(refusal.ConditionDeadlock): {"Neo.TransientError.Transaction.DeadlockDetected", ""},
+	condition(refusal.ConditionLockWait): {"Neo.ClientError.Transaction.LockClientStopped", "The transaction has been terminated. {message}"},
 
 	detail("ProcedureNotFound"): {codeNoCall, ""},
 	detail("SchemaNotFound"):    {schemaError + "IndexNotFound", ""},

@@ -27,8 +27,8 @@ func TestFailureCodes_AreRetriedAsRefusalsAre(t *testing.T) {
 
 func TestStatuses_AreNotRetried(t *testing.T) {
 	for of, s := range statuses {
-		if neo4j.IsRetryable(&neo4j.Neo4jError{Code: s.code}) {
-			t.Errorf("%v: drivers retry %s", of, s.code)
+		if retried := neo4j.IsRetryable(&neo4j.Neo4jError{Code: s.code}); retried != (of == condition(refusal.ConditionDeadlock)) {
+			t.Errorf("%v: drivers retry %s: %v", of, s.code, retried)
 		}
 	}
 }

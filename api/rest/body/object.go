@@ -159,6 +159,15 @@ func (o *Object) Integer(field string, least, most int64) int64 {
 	return 0
 }
 
+// Flag reads a boolean, false if absent.
+func (o *Object) Flag(field string) bool {
+	v := o.take(field)
+	if !v.IsNull() && v.Kind() != value.KindBool {
+		o.wrongType(field, "true or false", v)
+	}
+	return v.Kind() == value.KindBool && v.Bool()
+}
+
 // Texts reads a list of strings, nil if absent.
 func (o *Object) Texts(field string) *[]string {
 	v := o.take(field)

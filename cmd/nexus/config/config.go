@@ -45,6 +45,8 @@ type Config struct {
 	ReadLease bool
 	// MaxStaleness is how long a node that lost contact with the leader keeps authorizing requests (R5).
 	MaxStaleness time.Duration
+	// LockWait is how long a statement waits for locks; 0 = the default, negative = no locks are taken.
+	LockWait time.Duration
 	// AuthRequired reports whether a request requires a key. It is always true in a cluster.
 	AuthRequired bool
 	// MemoryBudget is the memory limit for databases, in bytes; 0 = half of the machine's memory.

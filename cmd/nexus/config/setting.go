@@ -64,6 +64,7 @@ var settings = []setting{
 	{"backup.archive_retention", kindText, "how long the archive is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.Backup.ArchiveRetention })},
 	{"raft.read_lease", kindBool, "let strong reads rely on the voters' promises, and so on clocks that run (default true)", boolean(func(c *Config) *bool { return &c.ReadLease })},
 	{"raft.timeout_factor", kindNumber, "factor for Raft's timeouts, 0.1 to 100", factor(func(c *Config) *float64 { return &c.TimeoutFactor })},
+	{"transactions.lock_wait", kindText, `how long a statement waits for the locks of transactions, or "off" (default 5s)`, lockWait},
 	{"memory.budget", kindNumber, "memory limit for databases, such as 4GiB (default: half of the machine's memory)", budget},
 	{"disk.reserve", kindNumber, "disk space kept in reserve; with less free beside it, data does not grow (default: 256MiB, at most a tenth of the disk)", size(func(c *Config) *int64 { return &c.DiskReserve })},
 	{"audit.enabled", kindBool, "write an audit log (cluster mode; default true)", boolean(func(c *Config) *bool { return &c.Audit.Enabled })},
@@ -135,6 +136,14 @@ func slowQuery(c *Config, text string) error {
 		return nil
 	}
 	return duration(func(c *Config) *time.Duration { return &c.Log.SlowQuery })(c, text)
+}
+
+func lockWait(c *Config, text string) error {
+	if text == "off" {
+		c.LockWait = -1
+		return nil
+	}
+	return duration(func(c *Config) *time.Duration { return &c.LockWait })(c, text)
 }
 
 func embedders(c *Config, text string) error {

@@ -123,7 +123,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 		},
 		Machine: n.machine, Node: n.raft, Secret: files.secret, ClusterID: files.identity.ClusterID,
 		Queries: queryLimits(budget, setProcs(), n.slowLog(c)), Audit: n.audit, Host: hostOf(c, budget),
-		MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, provision.FolderSpending), Version: n.release.Version, Logger: n.logger,
+		LockWait: c.LockWait, MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, provision.FolderSpending), Version: n.release.Version, Logger: n.logger,
 	})
 	return err
 }

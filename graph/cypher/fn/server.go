@@ -13,7 +13,7 @@ type Server interface {
 	User() string
 	// Databases returns the databases that the user can query.
 	Databases() []Database
-	// Running returns the user's own queries that run on this server.
+	// Running returns the user's own queries, and transactions with locks, on this server and on the one that makes the changes.
 	Running() []RunningQuery
 	// Terminate ends those of the user's own queries that have one of the ids, on any server, and returns their ids.
 	Terminate(ids []string) (ended []string, err error)
@@ -51,6 +51,19 @@ type RunningQuery struct {
 	MemoryBytes int64
 	// Metadata is what its client says about it.
 	Metadata *value.Map
+	// Locks is nil unless it belongs to a transaction that takes locks, or waits for one. Between the statements of such a
+	// transaction, ID and Text are empty.
+	Locks *Locks
+}
+
+// Locks describes the write locks of a transaction.
+type Locks struct {
+	// Transaction is the transaction's id, which stays the same from statement to statement.
+	Transaction string
+	Held        int
+	// BlockedBy are the ids of the transactions that it waits for, and Awaited is one of the locks.
+	BlockedBy []string
+	Awaited   graph.LockKey
 }
 
 // Setting is a setting of the server.

@@ -63,10 +63,10 @@ func isDefault(d fn.Database) bool { return d.Default }
 // transactions lists queries: a query outside a transaction is one of its own.
 var transactions = source[fn.RunningQuery]{
 	rows:  served(fn.Server.Running),
-	names: func(q fn.RunningQuery) []string { return []string{q.ID} },
+	names: func(q fn.RunningQuery) []string { return []string{transactionID(q), q.ID} },
 	columns: []column[fn.RunningQuery]{
 		{"database", true, func(q fn.RunningQuery) value.Value { return value.String(q.Database) }},
-		{"transactionId", true, func(q fn.RunningQuery) value.Value { return value.String(q.ID) }},
+		{"transactionId", true, func(q fn.RunningQuery) value.Value { return value.String(transactionID(q)) }},
 		{"currentQueryId", true, func(q fn.RunningQuery) value.Value { return value.String(q.ID) }},
 		{"outerTransactionId", false, constant[fn.RunningQuery](value.String(""))},
 		{"connectionId", true, constant[fn.RunningQuery](value.String(""))},
@@ -82,11 +82,11 @@ var transactions = source[fn.RunningQuery]{
 		{"currentQueryStartTime", false, started},
 		{"protocol", false, nil},
 		{"requestUri", false, nil},
-		{"status", true, status},
+		{"status", true, transactionStatus},
 		{"currentQueryStatus", false, status},
 		{"statusDetails", false, constant[fn.RunningQuery](value.String(""))},
-		{"resourceInformation", false, constant[fn.RunningQuery](value.MapOf(nil))},
-		{"activeLockCount", false, nil},
+		{"resourceInformation", false, awaitedLock},
+		{"activeLockCount", false, lockCount},
 		{"currentQueryActiveLockCount", false, nil},
 		{"elapsedTime", true, elapsed},
 		{"cpuTime", false, nil},

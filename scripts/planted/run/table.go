@@ -47,6 +47,8 @@ var table = []row{
 	{"tx-commit-409-though-applied", "R14", "./api", "TestTransactions_CommitWhoseAnswerIsLost"},
 	{"read-set-unchecked", "R15", "./api", "TestTransactions_HistoryIsSerializable"},
 	{"held-reads-forgotten", "R15", "./api", "TestTransactions_HistoryIsSerializable"},
+	{"moved-unchecked", "R15", "./api", "TestTransactions_HistoryIsSerializable"},
+	{"locks-off", "R15", "./api", "TestLocks_NobodyFails"},
 	{"rebase-with-draft-ids", "R15", "./api/tx", "TestCommit_BringsNamesNotNumbers"},
 	{"absent-reads-untracked", "R15", "./api/tx", "TestCommit_AbsentReadsConflict"},
 	{"ranges-untracked", "R15", "./api/tx", "TestCommit_RangeReadsConflict"},

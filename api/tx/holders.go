@@ -1,0 +1,93 @@
+package tx
+
+import (
+	"time"
+
+	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// client says who runs the statements of a transaction that takes locks.
+type client struct {
+	keyID    string
+	metadata *value.Map
+	query    uint64 // the number of the running statement's query, or of the last one's
+}
+
+// SetClient must precede each Run of a transaction that takes locks, with the key, the metadata and the query of the statement. For
+// other transactions it does nothing.
+func (t *Transaction) SetClient(keyID string, metadata *value.Map, query lock.Waiter) {
+	if t.locks != nil {
+		t.locks.Identify(query.Number())
+		t.waiter = query
+		t.client.Store(&client{keyID, metadata, query.Number()})
+	}
+}
+
+// TakesLocks reports whether its statements take locks.
+func (t *Transaction) TakesLocks() bool { return t.locks != nil }
+
+// Waited returns how long its statements have waited for locks.
+func (t *Transaction) Waited() time.Duration { return t.waited }
+
+// Locking describes an open transaction that takes locks. Its number is that of its first statement's query.
+type Locking struct {
+	lock.Status
+	// Query is the number of its last statement's query.
+	Query    uint64
+	Database string
+	Metadata *value.Map
+	Began    time.Time
+	Bytes    int
+}
+
+// LockingOf returns the open transactions that take locks, and whose last statement came with a key.
+func (t *Table) LockingOf(keyID string) []Locking {
+	transactions, list := t.lockingOf(keyID)
+	for i, transaction := range transactions {
+		list[i].Status = transaction.locks.Status()
+	}
+	return list
+}
+
+func (t *Table) lockingOf(keyID string) (transactions []*Transaction, list []Locking) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, transaction := range t.open {
+		if c := transaction.client.Load(); c != nil && c.keyID == keyID {
+			transactions = append(transactions, transaction)
+			list = append(list, Locking{
+				Query: c.query, Database: transaction.database, Metadata: c.metadata, Began: transaction.ends.Add(-MaxAge), Bytes: transaction.held,
+			})
+		}
+	}
+	return transactions, list
+}
+
+// Terminate rolls back those transactions of LockingOf that chosen selects by their number, unless their commit has begun, and
+// returns them. Their next step gets the error. stop is called with the number of the last statement's query, to end it.
+func (t *Table) Terminate(keyID string, chosen func(number uint64) bool, stop func(query uint64), err error) (ended []uint64) {
+	transactions, list := t.lockingOf(keyID)
+	for i, transaction := range transactions {
+		if number := transaction.locks.Status().Number; chosen(number) && t.terminate(transaction, func() { stop(list[i].Query) }, err) {
+			ended = append(ended, number)
+		}
+	}
+	return ended
+}
+
+func (t *Table) terminate(transaction *Transaction, stop func(), err error) bool {
+	t.mu.Lock()
+	if transaction.committing || t.open[transaction.id.Text] != transaction {
+		t.mu.Unlock()
+		return false
+	}
+	t.remove(transaction, End{Kind: Lost, Err: err})
+	idle := transaction.steps == 0
+	t.mu.Unlock()
+	stop()
+	if idle { // otherwise its last step does this
+		transaction.finish()
+	}
+	return true
+}
