@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/digest"
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/internal/txnumber"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
@@ -85,6 +86,7 @@ type Service struct {
 	doors   []func() []Figure // their metrics
 
 	pipeline        *lifecycle.Pipeline
+	txNumbers       *txnumber.Directory
 	operations      operations
 	residents       residents
 	auditHeadsEvery time.Duration
@@ -154,6 +156,10 @@ func (s *Service) openParts(c Config) (err error) {
 		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: c.Control != nil,
 	})
 	s.pipeline = lifecycle.New(s.gate, s.Group, s)
+	s.txNumbers, err = txnumber.New(txnumber.Config{Node: c.Node, Leader: s.leader, Gate: s.gate, Txs: s.txs, Secret: c.Secret, ClusterID: c.ClusterID})
+	if err != nil {
+		return err
+	}
 	s.health = health.New(health.Config{
 		Machine: c.Machine, Node: c.Node, Gate: s.gate, Digests: s.digests, Control: s.control, Audit: c.Audit, Host: c.Host, Logger: c.Logger,
 		Group: s.Group,

@@ -1,0 +1,187 @@
+package txnumber
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// method is the call to the leader.
+const method = "api.tx_number"
+
+// Transaction is what a client said when it began a transaction, and does not repeat. Its frontend bounds the fields.
+type Transaction struct {
+	// ID is the text of its tx.ID.
+	ID       string
+	Database string
+	// Idle is how long it may wait for its next request.
+	Idle time.Duration
+	// Left is the time until the client's own limit; 0 if there is none, negative if it has passed.
+	Left time.Duration
+	// Metadata is the canonical encoding of a map; nil for none.
+	Metadata []byte
+	// Hidden lists the severities and categories of notifications that the client does not want.
+	Hidden []string
+}
+
+// Config holds the parts of the service that a Directory uses.
+type Config struct {
+	Node   *raft.Node
+	Leader *leader.Leader
+	Gate   *admission.Gate
+	Txs    *tx.Table // those of the term that this node leads
+	// Secret and ClusterID are the cluster's; transaction ids are sealed with both.
+	Secret    []byte
+	ClusterID string
+}
+
+// Directory finds transactions by their numbers, on any node. It is safe for concurrent use. The errors of its methods are
+// *refusal.Error.
+type Directory struct {
+	leader *leader.Leader
+	gate   *admission.Gate
+	txs    *tx.Table
+	ids    *tx.Sealer
+	table  table
+}
+
+// New returns a node's directory and registers its call.
+func New(c Config) (*Directory, error) {
+	ids, err := tx.NewSealer(c.Secret, c.ClusterID)
+	if err != nil {
+		return nil, err
+	}
+	d := &Directory{leader: c.Leader, gate: c.Gate, txs: c.Txs, ids: ids, table: table{isOpen: c.Txs.IsOpen, entries: map[name]entry{}}}
+	c.Node.HandleCall(method, tenancy.FunctionPeerForward, d.serve)
+	return d, nil
+}
+
+// request asks for the transaction of Number, or with Number 0 for a number for Transaction.
+type request struct {
+	KeyID       string
+	AuthVersion uint64
+	Number      int32
+	Transaction Transaction
+}
+
+type response struct {
+	Number      int32
+	Transaction Transaction
+	Err         *refusal.Error
+}
+
+// Register returns a positive number for a transaction that the principal has begun.
+func (d *Directory) Register(ctx context.Context, p tenancy.Principal, t Transaction) (int32, error) {
+	r, err := d.ask(ctx, p, request{Transaction: t})
+	return r.Number, err
+}
+
+// Resume returns the open transaction that the principal's key has registered under a number, and restarts its idle timer.
+// If there is none, the error has the code NotFound.
+func (d *Directory) Resume(ctx context.Context, p tenancy.Principal, number int32) (Transaction, error) {
+	if number <= 0 {
+		return Transaction{}, d.gate.Explain(tx.ErrUnknown)
+	}
+	r, err := d.ask(ctx, p, request{Number: number})
+	return r.Transaction, err
+}
+
+// ask sends a request to the leader. Repeating one does no harm, so that is done whenever its response is lost.
+func (d *Directory) ask(ctx context.Context, p tenancy.Principal, q request) (response, error) {
+	q.KeyID, q.AuthVersion = p.KeyID(), p.AuthVersion()
+	r, err := leader.Do(ctx, d.leader, func(term uint64) (response, error) {
+		return d.answer(ctx, term, p, q)
+	}, func(node string, _ uint64) (r response, err error) {
+		switch err = d.leader.Ask(ctx, node, method, &q, &r); {
+		case peer.CodeOf(err) == peer.CodeUnknownMethod:
+			return r, refusal.New(refusal.NotReady, "The cluster serves transactions over Neo4j's HTTP interfaces once its leader runs this release")
+		case err != nil:
+			return r, leader.ErrNotTaken
+		case r.Err != nil:
+			return r, r.Err
+		}
+		return r, nil
+	})
+	if err != nil {
+		return response{}, d.gate.Explain(err)
+	}
+	return r, nil
+}
+
+// serve answers another node, after authorizing its key again.
+func (d *Directory) serve(ctx context.Context, _ string, encoded []byte) ([]byte, error) {
+	var q request
+	if err := wire.Unmarshal(encoded, &q); err != nil {
+		return nil, peer.Refuse(peer.CodeRefused, "malformed request for a transaction's number: %v", err)
+	}
+	term := d.leader.Term()
+	if term == 0 {
+		return nil, leader.NotHere("this node does not lead")
+	}
+	var r response
+	p, err := d.gate.Forwarded(ctx, q.KeyID, q.AuthVersion)
+	if err == nil {
+		r, err = d.answer(ctx, term, p, q)
+	}
+	if errors.Is(err, leader.ErrNotTaken) {
+		return nil, leader.NotHere("this node does not lead term %d", term)
+	}
+	if err != nil {
+		r.Err = d.gate.Explain(err)
+	}
+	return wire.Marshal(&r)
+}
+
+// answer answers a request on this node, which leads term.
+func (d *Directory) answer(ctx context.Context, term uint64, p tenancy.Principal, q request) (r response, err error) {
+	if q.Number == 0 {
+		r.Number, err = d.register(p, q.Transaction)
+	} else {
+		r.Transaction, err = d.resume(name{p.KeyID(), q.Number})
+	}
+	if errors.Is(err, tx.ErrUnknown) || errors.Is(err, tx.ErrLost) { // a newer leader may hold the transaction
+		if _, deposed := d.leader.Confirm(ctx, term); deposed != nil {
+			return r, deposed
+		}
+	}
+	return r, err
+}
+
+func (d *Directory) register(p tenancy.Principal, t Transaction) (int32, error) {
+	id, err := d.ids.Open(p.Tenant(), t.ID)
+	if err != nil {
+		return 0, err
+	}
+	if !d.txs.IsOpen(id) {
+		return 0, tx.ErrLost
+	}
+	return d.table.add(p.KeyID(), entry{id, t, time.Now()}), nil
+}
+
+func (d *Directory) resume(n name) (Transaction, error) {
+	e, found := d.table.find(n)
+	if !found {
+		return Transaction{}, tx.ErrUnknown
+	}
+	if err := d.txs.Touch(e.id); errors.Is(err, tx.ErrGone) {
+		return Transaction{}, tx.ErrUnknown
+	} else if err != nil {
+		return Transaction{}, err
+	}
+	t := e.transaction
+	if t.Left != 0 {
+		if t.Left -= time.Since(e.registered); t.Left == 0 {
+			t.Left = -1
+		}
+	}
+	return t, nil
+}
