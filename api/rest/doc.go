@@ -9,6 +9,7 @@
 //	Server.serve       function 403 → body size 413 → rate 429 → the handler: body format 400 → the service
 //	lifecycle.go       what api/internal/lifecycle, which admits, counts and audits the request, is told about it
 //	json, ndjson       the result of a query; rows are copied as the service encoded them
+//	neo4j.go           Neo4j's HTTP interfaces under /db, which package internal/neo4jhttp answers
 //	problem            errors as application/problem+json; statuses come from package refusal
 //
 // Invariants: no path is answered without a valid key, not even an unknown one; an incomplete JSON response always ends with a

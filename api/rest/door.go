@@ -17,6 +17,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -107,6 +108,8 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		} else {
 			if credential = credentialOf(c.Request().Header); credential == "" {
 				credential = s.config.Open.credential(c.Request(), c.Path())
+			} else if isNeo4j(c) {
+				credential = neo4jhttp.Credential(credential)
 			}
 			request.Principal, err = s.authenticate(c, credential)
 		}

@@ -1,19 +1,28 @@
 package rest
 
-import "net/http"
+import (
+	"net/http"
+
+	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
+)
 
 type identityRow struct {
 	Name    string `json:"name"`
 	Version string `json:"version"`
 	Node    string `json:"node"`
+	neo4jhttp.Discovery
 }
 
-// index is GET /: the name and version of the node.
+// index is GET /: the name and version of the node. Neo4j's clients, which use Basic authentication, also get its endpoints.
 func (s *Server) index(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, identityRow{"nexus", s.version, s.nodeName})
+	identity := identityRow{Name: "nexus", Version: s.version, Node: s.nodeName}
+	if _, _, basic := c.request.BasicAuth(); basic {
+		identity.Discovery = neo4jhttp.Discover(c.request, s.service.BoltAddress())
+	}
+	return c.answer(http.StatusOK, identity)
 }
 
 type healthRow struct {

@@ -27,6 +27,9 @@ type sample struct {
 
 // samples returns the sample of a route. Every route must have one.
 func samples(w *world, method, path string) (sample, bool) {
+	if strings.HasPrefix(path, pathNeo4j) {
+		return neo4jSample(path), true
+	}
 	id := func(a answer) string { return a.text("id") }
 	switch method + " " + path {
 	case "POST /cypher":
@@ -413,6 +416,9 @@ func (w *world) walk(r route) (checked int) {
 		checked++
 		recorder := w.do(r.method, s.path, c.key, s.body, headersOf(r)...)
 		w.refusals = append(w.refusals, recorder.Header().Get(headerRequestID))
+		if strings.HasPrefix(r.path, pathNeo4j) {
+			c.status, c.code = neo4jRefusal(r, c)
+		}
 		if recorder.Code != c.status || !strings.Contains(recorder.Body.String(), `"code":"`+c.code+`"`) {
 			w.t.Errorf("%s %s, %s: status %d %s, want %d %s", r.method, r.path, c.name, recorder.Code, recorder.Body, c.status, c.code)
 		}

@@ -142,6 +142,9 @@ func (s *Server) refuse(c echo.Context, err error) {
 		header.Set("WWW-Authenticate", `Bearer realm="nexus"`)
 	}
 	write := func() error { return writeJSON(c.Response(), p.Status, "application/problem+json", p) }
+	if isNeo4j(c) {
+		write = func() error { return refuseAsNeo4j(c.Response(), refused) }
+	}
 	if err := s.linger(c, write); err != nil {
 		s.logger.Debug("error response not delivered", "request_id", requestID, "error", err)
 	}

@@ -87,7 +87,8 @@ func (r *reference) check(method, path, sent string, got *httptest.ResponseRecor
 		return nil // HEAD, or no route
 	}
 	var fields map[string]any
-	if request, takes := operation.RequestBody.Content["application/json"]; takes && got.Code < 300 && json.Unmarshal([]byte(sent), &fields) == nil {
+	accepted := got.Code < 300 && !(strings.HasPrefix(path, pathNeo4j) && strings.Contains(got.Body.String(), ".InvalidFormat"))
+	if request, takes := operation.RequestBody.Content["application/json"]; takes && accepted && json.Unmarshal([]byte(sent), &fields) == nil {
 		maps.DeleteFunc(fields, func(_ string, v any) bool { return v == nil }) // the same as absent
 		if err := r.validate(request.Schema, fields); err != nil {
 			return fmt.Errorf("the request: %w", err)
@@ -179,7 +180,7 @@ func testDescribedFields(t *testing.T, w *world) {
 	for _, row := range routes {
 		path, _ := openapi.Template(row.path)
 		request := r.Paths[path][strings.ToLower(row.method)].RequestBody.Content["application/json"].Schema
-		if request == nil || request.Ref == "" {
+		if request == nil || request.Ref == "" || strings.HasPrefix(path, pathNeo4j) { // see testNeo4jFields
 			continue
 		}
 		schema, key := r.Components.Schemas[filepath.Base(request.Ref)], w.exactly(row)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
 	"github.com/hivellm/nexus/api/rest/openapi"
 	"github.com/hivellm/nexus/api/sdk"
 	"github.com/hivellm/nexus/api/transfer/step"
@@ -43,6 +44,28 @@ var routes = []route{
 		doc: openapi.Describe("commitTransaction", "Commit a transaction").Returns(200, commitRow{})},
 	{method: http.MethodDelete, path: "/tx/:id", function: tenancy.FunctionTx, handle: (*Server).rollbackTx,
 		doc: openapi.Describe("rollbackTransaction", "Roll a transaction back").Returns(204, nil)},
+
+	{method: http.MethodPost, path: "/db/:name/tx/commit", function: tenancy.FunctionByPlan, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.AutoCommit), streams: true,
+		doc: neo4jhttp.Transactional.Describe(neo4jhttp.AutoCommit, "neo4jRunStatements", "Run statements and commit them")},
+	{method: http.MethodPost, path: "/db/:name/tx", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Begin), streams: true,
+		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Begin, "neo4jBegin", "Begin a transaction")},
+	{method: http.MethodPost, path: "/db/:name/tx/:id", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Continue), streams: true,
+		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Continue, "neo4jContinue", "Run statements in a transaction")},
+	{method: http.MethodPost, path: "/db/:name/tx/:id/commit", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Commit), streams: true,
+		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Commit, "neo4jCommit", "Commit a transaction")},
+	{method: http.MethodDelete, path: "/db/:name/tx/:id", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Rollback), streams: true,
+		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Rollback, "neo4jRollback", "Roll a transaction back")},
+
+	{method: http.MethodPost, path: "/db/:name/query/v2", function: tenancy.FunctionByPlan, handle: neo4j(neo4jhttp.Query, neo4jhttp.AutoCommit), streams: true,
+		doc: neo4jhttp.Query.Describe(neo4jhttp.AutoCommit, "neo4jQuery", "Run a query")},
+	{method: http.MethodPost, path: "/db/:name/query/v2/tx", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Query, neo4jhttp.Begin), streams: true,
+		doc: neo4jhttp.Query.Describe(neo4jhttp.Begin, "neo4jQueryBegin", "Begin a transaction")},
+	{method: http.MethodPost, path: "/db/:name/query/v2/tx/:id", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Query, neo4jhttp.Continue), streams: true,
+		doc: neo4jhttp.Query.Describe(neo4jhttp.Continue, "neo4jQueryContinue", "Run a query in a transaction")},
+	{method: http.MethodPost, path: "/db/:name/query/v2/tx/:id/commit", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Query, neo4jhttp.Commit), streams: true,
+		doc: neo4jhttp.Query.Describe(neo4jhttp.Commit, "neo4jQueryCommit", "Commit a transaction")},
+	{method: http.MethodDelete, path: "/db/:name/query/v2/tx/:id", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Query, neo4jhttp.Rollback), streams: true,
+		doc: neo4jhttp.Query.Describe(neo4jhttp.Rollback, "neo4jQueryRollback", "Roll a transaction back")},
 
 	{method: http.MethodPost, path: "/data/nodes", function: tenancy.FunctionCypherWrite, handle: (*Server).createNode,
 		doc: openapi.Describe("createNode", "Create a node, unless one has its external id").Query("database").Takes(nodeRequest{}).Returns(200, sdk.CreatedNode{})},

@@ -45,15 +45,19 @@ type frontend struct {
 	permission func(statement) tenancy.Function
 	// histogram times its requests.
 	histogram string
+	// column is its place in the records of the matrix.
+	column int
 }
 
 func byPlan(s statement) tenancy.Function { return s.byPlan }
 
 var frontends = [...]frontend{
-	{"REST", connectREST, byPlan, "nexus_request_seconds"},
-	{"MCP", connectMCP, func(s statement) tenancy.Function { return s.tool }, "nexus_request_seconds"},
-	{"Bolt", connectBolt, byPlan, "nexus_bolt_statement_seconds"},
-	{"RPC", connectRPC, byPlan, "nexus_rpc_request_seconds"},
+	{"REST", connectREST, byPlan, "nexus_request_seconds", 0},
+	{"Neo4j's transactional API", connectNeo4j("/db/neo4j/tx/commit", `{"statements":[{"statement":%q}]}`), byPlan, "nexus_request_seconds", 0},
+	{"Neo4j's Query API", connectNeo4j("/db/neo4j/query/v2", `{"statement":%q}`), byPlan, "nexus_request_seconds", 0},
+	{"MCP", connectMCP, func(s statement) tenancy.Function { return s.tool }, "nexus_request_seconds", 1},
+	{"Bolt", connectBolt, byPlan, "nexus_bolt_statement_seconds", 2},
+	{"RPC", connectRPC, byPlan, "nexus_rpc_request_seconds", 3},
 }
 
 // node is a cluster of one that serves all frontends.
@@ -116,6 +120,17 @@ func connectREST(_ *testing.T, n *node, key string) (client, error) {
 		}
 		return nil
 	}, nil
+}
+
+func connectNeo4j(path, body string) func(*testing.T, *node, string) (client, error) {
+	return func(_ *testing.T, n *node, key string) (client, error) {
+		return func(s statement) error {
+			if r := n.do("POST", path, key, fmt.Sprintf(body, s.query)); r.Code >= 300 || strings.Contains(r.Body.String(), `"errors":[{`) {
+				return errors.New(r.Body.String())
+			}
+			return nil
+		}, nil
+	}
 }
 
 func connectMCP(_ *testing.T, n *node, key string) (client, error) {

@@ -48,14 +48,15 @@ const (
 
 // records describes the audit record of a request for each frontend: its function, and whether it has the caller's key and
 // tenant. "" stands for the statement's permission with both.
-type records [len(frontends)]string
+type records [4]string
 
 const (
 	unplanned = "(by plan), key, tenant"
 	stranger  = "authenticate, key"
 )
 
-// matrix is what every frontend must do with a request. Where their records differ, the order is REST, MCP, Bolt, RPC.
+// matrix is what every frontend must do with a request. Where their records differ, the order is REST, MCP, Bolt, RPC. Neo4j's
+// HTTP interfaces have those of REST.
 var matrix = []struct {
 	name      string
 	caller    caller
@@ -79,7 +80,7 @@ var matrix = []struct {
 	{"no permission", powerless, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
 	{"operator", operator, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{"(by plan), key", "mcp.read_cypher, key", "(by plan), key", "(by plan), key"}},
 
-	// A node records 20 failed authentications a second one by one. These are 8.
+	// A node records 20 failed authentications a second one by one. These are 12.
 	{"unknown key", unknown, write, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, stranger, stranger}},
 	{"revoked key", revoked, write, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, unplanned, stranger}},
 	{"suspended tenant", suspended, write, audit.Denied, "TENANT_SUSPENDED", free, records{"unknown path", "unknown path", "(by plan)", stranger}},
@@ -93,7 +94,7 @@ var matrix = []struct {
 func TestFrontends_AdmitChargeAndAuditOnce(t *testing.T) {
 	n := startNode(t)
 	log := &auditReader{log: n.Audit}
-	for i, f := range frontends {
+	for _, f := range frontends {
 		for _, row := range matrix {
 			t.Run(f.name+"/"+row.name, func(t *testing.T) {
 				permission := f.permission(row.statement)
@@ -108,7 +109,7 @@ func TestFrontends_AdmitChargeAndAuditOnce(t *testing.T) {
 				if (err == nil) != (row.outcome == audit.OK) {
 					t.Errorf("got the error %v, want the outcome %s", err, row.outcome)
 				}
-				want := fmt.Sprintf("%s %s: %s", row.outcome, row.code, cmp.Or(row.records[i], permission.Name()+", key, tenant"))
+				want := fmt.Sprintf("%s %s: %s", row.outcome, row.code, cmp.Or(row.records[f.column], permission.Name()+", key, tenant"))
 				if got := a.describe(log.next(t)); got != want {
 					t.Errorf("audited as %q, want %q", got, want)
 				}

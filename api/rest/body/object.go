@@ -159,13 +159,16 @@ func (o *Object) Integer(field string, least, most int64) int64 {
 	return 0
 }
 
-// Flag reads a boolean, false if absent.
-func (o *Object) Flag(field string) bool {
-	v := o.take(field)
-	if !v.IsNull() && v.Kind() != value.KindBool {
-		o.wrongType(field, "true or false", v)
+// Bool reads a boolean, false if absent.
+func (o *Object) Bool(field string) bool {
+	switch v := o.take(field); v.Kind() {
+	case value.KindBool:
+		return v.Bool()
+	case value.KindNull:
+	default:
+		o.wrongType(field, "a boolean", v)
 	}
-	return v.Kind() == value.KindBool && v.Bool()
+	return false
 }
 
 // Texts reads a list of strings, nil if absent.
@@ -212,6 +215,29 @@ func (o *Object) Nested(field string, read func(*Object)) {
 	read(nested)
 	if err := nested.End(); err != nil {
 		o.fault = err
+	}
+}
+
+// Each reads a list of objects with fields of their own by calling read for each, until there is a fault.
+func (o *Object) Each(field string, read func(*Object)) {
+	v := o.take(field)
+	if v.IsNull() {
+		return
+	}
+	if v.Kind() != value.KindList {
+		o.wrongType(field, "a list of objects", v)
+		return
+	}
+	for _, item := range v.List() {
+		if item.Kind() != value.KindMap {
+			o.wrongType(field, "a list of objects", item)
+		}
+		if o.fault != nil {
+			return
+		}
+		nested := objectOf(item.Map(), o.path+field+".")
+		read(nested)
+		o.fault = nested.End()
 	}
 }
 

@@ -151,7 +151,11 @@ func (w *writer) responses(o Operation) map[int]body {
 		responses[c.status] = w.add(response, c)
 	}
 	for status := range w.problems {
-		if _, found := responses[status]; !found {
+		switch _, found := responses[status]; {
+		case found:
+		case o.failure != nil:
+			responses[status] = w.add(body{Description: http.StatusText(status)}, content{media: mediaJSON, sample: o.failure})
+		default:
 			responses[status] = body{Ref: "#/components/responses/" + problemName(status)}
 		}
 	}

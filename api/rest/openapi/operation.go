@@ -10,6 +10,7 @@ type Operation struct {
 	parameters  []parameter
 	requests    []content
 	responses   []content
+	failure     any // a sample of the body of its errors; nil for API.Problem
 }
 
 // parameter is a parameter as the document has it.
@@ -74,6 +75,16 @@ func (o Operation) Returns(status int, sample any) Operation {
 func (o Operation) ReturnsMedia(status int, mediaTypes ...string) Operation {
 	for _, media := range mediaTypes {
 		o.responses = append(slices.Clip(o.responses), content{status: status, media: media})
+	}
+	return o
+}
+
+// FailsWith makes the errors of the operation JSON of the sample's type, in the place of problems. statuses lists those that
+// it has besides the statuses of problems.
+func (o Operation) FailsWith(sample any, statuses ...int) Operation {
+	o.failure = sample
+	for _, status := range statuses {
+		o = o.Returns(status, sample)
 	}
 	return o
 }

@@ -1,0 +1,42 @@
+package rest
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/labstack/echo/v4"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
+)
+
+// pathNeo4j begins the paths of Neo4j's HTTP interfaces.
+const pathNeo4j = "/db/"
+
+// isNeo4j reports whether a request is for a route of Neo4j's HTTP interfaces.
+func isNeo4j(c echo.Context) bool { return strings.HasPrefix(c.Path(), pathNeo4j) }
+
+// neo4j returns the handler of a route of Neo4j's HTTP interfaces.
+func neo4j(protocol neo4jhttp.Protocol, step neo4jhttp.Step) func(*Server, *call) error {
+	return func(s *Server, c *call) error {
+		exchange := &neo4jhttp.Exchange{
+			Service: s.service, Lifecycle: lifecycleOf(c.echo), Load: c.load, Request: c.request, Response: c.response,
+			Body: c.body, Database: c.parameter("name"), TxID: c.parameter("id"),
+		}
+		c.response.Before(func() { // after setCost, which knows of one query only
+			cost := exchange.Cost()
+			c.response.Header().Set(headerCost, fmt.Sprintf("requests=%d, writes=%d", cost.Requests, cost.Writes))
+		})
+		return exchange.Serve(c.context, protocol, step)
+	}
+}
+
+// refuseAsNeo4j sends the error of a request that was not admitted in the form that Neo4j's clients read.
+func refuseAsNeo4j(w http.ResponseWriter, refused *refusal.Error) error {
+	status := refused.Traits().Status
+	if status == http.StatusUnauthorized { // some clients send their password only when they are asked for it
+		w.Header().Add("WWW-Authenticate", `Basic realm="nexus"`)
+	}
+	return writeJSON(w, status, echo.MIMEApplicationJSON, neo4jhttp.ErrorsOf(refused))
+}
