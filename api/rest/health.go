@@ -19,7 +19,7 @@ func (s *Server) index(c *call) error {
 		return err
 	}
 	identity := identityRow{Name: "nexus", Version: s.version, Node: s.nodeName}
-	if _, _, basic := c.request.BasicAuth(); basic {
+	if _, _, basic := c.request.BasicAuth(); basic || discoversWithoutKey(c.request) {
 		identity.Discovery = neo4jhttp.Discover(c.request, s.service.BoltAddress())
 	}
 	return c.answer(http.StatusOK, identity)

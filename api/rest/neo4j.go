@@ -32,6 +32,18 @@ func neo4j(protocol neo4jhttp.Protocol, step neo4jhttp.Step) func(*Server, *call
 	}
 }
 
+// discoversWithoutKey reports whether a request is that with which some of Neo4j's clients begin: they send no password with it.
+func discoversWithoutKey(r *http.Request) bool {
+	return r.URL.Path == "/" && r.Header.Get("Accept") == echo.MIMEApplicationJSON && credentialOf(r.Header) == ""
+}
+
+// problemWithEndpoints refuses such a request. Those clients ignore the status, and the endpoints tell nothing about the node:
+// they consist of the request's own host and of constants.
+type problemWithEndpoints struct {
+	problem
+	neo4jhttp.Discovery
+}
+
 // refuseAsNeo4j sends the error of a request that was not admitted in the form that Neo4j's clients read.
 func refuseAsNeo4j(w http.ResponseWriter, refused *refusal.Error) error {
 	status := refused.Traits().Status

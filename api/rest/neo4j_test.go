@@ -451,6 +451,12 @@ func testNeo4jDiscovery(t *testing.T, w *neo4jWorld) {
 	if own := w.want(w.do("GET", "/", w.keyA, "", "Accept", "application/json"), 200); len(own.fields) != 3 {
 		t.Errorf("other clients get %s", own.raw)
 	}
+	keyless, got := httptest.NewRequest("GET", "/", nil), httptest.NewRecorder()
+	keyless.Header.Set("Accept", "application/json")
+	w.server.Handler().ServeHTTP(got, keyless)
+	if a := w.refused(got, 401, "AUTHENTICATION_REQUIRED"); a.text("query") != "http://example.com/db/{databaseName}/query/v2" || a.fields["bolt_direct"] != nil {
+		t.Errorf("a client without a key gets %s", a.raw)
+	}
 }
 
 func testNeo4jNewLeader(t *testing.T, w *neo4jWorld) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
 	"github.com/hivellm/nexus/api/running"
 )
 
@@ -144,6 +145,9 @@ func (s *Server) refuse(c echo.Context, err error) {
 	write := func() error { return writeJSON(c.Response(), p.Status, "application/problem+json", p) }
 	if isNeo4j(c) {
 		write = func() error { return refuseAsNeo4j(c.Response(), refused) }
+	} else if refused.Code == refusal.AuthenticationRequired && discoversWithoutKey(c.Request()) {
+		endpoints := problemWithEndpoints{p, neo4jhttp.Discover(c.Request(), "")}
+		write = func() error { return writeJSON(c.Response(), p.Status, "application/problem+json", endpoints) }
 	}
 	if err := s.linger(c, write); err != nil {
 		s.logger.Debug("error response not delivered", "request_id", requestID, "error", err)
