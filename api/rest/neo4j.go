@@ -14,8 +14,9 @@ import (
 // pathNeo4j begins the paths of Neo4j's HTTP interfaces.
 const pathNeo4j = "/db/"
 
-// isNeo4j reports whether a request is for a route of Neo4j's HTTP interfaces.
-func isNeo4j(c echo.Context) bool { return strings.HasPrefix(c.Path(), pathNeo4j) }
+// isNeo4j reports whether a request is for Neo4j's HTTP interfaces. That includes unknown paths, such as those of Neo4j 3:
+// clients take a response without Neo4j's list of errors for a success, whatever its status.
+func isNeo4j(c echo.Context) bool { return strings.HasPrefix(c.Request().URL.Path, pathNeo4j) }
 
 // neo4j returns the handler of a route of Neo4j's HTTP interfaces.
 func neo4j(protocol neo4jhttp.Protocol, step neo4jhttp.Step) func(*Server, *call) error {

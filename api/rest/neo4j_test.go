@@ -278,6 +278,7 @@ func testNeo4jErrors(t *testing.T, w *neo4jWorld) {
 	for path, body := range map[string]string{"tx/commit": "", "tx": "", "query/v2": statement("RETURN 1"), "query/v2/tx": ""} {
 		w.post("/db/nope/"+path, body, 404, neostatus.CodeNoDatabase)
 	}
+	w.post("/db/data/transaction/commit", statements("CREATE (:A)"), 404, `{"errors":[{"code":"Neo.ClientError.Request.Invalid"`)
 	w.count("A", 0)
 
 	r := w.do("POST", pathQuery, "", statement("RETURN 1"))

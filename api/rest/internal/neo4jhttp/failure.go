@@ -72,5 +72,9 @@ func isEnded(e *refusal.Error) bool {
 
 // ErrorsOf returns the body for a request that was not admitted.
 func ErrorsOf(e *refusal.Error) any {
-	return neo4jErrors{[]neo4jError{neo4jError(neostatus.Translate(e))}}
+	f := neo4jError(neostatus.Translate(e))
+	if e.Code == refusal.NotFound { // the path, since no database has been looked up yet
+		f = neo4jError{neostatus.CodeInvalid, e.Detail + ": name a database, such as neo4j, and use /db/{name}/tx or /db/{name}/query/v2"}
+	}
+	return neo4jErrors{[]neo4jError{f}}
 }
