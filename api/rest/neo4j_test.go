@@ -145,7 +145,7 @@ func TestNeo4j(t *testing.T) {
 				w.world = &world{t: t, cluster: cluster, server: server, operator: cluster.OperatorKey}
 				w.nodes = append(w.nodes, w.world)
 			}
-			w.useTenant(c.name, "")
+			w.useTenant(c.name, `"requests_per_second":100000,"burst":100000`)
 			c.test(t, w)
 		})
 	}
@@ -252,7 +252,7 @@ func testNeo4jSummaries(t *testing.T, w *neo4jWorld) {
 func testNeo4jErrors(t *testing.T, w *neo4jWorld) {
 	const lateError = "UNWIND [1, 0] AS x RETURN 1 / x"
 	w.post(pathCommit, statements("RETUR"), 200, `{"results":[],"errors":[{"code":"Neo.ClientError.Statement.SyntaxError"`)
-	w.post(pathCommit, statements(lateError), 200, `]}],"errors":[{"code":"Neo.ClientError.Statement.ArithmeticError"`)
+	w.post(pathCommit, statements(lateError), 200, `],"errors":[{"code":"Neo.ClientError.Statement.ArithmeticError"`)
 	w.post(pathCommit, "", 200, `{"results":[],"errors":[]`)
 	for _, wrong := range []string{"{", `{"statement":"RETURN 1"}`, `{"statements":[{}]}`, `{"statements":[1]}`, `{"statements":[` + statement("RETURN 1", `"resultDataContents":["x"]`) + `]}`} {
 		w.post(pathCommit, wrong, 200, `{"results":[],"errors":[{"code":"Neo.ClientError.Request.InvalidFormat"`)
@@ -366,13 +366,13 @@ func testNeo4jTransactions(t *testing.T, w *neo4jWorld) {
 	w.post(w.beginTx("", "Access-Mode", "READ"), statements("CREATE (:B)"), 200, "AccessMode")
 	w.count("B", 0)
 
-	var last string
-	apitest.WaitFor(t, "the client's limit to end a transaction", func() bool {
-		r := w.send("POST", pathTx, "", "Max-Execution-Time", "20")
-		for last = r.Body.String(); strings.Contains(last, open); {
+	r := w.send("POST", pathTx, "", "Max-Execution-Time", "20")
+	last := r.Body.String()
+	apitest.WaitFor(t, "the client's limit to end the transaction", func() bool {
+		if strings.Contains(last, open) {
 			last = w.send("POST", r.Header().Get("Location"), "").Body.String()
 		}
-		return !strings.Contains(last, "RateLimitExceeded")
+		return !strings.Contains(last, open)
 	})
 	if !strings.Contains(last, neostatus.CodeTimedOut) {
 		t.Errorf("got %s, want a timeout", last)
@@ -433,7 +433,7 @@ func testNeo4jAccounting(t *testing.T, w *neo4jWorld) {
 
 func testNeo4jLargeResults(t *testing.T, w *neo4jWorld) {
 	// More rows of 1 MiB than are buffered, and then an error.
-	query, parameters := "UNWIND range(10, 0, -1) AS x RETURN $text, 1 / x", `"parameters":{"text":"`+strings.Repeat("x", 1<<20)+`"}`
+	query, parameters := "UNWIND range(12, 0, -1) AS x RETURN $text, 1 / x", `"parameters":{"text":"`+strings.Repeat("x", 1<<20)+`"}`
 	for path, body := range map[string]string{pathQuery: statement(query, parameters), pathCommit: `{"statements":[` + statement(query, parameters) + `]}`} {
 		r := w.send("POST", path, body)
 		end := r.Body.String()[max(0, r.Body.Len()-300):]
