@@ -4,11 +4,13 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 
 	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
@@ -62,13 +64,17 @@ func (e *Engine) deliver(r *run, result lane.Result, sink Sink) (Summary, error)
 		}
 		result.Summary.Notifications = append(result.Summary.Notifications, rowsNotKept)
 	}
-	if err := sink.Columns(columns); err != nil {
-		return Summary{}, err
+	err := sink.Columns(columns)
+	for i := 0; i < len(result.Rows) && err == nil; i++ {
+		err = sink.Row(result.Rows[i])
 	}
-	for _, row := range result.Rows {
-		if err := sink.Row(row); err != nil {
-			return Summary{}, err
-		}
+	if errors.Is(err, running.ErrMemory) { // as it is, that error would invite the client to repeat the write
+		lost := r.answerLost(&refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
+		lost.Detail = "The write was applied, once. This node has no memory for its rows now"
+		return Summary{}, lost
+	}
+	if err != nil {
+		return Summary{}, err
 	}
 	return Summary{
 		Stats: result.Summary.Stats, Notifications: result.Summary.Notifications, Plan: result.Summary.Plan,
