@@ -137,7 +137,7 @@ func TestNeo4j(t *testing.T) {
 		{"Rows", testNeo4jRows}, {"Values", testNeo4jValues}, {"Summaries", testNeo4jSummaries}, {"Errors", testNeo4jErrors},
 		{"Fields", testNeo4jFields}, {"SeveralStatements", testNeo4jSeveralStatements}, {"Transactions", testNeo4jTransactions},
 		{"QueryTransactions", testNeo4jQueryTransactions}, {"Accounting", testNeo4jAccounting}, {"LargeResults", testNeo4jLargeResults},
-		{"Discovery", testNeo4jDiscovery}, {"NewLeader", testNeo4jNewLeader},
+		{"Locks", testNeo4jLocks}, {"Discovery", testNeo4jDiscovery}, {"NewLeader", testNeo4jNewLeader},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := &neo4jWorld{}

@@ -24,7 +24,7 @@ func (s *Server) beginTx(c *call) error {
 	err := c.optionalFields(func(o *body.Object) {
 		spec.Database, spec.Bookmark = o.Text("database"), o.Text("bookmark")
 		spec.Idle = time.Duration(o.Integer("timeout_ms", 1, maxIdleMs)) * time.Millisecond
-		spec.Locks = o.Flag("locks")
+		spec.Locks = o.Bool("locks")
 		switch mode := o.Text("access_mode"); mode {
 		case "", "write":
 		case "read":

@@ -64,8 +64,7 @@ func (x *Exchange) open(ctx context.Context, in input) error {
 	if err != nil {
 		return err
 	}
-	// Every transaction of both interfaces begins with this spec.
-	t.options, t.spec = in.options, query.TxSpec{Database: x.Database, ReadOnly: in.options.readOnly, Bookmark: newest, Idle: in.options.idle}
+	t.options, t.spec = in.options, query.TxSpec{Database: x.Database, ReadOnly: in.options.readOnly, Bookmark: newest, Idle: in.options.idle, Locks: true}
 	if t.timeout > 0 {
 		t.ends = time.Now().Add(t.timeout)
 	}
