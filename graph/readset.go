@@ -26,12 +26,10 @@ type ReadSet struct {
 	// beyond is the lowest id read that is far above every id that the base has used.
 	beyond [2]uint64
 
-	spans     []indexSpan
-	seenSpans map[indexSpan]struct{} // looked up only
+	spans     distinct[indexSpan]
+	pairs     distinct[pairRead]
 	looks     []looks
 	seenLooks map[oneLook]struct{} // looked up only
-	pairs     []pairRead
-	seenPairs map[pairRead]struct{} // looked up only
 	// everything means that too much was read to record it. Then only the same version counts as unchanged.
 	everything bool
 	bytes      int
@@ -193,18 +191,13 @@ func (r *ReadSet) noteName(set *nameReads, name nameRef) {
 func (r *ReadSet) span(x *Index, from, to string) { r.addSpan(indexSpan{x.definition.ID, from, to}) }
 
 func (r *ReadSet) addSpan(s indexSpan) {
-	if len(r.spans) >= maxReadSpans {
+	if len(r.spans.list) >= maxReadSpans {
 		s.from, s.to = "", "\xff"
 	}
-	if _, seen := r.seenSpans[s]; seen {
-		return
+	if !r.spans.has(s) {
+		r.spans.add(s)
+		r.bytes += spanBytes + len(s.from) + len(s.to)
 	}
-	if r.seenSpans == nil {
-		r.seenSpans = map[indexSpan]struct{}{}
-	}
-	r.seenSpans[s] = struct{}{}
-	r.spans = append(r.spans, s)
-	r.bytes += spanBytes + len(s.from) + len(s.to)
 }
 
 // spanBytes is the memory of a span in the list and in the map, without its keys.

@@ -237,11 +237,11 @@ func livingRelationships(p *relationshipPage) uint32 {
 // spans compares ranges of indexes. The schema is the same, so both versions have each index. Those that were complete
 // when they were read are made complete in current too.
 func (c *comparison) spans(r *ReadSet) bool {
-	if len(r.spans) == 0 {
+	if len(r.spans.list) == 0 {
 		return true
 	}
 	current := CarryIndexes(c.base, c.current)
-	for _, s := range r.spans {
+	for _, s := range r.spans.list {
 		a, b := c.base.indexOf(s.index), current.indexOf(s.index)
 		if a == nil || b == nil || !a.whole() || !b.whole() {
 			return c.differs("an index")

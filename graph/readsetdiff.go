@@ -9,18 +9,14 @@ import (
 // eachUnshared calls same for the ids on pages that the versions do not share, until it returns false. It returns whether
 // all calls returned true.
 func eachUnshared(ids *idReads, shared func(page uint64) bool, same func(id uint64) bool) bool {
-	c := setCursor{set: &ids.set}
 	page, skip := ^uint64(0), false
-	for id, ok := c.next(); ok; id, ok = c.next() {
+	return ids.each(func(id uint64) bool {
 		if id>>pageBits != page {
 			page = id >> pageBits
 			skip = shared(page)
 		}
-		if !skip && !same(id) {
-			return false
-		}
-	}
-	return true
+		return skip || same(id)
+	})
 }
 
 // sameSpine calls same for the pages that two tables do not share, until it returns false. A missing page is nil.

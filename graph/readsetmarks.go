@@ -8,8 +8,12 @@ const readToken = 1
 // bitPageBytes is the memory of a bit page with its share of the spine.
 const bitPageBytes = 160
 
-// idReads is a set of ids, stored as bits.
-type idReads struct{ set idSet }
+// idReads is a set of ids. The first few are listed, so that a statement that reads little allocates nothing; the others are bits.
+type idReads struct {
+	few    [3]uint64
+	listed int
+	set    idSet
+}
 
 // mark adds an id and returns how many bytes that took.
 func (s *idReads) mark(id uint64) int {
@@ -17,11 +21,68 @@ func (s *idReads) mark(id uint64) int {
 	if page != nil && page.words[id>>6&(setWords-1)]&(1<<(id&63)) != 0 {
 		return 0
 	}
+	if slices.Contains(s.few[:s.listed], id) {
+		return 0
+	}
+	if s.listed < len(s.few) {
+		s.few[s.listed] = id
+		s.listed++
+		return 0
+	}
 	s.set.add(id, readToken)
 	if page != nil {
 		return 0
 	}
 	return bitPageBytes
+}
+
+// each calls fn for the ids until it returns false. It returns whether all calls returned true.
+func (s *idReads) each(fn func(id uint64) bool) bool {
+	for _, id := range s.few[:s.listed] {
+		if !fn(id) {
+			return false
+		}
+	}
+	if s.set.count == 0 {
+		return true
+	}
+	c := setCursor{set: &s.set}
+	for id, ok := c.next(); ok; id, ok = c.next() {
+		if !fn(id) {
+			return false
+		}
+	}
+	return true
+}
+
+// distinct is a list without duplicates. It gets a map only once it is long.
+type distinct[T comparable] struct {
+	list []T
+	seen map[T]struct{} // looked up only
+}
+
+// shortList is the length up to which a distinct is searched.
+const shortList = 12
+
+func (d *distinct[T]) has(item T) bool {
+	if d.seen == nil {
+		return slices.Contains(d.list, item)
+	}
+	_, found := d.seen[item]
+	return found
+}
+
+// add adds an item that the list does not have.
+func (d *distinct[T]) add(item T) {
+	if len(d.list) == shortList {
+		d.seen = map[T]struct{}{}
+		for _, old := range d.list {
+			d.seen[old] = struct{}{}
+		}
+	}
+	if d.list = append(d.list, item); d.seen != nil {
+		d.seen[item] = struct{}{}
+	}
 }
 
 // nameRef refers to a name by its id in the base, or by its text if the base does not know it.
@@ -50,11 +111,8 @@ func (s *nameReads) add(name nameRef) int {
 
 // each calls fn for the names until it returns false. It returns whether all calls returned true.
 func (s *nameReads) each(fn func(nameRef) bool) bool {
-	c := setCursor{set: &s.known.set}
-	for id, ok := c.next(); ok; id, ok = c.next() {
-		if !fn(nameRef{id: uint32(id)}) {
-			return false
-		}
+	if !s.known.each(func(id uint64) bool { return fn(nameRef{id: uint32(id)}) }) {
+		return false
 	}
 	for _, name := range s.fresh {
 		if !fn(nameRef{name: name}) {
@@ -85,8 +143,8 @@ func (k *keyedReads) set(name nameRef) *idReads {
 		}
 		return k.fresh[i].ids
 	}
-	for int(name.id) >= len(k.known) {
-		k.known = append(k.known, nil)
+	if missing := int(name.id) + 1 - len(k.known); missing > 0 {
+		k.known = append(k.known, make([]*idReads, missing)...)
 	}
 	if k.known[name.id] == nil {
 		k.known[name.id] = &idReads{}

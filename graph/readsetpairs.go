@@ -46,15 +46,10 @@ func (r *ReadSet) pair(g *Graph, start, end NodeID, types []Type) {
 const maxReadPairs = 1 << 12
 
 func (r *ReadSet) addPair(p pairRead) {
-	_, seen := r.seenPairs[p]
 	switch {
-	case seen:
-	case len(r.pairs) < maxReadPairs:
-		if r.seenPairs == nil {
-			r.seenPairs = map[pairRead]struct{}{}
-		}
-		r.seenPairs[p] = struct{}{}
-		r.pairs = append(r.pairs, p)
+	case r.pairs.has(p):
+	case len(r.pairs.list) < maxReadPairs:
+		r.pairs.add(p)
 		r.bytes += pairBytes
 	case p.anyType:
 		r.bytes += r.expanded[Outgoing].mark(uint64(p.start))
@@ -65,7 +60,7 @@ func (r *ReadSet) addPair(p pairRead) {
 
 // paired compares the relationships between pairs of nodes.
 func (c *comparison) paired(r *ReadSet) bool {
-	for _, p := range r.pairs {
+	for _, p := range r.pairs.list {
 		if c.base.adjacencyOf(p.start) == c.current.adjacencyOf(p.start) || c.base.adjacencyOf(p.end) == c.current.adjacencyOf(p.end) {
 			continue
 		}

@@ -43,7 +43,7 @@ func (r *ReadSet) add(more *ReadSet) {
 		r.addNames(&r.absent[kind], &more.absent[kind])
 		r.listed[kind] = r.listed[kind] || more.listed[kind]
 	}
-	for _, s := range more.spans {
+	for _, s := range more.spans.list {
 		r.addSpan(s)
 	}
 	for _, of := range more.looks {
@@ -51,7 +51,7 @@ func (r *ReadSet) add(more *ReadSet) {
 			r.addLook(oneLook{of.label, of.key, s})
 		}
 	}
-	for _, p := range more.pairs {
+	for _, p := range more.pairs.list {
 		r.addPair(p)
 	}
 	r.allNodes = r.allNodes || more.allNodes
@@ -74,10 +74,10 @@ func (r *ReadSet) addKeyed(to, from *keyedReads) {
 }
 
 func (r *ReadSet) addIDs(to, from *idReads) {
-	c := setCursor{set: &from.set}
-	for id, ok := c.next(); ok; id, ok = c.next() {
+	from.each(func(id uint64) bool {
 		r.bytes += to.mark(id)
-	}
+		return true
+	})
 }
 
 func (r *ReadSet) addNames(to, from *nameReads) {
