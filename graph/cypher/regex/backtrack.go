@@ -35,7 +35,7 @@ func compileBacktracker(expression string, charge func(int) error) (*backtracker
 }
 
 func (b *backtracker) compile(slots int) (*regexp2.Regexp, error) {
-	compiled, err := regexp2.Compile(b.expression, regexp2.OptionMaxBacktrackingStackSize(slots))
+	compiled, err := regexp2.Compile(b.expression, regexp2.OptionMaxBacktrackingStackSize(slots), regexp2.OptionMaintainCaptureOrder())
 	if err != nil {
 		return nil, &SyntaxError{err}
 	}
