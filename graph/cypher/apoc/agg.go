@@ -27,7 +27,7 @@ func aggregateFunctions() []*fn.Function {
 		define("apoc.agg.statistics", "aggregates: a map of `min`, `minNonZero`, `max`, `total` (the count), `mean`, `stdev` and the given percentiles", fn.Map, statistics, number, shares),
 		define("apoc.agg.maxItems", "aggregates: the highest `value` and the `items` that have it, as a map", fn.Map, extremeItems(1), need("item", fn.List), may("value", fn.Any), limit),
 		define("apoc.agg.minItems", "aggregates: the lowest `value` and the `items` that have it, as a map", fn.Map, extremeItems(-1), need("item", fn.List), may("value", fn.Any), limit),
-		reads(define("apoc.agg.graph", "aggregates: all `nodes` and `relationships` of paths and lists, as a map", fn.Map, graphOf, need("element", fn.List))),
+		reads(define("apoc.agg.graph", "aggregates: all `nodes` and `relationships` of paths, lists and maps, as a map", fn.Map, graphOf, need("element", fn.List))),
 	}
 }
 
@@ -227,6 +227,13 @@ func graphOf(c *fn.Context, args []value.Value) (value.Value, error) {
 			inner = pathElements(v.Path())
 		case value.KindList:
 			inner = v.List()
+		case value.KindMap:
+			for i := range v.Map().Len() {
+				_, item := v.Map().At(i)
+				if err := visit(item); err != nil {
+					return err
+				}
+			}
 		}
 		for _, one := range inner {
 			if err := visit(one); err != nil {

@@ -3,6 +3,7 @@ package apoc
 import (
 	"errors"
 
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -45,8 +46,40 @@ func cloneNode(c *fn.Context, original value.Value, withRelationships bool, skip
 	if err = do(c, cloneProperties, given); err == nil && withRelationships {
 		err = do(c, cloneRelationships, given)
 	}
-	if violation := (*fn.Error)(nil); errors.As(err, &violation) && violation.Detail == "UniqueConstraintViolation" {
-		return value.Null, value.String(violation.Message), do(c, deleteClone, given)
+	if failure, caught := notUnique(err); caught {
+		return value.Null, failure, do(c, deleteClone, given)
 	}
 	return clone, value.Null, err
+}
+
+// notUnique returns the message for an inner query's error, if that is the violation of a uniqueness constraint.
+func notUnique(err error) (message value.Value, ok bool) {
+	var inner interface{ Condition() *ast.Condition }
+	if !errors.As(err, &inner) || inner.Condition() == nil || inner.Condition().Name != ast.ConditionNotUnique {
+		return value.Null, false
+	}
+	parts := inner.Condition().Arguments
+	return value.String(parts[0] + "(" + parts[1] + ") already exists with " + parts[2] + " and " + parts[3]), true
+}
+
+// extractNodes replaces relationships by nodes. One whose node would not be unique stays.
+func extractNodes(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+	const connect = `WITH *, startNode(r) AS a, endNode(r) AS b DELETE r CREATE (a)-[:$(inType)]->(clone)-[:$(outType)]->(b)`
+	return eachEntity(value.KindRelationship)(c, args, func(row []value.Value) error {
+		r := row[0]
+		node, err := one(c, `CREATE (clone:$(labels)) RETURN clone`, record("labels", args[1]))
+		if err != nil {
+			return err
+		}
+		given := record("r", r, "clone", node, "outType", args[2], "inType", args[3])
+		err = do(c, `SET clone = properties(r)`, given)
+		failure, caught := notUnique(err)
+		if caught || err == nil {
+			err = do(c, when(caught, deleteClone, connect), given)
+		}
+		if err != nil {
+			return err
+		}
+		return yield([]value.Value{value.Int(int64(r.RelationshipID())), when(caught, value.Null, node), failure})
+	})
 }

@@ -215,7 +215,7 @@ func combinations(c *fn.Context, args []value.Value) (value.Value, error) {
 	return out.value(), nil
 }
 
-// combine adds all combinations of a size, in the order of their positions.
+// combine adds all combinations of a size, in the order of their last positions, then of those before.
 func combine(out *items, list []value.Value, size int) error {
 	chosen := make([]int, size)
 	for i := range chosen {
@@ -232,16 +232,12 @@ func combine(out *items, list []value.Value, size int) error {
 		if err := out.add(value.List(picked)); err != nil {
 			return err
 		}
-		last := size - 1
-		for last >= 0 && chosen[last] == len(list)-size+last {
-			last--
+		first := 0
+		for ; first < size-1 && chosen[first]+1 == chosen[first+1]; first++ {
+			chosen[first] = first
 		}
-		if last < 0 {
+		if chosen[first]++; chosen[first] == len(list) {
 			return nil
-		}
-		chosen[last]++
-		for i := last + 1; i < size; i++ {
-			chosen[i] = chosen[i-1] + 1
 		}
 	}
 }

@@ -3,7 +3,6 @@ package apoc
 import (
 	"cmp"
 	"errors"
-	"strconv"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -12,15 +11,19 @@ import (
 
 func convertFunctions() []*fn.Function {
 	v, path := may("value", fn.Any), or("path", fn.Text, value.String(""))
-	node, key := need("node", fn.Node), need("key", fn.Text)
+	node, key, options := need("node", fn.Node), need("key", fn.Text), opt("pathOptions", fn.List)
 	return []*fn.Function{
 		reads(define("apoc.convert.toJson", "the value as JSON. Nodes and relationships become maps with `id`, `type` and `properties`", fn.Text, toJSON, v)),
 		reads(define("apoc.convert.toSortedJsonMap", "a map or the properties of a node as JSON, sorted by key", fn.Text, toSortedJSON, need("value", holder), or("ignoreCase", fn.Boolean, value.Bool(true)))),
-		define("apoc.convert.fromJsonMap", "the map in a JSON text, or what `path` finds in it, such as `'$.a[0].b'`. Keys need no quotes; single quotes and comments are read too", fn.Map, fromJSON(fn.Map), need("map", fn.Text), path),
-		define("apoc.convert.fromJsonList", "the list in a JSON text, or what `path` finds in it", fn.List, fromJSON(fn.List), need("list", fn.Text), path),
-		define("apoc.json.path", "what `path` finds in a JSON text", fn.Any, fromJSON(fn.Any), need("json", fn.Text), or("path", fn.Text, value.String("$"))),
-		reads(define("apoc.convert.getJsonProperty", "the value of a property that is a JSON text", fn.Any, jsonProperty(fn.Any), node, key, path)),
-		reads(define("apoc.convert.getJsonPropertyMap", "the same for a map", fn.Map, jsonProperty(fn.Map), node, key, path)),
+		define("apoc.convert.fromJsonMap", "the map in a JSON text, or what `path` finds in it, such as `'$.a[0].b'`. Keys need no quotes; single quotes and comments are read too", fn.Map, fromJSON(fn.Map), need("map", fn.Text), path, options),
+		define("apoc.convert.fromJsonList", "the list in a JSON text, or what `path` finds in it", fn.List, fromJSON(fn.List), need("list", fn.Text), path, options),
+		define("apoc.json.path", "what `path` finds in a JSON text. It can have keys, indexes, `*` and `..`, but no filters. `pathOptions` can have `ALWAYS_RETURN_LIST`, "+
+			"`AS_PATH_LIST`, `DEFAULT_PATH_LEAF_TO_NULL` and `SUPPRESS_EXCEPTIONS`; the last two are the default",
+			fn.Any, fromJSON(fn.Any), need("json", fn.Text), or("path", fn.Text, value.String("$")), options),
+		reads(define("apoc.convert.getJsonProperty", "the value of a property that is a JSON text", fn.Any, jsonProperty(fn.Any), node, key, path, options)),
+		reads(define("apoc.convert.getJsonPropertyMap", "the same for a map", fn.Map, jsonProperty(fn.Map), node, key, path, options)),
+		reads(define("apoc.text.toCypher", "a value as a literal or a pattern; temporal values and points are left out. `config` can have the lists `keepKeys`, `skipKeys`, "+
+			"`keepValues` and `skipValues`, and the variables `node`, `start`, `relationship` and `end`", fn.Text, toCypher, v, or("config", fn.Map, noEntries))),
 		reads(define("apoc.convert.toMap", "a map, or the properties of a node or relationship", fn.Map, toMap, v)),
 		define("apoc.convert.toList", "a list, or a list of the value", fn.List, toList, v),
 		define("apoc.convert.toSet", "the same without duplicates", fn.List, func(c *fn.Context, args []value.Value) (value.Value, error) {
@@ -76,7 +79,7 @@ func fromJSON(want fn.Types) fn.Body {
 			return value.Null, err
 		}
 		if args[1].Str() != "" {
-			if v, err = followJSON(c, v, args[1].Str()); err != nil {
+			if v, err = followJSON(c, v, args[1].Str(), itemAt(args, 2)); err != nil {
 				return value.Null, err
 			}
 		}
@@ -107,79 +110,6 @@ func parseJSON(c *fn.Context, text string) (value.Value, error) {
 // jsonBytes is the estimated size of a value for each byte of its text.
 const jsonBytes = 16
 
-// followJSON finds a part of a value by a path of keys and indexes: $.a['b'][0][*].c
-func followJSON(c *fn.Context, v value.Value, path string) (value.Value, error) {
-	rest := strings.TrimPrefix(strings.TrimSpace(path), "$")
-	for rest != "" {
-		var part string
-		quoted := strings.HasPrefix(rest, "['") || strings.HasPrefix(rest, `["`)
-		switch {
-		case quoted:
-			end := strings.Index(rest, rest[1:2]+"]")
-			if end < 2 {
-				return value.Null, badPath(path)
-			}
-			part, rest = rest[2:end], rest[end+2:]
-		case rest[0] == '[':
-			end := strings.IndexByte(rest, ']')
-			if end < 0 {
-				return value.Null, badPath(path)
-			}
-			if part, rest = rest[1:end], rest[end+1:]; part == "*" {
-				return eachItem(c, v, rest)
-			}
-			at, err := strconv.Atoi(part)
-			if err != nil {
-				return value.Null, badPath(path)
-			}
-			if v.Kind() != value.KindList {
-				return value.Null, nil
-			}
-			if at < 0 {
-				at += len(v.List())
-			}
-			v = itemAt(v.List(), at)
-			continue
-		default:
-			name := strings.TrimPrefix(rest, ".")
-			end := strings.IndexAny(name, ".[")
-			if end < 0 {
-				end = len(name)
-			}
-			if part, rest = name[:end], name[end:]; part == "" || strings.ContainsAny(part, "*?@()") {
-				return value.Null, badPath(path)
-			}
-		}
-		if v.Kind() != value.KindMap {
-			return value.Null, nil
-		}
-		v, _ = v.Map().Lookup(part)
-	}
-	return v, nil
-}
-
-func badPath(path string) error {
-	return invalid("the path %q is not supported: it can have keys, indexes and [*], as in $.a[0].b", path)
-}
-
-// eachItem follows the rest of a path from each item of a list.
-func eachItem(c *fn.Context, v value.Value, rest string) (value.Value, error) {
-	if v.Kind() != value.KindList {
-		return value.Null, nil
-	}
-	out := items{context: c}
-	for _, item := range v.List() {
-		found, err := followJSON(c, item, rest)
-		if err == nil && !found.IsNull() {
-			err = out.add(found)
-		}
-		if err != nil {
-			return value.Null, err
-		}
-	}
-	return out.value(), nil
-}
-
 func jsonProperty(want fn.Types) fn.Body {
 	read := fromJSON(want)
 	return func(c *fn.Context, args []value.Value) (value.Value, error) {
@@ -190,7 +120,7 @@ func jsonProperty(want fn.Types) fn.Body {
 		if text.Kind() != value.KindString {
 			return value.Null, invalid("the property must be a JSON text, found %s", text.Kind())
 		}
-		return read(c, []value.Value{text, args[2]})
+		return read(c, []value.Value{text, args[2], args[3]})
 	}
 }
 

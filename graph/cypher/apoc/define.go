@@ -15,6 +15,8 @@ type param struct {
 	// takesNull: the function handles null. Otherwise null means the default, or a null result if there is none.
 	takesNull bool
 	otherwise value.Value
+	// strict: the default stands only for an argument that is left out, and null gives a null result.
+	strict bool
 }
 
 // need is a required parameter. If it is null, so is the result.
@@ -33,6 +35,12 @@ func fill(name string, types fn.Types, otherwise value.Value) param {
 // or is an optional parameter with its default.
 func or(name string, types fn.Types, otherwise value.Value) param {
 	return param{Param: fn.Param{Name: name, Types: types}, optional: true, otherwise: otherwise}
+}
+
+// strictly makes null give a null result, although the parameter has a default.
+func strictly(p param) param {
+	p.strict = true
+	return p
 }
 
 // opt is an optional parameter that may be null.
@@ -55,7 +63,7 @@ func define(name, description string, result fn.Types, run fn.Body, params ...pa
 		for i, p := range params {
 			switch {
 			case !all[i].IsNull() || p.takesNull:
-			case p.otherwise.IsNull():
+			case p.otherwise.IsNull() || p.strict && i < len(args):
 				return value.Null, nil
 			default:
 				all[i] = p.otherwise
@@ -88,4 +96,12 @@ func invalid(format string, args ...any) error {
 		}
 	}
 	return &fn.Error{Type: fn.ArgumentError, Detail: fn.InvalidArgumentValue, Message: fmt.Sprintf(format, args...)}
+}
+
+// when is a conditional expression. Both alternatives are evaluated.
+func when[T any](condition bool, then, otherwise T) T {
+	if condition {
+		return then
+	}
+	return otherwise
 }

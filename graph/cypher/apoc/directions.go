@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -13,8 +14,6 @@ import (
 type step struct {
 	typ       string
 	direction graph.Direction
-	// text is how it was written.
-	text string
 }
 
 // parseSteps reads a pattern such as "KNOWS|OWNS>|<LIKES". Only ">" or "<" stands for all types. An empty pattern stands
@@ -24,23 +23,30 @@ func parseSteps(pattern string) []step {
 		return []step{{direction: graph.Both}}
 	}
 	var steps []step
-	for part := range strings.SplitSeq(pattern, "|") {
-		name := strings.TrimSpace(part)
-		s, arrows := step{direction: graph.Both, text: name}, name
-		if first, last := strings.IndexByte(name, '`'), strings.LastIndexByte(name, '`'); first < last {
-			s.typ, arrows = name[first+1:last], name[:first]+name[last:]
-		} else {
-			s.typ = strings.Trim(name, "<>: \t\n")
-		}
-		switch {
-		case strings.Contains(arrows, "<"):
-			s.direction = graph.Incoming
-		case strings.Contains(arrows, ">"):
-			s.direction = graph.Outgoing
-		}
-		steps = append(steps, s)
+	for part := range strings.SplitSeq(strings.TrimRight(pattern, "|"), "|") {
+		steps = append(steps, parseStep(part))
 	}
 	return steps
+}
+
+func parseStep(text string) step {
+	s, arrows := step{direction: graph.Both}, text
+	if first, last := strings.IndexByte(text, '`'), strings.LastIndexByte(text, '`'); first < last {
+		s.typ, arrows = text[first+1:last], text[:first]+text[last:]
+	} else {
+		s.typ = strings.Trim(text, "<>: \t\n")
+	}
+	switch {
+	case strings.Contains(arrows, "<"):
+		s.direction = graph.Incoming
+	case strings.Contains(arrows, ">"):
+		s.direction = graph.Outgoing
+	}
+	return s
+}
+
+func (s step) String() string {
+	return when(s.direction == graph.Incoming, "<", "") + s.typ + when(s.direction == graph.Outgoing, ">", "")
 }
 
 // follow is steps with the ids of their types.
@@ -87,41 +93,65 @@ func nodeFunctions() []*fn.Function {
 	node, types := need("node", fn.Node), or("types", fn.Text, value.String(""))
 	ids := need("nodes", fn.Any)
 	return []*fn.Function{
-		reads(define("apoc.node.degree", "how many relationships the node has. `types` is a pattern such as `'KNOWS|OWNS>|<LIKES'`", fn.Integer, degree(graph.Both), node, types)),
-		reads(define("apoc.node.degree.in", "how many relationships of a type reach the node", fn.Integer, degree(graph.Incoming), node, types)),
-		reads(define("apoc.node.degree.out", "how many relationships of a type leave the node", fn.Integer, degree(graph.Outgoing), node, types)),
+		reads(define("apoc.node.degree", "how many relationships the node has. `types` is a pattern such as `'KNOWS|OWNS>|<LIKES'`", fn.Integer, degree, node, types)),
+		reads(define("apoc.node.degree.in", "how many relationships of a type reach the node", fn.Integer, directedDegree(graph.Incoming), node, types)),
+		reads(define("apoc.node.degree.out", "how many relationships of a type leave the node", fn.Integer, directedDegree(graph.Outgoing), node, types)),
 		reads(define("apoc.node.relationship.exists", "whether the node has a relationship of the pattern", fn.Boolean, relationshipExists, node, types)),
 		reads(define("apoc.node.relationships.exist", "the same as a map with an entry for each part of the pattern", fn.Map, relationshipsExist, node, types)),
 		reads(define("apoc.node.relationship.types", "the types of the node's relationships", fn.List, relationshipTypes, node, types)),
 		reads(define("apoc.nodes.relationship.types", "the same for several nodes: a list of maps of `node` and `types`", fn.List, eachNode("types", relationshipTypes), ids, types)),
 		reads(define("apoc.nodes.relationships.exist", "`apoc.node.relationships.exist()` for several nodes: a list of maps of `node` and `exists`", fn.List, eachNode("exists", relationshipsExist), ids, types)),
-		reads(define("apoc.nodes.connected", "whether a relationship of the pattern connects the nodes", fn.Boolean, connected, need("start", fn.Node), need("end", fn.Node), types)),
+		reads(define("apoc.nodes.connected", "whether the nodes are the same, or a relationship of the pattern connects them", fn.Boolean, connected,
+			may("start", fn.Node), may("end", fn.Node), types)),
 		reads(define("apoc.nodes.isDense", "whether the node has more than 50 relationships", fn.Boolean, isDense, node)),
 	}
 }
 
-// degree returns the body of a function that counts relationships, in the direction of the pattern or a fixed one.
-func degree(fixed graph.Direction) fn.Body {
+func degreeOf(g *graph.Graph, node graph.NodeID, list []follow) (count int64) {
+	for _, f := range list {
+		count += int64(g.Degree(node, f.direction, f.types))
+	}
+	return count
+}
+
+// eachDegree calls visit with the degree of a node for each part of a pattern.
+func eachDegree(c *fn.Context, args []value.Value, visit func(s step, degree int64) error) error {
+	if !exists(c, args[0]) {
+		return fn.Deleted(args[0])
+	}
+	if err := c.Charge(grownBytes * strings.Count(args[1].Str(), "|")); err != nil {
+		return err
+	}
+	for i, s := range parseSteps(args[1].Str()) {
+		if err := cmp.Or(c.Poll(i), visit(s, degreeOf(c.Graph, args[0].NodeID(), follows(c.Graph, []step{s})))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// degree counts a relationship once for each part of the pattern that it meets.
+func degree(c *fn.Context, args []value.Value) (value.Value, error) {
+	sum := int64(0)
+	err := eachDegree(c, args, func(_ step, degree int64) error {
+		sum += degree
+		return nil
+	})
+	return value.Int(sum), err
+}
+
+// directedDegree returns the body of a function that takes one type, and no pattern.
+func directedDegree(direction graph.Direction) fn.Body {
 	return func(c *fn.Context, args []value.Value) (value.Value, error) {
 		if !exists(c, args[0]) {
 			return value.Null, fn.Deleted(args[0])
 		}
-		steps := parseSteps(args[1].Str())
-		for i := range steps {
-			if fixed != graph.Both {
-				steps[i].direction = fixed
-			}
-		}
-		count := uint64(0)
-		for _, f := range follows(c.Graph, steps) {
-			count += c.Graph.Degree(args[0].NodeID(), f.direction, f.types)
-		}
-		return value.Int(int64(count)), nil
+		return value.Int(degreeOf(c.Graph, args[0].NodeID(), follows(c.Graph, []step{{args[1].Str(), direction}}))), nil
 	}
 }
 
 func relationshipExists(c *fn.Context, args []value.Value) (value.Value, error) {
-	count, err := degree(graph.Both)(c, args)
+	count, err := degree(c, args)
 	if err != nil {
 		return value.Null, err
 	}
@@ -133,16 +163,8 @@ func relationshipsExist(c *fn.Context, args []value.Value) (value.Value, error) 
 		return value.Null, nil
 	}
 	out := entries{context: c}
-	for _, s := range parseSteps(args[1].Str()) {
-		found, err := relationshipExists(c, []value.Value{args[0], value.String(s.text)})
-		if err == nil {
-			err = out.set(s.text, found)
-		}
-		if err != nil {
-			return value.Null, err
-		}
-	}
-	return out.value(), nil
+	err := eachDegree(c, args, func(s step, degree int64) error { return out.set(s.String(), value.Bool(degree > 0)) })
+	return out.value(), err
 }
 
 // eachRelationship calls visit for each relationship of a node that the steps allow.
@@ -161,27 +183,26 @@ func eachRelationship(c *fn.Context, node graph.NodeID, list []follow, visit fun
 	return nil
 }
 
+// relationshipTypes returns the types in the order of the pattern, once for each part that the node meets.
 func relationshipTypes(c *fn.Context, args []value.Value) (value.Value, error) {
-	if !exists(c, args[0]) {
-		return value.Null, fn.Deleted(args[0])
-	}
-	var names []string
-	for _, f := range follows(c.Graph, parseSteps(args[1].Str())) {
-		types := f.types
-		if types == nil {
-			for _, name := range c.Graph.TypeNames() {
-				t, _ := c.Graph.Type(name)
-				types = append(types, t)
+	out := items{context: c}
+	err := eachDegree(c, args, func(s step, degree int64) error {
+		names := []string{s.typ}
+		if s.typ == "" && degree > 0 {
+			names = c.Graph.TypeNames()
+		}
+		for _, name := range names {
+			err := c.Charge(0)
+			if t, ok := c.Graph.Type(name); ok && err == nil && c.Graph.Degree(args[0].NodeID(), s.direction, []graph.Type{t}) > 0 {
+				err = out.add(value.String(name))
+			}
+			if err != nil {
+				return err
 			}
 		}
-		for _, t := range types {
-			if c.Graph.Degree(args[0].NodeID(), f.direction, []graph.Type{t}) > 0 {
-				names = append(names, c.Graph.TypeName(t))
-			}
-		}
-	}
-	slices.Sort(names)
-	return texts(slices.Compact(names)), nil
+		return nil
+	})
+	return out.value(), err
 }
 
 // eachNode returns the body of a function that calls another one for several nodes.
@@ -190,7 +211,7 @@ func eachNode(key string, one fn.Body) fn.Body {
 		out := items{context: c}
 		err := eachEntity(value.KindNode)(c, args, func(row []value.Value) error {
 			found, err := one(c, []value.Value{row[0], args[1]})
-			if err != nil {
+			if err != nil || found.IsNull() {
 				return err
 			}
 			return out.add(record("node", row[0], key, found))
@@ -201,6 +222,12 @@ func eachNode(key string, one fn.Body) fn.Body {
 
 func connected(c *fn.Context, args []value.Value) (value.Value, error) {
 	from, to := args[0], args[1]
+	if from.IsNull() || to.IsNull() {
+		return value.Bool(false), nil
+	}
+	if from.NodeID() == to.NodeID() {
+		return value.Bool(true), nil
+	}
 	if !exists(c, from) || !exists(c, to) {
 		return value.Null, fn.Deleted(from)
 	}

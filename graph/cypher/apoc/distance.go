@@ -3,6 +3,7 @@ package apoc
 import (
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -20,6 +21,7 @@ func distanceFunctions() []*fn.Function {
 		define("apoc.text.sorensenDiceSimilarity", "the share of pairs of letters that both texts have, from 0 to 1", fn.Float, sorensenDice, a, b, or("languageTag", fn.Text, value.String("en"))),
 		define("apoc.text.fuzzyMatch", "whether the texts differ in at most two characters, and fewer if they are short", fn.Boolean, fuzzyMatch, a, b),
 		define("apoc.text.phonetic", "the Soundex code of each word", fn.Text, phonetic, need("value", fn.Text)),
+		define("apoc.text.doubleMetaphone", "the Double Metaphone code of each word", fn.Text, doubleMetaphone, need("value", fn.Text)),
 	}
 }
 
@@ -168,7 +170,9 @@ func common(c *fn.Context, a, b []rune) (matches, moved int, err error) {
 
 // sorensenDice compares the pairs of neighbouring letters in the words of both texts.
 func sorensenDice(c *fn.Context, args []value.Value) (value.Value, error) {
-	if language, _, _ := strings.Cut(args[2].Str(), "-"); language == "tr" || language == "az" || language == "lt" {
+	language, _, _ := strings.Cut(args[2].Str(), "-")
+	cases := when(language == "tr" || language == "az", unicode.TurkishCase, nil)
+	if language == "lt" {
 		return value.Null, invalid("the languageTag %q is not supported: its letters have other cases", args[2].Str())
 	}
 	var bags [2]*bag
@@ -180,7 +184,7 @@ func sorensenDice(c *fn.Context, args []value.Value) (value.Value, error) {
 			if err := c.Charge(runeBytes*len(word)*3 + grownBytes); err != nil {
 				return err
 			}
-			upper := strings.ToUpper(word)
+			upper := strings.ToUpperSpecial(cases, word)
 			words[i] = value.Append(words[i], upper)
 			letters := []rune(upper)
 			for at := range max(0, len(letters)-1) {

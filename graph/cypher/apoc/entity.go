@@ -9,13 +9,13 @@ import (
 const holder = fn.Entity | fn.Map
 
 func entityFunctions() []*fn.Function {
-	thing := need("thing", holder)
+	thing := need("thing", fn.Any)
 	node := need("node", fn.Node)
 	rel := need("rel", fn.Relationship)
 	return []*fn.Function{
 		reads(define("apoc.any.property", "a property of a node or relationship, or an entry of a map", fn.Any, anyProperty, thing, need("key", fn.Text))),
 		reads(define("apoc.any.properties", "all properties, or those with the given keys", fn.Map, anyProperties, thing, opt("keys", fn.List))),
-		reads(define("apoc.any.isDeleted", "whether the query has deleted the node or relationship", fn.Boolean, isDeleted, need("thing", fn.Entity))),
+		reads(define("apoc.any.isDeleted", "whether the query has deleted the node or relationship", fn.Boolean, isDeleted, may("thing", fn.Entity))),
 		reads(define("apoc.label.exists", "whether the node has the label, or the relationship the type", fn.Boolean, labelExists, need("node", fn.Entity), need("label", fn.Text))),
 		same("apoc.node.id", "the same as `id()`", "id", node),
 		same("apoc.node.labels", "the same as `labels()`", "labels", node),
@@ -38,6 +38,9 @@ func same(name, description, as string, params ...param) *fn.Function {
 }
 
 func anyProperty(c *fn.Context, args []value.Value) (value.Value, error) {
+	if !holder.Has(args[0].Kind()) {
+		return value.Null, nil
+	}
 	m, err := fn.PropertiesOf(c, args[0])
 	if err != nil {
 		return value.Null, err
@@ -47,6 +50,9 @@ func anyProperty(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func anyProperties(c *fn.Context, args []value.Value) (value.Value, error) {
+	if !holder.Has(args[0].Kind()) {
+		return value.Null, nil
+	}
 	m, err := fn.PropertiesOf(c, args[0])
 	if err != nil || args[1].IsNull() {
 		return value.MapOf(m), err
@@ -66,7 +72,7 @@ func anyProperties(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func isDeleted(c *fn.Context, args []value.Value) (value.Value, error) {
-	return value.Bool(!exists(c, args[0])), nil
+	return value.Bool(args[0].IsNull() || !exists(c, args[0])), nil
 }
 
 func labelExists(c *fn.Context, args []value.Value) (value.Value, error) {

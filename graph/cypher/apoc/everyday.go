@@ -9,23 +9,13 @@ import (
 
 // everydayProcedures are small ones of many subjects.
 func everydayProcedures() []*fn.Procedure {
-	container, property := fn.Param{Name: "container", Types: fn.Entity}, fn.Param{Name: "propertyName", Types: fn.Text}
-	times := fn.Param{Name: "times", Types: fn.Integer}
-	changed := []string{"container", "property", "oldValue", "newValue"}
-	// atomic changes a property. Writes run one after another, so nothing can come in between.
-	atomic := func(name, description string, by fn.Param, changed []string, change string) *fn.Procedure {
-		return &fn.Procedure{
-			Name: name, Description: description, Params: []fn.Param{container, property, by, times}, Optional: 1, Columns: changed, Writes: true,
-			Query: `WITH *, propertyName AS property, container[propertyName] AS oldValue SET container[property] = ` + change +
-				` RETURN container, property, oldValue, container[property] AS newValue`,
-		}
-	}
-	number := fn.Param{Name: "number", Types: fn.Number}
 	return []*fn.Procedure{
-		atomic("apoc.atomic.add", "adds a number to a property", number, changed, `coalesce(oldValue, 0) + number`),
-		atomic("apoc.atomic.subtract", "subtracts a number from a property", number, changed, `coalesce(oldValue, 0) - number`),
-		atomic("apoc.atomic.concat", "adds a text to the end of a property", fn.Param{Name: "string", Types: fn.Text}, changed, `coalesce(oldValue, '') + string`),
 		{
+			Name: "apoc.text.phoneticDelta", Description: "the Soundex codes of two words, and in how many places they are equal",
+			Params: []fn.Param{{Name: "text1", Types: fn.Text}, {Name: "text2", Types: fn.Text}}, Columns: []string{"phonetic1", "phonetic2", "delta"},
+			Query: `WITH apoc.text.phonetic(apoc.text.replace(text1, '\\W', '')) AS phonetic1, apoc.text.phonetic(apoc.text.replace(text2, '\\W', '')) AS phonetic2
+				RETURN phonetic1, phonetic2, size([i IN range(0, 3) WHERE i < size(phonetic1) AND substring(phonetic1, i, 1) = substring(phonetic2, i, 1)]) AS delta`,
+		}, {
 			Name: "apoc.coll.partition", Description: "the list cut into lists of this size, each in a row", Params: []fn.Param{valueList, {Name: "batchSize", Types: fn.Integer}},
 			Columns: []string{"value"}, Query: `UNWIND apoc.coll.partition(values, batchSize) AS value RETURN value`,
 		}, {
@@ -42,29 +32,23 @@ func everydayProcedures() []*fn.Procedure {
 			Query: `UNWIND range(0, size(nodes) - 2) AS i WITH nodes[i] AS a, nodes[i + 1] AS b, type, coalesce(toBoolean(config.avoidDuplicates), false) AS avoid
 				CALL (a, b, type, avoid) { FILTER NOT (avoid AND EXISTS { (a)-[:$(type)]-(b) }) CREATE (a)-[:$(type)]->(b) }`,
 		}, {
-			Name: "apoc.schema.properties.distinct", Description: "the values of a property as a list", Params: []fn.Param{{Name: "label", Types: fn.Text}, keyText},
-			Columns: []string{"value"}, Query: `MATCH (n:$(label)) RETURN collect(DISTINCT n[key]) AS value`,
+			Name: "apoc.coll.pairWithOffset", Description: "each item with the one `offset` places further on, or `null`, each in a row",
+			Params: []fn.Param{{Name: "coll", Types: fn.List}, {Name: "offset", Types: fn.Integer}}, Columns: []string{"value"},
+			Query: `UNWIND apoc.coll.pairWithOffset(coll, offset) AS value RETURN value`,
 		}, {
-			Name: "apoc.schema.properties.distinctCount", Description: "the values of a property and how often they occur", Params: []fn.Param{{Name: "label", Types: fn.Text}, keyText},
-			Columns: []string{"label", "key", "value", "count"},
-			Query:   `MATCH (n:$(label)) WHERE n[key] IS NOT NULL RETURN label, key, n[key] AS value, count(*) AS count`,
-		}, {
-			Name: "apoc.help", Description: "the functions and procedures whose names contain a text", Params: []fn.Param{{Name: "proc", Types: fn.Text}},
-			Columns: []string{"type", "name", "text", "signature", "roles", "writes", "core"}, Call: help,
+			Name: "apoc.help", Description: "the functions and procedures whose names contain a text; with `+` at its end, also their descriptions", Params: []fn.Param{{Name: "proc", Types: fn.Text}},
+			Columns: []string{"type", "name", "text", "signature", "roles", "writes", "core", "isDeprecated"}, Call: help,
 		},
 	}
 }
 
 func help(_ *fn.Context, args []value.Value, yield func([]value.Value) error) error {
-	search := ""
-	if !args[0].IsNull() {
-		search = strings.ToLower(strings.TrimSuffix(args[0].Str(), "+"))
-	}
+	search, inText := strings.CutSuffix(strings.ToLower(textOrEmpty(args[0])), "+")
 	tell := func(kind, name, text, signature string, writes bool) error {
-		if !strings.Contains(strings.ToLower(name), search) {
+		if !strings.Contains(strings.ToLower(name), search) && !(inText && strings.Contains(strings.ToLower(text), search)) {
 			return nil
 		}
-		return yield([]value.Value{value.String(kind), value.String(name), value.String(text), value.String(signature), empty, value.Bool(writes), value.Bool(true)})
+		return yield([]value.Value{value.String(kind), value.String(name), value.String(text), value.String(signature), empty, value.Bool(writes), value.Bool(true), value.Bool(false)})
 	}
 	for _, p := range Procedures() {
 		if err := tell("procedure", p.Name, p.Description, p.Signature(), p.Writes); err != nil {

@@ -42,7 +42,7 @@ func exportProcedures() []*fn.Procedure {
 		{"graph", "a map's `nodes` and `relationships`", []fn.Param{{Name: "graph", Types: fn.Map}}, exportGraphMap},
 		{"query", "the result of a reading query", []fn.Param{{Name: "statement", Types: fn.Text}}, exportResult},
 	}
-	script := &exportFormat{"cypher", writeCypher, nil, []string{"separateFiles", "multipleRelationshipsWithType"}}
+	script := &exportFormat{"cypher", writeCypher, nil, nil}
 	all := []*fn.Procedure{script.procedure(exportSource{"schema", "the indexes and constraints", nil, exportSchema})}
 	for _, f := range []*exportFormat{
 		{"json", writeJSONGraph, writeJSONRows, nil}, {"csv", writeCSVGraph, writeCSVRows, []string{"bulkImport", "useTypes"}}, script,
@@ -68,7 +68,7 @@ func (f *exportFormat) procedure(source exportSource) *fn.Procedure {
 		if err := e.configure(args[len(args)-2], args[len(args)-1]); err != nil {
 			return err
 		}
-		e.text = e.batch.NewTextBuilder()
+		e.begin(when(f.rows == nil, "cypherStatements", "data"))
 		if err := source.write(e, args); err != nil {
 			return err
 		}
@@ -76,31 +76,6 @@ func (f *exportFormat) procedure(source exportSource) *fn.Procedure {
 	}
 	return p
 }
-
-// account is a context that remembers what it has charged, so that it can release it.
-type account struct {
-	fn.Context
-	tab tab
-}
-
-// tab implements fn.Budget.
-type tab struct {
-	outer *fn.Context
-	bytes int
-}
-
-func (t *tab) Charge(bytes int64) error {
-	t.bytes += int(bytes)
-	return t.outer.Charge(int(bytes))
-}
-
-func newAccount(c *fn.Context) *account {
-	a := &account{Context: fn.Context{Graph: c.Graph, Before: c.Before}, tab: tab{outer: c}}
-	a.Budget = &a.tab
-	return a
-}
-
-func (a *account) release() error { return a.Charge(-a.tab.bytes) }
 
 // export is a running export. It yields a row for each batch; the texts of all rows together are the document.
 type export struct {
@@ -111,7 +86,14 @@ type export struct {
 	yield   func([]value.Value) error
 	// scratch pays for reading one entity or row, and batch for the text that has not been yielded.
 	scratch, batch *account
-	text           *fn.TextBuilder
+	// text is being written, for a column. texts holds it and those of other columns.
+	text   *fn.TextBuilder
+	column string
+	texts  map[string]*fn.TextBuilder
+	// streams is false if the whole document is one row.
+	streams bool
+	// compression is the configuration that makes bytes of each text, or null.
+	compression value.Value
 
 	source                           string
 	began, batchSize, batches        int64
@@ -125,11 +107,12 @@ const defaultExportBatch = 20000
 func (e *export) configure(file, config value.Value) error {
 	e.config = settings{m: mapOrEmpty(config)}
 	s := &e.config
-	if !file.IsNull() && file.Str() != "" || !s.flag("stream", false) && !s.flag("streamStatements", false) {
+	e.streams = s.flag("stream", false) || s.flag("streamStatements", false)
+	if textOrEmpty(file) != "" {
 		return unsupported("an export to a file", "pass null as the file and {stream: true}, and write the text in your program")
 	}
 	if word := s.word("compression"); word != "" && word != "NONE" {
-		return unsupported("the option compression", "compress the text in your program")
+		e.compression = record("compression", value.String(word), "charset", s.get("charset", fn.Text))
 	}
 	for _, name := range e.format.refused {
 		if s.flag(name, false) {
@@ -169,6 +152,17 @@ func milliseconds(c *fn.Context) int64 {
 	return now.EpochSeconds*1000 + int64(now.Nano)/1e6
 }
 
+// begin directs what is written to a column.
+func (e *export) begin(column string) {
+	if e.texts == nil {
+		e.texts = map[string]*fn.TextBuilder{}
+	}
+	if e.texts[column] == nil {
+		e.texts[column] = e.batch.NewTextBuilder()
+	}
+	e.text, e.column = e.texts[column], column
+}
+
 // add appends to the text. An error is reported by the next call of wrote or emit.
 func (e *export) add(parts ...string) {
 	for _, part := range parts {
@@ -185,7 +179,7 @@ func (e *export) wrote() error {
 
 // flush yields the text if a batch is full.
 func (e *export) flush() error {
-	if e.pending < e.batchSize {
+	if e.pending < e.batchSize || !e.streams {
 		return nil
 	}
 	return e.emit(false)
@@ -199,25 +193,30 @@ func (e *export) next() error {
 	return e.flush()
 }
 
-func (e *export) emit(done bool) error {
-	text, err := e.text.Value()
-	if err != nil {
-		return err
-	}
+func (e *export) emit(done bool) (err error) {
 	e.batches++
 	fields := record(
 		"source", value.String(e.source), "format", value.String(e.format.name), "nodes", value.Int(e.nodes), "relationships", value.Int(e.relationships),
 		"properties", value.Int(e.properties), "time", value.Int(milliseconds(e.context)-e.began), "rows", value.Int(e.rows),
-		"batchSize", value.Int(e.batchSize), "batches", value.Int(e.batches), "done", value.Bool(done), "data", text, "cypherStatements", text,
+		"batchSize", value.Int(e.batchSize), "batches", value.Int(e.batches), "done", value.Bool(done),
 	).Map()
 	row := make([]value.Value, len(e.columns))
 	for i, column := range e.columns {
-		row[i], _ = fields.Lookup(column)
+		if row[i], _ = fields.Lookup(column); e.texts[column] == nil {
+			continue
+		}
+		if row[i], err = e.texts[column].Value(); err == nil && !e.compression.IsNull() {
+			row[i], err = compress(&e.batch.Context, []value.Value{row[i], e.compression})
+		}
+		if err != nil {
+			return err
+		}
 	}
 	if err := e.yield(row); err != nil {
 		return err
 	}
-	e.pending, e.text = 0, e.batch.NewTextBuilder()
+	e.pending, e.texts = 0, nil
+	e.begin(e.column)
 	return e.batch.release()
 }
 

@@ -14,6 +14,9 @@ import (
 // A node that no constraint identifies has this label and property while the script runs.
 const importLabel, importKey, importConstraint = "UNIQUE IMPORT LABEL", "UNIQUE IMPORT ID", "UNIQUE_IMPORT_NAME"
 
+// importRelationshipKey is the property that tells parallel relationships apart while the script runs.
+const importRelationshipKey = "`UNIQUE IMPORT ID REL`"
+
 // shell holds the commands of the program that will run a script.
 type shell struct {
 	begin, commit, schemaAwait string
@@ -22,12 +25,30 @@ type shell struct {
 
 var shells = map[string]shell{"cypher-shell": {":begin\n", ":commit\n", "", true}, "neo4j-shell": {"BEGIN\n", "COMMIT\n", "SCHEMA AWAIT\n", false}}
 
+// scriptStyle is what a cypherFormat does.
+type scriptStyle struct {
+	// nodeVerb and relationshipVerb are CREATE or MERGE. Without a nodeVerb, the nodes exist already.
+	nodeVerb, relationshipVerb string
+	// nodeSet and relationshipSet begin the clause that sets properties after a MERGE.
+	nodeSet, relationshipSet string
+	// whole is false for a script that adds to a database, and neither creates a schema nor cleans up.
+	whole bool
+}
+
+var scriptStyles = map[string]scriptStyle{
+	"create": {"CREATE", "CREATE", " SET ", " SET ", true}, "updateAll": {"MERGE", "MERGE", " SET ", " SET ", true},
+	"addStructure": {"MERGE", "CREATE", " ON CREATE SET ", " SET ", false}, "updateStructure": {"", "MERGE", "", " ON CREATE SET ", false},
+}
+
 // cypherExport writes the script of an export.
 type cypherExport struct {
 	*export
 	shell shell
-	// verb is CREATE or MERGE.
-	verb string
+	style scriptStyle
+	// separate puts each part of the script into a column of its own. parallel tells relationships with the same type and ends apart.
+	separate, parallel bool
+	// asParameter sets the rows of an UNWIND with a command of the shell.
+	asParameter bool
 	// unwindSize is the number of entities in an UNWIND; 0 for a statement for each.
 	unwindSize              int
 	awaitSeconds            int64
@@ -39,14 +60,14 @@ type cypherExport struct {
 func newCypherExport(e *export) (*cypherExport, error) {
 	s := &e.config
 	w := &cypherExport{
-		export: e, shell: shells[s.choice("format", "cypher-shell", "neo4j-shell", "plain")], verb: "CREATE", unique: map[string][]string{},
+		export: e, shell: shells[s.choice("format", "cypher-shell", "neo4j-shell", "plain")], unique: map[string][]string{},
+		style:        scriptStyles[s.choice("cypherFormat", "create", "updateAll", "addStructure", "updateStructure")],
+		parallel:     s.flag("multipleRelationshipsWithType", false),
 		awaitSeconds: s.number("awaitForIndexes", 300), indexNames: s.flag("saveIndexNames", false), ifNotExists: s.flag("ifNotExists", false),
 	}
-	if s.choice("cypherFormat", "create", "updateAll") == "updateAll" {
-		w.verb = "MERGE"
-	}
 	optimizations := settings{m: mapOrEmpty(s.get("useOptimizations", fn.Map))}
-	if optimizations.choice("type", "UNWIND_BATCH", "NONE") != "NONE" {
+	if kind := optimizations.choice("type", "UNWIND_BATCH", "UNWIND_BATCH_PARAMS", "NONE"); kind != "NONE" {
+		w.asParameter = kind == "UNWIND_BATCH_PARAMS" && w.shell == shells["cypher-shell"]
 		if w.unwindSize = int(optimizations.number("unwindBatchSize", 20)); w.unwindSize < 1 {
 			s.fail(invalid("unwindBatchSize must be at least 1"))
 		}
@@ -138,24 +159,61 @@ func writeCypher(e *export, s *selection) error {
 	if err != nil {
 		return err
 	}
+	if w.separate = e.config.flag("separateFiles", false); w.separate {
+		e.texts = nil
+	}
 	used, unidentified, err := w.survey(s)
-	if err != nil {
+	if err = cmp.Or(err, e.config.err); err != nil {
 		return err
 	}
-	w.schema(func(entity graph.EntityKind, name string) bool { return s.whole || used[entity][name] }, unidentified > 0)
-	for _, entities := range []entitySequence{s.nodes, s.relationships} {
-		if err := w.inBatches(entities); err != nil {
-			return err
-		}
+	// As in APOC, nodes in an UNWIND come after the schema, and single ones before it.
+	if w.unwindSize == 0 {
+		err = w.writeNodes(s)
 	}
-	label, key := ast.QuoteName(importLabel), ast.QuoteName(importKey)
-	for left := unidentified; left > 0 && w.text.Err() == nil; left -= e.batchSize {
-		w.add(w.shell.begin, "MATCH (n:", label, ")  WITH n LIMIT ", strconv.FormatInt(e.batchSize, 10), " REMOVE n:", label, " REMOVE n.", key, ";\n", w.shell.commit)
+	w.schema(func(entity graph.EntityKind, name string) bool { return s.whole || used[entity][name] }, unidentified > 0, s.whole)
+	if w.unwindSize > 0 {
+		err = w.writeNodes(s)
 	}
-	if unidentified > 0 {
+	if w.section("relationshipStatements"); err == nil {
+		err = w.inBatches(s.relationships)
+	}
+	if err == nil {
+		w.cleanUp(unidentified, s.relationships.count)
+	}
+	return err
+}
+
+// section begins a part of the script.
+func (w *cypherExport) section(column string) {
+	if w.separate {
+		w.begin(column)
+	}
+}
+
+func (w *cypherExport) writeNodes(s *selection) error {
+	if w.section("nodeStatements"); w.style.nodeVerb == "" {
+		return nil
+	}
+	return w.inBatches(s.nodes)
+}
+
+// cleanUp removes what identified nodes and relationships while the script ran.
+func (w *cypherExport) cleanUp(nodes int64, relationships int) {
+	w.section("cleanupStatements")
+	label, key, limit := ast.QuoteName(importLabel), ast.QuoteName(importKey), strconv.FormatInt(w.batchSize, 10)
+	for left := nodes; w.style.whole && left > 0 && w.text.Err() == nil; left -= w.batchSize {
+		w.add(w.shell.begin, "MATCH (n:", label, ")  WITH n LIMIT ", limit, " REMOVE n:", label, " REMOVE n.", key, ";\n", w.shell.commit)
+	}
+	if w.style.whole && nodes > 0 {
 		w.add(w.shell.begin, "DROP CONSTRAINT ", importConstraint, ";\n", w.shell.commit)
 	}
-	return nil
+	for left := int64(relationships); w.marksRelationships() && left > 0 && w.text.Err() == nil; left -= w.batchSize {
+		w.add(w.shell.begin, "MATCH ()-[r]->() WHERE r.", importRelationshipKey, " IS NOT NULL WITH r LIMIT ", limit, " REMOVE r.", importRelationshipKey, ";\n", w.shell.commit)
+	}
+}
+
+func (w *cypherExport) marksRelationships() bool {
+	return w.parallel && (w.unwindSize > 0 || w.style.relationshipVerb == "MERGE")
 }
 
 // survey returns the labels and types of a selection, and how many of its nodes no constraint identifies.
@@ -212,127 +270,4 @@ func (w *cypherExport) inBatches(entities entitySequence) error {
 		order, groups = nil, map[string][]value.Value{}
 		return cmp.Or(held.release(), w.flush())
 	})
-}
-
-// ends returns the nodes and the quoted type of a relationship.
-func (w *cypherExport) ends(v value.Value) (start, end exportedNode, typ string, err error) {
-	r, _ := w.scratch.Graph.Relationship(v.RelationshipID())
-	if start, err = w.node(value.Node(r.Start)); err == nil {
-		end, err = w.node(value.Node(r.End))
-	}
-	return start, end, ast.QuoteName(w.scratch.Graph.TypeName(r.Type)), err
-}
-
-// clauses returns what follows the UNWIND of an entity; "" if there is no UNWIND.
-func (w *cypherExport) clauses(v value.Value) (string, error) {
-	if w.unwindSize == 0 {
-		return "", nil
-	}
-	if v.Kind() == value.KindRelationship {
-		start, end, typ, err := w.ends(v)
-		return "MATCH " + start.pattern("start", "row.start") + "\nMATCH " + end.pattern("end", "row.end") + "\n" +
-			w.verb + " (start)-[r:" + typ + "]->(end) SET r += row.properties", err
-	}
-	n, err := w.node(v)
-	text := w.verb + " " + n.pattern("n", "row") + " SET n += row.properties"
-	if len(n.labels) > 0 {
-		text += " SET n" + joinNames(n.labels, ":", "")
-	}
-	return text, err
-}
-
-func (w *cypherExport) group(clauses string, entities []value.Value) error {
-	for part := range slices.Chunk(entities, max(w.unwindSize, 1)) {
-		write, before, after := w.row, "UNWIND [", "] AS row\n"+clauses+";\n"
-		if w.unwindSize == 0 {
-			write, before, after = w.statement, "", ";\n"
-		}
-		for _, v := range part {
-			w.add(before)
-			properties, err := w.count(v)
-			if err = cmp.Or(err, checkLiterals(properties)); err == nil {
-				err = write(v, properties)
-			}
-			if err := cmp.Or(err, w.wrote()); err != nil {
-				return err
-			}
-			before = ", "
-		}
-		w.add(after)
-	}
-	return nil
-}
-
-// row writes an entity as an item of UNWIND.
-func (w *cypherExport) row(v value.Value, properties *value.Map) error {
-	if v.Kind() == value.KindNode {
-		n, err := w.node(v)
-		if err != nil {
-			return err
-		}
-		w.add("{")
-		writeEntries(w.text, n.inRow(), "", ":")
-		properties = n.rest
-	} else {
-		start, end, _, err := w.ends(v)
-		if err != nil {
-			return err
-		}
-		w.add("{start: ")
-		writeLiteral(w.text, value.MapOf(start.inRow()))
-		w.add(", end: ")
-		writeLiteral(w.text, value.MapOf(end.inRow()))
-	}
-	w.add(", properties:")
-	writeLiteral(w.text, value.MapOf(properties))
-	w.add("}")
-	return nil
-}
-
-// statement writes an entity as a statement of its own.
-func (w *cypherExport) statement(v value.Value, properties *value.Map) error {
-	if v.Kind() == value.KindNode {
-		n, err := w.node(v)
-		w.nodeStatement(&n)
-		return err
-	}
-	start, end, typ, err := w.ends(v)
-	w.add("MATCH ")
-	w.lookup("n1", &start)
-	w.add(", ")
-	w.lookup("n2", &end)
-	w.add(" ", w.verb, " (n1)-[r:", typ)
-	if w.verb == "CREATE" && properties.Len() > 0 {
-		w.add(" ")
-		writeLiteral(w.text, value.MapOf(properties))
-	}
-	w.add("]->(n2)")
-	if w.verb == "MERGE" && properties.Len() > 0 {
-		w.add(" SET ")
-		writeEntries(w.text, properties, "r.", "=")
-	}
-	return err
-}
-
-func (w *cypherExport) nodeStatement(n *exportedNode) {
-	if w.verb == "CREATE" {
-		w.add("CREATE (", joinNames(append(n.labels, n.label), ":", ""), " {")
-		if writeEntries(w.text, n.rest, "", ":"); n.rest.Len() > 0 {
-			w.add(", ")
-		}
-		writeEntries(w.text, n.id, "", ":")
-		w.add("})")
-		return
-	}
-	w.add("MERGE ")
-	w.lookup("n", n)
-	before := " SET "
-	if n.rest.Len() > 0 {
-		w.add(before)
-		writeEntries(w.text, n.rest, "n.", "=")
-		before = ", "
-	}
-	if len(n.labels) > 0 {
-		w.add(before, joinNames(n.labels, "n:", ", "))
-	}
 }

@@ -16,12 +16,13 @@ func exportSchema(e *export, _ []value.Value) error {
 	if err != nil {
 		return err
 	}
-	w.schema(func(graph.EntityKind, string) bool { return true }, false)
+	w.schema(func(graph.EntityKind, string) bool { return true }, false, true)
 	return nil
 }
 
-// schema writes the indexes and constraints of the labels and types that are wanted.
-func (w *cypherExport) schema(wanted func(graph.EntityKind, string) bool, importIDs bool) {
+// schema writes the indexes and constraints of the labels and types that are wanted. The script of a whole database always waits for its indexes.
+func (w *cypherExport) schema(wanted func(graph.EntityKind, string) bool, importIDs, whole bool) {
+	w.section("schemaStatements")
 	indexes := slices.DeleteFunc(w.scratch.Graph.Indexes(), func(x graph.IndexDefinition) bool {
 		return !slices.ContainsFunc(x.LabelsOrTypes, func(name string) bool { return wanted(x.Entity, name) })
 	})
@@ -34,15 +35,17 @@ func (w *cypherExport) schema(wanted func(graph.EntityKind, string) bool, import
 	}
 	w.add(w.shell.begin)
 	for i := range indexes {
-		if indexes[i].OwningConstraint == "" {
+		if indexes[i].OwningConstraint == "" && w.style.whole {
 			w.index(&indexes[i])
 		}
 	}
 	for i := range constraints {
-		w.constraint(&constraints[i])
+		if w.style.whole {
+			w.constraint(&constraints[i])
+		}
 	}
 	w.add(w.shell.commit, w.shell.schemaAwait)
-	if w.shell.awaitsIndexes && len(indexes) > 0 {
+	if w.shell.awaitsIndexes && (whole || len(indexes) > 0) {
 		w.add("CALL db.awaitIndexes(", strconv.FormatInt(w.awaitSeconds, 10), ");\n")
 	}
 }
@@ -68,18 +71,20 @@ func (w *cypherExport) index(x *graph.IndexDefinition) {
 func (w *cypherExport) constraint(x *graph.ConstraintDefinition) {
 	w.add("CREATE CONSTRAINT ", ast.QuoteVariable(x.Name))
 	properties := w.target(x.Entity, "node", []string{x.LabelOrType}, x.Properties)
-	rule := "UNIQUE"
-	switch {
-	case x.Kind == graph.Exists:
-		rule = "NOT NULL"
-	case x.Kind == graph.Typed:
-		rule = ":: " + x.PropertyType.String()
-	case x.Kind == graph.Key && x.Entity == graph.NodeEntity:
-		rule = "NODE KEY"
-	case x.Kind == graph.Key:
-		rule = "RELATIONSHIP KEY"
+	w.add(" REQUIRE (", properties, ") IS ", requirement(x), ";\n")
+}
+
+// requirement returns what follows IS in a constraint.
+func requirement(x *graph.ConstraintDefinition) string {
+	switch x.Kind {
+	case graph.Exists:
+		return "NOT NULL"
+	case graph.Typed:
+		return ":: " + x.PropertyType.String()
+	case graph.Key:
+		return when(x.Entity == graph.NodeEntity, "NODE KEY", "RELATIONSHIP KEY")
 	}
-	w.add(" REQUIRE (", properties, ") IS ", rule, ";\n")
+	return "UNIQUE"
 }
 
 // target writes IF NOT EXISTS and FOR, and returns the properties as a list of expressions.

@@ -52,6 +52,8 @@ type entitySet struct {
 	context              *fn.Context
 	seen                 map[[2]uint64]bool
 	nodes, relationships []value.Value
+	// met counts the entities that were added, also those that it had already.
+	met int
 }
 
 // add adds the nodes and relationships in a value, also those in its lists, maps and paths.
@@ -87,7 +89,7 @@ func (s *entitySet) add(v value.Value) error {
 
 func (s *entitySet) addEntity(list *[]value.Value, v value.Value, id uint64) error {
 	key := [2]uint64{uint64(v.Kind()), id}
-	if s.seen[key] {
+	if s.met++; s.seen[key] {
 		return s.context.Charge(0)
 	}
 	if !exists(s.context, v) {
@@ -103,21 +105,36 @@ func (s *entitySet) addEntity(list *[]value.Value, v value.Value, id uint64) err
 	return nil
 }
 
-// addBetween adds the relationships between the nodes.
-func (s *entitySet) addBetween() error {
-	g := s.context.Graph
-	all := g.Relationships()
-	for id, ok := all.Next(); ok; id, ok = all.Next() {
-		r, _ := g.Relationship(id)
-		err := s.context.Charge(0)
-		if err == nil && s.hasNode(r.Start) && s.hasNode(r.End) {
-			err = s.add(value.Relationship(id))
-		}
-		if err != nil {
+// addEnds adds the nodes at the ends of the relationships.
+func (s *entitySet) addEnds() error {
+	for _, v := range s.relationships {
+		r, _ := s.context.Graph.Relationship(v.RelationshipID())
+		if err := s.add(value.List([]value.Value{value.Node(r.Start), value.Node(r.End)})); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// addBetween adds the relationships between the nodes, in the order of their ids.
+func (s *entitySet) addBetween() error {
+	found := items{context: s.context}
+	for _, node := range s.nodes {
+		err := eachRelationship(s.context, node.NodeID(), []follow{{direction: graph.Outgoing}}, func(e *graph.Expansion) error {
+			if !s.hasNode(e.Other()) {
+				return nil
+			}
+			return found.add(value.Relationship(e.Relationship()))
+		})
+		if err != nil {
+			return err
+		}
+	}
+	ordered, err := sortedBy(s.context, found.list, value.Compare)
+	if err != nil {
+		return err
+	}
+	return s.add(ordered)
 }
 
 func (s *entitySet) hasNode(id graph.NodeID) bool {

@@ -26,7 +26,7 @@ func allFunctions() []*fn.Function {
 	all := slices.Concat(listFunctions(), setFunctions(), entityFunctions(), typeFunctions(), utilityFunctions(), queryFunctions(),
 		convertFunctions(), dateFunctions(), mapFunctions(), sortFunctions(),
 		textFunctions(), letterFunctions(), distanceFunctions(), patternFunctions(), encodingFunctions(), schemaFunctions(), nodeFunctions(), pathFunctions(), aggregateFunctions(), numberFunctions(), everydayFunctions(),
-		exactFunctions(), identifierFunctions(), scoreFunctions(),
+		exactFunctions(), identifierFunctions(), scoreFunctions(), fingerprintFunctions(), compressionFunctions(), xmlFunctions(),
 	)
 	slices.SortFunc(all, func(a, b *fn.Function) int { return strings.Compare(a.Name, b.Name) })
 	return all

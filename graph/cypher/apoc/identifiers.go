@@ -20,7 +20,7 @@ func identifierFunctions() []*fn.Function {
 		define("apoc.create.uuidBase64ToHex", "such a UUID in its usual form", fn.Text, uuidToHex, need("base64Uuid", fn.Text)),
 		define("apoc.create.uuidHexToBase64", "a UUID in Base64", fn.Text, uuidToBase64, need("uuid", fn.Text)),
 		define("apoc.data.url", "a map of a URL's `protocol`, `user`, `host`, `port`, `path`, `file`, `query` and `anchor`; `null` if it is none", fn.Map, urlParts, need("url", fn.Text)),
-		define("apoc.text.bytes", "the bytes of the text in UTF-8", fn.List, textAsBytes, text, or("charset", fn.Text, value.String("UTF-8"))),
+		define("apoc.text.bytes", "the bytes of the text in a `charset` of `apoc.util.compress()`", fn.List, textAsBytes, text, or("charset", fn.Text, value.String("UTF-8"))),
 		define("apoc.text.hexCharAt", "the code point of a character in hexadecimal digits", fn.Text, hexCharAt, text, need("index", fn.Integer)),
 	}
 }
@@ -94,11 +94,11 @@ func urlParts(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func textAsBytes(c *fn.Context, args []value.Value) (value.Value, error) {
-	if charset := args[1].Str(); !strings.EqualFold(charset, "UTF-8") && !strings.EqualFold(charset, "UTF8") {
-		return value.Null, unsupported("another charset than UTF-8", "convert the text in your program")
+	data, err := encoded(c, args[0], args[1])
+	if err != nil {
+		return value.Null, err
 	}
-	text := args[0].Str()
-	return c.ListOf(len(text), func(i int) (value.Value, error) { return value.Int(int64(text[i])), nil })
+	return c.ListOf(len(data.Bytes()), func(i int) (value.Value, error) { return value.Int(int64(data.Bytes()[i])), nil })
 }
 
 func hexCharAt(c *fn.Context, args []value.Value) (value.Value, error) {

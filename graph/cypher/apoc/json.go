@@ -44,6 +44,8 @@ func (w *jsonWriter) value(v value.Value) error {
 		return w.value(document)
 	case value.KindPoint:
 		return w.point(v.Point())
+	case value.KindLocalTime, value.KindTime, value.KindLocalDateTime, value.KindDateTime:
+		v = value.String(javaTime(value.FormatTemporal(v)))
 	}
 	w.out = value.AppendJSON(w.out, v)
 	return w.charge()
@@ -124,7 +126,6 @@ func documentOf(c *fn.Context, v value.Value) (value.Value, error) {
 		if err != nil {
 			return value.Null, err
 		}
-		document.Set("type", value.String("node"))
 		return value.MapOf(document.Map()), nil
 	case value.KindRelationship:
 		return relationshipDocument(c, v)
@@ -142,6 +143,7 @@ func nodeDocument(c *fn.Context, v value.Value) (*value.MapBuilder, error) {
 	}
 	b := &value.MapBuilder{}
 	b.Set("id", value.String(strconv.FormatUint(uint64(v.NodeID()), 10)))
+	b.Set("type", value.String("node"))
 	if names := c.Graph.LabelStrings(v.NodeID()); len(names) > 0 {
 		b.Set("labels", texts(names))
 	}

@@ -35,6 +35,8 @@ func mapFunctions() []*fn.Function {
 			m, or("keys", fn.List, empty), or("addNullsForMissing", fn.Boolean, value.Bool(false))),
 		define("apoc.map.sortedProperties", "the entries as `[key, value]`, sorted by key", fn.List, sortedProperties, m, or("ignoreCase", fn.Boolean, value.Bool(true))),
 		define("apoc.map.flatten", "the map without inner maps: `{a: {b: 1}}` becomes `{'a.b': 1}`", fn.Map, flattenMap, m, delimiter),
+		define("apoc.map.updateTree", "nested maps, each with the entries added that a list of `[value, map]` has for its value of the key", fn.Map, updateTree,
+			need("tree", fn.Map), need("key", fn.Text), need("data", fn.List)),
 		define("apoc.map.unflatten", "the reverse of `apoc.map.flatten()`", fn.Map, unflattenMap, m, delimiter),
 		reads(define("apoc.map.groupBy", "a map from the value of the key to the node, relationship or map that has it", fn.Map, groupBy(false), holders, key)),
 		reads(define("apoc.map.groupByMulti", "the same with lists of all that have the value", fn.Map, groupBy(true), holders, key)),

@@ -20,10 +20,31 @@ func mergeProcedures() []*fn.Procedure {
 		},
 		Optional: 1, Columns: []string{"rel"}, Writes: true, Call: mergeRelationship,
 	}
-	eagerNode, eagerRelationship := node, relationship
-	eagerNode.Name, eagerNode.Description = "apoc.merge.node.eager", "the same as `apoc.merge.node`"
-	eagerRelationship.Name, eagerRelationship.Description = "apoc.merge.relationship.eager", "the same as `apoc.merge.relationship`"
-	return []*fn.Procedure{&node, &eagerNode, &relationship, &eagerRelationship}
+	var all []*fn.Procedure
+	for _, plain := range []*fn.Procedure{&node, &relationship} {
+		counting := *plain
+		counting.Name, counting.Description = plain.Name+"WithStats", "`"+plain.Name+"` with the counts of what it has changed"
+		counting.Columns, counting.Call = []string{"stats", plain.Columns[0]}, withStats(plain)
+		for _, p := range []*fn.Procedure{plain, &counting} {
+			eager := *p
+			eager.Name, eager.Description = p.Name+".eager", "the same as `"+p.Name+"`"
+			all = append(all, p, &eager)
+		}
+	}
+	return all
+}
+
+// withStats returns the code of a procedure that adds the counts of its changes to the rows of another.
+func withStats(p *fn.Procedure) func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+	return func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+		before, merged := changesSoFar(c), items{context: c}
+		err := p.Call(c, args, func(row []value.Value) error { return merged.add(row[0]) })
+		stats := changesSince(c, before)
+		for i := 0; i < len(merged.list) && err == nil; i++ {
+			err = yield([]value.Value{stats, merged.list[i]})
+		}
+		return err
+	}
 }
 
 // quoted returns a name in backticks.

@@ -2,6 +2,7 @@ package apoc
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -42,6 +43,54 @@ func countEnds(c *fn.Context) (map[labelledEnd]int64, error) {
 	return counts, nil
 }
 
+// survey returns the labels and patterns of the graph. The configuration can name the labels and types to include or exclude.
+func survey(c *fn.Context, config value.Value) (*describe.Description, error) {
+	g := c.Graph
+	labels, types, err := metaFilters(c, config)
+	if err != nil {
+		return nil, err
+	}
+	d := &describe.Description{Indexes: g.Indexes(), Constraints: g.Constraints()}
+	for _, label := range describe.Labels(g) {
+		if label.Count > 0 && !labels.leavesOut(label.Name) {
+			d.Labels = append(d.Labels, describe.Name{NameCount: label})
+		}
+	}
+	slices.SortFunc(d.Labels, func(a, b describe.Name) int { return strings.Compare(a.Name, b.Name) })
+	if err := c.Charge(profileBytes * len(d.Labels)); err != nil {
+		return nil, err
+	}
+	found, err := findPatterns(c)
+	for _, p := range found {
+		if !labels.leavesOut(p.From) && !types.leavesOut(p.Type) && !labels.leavesOut(p.To) {
+			d.Patterns = append(d.Patterns, p)
+		}
+	}
+	return d, err
+}
+
+// findPatterns returns each combination of a label, a type and a label that a relationship has.
+func findPatterns(c *fn.Context) (found []describe.Pattern, err error) {
+	g, seen := c.Graph, map[[2]labelledEnd]bool{}
+	var starts, ends []graph.Label
+	err = wholeGraph(c).relationships.each(func(v value.Value) error {
+		r, _ := g.Relationship(v.RelationshipID())
+		starts, ends = g.NodeLabels(r.Start, starts[:0]), g.NodeLabels(r.End, ends[:0])
+		for i := range len(starts) * len(ends) {
+			from, to := starts[i/len(ends)], ends[i%len(ends)]
+			key := [2]labelledEnd{{from, r.Type, true}, {to, r.Type, false}}
+			if err := c.Charge(when(seen[key], 0, profileBytes)); err != nil {
+				return err
+			}
+			if !seen[key] {
+				seen[key], found = true, append(found, describe.Pattern{From: g.LabelName(from), Type: g.TypeName(r.Type), To: g.LabelName(to)})
+			}
+		}
+		return c.Charge(0)
+	})
+	return found, err
+}
+
 func metaGraph(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	s, err := survey(c, args[0])
 	if err != nil {
@@ -51,7 +100,7 @@ func metaGraph(c *fn.Context, args []value.Value, yield func([]value.Value) erro
 	if err != nil {
 		return err
 	}
-	return schemagraph.Yield(c, &s.Description, func(p describe.Pattern) *value.Map {
+	return schemagraph.Yield(c, s, func(p describe.Pattern) *value.Map {
 		typ, _ := c.Graph.Type(p.Type)
 		from, _ := c.Graph.Label(p.From)
 		to, _ := c.Graph.Label(p.To)
@@ -62,7 +111,7 @@ func metaGraph(c *fn.Context, args []value.Value, yield func([]value.Value) erro
 	}, yield)
 }
 
-// statsColumns are the columns of apoc.meta.stats. The last one holds all others.
+// statsColumns are the columns of apoc.meta.stats. The last one holds all others but relTypesCount.
 var statsColumns = []string{"labelCount", "relTypeCount", "propertyKeyCount", "nodeCount", "relCount", "labels", "relTypes", "relTypesCount", "stats"}
 
 func metaStats(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
@@ -90,7 +139,7 @@ func metaStats(c *fn.Context, _ []value.Value, yield func([]value.Value) error) 
 		value.Int(int64(len(labels))), value.Int(int64(len(types))), value.Int(int64(len(c.Graph.PropertyKeyNames()))),
 		value.Int(int64(meta.Nodes)), value.Int(int64(meta.Relationships)), byLabel.value(), byPattern.value(), byType.value(),
 	}
-	return yield(append(row, value.MapOf(value.NewMap(slices.Clone(statsColumns[:len(row)]), slices.Clone(row)))))
+	return yield(append(row, value.MapOf(value.NewMap(slices.Clone(statsColumns[:len(row)-1]), slices.Clone(row[:len(row)-1])))))
 }
 
 func addPatternCounts(c *fn.Context, into *entries) error {

@@ -1,10 +1,14 @@
 package apoc
 
 import (
+	"cmp"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+
+	"golang.org/x/text/language"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
@@ -14,13 +18,14 @@ func numberFunctions() []*fn.Function {
 	text, pattern, lang := need("text", fn.Text), or("pattern", fn.Text, value.String("")), or("lang", fn.Text, value.String("en"))
 	angle := need("value", fn.Number)
 	all := []*fn.Function{
-		define("apoc.number.format", "the number as a text, by a pattern such as `'#,##0.00'`", fn.Text, formatNumber, need("number", fn.Number), pattern, lang),
+		define("apoc.number.format", "the number as a text, by a pattern such as `'#,##0.00'` or `'0.0;(0.0)'`", fn.Text, formatNumber, need("number", fn.Any), pattern, lang),
 		define("apoc.number.parseInt", "the integer at the start of a text such as `'1,234'`, or `null`", fn.Integer, parseNumber(true), text, pattern, lang),
 		define("apoc.number.parseFloat", "the number at the start of a text such as `'1,234.5'`, or `null`", fn.Float, parseNumber(false), text, pattern, lang),
 		define("apoc.number.arabicToRoman", "the number in Roman numerals", fn.Text, toRoman, need("number", fn.Integer)),
-		define("apoc.number.romanToArabic", "the number that Roman numerals stand for", fn.Integer, fromRoman, need("romanNumber", fn.Text)),
-		define("apoc.bitwise.op", "two integers combined bit by bit. Operators: `&`, `|`, `^`, `~`, `<<`, `>>`, `>>>`", fn.Integer, bitwise,
-			need("a", fn.Integer), need("operator", fn.Text), or("b", fn.Integer, value.Int(0))),
+		define("apoc.number.romanToArabic", "the number that the Roman numerals at the start of a text stand for, or 0", fn.Integer, fromRoman,
+			fill("romanNumber", fn.Text, value.String(""))),
+		define("apoc.bitwise.op", "two integers combined bit by bit. Operators: `&`, `|`, `^`, `~`, `<<`, `>>`, `>>>`, or words such as `'xor'` and `'left shift'`", fn.Integer, bitwise,
+			need("a", fn.Integer), need("operator", fn.Text), opt("b", fn.Integer)),
 	}
 	for name, v := range map[string]int64{
 		"maxLong": math.MaxInt64, "minLong": math.MinInt64, "maxInt": math.MaxInt32, "minInt": math.MinInt32, "maxByte": math.MaxInt8, "minByte": math.MinInt8,
@@ -53,7 +58,9 @@ func sigmoid(x float64) float64 { return 1 / (1 + math.Exp(-x)) }
 
 // decimalPattern is a pattern of Java's DecimalFormat.
 type decimalPattern struct {
-	prefix, suffix                    string
+	prefix, suffix string
+	// minusPrefix and minusSuffix stand around a negative number.
+	minusPrefix, minusSuffix          string
 	grouped                           bool
 	leastWhole, leastParts, mostParts int
 }
@@ -62,18 +69,41 @@ func parseDecimalPattern(text string) (decimalPattern, error) {
 	if text == "" {
 		text = "#,##0.###"
 	}
-	start, end := strings.IndexAny(text, "#0"), strings.LastIndexAny(text, "#0.")
-	if start < 0 || len(text) > maxPattern || strings.ContainsAny(text, ";E%") {
-		return decimalPattern{}, invalid("the number format %q is not supported: it can have #, 0, a comma and a point", text)
+	positive, negative, _ := strings.Cut(text, ";")
+	prefix, digits, suffix := splitDecimalPattern(positive)
+	if digits == "" || len(text) > maxPattern || strings.ContainsAny(text, "E%") {
+		return decimalPattern{}, invalid("the number format %q is not supported: it can have #, 0, a comma, a point and a semicolon", text)
 	}
-	whole, parts, _ := strings.Cut(text[start:end+1], ".")
-	return decimalPattern{
-		prefix: text[:start], suffix: text[end+1:], grouped: strings.Contains(whole, ","), leastWhole: strings.Count(whole, "0"),
+	whole, parts, _ := strings.Cut(digits, ".")
+	p := decimalPattern{
+		prefix: prefix, suffix: suffix, minusPrefix: "-" + prefix, minusSuffix: suffix, grouped: strings.Contains(whole, ","), leastWhole: strings.Count(whole, "0"),
 		leastParts: strings.Count(parts, "0"), mostParts: len(parts),
-	}, nil
+	}
+	if before, digits, after := splitDecimalPattern(negative); digits != "" && (before != prefix || after != suffix) {
+		p.minusPrefix, p.minusSuffix = before, after
+	}
+	return p, nil
+}
+
+func splitDecimalPattern(text string) (prefix, digits, suffix string) {
+	start, end := strings.IndexAny(text, "#0"), strings.LastIndexAny(text, "#0.")
+	if start < 0 {
+		return text, "", ""
+	}
+	return text[:start], text[start : end+1], text[end+1:]
+}
+
+// isLanguage reports whether a code is empty or begins with that of a language.
+func isLanguage(code string) bool {
+	base, _, _ := strings.Cut(strings.Replace(code[:min(len(code), maxShown)], "_", "-", 1), "-")
+	_, err := language.ParseBase(base)
+	return code == "" || err == nil
 }
 
 func formatNumber(_ *fn.Context, args []value.Value) (value.Value, error) {
+	if !fn.Number.Has(args[0].Kind()) || !isLanguage(args[2].Str()) {
+		return value.Null, nil
+	}
 	p, err := parseDecimalPattern(args[1].Str())
 	if err != nil {
 		return value.Null, err
@@ -100,7 +130,7 @@ func formatNumber(_ *fn.Context, args []value.Value) (value.Value, error) {
 		whole += "." + parts
 	}
 	if negative {
-		whole = "-" + whole
+		p.prefix, p.suffix = p.minusPrefix, p.minusSuffix
 	}
 	whole, err = localized(whole, args[2].Str())
 	return value.String(p.prefix + whole + p.suffix), err
@@ -108,7 +138,7 @@ func formatNumber(_ *fn.Context, args []value.Value) (value.Value, error) {
 
 // numberIn returns the number that a text begins with, in English and without separators of thousands. It returns "" if the text
 // lacks what the pattern has around its digits.
-func numberIn(text, pattern, language string) (string, error) {
+func numberIn(text, pattern, lang string) (string, error) {
 	text = strings.TrimSpace(text)
 	var suffix string
 	if pattern != "" {
@@ -116,12 +146,12 @@ func numberIn(text, pattern, language string) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		unsigned, negative := strings.CutPrefix(text, "-")
-		if !strings.HasPrefix(unsigned, p.prefix) {
+		if unsigned, negative := strings.CutPrefix(text, p.minusPrefix); negative && (p.minusPrefix != p.prefix || strings.HasSuffix(text, p.minusSuffix)) {
+			text, suffix = "-"+unsigned, p.minusSuffix
+		} else if unsigned, positive := strings.CutPrefix(text, p.prefix); positive {
+			text, suffix = unsigned, p.suffix
+		} else {
 			return "", nil
-		}
-		if text, suffix = unsigned[len(p.prefix):], p.suffix; negative {
-			text = "-" + text
 		}
 	}
 	rest := strings.TrimLeft(strings.TrimLeft(text, "+-"), "0123456789.,")
@@ -131,7 +161,7 @@ func numberIn(text, pattern, language string) (string, error) {
 	if !strings.HasPrefix(rest, suffix) {
 		return "", nil
 	}
-	number, err := localized(text[:len(text)-len(rest)], language) // it swaps both ways
+	number, err := localized(text[:len(text)-len(rest)], lang) // it swaps both ways
 	return strings.ReplaceAll(number, ",", ""), err
 }
 
@@ -163,10 +193,12 @@ func parseNumber(whole bool) fn.Body {
 	}
 }
 
-var numerals = []struct {
+type numeral struct {
 	text string
 	n    int64
-}{
+}
+
+var numerals = []numeral{
 	{"M", 1000}, {"CM", 900}, {"D", 500}, {"CD", 400}, {"C", 100}, {"XC", 90}, {"L", 50}, {"XL", 40}, {"X", 10}, {"IX", 9}, {"V", 5}, {"IV", 4}, {"I", 1},
 }
 
@@ -184,27 +216,29 @@ func toRoman(_ *fn.Context, args []value.Value) (value.Value, error) {
 	return value.String(b.String()), nil
 }
 
-func fromRoman(_ *fn.Context, args []value.Value) (value.Value, error) {
-	if len(args[0].Str()) > maxDigits {
-		return value.Null, invalid("%q is not a Roman number", args[0].Str())
-	}
-	rest, n := strings.ToUpper(args[0].Str()), int64(0)
-	for _, one := range numerals {
-		for strings.HasPrefix(rest, one.text) {
-			rest, n = rest[len(one.text):], n+one.n
+func fromRoman(c *fn.Context, args []value.Value) (value.Value, error) {
+	rest, n := args[0].Str(), int64(0)
+	for step := 0; ; step++ {
+		at := slices.IndexFunc(numerals, func(one numeral) bool { return strings.EqualFold(rest[:min(len(rest), len(one.text))], one.text) })
+		if err := c.Poll(step); at < 0 || err != nil {
+			return value.Int(n), err
 		}
+		rest, n = rest[len(numerals[at].text):], n+numerals[at].n
 	}
-	if rest != "" || n == 0 {
-		return value.Null, invalid("%q is not a Roman number", args[0].Str())
-	}
-	return value.Int(n), nil
 }
 
+// operatorWords are other names of the operators.
+var operatorWords = map[string]string{"and": "&", "or": "|", "xor": "^", "not": "~", "left shift": "<<", "right shift": ">>", "right shift unsigned": ">>>"}
+
 func bitwise(_ *fn.Context, args []value.Value) (value.Value, error) {
-	a, b := args[0].Int(), args[2].Int()
+	operator := strings.ToLower(args[1].Str()[:min(len(args[1].Str()), maxShown)])
+	if operator = cmp.Or(operatorWords[operator], operator); operator == "" || args[2].IsNull() && operator != "~" {
+		return value.Null, nil
+	}
+	a, b := args[0].Int(), when(args[2].IsNull(), args[0], args[2]).Int()
 	shift := uint64(b) & 63
 	results := map[string]int64{"&": a & b, "|": a | b, "^": a ^ b, "~": ^a, "<<": a << shift, ">>": a >> shift, ">>>": int64(uint64(a) >> shift)}
-	result, ok := results[args[1].Str()]
+	result, ok := results[operator]
 	if !ok {
 		return value.Null, invalid("there is no operator %q: use &, |, ^, ~, <<, >> or >>>", args[1].Str())
 	}

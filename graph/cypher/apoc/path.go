@@ -17,7 +17,7 @@ func pathFunctions() []*fn.Function {
 		}, path),
 		define("apoc.path.slice", "a part of a path: `length` relationships from the node at `offset` on", fn.Path, slicePath,
 			path, or("offset", fn.Integer, value.Int(0)), or("length", fn.Integer, value.Int(-1))),
-		define("apoc.path.combine", "two paths in one. The second begins where the first ends", fn.Path, combinePaths, need("path1", fn.Path), need("path2", fn.Path)),
+		define("apoc.path.combine", "two paths in one. The second begins where the first ends", fn.Path, combinePaths, may("path1", fn.Path), may("path2", fn.Path)),
 		reads(define("apoc.path.create", "a path from a node along relationships", fn.Path, createPath, need("startNode", fn.Node), or("rels", fn.List, empty))),
 	}
 }
@@ -33,6 +33,9 @@ func slicePath(_ *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func combinePaths(_ *fn.Context, args []value.Value) (value.Value, error) {
+	if args[0].IsNull() || args[1].IsNull() {
+		return when(args[0].IsNull(), args[1], args[0]), nil
+	}
 	first, second := args[0].Path(), args[1].Path()
 	if first.Nodes[len(first.Nodes)-1] != second.Nodes[0] {
 		return value.Null, invalid("the second path does not begin where the first one ends")

@@ -26,7 +26,30 @@ func periodicProcedures() []*fn.Procedure {
 		Description: "runs a query again and again, and commits each time, until it returns 0. It must have a `LIMIT`. It gets the last result as `$_count`, and the sum so far as `$_total`",
 		Params:      []fn.Param{{Name: "statement", Types: fn.Text}, {Name: "params", Types: fn.Map}}, Optional: 1,
 		Columns: []string{"updates", "executions", "runtime", "batches", "failedBatches", "batchErrors", "failedCommits", "commitErrors", "wasTerminated"},
+	}, {
+		Name: "apoc.periodic.truncate", Writes: true, Commits: true, Call: truncate, Params: []fn.Param{{Name: "config", Types: fn.Map}}, Optional: 1,
+		Description: "deletes all relationships and nodes, in batches of `batchSize`. `dropSchema` is refused",
 	}}
+}
+
+func truncate(c *fn.Context, args []value.Value, _ func([]value.Value) error) error {
+	s := settings{m: mapOrEmpty(args[0])}
+	size := record("size", value.Int(min(max(s.number("batchSize", defaultBatch), 1), maxBatch)))
+	if s.flag("dropSchema", false) {
+		s.fail(unsupported("dropSchema", "call apoc.schema.assert({}, {}) afterwards"))
+	}
+	for _, pattern := range []string{"()-[e]->()", "(e)"} {
+		for deleted := value.Int(1); s.err == nil && deleted.Int() > 0; {
+			_, failed, err := c.Queries.Commit(func(c *fn.Context) (err error) {
+				deleted, err = one(c, "MATCH "+pattern+" WITH e LIMIT $size DETACH DELETE e RETURN count(*)", size)
+				return err
+			})
+			if s.fail(err); failed != "" {
+				s.fail(invalid("a batch failed: %s", failed))
+			}
+		}
+	}
+	return s.err
 }
 
 // iteration is one call of apoc.periodic.iterate.

@@ -58,10 +58,8 @@ func refactorProcedures() []*fn.Procedure {
 		}, {
 			Name: "apoc.refactor.extractNode", Writes: true, Columns: changed,
 			Params:      []fn.Param{{Name: "rels", Types: fn.Any}, labelList, {Name: "outType", Types: fn.Text}, {Name: "inType", Types: fn.Text}},
-			Description: "replaces each relationship by a node between the two others",
-			Query: `CALL apoc.nodes.rels(rels) YIELD rel
-				WITH rel, startNode(rel) AS a, endNode(rel) AS b, id(rel) AS input, properties(rel) AS kept, labels, outType, inType
-				DELETE rel CREATE (a)-[:$(inType)]->(output:$(labels))-[:$(outType)]->(b) SET output = kept RETURN input, output, null AS error`,
+			Description: "replaces each relationship by a node between the two others. One whose node would not be unique stays, and gives an `error`",
+			Call:        extractNodes,
 		}, {
 			Name: "apoc.refactor.normalizeAsBoolean", Writes: true,
 			Params:      []fn.Param{{Name: "entity", Types: fn.Entity}, {Name: "propertyKey", Types: fn.Text}, {Name: "trueValues", Types: fn.List}, {Name: "falseValues", Types: fn.List}},

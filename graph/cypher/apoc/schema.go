@@ -1,10 +1,13 @@
 package apoc
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -77,45 +80,66 @@ func listSchema(entity graph.EntityKind, included string) func(c *fn.Context, ar
 		if err != nil {
 			return err
 		}
-		for _, x := range c.Graph.Indexes() {
-			if x.Entity != entity || !slices.ContainsFunc(x.LabelsOrTypes, func(name string) bool { return !filter.leavesOut(name) }) {
-				continue
-			}
-			size, selectivity := uint64(0), 0.0
-			if index, ok := c.Graph.Index(x.Name); ok && index.Len() > 0 {
-				size, selectivity = index.Len(), float64(index.DistinctEstimate())/float64(index.Len())
-			}
-			row := schemaRow(entity, x.LabelsOrTypes, x.Properties, x.State.String(), x.Kind.String())
-			if entity == graph.NodeEntity {
-				row = append(row, value.String("NO FAILURE"), value.Float(x.Percent), value.Int(int64(size)), value.Float(selectivity), value.String(x.Name))
-			}
-			if err := yield(row); err != nil {
-				return err
+		indexes, constraints, ids := c.Graph.Indexes(), c.Graph.Constraints(), map[string]uint64{}
+		for _, x := range indexes {
+			ids["index "+x.Name] = x.ID
+		}
+		slices.SortStableFunc(constraints, func(a, b graph.ConstraintDefinition) int { return strings.Compare(a.LabelOrType, b.LabelOrType) })
+		slices.SortStableFunc(indexes, func(a, b graph.IndexDefinition) int { return slices.Compare(a.LabelsOrTypes, b.LabelsOrTypes) })
+		for i := 0; i < len(constraints) && err == nil; i++ {
+			x := &constraints[i]
+			if ids["constraint "+x.Name] = x.ID; x.Entity == entity && !filter.leavesOut(x.LabelOrType) {
+				err = yield(constraintRow(x, ids["index "+x.OwnedIndex]))
 			}
 		}
-		for _, x := range c.Graph.Constraints() {
-			if x.Entity != entity || filter.leavesOut(x.LabelOrType) {
-				continue
-			}
-			row := schemaRow(entity, []string{x.LabelOrType}, x.Properties, "", x.Type())
-			if entity == graph.NodeEntity {
-				row = append(row, value.String("NO FAILURE"), value.Float(0), value.Int(0), value.Float(0), value.String(x.Name))
-			}
-			if err := yield(row); err != nil {
-				return err
+		for i := 0; i < len(indexes) && err == nil; i++ {
+			if x := &indexes[i]; x.Entity == entity && slices.ContainsFunc(x.LabelsOrTypes, func(name string) bool { return !filter.leavesOut(name) }) {
+				err = yield(indexRow(c.Graph, x, ids["constraint "+x.OwningConstraint]))
 			}
 		}
-		return nil
+		return err
 	}
+}
+
+func constraintRow(x *graph.ConstraintDefinition, index uint64) []value.Value {
+	row := schemaRow(x.Entity, []string{x.LabelOrType}, x.Properties, "", x.Type())
+	if x.Entity == graph.RelationshipEntity {
+		variable := ast.QuoteName(strings.ToLower(x.LabelOrType))
+		properties := joinNames(x.Properties, variable+".", ", ")
+		row[0] = value.String(fmt.Sprintf("CONSTRAINT FOR ()-[%s:%s]-() REQUIRE %s IS %s",
+			variable, ast.QuoteName(x.LabelOrType), when(len(x.Properties) > 1, "("+properties+")", properties), requirement(x)))
+		return row
+	}
+	description := fmt.Sprintf("Constraint( id=%d, name='%s', type='%s', schema=(:%s {%s})%s )", x.ID, x.Name, strings.ReplaceAll(x.Type(), "_", " "),
+		x.LabelOrType, strings.Join(x.Properties, ", "), when(x.OwnedIndex == "", "", fmt.Sprint(", ownedIndex=", index)))
+	return append(row, value.String("NO FAILURE"), value.Float(0), value.Int(0), value.Float(0), value.String(description))
+}
+
+// providerVersions are those of Neo4j's indexes, where they are not 1.0.
+var providerVersions = map[string]string{"TEXT": "2.0", "VECTOR": "2.0"}
+
+func indexRow(g *graph.Graph, x *graph.IndexDefinition, constraint uint64) []value.Value {
+	kind := x.Kind.String()
+	row := schemaRow(x.Entity, slices.Sorted(slices.Values(x.LabelsOrTypes)), x.Properties, x.State.String(), kind)
+	if x.Entity == graph.RelationshipEntity {
+		return row
+	}
+	size, selectivity := uint64(0), 1.0
+	if index, ok := g.Index(x.Name); ok && index.Len() > 0 {
+		size, selectivity = index.Len(), float64(index.DistinctEstimate())/float64(index.Len())
+	}
+	description := fmt.Sprintf("Index( id=%d, name='%s', type='%s', schema=(:%s {%s}), indexProvider='%s-%s'%s )", x.ID, x.Name, kind, strings.Join(x.LabelsOrTypes, ":"),
+		strings.Join(x.Properties, ", "), strings.ToLower(kind), cmp.Or(providerVersions[kind], "1.0"), when(x.OwningConstraint == "", "", fmt.Sprint(", owningConstraint=", constraint)))
+	return append(row, value.String("NO FAILURE"), value.Float(x.Percent), value.Int(int64(size)), value.Float(selectivity), value.String(description))
 }
 
 // schemaRow returns the columns that nodes and relationships have in common.
 func schemaRow(entity graph.EntityKind, over, properties []string, status, kind string) []value.Value {
-	labelOrType := texts(over)
+	labelOrType, shown := texts(over), "["+strings.Join(over, ", ")+"],"
 	if len(over) == 1 {
-		labelOrType = value.String(over[0])
+		labelOrType, shown = value.String(over[0]), over[0]
 	}
-	name := ":" + strings.Join(over, ",") + "(" + strings.Join(properties, ",") + ")"
+	name := ":" + shown + "(" + strings.Join(properties, ",") + ")"
 	if entity == graph.RelationshipEntity {
 		return []value.Value{value.String(name), value.String(kind), texts(properties), value.String(status), labelOrType}
 	}

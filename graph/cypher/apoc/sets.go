@@ -248,7 +248,7 @@ func frequenciesAsMap(c *fn.Context, args []value.Value) (value.Value, error) {
 	}
 	out := entries{context: c}
 	for _, e := range set.entries {
-		name, err := textOf(c, e.item)
+		name, err := when(e.item.Kind() == value.KindList, hashedText, textOf)(c, e.item)
 		if err == nil {
 			err = out.set(name, value.Int(e.count))
 		}

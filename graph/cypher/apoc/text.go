@@ -27,9 +27,7 @@ func textFunctions() []*fn.Function {
 		define("apoc.text.code", "the character of a code point", fn.Text, character, need("codepoint", fn.Integer)),
 		volatile(define("apoc.text.random", "a random text. `valid` lists characters and ranges, such as `'A-Z0-9_'`", fn.Text, randomText,
 			need("length", fn.Integer), or("valid", fn.Text, value.String("A-Za-z0-9")))),
-		define("apoc.text.byteCount", "the length of the text in UTF-8", fn.Integer, func(_ *fn.Context, args []value.Value) (value.Value, error) {
-			return value.Int(int64(len(args[0].Str()))), nil
-		}, text),
+		define("apoc.text.byteCount", "the length of the text in a `charset` of `apoc.util.compress()`", fn.Integer, byteCount, text, or("charset", fn.Text, value.String("UTF-8"))),
 	}
 }
 

@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,11 +11,14 @@ import (
 )
 
 func treeProcedures() []*fn.Procedure {
+	params := []fn.Param{{Name: "paths", Types: fn.List | fn.Path}, {Name: "lowerCaseRels", Types: fn.Boolean}, {Name: "config", Types: fn.Map}}
 	return []*fn.Procedure{{
-		Name: "apoc.convert.toTree", Columns: []string{"value"}, Optional: 2, Call: toTree,
-		Params: []fn.Param{{Name: "paths", Types: fn.List | fn.Path}, {Name: "lowerCaseRels", Types: fn.Boolean}, {Name: "config", Types: fn.Map}},
+		Name: "apoc.convert.toTree", Params: params, Columns: []string{"value"}, Optional: 2, Call: toTree(false),
 		Description: "the nodes of paths as nested maps: each node has a list of the next ones for each type. " +
 			"`{nodes: {Label: ['name']}, rels: {TYPE: ['-since']}}` chooses properties. Longer paths come first, unless `sortPaths` is false",
+	}, {
+		Name: "apoc.paths.toJsonTree", Params: params, Columns: []string{"value"}, Optional: 2, Call: toTree(true),
+		Description: "the same as `apoc.convert.toTree`, but in the direction of the relationships. Each of them occurs once",
 	}}
 }
 
@@ -39,6 +43,7 @@ type branching struct {
 // than its paths.
 type tree struct {
 	context *fn.Context
+	roots   *bag
 	// newest is the leaf at which paths go on from a node.
 	newest map[graph.NodeID]*leaf
 	linked map[branching]bool
@@ -48,7 +53,14 @@ type tree struct {
 	nodes, rels *value.Map
 }
 
-func toTree(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+// toTree returns the code of a procedure that follows the paths, or with directed their relationships.
+func toTree(directed bool) func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+	return func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+		return yieldTrees(c, args, directed, yield)
+	}
+}
+
+func yieldTrees(c *fn.Context, args []value.Value, directed bool, yield func([]value.Value) error) error {
 	s := settings{m: mapOrEmpty(args[2])}
 	t := &tree{
 		context: c, newest: map[graph.NodeID]*leaf{}, linked: map[branching]bool{}, lower: args[1].IsNull() || args[1].Bool(),
@@ -62,19 +74,22 @@ func toTree(c *fn.Context, args []value.Value, yield func([]value.Value) error) 
 	if paths.IsNull() || len(paths.List()) == 0 {
 		return yield([]value.Value{noEntries})
 	}
-	roots, _ := bagOf(c, nil)
+	t.roots, _ = bagOf(c, nil)
 	for _, v := range paths.List() {
 		if v.Kind() != value.KindPath {
 			return invalid("expected a list of paths, found %s", v.Kind())
 		}
-		if _, err := roots.add(value.Node(v.Path().Nodes[0])); err != nil {
+		if directed {
+			continue
+		}
+		if _, err := t.roots.add(value.Node(v.Path().Nodes[0])); err != nil {
 			return err
 		}
 	}
-	if err := t.addAll(paths, longestFirst); err != nil {
+	if err := t.addAll(paths, longestFirst, when(directed, t.addDirected, t.add)); err != nil {
 		return err
 	}
-	for _, root := range roots.entries {
+	for _, root := range t.roots.entries {
 		written, err := t.write(t.newest[root.item.NodeID()], nil)
 		if err == nil {
 			err = yield([]value.Value{written})
@@ -86,14 +101,14 @@ func toTree(c *fn.Context, args []value.Value, yield func([]value.Value) error) 
 	return nil
 }
 
-func (t *tree) addAll(paths value.Value, longestFirst bool) (err error) {
+func (t *tree) addAll(paths value.Value, longestFirst bool, add func(*value.Path) error) (err error) {
 	if longestFirst {
 		if paths, err = sortedBy(t.context, paths.List(), func(a, b value.Value) int { return len(b.Path().Nodes) - len(a.Path().Nodes) }); err != nil {
 			return err
 		}
 	}
 	for _, v := range paths.List() {
-		if err := t.add(v.Path()); err != nil {
+		if err := add(v.Path()); err != nil {
 			return err
 		}
 	}
@@ -124,6 +139,41 @@ func (t *tree) add(p *value.Path) error {
 		}
 	}
 	return nil
+}
+
+// addDirected adds each relationship below the first leaf of its start. A start that has none yet is a root.
+func (t *tree) addDirected(p *value.Path) error {
+	if len(p.Relationships) == 0 {
+		return t.addRoot(p.Nodes[0])
+	}
+	for _, id := range p.Relationships {
+		r, ok := t.context.Graph.Relationship(id)
+		if !ok {
+			return fn.Deleted(value.Relationship(id))
+		}
+		if err := t.addRoot(r.Start); err != nil {
+			return err
+		}
+		from := branching{t.newest[r.Start], id}
+		if t.linked[from] {
+			continue
+		}
+		if err := t.context.Charge(leafBytes); err != nil {
+			return err
+		}
+		to := &leaf{node: r.End}
+		t.linked[from], from.from.next, t.newest[r.End] = true, append(from.from.next, link{id, to}), cmp.Or(t.newest[r.End], to)
+	}
+	return nil
+}
+
+func (t *tree) addRoot(id graph.NodeID) error {
+	if t.newest[id] != nil {
+		return t.context.Charge(0)
+	}
+	t.newest[id] = &leaf{node: id}
+	_, err := t.roots.add(value.Node(id))
+	return cmp.Or(err, t.context.Charge(leafBytes))
 }
 
 // maxTreeDepth is the maximum length of a path in a tree. Each level nests a list and a map.

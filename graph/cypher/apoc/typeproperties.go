@@ -4,13 +4,13 @@ import "github.com/hivellm/nexus/graph/cypher/fn"
 
 // javaTypes names the types of properties as Neo4j's db.schema procedures do.
 const javaTypes = `{BOOLEAN: 'Boolean', INTEGER: 'Long', FLOAT: 'Double', STRING: 'String', DATE: 'Date', LOCAL_TIME: 'LocalTime', TIME: 'Time',
-	LOCAL_DATE_TIME: 'LocalDateTime', DATE_TIME: 'DateTime', DURATION: 'Duration', POINT: 'Point', ` + "`LIST OF BOOLEAN`: 'BooleanArray', `LIST OF INTEGER`: 'LongArray'," +
-	" `LIST OF FLOAT`: 'DoubleArray', `LIST OF STRING`: 'StringArray'}"
+	LOCAL_DATE_TIME: 'LocalDateTime', DATE_TIME: 'DateTime', DURATION: 'Duration', POINT: 'Point', ` + "`BYTE[]`: 'ByteArray'}"
 
 // observed counts the properties of the sampled things of each group. A group without properties has one row.
 const observed = `
 	UNWIND things AS thing UNWIND CASE keys(thing) WHEN [] THEN [null] ELSE keys(thing) END AS propertyName
-	WITH *, coalesce(` + javaTypes + `[apoc.meta.cypher.type(thing[propertyName])], 'Any') AS javaType`
+	WITH *, apoc.meta.cypher.type(thing[propertyName]) AS word
+	WITH *, coalesce(` + javaTypes + `[replace(word, 'LIST OF ', '')], 'Any') + CASE WHEN word STARTS WITH 'LIST' THEN 'Array' ELSE '' END AS javaType`
 
 // filters reads the configuration, and wantedNode is the condition that it puts on a node: one of its labels is wanted, and so is one of
 // its relationships, if it has any.
@@ -31,7 +31,9 @@ func typePropertyProcedures() []*fn.Procedure {
 			WITH labels(n) AS nodeLabels, collect(n) AS things` + observed + `
 			WITH nodeLabels, size(things) AS totalObservations, propertyName, count(propertyName) AS propertyObservations, collect(DISTINCT javaType) AS propertyTypes
 			RETURN reduce(t = '', l IN nodeLabels | t + ':` + "`' + l + '`" + `') AS nodeType, nodeLabels, propertyName,
-				CASE WHEN propertyName IS NOT NULL THEN propertyTypes END AS propertyTypes, propertyObservations = totalObservations AS mandatory,
+				CASE WHEN propertyName IS NOT NULL THEN apoc.coll.sort(propertyTypes) END AS propertyTypes,
+				EXISTS { CALL apoc.schema.nodes({labels: nodeLabels, ifPermitted: true}) YIELD label, type, properties
+					WHERE type = 'NODE_PROPERTY_EXISTENCE' AND label IN nodeLabels AND properties = [propertyName] RETURN 1 } AS mandatory,
 				propertyObservations, totalObservations
 			ORDER BY nodeType, propertyName`,
 	}, {
@@ -42,7 +44,9 @@ func typePropertyProcedures() []*fn.Procedure {
 			WITH name, sourceNodeLabels, targetNodeLabels, size(things) AS totalObservations, propertyName, count(propertyName) AS propertyObservations,
 				collect(DISTINCT javaType) AS propertyTypes
 			RETURN ':` + "`' + name + '`" + `' AS relType, sourceNodeLabels, targetNodeLabels, propertyName,
-				CASE WHEN propertyName IS NOT NULL THEN propertyTypes END AS propertyTypes, propertyObservations = totalObservations AS mandatory,
+				CASE WHEN propertyName IS NOT NULL THEN apoc.coll.sort(propertyTypes) END AS propertyTypes,
+				EXISTS { CALL apoc.schema.relationships({relationships: [name], ifPermitted: true}) YIELD type, properties
+					WHERE type = 'RELATIONSHIP_PROPERTY_EXISTENCE' AND properties = [propertyName] RETURN 1 } AS mandatory,
 				propertyObservations, totalObservations
 			ORDER BY relType, sourceNodeLabels, targetNodeLabels, propertyName`,
 	}}

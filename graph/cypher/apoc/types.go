@@ -1,6 +1,8 @@
 package apoc
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -12,6 +14,8 @@ func typeFunctions() []*fn.Function {
 	return []*fn.Function{
 		define("apoc.meta.cypher.type", "the type of a value, such as `INTEGER` or `LIST OF STRING`", fn.Text, typeOf, v),
 		define("apoc.meta.cypher.isType", "whether the value has this type", fn.Boolean, isType, v, need("type", fn.Text)),
+		reads(define("apoc.meta.nodes.count", "the sum of the numbers of nodes of some labels, or of all. With `{includeRels: ['KNOWS>']}`, how many of them have such a relationship",
+			fn.Integer, countNodes, or("nodes", fn.List, empty), or("config", fn.Map, noEntries))),
 		reads(define("apoc.meta.cypher.types", "a map from each property key to the type of its value", fn.Map, typesOf, need("properties", holder))),
 	}
 }
@@ -45,18 +49,18 @@ var typeNames = map[value.Kind]string{
 	value.KindBytes: "BYTE[]",
 }
 
-// typeName returns the type of a value in APOC's words. The first item decides the type of a list.
+// typeSample is how many items of a list decide its type.
+const typeSample = 10
+
+// typeName returns the type of a value in APOC's words.
 func typeName(v value.Value) string {
-	if v.Kind() == value.KindList {
-		for _, item := range v.List()[:min(1, len(v.List()))] {
-			if item.Kind() != value.KindList {
-				return "LIST OF " + typeName(item)
-			}
-		}
+	word := func(k value.Kind) string { return cmp.Or(typeNames[k], k.String()) }
+	if v.Kind() != value.KindList {
+		return word(v.Kind())
+	}
+	first := v.List()[:min(typeSample, len(v.List()))]
+	if len(first) == 0 || slices.ContainsFunc(first, func(item value.Value) bool { return item.Kind() != first[0].Kind() }) {
 		return "LIST OF ANY"
 	}
-	if name, ok := typeNames[v.Kind()]; ok {
-		return name
-	}
-	return v.Kind().String()
+	return "LIST OF " + word(first[0].Kind())
 }

@@ -40,10 +40,7 @@ func digest(algorithm func() hash.Hash) fn.Body {
 			if err := c.Poll(i); err != nil {
 				return value.Null, err
 			}
-			if v.IsNull() {
-				continue
-			}
-			written, err := textOf(c, v)
+			written, err := hashedText(c, v)
 			if err != nil {
 				return value.Null, err
 			}

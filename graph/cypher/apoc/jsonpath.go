@@ -1,0 +1,140 @@
+package apoc
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// jsonStep is a step of a JSONPath: a key, an index, or with all every item or entry. With deep it is taken at every level.
+type jsonStep struct {
+	key                string
+	index              int
+	indexed, all, deep bool
+}
+
+// jsonSearch follows a path through a value.
+type jsonSearch struct {
+	context *fn.Context
+	found   items
+	// leafToNull makes a missing last key null. asPaths collects where values are, instead of the values.
+	leafToNull, asPaths bool
+}
+
+// followJSON returns what a path finds: one value, or a list if the path has * or "..". Without options, nothing is an error.
+func followJSON(c *fn.Context, v value.Value, path string, options value.Value) (value.Value, error) {
+	steps, err := parseJSONPath(path)
+	if err != nil {
+		return value.Null, err
+	}
+	s := jsonSearch{context: c, found: items{context: c}, leafToNull: options.IsNull()}
+	quiet, several := options.IsNull(), false
+	for _, option := range when(options.IsNull(), empty, options).List() {
+		switch name, _ := only(fn.Text)(c, []value.Value{option}); textOrEmpty(name) {
+		case "DEFAULT_PATH_LEAF_TO_NULL":
+			s.leafToNull = true
+		case "AS_PATH_LIST":
+			s.asPaths = true
+		case "ALWAYS_RETURN_LIST":
+			several = true
+		case "SUPPRESS_EXCEPTIONS":
+			quiet = true
+		default:
+			return value.Null, invalid("pathOptions can have ALWAYS_RETURN_LIST, AS_PATH_LIST, DEFAULT_PATH_LEAF_TO_NULL and SUPPRESS_EXCEPTIONS")
+		}
+	}
+	definite := true
+	for _, step := range steps {
+		definite = definite && !step.all && !step.deep
+	}
+	switch err := s.follow(v, steps, "$"); {
+	case err != nil:
+		return value.Null, err
+	case definite && len(s.found.list) == 0 && !quiet:
+		return value.Null, invalid("the path %q finds nothing", path)
+	case definite && !several && !s.asPaths:
+		return itemAt(s.found.list, 0), nil
+	}
+	return s.found.value(), nil
+}
+
+// parseJSONPath reads a path such as $.a['b'][0][*]..c
+func parseJSONPath(path string) (steps []jsonStep, err error) {
+	bad := invalid("the path %q is not supported: it can have keys, indexes, * and .., as in $.a[0]..b", path)
+	for rest := strings.TrimPrefix(strings.TrimSpace(path), "$"); rest != ""; {
+		var s jsonStep
+		if rest, s.deep = strings.CutPrefix(rest, ".."); !s.deep {
+			rest = strings.TrimPrefix(rest, ".")
+		}
+		ok := false
+		switch {
+		case strings.HasPrefix(rest, "['") || strings.HasPrefix(rest, `["`):
+			s.key, rest, ok = strings.Cut(rest[2:], rest[1:2]+"]")
+		case strings.HasPrefix(rest, "["):
+			s.key, rest, ok = strings.Cut(rest[1:], "]")
+			if s.all = s.key == "*"; !s.all {
+				s.index, err = strconv.Atoi(s.key[:min(len(s.key), maxDigits+2)])
+				s.indexed, ok = true, ok && err == nil
+			}
+		default:
+			end := strings.IndexAny(rest, ".[")
+			end = when(end < 0, len(rest), end)
+			s.key, rest, s.all = rest[:end], rest[end:], rest[:end] == "*"
+			ok = s.all || s.key != "" && !strings.ContainsAny(s.key, "*?@()")
+		}
+		if !ok {
+			return nil, bad
+		}
+		if steps = append(steps, s); len(steps) > value.MaxDepth {
+			return nil, invalid("a path can have at most %d steps", value.MaxDepth)
+		}
+	}
+	return steps, nil
+}
+
+func (s *jsonSearch) follow(v value.Value, steps []jsonStep, at string) (err error) {
+	if len(steps) == 0 {
+		return s.found.add(when(s.asPaths, value.String(at), v))
+	}
+	switch step := steps[0]; {
+	case step.all:
+		err = s.eachChild(v, steps[1:], at)
+	case step.indexed && v.Kind() == value.KindList:
+		if i := when(step.index < 0, step.index+len(v.List()), step.index); i >= 0 && i < len(v.List()) {
+			err = s.enter(v.List()[i], steps[1:], at, "", i)
+		}
+	case !step.indexed && v.Kind() == value.KindMap:
+		if child, ok := v.Map().Lookup(step.key); ok || s.leafToNull && len(steps) == 1 {
+			err = s.enter(child, steps[1:], at, step.key, -1)
+		}
+	}
+	if err != nil || !steps[0].deep {
+		return err
+	}
+	return s.eachChild(v, steps, at)
+}
+
+func (s *jsonSearch) eachChild(v value.Value, steps []jsonStep, at string) (err error) {
+	for i := 0; v.Kind() == value.KindList && i < len(v.List()) && err == nil; i++ {
+		err = s.enter(v.List()[i], steps, at, "", i)
+	}
+	for i := 0; v.Kind() == value.KindMap && i < v.Map().Len() && err == nil; i++ {
+		key, child := v.Map().At(i)
+		err = s.enter(child, steps, at, key, -1)
+	}
+	return err
+}
+
+// enter goes on at the child with an index, or else a key.
+func (s *jsonSearch) enter(child value.Value, steps []jsonStep, at, key string, index int) error {
+	if !s.asPaths {
+		return cmp.Or(s.context.Charge(0), s.follow(child, steps, at))
+	}
+	if err := s.context.Charge(len(at) + 2*len(key) + textBytes); err != nil {
+		return err
+	}
+	return s.follow(child, steps, at+when(index < 0, "['"+key+"']", "["+strconv.Itoa(index)+"]"))
+}

@@ -1,0 +1,6 @@
+package cypher_test
+
+import "testing"
+
+// TestRun_APOCGraph runs APOC's searches, descriptions and refactorings of whole graphs.
+func TestRun_APOCGraph(t *testing.T) { scenarios(t, "apocgraph.txt") }
