@@ -127,6 +127,7 @@ func TestLocks_WritersTakeTurns(t *testing.T) {
 		"a merge by APOC":    {"CALL apoc.merge.node(['Tag'], {name: 'new'}, {n: 1}, {n: 2}) YIELD node RETURN node.n", "[1]", "[2]", "MATCH (t:Tag) RETURN count(t)", "[2]"},
 		"a new label":        {"MERGE (t:Fresh {id: randomUUID() + ''}) RETURN 1", "[1]", "[1]", "MATCH (t:Fresh) RETURN count(t)", "[2]"},
 		"a merged link":      {"MATCH (a:Tag), (b:Counter {id: 1}) MERGE (a)-[:R]-(b) RETURN 1", "[1]", "[1]", "MATCH ()-[r]->() RETURN count(r)", "[2]"},
+		"apoc.lock":          {"MATCH (t:Tag) CALL apoc.lock.nodes([t]) RETURN 1", "[1]", "[1]", "MATCH (t:Tag) RETURN t.name", `["old"]`},
 		"a write of nothing": {"MATCH (t:Tag) SET t.name = t.name RETURN 1", "[1]", "[1]", "MATCH (t:Tag) RETURN t.name", `["old"]`},
 	} {
 		tests[name] = func(l locking) {

@@ -16,7 +16,7 @@ func Procedures() []*fn.Procedure {
 	all := slices.Concat(utilityProcedures(), queryProcedures(), mergeProcedures(), createProcedures(), metaProcedures(), schemaProcedures(),
 		typePropertyProcedures(), refactorProcedures(), renameProcedures(), pathProcedures(), neighborProcedures(), treeProcedures(), everydayProcedures(), periodicProcedures(),
 		exportProcedures(), algorithmProcedures(), graphProcedures(), searchProcedures(), statisticsProcedures(), subgraphProcedures(), scriptProcedures(),
-		elementProcedures(), atomicProcedures(), distinctProcedures(),
+		elementProcedures(), atomicProcedures(), distinctProcedures(), lockProcedures(),
 	)
 	slices.SortFunc(all, func(a, b *fn.Procedure) int { return strings.Compare(a.Name, b.Name) })
 	return all

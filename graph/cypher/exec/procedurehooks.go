@@ -1,12 +1,24 @@
 package exec
 
 import (
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // Changes returns the counts of what the statement has changed so far, for procedures that report them.
 func (r *run) Changes() value.Value { return r.stats.changes() }
+
+// Lock takes the lock of a node or relationship, for procedures that write.
+func (r *run) Lock(entity value.Value) {
+	switch {
+	case r.draft == nil:
+	case entity.Kind() == value.KindNode:
+		r.draft.Lock(graph.NodeEntity, uint64(entity.NodeID()))
+	default:
+		r.draft.Lock(graph.RelationshipEntity, uint64(entity.RelationshipID()))
+	}
+}
 
 // Condition lets a procedure that catches the error of an inner query describe it.
 func (e *innerFailure) Condition() *ast.Condition { return e.condition }
