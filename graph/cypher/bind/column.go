@@ -67,42 +67,64 @@ func (b *binder) noteProjectionText(v *ast.Variable) {
 	b.projectionTexts[v.Name] = true
 }
 
-// sortedBySubject returns the names that ORDER BY takes for the subject of a map projection and not for the map, because it
-// reads what the map lacks: `RETURN m{.title} ORDER BY m.year`.
-func sortedBySubject(c *ast.Projection) map[string]bool {
-	if len(c.OrderBy) == 0 || !slices.ContainsFunc(c.Items, func(item *ast.ReturnItem) bool { return projected(item) != nil }) {
-		return nil
-	}
-	keys, names := projectedKeys(c.Items), map[string]bool{}
-	see := func(n ast.Node) bool {
-		switch x := n.(type) {
-		case *ast.Property:
-			v, ok := x.Target.(*ast.Variable)
-			return !ok || !keys[v.Name][x.Key.Text] && !keys[v.Name][""]
-		case *ast.NodePattern:
-			n = x.Variable
-		}
-		if v, _ := n.(*ast.Variable); v != nil && keys[v.Name] != nil {
-			names[v.Name] = true
-		}
-		return true
-	}
-	for _, key := range c.OrderBy {
-		ast.Walk(key.Expr, see)
-	}
-	return names
+// projectedColumn is a column of RETURN that a map projection names after its subject. In ORDER BY the name means the map, as
+// in Neo4j, except where it reads what the map cannot have: `RETURN m{.title} ORDER BY m.year, id(m)`.
+type projectedColumn struct {
+	of           *ast.MapProjection
+	subject, out *Symbol
 }
 
-// projectedKeys returns the keys of the map projections without an alias, by their subjects. `.*` is the empty key.
-func projectedKeys(items []*ast.ReturnItem) map[string]map[string]bool {
-	keys := map[string]map[string]bool{}
-	for _, item := range items {
-		if m := projected(item); m != nil {
-			keys[m.Subject.Name] = map[string]bool{}
-			for _, entry := range m.Items {
-				keys[m.Subject.Name][entry.Key.Text] = true
-			}
+// sortedBySubject returns the columns whose subjects the sort keys may need. out has the symbols of the items.
+func (b *binder) sortedBySubject(c *ast.Projection, out []*Symbol) (columns []projectedColumn) {
+	for i, item := range c.Items {
+		m := projected(item)
+		if m == nil || out[i].Name != m.Subject.Name {
+			continue
+		}
+		column, needed := projectedColumn{m, b.query.Refs[m.Subject], out[i]}, false
+		for _, key := range c.OrderBy {
+			column.walkUses(key.Expr, func(v *ast.Variable, readsMap bool) { needed = needed || !readsMap && v.Name == m.Subject.Name })
+		}
+		if needed {
+			columns = append(columns, column)
 		}
 	}
-	return keys
+	return columns
+}
+
+// redirect makes those variables of a sort key that were bound to the subject, but read the map, refer to the column.
+func (c projectedColumn) redirect(key ast.Expr, refs map[*ast.Variable]*Symbol) {
+	c.walkUses(key, func(v *ast.Variable, readsMap bool) {
+		if readsMap && refs[v] == c.subject {
+			refs[v] = c.out
+		}
+	})
+}
+
+// walkUses visits the variables of a sort key, and says whether the map could stand in the place of each.
+func (c projectedColumn) walkUses(key ast.Expr, visit func(v *ast.Variable, readsMap bool)) {
+	mapAt := key // a target is visited right after its parent
+	ast.Walk(key, func(n ast.Node) bool {
+		switch x := n.(type) {
+		case *ast.Property:
+			if c.has(x.Key.Text) {
+				mapAt = x.Target
+			}
+		case *ast.Index:
+			if name, known := x.Index.(*ast.StringLiteral); !known || c.has(name.Value) {
+				mapAt = x.Target
+			}
+		case *ast.Variable:
+			visit(x, mapAt == ast.Expr(x))
+		default:
+			if v := ast.PatternVariable(n); v != nil {
+				visit(v, false)
+			}
+		}
+		return true
+	})
+}
+
+func (c projectedColumn) has(key string) bool {
+	return slices.ContainsFunc(c.of.Items, func(item ast.MapProjectionItem) bool { return item.All || item.Key.Text == key })
 }

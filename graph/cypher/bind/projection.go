@@ -2,6 +2,7 @@ package bind
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -184,9 +185,12 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 		}
 		sorted.grouping, sorted.parent = g.forSorting()
 	}
-	subjects := sortedBySubject(c)
+	var subjects []projectedColumn
+	if p.Returns && !grouped {
+		subjects = b.sortedBySubject(c, p.Out[len(p.Out)-len(c.Items):])
+	}
 	for _, out := range p.Out {
-		if grouped || !p.Returns || !subjects[out.Name] {
+		if !slices.ContainsFunc(subjects, func(c projectedColumn) bool { return c.out == out }) {
 			sorted.add(out)
 		}
 	}
@@ -202,6 +206,9 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 			err = b.fail(key, ast.SyntaxError, "InvalidAggregation", "ORDER BY can only use aggregates that are also in its WITH or RETURN")
 		default:
 			_, err = b.expr(key.Expr, sorted.scope)
+			for _, column := range subjects {
+				column.redirect(key.Expr, b.query.Refs)
+			}
 		}
 		if err != nil {
 			return sorted, err
