@@ -29,7 +29,7 @@ func FindDatabase(registry *fsm.Registry, tenant tenancy.ID, name string) (fsm.D
 	}
 	database, ok := registry.Database(tenant, canonical)
 	if !ok {
-		return fsm.Database{}, refusal.New(refusal.NotFound, "The database %q does not exist", canonical)
+		return fsm.Database{}, refusal.NoDatabase(canonical)
 	}
 	return database, nil
 }

@@ -3,6 +3,7 @@ package bolt
 import (
 	"strings"
 
+	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -25,7 +26,9 @@ func (s *session) route(f []value.Value) error {
 		return err
 	}
 	service := s.server.config.Service
-	if err := service.HasDatabase(s.context, s.principal, database); err != nil {
+	if err := service.HasDatabase(s.context, s.principal, database); admission.IsNotFound(err) {
+		return &failure{codeNoDatabase, "Unable to get a routing table for database '" + named(database) + "' because this database does not exist"}
+	} else if err != nil {
 		return err
 	}
 	all, writers := service.BoltAddresses(s.context)

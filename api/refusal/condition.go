@@ -9,8 +9,8 @@ import (
 
 // conditions holds the conditions of the sentinels that have one.
 var conditions = map[error]*ast.Condition{
-	tx.ErrSchemaAfterData: ast.NewCondition(ast.ConditionSchemaAndData),
-	tx.ErrDataAfterSchema: ast.NewCondition(ast.ConditionSchemaAndData),
+	tx.ErrSchemaAfterData: ast.NewCondition(ast.ConditionSchemaAndData, "Schema modification", "Write query"),
+	tx.ErrDataAfterSchema: ast.NewCondition(ast.ConditionSchemaAndData, "Write query", "Schema modification"),
 	fsm.ErrDatabaseExists: ast.NewCondition(ast.ConditionDatabaseExists),
 	lock.ErrDeadlock:      ast.NewCondition(ConditionDeadlock),
 }
@@ -42,5 +42,12 @@ func (e *Error) WaitedForLock() bool {
 func ReadOnly(format string, args ...any) *Error {
 	e := New(BadRequest, format, args...)
 	e.More.Condition = ast.NewCondition(ast.ConditionReadOnly)
+	return e
+}
+
+// NoDatabase returns the error for a database that the tenant does not have.
+func NoDatabase(name string) *Error {
+	e := New(NotFound, "The database %q does not exist", name)
+	e.More.Condition = ast.NewCondition(ast.ConditionNoDatabase, name)
 	return e
 }

@@ -69,8 +69,10 @@ func searchFault(err error) error {
 		dimensions *graph.DimensionsError
 		query      *fulltext.QueryError
 	)
-	if errors.As(err, &kind) || errors.As(err, &dimensions) || errors.As(err, &query) || errors.Is(err, graph.ErrVector) ||
-		errors.Is(err, graph.ErrIndexTooLarge) {
+	if errors.As(err, &query) {
+		return errors.Join(invalid("%s", err.Error()), query) // it has a condition of its own
+	}
+	if errors.As(err, &kind) || errors.As(err, &dimensions) || errors.Is(err, graph.ErrVector) || errors.Is(err, graph.ErrIndexTooLarge) {
 		return invalid("%s", err.Error())
 	}
 	return err

@@ -41,23 +41,35 @@ const (
 var statuses = map[subject]status{
 	condition(ast.ConditionUndefinedVariable): {"", "Variable `{0}` not defined"},
 	condition(ast.ConditionUnknownFunction):   {"", "Unknown function '{0}'"},
-	condition(ast.ConditionUnknownProcedure):  {codeNoCall, "There is no procedure with the name `{0}` registered"},
+	condition(ast.ConditionUnknownProcedure):  {codeNoCall, "There is no procedure with the name `{0}` registered for this database instance."},
 	condition(ast.ConditionMissingParameter):  {"", "Expected parameter(s): {0}"},
-	condition(ast.ConditionCallFailed):        {codeCallFailed, "Failed to invoke {0} `{1}`: {message}"},
+	condition(ast.ConditionCallFailed):        {codeCallFailed, "Failed to invoke {0} `{1}`: Caused by: {message}"},
 	condition(ast.ConditionValidationFailed):  {codeCallFailed, "Failed to invoke {0} `{1}`: Caused by: java.lang.RuntimeException: {message}"},
 	condition(ast.ConditionNoSearchIndex): {
 		codeCallFailed, "Failed to invoke procedure `{0}`: Caused by: java.lang.IllegalArgumentException: There is no such {1} schema index: {2}",
 	},
+	condition(ast.ConditionSearchFailed): {
+		codeCallFailed, "Failed to invoke procedure `{0}`: Caused by: java.lang.IllegalArgumentException: {message}",
+	},
+	condition(ast.ConditionSearchSyntax): {
+		codeCallFailed, "Failed to invoke procedure `{0}`: Caused by: org.apache.lucene.queryparser.classic.ParseException: {message}",
+	},
+	condition(ast.ConditionNoIndex): {schemaError + "IndexNotFound", "No such index: {message}"},
 
 	condition(ast.ConditionNotUnique):       {"", "{0}({1}) already exists with {2} and {3}"},
 	condition(ast.ConditionMissingProperty): {"", "{0}({1}) with {2} must have the property `{3}`"},
-	condition(ast.ConditionConnectedNode):   {"", "Cannot delete node<{0}>, because it still has relationships. Use DETACH DELETE"},
+	condition(ast.ConditionConnectedNode): {
+		"", "Cannot delete node<{0}>, because it still has relationships. To delete this node, you must first delete its relationships.",
+	},
 
 	condition(ast.ConditionEquivalentRule):      {schemaError + "EquivalentSchemaRuleAlreadyExists", "An equivalent {0} already exists, '{1}'."},
 	condition(ast.ConditionIndexNameTaken):      {schemaError + "IndexWithNameAlreadyExists", "There already exists an index called '{0}'."},
 	condition(ast.ConditionConstraintNameTaken): {schemaError + "ConstraintWithNameAlreadyExists", "There already exists a constraint called '{0}'."},
 	condition(ast.ConditionAlreadyIndexed):      {schemaError + "IndexAlreadyExists", "There already exists an index on these properties: `{0}`"},
 	condition(ast.ConditionAlreadyConstrained):  {schemaError + "ConstraintAlreadyExists", "Constraint already exists: `{0}` is on the same properties"},
+	condition(ast.ConditionIndexedByConstraint): {
+		schemaError + "ConstraintAlreadyExists", "There is a uniqueness constraint on these properties, `{0}`, so an index is already created that matches this.",
+	},
 	condition(ast.ConditionDuplicatesExist): {
 		schemaFailure + "ConstraintCreationFailed", "Unable to create Constraint( name='{0}' ):\nBoth {1}({2}) and {1}({3}) have the {4} and {5}",
 	},
@@ -67,14 +79,16 @@ var statuses = map[subject]status{
 	condition(ast.ConditionOwnedIndex):         {schemaFailure + "IndexDropFailed", "Unable to drop index: Index belongs to constraint: `{0}`"},
 
 	condition(ast.ConditionReadOnly):       {statementError + "AccessMode", "Writing in read access mode not allowed. {message}"},
-	condition(ast.ConditionSchemaAndData):  {"Neo.ClientError.Transaction.ForbiddenDueToTransactionType", ""},
+	condition(ast.ConditionSchemaAndData):  {"Neo.ClientError.Transaction.ForbiddenDueToTransactionType", "Tried to execute {0} after executing {1}: {message}"},
 	condition(ast.ConditionDatabaseExists): {"Neo.ClientError.Database.ExistingDatabaseFound", "Database name or alias already exists. {message}"},
+	condition(ast.ConditionNoDatabase):     {"", "Database does not exist. Database name: '{0}'."},
 
 	condition(refusal.ConditionDeadlock): {"Neo.TransientError.Transaction.DeadlockDetected", ""},
 	condition(refusal.ConditionLockWait): {"Neo.ClientError.Transaction.LockClientStopped", "The transaction has been terminated. {message}"},
 
 	detail("ProcedureNotFound"): {codeNoCall, ""},
 	detail("SchemaNotFound"):    {schemaError + "IndexNotFound", ""},
+	detail("UnexpectedSyntax"):  {"", "Invalid input: {message}"},
 	detail("DivisionByZero"):    {statementError + "ArithmeticError", "/ by zero"},
 
 	errorType(cypher.ArgumentError):   {statementError + "ArgumentError", ""},

@@ -22,6 +22,9 @@ const (
 	ConditionCallFailed        = "CallFailed"        // "function" or "procedure", name
 	ConditionValidationFailed  = "ValidationFailed"  // "function" or "procedure", name
 	ConditionNoSearchIndex     = "NoSearchIndex"     // procedure, "fulltext" or "vector", index
+	ConditionSearchFailed      = "SearchFailed"      // procedure
+	ConditionSearchSyntax      = "SearchSyntax"      // procedure
+	ConditionNoIndex           = "NoIndex"
 
 	ConditionNotUnique       = "NotUnique"       // "Node" or "Relationship", id, label or type, properties with values
 	ConditionMissingProperty = "MissingProperty" // "Node" or "Relationship", id, label or type, key
@@ -32,6 +35,7 @@ const (
 	ConditionConstraintNameTaken = "ConstraintNameTaken" // name
 	ConditionAlreadyIndexed      = "AlreadyIndexed"      // name of the index
 	ConditionAlreadyConstrained  = "AlreadyConstrained"  // name of the constraint
+	ConditionIndexedByConstraint = "IndexedByConstraint" // name of the constraint
 	ConditionDuplicatesExist     = "DuplicatesExist"     // constraint, "Node" or "Relationship", two ids, label or type, properties with values
 	ConditionViolationsExist     = "ViolationsExist"     // constraint
 	ConditionNoIndexToDrop       = "NoIndexToDrop"       // name
@@ -39,8 +43,9 @@ const (
 	ConditionOwnedIndex          = "OwnedIndex"          // name of the constraint
 
 	ConditionReadOnly       = "ReadOnly"
-	ConditionSchemaAndData  = "SchemaAndData"
+	ConditionSchemaAndData  = "SchemaAndData" // Neo4j's words for the kinds of the statement and of an earlier one
 	ConditionDatabaseExists = "DatabaseExists"
+	ConditionNoDatabase     = "NoDatabase" // name
 )
 
 // WithCondition sets the condition of an *Error that was just made, and returns it. Other errors stay as they are.

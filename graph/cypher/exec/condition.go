@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/fulltext"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -17,7 +18,7 @@ func conditionOf(at ast.Node, err error) *ast.Condition {
 		return e.condition
 	}
 	if e, ok := errors.AsType[*fn.Error](err); ok {
-		return callCondition(at, e)
+		return callCondition(at, e, err)
 	}
 	if e, ok := errors.AsType[*graph.AlreadyExistsError](err); ok {
 		return clashCondition(at, e)
@@ -34,8 +35,8 @@ func conditionOf(at ast.Node, err error) *ast.Condition {
 	return violationCondition(at, err)
 }
 
-// callCondition tells APOC's own errors apart from those of Cypher.
-func callCondition(at ast.Node, e *fn.Error) *ast.Condition {
+// callCondition tells the errors of APOC and of the procedures for indexes apart from those of Cypher. e is a part of err.
+func callCondition(at ast.Node, e *fn.Error, err error) *ast.Condition {
 	var kind, name string
 	switch x := at.(type) {
 	case *ast.FunctionCall:
@@ -43,8 +44,17 @@ func callCondition(at ast.Node, e *fn.Error) *ast.Condition {
 	case *ast.Call:
 		kind, name = "procedure", x.FullName()
 	}
+	_, unparsed := errors.AsType[*fulltext.QueryError](err)
 	switch {
-	case e.Type != fn.ArgumentError || !strings.HasPrefix(strings.ToLower(name), "apoc."):
+	case e.Type != fn.ArgumentError:
+		return nil
+	case unparsed && kind != "":
+		return ast.NewCondition(ast.ConditionSearchSyntax, name)
+	case strings.HasPrefix(name, "db.index."):
+		return ast.NewCondition(ast.ConditionSearchFailed, name)
+	case (name == "db.awaitIndex" || name == "db.resampleIndex") && e.Detail == fn.InvalidArgumentValue:
+		return ast.NewCondition(ast.ConditionNoIndex)
+	case !strings.HasPrefix(strings.ToLower(name), "apoc."):
 		return nil
 	case e.Detail == "ValidationFailed":
 		return ast.NewCondition(ast.ConditionValidationFailed, kind, name)
@@ -66,6 +76,8 @@ func clashCondition(at ast.Node, e *graph.AlreadyExistsError) *ast.Condition {
 		return ast.NewCondition(ast.ConditionConstraintNameTaken, e.Name)
 	case isIndex:
 		return ast.NewCondition(ast.ConditionAlreadyIndexed, e.Name)
+	case creatingIndex:
+		return ast.NewCondition(ast.ConditionIndexedByConstraint, e.Name)
 	}
 	return ast.NewCondition(ast.ConditionAlreadyConstrained, e.Name)
 }
