@@ -176,6 +176,14 @@ func (m *Machine) CheckTypedSchema() error {
 	return nil
 }
 
+// CheckAnalyzers is CheckSearch for [graph.DraftLimits].NoNewAnalyzers.
+func (m *Machine) CheckAnalyzers() error {
+	if has := m.FeatureLevel(); has < command.LevelAnalyzers {
+		return &LevelError{What: "full-text indexes with version 2 of the analysers", Needs: command.LevelAnalyzers, Has: has}
+	}
+	return nil
+}
+
 // MaxDatabaseBytes returns what one database may hold in storage bytes; tenancy.MaxLimit stands for no limit.
 func (m *Machine) MaxDatabaseBytes() uint64 { return m.published.Load().cluster.maxDatabaseBytes }
 

@@ -124,7 +124,8 @@ func (m *mutation) applySchema(t *stringTable, o *op) error {
 func (o *op) index(strings []string) IndexDefinition {
 	d, over := IndexDefinition{Name: strings[o.names[0]], Entity: o.entity}, 1
 	if o.code == opCreateSearch {
-		d.Kind, d.Settings, over = o.search.kind, o.search.settings, o.search.over
+		d.Kind, over = o.search.kind, o.search.over
+		d.loadSettings(o.search.settings)
 	}
 	for i, ref := range o.names[1:] {
 		if i < over {

@@ -80,7 +80,7 @@ func (c *Copy) schema() copyPhase {
 			if next < x.ID {
 				return true, useUpSchemaID(d, x)
 			}
-			if _, err := d.CreateIndex(x); err != nil {
+			if _, err := d.copyIndex(x); err != nil {
 				return true, err
 			}
 			indexes = indexes[1:]

@@ -27,6 +27,9 @@ type DraftLimits struct {
 	NoSearch error
 	// NoTypedSchema is the same for creating a text, point or lookup index, or a property type constraint.
 	NoTypedSchema error
+	// NoNewAnalyzers is the same for copying a full-text index with version 2 of the analysers. While it is set, new indexes
+	// get the legacy ones.
+	NoNewAnalyzers error
 }
 
 // Draft is a private version on top of a base, with the operations that lead to it. Only one goroutine may use it, but

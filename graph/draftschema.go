@@ -5,6 +5,18 @@ import "slices"
 // CreateIndex creates an index. Without a name it gets one derived from its definition. The result includes id,
 // name and state. The storage size of the entries is computed now; the entries themselves are built later (Build).
 func (d *Draft) CreateIndex(definition IndexDefinition) (IndexDefinition, error) {
+	definition.analyzerVersion = 0
+	if definition.Kind == FulltextIndex && d.limits.NoNewAnalyzers == nil {
+		definition.analyzerVersion = analyzerVersion
+	}
+	return d.copyIndex(definition)
+}
+
+// copyIndex is CreateIndex with the version of the analysers that the definition has.
+func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
+	if definition.analyzerVersion > 0 && d.limits.NoNewAnalyzers != nil {
+		return IndexDefinition{}, d.limits.NoNewAnalyzers
+	}
 	if err := definition.settle(); err != nil {
 		return IndexDefinition{}, err
 	}
@@ -124,7 +136,7 @@ func (d *Draft) defineIndex(x *IndexDefinition, bytes uint64) error {
 	strings := len(d.table.strings)
 	o := d.begin(opCreateSearch, 0)
 	o.entity, o.bytes = x.Entity, bytes
-	o.search = searchOp{kind: x.Kind, over: len(x.LabelsOrTypes), settings: x.Settings}
+	o.search = searchOp{kind: x.Kind, over: len(x.LabelsOrTypes), settings: x.storedSettings()}
 	d.nameLabels([]string{x.Name})
 	d.nameLabels(x.LabelsOrTypes)
 	d.nameLabels(x.Properties)
@@ -179,7 +191,7 @@ func (d *Draft) redefine(o *op, strings []string) error {
 	}
 	definition := o.index(strings)
 	if o.code != opCreateConstraint {
-		_, err := d.CreateIndex(definition)
+		_, err := d.copyIndex(definition)
 		return err
 	}
 	_, err := d.CreateConstraint(ConstraintDefinition{

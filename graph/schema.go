@@ -64,6 +64,9 @@ type IndexDefinition struct {
 	OwningConstraint string
 	State            IndexState
 	Percent          float64 // how much of it is built, 0 to 100
+
+	// analyzerVersion is that of a full-text index, set by the draft; 0 for one with the legacy analysers.
+	analyzerVersion int64
 }
 
 // clone returns a copy that shares nothing that can be changed.

@@ -24,7 +24,7 @@ func appendSearchRecord(dst []byte, d IndexDefinition) []byte {
 	dst = append(dst, recordFormat, 0x97, schemaSearch, byte(d.Kind))
 	dst = append(value.AppendEncodedString(dst, d.Name), byte(d.Entity))
 	dst = appendTexts(appendTexts(dst, d.LabelsOrTypes), d.Properties)
-	return value.AppendEncoded(dst, value.MapOf(d.Settings))
+	return value.AppendEncoded(dst, value.MapOf(d.storedSettings()))
 }
 
 func appendTexts(dst []byte, list []string) []byte {
@@ -85,6 +85,6 @@ func decodeSearchRecord(id uint64, record []byte) (*IndexDefinition, error) {
 		d.Kind == RangeIndex || d.Entity > RelationshipEntity || !d.Kind.takes(len(d.LabelsOrTypes), len(d.Properties)) {
 		return nil, malformed("schema record %d", id)
 	}
-	d.Settings = settings.Map()
+	d.loadSettings(settings.Map())
 	return d, nil
 }

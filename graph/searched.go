@@ -39,7 +39,7 @@ func newSearched(d *IndexDefinition) searched {
 	case VectorIndex:
 		return newVectors(d.Settings)
 	case FulltextIndex:
-		return newTexts(d.Settings, d.Properties)
+		return newTexts(d)
 	}
 	return nil
 }

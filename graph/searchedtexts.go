@@ -12,8 +12,8 @@ type texts struct {
 	had, has []fulltext.Text // scratch of move
 }
 
-func newTexts(settings *value.Map, properties []string) *texts {
-	index, err := fulltext.New(fulltext.Config{Analyzer: wordOf(settings, settingAnalyzer), Fields: properties})
+func newTexts(d *IndexDefinition) *texts {
+	index, err := fulltext.New(fulltext.Config{Analyzer: wordOf(d.Settings, settingAnalyzer), Fields: d.Properties, Legacy: d.analyzerVersion == 0})
 	return &texts{index: index, unknown: err}
 }
 

@@ -134,3 +134,38 @@ func (d *IndexDefinition) settle() error {
 	d.Settings = value.NewMap(keys, values)
 	return nil
 }
+
+// The version of a full-text index's analyser is stored after its settings. Users neither see nor give it.
+const (
+	settingVersion  = "fulltext.version"
+	analyzerVersion = 2
+)
+
+// storedSettings returns the settings as operations and records hold them.
+func (d *IndexDefinition) storedSettings() *value.Map {
+	if d.analyzerVersion == 0 {
+		return d.Settings
+	}
+	keys, values := firstSettings(d.Settings, d.Settings.Len())
+	return value.NewMap(append(keys, settingVersion), append(values, value.Int(d.analyzerVersion)))
+}
+
+// loadSettings is the inverse of storedSettings.
+func (d *IndexDefinition) loadSettings(stored *value.Map) {
+	d.Settings = stored
+	last := stored.Len() - 1
+	if d.Kind != FulltextIndex || last < 0 {
+		return
+	}
+	if name, v := stored.At(last); name == settingVersion && v.Kind() == value.KindInt && v.Int() > 0 {
+		d.Settings, d.analyzerVersion = value.NewMap(firstSettings(stored, last)), v.Int()
+	}
+}
+
+func firstSettings(settings *value.Map, count int) (keys []string, values []value.Value) {
+	for i := range count {
+		name, v := settings.At(i)
+		keys, values = append(keys, name), append(values, v)
+	}
+	return keys, values
+}

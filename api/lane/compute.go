@@ -106,6 +106,7 @@ func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *lar
 	stamp := l.next(on.Stamp())
 	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes, NoSearch: l.set.config.Machine.CheckSearch()}
 	limits.NoTypedSchema = l.set.config.Machine.CheckTypedSchema()
+	limits.NoNewAnalyzers = l.set.config.Machine.CheckAnalyzers()
 	if inParts := l.set.config.Machine.Can(anyPart); !first || !inParts {
 		limits.BoundIndexWork = inParts // then it runs again, as the first job
 		limits.MaxIndexBytes = graph.MaxEntityIndexBytes

@@ -54,6 +54,7 @@ func (e *Engine) beginHere(ctx context.Context, term uint64, p tenancy.Principal
 		ID: id, Place: place, Database: database.Name, ReadOnly: start.ReadOnly, Idle: start.Idle,
 		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: start.at,
 		InParts: e.machine.Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: e.machine.CheckSearch(), NoTypedSchema: e.machine.CheckTypedSchema(),
+		NoNewAnalyzers: e.machine.CheckAnalyzers(),
 		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
 			return e.lanes.Reserve(ctx, term, place, kind, count)
 		},

@@ -57,8 +57,8 @@ type Spec struct {
 	GiveBack func(unused [2]graph.Block)
 	// InParts means that a commit may be larger than one command.
 	InParts bool
-	// NoSearch and NoTypedSchema are those of its draft.
-	NoSearch, NoTypedSchema error
+	// NoSearch, NoTypedSchema and NoNewAnalyzers are those of its draft.
+	NoSearch, NoTypedSchema, NoNewAnalyzers error
 	// Now is when the transaction began, for Cypher's transaction clock.
 	Now time.Time
 	// Locks, if not nil, is the table in which its statements take locks. Newest then returns the applied version of the database,
@@ -128,7 +128,7 @@ func New(s Spec) *Transaction {
 			limits = graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: MaxTenantBytes, MaxOperationBytes: lane.MaxCommandBytes}
 		}
 		limits.MaxIndexBytes = MaxTenantBytes
-		limits.NoSearch, limits.NoTypedSchema = s.NoSearch, s.NoTypedSchema
+		limits.NoSearch, limits.NoTypedSchema, limits.NoNewAnalyzers = s.NoSearch, s.NoTypedSchema, s.NoNewAnalyzers
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)
 		t.reads = t.draft.Track()

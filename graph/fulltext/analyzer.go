@@ -41,11 +41,15 @@ func Analyzers() []AnalyzerInfo {
 	return all
 }
 
-func findAnalyzer(name string) (*analyzer, error) {
+func findAnalyzer(name string, legacy bool) (*analyzer, error) {
 	if name == "" {
 		name = DefaultAnalyzer
 	}
-	for _, entry := range analyzers {
+	table := analyzers
+	if legacy {
+		table = slices.Concat(legacyAnalyzers, analyzers)
+	}
+	for _, entry := range table {
 		if entry.name == name {
 			return entry.load(), nil
 		}

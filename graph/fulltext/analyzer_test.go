@@ -43,9 +43,10 @@ var analyzerCases = []struct{ name, text, words string }{
 	{"turkish", "Evlerde ve kitaplar", "ev|kitap"},
 }
 
+// The words of existing indexes must not change.
 func TestAnalyzers_FindWords(t *testing.T) {
 	for _, c := range analyzerCases {
-		a, err := findAnalyzer(c.name)
+		a, err := findAnalyzer(c.name, true)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -28,50 +28,72 @@ type analyzerEntry struct {
 var analyzers = append([]analyzerEntry{
 	general("standard-no-stop-words", "words as Unicode separates them, in lower case", recipe{lower: true}),
 	general("standard", "words as Unicode separates them, in lower case, without English stop words",
-		recipe{lower: true, stops: true}),
-	general("standard-folding", "like standard-no-stop-words, with all letters without their accents",
-		recipe{fold: true, lower: true}),
+		recipe{lower: true, stops: englishStopWords}),
+	general("standard-folding", "like standard, with all letters without their accents",
+		recipe{fold: true, lower: true, stops: englishStopWords}),
 	general("simple", "runs of letters, in lower case", recipe{split: letters, lower: true}),
 	general("stop", "runs of letters, in lower case, without English stop words",
-		recipe{split: letters, lower: true, stops: true}),
+		recipe{split: letters, lower: true, stops: englishStopWords}),
 	general("whitespace", "what is between spaces, unchanged; no-break spaces do not separate", recipe{split: spaced}),
 	general("unicode_whitespace", "what is between spaces of all kinds, unchanged", recipe{split: spacedAnyhow}),
 	general("keyword", "the whole text as one word, unchanged", recipe{split: whole}),
-	general("classic", "like standard, with e-mail addresses, host names and product numbers as one word, and without 's",
-		recipe{split: keeping(emailPattern, hostPattern, productPattern), first: en.NewPossessiveFilter(), lower: true, stops: true}),
-	general("email", "like standard-no-stop-words, with e-mail addresses as one word",
-		recipe{split: keeping(emailPattern), lower: true}),
-	general("url", "like standard-no-stop-words, with URLs as one word", recipe{split: keeping(urlPattern), lower: true}),
-	general("url_or_email", "like standard-no-stop-words, with URLs and e-mail addresses as one word",
-		recipe{split: keeping(urlPattern, emailPattern), lower: true}),
+	general("classic", "like standard, with e-mail addresses, host names and product numbers as one word, and without 's and emoji",
+		recipe{
+			split: keeping(&unicodeWords{}, emailPattern, hostPattern, productPattern), first: en.NewPossessiveFilter(),
+			lower: true, stops: englishStopWords,
+		}),
+	general("email", "the same as url_or_email", urlOrEmail),
+	general("url", "the same as url_or_email", urlOrEmail),
+	general("url_or_email", "like standard, with URLs and e-mail addresses as one word", urlOrEmail),
 	general("cjk", "pairs of neighbouring Chinese, Japanese and Korean characters; other words as by standard",
-		recipe{width: true, lower: true, stops: true, last: cjk.NewCJKBigramFilter(false)}),
+		recipe{width: true, lower: true, stops: cjkStopWords, last: cjk.NewCJKBigramFilter(false)}),
 	general("english", "stems of English words, without stop words",
-		recipe{first: en.NewPossessiveFilter(), lower: true, stops: true, last: porter.NewPorterStemmer()}),
+		recipe{first: en.NewPossessiveFilter(), lower: true, stops: englishStopWords, last: porter.NewPorterStemmer()}),
 	{FoldingAnalyzer, sync.OnceValue(foldingAnalyzer)},
-}, languages()...)
+}, languages(&wordsAndEmoji{})...)
+
+var urlOrEmail = recipe{split: keeping(&wordsAndEmoji{}, urlPattern, emailPattern), lower: true, stops: englishStopWords}
+
+// legacyAnalyzers takes precedence over analyzers for Config.Legacy. Its rows must not change: existing indexes keep their
+// answers, and nodes of different releases agree on them.
+var legacyAnalyzers = append([]analyzerEntry{
+	general("standard-no-stop-words", "", recipe{noEmoji: true, lower: true}),
+	general("standard", "", recipe{noEmoji: true, lower: true, stops: englishStopWords}),
+	general("standard-folding", "", recipe{noEmoji: true, fold: true, lower: true}),
+	general("email", "", recipe{split: keeping(&unicodeWords{}, emailPattern), lower: true}),
+	general("url", "", recipe{split: keeping(&unicodeWords{}, urlPattern), lower: true}),
+	general("url_or_email", "", recipe{split: keeping(&unicodeWords{}, urlPattern, emailPattern), lower: true}),
+	general("cjk", "", recipe{noEmoji: true, width: true, lower: true, stops: englishStopWords, last: cjk.NewCJKBigramFilter(false)}),
+	general("english", "",
+		recipe{noEmoji: true, first: en.NewPossessiveFilter(), lower: true, stops: englishStopWords, last: porter.NewPorterStemmer()}),
+}, languages(nil)...)
 
 // recipe lists the steps of an analyser, in their order.
 type recipe struct {
-	fold  bool                      // accents are dropped
-	split func() analysis.Tokenizer // nil: words as Unicode separates them
-	first analysis.TokenFilter      // may be nil
-	width bool                      // full-width and half-width characters become the usual ones
-	lower bool                      // lower case
-	stops bool                      // without English stop words
-	last  analysis.TokenFilter      // may be nil
+	fold    bool                      // accents are dropped
+	split   func() analysis.Tokenizer // nil: words as Unicode separates them, and emoji
+	noEmoji bool                      // without split: emoji are no words
+	first   analysis.TokenFilter      // may be nil
+	width   bool                      // full-width and half-width characters become the usual ones
+	lower   bool                      // lower case
+	stops   string                    // the words that are left out, sorted and between spaces
+	last    analysis.TokenFilter      // may be nil
 }
 
 func general(name, description string, r recipe) analyzerEntry {
 	return analyzerEntry{name, sync.OnceValue(func() *analyzer {
 		a := &analyzer{info: AnalyzerInfo{Name: name, Description: description}}
-		a.plain = r.lower && r.split == nil && r.first == nil && r.last == nil && !r.fold && !r.width && !r.stops
+		a.plain = r.lower && r.split == nil && r.first == nil && r.last == nil && !r.fold && !r.width && r.stops == ""
 		if r.fold {
 			a.words.CharFilters = []analysis.CharFilter{asciifolding.New()}
 		}
-		a.words.Tokenizer = &unicodeWords{}
-		if r.split != nil {
+		switch {
+		case r.split != nil:
 			a.words.Tokenizer = r.split()
+		case r.noEmoji:
+			a.words.Tokenizer = &unicodeWords{}
+		default:
+			a.words.Tokenizer = &wordsAndEmoji{}
 		}
 		if r.width {
 			a.forms = append(a.forms, cjk.NewCJKWidthFilter())
@@ -83,8 +105,8 @@ func general(name, description string, r recipe) analyzerEntry {
 			a.words.TokenFilters = append(a.words.TokenFilters, r.first)
 		}
 		a.words.TokenFilters = append(a.words.TokenFilters, a.forms...)
-		if r.stops {
-			a.info.StopWords = strings.Fields(englishStopWords)
+		if r.stops != "" {
+			a.info.StopWords = strings.Fields(r.stops)
 			a.words.TokenFilters = append(a.words.TokenFilters, withoutWords(a.info.StopWords))
 		}
 		if r.last != nil {
@@ -97,6 +119,10 @@ func general(name, description string, r recipe) analyzerEntry {
 // englishStopWords are those of Lucene's EnglishAnalyzer.
 const englishStopWords = `a an and are as at be but by for if in into is it no not of on or such that the their then there
 	these they this to was will with`
+
+// cjkStopWords are those of Lucene's CJKAnalyzer.
+const cjkStopWords = `a and are as at be but by for if in into is it no not of on or s such t that the their then there
+	these they this to was will with www`
 
 func withoutWords(stopWords []string) analysis.TokenFilter {
 	known := analysis.NewTokenMap()
@@ -127,9 +153,9 @@ const (
 	productPattern = `[\pL\pN]*\pN[\pL\pN]*(?:-[\pL\pN]+)+|[\pL\pN]+(?:-[\pL\pN]+)*-[\pL\pN]*\pN[\pL\pN]*`
 )
 
-// keeping returns a tokeniser that leaves what matches one of the patterns in one piece.
-func keeping(patterns ...string) func() analysis.Tokenizer {
+// keeping returns a tokeniser that leaves what matches one of the patterns in one piece. rest separates the rest.
+func keeping(rest analysis.Tokenizer, patterns ...string) func() analysis.Tokenizer {
 	return func() analysis.Tokenizer {
-		return exception.NewExceptionsTokenizer(regexp.MustCompile(strings.Join(patterns, "|")), &unicodeWords{})
+		return exception.NewExceptionsTokenizer(regexp.MustCompile(strings.Join(patterns, "|")), rest)
 	}
 }

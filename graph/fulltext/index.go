@@ -12,6 +12,8 @@ import (
 type Config struct {
 	Analyzer string   // a name of Analyzers; "" is DefaultAnalyzer
 	Fields   []string // the names of the fields, as queries write them
+	// Legacy selects the first version of the analysers, in which emoji are no words and some keep other stop words.
+	Legacy bool
 }
 
 // Text is a text of an entity. A field can have several, as from a list of strings.
@@ -25,6 +27,7 @@ type Text struct {
 type Index struct {
 	names    []string
 	analyzer *analyzer
+	legacy   bool   // Config.Legacy
 	token    uint64 // that of fields
 	fields   []field
 	// entities has all entities, also those with texts without words.
@@ -42,7 +45,7 @@ type field struct {
 
 // New returns an empty index.
 func New(c Config) (Index, error) {
-	a, err := findAnalyzer(c.Analyzer)
+	a, err := findAnalyzer(c.Analyzer, c.Legacy)
 	if err != nil {
 		return Index{}, err
 	}
@@ -54,7 +57,7 @@ func New(c Config) (Index, error) {
 			return Index{}, fmt.Errorf("the field %q is there twice", name)
 		}
 	}
-	return Index{names: slices.Clone(c.Fields), analyzer: a, fields: make([]field, len(c.Fields))}, nil
+	return Index{names: slices.Clone(c.Fields), analyzer: a, legacy: c.Legacy, fields: make([]field, len(c.Fields))}, nil
 }
 
 // Len returns the number of entities.

@@ -31,36 +31,39 @@ import (
 )
 
 // languages has the analysers of the languages for which the library has stemmers or normalisers of its own. English is
-// in the general table, as it has Lucene's short list of stop words.
-func languages() []analyzerEntry {
+// in the general table, as it has Lucene's short list of stop words. split replaces the library's tokeniser unless it is nil.
+func languages(split analysis.Tokenizer) []analyzerEntry {
 	return []analyzerEntry{
-		language("arabic", "Arabic", ar.AnalyzerName, ar.StopName, ar.NormalizeName),
-		language("danish", "Danish", da.AnalyzerName, da.StopName),
-		language("dutch", "Dutch", nl.AnalyzerName, nl.StopName),
-		language("finnish", "Finnish", fi.AnalyzerName, fi.StopName),
-		language("french", "French", fr.AnalyzerName, fr.StopName),
-		language("german", "German", de.AnalyzerName, de.StopName, de.NormalizeName),
-		language("hindi", "Hindi", hi.AnalyzerName, hi.StopName, in.NormalizeName, hi.NormalizeName),
-		language("hungarian", "Hungarian", hu.AnalyzerName, hu.StopName),
-		language("italian", "Italian", it.AnalyzerName, it.StopName),
-		language("norwegian", "Norwegian", no.AnalyzerName, no.StopName),
-		language("persian", "Persian", fa.AnalyzerName, fa.StopName, ar.NormalizeName, fa.NormalizeName),
-		language("portuguese", "Portuguese", pt.AnalyzerName, pt.StopName),
-		language("romanian", "Romanian", ro.AnalyzerName, ro.StopName),
-		language("russian", "Russian", ru.AnalyzerName, ru.StopName),
-		language("sorani", "Sorani Kurdish", ckb.AnalyzerName, ckb.StopName, ckb.NormalizeName),
-		language("spanish", "Spanish", es.AnalyzerName, es.StopName, es.NormalizeName),
-		language("swedish", "Swedish", sv.AnalyzerName, sv.StopName),
-		language("turkish", "Turkish", tr.AnalyzerName, tr.StopName),
+		language(split, "arabic", "Arabic", ar.AnalyzerName, ar.StopName, ar.NormalizeName),
+		language(split, "danish", "Danish", da.AnalyzerName, da.StopName),
+		language(split, "dutch", "Dutch", nl.AnalyzerName, nl.StopName),
+		language(split, "finnish", "Finnish", fi.AnalyzerName, fi.StopName),
+		language(split, "french", "French", fr.AnalyzerName, fr.StopName),
+		language(split, "german", "German", de.AnalyzerName, de.StopName, de.NormalizeName),
+		language(split, "hindi", "Hindi", hi.AnalyzerName, hi.StopName, in.NormalizeName, hi.NormalizeName),
+		language(split, "hungarian", "Hungarian", hu.AnalyzerName, hu.StopName),
+		language(split, "italian", "Italian", it.AnalyzerName, it.StopName),
+		language(split, "norwegian", "Norwegian", no.AnalyzerName, no.StopName),
+		language(split, "persian", "Persian", fa.AnalyzerName, fa.StopName, ar.NormalizeName, fa.NormalizeName),
+		language(split, "portuguese", "Portuguese", pt.AnalyzerName, pt.StopName),
+		language(split, "romanian", "Romanian", ro.AnalyzerName, ro.StopName),
+		language(split, "russian", "Russian", ru.AnalyzerName, ru.StopName),
+		language(split, "sorani", "Sorani Kurdish", ckb.AnalyzerName, ckb.StopName, ckb.NormalizeName),
+		language(split, "spanish", "Spanish", es.AnalyzerName, es.StopName, es.NormalizeName),
+		language(split, "swedish", "Swedish", sv.AnalyzerName, sv.StopName),
+		language(split, "turkish", "Turkish", tr.AnalyzerName, tr.StopName),
 	}
 }
 
 // language returns the library's analyser of a language. forms are its filters that change letters, except lower case.
-func language(name, title, code, stopWords string, forms ...string) analyzerEntry {
+func language(split analysis.Tokenizer, name, title, code, stopWords string, forms ...string) analyzerEntry {
 	return analyzerEntry{name, sync.OnceValue(func() *analyzer {
 		a, err := loadLanguage(code, stopWords, forms)
 		if err != nil {
 			panic(fmt.Sprintf("fulltext: the library's analyzer %q: %v", code, err))
+		}
+		if split != nil {
+			a.words.Tokenizer = split
 		}
 		a.info.Name, a.info.Description = name, "stems of "+title+" words, without stop words"
 		return a

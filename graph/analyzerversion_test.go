@@ -1,0 +1,74 @@
+package graph_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+var errEarly = errors.New("not yet")
+
+// foldingDraft returns a draft with a full-text index in which only the legacy analyser finds "the".
+func foldingDraft(t *testing.T, limits graph.DraftLimits) *graph.Draft {
+	t.Helper()
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, limits)
+	x, err := d.CreateIndex(graph.IndexDefinition{
+		Name: "f", Kind: graph.FulltextIndex, LabelsOrTypes: []string{"D"}, Properties: []string{"t"},
+		Settings: value.NewMap([]string{"fulltext.analyzer"}, []value.Value{value.String("standard-folding")}),
+	})
+	if err != nil || x.Settings.Len() != 2 {
+		t.Fatalf("got %d settings and the error %v, want Neo4j's two", x.Settings.Len(), err)
+	}
+	mustNode(t, d, []string{"D"}, "t", "the end")
+	return d
+}
+
+// copyOf copies a graph as an import does.
+func copyOf(t *testing.T, source *graph.Graph, limits graph.DraftLimits) (*graph.Graph, error) {
+	t.Helper()
+	changes, err := graph.NewCopy(source, graph.DraftLimits{}).Next()
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 2, Sequence: 1}, limits)
+	err = d.Replay(changes)
+	return d.Graph(), err
+}
+
+func TestFulltextIndex_KeepsItsAnalyzerVersion(t *testing.T) {
+	for wantHits, limits := range []graph.DraftLimits{{}, {NoNewAnalyzers: errEarly}} {
+		d := foldingDraft(t, limits)
+		stored := openDisk(t).database()
+		applied := everyWay(t, stored, graph.Empty(), d)
+		loaded, err := graph.Load(stored.space())
+		if err != nil {
+			t.Fatal(err)
+		}
+		copied, err := copyOf(t, loaded, graph.DraftLimits{})
+		if err != nil || copied.Meta().Digest != loaded.Meta().Digest {
+			t.Fatalf("the copy differs; error %v", err)
+		}
+		for how, g := range map[string]*graph.Graph{"drafted": d.Graph(), "applied": applied, "loaded": loaded, "copied": copied} {
+			built, err := graph.BuildAll(g)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s, err := built.Search("f", graph.FulltextIndex)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if hits, err := s.Words(graph.Words{Query: "the"}); err != nil || len(hits) != wantHits || s.Definition().Settings.Len() != 2 {
+				t.Errorf("%s: got %d hits, %d settings and the error %v, want %d hits", how, len(hits), s.Definition().Settings.Len(), err, wantHits)
+			}
+		}
+	}
+}
+
+func TestFulltextIndex_IsNotCopiedBelowItsLevel(t *testing.T) {
+	source := foldingDraft(t, graph.DraftLimits{}).Graph()
+	if _, err := copyOf(t, source, graph.DraftLimits{NoNewAnalyzers: errEarly}); !errors.Is(err, errEarly) {
+		t.Errorf("got the error %v, want %v", err, errEarly)
+	}
+}
