@@ -156,6 +156,8 @@ func (e *MissingPropertyError) Error() string {
 type PropertyTypeError struct {
 	Key string
 	Err error
+	// EmptyMap says that the value is a map without entries.
+	EmptyMap bool
 }
 
 func (e *PropertyTypeError) Error() string { return fmt.Sprintf("property `%s`: %v", e.Key, e.Err) }

@@ -344,7 +344,7 @@ func storable(dst []byte, key string, v value.Value) ([]byte, error) {
 	}
 	v = value.Stored(v)
 	if err := value.Storable(v); err != nil {
-		return dst, &PropertyTypeError{Key: key, Err: err}
+		return dst, &PropertyTypeError{Key: key, Err: err, EmptyMap: v.Kind() == value.KindMap && v.Map().Len() == 0}
 	}
 	from := len(dst)
 	dst = value.AppendEncoded(dst, v)

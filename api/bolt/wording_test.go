@@ -30,6 +30,12 @@ func TestDriver_SeesTheWordsThatProgramsMatch(t *testing.T) {
 	const callFailed = "Procedure.ProcedureCallFailed"
 	for _, c := range []struct{ query, code, says string }{
 		{"RETURN 1 1", "Statement.SyntaxError", "Invalid input"},
+		{"UNWIND [1] AS x RETURN 9223372036854775807 + x", "Statement.ArithmeticError", "long overflow"},
+		{"UNWIND [9223372036854775807, 1] AS x RETURN sum(x)", "Statement.ArithmeticError", "long overflow"},
+		{"CREATE ({p: {}})", "Statement.TypeError", "primitive types or arrays thereof. Encountered: Map{}."},
+		{"CREATE (n) SET n.p = [{a: 1}]", "Statement.TypeError", "primitive types or arrays thereof. Encountered: Map{...}"},
+		{"CREATE ({p: [1, null]})", "Statement.TypeError", "Collections containing null values can not be stored"},
+		{"CREATE ({p: [[1]]})", "Statement.TypeError", "Collections containing collections can not be stored"},
 		{"CALL no.such()", "Procedure.ProcedureNotFound", "registered for this database instance"},
 		{"RETURN apoc.date.convert(1, 'x', 's')", callFailed, "`apoc.date.convert`: Caused by: "},
 		{"CALL db.index.fulltext.queryNodes('f', '(a')", callFailed, "Caused by: org.apache.lucene.queryparser.classic.ParseException"},

@@ -56,6 +56,10 @@ var statuses = map[subject]status{
 	},
 	condition(ast.ConditionNoIndex): {schemaError + "IndexNotFound", "No such index: {message}"},
 
+	condition(ast.ConditionOverflow):       {statementError + "ArithmeticError", "long overflow: {message}"},
+	condition(ast.ConditionNotStorable):    {"", "Property values can only be of primitive types or arrays thereof. Encountered: {0}. ({message})"},
+	condition(ast.ConditionUnstorableItem): {"", "Collections containing {0} can not be stored in properties. ({message})"},
+
 	condition(ast.ConditionNotUnique):       {"", "{0}({1}) already exists with {2} and {3}"},
 	condition(ast.ConditionMissingProperty): {"", "{0}({1}) with {2} must have the property `{3}`"},
 	condition(ast.ConditionConnectedNode): {

@@ -26,6 +26,10 @@ const (
 	ConditionSearchSyntax      = "SearchSyntax"      // procedure
 	ConditionNoIndex           = "NoIndex"
 
+	ConditionOverflow       = "Overflow"
+	ConditionNotStorable    = "NotStorable"    // what was found, as Neo4j writes it
+	ConditionUnstorableItem = "UnstorableItem" // "null values" or "collections"
+
 	ConditionNotUnique       = "NotUnique"       // "Node" or "Relationship", id, label or type, properties with values
 	ConditionMissingProperty = "MissingProperty" // "Node" or "Relationship", id, label or type, key
 	ConditionConnectedNode   = "ConnectedNode"   // id

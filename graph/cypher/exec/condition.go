@@ -20,6 +20,12 @@ func conditionOf(at ast.Node, err error) *ast.Condition {
 	if e, ok := errors.AsType[*fn.Error](err); ok {
 		return callCondition(at, e, err)
 	}
+	if errors.Is(err, value.ErrIntegerOverflow) {
+		return ast.NewCondition(ast.ConditionOverflow)
+	}
+	if e, ok := errors.AsType[*graph.PropertyTypeError](err); ok {
+		return unstorableCondition(e)
+	}
 	if e, ok := errors.AsType[*graph.AlreadyExistsError](err); ok {
 		return clashCondition(at, e)
 	}
@@ -46,6 +52,8 @@ func callCondition(at ast.Node, e *fn.Error, err error) *ast.Condition {
 	}
 	_, unparsed := errors.AsType[*fulltext.QueryError](err)
 	switch {
+	case e.Detail == fn.IntegerOverflow:
+		return ast.NewCondition(ast.ConditionOverflow)
 	case e.Type != fn.ArgumentError:
 		return nil
 	case unparsed && kind != "":
@@ -60,6 +68,24 @@ func callCondition(at ast.Node, e *fn.Error, err error) *ast.Condition {
 		return ast.NewCondition(ast.ConditionValidationFailed, kind, name)
 	}
 	return ast.NewCondition(ast.ConditionCallFailed, kind, name)
+}
+
+// unstorableCondition returns nil unless the value, or an item of it, has a type that no property can have.
+func unstorableCondition(e *graph.PropertyTypeError) *ast.Condition {
+	cause, ok := errors.AsType[*value.NotStorableError](e.Err)
+	switch {
+	case !ok || cause.Size > 0:
+		return nil
+	case e.EmptyMap:
+		return ast.NewCondition(ast.ConditionNotStorable, "Map{}")
+	case cause.Kind == value.KindMap:
+		return ast.NewCondition(ast.ConditionNotStorable, "Map{...}")
+	case cause.Kind == value.KindNull:
+		return ast.NewCondition(ast.ConditionUnstorableItem, "null values")
+	case cause.Kind == value.KindList:
+		return ast.NewCondition(ast.ConditionUnstorableItem, "collections")
+	}
+	return ast.NewCondition(ast.ConditionNotStorable, cause.Kind.String())
 }
 
 // clashCondition says how a new index or constraint clashes with an existing one.
