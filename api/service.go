@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/digest"
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/internal/txnumber"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
@@ -26,6 +27,9 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 )
+
+// DefaultLockWait is the default of Config.LockWait.
+const DefaultLockWait = lock.DefaultWait
 
 // Config holds what the service depends on. All fields are required but Logger, Audit, Control and those with a default.
 type Config struct {
@@ -42,7 +46,7 @@ type Config struct {
 	DigestEvery, ScrubEvery time.Duration
 	// Queries limits the queries on this node; zero values stand for the defaults of api/running.
 	Queries running.Config
-	// LockWait is transactions.lock_wait: how long a statement waits for locks; 0 = 5 s, negative = no locks are taken.
+	// LockWait is transactions.lock_wait: how long a statement waits for locks; 0 = the default, negative = no locks are taken.
 	LockWait time.Duration
 	// Audit records who did what; nil for none. Its owner closes it after the service.
 	Audit *audit.Log

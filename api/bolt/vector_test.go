@@ -69,7 +69,7 @@ func TestVector_NeedsItsLevel(t *testing.T) {
 	c.send(tagBegin, options())
 	c.send(tagRun, write, options(), options())
 	c.send(tagPull, options("n", -1))
-	c.expect("SUCCESS", "SUCCESS", "SUCCESS", "FAILURE nexus upgrade finalize")
+	c.expect("SUCCESS", "SUCCESS", "FAILURE nexus upgrade finalize", "IGNORED")
 	node := w.cluster.Nodes[0]
 	if _, err := node.Service.FinalizeUpgrade(t.Context(), w.cluster.Operator(t, node)); err != nil {
 		t.Fatal(err)

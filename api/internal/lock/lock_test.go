@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/hivellm/nexus/scripts/bubble"
 )
 
 type query uint64
@@ -61,7 +63,7 @@ func want(t *testing.T, what string, got []bool, wanted ...bool) {
 }
 
 func inBubble(t *testing.T, test func(t *testing.T, ctx context.Context, table *Table)) {
-	synctest.Test(t, func(t *testing.T) { test(t, t.Context(), NewTable(&Settings{Wait: DefaultWait})) })
+	bubble.Test(t, func(t *testing.T) { test(t, t.Context(), NewTable(&Settings{Wait: DefaultWait})) })
 }
 
 func TestTable_FirstComeFirstServed(t *testing.T) {

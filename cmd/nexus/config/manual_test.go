@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/hivehub"
 )
@@ -78,6 +79,7 @@ func checkDefault(t *testing.T, s setting, text string) {
 // allDefaults returns the defaults, including those that other packages use for zero values.
 func allDefaults() *Config {
 	c := defaults()
+	c.LockWait = api.DefaultLockWait
 	c.HiveHub = HiveHub{
 		Poll: hivehub.DefaultPoll, UsageEvery: hivehub.DefaultUsageEvery, Fresh: hivehub.DefaultFresh, Stale: hivehub.DefaultStale,
 		Expired: control.Policies{ByPlan: map[string]hivehub.ExpiredPolicy{}}, Retention: control.DefaultRetention,
