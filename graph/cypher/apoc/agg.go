@@ -12,7 +12,7 @@ import (
 // collect() around it.
 func aggregateFunctions() []*fn.Function {
 	v, number := need("value", fn.List), need("number", fn.List)
-	shares := or("percentiles", fn.List, value.List([]value.Value{value.Float(0.5), value.Float(0.75), value.Float(0.9), value.Float(0.95), value.Float(0.99)}))
+	shares := or("percentiles", fn.List, usualPercentiles)
 	limit := or("groupLimit", fn.Integer, value.Int(-1))
 	return []*fn.Function{
 		define("apoc.agg.first", "aggregates: the first value", fn.Any, nth(0), v),
@@ -113,6 +113,8 @@ func product(c *fn.Context, args []value.Value) (value.Value, error) {
 	return made, err
 }
 
+var usualPercentiles = value.List([]value.Value{value.Float(0.5), value.Float(0.75), value.Float(0.9), value.Float(0.95), value.Float(0.99)})
+
 // percentile returns the nearest number at or above a percentile.
 func percentile(numbers []value.Value, share value.Value) (value.Value, error) {
 	p, ok := share.Number()
@@ -127,6 +129,9 @@ func percentiles(c *fn.Context, args []value.Value) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
+	if len(numbers) == 0 && value.Equal(args[1], usualPercentiles) == value.True {
+		return value.List(make([]value.Value, 6)), nil // APOC's placeholder has one null more than its default has percentiles
+	}
 	return c.ListOf(len(args[1].List()), func(i int) (value.Value, error) { return percentile(numbers, args[1].List()[i]) })
 }
 
@@ -136,7 +141,7 @@ func statistics(c *fn.Context, args []value.Value) (value.Value, error) {
 		return value.Null, err
 	}
 	if len(numbers) == 0 {
-		return record("min", value.Null, "minNonZero", value.Null, "max", value.Null, "total", value.Int(0), "mean", value.Float(0), "stdev", value.Float(0)), nil
+		return record("min", value.Null, "minNonZero", value.Float(math.MaxInt64), "max", value.Null, "total", value.Int(0), "mean", value.Float(0), "stdev", value.Float(0)), nil
 	}
 	out, sorted := entries{context: c}, value.List(numbers)
 	for _, share := range args[1].List() {

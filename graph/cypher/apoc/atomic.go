@@ -26,7 +26,7 @@ func atomicProcedures() []*fn.Procedure {
 		atomic("apoc.atomic.insert", "inserts a value into a property, which becomes a list",
 			list+`CALL apoc.util.validate(coalesce(position, -1) < 0, 'the position must be 0 or more', []) `+set+`list[..position] + [value] + list[position..]`, position, anyValue),
 		atomic("apoc.atomic.remove", "removes an item from a property that is a list",
-			list+`CALL apoc.util.validate(NOT 0 <= coalesce(position, -1) < size(list), 'the position %s is outside of a list of %d items', [position, size(list)]) `+
+			list+`CALL apoc.util.validate(NOT 0 <= coalesce(position, -1) < size(list), 'Position %s is out of range for array of length %d', [position, size(list)]) `+
 				set+`list[..position] + list[position + 1..]`, position),
 		update,
 	}

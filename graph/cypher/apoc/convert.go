@@ -3,6 +3,7 @@ package apoc
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -82,6 +83,12 @@ func fromJSON(want fn.Types) fn.Body {
 			if v, err = followJSON(c, v, args[1].Str(), itemAt(args, 2)); err != nil {
 				return value.Null, err
 			}
+		}
+		asList := func(option value.Value) bool {
+			return option.Kind() == value.KindString && option.Str() == "ALWAYS_RETURN_LIST"
+		}
+		if options := itemAt(args, 2); !want.Has(value.KindList) && v.Kind() == value.KindList && !options.IsNull() && slices.ContainsFunc(options.List(), asList) {
+			return value.Null, invalid("It's not possible to use ALWAYS_RETURN_LIST option because the conversion should return a Map")
 		}
 		if !v.IsNull() && !want.Has(v.Kind()) {
 			return value.Null, invalid("the JSON text must be %s, found %s", want.String(), v.Kind())

@@ -212,7 +212,7 @@ func dateFields(_ *fn.Context, args []value.Value) (value.Value, error) {
 	var b value.MapBuilder
 	for _, field := range fields {
 		if part, _ := value.Component(v, field.component); field.known {
-			b.Set(field.name, part)
+			b.Set(field.name, when(field.name == "zoneid" && r.region != "", value.String(r.region), part))
 		}
 	}
 	return value.MapOf(b.Map()), nil

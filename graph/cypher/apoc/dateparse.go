@@ -12,6 +12,8 @@ type dateReader struct {
 	left  string
 	parts map[string]int64
 	zone  string
+	// region is the time zone that an abbreviation in the text stands for; zone is then its offset.
+	region string
 	// afternoon is 12 after PM.
 	afternoon int64
 	half      bool
@@ -40,7 +42,10 @@ func (e dateElement) numeric() bool {
 // value returns the date and time that was read. What the pattern lacks is as in 1970-01-01T00:00. With now, it follows the rules
 // of SimpleDateFormat.
 func (r *dateReader) value(text string, now *value.Instant) (value.Value, error) {
-	delete(r.parts, "dayOfWeek")
+	week, byWeek := takeWeek(r.parts)
+	if byWeek && now == nil {
+		return value.Null, invalid("only apoc.date.parse can read weeks and their years")
+	}
 	if _, ok := r.parts["year"]; !ok {
 		r.parts["year"] = 1970
 	}
@@ -58,6 +63,9 @@ func (r *dateReader) value(text string, now *value.Instant) (value.Value, error)
 	if now != nil {
 		if r.shortYear {
 			inCentury(r.parts, *now)
+		}
+		if byWeek {
+			week.setDay(r.parts)
 		}
 		r.parts = rolledOver(r.parts)
 	}
@@ -92,7 +100,8 @@ func (r *dateReader) read(e dateElement, exact bool) bool {
 		}
 		return r.fold("AM")
 	case 'E':
-		return r.name(dayNames, e) > 0
+		r.parts["dayOfWeek"] = int64(r.name(dayNames, e))
+		return r.parts["dayOfWeek"] > 0
 	case 'M', 'L':
 		if e.count > 2 {
 			r.parts["month"] = int64(r.name(monthNames, e))
@@ -100,7 +109,7 @@ func (r *dateReader) read(e dateElement, exact bool) bool {
 		}
 	case 'z', 'V', letterZoneName, 'X', 'x', 'Z', 'O':
 		return r.zoneText(e)
-	case 'Y', 'w', 'Q':
+	case 'Q':
 		return false // only for writing
 	}
 	return r.numberOf(e, exact)
@@ -158,7 +167,8 @@ func (r *dateReader) numberOf(e dateElement, exact bool) bool {
 		n = -n
 	}
 	switch e.letter {
-	case 'y', 'u':
+	case 'y', 'u', 'Y':
+		delete(r.parts, "weekYear") // the last year in the text counts
 		if r.shortYear = e.count == 2 && len(digits) == 2 && !negative; r.shortYear {
 			n += 2000
 		}
@@ -199,8 +209,8 @@ func (r *dateReader) zoneText(e dateElement) bool {
 	zone := r.left[:end]
 	r.left = r.left[end:]
 	r.zone = zoneNamed(zone)
-	if offset, ok := zoneAbbreviations[zone]; ok && e.letter != letterZoneName && e.letter != 'V' {
-		r.zone = offset
+	if known, ok := zoneAbbreviations[zone]; ok && e.letter != letterZoneName && e.letter != 'V' {
+		r.zone, r.region = known.offset, known.region
 	}
 	return zone != "" && (e.letter != letterZoneName || r.literal("]"))
 }

@@ -98,6 +98,11 @@ func invalid(format string, args ...any) error {
 	return &fn.Error{Type: fn.ArgumentError, Detail: fn.InvalidArgumentValue, Message: fmt.Sprintf(format, args...)}
 }
 
+// rejected is the error of a failed validation. Bolt reports its message as the cause of the failure, which programs compare whole.
+func rejected(message string) error {
+	return &fn.Error{Type: fn.ArgumentError, Detail: "ValidationFailed", Message: message}
+}
+
 // when is a conditional expression. Both alternatives are evaluated.
 func when[T any](condition bool, then, otherwise T) T {
 	if condition {

@@ -24,7 +24,10 @@ func newCSVExport(e *export) (*csvExport, error) {
 	s := &e.config
 	w := &csvExport{export: e, delimiter: cmp.Or(s.text("delim"), ","), differentiateNulls: s.flag("differentiateNulls", false), quotes: "always"}
 	if given, _ := s.m.Lookup("quotes"); given.Kind() != value.KindBool {
-		w.quotes = s.choice("quotes", "always", "ifNeeded", "none")
+		own := settings{m: s.m}
+		if w.quotes = own.choice("quotes", "always", "ifNeeded", "none"); own.err != nil {
+			s.fail(rejected("The string value of the field quote is not valid"))
+		}
 	} else if !given.Bool() {
 		w.quotes = "none"
 	}

@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,6 +27,7 @@ func (w *cypherExport) schema(wanted func(graph.EntityKind, string) bool, import
 	indexes := slices.DeleteFunc(w.scratch.Graph.Indexes(), func(x graph.IndexDefinition) bool {
 		return !slices.ContainsFunc(x.LabelsOrTypes, func(name string) bool { return wanted(x.Entity, name) })
 	})
+	slices.SortStableFunc(indexes, func(a, b graph.IndexDefinition) int { return cmp.Compare(a.Entity, b.Entity) })
 	constraints := slices.DeleteFunc(w.scratch.Graph.Constraints(), func(x graph.ConstraintDefinition) bool { return !wanted(x.Entity, x.LabelOrType) })
 	if importIDs {
 		constraints = append(constraints, graph.ConstraintDefinition{Name: importConstraint, Kind: graph.Unique, LabelOrType: importLabel, Properties: []string{importKey}})
@@ -50,6 +52,9 @@ func (w *cypherExport) schema(wanted func(graph.EntityKind, string) bool, import
 	}
 }
 
+// fulltextDefaults are the settings of a full-text index that was created without any. APOC writes no settings, so a script has only others.
+var fulltextDefaults = record("fulltext.analyzer", value.String("standard-no-stop-words"), "fulltext.eventually_consistent", value.Bool(false))
+
 func (w *cypherExport) index(x *graph.IndexDefinition) {
 	w.add("CREATE ", x.Kind.String(), " INDEX")
 	if w.indexNames || x.Kind == graph.FulltextIndex || x.Kind == graph.VectorIndex { // queries use the names of these
@@ -57,11 +62,15 @@ func (w *cypherExport) index(x *graph.IndexDefinition) {
 	}
 	properties := w.target(x.Entity, "n", x.LabelsOrTypes, x.Properties)
 	if x.Kind == graph.FulltextIndex {
-		w.add(" ON EACH [", properties, "]")
+		each := make([]string, len(x.Properties))
+		for i, key := range x.Properties {
+			each[i] = when(x.Entity == graph.NodeEntity, "n.", "rel.") + quoted(key)
+		}
+		w.add(" ON EACH [", strings.Join(each, ","), "]")
 	} else {
 		w.add(" ON (", properties, ")")
 	}
-	if x.Settings.Len() > 0 {
+	if x.Settings.Len() > 0 && value.Equal(value.MapOf(x.Settings), fulltextDefaults) != value.True {
 		w.add(" OPTIONS ")
 		writeLiteral(w.text, record("indexConfig", value.MapOf(x.Settings)))
 	}

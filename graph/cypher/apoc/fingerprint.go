@@ -60,7 +60,7 @@ func newKeyRules(c *fn.Context, config value.Value, all, each string) (r keyRule
 		for at := range mapOrEmpty(lists).Len() {
 			name, _ := lists.Map().At(at)
 			if _, both := r.byName[name]; both {
-				return r, invalid("%q cannot be in both %sAllowMap and %sDisallowMap", name, each, each)
+				return r, rejected("You can't set the same " + when(each == "node", "labels", "types") + " for allow and disallow lists for " + each + "s")
 			}
 			if err := c.Charge(4 * entryBytes); err != nil {
 				return r, err

@@ -43,7 +43,8 @@ func followJSON(c *fn.Context, v value.Value, path string, options value.Value) 
 		case "SUPPRESS_EXCEPTIONS":
 			quiet = true
 		default:
-			return value.Null, invalid("pathOptions can have ALWAYS_RETURN_LIST, AS_PATH_LIST, DEFAULT_PATH_LEAF_TO_NULL and SUPPRESS_EXCEPTIONS")
+			return value.Null, invalid("Invalid pathOptions. The allowed values are: [DEFAULT_PATH_LEAF_TO_NULL, ALWAYS_RETURN_LIST, AS_PATH_LIST, SUPPRESS_EXCEPTIONS, " +
+				"REQUIRE_PROPERTIES], of which the last is not supported")
 		}
 	}
 	definite := true

@@ -52,7 +52,7 @@ func quoted(name string) string { return ast.Backtick(name) }
 
 func mergeNode(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	if mapOrEmpty(args[1]).Len() == 0 {
-		return invalid("a node needs at least one identifying property: without any, every node with the labels would match")
+		return invalid("you need to supply at least one identifying property for a merge: without any, every node with the labels would match")
 	}
 	pattern := c.NewTextBuilder()
 	pattern.Add("MERGE (made")

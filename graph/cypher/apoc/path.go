@@ -38,7 +38,7 @@ func combinePaths(_ *fn.Context, args []value.Value) (value.Value, error) {
 	}
 	first, second := args[0].Path(), args[1].Path()
 	if first.Nodes[len(first.Nodes)-1] != second.Nodes[0] {
-		return value.Null, invalid("the second path does not begin where the first one ends")
+		return value.Null, invalid("Paths don't connect on their end and start-nodes: the second must begin where the first ends")
 	}
 	return value.PathOf(&value.Path{
 		Nodes: slices.Concat(first.Nodes, second.Nodes[1:]), Relationships: slices.Concat(first.Relationships, second.Relationships),

@@ -136,13 +136,13 @@ func iterate(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 		return invalid("batchMode must be 'BATCH', 'BATCH_SINGLE' or 'SINGLE', found %q", mode)
 	}
 	if s.number("concurrency", 1) < 1 {
-		return invalid("concurrency must be at least 1")
+		return invalid("concurrency parameter must be > 0")
 	}
 	if s.err != nil {
 		return s.err
 	}
 	if i.size < 1 || i.size > maxBatch {
-		return invalid("batchSize must be from 1 to %d", maxBatch)
+		return invalid("batchSize parameter must be > 0 and at most %d", maxBatch)
 	}
 	began := milliseconds(c)
 	err := c.Queries.Run(args[0].Str(), i.params, i.add)
@@ -317,7 +317,7 @@ func (i *iteration) result(took int64) []value.Value {
 
 func commitRepeatedly(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	if args[0].IsNull() || !strings.Contains(strings.ToUpper(args[0].Str()), "LIMIT") {
-		return invalid("the query needs a LIMIT, and must return 0 at the end")
+		return invalid("the statement sent to apoc.periodic.commit must contain a `limit`, and return 0 at the end")
 	}
 	var updates, executions, count int64
 	var errors failures

@@ -93,7 +93,7 @@ func listSchema(entity graph.EntityKind, included string) func(c *fn.Context, ar
 			}
 		}
 		for i := 0; i < len(indexes) && err == nil; i++ {
-			if x := &indexes[i]; x.Entity == entity && slices.ContainsFunc(x.LabelsOrTypes, func(name string) bool { return !filter.leavesOut(name) }) {
+			if x := &indexes[i]; x.Entity == entity && slices.ContainsFunc(covered(x), func(name string) bool { return !filter.leavesOut(name) }) {
 				err = yield(indexRow(c.Graph, x, ids["constraint "+x.OwningConstraint]))
 			}
 		}
@@ -115,12 +115,20 @@ func constraintRow(x *graph.ConstraintDefinition, index uint64) []value.Value {
 	return append(row, value.String("NO FAILURE"), value.Float(0), value.Int(0), value.Float(0), value.String(description))
 }
 
+// covered returns the labels or types of an index, or APOC's word for all of them.
+func covered(x *graph.IndexDefinition) []string {
+	if x.Kind == graph.LookupIndex {
+		return []string{when(x.Entity == graph.NodeEntity, "<any-labels>", "<any-types>")}
+	}
+	return x.LabelsOrTypes
+}
+
 // providerVersions are those of Neo4j's indexes, where they are not 1.0.
 var providerVersions = map[string]string{"TEXT": "2.0", "VECTOR": "2.0"}
 
 func indexRow(g *graph.Graph, x *graph.IndexDefinition, constraint uint64) []value.Value {
 	kind := x.Kind.String()
-	row := schemaRow(x.Entity, slices.Sorted(slices.Values(x.LabelsOrTypes)), x.Properties, x.State.String(), kind)
+	row := schemaRow(x.Entity, slices.Sorted(slices.Values(covered(x))), x.Properties, x.State.String(), kind)
 	if x.Entity == graph.RelationshipEntity {
 		return row
 	}
@@ -128,8 +136,12 @@ func indexRow(g *graph.Graph, x *graph.IndexDefinition, constraint uint64) []val
 	if index, ok := g.Index(x.Name); ok && index.Len() > 0 {
 		size, selectivity = index.Len(), float64(index.DistinctEstimate())/float64(index.Len())
 	}
-	description := fmt.Sprintf("Index( id=%d, name='%s', type='%s', schema=(:%s {%s}), indexProvider='%s-%s'%s )", x.ID, x.Name, kind, strings.Join(x.LabelsOrTypes, ":"),
-		strings.Join(x.Properties, ", "), strings.ToLower(kind), cmp.Or(providerVersions[kind], "1.0"), when(x.OwningConstraint == "", "", fmt.Sprint(", owningConstraint=", constraint)))
+	properties, provider := " {"+strings.Join(x.Properties, ", ")+"}", strings.ToLower(kind)
+	if x.Kind == graph.LookupIndex {
+		properties, provider = "", "token-lookup"
+	}
+	description := fmt.Sprintf("Index( id=%d, name='%s', type='%s', schema=(:%s%s), indexProvider='%s-%s'%s )", x.ID, x.Name, kind, strings.Join(covered(x), ":"),
+		properties, provider, cmp.Or(providerVersions[kind], "1.0"), when(x.OwningConstraint == "", "", fmt.Sprint(", owningConstraint=", constraint)))
 	return append(row, value.String("NO FAILURE"), value.Float(x.Percent), value.Int(int64(size)), value.Float(selectivity), value.String(description))
 }
 

@@ -60,10 +60,45 @@ func inCentury(parts map[string]int64, now value.Instant) {
 	}
 }
 
-// zoneAbbreviations are the offsets of the common abbreviations in a date.
-var zoneAbbreviations = map[string]string{
-	"PST": "-08", "PDT": "-07", "MST": "-07", "MDT": "-06", "CST": "-06", "CDT": "-05", "EST": "-05", "EDT": "-04",
-	"WET": "Z", "WEST": "+01", "BST": "+01", "CET": "+01", "CEST": "+02", "EET": "+02", "EEST": "+03", "JST": "+09", "AEST": "+10", "AEDT": "+11",
+// weekDate is a day in a week of ISO 8601, both counted from 1.
+type weekDate struct{ week, day int64 }
+
+// takeWeek removes the components of a week, and reports whether they determine the date. As in Java, the year of a week
+// overrides the month and the day.
+func takeWeek(parts map[string]int64) (w weekDate, decides bool) {
+	year, hasYear := parts["weekYear"]
+	week, hasWeek := parts["week"]
+	day, hasWeekday := parts["dayOfWeek"]
+	_, hasDay := parts["day"]
+	if hasYear {
+		parts["year"] = year
+	}
+	delete(parts, "weekYear")
+	delete(parts, "week")
+	delete(parts, "dayOfWeek")
+	bounded := func(n int64) int64 { return min(max(n, -1e10), 1e10) } // still out of range, but without overflow
+	return weekDate{when(hasWeek, bounded(week), 1), when(hasWeekday, bounded(day), 1)}, hasYear || hasWeek && !hasDay
+}
+
+// setDay sets the date as a day of January, for rolledOver to carry over. The first week is the one with January 4.
+func (w weekDate) setDay(parts map[string]int64) {
+	sinceMonday := (int64(time.Date(int(parts["year"]), time.January, 4, 0, 0, 0, 0, time.UTC).Weekday()) + 6) % 7
+	delete(parts, "ordinalDay")
+	parts["month"], parts["day"] = 1, 4-sinceMonday+7*(w.week-1)+w.day-1
+}
+
+// zoneAbbreviations are the offsets of the common abbreviations in a date, and the time zones that Java takes them for.
+var zoneAbbreviations = map[string]struct{ offset, region string }{
+	"PST": {"-08", "America/Los_Angeles"}, "PDT": {"-07", "America/Los_Angeles"},
+	"MST": {"-07", "America/Denver"}, "MDT": {"-06", "America/Denver"},
+	"CST": {"-06", "America/Chicago"}, "CDT": {"-05", "America/Chicago"},
+	"EST": {"-05", "America/New_York"}, "EDT": {"-04", "America/New_York"},
+	"WET": {"Z", "Atlantic/Canary"}, "WEST": {"+01", "Atlantic/Canary"},
+	"BST": {"+01", "Europe/London"},
+	"CET": {"+01", "Europe/Paris"}, "CEST": {"+02", "Europe/Paris"},
+	"EET": {"+02", "Europe/Bucharest"}, "EEST": {"+03", "Europe/Bucharest"},
+	"JST":  {"+09", "Asia/Tokyo"},
+	"AEST": {"+10", "Australia/Sydney"}, "AEDT": {"+11", "Australia/Sydney"},
 }
 
 // shortZones are Java's short names for time zones.

@@ -254,7 +254,7 @@ func (t *tree) choose(b *value.MapBuilder, prefix string, properties, chosen *va
 	}
 	without := len(filter) > 0 && strings.HasPrefix(filter[0], "-")
 	if slices.ContainsFunc(filter, func(key string) bool { return strings.HasPrefix(key, "-") != without }) {
-		return invalid("a list of properties can name either those to include or, with a minus sign, those to leave out")
+		return rejected("Only include or exclude attribute are possible!")
 	}
 	for i := range properties.Len() {
 		key, v := properties.At(i)

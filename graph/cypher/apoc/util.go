@@ -64,5 +64,5 @@ func validatePredicate(c *fn.Context, args []value.Value) (value.Value, error) {
 	if message == "" {
 		message = "the predicate is true"
 	}
-	return value.Null, &fn.Error{Type: fn.ArgumentError, Detail: "ValidationFailed", Message: message}
+	return value.Null, rejected(message)
 }

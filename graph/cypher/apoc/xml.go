@@ -39,6 +39,8 @@ const (
 	xmlBytes, elementBytes = 24, 256
 )
 
+var errDoctype = errors.New("a DOCTYPE is not allowed")
+
 func parseXML(c *fn.Context, args []value.Value) (value.Value, error) {
 	s := settings{m: args[2].Map()}
 	strict := s.flag("failOnError", true)
@@ -48,6 +50,9 @@ func parseXML(c *fn.Context, args []value.Value) (value.Value, error) {
 	}
 	all, err := readXML(c, args[0].Str())
 	if err != nil {
+		if strict && errors.Is(err, errDoctype) {
+			return value.Null, rejected("XML documents with a DOCTYPE are not allowed.")
+		}
 		if strict || errors.As(err, new(budgetError)) {
 			return value.Null, budgetOr(err, "the text is not XML that can be read: %v")
 		}
@@ -101,7 +106,7 @@ func readXML(c *fn.Context, text string) ([]*element, error) {
 			}
 			open.texts = value.Append(open.texts, string(t))
 		case xml.Directive:
-			return nil, errors.New("a DOCTYPE is not allowed")
+			return nil, errDoctype
 		}
 	}
 }
