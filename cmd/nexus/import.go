@@ -34,6 +34,11 @@ type importRun struct {
 	bar     *progress
 	records uint64    // of the whole import
 	told    time.Time // when progress was last printed as a line
+
+	// The copy of a running database.
+	bolt           boltOptions
+	targetIdentity string
+	whenWritten    func() // called after the last step, while the import can still be resumed
 }
 
 func (p *program) importCommand() *cobra.Command {
@@ -44,12 +49,15 @@ func (p *program) importCommand() *cobra.Command {
 		Long: `Import CSV, JSON Lines, Cypher scripts or GraphML into a database. FILE may be gzipped, a folder, or - for standard input.
 
 All files are checked before anything is written. After a break, the same command goes on where it was.
-An option about files applies to all of them, or to one if its value begins with FILE=.`,
+An option about files applies to all of them, or to one if its value begins with FILE=.
+
+In place of files, neo4j://user@host:7687/database or bolt://... copies a running Neo4j, Aura, Memgraph or Nexus database.`,
 		Example: `  nexus import --dry-run northwind/
   nexus import people.csv --label Person --id email --column zip:string
-  nexus import knows.csv --type KNOWS --from a:Person.email --to b:Person.email`,
+  nexus import knows.csv --type KNOWS --from a:Person.email --to b:Person.email
+  nexus import neo4j+s://example.com --source-password-file password.txt`,
 		Args: cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, paths []string) error { return importError(r.run(c.Context(), paths)) },
+		RunE: func(c *cobra.Command, paths []string) error { return importError(r.start(c.Context(), paths)) },
 	}
 	flags := command.Flags()
 	flags.StringVar(&r.remote.Database, "database", "", "database (default: default)")
@@ -60,6 +68,7 @@ An option about files applies to all of them, or to one if its value begins with
 	flags.BoolVar(&r.restart, "restart", false, "begin anew although an import of these files is unfinished; what that wrote stays")
 	flags.StringVar(&r.stepSize, "step-size", "", "`NUMBER` of records in one write (default: 8192, or 256 statements)")
 	flags.StringVar(&r.stateDir, "state-dir", "", "`FOLDER` that remembers unfinished imports (default: ~/.local/state/nexus)")
+	r.bolt.addFlags(flags)
 	for _, option := range sources.Options {
 		flags.Func(option.Name, option.Help, func(text string) error {
 			r.options[option.Name] = append(r.options[option.Name], text)
@@ -185,6 +194,9 @@ func (r *importRun) write(ctx context.Context, job *transfer.Import) error {
 		r.printError(importError(err))
 		return &partlyDone{fmt.Sprintf("the import stopped at record %d of %d. What it wrote stays; once the cause is gone, the same command goes on", report.Records, r.records)}
 	}
+	if err == nil && r.whenWritten != nil {
+		r.whenWritten()
+	}
 	if err := cmp.Or(err, r.journal.End()); err != nil {
 		return err
 	}
@@ -198,10 +210,14 @@ func (r *importRun) write(ctx context.Context, job *transfer.Import) error {
 const progressEvery = 2 * time.Second
 
 func (r *importRun) written(report transfer.Report) {
-	r.bar.update(min(report.Records, r.records), r.records)
+	r.tellProgress("imported", min(report.Records, r.records), r.records)
+}
+
+func (r *importRun) tellProgress(verb string, done, all uint64) {
+	r.bar.update(done, all)
 	if !isTerminal(r.notes) && time.Since(r.told) >= progressEvery {
 		r.told = time.Now()
-		fmt.Fprintf(r.notes, "imported %d of %d records\n", report.Records, r.records)
+		fmt.Fprintf(r.notes, "%s %d of %d records\n", verb, done, all)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/hivellm/nexus/cmd/nexus/internal/boltcopy"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localpath"
 )
 
@@ -48,7 +49,7 @@ func checkPaths(c *cobra.Command, arguments []string) (refused error) {
 		}
 	}
 	for position, argument := range arguments {
-		if word := pathArgument(c, position); word != "" {
+		if word := pathArgument(c, position); word != "" && !(c.CommandPath() == "nexus import" && boltcopy.IsURL(argument)) {
 			check(word, argument)
 		}
 	}

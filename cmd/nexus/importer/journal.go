@@ -29,16 +29,25 @@ type Journal struct {
 	path       string
 }
 
+// StateFolder returns the folder that remembers unfinished imports: the given one, or for "" the user's own.
+func StateFolder(given string) (string, error) {
+	if given != "" {
+		return given, nil
+	}
+	state := os.Getenv("XDG_STATE_HOME")
+	home, err := os.UserHomeDir()
+	if state == "" && err != nil {
+		return "", fmt.Errorf("%w: name a folder for the import's journal with --state-dir", err)
+	}
+	return filepath.Join(cmp.Or(state, filepath.Join(home, ".local", "state")), "nexus"), nil
+}
+
 // OpenJournal returns the journal of these files and this database in a folder, "" for the user's own. With restart, one that
 // an earlier run has left is ignored.
 func OpenJournal(folder, database string, files *Files, restart bool) (*Journal, error) {
-	if folder == "" {
-		state := os.Getenv("XDG_STATE_HOME")
-		home, err := os.UserHomeDir()
-		if state == "" && err != nil {
-			return nil, fmt.Errorf("%w: name a folder for the import's journal with --state-dir", err)
-		}
-		folder = filepath.Join(cmp.Or(state, filepath.Join(home, ".local", "state")), "nexus")
+	folder, err := StateFolder(folder)
+	if err != nil {
+		return nil, err
 	}
 	name := sha256.Sum256([]byte(database + "\x00" + strings.Join(slices.Sorted(slices.Values(files.identity)), "\x00")))
 	j := &Journal{Key: "import-" + rand.Text(), Began: time.Now(), path: filepath.Join(folder, fmt.Sprintf("import-%x.json", name[:16]))}

@@ -1,0 +1,165 @@
+package boltcopy
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/parse"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// rule is an index or a constraint of the source.
+type rule struct {
+	// id is -1 and name is "" if the source has none.
+	id   int64
+	name string
+	// index is the kind of an index, such as RANGE. requirement is what follows IS in a constraint. One of them is set.
+	index, requirement string
+	relationship       bool
+	labels, properties []string
+	settings           map[string]any
+}
+
+// statement returns the statement that creates the rule. clause stands after the name.
+func (r rule) statement(clause string) string {
+	names, properties := make([]string, len(r.labels)), make([]string, len(r.properties))
+	for i, label := range r.labels {
+		names[i] = ast.QuoteName(label)
+	}
+	for i, key := range r.properties {
+		properties[i] = "e." + ast.QuoteName(key)
+	}
+	pattern, tokens, list := "e", "labels(e)", strings.Join(properties, ", ")
+	if len(names) > 0 {
+		pattern += ":" + strings.Join(names, "|")
+	}
+	if r.relationship {
+		pattern, tokens = ")-["+pattern+"]-(", "type(e)"
+	}
+	what, rest := r.index+" INDEX", "ON ("+list+")"
+	switch r.index {
+	case "":
+		what, rest = "CONSTRAINT", "REQUIRE ("+list+") IS "+r.requirement
+	case "LOOKUP":
+		rest = "ON EACH " + tokens
+	case "FULLTEXT":
+		rest = "ON EACH [" + list + "]"
+	}
+	if r.name != "" {
+		what += " " + ast.Backtick(r.name)
+	}
+	if len(r.settings) > 0 {
+		rest += " OPTIONS {indexConfig: " + literal(r.settings) + "}"
+	}
+	return fmt.Sprintf("CREATE %s %sFOR (%s) %s", what, clause, pattern, rest)
+}
+
+// literal writes the value of a setting.
+func literal(setting any) string {
+	var items []string
+	switch v := setting.(type) {
+	case string:
+		return ast.String(&ast.StringLiteral{Value: v})
+	case float64:
+		return value.FormatFloat(v)
+	case bool, int64:
+		return fmt.Sprint(v)
+	case []any:
+		for _, item := range v {
+			items = append(items, literal(item))
+		}
+		return "[" + strings.Join(items, ", ") + "]"
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			items = append(items, ast.Backtick(key)+": "+literal(v[key]))
+		}
+		return "{" + strings.Join(items, ", ") + "}"
+	}
+	return "null"
+}
+
+// writeSchema writes the rules that the target can take, and lists the others. Each is tried on an empty graph with the
+// target's schema, so that the user learns of all of them before anything is written.
+func (d *Download) writeSchema(ctx context.Context, rules []rule, existing []string) error {
+	trial := &trialGraph{graph: graph.Empty()}
+	for _, statement := range existing {
+		if err := trial.create(ctx, statement); err != nil {
+			return fmt.Errorf("read the target's schema: %s: %w", statement, err)
+		}
+	}
+	for _, r := range rules {
+		var refused *cypher.Error
+		switch err := trial.create(ctx, r.statement("")); {
+		case errors.As(err, &refused) && refused.Condition != nil && refused.Condition.Name == ast.ConditionEquivalentRule:
+		case refused != nil:
+			d.Omitted.add(fmt.Sprintf("%.300s: %s", r.statement(""), refused.Message), "")
+			continue
+		case err != nil:
+			return err
+		}
+		line := []byte(`{"type":"schema",`)
+		if r.id >= 0 {
+			line = append(appendID(line, r.id), ',')
+		}
+		line = value.AppendJSONString(append(line, `"statement":`...), r.statement("IF NOT EXISTS "))
+		if err := d.write(append(line, "}\n"...)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// trialGraph is a graph that only has a schema.
+type trialGraph struct {
+	graph    *graph.Graph
+	versions uint64
+}
+
+func (t *trialGraph) create(ctx context.Context, statement string) error {
+	query, err := cypher.Prepare(statement)
+	if err != nil {
+		return err
+	}
+	t.versions++
+	draft := graph.NewDraft(t.graph, graph.Stamp{Term: 1, Sequence: t.versions}, graph.DraftLimits{})
+	if _, err := cypher.Write(ctx, query, draft, cypher.Options{}, t); err != nil {
+		return err
+	}
+	t.graph = draft.Graph()
+	return nil
+}
+
+// Columns implements cypher.Sink.
+func (*trialGraph) Columns([]string) error { return nil }
+
+// Row implements cypher.Sink.
+func (*trialGraph) Row(*graph.Graph, []value.Value) error { return nil }
+
+// typed returns the requirement of a type constraint, or "" if the text is not a type that Nexus can require.
+func typed(text string) string {
+	query, err := parse.Parse("CREATE CONSTRAINT FOR (e:L) REQUIRE e.p IS :: " + text)
+	if err != nil {
+		return ""
+	}
+	if create, ok := query.Statement.(*ast.CreateConstraint); ok && create.Options == nil {
+		return ":: " + create.Type
+	}
+	return ""
+}
+
+// listSchema runs a command that lists a part of the schema. If the source refuses it, that part is listed as left out.
+func (d *Download) listSchema(ctx context.Context, s *Source, what, command string) ([]row, error) {
+	rows, err := s.list(ctx, command)
+	if codeOf(err) != "" {
+		d.Omitted.add(fmt.Sprintf("all %s, which the source does not list: %.300s", what, err), "")
+		return nil, nil
+	}
+	return rows, err
+}
