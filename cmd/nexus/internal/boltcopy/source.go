@@ -49,6 +49,8 @@ func ParseAddress(text string) (Address, error) {
 const (
 	patience = 30 * time.Second
 	pause    = 200 * time.Millisecond
+	// queryTimeout bounds a query. Only with a deadline does the driver notice a cancellation while it waits for the source.
+	queryTimeout = time.Hour
 	// fetchRows is the number of rows that the driver asks for at once.
 	fetchRows = 2048
 )
@@ -110,6 +112,8 @@ func (s *Source) Close(ctx context.Context) {
 }
 
 func (s *Source) runInSession(ctx context.Context, text string, parameters map[string]any, row func(*neo4j.Record) error) error {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
 	result, err := s.session.Run(ctx, text, parameters)
 	if err != nil {
 		return err
