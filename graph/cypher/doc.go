@@ -10,6 +10,8 @@
 // their position; every loop checks the deadline and the memory budget; nothing here reads a clock, a file or a source
 // of randomness, as all of that comes with Options.
 //
+// LOAD CSV reads what Options.Files gives it. FileURLs tells which files a query will ask for.
+//
 // To add a function: see package fn. Those of APOC are in package apoc, and package library joins both. To add a clause:
 // its node in ast, a file in parse with its keyword in the table of clauses, its scope in bind (clauses.go), an operator in
 // plan and one in exec (compile.go connects them), and docs/CYPHER.md.

@@ -26,6 +26,8 @@ type Options struct {
 	Pacer exec.Pacer
 	// Server answers questions about the server; nil where there is none.
 	Server fn.Server
+	// Files gives LOAD CSV its files; nil makes it fail.
+	Files Files
 	// PlanOnly makes EXPLAIN return its plan in the Summary, without rows.
 	PlanOnly bool
 	// WarnOfUnknownNames makes a query that only reads warn of labels, types and property keys that the graph has never had.
@@ -78,6 +80,7 @@ func (o *Options) inputs() exec.Inputs {
 	in := exec.Inputs{
 		Parameters: o.Parameters, Procedures: o.Procedures, Clock: o.Clock, Random: o.Random,
 		Seed: o.Seed, MaxRows: o.Limits.MaxRows, MaxMemoryBytes: o.Limits.MaxMemoryBytes, Pacer: o.Pacer, Server: o.Server, PlanOnly: o.PlanOnly,
+		Files: o.Files,
 	}
 	if in.Procedures == nil {
 		in.Procedures = builtins

@@ -94,7 +94,12 @@ func (q *Query) InTransactions() bool { return q.bound.InTransactions || q.chang
 
 // Volatile reports whether the query may return other rows if it runs again on the same data, with the same parameters and
 // at the same time of the statement.
-func (q *Query) Volatile() bool { return q.bound.Volatile }
+func (q *Query) Volatile() bool { return q.bound.Volatile || q.bound.LoadsFiles }
+
+// Constant reports whether the result follows from the text, the parameters and the time, so that any graph gives the same.
+func (q *Query) Constant() bool {
+	return !q.Volatile() && !q.bound.ReadsGraph && !q.bound.ReadsSchema && !q.bound.Updates
+}
 
 // Columns returns the names of the result's columns, none for a query without RETURN. The caller must not change them.
 func (q *Query) Columns() []string { return q.bound.Columns }

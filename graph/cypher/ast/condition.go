@@ -24,6 +24,7 @@ const (
 	ConditionNoSearchIndex     = "NoSearchIndex"     // procedure, "fulltext" or "vector", index
 	ConditionSearchFailed      = "SearchFailed"      // procedure
 	ConditionSearchSyntax      = "SearchSyntax"      // procedure
+	ConditionFileFailed        = "FileFailed"
 	ConditionNoIndex           = "NoIndex"
 
 	ConditionOverflow       = "Overflow"

@@ -4,7 +4,7 @@
 //
 //  1. node.go: Span, Node and the interfaces Statement, Clause, Expr, SetItem, RemoveItem, LabelExpr.
 //  2. query.go: Query (the whole text), RegularQuery (UNION of SingleQuery).
-//  3. one file per clause: match, create, merge, set, remove, delete, unwind, with, return, foreach, call, show.
+//  3. one file per clause: match, create, merge, set, remove, delete, unwind, loadcsv, with, return, foreach, call, show.
 //  4. schema.go: CREATE / DROP INDEX and CONSTRAINT.
 //  5. pattern.go and label.go: paths, nodes, relationships, label expressions.
 //  6. expr.go, comprehension.go, subquery.go: expressions; operator.go: their operators; valuetype.go: types of values.

@@ -19,6 +19,8 @@ type Query struct {
 	// Use is the database after USE, nil when absent.
 	Use       *SchemaName
 	Statement Statement
+	// Unbatched is true if USING PERIODIC COMMIT is written, but could not become CALL { … } IN TRANSACTIONS.
+	Unbatched bool
 }
 
 // RegularQuery is one or more single queries joined by UNION. The parser rejects a mix of UNION and UNION ALL.

@@ -72,6 +72,8 @@ func (p *printer) clause(clause Clause) {
 		}
 		p.search(c.Search)
 		p.where(c.Where)
+	case *LoadCSV:
+		p.loadCSV(c)
 	case *Unwind:
 		p.write("UNWIND ")
 		p.expr(c.List)

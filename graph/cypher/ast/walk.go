@@ -126,6 +126,8 @@ func clauseChildren(clause Clause, visit func(Node)) {
 		}
 	case *Delete:
 		visitExprs(c.Targets, visit)
+	case *LoadCSV:
+		visit(c.URL)
 	case *Unwind:
 		visit(c.List)
 	case *With:

@@ -30,6 +30,9 @@ type binder struct {
 	defining *ast.Call
 	// projectionTexts holds the variables in the query that look like `m{.a}`.
 	projectionTexts map[string]bool
+	// asksPosition is true if the query calls linenumber() or file(); loading is then the LOAD CSV that they refer to, or nil.
+	asksPosition bool
+	loading      *LoadCSV
 }
 
 // enclosing is what a sequence of clauses has from the query around it.
@@ -38,6 +41,8 @@ type enclosing struct {
 	slots int
 	// scope holds the names that no WITH can drop; nil if there are none.
 	scope *scope
+	// loading is the LOAD CSV before the subquery; nil if there is none.
+	loading *LoadCSV
 }
 
 // Bind checks a syntax tree and resolves its names. Procedures may be nil. The query sees variables with the names in
@@ -85,6 +90,10 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	b.query.Columns, b.query.Updates = union.Parts[0].Columns, b.query.Writes
 	if tree.Mode == ast.ModeExplain {
 		b.query.Columns, b.query.Writes, b.query.InTransactions = slices.Clone(ExplainColumns), false, false
+		b.query.LoadsFiles = false
+	}
+	if tree.Unbatched {
+		b.query.Warnings.Add(periodicCommitIgnored)
 	}
 	return b.query, nil
 }
@@ -103,6 +112,9 @@ func (b *binder) gather(root ast.Node) {
 			b.query.ReadsGraph = true
 		case *ast.FunctionCall:
 			collects(x)
+			b.asksPosition = b.asksPosition || isPositionCall(x)
+		case *ast.Call:
+			b.noteInnerLoads(x)
 		case *ast.RelationshipPattern:
 			b.noteElement(TypeName, x.Types, x.Properties)
 		case *ast.NodePattern:
@@ -255,8 +267,8 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 	part := &Part{}
 	s := outer.inner()
 	clauses := single.Clauses
-	defer func(before enclosing) { b.enclosing = before }(b.enclosing)
-	b.enclosing = enclosing{slots: b.query.Width}
+	defer func(before enclosing, loading *LoadCSV) { b.enclosing, b.loading = before, loading }(b.enclosing, b.loading)
+	b.enclosing = enclosing{slots: b.query.Width, loading: b.loading}
 	if at == placeExpression || at == placeScoped {
 		b.enclosing.scope = outer
 	}
@@ -354,6 +366,8 @@ func (b *binder) clause(clause ast.Clause, s *scope) (Clause, *scope, error) {
 		bound, err = b.match(c, s)
 	case *ast.Unwind:
 		bound, err = b.unwind(c, s)
+	case *ast.LoadCSV:
+		bound, err = b.loadCSV(c, s)
 	case *ast.With:
 		return b.with(c, s)
 	case *ast.Return:

@@ -37,6 +37,7 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 	if _, own := fn.Lookup(name); own && f.Volatile && b.inAggregate { // a rule of openCypher for its own functions
 		return AnyType, b.fail(x, ast.SyntaxError, "NonConstantExpression", "%s() cannot be used in an aggregate function", f.Name)
 	}
+	b.bindPosition(x)
 	b.query.Volatile = b.query.Volatile || f.Volatile
 	for i, arg := range x.Args {
 		t, err := b.expr(arg, s)

@@ -24,7 +24,7 @@ func (b *binder) with(c *ast.With, s *scope) (Clause, *scope, error) {
 	if err := b.withWhere(p, c.Where, sorted); err != nil {
 		return nil, nil, err
 	}
-	return p, &scope{symbols: p.Out}, nil
+	return p, b.scopeAfter(p), nil
 }
 
 // checkLet checks that the items only add variables to each row.
@@ -65,7 +65,7 @@ func (b *binder) returns(c *ast.Return, s *scope) (Clause, *scope, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	return p, &scope{symbols: p.Out}, nil
+	return p, b.scopeAfter(p), nil
 }
 
 // projection binds the part that WITH and RETURN have in common.

@@ -50,6 +50,9 @@ type Query struct {
 	FewerColumns bool
 	// InTransactions reports whether the query has a CALL { … } IN TRANSACTIONS.
 	InTransactions bool
+	// LoadsFiles reports whether it may run LOAD CSV: its own, or that of a query in InnerLoads, which a procedure is given.
+	LoadsFiles bool
+	InnerLoads []string
 	// Given are the variables that have a value before the first clause.
 	Given []*Symbol
 	// CrossProduct reports whether a MATCH combines every match of one part with every match of another.
@@ -134,6 +137,8 @@ type Project struct {
 	Where    ast.Expr
 	// Out holds the symbols of the new scope in column order.
 	Out []*Symbol
+	// Kept holds the symbols without names that rows keep besides Out.
+	Kept []*Symbol
 	// Returns is true for RETURN.
 	Returns bool
 }

@@ -15,8 +15,6 @@ var refused = map[string]string{
 	"dbms.checkconfigvalue":   "SHOW SETTINGS lists the settings that apply to you",
 	"db.clearquerycaches":     "leave it out: a plan is made again when the counts or indexes of the graph change",
 	"db.prepareforreplanning": "leave it out: statistics are always exact",
-	"file":                    "it belongs to LOAD CSV: use nexus import",
-	"linenumber":              "it belongs to LOAD CSV: use nexus import",
 }
 
 // insteadOf returns what to do instead of a function or procedure that is refused by name.

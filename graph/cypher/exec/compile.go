@@ -161,6 +161,8 @@ func (c *compiler) clauseStage(op plan.Op) stage {
 		return c.optional(o)
 	case *plan.Unwind:
 		return c.unwind(o)
+	case *plan.LoadCSV:
+		return c.loadCSV(o)
 	case *plan.Project:
 		return c.project(o)
 	case *plan.Aggregate:

@@ -9,16 +9,19 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// remarks is what a run did that Neo4j refuses.
+// remarks is what a run did that Neo4j refuses, or that its user may not expect.
 type remarks struct {
 	// mixedList is the key of the first list of mixed types that was stored, or "".
 	mixedList string
 	// projectedDeleted: `.*` was applied to a deleted node or relationship.
 	projectedDeleted bool
+	// longRow says where the first row of a file is that has more values than its header has names, or is "".
+	longRow string
 }
 
 func (m *remarks) include(later remarks) {
 	m.mixedList = cmp.Or(m.mixedList, later.mixedList)
+	m.longRow = cmp.Or(m.longRow, later.longRow)
 	m.projectedDeleted = m.projectedDeleted || later.projectedDeleted
 }
 
@@ -55,6 +58,12 @@ func (r *run) warnings() bind.Warnings {
 		list.Add(bind.Warning{
 			Code: "DELETED_ENTITY", Title: "A map projection reads what was deleted",
 			Description: "`.*` finds no properties in a deleted node or relationship. Project them in a WITH before DELETE",
+		})
+	}
+	if r.longRow != "" {
+		list.Add(bind.Warning{
+			Code: "CSV_EXTRA_FIELDS", Title: "A row has more fields than the header",
+			Description: "The fields beyond the header were left out, first in " + r.longRow + ". A value with the field terminator in it needs quotes",
 		})
 	}
 	return list

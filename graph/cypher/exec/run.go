@@ -28,6 +28,8 @@ type Inputs struct {
 	// Transactions commits what CALL { … } IN TRANSACTIONS writes; nil where a query cannot commit by itself.
 	Transactions Transactions
 	PlanOnly     bool
+	// Files gives LOAD CSV its files; nil where there are none.
+	Files Files
 	// Prepare prepares a query that runs inside this one and sees the given variables.
 	Prepare func(text string, given []string) (*Prepared, error)
 	// writes is true if the outermost query may write.

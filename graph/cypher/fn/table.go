@@ -16,7 +16,7 @@ func allFunctions() []*Function {
 		entityFunctions(), listFunctions(), nullFunctions(), conversionFunctions(), numericFunctions(),
 		roundingFunctions(), logarithmicFunctions(), trigonometricFunctions(), randomFunctions(), stringFunctions(),
 		trimFunctions(), typeFunctions(), temporalFunctions(), truncateFunctions(), durationFunctions(), pointFunctions(),
-		vectorFunctions(), normalizeFunctions(), collFunctions(),
+		vectorFunctions(), normalizeFunctions(), collFunctions(), loadCSVFunctions(),
 	)
 	slices.SortFunc(all, func(a, b *Function) int { return strings.Compare(a.Name, b.Name) })
 	return all

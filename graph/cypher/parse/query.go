@@ -12,7 +12,9 @@ func (p *parser) query() *ast.Query {
 	start := p.start()
 	q.Mode = p.preamble()
 	p.database = p.use()
+	batches := p.periodicCommit()
 	q.Use, q.Statement = p.database, p.statement()
+	q.Unbatched = batches != nil && p.err == nil && !inBatches(q.Statement, batches)
 	q.Span = p.span(start)
 	if p.accept(';') && !p.is(kindEnd) {
 		p.fail(detailSyntax, "one query at a time: nothing may follow the semicolon", "")
@@ -171,6 +173,8 @@ func (p *parser) checkEnding(q *ast.SingleQuery, end ending) {
 		name = "MATCH"
 	case *ast.Unwind:
 		name = "UNWIND"
+	case *ast.LoadCSV:
+		name = "LOAD CSV"
 	case *ast.With:
 		name = cmp.Or(c.Short, "WITH")
 	default:
@@ -206,6 +210,8 @@ func (p *parser) clause() ast.Clause {
 		p.unsupported("USE after another clause", oneDatabaseHint)
 	case keywordUnwind:
 		return p.unwind()
+	case keywordLoad:
+		return p.loadCSV()
 	case keywordWith:
 		return p.with()
 	case keywordReturn:

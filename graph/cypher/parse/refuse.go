@@ -7,7 +7,6 @@ type refusal struct{ name, hint string }
 
 // refusals holds, by its first word, each unsupported clause or command that has an error message of its own.
 var refusals = map[string]refusal{
-	"LOAD":     {"LOAD CSV", "the server reads no file and no URL: load the file with nexus import, or send its rows as a parameter to UNWIND $rows"},
 	"ALTER":    {"ALTER", "manage databases and tenants over HTTP"},
 	"GRANT":    {"GRANT", keyHint},
 	"DENY":     {"DENY", keyHint},
@@ -18,8 +17,8 @@ var refusals = map[string]refusal{
 	"BEGIN":    {"BEGIN", transactionHint},
 	"COMMIT":   {"COMMIT", transactionHint},
 	"ROLLBACK": {"ROLLBACK", transactionHint},
-	"PERIODIC": {"PERIODIC COMMIT", "leave it out: a single query can write any number of rows"},
-	"USING":    {"USING in this place", "a hint stands between the pattern of MATCH and WHERE; a single query can write any number of rows without PERIODIC COMMIT"},
+	"PERIODIC": {"PERIODIC COMMIT", "write USING PERIODIC COMMIT before LOAD CSV, or use CALL { … } IN TRANSACTIONS"},
+	"USING":    {"USING in this place", "a hint stands between the pattern of MATCH and WHERE, and USING PERIODIC COMMIT at the start of a query"},
 }
 
 // schemaRefusals holds the words that are refused after CREATE, DROP and SHOW, with a hint.

@@ -65,6 +65,9 @@ func (t *treeBuilder) estimate(op Op, rows, inner float64) float64 {
 	}
 }
 
+// fileRows is the assumed number of rows in a file.
+const fileRows = 1000
+
 func estimateClause(op Op, rows, inner float64) float64 {
 	switch o := op.(type) {
 	case *Optional:
@@ -74,6 +77,8 @@ func estimateClause(op Op, rows, inner float64) float64 {
 			return rows * float64(len(list.Items))
 		}
 		return rows * listLength
+	case *LoadCSV:
+		return rows * fileRows
 	case *Aggregate:
 		if len(o.Keys) == 0 {
 			return 1

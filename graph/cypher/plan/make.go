@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
@@ -63,6 +65,8 @@ func (p *planner) clause(ops Pipeline, clause bind.Clause, last bool) Pipeline {
 		return p.matchClause(ops, c)
 	case *bind.Unwind:
 		return append(ops, &Unwind{c})
+	case *bind.LoadCSV:
+		return append(ops, &LoadCSV{c})
 	case *bind.Project:
 		return p.project(ops, c)
 	case *bind.Create:
@@ -148,7 +152,7 @@ func (p *planner) project(ops Pipeline, c *bind.Project) Pipeline {
 		ops = append(ops, &Distinct{c.Out})
 	}
 	if len(c.OrderBy) > 0 && !p.sortByIndex(ops, c) {
-		s := &Sort{Keys: c.OrderBy, Out: c.Out}
+		s := &Sort{Keys: c.OrderBy, Out: slices.Concat(c.Out, c.Kept)}
 		if p.rules.has(RuleTopK) && c.Limit != nil {
 			s.Skip, s.Limit = c.Skip, c.Limit
 		}

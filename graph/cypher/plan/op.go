@@ -135,6 +135,9 @@ type Optional struct {
 // Unwind passes on one row for each element of a list.
 type Unwind struct{ Clause *bind.Unwind }
 
+// LoadCSV passes on one row for each record of a file.
+type LoadCSV struct{ Clause *bind.LoadCSV }
+
 // Project computes new columns.
 type Project struct{ Items []bind.Item }
 

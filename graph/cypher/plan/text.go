@@ -219,6 +219,9 @@ func (o *Optional) line() string     { return "Optional " + symbols(o.Nulls) }
 func (o *Unwind) line() string {
 	return "Unwind " + ast.String(o.Clause.List) + " AS " + name(o.Clause.Out)
 }
+func (o *LoadCSV) line() string {
+	return "LoadCSV " + ast.String(o.Clause.URL) + " AS " + name(o.Clause.Out)
+}
 func (o *Project) line() string { return "Project " + items(o.Items) }
 
 func (o *Aggregate) line() string {

@@ -193,6 +193,8 @@ func expressions(op Op) []ast.Node {
 		list = append(list, o.Test.Value)
 	case *Unwind:
 		list = append(list, o.Clause.List)
+	case *LoadCSV:
+		list = append(list, o.Clause.URL)
 	case *Foreach:
 		list = append(list, o.Clause.List)
 	case *Project:
@@ -276,6 +278,8 @@ func boundNames(op Op) []string {
 	case *Optional:
 		return outNames(o.Nulls)
 	case *Unwind:
+		return one(o.Clause.Out)
+	case *LoadCSV:
 		return one(o.Clause.Out)
 	case *Call:
 		return outNames(o.Clause.Out)

@@ -25,6 +25,8 @@ var functionTexts = map[string][]functionText{
 		{"toInteger toIntegerOrNull", "the value converted to an integer"},
 		{"toFloat toFloatOrNull", "the value converted to a float"},
 		{"valueType", "the type of a value"},
+		{"linenumber", "the number of the row that LOAD CSV has read, else null"},
+		{"file", "the file that LOAD CSV reads, else null"},
 		{"randomUUID", "a random UUID"},
 		{"timestamp", "the current time in milliseconds since 1970"},
 	},
