@@ -26,7 +26,7 @@ var peerMethods = map[string]tenancy.Function{
 	"member.greet": tenancy.FunctionPeerBootstrap, "api.certificate": tenancy.FunctionPeerStatus,
 	"api.cypher": tenancy.FunctionPeerForward, "api.tx": tenancy.FunctionPeerForward, "api.operation": tenancy.FunctionPeerForward,
 	"api.work": tenancy.FunctionPeerDrain, "api.queries": tenancy.FunctionPeerQuery, "api.kill": tenancy.FunctionPeerQuery, "api.terminate": tenancy.FunctionPeerQuery,
-	"api.transactions": tenancy.FunctionPeerQuery, "api.tx_number": tenancy.FunctionPeerForward,
+	"api.transactions": tenancy.FunctionPeerQuery, "api.tx_number": tenancy.FunctionPeerForward, "api.file": tenancy.FunctionPeerForward,
 	"api.audit": tenancy.FunctionPeerAudit, "api.audit_head": tenancy.FunctionPeerAudit, "ledger.report": tenancy.FunctionPeerStatus,
 	"ledger.borrow": tenancy.FunctionPeerStatus, "ledger.rest": tenancy.FunctionPeerStatus,
 	"ledger.local": tenancy.FunctionPeerStatus, "ledger.recall": tenancy.FunctionPeerStatus,

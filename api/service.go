@@ -48,6 +48,8 @@ type Config struct {
 	Queries running.Config
 	// LockWait is transactions.lock_wait: how long a statement waits for locks; 0 = the default, negative = no locks are taken.
 	LockWait time.Duration
+	// Files says what LOAD CSV may read on this node; the zero value allows nothing but uploads.
+	Files query.FileSettings
 	// Audit records who did what; nil for none. Its owner closes it after the service.
 	Audit *audit.Log
 	// AuditHeadsEvery is how often the heads of the audit logs are written to the replicated log; 0 = 10 s.
@@ -170,7 +172,7 @@ func (s *Service) openParts(c Config) (err error) {
 	})
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,
-		Sealer: sealer, Secret: c.Secret, ClusterID: c.ClusterID, MaxStaleness: c.MaxStaleness, Explainer: s.Explainer, Databases: s,
+		Sealer: sealer, Secret: c.Secret, ClusterID: c.ClusterID, MaxStaleness: c.MaxStaleness, Explainer: s.Explainer, Databases: s, Files: c.Files,
 	})
 	return err
 }

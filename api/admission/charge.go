@@ -71,6 +71,16 @@ func (g *Gate) Charge(ctx context.Context, p tenancy.Principal, writes bool, cha
 	return err
 }
 
+// ChargeMore is Charge for a request that costs more than once. It adds to charged, which only one caller may do at a time.
+func (g *Gate) ChargeMore(ctx context.Context, p tenancy.Principal, writes bool, charged *Charge) error {
+	cost, err := g.spend(ctx, p, writes)
+	if err == nil && charged != nil {
+		before := charged.Cost()
+		charged.cost.Store(&Cost{Requests: before.Requests + cost.Requests, Writes: before.Writes + cost.Writes})
+	}
+	return err
+}
+
 // spend returns what was charged, nil for nothing. Only tenants get here: operators have no function that is charged.
 func (g *Gate) spend(ctx context.Context, p tenancy.Principal, writes bool) (*Cost, error) {
 	t, err := g.config.Meter.Tenant(p.Tenant())

@@ -72,7 +72,7 @@ func (b *batches) Commit(write func(d *graph.Draft) error) (name string, g *grap
 	id := leader.NewRequestID()
 	name = hex.EncodeToString(id[:])
 	b.run.running.Set(running.Waiting)
-	result, err := b.engine.lanes.Run(b.ctx, b.term, b.run.place(), &lane.Job{
+	result, err := b.engine.runInLane(b.ctx, b.run, b.term, &lane.Job{
 		Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 			return cypher.Summary{}, write(draft)
 		},

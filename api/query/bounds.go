@@ -37,6 +37,9 @@ func (r *run) setLimits(limits tenancy.Limits) running.TimeLimit {
 	timeout, name := r.request.Timeout, refusal.LimitTimeout
 	if ms, limited := limits.MaxQueryMs.Number(); limited {
 		most := time.Duration(ms) * time.Millisecond
+		if r.request.forwarded && r.request.files != nil && r.query.InTransactions() {
+			most = min(max(most, timeout), most+maxExtension) // the other node has added time for its files
+		}
 		if timeout > most {
 			r.notes = append(r.notes, cappedNote(refusal.LimitTimeout, ms))
 		}

@@ -57,6 +57,10 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 		return Summary{}, err
 	}
 	defer r.end()
+	if err := e.offerFiles(&r.request, r.query); err != nil {
+		return Summary{}, err
+	}
+	defer r.request.files.close()
 	if r.query.Kind() == cypher.KindDatabase {
 		return e.changeDatabase(ctx, r, sink)
 	}
@@ -64,6 +68,9 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 		return Summary{}, errSystemWrite
 	}
 	if err := e.pay(ctx, request, r.query.Writes()); err != nil {
+		return Summary{}, err
+	}
+	if err := r.stageFiles(ctx, false); err != nil {
 		return Summary{}, err
 	}
 	var summary Summary

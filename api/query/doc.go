@@ -3,8 +3,9 @@
 //	Engine.Cypher      prepare → charge → read or write
 //	 ├ prepare         parses, authorizes what the plan needs, finds the database, sets limits, waits for a place
 //	 ├ read            consistency (strong, bookmark, local) → an immutable version → rows
-//	 └ write           the leader's lane: here, or one hop away in the term that it is meant for (forward.go, serve.go)
-//	 └ batches.go      CALL { … } IN TRANSACTIONS: many writes in the lane, while the query runs on the leader
+//	 ├ write           the leader's lane: here, or one hop away in the term that it is meant for (forward.go, serve.go)
+//	 ├ batches.go      CALL { … } IN TRANSACTIONS: many writes in the lane, while the query runs on the leader
+//	 └ files.go        LOAD CSV: the node that was asked copies the files to its disk, the leader copies them from there
 //	Engine.BeginTx     … TxCypher, CommitTx, RollbackTx: each step runs on the node that holds the transaction; a commit joins
 //	                   the lane's next batch, and its outcome comes from the machine (R14)
 //	Engine.Ingest      files → steps, each a write like any other (step.go); Export writes a version as a file

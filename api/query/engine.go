@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/bookmark"
+	"github.com/hivellm/nexus/api/internal/staging"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
@@ -41,6 +42,8 @@ type Config struct {
 	MaxStaleness time.Duration
 	Explainer    *refusal.Explainer
 	Databases    Databases
+	// Files says what LOAD CSV may read; the zero value is valid.
+	Files FileSettings
 }
 
 // Databases creates and drops databases. Errors are *refusal.Error.
@@ -69,6 +72,8 @@ type Engine struct {
 	plans        *cypher.Cache
 	maxStaleness time.Duration
 	databases    Databases
+	staging      *staging.Store
+	offered      offeredFiles
 	// fingerprintKey keys the hashes that identify query texts without revealing them.
 	fingerprintKey []byte
 }
@@ -84,6 +89,10 @@ func New(c Config) (*Engine, error) {
 		txs: c.Txs, reads: c.Reads, abandoned: make(chan abandoned, maxAbandoned), txIDs: ids, running: c.Running, sealer: c.Sealer, plans: cypher.NewCache(planCacheBytes),
 		maxStaleness: c.MaxStaleness, databases: c.Databases, fingerprintKey: fingerprintKey(c.Secret),
 	}
+	if e.staging, err = staging.NewStore(c.Files, e.checkOwnDisk); err != nil {
+		return nil, err
+	}
+	c.Node.HandleStream(methodFile, tenancy.FunctionPeerForward, e.serveFile)
 	c.Node.HandleStream(MethodCypher, tenancy.FunctionPeerForward, e.serveCypher)
 	c.Node.HandleStream(MethodTx, tenancy.FunctionPeerForward, e.serveTx)
 	c.Node.HandleCall(methodQueries, tenancy.FunctionPeerQuery, e.serveQueries)
@@ -91,6 +100,14 @@ func New(c Config) (*Engine, error) {
 	e.serveKills(byOperator)
 	e.serveKills(byOwnKey)
 	return e, nil
+}
+
+// checkOwnDisk returns an error while this node's disk is short of space.
+func (e *Engine) checkOwnDisk() error {
+	if e.node.DiskState().Short() {
+		return e.node.CheckDisks()
+	}
+	return nil
 }
 
 // Plans returns the number of prepared queries in the cache.

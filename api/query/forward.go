@@ -47,6 +47,7 @@ type Hop struct {
 type HopMore struct {
 	Format   answer.Format
 	Metadata []byte // canonical
+	Files    FileOrigin
 }
 
 // Extension implements wire.Extended.
@@ -73,7 +74,7 @@ func encodeHop(r *run, id fsm.RequestID, term uint64, left time.Duration) ([]byt
 	return wire.Marshal(&Hop{
 		Term: term, ID: id, KeyID: q.Principal.KeyID(), AuthVersion: q.Principal.AuthVersion(),
 		Function: q.Function.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: Strong,
-		TimeoutMs: left.Milliseconds(), IdempotencyKey: q.IdempotencyKey, Route: q.Route, ArrivedMs: q.ArrivedMs, More: HopMore{q.Format, encodeMetadata(q.Metadata)},
+		TimeoutMs: left.Milliseconds(), IdempotencyKey: q.IdempotencyKey, Route: q.Route, ArrivedMs: q.ArrivedMs, More: HopMore{q.Format, encodeMetadata(q.Metadata), q.fileOrigin()},
 	})
 }
 

@@ -71,7 +71,7 @@ func (t *HeldTx) Cypher(ctx context.Context, request Request, sink Sink) (Summar
 		}
 		return summary, err
 	}
-	return t.engine.charged(ctx, request, query, func() (Summary, error) { return t.run(ctx, query, request, sink) })
+	return t.engine.charged(ctx, request, query, func(request Request) (Summary, error) { return t.run(ctx, query, request, sink) })
 }
 
 // committedApart goes with a query that commits by itself.

@@ -176,6 +176,7 @@ func (e *Engine) runFirst(ctx context.Context, p tenancy.Principal, step TxHop, 
 	load := e.Load(ctx, p)
 	defer load.Release()
 	request, err := e.remoteRequest(p, step, load)
+	defer request.files.close()
 	if err != nil {
 		return txAnswer{}, err
 	}

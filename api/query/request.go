@@ -58,11 +58,15 @@ type Request struct {
 	// Load counts the request's resources other than the query's; nil counts nothing.
 	Load *running.Load
 
+	// Uploads are the files that the client sends for LOAD CSV; nil for none.
+	Uploads Uploads
+
 	// OnPlan is called with the function that the plan needs, before it is authorized; may be nil.
 	OnPlan func(tenancy.Function)
 
-	forwarded bool      // by another node
-	now       time.Time // the statement's time for Cypher; zero = when it started
+	files     *statementFiles // nil unless the query loads files
+	forwarded bool            // by another node
+	now       time.Time       // the statement's time for Cypher; zero = when it started
 	// Charge receives the request's cost before the request runs; may be nil.
 	Charge *admission.Charge
 	// Paid marks a further step of a call that was charged as a whole.

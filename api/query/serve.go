@@ -51,17 +51,22 @@ func (e *Engine) runRemote(ctx context.Context, remote Hop, sink Sink) (Summary,
 	if err != nil {
 		return Summary{}, err
 	}
+	files := e.remoteFiles(principal, remote.More.Files)
+	defer files.close()
 	ctx, r, err := e.prepare(ctx, Request{
 		Principal: principal, Function: function, ReadOnly: remote.ReadOnly, Query: remote.Query, Parameters: parameters, Database: remote.Database,
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
 		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format, Metadata: decodeMetadata(remote.More.Metadata),
-		Since: since, Load: load, forwarded: true,
+		Since: since, Load: load, forwarded: true, files: files,
 	})
 	if err != nil {
 		return Summary{}, err
 	}
 	defer r.end()
 	r.notes = nil // the node that the client asked adds these notifications
+	if err := r.stageFiles(ctx, false); err != nil {
+		return Summary{}, err
+	}
 	summary, err := e.runForwarded(ctx, r, remote, sink)
 	if err != nil {
 		return Summary{}, r.endCause(ctx, err)

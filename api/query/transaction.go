@@ -98,16 +98,26 @@ func (e *Engine) TxCypher(ctx context.Context, id string, request Request, sink 
 	if err != nil {
 		return Summary{}, e.Explain(err)
 	}
-	return e.charged(ctx, request, query, func() (Summary, error) { return e.runInTx(ctx, opened, query, request, sink) })
+	return e.charged(ctx, request, query, func(request Request) (Summary, error) { return e.runInTx(ctx, opened, query, request, sink) })
 }
 
 // charged charges a statement of a transaction, runs it, and counts what it used. Errors are *refusal.Error.
-func (e *Engine) charged(ctx context.Context, request Request, query *cypher.Query, run func() (Summary, error)) (Summary, error) {
+func (e *Engine) charged(ctx context.Context, request Request, query *cypher.Query, run func(Request) (Summary, error)) (Summary, error) {
 	started := time.Now()
+	if err := e.offerFiles(&request, query); err != nil {
+		return Summary{}, e.Explain(err)
+	}
+	defer request.files.close()
 	if err := e.gate.Charge(ctx, request.Principal, query.Writes(), request.Charge); err != nil {
 		return Summary{}, e.Explain(err)
 	}
-	summary, err := run()
+	if request.Uploads != nil {
+		if err := request.files.receive(ctx, request.Uploads); err != nil {
+			return Summary{}, e.Explain(err)
+		}
+		request.Uploads, request.Since = nil, time.Now()
+	}
+	summary, err := run(request)
 	if enough := (*EnoughError)(nil); errors.As(err, &enough) && !query.Writes() { // another node served the read, and its summary was not received
 		summary, err = Summary{Node: e.node.Self().Name, Leader: e.leader.Name(), Rows: enough.Rows}, nil
 	}

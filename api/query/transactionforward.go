@@ -63,6 +63,7 @@ type TxHopMore struct {
 	Metadata []byte // canonical
 	// Locks is Spec.Locks.
 	Locks bool
+	Files FileOrigin
 }
 
 // Extension implements wire.Extended.
@@ -142,7 +143,7 @@ func statementStep(request Request) (TxHop, error) {
 	parameters, err := encodeForHop(request)
 	return TxHop{
 		Step: StepStatement, Query: request.Query, Parameters: parameters, Database: request.Database,
-		TimeoutMs: request.Timeout.Milliseconds(), ArrivedMs: request.ArrivedMs, More: TxHopMore{Format: request.Format, Metadata: encodeMetadata(request.Metadata)},
+		TimeoutMs: request.Timeout.Milliseconds(), ArrivedMs: request.ArrivedMs, More: TxHopMore{Format: request.Format, Metadata: encodeMetadata(request.Metadata), Files: request.fileOrigin()},
 	}, err
 }
 
@@ -267,6 +268,7 @@ func (e *Engine) runRemoteStatement(ctx context.Context, p tenancy.Principal, st
 	load := e.Load(ctx, p)
 	defer load.Release()
 	request, err := e.remoteRequest(p, step, load)
+	defer request.files.close()
 	if err != nil {
 		return Summary{}, err
 	}
@@ -277,7 +279,7 @@ func (e *Engine) runRemoteStatement(ctx context.Context, p tenancy.Principal, st
 	return e.statementHere(ctx, id, request, sink)
 }
 
-// remoteRequest returns another node's statement, after authorizing it again.
+// remoteRequest returns another node's statement, after authorizing it again. The caller must close its files.
 func (e *Engine) remoteRequest(p tenancy.Principal, step TxHop, load *running.Load) (Request, error) {
 	since := time.Now()
 	parameters, err := decodeParameters(step.Parameters, load)
@@ -287,7 +289,7 @@ func (e *Engine) remoteRequest(p tenancy.Principal, step TxHop, load *running.Lo
 	request := Request{
 		Principal: p, Query: step.Query, Parameters: parameters, Database: step.Database,
 		Timeout: time.Duration(step.TimeoutMs) * time.Millisecond, ArrivedMs: step.ArrivedMs, Format: step.More.Format, Metadata: decodeMetadata(step.More.Metadata),
-		Since: since, Load: load, forwarded: true,
+		Since: since, Load: load, forwarded: true, files: e.remoteFiles(p, step.More.Files),
 	}
 	_, err = e.checkStatement(request)
 	return request, err

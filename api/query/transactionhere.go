@@ -153,6 +153,9 @@ func (e *Engine) runPrepared(ctx context.Context, r *run, transaction *tx.Transa
 		rows.keeps = e.keeper(r)
 	}
 	transaction.SetClient(r.request.Principal.KeyID(), r.request.Metadata, r.running)
+	if err := r.stageFiles(ctx, true); err != nil {
+		return Summary{}, err
+	}
 	began, waited := time.Now(), transaction.Waited()
 	done, err := transaction.Run(ctx, r.query, r.options, rows)
 	if enough := (*EnoughError)(nil); errors.As(err, &enough) && !r.query.Writes() {

@@ -43,7 +43,7 @@ func (e *Engine) writeHere(ctx context.Context, r *run, id fsm.RequestID, term u
 		Query: r.query, Options: r.options, Request: id, Idempotency: r.idempotency(), Forwarded: r.request.forwarded, Encode: r.request.Format.AppendRow,
 		Wrote: r.running.Wrote, Waiter: r.running,
 	}
-	result, err := e.lanes.Run(ctx, term, r.place(), job)
+	result, err := e.runInLane(ctx, r, term, job)
 	if err != nil {
 		return Summary{}, err
 	}

@@ -11,7 +11,7 @@ import (
 
 // cypher is POST /cypher: it runs a query and returns its rows as JSON or NDJSON.
 func (s *Server) cypher(c *call) error {
-	input, err := c.queryBody()
+	input, uploads, err := c.queryBody(s.maxBodyBytes)
 	if err != nil {
 		return err
 	}
@@ -28,6 +28,7 @@ func (s *Server) cypher(c *call) error {
 		Route:        "POST /cypher",
 		ArrivedMs:    c.arrivedMs,
 		Since:        c.since,
+		Uploads:      uploads,
 		Load:         c.load,
 		Charge:       &c.charge,
 	}
@@ -54,13 +55,17 @@ func (c *call) idempotencyKey() (string, error) {
 }
 
 // queryBody parses the body of a request that runs a query.
-func (c *call) queryBody() (body.Cypher, error) {
+func (c *call) queryBody(maxBytes int64) (body.Cypher, query.Uploads, error) {
+	if boundary := formBoundary(c.request); boundary != "" {
+		return c.queryForm(boundary, maxBytes)
+	}
 	text, err := c.text()
 	if err != nil {
-		return body.Cypher{}, err
+		return body.Cypher{}, nil, err
 	}
 	defer c.load.Rest()
-	return body.ParseCypher(text, c.load.Pace)
+	input, err := body.ParseCypher(text, c.load.Pace)
+	return input, nil, err
 }
 
 // answerJSON runs a query and answers with one JSON object.

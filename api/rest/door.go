@@ -204,7 +204,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 
 // readBody reads the body, unless the route's handler does.
 func (s *Server) readBody(request *http.Request, r route, load *running.Load) (data []byte, release func(), err error) {
-	if r.uploads {
+	if r.uploads || r.takesFiles && formBoundary(request) != "" {
 		return nil, func() {}, nil
 	}
 	return body.Read(request, s.maxBodyBytes, load)

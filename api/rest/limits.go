@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"fmt"
 	"net/http"
 	"strconv"
 	"time"
@@ -92,7 +93,7 @@ func appendItem(list []byte, name, key1 string, value1 uint64, key2 string, valu
 // seconds rounds a duration up to whole seconds.
 func seconds(d time.Duration) uint64 { return uint64(max(0, (d+time.Second-1)/time.Second)) }
 
-// The possible values of headerCost, allocated once.
+// The usual values of headerCost, allocated once.
 var (
 	costFree  = []string{"requests=0, writes=0"}
 	costRead  = []string{"requests=1, writes=0"}
@@ -103,11 +104,14 @@ var (
 // is known.
 func (c *call) setCost() {
 	cost := costFree
-	switch c.charge.Cost() {
+	switch charged := c.charge.Cost(); charged {
+	case admission.Cost{}:
 	case admission.Cost{Requests: 1}:
 		cost = costRead
 	case admission.Cost{Requests: 1, Writes: 1}:
 		cost = costWrite
+	default:
+		cost = []string{fmt.Sprintf("requests=%d, writes=%d", charged.Requests, charged.Writes)}
 	}
 	c.response.Header()[headerCost] = cost
 }

@@ -26,6 +26,8 @@ type route struct {
 	streams bool
 	// uploads marks a route whose body is not JSON. Its handler reads it, and sets the read deadlines.
 	uploads bool
+	// takesFiles marks a route whose body may be a form with files, which its handler then reads.
+	takesFiles bool
 	// ownUsage marks the route that shows a tenant its usage. A few such requests are served even when the rate is used
 	// up.
 	ownUsage bool
@@ -33,13 +35,13 @@ type route struct {
 
 // routes is the table. With FunctionByPlan, the service checks the function that the query's plan needs.
 var routes = []route{
-	{method: http.MethodPost, path: "/cypher", function: tenancy.FunctionByPlan, handle: (*Server).cypher, streams: true,
-		doc: openapi.Describe("cypher", "Run a query").Header(headerIdempotencyKey).Takes(cypherRequest{}).Returns(200, queryResult{}).ReturnsMedia(200, "application/x-ndjson")},
+	{method: http.MethodPost, path: "/cypher", function: tenancy.FunctionByPlan, handle: (*Server).cypher, streams: true, takesFiles: true,
+		doc: openapi.Describe("cypher", "Run a query").Header(headerIdempotencyKey).Takes(cypherRequest{}).TakesMedia("multipart/form-data").Returns(200, queryResult{}).ReturnsMedia(200, "application/x-ndjson")},
 
 	{method: http.MethodPost, path: "/tx", function: tenancy.FunctionTx, handle: (*Server).beginTx,
 		doc: openapi.Describe("beginTransaction", "Begin a transaction").Takes(beginRequest{}).Returns(201, transactionRow{})},
-	{method: http.MethodPost, path: "/tx/:id", function: tenancy.FunctionByPlan, handle: (*Server).txStatement, streams: true,
-		doc: openapi.Describe("runStatement", "Run a query in a transaction").Takes(statementRequest{}).Returns(200, queryResult{}).ReturnsMedia(200, "application/x-ndjson")},
+	{method: http.MethodPost, path: "/tx/:id", function: tenancy.FunctionByPlan, handle: (*Server).txStatement, streams: true, takesFiles: true,
+		doc: openapi.Describe("runStatement", "Run a query in a transaction").Takes(statementRequest{}).TakesMedia("multipart/form-data").Returns(200, queryResult{}).ReturnsMedia(200, "application/x-ndjson")},
 	{method: http.MethodPost, path: "/tx/:id/commit", function: tenancy.FunctionTx, handle: (*Server).commitTx,
 		doc: openapi.Describe("commitTransaction", "Commit a transaction").Returns(200, commitRow{})},
 	{method: http.MethodDelete, path: "/tx/:id", function: tenancy.FunctionTx, handle: (*Server).rollbackTx,

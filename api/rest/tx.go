@@ -45,7 +45,7 @@ func (s *Server) beginTx(c *call) error {
 
 // txStatement is POST /tx/{id}: it runs a statement and returns its rows as JSON or NDJSON.
 func (s *Server) txStatement(c *call) error {
-	input, err := c.queryBody()
+	input, uploads, err := c.queryBody(s.maxBodyBytes)
 	if err != nil {
 		return err
 	}
@@ -66,6 +66,7 @@ func (s *Server) txStatement(c *call) error {
 		Timeout:     time.Duration(input.TimeoutMs) * time.Millisecond,
 		ArrivedMs:   c.arrivedMs,
 		Since:       c.since,
+		Uploads:     uploads,
 		Load:        c.load,
 		Charge:      &c.charge,
 	}

@@ -111,3 +111,19 @@ func (p *Patience) Pause() (ctx context.Context, resume func()) {
 		c.arm()
 	}
 }
+
+// Pause stops the query's time until resume is called.
+func (q *Query) Pause() (resume func()) {
+	_, resume = (&Patience{of: &q.context}).Pause()
+	return resume
+}
+
+// Extend moves the query's time limit.
+func (q *Query) Extend(by time.Duration) {
+	c := &q.context
+	c.mu.Lock()
+	c.disarm()
+	c.ends = c.ends.Add(by)
+	c.mu.Unlock()
+	c.arm()
+}

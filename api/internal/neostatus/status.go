@@ -56,6 +56,8 @@ var statuses = map[subject]status{
 	},
 	condition(ast.ConditionNoIndex): {schemaError + "IndexNotFound", "No such index: {message}"},
 
+	condition(ast.ConditionFileFailed): {statementError + "ExternalResourceFailed", "Couldn't load the external resource: {message}"},
+
 	condition(ast.ConditionOverflow):       {statementError + "ArithmeticError", "long overflow: {message}"},
 	condition(ast.ConditionNotStorable):    {"", "Property values can only be of primitive types or arrays thereof. Encountered: {0}. ({message})"},
 	condition(ast.ConditionUnstorableItem): {"", "Collections containing {0} can not be stored in properties. ({message})"},

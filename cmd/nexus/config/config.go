@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -60,6 +61,8 @@ type Config struct {
 	HealthListen string
 	// Embedders are the services for embeddings that agents may name.
 	Embedders []embedding.Service
+	// LoadCSV says what LOAD CSV may read on this node.
+	LoadCSV query.FileSettings
 	// SkipEntries are the indexes of log entries to skip at this start (--skip-entry); they cannot be set in a file.
 	SkipEntries []uint64
 

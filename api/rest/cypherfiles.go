@@ -1,0 +1,85 @@
+package rest
+
+import (
+	"io"
+	"mime"
+	"mime/multipart"
+	"net/http"
+
+	"github.com/labstack/echo/v4"
+
+	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest/body"
+)
+
+// requestPart is the name of the first part of a form with a query, which has the usual JSON. The other parts are the files
+// of LOAD CSV, each named by its URL.
+const requestPart = "request"
+
+// formBoundary returns the boundary of a request whose body is a form, else "".
+func formBoundary(r *http.Request) string {
+	header := r.Header.Get(echo.HeaderContentType)
+	if len(header) <= len(echo.MIMEMultipartForm) { // spares the usual request the parsing
+		return ""
+	}
+	if media, parameters, err := mime.ParseMediaType(header); err == nil && media == echo.MIMEMultipartForm {
+		return parameters["boundary"]
+	}
+	return ""
+}
+
+// queryForm parses the first part of a form. The service reads the files once it has admitted the query.
+func (c *call) queryForm(boundary string, maxBytes int64) (body.Cypher, query.Uploads, error) {
+	if c.request.Header.Get(echo.HeaderContentEncoding) != "" {
+		return body.Cypher{}, nil, body.ErrEncoding
+	}
+	form := multipart.NewReader(&upload{call: c}, boundary)
+	first, err := form.NextPart()
+	if err != nil || first.FormName() != requestPart {
+		return body.Cypher{}, nil, refusal.New(refusal.BadRequest, "The first part of the form must have the name %q, and hold the query in JSON", requestPart)
+	}
+	if c.body, err = c.hold(formPart{first}, maxBytes); err != nil {
+		return body.Cypher{}, nil, err
+	}
+	if int64(len(c.body)) > maxBytes {
+		return body.Cypher{}, nil, refusal.New(refusal.PayloadTooLarge, "The part %q has more than %d bytes", requestPart, maxBytes)
+	}
+	defer func() { c.body = nil }() // its bytes are counted as uploaded
+	if err := c.reserveMemory(); err != nil {
+		return body.Cypher{}, nil, err
+	}
+	text, err := body.Text(c.body, first.Header.Get(echo.HeaderContentType))
+	if err != nil {
+		return body.Cypher{}, nil, err
+	}
+	defer c.load.Rest()
+	input, err := body.ParseCypher(text, c.load.Pace)
+	return input, func() (string, io.Reader, error) {
+		part, err := form.NextPart()
+		if err != nil {
+			return "", nil, formError(err)
+		}
+		return part.FormName(), formPart{part}, nil
+	}, err
+}
+
+// formPart reads a part of a form.
+type formPart struct{ in io.Reader }
+
+// Read implements io.Reader.
+func (p formPart) Read(into []byte) (n int, err error) {
+	for n < len(into) && err == nil { // a part gives at most 4 KiB at a time
+		var more int
+		more, err = p.in.Read(into[n:])
+		n += more
+	}
+	return n, formError(err)
+}
+
+func formError(err error) error {
+	if err == nil || err == io.EOF || refusal.CodeOf(err) != "" {
+		return err
+	}
+	return refusal.New(refusal.BadRequest, "The form is malformed, or broke off")
+}
