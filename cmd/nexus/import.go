@@ -18,6 +18,7 @@ import (
 	sources "github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/importer"
+	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -29,6 +30,7 @@ type importRun struct {
 	dryRun, yes, resume, restart bool
 	options                      sources.Given
 
+	scope   localfiles.Scope // of LOAD CSV in scripts
 	remote  importer.Remote
 	journal *importer.Journal
 	bar     *progress
@@ -75,6 +77,7 @@ In place of files, neo4j://user@host:7687/database or bolt://... copies a runnin
 			return nil
 		})
 	}
+	addFileFlags(command, &r.scope)
 	return command
 }
 
@@ -91,6 +94,9 @@ func importError(err error) error {
 }
 
 func (r *importRun) run(ctx context.Context, paths []string) error {
+	if handled, err := r.runScripts(ctx, paths); handled {
+		return err
+	}
 	var files importer.Files
 	defer files.Close()
 	skip, skipErr := transfer.ParseOnError(r.onError)

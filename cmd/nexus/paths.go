@@ -13,7 +13,7 @@ import (
 
 // pathFlags are the flags that take a local path, besides those that end in -file or -dir. Package config checks the
 // settings of "serve".
-var pathFlags = []string{"data", "config", "archive", "history", "heads"}
+var pathFlags = []string{"data", "config", "archive", "history", "heads", "file"}
 
 // pathWords are the words in a command's usage line for arguments that are local paths.
 var pathWords = []string{"FILE", "FOLDER", "DIR", "SOURCE"}

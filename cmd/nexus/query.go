@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
 
@@ -23,6 +23,9 @@ type queryRequest struct {
 	Consistency string                     `json:"consistency,omitempty"`
 	Bookmark    string                     `json:"bookmark,omitempty"`
 	TimeoutMs   int64                      `json:"timeout_ms,omitempty"`
+
+	files    localfiles.Scope
+	computed []string // the parameters whose values come from the cluster
 }
 
 func (p *program) queryCommand() *cobra.Command {
@@ -40,6 +43,7 @@ func (p *program) queryCommand() *cobra.Command {
 			if q.Parameters, err = parseParameters(parameters); err != nil {
 				return err
 			}
+			q.files.Typed = arguments[0] != "-"
 			cluster, err := p.client()
 			if err != nil {
 				return err
@@ -53,6 +57,7 @@ func (p *program) queryCommand() *cobra.Command {
 	flags.StringVar(&q.Consistency, "consistency", "", "strong, bookmark or local (default: strong)")
 	flags.StringVar(&q.Bookmark, "bookmark", "", "bookmark of an earlier result; the query sees at least that state")
 	flags.Int64Var(&q.TimeoutMs, "timeout-ms", 0, "time limit in milliseconds (default: the tenant's)")
+	addFileFlags(command, &q.files)
 	return command
 }
 
@@ -100,39 +105,20 @@ func parseParameters(list []string) (map[string]json.RawMessage, error) {
 	return parameters, nil
 }
 
-// runQuery runs a query and prints its result. With a table, notes show the changes.
+// runQuery runs a query and prints its result. With a table or CSV, notes show the changes.
 func (p *program) runQuery(ctx context.Context, cluster *client.Client, path string, q queryRequest) error {
-	answer, err := cluster.Do(ctx, http.MethodPost, path, q)
+	answer, err := postQuery(ctx, cluster, path, q)
 	if err != nil {
-		return withCaret(err, q.Query)
-	}
-	printer := p.printer()
-	if err := printer.Data(answer, func() (output.Table, error) { return answerTable(answer) }); err != nil {
 		return err
 	}
-	if printer.Format == output.FormatTable {
+	printer := p.printer()
+	if err := printer.Result(answer); err != nil {
+		return err
+	}
+	if printer.Format == output.FormatTable || printer.Format == output.FormatCSV {
 		return noteSummary(printer, answer)
 	}
 	return nil
-}
-
-func answerTable(answer []byte) (output.Table, error) {
-	tree, err := output.ParseTree(answer)
-	if err != nil {
-		return output.Table{}, err
-	}
-	table := output.Table{Plain: true}
-	for _, column := range tree.Member("columns").Items {
-		table.Columns = append(table.Columns, column.Text)
-	}
-	for _, row := range tree.Member("rows").Items {
-		cells := make([]string, 0, len(row.Items))
-		for _, item := range row.Items {
-			cells = append(cells, output.Entity(item))
-		}
-		table.Rows = append(table.Rows, cells)
-	}
-	return table, nil
 }
 
 // noteSummary prints the number of rows and the changes.

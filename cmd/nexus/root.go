@@ -83,7 +83,11 @@ func (p *program) root() *cobra.Command {
 			return c.Help()
 		},
 		PersistentPreRunE: func(c *cobra.Command, arguments []string) error {
-			if p.format != "" {
+			if p.format == output.FormatCSV {
+				if name := c.CommandPath(); name != "nexus query" && name != "nexus shell" {
+					return usage("-o csv is only for nexus query and nexus shell")
+				}
+			} else if p.format != "" {
 				if err := output.CheckFormat(p.format); err != nil {
 					return usage("%s", err)
 				}
@@ -94,7 +98,7 @@ func (p *program) root() *cobra.Command {
 	}
 	root.AddCommand(manpage.Command())
 	flags := root.PersistentFlags()
-	flags.StringVarP(&p.format, "output", "o", "", "output format: table, json or yaml (default: table on a terminal, else json)")
+	flags.StringVarP(&p.format, "output", "o", "", "output format: table, json or yaml; csv for query and shell (default: table on a terminal, else json)")
 	flags.StringSliceVar(&p.addresses, "addr", nil, "addresses of nodes, tried in order (default: $"+environmentAddress+" or "+defaultAddress+")")
 	flags.StringVar(&p.keyFile, "key-file", "", "file with the API key (default: the key in $"+environmentKey+")")
 	flags.StringVar(&p.caFile, "ca-file", "", "CA certificate of the nodes' HTTP certificates (default: $"+environmentCA+" or the system's)")

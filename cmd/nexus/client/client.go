@@ -140,8 +140,14 @@ func baseOf(address string) (string, error) {
 // Raw is a request body that is sent unchanged.
 type Raw []byte
 
+// Stream is a request body of any size. Open is called for each attempt to send it.
+type Stream struct {
+	MediaType string
+	Open      func() io.Reader
+}
+
 // Do sends a request to the first address that accepts it and returns the response body, retrying for Options.Patience.
-// in is the request body, nil for none: a Raw, a Message, or a value to encode as JSON. Errors: a [*Problem], an
+// in is the request body, nil for none: a Raw, a Stream, a Message, or a value to encode as JSON. Errors: a [*Problem], an
 // [*Unreachable], an [*Interrupted], or the context's.
 func (c *Client) Do(ctx context.Context, method, path string, in any) ([]byte, error) {
 	body, err := contentOf(in)
@@ -167,6 +173,7 @@ func (c *Client) Do(ctx context.Context, method, path string, in any) ([]byte, e
 // content is a request body with its headers.
 type content struct {
 	bytes     []byte
+	open      func() io.Reader // instead of bytes; may be nil
 	mediaType string
 	header    http.Header
 	each      func(event []byte)
@@ -187,6 +194,8 @@ func contentOf(in any) (*content, error) {
 		return nil, nil
 	case Raw:
 		return &content{bytes: in, mediaType: "application/octet-stream"}, nil
+	case Stream:
+		return &content{open: in.Open, mediaType: in.MediaType}, nil
 	case Message:
 		return &content{bytes: in.Body, mediaType: "application/json", header: in.Header, each: in.Each}, nil
 	case download:
@@ -259,7 +268,9 @@ func (c *Client) Into(ctx context.Context, method, path string, in, out any) err
 
 func (c *Client) send(ctx context.Context, method, target string, body *content) ([]byte, error) {
 	var reader io.Reader
-	if body != nil {
+	if body != nil && body.open != nil {
+		reader = body.open()
+	} else if body != nil {
 		reader = bytes.NewReader(body.bytes)
 	}
 	request, err := http.NewRequestWithContext(ctx, method, target, reader)

@@ -3,13 +3,11 @@ package shell
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
+	"net/url"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -36,6 +34,7 @@ func commands() []command {
 		{":rollback", "", "", "undo it", (*Session).rollback},
 		{":explain", "", "[QUERY]", "show the plan of this query, or of the next one, without running it", inMode("EXPLAIN ")},
 		{":profile", "", "[QUERY]", "run it, and show the rows and hits of each operator", inMode("PROFILE ")},
+		{":schema", "", "", "list the labels, relationship types, indexes and constraints", (*Session).showSchema},
 		{":source", "", "FILE", "run the statements of a file", (*Session).source},
 		{":quit", ":exit", "", "quit (or press Ctrl-D)", func(s *Session, _ context.Context, _ string) error { s.quit = true; return nil }},
 	}
@@ -69,17 +68,44 @@ func (s *Session) help(context.Context, string) error {
 
 func (s *Session) database() string { return cmp.Or(s.Database, "default") }
 
-// use switches even to a database that does not exist, so that what was meant for it does not run in another one.
+// use switches to a database that exists. After a failure, the rest of a script or of pasted text runs no query until the next
+// :use, so that what was meant for that database does not run in another one.
 func (s *Session) use(ctx context.Context, name string) error {
 	if s.tx != nil {
 		return errors.New("a transaction stays in its database: :commit or :rollback first")
 	}
-	if s.Database = strings.Trim(name, "`"); len(s.reading) > 0 || s.Database == "system" {
+	name = strings.Trim(name, "`")
+	if err := s.findDatabase(ctx, name); err != nil {
+		s.missing = name
+		return err
+	}
+	s.Database, s.missing = name, ""
+	return nil
+}
+
+// findDatabase asks for the schema, which costs nothing, or else for a plan. A key that may do neither cannot find out.
+func (s *Session) findDatabase(ctx context.Context, name string) error {
+	if name == "system" {
 		return nil
 	}
-	var problem *client.Problem
-	if _, err := s.schema(ctx); errors.As(err, &problem) && problem.Code == refusal.NotFound {
-		return err
+	_, err := s.Cluster.Do(ctx, http.MethodGet, "/schema/labels?database="+url.QueryEscape(name), nil)
+	if notAllowed(err) {
+		_, err = s.Cluster.Do(ctx, http.MethodPost, "/cypher", Query{Text: "EXPLAIN RETURN 1", Database: name})
+	}
+	if notAllowed(err) {
+		return nil
+	}
+	return err
+}
+
+func notAllowed(err error) bool {
+	problem, ok := errors.AsType[*client.Problem](err)
+	return ok && problem.Code == refusal.FunctionNotAllowed
+}
+
+func (s *Session) checkDatabase() error {
+	if s.missing != "" {
+		return fmt.Errorf("not run, because :use %s has failed", s.missing)
 	}
 	return nil
 }
@@ -109,55 +135,8 @@ func (s *Session) source(ctx context.Context, name string) error {
 		return err
 	}
 	defer file.Close()
+	outer := s.Files
+	defer func() { s.Files = outer }()
+	s.Files = outer.Script(name)
 	return s.script(ctx, file, name)
-}
-
-var (
-	assignment = regexp.MustCompile("^\\$?(`[^`]+`|[\\pL\\pN_]+)(?:\\s*(?:=>|=|:)\\s*|\\s+)(.+)$")
-	notJSON    = regexp.MustCompile(`DATE|TIME|DURATION|POINT|VECTOR|NODE|RELATIONSHIP|PATH`)
-)
-
-func (s *Session) param(ctx context.Context, text string) (err error) {
-	var values map[string]json.RawMessage
-	switch parts := assignment.FindStringSubmatch(text); {
-	case text == "":
-		for _, name := range slices.Sorted(maps.Keys(s.parameters)) {
-			fmt.Fprintf(s.Notes, "%s => %s\n", name, s.parameters[name])
-		}
-	case text == "clear":
-		s.parameters = nil
-	case text[0] == '{':
-		if json.Unmarshal([]byte(text), &values) != nil {
-			values, err = s.evaluate(ctx, text)
-		}
-	case parts == nil:
-		return errors.New("write :param NAME => VALUE")
-	case json.Valid([]byte(parts[2])):
-		values = map[string]json.RawMessage{strings.Trim(parts[1], "`"): json.RawMessage(parts[2])}
-	default:
-		values, err = s.evaluate(ctx, "{`"+strings.Trim(parts[1], "`")+"`: "+parts[2]+"\n}")
-	}
-	if s.parameters == nil {
-		s.parameters = map[string]json.RawMessage{}
-	}
-	maps.Copy(s.parameters, values)
-	return err
-}
-
-// evaluate has the cluster compute a map.
-func (s *Session) evaluate(ctx context.Context, expression string) (values map[string]json.RawMessage, err error) {
-	path, err := s.path()
-	if err != nil {
-		return nil, err
-	}
-	var answer struct{ Rows [1][2]json.RawMessage }
-	query := Query{"WITH " + expression + "\nAS m RETURN m, [key IN keys(m) | valueType(m[key])]", s.parameters, s.Database}
-	if err := s.Cluster.Into(ctx, http.MethodPost, path, query, &answer); err != nil {
-		return nil, err
-	}
-	if notJSON.Match(answer.Rows[0][1]) {
-		return nil, errors.New("a parameter holds only what JSON has: set a text, and convert it in the query, as in date($day)")
-	}
-	err = json.Unmarshal(answer.Rows[0][0], &values)
-	return values, err
 }

@@ -2,6 +2,7 @@
 //
 //	Session      the database, parameters and transaction that statements run with; Batch runs a script
 //	commands     the table of lines that begin with a colon
+//	parameters   :param, whose expressions are computed here unless they need the database
 //	Interact     the terminal: editing, history and Ctrl-C
 //	complete     completion from the schema; highlight colours the same tokens
 //

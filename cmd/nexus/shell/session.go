@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/graph/cypher/script"
 )
 
@@ -17,6 +19,10 @@ type Query struct {
 	Text       string                     `json:"query"`
 	Parameters map[string]json.RawMessage `json:"parameters,omitempty"`
 	Database   string                     `json:"database,omitempty"`
+	// Files says which local files its LOAD CSV may read. Computed names the parameters whose values come from the cluster, and
+	// so must not choose a file.
+	Files    localfiles.Scope `json:"-"`
+	Computed []string         `json:"-"`
 }
 
 // Session is the state of a shell. Set the exported fields, then call Batch or Interact once.
@@ -26,12 +32,19 @@ type Session struct {
 	// Run posts a query to a path and prints its result. Report prints an error.
 	Run    func(ctx context.Context, path string, q Query) error
 	Report func(error)
+	// Print prints a result that the shell has made itself.
+	Print func(answer []byte) error
 	// Notes gets everything but results.
 	Notes io.Writer
 	// FailFast ends a script at its first error.
 	FailFast bool
+	// Files says which local files LOAD CSV may read, and Name is that of the script of Batch; "" for standard input.
+	Files localfiles.Scope
+	Name  string
 
 	parameters map[string]json.RawMessage
+	computed   []string     // the parameters whose values come from the cluster
+	missing    string       // the database of a :use that has failed
 	tx         *transaction // nil outside of one
 	mode       string       // EXPLAIN or PROFILE for the next statement
 	reading    []string     // the scripts that are being read, one within the other
@@ -49,15 +62,34 @@ type Outcome struct {
 
 // Batch runs a script. Its error says why it could not be read to its end.
 func (s *Session) Batch(ctx context.Context, in io.Reader) (Outcome, error) {
-	err := s.script(ctx, in, "standard input")
+	err := s.script(ctx, in, cmp.Or(s.Name, "standard input"))
 	s.leave(ctx)
 	return s.outcome, err
 }
 
-// leave rolls back a transaction that is still open, which is a failure.
+// Execute runs one statement or command of a script that the caller reads itself. Leave must follow the last one.
+func (s *Session) Execute(ctx context.Context, statement script.Statement) error {
+	err := s.do(ctx, statement)
+	if err != nil {
+		s.spoil()
+	}
+	return err
+}
+
+// InTransaction reports whether a transaction is open.
+func (s *Session) InTransaction() bool { return s.tx != nil }
+
+// Leave rolls back a transaction that is still open, which is an error.
+func (s *Session) Leave(ctx context.Context) error {
+	if s.tx == nil {
+		return nil
+	}
+	return errors.Join(errors.New("the transaction was not committed, and is rolled back"), s.rollback(ctx, ""))
+}
+
 func (s *Session) leave(ctx context.Context) {
-	if s.tx != nil {
-		s.fail(errors.Join(errors.New("the transaction was not committed, and is rolled back"), s.rollback(ctx, "")))
+	if err := s.Leave(ctx); err != nil {
+		s.fail(err)
 	}
 }
 
@@ -76,9 +108,8 @@ func (s *Session) script(ctx context.Context, in io.Reader, name string) error {
 		if err != nil {
 			return fmt.Errorf("read %s: %w", name, err)
 		}
-		if err := s.do(ctx, statement); err != nil {
+		if err := s.Execute(ctx, statement); err != nil {
 			s.fail(fmt.Errorf("%s, line %d: %w", name, statement.Line, err))
-			s.spoil()
 		}
 	}
 	return nil
@@ -104,7 +135,7 @@ func (s *Session) query(ctx context.Context, text string) error {
 	text, s.mode = s.mode+text, ""
 	path, err := s.path()
 	if err == nil {
-		err = s.Run(ctx, path, Query{text, s.parameters, s.Database})
+		err = s.Run(ctx, path, Query{text, s.parameters, s.Database, s.Files, s.computed})
 	}
 	switch {
 	case err != nil && ctx.Err() != nil:

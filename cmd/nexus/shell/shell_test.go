@@ -60,7 +60,7 @@ func TestSession_ScriptsAndCompletion(t *testing.T) {
 		{":begin\nCREATE ();\nRETUR 1;\nCREATE ();\n:commit", "[]", 3, 0},
 		{":begin now\nCREATE ();\n:commit", "", 3, 0},
 		{":begin\nCREATE ();", "[]", 1, 0},
-		{":use none\nCREATE ();", "", 1, 0},
+		{":use none\nCREATE ();", "", 2, 0},
 		{":source " + loop, "[[7]]", 1, 1},
 		{":explain\nCREATE ();\nMATCH (n) RETURN count(n);\n:quit\nRETURN 1", "[[2]]", 0, 2},
 	} {

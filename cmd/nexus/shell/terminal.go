@@ -29,6 +29,7 @@ func (s *Session) Interact(ctx context.Context, t Terminal) error {
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(ctx), syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
 	defer s.leave(ctx)
+	s.Files.Typed = true
 	editor, err := s.editor(t)
 	if err != nil {
 		return err
@@ -48,11 +49,16 @@ func (s *Session) Interact(ctx context.Context, t Terminal) error {
 	return nil
 }
 
+// roomBelow follows the text: it moves the cursor two rows down, scrolling if need be, and back. The editor draws below
+// the text, and without asking the terminal it cannot know that it is in the last row.
+const roomBelow = "\x1bD\x1bD\x1b[2A"
+
 func (s *Session) editor(t Terminal) (*readline.Shell, error) {
 	editor := readline.NewShell()
 	for name, on := range map[string]bool{
 		"enable-bracketed-paste": true, "completion-ignore-case": true, "menu-complete-display-prefix": true,
 		"convert-meta": false, "input-meta": true, "output-meta": true,
+		"cursor-position-probe": false, // the editor drops the keys that arrive together with the terminal's answer
 	} {
 		if err := editor.Config.Set(name, on); err != nil {
 			return nil, err
@@ -64,8 +70,11 @@ func (s *Session) editor(t Terminal) (*readline.Shell, error) {
 		_, finished := split(string(text))
 		return finished
 	}
-	if t.Color {
-		editor.SyntaxHighlighter = func(text []rune) string { return highlight(string(text)) }
+	editor.SyntaxHighlighter = func(text []rune) string {
+		if t.Color {
+			return highlight(string(text)) + roomBelow
+		}
+		return string(text) + roomBelow
 	}
 	h, err := openHistory(t.HistoryFile)
 	if err != nil {
@@ -123,6 +132,7 @@ func split(text string) (statements []script.Statement, finished bool) {
 func (s *Session) enter(ctx context.Context, text string) {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
 	defer stop()
+	defer func() { s.missing = "" }() // the user has seen the error, and the prompt names the database
 	statements, _ := split(text)
 	for i := 0; i < len(statements) && ctx.Err() == nil && !s.quit; i++ {
 		if err := s.do(ctx, statements[i]); err != nil {

@@ -36,7 +36,7 @@ func (s *Session) spoil() {
 func (s *Session) path() (string, error) {
 	switch {
 	case s.tx == nil:
-		return "/cypher", nil
+		return "/cypher", s.checkDatabase()
 	case s.tx.spoiled:
 		return "", errors.New("not run, because the transaction has failed; :rollback ends it")
 	}
@@ -49,6 +49,9 @@ func (s *Session) begin(ctx context.Context, _ string) error {
 		return errors.New("a transaction is open already")
 	}
 	s.tx = &transaction{spoiled: true}
+	if err := s.checkDatabase(); err != nil {
+		return err
+	}
 	var begun struct{ ID string }
 	if err := s.Cluster.Into(ctx, http.MethodPost, "/tx", map[string]any{"database": s.database(), "timeout_ms": idleMs}, &begun); err != nil {
 		return err

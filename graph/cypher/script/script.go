@@ -29,14 +29,29 @@ type Statement struct {
 type Splitter struct {
 	statements parse.Statements
 	line       int
-	began      Statement // the position of the open statement
+	began      Statement    // the position of the open statement
+	command    *openCommand // nil unless one is open
 }
 
 // Add takes a line without its end, and returns what it completes.
 func (s *Splitter) Add(line string) (ended []Statement) {
 	s.line++
 	if text := strings.TrimSpace(line); !s.Unfinished() && strings.HasPrefix(text, ":") {
-		return []Statement{{Text: strings.TrimRight(text, "; \t"), Line: s.line, Column: 1, Command: true}}
+		switch {
+		case autoPrefix.MatchString(line):
+			line = withoutAuto(line)
+		case paramPrefix.MatchString(text):
+			s.command, line = &openCommand{line: s.line}, text
+		default:
+			return []Statement{{Text: strings.TrimRight(text, "; \t"), Line: s.line, Column: 1, Command: true}}
+		}
+	}
+	if command := s.command; command != nil {
+		if s.began = (Statement{Line: command.line}); !command.add(line) {
+			return nil
+		}
+		s.command = nil
+		return []Statement{command.statement()}
 	}
 	open := s.statements.Open()
 	continues, rest, column := open != "" && open != "/*", line+"\n", 1
@@ -58,14 +73,25 @@ func (s *Splitter) Add(line string) (ended []Statement) {
 	return ended
 }
 
-// Unfinished reports whether a statement or a comment has begun and not ended.
-func (s *Splitter) Unfinished() bool { return s.statements.Open() != "" }
+// Unfinished reports whether a statement, a command or a comment has begun and not ended.
+func (s *Splitter) Unfinished() bool { return s.openBytes() > 0 }
+
+func (s *Splitter) openBytes() int {
+	if s.command != nil {
+		return s.command.text.Len()
+	}
+	return len(s.statements.Open())
+}
 
 // Within returns what the last line ended inside of: a quote, a backtick, or '*' for a comment; otherwise 0.
 func (s *Splitter) Within() byte { return s.statements.Within() }
 
 // Flush returns the unfinished statement, if there is one, and forgets it.
 func (s *Splitter) Flush() (Statement, bool) {
+	if command := s.command; command != nil {
+		s.command = nil
+		return command.statement(), true
+	}
 	open := strings.TrimSpace(s.statements.Open())
 	s.statements = parse.Statements{}
 	return Statement{Text: open, Line: s.began.Line, Column: s.began.Column}, open != ""
@@ -92,7 +118,7 @@ func (r *Reader) Next() (Statement, error) {
 			return r.last()
 		}
 		r.ended = r.splitter.Add(r.lines.Text())
-		if len(r.splitter.statements.Open()) > MaxBytes {
+		if r.splitter.openBytes() > MaxBytes {
 			return Statement{}, fmt.Errorf("line %d: %w", r.splitter.began.Line, ErrTooLong)
 		}
 	}

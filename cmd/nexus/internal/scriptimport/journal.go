@@ -1,0 +1,86 @@
+package scriptimport
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// Journal says how far an import of scripts has come.
+type Journal struct {
+	// Done is the number of statements and commands that have ended, and Hash that of their texts.
+	Done int    `json:"done"`
+	Hash string `json:"hash"`
+	// InDoubt is the place of the next statement if that may have had an effect, else "".
+	InDoubt string `json:"in_doubt,omitempty"`
+	// Unfinished is set if an earlier run has left the journal.
+	Unfinished bool `json:"-"`
+	path       string
+}
+
+// OpenJournal returns the journal of these scripts and this database in a directory, "" for the user's own. With restart, one
+// that an earlier run has left is ignored.
+func OpenJournal(dir, database string, paths []string, restart bool) (*Journal, error) {
+	if dir == "" {
+		state := os.Getenv("XDG_STATE_HOME")
+		home, err := os.UserHomeDir()
+		if state == "" && err != nil {
+			return nil, fmt.Errorf("%w: name a folder for the import's journal with --state-dir", err)
+		}
+		dir = filepath.Join(cmp.Or(state, filepath.Join(home, ".local", "state")), "nexus")
+	}
+	identity := database
+	for _, path := range paths {
+		absolute, err := filepath.Abs(path)
+		if err != nil {
+			return nil, err
+		}
+		identity += "\x00" + absolute
+	}
+	name := sha256.Sum256([]byte(identity))
+	j := &Journal{path: filepath.Join(dir, fmt.Sprintf("script-%x.json", name[:16]))}
+	text, err := os.ReadFile(j.path)
+	if restart || errors.Is(err, fs.ErrNotExist) {
+		return j, nil
+	}
+	if err := cmp.Or(err, json.Unmarshal(text, j)); err != nil {
+		return nil, fmt.Errorf("read the journal %s: %w", j.path, err)
+	}
+	j.Unfinished = true
+	return j, nil
+}
+
+// save puts the journal on disk.
+func (j *Journal) save() error {
+	if err := j.write(); err != nil {
+		return fmt.Errorf("write the import's journal (--state-dir names another folder): %w", err)
+	}
+	return nil
+}
+
+func (j *Journal) write() error {
+	if err := os.MkdirAll(filepath.Dir(j.path), 0o700); err != nil {
+		return err
+	}
+	dir, err := os.Open(filepath.Dir(j.path))
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	file, err := os.Create(j.path + ".new")
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(json.NewEncoder(file).Encode(j), file.Sync(), file.Close()); err != nil {
+		return err
+	}
+	return errors.Join(os.Rename(file.Name(), j.path), dir.Sync())
+}
+
+// remove ends the journal: the next import of the scripts is a new one.
+func (j *Journal) remove() error { return os.RemoveAll(j.path) }

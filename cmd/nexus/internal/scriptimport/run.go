@@ -1,0 +1,142 @@
+package scriptimport
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash"
+	"net/http"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/shell"
+	"github.com/hivellm/nexus/graph/cypher/script"
+)
+
+// Import is one run of scripts. Set the exported fields, then call Run once.
+type Import struct {
+	// Session runs the statements. Its Files is the scope in which the user has named the scripts.
+	Session *shell.Session
+	Journal *Journal
+	// Repeat lets a statement run again that may have had an effect.
+	Repeat bool
+	// Skipped, if not nil, is told of a statement that has failed, and the import goes on.
+	Skipped func(error)
+
+	// Place is the file and line of the running statement.
+	Place string
+	// Wrote is true once the database may have changed, also by an earlier run.
+	Wrote bool
+
+	count int
+	texts hash.Hash
+}
+
+var errChanged = errors.New("the script has changed before the place where its import stopped: undo the change, or use --restart")
+
+// Run runs the scripts, and passes over the statements that an earlier run has done.
+func (i *Import) Run(ctx context.Context, paths []string) error {
+	if i.Journal.InDoubt != "" && !i.Repeat {
+		return fmt.Errorf("an earlier import stopped in the statement at %s, which may be written in part or whole. "+
+			"--resume runs it again from its first row, which is safe for MERGE but repeats CREATE; --restart begins the script anew", i.Journal.InDoubt)
+	}
+	i.Wrote, i.texts = i.Journal.Unfinished, sha256.New()
+	named := i.Session.Files
+	for _, path := range paths {
+		i.Session.Files = named.Script(path)
+		err := each(path, func(s script.Statement) error {
+			i.Place = fmt.Sprintf("%s, line %d", path, s.Line)
+			return i.next(ctx, s)
+		})
+		if err = errors.Join(err, i.Session.Leave(ctx)); err != nil {
+			return errors.Join(err, i.stop())
+		}
+	}
+	if i.count < i.Journal.Done {
+		return errChanged
+	}
+	return i.Journal.remove()
+}
+
+// stop leaves the journal for the next run, unless nothing was written.
+func (i *Import) stop() error {
+	if !i.Wrote {
+		return i.Journal.remove()
+	}
+	return i.Journal.save()
+}
+
+func (i *Import) next(ctx context.Context, s script.Statement) error {
+	i.count++
+	fmt.Fprintf(i.texts, "%d:%s", len(s.Text), s.Text)
+	sum, j := hex.EncodeToString(i.texts.Sum(nil)), i.Journal
+	switch {
+	case i.count == j.Done && sum != j.Hash:
+		return errChanged
+	case i.count <= j.Done && !isParam(s):
+		return nil
+	}
+	if err := i.execute(ctx, s); err != nil {
+		err = fmt.Errorf("%s: %w", i.Place, err)
+		if i.Skipped == nil || ctx.Err() != nil || !isOwnFault(err) {
+			return err
+		}
+		i.Skipped(err)
+	}
+	if i.count > j.Done && !i.Session.InTransaction() {
+		j.Done, j.Hash = i.count, sum
+		if !s.Command || commandName(s) == ":commit" {
+			j.InDoubt = ""
+		}
+	}
+	return nil
+}
+
+// execute runs a statement. Before one that commits, the journal says on disk that it may have.
+func (i *Import) execute(ctx context.Context, s script.Statement) error {
+	if _, mistake := check(s); s.Command && mistake != "" {
+		return errors.New(mistake)
+	}
+	if commits := commandName(s) == ":commit" || !s.Command && !i.Session.InTransaction(); !commits {
+		return i.Session.Execute(ctx, s)
+	}
+	before := i.Journal.InDoubt
+	i.Journal.InDoubt = i.Place
+	if err := i.Journal.save(); err != nil {
+		i.Journal.InDoubt = before
+		return err
+	}
+	err := i.Session.Execute(ctx, s)
+	if err != nil && ctx.Err() == nil && !MayHaveWritten(err) {
+		i.Journal.InDoubt = before
+		return err
+	}
+	i.Wrote = true
+	return err
+}
+
+// MayHaveWritten reports whether a statement that has failed may have had an effect.
+func MayHaveWritten(err error) bool {
+	problem, answered := errors.AsType[*client.Problem](err)
+	if !answered {
+		return errors.As(err, new(*client.Interrupted))
+	}
+	var more struct {
+		Batches uint64 `json:"committed_batches"`
+	}
+	_ = json.Unmarshal(problem.Raw, &more) // an answer of a proxy has none
+	return more.Batches > 0 || problem.Code == refusal.UnknownOutcome || problem.Code == refusal.AnswerLost ||
+		problem.Status >= http.StatusInternalServerError && problem.Status != http.StatusServiceUnavailable
+}
+
+// isOwnFault reports whether an error lies with its statement, and not with the cluster, the key or a quota.
+func isOwnFault(err error) bool {
+	problem, answered := errors.AsType[*client.Problem](err)
+	if !answered {
+		return !errors.As(err, new(*client.Interrupted)) && !errors.As(err, new(*client.Unreachable))
+	}
+	return problem.Status == http.StatusBadRequest || problem.Code == refusal.ConstraintViolation || problem.Code == refusal.AlreadyExists
+}

@@ -1,0 +1,101 @@
+package shell
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+var (
+	assignment = regexp.MustCompile("(?s)^\\$?(`[^`]+`|[\\pL\\pN_]+)(?:\\s*(?:=>|=|:)\\s*|\\s+)(.+)$")
+	notJSON    = regexp.MustCompile(`DATE|TIME|DURATION|POINT|VECTOR|NODE|RELATIONSHIP|PATH`)
+)
+
+func (s *Session) param(ctx context.Context, text string) (err error) {
+	var values map[string]json.RawMessage
+	var byNode bool
+	switch parts := assignment.FindStringSubmatch(text); {
+	case text == "":
+		for _, name := range slices.Sorted(maps.Keys(s.parameters)) {
+			fmt.Fprintf(s.Notes, "%s => %s\n", name, s.parameters[name])
+		}
+	case text == "clear":
+		s.parameters, s.computed = nil, nil
+	case text[0] == '{':
+		if json.Unmarshal([]byte(text), &values) != nil {
+			values, byNode, err = s.evaluate(ctx, text)
+		}
+	case parts == nil:
+		return errors.New("write :param NAME => VALUE")
+	case json.Valid([]byte(parts[2])):
+		values = map[string]json.RawMessage{strings.Trim(parts[1], "`"): json.RawMessage(parts[2])}
+	default:
+		values, byNode, err = s.evaluate(ctx, "{`"+strings.Trim(parts[1], "`")+"`: "+parts[2]+"\n}")
+	}
+	if s.parameters == nil {
+		s.parameters = map[string]json.RawMessage{}
+	}
+	maps.Copy(s.parameters, values)
+	s.computed = slices.DeleteFunc(s.computed, func(name string) bool { return values[name] != nil })
+	if byNode {
+		s.computed = slices.AppendSeq(s.computed, maps.Keys(values))
+	}
+	return err
+}
+
+// evaluate computes a map: here if that needs no database, so that its values may name local files, else on the cluster.
+func (s *Session) evaluate(ctx context.Context, expression string) (values map[string]json.RawMessage, byNode bool, err error) {
+	path, err := s.path()
+	if err != nil {
+		return nil, false, err
+	}
+	var result struct{ Rows [1][2]json.RawMessage }
+	query := Query{Text: "WITH " + expression + "\nAS m RETURN m, [key IN keys(m) | valueType(m[key])]", Parameters: s.parameters, Database: s.Database}
+	if byNode = json.Unmarshal(s.evaluateHere(ctx, query.Text), &result.Rows[0]) != nil; byNode {
+		if err := s.Cluster.Into(ctx, http.MethodPost, path, query, &result); err != nil {
+			return nil, false, err
+		}
+	}
+	if notJSON.Match(result.Rows[0][1]) {
+		return nil, false, errors.New("a parameter holds only what JSON has: set a text, and convert it in the query, as in date($day)")
+	}
+	err = json.Unmarshal(result.Rows[0][0], &values)
+	return values, byNode, err
+}
+
+// evaluateHere returns the row of a query in JSON; nil if it needs the cluster, or fails, which the cluster then explains.
+func (s *Session) evaluateHere(ctx context.Context, text string) []byte {
+	query, err := cypher.Prepare(text)
+	if err != nil || !query.Constant() || slices.ContainsFunc(query.Parameters(), func(name string) bool { return slices.Contains(s.computed, name) }) {
+		return nil
+	}
+	var row lastRow
+	if _, err := cypher.Read(ctx, query, graph.Empty(), localfiles.Options(query, s.parameters), &row); err != nil {
+		return nil
+	}
+	return row
+}
+
+// lastRow keeps the last row of a result, in JSON.
+type lastRow []byte
+
+// Columns implements cypher.Sink.
+func (*lastRow) Columns([]string) error { return nil }
+
+// Row implements cypher.Sink.
+func (l *lastRow) Row(g *graph.Graph, row []value.Value) (err error) {
+	*l, err = answer.AppendRow(nil, g, row)
+	return err
+}
