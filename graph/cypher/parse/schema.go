@@ -51,8 +51,8 @@ func (p *parser) createSchema(start int, next token) ast.Statement {
 }
 
 func (p *parser) createIndex(start int, kind ast.IndexKind) ast.Statement {
-	if p.isKeyword(keywordOn) && p.peekAt(1).kind == ':' {
-		p.unsupported("CREATE INDEX ON", "write CREATE INDEX FOR (n:Label) ON (n.key)")
+	if kind == ast.IndexRange && p.isKeyword(keywordOn) && p.peekAt(1).kind == ':' {
+		return p.oldIndex(start)
 	}
 	s := &ast.CreateIndex{Name: p.newSchemaName(keywordFor), IfNotExists: p.ifNotExists(), Kind: kind}
 	p.expectKeyword(keywordFor)
@@ -86,13 +86,20 @@ func (p *parser) lookedUp(t *ast.Target) {
 }
 
 func (p *parser) createConstraint(start int) ast.Statement {
-	if p.isKeyword(keywordOn) {
-		p.unsupported("CREATE CONSTRAINT ON … ASSERT", "write CREATE CONSTRAINT FOR (n:Label) REQUIRE n.key IS UNIQUE")
+	s := &ast.CreateConstraint{}
+	if !p.isKeyword(keywordOn) || p.peekAt(1).kind != '(' {
+		s.Name, s.IfNotExists = p.newSchemaName(keywordFor), p.ifNotExists()
 	}
-	s := &ast.CreateConstraint{Name: p.newSchemaName(keywordFor), IfNotExists: p.ifNotExists()}
-	p.expectKeyword(keywordFor)
-	p.schemaTarget(&s.Target, ast.IndexRange)
-	p.expectKeyword(keywordRequire)
+	if p.constraintPattern(&s.Target); !p.oldExistence(s) {
+		p.requirement(s)
+	}
+	s.Options = p.indexOptions()
+	s.Span = p.span(start)
+	return s
+}
+
+// requirement reads what follows REQUIRE.
+func (p *parser) requirement(s *ast.CreateConstraint) {
 	p.schemaProperties(&s.Target)
 	if !p.atDoubleColon() {
 		p.expectKeyword(keywordIs)
@@ -100,9 +107,6 @@ func (p *parser) createConstraint(start int) ast.Statement {
 	if s.Kind = p.constraintKind(s.Target.Entity); s.Kind == ast.ConstraintTyped {
 		s.Type = ast.TypesText(p.valueTypes(true))
 	}
-	s.Options = p.indexOptions()
-	s.Span = p.span(start)
-	return s
 }
 
 // constraintKind reads the part after IS.
