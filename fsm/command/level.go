@@ -29,7 +29,7 @@ const (
 	LevelBounds = 9
 	// LevelPublishedHub adds HubPoll, for HiveHub's published contract.
 	LevelPublishedHub = 10
-	// LevelAnalyzers gives new full-text indexes the second version of the analysers. Apply decides as before.
+	// LevelAnalyzers gives new full-text indexes the second version of the analysers, and adds LOAD CSV. Apply decides as before.
 	LevelAnalyzers = 11
 
 	// FeatureLevel is the highest level that this program can apply.

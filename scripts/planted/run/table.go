@@ -112,6 +112,7 @@ var table = []row{
 	{"meter-visits-all", "ledger", "./api/meter", "TestRound_CostsNothingForIdleTenants"},
 	{"meter-file-forgotten", "R30", "./api/meter", "TestMeter_KillsLoseNothing"},
 	{"charge-skipped", "R13", "./api/rest", "TestLimits_EachDoorIsChargedOnce"},
+	{"load-address-unchecked", "LOAD CSV", "./api/internal/staging", "TestFetch_DialsOnlyAllowedAddresses"},
 	{"builder-uncharged", "memory", "./graph/cypher", "TestAmplifyingArguments_AreCharged/apoc.text.slug#01"},
 	{"mcp-tool-not-hidden", "LAW 5", "./mcp", "TestTools_Walk"},
 	{"mcp-reader-writes", "MCP", "./mcp", "TestReadCypher_NeverWrites"},
