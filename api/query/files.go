@@ -19,6 +19,12 @@ import (
 // FileSettings say what a node may read for LOAD CSV. With the zero value it reads nothing, and only accepts uploads.
 type FileSettings = staging.Settings
 
+// The defaults of FileSettings.
+const (
+	DefaultFileBytes   = staging.DefaultMaxBytes
+	DefaultFileTimeout = staging.DefaultTimeout
+)
+
 // CheckFileHost returns an error for what cannot be an entry of FileSettings.Hosts.
 func CheckFileHost(text string) error { return staging.CheckHost(text) }
 

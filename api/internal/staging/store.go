@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"strings"
 	"sync"
 	"time"
 
@@ -33,9 +34,13 @@ type Settings struct {
 	TempDir string
 }
 
+// The defaults of Settings.
 const (
-	defaultMaxBytes = 2 << 30
-	defaultTimeout  = 15 * time.Minute
+	DefaultMaxBytes = 2 << 30
+	DefaultTimeout  = 15 * time.Minute
+)
+
+const (
 	// nodeShares is how many times MaxBytes the copies of all tenants may take.
 	nodeShares = 4
 	// MaxURLBytes bounds a URL.
@@ -58,7 +63,7 @@ type Store struct {
 
 // NewStore returns a store. checkDisk returns an error while the disk has no room for copies.
 func NewStore(settings Settings, checkDisk func() error) (*Store, error) {
-	settings.MaxBytes, settings.Timeout = cmp.Or(settings.MaxBytes, defaultMaxBytes), cmp.Or(settings.Timeout, defaultTimeout)
+	settings.MaxBytes, settings.Timeout = cmp.Or(settings.MaxBytes, DefaultMaxBytes), cmp.Or(settings.Timeout, DefaultTimeout)
 	s := &Store{
 		settings: settings, checkDisk: checkDisk, held: map[tenancy.ID]int64{},
 		resolve: net.DefaultResolver.LookupNetIP, dial: (&net.Dialer{Timeout: dialTimeout}).DialContext,
@@ -124,6 +129,8 @@ func Failure(address, reason, hint string) *refusal.Error {
 	if u, err := url.Parse(address); err == nil {
 		u.User, u.RawQuery, u.Fragment = nil, "", ""
 		address = u.String()
+	} else {
+		address, _, _ = strings.Cut(address[strings.LastIndex(address, "@")+1:], "?")
 	}
 	return &refusal.Error{
 		Code: refusal.QuerySemantic, Detail: fmt.Sprintf("LOAD CSV cannot load %.200q: %s", address, reason), Hint: hint,

@@ -196,6 +196,7 @@ func defaults() *Config {
 		TimeoutFactor: DefaultTimeoutFactor,
 		Backup:        Backup{ArchiveRetention: 7 * 24 * time.Hour},
 		ReadLease:     true,
+		LoadCSV:       query.FileSettings{MaxBytes: query.DefaultFileBytes, Timeout: query.DefaultFileTimeout},
 		MaxStaleness:  DefaultMaxStaleness,
 		Audit:         Audit{Enabled: true, MaxBytes: DefaultAuditBytes},
 		Log:           Log{Level: "info", Format: "text", SlowQuery: time.Second},
