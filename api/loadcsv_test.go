@@ -103,8 +103,9 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 		t.Errorf("got %s after %d downloads, want each write and each download once", got, downloads.Load())
 	}
 
+	operator := c.Operator(t, leader)
 	reading, _ := tenancy.OnlyFunctions("cypher.read")
-	plain, err := leader.Service.CreateKey(t.Context(), c.Operator(t, leader), api.KeySpec{Tenant: account.ID.String(), Name: "plain", Functions: reading})
+	plain, err := leader.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: account.ID.String(), Name: "plain", Functions: reading})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,6 +116,18 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 	read.Uploads = upload("file:///a.csv", strings.NewReader("own"))
 	if out, err := askAs(follower, reader, read); err != nil || out.text() != `[["own"]]` {
 		t.Errorf("an upload without data.import: got %s, %v", out.text(), err)
+	}
+
+	// The leader changes during a download: the next one gets the same copy.
+	moved := make(chan error, 1)
+	go func() {
+		<-asked
+		defer close(proceed)
+		moved <- leader.Service.TransferLeadership(t.Context(), operator, "")
+	}()
+	got := must(t, follower, key, "MATCH (s:Source) LOAD CSV FROM s.url AS r CREATE (:Moved) RETURN count(*)").text()
+	if err := <-moved; err != nil || got != "[3]" || downloads.Load() != 3 || must(t, follower, key, "RETURN COUNT { (:Moved) }").text() != "[3]" {
+		t.Errorf("got %s after %d downloads (%v), want one more, and each row once", got, downloads.Load(), err)
 	}
 }
 

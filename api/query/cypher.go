@@ -71,6 +71,7 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 		return Summary{}, err
 	}
 	if err := r.stageFiles(ctx, false); err != nil {
+		e.gate.CountRun(request.Principal, 0, 0, r.started, err)
 		return Summary{}, err
 	}
 	var summary Summary

@@ -78,7 +78,7 @@ func (b *binder) scopeAfter(p *Project) *scope {
 	return &scope{symbols: p.Out}
 }
 
-var mentionsLoad = regexp.MustCompile(`(?i)\bLOAD\s+CSV\b`)
+var mentionsLoad = regexp.MustCompile(`(?i)\bLOAD\s+CSV\s+(WITH|FROM)\b`)
 
 // noteInnerLoads notes the literal arguments of a procedure that may be queries with LOAD CSV, as in apoc.periodic.iterate.
 func (b *binder) noteInnerLoads(c *ast.Call) {

@@ -25,6 +25,9 @@ type Files interface {
 	Open(ctx context.Context, url string, writing bool) (io.Reader, error)
 }
 
+// openFileBytes is the memory of the buffers for decoding and parsing a file.
+const openFileBytes = 96 << 10
+
 // loadCSV returns a row for each record of a file.
 type loadCSV struct {
 	through
@@ -57,7 +60,7 @@ func (o *loadCSV) push(r *run) error {
 		return err
 	}
 	defer func(before int64) { r.built = before }(r.built)
-	if err := r.Charge(csv.BufferBytes); err != nil {
+	if err := r.Charge(openFileBytes); err != nil {
 		return err
 	}
 	name := fileName(address.Str())

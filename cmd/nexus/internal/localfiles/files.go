@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/api/input"
@@ -42,7 +43,7 @@ func (f file) content() *io.SectionReader { return io.NewSectionReader(f.open, 0
 // node, and so are the mistakes of the statement. The caller must close the files, also after an error.
 func Collect(ctx context.Context, text string, parameters map[string]json.RawMessage, scope Scope) (*Files, error) {
 	files := &Files{scope: scope}
-	if scope.OnNode || !MayLoad(text) {
+	if scope.OnNode || !ContainsWord(text, "csv") {
 		return files, nil
 	}
 	query, err := cypher.Prepare(text)
@@ -60,9 +61,6 @@ func Collect(ctx context.Context, text string, parameters map[string]json.RawMes
 	}
 	return files, err
 }
-
-// MayLoad is a quick test that is true for every text with LOAD CSV.
-func MayLoad(text string) bool { return ContainsWord(text, "csv") }
 
 // ContainsWord reports whether a text contains a word of ASCII letters, in any case.
 func ContainsWord(text, lower string) bool {
@@ -96,6 +94,7 @@ func (f *Files) add(ctx context.Context, address string, indirect bool) (file, e
 	}
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme == "" {
+		address, _, _ = strings.Cut(address[strings.LastIndex(address, "@")+1:], "?") // without credentials
 		return file{}, fmt.Errorf("LOAD CSV cannot load %.200q: it is not a URL. Write file:///NAME or https://HOST/PATH, with %%25 for a percent sign", address)
 	}
 	made, scope := file{url: address}, f.scope

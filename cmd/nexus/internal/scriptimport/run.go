@@ -39,11 +39,11 @@ var errChanged = errors.New("the script has changed before the place where its i
 
 // Run runs the scripts, and passes over the statements that an earlier run has done.
 func (i *Import) Run(ctx context.Context, paths []string) error {
+	i.Wrote, i.texts = i.Journal.Unfinished, sha256.New()
 	if i.Journal.InDoubt != "" && !i.Repeat {
 		return fmt.Errorf("an earlier import stopped in the statement at %s, which may be written in part or whole. "+
 			"--resume runs it again from its first row, which is safe for MERGE but repeats CREATE; --restart begins the script anew", i.Journal.InDoubt)
 	}
-	i.Wrote, i.texts = i.Journal.Unfinished, sha256.New()
 	named := i.Session.Files
 	for _, path := range paths {
 		i.Session.Files = named.Script(path)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,11 +16,24 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/script"
 )
 
-// IsScript reports whether a path is a regular file that is named like a script, or any regular file if anyName is true.
-func IsScript(path string, anyName bool) bool {
-	info, err := os.Stat(path)
-	ending := filepath.Ext(strings.TrimSuffix(strings.ToLower(path), ".gz"))
-	return err == nil && info.Mode().IsRegular() && (anyName || slices.Contains([]string{".cypher", ".cql", ".cyp"}, ending))
+// headBytes is how much of a file must hold its first statement for the file to be recognised as a script.
+const headBytes = 256 << 10
+
+// IsScript reports whether a path is a regular file that is named like a script or begins like one; any regular file if
+// declared is true.
+func IsScript(path string, declared bool) (found bool) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	if ending := filepath.Ext(strings.TrimSuffix(strings.ToLower(path), ".gz")); declared || slices.Contains([]string{".cypher", ".cql", ".cyp"}, ending) {
+		return true
+	}
+	_ = eachWithin(path, headBytes, func(s script.Statement) error { // the import of the file reports that it cannot be read
+		_, mistake := check(s)
+		found = mistake == ""
+		return errStop
+	})
+	return found
 }
 
 // errStop ends each without an error.
@@ -27,6 +41,10 @@ var errStop = errors.New("stop")
 
 // each calls visit for the statements of a script.
 func each(path string, visit func(script.Statement) error) error {
+	return eachWithin(path, math.MaxInt64, visit)
+}
+
+func eachWithin(path string, bytes int64, visit func(script.Statement) error) error {
 	file, err := os.Open(path)
 	if err != nil {
 		return err
@@ -40,7 +58,7 @@ func each(path string, visit func(script.Statement) error) error {
 	if err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
-	for statements := script.NewReader(input.NewReader(content)); ; {
+	for statements := script.NewReader(input.NewReader(io.LimitReader(content, bytes))); ; {
 		statement, err := statements.Next()
 		switch {
 		case err == io.EOF:

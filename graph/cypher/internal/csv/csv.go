@@ -24,8 +24,8 @@ const (
 )
 
 const (
-	// BufferBytes is the memory of a new Reader.
-	BufferBytes = 16 << 10
+	// bufferBytes is the size of a read.
+	bufferBytes = 16 << 10
 	// fieldBytes is the memory of a field without its text, in a slice that has grown.
 	fieldBytes = 64
 )
@@ -55,7 +55,7 @@ type Reader struct {
 
 // NewReader returns a reader. It calls charge before it allocates memory for a record, and with 0 during long work.
 func NewReader(in io.Reader, terminator rune, charge func(bytes int64) error) *Reader {
-	return &Reader{in: bufio.NewReaderSize(&sticky{in: in}, BufferBytes), terminator: string(terminator), charge: charge, line: 1}
+	return &Reader{in: bufio.NewReaderSize(&sticky{in: in}, bufferBytes), terminator: string(terminator), charge: charge, line: 1}
 }
 
 // Line returns the line on which the last record began.
@@ -67,7 +67,7 @@ func (r *Reader) Next() ([]value.Value, error) {
 	if err := r.skipEmptyLines(); err != nil {
 		return nil, err
 	}
-	if cap(r.field) > BufferBytes { // it was charged to the record that needed it
+	if cap(r.field) > bufferBytes { // it was charged to the record that needed it
 		r.field = nil
 	}
 	r.began, r.size, r.record = r.line, 0, r.record[:0]
@@ -99,7 +99,7 @@ func (r *Reader) skipEmptyLines() error {
 		if err != nil || next[0] != '\n' && next[0] != '\r' {
 			return err
 		}
-		if _, err = r.readByte(); err == nil && skipped%BufferBytes == 0 {
+		if _, err = r.readByte(); err == nil && skipped%bufferBytes == 0 {
 			err = r.charge(0)
 		}
 		if err != nil {
@@ -130,6 +130,9 @@ func (r *Reader) skip(text string) bool {
 // readPlain reads up to the end of a field, and reports whether the record has another one.
 func (r *Reader) readPlain() (more bool, err error) {
 	for {
+		if err := r.addUntil(r.terminator[0], r.terminator[0]); err != nil {
+			return false, err
+		}
 		c, err := r.readByte()
 		switch {
 		case err == io.EOF || c == '\n' || c == '\r':
@@ -148,6 +151,9 @@ func (r *Reader) readPlain() (more bool, err error) {
 // readQuoted is readPlain after an opening quote.
 func (r *Reader) readQuoted() (more bool, err error) {
 	for opened := r.line; ; {
+		if err := r.addUntil('"', '\\'); err != nil {
+			return false, err
+		}
 		c, err := r.readByte()
 		switch {
 		case err == io.EOF:
@@ -175,18 +181,34 @@ func (r *Reader) afterQuote() (more bool, err error) {
 	return more, err
 }
 
-func (r *Reader) add(c byte) error {
-	if r.size++; r.size > MaxRecordBytes {
+// addUntil adds the buffered bytes before the next line end, or one of two others.
+func (r *Reader) addUntil(a, b byte) error {
+	buffered, _ := r.in.Peek(r.in.Buffered())
+	n := 0
+	for _, c := range buffered {
+		if c == a || c == b || c == '\n' || c == '\r' {
+			break
+		}
+		n++
+	}
+	r.afterReturn = r.afterReturn && n == 0
+	err := r.add(buffered[:n]...)
+	_, _ = r.in.Discard(n) // they are in the buffer
+	return err
+}
+
+func (r *Reader) add(text ...byte) error {
+	if r.size += len(text); r.size > MaxRecordBytes {
 		return &Error{r.began, fmt.Sprintf("the row has more than %d MiB: a closing quote may be missing", MaxRecordBytes>>20)}
 	}
-	if len(r.field) == cap(r.field) {
-		size := max(256, 2*len(r.field))
-		if err := r.charge(int64(size - len(r.field))); err != nil {
+	if needed := len(r.field) + len(text); needed > cap(r.field) {
+		size := max(256, needed, 2*cap(r.field))
+		if err := r.charge(int64(size - cap(r.field))); err != nil {
 			return err
 		}
 		r.field = append(make([]byte, 0, size), r.field...)
 	}
-	r.field = append(r.field, c)
+	r.field = append(r.field, text...)
 	return nil
 }
 
