@@ -83,10 +83,13 @@ func isParam(s script.Statement) bool {
 	return commandName(s) == ":param" || commandName(s) == ":params"
 }
 
+// apocBatch begins the parameter in which a dump of APOC has the rows of its next statement. Steps take those.
+const apocBatch = ":param rows => ["
+
 // NeedsSession reports whether a script has a statement that no step of an import can hold. One that cannot be read has none.
 func NeedsSession(path string) bool {
 	return errStop == each(path, func(s script.Statement) error {
-		if isParam(s) {
+		if isParam(s) && !strings.HasPrefix(s.Text, apocBatch) {
 			return errStop
 		}
 		mentions := func(word string) bool { return localfiles.ContainsWord(s.Text, word) }
