@@ -25,6 +25,8 @@ const (
 type Layout struct {
 	Separator  byte
 	HeaderLine int
+	// Names stand for the header of a table that has none. If it has one, HeaderLine says where, and they replace it.
+	Names []string
 	// IsHeader recognizes a cell that only a header has. The rows below such a header are never mended.
 	IsHeader func(cell string) bool
 }
@@ -32,7 +34,8 @@ type Layout struct {
 // sampled is the shape of a row.
 type sampled struct {
 	line, width, filled int
-	header              bool
+	header, indexed     bool
+	comment             bool // it begins with #
 }
 
 // separatorLine tells Excel the separator.
@@ -50,6 +53,9 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 	}
 	if l.Separator == 0 {
 		l.Separator = l.findSeparator(head)
+	}
+	if l.Names != nil {
+		return l.openNamed(in)
 	}
 	if l.HeaderLine == 0 {
 		l.HeaderLine = findHeader(l.sample(head, l.Separator))
@@ -71,9 +77,51 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 		if !utf8.ValidString(cell.Text) {
 			return nil, record.Faultf(r.Line, i+1, "%.40q is not UTF-8", cell.Text)
 		}
+		r.HeaderQuoted = append(r.HeaderQuoted, cell.Quoted)
 		r.Header, r.joins = append(r.Header, cell.Text), r.joins && !cell.spaced && !l.IsHeader(cell.Text)
 	}
 	return r, nil
+}
+
+// openNamed returns a reader of a table whose names are given.
+func (l Layout) openNamed(in io.Reader) (*Reader, error) {
+	r := &Reader{lines: Lines(in), Separator: l.Separator, Header: l.Names, Line: l.HeaderLine}
+	for r.read < l.HeaderLine {
+		if _, err := r.line(); err == io.EOF {
+			return nil, fmt.Errorf("line %d has no header", l.HeaderLine)
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+// SplitNames returns the names in a header that stands by itself.
+func SplitNames(header string) ([]string, error) {
+	r, err := Open(strings.NewReader(header), Layout{HeaderLine: 1, IsHeader: func(string) bool { return false }})
+	if err != nil {
+		return nil, err
+	}
+	return r.Header, nil
+}
+
+// FindHeader returns the position of the first row that is no title, among the first rows of a worksheet. Empty rows count.
+func FindHeader(rows [][]string) int {
+	shapes := make([]sampled, len(rows))
+	for i, row := range rows {
+		cells := make([]Cell, len(row))
+		for at, text := range row {
+			cells[at].Text = text
+		}
+		shapes[i] = sampled{line: i + 1, filled: filled(cells), indexed: indexed(cells)}
+	}
+	return findHeader(shapes) - 1
+}
+
+// indexed reports whether only the first cells of a row are empty, as in the header that pandas and R write above row names.
+func indexed(cells []Cell) bool {
+	first := slices.IndexFunc(cells, func(c Cell) bool { return c.Text != "" })
+	return first > 0 && filled(cells) == len(cells)-first
 }
 
 // openOptions is the beginning of a name such as id:ID{label:A,id-type:long}, which is written without quotes.
@@ -100,7 +148,8 @@ func (l Layout) sample(head []byte, separator byte) (rows []sampled) {
 		}
 		if r.Line >= l.HeaderLine {
 			header := len(rows) < titleRows && slices.ContainsFunc(joinOptions(r.cells), func(c Cell) bool { return l.IsHeader(c.Text) })
-			rows = append(rows, sampled{r.Line, len(r.cells), filled(r.cells), header})
+			comment := len(r.cells) > 0 && !r.cells[0].Quoted && strings.HasPrefix(r.cells[0].Text, "#")
+			rows = append(rows, sampled{r.Line, len(r.cells), filled(r.cells), header, indexed(r.cells), comment})
 		}
 	}
 	return rows
@@ -151,6 +200,10 @@ func usualWidth(rows []sampled) (width, count int) {
 // if an empty row sets it apart.
 func findHeader(rows []sampled) int {
 	width, _ := usualWidth(rows)
+	// Several lines that begin with # are comments. One may be a header, as "#,name" is.
+	if first := slices.IndexFunc(rows, func(r sampled) bool { return !r.comment }); first > 1 || first == 1 && rows[0].width != width {
+		rows = rows[first:]
+	}
 	full := 1
 	for _, row := range rows {
 		if row.width == width {
@@ -162,7 +215,7 @@ func findHeader(rows []sampled) int {
 		return rows[first].line
 	}
 	for _, row := range rows[:min(len(rows), titleRows)] {
-		if 2*row.filled > full {
+		if 2*row.filled > full || row.indexed && row.width == width && 2*row.filled == full {
 			return row.line
 		}
 	}

@@ -15,6 +15,9 @@ import (
 // MaxRowBytes bounds a row or a line. The largest node, with every byte escaped, is smaller.
 const MaxRowBytes = 16 << 20
 
+// Spaces is the separator that stands for any run of spaces and tabs.
+const Spaces = ' '
+
 // maxCells bounds the fields of a row; a spreadsheet has as many columns.
 const maxCells = 1 << 14
 
@@ -88,6 +91,10 @@ type Reader struct {
 	Separator byte
 	// Joined counts the rows in which a comma without quotes was taken for text; FirstJoined is the line of the first.
 	Joined, FirstJoined int
+	// HeaderQuoted tells which names of the header stood in quotes.
+	HeaderQuoted []bool
+	// Unterminated says that the last line that was read had no line end.
+	Unterminated bool
 
 	lines    *bufio.Scanner
 	read     int // lines
@@ -169,6 +176,8 @@ func (r *Reader) line() (string, error) {
 		return "", End(r.lines, r.read)
 	}
 	r.read++
+	last := r.lines.Bytes()[len(r.lines.Bytes())-1]
+	r.Unterminated = last != '\n' && last != '\r'
 	r.invalid = r.invalid || !utf8.Valid(r.lines.Bytes())
 	r.rowBytes += len(r.lines.Bytes())
 	return r.lines.Text(), nil
@@ -178,6 +187,9 @@ func (r *Reader) line() (string, error) {
 func (r *Reader) row() error {
 	r.Line, r.cells, r.rowBytes, r.invalid = r.read+1, r.cells[:0], 0, false
 	rest, err := r.line()
+	if r.Separator == Spaces && err == nil {
+		return r.words(rest)
+	}
 	for err == nil {
 		cell := Cell{spaced: strings.HasPrefix(rest, " ")}
 		if rest, cell.Quoted = strings.CutPrefix(strings.TrimLeft(rest, " "), `"`); cell.Quoted {
@@ -203,6 +215,36 @@ func (r *Reader) row() error {
 	}
 	return err
 }
+
+// words reads a row whose cells are separated by spaces or tabs. A line that begins with # or % is a comment. A cell that begins
+// with a brace takes the rest of the line, as the attributes in an edge list of NetworkX do.
+func (r *Reader) words(rest string) (err error) {
+	if rest = strings.TrimSpace(rest); IsComment(rest) {
+		return nil
+	}
+	for ; rest != ""; rest = strings.TrimSpace(rest) {
+		var cell Cell
+		end := strings.IndexAny(rest, " \t")
+		switch {
+		case len(r.cells) == maxCells:
+			return record.Faultf(r.Line, maxCells, "the row has too many fields")
+		case rest[0] == '"':
+			if cell.Text, rest, err = r.quoted(rest[1:]); err != nil {
+				return err
+			}
+			cell.Quoted = true
+		case end < 0, rest[0] == '{':
+			cell.Text, rest = rest, ""
+		default:
+			cell.Text, rest = rest[:end], rest[end:]
+		}
+		r.cells = append(r.cells, cell)
+	}
+	return nil
+}
+
+// IsComment reports whether a line is a comment where Spaces separate the cells.
+func IsComment(line string) bool { return strings.HasPrefix(line, "#") || strings.HasPrefix(line, "%") }
 
 // quoted reads from after an opening quote to after the closing one.
 func (r *Reader) quoted(from string) (text, rest string, err error) {

@@ -44,12 +44,20 @@ func (s Style) Plain(kind value.Kind, text string) string {
 		}
 		return plain
 	case value.KindDate, value.KindLocalDateTime, value.KindDateTime:
-		if plain, found := date(strings.TrimSpace(text), s.Order); found != value.KindNull {
+		if plain, found := date(s.slashed(strings.TrimSpace(text)), s.Order); found != value.KindNull {
 			if day, clock, _ := strings.Cut(plain, "T"); kind == value.KindDate && strings.Trim(clock, "0:.") == "" {
 				return day
 			}
 			return plain
 		}
+	}
+	return text
+}
+
+// slashed returns 01/31/2024 for 01.31.2024 if the month comes first. Otherwise points show that the day does.
+func (s Style) slashed(text string) string {
+	if n := digits(text); s.Order == MonthFirst && n > 0 && n <= 2 && strings.HasPrefix(text[n:], ".") {
+		return strings.Replace(text, ".", "/", 2)
 	}
 	return text
 }
@@ -117,7 +125,7 @@ func dateParts(text string) []string {
 
 // date returns a date, perhaps with a time, in ISO 8601, and its kind; KindNull if the text is none, or needs an order.
 func date(text string, order Order) (string, value.Kind) {
-	if len(text) == len("2024-01-31") && digits(text) == 4 && text[4] == '-' && text[7] == '-' {
+	if len(text) == len("2024-01-31") && digits(text) == 4 && text[4] == '-' && text[7] == '-' && text[5:7] <= "12" && isDigits(text[8:]) && text[8:] <= "31" {
 		return text, value.KindDate
 	}
 	parts := dateParts(text)

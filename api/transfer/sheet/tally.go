@@ -3,8 +3,7 @@ package sheet
 import (
 	"cmp"
 	"fmt"
-	"math"
-	"strconv"
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/value"
@@ -22,6 +21,8 @@ func (s *seen) add(line int, text string) {
 	}
 }
 
+func (s *seen) where() string { return fmt.Sprintf("%s in line %d", s.text, s.line) }
+
 // readings counts the cells that can be read only in the first way, only in the second, and in both with different results.
 type readings struct{ first, second, both seen }
 
@@ -36,9 +37,11 @@ func (r *readings) add(line int, text string, first, second, differ bool) {
 	}
 }
 
-// choose returns the way that more cells need; zero if none needs any.
+// choose returns the way that more cells need. It is zero if none needs any, and if both are needed and some cell depends on it.
 func choose[T any](r *readings, first, second T) (none T) {
 	switch {
+	case r.first.count > 0 && r.second.count > 0 && r.both.count > 0:
+		return none
 	case r.second.count > r.first.count:
 		return second
 	case r.first.count > 0:
@@ -47,16 +50,28 @@ func choose[T any](r *readings, first, second T) (none T) {
 	return none
 }
 
+// Hints is what a Tally must know beside the cells of its column.
+type Hints struct {
+	// Exact is for a file that a program wrote: a value has one spelling, and a cell of another type is no mistake.
+	Exact bool
+	// Given is what the user has said of the style.
+	Given Style
+	// CommaSeparated says that commas separate the fields, so that one within a field is rarely a decimal mark.
+	CommaSeparated bool
+}
+
 // Tally finds out the type and the style of a column from its cells. The zero value is ready for use.
 type Tally struct {
-	all, numbers, dates, booleans int
-	texts                         seen
-	codes                         int  // digits that a number would not keep, such as 01581
-	amounts, shortDates           seen // texts such as $18.00 and 1/2/24
-	decimals, orders              readings
-	fractions                     [2]bool // whether some number has one, with a decimal point and with a comma
-	broken                        bool    // some fraction is not zero
-	dateKind                      value.Kind
+	// Hints are set before the first cell is added.
+	Hints Hints
+
+	all, dates, booleans int
+	texts                seen
+	amounts, shortDates  seen // texts such as $18.00 and 1/2/24
+	numbers              numberTally
+	orders               readings
+	dateKind             value.Kind
+	localDates           seen // those without a time zone
 }
 
 // Add counts a cell that is not empty.
@@ -65,13 +80,17 @@ func (t *Tally) Add(line int, text string) {
 	switch {
 	case t.texts.count > plainText && 2*(t.texts.count-t.amounts.count-t.shortDates.count) > t.all:
 		t.texts.count++
-	case len(text) < 19 && isDigits(text) && text[0] != '0': // the most common number, which says nothing about a style
-		t.numbers++
-	case t.addNumber(line, text), t.addDate(line, text):
+	case len(text) <= exactDigits && isDigits(text) && text[0] != '0': // the most common number, which says nothing about a style
+		t.numbers.count++
+	case t.numbers.add(line, text), t.addDate(line, t.Hints.Given.slashed(text)):
 	case strings.EqualFold(text, "true"), strings.EqualFold(text, "false"):
 		t.booleans++
+	case slices.Contains(nonFinite, strings.TrimPrefix(text, "-")):
+		t.numbers.nonFinite++
 	default:
-		t.texts.add(line, text)
+		if t.texts.add(line, text); len(text) > 1 && text[0] == '+' && isDigits(text[1:]) { // a phone number, which would be parsed
+			t.numbers.codes.add(line, text)
+		}
 		if bare := strings.Trim(text, "$€£¥% \u00a0"); bare != text && bare != "" && strings.Trim(bare, "0123456789.,-") == "" {
 			t.amounts.add(line, text)
 		} else if parts := dateParts(text); parts != nil && len(parts[4]) == 2 {
@@ -83,33 +102,8 @@ func (t *Tally) Add(line int, text string) {
 // plainText is the number of texts from which a column that has mostly texts is no longer looked at.
 const plainText = 1000
 
-func (t *Tally) addNumber(line int, text string) bool {
-	withPoint, point := number(text, '.')
-	withComma, comma := number(text, ',')
-	if !point && !comma {
-		return false
-	}
-	t.numbers++
-	t.decimals.add(line, text, point, comma, withPoint != withComma)
-	if point && comma && withPoint == withComma {
-		_, err := strconv.ParseInt(withPoint, 10, 64)
-		if err != nil && !strings.ContainsAny(text[1:], "+-") || len(text) > 1 && text[0] == '0' { // too long, 12E45, or 007
-			t.codes++
-		}
-		if err == nil {
-			return true
-		}
-	}
-	t.broken = t.broken || !isWhole(withPoint) && !isWhole(withComma)
-	t.fractions[0] = t.fractions[0] || point && strings.ContainsAny(withPoint, ".eE")
-	t.fractions[1] = t.fractions[1] || comma && strings.ContainsAny(withComma, ".eE")
-	return true
-}
-
-func isWhole(number string) bool {
-	x, err := strconv.ParseFloat(number, 64)
-	return err == nil && x == math.Trunc(x)
-}
+// nonFinite has the spellings of pandas, R and Java.
+var nonFinite = []string{"inf", "Inf", "Infinity", "NaN", "nan"}
 
 func (t *Tally) addDate(line int, text string) bool {
 	dayFirst, kind := date(text, DayFirst)
@@ -117,44 +111,79 @@ func (t *Tally) addDate(line int, text string) bool {
 	if n := digits(text); n == 1 || n == 2 {
 		monthFirst, other = date(text, MonthFirst)
 	}
-	if kind == value.KindNull && other == value.KindNull {
+	if kind == value.KindNull && other == value.KindNull || t.Hints.Exact && dayFirst != text {
 		return false
 	}
 	t.dates++
-	t.dateKind = max(t.dateKind, kind, other)
+	if t.dateKind = max(t.dateKind, kind, other); max(kind, other) != value.KindDateTime {
+		t.localDates.add(line, text)
+	}
 	t.orders.add(line, text, kind != value.KindNull, other != value.KindNull, dayFirst != monthFirst)
 	return true
 }
 
 // mostly reports whether so many cells are of one type that the others are mistakes: nine of ten, or all but one.
-func (t *Tally) mostly(n int) bool { return n > 0 && (10*n >= 9*t.all || n >= 3 && n == t.all-1) }
+func (t *Tally) mostly(n int) bool {
+	return n > 0 && (n == t.all || !t.Hints.Exact && (10*n >= 9*t.all || n >= 3 && n == t.all-1))
+}
+
+// Cells returns the number of cells that were added.
+func (t *Tally) Cells() int { return t.all }
 
 // Kind returns the type of the column in a style.
 func (t *Tally) Kind(s Style) value.Kind {
-	switch {
-	case t.mostly(t.booleans):
-		return value.KindBool
-	case t.mostly(t.dates):
-		return t.dateKind
-	case !t.mostly(t.numbers) || t.codes > 0:
+	kind, changed := t.likely(s)
+	if changed != "" {
 		return value.KindString
-	case s.Decimal == ',' && t.fractions[1], s.Decimal != ',' && t.fractions[0]:
-		return value.KindFloat
 	}
-	return value.KindInt
+	return kind
 }
 
+// likely returns the type that the cells look like and, if that type would change one of them, how.
+func (t *Tally) likely(s Style) (kind value.Kind, changed string) {
+	n := &t.numbers
+	switch {
+	case t.mostly(t.booleans):
+		return value.KindBool, ""
+	case t.mostly(t.dates) && t.dateKind == value.KindDateTime && t.localDates.count > 0:
+		return t.dateKind, t.localDates.where() + " has no time zone, unlike other values"
+	case t.mostly(t.dates):
+		return t.dateKind, ""
+	case n.count == 0 || !t.mostly(n.count+n.nonFinite) || n.codes.count > 0:
+		return value.KindString, ""
+	}
+	if kind = value.KindInt; n.nonFinite > 0 || s.Decimal == ',' && n.fractions[1] || s.Decimal != ',' && n.fractions[0] {
+		kind = value.KindFloat
+	}
+	switch {
+	case n.unproven(t.Hints, s):
+		changed = n.marked.where() + " need not be a number"
+	case kind == value.KindFloat && n.inexact.count > 0:
+		changed = n.inexact.where() + " would be rounded as a double"
+	}
+	return kind, changed
+}
+
+// Withheld returns the type that the cells look like and, if the column is text because that could change a value, the reason.
+func (t *Tally) Withheld(s Style) (value.Kind, string) { return t.likely(s) }
+
 // AllWhole reports whether all numbers are whole, however they are written.
-func (t *Tally) AllWhole() bool { return !t.broken }
+func (t *Tally) AllWhole() bool {
+	n := &t.numbers
+	if t.Evidence().Decimal == ',' {
+		return !n.broken[1] && n.nonFinite == 0
+	}
+	return !n.broken[0] && n.nonFinite == 0
+}
 
 // WhyText says why a column is text although it looks like something else; "" if it does not.
 func (t *Tally) WhyText() string {
 	switch {
 	case 2*t.amounts.count > t.texts.count:
-		return fmt.Sprintf("its numbers have a unit, as %s in line %d", t.amounts.text, t.amounts.line)
+		return fmt.Sprintf("its numbers have a unit, as %s", t.amounts.where())
 	case 2*t.shortDates.count > t.texts.count:
-		return fmt.Sprintf("%s in line %d has no year of four digits", t.shortDates.text, t.shortDates.line)
-	case t.codes == 0 && t.texts.count > 0 && 2*t.texts.count <= t.all:
+		return t.shortDates.where() + " has no year of four digits"
+	case t.numbers.codes.count == 0 && t.texts.count > 0 && 2*t.texts.count <= t.all:
 		return fmt.Sprintf("line %d has %s", t.texts.line, t.texts.text)
 	}
 	return ""
@@ -162,7 +191,7 @@ func (t *Tally) WhyText() string {
 
 // Evidence returns the style as far as the cells show it.
 func (t *Tally) Evidence() Style {
-	return Style{choose[byte](&t.decimals, '.', ','), choose(&t.orders, DayFirst, MonthFirst)}
+	return Style{choose[byte](&t.numbers.decimals, '.', ','), choose(&t.orders, DayFirst, MonthFirst)}
 }
 
 // Or fills what is unknown from another style.
@@ -173,7 +202,7 @@ func (s Style) Or(other Style) Style {
 // Doubt returns a cell that a style leaves ambiguous; line 0 if there is none. Numbers such as 1.234 count only if points
 // between thousands are likely.
 func (t *Tally) Doubt(s Style, pointsGroup bool) (line int, why string) {
-	if n := t.decimals.both; s.Decimal == 0 && n.count > 0 && (pointsGroup || strings.Contains(n.text, ",")) {
+	if n := t.numbers.decimals.both; s.Decimal == 0 && n.count > 0 && (pointsGroup || t.numbers.decimals.second.count > 0 || strings.Contains(n.text, ",")) {
 		return n.line, n.text + " may have a decimal mark or a mark between thousands: say --decimal point or --decimal comma"
 	}
 	if d := t.orders.both; s.Order == 0 && d.count > 0 {
