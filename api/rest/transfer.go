@@ -23,6 +23,8 @@ import (
 // ingestParameters are those of POST /ingest beside source.Options.
 var ingestParameters = []string{"database", "dry_run", "on_error", "step_size"}
 
+var exportParameters = []string{"database", "format", "only"}
+
 func describeIngest() openapi.Operation {
 	o := openapi.Describe("ingest", "Import CSV, JSON Lines, a Cypher script or GraphML").Header(headerIdempotencyKey).Query(ingestParameters...)
 	for _, option := range source.Options {
@@ -35,7 +37,7 @@ func describeIngest() openapi.Operation {
 }
 
 func describeExport() openapi.Operation {
-	o := openapi.Describe("exportDatabase", "Export a database").Query("database", "format", "only")
+	o := openapi.Describe("exportDatabase", "Export a database").Query(exportParameters...)
 	for _, format := range export.Formats {
 		o = o.ReturnsMedia(http.StatusOK, format.MediaType)
 	}
@@ -151,6 +153,11 @@ func (s *Server) export(c *call) error {
 	what, whatErr := export.New(format, only)
 	if err := cmp.Or(err, formatErr, onlyErr, whatErr); err != nil {
 		return err
+	}
+	for name := range c.request.URL.Query() {
+		if !slices.Contains(exportParameters, name) {
+			return refusal.New(refusal.BadRequest, "An export has the query parameters %s, not %.40q", strings.Join(exportParameters, ", "), name)
+		}
 	}
 	items, err := s.service.Export(c.context, t, what, download{c, what.Format})
 	lifecycleOf(c.echo).Rows = int64(items)

@@ -8,7 +8,7 @@
 // Package export writes the same formats.
 //
 // Invariants: the same files give the same steps, so an import is resumed by running it again under the same key. Its memory
-// grows with the nodes that it must find again, never with the relationships.
+// grows with the nodes that it must find again, never with the relationships, unless it merges (merge.go).
 //
 // It must never know how a step reaches the leader.
 package transfer

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -45,6 +46,9 @@ type Report struct {
 	Nodes         uint64 `json:"nodes"`
 	Relationships uint64 `json:"relationships"`
 	Statements    uint64 `json:"statements"`
+	// Merged counts the nodes and relationships that the database had already, and that an import with merge has updated. A check
+	// does not know them, and counts them with the others.
+	Merged uint64 `json:"merged,omitempty"`
 	// Steps were written, Replayed of them by an earlier attempt.
 	Steps    uint64 `json:"steps"`
 	Replayed uint64 `json:"replayed_steps"`
@@ -58,6 +62,8 @@ type Report struct {
 	// Records measures progress. Bytes is the least storage that they take.
 	Records uint64 `json:"-"`
 	Bytes   uint64 `json:"-"`
+
+	merges bool
 }
 
 func (r *Report) add(f *record.Fault) {
@@ -68,6 +74,9 @@ func (r *Report) add(f *record.Fault) {
 
 // Growth returns the least that the import adds to its tenant's usage.
 func (r *Report) Growth() tenancy.Usage {
+	if r.merges {
+		return tenancy.Usage{}
+	}
 	return tenancy.Usage{Nodes: r.Nodes, Relationships: r.Relationships, Bytes: r.Bytes}
 }
 
@@ -115,13 +124,13 @@ func ParseOnError(text string) (skip bool, err error) {
 
 // Check finds the bad lines and counts the others. Of a stream it reads the head, unless this is a dry run, which no Write follows.
 func (im *Import) Check(ctx context.Context, dryRun bool) (Report, error) {
-	report, read := Report{DryRun: dryRun}, source.Part.Look
+	report, read := Report{DryRun: dryRun, merges: im.plan.Merge}, source.Part.Look
 	if dryRun {
 		read = source.Part.Read
 	}
 	counts := [...]*uint64{record.Node: &report.Nodes, record.Relationship: &report.Relationships, record.Statement: &report.Statements, record.Schema: &report.Statements}
 	err := im.read(ctx, read, func(e entry) error {
-		*counts[e.Kind]++
+		*counts[cmp.Or(e.merges, e.Record).Kind]++
 		report.Records++
 		report.Bytes += uint64(e.storageBytes)
 		return nil

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"strconv"
@@ -17,6 +18,8 @@ type entry struct {
 	file         string
 	ends         [2]node // of a relationship
 	storageBytes int
+	// merges is the node or relationship that a statement merges; nil for any other record.
+	merges *record.Record
 }
 
 // pass is one reading of all files. It numbers the nodes and finds the ends of relationships.
@@ -28,12 +31,16 @@ type pass struct {
 	file   string
 	spaces map[string]*space
 	nodes  node
-	bytes  int64 // of the spaces
+	bytes  int64   // of the spaces and the merger
+	merger *merger // nil unless the import merges
 }
 
 func (im *Import) read(ctx context.Context, read func(source.Part, source.Sink) error, good func(entry) error, bad func(*record.Fault) error) error {
 	defer im.config.Rest()
 	p := &pass{Import: im, ctx: ctx, good: good, bad: bad, spaces: maps.Clone(im.stored)}
+	if im.plan.Merge {
+		p.merger = newMerger()
+	}
 	for _, part := range im.plan.Parts {
 		p.file = part.File()
 		if err := read(part, p); err != nil {
@@ -63,15 +70,20 @@ func (p *pass) Record(r *record.Record) error {
 		}
 		p.grown = p.bytes
 	}
+	if r.Implied {
+		if _, known := p.space(r.Key.Space).find(r.Key.Text); known {
+			return nil
+		}
+	}
 	e := entry{Record: r, file: p.file}
 	fault := e.measure()
 	switch {
 	case fault != nil:
 	case r.Kind == record.Node:
-		fault = p.addNode(r)
+		fault = p.checkKey(r)
 	case r.Kind == record.Relationship && r.Table != "":
 		var found bool
-		if e.ends[0], found = p.space(r.Table).find(strconv.Itoa(r.Line)); !found {
+		if e.ends[0], found = p.space(r.Table).find(rowOf(r)); !found {
 			return nil
 		}
 		e.ends[1], fault = p.find(r.Line, r.To)
@@ -80,11 +92,26 @@ func (p *pass) Record(r *record.Record) error {
 			e.ends[1], fault = p.find(r.Line, r.To)
 		}
 	}
+	merged := p.merger != nil && r.Kind <= record.Relationship
+	if fault == nil && merged {
+		fault = p.merger.check(&e)
+	}
 	if fault != nil {
 		return p.Fault(fault)
 	}
-	return p.good(e)
+	if r.Kind == record.Node {
+		p.addNode(r)
+	}
+	if !merged {
+		return p.good(e)
+	}
+	bytes, err := p.merger.merge(e, p.good)
+	p.bytes += int64(bytes)
+	return err
 }
+
+// rowOf returns the key of a row among those of its table.
+func rowOf(r *record.Record) string { return strconv.Itoa(cmp.Or(r.Row, r.Line)) }
 
 func (p *pass) space(name string) *space {
 	s := p.spaces[name]
@@ -95,19 +122,23 @@ func (p *pass) space(name string) *space {
 	return s
 }
 
-func (p *pass) addNode(r *record.Record) *record.Fault {
+func (p *pass) checkKey(r *record.Record) *record.Fault {
 	if key := r.Key; key.Text != "" {
-		s := p.space(key.Space)
-		if _, twice := s.find(key.Text); twice {
+		if _, twice := p.space(key.Space).find(key.Text); twice {
 			return record.Faultf(r.Line, key.Column, "an earlier node has the id %.60q%s too", key.Text, among(key))
 		}
-		p.bytes += int64(s.set(key.Text, p.nodes))
+	}
+	return nil
+}
+
+func (p *pass) addNode(r *record.Record) {
+	if key := r.Key; key.Text != "" {
+		p.bytes += int64(p.space(key.Space).set(key.Text, p.nodes))
 	}
 	if r.Table != "" {
-		p.bytes += int64(p.space(r.Table).set(strconv.Itoa(r.Line), p.nodes))
+		p.bytes += int64(p.space(r.Table).set(rowOf(r), p.nodes))
 	}
 	p.nodes++
-	return nil
 }
 
 func (p *pass) find(line int, key record.Key) (node, *record.Fault) {

@@ -17,6 +17,7 @@ import (
 const (
 	stepBytes      = 384 << 10
 	stepStatements = 256
+	stepMerges     = 1024
 )
 
 // batch is a step that lacks the ids of the nodes in earlier ones.
@@ -34,16 +35,23 @@ type place struct {
 	line int
 	kind record.Kind
 	id   record.ID
+	// merges is set for a statement that merges a node or a relationship.
+	merges bool
 }
 
 // takes reports whether a record belongs into the batch. Statements do not mix with entities, and the schema changes alone.
-func (b *batch) takes(kind record.Kind, size int) bool {
+func (b *batch) takes(e entry, size int) bool {
+	kind := e.Kind
 	if len(b.records) == 0 {
 		return true
 	}
 	switch first := b.records[0].kind; {
 	case b.builder.Len() >= stepBytes, first == record.Schema, kind == record.Schema, (first == record.Statement) != (kind == record.Statement):
 		return false
+	case b.records[0].merges != (e.merges != nil):
+		return false
+	case e.merges != nil:
+		return len(b.records) < cmp.Or(size, stepMerges)
 	case kind == record.Statement:
 		return len(b.records) < cmp.Or(size, stepStatements)
 	}
@@ -86,14 +94,14 @@ func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
 		batches <- full
 	}
 	err := im.read(ctx, source.Part.Read, func(e entry) error {
-		if !b.takes(e.Kind, im.config.StepSize) {
+		if !b.takes(e, im.config.StepSize) {
 			next := &batch{records: make([]place, 0, len(b.records)), ends: make([]node, 0, len(b.ends))}
 			next.builder.Grow(b.builder.Len() * 9 / 8)
 			send(b)
 			b = next
 		}
 		b.builder.Add(e.Record)
-		if b.records = append(b.records, place{e.file, e.Line, e.Kind, e.ID}); e.Kind == record.Relationship {
+		if b.records = append(b.records, place{e.file, e.Line, e.Kind, e.ID, e.merges != nil}); e.Kind == record.Relationship {
 			b.ends = append(b.ends, e.ends[:]...)
 		}
 		return nil
@@ -139,6 +147,10 @@ func (w *writer) write(ctx context.Context, b *batch) error {
 	}
 	w.learn(b, receipt)
 	r := &w.report
+	if b.records[0].merges {
+		r.Merged += receipt.Statements - min(receipt.Statements, receipt.Nodes+receipt.Relationships)
+		receipt.Statements = 0
+	}
 	r.Nodes, r.Relationships, r.Statements = r.Nodes+receipt.Nodes, r.Relationships+receipt.Relationships, r.Statements+receipt.Statements
 	r.Steps, r.Records, r.Bookmark = r.Steps+1, r.Records+uint64(len(b.records)), receipt.Bookmark
 	if receipt.Replayed {

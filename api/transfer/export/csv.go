@@ -2,6 +2,7 @@ package export
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -44,11 +45,16 @@ type table struct {
 	properties int                    // where theirs begin; the column of ids is before them
 	positions  map[column]int
 	cells      []string
+	id         struct{ from, to int } // the cell of ids in the last row, counted from the end of the text
+	rows       bool
 }
 
 var kindColumns = [...][]string{
 	record.Node: {":ID", ":LABEL"}, record.Relationship: {":START_ID", ":END_ID", ":TYPE"}, record.Schema: {record.ColumnSchema},
 }
+
+// errFound ends a walk at its first item.
+var errFound = errors.New("there is an item")
 
 func beginCSV(w *walk) (encoder, []byte, error) {
 	columns, positions, err := w.columns(record.TypeOf)
@@ -63,7 +69,11 @@ func beginCSV(w *walk) (encoder, []byte, error) {
 	for _, c := range columns {
 		t.cells = append(t.cells, record.Defuse(c.key+":"+c.typ.String()))
 	}
-	return t, t.appendRow(nil), err
+	header := t.appendRow(nil)
+	if err == nil && errors.Is(w.each(func(*item) error { return errFound }), errFound) {
+		header, t.rows = t.quoteID(header), true
+	}
+	return t, header, err
 }
 
 func (t *table) item(dst []byte, it *item) []byte {
@@ -88,16 +98,32 @@ func (t *table) item(dst []byte, it *item) []byte {
 	return t.appendRow(dst)
 }
 
-func (*table) end(dst []byte) []byte { return dst }
+func (t *table) end(dst []byte) []byte {
+	if !t.rows {
+		return dst
+	}
+	return t.quoteID(dst)
+}
+
+// quoteID puts quotes around the cell of ids in the row that dst ends with. They mark the header and the last row.
+func (t *table) quoteID(dst []byte) []byte {
+	from, to := len(dst)-t.id.from, len(dst)-t.id.to
+	return slices.Insert(slices.Insert(dst, to, '"'), from, '"')
+}
 
 // appendRow appends the cells, and empties them.
 func (t *table) appendRow(dst []byte) []byte {
-	for _, cell := range t.cells {
+	from := 0
+	for i, cell := range t.cells {
+		if i == t.properties-1 {
+			from = len(dst)
+		}
 		if strings.ContainsAny(cell, "\",;|{\t\r\n") || cell != strings.TrimSpace(cell) {
 			cell = `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
 		}
 		dst = append(append(dst, cell...), ',')
 	}
+	t.id.from, t.id.to = len(dst)-from, len(dst)-from-len(t.cells[t.properties-1])
 	clear(t.cells)
 	dst[len(dst)-1] = '\n'
 	return dst

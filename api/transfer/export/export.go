@@ -35,6 +35,7 @@ var Formats = []Format{
 // encoder appends the text of a format.
 type encoder interface {
 	item(dst []byte, it *item) []byte
+	// end gets a dst that ends with the last item, if there was one.
 	end(dst []byte) []byte
 }
 
@@ -87,10 +88,11 @@ func (e Export) Write(ctx context.Context, out io.Writer, g *graph.Graph, pace f
 		return 0, err
 	}
 	err = w.each(func(it *item) (err error) {
-		if text, items = format.item(text, it), items+1; len(text) >= chunkBytes {
+		if len(text) >= chunkBytes {
 			_, err = out.Write(text)
 			text = text[:0]
 		}
+		text, items = format.item(text, it), items+1
 		return err
 	})
 	if err == nil {

@@ -10,13 +10,16 @@ import (
 )
 
 // jsonLines writes as apoc.export.json does, and adds the types that JSON lacks.
-type jsonLines struct{ graph *graph.Graph }
+type jsonLines struct {
+	graph *graph.Graph
+	begun bool
+}
 
-func beginJSONLines(w *walk) (encoder, []byte, error) { return jsonLines{w.graph}, nil, nil }
+func beginJSONLines(w *walk) (encoder, []byte, error) { return &jsonLines{graph: w.graph}, nil, nil }
 
 var typeWords = [...]string{record.Node: "node", record.Relationship: "relationship", record.Schema: "schema"}
 
-func (j jsonLines) item(dst []byte, it *item) []byte {
+func (j *jsonLines) item(dst []byte, it *item) []byte {
 	switch dst = appendHead(dst, it); it.kind {
 	case record.Schema:
 		dst = value.AppendJSONString(append(dst, `,"statement":`...), it.names[0])
@@ -27,12 +30,20 @@ func (j jsonLines) item(dst []byte, it *item) []byte {
 		dst = j.appendEnd(append(dst, `,"start":`...), it.start)
 		dst = j.appendEnd(append(dst, `,"end":`...), it.end)
 	}
+	if !j.begun {
+		dst, j.begun = append(dst, record.JSONFirst...), true
+	}
 	return append(dst, "}\n"...)
 }
 
-func (jsonLines) end(dst []byte) []byte { return dst }
+func (j *jsonLines) end(dst []byte) []byte {
+	if !j.begun {
+		return dst
+	}
+	return append(dst[:len(dst)-len("}\n")], record.JSONLast+"}\n"...)
+}
 
-func (j jsonLines) appendEnd(dst []byte, id uint64) []byte {
+func (j *jsonLines) appendEnd(dst []byte, id uint64) []byte {
 	dst = strconv.AppendUint(append(dst, `{"id":"`...), id, 10)
 	return append(answer.AppendTexts(append(dst, `","labels":`...), j.graph.LabelStrings(graph.NodeID(id))), '}')
 }

@@ -39,7 +39,7 @@ type script struct {
 
 func beginScript(w *walk) (encoder, []byte, error) {
 	s := &script{mark: fmt.Sprintf("_import_%.8s", w.graph.Meta().Digest)}
-	return s, []byte("// Written by nexus export. nexus import keeps the ids in the comments.\n"), nil
+	return s, []byte(record.ScriptFirst + "\n"), nil
 }
 
 func (s *script) item(dst []byte, it *item) []byte {
@@ -118,12 +118,12 @@ func (s *script) flush(dst []byte) []byte {
 
 func (s *script) end(dst []byte) []byte {
 	if dst = s.flush(dst); s.nodes == 0 {
-		return dst
+		return append(dst, record.ScriptLast+"\n"...)
 	}
 	for _, from := range slices.Backward(s.unmark) {
 		dst = fmt.Appendf(dst, "MATCH (n:%s) WHERE n.%[1]s >= %d REMOVE n:%[1]s, n.%[1]s;\n", s.mark, from)
 	}
-	return fmt.Appendf(dst, "DROP CONSTRAINT %s;\n", s.mark)
+	return fmt.Appendf(dst, "DROP CONSTRAINT %s;\n%s\n", s.mark, record.ScriptLast)
 }
 
 // appendLiteral appends an expression for a value, or returns false: Cypher has none for bytes.

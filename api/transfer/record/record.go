@@ -59,6 +59,12 @@ type Record struct {
 	// Table is set where one row makes a node and its relationships. These start at the node of the same Table and Line, and
 	// are left out with it.
 	Table string
+	// Row stands for Line in that match, unless it is 0: several rows can share a line.
+	Row int
+	// Implied marks a node that a relationship only refers to. It is left out if an earlier node has its key.
+	Implied bool
+	// MergeKey is the property by which an import that merges finds the entity in the database.
+	MergeKey string
 	// Names are the labels, the type, or the text of a statement.
 	Names []string
 	// Keys are sorted; with Values they are the properties, or a statement's parameters.
@@ -108,6 +114,16 @@ func (f *Fault) Error() string {
 const (
 	ColumnID     = "_id:IGNORE"
 	ColumnSchema = "_schema:IGNORE"
+)
+
+// The marks by which an import knows that an export is whole. They change nothing for a reader of the format: in JSON Lines they are
+// white space before the closing brace of the first and of the last line, in a script comments. In CSV they are quotes around
+// ColumnID in the header and around its cell in the last row.
+const (
+	JSONFirst   = " \t\t"
+	JSONLast    = "\t\t "
+	ScriptFirst = "// Written by nexus export. nexus import keeps the ids in the comments, and expects the comment in the last line."
+	ScriptLast  = "// End of nexus export."
 )
 
 // Directive begins the comment, after the first word of an exported statement, that holds its ids and parameters as JSON.

@@ -1,12 +1,14 @@
 package source
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -19,26 +21,36 @@ import (
 type graphKey struct {
 	ID, For, Name, Type string
 
-	List    string // APOC's
-	Exact   string // of an export
-	Default *string
-	typ     record.Type
+	List     string // APOC's
+	Exact    string // of an export
+	Graphics bool   // yEd's
+	Default  *string
+	typ      record.Type
 }
 
 // graphML is a file that is being read.
 type graphML struct {
+	*input
+	sink     Sink
 	decoder  *xml.Decoder
 	keys     map[string]*graphKey
+	names    map[string]bool // of the declared properties, after their kind
 	defaults []*graphKey
 	record   record.Record
 	depth    int  // of open elements
 	began    bool // a node or an edge has been read
+	noted    map[string]bool
 }
 
-// readGraphML reads what nexus export and apoc.export.graphml write. An edge without a label gets the type RELATED, as in APOC.
-func (p *Plan) readGraphML(text io.Reader, sink Sink) error {
+// addGraphML adds a file of GraphML. An edge without a type gets RELATED, as in APOC.
+func (in *input) addGraphML(start []byte) error {
+	file := graphFile{input: in, read: in.readGraphML, defaultType: defaultType, defaultKey: "id"}
+	return file.add(bytes.Contains(start, []byte(`<key id="nexus.schema"`)) && bytes.Contains(start, []byte("<node ")))
+}
+
+func (in *input) readGraphML(text io.Reader, sink Sink) error {
 	limited := &io.LimitedReader{R: text, N: sheet.MaxRowBytes}
-	g := &graphML{decoder: xml.NewDecoder(limited), keys: map[string]*graphKey{}}
+	g := &graphML{input: in, sink: sink, decoder: xml.NewDecoder(limited), keys: map[string]*graphKey{}, names: map[string]bool{}, noted: map[string]bool{}}
 	g.decoder.CharsetReader = func(_ string, decoded io.Reader) (io.Reader, error) { return decoded, nil }
 	for rooted := false; ; {
 		token, err := g.token()
@@ -46,20 +58,32 @@ func (p *Plan) readGraphML(text io.Reader, sink Sink) error {
 			if rooted = rooted || start.Name.Local == "graphml"; !rooted {
 				return errors.New("the file is XML, but not GraphML")
 			}
-			if err = g.element(&start, sink); err == nil && (start.Name.Local == "node" || start.Name.Local == "edge") {
+			if err = g.element(&start, ""); err == nil && (start.Name.Local == "node" || start.Name.Local == "edge") {
 				limited.N = sheet.MaxRowBytes
-				p.memory.next()
+				in.plan.memory.next()
 			}
 		}
-		if err != nil && limited.N == 0 {
+		switch {
+		case err != nil && limited.N == 0:
 			return fmt.Errorf("line %d: an element has more than %d MiB", g.record.Line, sheet.MaxRowBytes>>20)
-		} else if err != nil {
+		case err == io.EOF && !rooted:
+			return errors.New("the file is not GraphML: --format names another format")
+		case err != nil:
 			return err
 		}
 	}
 }
 
-func (g *graphML) element(start *xml.StartElement, sink Sink) error {
+// noteOnce adds a note without the cost of looking for it among the others.
+func (g *graphML) noteOnce(note string) {
+	if !g.noted[note] && len(g.noted) < maxNotes {
+		g.noted[note] = true
+		g.note("%s", note)
+	}
+}
+
+// element reads a child of the root or of a graph. parent is the id of the node that contains that graph.
+func (g *graphML) element(start *xml.StartElement, parent string) error {
 	line, _ := g.decoder.InputPos()
 	r, name := &g.record, start.Name.Local
 	switch r.Reset(record.Node, line); {
@@ -67,24 +91,33 @@ func (g *graphML) element(start *xml.StartElement, sink Sink) error {
 		return fmt.Errorf("line %d: a <%s> is not supported here", line, name)
 	case name == "key":
 		return g.declare(start)
+	case name == "graph" && attribute(start, "edgedefault") == "undirected":
+		g.noteOnce(undirectedNote)
+		return nil
 	case name == "graph", name == "graphml":
 		return nil
 	}
+	g.began = g.began || name == "node" || name == "edge"
 	e, err := g.readElement(start)
 	if err != nil {
 		return err
 	}
-	switch r.ID = ownID(strings.TrimLeft(e.ID, "nes")); {
+	r.Reset(record.Node, line) // a nested graph has used it
+	switch r.ID, e.Parent = ownID(strings.TrimLeft(e.ID, "nes")), parent; {
 	case name == "data" && e.Key == "nexus.schema":
-		return give(sink, r, takeSchema(r, e.Text))
-	case e.Nested:
-		return fmt.Errorf("line %d: nested graphs are not supported", line)
+		return give(g.sink, r, takeSchema(r, e.Text))
 	case name == "node", name == "edge":
-		g.began = true
-		return give(sink, r, g.take(&e, name))
+		return give(g.sink, r, g.take(&e, name))
+	case name != "data":
+		g.noteOnce(fmt.Sprintf("left out: the graph's <%.40s>", name))
+	case strings.TrimSpace(e.Text) != "":
+		key := cmp.Or(g.keys["graph "+e.Key], g.keys["all "+e.Key], &graphKey{})
+		g.noteOnce(fmt.Sprintf("left out: %.40q, which is data of the graph itself", cmp.Or(key.Name, e.Key)))
 	}
 	return nil
 }
+
+const undirectedNote = "each undirected edge becomes one relationship, from its source to its target: match it without an arrow"
 
 func (g *graphML) declare(start *xml.StartElement) error {
 	key, err := g.readKey(start)
@@ -97,47 +130,144 @@ func (g *graphML) declare(start *xml.StartElement) error {
 	if key.typ, err = record.ParseType(cmp.Or(key.Exact, key.Type, "string")); err != nil {
 		return fmt.Errorf("line %d: %w", g.record.Line, err)
 	}
-	if key.For = cmp.Or(key.For, "all"); key.Default != nil {
+	if key.For = cmp.Or(key.For, "all"); key.Default != nil && !key.Graphics {
 		g.defaults = append(g.defaults, key)
 	}
-	g.keys[key.For+" "+key.ID] = key
+	g.keys[key.For+" "+key.ID], g.names[key.For+" "+cmp.Or(key.Name, key.ID)] = key, true
 	return nil
 }
 
+// graphCells are the properties of an element by their names.
+type graphCells map[string]graphCell
+
+type graphCell struct {
+	typ   record.Type
+	text  string
+	given bool // it is no default
+}
+
+var stringType = record.Type{Kind: value.KindString}
+
+// generatedID is an id that APOC and nexus export make of a database's own.
+var generatedID = regexp.MustCompile(`^[ne]\d+$`)
+
 func (g *graphML) take(e *graphElement, kind string) *record.Fault {
-	type cell struct {
-		typ  record.Type
-		text string
-	}
-	r, cells := &g.record, map[string]cell{}
+	r, cells := &g.record, graphCells{}
 	for _, key := range g.defaults {
 		if key.For == kind || key.For == "all" {
-			cells[cmp.Or(key.Name, key.ID)] = cell{key.typ, *key.Default}
+			cells[cmp.Or(key.Name, key.ID)] = graphCell{typ: key.typ, text: *key.Default}
 		}
 	}
 	for _, data := range e.Data {
-		switch key := cmp.Or(g.keys[kind+" "+data.Key], g.keys["all "+data.Key]); {
-		case kind == "node" && data.Key == "labels":
-			e.Labels = data.Text
-		case kind == "edge" && data.Key == "label":
-			e.Label = data.Text
-		case key == nil:
-			cells[data.Key] = cell{record.Type{Kind: value.KindString}, data.Text}
-		default:
-			cells[cmp.Or(key.Name, key.ID)] = cell{key.typ, data.Text}
+		if fault := g.takeData(e, kind, data, cells); fault != nil {
+			return fault
 		}
 	}
-	if kind == "node" {
-		r.Key.Text, r.Names = e.ID, appendLabels(r.Names, e.Labels, ":")
-	} else {
-		r.Kind, r.From.Text, r.To.Text, r.Names = record.Relationship, e.Source, e.Target, append(r.Names, cmp.Or(e.Label, "RELATED"))
+	g.takeTinkerPopLabel(e, kind, cells)
+	// The ids of a database's export are kept as ids. Those of other programs are data: NetworkX has the name there.
+	exported := g.keys["node labels"] != nil || e.Labels != "" && e.LabelsOfAPOC
+	if e.ID != "" && !(generatedID.MatchString(e.ID) && (exported || kind == "edge")) {
+		e.Extra = append(e.Extra, graphData{Key: "id", Text: e.ID})
 	}
+	if e.Parent != "" && kind == "node" {
+		e.Extra = append(e.Extra, graphData{Key: "parent", Text: e.Parent})
+	}
+	for _, extra := range e.Extra {
+		g.addExtra(kind, extra, cells)
+	}
+	space := ""
+	if !exported && g.plan.files > 1 && g.keys["edge label"] == nil {
+		space = g.Name
+	}
+	if kind == "node" {
+		r.Key, r.Names = record.Key{Space: space, Text: e.ID}, appendLabels(r.Names, e.Labels, e.LabelSeparator)
+	} else {
+		r.Kind, r.From, r.To = record.Relationship, record.Key{Space: space, Text: e.Source}, record.Key{Space: space, Text: e.Target}
+		r.Names = append(r.Names, e.Label)
+	}
+	return cells.set(r)
+}
+
+func (cells graphCells) set(r *record.Record) *record.Fault {
 	for _, name := range slices.Sorted(maps.Keys(cells)) {
-		v, err := cells[name].typ.Parse(cells[name].text, record.Separator, nil)
+		cell := cells[name]
+		if cell.typ.Kind != value.KindString && cell.typ.Kind != value.KindBytes && strings.TrimSpace(cell.text) == "" {
+			continue
+		}
+		v, err := cell.typ.Parse(cell.text, record.Separator, nil)
 		if err != nil {
 			return record.Faultf(r.Line, 0, "%s: %v", name, err)
 		}
 		r.Set(name, v)
 	}
 	return nil
+}
+
+func (g *graphML) takeData(e *graphElement, kind string, data graphData, cells graphCells) *record.Fault {
+	key := cmp.Or(g.keys[kind+" "+data.Key], g.keys["all "+data.Key])
+	name, typ := data.Key, stringType
+	if key != nil {
+		name, typ = cmp.Or(key.Name, key.ID), key.typ
+	}
+	// Gephi declares label for nodes too, and means a caption by it.
+	captions := g.keys["node label"] != nil && g.keys["node labels"] == nil && e.Label == ""
+	switch {
+	case kind == "node" && data.Key == "labels":
+		e.Labels, e.LabelsOfAPOC = data.Text, true
+	case kind == "edge" && data.Key == "label" && !captions:
+		e.Label = data.Text
+	case data.Nested && strings.TrimSpace(data.Text) == "", key != nil && key.Graphics:
+		if data.Captions != nil {
+			e.Extra = append(e.Extra, graphData{Key: "label", Text: strings.Join(data.Captions, "\n")})
+		}
+		if key != nil && key.Graphics {
+			g.noteOnce("left out: yEd's shapes, positions and colors")
+		} else {
+			g.noteOnce(fmt.Sprintf("left out: the XML within the data %.40q", name))
+		}
+	case cells[name].given && cells[name].text != data.Text:
+		return record.Faultf(g.record.Line, 0, "%s has two values", name)
+	default:
+		if cells[name] = (graphCell{typ, data.Text, true}); data.Nested {
+			g.noteOnce(fmt.Sprintf("left out: the XML within the data %.40q", name))
+		}
+	}
+	return nil
+}
+
+// takeTinkerPopLabel reads labelV and labelE. Neptune writes :: between several labels, and APOC, with its ids, a colon.
+func (g *graphML) takeTinkerPopLabel(e *graphElement, kind string, cells graphCells) {
+	if g.keys["graph nexus.schema"] != nil {
+		return
+	}
+	if cell, found := cells["labelV"]; found && kind == "node" && e.Labels == "" {
+		if e.Labels = cell.text; !generatedID.MatchString(e.ID) {
+			e.LabelSeparator = "::"
+		}
+		delete(cells, "labelV")
+	}
+	if cell, found := cells["labelE"]; found && kind == "edge" && (e.Label == "" || e.Label == cell.text) {
+		e.Label = cell.text
+		delete(cells, "labelE")
+	}
+}
+
+// maxUnderscores bounds the search for a name that no key has.
+const maxUnderscores = 8
+
+// addExtra adds what is not <data> as a string, with underscores before its name if a key has that.
+func (g *graphML) addExtra(kind string, extra graphData, cells graphCells) {
+	name := extra.Key
+	if cell, found := cells[name]; found && cell.text == extra.Text {
+		return
+	}
+	for cells[name].given || g.names[kind+" "+name] || g.names["all "+name] {
+		if name = "_" + name; len(name) > len(extra.Key)+maxUnderscores {
+			break
+		}
+	}
+	if cells[name] = (graphCell{stringType, extra.Text, true}); len(g.noted) < maxNotes && !g.noted[kind+name] {
+		g.noted[kind+name] = true
+		g.note("the %s of each %s is stored in the property %.60s", extra.Key, kind, name)
+	}
 }

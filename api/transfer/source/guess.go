@@ -1,6 +1,8 @@
 package source
 
 import (
+	"cmp"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -8,58 +10,134 @@ import (
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/api/transfer/sheet"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// What nodes and relationships are called if nothing names them.
+const (
+	defaultLabel = "Node"
+	defaultType  = "RELATED"
 )
 
 // guessNodes takes the label of a plain table from its file's name, and for its key the column id or, for orders, orderID.
 func (t *table) guessNodes() {
-	if !t.plain || t.from != nil || t.relationshipType != "" && t.labels == nil {
+	from, _ := t.edgeList()
+	// A type that is given for all files is for the edge lists among them, if there are any.
+	typed := t.relationshipType != "" || t.typeColumn != nil
+	if typed && !t.ownOption("type") && from == nil && slices.ContainsFunc(t.plan.tables, (*table).listsEdges) {
+		typed = false
+	}
+	if !t.plain || t.from != nil || typed && t.labels == nil {
 		return
 	}
 	named := strings.Join(t.words(), "")
+	if t.labels == nil && t.labelColumns != nil {
+		t.labels, t.labelled = []string{cmp.Or(named, defaultLabel)}, true
+	}
 	if t.labels == nil && named != "" {
 		t.labels, t.plan.Guessed = []string{named}, true
 	}
-	if from, _ := t.edgeList(); t.given.one("id") == "" && t.labels != nil && from == nil {
+	if t.given.one("id") == "" && t.labels != nil && from == nil {
 		t.key = t.column(t.labels[0]+"id", named+"id", "id")
 	}
 }
 
-// edgeList returns the columns of a table that lists edges, or nil.
+// endColumns returns the columns that are named like the ends of relationships, or nil.
+func (t *table) endColumns() (from, to *column) {
+	if t.edgeListed && len(t.columns) > 1 {
+		return t.columns[0], t.columns[1]
+	}
+	for _, names := range endNames {
+		if c := t.column(names[0]); c != nil && (names[0] != "from" || c.holdsKeys()) {
+			for _, others := range endNames {
+				if d := t.column(others[1]); d != nil && (others[1] != "to" || d.holdsKeys()) {
+					return c, d
+				}
+			}
+		}
+	}
+	return nil, nil
+}
+
+// holdsKeys reports whether a column can name nodes, unlike the dates of a period from and to.
+func (c *column) holdsKeys() bool {
+	return c.typ.Kind == value.KindString || c.typ.Kind == value.KindInt || c.typ.Kind == value.KindFloat && c.tally.AllWhole()
+}
+
+// edgeList returns the columns of a table that lists edges, or nil. A label for this table alone, without a type, makes its rows
+// nodes.
 func (t *table) edgeList() (from, to *column) {
-	from, to = t.column("source", "sourceid", "src", "from", "fromid", "startid"), t.column("target", "targetid", "dst", "to", "toid", "endid")
-	if from == nil || to == nil || t.given.one("label") != "" {
+	if (t.ownOption("label") || t.ownOption("label-column")) && t.given.one("type")+t.given.one("type-column") == "" && !t.edgeListed {
 		return nil, nil
 	}
-	return from, to
+	return t.endColumns()
+}
+
+func (t *table) listsEdges() bool {
+	from, _ := t.edgeList()
+	return t.from != nil || t.plain && t.key == nil && from != nil
 }
 
 // guessRelationships looks for columns that are named like the keys of other tables. They become links; or the ends of
 // relationships, in a table that has two of them and no key of its own.
-func (t *table) guessRelationships(tables []*table) error {
+func (t *table) guessRelationships() error {
 	if !t.plain {
 		return nil
 	}
-	keyed := slices.DeleteFunc(slices.Clone(tables), func(o *table) bool { return o == t || o.key == nil || o.labels == nil })
+	keyed := slices.DeleteFunc(slices.Clone(t.plan.tables), func(o *table) bool { return o == t || o.key == nil || o.labels == nil })
 	if t.from == nil && t.to == nil && !slices.Contains(t.given["link"], none) {
 		given := len(t.links)
 		t.guessLinks(keyed)
 		from, to := t.edgeList()
 		switch {
-		case given > 0 || t.key != nil || t.given.one("label") != "":
+		case given > 0 || t.key != nil || t.given.one("label") != "" && from == nil:
 		case len(t.links) == 2:
 			t.from, t.to = t.columns[t.links[0].at], t.columns[t.links[1].at]
 			if t.from.target, t.to.target = t.links[0].target, t.links[1].target; strings.HasPrefix(strings.Join(t.words(), ""), t.to.target) {
 				t.from, t.to = t.to, t.from
 			}
 			t.links = nil
-		case from != nil && len(keyed) == 1:
+		case from != nil:
 			t.from, t.to, t.links, t.plan.Guessed = from, to, nil, true
-			from.target, to.target = keyed[0].labels[0], keyed[0].labels[0]
 		}
 	}
-	if t.from != nil && t.relationshipType == "" {
-		t.guessType()
+	if from, to := t.endColumns(); t.from == nil && from != nil && t.key == nil && t.links == nil {
+		t.note("each row is a node; with --type it is a relationship from %s to %s", from.name, to.name)
 	}
+	if t.from == nil || t.to == nil {
+		return nil
+	}
+	guessedEnds := t.from.target == "" || t.to.target == ""
+	if t.relationshipType == "" && t.typeColumn == nil {
+		t.guessType(guessedEnds)
+	}
+	if guessedEnds {
+		return t.guessEnds(keyed)
+	}
+	return nil
+}
+
+// guessEnds decides which nodes an edge list refers to: those of the only table with ids or, if no file has nodes, new ones.
+func (t *table) guessEnds(keyed []*table) error {
+	hasNodes := t.plan.graphs > 0 || slices.ContainsFunc(t.plan.tables, func(o *table) bool { return !o.listsEdges() })
+	label := defaultLabel
+	switch {
+	case len(keyed) > 0 && !slices.ContainsFunc(keyed, func(o *table) bool { return o.labels[0] != keyed[0].labels[0] }):
+		label = keyed[0].labels[0]
+	case hasNodes:
+		return fmt.Errorf("%s and %s seem to name nodes, but not which: say --from %[1]s:LABEL --to %[2]s:LABEL, with --id for their table; "+
+			"or, if the rows are nodes, --label %[3]s=LABEL", t.from.name, t.to.name, filepath.Base(t.Name))
+	default:
+		if t.endLabels = t.givenLabels(); t.endLabels != nil {
+			label = t.endLabels[0]
+			t.use("label")
+		}
+		if t.given.one("ends") == "" {
+			t.createsEnds = true
+			t.note("no file has the nodes, so one is created for each value of %s and %s; --from %[1]s:LABEL.KEY --to %[2]s:LABEL.KEY finds them in the database", t.from.name, t.to.name)
+		}
+	}
+	t.from.target, t.to.target = cmp.Or(t.from.target, label), cmp.Or(t.to.target, label)
 	return nil
 }
 
@@ -77,14 +155,19 @@ func (t *table) guessLinks(keyed []*table) {
 	}
 }
 
-func (t *table) guessType() {
+func (t *table) guessType(edgeList bool) {
 	t.plan.Guessed = true
-	if t.typeColumn = t.column("type"); t.typeColumn != nil {
-		t.typeColumn.property = ""
-		t.note("the column %s has the types of the relationships; --type gives all one type", t.typeColumn.name)
+	switch c := t.column("type"); {
+	case c != nil && c.directions > 0 && c.directions+c.empty == t.rows:
+		t.note("the column %s has Gephi's directions, and stays a property; %s", c.name, undirectedNote)
+	case c != nil && c != t.from && c != t.to:
+		t.typeColumn, c.property = c, ""
+		t.note("the column %s has the types of the relationships; --type gives all one type", c.name)
 		return
 	}
-	t.relationshipType = strings.ToUpper(strings.Join(t.stem(), "_"))
+	if t.relationshipType = strings.ToUpper(strings.Join(t.stem(), "_")); t.relationshipType == "" && edgeList {
+		t.relationshipType = defaultType
+	}
 }
 
 // stem returns the words of the file's name, without a number at its end.

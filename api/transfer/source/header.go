@@ -15,7 +15,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// table is a CSV file, and what its rows become.
+// table is a file of rows, and what its rows become.
 type table struct {
 	*input
 	layout  sheet.Layout
@@ -24,9 +24,24 @@ type table struct {
 	plain, exported bool
 	nulls           []string
 	separator       string // of lists
+	dialect         dialect
+	// marked is set for an export that must end with the mark of its last row; quotesText, if the writer puts all texts in quotes.
+	marked, quotesText bool
+	// edgeListed is set for the format edgelist. names stand for the header of such a file, and of one with typed rows.
+	edgeListed bool
+	names      []string
+	// typed reads the rows unless they are CSV; values then has those of the current row.
+	typed     typedRows
+	values    []value.Value
+	worksheet bool
+	rows      int // as far as the survey has counted them
 
 	labels           []string
 	relationshipType string
+	// labelled is set if a column has the labels; labels then only names the table. createsEnds is --ends create.
+	labelled, createsEnds bool
+	mergeProperty         string
+	endLabels             []string // of the nodes that an edge list alone creates
 	// The columns with a role; nil where the table has none.
 	key, from, to, typeColumn, id, schema *column
 	labelColumns, links                   []*column
@@ -42,10 +57,15 @@ type column struct {
 	typ      record.Type
 	declared bool // typ was given, and is not to be guessed
 	spelled  bool // an option has spelled the property
-	tally    sheet.Tally
-	plain    func(value.Kind, string) string
+	unnamed  bool // the header has no name for it
+	nested   bool // a note has told of its objects
+	findings
+	tally sheet.Tally
+	plain func(value.Kind, string) string
 	// Of a column with keys: their space, the nodes that they name as LABEL[.KEY], and the type of a link's relationships.
 	space, target, linkType string
+	// implied is set if the nodes that it names are created where no file has them.
+	implied *impliedNode
 }
 
 var (
@@ -54,32 +74,55 @@ var (
 	roles = []string{"ID", "START_ID", "END_ID", "LABEL", "TYPE"}
 )
 
-// hasRole reports whether a cell has one of neo4j-admin's words.
+// hasRole reports whether a cell has one of neo4j-admin's words. Names such as rdfs:label and dc:type have none.
 func hasRole(cell string) bool {
 	parts := field.FindStringSubmatch(cell)
-	return parts != nil && slices.Contains(roles, strings.ToUpper(parts[2])) && !strings.Contains(cell, ": "+parts[2])
+	return parts != nil && slices.Contains(roles, strings.ToUpper(parts[2])) && !strings.Contains(cell, ": "+parts[2]) &&
+		(parts[1] == "" || parts[2] != "label" && parts[2] != "type")
 }
 
-func (t *table) readHeader(r *sheet.Reader) error {
-	t.layout.Separator, t.layout.HeaderLine = r.Separator, r.Line
-	t.plain = !slices.ContainsFunc(r.Header, hasRole)
-	t.exported = !t.plain && slices.ContainsFunc(r.Header, func(cell string) bool { return strings.EqualFold(cell, record.ColumnID) })
+// readHeader reads the names of the columns. quoted tells which stood in quotes, and may be nil.
+func (t *table) readHeader(header []string, quoted []bool) error {
+	if t.typed == nil || t.Table != nil {
+		t.dialect = dialectOf(header)
+		t.plain = t.dialect == neo4jAdmin && !slices.ContainsFunc(header, hasRole)
+	} else {
+		t.plain = true
+	}
+	id := slices.IndexFunc(header, func(cell string) bool { return strings.EqualFold(cell, record.ColumnID) })
+	t.exported = !t.plain && id >= 0 && t.dialect == neo4jAdmin
+	t.marked = t.exported && quoted != nil && quoted[id] && !quoted[0]
+	t.quotesText = t.plain && quoted != nil && !slices.Contains(quoted, false)
 	t.separator = cmp.Or(t.given.one("array-delimiter"), record.Separator)
-	if t.nulls = t.given["null"]; t.nulls == nil {
+	if t.nulls = t.given["null"]; t.nulls == nil && t.typed == nil && t.dialect != apocCSV {
 		t.nulls = []string{"NULL", "null", `\N`}
 	}
-	if r.Line > 1 && t.given.one("header-line") == "" {
-		t.note("line %d is taken for the header, and what is above it for a title; --header-line names another", r.Line)
+	if line := t.layout.HeaderLine; line > 1 && t.given.one("header-line") == "" {
+		t.note("line %d is taken for the header, and what is above it is left out as a title; --header-line names another", line)
 	}
-	for at, cell := range r.Header {
-		c := &column{at: at, typ: record.Type{Kind: value.KindString}, declared: !t.plain}
-		t.columns = append(t.columns, c)
-		if err := t.readField(c, t.text(cell)); err != nil {
-			return record.Faultf(r.Line, at+1, "%v", err)
+	leading := true
+	for at, cell := range header {
+		c := &column{at: at, typ: stringType, declared: !t.plain}
+		t.columns, leading = append(t.columns, c), leading && cell == ""
+		var err error
+		switch {
+		case cell == "": // the first ones are where pandas and R write the names of rows
+			if c.name, c.unnamed, c.declared = positionName(at), true, false; leading && t.plain || t.typed != nil && !t.worksheet {
+				c.property = c.name
+			}
+		case t.dialect != neo4jAdmin:
+			err = t.readDialectField(c, cell, header)
+		case t.plain && t.typed != nil && !t.worksheet:
+			c.name, c.property = cell, cell
+		default:
+			err = t.readField(c, t.text(cell))
+		}
+		if err != nil {
+			return record.Faultf(t.layout.HeaderLine, at+1, "%v", err)
 		}
 	}
-	if first := r.Header[0]; first != "" && strings.Trim(first, "0123456789.-") == "" && t.given.one("header-line") == "" {
-		return record.Faultf(r.Line, 1, "%.40q looks like data, not like a column's name: add a header, or name its line with --header-line", first)
+	if t.dialect == apocCSV {
+		t.id = t.key
 	}
 	return t.declareColumns()
 }
@@ -89,7 +132,7 @@ func (t *table) text(cell string) string {
 	switch {
 	case t.exported:
 		return record.Undefuse(cell)
-	case t.plain:
+	case t.plain && t.typed == nil:
 		return norm.NFC.String(strings.ReplaceAll(strings.TrimSpace(cell), "\r\n", "\n"))
 	}
 	return cell
@@ -105,7 +148,7 @@ func (t *table) readField(c *column, cell string) error {
 		return nil
 	}
 	name, word, space, options := parts[1], strings.ToUpper(parts[2]), parts[3], parts[4]
-	if word == "IGNORE" || slices.Contains(roles, word) {
+	if word == "IGNORE" || slices.Contains(roles, word) && !t.plain {
 		c.name, c.property, c.space, c.declared = cmp.Or(name, cell), "", space, true
 		return t.assign(c, word, name, record.Entries(options))
 	}
@@ -149,7 +192,7 @@ func (t *table) assign(c *column, word, name string, options map[string]string) 
 var declaration = regexp.MustCompile(`^([^:]+):([^:{]+(?:\{.*\})?)(?::(.+))?$`)
 
 func (t *table) declareColumns() error {
-	for _, text := range t.given["column"] {
+	for i, text := range t.given["column"] {
 		parts := declaration.FindStringSubmatch(text)
 		if parts == nil {
 			return &OptionError{"column", text, "write COLUMN:TYPE or COLUMN:TYPE:PROPERTY"}
@@ -157,6 +200,10 @@ func (t *table) declareColumns() error {
 		c := t.spell(parts[1])
 		if c == nil { // it may be of another file
 			continue
+		}
+		t.plan.used[givenValue{"column", t.written["column"][i]}] = true
+		if c.unnamed {
+			c.property, c.unnamed = c.name, false
 		}
 		switch c.property = cmp.Or(parts[3], c.property); strings.ToLower(parts[2]) {
 		case "auto":
@@ -200,7 +247,7 @@ func (t *table) spell(name string) *column {
 // settleProperties lists the columns that are stored.
 func (t *table) settleProperties() error {
 	t.properties = slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.property == "" })
-	if !t.exported && !slices.ContainsFunc(t.columns, func(c *column) bool { return c.name != strings.ToUpper(c.name) }) {
+	if !t.exported && (t.typed == nil || t.worksheet) && !slices.ContainsFunc(t.columns, func(c *column) bool { return !c.unnamed && c.name != strings.ToUpper(c.name) }) {
 		for _, c := range t.properties {
 			if lower := strings.ToLower(c.property); !c.spelled && lower != c.property {
 				c.property = lower
@@ -213,7 +260,7 @@ func (t *table) settleProperties() error {
 	}
 	slices.SortStableFunc(t.properties, func(a, b *column) int { return strings.Compare(a.property, b.property) })
 	for i := 1; i < len(t.properties); i++ {
-		if a, b := t.properties[i-1], t.properties[i]; a.property == b.property && (t.plain || a.typ == b.typ) {
+		if a, b := t.properties[i-1], t.properties[i]; a.property == b.property && (t.plain || a.typ == b.typ) && t.dialect != apocCSV {
 			return record.Faultf(t.layout.HeaderLine, b.at+1, "column %d is called %.40q too: rename one, or name the header with --header-line", a.at+1, a.property)
 		}
 	}

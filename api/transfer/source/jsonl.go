@@ -6,81 +6,101 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/api/transfer/record"
-	"github.com/hivellm/nexus/api/transfer/sheet"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-var relationshipFirst = regexp.MustCompile(`^[^\n]*"type"\s*:\s*"relationship"`)
-
-// jsonParts returns one part, or two if the file begins with a relationship, whose nodes must come from elsewhere.
-func (in *input) jsonParts(start []byte) []Part {
-	if in.Head != nil || !relationshipFirst.Match(start) {
-		return []Part{{in, nodes, in.plan.readJSONLines}}
+// isEntity reports whether an object is a record of apoc.export.json or of nexus export.
+func isEntity(object value.Value) bool {
+	if !slices.Contains([]string{"node", "relationship", "schema"}, textOf(object, "type")) {
+		return !record.Field(object, "labels").IsNull() && record.Field(object, "properties").Kind() == value.KindMap
 	}
-	return []Part{
-		{in, nodes, func(text io.Reader, sink Sink) error { return in.plan.readJSONLines(text, only{sink, false}) }},
-		{in, relationships, func(text io.Reader, sink Sink) error { return in.plan.readJSONLines(text, only{sink, true}) }},
-	}
-}
-
-// only passes on either the relationships, or all else.
-type only struct {
-	sink          Sink
-	relationships bool
-}
-
-// Record implements Sink.
-func (o only) Record(r *record.Record) error {
-	if (r.Kind == record.Relationship) != o.relationships {
-		return nil
-	}
-	return o.sink.Record(r)
-}
-
-// Fault implements Sink.
-func (o only) Fault(f *record.Fault) error {
-	if o.relationships {
-		return nil
-	}
-	return o.sink.Fault(f)
-}
-
-// readJSONLines reads what apoc.export.json writes.
-func (p *Plan) readJSONLines(text io.Reader, sink Sink) error {
-	var r record.Record
-	lines, number := sheet.Lines(text), 0
-	for ; lines.Scan(); p.memory.next() {
-		number++
-		if line := bytes.TrimRight(lines.Bytes(), " \t\r\n"); len(line) > 0 {
-			r.Reset(record.Node, number)
-			if err := give(sink, &r, takeJSON(&r, line)); err != nil {
-				return err
-			}
+	unknown := false
+	for i := range object.Map().Len() {
+		field, _ := object.Map().At(i)
+		if slices.Contains([]string{"properties", "labels", "start", "statement"}, field) {
+			return true
 		}
+		unknown = unknown || !slices.Contains(jsonFields, field)
 	}
-	return sheet.End(lines, number)
+	return !unknown
+}
+
+// addEntities adds a collection of such records. A search of their texts, far quicker than parsing them, tells whether they
+// begin with nodes and have none after a relationship.
+func (in *input) addEntities(items jsonItems) error {
+	var order orderWatcher
+	err := in.look(func(text io.Reader) error {
+		return items(text, func(_ int, text []byte) error {
+			if bytes.Contains(text, []byte(`"relationship"`)) {
+				order.mixed, order.relationships = !order.nodes || bytes.Contains(text, []byte(`"node"`)), true
+			} else {
+				order.mixed, order.nodes = order.relationships, true
+			}
+			if order.mixed {
+				return io.EOF
+			}
+			return nil
+		})
+	})
+	if err != nil {
+		return err
+	}
+	return graphFile{input: in, read: func(text io.Reader, sink Sink) error { return readEntities(items, text, sink) }}.add(!order.mixed)
+}
+
+func readEntities(items jsonItems, text io.Reader, sink Sink) error {
+	var r record.Record
+	unended := 0 // exports
+	err := items(text, func(line int, text []byte) error {
+		rest, last := bytes.CutSuffix(bytes.TrimSuffix(text, []byte("}")), []byte(record.JSONLast))
+		if bytes.HasSuffix(rest, []byte(record.JSONFirst)) {
+			unended++
+		}
+		if last {
+			unended--
+		}
+		r.Reset(record.Node, line)
+		return give(sink, &r, takeJSON(&r, text))
+	})
+	if err == io.EOF && unended > 0 {
+		return sink.Fault(cutFault(r.Line))
+	}
+	return err
 }
 
 // maxJSONItems bounds the values of a line, which take far more memory than their text. No node has as many.
 const maxJSONItems = 1 << 21
 
-func takeJSON(r *record.Record, line []byte) *record.Fault {
-	if len(line) > maxJSONItems && bytes.Count(line, []byte(",")) > maxJSONItems {
-		return record.Faultf(r.Line, 0, "the line has too many values: JSON Lines has one node or relationship a line")
+// parseJSON parses the text of a record that begins in a line.
+func parseJSON(line int, text []byte) (value.Value, *record.Fault) {
+	if len(text) > maxJSONItems && bytes.Count(text, []byte(",")) > maxJSONItems {
+		return value.Null, record.Faultf(line, 0, "the record has too many values")
 	}
-	object, err := value.FromJSON(line)
-	if err != nil {
-		var syntax *json.SyntaxError
-		if errors.As(json.Unmarshal(line, new(json.RawMessage)), &syntax) {
-			return record.Faultf(r.Line, utf8.RuneCount(line[:syntax.Offset]), "%v: each line must be one JSON object", syntax)
-		}
-		return record.Faultf(r.Line, 0, "%v", err)
+	object, err := value.FromJSON(text)
+	if err == nil {
+		return object, nil
+	}
+	var syntax *json.SyntaxError
+	if errors.As(json.Unmarshal(text, new(json.RawMessage)), &syntax) {
+		before := text[:syntax.Offset]
+		line += bytes.Count(before, []byte("\n"))
+		return object, record.Faultf(line, utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:]), "%v: each record must be one JSON object", syntax)
+	}
+	return object, record.Faultf(line, 0, "%v", err)
+}
+
+func takeJSON(r *record.Record, line []byte) *record.Fault {
+	object, fault := parseJSON(r.Line, line)
+	if fault != nil {
+		return fault
+	}
+	if object.Kind() != value.KindMap {
+		return record.Faultf(r.Line, 0, `%.40q is not a record: that is a JSON object, such as {"name":"Ada"}`, line)
 	}
 	if r.ID = ownID(keyText(object)); textOf(object, "type") == "schema" {
 		return takeSchema(r, textOf(object, "statement"))
@@ -108,7 +128,7 @@ func takeEntity(r *record.Record, object value.Value) (string, error) {
 		}
 	case "relationship":
 		r.Kind, r.From.Text, r.To.Text = record.Relationship, keyText(record.Field(object, "start")), keyText(record.Field(object, "end"))
-		if r.Names = append(r.Names, textOf(object, "label")); r.Names[0] == "" {
+		if r.Names = append(r.Names, textOf(object, "label")); r.Names[0] == "" && !record.Field(object, "label").IsNull() {
 			return "label", errors.New("must be the type of the relationship")
 		}
 	default:

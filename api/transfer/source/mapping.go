@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,52 +17,89 @@ import (
 const none = "none"
 
 // addTables decides what the tables become. Each stage needs the one before it of all tables.
-func (p *Plan) addTables(tables []*table, given Given) error {
-	for _, t := range tables {
+func (p *Plan) addTables() error {
+	for _, t := range p.tables {
 		if err := t.survey(); err != nil {
 			return err
 		}
 	}
-	for _, text := range given["column"] {
-		name, _, _ := strings.Cut(text[strings.IndexByte(text, '=')+1:], ":")
-		if !slices.ContainsFunc(tables, func(t *table) bool { return t.column(name) != nil }) {
-			return &OptionError{"column", text, "no table has this column"}
-		}
-	}
 	for _, stage := range []func(*table) error{
-		(*table).takeOptions,
-		func(t *table) error { return t.guessRelationships(tables) },
-		(*table).settle,
-		func(t *table) error { return t.findTargets(tables) },
+		(*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).settle, (*table).findTargets,
 	} {
-		for _, t := range tables {
+		for _, t := range p.tables {
 			if err := stage(t); err != nil {
 				return t.named(err)
 			}
 		}
 	}
-	for _, t := range tables {
+	for _, t := range p.tables {
 		t.addParts()
 	}
 	return nil
 }
 
-func (t *table) takeOptions() (err error) {
-	t.labels = append(t.labels, strings.FieldsFunc(t.given.one("label"), func(r rune) bool { return r == ':' })...)
-	t.relationshipType = t.given.one("type")
-	if err := cmp.Or(t.takeEnd("from", &t.from), t.takeEnd("to", &t.to)); err != nil {
-		return err
+// refuseHeaderFile refuses a table without rows that seems to be the header of another, whose first row would be taken for one.
+func (t *table) refuseHeaderFile() error {
+	if t.rows > 0 || t.typed != nil || t.exported {
+		return nil
 	}
+	clearly := !t.plain || strings.Contains(strings.ToLower(filepath.Base(t.Name)), "header")
+	for i, o := range t.plan.tables {
+		if namedNext := i > 0 && t.plan.tables[i-1] == t && !o.Found; o != t && (clearly || namedNext) && o.plain && o.typed == nil && len(o.columns) == len(t.columns) && !slices.Equal(o.names, t.names) && o.given.one("names")+o.given.one("header-line") == "" {
+			return fmt.Errorf("this is a header in a file of its own: leave it out, and give it with --names %q", filepath.Base(o.Name)+"="+strings.Join(t.names, ","))
+		}
+	}
+	return nil
+}
+
+func (t *table) takeOptions() (err error) {
+	t.labels = append(t.labels, t.givenLabels()...)
+	t.relationshipType, t.createsEnds = t.given.one("type"), t.given.one("ends") == "create"
+	t.use("link")
 	for _, text := range t.given["link"] {
 		if err := t.takeLink(text); err != nil {
 			return err
 		}
 	}
-	if name := t.given.one("id"); name != "" && name != none && t.from == nil {
-		t.key, err = t.required("id", name)
+	t.takeNameColumns()
+	switch name := t.given.one("id"); {
+	case name == none && t.plain:
+		t.use("id")
+	case name != "" && name != none && t.from == nil && (t.ownOption("id") || !t.listsEdges()):
+		t.use("id")
+		if err := t.takeKey(name); err != nil {
+			return err
+		}
 	}
 	t.guessNodes()
+	if t.plain && t.key == nil && t.labels != nil && t.given.one("id") == "" && !t.listsEdges() && t.mergeKey() != "" {
+		t.key = t.column(t.mergeKey())
+	}
+	return nil
+}
+
+func (t *table) takeKey(name string) error {
+	c, err := t.required("id", name)
+	if err == nil && t.key != nil && t.key != c {
+		return &OptionError{"id", name, "the header names another column as the id"}
+	}
+	t.key = c
 	return err
+}
+
+// takeNameColumns takes the columns that options name for labels and types. Each applies to the tables that have it.
+func (t *table) takeNameColumns() {
+	edges := t.listsEdges()
+	if c := t.column(t.given.one("label-column")); c != nil && (!edges || t.key != nil) {
+		t.use("label-column")
+		if c.property = ""; !slices.Contains(t.labelColumns, c) {
+			t.labelColumns = append(t.labelColumns, c)
+		}
+	}
+	if c := t.column(t.given.one("type-column")); c != nil && (edges || t.ownOption("type-column")) && (t.typeColumn == nil || t.typeColumn == c) {
+		t.use("type-column")
+		t.typeColumn, c.property = c, ""
+	}
 }
 
 func (t *table) required(option, name string) (*column, error) {
@@ -71,21 +109,38 @@ func (t *table) required(option, name string) (*column, error) {
 	return nil, &OptionError{option, name, fmt.Sprintf("the header in line %d has no such column; FILE= before the value limits an option to one file", t.layout.HeaderLine)}
 }
 
-func (t *table) takeEnd(option string, end **column) (err error) {
+func (t *table) takeEnds() error {
+	from, to := t.endColumns()
+	return cmp.Or(t.takeEnd("from", &t.from, from), t.takeEnd("to", &t.to, to))
+}
+
+// takeEnd takes COLUMN:TARGET; a column alone, whose nodes are then guessed; or a target alone, for the column that the header or
+// its name makes an end. An option for all files is for those that have the column.
+func (t *table) takeEnd(option string, end **column, likely *column) (err error) {
 	text := t.given.one(option)
 	name, target, named := strings.Cut(text, ":")
 	switch {
-	case text == "", !named && *end == nil && !t.plain:
+	case text == "", named && target != "" && t.column(name) == nil && !t.ownOption(option):
 		return nil
 	case named && target != "":
-		if *end, err = t.required(option, name); err == nil {
-			(*end).target = target
+		if *end, err = t.required(option, name); err != nil {
+			return err
 		}
-		return err
-	case named || *end == nil:
+		(*end).target = target
+	case named:
 		return &OptionError{option, text, "write COLUMN:LABEL or COLUMN:LABEL.KEY"}
+	case *end != nil:
+		(*end).target = text
+	case t.plain && t.column(text) != nil:
+		*end = t.column(text)
+	case t.plain && likely != nil:
+		*end, likely.target = likely, text
+	case t.plain && t.ownOption(option):
+		return &OptionError{option, text, "write COLUMN:LABEL or COLUMN:LABEL.KEY"}
+	default:
+		return nil
 	}
-	(*end).target = text
+	t.use(option)
 	return nil
 }
 
@@ -115,6 +170,9 @@ func (t *table) link(c *column, linkType, target string) {
 
 // settle checks that the table says all that its rows need.
 func (t *table) settle() error {
+	if t.dialect == neptune && t.from != nil && t.typeColumn == nil {
+		t.relationshipType = cmp.Or(t.relationshipType, defaultType)
+	}
 	switch {
 	case (t.from == nil) != (t.to == nil), t.from == nil && t.plain && t.relationshipType != "" && t.labels == nil:
 		return errors.New("relationships need both ends: :START_ID and :END_ID in the header, or --from and --to")
@@ -128,11 +186,55 @@ func (t *table) settle() error {
 	if t.key != nil && t.plain {
 		t.key.space = t.labels[0]
 	}
-	return t.settleProperties()
+	t.useOptions()
+	if err := t.settleProperties(); err != nil {
+		return err
+	}
+	return t.settleMerge()
+}
+
+// useOptions notes the options that take effect on what the table has turned out to be, and the columns that do not.
+func (t *table) useOptions() {
+	hasNodes := t.from == nil || t.key != nil
+	if hasNodes {
+		t.use("label")
+	} else if t.labelColumns != nil {
+		t.note("left out: the column %s, because relationships have no labels", t.labelColumns[0].name)
+	}
+	if c := t.typeColumn; t.from != nil && (c == nil || c.empty+c.nullTexts > 0 || t.Head != nil) {
+		t.use("type")
+	} else if t.from == nil && c != nil {
+		t.note("left out: the column %s, because nodes have no type", c.name)
+	}
+	if t.from != nil || t.links != nil {
+		t.use("ends")
+	}
+	if t.labelColumns != nil || slices.ContainsFunc(t.columns, func(c *column) bool { return c.typ.List || c.typ.Kind == value.KindVector }) {
+		t.use("array-delimiter")
+	}
+}
+
+// settleMerge finds the property by which --merge finds what the rows become.
+func (t *table) settleMerge() error {
+	if !t.plan.Merge {
+		return nil
+	}
+	switch c := t.column(t.mergeKey()); {
+	case c != nil && c.property != "":
+		t.use("merge")
+		t.mergeProperty = c.property
+	case t.from != nil && t.key == nil:
+	case t.key != nil && t.key.property != "":
+		t.mergeProperty = t.key.property
+	default:
+		return errors.New("the nodes have no stored id to merge them by: name a column with --merge=COLUMN")
+	}
+	return nil
 }
 
 // findTargets finds the nodes that the table's relationships refer to: among those of the import, else in the database.
-func (t *table) findTargets(tables []*table) error {
+func (t *table) findTargets() error {
+	tables := t.plan.tables
 	for _, c := range append([]*column{t.from, t.to}, t.links...) {
 		if c == nil {
 			continue
@@ -148,12 +250,32 @@ func (t *table) findTargets(tables []*table) error {
 		case at >= 0 && (tables[at].key == nil || property != "" && sheet.Fold(property) != sheet.Fold(tables[at].key.property)):
 			return fmt.Errorf("%s refers to %s, but that is not the id of %s: name the column there with --id", c.name, cmp.Or(c.target, label), tables[at].Name)
 		case at >= 0:
-			c.space = tables[at].key.space
+			other := tables[at]
+			if c.space = other.key.space; t.createsEnds {
+				c.implied = &impliedNode{other.labels, other.key.property, other.key.typ.Kind == value.KindInt}
+			}
+		case t.createsEnds:
+			t.imply(c, cmp.Or(label, defaultLabel), cmp.Or(property, "id"))
 		default:
 			t.lookUp(c, Lookup{Label: label, Property: property})
 		}
 	}
 	return nil
+}
+
+// imply makes a column create the nodes that it names. Their keys are integers if all columns that name them have integers.
+func (t *table) imply(c *column, label, property string) {
+	c.space, c.implied = label+"."+property, &impliedNode{labels: []string{label}, property: property, integer: true}
+	if t.endLabels != nil && t.endLabels[0] == label {
+		c.implied.labels = t.endLabels
+	}
+	for _, o := range t.plan.tables {
+		for _, end := range append([]*column{o.from, o.to}, o.links...) {
+			if end != nil && end.target == c.target && end.typ.Kind != value.KindInt {
+				c.implied.integer = false
+			}
+		}
+	}
 }
 
 func (t *table) lookUp(c *column, l Lookup) {
@@ -162,16 +284,14 @@ func (t *table) lookUp(c *column, l Lookup) {
 		t.plan.Lookups = append(t.plan.Lookups, l)
 	}
 	if l.Property == "" {
-		t.note("no file has the nodes of %s, so they are looked for among %s; --from and --to name a LABEL.KEY", c.name, l.Space)
+		t.note("no file has the nodes of %s, so they are looked for among %s; --from and --to name a LABEL.KEY, and --ends create creates them", c.name, l.Space)
 	}
 }
 
 func (t *table) addParts() {
-	p, rows := t.plan, Part{t.input, nodes, t.readRows}
-	if t.from != nil && t.key == nil {
-		rows.phase = relationships
-	}
-	if p.Parts = append(p.Parts, rows); len(t.links) > 0 {
+	p := t.plan
+	t.input.addParts(t.readRows, t.from != nil && t.key != nil && !t.exported, t.from != nil && t.key == nil)
+	if len(t.links) > 0 {
 		p.Parts = append(p.Parts, Part{t.input, relationships, t.readLinks})
 	}
 	if t.plain {
@@ -189,14 +309,23 @@ func (t *table) describe() string {
 		}
 		words = append(words, "--"+option, text)
 	}
-	if t.from == nil {
+	if t.from == nil && !t.labelled {
 		say("label", t.labels...)
-	} else {
+	}
+	if t.from == nil && t.labelColumns != nil {
+		say("label-column", t.labelColumns[0].name)
+	}
+	if t.from != nil {
 		if t.typeColumn == nil {
 			say("type", t.relationshipType)
+		} else {
+			say("type-column", t.typeColumn.name)
 		}
 		say("from", t.from.name, t.from.target)
 		say("to", t.to.name, t.to.target)
+	}
+	if t.createsEnds && (t.from != nil || t.links != nil) {
+		say("ends", "create")
 	}
 	if t.key != nil {
 		say("id", t.key.name)

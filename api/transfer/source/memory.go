@@ -48,6 +48,14 @@ func (m *recordMemory) next() {
 	}
 }
 
+// keep reserves memory that stays in use.
+func (m *recordMemory) keep(bytes int) error {
+	if m == nil {
+		return nil
+	}
+	return m.grow(int64(bytes))
+}
+
 // watch returns a reader that reserves memory for what is read from text.
 func (m *recordMemory) watch(text io.Reader) io.Reader {
 	if m == nil {

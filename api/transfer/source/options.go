@@ -15,26 +15,38 @@ import (
 type Option struct {
 	Name, Help string
 	choices    []string // nil if any text will do
+	applies    string   // to what, for the message that no file has that
 }
 
 // Options is the table of options.
 var Options = []Option{
-	{"format", "`FORMAT`: csv, jsonl, cypher or graphml (default: by the file's name, else by its beginning)", []string{"csv", "jsonl", "cypher", "graphml"}},
-	{"encoding", "`NAME` of the encoding, such as windows-1251 (default: UTF-8, UTF-16 or Windows-1252, as found)", nil},
-	{"delimiter", "`CHARACTER` between fields, or tab (default: as found)", nil},
-	{"array-delimiter", "`TEXT` between the items of a list (default: a semicolon)", nil},
-	{"header-line", "`NUMBER` of the line with the column names (default: the first below a title)", nil},
-	{"decimal", "decimal `MARK`: point or comma (default: as found)", []string{"point", "comma"}},
-	{"dates", "`ORDER` of dates such as 01/02/2024: dmy or mdy (default: as found)", []string{"dmy", "mdy"}},
-	{"null", "`TEXT` that means no value; may be repeated (default: NULL, null and \\N)", nil},
-	{"label", "rows are nodes with `LABEL[:LABEL]` (default: from the file's name)", nil},
-	{"id", "`COLUMN` by which relationships find these nodes, or none", nil},
-	{"link", "`COLUMN:TYPE:LABEL[.KEY]`: a relationship from each row's node to the node that the column names, or none; may be repeated", nil},
-	{"type", "rows are relationships of this `TYPE`", nil},
-	{"from", "`[COLUMN:]LABEL[.KEY]`: where a row's relationship starts", nil},
-	{"to", "`[COLUMN:]LABEL[.KEY]`: where a row's relationship ends", nil},
-	{"column", "`COLUMN:TYPE[:PROPERTY]`: a column's type, auto or ignore, and its property; may be repeated", nil},
+	{"format", "`FORMAT`: csv, edgelist, json, jsonl, cypher, graphml, parquet or xlsx (default: by the content, else by the name)",
+		[]string{"csv", "edgelist", "json", "jsonl", "cypher", "graphml", "parquet", "xlsx"}, "files that can have this format"},
+	{"encoding", "`NAME` of the encoding, such as windows-1251 (default: UTF-8, UTF-16 or Windows-1252, as found)", nil, "text files"},
+	{"delimiter", "`CHARACTER` between fields, tab, or space for any run of spaces and tabs (default: as found)", nil, "CSV"},
+	{"array-delimiter", "`TEXT` between the items of a list (default: a semicolon)", nil, "columns of labels and of lists, such as --column tags:string[]"},
+	{"header-line", "`NUMBER` of the line with the column names (default: the first below a title)", nil, "CSV and worksheets"},
+	{"names", "`NAME,NAME`: the header of a file that has none", nil, "CSV, edge lists and worksheets"},
+	{"decimal", "decimal `MARK`: point or comma (default: as found)", []string{"point", "comma"}, "numbers in the text of a table"},
+	{"dates", "`ORDER` of dates such as 01/02/2024: dmy or mdy (default: as found)", []string{"dmy", "mdy"}, "dates in the text of a table"},
+	{"null", "`TEXT` that means no value; may be repeated (default: NULL, null and \\N)", nil, "tables"},
+	{"label", "nodes get `LABEL[:LABEL]` (default: from the file's name)", nil, "nodes that a file lists; --from and --to give the labels of ends"},
+	{"label-column", "`COLUMN` or property that has the labels of the nodes", nil, "nodes with this column or property"},
+	{"id", "`COLUMN` by which relationships find these nodes, or none", nil, "tables of nodes"},
+	{"link", "`COLUMN:TYPE:LABEL[.KEY]`: a relationship from each row's node to the node that the column names, or none; may be repeated", nil, "tables of nodes"},
+	{"type", "relationships without a type of their own get this `TYPE`", nil, "relationships without a type of their own"},
+	{"type-column", "`COLUMN` or property that has the types of the relationships", nil, "relationships with this column or property"},
+	{"from", "`[COLUMN:]LABEL[.KEY]`: where a row's relationship starts", nil, "tables of relationships that have the column"},
+	{"to", "`[COLUMN:]LABEL[.KEY]`: where a row's relationship ends", nil, "tables of relationships that have the column"},
+	{"ends", "`WHAT` to do about an end of a relationship that no file has: match it in the database, or create it (default: match; create for an edge list alone)",
+		[]string{"match", "create"}, "tables with relationships"},
+	{"column", "`COLUMN:TYPE[:PROPERTY]`: a column's type, auto or ignore, and its property; may be repeated", nil, "columns, and no table has this column"},
+	{"merge", "update the nodes that have the same label and `KEY`, and the relationships between them, instead of adding them (default key: the id)", nil,
+		"nodes and relationships with this column or property, and not to scripts"},
 }
+
+// repeatable are the options of which each value counts; of the others only the last does.
+var repeatable = []string{"null", "link", "column"}
 
 // Given has the values of options by their names.
 type Given map[string][]string
@@ -45,36 +57,103 @@ type OptionError struct{ Name, Value, Why string }
 // Error implements error.
 func (e *OptionError) Error() string { return fmt.Sprintf("--%s %s: %s", e.Name, e.Value, e.Why) }
 
-// of returns the options that concern one of the files: first those for all, then its own.
-func (g Given) of(file File, files []File) (Given, error) {
-	found := Given{}
+// of returns the options that concern one of the files: first those for all, then its own. written has them with their FILE=.
+func (g Given) of(file File, files []File) (found, written Given, err error) {
+	found, written = Given{}, Given{}
 	for _, option := range Options {
-		var all, own []string
+		var all, own, scopedTexts []string
 		for _, text := range g[option.Name] {
 			name, rest, scoped := strings.Cut(text, "=")
 			switch {
 			case !scoped:
 				all = append(all, text)
 			case file.called(name):
-				own = append(own, rest)
+				own, scopedTexts = append(own, rest), append(scopedTexts, text)
 			case !slices.ContainsFunc(files, func(f File) bool { return f.called(name) }):
-				return nil, &OptionError{option.Name, text, fmt.Sprintf("%q is none of the files", name)}
+				return nil, nil, &OptionError{option.Name, text, fmt.Sprintf("%q is none of the files", name)}
 			}
 		}
-		found[option.Name] = append(all, own...)
+		found[option.Name], written[option.Name] = slices.Concat(all, own), slices.Concat(all, scopedTexts)
 		if last := found.one(option.Name); last != "" && option.choices != nil && !slices.Contains(option.choices, last) {
-			return nil, &OptionError{option.Name, last, "use one of " + strings.Join(option.choices, ", ")}
+			return nil, nil, &OptionError{option.Name, last, "use one of " + strings.Join(option.choices, ", ")}
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(g)) {
 		if _, known := found[name]; !known {
-			return nil, &OptionError{name, g.one(name), "there is no such option"}
+			return nil, nil, &OptionError{name, g.one(name), "there is no such option"}
 		}
 	}
-	return found, nil
+	return found, written, nil
 }
 
-func (f File) called(name string) bool { return name == f.Name || name == filepath.Base(f.Name) }
+// called reports whether a name is that of the file, or of a folder, archive or workbook that contains it.
+func (f File) called(name string) bool {
+	return name == f.Name || name == filepath.Base(f.Name) || name != "" && strings.Contains("/"+filepath.ToSlash(f.Name)+"/", "/"+strings.Trim(name, "/")+"/")
+}
+
+// givenValue is an option with one of its values, as the user wrote it.
+type givenValue struct{ name, text string }
+
+// use notes that an option takes effect on the file.
+func (in *input) use(name string) {
+	values := in.written[name]
+	if !slices.Contains(repeatable, name) {
+		values = values[max(0, len(values)-1):]
+	}
+	for _, text := range values {
+		in.plan.used[givenValue{name, text}] = true
+	}
+}
+
+// useAll is for a file without records, which no option is wrong for.
+func (in *input) useAll() {
+	for name := range in.written {
+		in.use(name)
+	}
+}
+
+// checkUsed refuses an option that takes effect on no file.
+func (p *Plan) checkUsed(given Given) error {
+	for _, option := range Options {
+		values := given[option.Name]
+		for i, text := range values {
+			switch {
+			case p.used[givenValue{option.Name, text}], option.Name == "merge" && text == "false":
+			case option.Name == "merge" && !isMergeKey(text) && len(p.tables)+p.graphs > 0:
+			case text == "" && option.Name != "merge":
+			case i < len(values)-1 && !slices.Contains(repeatable, option.Name) && !strings.Contains(text+values[len(values)-1], "="):
+				return &OptionError{option.Name, text, "a later value replaces it; FILE= before a value limits it to one file"}
+			default:
+				return &OptionError{option.Name, text, "it would have no effect: it applies to " + option.applies}
+			}
+		}
+	}
+	return nil
+}
+
+// merges reports whether the import merges, which it does with all its files or with none.
+func (g Given) merges() bool {
+	return slices.ContainsFunc(g["merge"], func(text string) bool { return text != "false" })
+}
+
+func isMergeKey(text string) bool { return text != "" && text != "true" && text != "false" }
+
+// mergeKey returns the column or property that --merge names for the file, or "".
+func (in *input) mergeKey() string {
+	if key := in.given.one("merge"); isMergeKey(key) {
+		return key
+	}
+	return ""
+}
+
+func (in *input) givenLabels() []string {
+	return append([]string(nil), strings.FieldsFunc(in.given.one("label"), func(r rune) bool { return r == ':' })...)
+}
+
+// ownOption reports whether an option was given for this table alone.
+func (in *input) ownOption(name string) bool {
+	return in.given.one(name) != "" && !in.member && (len(in.plan.tables) == 1 || in.given.one(name) != in.written.one(name))
+}
 
 // one returns the last value of an option, "" if it has none.
 func (g Given) one(name string) string {
@@ -89,14 +168,21 @@ func (g Given) layout() (l sheet.Layout, err error) {
 	switch text := g.one("delimiter"); {
 	case strings.EqualFold(text, "tab"), text == `\t`:
 		l.Separator = '\t'
+	case strings.EqualFold(text, "space"), text == " ":
+		l.Separator = sheet.Spaces
 	case len(text) > 1, strings.ContainsAny(text, "\" \r\n"):
-		return l, &OptionError{"delimiter", text, "use tab, or one ASCII character other than a quote or a space"}
+		return l, &OptionError{"delimiter", text, "use tab, space, or one ASCII character other than a quote"}
 	case text != "":
 		l.Separator = text[0]
 	}
 	if text := g.one("header-line"); text != "" {
 		if l.HeaderLine, err = strconv.Atoi(text); err != nil || l.HeaderLine < 1 {
 			return l, &OptionError{"header-line", text, "use a number from 1"}
+		}
+	}
+	if text := g.one("names"); text != "" {
+		if l.Names, err = sheet.SplitNames(text); err != nil {
+			return l, &OptionError{"names", text, "write the names as a line of CSV: " + err.Error()}
 		}
 	}
 	return l, nil

@@ -1,13 +1,11 @@
 package source
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -23,6 +21,13 @@ type File struct {
 	Open func() (io.ReadCloser, error)
 	// Head is set for a stream, which can be opened only once. It reads the beginning, and then fails with ErrHeadEnd.
 	Head func() (io.ReadCloser, error)
+	// Table is set instead of Open for a file that the caller has decoded.
+	Table *Table
+	// Found marks a file that the user has not named, but its folder or archive. Unless its name says that it holds data, it is
+	// left out with a note where another would be refused.
+	Found bool
+	// LeftOut is set instead of Open for a file that is only to be listed as left out, and says why.
+	LeftOut string
 }
 
 // ErrHeadEnd ends the head of a stream.
@@ -46,7 +51,15 @@ type Plan struct {
 	// Notes tell what was decided about the files.
 	Notes []string
 
+	// Merge says that nodes and relationships update those that the database has under their keys.
+	Merge bool
+
 	memory *recordMemory
+	tables []*table
+	// files counts all of them, graphs those of GraphML and of APOC's JSON.
+	files, graphs int
+	leftOut       int // files
+	used          map[givenValue]bool
 }
 
 // Lookup asks for the keys of nodes in the database.
@@ -90,7 +103,12 @@ func (p Part) Look(sink Sink) error {
 type input struct {
 	File
 	given Given
-	plan  *Plan
+	// written has the values of given as the user wrote them, with their FILE=.
+	written Given
+	plan    *Plan
+	// member is set for one of several tables in a file.
+	member           bool
+	declaredEncoding string
 }
 
 // NewPlan is NewPlanWithin without a bound on memory.
@@ -99,78 +117,91 @@ func NewPlan(files []File, given Given) (*Plan, error) { return NewPlanWithin(fi
 // NewPlanWithin reads the files as far as is needed to know how to import them. Now and when its parts are read, one at a
 // time, grow is asked for the memory of a record before it is parsed. Its error ends the reading.
 func NewPlanWithin(files []File, given Given, grow func(bytes int64) error) (*Plan, error) {
-	p := &Plan{memory: newRecordMemory(grow)}
-	var tables []*table
-	scripts := firstScripts
+	p := &Plan{memory: newRecordMemory(grow), files: len(files), used: map[givenValue]bool{}, Merge: given.merges()}
 	for _, file := range files {
-		own, err := given.of(file, files)
-		if err != nil {
+		in := &input{File: file, plan: p}
+		var err error
+		if in.given, in.written, err = given.of(file, files); err != nil {
 			return nil, err
 		}
-		in := &input{file, own, p}
-		format, start, err := in.format()
-		if err != nil {
+		if err := in.add(); err != nil {
 			return nil, err
 		}
-		switch format {
-		case "":
-			in.note("the file is empty")
-		case "cypher":
-			p.Parts = append(p.Parts, Part{in, scripts, p.readScript})
-			continue
-		case "graphml":
-			p.Parts = append(p.Parts, Part{in, nodes, p.readGraphML})
-		case "jsonl":
-			p.Parts = append(p.Parts, in.jsonParts(start)...)
-		case "csv":
-			tables = append(tables, &table{input: in})
-		}
-		scripts = lastScripts
 	}
-	if err := p.addTables(tables, given); err != nil {
+	if p.leftOut > 0 && p.leftOut == len(files) {
+		return nil, fmt.Errorf("none of the files can be imported: %.500s", strings.Join(p.Notes, "; "))
+	}
+	if err := p.addTables(); err != nil {
+		return nil, err
+	}
+	if err := p.checkUsed(given); err != nil {
 		return nil, err
 	}
 	slices.SortStableFunc(p.Parts, func(a, b Part) int { return cmp.Compare(a.phase, b.phase) })
 	return p, nil
 }
 
-var (
-	extensions = map[string]string{
-		".csv": "csv", ".tsv": "csv", ".jsonl": "jsonl", ".ndjson": "jsonl", ".json": "jsonl",
-		".cypher": "cypher", ".cql": "cypher", ".cyp": "cypher", ".graphml": "graphml", ".xml": "graphml",
-	}
-	scriptStart = regexp.MustCompile(`^(?i://|/\*|:begin\b|(create|merge|match|unwind|call|with|drop|foreach)[\s(])`)
-)
-
-// startBytes is how much of a file shows its format.
-const startBytes = 4 << 10
-
-// format returns the file's format, "" if it is empty, and its beginning.
-func (in *input) format() (format string, start []byte, err error) {
-	err = in.look(func(text io.Reader) (err error) {
-		start, err = io.ReadAll(io.LimitReader(text, startBytes))
-		if bytes.HasPrefix(start, []byte("PK\x03\x04")) {
-			return errors.New("this is a workbook or a ZIP archive: save each sheet as CSV, or unpack it")
-		}
+// add adds the file to the plan.
+func (in *input) add() error {
+	p := in.plan
+	switch {
+	case in.LeftOut != "":
+		in.leaveOut(in.LeftOut)
+		return nil
+	case in.Table != nil:
+		t, err := in.typedTable()
+		p.tables = append(p.tables, t)
 		return err
-	})
-	whole := len(start) < startBytes
-	switch start = bytes.TrimSpace(start); {
-	case err != nil, whole && len(start) == 0:
-		return "", nil, err
-	case bytes.HasPrefix(start, []byte("{")):
-		format = "jsonl"
-	case bytes.HasPrefix(start, []byte("<")):
-		format = "graphml"
-	case scriptStart.Match(start):
-		format = "cypher"
 	}
-	return cmp.Or(in.given.one("format"), FormatOf(in.Name), format, "csv"), start, nil
+	format, start, err := in.format()
+	if in.Found && FormatOf(in.Name) == "" && in.given.one("format") == in.written.one("format") && in.leaveOutUnclear(err) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	in.use("encoding")
+	switch format {
+	case "":
+		in.note("the file is empty")
+		in.useAll()
+	case "cypher":
+		scripts := firstScripts
+		if len(p.tables)+p.graphs > 0 {
+			scripts = lastScripts
+		}
+		p.Parts = append(p.Parts, Part{in, scripts, in.readScript})
+	case "graphml":
+		return in.addGraphML(start)
+	case "jsonl":
+		return in.addJSON()
+	case "edgelist":
+		p.tables = append(p.tables, &table{input: in, edgeListed: true, names: edgeListNames(start)})
+	default:
+		p.tables = append(p.tables, &table{input: in})
+	}
+	return nil
 }
 
-// FormatOf returns the format that a file's name stands for, or "".
-func FormatOf(name string) string {
-	return extensions[filepath.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))]
+// leaveOutUnclear leaves out a file whose name does not say that it holds data, unless its content does. err is that of
+// recognizing it.
+func (in *input) leaveOutUnclear(err error) bool {
+	var other foreign
+	switch {
+	case errors.As(err, &other):
+		in.leaveOut(other.Error())
+	case !slices.Contains(neutralExtensions, extension(in.Name)):
+		in.leaveOut("its name is not that of a file of data; name it by itself to import it")
+	case errors.Is(err, errUnclear):
+		in.leaveOut(errUnclear.Error() + "; name it by itself to import it")
+	default:
+		return false
+	}
+	return true
+}
+
+func (in *input) leaveOut(why string) {
+	in.plan.leftOut++
+	in.plan.addNote(fmt.Sprintf("left out: %s: %s", in.Name, why))
 }
 
 // look reads the file, or the head of a stream.
@@ -185,12 +216,15 @@ func (in *input) look(read func(text io.Reader) error) error {
 }
 
 func (in *input) with(open func() (io.ReadCloser, error), read func(text io.Reader) error) error {
+	if in.Table != nil {
+		return in.named(read(nil))
+	}
 	raw, err := open()
 	if err != nil {
-		return err
+		return in.named(err)
 	}
 	defer raw.Close()
-	text, err := sheet.Decode(raw, in.given.one("encoding"), func(note string) { in.note("%s", note) })
+	text, err := sheet.Decode(raw, cmp.Or(in.given.one("encoding"), in.declaredEncoding), func(note string) { in.note("%s", note) })
 	if err == nil {
 		err = read(in.plan.memory.watch(text))
 	}
@@ -215,9 +249,16 @@ func (in *input) named(err error) error {
 const maxNotes = 1000
 
 func (in *input) note(format string, args ...any) {
-	note := in.titled(fmt.Sprintf(format, args...))
-	if len(in.plan.Notes) < maxNotes && !slices.Contains(in.plan.Notes, note) {
-		in.plan.Notes = append(in.plan.Notes, note)
+	in.plan.addNote(in.titled(fmt.Sprintf(format, args...)))
+}
+
+func (p *Plan) addNote(note string) {
+	switch {
+	case len(p.Notes) > maxNotes || slices.Contains(p.Notes, note):
+	case len(p.Notes) == maxNotes:
+		p.Notes = append(p.Notes, "there are more notes, which may tell of more that is left out: import fewer files at once to see them")
+	default:
+		p.Notes = append(p.Notes, note)
 	}
 }
 

@@ -17,41 +17,76 @@ import (
 // each reads the rows of the table.
 func (t *table) each(text io.Reader, row func(line int, cells []sheet.Cell) error, bad func(*record.Fault) error) error {
 	t.plan.memory.separatesItems(t.separator)
+	if t.typed != nil {
+		return t.eachTyped(text, row, bad)
+	}
 	r, err := sheet.Open(text, t.layout)
-	if err == nil && len(r.Header) != len(t.columns) {
+	if err != nil {
+		return err
+	}
+	if len(r.Header) != len(t.columns) {
 		return fmt.Errorf("the header in line %d has changed while the file was read", r.Line)
 	}
+	return t.eachOf(r, row, bad)
+}
+
+func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) error, bad func(*record.Fault) error) (err error) {
+	ended := false // the last row of an export has been read
 	for ; err == nil; t.plan.memory.next() {
 		var cells []sheet.Cell
 		if cells, err = r.Next(); err == nil {
+			if t.marked && cells[t.id.at].Quoted {
+				if ended = true; r.Unterminated { // its last cell may be cut
+					return bad(record.Faultf(r.Line, 0, "the export is incomplete: its last line has no end"))
+				}
+			}
 			err = row(r.Line, cells)
 		} else if fault, ok := err.(*record.Fault); ok {
 			err = bad(fault)
 		}
+	}
+	if err == io.EOF && t.marked && !ended {
+		return bad(cutFault(r.Line - 1))
 	}
 	return err
 }
 
 // readRows gives a record for each row.
 func (t *table) readRows(text io.Reader, sink Sink) error {
-	var r record.Record
-	name := t.linkSpace()
+	var r, end record.Record
+	name, row := t.linkSpace(), 0
 	return t.each(text, func(line int, cells []sheet.Cell) error {
 		r.Reset(record.Node, line)
-		r.Table = name
-		return give(sink, &r, t.convert(&r, cells))
+		row++
+		r.Table, r.Row, r.MergeKey = name, row, t.mergeProperty
+		if fault := t.convert(&r, cells); fault != nil {
+			return sink.Fault(fault)
+		}
+		if r.Kind == record.Relationship && t.createsEnds && r.From.Text != "" && r.To.Text != "" {
+			if err := t.from.implied.give(sink, &end, line, r.From); err != nil {
+				return err
+			}
+			if err := t.to.implied.give(sink, &end, line, r.To); err != nil {
+				return err
+			}
+		}
+		return sink.Record(&r)
 	}, sink.Fault)
 }
 
 // readLinks gives the relationships of each row's node. readRows has told of the bad lines.
 func (t *table) readLinks(text io.Reader, sink Sink) error {
-	var r record.Record
-	name := t.linkSpace()
+	var r, end record.Record
+	name, row := t.linkSpace(), 0
 	return t.each(text, func(line int, cells []sheet.Cell) error {
+		row++
 		for _, c := range t.links {
 			r.Reset(record.Relationship, line)
-			if r.Table, r.To, r.Names = name, t.keyIn(c, cells), append(r.Names, c.linkType); r.To.Text == "" {
+			if r.Table, r.Row, r.To, r.Names = name, row, t.keyIn(c, cells), append(r.Names, c.linkType); r.To.Text == "" {
 				continue
+			}
+			if err := c.implied.give(sink, &end, line, r.To); err != nil {
+				return err
 			}
 			if err := sink.Record(&r); err != nil {
 				return err
@@ -59,6 +94,32 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 		}
 		return nil
 	}, func(*record.Fault) error { return nil })
+}
+
+// impliedNode describes the nodes that a column names and no file has.
+type impliedNode struct {
+	labels   []string
+	property string // "" if the key is not stored
+	integer  bool
+}
+
+// give gives the node with a key, in a record that it reuses. A nil impliedNode gives none.
+func (n *impliedNode) give(sink Sink, r *record.Record, line int, key record.Key) error {
+	if n == nil {
+		return nil
+	}
+	r.Reset(record.Node, line)
+	r.Implied, r.Key, r.Names, r.MergeKey = true, key, append(r.Names, n.labels...), n.property
+	v := value.String(key.Text)
+	if n.integer {
+		if number, err := strconv.ParseInt(key.Text, 10, 64); err == nil {
+			v = value.Int(number)
+		}
+	}
+	if n.property != "" {
+		r.Set(n.property, v)
+	}
+	return sink.Record(r)
 }
 
 // linkSpace returns a name of the table that no other has; "" if it has no links.
@@ -75,8 +136,9 @@ func (t *table) convert(r *record.Record, cells []sheet.Cell) *record.Fault {
 		return takeSchema(r, statement)
 	}
 	for _, c := range t.columns {
-		if c.name == "" && cells[c.at].Text != "" {
-			return record.Faultf(r.Line, c.at+1, "%.40q stands in a column that has no name in line %d", cells[c.at].Text, t.layout.HeaderLine)
+		if c.unnamed && c.property == "" && cells[c.at].Text != "" {
+			return record.Faultf(r.Line, c.at+1, "%.40q stands in a column that has no name in line %d: say --column %s:auto:NAME or --column %[3]s:ignore",
+				cells[c.at].Text, t.layout.HeaderLine, c.name)
 		}
 	}
 	take := t.takeNode
@@ -95,9 +157,15 @@ func (t *table) takeNode(r *record.Record, cells []sheet.Cell) *record.Fault {
 			return record.Faultf(r.Line, r.Key.Column, "%s is empty, but it is the node's id", t.key.name)
 		}
 	}
-	r.Names = append(r.Names, t.labels...)
+	if !t.labelled {
+		r.Names = append(r.Names, t.labels...)
+	}
+	separator := t.separator
+	if t.dialect == apocCSV {
+		separator = ":"
+	}
 	for _, c := range t.labelColumns {
-		r.Names = appendLabels(r.Names, t.cell(c, cells), t.separator)
+		r.Names = appendLabels(r.Names, t.cell(c, cells), separator)
 	}
 	return nil
 }
@@ -131,7 +199,7 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 		if t.isNull(c, cells[c.at]) {
 			continue
 		}
-		v, err := c.typ.Parse(t.text(cells[c.at].Text), t.separator, c.plain)
+		v, err := t.parse(c, cells[c.at].Text)
 		switch {
 		case err != nil && c.declared:
 			return record.Faultf(r.Line, c.at+1, "%s: %v", c.name, err)
@@ -145,17 +213,41 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 	return nil
 }
 
+// parse returns the value of a cell that is not null.
+func (t *table) parse(c *column, text string) (value.Value, error) {
+	switch {
+	case t.typed != nil && !c.declared:
+		return t.typedProperty(c, t.values[c.at]), nil
+	case t.typed != nil && t.values[c.at].Kind() == value.KindList:
+		return c.typ.Parse(text, itemSeparator, c.plain)
+	case t.dialect == neptune && c.typ.List && strings.Contains(text, `\`):
+		return t.parseNeptuneList(c, text)
+	case t.dialect == apocCSV && c.json > 0 && c.json == c.tally.Cells() && !c.spelled:
+		return record.Type{}.Parse(text, t.separator, nil)
+	}
+	return c.typ.Parse(t.text(text), t.separator, c.plain)
+}
+
 // isNull reports whether a cell has no value. As for neo4j-admin, "" and NULL are texts in a column of strings under its header.
 func (t *table) isNull(c *column, cell sheet.Cell) bool {
-	exact := !t.plain && c.typ.Kind == value.KindString
+	if t.typed != nil && !c.declared && c.property != "" {
+		return t.values[c.at].IsNull() || slices.Contains(t.nulls, cell.Text)
+	}
+	if t.quotesText && !cell.Quoted && cell.Text == missingInR && t.given["null"] == nil {
+		return true
+	}
+	exact := (!t.plain || t.typed != nil) && c.typ.Kind == value.KindString
 	if cell.Quoted && !exact {
 		cell.Text = strings.TrimSpace(cell.Text)
 	}
 	if cell.Text == "" {
-		return !exact || !cell.Quoted || c.typ.List || t.exported
+		return !exact || !cell.Quoted || c.typ.List || t.exported || t.dialect == apocCSV
 	}
 	return slices.Contains(t.nulls, cell.Text) && (!exact || t.given["null"] != nil)
 }
+
+// missingInR is how R writes a missing value. It puts texts in quotes.
+const missingInR = "NA"
 
 // cell returns the text in a column that the table may lack.
 func (t *table) cell(c *column, cells []sheet.Cell) string {

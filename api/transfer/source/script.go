@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -14,23 +15,71 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
+var (
+	// shellWords are the lines of neo4j-shell in a dump of APOC, which have no semicolon.
+	shellWords = regexp.MustCompile(`^(?i:(?:BEGIN|COMMIT|SCHEMA AWAIT)[ \t]*(?:\r?\n\s*|$))+`)
+	// rowsParameter sets the rows of the next statement in a dump of APOC.
+	rowsParameter = regexp.MustCompile(`^:param rows => \[`)
+)
+
+// scriptReader turns the statements of a script into records.
+type scriptReader struct {
+	*input
+	translator
+	sink   Sink
+	record record.Record
+	rows   string // the value of $rows
+}
+
 // readScript reads Cypher statements. Steps take the place of the transactions that a dump asks for.
-func (p *Plan) readScript(text io.Reader, sink Sink) error {
-	var r record.Record
-	for statements := script.NewReader(text); ; p.memory.next() {
+func (in *input) readScript(text io.Reader, sink Sink) error {
+	reader := &scriptReader{input: in, translator: translator{indexes: map[string]bool{}}, sink: sink}
+	marks := watchScript(text)
+	for statements := script.NewReader(marks); ; {
 		s, err := statements.Next()
 		switch {
+		case err == io.EOF && marks.unpaired():
+			return sink.Fault(cutFault(marks.lines))
 		case err != nil:
 			return err
 		case !s.Command:
-			r.Reset(record.Statement, s.Line)
-			if err := give(sink, &r, takeStatement(&r, s.Text, s.Column)); err != nil {
+			if err := reader.statement(s); err != nil {
 				return err
 			}
+		case rowsParameter.MatchString(s.Text):
+			reader.rows = s.Text[strings.IndexByte(s.Text, '['):]
 		case !strings.EqualFold(s.Text, ":begin") && !strings.EqualFold(s.Text, ":commit"):
 			return fmt.Errorf("line %d: the command %.20s is not supported in an import: run the script with nexus shell", s.Line, strings.Fields(s.Text)[0])
 		}
+		if reader.rows == "" {
+			in.plan.memory.next()
+		}
 	}
+}
+
+func (r *scriptReader) statement(s script.Statement) error {
+	if words := shellWords.FindString(s.Text); words != "" {
+		s.Text, s.Line, s.Column = s.Text[len(words):], s.Line+strings.Count(words, "\n"), 1
+	}
+	if s.Text == "" {
+		return nil
+	}
+	if rest, found := strings.CutPrefix(s.Text, "UNWIND $rows AS "); found && r.rows != "" {
+		s.Text, r.rows = "UNWIND "+r.rows+" AS "+rest, ""
+	}
+	translated, why := r.translate(s.Text)
+	if why != "" {
+		r.note("left out: line %d, %.80q: %s", s.Line, s.Text, why)
+	}
+	for _, whole := range translated {
+		for _, text := range divideUnwind(whole) {
+			r.record.Reset(record.Statement, s.Line)
+			if err := give(r.sink, &r.record, takeStatement(&r.record, text, s.Column)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // takeStatement checks a statement that begins at a column of the record's line.

@@ -73,7 +73,7 @@ func TestTable_AsPeopleSaveIt(t *testing.T) {
 var readings = []struct{ text, options, want string }{
 	{"a;b\nx;1,234\n", "", `refused: items, line 2, column 2: b: "1,234" may have a decimal mark`},
 	{"a;b\nx;1,234\n", "decimal=comma", "b:double=1.234"},
-	{"a;b\n0,5;1.234\n", "", "a:double=0.5 b:long=1234"},
+	{"a;b\n0,5;1.234\n", "", `b: "1.234" may have a decimal mark`},
 	{"a,b\nx,1.234\n", "", "b:double=1.234"},
 	{"a,b\nx,01/02/2024\n", "", "may begin with the day or with the month"},
 	{"a,b\nx,01/02/2024 12:30 AM\n", "dates=mdy", "b:localdatetime=2024-01-02T00:30:00"},
@@ -102,7 +102,7 @@ var readings = []struct{ text, options, want string }{
 	{`{"type":"schema","statement":"MATCH (n) DELETE n"}`, "", "neither an index nor a constraint"},
 	{":begin\nCREATE (); RETURN x;\n:commit\n", "", "[CREATE ()]\nline 2, column 19"},
 	{"CREATE ();\n:rollback\n", "", "refused: items: line 2: the command :rollback"},
-	{`<graphml><key id="w" for="edge" attr.type="int"><default>1</default></key><graph><node id="a"/><edge source="a" target="a"/></graph></graphml>`, "", "[]a\n[RELATED]a>a w:long=1\n"},
+	{`<graphml><key id="w" for="edge" attr.type="int"><default>1</default></key><graph><node id="a"/><edge source="a" target="a"/></graph></graphml>`, "", "[]a id:string=a\n[RELATED]a>a w:long=1\n"},
 }
 
 func TestPlan_ReadsOrNamesTheCause(t *testing.T) {

@@ -1,8 +1,12 @@
 package source
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"io"
+	"math/bits"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -17,85 +21,232 @@ var styled = []value.Kind{value.KindInt, value.KindFloat, value.KindDate, value.
 // totals are the words with which a row of totals begins.
 var totals = []string{"total", "totals", "grandtotal", "sum", "summe", "gesamt"}
 
+// directions are the values of the column Type in Gephi's tables of edges.
+var directions = []string{"directed", "undirected", "mixed", "mutual"}
+
+// findings count what the cells of a column show beside their type.
+type findings struct {
+	empty, nullTexts, directions, json int
+	echoes                             int    // of the column's name
+	kinds                              uint32 // of typed cells, a bit for each
+}
+
 // survey reads the header, and all rows if the type or the style of a column depends on them.
-func (t *table) survey() (err error) {
+func (t *table) survey() error {
+	t.use("null")
+	read := t.surveyText
+	if t.typed != nil {
+		read = func(text io.Reader) error {
+			if err := t.readHeader(t.names, nil); err != nil {
+				return err
+			}
+			return t.tally(func(row rowFunc) error { return t.eachTyped(text, row, ignoreFault) })
+		}
+	}
+	switch err := t.look(read); {
+	case err != nil:
+		return err
+	case t.columns == nil:
+		return errors.New("the beginning of the stream has no header")
+	case t.rows == 0 && t.Head == nil:
+		t.note("the table has no rows")
+	}
+	return t.named(cmp.Or(t.checkHeader(), t.settleTypes()))
+}
+
+func (t *table) surveyText(text io.Reader) (err error) {
 	if t.layout, err = t.given.layout(); err != nil {
 		return err
 	}
-	var r *sheet.Reader
-	err = t.look(func(text io.Reader) (err error) {
-		if r, err = sheet.Open(text, t.layout); err != nil {
-			return err
+	for _, name := range []string{"delimiter", "header-line", "names", "decimal", "dates"} {
+		t.use(name)
+	}
+	if t.edgeListed {
+		t.layout.Separator = cmp.Or(t.layout.Separator, sheet.Spaces)
+		if t.layout.Names == nil && t.layout.HeaderLine == 0 {
+			t.layout.Names = t.names
 		}
-		if err := t.readHeader(r); err != nil {
-			return err
-		}
-		return t.tally(r)
-	})
-	switch {
-	case err != nil:
+	}
+	r, err := sheet.Open(text, t.layout)
+	if err != nil {
 		return err
-	case r == nil:
-		return errors.New("the beginning of the stream has no header")
-	case r.Joined > 0:
+	}
+	t.layout.Separator, t.layout.HeaderLine, t.names = r.Separator, r.Line, r.Header
+	if err := t.readHeader(r.Header, r.HeaderQuoted); err != nil {
+		return err
+	}
+	err = t.tally(func(row rowFunc) error { return t.eachOf(r, row, ignoreFault) })
+	if r.Joined > 0 {
 		t.note("%d rows, from line %d on, have a text with a comma but no quotes: there a comma before a space is read as text", r.Joined, r.FirstJoined)
 	}
-	return t.named(t.settleTypes())
+	return err
 }
 
-func (t *table) tally(r *sheet.Reader) error {
+type rowFunc = func(line int, cells []sheet.Cell) error
+
+func ignoreFault(*record.Fault) error { return nil }
+
+func (t *table) tally(each func(rowFunc) error) error {
 	open := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool {
+		if c == t.typeColumn {
+			return t.given.one("type") == ""
+		}
 		return c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind)
 	})
-	for first, line := "", 0; len(open) > 0 || t.plain; t.plan.memory.next() {
-		cells, err := r.Next()
-		if _, bad := err.(*record.Fault); bad {
-			continue
-		} else if err != nil {
-			if slices.Contains(totals, sheet.Fold(first)) {
-				t.note("line %d begins with %q, and is read like any other: delete it if it holds totals", line, first)
-			}
-			return err
+	for _, c := range open {
+		c.tally.Hints = sheet.Hints{
+			Exact: t.dialect != neo4jAdmin || t.edgeListed && t.given.one("decimal") == "",
+			Given: t.given.style(), CommaSeparated: t.layout.Separator == ',',
 		}
-		first, line = cells[0].Text, r.Line
+	}
+	types, first, last, matrix := t.column("type"), "", 0, 0
+	err := each(func(line int, cells []sheet.Cell) error {
+		if t.rows++; len(open) == 0 && !t.plain {
+			return io.EOF
+		}
+		if first, last = cells[0].Text, line; t.rows < len(t.names) && first == t.names[t.rows] {
+			matrix++
+		}
 		for _, c := range open {
-			switch text := strings.TrimSpace(cells[c.at].Text); {
-			case text == "" || slices.Contains(t.nulls, text):
-			case c.typ.List:
-				for item := range strings.SplitSeq(t.text(text), t.separator) {
-					c.tally.Add(r.Line, item)
-				}
-			default:
-				c.tally.Add(r.Line, text)
+			if t.tallyCell(c, line, cells[c.at]); cells[c.at].Text == c.name {
+				c.echoes++
 			}
+		}
+		if types != nil && slices.Contains(directions, strings.ToLower(cells[types.at].Text)) {
+			types.directions++
+		}
+		return nil
+	})
+	if slices.Contains(totals, sheet.Fold(first)) {
+		t.note("line %d begins with %q, and is read like any other: delete it if it holds totals", last, first)
+	}
+	if matrix > 1 && matrix == t.rows && matrix == len(t.names)-1 && t.names[0] == "" && t.names[1] != "0" && t.given.one("label") == "" {
+		return errors.New("this is an adjacency matrix, which is not read: save it as a list of edges, or say --label to get a node for each row")
+	}
+	return err
+}
+
+func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
+	switch text := strings.TrimSpace(cell.Text); {
+	case text == "":
+		c.empty++
+	case slices.Contains(t.nulls, text), t.quotesText && text == missingInR && t.isNull(c, cell):
+		c.nullTexts++
+	case t.typed != nil && !c.declared:
+		c.kinds |= 1 << t.values[c.at].Kind()
+	case t.dialect == apocCSV && isAPOCValue(text):
+		c.json++
+		c.tally.Add(line, text)
+	case c.typ.List:
+		for item := range strings.SplitSeq(t.text(text), t.separator) {
+			c.tally.Add(line, item)
+		}
+	default:
+		c.tally.Add(line, text)
+	}
+}
+
+const headerAdvice = "give the names with --names, or name the line of the header with --header-line"
+
+// checkHeader refuses a first row that was taken for the header and seems to be something else.
+func (t *table) checkHeader() error {
+	if !t.plain || t.typed != nil && !t.worksheet || t.edgeListed || t.given.one("header-line")+t.given.one("names") != "" {
+		return nil
+	}
+	if first := t.names[0]; len(t.names) == 1 && t.typed == nil && FormatOf(t.Name)+t.given.one("format")+t.given.one("delimiter") == "" && !oneName.MatchString(first) {
+		return fmt.Errorf("the format is unknown: line %d has %.40q, and no columns. If it is a table, say --format csv, --format edgelist or --delimiter", t.layout.HeaderLine, first)
+	}
+	if len(t.names) == 1 && t.typed == nil && strings.Contains(t.names[0], " ") && t.given.one("delimiter") == "" {
+		t.note("the table has one column, %.40q; --delimiter space divides it", t.names[0])
+	}
+	years := 0
+	for _, name := range t.names {
+		if year.MatchString(name) {
+			years++
+		}
+	}
+	for at, name := range t.names {
+		if t.names[0] != "" && (at == 0 && strings.Trim(name, "0123456789.-") == "" || !(years > 1 && year.MatchString(name)) && t.columns[at].fits(name)) {
+			return record.Faultf(t.layout.HeaderLine, at+1, "%.40q looks like data, not like a column's name: %s", name, headerAdvice)
 		}
 	}
 	return nil
 }
 
-// settleTypes gives each column its style: the one that was given, else its own, else that of the other columns.
-func (t *table) settleTypes() error {
-	var file sheet.Style
-	for _, c := range t.columns {
-		if own := c.tally.Evidence(); c.tally.Kind(own) != value.KindString {
-			file = file.Or(own)
-		}
+var (
+	oneName     = regexp.MustCompile(`^[\pL_][\pL\pN_.-]*(?::[\w\[\]]+)?$`)
+	mailAddress = regexp.MustCompile(`^[\w.+-]+@[\w-]+\.[\w.-]+$`)
+	// year is the name of a column in a table that has one for each year.
+	year = regexp.MustCompile(`^(?:19|20)\d\d$`)
+)
+
+// fits reports whether the column's name is one of its frequent values, a mail address, or a number, a date or a truth value like
+// the others.
+func (c *column) fits(text string) bool {
+	if text == "" {
+		return false
 	}
+	if len(text) > 3 && c.echoes > 1 && 10*c.echoes >= c.tally.Cells() || mailAddress.MatchString(text) {
+		return true
+	}
+	var alone sheet.Tally
+	alone.Add(1, text)
+	own, kind := alone.Kind(sheet.Style{}), c.tally.Kind(c.tally.Evidence())
+	if c.kinds != 0 {
+		kind = c.typedKind()
+	}
+	isNumber := func(k value.Kind) bool { return k == value.KindInt || k == value.KindFloat }
+	return own != value.KindString && (own == kind || isNumber(own) && isNumber(kind))
+}
+
+// typedKind returns the kind of all typed cells; that of strings if they differ, or are lists or objects.
+func (c *column) typedKind() value.Kind {
+	kind := value.Kind(bits.TrailingZeros32(c.kinds))
+	if bits.OnesCount32(c.kinds) != 1 || kind == value.KindList || kind == value.KindMap {
+		return value.KindString
+	}
+	return kind
+}
+
+// settleTypes gives each column its type and its style: the one that was given, else its own. No column depends on another.
+func (t *table) settleTypes() error {
 	for _, c := range t.columns {
-		style := t.given.style().Or(c.tally.Evidence()).Or(file)
-		if c.plain = style.Plain; !c.declared {
-			c.typ = record.Type{Kind: c.tally.Kind(style)}
+		if c.unnamed && c.property != "" && c.empty < t.rows {
+			t.note("column %d has no name, so its property is %s; --column %[2]s:auto:NAME names it, and --column %[2]s:ignore leaves it out", c.at+1, c.name)
 		}
-		if !c.declared && c.typ.Kind == value.KindFloat && c.tally.AllWhole() {
-			t.note("%s is a double, because its whole numbers are written like 12.0; --column %[1]s:long reads them as integers", c.name)
+		if c.nullTexts > 0 && t.given["null"] == nil && t.plain {
+			t.note("%s has no value in %d cells that say NULL, \\N or, from R, NA; --null '' keeps them as text", c.name, c.nullTexts)
+		}
+		style := t.given.style().Or(c.tally.Evidence())
+		switch c.plain = style.Plain; {
+		case t.typed != nil && !c.declared:
+			c.typ, c.plain = record.Type{Kind: c.typedKind()}, sheet.Style{Decimal: '.'}.Plain
+			continue
+		case t.typed != nil && slices.Contains(styled, c.typ.Kind):
+			t.use("decimal")
+			t.use("dates")
+		case !c.declared:
+			c.typ = record.Type{Kind: c.tally.Kind(style)}
+			t.noteType(c, style)
 		}
 		if c.typ.Kind == value.KindString {
-			if why := c.tally.WhyText(); why != "" {
-				t.note("%s is text, because %s", c.name, why)
-			}
-		} else if line, why := c.tally.Doubt(style, t.layout.Separator == ';' && (t.plain || c.typ.Kind == value.KindInt)); line > 0 {
+			continue
+		}
+		if line, why := c.tally.Doubt(style, t.layout.Separator == ';' && (t.plain || c.typ.Kind == value.KindInt)); line > 0 {
 			return record.Faultf(line, c.at+1, "%s: %s", c.name, why)
 		}
 	}
 	return nil
+}
+
+// noteType tells of a guess that may surprise.
+func (t *table) noteType(c *column, style sheet.Style) {
+	switch likely, why := c.tally.Withheld(style); {
+	case why != "":
+		t.note("%s is text, because %s; --column %[1]s:%[3]s converts it", c.name, why, record.Type{Kind: likely})
+	case c.typ.Kind == value.KindFloat && c.tally.AllWhole():
+		t.note("%s is a double, because its whole numbers are written like 12.0; --column %[1]s:long reads them as integers", c.name)
+	case c.typ.Kind == value.KindString && c.tally.WhyText() != "":
+		t.note("%s is text, because %s", c.name, c.tally.WhyText())
+	}
 }

@@ -1,0 +1,87 @@
+package rest
+
+import (
+	"bytes"
+	"encoding/csv"
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/transfer/record"
+)
+
+// TestIngest runs under the limits of the default plan.
+func TestIngest(t *testing.T) {
+	cluster := apitest.Start(t, 1)
+	node := cluster.Leader(t)
+	cluster.Operator(t, node)
+	server, err := New(Config{Service: node.Service, MaxBodyBytes: 512 << 10, Agents: agentsOf(node.Service)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, test := range map[string]func(*testing.T, *world){
+		"Merge": testMerge, "MergeResumes": testMergeResumes, "EdgeList": testEdgeList, "CutExport": testCutExport,
+	} {
+		t.Run(name, func(t *testing.T) { test(t, newWorld(t, cluster, server)) })
+	}
+}
+
+func testMerge(_ *testing.T, w *world) {
+	const first = `{"nodes":[{"id":1,"mail":"a","age":1},{"id":2,"mail":"b"}],"links":[{"source":1,"target":2,"w":1}]}`
+	const second = `{"nodes":[{"id":7,"mail":"b","age":2},{"id":8,"mail":"a"},{"id":9,"mail":"c"}],"links":[{"source":8,"target":7,"w":5},{"source":7,"target":9,"w":6}]}`
+	const options = "label=P&type=T&merge=mail"
+	wantIn(w, w.want(w.ingest(options, first), 200), `"nodes":2,"relationships":1,`)
+	wantIn(w, w.want(w.ingest(options, second), 200), `"nodes":1,"relationships":1,"statements":2,"merged":3`)
+	w.wantRows("MATCH (a:P)-[r:T]->(b) RETURN a.mail, a.age, r.w, b.mail ORDER BY r.w", `[["a",1,5,"b"],["b",2,6,"c"]]`)
+
+	const parallel, ends = "a,b,n\na,c,1\na,c,2\n", "from=a:P.mail&to=b:P.mail&type=U&merge"
+	wantIn(w, w.refused(w.ingest(ends, parallel), 400, "BAD_REQUEST"), "the two would be merged")
+	w.want(w.ingest(ends+"=n", parallel), 200)
+	wantIn(w, w.want(w.ingest(ends+"=n", parallel), 200), `"relationships":0,"statements":0,"merged":2`)
+	wantIn(w, w.refused(w.ingest("label=P&merge=mail", "id,mail\n1,a\n2,a\n"), 400, "BAD_REQUEST"), "an earlier P has the same mail")
+}
+
+func testMergeResumes(_ *testing.T, w *world) {
+	w.cypher(w.keyA, "CREATE CONSTRAINT FOR (n:Node) REQUIRE n.id IS UNIQUE")
+	w.cypher(w.keyA, "CREATE CONSTRAINT FOR (n:Node) REQUIRE n.name IS UNIQUE")
+	const graph = `{"nodes":[{"id":1,"name":"a"},{"id":2,"name":"b"},{"id":3,"name":"a"}],"links":[{"source":1,"target":2},{"source":1,"target":3}]}`
+	w.want(w.ingest("merge&step_size=2", graph, headerIdempotencyKey, "k"), 409)
+	wantIn(w, w.want(w.ingest("merge&step_size=2&on_error=skip", graph, headerIdempotencyKey, "k"), 200), `"replayed_steps":3,"bad_lines":2`)
+	w.wantRows("MATCH (n) OPTIONAL MATCH (n)-[r]->() RETURN count(n), count(r)", "[[2,1]]")
+}
+
+func testEdgeList(_ *testing.T, w *world) {
+	wantIn(w, w.want(w.ingest("step_size=2", "# a comment\n1 2\n2 3\n1 3\n"), 200), `"nodes":3,"relationships":3`)
+	wantIn(w, w.want(w.ingest("merge", "3 4\n1 2\n"), 200), `"nodes":1,"relationships":1`)
+	w.wantRows("MATCH (a:Node)-[:RELATED]->(b) RETURN 10 * a.id + b.id AS n ORDER BY n", "[[12],[13],[23],[34]]")
+}
+
+func testCutExport(t *testing.T, w *world) {
+	w.want(w.do("PATCH", "/admin/tenants/"+w.tenantA, w.operator, `{"plan":"unlimited"}`), 200)
+	w.refused(w.do("GET", "/export?label=A", w.keyA, ""), 400, "BAD_REQUEST")
+	w.cypher(w.keyA, "CREATE INDEX FOR (n:A) ON (n.k)")
+	w.cypher(w.keyA, "CREATE (a:A {k: 1})-[:R]->(:B), (a)-[:S {k: 23}]->(a)")
+	unmark := strings.NewReplacer(record.JSONFirst, "", record.JSONLast, "", `"`+record.ColumnID+`"`, record.ColumnID, record.ScriptFirst, "//", record.ScriptLast, "")
+	for _, format := range []string{"jsonl", "csv", "cypher"} {
+		whole := w.do("GET", "/export?format="+format, w.keyA, "").Body.String()
+		for _, text := range []string{whole, strings.ReplaceAll(whole, "\n", "\r\n"), unmark.Replace(whole)} {
+			wantIn(w, w.want(w.ingest("dry_run", text), 200), `"bad_lines":0`)
+		}
+		for end := range len(whole) - 1 {
+			if whole[end] == '\n' || format == "csv" && end == len(whole)-2 {
+				if got := w.ingest("dry_run", whole[:end+1]).Body.String(); !strings.Contains(got, "the export is incomplete") {
+					t.Errorf("%s cut after %d bytes: got %s", format, end+1, got)
+				}
+			}
+		}
+		if _, err := csv.NewReader(strings.NewReader(whole)).ReadAll(); format == "csv" && err != nil {
+			t.Error(err)
+		}
+		for line := range bytes.Lines([]byte(whole)) {
+			if format == "jsonl" && !json.Valid(line) {
+				t.Errorf("%q is no JSON", line)
+			}
+		}
+	}
+}

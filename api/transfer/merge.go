@@ -1,0 +1,143 @@
+package transfer
+
+import (
+	"fmt"
+	"hash/maphash"
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// An import that merges sends each node and relationship as a MERGE statement with parameters. What the database holds is looked
+// at only on the leader, when the step is written, so the same files give the same steps whatever an earlier attempt wrote. An
+// index on each label and key makes a statement's cost independent of the number of nodes.
+
+// mergeKey is the label and the property by which nodes are found.
+type mergeKey struct{ label, property string }
+
+// mergedNode is what the relationships of a node must know of it.
+type mergedNode struct {
+	key   *mergeKey
+	value value.Value
+}
+
+// Estimates of the memory for a node beside its key, and for a relationship.
+const mergedNodeBytes, mergedRelationshipBytes = 112, 48
+
+// maxMergeKeys bounds the indexes that an import creates.
+const maxMergeKeys = 256
+
+// merger turns the entities of a pass into statements.
+type merger struct {
+	keys  map[mergeKey]*mergeKey
+	nodes []mergedNode // by their number
+	// seen has hashes of what the entities are found by. Two with the same would silently become one.
+	seen  map[[2]uint64]struct{}
+	seeds [2]maphash.Seed
+
+	statement record.Record
+	encoded   []byte
+}
+
+func newMerger() *merger {
+	return &merger{keys: map[mergeKey]*mergeKey{}, seen: map[[2]uint64]struct{}{}, seeds: [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}}
+}
+
+// keyOf returns the value of the property by which an entity is found; null if it has none.
+func keyOf(r *record.Record) value.Value {
+	if at, found := slices.BinarySearch(r.Keys, r.MergeKey); found {
+		return r.Values[at]
+	}
+	return value.Null
+}
+
+// check refuses an entity that cannot be merged, or would be merged with an earlier one of the import.
+func (m *merger) check(e *entry) *record.Fault {
+	key := keyOf(e.Record)
+	switch {
+	case e.Kind == record.Relationship:
+	case len(e.Names) == 0:
+		return record.Faultf(e.Line, 0, "the node has no label to merge it by: say --label LABEL")
+	case e.MergeKey == "":
+		return record.Faultf(e.Line, 0, "the node has no key to merge it by: name a property with --merge=KEY")
+	case key.IsNull():
+		return record.Faultf(e.Line, 0, "the node has no %s to merge it by", e.MergeKey)
+	case len(m.keys) == maxMergeKeys && m.keys[mergeKey{e.Names[0], e.MergeKey}] == nil:
+		return record.Faultf(e.Line, 0, "an import merges nodes of at most %d labels: give all one with --label", maxMergeKeys)
+	}
+	m.encoded = fmt.Appendf(m.encoded[:0], "%d %d %d ", e.Kind, e.ends[0], e.ends[1])
+	m.encoded = value.AppendEncoded(value.AppendEncodedString(value.AppendEncodedString(m.encoded, e.Names[0]), e.MergeKey), key)
+	hash := [2]uint64{maphash.Bytes(m.seeds[0], m.encoded), maphash.Bytes(m.seeds[1], m.encoded)}
+	switch _, twice := m.seen[hash]; {
+	case twice && e.Kind == record.Node:
+		return record.Faultf(e.Line, 0, "an earlier %s has the same %s, and the two would be merged", e.Names[0], e.MergeKey)
+	case twice:
+		return record.Faultf(e.Line, 0, "an earlier relationship has the same ends and type, and the two would be merged: --merge=KEY names what tells them apart")
+	}
+	m.seen[hash] = struct{}{}
+	return nil
+}
+
+// merge passes on the statements for an entity that check has accepted, and returns the memory that it keeps for it.
+func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
+	s, key := &m.statement, keyOf(e.Record)
+	text := ""
+	if e.Kind == record.Node {
+		by, err := m.index(e, good)
+		if err != nil {
+			return 0, err
+		}
+		if key.Kind() == value.KindString {
+			key = value.String(strings.Clone(key.Str())) // not the whole line
+		}
+		m.nodes, bytes = append(m.nodes, mergedNode{by, key}), mergedNodeBytes+value.EncodedLen(key)
+		s.Reset(record.Statement, e.Line)
+		text = "MERGE (x" + by.pattern("key") + ") SET x += $properties"
+		for _, label := range e.Names[1:] {
+			text += ", x:" + ast.QuoteName(label)
+		}
+	} else {
+		s.Reset(record.Statement, e.Line)
+		// An end that is missing fails the MERGE, where MATCH would leave the relationship out without a word.
+		text, bytes = m.matchEnd("a", e.ends[0])+m.matchEnd("b", e.ends[1])+"MERGE (a)-[x:"+ast.QuoteName(e.Names[0]), mergedRelationshipBytes
+		if !key.IsNull() {
+			text += " {" + ast.QuoteName(e.MergeKey) + ": $key}"
+		}
+		text += "]->(b) SET x += $properties"
+	}
+	s.Set("key", key)
+	s.Set("properties", value.MapOf(value.SortedMap(e.Keys, e.Values)))
+	s.Names = append(s.Names, text)
+	return bytes, good(entry{Record: s, file: e.file, merges: e.Record})
+}
+
+func (k *mergeKey) pattern(parameter string) string {
+	return ":" + ast.QuoteName(k.label) + " {" + ast.QuoteName(k.property) + ": $" + parameter + "}"
+}
+
+// matchEnd returns the clause that binds a variable to a node, and sets the parameter of that name.
+func (m *merger) matchEnd(variable string, n node) string {
+	if n&stored != 0 {
+		m.statement.Set(variable, value.Int(int64(n&^stored)))
+		return "OPTIONAL MATCH (" + variable + ") WHERE id(" + variable + ") = $" + variable + " "
+	}
+	m.statement.Set(variable, m.nodes[n].value)
+	return "OPTIONAL MATCH (" + variable + m.nodes[n].key.pattern(variable) + ") "
+}
+
+// index returns a node's key. For the first node with it, it passes on the statements that create its index and wait for it.
+func (m *merger) index(e entry, good func(entry) error) (*mergeKey, error) {
+	if known := m.keys[mergeKey{e.Names[0], e.MergeKey}]; known != nil {
+		return known, nil
+	}
+	key := &mergeKey{strings.Clone(e.Names[0]), e.MergeKey}
+	m.keys[*key] = key
+	create := fmt.Sprintf("CREATE INDEX IF NOT EXISTS FOR (n:%s) ON (n.%s)", ast.QuoteName(key.label), ast.QuoteName(key.property))
+	if err := good(entry{Record: &record.Record{Kind: record.Schema, Line: e.Line, Names: []string{create}}, file: e.file}); err != nil {
+		return nil, err
+	}
+	return key, good(entry{Record: &record.Record{Kind: record.Statement, Line: e.Line, Names: []string{"CALL db.awaitIndexes(300)"}}, file: e.file})
+}

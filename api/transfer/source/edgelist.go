@@ -1,0 +1,100 @@
+package source
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hivellm/nexus/api/transfer/sheet"
+)
+
+// An edge list has a relationship in each line: its two ends and perhaps more values, between spaces or tabs. It has comments
+// instead of a header, as the lists of SNAP, KONECT and NetworkX do.
+
+// edgeLines is the beginning of what may be an edge list.
+type edgeLines struct {
+	comment []string // the words of the last comment above the rows
+	rows    [][]string
+	tabs    bool
+}
+
+func splitEdgeLines(start []byte) (l edgeLines) {
+	for line := range strings.FieldsFuncSeq(string(wholeLines(start)), func(r rune) bool { return r == '\n' || r == '\r' }) {
+		switch line = strings.TrimSpace(line); {
+		case line == "":
+		case !sheet.IsComment(line):
+			ends, _, attributes := strings.Cut(line, " {")
+			row := strings.Fields(ends)
+			if attributes {
+				row = append(row, "{}")
+			}
+			l.rows, l.tabs = append(l.rows, row), l.tabs || strings.Contains(line, "\t")
+		case l.rows == nil:
+			l.comment = append([]string{}, strings.Fields(strings.TrimLeft(line, "#%"))...)
+		}
+	}
+	return l
+}
+
+// hasHeader reports whether the first row names the two ends.
+func (l edgeLines) hasHeader() bool {
+	return len(l.rows) > 0 && len(l.rows[0]) > 1 && namesEnds(l.rows[0][0], l.rows[0][1])
+}
+
+func namesEnds(from, to string) bool {
+	return !strings.ContainsAny(from+to, ",;|") && slices.Contains(endNames, [2]string{sheet.Fold(from), sheet.Fold(to)})
+}
+
+// isEdgeList recognizes an edge list by rows of equal width that begin with two integers, or by its comments, header or attributes.
+func (in *input) isEdgeList(start []byte) bool {
+	l := splitEdgeLines(start)
+	if len(l.rows) == 0 || in.given.one("delimiter") != "" || in.given.one("header-line") != "" {
+		return false
+	}
+	if l.hasHeader() && !l.tabs {
+		return true
+	}
+	width, integers := len(l.rows[0]), true
+	for _, row := range l.rows {
+		if len(row) != width || width < 2 || slices.ContainsFunc(row, func(cell string) bool { return strings.ContainsAny(cell, ",;|") }) {
+			return false
+		}
+		integers = integers && strings.Trim(row[0]+row[1], "0123456789") == ""
+	}
+	switch {
+	case l.tabs && (l.hasHeader() || in.given.one("names") != "") && l.comment == nil: // an ordinary table
+		return false
+	case l.hasHeader(), l.rows[0][width-1] == "{}":
+		return true
+	case integers:
+		return l.comment != nil || width == 2 || !l.tabs
+	}
+	return l.comment != nil && width == 2 && (!l.tabs || len(l.comment) == 2 && namesEnds(l.comment[0], l.comment[1]))
+}
+
+// edgeListNames returns the names of the columns, or nil if the list has a header.
+func edgeListNames(start []byte) []string {
+	l := splitEdgeLines(start)
+	if l.hasHeader() {
+		return nil
+	}
+	names := []string{"source", "target"}
+	for at := 2; len(l.rows) > 0 && at < len(l.rows[0]); at++ {
+		if len(l.comment) == len(l.rows[0]) && namesEnds(l.comment[0], l.comment[1]) {
+			names = append(names, l.comment[at])
+		} else {
+			names = append(names, positionName(at))
+		}
+	}
+	return names
+}
+
+// positionName is what a column without a name is called.
+func positionName(at int) string { return "column" + strconv.Itoa(at+1) }
+
+// endNames are the names by which the columns of a relationship's ends are recognized.
+var endNames = [][2]string{
+	{"source", "target"}, {"sourceid", "targetid"}, {"src", "dst"}, {"from", "to"}, {"fromid", "toid"}, {"startid", "endid"},
+	{"fromnodeid", "tonodeid"}, {"fromnode", "tonode"}, {"sourcenode", "targetnode"}, {"startnode", "endnode"}, {"source", "destination"},
+	{"src", "dest"}, {"src", "tgt"}, {"src", "target"}, {"node1", "node2"}, {"id1", "id2"}, {"numericid1", "numericid2"},
+}

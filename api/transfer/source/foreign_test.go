@@ -1,0 +1,259 @@
+package source
+
+import (
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/graph/cypher/parse"
+)
+
+// reading is an import of texts under their names, with options in the form of a URL's query.
+type reading struct {
+	files   []string // name, text, name, text
+	options string
+	want    []string // parts of the records, faults and notes
+}
+
+func (r reading) check(t *testing.T) {
+	t.Helper()
+	var files []File
+	for i := 0; i < len(r.files); i += 2 {
+		name, found := strings.CutPrefix(r.files[i], "found/")
+		files = append(files, File{Name: name, Found: found, Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(r.files[i+1])), nil }})
+	}
+	given, _ := url.ParseQuery(r.options)
+	plan, err := NewPlan(files, Given(given))
+	var l listing
+	for i := 0; err == nil && i < len(plan.Parts); i++ {
+		err = plan.Parts[i].Read(&l)
+	}
+	if err != nil {
+		l.WriteString("refused: " + err.Error())
+	} else {
+		l.WriteString(strings.Join(plan.Notes, "\n"))
+	}
+	for _, want := range r.want {
+		if !strings.Contains(l.String(), want) {
+			t.Errorf("%.200q with %q: got\n%.1000s\nwant %s", r.files, r.options, l.String(), want)
+		}
+	}
+}
+
+func one(name, text, options string, want ...string) reading {
+	return reading{[]string{name, text}, options, want}
+}
+
+func checkAll(t *testing.T, readings ...reading) {
+	t.Helper()
+	for _, r := range readings {
+		r.check(t)
+	}
+}
+
+func TestTable_AGuessChangesNoValue(t *testing.T) {
+	for cells, want := range map[string]string{
+		"192.168.178.101 10.100.200.101": "string=192.168.178.101",
+		"1.100.200 1.234":                "string=1.100.200",
+		`"1,2" "3,5"`:                    "string=1,2",
+		`"100,200,300" "101,102"`:        "string=100,200,300",
+		"612'345'678":                    "string=612'345'678",
+		"9007199254740993 0.5":           "string=9007199254740993",
+		"0.123456789012345678901 1":      "string=0.123456789012345678901",
+		"01.5 02.25":                     "string=01.5",
+		"+4930 1 2 3":                    "string=+4930",
+		"-007 8":                         "string=-007",
+		"2024-01-02T03:04:05 2024-01-02T03:04:05Z": "string=2024-01-02T03:04:05",
+		"1234-56-78":                           "string=1234-56-78",
+		"9007199254740993 5":                   "long=9007199254740993",
+		"9007199254740992 0.30000000000000004": "double=0.30000000000000004",
+		`"12,345,678" 5`:                       "long=12345678",
+		`"1.234,5" "2,5"`:                      "double=1234.5",
+		`"3,05" "2,5"`:                         "double=3.05",
+		"inf 1":                                "double=Infinity",
+		`1.5 "1,5" 1.234`:                      "may have a decimal mark",
+		"13/01/2024 01/13/2024 01/02/2024 1/3/2024": "may begin with the day",
+	} {
+		one("a.csv", "k,x\nk,"+strings.ReplaceAll(cells, " ", "\nk,")+"\n", "", want).check(t)
+	}
+	checkAll(t,
+		one("a.csv", "lat,lines,ip\n48.137,\"1,05\",192.168.178.101\n", "", "lat:double=48.137"),
+		one("a.csv", "a,b\n31/01/2024,01/02/2024\n", "", "b: \"01/02/2024\" may begin with the day"),
+		one("a.csv", "ip;x\n192.168.178.101;1.234.567\n", "decimal=comma", "ip:string=192.168.178.101 x:long=1234567"),
+		one("a.csv", "k,x\nk,\"1,2\"\n", "", "--column x:double converts it"),
+		one("a.csv", "k,d\n1,01.02.2024\n2,01.31.2024\n", "dates=mdy", "d:date=2024-01-02", "d:date=2024-01-31"),
+		one("a.csv", "k,rdfs:label\n1,x\n", "", "[A] k:long=1 rdfs:label:string=x"),
+	)
+}
+
+func TestTable_OfOtherPrograms(t *testing.T) {
+	checkAll(t,
+		one("people.csv", ",name\n0,Ada\n1,Bob\n", "", "[Person] column1:long=0 name:string=Ada", "column 1 has no name"),
+		one("r.csv", "\"\",\"land\",\"n\"\n\"1\",\"NA\",NA\n\"2\",NA,1e+05\n", "", "column1:long=1 land:string=NA\n", "column1:long=2 n:double=100000.0"),
+		one("a.csv", "a,,b\n1,2,3\n", "", "--column column2:ignore"),
+		one("a.csv", "a,,b\n1,2,3\n", "column=column2:auto:x", "x:long=2"),
+		one("a.csv", "Ada,36\nBob,41\n", "", `"36" looks like data`),
+		one("a.csv", "Tom,knows,Bill\nAl,knows,Bo\nCy,knows,Di\n", "", `"knows" looks like data`),
+		one("a.csv", "# by x, y\n# today\nid,name\n1,a\n", "", "[A]1 id:long=1 name:string=a", "line 3 is taken for the header"),
+		reading{[]string{"h.csv", "id,name\n", "part.csv", "a1,Ada\nb2,Bob\n"}, "", []string{"a header in a file of its own"}},
+		one("a.csv", "land,1990,1991\nx,1,2\n", "", "1990:long=1"),
+		one("a.csv", "Ada,36\nBob,41\n", "names=name,age", "age:long=36 name:string=Ada\n"),
+		one("a.csv", "a1,Ada\n", "names=id:ID,name", "[]a1 id:string=a1 name:string=Ada"),
+		reading{[]string{"part.csv", "a1,Ada\nb2,Bob\n", "h.csv", "id:ID,name\n"}, "", []string{`--names "part.csv=id:ID,name"`}},
+		one("a.csv", "id,kind\n1,Cat;Pet\n", "label-column=kind", "[Cat Pet]1 id:long=1\n"),
+		one("a.csv", ";A;B\nA;0;1\nB;1;0\n", "", "adjacency matrix"),
+		reading{[]string{"e.csv", "~id,~from,~to,~label,w:Int\ne1,1,1,route,3\n", "v.csv", "~id,~label,t:String(set)[],at:Date\n1,a;b,x\\;y;z,2024-01-02T03:04:05Z\n"}, "",
+			[]string{`[a b]1 at:datetime=2024-01-02T03:04:05Z id:string=1 t:json=["x;y","z"]` + "\n[route]1>1 id:string=e1 w:long=3"}},
+		one("all.csv", `"_id","_labels","kids","n","_start","_end","_type","n"`+"\n"+`"0",":A:B","[""a""]","1,234",,,,`+"\n"+`"1","","","",,,,`+"\n"+`,,,,"0","1","R","5"`+"\n", "",
+			"[A B]0 kids:string[]=a n:string=1,234\n[]1\n[R]0>1 n:long=5\n"),
+	)
+}
+
+func TestEdgeList_BecomesRelationships(t *testing.T) {
+	people := []string{"people.csv", "id\n1\n2\n"}
+	checkAll(t,
+		one("knows.csv", "source,target,w\nAda,Bob,1\n", "", "[Node]Ada id:string=Ada\n[Node]Bob id:string=Bob\n[KNOWS]Ada>Bob w:long=1"),
+		one("web.txt", "# Nodes: 2, Edges: 1\n# FromNodeId\tToNodeId\tSign\n1\t2\t-1\n", "label=Page&type=LINKS", "[Page]2 id:long=2\n[LINKS]1>2 Sign:long=-1"),
+		one("", "1 2\n2  3\n", "", "[RELATED]2>3"),
+		one("nx.txt", "a b {'weight': 3}\n", "", "[NX]a>b column3:string={'weight': 3}"),
+		one("a.csv", "x,y,k\n1,a,R\n", "from=x:A.n&to=y:B&ends=create&type-column=k", "[A]1 n:long=1\n[B]a id:string=a\n[R]1>a\n"),
+		one("e.csv", "Source Target t\na b \"1, 2\"\n", "", "[E]a>b t:string=1, 2"),
+		reading{[]string{"people.csv", "id\n1\n", "e.csv", "a,b\n1,1\n"}, "from=a:Person&to=b:Person&type=T", []string{"[Person]1 id:long=1\n[T]1>1"}},
+		one("e.csv", "source,target\n1.1,1.10\n", "", "[E]1.1>1.10"),
+		one("stays.csv", "from,to\n2024-01-02,2024-01-03\n", "", "[Stay] from:date"),
+		one("a.csv", "source,target\n1,2\n", "label=Row", "[Row] source:long=1", "each row is a node"),
+		one("names.txt", "Ada Bob\nBob Cy\n", "", "refused", "--format edgelist"),
+		reading{append(people, "edges.csv", "Source,Target,Type\n1,2,Undirected\n"), "", []string{"[EDGES]1>2 Type:string=Undirected"}},
+		reading{append(people, "edges.csv", "source,target\n1,2\n"), "label=P&type=T", []string{"[P]2 id:long=2\n[T]1>2"}},
+		reading{append(people, "edges.csv", "source,target\n1,2\n"), "type=T", []string{"[Person]2 id:long=2\n[T]1>2"}},
+		reading{append(people, "pets.csv", "id\n1\n", "e.csv", "source,target\n1,2\n"), "", []string{"refused", "--from source:LABEL"}},
+	)
+}
+
+func TestGraphML_OfOtherPrograms(t *testing.T) {
+	const box = `<data key="g"><y:Shape><y:Fill/><y:NodeLabel>%s<y:Model/></y:NodeLabel></y:Shape></data>`
+	checkAll(t,
+		one("a", `<graphml><graph><edge id="x" source="Ada" target="Bo"/><node id="Ada"/><node id="Bo"><desc>d</desc></node></graph></graphml>`, "label=P&type=T",
+			"[P]Ada id:string=Ada\n[P]Bo desc:string=d id:string=Bo\n[T]Ada>Bo id:string=x"),
+		one("a", `<graphml><key id="k" for="node" attr.name="id"/><node id="a"><data key="k">b</data></node></graphml>`, "", "_id:string=a id:string=b"),
+		one("a", `<graphml><key id="labels" for="node"/><node id="n1" labels=":A"/><edge id="e1" source="n1" target="n1" label="R"/></graphml>`, "", "[A]n1\n[R]n1>n1\n"),
+		one("a", `<graphml><node id="1"><data key="labelV">a:b::c</data></node><edge source="1" target="1"><data key="labelE">e</data></edge></graphml>`, "", "[a:b c]1 id:string=1\n[e]1>1\n"),
+		one("a", `<graphml><key id="label" for="node"/><node id="1"/><edge source="1" target="1"><data key="label">x</data></edge></graphml>`, "", "[RELATED]1>1 label:string=x"),
+		one("a", `<graphml><key id="g" for="node" yfiles.type="nodegraphics"/><graph><data key="title">t</data><node id="n0">`+fmt.Sprintf(box, "Group")+`<graph><node id="n0::n0">`+
+			fmt.Sprintf(box, "Billing")+`</node></graph></node></graph></graphml>`, "", "id:string=n0::n0 label:string=Billing parent:string=n0\n[]n0 id:string=n0 label:string=Group\n", `left out: "title"`),
+		one("a", `<graphml><node id="1"><data key="kind">Cat</data></node></graphml>`, "label-column=kind", "[Cat]1 id:string=1\n"),
+		one("a", "<?xml version='1.0' encoding='ISO-8859-2'?><graphml><node id='\xb3'/></graphml>", "", "id:string=ł"),
+	)
+}
+
+func TestJSON_InAllItsShapes(t *testing.T) {
+	const node, relationship = `{"type":"node","id":"1","labels":["A"]}`, `{"type":"relationship","label":"R","start":{"id":"1"},"end":{"id":"1"}}`
+	for _, text := range []string{
+		relationship + "\n" + node, "[" + relationship + ",\n" + node + "]", `{"rels":[` + relationship + `],"nodes":[` + node + "]}",
+		`{"nodes":{"1":` + node + `},"rels":{"1":` + relationship + "}}",
+	} {
+		one("a.json", text, "", "[A]1\n[R]1>1\n").check(t)
+	}
+	const ada, bob = `{"id":1,"zip":"007","a":{"b":"]\""}}`, `{"id":2,"l":[1.5],"e":""}`
+	for _, text := range []string{ada + "\n" + bob, "[" + ada + "," + bob + "]", `{"n":2,"data":[` + ada + "," + bob + "]}", "{\n" + ada[1:] + bob} {
+		one("people.csv", text, "", `[Person]1 a:string={"b":"]\""} id:long=1 zip:string=007`+"\n"+`[Person]2 e:json="" id:long=2 l:double[]=1.5`, "stored as JSON text").check(t)
+	}
+	checkAll(t,
+		one("a.json", `{"directed":true,"nodes":[{"id":"a"}],"links":[{"source":"a","target":"a"}]}`, "", "[Node]a id:string=a\n[LINKS]a>a", `left out: the members ["directed"]`),
+		one("a.json", `[{"d":"2024-01-02","v":[1,2]}]`, "column=d:date&column=v:double[]", "d:date=2024-01-02 v:double[]=1.0;2.0"),
+		one("a.json", `[{"a":1},2]`, "", `"2" is not a JSON object`),
+		one("a.json", `[{"a":1},`, "", "refused", "incomplete"),
+		one("a.json", `{"name":{"0":"Ada"}}`, "", "refused", `orient="records"`),
+		one("a.jsonl", node+"\n"+strings.Replace(relationship, `"label":"R",`, "", 1), "label=B&type=T", "[B A]1\n[T]1>1"),
+	)
+}
+
+func TestPlan_NamesAFormatThatItDoesNotRead(t *testing.T) {
+	for text, name := range map[string]string{
+		"Creator \"x\"\ngraph\n[\n node [ id 0 ]\n]": "GML", "// x\nstrict digraph G {\n a -> b\n}": "DOT", "*Vertices 2\n1 \"a\"\n": "Pajek",
+		"@prefix a: <http://a/> .\n": "Turtle", "<http://a/b> <http://a/c> \"d\" .\n": "N-Triples", "-- x\nSET a = 1;\nCREATE TABLE t (a int);\n": "SQL",
+		"<?xml version=\"1.0\"?>\n<gexf><graph/></gexf>": "GEXF", "<!DOCTYPE html>\n<html lang=\"en\">": "HTML", `{"id":1,"outE":{"a":[]}}`: "GraphSON",
+		"PAR1\x15\x04": "Parquet", "BZh91AY&SY\x01": "bzip2", "\x1f\x8b\x08": "gzip", "PK\x03\x04": "ZIP", "DZV1(\xb5/\xfd": "Neo4j dump",
+		"SQLite format 3\x00": "SQLite", "\xfe\x01\x02\x03\x04\xf0\xf1\xf2\xf3": "binary",
+	} {
+		one("a.csv", text, "", "refused", name).check(t)
+	}
+	for _, header := range []string{"Match ID,Call date", "<TICKER>,<DATE>", "[id],[name]", "graph,digraph", "PAR1,b", "Create table,x"} {
+		one("items", header+"\nu,v\n", "", "[Item]", "string=u").check(t)
+	}
+	one("a.sql", "select 1;\nselect 2;\n", "", "refused", "SQL").check(t)
+	one("", "people:\n  - Ada\n", "label=A", "refused", "the format is unknown").check(t)
+	one("a.csv", "CREATE (:A {a: 1});\n", "", "[CREATE (:A").check(t)
+}
+
+func TestPlan_ListsWhatAFolderLeavesOut(t *testing.T) {
+	reading{[]string{
+		"found/a.txt", "x\ty\n1\t2\n", "found/README.txt", "Hello, you.\nBye\n", "found/a.csv.bak", "x,y\n3,4\n", "found/g.gml", "graph [\n]",
+	}, "", []string{"[A] x:long=1 y:long=2\nleft out: README.txt", "left out: a.csv.bak", "left out: g.gml: this is GML"}}.check(t)
+	one("found/README.txt", "Hello.\nBye.\n", "format=csv", "refused: none of the files").check(t)
+	one("found/a.md", "# x\n", "", "refused: none of the files").check(t)
+}
+
+func TestOptions_TakeEffectOrAreRefused(t *testing.T) {
+	for text, options := range map[string][]string{
+		"CREATE ();": {"label=A", "type=T", "delimiter=,", "null=x", "merge=", "id=a", "format=parquet"},
+		`<graphml><node id="1"/><edge source="1" target="1" label="R"/></graphml>`: {
+			"type=T", "decimal=comma", "dates=dmy", "header-line=2", "names=a", "from=a:A", "ends=create", "column=a:long", "label-column=x", "merge=x",
+		},
+		`[{"a":1}]`:                         {"delimiter=,", "header-line=1", "decimal=comma", "array-delimiter=|"},
+		"a,b\n1,2\n":                        {"array-delimiter=|", "label=A&label=B", "label=A&type=T", "label-column=x", "ends=create"},
+		":START_ID,:END_ID,:TYPE\n1,2,R\n":  {"type=T", "label=A", "id=x"},
+		":ID,a\n1,2\n":                      {"type=T", "from=A", "id=a"},
+		`{"type":"node","labels":["A"]}`:    {"type=T", "link=a:T:A"},
+		"source,target,w\n1,2,3\n2,3,4.5\n": {"type-column=x"},
+	} {
+		for _, option := range options {
+			one("items", text, option, "refused: ", "--").check(t)
+		}
+	}
+}
+
+func TestScript_TranslatesTheSchemaOfOldDumps(t *testing.T) {
+	for old, want := range map[string]string{
+		"CREATE INDEX ON :A(b, `c d`)":                                                  "[CREATE INDEX `index A(b, c d)` IF NOT EXISTS FOR (n:A) ON (n.b, n.`c d`)]",
+		"DROP INDEX ON :`A`(b)":                                                         "[DROP INDEX `index A(b)`]",
+		"CREATE EDGE INDEX ON :R(b)":                                                    "FOR ()-[n:R]-() ON (n.b)]",
+		"CREATE INDEX ON :A":                                                            "left out: line 1",
+		"CREATE TRIGGER t AFTER COMMIT EXECUTE CREATE ()":                               "left out: line 1",
+		"create constraint on (p:A) assert p.b is unique":                               "FOR (n:A) REQUIRE (n.b) IS UNIQUE]",
+		"CREATE CONSTRAINT k IF NOT EXISTS ON ( p:A ) ASSERT (p.a, p.b) IS NODE KEY":    "CONSTRAINT k IF NOT EXISTS FOR (n:A) REQUIRE (n.a, n.b) IS NODE KEY]",
+		"CREATE CONSTRAINT ON ()-[r:R]-() ASSERT exists(r.b)":                           "FOR ()-[n:R]-() REQUIRE (n.b) IS NOT NULL]",
+		"CREATE CONSTRAINT ON (u:A) ASSERT u.b IS TYPED LOCALTIME":                      "IS TYPED LOCAL TIME]",
+		"DROP CONSTRAINT ON (node:`A B`) ASSERT (node.`c`) IS UNIQUE":                   "[DROP CONSTRAINT `unique A B(c)`]",
+		"CREATE INDEX ON :A(b); CREATE CONSTRAINT ON (u:A) ASSERT u.b IS UNIQUE":        "[DROP INDEX `index A(b)` IF EXISTS]\n[CREATE CONSTRAINT",
+		"CREATE BTREE INDEX i FOR (n:A) ON (n.b) OPTIONS {p: 'native-btree-1.0'}":       "[CREATE INDEX i FOR (n:A) ON (n.b)]",
+		"CALL db.index.fulltext.createNodeIndex('f', ['A', 'B'], ['c'])":                "[CREATE FULLTEXT INDEX f IF NOT EXISTS FOR (n:A|B) ON EACH [n.c]]",
+		`CREATE VECTOR INDEX v ON :A(e) WITH CONFIG {"dimension": 3, "metric": "cos"}`:  "`vector.dimensions`: 3, `vector.similarity_function`: 'cosine'}}]",
+		"BEGIN\nCOMMIT\nSCHEMA AWAIT\nBEGIN\nCREATE ();\nCOMMIT\nBEGIN\nCREATE (:B)":    "[CREATE ()]\n[CREATE (:B)]",
+		":param rows => [{a:1}]\n:begin\nUNWIND $rows AS row CREATE (n) SET n += row":   "[UNWIND [{a:1}] AS row",
+		"CREATE INDEX ON :__mg_vertex__(__mg_id__);\nCREATE (:__mg_vertex__ {__mg: 0})": "the export is incomplete",
+	} {
+		one("dump.cypher", old+";\n", "", want).check(t)
+	}
+}
+
+func TestScript_DividesALongBatch(t *testing.T) {
+	row := `{t:"], \"` + strings.Repeat("x", 100_000) + `", e:[1, 2]}`
+	rows := parse.MaxTextBytes/len(row) + 1
+	list := "UNWIND [" + strings.Repeat(row+", ", rows-1) + row + "] AS row "
+	parts := divideUnwind(list + "CREATE (n:`WITH x` {limit: 1}) SET n += row")
+	for _, part := range parts {
+		if fault := takeStatement(new(record.Record), part, 1); fault != nil {
+			t.Fatal(fault)
+		}
+	}
+	if got := strings.Count(strings.Join(parts, ""), row); got != rows {
+		t.Errorf("got %d rows, want %d", got, rows)
+	}
+	if parts := divideUnwind(list + "WITH count(row) AS n CREATE ({n: n})"); len(parts) != 1 {
+		t.Errorf("an aggregation was divided into %d statements", len(parts))
+	}
+}
