@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -26,6 +27,9 @@ func (p *program) exportCommand() *cobra.Command {
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			path := cmp.Or(strings.Join(arguments, ""), "-")
+			if err := checkExportName(path, format); err != nil {
+				return err
+			}
 			what, err := export.New(cmp.Or(format, sources.FormatOf(path)), only)
 			if err != nil {
 				return usage("%s", err)
@@ -47,6 +51,18 @@ func (p *program) exportCommand() *cobra.Command {
 	command.Flags().StringVar(&format, "format", "", "jsonl, csv, cypher or graphml (default: by the file's name, else jsonl)")
 	command.Flags().StringVar(&only, "only", "", "some of schema,nodes,relationships (default: all)")
 	return command
+}
+
+// unwritten are the extensions of formats and of packings that an export does not have.
+var unwritten = strings.Fields(`.xlsx .xlsm .xls .xlsb .ods .parquet .pq .feather .arrow .avro .orc .tsv .edges .edgelist .gml .gexf .dot .gv .net .gdf .graphson
+	.ttl .nt .rdf .jsonld .sql .sqlite .db .dump .yaml .yml .html .pdf .zip .tar .tgz .bz2 .xz .zst .lz4 .7z`)
+
+// checkExportName refuses a name that asks for what is not written, unless --format says what to write.
+func checkExportName(path, format string) error {
+	if extension := filepath.Ext(strings.TrimSuffix(strings.ToLower(path), ".gz")); format == "" && slices.Contains(unwritten, extension) {
+		return usage("an export is not written as %s: end the name in .jsonl, .csv, .cypher or .graphml, perhaps with .gz, or say --format", extension[1:])
+	}
+	return nil
 }
 
 // saveExport writes to standard output, or to a file that gets its name once it is whole.

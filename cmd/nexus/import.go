@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +31,7 @@ type importRun struct {
 	onError, stepSize, stateDir  string
 	dryRun, yes, resume, restart bool
 	options                      sources.Given
+	afterMerge                   []int // the positions of the arguments that follow a --merge without a value
 
 	scope   localfiles.Scope // of LOAD CSV in scripts
 	remote  importer.Remote
@@ -47,8 +50,9 @@ func (p *program) importCommand() *cobra.Command {
 	r := &importRun{program: p, options: sources.Given{}, bar: p.progress("importing")}
 	command := &cobra.Command{
 		Use:   "import FILE...",
-		Short: "Import CSV, JSON Lines, Cypher scripts or GraphML into a database",
-		Long: `Import CSV, JSON Lines, Cypher scripts or GraphML into a database. FILE may be gzipped, a folder, or - for standard input.
+		Short: "Import CSV, JSON, GraphML, Cypher scripts, Parquet or xlsx into a database",
+		Long: `Import CSV, edge lists, JSON, GraphML, Cypher scripts, Parquet or xlsx into a database.
+FILE may be gzipped, a ZIP archive, a folder, or - for standard input.
 
 All files are checked before anything is written. After a break, the same command goes on where it was.
 An option about files applies to all of them, or to one if its value begins with FILE=.
@@ -57,7 +61,8 @@ In place of files, neo4j://user@host:7687/database or bolt://... copies a runnin
 		Example: `  nexus import --dry-run northwind/
   nexus import people.csv --label Person --id email --column zip:string
   nexus import knows.csv --type KNOWS --from a:Person.email --to b:Person.email
-  nexus import neo4j+s://example.com --source-password-file password.txt`,
+  nexus import neo4j+s://example.com --source-password-file password.txt
+  nexus import people.xlsx --merge=email`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, paths []string) error { return importError(r.start(c.Context(), paths)) },
 	}
@@ -73,11 +78,14 @@ In place of files, neo4j://user@host:7687/database or bolt://... copies a runnin
 	r.bolt.addFlags(flags)
 	for _, option := range sources.Options {
 		flags.Func(option.Name, option.Help, func(text string) error {
-			r.options[option.Name] = append(r.options[option.Name], text)
+			if r.options[option.Name] = append(r.options[option.Name], text); option.Name == "merge" && text == "true" {
+				r.afterMerge = append(r.afterMerge, flags.NArg())
+			}
 			return nil
 		})
 	}
 	addFileFlags(command, &r.scope)
+	flags.Lookup("merge").NoOptDefVal = "true"
 	return command
 }
 
@@ -104,7 +112,7 @@ func (r *importRun) run(ctx context.Context, paths []string) error {
 	if err := cmp.Or(skipErr, sizeErr); err != nil {
 		return err
 	}
-	if err := files.Open(paths, r.in); err != nil {
+	if err := files.Open(r.takeMergeKeys(paths), r.in); err != nil {
 		return err
 	}
 	if err := r.connect(ctx, &files); err != nil {
@@ -125,6 +133,18 @@ func (r *importRun) run(ctx context.Context, paths []string) error {
 		return errors.New("nothing was written")
 	}
 	return r.write(ctx, job)
+}
+
+// takeMergeKeys lets --merge KEY stand for --merge=KEY, unless KEY is a file. It returns the other arguments.
+func (r *importRun) takeMergeKeys(arguments []string) (paths []string) {
+	for i, argument := range arguments {
+		if _, err := os.Stat(argument); err != nil && argument != "-" && len(arguments) > len(r.afterMerge) && slices.Contains(r.afterMerge, i) {
+			r.options["merge"] = append(r.options["merge"], argument)
+		} else {
+			paths = append(paths, argument)
+		}
+	}
+	return paths
 }
 
 // connect finds the database, and the import that is to go on.
@@ -239,9 +259,13 @@ func (r *importRun) print(report transfer.Report) error {
 		return err
 	}
 	return r.printer().Data(text, func() (output.Table, error) {
-		return output.Table{
+		table := output.Table{
 			Columns: []string{"nodes", "relationships", "statements", "bad lines", "written"},
 			Rows:    [][]string{strings.Fields(fmt.Sprint(report.Nodes, report.Relationships, report.Statements, report.BadLines, !report.DryRun))},
-		}, nil
+		}
+		if report.Merged > 0 {
+			table.Columns, table.Rows[0] = append(table.Columns, "merged"), append(table.Rows[0], fmt.Sprint(report.Merged))
+		}
+		return table, nil
 	})
 }

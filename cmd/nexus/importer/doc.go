@@ -1,7 +1,7 @@
 // Package importer is what nexus import adds to package transfer: files on disk, a cluster behind HTTP, and a memory of
 // unfinished imports.
 //
-//	Files     paths → files that can be read several times
+//	Files     paths, folders and archives → files that can be read several times
 //	Remote    sends steps, and sends them again until it knows their outcome
 //	Journal   keeps an import's key from before its first step until after its last
 //

@@ -5,13 +5,16 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
-	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/api/transfer/source"
 )
+
+// maxFiles bounds the files of folders and archives.
+const maxFiles = 10_000
 
 // Files are the files of an import.
 type Files struct {
@@ -21,7 +24,7 @@ type Files struct {
 	open     []*os.File
 }
 
-// Open opens files, the files in folders, and standard input for "-". The caller closes them, also after an error.
+// Open opens files, the files in folders and in ZIP archives, and standard input for "-". The caller closes them, also after an error.
 func (f *Files) Open(paths []string, stdin io.Reader) error {
 	for _, path := range paths {
 		if err := f.add(path, stdin); err != nil {
@@ -47,7 +50,8 @@ func (f *Files) add(path string, stdin io.Reader) error {
 		return err
 	}
 	f.open = append(f.open, file)
-	switch info, err := file.Stat(); {
+	info, err := file.Stat()
+	switch {
 	case err != nil:
 		return err
 	case info.IsDir():
@@ -55,52 +59,138 @@ func (f *Files) add(path string, stdin io.Reader) error {
 	case !info.Mode().IsRegular():
 		return f.addPipe(file)
 	}
+	if err := f.identify(path); err != nil {
+		return err
+	}
+	return f.addContent(source.File{Name: path}, io.NewSectionReader(file, 0, info.Size()), true)
+}
+
+func (f *Files) identify(path string) error {
 	absolute, err := filepath.Abs(path)
-	f.List, f.identity = append(f.List, fileOf(path, file)), append(f.identity, absolute)
+	f.identity = append(f.identity, absolute)
 	return err
 }
 
-func (f *Files) addFolder(path string) error {
-	entries, err := os.ReadDir(path)
-	if err != nil {
+// addFolder adds the files in a folder and below it. Only those whose names say that they hold data identify the import, so that
+// it can be resumed after a log has been written there.
+func (f *Files) addFolder(folder string) error {
+	files, identities := len(f.List), len(f.identity)
+	switch err := f.addEntries(folder); {
+	case err != nil:
 		return err
+	case len(f.List) == files:
+		return fmt.Errorf("%s has no files", folder)
+	case len(f.identity) == identities:
+		return f.identify(folder)
 	}
-	var paths []string
-	for _, entry := range entries {
-		if name := entry.Name(); !entry.IsDir() && !strings.HasPrefix(name, ".") && source.FormatOf(name) != "" {
-			paths = append(paths, filepath.Join(path, name))
-		}
-	}
-	if paths == nil {
-		return fmt.Errorf("%s has no files that end in .csv, .tsv, .jsonl, .cypher or .graphml", path)
-	}
-	return f.Open(paths, nil)
-}
-
-// addPipe copies what can be read only once into a file without a name, which ends with the process.
-func (f *Files) addPipe(in io.Reader) error {
-	file, err := os.CreateTemp("", "nexus-import-")
-	if err != nil {
-		return err
-	}
-	f.open = append(f.open, file)
-	if err := os.Remove(file.Name()); err != nil {
-		return err
-	}
-	hash := sha256.New()
-	if _, err := io.Copy(io.MultiWriter(file, hash), in); err != nil {
-		return fmt.Errorf("keep a copy of the input: %w", err)
-	}
-	f.List, f.identity = append(f.List, fileOf("", file)), append(f.identity, string(hash.Sum(nil)))
 	return nil
 }
 
-func fileOf(name string, file *os.File) source.File {
-	return source.File{Name: name, Open: func() (io.ReadCloser, error) {
-		whole, magic := io.NewSectionReader(file, 0, math.MaxInt64), make([]byte, 2)
-		if _, err := file.ReadAt(magic, 0); err == nil && string(magic) == "\x1f\x8b" {
-			return gzip.NewReader(whole)
+func (f *Files) addEntries(folder string) error {
+	entries, err := os.ReadDir(folder)
+	for i := 0; err == nil && i < len(entries); i++ {
+		switch path := filepath.Join(folder, entries[i].Name()); {
+		case len(f.List) >= maxFiles:
+			return fmt.Errorf("%s: an import has at most %d files", folder, maxFiles)
+		case isHidden(entries[i].Name()):
+			f.leaveOut(path, hiddenReason)
+		case entries[i].IsDir():
+			err = f.addEntries(path)
+		default:
+			err = f.addFound(path)
 		}
-		return io.NopCloser(whole), nil
-	}}
+	}
+	return err
+}
+
+const hiddenReason = "it is hidden, or a program's own"
+
+// isHidden also knows what macOS adds to an archive, and Excel beside an open workbook.
+func isHidden(name string) bool {
+	return strings.HasPrefix(name, ".") && name != "." && name != ".." || name == "__MACOSX" || strings.HasPrefix(name, "~$")
+}
+
+func (f *Files) leaveOut(name, why string) {
+	f.List = append(f.List, source.File{Name: name, Found: true, LeftOut: why})
+}
+
+func (f *Files) addFound(path string) error {
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	if !info.Mode().IsRegular() {
+		f.leaveOut(path, "it is a link to a folder, or no regular file; name it by itself to import it")
+		return nil
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	if f.open = append(f.open, file); source.FormatOf(path) != "" || isTableFile(path) {
+		if err := f.identify(path); err != nil {
+			return err
+		}
+	}
+	return f.addContent(source.File{Name: path, Found: true}, io.NewSectionReader(file, 0, info.Size()), false)
+}
+
+// isTableFile reports whether a name is that of a Parquet file or of a workbook.
+func isTableFile(name string) bool {
+	return slices.Contains([]string{".parquet", ".pq", ".xlsx", ".xlsm"}, strings.ToLower(filepath.Ext(name)))
+}
+
+// temporary returns a file without a name, which ends with the process.
+func (f *Files) temporary() (*os.File, error) {
+	file, err := os.CreateTemp("", "nexus-import-")
+	if err != nil {
+		return nil, err
+	}
+	f.open = append(f.open, file)
+	return file, os.Remove(file.Name())
+}
+
+// keep copies what can be read only once, or only from its beginning.
+func (f *Files) keep(in io.Reader) (*io.SectionReader, error) {
+	file, err := f.temporary()
+	if err != nil {
+		return nil, err
+	}
+	size, err := io.Copy(file, in)
+	if err != nil {
+		return nil, fmt.Errorf("keep a copy of the input: %w", err)
+	}
+	return io.NewSectionReader(file, 0, size), nil
+}
+
+func (f *Files) addPipe(in io.Reader) error {
+	hash := sha256.New()
+	content, err := f.keep(io.TeeReader(in, hash))
+	if err != nil {
+		return err
+	}
+	f.identity = append(f.identity, string(hash.Sum(nil)))
+	return f.addContent(source.File{}, content, true)
+}
+
+// gunzipped returns a function that opens a file, and unpacks it if it is gzipped.
+func gunzipped(open func() (io.ReadCloser, error), magic string) func() (io.ReadCloser, error) {
+	if !strings.HasPrefix(magic, "\x1f\x8b") {
+		return open
+	}
+	return func() (io.ReadCloser, error) {
+		packed, err := open()
+		if err != nil {
+			return nil, err
+		}
+		text, err := gzip.NewReader(packed)
+		if err != nil {
+			packed.Close()
+			return nil, err
+		}
+		return struct {
+			io.Reader
+			io.Closer
+		}{text, packed}, nil
+	}
 }
