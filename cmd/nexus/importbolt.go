@@ -46,6 +46,8 @@ func (r *importRun) start(ctx context.Context, arguments []string) error {
 		return r.run(ctx, arguments)
 	case len(arguments) > 1:
 		return usage("a database is copied by itself: name no other source")
+	case r.scope.OnNode || len(r.scope.Dirs) > 0:
+		return usage("--import-dir and --files-on-node are for scripts, not for a database")
 	case len(r.options) > 0:
 		return usage("--%s is for files, not for a database", slices.Sorted(maps.Keys(r.options))[0])
 	}
