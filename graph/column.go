@@ -41,6 +41,8 @@ type columns struct {
 	mu    sync.Mutex // guards list, clock and what changes in each Column
 	list  []*Column  // the least recently used first
 	clock uint64     // counts the calls of Graph.Column
+
+	samples samples // the planner's statistics, which the versions share too
 }
 
 // Column holds one property of the nodes with a label. It is safe for concurrent use.

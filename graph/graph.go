@@ -57,7 +57,7 @@ func (g *Graph) HasLabel(id NodeID, l Label) bool {
 	if g.reads != nil {
 		g.reads.nodeLabels(id)
 	}
-	return recordHasLabel(g.nodeRecord(id), l)
+	return g.labelSets.at(uint64(l)).has(uint64(id))
 }
 
 func recordHasLabel(record []byte, l Label) bool {

@@ -149,6 +149,15 @@ type idSet struct {
 	pages spine[bitPage]
 }
 
+// has reports whether id is in the set, which may be nil.
+func (s *idSet) has(id uint64) bool {
+	if s == nil {
+		return false
+	}
+	p := s.pages.page(id >> setBits)
+	return p != nil && p.words[id>>6&(setWords-1)]>>(id&63)&1 != 0
+}
+
 // add adds id, which must not be in the set.
 func (s *idSet) add(id, token uint64) {
 	s.own(id, token).words[id>>6&(setWords-1)] |= 1 << (id & 63)
