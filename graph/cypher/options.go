@@ -9,6 +9,9 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
+// PlanBasis is what a plan was made from. The same query and data give the same rows in the same order with it.
+type PlanBasis = plan.Basis
+
 // Options configure one run of a query. The zero Options are without parameters, limits, clock and random numbers.
 type Options struct {
 	// Parameters are the query's parameters. They must not change during the run.
@@ -28,6 +31,9 @@ type Options struct {
 	Server fn.Server
 	// Files gives LOAD CSV its files; nil makes it fail.
 	Files Files
+	// Basis, if set, replaces the planner's rules and statistics. Planned, if set, is told the basis of the plan before it runs.
+	Basis   *PlanBasis
+	Planned func(*PlanBasis)
 	// PlanOnly makes EXPLAIN return its plan in the Summary, without rows.
 	PlanOnly bool
 	// WarnOfUnknownNames makes a query that only reads warn of labels, types and property keys that the graph has never had.
@@ -81,6 +87,7 @@ func (o *Options) inputs() exec.Inputs {
 		Parameters: o.Parameters, Procedures: o.Procedures, Clock: o.Clock, Random: o.Random,
 		Seed: o.Seed, MaxRows: o.Limits.MaxRows, MaxMemoryBytes: o.Limits.MaxMemoryBytes, Pacer: o.Pacer, Server: o.Server, PlanOnly: o.PlanOnly,
 		Files: o.Files,
+		Basis: o.Basis, Planned: o.Planned,
 	}
 	if in.Procedures == nil {
 		in.Procedures = builtins

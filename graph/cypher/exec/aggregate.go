@@ -25,6 +25,7 @@ type grouping struct {
 	keys     []computed
 	keySlots []int
 	calls    []call
+	weights  []plan.Weight
 }
 
 // aggregate groups rows by equivalent keys. It returns the groups in the order of their first rows.
@@ -39,7 +40,7 @@ type aggregate struct {
 }
 
 func (c *compiler) aggregate(o *plan.Aggregate) stage {
-	g := &grouping{keys: c.items(o.Keys)}
+	g := &grouping{keys: c.items(o.Keys), weights: o.Weights}
 	for _, key := range g.keys {
 		g.keySlots = append(g.keySlots, key.slot)
 	}
@@ -61,7 +62,12 @@ func (o *aggregate) push(r *run) error {
 		return err
 	}
 	for i := range o.shared.calls {
-		if err := o.add(r, &o.shared.calls[i], o.state(at, i)); err != nil {
+		if o.shared.weights != nil {
+			err = o.addWeighted(r, &o.shared.calls[i], o.state(at, i), o.shared.weights[i])
+		} else {
+			err = o.add(r, &o.shared.calls[i], o.state(at, i))
+		}
+		if err != nil {
 			return err
 		}
 	}

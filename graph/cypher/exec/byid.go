@@ -1,24 +1,26 @@
 package exec
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 func (c *compiler) nodeByID(o *plan.NodeByID) stage {
-	return c.byID(o.Node.Symbol.Slot, o.Value, func(g *graph.Graph, v value.Value) (value.Value, bool) {
+	return c.byID(o.Node.Symbol.Slot, o.Value, o.List, func(g *graph.Graph, v value.Value) (value.Value, bool) {
 		id, ok := entityID(v, o.Element, "n:")
 		return value.Node(graph.NodeID(id)), ok && g.HasNode(graph.NodeID(id))
 	})
 }
 
 func (c *compiler) relationshipByID(o *plan.RelationshipByID) stage {
-	return c.byID(o.Relationship.Symbol.Slot, o.Value, func(g *graph.Graph, v value.Value) (value.Value, bool) {
+	return c.byID(o.Relationship.Symbol.Slot, o.Value, o.List, func(g *graph.Graph, v value.Value) (value.Value, bool) {
 		id, ok := entityID(v, o.Element, "r:")
 		if ok {
 			_, ok = g.Relationship(graph.RelationshipID(id))
@@ -27,14 +29,17 @@ func (c *compiler) relationshipByID(o *plan.RelationshipByID) stage {
 	})
 }
 
-// byID finds an entity by its id. The condition with the id is checked again on the row.
-func (c *compiler) byID(slot int, id ast.Expr, find func(*graph.Graph, value.Value) (value.Value, bool)) stage {
+// byID finds an entity by its id, or those of a list. The condition with the id is checked again on the row.
+func (c *compiler) byID(slot int, id ast.Expr, list bool, find func(*graph.Graph, value.Value) (value.Value, bool)) stage {
 	e := c.expr(id)
 	return func(next operator, _ *pipe) operator {
 		return &pushFunc{through{next}, func(r *run) error {
 			v, err := e(r)
 			if err != nil {
 				return err
+			}
+			if list && v.Kind() == value.KindList {
+				return eachByID(r, v.List(), slot, find, next)
 			}
 			r.hit()
 			entity, found := find(r.graph(), v)
@@ -45,6 +50,35 @@ func (c *compiler) byID(slot int, id ast.Expr, find func(*graph.Graph, value.Val
 			return next.push(r)
 		}}
 	}
+}
+
+// eachByID passes on the entities with some ids, each once and in the order of a scan.
+func eachByID(r *run, ids []value.Value, slot int, find func(*graph.Graph, value.Value) (value.Value, bool), next operator) error {
+	if err := r.Charge(int64(len(ids)) * valueBytes); err != nil {
+		return err
+	}
+	entities := make([]value.Value, 0, len(ids))
+	for _, id := range ids {
+		if err := r.visit(); err != nil {
+			return err
+		}
+		if entity, found := find(r.graph(), id); found {
+			entities = append(entities, entity)
+		}
+	}
+	if err := fn.Sort(entities, value.Compare, r.step); err != nil {
+		return err
+	}
+	for _, entity := range slices.CompactFunc(entities, value.Equivalent) {
+		if err := r.step(); err != nil {
+			return err
+		}
+		r.row[slot] = entity
+		if err := r.pass(next); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // maxID is larger than any id.

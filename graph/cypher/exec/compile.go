@@ -122,10 +122,16 @@ func (c *compiler) stage(op plan.Op) stage {
 		return c.indexSieve(o)
 	case *plan.CheckNode:
 		return c.checkNode(o)
-	case *plan.NodeFilter:
-		return c.nodeFilter(o)
-	case *plan.PropertyFilter:
-		return c.propertyFilter(o)
+	case *plan.NodeFilter, *plan.PropertyFilter, *plan.Filter, *plan.Copy:
+		return check(c.test(op))
+	case *plan.HashJoin:
+		return c.hashJoin(o)
+	case *plan.DistinctNodes:
+		return c.distinctNodes(o)
+	case *plan.PrunedExpand:
+		return c.prunedExpand(o)
+	case *plan.CountBranches:
+		return c.countBranches(o)
 	case *plan.TakeRelationship:
 		return c.takeRelationship(o)
 	case *plan.Expand:
@@ -146,8 +152,6 @@ func (c *compiler) stage(op plan.Op) stage {
 		return c.shortestPath(o)
 	case *plan.BuildPath:
 		return c.buildPath(o.Path)
-	case *plan.Filter:
-		return c.filter(o.Expr)
 	case *plan.CountStore:
 		return c.countStore(o)
 	default:
@@ -169,6 +173,8 @@ func (c *compiler) clauseStage(op plan.Op) stage {
 		return c.aggregate(o)
 	case *plan.ReadColumns:
 		return c.readColumns(o)
+	case *plan.SkipWorse:
+		return c.skipWorse(o)
 	case *plan.CountPaths:
 		return c.countPaths(o)
 	case *plan.CountDegree:

@@ -5,7 +5,8 @@
 // the row, the version of the graph that the current clause reads, names resolved to ids, the budget. pipe.go connects
 // stages to a push-based pipeline; buffer.go holds rows back where a clause must process all of them first.
 // transactions.go runs CALL { } IN TRANSACTIONS, whose batches the caller commits. columns.go and pathcount.go are the
-// shortcuts that feed an aggregation without rows.
+// shortcuts that feed an aggregation without rows. cache.go has the memory of hash joins, hashed look-ups and counted branches,
+// which only saves time.
 //
 // Invariants: a program is immutable and shared, while all state is in the run and its operators; every symbol has its
 // own slot, so a row is only copied to keep it; a writing clause passes no row on before it has processed the last one,

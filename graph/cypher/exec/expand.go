@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
@@ -76,9 +78,10 @@ type expansion struct {
 }
 
 func (c *compiler) expansion(e *plan.Expand) expansion {
+	overlapping := slices.DeleteFunc(slices.Clone(e.Unique), func(r *bind.Relationship) bool { return !plan.Overlap(r, e.Relationship) })
 	return expansion{
 		from: e.From.Symbol.Slot, to: e.To.Symbol.Slot, rel: e.Relationship.Symbol.Slot, direction: e.Direction,
-		into: e.Into, choice: c.typeChoice(e.Relationship.Types), unique: uniqueOf(e.Unique),
+		into: e.Into, choice: c.typeChoice(e.Relationship.Types), unique: uniqueOf(overlapping),
 	}
 }
 
@@ -86,11 +89,20 @@ type expand struct {
 	through
 	expansion
 	ids []graph.Type // buffer for the types of the current row
+	// filters are those of the two known nodes, with the places of their caches; nil for none.
+	filters *[2]neighbours
+	places  [2]int
 }
 
 func (c *compiler) expand(e *plan.Expand) stage {
 	x := c.expansion(e)
-	return func(next operator, _ *pipe) operator { return &expand{through{next}, x, nil} }
+	if !e.Into || c.plan.Rules&plan.RuleHashLookups == 0 || c.query.Writes {
+		return func(next operator, _ *pipe) operator { return &expand{through: through{next}, expansion: x} }
+	}
+	places := [2]int{c.cachePlace(), c.cachePlace()}
+	return func(next operator, _ *pipe) operator {
+		return &expand{through: through{next}, expansion: x, filters: new([2]neighbours), places: places}
+	}
 }
 
 func (o *expand) push(r *run) error {
@@ -131,6 +143,9 @@ func (o *expand) between(r *run, from graph.NodeID, types []graph.Type) error {
 		return nil
 	}
 	other, direction := to.NodeID(), o.direction
+	if apart, err := o.apart(r, from, other, types); apart || err != nil {
+		return err
+	}
 	g := r.graph().Between(from, other, direction, types)
 	if back := direction.Opposite(); g.Degree(other, back, types) < g.Degree(from, direction, types) {
 		from, other, direction = other, from, back
@@ -150,6 +165,17 @@ func (o *expand) between(r *run, from graph.NodeID, types []graph.Type) error {
 		}
 	}
 	return nil
+}
+
+// apart reports whether the neighbours of one node show that it has no relationship to the other.
+func (o *expand) apart(r *run, from, to graph.NodeID, types []graph.Type) (bool, error) {
+	if o.filters == nil || r.graph().Tracked() {
+		return false, nil
+	}
+	if apart, err := o.filters[0].excludes(r, o.places[0], from, to, o.direction, types); apart || err != nil || o.filters[0].width > 0 {
+		return apart, err
+	}
+	return o.filters[1].excludes(r, o.places[1], to, from, o.direction.Opposite(), types)
 }
 
 // takeRelationship binds the nodes of a known relationship, both ways round if the pattern has no direction.

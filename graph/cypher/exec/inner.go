@@ -7,7 +7,6 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -85,7 +84,7 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 		g = r.draft.Graph()
 	}
 	in.Parameters = parameters
-	inner, err := newRun(r.ctx, prepared.Plans.program(q, g.Untracked(), plan.AllRules), g, r.draft, &in)
+	inner, err := newRun(r.ctx, prepared.Plans.program(q, g.Untracked(), r.program.plan.Rules), g, r.draft, &in)
 	if err != nil {
 		return innerError(q.Text, err)
 	}

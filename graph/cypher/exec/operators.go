@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -55,6 +56,10 @@ func (c *compiler) binary(x *ast.Binary) eval {
 		return c.matches(x)
 	case ast.OpNormalized, ast.OpNotNormalized:
 		return c.normalized(x)
+	case ast.OpIn:
+		if c.plan.Rules&plan.RuleHashLookups != 0 {
+			return c.hashedIn(x)
+		}
 	}
 	left, right := c.expr(x.Left), c.expr(x.Right)
 	compute, joins := operation(x), x.Operator == ast.OpAdd || x.Operator == ast.OpConcat

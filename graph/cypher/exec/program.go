@@ -30,6 +30,7 @@ type program struct {
 	types   []string
 	plan    *plan.Plan
 	tallies int // number of pipelines in expressions that count rows
+	caches  int
 	// profile maps operators to the indexes of their counters; nil without PROFILE.
 	profile map[plan.Op]int
 }
@@ -67,6 +68,23 @@ func (p *Plans) program(q *bind.Query, g *graph.Graph, rules plan.Rules) *progra
 	list := append([]kept{made}, before[:min(len(before), maxKept-1)]...)
 	p.kept.Store(&list)
 	return made.program
+}
+
+// programFrom is program for a basis that another node has planned with. A new program is not cached.
+func (p *Plans) programFrom(q *bind.Query, g *graph.Graph, basis plan.Basis) *program {
+	g = g.Untracked()
+	if own := p.program(q, g, basis.Rules); len(basis.Facts) == 0 || own.plan.Follows(g, basis) {
+		return own
+	}
+	return compile(q, plan.MakeFrom(q, g, basis))
+}
+
+// basis returns the given basis, or one with only the rules.
+func (in *Inputs) basis(rules plan.Rules) plan.Basis {
+	if in.Basis != nil {
+		return *in.Basis
+	}
+	return plan.Basis{Rules: rules}
 }
 
 // Run runs a query, and plans it first if necessary. The draft may be nil if the query does not write. Errors are
@@ -110,13 +128,17 @@ func RunWith(
 		return runSchema(ctx, q, d, &s.inputs, sink)
 	}
 	if q.Mode == ast.ModeExplain {
-		return explainPlan(plan.Make(q, g.Untracked(), rules), g, in.PlanOnly, sink)
+		return explainPlan(plan.MakeFrom(q, g.Untracked(), in.basis(rules)), g, &s.inputs, sink)
 	}
 	if q.InTransactions && in.Transactions == nil {
 		return Result{}, withPosition(q.Text, fail(nil, ast.SemanticError, "InvalidClauseComposition", "CALL { … } IN TRANSACTIONS cannot run in a transaction"))
 	}
 	r, out := &s.run, &s.out
-	if err := r.begin(ctx, plans.program(q, g.Untracked(), rules), g, d, &s.inputs); err != nil {
+	compiled := plans.programFrom(q, g, in.basis(rules))
+	if in.Planned != nil {
+		in.Planned(compiled.plan.Basis())
+	}
+	if err := r.begin(ctx, compiled, g, d, &s.inputs); err != nil {
 		return Result{}, withPosition(q.Text, err)
 	}
 	if d != nil {
@@ -153,8 +175,11 @@ func RunWith(
 }
 
 // explainPlan returns a plan as a tree, and as rows of text unless only that is wanted.
-func explainPlan(p *plan.Plan, g *graph.Graph, only bool, sink Sink) (Result, error) {
-	if only {
+func explainPlan(p *plan.Plan, g *graph.Graph, in *Inputs, sink Sink) (Result, error) {
+	if in.Planned != nil {
+		in.Planned(p.Basis())
+	}
+	if in.PlanOnly {
 		return Result{Plan: p.Tree(g, nil), Warnings: p.Warnings}, sink.Columns(nil)
 	}
 	if err := sink.Columns(slices.Clone(bind.ExplainColumns)); err != nil {

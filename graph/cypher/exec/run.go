@@ -32,6 +32,9 @@ type Inputs struct {
 	Files Files
 	// Prepare prepares a query that runs inside this one and sees the given variables.
 	Prepare func(text string, given []string) (*Prepared, error)
+	// Basis, if set, replaces the planner's rules and statistics. Planned, if set, is told the basis of the plan that runs.
+	Basis   *plan.Basis
+	Planned func(*plan.Basis)
 	// writes is true if the outermost query may write.
 	writes bool
 }
@@ -130,6 +133,7 @@ type run struct {
 	counts    []measure       // indexed by program.profile; nil without PROFILE
 	current   int             // index of the operator that is running
 	tallies   []*tally        // one for each of program.tallies
+	caches    []cache         // one for each of program.caches; nil until one is used
 	done      <-chan struct{} // the context's
 	stride    stride
 	rows      uint64 // returned
@@ -138,7 +142,7 @@ type run struct {
 	memory   int64   // in bytes, held until release
 	built    int64   // by the current expression, and still in use
 	made     int64   // all that was ever built
-	inRow    int64   // by expressions whose values are in the row's slots
+	inRow    int64   // by expressions whose values are in the row's slots, and by caches
 	bySlot   []int64 // inRow for each slot; nil while it is 0
 	seed     uint64
 	courtesy Courtesy
@@ -272,6 +276,9 @@ func (r *run) checkMemory(more int64) error {
 		r.auditNegative()
 	}
 	if most := r.inputs.MaxMemoryBytes; most > 0 && uint64(r.memory+r.inRow+r.built+more) > most {
+		if r.dropCaches() {
+			return r.checkMemory(more)
+		}
 		return &LimitError{Limit: "memory", Value: most}
 	}
 	return nil

@@ -108,13 +108,39 @@ func (c *compiler) checkNode(o *plan.CheckNode) stage {
 	})
 }
 
-func (c *compiler) nodeFilter(o *plan.NodeFilter) stage {
+// test compiles an operator that passes on each row at most once.
+func (c *compiler) test(op plan.Op) condition {
+	switch o := op.(type) {
+	case *plan.NodeFilter:
+		return c.nodeFilter(o)
+	case *plan.PropertyFilter:
+		return c.propertyFilter(o)
+	case *plan.Copy:
+		from, to := o.From.Slot, slots(o.To)
+		return func(r *run) (bool, error) {
+			for _, slot := range to {
+				r.row[slot] = r.row[from]
+			}
+			return true, nil
+		}
+	}
+	return c.condition(op.(*plan.Filter).Expr)
+}
+
+func (c *compiler) tests(ops plan.Pipeline) (list []condition) {
+	for _, op := range ops {
+		list = append(list, c.test(op))
+	}
+	return list
+}
+
+func (c *compiler) nodeFilter(o *plan.NodeFilter) condition {
 	slot := o.Node.Symbol.Slot
 	var tests []labelTest
 	for _, e := range o.Node.Labels {
 		tests = append(tests, c.countLabelHit(c.labelTest(e)))
 	}
-	return check(func(r *run) (bool, error) {
+	return func(r *run) (bool, error) {
 		id := r.row[slot].NodeID()
 		for _, test := range tests {
 			if !test(r, id) {
@@ -122,12 +148,12 @@ func (c *compiler) nodeFilter(o *plan.NodeFilter) stage {
 			}
 		}
 		return true, nil
-	})
+	}
 }
 
-func (c *compiler) propertyFilter(o *plan.PropertyFilter) stage {
+func (c *compiler) propertyFilter(o *plan.PropertyFilter) condition {
 	slot, key, e := o.Symbol.Slot, c.key(o.Test.Key), c.expr(o.Test.Value)
-	return check(func(r *run) (bool, error) {
+	return func(r *run) (bool, error) {
 		k, ok := r.key(key)
 		if !ok {
 			return false, nil
@@ -145,12 +171,7 @@ func (c *compiler) propertyFilter(o *plan.PropertyFilter) stage {
 			have = r.graph().RelationshipProperty(v.RelationshipID(), k)
 		}
 		return value.Equal(have, want) == value.True, nil
-	})
-}
-
-func (c *compiler) filter(e ast.Expr) stage {
-	condition := c.condition(e)
-	return check(condition)
+	}
 }
 
 func (c *compiler) countStore(o *plan.CountStore) stage {

@@ -51,7 +51,10 @@ func (c *compiler) sort(o *plan.Sort) stage {
 	if o.Limit != nil {
 		s.limit = c.expr(o.Limit)
 	}
-	return func(next operator, p *pipe) operator { return &sorted{next: next, pipe: p, shared: s} }
+	return func(next operator, p *pipe) operator {
+		p.sorted = &sorted{next: next, pipe: p, shared: s}
+		return p.sorted
+	}
 }
 
 // evaluateLimit computes how many rows are needed.

@@ -1,11 +1,17 @@
 // Package plan decides how to run a bound query.
 //
-// A walk: make.go turns clauses into a pipeline of operators (op.go); match.go orders the parts of a pattern; rules.go
-// lists the optimizer's rules; start.go chooses the cheapest start by exact counts; index.go decides which part of
-// which index answers the conditions; sorted.go replaces a sort with an index scan in order; filter.go puts each
-// condition at the earliest place where its variables are known; columns.go and pathcount.go add shortcuts to an
-// aggregation (shortcut.go); sieve.go uses text and point indexes; hint.go follows USING; repeat.go plans quantified paths and
-// selected.go path selectors; text.go prints plans.
+// make.go turns clauses into a pipeline of operators (op.go). Each rewrite is a rule (rules.go) that can be switched off. For MATCH:
+//
+//  1. normalize.go makes one query graph of consecutive clauses, and moves conditions into it.
+//  2. match.go plans it in the order of its text. start.go chooses how a node is found: by index.go, sieve.go, union.go, or a
+//     scan that hashjoin.go may replace. filter.go checks each condition as early as possible.
+//  3. joinorder.go searches for a cheaper order, which may begin with a semi-join (semijoin.go) and end by counting branches
+//     (branches.go). cost.go prices its steps, cardinality.go estimates their rows from statistics.go.
+//  4. The next projection may prune variable-length searches (prune.go), read an index in order (sorted.go), or add a shortcut
+//     (shortcut.go).
+//
+// hint.go follows USING; repeat.go plans quantified paths and selected.go path selectors; text.go and tree.go show plans; basis.go
+// lets another node make the same plan. docs/specs/planner.md has the conditions of each rewrite.
 //
 // Invariants: a plan refers to labels, types and keys by name and never contains ids or data, so it is correct, if
 // perhaps slow, on every graph; conditions that an index answers are checked again on the row; without any rule, the

@@ -9,34 +9,32 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/bind"
 )
 
-// Assumptions where no statistics exist.
-const (
-	equalShare   = 0.1 // share of rows that pass an equality
-	dynamicShare = 0.1 // share of nodes with a label that is not known yet
-	rangeShare   = 0.3 // share of rows that pass any other condition
-	listLength   = 10  // items in a list
-	assumedSteps = 5   // relationships beyond the minimum in a variable-length path
-)
-
-// maxEstimate is the largest estimate.
-const maxEstimate = 1e15
-
 // rounded rounds an estimate to two decimals, for display.
 func rounded(rows float64) float64 { return math.Round(100*min(rows, maxEstimate)) / 100 }
 
 // estimate returns about how many rows an operator passes on, given the number of incoming rows and, for an operator
-// with an inner pipeline, the number of rows that this returns for each. It is only for display: the planner does not
-// use it.
+// with an inner pipeline, the number of rows that this returns for each. The planner prices steps with the same
+// estimates (cost.go).
 func (t *treeBuilder) estimate(op Op, rows, inner float64) float64 {
 	switch o := op.(type) {
 	case *AllNodes:
-		return rows * t.nodes()
+		t.scannedAll[o.Node.Symbol] = true
+		return rows * t.stats.nodes()
 	case *LabelScan:
-		return rows * t.label(o.Label)
+		return rows * t.stats.label(o.Label)
+	case *HashJoin:
+		if o.Key != nil {
+			return t.estimate(o.Scan, rows, inner) * equalShare
+		}
+		return t.estimate(o.Scan, rows, inner) * t.equalShareOf(o.Node, o.Property)
+	case *DistinctNodes:
+		return rows * min(inner, t.population(side{node: o.Node}))
 	case *DynamicScan:
-		return rows * t.nodes() * dynamicShare
-	case *NodeByID, *RelationshipByID:
-		return rows
+		return rows * t.stats.nodes() * dynamicShare
+	case *NodeByID:
+		return rows * sought(o.Value, o.List)
+	case *RelationshipByID:
+		return rows * sought(o.Value, o.List)
 	case *IndexSieve:
 		return rows * o.rows
 	case *IndexScan:
@@ -44,6 +42,7 @@ func (t *treeBuilder) estimate(op Op, rows, inner float64) float64 {
 	case *TypeScan:
 		return rows * t.types(o.Types)
 	case *TakeRelationship:
+		t.arrivals[o.Relationship.Left], t.arrivals[o.Relationship.Right] = sideOf(o.Relationship, false), sideOf(o.Relationship, true)
 		if o.Relationship.Direction == ast.DirectionBoth && !o.LeftKnown && !o.RightKnown {
 			return 2 * rows
 		}
@@ -51,15 +50,20 @@ func (t *treeBuilder) estimate(op Op, rows, inner float64) float64 {
 	case *NodeFilter:
 		return rows * t.labelled(o.Node)
 	case *PropertyFilter:
-		return rows * equalShare
+		return rows * t.equalShareOf(t.nodeOf(o.Symbol), o.Test.Key)
 	case *Filter:
-		return rows * share(o.Expr)
+		return rows * t.share(o.Expr, t.nodeOfVariable)
 	case *Expand:
-		return rows * t.degree(o)
+		return rows * t.followed(o)
 	case *Repeat:
-		return rows * t.walks(&o.Expand)
+		return rows * t.followed(&o.Expand)
 	case *VarExpand:
-		return rows * t.walks(&o.Expand)
+		return rows * t.followed(&o.Expand)
+	case *PrunedExpand:
+		if o.Into {
+			return rows * min(t.followed(&o.Expand), 1)
+		}
+		return rows * min(t.followed(&o.Expand), t.population(sideOf(o.Relationship, !o.Reversed)))
 	default:
 		return estimateClause(op, rows, inner)
 	}
@@ -104,13 +108,20 @@ func estimateClause(op Op, rows, inner float64) float64 {
 	return rows
 }
 
-// rechecks reports whether a filter only repeats a condition that the preceding index scan has answered.
+// rechecks reports whether a filter only repeats a condition that the preceding look-up has answered.
 func (t *treeBuilder) rechecks(op, last Op) bool {
-	scan, ok := last.(*IndexScan)
-	if !ok {
-		return false
+	var symbol *bind.Symbol
+	var keys []string
+	switch scan := last.(type) {
+	case *IndexScan:
+		symbol, keys = scan.symbol(), scan.used()
+	case *HashJoin:
+		symbol, keys = scan.Node.Symbol, []string{scan.Property}
+	case *NodeByID, *DistinctNodes:
+		_, labels := op.(*NodeFilter)
+		_, filter := op.(*Filter)
+		return labels || filter
 	}
-	symbol, keys := scan.symbol(), scan.used()
 	switch o := op.(type) {
 	case *PropertyFilter:
 		return o.Symbol == symbol && slices.Contains(keys, o.Test.Key)
@@ -138,33 +149,24 @@ func literal(e ast.Expr, rows float64, join func(rows, n float64) float64) float
 	return rows
 }
 
-// share estimates the share of rows that pass a condition.
-func share(e ast.Expr) float64 {
-	b, ok := e.(*ast.Binary)
-	if !ok {
-		return rangeShare
+func sought(id ast.Expr, list bool) float64 {
+	if list {
+		return lengthOf(id)
 	}
-	switch b.Operator {
-	case ast.OpEqual:
-		return equalShare
-	case ast.OpAnd:
-		return share(b.Left) * share(b.Right)
-	case ast.OpOr:
-		return min(1, share(b.Left)+share(b.Right))
-	}
-	return rangeShare
+	return 1
 }
 
-func (t *treeBuilder) nodes() float64 { return float64(t.graph.Meta().Nodes) }
-
-func (t *treeBuilder) label(name string) float64 {
-	return float64(readFact(t.graph, factLabel, name).number)
+func (t *treeBuilder) nodeOfVariable(v *ast.Variable) *bind.Node {
+	if symbol := t.query.Refs[v]; symbol != nil {
+		return t.nodeOf(symbol)
+	}
+	return nil
 }
 
 func (t *treeBuilder) types(names []string) float64 {
 	n := 0.0
 	for _, name := range names {
-		n += float64(readFact(t.graph, factType, name).number)
+		n += t.stats.typ(name)
 	}
 	return n
 }
@@ -176,11 +178,7 @@ func (t *treeBuilder) indexed(o *IndexScan) float64 {
 	rows := entries * share(len(o.Equal))
 	switch {
 	case o.In != nil:
-		length := float64(listLength)
-		if list, ok := o.In.(*ast.ListLiteral); ok {
-			length = float64(len(list.Items))
-		}
-		return length * entries * share(len(o.Equal)+1)
+		return lengthOf(o.In) * entries * share(len(o.Equal)+1)
 	case o.StartsWith != nil, o.From != nil, o.To != nil:
 		return rows * rangeShare
 	case o.Nulls:
@@ -207,7 +205,7 @@ func (t *treeBuilder) covered(o *IndexScan) (all, entries, distinct float64) {
 			found = false
 		}
 	} else {
-		all = t.label(o.Over)
+		all = t.stats.label(o.Over)
 		label, known := t.graph.Label(o.Over)
 		if x, found = t.graph.NodeIndex(label, keys); !known {
 			found = false
@@ -219,50 +217,31 @@ func (t *treeBuilder) covered(o *IndexScan) (all, entries, distinct float64) {
 	return all, float64(x.Len()), max(1, float64(x.DistinctEstimate()))
 }
 
-// labelled estimates the share of all nodes with the labels in a pattern.
+// labelled estimates the share of a node's candidates that have its labels.
 func (t *treeBuilder) labelled(node *bind.Node) float64 {
+	if s, arrived := t.arrivals[node]; arrived {
+		return t.arriving(s)
+	}
+	if node.Bound {
+		return 1
+	}
 	part := 1.0
 	for _, name := range labels(node) {
-		part *= min(1, t.label(name)/max(1, t.nodes()))
+		part *= min(1, t.stats.label(name)/max(1, t.stats.nodes()))
 	}
 	return part
 }
 
-// degree estimates how many relationships an expansion follows from one node.
-func (t *treeBuilder) degree(o *Expand) float64 {
-	n := float64(t.graph.Meta().Relationships)
-	if names, ok := ast.Disjunction(o.Relationship.Types); ok && len(names) > 0 {
-		texts := make([]string, len(names))
-		for i, name := range names {
-			texts[i] = name.Text
-		}
-		n = t.types(texts)
-	}
-	n /= max(1, t.nodes())
-	if o.Direction == graph.Both {
-		n *= 2
+// followed estimates how many matches a relationship pattern has from one node.
+func (t *treeBuilder) followed(o *Expand) float64 {
+	from, to := sideOf(o.Relationship, o.Reversed), sideOf(o.Relationship, !o.Reversed)
+	degree := t.degree(from)
+	if t.scannedAll[o.From.Symbol] && t.labelOf(o.From) == "" {
+		degree = t.relationships(from, "") / max(1, t.stats.nodes())
 	}
 	if o.Into {
-		n /= max(1, t.nodes())
+		return paths(o.Relationship, degree) * t.arriving(to) / t.population(to)
 	}
-	return n
-}
-
-// walks estimates how many paths a variable-length pattern has from one node.
-func (t *treeBuilder) walks(o *Expand) float64 {
-	single := *o
-	single.Into = false
-	degree, sum := t.degree(&single), 0.0
-	least := o.Relationship.Min
-	most := min(o.Relationship.Max, least+assumedSteps)
-	if o.Relationship.Max < 0 {
-		most = least + assumedSteps
-	}
-	for steps := least; steps <= most && steps >= least; steps++ { // the largest bound wraps around
-		sum += math.Pow(degree, float64(steps))
-	}
-	if o.Into {
-		sum /= max(1, t.nodes())
-	}
-	return sum
+	t.arrivals[o.To] = to
+	return paths(o.Relationship, degree)
 }

@@ -1,6 +1,9 @@
 package plan
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/library"
@@ -39,17 +42,39 @@ func conjuncts(e ast.Expr) []ast.Expr {
 	return []ast.Expr{e}
 }
 
-// gather collects all conditions of the pattern.
-func (o *ordering) gather(where []ast.Expr) {
-	for _, node := range o.pattern.Nodes {
+// gather collects the conditions of one part of the query graph.
+func (o *ordering) gather(index int) {
+	part, first := o.parts[index], len(o.filters)
+	if part.pattern != nil {
+		o.gatherInside(part.pattern)
+	}
+	inside := len(o.filters)
+	o.conditions(part.where)
+	for _, c := range o.filters[inside:] {
+		c.after = true
+	}
+	for _, c := range o.filters[first:] {
+		for _, of := range o.requires(c) {
+			if o.owned[of.symbol] {
+				o.present[of] = true
+			}
+		}
+		if index > 0 && !o.isSafe(c) {
+			c.needs = append(c.needs, o.ownedBefore(index)...)
+		}
+	}
+}
+
+func (o *ordering) gatherInside(pattern *bind.Pattern) {
+	for _, node := range pattern.Nodes {
 		for _, test := range node.Properties {
-			o.property(node.Symbol, test)
+			o.property(o.original(node.Symbol), test)
 		}
 		for _, e := range node.Wheres {
 			o.conditions(conjuncts(e))
 		}
 	}
-	for _, r := range o.pattern.Relationships {
+	for _, r := range pattern.Relationships {
 		if !r.Variable {
 			for _, test := range r.Properties {
 				o.property(r.Symbol, test)
@@ -57,18 +82,21 @@ func (o *ordering) gather(where []ast.Expr) {
 		}
 		o.conditions(conjuncts(r.Where))
 	}
-	inside := len(o.filters)
-	o.conditions(where)
-	for _, c := range o.filters[inside:] {
-		c.after = true
+}
+
+// isSafe reports whether a condition may be checked before the clauses that precede it.
+func (o *ordering) isSafe(c *condition) bool {
+	own := func(symbol *bind.Symbol) bool { return o.owned[symbol] }
+	if c.test != nil {
+		return o.safeOperand(c.test.Test.Value, own)
 	}
-	for _, c := range o.filters {
-		for _, of := range o.requires(c) {
-			if o.owned[of.symbol] {
-				o.present[of] = true
-			}
-		}
-	}
+	return o.safe(c.expr, own)
+}
+
+// ownedBefore returns the symbols that the parts before one bind.
+func (o *ordering) ownedBefore(index int) []*bind.Symbol {
+	earlier := queryGraph{parts: o.parts[:index]}
+	return slices.SortedFunc(maps.Keys(earlier.owned()), func(a, b *bind.Symbol) int { return a.Slot - b.Slot })
 }
 
 func (o *ordering) property(symbol *bind.Symbol, test bind.PropertyTest) {
@@ -87,13 +115,13 @@ func (o *ordering) conditions(list []ast.Expr) {
 }
 
 // draws reports whether an expression calls a function that may give another result each time, whatever the graph holds.
-func (o *ordering) draws(e ast.Expr) (found bool) {
+func (p *planner) draws(e ast.Expr) (found bool) {
 	ast.Walk(e, func(n ast.Node) bool {
 		if call, ok := n.(*ast.FunctionCall); ok {
 			f, known := library.Lookup(call.FullName())
 			found = found || known && f.Volatile && !f.Reads
 		}
-		return o.query.Volatile && !found
+		return p.query.Volatile && !found
 	})
 	return found
 }

@@ -19,7 +19,7 @@ func (o *ordering) obeyHints() {
 // obey follows a hint, or returns why not.
 func (o *ordering) obey(h *ast.Hint) (reason string) {
 	if h.Kind == ast.HintJoin {
-		return "patterns are joined by following relationships, never by a hash join"
+		return "patterns are joined on a node by following relationships, never by a hash join"
 	}
 	x, ok := o.hinted(h)
 	if !ok {

@@ -271,7 +271,7 @@ func (o *ordering) isProperty(e ast.Expr, symbol *bind.Symbol, key string) bool 
 func (p *planner) propertyOf(e ast.Expr) (*bind.Symbol, string) {
 	if x, ok := e.(*ast.Property); ok {
 		if v, ok := x.Target.(*ast.Variable); ok {
-			return p.query.Refs[v], x.Key.Text
+			return p.ref(v), x.Key.Text
 		}
 	}
 	return nil, ""

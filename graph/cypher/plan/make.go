@@ -14,27 +14,45 @@ type planner struct {
 	rules Rules
 	plan  *Plan
 	// present holds the properties that every match has because of the pattern's own conditions.
-	present map[property]bool
+	present   map[property]bool
+	estimates cardinality
+	// aliases are those of the query graph that is being planned.
+	aliases map[int]alias
+	// weights are those of the projections that get their rows from a CountBranches.
+	weights map[*bind.Project][]Weight
+	// references counts the variables of each slot; nil until it is needed.
+	references map[int]int
 }
 
-// Make plans a bound query, except for schema commands, with the counts and indexes of a graph.
+// Make plans a bound query, except for schema commands, with the statistics and indexes of a graph.
 func Make(q *bind.Query, g *graph.Graph, rules Rules) *Plan {
-	p := &planner{query: q, stats: &statistics{graph: g}, rules: rules, present: map[property]bool{}, plan: &Plan{
-		Query: q, Rules: rules, Patterns: map[ast.Expr]Pipeline{}, Subqueries: map[*ast.Subquery]*Union{},
-	}}
+	return makePlan(q, &statistics{graph: g}, rules)
+}
+
+func makePlan(q *bind.Query, stats *statistics, rules Rules) *Plan {
+	p := &planner{
+		query: q, stats: stats, rules: rules, present: map[property]bool{}, weights: map[*bind.Project][]Weight{}, estimates: cardinality{query: q, stats: stats},
+		plan: &Plan{Query: q, Rules: rules, Patterns: map[ast.Expr]Pipeline{}, Subqueries: map[*ast.Subquery]*Union{}},
+	}
 	for e, use := range q.Patterns {
-		p.plan.Patterns[e] = p.patternUse(use)
+		ops := p.match(use.Pattern, conjuncts(use.Where))
+		if _, exists := e.(*ast.PatternExpr); exists && use.Path == nil {
+			p.prune(ops, nil)
+		}
+		p.plan.Patterns[e] = ops
 	}
 	for e, union := range q.Subqueries {
-		p.plan.Subqueries[e] = p.union(union)
+		u := p.union(union)
+		for _, part := range u.Parts {
+			if e.Kind == ast.SubqueryExists {
+				p.prune(part, nil)
+			}
+		}
+		p.plan.Subqueries[e] = u
 	}
 	p.plan.Root = p.union(q.Root)
-	p.plan.facts = p.stats.facts
+	p.plan.facts, p.plan.basis = stats.facts, basisOf(rules, stats.facts)
 	return p.plan
-}
-
-func (p *planner) patternUse(use *bind.PatternUse) Pipeline {
-	return p.match(use.Pattern, conjuncts(use.Where))
 }
 
 func (p *planner) union(u *bind.Union) *Union {
@@ -53,13 +71,19 @@ func (p *planner) part(part *bind.Part) Pipeline {
 }
 
 func (p *planner) clauses(clauses []bind.Clause, ops Pipeline) Pipeline {
-	for i, clause := range clauses {
-		ops = p.clause(ops, clause, i == len(clauses)-1)
+	for len(clauses) > 0 {
+		taken := 1
+		if m, ok := clauses[0].(*bind.Match); ok && !m.Optional && m.Search == nil {
+			ops, taken = p.matches(ops, clauses)
+		} else {
+			ops = p.otherClause(ops, clauses[0], len(clauses) == 1)
+		}
+		clauses = clauses[taken:]
 	}
 	return ops
 }
 
-func (p *planner) clause(ops Pipeline, clause bind.Clause, last bool) Pipeline {
+func (p *planner) otherClause(ops Pipeline, clause bind.Clause, last bool) Pipeline {
 	switch c := clause.(type) {
 	case *bind.Match:
 		return p.matchClause(ops, c)
@@ -72,7 +96,9 @@ func (p *planner) clause(ops Pipeline, clause bind.Clause, last bool) Pipeline {
 	case *bind.Create:
 		return append(ops, &Create{c, last})
 	case *bind.Merge:
-		return append(ops, &Merge{c, p.match(c.Pattern, nil), last})
+		q := single(c.Pattern, nil)
+		q.merging = true
+		return append(ops, &Merge{c, p.planGraph(q).ops, last})
 	case *bind.Update:
 		return append(ops, &Update{c, last})
 	case *bind.Delete:
@@ -102,8 +128,11 @@ func filtered(ops Pipeline, where ast.Expr) Pipeline {
 	return append(ops, &Filter{where})
 }
 
+// matchClause plans a MATCH that is optional or has a SEARCH.
 func (p *planner) matchClause(ops Pipeline, c *bind.Match) Pipeline {
-	inner := p.match(c.Pattern, conjuncts(c.Where))
+	q := single(c.Pattern, conjuncts(c.Where))
+	q.preceded = len(ops) > 0
+	inner := p.planGraph(q).ops
 	if c.Search != nil {
 		inner = append(searchFirst(c.Search), inner...)
 	}
@@ -136,12 +165,15 @@ func (p *planner) matchClause(ops Pipeline, c *bind.Match) Pipeline {
 }
 
 func (p *planner) project(ops Pipeline, c *bind.Project) Pipeline {
+	if ignoresDuplicates(c) {
+		p.prune(ops, c.Aggregates)
+	}
 	if c.Aggregating {
 		ops = p.minOrMax(ops, c)
 		ops = p.readColumns(ops, c)
 		ops = p.countDegree(ops, c)
 		ops = p.countEnds(ops, c)
-		ops = append(ops, &Aggregate{c.Items, c.Aggregates})
+		ops = append(ops, &Aggregate{c.Items, c.Aggregates, p.weights[c]})
 		if len(c.After) > 0 {
 			ops = append(ops, &Project{c.After})
 		}
@@ -155,6 +187,7 @@ func (p *planner) project(ops Pipeline, c *bind.Project) Pipeline {
 		s := &Sort{Keys: c.OrderBy, Out: slices.Concat(c.Out, c.Kept)}
 		if p.rules.has(RuleTopK) && c.Limit != nil {
 			s.Skip, s.Limit = c.Skip, c.Limit
+			ops = p.skipWorse(ops, c.OrderBy[0])
 		}
 		if c.Where != nil {
 			s.Out = append(append([]*bind.Symbol(nil), s.Out...), p.used(c.Where, c.Out)...)
@@ -189,8 +222,13 @@ func (p *planner) used(e ast.Expr, except []*bind.Symbol) []*bind.Symbol {
 	return list
 }
 
-// visit calls fn for each symbol that an expression uses, including its own local ones.
+// visit calls fn for each symbol that an expression uses, including its own local ones. For an alias it is the original.
 func (p *planner) visit(e ast.Node, fn func(*bind.Symbol)) {
+	p.visitWritten(e, func(symbol *bind.Symbol) { fn(p.original(symbol)) })
+}
+
+// visitWritten is visit with the symbols as they are written.
+func (p *planner) visitWritten(e ast.Node, fn func(*bind.Symbol)) {
 	see := func(v *ast.Variable) {
 		if v == nil {
 			return

@@ -8,10 +8,10 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/bind"
 )
 
-// ordering plans one pattern.
+// ordering plans one query graph.
 type ordering struct {
 	*planner
-	pattern *bind.Pattern
+	*queryGraph
 	// owned holds the symbols that the pattern binds; known those of them, and of earlier clauses, that have a value.
 	owned   map[*bind.Symbol]bool
 	known   map[*bind.Symbol]bool
@@ -22,40 +22,66 @@ type ordering struct {
 	taken   []*bind.Relationship
 	// judged holds the shortest paths with conditions on them.
 	judged []*bind.PathUse
+	// copies give their values to the aliases that conditions read.
+	copies map[*bind.Symbol]*Copy
+	// steps are the decisions so far. Only elements of the parts up to lastPart are chosen.
+	steps    []step
+	lastPart int
+	// alternative is true for one look-up of a union.
+	alternative bool
 }
 
 func (p *planner) ordering(pattern *bind.Pattern, where []ast.Expr) *ordering {
+	return p.orderingOf(single(pattern, where))
+}
+
+func (p *planner) orderingOf(q *queryGraph) *ordering {
 	o := &ordering{
-		planner: p, pattern: pattern, owned: map[*bind.Symbol]bool{}, known: map[*bind.Symbol]bool{},
+		planner: p, queryGraph: q, owned: map[*bind.Symbol]bool{}, known: map[*bind.Symbol]bool{},
 		done: map[*bind.Relationship]bool{}, visited: map[*bind.Node]bool{},
 	}
 	o.collectOwned()
-	o.gather(where)
+	for i := range q.parts {
+		o.gather(i)
+	}
+	o.findCopies()
 	return o
 }
 
-func (p *planner) match(pattern *bind.Pattern, where []ast.Expr) Pipeline {
-	o := p.ordering(pattern, where)
-	if len(pattern.Dynamic) > 0 {
-		o.ops = append(o.ops, &NameLabels{pattern.Dynamic})
+// asWritten plans clause after clause. Each begins at its cheapest node, and follows relationships in the order of the text.
+func (o *ordering) asWritten() Pipeline {
+	o.begin()
+	o.obeyHints()
+	if o.pattern.Selector != nil {
+		return o.selected()
+	}
+	for o.lastPart = range o.parts {
+		o.expandAll()
+		for o.start() {
+			o.expandAll()
+		}
+	}
+	return o.end()
+}
+
+// begin checks what is known before the pattern.
+func (o *ordering) begin() {
+	if len(o.pattern.Dynamic) > 0 {
+		o.ops = append(o.ops, &NameLabels{o.pattern.Dynamic})
 	}
 	o.findJudged()
 	o.placeFilters(false)
-	for _, node := range pattern.Nodes {
+	for _, node := range o.pattern.Nodes {
 		if node.Bound {
 			o.ops = append(o.ops, &CheckNode{node})
 			o.bindNode(node)
 		}
 	}
-	o.obeyHints()
-	if pattern.Selector != nil {
-		return o.selected()
-	}
-	o.expandAll()
-	for o.start() {
-		o.expandAll()
-	}
-	for _, path := range pattern.Paths {
+}
+
+// end builds the paths, and checks the remaining conditions.
+func (o *ordering) end() Pipeline {
+	for _, path := range o.pattern.Paths {
 		if path.Symbol != nil && !slices.Contains(o.judged, path) {
 			o.ops = append(o.ops, &BuildPath{path})
 			o.markKnown(path.Symbol)
@@ -98,6 +124,8 @@ func uniqueOf(op Op) []*bind.Relationship {
 	case *Expand:
 		return o.Unique
 	case *VarExpand:
+		return o.Unique
+	case *PrunedExpand:
 		return o.Unique
 	case *Repeat:
 		return o.Unique
@@ -157,6 +185,9 @@ func hasOnlyLabel(node *bind.Node, label string) bool {
 
 func (o *ordering) markKnown(symbol *bind.Symbol) {
 	o.known[symbol] = true
+	if o.copies[symbol] != nil && o.owned[symbol] {
+		o.ops = append(o.ops, o.copies[symbol])
+	}
 	if o.rules.has(RulePushFilters) {
 		o.placeFilters(false)
 	}
@@ -177,7 +208,7 @@ func (o *ordering) nextRelationship() *bind.Relationship {
 	var best *bind.Relationship
 	rank := 100
 	for _, r := range o.pattern.Relationships {
-		if o.done[r] || o.isJudged(r) {
+		if o.done[r] || o.isJudged(r) || o.clause[r.Symbol] > o.lastPart {
 			continue
 		}
 		at := o.rank(r)
@@ -216,6 +247,7 @@ func (o *ordering) take(r *bind.Relationship, judge *Judge) {
 		o.startAtMentioned(r, o.pattern.Nodes)
 	}
 	unique := o.distinctFrom(r)
+	o.steps = append(o.steps, step{relationship: r})
 	if r.Bound && !r.Variable {
 		o.takeEnds(r, unique)
 		return
@@ -238,7 +270,7 @@ func (o *ordering) take(r *bind.Relationship, judge *Judge) {
 // distinctFrom notes that a relationship is matched now, and returns those that it must differ from.
 func (o *ordering) distinctFrom(r *bind.Relationship) []*bind.Relationship {
 	o.done[r] = true
-	unique := slices.Clone(o.taken)
+	unique := slices.DeleteFunc(slices.Clone(o.taken), func(other *bind.Relationship) bool { return o.clause[other.Symbol] != o.clause[r.Symbol] })
 	if r.Shortest == ast.ShortestNone && !o.pattern.Repeatable {
 		o.taken = append(o.taken, r)
 	}

@@ -18,6 +18,7 @@ type Plan struct {
 	Warnings bind.Warnings
 	// facts are the statistics that the plan is based on.
 	facts []fact
+	basis Basis
 }
 
 // Union is one or more pipelines whose rows are combined.
@@ -58,11 +59,12 @@ type DynamicScan struct {
 	Values []ast.Expr
 }
 
-// NodeByID finds the node with an id or, with Element, an element id.
+// NodeByID finds the node with an id or, with Element, an element id. With List it finds those of a list, in the order of their ids.
 type NodeByID struct {
 	Node    *bind.Node
 	Value   ast.Expr
 	Element bool
+	List    bool
 }
 
 // RelationshipByID is NodeByID for a relationship. A TakeRelationship follows.
@@ -70,6 +72,7 @@ type RelationshipByID struct {
 	Relationship *bind.Relationship
 	Value        ast.Expr
 	Element      bool
+	List         bool
 }
 
 // TypeScan finds the relationships of the given types. A TakeRelationship follows, which binds their nodes.
@@ -145,6 +148,8 @@ type Project struct{ Items []bind.Item }
 type Aggregate struct {
 	Keys       []bind.Item
 	Aggregates []bind.Aggregate
+	// Weights has one for each aggregate if the rows come from a CountBranches, and is nil otherwise.
+	Weights []Weight
 }
 
 // CountStore returns a count from the graph's statistics.

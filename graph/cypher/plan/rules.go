@@ -51,17 +51,37 @@ const (
 	// RuleIndexText and RuleIndexPoint use text and point indexes.
 	RuleIndexText
 	RuleIndexPoint
-	endOfRules
+	// RuleMergeClauses plans consecutive MATCH clauses as one query graph, and moves conditions through WITH.
+	RuleMergeClauses
+	// RuleSemiJoin starts a pattern inside an EXISTS or a pattern predicate.
+	RuleSemiJoin
+	// RuleJoinOrder searches for the cheapest order of the starts and relationships of a query graph.
+	RuleJoinOrder
+	// RuleHashJoin finds nodes with an equal value in a hash table instead of scanning for each row.
+	RuleHashJoin
+	// RuleHashLookups looks up IN in a hash table of its list, and a second known node among the hashed neighbours of the first.
+	RuleHashLookups
+	// RuleUnionSeek looks up each alternative of an OR or of labels, and each id of a list.
+	RuleUnionSeek
+	// RulePrune searches a variable-length relationship breadth first if only its ends, its existence or its least length matter.
+	RulePrune
+	// RulePushAggregates counts the branches of a pattern that an aggregation does not read, instead of listing them.
+	RulePushAggregates
 )
 
 // AllRules is the set of all rules.
-const AllRules = endOfRules - 1
+const AllRules = RulePushAggregates | (RulePushAggregates - 1)
+
+// WrittenOrderRules are the rules of the releases before feature level 11, which plan each clause alone. They give the same rows in
+// the same order as those releases.
+const WrittenOrderRules = RuleMergeClauses - 1
 
 // RuleNames are the names of the rules, in the order of their bits.
 var RuleNames = []string{
 	"start-by-counts", "label-scan", "index-seek", "index-in", "index-range", "expand-into", "push-filters", "top-k", "count",
 	"node-by-id", "type-scan", "index-composite", "index-prefix", "index-exists", "index-order", "index-min-max", "relationship-index",
 	"columns", "path-count", "degree-count", "end-count", "both-ends", "index-text", "index-point",
+	"merge-clauses", "semi-join", "join-order", "hash-join", "hash-lookups", "union-seek", "prune", "push-aggregates",
 }
 
 func (r Rules) has(rule Rules) bool { return r&rule != 0 }

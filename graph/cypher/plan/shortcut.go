@@ -8,7 +8,7 @@ import (
 )
 
 // A shortcut is an operator that does the work of all between itself and the next Aggregate, without their rows: ReadColumns,
-// CountPaths, CountDegree and CountEnds. They stay in the plan, because a shortcut passes its row on to them where it does not
+// CountPaths, CountDegree and CountEnds; SkipWorse does so for a scan and a TopK. They stay in the plan, because a shortcut passes its row on to them where it does not
 // apply or would not pay, which only the run knows.
 
 // mayShortcut reports whether a rule for a shortcut may be used. PROFILE counts the rows of each operator, and a volatile

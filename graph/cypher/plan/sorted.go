@@ -80,7 +80,7 @@ func (p *planner) read(e ast.Expr, ops Pipeline) property {
 		return property{}
 	}
 	if v, ok := e.(*ast.Variable); ok {
-		return property{symbol: p.query.Refs[v]}
+		return property{symbol: p.ref(v)}
 	}
 	symbol, key := p.propertyOf(e)
 	return property{symbol, key}
@@ -214,7 +214,8 @@ func (p *planner) wholeIndex(x indexed, over string, names []string, nulls bool)
 func reorders(op Op) bool {
 	switch op.(type) {
 	case *AllNodes, *LabelScan, *NodeByID, *RelationshipByID, *TypeScan, *IndexScan, *CheckNode, *NodeFilter, *PropertyFilter, *Filter,
-		*TakeRelationship, *Expand, *VarExpand, *TakeList, *ShortestPath, *BuildPath, *Optional, *Unwind, *Project, *Distinct:
+		*TakeRelationship, *Expand, *VarExpand, *TakeList, *ShortestPath, *BuildPath, *Optional, *Unwind, *Project, *Distinct,
+		*Copy, *HashJoin, *DistinctNodes, *PrunedExpand:
 		return false
 	}
 	return true

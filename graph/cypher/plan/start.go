@@ -27,7 +27,7 @@ func (o *ordering) cheapest(nodes []*bind.Node) (best *bind.Node, bestOp Op, cos
 	// From each candidate that passes its conditions a whole search begins, which costs more than finding them.
 	searches := slices.ContainsFunc(o.pattern.Relationships, func(r *bind.Relationship) bool { return r.Body != nil || r.Max < 0 })
 	for _, node := range nodes {
-		if o.visited[node] {
+		if o.visited[node] || o.clause[node.Symbol] > o.lastPart {
 			continue
 		}
 		op, c := o.access(node)
@@ -45,12 +45,21 @@ func (o *ordering) startAt(node *bind.Node, op Op) {
 	if scan, ok := op.(*LabelScan); ok {
 		scan.Sought = o.sought(node, scan.Label)
 	}
-	o.ops = append(o.ops, op)
-	o.bindNodeBy(node, scanned(op))
+	label := scanned(op)
+	if join := o.hashJoin(node, op); join != nil && (len(o.ops) > 0 || o.preceded || o.varies(join.Probe)) && !hinted(op) {
+		op = join
+	}
+	o.ops, o.steps = append(o.ops, op), append(o.steps, step{node: node})
+	o.bindNodeBy(node, label)
+}
+
+func hinted(op Op) bool {
+	scan, ok := op.(*LabelScan)
+	return ok && scan.Hinted
 }
 
 func (o *ordering) startAtRelationship(r *bind.Relationship, scan Op) {
-	o.ops = append(o.ops, scan)
+	o.ops, o.steps = append(o.ops, scan), append(o.steps, step{relationship: r, starts: true})
 	o.takeEnds(r, o.distinctFrom(r))
 }
 
@@ -68,11 +77,14 @@ func (o *ordering) relationshipStart(nodeCost float64) (Op, *bind.Relationship) 
 		}
 	}
 	for _, r := range o.pattern.Relationships {
-		if o.done[r] || r.Bound || r.Variable || r.Shortest != ast.ShortestNone || o.visited[r.Left] || o.visited[r.Right] {
+		if o.done[r] || r.Bound || r.Variable || r.Shortest != ast.ShortestNone || o.visited[r.Left] || o.visited[r.Right] || o.clause[r.Symbol] > o.lastPart {
 			continue
 		}
 		if id, element := o.knownID(r.Symbol); id != nil {
 			return &RelationshipByID{Relationship: r, Value: id, Element: element}, r
+		}
+		if list, element := o.listedIDs(r.Symbol); list != nil {
+			try(r, &RelationshipByID{Relationship: r, Value: list, Element: element, List: true}, lengthOf(list), nodeCost)
 		}
 		scan, count := o.typeScan(r)
 		if scan == nil {
@@ -88,6 +100,26 @@ func (o *ordering) relationshipStart(nodeCost float64) (Op, *bind.Relationship) 
 		}
 	}
 	return best, of
+}
+
+// relationshipAccess returns the cheapest way to start at a relationship and the estimated number of candidates, or nil.
+func (o *ordering) relationshipAccess(r *bind.Relationship) (Op, float64) {
+	if id, element := o.knownID(r.Symbol); id != nil {
+		return &RelationshipByID{Relationship: r, Value: id, Element: element}, 1
+	}
+	if list, element := o.listedIDs(r.Symbol); list != nil {
+		return &RelationshipByID{Relationship: r, Value: list, Element: element, List: true}, lengthOf(list)
+	}
+	scan, count := o.typeScan(r)
+	if scan != nil && len(scan.Types) == 1 && o.rules.has(RuleRelationshipIndex) {
+		if op, rows := o.index(ofRelationship(r), scan.Types[0], count); op != nil {
+			return op, rows
+		}
+	}
+	if scan == nil || !o.rules.has(RuleTypeScan) {
+		return nil, 0
+	}
+	return scan, count
 }
 
 // typeScan returns the scan of a relationship pattern's types and the number of relationships, or nil if the pattern
@@ -123,6 +155,12 @@ func (o *ordering) access(node *bind.Node) (Op, float64) {
 		if index, c := o.index(ofNode(node), name, count); index != nil && c < cost {
 			op, cost = index, c
 		}
+	}
+	if list, element := o.listedIDs(node.Symbol); list != nil && (isScan(op) || lengthOf(list) < cost) {
+		return &NodeByID{Node: node, Value: list, Element: element, List: true}, min(lengthOf(list), cost)
+	}
+	if union, c := o.unionSeek(node, cost); union != nil {
+		return union, c
 	}
 	if o.rules.has(RuleLabelScan) && dynamicShare*o.stats.nodes() < cost {
 		if scan := o.dynamicScan(node); scan != nil {
@@ -201,13 +239,13 @@ func (o *ordering) knownID(x *bind.Symbol) (id ast.Expr, element bool) {
 }
 
 // isID reports whether an expression is id(x) or elementId(x).
-func (o *ordering) isID(e ast.Expr, x *bind.Symbol) (element, ok bool) {
+func (p *planner) isID(e ast.Expr, x *bind.Symbol) (element, ok bool) {
 	call, isCall := e.(*ast.FunctionCall)
 	if !isCall || len(call.Args) != 1 {
 		return false, false
 	}
 	v, isVariable := call.Args[0].(*ast.Variable)
-	if !isVariable || o.query.Refs[v] != x {
+	if !isVariable || p.ref(v) != x {
 		return false, false
 	}
 	switch name := call.FullName(); {

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"math"
 	"math/bits"
 	"slices"
 
@@ -12,40 +13,91 @@ import (
 type statistics struct {
 	graph *graph.Graph
 	facts []fact
+	// given are the facts of a Basis. exact leaves numbers as they are, for display.
+	given []Fact
+	exact bool
 }
 
 // fact is one fact about a graph. Numbers are rounded: see coarse.
 type fact struct {
-	kind    factKind
-	name    string
+	factKey
 	number  uint64
 	indexes []graph.IndexDefinition
 	keys    []string
 }
 
+type factKey struct {
+	kind       factKind
+	direction  graph.Direction
+	name, with string
+}
+
 type factKind uint8
 
 const (
-	factNodes        factKind = iota // the number of nodes
-	factLabel                        // the number of nodes with the label
-	factType                         // the number of relationships of the type
-	factIndexes                      // the online indexes on nodes with the label
-	factTypeIndexes                  // the same on relationships of the type
-	factDistinct                     // the number of distinct values in an index
-	factEntries                      // the number of entries in an index
-	factRequired                     // the properties that constraints require of nodes with the label
-	factTypeRequired                 // the same of relationships of the type
+	factNodes         factKind = iota // the number of nodes
+	factLabel                         // the number of nodes with the label
+	factType                          // the number of relationships of the type
+	factIndexes                       // the online indexes on nodes with the label
+	factTypeIndexes                   // the same on relationships of the type
+	factDistinct                      // the number of distinct values in an index
+	factEntries                       // the number of entries in an index
+	factRequired                      // the properties that constraints require of nodes with the label
+	factTypeRequired                  // the same of relationships of the type
+	factRelationships                 // the number of relationships
+	// The others come from samples.
+	factLabelledEnds // the share, in sharedBy, of the type's relationships in the direction that belong to a node with the label
+	factEndNodes     // the number of nodes that could have such a relationship
+	factEndDegree    // the degree of the node that a random one belongs to
+	factValues       // among how many nodes with the label one has a given value of the property
 )
 
+// sharedBy is the number that stands for a share of 1.
+const sharedBy = 1024
+
 func (s *statistics) fact(kind factKind, name string) fact {
-	for _, l := range s.facts {
-		if l.kind == kind && l.name == name {
-			return l
+	return s.keyed(factKey{kind: kind, name: name})
+}
+
+func (s *statistics) keyed(key factKey) fact {
+	for i := range s.facts {
+		if s.facts[i].factKey == key {
+			return s.facts[i]
 		}
 	}
-	l := coarseFact(s.graph, kind, name)
+	l := s.read(key)
 	s.facts = append(s.facts, l)
 	return l
+}
+
+func (s *statistics) read(key factKey) fact {
+	if l, given := s.givenFact(key); given {
+		return l
+	}
+	l := readFact(s.graph, key)
+	if !s.exact {
+		l.number = coarse(l.number)
+	}
+	return l
+}
+
+func (s *statistics) relationships() float64 { return float64(s.fact(factRelationships, "").number) }
+
+// labelledEnds is never 0: a sample misses what is rare.
+func (s *statistics) labelledEnds(typ string, d graph.Direction, label string) float64 {
+	return min(1, float64(max(1, s.keyed(factKey{factLabelledEnds, d, typ, label}).number))/sharedBy)
+}
+
+func (s *statistics) endNodes(typ string, d graph.Direction) float64 {
+	return float64(s.keyed(factKey{kind: factEndNodes, direction: d, name: typ}).number)
+}
+
+func (s *statistics) endDegree(typ string, d graph.Direction) float64 {
+	return float64(s.keyed(factKey{kind: factEndDegree, direction: d, name: typ}).number)
+}
+
+func (s *statistics) equalShare(label, key string) float64 {
+	return 1 / float64(max(1, s.keyed(factKey{kind: factValues, name: label, with: key}).number))
 }
 
 func (s *statistics) nodes() float64 { return float64(s.fact(factNodes, "").number) }
@@ -76,13 +128,6 @@ func (s *statistics) distinct(index string) float64 {
 	return float64(s.fact(factDistinct, index).number)
 }
 
-// coarseFact is readFact with a rounded number.
-func coarseFact(g *graph.Graph, kind factKind, name string) fact {
-	l := readFact(g, kind, name)
-	l.number = coarse(l.number)
-	return l
-}
-
 // exactBits is the number of significant bits that the planner uses: numbers below 64 are exact, larger ones to about 3
 // %. This way a cached plan survives most writes, and still depends only on the graph.
 const exactBits = 6
@@ -95,9 +140,13 @@ func coarse(n uint64) uint64 {
 }
 
 // readFact reads a fact from a graph.
-func readFact(g *graph.Graph, kind factKind, name string) fact {
-	l := fact{kind: kind, name: name}
-	switch kind {
+func readFact(g *graph.Graph, key factKey) fact {
+	l, name := fact{factKey: key}, key.name
+	switch key.kind {
+	case factRelationships:
+		l.number = g.Meta().Relationships
+	case factLabelledEnds, factEndNodes, factEndDegree, factValues:
+		l.number = uint64(math.Round(sampledFact(g, key)))
 	case factNodes:
 		l.number = g.Meta().Nodes
 	case factLabel:
@@ -109,9 +158,9 @@ func readFact(g *graph.Graph, kind factKind, name string) fact {
 			l.number = g.TypeCount(t)
 		}
 	case factIndexes:
-		l.indexes = indexesOver(g, graph.NodeEntity, name)
+		l.indexes = indexesOver(g, graph.NodeEntity, name, online)
 	case factTypeIndexes:
-		l.indexes = indexesOver(g, graph.RelationshipEntity, name)
+		l.indexes = indexesOver(g, graph.RelationshipEntity, name, online)
 	case factRequired:
 		l.keys = requiredProperties(g, graph.NodeEntity, name)
 	case factTypeRequired:
@@ -128,14 +177,40 @@ func readFact(g *graph.Graph, kind factKind, name string) fact {
 	return l
 }
 
-// indexesOver returns the online indexes on a label or type.
-func indexesOver(g *graph.Graph, entity graph.EntityKind, over string) []graph.IndexDefinition {
+func sampledFact(g *graph.Graph, key factKey) float64 {
+	if key.kind == factValues {
+		label, known := g.Label(key.name)
+		property, used := g.PropertyKey(key.with)
+		if !known || !used {
+			return 1 / equalShare
+		}
+		return 1 / g.EstimateEqualShare(label, property)
+	}
+	t, known := g.Type(key.name)
+	switch {
+	case !known:
+	case key.kind == factEndNodes:
+		return float64(g.EstimateEndNodes(t, key.direction))
+	case key.kind == factEndDegree:
+		return g.EstimateEndDegree(t, key.direction)
+	default:
+		if label, known := g.Label(key.with); known {
+			return sharedBy * g.EstimateLabelledEnds(t, key.direction, label)
+		}
+	}
+	return 0
+}
+
+func online(d graph.IndexDefinition) bool { return d.State == graph.IndexOnline }
+
+// indexesOver returns the usable indexes on a label or type.
+func indexesOver(g *graph.Graph, entity graph.EntityKind, over string, usable func(graph.IndexDefinition) bool) []graph.IndexDefinition {
 	if g.Meta().SchemaVersion == 0 {
 		return nil
 	}
 	return slices.DeleteFunc(g.Indexes(), func(d graph.IndexDefinition) bool {
 		planned := d.Kind == graph.RangeIndex || d.Kind == graph.TextIndex || d.Kind == graph.PointIndex
-		return !planned || d.Entity != entity || d.LabelsOrTypes[0] != over || d.State != graph.IndexOnline
+		return !planned || d.Entity != entity || d.LabelsOrTypes[0] != over || !usable(d)
 	})
 }
 
@@ -155,9 +230,12 @@ func requiredProperties(g *graph.Graph, entity graph.EntityKind, over string) []
 }
 
 // Holds reports whether planning on this graph would give the same plan.
-func (p *Plan) Holds(g *graph.Graph) bool {
-	for _, l := range p.facts {
-		now := coarseFact(g, l.kind, l.name)
+func (p *Plan) Holds(g *graph.Graph) bool { return p.holds(&statistics{graph: g}) }
+
+func (p *Plan) holds(s *statistics) bool {
+	for i := range p.facts {
+		l := &p.facts[i]
+		now := s.read(l.factKey)
 		if now.number != l.number || !slices.EqualFunc(now.indexes, l.indexes, sameIndex) || !slices.Equal(now.keys, l.keys) {
 			return false
 		}

@@ -40,7 +40,8 @@ type Measure func(op Op) (rows, hits uint64, spent time.Duration)
 // Tree returns the plan as a tree, with estimates from the statistics of a graph. measure is nil for a plan that was
 // not run.
 func (p *Plan) Tree(g *graph.Graph, measure Measure) *Node {
-	t := &treeBuilder{plan: p, graph: g.Untracked(), measure: measure}
+	t := &treeBuilder{plan: p, graph: g.Untracked(), measure: measure, scannedAll: map[*bind.Symbol]bool{}, arrivals: map[*bind.Node]side{}}
+	t.cardinality = cardinality{query: p.Query, stats: &statistics{graph: t.graph, exact: true}}
 	root := &Node{Operator: "ProduceResults", Details: strings.Join(p.Query.Columns, ", "), Identifiers: outNames(p.Root.Bound.Out)}
 	child := t.union(p.Root, 1, nil)
 	root.EstimatedRows = child.EstimatedRows
@@ -55,6 +56,11 @@ func (p *Plan) Tree(g *graph.Graph, measure Measure) *Node {
 }
 
 type treeBuilder struct {
+	cardinality
+	// scannedAll has the nodes that are any node of the graph, and arrivals the sides at which others were reached.
+	scannedAll map[*bind.Symbol]bool
+	arrivals   map[*bind.Node]side
+
 	plan    *Plan
 	graph   *graph.Graph
 	measure Measure
@@ -169,6 +175,11 @@ func innerPlans(op Op) []*Union {
 		return one(o.Match)
 	case *Foreach:
 		return one(o.Body)
+	case *DistinctNodes:
+		if len(o.Parts) == 1 {
+			return one(o.Parts[0])
+		}
+		return []*Union{{Bound: &bind.Union{Out: []*bind.Symbol{o.Node.Symbol}}, Parts: o.Parts}}
 	case *CallSubquery:
 		return []*Union{o.Inner}
 	}
@@ -247,6 +258,12 @@ func boundNames(op Op) []string {
 		return one(o.Node.Symbol)
 	case *DynamicScan:
 		return one(o.Node.Symbol)
+	case *HashJoin:
+		return one(o.Node.Symbol)
+	case *DistinctNodes:
+		return one(o.Node.Symbol)
+	case *PrunedExpand:
+		return one(o.To.Symbol)
 	case *NodeByID:
 		return one(o.Node.Symbol)
 	case *IndexSieve:

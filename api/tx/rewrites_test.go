@@ -1,0 +1,42 @@
+package tx
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/hivellm/nexus/api/lane"
+)
+
+// TestCommit_RewrittenReadsConflict: the planner's operators read less than rows would, and still all that decides their answer.
+func TestCommit_RewrittenReadsConflict(t *testing.T) {
+	const join = "UNWIND [1, 2, 3, 4, 9000] AS n MATCH (p:P) WHERE p.phone = n RETURN count(*)"
+	for _, c := range []struct {
+		read, change string
+		conflicts    bool
+	}{
+		{join, "CREATE (:P {phone: 9000})", true},
+		{join, "MATCH (p:P {id: 4}) SET p.phone = 8000", true},
+		{join, "MATCH (p:P {id: 50}) SET p.phone = 8000", false},
+		{"UNWIND [1, 2, 3, 9000] AS n MATCH (p:P) WHERE p.phone + 0 = n RETURN count(*)", "MATCH (p:P {id: 50}) SET p.phone = 9000", true},
+		{"MATCH (:P {id: 1400})-[:R*]->(b) RETURN count(DISTINCT b)", "MATCH (p:P {id: 1499}) CREATE (p)-[:R]->()", true},
+		{"MATCH (:P {id: 1400})-[:R*]->(b) RETURN count(DISTINCT b)", "MATCH (p:P {id: 7}) CREATE (p)-[:R]->()", false},
+		{"MATCH (a:P)-[:R]->(b)-[:S]->(c) WHERE c.phone > 9 RETURN count(*)", "MATCH (p:P {id: 20}) SET p.phone = 0", true},
+		{"MATCH (a:P)-[:R]->(b:P) RETURN a.id % 2, count(*) LIMIT 1", "MATCH (p:P {id: 21}) REMOVE p:P", true},
+		{"MATCH (p:P) WHERE (p)-[:R]->(:P {id: 7}) RETURN count(*)", "MATCH (p:P {id: 7}) CREATE (:P)-[:R]->(p)", true},
+		{"MATCH (p:P) WHERE p.id = 7 OR p.id = 9000 RETURN count(*)", "CREATE (:P {id: 9000})", true},
+		{"MATCH (p) WHERE id(p) IN [3, 5] RETURN count(*)", "MATCH (p) WHERE id(p) = 5 DETACH DELETE p", true},
+		{"MATCH (a:P {id: 1}), (b:P) WHERE NOT (a)-[:R]->(b) RETURN count(*)", "MATCH (a:P {id: 1}), (b:P {id: 900}) CREATE (a)-[:R]->(b)", true},
+	} {
+		b := newBench(t)
+		b.apply("CREATE CONSTRAINT FOR (p:P) REQUIRE p.id IS UNIQUE")
+		b.apply("UNWIND range(0, 1499) AS i CREATE (:P {id: i, phone: i})")
+		b.apply("MATCH (p:P) MATCH (q:P {id: p.id + 1}) CREATE (p)-[:R]->(q), (q)-[:S]->(p)")
+		reader := b.begin(Spec{})
+		b.run(reader, c.read)
+		b.run(reader, "CREATE (:Seen)")
+		b.apply(c.change)
+		if err := b.commit(reader); errors.Is(err, lane.ErrConflict) != c.conflicts || err != nil && !c.conflicts {
+			t.Errorf("%s beside %s: got %v, want a conflict: %t", c.read, c.change, err, c.conflicts)
+		}
+	}
+}

@@ -1,0 +1,100 @@
+package exec_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/exec"
+	"github.com/hivellm/nexus/graph/cypher/plan"
+)
+
+// town has 2 000 people in a ring, who all live in one city, and 1 000 visitors.
+func town(t *testing.T) *graph.Graph {
+	g := write(t, graph.Empty(), "CREATE (c:City {id: 1}) WITH c UNWIND range(0, 1999) AS i CREATE (:P {id: i, phone: 'p' + i, age: i % 50})-[:IN]->(c)")
+	g = write(t, write(t, g, "CREATE CONSTRAINT FOR (p:P) REQUIRE p.id IS UNIQUE"), "CREATE CONSTRAINT FOR (c:City) REQUIRE c.id IS UNIQUE")
+	g = write(t, g, "MATCH (p:P) UNWIND [1, 2, 3] AS d MATCH (q:P {id: (p.id + d) % 2000}) CREATE (p)-[:KNOWS]->(q)")
+	return write(t, g, "UNWIND range(0, 999) AS i CREATE (:Visitor {phone: 'p' + 3 * i})")
+}
+
+// hits returns the rows of a query, and how often it has looked at the graph.
+func hits(t *testing.T, g *graph.Graph, query string) (_ string, total uint64) {
+	t.Helper()
+	var sink rows
+	result, err := exec.Run(context.Background(), prepare(t, "PROFILE "+query), &exec.Plans{}, g, nil, exec.Inputs{Pacer: &budget{100_000}}, &sink)
+	if err != nil {
+		t.Fatalf("%s: %v", query, err)
+	}
+	for nodes := []*plan.Node{result.Plan}; len(nodes) > 0; nodes = append(nodes[1:], nodes[0].Children...) {
+		total += nodes[0].Hits
+	}
+	return strings.Join(sink.list, "; "), total
+}
+
+func TestRewrites_RemoveCliffs(t *testing.T) {
+	g := town(t)
+	for _, c := range []struct {
+		query, want string
+		most        uint64
+	}{
+		{"MATCH (:P {id: 0})-[:KNOWS*]->(b) RETURN count(DISTINCT b)", "2000", 10_000},
+		{"MATCH (:P {id: 0})-[:KNOWS*3..]-(b) RETURN count(DISTINCT b)", "2000", 500_000},
+		{"MATCH (a:P {id: 0}), (v:Visitor {phone: 'p0'}) RETURN EXISTS { (a)-[:KNOWS*]-(v) }", "false", 20_000},
+		{"MATCH w = (:P {id: 0})-[:KNOWS*]->(b) WHERE b.phone = 'p0' RETURN min(length(w))", "667", 15_000},
+		{"MATCH (v:Visitor) MATCH (p:P) WHERE p.phone = v.phone RETURN count(*)", "667", 25_000},
+		{"MATCH (v:Visitor) WHERE NOT EXISTS { MATCH (p:P) WHERE toUpper(p.phone) = toUpper(v.phone) } RETURN count(*)", "333", 25_000},
+		{"MATCH (p:P) MATCH (p)-[:KNOWS]->(:P {id: 7}) RETURN sum(p.id)", "15", 30},
+		{"MATCH (p:P) WITH p AS q WHERE q.id = 7 RETURN q.age", "7", 10},
+		{"MATCH (p:P) OPTIONAL MATCH (p)-[:KNOWS]->(q) WITH p, count(q) AS n WHERE p.id = 7 RETURN n", "3", 20},
+		{"MATCH (p:P) WHERE p.id = 7 OR p.id = 9 RETURN sum(p.id)", "16", 20},
+		{"MATCH (p) WHERE elementId(p) IN ['n:3', 'n:5'] RETURN count(*)", "2", 10},
+		{"MATCH (p:P) WHERE (p)-[:KNOWS]->(:P {id: 7}) RETURN sum(p.id)", "15", 30},
+		{"MATCH (:City {id: 1})<-[r:IN]-(:P {id: 7}) RETURN count(r)", "1", 20},
+		{"MATCH (a:P)-[:IN]->(c)<-[:IN]-(b:P) WHERE a.age < 25 AND b.age > 9 RETURN count(*)", "1599400", 30_000},
+	} {
+		if got, looked := hits(t, g, c.query); got != c.want || looked > c.most {
+			t.Errorf("%s: got %s after %d hits, want %s after at most %d\n%s", c.query, got, looked, c.want, c.most, plan.Make(prepare(t, c.query), g, plan.AllRules))
+		}
+	}
+}
+
+// peak is a Pacer that notes the most memory that a run has held.
+type peak struct{ bytes int64 }
+
+func (p *peak) Pace(_ uint64, bytes int64) error {
+	p.bytes = max(p.bytes, bytes)
+	return nil
+}
+
+func (*peak) Over() {}
+
+// TestCaches_AreChargedAndGiveWay: a query that fits into a limit without its caches does so with them.
+func TestCaches_AreChargedAndGiveWay(t *testing.T) {
+	g := town(t)
+	run := func(query string, rules plan.Rules, limit uint64) ([]string, int64) {
+		var sink rows
+		var held peak
+		in := exec.Inputs{Basis: &plan.Basis{Rules: rules}, Pacer: &held, MaxMemoryBytes: limit}
+		if _, err := exec.Run(context.Background(), prepare(t, query), &exec.Plans{}, g, nil, in, &sink); err != nil {
+			t.Fatalf("%s within %d bytes: %v", query, limit, err)
+		}
+		return sink.list, held.bytes
+	}
+	const join = "MATCH (v:Visitor) WITH v LIMIT 20 MATCH (p:P) WHERE p.phone = v.phone "
+	for _, query := range []string{join + "RETURN count(*)", "MATCH (a:P)-[:KNOWS]->(b)-[:KNOWS]->(c) WHERE c.age > 9 RETURN count(*)"} {
+		want, _ := run(query, plan.WrittenOrderRules, 0)
+		if got, held := run(query, plan.AllRules, 1<<30); !slices.Equal(got, want) || held < 2000*16 {
+			t.Errorf("%s: got %v with %d bytes, want %v with a table of all people", query, got, held, want)
+		}
+		if got, _ := run(query, plan.AllRules, 4096); !slices.Equal(got, want) {
+			t.Errorf("%s without room for a table: got %v, want %v", query, got, want)
+		}
+	}
+	const large = join + "WITH count(*) AS n RETURN size(range(1, n * 1000))"
+	_, needed := run(large, plan.WrittenOrderRules, 1<<30)
+	if got, _ := run(large, plan.AllRules, uint64(max(needed, 20_000*24)+8192)); !slices.Equal(got, []string{"20000"}) {
+		t.Errorf("got %v, want 20000", got)
+	}
+}

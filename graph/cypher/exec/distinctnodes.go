@@ -1,0 +1,96 @@
+package exec
+
+import (
+	"math/bits"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/plan"
+)
+
+// nodeMarks gives nodes numbers in the order in which they are added. It is a hash table with open addressing, whose memory the
+// run holds until release.
+type nodeMarks struct {
+	nodes  []graph.NodeID
+	places []int32 // 1 + a number, or 0
+	held   int64
+}
+
+const (
+	leastMarks = 16
+	// markBytes is the memory of a node at the lowest load of the table.
+	markBytes = 2*8 + 4*4
+)
+
+func (m *nodeMarks) place(id graph.NodeID) *int32 {
+	mask := uint64(len(m.places) - 1)
+	at := scatter(id, bits.Len64(mask))
+	for m.places[at] != 0 && m.nodes[m.places[at]-1] != id {
+		at = (at + 1) & mask
+	}
+	return &m.places[at]
+}
+
+// add returns the number of a node, and whether it is new. more is what the caller keeps for each node.
+func (m *nodeMarks) add(r *run, id graph.NodeID, more int64) (number int, fresh bool, err error) {
+	if 2*len(m.nodes) >= len(m.places) {
+		size := max(leastMarks, 2*len(m.places))
+		bytes := int64(size-len(m.places)) / 2 * (markBytes + more)
+		if m.held += bytes; r.hold(bytes) != nil {
+			return 0, false, r.checkMemory(0)
+		}
+		m.places = make([]int32, size)
+		for i, node := range m.nodes {
+			*m.place(node) = int32(i + 1)
+		}
+	}
+	at := m.place(id)
+	if fresh = *at == 0; fresh {
+		m.nodes = append(m.nodes, id)
+		*at = int32(len(m.nodes))
+	}
+	return int(*at) - 1, fresh, nil
+}
+
+// release empties the table.
+func (m *nodeMarks) release(r *run) {
+	r.release(m.held)
+	*m = nodeMarks{nodes: reusable(m.nodes)}
+}
+
+// reusable empties a buffer, and drops it unless it is small.
+func reusable[T any](buffer []T) []T {
+	if cap(buffer) > 4*leastMarks {
+		return nil
+	}
+	return buffer[:0]
+}
+
+func (c *compiler) distinctNodes(o *plan.DistinctNodes) stage {
+	slot := o.Node.Symbol.Slot
+	var parts []pipeline
+	for _, part := range o.Parts {
+		parts = append(parts, c.pipeline(part))
+	}
+	return func(next operator, p *pipe) operator {
+		var seen nodeMarks
+		tail := tailFunc(func(r *run) error {
+			if _, fresh, err := seen.add(r, r.row[slot].NodeID(), 0); !fresh {
+				return err
+			}
+			return next.push(r)
+		})
+		opened := make([]operator, len(parts))
+		for i, part := range parts {
+			opened[i] = part.open(tail, p)
+		}
+		return &pushFunc{through{next}, func(r *run) error {
+			defer seen.release(r)
+			for _, part := range opened {
+				if err := part.push(r); err != nil {
+					return err
+				}
+			}
+			return nil
+		}}
+	}
+}

@@ -1,0 +1,72 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/bind"
+)
+
+// Basis is all that a plan depends on besides its query and the constraints. With it another node makes the same plan, and so
+// gives rows in the same order. Any Basis gives a correct plan. It is immutable.
+type Basis struct {
+	Rules Rules
+	// Facts replace those of the graph.
+	Facts []Fact
+}
+
+// Fact is one statistic. Its kinds are sent between nodes, and keep their numbers.
+type Fact struct {
+	Kind      uint8
+	Name      string
+	With      string          `msgpack:",omitempty"`
+	Direction graph.Direction `msgpack:",omitempty"`
+	Number    uint64          `msgpack:",omitempty"`
+	// Indexes are the names of the indexes that were online.
+	Indexes []string `msgpack:",omitempty"`
+}
+
+// MakeFrom is Make with the rules and facts of a basis.
+func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
+	return makePlan(q, &statistics{graph: g, given: basis.Facts}, basis.Rules)
+}
+
+// Basis returns what the plan was made from.
+func (p *Plan) Basis() *Basis { return &p.basis }
+
+// Follows reports whether MakeFrom would give this plan.
+func (p *Plan) Follows(g *graph.Graph, basis Basis) bool {
+	return p.Rules == basis.Rules && p.holds(&statistics{graph: g, given: basis.Facts})
+}
+
+func basisOf(rules Rules, facts []fact) Basis {
+	basis := Basis{Rules: rules, Facts: make([]Fact, 0, len(facts))}
+	for _, f := range facts {
+		if f.kind == factRequired || f.kind == factTypeRequired { // a plan is wrong without its constraints
+			continue
+		}
+		sent := Fact{Kind: uint8(f.kind), Name: f.name, With: f.with, Direction: f.direction, Number: f.number}
+		for _, d := range f.indexes {
+			sent.Indexes = append(sent.Indexes, d.Name)
+		}
+		basis.Facts = append(basis.Facts, sent)
+	}
+	return basis
+}
+
+// givenFact returns what the basis says of a fact. An index that is still being built here counts: its scan reads the label instead.
+func (s *statistics) givenFact(key factKey) (fact, bool) {
+	at := slices.IndexFunc(s.given, func(f Fact) bool { return key == factKey{factKind(f.Kind), f.Direction, f.Name, f.With} })
+	if at < 0 || key.kind == factRequired || key.kind == factTypeRequired {
+		return fact{}, false
+	}
+	f, given := fact{factKey: key, number: s.given[at].Number}, s.given[at].Indexes
+	if len(given) > 0 {
+		entity := graph.NodeEntity
+		if key.kind == factTypeIndexes {
+			entity = graph.RelationshipEntity
+		}
+		f.indexes = indexesOver(s.graph, entity, key.name, func(d graph.IndexDefinition) bool { return slices.Contains(given, d.Name) })
+	}
+	return f, true
+}

@@ -1,0 +1,86 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/bind"
+)
+
+// semiJoin starts a query graph inside one of its conditions: the nodes for which a pattern exists are those that the pattern finds.
+type semiJoin struct {
+	op *DistinctNodes
+	// condition is the index of the condition, which need not be checked again.
+	condition  int
+	rows, cost float64
+}
+
+// existence returns the MATCH of a condition that only asks whether one exists, or nil.
+func (o *ordering) existence(c *condition) *bind.Match {
+	var m *bind.Match
+	switch x := c.expr.(type) {
+	case *ast.PatternExpr:
+		use := o.query.Patterns[x]
+		m = &bind.Match{Pattern: use.Pattern, Where: use.Where}
+	case *ast.Subquery:
+		u := o.query.Subqueries[x]
+		if x.Kind != ast.SubqueryExists || len(u.Parts) != 1 || u.When != nil || len(u.Parts[0].Clauses) != 1 {
+			return nil
+		}
+		m, _ = u.Parts[0].Clauses[0].(*bind.Match)
+	}
+	if m == nil || c.drawn || !o.mergeable(m) || len(m.Pattern.Nodes)+len(m.Pattern.Relationships) > maxSearched ||
+		slices.ContainsFunc(m.Pattern.Relationships, func(r *bind.Relationship) bool { return r.Variable && len(r.Properties) > 0 }) {
+		return nil
+	}
+	return m
+}
+
+// semiJoins returns a start for each existence condition on a single node.
+func (m *costModel) semiJoins() (steps []step) {
+	if !m.rules.has(RuleSemiJoin) {
+		return nil
+	}
+	for i, c := range m.filters {
+		inner := m.existence(c)
+		if inner == nil || len(c.needs) == 0 || slices.ContainsFunc(c.needs, func(s *bind.Symbol) bool { return s != c.needs[0] }) {
+			continue
+		}
+		at := slices.IndexFunc(m.pattern.Nodes, func(n *bind.Node) bool { return n.Symbol == c.needs[0] })
+		if at < 0 || m.readsAliasOf(c.expr, c.needs[0]) {
+			continue
+		}
+		node := m.pattern.Nodes[at]
+		if q := m.unbound(inner, node); q != nil {
+			found := m.planEstimated(q, true)
+			m.prune(found.ops, nil)
+			steps = append(steps, step{node: node, semi: &semiJoin{&DistinctNodes{Node: node, Parts: []Pipeline{found.ops}}, i, found.rows, found.cost}})
+		}
+	}
+	return steps
+}
+
+// readsAliasOf reports whether an expression knows a symbol under another name, which has no value yet while it is sought.
+func (p *planner) readsAliasOf(e ast.Expr, of *bind.Symbol) (found bool) {
+	p.visitWritten(e, func(symbol *bind.Symbol) { found = found || symbol != of && p.original(symbol) == of })
+	return found
+}
+
+// unbound returns the query graph of an inner MATCH that finds an outer node itself; nil if its pattern lacks the node, or if it
+// has a condition that could fail for nodes that the outer pattern excludes.
+func (p *planner) unbound(inner *bind.Match, node *bind.Node) *queryGraph {
+	q := single(inner.Pattern, conjuncts(inner.Where))
+	q.parts = append(q.parts, queryPart{})
+	q.combine(p)
+	at := slices.IndexFunc(q.pattern.Nodes, func(n *bind.Node) bool { return n.Symbol == node.Symbol })
+	if at < 0 {
+		return nil
+	}
+	found := q.pattern.Nodes[at]
+	found.Bound, found.Labels = false, append(found.Labels, node.Labels...)
+	o := p.orderingOf(q)
+	if slices.ContainsFunc(o.filters, not(o.isSafe)) {
+		return nil
+	}
+	return q
+}
