@@ -26,6 +26,7 @@ func (r *run) setLimits(limits tenancy.Limits) running.TimeLimit {
 		Parameters: r.request.Parameters,
 		Now:        cmp.Or(r.request.now, r.started),
 		Clock:      fn.Clock{Realtime: realtime},
+		Basis:      r.request.basis,
 		Seed:       rand.Uint64(),
 		PlanOnly:   r.request.expectsNeo4j(), // Neo4j's EXPLAIN has no rows
 		Limits: cypher.Limits{

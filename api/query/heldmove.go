@@ -2,6 +2,7 @@ package query
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -89,7 +90,7 @@ func (e *Engine) repeat(ctx context.Context, transaction *tx.Transaction, first 
 		again := &repeatedRows{read: read, seen: newSeenRows()}
 		_, err = e.runStatement(ctx, transaction, Request{
 			Principal: first.request.Principal, Query: read.Query, Parameters: parameters, Format: read.Format,
-			Load: first.request.Load, forwarded: first.request.forwarded, now: time.Unix(0, read.AtNs),
+			Load: first.request.Load, forwarded: first.request.forwarded, now: time.Unix(0, read.AtNs), basis: cmp.Or(read.Basis, writtenOrder),
 		}, again)
 		if errors.As(err, new(*cypher.Error)) || err == nil && !again.same() {
 			err = errReadChanged
@@ -138,6 +139,9 @@ func (e *Engine) forwardFirst(ctx context.Context, node string, term uint64, fir
 	}
 	step.Step, step.Term, step.Spec = StepFirst, term, first.start.TxSpec
 	step.More.BeganNs, step.More.Reads = first.start.at.UnixNano(), first.reads
+	for _, read := range first.reads {
+		step.More.Bases = append(step.More.Bases, read.Basis)
+	}
 	patient := &patientSink{Sink: sink}
 	answered := &startSink{Sink: patient}
 	answer, err := e.forwardTx(ctx, node, step, first.request.Principal, answered)
@@ -185,6 +189,9 @@ func (e *Engine) runFirst(ctx context.Context, p tenancy.Principal, step TxHop, 
 	}
 	if e.leader.Term() != step.Term {
 		return txAnswer{}, leader.ErrNotTaken
+	}
+	for i := range min(len(step.More.Reads), len(step.More.Bases)) {
+		step.More.Reads[i].Basis = step.More.Bases[i]
 	}
 	start := txStart{TxSpec: step.Spec, at: time.Unix(0, step.More.BeganNs), held: true}
 	return e.firstHere(ctx, step.Term, firstStep{start: start, reads: step.More.Reads, request: request}, sink)

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -10,6 +11,9 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -37,7 +41,12 @@ type Read struct {
 	Rows uint64
 	Hash []byte
 	Cut  bool
+	// Basis is what its plan was made from. Another plan might give other rows, or another order. It travels in TxHopMore.Bases.
+	Basis *cypher.PlanBasis `msgpack:"-"`
 }
+
+// writtenOrder plans as the releases before command.LevelAnalyzers do, which send and take no basis.
+var writtenOrder = &cypher.PlanBasis{Rules: plan.WrittenOrderRules}
 
 // errElsewhere means that this node cannot serve a read now, and has not begun to.
 var errElsewhere = errors.New("this node cannot serve the read")
@@ -58,6 +67,9 @@ func readBytes(request Request) int {
 // read runs a statement on this node, on the version that the transaction's first one has pinned.
 func (t *HeldTx) read(ctx context.Context, request Request, sink Sink) (Summary, error) {
 	e := t.engine
+	if !t.spec.ReadOnly && e.machine.FeatureLevel() < command.LevelAnalyzers {
+		request.basis = writtenOrder
+	}
 	ctx, r, err := e.prepare(ctx, request)
 	if err != nil {
 		return Summary{}, err
@@ -71,6 +83,7 @@ func (t *HeldTx) read(ctx context.Context, request Request, sink Sink) (Summary,
 	rows := newRowSink(sink, request.Format)
 	if !t.spec.ReadOnly {
 		rows.seen = newSeenRows()
+		r.options.Planned = func(basis *cypher.PlanBasis) { rows.seen.basis = basis }
 	}
 	summary, err := e.runPrepared(ctx, r, transaction, rows)
 	if err != nil {
@@ -88,7 +101,7 @@ func (h *reading) keep(r *run, seen *seenRows) {
 	h.bytes += readBytes(r.request)
 	h.reads = append(h.reads, Read{
 		Query: r.request.Query, Parameters: encodeParameters(r.request.Parameters), Format: r.request.Format,
-		AtNs: r.options.Now.UnixNano(), Rows: seen.rows, Hash: seen.hash.Sum(nil), Cut: seen.cut,
+		AtNs: r.options.Now.UnixNano(), Rows: seen.rows, Hash: seen.hash.Sum(nil), Cut: seen.cut, Basis: cmp.Or(seen.basis, writtenOrder),
 	})
 }
 
@@ -160,6 +173,8 @@ type seenRows struct {
 	rows uint64
 	hash hash.Hash
 	cut  bool // by the client
+	// basis is that of the plan that gave the rows; nil for a statement without one.
+	basis *cypher.PlanBasis
 }
 
 func newSeenRows() *seenRows { return &seenRows{hash: sha256.New()} }

@@ -67,6 +67,8 @@ type Request struct {
 	files     *statementFiles // nil unless the query loads files
 	forwarded bool            // by another node
 	now       time.Time       // the statement's time for Cypher; zero = when it started
+	// basis is what the statement must be planned from; nil = all rules and this node's statistics.
+	basis *cypher.PlanBasis
 	// Charge receives the request's cost before the request runs; may be nil.
 	Charge *admission.Charge
 	// Paid marks a further step of a call that was charged as a whole.

@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -58,9 +59,11 @@ type TxHop struct {
 type TxHopMore struct {
 	Format answer.Format
 	// BeganNs is when the transaction began, in Unix nanoseconds, and Reads what it has read on another node: of StepFirst.
-	BeganNs  int64
-	Reads    []Read
-	Metadata []byte // canonical
+	BeganNs int64
+	Reads   []Read
+	// Bases has Read.Basis for each of Reads, or is empty.
+	Bases    []*cypher.PlanBasis `msgpack:",omitempty"`
+	Metadata []byte              // canonical
 	// Locks is Spec.Locks.
 	Locks bool
 	Files FileOrigin

@@ -29,7 +29,8 @@ const (
 	LevelBounds = 9
 	// LevelPublishedHub adds HubPoll, for HiveHub's published contract.
 	LevelPublishedHub = 10
-	// LevelAnalyzers gives new full-text indexes the second version of the analysers, and adds LOAD CSV. Apply decides as before.
+	// LevelAnalyzers gives new full-text indexes the second version of the analysers, adds LOAD CSV, and lets a
+	// transaction's reads be repeated from the basis of their plans. Apply decides as before.
 	LevelAnalyzers = 11
 
 	// FeatureLevel is the highest level that this program can apply.
