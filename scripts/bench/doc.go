@@ -7,6 +7,8 @@
 // The folders hold the peers' programs: `bin` of the npm package @falkordblite/linux-x64, that of PostgreSQL with initdb, and
 // the one with etcd. A peer that is absent is named, and its rows have no ratio.
 //
+// Package shapes is a command of its own, for single queries on large graphs.
+//
 // A walk:
 //
 //	contests    the table of what is compared with what, and the wanted ratios

@@ -127,3 +127,15 @@ func take(reader *bufio.Reader, size int) ([]byte, error) {
 	}
 	return taken, err
 }
+
+// Redis is a connection for any commands.
+type Redis struct{ *respConn }
+
+// DialRedis connects to a server.
+func DialRedis(address string) (Redis, error) {
+	conn, err := dialRESP(address, nil)
+	return Redis{conn}, err
+}
+
+// Do sends a command, and returns the rows of its answer if that is the result of a query.
+func (r Redis) Do(words ...string) ([][]string, error) { return r.Rows(encodeRESP(words...)) }

@@ -1,0 +1,88 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/scripts/cluster"
+)
+
+//go:embed kuzu.mjs
+var kuzuScript []byte
+
+// kuzu is the library in a process of Node.js. Its statements are prepared, and it has no indexes but the primary keys.
+type kuzu struct {
+	process
+	requests *json.Encoder
+	answers  *json.Decoder
+}
+
+func kuzuAt(modules string) starter {
+	return func(ctx context.Context, folder string, d *dataset, files string) (engine, error) {
+		modules, err := filepath.Abs(modules)
+		script := filepath.Join(folder, "kuzu.mjs")
+		if err := cmp.Or(err, os.WriteFile(script, kuzuScript, 0o600)); err != nil {
+			return nil, err
+		}
+		command := cluster.Child("node", script, modules, filepath.Join(folder, "data"))
+		command.Stderr = os.Stderr
+		in, inErr := command.StdinPipe()
+		out, outErr := command.StdoutPipe()
+		if err := cmp.Or(inErr, outErr); err != nil {
+			return nil, err
+		}
+		if err := command.Start(); err != nil {
+			return nil, err
+		}
+		k := &kuzu{process{command}, json.NewEncoder(in), json.NewDecoder(out)}
+		for _, statement := range kuzuLoad(d, files) {
+			if _, err := k.ask(ctx, statement, nil, loadLimit); err != nil {
+				k.close()
+				return nil, fmt.Errorf("%s: %w", statement, err)
+			}
+		}
+		return k, nil
+	}
+}
+
+func kuzuLoad(d *dataset, files string) (statements []string) {
+	for _, t := range d.tables {
+		var fields []string
+		for _, c := range t.columns {
+			fields = append(fields, c.key+map[bool]string{true: " STRING", false: " INT64"}[c.isText()])
+		}
+		create := "CREATE NODE TABLE " + t.name + "(" + strings.Join(fields, ", ") + ", PRIMARY KEY (id))"
+		if t.from != nil {
+			create = "CREATE REL TABLE " + t.name + "(" + strings.Join(append([]string{"FROM " + t.from.name + " TO " + t.to.name}, fields...), ", ") + ")"
+		}
+		statements = append(statements, create, fmt.Sprintf("COPY %s FROM %q (header=true, auto_detect=false)", t.name, filepath.Join(files, t.name+".csv")))
+	}
+	return append(statements, "CHECKPOINT")
+}
+
+func (k *kuzu) ask(_ context.Context, text string, set parameters, limit time.Duration) ([][]string, error) {
+	if err := k.requests.Encode(map[string]any{"text": text, "set": set, "limitMs": limit.Milliseconds()}); err != nil {
+		return nil, err
+	}
+	var answer struct {
+		Rows  [][]any
+		Error string
+	}
+	switch err := k.answers.Decode(&answer); {
+	case err != nil:
+		return nil, err
+	case strings.Contains(answer.Error, "Interrupted"):
+		return nil, errTimeLimit
+	case answer.Error != "":
+		return nil, errors.New(answer.Error)
+	}
+	return plainRows(answer.Rows), nil
+}
