@@ -33,7 +33,7 @@ func TestCommit_RewrittenReadsConflict(t *testing.T) {
 		b.apply("MATCH (p:P) MATCH (q:P {id: p.id + 1}) CREATE (p)-[:R]->(q), (q)-[:S]->(p)")
 		reader := b.begin(Spec{})
 		b.run(reader, c.read)
-		b.run(reader, "CREATE (:Seen)")
+		b.run(reader, "MATCH (p:P {id: 1234}) SET p.seen = true")
 		b.apply(c.change)
 		if err := b.commit(reader); errors.Is(err, lane.ErrConflict) != c.conflicts || err != nil && !c.conflicts {
 			t.Errorf("%s beside %s: got %v, want a conflict: %t", c.read, c.change, err, c.conflicts)
