@@ -15,8 +15,8 @@ import (
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -45,10 +45,10 @@ func postQuery(ctx context.Context, cluster *client.Client, path string, q query
 		delete(own, name)
 	}
 	files, err := localfiles.Collect(ctx, q.Query, own, q.files)
-	defer files.Close()
 	if err != nil {
 		return nil, err
 	}
+	defer files.Close()
 	body, err := files.Body(q)
 	if err != nil {
 		return nil, err

@@ -40,7 +40,7 @@ type file struct {
 func (f file) content() *io.SectionReader { return io.NewSectionReader(f.open, 0, f.size) }
 
 // Collect opens the files of a statement. A URL that needs the graph, or a parameter that is not given here, is left to the
-// node, and so are the mistakes of the statement. The caller must close the files, also after an error.
+// node, and so are the mistakes of the statement. The caller must close the files.
 func Collect(ctx context.Context, text string, parameters map[string]json.RawMessage, scope Scope) (*Files, error) {
 	files := &Files{scope: scope}
 	if scope.OnNode || !ContainsWord(text, "csv") {
@@ -59,7 +59,11 @@ func Collect(ctx context.Context, text string, parameters map[string]json.RawMes
 	for i := 0; i < len(urls) && err == nil; i++ {
 		_, err = files.add(ctx, urls[i].URL, urls[i].Indirect)
 	}
-	return files, err
+	if err != nil {
+		files.Close()
+		return nil, err
+	}
+	return files, nil
 }
 
 // ContainsWord reports whether a text contains a word of ASCII letters, in any case.

@@ -56,8 +56,9 @@ func TestCollect_ReadsOnlyWhatTheScopeAllows(t *testing.T) {
 		if err == nil {
 			text, _ := io.ReadAll(files.list[0].content())
 			got = string(text)
+			files.Close()
 		}
-		if files.Close(); !strings.Contains(got, c.want) {
+		if !strings.Contains(got, c.want) {
 			t.Errorf("%s in %+v: got %s, want %s", c.url, c.scope, got, c.want)
 		}
 	}
