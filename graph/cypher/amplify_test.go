@@ -18,6 +18,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/library"
 	"github.com/hivellm/nexus/graph/fulltext"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 // callable is a query that calls one function, procedure or operator with the parameters $p0, $p1 and so on.
@@ -163,7 +164,8 @@ func ofTypes(all []argument, types fn.Types) []argument {
 }
 
 // Every function, procedure and operator gets arguments whose product is large. It must not take more memory than it is
-// charged, nor run long without a checkpoint. NEXUS_FULL=1 tries all pairs of arguments instead of a sample.
+// charged, nor run long without a checkpoint. NEXUS_FULL=1 tries all pairs of arguments instead of a sample;
+// -short tries one callable in sixteen.
 func TestAmplifyingArguments_AreCharged(t *testing.T) {
 	g := amplifyingGraph(t)
 	heavy, plain := amplifyingArguments(t, g)
@@ -172,7 +174,8 @@ func TestAmplifyingArguments_AreCharged(t *testing.T) {
 		limit = len(heavy) * len(heavy)
 	}
 	ran, refusing := 0, []string(nil)
-	for _, c := range callables() {
+	for sample := range slices.Chunk(callables(), size.Of(16, 1)) {
+		c := sample[0]
 		t.Run(c.name, func(t *testing.T) {
 			ran++
 			q, err := cypher.Prepare(c.text)
