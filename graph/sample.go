@@ -135,15 +135,12 @@ func (g *Graph) EstimateEndNodes(t Type, d Direction) uint64 {
 		g.meanOverEnds(t, d, func(id NodeID) float64 {
 			s := scanLabels(g.nodeRecord(id))
 			for l, ok := s.next(); ok; l, ok = s.next() {
-				seen[l]++
+				if seen[l]++; 10*seen[l] >= 9*min(count, sampleSize) {
+					fewest = min(fewest, setCount(&g.labelSets, uint64(l)))
+				}
 			}
 			return 0
 		})
-		for l, n := range seen {
-			if 10*n >= 9*min(count, sampleSize) {
-				fewest = min(fewest, setCount(&g.labelSets, uint64(l)))
-			}
-		}
 		return float64(fewest)
 	}))
 }
