@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 // relationshipQuery draws a query with a condition on a relationship, in any direction, whose nodes are free or bound
@@ -51,7 +52,7 @@ func TestQuery_RelationshipIndexes(t *testing.T) {
 			}
 		}
 	})
-	if used < 200 {
-		t.Errorf("only %d plans use an index on relationships, want at least 200", used)
+	if least := size.Of(40, 200); used < least { // rapid makes fewer runs with -short
+		t.Errorf("only %d plans use an index on relationships, want at least %d", used, least)
 	}
 }
