@@ -237,6 +237,7 @@ func (m *costModel) linkOf(r *bind.Relationship) *link {
 
 // extend prices one more step.
 func (m *costModel) extend(from *partial, s step) *partial {
+	m.priced += 1 + len(m.weighed)/16
 	next := &partial{last: s, before: from}
 	// For one row: how many candidates the step tries at what cost, and how many it would find without any condition.
 	var tried, cost, unfiltered, once float64

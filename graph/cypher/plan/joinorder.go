@@ -13,6 +13,8 @@ import (
 const (
 	// maxSearched is the number of nodes and relationships up to which join orders are searched.
 	maxSearched = 64
+	// maxWeighed is the same for conditions, and maxPriced bounds the steps that all searches of a query price.
+	maxWeighed, maxPriced = 256, 20_000
 	// searchEffort divided by that number is how many partial orders of each length are extended.
 	searchEffort = 256
 	// margin is how much of the written order's cost another may have. Estimates are rough, and authors often know better.
@@ -55,7 +57,7 @@ func (p *planner) planEstimated(q *queryGraph, always bool) planned {
 	written := p.orderingOf(q)
 	result := planned{ops: written.asWritten()}
 	size := len(q.pattern.Nodes) + len(q.pattern.Relationships)
-	if !reorderable(q.pattern) || size > maxSearched || !always && !written.hasChoices() {
+	if !reorderable(q.pattern) || size > maxSearched || len(written.filters) > maxWeighed || p.priced > maxPriced || !written.hasChoices() && !always {
 		return result
 	}
 	m := newCostModel(p.orderingOf(q))
@@ -133,7 +135,7 @@ func (m *costModel) search(written *partial) candidate {
 	}
 	semis := m.semiJoins()
 	width := max(1, searchEffort/bits.OnesCount64(uint64(m.all)))
-	for beam := []*partial{m.begin()}; len(beam) > 0; {
+	for beam := []*partial{m.begin()}; len(beam) > 0 && m.priced <= maxPriced; {
 		cheapest := map[elements]*partial{}
 		for _, p := range beam {
 			for _, s := range m.choices(p, written, semis) {

@@ -20,6 +20,8 @@ type planner struct {
 	aliases map[int]alias
 	// weights are those of the projections that get their rows from a CountBranches.
 	weights map[*bind.Project][]Weight
+	// priced counts the work of the searches for join orders.
+	priced int
 	// references counts the variables of each slot; nil until it is needed.
 	references map[int]int
 }

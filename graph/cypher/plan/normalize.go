@@ -70,7 +70,7 @@ func (p *planner) matches(ops Pipeline, clauses []bind.Clause) (Pipeline, int) {
 	if p.rules.has(RuleMergeClauses) && len(clauses) > 1 && p.mergeable(first) {
 		q.renamed = map[int]alias{}
 		p.aliases = q.renamed
-		for ; taken < len(clauses) && p.merge(q, clauses[taken], &projections); taken++ {
+		for ; taken < min(len(clauses), maxSearched) && p.merge(q, clauses[taken], &projections); taken++ {
 		}
 		p.pullConditions(q, clauses[taken:])
 		q.combine(p)
@@ -193,6 +193,9 @@ func (p *planner) addAliases(items []bind.Item, wanted func(of *bind.Symbol) boo
 	}
 }
 
+// maxPulled is how many later clauses are looked at.
+const maxPulled = 16
+
 // pullConditions adds to a query graph those conditions of later clauses that concern only its own rows, and cannot fail. They
 // also stay where they are.
 func (p *planner) pullConditions(q *queryGraph, later []bind.Clause) {
@@ -203,7 +206,7 @@ func (p *planner) pullConditions(q *queryGraph, later []bind.Clause) {
 	own := func(symbol *bind.Symbol) bool { _, has := owned[symbol]; return has }
 	// A group has one of several equivalent values, such as 1 and 1.0, which a condition may tell apart.
 	available := func(symbol *bind.Symbol) bool { return own(symbol) || symbol.Slot < firstSlot && !grouped }
-	for _, clause := range later {
+	for _, clause := range later[:min(len(later), maxPulled)] {
 		var where ast.Expr
 		switch c := clause.(type) {
 		case *bind.Unwind:

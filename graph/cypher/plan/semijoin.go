@@ -53,6 +53,9 @@ func (m *costModel) semiJoins() (steps []step) {
 		node := m.pattern.Nodes[at]
 		if q := m.unbound(inner, node); q != nil {
 			found := m.planEstimated(q, true)
+			if found.rows == 0 { // it was too large to be priced
+				continue
+			}
 			m.prune(found.ops, nil)
 			steps = append(steps, step{node: node, semi: &semiJoin{&DistinctNodes{Node: node, Parts: []Pipeline{found.ops}}, i, found.rows, found.cost}})
 		}

@@ -31,7 +31,7 @@ func disjuncts(e ast.Expr) []ast.Expr {
 
 // unionSeek returns the cheapest union of look-ups that finds all candidates for a node, if it costs less than a limit.
 func (o *ordering) unionSeek(node *bind.Node, limit float64) (best Op, cost float64) {
-	if !o.rules.has(RuleUnionSeek) || o.alternative || limit <= unionOverhead {
+	if !o.rules.has(RuleUnionSeek) || o.alternative || limit <= unionOverhead || len(o.filters) > maxWeighed {
 		return nil, limit
 	}
 	cost = limit
