@@ -17,8 +17,8 @@ type nodeMarks struct {
 
 const (
 	leastMarks = 16
-	// markBytes is the memory of a node at the lowest load of the table.
-	markBytes = 2*8 + 4*4
+	// markBytes is the memory of a node and its two places. The table grows fourfold up to quickMarks places, then twofold.
+	markBytes, quickMarks = 8 + 2*4, 1 << 14
 )
 
 func (m *nodeMarks) place(id graph.NodeID) *int32 {
@@ -33,12 +33,12 @@ func (m *nodeMarks) place(id graph.NodeID) *int32 {
 // add returns the number of a node, and whether it is new. more is what the caller keeps for each node.
 func (m *nodeMarks) add(r *run, id graph.NodeID, more int64) (number int, fresh bool, err error) {
 	if 2*len(m.nodes) >= len(m.places) {
-		size := max(leastMarks, 2*len(m.places))
+		size := max(leastMarks, 2*len(m.places), min(4*len(m.places), quickMarks))
 		bytes := int64(size-len(m.places)) / 2 * (markBytes + more)
 		if m.held += bytes; r.hold(bytes) != nil {
 			return 0, false, r.checkMemory(0)
 		}
-		m.places = make([]int32, size)
+		m.places, m.nodes = make([]int32, size), append(make([]graph.NodeID, 0, size/2), m.nodes...)
 		for i, node := range m.nodes {
 			*m.place(node) = int32(i + 1)
 		}
@@ -54,15 +54,7 @@ func (m *nodeMarks) add(r *run, id graph.NodeID, more int64) (number int, fresh 
 // release empties the table.
 func (m *nodeMarks) release(r *run) {
 	r.release(m.held)
-	*m = nodeMarks{nodes: reusable(m.nodes)}
-}
-
-// reusable empties a buffer, and drops it unless it is small.
-func reusable[T any](buffer []T) []T {
-	if cap(buffer) > 4*leastMarks {
-		return nil
-	}
-	return buffer[:0]
+	*m = nodeMarks{}
 }
 
 func (c *compiler) distinctNodes(o *plan.DistinctNodes) stage {

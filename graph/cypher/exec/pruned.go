@@ -39,7 +39,7 @@ type arrival struct {
 	from, first, depth int32
 }
 
-const arrivalBytes = 2 * 24
+const arrivalBytes = 24
 
 // cycle is a way back to the start: along a relationship between the nodes with two numbers.
 type cycle struct {
@@ -110,7 +110,7 @@ func (o *prunedExpand) begin(r *run, at graph.NodeID) error {
 func (o *prunedExpand) search(r *run, start graph.NodeID) error {
 	defer func() {
 		o.reached.release(r)
-		o.arrivals = reusable(o.arrivals)
+		o.arrivals = nil
 	}()
 	if _, _, err := o.reached.add(r, start, arrivalBytes); err != nil {
 		return err
@@ -160,7 +160,7 @@ func (o *prunedExpand) extend(r *run, at int, back *cycle) error {
 			if at == 0 {
 				next.first = int32(to)
 			}
-			o.arrivals = append(o.arrivals, next)
+			o.arrivals = append(slices.Grow(o.arrivals, cap(o.reached.nodes)-len(o.arrivals)), next)
 			if err := o.emit(r, e.Other(), cycle{from: to}); err != nil {
 				return err
 			}
@@ -194,7 +194,10 @@ func (o *prunedExpand) emit(r *run, end graph.NodeID, path cycle) error {
 }
 
 func (o *prunedExpand) list(path cycle) value.Value {
-	var list []value.Value
+	if path == (cycle{}) {
+		return value.List(nil)
+	}
+	list := make([]value.Value, 0, max(path.length, int64(o.arrivals[path.from].depth)))
 	towardsStart := func(at int) {
 		for ; at > 0; at = int(o.arrivals[at].from) {
 			list = append(list, value.Relationship(o.arrivals[at].over))
