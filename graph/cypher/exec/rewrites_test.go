@@ -98,7 +98,7 @@ func (d *dice) path(hops int) string {
 }
 
 // long is a list that is worth a hash table.
-const long = "[0, 2.0, 'u', 5, 6, 7, 8, 9, 10, 11, 12, [1]"
+const long = "[0, 2.0, 'u', 5, 6, 7, 8, 9, 10, 11, 12, 13"
 
 func (d *dice) condition() string {
 	a, b := d.of(d.nodes...), d.of(d.nodes...)
