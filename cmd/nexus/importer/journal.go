@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 )
 
@@ -65,30 +66,18 @@ func OpenJournal(folder, database string, files *Files, restart bool) (*Journal,
 }
 
 // Begin puts the journal on disk.
-func (j *Journal) Begin() error {
-	if err := j.write(); err != nil {
+func (j *Journal) Begin() error { return SaveState(j.path, j) }
+
+// SaveState replaces a file in the state folder with a value as JSON, atomically and durably.
+func SaveState(path string, state any) error {
+	text, err := json.Marshal(state)
+	if err = cmp.Or(err, os.MkdirAll(filepath.Dir(path), 0o700)); err == nil {
+		err = provision.ReplaceFile(path, text, 0o600)
+	}
+	if err != nil {
 		return fmt.Errorf("write the import's journal (--state-dir names another folder): %w", err)
 	}
 	return nil
-}
-
-func (j *Journal) write() error {
-	if err := os.MkdirAll(filepath.Dir(j.path), 0o700); err != nil {
-		return err
-	}
-	folder, err := os.Open(filepath.Dir(j.path))
-	if err != nil {
-		return err
-	}
-	defer folder.Close()
-	file, err := os.Create(j.path + ".new")
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(json.NewEncoder(file).Encode(j), file.Sync(), file.Close()); err != nil {
-		return err
-	}
-	return errors.Join(os.Rename(file.Name(), j.path), folder.Sync())
 }
 
 // End removes the journal: the next import of the files is a new one.

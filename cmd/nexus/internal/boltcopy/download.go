@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/hivellm/nexus/cmd/nexus/importer"
 )
 
 // phase is what a download does next.
@@ -181,18 +183,9 @@ func (d *Download) rewind(to Progress) error {
 
 // save writes the checkpoint.
 func (d *Download) save() error {
-	text, err := json.Marshal(d.Progress)
-	if err := cmp.Or(err, d.out.Flush(), d.file.Sync()); err != nil {
-		return err
-	}
-	file, err := os.OpenFile(d.checkpointPath()+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(text)
-	if err := cmp.Or(err, file.Sync(), file.Close()); err != nil {
+	if err := cmp.Or(d.out.Flush(), d.file.Sync()); err != nil {
 		return err
 	}
 	d.saved = time.Now()
-	return os.Rename(file.Name(), d.checkpointPath())
+	return importer.SaveState(d.checkpointPath(), d.Progress)
 }

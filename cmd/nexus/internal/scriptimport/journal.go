@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/hivellm/nexus/cmd/nexus/importer"
 )
 
 // Journal says how far an import of scripts has come.
@@ -26,13 +28,9 @@ type Journal struct {
 // OpenJournal returns the journal of these scripts and this database in a directory, "" for the user's own. With restart, one
 // that an earlier run has left is ignored.
 func OpenJournal(dir, database string, paths []string, restart bool) (*Journal, error) {
-	if dir == "" {
-		state := os.Getenv("XDG_STATE_HOME")
-		home, err := os.UserHomeDir()
-		if state == "" && err != nil {
-			return nil, fmt.Errorf("%w: name a folder for the import's journal with --state-dir", err)
-		}
-		dir = filepath.Join(cmp.Or(state, filepath.Join(home, ".local", "state")), "nexus")
+	dir, err := importer.StateFolder(dir)
+	if err != nil {
+		return nil, err
 	}
 	identity := database
 	for _, path := range paths {
@@ -56,31 +54,7 @@ func OpenJournal(dir, database string, paths []string, restart bool) (*Journal, 
 }
 
 // save puts the journal on disk.
-func (j *Journal) save() error {
-	if err := j.write(); err != nil {
-		return fmt.Errorf("write the import's journal (--state-dir names another folder): %w", err)
-	}
-	return nil
-}
-
-func (j *Journal) write() error {
-	if err := os.MkdirAll(filepath.Dir(j.path), 0o700); err != nil {
-		return err
-	}
-	dir, err := os.Open(filepath.Dir(j.path))
-	if err != nil {
-		return err
-	}
-	defer dir.Close()
-	file, err := os.Create(j.path + ".new")
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(json.NewEncoder(file).Encode(j), file.Sync(), file.Close()); err != nil {
-		return err
-	}
-	return errors.Join(os.Rename(file.Name(), j.path), dir.Sync())
-}
+func (j *Journal) save() error { return importer.SaveState(j.path, j) }
 
 // remove ends the journal: the next import of the scripts is a new one.
 func (j *Journal) remove() error { return os.RemoveAll(j.path) }
