@@ -30,7 +30,7 @@ type result struct {
 	inTx     bool
 	database string
 	filter   notificationFilter
-	patience running.Patience
+	patience running.Pauser
 	load     *running.Load
 	charge   admission.Charge
 
@@ -231,7 +231,7 @@ func (r *result) request(n int64, discard bool) error {
 // finish ends the run of the statement. The error is the answer to the client's present request.
 func (r *result) finish(summary query.Summary, err error) error {
 	r.done, r.summary, r.err, r.row = true, summary, err, nil
-	r.patience = running.Patience{} // it refers to the query, with its text
+	r.patience = running.Pauser{} // it refers to the query, with its text
 	s := r.session
 	if r.replaced {
 		r.summary.Notifications = append(r.summary.Notifications, vectorsReplaced)

@@ -134,7 +134,7 @@ func (s *session) handle(m message) error {
 	}
 	reader := packstream.NewReader(m.body, counted(m.load))
 	reader.NoVectors = s.version.major < 6
-	defer m.load.Rest()
+	defer m.load.Yield()
 	tag, count, err := reader.Struct()
 	if err != nil {
 		return err
@@ -153,7 +153,7 @@ func (s *session) handle(m message) error {
 	if err != nil {
 		return err
 	}
-	m.load.Rest() // the query takes turns of its own
+	m.load.Yield() // the query is scheduled separately
 	return r.handle(s, fields)
 }
 

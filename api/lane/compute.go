@@ -11,13 +11,15 @@ import (
 	"github.com/hivellm/nexus/raft/proposer"
 )
 
-// member is one job of a batch, computed.
+// member is an executed job in a batch.
 type member struct {
 	ticket *ticket
-	// after is the member whose version this one was computed on; nil = the applied version.
+	// after is the member that produced the graph version on which this one was executed. It is nil if this one was
+	// executed on the applied version.
 	after *member
 
-	// write is nil for a member that changes nothing: its answer is held until the version it saw is made.
+	// write is nil if the job changed nothing. Its result is then withheld until the version that it read has been
+	// applied.
 	write     *fsm.GraphWrite
 	encoded   []byte
 	rehearsal *fsm.Rehearsal
@@ -26,20 +28,21 @@ type member struct {
 
 	result Result
 	err    error
-	// made says that the machine made this member's version; settle sets it.
-	made bool
+	// applied is set by settle once the state machine has applied this member's command.
+	applied bool
 }
 
-// batch is what a lane computed in one go. One batch of a lane is in flight.
+// batch is a sequence of jobs that are executed and proposed together. A lane has at most one batch in flight.
 type batch struct {
 	members []*member
-	pinned  fsm.Pinned  // the version it began on
-	large   *largeWrite // a write that went in parts, which is a batch by itself; nil for an ordinary batch
+	pinned  fsm.Pinned  // the applied version on which the batch started
+	large   *largeWrite // set if the batch consists of a single write that is proposed in parts
 }
 
-// compute runs what waits, each job on its predecessor's result, until the batch closes.
+// compute executes queued jobs until the batch is full or the queue is empty. Each job sees the changes of the previous
+// ones.
 func (l *lane) compute() *batch {
-	l.shareIDs(nil)
+	l.publishFreeIDs(nil)
 	b := &batch{}
 	pinned, err := l.base()
 	if err == nil {
@@ -47,7 +50,7 @@ func (l *lane) compute() *batch {
 		err = l.set.config.Machine.CheckWritable(l.place.Tenant, l.place.Database)
 	}
 	if err != nil {
-		for t := range l.waiting(func() bool { return len(b.members) < maxBatchJobs }) {
+		for t := range l.dequeue(func() bool { return len(b.members) < maxBatchJobs }) {
 			b.members = append(b.members, &member{ticket: t, err: err})
 		}
 		return b
@@ -56,10 +59,10 @@ func (l *lane) compute() *batch {
 	applied := pinned.Graph
 	current, started, size := applied, time.Now(), 0
 	hasRoom := func() bool {
-		return len(b.members) < l.room && size < maxBatchBytes && time.Since(started) < l.span
+		return len(b.members) < l.batchJobs && size < maxBatchBytes && time.Since(started) < l.batchTime
 	}
-	for t := range l.waiting(hasRoom) {
-		if l.aside(t, current) {
+	for t := range l.dequeue(hasRoom) {
+		if l.handleIDRequest(t, current) {
 			continue
 		}
 		draft, large := l.draft(t, current, len(b.members) == 0)
@@ -68,8 +71,8 @@ func (l *lane) compute() *batch {
 			b.large = large
 			break
 		}
-		if m == nil { // no command holds what it writes, and its turn comes when all before it is made
-			l.again([]*ticket{t})
+		if m == nil { // the write is too large for one command, so it must be the first job of the next batch
+			l.requeue([]*ticket{t})
 			break
 		}
 		if m.err == errLocked {
@@ -83,44 +86,47 @@ func (l *lane) compute() *batch {
 		}
 	}
 	if b.large == nil {
-		l.shareIDs(current)
+		l.publishFreeIDs(current)
 	}
 	return b
 }
 
-// base is the version that a batch begins on: the applied one, once its constraints can be decided here. A new leader's
-// lane opens when all indexes are built (R19), and there must be room in memory for its tenant (R21). Meanwhile what waits in the queue may reach its deadline and leave.
+// base returns the applied graph version on which the next batch starts. It waits until the indexes that check
+// constraints are built, and for the first batch of a term until all range indexes are (R19). The tenant must also fit
+// into memory (R21). Queued jobs may expire during this wait.
 func (l *lane) base() (fsm.Pinned, error) {
 	need := graph.NeedConstraints
-	if !l.open {
+	if !l.indexesReady {
 		need = graph.NeedRanges
 	}
 	pinned, err := l.set.config.Machine.Writable(l.alive, l.place.Tenant, l.place.Database, need)
-	l.open = l.open || err == nil
+	l.indexesReady = l.indexesReady || err == nil
 	return pinned, err
 }
 
-// draft is what a job writes on. The first job of a batch may write more than a command holds, where the cluster can take that:
-// nothing is under way that its parts would build on.
+// draft returns the draft to which a job writes. Only the first job of a batch may exceed the size of one command,
+// because its parts must not depend on uncommitted writes. That also needs a feature level that supports writes in
+// parts.
 func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
-	stamp := l.next(on.Stamp())
+	stamp := l.nextStamp(on.Stamp())
 	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes, NoSearch: l.set.config.Machine.CheckSearch()}
 	limits.NoTypedSchema = l.set.config.Machine.CheckTypedSchema()
 	limits.NoNewAnalyzers = l.set.config.Machine.CheckAnalyzers()
 	if inParts := l.set.config.Machine.Can(anyPart); !first || !inParts {
-		limits.BoundIndexWork = inParts // then it runs again, as the first job
+		limits.BoundIndexWork = inParts // a job that hits this bound is executed again as the first job of a batch
 		limits.MaxIndexBytes = graph.MaxEntityIndexBytes
 		return graph.NewDraft(on, stamp, limits), nil
 	}
 	limits.MaxOperations = math.MaxInt
 	draft := graph.NewDraft(on, stamp, limits)
 	w := &largeWrite{lane: l, ticket: t, base: on, draft: draft}
-	draft.HandOut(wholeCommand, func() graph.Stamp { return l.next(on.Stamp()) }, w.send)
+	draft.HandOut(firstPart, func() graph.Stamp { return l.nextStamp(on.Stamp()) }, w.send)
 	return draft, w
 }
 
-// execute runs one job on a draft over current. The version it built is returned when the member proposes one; no member when
-// the job must be the first one of its batch.
+// execute runs one job on a draft of current. It returns the job's batch member and, if the job has a command to
+// propose, the resulting graph version. The member is nil if the job was proposed in parts, or must be executed again
+// as the first job of a batch.
 func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *graph.Draft, large *largeWrite) (*member, *graph.Graph) {
 	m := &member{ticket: t, after: after}
 	if t.ctx.Err() != nil {
@@ -141,11 +147,11 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 		return m, nil
 	case large == nil && l.tooLarge(err):
 		return nil, nil
-	case err != nil && t.job.Idempotency != nil && isRefusal(err):
-		return l.refusal(m, current, l.next(current.Stamp()), err)
+	case err != nil && t.job.Idempotency != nil && isViolation(err):
+		return l.stageViolation(m, current, l.nextStamp(current.Stamp()), err)
 	case err != nil:
 		m.result, m.err = Result{}, err
-		if t.ctx.Err() != nil { // it ended by its own context, whatever becomes of what it saw
+		if t.ctx.Err() != nil { // a cancelled job can be answered now, because its error does not depend on uncommitted writes
 			t.answer(Result{}, err)
 		}
 		return m, nil
@@ -155,7 +161,8 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 	return l.stage(m, current, draft)
 }
 
-// runLocking is run, and takes the job's locks. The error is errLocked if it cannot.
+// runLocking executes the job and acquires the locks for its changes. It returns errLocked if a transaction holds one
+// of them.
 func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) error {
 	job := m.ticket.job
 	if job.locks == nil {
@@ -166,7 +173,7 @@ func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) e
 	draft.ReportLocks(job.locks)
 	err := l.run(m, current, draft)
 	switch {
-	case job.locked: // a part of a large write could not, whatever the query has made of that error
+	case job.locked: // a part of a large write hit a lock; the query may have wrapped or replaced that error
 		return errLocked
 	case err != nil:
 		return err
@@ -174,13 +181,13 @@ func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) e
 	return job.tryLocks()
 }
 
-// run has the job write on a draft over current, and notes its answer.
+// run executes the job on a draft of current, and stores its result in m.
 func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	job := m.ticket.job
 	if job.Draft != nil {
-		l.giveBack(job)
+		l.releaseIDs(job)
 		if job.NewIDs {
-			l.passReserved(draft, current.Meta())
+			l.skipReserved(draft, current.Meta())
 		}
 		if job.FreeIDs != nil {
 			*job.FreeIDs = l.freeIDs(current.Meta())
@@ -189,8 +196,8 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 		m.result = Result{Summary: summary}
 		return err
 	}
-	l.passReserved(draft, current.Meta())
-	rows := NewHeld(job.Encode, job.Options.Limits.MaxMemoryBytes)
+	l.skipReserved(draft, current.Meta())
+	rows := NewRowBuffer(job.Encode, job.Options.Limits.MaxMemoryBytes)
 	began := time.Now()
 	summary, err := runQuery(m.ticket, draft, rows)
 	m.result = rows.Result()
@@ -198,8 +205,8 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	return err
 }
 
-// runQuery evaluates; a panic of the evaluator is this query's error and nobody else's.
-func runQuery(t *ticket, draft *graph.Draft, rows *Held) (summary cypher.Summary, err error) {
+// runQuery evaluates the job's query. It turns a panic into an error, so that other jobs in the lane are not affected.
+func runQuery(t *ticket, draft *graph.Draft, rows *RowBuffer) (summary cypher.Summary, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("evaluate: panic: %v", p)
@@ -208,50 +215,52 @@ func runQuery(t *ticket, draft *graph.Draft, rows *Held) (summary cypher.Summary
 	return cypher.Write(t.ctx, t.job.Query, draft, t.job.Options, rows)
 }
 
-// stage turns a draft into the command that will be proposed, and rehearses it (R12).
+// stage builds the log command for a finished draft, and verifies it in a dry run (R12).
 func (l *lane) stage(m *member, base *graph.Graph, draft *graph.Draft) (*member, *graph.Graph) {
-	if err := draft.Check(); err != nil { // a statement has asked; whatever else makes a draft has not
+	if err := draft.Check(); err != nil { // a Cypher statement has already checked this, but Job.Draft may not have
 		m.result, m.err = Result{}, err
 		return m, nil
 	}
 	built := draft.Graph()
-	if err := l.checkRoom(base, built); err != nil {
+	if err := l.checkCapacity(base, built); err != nil {
 		m.result, m.err = Result{}, err
 		return m, nil
 	}
 	write := l.command(m, draft.Changes())
 	addRows(m, write)
-	return l.rehearse(m, write, base, built)
+	return l.dryRun(m, write, base, built)
 }
 
-// checkRoom refuses growth for which a voter's disk (R28) or this node's memory (R21) has no room.
-func (l *lane) checkRoom(base, built *graph.Graph) error {
+// checkCapacity rejects a write that grows the database while a voter's disk (R28) or this node's memory (R21) is full.
+func (l *lane) checkCapacity(base, built *graph.Graph) error {
 	if err := l.set.config.Node.CheckDisks(); err != nil && built.Meta().Bytes > base.Meta().Bytes {
 		return err
 	}
 	return l.set.config.Machine.CheckRoom(l.place.Tenant, l.place.Database, base, built)
 }
 
-// addRows lets the answer travel with its command where somebody may ask for it without this node.
+// addRows stores the result rows in the command if another node may need them: to replay an idempotent request, or to
+// answer a forwarded one.
 func addRows(m *member, write *fsm.GraphWrite) {
 	switch job := m.ticket.job; {
 	case job.Idempotency != nil:
 		write.Rows = recordedRows(m.result)
 	case job.Forwarded && len(m.result.Columns) > 0:
-		write.Rows = passedRows(m.result)
+		write.Rows = forwardedRows(m.result)
 	}
 }
 
-// refusal stages an answer that must be remembered under the client's key although it changed nothing (R10).
-func (l *lane) refusal(m *member, base *graph.Graph, stamp graph.Stamp, refused error) (*member, *graph.Graph) {
+// stageViolation builds a command that changes no data, and only records a constraint violation under the client's
+// idempotency key (R10).
+func (l *lane) stageViolation(m *member, base *graph.Graph, stamp graph.Stamp, refused error) (*member, *graph.Graph) {
 	m.result, m.err = Result{}, refused
 	draft := graph.NewDraft(base, stamp, graph.DraftLimits{})
 	write := l.command(m, draft.Changes())
-	write.Refusal = encodeRefusal(refused)
-	return l.rehearse(m, write, base, draft.Graph())
+	write.Refusal = encodeViolation(refused)
+	return l.dryRun(m, write, base, draft.Graph())
 }
 
-func (l *lane) rehearse(m *member, write *fsm.GraphWrite, base, built *graph.Graph) (*member, *graph.Graph) {
+func (l *lane) dryRun(m *member, write *fsm.GraphWrite, base, built *graph.Graph) (*member, *graph.Graph) {
 	rehearsal, err := l.set.config.Machine.Rehearse(write, base, built)
 	if err == nil {
 		m.encoded, err = l.set.config.Machine.Encode(write)

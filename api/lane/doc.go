@@ -1,22 +1,27 @@
-// Package lane runs the writes of one tenant database one after another on the leader, and hands them to the log in
-// batches.
+// Package lane executes the writes of each database serially on the leader, and proposes them to Raft in batches.
 //
-// A walk:
+// A lane is the write queue of one database in one Raft term. A write (a Job) takes this path:
 //
-//	Lanes.Run(job)            a door's write arrives, with the term it is meant for
-//	 └ lane.work              one goroutine while there is work; idle ones serve other lanes (workers.go)
-//	    ├ compute             runs what waits, each on its predecessor's result: a batch
-//	    │  └ cypher.Write     on a private draft; the rows are encoded and held
-//	    ├ rehearse            the same store path into a discarded output (R12)
-//	    ├ propose             every command of the batch, in order
-//	    ├ writeLarge          alone: what no command holds goes to the log in parts while it is computed
-//	    └ settle              waits for each; answers, or runs again, in arrival order
+//	Lanes.Run                 queues the job, if this node leads the term that the job names
+//	 └ lane.work              one goroutine while the queue is not empty; idle ones are reused (workers.go)
+//	    ├ compute             executes the queued jobs, each on the graph version that the previous one produced
+//	    │  ├ cypher.Write     writes to a private draft; the result rows are encoded and buffered
+//	    │  └ dryRun           runs the command through the store code without saving it (R12)
+//	    ├ propose             proposes the batch's commands in order
+//	    └ settle              waits until each is applied, then answers or requeues its job
 //
-// A job that would write what a transaction has locked leaves the lane, waits, and joins it again (locks.go).
+// A write that is too large for one command forms a batch of its own, and is proposed in parts while it executes
+// (large.go). A job that needs a lock held by a transaction leaves the lane, waits, and is queued again (locks.go).
+// Transactions reserve their node and relationship ids here (ids.go). A retried write is answered from its
+// idempotency record (replay.go).
 //
-// Invariants: one batch in flight a lane (R7). Nothing computed here reaches a client before the machine has made the
-// version it was computed on (R9). A lane belongs to one term and dies with it (R2). What is refused because of its
-// predecessor runs again, first and in arrival order (R11).
+// Invariants:
+//   - A lane has at most one batch in flight (R7).
+//   - No result reaches a client before the state machine has applied the version on which it was computed (R9).
+//   - A lane belongs to one term and is closed when that term ends (R2).
+//   - A job that fails only because its predecessor failed is executed again, before newer jobs and in arrival
+//     order (R11).
 //
-// It must never know a wire format, a principal, or a quota: what it runs was admitted, and Apply refuses.
+// The package knows nothing of wire formats, principals or quotas. Jobs are admitted before they arrive, and Apply
+// enforces the storage quotas.
 package lane

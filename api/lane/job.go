@@ -13,89 +13,91 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// Errors of a lane that speak of the cluster, not of the query.
+// Errors that are caused by load or concurrency rather than by the query itself.
 var (
-	// ErrQueueFull says that the lane's queue has reached its bound.
-	ErrQueueFull = errors.New("too many writes wait for this database")
-	// ErrConflict is any *ConflictError.
+	// ErrQueueFull means that the database's write queue is full.
+	ErrQueueFull = errors.New("too many writes are queued for this database")
+	// ErrConflict matches every *ConflictError under errors.Is.
 	ErrConflict = errors.New("a transaction conflicts with other writes")
-	// ErrExpired says that the write did not run: its deadline passed while it waited.
+	// ErrExpired means that the write's deadline passed while it was queued, so it was not executed.
 	ErrExpired = errors.New("the deadline passed before the write ran")
 )
 
-// ConflictError says that what a transaction read was changed since it began: it did not happen.
+// ConflictError means that a transaction was not committed because data that it read has changed since it began.
 type ConflictError struct {
-	// About names what was changed, without its values.
+	// About describes the changed data. It contains no property values.
 	About string
 }
 
 // Error implements error.
 func (e *ConflictError) Error() string {
-	return "what the transaction read was changed since it began: " + e.About + ". Nothing was applied: begin again"
+	return "data that the transaction read was changed since it began: " + e.About + ". Nothing was applied: begin again"
 }
 
-// Is makes every conflict an ErrConflict.
+// Is makes the error match ErrConflict.
 func (e *ConflictError) Is(target error) bool { return target == ErrConflict }
 
-// Job is one write, admitted and prepared.
+// Job is a write request that has been admitted and is ready to execute.
 type Job struct {
-	// Query is prepared text that can write, or data definition; nil for a job with Draft.
+	// Query is the prepared write or schema statement. It is nil if Draft is set.
 	Query *cypher.Query
-	// Draft writes what no Query does, such as a transaction's changes, on a draft over the version it gets. It is called in
-	// the lane's goroutine, each time the job is run.
+	// Draft is the alternative to Query for other writes, such as committing a transaction. It writes its changes to
+	// draft, which is based on the version on. The lane's goroutine calls it each time the job is executed.
 	Draft func(on *graph.Graph, draft *graph.Draft) (cypher.Summary, error)
-	// NewIDs means that Draft creates nodes and relationships with ids that are free now, and not with reserved ones.
+	// NewIDs means that Draft allocates new node and relationship ids instead of using ids that it reserved earlier.
 	NewIDs bool
-	// FreeIDs, if not nil, gets the lowest of those before each call of Draft, by graph.EntityKind.
+	// FreeIDs, if not nil, is set before each call of Draft to the lowest unused and unreserved ids, indexed by
+	// graph.EntityKind.
 	FreeIDs *[2]uint64
-	// Patience is how long the outcome of a write in the log is waited for after its context has ended.
+	// Patience is how much longer to wait for the outcome of an already proposed write after its context has ended.
 	Patience time.Duration
-	// Unused is what is left of the blocks that were reserved for Draft; the lane may give it to others.
+	// Unused is the remainder of the id blocks that were reserved for Draft. The lane may allocate these ids to other
+	// writes.
 	Unused [2]graph.Block
-	// Options carry parameters, the statement's time and the limits of the tenant.
+	// Options holds the query's parameters, the statement's timestamp and the tenant's limits.
 	Options cypher.Options
-	// Request is the id that watches and replays know this write by. Never zero.
+	// Request identifies the write in the Raft log, so that a node can watch for its outcome. It must not be zero.
 	Request fsm.RequestID
-	// Kept is set for a client's own idempotency key.
+	// Idempotency is the client's idempotency key, or nil if the client sent none.
 	Idempotency *fsm.IdempotencyKey
-	// Forwarded says that another node holds the request: its rows, where they are small, travel with the command, so that
-	// they are not lost with this node.
+	// Forwarded means that another node received the request. A small result is then included in the log command, so
+	// that the other node can still answer its client if this node fails.
 	Forwarded bool
-	// Wrote is told how many changes a large write has put down, again and again; nil for nobody.
+	// Wrote, if not nil, is called with the number of operations in each part of a large write, to report progress.
 	Wrote func(operations int)
-	// Encode appends one row, as it goes to the client, to dst. It is called in the lane's goroutine.
+	// Encode appends one result row to dst in the client's wire format. It is called on the lane's goroutine.
 	Encode func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error)
-	// Waiter, if not nil, makes the job wait while transactions have locked what it writes.
+	// Waiter, if not nil, makes the job wait for transactions that have locked data that it writes.
 	Waiter lock.Waiter
 
-	locks       *lock.Owner // nil without a Waiter, or if locks are turned off
-	locked      bool        // its last run was ended by tryLocks
+	locks       *lock.Owner // nil if the job has no Waiter or locking is disabled
+	locked      bool        // the last execution was stopped by a lock conflict
 	reservation *reservation
-	returns     bool // it only gives Unused back
+	releasesIDs bool // the job writes nothing and only releases the ids in Unused
 }
 
-// Result is what a write left behind. Rows are as Job.Encode made them.
+// Result is the outcome of a successful write. Its rows are in the format that Job.Encode produced.
 type Result struct {
 	Columns []string
 	Rows    [][]byte
-	// RowsLost says that the write is known from the log alone, which does not have its rows: they were too many.
+	// RowsLost means that the result was recovered from the log, and the rows were too large to be stored there.
 	RowsLost bool
 	Summary  cypher.Summary
 	Index    uint64
 	Replayed bool
-	// Compute is how long the query ran, the last time it did; 0 of a replay.
+	// Compute is the duration of the query's last execution. It is zero for a replayed result.
 	Compute time.Duration
 }
 
-// ticket is a job on its way through a lane. done is closed once, after result and err are final.
+// ticket tracks a job from the moment it is queued until it is answered. done is closed once result and err are final.
 type ticket struct {
 	ctx  context.Context
 	job  *Job
 	done chan struct{}
-	// proposed is closed before anything that the answer waits for goes to the log.
+	// proposed is closed just before the job's command, or a command on which its result depends, is proposed to Raft.
 	proposed chan struct{}
 
-	commits sync.Once // closes proposed: a job may be run again
+	commits sync.Once // closes proposed only once, although a job may be executed again
 	once    sync.Once
 	result  Result
 	err     error
@@ -105,10 +107,10 @@ func newTicket(ctx context.Context, job *Job) *ticket {
 	return &ticket{ctx: ctx, job: job, done: make(chan struct{}), proposed: make(chan struct{})}
 }
 
-// committing says that the outcome is the log's from now on.
-func (t *ticket) committing() { t.commits.Do(func() { close(t.proposed) }) }
+// markProposed records that the job can no longer be cancelled: the Raft log now decides its outcome.
+func (t *ticket) markProposed() { t.commits.Do(func() { close(t.proposed) }) }
 
-// waitFor waits for the answer, but not longer than patience.
+// waitFor waits until the job is answered or the given time has passed.
 func (t *ticket) waitFor(patience time.Duration) {
 	if patience == 0 {
 		return

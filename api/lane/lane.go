@@ -13,50 +13,50 @@ import (
 	"github.com/hivellm/nexus/graph"
 )
 
-// lane is the writing line of one place in one term.
+// lane is the write queue of one database in one Raft term.
 type lane struct {
 	set   *Lanes
 	place fsm.Place
 	term  uint64
-	// alive ends when the lane is shut.
+	// alive is cancelled when the lane is closed.
 	alive context.Context
 	end   context.CancelFunc
-	locks *lock.Table // nil if locks are turned off
+	locks *lock.Table // nil if locking is disabled
 
-	mu      sync.Mutex // guards the three below
+	mu      sync.Mutex // guards queue, working and closed
 	queue   []*ticket
 	working bool
 	closed  bool
 
-	// open says that all indexes of the place were whole once in this term; only the working goroutine touches it.
-	open bool
-	// sequence is the last stamp given; only the working goroutine touches it.
+	// indexesReady records that the database's indexes have been built in this term. Only the worker goroutine uses it.
+	indexesReady bool
+	// sequence is the sequence number of the last version stamp issued. Only the worker goroutine uses it.
 	sequence uint64
-	// room is how many jobs the next batch may have; only the working goroutine touches it.
-	room int
-	// span is how long the next batch may be computed; only the working goroutine touches it.
-	span time.Duration
-	// summary is that of the last write; only the working goroutine touches it.
+	// batchJobs is the maximum number of jobs in the next batch. Only the worker goroutine uses it.
+	batchJobs int
+	// batchTime is the maximum execution time of the next batch. Only the worker goroutine uses it.
+	batchTime time.Duration
+	// summary caches the encoded summary of the previous write. Only the worker goroutine uses it.
 	summary lastSummary
-	// free are the ids above those of all entities that were computed, by graph.EntityKind. It is set while no job is being
-	// computed, and guarded by mu.
+	// free holds the lowest ids that no executed write has used, indexed by graph.EntityKind. It is nil while a batch
+	// is executing. mu guards it.
 	free *[2]uint64
-	// reserved are the ids above those given out in blocks. They belong to the working goroutine while free is nil, and are
-	// guarded by mu otherwise.
+	// reserved holds the lowest ids above all reserved blocks. The worker goroutine owns it while free is nil, and mu
+	// guards it otherwise.
 	reserved [2]uint64
 }
 
 func newLane(set *Lanes, place fsm.Place, term uint64) *lane {
 	alive, end := context.WithCancel(context.Background())
-	l := &lane{set: set, place: place, term: term, alive: alive, end: end, room: maxBatchJobs, span: minBatchTime}
+	l := &lane{set: set, place: place, term: term, alive: alive, end: end, batchJobs: maxBatchJobs, batchTime: minBatchTime}
 	if set.locks.Wait > 0 {
 		l.locks = lock.NewTable(&set.locks)
 	}
 	return l
 }
 
-// push appends a ticket and gives the lane a worker when it has none. The lane is open: who pushes holds the lock under
-// which lanes are shut.
+// push queues a ticket and starts a worker if the lane has none. The caller holds Lanes.mu, so the lane cannot be
+// closed concurrently.
 func (l *lane) push(t *ticket) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -71,9 +71,9 @@ func (l *lane) push(t *ticket) error {
 	return nil
 }
 
-// waiting takes what waits out of the queue, one ticket after another, while there is room. Whoever ranges over it has
-// each ticket that it takes: room is asked for before, so none is taken that nobody would answer.
-func (l *lane) waiting(hasRoom func() bool) iter.Seq[*ticket] {
+// dequeue yields queued tickets for as long as hasRoom returns true. The caller must answer or requeue every ticket
+// that it receives. hasRoom is checked before a ticket is removed, so that none is dropped.
+func (l *lane) dequeue(hasRoom func() bool) iter.Seq[*ticket] {
 	return func(take func(*ticket) bool) {
 		for hasRoom() {
 			t := l.pop()
@@ -84,7 +84,7 @@ func (l *lane) waiting(hasRoom func() bool) iter.Seq[*ticket] {
 	}
 }
 
-// pop is for waiting alone.
+// pop removes the first queued ticket, or returns nil. Only dequeue calls it.
 func (l *lane) pop() *ticket {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -97,8 +97,9 @@ func (l *lane) pop() *ticket {
 	return t
 }
 
-// again puts tickets back at the front of the queue, in their order (R11). A closed lane answers them instead.
-func (l *lane) again(tickets []*ticket) {
+// requeue puts tickets back at the front of the queue, preserving their order (R11). If the lane is closed, it fails
+// them with leader.ErrNotTaken.
+func (l *lane) requeue(tickets []*ticket) {
 	l.mu.Lock()
 	closed := l.closed
 	if !closed {
@@ -110,7 +111,7 @@ func (l *lane) again(tickets []*ticket) {
 	}
 }
 
-// remove takes a ticket that has not begun out of the queue.
+// remove deletes a ticket from the queue. It returns false if the ticket is no longer queued.
 func (l *lane) remove(t *ticket) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -122,7 +123,7 @@ func (l *lane) remove(t *ticket) bool {
 	return true
 }
 
-func (l *lane) shut() {
+func (l *lane) close() {
 	l.mu.Lock()
 	l.closed = true
 	queued := l.queue
@@ -135,9 +136,10 @@ func (l *lane) shut() {
 	failAll(queued, leader.ErrNotTaken)
 }
 
-// work runs batches until nothing waits. It is the only goroutine that computes for this place in this term.
+// work processes batches until the queue is empty. It is the only goroutine that executes writes for this database in
+// this term.
 func (l *lane) work() {
-	for l.more() {
+	for l.hasWork() {
 		l.batch()
 	}
 }
@@ -152,19 +154,20 @@ func (l *lane) batch() {
 	began := time.Now()
 	l.propose(b)
 	l.settle(b)
-	l.span = min(max(minBatchTime, 2*time.Since(began)), maxBatchTime)
+	l.batchTime = min(max(minBatchTime, 2*time.Since(began)), maxBatchTime)
 }
 
-// more tells whether work is left; when none is, the lane's worker leaves it.
-func (l *lane) more() bool {
+// hasWork reports whether the queue holds any tickets. If it does not, the lane is marked idle and its worker must
+// return.
+func (l *lane) hasWork() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.working = len(l.queue) > 0
 	return l.working
 }
 
-// next gives the next stamp of this lane: (term, sequence), never rewound, never reused.
-func (l *lane) next(applied graph.Stamp) graph.Stamp {
+// nextStamp returns a new version stamp, a pair of term and sequence number. Stamps only increase and are never reused.
+func (l *lane) nextStamp(applied graph.Stamp) graph.Stamp {
 	if applied.Term == l.term && applied.Sequence > l.sequence {
 		l.sequence = applied.Sequence
 	}

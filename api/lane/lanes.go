@@ -15,8 +15,9 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Bounds of a lane. A batch closes when nothing waits, at maxBatchBytes, at maxBatchJobs, or when it has run for twice as
-// long as the last one took to commit, within minBatchTime and maxBatchTime (R7): what it leaves waits for a whole commit.
+// Limits of a lane's queue and batches. A batch ends when the queue is empty, at maxBatchBytes, at maxBatchJobs, or
+// after executing for twice as long as the previous batch took to commit, clamped to minBatchTime and maxBatchTime
+// (R7). The time limit follows the commit latency because a job that misses a batch waits for a whole commit.
 const (
 	maxQueue      = 4096
 	maxBatchJobs  = 1024
@@ -25,71 +26,76 @@ const (
 	maxBatchTime  = 10 * time.Millisecond
 )
 
-// Config is what lanes stand on.
+// Config holds the dependencies and settings of Lanes.
 type Config struct {
 	Machine *fsm.Machine
 	Node    *raft.Node
 	Logger  *slog.Logger
-	// NowMs returns the host's wall clock in milliseconds: log time as this leader proposes it (R29).
+	// NowMs returns the wall clock in Unix milliseconds. It is the timestamp of the commands that this leader proposes
+	// (R29).
 	NowMs func() int64
-	// LockWait bounds a statement's wait for locks; 0 = lock.DefaultWait, negative = no locks are taken.
+	// LockWait limits how long a statement waits for locks. Zero selects lock.DefaultWait, and a negative value
+	// disables locking.
 	LockWait time.Duration
 }
 
-// Lanes holds the lanes of the term that this node leads. Safe for concurrent use.
+// Lanes holds the write queues of all databases for the Raft term that this node leads. It is safe for concurrent use.
 type Lanes struct {
 	config Config
 	began  time.Time
-	// proposed is when an ordinary write was last proposed, in nanoseconds since began.
+	// proposed is the time of the last proposed batch of ordinary writes, in nanoseconds since began. Large writes use
+	// it to detect contention.
 	proposed atomic.Int64
 	locks    lock.Settings
 
-	mu       sync.Mutex // guards all below
-	term     uint64     // 0 while not leading
-	workers  *workers
-	lanes    map[fsm.Place]*lane
-	inFlight map[idempotencyScope]*ticket
-	owned    sync.WaitGroup
+	mu         sync.Mutex // guards the fields below
+	term       uint64     // 0 while this node is not the leader
+	workers    *workers
+	lanes      map[fsm.Place]*lane
+	inFlight   map[idempotencyScope]*ticket
+	goroutines sync.WaitGroup
 }
 
-// idempotencyScope is the scope of a client's idempotency key (R10).
+// idempotencyScope identifies an idempotency key. Keys are unique within a tenant (R10).
 type idempotencyScope struct {
 	tenant tenancy.ID
 	key    string
 }
 
-// New returns lanes that are closed until Open.
+// New returns a set of lanes that rejects all jobs until Open is called.
 func New(config Config) *Lanes {
 	return &Lanes{config: config, began: time.Now(), locks: lock.Settings{Wait: cmp.Or(config.LockWait, lock.DefaultWait)}}
 }
 
-// Open opens lanes for a term that this node leads and whose TermStart its machine has applied (R1).
+// Open starts accepting jobs for a term. Call it only after this node has become leader and has applied the term's
+// TermStart command (R1).
 func (l *Lanes) Open(term uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.term == term {
 		return
 	}
-	l.shut()
-	l.term, l.workers = term, newWorkers(&l.owned)
+	l.closeLocked()
+	l.term, l.workers = term, newWorkers(&l.goroutines)
 	l.lanes = map[fsm.Place]*lane{}
 	l.inFlight = map[idempotencyScope]*ticket{}
 }
 
-// Close ends the term's lanes: what waits in a queue did not happen; what is in the log is waited for (R2, R10).
+// Close stops accepting jobs. Queued jobs fail with leader.ErrNotTaken, and jobs that were already proposed still wait
+// for their outcome (R2, R10).
 func (l *Lanes) Close() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.shut()
+	l.closeLocked()
 }
 
-// Wait returns when every goroutine of closed lanes has ended.
-func (l *Lanes) Wait() { l.owned.Wait() }
+// Wait blocks until all goroutines of closed lanes have exited.
+func (l *Lanes) Wait() { l.goroutines.Wait() }
 
-// shut needs mu.
-func (l *Lanes) shut() {
+// closeLocked closes all lanes of the current term. The caller holds mu.
+func (l *Lanes) closeLocked() {
 	for _, one := range l.lanes {
-		one.shut()
+		one.close()
 	}
 	if l.workers != nil {
 		l.workers.close()
@@ -97,14 +103,14 @@ func (l *Lanes) shut() {
 	l.term, l.workers, l.lanes, l.inFlight = 0, nil, nil, nil
 }
 
-// Term returns the term that the lanes are open for, 0 while they are closed.
+// Term returns the Raft term for which the lanes accept jobs, or 0 if they are closed.
 func (l *Lanes) Term() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.term
 }
 
-// runOnce runs a job in its lane, without waiting for locks.
+// runOnce queues a job and waits for its result. It returns errLocked instead of waiting for locks.
 func (l *Lanes) runOnce(ctx context.Context, term uint64, place fsm.Place, job *Job) (Result, error) {
 	for {
 		t, first, err := l.enqueue(ctx, term, place, job)
@@ -114,7 +120,7 @@ func (l *Lanes) runOnce(ctx context.Context, term uint64, place fsm.Place, job *
 		if first {
 			return l.await(ctx, place, t)
 		}
-		select { // the key is in flight: wait for the first, then ask again and find its record
+		select { // a write with the same idempotency key is in progress: wait for it, then retry to read its record
 		case <-t.done:
 		case <-ctx.Done():
 			return Result{}, leader.ErrUnknownOutcome
@@ -123,14 +129,14 @@ func (l *Lanes) runOnce(ctx context.Context, term uint64, place fsm.Place, job *
 }
 
 func (l *Lanes) await(ctx context.Context, place fsm.Place, t *ticket) (Result, error) {
-	defer l.landed(place.Tenant, t)
+	defer l.clearInFlight(place.Tenant, t)
 	select {
 	case <-t.done:
 	case <-ctx.Done():
 		if l.withdraw(place, t) {
 			t.answer(Result{}, ErrExpired)
 		} else {
-			select { // while it is computed, it sees its context itself, and did not happen
+			select { // an executing job notices the cancellation itself, and fails without effect
 			case <-t.done:
 			case <-t.proposed:
 				t.waitFor(t.job.Patience)
@@ -142,8 +148,8 @@ func (l *Lanes) await(ctx context.Context, place fsm.Place, t *ticket) (Result, 
 	return t.result, t.err
 }
 
-// enqueue puts the job in its lane's queue. first is false when another request with the same key is in flight: t is
-// then that one's ticket.
+// enqueue adds the job to its database's queue. If a write with the same idempotency key is already in progress, it
+// returns that write's ticket instead, with first set to false.
 func (l *Lanes) enqueue(ctx context.Context, term uint64, place fsm.Place, job *Job) (t *ticket, first bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -169,7 +175,7 @@ func (l *Lanes) enqueue(ctx context.Context, term uint64, place fsm.Place, job *
 	return t, true, nil
 }
 
-// lane needs mu.
+// lane returns a database's lane, creating it if necessary. The caller holds mu.
 func (l *Lanes) lane(place fsm.Place) *lane {
 	one, ok := l.lanes[place]
 	if !ok {
@@ -179,7 +185,7 @@ func (l *Lanes) lane(place fsm.Place) *lane {
 	return one
 }
 
-func (l *Lanes) landed(tenant tenancy.ID, t *ticket) {
+func (l *Lanes) clearInFlight(tenant tenancy.ID, t *ticket) {
 	if t.job.Idempotency == nil {
 		return
 	}

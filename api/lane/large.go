@@ -11,77 +11,79 @@ import (
 	"github.com/hivellm/nexus/raft/proposer"
 )
 
-// A write that no single command holds goes to the log in parts, while it is computed. It is alone in its batch: what is behind
-// it waits, and is computed on what it made. Of the parts nothing is seen before the last one, so what ends the write before that
-// one is proposed ends it without a trace.
+// A write that is too large for one command is proposed in parts while it executes. It forms a batch of its own, so
+// later jobs wait and then see its result. The parts stay invisible until the last one is applied. A write that fails
+// before its last part is proposed therefore has no effect.
 
-// wholeCommand is the size of the first part: that of a command, less what a command holds besides its changes. A write that
-// fits into one command goes as one.
-var wholeCommand = graph.PartLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes - 256<<10}
+// firstPart limits the first part to the size of a full command, minus room for the command's other fields. A write
+// that fits into one command is therefore never split.
+var firstPart = graph.PartLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes - 256<<10}
 
-// pace is how fast a large write goes on after its first part.
+// pace controls the rate at which a large write proposes its parts after the first.
 type pace struct {
-	part     graph.PartLimits
-	underWay int // parts that may be in the log at once
-	// rest is how many times as long as a part took the write waits before the next one.
-	rest time.Duration
+	part        graph.PartLimits
+	maxInFlight int // maximum number of parts that are proposed but not yet applied
+	// pauseFactor is the length of the pause after each part, as a multiple of the time that the part took.
+	pauseFactor time.Duration
 }
 
-// A large write alone takes what the nodes can give. Beside other databases' writes its parts are small, go one at a time, and
-// leave the processors free for four fifths of the time: then the slowest of a hundred single creates takes less than twice as long
-// as it does alone.
+// A large write runs at full speed while no other database is written. Otherwise it sends small parts, one at a time,
+// and pauses for four fifths of the time. That keeps the 99th percentile latency of other tenants' single writes below
+// twice its normal value.
 var (
-	alone  = pace{part: graph.PartLimits{MaxOperations: 4096, MaxBytes: 256 << 10}, underWay: 2}
-	beside = pace{part: graph.PartLimits{MaxOperations: 512, MaxBytes: 32 << 10}, underWay: 1, rest: 4}
+	exclusivePace = pace{part: graph.PartLimits{MaxOperations: 4096, MaxBytes: 256 << 10}, maxInFlight: 2}
+	sharedPace    = pace{part: graph.PartLimits{MaxOperations: 512, MaxBytes: 32 << 10}, maxInFlight: 1, pauseFactor: 4}
 )
 
-// besideFor is how long after another write a large one goes on as if there were more.
-const besideFor = 100 * time.Millisecond
+// contentionWindow is how long a large write stays at the slower pace after another write was proposed.
+const contentionWindow = 100 * time.Millisecond
 
-// pace looks at what else is written.
+// pace chooses the rate of a large write, depending on whether other writes were proposed recently.
 func (l *Lanes) pace() pace {
-	if last := l.proposed.Load(); last != 0 && time.Since(l.began)-time.Duration(last) < besideFor {
-		return beside
+	if last := l.proposed.Load(); last != 0 && time.Since(l.began)-time.Duration(last) < contentionWindow {
+		return sharedPace
 	}
-	return alone
+	return exclusivePace
 }
 
-// anyPart stands for all parts when the cluster's feature level is asked.
+// anyPart is a sample command, used to ask whether the cluster's feature level supports writes in parts.
 var anyPart = &fsm.GraphWrite{Part: &fsm.WritePart{}}
 
-// largeWrite is one on its way.
+// largeWrite is the state of a write that is being proposed in parts.
 type largeWrite struct {
 	lane   *lane
 	ticket *ticket
-	base   *graph.Graph // the version it began on
+	base   *graph.Graph // the graph version on which the write started
 	draft  *graph.Draft
 
-	number  uint32    // of the next part
-	since   time.Time // when the last part was begun
+	number  uint32    // sequence number of the next part
+	since   time.Time // when work on the current part started
 	pending []*proposer.Proposal
 
-	// Set once it was computed:
+	// These are set when the query has finished executing.
 	member *member
 	err    error
 }
 
-// begun reports whether a part was proposed. No write is none that has begun.
+// begun reports whether at least one part has been proposed. It returns false for a nil write.
 func (w *largeWrite) begun() bool { return w != nil && w.number > 0 }
 
-// tooLarge reports whether a job failed only because no command holds what it writes, and may go in parts.
+// tooLarge reports whether a job failed because its changes exceed one command, and the cluster supports proposing it
+// in parts.
 func (l *lane) tooLarge(err error) bool {
 	var limit *graph.LimitError
 	return errors.As(err, &limit) && l.set.config.Machine.Can(anyPart)
 }
 
-// end proposes the last part, which is a member of a batch like any other write, or takes back what the others made.
+// end finishes a large write. On success it proposes the last part like an ordinary write. On failure it rolls back the
+// parts that were already proposed.
 func (w *largeWrite) end() {
 	err := w.err
 	if err == nil {
 		err = w.drain(0)
 	}
 	if err != nil {
-		w.giveUp()
+		w.abort()
 		w.failed(w.member, err)
 		return
 	}
@@ -89,30 +91,31 @@ func (w *largeWrite) end() {
 	write := l.command(m, last.Changes)
 	write.Part = &fsm.WritePart{Number: w.number, Last: true}
 	addRows(m, write)
-	if m, _ = l.rehearse(m, write, last.On, last.Built); m.write == nil {
-		w.giveUp()
+	if m, _ = l.dryRun(m, write, last.On, last.Built); m.write == nil {
+		w.abort()
 	}
 	b := &batch{members: []*member{m}}
 	l.propose(b)
 	l.settle(b)
 }
 
-// send proposes a part that is not the last, once few enough are under way, and returns the limits of the next one.
+// send proposes one part other than the last, after waiting until few enough parts are in flight. It returns the size
+// limits of the next part.
 func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	machine, l, pace := w.lane.set.config.Machine, w.lane, w.lane.set.pace()
 	if pacer := w.ticket.job.Options.Pacer; pacer != nil {
-		pacer.Over() // waiting for the log takes no turn
+		pacer.Over() // release the time slice while waiting for Raft
 	}
 	if err := w.ticket.job.tryLocks(); err != nil {
 		return next, err
 	}
-	if err := w.drain(pace.underWay - 1); err != nil {
+	if err := w.drain(pace.maxInFlight - 1); err != nil {
 		return next, err
 	}
-	if err := w.rest(pace); err != nil {
+	if err := w.pause(pace); err != nil {
 		return next, err
 	}
-	if err := l.checkRoom(w.base, p.Built); err != nil {
+	if err := l.checkCapacity(w.base, p.Built); err != nil {
 		return next, err
 	}
 	write := &fsm.GraphWrite{
@@ -139,13 +142,13 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	return pace.part, nil
 }
 
-// rest leaves the processors to others for as long as the last part took.
-func (w *largeWrite) rest(p pace) error {
+// pause sleeps for a multiple of the time that the previous part took, to leave processor time to other writes.
+func (w *largeWrite) pause(p pace) error {
 	defer func() { w.since = time.Now() }()
-	if w.number == 0 || p.rest == 0 {
+	if w.number == 0 || p.pauseFactor == 0 {
 		return nil
 	}
-	pause := time.NewTimer(p.rest * time.Since(w.since))
+	pause := time.NewTimer(p.pauseFactor * time.Since(w.since))
 	defer pause.Stop()
 	select {
 	case <-pause.C:
@@ -155,7 +158,8 @@ func (w *largeWrite) rest(p pace) error {
 	}
 }
 
-// drain waits until at most so many parts are under way. The error is why the write cannot go on.
+// drain waits until no more than the given number of parts are in flight. It returns an error if a part failed, in
+// which case the write cannot continue.
 func (w *largeWrite) drain(most int) error {
 	for len(w.pending) > most {
 		outcome := w.pending[0].Wait(w.ticket.ctx)
@@ -164,7 +168,7 @@ func (w *largeWrite) drain(most int) error {
 			return err
 		}
 		if outcome.Kind != proposer.Applied {
-			return errTermOver
+			return errTermEnded
 		}
 		switch r := outcome.Result.(fsm.Result); {
 		case r.Replay != nil:
@@ -176,16 +180,18 @@ func (w *largeWrite) drain(most int) error {
 	return nil
 }
 
-// errTermOver says that a part did not reach the log: whatever came before it dies with the term.
-var errTermOver = errors.New("the term of a write ended")
+// errTermEnded means that a part was not applied, usually because the leader's term ended. The earlier parts are
+// discarded at the start of the next term.
+var errTermEnded = errors.New("the leader's term ended during the write")
 
-// replayedError says that the write was done before, under its client's key.
+// replayedError means that a write with the same idempotency key was already applied.
 type replayedError struct{ record *fsm.IdempotencyRecord }
 
 // Error implements error.
-func (*replayedError) Error() string { return "the write was done before" }
+func (*replayedError) Error() string { return "the write was already applied" }
 
-// failed answers a write that ended without its last part, or has it run again.
+// failed handles a large write that ended before its last part: it requeues the job if a retry can succeed, and answers
+// it otherwise.
 func (w *largeWrite) failed(m *member, err error) {
 	l, t := w.lane, w.ticket
 	var replay *replayedError
@@ -193,15 +199,15 @@ func (w *largeWrite) failed(m *member, err error) {
 	case errors.As(err, &replay):
 		t.answer(replayed(replay.record))
 	case errors.Is(err, fsm.ErrConflict):
-		l.again([]*ticket{t})
-	case errors.Is(err, errTermOver):
+		l.requeue([]*ticket{t})
+	case errors.Is(err, errTermEnded):
 		if term, leading := l.set.config.Node.Leadership(); leading && term == l.term {
-			l.again([]*ticket{t})
+			l.requeue([]*ticket{t})
 			return
 		}
 		t.answer(Result{}, leader.ErrNotTaken)
-	case t.job.Idempotency != nil && isRefusal(err):
-		m, _ = l.refusal(m, w.base, l.next(w.base.Stamp()), err)
+	case t.job.Idempotency != nil && isViolation(err):
+		m, _ = l.stageViolation(m, w.base, l.nextStamp(w.base.Stamp()), err)
 		b := &batch{members: []*member{m}}
 		l.propose(b)
 		l.settle(b)
@@ -210,8 +216,9 @@ func (w *largeWrite) failed(m *member, err error) {
 	}
 }
 
-// giveUp has every node take away what the parts have made. It needs no answer: another write, or the next term, does the same.
-func (w *largeWrite) giveUp() {
+// abort proposes a command that rolls back the applied parts on every node. It does not wait for the outcome, because
+// the database's next write or the next term would roll them back too.
+func (w *largeWrite) abort() {
 	l := w.lane
 	if w.number == 0 {
 		return

@@ -8,11 +8,12 @@ import (
 	"github.com/hivellm/nexus/fsm"
 )
 
-// errLocked is the answer to a job that would write what a transaction has locked. Nothing of it takes effect, and Run waits for the
-// locks outside of the lane.
+// errLocked means that a job tried to write data that a transaction has locked. The job has no effect, and Run waits
+// for the locks outside the lane before it retries.
 var errLocked = errors.New("a transaction has locked what the write changes")
 
-// Locks returns the lock table of a place in a term; nil if locks are turned off, or if the lanes are not open for the term.
+// Locks returns a database's lock table for a term. It returns nil if locking is disabled or the lanes are not open for
+// that term.
 func (l *Lanes) Locks(term uint64, place fsm.Place) *lock.Table {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -22,13 +23,15 @@ func (l *Lanes) Locks(term uint64, place fsm.Place) *lock.Table {
 	return l.lane(place).locks
 }
 
-// LockSettings returns the bound and the counts of all lock tables.
+// LockSettings returns the wait limit and the counters that all lock tables share.
 func (l *Lanes) LockSettings() *lock.Settings { return &l.locks }
 
-// Run runs a job in its place's lane and waits for its answer. term is the term the request is meant for: a node takes
-// it only while it leads exactly that term (R10), else leader.ErrNotTaken. At the deadline of ctx a job that has not begun is
-// withdrawn (ErrExpired), and one that is computed ends with what its query says of it; one that is in the log, or must
-// wait for what is, is leader.ErrUnknownOutcome. A job with a Waiter may also fail as lock.Owner.Wait does.
+// Run executes a job in its database's lane and waits for the result. It returns leader.ErrNotTaken unless this node is
+// the leader of exactly the given term (R10).
+//
+// If ctx ends, a job that is still queued fails with ErrExpired, and a job that is executing fails with its query's
+// error. A job that was already proposed, or depends on a write that was, fails with leader.ErrUnknownOutcome. A job
+// with a Waiter can also fail with the errors of lock.Owner.Wait.
 func (l *Lanes) Run(ctx context.Context, term uint64, place fsm.Place, job *Job) (Result, error) {
 	defer func() { job.locks.Release() }()
 	for {
@@ -42,7 +45,8 @@ func (l *Lanes) Run(ctx context.Context, term uint64, place fsm.Place, job *Job)
 	}
 }
 
-// tryLocks takes the locks for what a job has written so far. The error is errLocked.
+// tryLocks acquires the locks for the job's changes so far, without waiting. It returns errLocked if a transaction
+// holds one of them.
 func (j *Job) tryLocks() error {
 	if j.locks == nil || j.locks.Try() {
 		return nil

@@ -13,29 +13,30 @@ import (
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
-// Bounds of one write: its operations, and their bytes (R7).
+// Limits of a single write command: the number of operations and their encoded size (R7).
 const (
 	MaxOperations   = 50_000
-	MaxCommandBytes = fsm.MaxCommandBytes - 64<<10 // a command holds more than its operations
+	MaxCommandBytes = fsm.MaxCommandBytes - 64<<10 // leaves room for the command's other fields
 )
 
 const (
-	maxRecordedRows = 16 << 10 // of an answer that goes into the log with its write (R10)
+	maxRecordedRows = 16 << 10 // size limit, in bytes, of the result rows stored in a log command (R10)
 	roundTimeout    = 5 * time.Second
 )
 
-// replay looks the client's key up before the job runs: a record is the answer.
+// replay checks, before a job is executed, whether its idempotency key already has a record. If so, it stores the
+// recorded result in m and returns true.
 func (l *lane) replay(m *member) bool {
-	kept := m.ticket.job.Idempotency
-	if kept == nil {
+	key := m.ticket.job.Idempotency
+	if key == nil {
 		return false
 	}
-	record, ok := l.set.config.Machine.PartRecord(l.place.Tenant, kept)
+	record, ok := l.set.config.Machine.PartRecord(l.place.Tenant, key)
 	if !ok {
 		return false
 	}
 	m.after = nil
-	if record.Hash != kept.Hash {
+	if record.Hash != key.Hash {
 		m.err = fsm.ErrIdempotencyMismatch
 		return true
 	}
@@ -43,22 +44,24 @@ func (l *lane) replay(m *member) bool {
 	return true
 }
 
-// Replay looks for a finished write under a client's key, for a request whose own attempt is over.
-func Replay(machine *fsm.Machine, place fsm.Place, kept *fsm.IdempotencyKey) (Result, bool, error) {
-	record, ok := machine.PartRecord(place.Tenant, kept)
+// Replay returns the recorded result for an idempotency key, and whether there is one. Callers use it when an attempt
+// has ended without a known outcome.
+func Replay(machine *fsm.Machine, place fsm.Place, key *fsm.IdempotencyKey) (Result, bool, error) {
+	record, ok := machine.PartRecord(place.Tenant, key)
 	switch {
 	case !ok:
 		return Result{}, false, nil
-	case record.Hash != kept.Hash:
+	case record.Hash != key.Hash:
 		return Result{}, true, fsm.ErrIdempotencyMismatch
 	}
 	result, err := replayed(record)
 	return result, true, err
 }
 
-// Told is the answer of a write that another node ran, for the one that holds its request, by what this machine saw of the
-// command. What is kept under a client's key knows best: a refusal is applied like any write, and looks like one.
-func Told(machine *fsm.Machine, place fsm.Place, kept *fsm.IdempotencyKey, applied fsm.Result) (Result, error) {
+// ResultFromApply builds the result of a forwarded write from the command as this node applied it. The idempotency
+// record takes precedence, because a command that only records a constraint violation is applied like a successful
+// write.
+func ResultFromApply(machine *fsm.Machine, place fsm.Place, key *fsm.IdempotencyKey, applied fsm.Result) (Result, error) {
 	switch {
 	case applied.Err != nil:
 		return Result{}, applied.Err
@@ -66,12 +69,12 @@ func Told(machine *fsm.Machine, place fsm.Place, kept *fsm.IdempotencyKey, appli
 		return replayed(applied.Replay)
 	}
 	rows, err := applied.Rows, error(nil)
-	if kept != nil {
-		if _, found, refused := Replay(machine, place, kept); found {
+	if key != nil {
+		if _, found, refused := Replay(machine, place, key); found {
 			err = refused
 		}
 	} else if len(rows) > 0 {
-		rows, err = unpassedRows(rows)
+		rows, err = decompressRows(rows)
 	}
 	if err != nil {
 		return Result{}, err
@@ -79,13 +82,13 @@ func Told(machine *fsm.Machine, place fsm.Place, kept *fsm.IdempotencyKey, appli
 	return decodeAnswer(applied.Index, applied.Stats, rows)
 }
 
-// keptAnswer is what is remembered of an answer beside its stats: its columns and rows.
+// recordedAnswer is the encoding of a result's columns and rows in a log command.
 type recordedAnswer struct {
 	Columns []string
 	Rows    [][]byte
 }
 
-// keptRows encodes an answer for its command; nil where it is larger than a command may carry.
+// recordedRows encodes a result's columns and rows for a log command. It returns nil if they exceed maxRecordedRows.
 func recordedRows(result Result) []byte {
 	size := 0
 	for _, row := range result.Rows {
@@ -101,9 +104,9 @@ func recordedRows(result Result) []byte {
 	return encoded
 }
 
-// passedRows is keptRows for the node that holds the request, which alone looks at them: compressed, since all nodes write
-// them into their logs.
-func passedRows(result Result) []byte {
+// forwardedRows is recordedRows with compression, for a forwarded write. Only the forwarding node reads these rows, but
+// every node stores them in its log.
+func forwardedRows(result Result) []byte {
 	encoded := recordedRows(result)
 	if encoded == nil {
 		return nil
@@ -111,7 +114,7 @@ func passedRows(result Result) []byte {
 	return s2.Encode(nil, encoded)
 }
 
-func unpassedRows(rows []byte) ([]byte, error) {
+func decompressRows(rows []byte) ([]byte, error) {
 	size, err := s2.DecodedLen(rows)
 	if err == nil && size > maxRecordedRows {
 		err = s2.ErrTooLarge
@@ -127,7 +130,7 @@ func unpassedRows(rows []byte) ([]byte, error) {
 
 func replayed(record *fsm.IdempotencyRecord) (Result, error) {
 	if len(record.Refusal) > 0 {
-		return Result{Replayed: true, Index: record.Index}, decodeRefusal(record.Refusal)
+		return Result{Replayed: true, Index: record.Index}, decodeViolation(record.Refusal)
 	}
 	if record.Err != nil {
 		return Result{Replayed: true, Index: record.Index}, record.Err
@@ -137,7 +140,7 @@ func replayed(record *fsm.IdempotencyRecord) (Result, error) {
 	return result, err
 }
 
-// decodeAnswer makes an answer of what a command carried of it.
+// decodeAnswer rebuilds a result from the summary and rows stored in a log command.
 func decodeAnswer(index uint64, stats, rows []byte) (Result, error) {
 	result := Result{Index: index, RowsLost: len(rows) == 0}
 	var err error
@@ -146,38 +149,40 @@ func decodeAnswer(index uint64, stats, rows []byte) (Result, error) {
 	}
 	var answer recordedAnswer
 	if err := msgpack.Unmarshal(rows, &answer); err != nil {
-		return result, fmt.Errorf("decode a kept answer: %w", err)
+		return result, fmt.Errorf("decode a recorded result: %w", err)
 	}
 	result.Columns, result.Rows = answer.Columns, answer.Rows
 	return result, nil
 }
 
-// isRefusal tells whether an error is an answer of the graph itself that a key must remember: a constraint's.
-func isRefusal(err error) bool {
+// isViolation reports whether err is a constraint violation. Such an error is recorded under the idempotency key, so
+// that a retry gets the same answer.
+func isViolation(err error) bool {
 	var e *cypher.Error
 	return errors.As(err, &e) && e.Type == cypher.ConstraintValidationFailed
 }
 
-func encodeRefusal(err error) []byte {
+func encodeViolation(err error) []byte {
 	var e *cypher.Error
 	errors.As(err, &e)
 	encoded, _ := msgpack.Marshal(e) // a struct of strings and integers: encoding cannot fail
 	return encoded
 }
 
-func decodeRefusal(encoded []byte) error {
+func decodeViolation(encoded []byte) error {
 	var e cypher.Error
 	if err := msgpack.Unmarshal(encoded, &e); err != nil {
-		return fmt.Errorf("decode a kept refusal: %w", err)
+		return fmt.Errorf("decode a recorded constraint violation: %w", err)
 	}
 	return &e
 }
 
-// lastSummary spares encoding a summary that repeats, as those of small writes do.
+// lastSummary caches the most recently encoded query summary, because consecutive small writes usually have identical
+// summaries.
 type lastSummary struct {
 	stats   cypher.Stats
 	rows    uint64
-	encoded []byte // never changed; nil for none
+	encoded []byte // immutable; nil while the cache is empty
 }
 
 func (l *lastSummary) encode(s cypher.Summary) []byte {
@@ -195,9 +200,9 @@ func encodeSummary(s cypher.Summary) []byte {
 	encoder := msgpack.GetEncoder()
 	defer msgpack.PutEncoder(encoder)
 	encoder.Reset(encoded)
-	encoder.SetOmitEmpty(true) // the names of all counts would be most of a small write's command
+	encoder.SetOmitEmpty(true) // otherwise the names of zero counters would be most of a small write's command
 	encoder.UseCompactInts(true)
-	_ = encoder.Encode(&s) // as above
+	_ = encoder.Encode(&s) // plain strings and integers: encoding cannot fail
 	return encoded.Bytes()
 }
 

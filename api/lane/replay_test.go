@@ -44,24 +44,24 @@ func TestRecordedRows_NeverMoreThanARecordMayHold(t *testing.T) {
 // TestTold_RowsComeWithTheCommandOrAreLost: what cannot be read is an error, never an answer without rows.
 func TestTold_RowsComeWithTheCommandOrAreLost(t *testing.T) {
 	rows := [][]byte{[]byte("[1]"), bytes.Repeat([]byte("x"), maxRecordedRows/2)}
-	passed := passedRows(Result{Columns: []string{"n"}, Rows: rows})
+	passed := forwardedRows(Result{Columns: []string{"n"}, Rows: rows})
 	if len(passed) > maxRecordedRows/10 {
 		t.Errorf("%d bytes go into every node's log", len(passed))
 	}
-	told, err := Told(nil, fsm.Place{}, nil, fsm.Result{Index: 7, Rows: passed})
+	told, err := ResultFromApply(nil, fsm.Place{}, nil, fsm.Result{Index: 7, Rows: passed})
 	if err != nil || told.RowsLost || told.Replayed || told.Index != 7 || !reflect.DeepEqual(told.Rows, rows) || len(told.Columns) != 1 {
 		t.Errorf("%+v, %v", told, err)
 	}
-	if told, err := Told(nil, fsm.Place{}, nil, fsm.Result{}); err != nil || !told.RowsLost {
+	if told, err := ResultFromApply(nil, fsm.Place{}, nil, fsm.Result{}); err != nil || !told.RowsLost {
 		t.Errorf("of a command that had no room for them: %+v, %v", told, err)
 	}
-	if passed := passedRows(Result{Rows: [][]byte{make([]byte, maxRecordedRows)}}); passed != nil {
+	if passed := forwardedRows(Result{Rows: [][]byte{make([]byte, maxRecordedRows)}}); passed != nil {
 		t.Errorf("rows that are too many take %d bytes", len(passed))
 	}
 	for name, torn := range map[string][]byte{
 		"torn": passed[:len(passed)/2], "of another kind": {0xc1}, "of a size that nobody sent": s2.Encode(nil, make([]byte, maxRecordedRows+1)),
 	} {
-		if _, err := Told(nil, fsm.Place{}, nil, fsm.Result{Rows: torn}); err == nil {
+		if _, err := ResultFromApply(nil, fsm.Place{}, nil, fsm.Result{Rows: torn}); err == nil {
 			t.Errorf("rows that are %s are an answer", name)
 		}
 	}

@@ -10,15 +10,15 @@ import (
 	"github.com/hivellm/nexus/raft/proposer"
 )
 
-// propose registers a watch for every command of the batch, then hands them to the log in order. What finds no room there
-// before the lane is shut never enters it.
+// propose registers a watch for each command in the batch, then proposes the commands to Raft in order. A command that
+// is still waiting for room in the proposal queue when the lane closes is never appended to the log.
 func (l *lane) propose(b *batch) {
 	machine := l.set.config.Machine
 	var writes []*member
 	var commands [][]byte
 	for _, m := range b.members {
 		if m.write != nil || m.after != nil {
-			m.ticket.committing()
+			m.ticket.markProposed()
 		}
 		if m.write == nil {
 			continue
@@ -35,8 +35,8 @@ func (l *lane) propose(b *batch) {
 	}
 }
 
-// settle waits until every command of the batch is applied, refused or definitely not appended, answers what can be
-// answered, and puts what must run again in front of the queue.
+// settle waits until every command in the batch has been applied, has been rejected, or is known not to be in the log.
+// It answers the finished jobs, and puts those that must be executed again at the front of the queue.
 func (l *lane) settle(b *batch) {
 	var again []*ticket
 	var unproposed []*member
@@ -48,23 +48,24 @@ func (l *lane) settle(b *batch) {
 			}
 		case m.after == nil:
 			unproposed = append(unproposed, m)
-		case m.after.made:
+		case m.after.applied:
 			m.result.Index = m.after.result.Index
 			m.ticket.answer(m.result, m.err)
 		default:
 			again = append(again, m.ticket)
 		}
 	}
-	l.release(unproposed)
+	l.confirmAndAnswer(unproposed)
 	if len(again) == 0 {
-		l.room = min(2*l.room, maxBatchJobs)
+		l.batchJobs = min(2*l.batchJobs, maxBatchJobs)
 		return
 	}
-	l.room = 1 // what was refused once may be refused again, as at a full quota, and all that was computed on it is lost
-	l.again(again)
+	l.batchJobs = 1 // a rejection may repeat, as at a full quota, and each one wastes the work of the rest of the batch
+	l.requeue(again)
 }
 
-// await waits for the fate of one command (R10) and answers it; true = it did not happen and must run again.
+// await waits for the outcome of one command (R10) and answers its job. It returns true instead if the command had no
+// effect and the job must be executed again.
 func (l *lane) await(m *member) (again bool) {
 	defer m.watch.Cancel()
 	select {
@@ -73,7 +74,7 @@ func (l *lane) await(m *member) (again bool) {
 		if m.proposal.Wait(context.Background()).Kind == proposer.NotAppended {
 			return l.notAppended(m)
 		}
-		<-m.watch.Done() // only the machine says what became of what may be in the log
+		<-m.watch.Done() // the command may be in the log, so only the state machine knows its outcome
 	}
 	return l.outcome(m, m.watch.Outcome())
 }
@@ -84,13 +85,14 @@ func (l *lane) outcome(m *member, outcome fsm.WatchOutcome) (again bool) {
 		return l.applied(m, outcome.Result)
 	case fsm.OutcomeLaterTerm:
 		m.ticket.answer(Result{}, leader.ErrNotTaken)
-	default: // a snapshot took the place of the entries, or the node stops
+	default: // a snapshot replaced the log entries, or the node is stopping
 		m.ticket.answer(l.recorded(m.ticket.job.Idempotency))
 	}
 	return false
 }
 
-// kept is the answer of a write that this machine did not see applied: a client's key may still tell it.
+// recorded returns the result of a write that this node did not see applied. Without an idempotency record, the outcome
+// is unknown.
 func (l *lane) recorded(key *fsm.IdempotencyKey) (Result, error) {
 	if key != nil {
 		if result, found, err := Replay(l.set.config.Machine, l.place, key); found {
@@ -109,15 +111,15 @@ func (l *lane) applied(m *member, r fsm.Result) (again bool) {
 	case r.Err != nil:
 		m.ticket.answer(Result{}, r.Err)
 	default:
-		m.made = true
+		m.applied = true
 		m.result.Index = r.Index
 		m.ticket.answer(m.result, m.err)
 	}
 	return false
 }
 
-// notAppended handles a command that definitely never entered the log: it runs again while the term lasts, and after it
-// wherever the next leader is (docs/decisions/0012).
+// notAppended handles a command that is known never to have entered the log. The job is executed again here if the term
+// has not ended, and is otherwise retried on the next leader (docs/decisions/0012).
 func (l *lane) notAppended(m *member) (again bool) {
 	l.set.config.Machine.Withdraw(l.place.Tenant, l.place.Database, m.write.Changes.Stamp)
 	if term, leading := l.set.config.Node.Leadership(); leading && term == l.term {
@@ -127,10 +129,10 @@ func (l *lane) notAppended(m *member) (again bool) {
 	return false
 }
 
-// release answers what was computed on the applied version and proposed nothing, after one read round for all (R9). The
-// round confirms the lane's own term: a version of this machine may be older than what the leader of a later one has
-// acknowledged. Whose time ends before the round does is answered as if nobody had confirmed it: nothing was proposed.
-func (l *lane) release(members []*member) {
+// confirmAndAnswer answers jobs that read the applied version and proposed nothing. It first confirms with a quorum,
+// once for all of them, that the lane's term is still current (R9): a newer leader may have acknowledged writes that
+// this node has not seen. A job whose context ends before the confirmation fails with leader.ErrNotTaken.
+func (l *lane) confirmAndAnswer(members []*member) {
 	if len(members) == 0 {
 		return
 	}
@@ -138,13 +140,13 @@ func (l *lane) release(members []*member) {
 	for i, m := range members {
 		timely[i] = context.AfterFunc(m.ticket.ctx, func() { m.ticket.answer(Result{}, leader.ErrNotTaken) })
 	}
-	l.set.owned.Go(func() {
+	l.set.goroutines.Go(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), roundTimeout)
 		defer cancel()
 		index, err := l.set.config.Node.ConfirmTerm(ctx, l.term)
 		for i, m := range members {
 			timely[i]()
-			if err != nil { // no leader confirmed it, and nothing was proposed
+			if err != nil { // leadership is not confirmed; the job changed nothing, so it is safe to retry
 				m.ticket.answer(Result{}, leader.ErrNotTaken)
 				continue
 			}

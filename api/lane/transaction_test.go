@@ -28,22 +28,22 @@ func TestReserve_BlocksNeverMeet(t *testing.T) {
 		t.Fatalf("the second block is %v: %v", second, err)
 	}
 	// what is below another's block is not given back, what is on top is, once
-	l.giveBack(&Job{Unused: [2]graph.Block{graph.NodeEntity: {First: 3, Count: 5}}})
+	l.releaseIDs(&Job{Unused: [2]graph.Block{graph.NodeEntity: {First: 3, Count: 5}}})
 	if l.reserved[graph.NodeEntity] != 16 {
 		t.Errorf("after a gap was given back %d are reserved", l.reserved[graph.NodeEntity])
 	}
 	top := &Job{Unused: [2]graph.Block{graph.NodeEntity: {First: 9, Count: 7}}}
-	l.giveBack(top)
+	l.releaseIDs(top)
 	third, err := reserve(t, l, current, 7)
 	if err != nil || third.First != 9 {
 		t.Errorf("after the top was given back the next block is %v: %v", third, err)
 	}
-	l.giveBack(top) // the job runs again: the same ids are another's now
+	l.releaseIDs(top) // the job runs again: the same ids are another's now
 	if l.reserved[graph.NodeEntity] != 16 {
 		t.Errorf("a job gave back twice: %d are reserved", l.reserved[graph.NodeEntity])
 	}
 	draft := graph.NewDraft(current, graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
-	l.passReserved(draft, current.Meta())
+	l.skipReserved(draft, current.Meta())
 	if id, err := draft.CreateNode(nil, nil); err != nil || id != 16 {
 		t.Errorf("a write beside the blocks makes node %d: %v", id, err)
 	}
@@ -61,7 +61,7 @@ func TestReserve_IsBounded(t *testing.T) {
 		t.Errorf("one id too many: %v", err)
 	}
 	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
-	l.passReserved(draft, graph.Meta{})
+	l.skipReserved(draft, graph.Meta{})
 	id, err := draft.CreateNode(nil, nil)
 	if err != nil {
 		t.Fatalf("a write beside all that may be reserved: %v", err)

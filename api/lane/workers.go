@@ -5,19 +5,19 @@ import (
 	"sync/atomic"
 )
 
-// maxIdleWorkers bounds the goroutines that wait for a lane to work on.
+// maxIdleWorkers limits the number of idle goroutines in the worker pool.
 const maxIdleWorkers = 256
 
-// workers are the goroutines that work on the lanes of one term. When many tenants write now and then, nearly every write
-// finds its lane at rest, and a new goroutine would have to grow its stack to the depth of a query each time.
+// workers is the pool of goroutines that process the lanes of one term. When many tenants write occasionally, nearly
+// every write finds its lane idle. Reusing goroutines avoids growing a new stack to the depth of a query each time.
 type workers struct {
-	owned *sync.WaitGroup
-	next  chan func() // unbuffered: idle workers receive from it
-	idle  atomic.Int32
+	goroutines *sync.WaitGroup
+	next       chan func() // unbuffered: idle workers receive from it
+	idle       atomic.Int32
 }
 
 func newWorkers(owned *sync.WaitGroup) *workers {
-	return &workers{owned: owned, next: make(chan func())}
+	return &workers{goroutines: owned, next: make(chan func())}
 }
 
 // start runs work on an idle worker, or on a new one. It never waits, and must not be called during or after close.
@@ -25,7 +25,7 @@ func (w *workers) start(work func()) {
 	select {
 	case w.next <- work:
 	default:
-		w.owned.Go(func() { w.run(work) })
+		w.goroutines.Go(func() { w.run(work) })
 	}
 }
 
@@ -40,5 +40,5 @@ func (w *workers) run(work func()) {
 	}
 }
 
-// close ends the idle workers, and the others when their work is done.
+// close stops the idle workers immediately, and the busy ones when they finish their work.
 func (w *workers) close() { close(w.next) }

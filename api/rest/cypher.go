@@ -63,7 +63,7 @@ func (c *call) queryBody(maxBytes int64) (body.Cypher, query.Uploads, error) {
 	if err != nil {
 		return body.Cypher{}, nil, err
 	}
-	defer c.load.Rest()
+	defer c.load.Yield()
 	input, err := body.ParseCypher(text, c.load.Pace)
 	return input, nil, err
 }

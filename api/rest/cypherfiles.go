@@ -53,7 +53,7 @@ func (c *call) queryForm(boundary string, maxBytes int64) (body.Cypher, query.Up
 	if err != nil {
 		return body.Cypher{}, nil, err
 	}
-	defer c.load.Rest()
+	defer c.load.Yield()
 	input, err := body.ParseCypher(text, c.load.Pace)
 	return input, func() (string, io.Reader, error) {
 		part, err := form.NextPart()

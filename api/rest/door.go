@@ -212,7 +212,7 @@ func (s *Server) readBody(request *http.Request, r route, load *running.Load) (d
 
 // reserveMemory reserves the memory that parsing the body takes.
 func (c *call) reserveMemory() error {
-	defer c.load.Rest()
+	defer c.load.Yield()
 	estimate, err := body.EstimateMemory(c.body, c.load.Pace)
 	if err != nil {
 		return err

@@ -57,7 +57,7 @@ func (c *call) fieldsBy(parse func([]byte, func() error) (*body.Object, error), 
 	if err != nil {
 		return err
 	}
-	defer c.load.Rest()
+	defer c.load.Yield()
 	o, err := parse(text, c.load.Pace)
 	if err != nil {
 		return err

@@ -39,7 +39,7 @@ type upload struct {
 // Read implements io.Reader.
 func (u *upload) Read(p []byte) (int, error) {
 	c, began := u.call, time.Now()
-	c.load.Rest()
+	c.load.Yield()
 	control := http.NewResponseController(c.response)
 	_ = control.SetReadDeadline(began.Add(readTimeout + min(0, time.Duration(c.uploaded/minUploadRate)*time.Second-u.waited))) // as in bound
 	n, err := c.request.Body.Read(p)

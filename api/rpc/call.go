@@ -99,7 +99,7 @@ func (c *call) admit() (err error) {
 		return refusal.New(refusal.NotFound, "The command %q is not supported", c.name)
 	}
 	c.arguments, err = tagged.ReadArguments(c.body, c.decoded)
-	if c.load.Rest(); err != nil {
+	if c.load.Yield(); err != nil {
 		return err
 	}
 	if !c.verb.takes(c.arguments) {

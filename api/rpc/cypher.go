@@ -113,7 +113,7 @@ func (r *result) keep(buffer []byte) error {
 
 func (c *call) createNode() error {
 	node, err := value.FromJSONWith([]byte(c.arguments[0].Str()), c.decoded)
-	if c.load.Rest(); err != nil {
+	if c.load.Yield(); err != nil {
 		return err
 	}
 	made, err := sdk.CreateNode(c.context, c.service, c.request(), node)
@@ -140,7 +140,7 @@ func (c *call) answerAsJSON(response any) error {
 		return err
 	}
 	v, err := value.FromJSONWith(encoded, c.decoded)
-	if c.load.Rest(); err != nil {
+	if c.load.Yield(); err != nil {
 		return err
 	}
 	return c.answer(v)

@@ -6,22 +6,24 @@ import (
 )
 
 const (
-	// fullCredit is how much processor time a tenant's head starts may take at once.
+	// fullCredit is the burst size: the processor time that a tenant's queries may use at once without a time slice.
 	fullCredit = 50 * time.Millisecond
-	// creditShare says which part of the processors they may take in the long run: an eighth.
+	// creditShare sets the refill rate of a tenant's credit, as a divisor of the node's total processor time.
 	creditShare = 8
 )
 
-// credit bounds what a tenant computes without a turn, so that a flood of short queries takes turns like a long one.
+// credit is a token bucket for the processor time that a tenant uses outside of time slices. When it is empty, short
+// queries need slices too, so that a flood of them cannot bypass the scheduler.
 type credit struct {
 	processors int
 
-	mu      sync.Mutex // guards both below
+	mu      sync.Mutex // guards spent and counted
 	spent   time.Duration
 	counted time.Time
 }
 
-// spend counts processor time, and returns how much is spent. The debt is bounded, so that a tenant recovers soon.
+// spend refills the bucket up to now, charges used, and returns the outstanding amount. That amount is capped, so that
+// a tenant recovers soon after a burst.
 func (c *credit) spend(now time.Time, used time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -32,6 +34,6 @@ func (c *credit) spend(now time.Time, used time.Duration) time.Duration {
 	return c.spent
 }
 
-func (c *credit) left(now time.Time) bool { return c.spend(now, 0) < fullCredit }
+func (c *credit) available(now time.Time) bool { return c.spend(now, 0) < fullCredit }
 
 func (c *credit) full(now time.Time) bool { return c.spend(now, 0) == 0 }

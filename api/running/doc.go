@@ -1,19 +1,25 @@
-// Package running tracks the queries in progress on a node, and decides which of them may run.
+// Package running tracks the queries in progress on a node, and shares the node's concurrency, memory and processor time
+// fairly among their tenants.
 //
-//	Table.Begin     gives a query a place: at once, after waiting in its tenant's queue, or not at all (ErrFull)
-//	Query.Pace      is called by the evaluator at its checkpoints: it records progress, counts memory, and makes a long query
-//	                wait for its turn
-//	Query.Block     frees the place while the query waits for locks
-//	Table.Kill      ends a query by its number
-//	Table.judge     ends queries whose tenant, database or key the registry no longer allows (R20)
-//	Query.End       frees the place
-//	Table.Load      counts a request's other resources: memory for its body, parameters and answer, and the time to read them
+// A slot is the right to be in progress. The node and each tenant have a fixed number of them; further queries wait in
+// their tenant's queue.
 //
-// Turns: after a short head start (evaluation.go), which its tenant's credit bounds (credit.go), a query runs only while it
-// holds a turn. There is one for each processor; they last up to a millisecond and go to the tenants in fair rounds (scheduler.go).
+//	Table.Begin     gives a query a slot, at once or after queueing, or fails with ErrFull
+//	Query.Pace      is called at the evaluator's checkpoints: it records progress, charges memory, and makes a long
+//	                query wait for its next time slice
+//	Query.Block     releases the slot while the query waits for locks
+//	Table.Kill      cancels a query by its number
+//	Table.Watch     cancels queries whose tenant, database or API key has been removed or restricted (R20)
+//	Query.End       releases the slot
+//	Table.Load      accounts for the rest of a request: memory for its body, parameters and response, and the processor
+//	                time to decode them
 //
-// Invariants: places, queues and turns are bounded; a waiting query notices its deadline, a kill and changes of the
-// registry; the reason why a query was ended is the cause of its context.
+// A time slice is the right to use one processor for up to a millisecond. A query starts without one, for a short head
+// start (evaluation.go) that is charged to its tenant's credit (credit.go). After that it runs only while it holds a
+// slice. The scheduler hands out one slice per processor, to the tenants in round robin (scheduler.go).
 //
-// It knows nothing of a query's parameters or rows. It tells a query's text to the query's own key only.
+// Invariants: slots, queues and slices are bounded; a waiting query still notices its deadline, a kill and the
+// revocation of its key; the cause of a query's context is the reason why it was cancelled.
+//
+// The package never sees a query's parameters or rows. It reveals a query's text only to the API key that sent it.
 package running

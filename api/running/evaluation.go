@@ -5,68 +5,70 @@ import (
 	"time"
 )
 
-// headStart is how long an evaluation runs before it needs a turn, while its tenant has credit. Most end within it, and
-// waiting for a turn would cost more than they do.
+// headStart is how long an evaluation may run before it needs a time slice, if its tenant has credit. Most queries
+// finish within this time, and scheduling them would cost more than running them.
 const headStart = 100 * time.Microsecond
 
-// evaluation is work with checkpoints that takes turns: running a query, or decoding a request. It belongs to one goroutine at
-// a time.
+// evaluation is a unit of scheduled work with checkpoints, such as running a query or decoding a request. Only one
+// goroutine uses it at a time.
 type evaluation struct {
 	scheduler *scheduler
 	tenant    *tenant
-	// neverWaits says that it computes all the time, however long it goes without a checkpoint.
+	// neverWaits marks work that never blocks, so its time slice is not revoked when it goes long without a checkpoint.
 	neverWaits bool
 
-	began   time.Time          // its first checkpoint; zero while it does not run
-	until   time.Time          // the end of its head start or slice
-	granted chan time.Duration // tells of a turn and its length; nil during the head start
-	held    time.Duration      // how long it has held turns; guarded by the scheduler's mu
+	began   time.Time          // time of the first checkpoint; zero while the evaluation is stopped
+	until   time.Time          // when the head start or the current time slice ends
+	granted chan time.Duration // receives the length of each granted time slice; nil during the head start
+	held    time.Duration      // total time spent in time slices; guarded by scheduler.mu
 }
 
-// nextTurn returns how long its next turn may last. Turns grow with what it has had, so that equal evaluations end together,
-// also short ones. The caller holds the scheduler's mu.
-func (e *evaluation) nextTurn() time.Duration { return min(max(headStart, e.held/4), slice) }
+// nextSlice returns the length of the evaluation's next time slice. Slices start short and grow with the time already
+// used, so that evaluations of equal size finish together even if they are short. The caller holds scheduler.mu.
+func (e *evaluation) nextSlice() time.Duration { return min(max(headStart, e.held/4), maxSlice) }
 
-// due is a checkpoint. It reports whether the evaluation must call await before it goes on.
+// due reports whether the head start or time slice has run out, in which case the evaluation must call await before it
+// continues.
 func (e *evaluation) due(now time.Time) bool {
 	if e.began.IsZero() {
 		e.began, e.until = now, now
-		if !e.neverWaits && e.tenant.credit.left(now) {
+		if !e.neverWaits && e.tenant.credit.available(now) {
 			e.until = now.Add(headStart)
 		}
 	}
 	return !now.Before(e.until)
 }
 
-// await waits for the next turn. The error is the cause of ctx.
+// await waits for the next time slice. If ctx ends first, it returns the context's cause.
 func (e *evaluation) await(ctx context.Context, now time.Time) error {
 	first := e.granted == nil
 	if first {
 		e.tenant.credit.spend(now, now.Sub(e.began))
 		e.granted = make(chan time.Duration, 1)
 	}
-	length, err := e.scheduler.turn(ctx, e, now)
+	length, err := e.scheduler.acquire(ctx, e, now)
 	if err != nil {
 		e.began, e.granted = time.Time{}, nil
 		return err
 	}
-	if first { // many end within it, and a change of turns would cost them a tenth
-		length = briefSlice
+	if first { // many queries finish within one short slice, and rescheduling them would add about 10 %
+		length = shortSlice
 	}
 	e.until = time.Now().Add(length)
 	return nil
 }
 
-// over says that the evaluation needs no processor until its next checkpoint.
-func (e *evaluation) over() {
+// stop releases the evaluation's time slice, or charges its head start to the tenant. The next checkpoint starts it
+// again.
+func (e *evaluation) stop() {
 	if e.began.IsZero() {
 		return
 	}
 	if now := time.Now(); e.granted != nil {
-		e.scheduler.leave(e, now)
+		e.scheduler.release(e, now)
 	} else {
 		e.tenant.credit.spend(now, now.Sub(e.began))
-		e.scheduler.passed(&e.tenant.share, now)
+		e.scheduler.noteShortQuery(&e.tenant.share, now)
 	}
 	e.began, e.granted = time.Time{}, nil
 }

@@ -8,35 +8,37 @@ import (
 )
 
 const (
-	// smallRequest is how much memory a request may hold without being counted.
+	// smallRequest is how many bytes a request may allocate before they are charged to its tenant.
 	smallRequest = 64 << 10
-	// arrivalRate is how many bytes per second of a tenant's large bodies a node accepts. The operating system copies
-	// incoming data outside of any turn, so a few fast clients could otherwise take all processors.
+	// arrivalRate limits how many bytes per second of large request bodies a node reads for one tenant. The kernel
+	// copies incoming data outside of any time slice, so a few fast clients could otherwise use all processors.
 	arrivalRate = 64 << 20
 )
 
-// Load counts the resources of a request other than its query's: memory for its body, for what was decoded from it and for a
-// buffered answer, and the processor time for decoding. Memory counts like that of queries: if all together hold too much,
-// tenants that hold more than their share get no more. Long work takes turns, like long queries. A Load is for one goroutine
-// at a time; a nil Load counts nothing.
+// Load accounts for the resources that a request uses outside of query evaluation: memory for its body, the decoded
+// body and a buffered response, and processor time for decoding. The memory counts towards the same limit as query
+// memory: when the node is over that limit, tenants above their share get no more. Long decoding is scheduled in time
+// slices, like a long query.
+//
+// A Load is not safe for concurrent use. A nil Load is valid and accounts for nothing.
 type Load struct {
-	table   *Table
-	of      tenancy.ID
-	context context.Context
+	table    *Table
+	tenantID tenancy.ID
+	context  context.Context
 
-	tenant *tenant     // nil up to smallRequest
-	wanted int64       // total requested
-	held   int64       // the part that the table has counted
-	work   *evaluation // holds the turn; nil before the first Pace and after Rest
+	tenant *tenant     // nil until the request has allocated more than smallRequest
+	wanted int64       // bytes that the request has allocated
+	held   int64       // bytes that are charged to the tenant
+	work   *evaluation // scheduling state; nil before the first Pace and after Yield
 }
 
-// Load returns a counter for a request of a tenant. Its methods wait no longer than ctx lasts.
+// Load returns the resource account for one request of a tenant. Its methods stop waiting when ctx ends.
 func (t *Table) Load(ctx context.Context, of tenancy.ID) *Load {
-	return &Load{table: t, of: of, context: ctx}
+	return &Load{table: t, tenantID: of, context: ctx}
 }
 
-// Grow counts memory that is about to be allocated. If it returns ErrMemory, the tenant may have no more now, and nothing
-// was counted.
+// Grow charges memory that the caller is about to allocate. It returns ErrMemory, and charges nothing, if the node is
+// short of memory and the tenant is over its share.
 func (l *Load) Grow(bytes int64) error {
 	if l == nil || bytes <= 0 {
 		return nil
@@ -49,7 +51,7 @@ func (l *Load) Grow(bytes int64) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if l.tenant == nil {
-		l.tenant = t.owner(l.of)
+		l.tenant = t.tenantEntry(l.tenantID)
 	}
 	more := l.wanted + bytes - l.held
 	t.charge(l.tenant, more)
@@ -62,12 +64,13 @@ func (l *Load) Grow(bytes int64) error {
 	return nil
 }
 
-// Arrived counts received bytes of a large body, and returns when the tenant may send more.
+// Arrived records that bytes of a large request body were received, and sleeps as long as is needed to keep the tenant
+// within its transfer rate.
 func (l *Load) Arrived(bytes int) error {
 	if l == nil || l.tenant == nil {
 		return nil
 	}
-	wait := time.NewTimer(l.tenant.arrived(time.Now(), bytes))
+	wait := time.NewTimer(l.tenant.throttle(time.Now(), bytes))
 	defer wait.Stop()
 	select {
 	case <-wait.C:
@@ -77,8 +80,8 @@ func (l *Load) Arrived(bytes int) error {
 	}
 }
 
-// Pace is a checkpoint of long work, as Query.Pace is for a query: it returns when the work may continue, or the reason to
-// stop. Rest must follow on the same goroutine.
+// Pace is a checkpoint in long-running work, like Query.Pace. It returns nil when the work may continue, or the reason
+// to stop. The same goroutine must call Yield when the work is done.
 func (l *Load) Pace() error {
 	if l == nil {
 		return nil
@@ -98,19 +101,20 @@ func (l *Load) Pace() error {
 func (l *Load) begin() {
 	l.table.mu.Lock()
 	defer l.table.mu.Unlock()
-	l.work = &evaluation{scheduler: &l.table.scheduler, tenant: l.table.owner(l.of)}
+	l.work = &evaluation{scheduler: &l.table.scheduler, tenant: l.table.tenantEntry(l.tenantID)}
 	l.work.tenant.loads++
 }
 
-// Piece runs work without checkpoints in a single turn. If it returns an error, the work did not run.
-func (l *Load) Piece(work func()) error {
+// RunUninterrupted waits for a time slice and runs work, which has no checkpoints, to completion in it. If it returns
+// an error, work did not run.
+func (l *Load) RunUninterrupted(work func()) error {
 	if l == nil {
 		work()
 		return nil
 	}
-	l.Rest()
+	l.Yield()
 	l.begin()
-	defer l.Rest()
+	defer l.Yield()
 	l.work.neverWaits = true
 	if err := l.Pace(); err != nil {
 		return err
@@ -119,24 +123,25 @@ func (l *Load) Piece(work func()) error {
 	return nil
 }
 
-// Rest gives the turn back. What follows waits, or has checkpoints of its own.
-func (l *Load) Rest() {
+// Yield releases the time slice that Pace acquired. Call it before blocking, and before starting work that is scheduled
+// separately, such as a query.
+func (l *Load) Yield() {
 	if l == nil || l.work == nil {
 		return
 	}
-	l.work.over()
+	l.work.stop()
 	l.table.mu.Lock()
 	defer l.table.mu.Unlock()
 	l.work.tenant.loads--
 	l.work = nil
 }
 
-// Release frees everything that was counted.
+// Release releases the time slice and all memory charged to the request.
 func (l *Load) Release() {
 	if l == nil {
 		return
 	}
-	l.Rest()
+	l.Yield()
 	if l.tenant == nil {
 		return
 	}

@@ -15,34 +15,37 @@ import (
 type Spec struct {
 	Tenant   tenancy.ID
 	Database tenancy.DatabaseID
-	// KeyID and AuthVersion identify the key and its record; Function is the permission that the query uses.
+	// KeyID identifies the API key and AuthVersion the revision of its record. Function is the permission that the
+	// query needs.
 	KeyID       string
 	AuthVersion uint64
 	Function    tenancy.Function
-	// DatabaseName is for display. Fingerprint is called when queries are listed.
+	// DatabaseName and Fingerprint are shown in lists of queries and in the slow-query log. Fingerprint is computed
+	// lazily.
 	DatabaseName string
 	Fingerprint  func() string
-	// Text is the query, which only its own key may see.
+	// Text is the query text. Only the API key that sent it may see it.
 	Text string
-	// Metadata is what the client says about the query, for its own key too.
+	// Metadata is the client's transaction metadata. It is as private as Text.
 	Metadata *value.Map
 	// Forwarded means that another node sent the query.
 	Forwarded bool
 	Limit     TimeLimit
 }
 
-// State is what a query is doing.
+// State is the current activity of a query.
 type State uint32
 
-// The states.
+// The states of a query.
 const (
-	// Waiting: for a place, the leader, this node to catch up, its lane, or locks.
+	// Waiting means that the query waits for a slot, for the leader, for this node to catch up with the log, for its
+	// write lane, or for locks.
 	Waiting State = iota
-	// Running: it is being evaluated here.
+	// Running means that the query is being evaluated on this node.
 	Running
-	// Paused: it is waiting for its turn.
+	// Paused means that the query waits for its next time slice.
 	Paused
-	// Elsewhere: another node runs it, lists it, and can end it.
+	// Elsewhere means that the query was forwarded. The node that runs it lists it and can kill it.
 	Elsewhere
 )
 
@@ -51,21 +54,21 @@ func (s State) String() string {
 	return [...]string{"waiting", "running", "paused", "elsewhere"}[s]
 }
 
-// Reasons to end or refuse a query.
+// Errors with which a query is cancelled or rejected.
 var (
 	// ErrKilled means that an administrator ended the query.
 	ErrKilled = errors.New("the query was killed by an administrator")
-	// ErrTerminated means that its own key ended the query, and with it its transaction.
+	// ErrTerminated means that the client ended the query and its transaction with TERMINATE TRANSACTION.
 	ErrTerminated = errors.New("the query was ended by TERMINATE TRANSACTION")
 	// ErrFull means that the tenant's queue on this node is full.
 	ErrFull = errors.New("the tenant has too many running and waiting queries on this node")
-	// ErrMemory means that all queries of this node together hold too much memory, and this query's tenant more than its
+	// ErrMemory means that the node's queries together exceed the memory limit, and this query's tenant is over its
 	// share.
 	ErrMemory = errors.New("the queries on this node hold too much memory")
 )
 
-// Query is a query in progress. Pace, Wrote, Set and Over belong to the goroutine that evaluates it; the rest is safe for
-// concurrent use.
+// Query is a query in progress. Only the goroutine that evaluates it may call Pace, Wrote, Set and Over. The other
+// methods are safe for concurrent use.
 type Query struct {
 	spec    Spec
 	number  uint64
@@ -77,10 +80,10 @@ type Query struct {
 	state        atomic.Uint32
 	rows, memory atomic.Int64
 	changes      atomic.Int64
-	version      atomic.Pointer[Version]    // nil before Keep
-	kept         atomic.Int64               // its bytes
-	blocked      atomic.Pointer[lock.Owner] // nil unless it waits for locks
-	placeless    bool                       // it has given its place up meanwhile; guarded by the table
+	version      atomic.Pointer[Version]    // the pinned graph version; nil before PinVersion
+	pinned       atomic.Int64               // bytes charged for the pinned version
+	blocked      atomic.Pointer[lock.Owner] // non-nil while the query waits for locks
+	slotReleased bool                       // the slot is released during a lock wait; guarded by Table.mu
 
 	work evaluation
 }
@@ -88,11 +91,11 @@ type Query struct {
 // Set sets the query's state.
 func (q *Query) Set(s State) { q.state.Store(uint32(s)) }
 
-// Ended returns why the query was told to end, nil if it was not.
+// Ended returns the reason why the query was cancelled, or nil.
 func (q *Query) Ended() error { return context.Cause(q.context.Context) }
 
-// Pace is a checkpoint. It records the number of rows returned so far and the bytes held, and returns when the query may
-// continue, or the reason to end it.
+// Pace is the evaluator's checkpoint. It records the rows returned so far and the bytes in use, and waits for a time
+// slice if one is needed. It returns nil when the query may continue, or the reason to stop.
 func (q *Query) Pace(rows uint64, memory int64) error {
 	if err := context.Cause(q.context.Context); err != nil {
 		return err
@@ -102,7 +105,7 @@ func (q *Query) Pace(rows uint64, memory int64) error {
 	if q.State() != Running {
 		q.Set(Running)
 	}
-	if err := q.table.hold(q, &q.memory, memory); err != nil {
+	if err := q.table.setMemory(q, &q.memory, memory); err != nil {
 		return err
 	}
 	if !q.work.due(now) {
@@ -113,16 +116,16 @@ func (q *Query) Pace(rows uint64, memory int64) error {
 	return q.work.await(q.context.Context, now)
 }
 
-// Wrote counts further changes of a large write. They take effect when it ends.
+// Wrote adds to the progress counter of a large write. The counted changes become visible only when the write commits.
 func (q *Query) Wrote(changes int) { q.changes.Add(int64(changes)) }
 
-// Over gives the turn back when the evaluation ends or has to wait. The query keeps its place until End.
-func (q *Query) Over() { q.work.over() }
+// Over releases the query's time slice, when evaluation ends or is about to block. The query keeps its slot until End.
+func (q *Query) Over() { q.work.stop() }
 
-// State returns what the query is doing.
+// State returns the query's current activity.
 func (q *Query) State() State { return State(q.state.Load()) }
 
-// End frees what the query holds. Call it once.
+// End releases the query's slot and memory. Call it exactly once.
 func (q *Query) End() { q.table.end(q) }
 
 // Info describes a query in progress.
@@ -136,9 +139,9 @@ type Info struct {
 	Started     time.Time
 	State       State
 	Forwarded   bool
-	// Rows is the number returned, and MemoryBytes the memory held, at the last checkpoint.
+	// Rows is the number of rows returned and MemoryBytes the memory in use, as of the last checkpoint.
 	Rows, MemoryBytes int64
-	// Changes counts the changes of a large write, which take effect when it ends.
+	// Changes is the number of changes that a large write has made but not yet committed.
 	Changes int64
 }
 
@@ -146,6 +149,6 @@ func (q *Query) info() Info {
 	return Info{
 		Number: q.number, Tenant: q.spec.Tenant, KeyID: q.spec.KeyID, Function: q.spec.Function, Database: q.spec.DatabaseName,
 		Fingerprint: q.spec.Fingerprint(), Started: q.started, State: q.State(), Forwarded: q.spec.Forwarded,
-		Rows: q.rows.Load(), MemoryBytes: q.memory.Load() + q.kept.Load(), Changes: q.changes.Load(),
+		Rows: q.rows.Load(), MemoryBytes: q.memory.Load() + q.pinned.Load(), Changes: q.changes.Load(),
 	}
 }

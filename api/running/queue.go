@@ -5,11 +5,11 @@ import (
 	"container/heap"
 )
 
-// eligible is a heap of the tenants that wait for a place and may have one more query in progress. The first one has the
-// fewest in progress; among equals, the oldest waiting query. The table's lock guards it.
+// eligible is a min-heap of the tenants that have queued queries and are below their own slot limit. It is ordered by
+// the number of running queries, then by the age of the oldest queued query. Table.mu guards it.
 type eligible []*tenant
 
-// update enters, moves or removes a tenant whose running or waiting queries have changed.
+// update inserts, repositions or removes a tenant after its running or queued queries have changed.
 func (e *eligible) update(t *tenant, perTenant int) {
 	switch belongs := len(t.waiting) > 0 && t.running < perTenant; {
 	case belongs && t.position == 0:

@@ -25,8 +25,8 @@ func TestTable_OtherTenantsAreNotVisited(t *testing.T) {
 	running.End()
 	for i, wait := range tickets {
 		select {
-		case <-wait.given:
-			table.leave(wait)
+		case <-wait.granted:
+			table.abandonWait(wait)
 		default:
 			t.Fatalf("query %d has waited longest, but got no place", i)
 		}

@@ -10,56 +10,60 @@ import (
 )
 
 const (
-	// slice is the length of the longest turns, and what a tenant earns in each round.
-	slice = time.Millisecond
-	// briefSlice is the length of a first turn, and the most while a processor is kept free. Each change of turns lets in what
-	// woke up on the same processor; always changing so often would cost long queries too much.
-	briefSlice = slice / 4
-	// idleAfter is how long a turn may last without a checkpoint. Then its holder counts as waiting, as for a slow client,
-	// and loses it.
+	// maxSlice is the length of the longest time slice, and the quantum that a tenant earns in each round.
+	maxSlice = time.Millisecond
+	// shortSlice is the length of an evaluation's first time slice, and of all slices while a processor is reserved for
+	// short queries. Other goroutines get to run whenever a slice ends, so short slices reduce their latency, but they
+	// slow long queries too much to be used always.
+	shortSlice = maxSlice / 4
+	// idleAfter is how long an evaluation may hold a time slice without reaching a checkpoint. After that it is assumed
+	// to be blocked, for example on a slow client, and the slice is revoked.
 	idleAfter = 50 * time.Millisecond
-	// spareFor is how long a processor is kept free after a short query ran beside the long ones of other tenants.
-	spareFor = time.Second
+	// reserveFor is how long one processor stays reserved for short queries after one ran while other tenants were
+	// running long queries.
+	reserveFor = time.Second
 )
 
-// scheduler shares the processors among evaluations. There is one turn for each processor. Tenants that wait are served in
-// deficit round robin (Shreedhar and Varghese, 1995): each earns a slice per round and pays for the time that its queries
-// held a turn, so all get the same time, however many queries they have and however late these come to a checkpoint.
+// scheduler shares the processors among evaluations by granting one time slice per processor. Waiting tenants are
+// served by deficit round robin (Shreedhar and Varghese, 1995): each earns maxSlice per round and is charged for the
+// time that its queries actually ran. All tenants therefore get equal processor time, regardless of how many queries
+// they run and how far these overrun their slices.
 type scheduler struct {
 	processors int
-	busy       atomic.Bool // a turn is held
+	busy       atomic.Bool // at least one time slice is held
 
-	mu         sync.Mutex // guards all below, and each tenant's share
-	holders    []holder
-	round      []*share // the tenants that wait; the first one is served
-	spareUntil time.Time
-	watching   bool // takeBackIdle is due
+	mu           sync.Mutex // guards the fields below and each tenant's share
+	holders      []holder
+	round        []*share // tenants with waiting evaluations, in the order in which they are served
+	reserveUntil time.Time
+	watching     bool // a call of revokeIdle is scheduled
 }
 
-// holder is an evaluation with a turn.
+// holder is an evaluation that holds a time slice.
 type holder struct {
 	*evaluation
 	since time.Time
 }
 
-// share is what the scheduler knows of a tenant.
+// share is the scheduler's state for one tenant.
 type share struct {
-	deficit time.Duration // the time that it may still use in this round
-	held    time.Duration // how long its evaluations have held turns
+	deficit time.Duration // processor time that the tenant may still use in this round
+	held    time.Duration // total time that the tenant's evaluations have spent in time slices
 	holding int
-	waiting []waiter // by due; bounded by the requests
+	waiting []waiter // sorted by due; at most one for each request in progress
 }
 
-// waiter is an evaluation without a turn.
+// waiter is an evaluation that waits for a time slice.
 type waiter struct {
 	*evaluation
-	due time.Duration // by its tenant's held
+	due time.Duration // virtual deadline, on the clock of share.held
 }
 
-// push queues an evaluation. It lets the others have two rounds of turns as long as its own: so a short query passes long
-// ones, a late one catches up, and a long one keeps about half of an equal share.
+// push queues an evaluation behind the tenant's other ones. Its virtual deadline leaves each of them two slices of its
+// own length. As a result a short query overtakes long ones, a query that started late catches up, and a long query
+// still gets about half of an equal share.
 func (h *share) push(e *evaluation) {
-	due := h.held + 2*time.Duration(len(h.waiting))*e.nextTurn()
+	due := h.held + 2*time.Duration(len(h.waiting))*e.nextSlice()
 	at := sort.Search(len(h.waiting), func(i int) bool { return h.waiting[i].due > due })
 	h.waiting = slices.Insert(h.waiting, at, waiter{e, due})
 }
@@ -70,11 +74,11 @@ func (h *share) pop() *evaluation {
 	return next
 }
 
-// turn gives up the evaluation's turn, if it has one, and waits for the next, whose length it returns. The error is the
-// cause of ctx.
-func (s *scheduler) turn(ctx context.Context, e *evaluation, now time.Time) (time.Duration, error) {
+// acquire ends the evaluation's current time slice, if any, waits for the next one and returns its length. If ctx ends
+// first, it returns the context's cause.
+func (s *scheduler) acquire(ctx context.Context, e *evaluation, now time.Time) (time.Duration, error) {
 	s.mu.Lock()
-	s.takeBack(e, now)
+	s.endSlice(e, now)
 	own := &e.tenant.share
 	if len(own.waiting) == 0 {
 		s.round = append(s.round, own)
@@ -86,52 +90,53 @@ func (s *scheduler) turn(ctx context.Context, e *evaluation, now time.Time) (tim
 	case length := <-e.granted:
 		return length, nil
 	case <-ctx.Done():
-		s.leave(e, time.Now())
+		s.release(e, time.Now())
 		return 0, context.Cause(ctx)
 	}
 }
 
-// leave takes an evaluation's turn back, or takes it out of its queue.
-func (s *scheduler) leave(e *evaluation, now time.Time) {
+// release ends the evaluation's time slice, or removes the evaluation from the queue if it is waiting for one.
+func (s *scheduler) release(e *evaluation, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if own := &e.tenant.share; !s.takeBack(e, now) {
+	if own := &e.tenant.share; !s.endSlice(e, now) {
 		own.waiting = slices.DeleteFunc(own.waiting, func(w waiter) bool { return w.evaluation == e })
 		s.round = slices.DeleteFunc(s.round, func(h *share) bool { return len(h.waiting) == 0 })
 	}
 	s.grant(now)
 }
 
-// passed notes that a tenant's evaluation needed no turn. If only other tenants use turns, they leave a processor free for
-// its next ones: a request takes a processor to arrive and to be answered, too.
-func (s *scheduler) passed(own *share, now time.Time) {
+// noteShortQuery records that an evaluation finished within its head start. If only other tenants are using time
+// slices, one processor is reserved for a while, because receiving and answering further short queries needs processor
+// time too.
+func (s *scheduler) noteShortQuery(own *share, now time.Time) {
 	if !s.busy.Load() {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.holders) > 0 && own.holding+len(own.waiting) == 0 {
-		s.spareUntil = now.Add(spareFor)
+		s.reserveUntil = now.Add(reserveFor)
 	}
 }
 
-// grant gives the free turns away. The caller holds mu.
+// grant hands the free time slices to waiting tenants. The caller holds mu.
 func (s *scheduler) grant(now time.Time) {
-	turns, length := s.processors, slice
-	if now.Before(s.spareUntil) {
-		turns, length = max(1, turns-1), briefSlice
+	limit, length := s.processors, maxSlice
+	if now.Before(s.reserveUntil) {
+		limit, length = max(1, limit-1), shortSlice
 	}
-	for len(s.holders) < turns && len(s.round) > 0 {
+	for len(s.holders) < limit && len(s.round) > 0 {
 		first := s.round[0]
 		if first.deficit <= 0 {
-			first.deficit += slice
+			first.deficit += maxSlice
 		}
 		if first.deficit > 0 {
 			next := first.pop()
-			first.deficit -= slice // in advance
+			first.deficit -= maxSlice // charged in advance; endSlice corrects it to the time actually used
 			first.holding++
 			s.holders = append(s.holders, holder{next, now})
-			next.granted <- min(length, next.nextTurn())
+			next.granted <- min(length, next.nextSlice())
 		}
 		s.round = slices.Delete(s.round, 0, 1)
 		if len(first.waiting) > 0 {
@@ -141,12 +146,13 @@ func (s *scheduler) grant(now time.Time) {
 	s.busy.Store(len(s.holders) > 0)
 	if len(s.round) > 0 && !s.watching {
 		s.watching = true
-		time.AfterFunc(idleAfter/2, s.takeBackIdle)
+		time.AfterFunc(idleAfter/2, s.revokeIdle)
 	}
 }
 
-// takeBack ends a turn and settles its price. It returns false if the evaluation has none. The caller holds mu.
-func (s *scheduler) takeBack(e *evaluation, now time.Time) bool {
+// endSlice ends the evaluation's time slice and charges the tenant for the time used. It returns false if the
+// evaluation holds no slice. The caller holds mu.
+func (s *scheduler) endSlice(e *evaluation, now time.Time) bool {
 	i := slices.IndexFunc(s.holders, func(h holder) bool { return h.evaluation == e })
 	if i < 0 {
 		return false
@@ -156,25 +162,25 @@ func (s *scheduler) takeBack(e *evaluation, now time.Time) bool {
 	e.held += held
 	own.held += held
 	own.holding--
-	own.deficit = max(-maxDebt, min(slice, own.deficit+slice-held))
+	own.deficit = max(-maxDebt, min(maxSlice, own.deficit+maxSlice-held))
 	s.holders = slices.Delete(s.holders, i, i+1)
-	if at := slices.Index(s.round, own); at > 0 && own.deficit > 0 { // its visit goes on with what is left
+	if at := slices.Index(s.round, own); at > 0 && own.deficit > 0 { // the tenant has some of its quantum left, so it is served next
 		s.round = slices.Insert(slices.Delete(s.round, at, at+1), 0, own)
 	}
 	return true
 }
 
-// maxDebt bounds what a tenant pays for turns that lasted too long.
+// maxDebt caps the negative deficit that a tenant can accumulate by overrunning its time slices.
 const maxDebt = 2 * idleAfter
 
-// takeBackIdle ends the turns of evaluations that are not running.
-func (s *scheduler) takeBackIdle() {
+// revokeIdle ends the time slices of evaluations that have not reached a checkpoint for idleAfter.
+func (s *scheduler) revokeIdle() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
 	for _, h := range slices.Clone(s.holders) {
 		if now.Sub(h.since) > idleAfter && !h.neverWaits {
-			s.takeBack(h.evaluation, now)
+			s.endSlice(h.evaluation, now)
 		}
 	}
 	s.watching = false

@@ -170,20 +170,20 @@ func TestTurns_LeaveAProcessorToAQuietTenant(t *testing.T) {
 		table := NewTable(Config{Processors: 3})
 		load(t, &group, table, 1, 8, 800, time.Millisecond)
 		holdAfter := func(pause time.Duration, want int) {
-			time.Sleep(pause + slice/2)
+			time.Sleep(pause + maxSlice/2)
 			if holding, _ := table.scheduler.figures(); holding != want {
 				t.Errorf("after %v, %d turns are held, want %d", pause, holding, want)
 			}
 		}
-		holdAfter(10*slice, 3)
+		holdAfter(10*maxSlice, 3)
 		began, quiet := time.Now(), begin(t, table, 2)
 		if err := quiet.Pace(0, 0); err != nil || time.Since(began) != 0 {
 			t.Errorf("the quiet tenant waited %v: %v", time.Since(began), err)
 		}
 		quiet.Over()
 		quiet.End()
-		holdAfter(2*slice, 2)
-		holdAfter(spareFor, 3)
+		holdAfter(2*maxSlice, 2)
+		holdAfter(reserveFor, 3)
 		group.Wait()
 	})
 }
@@ -263,7 +263,7 @@ func TestTurns_WaitNoLongerThanTheContext(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		revoked := errors.New("revoked")
-		table.judge(func(s Spec) error {
+		table.recheck(func(s Spec) error {
 			if s.Tenant == tenantOf(t, 2) {
 				return revoked
 			}
@@ -287,7 +287,7 @@ func TestTurns_EndMayComeDuringTheEvaluation(t *testing.T) {
 			for q.Pace(0, 0) == nil {
 			}
 		})
-		time.AfterFunc(2*slice, q.End)
+		time.AfterFunc(2*maxSlice, q.End)
 	}
 	group.Wait()
 	if holding, waiting := table.scheduler.figures(); holding+waiting != 0 {

@@ -10,10 +10,11 @@ import (
 )
 
 const (
-	// slowLinesPerSecond and slowLinesBurst bound the slow-query log: in an outage every query is slow.
+	// slowLinesPerSecond and slowLinesBurst rate-limit the slow-query log, because during an outage every query is
+	// slow.
 	slowLinesPerSecond = 10
 	slowLinesBurst     = 100
-	// slowTextRunes is how much of a query's text is logged.
+	// slowTextRunes is the maximum number of characters of a query's text that are logged.
 	slowTextRunes = 2000
 )
 
@@ -26,12 +27,13 @@ type SlowLog struct {
 	count, omitted atomic.Uint64
 }
 
-// NewSlowLog returns a log of the queries that take threshold or longer. Their texts may hold tenants' data.
+// NewSlowLog returns a log for queries that take threshold or longer. withText includes the query text, which may
+// contain tenants' data.
 func NewSlowLog(logger *slog.Logger, threshold time.Duration, withText bool) *SlowLog {
 	return &SlowLog{logger: logger, threshold: threshold, withText: withText, lines: rate.NewLimiter(slowLinesPerSecond, slowLinesBurst)}
 }
 
-// Slow returns the number of slow queries since the start, logged or not.
+// Slow returns the number of slow queries since the node started, including those omitted from the log.
 func (t *Table) Slow() uint64 {
 	if t.config.Slow == nil {
 		return 0
@@ -39,8 +41,8 @@ func (t *Table) Slow() uint64 {
 	return t.config.Slow.count.Load()
 }
 
-// note looks at a query that is about to end.
-func (l *SlowLog) note(q *Query) {
+// record counts and logs a finishing query if it was slow.
+func (l *SlowLog) record(q *Query) {
 	took := time.Since(q.started)
 	if took < l.threshold {
 		return

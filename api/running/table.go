@@ -12,21 +12,21 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Config limits the queries of a node. Zero values stand for the defaults.
+// Config limits the queries of a node. A zero field selects its default.
 type Config struct {
-	// PerTenant limits a tenant's queries in progress, QueuePerTenant those that wait.
+	// PerTenant limits a tenant's queries in progress, and QueuePerTenant limits its queued queries.
 	PerTenant, QueuePerTenant int
 	// Total limits the queries in progress on the node.
 	Total int
 	// MemoryBytes limits the memory of all queries together.
 	MemoryBytes int64
-	// Processors is how many evaluations hold a turn at the same time.
+	// Processors is the number of evaluations that may hold a time slice at once.
 	Processors int
-	// Slow logs queries that took long; nil for none.
+	// Slow is the slow-query log; nil disables it.
 	Slow *SlowLog
 }
 
-// The defaults.
+// Defaults for the fields of Config.
 const (
 	DefaultPerTenant      = 256
 	DefaultQueuePerTenant = 256
@@ -34,37 +34,38 @@ const (
 	DefaultMemoryBytes    = 512 << 20
 )
 
-// judgeEvery is how often the table checks whether the registry has changed.
-const judgeEvery = 100 * time.Millisecond
+// recheckInterval is how often the table checks whether tenants, databases or API keys have changed.
+const recheckInterval = 100 * time.Millisecond
 
 // Table holds the queries in progress on a node. It is safe for concurrent use.
 type Table struct {
 	config    Config
 	scheduler scheduler
 
-	mu       sync.Mutex // guards all below
+	mu       sync.Mutex // guards the fields below, except counts
 	queries  map[uint64]*Query
 	tenants  map[tenancy.ID]*tenant
 	eligible eligible
-	holding  int64  // how many of tenants hold memory
-	queued   int    // how many of queries wait for a place
-	blocked  int    // how many of queries wait for locks without a place
-	last     uint64 // the last number given
-	held     int64  // bytes held by all queries
+	holding  int64  // number of tenants that have memory charged
+	queued   int    // number of queries that wait for a slot
+	blocked  int    // number of queries that released their slots to wait for locks
+	last     uint64 // the most recently assigned query number
+	held     int64  // bytes charged to all queries
 
 	counts counts
 }
 
-// counts are totals since the start.
+// counts are the cumulative counters behind Figures.
 type counts struct{ started, killed, revoked, refused, queued, overMemory atomic.Uint64 }
 
 // Figures are a table's metrics.
 type Figures struct {
-	// Running are in progress, Queued wait for a place, LongRunning hold a turn, LongWaiting wait for one.
+	// Running counts queries in progress and Queued those that wait for a slot. LongRunning counts evaluations that
+	// hold a time slice and LongWaiting those that wait for one.
 	Running, Queued, LongRunning, LongWaiting int
 	MemoryBytes                               int64
-	// Totals since the start: begun, killed, ended because of the registry, refused because the queue was full, queued, and
-	// ended because of the node's memory.
+	// Cumulative numbers of queries that were started, killed, cancelled because their access was revoked, rejected
+	// because the queue was full, queued, and failed because the node was short of memory.
 	Started, Killed, Revoked, Refused, Waited, OverMemory uint64
 }
 
@@ -87,14 +88,14 @@ func NewTable(c Config) *Table {
 	}
 }
 
-// ticket is a query's place in the queue.
+// ticket is a query's entry in its tenant's queue.
 type ticket struct {
-	query *Query
-	given chan struct{} // closed when the query gets a place
+	query   *Query
+	granted chan struct{} // closed when the query is given a slot
 }
 
-// Begin gives a query a place, at once or after waiting in its tenant's queue. The query must run with the returned context,
-// whose cause tells why it was ended. The error is ErrFull or the cause of ctx.
+// Begin gives a query a slot, immediately or after it has waited in its tenant's queue. The query must run under the
+// returned context, whose cause is the reason for a cancellation. The error is ErrFull or the cause of ctx.
 func (t *Table) Begin(ctx context.Context, spec Spec) (context.Context, *Query, error) {
 	q := &Query{spec: spec, started: time.Now(), table: t}
 	q.context.begin(ctx, spec.Limit, q.started)
@@ -108,10 +109,10 @@ func (t *Table) Begin(ctx context.Context, spec Spec) (context.Context, *Query, 
 		return ctx, q, nil
 	}
 	select {
-	case <-wait.given:
+	case <-wait.granted:
 		return ctx, q, nil
 	case <-ctx.Done():
-		t.leave(wait)
+		t.abandonWait(wait)
 		q.context.end()
 		return nil, nil, context.Cause(ctx)
 	}
@@ -121,9 +122,9 @@ func (t *Table) Begin(ctx context.Context, spec Spec) (context.Context, *Query, 
 func (t *Table) enter(q *Query) (*ticket, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	owner := t.owner(q.spec.Tenant)
+	owner := t.tenantEntry(q.spec.Tenant)
 	q.tenant, q.work = owner, evaluation{scheduler: &t.scheduler, tenant: owner}
-	free := t.hasPlace() && owner.running < t.config.PerTenant && len(owner.waiting) == 0
+	free := t.hasFreeSlot() && owner.running < t.config.PerTenant && len(owner.waiting) == 0
 	if !free && len(owner.waiting) >= t.config.QueuePerTenant {
 		t.counts.refused.Add(1)
 		return nil, ErrFull
@@ -138,17 +139,17 @@ func (t *Table) enter(q *Query) (*ticket, error) {
 	}
 	t.queued++
 	t.counts.queued.Add(1)
-	wait := &ticket{query: q, given: make(chan struct{})}
+	wait := &ticket{query: q, granted: make(chan struct{})}
 	owner.waiting = append(owner.waiting, wait)
 	t.eligible.update(owner, t.config.PerTenant)
 	return wait, nil
 }
 
-// hasPlace reports whether the node has a free place. The caller holds mu.
-func (t *Table) hasPlace() bool { return len(t.queries)-t.queued-t.blocked < t.config.Total }
+// hasFreeSlot reports whether the node can start another query. The caller holds mu.
+func (t *Table) hasFreeSlot() bool { return len(t.queries)-t.queued-t.blocked < t.config.Total }
 
-// owner returns the entry of a tenant, creating it if necessary. The caller holds mu.
-func (t *Table) owner(id tenancy.ID) *tenant {
+// tenantEntry returns a tenant's entry, creating it if necessary. The caller holds mu.
+func (t *Table) tenantEntry(id tenancy.ID) *tenant {
 	owner := t.tenants[id]
 	if owner == nil {
 		owner = &tenant{id: id, credit: credit{processors: t.config.Processors}}
@@ -157,40 +158,40 @@ func (t *Table) owner(id tenancy.ID) *tenant {
 	return owner
 }
 
-// leave removes a query that stopped waiting.
-func (t *Table) leave(wait *ticket) {
+// abandonWait removes a query whose context ended while it was queued.
+func (t *Table) abandonWait(wait *ticket) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	owner := wait.query.tenant
 	if i := slices.Index(owner.waiting, wait); i >= 0 {
 		owner.waiting = slices.Delete(owner.waiting, i, i+1)
 		t.queued--
-	} else { // it has just got a place
+	} else { // the query was given a slot concurrently
 		owner.running--
 	}
-	t.forget(wait.query)
+	t.remove(wait.query)
 	t.promote()
 }
 
 func (t *Table) end(q *Query) {
 	if t.config.Slow != nil {
-		t.config.Slow.note(q)
+		t.config.Slow.record(q)
 	}
 	q.context.end()
-	if t.scheduler.busy.Load() { // not Over: a lane may still be evaluating a write whose client was answered
-		t.scheduler.leave(&q.work, time.Now())
+	if t.scheduler.busy.Load() { // q.Over would race with a lane that still evaluates a write whose client already has an answer
+		t.scheduler.release(&q.work, time.Now())
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	q.tenant.running--
-	t.forget(q)
+	t.remove(q)
 	t.promote()
 }
 
-// forget removes a query. The caller holds mu.
-func (t *Table) forget(q *Query) {
+// remove deletes a query from the table and releases its memory. The caller holds mu.
+func (t *Table) remove(q *Query) {
 	delete(t.queries, q.number)
-	t.charge(q.tenant, -(q.memory.Swap(0) + q.kept.Swap(0)))
+	t.charge(q.tenant, -(q.memory.Swap(0) + q.pinned.Swap(0)))
 	t.eligible.update(q.tenant, t.config.PerTenant)
 }
 
@@ -205,11 +206,12 @@ func (t *Table) charge(owner *tenant, bytes int64) {
 	}
 }
 
-// promote gives free places to waiting queries, first to the tenant with the fewest in progress. The caller holds mu.
+// promote gives free slots to queued queries, preferring the tenant with the fewest queries in progress. The caller
+// holds mu.
 func (t *Table) promote() {
-	for len(t.eligible) > 0 && t.hasPlace() {
+	for len(t.eligible) > 0 && t.hasFreeSlot() {
 		next := t.eligible[0]
-		close(next.waiting[0].given)
+		close(next.waiting[0].granted)
 		next.waiting = slices.Delete(next.waiting, 0, 1)
 		next.running++
 		t.queued--
@@ -217,14 +219,15 @@ func (t *Table) promote() {
 	}
 }
 
-// hold sets one of a query's counts of memory. If all queries hold too much, those of tenants above their share end.
-func (t *Table) hold(q *Query, count *atomic.Int64, memory int64) error {
+// setMemory updates one of a query's memory counters. It returns ErrMemory if the counter grew while the node is over
+// its limit and the tenant is over its share.
+func (t *Table) setMemory(q *Query, count *atomic.Int64, memory int64) error {
 	if memory == count.Load() {
 		return nil
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.queries[q.number] == nil { // it has just ended
+	if t.queries[q.number] == nil { // the query ended concurrently
 		return nil
 	}
 	before := count.Swap(memory)
@@ -235,7 +238,8 @@ func (t *Table) hold(q *Query, count *atomic.Int64, memory int64) error {
 	return t.overMemory(q.tenant)
 }
 
-// overMemory returns ErrMemory if all queries hold too much and the tenant more than its share. The caller holds mu.
+// overMemory returns ErrMemory if the node is over its memory limit and the tenant uses more than an equal share of
+// that limit. The caller holds mu.
 func (t *Table) overMemory(of *tenant) error {
 	if t.held <= t.config.MemoryBytes || of.held <= t.config.MemoryBytes/t.holding {
 		return nil
@@ -244,7 +248,8 @@ func (t *Table) overMemory(of *tenant) error {
 	return ErrMemory
 }
 
-// Kill ends a query with ErrKilled or ErrTerminated. It returns false if there is none with the number, or if another node runs it.
+// Kill cancels a query with ErrKilled or ErrTerminated as the cause. It returns false if no query has the number, or if
+// the query was forwarded to another node.
 func (t *Table) Kill(number uint64, cause error) bool {
 	t.mu.Lock()
 	q := t.queries[number]
@@ -268,16 +273,16 @@ func (t *Table) List() []Info {
 	return list
 }
 
-// KeyQuery is a query in progress as its own key may see it.
+// KeyQuery describes a query in progress, including the details that only the API key that sent it may see.
 type KeyQuery struct {
 	Info
 	Text     string
 	Metadata *value.Map
-	// Blocked is the owner that waits for locks; nil if the query does not.
+	// Blocked is the query's lock owner while the query waits for locks, and nil otherwise.
 	Blocked *lock.Owner
 }
 
-// OfKey returns the queries of a key that run on this node, the oldest first.
+// OfKey returns the queries that an API key is running on this node, oldest first.
 func (t *Table) OfKey(id string) []KeyQuery {
 	var list []KeyQuery
 	for _, q := range t.all() {
@@ -313,23 +318,24 @@ func (t *Table) Figures() Figures {
 	return f
 }
 
-// Watch ends queries that are no longer allowed or run out of time, until ctx ends. changed is called often and reports whether they need to be
-// checked again; may returns the reason to end a query, or nil.
-func (t *Table) Watch(ctx context.Context, changed func() bool, may func(Spec) error) {
-	tick := time.NewTicker(judgeEvery)
+// Watch does the table's periodic work until ctx ends: it cancels queries whose access was revoked, starts the timers
+// of time limits, and charges pinned versions. changed is polled, and reports whether access must be checked again. check
+// returns the reason to cancel a query, or nil.
+func (t *Table) Watch(ctx context.Context, changed func() bool, check func(Spec) error) {
+	tick := time.NewTicker(recheckInterval)
 	defer tick.Stop()
-	weigh := time.NewTicker(weighEvery)
-	defer weigh.Stop()
+	measure := time.NewTicker(measureInterval)
+	defer measure.Stop()
 	for {
 		select {
-		case <-weigh.C:
-			t.weigh()
+		case <-measure.C:
+			t.chargePinnedVersions()
 		case <-tick.C:
 		case <-ctx.Done():
 			return
 		}
 		if changed() {
-			t.judge(may)
+			t.recheck(check)
 		}
 		for _, q := range t.all() {
 			q.context.arm()
@@ -338,20 +344,21 @@ func (t *Table) Watch(ctx context.Context, changed func() bool, may func(Spec) e
 	}
 }
 
-// judge ends the queries that may refuses. Queries that run on another node are checked there.
-func (t *Table) judge(may func(Spec) error) {
+// recheck cancels each query for which check returns an error. A forwarded query is checked by the node that runs it.
+func (t *Table) recheck(check func(Spec) error) {
 	for _, q := range t.all() {
 		if q.State() == Elsewhere || q.Ended() != nil {
 			continue
 		}
-		if err := may(q.spec); err != nil {
+		if err := check(q.spec); err != nil {
 			t.counts.revoked.Add(1)
 			q.context.cancel(err)
 		}
 	}
 }
 
-// sweep removes tenants without queries, memory or used credit. So the next sweep visits only those that were active since.
+// sweep drops the entries of tenants that have no queries, no charged memory and a full credit. The cost of a sweep is
+// therefore proportional to the recently active tenants only.
 func (t *Table) sweep() {
 	now := time.Now()
 	t.mu.Lock()

@@ -7,33 +7,33 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// tenant is what a node knows of a tenant that has queries in progress, or had some recently.
+// tenant is the table's entry for a tenant that has queries in progress, or had some recently.
 type tenant struct {
 	id tenancy.ID
 
-	// Guarded by the table:
+	// These fields are guarded by Table.mu.
 	running  int
-	blocked  int   // queries that wait for locks without a place
-	held     int64 // bytes held by its queries
+	blocked  int   // queries that released their slots to wait for locks
+	held     int64 // bytes charged to the tenant's queries and requests
 	waiting  []*ticket
-	position int // in the table's eligible, counted from 1; 0 if it is not in it
+	position int // index in Table.eligible plus one; 0 if the tenant is not in that heap
 
-	loads int // that take turns
+	loads int // number of Loads that are using the scheduler
 
-	share  share // guarded by the scheduler
+	share  share // guarded by scheduler.mu
 	credit credit
 
-	mu      sync.Mutex
-	arrives time.Time // guarded by mu: when the next bytes of its large bodies may arrive
+	mu       sync.Mutex
+	nextRead time.Time // earliest time for the next read of a large request body; guarded by mu
 }
 
-// arrived counts received bytes of large bodies, and returns how long to wait for the next ones.
-func (t *tenant) arrived(now time.Time, bytes int) time.Duration {
+// throttle records bytes received in large request bodies, and returns how long to wait before reading more.
+func (t *tenant) throttle(now time.Time, bytes int) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.arrives.Before(now) {
-		t.arrives = now
+	if t.nextRead.Before(now) {
+		t.nextRead = now
 	}
-	t.arrives = t.arrives.Add(time.Duration(bytes) * time.Second / arrivalRate)
-	return t.arrives.Sub(now)
+	t.nextRead = t.nextRead.Add(time.Duration(bytes) * time.Second / arrivalRate)
+	return t.nextRead.Sub(now)
 }

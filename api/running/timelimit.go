@@ -6,42 +6,42 @@ import (
 	"time"
 )
 
-// farOff is the time left from which a limit gets its timer only when the table next looks at its queries. Most have ended
-// by then, and a timer costs as much as a point read's evaluation.
-const farOff = 20 * judgeEvery
+// lazyTimerThreshold is the time limit from which a query's timer is created lazily, by the next tick of Table.Watch.
+// Most queries finish before that tick, and creating a timer costs as much as evaluating a point read.
+const lazyTimerThreshold = 20 * recheckInterval
 
-// TimeLimit says when a query must end. The zero value is no limit.
+// TimeLimit is a query's deadline, and the error with which the query is cancelled then. The zero value is no limit.
 type TimeLimit struct {
 	Ends  time.Time
 	Cause error
-	// Patience lets the door stop the time; may be nil.
-	Patience *Patience
+	// Patience, if not nil, lets the frontend stop the clock while the query waits for its client.
+	Patience *Pauser
 }
 
-// limitedContext is the context of a query, which ends by its time limit or by cancel.
+// limitedContext is a query's context. It is cancelled explicitly or at a deadline, which can be paused and extended.
 type limitedContext struct {
 	context.Context
 	cancel context.CancelCauseFunc
-	cause  error // of the limit; nil without one
+	cause  error // the error of the time limit; nil if there is no limit
 
-	mu     sync.Mutex // guards all below
+	mu     sync.Mutex // guards the fields below
 	ends   time.Time
-	timer  *time.Timer // nil while it is far off or paused
-	paused time.Time   // zero while the time runs
+	timer  *time.Timer // nil until arm is called, and while the clock is paused
+	paused time.Time   // when the clock was paused; zero while it runs
 }
 
 func (c *limitedContext) begin(parent context.Context, limit TimeLimit, now time.Time) {
 	c.Context, c.cancel = context.WithCancelCause(parent)
 	c.ends, c.cause = limit.Ends, limit.Cause
 	if limit.Patience != nil {
-		limit.Patience.of = c
+		limit.Patience.context = c
 	}
-	if c.ends.Sub(now) < farOff {
+	if c.ends.Sub(now) < lazyTimerThreshold {
 		c.arm()
 	}
 }
 
-// arm sets the timer, if one is missing.
+// arm starts the deadline's timer, unless it is already running or the clock is paused.
 func (c *limitedContext) arm() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -55,7 +55,7 @@ func (c *limitedContext) arm() {
 	}
 }
 
-// end releases the context. Only the first cause counts.
+// end cancels the context and stops its timer. A context that was already cancelled keeps its original cause.
 func (c *limitedContext) end() {
 	c.cancel(context.Canceled)
 	c.mu.Lock()
@@ -63,7 +63,7 @@ func (c *limitedContext) end() {
 	c.disarm()
 }
 
-// disarm needs mu.
+// disarm stops the deadline's timer. The caller holds mu.
 func (c *limitedContext) disarm() {
 	if c.timer != nil {
 		c.timer.Stop()
@@ -71,7 +71,7 @@ func (c *limitedContext) disarm() {
 	}
 }
 
-// Deadline implements context.Context. Pauses move it.
+// Deadline implements context.Context. The deadline moves later by the length of each pause.
 func (c *limitedContext) Deadline() (time.Time, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -90,13 +90,14 @@ func (c *limitedContext) Err() error {
 	return err
 }
 
-// Patience makes a query's time stand still while it waits for its client to take rows. The zero value is ready for use, by
-// the goroutine that begins the query.
-type Patience struct{ of *limitedContext }
+// Pauser stops the clock of a query's time limit while the query waits for its client to fetch rows. The zero value is
+// ready to use. Only the goroutine that begins the query may use it.
+type Pauser struct{ context *limitedContext }
 
-// Pause stops the time until resume is called. The context is the query's, which may be ended for other reasons.
-func (p *Patience) Pause() (ctx context.Context, resume func()) {
-	c := p.of
+// Pause stops the clock until resume is called. It returns the query's context, which can still be cancelled for other
+// reasons.
+func (p *Pauser) Pause() (ctx context.Context, resume func()) {
+	c := p.context
 	if c == nil {
 		return context.Background(), func() {}
 	}
@@ -112,13 +113,13 @@ func (p *Patience) Pause() (ctx context.Context, resume func()) {
 	}
 }
 
-// Pause stops the query's time until resume is called.
+// Pause stops the clock of the query's time limit until resume is called.
 func (q *Query) Pause() (resume func()) {
-	_, resume = (&Patience{of: &q.context}).Pause()
+	_, resume = (&Pauser{context: &q.context}).Pause()
 	return resume
 }
 
-// Extend moves the query's time limit.
+// Extend postpones the query's deadline by the given duration.
 func (q *Query) Extend(by time.Duration) {
 	c := &q.context
 	c.mu.Lock()

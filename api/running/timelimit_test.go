@@ -9,10 +9,10 @@ import (
 	"github.com/hivellm/nexus/scripts/bubble"
 )
 
-func TestPatience_StandsStillWhilePaused(t *testing.T) {
+func TestPauser_StopsTheClock(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		over := errors.New("over")
-		var p Patience
+		var p Pauser
 		ctx := beginLimited(t, TimeLimit{time.Now().Add(10 * time.Second), over, &p})
 		time.Sleep(4 * time.Second)
 		_, resume := p.Pause()
@@ -46,7 +46,7 @@ func beginLimited(t *testing.T, limit TimeLimit) context.Context {
 }
 
 func TestTimeLimit_IsExactNearAndFar(t *testing.T) {
-	for _, limit := range []time.Duration{0, time.Millisecond, farOff + time.Millisecond} {
+	for _, limit := range []time.Duration{0, time.Millisecond, lazyTimerThreshold + time.Millisecond} {
 		bubble.Test(t, func(t *testing.T) {
 			began, over := time.Now(), errors.New("over")
 			ctx := beginLimited(t, TimeLimit{Ends: began.Add(limit), Cause: over})

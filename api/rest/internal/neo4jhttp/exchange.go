@@ -213,7 +213,7 @@ func (x *Exchange) fields(read func(*body.Object)) error {
 	if err != nil {
 		return err
 	}
-	defer x.Load.Rest()
+	defer x.Load.Yield()
 	o, err := body.ParseOptional(text, x.Load.Pace)
 	if err != nil {
 		return err

@@ -17,7 +17,7 @@ func (x *Exchange) removeTypes(maps ...**value.Map) error {
 	if err := x.Load.Grow(2 * int64(len(x.Body))); err != nil { // a value takes less than twice its text with its type
 		return err
 	}
-	defer x.Load.Rest()
+	defer x.Load.Yield()
 	r := typedReader{pace: x.Load.Pace, noVectors: x.Service.CheckSearch()}
 	for _, m := range maps {
 		var err error
