@@ -85,7 +85,7 @@ func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error
 	if at, err := time.Parse(time.RFC3339Nano, q.Since); err == nil {
 		request.SinceMs = at.UnixMilli()
 	} else if request.From, err = openCursor(q.Since); err != nil {
-		return AuditPage{}, refusal.New(refusal.BadRequest, "since must be a time in RFC 3339 or the next of an earlier page")
+		return AuditPage{}, refusal.New(refusal.BadRequest, "since must be an RFC 3339 time, or the \"next\" cursor of an earlier page")
 	}
 	encoded, err := wire.Marshal(&request)
 	if err != nil {

@@ -32,7 +32,7 @@ func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string
 	}
 	switch err := backup.Write(&backupStream{service: s, principal: p, out: out, courtesy: exec.Background()}, s.machine, only, time.Now); {
 	case errors.Is(err, fsm.ErrBusy):
-		return refusal.New(refusal.Overloaded, "backups: this node is already sending two copies of its store")
+		return refusal.New(refusal.Overloaded, "backups: this node is already sending two backups")
 	case err != nil:
 		return s.Explain(err)
 	}
@@ -75,7 +75,7 @@ func (s *Service) AdoptTenant(ctx context.Context, p tenancy.Principal, encoded 
 func (s *Service) adoptTenant(ctx context.Context, _ tenancy.Principal, encoded []byte) (tenancy.Account, uint64, error) {
 	account, err := tenancy.DecodeAccount(encoded)
 	if err != nil {
-		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "The body is not the account of a tenant: %s", err)
+		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "The body is not a valid tenant record: %s", err)
 	}
 	return operation.Made[tenancy.Account](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
 		return &fsm.AdoptTenant{Header: h, Account: *account}
@@ -90,7 +90,7 @@ func (s *Service) AdoptKey(ctx context.Context, p tenancy.Principal, encoded []b
 func (s *Service) adoptKey(ctx context.Context, _ tenancy.Principal, encoded []byte) (tenancy.KeyRecord, uint64, error) {
 	record, err := tenancy.DecodeKeyRecord(encoded)
 	if err != nil || record.Role != tenancy.RoleTenant {
-		return tenancy.KeyRecord{}, 0, refusal.New(refusal.BadRequest, "The body is not the record of a tenant's key")
+		return tenancy.KeyRecord{}, 0, refusal.New(refusal.BadRequest, "The body is not a valid record of a tenant's API key")
 	}
 	return operation.Made[tenancy.KeyRecord](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
 		return &fsm.CreateKey{Header: h, Record: *record}

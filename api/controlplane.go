@@ -21,7 +21,7 @@ func (s *Service) checkNewTenant(userID string) error {
 	case userID != "":
 		return refusal.New(refusal.Conflict, "HiveHub creates the tenants of its users: leave out user_id")
 	case !s.control.NewTenants():
-		return refusal.New(refusal.ControlPlaneExpired, "There has been no contact with HiveHub lately: tenants can be created again when it is restored")
+		return refusal.New(refusal.ControlPlaneExpired, "HiveHub is unreachable: tenants cannot be created until contact is restored")
 	}
 	return nil
 }

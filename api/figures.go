@@ -43,12 +43,12 @@ func (s *Service) groupFigures() []Figure {
 	return []Figure{
 		{Name: "nexus_raft_term", Help: "Term of the last TermStart that this node applied.", Value: float64(s.machine.AppliedTerm())},
 		{Name: "nexus_raft_applied_index", Help: "Index of the last log entry that this node applied.", Value: float64(s.machine.Applied())},
-		{Name: "nexus_raft_leading", Help: "1 while this node leads and its lanes are open.", Value: oneIf(leading)},
+		{Name: "nexus_raft_leading", Help: "1 while this node is the leader and accepts writes.", Value: oneIf(leading)},
 		{Name: "nexus_raft_leader_known", Help: "1 while this node knows a leader.", Value: oneIf(known)},
-		{Name: "nexus_registry_age_seconds", Help: "How old this node's tenants and keys may be; -1 until it is measured.", Value: staleness},
-		{Name: "nexus_draining", Help: "1 while this node takes no new work.", Value: oneIf(s.Draining())},
+		{Name: "nexus_registry_age_seconds", Help: "Upper bound on the staleness of this node's tenants and keys; -1 until it is measured.", Value: staleness},
+		{Name: "nexus_draining", Help: "1 while this node accepts no new requests.", Value: oneIf(s.Draining())},
 		{Name: "nexus_requests_under_way", Help: "Requests in progress, from clients and from other nodes.", Value: float64(s.Requests())},
-		{Name: "nexus_transactions_open", Help: "Open transactions of several statements.", Value: float64(s.openTransactions())},
+		{Name: "nexus_transactions_open", Help: "Open explicit transactions.", Value: float64(s.openTransactions())},
 		{Name: "nexus_settings_differing", Help: "Settings that differ between nodes, if this node leads.", Value: float64(s.DifferingSettings())},
 		{Name: "nexus_hub_missing", Help: "1 if the cluster has had a hub and this node has none.", Value: oneIf(s.control == nil && !s.machine.Hub().LastPull().IsZero())},
 		{Name: "nexus_tenants", Help: "Tenants in this node's registry.", Value: float64(s.machine.Registry().TenantCount())},
@@ -73,8 +73,8 @@ func (s *Service) queryFigures() []Figure {
 	return []Figure{
 		{Name: "nexus_queries_running", Help: "Queries in progress, including those sent to the leader.", Value: float64(f.Running)},
 		{Name: "nexus_queries_queued", Help: "Queries that wait in their tenant's queue.", Value: float64(f.Queued)},
-		{Name: "nexus_queries_long_running", Help: "Long queries that hold a turn.", Value: float64(f.LongRunning)},
-		{Name: "nexus_queries_long_waiting", Help: "Long queries that wait for a turn.", Value: float64(f.LongWaiting)},
+		{Name: "nexus_queries_long_running", Help: "Long queries that hold a time slice.", Value: float64(f.LongRunning)},
+		{Name: "nexus_queries_long_waiting", Help: "Long queries that wait for a time slice.", Value: float64(f.LongWaiting)},
 		{Name: "nexus_queries_memory_bytes", Help: "Estimated memory that queries hold.", Value: float64(f.MemoryBytes)},
 		{Name: "nexus_queries_started_total", Help: "Queries started.", Counter: true, Value: float64(f.Started)},
 		{Name: "nexus_queries_ended_total", Help: "Queries ended early, by reason.", Counter: true, Label: "reason", Of: "killed", Value: float64(f.Killed)},
@@ -82,7 +82,7 @@ func (s *Service) queryFigures() []Figure {
 		{Name: "nexus_queries_ended_total", Help: "Queries ended early, by reason.", Counter: true, Label: "reason", Of: "node_memory", Value: float64(f.OverMemory)},
 		{Name: "nexus_queries_ended_total", Help: "Queries ended early, by reason.", Counter: true, Label: "reason", Of: "limit", Value: float64(s.Limited())},
 		{Name: "nexus_queries_refused_total", Help: "Queries refused because their tenant's queue was full.", Counter: true, Value: float64(f.Refused)},
-		{Name: "nexus_queries_waited_total", Help: "Queries that waited for a place.", Counter: true, Value: float64(f.Waited)},
+		{Name: "nexus_queries_waited_total", Help: "Queries that waited in their tenant's queue.", Counter: true, Value: float64(f.Waited)},
 		{Name: "nexus_queries_slow_total", Help: "Queries that took log.slow_query or longer.", Counter: true, Value: float64(s.running.Slow())},
 		{Name: "nexus_plan_cache_entries", Help: "Prepared queries in the plan cache.", Value: float64(s.Plans())},
 	}
@@ -94,8 +94,8 @@ func (s *Service) lockFigures() []Figure {
 		{Name: "nexus_lock_waiting", Help: "Statements that wait for locks.", Value: float64(locks.Waiting.Load())},
 		{Name: "nexus_lock_waits_total", Help: "Statements that had to wait for locks.", Counter: true, Value: float64(locks.Waits.Load())},
 		{Name: "nexus_lock_waits_expired_total", Help: "Statements that waited for the whole of transactions.lock_wait.", Counter: true, Value: float64(locks.Expired.Load())},
-		{Name: "nexus_lock_deadlocks_total", Help: "Transactions ended to break a cycle of waits.", Counter: true, Value: float64(locks.Deadlocks.Load())},
-		{Name: "nexus_transaction_conflicts_total", Help: "Transactions ended because what they had read was changed.", Counter: true, Value: float64(s.Conflicts())},
+		{Name: "nexus_lock_deadlocks_total", Help: "Transactions aborted to break a deadlock.", Counter: true, Value: float64(locks.Deadlocks.Load())},
+		{Name: "nexus_transaction_conflicts_total", Help: "Transactions aborted because data that they had read was changed.", Counter: true, Value: float64(s.Conflicts())},
 	}
 }
 

@@ -31,7 +31,7 @@ func EncodeImportPiece(piece *ImportPiece) ([]byte, error) { return wire.Marshal
 func DecodeImportPiece(encoded []byte) (*ImportPiece, error) {
 	piece := new(ImportPiece)
 	if err := wire.Unmarshal(encoded, piece); err != nil {
-		return nil, refusal.New(refusal.BadRequest, "The body is not a piece of a copy: %s", err)
+		return nil, refusal.New(refusal.BadRequest, "The body is not a valid chunk of a database copy: %s", err)
 	}
 	return piece, nil
 }
@@ -124,19 +124,19 @@ func importPiece(on *graph.Graph, draft *graph.Draft, piece *ImportPiece) error 
 	case has == piece.After: // the piece was sent before
 		return nil
 	case has != piece.Before && has == (graph.Digest{}):
-		return refusal.New(refusal.Conflict, "The database is empty: start the import with its first piece")
+		return refusal.New(refusal.Conflict, "The database is empty: start the import with its first chunk")
 	case has != piece.Before:
-		return refusal.New(refusal.AlreadyExists, "The database holds other data than this import has written (digest %s): import into an empty database", has)
+		return refusal.New(refusal.AlreadyExists, "The database contains data that this import did not write (digest %s): import into an empty database", has)
 	}
 	var limit *graph.LimitError
 	switch err := draft.Replay(piece.Changes); {
 	case errors.Is(err, graph.ErrBuilding), errors.As(err, &limit):
 		return err
 	case err != nil:
-		return refusal.New(refusal.BadRequest, "The piece cannot be applied: %s", err)
+		return refusal.New(refusal.BadRequest, "The chunk cannot be applied: %s", err)
 	}
 	if made := draft.Graph().Meta().Digest; made != piece.After {
-		return refusal.New(refusal.BadRequest, "The piece results in digest %s instead of %s: it was changed on its way", made, piece.After)
+		return refusal.New(refusal.BadRequest, "The chunk results in digest %s instead of %s: it was corrupted in transit", made, piece.After)
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func TestImport_RefusesAChangedPiece(t *testing.T) {
 		t.Errorf("asking for the state created a database: got %v, want NOT_FOUND", err)
 	}
 	_, err = put(&changed)
-	wantSaid(t, "a changed piece", err, refusal.BadRequest, "changed on its way")
+	wantSaid(t, "a changed piece", err, refusal.BadRequest, "corrupted in transit")
 	if state, err := put(nil); err != nil || state.Nodes != 0 {
 		t.Errorf("after the changed piece: got %+v and error %v, want no nodes", state, err)
 	}

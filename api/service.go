@@ -202,7 +202,7 @@ func (s *Service) Close() {
 	}
 	s.lanes.Wait()
 	if err := s.ledger.Meter.Close(); err != nil {
-		s.logger.Error("closing the spending file failed, usage may be lost", "error", err)
+		s.logger.Error("closing the usage file failed, usage may be lost", "error", err)
 	}
 }
 

@@ -480,7 +480,7 @@ func TestReadSet_NamesWhatDiffers(t *testing.T) {
 		"the value is created":     {func(g *graph.Graph) { g.Look(label, id, seven) }, person(7), "the nodes with the label `P` by their property `id`"},
 		"the value goes":           {func(g *graph.Graph) { g.Look(label, id, seven) }, set(7, "id", 9), "the nodes with the label `P` by their property `id`"},
 		"the value comes":          {func(g *graph.Graph) { g.Look(label, id, seven) }, set(9, "id", 7), "the nodes with the label `P` by their property `id`"},
-		"the label is scanned":     {func(g *graph.Graph) { g.NodesWithLabel(label) }, person(103), "which nodes with the label `P` there are"},
+		"the label is scanned":     {func(g *graph.Graph) { g.NodesWithLabel(label) }, person(103), "the set of nodes with the label `P`"},
 		"the label is counted":     {func(g *graph.Graph) { g.LabelCount(label) }, person(103), "the number of nodes with the label `P`"},
 		"a property":               {func(g *graph.Graph) { g.NodeProperty(7, id) }, set(7, "id", 9), "the property `id` of node 7"},
 		"a node":                   {func(g *graph.Graph) { g.HasNode(5) }, func(d *graph.Draft) error { return d.DeleteNode(5) }, "node 5"},
@@ -489,9 +489,9 @@ func TestReadSet_NamesWhatDiffers(t *testing.T) {
 		"a search": {search, func(d *graph.Draft) error {
 			_, err := d.SetNodeProperty(3, "text", value.String("new"))
 			return err
-		}, "what the index `words` has"},
+		}, "the entries of the index `words`"},
 		"a search in texts that stay": {search, set(3, "id", 7), ""},
-		"a label that nothing had":    {func(g *graph.Graph) { g.Label("Ghost") }, func(d *graph.Draft) error { _, err := d.CreateNode([]string{"Ghost"}, nil); return err }, "the label `Ghost`, which nothing had"},
+		"a label that nothing had":    {func(g *graph.Graph) { g.Label("Ghost") }, func(d *graph.Draft) error { _, err := d.CreateNode([]string{"Ghost"}, nil); return err }, "the label `Ghost`, which did not exist"},
 		"a name that stays unknown":   {func(g *graph.Graph) { g.Label("Ghost") }, person(1), ""},
 	} {
 		reader := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 9}, graph.DraftLimits{})

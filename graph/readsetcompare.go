@@ -31,7 +31,7 @@ func (r *ReadSet) RecentDifference(base, current *Graph) string {
 	case !schema:
 		return "the schema"
 	case r.everything:
-		return "the database, of which it read too much to tell what"
+		return "the database (the transaction read too much to track the details)"
 	case c.figures(r) && c.names(r) && c.entities(r) && c.expansions(r) && c.paired(r) && c.members(r) && c.looked(r) && c.spans(r):
 		return ""
 	}
@@ -101,13 +101,13 @@ func (c *comparison) names(r *ReadSet) bool {
 	for kind := range nameKinds {
 		same := r.absent[kind].each(func(name nameRef) bool {
 			_, id := c.resolve(kind, name)
-			return id == unknownName || unused[kind](id) || c.differs("the %s %s, which nothing had", kindWords[kind], c.text(kind, name))
+			return id == unknownName || unused[kind](id) || c.differs("the %s %s, which did not exist", kindWords[kind], c.text(kind, name))
 		})
 		switch {
 		case !same:
 			return false
 		case r.listed[kind] && !slices.Equal(lists[kind](c.base), lists[kind](c.current)):
-			return c.differs("which names there are for a %s", kindWords[kind])
+			return c.differs("the set of names for a %s", kindWords[kind])
 		}
 	}
 	return true
@@ -199,11 +199,11 @@ func sameExpansion(a, b *adjacency, d Direction, inBase, inCurrent uint32) bool 
 // members compares scans and counts.
 func (c *comparison) members(r *ReadSet) bool {
 	if r.allNodes && !sameSpine(&c.base.nodes, &c.current.nodes, func(_ uint64, a, b *nodePage) bool { return livingNodes(a) == livingNodes(b) }) {
-		return c.differs("which nodes there are")
+		return c.differs("the set of all nodes")
 	}
 	if r.allRelationships && !sameSpine(&c.base.relationships, &c.current.relationships,
 		func(_ uint64, a, b *relationshipPage) bool { return livingRelationships(a) == livingRelationships(b) }) {
-		return c.differs("which relationships there are")
+		return c.differs("the set of all relationships")
 	}
 	return c.named("nodes with the label", r, labelNames, &c.base.labelSets, &c.current.labelSets) &&
 		c.named("relationships of the type", r, typeNames, &c.base.typeSets, &c.current.typeSets)
@@ -213,7 +213,7 @@ func (c *comparison) members(r *ReadSet) bool {
 func (c *comparison) named(what string, r *ReadSet, kind nameKind, base, current *table[idSet]) bool {
 	return r.scans[kind].each(func(name nameRef) bool {
 		inBase, inCurrent := c.resolve(kind, name)
-		return sameSet(base.at(uint64(inBase)), current.at(uint64(inCurrent))) || c.differs("which %s %s there are", what, c.text(kind, name))
+		return sameSet(base.at(uint64(inBase)), current.at(uint64(inCurrent))) || c.differs("the set of %s %s", what, c.text(kind, name))
 	}) && r.counts[kind].each(func(name nameRef) bool {
 		inBase, inCurrent := c.resolve(kind, name)
 		return setCount(base, uint64(inBase)) == setCount(current, uint64(inCurrent)) || c.differs("the number of %s %s", what, c.text(kind, name))
@@ -248,7 +248,7 @@ func (c *comparison) spans(r *ReadSet) bool {
 		}
 		if a != b && !sameContent(a, b, s.from, s.to) {
 			if a.searched != nil {
-				return c.differs("what the index `%s` has", a.definition.Name)
+				return c.differs("the entries of the index `%s`", a.definition.Name)
 			}
 			return c.differs("a range of the index `%s`", a.definition.Name)
 		}

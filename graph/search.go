@@ -136,7 +136,7 @@ func hitsOf[H any](found []H, hit func(H) Hit) []Hit {
 }
 
 // ErrVector says that a vector cannot be searched for: it has a number that is not finite, or for cosine no direction.
-var ErrVector = fmt.Errorf("not a vector to search for")
+var ErrVector = fmt.Errorf("not a valid query vector")
 
 // DimensionsError says that a vector does not have the dimensions of the index.
 type DimensionsError struct {

@@ -21,7 +21,7 @@ var (
 	// ErrControlPlaneExpired means that the last contact with the control plane is too long ago to allow the call.
 	ErrControlPlaneExpired = errors.New("the cluster has had no contact with HiveHub for too long")
 	// ErrFunctionNotAllowed matches every [*FunctionNotAllowedError].
-	ErrFunctionNotAllowed = errors.New("the key does not have this function")
+	ErrFunctionNotAllowed = errors.New("the API key does not have this permission")
 )
 
 // FunctionNotAllowedError names the function that a key lacks. It matches ErrFunctionNotAllowed.
@@ -29,7 +29,7 @@ type FunctionNotAllowedError struct{ Function Function }
 
 // Error implements error.
 func (e *FunctionNotAllowedError) Error() string {
-	return fmt.Sprintf("the key does not have the function %s", e.Function)
+	return fmt.Sprintf("the API key does not have the permission %s", e.Function)
 }
 
 // Is matches ErrFunctionNotAllowed.
@@ -47,7 +47,7 @@ type FunctionNameError struct {
 // Error implements error.
 func (e *FunctionNameError) Error() string {
 	if !e.Known {
-		return fmt.Sprintf("allowed_functions: there is no function %q", e.Name)
+		return fmt.Sprintf("allowed_functions: there is no permission %q", e.Name)
 	}
 	return fmt.Sprintf("allowed_functions: %q cannot be granted to a key with the role %s", e.Name, e.Role)
 }

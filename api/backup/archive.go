@@ -90,7 +90,7 @@ func (s segment) entries(visit func(*fsm.Entry) error) error {
 	for err == nil {
 		err = readEntries(frames, func(key, data []byte) error {
 			if len(key) != entryKeyBytes || binary.BigEndian.Uint64(key) != next {
-				return damaged("entry %d is not in its place", next)
+				return damaged("entry %d is out of order", next)
 			}
 			next++
 			return visit(&fsm.Entry{Index: next - 1, Term: binary.BigEndian.Uint64(key[8:]), Type: fsm.EntryKind(key[16]), Data: data})

@@ -69,7 +69,7 @@ func (r *Reader) checkEnd(sum []byte) error {
 	}
 	switch _, err := r.frames.in.ReadByte(); {
 	case err == nil:
-		return damaged("something follows its end")
+		return damaged("it has trailing data")
 	case !errors.Is(err, io.EOF):
 		return err
 	}
@@ -142,7 +142,7 @@ func (s *Restore) Read(r *Reader) error {
 
 func (s *Restore) unpack(id chunkID, compressed []byte) (err error) {
 	if s.records, err = decompressor().DecodeAll(compressed, s.records[:0]); err != nil || sha256.Sum256(s.records) != id {
-		return damaged("chunk %x is not what its name says", id[:8])
+		return damaged("chunk %x does not match its hash", id[:8])
 	}
 	return visitPairs(s.records, s.Put)
 }

@@ -63,7 +63,7 @@ func (e *extra) texts(name string) []string {
 	texts := []string{}
 	for _, item := range list.List() {
 		if item.Kind() != value.KindString {
-			e.err = broken(codeInvalid, "The option %s must be a list of texts", name)
+			e.err = broken(codeInvalid, "The option %s must be a list of strings", name)
 			return nil
 		}
 		texts = append(texts, item.Str())

@@ -51,7 +51,7 @@ func failureOf(err error) *failure {
 
 // afterCommit returns the failure for a transaction whose query has committed by itself. Drivers must not repeat that.
 func (f *failure) afterCommit() *failure {
-	after := &failure{f.code, strings.TrimSuffix(f.message, ".") + ". The transaction's query has committed by itself, and its changes stay"}
+	after := &failure{f.code, strings.TrimSuffix(f.message, ".") + ". The query committed its own batches, and those changes are not rolled back"}
 	if neostatus.Retried(f.code) {
 		after.code = neostatus.CodeOf(refusal.AnswerLost)
 	}

@@ -257,7 +257,7 @@ func (r *result) finish(summary query.Summary, err error) error {
 // vectorsReplaced goes to clients that speak a version of Bolt without vectors.
 var vectorsReplaced = cypher.Notification{
 	Code: "UNKNOWN_TYPE", Severity: "WARNING", Title: "This version of the driver does not know vectors",
-	Description: "A map with the type stands in the place of each vector. Use a driver from version 6 on, or return toFloatList(…) of the vector",
+	Description: "Each vector is replaced by a map that names its type. Use a driver from version 6 on, or return toFloatList(…) of the vector",
 }
 
 // end answers the request that takes the last row.

@@ -55,7 +55,7 @@ type session struct {
 }
 
 // errGoodbye ends a session without a failure.
-var errGoodbye = errors.New("the client said goodbye")
+var errGoodbye = errors.New("the client sent GOODBYE")
 
 // serve answers messages until the connection ends.
 func (s *session) serve() (err error) {

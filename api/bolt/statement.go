@@ -11,7 +11,7 @@ import (
 // run is RUN: a statement of the open transaction, or one by itself.
 func (s *session) run(f []value.Value) error {
 	if f[0].Kind() != value.KindString || f[1].Kind() != value.KindMap {
-		return broken(codeInvalid, "RUN needs a text and a map of parameters")
+		return broken(codeInvalid, "RUN needs a query string and a map of parameters")
 	}
 	options, err := s.lastOptions.of(f[2])
 	if err != nil {

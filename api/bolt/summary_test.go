@@ -89,7 +89,7 @@ func TestTransaction_SaysThatItsQueryHasCommittedByItself(t *testing.T) {
 		}
 		c.run("RETURN 1")
 		c.send(tagReset)
-		c.expect("FAILURE its changes stay", "SUCCESS")
+		c.expect("FAILURE those changes are not rolled back", "SUCCESS")
 	}
 
 	// A driver would repeat the transaction after a refusal by the rate.
@@ -103,7 +103,7 @@ func TestTransaction_SaysThatItsQueryHasCommittedByItself(t *testing.T) {
 	})
 	c.summary(batches)
 	c.run("RETURN 1")
-	if got := c.receive(); strings.Contains(got, "TransientError") || !strings.Contains(got, "its changes stay") {
+	if got := c.receive(); strings.Contains(got, "TransientError") || !strings.Contains(got, "those changes are not rolled back") {
 		t.Errorf("got %s, want a failure that drivers do not repeat", got)
 	}
 }

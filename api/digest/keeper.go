@@ -145,7 +145,7 @@ func (k *Keeper) round(ctx context.Context, from int) (next int, err error) {
 	}
 	own, known := k.config.Machine.Votes(index)
 	if !known {
-		return next, errors.New("the votes at the mark were discarded before they could be compared")
+		return next, errors.New("the digests at the checkpoint were discarded before they could be compared")
 	}
 	voters, learners := k.config.Node.Voters(), k.config.Node.Learners()
 	answers := k.collectVotes(ctx, index, own, nodes)
@@ -196,7 +196,7 @@ func (k *Keeper) settle(ctx context.Context, index uint64, nodes []string, answe
 		}
 		v := verdict{Index: index, Minority: placesOnWire(j.minority[node]), ReadOnly: placesOnWire(j.readOnly), Source: j.source(node, self)}
 		if err := k.sendVerdict(ctx, node, v); err != nil {
-			k.config.Logger.Warn("sending a verdict failed", "node", node, "error", err.Error())
+			k.config.Logger.Warn("sending the result of a digest comparison failed", "node", node, "error", err.Error())
 			continue
 		}
 		k.setNotified(node, news)

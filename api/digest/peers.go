@@ -161,9 +161,9 @@ func (k *Keeper) askVotes(ctx context.Context, voter string, index uint64, own [
 	case answer.Same:
 		return own, nil
 	case !answer.Known:
-		return nil, fmt.Errorf("the node does not remember mark %d", index)
+		return nil, fmt.Errorf("the node no longer has the digests of checkpoint %d", index)
 	case !sameOrder(votes, own):
-		return nil, fmt.Errorf("the node's votes at mark %d are for other databases", index)
+		return nil, fmt.Errorf("the node's digests at checkpoint %d are for other databases", index)
 	}
 	return votes, nil
 }

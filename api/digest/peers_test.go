@@ -142,7 +142,7 @@ func TestVerdict_IsCarriedOut(t *testing.T) {
 	w := newWard(t)
 	w.differs("nobody")
 	apitest.WaitFor(t, "a repair that fails", func() bool { return w.notes.Count("store repair failed", "from=nobody") == 1 })
-	if err := w.judge(w.well); err != nil || !w.damaged() || w.notes.Count("sending a verdict failed") != 1 {
+	if err := w.judge(w.well); err != nil || !w.damaged() || w.notes.Count("sending the result of a digest comparison failed") != 1 {
 		t.Errorf("a follower's comparison: got error %v, want no effect on the damaged copy and one failed verdict", err)
 	}
 	if err := w.judge(w.leader); err != nil || w.damaged() {

@@ -21,7 +21,7 @@ import (
 const maxUnscreened = 16
 
 // errCannotScreen says that a node runs a release that only votes at marks.
-var errCannotScreen = errors.New("the node does not screen digests")
+var errCannotScreen = errors.New("the node does not support comparing digest summaries")
 
 // screening extends a question: it asks what a node holds now of the window that begins at First, once it has applied the
 // log up to Applied.

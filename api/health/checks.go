@@ -71,9 +71,9 @@ func checkLag(f *facts, m raft.Member) Finding {
 	case !m.Healthy():
 		return Failure.Because("%s", fault).Next(remedy)
 	case f.examined[m.ID].Stale:
-		return Failure.Because("has not caught up with a leader lately, and refuses tenants' keys").Next("restore the quorum, or the network from it to the leader")
+		return Failure.Because("has not synchronized with a leader recently, and rejects tenants' API keys").Next("restore the quorum, or its network connection to the leader")
 	case m.Behind > MaxLag:
-		return Warning.Because("%s", cmp.Or(Note(m), fmt.Sprintf("is %d entries behind", m.Behind))).Next("wait; if it does not gain, compare its nexus_raft_sync_seconds with the others'")
+		return Warning.Because("%s", cmp.Or(Note(m), fmt.Sprintf("is %d entries behind", m.Behind))).Next("wait; if it does not catch up, compare its nexus_raft_sync_seconds with the others'")
 	}
 	return OK.Because("%d entries behind", m.Behind)
 }
@@ -170,7 +170,7 @@ func checkArchive(e examination) Finding {
 	case !e.Archives:
 		return OK.Because("backup.archive_dir is not set")
 	case e.ArchiveError != "":
-		return Failure.Because("the log is not being archived: %s", e.ArchiveError).Next("make backup.archive_dir writable; the node goes on by itself. Then: nexus backup create")
+		return Failure.Because("the log is not being archived: %s", e.ArchiveError).Next("make backup.archive_dir writable; the node resumes automatically. Then: nexus backup create")
 	}
 	return OK.Because("%d entries behind", e.ArchiveBehind)
 }
@@ -208,7 +208,7 @@ func checkVersions(f *facts) Finding {
 	case possible > f.level:
 		return Warning.Because("all run %s, but the cluster is at level %d", builds[0], f.level).Next("nexus upgrade finalize")
 	}
-	return OK.Because("all that answer run %s", builds[0])
+	return OK.Because("all reachable nodes run %s", builds[0])
 }
 
 func checkRecount(e examination) Finding {
@@ -229,7 +229,7 @@ func checkRecount(e examination) Finding {
 func checkDigests(f *facts) Finding {
 	switch leader := f.examined[f.Leader]; {
 	case leader.ReadOnly.Count > 0:
-		return Failure.Because("no majority agrees on %s: no writes there", leader.ReadOnly).Next("bring all voters back; if all differ: nexus backup restore")
+		return Failure.Because("no majority agrees on the contents of %s: writes to it are rejected", leader.ReadOnly).Next("bring all voters back; if all differ: nexus backup restore")
 	case leader.Differing.Count > 0:
 		return Failure.Because("a node differs from the majority in %s", leader.Differing).Next("it fetches a copy by itself; GET /cluster/digest on the leader names it: check its disk and memory")
 	case !leader.Compared:
@@ -246,7 +246,7 @@ func checkLimits(e examination) Finding {
 	}
 	switch {
 	case e.MaxFiles == 0:
-		return Warning.Because("the system does not tell its limits").Next("check them yourself: ulimit -a")
+		return Warning.Because("the operating system does not report its limits").Next("check them yourself: ulimit -a")
 	case e.OpenFiles > e.MaxFiles/10*9:
 		return Failure.Because("%s", files).Next(moreFiles)
 	case e.MaxFiles < leastMaxFiles:

@@ -27,7 +27,7 @@ func checkHub(f *facts) Finding {
 	reports, faults := f.examined[f.Leader].Reports, f.examined[f.Leader].Hub
 	switch why := fmt.Sprintf("%s: %s, %s", f.hub.State, pulled, usage); {
 	case f.hub.Blocked != "":
-		return Failure.Because("the hub is not asked: %s", f.hub.Blocked).Next("nexus upgrade finalize")
+		return Failure.Because("calls to the hub are suspended: %s", f.hub.Blocked).Next("nexus upgrade finalize")
 	case f.hub.State == hivehub.StateExpired:
 		return Failure.Because("%s", why).Next(remedy)
 	case reports.Refused > 0:
@@ -74,7 +74,7 @@ func missingHub(f *facts) (finding Finding, missing bool) {
 	case len(with) > 0 && leader >= 0 && !f.settings[leader].Hub:
 		return Failure.Because("the leader %s has no hivehub.url, unlike %s: %s", f.settings[leader].Name, strings.Join(with, ", "), effect).Next(remedyNoHub), true
 	case len(with) == 0 && f.hub.State == hivehub.StateOff && !f.hub.LastPull.IsZero():
-		return Warning.Because("this cluster had a hub, last pulled %v ago, and no node that answers has one: %s", time.Since(f.hub.LastPull).Round(time.Second), effect).
+		return Warning.Because("this cluster had a hub, last pulled %v ago, and no reachable node has one: %s", time.Since(f.hub.LastPull).Round(time.Second), effect).
 			Next("nothing if this is a drill; otherwise " + remedyNoHub), true
 	}
 	return Finding{}, false
@@ -84,7 +84,7 @@ func remedyRefused(f *facts) string {
 	if f.forked && f.level < command.LevelBounds {
 		return "the cluster was restored or recovered, and its totals may be below the hub's: nexus upgrade finalize"
 	}
-	return "the leader's log names the users; the reports are sent again until the hub takes them"
+	return "the leader's log names the users; the reports are sent again until the hub accepts them"
 }
 
 // withHub names the members that have the hub, or those that lack it.

@@ -24,7 +24,7 @@ func (m *Monitor) Collect(out chan<- prometheus.Metric) {
 	g.flag("nexus_stale", "1 while this node's keys are too old to serve tenants.", m.config.Gate.Stale())
 	g.flag("nexus_cluster_quorum", "1 while a majority of the voters is healthy, as this node sees it.", status.Quorum)
 	g.add("nexus_cluster_voters", "Voters in the configuration.", float64(status.Voters().Voters))
-	g.add("nexus_cluster_voters_healthy", "Voters that answer this node and take the log.", float64(status.Voters().Answering))
+	g.add("nexus_cluster_voters_healthy", "Voters that respond to this node and are replicating the log.", float64(status.Voters().Answering))
 	g.add("nexus_cluster_failures_tolerated", "How many more voters may fail.", float64(status.FailuresTolerated))
 	g.flag("nexus_digests_differ", "1 if this node leads and found different data at its last comparison.",
 		m.config.Digests.Compared() && len(m.config.Digests.Differences()) > 0)
@@ -67,7 +67,7 @@ func (g gauges) certificate(name string, expiry time.Time) {
 
 func (g gauges) peer(m raft.Member) {
 	g.flag("nexus_peer_voter", "1 if the peer is a voter.", m.Voter)
-	g.flag("nexus_peer_healthy", "1 while the peer answers this node and takes the log.", m.Healthy())
+	g.flag("nexus_peer_healthy", "1 while the peer responds to this node and is replicating the log.", m.Healthy())
 	if m.State == raft.StateAlive {
 		g.add("nexus_peer_lag_entries", "Committed log entries that the peer has not applied.", float64(m.Behind))
 	}

@@ -62,7 +62,7 @@ var conditionLines = map[Condition]struct {
 }{
 	Healthy:  {slog.LevelInfo, "the cluster is healthy"},
 	Degraded: {slog.LevelWarn, "the cluster is degraded"},
-	Down:     {slog.LevelError, "no quorum: this node takes no writes"},
+	Down:     {slog.LevelError, "no quorum: this node accepts no writes"},
 }
 
 // Watch logs the cluster's condition when it changes, until ctx ends.

@@ -66,13 +66,13 @@ func TestOutage_IsSeenAtEachStep(t *testing.T) {
 		follower.Disk.Set(reserve.OK)
 		time.Sleep(2 * time.Second)
 
-		release := follower.Gate.Hold() // once its queue is full it takes no log, but answers heartbeats
+		release := follower.Gate.Hold() // once its queue is full it stops replicating, but answers heartbeats
 		for range 200 {
 			d.want(ann, "POST /cypher", create, `^200`)
 			synctest.Wait()
 		}
 		time.Sleep(4 * time.Second)
-		d.want(operator, "GET /cluster/status", "", `2 of 3: another loss stops writes","next":"`+follower.Name+` answers but has taken no log.*"failures_tolerated":0`)
+		d.want(operator, "GET /cluster/status", "", `2 of 3: another loss stops writes","next":"`+follower.Name+` responds but has not replicated.*"failures_tolerated":0`)
 		release()
 
 		c.Links.Isolate(leader.Name)

@@ -54,7 +54,7 @@ func Summarize(status raft.Status) Summary {
 		return Summary{Down, "this node is not in a cluster yet", "start the other nodes; this node's log says what it waits for"}
 	case !status.Quorum:
 		if gone {
-			s.Next += "; only if a majority is lost for good: nexus cluster recover"
+			s.Next += "; only if a majority is permanently lost: nexus cluster recover"
 		}
 		return Summary{Down, fmt.Sprintf("%s: quorum is lost, writes need %d", count, voters.Majority()), s.Next}
 	case status.Leader == "":
@@ -77,15 +77,15 @@ func trouble(m raft.Member, quorum bool) (fault, remedy string) {
 	case receivesSnapshot(m): // a new node knows no members before that, and answers none
 		return "receives a snapshot " + pace(*m.Progress), "wait; nexus cluster status shows how far it is"
 	case m.State != raft.StateAlive && quorum:
-		return "does not answer", "start it or " + network + " (if it is lost for good: nexus cluster remove " + m.Title() + ")"
+		return "does not answer", "start it or " + network + " (if it is permanently lost: nexus cluster remove " + m.Title() + ")"
 	case m.State != raft.StateAlive:
 		return "does not answer", "start it or " + network
 	case m.Disk == reserve.Full:
-		return "has a full disk and takes no log", remedyDisk
+		return "has a full disk and is not replicating", remedyDisk
 	case m.Disk == reserve.Low:
 		return "is short of disk space", remedyDisk
 	case m.Stalled:
-		return fmt.Sprintf("answers but has taken no log for %v", m.Progress.Silence.Round(time.Second)), "read its log, and " + network
+		return fmt.Sprintf("responds but has not replicated for %v", m.Progress.Silence.Round(time.Second)), "read its log, and " + network
 	}
 	return "", ""
 }
@@ -94,7 +94,7 @@ func receivesSnapshot(m raft.Member) bool {
 	return m.Progress != nil && m.Progress.BytesPerSecond > 0 && !m.Disk.Short()
 }
 
-const remedyDisk = "free space on its disk or enlarge it; it goes on by itself"
+const remedyDisk = "free space on its disk or enlarge it; it resumes automatically"
 
 // Note describes a member that is in trouble or catches up, to follow its name; "" for others.
 func Note(m raft.Member) string {
@@ -107,7 +107,7 @@ func Note(m raft.Member) string {
 	case m.Progress.Left == 0 && m.Behind <= MaxLag:
 		return fmt.Sprintf("has caught up (%.0f entries/s), and votes within seconds", m.Progress.EntriesPerSecond)
 	}
-	return fmt.Sprintf("is %d entries behind and takes the log %s", m.Behind, pace(*m.Progress))
+	return fmt.Sprintf("is %d entries behind and is catching up %s", m.Behind, pace(*m.Progress))
 }
 
 func pace(p raft.Progress) string {

@@ -14,7 +14,7 @@ import (
 var (
 	// ErrNotTaken means that a request has no effect, now or later: no node accepted it, or the term in which one did ended
 	// without it. It may be sent again.
-	ErrNotTaken = errors.New("the request had no effect: the node does not lead the term that the request was meant for")
+	ErrNotTaken = errors.New("the request had no effect: the node is not the leader of the term that the request named")
 	// ErrNone means that no leader accepted a request in time, and that it has no effect.
 	ErrNone = errors.New("no leader accepted the request in time: it had no effect")
 	// ErrUnknownOutcome means that a write may or may not have been applied.

@@ -87,7 +87,7 @@ func (g *Group) Invite(p tenancy.Principal, invitation peer.Invitation) (string,
 		g.config.Record(audit.Record{Function: tenancy.FunctionPeerJoin.Name(), KeyID: p.KeyID(), Outcome: audit.OK, Object: by, Rows: -1})
 	}
 	if err := g.config.Node.Invite(invitation); err != nil {
-		return "", refusal.New(refusal.Conflict, "The invitation was not taken: %s", err)
+		return "", refusal.New(refusal.Conflict, "The invitation was not accepted: %s", err)
 	}
 	return g.config.Node.Self().Peer, nil
 }

@@ -100,7 +100,7 @@ func heldBy(m raft.Member, status raft.Status, w Work, answers bool, left raft.L
 	case !answers:
 		return fmt.Sprintf("%s does not answer; if it is dead, run nexus cluster remove %s", m.Title(), m.Title())
 	case !w.Draining:
-		return m.Title() + " has not received the order yet"
+		return m.Title() + " has not received the drain request yet"
 	case w.Transactions > 0:
 		return fmt.Sprintf("%d requests and %d transactions left", w.Requests, w.Transactions)
 	case w.Requests > 0:
@@ -170,7 +170,7 @@ func (g *Group) removeMember(ctx context.Context, _ tenancy.Principal, name stri
 	case err != nil:
 		return "", 0, err
 	case m.State == raft.StateAlive:
-		return "", 0, &refusal.Error{Code: refusal.Conflict, Detail: fmt.Sprintf("%s answers: a node that lives is drained", m.Title()),
+		return "", 0, &refusal.Error{Code: refusal.Conflict, Detail: fmt.Sprintf("%s is still responding: drain a running node instead of removing it", m.Title()),
 			Hint: "nexus cluster drain " + m.Title() + " --wait"}
 	}
 	if err := g.checkQuorum(status, m, "Removing"); err != nil {
@@ -216,9 +216,9 @@ func quorumRefusal(m raft.Member, left raft.Loss, doing string) *refusal.Error {
 			Hint: "let another node join first: nexus cluster init --add"}
 	}
 	return &refusal.Error{Code: refusal.Conflict,
-		Detail: fmt.Sprintf("%s %s would cost the quorum: of the %d voters that remain %d must answer, and %d %s (%s %s not)",
+		Detail: fmt.Sprintf("%s %s would lose the quorum: of the %d voters that remain %d must answer, and %d %s (%s %s not)",
 			doing, m.Title(), left.Voters, left.Majority(), left.Answering, does(left.Answering), strings.Join(left.Silent, ", "), does(len(left.Silent))),
-		Hint: fmt.Sprintf("bring %s back, or let another node join; one that is dead: nexus cluster remove %s", strings.Join(left.Silent, ", "), left.Silent[0])}
+		Hint: fmt.Sprintf("bring %s back, or let another node join; to remove a dead node: nexus cluster remove %s", strings.Join(left.Silent, ", "), left.Silent[0])}
 }
 
 func does(count int) string {

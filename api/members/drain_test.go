@@ -22,7 +22,7 @@ func TestDrain_SaysWhatHoldsIt(t *testing.T) {
 		left   raft.Loss
 		says   string
 	}{
-		{m, raft.Status{}, Work{}, false, bearable, "no leader"}, {m, status, Work{}, true, bearable, "does not answer"}, {m, status, Work{}, false, bearable, "not received the order"},
+		{m, raft.Status{}, Work{}, false, bearable, "no leader"}, {m, status, Work{}, true, bearable, "does not answer"}, {m, status, Work{}, false, bearable, "not received the drain request"},
 		{m, status, Work{Draining: true, Transactions: 2, Requests: 3}, false, bearable, "2 transactions"}, {m, status, Work{Draining: true, Requests: 3}, false, bearable, "3 requests"},
 		{m, raft.Status{Leader: "a"}, Work{Draining: true}, false, bearable, "leadership"}, {m, status, Work{Draining: true}, false, not, "n3 does not"},
 		{m, status, Work{Draining: true}, false, bearable, "demoted"}, {learner, status, Work{Draining: true}, false, bearable, "removed"},

@@ -170,7 +170,7 @@ func (t *Table) serve(ctx context.Context, _ string, encoded []byte) ([]byte, er
 	}
 	term := t.config.Leader.Term()
 	if term == 0 {
-		return nil, leader.NotHere("this node does not lead")
+		return nil, leader.NotHere("this node is not the leader")
 	}
 	if !t.config.Steers(r.function) {
 		defer t.config.Begin()()

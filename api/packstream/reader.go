@@ -149,7 +149,7 @@ func (r *Reader) text(n int) (value.Value, error) {
 		return value.Null, err
 	}
 	if !utf8.Valid(raw) {
-		return value.Null, malformed("a text that is not UTF-8")
+		return value.Null, malformed("a string that is not UTF-8")
 	}
 	return value.String(string(raw)), nil
 }

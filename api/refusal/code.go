@@ -96,7 +96,7 @@ var codes = map[Code]Traits{
 	PayloadTooLarge:        {413, false, ExitUsage, "The request body is too large"},
 	NoLeader:               {503, true, ExitUnavailable, "The cluster has no leader"},
 	NotReady:               {503, true, ExitUnavailable, "This node is not ready"},
-	Overloaded:             {503, true, ExitUnavailable, "Too much load at the moment"},
+	Overloaded:             {503, true, ExitUnavailable, "The node is overloaded"},
 	Draining:               {503, true, ExitUnavailable, "This node is being drained"},
 	AuthStale:              {503, true, ExitUnavailable, "This node has lost its leader and cannot check keys"},
 	Stale:                  {503, true, ExitUnavailable, "This node's data is too old"},

@@ -73,7 +73,7 @@ func (e *Error) AfterBatches(n uint64) *Error {
 	after.More.Batches, after.cause = n, nil
 	after.Detail = fmt.Sprintf("%s. Before that, %d batches of the query were committed, and they stay", strings.TrimSuffix(e.Detail, "."), n)
 	if e.Traits().Retryable {
-		after.Code, after.RetryAfterSeconds, after.Hint = UnknownOutcome, 0, "look what is there before you send the query again"
+		after.Code, after.RetryAfterSeconds, after.Hint = UnknownOutcome, 0, "check which changes were committed before you send the query again"
 	}
 	return &after
 }

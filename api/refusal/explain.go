@@ -205,7 +205,7 @@ func explainTyped(err error) *Error {
 	case errors.As(err, &level):
 		return New(Conflict, "%s", Sentence(level.Error()))
 	case errors.Is(err, fsm.ErrIdempotencyFull):
-		return New(Overloaded, "idempotency: this tenant has reached the maximum number of remembered keys; try again in a few minutes")
+		return New(Overloaded, "idempotency: this tenant has reached the maximum number of stored idempotency keys; try again in a few minutes")
 	case errors.Is(err, tx.ErrTooMany), errors.Is(err, tx.ErrNodeFull), errors.Is(err, tx.ErrBusy):
 		return New(Overloaded, "transactions: %s", err.Error())
 	case errors.Is(err, graph.ErrIndexTooLarge):

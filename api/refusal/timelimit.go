@@ -10,7 +10,7 @@ const (
 	LimitMemory  = "max_query_memory_bytes"
 )
 
-const hintTime = "waiting counts too: for the leader, for other writes to the database, for a processor of this node"
+const hintTime = "the limit includes time spent waiting for the leader, for other writes to the database, and for a processor"
 
 // TimeLimitError says that a query exceeded its own timeout_ms or its tenant's max_query_ms.
 type TimeLimitError struct {

@@ -40,7 +40,7 @@ func (r binaryResponse) Write(data []byte) (int, error) {
 	_ = http.NewResponseController(r.response).SetWriteDeadline(time.Now().Add(writeTimeout)) // a recorder of a test has no deadlines
 	n, err := r.response.Write(data)
 	if err != nil {
-		return n, refusal.New(refusal.BadRequest, "The client did not take the response")
+		return n, refusal.New(refusal.BadRequest, "The client did not read the response")
 	}
 	return n, nil
 }

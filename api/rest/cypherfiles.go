@@ -81,5 +81,5 @@ func formError(err error) error {
 	if err == nil || err == io.EOF || refusal.CodeOf(err) != "" {
 		return err
 	}
-	return refusal.New(refusal.BadRequest, "The form is malformed, or broke off")
+	return refusal.New(refusal.BadRequest, "The form is malformed or truncated")
 }

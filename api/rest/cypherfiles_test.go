@@ -28,8 +28,8 @@ func TestCypher_TakesAFormWithFiles(t *testing.T) {
 		want   string
 	}{
 		{request + file + end, 200, `"rows":[[1000]]`},
-		{request + file, 400, "broke off"},
-		{request + file[:len(file)-500], 400, "broke off"},
+		{request + file, 400, "truncated"},
+		{request + file[:len(file)-500], 400, "truncated"},
 		{request + file + file + end, 400, "Two files"},
 		{request + end, 400, "load_csv.dir"},
 		{file + request + end, 400, "first part"},

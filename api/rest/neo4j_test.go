@@ -316,7 +316,7 @@ func testNeo4jSeveralStatements(t *testing.T, w *neo4jWorld) {
 	w.count("B", 0)
 	const batches = "UNWIND [1, 2] AS x CALL (x) { CREATE (:C) } IN TRANSACTIONS"
 	w.post(pathCommit, statements(batches, "CREATE (:C)"), 200, `"errors":[]`)
-	w.post(pathCommit, statements(batches, "CREATE (:C)", "RETURN 1 / 0"), 200, "its changes stay")
+	w.post(pathCommit, statements(batches, "CREATE (:C)", "RETURN 1 / 0"), 200, "those changes are not rolled back")
 	w.post(pathCommit, statements("CREATE (:C)", batches), 200, "Request.Invalid")
 	w.count("C", 5)
 }

@@ -28,7 +28,7 @@ func referenceOf(table []route, version string) openapi.API {
 	reference := openapi.API{
 		Title: "Nexus", Version: version, Problem: problem{}, Custom: customSchemas(),
 		Description: "A replicated property-graph database. Every node answers every request. Times are RFC 3339 in UTC. " +
-			"Unknown fields of a request are refused; later versions may add fields to responses.",
+			"Unknown request fields are rejected; later versions may add fields to responses.",
 		Schemes: map[string]openapi.Scheme{
 			"bearer":  {Type: "http", Scheme: "bearer", Description: "An API key."},
 			"apiKey":  {Type: "apiKey", In: "header", Name: "X-API-Key", Description: "An API key."},
@@ -40,13 +40,13 @@ func referenceOf(table []route, version string) openapi.API {
 		described := openapi.Route{Method: r.method, Path: r.path, Operation: r.doc, Schemes: []string{"bearer", "apiKey", "basic"}}
 		switch {
 		case r.function == tenancy.FunctionByPlan:
-			described.Description = "The key needs the function that the query needs: `cypher.read`, `cypher.write`, `schema.read` or `schema.write`."
+			described.Description = "The API key needs the permission that matches the query: `cypher.read`, `cypher.write`, `schema.read` or `schema.write`."
 		case r.function == tenancy.FunctionAnyKey:
-			described.Description = "Any valid key may ask."
+			described.Description = "Any valid API key is accepted."
 		case r.function.Authenticator() == tenancy.ByHubSignature:
-			described.Description, described.Schemes = "Only HiveHub may ask.", []string{"hivehub"}
+			described.Description, described.Schemes = "Only HiveHub may call this route.", []string{"hivehub"}
 		default:
-			described.Description = "The key needs the function `" + r.function.Name() + "`."
+			described.Description = "The API key needs the permission `" + r.function.Name() + "`."
 		}
 		reference.Routes = append(reference.Routes, described)
 	}
@@ -61,7 +61,7 @@ func customSchemas() map[reflect.Type]*openapi.Schema {
 	}
 	limit := openapi.Integer().OrNull()
 	limit.Description = "null: no limit."
-	functions := openapi.Schema{Type: "array", Items: &openapi.Schema{Type: "string"}, Description: "null: every function of the role."}
+	functions := openapi.Schema{Type: "array", Items: &openapi.Schema{Type: "string"}, Description: "null means all permissions of the role."}
 	return map[reflect.Type]*openapi.Schema{
 		reflect.TypeFor[queryStats]():          stats,
 		reflect.TypeFor[countsByKey]():         {Type: "object", AdditionalProperties: openapi.Integer()},

@@ -51,7 +51,7 @@ func (u *upload) Read(p []byte) (int, error) {
 	case err == nil:
 		return n, c.load.Arrived(n)
 	case err != io.EOF:
-		return n, refusal.New(refusal.BadRequest, "The body broke off after %d bytes", c.uploaded)
+		return n, refusal.New(refusal.BadRequest, "The body was truncated after %d bytes", c.uploaded)
 	}
 	return n, err
 }

@@ -82,7 +82,7 @@ func (r *reader) expect(holds bool, otherwise string) {
 func scalar[T any](r *reader, decode func() (T, error)) T {
 	absent := r.code() == msgpcode.Nil
 	v, err := decode()
-	r.expect(err == nil && !absent, "a value is cut off, or is not of the type that its place needs")
+	r.expect(err == nil && !absent, "a value is cut off, or has the wrong type for its position")
 	return v
 }
 

@@ -84,7 +84,7 @@ func conflicting(err error) error {
 	)
 	switch {
 	case errors.As(err, &missing):
-		return &lane.ConflictError{About: "an entity that it changes, which is gone"}
+		return &lane.ConflictError{About: "a node or relationship that it modifies, which was deleted"}
 	case errors.As(err, &connected):
 		return &lane.ConflictError{About: "the relationships of a node that it deletes"}
 	case errors.As(err, &doubled):

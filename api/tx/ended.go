@@ -16,7 +16,7 @@ var (
 	// ErrBusy means that too many steps of one transaction are waiting.
 	ErrBusy = fmt.Errorf("%d requests for this transaction are running or waiting: send one at a time", maxSteps)
 	// ErrGone means that a transaction is not open on this node. Table.Ended may know why.
-	ErrGone = errors.New("the transaction is not open here")
+	ErrGone = errors.New("the transaction is not open on this node")
 	// ErrEnded means that a transaction was ended by its client, or because its commit was refused.
 	ErrEnded = errors.New("the transaction has ended")
 	// ErrSchemaAfterData and ErrDataAfterSchema mean that a transaction would change both data and the schema.

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// TermStart begins a term (R1).
+// TermStart is the first command that a leader proposes in its term (R1).
 type TermStart struct {
 	Header
 	NodeID string
@@ -59,14 +59,14 @@ type RaiseFeatureLevel struct {
 func (*RaiseFeatureLevel) kind() kind               { return kindRaiseFeatureLevel }
 func (c *RaiseFeatureLevel) fields(f *fields.Codec) { f.Uint32(&c.Level) }
 
-// DigestMark contains the leader's digests, for every node to compare with its own (R18).
+// DigestMark carries the leader's database digests. Every node compares them with its own at this log position (R18).
 type DigestMark struct {
 	Header
 	// Digests has at most MaxMarkDigests elements.
 	Digests []StampedDigest
 }
 
-// StampedDigest is the digest of a database at a stamp.
+// StampedDigest is the digest of a database's contents at the version with the given stamp.
 type StampedDigest struct {
 	Tenant   tenancy.ID
 	Database tenancy.DatabaseID
@@ -84,7 +84,7 @@ func (c *DigestMark) fields(f *fields.Codec) {
 	})
 }
 
-// SetClock sets log time, forwards or backwards. It is meant for operators (R29).
+// SetClock moves the replicated clock (log time) forwards or backwards. Operators use it to correct the clock (R29).
 type SetClock struct {
 	Header
 	NowMs int64
@@ -119,8 +119,8 @@ func (c *MarkMember) fields(f *fields.Codec) {
 // AuditHash is a hash of an audit chain.
 type AuditHash [sha256.Size]byte
 
-// AuditHead names the last record of a node's audit log that the cluster knows. If the log on that node ends before it,
-// it was truncated.
+// AuditHead identifies the last replicated record of a node's audit log. If the log on that node ends earlier, it has
+// been truncated.
 type AuditHead struct {
 	NodeID string
 	Seq    uint64
@@ -129,14 +129,14 @@ type AuditHead struct {
 	NotedMs int64
 }
 
-// Fields describes a head without NotedMs.
+// Fields encodes or decodes an audit head, except for NotedMs.
 func (h *AuditHead) Fields(f *fields.Codec) {
 	fields.Text(f, &h.NodeID, MaxNodeID)
 	f.Uint(&h.Seq)
 	f.Fixed(h.Hash[:])
 }
 
-// AuditHeads records how far the nodes' audit logs are. A head never goes back.
+// AuditHeads records the latest position of each node's audit log. A recorded position never moves backwards.
 type AuditHeads struct {
 	Header
 	// Heads has at most one element per node, and at most MaxAuditHeads.

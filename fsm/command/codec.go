@@ -16,8 +16,8 @@ const version = 1
 // version, or a kind that is not in the table. A node that finds it in the log must stop.
 var ErrUnknown = errors.New("unknown to this release: install the one that the other nodes run")
 
-// InvalidError says that a command contradicts itself or exceeds a limit. It was never in the log, or every node
-// refused it.
+// InvalidError means that a command is inconsistent or exceeds a limit. Such a command was either never proposed, or
+// was rejected by every node.
 type InvalidError struct{ Err error }
 
 // Error implements error.
@@ -73,7 +73,7 @@ func describe(f *fields.Codec, c Command) {
 	c.fields(f)
 }
 
-// TenantNumber describes a tenant id by its number.
+// TenantNumber encodes or decodes a tenant id as its number.
 func TenantNumber(f *fields.Codec, id *tenancy.ID) {
 	number := id.Number()
 	f.Uint(&number)
@@ -82,13 +82,13 @@ func TenantNumber(f *fields.Codec, id *tenancy.ID) {
 	}
 }
 
-// place describes a tenant and one of its databases.
+// place encodes or decodes a tenant id and a database id.
 func place(f *fields.Codec, tenant *tenancy.ID, database *tenancy.DatabaseID) {
 	TenantNumber(f, tenant)
 	f.Uint32((*uint32)(database))
 }
 
-// Stamp describes a version's stamp.
+// Stamp encodes or decodes the stamp of a graph version.
 func Stamp(f *fields.Codec, s *graph.Stamp) {
 	f.Uint(&s.Term)
 	f.Uint(&s.Sequence)

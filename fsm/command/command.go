@@ -14,11 +14,12 @@ type Command interface {
 
 // Header is part of every command.
 type Header struct {
-	// Term is the term in which the command was made. In an entry of another term it is refused.
+	// Term is the Raft term in which the command was created. The command is rejected if its log entry has another
+	// term.
 	Term uint64
-	// TimeMs is the leader's wall-clock time in Unix milliseconds, from which log time follows.
+	// TimeMs is the leader's wall clock in Unix milliseconds. The replicated clock (log time) is derived from it.
 	TimeMs int64
-	// Request identifies the command for watches. The zero value means none.
+	// Request lets a node watch for the outcome of this command. It is zero if no node needs to.
 	Request RequestID
 }
 
@@ -55,7 +56,7 @@ const (
 	MaxNodeID    = 128
 	MaxClusterID = 128
 
-	// MaxTextBytes bounds texts without a lower limit of their own.
+	// MaxTextBytes limits the length of string fields that have no lower limit of their own.
 	MaxTextBytes = 64 << 10
 
 	maxRecordBytes = 64 << 10

@@ -16,5 +16,5 @@
 // malformed command, so a release that decided otherwise would diverge. A command that a release does not know (ErrUnknown)
 // is not malformed, because other nodes apply it.
 //
-// It must never know what is already applied, or how.
+// The package does not depend on the state machine or its state.
 package command

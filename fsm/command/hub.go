@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// HubChange is what the control plane reported, as the leader's reconciler proposes it. Its rows are checked again when
+// HubChange carries changes of users and keys that the leader fetched from HiveHub. Its rows are validated again when
 // they are applied, so they may arrive late, twice or out of order.
 type HubChange struct {
 	Header
@@ -40,7 +40,7 @@ func (c *HubChange) fields(f *fields.Codec) {
 	f.Int(&c.RetentionMs)
 }
 
-// pulledAt describes a time in Unix milliseconds; 0 means none.
+// pulledAt encodes or decodes a time in Unix milliseconds; 0 means none.
 func pulledAt(f *fields.Codec, at *time.Time) {
 	var ms int64
 	if !at.IsZero() {
@@ -54,7 +54,7 @@ func pulledAt(f *fields.Codec, at *time.Time) {
 	}
 }
 
-// UserRow describes a row of the hub's users, in commands and in the store.
+// UserRow encodes or decodes a HiveHub user. Commands and the store use the same encoding.
 func UserRow(f *fields.Codec, u *hivehub.UserRow) {
 	fields.Text(f, &u.UserID, MaxTextBytes)
 	fields.Text(f, &u.Status, MaxTextBytes)

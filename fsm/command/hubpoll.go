@@ -5,8 +5,8 @@ import (
 	"github.com/hivellm/nexus/hivehub"
 )
 
-// HubPoll is what the leader learned from the hub by the published contract. The hub's answers have no version, so the
-// order of the log decides.
+// HubPoll carries the results of polling HiveHub's published API. Those results have no version numbers, so the one
+// that is later in the log wins.
 type HubPoll struct {
 	Header
 	Poll hivehub.Poll
@@ -28,7 +28,7 @@ func (c *HubPoll) fields(f *fields.Codec) {
 	f.Int(&c.Poll.ContactMs)
 }
 
-// ValidatedKey describes a key that the hub accepted, in commands and in the store.
+// ValidatedKey encodes or decodes an API key that HiveHub accepted. Commands and the store use the same encoding.
 func ValidatedKey(f *fields.Codec, k *hivehub.ValidatedKey) {
 	fields.Text(f, &k.ID, maxValidatedKeyID)
 	f.Fixed(k.Hash[:])

@@ -6,8 +6,8 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// LedgerTick is a step of the ledger: what nodes have spent, and how much each may spend next. Its result lists the
-// refused items as a []*ledger.RefusedError.
+// LedgerTick updates the quota ledger with the usage that nodes reported and the allowances that they are granted next.
+// Its result lists the rejected items as a []*ledger.RefusedError.
 type LedgerTick struct {
 	Header
 	// Tick is never nil.

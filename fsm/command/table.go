@@ -31,7 +31,7 @@ const (
 	kindHubPoll           kind = 25
 )
 
-// row describes a kind.
+// row holds the properties of one kind of command.
 type row struct {
 	make func() Command
 	// level is the feature level that the cluster must have before the kind may be proposed.

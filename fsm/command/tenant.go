@@ -103,7 +103,7 @@ func (c *ChangeTenant) fields(f *fields.Codec) {
 	fields.Optional(f, &c.Limits, fields.Value[tenancy.Limits])
 }
 
-// maxWordBytes bounds a value from a fixed list.
+// maxWordBytes limits the length of an enumerated string, such as a status or a role.
 const maxWordBytes = 32
 
 // DeleteTenant deletes a tenant with its keys, databases and idempotency records. The result is its last

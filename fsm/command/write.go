@@ -14,16 +14,18 @@ type GraphWrite struct {
 	// Idempotency is set if the client sent an idempotency key.
 	Idempotency *IdempotencyKey
 	Changes     graph.Changes
-	// Stats is opaque to the machine. A node that has only seen the command applied answers with it.
+	// Stats is the encoded query summary, which the state machine does not interpret. A node that forwarded the write
+	// uses it to answer its client.
 	Stats []byte
-	// Rows is the result of the write, if it is small and may be needed without the leader. Opaque to the machine.
+	// Rows is the encoded result, which the state machine does not interpret. It is included only if it is small and
+	// another node may need it.
 	Rows []byte
-	// Refusal is the answer to a write with an idempotency key that the graph refused, for example by a constraint.
-	// Opaque to the machine. Changes then has no operations.
+	// Refusal is the encoded error of a write with an idempotency key that failed, for example on a constraint. Changes
+	// then has no operations. The state machine stores it without interpreting it.
 	Refusal []byte
-	// Size is the size of the database after the write, as rehearsed; nil below LevelSizedWrites. A node whose own
-	// records of the database are damaged uses it, so that quotas for the tenant's other databases stay the same on all
-	// nodes.
+	// Size is the database's size after the write, as the leader computed it in its dry run; nil below
+	// LevelSizedWrites. A node whose copy of the database is damaged uses this value, so that all nodes make the same
+	// quota decisions for the tenant's other databases.
 	Size *Size
 	// Part is set for a part of a write that is too large for one command. Size is then set too.
 	Part *Part
@@ -39,7 +41,8 @@ type Part struct {
 // Size is the size of a database.
 type Size struct{ Nodes, Relationships, Bytes uint64 }
 
-// IdempotencyKey is a client's key for a write, whose outcome the machine remembers (R10).
+// IdempotencyKey is a client's key for a write. The state machine records the write's outcome under it, so that a retry
+// is not applied twice (R10).
 type IdempotencyKey struct {
 	// Key is the client's key, or the id of a transaction: 1 to 255 bytes of visible ASCII.
 	Key string
@@ -88,7 +91,7 @@ func (c *GraphWrite) fields(f *fields.Codec) {
 	}
 }
 
-// GiveUpWrite ends a write in parts whose last part will never come.
+// GiveUpWrite aborts a write that was proposed in parts, and rolls back the parts already applied.
 type GiveUpWrite struct {
 	Header
 	Tenant   tenancy.ID

@@ -94,7 +94,7 @@ func (f *Codec) Fail(err error) {
 // Failed reports whether there was an error.
 func (f *Codec) Failed() bool { return f.err != nil }
 
-// Uint describes an unsigned integer.
+// Uint encodes or decodes an unsigned integer.
 func (f *Codec) Uint(v *uint64) {
 	if f.Reading() {
 		*v = f.readUint()
@@ -103,7 +103,7 @@ func (f *Codec) Uint(v *uint64) {
 	}
 }
 
-// Uint32 describes an unsigned integer below 2^32.
+// Uint32 encodes or decodes an unsigned integer below 2^32.
 func (f *Codec) Uint32(v *uint32) {
 	wide := uint64(*v)
 	f.Uint(&wide)
@@ -116,7 +116,7 @@ func (f *Codec) Uint32(v *uint32) {
 	*v = uint32(wide)
 }
 
-// Int describes an integer.
+// Int encodes or decodes an integer.
 func (f *Codec) Int(v *int64) {
 	if f.Reading() {
 		*v = f.readInt()
@@ -125,7 +125,7 @@ func (f *Codec) Int(v *int64) {
 	}
 }
 
-// Bool describes a boolean.
+// Bool encodes or decodes a boolean.
 func (f *Codec) Bool(v *bool) {
 	if f.Reading() {
 		*v = f.readBool()
@@ -134,7 +134,7 @@ func (f *Codec) Bool(v *bool) {
 	}
 }
 
-// Text describes a string of valid UTF-8 of at most limit bytes.
+// Text encodes or decodes a string of valid UTF-8 of at most limit bytes.
 func Text[T ~string](f *Codec, v *T, limit int) {
 	switch {
 	case f.Reading():
@@ -149,7 +149,7 @@ func Text[T ~string](f *Codec, v *T, limit int) {
 	}
 }
 
-// Bytes describes a byte string of at most limit bytes. An empty one is read as nil.
+// Bytes encodes or decodes a byte string of at most limit bytes. An empty one is read as nil.
 func (f *Codec) Bytes(v *[]byte, limit int) {
 	if f.Shared(v, limit); f.Reading() {
 		*v = bytes.Clone(*v)
@@ -170,7 +170,7 @@ func (f *Codec) Shared(v *[]byte, limit int) {
 	}
 }
 
-// Fixed describes a byte string of exactly the length of v.
+// Fixed encodes or decodes a byte string of exactly the length of v.
 func (f *Codec) Fixed(v []byte) {
 	raw := v
 	f.Shared(&raw, len(v))
@@ -183,7 +183,7 @@ func (f *Codec) Fixed(v []byte) {
 	copy(v, raw)
 }
 
-// Value describes a small value of a fixed shape in msgpack's own encoding. v points to it.
+// Value encodes or decodes a small value of a fixed shape in msgpack's own encoding. v points to it.
 func Value[T any](f *Codec, v *T) {
 	switch {
 	case f.err != nil:
@@ -194,7 +194,7 @@ func Value[T any](f *Codec, v *T) {
 	}
 }
 
-// Length describes the length of an array whose elements follow, at most limit.
+// Length encodes or decodes the length of an array whose elements follow, at most limit.
 func (f *Codec) Length(length, limit int) int {
 	switch {
 	case f.Reading():
@@ -209,7 +209,7 @@ func (f *Codec) Length(length, limit int) int {
 	return length
 }
 
-// List describes an array of at most limit elements. An empty one is read as nil.
+// List encodes or decodes an array of at most limit elements. An empty one is read as nil.
 func List[T any](f *Codec, list *[]T, limit int, each func(*Codec, *T)) {
 	length := f.Length(len(*list), limit)
 	if f.Reading() {
@@ -222,7 +222,7 @@ func List[T any](f *Codec, list *[]T, limit int, each func(*Codec, *T)) {
 	}
 }
 
-// Optional describes a boolean and, if it is true, the fields of what v points to.
+// Optional encodes or decodes a boolean and, if it is true, the fields of what v points to.
 func Optional[T any](f *Codec, v **T, each func(*Codec, *T)) {
 	there := *v != nil
 	f.Bool(&there)
@@ -236,7 +236,7 @@ func Optional[T any](f *Codec, v **T, each func(*Codec, *T)) {
 	}
 }
 
-// Encoded describes a record with its own encoder, as a byte string of at most limit bytes. It fails to write a record
+// Encoded encodes or decodes a record with its own encoder, as a byte string of at most limit bytes. It fails to write a record
 // that decode would refuse.
 func Encoded[T any](f *Codec, v *T, limit int, encode func(*T) ([]byte, error), decode func([]byte) (*T, error)) {
 	if f.err != nil {

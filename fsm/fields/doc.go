@@ -10,5 +10,5 @@
 // Invariants: Read accepts whatever Write returns. For an existing record, what Read accepts must never change: it is part of
 // the log format.
 //
-// It must never know what a record means.
+// The package does not interpret the records.
 package fields

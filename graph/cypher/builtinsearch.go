@@ -163,7 +163,7 @@ func textOptions(options value.Value) (w graph.Words, err error) {
 		case name == "limit" && v.Kind() == value.KindInt && v.Int() == 0:
 			return w, invalid("the option `limit` must be above 0")
 		default:
-			return w, invalid("the options of a full-text search are `skip` and `limit`, which are integers, and `analyzer`, a text, not `%s`: %s", name, v.Kind())
+			return w, invalid("the options of a full-text search are `skip` and `limit`, which are integers, and `analyzer`, a string, not `%s`: %s", name, v.Kind())
 		}
 	}
 	return w, nil

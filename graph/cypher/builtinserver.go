@@ -42,7 +42,7 @@ func serverProcedures() []*fn.Procedure {
 		listed("dbms.procedures", "like `SHOW PROCEDURES`", "PROCEDURES", "name", "signature", "description", "mode", "worksOnSystem"),
 		listed("dbms.functions", "like `SHOW FUNCTIONS`", "FUNCTIONS", "name", "signature", "category", "description", "aggregating"),
 		listed("dbms.clientConfig", "like `SHOW SETTINGS`", "SETTINGS", setting...),
-		searched(listed("dbms.listConfig", "the settings whose names contain a text", "SETTINGS", setting...)),
+		searched(listed("dbms.listConfig", "the settings whose names contain a string", "SETTINGS", setting...)),
 	}
 }
 

@@ -47,11 +47,11 @@ var (
 	// ErrOlderCopy says that the directory was put back from an older copy.
 	ErrOlderCopy = errors.New("is an older copy: another node remembers a later state of it, with writes and votes that this copy lacks")
 	// ErrLeftBehind says that the cluster went on with the help of an older copy while this node, which knew better, was down.
-	ErrLeftBehind = errors.New("may hold acknowledged writes that the cluster has lost: while this node was down, another one was put back from an older copy")
+	ErrLeftBehind = errors.New("may hold acknowledged writes that the cluster has lost: while this node was down, another one was restored from an older copy")
 )
 
 // ErrPeerOlder says that the directory of the other node is an older copy.
-var ErrPeerOlder = errors.New("the other node was put back from an older copy of its data directory")
+var ErrPeerOlder = errors.New("the other node was restored from an older copy of its data directory")
 
 // record is what is stored.
 type record struct {

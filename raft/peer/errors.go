@@ -19,7 +19,7 @@ var errConnectionLost = errors.New("peer connection lost")
 var errCancelled = errors.New("the caller cancelled the peer exchange")
 
 // errNotRead is returned to a sender whose frames the peer does not read.
-var errNotRead = errors.New("the peer does not read what it is sent")
+var errNotRead = errors.New("the peer has stopped reading")
 
 // ErrFrameTooLarge is returned for a frame above [MaxFrameBytes].
 var ErrFrameTooLarge = fmt.Errorf("peer frame larger than %d bytes", MaxFrameBytes)

@@ -41,7 +41,7 @@ var (
 	// ErrCommandTooLarge is returned for a command above MaxCommandBytes.
 	ErrCommandTooLarge = fmt.Errorf("command larger than %d bytes", MaxCommandBytes)
 	// ErrTermOver is returned for a command of a term that this node does not lead, or no longer leads.
-	ErrTermOver = errors.New("the command's term is over")
+	ErrTermOver = errors.New("the command's term has ended")
 	// ErrClosed is returned for commands that were pending when the proposer was closed.
 	ErrClosed = errors.New("proposer closed")
 )

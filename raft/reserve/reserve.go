@@ -167,11 +167,11 @@ func (r *Reserve) log(state State, free uint64, err error) {
 	}
 	switch state {
 	case OK:
-		logger.Info("the disk has room again")
+		logger.Info("the disk has free space again")
 	case Low:
-		logger.Error("the disk is nearly full: writes that add data are refused until there is room", "needed_bytes", r.mark(state))
+		logger.Error("the disk is nearly full: writes that add data are rejected until space is freed", "needed_bytes", r.mark(state))
 	case Full:
-		logger.Error("the disk is full: this node waits until there is room", "needed_bytes", r.mark(state))
+		logger.Error("the disk is full: this node waits until space is freed", "needed_bytes", r.mark(state))
 	}
 }
 

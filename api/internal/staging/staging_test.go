@@ -149,7 +149,7 @@ func TestFetch_ChecksEveryRedirect(t *testing.T) {
 	}
 	s.dial = new(net.Dialer).DialContext // all addresses here are those of the two servers
 	expect(t, s, map[string]string{
-		listed.URL + "/to?/rows": "rows<nil>.", listed.URL + "/none": "status 404", listed.URL + "/loop": "more than 10 times", listed.URL + "/cut": "broke off",
+		listed.URL + "/to?/rows": "rows<nil>.", listed.URL + "/none": "status 404", listed.URL + "/loop": "more than 10 times", listed.URL + "/cut": "was interrupted",
 		unlisted.URL: "does not download", listed.URL + "/to?" + unlisted.URL: "it redirects to", listed.URL + "/to?file:///a": "it redirects to",
 		listed.URL + "/to?http://inner.test:" + port + "/rows": "no public address",
 	})

@@ -99,7 +99,7 @@ func (s *Store) Fetch(ctx context.Context, tenant tenancy.ID, address string, w 
 		return cmp.Or(context.Cause(ctx), err)
 	}
 	defer body.Close()
-	return Copy(ctx, w, body, func(error) error { return Failure(address, "it broke off while it was read", "") })
+	return Copy(ctx, w, body, func(error) error { return Failure(address, "the transfer was interrupted", "") })
 }
 
 // copyBytes is the size of a read.

@@ -125,7 +125,7 @@ func (d *Directory) serve(ctx context.Context, _ string, encoded []byte) ([]byte
 	}
 	term := d.leader.Term()
 	if term == 0 {
-		return nil, leader.NotHere("this node does not lead")
+		return nil, leader.NotHere("this node is not the leader")
 	}
 	var r response
 	p, err := d.gate.Forwarded(ctx, q.KeyID, q.AuthVersion)

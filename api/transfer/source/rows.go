@@ -137,7 +137,7 @@ func (t *table) convert(r *record.Record, cells []sheet.Cell) *record.Fault {
 	}
 	for _, c := range t.columns {
 		if c.unnamed && c.property == "" && cells[c.at].Text != "" {
-			return record.Faultf(r.Line, c.at+1, "%.40q stands in a column that has no name in line %d: say --column %s:auto:NAME or --column %[3]s:ignore",
+			return record.Faultf(r.Line, c.at+1, "%.40q is in a column that has no name in line %d: say --column %s:auto:NAME or --column %[3]s:ignore",
 				cells[c.at].Text, t.layout.HeaderLine, c.name)
 		}
 	}

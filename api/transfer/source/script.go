@@ -100,7 +100,7 @@ func takeStatement(r *record.Record, text string, column int) *record.Fault {
 	case !utf8.ValidString(text):
 		return record.Faultf(r.Line, column, "the statement is not UTF-8")
 	case query.LoadsFiles():
-		return record.Faultf(r.Line, column, "a script with LOAD CSV must be named by itself to nexus import: not in a folder, an archive, a pipe or a request")
+		return record.Faultf(r.Line, column, "a script with LOAD CSV must be named by itself to nexus import: not in a directory, an archive, a pipe or a request")
 	case query.InTransactions():
 		return record.Faultf(r.Line, column, "a statement that commits by itself is not supported in an import: run it with nexus query")
 	case query.Kind() == cypher.KindSchemaWrite:

@@ -36,7 +36,7 @@ func (r *run) name(labels []dynamic) error {
 			v = value.List([]value.Value{v})
 		}
 		if v.Kind() != value.KindList || slices.ContainsFunc(v.List(), func(name value.Value) bool { return name.Kind() != value.KindString || name.Str() == "" }) {
-			return fail(labels[i].at.Value, ast.TypeError, "InvalidArgumentType", "a dynamic label or type must be a text or a list of texts, none of them empty")
+			return fail(labels[i].at.Value, ast.TypeError, "InvalidArgumentType", "a dynamic label or type must be a string or a list of strings, none of them empty")
 		}
 		if v, err = r.distinctNames(v); err != nil {
 			return err

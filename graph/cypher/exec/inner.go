@@ -63,7 +63,7 @@ func (r *run) allows(q *bind.Query) error {
 	case q.Schema != nil || q.ReadsSchema || q.Defines:
 		return refused("UnsupportedFeature", "a schema command cannot run inside another query")
 	case q.Use != nil:
-		return refused("UnsupportedFeature", "USE cannot stand inside another query")
+		return refused("UnsupportedFeature", "USE cannot be used inside another query")
 	case q.InTransactions:
 		return refused("UnsupportedFeature", "CALL { … } IN TRANSACTIONS cannot run inside another query")
 	case q.Mode != ast.ModeRun:

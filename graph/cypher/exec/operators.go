@@ -212,7 +212,7 @@ func concat(x *ast.Binary, a, b value.Value) (value.Value, error) {
 	case a.IsNull() || b.IsNull():
 		return value.Null, nil
 	case a.Kind() != b.Kind() || a.Kind() != value.KindString && a.Kind() != value.KindList:
-		return value.Null, fail(x, ast.TypeError, "InvalidArgumentType", "|| joins two texts or two lists, found %s and %s", a.Kind(), b.Kind())
+		return value.Null, fail(x, ast.TypeError, "InvalidArgumentType", "|| joins two strings or two lists, found %s and %s", a.Kind(), b.Kind())
 	}
 	return value.Add(a, b)
 }

@@ -87,7 +87,7 @@ func SchemaName(name *ast.SchemaName, parameters *value.Map) (string, error) {
 	case !ok:
 		return "", missingParameter(name.Parameter.Name, name.Start)
 	case v.Kind() != value.KindString || v.Str() == "":
-		return "", fail(name, ast.TypeError, "InvalidArgumentType", "the name of an index or constraint must be a text that is not empty, found %s", v.Kind())
+		return "", fail(name, ast.TypeError, "InvalidArgumentType", "the name of an index or constraint must be a non-empty string, found %s", v.Kind())
 	}
 	return v.Str(), nil
 }

@@ -41,7 +41,7 @@ func Normalized(c *Context, text, name string) (string, error) {
 		}
 		out, text = form.AppendString(out, text[:end]), text[end:]
 		if len(out) > value.MaxTextBytes {
-			return "", outOfRange("the normalized text is longer than %d bytes", value.MaxTextBytes)
+			return "", outOfRange("the normalized string is longer than %d bytes", value.MaxTextBytes)
 		}
 		if err := c.Charge(2 * max(0, len(out)-before)); err != nil {
 			return "", err

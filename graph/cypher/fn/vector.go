@@ -57,7 +57,7 @@ func (c *Context) numbersOf(v value.Value, count int) ([]value.Value, error) {
 	}
 	text := strings.TrimSpace(v.Str())
 	if len(text) < 2 || text[0] != '[' || text[len(text)-1] != ']' {
-		return nil, fault(ArgumentError, InvalidArgumentValue, "vector() needs a text such as '[1, 2.5]'")
+		return nil, fault(ArgumentError, InvalidArgumentValue, "vector() needs a string such as '[1, 2.5]'")
 	}
 	text = text[1 : len(text)-1]
 	if found := 1 + strings.Count(text, ","); found != count {

@@ -17,7 +17,7 @@ func (p *parser) parenthesizedPath() *ast.PathPattern {
 	p.step()
 	path := p.path()
 	if path.Selector != nil || path.Shortest != ast.ShortestNone {
-		p.failAt(path.Start, detailSyntax, "a path selector or shortestPath cannot stand in parentheses", "")
+		p.failAt(path.Start, detailSyntax, "a path selector or shortestPath cannot be in parentheses", "")
 	}
 	if where := p.optionalWhere(); path.Where == nil {
 		path.Where = where

@@ -18,7 +18,7 @@ var refusals = map[string]refusal{
 	"COMMIT":   {"COMMIT", transactionHint},
 	"ROLLBACK": {"ROLLBACK", transactionHint},
 	"PERIODIC": {"PERIODIC COMMIT", "write USING PERIODIC COMMIT before LOAD CSV, or use CALL { … } IN TRANSACTIONS"},
-	"USING":    {"USING in this place", "a hint stands between the pattern of MATCH and WHERE, and USING PERIODIC COMMIT at the start of a query"},
+	"USING":    {"USING at this position", "a hint belongs between the pattern of MATCH and WHERE, and USING PERIODIC COMMIT at the start of a query"},
 }
 
 // schemaRefusals holds the words that are refused after CREATE, DROP and SHOW, with a hint.

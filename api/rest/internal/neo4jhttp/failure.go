@@ -56,7 +56,7 @@ func (x *Exchange) failureOf(err error) *failure {
 		}
 	}
 	if x.tx.applied {
-		f.Message = strings.TrimSuffix(f.Message, ".") + ". An earlier statement has committed by itself, and its changes stay"
+		f.Message = strings.TrimSuffix(f.Message, ".") + ". An earlier statement committed its own batches, and those changes are not rolled back"
 		if neostatus.Retried(f.Code) {
 			f.Code = neostatus.CodeOf(refusal.AnswerLost)
 		}
