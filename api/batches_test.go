@@ -78,7 +78,7 @@ func TestBatches_EndBetweenTwo(t *testing.T) {
 		apitest.WaitFor(t, "three batches", func() bool { return s.count(t, s.third, "Stuck") == []string{"[5]", "[10]"}[i] })
 		killed := time.Now()
 		for _, q := range listed(t, s.Cluster, n, 1) {
-			if err := n.Service.KillQuery(t.Context(), s.Operator(t, n), q.ID); err != nil {
+			if err := n.Service.Activity().Kill(t.Context(), s.Operator(t, n), q.ID); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -52,7 +52,7 @@ func TestColdTenant_RequestsEndWhileItLoads(t *testing.T) {
 	}
 	held := func(text string) func(context.Context, time.Duration) error {
 		return func(ctx context.Context, limit time.Duration) error {
-			tx, err := s.Hold(ctx, p, query.TxSpec{})
+			tx, err := s.Transactions().Hold(ctx, p, query.TxSpec{})
 			if err == nil {
 				defer func() { _ = tx.Rollback(ctx) }()
 				_, err = tx.Cypher(ctx, query.Request{Query: text, Timeout: limit}, &answer{})
@@ -74,15 +74,15 @@ func TestColdTenant_RequestsEndWhileItLoads(t *testing.T) {
 		cancel()
 	}
 	requests["a transaction over HTTP"] = func(ctx context.Context, _ time.Duration) error {
-		_, err := s.BeginTx(ctx, p, query.TxSpec{})
+		_, err := s.Transactions().Begin(ctx, p, query.TxSpec{})
 		return err
 	}
 	requests["an import"] = func(ctx context.Context, _ time.Duration) error {
-		_, err := s.ImportStep(ctx, query.Transfer{Principal: p}, step.Step{Data: new(step.Builder).Data(nil)})
+		_, err := s.Transfers().ImportStep(ctx, query.Transfer{Principal: p}, step.Step{Data: new(step.Builder).Data(nil)})
 		return err
 	}
 	requests["an export"] = func(ctx context.Context, _ time.Duration) error {
-		_, err := s.Export(ctx, query.Transfer{Principal: p}, export.Export{}, io.Discard)
+		_, err := s.Transfers().Export(ctx, query.Transfer{Principal: p}, export.Export{}, io.Discard)
 		return err
 	}
 	for name, request := range requests {

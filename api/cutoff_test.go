@@ -41,17 +41,20 @@ func TestService_CutOffFromTheOthers(t *testing.T) {
 		var all sync.WaitGroup
 		for what, call := range map[string]func(context.Context) error{
 			"a strong read": cypher("MATCH (n) RETURN count(n)"), "a write": cypher("CREATE (:A)"),
-			"a transaction": func(ctx context.Context) error { _, err := s.BeginTx(ctx, ann, query.TxSpec{}); return err },
-			"a database":    func(ctx context.Context) error { _, err := s.CreateDatabase(ctx, ann, "more", nil); return err },
+			"a transaction": func(ctx context.Context) error {
+				_, err := s.Transactions().Begin(ctx, ann, query.TxSpec{})
+				return err
+			},
+			"a database": func(ctx context.Context) error { _, err := s.CreateDatabase(ctx, ann, "more", nil); return err },
 			"a transaction's statement": func(ctx context.Context) error {
-				_, err := s.TxCypher(ctx, held.id, query.Request{Principal: ann, Query: "CREATE (:A)"}, &answer{})
+				_, err := s.Transactions().Cypher(ctx, held.id, query.Request{Principal: ann, Query: "CREATE (:A)"}, &answer{})
 				return err
 			},
 			"a transaction's commit": func(ctx context.Context) error {
-				_, err := s.CommitTx(ctx, ann, held.id, time.Now().UnixMilli())
+				_, err := s.Transactions().Commit(ctx, ann, held.id, time.Now().UnixMilli())
 				return err
 			},
-			"a transaction's rollback": func(ctx context.Context) error { return s.RollbackTx(ctx, ann, held.id) },
+			"a transaction's rollback": func(ctx context.Context) error { return s.Transactions().Rollback(ctx, ann, held.id) },
 			"who has less time": func(ctx context.Context) error {
 				hurried, cancel := context.WithTimeout(ctx, 20*time.Millisecond)
 				defer cancel()
@@ -80,7 +83,7 @@ func TestService_CutOffFromTheOthers(t *testing.T) {
 		}
 		all.Wait()
 		elsewhere := c.Leader(t).Raft.Self().ID + ".1"
-		wantCode(t, "the end of a text elsewhere", s.KillQuery(t.Context(), op, elsewhere), refusal.NotReady)
+		wantCode(t, "the end of a text elsewhere", s.Activity().Kill(t.Context(), op, elsewhere), refusal.NotReady)
 		apitest.WaitFor(t, "no more authorizing", func() bool { _, err := s.Authenticate(key); return code(err) == refusal.AuthStale })
 		unheard, _, err := tenancy.GenerateKey(tenancy.KeyLive, rand.Reader)
 		if err != nil {

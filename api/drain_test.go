@@ -134,8 +134,8 @@ func TestMembers_Leave(t *testing.T) {
 		e.must(via, (*api.Service).DrainMember, leader.Name)
 		apitest.WaitFor(t, "a transaction at the next leader", func() bool {
 			p := apitest.Authenticate(t, via, key)
-			next, err := via.Service.BeginTx(t.Context(), p, query.TxSpec{})
-			return err == nil && via.Service.RollbackTx(t.Context(), p, next.ID) == nil
+			next, err := via.Service.Transactions().Begin(t.Context(), p, query.TxSpec{})
+			return err == nil && via.Service.Transactions().Rollback(t.Context(), p, next.ID) == nil
 		})
 		if waited := time.Since(marked); waited < 3*time.Second {
 			t.Fatalf("leadership moved after %v, want at least 3s for the open transaction", waited)

@@ -82,7 +82,7 @@ func TestDrop_EndsWhatRuns(t *testing.T) {
 			r.what += " in a dropped " + one.what
 			endedWith(t, r, dropped, refusal.NotFound)
 		}
-		if err := leader.Service.KillQuery(t.Context(), c.Operator(t, leader), listed(t, c, leader, 1)[0].ID); err != nil {
+		if err := leader.Service.Activity().Kill(t.Context(), c.Operator(t, leader), listed(t, c, leader, 1)[0].ID); err != nil {
 			t.Fatal(err)
 		}
 		endedWith(t, survivor, time.Now(), refusal.QueryKilled)
@@ -101,7 +101,7 @@ func TestDrop_RefusesWhatIsOnItsWay(t *testing.T) {
 		}
 		_, err := askAs(s.follower, admitted, query.Request{Query: "CREATE (:Late)"})
 		wantCode(t, "a write", err, refusal.InvalidToken)
-		_, err = s.follower.Service.BeginTx(t.Context(), admitted, query.TxSpec{})
+		_, err = s.follower.Service.Transactions().Begin(t.Context(), admitted, query.TxSpec{})
 		wantCode(t, "a transaction", err, refusal.InvalidToken)
 	})
 }

@@ -22,7 +22,7 @@ func TestService_RefusesAtEveryDoorWhenTheMonthIsUsedUp(t *testing.T) {
 	account, key := c.Tenant(t, "ann")
 	n := c.Nodes[0]
 	s, ctx, ann := n.Service, t.Context(), apitest.Authenticate(t, n, key)
-	begun, err := s.BeginTx(ctx, ann, query.TxSpec{})
+	begun, err := s.Transactions().Begin(ctx, ann, query.TxSpec{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func TestService_RefusesAtEveryDoorWhenTheMonthIsUsedUp(t *testing.T) {
 	second := func(_ any, err error) error { return err }
 	request := query.Request{Principal: ann, Query: "RETURN 1 AS x", Route: "POST /tx/{id}", ArrivedMs: time.Now().UnixMilli()}
 	for what, err := range map[string]error{
-		"a statement": second(s.TxCypher(ctx, begun.ID, request, &answer{})), "a database": second(s.CreateDatabase(ctx, ann, "more", nil)),
+		"a statement": second(s.Transactions().Cypher(ctx, begun.ID, request, &answer{})), "a database": second(s.CreateDatabase(ctx, ann, "more", nil)),
 		"a database dropped": s.DropDatabase(ctx, ann, "held", nil), "a tool": second(s.ToolSchema(ctx, ann, "", nil)),
 	} {
 		var refused *refusal.Error
@@ -48,7 +48,7 @@ func TestService_RefusesAtEveryDoorWhenTheMonthIsUsedUp(t *testing.T) {
 			t.Errorf("%s: got %v, want QUOTA_EXCEEDED for requests_per_month with limit 1", what, err)
 		}
 	}
-	if err := s.RollbackTx(ctx, ann, begun.ID); err != nil {
+	if err := s.Transactions().Rollback(ctx, ann, begun.ID); err != nil {
 		t.Errorf("a rollback is free, but was refused: %v", err)
 	}
 	if _, err := s.Stats(ctx, ann, ""); err != nil {

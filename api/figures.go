@@ -95,7 +95,7 @@ func (s *Service) lockFigures() []Figure {
 		{Name: "nexus_lock_waits_total", Help: "Statements that had to wait for locks.", Counter: true, Value: float64(locks.Waits.Load())},
 		{Name: "nexus_lock_waits_expired_total", Help: "Statements that waited for the whole of transactions.lock_wait.", Counter: true, Value: float64(locks.Expired.Load())},
 		{Name: "nexus_lock_deadlocks_total", Help: "Transactions aborted to break a deadlock.", Counter: true, Value: float64(locks.Deadlocks.Load())},
-		{Name: "nexus_transaction_conflicts_total", Help: "Transactions aborted because data that they had read was changed.", Counter: true, Value: float64(s.Conflicts())},
+		{Name: "nexus_transaction_conflicts_total", Help: "Transactions aborted because data that they had read was changed.", Counter: true, Value: float64(s.Transactions().Conflicts())},
 	}
 }
 

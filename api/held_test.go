@@ -25,7 +25,7 @@ type connection struct {
 
 func (c connection) hold(spec query.TxSpec) *heldTx {
 	c.Helper()
-	held, err := c.at.Service.Hold(c.Context(), apitest.Authenticate(c, c.at, c.key), spec)
+	held, err := c.at.Service.Transactions().Hold(c.Context(), apitest.Authenticate(c, c.at, c.key), spec)
 	if err != nil {
 		c.Fatalf("hold a transaction: %v", err)
 	}
@@ -238,7 +238,7 @@ func heldReadsMuch(c connection, cluster *apitest.Cluster) {
 func heldRefusals(c connection, cluster *apitest.Cluster) {
 	h := c.hold(query.TxSpec{ReadOnly: true})
 	_, err := h.run("CREATE (:Page)")
-	wantSaid(c.T, "a write in a transaction that reads", err, refusal.BadRequest, "accepts no statement that writes")
+	wantSaid(c.T, "a write in a transaction that reads", err, refusal.BadRequest, "does not accept statements that write")
 	_, err = h.held.Cypher(c.Context(), query.Request{Query: pages, Database: "elsewhere"}, &answer{})
 	wantSaid(c.T, "another database", err, refusal.BadRequest, `the database "default"`)
 	h.mustRun(pages, "[2,3]")
@@ -246,7 +246,7 @@ func heldRefusals(c connection, cluster *apitest.Cluster) {
 	h = c.hold(query.TxSpec{Database: "elsewhere"})
 	_, err = h.run(pages)
 	wantCode(c.T, "a database that is not there", err, refusal.NotFound)
-	_, err = c.at.Service.Hold(c.Context(), apitest.Authenticate(c, c.at, c.key), query.TxSpec{Bookmark: "none"})
+	_, err = c.at.Service.Transactions().Hold(c.Context(), apitest.Authenticate(c, c.at, c.key), query.TxSpec{Bookmark: "none"})
 	wantCode(c.T, "no bookmark", err, refusal.BookmarkInvalid)
 }
 
@@ -371,14 +371,14 @@ func heldApart(c connection, cluster *apitest.Cluster) {
 		c.Errorf("before the commit: got %s, want [5,3]", got)
 	}
 	_, err := h.run(pages)
-	wantSaid(c.T, "another statement", err, refusal.BadRequest, "begin another one")
+	wantSaid(c.T, "another statement", err, refusal.BadRequest, "begin a new one")
 	if done := h.mustCommit(); done.Bookmark == "" {
 		c.Error("the commit has no bookmark")
 	}
 	h = c.hold(query.TxSpec{})
 	h.mustRun(pages, "[5,3]")
 	_, err = h.run(batches)
-	wantSaid(c.T, "batches after another statement", err, refusal.BadRequest, "must be the only one")
+	wantSaid(c.T, "batches after another statement", err, refusal.BadRequest, "must be the only statement")
 }
 
 // TestHeld_OutcomeAfterItsLeaderFell: the commit is on a majority when the leader fails without an answer. The node that the
@@ -437,6 +437,6 @@ func TestHeld_UnknownIsNotRetried(t *testing.T) {
 func TestHeld_WaitsForTheUpgrade(t *testing.T) {
 	c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelLargeWrites})
 	_, key := c.Tenant(t, "ann")
-	_, err := c.Nodes[0].Service.Hold(t.Context(), apitest.Authenticate(t, c.Nodes[0], key), query.TxSpec{})
+	_, err := c.Nodes[0].Service.Transactions().Hold(t.Context(), apitest.Authenticate(t, c.Nodes[0], key), query.TxSpec{})
 	wantSaid(t, "a held transaction before the upgrade is finished", err, refusal.NotReady, "upgrade finalize")
 }

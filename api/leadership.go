@@ -60,8 +60,8 @@ func (s *Service) followLeadership() {
 	s.stop = cancel
 	s.owned.Go(func() { s.buildIndexes(ctx) })
 	s.owned.Go(func() { s.foldLayers(ctx) })
-	s.owned.Go(func() { s.Engine.Watch(ctx) })
-	s.owned.Go(func() { s.Engine.EndAbandoned(ctx) })
+	s.owned.Go(func() { s.Activity().Watch(ctx) })
+	s.owned.Go(func() { s.Transactions().EndAbandoned(ctx) })
 	s.owned.Go(func() { s.warm(ctx) })
 	s.owned.Go(func() { s.ledger.Follow(ctx) })
 	s.owned.Go(func() { s.keepAuthFailures(ctx) })

@@ -69,11 +69,11 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 	held.mustCommit()
 
 	p, out := apitest.Authenticate(t, follower, key), &answer{}
-	open, err := follower.Service.BeginTx(t.Context(), p, query.TxSpec{})
+	open, err := follower.Service.Transactions().Begin(t.Context(), p, query.TxSpec{})
 	if err == nil {
-		_, err = follower.Service.TxCypher(t.Context(), open.ID, query.Request{Principal: p, Query: create, Uploads: upload("file:///a.csv", strings.NewReader("x"))}, out)
+		_, err = follower.Service.Transactions().Cypher(t.Context(), open.ID, query.Request{Principal: p, Query: create, Uploads: upload("file:///a.csv", strings.NewReader("x"))}, out)
 	}
-	if err != nil || out.text() != "[1]" || follower.Service.RollbackTx(t.Context(), p, open.ID) != nil {
+	if err != nil || out.text() != "[1]" || follower.Service.Transactions().Rollback(t.Context(), p, open.ID) != nil {
 		t.Errorf("an upload in a transaction: got %s, %v", out.text(), err)
 	}
 

@@ -32,7 +32,7 @@ func (c lockClient) single(ctx context.Context, text string, id int) error {
 
 // transact runs a statement for some ids in a row, in one transaction.
 func (c lockClient) transact(ctx context.Context, text string, id, statements int) error {
-	transaction, err := c.node.Service.Hold(ctx, c.principal, query.TxSpec{})
+	transaction, err := c.node.Service.Transactions().Hold(ctx, c.principal, query.TxSpec{})
 	for i := 0; i < statements && err == nil; i++ {
 		_, err = transaction.Cypher(ctx, c.request(text, id+i), &answer{})
 	}

@@ -248,7 +248,7 @@ func TestLocks_WhoDoesNotWait(t *testing.T) {
 			holder, plain := l.begin(raiseFirst, "[1]"), mustBegin(l.T, l.cluster, l.key, query.TxSpec{})
 			defer l.within(lock.DefaultWait / 2)()
 			plain.mustRun(l.T, raiseFirst, "[1]")
-			info, err := l.at.Service.BeginTx(l.Context(), apitest.Authenticate(l, l.at, l.key), query.TxSpec{Locks: true})
+			info, err := l.at.Service.Transactions().Begin(l.Context(), apitest.Authenticate(l, l.at, l.key), query.TxSpec{Locks: true})
 			if err != nil || !info.Locks {
 				l.Fatalf("begin with locks: got %+v and error %v", info, err)
 			}

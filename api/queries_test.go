@@ -38,7 +38,7 @@ func listed(t *testing.T, c *apitest.Cluster, asked *apitest.Node, count int) (l
 	apitest.WaitFor(t, "the queries listed", func() bool {
 		var missing []string
 		var err error
-		if list, missing, err = asked.Service.RunningQueries(t.Context(), operator); err != nil {
+		if list, missing, err = asked.Service.Activity().List(t.Context(), operator); err != nil {
 			t.Fatal(err)
 		}
 		running := 0
@@ -78,12 +78,12 @@ func TestQueries_AreListedAndKilledFromAnyNode(t *testing.T) {
 	if len(prints) != 2 || forwarded != 1 {
 		t.Errorf("got fingerprints %v and %d forwarded queries, want 2 and 1", prints, forwarded)
 	}
-	if _, _, err := follower.Service.RunningQueries(t.Context(), apitest.Authenticate(t, follower, key)); !isCode(err, refusal.FunctionNotAllowed) {
+	if _, _, err := follower.Service.Activity().List(t.Context(), apitest.Authenticate(t, follower, key)); !isCode(err, refusal.FunctionNotAllowed) {
 		t.Errorf("listing with a tenant's key: got %v, want FUNCTION_NOT_ALLOWED", err)
 	}
 	killed := time.Now()
 	for _, q := range list {
-		if err := follower.Service.KillQuery(t.Context(), operator, q.ID); err != nil {
+		if err := follower.Service.Activity().Kill(t.Context(), operator, q.ID); err != nil {
 			t.Errorf("kill %s: %v", q.ID, err)
 		}
 	}
@@ -91,7 +91,7 @@ func TestQueries_AreListedAndKilledFromAnyNode(t *testing.T) {
 		endedWith(t, r, killed, refusal.QueryKilled)
 	}
 	for _, id := range []string{list[0].ID, "x", "x.1", list[0].ID + "0"} {
-		if err := follower.Service.KillQuery(t.Context(), operator, id); !isCode(err, refusal.NotFound) {
+		if err := follower.Service.Activity().Kill(t.Context(), operator, id); !isCode(err, refusal.NotFound) {
 			t.Errorf("kill %s, which has ended: got %v, want NOT_FOUND", id, err)
 		}
 	}
@@ -155,7 +155,7 @@ func TestQueries_RefusesOneTooMany(t *testing.T) {
 	must(t, n, other, "RETURN 1 AS x")
 	for _, state := range []string{"waiting", "running"} {
 		killed := time.Now()
-		if err := n.Service.KillQuery(t.Context(), operator, queryIn(t, n, operator, state)); err != nil {
+		if err := n.Service.Activity().Kill(t.Context(), operator, queryIn(t, n, operator, state)); err != nil {
 			t.Errorf("kill the one %s: %v", state, err)
 		}
 		endedWith(t, under[state], killed, refusal.QueryKilled)
@@ -166,7 +166,7 @@ func TestQueries_RefusesOneTooMany(t *testing.T) {
 // queryIn returns the id of a query in a state, "" if there is none.
 func queryIn(t *testing.T, n *apitest.Node, operator tenancy.Principal, state string) string {
 	t.Helper()
-	list, _, err := n.Service.RunningQueries(t.Context(), operator)
+	list, _, err := n.Service.Activity().List(t.Context(), operator)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -226,16 +226,16 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 			if refused.Quota != one.quota || refused.Limit != one.limit {
 				t.Errorf("%s on %s: got %s %d (%s), want %s %d", one.what, n.Name, refused.Quota, refused.Limit, refused.Detail, one.quota, one.limit)
 			}
-			tx, err := n.Service.BeginTx(t.Context(), principal, query.TxSpec{})
+			tx, err := n.Service.Transactions().Begin(t.Context(), principal, query.TxSpec{})
 			if err != nil {
 				t.Fatal(err)
 			}
 			request.Principal = principal
-			_, err = n.Service.TxCypher(t.Context(), tx.ID, request, &answer{})
+			_, err = n.Service.Transactions().Cypher(t.Context(), tx.ID, request, &answer{})
 			if !errors.As(err, &refused) || refused.Code != refusal.QueryLimitExceeded || refused.Quota != one.quota || refused.Limit != one.limit {
 				t.Errorf("%s in a transaction on %s: got %v, want %s", one.what, n.Name, err, one.quota)
 			}
-			if err := n.Service.RollbackTx(t.Context(), principal, tx.ID); err != nil {
+			if err := n.Service.Transactions().Rollback(t.Context(), principal, tx.ID); err != nil {
 				t.Error(err)
 			}
 		}

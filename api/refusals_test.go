@@ -138,12 +138,12 @@ func sameWords(t *testing.T, c *apitest.Cluster, account tenancy.Account) {
 			"nobody to take back":         {second(s.UndrainMember(ctx, op, "n9")), refusal.NotFound},
 			"nobody to remove":            {second(s.RemoveMember(ctx, op, "n9")), refusal.NotFound},
 			"records, more than a page":   {second(s.AuditAll(ctx, op, api.AuditQuery{Limit: -1})), refusal.BadRequest},
-			"no query's id":               {s.KillQuery(ctx, op, "x"), refusal.NotFound},
+			"no query's id":               {s.Activity().Kill(ctx, op, "x"), refusal.NotFound},
 			"an import into no database":  {second(s.ImportTenant(ctx, op, api.Import{Tenant: id, Database: "No!"})), refusal.BadRequest},
 			"a piece for no database":     {second(s.ImportTenant(ctx, op, api.Import{Tenant: id, Database: "No!", Piece: &api.ImportPiece{}})), refusal.BadRequest},
-			"no query here":               {s.KillQuery(ctx, op, n.Raft.Self().ID+".99"), refusal.NotFound},
-			"no query there":              {s.KillQuery(ctx, op, leader.Raft.Self().ID+".99"), refusal.NotFound},
-			"no query to show":            {second(s.RunningQuery(ctx, op, "x.1")), refusal.NotFound},
+			"no query here":               {s.Activity().Kill(ctx, op, n.Raft.Self().ID+".99"), refusal.NotFound},
+			"no query there":              {s.Activity().Kill(ctx, op, leader.Raft.Self().ID+".99"), refusal.NotFound},
+			"no query to show":            {second(s.Activity().Get(ctx, op, "x.1")), refusal.NotFound},
 		} {
 			if got := code(one.err); got != one.want {
 				t.Errorf("%s on %s: got %v, want %s", what, n.Name, one.err, one.want)

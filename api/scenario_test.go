@@ -371,7 +371,7 @@ func TestScenario_ALeaderThatStoodStill(t *testing.T) {
 				return err
 			},
 			"a transaction": func(ctx context.Context) error {
-				_, err := s.leader.Service.BeginTx(ctx, p, query.TxSpec{})
+				_, err := s.leader.Service.Transactions().Begin(ctx, p, query.TxSpec{})
 				return err
 			},
 			"the end of a database": func(ctx context.Context) error { return s.leader.Service.DropDatabase(ctx, p, "newer", nil) },

@@ -31,15 +31,15 @@ func BenchmarkTransaction(b *testing.B) {
 	i := 0
 	for b.Loop() {
 		i++
-		begun, err := leader.Service.BeginTx(ctx, p, query.TxSpec{})
+		begun, err := leader.Service.Transactions().Begin(ctx, p, query.TxSpec{})
 		if err != nil {
 			b.Fatal(err)
 		}
 		text := fmt.Sprintf("MATCH (a:Account {id: %d}) MATCH (b:Account {id: %d}) SET a.balance = a.balance - 1, b.balance = b.balance + 1", i%1000, (i+7)%1000)
-		if _, err := leader.Service.TxCypher(ctx, begun.ID, query.Request{Principal: p, Query: text}, &answer{}); err != nil {
+		if _, err := leader.Service.Transactions().Cypher(ctx, begun.ID, query.Request{Principal: p, Query: text}, &answer{}); err != nil {
 			b.Fatal(err)
 		}
-		if _, err := leader.Service.CommitTx(ctx, p, begun.ID, time.Now().UnixMilli()); err != nil {
+		if _, err := leader.Service.Transactions().Commit(ctx, p, begun.ID, time.Now().UnixMilli()); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -88,7 +88,7 @@ func BenchmarkHeldTransaction(b *testing.B) {
 
 // holdOne runs a held transaction of one statement.
 func holdOne(ctx context.Context, n *apitest.Node, request query.Request) error {
-	transaction, err := n.Service.Hold(ctx, request.Principal, query.TxSpec{})
+	transaction, err := n.Service.Transactions().Hold(ctx, request.Principal, query.TxSpec{})
 	if err != nil {
 		return err
 	}

@@ -163,7 +163,7 @@ func holdAnywhere(c *apitest.Cluster, key string, at int, spec query.TxSpec) (st
 	if err != nil {
 		return nil, err
 	}
-	held, err := n.Service.Hold(context.Background(), p, spec)
+	held, err := n.Service.Transactions().Hold(context.Background(), p, spec)
 	return heldAt{held}, err
 }
 

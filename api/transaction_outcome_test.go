@@ -21,7 +21,7 @@ func commitWithin(n *apitest.Node, key, id string, most time.Duration) (query.Tx
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), most)
 	defer cancel()
-	return n.Service.CommitTx(ctx, p, id, time.Now().UnixMilli())
+	return n.Service.Transactions().Commit(ctx, p, id, time.Now().UnixMilli())
 }
 
 // TestTransactions_BehindAMachineThatHangs: the leader's machine applies nothing for a while, so its lane waits. A commit
@@ -39,7 +39,7 @@ func TestTransactions_BehindAMachineThatHangs(t *testing.T) {
 		defer leave()
 		left := make(chan error, 1)
 		go func() {
-			_, err := s.leader.Service.CommitTx(ctx, p, logged.id, time.Now().UnixMilli())
+			_, err := s.leader.Service.Transactions().Commit(ctx, p, logged.id, time.Now().UnixMilli())
 			left <- err
 		}()
 		apitest.WaitFor(t, "the commit on a majority", func() bool {
@@ -54,7 +54,7 @@ func TestTransactions_BehindAMachineThatHangs(t *testing.T) {
 			_, err := commitWithin(s.leader, s.key, logged.id, 50*time.Millisecond)
 			return code(err) == refusal.UnknownOutcome
 		})
-		wantSaid(t, "a rollback of what may be done", s.leader.Service.RollbackTx(t.Context(), p, logged.id), refusal.NotFound, "commit has begun")
+		wantSaid(t, "a rollback of what may be done", s.leader.Service.Transactions().Rollback(t.Context(), p, logged.id), refusal.NotFound, "commit has begun")
 		release()
 		if done := logged.mustCommit(t); !done.Replayed || done.Stats.NodesCreated != 1 {
 			t.Errorf("the first commit: got %+v, want a replay with 1 node created", done)
@@ -99,7 +99,7 @@ func TestTransactions_AtALeaderThatFell(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), hurry)
 		defer cancel()
-		_, err := s.leader.Service.TxCypher(ctx, open.id, query.Request{Principal: p, Query: "RETURN 1 AS x"}, &answer{})
+		_, err := s.leader.Service.Transactions().Cypher(ctx, open.id, query.Request{Principal: p, Query: "RETURN 1 AS x"}, &answer{})
 		wantCode(t, "a statement", err, refusal.NoLeader)
 		openEnds := commitLater(open.id)
 		apitest.WaitFor(t, "another leader", func() bool { // otherwise it may lead again and complete what is in its log
@@ -147,7 +147,7 @@ func TestTransactions_StatementWhoseAnswerIsLost(t *testing.T) {
 				go func() {
 					ctx, cancel := patient()
 					defer cancel()
-					_, err := s.follower.Service.TxCypher(ctx, open.id, request, &answer{})
+					_, err := s.follower.Service.Transactions().Cypher(ctx, open.id, request, &answer{})
 					lost <- err
 				}()
 				<-letter.Answered

@@ -90,7 +90,7 @@ func txDatabases(t *testing.T, c *apitest.Cluster, key string) {
 	}
 	s := mustBegin(t, c, key, query.TxSpec{Database: "other"})
 	n := s.node()
-	_, err = n.Service.TxCypher(t.Context(), s.id, query.Request{Principal: apitest.Authenticate(t, n, key), Query: look, Database: "default"}, &answer{})
+	_, err = n.Service.Transactions().Cypher(t.Context(), s.id, query.Request{Principal: apitest.Authenticate(t, n, key), Query: look, Database: "default"}, &answer{})
 	wantSaid(t, "a statement for another database", err, refusal.BadRequest, `the database "other"`)
 	s.mustRun(t, look, `["other",1]`)
 	if err := s.rollback(); err != nil {
@@ -187,7 +187,7 @@ func (s *session) stick(t *testing.T, leader *apitest.Node, text string) (vanish
 	p := apitest.Authenticate(t, leader, s.key)
 	var gone sync.WaitGroup
 	gone.Go(func() {
-		if _, err := leader.Service.TxCypher(ctx, s.id, query.Request{Principal: p, Query: text}, sink); err == nil {
+		if _, err := leader.Service.Transactions().Cypher(ctx, s.id, query.Request{Principal: p, Query: text}, sink); err == nil {
 			t.Error("a statement succeeded although its client was gone")
 		}
 	})
@@ -207,10 +207,10 @@ func txVanished(t *testing.T, c *apitest.Cluster, key string) {
 	vanish := s.stick(t, leader, "CREATE (d:Dropped) RETURN 1 AS x")
 	waiting, stop := context.WithTimeout(t.Context(), 30*time.Millisecond)
 	defer stop()
-	if _, err := leader.Service.CommitTx(waiting, p, s.id, time.Now().UnixMilli()); err == nil {
+	if _, err := leader.Service.Transactions().Commit(waiting, p, s.id, time.Now().UnixMilli()); err == nil {
 		t.Error("a commit succeeded during a running statement")
 	}
-	if err := leader.Service.RollbackTx(waiting, p, s.id); err == nil {
+	if err := leader.Service.Transactions().Rollback(waiting, p, s.id); err == nil {
 		t.Error("a rollback succeeded during a running statement")
 	}
 	vanish()
@@ -253,7 +253,7 @@ func TestTransactions_BeginWhoseAnswerIsLost(t *testing.T) {
 		go func() {
 			ctx, cancel := patient()
 			defer cancel()
-			_, err := s.follower.Service.BeginTx(ctx, p, query.TxSpec{})
+			_, err := s.follower.Service.Transactions().Begin(ctx, p, query.TxSpec{})
 			done <- err
 		}()
 		<-letter.Answered
@@ -272,7 +272,7 @@ func txSteps(t *testing.T, c *apitest.Cluster, key string) {
 	answers := make(chan error, all)
 	for range all {
 		go func() {
-			_, err := leader.Service.TxCypher(t.Context(), s.id, query.Request{Principal: p, Query: "RETURN 1 AS x"}, &answer{})
+			_, err := leader.Service.Transactions().Cypher(t.Context(), s.id, query.Request{Principal: p, Query: "RETURN 1 AS x"}, &answer{})
 			answers <- err
 		}()
 	}

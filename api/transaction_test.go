@@ -39,7 +39,7 @@ func begin(c *apitest.Cluster, key string, at int, spec query.TxSpec) (*session,
 	}
 	ctx, cancel := patient()
 	defer cancel()
-	info, err := n.Service.BeginTx(ctx, p, spec)
+	info, err := n.Service.Transactions().Begin(ctx, p, spec)
 	s.id = info.ID
 	return s, err
 }
@@ -53,7 +53,7 @@ func (s *session) run(text string) (string, error) {
 	ctx, cancel := patient()
 	defer cancel()
 	out := &answer{}
-	_, err = n.Service.TxCypher(ctx, s.id, query.Request{Principal: p, Query: text}, out)
+	_, err = n.Service.Transactions().Cypher(ctx, s.id, query.Request{Principal: p, Query: text}, out)
 	return out.text(), err
 }
 
@@ -65,7 +65,7 @@ func (s *session) commit() (query.TxCommit, error) {
 	}
 	ctx, cancel := patient()
 	defer cancel()
-	return n.Service.CommitTx(ctx, p, s.id, time.Now().UnixMilli())
+	return n.Service.Transactions().Commit(ctx, p, s.id, time.Now().UnixMilli())
 }
 
 func (s *session) rollback() error {
@@ -76,7 +76,7 @@ func (s *session) rollback() error {
 	}
 	ctx, cancel := patient()
 	defer cancel()
-	return n.Service.RollbackTx(ctx, p, s.id)
+	return n.Service.Transactions().Rollback(ctx, p, s.id)
 }
 
 // mustBegin, mustRun and mustCommit fail the test if the step is refused.
@@ -202,7 +202,7 @@ func TestKill_LeavesTheTransactionOpen(t *testing.T) {
 		_, err := s.run(endless + counted)
 		ended <- err
 	}()
-	wantCode(t, "the kill", n.Service.KillQuery(t.Context(), c.Operator(t, n), listed(t, c, n, 1)[0].ID), "")
+	wantCode(t, "the kill", n.Service.Activity().Kill(t.Context(), c.Operator(t, n), listed(t, c, n, 1)[0].ID), "")
 	wantCode(t, "the statement", <-ended, refusal.QueryKilled)
 	if done := s.mustCommit(t); done.Stats.NodesCreated != 1 {
 		t.Errorf("got commit %+v, want 1 node created", done)
@@ -246,7 +246,7 @@ func txRefusals(t *testing.T, c *apitest.Cluster, key string) {
 	}
 	n := s.node()
 	request := query.Request{Principal: apitest.Authenticate(t, n, key), Query: "CREATE (:N)", IdempotencyKey: "once"}
-	_, err := n.Service.TxCypher(t.Context(), s.id, request, &answer{})
+	_, err := n.Service.Transactions().Cypher(t.Context(), s.id, request, &answer{})
 	wantSaid(t, "a key of a statement", err, refusal.BadRequest, "the commit can be sent again")
 	s.mustRun(t, "CREATE (:N)", "")
 	_, err = s.run("CREATE INDEX FOR (n:N) ON (n.x)")
@@ -512,7 +512,7 @@ func TestTransactions_CommitWhoseAnswerIsLost(t *testing.T) {
 		p := apitest.Authenticate(t, leader, key)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		_, err := leader.Service.CommitTx(ctx, p, s.id, time.Now().UnixMilli())
+		_, err := leader.Service.Transactions().Commit(ctx, p, s.id, time.Now().UnixMilli())
 		if code(err) != refusal.UnknownOutcome {
 			t.Fatalf("a commit that is not applied in time: got %v, want UNKNOWN_OUTCOME", err)
 		}
@@ -530,7 +530,7 @@ func TestTransactions_CommitWhoseAnswerIsLost(t *testing.T) {
 		p = apitest.Authenticate(t, next, key)
 		ctx, cancel = patient()
 		defer cancel()
-		done, err := next.Service.CommitTx(ctx, p, s.id, time.Now().UnixMilli())
+		done, err := next.Service.Transactions().Commit(ctx, p, s.id, time.Now().UnixMilli())
 		if err != nil || !done.Replayed || done.Stats.NodesCreated != 1 {
 			t.Errorf("a repeated commit on another node: got %+v and error %v, want a replay with 1 node created", done, err)
 		}
@@ -540,7 +540,7 @@ func TestTransactions_CommitWhoseAnswerIsLost(t *testing.T) {
 		c.Links.Heal(leader.Name)
 		release()
 		p = apitest.Authenticate(t, leader, key)
-		if done, err := leader.Service.CommitTx(ctx, p, s.id, time.Now().UnixMilli()); err != nil || !done.Replayed {
+		if done, err := leader.Service.Transactions().Commit(ctx, p, s.id, time.Now().UnixMilli()); err != nil || !done.Replayed {
 			t.Errorf("a repeated commit on the old leader: got %+v and error %v, want a replay", done, err)
 		}
 	})

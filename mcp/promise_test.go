@@ -41,7 +41,7 @@ func TestReadCypher_NeverWrites(t *testing.T) {
 	if after := w.digests(); after != before {
 		t.Error("read_cypher changed data")
 	}
-	if c := w.call(reader, "read_cypher", `{"query":"CREATE (:Bad)"}`); !strings.Contains(c.text, "Only a query that reads") {
+	if c := w.call(reader, "read_cypher", `{"query":"CREATE (:Bad)"}`); !strings.Contains(c.text, "Only read-only queries") {
 		t.Errorf("the error does not give the reason: %s", c.text)
 	}
 	if _, list := w.message(reader, "tools/list", map[string]any{}); strings.Count(list, `"inputSchema"`) != 2 {

@@ -65,7 +65,7 @@ func (s *session) begin(f []value.Value) error {
 		opened.ends = time.Now().Add(options.timeout)
 	}
 	err = s.during(func(ctx context.Context) (err error) {
-		opened.held, err = service.Hold(ctx, s.principal, query.TxSpec{
+		opened.held, err = service.Transactions().Hold(ctx, s.principal, query.TxSpec{
 			Database: options.database, ReadOnly: options.readOnly, Bookmark: newest, Idle: tx.MaxIdle,
 		})
 		return err

@@ -17,7 +17,7 @@ func TestCommit_AfterTheTimeoutFailsOnlyIfItRollsBack(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.cluster.Nodes[0]
 	for text, rolledBack := range map[string]bool{"CREATE ()": true, "CALL () { CREATE () } IN TRANSACTIONS": false} {
-		held, err := n.Service.Hold(w.context, apitest.Authenticate(t, n, w.key), query.TxSpec{})
+		held, err := n.Service.Transactions().Hold(w.context, apitest.Authenticate(t, n, w.key), query.TxSpec{})
 		if err == nil {
 			_, err = held.Cypher(w.context, query.Request{Query: text}, noRows{})
 		}

@@ -11,6 +11,8 @@ import (
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/internal/relay"
+	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
@@ -19,25 +21,21 @@ import (
 	"github.com/hivellm/nexus/raft/peer"
 )
 
-// batches commits what a query with CALL { … } IN TRANSACTIONS writes: each batch is a write of its own in the lane. The rows
-// come from one version, and the query runs on the leader from its beginning to its end.
+// batches commits the writes of a query with CALL { … } IN TRANSACTIONS. Each batch is a separate write in the lane. The outer
+// query reads one version, and runs on the leader from start to finish.
 type batches struct {
 	engine *Engine
 	ctx    context.Context
-	run    *run
+	run    *statement.Run
 	term   uint64
-	// newest is the version after the last batch, and index its bookmark's.
+	// newest is the version after the last batch, and index is its log index.
 	newest fsm.Pinned
 	index  uint64
-	count  uint64 // of the batches that were committed
+	count  uint64 // batches committed
 }
 
-// batchPatience is how long the outcome of a batch is waited for once the query's time is over. A node that has forwarded the
-// query waits for answerGrace.
-const batchPatience = answerGrace / 2
-
 // writeInBatches runs a query with CALL { … } IN TRANSACTIONS on this node, which leads term.
-func (e *Engine) writeInBatches(ctx context.Context, r *run, term uint64, sink Sink) (Summary, error) {
+func (e *Engine) writeInBatches(ctx context.Context, r *statement.Run, term uint64, sink Sink) (Summary, error) {
 	index, err := e.leader.Confirm(ctx, term)
 	if err != nil {
 		return Summary{}, err
@@ -45,7 +43,7 @@ func (e *Engine) writeInBatches(ctx context.Context, r *run, term uint64, sink S
 	if err := e.node.WaitApplied(ctx, index); err != nil {
 		return Summary{}, err
 	}
-	place := r.place()
+	place := r.Place()
 	base, err := e.machine.Writable(ctx, place.Tenant, place.Database, graph.NeedConstraints)
 	if err != nil {
 		return Summary{}, err
@@ -53,10 +51,10 @@ func (e *Engine) writeInBatches(ctx context.Context, r *run, term uint64, sink S
 	defer base.Release()
 	b := &batches{engine: e, ctx: ctx, run: r, term: term, index: max(index, base.Index)}
 	defer func() { b.newest.Release() }()
-	rows, began := lane.NewHeld(r.request.Format.AppendRow, r.options.Limits.MaxMemoryBytes), time.Now()
-	summary, err := cypher.Transact(ctx, r.query, base.Graph, r.options, b, rows)
+	rows, began := lane.NewRowBuffer(r.Input.Format.AppendRow, r.Options.Limits.MaxMemoryBytes), time.Now()
+	summary, err := cypher.Transact(ctx, r.Query, base.Graph, r.Options, b, rows)
 	if err != nil {
-		return Summary{}, b.after(r.endCause(ctx, err))
+		return Summary{}, b.after(r.EndCause(ctx, err))
 	}
 	result := rows.Result()
 	result.Summary, result.Index, result.Compute = summary, b.index, time.Since(began)
@@ -71,18 +69,18 @@ func (e *Engine) writeInBatches(ctx context.Context, r *run, term uint64, sink S
 func (b *batches) Commit(write func(d *graph.Draft) error) (name string, g *graph.Graph, err error) {
 	id := leader.NewRequestID()
 	name = hex.EncodeToString(id[:])
-	b.run.running.Set(running.Waiting)
+	b.run.Running.Set(running.Waiting)
 	result, err := b.engine.runInLane(b.ctx, b.run, b.term, &lane.Job{
 		Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 			return cypher.Summary{}, write(draft)
 		},
-		Request: id, Wrote: b.run.running.Wrote, NewIDs: true, Patience: batchPatience, Waiter: b.run.running,
+		Request: id, Wrote: b.run.Running.Wrote, NewIDs: true, Patience: relay.OutcomeWait, Waiter: b.run.Running,
 	})
 	if err != nil {
 		return name, nil, b.failed(err)
 	}
 	b.count, b.index = b.count+1, result.Index
-	place := b.run.place()
+	place := b.run.Place()
 	newest, err := b.engine.machine.Pin(context.WithoutCancel(b.ctx), place.Tenant, place.Database) // it is in memory
 	if err != nil {
 		return name, nil, err
@@ -92,7 +90,7 @@ func (b *batches) Commit(write func(d *graph.Draft) error) (name string, g *grap
 	return name, newest.Graph, nil
 }
 
-// batchCodes are the codes of errors that concern a batch alone, so that the next one may be written.
+// batchCodes are the codes of errors that affect only one batch, so that the next one may still be written.
 var batchCodes = []refusal.Code{
 	refusal.QuerySyntax, refusal.QuerySemantic, refusal.QueryType, refusal.ConstraintViolation, refusal.AlreadyExists, refusal.StorageQuotaExceeded,
 }
@@ -104,7 +102,7 @@ func (b *batches) failed(err error) error {
 	return &cypher.BatchError{Cause: err, Message: b.engine.Explain(err).Detail}
 }
 
-// after adds to an error how many batches were committed before it. Without any, the query had no effect, and may run again.
+// after adds the number of committed batches to an error. If there are none, the query had no effect and may be retried.
 func (b *batches) after(err error) error {
 	if b.count == 0 {
 		return err
@@ -112,16 +110,16 @@ func (b *batches) after(err error) error {
 	return b.engine.Explain(err).AfterBatches(b.count)
 }
 
-// forwardBatches sends a query with CALL { … } IN TRANSACTIONS to the leader. If the answer is lost, nobody knows how many
-// batches were committed.
-func (e *Engine) forwardBatches(ctx context.Context, r *run, id fsm.RequestID, node string, term uint64, sink Sink) (Summary, error) {
+// forwardBatches sends a query with CALL { … } IN TRANSACTIONS to the leader. If the response is lost, the number of committed
+// batches is unknown.
+func (e *Engine) forwardBatches(ctx context.Context, r *statement.Run, id fsm.RequestID, node string, term uint64, sink Sink) (Summary, error) {
 	request, err := encodeHop(r, id, term, remaining(ctx))
 	if err != nil {
 		return Summary{}, fmt.Errorf("encode a forwarded write: %w", err)
 	}
-	defer r.running.Set(running.Waiting)
-	r.running.Set(running.Elsewhere)
-	ctx, giveUp := pastDeadline(ctx)
+	defer r.Running.Set(running.Waiting)
+	r.Running.Set(running.Elsewhere)
+	ctx, giveUp := withResponseGrace(ctx)
 	defer giveUp()
 	end, err := forward.Do(ctx, e.node, node, MethodCypher, request, sink)
 	var failure *forward.Failure
@@ -129,7 +127,7 @@ func (e *Engine) forwardBatches(ctx context.Context, r *run, id fsm.RequestID, n
 	case err == nil:
 		return decodeSummary(end)
 	case errors.As(err, &failure):
-		return Summary{}, remoteFailure(err)
+		return Summary{}, relay.RemoteError(err)
 	case errors.Is(err, peer.ErrNotTaken):
 		return Summary{}, leader.ErrNotTaken
 	}

@@ -1,21 +1,27 @@
-// Package query runs Cypher for admitted principals.
+// Package query runs Cypher for authenticated principals. Engine executes auto-commit queries itself:
 //
-//	Engine.Cypher      prepare → charge → read or write
-//	 ├ prepare         parses, authorizes what the plan needs, finds the database, sets limits, waits for a place
-//	 ├ read            consistency (strong, bookmark, local) → an immutable version → rows
-//	 ├ write           the leader's lane: here, or one hop away in the term that it is meant for (forward.go, serve.go)
-//	 ├ batches.go      CALL { … } IN TRANSACTIONS: many writes in the lane, while the query runs on the leader
-//	 └ files.go        LOAD CSV: the node that was asked copies the files to its disk, the leader copies them from there
-//	Engine.BeginTx     … TxCypher, CommitTx, RollbackTx: each step runs on the node that holds the transaction; a commit joins
-//	                   the lane's next batch, and its outcome comes from the machine (R14)
-//	Engine.Ingest      files → steps, each a write like any other (step.go); Export writes a version as a file
-//	Engine.KillQuery   ends a query on any node; RunningQueries lists them
+//	Engine.Cypher   prepare → charge → read or write (cypher.go)
+//	 ├ read.go      consistency level (strong, bookmark, local) → an immutable version → rows
+//	 ├ write.go     runs in the database's lane on the leader
+//	 ├ batches.go   CALL { … } IN TRANSACTIONS: the query runs on the leader, and each batch is one write in the lane
+//	 └ forward.go   sends a write, or a read that this node cannot serve, to the leader; serve.go receives it
 //
-// To add a field to a query, extend Request, the door that reads it (api/rest/cypher.go), and, if the leader needs it,
-// HopMore in forward.go, which nodes of the previous release ignore.
+// It also creates the components in internal/, none of which imports this package:
 //
-// Invariants: a request's tenant comes from its principal and nothing else. A write that may have been applied is never
-// answered as one that failed. Nothing runs that the leader did not authorize itself.
+//	transaction   explicit transactions (Engine.Transactions)
+//	bulk          imports and exports (Engine.Transfers)
+//	activity      listing and killing queries on all nodes (Engine.Activity)
+//	statement     the plan cache; parsing, authorization, limits and admission of any statement
+//	consistency   read indexes and bookmarks
+//	loadcsv       the files of LOAD CSV
+//	relay         encodings and timeouts shared by all forwarded calls
 //
-// It knows nothing of HTTP, MCP or Bolt, and never touches the store's bytes.
+// To add a field to a query, extend statement.Request, the frontend that reads it (api/rest/cypher.go), and, if the leader needs
+// it, HopMore in forward.go, which nodes of the previous release ignore.
+//
+// Invariants: a request's tenant comes from its principal and nothing else. A write that may have been applied is never reported
+// as failed. The leader authorizes every forwarded request again.
+//
+// The package implements no client protocol: it knows a frontend only by the row format that it requests. It never accesses the
+// store directly.
 package query

@@ -2,26 +2,26 @@ package query
 
 import (
 	"context"
-	"sync/atomic"
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/bookmark"
-	"github.com/hivellm/nexus/api/internal/staging"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/query/internal/activity"
+	"github.com/hivellm/nexus/api/query/internal/bulk"
+	"github.com/hivellm/nexus/api/query/internal/consistency"
+	"github.com/hivellm/nexus/api/query/internal/loadcsv"
+	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/query/internal/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
 )
-
-// planCacheBytes bounds the cache of prepared queries, which holds texts and plans but no data.
-const planCacheBytes = 64 << 20
 
 // Config holds what an engine depends on. All fields are required.
 type Config struct {
@@ -31,7 +31,7 @@ type Config struct {
 	Gate    *admission.Gate
 	Group   *members.Group
 	Lanes   *lane.Lanes
-	Txs     *tx.Table // those of the term that this node leads
+	Txs     *tx.Table // transactions of the term that this node leads
 	Reads   *tx.Table // held transactions that have only read, on this node
 	Running *running.Table
 	Sealer  *bookmark.Sealer
@@ -52,7 +52,7 @@ type Databases interface {
 	DropDatabase(ctx context.Context, p tenancy.Principal, name string, charged *admission.Charge) error
 }
 
-// Engine runs queries. It is safe for concurrent use.
+// Engine runs auto-commit queries, and gives access to transactions, transfers and running queries. It is safe for concurrent use.
 type Engine struct {
 	*refusal.Explainer
 	machine      *fsm.Machine
@@ -61,54 +61,67 @@ type Engine struct {
 	gate         *admission.Gate
 	group        *members.Group
 	lanes        *lane.Lanes
-	txs          *tx.Table
-	reads        *tx.Table
-	held         atomic.Uint64 // numbers the transactions in reads
-	conflicts    atomic.Uint64
-	abandoned    chan abandoned
-	txIDs        *tx.Sealer
 	running      *running.Table
-	sealer       *bookmark.Sealer
-	plans        *cypher.Cache
-	maxStaleness time.Duration
 	databases    Databases
-	staging      *staging.Store
-	offered      offeredFiles
-	// fingerprintKey keys the hashes that identify query texts without revealing them.
-	fingerprintKey []byte
+	maxStaleness time.Duration
+
+	preparer     *statement.Preparer
+	consistency  *consistency.Resolver
+	files        *loadcsv.Store
+	steps        *bulk.StepWriter
+	activity     *Activity
+	transactions *Transactions
+	transfers    *Transfers
 }
 
-// New returns an engine and registers its calls.
+// New returns an engine and registers its peer methods. The caller must run Activity().Watch and Transactions().EndAbandoned.
 func New(c Config) (*Engine, error) {
 	ids, err := tx.NewSealer(c.Secret, c.ClusterID)
 	if err != nil {
 		return nil, err
 	}
-	e := &Engine{
-		Explainer: c.Explainer, machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, group: c.Group, lanes: c.Lanes,
-		txs: c.Txs, reads: c.Reads, abandoned: make(chan abandoned, maxAbandoned), txIDs: ids, running: c.Running, sealer: c.Sealer, plans: cypher.NewCache(planCacheBytes),
-		maxStaleness: c.MaxStaleness, databases: c.Databases, fingerprintKey: fingerprintKey(c.Secret),
-	}
-	if e.staging, err = staging.NewStore(c.Files, e.checkOwnDisk); err != nil {
+	files, err := loadcsv.NewStore(loadcsv.Config{Settings: c.Files, Node: c.Node, Gate: c.Gate, Running: c.Running, Explainer: c.Explainer})
+	if err != nil {
 		return nil, err
 	}
-	c.Node.HandleStream(methodFile, tenancy.FunctionPeerForward, e.serveFile)
+	e := &Engine{
+		Explainer: c.Explainer, machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, group: c.Group, lanes: c.Lanes,
+		running: c.Running, databases: c.Databases, maxStaleness: c.MaxStaleness, files: files,
+		consistency: consistency.New(c.Machine, c.Node, c.Leader, c.Sealer),
+	}
+	e.activity = activity.New(activity.Config{
+		Machine: c.Machine, Node: c.Node, Gate: c.Gate, Running: c.Running, Txs: c.Txs, Explainer: c.Explainer, Secret: c.Secret,
+	})
+	e.preparer = statement.NewPreparer(statement.Config{
+		Machine: c.Machine, Node: c.Node, Leader: c.Leader, Gate: c.Gate, Running: c.Running, Activity: e.activity, Files: files,
+	})
+	e.steps = bulk.NewStepWriter(c.Machine, c.Lanes, e.preparer)
+	e.transfers = bulk.New(bulk.Config{
+		Machine: c.Machine, Gate: c.Gate, Running: c.Running, Activity: e.activity, Preparer: e.preparer, Explainer: c.Explainer,
+		Query: e.Cypher, Write: e.write,
+	})
+	e.transactions = transaction.New(transaction.Config{
+		Machine: c.Machine, Node: c.Node, Leader: c.Leader, Gate: c.Gate, Group: c.Group, Lanes: c.Lanes, Txs: c.Txs, Reads: c.Reads,
+		IDs: ids, Running: c.Running, Preparer: e.preparer, Consistency: e.consistency, Activity: e.activity, Files: files,
+		Explainer: c.Explainer, AutoCommit: e,
+	})
 	c.Node.HandleStream(MethodCypher, tenancy.FunctionPeerForward, e.serveCypher)
-	c.Node.HandleStream(MethodTx, tenancy.FunctionPeerForward, e.serveTx)
-	c.Node.HandleCall(methodQueries, tenancy.FunctionPeerQuery, e.serveQueries)
-	c.Node.HandleCall(methodTransactions, tenancy.FunctionPeerQuery, e.serveTransactions)
-	e.serveKills(byOperator)
-	e.serveKills(byOwnKey)
 	return e, nil
 }
 
-// checkOwnDisk returns an error while this node's disk is short of space.
-func (e *Engine) checkOwnDisk() error {
-	if e.node.DiskState().Short() {
-		return e.node.CheckDisks()
-	}
-	return nil
-}
+// Transactions returns the component that runs explicit transactions.
+func (e *Engine) Transactions() *Transactions { return e.transactions }
+
+// Transfers returns the component that runs imports and exports.
+func (e *Engine) Transfers() *Transfers { return e.transfers }
+
+// Activity returns the component that lists and kills the queries in progress.
+func (e *Engine) Activity() *Activity { return e.activity }
 
 // Plans returns the number of prepared queries in the cache.
-func (e *Engine) Plans() int { return e.plans.Len() }
+func (e *Engine) Plans() int { return e.preparer.CachedPlans() }
+
+// Load starts to account for the memory and processor time that a request uses outside of its query. The caller must release it.
+func (e *Engine) Load(ctx context.Context, p tenancy.Principal) *running.Load {
+	return e.running.Load(ctx, p.Tenant())
+}

@@ -5,21 +5,19 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/internal/consistency"
+	"github.com/hivellm/nexus/api/query/internal/relay"
+	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/tenancy"
 )
 
-// followerPatience is how long a follower waits for its own machine before the leader serves the read (R4).
-const followerPatience = 5 * time.Millisecond
-
-// read runs a query that changes nothing. Reads never use the log.
-func (e *Engine) read(ctx context.Context, r *run, sink Sink) (Summary, error) {
-	level := r.level()
+// read runs a read-only query. Reads never go through the log.
+func (e *Engine) read(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
+	level := r.Consistency()
 	summary := Summary{Consistency: level, Node: e.node.Self().Name}
 	var index uint64
 	var err error
@@ -27,7 +25,7 @@ func (e *Engine) read(ctx context.Context, r *run, sink Sink) (Summary, error) {
 	case Strong:
 		return e.readStrong(ctx, r, summary, sink)
 	case AtBookmark:
-		index, err = e.bookmarkIndex(ctx, r)
+		index, err = e.consistency.WaitBookmark(ctx, r.Input.Principal.Tenant(), r.Input.Bookmark)
 	case Local:
 		summary.Staleness, err = e.localStaleness(r)
 		index = e.machine.Applied()
@@ -38,27 +36,26 @@ func (e *Engine) read(ctx context.Context, r *run, sink Sink) (Summary, error) {
 	return e.evaluate(ctx, r, index, summary, sink)
 }
 
-// readStrong reads on this node if its machine has caught up. A follower that is behind, or whose copy of the database is
-// damaged (R18), has the leader serve the read. If the leader is lost before anything was sent, the read is retried, which
-// is safe.
-func (e *Engine) readStrong(ctx context.Context, r *run, summary Summary, sink Sink) (Summary, error) {
+// readStrong reads on this node if its state machine has caught up. A follower that lags, or whose copy of the database is
+// damaged (R18), has the leader serve the read. If the leader is lost before anything was sent to the client, the read is retried.
+func (e *Engine) readStrong(ctx context.Context, r *statement.Run, summary Summary, sink Sink) (Summary, error) {
 	for again := leader.NewAttempts(ctx); ; {
-		index, here, err := e.strongIndex(ctx)
+		index, local, err := e.consistency.StrongIndex(ctx)
 		if err != nil {
 			return Summary{}, err
 		}
-		if here {
-			if err := e.checkStillAllowed(e.machine.Registry(), r.spec()); err != nil {
+		if local {
+			if err := e.activity.Recheck(r.Spec()); err != nil {
 				return Summary{}, err
 			}
 			served, err := e.evaluate(ctx, r, index, summary, sink)
-			if !servedElsewhere(err) || e.leader.Term() != 0 {
+			if !consistency.IsLocalFailure(err) || e.leader.Term() != 0 {
 				return served, err
 			} // nothing was sent yet: the leader serves the read
 		}
-		answered := &startSink{Sink: sink}
-		served, err := e.forwardRead(ctx, r, answered)
-		if !errors.Is(err, leader.ErrNotTaken) || answered.hasStarted() {
+		guarded := &relay.GuardedSink{Sink: sink}
+		served, err := e.forwardRead(ctx, r, guarded)
+		if !errors.Is(err, leader.ErrNotTaken) || guarded.Started() {
 			return served, err
 		}
 		if !again.Pause() {
@@ -67,29 +64,22 @@ func (e *Engine) readStrong(ctx context.Context, r *run, summary Summary, sink S
 	}
 }
 
-// servedElsewhere reports whether a read failed because of this node's own copy or memory, so that another node may serve
-// it.
-func servedElsewhere(err error) bool {
-	_, tooBig := errors.AsType[*fsm.TooBigError](err)
-	return tooBig || errors.Is(err, fsm.ErrDamaged) || errors.Is(err, fsm.ErrMemoryFull)
-}
-
 // evaluate runs the query on this node's applied version, which is at least as new as index.
-func (e *Engine) evaluate(ctx context.Context, r *run, index uint64, summary Summary, sink Sink) (Summary, error) {
+func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, summary Summary, sink Sink) (Summary, error) {
 	pinned, err := e.pin(ctx, r)
 	if err != nil {
 		return Summary{}, err
 	}
 	defer func() { pinned.Release() }()
-	rows, began := newRowSink(sink, r.request.Format), time.Now()
-	rows.keeps = e.keeper(r)
-	done, err := cypher.Read(ctx, r.query, pinned.Graph, r.options, rows)
-	if errors.Is(err, graph.ErrBuilding) && !rows.begun { // it searches in an index that this node will have soon
+	rows, began := statement.NewRowSink(sink, r.Input.Format), time.Now()
+	rows.ChargeVersionTo(r, e.machine)
+	done, err := cypher.Read(ctx, r.Query, pinned.Graph, r.Options, rows)
+	if errors.Is(err, graph.ErrBuilding) && !rows.Started() { // the query needs an index that this node is still building
 		pinned.Release()
-		if pinned, err = e.machine.Writable(ctx, r.request.Principal.Tenant(), r.database.Number, graph.NeedAll); err != nil {
+		if pinned, err = e.machine.Writable(ctx, r.Input.Principal.Tenant(), r.Database.Number, graph.NeedAll); err != nil {
 			return Summary{}, err
 		}
-		done, err = cypher.Read(ctx, r.query, pinned.Graph, r.options, rows)
+		done, err = cypher.Read(ctx, r.Query, pinned.Graph, r.Options, rows)
 	}
 	if enough, ok := errors.AsType[*EnoughError](err); ok {
 		done.Rows = enough.Rows
@@ -98,69 +88,25 @@ func (e *Engine) evaluate(ctx context.Context, r *run, index uint64, summary Sum
 	}
 	summary.Rows, summary.Compute = done.Rows, time.Since(began)
 	summary.Stats, summary.Notifications, summary.Plan = done.Stats, done.Notifications, done.Plan
-	summary.Bookmark = e.sealer.Seal(r.request.Principal.Tenant(), bookmark.Position{Epoch: e.machine.Epoch(), Index: max(index, pinned.Index)})
+	summary.Bookmark = e.consistency.Bookmark(r.Input.Principal.Tenant(), max(index, pinned.Index))
 	summary.Leader = e.leader.Name()
 	return summary, nil
 }
 
-// level returns the consistency of a read. A bookmark implies its own level.
-func (r *run) level() Consistency {
-	switch {
-	case r.request.Consistency != "":
-		return r.request.Consistency
-	case r.request.Bookmark != "":
-		return AtBookmark
+// pin returns the version that a run reads.
+func (e *Engine) pin(ctx context.Context, r *statement.Run) (fsm.Pinned, error) {
+	if r.System {
+		return fsm.Pinned{Graph: graph.Empty()}, nil
 	}
-	return Strong
+	return e.machine.Pin(ctx, r.Input.Principal.Tenant(), r.Database.Number)
 }
 
-// strongIndex gets the read index and waits until this node's machine has applied it. here is false if this follower is
-// behind and the leader should serve the read.
-func (e *Engine) strongIndex(ctx context.Context) (index uint64, here bool, err error) {
-	if index, err = e.leader.ReadIndex(ctx); err != nil {
-		return 0, false, err
-	}
-	if e.machine.Applied() >= index {
-		return index, true, nil
-	}
-	if e.leader.Term() != 0 {
-		return index, true, e.node.WaitApplied(ctx, index)
-	}
-	patience, cancel := context.WithTimeout(ctx, followerPatience)
-	defer cancel()
-	if err := e.node.WaitApplied(patience, index); err != nil {
-		return index, false, ctx.Err()
-	}
-	return index, true, nil
-}
-
-// bookmarkIndex waits until this node's machine has reached the bookmark. After the deadline the error is STALE.
-func (e *Engine) bookmarkIndex(ctx context.Context, r *run) (uint64, error) {
-	position, err := e.openBookmark(r.request.Principal.Tenant(), r.request.Bookmark)
-	if err != nil {
-		return 0, err
-	}
-	if err := e.node.WaitApplied(ctx, position.Index); err != nil {
-		return 0, refusal.New(refusal.Stale, "This node did not reach the bookmark's position within the query's time limit")
-	}
-	return e.machine.Applied(), nil
-}
-
-// openBookmark decodes a tenant's bookmark. One of another recovery epoch is invalid (R6).
-func (e *Engine) openBookmark(tenant tenancy.ID, text string) (bookmark.Position, error) {
-	position, err := e.sealer.Open(tenant, text)
-	if err == nil && position.Epoch != e.machine.Epoch() {
-		err = bookmark.ErrInvalid
-	}
-	return position, err
-}
-
-// localStaleness returns the measured age of this node's data, and refuses a read that does not accept it (R5).
-func (e *Engine) localStaleness(r *run) (time.Duration, error) {
+// localStaleness returns the measured age of this node's data, or an error if that exceeds what the read accepts (R5).
+func (e *Engine) localStaleness(r *statement.Run) (time.Duration, error) {
 	most := e.maxStaleness
-	switch asked := r.request.MaxStaleness; {
+	switch asked := r.Input.MaxStaleness; {
 	case asked > most:
-		r.notes = append(r.notes, cappedNote("max_staleness_ms", uint64(most.Milliseconds())))
+		r.Notifications = append(r.Notifications, statement.CappedNotification("max_staleness_ms", uint64(most.Milliseconds())))
 	case asked > 0:
 		most = asked
 	}

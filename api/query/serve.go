@@ -7,12 +7,14 @@ import (
 
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/internal/relay"
+	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
-// serveCypher runs a query for another node.
+// serveCypher handles MethodCypher. A write is accepted only in the term for which it was sent.
 func (e *Engine) serveCypher(ctx context.Context, _ string, stream *peer.ServerStream) error {
 	defer e.group.Begin()()
 	return forward.Serve(stream, func(encoded []byte, sink forward.Sink) (end, failure []byte, err error) {
@@ -36,47 +38,49 @@ func (e *Engine) serveCypher(ctx context.Context, _ string, stream *peer.ServerS
 	})
 }
 
+// runRemote authorizes, prepares and runs a forwarded query.
 func (e *Engine) runRemote(ctx context.Context, remote Hop, sink Sink) (Summary, error) {
 	principal, err := e.gate.Forwarded(ctx, remote.KeyID, remote.AuthVersion)
 	if err != nil {
 		return Summary{}, err
 	}
-	load, since := e.Load(ctx, principal), time.Now()
+	load, since := e.running.Load(ctx, principal.Tenant()), time.Now()
 	defer load.Release()
-	parameters, err := decodeParameters(remote.Parameters, load)
+	parameters, err := relay.DecodeParameters(remote.Parameters, load)
 	if err != nil {
 		return Summary{}, err
 	}
-	function, err := remote.function()
+	function, err := remote.permission()
 	if err != nil {
 		return Summary{}, err
 	}
-	files := e.remoteFiles(principal, remote.More.Files)
-	defer files.close()
-	ctx, r, err := e.prepare(ctx, Request{
+	files := e.files.Remote(principal, remote.More.Files)
+	defer files.Close()
+	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Forwarded: true, Files: files, Request: Request{
 		Principal: principal, Function: function, ReadOnly: remote.ReadOnly, Query: remote.Query, Parameters: parameters, Database: remote.Database,
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
-		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format, Metadata: decodeMetadata(remote.More.Metadata),
-		Since: since, Load: load, forwarded: true, files: files,
-	})
+		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format,
+		Metadata: relay.DecodeMetadata(remote.More.Metadata),
+		Since:    since, Load: load,
+	}})
 	if err != nil {
 		return Summary{}, err
 	}
-	defer r.end()
-	r.notes = nil // the node that the client asked adds these notifications
-	if err := r.stageFiles(ctx, false); err != nil {
+	defer r.End()
+	r.Notifications = nil // the forwarding node adds these notifications
+	if err := r.StageFiles(ctx, false); err != nil {
 		return Summary{}, err
 	}
 	summary, err := e.runForwarded(ctx, r, remote, sink)
 	if err != nil {
-		return Summary{}, r.endCause(ctx, err)
+		return Summary{}, r.EndCause(ctx, err)
 	}
 	return summary, nil
 }
 
-// runForwarded runs a write in the lane of the term that it is meant for, or a strong read.
-func (e *Engine) runForwarded(ctx context.Context, r *run, remote Hop, sink Sink) (Summary, error) {
-	if r.query.Writes() {
+// runForwarded runs a write in the lane of the term for which it was sent, or a strong read.
+func (e *Engine) runForwarded(ctx context.Context, r *statement.Run, remote Hop, sink Sink) (Summary, error) {
+	if r.Query.Writes() {
 		term := remote.Term
 		return e.writeHere(ctx, r, remote.ID, term, sink)
 	}

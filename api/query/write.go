@@ -6,20 +6,22 @@ import (
 	"encoding/binary"
 	"errors"
 
-	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/internal/bulk"
+	"github.com/hivellm/nexus/api/query/internal/loadcsv"
+	"github.com/hivellm/nexus/api/query/internal/relay"
+	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/value"
 )
 
-// write runs a query that can write: in a lane of this node while it leads, else one hop away.
-func (e *Engine) write(ctx context.Context, r *run, sink Sink) (Summary, error) {
-	if r.request.Bookmark != "" { // a write is at least as new as anything; the bookmark is only checked
-		if _, err := e.openBookmark(r.request.Principal.Tenant(), r.request.Bookmark); err != nil {
+// write runs a query that can write: in a lane of this node if it leads, and otherwise by forwarding it to the leader.
+func (e *Engine) write(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
+	if r.Input.Bookmark != "" { // a write always sees the latest state, so the bookmark is only validated
+		if _, err := e.consistency.OpenBookmark(r.Input.Principal.Tenant(), r.Input.Bookmark); err != nil {
 			return Summary{}, err
 		}
 	}
@@ -31,17 +33,21 @@ func (e *Engine) write(ctx context.Context, r *run, sink Sink) (Summary, error) 
 	})
 }
 
-// writeHere runs a write in this node's lane of the term it is meant for.
-func (e *Engine) writeHere(ctx context.Context, r *run, id fsm.RequestID, term uint64, sink Sink) (Summary, error) {
-	if r.request.isStep() {
-		return e.writeStep(ctx, r, id, term, sink)
+// writeHere runs a write in this node's lane for the given term.
+func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id fsm.RequestID, term uint64, sink Sink) (Summary, error) {
+	if r.Input.IsImportStep() {
+		result, err := e.steps.Write(ctx, r, id, term)
+		if err != nil {
+			return Summary{}, err
+		}
+		return e.deliver(r, result, sink)
 	}
-	if r.query.InTransactions() {
+	if r.Query.InTransactions() {
 		return e.writeInBatches(ctx, r, term, sink)
 	}
 	job := &lane.Job{
-		Query: r.query, Options: r.options, Request: id, Idempotency: r.idempotency(), Forwarded: r.request.forwarded, Encode: r.request.Format.AppendRow,
-		Wrote: r.running.Wrote, Waiter: r.running,
+		Query: r.Query, Options: r.Options, Request: id, Idempotency: idempotencyKey(r), Forwarded: r.Input.Forwarded,
+		Encode: r.Input.Format.AppendRow, Wrote: r.Running.Wrote, Waiter: r.Running,
 	}
 	result, err := e.runInLane(ctx, r, term, job)
 	if err != nil {
@@ -50,27 +56,48 @@ func (e *Engine) writeHere(ctx context.Context, r *run, id fsm.RequestID, term u
 	return e.deliver(r, result, sink)
 }
 
-// deliver hands a finished write's rows to the sink. Where they are lost, that is said: no rows would mean that nothing
-// matched.
-func (e *Engine) deliver(r *run, result lane.Result, sink Sink) (Summary, error) {
+// runInLane runs a job. If the job needs a file whose URL was not known in advance, the file is staged outside of the lane and the
+// job is run again. cypher.MaxFiles bounds the number of attempts.
+func (e *Engine) runInLane(ctx context.Context, r *statement.Run, term uint64, job *lane.Job) (lane.Result, error) {
+	if r.Input.Files == nil {
+		return e.lanes.Run(ctx, term, r.Place(), job)
+	}
+	for {
+		attempt := *job // the lane keeps state in it
+		result, err := e.lanes.Run(ctx, term, r.Place(), &attempt)
+		unstaged, ok := errors.AsType[*loadcsv.UnstagedError](err)
+		if !ok {
+			return result, err
+		}
+		r.Running.Set(running.Waiting)
+		err = r.Input.Files.Stage(ctx, unstaged.URL)
+		if !r.Input.Files.Has(unstaged.URL) {
+			return lane.Result{}, err
+		}
+	}
+}
+
+// deliver passes the rows of a finished write to the sink. Lost rows are reported as such, because the client would take an empty
+// result to mean that nothing matched.
+func (e *Engine) deliver(r *statement.Run, result lane.Result, sink Sink) (Summary, error) {
 	columns := result.Columns
 	if columns == nil {
-		columns = r.query.Columns()
+		columns = r.Query.Columns()
 	}
-	position := e.sealer.Seal(r.request.Principal.Tenant(), bookmark.Position{Epoch: e.machine.Epoch(), Index: result.Index})
+	position := e.consistency.Bookmark(r.Input.Principal.Tenant(), result.Index)
 	if result.RowsLost && len(columns) > 0 {
 		if !result.Replayed {
-			return Summary{}, r.answerLost(&refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
+			return Summary{}, resultLost(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
 		}
-		result.Summary.Notifications = append(result.Summary.Notifications, rowsNotKept)
+		result.Summary.Notifications = append(result.Summary.Notifications, rowsNotCached)
 	}
 	err := sink.Columns(columns)
 	for i := 0; i < len(result.Rows) && err == nil; i++ {
 		err = sink.Row(result.Rows[i])
 	}
-	if errors.Is(err, running.ErrMemory) { // as it is, that error would invite the client to repeat the write
-		lost := r.answerLost(&refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
-		lost.Detail = "The write was applied, once. This node has no memory for its rows now"
+	if errors.Is(err, running.ErrMemory) { // that error is retryable, but the write must not be repeated
+		lost := resultLost(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
+		lost.Detail = "The write was applied exactly once, but this node does not have enough memory to return its rows"
 		return Summary{}, lost
 	}
 	if err != nil {
@@ -88,46 +115,43 @@ func (e *Engine) deliver(r *run, result lane.Result, sink Sink) (Summary, error)
 	}, nil
 }
 
-// answerLost says that a write happened whose rows nobody can tell any more; applied is nil where not even its stats are known.
-func (r *run) answerLost(applied *refusal.Applied) *refusal.Error {
+// resultLost returns the error for a write that was applied but whose rows are no longer available. applied is nil if its
+// statistics are unknown too.
+func resultLost(r *statement.Run, applied *refusal.Applied) *refusal.Error {
 	lost := &refusal.Error{
 		Code: refusal.AnswerLost, Applied: applied,
-		Detail: "The write was applied, once. Its rows are lost with the node that computed them",
-		Hint:   "Read what it wrote. Sent again it would be done twice",
+		Detail: "The write was applied exactly once, but its rows were lost with the node that computed them",
+		Hint:   "Query the written data instead of retrying: a retry would apply the write twice",
 	}
-	if r.request.IdempotencyKey != "" {
-		lost.Hint = "Send it again under the same Idempotency-Key: it is not done twice"
+	if r.Input.IdempotencyKey != "" {
+		lost.Hint = "Retry with the same Idempotency-Key: the write will not be applied twice"
 	}
 	return lost
 }
 
-// rowsNotKept goes with the replay of an answer that was too large to be remembered.
-var rowsNotKept = cypher.Notification{
-	Code: "ROWS_NOT_KEPT", Severity: "WARNING", Title: "The rows of this answer are not kept",
-	Description: "The write was applied, once, under this Idempotency-Key. It returned more than is remembered of an answer: " +
-		"that there are no rows here does not say that there were none. Read what it wrote",
+// rowsNotCached accompanies the replay of a result that was too large for its idempotency record.
+var rowsNotCached = cypher.Notification{
+	Code: "ROWS_NOT_KEPT", Severity: "WARNING", Title: "The rows of this result were not cached",
+	Description: "The write was applied exactly once under this Idempotency-Key. The result was too large to cache, " +
+		"so its rows are omitted. Query the written data if you need them",
 }
 
-func (r *run) place() fsm.Place {
-	return fsm.Place{Tenant: r.request.Principal.Tenant(), Database: r.database.Number}
-}
-
-// kept is what is remembered of the request under the client's own key, nil without one.
-func (r *run) idempotency() *fsm.IdempotencyKey {
-	if r.request.IdempotencyKey == "" {
+// idempotencyKey returns the key under which a write is recorded, or nil if the client sent none.
+func idempotencyKey(r *statement.Run) *fsm.IdempotencyKey {
+	if r.Input.IdempotencyKey == "" {
 		return nil
 	}
-	if r.request.isStep() {
-		return r.stepKey()
+	if r.Input.IsImportStep() {
+		return bulk.IdempotencyKey(r)
 	}
-	return &fsm.IdempotencyKey{Key: r.request.IdempotencyKey, Hash: r.hash(), ArrivedMs: r.request.ArrivedMs, Last: true}
+	return &fsm.IdempotencyKey{Key: r.Input.IdempotencyKey, Hash: requestHash(r), ArrivedMs: r.Input.ArrivedMs, Last: true}
 }
 
-// hash is over route, database, query and canonical parameters, each with its length (R10).
-func (r *run) hash() [32]byte {
+// requestHash hashes the route, the database, the query and the canonical parameters, each prefixed by its length (R10).
+func requestHash(r *statement.Run) [32]byte {
 	h := sha256.New()
 	for _, part := range [][]byte{
-		[]byte(r.request.Route), []byte(r.database.Name), []byte(r.request.Query), encodeParameters(r.request.Parameters),
+		[]byte(r.Input.Route), []byte(r.Database.Name), []byte(r.Input.Query), relay.EncodeParameters(r.Input.Parameters),
 	} {
 		var length [8]byte
 		binary.BigEndian.PutUint64(length[:], uint64(len(part)))
@@ -135,11 +159,4 @@ func (r *run) hash() [32]byte {
 		h.Write(part)
 	}
 	return [32]byte(h.Sum(nil))
-}
-
-func encodeParameters(m *value.Map) []byte {
-	if m == nil {
-		m = value.NewMap(nil, nil)
-	}
-	return value.AppendEncoded(make([]byte, 0, value.EncodedLen(value.MapOf(m))), value.MapOf(m))
 }

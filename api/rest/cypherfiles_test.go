@@ -33,7 +33,7 @@ func TestCypher_TakesAFormWithFiles(t *testing.T) {
 		{request + file + file + end, 400, "Two files"},
 		{request + end, 400, "load_csv.dir"},
 		{file + request + end, 400, "first part"},
-		{part("request", `{"query":"RETURN 1"}`) + file + end, 400, "runs no LOAD CSV"},
+		{part("request", `{"query":"RETURN 1"}`) + file + end, 400, "does not use LOAD CSV"},
 		{part("request", strings.Repeat(" ", 2000)) + end, 413, "more than 1024 bytes"},
 	} {
 		got := w.do("POST", "/cypher", w.keyA, c.form, "Content-Type", "multipart/form-data; boundary=b")

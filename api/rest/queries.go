@@ -42,7 +42,7 @@ func (s *Server) listQueries(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	list, missing, err := s.service.RunningQueries(c.context, c.principal)
+	list, missing, err := s.service.Activity().List(c.context, c.principal)
 	if err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func (s *Server) showQuery(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	q, err := s.service.RunningQuery(c.context, c.principal, c.parameter("id"))
+	q, err := s.service.Activity().Get(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (s *Server) killQuery(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	if err := s.service.KillQuery(c.context, c.principal, c.parameter("id")); err != nil {
+	if err := s.service.Activity().Kill(c.context, c.principal, c.parameter("id")); err != nil {
 		return err
 	}
 	return c.done()

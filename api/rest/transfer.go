@@ -83,7 +83,7 @@ func (s *Server) ingest(c *call) error {
 	if in.Files, err = c.files(s.maxBodyBytes, in.Options); err != nil {
 		return err
 	}
-	report, err := s.service.Ingest(c.context, t, in)
+	report, err := s.service.Transfers().Ingest(c.context, t, in)
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func (s *Server) checkImport(c *call) error {
 	if err != nil {
 		return err
 	}
-	identity, err := s.service.CheckImport(c.context, t, growth)
+	identity, err := s.service.Transfers().CheckImport(c.context, t, growth)
 	if err != nil {
 		return err
 	}
@@ -138,7 +138,7 @@ func (s *Server) importStep(c *call) error {
 	if len(one.Data) > step.MaxBytes {
 		return refusal.New(refusal.PayloadTooLarge, "A step has at most %d bytes", step.MaxBytes)
 	}
-	receipt, err := s.service.ImportStep(c.context, t, one)
+	receipt, err := s.service.Transfers().ImportStep(c.context, t, one)
 	if err != nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func (s *Server) export(c *call) error {
 			return refusal.New(refusal.BadRequest, "An export has the query parameters %s, not %.40q", strings.Join(exportParameters, ", "), name)
 		}
 	}
-	items, err := s.service.Export(c.context, t, what, download{c, what.Format})
+	items, err := s.service.Transfers().Export(c.context, t, what, download{c, what.Format})
 	lifecycleOf(c.echo).Rows = int64(items)
 	return err
 }

@@ -36,7 +36,7 @@ func (s *Server) beginTx(c *call) error {
 	if err != nil {
 		return err
 	}
-	begun, err := s.service.BeginTx(c.context, c.principal, spec)
+	begun, err := s.service.Transactions().Begin(c.context, c.principal, spec)
 	if err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (s *Server) txStatement(c *call) error {
 		Charge:      &c.charge,
 	}
 	run := func(sink query.Sink) (query.Summary, error) {
-		return s.service.TxCypher(c.context, c.parameter("id"), request, sink)
+		return s.service.Transactions().Cypher(c.context, c.parameter("id"), request, sink)
 	}
 	if wantsNDJSON(c.request.Header.Values("Accept")) {
 		return s.answerNDJSON(c, run)
@@ -90,7 +90,7 @@ func (s *Server) commitTx(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	done, err := s.service.CommitTx(c.context, c.principal, c.parameter("id"), c.arrivedMs)
+	done, err := s.service.Transactions().Commit(c.context, c.principal, c.parameter("id"), c.arrivedMs)
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (s *Server) rollbackTx(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	if err := s.service.RollbackTx(c.context, c.principal, c.parameter("id")); err != nil {
+	if err := s.service.Transactions().Rollback(c.context, c.principal, c.parameter("id")); err != nil {
 		return err
 	}
 	return c.done()

@@ -204,7 +204,7 @@ func testBadRequests(_ *testing.T, w *world) {
 func testLongQueries(t *testing.T, w *world) {
 	running := func(want bool) func() bool {
 		return func() bool {
-			list, _, err := w.node.Service.RunningQueries(t.Context(), w.operator)
+			list, _, err := w.node.Service.Activity().List(t.Context(), w.operator)
 			return err == nil && len(list) > 0 == want
 		}
 	}

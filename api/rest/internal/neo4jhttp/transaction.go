@@ -74,7 +74,7 @@ func (x *Exchange) open(ctx context.Context, in input) error {
 	case len(in.statements) == 0:
 		return x.Service.HasDatabase(ctx, p, x.Database)
 	case len(in.statements) > 1:
-		t.held, err = x.Service.Hold(ctx, p, t.spec)
+		t.held, err = x.Service.Transactions().Hold(ctx, p, t.spec)
 	}
 	return err
 }
@@ -82,7 +82,7 @@ func (x *Exchange) open(ctx context.Context, in input) error {
 // begin begins an explicit transaction.
 func (x *Exchange) begin(ctx context.Context) error {
 	p, t := x.Lifecycle.Principal, &x.tx
-	begun, err := x.Service.BeginTx(ctx, p, t.spec)
+	begun, err := x.Service.Transactions().Begin(ctx, p, t.spec)
 	if err != nil {
 		return err
 	}
@@ -134,13 +134,13 @@ func (x *Exchange) evaluate(ctx context.Context, request query.Request) (summary
 	t := &x.tx
 	switch {
 	case t.id != "":
-		return x.Service.TxCypher(ctx, t.id, request, x.dialect)
+		return x.Service.Transactions().Cypher(ctx, t.id, request, x.dialect)
 	case t.held != nil:
 		if t.held.Committed() { // by CALL { … } IN TRANSACTIONS; the statements after it are a transaction of their own
 			if err := x.commit(ctx); err != nil {
 				return summary, err
 			}
-			if t.held, err = x.Service.Hold(ctx, request.Principal, t.spec); err != nil {
+			if t.held, err = x.Service.Transactions().Hold(ctx, request.Principal, t.spec); err != nil {
 				return summary, err
 			}
 		}
@@ -170,7 +170,7 @@ func (x *Exchange) commit(ctx context.Context) error {
 	if t.held != nil {
 		done, err = t.held.Commit(ctx)
 	} else {
-		done, err = x.Service.CommitTx(ctx, x.Lifecycle.Principal, t.id, x.Lifecycle.Started.UnixMilli())
+		done, err = x.Service.Transactions().Commit(ctx, x.Lifecycle.Principal, t.id, x.Lifecycle.Started.UnixMilli())
 	}
 	t.bookmark = done.Bookmark
 	if refusal.CodeOf(err) == refusal.UnknownOutcome { // its number has ended with it, so the commit cannot be sent again
@@ -188,7 +188,7 @@ func (x *Exchange) rollback(ctx context.Context) error {
 		return x.tx.held.Rollback(ctx)
 	}
 	if x.tx.id != "" {
-		return x.Service.RollbackTx(ctx, x.Lifecycle.Principal, x.tx.id)
+		return x.Service.Transactions().Rollback(ctx, x.Lifecycle.Principal, x.tx.id)
 	}
 	return nil
 }

@@ -1,0 +1,105 @@
+package activity
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"strconv"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Config holds the dependencies of a Monitor. All fields are required.
+type Config struct {
+	Machine *fsm.Machine
+	Node    *raft.Node
+	Gate    *admission.Gate
+	Running *running.Table
+	// Txs holds the transactions of the term that this node leads.
+	Txs       *tx.Table
+	Explainer *refusal.Explainer
+	// Secret is the cluster's secret, from which the key of the fingerprints is derived.
+	Secret []byte
+}
+
+// Monitor lists and terminates queries and transactions across the cluster. It is safe for concurrent use.
+type Monitor struct {
+	machine        *fsm.Machine
+	node           *raft.Node
+	gate           *admission.Gate
+	running        *running.Table
+	txs            *tx.Table
+	explainer      *refusal.Explainer
+	fingerprintKey []byte
+}
+
+// New returns a monitor and registers its peer methods.
+func New(c Config) *Monitor {
+	m := &Monitor{
+		machine: c.Machine, node: c.Node, gate: c.Gate, running: c.Running, txs: c.Txs, explainer: c.Explainer,
+		fingerprintKey: fingerprintKey(c.Secret),
+	}
+	c.Node.HandleCall(methodQueries, tenancy.FunctionPeerQuery, m.serveQueries)
+	c.Node.HandleCall(methodTransactions, tenancy.FunctionPeerQuery, m.serveTransactions)
+	m.registerKill(byOperator)
+	m.registerKill(byOwnKey)
+	return m
+}
+
+// Watch cancels running queries whose tenant, database or API key has been removed or restricted (R20), or whose HiveHub key
+// has expired. It runs until ctx ends.
+func (m *Monitor) Watch(ctx context.Context) {
+	var seen *fsm.Registry
+	var checked time.Time
+	m.running.Watch(ctx, func() bool {
+		now := m.machine.Registry()
+		if m.gate.KeysExpire() && time.Since(checked) >= time.Second {
+			seen, checked = nil, time.Now()
+		}
+		changed := now != seen
+		seen = now
+		return changed
+	}, m.Recheck)
+}
+
+// Recheck authorizes a query in progress again. It uses the current registry, which is at least as recent as the one that
+// admitted the query.
+func (m *Monitor) Recheck(q running.Spec) error {
+	registry := m.machine.Registry()
+	if !registry.Has(q.Tenant, q.Database) {
+		return fsm.ErrDatabaseUnknown
+	}
+	return m.gate.Still(registry, q.KeyID, q.AuthVersion, q.Function)
+}
+
+// fingerprintBytes is the length of a fingerprint before hex encoding.
+const fingerprintBytes = 8
+
+// Fingerprint returns a hash of a tenant's text that is equal on all nodes. The hash is keyed, so that the text cannot be
+// recovered by guessing.
+func (m *Monitor) Fingerprint(tenant tenancy.ID, text string) string {
+	h := hmac.New(sha256.New, m.fingerprintKey)
+	h.Write([]byte(tenant.String()))
+	h.Write([]byte{0})
+	h.Write([]byte(text))
+	return hex.EncodeToString(h.Sum(nil)[:fingerprintBytes])
+}
+
+func fingerprintKey(secret []byte) []byte {
+	h := hmac.New(sha256.New, secret)
+	h.Write([]byte("nexus query fingerprints 1"))
+	return h.Sum(nil)
+}
+
+// queryID returns the cluster-wide id of the query or transaction that has the given number on this node.
+func (m *Monitor) queryID(number uint64) string {
+	return m.node.Self().ID + "." + strconv.FormatUint(number, 10)
+}

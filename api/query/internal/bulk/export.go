@@ -1,0 +1,68 @@
+package bulk
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/transfer/export"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Export writes a database to out with the consistency of a strong read, and returns the number of items written. It is scheduled
+// and listed like a query, but has no time or row limit. Errors are *refusal.Error.
+func (x *Transfers) Export(ctx context.Context, t Transfer, what export.Export, out io.Writer) (uint64, error) {
+	items, err := x.export(ctx, t, what, out)
+	if err != nil {
+		return items, x.explainer.Explain(err)
+	}
+	return items, nil
+}
+
+func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, out io.Writer) (uint64, error) {
+	p, began := t.Principal, time.Now()
+	_, database, err := x.findDatabase(ctx, t, tenancy.FunctionDataExport)
+	if err != nil {
+		return 0, err
+	}
+	ctx, q, err := x.running.Begin(ctx, running.Spec{
+		Tenant: p.Tenant(), Database: database.Number, DatabaseName: database.Name, KeyID: p.KeyID(), AuthVersion: p.AuthVersion(),
+		Function: tenancy.FunctionDataExport, Fingerprint: func() string { return x.activity.Fingerprint(p.Tenant(), what.Name) },
+	})
+	if err != nil {
+		return 0, err
+	}
+	defer q.End()
+	defer q.Over()
+	if err := x.gate.Charge(ctx, p, false, t.Charge); err != nil {
+		return 0, err
+	}
+	pinned, err := x.machine.Pin(ctx, p.Tenant(), database.Number)
+	if err != nil {
+		return 0, err
+	}
+	defer pinned.Release()
+	q.PinVersion(fsm.Kept{Machine: x.machine, Place: fsm.Place{Tenant: p.Tenant(), Database: database.Number}, Graph: pinned.Graph})
+	client := &yieldingWriter{out: out, query: q}
+	items, err := what.Write(ctx, client, pinned.Graph, func() error { return q.Pace(0, 0) })
+	x.gate.CountRun(p, items, time.Since(began)-client.waited, began, err)
+	return items, err
+}
+
+// yieldingWriter gives up the query's time slice during each write, which may block on the client, and measures that wait.
+type yieldingWriter struct {
+	out    io.Writer
+	query  *running.Query
+	waited time.Duration
+}
+
+// Write implements io.Writer.
+func (w *yieldingWriter) Write(p []byte) (int, error) {
+	w.query.Over()
+	began := time.Now()
+	n, err := w.out.Write(p)
+	w.waited += time.Since(began)
+	return n, err
+}

@@ -1,0 +1,125 @@
+package bulk
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/query/internal/relay"
+	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// stepParameters encodes a step as the parameters of a request.
+func stepParameters(s step.Step) *value.Map {
+	return value.NewMap([]string{"data", "last", "number", "skip"}, []value.Value{value.Bytes(s.Data), value.Bool(s.Last), value.Int(int64(s.Number)), value.Bool(s.Skip)})
+}
+
+// stepOf reverses stepParameters. Malformed parameters yield a step without data, which step.Apply rejects.
+func stepOf(r *statement.Run) step.Step {
+	all := value.MapOf(r.Input.Parameters)
+	data, last, number, skip := record.Field(all, "data"), record.Field(all, "last"), record.Field(all, "number"), record.Field(all, "skip")
+	if data.Kind() != value.KindBytes || last.Kind() != value.KindBool || number.Kind() != value.KindInt || skip.Kind() != value.KindBool {
+		return step.Step{}
+	}
+	return step.Step{Data: data.Bytes(), Last: last.Bool(), Number: uint32(number.Int()), Skip: skip.Bool()}
+}
+
+// IdempotencyKey returns the key under which a step is recorded, or nil if the client sent none. The hash excludes Step.Skip, so
+// that an import which stopped at a bad line can be resumed with that option changed.
+func IdempotencyKey(r *statement.Run) *fsm.IdempotencyKey {
+	if r.Input.IdempotencyKey == "" {
+		return nil
+	}
+	s, h := stepOf(r), sha256.New()
+	fmt.Fprintf(h, "step %d of database %d:", s.Number, r.Database.Number)
+	h.Write(s.Data)
+	return &fsm.IdempotencyKey{Key: r.Input.IdempotencyKey, Hash: [32]byte(h.Sum(nil)), ArrivedMs: r.Input.ArrivedMs, Part: s.Number, Last: s.Last}
+}
+
+// StepWriter applies import steps on the leader. It is safe for concurrent use.
+type StepWriter struct {
+	machine  *fsm.Machine
+	lanes    *lane.Lanes
+	preparer *statement.Preparer
+}
+
+// NewStepWriter returns a writer that applies steps in the given lanes.
+func NewStepWriter(machine *fsm.Machine, lanes *lane.Lanes, preparer *statement.Preparer) *StepWriter {
+	return &StepWriter{machine: machine, lanes: lanes, preparer: preparer}
+}
+
+// Write applies the step that r carries, in this node's lane for term. The result's only notification is the receipt.
+func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.RequestID, term uint64) (lane.Result, error) {
+	s, sent, compute := stepOf(r), 0, time.Duration(0)
+	in := step.Lane{Pace: func() error { return r.Running.Pace(0, 0) }, PartsSent: func() int { return sent }}
+	in.Run = func(text string, parameters *value.Map) (cypher.Stats, error) {
+		return w.runStatement(ctx, r, in.Draft, text, parameters)
+	}
+	job := &lane.Job{Options: r.Options, Request: id, Idempotency: IdempotencyKey(r), NewIDs: true, FreeIDs: &in.Free, Patience: relay.OutcomeWait}
+	job.Wrote = func(operations int) {
+		sent++
+		r.Running.Wrote(operations)
+	}
+	job.Draft = func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
+		defer r.Running.Over()
+		if begun, ended := importProgress(w.machine, r.Input.Principal, r.Input.IdempotencyKey); ended || begun && s.Number == 0 {
+			return cypher.Summary{}, fsm.ErrIdempotencyMismatch // an identical step would have been replayed instead
+		}
+		in.Draft = draft
+		began := time.Now()
+		receipt, err := step.Apply(s, in)
+		if compute = time.Since(began); err != nil {
+			return cypher.Summary{}, err
+		}
+		text, err := json.Marshal(receipt)
+		return cypher.Summary{Notifications: []cypher.Notification{{Code: "RECEIPT", Description: string(text)}}}, err
+	}
+	result, err := w.lanes.Run(ctx, term, r.Place(), job)
+	if err != nil {
+		return lane.Result{}, err
+	}
+	result.Compute = compute
+	return result, nil
+}
+
+// runStatement runs a statement of an imported script. A statement can do more than add data, so it also needs the permission
+// of its plan.
+func (w *StepWriter) runStatement(ctx context.Context, r *statement.Run, draft *graph.Draft, text string, parameters *value.Map) (cypher.Stats, error) {
+	if err := r.Running.Pace(0, 0); err != nil {
+		return cypher.Stats{}, err
+	}
+	query, err := cypher.Prepare(text) // bypasses the plan cache, which a dump would flush
+	if err != nil {
+		return cypher.Stats{}, err
+	}
+	if err := w.preparer.CheckPlan(statement.Request{Principal: r.Input.Principal}, query); err != nil {
+		return cypher.Stats{}, err
+	}
+	if query.InTransactions() {
+		return cypher.Stats{}, refusal.New(refusal.BadRequest, "A statement with CALL { … } IN TRANSACTIONS cannot be imported")
+	}
+	r.Options.Seed++ // or every statement would draw the same random numbers
+	options := r.Options
+	options.Parameters = parameters
+	summary, err := cypher.Write(ctx, query, draft, options, discardRows{})
+	return summary.Stats, err
+}
+
+// discardRows drops the rows that the statements of a script return.
+type discardRows struct{}
+
+// Columns implements cypher.Sink.
+func (discardRows) Columns([]string) error { return nil }
+
+// Row implements cypher.Sink.
+func (discardRows) Row(*graph.Graph, []value.Value) error { return nil }

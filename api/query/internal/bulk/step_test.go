@@ -1,0 +1,26 @@
+package bulk
+
+import (
+	"testing"
+
+	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/fsm"
+)
+
+func TestIdempotencyKey_IgnoresOnlySkip(t *testing.T) {
+	keyOf := func(s step.Step) fsm.IdempotencyKey {
+		request := statement.Request{IdempotencyKey: "k", Parameters: stepParameters(s)}
+		return *IdempotencyKey(&statement.Run{Input: statement.Input{Request: request}})
+	}
+	want := keyOf(step.Step{Data: []byte("a"), Number: 1}).Hash
+	if keyOf(step.Step{Data: []byte("a"), Number: 1, Skip: true}).Hash != want {
+		t.Error("Skip changes the hash, so a stopped import cannot be resumed with it")
+	}
+	if keyOf(step.Step{Data: []byte("b"), Number: 1}).Hash == want || keyOf(step.Step{Data: []byte("a"), Number: 2}).Hash == want {
+		t.Error("different steps have the same hash")
+	}
+	if key := IdempotencyKey(&statement.Run{}); key != nil {
+		t.Errorf("a request without a key: got %+v, want nil", key)
+	}
+}

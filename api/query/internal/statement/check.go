@@ -1,0 +1,102 @@
+package statement
+
+import (
+	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// planPermissions maps the kind of a plan to the permission that it needs (LAW 5, ByPlan).
+var planPermissions = map[cypher.Kind]tenancy.Function{
+	cypher.KindRead:        tenancy.FunctionCypherRead,
+	cypher.KindWrite:       tenancy.FunctionCypherWrite,
+	cypher.KindSchemaRead:  tenancy.FunctionSchemaRead,
+	cypher.KindSchemaWrite: tenancy.FunctionSchemaWrite,
+	cypher.KindDatabase:    tenancy.FunctionDatabaseWrite,
+}
+
+// Permission returns the permission that a plan of the given kind needs.
+func Permission(kind cypher.Kind) tenancy.Function { return planPermissions[kind] }
+
+// CheckPlan checks the request's permission, and rejects a plan that writes if the request is read-only.
+func (pr *Preparer) CheckPlan(request Request, query *cypher.Query) error {
+	kind := query.Kind()
+	if request.OnPlan != nil {
+		request.OnPlan(request.permission(kind))
+	}
+	if err := pr.gate.Check(request.Principal, request.permission(kind)); err != nil {
+		return err
+	}
+	if err := pr.gate.CheckControl(request.Principal, planPermissions[kind]); err != nil {
+		return err
+	}
+	if request.ReadOnly && query.Writes() {
+		return refusal.ReadOnly("Only read-only queries are allowed here, but this query would change the %s", changedBy[kind])
+	}
+	return nil
+}
+
+// changedBy names, for error messages, what a plan of each kind changes.
+var changedBy = map[cypher.Kind]string{cypher.KindWrite: "graph", cypher.KindSchemaWrite: "schema", cypher.KindDatabase: "databases"}
+
+// CheckAnyQuery returns an error if the principal has no permission to run any kind of query.
+func (pr *Preparer) CheckAnyQuery(p tenancy.Principal) error {
+	for _, function := range planPermissions {
+		if pr.gate.Check(p, function) == nil && !p.Tenant().IsZero() {
+			return nil
+		}
+	}
+	return pr.gate.Check(p, tenancy.FunctionCypherRead)
+}
+
+// checkFormat rejects a row format that another node of the cluster may not support.
+func (pr *Preparer) checkFormat(format answer.Format) error {
+	switch {
+	case format == answer.JSON:
+	case !format.Known():
+		return refusal.New(refusal.BadRequest, "This node does not support row format %d", format)
+	case format == answer.RPC && !pr.machine.HasRPCRows():
+		return refusal.New(refusal.NotReady, "Queries over RPC are unavailable until an operator completes the cluster's upgrade with nexus upgrade finalize")
+	case !pr.machine.HasBoltRows():
+		return ErrBoltNotReady
+	}
+	return nil
+}
+
+// ErrBoltNotReady rejects a request that a node of the previous release could not serve.
+var ErrBoltNotReady = refusal.New(refusal.NotReady, "Bolt is unavailable until an operator completes the cluster's upgrade with nexus upgrade finalize")
+
+// checkOptions validates the consistency level and the idempotency key of a request.
+func checkOptions(request Request, query *cypher.Query) error {
+	switch request.Consistency {
+	case "", Strong, AtBookmark, Local:
+	default:
+		return refusal.New(refusal.BadRequest, "consistency must be strong, bookmark or local, not %q", string(request.Consistency))
+	}
+	switch {
+	case request.Consistency == Local && query.Writes():
+		return refusal.New(refusal.BadRequest, "A query that writes cannot have consistency local: writes always go through the leader")
+	case request.Consistency == AtBookmark && request.Bookmark == "":
+		return refusal.New(refusal.BadRequest, "consistency bookmark needs a bookmark")
+	case request.IdempotencyKey != "" && query.InTransactions():
+		return refusal.New(refusal.BadRequest, "A query with CALL { … } IN TRANSACTIONS cannot have an Idempotency-Key: it commits in batches, and would repeat them")
+	case request.IdempotencyKey != "" && !validIdempotencyKey(request.IdempotencyKey):
+		return refusal.New(refusal.BadRequest, "Idempotency-Key must be 1 to %d visible ASCII characters", maxIdempotencyKey)
+	}
+	return nil
+}
+
+const maxIdempotencyKey = 255
+
+func validIdempotencyKey(key string) bool {
+	if len(key) > maxIdempotencyKey {
+		return false
+	}
+	for _, c := range []byte(key) {
+		if c < 0x21 || c > 0x7e {
+			return false
+		}
+	}
+	return true
+}

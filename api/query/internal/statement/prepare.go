@@ -1,0 +1,155 @@
+package statement
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/internal/activity"
+	"github.com/hivellm/nexus/api/query/internal/loadcsv"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/raft"
+)
+
+// planCacheBytes bounds the cache of prepared queries, which holds query texts and plans but no data.
+const planCacheBytes = 64 << 20
+
+// Config holds the dependencies of a Preparer. All fields are required.
+type Config struct {
+	Machine  *fsm.Machine
+	Node     *raft.Node
+	Leader   *leader.Leader
+	Gate     *admission.Gate
+	Running  *running.Table
+	Activity *activity.Monitor
+	Files    *loadcsv.Store
+}
+
+// Preparer parses, authorizes and admits statements. It is safe for concurrent use.
+type Preparer struct {
+	machine  *fsm.Machine
+	node     *raft.Node
+	leader   *leader.Leader
+	gate     *admission.Gate
+	running  *running.Table
+	activity *activity.Monitor
+	files    *loadcsv.Store
+	plans    *cypher.Cache
+}
+
+// NewPreparer returns a preparer with an empty plan cache.
+func NewPreparer(c Config) *Preparer {
+	return &Preparer{
+		machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, running: c.Running, activity: c.Activity, files: c.Files,
+		plans: cypher.NewCache(planCacheBytes),
+	}
+}
+
+// CachedPlans returns the number of prepared queries in the cache.
+func (pr *Preparer) CachedPlans() int { return pr.plans.Len() }
+
+// Parse returns the prepared query for a text, from the cache if possible. It authorizes nothing.
+func (pr *Preparer) Parse(text string) (*cypher.Query, error) { return pr.plans.Prepare(text) }
+
+// Prepare parses the query, authorizes its plan, finds the database, sets the limits and waits for an execution slot. The
+// returned context ends at the time limit or when the query is killed. The caller must end the run. The leader repeats all of
+// this for a forwarded request.
+func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context, *Run, error) {
+	r := &Run{Input: request, Started: request.Since}
+	if r.Started.IsZero() {
+		r.Started = time.Now()
+	}
+	query, err := pr.parseRequest(request.Request)
+	if err != nil {
+		return nil, nil, err
+	}
+	if request.Database, err = query.Database(request.Database, request.Parameters); err != nil {
+		return nil, nil, err
+	}
+	r.Query, r.Input.Database = query, request.Database
+	if err := pr.CheckPlan(request.Request, query); err != nil {
+		return nil, nil, err
+	}
+	if err := pr.checkFormat(request.Format); err != nil {
+		return nil, nil, err
+	}
+	if err := checkOptions(request.Request, query); err != nil {
+		return nil, nil, err
+	}
+	registry := pr.machine.Registry()
+	account, ok := registry.Account(request.Principal.Tenant())
+	if !ok { // deleted since the key was checked
+		return nil, nil, fsm.ErrTenantUnknown
+	}
+	r.Database, err = pr.FindDatabase(ctx, request.Request)
+	if r.System = IsSystem(request.Database, err); err != nil && !r.System {
+		return nil, nil, err
+	}
+	if err := checkZeroLimits(account.Limits); err != nil {
+		return nil, nil, err
+	}
+	ctx, err = pr.begin(ctx, r, r.setLimits(account.Limits))
+	if err != nil {
+		return nil, nil, err
+	}
+	r.server = serverInfo{ctx, pr, request.Principal, r.Database, request.Metadata}
+	r.Options.Server = &r.server
+	return ctx, r, nil
+}
+
+// longQueryBytes is the length from which parsing a query takes so long that it must be scheduled like execution.
+const longQueryBytes = 16 << 10
+
+// importStepQuery is prepared in place of an import step, to give it the plan of a write without rows. It never runs.
+const importStepQuery = "CREATE ()"
+
+func (pr *Preparer) parseRequest(request Request) (query *cypher.Query, err error) {
+	if request.IsImportStep() {
+		return pr.plans.Prepare(importStepQuery)
+	}
+	if len(request.Query) < longQueryBytes {
+		query, err = pr.plans.Prepare(request.Query)
+	} else if rejected := request.Load.RunUninterrupted(func() { query, err = pr.plans.Prepare(request.Query) }); rejected != nil {
+		return nil, rejected
+	}
+	if err != nil || !request.expectsNeo4j() {
+		return query, err
+	}
+	return query.AsNeo4j()
+}
+
+// begin waits for an execution slot, and registers the run among the running queries of this node.
+func (pr *Preparer) begin(ctx context.Context, r *Run, limit running.TimeLimit) (context.Context, error) {
+	spec := r.Spec()
+	spec.Text, spec.Limit = r.Input.Query, limit
+	spec.Fingerprint = func() string { return pr.activity.Fingerprint(r.Input.Principal.Tenant(), r.Input.Query) }
+	ctx, query, err := pr.running.Begin(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+	r.Running, r.Options.Pacer = query, query
+	return ctx, nil
+}
+
+// FindDatabase returns the database of a request. A database that this node does not know may just have been created through
+// another node. Unless the read is local, the node therefore catches up with the leader before it reports NOT_FOUND.
+func (pr *Preparer) FindDatabase(ctx context.Context, request Request) (fsm.Database, error) {
+	tenant := request.Principal.Tenant()
+	database, err := admission.FindDatabase(pr.machine.Registry(), tenant, request.Database)
+	if !admission.IsNotFound(err) || request.Consistency == Local {
+		return database, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, leader.Patience)
+	defer cancel()
+	if err := pr.leader.CatchUp(ctx); errors.Is(err, leader.ErrNone) {
+		return fsm.Database{}, err
+	} else if err != nil {
+		return fsm.Database{}, refusal.New(refusal.Stale, "This node is behind the leader and cannot determine yet whether the database %q exists", request.Database)
+	}
+	return admission.FindDatabase(pr.machine.Registry(), tenant, request.Database)
+}

@@ -1,0 +1,111 @@
+package statement
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph/cypher"
+)
+
+// Run is one execution of a statement on this node. Preparer.Prepare makes it, and the caller must call End.
+type Run struct {
+	Input    Input
+	Query    *cypher.Query
+	Database fsm.Database
+	// System is set if the statement runs on the system database. Database is zero then.
+	System  bool
+	Options cypher.Options
+	// Notifications are added to those of the query, for example when a limit was capped.
+	Notifications []cypher.Notification
+	// Started is when the time limit began.
+	Started time.Time
+	// Running is the statement's entry among the running queries.
+	Running *running.Query
+
+	server serverInfo
+	limit  *refusal.TimeLimitError // nil if the time is unlimited
+}
+
+// End releases the run's execution slot.
+func (r *Run) End() {
+	if r.Running != nil {
+		r.Running.End()
+	}
+}
+
+// Place returns the tenant and the database of the run.
+func (r *Run) Place() fsm.Place {
+	return fsm.Place{Tenant: r.Input.Principal.Tenant(), Database: r.Database.Number}
+}
+
+// Consistency returns the level of a read: the requested one, else AtBookmark if there is a bookmark, else Strong.
+func (r *Run) Consistency() Consistency {
+	switch {
+	case r.Input.Consistency != "":
+		return r.Input.Consistency
+	case r.Input.Bookmark != "":
+		return AtBookmark
+	}
+	return Strong
+}
+
+// Spec returns the facts by which the run is listed and reauthorized while it is in progress.
+func (r *Run) Spec() running.Spec {
+	p := r.Input.Principal
+	return running.Spec{
+		Tenant: p.Tenant(), Database: r.Database.Number, DatabaseName: r.Database.Name,
+		KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Function: r.Input.permission(r.Query.Kind()), Forwarded: r.Input.Forwarded,
+		Metadata: r.Input.Metadata,
+	}
+}
+
+// Pace is a checkpoint for code that runs in place of a query. It enforces the memory limit, yields to other queries, and
+// returns an error if the run was cancelled.
+func (r *Run) Pace(memoryBytes int64) error {
+	if most := r.Options.Limits.MaxMemoryBytes; most > 0 && uint64(memoryBytes) > most {
+		return &cypher.LimitError{Limit: "memory", Value: most}
+	}
+	return r.Running.Pace(0, memoryBytes)
+}
+
+// EndCause returns the error to report for a failed run. If err only says that the context ended, it is replaced by the cause,
+// such as the time limit or a kill. An error that reports an unknown outcome or committed batches is never replaced.
+func (r *Run) EndCause(ctx context.Context, err error) error {
+	var refused *refusal.Error
+	if errors.As(err, &refused) && refused.More.Batches > 0 {
+		return err
+	}
+	if refused != nil && refused.Code == refusal.QueryLimitExceeded && refused.Quota == refusal.LimitTimeout && r.limit != nil {
+		if refused.WaitedForLock() {
+			return &lock.StoppedError{Cause: r.limit}
+		}
+		return r.limit // the leader reports the remaining time, not the whole limit
+	}
+	cause := context.Cause(ctx)
+	if cause != nil && (interrupted(err) || errors.Is(err, leader.ErrNone) && cancelledByNode(cause)) {
+		return cause
+	}
+	return err
+}
+
+// cancelledByNode reports whether the node cancelled a query, as for a kill or a dropped database. That interrupts the search
+// for a leader, and does not mean that there is none.
+func cancelledByNode(cause error) bool {
+	return !interrupted(cause) && !errors.As(cause, new(*refusal.TimeLimitError))
+}
+
+// interrupted reports whether an error only says that a context ended.
+func interrupted(err error) bool {
+	var limit *cypher.LimitError
+	if errors.As(err, &limit) {
+		return limit.Limit == "time"
+	}
+	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) || errors.Is(err, lane.ErrExpired)
+}

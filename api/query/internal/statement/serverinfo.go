@@ -1,0 +1,104 @@
+package statement
+
+import (
+	"context"
+	"strconv"
+	"time"
+
+	"github.com/hivellm/nexus/api/query/internal/activity"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// serverInfo implements fn.Server: the facts about the server that a query can read. All of them are scoped to the query's
+// principal: the databases and limits of its tenant, and the queries of its API key.
+type serverInfo struct {
+	ctx       context.Context // of the query
+	preparer  *Preparer
+	principal tenancy.Principal
+	database  fsm.Database
+	metadata  *value.Map
+}
+
+var (
+	_ fn.Server      = (*serverInfo)(nil)
+	_ fn.SchemaGuard = (*serverInfo)(nil)
+)
+
+// CheckSchemaAccess implements fn.SchemaGuard.
+func (s *serverInfo) CheckSchemaAccess() error {
+	return s.preparer.gate.Allow(s.principal, tenancy.FunctionSchemaRead)
+}
+
+// User returns the name of the key, or its id if it has no name.
+func (s *serverInfo) User() string {
+	if record, ok := s.preparer.machine.Registry().Key(s.principal.KeyID()); ok && record.Name != "" {
+		return record.Name
+	}
+	return s.principal.KeyID()
+}
+
+// Databases implements fn.Server.
+func (s *serverInfo) Databases() []fn.Database {
+	leads := s.preparer.leader.Term() != 0
+	var list []fn.Database
+	for _, d := range s.preparer.machine.Registry().Databases(s.principal.Tenant()) {
+		known := fn.Database{
+			ID: strconv.FormatUint(uint64(d.Number), 10), Name: activity.DisplayName(d.Name), Created: time.UnixMilli(d.CreatedAtMs),
+			Default: d.Number == tenancy.DefaultDatabaseID, Current: d.Name == s.database.Name, Writer: leads, Address: s.preparer.node.Self().Bolt,
+		}
+		if known.Default {
+			known.Aliases = []string{d.Name}
+		}
+		list = append(list, known)
+	}
+	if s.preparer.IsSystemDatabase(s.principal.Tenant(), systemDatabase) {
+		list = append(list, fn.Database{Name: systemDatabase, System: true, Writer: leads})
+	}
+	return list
+}
+
+// Metadata implements fn.Server.
+func (s *serverInfo) Metadata() *value.Map { return s.metadata }
+
+// Running implements fn.Server.
+func (s *serverInfo) Running() []fn.RunningQuery {
+	list, user := s.preparer.activity.OfKey(s.ctx, s.principal), s.User()
+	for i := range list {
+		list[i].User = user
+	}
+	return list
+}
+
+// Terminate implements fn.Server.
+func (s *serverInfo) Terminate(ids []string) (ended []string, err error) {
+	return s.preparer.activity.Terminate(s.ctx, s.principal, ids)
+}
+
+// Indexes implements fn.Server.
+func (s *serverInfo) Indexes() ([]graph.IndexDefinition, error) {
+	pinned, err := s.preparer.machine.Pin(s.ctx, s.principal.Tenant(), s.database.Number)
+	if err != nil {
+		return nil, err
+	}
+	defer pinned.Release()
+	return pinned.Graph.Indexes(), nil
+}
+
+// Settings implements fn.Server. It uses Neo4j's names for the settings that Neo4j's tools read.
+func (s *serverInfo) Settings() []fn.Setting {
+	account, ok := s.preparer.machine.Registry().Account(s.principal.Tenant())
+	if !ok {
+		return nil
+	}
+	return []fn.Setting{
+		{Name: "client.allow_telemetry", Value: "false", Description: "Whether client programs may send usage data to their vendors"},
+		{Name: "db.memory.transaction.max", Value: strconv.FormatUint(limitValue(account.Limits.MaxQueryMemoryBytes), 10) + "B", Description: "The memory limit of a query; 0B is unlimited"},
+		{Name: "db.transaction.timeout", Value: strconv.FormatUint(limitValue(account.Limits.MaxQueryMs), 10) + "ms", Description: "The time limit of a query; 0ms is unlimited"},
+		{Name: "dbms.security.auth_enabled", Value: "true", Description: "Whether requests need an API key"},
+		{Name: "initial.dbms.default_database", Value: activity.DisplayName(tenancy.DefaultDatabase), Description: "The database used when a query specifies none"},
+	}
+}

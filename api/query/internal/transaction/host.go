@@ -1,0 +1,177 @@
+package transaction
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/query/internal/activity"
+	"github.com/hivellm/nexus/api/query/internal/consistency"
+	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// host runs the steps of the transactions that live on this node.
+type host struct {
+	machine     *fsm.Machine
+	node        *raft.Node
+	leader      *leader.Leader
+	group       *members.Group
+	lanes       *lane.Lanes
+	ids         *tx.Sealer
+	preparer    *statement.Preparer
+	consistency *consistency.Resolver
+	activity    *activity.Monitor
+	outcomes    *resolver
+
+	txs        *tx.Table     // transactions of the term that this node leads
+	reads      *tx.Table     // held transactions that have only read
+	lastReadID atomic.Uint64 // numbers the transactions in reads
+	conflicts  atomic.Uint64
+}
+
+// begin starts a transaction on this node, which leads term. Its snapshot is the version that a strong read sees now.
+func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, start txStart) (*tx.Transaction, error) {
+	if h.group.Draining() { // leadership is about to move: the next leader begins it
+		return nil, leader.ErrNotTaken
+	}
+	index, err := h.leader.Confirm(ctx, term)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.node.WaitApplied(ctx, index); err != nil {
+		return nil, err
+	}
+	database, err := admission.FindDatabase(h.machine.Registry(), p.Tenant(), start.Database)
+	if err != nil {
+		return nil, err
+	}
+	id, err := h.ids.Seal(p.Tenant(), tx.ID{Node: h.node.Self().ID, Term: term, BegunMs: h.machine.LogTimeMs(), Held: start.held})
+	if err != nil {
+		return nil, err
+	}
+	pinned, err := h.machine.Writable(ctx, p.Tenant(), database.Number, graph.NeedConstraints)
+	if err != nil {
+		return nil, err
+	}
+	place := fsm.Place{Tenant: p.Tenant(), Database: database.Number}
+	spec := tx.Spec{
+		ID: id, Place: place, Database: database.Name, ReadOnly: start.ReadOnly, Idle: start.Idle,
+		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: start.at,
+		InParts: h.machine.Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: h.machine.CheckSearch(), NoTypedSchema: h.machine.CheckTypedSchema(),
+		NoNewAnalyzers: h.machine.CheckAnalyzers(),
+		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
+			return h.lanes.Reserve(ctx, term, place, kind, count)
+		},
+		GiveBack: func(unused [2]graph.Block) { h.lanes.ReleaseIDs(term, place, unused) },
+	}
+	if start.Locks || start.held {
+		spec.Locks = h.lanes.Locks(term, place)
+		spec.Newest = func(ctx context.Context) (*graph.Graph, uint64, error) {
+			newest, err := h.machine.Writable(ctx, place.Tenant, place.Database, graph.NeedConstraints)
+			defer newest.Release() // the transaction's own pin keeps the tenant in memory
+			return newest.Graph, newest.Index, err
+		}
+	}
+	begun := tx.New(spec)
+	err = h.txs.Begin(begun)
+	if err != nil {
+		pinned.Release()
+	}
+	if errors.Is(err, tx.ErrGone) {
+		return nil, leader.ErrNotTaken
+	}
+	return begun, err
+}
+
+// execute runs a statement in a transaction that should live on this node. A conflict, a deadlock, a termination or the end of
+// the term ends the transaction.
+func (h *host) execute(ctx context.Context, id tx.ID, request statement.Input, sink statement.Sink) (statement.Summary, error) {
+	transaction, err := h.txs.Take(ctx, id)
+	if errors.Is(err, tx.ErrGone) {
+		return statement.Summary{}, h.outcomes.closedError(ctx, request.Principal, id)
+	}
+	if err != nil {
+		return statement.Summary{}, err
+	}
+	summary, err := h.runStatement(ctx, transaction, request, sink)
+	switch {
+	case errors.Is(err, leader.ErrNotTaken): // the term ended during a wait for ids or locks; nothing was committed
+		err = tx.ErrLost
+		h.txs.End(transaction, tx.End{Kind: tx.Lost, Err: err})
+	case h.countConflict(err), errors.Is(err, lock.ErrDeadlock):
+		h.txs.End(transaction, tx.End{Kind: tx.Lost, Err: err})
+	case errors.Is(err, running.ErrTerminated):
+		h.txs.End(transaction, tx.End{Kind: tx.RolledBack})
+	default:
+		h.txs.Release(transaction)
+	}
+	return summary, err
+}
+
+// countConflict reports whether err is a conflict, and counts it if so.
+func (h *host) countConflict(err error) bool {
+	conflict := errors.Is(err, lane.ErrConflict)
+	if conflict {
+		h.conflicts.Add(1)
+	}
+	return conflict
+}
+
+// runStatement prepares and runs a statement in a transaction that the caller has taken.
+func (h *host) runStatement(ctx context.Context, transaction *tx.Transaction, request statement.Input, sink statement.Sink) (statement.Summary, error) {
+	if err := checkDatabase(request.Database, transaction.Database()); err != nil {
+		return statement.Summary{}, err
+	}
+	request.Database = transaction.Database()
+	ctx, r, err := h.preparer.Prepare(ctx, request)
+	if err != nil {
+		return statement.Summary{}, err
+	}
+	defer r.End()
+	if err := checkDatabase(r.Input.Database, transaction.Database()); err != nil { // a USE clause may have changed it
+		return statement.Summary{}, err
+	}
+	return h.runPrepared(ctx, r, transaction, statement.NewRowSink(sink, request.Format))
+}
+
+// runPrepared runs a prepared statement in a transaction that the caller has taken.
+func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *tx.Transaction, rows *statement.RowSink) (statement.Summary, error) {
+	if r.Database.Number != transaction.Place().Database {
+		return statement.Summary{}, refusal.New(refusal.NotFound, "The transaction's database was deleted; %q is now a different database", transaction.Database())
+	}
+	if transaction.ReadOnly() && r.Query.Writes() {
+		return statement.Summary{}, errReadOnlyTx
+	}
+	if !transaction.Changed() && !r.Query.Writes() { // else the rows come from a draft, which is not safe to share
+		rows.ChargeVersionTo(r, h.machine)
+	}
+	transaction.SetClient(r.Input.Principal.KeyID(), r.Input.Metadata, r.Running)
+	if err := r.StageFiles(ctx, true); err != nil {
+		return statement.Summary{}, err
+	}
+	began, waited := time.Now(), transaction.Waited()
+	done, err := transaction.Run(ctx, r.Query, r.Options, rows)
+	if enough := (*statement.EnoughError)(nil); errors.As(err, &enough) && !r.Query.Writes() {
+		done.Rows = enough.Rows
+	} else if err != nil {
+		return statement.Summary{}, r.EndCause(ctx, err)
+	}
+	return statement.Summary{
+		Rows: done.Rows, Compute: time.Since(began) - (transaction.Waited() - waited),
+		Stats: done.Stats, Notifications: append(done.Notifications, r.Notifications...), Plan: done.Plan,
+		Node: h.node.Self().Name, Leader: h.leader.Name(),
+	}, nil
+}

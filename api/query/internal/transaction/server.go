@@ -1,0 +1,151 @@
+package transaction
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/forward"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/query/internal/loadcsv"
+	"github.com/hivellm/nexus/api/query/internal/relay"
+	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// server runs the steps that other nodes forward to this one. It trusts none of their checks.
+type server struct {
+	leader    *leader.Leader
+	gate      *admission.Gate
+	group     *members.Group
+	ids       *tx.Sealer
+	running   *running.Table
+	files     *loadcsv.Store
+	explainer *refusal.Explainer
+	validator *validator
+	host      *host
+}
+
+// serve handles MethodTx.
+func (s *server) serve(ctx context.Context, _ string, stream *peer.ServerStream) error {
+	defer s.group.Begin()()
+	return forward.Serve(stream, func(encoded []byte, sink forward.Sink) (end, failure []byte, err error) {
+		var step TxHop
+		if err := wire.Unmarshal(encoded, &step); err != nil {
+			return nil, nil, peer.Refuse(peer.CodeRefused, "malformed transaction step: %v", err)
+		}
+		response, err := s.dispatch(ctx, step, sink)
+		switch {
+		case (step.Step == StepBegin || step.Step == StepFirst) && errors.Is(err, leader.ErrNotTaken):
+			return nil, nil, leader.NotHere("this node does not lead term %d", step.Term)
+		case err != nil:
+			failure, err := wire.Marshal(s.explainer.Explain(err))
+			return nil, failure, err
+		}
+		end, err = wire.Marshal(&response)
+		return end, nil, err
+	})
+}
+
+// dispatch authorizes the API key of a step again, and runs the step.
+func (s *server) dispatch(ctx context.Context, step TxHop, sink statement.Sink) (response stepResponse, err error) {
+	p, err := s.gate.Forwarded(ctx, step.KeyID, step.AuthVersion)
+	if err != nil {
+		return response, err
+	}
+	switch step.Step {
+	case StepBegin:
+		step.Spec.Locks = step.More.Locks
+		response.Info, err = s.begin(ctx, p, step)
+		response.More.Locks = response.Info.Locks
+		return response, err
+	case StepFirst:
+		return s.runFirst(ctx, p, step, sink)
+	case StepStatement:
+		response.Summary, err = s.execute(ctx, p, step, sink)
+		return response, err
+	}
+	id, err := s.validator.openID(p, step.ID)
+	switch {
+	case err != nil:
+	case step.Step == StepCommit:
+		response.Commit, err = s.host.commit(ctx, p, id, step.ArrivedMs)
+	case step.Step == StepRollback:
+		err = s.host.rollback(ctx, p, id)
+	default:
+		err = refusal.New(refusal.BadRequest, "Unknown transaction step %d", step.Step)
+	}
+	return response, err
+}
+
+func (s *server) begin(ctx context.Context, p tenancy.Principal, step TxHop) (TxInfo, error) {
+	if err := s.validator.checkBegin(p, &step.Spec); err != nil {
+		return TxInfo{}, err
+	}
+	if s.leader.Term() != step.Term {
+		return TxInfo{}, leader.ErrNotTaken
+	}
+	begun, err := s.host.begin(ctx, step.Term, p, txStart{TxSpec: step.Spec, at: time.Now()})
+	return infoOf(begun), err
+}
+
+func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, sink statement.Sink) (statement.Summary, error) {
+	load := s.running.Load(ctx, p.Tenant())
+	defer load.Release()
+	request, err := s.decodeStatement(p, step, load)
+	defer request.Files.Close()
+	if err != nil {
+		return statement.Summary{}, err
+	}
+	id, err := s.ids.Open(p.Tenant(), step.ID)
+	if err != nil {
+		return statement.Summary{}, err
+	}
+	return s.host.execute(ctx, id, request, sink)
+}
+
+// runFirst begins a held transaction that moves here from another node.
+func (s *server) runFirst(ctx context.Context, p tenancy.Principal, step TxHop, sink statement.Sink) (stepResponse, error) {
+	load := s.running.Load(ctx, p.Tenant())
+	defer load.Release()
+	request, err := s.decodeStatement(p, step, load)
+	defer request.Files.Close()
+	if err != nil {
+		return stepResponse{}, err
+	}
+	if err := s.validator.checkSpec(p, &step.Spec); err != nil {
+		return stepResponse{}, err
+	}
+	if s.leader.Term() != step.Term {
+		return stepResponse{}, leader.ErrNotTaken
+	}
+	for i := range min(len(step.More.Reads), len(step.More.Bases)) {
+		step.More.Reads[i].Basis = step.More.Bases[i]
+	}
+	start := txStart{TxSpec: step.Spec, at: time.Unix(0, step.More.BeganNs), held: true}
+	return s.host.runFirst(ctx, step.Term, firstStep{start: start, reads: step.More.Reads, request: request}, sink)
+}
+
+// decodeStatement decodes and authorizes the statement of a step. The caller must close its files, even after an error.
+func (s *server) decodeStatement(p tenancy.Principal, step TxHop, load *running.Load) (statement.Input, error) {
+	since := time.Now()
+	parameters, err := relay.DecodeParameters(step.Parameters, load)
+	if err != nil {
+		return statement.Input{}, err
+	}
+	request := statement.Input{Forwarded: true, Files: s.files.Remote(p, step.More.Files), Request: statement.Request{
+		Principal: p, Query: step.Query, Parameters: parameters, Database: step.Database,
+		Timeout: time.Duration(step.TimeoutMs) * time.Millisecond, ArrivedMs: step.ArrivedMs, Format: step.More.Format,
+		Metadata: relay.DecodeMetadata(step.More.Metadata),
+		Since:    since, Load: load,
+	}}
+	_, err = s.validator.checkStatement(request.Request)
+	return request, err
+}
