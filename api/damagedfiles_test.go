@@ -71,7 +71,7 @@ func TestDigests_DamagedFilesAreMadeWhole(t *testing.T) {
 	} {
 		t.Run(one.name, func(t *testing.T) {
 			n := c.Follower(t)
-			apitest.WaitFor(t, "a snapshot", func() bool { return n.Raft.Compact() == nil }) // one may be in progress
+			apitest.WaitFor(t, "a snapshot", func() bool { return n.Raft.Compactor().Compact() == nil }) // one may be in progress
 			n.Stop(t)
 			flip(t, n, one.chosen, one.at)
 			n.Restart(t)

@@ -144,7 +144,7 @@ func TestMembers_Leave(t *testing.T) {
 		e.await(via, leader.Name, members.DrainUnder, "1 requests left")
 		looked := time.Now()
 		apitest.WaitFor(t, "some looks of the new leader", func() bool {
-			if _, voter := via.Raft.Suffrage(e.id(leader)); !voter {
+			if _, voter := via.Raft.Membership().Suffrage(e.id(leader)); !voter {
 				t.Fatal("a node was demoted while it had a request in progress")
 			}
 			return time.Since(looked) > time.Second
@@ -154,7 +154,7 @@ func TestMembers_Leave(t *testing.T) {
 		<-leader.Raft.Removed()
 		_, err = e.ask(leader, (*api.Service).DrainOf, e.id(leader))
 		e.refused(err, refusal.Draining, "another node")
-		apitest.WaitFor(t, "the configuration without it", func() bool { member, _ := via.Raft.Suffrage(e.id(leader)); return !member })
+		apitest.WaitFor(t, "the configuration without it", func() bool { member, _ := via.Raft.Membership().Suffrage(e.id(leader)); return !member })
 		_, err = e.ask(via, (*api.Service).UndrainMember, e.id(leader))
 		e.refused(err, refusal.Conflict, "removed from this cluster for good")
 

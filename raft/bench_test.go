@@ -86,7 +86,7 @@ func BenchmarkIdle(b *testing.B) {
 		began := time.Now()
 		select {
 		case <-time.After(5 * time.Second):
-		case <-c.nodes[0].ctx.Done():
+		case <-c.nodes[0].life.Context().Done():
 		}
 		b.ReportMetric(100*float64(used(b)-before)/float64(time.Since(began)), "%core")
 	}

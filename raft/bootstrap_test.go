@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/raft/internal/discovery"
+	"github.com/hivellm/nexus/raft/internal/protocol"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -16,7 +18,7 @@ func refusal(t *testing.T, node *testNode, want string) {
 		reason := node.BootstrapRefusal()
 		return reason != nil && strings.Contains(reason.Error(), want)
 	})
-	if len(node.servers()) != 0 {
+	if len(node.engine.Servers()) != 0 {
 		t.Fatalf("node %s created a cluster; want none", node.config.NodeID)
 	}
 }
@@ -93,22 +95,22 @@ func TestPeer_RefusesRemovedAndUnknownNodes(t *testing.T) {
 	stranger := c.client("stranger", leader.config.PeerListen)
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	if _, err := stranger.Call(ctx, leader.config.NodeID, peer.Control, methodTerm, nil); peer.CodeOf(err) != peer.CodeNotMember {
+	if _, err := stranger.Call(ctx, leader.config.NodeID, peer.Control, protocol.MethodTerm, nil); peer.CodeOf(err) != peer.CodeNotMember {
 		t.Fatalf("a call by a node that is not a member: error %v, want code %q", err, peer.CodeNotMember)
 	}
-	if _, err := stranger.Call(ctx, leader.config.NodeID, peer.Control, methodProbe, make([]byte, nonceBytes)); err != nil {
+	if _, err := stranger.Call(ctx, leader.config.NodeID, peer.Control, protocol.MethodProbe, make([]byte, discovery.NonceBytes)); err != nil {
 		t.Fatalf("a probe by a node that is not a member: error %v, want none", err)
 	}
 	leader.machine.mu.Lock()
 	leader.machine.removed["stranger"] = true
 	leader.machine.mu.Unlock()
 	removed := c.client("stranger", leader.config.PeerListen)
-	if _, err := removed.Call(ctx, leader.config.NodeID, peer.Control, methodProbe, make([]byte, nonceBytes)); peer.CodeOf(err) != peer.CodeRemoved {
+	if _, err := removed.Call(ctx, leader.config.NodeID, peer.Control, protocol.MethodProbe, make([]byte, discovery.NonceBytes)); peer.CodeOf(err) != peer.CodeRemoved {
 		t.Fatalf("a probe by a removed node: error %v, want code %q", err, peer.CodeRemoved)
 	}
 	for _, method := range leader.Methods() {
 		want := "peer certificate of a member"
-		if method.Name == methodProbe || method.Name == methodJoin || method.Name == methodGreet {
+		if method.Name == protocol.MethodProbe || method.Name == protocol.MethodJoin || method.Name == protocol.MethodGreet {
 			want = "peer certificate"
 		}
 		if method.Admission.String() != want {

@@ -6,28 +6,6 @@ import (
 	"time"
 )
 
-func TestOffMedian_IsOfTheVotersThatAnswer(t *testing.T) {
-	s := time.Second
-	for _, c := range []struct {
-		offsets []time.Duration
-		want    time.Duration
-	}{
-		{nil, 0},
-		{[]time.Duration{0}, 0},
-		{[]time.Duration{0, 9 * s}, 0}, // of two clocks, nobody knows which is wrong
-		{[]time.Duration{0, 9 * s, s}, s},
-		{[]time.Duration{0, 9 * s, 8 * s}, 8 * s},
-		{[]time.Duration{0, -9 * s, -8 * s}, 8 * s},
-		{[]time.Duration{0, -9 * s, 9 * s}, 0},
-		{[]time.Duration{0, 5 * s, 6 * s, 7 * s}, 5 * s},
-		{[]time.Duration{0, 0, 7 * s, 7 * s}, 0},
-	} {
-		if got := offMedian(c.offsets); got != c.want {
-			t.Errorf("%v: off by %v, want %v", c.offsets, got, c.want)
-		}
-	}
-}
-
 func TestLeader_WhoseClockIsOffGivesLeadershipAway(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
@@ -44,7 +22,7 @@ func TestLeader_WhoseClockIsOffGivesLeadershipAway(t *testing.T) {
 		_, leading := first.Leadership()
 		return !leading && c.leader() != first
 	})
-	if off := offMedian(c.leader().clockOffsets()); off > time.Second {
+	if off := c.leader().monitor.MeasureClockSkew(); off > time.Second {
 		t.Fatalf("the new leader's clock is off by %v, want at most a second", off)
 	}
 }

@@ -77,8 +77,8 @@ func (c *harness) sharesRounds(t *testing.T) {
 	const reads = 500
 	c.steady(t, func(leader *testNode, _ uint64) error {
 		var asked atomic.Int64
-		leader.askCount.Store(&asked)
-		defer leader.askCount.Store(nil)
+		leader.reads.CountRequests(&asked)
+		defer leader.reads.CountRequests(nil)
 		failed := make(chan error, reads)
 		for range reads {
 			go func() {
@@ -181,7 +181,7 @@ func (c *harness) otherTerm(t *testing.T) {
 func (c *harness) compacts(t *testing.T) {
 	leader := c.leader()
 	c.write(strings.Repeat("x", 100))
-	if err := leader.Compact(); err != nil {
+	if err := leader.Compactor().Compact(); err != nil {
 		t.Fatal(err)
 	}
 	if entries, sizeBytes := leader.store.Since(); entries > 4 || sizeBytes > 100 { // an election may add a few

@@ -12,9 +12,10 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/reserve"
 )
 
-// Machine is what raft needs of the replicated state machine. Apply and ApplyBatch return a []any for every command
+// Machine is the replicated state machine, as this package needs it. Apply and ApplyBatch return a []any for every command
 // entry: one result for each command packed into it.
 type Machine interface {
 	hraft.BatchingFSM
@@ -32,11 +33,11 @@ type Machine interface {
 	DrainingMember(nodeID string) bool
 	// AllowsSegments reports whether the log may be moved into segments, which earlier releases cannot open.
 	AllowsSegments() bool
-	// AllowsLeases reports whether every voter keeps its promises, even if it restarts (R3).
+	// AllowsLeases reports whether every voter honours its lease promises, even across a restart (R3).
 	AllowsLeases() bool
 }
 
-// Config is what [Open] needs. Raft's timeouts are multiplied by TimeoutFactor.
+// Config holds the settings for [Open]. Raft's timeouts are multiplied by TimeoutFactor.
 type Config struct {
 	NodeID    string // a UUID made by "cluster init"
 	Name      string // the operator's name for the node
@@ -59,7 +60,7 @@ type Config struct {
 	Join      []string // peer addresses of a running cluster to join if the data directory is empty
 
 	TimeoutFactor float64 // 0 means 1
-	// NoReadLease makes this node neither give promises nor count on any: strong reads then depend on no clock (R3).
+	// NoReadLease stops this node from giving or relying on lease promises, so that strong reads depend on no clock (R3).
 	NoReadLease bool
 	// MaxRequestBytes is the largest request that another node may send; 0 = peer.DefaultMaxRequestBytes.
 	MaxRequestBytes int64
@@ -71,8 +72,8 @@ type Config struct {
 	Pack func(commands [][]byte) []byte
 	// TermStart encodes the command that opens a term (R1).
 	TermStart func(term uint64) []byte
-	// Level is the newest feature level that this program can apply. Other nodes are told; only the machine knows its
-	// meaning.
+	// Level is the newest feature level that this program can apply. It is reported to other nodes; only the
+	// machine interprets it.
 	Level uint32
 	// ClusterInit encodes the command that creates the cluster. It is proposed once, at a level that all members that
 	// answer can apply. Nil: none is needed.
@@ -82,13 +83,13 @@ type Config struct {
 	Unfit func() string
 
 	// AllowsStableConversion reports whether raft.db may be converted to the format that releases below feature level 9
-	// cannot open. It is asked once the entries are in segments. Nil: never.
+	// cannot open. It is called once the entries are in segments. Nil: never.
 	AllowsStableConversion func() bool
 
 	// Clock is this host's clock. Nil: time.Now.
 	Clock func() time.Time
 
-	// Disk watches the disk of DataDir. Nil: growth is never refused for this node.
+	// Disk watches the disk of DataDir. Nil: this node's disk never blocks writes.
 	Disk Disk
 	// Revision is the commit that this program was built from, for the status.
 	Revision string
@@ -102,16 +103,6 @@ type Config struct {
 	Logger  *slog.Logger
 	Version string
 }
-
-// Raft's timeouts at factor 1 (docs/specs/protocol.md).
-const (
-	heartbeatTimeout = 500 * time.Millisecond
-	leaseTimeout     = 250 * time.Millisecond
-	commitTimeout    = 50 * time.Millisecond
-	transportTimeout = 10 * time.Second
-	// maxAppendEntries bounds the entries of one append (R7).
-	maxAppendEntries = 16
-)
 
 // normalize checks a configuration and fills in defaults.
 func (c Config) normalize(machine Machine) (Config, error) {
@@ -130,7 +121,7 @@ func (c Config) normalize(machine Machine) (Config, error) {
 	if c.Fatal == nil {
 		logger := c.Logger
 		c.Fatal = func(reason string) {
-			logger.Error("fatal error: the node stops", "reason", reason)
+			logger.Error("fatal error, stopping the node", "reason", reason)
 			os.Exit(1)
 		}
 	}
@@ -168,29 +159,16 @@ func (c Config) checkIdentity() error {
 	return nil
 }
 
-// scale multiplies a duration by the timeout factor.
-func (c Config) scale(d time.Duration) time.Duration {
-	return time.Duration(float64(d) * c.TimeoutFactor)
+// Disk reports the free space of the data directory's disk. *reserve.Reserve implements it.
+type Disk interface {
+	State() reserve.State
+	// Await blocks until there is free space, and returns false if the node stops first.
+	Await() bool
 }
 
-// library returns the configuration of the Raft library.
-func (c Config) library(notify chan<- bool) *hraft.Config {
-	l := hraft.DefaultConfig()
-	l.LocalID = hraft.ServerID(c.NodeID)
-	l.HeartbeatTimeout = c.scale(heartbeatTimeout)
-	l.ElectionTimeout = c.scale(heartbeatTimeout)
-	l.LeaderLeaseTimeout = c.scale(leaseTimeout)
-	l.CommitTimeout = c.scale(commitTimeout)
-	l.MaxAppendEntries = maxAppendEntries
-	l.SnapshotInterval = never // the trigger is ours (R26)
-	l.SnapshotThreshold = math.MaxUint64
-	l.NoSnapshotRestoreOnStart = true
-	l.ShutdownOnRemove = false // a removed node keeps answering, to say that it was removed
-	l.NoLegacyTelemetry = true
-	l.NotifyCh = notify
-	l.Logger = libraryLogger(c.Logger)
-	return l
-}
+// unwatchedDisk is the disk of a node without a reserve.
+type unwatchedDisk struct{}
 
-// never is longer than any process lives: it turns a periodic task of the library off.
-const never = 20 * 365 * 24 * time.Hour
+func (unwatchedDisk) State() reserve.State { return "" }
+
+func (unwatchedDisk) Await() bool { return false }

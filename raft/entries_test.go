@@ -53,9 +53,9 @@ func TestEntries_AreOnlyCommittedOnes(t *testing.T) {
 	}
 	for _, node := range c.nodes {
 		if node != former {
-			settings := node.raft().ReloadableConfig()
+			settings := node.engine.Raft().ReloadableConfig()
 			settings.TrailingLogs = 1
-			if err := errors.Join(node.raft().ReloadConfig(settings), node.raft().Snapshot().Error()); err != nil {
+			if err := errors.Join(node.engine.Raft().ReloadConfig(settings), node.engine.Raft().Snapshot().Error()); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	hraft "github.com/hashicorp/raft"
-
+	"github.com/hivellm/nexus/raft/internal/membership"
+	"github.com/hivellm/nexus/raft/internal/protocol"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/proposer"
 	"github.com/hivellm/nexus/raft/round"
@@ -25,7 +25,7 @@ func TestLeader_CutOffCannotConfirmAndLosesNothingAcknowledged(t *testing.T) {
 	term, _ := old.Leadership()
 	cut := time.Now()
 	c.links.isolate(old.config.NodeID)
-	if at, err := old.leaderReads.Do(testContext(t)); !errors.Is(err, ErrNoLeader) {
+	if at, err := old.reads.ConfirmByRound(testContext(t)); !errors.Is(err, ErrNoLeader) {
 		t.Fatalf("a leader without followers: read index %+v, error %v; want ErrNoLeader", at, err)
 	}
 	lost := old.Propose(testContext(t), []byte("lost"), term).Wait(testContext(t))
@@ -45,14 +45,14 @@ func TestLeader_CutOffCannotConfirmAndLosesNothingAcknowledged(t *testing.T) {
 		age, known := old.Freshness()
 		return !known || age > time.Second
 	})
-	if err := old.round.Confirm(testContext(t), term); !errors.Is(err, round.ErrNotConfirmed) {
+	if err := old.reads.PollVoters(testContext(t), term); !errors.Is(err, round.ErrNotConfirmed) {
 		t.Fatalf("confirm the old term: error %v, want ErrNotConfirmed", err)
 	}
 	c.links.heal(old.config.NodeID)
 	wait(t, "the old leader to hold what the new one wrote", func() bool {
-		return old.machine.Applied() >= fresh.machine.Applied() && old.leaderID() == fresh.config.NodeID
+		return old.machine.Applied() >= fresh.machine.Applied() && old.engine.LeaderID() == fresh.config.NodeID
 	})
-	if err := old.round.Confirm(testContext(t), term); err == nil {
+	if err := old.reads.PollVoters(testContext(t), term); err == nil {
 		t.Fatal("the old term is confirmed after healing")
 	}
 }
@@ -73,12 +73,12 @@ func TestRound_CountsVotersOnly(t *testing.T) {
 	c.start(learner)
 	leader := c.leader()
 	wait(t, "the learner to be a member that applied", func() bool {
-		return leader.isMember("node-9") && learner.machine.AppliedTerm() == leader.machine.AppliedTerm()
+		return leader.engine.IsMember("node-9") && learner.machine.AppliedTerm() == leader.machine.AppliedTerm()
 	})
-	if voters := leader.voters(); len(voters) != 3 {
+	if voters := leader.engine.Voters(); len(voters) != 3 {
 		t.Fatalf("voters %v, want 3", voters)
 	}
-	if _, err := leader.leaderReads.Do(testContext(t)); err != nil {
+	if _, err := leader.reads.ConfirmByRound(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	for _, node := range c.nodes[:3] {
@@ -86,7 +86,7 @@ func TestRound_CountsVotersOnly(t *testing.T) {
 			c.links.isolate(node.config.NodeID)
 		}
 	}
-	if _, err := leader.leaderReads.Do(testContext(t)); err == nil {
+	if _, err := leader.reads.ConfirmByRound(testContext(t)); err == nil {
 		t.Fatal("a learner's answer confirmed the leader")
 	}
 }
@@ -131,13 +131,13 @@ func TestLeadership_WaitsForItsOwnMachine(t *testing.T) {
 	release := next.machine.holdApply()
 	defer release()
 	c.transfer(old, next)
-	wait(t, "the library to say leader", func() bool { _, elected := next.elected(); return elected })
+	wait(t, "the library to say leader", func() bool { _, elected := next.engine.Elected(); return elected })
 	// The no-op of the new term commits; the machine has applied nothing of it.
-	wait(t, "an entry of the new term to commit", func() bool { return next.raft().CommitIndex() > next.machine.Applied() })
+	wait(t, "an entry of the new term to commit", func() bool { return next.engine.Raft().CommitIndex() > next.machine.Applied() })
 	if _, leading := next.Leadership(); leading {
 		t.Fatal("leading before TermStart was applied")
 	}
-	if _, err := next.leaderReads.Do(testContext(t)); !errors.Is(err, ErrNoLeader) {
+	if _, err := next.reads.ConfirmByRound(testContext(t)); !errors.Is(err, ErrNoLeader) {
 		t.Fatalf("a read before TermStart was applied: error %v, want ErrNoLeader", err)
 	}
 	release()
@@ -154,7 +154,7 @@ func TestRead_IndexIsTheCommitIndexNotTheLeadersApplied(t *testing.T) {
 		defer release()
 		proposal := leader.Propose(testContext(t), []byte("shown by a follower first"), term)
 		wait(t, "the follower to apply what the leader has not", func() bool {
-			_, elected := leader.elected()
+			_, elected := leader.engine.Elected()
 			return len(follower.machine.copyState().Commands) > before || !elected
 		})
 		shown := follower.machine.Applied()
@@ -187,12 +187,12 @@ func TestFollower_LateGetsASnapshot(t *testing.T) {
 		c.write(fmt.Sprint(i))
 	}
 	leader := c.leader()
-	settings := leader.raft().ReloadableConfig()
+	settings := leader.engine.Raft().ReloadableConfig()
 	settings.TrailingLogs = 1
-	if err := leader.raft().ReloadConfig(settings); err != nil {
+	if err := leader.engine.Raft().ReloadConfig(settings); err != nil {
 		t.Fatal(err)
 	}
-	if err := leader.raft().Snapshot().Error(); err != nil {
+	if err := leader.engine.Raft().Snapshot().Error(); err != nil {
 		t.Fatal(err)
 	}
 	c.links.heal(late.config.NodeID)
@@ -206,21 +206,13 @@ func TestFollower_LateGetsASnapshot(t *testing.T) {
 	})
 }
 
-func TestEngine_IsRebuiltAfterInstallsWithoutProgress(t *testing.T) {
+func TestEngine_FollowsTheLeaderAfterARebuild(t *testing.T) {
 	t.Parallel()
 	c := startAll(t, 3)
 	stuck := c.follower()
-	stored := stuck.store.Stored()
-	for range maxIdleInstalls {
-		if stuck.installs.begin(stored) {
-			t.Fatal("rebuilt too early")
-		}
-	}
-	if !stuck.installs.begin(stored) {
-		t.Fatal("not rebuilt after installs without progress")
-	}
-	stuck.requestRebuild("a test asks for it")
-	wait(t, "a rebuilt instance", func() bool { return stuck.rebuilt.Load() == 1 })
+	before := stuck.engine.Raft()
+	stuck.engine.RequestRebuild("a test asks for it")
+	wait(t, "a rebuilt instance", func() bool { return stuck.engine.Raft() != before })
 	outcome := c.write("after the rebuild")
 	if err := stuck.WaitApplied(testContext(t), outcome.Index); err != nil {
 		t.Fatal(err)
@@ -270,7 +262,7 @@ func TestNode_ThatLostItsDataIsRefused(t *testing.T) {
 	c := startAll(t, 3)
 	c.write("held by all")
 	lost := c.follower()
-	wait(t, "the others to know that the node holds data", func() bool { return c.leader().heldData(lost.config.NodeID) })
+	wait(t, "the others to know that the node holds data", func() bool { return c.leader().holders.Has(lost.config.NodeID) })
 	if err := lost.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -305,23 +297,6 @@ func TestLeader_UnfitGivesLeadershipAway(t *testing.T) {
 	})
 }
 
-func TestInstall_WithoutProgressIsAborted(t *testing.T) {
-	t.Parallel()
-	sink, err := hraft.NewInmemSnapshotStore().Create(hraft.SnapshotVersionMax, 1, 1, hraft.Configuration{}, 1, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cut := make(chan struct{})
-	watched := newInstallSink(sink, 20*time.Millisecond, sync.OnceFunc(func() { close(cut) }))
-	if _, err := watched.Write([]byte("begun")); err != nil {
-		t.Fatal(err)
-	}
-	<-cut
-	if err := watched.Cancel(); err != nil {
-		t.Fatal(err)
-	}
-}
-
 func TestLearner_BecomesAVoterOnceClose(t *testing.T) {
 	t.Parallel()
 	c := startAll(t, 1)
@@ -329,29 +304,15 @@ func TestLearner_BecomesAVoterOnceClose(t *testing.T) {
 	learner.config.Join = []string{c.nodes[0].config.PeerListen}
 	c.start(learner)
 	leader := c.leader()
-	wait(t, "the learner to be a member", func() bool { return leader.isMember("node-9") })
-	patient := &promotion{closeSince: map[string]time.Time{"node-9": time.Now().Add(-promotionAfter)}}
+	wait(t, "the learner to be a member", func() bool { return leader.engine.IsMember("node-9") })
+	eager := membership.NewPromoter(leader.roster, leader.machine, leader.monitor, 0)
 	wait(t, "the learner to be a voter", func() bool {
-		patient.check(leader.Node)
-		return len(leader.voters()) == 2
+		eager.Check()
+		return len(leader.engine.Voters()) == 2
 	})
 	outcome := c.write("by two")
 	if err := learner.WaitApplied(testContext(t), outcome.Index); err != nil {
 		t.Fatal(err)
-	}
-}
-
-func TestTrailing_IsAboutSixtyFourMegabytes(t *testing.T) {
-	for _, c := range []struct{ entries, sizeBytes, want uint64 }{
-		{8192, 8192 * 100, maxTrailing},
-		{1000, 1000 << 16, 1024},
-		{128, 64 << 20, minTrailing},
-		{10, 40 << 20, minTrailing},
-		{1, 0, maxTrailing},
-	} {
-		if got := trailingEntries(c.entries, c.sizeBytes); got != c.want {
-			t.Errorf("%d entries of %d bytes in all leave %d, want %d", c.entries, c.sizeBytes, got, c.want)
-		}
 	}
 }
 
@@ -364,7 +325,7 @@ func TestFollower_CatchesUpAtTenMegabytesASecond(t *testing.T) {
 	c := startAll(t, 3)
 	late := c.follower()
 	c.links.isolate(late.config.NodeID)
-	for range maxAppendEntries {
+	for range protocol.MaxAppendEntries {
 		c.write(strings.Repeat("x", proposer.MaxCommandBytes))
 	}
 	c.links.mu.Lock()
@@ -377,7 +338,7 @@ func TestFollower_CatchesUpAtTenMegabytesASecond(t *testing.T) {
 		err := late.WaitApplied(ctx, c.leader().machine.Applied())
 		cancel()
 		if err == nil {
-			t.Logf("%d MiB in %s", maxAppendEntries*proposer.MaxCommandBytes>>20, time.Since(began).Round(100*time.Millisecond))
+			t.Logf("%d MiB in %s", protocol.MaxAppendEntries*proposer.MaxCommandBytes>>20, time.Since(began).Round(100*time.Millisecond))
 			return
 		}
 	}

@@ -293,8 +293,8 @@ func (l *links) isolate(id string) {
 	}
 	l.mu.Unlock()
 	for _, node := range nodes {
-		node.listener.CloseConnections()
-		node.client.CloseConnections()
+		node.peers.Listener().CloseConnections()
+		node.peers.Client().CloseConnections()
 	}
 }
 
@@ -454,7 +454,7 @@ func (c *harness) follower() *testNode {
 	leader := c.leader()
 	for _, node := range c.nodes {
 		if node != leader && node.Node != nil {
-			wait(c.t, "a follower that knows the leader", func() bool { return node.leaderID() == leader.config.NodeID })
+			wait(c.t, "a follower that knows the leader", func() bool { return node.engine.LeaderID() == leader.config.NodeID })
 			return node
 		}
 	}

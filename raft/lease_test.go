@@ -21,11 +21,11 @@ func TestLease_ATransferWaitsForThePromises(t *testing.T) {
 		var answer round.Answer
 		wait(t, "a promise", func() bool {
 			leader, next, asked = c.leader(), c.follower(), time.Now()
-			answer, _ = leader.askTerm(testContext(t), next.config.NodeID)
+			answer, _ = leader.reads.AskTerm(testContext(t), next.config.NodeID)
 			return answer.Promised
 		})
 		_ = leader.TransferLeadership(testContext(t), next.config.NodeID) // the promise holds whether it succeeds or not
-		if next.raft().CurrentTerm() != answer.Term && time.Since(asked) < round.PromiseFor {
+		if next.engine.Raft().CurrentTerm() != answer.Term && time.Since(asked) < round.PromiseFor {
 			t.Fatalf("a voter left term %d within %v of its promise", answer.Term, time.Since(asked))
 		}
 	}
@@ -43,7 +43,7 @@ func TestLease_NeedsTheLevelAndBothNodesConsent(t *testing.T) {
 	c.nodes[2].machine.leases.Store(true)
 	for _, pair := range [][2]int{{1, 0}, {0, 2}, {2, 0}} {
 		wait(t, "an answer", func() bool {
-			answer, err := c.nodes[pair[0]].askTerm(testContext(t), c.nodes[pair[1]].config.NodeID)
+			answer, err := c.nodes[pair[0]].reads.AskTerm(testContext(t), c.nodes[pair[1]].config.NodeID)
 			if answer.Promised {
 				t.Errorf("node %d got a promise from node %d", pair[0], pair[1])
 			}
@@ -57,10 +57,13 @@ func TestLease_FollowsTheConfiguration(t *testing.T) {
 	t.Parallel()
 	c := startAll(t, 1)
 	leader := c.leader()
-	wait(t, "the voters to be kept", func() bool { return len(leader.leadingVoters()) == 1 && leader.lastVoters.Load() != nil })
-	leader.raft().AddVoter("node-9", "node-9", 0, 0) // never committed, since the node does not exist
-	wait(t, "the new configuration", func() bool { return len(leader.voters()) == 2 })
-	if got := leader.leadingVoters(); len(got) != 2 {
+	wait(t, "the voters to be cached", func() bool {
+		first, second := leader.engine.LeaderVoters(), leader.engine.LeaderVoters()
+		return len(first) == 1 && &first[0] == &second[0]
+	})
+	leader.engine.Raft().AddVoter("node-9", "node-9", 0, 0) // never committed, since the node does not exist
+	wait(t, "the new configuration", func() bool { return len(leader.engine.Voters()) == 2 })
+	if got := leader.engine.LeaderVoters(); len(got) != 2 {
 		t.Errorf("a read counts the voters %v, want two", got)
 	}
 }

@@ -2,38 +2,26 @@ package raft
 
 import (
 	"fmt"
+
+	"github.com/hivellm/nexus/raft/disk"
 )
 
 // ownerKey is the key in raft.db of the id of the node that owns the log.
 const ownerKey = "nexus/owner"
 
-// claimLog records which node owns this log, and refuses the log of another node: under a second id, its votes and
-// acknowledgements would count twice.
-func (n *Node) claimLog() error {
-	owner, err := n.store.Get([]byte(ownerKey))
+// claimLog records that the node owns the log, and rejects the log of another node. Under a second id, the votes and
+// acknowledgements in it would count twice.
+func claimLog(store *disk.Log, nodeID, dataDir string) error {
+	owner, err := store.Get([]byte(ownerKey))
 	switch {
-	case err == nil && string(owner) == n.config.NodeID:
+	case err == nil && string(owner) == nodeID:
 		return nil
 	case err == nil && len(owner) > 0:
 		return fmt.Errorf("data directory %s holds the log of node %s, but these are the files of node %s: "+
-			"put each back where it belongs, or start with an empty folder", n.config.DataDir, owner, n.config.NodeID)
+			"restore the matching files, or start with an empty directory", dataDir, owner, nodeID)
 	}
-	if err := n.store.Set([]byte(ownerKey), []byte(n.config.NodeID)); err != nil { // Get finds nothing in a new log
+	if err := store.Set([]byte(ownerKey), []byte(nodeID)); err != nil { // Get finds nothing in a new log
 		return fmt.Errorf("record the owner of the raft log: %w", err)
-	}
-	return nil
-}
-
-// refuseMissingEntries returns an error if entries are missing between the machine's index and the start of the log. They
-// cannot be recovered from this data directory.
-func (n *Node) refuseMissingEntries() error {
-	first, err := n.store.FirstIndex()
-	if err != nil {
-		return fmt.Errorf("read the raft log's first index: %w", err)
-	}
-	if applied := n.machine.Applied(); first > applied+1 {
-		return fmt.Errorf("the store is at index %d, but the raft log begins at %d: this node has lost data; "+
-			"remove it (nexus cluster remove %s) and let a new node join (nexus cluster init --add)", applied, first, n.config.NodeID)
 	}
 	return nil
 }

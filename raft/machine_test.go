@@ -93,12 +93,12 @@ func TestMachine_OnThreeNodes(t *testing.T) {
 		c.createTenant(fmt.Sprintf("while away %d", i))
 	}
 	leader := c.leader()
-	settings := leader.raft().ReloadableConfig()
+	settings := leader.engine.Raft().ReloadableConfig()
 	settings.TrailingLogs = 1
-	if err := leader.raft().ReloadConfig(settings); err != nil {
+	if err := leader.engine.Raft().ReloadConfig(settings); err != nil {
 		t.Fatal(err)
 	}
-	if err := leader.raft().Snapshot().Error(); err != nil {
+	if err := leader.engine.Raft().Snapshot().Error(); err != nil {
 		t.Fatal(err)
 	}
 	c.links.heal(away.config.NodeID)

@@ -23,13 +23,13 @@ func TestMaintenance_ConvertsTheStableStoreOnlyWhenAllowed(t *testing.T) {
 	}
 	allowed.Store(true)
 	wait(t, "the conversion", node.store.StableConverted)
-	term := node.raft().CurrentTerm()
+	term := node.engine.Raft().CurrentTerm()
 	if err := node.Close(); err != nil {
 		t.Fatal(err)
 	}
 	c.start(node)
 	c.write("after")
-	if now := node.raft().CurrentTerm(); now <= term {
+	if now := node.engine.Raft().CurrentTerm(); now <= term {
 		t.Errorf("term %d after a restart in term %d", now, term)
 	}
 }

@@ -6,11 +6,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/internal/membership"
+	"github.com/hivellm/nexus/raft/internal/protocol"
 	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
@@ -25,38 +26,6 @@ func (c *harness) mark(set func(m *listMachine) map[string]bool, id string) {
 
 func draining(m *listMachine) map[string]bool { return m.draining }
 func removed(m *listMachine) map[string]bool  { return m.removed }
-
-func TestWithout_CountsWhoAnswers(t *testing.T) {
-	member := func(id string, voter, alive bool) Member {
-		m := Member{ID: id, Name: "name of " + id, Voter: voter, State: StateDead}
-		if alive {
-			m.State = StateAlive
-		}
-		return m
-	}
-	for name, c := range map[string]struct {
-		members   []Member
-		gone      string
-		voters    int
-		bearable  bool
-		tolerated int
-	}{
-		"three to two":              {[]Member{member("a", true, true), member("b", true, true), member("c", true, true)}, "a", 2, true, 0},
-		"the dead of three":         {[]Member{member("a", true, false), member("b", true, true), member("c", true, true)}, "a", 2, true, 0},
-		"an alive beside a dead":    {[]Member{member("a", true, false), member("b", true, true), member("c", true, true)}, "b", 2, false, 0},
-		"four to three":             {[]Member{member("a", true, true), member("b", true, true), member("c", true, true), member("d", true, true)}, "d", 3, true, 1},
-		"two to one":                {[]Member{member("a", true, true), member("b", true, true)}, "a", 1, true, 0},
-		"two to a dead one":         {[]Member{member("a", true, true), member("b", true, false)}, "a", 1, false, 0},
-		"the last":                  {[]Member{member("a", true, true)}, "a", 0, false, 0},
-		"learners do not count":     {[]Member{member("a", true, true), member("b", true, false), member("c", false, true)}, "a", 1, false, 0},
-		"two of five at the border": {[]Member{member("a", true, true), member("b", true, true), member("c", true, true), member("d", true, false), member("e", true, true)}, "a", 4, true, 0},
-	} {
-		left := Status{Members: c.members}.Without(func(id string) bool { return id == c.gone })
-		if left.Voters != c.voters || left.Bearable() != c.bearable || left.FailuresTolerated() != c.tolerated || left.Answering+len(left.Silent) != left.Voters {
-			t.Errorf("%s: %+v, bearable %v, tolerates %d; want %+v", name, left, left.Bearable(), left.FailuresTolerated(), c)
-		}
-	}
-}
 
 // TestMember_LeavesStepByStep removes the leader as a drain does: it transfers leadership to a node that is not
 // leaving, is demoted and stays a learner, leaves the configuration, and learns of its removal. After that it is
@@ -77,10 +46,11 @@ func TestMember_LeavesStepByStep(t *testing.T) {
 	other.machine.mu.Unlock()
 	wait(t, "leadership to move", func() bool { return leaving.TransferLeadership(testContext(t), "") == nil })
 	leader := c.leader()
-	wait(t, "its demotion", func() bool { return leader.Demote(testContext(t), id) == nil })
-	patient := &promotion{closeSince: map[string]time.Time{id: time.Now().Add(-promotionAfter)}}
-	patient.check(leader.Node)
-	if _, voter := leader.Suffrage(id); voter {
+	wait(t, "its demotion", func() bool { return leader.Membership().Demote(testContext(t), id) == nil })
+	eager := membership.NewPromoter(leader.roster, leader.machine, leader.monitor, 0)
+	eager.Check() // the first check only notes that a learner keeps up
+	eager.Check()
+	if _, voter := leader.Membership().Suffrage(id); voter {
 		t.Fatal("a node that is being drained was promoted again")
 	}
 	if role := roleOf(leader.Status(testContext(t)), id); role != RoleDraining {
@@ -88,11 +58,11 @@ func TestMember_LeavesStepByStep(t *testing.T) {
 	}
 	c.mark(removed, id)
 	wait(t, "it to know", func() bool { return closed(leaving.Removed()) })
-	if err := leader.Expel(testContext(t), id); err != nil {
+	if err := leader.Membership().Expel(testContext(t), id); err != nil {
 		t.Fatal(err)
 	}
 	wait(t, "its connections to end", func() bool {
-		_, err := leader.control(testContext(t), id, methodTerm, nil)
+		_, err := leader.peers.Control(testContext(t), id, protocol.MethodTerm, nil)
 		return err != nil
 	})
 	if err := leaving.Close(); err != nil {
@@ -102,8 +72,8 @@ func TestMember_LeavesStepByStep(t *testing.T) {
 	if err == nil {
 		_ = again.Close()
 	}
-	if !errors.Is(err, errRemoved) {
-		t.Fatalf("start of a removed node: error %v, want errRemoved", err)
+	if !errors.Is(err, protocol.ErrRemoved) {
+		t.Fatalf("start of a removed node: error %v, want ErrRemoved", err)
 	}
 }
 
@@ -136,7 +106,7 @@ func TestMember_RemovedWhileAwayIsTold(t *testing.T) {
 	}
 	away.Node = nil
 	leader := c.leader()
-	wait(t, "its removal", func() bool { return leader.Expel(testContext(t), id) == nil })
+	wait(t, "its removal", func() bool { return leader.Membership().Expel(testContext(t), id) == nil })
 	for _, node := range c.nodes {
 		if node != away {
 			node.machine.mu.Lock()
@@ -155,8 +125,8 @@ func TestMember_RemovedWhileAwayIsTold(t *testing.T) {
 	if err == nil {
 		_ = opened.Close()
 	}
-	if !errors.Is(err, errRemoved) {
-		t.Fatalf("start without data under a removed id: error %v, want errRemoved", err)
+	if !errors.Is(err, protocol.ErrRemoved) {
+		t.Fatalf("start without data under a removed id: error %v, want ErrRemoved", err)
 	}
 }
 
@@ -164,11 +134,11 @@ func TestJoin_RefusesANodeThatLostItsData(t *testing.T) {
 	t.Parallel()
 	c := startAll(t, 1)
 	leader := c.leader()
-	if err := leader.recordHeldData("node-9"); err != nil {
+	if err := leader.holders.Record("node-9"); err != nil {
 		t.Fatal(err)
 	}
-	_, err := c.client("node-9", leader.config.PeerListen).Call(testContext(t), leader.config.NodeID, 0, methodJoin, []byte("127.0.0.1:1"))
-	if err == nil || !strings.Contains(err.Error(), "held data") || leader.isMember("node-9") {
+	_, err := c.client("node-9", leader.config.PeerListen).Call(testContext(t), leader.config.NodeID, 0, protocol.MethodJoin, []byte("127.0.0.1:1"))
+	if err == nil || !strings.Contains(err.Error(), "held data") || leader.engine.IsMember("node-9") {
 		t.Fatalf("a join request by a node that lost its data: error %v, want a refusal", err)
 	}
 }

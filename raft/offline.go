@@ -9,16 +9,19 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/internal/discovery"
+	"github.com/hivellm/nexus/raft/internal/engine"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
-// StoppedLog is the log of a node that does not run.
+// StoppedLog is the log of a node that is not running.
 type StoppedLog struct {
-	// First and Last are the indexes of its entries, both 0 if there are none or a snapshot supersedes them. The last ones may not be committed.
+	// First and Last are the indexes of its entries, both 0 if there are none or a snapshot supersedes them. The last
+	// entries may be uncommitted.
 	First, Last uint64
 	// EndIndex and EndTerm are the position of the last entry, or of the snapshot if that is later.
 	EndIndex, EndTerm uint64
-	// CurrentTerm is the highest term that the node has heard of.
+	// CurrentTerm is the highest term that the node has seen.
 	CurrentTerm uint64
 	// Members are those of the last configuration, with ID and Peer.
 	Members []Contact
@@ -28,7 +31,7 @@ type StoppedLog struct {
 
 // OpenStopped opens the log in a data directory.
 func OpenStopped(dataDir string, snapshots hraft.SnapshotStore) (*StoppedLog, error) {
-	store, err := disk.Open(dataDir, func(string) {}) // what fails also returns an error
+	store, err := disk.Open(dataDir, func(string) {}) // a fatal failure is also returned as an error
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +44,7 @@ func OpenStopped(dataDir string, snapshots hraft.SnapshotStore) (*StoppedLog, er
 
 func (l *StoppedLog) read(snapshots hraft.SnapshotStore) (err error) {
 	if l.CurrentTerm, err = l.store.GetUint64([]byte(disk.TermKey)); err != nil {
-		return fmt.Errorf("its term: %w", err)
+		return fmt.Errorf("read the current term: %w", err)
 	}
 	if l.First, err = l.store.FirstIndex(); err != nil {
 		return err
@@ -50,10 +53,10 @@ func (l *StoppedLog) read(snapshots hraft.SnapshotStore) (err error) {
 		return err
 	}
 	list, err := snapshots.List()
-	servers := storedServers(l.store, snapshots)
+	servers := engine.StoredServers(l.store, snapshots)
 	if len(list) > 0 {
 		l.EndIndex, l.EndTerm = list[0].Index, list[0].Term
-		if superseded(l.store, l.Last, list[0]) {
+		if engine.Superseded(l.store, l.Last, list[0]) {
 			l.First, l.Last, servers = 0, 0, list[0].Configuration.Servers
 		}
 	}
@@ -74,21 +77,21 @@ func (l *StoppedLog) Entry(index uint64) (*hraft.Log, error) { return l.store.En
 // Close closes the log.
 func (l *StoppedLog) Close() error { return l.store.Close() }
 
-// Answers reports whether a member runs, as the node with the identity finds it.
+// Answers reports whether a member accepts a TLS connection from the given identity, which shows that it is running.
 func Answers(ctx context.Context, identity peer.Identity, member Contact) bool {
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, discovery.ProbeTimeout)
 	defer cancel()
 	client := peer.NewClient(peer.ClientConfig{Identity: identity})
 	defer client.Close()
 	connection, _, err := client.DialTLS(ctx, member.Peer, member.ID, peer.ProtocolPeer)
 	if err == nil {
-		_ = connection.Close() // it was only a knock
+		_ = connection.Close() // only the handshake matters
 	}
 	return err == nil
 }
 
-// Seed makes a data directory without a log that of a voter whose history begins with what the machine holds (R27): a
-// snapshot at the machine's index, whose entry has the term, and an empty log. A voter without a peer address is standalone.
+// Seed initializes a data directory without a log as that of a voter whose history starts with the machine's current state (R27).
+// It writes a snapshot at the machine's index with the given term, and an empty log. A voter without a peer address is standalone.
 func Seed(dataDir string, machine Machine, snapshots hraft.SnapshotStore, term uint64, voters []Contact) error {
 	var configuration hraft.Configuration
 	for _, v := range voters {

@@ -114,10 +114,10 @@ func TestLog_AsksAStartingNodeAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	term := held.Term
-	if entry, silent := asking.askForEntry(testContext(t), disk.Damage{Index: outcome.Index, Term: term + 1}, addresses); entry != nil || !slices.Equal(silent, addresses[:1]) {
+	if entry, silent := asking.repairer.Ask(testContext(t), disk.Damage{Index: outcome.Index, Term: term + 1}, addresses); entry != nil || !slices.Equal(silent, addresses[:1]) {
 		t.Fatalf("asked for an entry of another term: got %v, to ask again %v; want none, and %v", entry, silent, addresses[:1])
 	}
-	if entry, _ := asking.askForEntry(testContext(t), disk.Damage{Index: outcome.Index, Term: term}, addresses); entry == nil || entry.Index != outcome.Index {
+	if entry, _ := asking.repairer.Ask(testContext(t), disk.Damage{Index: outcome.Index, Term: term}, addresses); entry == nil || entry.Index != outcome.Index {
 		t.Fatalf("got entry %v, want entry %d", entry, outcome.Index)
 	}
 }
@@ -149,7 +149,7 @@ func TestLog_ADamagedEntryBehindASnapshotIsDropped(t *testing.T) {
 	node := c.nodes[0]
 	c.write("in the snapshot")
 	c.write("too")
-	if err := node.Compact(); err != nil {
+	if err := node.Compactor().Compact(); err != nil {
 		t.Fatal(err)
 	}
 	if err := node.Close(); err != nil {

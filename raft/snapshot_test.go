@@ -38,18 +38,16 @@ func TestInstall_DuringOwnSnapshotIsWatched(t *testing.T) {
 	c.startOn(node, machine)
 	c.write("before")
 	done := make(chan error, 1)
-	go func() { done <- node.Compact() }()
+	go func() { done <- node.Compactor().Compact() }()
 	<-machine.begun
-	sink, err := node.Node.snapshots.Create(hraft.SnapshotVersionMax, 1000, 1, hraft.Configuration{}, 1, nil)
+	sink, err := node.engine.Snapshots().Create(hraft.SnapshotVersionMax, 1000, 1, hraft.Configuration{}, 1, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := sink.Write([]byte("from the leader")); err != nil {
 		t.Fatal(err)
 	}
-	node.installs.mu.Lock()
-	installs := node.installs.installs
-	node.installs.mu.Unlock()
+	installs := node.engine.ConsecutiveInstalls()
 	if err := sink.Cancel(); err != nil || installs != 1 {
 		t.Errorf("cancel: error %v, %d installs recorded; want 1", err, installs)
 	}

@@ -81,9 +81,9 @@ func startSlow(t *testing.T) (c *harness, leader, slow *testNode, release func()
 func TestLeader_IsRebuiltWhenATransferLeftItRefusing(t *testing.T) {
 	t.Parallel()
 	c, old, slow, release := startSlow(t)
-	target, _ := old.configured(slow.config.NodeID)
+	target, _ := old.engine.Server(slow.config.NodeID)
 	for failed := 0; failed < 2; {
-		err := old.raft().LeadershipTransferToServer(target.ID, target.Address).Error()
+		err := old.engine.Raft().LeadershipTransferToServer(target.ID, target.Address).Error()
 		if err == nil {
 			t.Fatal("leadership was transferred to a follower that accepts no entries")
 		}
@@ -92,7 +92,7 @@ func TestLeader_IsRebuiltWhenATransferLeftItRefusing(t *testing.T) {
 		}
 	}
 	c.links.mute(old.config.NodeID, true)
-	wait(t, "the leader to step down", func() bool { return old.raft().State() != hraft.Leader })
+	wait(t, "the leader to step down", func() bool { return old.engine.Raft().State() != hraft.Leader })
 	c.links.mute(old.config.NodeID, false)
 	release()
 	wait(t, "it to lead again", func() bool {
@@ -132,26 +132,4 @@ func TestTransfer_WaitsForAFollowerWithoutStoppingWrites(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestTransfers_OneAtATimeAndStuckRefusals(t *testing.T) {
-	var ours transfers
-	refusal := error(hraft.ErrLeadershipTransferInProgress)
-	ended, free := ours.begin()
-	if _, second := ours.begin(); !free || second {
-		t.Fatalf("first transfer allowed: %v, second: %v; want only the first", free, second)
-	}
-	if ours.answered(refusal, -1) {
-		t.Fatal("refusals during a transfer count as stuck")
-	}
-	ended()
-	if ours.answered(refusal, time.Hour) {
-		t.Fatal("a refusal shortly after a transfer counts as stuck")
-	}
-	if !ours.answered(refusal, -1) {
-		t.Fatal("refusals without a transfer do not count as stuck")
-	}
-	if ours.answered(nil, -1) {
-		t.Fatal("an accepted entry counts as stuck")
-	}
 }

@@ -139,7 +139,7 @@ func (k *Keeper) Lead(ctx context.Context) {
 
 // round proposes one mark, compares the votes, and sends the verdicts.
 func (k *Keeper) round(ctx context.Context, from int) (next int, err error) {
-	index, next, nodes, err := k.mark(ctx, from, slices.Concat(k.config.Node.Voters(), k.config.Node.Learners()))
+	index, next, nodes, err := k.mark(ctx, from, slices.Concat(k.config.Node.Membership().Voters(), k.config.Node.Membership().Learners()))
 	if err != nil {
 		return from, err
 	}
@@ -147,7 +147,7 @@ func (k *Keeper) round(ctx context.Context, from int) (next int, err error) {
 	if !known {
 		return next, errors.New("the digests at the checkpoint were discarded before they could be compared")
 	}
-	voters, learners := k.config.Node.Voters(), k.config.Node.Learners()
+	voters, learners := k.config.Node.Membership().Voters(), k.config.Node.Membership().Learners()
 	answers := k.collectVotes(ctx, index, own, nodes)
 	j := judge(voters, learners, answers)
 	k.note(index, nodes, j)

@@ -62,7 +62,7 @@ func (k *Keeper) repair(ctx context.Context, one job) {
 		logger.Error("store repair failed", "error", err.Error())
 		return
 	}
-	k.config.Node.AskCompact() // the last snapshot is of the damaged store
+	k.config.Node.Compactor().Request() // the last snapshot is of the damaged store
 	logger.Info("store repaired", "took", time.Since(started))
 }
 

@@ -23,7 +23,7 @@ func (k *Keeper) checkFiles() {
 	stale := k.config.Machine.SnapshotDamaged()
 	if k.config.Machine.StoreDamage() == nil {
 		if stale {
-			k.config.Node.AskCompact()
+			k.config.Node.Compactor().Request()
 		}
 		return
 	}
@@ -58,8 +58,8 @@ func (k *Keeper) replacements(ctx context.Context) {
 // leader can tell whose store may be copied.
 func (k *Keeper) replace(ctx context.Context) error {
 	self := k.config.Node.Self().ID
-	voters := k.config.Node.Voters()
-	if len(voters) == 1 && voters[0] == self && len(k.config.Node.Learners()) == 0 {
+	voters := k.config.Node.Membership().Voters()
+	if len(voters) == 1 && voters[0] == self && len(k.config.Node.Membership().Learners()) == 0 {
 		return k.config.Machine.GiveUp()
 	}
 	leader, known := k.config.Node.Leader()
@@ -96,7 +96,7 @@ func (k *Keeper) copyFrom(ctx context.Context, node string) error {
 	if err := k.fetch(ctx, job{source: node}); err != nil {
 		return fmt.Errorf("copy the store of node %s: %w", node, err)
 	}
-	k.config.Node.AskCompact() // the last snapshot is of the damaged store
+	k.config.Node.Compactor().Request() // the last snapshot is of the damaged store
 	logger.Info("store replaced", "took", time.Since(started))
 	return nil
 }

@@ -102,7 +102,7 @@ func (m *Monitor) examine(ctx context.Context) examined {
 	if c.Control != nil {
 		e.Reports, e.Hub = c.Control.ReportFaults(), c.Control.Faults()
 	}
-	e.LogBytes, e.SnapshotOverdue = c.Node.SinceSnapshot()
+	e.LogBytes, e.SnapshotOverdue = c.Node.Compactor().SinceSnapshot()
 	if taken, err := c.Machine.SnapshotTaken(); err != nil {
 		e.SnapshotError = err.Error()
 	} else if !taken.IsZero() {

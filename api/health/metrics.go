@@ -19,7 +19,7 @@ func (m *Monitor) Collect(out chan<- prometheus.Metric) {
 		out <- histogram
 	}
 	status, g := node.Surveyed(), gauges{out: out}
-	logBytes, _ := node.SinceSnapshot()
+	logBytes, _ := node.Compactor().SinceSnapshot()
 	g.add("nexus_raft_log_since_snapshot_bytes", "Size of the log after this node's last snapshot.", float64(logBytes))
 	g.flag("nexus_stale", "1 while this node's keys are too old to serve tenants.", m.config.Gate.Stale())
 	g.flag("nexus_cluster_quorum", "1 while a majority of the voters is healthy, as this node sees it.", status.Quorum)

@@ -190,7 +190,7 @@ func (g *Group) proposeRemoval(ctx context.Context, id string) (uint64, error) {
 
 // expel removes a node from the configuration. If leadership is lost, the next leader does it.
 func (g *Group) expel(ctx context.Context, id string) error {
-	if err := g.config.Node.Expel(ctx, id); err != nil && !errors.Is(err, raft.ErrNotLeader) {
+	if err := g.config.Node.Membership().Expel(ctx, id); err != nil && !errors.Is(err, raft.ErrNotLeader) {
 		return fmt.Errorf("the node is removed, but is still in the configuration: %w", err)
 	}
 	return nil

@@ -52,7 +52,7 @@ func (m *memberSteering) step(ctx context.Context) {
 		m.logFailure("drain", id, m.drain(ctx, id))
 	}
 	for _, id := range m.g.config.Machine.RemovedMembers() {
-		if member, _ := m.g.config.Node.Suffrage(id); member {
+		if member, _ := m.g.config.Node.Membership().Suffrage(id); member {
 			m.logFailure("remove", id, m.expelRemoved(ctx, id))
 		}
 	}
@@ -71,7 +71,7 @@ func (m *memberSteering) drain(ctx context.Context, id string) error {
 	if id == g.config.Node.Self().ID {
 		return m.transferLeadership(ctx, id)
 	}
-	member, voter := g.config.Node.Suffrage(id)
+	member, voter := g.config.Node.Membership().Suffrage(id)
 	if member {
 		work, err := g.workOf(ctx, id)
 		if err != nil || !work.idle() {
@@ -98,7 +98,7 @@ func (m *memberSteering) demote(ctx context.Context, id string) error {
 	if !m.g.config.Node.Status(ctx).Without(m.g.leaving).Bearable() {
 		return nil
 	}
-	return m.g.config.Node.Demote(ctx, id)
+	return m.g.config.Node.Membership().Demote(ctx, id)
 }
 
 // expelRemoved removes a node from the configuration once it knows of its removal, or had time to learn of it.
@@ -107,7 +107,7 @@ func (m *memberSteering) expelRemoved(ctx context.Context, id string) error {
 	if err == nil && !work.Removed && m.waited(id) < partingPatience {
 		return nil
 	}
-	return m.g.config.Node.Expel(ctx, id)
+	return m.g.config.Node.Membership().Expel(ctx, id)
 }
 
 // waited returns how long this leader has been waiting for a node.

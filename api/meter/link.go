@@ -156,8 +156,8 @@ func (l *Link) serveBorrow(_ context.Context, from string, encoded []byte) ([]by
 func (l *Link) words() Words {
 	node := l.config.Node
 	return Words{
-		Self: node.Self().ID, Voters: node.Voters, Ask: l.askRest,
-		Members: func() []string { return append(node.Voters(), node.Learners()...) },
+		Self: node.Self().ID, Voters: node.Membership().Voters, Ask: l.askRest,
+		Members: func() []string { return append(node.Membership().Voters(), node.Membership().Learners()...) },
 	}
 }
 

@@ -1,0 +1,44 @@
+package raft
+
+import (
+	"context"
+
+	"github.com/hivellm/nexus/raft/reserve"
+)
+
+// Self returns this node's own contact.
+func (n *Node) Self() Contact { return n.peers.Self() }
+
+// Membership returns the component that reads and changes the Raft configuration.
+func (n *Node) Membership() *Membership { return n.roster }
+
+// Status asks every member for its state. Members are in the order of the configuration.
+func (n *Node) Status(ctx context.Context) Status { return n.monitor.Status(ctx) }
+
+// Members returns the members with their current state. It takes at most half a second.
+func (n *Node) Members(ctx context.Context) []Member { return n.Status(ctx).Members }
+
+// Live returns this node and the members that gossip reports as alive. If gossip does not know all members, as just after a start,
+// it asks them, which takes at most half a second.
+func (n *Node) Live(ctx context.Context) []Contact { return n.monitor.Live(ctx) }
+
+// Surveyed returns the status from the last periodic survey, a few seconds ago, without asking any node. The caller must not
+// modify it.
+func (n *Node) Surveyed() Status { return n.monitor.Last() }
+
+// DiskState returns the state of this node's disk.
+func (n *Node) DiskState() reserve.State { return n.config.Disk.State() }
+
+// CheckDisks returns a *DiskError while data must not grow (R28). A voter that does not answer does not block writes.
+func (n *Node) CheckDisks() error { return n.monitor.CheckDisks() }
+
+// ClockOff reports whether, at the last survey, this node's clock differed so much from the voters' that it must not lead (R29).
+func (n *Node) ClockOff() bool { return n.monitor.ClockOff() }
+
+// BootstrapRefusal returns the reason why this node can neither create nor join a cluster. It is nil once the node is
+// in one, and while nothing is wrong.
+func (n *Node) BootstrapRefusal() error { return n.discovery.Obstacle() }
+
+// Removed is closed when this node learns, from its own machine or another member, that it was removed from the
+// cluster. The caller must then stop the node.
+func (n *Node) Removed() <-chan struct{} { return n.peers.Removed() }

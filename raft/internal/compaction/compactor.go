@@ -1,0 +1,121 @@
+package compaction
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	hraft "github.com/hashicorp/raft"
+
+	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/internal/engine"
+	"github.com/hivellm/nexus/raft/internal/lifetime"
+	"github.com/hivellm/nexus/raft/internal/protocol"
+	"github.com/hivellm/nexus/raft/reserve"
+)
+
+const (
+	// compactBytes and compactEntries trigger a snapshot (R26).
+	compactBytes   = 64 << 20
+	compactEntries = 8192
+	// overdueFactor is the multiple of these from which a missing snapshot is reported as a fault.
+	overdueFactor = 4
+	// trailingBytes is roughly how much log is kept behind a snapshot, for followers that lag slightly.
+	trailingBytes = 64 << 20
+	// minTrailing and maxTrailing bound the same as a number of entries.
+	minTrailing = 128
+	maxTrailing = 1 << 16
+	// compactRetry is the pause after a failed snapshot.
+	compactRetry = 10 * time.Second
+	// reclaimEvery is the time between snapshots while the disk is low; flushBytes is about the most that one snapshot writes.
+	reclaimEvery = 15 * time.Second
+	flushBytes   = 16 << 20
+)
+
+// Config holds the settings of a Compactor. The fields are documented in raft.Config.
+type Config struct {
+	DataDir                string
+	Disk                   interface{ State() reserve.State }
+	AllowsStableConversion func() bool
+	Logger                 *slog.Logger
+}
+
+// Machine reports whether the cluster's feature level allows the segmented log format.
+type Machine interface {
+	AllowsSegments() bool
+}
+
+// Compactor takes snapshots and truncates the log. It is safe for concurrent use.
+type Compactor struct {
+	config  Config
+	life    *lifetime.Group
+	machine Machine
+	store   *disk.Log
+	engine  *engine.Engine
+
+	requested atomic.Bool // take a snapshot regardless of the size of the log
+}
+
+// New returns a compactor. Only a Schedule makes it work by itself.
+func New(config Config, life *lifetime.Group, machine Machine, store *disk.Log, engine *engine.Engine) *Compactor {
+	return &Compactor{config: config, life: life, machine: machine, store: store, engine: engine}
+}
+
+// Compact takes a snapshot now and deletes all but about 64 MiB of the log behind it.
+func (c *Compactor) Compact() error {
+	if err := c.adaptTrailing(); err != nil {
+		return err
+	}
+	asked := c.requested.Swap(false)
+	err := c.life.Await(c.engine.Raft().Snapshot())
+	if err != nil && asked {
+		c.requested.Store(true)
+	}
+	switch {
+	case errors.Is(err, hraft.ErrNothingNewToSnapshot):
+		return nil
+	case err != nil:
+		return fmt.Errorf("snapshot: %w", err)
+	}
+	c.store.Snapshotted(c.engine.LastOwnSnapshot())
+	return nil
+}
+
+// Request asks for a snapshot soon, regardless of the size of the log. It is needed after the machine's store has been replaced,
+// because the existing snapshot is one of the old store.
+func (c *Compactor) Request() { c.requested.Store(true) }
+
+// SinceSnapshot returns the size of the log after the last snapshot, and whether the next snapshot is long overdue.
+func (c *Compactor) SinceSnapshot() (sizeBytes uint64, overdue bool) {
+	entries, sizeBytes := c.store.Since()
+	return sizeBytes, entries >= overdueFactor*compactEntries || sizeBytes >= overdueFactor*compactBytes
+}
+
+func (c *Compactor) due() bool {
+	entries, sizeBytes := c.store.Since()
+	return entries >= compactEntries || sizeBytes >= compactBytes || c.requested.Load()
+}
+
+// adaptTrailing converts trailingBytes into a number of entries, using the mean size of those since the last snapshot.
+func (c *Compactor) adaptTrailing() error {
+	entries, sizeBytes := c.store.Since()
+	if entries == 0 {
+		return nil
+	}
+	settings := c.engine.Raft().ReloadableConfig()
+	settings.TrailingLogs = trailingEntries(entries, sizeBytes)
+	if c.config.Disk.State().Short() {
+		settings.TrailingLogs = protocol.MaxAppendEntries
+	}
+	if err := c.engine.Raft().ReloadConfig(settings); err != nil {
+		return fmt.Errorf("set trailing logs: %w", err)
+	}
+	return nil
+}
+
+func trailingEntries(entries, sizeBytes uint64) uint64 {
+	mean := max(1, sizeBytes/max(1, entries))
+	return min(max(trailingBytes/mean, minTrailing), maxTrailing)
+}

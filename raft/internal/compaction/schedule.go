@@ -1,0 +1,61 @@
+package compaction
+
+import (
+	"errors"
+	"time"
+
+	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/reserve"
+)
+
+// Schedule runs the periodic work of a Compactor. It is not safe for concurrent use.
+type Schedule struct {
+	compactor *Compactor
+	reclaimed time.Time // start of the current wait for reclaimEvery
+	notBefore time.Time // end of the pause after a failure
+}
+
+// NewSchedule returns a schedule that starts now.
+func NewSchedule(compactor *Compactor) *Schedule {
+	return &Schedule{compactor: compactor, reclaimed: time.Now()}
+}
+
+// Tick compacts and converts the log if that is due. It must be called periodically, and blocks while a snapshot is taken.
+func (s *Schedule) Tick() {
+	s.reclaimed = s.compactor.reclaim(s.reclaimed)
+	if !time.Now().After(s.notBefore) {
+		return
+	}
+	if err := s.compactor.maintainLog(); err != nil {
+		s.compactor.config.Logger.Warn("could not compact, move or convert the raft log", "error", err.Error())
+		s.notBefore = time.Now().Add(compactRetry)
+	}
+}
+
+// maintainLog compacts the log if that is due, and converts it to each newer format once the cluster allows that.
+func (c *Compactor) maintainLog() (err error) {
+	if c.due() {
+		err = c.Compact()
+	}
+	if c.machine.AllowsSegments() {
+		err = errors.Join(err, c.store.MoveToSegments())
+	}
+	if allows := c.config.AllowsStableConversion; allows != nil && c.store.InSegments() && allows() {
+		err = errors.Join(err, c.store.ConvertStable())
+	}
+	return err
+}
+
+// reclaim requests a snapshot every reclaimEvery while the disk is low, and returns the new start of that interval. The log hardly
+// grows then, so no snapshot would become due, and the last snapshot and the log would retain the data that users delete.
+func (c *Compactor) reclaim(last time.Time) time.Time {
+	if c.config.Disk.State() != reserve.Low {
+		return time.Now()
+	}
+	_, unflushed := c.store.Since()
+	if free, _, err := disk.Space(c.config.DataDir); err != nil || free < min(unflushed, flushBytes) || time.Since(last) < reclaimEvery {
+		return last
+	}
+	c.Request()
+	return time.Now()
+}

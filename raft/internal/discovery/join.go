@@ -1,0 +1,47 @@
+package discovery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/vmihailenco/msgpack/v5"
+
+	"github.com/hivellm/nexus/raft/internal/protocol"
+)
+
+// joinTimeout bounds one request for membership.
+const joinTimeout = 5 * time.Second
+
+// askToJoin requests membership through each configured address, and follows one redirect to the leader.
+func (a *Agent) askToJoin() error {
+	var failed error
+	for _, address := range a.config.Join {
+		answer, err := a.requestJoin(address)
+		if err == nil && !answer.Accepted && answer.Leader != "" {
+			answer, err = a.requestJoin(answer.Leader)
+		}
+		a.peers.ObserveError(err)
+		switch {
+		case err != nil:
+			failed = errors.Join(failed, fmt.Errorf("join via %s: %w", address, err))
+		case answer.Accepted:
+			return nil
+		default:
+			failed = errors.Join(failed, fmt.Errorf("join via %s: %w", address, protocol.ErrNoLeader))
+		}
+	}
+	return failed
+}
+
+func (a *Agent) requestJoin(address string) (protocol.JoinResponse, error) {
+	ctx, cancel := context.WithTimeout(a.life.Context(), joinTimeout)
+	defer cancel()
+	var answer protocol.JoinResponse
+	_, encoded, err := a.peers.Client().CallAddress(ctx, address, protocol.MethodJoin, []byte(a.peers.Advertise()))
+	if err != nil {
+		return answer, err
+	}
+	return answer, msgpack.Unmarshal(encoded, &answer)
+}

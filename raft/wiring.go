@@ -1,0 +1,83 @@
+package raft
+
+import (
+	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/internal/compaction"
+	"github.com/hivellm/nexus/raft/internal/discovery"
+	"github.com/hivellm/nexus/raft/internal/engine"
+	"github.com/hivellm/nexus/raft/internal/greeting"
+	"github.com/hivellm/nexus/raft/internal/leadership"
+	"github.com/hivellm/nexus/raft/internal/lifetime"
+	"github.com/hivellm/nexus/raft/internal/membership"
+	"github.com/hivellm/nexus/raft/internal/network"
+	"github.com/hivellm/nexus/raft/internal/protocol"
+	"github.com/hivellm/nexus/raft/internal/readindex"
+	"github.com/hivellm/nexus/raft/internal/repair"
+	"github.com/hivellm/nexus/raft/internal/replication"
+	"github.com/hivellm/nexus/raft/internal/survey"
+	"github.com/hivellm/nexus/raft/round"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// newNode creates the components of a node, each from those before it. It opens no port and starts no goroutine.
+func newNode(c Config, machine Machine, store *disk.Log) *Node {
+	n := &Node{
+		config: c, machine: machine, store: store, life: lifetime.New(), promises: round.NewPromises(), progress: new(replication.Tracker),
+	}
+	store.AwaitRoomWith(c.Disk.Await)
+	factor := protocol.Factor(c.TimeoutFactor)
+
+	n.engine = engine.New(engine.Config{
+		NodeID: c.NodeID, Factor: factor, Snapshots: c.Snapshots, BeforeStart: c.BeforeStart, Fatal: c.Fatal, Logger: c.Logger,
+	}, machine, store, n.promises)
+	n.peers = network.New(network.Config{
+		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, Version: c.Version, PeerListen: c.PeerListen, PeerAdvertise: c.PeerAdvertise,
+		HTTPAddress: c.HTTPAddress, BoltAddress: c.BoltAddress, GossipListen: c.GossipListen, GossipKey: c.GossipKey, TLS: c.TLS,
+		MaxRequestBytes: c.MaxRequestBytes, Dial: c.Dial, Listen: c.Listen, Logger: c.Logger,
+	}, machine, n.engine)
+	n.monitor = survey.New(survey.Config{
+		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, DataDir: c.DataDir, HTTPAddress: c.HTTPAddress, BoltAddress: c.BoltAddress,
+		Version: c.Version, Revision: c.Revision, Level: c.Level, Factor: factor, TLS: c.TLS, Clock: c.Clock, Disk: c.Disk,
+		ResidentBytes: c.ResidentBytes,
+	}, n.life, machine, n.engine, n.peers, n.progress)
+
+	n.leadership = leadership.NewTracker(leadership.TrackerConfig{
+		Pack: c.Pack, TermStart: c.TermStart, ClusterInit: c.ClusterInit, Logger: c.Logger,
+	}, n.life, machine, n.engine, n.monitor)
+	n.transferer = leadership.NewTransferer(leadership.TransferConfig{
+		NodeID: c.NodeID, Factor: factor, Disk: c.Disk, Unfit: c.Unfit, Logger: c.Logger,
+	}, n.life, machine, n.engine, n.peers, n.monitor)
+	n.reads = readindex.New(readindex.Config{
+		NodeID: c.NodeID, NoReadLease: c.NoReadLease,
+	}, n.life, machine, n.engine, n.peers, n.leadership, n.promises)
+
+	members := membership.Config{NodeID: c.NodeID, Logger: c.Logger}
+	n.holders = membership.NewDataHolders(members, n.life, store, n.engine, n.monitor)
+	n.roster = membership.NewRoster(members, n.life, n.engine, n.peers, n.leadership, n.holders)
+	n.discovery = discovery.New(discovery.Config{
+		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, DataDir: c.DataDir, ClusterSecret: c.ClusterSecret,
+		Bootstrap: c.Bootstrap, Peers: c.Peers, Join: c.Join, Logger: c.Logger,
+	}, n.life, machine, n.engine, n.peers, n.holders)
+
+	n.greeter = greeting.New(greeting.Config{
+		NodeID: c.NodeID, DataDir: c.DataDir, Peers: c.Peers, Join: c.Join, Factor: factor, Fatal: c.Fatal, Logger: c.Logger,
+	}, n.life, machine, store, n.engine, n.peers)
+	n.repairer = repair.New(repair.Config{
+		NodeID: c.NodeID, DataDir: c.DataDir, Peers: c.Peers, Join: c.Join, Factor: factor, Snapshots: c.Snapshots, Logger: c.Logger,
+	}, n.life, machine, store, n.engine, n.peers)
+	n.compactor = compaction.New(compaction.Config{
+		DataDir: c.DataDir, Disk: c.Disk, AllowsStableConversion: c.AllowsStableConversion, Logger: c.Logger,
+	}, n.life, machine, store, n.engine)
+	return n
+}
+
+// registerMethods registers the peer methods that need a running Raft instance. The greeter registers its own earlier.
+func (n *Node) registerMethods() {
+	n.peers.HandleCall(protocol.MethodTerm, tenancy.FunctionPeerRound, n.reads.ServeTerm)
+	n.peers.HandleCall(protocol.MethodReadIndex, tenancy.FunctionPeerReadIndex, n.reads.ServeReadIndex)
+	n.peers.HandleCall(protocol.MethodStatus, tenancy.FunctionPeerStatus, n.monitor.ServeStatus)
+	n.peers.HandleCall(protocol.MethodTransfer, tenancy.FunctionPeerDrain, n.transferer.ServeTransfer)
+	n.peers.HandleCall(protocol.MethodProbe, tenancy.FunctionPeerBootstrap, n.discovery.ServeProbe)
+	n.peers.HandleCall(protocol.MethodJoin, tenancy.FunctionPeerBootstrap, n.roster.ServeJoin)
+	n.peers.HandleCall(protocol.MethodEntry, tenancy.FunctionPeerRaft, n.repairer.ServeEntry)
+}
