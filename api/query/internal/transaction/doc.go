@@ -12,7 +12,7 @@
 //	server        receives such steps, authorizes them again and passes them to host
 //	resolver      determines the outcome of a transaction that is no longer open
 //
-// Each part calls only parts that stand below it in this list, except that server calls validator and host.
+// Coordinator uses validator, host, client and resolver. server uses validator and host. host and client use resolver.
 //
 // Invariants: a commit is applied at most once, and one that may have been applied is never reported as failed (R14). A failed
 // statement leaves its transaction unchanged, unless the error ends the transaction. Steps of one transaction run one at a time:

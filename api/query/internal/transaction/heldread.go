@@ -84,9 +84,9 @@ func (t *HeldTx) read(ctx context.Context, request statement.Input, sink stateme
 	rows := statement.NewRowSink(sink, request.Format)
 	var result *readResult
 	if !t.spec.ReadOnly {
-		result = &readResult{RowDigest: *statement.NewRowDigest()}
-		rows.Digest = &result.RowDigest
-		r.Options.Planned = func(basis *cypher.PlanBasis) { result.basis = basis }
+		recorded := &readResult{RowDigest: *statement.NewRowDigest()}
+		r.Options.Planned = func(basis *cypher.PlanBasis) { recorded.basis = basis }
+		result, rows.Digest = recorded, &recorded.RowDigest
 	}
 	summary, err := h.runPrepared(ctx, r, transaction, rows)
 	if err != nil {
