@@ -24,14 +24,14 @@ func (s *Service) Admit(ctx context.Context, p tenancy.Principal, f tenancy.Func
 // Rate admits one request under its tenant's rate, and returns the tenant's limits and usage. Errors are *refusal.Error.
 //
 // Deprecated: Packages rest, bolt and rpc admit their requests themselves.
-func (s *Service) Rate(ctx context.Context, p tenancy.Principal) (meter.Standing, error) {
+func (s *Service) Rate(ctx context.Context, p tenancy.Principal) (meter.QuotaStatus, error) {
 	return s.gate.Rate(ctx, p)
 }
 
 // Look is Rate for a request for the tenant's own usage. A few of those pass even when the rate is used up.
 //
 // Deprecated: Package rest admits its requests itself.
-func (s *Service) Look(ctx context.Context, p tenancy.Principal) (meter.Standing, error) {
+func (s *Service) Look(ctx context.Context, p tenancy.Principal) (meter.QuotaStatus, error) {
 	return s.gate.Look(ctx, p)
 }
 

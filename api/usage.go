@@ -67,12 +67,12 @@ func (s *Service) usage(registry *fsm.Registry, account *tenancy.Account) Tenant
 	found := TenantUsage{Account: *account, Usage: registry.Usage(account.ID)}
 	book := view.Book(account.ID)
 	if book == nil {
-		book = ledger.Birth(account)
+		book = ledger.NewBook(account)
 	}
 	for _, m := range book.Months {
 		found.Months = append(found.Months, monthUsage(m, m.Storage.MeanBytes(m.Storage.LastMs)))
 	}
-	running := book.Running(view.Cluster(), account)
+	running := book.CurrentPeriod(view.Cluster(), account)
 	last := &found.Months[len(found.Months)-1]
 	if last.Period != running { // the period is new, and nothing has been spent in it
 		found.Months = append(found.Months, monthUsage(ledger.Month{Period: running}, found.Usage.Bytes))

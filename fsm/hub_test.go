@@ -277,7 +277,7 @@ func TestHub_UsageIsToldUntilItIsAcknowledged(t *testing.T) {
 	}
 	row.Period = testPeriod.Next().String()
 	r.hub(users(row))
-	if running := r.m.Ledger().Book(account.ID).Running(nil, account); running != testPeriod.Next() {
+	if running := r.m.Ledger().Book(account.ID).CurrentPeriod(nil, account); running != testPeriod.Next() {
 		t.Fatalf("the current period is %s, want %s, which the hub has started", running, testPeriod.Next())
 	}
 	row.LimitVersion, row.Status = 2, tenancy.StatusDeleted
@@ -329,7 +329,7 @@ func TestHub_TheOutboxIsInOrder(t *testing.T) {
 	r.hub(hivehub.Change{Users: append(rows, rows...), Acks: append(acks, acks...)})
 	for _, row := range rows {
 		account, _ := r.account(row.UserID)
-		if running := r.m.Ledger().Book(account.ID).Running(nil, account); running != testPeriod.Next() {
+		if running := r.m.Ledger().Book(account.ID).CurrentPeriod(nil, account); running != testPeriod.Next() {
 			t.Errorf("the current period of %s is %s, want %s", row.UserID, running, testPeriod.Next())
 		}
 	}

@@ -36,8 +36,8 @@ func (b *batch) hubLedger(c *hivehub.Change) {
 }
 
 // turns returns the periods that the users' rows start for their tenants.
-func (b *batch) turns(rows []hivehub.UserRow) []ledger.Turn {
-	var turns []ledger.Turn
+func (b *batch) turns(rows []hivehub.UserRow) []ledger.Rollover {
+	var turns []ledger.Rollover
 	for i := range rows {
 		user, ok := b.state.hub.users.Get(rows[i].UserID)
 		if !ok || user.tenant.IsZero() {
@@ -47,10 +47,10 @@ func (b *batch) turns(rows []hivehub.UserRow) []ledger.Turn {
 		if err != nil || period <= b.running(user.tenant) {
 			continue // no valid period, or it has already started
 		}
-		turns = append(turns, ledger.Turn{Tenant: user.tenant, Period: period})
+		turns = append(turns, ledger.Rollover{Tenant: user.tenant, Period: period})
 	}
-	slices.SortFunc(turns, func(x, y ledger.Turn) int { return x.Tenant.Compare(y.Tenant) })
-	return slices.CompactFunc(turns, func(x, y ledger.Turn) bool { return x.Tenant == y.Tenant })
+	slices.SortFunc(turns, func(x, y ledger.Rollover) int { return x.Tenant.Compare(y.Tenant) })
+	return slices.CompactFunc(turns, func(x, y ledger.Rollover) bool { return x.Tenant == y.Tenant })
 }
 
 // running returns the current period of a hub user's tenant.
@@ -61,9 +61,9 @@ func (b *batch) running(id tenancy.ID) ledger.Period {
 	}
 	book, ok := b.state.ledger.books.Get(id.Number())
 	if !ok {
-		book = ledger.Birth(t.account)
+		book = ledger.NewBook(t.account)
 	}
-	return book.Running(b.state.ledger.cluster, t.account)
+	return book.CurrentPeriod(b.state.ledger.cluster, t.account)
 }
 
 // acks converts the hub's acknowledgements, by tenant and period. Those for months that no longer exist are left out.

@@ -36,25 +36,25 @@ type Traffic struct{ BytesIn, BytesOut uint64 }
 // Rate admits a request under its tenant's rate, or refuses it with RATE_LIMIT_EXCEEDED. Either way it returns where the
 // tenant stands on this node. Package lifecycle calls it once per request, after checking its permission.
 // Errors are *refusal.Error.
-func (g *Gate) Rate(ctx context.Context, p tenancy.Principal) (meter.Standing, error) {
-	return g.rate(ctx, p, (*meter.Tenant).Rate)
+func (g *Gate) Rate(ctx context.Context, p tenancy.Principal) (meter.QuotaStatus, error) {
+	return g.rate(ctx, p, (*meter.Tenant).Admit)
 }
 
 // Look is Rate for a request for the tenant's own figures, which a few requests may see even when the rate is used up.
-func (g *Gate) Look(ctx context.Context, p tenancy.Principal) (meter.Standing, error) {
-	return g.rate(ctx, p, (*meter.Tenant).Look)
+func (g *Gate) Look(ctx context.Context, p tenancy.Principal) (meter.QuotaStatus, error) {
+	return g.rate(ctx, p, (*meter.Tenant).AdmitUsageQuery)
 }
 
-func (g *Gate) rate(ctx context.Context, p tenancy.Principal, admit func(*meter.Tenant, context.Context) error) (meter.Standing, error) {
+func (g *Gate) rate(ctx context.Context, p tenancy.Principal, admit func(*meter.Tenant, context.Context) error) (meter.QuotaStatus, error) {
 	if p.Tenant().IsZero() {
-		return meter.Standing{}, nil
+		return meter.QuotaStatus{}, nil
 	}
 	t, err := g.config.Meter.Tenant(p.Tenant())
 	if err != nil {
-		return meter.Standing{}, g.Explain(err)
+		return meter.QuotaStatus{}, g.Explain(err)
 	}
 	err = admit(t, ctx)
-	standing := t.Standing()
+	standing := t.QuotaStatus()
 	if err != nil {
 		return standing, addLimit(standing, g.Explain(err))
 	}
@@ -88,7 +88,7 @@ func (g *Gate) spend(ctx context.Context, p tenancy.Principal, writes bool) (*Co
 		return nil, g.Explain(err)
 	}
 	if err := t.Spend(ctx, writes); err != nil {
-		return nil, addLimit(t.Standing(), g.Explain(err))
+		return nil, addLimit(t.QuotaStatus(), g.Explain(err))
 	}
 	if writes {
 		return &costOfWriting, nil
@@ -97,7 +97,7 @@ func (g *Gate) spend(ctx context.Context, p tenancy.Principal, writes bool) (*Co
 }
 
 // addLimit adds the figures of the limit that refused a request, unless the error has them already.
-func addLimit(standing meter.Standing, e *refusal.Error) *refusal.Error {
+func addLimit(standing meter.QuotaStatus, e *refusal.Error) *refusal.Error {
 	if standing.Terms == nil || e.Code != refusal.RateLimitExceeded {
 		return e
 	}
@@ -123,13 +123,13 @@ func addLimit(standing meter.Standing, e *refusal.Error) *refusal.Error {
 
 // Count records the traffic of a request, whatever its outcome.
 func (g *Gate) Count(p tenancy.Principal, traffic Traffic) {
-	g.count(p, meter.Done{BytesIn: traffic.BytesIn, BytesOut: traffic.BytesOut})
+	g.count(p, meter.RequestCost{BytesIn: traffic.BytesIn, BytesOut: traffic.BytesOut})
 }
 
 // CountRun records the rows and the time of a query that began at began. A query that failed counts its time only if a limit
 // ended it.
 func (g *Gate) CountRun(p tenancy.Principal, rows uint64, compute time.Duration, began time.Time, err error) {
-	done := meter.Done{RowsOut: rows, ComputeUs: uint64(compute.Microseconds())}
+	done := meter.RequestCost{RowsOut: rows, ComputeUs: uint64(compute.Microseconds())}
 	if err != nil {
 		if refusal.CodeOf(err) != refusal.QueryLimitExceeded {
 			return
@@ -139,8 +139,8 @@ func (g *Gate) CountRun(p tenancy.Principal, rows uint64, compute time.Duration,
 	g.count(p, done)
 }
 
-func (g *Gate) count(p tenancy.Principal, done meter.Done) {
-	if p.Tenant().IsZero() || done == (meter.Done{}) {
+func (g *Gate) count(p tenancy.Principal, done meter.RequestCost) {
+	if p.Tenant().IsZero() || done == (meter.RequestCost{}) {
 		return
 	}
 	if t, err := g.config.Meter.Tenant(p.Tenant()); err == nil { // otherwise the tenant is gone, and nobody is billed

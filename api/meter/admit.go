@@ -11,37 +11,39 @@ import (
 )
 
 const (
-	// longestBucketWait bounds a request's wait for an empty bucket.
+	// longestBucketWait is the longest that a request normally waits for an empty token bucket to refill.
 	longestBucketWait = 100 * time.Millisecond
-	// lenderYouth is how long a lender counts as new.
-	lenderYouth = time.Second
-	// askEvery is how often a waiting request asks for more of a rate or quota.
-	askEvery = 250 * time.Millisecond
+	// lenderWarmup is the time after a leader starts lending during which requests wait longer for tokens, because its
+	// pools start empty.
+	lenderWarmup = time.Second
+	// askInterval is how often a waiting request asks the leader again for more rate or quota.
+	askInterval = 250 * time.Millisecond
 )
 
 var (
-	// ErrRate means that the tenant's rate, or this node's part of it, is used up for now.
+	// ErrRate means that the tenant has exceeded its rate limit, or this node's part of it.
 	ErrRate = errors.New("the tenant's request rate is used up for now")
-	// ErrDry means that this node has no units of the period left, although other nodes may have some.
-	ErrDry = errors.New("this node has no units of the tenant's monthly quota left for now")
-	// ErrNoLeader means that there is no leader to grant more units.
+	// ErrNoUnits means that this node has spent its part of the tenant's monthly quota, although other nodes may still
+	// hold some.
+	ErrNoUnits = errors.New("this node has no units of the tenant's monthly quota left for now")
+	// ErrNoLeader means that this node needs more of the tenant's monthly quota, but there is no leader to grant it.
 	ErrNoLeader = errors.New("this node has no units of the tenant's monthly quota left, and there is no leader to grant more")
-	// ErrClosed means that the node is stopping.
+	// ErrClosed means that the meter is closed because the node is shutting down.
 	ErrClosed = errors.New("this node is stopping")
 )
 
-// Names of quotas, as in the tenant's limits.
+// The names by which errors identify a tenant's limits. They match the names in the tenant's configuration.
 const (
 	QuotaRate     = "requests_per_second"
 	QuotaRequests = "requests_per_month"
 	QuotaWrites   = "writes_per_month"
 )
 
-// ExhaustedError means that a period's limit is reached.
+// ExhaustedError means that a tenant has used up a monthly quota across the whole cluster.
 type ExhaustedError struct {
 	Quota       string
 	Limit, Used uint64
-	// ResetsAtMs is the end of the period in Unix milliseconds.
+	// ResetsAtMs is the end of the billing period, in Unix milliseconds.
 	ResetsAtMs int64
 }
 
@@ -50,50 +52,51 @@ func (e *ExhaustedError) Error() string {
 	return fmt.Sprintf("the quota %s is used up: limit %d, used %d", e.Quota, e.Limit, e.Used)
 }
 
-// Rate admits one request under the tenant's rate, or refuses it with ErrRate. If this node holds nothing of the rate, it
-// asks the leader (R31). A request that is admitted at once costs no call or log entry.
-func (t *Tenant) Rate(ctx context.Context) error {
-	t.current()
-	p := t.pace.Load()
+// Admit checks one request against the tenant's rate limit, and returns ErrRate if the limit is exceeded. If this node
+// has no token, it asks the leader for one (R31). A request that finds a token on this node needs no network call or
+// log entry.
+func (t *Tenant) Admit(ctx context.Context) error {
+	t.ensureSynced()
+	p := t.limiter.Load()
 	if !p.limited {
 		return nil
 	}
 	now := t.meter.now()
 	t.lastNs.Store(now)
 	if t.takeLocal(p, now) {
-		t.owe(p, now)
+		t.addDebt(p, now)
 		return nil
 	}
 	t.arrived.Add(1)
-	if now >= t.meter.restsNs.Load() {
-		defer t.touch() // the leader divides the rate by demand
+	if now >= t.meter.consentEndsNs.Load() {
+		defer t.markDirty() // report the demand, by which the leader divides the rate
 	}
 	taken, ask := t.advance.take(now)
 	if taken {
-		t.owe(p, now)
+		t.addDebt(p, now)
 	}
-	if ask && t.meter.lends(now) {
-		t.advance.asked(now + int64(time.Second))
+	if ask && t.meter.canBorrow(now) {
+		t.advance.postpone(now + int64(time.Second))
 		t.meter.enqueue(t)
 	}
 	if taken {
 		return nil
 	}
-	lends := t.meter.lends(now) && p.whole != ledger.Rate{}
-	if now >= t.meter.restsNs.Load() {
+	lends := t.meter.canBorrow(now) && p.whole != ledger.Rate{}
+	if now >= t.meter.consentEndsNs.Load() {
 		var verdict ledger.Verdict
-		if verdict, p = t.take(now); verdict == ledger.Admitted {
+		if verdict, p = t.takeShare(now); verdict == ledger.Admitted {
 			return nil
 		}
 	}
 	err := ErrRate
 	if lends && t.emptyNs.Load()-now > int64(t.meter.maxBucketWait(p.whole, now)) {
-		t.meter.counts.rateRefused.Add(1) // no need to ask
+		t.meter.counts.rateRefused.Add(1) // the leader's pool is known to be empty
 		return err
 	}
-	if room := headroom(p.whole.Burst); (lends || p.mayGrow) && t.waits.enter(room) {
-		defer t.waits.leave()
-		err = t.awaitRate(ctx, room)
+	if capacity := headroom(p.whole.Burst); (lends || p.mayGrow) && t.waiters.enter(capacity) {
+		defer t.waiters.leave()
+		err = t.awaitRate(ctx, capacity)
 	} else {
 		t.starved.Add(1)
 	}
@@ -103,85 +106,88 @@ func (t *Tenant) Rate(ctx context.Context) error {
 	return err
 }
 
-// figuresRate is a node's separate rate of requests for the tenant's own figures.
-var figuresRate = ledger.PaceOf(ledger.Rate{PerSecond: ledger.Micro, Burst: 10})
+// usageQueryPace is a separate per-node rate limit for requests in which a tenant reads its own usage.
+var usageQueryPace = ledger.PaceOf(ledger.Rate{PerSecond: ledger.Micro, Burst: 10})
 
-// Look admits a request for the tenant's own figures. A few of them are always answered; beyond that they count like any
-// other request.
-func (t *Tenant) Look(ctx context.Context) error {
+// AdmitUsageQuery admits a request in which a tenant reads its own usage. A few such requests are always admitted, even
+// above the tenant's rate limit; further ones count against that limit like any other request.
+func (t *Tenant) AdmitUsageQuery(ctx context.Context) error {
 	now := t.meter.now()
 	for {
-		word := t.figuresBucket.Load()
-		next, ok := figuresRate.Admit(ledger.Bucket(word), now)
+		bucket := t.usageQueryBucket.Load()
+		next, ok := usageQueryPace.Admit(ledger.Bucket(bucket), now)
 		if !ok {
-			return t.Rate(ctx)
+			return t.Admit(ctx)
 		}
-		if t.figuresBucket.CompareAndSwap(word, int64(next)) {
+		if t.usageQueryBucket.CompareAndSwap(bucket, int64(next)) {
 			t.lastNs.Store(now)
 			return nil
 		}
 	}
 }
 
-// maxBucketWait is how long a request waits for an empty bucket. A tenant that stays below its rate and is a little early
-// gets in; one that sends as fast as it can is refused. A new lender's bucket is empty whatever the tenant has sent.
+// maxBucketWait returns how long a request may wait for an empty token bucket: half the time to refill one token. A
+// client that stays below its rate but is slightly early is admitted, while one that sends as fast as it can is
+// rejected. The wait is longer just after a leader starts lending, because its pools start empty regardless of traffic.
 func (m *Meter) maxBucketWait(whole ledger.Rate, now int64) time.Duration {
 	switch {
 	case whole.PerSecond == 0:
 		return 0
-	case now < m.borrower.youngNs.Load():
+	case now < m.borrower.warmupEndsNs.Load():
 		return longestBucketWait
 	}
 	return min(longestBucketWait, time.Duration(uint64(time.Second)*ledger.Micro/whole.PerSecond/2))
 }
 
-// awaitRate asks the lender. If nobody lends, it waits until this node has a share of its own.
-func (t *Tenant) awaitRate(request context.Context, room headroom) error {
-	ctx, cancel := context.WithTimeout(request, room.patience())
+// awaitRate waits for a token for one request. It borrows one from the leader or, if the leader is not lending, waits
+// until this node is assigned a share of the rate.
+func (t *Tenant) awaitRate(request context.Context, capacity headroom) error {
+	ctx, cancel := context.WithTimeout(request, capacity.timeout())
 	defer cancel()
-	var spare, waited time.Duration // what it may wait for the bucket in any case, and what it has
-	patient := false                // the lender has found it within the tenant's rate
+	var spare, waited time.Duration // the least that the request may wait for a token, and its wait so far
+	inGrace := false                // the leader has found the request to be within the rate limit
 	for first := true; ; first = false {
-		if asked := t.meter.now(); t.meter.lends(asked) {
-			got := t.borrow(ctx, patient)
-			if first { // requests that met in one call did not arrive at one moment
+		if asked := t.meter.now(); t.meter.canBorrow(asked) {
+			got := t.borrow(ctx, inGrace)
+			if first { // the call batched requests that arrived at different times, so allow for its duration
 				spare = min(time.Duration(t.meter.now()-asked), longestBucketWait)
 			}
-			if got.patient && !patient {
+			if got.inGrace && !inGrace {
 				var cancel context.CancelFunc
-				ctx, cancel = context.WithTimeout(request, ledger.GraceWait+patience)
+				ctx, cancel = context.WithTimeout(request, ledger.GraceWait+shortWait)
 				defer cancel()
-				patient = true
+				inGrace = true
 			}
-			most := max(spare, t.meter.maxBucketWait(t.pace.Load().whole, t.meter.now())) // the lender may have begun just now
+			// Lending may have just started.
+			most := max(spare, t.meter.maxBucketWait(t.limiter.Load().whole, t.meter.now()))
 			switch {
 			case got.admitted:
 				return nil
-			case got.err != nil: // nobody is lending now
-			case !patient && !got.again && got.next > most-waited || !pause(ctx, nil, min(got.next, patience)+time.Microsecond):
+			case got.err != nil: // the leader is not lending; fall back to this node's share
+			case !inGrace && !got.retry && got.next > most-waited || !pause(ctx, nil, min(got.next, shortWait)+time.Microsecond):
 				return ErrRate
 			default:
-				if !got.again {
-					waited += min(got.next, patience)
+				if !got.retry {
+					waited += min(got.next, shortWait)
 				}
 				continue
 			}
 		}
-		spare, waited = patience, 0 // a new lender starts with an empty bucket
-		changed := t.waits.next()
-		verdict, p := t.take(t.meter.now())
-		wait := askEvery
+		spare, waited = shortWait, 0 // a leader that starts lending has an empty pool
+		changed := t.waiters.next()
+		verdict, p := t.takeShare(t.meter.now())
+		wait := askInterval
 		switch {
 		case verdict == ledger.Admitted, t.takeLocal(p, t.meter.now()):
 			return nil
 		case p.mayGrow:
 			t.starved.Add(1)
-			t.meter.ask(t)
-			if again := time.Duration(t.meter.borrower.againNs.Load() - t.meter.now()); t.meter.config.Borrow != nil {
-				wait = min(wait, max(again, time.Millisecond))
+			t.meter.reportNow(t)
+			if retryIn := time.Duration(t.meter.borrower.retryAtNs.Load() - t.meter.now()); t.meter.config.Borrow != nil {
+				wait = min(wait, max(retryIn, time.Millisecond))
 			}
-		default: // the node has a share, whose bucket is filling
-			if wait = p.waitForToken(t.meter.now()); wait > patience {
+		default: // the node has a share of the rate; wait for its bucket to refill
+			if wait = p.waitForToken(t.meter.now()); wait > shortWait {
 				return ErrRate
 			}
 		}
@@ -191,16 +197,17 @@ func (t *Tenant) awaitRate(request context.Context, room headroom) error {
 	}
 }
 
-// waitForToken returns how long until the bucket admits a request; more than patience if that takes long or never happens.
-func (p *pace) waitForToken(now int64) time.Duration {
-	word := ledger.Bucket(p.word.Load())
-	if word == ledger.BucketClosed {
-		return time.Millisecond // it is being replaced
+// waitForToken returns how long until this node's bucket has a token. The result is just above shortWait if that takes
+// longer or never happens.
+func (p *limiter) waitForToken(now int64) time.Duration {
+	bucket := ledger.Bucket(p.bucket.Load())
+	if bucket == ledger.BucketClosed {
+		return time.Millisecond // the bucket is being replaced; retry shortly
 	}
-	return time.Duration(min(p.allowance.Wait(word, now), int64(patience))) + time.Microsecond
+	return time.Duration(min(p.allowance.Wait(bucket, now), int64(shortWait))) + time.Microsecond
 }
 
-// pause waits for a change, but no longer than wait. It returns false if the context has ended.
+// pause blocks until changed is signalled or wait has elapsed. It returns false if the context is done.
 func pause(ctx context.Context, changed <-chan struct{}, wait time.Duration) bool {
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
@@ -213,11 +220,11 @@ func pause(ctx context.Context, changed <-chan struct{}, wait time.Duration) boo
 	return true
 }
 
-// Spend charges one request, and one write if write is set. The error is an *ExhaustedError, ErrDry or ErrNoLeader. A node
-// that has run out asks for more at once and waits a moment (R30). A request that is charged at once costs no call
-// or log entry.
+// Spend charges one request, and one write if write is set, to the tenant's monthly quota. It fails with an
+// *ExhaustedError, ErrNoUnits or ErrNoLeader. If this node has no units left, it asks the leader for more and waits
+// briefly (R30). Otherwise it needs no network call or log entry.
 func (t *Tenant) Spend(ctx context.Context, write bool) error {
-	t.current()
+	t.ensureSynced()
 	var now int64
 	if t.limited.Load() != 0 {
 		now = t.meter.now()
@@ -226,10 +233,10 @@ func (t *Tenant) Spend(ctx context.Context, write bool) error {
 	if t.spend(write, now) == ledger.Admitted {
 		return nil
 	}
-	err := ErrDry
-	if room := t.unitsLeft(write); t.waits.enter(room) {
-		defer t.waits.leave()
-		err = t.awaitUnits(ctx, write, room)
+	err := ErrNoUnits
+	if capacity := t.unitsLeft(write); t.waiters.enter(capacity) {
+		defer t.waiters.leave()
+		err = t.awaitUnits(ctx, write, capacity)
 	}
 	if err != nil {
 		t.meter.counts.periodRefused.Add(1)
@@ -237,12 +244,12 @@ func (t *Tenant) Spend(ctx context.Context, write bool) error {
 	return err
 }
 
-func (t *Tenant) awaitUnits(request context.Context, write bool, room headroom) error {
-	ctx, cancel := context.WithTimeout(request, room.patience())
+func (t *Tenant) awaitUnits(request context.Context, write bool, capacity headroom) error {
+	ctx, cancel := context.WithTimeout(request, capacity.timeout())
 	defer cancel()
 	for {
-		changed := t.waits.next()
-		t.current()
+		changed := t.waiters.next()
+		t.ensureSynced()
 		verdict := t.spend(write, t.meter.now())
 		if verdict == ledger.Admitted {
 			return nil
@@ -250,47 +257,48 @@ func (t *Tenant) awaitUnits(request context.Context, write bool, room headroom) 
 		if refused := t.meter.exhausted(t, write); refused != nil {
 			return refused
 		}
-		if write && ledger.Rooms(t.month.Load().rooms.Load()).Units().Writes == 0 {
-			t.dryWrites.Add(1)
+		if write && ledger.Balance(t.month.Load().balance.Load()).Units().Writes == 0 {
+			t.writeAsks.Add(1)
 		}
-		if verdict != ledger.WritesDry {
-			t.dryRequests.Add(1)
+		if verdict != ledger.NoWriteUnits {
+			t.requestAsks.Add(1)
 		}
-		t.meter.ask(t)
-		if !pause(ctx, changed, askEvery) {
+		t.meter.reportNow(t)
+		if !pause(ctx, changed, askInterval) {
 			if request.Err() == nil {
-				t.futileNs.Store(t.meter.now() + int64(ledger.LeaseDuration))
+				t.recallBackoffNs.Store(t.meter.now() + int64(ledger.LeaseDuration))
 			}
 			if !t.meter.config.HasLeader() {
 				return ErrNoLeader
 			}
-			return ErrDry
+			return ErrNoUnits
 		}
 	}
 }
 
-// exhausted returns the error for a request if the leader has no more units to grant, and nil if asking may help. Other nodes'
-// units are recalled for it. If that has been in vain, or they cannot be recalled, it lets a request ask once in a while.
+// exhausted decides whether a request that found no quota on this node should fail now. It returns nil if asking the
+// leader may help, either with a new grant or by recalling other nodes' units. If recalls are disabled or have recently
+// failed, only one request a second is allowed to ask.
 func (m *Meter) exhausted(t *Tenant, write bool) error {
 	view := m.config.View()
 	account, ok := view.Account(t.id)
 	if !ok {
-		return ErrDry // the gate will refuse the next request
+		return ErrNoUnits // the tenant was deleted; admission will reject its next request
 	}
 	book := view.Book(t.id)
 	var used, left ledger.Units
 	period := ledger.PeriodOf(view.LogTimeMs())
 	if book != nil {
-		period = book.Running(view.Cluster(), account)
-		running, _ := book.Month(period)
-		if t.month.Load().period == period { // otherwise it has just begun
+		period = book.CurrentPeriod(view.Cluster(), account)
+		current, _ := book.Month(period)
+		if t.month.Load().period == period { // otherwise a new period has just begun and nothing is used yet
 			used = t.used()
 		}
-		left = running.Left(account.Limits)
+		left = current.Left(account.Limits)
 	} else {
 		left = ledger.Month{}.Left(account.Limits)
 	}
-	dry, recalls := false, m.config.Standby.allowed() && m.now() >= t.futileNs.Load()
+	noUnits, recalls := false, m.config.Standby.allowed() && m.now() >= t.recallBackoffNs.Load()
 	for _, one := range []struct {
 		quota      string
 		limit      tenancy.Limit
@@ -306,16 +314,17 @@ func (m *Meter) exhausted(t *Tenant, write bool) error {
 		case one.used >= number:
 			return &ExhaustedError{Quota: one.quota, Limit: number, Used: one.used, ResetsAtMs: period.EndsAtMs()}
 		case one.left == 0 && !recalls && !t.mayAskAgain(m.now()):
-			dry = true
+			noUnits = true
 		}
 	}
-	if dry {
-		return ErrDry
+	if noUnits {
+		return ErrNoUnits
 	}
 	return nil
 }
 
-// used returns what the period has used: elsewhere according to the machine, here according to the file.
+// used returns the tenant's usage in the current period: that of other nodes according to the state machine, plus this
+// process's own count.
 func (t *Tenant) used() ledger.Units {
 	m := t.enter()
 	defer m.leave()
@@ -324,8 +333,8 @@ func (t *Tenant) used() ledger.Units {
 	}
 }
 
-// mayAskAgain returns true at most once a second, for requests that the leader will probably have to refuse.
+// mayAskAgain returns true at most once a second. It throttles requests for quota that the leader will probably deny.
 func (t *Tenant) mayAskAgain(now int64) bool {
 	last := t.askedAgainNs.Load()
-	return now-last >= int64(ledger.TickEvery) && t.askedAgainNs.CompareAndSwap(last, now)
+	return now-last >= int64(ledger.TickInterval) && t.askedAgainNs.CompareAndSwap(last, now)
 }

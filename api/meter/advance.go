@@ -7,17 +7,20 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// advance holds requests of a tenant's rate that were lent to this node in advance: it may admit them without asking.
+// advance holds the rate tokens that the leader has lent to this node in advance. The node can admit that many requests
+// without asking.
 type advance struct {
-	// spent counts from the process's start. It may rise to ahead until endsNs.
+	// spent counts the advance tokens used since the process started. It may rise up to ahead, until the time endsNs.
 	spent, ahead atomic.Uint64
 	endsNs       atomic.Int64
-	// More is requested when spent reaches lowAt, or at renewNs, but not while an answer is awaited.
-	lowAt   atomic.Uint64
-	renewNs atomic.Int64
+	// The node asks for more tokens when spent reaches lowWater or at the time renewNs. Both are pushed out while a
+	// request for tokens is in flight.
+	lowWater atomic.Uint64
+	renewNs  atomic.Int64
 }
 
-// take takes one request, and reports whether it is time to ask for more.
+// take uses one token that was lent in advance, if there is one, and reports whether it is time to ask the leader for
+// more.
 func (p *advance) take(now int64) (taken, ask bool) {
 	if now >= p.endsNs.Load() {
 		return false, false
@@ -28,23 +31,23 @@ func (p *advance) take(now int64) (taken, ask bool) {
 			return false, false
 		}
 		if p.spent.CompareAndSwap(spent, spent+1) {
-			return true, spent+1 >= p.lowAt.Load() || now >= p.renewNs.Load()
+			return true, spent+1 >= p.lowWater.Load() || now >= p.renewNs.Load()
 		}
 	}
 }
 
-// asked prevents further calls until fill, or until the given time.
-func (p *advance) asked(again int64) {
-	p.lowAt.Store(math.MaxUint64)
-	p.renewNs.Store(again)
+// postpone suppresses further requests for advance tokens until the leader answers or the given time is reached.
+func (p *advance) postpone(until int64) {
+	p.lowWater.Store(math.MaxUint64)
+	p.renewNs.Store(until)
 }
 
-// fill stores the lender's answer to a call that was sent at the given time.
-func (p *advance) fill(ahead uint64, sent int64) {
+// update stores the advance tokens that the leader lent in answer to a request sent at the time sent.
+func (p *advance) update(ahead uint64, sent int64) {
 	left := minus(ahead, p.spent.Load())
 	p.ahead.Store(ahead)
 	p.endsNs.Store(sent + int64(ledger.LeaseDuration))
-	p.lowAt.Store(ahead - left/2)
+	p.lowWater.Store(ahead - left/2)
 	p.renewNs.Store(sent + int64(ledger.LeaseDuration)/2)
 }
 

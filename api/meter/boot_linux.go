@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// bootID identifies this run of the machine, "" if it is not known. What a process wrote into mapped memory survives the
-// process as long as the machine keeps running.
+// bootID returns the kernel's identifier for the current boot, or "" if it is unavailable. Data written to a
+// memory-mapped file survives a crash of the process, but possibly not a reboot.
 func bootID() string {
 	raw, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {

@@ -2,5 +2,6 @@
 
 package meter
 
-// bootID is unknown here, so the file of a process that was killed is not trusted.
+// bootID returns "", because this platform has no boot id. The spending file of a killed process is therefore never
+// trusted.
 func bootID() string { return "" }

@@ -11,60 +11,64 @@ import (
 )
 
 const (
-	// borrowTimeout bounds one call to the lender. After a failure no call is made for retryDelay, and for foreignLeaderDelay if
-	// the leader's release does not lend.
-	borrowTimeout      = 500 * time.Millisecond
-	retryDelay         = 25 * time.Millisecond
-	foreignLeaderDelay = 5 * time.Second
+	// borrowTimeout is the timeout of one request for tokens. After a failure, the node does not ask again for
+	// retryDelay, or for unsupportedDelay if the leader runs a release that cannot lend.
+	borrowTimeout    = 500 * time.Millisecond
+	retryDelay       = 25 * time.Millisecond
+	unsupportedDelay = 5 * time.Second
 )
 
-// ErrForeignLeader means that the leader's release does not lend.
-var ErrForeignLeader = errors.New("the leader's release does not support lending")
+// ErrLendingUnsupported means that the leader runs an older release that cannot lend rate tokens.
+var ErrLendingUnsupported = errors.New("the leader's release does not support lending")
 
-// borrower calls the lender for all tenants at once. One call is in flight; requests that arrive meanwhile wait for the
-// next.
+// borrower batches the token requests of all tenants into calls to the leader. One call is in flight at a time;
+// requests that arrive meanwhile go into the next.
 type borrower struct {
-	woken chan struct{}
-	// againNs is when the next call may be made after a failure.
-	againNs atomic.Int64
-	// youngNs is until when the lender is new, or back after a lapse.
-	youngNs atomic.Int64
-	mu      sync.Mutex
-	due     []*Tenant // guarded by mu; no duplicates
+	wakeup chan struct{}
+	// retryAtNs is the earliest time for the next call to the leader after a failed one.
+	retryAtNs atomic.Int64
+	// warmupEndsNs is the end of the warm-up that follows when a leader starts or resumes lending.
+	warmupEndsNs atomic.Int64
+	mu           sync.Mutex
+	due          []*Tenant // tenants for the next call, without duplicates; guarded by mu
 }
 
-// queue is the queue of a tenant's requests that wait for the next answer.
-type queue struct {
-	due atomic.Bool // the tenant is in borrower.due
+// borrowQueue holds a tenant's requests that are waiting for tokens from the leader.
+type borrowQueue struct {
+	due atomic.Bool // set while the tenant is queued for the next call to the leader
 	mu  sync.Mutex
-	// patient are those that the lender has told to wait; they are served first. Both lists are guarded by mu.
-	patient, waiting []chan loanAnswer
+	// inGrace holds the requests that the leader has told to keep waiting; they are served before those in waiting. mu
+	// guards both lists.
+	inGrace, waiting []chan loanAnswer
 }
 
-// loanAnswer is the answer for one request.
+// loanAnswer is the leader's decision on one request that is waiting for a token.
 type loanAnswer struct {
 	admitted bool
-	// patient means that the request is within the tenant's rate and should wait for the bucket; again, that it should ask again.
-	patient, again bool
-	next           time.Duration // until the bucket admits one more
-	err            error         // there was no answer
+	// inGrace means that the request is within the tenant's rate limit and should wait for a token. retry means that it
+	// should ask again, because recalled tokens are about to arrive.
+	inGrace, retry bool
+	next           time.Duration // time until the next token is available
+	err            error         // set if the call to the leader failed
 }
 
-// leave empties the queue. It returns the requests in order, and how many of them are patient.
-func (l *queue) leave() (waiting []chan loanAnswer, patient int) {
+// drain empties the queue. It returns the waiting requests in the order in which to serve them, and how many at the
+// front the leader has already told to wait.
+func (l *borrowQueue) drain() (waiting []chan loanAnswer, inGrace int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	waiting, patient = append(l.patient, l.waiting...), len(l.patient)
-	l.patient, l.waiting = nil, nil
-	return waiting, patient
+	waiting, inGrace = append(l.inGrace, l.waiting...), len(l.inGrace)
+	l.inGrace, l.waiting = nil, nil
+	return waiting, inGrace
 }
 
-// lends reports whether a lender can be called now.
-func (m *Meter) lends(now int64) bool {
-	return m.config.Borrow != nil && now >= m.borrower.againNs.Load()
+// canBorrow reports whether this node may ask the leader for tokens now: borrowing is configured and is not backing off
+// after a failure.
+func (m *Meter) canBorrow(now int64) bool {
+	return m.config.Borrow != nil && now >= m.borrower.retryAtNs.Load()
 }
 
-// enqueue adds a tenant to the next call.
+// enqueue adds a tenant to the next batched request for tokens.
 func (m *Meter) enqueue(t *Tenant) {
 	if t.queue.due.Swap(true) {
 		return
@@ -73,24 +77,24 @@ func (m *Meter) enqueue(t *Tenant) {
 	b.mu.Lock()
 	b.due = append(b.due, t)
 	b.mu.Unlock()
-	signal(b.woken)
+	signal(b.wakeup)
 }
 
 func (b *borrower) next() []*Tenant {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	n := min(len(b.due), ledger.MaxAsks)
+	n := min(len(b.due), ledger.MaxTenantsPerCall)
 	next := b.due[:n:n]
 	b.due = b.due[n:]
 	return next
 }
 
-// borrow waits for the lender's answer for one request.
-func (t *Tenant) borrow(ctx context.Context, patient bool) loanAnswer {
+// borrow queues one request for a token from the leader and waits for the answer.
+func (t *Tenant) borrow(ctx context.Context, inGrace bool) loanAnswer {
 	answer := make(chan loanAnswer, 1)
 	t.queue.mu.Lock()
-	if patient {
-		t.queue.patient = append(t.queue.patient, answer)
+	if inGrace {
+		t.queue.inGrace = append(t.queue.inGrace, answer)
 	} else {
 		t.queue.waiting = append(t.queue.waiting, answer)
 	}
@@ -104,13 +108,13 @@ func (t *Tenant) borrow(ctx context.Context, patient bool) loanAnswer {
 	}
 }
 
-// borrowAll calls the lender whenever tenants are due, until ctx ends.
-func (m *Meter) borrowAll(ctx context.Context) {
+// borrowLoop requests tokens from the leader whenever tenants are queued, until ctx is done.
+func (m *Meter) borrowLoop(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-m.borrower.woken:
+		case <-m.borrower.wakeup:
 		}
 		for tenants := m.borrower.next(); len(tenants) > 0; tenants = m.borrower.next() {
 			m.borrow(ctx, tenants)
@@ -118,79 +122,83 @@ func (m *Meter) borrowAll(ctx context.Context) {
 	}
 }
 
-// borrow makes one call for some tenants.
+// borrow requests tokens for a batch of tenants in one call to the leader, and passes the answers to their waiting
+// requests.
 func (m *Meter) borrow(ctx context.Context, tenants []*Tenant) {
 	ctx, cancel := context.WithTimeout(ctx, borrowTimeout)
 	defer cancel()
-	asks, lines := make([]ledger.Ask, len(tenants)), make([][]chan loanAnswer, len(tenants))
+	asks, queues := make([]ledger.TokenRequest, len(tenants)), make([][]chan loanAnswer, len(tenants))
 	sent := m.now()
 	for i, t := range tenants {
-		t.queue.due.Store(false) // before the queue is emptied, so that later requests make it due again
-		line, patient := t.queue.leave()
-		lines[i], asks[i] = line, ledger.Ask{
-			Tenant: t.id.Number(), Spent: t.advance.spent.Load(), Waiting: uint64(len(line)), Patient: uint64(patient), DebtNs: t.takeDebt(sent),
+		t.queue.due.Store(false) // clear before draining, so that a later request queues the tenant again
+		waiters, inGrace := t.queue.drain()
+		queues[i], asks[i] = waiters, ledger.TokenRequest{
+			Tenant: t.id.Number(), Spent: t.advance.spent.Load(), Waiting: uint64(len(waiters)), InGrace: uint64(inGrace), DebtNs: t.takeDebt(sent),
 		}
 	}
 	loans, err := m.config.Borrow(ctx, m.header.incarnation, asks)
 	if err == nil && len(loans) != len(asks) {
-		err = errors.New("the answer does not match the request")
+		err = errors.New("the number of loans does not match the number of token requests")
 	}
 	if err != nil {
-		m.failWaiting(tenants, lines, err)
+		m.failWaiting(tenants, queues, err)
 		return
 	}
 	for i, t := range tenants {
-		t.distribute(lines[i], asks[i].Patient, loans[i], sent)
+		t.distribute(queues[i], asks[i].InGrace, loans[i], sent)
 	}
 }
 
-// failWaiting tells the waiting requests that nobody is lending.
-func (m *Meter) failWaiting(tenants []*Tenant, lines [][]chan loanAnswer, err error) {
-	again := m.now() + int64(retryDelay)
-	if errors.Is(err, ErrForeignLeader) {
-		again = m.now() + int64(foreignLeaderDelay)
+// failWaiting fails the requests that were waiting for a call to the leader, and backs off from further calls.
+func (m *Meter) failWaiting(tenants []*Tenant, queues [][]chan loanAnswer, err error) {
+	retryAt := m.now() + int64(retryDelay)
+	if errors.Is(err, ErrLendingUnsupported) {
+		retryAt = m.now() + int64(unsupportedDelay)
 	}
-	m.borrower.againNs.Store(again)
+	m.borrower.retryAtNs.Store(retryAt)
 	for i, t := range tenants {
-		t.advance.asked(again)
-		for _, answer := range lines[i] {
+		t.advance.postpone(retryAt)
+		for _, answer := range queues[i] {
 			answer <- loanAnswer{err: err}
 		}
 	}
 }
 
-// distribute distributes what a tenant was lent, in order of arrival.
-func (t *Tenant) distribute(waiting []chan loanAnswer, patient uint64, loan ledger.Loan, sent int64) {
-	t.advance.fill(loan.Ahead, sent)
-	now, p := t.meter.now(), t.pace.Load()
-	t.lenderBucket.Store(int64(p.known.Told(loan.Left+t.advance.left(now), now)))
-	// Requests ask maxBucketWait before the bucket has a token, or as soon as the lender would tell them to wait.
-	empty := min(loan.NextNs-max(0, loan.SoonerNs-int64(t.meter.maxBucketWait(p.whole, now))), int64(patience))
-	if loan.Again {
+// distribute hands the tokens of a loan to a tenant's waiting requests, in order, and stores the tokens lent in
+// advance.
+func (t *Tenant) distribute(waiting []chan loanAnswer, inGrace uint64, loan ledger.Loan, sent int64) {
+	t.advance.update(loan.Ahead, sent)
+	now, p := t.meter.now(), t.limiter.Load()
+	t.lenderBucket.Store(int64(p.wholeAllowance.BucketWith(loan.Left+t.advance.left(now), now)))
+	// Reject requests locally while the leader's pool is empty. They may ask again maxBucketWait before it has a token,
+	// or as soon as the leader would let them wait for one.
+	empty := min(loan.NextNs-max(0, loan.GraceLeadNs-int64(t.meter.maxBucketWait(p.whole, now))), int64(shortWait))
+	if loan.Retry {
 		empty = 0
 	}
-	t.emptyNs.Store(sent + empty) // counted from the request, since the answer may have taken long
+	t.emptyNs.Store(sent + empty) // counted from the send time, because the answer may have been slow
 	for i, answer := range waiting {
 		answer <- loanAnswer{
-			admitted: uint64(i) < loan.Now, patient: uint64(i) < max(loan.Now, patient)+loan.Patient, again: loan.Again, next: time.Duration(loan.NextNs),
+			admitted: uint64(i) < loan.Now, inGrace: uint64(i) < max(loan.Now, inGrace)+loan.InGrace, retry: loan.Retry, next: time.Duration(loan.NextNs),
 		}
 	}
 }
 
-// Rest gives this node's consent to a leader that wants to lend, and suspends the node's floors. leads reports whether this
-// node leads the ledger itself; if it no longer does, its consent to itself is free.
-func (m *Meter) Rest(to, over ledger.Lender, leads func() bool) ledger.Word {
-	m.restMu.Lock()
-	defer m.restMu.Unlock()
-	if m.rest.To().Node == m.header.node && !leads() {
-		over = m.rest.To()
+// GiveConsent answers a leader's request for consent to lend rate tokens. While the consent lasts, this node does not
+// use its minimum shares. former is a lender that is known to have stopped. leads reports whether this node is the
+// leader; if not, any consent that it gave to itself no longer binds it.
+func (m *Meter) GiveConsent(to, former ledger.Lender, leads func() bool) ledger.ConsentReply {
+	m.consentMu.Lock()
+	defer m.consentMu.Unlock()
+	if m.consent.Holder().Node == m.header.node && !leads() {
+		former = m.consent.Holder()
 	}
 	now := m.now()
-	lapsed := now >= m.rest.EndsNs()
-	word := m.rest.Give(to, over, now)
-	if lapsed || !word.Again { // before the floors are suspended, which sends requests to the lender
-		m.borrower.youngNs.Store(now + int64(lenderYouth))
+	lapsed := now >= m.consent.EndsNs()
+	reply := m.consent.Give(to, former, now)
+	if lapsed || !reply.Again { // start the warm-up before the store below sends requests to the leader
+		m.borrower.warmupEndsNs.Store(now + int64(lenderWarmup))
 	}
-	m.restsNs.Store(m.rest.EndsNs())
-	return word
+	m.consentEndsNs.Store(m.consent.EndsNs())
+	return reply
 }

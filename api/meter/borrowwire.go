@@ -2,12 +2,14 @@ package meter
 
 import "github.com/hivellm/nexus/tenancy/ledger"
 
-// borrowRequest is the request of methodBorrow. Its extension has an item for each ask, or none from an earlier release.
+// borrowRequest is the message in which a node asks the leader for rate tokens. Its extension, More, has one item per
+// token request, or none if the sender runs an older release. The extension is encoded by field name, so those names
+// must not change.
 type borrowRequest struct {
 	Incarnation uint64
-	Asks        []ledger.Ask
+	Asks        []ledger.TokenRequest
 	More        struct {
-		Patient []uint64
+		InGrace []uint64 `msgpack:"Patient"`
 		DebtNs  []int64
 	} `msgpack:"-"`
 }
@@ -15,29 +17,30 @@ type borrowRequest struct {
 // Extension implements wire.Extended.
 func (r *borrowRequest) Extension() any { return &r.More }
 
-func newBorrowRequest(incarnation uint64, asks []ledger.Ask) *borrowRequest {
+func newBorrowRequest(incarnation uint64, asks []ledger.TokenRequest) *borrowRequest {
 	r := &borrowRequest{Incarnation: incarnation, Asks: asks}
 	for _, ask := range asks {
-		r.More.Patient, r.More.DebtNs = append(r.More.Patient, ask.Patient), append(r.More.DebtNs, ask.DebtNs)
+		r.More.InGrace, r.More.DebtNs = append(r.More.InGrace, ask.InGrace), append(r.More.DebtNs, ask.DebtNs)
 	}
 	return r
 }
 
-// asks returns the asks with their extension.
-func (r *borrowRequest) asks() []ledger.Ask {
-	for i := range min(len(r.Asks), len(r.More.Patient), len(r.More.DebtNs)) {
-		r.Asks[i].Patient, r.Asks[i].DebtNs = r.More.Patient[i], r.More.DebtNs[i]
+// asks returns the token requests, with the fields from the message's extension filled in.
+func (r *borrowRequest) asks() []ledger.TokenRequest {
+	for i := range min(len(r.Asks), len(r.More.InGrace), len(r.More.DebtNs)) {
+		r.Asks[i].InGrace, r.Asks[i].DebtNs = r.More.InGrace[i], r.More.DebtNs[i]
 	}
 	return r.Asks
 }
 
-// borrowAnswer is the answer of methodBorrow. Its extension has an item for each loan, or none from an earlier release.
+// borrowAnswer is the leader's reply to a borrowRequest. Its extension, More, has one item per loan, or none if the
+// sender runs an older release. The extension is encoded by field name, so the encoded names must not change.
 type borrowAnswer struct {
 	Loans []ledger.Loan
 	More  struct {
-		Patient  []uint64
-		SoonerNs []int64
-		Again    []bool
+		InGrace     []uint64 `msgpack:"Patient"`
+		GraceLeadNs []int64  `msgpack:"SoonerNs"`
+		Retry       []bool   `msgpack:"Again"`
 	} `msgpack:"-"`
 }
 
@@ -48,15 +51,15 @@ func newBorrowAnswer(loans []ledger.Loan) *borrowAnswer {
 	a := &borrowAnswer{Loans: loans}
 	for _, loan := range loans {
 		more := &a.More
-		more.Patient, more.SoonerNs, more.Again = append(more.Patient, loan.Patient), append(more.SoonerNs, loan.SoonerNs), append(more.Again, loan.Again)
+		more.InGrace, more.GraceLeadNs, more.Retry = append(more.InGrace, loan.InGrace), append(more.GraceLeadNs, loan.GraceLeadNs), append(more.Retry, loan.Retry)
 	}
 	return a
 }
 
-// loans returns the loans with their extension.
+// loans returns the loans, with the fields from the message's extension filled in.
 func (a *borrowAnswer) loans() []ledger.Loan {
-	for i := range min(len(a.Loans), len(a.More.Patient), len(a.More.SoonerNs), len(a.More.Again)) {
-		a.Loans[i].Patient, a.Loans[i].SoonerNs, a.Loans[i].Again = a.More.Patient[i], a.More.SoonerNs[i], a.More.Again[i]
+	for i := range min(len(a.Loans), len(a.More.InGrace), len(a.More.GraceLeadNs), len(a.More.Retry)) {
+		a.Loans[i].InGrace, a.Loans[i].GraceLeadNs, a.Loans[i].Retry = a.More.InGrace[i], a.More.GraceLeadNs[i], a.More.Retry[i]
 	}
 	return a.Loans
 }

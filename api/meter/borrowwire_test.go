@@ -8,8 +8,8 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// TestBorrow_IsUnderstoodByTheReleaseBefore, whose messages have no extension, and the other way round.
-func TestBorrow_IsUnderstoodByTheReleaseBefore(t *testing.T) {
+// Nodes of this release and of the previous one, whose token messages have no extension, must understand each other.
+func TestBorrow_IsCompatibleWithThePreviousRelease(t *testing.T) {
 	type oldAsk struct{ Tenant, Spent, Waiting uint64 }
 	type oldLoan struct {
 		Now, Ahead, Left uint64
@@ -30,8 +30,8 @@ func TestBorrow_IsUnderstoodByTheReleaseBefore(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	asks := []ledger.Ask{{Tenant: 1, Spent: 2, Waiting: 3, Patient: 1, DebtNs: 5}}
-	loans := []ledger.Loan{{Now: 1, Ahead: 2, Left: 3, NextNs: 4, Patient: 5, SoonerNs: 6, Again: true}}
+	asks := []ledger.TokenRequest{{Tenant: 1, Spent: 2, Waiting: 3, InGrace: 1, DebtNs: 5}}
+	loans := []ledger.Loan{{Now: 1, Ahead: 2, Left: 3, NextNs: 4, InGrace: 5, GraceLeadNs: 6, Retry: true}}
 	var request, fromOld borrowRequest
 	var answer, fromOldAnswer borrowAnswer
 	var old oldRequest
@@ -45,7 +45,7 @@ func TestBorrow_IsUnderstoodByTheReleaseBefore(t *testing.T) {
 	if !slices.Equal(request.asks(), asks) || !slices.Equal(answer.loans(), loans) {
 		t.Errorf("within this release: got %+v and %+v", request.asks(), answer.loans())
 	}
-	if got := fromOld.asks(); fromOld.Incarnation != 7 || !slices.Equal(got, []ledger.Ask{{Tenant: 1, Spent: 2, Waiting: 3}}) {
+	if got := fromOld.asks(); fromOld.Incarnation != 7 || !slices.Equal(got, []ledger.TokenRequest{{Tenant: 1, Spent: 2, Waiting: 3}}) {
 		t.Errorf("through the release before: got %+v", got)
 	}
 	if got := fromOldAnswer.loans(); !slices.Equal(got, []ledger.Loan{{Now: 1, Ahead: 2, Left: 3, NextNs: 4}}) {

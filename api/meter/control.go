@@ -5,37 +5,39 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// control is a tenant's state on the control path; guarded by Meter.mu.
+// control is the per-tenant state of the meter's background goroutine (the control path). Meter.mu guards it.
 type control struct {
-	slot    *ledger.Slot
-	started bool // the bucket is initialized
+	tracker *ledger.Tracker
+	started bool // the tenant's token bucket has been initialized
 	// hadLocal means that the tenant has had local tokens in this process.
 	hadLocal bool
 	holding  ledger.Holding
-	// closing holds the slots of earlier periods until the machine shows that they are settled.
-	closing []closing
-	// over means that the tenant is deleted: its slot is closed and nothing more is spent.
-	over bool
-	// sentNs is when the tenant was last reported, and lastReport the number of the first report of that round. rechecks means
-	// that it is in Meter.reported.
-	sentNs     int64
-	lastReport uint64
-	rechecks   bool
-	// askedNs and askedSpent are the time and the requests spent when the node last asked for units.
+	// closing holds the trackers of past billing periods until the state machine has recorded their final usage.
+	closing []closedPeriod
+	// deleted means that the tenant was deleted: its tracker is closed and no more usage is counted.
+	deleted bool
+	// sentNs is when the tenant's usage was last reported, and lastReport the number of the first report in that batch.
+	// awaitsRecheck means that the tenant is in Meter.reported.
+	sentNs        int64
+	lastReport    uint64
+	awaitsRecheck bool
+	// askedNs is when the node last asked for quota for the tenant, and askedSpent the tenant's request count at that
+	// time.
 	askedNs    int64
 	askedSpent uint64
-	// gone means that the ledger no longer knows the tenant.
-	gone bool
+	// removed means that the tenant no longer exists in the ledger and was dropped from this meter.
+	removed bool
 }
 
-// follow applies the machine's state to a tenant. The caller holds mu.
-func (m *Meter) follow(t *Tenant, view View, now int64) {
+// syncTenant brings a tenant's limits, billing period, quota balance and rate allowance up to date with the state
+// machine. The caller holds mu.
+func (m *Meter) syncTenant(t *Tenant, view View, now int64) {
 	m.counts.visits.Add(1)
 	defer t.epoch.Store(m.epoch.Load())
 	c := &t.control
 	account, ok := view.Account(t.id)
-	if !ok || c.gone {
-		m.forget(t)
+	if !ok || c.removed {
+		m.removeTenant(t)
 		return
 	}
 	book, before := view.Book(t.id), c.holding
@@ -44,36 +46,36 @@ func (m *Meter) follow(t *Tenant, view View, now int64) {
 	h := c.holding
 	delete(m.watched, t)
 	switch {
-	case c.over:
+	case c.deleted:
 	case account.Status == tenancy.StatusDeleted:
 		m.closeDeleted(t)
-	case h.Period != c.slot.Period && !m.startPeriod(t, book, h.Period):
-		m.watched[t] = struct{}{} // try again in a second
+	case h.Period != c.tracker.Period && !m.startPeriod(t, book, h.Period):
+		m.watched[t] = struct{}{} // no slot for the new period; retry in a second
 		return
 	}
 	m.settleLeases(t, book, node)
-	if c.over {
+	if c.deleted {
 		return
 	}
-	if old := t.terms.Load(); t.terms.Swap(m.termsOf(account.Limits, old)) != t.terms.Load() && t.touched.Load() {
-		m.ask(t) // new limits must apply to everything that was spent
+	if old := t.terms.Load(); t.terms.Swap(m.termsOf(account.Limits, old)) != t.terms.Load() && t.dirty.Load() {
+		m.reportNow(t) // report now, so that the new limits apply to all usage so far
 	}
-	used := t.remember(h, book, node.Number)
-	watch := m.units(t, h, now)
-	if (used || h.Left != before.Left) && t.waits.count.Load() > 0 {
-		t.waits.wake()
+	used := t.publishUsage(h, book, node.Number)
+	watch := m.syncUnits(t, h, now)
+	if (used || h.Left != before.Left) && t.waiters.count.Load() > 0 {
+		t.waiters.wake()
 	}
-	if now < m.restsNs.Load() && c.slot.Yield() { // the lender holds it now
-		m.ask(t)
+	if now < m.consentEndsNs.Load() && c.tracker.ReleaseShare() { // the leader is lending, so it needs the share back
+		m.reportNow(t)
 	}
-	if m.pace(t, h, now); watch || c.slot.Holds(ledger.Use{}) {
+	if m.syncLimiter(t, h, now); watch || c.tracker.Holds(ledger.Counters{}) {
 		m.watched[t] = struct{}{}
 	}
 }
 
-// remember stores what the hot path needs: which units are limited, and what was used elsewhere. It reports whether that has
-// changed.
-func (t *Tenant) remember(h ledger.Holding, book *ledger.Book, node ledger.NodeNumber) bool {
+// publishUsage stores for the hot path which kinds of units are limited, and how many other nodes and earlier processes
+// have used. It reports whether the limited kinds or the request count changed.
+func (t *Tenant) publishUsage(h ledger.Holding, book *ledger.Book, node ledger.NodeNumber) bool {
 	var limited uint32
 	if h.Requests {
 		limited |= limitsRequests
@@ -85,10 +87,10 @@ func (t *Tenant) remember(h ledger.Holding, book *ledger.Book, node ledger.NodeN
 	if limited == 0 || book == nil {
 		return changed
 	}
-	running, _ := book.Month(h.Period)
-	known := book.Known(node, t.meter.header.incarnation, h.Period).Spent
-	requests := minus(running.Totals.Requests+running.Lost.Requests, known.Requests)
-	t.elsewhereWrites.Store(minus(running.Totals.Writes+running.Lost.Writes, known.Writes))
+	current, _ := book.Month(h.Period)
+	known := book.LeaseOf(node, t.meter.header.incarnation, h.Period).Spent
+	requests := minus(current.Totals.Requests+current.Lost.Requests, known.Requests)
+	t.elsewhereWrites.Store(minus(current.Totals.Writes+current.Lost.Writes, known.Writes))
 	return t.elsewhereRequests.Swap(requests) != requests || changed
 }
 
@@ -99,74 +101,76 @@ func minus(a, b uint64) uint64 {
 	return a - b
 }
 
-// pace replaces the allowance if the machine says so. The old bucket is closed first, so that its last value is exact.
-func (m *Meter) pace(t *Tenant, h ledger.Holding, now int64) {
-	c, old := &t.control, t.pace.Load()
-	next, fill, changed := c.slot.Allowance(h, &m.clock, now)
+// syncLimiter replaces a tenant's rate limiter if the node's part of the rate limit has changed. It closes the old
+// token bucket first, so that the tokens carried over are exact.
+func (m *Meter) syncLimiter(t *Tenant, h ledger.Holding, now int64) {
+	c, old := &t.control, t.limiter.Load()
+	next, fill, changed := c.tracker.Allowance(h, &m.clock, now)
 	if !changed {
 		if old.local == h.Local && old.whole == h.Whole {
 			return
 		}
 		next = old.allowance
 	}
-	p := &pace{rate: m.rates.of(rate{
-		limited: h.Limited, whole: h.Whole, known: ledger.AllowanceOf(h.Whole, ledger.Rate{}, 0), local: h.Local,
+	p := &limiter{rateLimit: m.rates.of(rateLimit{
+		limited: h.Limited, whole: h.Whole, wholeAllowance: ledger.AllowanceOf(h.Whole, ledger.Rate{}, 0), local: h.Local,
 		intervalNs: ledger.PaceOf(h.Whole).IntervalNs(),
 	}), allowance: next, mayGrow: !next.Shared() && h.Whole != ledger.Rate{}}
-	// The tokens of a tenant that was never shared have been unused since this node got the right to them.
-	if old.local != h.Local && (c.hadLocal || h.Shared) {
+	// The first local tokens of a tenant that never had shares need no reset: nobody has used them since this node's
+	// local lease began.
+	if old.local != h.Local && (c.hadLocal || h.EverShared) {
 		t.tokens.Resize(old.local, h.Local, now)
 	}
-	c.hadLocal = c.hadLocal || h.Local != ledger.Local{}
-	var word ledger.Bucket
+	c.hadLocal = c.hadLocal || h.Local != ledger.LocalSize{}
+	var bucket ledger.Bucket
 	if c.started {
-		last := ledger.Bucket(old.word.Swap(int64(ledger.BucketClosed)))
-		word = old.allowance.Replace(last, now, next, fill)
-		p.rested = old.rested
+		last := ledger.Bucket(old.bucket.Swap(int64(ledger.BucketClosed)))
+		bucket = old.allowance.Replace(last, now, next, fill)
+		p.resumedAt = old.resumedAt
 	} else {
-		word = next.Start(m.clock.FloorSince(h.FloorSeq, now), now)
-		word = next.Replace(word, now, next, fill)
+		bucket = next.Start(m.clock.MinShareSince(h.FloorSeq, now), now)
+		bucket = next.Replace(bucket, now, next, fill)
 	}
 	c.started = true
-	p.word.Store(int64(word))
-	t.pace.Store(p)
-	t.waits.wake()
+	p.bucket.Store(int64(bucket))
+	t.limiter.Store(p)
+	t.waiters.wake()
 }
 
-// lapse ends the share of an allowance whose lease is over; the floor remains.
-func (m *Meter) lapse(t *Tenant, over *pace) {
+// expireShare replaces a tenant's rate limiter after the node's lease has expired, leaving only the minimum share.
+func (m *Meter) expireShare(t *Tenant, expired *limiter) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if t.pace.Load() != over {
-		return // another goroutine was faster
+	if t.limiter.Load() != expired {
+		return // another goroutine has already replaced the limiter
 	}
-	last := ledger.Bucket(over.word.Swap(int64(ledger.BucketClosed)))
-	next, word := over.allowance.Lapse(last, m.now())
-	p := &pace{rate: over.rate, allowance: next, mayGrow: over.whole != ledger.Rate{}, rested: over.rested}
-	p.word.Store(int64(word))
-	t.pace.Store(p)
-	m.ask(t)
+	last := ledger.Bucket(expired.bucket.Swap(int64(ledger.BucketClosed)))
+	next, bucket := expired.allowance.Expire(last, m.now())
+	p := &limiter{rateLimit: expired.rateLimit, allowance: next, mayGrow: expired.whole != ledger.Rate{}, resumedAt: expired.resumedAt}
+	p.bucket.Store(int64(bucket))
+	t.limiter.Store(p)
+	m.reportNow(t)
 }
 
-// restoreFloor restores a node's floor when it is no longer suspended. The bucket starts empty, since its tokens were lent to
-// others.
-func (m *Meter) restoreFloor(t *Tenant, resting *pace, ended int64) {
+// resumeMinShare lets the node use its minimum share again after its consent to lending has expired. The bucket
+// restarts empty, because the leader has lent its tokens to other nodes.
+func (m *Meter) resumeMinShare(t *Tenant, suspended *limiter, ended int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if t.pace.Load() != resting {
-		return // another goroutine was faster
+	if t.limiter.Load() != suspended {
+		return // another goroutine has already replaced the limiter
 	}
-	resting.word.Store(int64(ledger.BucketClosed))
-	p := &pace{rate: resting.rate, allowance: resting.allowance, mayGrow: resting.mayGrow, rested: ended}
-	p.word.Store(int64(p.allowance.Empty(ended)))
-	t.pace.Store(p)
+	suspended.bucket.Store(int64(ledger.BucketClosed))
+	p := &limiter{rateLimit: suspended.rateLimit, allowance: suspended.allowance, mayGrow: suspended.mayGrow, resumedAt: ended}
+	p.bucket.Store(int64(p.allowance.Empty(ended)))
+	t.limiter.Store(p)
 }
 
-// use returns the counts of a slot, read in the order that ledger.Use requires.
-func (t *Tenant) use(s *slot) ledger.Use {
-	u := ledger.Use{Rooms: ledger.Rooms(t.month.Load().rooms.Load()), Drawn: s.drawn(), Spent: s.spent()}
+// counters returns a snapshot of a tenant's counters, read in the order that ledger.Counters requires.
+func (t *Tenant) counters(s *slot) ledger.Counters {
+	u := ledger.Counters{Rooms: ledger.Balance(t.month.Load().balance.Load()), Drawn: s.drawn(), Spent: s.spent()}
 	u.Arrived, u.Starved = t.arrived.Load(), t.starved.Load()
-	u.Dry = ledger.Units{Requests: t.dryRequests.Load(), Writes: t.dryWrites.Load()}
+	u.Dry = ledger.Units{Requests: t.requestAsks.Load(), Writes: t.writeAsks.Load()}
 	u.LastNs = t.lastNs.Load()
 	return u
 }

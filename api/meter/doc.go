@@ -1,25 +1,31 @@
-// Package meter counts what tenants spend on this node, and enforces what the ledger grants it.
+// Package meter counts tenants' usage on this node and enforces the node's part of their rate limits and monthly quotas.
+// It knows nothing about what a request does or who may send it. The allocation rules are in package tenancy/ledger.
 //
-//	Tenant.Rate       hot path: one compare-and-swap on a local token or one that was lent in advance, otherwise a call to the lender
-//	borrower, advance at most one call to the lender in flight, for all tenants; the tokens lent in advance
-//	Tenant.Spend      hot path: one compare-and-swap on the granted units, then atomic additions in the spending file
-//	Tenant.Count      rows, bytes and time, once they are known
-//	run, round        control path, one goroutine: follows the tenants that have changed in the machine (units, allowances,
-//	                  periods), then reports those that are due
-//	due               the tenants to report: in turn once a second, or at once while a request waits
-//	shape             what concerns all tenants; each follows it at its next request, or when the sweep reaches it
-//	keepLocal, Recall the node's right to local tokens; giving tokens and standby units up when the leader recalls them
-//	file, slot        the spending file: mapped memory, one file per process, so that kill -9 loses nothing
-//	past              what earlier processes spent: settled exactly from their files, or as unknown if a file cannot be trusted
-//	Leader            on the leading node: runs the Planner, with one tick in flight, and none if there is nothing to report
-//	Leader.Lend       the lender, active while enough nodes consent (keepConsent)
-//	keepRecalling     sends the planner's recalls, one in flight for each node
-//	Link              connects both with the log and with the meters of other nodes
+// # Glossary
 //
-// Invariants: a request is counted in the file before it runs, first as spent, then as drawn. A slot is closed only when
-// nobody counts in it any more. A file is removed only when the machine shows that all of it is settled. The hot path writes
-// nothing to the log, and takes a lock only to make its tenant due, once between two reports. No round visits an idle tenant.
-// Every wait, and the number of waiting requests, is bounded.
+// Package tenancy/ledger has the full glossary. The main terms here are:
+//   - token: permission for one request under a rate limit. A node has a few local tokens, borrows more from the
+//     leader (some in advance), and falls back to its share of the rate if the leader is not lending.
+//   - consent: a node's short-lived agreement that the leader may lend a tenant's entire token bucket.
+//   - unit: one request or write of a monthly quota. The leader grants units; the unspent ones are the node's balance.
+//   - usage report: the cumulative counters that a node sends to the leader, which records them in a tick (a log entry).
+//   - spending file: the memory-mapped file with one process's usage counters, which survives kill -9. It has one slot
+//     for each tenant and billing period.
+//   - epoch: a counter of the changes that affect all tenants. A tenant that is behind it is synced before use.
 //
-// It knows nothing of what a request does or who may send it. The rules are in tenancy/ledger.
+// # Components
+//
+// The hot path runs for each request: [Tenant.Admit] takes a token, [Tenant.Spend] takes units, each normally with one
+// compare-and-swap, and [Tenant.Count] adds rows, bytes and time afterwards. The control path is one goroutine that
+// syncs changed tenants with the state machine and sends usage reports, including those for earlier processes. Two more
+// goroutines borrow tokens and renew the lease on local tokens. On the leader, [Leader] proposes ticks, lends tokens
+// and sends recalls. [Link] connects all of these to the Raft log and to the other nodes.
+//
+// # Invariants
+//
+//   - A request is counted in the spending file before it runs, first as spent and then as drawn.
+//   - A slot is closed only when no goroutine is updating it. A file is deleted only when all its usage is recorded.
+//   - The hot path writes nothing to the log. It takes a lock only to queue its tenant, once between two reports.
+//   - The control path does no work for idle tenants.
+//   - Every wait, and the number of waiting requests, is bounded.
 package meter

@@ -23,31 +23,31 @@ func rated(number uint64) *tenancy.Account {
 	})
 }
 
-// TestMeter_ARateOutlivesTheLeader: without a leader each node still has its floor, and with a new leader the whole rate is
-// back.
-func TestMeter_ARateOutlivesTheLeader(t *testing.T) {
+// Without a leader, each node must still admit its minimum share of the rate limit. With a new leader, the full rate
+// must be available again.
+func TestMeter_RateLimitSurvivesLeaderLoss(t *testing.T) {
 	for name, start := range map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"standby": newLendingRig, "lent": newLevel7Rig, "shared": newRig} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) { outliveTheLeader(t, start(t, 3, rated(1))) })
+			bubble.Test(t, func(t *testing.T) { checkRateWithoutLeader(t, start(t, 3, rated(1))) })
 		})
 	}
 }
 
-func outliveTheLeader(t *testing.T, r *rig) {
+func checkRateWithoutLeader(t *testing.T, r *rig) {
 	defer r.close()
 	id, n := tenancy.IDFromNumber(1), r.nodes[0]
 	for range 100 {
-		_ = n.ask(id, false)
+		_ = n.request(id, false)
 		time.Sleep(100 * time.Millisecond)
 	}
 	r.depose()
-	for range 400 { // until the lease has ended and the node has noticed it
-		_ = n.ask(id, false)
+	for range 400 { // wait until the node's lease has expired and the node has noticed
+		_ = n.request(id, false)
 		time.Sleep(ledger.LeaseDuration / 200)
 	}
 	began, admitted := time.Now(), 0
 	for time.Since(began) < 30*time.Second {
-		switch err := n.ask(id, false); {
+		switch err := n.request(id, false); {
 		case err == nil:
 			admitted++
 		case !errors.Is(err, ErrRate):
@@ -55,14 +55,14 @@ func outliveTheLeader(t *testing.T, r *rig) {
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
-	if floor := 30 * 100 / (20 * 3); admitted < floor/2 || admitted > 2*floor+1 {
-		t.Errorf("%d admitted without a leader, want about %d, the floor", admitted, floor)
+	if minShare := 30 * 100 / (20 * 3); admitted < minShare/2 || admitted > 2*minShare+1 {
+		t.Errorf("%d admitted without a leader, want about %d, the minimum share", admitted, minShare)
 	}
 	r.lead()
 	time.Sleep(5 * time.Second)
 	began, admitted = time.Now(), 0
 	for time.Since(began) < 10*time.Second {
-		if n.ask(id, false) == nil {
+		if n.request(id, false) == nil {
 			admitted++
 		}
 		time.Sleep(20 * time.Millisecond)
@@ -72,16 +72,16 @@ func outliveTheLeader(t *testing.T, r *rig) {
 	}
 }
 
-// TestMeter_AShareEndsByItself exactly with its lease, even if the node's control path stands still. Then only the floor
-// remains.
-func TestMeter_AShareEndsByItself(t *testing.T) {
+// A node's rate share must expire together with its lease, even if the node's control path is stalled. Only the minimum
+// share remains.
+func TestMeter_ShareExpiresWithItsLease(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, rated(1))
 		defer r.close()
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
 		admitted := func(span time.Duration) (count int) {
 			for began := time.Now(); time.Since(began) < span; time.Sleep(10 * time.Millisecond) {
-				if n.ask(id, false) == nil {
+				if n.request(id, false) == nil {
 					count++
 				}
 			}
@@ -93,15 +93,15 @@ func TestMeter_AShareEndsByItself(t *testing.T) {
 			t.Errorf("%d of 500 admitted while the share is valid, want at least 400", got)
 		}
 		time.Sleep(ledger.LeaseDuration / 2)
-		if got, floor := admitted(30*time.Second), 30*100/(20*3); got < floor/2 || got > 2*floor+1 {
-			t.Errorf("%d admitted after the lease, want about %d, the floor", got, floor)
+		if got, minShare := admitted(30*time.Second), 30*100/(20*3); got < minShare/2 || got > 2*minShare+1 {
+			t.Errorf("%d admitted after the lease, want about %d, the minimum share", got, minShare)
 		}
 	})
 }
 
-// TestMeter_RefusesAtOnceWhatWouldWaitTooLong: three nodes share one request per second. Requests beyond that are refused at
-// once, not after a second.
-func TestMeter_RefusesAtOnceWhatWouldWaitTooLong(t *testing.T) {
+// Three nodes share a limit of one request per second. Excess requests must be rejected immediately, not after waiting
+// for a second.
+func TestMeter_RejectsImmediatelyIfTheWaitIsTooLong(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, account(1, func(l *tenancy.Limits) { l.RequestsPerSecond, l.Burst = tenancy.LimitOf(1), tenancy.LimitOf(3) }))
 		defer r.close()
@@ -110,10 +110,10 @@ func TestMeter_RefusesAtOnceWhatWouldWaitTooLong(t *testing.T) {
 		for began := time.Now(); time.Since(began) < seconds*time.Second; time.Sleep(100 * time.Millisecond) {
 			for _, n := range r.nodes {
 				asked := time.Now()
-				switch err := n.ask(id, false); {
+				switch err := n.request(id, false); {
 				case err == nil:
 					admitted++
-				case !errors.Is(err, ErrRate) || time.Since(asked) > patience:
+				case !errors.Is(err, ErrRate) || time.Since(asked) > shortWait:
 					t.Fatalf("after %v: got %v, want ErrRate within a second", time.Since(asked), err)
 				case time.Since(asked) == 0:
 					atOnce++
@@ -126,17 +126,17 @@ func TestMeter_RefusesAtOnceWhatWouldWaitTooLong(t *testing.T) {
 	})
 }
 
-// TestMeter_AdmitsAClientThatAlternatesBetweenNodes, even with fewer bursts than nodes: a burst must not move before it is
-// full.
+// A client that alternates between nodes must be admitted even if the tenant's burst is smaller than the number of
+// nodes. This requires that burst does not move to another node before it has refilled.
 func TestMeter_AdmitsAClientThatAlternatesBetweenNodes(t *testing.T) {
-	for _, rate := range []uint64{1, 2} { // also the burst
+	for _, rate := range []uint64{1, 2} { // the burst equals the rate
 		bubble.Test(t, func(t *testing.T) {
 			r := newRig(t, 3, account(1, func(l *tenancy.Limits) { l.RequestsPerSecond, l.Burst = tenancy.LimitOf(rate), tenancy.LimitOf(rate) }))
 			defer r.close()
 			admitted := uint64(0)
 			for began := time.Now(); time.Since(began) < time.Minute; time.Sleep(100 * time.Millisecond) {
 				for _, n := range r.nodes {
-					if n.ask(tenancy.IDFromNumber(1), false) == nil {
+					if n.request(tenancy.IDFromNumber(1), false) == nil {
 						admitted++
 					}
 				}
@@ -148,24 +148,24 @@ func TestMeter_AdmitsAClientThatAlternatesBetweenNodes(t *testing.T) {
 	}
 }
 
-// TestPace_ABucketBeingReplacedIsNoReasonToRefuse: the next attempt finds the new one.
-func TestPace_ABucketBeingReplacedIsNoReasonToRefuse(t *testing.T) {
-	p := &pace{}
-	p.word.Store(int64(ledger.BucketClosed))
-	if wait := p.waitForToken(1); wait > askEvery {
-		t.Errorf("a request waits for %v, want at most %v", wait, askEvery)
+// A request that finds the token bucket being replaced must retry shortly instead of being rejected.
+func TestLimiter_RetriesWhileItsBucketIsReplaced(t *testing.T) {
+	p := &limiter{}
+	p.bucket.Store(int64(ledger.BucketClosed))
+	if wait := p.waitForToken(1); wait > askInterval {
+		t.Errorf("a request waits for %v, want at most %v", wait, askInterval)
 	}
 }
 
-// TestMeter_ALoweredLimitCallsUnitsBack: granted but unspent units are returned, so that the lower limit holds for all nodes
-// together.
-func TestMeter_ALoweredLimitCallsUnitsBack(t *testing.T) {
+// When a monthly limit is lowered, the nodes must return their unspent quota, so that the new limit holds for the
+// cluster as a whole.
+func TestMeter_LoweredLimitRecallsUnits(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, monthly(1, 100_000))
 		defer r.close()
 		id, spent := tenancy.IDFromNumber(1), uint64(0)
 		for _, n := range r.nodes {
-			if err := n.ask(id, false); err != nil {
+			if err := n.request(id, false); err != nil {
 				t.Fatal(err)
 			}
 			spent++
@@ -174,7 +174,7 @@ func TestMeter_ALoweredLimitCallsUnitsBack(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		for range 100 {
 			for _, n := range r.nodes {
-				if n.ask(id, false) == nil {
+				if n.request(id, false) == nil {
 					spent++
 				}
 			}
@@ -185,7 +185,7 @@ func TestMeter_ALoweredLimitCallsUnitsBack(t *testing.T) {
 	})
 }
 
-// TestMeter_MoreTenantsThanAReportHolds: all are settled, and Unreported returns what is missing until then.
+// The usage of more tenants than fit into one report must all be recorded, and Unreported must return it until then.
 func TestMeter_MoreTenantsThanAReportHolds(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const tenants = ledger.MaxReportEntries + 100
@@ -197,7 +197,7 @@ func TestMeter_MoreTenantsThanAReportHolds(t *testing.T) {
 		defer r.close()
 		n := r.nodes[0]
 		for _, a := range accounts {
-			if err := n.ask(a.ID, true); err != nil {
+			if err := n.request(a.ID, true); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -216,9 +216,9 @@ func TestMeter_MoreTenantsThanAReportHolds(t *testing.T) {
 	})
 }
 
-// TestMeter_ADiskThatIsFull: tenants that have a slot are still counted, in the old period, and no new tenant is accepted.
-// When there is space, the new period starts, and nothing was lost or counted twice.
-func TestMeter_ADiskThatIsFull(t *testing.T) {
+// On a full disk, tenants that have a slot in the spending file are still counted, in the old period, and new tenants
+// are rejected. Once there is space, the new period starts, with no usage lost or counted twice.
+func TestMeter_KeepsCountingOnAFullDisk(t *testing.T) {
 	full, err := os.OpenFile("/dev/full", os.O_RDWR, 0)
 	if err != nil {
 		t.Skip(err)
@@ -230,7 +230,7 @@ func TestMeter_ADiskThatIsFull(t *testing.T) {
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
 		must := func() {
 			t.Helper()
-			if err := n.ask(id, false); err != nil {
+			if err := n.request(id, false); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -239,7 +239,7 @@ func TestMeter_ADiskThatIsFull(t *testing.T) {
 		free, disk := n.file.free, n.file.handle
 		n.file.free, n.file.handle = nil, full
 		n.mu.Unlock()
-		if err := n.ask(tenancy.IDFromNumber(2), false); err == nil {
+		if err := n.request(tenancy.IDFromNumber(2), false); err == nil {
 			t.Error("a new tenant was accepted without a slot")
 		}
 		r.change(func(s *state) { s.timeMs = ledger.PeriodOf(testTimeMs).EndsAtMs() + 1 })
@@ -258,21 +258,21 @@ func TestMeter_ADiskThatIsFull(t *testing.T) {
 	})
 }
 
-// TestMeter_ALogThatRefusesLosesNothing: ticks are not applied for a while, but reports are cumulative and repeated.
-func TestMeter_ALogThatRefusesLosesNothing(t *testing.T) {
+// No usage is lost while the log rejects ticks, because reports are cumulative and are sent again.
+func TestMeter_RejectedTicksLoseNoUsage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 2, account(1, func(*tenancy.Limits) {}))
 		defer r.close()
 		id := tenancy.IDFromNumber(1)
 		time.Sleep(2 * time.Second)
-		r.refuse(true)
+		r.rejectTicks(true)
 		for i := range 50 {
-			if err := r.nodes[i%2].ask(id, true); err != nil {
+			if err := r.nodes[i%2].request(id, true); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(100 * time.Millisecond)
 		}
-		r.refuse(false)
+		r.rejectTicks(false)
 		time.Sleep(5 * time.Second)
 		if got := r.used(id); got.Writes != 50 {
 			t.Errorf("got %+v settled, want 50 writes", got)
@@ -280,8 +280,8 @@ func TestMeter_ALogThatRefusesLosesNothing(t *testing.T) {
 	})
 }
 
-// TestMeter_FewWaitForOneTenant: when too many requests of a tenant wait for units, further ones are refused at once.
-func TestMeter_FewWaitForOneTenant(t *testing.T) {
+// When too many requests of one tenant are waiting for quota, further ones must be rejected immediately.
+func TestMeter_BoundsWaitersPerTenant(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 1, monthly(1, 100_000))
 		defer r.close()
@@ -293,9 +293,9 @@ func TestMeter_FewWaitForOneTenant(t *testing.T) {
 		var group sync.WaitGroup
 		for range 2 * maxWaiting {
 			group.Go(func() {
-				err := n.ask(tenancy.IDFromNumber(1), false)
-				if !errors.Is(err, ErrDry) {
-					t.Errorf("got %v, want ErrDry", err)
+				err := n.request(tenancy.IDFromNumber(1), false)
+				if !errors.Is(err, ErrNoUnits) {
+					t.Errorf("got %v, want ErrNoUnits", err)
 				}
 				mu.Lock()
 				defer mu.Unlock()
@@ -313,17 +313,17 @@ func TestMeter_FewWaitForOneTenant(t *testing.T) {
 	})
 }
 
-// TestMeter_ATenantGoneAtOnce: the tenant disappears from the ledger without having been shown as deleted.
-func TestMeter_ATenantGoneAtOnce(t *testing.T) {
+// The meter must free a tenant's slots if the tenant disappears from the ledger without first being marked as deleted.
+func TestMeter_ReleasesSlotsOfAVanishedTenant(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 1, monthly(1, 100))
 		defer r.close()
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
-		if err := n.ask(id, true); err != nil {
+		if err := n.request(id, true); err != nil {
 			t.Fatal(err)
 		}
 		handle, _ := n.Tenant(id)
-		r.change(func(s *state) { s.timeMs = ledger.PeriodOf(testTimeMs).EndsAtMs() + 1 }) // while a month is being closed
+		r.change(func(s *state) { s.timeMs = ledger.PeriodOf(testTimeMs).EndsAtMs() + 1 }) // start closing a billing period
 		synctest.Wait()
 		r.change(func(s *state) { s.accounts = nil; s.books.Clear() })
 		time.Sleep(2 * time.Second)
@@ -331,21 +331,22 @@ func TestMeter_ATenantGoneAtOnce(t *testing.T) {
 		if len(n.file.free) != segmentSlots {
 			t.Errorf("%d slots are free, want all %d", len(n.file.free), segmentSlots)
 		}
-		if err := handle.Spend(t.Context(), false); !errors.Is(err, ErrDry) {
-			t.Errorf("a request in progress: got %v, want ErrDry", err)
+		if err := handle.Spend(t.Context(), false); !errors.Is(err, ErrNoUnits) {
+			t.Errorf("a request in progress: got %v, want ErrNoUnits", err)
 		}
 	})
 }
 
-// TestFitting_ATenantsEntriesStayTogether, because the leader judges them together.
-func TestFitting_ATenantsEntriesStayTogether(t *testing.T) {
+// The entries of one tenant must stay in the same usage report, because the leader processes them together.
+func TestReportLength_KeepsATenantsEntriesTogether(t *testing.T) {
 	const most = ledger.MaxReportEntries
-	for _, alone := range []int{most - 3, most, most + 1} { // number of tenants before one that has all other entries
+	// Number of single-entry tenants before the one that owns the rest.
+	for _, alone := range []int{most - 3, most, most + 1} {
 		entries := make([]ledger.Entry, most+2)
 		for i := range entries {
 			entries[i].Tenant = tenancy.IDFromNumber(uint64(1 + min(i, alone)))
 		}
-		if got := fitting(entries); got != min(alone, most) {
+		if got := reportLength(entries); got != min(alone, most) {
 			t.Errorf("got %d entries, want %d, the start of the next tenant", got, min(alone, most))
 		}
 	}
@@ -356,7 +357,7 @@ func TestOpen_RefusesUnusableDirectories(t *testing.T) {
 	defer r.close()
 	for name, spoil := range map[string]func(dir string) error{
 		"a file":                   func(dir string) error { return os.WriteFile(dir, nil, 0o600) },
-		"a folder for a past file": func(dir string) error { return os.MkdirAll(filepath.Join(dir, fileName+"5"), 0o700) },
+		"a folder for a past file": func(dir string) error { return os.MkdirAll(filepath.Join(dir, filePrefix+"5"), 0o700) },
 	} {
 		n := &node{rig: r, id: name}
 		if err := spoil(filepath.Join(r.dir, name)); err != nil {
@@ -369,29 +370,29 @@ func TestOpen_RefusesUnusableDirectories(t *testing.T) {
 	}
 }
 
-// TestFile_ADiskThatTakesNoMore: a file that cannot be written completely is removed, and the error is reported.
-func TestFile_ADiskThatTakesNoMore(t *testing.T) {
+// If a new spending file cannot be written in full, create must remove it and return the error.
+func TestFile_FailedCreateLeavesNoFile(t *testing.T) {
 	var before unix.Rlimit
 	if err := unix.Getrlimit(unix.RLIMIT_FSIZE, &before); err != nil {
 		t.Fatal(err)
 	}
-	for _, room := range []uint64{headerBytes / 2, headerBytes + segmentBytes/2} {
+	for _, space := range []uint64{headerBytes / 2, headerBytes + segmentBytes/2} {
 		dir := t.TempDir()
-		if err := unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: room, Max: before.Max}); err != nil {
+		if err := unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: space, Max: before.Max}); err != nil {
 			t.Fatal(err)
 		}
-		_, err := create(filepath.Join(dir, fileName+"7"), ownHeader())
+		_, err := create(filepath.Join(dir, filePrefix+"7"), ownHeader())
 		if err := unix.Setrlimit(unix.RLIMIT_FSIZE, &before); err != nil {
 			t.Fatal(err)
 		}
 		left, _ := os.ReadDir(dir)
 		if !errors.Is(err, unix.EFBIG) || len(left) != 0 {
-			t.Errorf("with space for %d bytes: got %v and %d remaining files, want EFBIG and none", room, err, len(left))
+			t.Errorf("with space for %d bytes: got %v and %d remaining files, want EFBIG and none", space, err, len(left))
 		}
 	}
 }
 
-func TestLeader_RefusesReportsItMustNotTake(t *testing.T) {
+func TestLeader_RejectsInvalidReports(t *testing.T) {
 	leader := NewLeader(LeaderConfig{})
 	raw, err := ledger.EncodeReport(&ledger.Report{Node: "n1", Incarnation: 1, Seq: 1})
 	if err != nil {

@@ -13,31 +13,33 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The spending file has a header and segments of slots, which are mapped into memory as they are needed. Each part is
-// written completely when it is created, so that a full disk is an error then and not a fault later. See
-// docs/specs/spending-file.md.
+// The spending file records this process's usage counters. It consists of a header and segments of slots, which are
+// memory-mapped on demand. Each part is written in full when it is created, so that a full disk causes an error then,
+// and not a memory fault later. See docs/specs/spending-file.md.
 const (
 	magic = "NXSPEND1"
-	// headerBytes and segmentBytes are multiples of every page size in use.
+	// headerBytes and segmentBytes are multiples of all common page sizes, as mmap requires.
 	headerBytes  = 64 << 10
 	segmentSlots = 1024
 	segmentBytes = segmentSlots * slotBytes
-	// maxSegments bounds the tenants and periods of one process to 8 388 608.
+	// maxSegments limits a spending file to 8,388,608 slots, each for one tenant and billing period.
 	maxSegments = 8192
-	// cleanAt is where the header records that the process ended normally, with everything written to the disk.
-	cleanAt = 1024
-	// grantedAt is a byte that is 1 once the process may be granted units of tenants for which it has no slot.
-	grantedAt = 1040
-	// maxName bounds the node, cluster and boot ids in the header.
-	maxName = 128
-	// order detects the byte order in which the words were written.
-	order = uint64(0x0102030405060708)
+	// cleanOffset is the position in the header of the mark that the process shut down cleanly, with all counters
+	// synced to disk.
+	cleanOffset = 1024
+	// grantedOffset is the position of a header byte that is set to 1 once the process may be granted quota for tenants
+	// that have no slot in the file.
+	grantedOffset = 1040
+	// maxIDBytes is the maximum length of the node, cluster and boot ids in the header.
+	maxIDBytes = 128
+	// byteOrderMark is stored in native byte order, to detect a file that was written on a different architecture.
+	byteOrderMark = uint64(0x0102030405060708)
 )
 
-// ErrFull means that the spending file has no slot for another tenant.
+// ErrFull means that this node cannot meter another tenant, because its spending file has no free slot.
 var ErrFull = errors.New("this node cannot count the requests of any more tenants")
 
-// header identifies the owner of a file.
+// header is the start of a spending file. It identifies the process, node, cluster and boot that wrote the file.
 type header struct {
 	incarnation         uint64
 	node, cluster, boot string
@@ -45,7 +47,7 @@ type header struct {
 
 func (h header) encode() []byte {
 	out := []byte(magic)
-	out = binary.NativeEndian.AppendUint64(out, order)
+	out = binary.NativeEndian.AppendUint64(out, byteOrderMark)
 	out = binary.LittleEndian.AppendUint64(out, h.incarnation)
 	for _, name := range []string{h.node, h.cluster, h.boot} {
 		out = append(out, byte(len(name)))
@@ -54,12 +56,13 @@ func (h header) encode() []byte {
 	return binary.LittleEndian.AppendUint32(out, crc32.ChecksumIEEE(out))
 }
 
-// errTorn means that a header is incomplete, or was written by another kind of machine or version.
+// errTorn means that a spending file is incomplete or damaged, or was written by another architecture or format
+// version.
 var errTorn = errors.New("incomplete header")
 
 func decodeHeader(raw []byte) (h header, err error) {
 	rest, found := bytes.CutPrefix(raw, []byte(magic))
-	if !found || len(rest) < 16 || binary.NativeEndian.Uint64(rest) != order {
+	if !found || len(rest) < 16 || binary.NativeEndian.Uint64(rest) != byteOrderMark {
 		return h, errTorn
 	}
 	h.incarnation = binary.LittleEndian.Uint64(rest[8:])
@@ -68,17 +71,18 @@ func decodeHeader(raw []byte) (h header, err error) {
 		if len(rest) == 0 || len(rest) <= int(rest[0]) {
 			return h, errTorn
 		}
-		end := 1 + int(rest[0]) // as a byte, 1 + 255 is 0
+		end := 1 + int(rest[0]) // convert first: in byte arithmetic, 1 + 255 overflows to 0
 		*name, rest = string(rest[1:end]), rest[end:]
 	}
-	said := raw[:len(raw)-len(rest)]
-	if len(rest) < 4 || binary.LittleEndian.Uint32(rest) != crc32.ChecksumIEEE(said) {
+	covered := raw[:len(raw)-len(rest)]
+	if len(rest) < 4 || binary.LittleEndian.Uint32(rest) != crc32.ChecksumIEEE(covered) {
 		return h, errTorn
 	}
 	return h, nil
 }
 
-// file is the spending file of this process. Its methods are not safe for concurrent use; its slots are.
+// file is this process's spending file, the memory-mapped file that holds its usage counters. Its methods are not safe
+// for concurrent use, but its slots are.
 type file struct {
 	path     string
 	handle   *os.File
@@ -86,35 +90,35 @@ type file struct {
 	segments [][]byte
 	free     []*slot
 	sync     syncer
-	// most bounds segments.
-	most    int
-	granted bool
+	// segmentLimit is the maximum number of segments. Tests lower it.
+	segmentLimit int
+	granted      bool
 }
 
-// syncer writes a file to the disk. Only the first call after a write can be trusted: after a failure the kernel may drop
+// syncer flushes a file to disk. Only the first call after a write can be trusted: after a failure, the kernel may drop
 // the data and report success from then on.
 type syncer func(*os.File) error
 
-// create creates the file of an incarnation, with one segment, and syncs it and its name.
+// create creates the spending file of a process with one segment, and syncs the file and its directory.
 func create(path string, h header) (*file, error) {
 	for _, name := range []string{h.node, h.cluster, h.boot} {
-		if len(name) > maxName {
-			return nil, fmt.Errorf("spending file %s: an id has %d bytes, at most %d are allowed", path, len(name), maxName)
+		if len(name) > maxIDBytes {
+			return nil, fmt.Errorf("spending file %s: an id has %d bytes, at most %d are allowed", path, len(name), maxIDBytes)
 		}
 	}
 	handle, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("create the spending file: %w", err)
 	}
-	f := &file{path: path, handle: handle, header: h, sync: (*os.File).Sync, most: maxSegments}
-	if err := f.begin(); err != nil {
+	f := &file{path: path, handle: handle, header: h, sync: (*os.File).Sync, segmentLimit: maxSegments}
+	if err := f.initialize(); err != nil {
 		return nil, errors.Join(fmt.Errorf("create the spending file %s: %w", path, err), f.unmap(), handle.Close(), os.Remove(path))
 	}
 	return f, nil
 }
 
-// begin writes the header and the first segment, and syncs them and the file's name.
-func (f *file) begin() error {
+// initialize writes the header and the first segment, and syncs the file and its directory.
+func (f *file) initialize() error {
 	block := make([]byte, headerBytes)
 	copy(block, f.header.encode())
 	if _, err := f.handle.Write(block); err != nil {
@@ -126,7 +130,7 @@ func (f *file) begin() error {
 	return errors.Join(f.sync(f.handle), syncDir(filepath.Dir(f.path)))
 }
 
-// extend adds and maps a segment.
+// extend appends a segment of free slots to the spending file and maps it into memory.
 func (f *file) extend() error {
 	at := int64(headerBytes) + int64(len(f.segments))*segmentBytes
 	if _, err := f.handle.WriteAt(make([]byte, segmentBytes), at); err != nil {
@@ -144,15 +148,17 @@ func (f *file) extend() error {
 	return nil
 }
 
-// slotsOf returns a mapped segment as slots. Mapped memory starts on a page boundary, so the words are aligned.
+// slotsOf reinterprets a mapped segment as a slice of slots. A mapping starts on a page boundary, so the atomic
+// counters are aligned.
 func slotsOf(memory []byte) []slot {
 	return unsafe.Slice((*slot)(unsafe.Pointer(unsafe.SliceData(memory))), len(memory)/slotBytes)
 }
 
-// take returns a free slot, or ErrFull.
-func (f *file) take() (*slot, error) {
+// allocate returns a free slot, extending the file if necessary. It returns ErrFull if the file has reached its maximum
+// size.
+func (f *file) allocate() (*slot, error) {
 	if len(f.free) == 0 {
-		if len(f.segments) >= f.most {
+		if len(f.segments) >= f.segmentLimit {
 			return nil, ErrFull
 		}
 		if err := f.extend(); err != nil {
@@ -164,57 +170,59 @@ func (f *file) take() (*slot, error) {
 	return s, nil
 }
 
-// giveBack frees a slot in which nobody counts any more.
-func (f *file) giveBack(s *slot) {
+// release clears a slot and makes it available for reuse. No goroutine may still be updating it.
+func (f *file) release(s *slot) {
 	s.clear()
 	f.free = append(f.free, s)
 }
 
-// close syncs everything and then marks the file as clean. Nobody may count in it any more. If a sync fails, the file is
-// emptied, and the next process settles it as unknown, whatever the kernel would still return of it.
+// close syncs the spending file and marks it as cleanly closed. No goroutine may still be updating its slots. If a sync
+// fails, the file is truncated, so that the next process reports its usage as unknown instead of trusting what the
+// kernel returns.
 func (f *file) close() error {
-	var faults []error
+	var errs []error
 	for _, memory := range f.segments {
-		faults = append(faults, unix.Msync(memory, unix.MS_SYNC))
+		errs = append(errs, unix.Msync(memory, unix.MS_SYNC))
 	}
-	faults = append(faults, f.unmap(), f.sync(f.handle))
-	if errors.Join(faults...) == nil {
-		faults = append(faults, f.markClean(), f.sync(f.handle))
+	errs = append(errs, f.unmap(), f.sync(f.handle))
+	if errors.Join(errs...) == nil {
+		errs = append(errs, f.markClean(), f.sync(f.handle))
 	}
-	if errors.Join(faults...) != nil {
-		faults = append(faults, os.Truncate(f.path, 0))
+	if errors.Join(errs...) != nil {
+		errs = append(errs, os.Truncate(f.path, 0))
 	}
-	if err := errors.Join(append(faults, f.handle.Close())...); err != nil {
+	if err := errors.Join(append(errs, f.handle.Close())...); err != nil {
 		return fmt.Errorf("close the spending file %s: %w", f.path, err)
 	}
 	return nil
 }
 
-// syncedToDisk reports whether the disk has everything that a killed process counted. The kernel writes mapped pages on its
-// own and reports a failure only to the first caller of sync.
+// syncedToDisk syncs the spending file of a killed process and reports whether all of its counters reached the disk.
+// The kernel writes mapped pages back in the background, and reports a write error only to the first caller of sync.
 func syncedToDisk(path string, sync syncer) (bool, error) {
 	handle, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return false, fmt.Errorf("open a spending file: %w", err)
 	}
-	whole := sync(handle) == nil
-	if !whole {
-		err = os.Truncate(path, 0) // a second sync would report success
+	synced := sync(handle) == nil
+	if !synced {
+		err = os.Truncate(path, 0) // discard the data, because a second sync would falsely succeed
 	}
-	return whole, errors.Join(err, handle.Close())
+	return synced, errors.Join(err, handle.Close())
 }
 
-// markGranted makes the next process keep this file even if no slot is in use: it proves that nothing was spent.
+// markGranted records that this process may be granted quota that it did not ask for. The next process then keeps the
+// file even if no slot is in use, as proof that none of that quota was spent.
 func (f *file) markGranted() (err error) {
 	if !f.granted {
-		_, err = f.handle.WriteAt([]byte{1}, grantedAt)
+		_, err = f.handle.WriteAt([]byte{1}, grantedOffset)
 		f.granted = err == nil
 	}
 	return err
 }
 
 func (f *file) markClean() error {
-	_, err := f.handle.WriteAt(cleanMark(f.header.incarnation), cleanAt)
+	_, err := f.handle.WriteAt(cleanMark(f.header.incarnation), cleanOffset)
 	return err
 }
 
@@ -223,12 +231,12 @@ func cleanMark(incarnation uint64) []byte {
 }
 
 func (f *file) unmap() error {
-	var faults []error
+	var errs []error
 	for _, memory := range f.segments {
-		faults = append(faults, unix.Munmap(memory))
+		errs = append(errs, unix.Munmap(memory))
 	}
 	f.segments, f.free = nil, nil
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 func syncDir(path string) error {

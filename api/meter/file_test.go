@@ -19,18 +19,19 @@ import (
 
 func ownHeader() header { return header{incarnation: 7, node: "n1", cluster: "c", boot: "boot"} }
 
-// written creates a file with one tenant, and leaves it as a kill would.
-func written(t *testing.T, dir string) *file {
+// writeTestFile creates a spending file with the usage of one tenant, and leaves it unclosed, as a killed process
+// would.
+func writeTestFile(t *testing.T, dir string) *file {
 	t.Helper()
-	f, err := create(filepath.Join(dir, fileName+"7"), ownHeader())
+	f, err := create(filepath.Join(dir, filePrefix+"7"), ownHeader())
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := f.take()
+	s, err := f.allocate()
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.name(tenancy.IDFromNumber(3), 202611, 7)
+	s.assign(tenancy.IDFromNumber(3), 202611, 7)
 	s.count(true, ledger.Units{Requests: 1, Writes: 1})
 	s.count(false, ledger.Units{Requests: 1})
 	s.bytesOut.Add(100)
@@ -38,8 +39,8 @@ func written(t *testing.T, dir string) *file {
 	return f
 }
 
-func read(dir string, own header) ([]past, error) {
-	return readPast(dir, own, (*os.File).Sync, slog.New(slog.DiscardHandler))
+func read(dir string, self header) ([]oldFile, error) {
+	return readOldFiles(dir, self, (*os.File).Sync, slog.New(slog.DiscardHandler))
 }
 
 func TestFile_KillLosesNothing(t *testing.T) {
@@ -47,9 +48,9 @@ func TestFile_KillLosesNothing(t *testing.T) {
 		t.Fatalf("a slot has %d bytes, want %d", size, slotBytes)
 	}
 	dir := t.TempDir()
-	f := written(t, dir)
+	f := writeTestFile(t, dir)
 	list, err := read(dir, ownHeader())
-	counts := func(p past) pastCounts { return p.counts(tenancy.IDFromNumber(3), 202611) }
+	counts := func(p oldFile) periodCounts { return p.counts(tenancy.IDFromNumber(3), 202611) }
 	want := ledger.Totals{Requests: 2, Writes: 1, Reads: 1, BytesOut: 100, ComputeMs: 1}
 	if err != nil || len(list) != 1 || !list[0].trusted || counts(list[0]).spent != want || counts(list[0]).drawn != (ledger.Units{Requests: 2, Writes: 1}) {
 		t.Fatalf("got %+v and error %v, want one trusted file with exactly what was counted", list, err)
@@ -64,10 +65,10 @@ func TestFile_KillLosesNothing(t *testing.T) {
 	}
 }
 
-// TestFile_AFailedCloseIsNotClean: if the disk did not take everything, the file must not be marked as clean.
+// If closing a spending file fails, the file must not be marked as cleanly closed.
 func TestFile_AFailedCloseIsNotClean(t *testing.T) {
 	dir := t.TempDir()
-	f := written(t, dir)
+	f := writeTestFile(t, dir)
 	if err := f.handle.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +82,8 @@ func TestFile_AFailedCloseIsNotClean(t *testing.T) {
 	}
 }
 
-// failsOnce simulates a disk that did not take the data, and reports success when asked again.
+// failsOnce returns a sync function that fails on the first call and succeeds afterwards, as fsync does after losing
+// data.
 func failsOnce() syncer {
 	asked := false
 	return func(*os.File) error {
@@ -93,7 +95,7 @@ func failsOnce() syncer {
 	}
 }
 
-// TestFile_AFailedSyncIsFinal: after a failed sync the counts stay unknown, in this process and in the next.
+// After a failed sync, a spending file must stay untrusted, in this process and in the next.
 func TestFile_AFailedSyncIsFinal(t *testing.T) {
 	for name, end := range map[string]func(f *file, dir string) error{
 		"at its end": func(f *file, _ string) error {
@@ -101,7 +103,7 @@ func TestFile_AFailedSyncIsFinal(t *testing.T) {
 			return f.close()
 		},
 		"after a kill": func(_ *file, dir string) error {
-			list, err := readPast(dir, ownHeader(), failsOnce(), slog.New(slog.DiscardHandler))
+			list, err := readOldFiles(dir, ownHeader(), failsOnce(), slog.New(slog.DiscardHandler))
 			if err != nil || len(list) != 1 || list[0].trusted {
 				t.Errorf("got %+v and error %v, want one file that is not trusted", list, err)
 			}
@@ -109,7 +111,7 @@ func TestFile_AFailedSyncIsFinal(t *testing.T) {
 		},
 	} {
 		dir := t.TempDir()
-		if err := end(written(t, dir), dir); !errors.Is(err, unix.EIO) {
+		if err := end(writeTestFile(t, dir), dir); !errors.Is(err, unix.EIO) {
 			t.Errorf("%s: got %v, want EIO", name, err)
 		}
 		if list, err := read(dir, ownHeader()); err != nil || len(list) != 1 || list[0].trusted || list[0].spent != nil {
@@ -121,10 +123,10 @@ func TestFile_AFailedSyncIsFinal(t *testing.T) {
 func TestFile_APowerLossIsNotTrusted(t *testing.T) {
 	for _, boot := range []string{"another", ""} {
 		dir := t.TempDir()
-		written(t, dir)
-		own := ownHeader()
-		own.boot = boot
-		list, err := read(dir, own)
+		writeTestFile(t, dir)
+		self := ownHeader()
+		self.boot = boot
+		list, err := read(dir, self)
 		if err != nil || len(list) != 1 || list[0].trusted || list[0].spent != nil {
 			t.Errorf("boot %q: got %+v and error %v, want one file that is not trusted", boot, list, err)
 		}
@@ -149,7 +151,7 @@ func TestFile_TornOrForeign(t *testing.T) {
 		{"another cluster", func(raw []byte) []byte { copy(raw, header{7, "n1", "d", "boot"}.encode()); return raw }, "belongs to another node"},
 	} {
 		dir := t.TempDir()
-		f := written(t, dir)
+		f := writeTestFile(t, dir)
 		raw, err := os.ReadFile(f.path)
 		if err == nil {
 			err = os.WriteFile(f.path, one.spoil(raw), 0o600)
@@ -167,8 +169,8 @@ func TestFile_TornOrForeign(t *testing.T) {
 	}
 }
 
-func TestFile_RefusesWhatIsNotItsOwn(t *testing.T) {
-	for _, name := range []string{"notes.txt", fileName + "x", fileName + "0"} {
+func TestFile_RejectsUnexpectedFiles(t *testing.T) {
+	for _, name := range []string{"notes.txt", filePrefix + "x", filePrefix + "0"} {
 		dir := t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
 			t.Fatal(err)
@@ -181,8 +183,8 @@ func TestFile_RefusesWhatIsNotItsOwn(t *testing.T) {
 		t.Errorf("a missing directory: got %v, want ErrNotExist", err)
 	}
 	dir := t.TempDir()
-	for i := range maxPast + 1 {
-		if err := os.WriteFile(filepath.Join(dir, fmt.Sprint(fileName, i+1)), nil, 0o600); err != nil {
+	for i := range maxOldFiles + 1 {
+		if err := os.WriteFile(filepath.Join(dir, fmt.Sprint(filePrefix, i+1)), nil, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -190,20 +192,20 @@ func TestFile_RefusesWhatIsNotItsOwn(t *testing.T) {
 		t.Errorf("too many files: got %v, want an error", err)
 	}
 	long := ownHeader()
-	long.node = strings.Repeat("n", maxName+1)
+	long.node = strings.Repeat("n", maxIDBytes+1)
 	if _, err := create(filepath.Join(dir, "x"), long); err == nil {
 		t.Error("a file was created with an id that is too long")
 	}
-	if _, err := create(filepath.Join(dir, fileName+"1"), ownHeader()); err == nil {
+	if _, err := create(filepath.Join(dir, filePrefix+"1"), ownHeader()); err == nil {
 		t.Error("an existing file was overwritten")
 	}
 }
 
-// TestFile_RemovesEmptyOnes: a process that counted nothing leaves nothing to settle, so a node that fails to start does not
-// collect files.
-func TestFile_RemovesEmptyOnes(t *testing.T) {
+// The spending file of a process that counted no usage is deleted, so that a node that repeatedly fails to start does
+// not accumulate files.
+func TestFile_UnusedFilesAreRemoved(t *testing.T) {
 	dir := t.TempDir()
-	if _, err := create(filepath.Join(dir, fileName+"7"), ownHeader()); err != nil {
+	if _, err := create(filepath.Join(dir, filePrefix+"7"), ownHeader()); err != nil {
 		t.Fatal(err)
 	}
 	list, err := read(dir, ownHeader())
@@ -214,23 +216,23 @@ func TestFile_RemovesEmptyOnes(t *testing.T) {
 }
 
 func TestFile_IsFullAtItsBound(t *testing.T) {
-	f, err := create(filepath.Join(t.TempDir(), fileName+"7"), ownHeader())
+	f, err := create(filepath.Join(t.TempDir(), filePrefix+"7"), ownHeader())
 	if err != nil {
 		t.Fatal(err)
 	}
 	var last *slot
-	f.most = 70 // beyond 65 536 slots
-	for i := range f.most * segmentSlots {
-		if last, err = f.take(); err != nil {
+	f.segmentLimit = 70 // enough segments for more than 65,536 slots
+	for i := range f.segmentLimit * segmentSlots {
+		if last, err = f.allocate(); err != nil {
 			t.Fatalf("slot %d: %v", i, err)
 		}
-		last.name(tenancy.IDFromNumber(uint64(i+1)), 202611, 7)
+		last.assign(tenancy.IDFromNumber(uint64(i+1)), 202611, 7)
 	}
-	if _, err := f.take(); !errors.Is(err, ErrFull) {
+	if _, err := f.allocate(); !errors.Is(err, ErrFull) {
 		t.Fatalf("beyond the last slot: got %v, want ErrFull", err)
 	}
-	f.giveBack(last)
-	if again, err := f.take(); again != last || err != nil || again.tenant.Load() != 0 {
+	f.release(last)
+	if again, err := f.allocate(); again != last || err != nil || again.tenant.Load() != 0 {
 		t.Fatal("a returned slot was not cleared, or not reused")
 	}
 	if err := f.close(); err != nil {
@@ -251,13 +253,13 @@ func FuzzDecodeHeader(f *testing.F) {
 	})
 }
 
-// TestFile_UnknownIsEnforcedAndNotBilled: what nobody knows counts as spent but is not billed.
+// If a spending file is damaged, the quota that its process held must count against the limit but must not be billed.
 func TestFile_UnknownIsEnforcedAndNotBilled(t *testing.T) {
 	r := newRig(t, 1, monthly(1, 1000))
 	defer r.close()
 	n, id := r.nodes[0], tenancy.IDFromNumber(1)
 	for range 5 {
-		if err := n.ask(id, false); err != nil {
+		if err := n.request(id, false); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -273,7 +275,7 @@ func TestFile_UnknownIsEnforcedAndNotBilled(t *testing.T) {
 	}
 	granted := r.view().Book(id).Months[0].Committed().Requests
 	n.open()
-	awaitReal(t, func() bool { return n.Figures().Past == 0 })
+	awaitReal(t, func() bool { return n.Stats().Past == 0 })
 	month := r.view().Book(id).Months[0]
 	if month.Committed().Requests < granted || month.Lost.Requests == 0 || month.Totals.Requests > 5 {
 		t.Errorf("%d units were granted: got %+v, want all committed, some lost, and at most 5 billed", granted, month)

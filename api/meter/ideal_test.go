@@ -12,14 +12,14 @@ import (
 	"github.com/hivellm/nexus/scripts/size"
 )
 
-// ideal is a single token bucket, written without the ledger's code.
+// ideal is a reference token bucket, implemented independently of the ledger's code.
 type ideal struct {
 	plan
 	level float64
 	at    time.Time
 }
 
-// take takes a request at a time, if that leaves at least margin.
+// take takes a token at the given time if at least margin tokens would remain, and reports whether it did.
 func (b *ideal) take(at time.Time, margin float64) bool {
 	b.level, b.at = min(float64(b.burst), b.level+float64(b.rate)*at.Sub(b.at).Seconds()), at
 	if b.level-1 < margin {
@@ -29,7 +29,7 @@ func (b *ideal) take(at time.Time, margin float64) bool {
 	return true
 }
 
-// traffic records what the cluster has made of a tenant's requests.
+// traffic sends a tenant's requests and records which were admitted, which were rejected, and the longest wait.
 type traffic struct {
 	mu       sync.Mutex
 	requests sync.WaitGroup
@@ -52,7 +52,7 @@ func (c *traffic) send(n *node) {
 	})
 }
 
-// check fails if an ideal bucket would not have admitted as much.
+// check fails the test if the cluster admitted more requests than a single ideal token bucket would have.
 func (c *traffic) check(t *testing.T, p plan) {
 	t.Helper()
 	c.requests.Wait()
@@ -65,7 +65,7 @@ func (c *traffic) check(t *testing.T, p plan) {
 	}
 }
 
-// TestRate_TheWholeBurstIsUsableAnywhere, however the tenant has used the other nodes before.
+// A tenant must be able to use its entire burst on any one node, regardless of which nodes it used before.
 func TestRate_TheWholeBurstIsUsableAnywhere(t *testing.T) {
 	for _, p := range []plan{{1, 1}, {2, 5}, {5, 6}, {10, 20}, {100, 200}, {100, 10}, {1, 40}, {3, 60}, {10, 150}} {
 		t.Run(p.String(), func(t *testing.T) {
@@ -74,7 +74,7 @@ func TestRate_TheWholeBurstIsUsableAnywhere(t *testing.T) {
 				defer r.close()
 				var c traffic
 				refill := time.Duration(p.burst)*time.Second/time.Duration(p.rate) + 10*time.Millisecond
-				time.Sleep(2 * refill) // a new lender's bucket is empty
+				time.Sleep(2 * refill) // wait for the new leader's empty pool to fill
 				for range size.Of(8, 40) {
 					for range rand.Uint64N(p.burst + 1) {
 						c.send(r.nodes[rand.IntN(3)])
@@ -98,7 +98,7 @@ func TestRate_TheWholeBurstIsUsableAnywhere(t *testing.T) {
 	}
 }
 
-// TestRate_HugeLimitsRefuseNothing and cost next to no calls.
+// A tenant with very high rate limits must never be rejected, and must cause almost no calls to the leader.
 func TestRate_HugeLimitsRefuseNothing(t *testing.T) {
 	for _, p := range []plan{{1e9, 1e9}, {1e9, 200}, {1e9, 20}, {1e6, 1e9}, {1e9, 2}} {
 		t.Run(p.String(), func(t *testing.T) {
@@ -121,7 +121,8 @@ func TestRate_HugeLimitsRefuseNothing(t *testing.T) {
 	}
 }
 
-// TestRate_HoldsWhileTheLevelIsRaised and nodes die, for a tenant that alternates between quiet times and floods.
+// The rate limit must hold while local tokens are being enabled and nodes crash, for a tenant that alternates between
+// idle periods and floods.
 func TestRate_HoldsWhileTheLevelIsRaised(t *testing.T) {
 	for _, p := range []plan{{10, 20}, {100, 200}, {3, 60}} {
 		for seed := range size.Of[uint64](1, 3) {
@@ -137,14 +138,14 @@ func TestRate_HoldsWhileTheLevelIsRaised(t *testing.T) {
 						r.leader().Wake()
 						for fault := range 4 {
 							time.Sleep(20 * time.Second)
-							r.dies(fault%2 == 0)
+							r.crashAndRestart(fault%2 == 0)
 						}
 					})
 					var c traffic
 					random := rand.New(rand.NewPCG(seed, 1))
 					for began := time.Now(); time.Since(began) < 2*time.Minute; time.Sleep(time.Duration(random.Int64N(8e9))) {
 						for range random.Uint64N(4 * p.burst) {
-							c.send(r.nodes[r.living(0, random.IntN(3), 0)])
+							c.send(r.nodes[r.liveNode(0, random.IntN(3), 0)])
 							time.Sleep(time.Second / time.Duration(20*p.rate))
 						}
 					}

@@ -1,10 +1,11 @@
 package meter
 
-// maxInterned bounds the different values that are shared. Most tenants have the limits of one of a few plans.
+// maxInterned is the maximum number of distinct values in an intern table. Few are needed, because most tenants have
+// the limits of a standard plan.
 const maxInterned = 1024
 
-// interned shares equal immutable values among tenants, so that requests find them in the processor's cache. It is not safe
-// for concurrent use.
+// interned lets tenants share one copy of equal immutable values, so that requests find them in the CPU cache. It is
+// not safe for concurrent use.
 type interned[T comparable] map[T]*T
 
 func (all *interned[T]) of(value T) *T {

@@ -10,53 +10,57 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// ErrNotLeading means that this node does not lead the ledger, so a report must go to another.
-var ErrNotLeading = errors.New("this node does not lead the ledger")
+// ErrNotLeading means that this node is not the leader, so the call must be sent to another node.
+var ErrNotLeading = errors.New("this node is not the leader of the ledger")
 
-// LeaderConfig holds what a Leader depends on. All fields are required but Words, Recalls and Logger.
+// LeaderConfig holds the dependencies of a Leader. All fields are required except Words, Recalls and Logger.
 type LeaderConfig struct {
 	View func() View
-	// Propose puts a tick into the log, in the current term, and returns once it is applied here or never will be.
+	// Propose appends a tick to the Raft log in the current term. It returns once the tick is applied on this node or
+	// has definitely failed.
 	Propose func(ctx context.Context, tick *ledger.Tick) error
-	// Words lets the leader get the nodes' consent to lend. Without Words.Ask it never lends.
-	Words   Words
-	Recalls Recalls
-	// MaxStaleness is auth.max_staleness.
+	// Words is the transport for asking nodes for their consent to lending. If Words.Ask is nil, the leader never lends
+	// tokens.
+	Words   ConsentTransport
+	Recalls RecallTransport
+	// MaxStaleness is the setting auth.max_staleness: how long a node that has lost contact with the leader keeps
+	// admitting requests.
 	MaxStaleness time.Duration
 	Logger       *slog.Logger
 }
 
-// Leader plans the ledger's ticks while this node leads. It is safe for concurrent use.
+// Leader runs the ledger's planner while this node is the Raft leader: it receives usage reports, proposes ticks and
+// lends rate tokens. It is safe for concurrent use.
 type Leader struct {
 	config LeaderConfig
 	began  time.Time
-	woken  chan struct{}
-	// recalling signals that the planner has recalls to send.
-	recalling chan struct{}
+	wakeup chan struct{}
+	// recallWakeup signals that the planner has recalls to send to nodes.
+	recallWakeup chan struct{}
 
 	mu      sync.Mutex
-	planner *ledger.Planner // guarded by mu; nil while this node does not lead
+	planner *ledger.Planner // guarded by mu; nil while this node is not the leader
 }
 
-// NewLeader returns a Leader, which does nothing before Lead.
+// NewLeader returns a Leader, which is inactive until Lead is called.
 func NewLeader(c LeaderConfig) *Leader {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Leader{config: c, began: time.Now(), woken: make(chan struct{}, 1), recalling: make(chan struct{}, 1)}
+	return &Leader{config: c, began: time.Now(), wakeup: make(chan struct{}, 1), recallWakeup: make(chan struct{}, 1)}
 }
 
 func (l *Leader) now() int64 { return int64(time.Since(l.began)) + 1 }
 
-// Report accepts a report of the node from. It returns ErrNotLeading if this node does not lead, and ledger.ErrBusy if too
-// many reports are waiting.
+// Report accepts an encoded usage report sent by the node from. It returns ErrNotLeading if this node is not the
+// leader, and ledger.ErrBusy if too many reports are queued.
 func (l *Leader) Report(from string, encoded []byte) error {
 	r, err := ledger.DecodeReport(encoded)
 	if err != nil {
 		return err
 	}
 	if r.Node != from {
-		return errors.New("the report names another node than its sender")
+		return errors.New("the node id in the usage report does not match its sender")
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -68,52 +72,53 @@ func (l *Leader) Report(from string, encoded []byte) error {
 	return err
 }
 
-// Wake makes the leader check for work, because the machine has changed.
-func (l *Leader) Wake() { signal(l.woken) }
+// Wake tells the leader that the state machine has changed, so that it checks whether a tick is due.
+func (l *Leader) Wake() { signal(l.wakeup) }
 
-// Lead plans ticks, and lends, until the context ends, which must happen when the term ends. Call it once the term's
-// TermStart is applied here. One tick is in flight at a time, and none if there is nothing to report.
+// Lead proposes ticks and lends tokens until ctx is done. Call it after the term's TermStart command has been applied
+// on this node, and cancel ctx when the term ends. At most one tick is in flight, and none is proposed if there is
+// nothing to record.
 func (l *Leader) Lead(ctx context.Context, term uint64) {
 	l.mu.Lock()
-	own := ledger.NewPlanner(l.config.MaxStaleness, l.now())
-	l.followLevel(own)
-	l.planner = own
-	var beside sync.WaitGroup
-	defer beside.Wait()
+	planner := ledger.NewPlanner(l.config.MaxStaleness, l.now())
+	l.checkFeatureLevel(planner)
+	l.planner = planner
+	var loops sync.WaitGroup
+	defer loops.Wait()
 	if l.config.Words.Ask != nil {
-		own.Hope(l.now())
-		beside.Go(func() { l.keepConsent(ctx, own, term) })
+		planner.DeferShares(l.now())
+		loops.Go(func() { l.consentLoop(ctx, planner, term) })
 	}
 	l.mu.Unlock()
 	if l.config.Recalls.Send != nil {
-		beside.Go(func() { l.keepRecalling(ctx, own) })
+		loops.Go(func() { l.recallLoop(ctx, planner) })
 	}
 	defer func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		if l.planner == own { // otherwise the next term has begun
+		if l.planner == planner { // otherwise a later term has already installed its own planner
 			l.planner = nil
 		}
 	}()
 	for ctx.Err() == nil {
-		tick, wait := l.next(own)
+		tick, wait := l.next(planner)
 		if tick == nil {
 			l.pause(ctx, wait)
 			continue
 		}
 		if err := l.config.Propose(ctx, tick); err != nil && ctx.Err() == nil {
 			l.config.Logger.Debug("a ledger tick was not applied", "error", err)
-			l.pause(ctx, int64(ledger.TickEvery/20)) // nothing is lost: reports are cumulative and sent again
+			l.pause(ctx, int64(ledger.TickInterval/20)) // no usage is lost: reports are cumulative and are sent again
 		}
 	}
 }
 
-// next returns the tick that is due, or how long to wait for one.
+// next returns the tick to propose now or, if none is due, the nanoseconds to wait.
 func (l *Leader) next(p *ledger.Planner) (tick *ledger.Tick, wait int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	defer l.wakeRecalls(p)
-	l.followLevel(p)
+	l.checkFeatureLevel(p)
 	view, now := l.config.View(), l.now()
 	p.Observe(view.Cluster(), now)
 	at, due := p.Due(view, now)
@@ -124,18 +129,18 @@ func (l *Leader) next(p *ledger.Planner) (tick *ledger.Tick, wait int64) {
 		return nil, at - now
 	}
 	if tick = p.Plan(view, now); tick == nil {
-		return nil, int64(ledger.TickEvery)
+		return nil, int64(ledger.TickInterval)
 	}
 	return tick, 0
 }
 
-// pause waits for a signal, or until wait nanoseconds have passed.
+// pause blocks until Wake is called, wait nanoseconds have elapsed or ctx is done.
 func (l *Leader) pause(ctx context.Context, wait int64) {
 	timer := time.NewTimer(time.Duration(wait))
 	defer timer.Stop()
 	select {
 	case <-timer.C:
-	case <-l.woken:
+	case <-l.wakeup:
 	case <-ctx.Done():
 	}
 }

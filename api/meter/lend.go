@@ -8,28 +8,30 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// Words is how a leader gets the nodes' consent, without which it may not lend.
-type Words struct {
+// ConsentTransport lets a leader ask the nodes for their consent, which it needs in order to lend rate tokens.
+type ConsentTransport struct {
 	// Self is this node's id.
 	Self string
-	// Voters and Members return the ids in the latest configuration, including this node's.
+	// Voters and Members return the node ids in the latest Raft configuration, including this node's.
 	Voters, Members func() []string
-	// Ask asks a node, possibly this one, for its consent. over is a lender that is known not to lend any more.
-	Ask func(ctx context.Context, node string, to, over ledger.Lender) (ledger.Word, error)
+	// Ask asks a node, possibly this one, to consent to lending by to. former is a lender that is known to have stopped
+	// lending.
+	Ask func(ctx context.Context, node string, to, former ledger.Lender) (ledger.ConsentReply, error)
 }
 
-// soon is the pause between attempts of a leader that cannot lend yet.
-const soon = 20 * time.Millisecond
+// consentRetryDelay is the pause between rounds of consent requests while too few nodes have consented.
+const consentRetryDelay = 20 * time.Millisecond
 
-// Leads reports whether this node leads the ledger.
-func (l *Leader) Leads() bool {
+// IsLeader reports whether this node is running the ledger's planner.
+func (l *Leader) IsLeader() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.planner != nil
 }
 
-// Lend lends requests of tenants' rates to a node. It returns ErrNotLeading or ledger.ErrNotLending if it cannot.
-func (l *Leader) Lend(from string, incarnation uint64, asks []ledger.Ask) ([]ledger.Loan, error) {
+// Lend answers a node's requests for rate tokens. It returns ErrNotLeading if this node is not the leader, and
+// ledger.ErrNotLending if too few nodes have consented.
+func (l *Leader) Lend(from string, incarnation uint64, asks []ledger.TokenRequest) ([]ledger.Loan, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.planner == nil {
@@ -39,13 +41,13 @@ func (l *Leader) Lend(from string, incarnation uint64, asks []ledger.Ask) ([]led
 	return l.planner.Lend(l.config.View(), from, incarnation, asks, l.now())
 }
 
-// keepConsent keeps asking all nodes for their consent until the term ends.
-func (l *Leader) keepConsent(ctx context.Context, own *ledger.Planner, term uint64) {
+// consentLoop obtains and renews all nodes' consent to lending until the term ends.
+func (l *Leader) consentLoop(ctx context.Context, planner *ledger.Planner, term uint64) {
 	to, held := ledger.Lender{Node: l.config.Words.Self, Term: term}, map[string]ledger.Lender{}
 	for ctx.Err() == nil {
-		wait := time.Duration(ledger.RestEvery)
-		if !l.round(ctx, own, to, held) {
-			wait = soon
+		wait := time.Duration(ledger.ConsentRenewInterval)
+		if !l.requestConsents(ctx, planner, to, held) {
+			wait = consentRetryDelay
 		}
 		timer := time.NewTimer(wait)
 		select {
@@ -56,36 +58,37 @@ func (l *Leader) keepConsent(ctx context.Context, own *ledger.Planner, term uint
 	}
 }
 
-// round asks each node once, and reports whether this node can lend. held are the lenders that have the nodes' consent.
-func (l *Leader) round(ctx context.Context, own *ledger.Planner, to ledger.Lender, held map[string]ledger.Lender) (lends bool) {
-	ctx, cancel := context.WithTimeout(ctx, ledger.RestEvery)
+// requestConsents asks every node once for its consent, and reports whether this leader can now lend. held maps each
+// node to the lender that it last named as holding its consent.
+func (l *Leader) requestConsents(ctx context.Context, planner *ledger.Planner, to ledger.Lender, held map[string]ledger.Lender) (lends bool) {
+	ctx, cancel := context.WithTimeout(ctx, ledger.ConsentRenewInterval)
 	defer cancel()
 	var asked sync.WaitGroup
 	for _, node := range l.config.Words.Members() {
 		l.mu.Lock()
-		over := held[node]
-		if !own.Has(over.Node, l.now()) {
-			over = ledger.Lender{}
+		former := held[node]
+		if !planner.HasConsent(former.Node, l.now()) {
+			former = ledger.Lender{}
 		}
 		l.mu.Unlock()
 		asked.Go(func() {
 			sent := l.now()
-			word, err := l.config.Words.Ask(ctx, node, to, over)
+			reply, err := l.config.Words.Ask(ctx, node, to, former)
 			if err != nil {
 				return
 			}
 			l.mu.Lock()
 			defer l.mu.Unlock()
-			if held[node] = word.To; !word.Given {
-				own.Hope(l.now()) // another node lends, or did a moment ago
+			if held[node] = reply.To; !reply.Given {
+				planner.DeferShares(l.now()) // another leader is lending, or was until a moment ago
 				return
 			}
-			own.Heard(node, word, sent)
-			own.Entrust(to.Node, l.config.Words.Voters(), l.config.Words.Members(), l.now())
+			planner.RecordConsent(node, reply, sent)
+			planner.UpdateLending(to.Node, l.config.Words.Voters(), l.config.Words.Members(), l.now())
 		})
 	}
 	asked.Wait()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return own.Lends(l.now())
+	return planner.CanLend(l.now())
 }

@@ -15,73 +15,75 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// Calls between nodes about what tenants spend (docs/specs/ledger.md).
+// The peer-to-peer methods for metering (docs/specs/ledger.md).
 const (
-	// methodSpent sends a node's report to the leader.
-	methodSpent = "ledger.report"
-	// methodBorrow borrows requests of many tenants' rates from the leader.
+	// methodReport sends a node's usage report to the leader.
+	methodReport = "ledger.report"
+	// methodBorrow asks the leader for rate tokens for a batch of tenants.
 	methodBorrow = "ledger.borrow"
-	// methodRest asks a node to suspend its floors and to consent to a single lender.
-	methodRest = "ledger.rest"
-	// methodLocal asks the lender for the right to use local tokens.
+	// methodConsent asks a node to consent to lending by the leader, and to stop using its minimum shares meanwhile.
+	methodConsent = "ledger.rest"
+	// methodLocal asks the leader to grant or renew the node's lease on local tokens.
 	methodLocal = "ledger.local"
-	// methodRecall asks a node for its local tokens and standby units of some tenants.
+	// methodRecall asks a node to give back its local tokens and standby units of some tenants.
 	methodRecall = "ledger.recall"
 )
 
-type restRequest struct{ To, Over ledger.Lender }
+type consentRequest struct{ To, Former ledger.Lender }
 
-// LinkConfig holds what a node's Meter and Leader depend on. All fields are required.
+// LinkConfig holds the dependencies of a node's Meter and Leader. All fields are required.
 type LinkConfig struct {
-	// Dir is the directory of the spending files, Cluster the cluster's id.
+	// Dir is the directory of the spending files, and Cluster is the cluster's id.
 	Dir, Cluster string
 	Machine      *fsm.Machine
 	Node         *raft.Node
 	Leader       *leader.Leader
-	// Resident returns the tenants in this leader's memory, to be sent with a tick (R22); nil if they have not changed.
+	// Resident returns the tenants whose data the leader holds in memory, which are sent along with a tick (R22). It
+	// returns nil if the set has not changed.
 	Resident func() []tenancy.ID
 	Draining func() bool
-	// MaxStaleness is auth.max_staleness.
+	// MaxStaleness is the setting auth.max_staleness: how long a node that has lost contact with the leader keeps
+	// admitting requests.
 	MaxStaleness time.Duration
 	Logger       *slog.Logger
 }
 
-// Link connects a node's Meter and Leader with the log and with other nodes.
+// Link connects a node's Meter and Leader to the Raft log and to the other nodes.
 type Link struct {
-	// Meter counts what is spent here. The owner of the link must close it.
+	// Meter counts tenants' usage on this node. The owner of the Link must close it.
 	Meter *Meter
-	// Ledger plans the ledger's ticks while this node leads.
-	Ledger *Leader
-	config LinkConfig
-	news   chan struct{}
+	// Ledger proposes the ledger's ticks while this node is the leader.
+	Ledger  *Leader
+	config  LinkConfig
+	changed chan struct{}
 }
 
-// Connect opens the meter and prepares the leader's part, and registers their calls.
+// Connect opens the node's Meter, creates its Leader, and registers the handlers of their peer-to-peer methods.
 func Connect(c LinkConfig) (l *Link, err error) {
-	l = &Link{config: c, news: make(chan struct{}, 1)}
+	l = &Link{config: c, changed: make(chan struct{}, 1)}
 	view := func() View { return c.Machine.Ledger() }
 	l.Ledger = NewLeader(LeaderConfig{
-		View: view, Propose: l.propose, Words: l.words(), Recalls: Recalls{Allowed: c.Machine.AllowsStandby, Send: l.recall},
+		View: view, Propose: l.propose, Words: l.consentTransport(), Recalls: RecallTransport{Allowed: c.Machine.AllowsStandby, Send: l.recall},
 		MaxStaleness: c.MaxStaleness, Logger: c.Logger,
 	})
 	l.Meter, err = Open(Config{
-		Dir: c.Dir, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.news, Report: l.report, Borrow: l.borrow,
+		Dir: c.Dir, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.changed, Report: l.report, Borrow: l.borrow,
 		Changes:   func() (View, []tenancy.ID, bool) { return c.Machine.LedgerChanges() },
-		Standby:   Standby{Allowed: c.Machine.AllowsStandby, Renew: l.renewLocal},
+		Standby:   StandbyConfig{Allowed: c.Machine.AllowsStandby, Renew: l.renewLocal},
 		HasLeader: c.Leader.Known, Draining: c.Draining, NowMs: leader.NowMs, Logger: c.Logger,
 	})
 	if err != nil {
 		return nil, err
 	}
-	c.Node.HandleCall(methodSpent, tenancy.FunctionPeerStatus, l.serveReport)
+	c.Node.HandleCall(methodReport, tenancy.FunctionPeerStatus, l.serveReport)
 	c.Node.HandleCall(methodBorrow, tenancy.FunctionPeerStatus, l.serveBorrow)
-	c.Node.HandleCall(methodRest, tenancy.FunctionPeerStatus, l.serveRest)
+	c.Node.HandleCall(methodConsent, tenancy.FunctionPeerStatus, l.serveConsent)
 	c.Node.HandleCall(methodLocal, tenancy.FunctionPeerStatus, l.serveLocal)
 	c.Node.HandleCall(methodRecall, tenancy.FunctionPeerStatus, l.serveRecall)
 	return l, nil
 }
 
-// Follow passes on the machine's signals until the context ends.
+// Follow wakes the Meter and the Leader whenever the ledger changes in the state machine, until ctx is done.
 func (l *Link) Follow(ctx context.Context) {
 	for {
 		select {
@@ -90,11 +92,11 @@ func (l *Link) Follow(ctx context.Context) {
 		case <-l.config.Machine.LedgerNews():
 		}
 		l.Ledger.Wake()
-		signal(l.news)
+		signal(l.changed)
 	}
 }
 
-// propose puts a tick into the log.
+// propose appends a tick to the Raft log and waits for the result.
 func (l *Link) propose(ctx context.Context, tick *ledger.Tick) error {
 	_, err := l.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
 		return &fsm.LedgerTick{Header: h, Tick: tick, Resident: l.config.Resident()}
@@ -102,12 +104,12 @@ func (l *Link) propose(ctx context.Context, tick *ledger.Tick) error {
 	return err
 }
 
-// report sends a report to the leader.
+// report sends a usage report to the leader, which may be this node.
 func (l *Link) report(ctx context.Context, encoded []byte) error {
 	_, err := leader.Once(l.config.Leader, func(uint64) (struct{}, error) {
 		return struct{}{}, l.Ledger.Report(l.config.Node.Self().ID, encoded)
 	}, func(node string, _ uint64) (struct{}, error) {
-		_, err := l.config.Node.Call(ctx, node, methodSpent, encoded)
+		_, err := l.config.Node.Call(ctx, node, methodReport, encoded)
 		return struct{}{}, err
 	})
 	return err
@@ -116,22 +118,22 @@ func (l *Link) report(ctx context.Context, encoded []byte) error {
 func (l *Link) serveReport(_ context.Context, from string, report []byte) ([]byte, error) {
 	switch err := l.Ledger.Report(from, report); {
 	case errors.Is(err, ErrNotLeading):
-		return nil, leader.NotHere("this node does not lead")
+		return nil, leader.NotHere("this node is not the leader")
 	case err != nil:
 		return nil, peer.Refuse(peer.CodeRefused, "%v", err)
 	}
 	return nil, nil
 }
 
-// borrow sends a request for tokens to the leader.
-func (l *Link) borrow(ctx context.Context, incarnation uint64, asks []ledger.Ask) ([]ledger.Loan, error) {
+// borrow requests rate tokens from the leader, which may be this node.
+func (l *Link) borrow(ctx context.Context, incarnation uint64, asks []ledger.TokenRequest) ([]ledger.Loan, error) {
 	return leader.Once(l.config.Leader, func(uint64) ([]ledger.Loan, error) {
 		return l.Ledger.Lend(l.config.Node.Self().ID, incarnation, asks)
 	}, func(node string, _ uint64) ([]ledger.Loan, error) {
 		var answer borrowAnswer
 		err := l.config.Leader.Ask(ctx, node, methodBorrow, newBorrowRequest(incarnation, asks), &answer)
 		if peer.CodeOf(err) == peer.CodeUnknownMethod {
-			return nil, ErrForeignLeader
+			return nil, ErrLendingUnsupported
 		}
 		return answer.loans(), err
 	})
@@ -139,8 +141,8 @@ func (l *Link) borrow(ctx context.Context, incarnation uint64, asks []ledger.Ask
 
 func (l *Link) serveBorrow(_ context.Context, from string, encoded []byte) ([]byte, error) {
 	var request borrowRequest
-	if err := wire.Unmarshal(encoded, &request); err != nil || len(request.Asks) > ledger.MaxAsks {
-		return nil, peer.Refuse(peer.CodeRefused, "malformed request for the rates of %d tenants: %v", len(request.Asks), err)
+	if err := wire.Unmarshal(encoded, &request); err != nil || len(request.Asks) > ledger.MaxTenantsPerCall {
+		return nil, peer.Refuse(peer.CodeRefused, "malformed token request for %d tenants: %v", len(request.Asks), err)
 	}
 	loans, err := l.Ledger.Lend(from, request.Incarnation, request.asks())
 	switch {
@@ -152,33 +154,33 @@ func (l *Link) serveBorrow(_ context.Context, from string, encoded []byte) ([]by
 	return wire.Marshal(newBorrowAnswer(loans))
 }
 
-// words returns how this node gets the consent to lend.
-func (l *Link) words() Words {
+// consentTransport returns the transport over which this node, as leader, asks for consent to lend tokens.
+func (l *Link) consentTransport() ConsentTransport {
 	node := l.config.Node
-	return Words{
-		Self: node.Self().ID, Voters: node.Membership().Voters, Ask: l.askRest,
+	return ConsentTransport{
+		Self: node.Self().ID, Voters: node.Membership().Voters, Ask: l.askConsent,
 		Members: func() []string { return append(node.Membership().Voters(), node.Membership().Learners()...) },
 	}
 }
 
-// askRest asks a node, possibly this one, for its consent.
-func (l *Link) askRest(ctx context.Context, node string, to, over ledger.Lender) (word ledger.Word, err error) {
+// askConsent asks a node, possibly this one, for its consent to lending.
+func (l *Link) askConsent(ctx context.Context, node string, to, former ledger.Lender) (reply ledger.ConsentReply, err error) {
 	if node == l.config.Node.Self().ID {
-		return l.Meter.Rest(to, over, l.Ledger.Leads), nil
+		return l.Meter.GiveConsent(to, former, l.Ledger.IsLeader), nil
 	}
-	return word, l.config.Leader.Ask(ctx, node, methodRest, &restRequest{to, over}, &word)
+	return reply, l.config.Leader.Ask(ctx, node, methodConsent, &consentRequest{to, former}, &reply)
 }
 
-func (l *Link) serveRest(_ context.Context, from string, encoded []byte) ([]byte, error) {
-	var request restRequest
+func (l *Link) serveConsent(_ context.Context, from string, encoded []byte) ([]byte, error) {
+	var request consentRequest
 	if err := wire.Unmarshal(encoded, &request); err != nil || request.To.Node != from {
-		return nil, peer.Refuse(peer.CodeRefused, "malformed request for consent, in the name of %q: %v", request.To.Node, err)
+		return nil, peer.Refuse(peer.CodeRefused, "malformed consent request for lender %q: %v", request.To.Node, err)
 	}
-	word := l.Meter.Rest(request.To, request.Over, l.Ledger.Leads)
-	return wire.Marshal(&word)
+	reply := l.Meter.GiveConsent(request.To, request.Former, l.Ledger.IsLeader)
+	return wire.Marshal(&reply)
 }
 
-// renewLocal asks the leader for the right to use local tokens.
+// renewLocal asks the leader to grant or renew this node's lease on local tokens.
 func (l *Link) renewLocal(ctx context.Context, request ledger.LocalRequest) (bool, error) {
 	return leader.Once(l.config.Leader, func(uint64) (bool, error) {
 		return l.Ledger.RenewLocal(l.config.Node.Self().ID, request), nil
@@ -196,7 +198,7 @@ func (l *Link) serveLocal(_ context.Context, from string, encoded []byte) ([]byt
 	return wire.Marshal(l.Ledger.RenewLocal(from, request))
 }
 
-// recall sends a recall to a node, possibly this one.
+// recall asks a node, possibly this one, to give back local tokens or quota units.
 func (l *Link) recall(ctx context.Context, r ledger.Recall) (answer ledger.RecallAnswer, err error) {
 	if r.Node == l.config.Node.Self().ID {
 		return l.Meter.Recall(r), nil
@@ -207,7 +209,7 @@ func (l *Link) recall(ctx context.Context, r ledger.Recall) (answer ledger.Recal
 
 func (l *Link) serveRecall(_ context.Context, _ string, encoded []byte) ([]byte, error) {
 	var r ledger.Recall
-	if err := wire.Unmarshal(encoded, &r); err != nil || max(len(r.Tokens), len(r.Units)) > ledger.MaxAsks {
+	if err := wire.Unmarshal(encoded, &r); err != nil || max(len(r.Tokens), len(r.Units)) > ledger.MaxTenantsPerCall {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed recall for %d and %d tenants: %v", len(r.Tokens), len(r.Units), err)
 	}
 	answer := l.Meter.Recall(r)

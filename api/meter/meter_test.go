@@ -13,12 +13,12 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// clients send requests to a node until the month is used up.
+// clients starts count clients that send requests to the node until the tenant's monthly quota is used up.
 func (n *node) clients(group *sync.WaitGroup, count int, id tenancy.ID, admitted *atomic.Int64) {
 	for range count {
 		group.Go(func() {
 			for {
-				err := n.ask(id, false)
+				err := n.request(id, false)
 				switch exhausted := (*ExhaustedError)(nil); {
 				case err == nil:
 					admitted.Add(1)
@@ -50,36 +50,36 @@ func TestMeter_AMonthIsSpentToTheLastUnitAndNotBeyond(t *testing.T) {
 			t.Errorf("%d admitted and %d settled, want both at the limit of %d", got, r.used(id).Requests, limit)
 		}
 		var exhausted *ExhaustedError
-		if err := r.nodes[0].ask(id, false); !errors.As(err, &exhausted) || exhausted.Used != limit || exhausted.Quota != QuotaRequests || exhausted.ResetsAtMs <= testTimeMs {
+		if err := r.nodes[0].request(id, false); !errors.As(err, &exhausted) || exhausted.Used != limit || exhausted.Quota != QuotaRequests || exhausted.ResetsAtMs <= testTimeMs {
 			t.Errorf("got %v, want an ExhaustedError with the used requests and the end of the month", err)
 		}
 	})
 }
 
-// TestMeter_ProcessesThatDiedInARowAreAllBilled: the next process reports for each of them, once.
+// After several crashes in a row, the next process must report the usage of each crashed process exactly once.
 func TestMeter_ProcessesThatDiedInARowAreAllBilled(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 1, account(1, func(*tenancy.Limits) {}))
 		defer r.close()
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
 		for range 5 {
-			if err := n.ask(id, true); err != nil {
+			if err := n.request(id, true); err != nil {
 				t.Fatal(err)
 			}
 			n.kill()
 			n.open()
 		}
-		if f := n.Figures(); f.Past != 5 {
+		if f := n.Stats(); f.Past != 5 {
 			t.Errorf("%d files wait to be settled, want 5", f.Past)
 		}
 		time.Sleep(10 * time.Second)
-		if got := r.used(id); got.Writes != 5 || n.Figures().Past != 0 {
-			t.Errorf("got %+v settled and %d files waiting, want 5 writes and none", got, n.Figures().Past)
+		if got := r.used(id); got.Writes != 5 || n.Stats().Past != 0 {
+			t.Errorf("got %+v settled and %d files waiting, want 5 writes and none", got, n.Stats().Past)
 		}
 	})
 }
 
-// TestMeter_KillsLoseNothing: everything admitted is billed, however often processes are killed and leaders replaced.
+// Every admitted request must be billed, however often processes are killed and leaders replaced.
 func TestMeter_KillsLoseNothing(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, monthly(1, 4000), account(2, func(*tenancy.Limits) {}))
@@ -89,10 +89,10 @@ func TestMeter_KillsLoseNothing(t *testing.T) {
 		for round := range 400 {
 			n := r.nodes[round%3]
 			for range 9 {
-				if n.ask(limited, round%2 == 0) == nil {
+				if n.request(limited, round%2 == 0) == nil {
 					admitted++
 				}
-				if n.ask(free, true) == nil {
+				if n.request(free, true) == nil {
 					unlimited++
 				}
 			}
@@ -112,7 +112,7 @@ func TestMeter_KillsLoseNothing(t *testing.T) {
 			case 19:
 				n.kill()
 				n.open()
-				n.kill() // again before it has reported anything
+				n.kill() // kill the new process too, before it has sent a report
 				n.open()
 			}
 			time.Sleep(70 * time.Millisecond)
@@ -129,7 +129,7 @@ func TestMeter_KillsLoseNothing(t *testing.T) {
 			t.Errorf("got %+v lost, want nothing without a power loss", month.Lost)
 		}
 		for _, n := range r.nodes {
-			if f := n.Figures(); f.Past != 0 || n.Unsettled() != 0 {
+			if f := n.Stats(); f.Past != 0 || n.Unsettled() != 0 {
 				t.Errorf("%s: got %+v and %d unsettled tenants, want everything settled", n.id, f, n.Unsettled())
 			}
 		}
@@ -152,7 +152,7 @@ func TestMeter_RateHoldsInEveryWindow(t *testing.T) {
 				for range 64 {
 					group.Go(func() {
 						for time.Since(began) < until {
-							if n.ask(id, false) == nil {
+							if n.request(id, false) == nil {
 								mu.Lock()
 								times = append(times, time.Since(began))
 								mu.Unlock()
@@ -192,9 +192,9 @@ func TestMeter_RateHoldsInEveryWindow(t *testing.T) {
 	})
 }
 
-// TestMeter_AfterAShareWasGivenBackRequestsWaitForTheNext: two requests at once must be admitted at a rate of 100, however
-// long the tenant was idle.
-func TestMeter_AfterAShareWasGivenBackRequestsWaitForTheNext(t *testing.T) {
+// Two back-to-back requests must be admitted under a limit of 100 a second, even after the tenant was idle for so long
+// that the node released its share.
+func TestMeter_RequestsWaitForANewShareAfterIdling(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 3, account(1, func(l *tenancy.Limits) {
 			l.RequestsPerSecond, l.Burst = tenancy.LimitOf(100), tenancy.LimitOf(200)
@@ -203,7 +203,7 @@ func TestMeter_AfterAShareWasGivenBackRequestsWaitForTheNext(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		for round := range 3 {
 			for request := range 2 {
-				if err := r.nodes[0].ask(tenancy.IDFromNumber(1), false); err != nil {
+				if err := r.nodes[0].request(tenancy.IDFromNumber(1), false); err != nil {
 					t.Errorf("round %d, request %d: %v", round, request, err)
 				}
 			}
@@ -218,10 +218,10 @@ func TestMeter_IdleCausesNoTicks(t *testing.T) {
 			l.RequestsPerSecond, l.Burst = tenancy.LimitOf(10), tenancy.LimitOf(20)
 		}))
 		defer r.close()
-		time.Sleep(5 * time.Second) // all have joined
+		time.Sleep(5 * time.Second) // wait until all nodes have joined the ledger
 		for _, n := range r.nodes {
 			for number := range uint64(2) {
-				if err := n.ask(tenancy.IDFromNumber(number+1), true); err != nil {
+				if err := n.request(tenancy.IDFromNumber(number+1), true); err != nil {
 					t.Fatalf("tenant %d: %v", number+1, err)
 				}
 			}
@@ -238,25 +238,25 @@ func TestMeter_IdleCausesNoTicks(t *testing.T) {
 		if r.ticks != before {
 			t.Errorf("%d ticks while nothing happened, want none", r.ticks-before)
 		}
-		for _, n := range r.nodes { // and all nodes still work
-			if err := n.ask(tenancy.IDFromNumber(1), true); err != nil {
+		for _, n := range r.nodes { // all nodes must still admit requests after the idle hour
+			if err := n.request(tenancy.IDFromNumber(1), true); err != nil {
 				t.Error(err)
 			}
 		}
 	})
 }
 
-func TestMeter_APeriodTurns(t *testing.T) {
+func TestMeter_PeriodRollsOver(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t, 2, monthly(1, 50), account(2, func(*tenancy.Limits) {}))
 		defer r.close()
 		id, free := tenancy.IDFromNumber(1), tenancy.IDFromNumber(2)
 		spend := func(n *node) (count uint64) {
 			for range 60 {
-				if n.ask(id, false) == nil {
+				if n.request(id, false) == nil {
 					count++
 				}
-				if err := n.ask(free, false); err != nil {
+				if err := n.request(free, false); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -279,7 +279,7 @@ func TestMeter_APeriodTurns(t *testing.T) {
 		if got := r.used(free).Requests; got != 240 {
 			t.Errorf("%d settled, want 240", got)
 		}
-		for _, n := range r.nodes { // the slots of the first month are free again
+		for _, n := range r.nodes { // the spending file slots of the first month must be free again
 			if free := len(n.file.free); free != segmentSlots-2 {
 				t.Errorf("%d slots are free, want %d", free, segmentSlots-2)
 			}
@@ -292,12 +292,12 @@ func TestMeter_ADeletedTenantIsSettledAndForgotten(t *testing.T) {
 		r := newRig(t, 1, account(1, func(*tenancy.Limits) {}))
 		defer r.close()
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
-		if err := n.ask(id, true); err != nil {
+		if err := n.request(id, true); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * time.Second)
 		handle, err := n.Tenant(id)
-		if err != nil || n.ask(id, true) != nil {
+		if err != nil || n.request(id, true) != nil {
 			t.Fatal(err)
 		}
 		r.change(func(s *state) {
@@ -306,7 +306,7 @@ func TestMeter_ADeletedTenantIsSettledAndForgotten(t *testing.T) {
 			s.accounts[0] = &gone
 		})
 		time.Sleep(3 * time.Second)
-		handle.Count(Done{RowsOut: 5}) // of a request in progress, which is no longer counted
+		handle.Count(RequestCost{RowsOut: 5}) // a request that was in flight during the deletion is not counted
 		if got := r.used(id); got.Requests != 2 || got.RowsOut != 0 || !r.view().Book(id).Months[0].Settled() {
 			t.Errorf("got %+v settled, want 2 requests, no rows, and a settled month", got)
 		}
@@ -315,10 +315,10 @@ func TestMeter_ADeletedTenantIsSettledAndForgotten(t *testing.T) {
 		if _, err := n.Tenant(id); !errors.Is(err, ledger.ErrTenant) {
 			t.Errorf("got %v, want ErrTenant", err)
 		}
-		if f := n.Figures(); f.Tenants != 0 || len(n.file.free) != segmentSlots {
+		if f := n.Stats(); f.Tenants != 0 || len(n.file.free) != segmentSlots {
 			t.Errorf("got %+v with %d slots free, want no tenant and all slots free", f, len(n.file.free))
 		}
-		handle.Count(Done{RowsOut: 5})
+		handle.Count(RequestCost{RowsOut: 5})
 		if err := n.Close(); err != nil {
 			t.Fatal(err)
 		}
@@ -335,17 +335,17 @@ func TestMeter_WithoutALeader(t *testing.T) {
 		id, n := tenancy.IDFromNumber(1), r.nodes[0]
 		time.Sleep(5 * time.Second)
 		r.depose()
-		if err := n.ask(id, false); !errors.Is(err, ErrNoLeader) {
+		if err := n.request(id, false); !errors.Is(err, ErrNoLeader) {
 			t.Errorf("without a leader: got %v, want ErrNoLeader", err)
 		}
 		n.set(&n.cut, true)
 		synctest.Wait() // a report of the last request may still be in flight
 		r.lead()
-		if err := n.ask(id, false); !errors.Is(err, ErrDry) {
-			t.Errorf("with a leader that grants nothing: got %v, want ErrDry", err)
+		if err := n.request(id, false); !errors.Is(err, ErrNoUnits) {
+			t.Errorf("with a leader that grants nothing: got %v, want ErrNoUnits", err)
 		}
 		n.set(&n.cut, false)
-		if err := n.ask(id, false); err != nil {
+		if err := n.request(id, false); err != nil {
 			t.Errorf("with a leader: %v", err)
 		}
 		n.set(&n.draining, true)
@@ -356,7 +356,7 @@ func TestMeter_WithoutALeader(t *testing.T) {
 	})
 }
 
-func TestMeter_CountsAndStanding(t *testing.T) {
+func TestMeter_CountsAndQuotaStatus(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a := account(1, func(l *tenancy.Limits) {
 			l.RequestsPerSecond, l.Burst, l.WritesPerMonth = tenancy.LimitOf(10), tenancy.LimitOf(20), tenancy.LimitOf(40)
@@ -366,27 +366,27 @@ func TestMeter_CountsAndStanding(t *testing.T) {
 		n := r.nodes[0]
 		time.Sleep(3 * time.Second)
 		for range 3 {
-			if err := n.ask(a.ID, true); err != nil {
+			if err := n.request(a.ID, true); err != nil {
 				t.Fatal(err)
 			}
 		}
 		one, _ := n.Tenant(a.ID)
-		one.Count(Done{RowsOut: 4, BytesIn: 5, BytesOut: 6, ComputeUs: 2500})
+		one.Count(RequestCost{RowsOut: 4, BytesIn: 5, BytesOut: 6, ComputeUs: 2500})
 		time.Sleep(2 * time.Second)
-		if err := n.ask(a.ID, true); err != nil {
+		if err := n.request(a.ID, true); err != nil {
 			t.Fatal(err)
 		}
-		s := one.Standing()
+		s := one.QuotaStatus()
 		if !s.Rated || s.Burst != 20 || s.PerSecond != 10 || s.Level > 20 || !s.Requests.None() || s.Writes != tenancy.LimitOf(40) || s.UsedWrites != 4 || Left(s.Writes, s.UsedWrites) != 36 {
 			t.Errorf("got standing %+v, want 10 a second, burst 20, and 4 of 40 writes used", s)
 		}
 		if got := r.used(a.ID); got.RowsOut != 4 || got.BytesOut != 6 || got.ComputeMs != 2 || got.Writes != 3 {
 			t.Errorf("got totals %+v, want 4 rows, 6 bytes out, 2 ms and 3 writes", got)
 		}
-		if err := n.ask(tenancy.IDFromNumber(2), false); err != nil {
+		if err := n.request(tenancy.IDFromNumber(2), false); err != nil {
 			t.Fatal(err)
 		}
-		if two, _ := n.Tenant(tenancy.IDFromNumber(2)); two.Standing() != (Standing{}) {
+		if two, _ := n.Tenant(tenancy.IDFromNumber(2)); two.QuotaStatus() != (QuotaStatus{}) {
 			t.Error("an unlimited tenant has a standing")
 		}
 	})

@@ -6,16 +6,17 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// closing is a closed slot and its place in the file; nil for a lease of which nothing was spent.
-type closing struct {
-	slot *ledger.Slot
-	use  *slot
+// closedPeriod is a billing period whose final usage is still being reported: its tracker, and its slot in the spending
+// file. The slot is nil if the node used none of its quota.
+type closedPeriod struct {
+	tracker *ledger.Tracker
+	slot    *slot
 }
 
-// startPeriod starts a period with a new slot and closes the old one. It returns false if there is no slot; the old one
-// stays in use.
+// startPeriod switches a tenant to a new billing period and closes the old one. If the spending file has no free slot,
+// it returns false and usage is still counted in the old period.
 func (m *Meter) startPeriod(t *Tenant, book *ledger.Book, period ledger.Period) bool {
-	next, err := m.month(t.id, period)
+	next, err := m.openMonth(t.id, period)
 	if err != nil {
 		m.config.Logger.Warn("cannot start a tenant's new period on this node", "tenant", t.id.String(), "error", err)
 		return false
@@ -23,97 +24,98 @@ func (m *Meter) startPeriod(t *Tenant, book *ledger.Book, period ledger.Period) 
 	old := t.month.Swap(next)
 	old.awaitUsers()
 	c := &t.control
-	closed := c.slot
-	c.slot, c.askedSpent = closed.Turn(period, ledger.Rooms(old.rooms.Swap(0))), 0
-	t.dryRequests.Store(0)
-	t.dryWrites.Store(0)
+	closed := c.tracker
+	c.tracker, c.askedSpent = closed.Rollover(period, ledger.Balance(old.balance.Swap(0))), 0
+	t.requestAsks.Store(0)
+	t.writeAsks.Store(0)
 	spent := old.slot.spent() != ledger.Totals{}
 	if spent {
-		m.closeSlot(t, closed, old.slot)
+		m.trackClosed(t, closed, old.slot)
 	} else {
-		m.file.giveBack(old.slot) // settleLeases closes its lease, if it has one
+		m.file.release(old.slot) // if the period has a quota lease, settleLeases closes it
 	}
 	if book != nil {
 		month, _ := book.Month(closed.Period)
 		spent = spent || month.Totals.Requests > 0
 	}
-	if spent { // the tenant is in use
-		m.restock(t)
-		t.touch()
+	if spent { // the tenant is active, so get standby units for the new period
+		m.requestStandby(t)
+		t.markDirty()
 	}
 	return true
 }
 
-// closeDeleted closes the slot of a deleted tenant. What it spent is still reported.
+// closeDeleted closes the current billing period of a deleted tenant. Its usage so far is still reported.
 func (m *Meter) closeDeleted(t *Tenant) {
-	old := t.month.Swap(deadMonth(t.control.slot.Period))
+	old := t.month.Swap(discardMonth(t.control.tracker.Period))
 	old.awaitUsers()
 	c := &t.control
-	c.slot.Close(ledger.Rooms(old.rooms.Swap(0)))
-	c.over = true
-	m.closeSlot(t, c.slot, old.slot)
-	m.ask(t) // the book goes as soon as the leases that it has are settled
+	c.tracker.Close(ledger.Balance(old.balance.Swap(0)))
+	c.deleted = true
+	m.trackClosed(t, c.tracker, old.slot)
+	m.reportNow(t) // report now: the tenant's book is deleted as soon as its known leases are settled
 }
 
-// closeSlot has a closed slot reported until it is settled.
-func (m *Meter) closeSlot(t *Tenant, closed *ledger.Slot, use *slot) {
-	t.control.closing = append(t.control.closing, closing{closed, use})
-	t.touch()
+// trackClosed keeps reporting a closed billing period until the state machine has recorded its final usage.
+func (m *Meter) trackClosed(t *Tenant, closed *ledger.Tracker, fileSlot *slot) {
+	t.control.closing = append(t.control.closing, closedPeriod{closed, fileSlot})
+	t.markDirty()
 }
 
-// settleLeases frees the slots that the machine shows as settled, and closes leases of which nothing can be spent any more.
+// settleLeases frees the slots of closed periods whose final usage the state machine has recorded. It also closes this
+// process's quota leases that can no longer be used, because their period is over or the tenant is deleted.
 func (m *Meter) settleLeases(t *Tenant, book *ledger.Book, node ledger.Node) {
-	switch _, past := m.unsettled[t.id]; {
-	case !past:
-	case len(m.pastEntries(t.id, book, node)) == 0:
+	switch _, unsettled := m.unsettled[t.id]; {
+	case !unsettled:
+	case len(m.unsettledEntries(t.id, book, node)) == 0:
 		delete(m.unsettled, t.id)
-	case !t.control.rechecks:
-		t.touch()
+	case !t.control.awaitsRecheck:
+		t.markDirty()
 	}
 	if book == nil || node.Number == 0 {
 		return
 	}
 	c := &t.control
-	c.closing = slices.DeleteFunc(c.closing, func(one closing) bool {
-		settled := one.slot.Settled(book, node.Number)
-		if settled && one.use != nil {
-			m.file.giveBack(one.use)
+	c.closing = slices.DeleteFunc(c.closing, func(one closedPeriod) bool {
+		settled := one.tracker.Settled(book, node.Number)
+		if settled && one.slot != nil {
+			m.file.release(one.slot)
 		}
 		return settled
 	})
 	for _, month := range book.Months {
 		l, ok := month.Lease(node.Number)
-		if !ok || l.Closed || l.Incarnation != m.header.incarnation || !c.over && month.Period >= c.slot.Period {
+		if !ok || l.Closed || l.Incarnation != m.header.incarnation || !c.deleted && month.Period >= c.tracker.Period {
 			continue
 		}
-		if !slices.ContainsFunc(c.closing, func(one closing) bool { return one.slot.Period == month.Period }) {
-			unused := ledger.NewSlot(t.id, month.Period, m.header.incarnation)
+		if !slices.ContainsFunc(c.closing, func(one closedPeriod) bool { return one.tracker.Period == month.Period }) {
+			unused := ledger.NewTracker(t.id, month.Period, m.header.incarnation)
 			unused.Close(0)
-			m.closeSlot(t, unused, nil)
+			m.trackClosed(t, unused, nil)
 		}
 	}
 }
 
-// forget removes a tenant that the ledger no longer knows.
-func (m *Meter) forget(t *Tenant) {
+// removeTenant stops tracking a tenant that no longer exists in the ledger, and frees its slots in the spending file.
+func (m *Meter) removeTenant(t *Tenant) {
 	c := &t.control
-	if c.gone {
+	if c.removed {
 		return
 	}
-	old := t.month.Swap(deadMonth(0))
+	old := t.month.Swap(discardMonth(0))
 	old.awaitUsers()
-	if !c.over {
-		m.file.giveBack(old.slot)
+	if !c.deleted {
+		m.file.release(old.slot)
 	}
 	for _, one := range c.closing {
-		if one.use != nil {
-			m.file.giveBack(one.use)
+		if one.slot != nil {
+			m.file.release(one.slot)
 		}
 	}
-	c.closing, c.gone, c.over = nil, true, true
+	c.closing, c.removed, c.deleted = nil, true, true
 	m.tenants.Delete(t.id)
 	m.count--
 	delete(m.watched, t)
 	delete(m.unsettled, t.id)
-	t.waits.wake()
+	t.waiters.wake()
 }

@@ -7,52 +7,54 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// Recalls is how a leader lets nodes keep local tokens and standby units. With the zero value they keep none.
-type Recalls struct {
-	// Allowed reports whether the cluster's feature level allows them.
+// RecallTransport lets a leader recall local tokens and standby units from nodes. With the zero value, nodes are not
+// allowed to keep either.
+type RecallTransport struct {
+	// Allowed reports whether the cluster's feature level allows local tokens and standby units.
 	Allowed func() bool
-	// Send sends a recall to its node, possibly this one ([Meter.Recall]).
+	// Send sends a recall to the node that it names, possibly this one ([Meter.Recall]).
 	Send func(ctx context.Context, r ledger.Recall) (ledger.RecallAnswer, error)
 }
 
-// RenewLocal reports whether a node may use local tokens.
+// RenewLocal handles a node's request for a lease on local tokens, and reports whether it is granted.
 func (l *Leader) RenewLocal(from string, request ledger.LocalRequest) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.planner == nil {
 		return false
 	}
-	l.followLevel(l.planner)
+	l.checkFeatureLevel(l.planner)
 	return l.planner.RenewLocal(l.config.View().Cluster(), from, request, l.now())
 }
 
-// followLevel tells a planner when the feature level allows standby. The caller holds mu.
-func (l *Leader) followLevel(p *ledger.Planner) {
+// checkFeatureLevel enables local tokens and standby units in the planner once the cluster's feature level allows them.
+// The caller holds mu.
+func (l *Leader) checkFeatureLevel(p *ledger.Planner) {
 	if allowed := l.config.Recalls.Allowed; allowed != nil && allowed() {
 		p.EnableStandby(l.now())
 	}
 }
 
-// keepRecalling sends the recalls that the planner wants until the term ends.
-func (l *Leader) keepRecalling(ctx context.Context, own *ledger.Planner) {
+// recallLoop sends the planner's recalls to the nodes until the term ends.
+func (l *Leader) recallLoop(ctx context.Context, planner *ledger.Planner) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-l.recalling:
+		case <-l.recallWakeup:
 		}
 		l.mu.Lock()
-		due := own.Recalls()
+		due := planner.Recalls()
 		l.mu.Unlock()
 		for _, r := range due {
-			calls.Go(func() { l.recall(ctx, own, r) })
+			calls.Go(func() { l.recall(ctx, planner, r) })
 		}
 	}
 }
 
-func (l *Leader) recall(ctx context.Context, own *ledger.Planner, r ledger.Recall) {
+func (l *Leader) recall(ctx context.Context, planner *ledger.Planner, r ledger.Recall) {
 	ctx, cancel := context.WithTimeout(ctx, borrowTimeout)
 	defer cancel()
 	sent := l.now()
@@ -62,13 +64,13 @@ func (l *Leader) recall(ctx context.Context, own *ledger.Planner, r ledger.Recal
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	own.Recalled(l.config.View(), r, answer, sent, l.now())
-	l.wakeRecalls(own)
+	planner.RecordRecall(l.config.View(), r, answer, sent, l.now())
+	l.wakeRecalls(planner)
 }
 
-// wakeRecalls has the planner's recalls sent. The caller holds mu.
+// wakeRecalls wakes recallLoop if the planner has recalls to send. The caller holds mu.
 func (l *Leader) wakeRecalls(p *ledger.Planner) {
 	if p.HasRecalls() {
-		signal(l.recalling)
+		signal(l.recallWakeup)
 	}
 }

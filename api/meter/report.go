@@ -7,14 +7,16 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// The shortest time between two immediate reports about a tenant: shorter while a request waits for the answer.
+// The minimum time between two urgent usage reports for the same tenant. The shorter gap applies while a request is
+// waiting for the leader's answer, or when the report is expedited.
 const (
-	atOnceWaiting = int64(ledger.TickEvery / 50)
-	atOnceElse    = int64(ledger.TickEvery / 2)
+	expeditedReportGap = int64(ledger.TickInterval / 50)
+	urgentReportGap    = int64(ledger.TickInterval / 2)
 )
 
-// gather returns the reports that are due; none while others are in flight. The caller holds mu.
-func (m *Meter) gather(view View, now int64, regular bool) (encoded [][]byte) {
+// buildReports returns the encoded usage reports that are due, or none if earlier reports are still being sent. The
+// caller holds mu.
+func (m *Meter) buildReports(view View, now int64, regular bool) (encoded [][]byte) {
 	m.regularDue = m.regularDue || regular
 	if m.sending {
 		return nil
@@ -24,11 +26,11 @@ func (m *Meter) gather(view View, now int64, regular bool) (encoded [][]byte) {
 	var tenants []*Tenant
 	if regular {
 		m.recheck(view, node, now)
-		tenants = m.due.takeRegular(m.shape.draining)
+		tenants = m.queue.takeRegular(m.global.draining)
 	}
-	for _, t := range m.due.takeUrgent() {
+	for _, t := range m.queue.takeUrgent() {
 		if now-t.control.sentNs < m.reportGap(t) {
-			m.due.urge(t) // for a later round
+			m.queue.addUrgent(t) // reported too recently; keep it queued
 		} else {
 			tenants = append(tenants, t)
 		}
@@ -37,14 +39,14 @@ func (m *Meter) gather(view View, now int64, regular bool) (encoded [][]byte) {
 	for _, t := range tenants {
 		entries = m.appendEntries(entries, t, view, node, now)
 	}
-	if len(entries) == 0 && !(regular && view.Cluster().Awaits(m.header.node, m.header.incarnation)) {
+	if len(entries) == 0 && !(regular && view.Cluster().NeedsReport(m.header.node, m.header.incarnation)) {
 		return nil
 	}
 	slices.SortFunc(entries, func(a, b ledger.Entry) int {
 		return cmp.Or(a.Tenant.Compare(b.Tenant), cmp.Compare(a.Period, b.Period), cmp.Compare(a.Incarnation, b.Incarnation))
 	})
 	for first := true; first || len(entries) > 0; first = false {
-		n := fitting(entries)
+		n := reportLength(entries)
 		if raw := m.encode(view, entries[:n], now); raw != nil {
 			encoded = append(encoded, raw)
 		}
@@ -54,8 +56,9 @@ func (m *Meter) gather(view View, now int64, regular bool) (encoded [][]byte) {
 	return encoded
 }
 
-// fitting returns how many entries go into the next report. Entries of one tenant stay together if they fit.
-func fitting(entries []ledger.Entry) int {
+// reportLength returns how many of the entries go into the next usage report. It keeps the entries of one tenant in the
+// same report if they fit.
+func reportLength(entries []ledger.Entry) int {
 	if len(entries) <= ledger.MaxReportEntries {
 		return len(entries)
 	}
@@ -66,95 +69,98 @@ func fitting(entries []ledger.Entry) int {
 	return n
 }
 
-// recheck makes the tenants that were reported due again, unless the machine shows all that they had to say.
+// recheck queues recently reported tenants again if the state machine does not show all their usage yet, since a report
+// may have been lost. It also retries tenants that are waiting for a slot in the spending file.
 func (m *Meter) recheck(view View, node ledger.Node, now int64) {
 	for _, t := range m.reported {
-		if t.control.rechecks = false; !t.touched.Load() && m.hasNews(t, view.Book(t.id), node) {
-			t.touch()
+		if t.control.awaitsRecheck = false; !t.dirty.Load() && m.hasUnreported(t, view.Book(t.id), node) {
+			t.markDirty()
 		}
 	}
 	m.reported = nil
 	tried := 0
-	for id := range m.homeless {
+	for id := range m.awaitingSlot {
 		if tried++; tried > sweepPerRound || m.visit(id, view, now) == nil {
 			break
 		}
 	}
 }
 
-// slots visits a tenant's closed slots and the current one.
-func (t *Tenant) slots(visit func(*ledger.Slot, ledger.Use) bool) {
+// trackers iterates over a tenant's closed billing periods and its current one, yielding the tracker and counters of
+// each.
+func (t *Tenant) trackers(visit func(*ledger.Tracker, ledger.Counters) bool) {
 	for _, closed := range t.control.closing {
-		var use ledger.Use
-		if closed.use != nil {
-			use = ledger.Use{Drawn: closed.use.drawn(), Spent: closed.use.spent()}
+		var counters ledger.Counters
+		if closed.slot != nil {
+			counters = ledger.Counters{Drawn: closed.slot.drawn(), Spent: closed.slot.spent()}
 		}
-		if !visit(closed.slot, use) {
+		if !visit(closed.tracker, counters) {
 			return
 		}
 	}
-	if !t.control.over {
-		visit(t.control.slot, t.use(t.month.Load().slot))
+	if !t.control.deleted {
+		visit(t.control.tracker, t.counters(t.month.Load().slot))
 	}
 }
 
-// hasNews reports whether a tenant has something to say that the machine does not show.
-func (m *Meter) hasNews(t *Tenant, book *ledger.Book, node ledger.Node) bool {
+// hasUnreported reports whether this node has usage or requests for a tenant that the state machine does not reflect
+// yet.
+func (m *Meter) hasUnreported(t *Tenant, book *ledger.Book, node ledger.Node) bool {
 	m.counts.visits.Add(1)
-	if t.control.gone {
+	if t.control.removed {
 		return false
 	}
-	for s, use := range t.slots {
-		if s.Urgency(use, t.control.holding, book.Known(node.Number, m.header.incarnation, s.Period)) != ledger.Quiet {
+	for s, counters := range t.trackers {
+		if s.Urgency(counters, t.control.holding, book.LeaseOf(node.Number, m.header.incarnation, s.Period)) != ledger.NotDue {
 			return true
 		}
 	}
-	_, past := m.unsettled[t.id]
-	return past
+	_, unsettled := m.unsettled[t.id]
+	return unsettled
 }
 
-// appendEntries adds the entries that are due for a tenant. Those about earlier processes always come with them, because a
-// report of a later one closes their leases.
+// appendEntries appends the report entries that are due for a tenant. It always includes the unsettled usage of earlier
+// processes, because an entry of a later process supersedes their quota leases.
 func (m *Meter) appendEntries(entries []ledger.Entry, t *Tenant, view View, node ledger.Node, now int64) []ledger.Entry {
 	m.counts.visits.Add(1)
 	c, book, before := &t.control, view.Book(t.id), len(entries)
-	if c.gone || c.lastReport == m.seq+1 { // it may be both regular and urgent
+	if c.removed || c.lastReport == m.seq+1 { // the tenant may be in both the regular and the urgent queue
 		return entries
 	}
-	t.prompt.Store(false)
+	t.expedite.Store(false)
 	if !node.Departed {
-		entries = append(entries, m.pastEntries(t.id, book, node)...)
+		entries = append(entries, m.unsettledEntries(t.id, book, node)...)
 	}
-	if len(entries) > before && !c.over {
-		m.restock(t) // the process before had standby units
+	if len(entries) > before && !c.deleted {
+		m.requestStandby(t) // replace the standby units that the previous process held
 	}
-	for s, use := range t.slots {
-		if s.Urgency(use, c.holding, book.Known(node.Number, m.header.incarnation, s.Period)) == ledger.Quiet {
+	for s, counters := range t.trackers {
+		if s.Urgency(counters, c.holding, book.LeaseOf(node.Number, m.header.incarnation, s.Period)) == ledger.NotDue {
 			continue
 		}
-		e := s.Report(use, c.holding, now)
-		if m.shape.standby && (e.AskRequests || e.AskWrites) {
-			e.Demand = max(e.Demand, t.demand(use.Spent.Requests, now))
+		e := s.Report(counters, c.holding, now)
+		if m.global.standby && (e.AskRequests || e.AskWrites) {
+			e.Demand = max(e.Demand, t.demand(counters.Spent.Requests, now))
 		}
 		entries = append(entries, e)
 	}
 	if len(entries) > before {
 		c.sentNs, c.lastReport = now, m.seq+1
-		if !c.rechecks {
-			c.rechecks, m.reported = true, append(m.reported, t)
+		if !c.awaitsRecheck {
+			c.awaitsRecheck, m.reported = true, append(m.reported, t)
 		}
 	}
 	return entries
 }
 
 func (m *Meter) reportGap(t *Tenant) int64 {
-	if t.waits.count.Load() > 0 || t.prompt.Load() {
-		return atOnceWaiting
+	if t.waiters.count.Load() > 0 || t.expedite.Load() {
+		return expeditedReportGap
 	}
-	return atOnceElse
+	return urgentReportGap
 }
 
-// encode encodes a report that is sent now.
+// encode numbers and encodes a usage report, and records its send time, from which a lease renewal is counted.
 func (m *Meter) encode(view View, entries []ledger.Entry, now int64) []byte {
 	r := &ledger.Report{Node: m.header.node, Incarnation: m.header.incarnation, Seq: m.seq + 1, Entries: entries}
 	if c := view.Cluster(); c != nil {
@@ -162,7 +168,7 @@ func (m *Meter) encode(view View, entries []ledger.Entry, now int64) []byte {
 	}
 	raw, err := ledger.EncodeReport(r)
 	if err != nil {
-		m.config.Logger.Error("encoding a spending report failed", "error", err)
+		m.config.Logger.Error("encoding a usage report failed", "error", err)
 		return nil
 	}
 	m.seq++

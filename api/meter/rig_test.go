@@ -19,35 +19,36 @@ import (
 
 const testTimeMs = 1_800_000_000_000
 
-// rig is a cluster of meters with one machine that applies at once. Its leader can be away, and nodes can be cut off.
+// rig is a test cluster of meters that share one state machine, which applies entries immediately. Tests can depose its
+// leader and cut off nodes.
 type rig struct {
-	t      *testing.T
-	dir    string
-	endsAt context.CancelFunc
-	led    sync.WaitGroup
+	t       *testing.T
+	dir     string
+	endTerm context.CancelFunc
+	led     sync.WaitGroup
 
-	mu    sync.Mutex
-	self  string // the current or last leader
-	now   *Leader
-	state *state
-	nodes []*node
-	ticks int
-	away  bool
-	deaf  bool // the log refuses ticks
-	lends bool // the leader lends
-	quiet bool // no node gives its consent
+	mu              sync.Mutex
+	self            string // id of the current or most recent leader
+	current         *Leader
+	state           *state
+	nodes           []*node
+	ticks           int
+	leaderless      bool
+	rejectsTicks    bool // proposing a tick fails
+	lends           bool // the leader lends rate tokens
+	consentsDropped bool // requests for consent to lending fail on all nodes
 
-	standby   atomic.Bool  // the feature level allows standby
-	borrowed  atomic.Int64 // calls to the lender
+	standby   atomic.Bool  // local tokens and standby units are enabled
+	borrowed  atomic.Int64 // number of token requests sent to the leader
 	tickBytes int
 	terms     uint64
 }
 
-// state is the machine's state, immutable once published.
+// state is the content of the test cluster's state machine. It is immutable once published.
 type state struct {
 	cluster  *ledger.Cluster
 	books    *btree.Map[uint64, *ledger.Book]
-	accounts []*tenancy.Account // that of tenant n is at n − 1
+	accounts []*tenancy.Account // tenant n has index n-1
 	timeMs   int64
 }
 
@@ -70,30 +71,31 @@ func (s *state) Account(id tenancy.ID) (*tenancy.Account, bool) {
 	return nil, false
 }
 
-// node is a meter and its environment.
+// node is a member of the test cluster: a meter, and the faults injected into it.
 type node struct {
 	*Meter
-	rig      *rig
-	id       string
-	news     chan struct{}
-	cut      bool
-	unheard  bool // the leader's requests for consent do not reach it
-	dead     bool
-	draining bool
-	changed  []tenancy.ID // since the meter last asked
+	rig           *rig
+	id            string
+	news          chan struct{}
+	cut           bool
+	missesConsent bool // the leader's requests for consent do not reach this node
+	dead          bool
+	draining      bool
+	changed       []tenancy.ID // tenants changed since the meter last called changes
 }
 
-// newRig starts n meters with a leader.
+// newRig starts a test cluster of n meters, with a leader that does not lend tokens.
 func newRig(t *testing.T, n int, accounts ...*tenancy.Account) *rig {
 	return startRig(t, n, false, false, accounts...)
 }
 
-// newLendingRig is newRig with a leader that lends, at a feature level that allows standby.
+// newLendingRig starts a test cluster whose leader lends tokens, with local tokens and standby units enabled.
 func newLendingRig(t *testing.T, n int, accounts ...*tenancy.Account) *rig {
 	return startRig(t, n, true, true, accounts...)
 }
 
-// newLevel7Rig is newLendingRig at the feature level before standby.
+// newLevel7Rig starts a test cluster whose leader lends tokens, at feature level 7, which has no local tokens or
+// standby units.
 func newLevel7Rig(t *testing.T, n int, accounts ...*tenancy.Account) *rig {
 	return startRig(t, n, true, false, accounts...)
 }
@@ -133,7 +135,7 @@ func (r *rig) view() View {
 
 func (r *rig) propose(_ context.Context, tick *ledger.Tick) error {
 	r.mu.Lock()
-	if r.deaf {
+	if r.rejectsTicks {
 		r.mu.Unlock()
 		return errors.New("the log takes nothing")
 	}
@@ -157,7 +159,7 @@ func (r *rig) propose(_ context.Context, tick *ledger.Tick) error {
 	return nil
 }
 
-// change applies an entry of the log that may change accounts.
+// change applies a log entry that may modify tenants' accounts.
 func (r *rig) change(do func(*state)) {
 	r.apply(func(s *state) (changed []tenancy.ID) {
 		before := s.accounts
@@ -172,7 +174,7 @@ func (r *rig) change(do func(*state)) {
 	})
 }
 
-// apply applies an entry of the log and signals all nodes.
+// apply applies a log entry to the shared state and wakes all nodes.
 func (r *rig) apply(do func(*state) (changed []tenancy.ID)) {
 	r.mu.Lock()
 	next := *r.state
@@ -193,36 +195,36 @@ func (r *rig) apply(do func(*state) (changed []tenancy.ID)) {
 	}
 }
 
-// lead starts a term of the first node, which leads until depose.
+// lead makes the first node the leader until depose is called.
 func (r *rig) lead() { r.leadAt("n1") }
 
 func (r *rig) leadAt(self string) {
 	c := LeaderConfig{View: r.view, Propose: r.propose, MaxStaleness: 10 * time.Second}
 	if r.lends {
-		c.Words = Words{Self: self, Voters: r.members, Members: r.members, Ask: r.word}
-		c.Recalls = Recalls{Allowed: r.standby.Load, Send: r.recall}
+		c.Words = ConsentTransport{Self: self, Voters: r.members, Members: r.members, Ask: r.askConsent}
+		c.Recalls = RecallTransport{Allowed: r.standby.Load, Send: r.recall}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	r.endsAt = cancel
+	r.endTerm = cancel
 	r.terms++
 	term, next := r.terms, NewLeader(c)
 	r.mu.Lock()
-	r.self, r.now = self, next
+	r.self, r.current = self, next
 	r.mu.Unlock()
 	r.led.Go(func() { next.Lead(ctx, term) })
-	r.setAway(false)
+	r.setLeaderless(false)
 }
 
 func (r *rig) leader() *Leader {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.now
+	return r.current
 }
 
 func (r *rig) depose() {
-	r.endsAt()
+	r.endTerm()
 	r.led.Wait()
-	r.setAway(true)
+	r.setLeaderless(true)
 }
 
 func (r *rig) members() (ids []string) {
@@ -234,20 +236,20 @@ func (r *rig) members() (ids []string) {
 	return ids
 }
 
-// word asks a node for its consent.
-func (r *rig) word(_ context.Context, id string, to, over ledger.Lender) (ledger.Word, error) {
+// askConsent delivers the leader's request for consent to a node, unless a fault blocks it.
+func (r *rig) askConsent(_ context.Context, id string, to, former ledger.Lender) (ledger.ConsentReply, error) {
 	r.mu.Lock()
 	i := slices.IndexFunc(r.nodes, func(n *node) bool { return n.id == id })
 	n := r.nodes[i]
-	m, cut, leads := n.Meter, n.cut || n.dead || n.unheard || r.quiet, r.self == id
+	m, cut, leads := n.Meter, n.cut || n.dead || n.missesConsent || r.consentsDropped, r.self == id
 	r.mu.Unlock()
 	if m == nil || cut {
-		return ledger.Word{}, errors.New("cut off")
+		return ledger.ConsentReply{}, errors.New("cut off")
 	}
-	return m.Rest(to, over, func() bool { return leads && r.leader().Leads() }), nil
+	return m.GiveConsent(to, former, func() bool { return leads && r.leader().IsLeader() }), nil
 }
 
-// recall sends a recall to a node.
+// recall delivers the leader's recall to a node, unless a fault blocks it.
 func (r *rig) recall(_ context.Context, call ledger.Recall) (ledger.RecallAnswer, error) {
 	time.Sleep(300 * time.Microsecond)
 	r.mu.Lock()
@@ -260,7 +262,7 @@ func (r *rig) recall(_ context.Context, call ledger.Recall) (ledger.RecallAnswer
 	return m.Recall(call), nil
 }
 
-// changes returns the state and what has changed in it since the node's last call.
+// changes returns the ledger state and the tenants that have changed since the node's previous call.
 func (n *node) changes() (View, []tenancy.ID, bool) {
 	n.rig.mu.Lock()
 	defer n.rig.mu.Unlock()
@@ -276,30 +278,30 @@ func (n *node) renewLocal(_ context.Context, request ledger.LocalRequest) (bool,
 	return n.rig.leader().RenewLocal(n.id, request), nil
 }
 
-func (r *rig) setAway(away bool) {
+func (r *rig) setLeaderless(leaderless bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.away = away
+	r.leaderless = leaderless
 }
 
-// hush makes all nodes refuse their consent, or give it again.
-func (r *rig) hush(quiet bool) {
+// dropConsents sets whether requests for consent to lending fail on all nodes.
+func (r *rig) dropConsents(drop bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.quiet = quiet
+	r.consentsDropped = drop
 }
 
-// refuse makes the log refuse ticks, or accept them again.
-func (r *rig) refuse(deaf bool) {
+// rejectTicks sets whether the log rejects proposed ticks.
+func (r *rig) rejectTicks(reject bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.deaf = deaf
+	r.rejectsTicks = reject
 }
 
 func (r *rig) hasLeader() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return !r.away
+	return !r.leaderless
 }
 
 func (n *node) open() {
@@ -310,9 +312,9 @@ func (n *node) open() {
 }
 
 func (n *node) reopen() error {
-	var borrow func(context.Context, uint64, []ledger.Ask) ([]ledger.Loan, error)
+	var borrow func(context.Context, uint64, []ledger.TokenRequest) ([]ledger.Loan, error)
 	if n.rig.lends {
-		borrow = func(_ context.Context, incarnation uint64, asks []ledger.Ask) ([]ledger.Loan, error) {
+		borrow = func(_ context.Context, incarnation uint64, asks []ledger.TokenRequest) ([]ledger.Loan, error) {
 			if n.isSet(&n.cut) {
 				return nil, errors.New("cut off")
 			}
@@ -322,7 +324,7 @@ func (n *node) reopen() error {
 		}
 	}
 	m, err := Open(Config{
-		Borrow: borrow, Changes: n.changes, Standby: Standby{Allowed: n.rig.standby.Load, Renew: n.renewLocal},
+		Borrow: borrow, Changes: n.changes, Standby: StandbyConfig{Allowed: n.rig.standby.Load, Renew: n.renewLocal},
 		Dir: filepath.Join(n.rig.dir, n.id), Node: n.id, Cluster: "c", View: n.rig.view, News: n.news, HasLeader: n.rig.hasLeader,
 		Draining: func() bool { return n.isSet(&n.draining) }, NowMs: func() int64 { return time.Now().UnixMilli() },
 		Report: func(_ context.Context, encoded []byte) error {
@@ -350,13 +352,13 @@ func (n *node) set(flag *bool, to bool) {
 	*flag = to
 }
 
-// kill ends a process like kill -9: its mapped file stays as it is, and no other node is told.
+// kill stops the meter as kill -9 would: the spending file is not closed, and no other node is notified.
 func (n *node) kill() {
 	n.stop()
-	n.owned.Wait()
+	n.goroutines.Wait()
 }
 
-// close ends the rig.
+// close closes all meters and stops the leader.
 func (r *rig) close() {
 	for _, n := range r.nodes {
 		if err := n.Close(); err != nil {
@@ -381,19 +383,19 @@ func (r *rig) used(id tenancy.ID) ledger.Totals {
 	return sum
 }
 
-// ask makes one request, as a door does.
-func (n *node) ask(id tenancy.ID, write bool) error {
+// request checks one request against the rate limit and charges it to the monthly quota, as a frontend does.
+func (n *node) request(id tenancy.ID, write bool) error {
 	t, err := n.Tenant(id)
 	if err != nil {
 		return err
 	}
-	if err := t.Rate(context.Background()); err != nil {
+	if err := t.Admit(context.Background()); err != nil {
 		return err
 	}
 	return t.Spend(context.Background(), write)
 }
 
-// awaitReal waits in real time, for tests outside a bubble.
+// awaitReal polls a condition in real time, for tests that do not run on synctest's virtual clock.
 func awaitReal(t *testing.T, holds func() bool) {
 	t.Helper()
 	deadline := time.Now().Add(20 * time.Second)

@@ -9,27 +9,30 @@ import (
 )
 
 const (
-	// roundEvery is the interval of the control path without a signal, roundSoon its interval while work is left over.
-	roundEvery = ledger.TickEvery
-	roundSoon  = time.Duration(atOnceWaiting)
-	// sweepPerRound is how many tenants a round follows because of something that concerns all of them.
+	// roundInterval is how often the control path runs when nothing wakes it. busyRoundInterval applies while it has a
+	// backlog.
+	roundInterval     = ledger.TickInterval
+	busyRoundInterval = time.Duration(expeditedReportGap)
+	// sweepPerRound is the number of tenants that one run of the control path syncs after a change that affects all
+	// tenants.
 	sweepPerRound = 512
 )
 
-// shape is what concerns all tenants at once. When it changes, each follows at its next request or when the sweep reaches
-// it, whichever comes first.
-type shape struct {
+// globalState is the part of the cluster's state that affects all tenants. When it changes, each tenant is synced at
+// its next request or by a background sweep, whichever comes first.
+type globalState struct {
 	period ledger.Period
 	nodes  uint64
-	// opened means that the ledger knows this process, renewed that it has had a lease.
-	opened, renewed, floored, departed bool
-	standby, draining                  bool
+	// opened means that this process is registered in the ledger, and renewed that its lease has been renewed at least
+	// once.
+	opened, renewed, hasMinShare, departed bool
+	standby, draining                      bool
 }
 
-func (m *Meter) shapeOf(view View) shape {
+func (m *Meter) globalStateOf(view View) globalState {
 	node, _ := view.Cluster().NodeByID(m.header.node)
-	s := shape{
-		nodes: view.Cluster().Size(), opened: node.Incarnation == m.header.incarnation, floored: node.FlooredSeq != 0, departed: node.Departed,
+	s := globalState{
+		nodes: view.Cluster().Size(), opened: node.Incarnation == m.header.incarnation, hasMinShare: node.FlooredSeq != 0, departed: node.Departed,
 		standby: m.config.Standby.allowed(), draining: m.config.Draining(),
 	}
 	s.renewed = s.opened && node.Renewed != 0
@@ -39,19 +42,20 @@ func (m *Meter) shapeOf(view View) shape {
 	return s
 }
 
-func (m *Meter) wake() { signal(m.asked) }
+func (m *Meter) wake() { signal(m.wakeup) }
 
-// signal wakes the goroutine that waits on a channel with room for one signal.
+// signal wakes the goroutine that waits on c, a channel with a buffer of one. It never blocks.
 func signal(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
-	default: // a signal is pending already
+	default: // a signal is already pending
 	}
 }
 
-// run is the control path.
+// run is the control path: the goroutine that syncs tenants with the state machine and sends usage reports, until ctx
+// is done.
 func (m *Meter) run(ctx context.Context) {
-	every := time.NewTicker(roundEvery)
+	every := time.NewTicker(roundInterval)
 	defer every.Stop()
 	var soon <-chan time.Time
 	for {
@@ -60,7 +64,7 @@ func (m *Meter) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-m.config.News:
-		case <-m.asked:
+		case <-m.wakeup:
 		case <-soon:
 			soon = nil
 		case <-every.C:
@@ -68,27 +72,27 @@ func (m *Meter) run(ctx context.Context) {
 		}
 		reports, more := m.round(regular)
 		if len(reports) > 0 {
-			m.owned.Go(func() { m.send(ctx, reports) })
+			m.goroutines.Go(func() { m.send(ctx, reports) })
 		}
 		if more && soon == nil {
-			soon = time.After(roundSoon)
+			soon = time.After(busyRoundInterval)
 		}
 	}
 }
 
-// round runs the control path once: it follows what has changed in the machine, then returns the reports that are due.
-// regular includes those that need not be sent at once. more means that work is left over.
+// round runs the control path once: it syncs the tenants that have changed in the state machine, and returns the usage
+// reports that are due. If regular is set, these include non-urgent usage. more means that a backlog remains.
 func (m *Meter) round(regular bool) (reports [][]byte, more bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	view, changed, all := m.changes()
 	now := m.now()
-	m.clock.Saw(view.Cluster(), m.header.node, m.header.incarnation, now)
+	m.clock.Observe(view.Cluster(), m.header.node, m.header.incarnation, now)
 	renewed := m.endsNs.Swap(m.clock.EndsNs()) != m.clock.EndsNs()
-	m.reshape(view, all, now)
+	m.syncGlobalState(view, all, now)
 	for _, id := range changed {
-		if t := m.visit(id, view, now); t != nil && renewed && t.waits.count.Load() > 0 {
-			t.waits.wake()
+		if t := m.visit(id, view, now); t != nil && renewed && t.waiters.count.Load() > 0 {
+			t.waiters.wake()
 		}
 	}
 	for _, id := range takeFirst(&m.sweep, sweepPerRound) {
@@ -96,18 +100,18 @@ func (m *Meter) round(regular bool) (reports [][]byte, more bool) {
 	}
 	if regular {
 		for t := range m.watched {
-			m.follow(t, view, now)
+			m.syncTenant(t, view, now)
 		}
 	}
 	if c := view.Cluster(); c != nil {
 		m.followedSeq.Store(c.Seq)
 	}
-	m.removeSettledPasts()
-	reports = m.gather(view, now, regular)
-	return reports, len(m.sweep) > 0 || !m.sending && m.due.hasUrgent()
+	m.removeSettledFiles()
+	reports = m.buildReports(view, now, regular)
+	return reports, len(m.sweep) > 0 || !m.sending && m.queue.hasUrgent()
 }
 
-// changes returns the machine's state, and the tenants that have changed since the last call.
+// changes returns the latest ledger state and the tenants that have changed since the previous call.
 func (m *Meter) changes() (view View, changed []tenancy.ID, all bool) {
 	if m.config.Changes != nil {
 		return m.config.Changes()
@@ -115,7 +119,7 @@ func (m *Meter) changes() (view View, changed []tenancy.ID, all bool) {
 	return m.config.View(), m.ids(), false
 }
 
-// ids returns the tenants that are counted here.
+// ids returns the ids of all tenants that this node tracks.
 func (m *Meter) ids() []tenancy.ID {
 	ids := make([]tenancy.ID, 0, m.count)
 	m.tenants.Range(func(id, _ any) bool {
@@ -125,33 +129,33 @@ func (m *Meter) ids() []tenancy.ID {
 	return ids
 }
 
-// reshape starts a sweep over all tenants if something has changed that concerns them all. all means that any of them may
-// have changed.
-func (m *Meter) reshape(view View, all bool, now int64) {
-	old, next := m.shape, m.shapeOf(view)
+// syncGlobalState starts a sweep over all tenants if the state that affects all of them has changed, or if all says
+// that any tenant may have changed.
+func (m *Meter) syncGlobalState(view View, all bool, now int64) {
+	old, next := m.global, m.globalStateOf(view)
 	if next == old && !all {
 		return
 	}
 	if next.nodes < old.nodes {
-		m.restartLocal(now) // the others' parts have grown, by tokens that the lender had
+		m.restartLocal(now) // with fewer nodes, each gets more local tokens, which the leader held until now
 	}
-	if next.standby != old.standby || next.draining != old.draining || next.floored != old.floored || next.opened != old.opened {
-		signal(m.local.woken)
+	if next.standby != old.standby || next.draining != old.draining || next.hasMinShare != old.hasMinShare || next.opened != old.opened {
+		signal(m.local.wakeup)
 	}
-	m.shape = next
+	m.global = next
 	m.epoch.Add(1)
 	m.sweep = m.ids()
 	if !next.opened {
 		return
 	}
 	node, _ := view.Cluster().NodeByID(m.header.node)
-	if !old.opened { // from now on the machine opens no leases of earlier processes by itself
-		m.findPasts(view, node)
+	if !old.opened { // once this process is registered, no new quota leases appear for earlier ones
+		m.findUnsettled(view, node)
 	}
 	for id := range m.unsettled {
 		m.sweep = append(m.sweep, id)
 	}
-	if next.standby { // it may have been granted units of tenants that it does not count yet
+	if next.standby { // this node may have been granted quota for tenants that it does not track yet
 		view.Books(func(b *ledger.Book) bool {
 			if m.find(b.Tenant) == nil && m.holdsLease(b, node) {
 				m.sweep = append(m.sweep, b.Tenant)
@@ -161,33 +165,33 @@ func (m *Meter) reshape(view View, all bool, now int64) {
 	}
 }
 
-// visit follows a tenant that may have changed. One that is not counted here yet is added if this node has a lease of it,
-// or must settle what an earlier process spent.
+// visit syncs a tenant that may have changed. A tenant that this node does not track yet is added if the node holds a
+// quota lease for it, or must report an earlier process's usage for it.
 func (m *Meter) visit(id tenancy.ID, view View, now int64) *Tenant {
 	if t := m.find(id); t != nil {
-		m.follow(t, view, now)
+		m.syncTenant(t, view, now)
 		return t
 	}
 	m.counts.visits.Add(1)
-	delete(m.homeless, id)
+	delete(m.awaitingSlot, id)
 	node, _ := view.Cluster().NodeByID(m.header.node)
-	_, past := m.unsettled[id]
-	if _, living := view.Account(id); !living {
+	_, unsettled := m.unsettled[id]
+	if _, exists := view.Account(id); !exists {
 		delete(m.unsettled, id)
 		return nil
 	}
-	if !past && !m.holdsLease(view.Book(id), node) {
+	if !unsettled && !m.holdsLease(view.Book(id), node) {
 		return nil
 	}
 	t, err := m.add(id, view, now)
 	if err != nil {
-		m.homeless[id] = struct{}{}
+		m.awaitingSlot[id] = struct{}{}
 		return nil
 	}
 	return t
 }
 
-// holdsLease reports whether a book has an open lease of this process.
+// holdsLease reports whether this process has an open quota lease in a tenant's ledger record.
 func (m *Meter) holdsLease(book *ledger.Book, node ledger.Node) bool {
 	if book == nil {
 		return false
@@ -200,13 +204,13 @@ func (m *Meter) holdsLease(book *ledger.Book, node ledger.Node) bool {
 	return false
 }
 
-// current makes sure that a tenant has followed what concerns all tenants.
-func (t *Tenant) current() {
+// ensureSynced syncs the tenant now if it has missed a change that affects all tenants.
+func (t *Tenant) ensureSynced() {
 	if m := t.meter; t.epoch.Load() != m.epoch.Load() {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		if !m.closed && t.epoch.Load() != m.epoch.Load() {
-			m.follow(t, m.config.View(), m.now())
+			m.syncTenant(t, m.config.View(), m.now())
 		}
 	}
 }

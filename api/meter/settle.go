@@ -9,32 +9,32 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// findPasts notes the tenants about which earlier processes have left something to settle: in their files, or as open leases.
-// The caller holds mu.
-func (m *Meter) findPasts(view View, node ledger.Node) {
-	for _, p := range m.pasts {
+// findUnsettled collects the tenants for which earlier processes of this node have usage in their spending files or
+// open quota leases. The caller holds mu.
+func (m *Meter) findUnsettled(view View, node ledger.Node) {
+	for _, p := range m.oldFiles {
 		for id := range p.spent {
 			m.unsettled[id] = struct{}{}
 		}
 	}
 	view.Books(func(b *ledger.Book) bool {
-		if len(ledger.Past(b, node.Number, m.header.incarnation)) > 0 {
+		if len(ledger.UnsettledLeases(b, node.Number, m.header.incarnation)) > 0 {
 			m.unsettled[b.Tenant] = struct{}{}
 		}
 		return true
 	})
 }
 
-// pastEntries returns the entries about earlier processes that are still to be reported for a tenant: leases that the machine
-// shows as open, with the counts of their files, and everything else in the files.
-func (m *Meter) pastEntries(id tenancy.ID, book *ledger.Book, node ledger.Node) (entries []ledger.Entry) {
+// unsettledEntries returns the report entries that settle a tenant's usage by earlier processes of this node: their
+// open quota leases, with the counts from their spending files, and any other usage in those files.
+func (m *Meter) unsettledEntries(id tenancy.ID, book *ledger.Book, node ledger.Node) (entries []ledger.Entry) {
 	if m.settled {
 		return nil
 	}
 	if book != nil {
-		entries = ledger.Past(book, node.Number, m.header.incarnation)
+		entries = ledger.UnsettledLeases(book, node.Number, m.header.incarnation)
 	}
-	for _, p := range m.pasts {
+	for _, p := range m.oldFiles {
 		for i := range entries {
 			if e := &entries[i]; e.Incarnation == p.incarnation && p.trusted {
 				counts := p.counts(id, e.Period)
@@ -53,16 +53,17 @@ func (m *Meter) pastEntries(id tenancy.ID, book *ledger.Book, node ledger.Node) 
 	return entries
 }
 
-// removeSettledPasts removes the files of earlier processes once the machine shows that all of them are settled.
-func (m *Meter) removeSettledPasts() {
-	if m.settled || !m.shape.opened || len(m.unsettled) > 0 {
+// removeSettledFiles deletes the spending files of earlier processes once the state machine has recorded all their
+// usage.
+func (m *Meter) removeSettledFiles() {
+	if m.settled || !m.global.opened || len(m.unsettled) > 0 {
 		return
 	}
-	for _, p := range m.pasts {
+	for _, p := range m.oldFiles {
 		if err := os.Remove(p.path); err != nil && !errors.Is(err, os.ErrNotExist) {
 			m.config.Logger.Warn("removing a settled spending file failed", "file", p.path, "error", err)
 		}
 	}
-	m.pasts, m.settled = nil, true
-	signal(m.local.woken)
+	m.oldFiles, m.settled = nil, true
+	signal(m.local.wakeup)
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// onPlan returns tenants with the limits of a real plan.
+// onPlan returns count tenant accounts that have the limits of the named built-in plan.
 func onPlan(name string, count int) (accounts []*tenancy.Account) {
 	_, limits, err := tenancy.ResolveLimits(name, tenancy.Limits{})
 	if err != nil {
@@ -29,20 +29,20 @@ func onPlan(name string, count int) (accounts []*tenancy.Account) {
 
 var first = tenancy.IDFromNumber(1)
 
-// startedRig returns three nodes that have been running for a while.
+// startedRig returns a three-node test cluster that has been running long enough to use local tokens.
 func startedRig(t *testing.T, accounts ...*tenancy.Account) *rig {
 	r := newLendingRig(t, 3, accounts...)
 	time.Sleep(20 * time.Second)
 	return r
 }
 
-// useAll makes one write of every tenant, at the nodes in turn, and waits until everything is reported.
+// useAll sends one write for every tenant, spread over the nodes, and waits until all usage is reported.
 func (r *rig) useAll(accounts []*tenancy.Account) {
 	var clients sync.WaitGroup
 	for part := range slices.Chunk(accounts, max(1, len(accounts)/64)) {
 		clients.Go(func() {
 			for _, a := range part {
-				if err := r.nodes[a.ID.Number()%3].ask(a.ID, true); err != nil {
+				if err := r.nodes[a.ID.Number()%3].request(a.ID, true); err != nil {
 					r.t.Errorf("tenant %s: %v", a.ID, err)
 					return
 				}
@@ -53,25 +53,26 @@ func (r *rig) useAll(accounts []*tenancy.Account) {
 	time.Sleep(time.Minute)
 }
 
-// askAlone makes a write that must be admitted without any wait or call.
-func (r *rig) askAlone(n *node, id tenancy.ID, when string) {
+// mustAdmitLocally sends a write and fails the test unless the node admits it without waiting or calling the leader.
+func (r *rig) mustAdmitLocally(n *node, id tenancy.ID, when string) {
 	r.t.Helper()
 	began, borrowed := time.Now(), r.borrowed.Load()
-	if err := n.ask(id, true); err != nil || time.Since(began) != 0 || r.borrowed.Load() != borrowed {
+	if err := n.request(id, true); err != nil || time.Since(began) != 0 || r.borrowed.Load() != borrowed {
 		r.t.Fatalf("%s, tenant %s at %s: got error %v after %v and %d calls to the lender, want none", when, id, n.id, err, time.Since(began), r.borrowed.Load()-borrowed)
 	}
 }
 
-// TestStandby_AQuietTenantWaitsForNobody: it has used one node, once. Whatever has happened since, any node admits it at once.
-func TestStandby_AQuietTenantWaitsForNobody(t *testing.T) {
+// A tenant has sent one request to one node. Whatever event follows, every node must admit its next request
+// immediately.
+func TestStandby_QuietTenantIsAdmittedLocally(t *testing.T) {
 	events := map[string]func(*rig){
 		"nothing":      func(*rig) {},
 		"a new leader": election(1500 * time.Millisecond),
-		"a restart":    func(r *rig) { r.dies(false) },
+		"a restart":    func(r *rig) { r.crashAndRestart(false) },
 		"a new month":  func(r *rig) { r.change(func(s *state) { s.timeMs = ledger.PeriodOf(testTimeMs).EndsAtMs() + 1 }) },
 		"a new plan":   func(r *rig) { r.change(func(s *state) { s.accounts = onPlan("pro", len(s.accounts)) }) },
 		"a busy minute": func(r *rig) {
-			r.steadily(plan{10, 20}, patterns[2], time.Minute)
+			r.sendSteadily(plan{10, 20}, patterns[2], time.Minute)
 		},
 	}
 	for name, happen := range events {
@@ -85,7 +86,7 @@ func TestStandby_AQuietTenantWaitsForNobody(t *testing.T) {
 				time.Sleep(10 * time.Minute)
 				for _, a := range accounts {
 					for _, n := range r.nodes {
-						r.askAlone(n, a.ID, "after "+name)
+						r.mustAdmitLocally(n, a.ID, "after "+name)
 					}
 				}
 			})
@@ -103,13 +104,14 @@ func TestStandby_OutlastsAnElection(t *testing.T) {
 		elected.Go(func() { election(3 * time.Second)(r) })
 		for i := range 30 {
 			time.Sleep(500 * time.Millisecond)
-			r.askAlone(r.nodes[i%3], first, fmt.Sprint("request ", i))
+			r.mustAdmitLocally(r.nodes[i%3], first, fmt.Sprint("request ", i))
 		}
 		elected.Wait()
 	})
 }
 
-// TestStandby_IsToppedUpInTheBackground: the tenant spends several times what a node keeps.
+// The tenant spends several times a node's standby units. The node must request more in the background, so that no
+// request waits.
 func TestStandby_IsToppedUpInTheBackground(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		accounts := onPlan("free", 1)
@@ -117,7 +119,7 @@ func TestStandby_IsToppedUpInTheBackground(t *testing.T) {
 		defer r.close()
 		r.useAll(accounts)
 		for i := range 600 {
-			r.askAlone(r.nodes[1], first, fmt.Sprint("request ", i))
+			r.mustAdmitLocally(r.nodes[1], first, fmt.Sprint("request ", i))
 			time.Sleep(time.Second)
 		}
 	})
@@ -129,7 +131,7 @@ func TestStandby_IsAHundredthOfWhatIsLeft(t *testing.T) {
 		defer r.close()
 		for _, spend := range []int{1, 50_000, 45_000, 4_000} {
 			for range spend {
-				if err := r.nodes[1].ask(first, false); err != nil {
+				if err := r.nodes[1].request(first, false); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -143,7 +145,7 @@ func TestStandby_IsAHundredthOfWhatIsLeft(t *testing.T) {
 	})
 }
 
-// TestStandby_TheLastUnitIsUsableAnywhere: no request is refused before the limit is reached, wherever the units are.
+// No request may be rejected before the monthly limit is reached, whichever nodes hold the remaining units.
 func TestStandby_TheLastUnitIsUsableAnywhere(t *testing.T) {
 	const requests, writes = 3000, 1000
 	for _, clients := range []int{1, 7, 48} {
@@ -176,14 +178,14 @@ func TestStandby_TheLastUnitIsUsableAnywhere(t *testing.T) {
 	}
 }
 
-// exhaust sends requests until one is refused, which must be because the period is used up.
+// exhaust sends requests until one is rejected, and checks that the reason is an exhausted monthly quota.
 func (r *rig) exhaust(anyNode, write bool, admitted *atomic.Uint64) {
 	for {
 		n := r.nodes[2]
 		if anyNode {
 			n = r.nodes[rand.IntN(3)]
 		}
-		err := n.ask(first, write)
+		err := n.request(first, write)
 		if err != nil {
 			if _, exhausted := errors.AsType[*ExhaustedError](err); !exhausted {
 				r.t.Errorf("after %d requests: %v", admitted.Load(), err)
@@ -195,7 +197,8 @@ func (r *rig) exhaust(anyNode, write bool, admitted *atomic.Uint64) {
 	}
 }
 
-// TestStandby_ADeadNodeStrandsLittle, and its next process returns it: even one that had never seen the tenant.
+// A crashed node makes at most 1% of the quota unusable, and returns it after its restart, even if it never served the
+// tenant.
 func TestStandby_ADeadNodeStrandsLittle(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const limit = 10_000
@@ -203,9 +206,9 @@ func TestStandby_ADeadNodeStrandsLittle(t *testing.T) {
 		defer r.close()
 		dead := r.nodes[2]
 		dead.set(&dead.dead, true)
-		dead.kill() // the leader does not know it yet
+		dead.kill() // the leader has not noticed the crash yet
 		spend := func() (admitted uint64) {
-			for r.nodes[1].ask(first, false) == nil {
+			for r.nodes[1].request(first, false) == nil {
 				admitted++
 			}
 			return admitted
@@ -216,7 +219,7 @@ func TestStandby_ADeadNodeStrandsLittle(t *testing.T) {
 		}
 		began := time.Now()
 		for range 2 {
-			if err := r.nodes[1].ask(first, false); !errors.Is(err, ErrDry) || time.Since(began) > patience {
+			if err := r.nodes[1].request(first, false); !errors.Is(err, ErrNoUnits) || time.Since(began) > shortWait {
 				t.Errorf("after %v: got %v, want two more requests refused, and at most one of them after waiting", time.Since(began), err)
 			}
 		}
@@ -242,7 +245,7 @@ func TestStandby_ADrainedNodeKeepsNothing(t *testing.T) {
 		n.set(&n.draining, true)
 		time.Sleep(3 * time.Second)
 		for _, a := range accounts {
-			if err := r.nodes[0].ask(a.ID, true); err != nil {
+			if err := r.nodes[0].request(a.ID, true); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -256,7 +259,7 @@ func TestStandby_ADrainedNodeKeepsNothing(t *testing.T) {
 	})
 }
 
-// work is what the nodes and the leader have done so far.
+// work counts the operations that the nodes and the leader have performed so far.
 type work struct{ visits, reports, ticks, tickBytes, borrowed uint64 }
 
 func (r *rig) work() (w work) {
@@ -273,7 +276,8 @@ func (w work) since(before work) work {
 	return work{w.visits - before.visits, w.reports - before.reports, w.ticks - before.ticks, w.tickBytes - before.tickBytes, w.borrowed - before.borrowed}
 }
 
-// TestRound_CostsNothingForIdleTenants counts the work of an idle minute, and of one in which ten tenants are used.
+// Idle tenants must add no background work. The test counts the work in an idle minute, and in a minute with ten active
+// tenants.
 func TestRound_CostsNothingForIdleTenants(t *testing.T) {
 	for name, start := range map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"standby": newLendingRig, "level 7": newLevel7Rig} {
 		measure := func(tenants int) (idle, busy work) {
@@ -287,7 +291,7 @@ func TestRound_CostsNothingForIdleTenants(t *testing.T) {
 				time.Sleep(time.Minute)
 				idle, before = r.work().since(before), r.work()
 				for i := range 600 {
-					if err := r.nodes[i%3].ask(accounts[i%10].ID, true); err != nil {
+					if err := r.nodes[i%3].request(accounts[i%10].ID, true); err != nil {
 						t.Fatal(err)
 					}
 					time.Sleep(100 * time.Millisecond)
@@ -309,17 +313,18 @@ func TestRound_CostsNothingForIdleTenants(t *testing.T) {
 	}
 }
 
-// TestReports_OfManyTenantsAreSpread: the log gets fewer entries than there are requests, and everything soon after the last.
+// With many active tenants, the log must record fewer usage updates than there are requests, and all usage soon after
+// the last request.
 func TestReports_OfManyTenantsAreSpread(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const seconds = 8
-		accounts := onPlan("unlimited", 8*leastPerSecond)
+		accounts := onPlan("unlimited", 8*minReportedPerSecond)
 		r := newLendingRig(t, 1, accounts...)
 		defer r.close()
 		time.Sleep(5 * time.Second)
 		for range seconds {
 			for _, a := range accounts {
-				r.askAlone(r.nodes[0], a.ID, "under load")
+				r.mustAdmitLocally(r.nodes[0], a.ID, "under load")
 			}
 			time.Sleep(time.Second)
 		}

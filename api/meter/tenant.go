@@ -8,105 +8,116 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// Tenant is one tenant's meter on this node, as the hot path uses it. It is safe for concurrent use.
+// Tenant meters the requests of one tenant on this node. It is safe for concurrent use.
 type Tenant struct {
-	// What a quiet tenant's request uses comes first, in two cache lines: it finds none of them in the cache.
+	// The fields that a low-traffic tenant's request needs come first and fill two cache lines, because such a request
+	// usually finds none of them in the CPU cache.
 	meter *Meter
-	// epoch is that of the meter when the tenant last followed the machine.
-	epoch atomic.Uint64
-	pace  atomic.Pointer[pace]
-	month atomic.Pointer[month]
-	terms atomic.Pointer[Terms] // nil if there is no limit
-	// limited is a set of limitsRequests and limitsWrites.
+	// epoch is the value of Meter.epoch when the tenant was last synced with the state machine.
+	epoch   atomic.Uint64
+	limiter atomic.Pointer[limiter]
+	month   atomic.Pointer[month]
+	terms   atomic.Pointer[Terms] // nil if the tenant has no limit
+	// limited says which monthly limits the tenant has, as a bit set of limitsRequests and limitsWrites.
 	limited atomic.Uint32
-	// touched means that the tenant is among the regular ones that are due.
-	touched atomic.Bool
-	// lastNs is when the last request arrived, by the meter's clock; only kept if there is a limit.
+	// dirty means that the tenant is queued for a regular usage report.
+	dirty atomic.Bool
+	// lastNs is when the tenant's last request arrived, on the meter's clock. It is maintained only for tenants that
+	// have a limit.
 	lastNs atomic.Int64
-	// debt is a word of the whole bucket, from which only what this node admitted without telling the lender is taken.
+	// debt tracks the requests that this node has admitted and not yet told the leader about. It is a ledger.Bucket
+	// with the tenant's full rate, charged only for those requests.
 	debt atomic.Int64
-	// lenderBucket is the level of the tenant's whole bucket in the lender's last answer, as a word under pace.known.
+	// lenderBucket is the tenant's cluster-wide token bucket as of the leader's last answer, stored as a ledger.Bucket
+	// for rateLimit.wholeAllowance.
 	lenderBucket atomic.Int64
-	// elsewhere* is what other nodes and processes have used of the period, according to the machine.
+	// elsewhereRequests and elsewhereWrites are the period's usage on other nodes and in earlier processes, according
+	// to the state machine.
 	elsewhereRequests, elsewhereWrites atomic.Uint64
-	// billed means that a hub bills the tenant.
+	// billed means that HiveHub bills the tenant.
 	billed bool
 	tokens ledger.LocalTokens
 
 	id      tenancy.ID
 	advance advance
-	// asking means that the tenant is among the urgent ones that are due, prompt that it need not wait for the usual gap.
-	asking, prompt atomic.Bool
-	// arrived counts requests that found no local token, starved those that the rate refused, dry* those that asked for units.
+	// urgent means that the tenant is queued for an immediate usage report. expedite means that the report may follow
+	// the previous one after the shorter of the two minimum gaps.
+	urgent, expedite atomic.Bool
+	// arrived counts the requests that found no local token, and starved those for which the node's part of the rate
+	// was too small. requestAsks and writeAsks count how often the node needed more monthly quota.
 	arrived, starved       atomic.Uint64
-	dryRequests, dryWrites atomic.Uint64
-	// figuresBucket is the bucket of figuresRate.
-	figuresBucket atomic.Int64
-	// askedAgainNs is when mayAskAgain last returned true.
+	requestAsks, writeAsks atomic.Uint64
+	// usageQueryBucket is the token bucket for requests in which the tenant reads its own usage.
+	usageQueryBucket atomic.Int64
+	// askedAgainNs is when a request last asked the leader for quota although none seemed to be left.
 	askedAgainNs atomic.Int64
-	// futileNs is until when waiting for other nodes' units is not expected to help.
-	futileNs atomic.Int64
-	// emptyNs is until when the lender's bucket admits nothing.
+	// recallBackoffNs is the time until which requests do not wait for a recall of other nodes' quota, because such a
+	// wait has recently timed out.
+	recallBackoffNs atomic.Int64
+	// emptyNs is the time until which the leader's token pool for this tenant is known to be empty.
 	emptyNs atomic.Int64
 
-	waits waits
-	queue queue
-	// control belongs to the control path; guarded by Meter.mu.
+	waiters waiters
+	queue   borrowQueue
+	// control is the tenant's state on the control path. Meter.mu guards it.
 	control control
 }
 
-// Bits of Tenant.limited.
+// The bits of Tenant.limited, which say whether the tenant has a monthly limit on requests and on writes.
 const (
 	limitsRequests uint32 = 1 << iota
 	limitsWrites
 )
 
-// rate is a tenant's rate limit, as the hot path needs it. It is immutable.
-type rate struct {
+// rateLimit is a tenant's rate limit in the precomputed form that the hot path needs. It is immutable.
+type rateLimit struct {
 	limited bool
-	local   ledger.Local
-	// whole is the tenant's bucket. A request grows back in it in intervalNs; known describes it, to compute a Standing.
-	intervalNs int64
-	whole      ledger.Rate
-	known      ledger.Allowance
+	local   ledger.LocalSize
+	// whole is the tenant's cluster-wide rate limit, and intervalNs the time in which it refills one token.
+	// wholeAllowance is the same limit as an Allowance, for computing a QuotaStatus.
+	intervalNs     int64
+	whole          ledger.Rate
+	wholeAllowance ledger.Allowance
 }
 
-// pace is an allowance and the word of its bucket.
-type pace struct {
-	*rate
+// limiter enforces this node's part of a tenant's rate limit. It pairs an immutable allowance with its token bucket.
+type limiter struct {
+	*rateLimit
 	allowance ledger.Allowance
-	word      atomic.Int64
-	// mayGrow means that a refused request may wait, because the rate is more than this node's floor and the node has no
-	// share.
+	bucket    atomic.Int64
+	// mayGrow means that the node has only its minimum share and could be assigned more, so a request that finds no
+	// token may wait.
 	mayGrow bool
-	// rested is the end of the suspension after which the word started empty.
-	rested int64
+	// resumedAt is when the node's last consent to lending expired, at which time the bucket restarted empty.
+	resumedAt int64
 }
 
-// month is what is spent in one period: a slot of the file, and the granted units that are left.
+// month is a tenant's hot-path state for one billing period: its usage counters in the spending file, and its balance
+// of granted quota.
 type month struct {
 	period   ledger.Period
-	endsAtMs int64 // the period's end in Unix milliseconds, kept here because every answer contains it
-	// users is the number of goroutines that are about to count. The slot is closed when it is zero.
-	users atomic.Int64
-	rooms atomic.Uint64
-	// low is the rooms at which more units are requested in the background; for each kind, ledger.MaxRoom for never.
-	low  atomic.Uint64
-	slot *slot
+	endsAtMs int64 // end of the period in Unix milliseconds; cached because every response includes it
+	// users is the number of goroutines that are using the counters. The slot can be closed only when it is zero.
+	users   atomic.Int64
+	balance atomic.Uint64
+	// lowWater is the balance at which the node asks for more quota in the background. ledger.MaxBalance disables that
+	// for a kind of unit.
+	lowWater atomic.Uint64
+	slot     *slot
 }
 
 func newMonth(period ledger.Period, s *slot) *month {
 	m := &month{period: period, endsAtMs: period.EndsAtMs(), slot: s}
-	m.low.Store(uint64(ledger.RoomsOf(never)))
+	m.lowWater.Store(uint64(ledger.BalanceOf(noLowWater)))
 	return m
 }
 
-// enter returns the current month, which stays open until leave.
+// enter returns the current period's counters and keeps them from being closed until the caller calls leave.
 func (t *Tenant) enter() *month {
 	for {
 		m := t.month.Load()
 		m.users.Add(1)
-		if t.month.Load() == m { // otherwise it was replaced, and awaitUsers may have read users already
+		if t.month.Load() == m { // otherwise the month was replaced, and awaitUsers may have missed the increment
 			return m
 		}
 		m.users.Add(-1)
@@ -115,89 +126,89 @@ func (t *Tenant) enter() *month {
 
 func (m *month) leave() { m.users.Add(-1) }
 
-// awaitUsers waits for the goroutines that are about to count. Each takes a few instructions.
+// awaitUsers spins until no goroutine is using the month's counters. Each use lasts only a few instructions.
 func (m *month) awaitUsers() {
 	for m.users.Load() != 0 {
 		runtime.Gosched()
 	}
 }
 
-// take takes one request from this node's part of the rate.
-func (t *Tenant) take(now int64) (ledger.Verdict, *pace) {
+// takeShare takes one token from this node's own part of the tenant's rate limit.
+func (t *Tenant) takeShare(now int64) (ledger.Verdict, *limiter) {
 	for {
-		p := t.pace.Load()
-		if rested := t.meter.restsNs.Load(); p.limited && p.rested != rested {
-			if now < rested {
+		p := t.limiter.Load()
+		if consentEnds := t.meter.consentEndsNs.Load(); p.limited && p.resumedAt != consentEnds {
+			if now < consentEnds {
 				return ledger.RateExceeded, p
 			}
-			t.meter.restoreFloor(t, p, rested)
+			t.meter.resumeMinShare(t, p, consentEnds)
 			continue
 		}
-		word := p.word.Load()
-		next, verdict := p.allowance.Admit(ledger.Bucket(word), now)
+		bucket := p.bucket.Load()
+		next, verdict := p.allowance.Admit(ledger.Bucket(bucket), now)
 		switch verdict {
 		case ledger.Admitted:
-			if !p.limited || int64(next) == word || p.word.CompareAndSwap(word, int64(next)) {
+			if !p.limited || int64(next) == bucket || p.bucket.CompareAndSwap(bucket, int64(next)) {
 				return verdict, p
 			}
 		case ledger.BucketReplaced:
-			runtime.Gosched() // the new one is about to be stored
-		case ledger.LeaseOver:
-			t.meter.lapse(t, p)
+			runtime.Gosched() // the new limiter is about to be published
+		case ledger.LeaseExpired:
+			t.meter.expireShare(t, p)
 		default:
 			return verdict, p
 		}
 	}
 }
 
-// spend takes a request's units from what this node holds, and counts them.
+// spend takes a request's units from this node's quota balance and counts the request in the spending file.
 func (t *Tenant) spend(write bool, now int64) ledger.Verdict {
-	t.meter.due.charged.Add(1)
+	t.meter.queue.charged.Add(1)
 	m := t.enter()
 	defer m.leave()
 	limited := t.limited.Load()
 	if limited == 0 {
 		first := t.billed && m.slot.requests.Load() == 0
 		m.slot.count(write, ledger.Units{})
-		if t.touch(); first { // only an open lease keeps the book of a deleted tenant until it is billed
-			t.meter.ask(t)
+		if t.markDirty(); first { // report early: a deleted tenant's book is kept for billing only if it has an open lease
+			t.meter.reportNow(t)
 		}
 		return ledger.Admitted
 	}
-	terms := ledger.Meter{Requests: limited&limitsRequests != 0, Writes: limited&limitsWrites != 0, EndsNs: t.meter.spendsUntil()}
+	check := ledger.QuotaCheck{Requests: limited&limitsRequests != 0, Writes: limited&limitsWrites != 0, EndsNs: t.meter.spendsUntil()}
 	for {
-		rooms := m.rooms.Load()
-		next, drawn, verdict := terms.Spend(ledger.Rooms(rooms), write, now)
+		balance := m.balance.Load()
+		next, drawn, verdict := check.Spend(ledger.Balance(balance), write, now)
 		switch {
 		case verdict != ledger.Admitted:
 			return verdict
-		case uint64(next) == rooms || m.rooms.CompareAndSwap(rooms, uint64(next)):
+		case uint64(next) == balance || m.balance.CompareAndSwap(balance, uint64(next)):
 			m.slot.count(write, drawn)
-			t.touch()
-			t.topUp(next.Units(), ledger.Rooms(m.low.Load()).Units(), drawn)
+			t.markDirty()
+			t.topUp(next.Units(), ledger.Balance(m.lowWater.Load()).Units(), drawn)
 			return verdict
 		}
 	}
 }
 
-// Done holds what is known of a request only after it ran.
-type Done struct {
+// RequestCost is the usage of a request that is known only after it has run.
+type RequestCost struct {
 	RowsOut, BytesIn, BytesOut uint64
-	// ComputeUs is the computing time in microseconds.
+	// ComputeUs is the time spent executing the request, in microseconds.
 	ComputeUs uint64
 }
 
-// Count adds a finished request to the current period.
-func (t *Tenant) Count(d Done) {
+// Count adds the rows, bytes and compute time of a finished request to the tenant's usage in the current period.
+func (t *Tenant) Count(d RequestCost) {
 	m := t.enter()
 	defer m.leave()
 	for _, one := range [...]struct {
-		word *atomic.Uint64
-		more uint64
+		counter *atomic.Uint64
+		more    uint64
 	}{{&m.slot.rowsOut, d.RowsOut}, {&m.slot.bytesIn, d.BytesIn}, {&m.slot.bytesOut, d.BytesOut}, {&m.slot.computeUs, d.ComputeUs}} {
 		if one.more != 0 {
-			one.word.Add(one.more)
+			one.counter.Add(one.more)
 		}
 	}
-	t.touch()
+	t.markDirty()
 }

@@ -7,31 +7,34 @@ import (
 	"time"
 )
 
-// A request that this node holds nothing for waits for the leader. That says nothing about its tenant's limits, so the
-// further away those are, the more requests may wait, and the longer. Others are refused at once, so that one tenant cannot
-// occupy all request slots.
+// A request for which this node has no token or quota waits for the leader. This does not mean that the tenant is near
+// its limits, so the more headroom the tenant has, the more of its requests may wait, and the longer. Further requests
+// are rejected immediately, so that one tenant cannot occupy all of the node's request slots.
 const (
-	// fewWaiting requests of any tenant may wait on this node; maxWaiting are as many as may run and queue here.
-	fewWaiting, maxWaiting = 64, 512
-	// patience is how long they wait. longPatience outlasts an election, and the consent that the old leader had.
-	patience, longPatience = time.Second, 3 * time.Second
+	// At least minWaiting requests of a tenant may wait on this node, and at most maxWaiting, which is the number of
+	// requests that the node can run and queue.
+	minWaiting, maxWaiting = 64, 512
+	// shortWait and longWait are the timeouts of a request that waits for the leader. longWait outlasts an election and
+	// the expiry of the nodes' consent to the old leader.
+	shortWait, longWait = time.Second, 3 * time.Second
 )
 
-// headroom is how many requests a tenant's limit would admit at once: its burst, or what is left of its period.
+// headroom is the number of requests that a tenant's limit could admit right now: its burst, or its remaining monthly
+// quota.
 type headroom uint64
 
-func (h headroom) waiting() int64 { return int64(min(max(h, fewWaiting), maxWaiting)) }
+func (h headroom) maxWaiters() int64 { return int64(min(max(h, minWaiting), maxWaiting)) }
 
-func (h headroom) patience() time.Duration {
-	if h > fewWaiting {
-		return longPatience
+func (h headroom) timeout() time.Duration {
+	if h > minWaiting {
+		return longWait
 	}
-	return patience
+	return shortWait
 }
 
-// unitsLeft returns the headroom of the period, as far as this node knows.
+// unitsLeft returns the tenant's remaining monthly quota, as far as this node knows.
 func (t *Tenant) unitsLeft(write bool) headroom {
-	s, left := t.Standing(), uint64(math.MaxUint64)
+	s, left := t.QuotaStatus(), uint64(math.MaxUint64)
 	if s.Terms == nil {
 		return headroom(left)
 	}
@@ -44,26 +47,27 @@ func (t *Tenant) unitsLeft(write bool) headroom {
 	return headroom(left)
 }
 
-// waits lets requests wait until a tenant holds more.
-type waits struct {
+// waiters counts a tenant's requests that are waiting for tokens or quota, and wakes them when the node gets more.
+type waiters struct {
 	count   atomic.Int64
 	mu      sync.Mutex
-	changed chan struct{} // guarded by mu; closed by the next change; nil while nobody waits
+	changed chan struct{} // closed by the next wake; nil while no request waits; guarded by mu
 }
 
-// enter returns false if too many requests are waiting; otherwise leave must follow.
-func (w *waits) enter(room headroom) bool {
-	if w.count.Add(1) > room.waiting() {
+// enter registers a waiting request, or returns false if too many are waiting already. If it returns true, the caller
+// must call leave.
+func (w *waiters) enter(capacity headroom) bool {
+	if w.count.Add(1) > capacity.maxWaiters() {
 		w.count.Add(-1)
 		return false
 	}
 	return true
 }
 
-func (w *waits) leave() { w.count.Add(-1) }
+func (w *waiters) leave() { w.count.Add(-1) }
 
-// next returns a channel that the next change closes.
-func (w *waits) next() <-chan struct{} {
+// next returns a channel that is closed by the next call of wake.
+func (w *waiters) next() <-chan struct{} {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.changed == nil {
@@ -72,8 +76,8 @@ func (w *waits) next() <-chan struct{} {
 	return w.changed
 }
 
-// wake wakes the waiting requests.
-func (w *waits) wake() {
+// wake wakes all waiting requests, so that they check again for tokens or quota.
+func (w *waiters) wake() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.changed != nil {

@@ -180,8 +180,8 @@ func explainTyped(err error) *Error {
 		return explainExhausted(used)
 	case errors.Is(err, meter.ErrRate):
 		return &Error{Code: RateLimitExceeded, Detail: Sentence(meter.ErrRate.Error()), Quota: meter.QuotaRate}
-	case errors.Is(err, meter.ErrDry):
-		return &Error{Code: RateLimitExceeded, Detail: Sentence(meter.ErrDry.Error()), Quota: meter.QuotaRequests}
+	case errors.Is(err, meter.ErrNoUnits):
+		return &Error{Code: RateLimitExceeded, Detail: Sentence(meter.ErrNoUnits.Error()), Quota: meter.QuotaRequests}
 	case errors.Is(err, meter.ErrFull):
 		return New(Overloaded, "meter: %s", meter.ErrFull.Error())
 	case errors.As(err, &quota):

@@ -26,7 +26,7 @@ func TestExplain_CodesOfRareErrors(t *testing.T) {
 	}{
 		{running.ErrFull, Overloaded}, {running.ErrMemory, Overloaded}, {meter.ErrFull, Overloaded}, {fsm.ErrMemoryFull, Overloaded},
 		{fsm.ErrIdempotencyFull, Overloaded}, {graph.ErrBuilding, Overloaded}, {lane.ErrReserved, Overloaded}, {lane.ErrQueueFull, Overloaded},
-		{tx.ErrTooMany, Overloaded}, {tx.ErrBusy, Overloaded}, {meter.ErrDry, RateLimitExceeded}, {meter.ErrRate, RateLimitExceeded},
+		{tx.ErrTooMany, Overloaded}, {tx.ErrBusy, Overloaded}, {meter.ErrNoUnits, RateLimitExceeded}, {meter.ErrRate, RateLimitExceeded},
 		{&fsm.IndexError{}, DatabaseUnavailable}, {&fsm.TooBigError{}, DatabaseUnavailable}, {&fsm.TooBigError{Growth: true}, Overloaded},
 		{&graph.LimitError{}, QueryLimitExceeded}, {&tx.LimitError{}, QueryLimitExceeded}, {context.Canceled, QueryLimitExceeded},
 		{context.DeadlineExceeded, QueryLimitExceeded}, {lane.ErrExpired, QueryLimitExceeded}, {&cypher.LimitError{Limit: "memory", Value: 1}, QueryLimitExceeded},

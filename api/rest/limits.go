@@ -24,7 +24,7 @@ const (
 
 // checkRate counts the request against the tenant's rate and sets the rate limit headers, which docs/HTTP.md describes.
 func (c *call) checkRate(request *lifecycle.Request, r route) error {
-	standing, err := meter.Standing{}, error(nil)
+	standing, err := meter.QuotaStatus{}, error(nil)
 	if r.ownUsage {
 		standing, err = request.RateUsageQuery(c.context)
 	} else {
@@ -43,7 +43,7 @@ type quota struct {
 }
 
 // appendQuotas appends the limits that a tenant has, the rate first. standing.Terms must not be nil.
-func appendQuotas(quotas []quota, standing meter.Standing, nowMs int64) []quota {
+func appendQuotas(quotas []quota, standing meter.QuotaStatus, nowMs int64) []quota {
 	if standing.Rated {
 		window := uint64(1)
 		if standing.PerSecond > 0 {
@@ -64,7 +64,7 @@ func appendQuotas(quotas []quota, standing meter.Standing, nowMs int64) []quota 
 
 // setRateHeaders sets the headers of a tenant that has at least one limit. The X- headers show the first one, which is
 // the rate if there is one, since it is the first to be exceeded.
-func setRateHeaders(header http.Header, standing meter.Standing, nowMs int64) {
+func setRateHeaders(header http.Header, standing meter.QuotaStatus, nowMs int64) {
 	quotas := appendQuotas(make([]quota, 0, 3), standing, nowMs)
 	policy, state := make([]byte, 0, 128), make([]byte, 0, 128)
 	for _, q := range quotas {

@@ -243,7 +243,7 @@ func TestLimits_NoHeadersWithoutLimits(t *testing.T) {
 
 func TestRateHeaders_ShowEachLimit(t *testing.T) {
 	const nowMs, minute = 1_700_000_000_000, 60_000
-	standing := meter.Standing{Level: 150, FullInNs: 499_000_000, UsedRequests: 4990, UsedWrites: 9, EndsAtMs: nowMs + minute}
+	standing := meter.QuotaStatus{Level: 150, FullInNs: 499_000_000, UsedRequests: 4990, UsedWrites: 9, EndsAtMs: nowMs + minute}
 	rated := meter.Terms{Rated: true, Burst: 200, PerSecond: 100, Requests: tenancy.LimitOf(5000), Writes: tenancy.LimitOf(7)}
 	monthly := meter.Terms{Requests: tenancy.NoLimit(), Writes: tenancy.LimitOf(10)}
 	for want, terms := range map[string]meter.Terms{

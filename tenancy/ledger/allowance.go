@@ -4,56 +4,60 @@ import (
 	"math"
 )
 
-// Verdict is the result of a check.
+// Verdict is the outcome of checking a request against a tenant's rate limit or monthly quota.
 type Verdict uint8
 
-// The verdicts.
+// The possible outcomes of a rate or quota check.
 const (
-	// Admitted allows the request.
+	// Admitted means that the request may run.
 	Admitted Verdict = iota
-	// RateExceeded means that the node's part of the rate is used up: answer 429, or wait briefly for a larger part.
+	// RateExceeded means that this node has used up its part of the tenant's rate limit. The caller answers 429, or
+	// waits briefly for the leader to assign a larger part.
 	RateExceeded
-	// LeaseOver means that the lease has ended. The control path must replace the allowance ([Allowance.Lapse]) or ask for
-	// more; then check the request again.
-	LeaseOver
-	// BucketReplaced means that the bucket's allowance was replaced: load the new one.
+	// LeaseExpired means that the node's lease has expired. The caller must replace the allowance ([Allowance.Expire])
+	// or have the lease renewed, and then check the request again.
+	LeaseExpired
+	// BucketReplaced means that the token bucket was replaced concurrently. The caller must load the new one and retry.
 	BucketReplaced
-	// RequestsDry and WritesDry mean that the node has no units of the period left. It asks for more at once, and the
-	// request may wait a moment for the answer.
-	RequestsDry
-	WritesDry
+	// NoRequestUnits and NoWriteUnits mean that the node has spent all the monthly quota of that kind that it was
+	// granted. The node asks the leader for more immediately, and the request may wait briefly for the answer.
+	NoRequestUnits
+	NoWriteUnits
 )
 
-// Allowance is a node's part of a tenant's rate. It is immutable and shared by all requests until it is replaced. Each has a
-// Bucket of its own.
+// Allowance is the part of a tenant's rate limit that one node may use without asking the leader. It is immutable and
+// shared by all of the tenant's requests until it is replaced. Each allowance has its own [Bucket].
 type Allowance struct {
-	pace  Pace
-	floor Pace
-	// ends is when the lease ends, on the node's monotonic clock in nanoseconds; forever if there is no lease.
+	pace    Pace
+	minPace Pace
+	// ends is when the node's lease expires, in nanoseconds of its monotonic clock, or forever if the allowance needs
+	// no lease.
 	ends      int64
 	unlimited bool
 }
 
-// forever is the end of something that does not end.
+// forever is the expiry time of something that never expires.
 const forever = int64(math.MaxInt64)
 
 // Unlimited returns the allowance of a tenant without a rate limit.
 func Unlimited() Allowance { return Allowance{unlimited: true, ends: forever} }
 
-// AllowanceOf returns the allowance of a node that has floor and share until ends, and only floor afterwards. Without a
-// share it does not end.
-func AllowanceOf(floor, share Rate, ends int64) Allowance {
+// AllowanceOf returns an allowance of minShare plus share until the time ends, and of minShare alone afterwards. If
+// share is zero, the allowance never expires.
+func AllowanceOf(minShare, share Rate, ends int64) Allowance {
 	if share == (Rate{}) {
-		return Allowance{pace: PaceOf(floor), floor: PaceOf(floor), ends: forever}
+		return Allowance{pace: PaceOf(minShare), minPace: PaceOf(minShare), ends: forever}
 	}
-	return Allowance{pace: PaceOf(floor.plus(share)), floor: PaceOf(floor), ends: ends}
+	return Allowance{pace: PaceOf(minShare.plus(share)), minPace: PaceOf(minShare), ends: ends}
 }
 
-// Shared reports whether the allowance includes a share. The machine may still show a share that the node has given up.
+// Shared reports whether the allowance includes a share on top of the node's minimum share. It can be false while the
+// state machine still lists a share that the node has already released.
 func (a Allowance) Shared() bool { return a.ends != forever }
 
-// Admit checks a request. It returns the bucket's next value, to be swapped in for b, and the verdict. If the swap fails,
-// load the bucket and check again. It uses no clock or lock and does not allocate.
+// Admit checks one request against the token bucket b and returns the bucket's next value and the verdict. The caller
+// stores that value with compare-and-swap, and reloads and retries if the swap fails. Admit reads no clock, takes no
+// lock and does not allocate.
 func (a Allowance) Admit(b Bucket, now int64) (Bucket, Verdict) {
 	switch {
 	case a.unlimited:
@@ -61,7 +65,7 @@ func (a Allowance) Admit(b Bucket, now int64) (Bucket, Verdict) {
 	case b == BucketClosed:
 		return b, BucketReplaced
 	case now >= a.ends:
-		return b, LeaseOver
+		return b, LeaseExpired
 	}
 	next, ok := a.pace.Admit(b, now)
 	if !ok {
@@ -70,7 +74,7 @@ func (a Allowance) Admit(b Bucket, now int64) (Bucket, Verdict) {
 	return next, Admitted
 }
 
-// Wait returns how long, in nanoseconds, until the bucket admits a request.
+// Wait returns the nanoseconds until the token bucket can admit a request.
 func (a Allowance) Wait(b Bucket, now int64) int64 {
 	if a.unlimited {
 		return 0
@@ -78,7 +82,8 @@ func (a Allowance) Wait(b Bucket, now int64) int64 {
 	return a.pace.Wait(b, now)
 }
 
-// Level returns how many requests the bucket admits now, and in how many nanoseconds it is full; zeros if there is no limit.
+// Level returns the number of tokens in the bucket and the nanoseconds until it is full. Both are 0 if the tenant has
+// no rate limit.
 func (a Allowance) Level(b Bucket, now int64) (requests uint64, fullIn int64) {
 	if a.unlimited || b == BucketClosed {
 		return 0, 0
@@ -86,16 +91,17 @@ func (a Allowance) Level(b Bucket, now int64) (requests uint64, fullIn int64) {
 	return a.pace.level(b, now) / Micro, max(0, int64(b)-now)
 }
 
-// Start returns the bucket for a tenant's first allowance in this process. It was empty when the node got this floor
-// ([Clock.FloorSince]), since an earlier process may have used everything before, and has filled since.
-func (a Allowance) Start(floorSince, now int64) Bucket {
+// Start returns the initial token bucket of a tenant in this process. An earlier process of the node may have used
+// every token, so the bucket counts as empty at the time the node got its minimum share ([Clock.MinShareSince]) and as
+// refilling since then.
+func (a Allowance) Start(minShareSince, now int64) Bucket {
 	if a.unlimited {
 		return 0
 	}
-	return a.floor.Switch(a.floor.Empty(floorSince), now, a.pace, 0)
+	return a.minPace.Switch(a.minPace.Empty(minShareSince), now, a.pace, 0)
 }
 
-// Empty returns a bucket that is empty at the given time.
+// Empty returns a token bucket that is empty at the given time.
 func (a Allowance) Empty(at int64) Bucket {
 	if a.unlimited {
 		return 0
@@ -103,23 +109,23 @@ func (a Allowance) Empty(at int64) Bucket {
 	return a.pace.Empty(at)
 }
 
-// Told returns a bucket that holds the given number of requests.
-func (a Allowance) Told(requests uint64, now int64) Bucket {
-	return a.pace.at(min(requests, MaxBurst)*Micro, now)
+// BucketWith returns a token bucket that holds tokens for the given number of requests.
+func (a Allowance) BucketWith(requests uint64, now int64) Bucket {
+	return a.pace.withLevel(min(requests, MaxBurst)*Micro, now)
 }
 
-// Lapse returns the allowance and its bucket after the end of the lease: only the floor remains. The bucket has filled at
-// the full rate until the end, and at the floor's rate since.
-func (a Allowance) Lapse(b Bucket, now int64) (Allowance, Bucket) {
+// Expire returns the allowance and token bucket that remain after the node's lease has expired: only the minimum share
+// is left. The bucket refills at the full rate up to the expiry, and at the rate of the minimum share after it.
+func (a Allowance) Expire(b Bucket, now int64) (Allowance, Bucket) {
 	if now < a.ends {
 		return a, b
 	}
-	next := Allowance{pace: a.floor, floor: a.floor, ends: forever}
-	return next, a.pace.Switch(b, a.ends, a.floor, 0)
+	next := Allowance{pace: a.minPace, minPace: a.minPace, ends: forever}
+	return next, a.pace.Switch(b, a.ends, a.minPace, 0)
 }
 
-// Replace returns the bucket's value under another allowance, with fill requests added. If the lease has ended, it lapses
-// first.
+// Replace converts the token bucket b for use with another allowance and adds fill tokens to it. If the node's lease
+// has expired, the old allowance is first reduced to the minimum share.
 func (a Allowance) Replace(b Bucket, now int64, to Allowance, fill uint64) Bucket {
 	if to.unlimited {
 		return 0
@@ -128,7 +134,7 @@ func (a Allowance) Replace(b Bucket, now int64, to Allowance, fill uint64) Bucke
 		return to.pace.Empty(now)
 	}
 	if now >= a.ends {
-		a, b = a.Lapse(b, now)
+		a, b = a.Expire(b, now)
 	}
 	return a.pace.Switch(b, now, to.pace, fill)
 }

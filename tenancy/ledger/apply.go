@@ -8,53 +8,56 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// View is the state that a step reads: the machine before the tick. It depends on the log alone and does not change during
-// the step.
+// View gives read access to the replicated state that a tick is applied to. Its content must depend only on the Raft
+// log, and must not change during a call of [Apply].
 type View interface {
-	// Cluster returns the part that all tenants share; nil before the first tick.
+	// Cluster returns the ledger state that is common to all tenants, or nil before the first tick is applied.
 	Cluster() *Cluster
-	// Book returns a tenant's book, nil if it has none yet.
+	// Book returns a tenant's ledger record, or nil if the tenant has none yet.
 	Book(id tenancy.ID) *Book
 	// Account returns the account of a tenant that is not deleted.
 	Account(id tenancy.ID) (*tenancy.Account, bool)
-	// StorageBytes returns the size of a tenant's databases.
+	// StorageBytes returns the total size of a tenant's databases.
 	StorageBytes(id tenancy.ID) uint64
-	// LogTimeMs returns the log time in Unix milliseconds.
+	// LogTimeMs returns the replicated time of the Raft log, in Unix milliseconds.
 	LogTimeMs() int64
 }
 
-// Change is the result of a tick. It replaces the stored state.
+// Change is the result of applying a tick. The caller stores its records in place of the previous ones.
 type Change struct {
 	Cluster *Cluster
-	// Books lists the changed books by tenant.
+	// Books holds the tenant records that changed, sorted by tenant.
 	Books []*Book
-	// Refused lists the items that were refused; all others were applied. There are at most as many as the tick has items.
+	// Refused lists the items of the tick that were rejected; all other items were applied. It is never longer than the
+	// tick's number of items.
 	Refused []*RefusedError
 }
 
-// Reasons to refuse an item of a tick. None is a failure: reports may come late or twice.
+// Reasons for which Apply rejects an item of a tick. Rejections are expected in normal operation, because usage reports
+// can arrive late or twice.
 var (
-	// ErrNode means that the node is unknown or has left.
+	// ErrNode means that the node is unknown or was removed from the cluster.
 	ErrNode = errors.New("no such node")
-	// ErrIncarnation means that the incarnation is over or not open yet.
+	// ErrIncarnation means that the item names a process of the node that has ended or is not registered yet.
 	ErrIncarnation = errors.New("not the node's current incarnation")
-	// ErrUnsettled means that an earlier incarnation is not settled yet.
+	// ErrUnsettled means that the final usage of an earlier process of the node has not been recorded yet.
 	ErrUnsettled = errors.New("an earlier incarnation is not settled")
-	// ErrPeriod means that the period is not kept, not the current one, or not the next one.
-	ErrPeriod = errors.New("the period cannot be changed")
+	// ErrPeriod means that the item names a billing period that it cannot apply to: one that is no longer stored, or
+	// that is not the current or the next one.
+	ErrPeriod = errors.New("the item does not apply to this billing period")
 	// ErrTenant means that the tenant is unknown or deleted.
 	ErrTenant = errors.New("no such tenant")
-	// ErrStale means that the item refers to something that has changed since.
-	ErrStale = errors.New("it has changed since")
-	// ErrFull means that the table of nodes is full.
+	// ErrStale means that the item refers to a lease or share that has changed since the item was created.
+	ErrStale = errors.New("the lease or share has changed since the item was created")
+	// ErrFull means that the ledger already has MaxNodes nodes.
 	ErrFull = errors.New("too many nodes")
-	// ErrNothingLeft means that less is left than the item gives.
-	ErrNothingLeft = errors.New("not enough is left")
+	// ErrNothingLeft means that the item assigns more quota or rate than is available.
+	ErrNothingLeft = errors.New("not enough quota or rate is left")
 )
 
-// RefusedError describes an item of a tick that was refused or reduced.
+// RefusedError describes an item of a tick that Apply rejected, or applied only in part.
 type RefusedError struct {
-	// Item is the kind of item: "open", "grant", …
+	// Item names the kind of the rejected item, such as "open" or "grant".
 	Item   string
 	Tenant tenancy.ID
 	Node   NodeNumber
@@ -66,27 +69,27 @@ func (e *RefusedError) Error() string {
 	return fmt.Sprintf("%s of tenant %q, node %d: %v", e.Item, e.Tenant, e.Node, e.Err)
 }
 
-// Unwrap returns the reason.
+// Unwrap returns the reason for the rejection.
 func (e *RefusedError) Unwrap() error { return e.Err }
 
-// Apply computes the effect of a tick on the state that view shows. A malformed tick is an error and changes nothing. Items
-// that do not fit the state are refused one by one. After every Apply, for each limit L of a current month that was not
-// lowered:
+// Apply computes the effect of a tick on the state in view. A malformed tick returns an error and changes nothing.
+// Items that conflict with the state are rejected individually. After every Apply, these invariants hold for the rate
+// limit and for each monthly limit L of the current period, unless the limit was lowered:
 //
-//	settled + lost + Σ outstanding ≤ L          (Month.Committed)
-//	Σ floors + Σ shares in force ≤ rate, burst  (Cluster.Free is the rest)
+//	settled + lost + Σ outstanding ≤ L                  (Month.Committed)
+//	Σ minimum shares + Σ shares in force ≤ rate, burst  (Cluster.Free is the remainder)
 func Apply(view View, tick *Tick) (Change, error) {
 	if err := tick.Check(); err != nil {
 		return Change{}, err
 	}
-	s := &step{view: view, cluster: view.Cluster().clone(), index: map[tenancy.ID]*Book{}}
+	s := &applier{view: view, cluster: view.Cluster().clone(), index: map[tenancy.ID]*Book{}}
 	s.cluster.Seq++
-	s.turnCluster(tick.Period)
+	s.rollOverCluster(tick.Period)
 	each(tick.Opens, s.open)
 	each(tick.Renews, s.renew)
 	each(tick.Expires, s.expire)
-	s.cluster.floorReady()
-	each(tick.Turns, s.turn)
+	s.cluster.assignMinShares()
+	each(tick.Turns, s.rollOver)
 	each(tick.Settles, s.settle)
 	each(tick.GiveUps, s.giveUp)
 	each(tick.Grants, s.grant)
@@ -95,8 +98,8 @@ func Apply(view View, tick *Tick) (Change, error) {
 	return s.finish(), nil
 }
 
-// step is the state of an Apply in progress.
-type step struct {
+// applier holds the working state of one call of Apply.
+type applier struct {
 	view    View
 	cluster *Cluster
 	index   map[tenancy.ID]*Book
@@ -110,13 +113,13 @@ func each[T any](list []T, f func(T)) {
 	}
 }
 
-func (s *step) refuse(item string, tenant tenancy.ID, node NodeNumber, err error) {
+func (s *applier) refuse(item string, tenant tenancy.ID, node NodeNumber, err error) {
 	s.refused = append(s.refused, &RefusedError{Item: item, Tenant: tenant, Node: node, Err: err})
 }
 
-// book returns a tenant's book, to be changed; nil if the tenant does not exist. If the tenant follows the cluster's period,
-// the book is moved to it.
-func (s *step) book(id tenancy.ID) *Book {
+// book returns a mutable copy of a tenant's ledger record, or nil if the tenant does not exist. If the tenant uses the
+// cluster's billing period and that has advanced, the record is rolled over to it first.
+func (s *applier) book(id tenancy.ID) *Book {
 	if b := s.index[id]; b != nil {
 		return b
 	}
@@ -126,33 +129,35 @@ func (s *step) book(id tenancy.ID) *Book {
 	}
 	b := s.view.Book(id)
 	if b == nil {
-		b = Birth(account)
+		b = NewBook(account)
 	}
 	b = b.clone()
-	if running := b.Running(s.cluster, account); running > b.last().Period {
-		s.begin(b, running)
+	if current := b.CurrentPeriod(s.cluster, account); current > b.last().Period {
+		s.startPeriod(b, current)
 	}
 	s.index[id] = b
 	s.books = append(s.books, b)
 	return b
 }
 
-// finish counts what nodes that left had open as lost, and samples the storage.
-func (s *step) finish() Change {
+// finish completes the changed tenant records: it writes off the outstanding quota of removed nodes, samples each
+// tenant's storage size and drops expired shares.
+func (s *applier) finish() Change {
 	for _, b := range s.books {
 		for i := range b.Months {
-			b.Months[i].loseDeparted(s.cluster)
+			b.Months[i].writeOffDeparted(s.cluster)
 		}
 		m := b.last()
-		m.Storage = m.Storage.observed(s.view.StorageBytes(b.Tenant), s.view.LogTimeMs())
+		m.Storage = m.Storage.withSample(s.view.StorageBytes(b.Tenant), s.view.LogTimeMs())
 		b.dropShares(s.cluster)
 	}
 	slices.SortFunc(s.books, func(a, b *Book) int { return a.Tenant.Compare(b.Tenant) })
 	return Change{Cluster: s.cluster, Books: s.books, Refused: s.refused}
 }
 
-// loseDeparted removes the leases of nodes that have left. What was outstanding counts as spent, and is never billed.
-func (m *Month) loseDeparted(c *Cluster) {
+// writeOffDeparted deletes the quota leases of nodes that were removed from the cluster. Their outstanding units count
+// against the limit as lost, and are never billed.
+func (m *Month) writeOffDeparted(c *Cluster) {
 	m.Leases = slices.DeleteFunc(m.Leases, func(l Lease) bool {
 		if n := c.node(l.Node); n != nil && !n.Departed {
 			return false
@@ -162,7 +167,7 @@ func (m *Month) loseDeparted(c *Cluster) {
 	})
 }
 
-func (s *step) turnCluster(period Period) {
+func (s *applier) rollOverCluster(period Period) {
 	switch {
 	case period == 0:
 	case period <= s.cluster.Period || period > PeriodOf(s.view.LogTimeMs()):
@@ -172,7 +177,7 @@ func (s *step) turnCluster(period Period) {
 	}
 }
 
-func (s *step) open(o Open) {
+func (s *applier) open(o Open) {
 	found, ok := s.cluster.NodeByID(o.ID)
 	switch {
 	case !ok && len(s.cluster.Nodes) >= MaxNodes:
@@ -192,8 +197,9 @@ func (s *step) open(o Open) {
 	}
 }
 
-// member returns a node that has not left.
-func (s *step) member(item string, tenant tenancy.ID, number NodeNumber) *Node {
+// member returns the node with the given number. If the node is unknown or was removed, member rejects the item and
+// returns nil.
+func (s *applier) member(item string, tenant tenancy.ID, number NodeNumber) *Node {
 	n := s.cluster.node(number)
 	if n == nil || n.Departed {
 		s.refuse(item, tenant, number, ErrNode)
@@ -202,7 +208,7 @@ func (s *step) member(item string, tenant tenancy.ID, number NodeNumber) *Node {
 	return n
 }
 
-func (s *step) renew(r Renew) {
+func (s *applier) renew(r Renew) {
 	n := s.member("renew", tenancy.ID{}, r.Node)
 	switch {
 	case n == nil:
@@ -216,7 +222,7 @@ func (s *step) renew(r Renew) {
 	}
 }
 
-func (s *step) expire(e Expire) {
+func (s *applier) expire(e Expire) {
 	n := s.cluster.node(e.Node)
 	switch {
 	case n == nil:

@@ -7,7 +7,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// steps applies ticks one after another to a machine with one tenant.
+// steps is a test fixture that applies ticks in sequence to a ledger with one tenant.
 type steps struct {
 	t     *testing.T
 	state *machineState
@@ -22,7 +22,7 @@ func newSteps(t *testing.T, limits tenancy.Limits) *steps {
 	return s
 }
 
-// apply applies a tick and expects the given refusals.
+// apply applies a tick and checks that its items are rejected with exactly the given errors.
 func (s *steps) apply(tick *Tick, want ...error) Change {
 	s.t.Helper()
 	change, err := Apply(s.state, tick)
@@ -67,7 +67,7 @@ func TestApply_AGrantIsCutToWhatIsLeft(t *testing.T) {
 	}
 }
 
-func TestApply_ALeaseIsSettledBeforeTheNextIncarnations(t *testing.T) {
+func TestApply_OldLeaseMustBeSettledBeforeANewGrant(t *testing.T) {
 	s := newSteps(t, limitsOf(none, none, of(100), none))
 	s.apply(grantOf(1, 1, 60))
 	s.apply(&Tick{Opens: []Open{{"a", 2}}})
@@ -103,11 +103,11 @@ func TestApply_ALateReportOfADeadProcessCountsNothing(t *testing.T) {
 	}
 }
 
-func TestApply_WhatAPowerLossHidesIsEnforcedAndNotBilled(t *testing.T) {
+func TestApply_LostUnitsAreEnforcedButNotBilled(t *testing.T) {
 	s := newSteps(t, limitsOf(none, none, of(100), none))
 	s.apply(grantOf(1, 1, 60))
 	s.apply(&Tick{Settles: []Settle{settleOf(1, 1, 20)}})
-	closing := settleOf(1, 1, 33) // counts of a damaged file, which are ignored
+	closing := settleOf(1, 1, 33) // counts from a damaged spending file, which Apply must ignore
 	closing.Closed, closing.Unknown = true, true
 	s.apply(&Tick{Opens: []Open{{"a", 2}}, Settles: []Settle{closing}})
 	s.apply(&Tick{Settles: []Settle{closing}})
@@ -131,7 +131,7 @@ func TestApply_ARenewedLeaseDoesNotExpire(t *testing.T) {
 	}
 }
 
-func TestApply_WhatAShareLosesIsNotFreeAtOnce(t *testing.T) {
+func TestApply_ShareReductionIsFreedOnlyAfterConfirmation(t *testing.T) {
 	s := newSteps(t, limitsOf(of(100), of(200), none, none))
 	s.apply(&Tick{Renews: []Renew{{1, 1, 1, 1}, {2, 1, 1, 1}}, Shares: []SetShare{{sampleTenant, 1, Rate{80_000_000, 150}, 150}}})
 	move := []SetShare{{sampleTenant, 1, Rate{10_000_000, 20}, 0}, {sampleTenant, 2, Rate{70_000_000, 130}, 130}}
@@ -146,12 +146,12 @@ func TestApply_WhatAShareLosesIsNotFreeAtOnce(t *testing.T) {
 	}
 }
 
-func TestApply_ATurnGoesForwardOnly(t *testing.T) {
+func TestApply_RolloverOnlyMovesForward(t *testing.T) {
 	s := newSteps(t, limitsOf(none, none, of(100), none))
 	s.apply(grantOf(1, 1, 60))
-	s.apply(&Tick{Turns: []Turn{{sampleTenant, 202609}}}, ErrPeriod)
-	s.apply(&Tick{Turns: []Turn{{sampleTenant, 202611}}}, ErrPeriod)
-	s.apply(&Tick{Turns: []Turn{{sampleTenant, 202610}}})
+	s.apply(&Tick{Turns: []Rollover{{sampleTenant, 202609}}}, ErrPeriod)
+	s.apply(&Tick{Turns: []Rollover{{sampleTenant, 202611}}}, ErrPeriod)
+	s.apply(&Tick{Turns: []Rollover{{sampleTenant, 202610}}})
 	s.apply(grantOf(1, 1, 60), ErrPeriod)
 	last := settleOf(1, 1, 5)
 	last.Closed = true
@@ -164,28 +164,28 @@ func TestApply_ATurnGoesForwardOnly(t *testing.T) {
 	s.apply(&Tick{Period: 202610}, ErrPeriod)
 	s.apply(&Tick{Period: 202609})
 	s.state.timeMs = sampleMonth.Next().EndsAtMs()
-	s.apply(&Tick{Turns: []Turn{{sampleTenant, 202611}}})
+	s.apply(&Tick{Turns: []Rollover{{sampleTenant, 202611}}})
 	if b := s.state.books[sampleTenant]; len(b.Months) != 2 || b.Months[0].Period != 202610 {
 		t.Errorf("got %+v, want the acknowledged old month removed", b)
 	}
 }
 
-// TestApply_WhatWasSpentInTheLastMomentOfAMonthIsBilled: nobody had reported about the month before it ended, or one node
-// was cut off and had not reported when everything else was settled and acknowledged.
-func TestApply_WhatWasSpentInTheLastMomentOfAMonthIsBilled(t *testing.T) {
+// Usage that is reported after its month has ended must be billed, both if it is the month's first usage and if it
+// comes from a partitioned node after all other usage was settled and acknowledged.
+func TestApply_UsageReportedAfterMonthEndIsBilled(t *testing.T) {
 	last := settleOf(1, 1, 5)
 	last.Drawn, last.Closed = Units{}, true
 	late := settleOf(2, 1, 7)
 	late.Drawn, late.Closed = Units{}, true
 	for name, before := range map[string][]*Tick{
 		"nobody told of it":     nil,
-		"the tenant was idle":   {{Turns: []Turn{{sampleTenant, 202610}}}},
-		"the hub has all there": {{Settles: []Settle{last}}, {Turns: []Turn{{sampleTenant, 202610}}}, {Acks: []Ack{{sampleTenant, sampleMonth, 1}}}},
+		"the tenant was idle":   {{Turns: []Rollover{{sampleTenant, 202610}}}},
+		"the hub has all there": {{Settles: []Settle{last}}, {Turns: []Rollover{{sampleTenant, 202610}}}, {Acks: []Ack{{sampleTenant, sampleMonth, 1}}}},
 	} {
 		s := newSteps(t, limitsOf(none, none, none, none))
-		if before == nil { // the account must be older than the month
+		if before == nil { // backdate the account, so that its book has no entry for the month
 			s.state.accounts[sampleTenant].CreatedAtMs = 1_700_000_000_000
-			s.apply(&Tick{Turns: []Turn{{sampleTenant, 202610}}})
+			s.apply(&Tick{Turns: []Rollover{{sampleTenant, 202610}}})
 		}
 		for _, tick := range before {
 			s.apply(tick)
@@ -213,7 +213,7 @@ func TestApply_RefusesUnknownNodesAndTenants(t *testing.T) {
 	s.state.cluster = s.state.cluster.Remove("b")
 	gone := secondTenant
 	s.apply(&Tick{
-		Opens: []Open{{"a", 1}, {"b", 2}}, Renews: []Renew{{1, 2, 1, 1}, {2, 1, 1, 1}}, Expires: []Expire{{7, 0}}, Turns: []Turn{{gone, 202610}},
+		Opens: []Open{{"a", 1}, {"b", 2}}, Renews: []Renew{{1, 2, 1, 1}, {2, 1, 1, 1}}, Expires: []Expire{{7, 0}}, Turns: []Rollover{{gone, 202610}},
 		Settles: []Settle{settleOf(2, 1, 1), {Tenant: gone, Node: 1, Incarnation: 1, Period: sampleMonth}},
 		GiveUps: []GiveUp{{sampleTenant, 1, 1}, {gone, 1, 1}}, Grants: []Grant{{sampleTenant, 9, 1, sampleMonth, Units{}}, {gone, 1, 1, sampleMonth, Units{}}},
 		Shares: []SetShare{{sampleTenant, 2, Rate{1, 1}, 0}, {gone, 1, Rate{1, 1}, 0}}, Acks: []Ack{{gone, sampleMonth, 0}},
@@ -223,7 +223,7 @@ func TestApply_RefusesUnknownNodesAndTenants(t *testing.T) {
 	}
 }
 
-// A tenant's first bucket in a process contains only what its floor has added since.
+// A tenant's first token bucket in a process holds only the tokens that the node's minimum share has refilled.
 func TestAllowance_StartsEmpty(t *testing.T) {
 	const second = int64(1_000_000_000)
 	a := AllowanceOf(Rate{1_000_000, 1}, Rate{9_000_000, 9}, 100*second)
@@ -232,7 +232,7 @@ func TestAllowance_StartsEmpty(t *testing.T) {
 	}
 	b, verdict := a.Admit(a.Start(9*second, 10*second), 10*second)
 	if verdict != Admitted {
-		t.Error("the floor does not fill the bucket")
+		t.Error("the minimum share does not fill the bucket")
 	}
 	if _, verdict := a.Admit(b, 10*second); verdict != RateExceeded {
 		t.Error("the share was not empty")

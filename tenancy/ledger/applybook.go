@@ -6,9 +6,9 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// turn starts a tenant's period on the hub's request. Periods only advance, and at most to the month after log time, so that
-// a hub with a wrong clock cannot use up all months.
-func (s *step) turn(t Turn) {
+// rollOver starts a tenant's next billing period at HiveHub's request. Periods only move forward, and at most to the
+// month after the log time, so that a hub with a wrong clock cannot skip far into the future.
+func (s *applier) rollOver(t Rollover) {
 	b := s.book(t.Tenant)
 	switch {
 	case b == nil:
@@ -16,51 +16,52 @@ func (s *step) turn(t Turn) {
 	case t.Period <= b.last().Period || t.Period > max(firstPeriod, PeriodOf(s.view.LogTimeMs())).Next():
 		s.refuse("turn", t.Tenant, 0, ErrPeriod)
 	default:
-		s.begin(b, t.Period)
+		s.startPeriod(b, t.Period)
 	}
 }
 
-// begin starts a new month. Leases of the old one stay until they are settled.
-func (s *step) begin(b *Book, period Period) {
+// startPeriod appends a new month to a tenant's record. The previous month keeps its quota leases until they are
+// settled.
+func (s *applier) startPeriod(b *Book, period Period) {
 	old := b.last()
 	bytes := s.view.StorageBytes(b.Tenant)
 	if old.Storage.SinceMs != 0 {
-		old.Storage = old.Storage.observed(bytes, s.view.LogTimeMs())
+		old.Storage = old.Storage.withSample(bytes, s.view.LogTimeMs())
 	}
 	b.Months = append(b.Months, Month{Period: period})
-	b.dropDone()
+	b.dropFinishedMonths()
 	if extra := len(b.Months) - MaxMonths; extra > 0 {
 		b.Months = slices.Delete(b.Months, 0, extra)
 	}
 }
 
-// dropDone removes closed months that nobody needs. The month before the current one is kept until the next period, because
-// a node that was cut off may still report about it.
-func (b *Book) dropDone() {
-	running := b.last().Period
-	b.Months = slices.DeleteFunc(b.Months, func(m Month) bool { return m.Period != running && m.Period.Next() != running && m.done() })
+// dropFinishedMonths deletes past months that are settled and acknowledged by HiveHub. The month before the current one
+// is always kept, because a partitioned node may still report usage for it.
+func (b *Book) dropFinishedMonths() {
+	current := b.last().Period
+	b.Months = slices.DeleteFunc(b.Months, func(m Month) bool { return m.Period != current && m.Period.Next() != current && m.finished() })
 }
 
-// reportedMonth returns the month of a report, nil if it was removed. If the month before the current one is missing,
-// nothing was reported for it yet, and it is created.
+// reportedMonth returns the month that a usage report refers to, or nil if it has been deleted. The month before the
+// current one is created on demand: it is missing only if no usage was reported for it so far.
 func (b *Book) reportedMonth(period Period) *Month {
-	m, running := b.month(period), len(b.Months)-1
-	if m != nil || period.Next() != b.Months[running].Period {
+	m, current := b.month(period), len(b.Months)-1
+	if m != nil || period.Next() != b.Months[current].Period {
 		return m
 	}
-	b.Months = slices.Insert(b.Months, running, Month{Period: period})
+	b.Months = slices.Insert(b.Months, current, Month{Period: period})
 	if len(b.Months) > MaxMonths {
 		b.Months = slices.Delete(b.Months, 0, 1)
 	}
 	return b.month(period)
 }
 
-// done reports whether nobody needs a closed month: it is settled, and the hub has acknowledged its totals.
-func (m Month) done() bool {
+// finished reports whether a past month can be deleted: its usage is final and HiveHub has acknowledged the totals.
+func (m Month) finished() bool {
 	return m.Settled() && m.Acked == m.Seq
 }
 
-func (s *step) settle(t Settle) {
+func (s *applier) settle(t Settle) {
 	n := s.member("settle", t.Tenant, t.Node)
 	if n == nil {
 		return
@@ -79,16 +80,17 @@ func (s *step) settle(t Settle) {
 		s.refuse("settle", t.Tenant, t.Node, ErrPeriod)
 		return
 	}
-	l, err := m.open(t.Node, t.Incarnation)
+	l, err := m.openLease(t.Node, t.Incarnation)
 	if err != nil {
 		s.refuse("settle", t.Tenant, t.Node, err)
 		return
 	}
-	m.take(l, t)
+	m.mergeReport(l, t)
 }
 
-// open returns the lease of an incarnation. A new one replaces the closed lease of an earlier incarnation.
-func (m *Month) open(node NodeNumber, incarnation uint64) (*Lease, error) {
+// openLease returns the quota lease of a node's process, creating it if necessary. A new lease replaces that of an
+// earlier process of the node, which must be closed already.
+func (m *Month) openLease(node NodeNumber, incarnation uint64) (*Lease, error) {
 	l, found := m.lease(node)
 	switch {
 	case !found:
@@ -104,8 +106,9 @@ func (m *Month) open(node NodeNumber, incarnation uint64) (*Lease, error) {
 	return l, nil
 }
 
-// take merges a report into its lease. Counts only grow, and their growth is added to the totals once.
-func (m *Month) take(l *Lease, t Settle) {
+// mergeReport merges reported usage into a quota lease. The counters are cumulative, so only their increase is added to
+// the month's totals, and a repeated report has no effect.
+func (m *Month) mergeReport(l *Lease, t Settle) {
 	if l.Closed {
 		return
 	}
@@ -128,8 +131,8 @@ func (m *Month) take(l *Lease, t Settle) {
 	}
 }
 
-// grant gives a node units, as far as the limits allow.
-func (s *step) grant(g Grant) {
+// grant adds units of monthly quota to a node's quota lease, up to what the tenant's limits allow.
+func (s *applier) grant(g Grant) {
 	n := s.member("grant", g.Tenant, g.Node)
 	if n == nil {
 		return
@@ -149,7 +152,7 @@ func (s *step) grant(g Grant) {
 		s.refuse("grant", g.Tenant, g.Node, ErrIncarnation)
 		return
 	}
-	l, err := m.open(g.Node, g.Incarnation)
+	l, err := m.openLease(g.Node, g.Incarnation)
 	if err == nil && l.Closed {
 		err = ErrStale
 	}
@@ -164,10 +167,10 @@ func (s *step) grant(g Grant) {
 	l.Granted = l.Granted.plus(units)
 }
 
-// grantable returns the most that a lease may be given: what is left, up to what a node can hold, and nothing for units
-// without a limit.
+// grantable returns the largest grant that a quota lease can receive: the tenant's remaining quota, capped so that the
+// node holds at most MaxBalance units. It is 0 for a kind of unit that has no limit.
 func (m *Month) grantable(l *Lease, limits tenancy.Limits) Units {
-	most := m.Left(limits).min(Units{MaxRoom, MaxRoom}.minus(l.Outstanding()))
+	most := m.Left(limits).min(Units{MaxBalance, MaxBalance}.minus(l.Outstanding()))
 	if limits.RequestsPerMonth.None() {
 		most.Requests = 0
 	}
@@ -177,7 +180,7 @@ func (m *Month) grantable(l *Lease, limits tenancy.Limits) Units {
 	return most
 }
 
-func (s *step) ack(a Ack) {
+func (s *applier) ack(a Ack) {
 	b := s.book(a.Tenant)
 	if b == nil {
 		s.refuse("ack", a.Tenant, 0, ErrTenant)
@@ -189,5 +192,5 @@ func (s *step) ack(a Ack) {
 		return
 	}
 	m.Acked = max(m.Acked, a.Seq)
-	b.dropDone()
+	b.dropFinishedMonths()
 }

@@ -1,8 +1,8 @@
 package ledger
 
-// giveUp frees a share that its node no longer uses. It names the tick that set the share, so a late report cannot free a
-// newer one.
-func (s *step) giveUp(g GiveUp) {
+// giveUp frees a rate share that its node has stopped using. The item names the tick that set the share, so a delayed
+// report cannot free a newer share.
+func (s *applier) giveUp(g GiveUp) {
 	n := s.member("give-up", g.Tenant, g.Node)
 	if n == nil {
 		return
@@ -20,21 +20,21 @@ func (s *step) giveUp(g GiveUp) {
 	share.Rate, share.Held, share.Fill, share.Seq = Rate{}, Rate{}, 0, s.cluster.Seq
 }
 
-// setShares first lowers shares, then raises others as far as the bucket allows. What a share loses in this tick is not free
-// yet, since its node may still be using it.
-func (s *step) setShares(list []SetShare) {
+// setShares changes nodes' shares of rate limits: first the reductions, then the increases, as far as the tenant's
+// limit allows. Rate taken from a node in this tick is not free yet, because the node may still be using it.
+func (s *applier) setShares(list []SetShare) {
 	for _, set := range list {
-		if s.shareFits(set) {
-			s.reduce(set)
+		if s.checkShare(set) {
+			s.reduceShare(set)
 		}
 	}
 	for _, set := range list {
-		s.raise(set)
+		s.raiseShare(set)
 	}
 }
 
-// shareFits refuses an item if its node or tenant does not exist.
-func (s *step) shareFits(set SetShare) bool {
+// checkShare reports whether the node and tenant of a share change exist, and rejects the item if they do not.
+func (s *applier) checkShare(set SetShare) bool {
 	if s.member("share", set.Tenant, set.Node) == nil {
 		return false
 	}
@@ -45,45 +45,48 @@ func (s *step) shareFits(set SetShare) bool {
 	return true
 }
 
-// reduce lowers a share if the new rate is lower. Held records what the node may still be using.
-func (s *step) reduce(set SetShare) {
+// reduceShare lowers a node's share if the requested rate is lower. Share.Held keeps the old value, which the node may
+// still be using.
+func (s *applier) reduceShare(set SetShare) {
 	b := s.index[set.Tenant]
 	old, _ := b.Share(set.Node)
-	if next := s.cluster.live(old).min(set.Rate); next != old.Rate {
-		s.write(b, set.Node, next, 0)
+	if next := s.cluster.usableShare(old).min(set.Rate); next != old.Rate {
+		s.writeShare(b, set.Node, next, 0)
 	}
 }
 
-// raise raises a share as far as there is free rate, and updates the floor.
-func (s *step) raise(set SetShare) {
+// raiseShare increases a node's share as far as the tenant has unreserved rate, and updates the minimum share recorded
+// in the tenant's book.
+func (s *applier) raiseShare(set SetShare) {
 	b := s.index[set.Tenant]
 	account, ok := s.view.Account(set.Tenant)
 	n := s.cluster.node(set.Node)
 	if b == nil || !ok || n == nil || n.Departed {
-		return // refused by shareFits
+		return // checkShare has already rejected the item
 	}
 	bucket, limited := RateOf(account.Limits)
 	if !limited {
 		return
 	}
-	b.Floor = s.cluster.checkFloor(b, bucket)
+	b.Floor = s.cluster.nextMinShare(b, bucket)
 	have, _ := b.Share(set.Node)
 	wanted := set.Rate.minus(have.Rate)
 	free := bucket.minus(s.cluster.reserved(b, bucket, b.Floor.Rate))
-	// what the node may still be using beyond its share is available to it again
+	// A node can take back rate that is still reserved for it after an earlier reduction.
 	free = free.plus(s.cluster.inForce(have).minus(have.Rate))
 	gain := wanted.min(free)
 	if gain != wanted {
 		s.refuse("share", set.Tenant, set.Node, ErrNothingLeft)
 	}
 	if gain != (Rate{}) {
-		s.write(b, set.Node, have.Rate.plus(gain), set.Fill)
+		s.writeShare(b, set.Node, have.Rate.plus(gain), set.Fill)
 	}
 }
 
-// write stores a share. What was in force stays held until the node is known to have applied this tick. The fill is limited
-// to the growth of what is in force, so that all buckets together never hold more than they may.
-func (s *step) write(b *Book, node NodeNumber, rate Rate, fill uint64) {
+// writeShare stores a node's new share. The previous share stays reserved until the node confirms that it has applied
+// this tick. The tokens added to the node's bucket are capped at the growth of its reserved burst, so that the buckets
+// of all nodes together never exceed the tenant's burst.
+func (s *applier) writeShare(b *Book, node NodeNumber, rate Rate, fill uint64) {
 	share := b.share(node)
 	before := s.cluster.inForce(*share)
 	*share = Share{Node: node, Rate: rate, Held: before, Seq: s.cluster.Seq}

@@ -18,17 +18,18 @@ func BenchmarkAdmit(b *testing.B) {
 
 func BenchmarkSpend(b *testing.B) {
 	b.ReportAllocs()
-	m, rooms, now := Meter{Requests: true, Writes: true, EndsNs: forever}, RoomsOf(Units{MaxRoom, MaxRoom}), int64(1)
+	m, balance, now := QuotaCheck{Requests: true, Writes: true, EndsNs: forever}, BalanceOf(Units{MaxBalance, MaxBalance}), int64(1)
 	for b.Loop() {
 		now += 100
 		var verdict Verdict
-		if rooms, _, verdict = m.Spend(rooms, true, now); verdict != Admitted {
-			rooms = RoomsOf(Units{MaxRoom, MaxRoom})
+		if balance, _, verdict = m.Spend(balance, true, now); verdict != Admitted {
+			balance = BalanceOf(Units{MaxBalance, MaxBalance})
 		}
 	}
 }
 
-// benchWorld returns a view with tenants, each with spending on three nodes.
+// benchWorld returns the state of a three-node cluster with the given number of tenants, and a tick with usage and a
+// grant for each tenant.
 func benchWorld(tenants int) (*machineState, *Tick) {
 	state := &machineState{books: map[tenancy.ID]*Book{}, accounts: map[tenancy.ID]*tenancy.Account{}, timeMs: 1_790_000_000_000}
 	state.cluster = &Cluster{LastNode: 3, Seq: 1, Period: PeriodOf(state.timeMs)}

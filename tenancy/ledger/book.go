@@ -7,54 +7,59 @@ import (
 )
 
 const (
-	// MaxMonths is how many periods a book keeps: the current one, and earlier ones until they are settled and the hub has
-	// acknowledged them. When there are more, the oldest is removed, whatever is still open in it.
+	// MaxMonths is the number of billing periods that a tenant's record keeps: the current one, and earlier ones until
+	// they are settled and acknowledged by HiveHub. Beyond that the oldest is deleted, even if it is not settled.
 	MaxMonths = 4
-	// MaxRoom is the most unspent units of a kind that a node may hold, so that both kinds fit into one word ([Rooms]).
-	MaxRoom = uint64(1)<<31 - 1
+	// MaxBalance is the most unspent quota units of one kind that a node may hold. It lets both kinds fit in one 64-bit
+	// word ([Balance]).
+	MaxBalance = uint64(1)<<31 - 1
 )
 
-// Book is the ledger's record of one tenant. Published books are immutable.
+// Book is the ledger's record of one tenant: its usage per billing period and the division of its rate limit. A Book is
+// immutable once Apply has returned it.
 type Book struct {
 	Tenant tenancy.ID
-	// Months are ordered by period; the last one is current. Never empty.
+	// Months is sorted by period and never empty. The last one is the current billing period.
 	Months []Month
-	// Floor is the nodes' floor against which Shares were last checked.
-	Floor Floor
-	// Shares are the parts of the rate beyond the floors, by node.
+	// Floor is the per-node minimum share of the rate limit that was reserved when Shares were last validated.
+	Floor MinShare
+	// Shares are the parts of the rate limit that nodes hold on top of their minimum share, sorted by node.
 	Shares []Share
 }
 
-// Month is one period of a tenant.
+// Month holds a tenant's usage and quota leases for one billing period.
 type Month struct {
 	Period Period
-	// Seq increases with every change of Totals; it numbers the usage reports to the hub. Acked is the highest one that the
-	// hub has acknowledged.
+	// Seq increases with every change of Totals and numbers the billing updates sent to HiveHub. Acked is the highest
+	// Seq that HiveHub has acknowledged.
 	Seq, Acked uint64
-	// Totals is the settled usage, which is billed.
+	// Totals is the usage that nodes have reported. It is what the tenant is billed for.
 	Totals Totals
-	// Lost may have been spent, but nobody knows: it counts against the limits and is never billed.
+	// Lost counts units that may have been spent but can never be reported, because a node lost power or was removed.
+	// They count against the limits and are not billed.
 	Lost    Units
 	Storage Storage
-	// Leases has at most one lease per node, ordered by node.
+	// Leases holds at most one quota lease per node, sorted by node.
 	Leases []Lease
 }
 
-// Lease is a node's part of a period, with the cumulative counts of one incarnation of the node. A closed lease stays until
-// the next incarnation replaces it or the month is removed, so that repeated reports change nothing.
+// Lease is a quota lease: the cumulative counts of what one process of a node was granted and has spent of a tenant's
+// monthly quota. It never expires by time. A closed lease is kept until the node's next process replaces it or the
+// month is deleted, so that repeated reports have no effect.
 type Lease struct {
 	Node        NodeNumber
 	Incarnation uint64
-	// Granted is what the node was given, Returned what it gave back, and Drawn what it spent of it. They only grow. The
-	// difference, [Lease.Outstanding], may be spent at any moment.
+	// Granted counts the quota units given to the node, Returned those it gave back and Drawn those it spent. All three
+	// only increase. The node may spend the remainder, [Lease.Outstanding], at any time.
 	Granted, Returned, Drawn Units
-	// Spent is everything that the node reported, drawn from the lease or not. It is included in the month's Totals.
+	// Spent is all usage that the node has reported, including usage that needed no grant. It is included in the
+	// month's Totals.
 	Spent Totals
-	// Closed means that this incarnation spends nothing more in this period.
+	// Closed means that the node's process will spend nothing more in this billing period.
 	Closed bool
 }
 
-// Outstanding returns what the node may still spend, or has spent without reporting it.
+// Outstanding returns the granted units that the node may still spend, or has spent but not reported yet.
 func (l Lease) Outstanding() Units {
 	if l.Closed {
 		return Units{}
@@ -62,16 +67,17 @@ func (l Lease) Outstanding() Units {
 	return l.Granted.minus(l.Returned).minus(l.Drawn)
 }
 
-// Birth returns the book of a tenant that has none yet. Nothing is stored for a tenant that has spent nothing.
-func Birth(account *tenancy.Account) *Book {
+// NewBook returns the initial ledger record of a tenant. No record is stored until the tenant has some usage.
+func NewBook(account *tenancy.Account) *Book {
 	return &Book{Tenant: account.ID, Months: []Month{{Period: max(PeriodOf(account.CreatedAtMs), firstPeriod)}}}
 }
 
-// firstPeriod replaces the period of an invalid time of creation.
+// firstPeriod is the billing period used for an account whose creation time is invalid.
 const firstPeriod = Period(197001)
 
-// Running returns the current period. Tenants of a hub have their own periods; all others follow the cluster's.
-func (b *Book) Running(cluster *Cluster, account *tenancy.Account) Period {
+// CurrentPeriod returns the tenant's current billing period. Tenants billed by HiveHub have their own periods; all
+// others use the cluster's.
+func (b *Book) CurrentPeriod(cluster *Cluster, account *tenancy.Account) Period {
 	last := b.last().Period
 	if account.UserID == "" && cluster != nil {
 		return max(last, cluster.Period)
@@ -79,7 +85,7 @@ func (b *Book) Running(cluster *Cluster, account *tenancy.Account) Period {
 	return last
 }
 
-// Month returns a period.
+// Month returns the tenant's usage record for a billing period, and whether there is one.
 func (b *Book) Month(period Period) (Month, bool) {
 	if m := b.month(period); m != nil {
 		return *m, true
@@ -87,7 +93,7 @@ func (b *Book) Month(period Period) (Month, bool) {
 	return Month{}, false
 }
 
-// Lease returns a node's lease.
+// Lease returns a node's quota lease for this month, and whether there is one.
 func (m Month) Lease(node NodeNumber) (Lease, bool) {
 	i, found := slices.BinarySearchFunc(m.Leases, node, compareLease)
 	if !found {
@@ -96,7 +102,8 @@ func (m Month) Lease(node NodeNumber) (Lease, bool) {
 	return m.Leases[i], true
 }
 
-// Committed returns settled + lost + Σ outstanding, which counts against the limits.
+// Committed returns the units that count against the monthly limits: reported usage, lost units, and units that nodes
+// still hold.
 func (m Month) Committed() Units {
 	sum := m.Totals.Units().plus(m.Lost)
 	for _, l := range m.Leases {
@@ -105,12 +112,12 @@ func (m Month) Committed() Units {
 	return sum
 }
 
-// Settled reports whether all leases of the month are closed, so that its totals are final.
+// Settled reports whether all quota leases of the month are closed, which makes its totals final.
 func (m Month) Settled() bool {
 	return !slices.ContainsFunc(m.Leases, func(l Lease) bool { return !l.Closed })
 }
 
-// Left returns what the limits leave to grant in the current month; MaxRoom without a limit.
+// Left returns the quota that can still be granted this month. It is MaxBalance for a kind of unit that has no limit.
 func (m Month) Left(limits tenancy.Limits) Units {
 	used := m.Committed()
 	return Units{left(limits.RequestsPerMonth, used.Requests), left(limits.WritesPerMonth, used.Writes)}
@@ -118,21 +125,22 @@ func (m Month) Left(limits tenancy.Limits) Units {
 
 func left(limit tenancy.Limit, used uint64) uint64 {
 	if limit.None() {
-		return MaxRoom
+		return MaxBalance
 	}
 	number, _ := limit.Number()
 	return minus(number, used)
 }
 
-// over reports whether more is committed than a limit allows, because the limit was lowered.
-func (m Month) over(limits tenancy.Limits) bool {
+// overLimit reports whether more units are committed than a monthly limit allows, which happens only after the limit
+// was lowered.
+func (m Month) overLimit(limits tenancy.Limits) bool {
 	used := m.Committed()
 	return !limits.RequestsPerMonth.Allows(used.Requests) || !limits.WritesPerMonth.Allows(used.Writes)
 }
 
-// Slice returns how much of what is left a node is given at once: a quarter of its equal part, but at least its part of a
-// thousandth of the limit, so that slices shrink towards the end but not endlessly. nodes is N, at least 1.
-func Slice(left, limit, nodes uint64) uint64 {
+// GrantSize returns how much of the remaining quota one of N nodes is granted at a time: left/(4N), but at least
+// limit/(1000N) and at most left. Grants thus get smaller as the quota runs out, down to a lower bound.
+func GrantSize(left, limit, nodes uint64) uint64 {
 	nodes = max(nodes, 1)
 	thousandth := max(1, limit/1000)
 	least := (thousandth + nodes - 1) / nodes
@@ -152,7 +160,7 @@ func (b *Book) month(period Period) *Month {
 	return nil
 }
 
-// clone returns a copy that may be changed.
+// clone returns a deep copy of the record, which the caller may modify.
 func (b *Book) clone() *Book {
 	next := *b
 	next.Months = slices.Clone(b.Months)
@@ -163,7 +171,7 @@ func (b *Book) clone() *Book {
 	return &next
 }
 
-// lease returns a node's lease, to be changed.
+// lease returns a pointer through which a node's quota lease can be modified.
 func (m *Month) lease(node NodeNumber) (lease *Lease, found bool) {
 	i, found := slices.BinarySearchFunc(m.Leases, node, compareLease)
 	if !found {

@@ -5,27 +5,29 @@ import (
 	"math/bits"
 )
 
-// Bucket is a node's token bucket for one tenant, in one word that a compare-and-swap can change. Its value is the time at
-// which the bucket will be full again, in nanoseconds of the node's monotonic clock (the generic cell rate algorithm). It
-// has a meaning only together with its [Pace].
+// Bucket is the state of a token bucket, held in one word so that it can be updated by compare-and-swap. The value is
+// the time at which the bucket will be full again, in nanoseconds of the node's monotonic clock (the generic cell rate
+// algorithm, GCRA). It can be interpreted only together with a [Pace].
 type Bucket int64
 
-// BucketClosed marks a bucket whose pace was replaced; requests must load the new one. The control path swaps it in, and so
-// gets the exact last value.
+// BucketClosed marks a token bucket that has been replaced; a request that sees it must load the new bucket. The
+// control path swaps this value in atomically, which gives it the old bucket's exact final state.
 const BucketClosed Bucket = math.MaxInt64
 
-// maxTolerance prevents overflows: 36 years in nanoseconds.
+// maxTolerance caps a bucket's refill time at about 36 years, in nanoseconds, to prevent integer overflow.
 const maxTolerance = int64(1) << 60
 
-// Pace is a [Rate] in the form that the hot path needs.
+// Pace holds the parameters of a token bucket: a [Rate] converted to time intervals, so that admitting a request needs
+// no division.
 type Pace struct {
-	// interval is the time in which one request grows back, in nanoseconds, rounded up so that the rate is never exceeded.
+	// interval is the time to refill one token, in nanoseconds. It is rounded up so that the rate is never exceeded.
 	interval int64
-	// tolerance is interval × burst: how far a bucket's value may be ahead of now. 0 admits nothing.
+	// tolerance is the time to refill an empty bucket (interval × burst), and so the furthest that a Bucket value can
+	// be in the future. If it is 0, no request is admitted.
 	tolerance int64
 }
 
-// PaceOf converts a rate. A rate or burst of 0 admits nothing.
+// PaceOf returns the token bucket parameters for a rate. If the rate or burst is 0, the bucket admits no request.
 func PaceOf(r Rate) Pace {
 	const nanosMicro = uint64(1_000_000_000) * Micro
 	if r.PerSecond == 0 || r.Burst == 0 {
@@ -36,13 +38,14 @@ func PaceOf(r Rate) Pace {
 	return Pace{interval: interval, tolerance: interval * burst}
 }
 
-// IntervalNs returns the time in which one request grows back; 0 for a pace that admits nothing.
+// IntervalNs returns the nanoseconds it takes to refill one token, or 0 if the bucket admits no request.
 func (p Pace) IntervalNs() int64 { return p.interval }
 
-// Empty returns the value of an empty bucket.
+// Empty returns a token bucket that is empty at the time now.
 func (p Pace) Empty(now int64) Bucket { return Bucket(now + p.tolerance) }
 
-// Admit takes one request from a bucket. It returns the next value, or the old one and false.
+// Admit takes one token from a bucket and returns the bucket's next value. If there is no token, it returns b and
+// false.
 func (p Pace) Admit(b Bucket, now int64) (Bucket, bool) {
 	next := max(int64(b), now) + p.interval
 	if next-now > p.tolerance || p.tolerance == 0 {
@@ -51,7 +54,7 @@ func (p Pace) Admit(b Bucket, now int64) (Bucket, bool) {
 	return Bucket(next), true
 }
 
-// Wait returns how long, in nanoseconds, until a bucket admits a request; math.MaxInt64 for never.
+// Wait returns the nanoseconds until a bucket has a token, or math.MaxInt64 if it never will.
 func (p Pace) Wait(b Bucket, now int64) int64 {
 	if p.tolerance == 0 {
 		return math.MaxInt64
@@ -59,7 +62,7 @@ func (p Pace) Wait(b Bucket, now int64) int64 {
 	return max(0, max(int64(b), now)+p.interval-p.tolerance-now)
 }
 
-// level returns the content of a bucket in millionths of a request, rounded down.
+// level returns the content of a bucket in millionths of a token, rounded down.
 func (p Pace) level(b Bucket, now int64) uint64 {
 	if p.tolerance == 0 {
 		return 0
@@ -70,8 +73,8 @@ func (p Pace) level(b Bucket, now int64) uint64 {
 	return level
 }
 
-// at returns the value of a bucket with the given level, in millionths of a request, rounded down and limited to the burst.
-func (p Pace) at(level uint64, now int64) Bucket {
+// withLevel returns a bucket that holds level millionths of a token, rounded down and capped at the burst.
+func (p Pace) withLevel(level uint64, now int64) Bucket {
 	if p.tolerance == 0 {
 		return Bucket(now)
 	}
@@ -83,13 +86,13 @@ func (p Pace) at(level uint64, now int64) Bucket {
 	return Bucket(now + p.tolerance - int64(full))
 }
 
-// Switch converts a bucket to another pace and adds fill requests. Its content stays, as far as it fits; a larger burst adds
-// space but no tokens.
+// Switch converts a bucket to other parameters and adds fill tokens. The bucket keeps its tokens up to the new burst; a
+// larger burst adds capacity but no tokens.
 func (p Pace) Switch(b Bucket, now int64, to Pace, fill uint64) Bucket {
-	return to.at(plus(p.level(b, now), min(fill, MaxBurst)*Micro), now)
+	return to.withLevel(plus(p.level(b, now), min(fill, MaxBurst)*Micro), now)
 }
 
-// Take takes up to n whole requests from a bucket. It returns the next value and the number.
+// Take takes up to n tokens from a bucket. It returns the bucket's next value and the number of tokens taken.
 func (p Pace) Take(b Bucket, now int64, n uint64) (Bucket, uint64) {
 	n = min(n, p.level(b, now)/Micro)
 	if n == 0 {

@@ -2,51 +2,57 @@ package ledger
 
 import "slices"
 
-// Bounds of the table of nodes.
+// Limits of the ledger's node table.
 const (
-	// MaxNodes bounds the nodes in the ledger, including those that have left and whose lease has not ended.
+	// MaxNodes is the maximum number of nodes in the ledger, including removed nodes whose lease has not expired yet.
 	MaxNodes = 64
-	// MaxNodeID is the longest id of a node in bytes.
+	// MaxNodeID is the maximum length of a node id, in bytes.
 	MaxNodeID = 128
 )
 
-// NodeNumber is a node's number in the ledger, from 1. Numbers are never reused; 0 is none.
+// NodeNumber is the short number by which the ledger refers to a node. Numbers start at 1 and are never reused; 0 means
+// no node.
 type NodeNumber uint32
 
-// Cluster is the part of the ledger that all tenants share: the nodes and their progress. A published Cluster is immutable;
-// nil is an empty one.
+// Cluster is the ledger state that is common to all tenants: the nodes, their leases and how far each has applied the
+// log. A Cluster is immutable once Apply has returned it. A nil *Cluster is an empty one.
 type Cluster struct {
-	// Seq is the number of the last applied tick.
+	// Seq is the sequence number of the last applied tick.
 	Seq uint64
-	// Period is the current period of tenants without a hub, by log time; 0 before the first tick.
+	// Period is the current billing period of tenants that HiveHub does not bill. It follows the log time, and is 0
+	// before the first tick.
 	Period Period
-	// LastNode is the highest number assigned so far.
+	// LastNode is the highest node number assigned so far.
 	LastNode NodeNumber
-	// Nodes is ordered by number.
+	// Nodes is sorted by node number.
 	Nodes []Node
 }
 
-// Node is a member, voter or learner, from its first tick until its lease has ended after its removal.
+// Node is the ledger's entry for a cluster member, voter or learner. It exists from the member's first report until the
+// member has been removed and its lease has expired.
 type Node struct {
 	Number NodeNumber
-	// ID is the member's id.
+	// ID is the node's id in the Raft configuration.
 	ID string
-	// Incarnation identifies the process that reports. It increases with every start.
+	// Incarnation identifies the node's current process. It increases with every restart.
 	Incarnation uint64
-	// Renewed is the number of the report that last renewed the lease, RenewedSeq the tick that did it.
+	// Renewed is the number of the usage report that last renewed the node's lease, and RenewedSeq the tick that
+	// applied the renewal.
 	Renewed, RenewedSeq uint64
 	// Confirmed is the latest tick that the node is known to have applied.
 	Confirmed uint64
-	// ExpiredSeq voids all shares set in that tick or earlier, because the lease under which they were held is over.
+	// ExpiredSeq is the tick at which the node's lease last ended. The node's rate shares from that tick or earlier are
+	// void.
 	ExpiredSeq uint64
-	// JoinedSeq is the tick in which the node joined. FlooredSeq is the tick since which it has a floor, 0 before: all
-	// others must first be known to have applied JoinedSeq and so to have made room.
+	// JoinedSeq is the tick in which the node joined. FlooredSeq is the tick in which it got its minimum share of the
+	// rate limits, or 0 until then. It gets that share only after all older nodes have confirmed JoinedSeq, and so have
+	// reduced their own.
 	JoinedSeq, FlooredSeq uint64
-	// Departed means that the node was removed.
+	// Departed means that the node was removed from the cluster.
 	Departed bool
 }
 
-// Node returns a node by number.
+// Node returns the node with the given number, and whether it exists.
 func (c *Cluster) Node(number NodeNumber) (Node, bool) {
 	if n := c.node(number); n != nil {
 		return *n, true
@@ -54,7 +60,7 @@ func (c *Cluster) Node(number NodeNumber) (Node, bool) {
 	return Node{}, false
 }
 
-// NodeByID returns a node by its member's id.
+// NodeByID returns the node with the given Raft member id, and whether it exists.
 func (c *Cluster) NodeByID(id string) (Node, bool) {
 	if c == nil {
 		return Node{}, false
@@ -67,7 +73,7 @@ func (c *Cluster) NodeByID(id string) (Node, bool) {
 	return Node{}, false
 }
 
-// Size returns N, the number of nodes for which floors are reserved.
+// Size returns the number of nodes in the ledger, which is the N by which quotas and rates are divided.
 func (c *Cluster) Size() uint64 {
 	if c == nil {
 		return 0
@@ -75,7 +81,7 @@ func (c *Cluster) Size() uint64 {
 	return uint64(len(c.Nodes))
 }
 
-// node returns a node, which may be changed if c is a clone; nil if there is none.
+// node returns a pointer to a node's entry, or nil if there is none. The entry may be modified only if c is a clone.
 func (c *Cluster) node(number NodeNumber) *Node {
 	if c == nil {
 		return nil
@@ -96,8 +102,9 @@ func (c *Cluster) clone() *Cluster {
 	return &next
 }
 
-// Remove marks a member as departed. Its reports are ignored from then on, its outstanding units count as spent, and its
-// floor and shares stay reserved until its lease has ended. If the ledger does not know the member, Remove returns c.
+// Remove returns a copy of c in which a member is marked as departed. From then on its reports are ignored and its
+// outstanding quota counts as lost. Its parts of the rate limits stay reserved until its lease has expired. If the
+// member is unknown or already departed, Remove returns c.
 func (c *Cluster) Remove(id string) *Cluster {
 	found, ok := c.NodeByID(id)
 	if !ok || found.Departed {
@@ -108,8 +115,9 @@ func (c *Cluster) Remove(id string) *Cluster {
 	return next
 }
 
-// floorReady gives a floor to each new node for which all others have made room.
-func (c *Cluster) floorReady() {
+// assignMinShares gives each new node its minimum share of the rate limits, once all older nodes have reduced theirs to
+// make up for it.
+func (c *Cluster) assignMinShares() {
 	for i := range c.Nodes {
 		n := &c.Nodes[i]
 		if n.FlooredSeq == 0 && !n.Departed && c.confirmedByOthers(n.Number, n.JoinedSeq) {
@@ -118,7 +126,8 @@ func (c *Cluster) floorReady() {
 	}
 }
 
-// confirmedByOthers asks only nodes that joined earlier. Later ones have reserved the node's floor from the start.
+// confirmedByOthers reports whether all nodes that joined before the given one have applied tick seq. Nodes that joined
+// later need not confirm, because they have counted the given node from the start.
 func (c *Cluster) confirmedByOthers(number NodeNumber, seq uint64) bool {
 	for _, n := range c.Nodes {
 		if n.Number < number && n.Confirmed < seq {

@@ -12,13 +12,13 @@ import (
 )
 
 const (
-	// format is the first byte of every record; msgpack values follow in a fixed order.
+	// format is the version byte that starts every encoded record. It is followed by msgpack values in a fixed order.
 	format = 1
-	// MaxEncodedBytes bounds the size of a record that is decoded, and equals that of a command.
+	// MaxEncodedBytes is the maximum size of an encoded ledger record. It equals the maximum size of a log command.
 	MaxEncodedBytes = 4 << 20
 )
 
-// ErrFormat is wrapped by every decoding error. A machine stops when it gets one from its store or log.
+// ErrFormat is wrapped by every decoding error. The state machine stops if a record in its store or log fails with it.
 var ErrFormat = errors.New("ledger record cannot be decoded")
 
 // writer encodes msgpack values one after another, integers in their shortest form.
@@ -36,13 +36,13 @@ func newWriter() *writer {
 	return w
 }
 
-func (w *writer) note(err error) {
+func (w *writer) setErr(err error) {
 	if w.err == nil {
 		w.err = err
 	}
 }
 
-func (w *writer) uint(n uint64) { w.note(w.encoder.EncodeUint(n)) }
+func (w *writer) uint(n uint64) { w.setErr(w.encoder.EncodeUint(n)) }
 
 func (w *writer) uints(list ...uint64) {
 	for _, n := range list {
@@ -50,21 +50,21 @@ func (w *writer) uints(list ...uint64) {
 	}
 }
 
-func (w *writer) bool(b bool)          { w.note(w.encoder.EncodeBool(b)) }
-func (w *writer) text(s string)        { w.note(w.encoder.EncodeString(s)) }
+func (w *writer) bool(b bool)          { w.setErr(w.encoder.EncodeBool(b)) }
+func (w *writer) string(s string)      { w.setErr(w.encoder.EncodeString(s)) }
 func (w *writer) tenant(id tenancy.ID) { w.uint(id.Number()) }
 func (w *writer) units(u Units)        { w.uints(u.Requests, u.Writes) }
 func (w *writer) rate(r Rate)          { w.uints(r.PerSecond, r.Burst) }
-func (w *writer) count(length int)     { w.note(w.encoder.EncodeArrayLen(length)) }
+func (w *writer) count(length int)     { w.setErr(w.encoder.EncodeArrayLen(length)) }
 func (w *writer) node(n NodeNumber)    { w.uint(uint64(n)) }
 func (w *writer) period(p Period)      { w.uint(uint64(p)) }
 func (w *writer) totals(t Totals) {
 	w.uints(t.Requests, t.Writes, t.Reads, t.RowsOut, t.BytesIn, t.BytesOut, t.ComputeMs)
 }
 
-// finish returns the encoded bytes, or an error if the value did not pass its check.
+// finish returns the encoded record. It fails if validation (check) or encoding failed, or if the record is too large.
 func (w *writer) finish(what string, check error) ([]byte, error) {
-	if err := cmpErrors(check, w.err); err != nil {
+	if err := firstError(check, w.err); err != nil {
 		return nil, fmt.Errorf("encode %s: %w", what, err)
 	}
 	if w.buffer.Len() > MaxEncodedBytes {
@@ -73,7 +73,7 @@ func (w *writer) finish(what string, check error) ([]byte, error) {
 	return w.buffer.Bytes(), nil
 }
 
-func cmpErrors(a, b error) error {
+func firstError(a, b error) error {
 	if a != nil {
 		return a
 	}
@@ -88,7 +88,7 @@ func writeList[T any](w *writer, list []T, item func(*writer, T)) {
 	}
 }
 
-// reader decodes what writer encoded. After the first error, all values are zero.
+// reader decodes the msgpack values of a ledger record. After the first error, every read returns a zero value.
 type reader struct {
 	source  *bytes.Reader
 	decoder *msgpack.Decoder
@@ -109,13 +109,13 @@ func newReader(data []byte) *reader {
 	return r
 }
 
-func (r *reader) fail(text string, args ...any) {
+func (r *reader) fail(message string, args ...any) {
 	if r.err == nil {
-		r.err = fmt.Errorf("%w: %s", ErrFormat, fmt.Sprintf(text, args...))
+		r.err = fmt.Errorf("%w: %s", ErrFormat, fmt.Sprintf(message, args...))
 	}
 }
 
-// peek checks the code of the next value.
+// peek reports whether the next msgpack value has the expected type, and records an error if it does not.
 func (r *reader) peek(what string, ok func(byte) bool) bool {
 	if r.err != nil {
 		return false
@@ -162,7 +162,7 @@ func (r *reader) bool() bool {
 	return b
 }
 
-func (r *reader) text(limit int) string {
+func (r *reader) string(limit int) string {
 	if !r.peek("a string", msgpcode.IsString) {
 		return ""
 	}
@@ -178,7 +178,8 @@ func (r *reader) text(limit int) string {
 	return string(raw)
 }
 
-// count decodes the length of a list. Each item takes at least one byte.
+// count decodes the length of a list. It rejects a length above the number of remaining bytes, since each item takes at
+// least one.
 func (r *reader) count(limit int) int {
 	isList := func(c byte) bool {
 		return msgpcode.IsFixedArray(c) || c == msgpcode.Array16 || c == msgpcode.Array32
@@ -203,7 +204,7 @@ func (r *reader) totals() Totals {
 	return Totals{r.uint(), r.uint(), r.uint(), r.uint(), r.uint(), r.uint(), r.uint()}
 }
 
-// readList decodes a list of at most limit items; nil if it is empty.
+// readList decodes a list of at most limit items. It returns nil for an empty list.
 func readList[T any](r *reader, limit int, item func(*reader) T) []T {
 	length := r.count(limit)
 	if length == 0 {
@@ -219,7 +220,7 @@ func readList[T any](r *reader, limit int, item func(*reader) T) []T {
 	return list
 }
 
-// decode decodes a value, and refuses everything that its encoder would not have written.
+// decode decodes a record and checks that it is in canonical form: encoding it again must give the same bytes.
 func decode[T any](what string, data []byte, read func(*reader) *T, encode func(*T) ([]byte, error)) (*T, error) {
 	r := newReader(data)
 	value := read(r)

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// EncodeCluster returns the stored form of a Cluster. Equal values have equal bytes.
+// EncodeCluster encodes a Cluster for storage. The encoding is deterministic.
 func EncodeCluster(c *Cluster) ([]byte, error) {
 	w := newWriter()
 	w.uint(c.Seq)
@@ -16,7 +16,7 @@ func EncodeCluster(c *Cluster) ([]byte, error) {
 	w.node(c.LastNode)
 	writeList(w, c.Nodes, func(w *writer, n Node) {
 		w.node(n.Number)
-		w.text(n.ID)
+		w.string(n.ID)
 		w.uints(n.Incarnation, n.Renewed, n.RenewedSeq, n.Confirmed, n.ExpiredSeq, n.JoinedSeq, n.FlooredSeq)
 		w.bool(n.Departed)
 	})
@@ -28,7 +28,7 @@ func DecodeCluster(data []byte) (*Cluster, error) {
 	return decode("the ledger's cluster", data, func(r *reader) *Cluster {
 		return &Cluster{Seq: r.uint(), Period: r.period(), LastNode: r.node(), Nodes: readList(r, MaxNodes, func(r *reader) Node {
 			return Node{
-				Number: r.node(), ID: r.text(MaxNodeID), Incarnation: r.uint(), Renewed: r.uint(), RenewedSeq: r.uint(), Confirmed: r.uint(),
+				Number: r.node(), ID: r.string(MaxNodeID), Incarnation: r.uint(), Renewed: r.uint(), RenewedSeq: r.uint(), Confirmed: r.uint(),
 				ExpiredSeq: r.uint(), JoinedSeq: r.uint(), FlooredSeq: r.uint(), Departed: r.bool(),
 			}
 		})}
@@ -50,7 +50,7 @@ func (c *Cluster) check() error {
 	return nil
 }
 
-// EncodeBook returns the stored form of a book. Equal books have equal bytes.
+// EncodeBook encodes a tenant's ledger record for storage. The encoding is deterministic.
 func EncodeBook(b *Book) ([]byte, error) {
 	w := newWriter()
 	w.tenant(b.Tenant)
@@ -87,7 +87,7 @@ func writeMonth(w *writer, m Month) {
 func DecodeBook(data []byte) (*Book, error) {
 	return decode("a book", data, func(r *reader) *Book {
 		return &Book{
-			Tenant: r.tenant(), Months: readList(r, MaxMonths, readMonth), Floor: Floor{Rate: r.rate(), Seq: r.uint()},
+			Tenant: r.tenant(), Months: readList(r, MaxMonths, readMonth), Floor: MinShare{Rate: r.rate(), Seq: r.uint()},
 			Shares: readList(r, MaxNodes, func(r *reader) Share {
 				return Share{Node: r.node(), Rate: r.rate(), Held: r.rate(), Seq: r.uint(), Fill: r.uint()}
 			}),

@@ -1,13 +1,13 @@
 package ledger
 
-// EncodeTick returns the form of a tick in the log. Equal ticks have equal bytes.
+// EncodeTick encodes a tick for the Raft log. The encoding is deterministic.
 func EncodeTick(t *Tick) ([]byte, error) {
 	w := newWriter()
 	w.period(t.Period)
-	writeList(w, t.Opens, func(w *writer, o Open) { w.text(o.ID); w.uint(o.Incarnation) })
+	writeList(w, t.Opens, func(w *writer, o Open) { w.string(o.ID); w.uint(o.Incarnation) })
 	writeList(w, t.Renews, func(w *writer, r Renew) { w.node(r.Node); w.uints(r.Incarnation, r.Report, r.Applied) })
 	writeList(w, t.Expires, func(w *writer, e Expire) { w.node(e.Node); w.uint(e.RenewedSeq) })
-	writeList(w, t.Turns, func(w *writer, t Turn) { w.tenant(t.Tenant); w.period(t.Period) })
+	writeList(w, t.Turns, func(w *writer, t Rollover) { w.tenant(t.Tenant); w.period(t.Period) })
 	writeList(w, t.Settles, func(w *writer, s Settle) {
 		w.tenant(s.Tenant)
 		w.node(s.Node)
@@ -42,10 +42,10 @@ func DecodeTick(data []byte) (*Tick, error) {
 	return decode("a tick", data, func(r *reader) *Tick {
 		return &Tick{
 			Period:  r.period(),
-			Opens:   readList(r, MaxTickItems, func(r *reader) Open { return Open{r.text(MaxNodeID), r.uint()} }),
+			Opens:   readList(r, MaxTickItems, func(r *reader) Open { return Open{r.string(MaxNodeID), r.uint()} }),
 			Renews:  readList(r, MaxTickItems, func(r *reader) Renew { return Renew{r.node(), r.uint(), r.uint(), r.uint()} }),
 			Expires: readList(r, MaxTickItems, func(r *reader) Expire { return Expire{r.node(), r.uint()} }),
-			Turns:   readList(r, MaxTickItems, func(r *reader) Turn { return Turn{r.tenant(), r.period()} }),
+			Turns:   readList(r, MaxTickItems, func(r *reader) Rollover { return Rollover{r.tenant(), r.period()} }),
 			Settles: readList(r, MaxTickItems, func(r *reader) Settle {
 				return Settle{r.tenant(), r.node(), r.uint(), r.period(), r.units(), r.units(), r.totals(), r.bool(), r.bool()}
 			}),
@@ -59,10 +59,10 @@ func DecodeTick(data []byte) (*Tick, error) {
 	}, EncodeTick)
 }
 
-// EncodeReport returns the form in which a report is sent to the leader. Equal reports have equal bytes.
+// EncodeReport encodes a usage report for sending to the leader. The encoding is deterministic.
 func EncodeReport(p *Report) ([]byte, error) {
 	w := newWriter()
-	w.text(p.Node)
+	w.string(p.Node)
 	w.uints(p.Incarnation, p.Seq, p.Applied)
 	writeList(w, p.Entries, func(w *writer, e Entry) {
 		w.tenant(e.Tenant)
@@ -82,7 +82,7 @@ func EncodeReport(p *Report) ([]byte, error) {
 // DecodeReport decodes what EncodeReport returned. Its errors wrap ErrFormat.
 func DecodeReport(data []byte) (*Report, error) {
 	return decode("a report", data, func(r *reader) *Report {
-		return &Report{Node: r.text(MaxNodeID), Incarnation: r.uint(), Seq: r.uint(), Applied: r.uint(),
+		return &Report{Node: r.string(MaxNodeID), Incarnation: r.uint(), Seq: r.uint(), Applied: r.uint(),
 			Entries: readList(r, MaxReportEntries, func(r *reader) Entry {
 				e := Entry{Tenant: r.tenant(), Period: r.period(), Incarnation: r.uint(), Returned: r.units(), Drawn: r.units(), Spent: r.totals()}
 				e.Closed, e.Unknown, e.AskRequests, e.AskWrites, e.Starved = r.bool(), r.bool(), r.bool(), r.bool(), r.bool()

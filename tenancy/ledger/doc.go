@@ -1,40 +1,47 @@
-// Package ledger lets many nodes share one limit exactly, without communication while a request waits. It consists of
-// functions over values, without a clock, I/O or goroutines.
+// Package ledger divides each tenant's monthly quota and rate limit among the nodes of a cluster, so that nodes can
+// admit most requests locally and the cluster never exceeds a limit. It has no clock, I/O or goroutines: package
+// api/meter runs it on each node, and package fsm stores its records. See docs/specs/ledger.md.
 //
-// Three parties use it. The machine (fsm) stores the state; every node reports what it spent; the leader decides.
+// # Glossary
 //
-//	node    hot path      Allowance.Admit(bucket, now), Meter.Spend(rooms, write, now): two words, changed by compare-and-swap
-//	        control path  HoldingOf(view, …) is what this node holds; Slot follows it, Clock knows when the lease ends
-//	                      Slot.Urgency, Slot.Report → Report: to the leader, once a second, and at once when the node runs out
-//	leader                Planner.Report, Planner.Due, Planner.Plan(view, now) → Tick: proposed, one at a time
-//	                      Planner.Observe, after the leader's machine has applied it
-//	                      Planner.Heard, Planner.Entrust, Planner.Lend: lending of rates, with the nodes' consent (Rest)
-//	                      Planner.RenewLocal, Planner.Recalls: the nodes' LocalTokens and Standby units of quiet tenants
-//	machine               Apply(view, tick) → Change: the Cluster and the changed Books, to be stored
-//	                      Cluster.Remove, when a member is removed; Encode… and Decode… for the records
+//   - unit: one request or one write of a monthly quota. A period is a billing month.
+//   - book: the replicated record of one tenant's usage and shares ([Book]).
+//   - incarnation: the number of one process of a node. It increases with each restart.
+//   - usage report: a node's cumulative counters and its requests for more, sent to the leader ([Report]).
+//   - tick: the Raft log command that carries reported usage and the leader's decisions ([Tick]).
+//   - grant: units that the leader gives to a node. The unspent ones are the node's [Balance].
+//   - quota lease: the account of one process's grants and usage in a period ([Lease]). It never expires by time, and
+//     is settled once its final usage is recorded.
+//   - node lease, or just lease: a node's permission to use its grants and shares, renewed by each report ([Clock]).
+//   - token: permission for one request under a rate limit, taken from a token bucket ([Bucket]).
+//   - minimum share: the part of a rate limit that a node may use without a lease. Fields call it Floor.
+//   - share: a further part, assigned by a tick. Minimum share plus share is the node's [Allowance].
+//   - pool: the tokens that no node holds. The leader (the lender) lends them on demand, outside the log.
+//   - consent: a node's short-lived promise to one lender not to use its minimum shares ([Consent]).
+//   - local tokens, standby units: small reserves on each node for low-traffic tenants. Local tokens need a
+//     [LocalLease]. The leader takes both back with a [Recall].
+//   - hot path: the code that runs for each request. Control path: the goroutine that syncs and reports.
 //
-// In fsm, a Tick is a command of the log. Apply reads the current Cluster, Books and accounts through a View, and the Change
-// replaces them in the same store batch. Refused items are counted and are no error. A tenant that has spent nothing has no
-// book. Each book is a record of its own, so that the cost of a tick depends on what it names. A node stops if decoding or
-// Apply fails.
+// # Operation
 //
-// In api/meter, a tenant has a Bucket next to an immutable Allowance, and a Rooms word for each period; what was spent is
-// counted in the spending file. A request takes from the bucket, then from the rooms, then counts Spent, then Drawn, then
-// runs. The control path is one goroutine. It runs after every applied tick, and once a
-// second. It calls Clock.Saw, then HoldingOf for each changed tenant; adds granted units to the rooms; replaces a changed Allowance
-// after closing its bucket (BucketClosed); returns what idle slots have in excess (Holding.Excess); and sends one Report,
-// whose Applied is the Cluster.Seq on which all of this was based. At the start it settles what earlier processes left
-// (Past), with the help of their files.
+// On the hot path, a request takes a token ([Allowance.Admit]) and units ([QuotaCheck.Spend]), is counted as spent and
+// then as drawn, and runs. The control path runs after each applied tick and once a second. It calls [Clock.Observe]
+// and [HoldingOf], updates balances and allowances as each [Tracker] directs, and sends a usage report. After a restart
+// it also reports the usage of earlier processes ([UnsettledLeases]).
 //
-// Invariants after every Apply, even if reports are lost, late, repeated or out of order, and nodes are killed or cut off:
-//   - settled + lost + Σ outstanding ≤ limit. If the limit was lowered, nothing is granted until this holds again. Only the
-//     holder can return units; no clock frees them.
-//   - Σ floors + Σ shares in force ≤ rate and burst, so no window of length w admits more than burst + rate·w. A share
-//     becomes free when its holder gives it up, or when the leader has waited until its lease is over. The lender's pool
-//     lacks the local tokens of every node that may be using them.
-//   - Exactly what was reported is billed, once. What nobody knows counts against the limit and is never billed.
-//   - A node ends its lease by its own clock, counted from when it asked for the renewal, even if it hears nothing.
-//   - The hot path takes no lock, allocates nothing, and computes only with its arguments.
+// On the leader, a [Planner] turns reports into ticks, one at a time, and lends tokens. The state machine calls [Apply]
+// for each tick and stores the [Change] in one batch. Each book is a separate record, so the cost of a tick depends
+// only on the tenants that it names. Rejected items are not errors, but a node stops if decoding or Apply fails.
 //
-// It knows nothing of clocks, the network, the disk, who leads, or what a request does. More: docs/specs/ledger.md.
+// # Invariants
+//
+// These hold even if reports are lost, delayed, duplicated or reordered, and nodes crash or are partitioned:
+//   - settled + lost + Σ outstanding ≤ limit. After a limit is lowered, nothing is granted until this holds again. Only
+//     the node that holds units can return them; no timeout frees them.
+//   - Σ minimum shares + Σ shares in force ≤ rate and burst, so no window of length w admits more than burst + rate·w.
+//     A share becomes free when its node releases it or the leader has waited out the node's lease. The pool excludes
+//     the local tokens of every node that may be using them.
+//   - Reported usage is billed exactly once. Unknown usage counts against the limit and is never billed.
+//   - A node expires its lease on its own clock, counted from when it asked for the renewal.
+//   - The hot path takes no lock, does not allocate, and depends only on its arguments.
 package ledger

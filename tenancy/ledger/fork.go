@@ -2,16 +2,18 @@ package ledger
 
 import "slices"
 
-// forkedReports is more than the usage reports of a month. A history that was lost may have sent some, and the hub keeps the
-// one with the highest number.
-const forkedReports = 1 << 32
+// forkSeqGap is added to a month's billing sequence number after a restore, and exceeds the number of updates that a
+// month can have. The original cluster may have sent HiveHub updates after the backup was taken, and HiveHub keeps only
+// the one with the highest number.
+const forkSeqGap = 1 << 32
 
-// Forked returns the cluster after a restore or a recovery: without nodes.
+// Forked returns the cluster state to use after a restore or a disaster recovery: the same, but with no nodes.
 func (c *Cluster) Forked() *Cluster {
 	return &Cluster{Seq: c.Seq, Period: c.Period, LastNode: c.LastNode}
 }
 
-// WithoutLeases returns the book after a restore or a recovery: what was settled stays, leases and shares are gone.
+// WithoutLeases returns the tenant record to use after a restore or a disaster recovery. Reported usage is kept; quota
+// leases and rate shares are dropped.
 func (b *Book) WithoutLeases() *Book {
 	next := &Book{Tenant: b.Tenant, Months: slices.Clone(b.Months), Floor: b.Floor}
 	for i := range next.Months {
@@ -20,11 +22,12 @@ func (b *Book) WithoutLeases() *Book {
 	return next
 }
 
-// Forked is WithoutLeases for a cluster that continues the lost history's usage reports: their numbers skip ahead.
+// Forked is like WithoutLeases, for a restored cluster that takes over reporting to HiveHub. It also advances the
+// billing sequence number past any that the original cluster can have used.
 func (b *Book) Forked() *Book {
 	next := b.WithoutLeases()
-	running := &next.Months[len(next.Months)-1]
-	running.Seq += forkedReports
-	running.Acked += forkedReports
+	current := &next.Months[len(next.Months)-1]
+	current.Seq += forkSeqGap
+	current.Acked += forkSeqGap
 	return next
 }

@@ -2,56 +2,61 @@ package ledger
 
 import "time"
 
-// The lender's pool is cautious: it lacks what nodes hold, and starts empty where its history is unknown. So it can be empty
-// although the tenant is below its rate. The lender therefore keeps a second bucket that is never lower than the true one,
-// because it counts only requests that are known for certain. It admits nothing. But a request for which it has a token
-// waits for the pool instead of being refused.
+// The pool from which the leader lends tokens is conservative: it excludes tokens that nodes hold, and starts empty
+// when its history is unknown. It can therefore be empty while the tenant is below its rate limit. To avoid rejecting
+// such a tenant, the leader also keeps a reference bucket, which is charged only for requests that are known to have
+// happened and so is never lower than an exact bucket. The reference bucket admits nothing, but a request for which it
+// has a token is "in grace": it waits for the pool to refill instead of being rejected.
 const (
-	// GraceWait bounds how long such a request is expected to wait.
+	// GraceWait is the longest expected wait of a request that is within its tenant's rate limit but finds the leader's
+	// pool empty.
 	GraceWait = 2 * time.Second
-	// What the pool lacks must grow back in that time: the local tokens of all nodes, what is lent in advance, and what was
-	// taken from it while it had only half the rate, before the local tokens were recalled.
+	// The pool must be able to refill its whole deficit within GraceWait, so that time is divided among the three
+	// causes of a deficit: the nodes' local tokens, tokens lent in advance, and tokens taken before local tokens were
+	// recalled, while the pool refilled at only half the rate.
 	localGrace   = GraceWait / 2
 	advanceGrace = GraceWait * 3 / 10
 	drainGrace   = GraceWait - localGrace - advanceGrace
-	// recallPoll is when requests ask again while recalled tokens are on their way.
+	// recallPoll is how soon waiting requests retry while the leader is waiting for recalled tokens.
 	recallPoll = int64(time.Millisecond)
 )
 
-// grown returns each of N nodes' part of the requests that grow back in a bucket during a span.
-func grown(bucket Rate, span time.Duration, nodes uint64) uint64 {
+// refillPerNode returns the number of tokens that a bucket refills during span, divided by the number of nodes.
+func refillPerNode(bucket Rate, span time.Duration, nodes uint64) uint64 {
 	return bucket.PerSecond * uint64(span.Milliseconds()) / (1000 * Micro * max(nodes, 1))
 }
 
-// owe takes requests from the second bucket: admitted ones, and a debt in the time that it takes to grow back.
-func (x *tenantDemand) owe(whole Pace, debtNs int64, admitted uint64, now int64) {
+// chargeReference takes tokens from the reference bucket, which tracks a tenant's known requests: one for each request
+// that the leader admitted, plus debtNs of refill time for the requests that a node admitted locally.
+func (x *rateState) chargeReference(whole Pace, debtNs int64, admitted uint64, now int64) {
 	empty := int64(whole.Empty(now))
-	x.known = Bucket(min(max(int64(x.known), now)+min(max(debtNs, 0), whole.tolerance), empty))
-	if next, taken := whole.Take(x.known, now, admitted); taken < admitted {
-		x.known = Bucket(empty)
+	x.reference = Bucket(min(max(int64(x.reference), now)+min(max(debtNs, 0), whole.tolerance), empty))
+	if next, taken := whole.Take(x.reference, now, admitted); taken < admitted {
+		x.reference = Bucket(empty)
 	} else {
-		x.known = next
+		x.reference = next
 	}
-	x.known = min(x.known, whole.at(x.pace.level(x.pool, now), now))
+	x.reference = min(x.reference, whole.withLevel(x.pace.level(x.pool, now), now))
 }
 
-// grace completes a loan with what the requests that got no token should do. expected means that recalled tokens are on
-// their way. A request that waits is counted now and again when it is admitted. Otherwise a client that sends one request
-// after another would be slowed down for ever and never learn that it exceeds its rate.
-func (x *tenantDemand) grace(loan *Loan, ask Ask, whole Pace, expected bool, now int64) {
-	x.owe(whole, ask.DebtNs, loan.Now, now)
+// applyGrace completes a loan by saying whether the requests that got no token should wait, retry or be rejected.
+// expected means that recalled tokens are about to arrive. A request that waits is charged to the reference bucket
+// twice, now and when it is admitted; otherwise a sequential client above its rate limit would be slowed down forever
+// and never get an error.
+func (x *rateState) applyGrace(loan *Loan, ask TokenRequest, whole Pace, expected bool, now int64) {
+	x.chargeReference(whole, ask.DebtNs, loan.Now, now)
 	if x.local.Burst > 0 {
-		loan.Left = max(loan.Left, min(loan.Left+x.local.Burst, minus(whole.level(x.known, now)/Micro, minus(loan.Ahead, ask.Spent))))
+		loan.Left = max(loan.Left, min(loan.Left+x.local.Burst, minus(whole.level(x.reference, now)/Micro, minus(loan.Ahead, ask.Spent))))
 	}
-	if expected && whole.Wait(x.known, now) == 0 {
-		loan.Again, loan.NextNs = true, min(loan.NextNs, recallPoll)
+	if expected && whole.Wait(x.reference, now) == 0 {
+		loan.Retry, loan.NextNs = true, min(loan.NextNs, recallPoll)
 		return
 	}
 	if x.pace.tolerance == 0 || x.pace.interval > int64(GraceWait) {
 		return
 	}
-	patient := minus(ask.Patient, loan.Now)
-	room := minus(uint64(int64(GraceWait)/x.pace.interval), patient)
-	x.known, loan.Patient = whole.Take(x.known, now, min(room, minus(ask.Waiting-loan.Now, patient)))
-	loan.SoonerNs = max(0, loan.NextNs-whole.Wait(x.known, now))
+	inGrace := minus(ask.InGrace, loan.Now)
+	capacity := minus(uint64(int64(GraceWait)/x.pace.interval), inGrace)
+	x.reference, loan.InGrace = whole.Take(x.reference, now, min(capacity, minus(ask.Waiting-loan.Now, inGrace)))
+	loan.GraceLeadNs = max(0, loan.NextNs-whole.Wait(x.reference, now))
 }

@@ -2,40 +2,46 @@ package ledger
 
 import "github.com/hivellm/nexus/tenancy"
 
-// Holding is what a node holds of a tenant, according to the node's own machine. The control path compares it with the last
-// one: the rooms grow by the increase of Granted, and the bucket follows Floor, Share and Fill.
+// Holding is the quota and rate that a node holds for one tenant, according to the node's own state machine. The
+// control path compares it with the previous Holding: an increase of Granted is added to the node's balance, and the
+// token bucket is adjusted to Floor, Share and Fill.
 type Holding struct {
-	// Period is the current one. If it differs from the slot's, the node closes the slot and starts a new one.
+	// Period is the tenant's current billing period. When it changes, the node closes its [Tracker] and starts a new
+	// one.
 	Period Period
-	// Granted is the cumulative grant for this incarnation and period.
+	// Granted is the total quota granted to this process in this billing period.
 	Granted Units
-	// Unsettled is an earlier incarnation whose lease must be settled before anything is granted; 0 for none.
+	// Unsettled is an earlier process of the node whose final usage must be reported before the node is granted quota
+	// again, or 0 if there is none.
 	Unsettled uint64
-	// Requests and Writes report which units have a limit.
+	// Requests and Writes report whether the tenant has a monthly limit on requests and on writes.
 	Requests, Writes bool
-	// Recalled means that more is committed than the limits allow, because they were lowered. Unspent units must be
-	// returned.
+	// Recalled means that a monthly limit was lowered below the units already committed, so the node must return its
+	// unspent units.
 	Recalled bool
-	// Limited reports whether there is a rate limit. Whole is the tenant's bucket; Floor and Share are the node's part of
-	// it.
+	// Limited reports whether the tenant has a rate limit. Whole is that limit for the entire cluster, Floor is this
+	// node's minimum share of it, and Share is what the node holds on top of that.
 	Limited             bool
 	Whole, Floor, Share Rate
-	// ShareSeq is the tick that set the share, and Fill what it added to the bucket; both 0 without a share.
+	// ShareSeq is the tick that set the node's share, and Fill the number of tokens that it added to the node's bucket.
+	// Both are 0 if the node has no share.
 	ShareSeq, Fill uint64
-	// FloorSeq is the tick that reserved the floor.
+	// FloorSeq is the tick that reserved the node's minimum share of the rate limit.
 	FloorSeq uint64
-	// Local is the size of the node's local tokens; none while any node has a share. Shared means that one has ever had one.
-	Local  Local
-	Shared bool
-	// Left is what the period has left to grant, Nodes is N, and Active means that the tenant is neither suspended nor
-	// deleted.
+	// Local is the number and refill time of the node's local tokens. It is zero while any node has a share of the
+	// tenant's rate. EverShared means that some node has had such a share at some time.
+	Local      LocalSize
+	EverShared bool
+	// Left is the quota that can still be granted in this period, Nodes is the cluster's size, and Active means that
+	// the tenant is neither suspended nor deleted.
 	Left   Units
 	Nodes  uint64
 	Active bool
 }
 
-// HoldingOf returns what a node holds in an incarnation. That is nothing until a tick has renewed its lease, because the
-// machine still shows what an earlier process held.
+// HoldingOf returns the quota and rate that a node's process holds for a tenant, or false if the tenant does not exist.
+// The process holds nothing until a tick has renewed its lease, because until then the state machine shows what an
+// earlier process held.
 func HoldingOf(view View, id string, incarnation uint64, tenant tenancy.ID) (Holding, bool) {
 	account, ok := view.Account(tenant)
 	if !ok {
@@ -43,10 +49,10 @@ func HoldingOf(view View, id string, incarnation uint64, tenant tenancy.ID) (Hol
 	}
 	cluster, book := view.Cluster(), view.Book(tenant)
 	if book == nil {
-		book = Birth(account)
+		book = NewBook(account)
 	}
 	h := Holding{
-		Period:   book.Running(cluster, account),
+		Period:   book.CurrentPeriod(cluster, account),
 		Requests: !account.Limits.RequestsPerMonth.None(),
 		Writes:   !account.Limits.WritesPerMonth.None(),
 		Nodes:    cluster.Size(),
@@ -67,7 +73,7 @@ func (h *Holding) units(book *Book, node Node, limits tenancy.Limits) {
 	if !ok {
 		return
 	}
-	h.Recalled, h.Left = month.over(limits), month.Left(limits)
+	h.Recalled, h.Left = month.overLimit(limits), month.Left(limits)
 	lease, ok := month.Lease(node.Number)
 	switch {
 	case !ok:
@@ -82,15 +88,15 @@ func (h *Holding) rates(cluster *Cluster, book *Book, node Node) {
 	if !h.Limited {
 		return
 	}
-	h.Floor, h.FloorSeq = cluster.floorOf(book, &node, h.Whole), book.Floor.Seq
-	if h.Shared = book.Floor.Seq != 0; len(book.Shares) == 0 {
-		h.Local = LocalOf(h.Whole, h.Nodes)
+	h.Floor, h.FloorSeq = cluster.minShareOf(book, &node, h.Whole), book.Floor.Seq
+	if h.EverShared = book.Floor.Seq != 0; len(book.Shares) == 0 {
+		h.Local = LocalSizeOf(h.Whole, h.Nodes)
 	}
 	share, ok := book.Share(node.Number)
 	if !ok {
 		return
 	}
-	if live := cluster.live(share); live != (Rate{}) {
+	if live := cluster.usableShare(share); live != (Rate{}) {
 		h.Share, h.ShareSeq, h.Fill = live.min(h.Whole), share.Seq, share.Fill
 	}
 }

@@ -7,89 +7,103 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Only the leader knows the unused part of a bucket. With the nodes' consent ([Rest]) that is nearly all of it. The leader
-// lends it, request by request, to whichever node is asked: for requests that are waiting, and while there is plenty, some
-// in advance, so that the next ones need not wait. None of this is in the log.
+// Only the leader tracks the part of a tenant's token bucket that no node holds, called the pool. While the nodes
+// consent ([Consent]), the pool is nearly the entire bucket. The leader lends tokens from it on demand to any node: for
+// requests that are waiting and, while the pool is well filled, a few in advance so that the next requests need not
+// wait. Lending writes nothing to the Raft log.
 
-// ErrNotLending means that this leader does not have the consent of enough nodes.
+// ErrNotLending means that the leader cannot lend rate tokens, because too few nodes have consented to it.
 var ErrNotLending = errors.New("not enough nodes have consented to lending by this leader")
 
-// MaxAsks bounds the tenants in one request.
-const MaxAsks = 1024
+// MaxTenantsPerCall is the maximum number of tenants in one request for tokens, and in each list of a recall.
+const MaxTenantsPerCall = 1024
 
-// plentyBurst is plenty, however large the burst: a pool with a huge one would take minutes to be half full.
-const plentyBurst = 10_000
+// advanceThreshold is the pool level above which tokens are lent in advance even if the pool is less than half full. A
+// pool with a huge burst would take minutes to reach half.
+const advanceThreshold = 10_000
 
-// Ask is a node's request for one tenant.
-type Ask struct {
-	// Tenant is the tenant's number.
+// TokenRequest asks the leader for rate tokens of one tenant.
+type TokenRequest struct {
+	// Tenant is the tenant's id as a number.
 	Tenant uint64
-	// Spent counts what the process has spent of what it was lent in advance, since its start. Waiting is the number of
-	// waiting requests.
+	// Spent is the total number of tokens lent in advance that this process has used since it started. Waiting is the
+	// number of client requests that are waiting for a token.
 	Spent, Waiting uint64
-	// Patient is how many of them, the first ones, an earlier Loan has told to wait. Like DebtNs it is not a field of the
-	// message, but of its extension.
-	Patient uint64 `msgpack:"-"`
-	// DebtNs is how long the whole bucket would take to regain what the node has admitted by itself since it last said so.
+	// InGrace is how many of the waiting requests, counted from the front, an earlier Loan has told to keep waiting.
+	// Like DebtNs, it is sent in the message's extension, which older releases ignore.
+	InGrace uint64 `msgpack:"-"`
+	// DebtNs measures the requests that the node has admitted locally since it last told the leader, as the time that
+	// the tenant's bucket needs to refill their tokens.
 	DebtNs int64 `msgpack:"-"`
 }
 
-// Loan is the answer to an Ask.
+// Loan is the leader's answer to a TokenRequest.
 type Loan struct {
-	// Now is how many of the waiting requests are admitted. They count from the moment of the answer.
+	// Now is the number of waiting requests that are admitted. Their tokens are charged at the time of the answer.
 	Now uint64
-	// Ahead is the value that Ask.Spent may reach without asking again, until a lease's duration after the request was sent.
+	// Ahead grants tokens in advance: the node may admit requests without asking until TokenRequest.Spent reaches this
+	// value, for up to LeaseDuration after it sent the request.
 	Ahead uint64
-	// Left is the level of the bucket in requests, and NextNs how long until it admits another one; math.MaxInt64 for never.
+	// Left is the number of tokens left in the tenant's bucket. NextNs is the time until the next token is available,
+	// or math.MaxInt64 if there will never be one.
 	Left   uint64
 	NextNs int64
-	// Patient is how many more of the waiting requests are within the tenant's rate, and should wait up to GraceWait for the
-	// bucket. Like the fields below it is not a field of the message, but of its extension.
-	Patient uint64 `msgpack:"-"`
-	// SoonerNs is how long before NextNs another request may be told so.
-	SoonerNs int64 `msgpack:"-"`
-	// Again means that recalled tokens are on their way: all waiting requests should ask again after NextNs.
-	Again bool `msgpack:"-"`
+	// InGrace is the number of additional waiting requests that are within the tenant's rate limit and should wait up
+	// to GraceWait for a token. Like the fields below, it is sent in the message's extension, which older releases
+	// ignore.
+	InGrace uint64 `msgpack:"-"`
+	// GraceLeadNs is how long before NextNs the leader would let a new request wait for a token instead of rejecting
+	// it.
+	GraceLeadNs int64 `msgpack:"-"`
+	// Retry means that the leader expects recalled tokens shortly, so all waiting requests should ask again after
+	// NextNs.
+	Retry bool `msgpack:"-"`
 }
 
-// loan is what a node was lent in advance.
-type loan struct {
+// advance is the leader's record of the tokens that it has lent to one node in advance.
+type advance struct {
 	node         string
 	incarnation  uint64
 	ahead, spent uint64
 	until        int64
 }
 
-// ahead returns the most that each of N nodes is lent in advance: together a quarter of the burst.
-func ahead(bucket Rate, nodes uint64) uint64 { return bucket.Burst / (4 * max(nodes, 1)) }
+// maxAdvance returns the most tokens that one node may be lent in advance. All nodes together get at most a quarter of
+// the burst.
+func maxAdvance(bucket Rate, nodes uint64) uint64 { return bucket.Burst / (4 * max(nodes, 1)) }
 
-// Hope prevents the planner from dividing rates into shares for a while, because it expects the nodes' consent, or because
-// another leader may still be lending.
-func (p *Planner) Hope(now int64) { p.hopesUntil = now + int64(RestWait) }
+// DeferShares stops the planner from dividing rate limits into per-node shares for the next ConsentWait. The leader
+// calls it when it expects to start lending soon, or when another leader may still be lending.
+func (p *Planner) DeferShares(now int64) { p.sharesDeferredUntil = now + int64(ConsentWait) }
 
-// Heard records a node's consent, which was requested at the given time.
-func (p *Planner) Heard(node string, word Word, asked int64) { p.consents.heard(node, word, asked) }
+// RecordConsent records that a node has consented to lending by this leader. asked is when the request for consent was
+// sent.
+func (p *Planner) RecordConsent(node string, reply ConsentReply, asked int64) {
+	p.consents.record(node, reply, asked)
+}
 
-// Has reports whether a node's consent is valid.
-func (p *Planner) Has(node string, now int64) bool { return now < p.consents.of(node).until }
+// HasConsent reports whether the leader holds an unexpired consent from a node.
+func (p *Planner) HasConsent(node string, now int64) bool { return now < p.consents.of(node).until }
 
-// Entrust determines whether the node self may lend. After a gap another leader may have lent, and what nodes hold is
-// unknown, unless enough of them confirm that they consented to nobody else.
-func (p *Planner) Entrust(self string, voters, members []string, now int64) {
-	until := p.consents.lasts(self, voters, members, forever)
-	if until > now && p.consents.until <= now && p.consents.lasts(self, voters, members, p.consents.until) <= now {
+// UpdateLending recomputes from the recorded consents until when this leader, self, may lend tokens. When lending
+// resumes after a gap, another leader may have lent in the meantime, so all pools restart empty, unless a quorum of
+// nodes confirms that it consented to no other leader.
+func (p *Planner) UpdateLending(self string, voters, members []string, now int64) {
+	until := p.consents.quorumUntil(self, voters, members, forever)
+	if until > now && p.consents.until <= now && p.consents.quorumUntil(self, voters, members, p.consents.until) <= now {
 		p.consents.since = now
-		p.demands.empty(now)
+		p.rates.emptyPools(now)
 	}
 	p.consents.until = until
 }
 
-// Lends reports whether the planner may lend.
-func (p *Planner) Lends(now int64) bool { return now < p.consents.until }
+// CanLend reports whether enough nodes currently consent for this leader to lend tokens.
+func (p *Planner) CanLend(now int64) bool { return now < p.consents.until }
 
-// Lend answers the requests of a node, in order. view is the current state of the leader's machine.
-func (p *Planner) Lend(view View, node string, incarnation uint64, asks []Ask, now int64) ([]Loan, error) {
-	if view.Cluster() == nil || !p.Lends(now) {
+// Lend answers a node's token requests with one Loan each, in order. view is the current state of the leader's state
+// machine.
+func (p *Planner) Lend(view View, node string, incarnation uint64, asks []TokenRequest, now int64) ([]Loan, error) {
+	if view.Cluster() == nil || !p.CanLend(now) {
 		return nil, ErrNotLending
 	}
 	loans := make([]Loan, len(asks))
@@ -101,18 +115,18 @@ func (p *Planner) Lend(view View, node string, incarnation uint64, asks []Ask, n
 			}
 			continue
 		}
-		most := min(ahead(bucket, view.Cluster().Size()), grown(bucket, advanceGrace, view.Cluster().Size()))
-		loans[i] = x.lend(x.borrower(node, incarnation, ask.Spent, now), ask, bucket, most, now)
+		most := min(maxAdvance(bucket, view.Cluster().Size()), refillPerNode(bucket, advanceGrace, view.Cluster().Size()))
+		loans[i] = x.lend(x.advanceOf(node, incarnation, ask.Spent, now), ask, bucket, most, now)
 		expected := p.recallTokens(view.Cluster(), x, ask.Tenant, bucket, loans[i].Now < ask.Waiting, now)
-		x.grace(&loans[i], ask, PaceOf(bucket), expected, now)
+		x.applyGrace(&loans[i], ask, PaceOf(bucket), expected, now)
 	}
-	p.demands.sweep(now)
+	p.rates.sweep(now)
 	return loans, nil
 }
 
-// poolOf returns a tenant's entry and bucket; nil if it does not exist or has no rate limit. Nodes refuse the requests of
-// suspended tenants themselves.
-func (p *Planner) poolOf(view View, id tenancy.ID, now int64) (*tenantDemand, Rate) {
+// poolOf returns the leader's rate state for a tenant and the tenant's rate limit, or nil if the tenant does not exist
+// or has no rate limit. It does not check for suspended tenants, because nodes reject their requests themselves.
+func (p *Planner) poolOf(view View, id tenancy.ID, now int64) (*rateState, Rate) {
 	account, ok := view.Account(id)
 	if !ok {
 		return nil, Rate{}
@@ -128,18 +142,19 @@ func (p *Planner) poolOf(view View, id tenancy.ID, now int64) (*tenantDemand, Ra
 	return p.pool(view.Cluster(), book, account, len(book.Shares) > 0, now), bucket
 }
 
-// lend takes the waiting requests from the pool, then some in advance: only while half of the burst or plentyBurst requests remain,
-// at most most, and no more than a few times what the node has spent since its last request.
-func (x *tenantDemand) lend(l *loan, ask Ask, bucket Rate, most uint64, now int64) (answer Loan) {
+// lend takes tokens from the pool for a node's waiting requests, and then some more in advance. It lends in advance
+// only while half of the burst or advanceThreshold tokens remain, and no more than most, or than four times what the
+// node has used since its last call.
+func (x *rateState) lend(l *advance, ask TokenRequest, bucket Rate, most uint64, now int64) (answer Loan) {
 	spent := minus(ask.Spent, l.spent)
 	l.spent, l.ahead, l.until = max(l.spent, ask.Spent), max(l.ahead, ask.Spent), now+int64(LeaseWait)
 	x.resize(now)
 	x.pool, answer.Now = x.pace.Take(x.pool, now, ask.Waiting)
 	x.lent = plus(x.lent, spent+answer.Now)
-	plenty := minus(x.pace.level(x.pool, now)/Micro, min(bucket.Burst/2, plentyBurst))
-	if wanted := minus(min(most, 4*(spent+answer.Now)), l.ahead-l.spent); wanted > 0 && plenty > 0 {
+	surplus := minus(x.pace.level(x.pool, now)/Micro, min(bucket.Burst/2, advanceThreshold))
+	if wanted := minus(min(most, 4*(spent+answer.Now)), l.ahead-l.spent); wanted > 0 && surplus > 0 {
 		var more uint64
-		x.pool, more = x.pace.Take(x.pool, now, min(wanted, plenty))
+		x.pool, more = x.pace.Take(x.pool, now, min(wanted, surplus))
 		l.ahead += more
 		x.resize(now)
 	}
@@ -147,99 +162,107 @@ func (x *tenantDemand) lend(l *loan, ask Ask, bucket Rate, most uint64, now int6
 	return answer
 }
 
-// borrower returns a node's loan, creating it if necessary. A new process ends the loan of the one before it.
-func (x *tenantDemand) borrower(node string, incarnation, spent uint64, now int64) *loan {
-	x.loans = slices.DeleteFunc(x.loans, func(l loan) bool { return now >= l.until || l.node == node && l.incarnation < incarnation })
-	for i := range x.loans {
-		if l := &x.loans[i]; l.node == node && l.incarnation == incarnation {
+// advanceOf returns the record of the tokens lent to a node in advance, creating it if necessary. It first drops
+// expired records and those of the node's earlier processes.
+func (x *rateState) advanceOf(node string, incarnation, spent uint64, now int64) *advance {
+	x.advances = slices.DeleteFunc(x.advances, func(l advance) bool { return now >= l.until || l.node == node && l.incarnation < incarnation })
+	for i := range x.advances {
+		if l := &x.advances[i]; l.node == node && l.incarnation == incarnation {
 			return l
 		}
 	}
-	x.loans = append(x.loans, loan{node: node, incarnation: incarnation, ahead: spent, spent: spent})
-	return &x.loans[len(x.loans)-1]
+	x.advances = append(x.advances, advance{node: node, incarnation: incarnation, ahead: spent, spent: spent})
+	return &x.advances[len(x.advances)-1]
 }
 
-// pool returns a tenant's entry with its pool at the current size. shared means that a node has a share, or had one until
-// now.
-func (p *Planner) pool(cluster *Cluster, book *Book, account *tenancy.Account, shared bool, now int64) *tenantDemand {
+// pool returns a tenant's rate state after resizing its token pool to the part of the limit that no node currently
+// holds. shared means that some node has a share of the rate, or had one until now.
+func (p *Planner) pool(cluster *Cluster, book *Book, account *tenancy.Account, shared bool, now int64) *rateState {
 	bucket, _ := RateOf(account.Limits)
 	free := cluster.Free(book, bucket)
-	resting := p.suspendedFloors(cluster, book, bucket, now)
-	part, floored := p.localPart(cluster, bucket), cluster.Size()-cluster.newcomers()
-	allLocal := Rate{part.PerSecond * floored, part.Burst * floored}
-	x := p.demands.of(account.ID, free.minus(allLocal), shared, now)
-	if x.seen == 0 && resting.all && !shared { // the floors were suspended too, and have filled like the rest
-		whole := PaceOf(free.plus(resting.Rate).minus(allLocal))
-		if pool := whole.Empty(max(resting.since, p.demands.since)); whole.level(pool, now) > x.pace.level(x.pool, now) {
+	suspended := p.suspendedMinShares(cluster, book, bucket, now)
+	part, withMinShare := p.localPart(cluster, bucket), cluster.Size()-cluster.joiningNodes()
+	allLocal := Rate{part.PerSecond * withMinShare, part.Burst * withMinShare}
+	x := p.rates.getOrCreate(account.ID, free.minus(allLocal), shared, now)
+	// No node was using its minimum share, so that rate has refilled the pool too.
+	if x.updatedAt == 0 && suspended.all && !shared {
+		whole := PaceOf(free.plus(suspended.Rate).minus(allLocal))
+		if pool := whole.Empty(max(suspended.since, p.rates.since)); whole.level(pool, now) > x.pace.level(x.pool, now) {
 			x.pool, x.pace = pool, whole
 		}
 	}
 	local, shrank := p.localReserve(cluster, x, bucket, now), forever
-	if x.suspended.Rate != (Rate{}) && x.suspended.ends <= now && (x.suspended.Rate != resting.Rate || resting.since > x.seen) { // some floors have been in use since
+	// Some nodes have used their minimum share since the last update.
+	if x.suspended.Rate != (Rate{}) && x.suspended.ends <= now && (x.suspended.Rate != suspended.Rate || suspended.since > x.updatedAt) {
 		x.suspended.Rate, shrank = Rate{}, x.suspended.ends
 	}
-	if x.seen != 0 && (x.local.grows <= now || p.holders.changed >= x.seen && allLocal != (Rate{}) || !local.within(x.local.Rate)) { // and so have local tokens
-		if shrank = min(shrank, x.local.grows); x.local.grows > now || p.holders.changed >= x.seen {
-			shrank = x.seen
+	// Some nodes may have used local tokens since the last update.
+	if x.updatedAt != 0 && (x.local.nextRecallEnd <= now || p.holders.changed >= x.updatedAt && allLocal != (Rate{}) || !local.within(x.local.Rate)) {
+		if shrank = min(shrank, x.local.nextRecallEnd); x.local.nextRecallEnd > now || p.holders.changed >= x.updatedAt {
+			shrank = x.updatedAt
 		}
 		x.local.Rate = allLocal
 	}
 	if shrank != forever {
-		x.resize(max(x.seen, shrank))
+		x.resize(max(x.updatedAt, shrank))
 	}
-	x.free, x.suspended, x.local, x.seen, x.unknown = free.minus(p.leaving[account.ID]), resting, local, now, 0
+	x.free, x.suspended, x.local, x.updatedAt, x.inherited = free.minus(p.pendingShares[account.ID]), suspended, local, now, 0
 	if now < p.consents.since+int64(LeaseWait) {
-		x.unknown = cluster.Size() * ahead(bucket, cluster.Size())
+		x.inherited = cluster.Size() * maxAdvance(bucket, cluster.Size())
 	}
 	x.resize(now)
 	return x
 }
 
-// suspended are the floors that are suspended.
-type suspended struct {
+// suspension is the sum of the minimum shares that nodes have stopped using while they consent to lending. The leader
+// adds it to its pool.
+type suspension struct {
 	Rate
-	// since is when the last of them was suspended, ends when the first may be used again.
+	// since is when the last of these nodes stopped using its minimum share, and ends is when the first may use it
+	// again.
 	since, ends int64
-	// all means that no node uses its floor.
+	// all means that no node is using its minimum share.
 	all bool
 }
 
-func (p *Planner) suspendedFloors(c *Cluster, book *Book, bucket Rate, now int64) suspended {
-	found, count := suspended{ends: forever}, uint64(0)
+func (p *Planner) suspendedMinShares(c *Cluster, book *Book, bucket Rate, now int64) suspension {
+	found, count := suspension{ends: forever}, uint64(0)
 	for _, n := range c.Nodes {
-		if word := p.consents.of(n.ID); now < word.until {
+		if consent := p.consents.of(n.ID); now < consent.until {
 			count++
-			found.since, found.ends = max(found.since, word.since), min(found.ends, word.until)
+			found.since, found.ends = max(found.since, consent.since), min(found.ends, consent.until)
 		}
 	}
-	floor := c.checkedFloor(book, bucket)
+	minShare := c.effectiveMinShare(book, bucket)
 	switch found.all = count == c.Size(); {
 	case found.all:
-		found.Rate = c.floors(bucket, floor)
-	case c.newcomers() == 0:
-		found.Rate = Rate{floor.PerSecond * count, floor.Burst * count}
+		found.Rate = c.totalMinShares(bucket, minShare)
+	case c.joiningNodes() == 0:
+		found.Rate = Rate{minShare.PerSecond * count, minShare.Burst * count}
 	}
 	return found
 }
 
-// size returns what is unreserved, plus suspended floors, minus what nodes hold in advance and as local tokens.
-func (x *tenantDemand) size(now int64) Rate {
+// size returns the rate and burst of the leader's pool: the unreserved part of the limit, plus the suspended minimum
+// shares, minus the tokens that nodes hold in advance or as local tokens.
+func (x *rateState) size(now int64) Rate {
 	size := x.free.plus(x.suspended.Rate).minus(x.local.Rate)
-	size.Burst = minus(size.Burst, x.out(now))
+	size.Burst = minus(size.Burst, x.advanced(now))
 	return size
 }
 
-// resize adapts the pool to its size.
-func (x *tenantDemand) resize(now int64) {
+// resize converts the token pool to its current rate and burst, keeping the tokens that fit.
+func (x *rateState) resize(now int64) {
 	if pace := PaceOf(x.size(now)); pace != x.pace {
 		x.pool, x.pace = x.pace.Switch(x.pool, now, pace, 0), pace
 	}
 }
 
-// out returns how much of the burst nodes hold in advance, including what an earlier leader may have lent.
-func (x *tenantDemand) out(now int64) uint64 {
-	out := x.unknown
-	for _, l := range x.loans {
+// advanced returns the number of unused tokens that nodes hold in advance, including those that an earlier leader may
+// have lent.
+func (x *rateState) advanced(now int64) uint64 {
+	out := x.inherited
+	for _, l := range x.advances {
 		if now < l.until {
 			out += l.ahead - l.spent
 		}

@@ -2,53 +2,54 @@ package ledger
 
 import "sync/atomic"
 
-// A node admits the requests of a quiet tenant from a few tokens of its own, which return by themselves, so that neither the
-// request nor anything after it involves the leader. The local tokens of all nodes are at most half of a tenant's bucket.
-// The lender holds the rest, and recalls them for a while when the tenant needs more.
+// Each node keeps a few local tokens per tenant, which refill on a timer, so that it can admit a low-traffic tenant's
+// requests without contacting the leader before or after. The local tokens of all nodes together are at most half of
+// the tenant's bucket. The leader holds the rest, and recalls the local tokens for a while when the tenant needs more.
 const (
-	// MaxLocalTokens bounds the local tokens of a tenant on a node.
+	// MaxLocalTokens is the maximum number of local tokens that a node keeps for one tenant.
 	MaxLocalTokens = 8
-	// LocalRenewEvery is how often a node renews its right to use local tokens. That right lasts LeaseDuration.
-	LocalRenewEvery = LeaseDuration / 5
+	// LocalRenewInterval is how often a node renews its lease on local tokens, which lasts LeaseDuration.
+	LocalRenewInterval = LeaseDuration / 5
 )
 
-// Local is the size of a node's local part of a bucket. The zero value has no tokens.
-type Local struct {
+// LocalSize describes the tokens of a tenant that one node may use without asking the leader. The zero value means no
+// tokens.
+type LocalSize struct {
 	Tokens int
-	// ReturnNs is how long after its use a token can be used again.
+	// ReturnNs is the time after which a used token becomes available again.
 	ReturnNs int64
 }
 
-// LocalOf returns the local part of each of N nodes: a 2N-th of the rate, and of the burst up to MaxLocalTokens and to what
-// grows back in localGrace. That leaves none of a burst below 2N, or of a very low rate.
-func LocalOf(bucket Rate, nodes uint64) Local {
+// LocalSizeOf returns the local tokens that each of N nodes gets: 1/(2N) of the rate and of the burst, but no more than
+// MaxLocalTokens or than refill within localGrace. A tenant with a burst below 2N, or with a very low rate, gets none.
+func LocalSizeOf(bucket Rate, nodes uint64) LocalSize {
 	part := localRate(bucket, nodes)
 	if part.Burst == 0 {
-		return Local{}
+		return LocalSize{}
 	}
-	return Local{Tokens: int(part.Burst), ReturnNs: PaceOf(part).tolerance}
+	return LocalSize{Tokens: int(part.Burst), ReturnNs: PaceOf(part).tolerance}
 }
 
-// localRate returns the part of a bucket that LocalOf's tokens stay within.
+// localRate returns the rate and burst that one node's local tokens can use up at most.
 func localRate(bucket Rate, nodes uint64) Rate {
 	parts := 2 * max(nodes, 1)
-	tokens := min(bucket.Burst/parts, MaxLocalTokens, grown(bucket, localGrace, nodes))
+	tokens := min(bucket.Burst/parts, MaxLocalTokens, refillPerNode(bucket, localGrace, nodes))
 	if tokens == 0 {
 		return Rate{}
 	}
 	return Rate{PerSecond: bucket.PerSecond / parts, Burst: tokens}
 }
 
-// LocalTokens are a tenant's local tokens on a node. Its methods are safe for concurrent use. Times are nanoseconds of the
-// node's monotonic clock; since is when the node's right to use local tokens began. All tokens count as used at that time,
-// because the lender or an earlier process had them before.
+// LocalTokens are the tokens of one tenant that a node may use without asking the leader. The methods are safe for
+// concurrent use. Times are nanoseconds of the node's monotonic clock. The parameter since is when the node's local
+// lease began; all tokens count as used at that time, because the leader or an earlier process had them before.
 type LocalTokens struct {
-	// ready is when each token can be used next.
+	// ready holds the time at which each token next becomes available.
 	ready [MaxLocalTokens]atomic.Int64
 }
 
-// Take takes a token and reports whether there was one. It does not allocate.
-func (t *LocalTokens) Take(l Local, since, now int64) bool {
+// Take takes a local token and reports whether one was available. It does not allocate.
+func (t *LocalTokens) Take(l LocalSize, since, now int64) bool {
 	if now < since+l.ReturnNs {
 		return false
 	}
@@ -60,8 +61,9 @@ func (t *LocalTokens) Take(l Local, since, now int64) bool {
 	return false
 }
 
-// Resize prepares the tokens for another size; call it before that size is used. Added tokens count as used now.
-func (t *LocalTokens) Resize(from, to Local, now int64) {
+// Resize adapts the tokens to a new count or refill time, and must be called before the new size is used. Added tokens
+// start out as just used.
+func (t *LocalTokens) Resize(from, to LocalSize, now int64) {
 	for i := range t.ready[:to.Tokens] {
 		t.update(i, func(ready int64) int64 {
 			if i >= from.Tokens {
@@ -72,19 +74,19 @@ func (t *LocalTokens) Resize(from, to Local, now int64) {
 	}
 }
 
-// Recall suspends all tokens for the duration of a recall and a tenth more, since the lender counts it by another clock.
-// Afterwards they count as just used. It returns how much of them had returned, in millionths of a token.
-func (t *LocalTokens) Recall(l Local, forNs, since, now int64) (micro uint64) {
+// Recall disables all tokens for forNs plus 10%, a margin for the leader's different clock; after that they count as
+// just used. It returns the amount that was available, including partly refilled tokens, in millionths of a token.
+func (t *LocalTokens) Recall(l LocalSize, forNs, since, now int64) (micro uint64) {
 	for i := range t.ready {
 		was := t.update(i, func(ready int64) int64 { return max(ready, now+forNs+forNs/10+l.ReturnNs) })
 		if missing := max(was, since+l.ReturnNs, now) - now; i < l.Tokens && missing < l.ReturnNs {
-			micro += part(Micro, uint64(l.ReturnNs-missing), uint64(l.ReturnNs))
+			micro += mulDiv(Micro, uint64(l.ReturnNs-missing), uint64(l.ReturnNs))
 		}
 	}
 	return micro
 }
 
-// update changes a token's time and returns the one before.
+// update atomically changes the time at which token i becomes available, and returns the previous time.
 func (t *LocalTokens) update(i int, change func(int64) int64) int64 {
 	for {
 		if ready := t.ready[i].Load(); t.ready[i].CompareAndSwap(ready, change(ready)) {
@@ -93,13 +95,15 @@ func (t *LocalTokens) update(i int, change func(int64) int64) int64 {
 	}
 }
 
-// LocalLease is a node's right to use local tokens, for all tenants. The zero value is none.
+// LocalLease is a node's time-limited permission to use its local tokens, for all tenants. The zero value grants no
+// permission.
 type LocalLease struct {
-	// SinceNs and EndsNs bound the time in which the node has had it without a gap, on its monotonic clock.
+	// SinceNs and EndsNs delimit the period for which the node holds the lease without interruption, on its monotonic
+	// clock.
 	SinceNs, EndsNs int64
 }
 
-// Renewed returns the lease after the lender has granted a request that was sent at the given time.
+// Renewed returns the lease as extended by a successful renewal request that was sent at the time sent.
 func (l LocalLease) Renewed(sent, now int64) LocalLease {
 	if now >= l.EndsNs {
 		l.SinceNs = now

@@ -7,8 +7,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// standbyWorld is lender at a feature level with local tokens, which all nodes have had for a while. The world fails the test
-// if it admits more than an ideal bucket.
+// standbyWorld returns a simulated cluster whose leader lends tokens and whose nodes have had local tokens for a while.
+// The simulation fails the test if it admits more requests than a single ideal bucket would.
 func standbyWorld(t *testing.T, rate, burst uint64) *world {
 	w := lender(t, rate, burst)
 	w.enableStandby()
@@ -16,7 +16,7 @@ func standbyWorld(t *testing.T, rate, burst uint64) *world {
 	return w
 }
 
-// flood sends more than the rate to every node, and returns how much was admitted.
+// flood sends every node more requests than the rate limit allows, and returns how many were admitted.
 func (w *world) flood(span time.Duration) int {
 	before := w.tenants[0].rated
 	for range span / (20 * time.Millisecond) {
@@ -30,20 +30,20 @@ func (w *world) flood(span time.Duration) int {
 	return w.tenants[0].rated - before
 }
 
-func TestLocalOf_IsAtMostHalfOfTheBucket(t *testing.T) {
+func TestLocalSizeOf_IsAtMostHalfOfTheBucket(t *testing.T) {
 	for _, c := range []struct {
 		rate, burst, nodes uint64
-		want               Local
+		want               LocalSize
 	}{
-		{10, 20, 3, Local{3, 1_800_000_723}},
-		{100, 200, 5, Local{8, 800_000_000}},
-		{10, 5, 3, Local{}},
-		{3, 60, 3, Local{1, 2_000_000_000}},
-		{1, 100, 3, Local{}},
-		{0, 20, 3, Local{}},
+		{10, 20, 3, LocalSize{3, 1_800_000_723}},
+		{100, 200, 5, LocalSize{8, 800_000_000}},
+		{10, 5, 3, LocalSize{}},
+		{3, 60, 3, LocalSize{1, 2_000_000_000}},
+		{1, 100, 3, LocalSize{}},
+		{0, 20, 3, LocalSize{}},
 	} {
 		bucket, _ := RateOf(limitsOf(tenancy.LimitOf(c.rate), tenancy.LimitOf(c.burst), tenancy.NoLimit(), tenancy.NoLimit()))
-		if got := LocalOf(bucket, c.nodes); got != c.want {
+		if got := LocalSizeOf(bucket, c.nodes); got != c.want {
 			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
@@ -60,7 +60,8 @@ func TestLocal_ABusyTenantGetsItsWholeRateAtOneNode(t *testing.T) {
 	}
 }
 
-// The new process knows nothing of the recall, and has none of the tokens that the lender got back.
+// A restarted node does not know that its local tokens were recalled. It must still not use the tokens that its
+// previous process returned to the leader.
 func TestLocal_ARestartAddsNoTokens(t *testing.T) {
 	w := standbyWorld(t, 100, 200)
 	w.flood(time.Second)
@@ -72,8 +73,9 @@ func TestLocal_ARestartAddsNoTokens(t *testing.T) {
 	}
 }
 
-// A node that is cut off goes on with its local tokens for a lease's duration, by leave of the old leader.
-func TestLocal_ANewLenderAssumesTheMost(t *testing.T) {
+// A partitioned node keeps using its local tokens until the lease from the old leader expires, so a new leader must not
+// lend those tokens.
+func TestLocal_NewLenderReservesTheTokensOfAllNodes(t *testing.T) {
 	w := standbyWorld(t, 100, 200)
 	w.nodes[0].cut = true
 	w.elect(w.nodes[1])

@@ -24,10 +24,10 @@ func modelTenants() []tenancy.Limits {
 	}
 }
 
-// options select what can happen in a model.
+// options selects which faults and features a randomized simulation includes.
 type options struct{ skew, power, members, limits, periods, lends, standby bool }
 
-// drive runs a random history.
+// drive runs a random sequence of requests and faults on a simulated cluster.
 func drive(t *rapid.T, o options) *world {
 	w := newWorld(modelTenants(), 3, o.skew, t.Fatalf)
 	if w.lends = o.lends; o.lends {
@@ -35,7 +35,7 @@ func drive(t *rapid.T, o options) *world {
 	}
 	if o.standby && rapid.Bool().Draw(t, "born with standby") {
 		w.enableStandby()
-		w.round(int64(TickEvery), 6)
+		w.round(int64(TickInterval), 6)
 	}
 	steps := rapid.IntRange(100, 400).Draw(t, "steps")
 	for range steps {
@@ -44,7 +44,7 @@ func drive(t *rapid.T, o options) *world {
 	return w
 }
 
-// step does one random thing. The weights keep the cluster working most of the time.
+// step performs one random action in the simulation. The weights keep the cluster working most of the time.
 func (w *world) step(t *rapid.T, o options) {
 	pick := func(name string, n int) int { return rapid.IntRange(0, n-1).Draw(t, name) }
 	node := w.nodes[pick("node", len(w.nodes))]
@@ -90,13 +90,14 @@ func (w *world) step(t *rapid.T, o options) {
 	}
 }
 
-// round lets time pass with a working network: the nodes catch up, report, and the leader ticks.
+// round advances the simulation with a healthy network: in each round the nodes apply the log and send their reports,
+// and the leader proposes a tick.
 func (w *world) round(ns int64, rounds int) {
 	for range rounds {
 		w.now += ns
 		w.wallMs += ns / 1_000_000
 		if w.lends {
-			w.words()
+			w.renewConsents()
 			for len(w.recalls) > 0 {
 				w.advanceRecall(0, false)
 			}
@@ -147,7 +148,7 @@ func (w *world) rare(t *rapid.T, o options, node *rigNode) {
 			w.addNode()
 		}
 	case 1:
-		if living := w.living(); o.members && !node.removed && living > 2 {
+		if living := w.memberCount(); o.members && !node.removed && living > 2 {
 			w.remove(node)
 			if w.leader == node {
 				w.elect(nil)
@@ -164,7 +165,7 @@ func (w *world) rare(t *rapid.T, o options, node *rigNode) {
 	}
 }
 
-func (w *world) living() (n int) {
+func (w *world) memberCount() (n int) {
 	for _, node := range w.nodes {
 		if !node.removed {
 			n++
@@ -191,7 +192,7 @@ func (w *world) moveLimits(t *rapid.T) {
 	})
 }
 
-// heal restarts all nodes, reconnects them, and waits until everything is settled.
+// heal restarts and reconnects all nodes, and runs the simulation until all usage is recorded.
 func (w *world) heal() {
 	for _, n := range w.nodes {
 		n.cut = false
@@ -210,7 +211,7 @@ func (w *world) heal() {
 	}
 }
 
-// checkSettled compares the billed with the admitted requests.
+// checkSettled checks that the billed requests equal the admitted ones, or are fewer if usage was lost.
 func (w *world) checkSettled() {
 	for _, t := range w.tenants {
 		book := w.top().books[t.id]
@@ -222,7 +223,7 @@ func (w *world) checkSettled() {
 			if book != nil {
 				found, ok := book.Month(period)
 				if !ok {
-					continue // the book no longer has this month
+					continue // the month has been deleted from the tenant's record
 				}
 				m = found
 			}
@@ -265,29 +266,33 @@ func model(t *testing.T, o options) {
 	t.Logf("%d requests admitted, %d by the lender itself, %d by local tokens; %d recalls", admitted, lent, local, recalled)
 }
 
-// Kills, partitions, lost, late, repeated and reordered reports, and changes of the leader.
+// The invariants must hold under crashes, partitions, leader changes, and lost, delayed, duplicated or reordered
+// reports.
 func TestModel_Faults(t *testing.T) { model(t, options{}) }
 
-// Clocks with different speeds.
+// The invariants must hold when the nodes' clocks run at different speeds.
 func TestModel_Skew(t *testing.T) { model(t, options{skew: true}) }
 
-// Power losses, and changes of the members.
+// The invariants must hold under power failures and membership changes.
 func TestModel_Members(t *testing.T) { model(t, options{power: true, members: true}) }
 
-// Changes of monthly limits, and new periods.
+// The invariants must hold when monthly limits change and billing periods roll over.
 func TestModel_LimitsAndPeriods(t *testing.T) {
 	model(t, options{limits: true, periods: true, power: true})
 }
 
-// Leaders that lend, some of them deposed and cut off with some of the nodes, and clocks with different speeds.
+// The invariants must hold while leaders lend tokens, with skewed clocks and with deposed leaders that still reach some
+// nodes.
 func TestModel_Lending(t *testing.T) { model(t, options{lends: true, skew: true, power: true}) }
 
-// Local tokens and standby units, with late and lost recalls. The feature level is raised at some point.
+// The invariants must hold with local tokens and standby units, which are enabled at a random time, and with delayed or
+// lost recalls.
 func TestModel_Standby(t *testing.T) {
 	model(t, options{lends: true, standby: true, skew: true, power: true})
 }
 
-// The same with changes of members, monthly limits and periods, and clocks that leave no margin.
+// Like TestModel_Standby, with changes of members, monthly limits and periods. Clocks are exact, so the rate check
+// allows no margin.
 func TestModel_StandbyAndChanges(t *testing.T) {
 	model(t, options{lends: true, standby: true, members: true, limits: true, periods: true})
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// granting divides what is left of one tenant's current period.
-type granting struct {
+// grantPlan collects the grants that one tick makes from a tenant's remaining monthly quota.
+type grantPlan struct {
 	cluster *Cluster
 	account *tenancy.Account
 	month   Month
@@ -15,7 +15,8 @@ type granting struct {
 	grants  []Grant
 }
 
-// grants decides on units for the tenants for which a node has asked. entries are ordered by tenant.
+// grants adds quota grants to a tick for the tenants for which a node has asked for units. entries must be sorted by
+// tenant.
 func (p *Planner) grants(view View, tick *Tick, entries []reportedEntry, now int64) {
 	asks := slices.DeleteFunc(slices.Clone(entries), func(e reportedEntry) bool {
 		node, ok := view.Cluster().Node(e.node)
@@ -27,7 +28,7 @@ func (p *Planner) grants(view View, tick *Tick, entries []reportedEntry, now int
 		for n < len(asks) && asks[n].Tenant == asks[0].Tenant {
 			n++
 		}
-		if g, ok := grantingOf(view, asks[0].Tenant); ok {
+		if g, ok := newGrantPlan(view, asks[0].Tenant); ok {
 			for _, e := range asks[:n] {
 				p.grantAsked(&g, e, now)
 			}
@@ -40,26 +41,27 @@ func (p *Planner) grants(view View, tick *Tick, entries []reportedEntry, now int
 	tick.Grants = append(tick.Grants, standby[:min(len(standby), MaxTickItems-len(tick.Grants))]...)
 }
 
-// grantingOf returns false if the tenant may not be granted anything.
-func grantingOf(view View, id tenancy.ID) (granting, bool) {
+// newGrantPlan starts planning a tenant's quota grants. It returns false if the tenant is inactive or has no record for
+// the current period.
+func newGrantPlan(view View, id tenancy.ID) (grantPlan, bool) {
 	account, ok := view.Account(id)
 	book := view.Book(id)
 	if !ok || book == nil || account.Status != tenancy.StatusActive {
-		return granting{}, false
+		return grantPlan{}, false
 	}
-	month, ok := book.Month(book.Running(view.Cluster(), account))
-	return granting{cluster: view.Cluster(), account: account, month: month, left: month.Left(account.Limits)}, ok
+	month, ok := book.Month(book.CurrentPeriod(view.Cluster(), account))
+	return grantPlan{cluster: view.Cluster(), account: account, month: month, left: month.Left(account.Limits)}, ok
 }
 
-// held returns what a node's process holds, and false if it cannot be granted anything: it has closed the period, or the
-// lease of an earlier process must be settled first.
-func (g *granting) held(n Node) (Units, bool) {
+// held returns the unspent units that a node's process holds. It returns false if the process cannot receive a grant,
+// because it has closed the period or because an earlier process's quota lease is not settled yet.
+func (g *grantPlan) held(n Node) (Units, bool) {
 	lease, found := g.month.Lease(n.Number)
 	return lease.Outstanding(), !found || lease.Closed != (lease.Incarnation == n.Incarnation)
 }
 
-// give adds units of the limited kinds to a node's grant.
-func (g *granting) give(n Node, units Units) {
+// give adds units to a node's grant, capped at the remaining quota. Kinds of units that have no limit are ignored.
+func (g *grantPlan) give(n Node, units Units) {
 	if g.account.Limits.RequestsPerMonth.None() {
 		units.Requests = 0
 	}
@@ -77,31 +79,31 @@ func (g *granting) give(n Node, units Units) {
 	g.grants = append(g.grants, Grant{Tenant: g.account.ID, Node: n.Number, Incarnation: n.Incarnation, Period: g.month.Period, Units: units})
 }
 
-// grant returns a node's grant, nil if it has none.
-func (g *granting) grant(n Node) *Grant {
+// grant returns the grant planned for a node in this tick, or nil if there is none.
+func (g *grantPlan) grant(n Node) *Grant {
 	if i := slices.IndexFunc(g.grants, func(o Grant) bool { return o.Node == n.Number }); i >= 0 {
 		return &g.grants[i]
 	}
 	return nil
 }
 
-// grantAsked gives a slice to a node that has asked. With standby units, a slice is cut to the node's demand, and if nothing
-// is left, the other nodes' units are recalled.
-func (p *Planner) grantAsked(g *granting, e reportedEntry, now int64) {
+// grantAsked grants quota to a node that has asked for it. When standby units are enabled, the grant is capped by the
+// node's demand, and if no quota is left, the units held by other nodes are recalled.
+func (p *Planner) grantAsked(g *grantPlan, e reportedEntry, now int64) {
 	n, _ := g.cluster.Node(e.node)
 	have, open := g.held(n)
 	if !open || g.grant(n) != nil {
 		return
 	}
-	standby := Standby(g.left, g.cluster.Size())
+	standby := StandbyUnits(g.left, g.cluster.Size())
 	one := func(asked bool, limit tenancy.Limit, left, have, standby uint64) uint64 {
 		number, limited := limit.Number()
 		if !asked || !limited {
 			return 0
 		}
-		slice := min(Slice(left, number, g.cluster.Size()), MaxRoom/2)
+		slice := min(GrantSize(left, number, g.cluster.Size()), MaxBalance/2)
 		if p.holders.enabled {
-			slice = min(slice, max(1, standby, min(e.Demand, MaxRoom)*standbyDemand))
+			slice = min(slice, max(1, standby, min(e.Demand, MaxBalance)*grantSeconds))
 		}
 		if have >= 2*slice {
 			return 0
@@ -122,8 +124,9 @@ func (p *Planner) grantAsked(g *granting, e reportedEntry, now int64) {
 	})
 }
 
-// recallUnits recalls a tenant's units from the nodes that hold a kind that another one lacks.
-func (p *Planner) recallUnits(g *granting, asking Node, lacks Units, now int64) {
+// recallUnits queues a recall of a tenant's quota units for every other node that holds units of a kind that the asking
+// node needs.
+func (p *Planner) recallUnits(g *grantPlan, asking Node, lacks Units, now int64) {
 	if !p.holders.enabled {
 		return
 	}
@@ -132,21 +135,22 @@ func (p *Planner) recallUnits(g *granting, asking Node, lacks Units, now int64) 
 		if !ok || n.Number == asking.Number || lease.Outstanding().min(lacks) == (Units{}) {
 			continue
 		}
-		if h := p.holders.of(n.ID); len(h.units) < maxDemands {
-			h.units, p.recallsUntil = append(h.units, g.account.ID.Number()), now+int64(TickEvery)
+		if h := p.holders.getOrCreate(n.ID); len(h.units) < maxRateStates {
+			h.units, p.recallsUntil = append(h.units, g.account.ID.Number()), now+int64(TickInterval)
 		}
 	}
 }
 
-// grantStandby gives standby units to the nodes that accept them, of each kind of which they have none.
-func (p *Planner) grantStandby(g *granting, now int64) {
+// grantStandby grants a small reserve of quota (standby units) to each node that accepts it, for each kind of unit of
+// which the node has none.
+func (p *Planner) grantStandby(g *grantPlan, now int64) {
 	if !p.holders.enabled {
 		return
 	}
-	standby := Standby(g.left, g.cluster.Size())
+	standby := StandbyUnits(g.left, g.cluster.Size())
 	for _, n := range g.cluster.Nodes {
 		have, open := g.held(n)
-		if h := p.holders.of(n.ID); !open || n.Departed || !h.standby || h.incarnation != n.Incarnation || now >= h.until {
+		if h := p.holders.getOrCreate(n.ID); !open || n.Departed || !h.standby || h.incarnation != n.Incarnation || now >= h.until {
 			continue
 		}
 		if grant := g.grant(n); grant != nil {

@@ -20,7 +20,7 @@ func TestPlanner_PlansNoEmptyTick(t *testing.T) {
 	}
 }
 
-func TestPlanner_WhatWaitsIsBounded(t *testing.T) {
+func TestPlanner_BoundsPendingReports(t *testing.T) {
 	p := NewPlanner(LeaseDuration, 0)
 	report := &Report{Node: "a", Incarnation: 1, Seq: 1}
 	for range maxPending {
@@ -35,7 +35,7 @@ func TestPlanner_WhatWaitsIsBounded(t *testing.T) {
 
 func TestPlanner_NothingForSuspendedTenants(t *testing.T) {
 	w := newWorld([]tenancy.Limits{limitsOf(of(100), of(200), of(1000), none)}, 3, false, t.Fatalf)
-	w.settleIn()
+	w.awaitJoined()
 	w.append(func(m *machineState) {
 		account := *m.accounts[sampleTenant]
 		account.Status = tenancy.StatusSuspended
@@ -48,9 +48,9 @@ func TestPlanner_NothingForSuspendedTenants(t *testing.T) {
 }
 
 func TestPlanner_ForgetsIdleTenants(t *testing.T) {
-	w := newDemandTable(0)
+	w := newRateTable(0)
 	for n := range uint64(200) {
-		w.of(tenancy.IDFromNumber(n+1), Rate{100_000_000, 200}, false, 0).nodes = []nodeDemand{{node: 1, at: 0}}
+		w.getOrCreate(tenancy.IDFromNumber(n+1), Rate{100_000_000, 200}, false, 0).nodes = []nodeDemand{{node: 1, at: 0}}
 	}
 	for range 10 {
 		w.sweep(int64(LeaseWait) - 1)
@@ -66,22 +66,22 @@ func TestPlanner_ForgetsIdleTenants(t *testing.T) {
 	}
 }
 
-func TestPlanner_BeyondItsBoundNothingCountsAsUnused(t *testing.T) {
-	w := newDemandTable(0)
-	for n := range uint64(maxDemands) {
-		w.of(tenancy.IDFromNumber(n+1), Rate{Micro, 1}, false, 1<<40)
+func TestPlanner_PoolsStartEmptyWhenTheTableIsFull(t *testing.T) {
+	w := newRateTable(0)
+	for n := range uint64(maxRateStates) {
+		w.getOrCreate(tenancy.IDFromNumber(n+1), Rate{Micro, 1}, false, 1<<40)
 	}
-	x := w.of(tenancy.IDFromNumber(maxDemands+1), Rate{Micro, 1}, false, 1<<40)
-	if _, n := x.pace.Take(x.pool, 1<<40, 1); n != 0 || w.tenants.Len() != maxDemands || w.since != 1<<40 {
+	x := w.getOrCreate(tenancy.IDFromNumber(maxRateStates+1), Rate{Micro, 1}, false, 1<<40)
+	if _, n := x.pace.Take(x.pool, 1<<40, 1); n != 0 || w.tenants.Len() != maxRateStates || w.since != 1<<40 {
 		t.Errorf("got %d requests from the pool and %d tenants remembered, want none and the maximum", n, w.tenants.Len())
 	}
 }
 
-// Very large demands are divided without an overflow.
-func TestDivision_FewBurstsGoToTheGreatestDemand(t *testing.T) {
+// The demands include math.MaxInt64, to check that dividing a rate by demand does not overflow.
+func TestShareSplit_SmallBurstGoesToTheGreatestDemand(t *testing.T) {
 	c := &Cluster{Seq: 1, LastNode: 3, Nodes: []Node{{Number: 1, FlooredSeq: 1}, {Number: 2, FlooredSeq: 1}, {Number: 3, FlooredSeq: 1}}}
-	x := &tenantDemand{nodes: []nodeDemand{{node: 1, demand: 5}, {node: 2, demand: math.MaxInt64}, {node: 3, demand: 7}}}
-	d := division{cluster: c, book: &Book{Tenant: sampleTenant}, bucket: Rate{10 * Micro, 2}, demand: x}
+	x := &rateState{nodes: []nodeDemand{{node: 1, demand: 5}, {node: 2, demand: math.MaxInt64}, {node: 3, demand: 7}}}
+	d := shareSplit{cluster: c, book: &Book{Tenant: sampleTenant}, bucket: Rate{10 * Micro, 2}, demand: x}
 	bursts, rates := d.parts(d.bucket)
 	if bursts[0] != 0 || rates[0] != 0 || bursts[1]+bursts[2] != 2 || rates[1] < 9*Micro || rates[1]+rates[2] > 10*Micro {
 		t.Errorf("got bursts %v and rates %v, want them for the two greatest demands", bursts, rates)
@@ -107,14 +107,14 @@ func TestAllowance_Wait(t *testing.T) {
 	}
 }
 
-func TestRefusedError_SaysWhat(t *testing.T) {
+func TestRefusedError_NamesItemTenantAndNode(t *testing.T) {
 	err := &RefusedError{Item: "grant", Tenant: sampleTenant, Node: 3, Err: ErrNothingLeft}
 	if !errors.Is(err, ErrNothingLeft) || !strings.Contains(err.Error(), `grant of tenant "t1", node 3`) {
 		t.Errorf("got %v, want the item, the tenant and the node", err)
 	}
 }
 
-func TestEncode_RefusesWhatContradictsItself(t *testing.T) {
+func TestEncode_RejectsInconsistentRecords(t *testing.T) {
 	for name, change := range map[string]func(*Cluster){
 		"period": func(c *Cluster) { c.Period = 13 },
 		"number": func(c *Cluster) { c.Nodes[1].Number = 1 },
@@ -143,14 +143,14 @@ func TestEncode_RefusesWhatContradictsItself(t *testing.T) {
 	}
 }
 
-func TestClock_RemembersALimitedTime(t *testing.T) {
+func TestClock_BoundsItsHistory(t *testing.T) {
 	var c Clock
 	cluster := &Cluster{Seq: 1, LastNode: 1, Nodes: []Node{{Number: 1, ID: "a", Incarnation: 1, FlooredSeq: 1}}}
-	for i := range int64(2 * momentsKept) {
+	for i := range int64(2 * maxAppliedTicks) {
 		cluster.Seq++
-		c.Saw(cluster, "a", 1, i*momentsEvery)
+		c.Observe(cluster, "a", 1, i*appliedTickInterval)
 	}
-	if len(c.applied) != momentsKept || c.FloorSince(0, math.MaxInt64) != c.applied[0].at {
-		t.Errorf("got %d moments, want %d", len(c.applied), momentsKept)
+	if len(c.applied) != maxAppliedTicks || c.MinShareSince(0, math.MaxInt64) != c.applied[0].at {
+		t.Errorf("got %d moments, want %d", len(c.applied), maxAppliedTicks)
 	}
 }

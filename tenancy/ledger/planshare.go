@@ -10,49 +10,54 @@ import (
 )
 
 const (
-	// maxDemands bounds the tenants whose demand and unused tokens a planner remembers.
-	maxDemands = 1 << 16
-	// sweepEach is how many of them are checked for removal with each plan.
-	sweepEach = 64
-	// minChangePart is the divisor for the smallest change of a share that is worth making: a fiftieth of the shared rate.
-	minChangePart = 50
-	// idleGrace is how long a node without requests keeps its burst when there are fewer bursts than nodes. A burst that moves
-	// starts empty: if it moved at once, a client that alternates between the nodes would never be admitted.
-	idleGrace = 3 * int64(TickEvery)
+	// maxRateStates is the maximum number of tenants whose demand and token pool the planner keeps in memory.
+	maxRateStates = 1 << 16
+	// sweepBatch is the number of tenants that one sweep examines for eviction from the planner's memory.
+	sweepBatch = 64
+	// minChangeDivisor suppresses small adjustments: a share is changed only if it is off by more than 1/50 of the rate
+	// being divided.
+	minChangeDivisor = 50
+	// idleGrace is how long an idle node keeps its part of the burst when the tenant's burst is smaller than the number
+	// of nodes. Burst that moves to another node starts without tokens, so if it moved immediately, a client that
+	// alternates between nodes would never be admitted.
+	idleGrace = 3 * int64(TickInterval)
 )
 
-// demandTable is what a leader remembers, apart from the machine, of tenants whose rate is in demand.
-type demandTable struct {
-	tenants *btree.Map[uint64, *tenantDemand]
+// rateTable holds the leader's in-memory rate state of the tenants that have had recent traffic.
+type rateTable struct {
+	tenants *btree.Map[uint64, *rateState]
 	cursor  uint64
-	// since is the time since which the unused part of any other tenant has certainly been filling.
+	// since is the time from which the token pool of a tenant that is not in the table has certainly been refilling.
 	since int64
 }
 
-// tenantDemand is the entry of one tenant.
-type tenantDemand struct {
+// rateState is the leader's in-memory state of one tenant's rate limit.
+type rateState struct {
 	nodes []nodeDemand
-	// pool is the bucket of what the nodes do not hold; pace belongs to it.
+	// pool is the token bucket for the part of the limit that no node holds, and pace its parameters.
 	pool Bucket
 	pace Pace
-	// free is what neither floors nor shares reserve, suspended the suspended floors; seen is when both were determined, 0 for
-	// never.
+	// free is the rate that no node's share or minimum share reserves. suspended is the sum of the minimum shares that
+	// nodes are not using. updatedAt is when both were computed, or 0 if they never were.
 	free      Rate
-	suspended suspended
-	seen      int64
-	// loans are held by nodes in advance; unknown is what an earlier leader may have lent them.
-	loans   []loan
-	unknown uint64
-	// local is what the nodes' local tokens took at the time seen. lent counts the requests since recalledAt, the last recall.
+	suspended suspension
+	updatedAt int64
+	// advances records the tokens lent to each node in advance. inherited is the number that an earlier leader may have
+	// lent.
+	advances  []advance
+	inherited uint64
+	// local is the rate that was set aside for the nodes' local tokens at updatedAt. lent counts the tokens lent since
+	// the last recall, which was at recalledAt.
 	local      localReserve
-	recalls    []recall
+	recalls    []recallState
 	lent       uint64
 	recalledAt int64
-	// known is the whole bucket, less the requests that are known for certain.
-	known Bucket
+	// reference is a full-size token bucket that is charged only for requests known to have happened. It decides
+	// whether a request that finds the pool empty may wait.
+	reference Bucket
 }
 
-// nodeDemand is the demand of a node.
+// nodeDemand is the request rate that a node last reported for a tenant.
 type nodeDemand struct {
 	node    NodeNumber
 	demand  uint64
@@ -60,23 +65,23 @@ type nodeDemand struct {
 	at      int64
 }
 
-func newDemandTable(now int64) *demandTable {
-	return &demandTable{tenants: &btree.Map[uint64, *tenantDemand]{}, since: now}
+func newRateTable(now int64) *rateTable {
+	return &rateTable{tenants: &btree.Map[uint64, *rateState]{}, since: now}
 }
 
-// of returns a tenant's entry, creating it if necessary. If nobody had a share, the free part has been filling unused;
-// otherwise it is only known to be free now. If there are too many tenants, the entry is not kept, and its free part counts
-// as empty.
-func (w *demandTable) of(id tenancy.ID, free Rate, shared bool, now int64) *tenantDemand {
+// getOrCreate returns a tenant's rate state, creating it if necessary. A new pool counts as having refilled since
+// w.since, unless some node had a share, in which case it starts empty. If the table is full, the state is not stored
+// and its pool is empty.
+func (w *rateTable) getOrCreate(id tenancy.ID, free Rate, shared bool, now int64) *rateState {
 	if old, ok := w.tenants.Get(id.Number()); ok {
 		return old
 	}
 	pace := PaceOf(free)
-	next := &tenantDemand{pool: pace.Empty(w.since), pace: pace, free: free}
+	next := &rateState{pool: pace.Empty(w.since), pace: pace, free: free}
 	if shared {
 		next.pool = pace.Empty(now)
 	}
-	if w.tenants.Len() >= maxDemands {
+	if w.tenants.Len() >= maxRateStates {
 		w.since, next.pool = now, pace.Empty(now)
 		return next
 	}
@@ -84,45 +89,46 @@ func (w *demandTable) of(id tenancy.ID, free Rate, shared bool, now int64) *tena
 	return next
 }
 
-// empty empties all pools.
-func (w *demandTable) empty(now int64) {
+// emptyPools removes all tokens from every tenant's pool.
+func (w *rateTable) emptyPools(now int64) {
 	w.since = now
-	w.tenants.Scan(func(_ uint64, x *tenantDemand) bool {
-		x.pool, x.seen = x.pace.Empty(now), now
+	w.tenants.Scan(func(_ uint64, x *rateState) bool {
+		x.pool, x.updatedAt = x.pace.Empty(now), now
 		return true
 	})
 }
 
-// sweep removes tenants without recent demand or loans whose pool is full.
-func (w *demandTable) sweep(now int64) {
-	var over []uint64
+// sweep examines the next batch of tenants and evicts those that have a full pool and no recent demand, advances or
+// recalls.
+func (w *rateTable) sweep(now int64) {
+	var stale []uint64
 	seen := 0
-	w.tenants.Ascend(w.cursor, func(number uint64, x *tenantDemand) bool {
+	w.tenants.Ascend(w.cursor, func(number uint64, x *rateState) bool {
 		w.cursor = number + 1
 		seen++
 		quiet := !slices.ContainsFunc(x.nodes, func(n nodeDemand) bool { return now-n.at < int64(LeaseWait) })
-		lent := slices.ContainsFunc(x.loans, func(l loan) bool { return now < l.until })
-		// After a recall has ended, the pool fills more slowly than its word says.
-		recalled := slices.ContainsFunc(x.recalls, func(r recall) bool { return now < max(r.until, int64(x.pool)+2*x.pace.tolerance) })
+		lent := slices.ContainsFunc(x.advances, func(l advance) bool { return now < l.until })
+		// After a recall ends, the pool refills more slowly than its Bucket value suggests, so keep the tenant longer.
+		recalled := slices.ContainsFunc(x.recalls, func(r recallState) bool { return now < max(r.until, int64(x.pool)+2*x.pace.tolerance) })
 		if quiet && !lent && !recalled && x.pool <= Bucket(now) {
-			over = append(over, number)
+			stale = append(stale, number)
 		}
-		return seen < sweepEach
+		return seen < sweepBatch
 	})
-	if seen < sweepEach {
+	if seen < sweepBatch {
 		w.cursor = 0
 	}
-	for _, number := range over {
+	for _, number := range stale {
 		w.tenants.Delete(number)
 	}
 }
 
-// reportedEntry records a node's demand, for at most a lease's duration. If bursts are scarce, the demand of a node that has
-// become idle is kept for a while.
-func (x *tenantDemand) record(e reportedEntry, scarce bool, now int64) {
-	rests := scarce && e.Demand == 0 && !e.Starved
+// record stores a node's reported demand, which stays valid for LeaseDuration. If the burst is too small for all nodes
+// (scarce), a node that has gone idle keeps its previous demand for idleGrace.
+func (x *rateState) record(e reportedEntry, scarce bool, now int64) {
+	keepIdle := scarce && e.Demand == 0 && !e.Starved
 	x.nodes = slices.DeleteFunc(x.nodes, func(n nodeDemand) bool {
-		return n.node == e.node && !(rests && now-n.at < idleGrace) || now-n.at >= int64(LeaseDuration)
+		return n.node == e.node && !(keepIdle && now-n.at < idleGrace) || now-n.at >= int64(LeaseDuration)
 	})
 	if e.Demand > 0 || e.Starved {
 		x.nodes = append(x.nodes, nodeDemand{e.node, max(1, e.Demand), e.Starved, now})
@@ -130,9 +136,9 @@ func (x *tenantDemand) record(e reportedEntry, scarce bool, now int64) {
 	slices.SortFunc(x.nodes, func(a, b nodeDemand) int { return cmp.Compare(a.node, b.node) })
 }
 
-// shares decides on shares for the tenants in the reports.
+// shares adds to a tick the changes of per-node rate shares for the tenants named in the usage reports.
 func (p *Planner) shares(view *overlay, tick *Tick, entries []reportedEntry, now int64) {
-	leaving := map[tenancy.ID]Rate{}
+	pending := map[tenancy.ID]Rate{}
 	for i := 0; i < len(entries); {
 		id, first := entries[i].Tenant, i
 		for i < len(entries) && entries[i].Tenant == id {
@@ -149,7 +155,7 @@ func (p *Planner) shares(view *overlay, tick *Tick, entries []reportedEntry, now
 		}
 		before := view.View.Book(id)
 		shared := before != nil && len(before.Shares) > 0
-		if !shared && p.Lends(now) {
+		if !shared && p.CanLend(now) {
 			continue
 		}
 		x := p.pool(view.Cluster(), book, account, shared, now)
@@ -162,90 +168,92 @@ func (p *Planner) shares(view *overlay, tick *Tick, entries []reportedEntry, now
 				x.record(e, bucket.Burst < view.Cluster().Size(), now)
 			}
 		}
-		x.nodes = slices.DeleteFunc(x.nodes, func(wish nodeDemand) bool { // nodes that borrow need no share
-			n, _ := view.Cluster().Node(wish.node)
-			return p.Has(n.ID, now)
+		// Nodes that borrow tokens from the leader need no share.
+		x.nodes = slices.DeleteFunc(x.nodes, func(n nodeDemand) bool {
+			node, _ := view.Cluster().Node(n.node)
+			return p.HasConsent(node.ID, now)
 		})
 		if now < p.sharesFrom() {
 			continue
 		}
-		d := division{cluster: view.Cluster(), book: book, bucket: bucket, demand: x, tenant: id}
-		steps, gone := d.steps(now)
-		tick.Shares = append(tick.Shares, steps...)
-		if gone != (Rate{}) {
-			leaving[id] = gone
+		d := shareSplit{cluster: view.Cluster(), book: book, bucket: bucket, demand: x, tenant: id}
+		changes, moved := d.changes(now)
+		tick.Shares = append(tick.Shares, changes...)
+		if moved != (Rate{}) {
+			pending[id] = moved
 		}
 	}
-	p.leaving = leaving
-	p.demands.sweep(now)
+	p.pendingShares = pending
+	p.rates.sweep(now)
 }
 
-// sharesFrom returns when rates may be divided into shares: when nobody lends any more, and no node uses local tokens.
+// sharesFrom returns the earliest time at which rate limits may be divided into per-node shares: when no leader can
+// still be lending and no node can still be using local tokens.
 func (p *Planner) sharesFrom() int64 {
-	from := max(p.hopesUntil, p.consents.until+int64(RestWait))
+	from := max(p.sharesDeferredUntil, p.consents.until+int64(ConsentWait))
 	if p.holders.enabled {
 		from += int64(LeaseWait)
 	}
 	return from
 }
 
-// division computes how one tenant's bucket is divided.
-type division struct {
+// shareSplit computes how one tenant's rate limit is divided among the nodes.
+type shareSplit struct {
 	cluster *Cluster
 	book    *Book
 	bucket  Rate
-	demand  *tenantDemand
+	demand  *rateState
 	tenant  tenancy.ID
 }
 
-// steps returns the shares to set, and how much of the unused part goes into them. It returns none while no node lacks
-// tokens.
-func (d division) steps(now int64) (steps []SetShare, gone Rate) {
+// changes returns the share changes to propose, and the amount of unreserved rate that they assign. It returns no
+// changes unless some node is short of tokens.
+func (d shareSplit) changes(now int64) (changes []SetShare, moved Rate) {
 	if !slices.ContainsFunc(d.demand.nodes, func(n nodeDemand) bool { return n.starved }) {
 		return nil, Rate{}
 	}
-	floor := d.cluster.checkedFloor(d.book, d.bucket)
+	minShare := d.cluster.effectiveMinShare(d.book, d.bucket)
 	nodes := d.cluster.Size()
-	shared := d.bucket.minus(d.cluster.floors(d.bucket, floor))
-	free := d.bucket.minus(d.cluster.reserved(d.book, d.bucket, floor))
-	free.Burst = minus(free.Burst, d.demand.out(now))
+	shared := d.bucket.minus(d.cluster.totalMinShares(d.bucket, minShare))
+	free := d.bucket.minus(d.cluster.reserved(d.book, d.bucket, minShare))
+	free.Burst = minus(free.Burst, d.demand.advanced(now))
 	before := free
 	for _, n := range d.cluster.Nodes {
 		if n.Departed {
 			continue
 		}
 		have := d.share(n.Number)
-		target := d.limitFirst(d.target(n.Number, shared), have, shared, nodes)
+		target := d.capFirstShare(d.target(n.Number, shared), have, shared, nodes)
 		if d.closeEnough(have, target, shared) {
 			continue
 		}
-		set := d.step(n.Number, have, target, &free, now)
+		set := d.adjust(n.Number, have, target, &free, now)
 		if set.Rate != have {
-			steps = append(steps, set)
+			changes = append(changes, set)
 		}
 	}
-	gone = before.minus(free)
-	d.demand.free = d.demand.free.minus(gone)
+	moved = before.minus(free)
+	d.demand.free = d.demand.free.minus(moved)
 	d.demand.resize(now)
-	return steps, gone
+	return changes, moved
 }
 
-func (d division) share(node NodeNumber) Rate {
+func (d shareSplit) share(node NodeNumber) Rate {
 	share, ok := d.book.Share(node)
 	if !ok {
 		return Rate{}
 	}
-	return d.cluster.live(share)
+	return d.cluster.usableShare(share)
 }
 
-// step moves a share towards its target: down at once, up as far as there is free rate.
-func (d division) step(node NodeNumber, have, target Rate, free *Rate, now int64) SetShare {
+// adjust moves a node's share towards its target. A reduction is made in full; an increase is limited to the free rate.
+func (d shareSplit) adjust(node NodeNumber, have, target Rate, free *Rate, now int64) SetShare {
 	rate := have.min(target)
 	share, _ := d.book.Share(node)
 	force := d.cluster.inForce(share).max(have)
 	gain := target.minus(rate).min(free.plus(force.minus(rate)))
 	if rate.Burst+gain.Burst == 0 && d.bucket.Burst < 2*d.cluster.Size() {
-		gain = Rate{} // a rate without a burst admits nothing
+		gain = Rate{} // a share without any burst could admit no request
 	}
 	rate = rate.plus(gain)
 	grows := rate.max(force).minus(force)
@@ -255,26 +263,27 @@ func (d division) step(node NodeNumber, have, target Rate, free *Rate, now int64
 	return set
 }
 
-// limitFirst keeps a node's first share small, so that something is left for nodes that ask a moment later.
-func (d division) limitFirst(target, have, shared Rate, nodes uint64) Rate {
+// capFirstShare caps a node's first share at an equal part of the rate, so that some is left for nodes that ask shortly
+// afterwards.
+func (d shareSplit) capFirstShare(target, have, shared Rate, nodes uint64) Rate {
 	if have != (Rate{}) {
 		return target
 	}
 	return target.min(Rate{shared.PerSecond / nodes, max(1, shared.Burst/nodes)})
 }
 
-// closeEnough reports whether a share is close enough to its target.
-func (d division) closeEnough(have, target, shared Rate) bool {
-	if have == (Rate{}) || target == (Rate{}) || have.Burst != target.Burst && shared.Burst < minChangePart {
+// closeEnough reports whether a share is so close to its target that changing it is not worthwhile.
+func (d shareSplit) closeEnough(have, target, shared Rate) bool {
+	if have == (Rate{}) || target == (Rate{}) || have.Burst != target.Burst && shared.Burst < minChangeDivisor {
 		return have == target
 	}
-	far := func(a, b, whole uint64) bool { return max(a, b)-min(a, b) > whole/minChangePart }
+	far := func(a, b, whole uint64) bool { return max(a, b)-min(a, b) > whole/minChangeDivisor }
 	return !far(have.PerSecond, target.PerSecond, shared.PerSecond) && !far(have.Burst, target.Burst, shared.Burst)
 }
 
-// target returns a node's part of the shared rate, by demand. If there are fewer bursts than nodes that ask, the nodes with
-// the greatest demand get them.
-func (d division) target(node NodeNumber, shared Rate) Rate {
+// target returns the share that a node should have, in proportion to its demand. If the burst is smaller than the
+// number of nodes with demand, it goes to the nodes with the greatest demand.
+func (d shareSplit) target(node NodeNumber, shared Rate) Rate {
 	i := slices.IndexFunc(d.demand.nodes, func(n nodeDemand) bool { return n.node == node })
 	if i < 0 {
 		return Rate{}
@@ -283,8 +292,9 @@ func (d division) target(node NodeNumber, shared Rate) Rate {
 	return Rate{rates[i], bursts[i]}
 }
 
-// parts divides the shared rate among the nodes that ask, in their order.
-func (d division) parts(shared Rate) (bursts, rates []uint64) {
+// parts divides a rate and its burst among the nodes in proportion to their demand. The results are in the order of
+// d.demand.nodes.
+func (d shareSplit) parts(shared Rate) (bursts, rates []uint64) {
 	asking := d.demand.nodes
 	var whole uint64
 	for _, n := range asking {
@@ -293,7 +303,7 @@ func (d division) parts(shared Rate) (bursts, rates []uint64) {
 	bursts, rates = make([]uint64, len(asking)), make([]uint64, len(asking))
 	rest := shared.Burst
 	for i, n := range asking {
-		bursts[i] = part(shared.Burst, n.demand, whole)
+		bursts[i] = mulDiv(shared.Burst, n.demand, whole)
 		rest -= bursts[i]
 	}
 	order := make([]int, len(asking))
@@ -309,16 +319,16 @@ func (d division) parts(shared Rate) (bursts, rates []uint64) {
 			rest--
 		}
 	}
-	floors := d.bucket.Burst >= 2*d.cluster.Size()
+	hasMinShare := d.bucket.Burst >= 2*d.cluster.Size()
 	var served uint64
 	for i, n := range asking {
-		if bursts[i] > 0 || floors {
+		if bursts[i] > 0 || hasMinShare {
 			served = plus(served, n.demand)
 		}
 	}
 	for i, n := range asking {
-		if bursts[i] > 0 || floors {
-			rates[i] = part(shared.PerSecond, n.demand, served)
+		if bursts[i] > 0 || hasMinShare {
+			rates[i] = mulDiv(shared.PerSecond, n.demand, served)
 		}
 	}
 	return bursts, rates

@@ -8,41 +8,46 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// MaxReportEntries bounds a report. A node with more entries sends several reports.
+// MaxReportEntries is the maximum number of entries in a usage report. A node that has more sends several reports.
 const MaxReportEntries = 1024
 
-// Report is a node's report to the leader, sent once a second, and at once when the node runs out. Everything in it is
-// cumulative or names what it refers to, so a report may be lost, late, repeated or out of order.
+// Report is the usage report that a node sends to the leader: once a second, and immediately when the node runs out of
+// quota or rate. Every value is cumulative or names the state that it refers to, so reports may safely be lost,
+// delayed, duplicated or reordered.
 type Report struct {
-	// Node is the member's id, Incarnation its process.
+	// Node is the sender's member id, and Incarnation identifies its process.
 	Node        string
 	Incarnation uint64
-	// Seq numbers the reports of an incarnation, from 1.
+	// Seq numbers the reports of one process, starting at 1.
 	Seq uint64
-	// Applied is the tick (Cluster.Seq) that the node had applied, and whose shares it used, when it reported.
+	// Applied is the latest tick (Cluster.Seq) that the node had applied when it sent the report. The node was using
+	// that tick's shares.
 	Applied uint64
-	// Entries are strictly ascending by tenant, period and incarnation.
+	// Entries is sorted by tenant, period and incarnation, without duplicates.
 	Entries []Entry
 }
 
-// Entry reports on one tenant's period.
+// Entry is the part of a usage report that covers one tenant and billing period.
 type Entry struct {
 	Tenant tenancy.ID
 	Period Period
-	// Incarnation is the report's own, or an earlier one that is being settled.
+	// Incarnation is the process whose usage this is: the sender, or an earlier process of the node whose final usage
+	// is being reported.
 	Incarnation uint64
 	Returned    Units
 	Drawn       Units
 	Spent       Totals
-	// Closed and Unknown have the same meaning as in [Settle].
+	// Closed means that the process will spend nothing more in this period, and Unknown that its final usage was lost.
+	// See [Settle].
 	Closed, Unknown bool
-	// AskRequests and AskWrites ask for units.
+	// AskRequests and AskWrites ask the leader for more monthly quota of that kind.
 	AskRequests, AskWrites bool
-	// Demand is how many requests arrived in the last second, including refused ones.
+	// Demand is the number of the tenant's requests that reached the node in the last second, including rejected ones.
 	Demand uint64
-	// Starved means that the node's part of the rate refused some of them.
+	// Starved means that the node rejected requests because its part of the rate limit was too small.
 	Starved bool
-	// GaveUp is the tick of a share that the node no longer uses; 0 for none.
+	// GaveUp releases a rate share that the node no longer uses, by naming the tick that set it. It is 0 if there is
+	// none.
 	GaveUp uint64
 }
 

@@ -7,31 +7,31 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// world is a cluster for model tests: a log of applied entries, nodes that apply them late, possibly a leader, a network
-// that loses, delays and repeats reports, and a record of what was really admitted.
+// world is a simulated cluster. It has a log, nodes that apply it with a delay, at most one current leader, a network
+// that loses, delays and duplicates reports, and a record of the requests that were really admitted.
 type world struct {
-	now      int64 // true time
+	now      int64 // the simulation's real time, from which each node's clock is derived
 	states   []*machineState
 	nodes    []*rigNode
 	leader   *rigNode
 	planner  *Planner
 	inFlight []*Report
 	wallMs   int64
-	tenants  []*truth
+	tenants  []*tenantLog
 	fail     func(format string, args ...any)
 	skew     bool
 	entries  int
-	lends    bool // leaders lend
+	lends    bool // whether leaders lend rate tokens
 	lendings []*lending
 	terms    uint64
 	lent     int
-	standby  bool // the feature level allows standby
-	// local counts requests admitted by local tokens, recalled the tenants whose tokens a lender got back.
+	standby  bool // whether local tokens and standby units are enabled
+	// local counts the requests admitted with local tokens, and recalled the token recalls that nodes have answered.
 	local, recalled int
-	recalls         []*rigRecall // in flight
+	recalls         []*rigRecall // recalls and answers that are in the network
 }
 
-// machineState is the state after a log entry.
+// machineState is the content of the simulated state machine after one log entry.
 type machineState struct {
 	cluster  *Cluster
 	books    map[tenancy.ID]*Book
@@ -48,7 +48,7 @@ func (m *machineState) Account(id tenancy.ID) (*tenancy.Account, bool) {
 	return a, ok
 }
 
-// with returns the next state, with copies of the maps.
+// with returns a copy of the state with change applied to it.
 func (m *machineState) with(timeMs int64, change func(*machineState)) *machineState {
 	next := *m
 	next.timeMs = max(m.timeMs, timeMs)
@@ -63,18 +63,18 @@ func (m *machineState) with(timeMs int64, change func(*machineState)) *machineSt
 	return &next
 }
 
-// truth records what a tenant was really admitted.
-type truth struct {
+// tenantLog records the requests of a tenant that the simulated cluster really admitted.
+type tenantLog struct {
 	id       tenancy.ID
 	admitted map[Period]*Units
-	// bucket is a single ideal bucket in true time. The whole cluster must not admit more.
+	// bucket is a single ideal token bucket on the real clock. All nodes together must not admit more than it does.
 	bucket Bucket
 	pace   Pace
 	paced  bool
-	most   map[Period]Units // the highest limits during a period
+	most   map[Period]Units // the highest monthly limits that applied during each period
 	rated  int
 	denied int
-	lossy  bool // after a power loss or the removal of a node the ledger may not know everything
+	lossy  bool // usage may be missing from the ledger, after a power failure or a node's removal
 }
 
 func newWorld(limits []tenancy.Limits, nodes int, skew bool, fail func(string, ...any)) *world {
@@ -83,9 +83,9 @@ func newWorld(limits []tenancy.Limits, nodes int, skew bool, fail func(string, .
 	for i, l := range limits {
 		id := tenancy.IDFromNumber(uint64(i + 1))
 		first.accounts[id] = &tenancy.Account{ID: id, Name: fmt.Sprint("t", i), Plan: "p", Status: tenancy.StatusActive, Limits: l, CreatedAtMs: w.wallMs}
-		t := &truth{id: id, admitted: map[Period]*Units{}, most: map[Period]Units{}}
+		t := &tenantLog{id: id, admitted: map[Period]*Units{}, most: map[Period]Units{}}
 		if bucket, limited := RateOf(l); limited {
-			if skew { // a node's clock may be up to 4 % fast
+			if skew { // allow for node clocks that run up to 4% fast
 				bucket.PerSecond += bucket.PerSecond / 20
 			}
 			t.pace, t.paced = PaceOf(bucket), true
@@ -103,14 +103,14 @@ func newWorld(limits []tenancy.Limits, nodes int, skew bool, fail func(string, .
 
 func (w *world) top() *machineState { return w.states[len(w.states)-1] }
 
-// append applies an entry.
+// append applies a log entry to the simulated state machine and checks the invariants.
 func (w *world) append(change func(*machineState)) {
 	before := w.top()
 	w.states = append(w.states, before.with(w.wallMs, change))
 	w.checkState(before, w.top())
 }
 
-// checkState checks the ledger's invariants after an entry.
+// checkState checks the ledger's invariants after a log entry was applied.
 func (w *world) checkState(before, after *machineState) {
 	for _, t := range w.tenants {
 		account, book := after.accounts[t.id], after.books[t.id]
@@ -127,7 +127,7 @@ func (w *world) checkState(before, after *machineState) {
 	}
 }
 
-func (w *world) checkMonth(t *truth, before *Book, account *tenancy.Account, m Month) {
+func (w *world) checkMonth(t *tenantLog, before *Book, account *tenancy.Account, m Month) {
 	var had Units
 	if before != nil {
 		if old, ok := before.Month(m.Period); ok {
@@ -146,7 +146,8 @@ func (w *world) checkMonth(t *truth, before *Book, account *tenancy.Account, m M
 	}
 }
 
-// limited sets units without a limit to zero: they are spent without a lease and known only when reported.
+// limited zeroes the kinds of units that have no monthly limit. They need no grant, so the ledger learns of them only
+// from reports.
 func limited(u Units, l tenancy.Limits) Units {
 	if l.RequestsPerMonth.None() {
 		u.Requests = 0
@@ -175,7 +176,7 @@ func (w *world) checkShares(c *Cluster, b *Book, account *tenancy.Account) {
 	}
 	var sum Rate
 	for i := range c.Nodes {
-		sum = sum.plus(c.floorOf(b, &c.Nodes[i], bucket))
+		sum = sum.plus(c.minShareOf(b, &c.Nodes[i], bucket))
 	}
 	for _, s := range b.Shares {
 		sum = sum.plus(c.inForce(s))
@@ -185,7 +186,7 @@ func (w *world) checkShares(c *Cluster, b *Book, account *tenancy.Account) {
 	}
 }
 
-// elect makes a node the leader. Its machine has all entries.
+// elect makes a node the leader, with all log entries applied. If n is nil, the cluster has no leader.
 func (w *world) elect(n *rigNode) {
 	w.leader = n
 	w.planner = nil
@@ -245,7 +246,7 @@ func (w *world) plan() {
 	w.planner.Observe(w.top().cluster, now)
 }
 
-// deliver hands a report to the leader. With keep, a copy stays in flight.
+// deliver passes the i-th in-flight report to the leader. If keep is set, a duplicate stays in flight.
 func (w *world) deliver(i int, keep bool) {
 	r := w.inFlight[i]
 	if !keep {
@@ -256,7 +257,7 @@ func (w *world) deliver(i int, keep bool) {
 	}
 }
 
-// remove removes a member.
+// remove removes a node from the simulated cluster.
 func (w *world) remove(n *rigNode) {
 	n.removed = true
 	for _, t := range w.tenants {
@@ -265,8 +266,8 @@ func (w *world) remove(n *rigNode) {
 	w.append(func(m *machineState) { m.cluster = m.cluster.Remove(n.id) })
 }
 
-// admit records an admitted request and its time.
-func (w *world) admit(t *truth, period Period, write bool) {
+// admit records a request that passed the monthly quota, and fails the test if the quota is exceeded.
+func (w *world) admit(t *tenantLog, period Period, write bool) {
 	a := t.admitted[period]
 	if a == nil {
 		a = &Units{}
@@ -281,8 +282,9 @@ func (w *world) admit(t *truth, period Period, write bool) {
 	}
 }
 
-// rate records a request that the rate has admitted.
-func (w *world) rate(t *truth) {
+// rate records a request that passed the rate limit, and fails the test if an ideal token bucket would have rejected
+// it.
+func (w *world) rate(t *tenantLog) {
 	t.rated++
 	if !t.paced {
 		return

@@ -4,62 +4,66 @@ import (
 	"slices"
 )
 
-// lending is a leader's planner and the term that it believes to lead. A leader that was deposed and cut off keeps lending
-// to the nodes that it reaches, while it has enough consents.
+// lending is a simulated leader that lends tokens: its planner and its term. A deposed, partitioned leader keeps
+// lending to the nodes that it can reach for as long as enough of them consent.
 type lending struct {
 	*Planner
 	node *rigNode
-	// process is the leading incarnation of node.
+	// term is the Raft term, and process the incarnation of the node that won it.
 	term, process uint64
 	held          map[string]Lender
 }
 
-// purse is what a node was lent in advance for a tenant.
-type purse struct {
+// nodeTokens holds a simulated node's tokens for one tenant: those lent in advance, and the local ones.
+type nodeTokens struct {
 	spent, ahead uint64
 	ends         int64
-	// The local tokens are kept here too. hadLocal means that their size was set in this process.
+	// tokens are the local tokens and local is their size. hadLocal means that this process has had local tokens
+	// before.
 	tokens   LocalTokens
-	local    Local
+	local    LocalSize
 	hadLocal bool
 }
 
-// reaches reports whether two nodes can communicate. Nodes that are cut off reach each other.
+// reaches reports whether two nodes can communicate. All nodes that are cut off form one partition and can reach each
+// other.
 func (n *rigNode) reaches(o *rigNode) bool {
 	return n == o || !n.dead && !o.dead && !n.removed && !o.removed && n.cut == o.cut
 }
 
-func (l *lending) lives() bool { return !l.node.dead && l.node.incarnation == l.process }
+func (l *lending) alive() bool { return !l.node.dead && l.node.incarnation == l.process }
 
-// lead starts a term with lending. An earlier leader keeps lending while it is cut off.
+// lead starts a term in which node n lends tokens. An earlier leader keeps lending for as long as it is partitioned.
 func (w *world) lead(n *rigNode) {
 	w.terms++
-	w.lendings = slices.DeleteFunc(w.lendings, func(l *lending) bool { return l.node == n }) // a node has one planner
+	// A node has only one planner at a time.
+	w.lendings = slices.DeleteFunc(w.lendings, func(l *lending) bool { return l.node == n })
 	l := &lending{Planner: w.planner, node: n, term: w.terms, process: n.incarnation, held: map[string]Lender{}}
-	l.Hope(n.clock(w.now))
+	l.DeferShares(n.clock(w.now))
 	w.lendings = append(w.lendings, l)
 }
 
-// words lets all current and future lenders ask for consent.
-func (w *world) words() {
+// renewConsents lets every node that believes itself the leader request consents, renew local leases and send its
+// recalls.
+func (w *world) renewConsents() {
 	kept := w.lendings[:0]
 	for _, l := range w.lendings {
 		deposed := l.Planner != w.planner
-		if l.lives() && !(deposed && !l.node.cut) {
+		if l.alive() && !(deposed && !l.node.cut) {
 			kept = append(kept, l)
 		}
 	}
 	w.lendings = kept
 	for _, l := range w.lendings {
-		for range 2 { // nodes that name a lender that has stopped are asked again
-			w.ask(l)
+		for range 2 { // a second round reaches nodes whose consent was held by a lender that has stopped
+			w.askConsents(l)
 		}
 		w.renewLocal(l)
 		w.sendRecalls(l)
 	}
 }
 
-func (w *world) ask(l *lending) {
+func (w *world) askConsents(l *lending) {
 	now := l.node.clock(w.now)
 	to := Lender{l.node.id, l.term}
 	var members []string
@@ -72,50 +76,51 @@ func (w *world) ask(l *lending) {
 		if !l.node.reaches(n) || n.dead || n.removed {
 			continue
 		}
-		over := l.held[n.id]
-		if !l.Has(over.Node, now) {
-			over = Lender{}
+		former := l.held[n.id]
+		if !l.HasConsent(former.Node, now) {
+			former = Lender{}
 		}
-		word := n.word(to, over)
-		if l.held[n.id] = word.To; !word.Given {
-			l.Hope(now)
+		reply := n.giveConsent(to, former)
+		if l.held[n.id] = reply.To; !reply.Given {
+			l.DeferShares(now)
 			continue
 		}
-		l.Heard(n.id, word, now)
-		l.Entrust(l.node.id, members, members, now)
+		l.RecordConsent(n.id, reply, now)
+		l.UpdateLending(l.node.id, members, members, now)
 	}
 }
 
-func (n *rigNode) word(to, over Lender) Word {
-	if own := n.rest.To(); own.Node == n.id && n.leads() == nil {
-		over = own
+func (n *rigNode) giveConsent(to, former Lender) ConsentReply {
+	if own := n.consent.Holder(); own.Node == n.id && n.leads() == nil {
+		former = own
 	}
-	return n.rest.Give(to, over, n.now())
+	return n.consent.Give(to, former, n.now())
 }
 
-// leads returns the lending of a node that believes to lead.
+// leads returns the node's lending state if the node believes that it is the leader, and nil otherwise.
 func (n *rigNode) leads() *lending {
 	for _, l := range n.world.lendings {
-		if l.node == n && l.lives() {
+		if l.node == n && l.alive() {
 			return l
 		}
 	}
 	return nil
 }
 
-// borrow asks the lender to admit a request. lent is false if there is none.
-func (n *rigNode) borrow(t *truth) (admitted, lent bool) {
-	p := n.purse(t.id)
+// borrow tries to admit a request with a token lent by a leader. lent is false if the node reaches no leader that is
+// lending.
+func (n *rigNode) borrow(t *tenantLog) (admitted, lent bool) {
+	p := n.tokensOf(t.id)
 	if n.now() < p.ends && p.spent < p.ahead {
 		p.spent++
 		return true, true
 	}
 	for _, l := range n.world.lendings {
-		if !l.lives() || !n.reaches(l.node) {
+		if !l.alive() || !n.reaches(l.node) {
 			continue
 		}
 		view := n.world.states[l.node.applied]
-		loans, err := l.Lend(view, n.id, n.incarnation, []Ask{{Tenant: t.id.Number(), Spent: p.spent, Waiting: 1}}, l.node.clock(n.world.now))
+		loans, err := l.Lend(view, n.id, n.incarnation, []TokenRequest{{Tenant: t.id.Number(), Spent: p.spent, Waiting: 1}}, l.node.clock(n.world.now))
 		if err != nil {
 			continue
 		}

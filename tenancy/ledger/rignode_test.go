@@ -8,28 +8,29 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// rigNode is a node like in api/meter: a hot path with words, a control path with Slots, and a spending file.
+// rigNode is a simulated node that uses the ledger as api/meter does, with a hot path, a control path and a spending
+// file.
 type rigNode struct {
 	world       *world
 	id          string
 	incarnation uint64
 	offset      int64
-	percent     int64 // the speed of its clock
-	applied     int   // index of the machine's state
+	percent     int64 // speed of the node's clock, in percent of real time
+	applied     int   // index in world.states of the last entry that the node applied
 	dead        bool
 	removed     bool
 	cut         bool
-	lossy       uint64 // incarnations up to this one have no file
-	ticker      Clock
+	lossy       uint64 // incarnations up to this one have lost their spending file
+	leaseClock  Clock
 	seq         uint64
 	sentAt      int64
 	freshAt     int64
-	slots       []*rigSlot
-	file        map[fileKey]Totals // survives a kill
-	rest        Rest
-	purses      map[tenancy.ID]*purse
+	trackers    []*rigTracker
+	file        map[fileKey]Totals // the spending file, which survives a crash of the process
+	consent     Consent
+	tokens      map[tenancy.ID]*nodeTokens
 	lease       LocalLease
-	nodes       uint64 // N, as last followed
+	nodes       uint64 // the cluster size that the node last saw
 }
 
 type fileKey struct {
@@ -38,14 +39,14 @@ type fileKey struct {
 	incarnation uint64
 }
 
-// rigSlot is a Slot with the words of the hot path.
-type rigSlot struct {
-	*Slot
-	use       Use
+// rigTracker is a Tracker together with the counters and token bucket that the hot path would hold.
+type rigTracker struct {
+	*Tracker
+	counters  Counters
 	allowance Allowance
 	bucket    Bucket
 	started   bool
-	rested    int64
+	resumedAt int64
 }
 
 func (w *world) addNode() *rigNode {
@@ -53,7 +54,7 @@ func (w *world) addNode() *rigNode {
 	if w.skew {
 		n.percent = []int64{100, 104, 96, 103}[len(w.nodes)%4]
 	}
-	n.rest, n.purses = NewRest(n.now()), map[tenancy.ID]*purse{}
+	n.consent, n.tokens = NewConsent(n.now()), map[tenancy.ID]*nodeTokens{}
 	w.nodes = append(w.nodes, n)
 	return n
 }
@@ -64,7 +65,7 @@ func (n *rigNode) now() int64 { return n.clock(n.world.now) }
 
 func (n *rigNode) state() *machineState { return n.world.states[n.applied] }
 
-// contact updates the node's machine from the leader (R5).
+// contact simulates a message from the leader, which brings the node's state machine up to date (R5).
 func (n *rigNode) contact() {
 	w := n.world
 	if n.dead || n.cut || n.removed || w.leader == nil || w.leader.dead || w.leader.cut && w.leader != n {
@@ -74,59 +75,60 @@ func (n *rigNode) contact() {
 	n.applied = len(w.states) - 1
 }
 
-// catchUp applies the given number of entries.
+// catchUp lets a reachable node apply up to the given number of log entries.
 func (n *rigNode) catchUp(entries int) {
 	if !n.cut && !n.removed && !n.dead {
 		n.applied = min(n.applied+entries, len(n.world.states)-1)
 	}
 }
 
-// control runs the control path: it follows the machine, then reports.
+// control runs the node's control path once: it syncs with the state machine, then sends a usage report if one is due.
 func (n *rigNode) control() {
 	if n.dead {
 		return
 	}
 	view, now := n.state(), n.now()
-	n.ticker.Saw(view.cluster, n.id, n.incarnation, now)
-	n.followStandby(view, now)
-	urgency := Quiet
+	n.leaseClock.Observe(view.cluster, n.id, n.incarnation, now)
+	n.syncStandby(view, now)
+	urgency := NotDue
 	var holdings []Holding
-	for _, s := range slices.Clone(n.slots) {
+	for _, s := range slices.Clone(n.trackers) {
 		h, ok := HoldingOf(view, n.id, n.incarnation, s.Tenant)
 		if !ok {
 			n.world.fail("no holding")
 		}
-		n.follow(s, h, now)
+		n.syncTracker(s, h, now)
 	}
 	self, _ := view.cluster.NodeByID(n.id)
-	for _, s := range n.slots {
+	for _, s := range n.trackers {
 		h, _ := HoldingOf(view, n.id, n.incarnation, s.Tenant)
 		holdings = append(holdings, h)
-		urgency = max(urgency, s.Urgency(s.use, h, view.books[s.Tenant].Known(self.Number, n.incarnation, s.Period)))
+		urgency = max(urgency, s.Urgency(s.counters, h, view.books[s.Tenant].LeaseOf(self.Number, n.incarnation, s.Period)))
 	}
-	past := n.past(view, self)
-	if view.cluster.Awaits(n.id, n.incarnation) || len(past) > 0 {
+	past := n.unsettledEntries(view, self)
+	if view.cluster.NeedsReport(n.id, n.incarnation) || len(past) > 0 {
 		urgency = max(urgency, NextTick)
 	}
-	wait := int64(TickEvery)
-	if urgency == AtOnce {
-		wait = int64(TickEvery) / 100
+	wait := int64(TickInterval)
+	if urgency == Immediate {
+		wait = int64(TickInterval) / 100
 	}
-	if urgency == Quiet || now-n.sentAt < wait {
+	if urgency == NotDue || now-n.sentAt < wait {
 		return
 	}
 	n.send(view, holdings, past, now)
 }
 
-// send sends a report. Closed slots and earlier incarnations are repeated until the machine shows them as settled.
+// send sends a usage report. Closed periods and earlier processes are reported repeatedly until the state machine shows
+// them as settled.
 func (n *rigNode) send(view *machineState, holdings []Holding, past []Entry, now int64) {
 	n.seq++
 	r := &Report{Node: n.id, Incarnation: n.incarnation, Seq: n.seq, Entries: past}
 	if view.cluster != nil {
 		r.Applied = view.cluster.Seq
 	}
-	for i, s := range n.slots {
-		r.Entries = append(r.Entries, s.Report(s.use, holdings[i], now))
+	for i, s := range n.trackers {
+		r.Entries = append(r.Entries, s.Report(s.counters, holdings[i], now))
 	}
 	slices.SortFunc(r.Entries, compareEntries)
 	data, err := EncodeReport(r)
@@ -136,22 +138,23 @@ func (n *rigNode) send(view *machineState, holdings []Holding, past []Entry, now
 	if r, err = DecodeReport(data); err != nil {
 		n.world.fail("%v", err)
 	}
-	n.ticker.Sent(n.seq, now)
+	n.leaseClock.Sent(n.seq, now)
 	n.sentAt = now
 	if node, ok := view.cluster.NodeByID(n.id); ok {
-		n.slots = slices.DeleteFunc(n.slots, func(s *rigSlot) bool { return s.closed && s.Settled(view.books[s.Tenant], node.Number) })
+		n.trackers = slices.DeleteFunc(n.trackers, func(s *rigTracker) bool { return s.closed && s.Settled(view.books[s.Tenant], node.Number) })
 	}
 	if !n.cut && !n.removed {
 		n.world.inFlight = append(n.world.inFlight, r)
 	}
 }
 
-// past returns what earlier incarnations left, according to the machine and the file.
-func (n *rigNode) past(view *machineState, node Node) []Entry {
+// unsettledEntries returns the report entries for the usage of earlier processes, from their open quota leases and the
+// spending file.
+func (n *rigNode) unsettledEntries(view *machineState, node Node) []Entry {
 	var list []Entry
 	for _, t := range n.world.tenants {
 		if b := view.books[t.id]; b != nil {
-			for _, e := range Past(b, node.Number, n.incarnation) {
+			for _, e := range UnsettledLeases(b, node.Number, n.incarnation) {
 				if e.Incarnation > n.lossy {
 					e.Unknown, e.Spent = false, n.file[fileKey{e.Tenant, e.Period, e.Incarnation}]
 				}
@@ -173,154 +176,155 @@ func (n *rigNode) past(view *machineState, node Node) []Entry {
 	return list
 }
 
-// follow applies the machine's state to a slot.
-func (n *rigNode) follow(s *rigSlot, h Holding, now int64) {
-	take := func() Rooms { r := s.use.Rooms; s.use.Rooms = 0; return r }
+// syncTracker updates a tenant's period, quota balance and rate allowance from what the node now holds.
+func (n *rigNode) syncTracker(s *rigTracker, h Holding, now int64) {
+	take := func() Balance { r := s.counters.Rooms; s.counters.Rooms = 0; return r }
 	switch {
 	case s.closed:
 		return
 	case h.Period != s.Period:
-		next := &rigSlot{Slot: s.Turn(h.Period, take()), allowance: s.allowance, bucket: s.bucket, started: s.started, rested: s.rested}
-		next.use = Use{Arrived: s.use.Arrived, Starved: s.use.Starved, LastNs: s.use.LastNs}
-		s.use.Arrived, s.use.Starved, s.use.Dry = 0, 0, Units{}
-		n.slots = append(n.slots, next)
-		n.follow(next, h, now)
+		next := &rigTracker{Tracker: s.Rollover(h.Period, take()), allowance: s.allowance, bucket: s.bucket, started: s.started, resumedAt: s.resumedAt}
+		next.counters = Counters{Arrived: s.counters.Arrived, Starved: s.counters.Starved, LastNs: s.counters.LastNs}
+		s.counters.Arrived, s.counters.Starved, s.counters.Dry = 0, 0, Units{}
+		n.trackers = append(n.trackers, next)
+		n.syncTracker(next, h, now)
 		return
 	}
-	s.use.Rooms = s.use.Rooms.Add(s.Slot.Rooms(h))
-	if h.Recalled && s.use.Rooms != 0 {
-		s.Recall(take())
+	s.counters.Rooms = s.counters.Rooms.Add(s.Tracker.NewlyGranted(h))
+	if h.Recalled && s.counters.Rooms != 0 {
+		s.ReturnUnits(take())
 	}
-	spare := s.use.Rooms
+	spare := s.counters.Rooms
 	if n.world.standby {
-		spare = RoomsOf(h.Excess(spare))
+		spare = BalanceOf(h.Excess(spare))
 	}
-	if s.Idle(s.use, &n.ticker, now) && s.Holds(Use{Rooms: spare}) {
-		s.GiveBack(spare)
-		s.use.Rooms -= spare
+	if s.Idle(s.counters, &n.leaseClock, now) && s.Holds(Counters{Rooms: spare}) {
+		s.Release(spare)
+		s.counters.Rooms -= spare
 	}
-	n.purse(s.Tenant).resize(h, now)
-	if now < n.rest.EndsNs() {
-		s.Yield()
+	n.tokensOf(s.Tenant).resize(h, now)
+	if now < n.consent.EndsNs() {
+		s.ReleaseShare()
 	}
-	n.pace(s, h, now)
+	n.syncAllowance(s, h, now)
 }
 
-func (n *rigNode) pace(s *rigSlot, h Holding, now int64) {
-	next, fill, changed := s.Slot.Allowance(h, &n.ticker, now)
+func (n *rigNode) syncAllowance(s *rigTracker, h Holding, now int64) {
+	next, fill, changed := s.Tracker.Allowance(h, &n.leaseClock, now)
 	if !changed {
 		return
 	}
 	if s.started {
 		s.bucket = s.allowance.Replace(s.bucket, now, next, fill)
 	} else {
-		s.bucket = next.Start(n.ticker.FloorSince(h.FloorSeq, now), now)
+		s.bucket = next.Start(n.leaseClock.MinShareSince(h.FloorSeq, now), now)
 		s.bucket = next.Replace(s.bucket, now, next, fill)
 	}
 	s.allowance, s.started = next, true
 }
 
-// slot returns the slot for a tenant's requests.
-func (n *rigNode) slot(t *truth, now int64) *rigSlot {
+// tracker returns the node's up-to-date tracker for a tenant's current period, creating it if necessary.
+func (n *rigNode) tracker(t *tenantLog, now int64) *rigTracker {
 	view := n.state()
-	n.followNodes(view, now)
+	n.syncNodeCount(view, now)
 	h, _ := HoldingOf(view, n.id, n.incarnation, t.id)
-	for _, s := range n.slots {
+	for _, s := range n.trackers {
 		if s.Tenant == t.id && !s.closed {
-			n.follow(s, h, now)
+			n.syncTracker(s, h, now)
 		}
 	}
-	for _, s := range n.slots {
+	for _, s := range n.trackers {
 		if s.Tenant == t.id && !s.closed {
 			return s
 		}
 	}
-	s := &rigSlot{Slot: NewSlot(t.id, h.Period, n.incarnation)}
-	s.use.LastNs = now
-	n.slots = append(n.slots, s)
-	n.follow(s, h, now)
+	s := &rigTracker{Tracker: NewTracker(t.id, h.Period, n.incarnation)}
+	s.counters.LastNs = now
+	n.trackers = append(n.trackers, s)
+	n.syncTracker(s, h, now)
 	return s
 }
 
-// request makes one request of a tenant.
-func (n *rigNode) request(t *truth, write bool) {
+// request sends one request of a tenant to the node, which checks it against the rate limit and the monthly quota.
+func (n *rigNode) request(t *tenantLog, write bool) {
 	now := n.now()
 	if n.dead || now-n.freshAt > int64(LeaseDuration) {
-		return // AUTH_STALE
+		return // a real node would answer AUTH_STALE
 	}
-	s := n.slot(t, now)
-	s.use.LastNs = now
-	s.use.Arrived++
+	s := n.tracker(t, now)
+	s.counters.LastNs = now
+	s.counters.Arrived++
 	if !n.admit(t, s, now) {
 		t.denied++
 		return
 	}
 	n.world.rate(t)
 	limits := n.state().accounts[t.id].Limits
-	meter := Meter{!limits.RequestsPerMonth.None(), !limits.WritesPerMonth.None(), max(n.ticker.EndsNs(), n.lease.EndsNs)}
-	rooms, drawn, verdict := meter.Spend(s.use.Rooms, write, now)
+	meter := QuotaCheck{!limits.RequestsPerMonth.None(), !limits.WritesPerMonth.None(), max(n.leaseClock.EndsNs(), n.lease.EndsNs)}
+	balance, drawn, verdict := meter.Spend(s.counters.Rooms, write, now)
 	switch verdict {
 	case Admitted:
-	case WritesDry:
-		s.use.Dry.Writes++
+	case NoWriteUnits:
+		s.counters.Dry.Writes++
 		return
 	default:
-		s.use.Dry.Requests++
+		s.counters.Dry.Requests++
 		return
 	}
-	s.use.Rooms = rooms
+	s.counters.Rooms = balance
 	n.spend(s, write)
-	s.use.Drawn = s.use.Drawn.plus(drawn)
+	s.counters.Drawn = s.counters.Drawn.plus(drawn)
 	n.world.admit(t, s.Period, write)
 }
 
-// admit checks a request against the rate: first with what was lent, then with the node's own part.
-func (n *rigNode) admit(t *truth, s *rigSlot, now int64) bool {
+// admit checks a request against the rate limit. It tries local tokens, then borrowing from the leader, then the node's
+// own share.
+func (n *rigNode) admit(t *tenantLog, s *rigTracker, now int64) bool {
 	if !s.allowance.unlimited && n.world.lends {
-		if p := n.purse(t.id); now < n.lease.EndsNs && p.tokens.Take(p.local, n.lease.SinceNs, now) {
+		if p := n.tokensOf(t.id); now < n.lease.EndsNs && p.tokens.Take(p.local, n.lease.SinceNs, now) {
 			n.world.local++
 			return true
 		}
 		if admitted, lent := n.borrow(t); lent {
 			return admitted
 		}
-		if now < n.rest.EndsNs() {
-			s.use.Starved++
+		if now < n.consent.EndsNs() {
+			s.counters.Starved++
 			return false
 		}
-		if s.rested != n.rest.EndsNs() {
-			s.rested, s.bucket = n.rest.EndsNs(), s.allowance.Empty(n.rest.EndsNs())
+		if s.resumedAt != n.consent.EndsNs() {
+			s.resumedAt, s.bucket = n.consent.EndsNs(), s.allowance.Empty(n.consent.EndsNs())
 		}
 	}
-	word, verdict := s.allowance.Admit(s.bucket, now)
-	if verdict == LeaseOver {
-		s.allowance, s.bucket = s.allowance.Lapse(s.bucket, now)
-		word, verdict = s.allowance.Admit(s.bucket, now)
+	bucket, verdict := s.allowance.Admit(s.bucket, now)
+	if verdict == LeaseExpired {
+		s.allowance, s.bucket = s.allowance.Expire(s.bucket, now)
+		bucket, verdict = s.allowance.Admit(s.bucket, now)
 	}
 	if verdict != Admitted {
-		s.use.Starved++
+		s.counters.Starved++
 		return false
 	}
-	s.bucket = word
+	s.bucket = bucket
 	return true
 }
 
-// spend counts a request in the file before it runs.
-func (n *rigNode) spend(s *rigSlot, write bool) {
-	s.use.Spent.Requests++
+// spend counts a request in the simulated spending file.
+func (n *rigNode) spend(s *rigTracker, write bool) {
+	s.counters.Spent.Requests++
 	if write {
-		s.use.Spent.Writes++
+		s.counters.Spent.Writes++
 	} else {
-		s.use.Spent.Reads++
+		s.counters.Spent.Reads++
 	}
-	s.use.Spent.BytesOut += 10
-	n.file[fileKey{s.Tenant, s.Period, s.Incarnation}] = s.use.Spent
+	s.counters.Spent.BytesOut += 10
+	n.file[fileKey{s.Tenant, s.Period, s.Incarnation}] = s.counters.Spent
 }
 
-// stop kills the process. A power loss also makes the spending file useless.
+// stop kills the node's process. A power failure also destroys the spending file.
 func (n *rigNode) stop(powerLoss bool) {
 	n.dead = true
-	n.slots, n.ticker, n.lease = nil, Clock{}, LocalLease{}
+	n.trackers, n.leaseClock, n.lease = nil, Clock{}, LocalLease{}
 	if powerLoss {
 		n.lossy = n.incarnation
 		n.file = map[fileKey]Totals{}
@@ -330,11 +334,11 @@ func (n *rigNode) stop(powerLoss bool) {
 	}
 }
 
-// start starts the next incarnation. Its machine may have lost what was not flushed.
+// start restarts the node. Its state machine falls back by lag entries, as if they had not been flushed.
 func (n *rigNode) start(lag int) {
 	n.dead = false
 	n.incarnation++
 	n.seq, n.sentAt, n.freshAt = 0, 0, -1<<60
-	n.rest, n.purses = NewRest(n.now()), map[tenancy.ID]*purse{}
+	n.consent, n.tokens = NewConsent(n.now()), map[tenancy.ID]*nodeTokens{}
 	n.applied = max(0, n.applied-lag)
 }

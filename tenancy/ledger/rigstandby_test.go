@@ -6,7 +6,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// rigRecall is a recall on its way to a node, or its answer on the way back.
+// rigRecall is a recall, or the answer to it, that is in transit in the simulated network.
 type rigRecall struct {
 	from   *lending
 	call   Recall
@@ -14,47 +14,48 @@ type rigRecall struct {
 	answer *RecallAnswer
 }
 
-// enableStandby raises the feature level. A leader that was deposed does not hear of it.
+// enableStandby raises the feature level to enable local tokens and standby units. A deposed leader does not learn of
+// it.
 func (w *world) enableStandby() {
 	if w.standby = true; w.planner != nil {
 		w.planner.EnableStandby(w.leader.now())
 	}
 }
 
-func (n *rigNode) purse(id tenancy.ID) *purse {
-	if n.purses[id] == nil {
-		n.purses[id] = &purse{}
+func (n *rigNode) tokensOf(id tenancy.ID) *nodeTokens {
+	if n.tokens[id] == nil {
+		n.tokens[id] = &nodeTokens{}
 	}
-	return n.purses[id]
+	return n.tokens[id]
 }
 
-// resize follows the size of the local tokens.
-func (p *purse) resize(h Holding, now int64) {
-	if p.local != h.Local && (p.hadLocal || h.Shared) {
+// resize adapts the node's local tokens to the size that the state machine now prescribes.
+func (p *nodeTokens) resize(h Holding, now int64) {
+	if p.local != h.Local && (p.hadLocal || h.EverShared) {
 		p.tokens.Resize(p.local, h.Local, now)
 	}
-	p.local, p.hadLocal = h.Local, p.hadLocal || h.Local != Local{}
+	p.local, p.hadLocal = h.Local, p.hadLocal || h.Local != LocalSize{}
 }
 
-// followNodes restarts the local tokens when a node has left.
-func (n *rigNode) followNodes(view *machineState, now int64) {
+// syncNodeCount marks all local tokens as just used when a node has left the cluster.
+func (n *rigNode) syncNodeCount(view *machineState, now int64) {
 	if view.cluster.Size() < n.nodes {
 		n.lease.SinceNs = now
 	}
 	n.nodes = view.cluster.Size()
 }
 
-// followStandby adds slots for the units that the node was granted without asking.
-func (n *rigNode) followStandby(view *machineState, now int64) {
-	n.followNodes(view, now)
+// syncStandby creates trackers for the tenants for which the node was granted quota without asking.
+func (n *rigNode) syncStandby(view *machineState, now int64) {
+	n.syncNodeCount(view, now)
 	for _, t := range n.world.tenants {
 		if h, _ := HoldingOf(view, n.id, n.incarnation, t.id); h.Granted != (Units{}) {
-			n.slot(t, now)
+			n.tracker(t, now)
 		}
 	}
 }
 
-// renewLocal lets the nodes that reach a lender ask it for the right to local tokens.
+// renewLocal lets every node that can reach the lending leader ask it for a lease on local tokens.
 func (w *world) renewLocal(l *lending) {
 	for _, n := range w.nodes {
 		view := n.state()
@@ -62,7 +63,7 @@ func (w *world) renewLocal(l *lending) {
 			continue
 		}
 		self, _ := view.cluster.NodeByID(n.id)
-		request := LocalRequest{Incarnation: n.incarnation, Applied: view.cluster.Seq, Standby: len(n.past(view, self)) == 0}
+		request := LocalRequest{Incarnation: n.incarnation, Applied: view.cluster.Seq, Standby: len(n.unsettledEntries(view, self)) == 0}
 		if l.RenewLocal(l.node.state().cluster, n.id, request, l.node.now()) {
 			n.lease = n.lease.Renewed(n.now(), n.now())
 		}
@@ -75,7 +76,8 @@ func (w *world) sendRecalls(l *lending) {
 	}
 }
 
-// advanceRecall delivers a recall or its answer, or loses it.
+// advanceRecall moves the i-th in-flight recall one hop, to its node or back to the leader. If lost is set, the message
+// is dropped.
 func (w *world) advanceRecall(i int, lost bool) {
 	r := w.recalls[i]
 	n := w.nodes[slices.IndexFunc(w.nodes, func(n *rigNode) bool { return n.id == r.call.Node })]
@@ -89,16 +91,16 @@ func (w *world) advanceRecall(i int, lost bool) {
 	} else {
 		w.recalled += len(r.call.Tokens)
 	}
-	r.from.Recalled(r.from.node.state(), r.call, r.answer, r.sent, r.from.node.now())
+	r.from.RecordRecall(r.from.node.state(), r.call, r.answer, r.sent, r.from.node.now())
 }
 
 func (n *rigNode) recall(call Recall) *RecallAnswer {
 	answer, now := &RecallAnswer{Incarnation: n.incarnation}, n.now()
 	for _, one := range call.Tokens {
 		t := n.world.tenants[one.Tenant-1]
-		n.slot(t, now)
-		p := n.purse(t.id)
-		returned := Returned{Suspended: p.local.Tokens > 0}
+		n.tracker(t, now)
+		p := n.tokensOf(t.id)
+		returned := ReturnedTokens{Suspended: p.local.Tokens > 0}
 		if returned.Suspended {
 			if micro := p.tokens.Recall(p.local, one.ForNs, n.lease.SinceNs, now); now < n.lease.EndsNs {
 				returned.Micro = micro
@@ -107,9 +109,9 @@ func (n *rigNode) recall(call Recall) *RecallAnswer {
 		answer.Tokens = append(answer.Tokens, returned)
 	}
 	for _, number := range call.Units {
-		s := n.slot(n.world.tenants[number-1], now)
-		s.Recall(s.use.Rooms)
-		s.use.Rooms = 0
+		s := n.tracker(n.world.tenants[number-1], now)
+		s.ReturnUnits(s.counters.Rooms)
+		s.counters.Rooms = 0
 	}
 	return answer
 }

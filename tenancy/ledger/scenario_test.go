@@ -12,19 +12,20 @@ var none, of = tenancy.NoLimit(), tenancy.LimitOf
 func cluster3(t *testing.T, limits ...tenancy.Limits) *world {
 	t.Helper()
 	w := newWorld(limits, 3, false, t.Fatalf)
-	w.settleIn()
+	w.awaitJoined()
 	return w
 }
 
-// settleIn waits until all nodes have joined and have a floor.
-func (w *world) settleIn() {
+// awaitJoined runs the simulation until all nodes are registered and have their minimum share.
+func (w *world) awaitJoined() {
 	for range 8 {
 		w.round(1_000_000_000, 1)
 	}
 }
 
-// load sends a tenant's requests to the nodes, in ten parts per second, with a working network.
-func (w *world) load(t *truth, perSecond int, seconds int, nodes ...*rigNode) (rated int) {
+// load sends perSecond requests of a tenant to each node, in 100 ms steps over a healthy network. It returns how many
+// passed the rate limit.
+func (w *world) load(t *tenantLog, perSecond int, seconds int, nodes ...*rigNode) (rated int) {
 	before := t.rated
 	for range seconds * 10 {
 		for _, n := range nodes {
@@ -37,8 +38,8 @@ func (w *world) load(t *truth, perSecond int, seconds int, nodes ...*rigNode) (r
 	return t.rated - before
 }
 
-// load0 is load in steps of 10 ms.
-func (w *world) load0(t *truth, seconds int, nodes ...*rigNode) (rated int) {
+// fineLoad sends 300 requests a second to each node, in 10 ms steps. It returns how many passed the rate limit.
+func (w *world) fineLoad(t *tenantLog, seconds int, nodes ...*rigNode) (rated int) {
 	before := t.rated
 	for range seconds * 100 {
 		for _, n := range nodes {
@@ -55,25 +56,25 @@ func TestScenario_OneNodeAloneGetsTheRate(t *testing.T) {
 	for _, l := range []tenancy.Limits{limitsOf(of(100), of(200), none, none), limitsOf(of(10), of(20), none, none), limitsOf(of(20), of(4), none, none)} {
 		w := cluster3(t, l)
 		tenant := w.tenants[0]
-		w.load0(tenant, 10, w.nodes...)
-		w.load0(tenant, 20, w.nodes[1])
-		got := w.load0(tenant, 10, w.nodes[1])
+		w.fineLoad(tenant, 10, w.nodes...)
+		w.fineLoad(tenant, 20, w.nodes[1])
+		got := w.fineLoad(tenant, 10, w.nodes[1])
 		rate, _ := l.RequestsPerSecond.Number()
 		if got*10 < int(rate)*10*9 {
 			t.Errorf("rate %d: a single node admitted %d in ten seconds, want at least 90 %%", rate, got)
 		}
-		t.Logf("rate %d: one node alone %d, all three %d in ten seconds", rate, got, w.load0(tenant, 10, w.nodes...))
+		t.Logf("rate %d: one node alone %d, all three %d in ten seconds", rate, got, w.fineLoad(tenant, 10, w.nodes...))
 	}
 }
 
-func TestScenario_ASilentNodesShareIsWaitedFor(t *testing.T) {
+func TestScenario_UnreachableNodeKeepsItsShareUntilExpiry(t *testing.T) {
 	w := cluster3(t, limitsOf(of(100), of(200), none, none))
 	tenant := w.tenants[0]
-	w.load0(tenant, 5, w.nodes[2])
+	w.fineLoad(tenant, 5, w.nodes[2])
 	w.nodes[2].cut = true
-	early := w.load0(tenant, 5, w.nodes[0])
-	w.load0(tenant, 15, w.nodes[0])
-	late := w.load0(tenant, 10, w.nodes[0])
+	early := w.fineLoad(tenant, 5, w.nodes[0])
+	w.fineLoad(tenant, 15, w.nodes[0])
+	late := w.fineLoad(tenant, 10, w.nodes[0])
 	if early > 100 || late < 900 {
 		t.Errorf("got %d admitted in five seconds beside a silent holder (want at most 100), and %d in ten seconds after its lease (want at least 900)", early, late)
 	}
@@ -119,7 +120,7 @@ func TestScenario_AnIdleClusterWritesNothing(t *testing.T) {
 	}
 }
 
-func TestScenario_FloorsOutliveTheLeader(t *testing.T) {
+func TestScenario_MinSharesWorkWithoutALeader(t *testing.T) {
 	w := cluster3(t, limitsOf(of(100), of(200), none, none))
 	w.round(20_000_000_000, 1)
 	w.elect(nil)
@@ -132,9 +133,9 @@ func TestScenario_FloorsOutliveTheLeader(t *testing.T) {
 	}
 }
 
-func TestScenario_AnIdleTenantsBurstIsThere(t *testing.T) {
+func TestScenario_IdleTenantGetsItsBurst(t *testing.T) {
 	w := cluster3(t, limitsOf(of(100), of(200), none, none))
-	if got := w.load0(w.tenants[0], 2, w.nodes[0]); got < 300 {
+	if got := w.fineLoad(w.tenants[0], 2, w.nodes[0]); got < 300 {
 		t.Errorf("%d admitted in the first two seconds after a pause, want at least 300 with burst 200 and rate 100", got)
 	}
 }
@@ -173,11 +174,11 @@ func TestScenario_ARemovedNodesLeaseIsLostAndNotBilled(t *testing.T) {
 	}
 }
 
-// A late report gives up a share that the node has received anew since.
+// A delayed report that releases an old rate share must not free the share that the node has received since.
 func TestScenario_ALateGiveUpDoesNotFreeANewShare(t *testing.T) {
 	w := cluster3(t, limitsOf(of(100), of(200), none, none))
 	tenant := w.tenants[0]
-	w.load0(tenant, 2, w.nodes[0])
+	w.fineLoad(tenant, 2, w.nodes[0])
 	state := w.top()
 	share := state.books[tenant.id].Shares[0]
 	change, err := Apply(state, &Tick{GiveUps: []GiveUp{{tenant.id, share.Node, share.Seq - 1}}})
@@ -186,7 +187,7 @@ func TestScenario_ALateGiveUpDoesNotFreeANewShare(t *testing.T) {
 	}
 }
 
-func TestScenario_APeriodTurnsForAll(t *testing.T) {
+func TestScenario_PeriodRollsOverOnAllNodes(t *testing.T) {
 	w := cluster3(t, limitsOf(none, none, of(100), none))
 	tenant := w.tenants[0]
 	w.load(tenant, 100, 5, w.nodes...)

@@ -6,9 +6,10 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Bounds of rates. Higher limits are treated like these, which no cluster reaches.
+// The unit and upper bounds of rate limits. A higher configured limit is capped at these values, which no cluster can
+// reach.
 const (
-	// Micro is the unit of a Rate: millionths of a request per second.
+	// Micro is the fixed-point scale of rates, which are counted in millionths of a request per second.
 	Micro = uint64(1_000_000)
 	// MaxRate is the highest rate, in requests per second.
 	MaxRate = uint64(10_000_000)
@@ -16,11 +17,11 @@ const (
 	MaxBurst = uint64(1_000_000_000)
 )
 
-// Rate is a part of a bucket: how fast it fills, and how much it holds.
+// Rate is the refill rate and capacity of a token bucket. It describes a tenant's rate limit or a part of it.
 type Rate struct {
-	// PerSecond is in millionths of a request per second.
+	// PerSecond is the refill rate, in millionths of a request per second.
 	PerSecond uint64
-	// Burst is in requests.
+	// Burst is the bucket's capacity, in requests.
 	Burst uint64
 }
 
@@ -31,11 +32,11 @@ func (r Rate) minus(s Rate) Rate {
 func (r Rate) max(s Rate) Rate { return Rate{max(r.PerSecond, s.PerSecond), max(r.Burst, s.Burst)} }
 func (r Rate) min(s Rate) Rate { return Rate{min(r.PerSecond, s.PerSecond), min(r.Burst, s.Burst)} }
 
-// within reports whether both fields are no greater than those of s.
+// within reports whether neither the rate nor the burst of r exceeds that of s.
 func (r Rate) within(s Rate) bool { return r.PerSecond <= s.PerSecond && r.Burst <= s.Burst }
 
-// RateOf returns a tenant's bucket, and false if there is no limit: if the rate or the burst is unlimited, no window is
-// bounded. A rate or burst of 0 allows nothing.
+// RateOf returns a tenant's rate limit. It returns false if the rate or the burst is unlimited, since the other then
+// limits nothing. A rate or burst of 0 admits no request.
 func RateOf(limits tenancy.Limits) (Rate, bool) {
 	if limits.RequestsPerSecond.None() || limits.Burst.None() {
 		return Rate{}, false
@@ -48,38 +49,41 @@ func RateOf(limits tenancy.Limits) (Rate, bool) {
 	return Rate{PerSecond: min(perSecond, MaxRate) * Micro, Burst: min(burst, MaxBurst)}, true
 }
 
-// FloorOf returns what each of N nodes may use of a bucket without a lease (R31): rate/(20N), and a burst of 1 if the bucket
-// has at least two per node.
-func FloorOf(bucket Rate, nodes uint64) Rate {
+// MinShareOf returns the minimum share: the part of a rate limit that each of N nodes may use without a lease (R31). It
+// is rate/(20N), with a burst of 1 if the tenant's burst is at least 2N and of 0 otherwise.
+func MinShareOf(bucket Rate, nodes uint64) Rate {
 	nodes = max(nodes, 1)
-	floor := Rate{PerSecond: bucket.PerSecond / (20 * nodes)}
+	minShare := Rate{PerSecond: bucket.PerSecond / (20 * nodes)}
 	if bucket.Burst >= 2*nodes {
-		floor.Burst = 1
+		minShare.Burst = 1
 	}
-	return floor
+	return minShare
 }
 
-// Floor is the floor of each node against which a book's shares were last checked. It changes only together with shares, so
-// that every node's floor is reserved. A book without one uses the floor of the tenant's bucket.
-type Floor struct {
+// MinShare is the per-node minimum share of a rate limit that was reserved when the tenant's shares were last
+// validated. It changes only together with the shares, so that it stays reserved for every node. If a book has none,
+// [MinShareOf] applies.
+type MinShare struct {
 	Rate
-	// Seq is the tick that reserved it for all nodes that existed then; 0 for none.
+	// Seq is the tick that reserved this minimum share for all nodes that existed then, or 0 if no tick has.
 	Seq uint64
 }
 
-// Share is what a node has of the bucket beyond its floor, while its lease lasts.
+// Share is the part of a tenant's rate limit that a node holds on top of its minimum share. It is valid while the
+// node's lease lasts.
 type Share struct {
 	Node NodeNumber
 	Rate
-	// Held is the most that the node may be using until it is known to have applied tick Seq.
+	// Held is the previous share, which the node may still be using until it confirms that it has applied tick Seq.
 	Held Rate
 	// Seq is the tick that set the share.
 	Seq uint64
-	// Fill is how many requests tick Seq added to the node's bucket. They came from the unused part.
+	// Fill is the number of tokens that tick Seq moved from the leader's pool to the node's bucket.
 	Fill uint64
 }
 
-// inForce returns the most that the node may be using of a share.
+// inForce returns the largest rate that a node may be using under a share, allowing for a reduction that the node has
+// not confirmed yet.
 func (c *Cluster) inForce(s Share) Rate {
 	n := c.node(s.Node)
 	switch {
@@ -92,52 +96,55 @@ func (c *Cluster) inForce(s Share) Rate {
 	}
 }
 
-// live returns the share that the node may use according to its own machine.
-func (c *Cluster) live(s Share) Rate {
+// usableShare returns the rate that a share gives its node, which is zero once the node's lease has expired.
+func (c *Cluster) usableShare(s Share) Rate {
 	if n := c.node(s.Node); n == nil || s.Seq <= n.ExpiredSeq {
 		return Rate{}
 	}
 	return s.Rate
 }
 
-// floorOf returns a node's floor: what was reserved for it, but no more than the floor of the bucket.
-func (c *Cluster) floorOf(b *Book, node *Node, bucket Rate) Rate {
+// minShareOf returns a node's minimum share of a tenant's rate limit: the amount reserved for it, capped by what the
+// current limit and cluster size allow.
+func (c *Cluster) minShareOf(b *Book, node *Node, bucket Rate) Rate {
 	if node.FlooredSeq == 0 || node.Departed {
 		return Rate{}
 	}
-	floor := FloorOf(bucket, c.Size())
+	minShare := MinShareOf(bucket, c.Size())
 	if b.Floor.Seq == 0 {
-		return floor
+		return minShare
 	}
 	if b.Floor.Seq < node.JoinedSeq {
 		return Rate{}
 	}
-	return floor.min(b.Floor.Rate)
+	return minShare.min(b.Floor.Rate)
 }
 
-// reserved returns Σ floors + Σ shares in force, which is not free to give.
-func (c *Cluster) reserved(b *Book, bucket, floor Rate) Rate {
-	sum := c.floors(bucket, floor)
+// reserved returns the part of a rate limit that nodes may be using: the sum of all minimum shares and all shares in
+// force.
+func (c *Cluster) reserved(b *Book, bucket, minShare Rate) Rate {
+	sum := c.totalMinShares(bucket, minShare)
 	for _, s := range b.Shares {
 		sum = sum.plus(c.inForce(s))
 	}
 	return sum
 }
 
-// floors returns the most that all floors may add up to. While a new node has no floor, a node that has not heard of it may
-// still use the larger one from before.
-func (c *Cluster) floors(bucket, floor Rate) Rate {
+// totalMinShares returns an upper bound on the sum of all nodes' minimum shares. While a node is joining, nodes that
+// have not learned of it may still use the larger minimum share of the smaller cluster.
+func (c *Cluster) totalMinShares(bucket, minShare Rate) Rate {
 	nodes := c.Size()
-	sum := Rate{floor.PerSecond * nodes, floor.Burst * nodes}
-	if before := nodes - c.newcomers(); before != nodes && before != 0 {
-		old := FloorOf(bucket, before)
+	sum := Rate{minShare.PerSecond * nodes, minShare.Burst * nodes}
+	if before := nodes - c.joiningNodes(); before != nodes && before != 0 {
+		old := MinShareOf(bucket, before)
 		sum = sum.max(Rate{old.PerSecond * before, old.Burst * before})
 	}
 	return sum
 }
 
-// newcomers counts the new nodes for which not all others are known to have made room.
-func (c *Cluster) newcomers() (count uint64) {
+// joiningNodes counts the new nodes that have no minimum share yet, because not all older nodes have confirmed their
+// arrival.
+func (c *Cluster) joiningNodes() (count uint64) {
 	for _, n := range c.Nodes {
 		if n.FlooredSeq == 0 {
 			count++
@@ -146,33 +153,33 @@ func (c *Cluster) newcomers() (count uint64) {
 	return count
 }
 
-// Free returns the part of the bucket that neither floors nor shares reserve.
+// Free returns the part of a tenant's rate limit that is not reserved for any node.
 func (c *Cluster) Free(b *Book, bucket Rate) Rate {
-	return bucket.minus(c.reserved(b, bucket, c.checkedFloor(b, bucket)))
+	return bucket.minus(c.reserved(b, bucket, c.effectiveMinShare(b, bucket)))
 }
 
-// checkedFloor returns the floor for checking shares: that of the bucket if it fits with the shares in force, otherwise the
-// one from the last check, limited by the bucket's.
-func (c *Cluster) checkedFloor(b *Book, bucket Rate) Rate {
-	floor := FloorOf(bucket, c.Size())
-	if c.reserved(b, bucket, floor).within(bucket) {
-		return floor
+// effectiveMinShare returns the minimum share to assume when shares are validated. It is the one that follows from the
+// current limit, if that fits beside the shares in force; otherwise it is capped at the one reserved earlier.
+func (c *Cluster) effectiveMinShare(b *Book, bucket Rate) Rate {
+	minShare := MinShareOf(bucket, c.Size())
+	if c.reserved(b, bucket, minShare).within(bucket) {
+		return minShare
 	}
-	return floor.min(b.Floor.Rate)
+	return minShare.min(b.Floor.Rate)
 }
 
-// checkFloor returns the new floor of a book after a change of shares in the current tick.
-func (c *Cluster) checkFloor(b *Book, bucket Rate) Floor {
-	floor := c.checkedFloor(b, bucket)
+// nextMinShare returns the minimum share to record in a tenant's book when the current tick changes its shares.
+func (c *Cluster) nextMinShare(b *Book, bucket Rate) MinShare {
+	minShare := c.effectiveMinShare(b, bucket)
 	newcomer := b.Floor.Seq == 0 || slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.JoinedSeq > b.Floor.Seq })
 	seq := b.Floor.Seq
-	if (newcomer || !floor.within(b.Floor.Rate)) && c.reserved(b, bucket, floor).within(bucket) {
+	if (newcomer || !minShare.within(b.Floor.Rate)) && c.reserved(b, bucket, minShare).within(bucket) {
 		seq = c.Seq
 	}
-	return Floor{Rate: floor, Seq: seq}
+	return MinShare{Rate: minShare, Seq: seq}
 }
 
-// Share returns a node's share.
+// Share returns a node's share of the tenant's rate limit, and whether it has one.
 func (b *Book) Share(node NodeNumber) (Share, bool) {
 	i, found := slices.BinarySearchFunc(b.Shares, node, compareShare)
 	if !found {
@@ -191,7 +198,7 @@ func (b *Book) share(node NodeNumber) *Share {
 	return &b.Shares[i]
 }
 
-// dropShares removes shares that nobody can use any more.
+// dropShares deletes the rate shares that have expired or have been reduced to zero.
 func (b *Book) dropShares(c *Cluster) {
 	b.Shares = slices.DeleteFunc(b.Shares, func(s Share) bool { return c.inForce(s) == Rate{} })
 	if len(b.Shares) == 0 {

@@ -1,29 +1,30 @@
 package ledger
 
-// Every node keeps a few units of each tenant that is in use in this period, also while it gets no requests, so that the next
-// one need not wait for the log. They are granted and returned like all others. Together they are at most a hundredth of what
-// is left, since a node that dies takes its part out of use.
+// Every node keeps a few quota units, called standby units, for each tenant that is active in the billing period, even
+// while the node gets no requests. The tenant's next request then need not wait for a Raft commit. Standby units are
+// granted and returned like any others. Together they are at most 1% of the remaining quota, because the units of a
+// node that dies cannot be used.
 
-// standbyDemand is how many seconds of a node's demand a grant covers.
-const standbyDemand = 10
+// grantSeconds sizes a quota grant: it covers this many seconds of the node's demand.
+const grantSeconds = 10
 
-// Standby returns the units that each of N nodes is granted in advance: a 200N-th of what is left, and nothing of the last
-// hundred. An idle node keeps up to twice as many.
-func Standby(left Units, nodes uint64) Units {
+// StandbyUnits returns the quota that each of N nodes is granted in advance: 1/(200N) of the remaining quota, or none
+// once fewer than 100 units remain. An idle node keeps up to twice this amount.
+func StandbyUnits(left Units, nodes uint64) Units {
 	one := func(left uint64) uint64 {
 		if left < 100 {
 			return 0
 		}
-		return min(max(1, left/(200*max(nodes, 1))), MaxRoom/4)
+		return min(max(1, left/(200*max(nodes, 1))), MaxBalance/4)
 	}
 	return Units{one(left.Requests), one(left.Writes)}
 }
 
-// Excess returns what an idle node should return of its rooms. For a kind of which it holds more than twice the standby
-// units, that is all but those.
-func (h Holding) Excess(rooms Rooms) Units {
-	held := rooms.Units()
-	keep := Standby(h.Left.plus(held), h.Nodes)
+// Excess returns the part of its balance that an idle node should give back. If the node holds more than twice the
+// standby units of a kind, that is everything above the standby units.
+func (h Holding) Excess(balance Balance) Units {
+	held := balance.Units()
+	keep := StandbyUnits(h.Left.plus(held), h.Nodes)
 	one := func(limited bool, held, keep uint64) uint64 {
 		switch {
 		case !limited || !h.Active:

@@ -2,33 +2,35 @@ package ledger
 
 import "math/bits"
 
-// Storage tracks the peak and mean of a tenant's storage in a period. Samples are taken at each tick that names the tenant,
-// and when the period ends. Between two samples the size of the earlier one counts.
+// Storage tracks the peak and mean size of a tenant's data during a billing period. The size is sampled at each tick
+// that mentions the tenant and at the end of the period, and is assumed to be constant from one sample to the next.
 type Storage struct {
-	// PeakBytes is the greatest sample.
+	// PeakBytes is the largest size sampled.
 	PeakBytes uint64
-	// LastBytes is the latest sample, and LastMs its log time in Unix milliseconds.
+	// LastBytes is the size at the latest sample, and LastMs that sample's log time in Unix milliseconds.
 	LastBytes uint64
 	LastMs    int64
-	// SinceMs is the time of the first sample; 0 if there is none.
+	// SinceMs is the time of the first sample, or 0 if there is none.
 	SinceMs int64
-	// high and low are the integral of bytes over milliseconds, in 128 bits.
+	// high and low form a 128-bit integral of size over time, in byte-milliseconds.
 	high, low uint64
 }
 
-// observed adds a sample. A time before the last sample counts as that of the last sample.
-func (s Storage) observed(bytes uint64, atMs int64) Storage {
+// withSample returns s with a new size sample added. A time before the last sample is treated as the time of the last
+// sample.
+func (s Storage) withSample(bytes uint64, atMs int64) Storage {
 	atMs = max(atMs, 1)
 	if s.SinceMs == 0 {
 		return Storage{PeakBytes: bytes, LastBytes: bytes, LastMs: atMs, SinceMs: atMs}
 	}
-	s = s.until(atMs)
+	s = s.extendedTo(atMs)
 	s.PeakBytes, s.LastBytes = max(s.PeakBytes, bytes), bytes
 	return s
 }
 
-// until extends the integral to a time, with the size of the last sample.
-func (s Storage) until(atMs int64) Storage {
+// extendedTo extends the integral of size over time up to atMs, assuming that the size has not changed since the last
+// sample.
+func (s Storage) extendedTo(atMs int64) Storage {
 	if s.SinceMs == 0 || atMs <= s.LastMs {
 		return s
 	}
@@ -40,9 +42,9 @@ func (s Storage) until(atMs int64) Storage {
 	return s
 }
 
-// MeanBytes returns the mean size from the first sample until a log time in Unix milliseconds.
+// MeanBytes returns the time-weighted mean size from the first sample until atMs, a log time in Unix milliseconds.
 func (s Storage) MeanBytes(atMs int64) uint64 {
-	s = s.until(atMs)
+	s = s.extendedTo(atMs)
 	span := uint64(s.LastMs - s.SinceMs)
 	if s.SinceMs == 0 || span == 0 {
 		return s.LastBytes

@@ -8,38 +8,38 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// MaxTickItems bounds each list of a tick.
+// MaxTickItems is the maximum length of each list in a tick.
 const MaxTickItems = 4096
 
-// Tick is the ledger's command: what the leader learned from the nodes, and what it decided. Apply has no policy of its own;
-// it checks the decisions against the invariants and applies what fits. Each list is strictly ascending by its key, in which
-// the tenant comes first.
+// Tick is the ledger's Raft log command: a batch of the usage that nodes have reported and the leader's decisions on
+// quota and rates. Apply only checks the decisions against the invariants, and applies those that pass. Each list is
+// sorted by its key, tenant first, without duplicates.
 type Tick struct {
-	// Period starts a new period of the cluster; 0 for none.
+	// Period, unless it is 0, starts a new billing period for the cluster.
 	Period Period
-	// Opens add nodes and new incarnations.
+	// Opens register new nodes and restarted processes.
 	Opens []Open
-	// Renews renew leases in answer to reports.
+	// Renews renew the leases of the nodes that have sent a report.
 	Renews []Renew
-	// Expires end leases whose time is over.
+	// Expires end the node leases that have run out.
 	Expires []Expire
-	// Turns start tenants' periods, on the hub's request.
-	Turns []Turn
-	// Settles are the nodes' reports on their leases.
+	// Turns start new billing periods for individual tenants, at HiveHub's request.
+	Turns []Rollover
+	// Settles record the usage that nodes have reported.
 	Settles []Settle
-	// GiveUps free shares that their nodes no longer use.
+	// GiveUps free the rate shares that nodes have stopped using.
 	GiveUps []GiveUp
-	// Grants give nodes units of current periods.
+	// Grants give nodes units of monthly quota.
 	Grants []Grant
-	// Shares set nodes' shares of rates.
+	// Shares set nodes' shares of tenants' rate limits.
 	Shares []SetShare
-	// Acks record the usage reports that the hub has acknowledged.
+	// Acks record the billing updates that HiveHub has acknowledged.
 	Acks []Ack
 }
 
-// Open starts an incarnation of a node. The earlier process has ended, so its shares end too.
+// Open registers a new process of a node. The previous process has ended, so its rate shares end too.
 type Open struct {
-	// ID is the member's id.
+	// ID is the node's id in the Raft configuration.
 	ID          string
 	Incarnation uint64
 }
@@ -48,26 +48,27 @@ type Open struct {
 type Renew struct {
 	Node        NodeNumber
 	Incarnation uint64
-	// Report is the number of the report that is answered.
+	// Report is the number of the usage report that causes the renewal.
 	Report uint64
-	// Applied is the tick that the node had applied when it reported.
+	// Applied is the latest tick that the node had applied when it sent the report.
 	Applied uint64
 }
 
-// Expire ends a node's lease that was last renewed in tick RenewedSeq. The leader has waited for its end by its own clock.
+// Expire ends a node's lease, provided that it was last renewed in tick RenewedSeq. The leader proposes it after
+// waiting out the lease on its own clock.
 type Expire struct {
 	Node       NodeNumber
 	RenewedSeq uint64
 }
 
-// Turn starts a period of a tenant.
-type Turn struct {
+// Rollover starts a new billing period for one tenant.
+type Rollover struct {
 	Tenant tenancy.ID
 	Period Period
 }
 
-// Settle is a node's report on one lease. All counts are cumulative, so a report that is late, repeated or out of order does
-// no harm.
+// Settle records a node's reported usage in its quota lease. All counts are cumulative, so a delayed, duplicated or
+// reordered report is harmless.
 type Settle struct {
 	Tenant      tenancy.ID
 	Node        NodeNumber
@@ -76,21 +77,21 @@ type Settle struct {
 	Returned    Units
 	Drawn       Units
 	Spent       Totals
-	// Closed means that the incarnation spends nothing more in this period.
+	// Closed means that the node's process will spend nothing more in this billing period.
 	Closed bool
-	// Unknown means that it is unknown what a closed lease spent since its last report, after a power loss. The counts of
-	// this report are ignored.
+	// Unknown means that the usage since the process's last report cannot be determined, for example after a power
+	// loss. It requires Closed, and the counts in this item are ignored.
 	Unknown bool
 }
 
-// GiveUp frees the share that tick Seq set, because its node no longer uses it.
+// GiveUp frees a rate share that its node has stopped using. Seq is the tick that set the share.
 type GiveUp struct {
 	Tenant tenancy.ID
 	Node   NodeNumber
 	Seq    uint64
 }
 
-// Grant gives a node units of a tenant's current period.
+// Grant gives a node units of a tenant's quota for the current billing period.
 type Grant struct {
 	Tenant      tenancy.ID
 	Node        NodeNumber
@@ -99,17 +100,17 @@ type Grant struct {
 	Units       Units
 }
 
-// SetShare sets a node's share of a tenant's rate. What the share loses is free once the node is known to have stopped using
-// it.
+// SetShare sets a node's share of a tenant's rate limit. If the share shrinks, the difference becomes free only after
+// the node has confirmed the change.
 type SetShare struct {
 	Tenant tenancy.ID
 	Node   NodeNumber
 	Rate   Rate
-	// Fill is how many requests are added to the node's bucket, at most the growth of its burst.
+	// Fill is the number of tokens to add to the node's bucket. It is capped at the increase of the node's burst.
 	Fill uint64
 }
 
-// Ack means that the hub has acknowledged a usage report.
+// Ack records that HiveHub has acknowledged a tenant's billing update, identified by Month.Seq.
 type Ack struct {
 	Tenant tenancy.ID
 	Period Period
@@ -128,7 +129,7 @@ func (t *Tick) Check() error {
 	}
 	for _, err := range []error{
 		checkList("opens", t.Opens, compareOpens, Open.check), checkList("renews", t.Renews, compareRenews, Renew.check),
-		checkList("expires", t.Expires, compareExpires, Expire.check), checkList("turns", t.Turns, compareTurns, Turn.check),
+		checkList("expires", t.Expires, compareExpires, Expire.check), checkList("turns", t.Turns, compareRollovers, Rollover.check),
 		checkList("settles", t.Settles, compareSettles, Settle.check), checkList("give-ups", t.GiveUps, compareGiveUps, GiveUp.check),
 		checkList("grants", t.Grants, compareGrants, Grant.check), checkList("shares", t.Shares, compareShares, SetShare.check),
 		checkList("acks", t.Acks, compareAcks, Ack.check),
@@ -156,14 +157,14 @@ func checkList[T any](name string, list []T, compare func(a, b T) int, check fun
 	return nil
 }
 
-// The keys by which the lists are ordered.
+// The following functions define the sort order of a tick's lists.
 func compareOpens(a, b Open) int { return cmp.Compare(a.ID, b.ID) }
 
 func compareRenews(a, b Renew) int { return cmp.Compare(a.Node, b.Node) }
 
 func compareExpires(a, b Expire) int { return cmp.Compare(a.Node, b.Node) }
 
-func compareTurns(a, b Turn) int { return a.Tenant.Compare(b.Tenant) }
+func compareRollovers(a, b Rollover) int { return a.Tenant.Compare(b.Tenant) }
 
 func compareSettles(a, b Settle) int {
 	return cmp.Or(a.Tenant.Compare(b.Tenant), cmp.Compare(a.Period, b.Period), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Incarnation, b.Incarnation))
@@ -185,12 +186,12 @@ func compareAcks(a, b Ack) int {
 	return cmp.Or(a.Tenant.Compare(b.Tenant), cmp.Compare(a.Period, b.Period))
 }
 
-// sort sorts all lists.
+// sort puts every list of the tick into the order that Check requires.
 func (t *Tick) sort() {
 	slices.SortFunc(t.Opens, compareOpens)
 	slices.SortFunc(t.Renews, compareRenews)
 	slices.SortFunc(t.Expires, compareExpires)
-	slices.SortFunc(t.Turns, compareTurns)
+	slices.SortFunc(t.Turns, compareRollovers)
 	slices.SortFunc(t.Settles, compareSettles)
 	slices.SortFunc(t.GiveUps, compareGiveUps)
 	slices.SortFunc(t.Grants, compareGrants)
@@ -198,14 +199,14 @@ func (t *Tick) sort() {
 	slices.SortFunc(t.Acks, compareAcks)
 }
 
-// Range checks of the items.
+// The following methods check that the fields of a tick's items are in range.
 func (o Open) check() bool { return checkNodeID(o.ID) && o.Incarnation != 0 }
 
 func (r Renew) check() bool { return r.Node != 0 && r.Incarnation != 0 && r.Report != 0 }
 
 func (e Expire) check() bool { return e.Node != 0 }
 
-func (t Turn) check() bool { return !t.Tenant.IsZero() && t.Period.Valid() }
+func (t Rollover) check() bool { return !t.Tenant.IsZero() && t.Period.Valid() }
 
 func (s Settle) check() bool {
 	return !s.Tenant.IsZero() && s.Node != 0 && s.Incarnation != 0 && s.Period.Valid() && s.Returned.check() && s.Drawn.check() &&
@@ -215,7 +216,7 @@ func (s Settle) check() bool {
 func (g GiveUp) check() bool { return !g.Tenant.IsZero() && g.Node != 0 && g.Seq != 0 }
 
 func (g Grant) check() bool {
-	return !g.Tenant.IsZero() && g.Node != 0 && g.Incarnation != 0 && g.Period.Valid() && g.Units.Requests <= MaxRoom && g.Units.Writes <= MaxRoom
+	return !g.Tenant.IsZero() && g.Node != 0 && g.Incarnation != 0 && g.Period.Valid() && g.Units.Requests <= MaxBalance && g.Units.Writes <= MaxBalance
 }
 
 func (s SetShare) check() bool {

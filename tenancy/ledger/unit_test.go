@@ -9,13 +9,13 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func TestSlice(t *testing.T) {
+func TestGrantSize(t *testing.T) {
 	for _, c := range []struct{ left, limit, nodes, want uint64 }{
 		{5000, 5000, 3, 416}, {24, 5000, 3, 2}, {1, 5000, 3, 1}, {0, 5000, 3, 0}, {100, 100, 3, 8}, {3, 100, 3, 1},
 		{10_000_000, 10_000_000, 3, 833_333}, {10_000, 10_000_000, 3, 3334}, {7, 7, 0, 1}, {100_000, 100_000, 1, 25_000},
 	} {
-		if got := Slice(c.left, c.limit, c.nodes); got != c.want {
-			t.Errorf("Slice(%d, %d, %d) = %d, want %d", c.left, c.limit, c.nodes, got, c.want)
+		if got := GrantSize(c.left, c.limit, c.nodes); got != c.want {
+			t.Errorf("GrantSize(%d, %d, %d) = %d, want %d", c.left, c.limit, c.nodes, got, c.want)
 		}
 	}
 }
@@ -40,15 +40,15 @@ func TestPeriod(t *testing.T) {
 
 func TestStorage_PeakAndMean(t *testing.T) {
 	var s Storage
-	s = s.observed(100, 1000).observed(300, 2000).observed(0, 3000)
+	s = s.withSample(100, 1000).withSample(300, 2000).withSample(0, 3000)
 	if s.PeakBytes != 300 || s.MeanBytes(3000) != 200 || s.MeanBytes(4000) != 133 {
 		t.Errorf("got %+v with mean %d, later %d; want peak 300 and means 200 and 133", s, s.MeanBytes(3000), s.MeanBytes(4000))
 	}
-	s = Storage{}.observed(math.MaxUint64, 1).observed(math.MaxUint64, math.MaxInt64)
+	s = Storage{}.withSample(math.MaxUint64, 1).withSample(math.MaxUint64, math.MaxInt64)
 	if s.MeanBytes(math.MaxInt64) != math.MaxUint64 {
 		t.Errorf("got mean %d, want the maximum", s.MeanBytes(math.MaxInt64))
 	}
-	if s := (Storage{}).observed(5, 10).observed(7, 4); s.LastMs != 10 || s.LastBytes != 7 {
+	if s := (Storage{}).withSample(5, 10).withSample(7, 4); s.LastMs != 10 || s.LastBytes != 7 {
 		t.Errorf("after time went back: got %+v, want the last time and the new size", s)
 	}
 }
@@ -77,16 +77,17 @@ func TestRateOf(t *testing.T) {
 	}
 }
 
-func TestFloorOf(t *testing.T) {
-	if got := FloorOf(Rate{100_000_000, 200}, 3); got != (Rate{1_666_666, 1}) {
+func TestMinShareOf(t *testing.T) {
+	if got := MinShareOf(Rate{100_000_000, 200}, 3); got != (Rate{1_666_666, 1}) {
 		t.Errorf("got %+v, want a sixtieth of the rate and burst 1", got)
 	}
-	if got := FloorOf(Rate{100_000_000, 5}, 3); got.Burst != 0 {
+	if got := MinShareOf(Rate{100_000_000, 5}, 3); got.Burst != 0 {
 		t.Errorf("got %+v, want burst 0 for a small bucket", got)
 	}
 }
 
-// A bucket never admits more than burst + rate·w, whatever paces within its bound it is switched to.
+// A token bucket never admits more than burst + rate·w requests in a window of length w, even if it is switched among
+// lower rates and bursts.
 func TestBucket_Window(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		most := Rate{rapid.Uint64Range(1, 1_000_000_000).Draw(t, "rate"), rapid.Uint64Range(1, 1000).Draw(t, "burst")}
@@ -117,7 +118,7 @@ func TestBucket_Window(t *testing.T) {
 	})
 }
 
-func TestBucket_SwitchKeepsWhatIsIn(t *testing.T) {
+func TestBucket_SwitchKeepsTokens(t *testing.T) {
 	small, great := PaceOf(Rate{10_000_000, 10}), PaceOf(Rate{100_000_000, 200})
 	full := Bucket(0)
 	if got := great.level(small.Switch(full, 0, great, 0), 0); got/Micro != 10 {
@@ -134,7 +135,7 @@ func TestBucket_SwitchKeepsWhatIsIn(t *testing.T) {
 	}
 }
 
-func TestAllowance_LapsesToItsFloor(t *testing.T) {
+func TestAllowance_ExpiresToItsMinShare(t *testing.T) {
 	const second = int64(1_000_000_000)
 	a := AllowanceOf(Rate{1_000_000, 1}, Rate{9_000_000, 9}, 10*second)
 	b := Bucket(0)
@@ -145,16 +146,16 @@ func TestAllowance_LapsesToItsFloor(t *testing.T) {
 		}
 		b = next
 	}
-	if _, verdict := a.Admit(b, 10*second); verdict != LeaseOver {
-		t.Fatalf("after the lease: got verdict %v, want LeaseOver", verdict)
+	if _, verdict := a.Admit(b, 10*second); verdict != LeaseExpired {
+		t.Fatalf("after the lease: got verdict %v, want LeaseExpired", verdict)
 	}
-	a, b = a.Lapse(b, 20*second)
+	a, b = a.Expire(b, 20*second)
 	b, verdict := a.Admit(b, 20*second)
 	if verdict != Admitted {
-		t.Fatalf("under the floor: got verdict %v, want Admitted", verdict)
+		t.Fatalf("under the minimum share: got verdict %v, want Admitted", verdict)
 	}
 	if _, verdict := a.Admit(b, 20*second); verdict != RateExceeded {
-		t.Fatalf("beyond the floor: got verdict %v, want RateExceeded", verdict)
+		t.Fatalf("beyond the minimum share: got verdict %v, want RateExceeded", verdict)
 	}
 	if _, verdict := a.Admit(BucketClosed, 20*second); verdict != BucketReplaced {
 		t.Fatalf("a closed bucket: got verdict %v, want BucketReplaced", verdict)
@@ -164,25 +165,25 @@ func TestAllowance_LapsesToItsFloor(t *testing.T) {
 	}
 }
 
-func TestMeter_Spend(t *testing.T) {
-	m := Meter{Requests: true, Writes: true, EndsNs: 100}
-	r, drawn, verdict := m.Spend(RoomsOf(Units{2, 1}), true, 50)
+func TestQuotaCheck_Spend(t *testing.T) {
+	m := QuotaCheck{Requests: true, Writes: true, EndsNs: 100}
+	r, drawn, verdict := m.Spend(BalanceOf(Units{2, 1}), true, 50)
 	if verdict != Admitted || r.Units() != (Units{1, 0}) || drawn != (Units{1, 1}) {
 		t.Errorf("a write: got %v left, %+v drawn and verdict %v; want 1 request left and one of each drawn", r.Units(), drawn, verdict)
 	}
-	if again, _, verdict := m.Spend(r, true, 50); verdict != WritesDry || again != r {
-		t.Errorf("another write: got %v left and verdict %v, want WritesDry and no change", again.Units(), verdict)
+	if again, _, verdict := m.Spend(r, true, 50); verdict != NoWriteUnits || again != r {
+		t.Errorf("another write: got %v left and verdict %v, want NoWriteUnits and no change", again.Units(), verdict)
 	}
-	if _, _, verdict := m.Spend(r, false, 100); verdict != LeaseOver {
-		t.Errorf("after the lease: got verdict %v, want LeaseOver", verdict)
+	if _, _, verdict := m.Spend(r, false, 100); verdict != LeaseExpired {
+		t.Errorf("after the lease: got verdict %v, want LeaseExpired", verdict)
 	}
-	if _, _, verdict := m.Spend(0, false, 50); verdict != RequestsDry {
-		t.Errorf("without units: got verdict %v, want RequestsDry", verdict)
+	if _, _, verdict := m.Spend(0, false, 50); verdict != NoRequestUnits {
+		t.Errorf("without units: got verdict %v, want NoRequestUnits", verdict)
 	}
-	if r, drawn, verdict := (Meter{}).Spend(0, true, 50); verdict != Admitted || r != 0 || drawn != (Units{}) {
+	if r, drawn, verdict := (QuotaCheck{}).Spend(0, true, 50); verdict != Admitted || r != 0 || drawn != (Units{}) {
 		t.Error("units without a limit were drawn")
 	}
-	if got := RoomsOf(Units{MaxRoom, MaxRoom}).Units(); got != (Units{MaxRoom, MaxRoom}) {
+	if got := BalanceOf(Units{MaxBalance, MaxBalance}).Units(); got != (Units{MaxBalance, MaxBalance}) {
 		t.Errorf("got %+v, want the maximum of both kinds", got)
 	}
 }
@@ -192,25 +193,25 @@ func TestClock_LeaseCountsFromTheReport(t *testing.T) {
 	cluster := &Cluster{Seq: 4, LastNode: 1, Nodes: []Node{{Number: 1, ID: "a", Incarnation: 2, Renewed: 7, RenewedSeq: 4, FlooredSeq: 4}}}
 	c.Sent(7, 1000)
 	c.Sent(8, 2000)
-	c.Saw(cluster, "a", 1, 5000)
+	c.Observe(cluster, "a", 1, 5000)
 	if c.EndsNs() != 0 {
 		t.Error("another incarnation's renewal was accepted")
 	}
-	c.Saw(cluster, "a", 2, 5000)
+	c.Observe(cluster, "a", 2, 5000)
 	if c.EndsNs() != 1000+int64(LeaseDuration) {
 		t.Errorf("got the end %d, want %d", c.EndsNs(), 1000+int64(LeaseDuration))
 	}
-	cluster.Nodes[0].Renewed = 8 + sentKept
-	c.Saw(cluster, "a", 2, 6000)
+	cluster.Nodes[0].Renewed = 8 + maxSentReports
+	c.Observe(cluster, "a", 2, 6000)
 	if c.EndsNs() != 1000+int64(LeaseDuration) {
 		t.Errorf("a renewal of a forgotten report moved the end to %d", c.EndsNs())
 	}
-	if c.FloorSince(0, 9000) != 5000 || c.FloorSince(5, 9000) != 9000 {
-		t.Errorf("got the floor since %d and %d, want 5000 and 9000", c.FloorSince(0, 9000), c.FloorSince(5, 9000))
+	if c.MinShareSince(0, 9000) != 5000 || c.MinShareSince(5, 9000) != 9000 {
+		t.Errorf("got the minimum share since %d and %d, want 5000 and 9000", c.MinShareSince(0, 9000), c.MinShareSince(5, 9000))
 	}
 }
 
-func TestCluster_ItsTableIsBounded(t *testing.T) {
+func TestCluster_BoundsItsNodes(t *testing.T) {
 	state := &machineState{timeMs: 1_790_000_000_000}
 	for i := range MaxNodes + 1 {
 		id := "n" + string(rune('0'+i/10)) + string(rune('0'+i%10))
@@ -226,8 +227,8 @@ func TestCluster_ItsTableIsBounded(t *testing.T) {
 }
 
 func TestHotPath_DoesNotAllocate(t *testing.T) {
-	a, m := AllowanceOf(Rate{1_000_000, 1}, Rate{1_000_000_000, 1 << 20}, forever), Meter{Requests: true, Writes: true, EndsNs: forever}
-	b, r, now := Bucket(0), RoomsOf(Units{MaxRoom, MaxRoom}), int64(1)
+	a, m := AllowanceOf(Rate{1_000_000, 1}, Rate{1_000_000_000, 1 << 20}, forever), QuotaCheck{Requests: true, Writes: true, EndsNs: forever}
+	b, r, now := Bucket(0), BalanceOf(Units{MaxBalance, MaxBalance}), int64(1)
 	if n := testing.AllocsPerRun(1000, func() {
 		now += 1000
 		b, _ = a.Admit(b, now)

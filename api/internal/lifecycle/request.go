@@ -78,12 +78,12 @@ func (r *Request) Enter() (leave func(), err error) {
 }
 
 // Rate counts the request against its tenant's rate. It returns the tenant's limits and usage also with an error.
-func (r *Request) Rate(ctx context.Context) (meter.Standing, error) {
+func (r *Request) Rate(ctx context.Context) (meter.QuotaStatus, error) {
 	return r.pipeline.gate.Rate(ctx, r.Principal)
 }
 
 // RateUsageQuery is Rate for a request for the tenant's own usage. A few of those pass even when the rate is used up.
-func (r *Request) RateUsageQuery(ctx context.Context) (meter.Standing, error) {
+func (r *Request) RateUsageQuery(ctx context.Context) (meter.QuotaStatus, error) {
 	return r.pipeline.gate.Look(ctx, r.Principal)
 }
 

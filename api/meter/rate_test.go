@@ -15,7 +15,7 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// plan is a rate with its burst.
+// plan is a rate limit, in requests per second, and its burst.
 type plan struct{ rate, burst uint64 }
 
 func (p plan) String() string { return fmt.Sprintf("%d/s burst %d", p.rate, p.burst) }
@@ -26,7 +26,8 @@ func planned(number uint64, p plan) *tenancy.Account {
 	})
 }
 
-// pattern chooses the node for a client's i-th request, which is sent at a time after the first.
+// pattern describes how clients spread their requests over the nodes. Its function returns the node for a client's i-th
+// request, given the time since the first.
 type pattern struct {
 	name    string
 	clients int
@@ -43,17 +44,17 @@ var patterns = []pattern{
 	{"two clients, two nodes", 2, func(client, _ int, _ time.Duration) int { return 1 + client }},
 }
 
-// TestRate_IsWhatThePlanPromises: a client that stays below the rate is admitted, whichever nodes it asks.
-func TestRate_IsWhatThePlanPromises(t *testing.T) {
+// A client that stays below its rate limit must be admitted, whichever nodes it sends its requests to.
+func TestRate_AdmitsClientsBelowTheLimit(t *testing.T) {
 	for _, plan := range []plan{{1, 1}, {2, 5}, {10, 20}, {100, 200}, {100, 10}} {
 		for _, pattern := range patterns {
 			t.Run(fmt.Sprint(plan, "/", pattern.name), func(t *testing.T) {
 				bubble.Test(t, func(t *testing.T) {
 					r := newLendingRig(t, 3, planned(1, plan))
 					defer r.close()
-					time.Sleep(5 * time.Second) // until the nodes know each other
+					time.Sleep(5 * time.Second) // wait until all nodes have joined the ledger
 					length := min(size.Of(5*time.Minute, time.Hour), time.Duration(size.Of[uint64](1_000, 20_000)/plan.rate)*time.Second)
-					admitted, asked := r.steadily(plan, pattern, length)
+					admitted, asked := r.sendSteadily(plan, pattern, length)
 					t.Logf("%.2f %% of %d requests were admitted in %v", 100*float64(admitted)/float64(asked), asked, length)
 					if admitted*100 < asked*99 {
 						t.Error("want at least 99 %")
@@ -64,8 +65,9 @@ func TestRate_IsWhatThePlanPromises(t *testing.T) {
 	}
 }
 
-// steadily sends requests at 97 % of the rate.
-func (r *rig) steadily(p plan, how pattern, length time.Duration) (admitted, asked int) {
+// sendSteadily sends requests at 97% of the plan's rate limit, and returns how many were admitted and how many were
+// sent.
+func (r *rig) sendSteadily(p plan, how pattern, length time.Duration) (admitted, asked int) {
 	var mu sync.Mutex
 	var clients, requests sync.WaitGroup
 	every := time.Duration(how.clients) * time.Second * 100 / time.Duration(97*p.rate)
@@ -93,21 +95,21 @@ func (r *rig) steadily(p plan, how pattern, length time.Duration) (admitted, ask
 	return admitted, asked
 }
 
-// rate checks a request against the rate, as a door does.
+// rate checks one request against the tenant's rate limit, as a frontend does.
 func (n *node) rate(id tenancy.ID) error {
-	n.rig.mu.Lock() // the node may be restarted
+	n.rig.mu.Lock() // a concurrent restart may replace n.Meter
 	m := n.Meter
 	n.rig.mu.Unlock()
 	t, err := m.Tenant(id)
 	if err != nil {
 		return err
 	}
-	return t.Rate(context.Background())
+	return t.Admit(context.Background())
 }
 
-// TestRate_OutlivesNodes: a node dies every minute, every second time the leader, and restarts five seconds later. A client
-// that asks live nodes loses only the short time without a leader, and what the new leader cannot know.
-func TestRate_OutlivesNodes(t *testing.T) {
+// Every minute a node crashes, alternately the leader and a follower, and restarts five seconds later. A client that
+// uses the live nodes may be rejected only during the election and while the new leader's empty pool fills.
+func TestRate_SurvivesNodeCrashes(t *testing.T) {
 	for _, plan := range []plan{{1, 1}, {2, 5}, {10, 20}, {100, 200}} {
 		t.Run(plan.String(), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -119,10 +121,10 @@ func TestRate_OutlivesNodes(t *testing.T) {
 				faults.Go(func() {
 					for fault := range int(length/time.Minute) - 1 {
 						time.Sleep(time.Minute - 5*time.Second)
-						r.dies(fault%2 == 0)
+						r.crashAndRestart(fault%2 == 0)
 					}
 				})
-				admitted, asked := r.steadily(plan, pattern{"those that live", 1, r.living}, length)
+				admitted, asked := r.sendSteadily(plan, pattern{"those that live", 1, r.liveNode}, length)
 				faults.Wait()
 				t.Logf("%.2f %% of %d requests were admitted", 100*float64(admitted)/float64(asked), asked)
 				if admitted*100 < asked*97 {
@@ -133,16 +135,17 @@ func TestRate_OutlivesNodes(t *testing.T) {
 	}
 }
 
-// living chooses among the live nodes in turn.
-func (r *rig) living(_, i int, _ time.Duration) int {
+// liveNode picks the node for the i-th request by round robin, skipping crashed nodes.
+func (r *rig) liveNode(_, i int, _ time.Duration) int {
 	for r.nodes[i%3].isSet(&r.nodes[i%3].dead) {
 		i++
 	}
 	return i % 3
 }
 
-// dies stops a node for five seconds. If it leads, another node takes over after one and a half.
-func (r *rig) dies(leads bool) {
+// crashAndRestart stops the leader or a follower for five seconds. If it stops the leader, another node takes over
+// after 1.5 seconds.
+func (r *rig) crashAndRestart(leads bool) {
 	at := slices.IndexFunc(r.nodes, func(n *node) bool { return (n.id == r.self) == leads })
 	n := r.nodes[at]
 	n.set(&n.dead, true)
@@ -160,9 +163,10 @@ func (r *rig) dies(leads bool) {
 	n.set(&n.dead, false)
 }
 
-// TestRate_OutlivesAPause: now and then no node renews its consent for a while, as if all were paused. The same leader then
-// lends again and still knows what is left. (A burst of one has no room for the request after one that had to wait.)
-func TestRate_OutlivesAPause(t *testing.T) {
+// From time to time no node renews its consent to lending, as if all were paused. The same leader then resumes lending
+// and must keep the tokens in its pool. A burst of 1 is not tested, because a request that had to wait would leave no
+// token for the next.
+func TestRate_SurvivesAGapInConsent(t *testing.T) {
 	for _, plan := range size.Of([]plan{{10, 20}}, []plan{{2, 5}, {10, 20}, {100, 200}}) {
 		t.Run(plan.String(), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -174,12 +178,12 @@ func TestRate_OutlivesAPause(t *testing.T) {
 				faults.Go(func() {
 					for range int(length/(10*time.Second)) - 1 {
 						time.Sleep(7500 * time.Millisecond)
-						r.hush(true)
+						r.dropConsents(true)
 						time.Sleep(2500 * time.Millisecond)
-						r.hush(false)
+						r.dropConsents(false)
 					}
 				})
-				admitted, asked := r.steadily(plan, patterns[2], length)
+				admitted, asked := r.sendSteadily(plan, patterns[2], length)
 				faults.Wait()
 				t.Logf("%.2f %% of %d requests were admitted", 100*float64(admitted)/float64(asked), asked)
 				if admitted*100 < asked*99 {
@@ -190,7 +194,7 @@ func TestRate_OutlivesAPause(t *testing.T) {
 	}
 }
 
-// TestRate_AFloodIsRefusedWithoutTheLeader: a node that knows when the next request can be admitted does not ask before.
+// A node that knows when the tenant's next token is due must reject requests until then without calling the leader.
 func TestRate_AFloodIsRefusedWithoutTheLeader(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newLendingRig(t, 3, planned(1, plan{10, 20}))
@@ -213,7 +217,7 @@ func TestRate_AFloodIsRefusedWithoutTheLeader(t *testing.T) {
 	})
 }
 
-// TestRate_RareRequestsAreNeverRefused: nodes' leases end between the requests, and one request comes right after.
+// Requests are spaced so that each arrives just after the node's lease has expired. None may be rejected.
 func TestRate_RareRequestsAreNeverRefused(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		both := func(number uint64) *tenancy.Account {

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// reportedEntry is an entry of a report, together with its sender.
+// reportedEntry is an entry of a usage report, together with the node, process and report that it came from.
 type reportedEntry struct {
 	Entry
 	node        NodeNumber
@@ -13,9 +13,9 @@ type reportedEntry struct {
 	report      uint64
 }
 
-// facts adds to the tick what reports and the clock say. It returns the entries to decide on: the latest for each tenant,
-// period, node and incarnation.
-func (p *Planner) facts(view View, tick *Tick, now int64) []reportedEntry {
+// addReports adds to a tick the content of the pending usage reports and the expiry of overdue node leases. It returns
+// the latest report entry for each tenant, period, node and incarnation, from which grants and shares are then decided.
+func (p *Planner) addReports(view View, tick *Tick, now int64) []reportedEntry {
 	var entries []reportedEntry
 	cluster := view.Cluster()
 	taken := 0
@@ -24,10 +24,10 @@ func (p *Planner) facts(view View, tick *Tick, now int64) []reportedEntry {
 			break
 		}
 		taken++
-		entries = append(entries, reportFacts(cluster, tick, r.Report)...)
+		entries = append(entries, addReport(cluster, tick, r.Report)...)
 	}
 	p.reports = slices.Delete(p.reports, 0, taken)
-	entries = newest(entries)
+	entries = latestPerLease(entries)
 	for _, e := range entries {
 		tick.Settles = append(tick.Settles, Settle{
 			Tenant: e.Tenant, Node: e.node, Incarnation: e.Entry.Incarnation, Period: e.Period, Returned: e.Returned, Drawn: e.Drawn,
@@ -37,23 +37,23 @@ func (p *Planner) facts(view View, tick *Tick, now int64) []reportedEntry {
 			tick.GiveUps = append(tick.GiveUps, GiveUp{Tenant: e.Tenant, Node: e.node, Seq: e.GaveUp})
 		}
 	}
-	tick.GiveUps = lastOf(tick.GiveUps, compareGiveUps, func(a, b GiveUp) int { return cmp.Compare(a.Seq, b.Seq) })
-	for _, w := range p.watched {
-		if n, ok := cluster.Node(w.node); ok && lapses(n) && now >= w.at+p.patience(n) && n.RenewedSeq == w.renewedSeq && !answered(tick, w.node) {
+	tick.GiveUps = maxPerKey(tick.GiveUps, compareGiveUps, func(a, b GiveUp) int { return cmp.Compare(a.Seq, b.Seq) })
+	for _, w := range p.leases {
+		if n, ok := cluster.Node(w.node); ok && needsExpiry(n) && now >= w.at+p.expiryWait(n) && n.RenewedSeq == w.renewedSeq && !renews(tick, w.node) {
 			tick.Expires = append(tick.Expires, Expire{Node: w.node, RenewedSeq: w.renewedSeq})
 		}
 	}
 	return entries
 }
 
-// answered reports whether the tick renews a node's lease.
-func answered(tick *Tick, node NodeNumber) bool {
+// renews reports whether the tick renews the given node's lease.
+func renews(tick *Tick, node NodeNumber) bool {
 	return slices.ContainsFunc(tick.Renews, func(r Renew) bool { return r.Node == node })
 }
 
-// reportFacts opens and renews the sender's lease. A node that the ledger does not know is added first; it has nothing to
-// settle yet.
-func reportFacts(cluster *Cluster, tick *Tick, r *Report) []reportedEntry {
+// addReport adds to a tick the items that register a report's sender and renew its lease, and returns the report's
+// entries. A node that is new to the ledger is only registered; its usage is recorded from a later report.
+func addReport(cluster *Cluster, tick *Tick, r *Report) []reportedEntry {
 	node, known := cluster.NodeByID(r.Node)
 	if known && (node.Departed || r.Incarnation < node.Incarnation) {
 		return nil
@@ -84,18 +84,18 @@ func reportFacts(cluster *Cluster, tick *Tick, r *Report) []reportedEntry {
 	return list
 }
 
-// newest keeps the latest entry for each lease.
-func newest(entries []reportedEntry) []reportedEntry {
+// latestPerLease keeps only the most recent report entry for each quota lease.
+func latestPerLease(entries []reportedEntry) []reportedEntry {
 	key := func(a, b reportedEntry) int {
 		return cmp.Or(a.Tenant.Compare(b.Tenant), cmp.Compare(a.Period, b.Period), cmp.Compare(a.node, b.node), cmp.Compare(a.Entry.Incarnation, b.Entry.Incarnation))
 	}
-	return lastOf(entries, key, func(a, b reportedEntry) int {
+	return maxPerKey(entries, key, func(a, b reportedEntry) int {
 		return cmp.Or(cmp.Compare(a.incarnation, b.incarnation), cmp.Compare(a.report, b.report))
 	})
 }
 
-// lastOf sorts a list by key and keeps the greatest item, by order, for each key.
-func lastOf[T any](list []T, key, order func(a, b T) int) []T {
+// maxPerKey sorts a list by key and keeps, for each key, only the item that is greatest by order.
+func maxPerKey[T any](list []T, key, order func(a, b T) int) []T {
 	slices.SortStableFunc(list, func(a, b T) int { return cmp.Or(key(a, b), -order(a, b)) })
 	return slices.CompactFunc(list, func(a, b T) bool { return key(a, b) == 0 })
 }
