@@ -1,6 +1,7 @@
 package meter
 
 import (
+	"bytes"
 	"slices"
 	"testing"
 
@@ -50,5 +51,22 @@ func TestBorrow_IsCompatibleWithThePreviousRelease(t *testing.T) {
 	}
 	if got := fromOldAnswer.loans(); !slices.Equal(got, []ledger.Loan{{Now: 1, Ahead: 2, Left: 3, NextNs: 4}}) {
 		t.Errorf("through the release before: got %+v", got)
+	}
+}
+
+// The extensions of the token messages are encoded by field name, so renaming a Go field must not change those names.
+func TestBorrow_KeepsTheEncodedFieldNames(t *testing.T) {
+	request := newBorrowRequest(7, []ledger.TokenRequest{{InGrace: 1, DebtNs: 5}})
+	answer := newBorrowAnswer([]ledger.Loan{{InGrace: 5, GraceLeadNs: 6, Retry: true}})
+	for message, names := range map[any][]string{request: {"Patient", "DebtNs"}, answer: {"Patient", "SoonerNs", "Again"}} {
+		encoded, err := wire.Marshal(message)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range names {
+			if !bytes.Contains(encoded, []byte(name)) {
+				t.Errorf("%T is encoded as %q, without the field %s", message, encoded, name)
+			}
+		}
 	}
 }

@@ -340,7 +340,7 @@ func TestMeter_ReleasesSlotsOfAVanishedTenant(t *testing.T) {
 // The entries of one tenant must stay in the same usage report, because the leader processes them together.
 func TestReportLength_KeepsATenantsEntriesTogether(t *testing.T) {
 	const most = ledger.MaxReportEntries
-	// Number of single-entry tenants before the one that owns the rest.
+	// alone is the number of tenants with one report entry each. One more tenant owns all remaining entries.
 	for _, alone := range []int{most - 3, most, most + 1} {
 		entries := make([]ledger.Entry, most+2)
 		for i := range entries {
