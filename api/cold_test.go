@@ -92,7 +92,7 @@ func TestColdTenant_RequestsEndWhileItLoads(t *testing.T) {
 		}
 		cancel()
 	}
-	if n.Machine.Resident(account.ID, 0) {
+	if n.Machine.Residency().Resident(account.ID, 0) {
 		t.Fatal("the load was not held up")
 	}
 	resume()

@@ -19,7 +19,7 @@ func TestDigest_MarksNameOnlyWhatDiffers(t *testing.T) {
 	since := c.Leader(t).Machine.Applied()
 	apitest.WaitFor(t, "a mark that names no database", func() bool {
 		for index := patient.Machine.Applied(); index > since; index-- {
-			if votes, marked := patient.Machine.Votes(index); marked && len(votes) == 0 {
+			if votes, marked := patient.Machine.Integrity().Votes(index); marked && len(votes) == 0 {
 				return true
 			}
 		}

@@ -101,7 +101,7 @@ func (s *Service) lockFigures() []Figure {
 
 func (s *Service) memoryFigures() []Figure {
 	return []Figure{
-		{Name: "nexus_resident_bytes", Help: "Estimated memory that databases take.", Value: float64(s.machine.ResidentBytes())},
+		{Name: "nexus_resident_bytes", Help: "Estimated memory that databases take.", Value: float64(s.machine.Residency().ResidentBytes())},
 	}
 }
 

@@ -29,7 +29,7 @@ func TestMemory_AnIndexThatDoesNotFitFailsAndCanBeDropped(t *testing.T) {
 	if got := must(t, n, key, "SHOW INDEXES YIELD name, state WHERE name = 'words' RETURN state").text(); got != `["FAILED"]` {
 		t.Errorf("got the state %s", got)
 	}
-	if resident := n.Machine.ResidentBytes(); resident > budget {
+	if resident := n.Machine.Residency().ResidentBytes(); resident > budget {
 		t.Errorf("%d bytes are in memory", resident)
 	}
 	must(t, n, key, "MATCH (a:A) WHERE a.i > 9 DELETE a")
@@ -51,7 +51,7 @@ func TestMemory_AWriteUnderManyIndexesIsRefusedBeforeItsEntriesAreBuilt(t *testi
 	}
 	before := n.Machine.Applied()
 	_, err := ask(n, key, query.Request{Query: "WITH apoc.text.repeat('x', 1000000) AS text CREATE (" + labels + " {p: text, q: text})"})
-	if code(err) != refusal.QueryLimitExceeded || n.Machine.ResidentBytes() > 1<<20 {
-		t.Errorf("got %v with %d bytes in memory, and %d entries in the log", err, n.Machine.ResidentBytes(), n.Machine.Applied()-before)
+	if code(err) != refusal.QueryLimitExceeded || n.Machine.Residency().ResidentBytes() > 1<<20 {
+		t.Errorf("got %v with %d bytes in memory, and %d entries in the log", err, n.Machine.Residency().ResidentBytes(), n.Machine.Applied()-before)
 	}
 }

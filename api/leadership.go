@@ -17,10 +17,10 @@ func (s *Service) buildIndexes(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-s.machine.IndexWork():
+		case <-s.machine.Indexer().IndexWork():
 		}
 		background, awaited := exec.Background(), exec.Courtesy{}
-		err := s.machine.BuildIndexes(func(hurried bool) error {
+		err := s.machine.Indexer().BuildIndexes(func(hurried bool) error {
 			if hurried {
 				awaited.Offer()
 			} else {
@@ -99,7 +99,7 @@ func (s *Service) mark(ctx context.Context, from int) (index uint64, next int, e
 	defer cancel()
 	result, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
 		var mark *fsm.DigestMark
-		mark, next = s.machine.NextMark(h, from)
+		mark, next = s.machine.Integrity().NextMark(h, from)
 		return mark
 	})
 	return result.Index, next, err
@@ -109,6 +109,6 @@ func (s *Service) mark(ctx context.Context, from int) (index uint64, next int, e
 func (s *Service) markPlaces(ctx context.Context, places []fsm.Place) (index uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, markTimeout)
 	defer cancel()
-	result, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command { return s.machine.MarkOf(h, places) })
+	result, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command { return s.machine.Integrity().MarkOf(h, places) })
 	return result.Index, err
 }

@@ -104,8 +104,8 @@ func TestMemory_ATenantThatGrowsIsRefusedInTime(t *testing.T) {
 	must(t, n, beside, "CREATE (:Text)")
 	must(t, n, grows, "MATCH (t:Text) WHERE t.i > 250 DETACH DELETE t")
 	must(t, n, grows, "CREATE (:Text {i: -1})")
-	if n.Machine.ResidentBytes() > budget {
-		t.Errorf("%d bytes are in memory, want at most %d", n.Machine.ResidentBytes(), budget)
+	if n.Machine.Residency().ResidentBytes() > budget {
+		t.Errorf("%d bytes are in memory, want at most %d", n.Machine.Residency().ResidentBytes(), budget)
 	}
 }
 
@@ -118,7 +118,7 @@ func TestMemory_TakenByThoseInUse(t *testing.T) {
 	_, two := c.Tenant(t, "two")
 	write(t, n, one, 4)
 	write(t, n, two, 4)
-	again(t, n, n.Machine.ResidentBytes()*3/4)
+	again(t, n, n.Machine.Residency().ResidentBytes()*3/4)
 	held, err := begin(c, one, 0, query.TxSpec{})
 	if err == nil {
 		_, err = held.run(countAll)
@@ -164,8 +164,8 @@ func TestMemory_AFollowerThatCannotLoad(t *testing.T) {
 	made := must(t, follower, key, "CREATE (:Text {i: -1})")
 	_, err = ask(follower, key, query.Request{Query: countAll, Bookmark: made.summary.Bookmark})
 	tooBig(t, "a read at a bookmark", err, refusal.DatabaseUnavailable, budget)
-	if follower.Machine.ResidentBytes() > budget {
-		t.Errorf("%d bytes are in memory, want at most %d", follower.Machine.ResidentBytes(), budget)
+	if follower.Machine.Residency().ResidentBytes() > budget {
+		t.Errorf("%d bytes are in memory, want at most %d", follower.Machine.Residency().ResidentBytes(), budget)
 	}
 	equalDigests(t, c)
 }

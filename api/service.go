@@ -189,7 +189,7 @@ const stopPatience = time.Second
 // Close stops what the service started and waits for it. The node and the machine must still be open. Writes that no
 // majority settles in time end with an unknown outcome.
 func (s *Service) Close() {
-	patience := time.AfterFunc(stopPatience, s.machine.EndWatches)
+	patience := time.AfterFunc(stopPatience, s.machine.Watches().Close)
 	defer patience.Stop()
 	s.stop()
 	s.lanes.Close()
@@ -221,7 +221,7 @@ func (s *Service) LetGo(ctx context.Context) {
 			known = time.Now()
 		}
 	}
-	s.machine.EndWatches()
+	s.machine.Watches().Close()
 }
 
 // Self returns this node's id, name and version.

@@ -118,7 +118,7 @@ func (s *Service) updateTenant(ctx context.Context, _ tenancy.Principal, change 
 // changeTenant proposes the changes of a tenant. Below the feature level that supports this, it proposes the whole account,
 // one at a time, so that concurrent changes do not undo each other.
 func (s *Service) changeTenant(ctx context.Context, change *fsm.ChangeTenant) (tenancy.Account, uint64, error) {
-	if s.machine.Can(change) {
+	if s.machine.Features().Can(change) {
 		return operation.Made[tenancy.Account](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
 			change.Header = h
 			return change

@@ -40,7 +40,7 @@ func (r *residents) changed(list func() []tenancy.ID) []tenancy.ID {
 
 // changedResidents returns the tenants in this leader's memory, nil if they need not be sent again.
 func (s *Service) changedResidents() []tenancy.ID {
-	return s.residents.changed(s.machine.ResidentTenants)
+	return s.residents.changed(s.machine.Residency().ResidentTenants)
 }
 
 // warm loads the tenants that the leader has in memory, as far as they fit, until the context ends (R22). It does nothing on
@@ -51,13 +51,13 @@ func (s *Service) warm(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case wanted = <-s.machine.Wanted():
+		case wanted = <-s.machine.Residency().Wanted():
 		}
 		if !s.follows(ctx) {
 			continue
 		}
 		courtesy := exec.Background()
-		if err := s.machine.Warm(wanted, func() error {
+		if err := s.machine.Residency().Warm(wanted, func() error {
 			courtesy.Offer()
 			return ctx.Err()
 		}); err != nil {

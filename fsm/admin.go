@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -16,7 +17,7 @@ func (b *batch) setTenant(t *tenant) error {
 	if err != nil {
 		return &InvalidError{Err: err}
 	}
-	b.records.System().Set(store.Tenants, tenantSuffix(t.account.ID), encoded)
+	b.records.System().Set(store.Tenants, sysrecord.TenantSuffix(t.account.ID), encoded)
 	b.state.putTenant(t)
 	b.changedTenants = append(b.changedTenants, t.account.ID)
 	b.registryChanged = true
@@ -40,7 +41,8 @@ func (b *batch) createTenant(c *CreateTenant) Result {
 	return Result{Value: account}
 }
 
-// maxAdoptedNumber keeps an adopted tenant from using up the numbers of later ones.
+// maxAdoptedNumber is the highest tenant number that an imported tenant may keep. A higher one could exhaust the
+// numbers left for new tenants.
 const maxAdoptedNumber = 1 << 40
 
 func (b *batch) adoptTenant(c *AdoptTenant) Result {
@@ -77,7 +79,7 @@ func (b *batch) addTenant(account *tenancy.Account) (*tenancy.Account, error) {
 	}
 	b.state.clock.nextTenant = max(b.state.clock.nextTenant, number+1)
 	b.state.names.Set(account.Name, number)
-	b.state.noteUser(account)
+	b.state.indexUser(account)
 	b.addDatabase(t, tenancy.DefaultDatabase)
 	return account, nil
 }
@@ -130,7 +132,7 @@ func (b *batch) deleteTenant(c *DeleteTenant) Result {
 	return b.drop(t)
 }
 
-// drop deletes all of a tenant but its account.
+// drop deletes a tenant's databases, keys and idempotency records, and keeps its account as a tombstone.
 func (b *batch) drop(t *tenant) Result {
 	account := *t.account
 	account.Status = tenancy.StatusDeleted
@@ -142,13 +144,13 @@ func (b *batch) drop(t *tenant) Result {
 	}
 	b.state.names.Delete(account.Name)
 	b.closeBook(&account)
-	b.forgetTenant(&account)
+	b.detachHubUser(&account)
 	b.records.DropTenant(account.ID)
 	sys := b.records.System()
-	sys.DropPrefix(store.Databases, tenantSuffix(account.ID))
-	sys.DropPrefix(store.IdempotencyRecords, tenantSuffix(account.ID))
+	sys.DropPrefix(store.Databases, sysrecord.TenantSuffix(account.ID))
+	sys.DropPrefix(store.IdempotencyRecords, sysrecord.TenantSuffix(account.ID))
 	for _, d := range t.databases {
-		b.gone(d)
+		b.markDropped(d)
 	}
 	for _, id := range b.state.deleteKeys(account.ID) {
 		sys.Delete(store.Keys, []byte(id))
@@ -216,7 +218,7 @@ func (b *batch) createDatabase(c *CreateDatabase) Result {
 		return Result{Err: ErrTenantUnknown}
 	case t.account.Status == tenancy.StatusSuspended:
 		return Result{Err: ErrTenantSuspended}
-	case t.named(tenancy.CanonicalDatabase(c.Name)) != nil:
+	case t.byName(tenancy.CanonicalDatabase(c.Name)) != nil:
 		return Result{Err: ErrDatabaseExists}
 	}
 	if err := tenancy.CheckDatabaseName(c.Name); err != nil {
@@ -235,7 +237,7 @@ func (b *batch) addDatabase(t *tenant, name string) *Database {
 	info := Database{Number: tenancy.DatabaseID(t.nextDatabase), Name: name, CreatedAtMs: b.state.clock.logTimeMs}
 	empty := graph.Empty()
 	v := &version{meta: empty.Meta(), graph: empty, index: b.entry, memoryBytes: empty.MemoryBytes()}
-	d := newDatabase(place{t.account.ID, info.Number}, t.home, info, v)
+	d := newDatabase(place{t.account.ID, info.Number}, t.memory, info, v)
 	b.machine.residency.account(d, v.memoryBytes)
 	b.state.tenants.Set(t.account.ID.Number(), t.with(func(t *tenant) {
 		t.databases = append(t.databases, d)
@@ -243,17 +245,17 @@ func (b *batch) addDatabase(t *tenant, name string) *Database {
 	}))
 	sys := b.records.System()
 	sys.Set(store.Databases, databaseSuffix(d.place), encodeDatabase(info))
-	sys.Set(store.Databases, tenantSuffix(t.account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase+1))
+	sys.Set(store.Databases, sysrecord.TenantSuffix(t.account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase+1))
 	t.usage.working.Databases++
 	b.used = append(b.used, t.usage)
 	b.registryChanged = true
 	return &info
 }
 
-// gone marks a database as dropped: it is no longer published, and its memory no longer counts.
-func (b *batch) gone(d *database) {
+// markDropped marks a database as dropped, removes its layer record and releases its accounted memory.
+func (b *batch) markDropped(d *database) {
 	d.dropped = true
-	if d.layers != nil { // dropped with the database's records
+	if d.layers != nil { // the layers' data is deleted with the database's records
 		d.layers = nil
 		b.records.System().Delete(store.Layers, databaseSuffix(d.place))
 	}
@@ -273,7 +275,7 @@ func (b *batch) dropDatabase(c *DropDatabase) Result {
 		return Result{Err: ErrDatabaseUnknown}
 	}
 	d := t.databases[at]
-	b.gone(d)
+	b.markDropped(d)
 	b.records.Space(c.Tenant, c.Database).DropAll()
 	b.records.System().Delete(store.Databases, databaseSuffix(d.place))
 	after := tenancy.Usage{}

@@ -9,31 +9,34 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/internal/watch"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// maxBatchBytes closes a store batch at the end of the entry that reached it.
+// maxBatchBytes is the size at which a store batch is committed. The check is made between entries, so an entry is
+// never split.
 const maxBatchBytes = 4 << 20
 
-// maxLogTimeAdvanceMs is how far one command may move log time (R29).
+// maxLogTimeAdvanceMs is the most that one command may advance log time, the replicated clock (R29).
 const maxLogTimeAdvanceMs = 10_000
 
-// batch is a run of log entries on its way into the store. It holds the machine's apply lock.
+// batch applies consecutive log entries and collects their effects in one store batch. The apply lock is held for its
+// whole life.
 type batch struct {
 	machine *Machine
 	state   *state
 	records *store.Batch
 
-	// entry and term are those of the entry under way.
+	// entry and term are the index and term of the log entry that is being applied.
 	entry, term uint64
 
 	touched []*database
 	used    []*usageCell
-	news    []news
-	// changedTenants are those whose account or book has changed.
+	events  []watch.Event
+	// changedTenants lists the tenants whose account or ledger book has changed.
 	changedTenants []tenancy.ID
-	// registryChanged and membersChanged say what must be published anew.
+	// These flags addEvents commit which parts of the state it must store or publish again.
 	registryChanged, membersChanged bool
 	clusterChanged, hubChanged      bool
 	ledgerChanged, auditChanged     bool
@@ -43,16 +46,16 @@ type batch struct {
 // Apply implements hraft.FSM.
 func (m *Machine) Apply(entry *hraft.Log) any { return m.ApplyBatch([]*hraft.Log{entry})[0] }
 
-// ApplyBatch implements hraft.BatchingFSM: entries become one store batch (or a few, when they are large), committed
-// with index and term. The answer to a command entry is a []any with a Result for each of its commands. Entries at or
-// below applied are skipped by index, undecoded.
+// ApplyBatch implements hraft.BatchingFSM. It applies the entries in one store batch (several if they are large) and
+// commits it together with the last index and term. The response to a command entry is a []any with one Result per
+// command. Entries at or below the applied index are skipped without being decoded.
 func (m *Machine) ApplyBatch(entries []*hraft.Log) (answers []any) {
 	m.apply.Lock()
 	defer m.apply.Unlock()
-	if m.Blind() != nil {
-		return m.passBy(entries)
+	if m.StoreUnreadable() != nil {
+		return m.skipEntries(entries)
 	}
-	defer m.passByUnreadable(entries, &answers)
+	defer m.recoverCorruption(entries, &answers)
 	answers = make([]any, len(entries))
 	b := m.begin()
 	for i, entry := range entries {
@@ -84,26 +87,27 @@ func (m *Machine) begin() *batch {
 	return &batch{machine: m, state: m.state, records: m.store.NewBatch(), entry: m.Applied()}
 }
 
-// must stops the node where the store or a stored record failed.
+// must aborts the batch if err is not nil. Store corruption puts the machine into the unreadable state; any other error
+// stops the node.
 func (b *batch) must(err error) {
 	if errors.Is(err, store.ErrCorrupt) {
-		panic(&fatalError{b.entry, err}) // see passByUnreadable
+		panic(&fatalError{b.entry, err}) // recovered by recoverCorruption
 	}
 	if err != nil {
 		b.machine.fail(b.entry, err)
 	}
 }
 
-// apply runs the commands of one entry.
+// apply decodes and applies the commands of one log entry, and returns a Result for each.
 func (b *batch) apply(entry *hraft.Log) []any {
-	defer b.namePanic()
+	defer b.failOnPanic()
 	commands, err := command.Unpack(entry.Data)
 	if err != nil {
 		b.unreadable(Unreadable{Index: b.entry, Whole: true}, err)
 		return nil
 	}
 	results := make([]any, len(commands))
-	b.news = slices.Grow(b.news, len(commands))
+	b.events = slices.Grow(b.events, len(commands))
 	for i, raw := range commands {
 		c, err := command.Decode(raw)
 		if err != nil {
@@ -113,14 +117,14 @@ func (b *batch) apply(entry *hraft.Log) []any {
 		result := b.command(c)
 		result.Index = entry.Index
 		b.chain(c, raw, result)
-		b.tell(c, result)
+		b.addEvents(c, result)
 		results[i] = result
 	}
 	return results
 }
 
-// namePanic stops the node with the index of the entry that made apply panic.
-func (b *batch) namePanic() {
+// failOnPanic turns a panic during apply into a fatal error that names the log entry. It must be deferred.
+func (b *batch) failOnPanic() {
 	p := recover()
 	if p == nil {
 		return
@@ -131,16 +135,17 @@ func (b *batch) namePanic() {
 	b.machine.fail(b.entry, fmt.Errorf("panic: %v\n%s", p, debug.Stack()))
 }
 
-func (b *batch) tell(c Command, result Result) {
+func (b *batch) addEvents(c Command, result Result) {
 	if request := c.Head().Request; !request.IsZero() {
-		b.news = append(b.news, news{request: request, result: result})
+		b.events = append(b.events, watch.Event{Request: request, Result: result})
 	}
 	if c, ok := c.(*TermStart); ok && result.Err == nil {
-		b.news = append(b.news, news{term: c.Term})
+		b.events = append(b.events, watch.Event{Term: c.Term})
 	}
 }
 
-// command applies one command. Its order is R8's; what is refused leaves nothing behind but log time.
+// command applies one command, with its checks in the order that R8 prescribes. A rejected command only advances log
+// time.
 func (b *batch) command(c Command) Result {
 	h := c.Head()
 	b.advance(h.TimeMs)
@@ -200,7 +205,7 @@ func (b *batch) command(c Command) Result {
 	panic(fmt.Sprintf("fsm: no apply for %T", c))
 }
 
-// advance moves log time to what a command says: never back, and at most by the cap.
+// advance moves log time forward to a command's timestamp, by at most maxLogTimeAdvanceMs. It never moves it back.
 func (b *batch) advance(timeMs int64) {
 	clock := &b.state.clock
 	if clock.logTimeMs != 0 {
@@ -209,8 +214,8 @@ func (b *batch) advance(timeMs int64) {
 	clock.logTimeMs = max(clock.logTimeMs, timeMs)
 }
 
-// commit puts the batch into the store, then shows it: versions, then those who watch, then applied (R10). What
-// grew beyond the memory budget is evicted last.
+// commit writes the batch to the store and then makes it visible in this order: database versions, watch outcomes,
+// applied index (R10). Finally it evicts tenants if the memory budget is exceeded.
 func (b *batch) commit() {
 	m := b.machine
 	sys := b.records.System()
@@ -232,7 +237,7 @@ func (b *batch) commit() {
 	for _, c := range b.used {
 		c.publish()
 	}
-	m.watches.tell(b.news)
+	m.events.Notify(b.events)
 	now := m.published.Load()
 	registry, members, hub := now.registry, now.members, now.hub
 	if b.registryChanged || b.clusterChanged {
@@ -243,24 +248,24 @@ func (b *batch) commit() {
 	}
 	books := now.ledger
 	if b.ledgerChanged {
-		books = m.state.ledger.shown()
+		books = m.state.ledger.snapshot()
 	}
 	if b.hubChanged {
-		hub = b.state.hub.copied()
+		hub = b.state.hub.snapshot()
 	}
 	m.ledgerChanges.record(b.changedTenants, false, func() { m.publish(b.entry, registry, members, books, hub) })
 	if b.ledgerChanged || b.registryChanged || b.clusterChanged {
-		m.tellLedger()
+		m.signalLedger()
 	}
-	m.makeRoom(0)
+	m.residency.makeRoom(0)
 }
 
-// show publishes what the batch made of a database.
+// show publishes the database version that the batch produced, if any.
 func (b *batch) show(d *database) {
 	if d.pending == nil {
 		return
 	}
-	b.machine.setVersion(d, d.pending)
-	b.machine.wantIndexes(d, d.pending.graph)
+	b.machine.residency.setVersion(d, d.pending)
+	b.machine.unbuilt.queueIndexBuild(d, d.pending.graph)
 	d.pending = nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	hraft "github.com/hashicorp/raft"
 
+	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/graph/value"
@@ -59,7 +60,7 @@ func TestApply_OrderOfChecks(t *testing.T) {
 		{"an unknown database before a kept id", func(c *GraphWrite) { c.Database, c.Idempotency.Hash = 7, [32]byte{9} }, ErrDatabaseUnknown},
 		{"a kept id of another request before the term", func(c *GraphWrite) { c.Idempotency.Hash, c.Term = [32]byte{9}, 9 }, ErrIdempotencyMismatch},
 		{"an old request before the base", func(c *GraphWrite) {
-			c.Idempotency.Key, c.Idempotency.ArrivedMs, c.Changes.Base = "two", r.timeMs-idempotencyWindowMs-1, graph.Stamp{}
+			c.Idempotency.Key, c.Idempotency.ArrivedMs, c.Changes.Base = "two", r.timeMs-idempotency.WindowMs-1, graph.Stamp{}
 		}, ErrIdempotencyExpired},
 		{"the term before the quota", func(c *GraphWrite) { c.Idempotency, c.Term = nil, 9 }, ErrConflict},
 		{"the base before the quota", func(c *GraphWrite) { c.Idempotency, c.Changes.Base = nil, graph.Stamp{} }, ErrConflict},
@@ -308,19 +309,19 @@ func TestApply_DigestMarkFindsADifference(t *testing.T) {
 	r.must(r.write(id, 0, create(3, 0)))
 	_, list := r.m.Digests()
 	mark := StampedDigest{Tenant: id, Stamp: list[0].Meta.Stamp, Digest: list[0].Meta.Digest}
-	own, next := r.m.NextMark(r.header(), 0)
+	own, next := r.m.Integrity().NextMark(r.header(), 0)
 	if next != 1 || len(own.Digests) != 1 || own.Digests[0] != mark {
 		t.Fatalf("own mark %+v, next %d", own, next)
 	}
 	r.must(own)
-	if found := r.m.Disagreements(); len(found) > 0 {
+	if found := r.m.Integrity().Disagreements(); len(found) > 0 {
 		t.Fatalf("equal digests disagree: %v", found)
 	}
 	mark.Digest[3]++
 	older := mark
 	older.Stamp.Sequence--
 	r.must(&DigestMark{Header: r.header(), Digests: []StampedDigest{mark, older}})
-	if found := r.m.Disagreements(); len(found) != 1 || found[0].Theirs != mark.Digest {
+	if found := r.m.Integrity().Disagreements(); len(found) != 1 || found[0].Theirs != mark.Digest {
 		t.Fatalf("found %v", found)
 	}
 }
@@ -337,11 +338,11 @@ func TestRehearse_OfferIsInstalledOnlyInItsPlace(t *testing.T) {
 		write       *GraphWrite
 		base, built *graph.Graph
 	}{{writeA, baseA, builtA}, {writeB, baseB, builtB}} {
-		rehearsal, err := r.m.Rehearse(c.write, c.base, c.built)
+		rehearsal, err := r.m.DryRun(c.write, c.base, c.built)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.m.Offer(rehearsal)
+		r.m.Offers().Offer(rehearsal)
 	}
 	r.apply(writeA, writeB)
 	gotA, _ := r.m.Graph(a, 0)
@@ -359,12 +360,12 @@ func TestRehearse_PanicIsAnError(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("a")
 	write := r.write(id, 0, create(1, 0))
-	if _, err := r.m.Rehearse(write, nil, nil); err == nil || !strings.Contains(err.Error(), "panic") {
+	if _, err := r.m.DryRun(write, nil, nil); err == nil || !strings.Contains(err.Error(), "panic") {
 		t.Fatalf("%v", err)
 	}
 	write.Changes.Ops = []byte{99}
 	base, _ := r.m.Graph(id, 0)
-	if _, err := r.m.Rehearse(write, base, nil); err == nil {
+	if _, err := r.m.DryRun(write, base, nil); err == nil {
 		t.Fatal("malformed operations were rehearsed")
 	}
 }
@@ -379,7 +380,7 @@ func TestGraph_LoadsAfterARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.m = openMachine(t, fs)
-	if r.m.Resident(id, 0) {
+	if r.m.Residency().Resident(id, 0) {
 		t.Fatal("resident before its first use")
 	}
 	if meta, err := r.m.Meta(id, 0); err != nil || meta != before.Meta() {
@@ -390,7 +391,7 @@ func TestGraph_LoadsAfterARestart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !r.m.Resident(id, 0) || g.Meta().Nodes != 51 {
+	if !r.m.Residency().Resident(id, 0) || g.Meta().Nodes != 51 {
 		t.Fatalf("loaded %+v", g.Meta())
 	}
 	if digest, bytes := g.RecomputeDigest(); digest != g.Meta().Digest || bytes != g.Meta().Bytes {

@@ -10,11 +10,12 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 )
 
-// auditState holds the machine's own chain of administrative commands, and the heads of the nodes' audit logs, sorted
-// by node id. The slice is replaced, never changed.
+// auditState holds the hash chain of applied administrative commands, and the latest record (head) of each node's audit
+// log, sorted by node id. The slice is copied on write.
 type auditState struct {
 	seq   uint64
 	hash  AuditHash
@@ -64,8 +65,8 @@ func (b *batch) auditHeads(c *AuditHeads) Result {
 
 func byNode(a, b AuditHead) int { return cmp.Compare(a.NodeID, b.NodeID) }
 
-// AuditHeads returns the heads of the nodes' audit logs that the log knows, sorted by node id. They must not be
-// changed.
+// AuditHeads returns the latest replicated head of each node's audit log, sorted by node id. The caller must not modify
+// the slice.
 func (m *Machine) AuditHeads() []AuditHead { return m.published.Load().audit.heads }
 
 // AdminChain returns the number of applied administrative commands, and the hash of the last one. It is equal on all
@@ -84,10 +85,10 @@ func (a *auditState) fields(f *fields.Codec) {
 	})
 }
 
-func encodeAudit(a auditState) []byte { return encodeRecord(3, a.fields) }
+func encodeAudit(a auditState) []byte { return sysrecord.Encode(3, a.fields) }
 
 func decodeAudit(raw []byte) (a auditState, err error) {
-	err = decodeRecord(raw, 3, a.fields)
+	err = sysrecord.Decode(raw, 3, a.fields)
 	return a, err
 }
 

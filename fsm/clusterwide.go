@@ -9,34 +9,35 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-var errDeletedByUpdate = errors.New("a tenant is deleted by its own command only")
+var errDeletedByUpdate = errors.New("an update cannot delete a tenant: use the delete command")
 
-// maxDisagreements bounds the disagreements that are remembered.
+// maxDisagreements is the number of recent digest mismatches that a node remembers.
 const maxDisagreements = 64
 
-// Disagreement says that this node's digest of a database is not the leader's at the same stamp (R18).
+// Disagreement records that this node's digest of a database differs from the leader's digest of the same version
+// (R18).
 type Disagreement struct {
 	Tenant       tenancy.ID
 	Database     tenancy.DatabaseID
 	Stamp        graph.Stamp
 	Ours, Theirs graph.Digest
-	// Index is the mark's entry.
+	// Index is the log index of the DigestMark command that revealed the mismatch.
 	Index uint64
 }
 
 func (b *batch) termStart(c *TermStart) Result {
 	b.state.clock.term, b.state.clock.termIndex = c.Term, b.entry
 	b.machine.offers.drop()
-	b.giveUpAll()
+	b.abortAllParts()
 	return Result{}
 }
 
 func (b *batch) clusterInit(c *ClusterInit) Result {
 	switch {
 	case c.ClusterID == "":
-		return Result{Err: &InvalidError{Err: errors.New("a cluster without an id")}}
+		return Result{Err: &InvalidError{Err: errors.New("the cluster id is missing")}}
 	case b.state.cluster.id == c.ClusterID:
-		return Result{} // proposed again by a leader that had not seen it applied
+		return Result{} // a duplicate, from a leader that had not yet applied the first one
 	case b.state.cluster.id != "":
 		return Result{Err: ErrClusterExists}
 	}
@@ -55,55 +56,57 @@ func (b *batch) clusterInit(c *ClusterInit) Result {
 	return Result{}
 }
 
-// since reports whether the cluster has reached a feature level: below it, Apply decides as it did before.
-func (b *batch) since(level uint32) bool { return b.state.cluster.featureLevel >= level }
+// atLevel reports whether the cluster has reached a feature level. Below that level, Apply must behave as older releases
+// do.
+func (b *batch) atLevel(level uint32) bool { return b.state.cluster.featureLevel >= level }
 
 func (b *batch) raiseFeatureLevel(c *RaiseFeatureLevel) Result {
 	if c.Level <= b.state.cluster.featureLevel {
 		return Result{}
 	}
 	b.must(checkLevel(c.Level))
-	wasDefault := !b.since(command.LevelBounds) && b.maxDatabaseBytes() == DefaultMaxDatabaseBytes
-	if !b.since(command.LevelBounds) && c.Level >= command.LevelBounds {
+	wasDefault := !b.atLevel(command.LevelBounds) && b.maxDatabaseBytes() == DefaultMaxDatabaseBytes
+	if !b.atLevel(command.LevelBounds) && c.Level >= command.LevelBounds {
 		b.leaveInheritedSeries()
 	}
 	b.state.cluster.featureLevel = c.Level
-	if wasDefault && b.since(command.LevelBounds) {
+	if wasDefault && b.atLevel(command.LevelBounds) {
 		b.state.cluster.maxDatabaseBytes = b.defaultDatabaseLimit()
 	}
 	b.clusterChanged = true
 	return Result{}
 }
 
-// checkLevel refuses what a newer release made: this program would apply it in another way.
+// checkLevel returns an error for a feature level that only a newer release supports, because this release would apply
+// its commands differently.
 func checkLevel(level uint32) error {
 	if level > FeatureLevel {
-		return fmt.Errorf("the cluster is at feature level %d, this program knows %d: %w", level, FeatureLevel, command.ErrUnknown)
+		return fmt.Errorf("the cluster is at feature level %d, but this release supports only up to %d: %w", level, FeatureLevel, command.ErrUnknown)
 	}
 	return nil
 }
 
 func (b *batch) setClock(c *SetClock) Result {
 	if c.NowMs <= 0 {
-		return Result{Err: &InvalidError{Err: errors.New("a clock before 1970")}}
+		return Result{Err: &InvalidError{Err: errors.New("the time must be after 1970")}}
 	}
 	b.state.clock.logTimeMs = c.NowMs
 	return Result{}
 }
 
-// disagree needs apply.
-func (m *Machine) disagree(d Disagreement) {
-	m.config.Logger.Error("digest differs from the leader's", "tenant", d.Tenant.String(), "database", uint32(d.Database),
+// recordMismatch logs and records a digest mismatch. The caller holds apply.
+func (n *Integrity) recordMismatch(d Disagreement) {
+	n.env.logger.Error("digest differs from the leader's", "tenant", d.Tenant.String(), "database", uint32(d.Database),
 		"stamp", d.Stamp.String(), "ours", d.Ours.String(), "leaders", d.Theirs.String())
-	if len(m.disagreements) == maxDisagreements {
-		m.disagreements = append(m.disagreements[:0], m.disagreements[1:]...)
+	if len(n.disagreements) == maxDisagreements {
+		n.disagreements = append(n.disagreements[:0], n.disagreements[1:]...)
 	}
-	m.disagreements = append(m.disagreements, d)
+	n.disagreements = append(n.disagreements, d)
 }
 
-// Disagreements returns the last ones that digest marks found on this node.
-func (m *Machine) Disagreements() []Disagreement {
-	m.apply.Lock()
-	defer m.apply.Unlock()
-	return append([]Disagreement(nil), m.disagreements...)
+// Disagreements returns the most recent digest mismatches between this node and the leader.
+func (n *Integrity) Disagreements() []Disagreement {
+	n.env.apply.Lock()
+	defer n.env.apply.Unlock()
+	return append([]Disagreement(nil), n.disagreements...)
 }

@@ -37,9 +37,9 @@ func TestColdTenants_CostWhatTheyUse(t *testing.T) {
 			t.Errorf("one more tenant takes %d bytes of heap, more than %d", one, coldTenantHeap)
 		}
 		m.Digests()
-		m.Disagreements()
+		m.Integrity().Disagreements()
 		for _, a := range m.Registry().Tenants() {
-			if m.Resident(a.ID, 0) {
+			if m.Residency().Resident(a.ID, 0) {
 				t.Fatalf("tenant %s was loaded", a.Name)
 			}
 		}

@@ -1,34 +1,36 @@
 package fsm
 
-// Scans make columns of a database (docs/specs/columns.md) without a write, so their memory is counted when a reader is done.
+// Queries build column caches (docs/specs/columns.md) while they read, so that memory is accounted when a reader
+// releases its pin.
 
-// countColumns brings the memory of a pinned database's columns into the account. They never displace a tenant: without room
-// they are dropped. A reader does not wait for apply; the next reader or write catches up.
-func (m *Machine) countColumns(d *database) {
-	if d.published.Load().columnBytes() == d.columnBytes.Load() || !m.apply.TryLock() {
+// countColumns updates the accounted memory of a pinned database's column caches. Caches never cause an eviction: they
+// are dropped if they exceed the budget. If the apply lock is busy it does nothing, and the next reader or write does
+// the update.
+func (r *Residency) countColumns(d *database) {
+	if d.published.Load().columnBytes() == d.columnBytes.Load() || !r.env.apply.TryLock() {
 		return
 	}
-	defer m.apply.Unlock()
-	if m.Registry().find(d.place) != d { // it was dropped, or the store was replaced
+	defer r.env.apply.Unlock()
+	if r.env.registry().find(d.place) != d { // it was dropped, or the store was replaced
 		return
 	}
-	m.residency.recount(d)
-	if !m.residency.fits(0) {
-		m.residency.dropColumns(d)
+	r.recount(d)
+	if !r.fits(0) {
+		r.dropColumns(d)
 	}
 }
 
-// dropColumns frees the columns of a tenant's databases and reports whether there were any. The caller holds apply.
-func (m *Machine) dropColumns(number uint64) (dropped bool) {
-	if t, ok := m.state.tenants.Get(number); ok {
+// dropTenantColumns frees the columns of a tenant's databases and reports whether there were any. The caller holds apply.
+func (r *Residency) dropTenantColumns(number uint64) (dropped bool) {
+	if t, ok := r.tenant(number); ok {
 		for _, d := range t.databases {
-			dropped = m.residency.dropColumns(d) || dropped
+			dropped = r.dropColumns(d) || dropped
 		}
 	}
 	return dropped
 }
 
-func (r *residency) dropColumns(d *database) bool {
+func (r *Residency) dropColumns(d *database) bool {
 	g := d.published.Load().graph
 	if g == nil || d.columnBytes.Load() == 0 {
 		return false
@@ -38,8 +40,8 @@ func (r *residency) dropColumns(d *database) bool {
 	return true
 }
 
-// recount accounts for a database of which only the columns have changed.
-func (r *residency) recount(d *database) { r.account(d, d.accounted-d.columnBytes.Load()) }
+// recount updates a database's accounted memory after its column caches, and nothing else, have changed.
+func (r *Residency) recount(d *database) { r.account(d, d.accounted-d.columnBytes.Load()) }
 
 func (v *version) columnBytes() uint64 {
 	if v.graph == nil {

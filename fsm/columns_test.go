@@ -27,11 +27,11 @@ func TestColumns_CountButDisplaceNobody(t *testing.T) {
 			}
 		}
 		p.Release()
-		if m.ResidentBytes() != each+g.ColumnBytes() || c.kept != (g.ColumnBytes() > 0) {
-			t.Errorf("budget %d: %d bytes count for a graph of %d with columns of %d", c.budget, m.ResidentBytes(), each, g.ColumnBytes())
+		if m.Residency().ResidentBytes() != each+g.ColumnBytes() || c.kept != (g.ColumnBytes() > 0) {
+			t.Errorf("budget %d: %d bytes count for a graph of %d with columns of %d", c.budget, m.Residency().ResidentBytes(), each, g.ColumnBytes())
 		}
-		if evictAll(m); m.ResidentBytes() != 0 {
-			t.Errorf("%d bytes count after eviction", m.ResidentBytes())
+		if evictAll(m); m.Residency().ResidentBytes() != 0 {
+			t.Errorf("%d bytes count after eviction", m.Residency().ResidentBytes())
 		}
 	}
 }

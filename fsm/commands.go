@@ -5,11 +5,11 @@ import (
 	"github.com/hivellm/nexus/fsm/fields"
 )
 
-// Commands as callers of the machine name them; what they are and how they are encoded stands in package command.
+// These aliases let callers name log commands without importing package command, which defines and encodes them.
 type (
 	Command = command.Command
 	Header  = command.Header
-	// RequestID is one of our own ids of a request, random.
+	// RequestID is a random id that the server assigns to a request.
 	RequestID = command.RequestID
 
 	TermStart         = command.TermStart
@@ -45,11 +45,11 @@ type (
 	HubChange      = command.HubChange
 	HubPoll        = command.HubPoll
 
-	// InvalidError says that a command asks for something that contradicts itself.
+	// InvalidError reports that a command has invalid or inconsistent fields.
 	InvalidError = command.InvalidError
 )
 
-// Bounds of commands.
+// Size limits of commands, and the highest feature level that this release supports.
 const (
 	MaxCommandBytes   = command.MaxBytes
 	MaxMarkDigests    = command.MaxMarkDigests
@@ -59,13 +59,15 @@ const (
 	FeatureLevel      = command.FeatureLevel
 )
 
-// DefaultMaxDatabaseBytes is what one database may hold in storage bytes below command.LevelBounds (R21).
+// DefaultMaxDatabaseBytes is the default limit on a database's stored size in clusters below feature level
+// command.LevelBounds (R21).
 const DefaultMaxDatabaseBytes = 2 << 30
 
 // ErrMalformed is wrapped by every failure to decode a command, an entry or a stored record.
 var ErrMalformed = fields.ErrMalformed
 
-// Encode is [command.Encode]; [Machine.Encode] is for what is to be proposed.
+// Encode calls [command.Encode]. Use [Machine.Encode] for a command that will be proposed: it also checks the feature
+// level.
 func Encode(c Command) ([]byte, error) { return command.Encode(c) }
 
 // Decode is [command.Decode].

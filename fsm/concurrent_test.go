@@ -88,5 +88,5 @@ func readAll(t *testing.T, m *Machine, id tenancy.ID) {
 	m.IdempotencyRecord(id, "k")
 	m.Digests()
 	m.Registry().Usage(id)
-	m.Watch(RequestID{9}, 1).Cancel()
+	m.Watches().Add(RequestID{9}, 1).Cancel()
 }

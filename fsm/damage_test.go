@@ -233,21 +233,21 @@ func (n *hurtNode) look(t *testing.T, m *Machine) string {
 		same(t, n.m, m)
 		return outcome
 	}
-	if m.Blind() != nil {
+	if m.StoreUnreadable() != nil {
 		outcome = "blind"
 		if m.Registry().ClusterReady() || m.AppliedTerm() != 0 {
 			t.Error("a blind machine lets somebody in, or leads")
 		}
 	}
 	select {
-	case <-m.Damaged():
+	case <-m.Integrity().Damaged():
 	default:
 		t.Error("nobody is told")
 	}
 	if err := m.Adopt(t.Context(), bytes.NewReader(n.stream()), nil, n.entries); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(m.Blind(), m.StoreDamage()); err != nil {
+	if err := errors.Join(m.StoreUnreadable(), m.StoreDamage()); err != nil {
 		t.Errorf("after it has another store: %v", err)
 	}
 	same(t, n.m, m)
@@ -264,8 +264,8 @@ func TestScenario_NothingIsLeftOfTheStore(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if m.Blind() == nil || m.Applied() != n.m.Applied() {
-			t.Fatalf("it holds something at %d: %v", m.Applied(), m.Blind())
+		if m.StoreUnreadable() == nil || m.Applied() != n.m.Applied() {
+			t.Fatalf("it holds something at %d: %v", m.Applied(), m.StoreUnreadable())
 		}
 		if _, err := m.Stream(); err == nil {
 			t.Fatal("a blind machine streams its store")
@@ -358,9 +358,9 @@ func TestScenario_ApplyMeetsADamagedSystemSpace(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if m.Applied() == again.Index-1 && m.Blind() == nil {
+			if m.Applied() == again.Index-1 && m.StoreUnreadable() == nil {
 				m.Apply(again)
-				if met = m.Blind() != nil; met {
+				if met = m.StoreUnreadable() != nil; met {
 					n.look(t, m)
 				}
 			}
@@ -440,8 +440,8 @@ func TestScenario_ACompactionMeetsDamage(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if m.Blind() != nil || m.Lost() {
-		t.Fatalf("%v", m.Blind())
+	if m.StoreUnreadable() != nil || m.Lost() {
+		t.Fatalf("%v", m.StoreUnreadable())
 	}
 	n.must(n.write(n.tenant, 0, create(3, 0)))
 	m.Apply(n.log[len(n.log)-1])

@@ -7,71 +7,74 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Database is one database of a tenant, as the registry knows it.
+// Database describes one database of a tenant.
 type Database struct {
 	Number      tenancy.DatabaseID
 	Name        string
 	CreatedAtMs int64
 }
 
-// place names a database across tenants.
+// place identifies a database by tenant and database number.
 type place struct {
 	tenant   tenancy.ID
 	database tenancy.DatabaseID
 }
 
-// version is a database as it was made by the entry at index. graph is nil while the database is cold.
+// version is the state of a database after the log entry at index. graph is nil while the database is cold (not in
+// memory).
 type version struct {
 	meta  graph.Meta
 	graph *graph.Graph
 	index uint64
-	// memoryBytes is what graph takes in memory; while the database is cold, what it is expected to take.
+	// memoryBytes is the size of graph in memory. For a cold database it is an estimate of the size after loading.
 	memoryBytes uint64
 }
 
-// database is the machine's cell for one database: what is published of it, and what a batch has made of it so far.
+// database is the runtime state of one database: its published version, and the changes of the current batch.
 type database struct {
 	Database
-	place place
-	home  *residence // its tenant's
+	place  place
+	memory *tenantMemory // the memory accounting of its tenant
 
-	// published is what readers see. Stored under the machine's apply lock, loaded by anybody.
+	// published is the version that readers see. It is written under the apply lock and read without a lock.
 	published atomic.Pointer[version]
 
-	// guard is why this node does not serve it in full; nil while it does. Stored under the machine's apply lock, loaded
-	// by anybody.
-	guard atomic.Pointer[guard]
-	// unbuildable is set once an index of it cannot be built on this node.
+	// health holds the reasons why this node restricts reads or writes of the database, or nil if it is healthy. It is
+	// written under the apply lock and read without a lock.
+	health atomic.Pointer[health]
+	// unbuildable is set when building one of the database's indexes has failed on this node.
 	unbuildable atomic.Pointer[IndexError]
-	// columnBytes is the part of accounted that is for its columns. Stored under the machine's apply lock, loaded by anybody.
+	// columnBytes is the share of the accounted memory that column caches take. It is written under the apply lock and
+	// read without a lock.
 	columnBytes atomic.Uint64
 
-	// All below are guarded by the machine's apply lock.
+	// The remaining fields are guarded by the apply lock.
 
-	// pending is what the running batch made, nil where it made nothing.
+	// pending is the version produced by the current batch, or nil if the batch has not written to the database.
 	pending *version
-	// loading is the load under way, nil for none.
+	// loading is the load from disk that is in progress, or nil.
 	loading *loading
-	// accounted is what counts for it in residency.bytes.
+	// accounted is the number of bytes that the database contributes to the node's memory total.
 	accounted uint64
-	// refusedAt are the figures at which a load was refused for its size, and refusedBytes the size, 0 for none.
+	// refusedBytes is the memory size at which the last load was rejected as too large, or 0. refusedAt is the
+	// database's metadata at that time.
 	refusedAt    graph.Meta
 	refusedBytes uint64
-	// layers are what large writes put over its records, nil for none.
+	// layers lists the store layers that multi-part writes have added on top of the base records, or is nil.
 	layers *layers
-	// lost says that its writes are passed over, for one could not be applied.
+	// lost is set when a corrupt record prevented a write from being applied. Later writes update only the metadata.
 	lost bool
-	// dropped says that the database is gone; nothing is published any more.
+	// dropped is set when the database has been deleted. No further version is published.
 	dropped bool
 }
 
-func newDatabase(p place, home *residence, info Database, v *version) *database {
-	d := &database{Database: info, place: p, home: home}
+func newDatabase(p place, memory *tenantMemory, info Database, v *version) *database {
+	d := &database{Database: info, place: p, memory: memory}
 	d.published.Store(v)
 	return d
 }
 
-// current is the newest version, the running batch's included.
+// current returns the newest version, including uncommitted changes of the current batch.
 func (d *database) current() *version {
 	if d.pending != nil {
 		return d.pending

@@ -16,7 +16,7 @@ func TestDatabaseLimit_DefaultFollowsTheFeatureLevel(t *testing.T) {
 	}
 	r := newRigAt(t, vfs.NewMem(), command.LevelOperations)
 	r.must(&RaiseFeatureLevel{Header: r.header(), Level: command.LevelStandby})
-	if got := r.m.MaxDatabaseBytes(); got != 2<<30 || r.m.Can(&SetDatabaseLimit{}) {
+	if got := r.m.MaxDatabaseBytes(); got != 2<<30 || r.m.Features().Can(&SetDatabaseLimit{}) {
 		t.Errorf("below the level: got %d, want 2 GiB that cannot be changed", got)
 	}
 	r.must(&RaiseFeatureLevel{Header: r.header(), Level: command.LevelBounds})

@@ -1,32 +1,53 @@
-// Package fsm is the replicated state machine: the one place where the log becomes state.
+// Package fsm is the replicated state machine. It applies committed Raft log entries to the store, and publishes the
+// resulting state to readers as immutable snapshots.
 //
-// A walk:
+// # Overview
 //
-//	Open, Load            Raft starts and elects while tenants, keys and databases are read; nobody else asks before
-//	Machine.Encode, Pack  what may be proposed: within the cluster's feature level, and read back (package command)
-//	Machine.ApplyBatch    entries ≤ applied are skipped by index; the others decoded and applied in order
-//	 ├ GraphWrite         tenant → database → kept id → term and base stamp → quotas → graph.Apply → records
-//	 │  └ writePart       a piece of a write that no command holds: nobody sees it before the last one (parts.go, layers.go)
-//	 ├ CreateTenant, …    the registry: tenants, keys, databases, members
-//	 ├ LedgerTick         a step of tenancy/ledger: its cluster and the books it touched, stored and published (Machine.Ledger)
-//	 ├ HubChange          what the control plane said: its users are tenants, its keys theirs (hub.go, hubchange.go)
-//	 └ commit             data, index and term in one store batch; then versions, watches, applied, in that order
-//	Machine.Pin           the applied version of a database, loaded from the store on first use, kept in memory while used
-//	Machine.BuildIndexes  the indexes that versions in memory lack, beside the log, for whoever has a goroutine (R19)
-//	Machine.Writable      the applied version, once constraints can be decided on it
-//	Machine.Watch         told what became of a request, before applied is published (R10)
-//	Machine.Rehearse      the same path before proposing: a panic becomes the query's error (R12)
-//	Snapshot, Restore     checkpoints, streamed whole, verified before the CURRENT file points at them (R23–R25)
-//	Votes, Judge          what this node held at a DigestMark, and what the leader makes of it (R18)
-//	unreadable            a malformed command: every node passes it over, and it is shown (Machine.Unreadable)
-//	lose, lostOutcome     a write that a damaged record of a cold database keeps from being applied: that database stops here
-//	goBlind, passBy       the store cannot be read: Raft goes on, entries go by, until another node's store is here
-//	ScrubStep, Adopt      cold databases recounted; another node's store in the place of this one's, at the same index
+//	Open, Load            open the store; tenants, keys and databases are read while Raft elects a leader
+//	Machine.DryRun        applies a write in memory before it is proposed; a panic becomes the query's error (R12)
+//	Machine.Encode, Pack  encode commands for proposing, within the cluster's feature level (package command)
+//	Machine.ApplyBatch    skips entries that are already applied; decodes and applies the others in order
+//	 ├ GraphWrite         checks tenant, database, idempotency key, term, base version and quotas, then writes records
+//	 │  └ writePart       stages one part of a large write, invisible until the last (multipart.go, layers.go)
+//	 ├ CreateTenant, …    update the registry of tenants, keys and databases, and the cluster's members
+//	 ├ LedgerTick         updates the usage ledger by the rules of tenancy/ledger (Machine.Ledger)
+//	 ├ HubChange          turns HiveHub's users and keys into tenants and API keys (hub.go, hubchange.go)
+//	 └ commit             stores data, index and term atomically; then publishes versions, watch outcomes and the index
+//	Machine.Pin           returns a database's applied version, loading it on first use and preventing its eviction
+//	Machine.Writable      is like Pin, but also waits for the indexes that constraints need
+//	Snapshot, Restore     stream store checkpoints, which are verified before CURRENT points at them (R23–R25)
 //
-// Invariants: what apply decides or writes depends on the log and the store alone (LAW 4); a refused command leaves
-// nothing behind; any cutting of one log into batches gives the same bytes; a version is installed by database and
-// stamp; what databases take in memory stays within the budget but for tenants in use, and no byte depends on it; what Apply decides
-// changes with a feature level only; an entry that only another release can read stops the node and names its index.
+// # Components
 //
-// It must never know Cypher, wire formats, clocks, or who leads.
+// Machine applies the log and owns the store. Each component owns its own state, and is reached by the method of
+// Machine with its name:
+//
+//	Residency  loads, pins and evicts databases within the memory budget (R21)
+//	Indexer    builds indexes in the background (R19)
+//	Integrity  compares digests, scrubs records and restricts damaged databases (R18)
+//	Watches    tells waiting requests the outcome of their commands (R10; internal/watch)
+//	Offers     caches dry-run results for Apply
+//	Features   reports what the cluster's feature level allows (R17; internal/feature)
+//
+// # Corruption (R18)
+//
+//	digestmark.go       nodes compare database digests at a DigestMark command; a minority stops serving the database
+//	scrub.go            verifies the records of databases that are not in memory
+//	lostdatabase.go     a corrupt record prevents a write: only that database stops on this node
+//	unreadablestore.go  the system space is corrupt: entries are skipped and requests rejected
+//	repair.go           replaces the store with another node's, at the same log index
+//	skipped.go          a malformed command is skipped by every node, and reported
+//
+// # Invariants
+//
+//   - The results and records of Apply depend only on the log and the store (LAW 4). They do not depend on how entries
+//     are grouped into batches, or on which databases are in memory.
+//   - A rejected command changes no data.
+//   - A cached dry-run result is used only for the same database, base version and stamp.
+//   - The databases in memory stay within the memory budget, unless pinned tenants exceed it.
+//   - The behaviour of Apply changes only with the cluster's feature level. An entry that only a newer release can
+//     decode stops the node with an error that names its index.
+//   - Locks are acquired in this order: Machine.handles, the scrubber's lock, Machine.apply, then any other.
+//
+// This package must not depend on Cypher, client protocols, the system clock, or which node is the leader.
 package fsm

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/fsm/snapshot"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -13,14 +14,14 @@ import (
 // VisitRecord is called with the key and the value of a record of the store, which are only valid during the call.
 type VisitRecord = store.Visit
 
-// ErrBusy says that the store is being copied as often as it may be at once.
+// ErrBusy reports that the maximum number of concurrent copies of the store has been reached.
 var ErrBusy = snapshot.ErrBusy
 
-// Dump is the state of a machine at one index, while the machine goes on. It holds no lock.
+// Dump is a consistent copy of the store at one log index. It holds no lock, so the machine keeps applying entries.
 type Dump struct {
-	// Index is that of the last entry in it.
+	// Index is the last log index that the dump includes.
 	Index uint64
-	// Entities is about how many nodes and relationships it has.
+	// Entities is the approximate number of nodes and relationships in the dump.
 	Entities uint64
 
 	checkpoint *snapshot.Checkpoint
@@ -28,8 +29,8 @@ type Dump struct {
 	only       tenancy.ID
 }
 
-// Dump returns everything applied so far or, unless only is zero, what belongs to that tenant. It refuses a database that is
-// known to be damaged here (ErrDamaged). The caller must close it.
+// Dump returns a copy of the applied state: of all tenants if only is zero, otherwise of that tenant. It returns
+// ErrDamaged if one of the databases is known to be damaged on this node. The caller must close the dump.
 func (m *Machine) Dump(only tenancy.ID) (*Dump, error) {
 	checkpoint, err := m.snapshots.Checkpoint((&machineSnapshot{m, m.Applied()}).checkpoint)
 	if err != nil {
@@ -43,7 +44,7 @@ func (m *Machine) Dump(only tenancy.ID) (*Dump, error) {
 		for _, d := range t.databases {
 			meta := d.published.Load().meta
 			dump.Entities += meta.Nodes + meta.Relationships
-			err = errors.Join(err, d.refusal())
+			err = errors.Join(err, d.readError())
 		}
 		return err == nil
 	})
@@ -56,7 +57,7 @@ func (m *Machine) Dump(only tenancy.ID) (*Dump, error) {
 // Close frees the disk space that only the dump still holds.
 func (d *Dump) Close() error { return d.checkpoint.Remove() }
 
-// Records visits the records in the order of their keys. [Rebuild] makes a machine of them.
+// Records calls visit for each record in key order. [Rebuild] creates a machine from these records.
 func (d *Dump) Records(visit VisitRecord) error {
 	if d.only.IsZero() {
 		return store.Dump(d.checkpoint.Dir, d.options, d.only, visit)
@@ -69,7 +70,8 @@ func (d *Dump) Records(visit VisitRecord) error {
 	})
 }
 
-// belongsTo reports whether a machine with only one tenant needs a record. What is not named here stays out.
+// belongsTo reports whether a record belongs in the dump of a single tenant. System records are excluded unless they
+// are listed here.
 func belongsTo(id tenancy.ID, key, value []byte) (bool, error) {
 	k, err := store.DecodeKey(key)
 	if err != nil || !k.System {
@@ -79,7 +81,7 @@ func belongsTo(id tenancy.ID, key, value []byte) (bool, error) {
 	case store.Cluster:
 		return bytes.Equal(k.Suffix, clusterSuffix) || bytes.Equal(k.Suffix, clockSuffix), nil
 	case store.Tenants, store.Databases, store.Layers:
-		return bytes.HasPrefix(k.Suffix, tenantSuffix(id)), nil
+		return bytes.HasPrefix(k.Suffix, sysrecord.TenantSuffix(id)), nil
 	case store.Keys:
 		record, err := tenancy.DecodeKeyRecord(value)
 		return err == nil && record.Tenant == id, err
@@ -87,8 +89,8 @@ func belongsTo(id tenancy.ID, key, value []byte) (bool, error) {
 	return k.Positional(), nil
 }
 
-// Rebuild makes a machine in an empty directory from the records of a dump, in any order. As in Open, a store that cannot write
-// its files calls Store.Failed, or else is fatal.
+// Rebuild creates a machine in an empty directory from the records of a dump, which may arrive in any order. As in
+// Open, a failure to write the store's files calls Store.Failed if that is set, and is fatal otherwise.
 func Rebuild(config Config, records func(put VisitRecord) error) (*Offline, error) {
 	options := config.Store
 	options.Brief = true

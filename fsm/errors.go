@@ -4,15 +4,16 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/fsm/internal/result"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // The errors with which Apply refuses a command, besides *tenancy.QuotaError and *graph.LimitError. They depend on the
 // log and the store alone, so every node returns the same.
 var (
-	// ErrConflict says that the command was made in another term, or for a version that is not the current one. It had
-	// no effect and may be run again.
-	ErrConflict = errors.New("the command was made in another term or for another version")
+	// ErrConflict says that the command was created in another Raft term, or against a database version that is no
+	// longer current. It had no effect and may be retried.
+	ErrConflict = result.ErrConflict
 	// ErrTenantUnknown says that the tenant does not exist, or no longer exists.
 	ErrTenantUnknown = errors.New("there is no such tenant")
 	// ErrTenantSuspended says that the tenant is suspended and may not write.
@@ -47,8 +48,8 @@ var (
 // ErrMemoryFull says that a database could not be loaded, because tenants in use take all of memory.budget.
 var ErrMemoryFull = errors.New("memory.budget is taken by tenants that are in use")
 
-// errNoRoom is ErrMemoryFull for a single attempt.
-var errNoRoom = errors.New("no room in memory")
+// errNoRoom says that one attempt to load a database found too little free memory. Pin waits and retries.
+var errNoRoom = errors.New("not enough free memory")
 
 // TooBigError says that a tenant is too large for this node's memory.budget: it cannot be loaded, or, with Growth, a
 // write would make it too large. No data is lost, and a node with a larger budget can serve it.

@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -19,34 +20,38 @@ type HubOutcome struct {
 	// Tenants that were created, changed, retired or dropped; Keys lists ids.
 	Tenants []tenancy.ID
 	Keys    []string
-	// Refused counts rows that could not be applied. The previous data stays.
+	// Refused counts the rows from HiveHub that could not be applied. Their previous data is kept.
 	Refused int
 }
 
-// hubState is what is known of the control plane, in the state of the running batch.
+// hubState is the replicated copy of the data of HiveHub, the external control plane.
 type hubState struct {
 	cursors  hivehub.Cursors
 	pulledMs int64 // start of the last full pull, in Unix milliseconds of the leader's clock; 0: never
 	users    ordered.Map[string, *hubUser]
-	// resets has the active users by the end of their period, deleted those whose data is still kept, by deletedMs.
+	// resets indexes active users by the end of their billing period. deleted indexes deleted users whose data is still
+	// retained, by deletion time.
 	resets, deleted ordered.Set[indexEntry[int64, string]]
 	outbox          ordered.Set[outboxEntry]
-	// closed has the closed series of each month, oldest first. Once loaded it is replaced, never changed.
+	// closed lists the closed usage report series of each tenant and month, oldest first. After loading, the map is
+	// copied on write.
 	closed map[tenantMonth][]closedSeries
 	polls  pollState
 }
 
-// hubUser is a user of the hub with its tenant. It is replaced, never changed.
+// hubUser is a HiveHub user and its tenant. It is immutable: an update replaces it.
 type hubUser struct {
 	row hivehub.UserRow
-	// tenant is the zero ID if the user has none: never created, or dropped.
+	// tenant is the user's tenant, or the zero ID if none was created or it was dropped.
 	tenant tenancy.ID
 	// deletedMs is the log time at which the hub reported the user as deleted, while the tenant still holds data;
 	// otherwise 0.
 	deletedMs int64
-	// droppedPeriod is the period in which the tenant was dropped. The user gets no new one before the next period.
+	// droppedPeriod is the billing period in which the user's tenant was dropped. No new tenant is created for the user
+	// until the next period.
 	droppedPeriod string
-	// checkedMs is when the published contract last read the user's limits; 0: never. It has a record of its own.
+	// checkedMs is when the user's limits were last polled from HiveHub, or 0 if never. It is stored in a separate
+	// record.
 	checkedMs int64
 }
 
@@ -57,20 +62,20 @@ func newHubState() hubState {
 	}
 }
 
-// copied returns a copy for readers.
-func (h hubState) copied() hubState {
+// snapshot returns a copy-on-write snapshot that readers can use without a lock.
+func (h hubState) snapshot() hubState {
 	h.users, h.resets, h.deleted, h.outbox = h.users.Copy(), h.resets.Copy(), h.deleted.Copy(), h.outbox.Copy()
-	h.polls = h.polls.copied()
+	h.polls = h.polls.snapshot()
 	return h
 }
 
-// Hub returns what this node's machine knows of the control plane, as of the last applied entry. It implements
-// hivehub.Machine and is safe for concurrent use.
+// Hub reads the replicated HiveHub (control plane) state as of the last applied entry. It implements hivehub.Machine
+// and is safe for concurrent use.
 type Hub struct{ machine *Machine }
 
 var _ hivehub.Machine = Hub{}
 
-// Hub returns the reader for what is known of the control plane.
+// Hub returns a reader of the replicated HiveHub state.
 func (m *Machine) Hub() Hub { return Hub{m} }
 
 func (h Hub) now() *published { return h.machine.published.Load() }
@@ -78,7 +83,8 @@ func (h Hub) now() *published { return h.machine.published.Load() }
 // Cursors implements hivehub.Machine.
 func (h Hub) Cursors() hivehub.Cursors { return h.now().hub.cursors }
 
-// LastPull implements hivehub.Machine. In the published contract it is the last contact with the hub.
+// LastPull implements hivehub.Machine. When HiveHub is polled (its published contract), it returns the time of the last
+// response.
 func (h Hub) LastPull() time.Time {
 	hub := &h.now().hub
 	if ms := max(hub.pulledMs, hub.polls.contactMs); ms != 0 {
@@ -96,8 +102,8 @@ func (h Hub) User(id string) (hivehub.UserRow, bool) {
 	return user.row, true
 }
 
-// Key implements hivehub.Machine. A key that does not belong to a user of the hub has another owner, which no user of
-// the hub can be.
+// Key implements hivehub.Machine. For a key that was not issued to a HiveHub user, the row's UserID matches no HiveHub
+// user.
 func (h Hub) Key(id string) (hivehub.KeyRow, bool) {
 	registry := h.now().registry
 	record, ok := registry.keys.Get(id)
@@ -117,7 +123,7 @@ func (h Hub) PeriodsOver(now time.Time, after string, limit int) (ids []string) 
 			switch {
 			case e.key > now.UnixMilli():
 				return false
-			case e.key != from.key: // begin again at the next end, after the same user
+			case e.key != from.key: // continue with the next period end, again after the given user id
 				from.key, more = e.key, true
 			case len(ids) == most:
 				from.key, more = e.key+1, true
@@ -131,8 +137,8 @@ func (h Hub) PeriodsOver(now time.Time, after string, limit int) (ids []string) 
 	return ids[:min(len(ids), limit)]
 }
 
-// Overdue lists the tenants, at most MaxHubDrops, whose users the hub reported as deleted at least retention of log
-// time ago.
+// Overdue returns up to MaxHubDrops tenants whose HiveHub user was deleted at least retention ago, measured in log
+// time.
 func (h Hub) Overdue(retention time.Duration) (ids []tenancy.ID) {
 	now := h.now()
 	now.hub.deleted.Scan(func(p indexEntry[int64, string]) bool {
@@ -153,7 +159,7 @@ func (h Hub) Knows(account *tenancy.Account) bool {
 	return ok && account.UserID != ""
 }
 
-// overdue reports whether the data of the user's tenant may be dropped.
+// overdue reports whether the user is deleted and the retention period of its tenant's data has passed.
 func (u *hubUser) overdue(logTimeMs, retentionMs int64) bool {
 	return u.deletedMs != 0 && !u.tenant.IsZero() && logTimeMs-u.deletedMs >= retentionMs
 }
@@ -210,16 +216,16 @@ func (st *state) loadHub(sys store.System) error {
 	})
 }
 
-// pulledFields describes the general record of the hub.
+// pulledFields defines the encoding of the record that holds the sync cursors and the time of the last full pull.
 func (h *hubState) pulledFields(f *fields.Codec) {
 	fields.Text(f, &h.cursors.Users, hivehub.MaxCursor)
 	fields.Text(f, &h.cursors.Keys, hivehub.MaxCursor)
 	f.Int(&h.pulledMs)
 }
 
-func encodeHubPulled(h hubState) []byte { return encodeRecord(3, h.pulledFields) }
+func encodeHubPulled(h hubState) []byte { return sysrecord.Encode(3, h.pulledFields) }
 
-func (h *hubState) decodePulled(raw []byte) error { return decodeRecord(raw, 3, h.pulledFields) }
+func (h *hubState) decodePulled(raw []byte) error { return sysrecord.Decode(raw, 3, h.pulledFields) }
 
 func (u *hubUser) fields(f *fields.Codec) {
 	command.UserRow(f, &u.row)
@@ -228,14 +234,14 @@ func (u *hubUser) fields(f *fields.Codec) {
 	fields.Text(f, &u.droppedPeriod, command.MaxTextBytes)
 }
 
-// hubUserFields is the number of fields: seven of the row and three of the machine.
+// hubUserFields is the number of encoded fields of a hubUser: seven from HiveHub's row and three of our own.
 const hubUserFields = 10
 
-func encodeHubUser(u *hubUser) []byte { return encodeRecord(hubUserFields, u.fields) }
+func encodeHubUser(u *hubUser) []byte { return sysrecord.Encode(hubUserFields, u.fields) }
 
 func decodeHubUser(id string, raw []byte) (*hubUser, error) {
 	u := &hubUser{}
-	err := decodeRecord(raw, hubUserFields, u.fields)
+	err := sysrecord.Decode(raw, hubUserFields, u.fields)
 	if err == nil && u.row.UserID != id {
 		err = malformed("the record of a hub user has the key of another")
 	}

@@ -26,7 +26,8 @@ func (b *batch) hubChange(c *HubChange) Result {
 	return Result{Value: out}
 }
 
-// hubPulled moves each cursor, if it is still where the proposer saw it, and records the time of the last full pull.
+// hubPulled advances each sync cursor if it still has the value that the proposer read, and records the time of the
+// last full pull.
 func (b *batch) hubPulled(c *hivehub.Change) {
 	hub := &b.state.hub
 	before := hub.cursors
@@ -60,7 +61,7 @@ func (b *batch) hubUser(row *hivehub.UserRow, out *HubOutcome) {
 		out.Refused++
 		return
 	}
-	if err := b.follow(&next, statusChanged, out); err != nil {
+	if err := b.syncTenant(&next, statusChanged, out); err != nil {
 		b.machine.config.Logger.Error("could not apply a hub user to its tenant: the previous data stays", "error", err)
 		out.Refused++
 		return
@@ -74,9 +75,9 @@ func (b *batch) setHubUser(u *hubUser) {
 	b.hubChanged = true
 }
 
-// follow makes a user's tenant match the row, and creates it if there is none. A tenant that was created for the user
-// over /admin counts as the user's. statusChanged says that the hub reported a new status.
-func (b *batch) follow(u *hubUser, statusChanged bool, out *HubOutcome) error {
+// syncTenant updates a HiveHub user's tenant to match the user's row, and creates the tenant if there is none. A tenant
+// that an operator created with this user id is adopted. statusChanged says that HiveHub reported a new status.
+func (b *batch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) error {
 	if u.tenant.IsZero() {
 		if number, ok := b.state.users.Get(u.row.UserID); ok {
 			u.tenant = tenancy.IDFromNumber(number)
@@ -85,9 +86,9 @@ func (b *batch) follow(u *hubUser, statusChanged bool, out *HubOutcome) error {
 	t, ok := b.state.tenants.Get(u.tenant.Number())
 	switch {
 	case ok:
-		return b.followTenant(u, t, statusChanged, out)
+		return b.syncAccount(u, t, statusChanged, out)
 	case u.row.Status == tenancy.StatusDeleted, u.droppedPeriod != "" && u.row.Period <= u.droppedPeriod:
-		return nil // deleted; or dropped in this period, whose usage must stay with the old tenant
+		return nil // the user is deleted, or its tenant was dropped in this billing period and still holds the period's usage
 	}
 	made, err := b.addTenant(&tenancy.Account{
 		Name: b.freeName(u.row.UserID), UserID: u.row.UserID, Plan: u.row.Plan, Status: u.row.Status,
@@ -101,10 +102,10 @@ func (b *batch) follow(u *hubUser, statusChanged bool, out *HubOutcome) error {
 	return nil
 }
 
-// followTenant updates a tenant's account from the user's row. When the hub reports a user as deleted, requests are
+// syncAccount updates a tenant's account from the user's row. When the hub reports a user as deleted, requests are
 // refused at once, but the data stays for a while. A tenant that the operator suspended stays suspended until the hub
 // reports a new status.
-func (b *batch) followTenant(u *hubUser, t *tenant, statusChanged bool, out *HubOutcome) error {
+func (b *batch) syncAccount(u *hubUser, t *tenant, statusChanged bool, out *HubOutcome) error {
 	account := *t.account
 	account.Plan, account.Explicit, account.Limits = u.row.Plan, u.row.Explicit, u.row.Limits
 	if statusChanged {
@@ -189,8 +190,8 @@ func (b *batch) dropOverdue(id tenancy.ID, retentionMs int64, out *HubOutcome) {
 	}
 }
 
-// forgetTenant records that a user's tenant was dropped.
-func (b *batch) forgetTenant(account *tenancy.Account) {
+// detachHubUser records that a user's tenant was dropped.
+func (b *batch) detachHubUser(account *tenancy.Account) {
 	b.state.users.Delete(account.UserID)
 	user, ok := b.state.hub.users.Get(account.UserID)
 	if !ok || user.tenant != account.ID {

@@ -4,6 +4,7 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -16,19 +17,20 @@ const (
 	maxKeysForgotten = 4_096
 )
 
-// Suffixes of the records of the published contract. Checks sort after the users that they belong to.
+// Key suffixes of the records that polling HiveHub writes. Check records sort after user records, so users are loaded
+// first.
 const (
 	hubContactSuffix = "c"
 	hubKeyPrefix     = "k"
 	hubCheckPrefix   = "v"
 )
 
-// pollState is the part of hubState that only the published contract fills.
+// pollState is the part of hubState that is filled by polling HiveHub (its published contract).
 type pollState struct {
 	contactMs int64 // when the hub last answered, in Unix milliseconds of the leader's clock; 0: never
-	// checks has the users that have a tenant and are not deleted, by checkedMs.
+	// checks indexes the users that have a tenant and are not deleted, by the time their limits were last polled.
 	checks ordered.Set[indexEntry[int64, string]]
-	// keys has the validated keys by id, keysByAge their ids by the time of their validation.
+	// keys holds the API keys that HiveHub has validated, by id. keysByAge indexes their ids by validation time.
 	keys      ordered.Map[string, *hivehub.ValidatedKey]
 	keysByAge ordered.Set[indexEntry[int64, string]]
 }
@@ -37,13 +39,14 @@ func newPollState() pollState {
 	return pollState{checks: newMultimap[int64, string](), keys: ordered.NewMap[string, *hivehub.ValidatedKey](), keysByAge: newMultimap[int64, string]()}
 }
 
-// copied returns a copy for readers.
-func (p pollState) copied() pollState {
+// snapshot returns a copy-on-write snapshot that readers can use without a lock.
+func (p pollState) snapshot() pollState {
 	p.checks, p.keys, p.keysByAge = p.checks.Copy(), p.keys.Copy(), p.keysByAge.Copy()
 	return p
 }
 
-// hubPoll applies users first, since checks and keys may belong to a user of the same command.
+// hubPoll applies the results of polling HiveHub. Users come first, because checks and keys may refer to a user in the
+// same command.
 func (b *batch) hubPoll(c *HubPoll) Result {
 	poll, out := &c.Poll, &HubOutcome{}
 	var changed []hivehub.UserRow
@@ -76,8 +79,8 @@ func (b *batch) hubPoll(c *HubPoll) Result {
 	return Result{Value: out}
 }
 
-// polledUser replaces a user's row and updates the tenant, whose own version rises with each change of limits. The row has
-// no version, so that any row of the extended contract supersedes it.
+// polledUser stores a polled user row and updates the user's tenant, whose limit version rises with each change of
+// limits. The row is stored with version 0, so that any versioned row (from HiveHub's extended contract) supersedes it.
 func (b *batch) polledUser(row hivehub.UserRow, out *HubOutcome) hivehub.UserRow {
 	var next hubUser
 	if known, ok := b.state.hub.users.Get(row.UserID); ok {
@@ -86,7 +89,7 @@ func (b *batch) polledUser(row hivehub.UserRow, out *HubOutcome) hivehub.UserRow
 	statusChanged := row.Status != next.row.Status
 	row.LimitVersion, row.Period = 0, next.row.Period
 	next.row = b.inCurrentMonth(row)
-	if hivehub.CheckUserID(row.UserID) != nil || !row.Status.Known() || b.follow(&next, statusChanged, out) != nil {
+	if hivehub.CheckUserID(row.UserID) != nil || !row.Status.Known() || b.syncTenant(&next, statusChanged, out) != nil {
 		out.Refused++
 		return row
 	}
@@ -94,7 +97,8 @@ func (b *batch) polledUser(row hivehub.UserRow, out *HubOutcome) hivehub.UserRow
 	return next.row
 }
 
-// inCurrentMonth returns a row with the month of log time. Periods never go back.
+// inCurrentMonth returns the row with its billing period set to the month of log time, unless it already has a later
+// period.
 func (b *batch) inCurrentMonth(row hivehub.UserRow) hivehub.UserRow {
 	period := ledger.PeriodOf(b.state.clock.logTimeMs)
 	if known, err := ledger.ParsePeriod(row.Period); err == nil {
@@ -121,7 +125,7 @@ func (b *batch) validatedKey(key hivehub.ValidatedKey, out *HubOutcome) {
 		out.Refused++
 		return
 	}
-	b.records.System().Set(store.Hub, []byte(hubKeyPrefix+key.ID), encodeRecord(validatedKeyFields, func(f *fields.Codec) { command.ValidatedKey(f, &key) }))
+	b.records.System().Set(store.Hub, []byte(hubKeyPrefix+key.ID), sysrecord.Encode(validatedKeyFields, func(f *fields.Codec) { command.ValidatedKey(f, &key) }))
 	b.state.hub.polls.putKey(&key)
 	b.hubChanged = true
 }
@@ -155,26 +159,26 @@ func (b *batch) forgetOldKeys(beforeMs int64) {
 
 const validatedKeyFields = 7
 
-func encodeTime(ms int64) []byte { return encodeRecord(1, func(f *fields.Codec) { f.Int(&ms) }) }
+func encodeTime(ms int64) []byte { return sysrecord.Encode(1, func(f *fields.Codec) { f.Int(&ms) }) }
 
 func decodeTime(raw []byte, ms *int64) error {
-	return decodeRecord(raw, 1, func(f *fields.Codec) { f.Int(ms) })
+	return sysrecord.Decode(raw, 1, func(f *fields.Codec) { f.Int(ms) })
 }
 
 func (h *hubState) loadValidatedKey(raw []byte) error {
 	key := &hivehub.ValidatedKey{}
-	if err := decodeRecord(raw, validatedKeyFields, func(f *fields.Codec) { command.ValidatedKey(f, key) }); err != nil {
+	if err := sysrecord.Decode(raw, validatedKeyFields, func(f *fields.Codec) { command.ValidatedKey(f, key) }); err != nil {
 		return err
 	}
 	h.polls.putKey(key)
 	return nil
 }
 
-// loadCheck needs the users.
+// loadCheck decodes the time at which a user's limits were last polled. The users must already be loaded.
 func (h *hubState) loadCheck(userID string, raw []byte) error {
 	user, ok := h.users.Get(userID)
 	if !ok {
-		return malformed("the check of a hub user that does not exist")
+		return malformed("a poll record for a hub user that does not exist")
 	}
 	next := *user
 	if err := decodeTime(raw, &next.checkedMs); err != nil {

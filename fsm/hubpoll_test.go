@@ -17,7 +17,7 @@ func (r *rig) poll(p hivehub.Poll) *HubOutcome {
 }
 
 func TestHubPoll_NeedsItsLevel(t *testing.T) {
-	if newRigAt(t, vfs.NewMem(), command.LevelBounds).m.Can(&HubPoll{}) {
+	if newRigAt(t, vfs.NewMem(), command.LevelBounds).m.Features().Can(&HubPoll{}) {
 		t.Error("the command can be proposed while an earlier release may be a member")
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// What the published contract reads of the state.
+// These methods of Hub serve the poller, which implements HiveHub's published contract.
 
 // Tenant returns the tenant of a hub user; zero if the hub has not reported the user, or its tenant was dropped.
 func (h Hub) Tenant(userID string) tenancy.ID {
@@ -18,7 +18,8 @@ func (h Hub) Tenant(userID string) tenancy.ID {
 	return tenancy.ID{}
 }
 
-// CheckedAt returns when the hub last confirmed a user's limits, by either contract; zero if it never has.
+// CheckedAt returns when HiveHub last confirmed a user's limits, by a poll or a full pull. It returns the zero time if
+// it never has.
 func (h Hub) CheckedAt(userID string) time.Time {
 	hub := &h.now().hub
 	user, ok := hub.users.Get(userID)
@@ -28,8 +29,8 @@ func (h Hub) CheckedAt(userID string) time.Time {
 	return time.UnixMilli(max(user.checkedMs, hub.pulledMs))
 }
 
-// CheckedBefore returns at most limit users with a tenant whose limits were last confirmed before a time: the oldest first,
-// from after the given one. The zero value of after is the beginning.
+// CheckedBefore returns up to limit users that have a tenant and whose limits were last confirmed before the given
+// time, oldest first. The list starts after the entry after; pass the zero value to start at the beginning.
 func (h Hub) CheckedBefore(before time.Time, after hivehub.UserCheck, limit int) (list []hivehub.UserCheck) {
 	hub := &h.now().hub
 	if hub.pulledMs >= before.UnixMilli() {
@@ -48,7 +49,8 @@ func (h Hub) CheckedBefore(before time.Time, after hivehub.UserCheck, limit int)
 	return list
 }
 
-// CheckedLast returns the at most limit users with a tenant whose limits were confirmed last, the newest first.
+// CheckedLast returns up to limit users that have a tenant, starting with the one whose limits were confirmed most
+// recently.
 func (h Hub) CheckedLast(limit int) (ids []string) {
 	h.now().hub.polls.checks.Reverse(func(e indexEntry[int64, string]) bool {
 		ids = append(ids, e.value)
@@ -57,13 +59,14 @@ func (h Hub) CheckedLast(limit int) (ids []string) {
 	return ids
 }
 
-// ValidatedKey returns a key that the hub has accepted, whether or not its lifetime is over. It must not be changed.
+// ValidatedKey returns an API key that HiveHub has validated, even if the validation has expired. The caller must not
+// modify it.
 func (h Hub) ValidatedKey(id string) (*hivehub.ValidatedKey, bool) {
 	return h.now().hub.polls.keys.Get(id)
 }
 
-// Totals is Outbox for a hub that keeps one figure for each user: a report has the whole month's totals, whatever restores
-// the month has seen.
+// Totals is like Outbox, but each report carries the totals of the whole month, including usage from before a restore.
+// It is for a HiveHub that stores a single total per user.
 func (h Hub) Totals(after hivehub.OutboxPlace, limit int) []hivehub.UsageReport {
 	return h.outbox(after, limit, func(p *published, t *tenant, m *ledger.Month) hivehub.UsageReport {
 		return usageReport(t, m.Period, p.cluster.billedAs(), m.Seq, m.Totals)

@@ -8,34 +8,36 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// Usage reports are cumulative, and the hub keeps the newest one for each cluster id, user and period: a series. After a
-// restore or a recovery the hub may hold reports that this state knows nothing of, and no call returns them. So the series
-// is closed and another begins under a new id, which reports only what is used from then on. The closed series gets one
-// last report, with the sequence number that it had reached. The hub takes it if it had less, and ignores it otherwise.
+// Usage reports are cumulative, and HiveHub keeps the newest one for each cluster id, user and period. The reports with
+// one such key form a series. After a restore or a recovery, HiveHub may hold newer reports than the restored state,
+// and it has no API to read them. The series is therefore closed, and a new one starts under a new id and reports only
+// later usage. The closed series gets one final report with the last known sequence number, which HiveHub ignores
+// unless it is newer than its own.
 
-// tenantMonth identifies a month of a book.
+// tenantMonth identifies one billing month of one tenant.
 type tenantMonth struct {
 	tenant uint64
 	period ledger.Period
 }
 
-// closedSeries is where a month stood when a series was closed.
+// closedSeries records a month's sequence number and usage totals at the time its report series was closed.
 type closedSeries struct {
 	tenantMonth
 	billedAs string
 	seq      uint64
-	// totals are the month's, so they include those of earlier series.
+	// totals are cumulative for the month, so they include the usage of earlier series.
 	totals ledger.Totals
 }
 
 // beginSeries closes the series of all months that the hub bills, and reports later usage under id.
 func (b *batch) beginSeries(id string) {
 	sys, closed := b.records.System(), map[tenantMonth][]closedSeries{}
-	sys.DropPrefix(store.Hub, []byte(hubSeriesPrefix)) // those of months that are gone are not written again
+	sys.DropPrefix(store.Hub, []byte(hubSeriesPrefix)) // series of months that no longer exist are not rewritten
 	b.state.ledger.books.Scan(func(number uint64, book *ledger.Book) bool {
 		if t, ok := b.state.tenants.Get(number); !ok || t.account.UserID == "" {
 			return true
@@ -50,7 +52,7 @@ func (b *batch) beginSeries(id string) {
 				list = list[1:]
 			}
 			for _, s := range list {
-				sys.Set(store.Hub, s.suffix(), encodeRecord(closedSeriesFields, s.fields))
+				sys.Set(store.Hub, s.suffix(), sysrecord.Encode(closedSeriesFields, s.fields))
 			}
 			closed[month] = list
 		}
@@ -61,15 +63,16 @@ func (b *batch) beginSeries(id string) {
 	sys.Set(store.Cluster, originSuffix, []byte(id))
 }
 
-// leaveInheritedSeries begins a series in a cluster that was restored or recovered below LevelBounds. Such a cluster has
-// continued the series of the lost history, and the hub refuses its totals while they are lower.
+// leaveInheritedSeries starts a new report series if the cluster was restored or recovered below LevelBounds. Such a
+// cluster kept using its old series, and HiveHub rejects its reports while their totals are lower than those sent
+// before the restore.
 func (b *batch) leaveInheritedSeries() {
 	if c := b.state.cluster; c.epoch > 0 {
 		b.beginSeries(seriesID(fmt.Sprint(c.id, " ", c.epoch, " ", b.entry, " ", b.state.clock.logTimeMs)))
 	}
 }
 
-// seriesID derives an id that has the form of a cluster's: a UUID.
+// seriesID derives a deterministic id from seed, formatted as a UUID like a cluster id.
 func seriesID(seed string) string {
 	h := sha256.Sum256([]byte(seed))
 	h[6], h[8] = h[6]&0x0f|0x40, h[8]&0x3f|0x80
@@ -88,7 +91,7 @@ func (p *published) unreported(tenant uint64, m *ledger.Month) (billedAs string,
 	return p.cluster.billedAs(), m.Seq, m.Totals.Minus(before), false
 }
 
-// suffix orders the records of a month by sequence number.
+// suffix returns the store key suffix of a closed series. The records of one month sort by sequence number.
 func (s *closedSeries) suffix() []byte {
 	suffix := binary.BigEndian.AppendUint64([]byte(hubSeriesPrefix), s.tenant)
 	suffix = binary.BigEndian.AppendUint32(suffix, uint32(s.period))
@@ -107,10 +110,10 @@ func (s *closedSeries) fields(f *fields.Codec) {
 	}
 }
 
-// loadSeries must get the records in the order of their keys.
+// loadSeries decodes one closed series. It must be called in key order.
 func (h *hubState) loadSeries(raw []byte) error {
 	var s closedSeries
-	if err := decodeRecord(raw, closedSeriesFields, s.fields); err != nil {
+	if err := sysrecord.Decode(raw, closedSeriesFields, s.fields); err != nil {
 		return err
 	}
 	h.closed[s.tenantMonth] = append(h.closed[s.tenantMonth], s)

@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// reportOf returns the next report of a month.
+// reportOf returns the next usage report to send to HiveHub for a tenant's month.
 func (p *published) reportOf(t *tenant, m *ledger.Month) hivehub.UsageReport {
 	billedAs, seq, totals, closed := p.unreported(t.account.ID.Number(), m)
 	report := usageReport(t, m.Period, billedAs, seq, totals)
@@ -29,14 +29,14 @@ func usageReport(t *tenant, period ledger.Period, billedAs string, seq uint64, t
 
 // hubLedger passes on to the ledger what the hub reported: new periods, and acknowledged usage.
 func (b *batch) hubLedger(c *hivehub.Change) {
-	tick := &ledger.Tick{Turns: b.turns(c.Users), Acks: b.acks(c.Acks)}
+	tick := &ledger.Tick{Turns: b.periodChanges(c.Users), Acks: b.acks(c.Acks)}
 	if !tick.Empty() {
 		b.tick(tick)
 	}
 }
 
-// turns returns the periods that the users' rows start for their tenants.
-func (b *batch) turns(rows []hivehub.UserRow) []ledger.Rollover {
+// periodChanges returns the billing period changes that the users' rows cause for their tenants, sorted by tenant.
+func (b *batch) periodChanges(rows []hivehub.UserRow) []ledger.Rollover {
 	var turns []ledger.Rollover
 	for i := range rows {
 		user, ok := b.state.hub.users.Get(rows[i].UserID)
@@ -44,7 +44,7 @@ func (b *batch) turns(rows []hivehub.UserRow) []ledger.Rollover {
 			continue
 		}
 		period, err := ledger.ParsePeriod(user.row.Period)
-		if err != nil || period <= b.running(user.tenant) {
+		if err != nil || period <= b.currentPeriod(user.tenant) {
 			continue // no valid period, or it has already started
 		}
 		turns = append(turns, ledger.Rollover{Tenant: user.tenant, Period: period})
@@ -53,8 +53,8 @@ func (b *batch) turns(rows []hivehub.UserRow) []ledger.Rollover {
 	return slices.CompactFunc(turns, func(x, y ledger.Rollover) bool { return x.Tenant == y.Tenant })
 }
 
-// running returns the current period of a hub user's tenant.
-func (b *batch) running(id tenancy.ID) ledger.Period {
+// currentPeriod returns the current billing period of a HiveHub user's tenant.
+func (b *batch) currentPeriod(id tenancy.ID) ledger.Period {
 	t, ok := b.state.tenants.Get(id.Number())
 	if !ok {
 		return 0
@@ -84,8 +84,8 @@ func (b *batch) acks(list []hivehub.UsageAck) []ledger.Ack {
 	return slices.CompactFunc(acks, func(x, y ledger.Ack) bool { return x.Tenant == y.Tenant && x.Period == y.Period })
 }
 
-// tenantOf returns the tenant of a user that has a month: the current one, or a dropped one. A period belongs to only
-// one of them.
+// tenantOf returns the user's tenant, current or dropped, that has usage in a billing period. At most one has; if none,
+// it returns the zero ID.
 func (b *batch) tenantOf(userID string, period ledger.Period) tenancy.ID {
 	if user, ok := b.state.hub.users.Get(userID); ok {
 		if book, ok := b.state.ledger.books.Get(user.tenant.Number()); ok {

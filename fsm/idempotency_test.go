@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -83,13 +83,13 @@ func TestIdempotency_BoundsOfRows(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
 	large := r.keptWrite(id, "large", 1)
-	large.Rows = make([]byte, maxRecordedRowsBytes+1)
+	large.Rows = make([]byte, idempotency.MaxRowsBytes+1)
 	r.must(large)
 	if record, _ := r.m.IdempotencyRecord(id, "large"); record.Rows != nil {
 		t.Fatal("rows beyond the bound of one id are kept")
 	}
 	tenant, _ := r.m.state.tenants.Get(id.Number())
-	tenant.idempotency.rowsBytes = maxTenantRowsBytes - 10
+	tenant.idempotency.RowsBytes = idempotency.MaxTenantRowsBytes - 10
 	fits, over := r.keptWrite(id, "fits", 1), (*GraphWrite)(nil)
 	fits.Rows = make([]byte, 10)
 	r.must(fits)
@@ -107,7 +107,7 @@ func TestIdempotency_FullAndMalformed(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
 	tenant, _ := r.m.state.tenants.Get(id.Number())
-	tenant.idempotency.count = maxIdempotencyKeys - 1
+	tenant.idempotency.Count = idempotency.MaxKeys - 1
 	r.must(r.keptWrite(id, "last", 1))
 	r.refuse(r.keptWrite(id, "one-more", 1), ErrIdempotencyFull)
 	var invalid *InvalidError
@@ -155,11 +155,11 @@ func TestIdempotency_ExpireAfterTwentyMinutes(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.m = openMachine(t, fs)
-	r.clock(idempotencyLifeMs - 1)
+	r.clock(idempotency.LifeMs - 1)
 	if _, found := r.m.IdempotencyRecord(id, "key0"); !found {
 		t.Fatal("forgotten early")
 	}
-	r.clock(expireSlackMs + 1)
+	r.clock(idempotency.ExpireSlackMs + 1)
 	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
 	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
 	left := 0
@@ -169,8 +169,8 @@ func TestIdempotency_ExpireAfterTwentyMinutes(t *testing.T) {
 		}
 	}
 	tenant, _ := r.m.state.tenants.Get(id.Number())
-	if left != 0 || tenant.idempotency.count != 0 {
-		t.Fatalf("%d ids are left, %d counted", left, tenant.idempotency.count)
+	if left != 0 || tenant.idempotency.Count != 0 {
+		t.Fatalf("%d ids are left, %d counted", left, tenant.idempotency.Count)
 	}
 	rest := 0
 	if err := r.m.store.System().Scan(store.IdempotencyExpiry, nil, func(_, _ []byte) error { rest++; return nil }); err != nil || rest > 0 {
@@ -215,26 +215,9 @@ func TestIdempotency_StepsOfAnImportLastAWeek(t *testing.T) {
 	if _, found := r.m.PartRecord(id, part.Idempotency); !found {
 		t.Fatal("forgotten early")
 	}
-	r.clock(expireSlackMs + 1)
+	r.clock(idempotency.ExpireSlackMs + 1)
 	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
 	if _, found := r.m.PartRecord(id, part.Idempotency); found {
 		t.Fatal("never forgotten")
-	}
-}
-
-func TestIdempotency_RecordRoundTrip(t *testing.T) {
-	k := &IdempotencyRecord{
-		Hash: [32]byte{1, 2}, Index: 9, ArrivedMs: -4, Stats: []byte("s"), Rows: []byte("r"), Refusal: []byte("f"),
-		Err: &tenancy.QuotaError{Quota: tenancy.QuotaNodes, Limit: 1, Used: 2, Wanted: 3},
-	}
-	raw := encodeIdempotency(k)
-	got, err := decodeIdempotency(raw)
-	if err != nil || !bytes.Equal(encodeIdempotency(got), raw) {
-		t.Fatalf("%+v, %v", got, err)
-	}
-	for i := range raw {
-		if _, err := decodeIdempotency(raw[:i]); !errors.Is(err, ErrMalformed) {
-			t.Fatalf("%d bytes of %d: %v", i, len(raw), err)
-		}
 	}
 }

@@ -5,26 +5,27 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hivellm/nexus/fsm/internal/notify"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Bounds of catching up with what was applied while an index was built. Under the apply lock at most maxInstallEntries
-// entries are looked at, which takes some milliseconds; where more was written meanwhile the build catches up once more
-// beside the log. From the round hurriedRounds on it does not rest any more, so that it outruns any writer; from
-// noticedRounds on it is told of.
+// Limits of a background index build, which must catch up with concurrent writes in rounds. The last round holds the
+// apply lock and may examine maxInstallEntries entries, which takes a few milliseconds; if more have changed, another
+// round runs without the lock. After unthrottledRounds rounds the build stops yielding so that it outpaces the writers.
+// After warnRounds rounds it logs a warning.
 const (
 	maxInstallEntries = 4096
 	entriesPerPage    = 32
-	hurriedRounds     = 4
-	noticedRounds     = 64
+	unthrottledRounds = 4
+	warnRounds        = 64
 )
 
-// Pause is called again and again by what works beside the log; its error ends the work. hurried says that it cannot
-// rest any longer, or that searches wait for it.
+// Pause is called regularly by background work so that the caller can throttle it. Returning an error aborts the work.
+// hurried asks the caller not to sleep, because the work is falling behind or queries are waiting for it.
 type Pause func(hurried bool) error
 
-// IndexError says that an index cannot be built on this node: what the log says of it is not what its data say.
+// IndexError says that an index could not be built on this node, for example because the data violates its definition.
 type IndexError struct {
 	Database string
 	Err      error
@@ -35,62 +36,64 @@ func (e *IndexError) Error() string {
 	return fmt.Sprintf("indexes of database %s: %v", e.Database, e.Err)
 }
 
-// Unwrap returns what the build said.
+// Unwrap returns the error of the index build.
 func (e *IndexError) Unwrap() error { return e.Err }
 
-// IndexWork gets a signal when there may be something for BuildIndexes to do.
-func (m *Machine) IndexWork() <-chan struct{} { return m.indexWork }
+// IndexWork returns a channel that is signalled when BuildIndexes may have work to do.
+func (x *Indexer) IndexWork() <-chan struct{} { return x.unbuilt.work }
 
-// wantIndexes notes that a version in memory lacks indexes, for whoever calls BuildIndexes. It needs apply.
-func (m *Machine) wantIndexes(d *database, g *graph.Graph) {
-	if g == nil || !g.Unbuilt(graph.NeedAll) || d.unbuildable.Load() != nil || slices.Contains(m.unbuilt, d) {
+// queueIndexBuild queues a database for BuildIndexes if its in-memory version g has unbuilt indexes. The caller holds
+// apply.
+func (q *indexQueue) queueIndexBuild(d *database, g *graph.Graph) {
+	if g == nil || !g.Unbuilt(graph.NeedAll) || d.unbuildable.Load() != nil || slices.Contains(q.databases, d) {
 		return
 	}
-	m.unbuilt = append(m.unbuilt, d) // bounded by the number of databases
+	q.databases = append(q.databases, d) // bounded by the number of databases
 	select {
-	case m.indexWork <- struct{}{}:
-	default: // a signal waits already
+	case q.work <- struct{}{}:
+	default: // a signal is already pending
 	}
 }
 
-// BuildIndexes builds the indexes that versions in memory lack, one database after another, on the caller's goroutine
-// and beside the log (R19). After an error of pause the next call begins anew. The tenant is pinned meanwhile.
-func (m *Machine) BuildIndexes(pause Pause) error {
+// BuildIndexes builds the missing indexes of in-memory databases, one database at a time. It runs on the caller's
+// goroutine, concurrently with Apply (R19), and pins the tenant meanwhile. If pause returns an error, the next call
+// restarts the interrupted build.
+func (x *Indexer) BuildIndexes(pause Pause) error {
 	for {
-		m.apply.Lock()
-		if len(m.unbuilt) == 0 {
-			m.apply.Unlock()
+		x.env.apply.Lock()
+		if len(x.unbuilt.databases) == 0 {
+			x.env.apply.Unlock()
 			return nil
 		}
-		d := m.unbuilt[0]
-		m.unbuilt = m.unbuilt[1:]
-		m.residency.pin(d.home) // what is being built is not thrown away half-way
-		m.apply.Unlock()
-		err := m.buildIndexes(d, pause)
-		m.unpin(d.home)
+		d := x.unbuilt.databases[0]
+		x.unbuilt.databases = x.unbuilt.databases[1:]
+		x.residency.pin(d.memory) // eviction would discard the partial build
+		x.env.apply.Unlock()
+		err := x.buildIndexes(d, pause)
+		x.residency.unpin(d.memory)
 		if err != nil {
-			m.apply.Lock()
-			m.wantIndexes(d, d.published.Load().graph)
-			m.apply.Unlock()
+			x.env.apply.Lock()
+			x.unbuilt.queueIndexBuild(d, d.published.Load().graph)
+			x.env.apply.Unlock()
 			return err
 		}
 	}
 }
 
-// buildIndexes builds what the published version of one database lacks.
-func (m *Machine) buildIndexes(d *database, pause Pause) error {
+// buildIndexes builds and installs the missing indexes of one database.
+func (x *Indexer) buildIndexes(d *database, pause Pause) error {
 	g := d.published.Load().graph
 	if g == nil {
-		return nil // Load builds what is defined
+		return nil // evicted; the next load builds its indexes
 	}
 	build := graph.NewBuild(g)
 	if build == nil {
 		return nil
 	}
-	build.LimitMemory(func(bytes uint64) bool { return m.roomForIndexes(d, bytes) })
+	build.LimitMemory(func(bytes uint64) bool { return x.roomForIndexes(d, bytes) })
 	stopped, round, awaited := error(nil), 0, build.Searches()
 	watched := func() error {
-		stopped = pause(awaited || round >= hurriedRounds)
+		stopped = pause(awaited || round >= unthrottledRounds)
 		return stopped
 	}
 	err := build.Run(watched)
@@ -99,14 +102,14 @@ func (m *Machine) buildIndexes(d *database, pause Pause) error {
 			return nil
 		}
 		round++
-		if round == noticedRounds {
-			m.config.Logger.Warn("indexes do not catch up with what is written", "tenant", d.place.tenant.String(), "database", d.Name)
+		if round == warnRounds {
+			x.env.logger.Warn("index build is not keeping up with writes", "tenant", d.place.tenant.String(), "database", d.Name)
 		}
 		if err = build.CatchUp(g, watched); err != nil {
 			break
 		}
 		var done bool
-		if done, err = m.installIndexes(d, build); done {
+		if done, err = x.installIndexes(d, build); done {
 			return nil
 		}
 		if err == nil {
@@ -118,32 +121,32 @@ func (m *Machine) buildIndexes(d *database, pause Pause) error {
 	}
 	failure := &IndexError{Database: d.Name, Err: err}
 	d.unbuildable.Store(failure)
-	m.config.Logger.Error("an index cannot be built", "tenant", d.place.tenant.String(), "database", d.Name, "error", err.Error())
-	m.progress.broadcast()
+	x.env.logger.Error("an index cannot be built", "tenant", d.place.tenant.String(), "database", d.Name, "error", err.Error())
+	x.progress.Broadcast()
 	return nil
 }
 
 // roomForIndexes reports whether a database may take this much memory with the indexes that are being built. It evicts other
 // tenants for what exceeds the estimate that is accounted for.
-func (m *Machine) roomForIndexes(d *database, bytes uint64) bool {
-	if bytes > m.mostFor(d) {
-		m.config.Logger.Error("an index does not fit in memory.budget", "tenant", d.place.tenant.String(), "database", d.Name, "bytes", bytes)
+func (x *Indexer) roomForIndexes(d *database, bytes uint64) bool {
+	if bytes > x.residency.memoryLimit(d) {
+		x.env.logger.Error("an index does not fit in memory.budget", "tenant", d.place.tenant.String(), "database", d.Name, "bytes", bytes)
 		return false
 	}
-	if more := bytes - min(bytes, d.published.Load().memoryBytes); more > 0 && !m.residency.fits(more) {
-		m.apply.Lock()
-		defer m.apply.Unlock()
-		m.makeRoom(more)
+	if more := bytes - min(bytes, d.published.Load().memoryBytes); more > 0 && !x.residency.fits(more) {
+		x.env.apply.Lock()
+		defer x.env.apply.Unlock()
+		x.residency.makeRoom(more)
 	}
 	return true
 }
 
-// installIndexes publishes the newest version with the indexes that were built; false when too much was written since the
-// build last caught up.
-func (m *Machine) installIndexes(d *database, build *graph.Build) (done bool, err error) {
+// installIndexes publishes the newest version together with the built indexes. It returns false if too much was written
+// atLevel the build last caught up.
+func (x *Indexer) installIndexes(d *database, build *graph.Build) (done bool, err error) {
 	most := max(1, maxInstallEntries/entriesPerPage/max(1, build.Len()))
-	m.apply.Lock()
-	defer m.apply.Unlock()
+	x.env.apply.Lock()
+	defer x.env.apply.Unlock()
 	shown := d.published.Load()
 	switch {
 	case d.dropped || shown.graph == nil:
@@ -158,34 +161,34 @@ func (m *Machine) installIndexes(d *database, build *graph.Build) (done bool, er
 	if next.graph, err = build.Install(); err != nil {
 		return false, err
 	}
-	m.setVersion(d, &next)
-	m.makeRoom(0)
-	m.wantIndexes(d, next.graph) // one that was made meanwhile
-	m.progress.broadcast()
+	x.residency.setVersion(d, &next)
+	x.residency.makeRoom(0)
+	x.unbuilt.queueIndexBuild(d, next.graph) // an index may have been defined during the build
+	x.progress.Broadcast()
 	return true, nil
 }
 
-// Writable pins the applied version of a database once the needed indexes are complete on this node. A draft needs those
-// of constraints, a new leader all range indexes before it opens a lane (R19). An
-// *IndexError says that it never will be; the other errors are those of Pin and of the context.
+// Writable is like Pin, but also waits until the indexes selected by need are built on this node. A write needs the
+// indexes that back constraints, and a new leader needs all range indexes before it accepts writes (R19). It returns an
+// *IndexError if the build failed, or an error of Pin or of the context.
 func (m *Machine) Writable(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID, need graph.IndexNeed) (Pinned, error) {
 	for {
 		p, err := m.Pin(ctx, t, db)
 		if err != nil || !p.Graph.Unbuilt(need) {
 			return p, err
 		}
-		err = m.awaitIndexes(ctx, place{t, db}, need)
-		p.Release() // what was built is in the next version
+		err = m.indexer.awaitIndexes(ctx, place{t, db}, need)
+		p.Release() // the built indexes are in a newer version, so pin again
 		if err != nil {
 			return Pinned{}, err
 		}
 	}
 }
 
-// awaitIndexes waits until the published version may be written on, or another look is due.
-func (m *Machine) awaitIndexes(ctx context.Context, at place, need graph.IndexNeed) error {
-	err := m.progress.wait(ctx, func() bool {
-		d := m.Registry().find(at)
+// awaitIndexes waits until the needed indexes are built, their build has failed, or the database is evicted or dropped.
+func (x *Indexer) awaitIndexes(ctx context.Context, at place, need graph.IndexNeed) error {
+	err := x.progress.Wait(ctx, func() bool {
+		d := x.env.registry().find(at)
 		if d == nil || d.unbuildable.Load() != nil {
 			return true
 		}
@@ -195,10 +198,25 @@ func (m *Machine) awaitIndexes(ctx context.Context, at place, need graph.IndexNe
 	if err != nil {
 		return err
 	}
-	if d := m.Registry().find(at); d != nil {
+	if d := x.env.registry().find(at); d != nil {
 		if failure := d.unbuildable.Load(); failure != nil {
 			return failure
 		}
 	}
 	return nil
+}
+
+// Indexer builds the missing indexes of in-memory databases in the background (R19). It is safe for concurrent use.
+type Indexer struct {
+	env       environment
+	unbuilt   *indexQueue
+	residency *Residency
+	// progress wakes the callers that wait for an index, when a version is published or a build fails.
+	progress *notify.Cond
+}
+
+// indexQueue lists the in-memory databases that have unbuilt indexes.
+type indexQueue struct {
+	databases []*database   // guarded by the apply lock
+	work      chan struct{} // signalled when a database is added
 }

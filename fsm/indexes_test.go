@@ -53,7 +53,7 @@ func TestIndexes_AreBuiltBesideTheLog(t *testing.T) {
 	r.must(r.write(id, 0, people(0, 2000)))
 	r.must(r.write(id, 0, index("i", "x")))
 	select {
-	case <-r.m.IndexWork():
+	case <-r.m.Indexer().IndexWork():
 	default:
 		t.Fatal("nobody was told that there is an index to build")
 	}
@@ -61,7 +61,7 @@ func TestIndexes_AreBuiltBesideTheLog(t *testing.T) {
 		t.Fatal("the index was built in apply")
 	}
 	wrote := 2000
-	err := r.m.BuildIndexes(func(bool) error {
+	err := r.m.Indexer().BuildIndexes(func(bool) error {
 		if wrote < 2030 {
 			r.must(r.write(id, 0, people(wrote, 1)))
 			wrote++
@@ -91,12 +91,12 @@ func TestScenario_ABuiltIndexIsCarriedOver(t *testing.T) {
 	r.must(r.write(id, 0, index("i", "x")))
 	base := r.version(id)
 	write, built := r.writeOn(base, id, 0, people(100, 1))
-	rehearsal, err := r.m.Rehearse(write, base, built)
+	rehearsal, err := r.m.DryRun(write, base, built)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.m.Offer(rehearsal)
-	if err := r.m.BuildIndexes(noPause); err != nil {
+	r.m.Offers().Offer(rehearsal)
+	if err := r.m.Indexer().BuildIndexes(noPause); err != nil {
 		t.Fatal(err)
 	}
 	r.must(write)
@@ -114,10 +114,10 @@ func TestIndexes_StopAndGoOn(t *testing.T) {
 	r.must(r.write(id, 0, people(0, 1000)))
 	r.must(r.write(id, 0, index("i", "x")))
 	enough := errors.New("enough")
-	if err := r.m.BuildIndexes(func(bool) error { return enough }); !errors.Is(err, enough) {
+	if err := r.m.Indexer().BuildIndexes(func(bool) error { return enough }); !errors.Is(err, enough) {
 		t.Fatal(err)
 	}
-	if err := r.m.BuildIndexes(noPause); err != nil {
+	if err := r.m.Indexer().BuildIndexes(noPause); err != nil {
 		t.Fatal(err)
 	}
 	if _, found := r.version(id).Index("i"); !found {
@@ -147,7 +147,7 @@ func TestWritable_WaitsForConstraints(t *testing.T) {
 			t.Errorf("writable: %v", err)
 		}
 	})
-	if err := r.m.BuildIndexes(noPause); err != nil {
+	if err := r.m.Indexer().BuildIndexes(noPause); err != nil {
 		t.Fatal(err)
 	}
 	waiting.Wait()
@@ -160,14 +160,14 @@ func TestIndexes_CountBeforeTheyAreBuilt(t *testing.T) {
 	id := r.tenant("acme")
 	r.version(id)
 	r.must(r.write(id, 0, people(0, 5000)))
-	without := r.m.ResidentBytes()
+	without := r.m.Residency().ResidentBytes()
 	r.must(r.write(id, 0, index("i", "x")))
-	defined := r.m.ResidentBytes() - without
+	defined := r.m.Residency().ResidentBytes() - without
 	looked := false
-	err := r.m.BuildIndexes(func(bool) error {
+	err := r.m.Indexer().BuildIndexes(func(bool) error {
 		evictAll(r.m)
 		looked = true
-		if !r.m.Resident(id, 0) {
+		if !r.m.Residency().Resident(id, 0) {
 			return errors.New("evicted while its index was built")
 		}
 		return nil
@@ -175,11 +175,11 @@ func TestIndexes_CountBeforeTheyAreBuilt(t *testing.T) {
 	if err != nil || !looked {
 		t.Fatal(err, looked)
 	}
-	built := r.m.ResidentBytes() - without
+	built := r.m.Residency().ResidentBytes() - without
 	if ratio := float64(defined) / float64(built); ratio < 0.7 || ratio > 1.3 {
 		t.Errorf("the definition counts %d bytes, the index takes %d", defined, built)
 	}
-	if evictAll(r.m); r.m.Resident(id, 0) {
+	if evictAll(r.m); r.m.Residency().Resident(id, 0) {
 		t.Error("it is pinned though nothing is built")
 	}
 }
@@ -211,7 +211,7 @@ func TestIndexes_ApplyIsNotHeld(t *testing.T) {
 	apply(index("i", "x"))
 	made, built := longest, make(chan error, 1)
 	began := time.Now()
-	go func() { built <- r.m.BuildIndexes(noPause) }()
+	go func() { built <- r.m.Indexer().BuildIndexes(noPause) }()
 	wrote := 0
 	for done := false; !done; wrote++ {
 		apply(people(nodes+wrote, 10))

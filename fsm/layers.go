@@ -6,35 +6,38 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Bounds of a step of folding, which holds the apply lock, and of the layers that a database may have.
+// foldStepBytes limits the data that one step of Fold moves while it holds the apply lock. maxLayers limits the layers
+// of one database.
 const (
 	foldStepBytes = 64 << 10
 	maxLayers     = 1 << 16
 )
 
-// layers are what large writes have put over a database's records (see store.View). Guarded by the machine's apply lock.
+// layers tracks the store layers that multi-part writes have added on top of a database's base records (see
+// store.View). It is guarded by the apply lock.
 type layers struct {
-	over   []uint32 // lowest first; replaced, never changed
-	last   uint32   // the greatest number given
-	staged *staged  // the write under way, nil for none
+	over   []uint32 // committed layers, lowest first; copied on write
+	last   uint32   // the highest layer number assigned so far
+	staged *staged  // the multi-part write in progress, or nil
 }
 
-// staged is what the parts of a write have made so far. Nobody sees it before the last one.
+// staged is the intermediate result of a multi-part write. It is invisible to readers until the last part is applied.
 type staged struct {
 	term  uint64
-	next  uint32 // the number of the part that may come
+	next  uint32 // the number of the next expected part
 	layer uint32
-	from  store.FirstIDs // of what it makes
+	from  store.FirstIDs // the first node and relationship ids that the write allocates
 	meta  graph.Meta
-	graph *graph.Graph // nil where the database is not in memory
+	graph *graph.Graph // nil if the database is not in memory
 }
 
-// view is how the newest version of a database is seen in the store; nil where it is its records alone.
+// view returns the store layers that make up the database's newest version, or nil if it has only base records.
 func (d *database) view() *store.View {
 	switch {
 	case d.layers == nil:
@@ -45,22 +48,23 @@ func (d *database) view() *store.View {
 	return &store.View{Layers: d.layers.over, Until: &d.layers.staged.from}
 }
 
-// view is how a database of a store that is not in use yet is seen.
+// view returns the store layers of a database in a state that has not been published yet.
 func (st *state) view(at place) *store.View {
 	if t, ok := st.tenants.Get(at.tenant.Number()); ok {
-		if d := t.numbered(at.database); d != nil {
+		if d := t.byNumber(at.database); d != nil {
 			return d.view()
 		}
 	}
 	return nil
 }
 
-// space is where the batch reads and writes the newest version of a database.
+// space returns the key space through which the batch reads and writes a database's newest version.
 func (b *batch) space(d *database) store.BatchSpace {
 	return b.records.Space(d.place.tenant, d.place.database).Seen(d.view())
 }
 
-// layerFields describes the record of a database's layers. What the parts have made of its figures stands in their layer.
+// fields defines the encoding of a database's layer record. The metadata of a staged write is stored in that write's
+// layer instead.
 func (l *layers) fields(f *fields.Codec) {
 	fields.List(f, &l.over, maxLayers, func(f *fields.Codec, n *uint32) { f.Uint32(n) })
 	f.Uint32(&l.last)
@@ -75,32 +79,32 @@ func (l *layers) fields(f *fields.Codec) {
 
 const layerFields = 3
 
-// noteLayers writes down what is known of a database's layers; where there are none, nothing.
-func (d *database) noteLayers(sys store.BatchSystem) {
+// storeLayers stores the database's layer record, or deletes it if no layers are left.
+func (d *database) storeLayers(sys store.BatchSystem) {
 	if len(d.layers.over) == 0 && d.layers.staged == nil {
 		d.layers = nil
 		sys.Delete(store.Layers, databaseSuffix(d.place))
 		return
 	}
-	sys.Set(store.Layers, databaseSuffix(d.place), encodeRecord(layerFields, d.layers.fields))
+	sys.Set(store.Layers, databaseSuffix(d.place), sysrecord.Encode(layerFields, d.layers.fields))
 }
 
-// loadLayers reads the layers of all databases. Tenants are loaded before.
+// loadLayers reads the layer records of all databases. The tenants must already be loaded.
 func (st *state) loadLayers(s *store.Store) error {
 	return s.System().Scan(store.Layers, nil, func(suffix, value []byte) error {
 		if len(suffix) != 12 {
-			return malformed("a key of layers of %d bytes", len(suffix))
+			return malformed("a layer record key of %d bytes", len(suffix))
 		}
 		t, ok := st.tenants.Get(binary.BigEndian.Uint64(suffix))
 		if !ok {
 			return malformed("layers of a tenant that does not exist")
 		}
-		d := t.numbered(tenancy.DatabaseID(binary.BigEndian.Uint32(suffix[8:])))
+		d := t.byNumber(tenancy.DatabaseID(binary.BigEndian.Uint32(suffix[8:])))
 		if d == nil {
 			return malformed("layers of a database that does not exist")
 		}
 		d.layers = &layers{}
-		if err := decodeRecord(value, layerFields, d.layers.fields); err != nil {
+		if err := sysrecord.Decode(value, layerFields, d.layers.fields); err != nil {
 			return err
 		}
 		st.layered = append(st.layered, d)
@@ -108,25 +112,26 @@ func (st *state) loadLayers(s *store.Store) error {
 			var err error
 			view := &store.View{Layers: append(slices.Clone(d.layers.over), one.layer)}
 			if one.meta, err = graph.LoadMeta(s.Space(d.place.tenant, d.place.database).Seen(view)); err != nil {
-				return fmt.Errorf("the write under way in database %s of tenant %s: %w", d.Name, d.place.tenant, err)
+				return fmt.Errorf("the multi-part write in database %s of tenant %s: %w", d.Name, d.place.tenant, err)
 			}
 		}
 		return nil
 	})
 }
 
-// FoldWork gets a signal when there may be something for Fold to do.
+// FoldWork returns a channel that is signalled when Fold may have work to do.
 func (m *Machine) FoldWork() <-chan struct{} { return m.foldWork }
 
-// wantFold needs apply.
-func (m *Machine) wantFold() {
+// signalFold signals that there may be layers to merge. The caller holds apply.
+func (m *Machine) signalFold() {
 	select {
 	case m.foldWork <- struct{}{}:
-	default: // a signal waits already
+	default: // a signal is already pending
 	}
 }
 
-// Fold takes away the layers that large writes left, beside the log and on the caller's goroutine, which pause lets rest.
+// Fold merges the layers left by multi-part writes into the base records. It runs on the caller's goroutine,
+// concurrently with Apply, and calls pause between steps.
 func (m *Machine) Fold(pause Pause) error {
 	for {
 		done, err := m.foldStep()
@@ -139,7 +144,7 @@ func (m *Machine) Fold(pause Pause) error {
 	}
 }
 
-// foldStep moves a bounded piece of a database's lowest layer, and tells whether there is none left.
+// foldStep merges a bounded part of one database's lowest layer. It returns true if no layers are left.
 func (m *Machine) foldStep() (done bool, err error) {
 	m.handles.RLock()
 	defer m.handles.RUnlock()
@@ -149,13 +154,13 @@ func (m *Machine) foldStep() (done bool, err error) {
 		return true, errClosed
 	}
 	i := slices.IndexFunc(m.state.layered, func(d *database) bool { return d.layers != nil && len(d.layers.over) > 0 })
-	if i < 0 || m.Blind() != nil {
+	if i < 0 || m.StoreUnreadable() != nil {
 		return true, nil
 	}
 	d := m.state.layered[i]
 	_, err = m.store.Fold(d.place.tenant, d.place.database, d.layers.over[0], foldStepBytes, func(sys store.BatchSystem) {
 		d.layers.over = slices.Clone(d.layers.over[1:])
-		d.noteLayers(sys)
+		d.storeLayers(sys)
 	})
 	return false, err
 }

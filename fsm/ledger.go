@@ -3,23 +3,25 @@ package fsm
 import (
 	"fmt"
 
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// ledgerState is the ledger's part of the state. Package tenancy/ledger has the rules; the records are here.
+// ledgerState holds the records of the usage ledger: one for the cluster and one book per tenant. Package
+// tenancy/ledger implements the rules.
 type ledgerState struct {
 	cluster *ledger.Cluster // nil before the first tick
 	books   ordered.Map[uint64, *ledger.Book]
 }
 
-// shown returns a copy to publish.
-func (l ledgerState) shown() ledgerState { return ledgerState{l.cluster, l.books.Copy()} }
+// snapshot returns a copy-on-write snapshot that readers can use without a lock.
+func (l ledgerState) snapshot() ledgerState { return ledgerState{l.cluster, l.books.Copy()} }
 
-// ledgerClusterSuffix is the suffix of the cluster's ledger record. Those of the books are tenant numbers.
+// ledgerClusterSuffix is the key suffix of the ledger's cluster record. The suffix of a tenant's book is the tenant
+// number.
 var ledgerClusterSuffix = []byte("cluster")
 
 // Ledger is the state of the ledger at one applied index, with the registry at that index. It implements ledger.View. It is
@@ -42,15 +44,13 @@ func (m *Machine) Ledger() *Ledger {
 	return &Ledger{cluster: now.ledger.cluster, books: now.ledger.books, registry: now.registry, logTimeMs: now.clock.logTimeMs}
 }
 
-// AllowsStandby reports whether all nodes know local rate tokens and standby units.
-func (m *Machine) AllowsStandby() bool { return m.FeatureLevel() >= command.LevelStandby }
+// LedgerChanged returns a channel that is signalled when the ledger or an account may have changed. Signals are coalesced,
+// and there must be only one receiver.
+func (m *Machine) LedgerChanged() <-chan struct{} { return m.ledgerChanged }
 
-// LedgerNews signals that the ledger or an account has changed, or may have. It holds one signal, for one listener.
-func (m *Machine) LedgerNews() <-chan struct{} { return m.ledgerNews }
-
-func (m *Machine) tellLedger() {
+func (m *Machine) signalLedger() {
 	select {
-	case m.ledgerNews <- struct{}{}:
+	case m.ledgerChanged <- struct{}{}:
 	default: // a signal is already pending
 	}
 }
@@ -81,7 +81,7 @@ func (l *Ledger) StorageBytes(id tenancy.ID) uint64 { return l.registry.Usage(id
 // LogTimeMs implements ledger.View.
 func (l *Ledger) LogTimeMs() int64 { return l.logTimeMs }
 
-// ledgerAccount returns an account that the ledger may still change.
+// ledgerAccount returns a tenant's account, unless the tenant is deleted and its ledger book is gone too.
 func ledgerAccount(tenants ordered.Map[uint64, *tenant], books ordered.Map[uint64, *ledger.Book], id tenancy.ID) (*tenancy.Account, bool) {
 	t, found := tenants.Get(id.Number())
 	if !found {
@@ -95,7 +95,7 @@ func ledgerAccount(tenants ordered.Map[uint64, *tenant], books ordered.Map[uint6
 	return t.account, true
 }
 
-// ledgerView is the ledger during a batch.
+// ledgerView implements ledger.View over the uncommitted state of the current batch.
 type ledgerView struct{ *state }
 
 func (v ledgerView) Cluster() *ledger.Cluster { return v.ledger.cluster }
@@ -120,12 +120,12 @@ func (v ledgerView) StorageBytes(id tenancy.ID) uint64 {
 func (v ledgerView) LogTimeMs() int64 { return v.clock.logTimeMs }
 
 func (b *batch) ledgerTick(c *LedgerTick) Result {
-	b.machine.wantResident(c.Resident)
+	b.machine.residency.requestPreload(c.Resident)
 	return Result{Value: b.tick(c.Tick)}
 }
 
-// tick applies one step of the ledger and returns the refused items. What the hub reports arrives in commands of its
-// own. A malformed tick never gets here, because a command with one cannot be decoded.
+// tick applies one ledger update and returns the items that the ledger rejected. A malformed tick cannot reach it,
+// because decoding the command would have failed.
 func (b *batch) tick(tick *ledger.Tick) []*ledger.RefusedError {
 	change, err := ledger.Apply(ledgerView{b.state}, tick)
 	b.must(err)
@@ -144,8 +144,8 @@ func (b *batch) setLedgerCluster(c *ledger.Cluster) {
 	b.ledgerChanged = true
 }
 
-// setBook writes a book to the store and the state. If its tenant was dropped and nobody needs the book any more, it is
-// deleted.
+// setBook writes a tenant's ledger book to the store and the state. If the tenant was dropped and the book is fully
+// settled, it deletes the book instead.
 func (b *batch) setBook(book *ledger.Book) {
 	if t, found := b.state.tenants.Get(book.Tenant.Number()); found && t.dropped() && fullySettled(book) {
 		b.dropBook(book.Tenant)
@@ -153,18 +153,18 @@ func (b *batch) setBook(book *ledger.Book) {
 	}
 	encoded, err := ledger.EncodeBook(book)
 	b.must(err)
-	b.records.System().Set(store.Ledger, tenantSuffix(book.Tenant), encoded)
+	b.records.System().Set(store.Ledger, sysrecord.TenantSuffix(book.Tenant), encoded)
 	b.state.ledger.books.Set(book.Tenant.Number(), book)
 	b.ledgerChanged, b.changedTenants = true, append(b.changedTenants, book.Tenant)
 }
 
 func (b *batch) dropBook(id tenancy.ID) {
-	b.records.System().Delete(store.Ledger, tenantSuffix(id))
+	b.records.System().Delete(store.Ledger, sysrecord.TenantSuffix(id))
 	b.state.ledger.books.Delete(id.Number())
 	b.ledgerChanged, b.changedTenants = true, append(b.changedTenants, id)
 }
 
-// fullySettled reports whether everything spent is settled and acknowledged.
+// fullySettled reports whether all leases in a ledger book are settled and HiveHub has acknowledged all of its usage.
 func fullySettled(book *ledger.Book) bool {
 	for _, m := range book.Months {
 		if !m.Settled() || m.Acked != m.Seq {
@@ -186,8 +186,8 @@ func (b *batch) closeBook(account *tenancy.Account) {
 	}
 }
 
-// departed tells the ledger that a member was removed. The open part of its leases counts as spent.
-func (b *batch) departed(nodeID string) {
+// removeLedgerNode tells the ledger that a member was removed. The open part of its leases counts as spent.
+func (b *batch) removeLedgerNode(nodeID string) {
 	if next := b.state.ledger.cluster.Remove(nodeID); next != b.state.ledger.cluster {
 		b.setLedgerCluster(next)
 	}
@@ -204,7 +204,7 @@ func (st *state) loadLedger(sys store.System) error {
 		if err != nil {
 			return fmt.Errorf("decode a tenant's book: %w", err)
 		}
-		if string(tenantSuffix(book.Tenant)) != string(suffix) {
+		if string(sysrecord.TenantSuffix(book.Tenant)) != string(suffix) {
 			return malformed("the book of tenant %s has the key of another tenant", book.Tenant)
 		}
 		st.ledger.books.Set(book.Tenant.Number(), book)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -100,7 +101,7 @@ func TestLedger_News(t *testing.T) {
 	id := r.limited("acme", "", 1000)
 	told := func() bool {
 		select {
-		case <-r.m.LedgerNews():
+		case <-r.m.LedgerChanged():
 			return true
 		default:
 			return false
@@ -177,15 +178,17 @@ func TestLedger_BookOfADeletedTenant(t *testing.T) {
 	if ack(2); r.m.Ledger().Book(billed) != nil {
 		t.Fatal("the book stays although the hub has it")
 	}
-	if _, found, err := r.m.store.System().Read(store.Ledger, tenantSuffix(billed)); found || err != nil {
+	if _, found, err := r.m.store.System().Read(store.Ledger, sysrecord.TenantSuffix(billed)); found || err != nil {
 		t.Fatalf("its record stays (%v)", err)
 	}
 }
 
 func TestLedger_RefusesAStoreItCannotRead(t *testing.T) {
 	for name, spoil := range map[string]func(store.BatchSystem){
-		"cluster":     func(s store.BatchSystem) { s.Set(store.Ledger, ledgerClusterSuffix, []byte{9}) },
-		"book":        func(s store.BatchSystem) { s.Set(store.Ledger, tenantSuffix(tenancy.IDFromNumber(1)), []byte{9}) },
+		"cluster": func(s store.BatchSystem) { s.Set(store.Ledger, ledgerClusterSuffix, []byte{9}) },
+		"book": func(s store.BatchSystem) {
+			s.Set(store.Ledger, sysrecord.TenantSuffix(tenancy.IDFromNumber(1)), []byte{9})
+		},
 		"another key": func(s store.BatchSystem) { copyBook(t, s) },
 	} {
 		r := newRig(t)
@@ -206,7 +209,7 @@ func copyBook(t *testing.T, s store.BatchSystem) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Set(store.Ledger, tenantSuffix(tenancy.IDFromNumber(77)), raw)
+	s.Set(store.Ledger, sysrecord.TenantSuffix(tenancy.IDFromNumber(77)), raw)
 }
 
 // TestResident_FollowersLoadWhatTheLeaderHas is R22.
@@ -215,7 +218,7 @@ func TestResident_FollowersLoadWhatTheLeaderHas(t *testing.T) {
 	a, b := r.tenant("a"), r.tenant("b")
 	r.must(r.write(a, 0, create(3, 1)))
 	r.must(r.write(b, 0, create(3, 1)))
-	list := r.m.ResidentTenants()
+	list := r.m.Residency().ResidentTenants()
 	if len(list) != 2 {
 		t.Fatalf("%v resident", list)
 	}
@@ -224,23 +227,23 @@ func TestResident_FollowersLoadWhatTheLeaderHas(t *testing.T) {
 		r.must(&LedgerTick{Header: r.header(), Tick: &ledger.Tick{}, Resident: list})
 	}
 	evictAll(r.m)
-	wanted := <-r.m.Wanted()
-	if len(wanted) != 2 || r.m.Resident(a, 0) {
+	wanted := <-r.m.Residency().Wanted()
+	if len(wanted) != 2 || r.m.Residency().Resident(a, 0) {
 		t.Fatalf("%v wanted", wanted)
 	}
 	stop := errors.New("stop")
-	if err := r.m.Warm(wanted, func() error { return stop }); !errors.Is(err, stop) {
+	if err := r.m.Residency().Warm(wanted, func() error { return stop }); !errors.Is(err, stop) {
 		t.Fatal(err)
 	}
-	if err := r.m.Warm(append(wanted, tenancy.IDFromNumber(99)), func() error { return nil }); err != nil {
+	if err := r.m.Residency().Warm(append(wanted, tenancy.IDFromNumber(99)), func() error { return nil }); err != nil {
 		t.Fatal(err)
 	}
-	if !r.m.Resident(a, 0) || !r.m.Resident(b, 0) {
+	if !r.m.Residency().Resident(a, 0) || !r.m.Residency().Resident(b, 0) {
 		t.Fatal("not loaded")
 	}
 	evictAll(r.m)
 	r.m.residency.setBudget(1)
-	if err := r.m.Warm(wanted, func() error { return nil }); err != nil || r.m.Resident(a, 0) {
+	if err := r.m.Residency().Warm(wanted, func() error { return nil }); err != nil || r.m.Residency().Resident(a, 0) {
 		t.Fatalf("loaded beyond the budget (%v)", err)
 	}
 }

@@ -6,10 +6,12 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// maxLedgerChanges bounds the changes that wait for the listener. Beyond it, every tenant counts as changed.
+// maxLedgerChanges limits the list of changed tenants that LedgerChanges has not returned yet. Beyond it, all tenants
+// are reported as changed.
 const maxLedgerChanges = 1 << 16
 
-// ledgerChanges collects the tenants whose account or book has changed, so that the listener need not look at the others.
+// ledgerChanges collects the tenants whose account or ledger book has changed, so that the consumer does not have to
+// scan all tenants.
 type ledgerChanges struct {
 	// mu guards the fields below. It is held while a state is published, so that a state and its changes appear together.
 	mu      sync.Mutex
@@ -19,7 +21,7 @@ type ledgerChanges struct {
 
 // LedgerChanges returns the newest published state of the ledger, and the tenants whose account or book has changed between
 // the previous call's state and this one, in any order and possibly repeated. all means that any tenant may have changed.
-// It is for the one listener of LedgerNews.
+// It is for the one listener of LedgerChanged.
 func (m *Machine) LedgerChanges() (state *Ledger, tenants []tenancy.ID, all bool) {
 	c := &m.ledgerChanges
 	c.mu.Lock()

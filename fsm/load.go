@@ -8,8 +8,9 @@ import (
 	"github.com/hivellm/nexus/graph"
 )
 
-// Bounds of a load. What is applied while a database loads waits in a queue for the loaded version; when the queue is
-// full the load starts over, and after maxLoadAttempts the last one is made under the apply lock.
+// Limits of loading a database from disk. Writes applied during a load are queued and replayed on the loaded version.
+// If the queue overflows, the load restarts. After maxLoadAttempts restarts, a final attempt holds the apply lock,
+// which blocks writes.
 const (
 	maxLoadQueueBytes = 32 << 20
 	maxLoadAttempts   = 4
@@ -18,8 +19,8 @@ const (
 // errClosed says that the machine was closed.
 var errClosed = errors.New("the state machine is closed")
 
-// loading is a load under way (R21). Its fields are guarded by the machine's apply lock, but done, version and err:
-// those are written once before done is closed.
+// loading is a database load in progress (R21). version and err are written once before done is closed; the queue is
+// guarded by the apply lock.
 type loading struct {
 	queue     []graph.Changes
 	sizeBytes int
@@ -30,7 +31,7 @@ type loading struct {
 	err     error
 }
 
-// add queues what was applied while the database loads.
+// add queues a write that was applied during the load, for replay on the loaded version.
 func (l *loading) add(c graph.Changes) {
 	if l.full {
 		return
@@ -43,138 +44,141 @@ func (l *loading) add(c graph.Changes) {
 		l.overflow()
 		return
 	}
-	c.Ops = bytes.Clone(c.Ops) // they are a part of a whole log entry
+	c.Ops = bytes.Clone(c.Ops) // do not retain the whole log entry that Ops points into
 	l.queue = append(l.queue, c)
 }
 
-// overflow has the load start over.
+// overflow discards the queued writes, which forces the load to restart.
 func (l *loading) overflow() { l.full, l.queue = true, nil }
 
-// restart begins a new attempt.
+// restart empties the write queue for a new load attempt.
 func (l *loading) restart() { l.queue, l.sizeBytes, l.full = nil, 0, false }
 
-// load makes a cold database resident, once for all who ask at the same time, and pins it.
-func (m *Machine) load(at place) (Pinned, error) {
-	m.handles.RLock()
-	defer m.handles.RUnlock()
-	m.apply.Lock()
-	t, d, err := m.findToLoad(at)
+// load reads a cold database into memory and pins it. Concurrent callers share one load.
+func (r *Residency) load(at place) (Pinned, error) {
+	r.env.handles.RLock()
+	defer r.env.handles.RUnlock()
+	r.env.apply.Lock()
+	t, d, err := r.findToLoad(at)
 	if err == nil {
-		err = d.refusal()
+		err = d.readError()
 	}
 	if err != nil {
-		m.apply.Unlock()
+		r.env.apply.Unlock()
 		return Pinned{}, err
 	}
 	if v := d.published.Load(); v.graph != nil {
-		m.residency.pin(t.home)
-		m.apply.Unlock()
-		return Pinned{v.graph, v.index, m, d}, nil
+		r.pin(t.memory)
+		r.env.apply.Unlock()
+		return Pinned{v.graph, v.index, r, d}, nil
 	}
 	l, first := d.loading, false
 	if l == nil {
-		if err := m.reserve(d); err != nil {
-			m.apply.Unlock()
+		if err := r.reserve(d); err != nil {
+			r.env.apply.Unlock()
 			return Pinned{}, err
 		}
 		l, first = &loading{done: make(chan struct{})}, true
 		d.loading = l
 	}
-	m.residency.pin(t.home) // before anybody can evict
-	m.apply.Unlock()
+	r.pin(t.memory) // under the apply lock, so that it cannot be evicted first
+	r.env.apply.Unlock()
 	if first {
-		l.version, l.err = m.loadFor(d, l)
+		l.version, l.err = r.loadFor(d, l)
 		close(l.done)
 	}
-	<-l.done // the loader holds handles too, so it ends before the store is replaced
+	<-l.done // the loader also holds the handles lock, so it finishes before the store is replaced
 	if l.err != nil {
-		m.unpin(t.home)
+		r.unpin(t.memory)
 		return Pinned{}, l.err
 	}
-	return Pinned{l.version.graph, l.version.index, m, d}, nil
+	return Pinned{l.version.graph, l.version.index, r, d}, nil
 }
 
-// findToLoad finds a database in the open store. It needs apply.
-func (m *Machine) findToLoad(at place) (*tenant, *database, error) {
-	if m.store == nil {
+// findToLoad returns a database and its tenant, or an error if it is unknown or the store is closed. The caller holds
+// apply.
+func (r *Residency) findToLoad(at place) (*tenant, *database, error) {
+	if r.env.store() == nil {
 		return nil, nil, errClosed
 	}
-	t, ok := m.Registry().tenant(at.tenant)
+	t, ok := r.env.registry().tenant(at.tenant)
 	if !ok {
 		return nil, nil, ErrDatabaseUnknown
 	}
-	d := t.numbered(at.database)
+	d := t.byNumber(at.database)
 	if d == nil {
 		return nil, nil, ErrDatabaseUnknown
 	}
 	return t, d, nil
 }
 
-// loadFor loads while the log goes on, and catches up under the apply lock.
-func (m *Machine) loadFor(d *database, l *loading) (*version, error) {
+// loadFor reads a database from a store snapshot while Apply continues, then replays the queued writes under the apply
+// lock.
+func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
 	for range maxLoadAttempts {
-		m.apply.Lock()
+		r.env.apply.Lock()
 		l.restart()
-		most := m.mostFor(d)
-		view := m.store.Snapshot()
+		most := r.memoryLimit(d)
+		view := r.env.store().Snapshot()
 		records := view.Space(d.place.tenant, d.place.database).Seen(d.view())
-		m.apply.Unlock()
+		r.env.apply.Unlock()
 		g, err := graph.LoadWithin(records, most)
 		err = errors.Join(err, view.Close())
-		m.apply.Lock()
+		r.env.apply.Lock()
 		if err != nil || !l.full {
-			defer m.apply.Unlock()
-			return m.finishLoad(d, l, g, err)
+			defer r.env.apply.Unlock()
+			return r.finishLoad(d, l, g, err)
 		}
-		m.apply.Unlock()
+		r.env.apply.Unlock()
 	}
-	m.apply.Lock()
-	defer m.apply.Unlock()
+	r.env.apply.Lock()
+	defer r.env.apply.Unlock()
 	l.restart()
-	g, err := graph.LoadWithin(m.store.Space(d.place.tenant, d.place.database).Seen(d.view()), m.mostFor(d))
-	return m.finishLoad(d, l, g, err)
+	g, err := graph.LoadWithin(r.env.store().Space(d.place.tenant, d.place.database).Seen(d.view()), r.memoryLimit(d))
+	return r.finishLoad(d, l, g, err)
 }
 
-// finishLoad applies what was queued and publishes the version. It needs apply.
-func (m *Machine) finishLoad(d *database, l *loading, g *graph.Graph, err error) (*version, error) {
+// finishLoad replays the writes queued during a load and publishes the resulting version. The caller holds apply.
+func (r *Residency) finishLoad(d *database, l *loading, g *graph.Graph, err error) (*version, error) {
 	d.loading = nil
-	err = m.judgeLoad(d, err)
+	err = r.integrity.checkLoadError(d, err)
 	for i := 0; err == nil && i < len(l.queue); i++ {
 		var out *graph.Output
 		if out, err = graph.Apply(graph.Input{Meta: g.Meta(), Graph: g, Changes: l.queue[i]}); err == nil {
 			g = out.Graph
 		}
 	}
-	v, err := m.loaded(d, g, err)
+	v, err := r.checkLoaded(d, g, err)
 	if err != nil {
-		m.residency.account(d, 0)
+		r.account(d, 0)
 		return nil, err
 	}
-	m.setVersion(d, v)
-	m.wantIndexes(d, v.graph)
-	m.makeRoom(0) // it may take more than was reserved
+	r.setVersion(d, v)
+	r.unbuilt.queueIndexBuild(d, v.graph)
+	r.makeRoom(0) // the database may be larger than its reservation
 	return v, nil
 }
 
-// loaded checks what came out of a load. It needs apply.
-func (m *Machine) loaded(d *database, g *graph.Graph, err error) (*version, error) {
+// checkLoaded checks that a loaded graph is the applied version and fits in the budget, and returns it as a version. The
+// caller holds apply.
+func (r *Residency) checkLoaded(d *database, g *graph.Graph, err error) (*version, error) {
 	if d.dropped {
 		return nil, ErrDatabaseUnknown
 	}
 	var large *graph.TooLargeError
 	if errors.As(err, &large) {
-		return nil, m.refuseLoad(d, large.FoundBytes)
+		return nil, r.refuseLoad(d, large.FoundBytes)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("load database %s of tenant %s: %w", d.Name, d.place.tenant, err)
 	}
 	shown := d.published.Load()
 	if g.Stamp() != shown.meta.Stamp {
-		return nil, fmt.Errorf("load database %s of tenant %s: version %v was loaded where %v is applied",
+		return nil, fmt.Errorf("load database %s of tenant %s: loaded version %v, but the applied version is %v",
 			d.Name, d.place.tenant, g.Stamp(), shown.meta.Stamp)
 	}
-	if found := g.MemoryBytes(); found > m.mostFor(d) {
-		return nil, m.refuseLoad(d, found)
+	if found := g.MemoryBytes(); found > r.memoryLimit(d) {
+		return nil, r.refuseLoad(d, found)
 	}
 	return &version{meta: shown.meta, graph: g, index: shown.index}, nil
 }

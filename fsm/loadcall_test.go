@@ -22,14 +22,14 @@ func TestPin_EndsWithItsContextDuringALoad(t *testing.T) {
 			t.Errorf("got %v, want the context's cause", err)
 		}
 	}
-	call := m.joinLoad(at)
+	call := m.residency.joinLoad(at)
 	if call.users != 2 {
 		t.Errorf("the load has %d users, want its goroutine and this test", call.users)
 	}
-	m.leaveLoad(call)
+	m.residency.leaveLoad(call)
 	m.apply.Unlock()
 	<-call.done
-	if pins := m.Registry().find(at).home.pins.Load(); pins != 0 || !m.Resident(at.tenant, at.database) {
-		t.Errorf("after the abandoned load: %d pins, resident = %v", pins, m.Resident(at.tenant, at.database))
+	if pins := m.Registry().find(at).memory.pins.Load(); pins != 0 || !m.Residency().Resident(at.tenant, at.database) {
+		t.Errorf("after the abandoned load: %d pins, resident = %v", pins, m.Residency().Resident(at.tenant, at.database))
 	}
 }

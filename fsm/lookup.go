@@ -15,7 +15,7 @@ func newIndex[T any](compare func(a, b T) int) ordered.Set[T] {
 	return ordered.NewSet(func(a, b T) bool { return compare(a, b) < 0 })
 }
 
-// indexEntry is an entry of an index that finds the values of a key.
+// indexEntry is one key and value pair of a multimap, which is stored as an ordered set of pairs.
 type indexEntry[K, V cmp.Ordered] struct {
 	key   K
 	value V
@@ -30,7 +30,8 @@ func newMultimap[K, V cmp.Ordered]() ordered.Set[indexEntry[K, V]] {
 	})
 }
 
-// valuesOf returns the values of a key in order. None may be below the zero value.
+// valuesOf returns the values of a key in ascending order. It skips values that sort before the zero value, so the
+// index must have none.
 func valuesOf[K, V cmp.Ordered](index ordered.Set[indexEntry[K, V]], key K) (values []V) {
 	index.Ascend(indexEntry[K, V]{key: key}, func(p indexEntry[K, V]) bool {
 		if p.key == key {
@@ -73,7 +74,7 @@ func (st *state) deleteKeys(tenant tenancy.ID) []string {
 	return ids
 }
 
-// putUser sets a user of the hub, with the times at which something is due for it.
+// putUser adds or replaces a HiveHub user and updates the indexes by period end, deletion time and last poll.
 func (h *hubState) putUser(u *hubUser) {
 	id := u.row.UserID
 	if old, replaced := h.users.Set(id, u); replaced {

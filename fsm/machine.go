@@ -13,6 +13,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/internal/notify"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/snapshot"
 	"github.com/hivellm/nexus/graph"
@@ -20,23 +21,25 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// StoreOptions tune the store. Its name stands here because only this package and graph may know the store's (LAW 3).
+// StoreOptions configures the store. It is aliased here because only fsm and graph may import package store (LAW 3).
 type StoreOptions = store.Options
 
-// Config is what Open needs.
+// Config configures a Machine.
 type Config struct {
-	// Dir is the machine's own directory: the live store and the snapshots.
+	// Dir is the directory that holds the live store and the snapshots.
 	Dir string
-	// ClusterID is the cluster that the node's files say; a snapshot of another one is refused. "" checks nothing.
+	// ClusterID is the id of the cluster that this node belongs to. Snapshots of other clusters are rejected. If it is
+	// empty, this check is skipped.
 	ClusterID string
 	Logger    *slog.Logger
 	Store     StoreOptions
-	// MemoryBudgetBytes bounds what the databases in memory take together; 0 = no bound.
+	// MemoryBudgetBytes limits the total size of the databases in memory. 0 means no limit.
 	MemoryBudgetBytes uint64
-	// SkipEntries are entries of the log that are passed over whole, whatever they say: an operator's last way out (R34). All
-	// nodes must pass over the same.
+	// SkipEntries lists the indexes of log entries to skip without applying them. It is an operator's last resort for
+	// an entry that crashes every node (R34), and must be the same on all nodes.
 	SkipEntries []uint64
-	// Fatal ends the process: the machine cannot go on at an index. It should not return; nil or returning panics.
+	// Fatal is called when the machine cannot continue at a log index, and should exit the process. If it is nil or
+	// returns, the machine panics.
 	Fatal func(index uint64, err error)
 }
 
@@ -46,46 +49,42 @@ type Machine struct {
 	config    Config
 	live      *store.Live
 	snapshots *snapshot.Store
-	watches   *watches
-	offers    *offers
-	voted     marks
-	window    windowCursor
-	impaired  impaired
-	scrub     scrub
-	progress  progress
-	damaged   chan struct{}
-	residency residency
-	loads     loadCalls
-	blind     atomic.Pointer[error]
-	stale     atomic.Bool // Raft's snapshot is damaged
-	twinned   bool        // it is a twin: see Adopt
+
+	watches   *Watches
+	events    eventSink // watches, as Apply uses it
+	offers    *Offers
+	residency *Residency
+	indexer   *Indexer
+	unbuilt   *indexQueue
+	integrity *Integrity
+
+	progress notify.Cond // signalled whenever a state is published
+	blind    atomic.Pointer[error]
+	stale    atomic.Bool // set when the newest Raft snapshot is found corrupt
+	isShadow bool        // set for the temporary machine that Adopt replays the log into
 
 	published atomic.Pointer[published]
 
-	// handles guards store: readers of the store hold it shared, Restore and Close alone. Taken before apply.
+	// handles guards store. Readers of the store hold it shared; replacing or closing the store holds it exclusively.
+	// It is acquired before apply.
 	handles sync.RWMutex
 	store   *store.Store // nil once closed
 
-	// apply is held for a batch (R21). It guards state and what database says.
+	// apply is the apply lock, held while a batch of entries is applied (R21). It guards state and the mutable fields
+	// of each database.
 	apply sync.Mutex
 	state *state
-	// unbuilt are the databases in memory that lack indexes; guarded by apply. indexWork is told when one is added.
-	unbuilt   []*database
-	indexWork chan struct{}
-	// foldWork is told when a layer may be folded.
+	// foldWork is signalled when there may be store layers to merge.
 	foldWork chan struct{}
-	// ledgerNews and wanted are told by apply; each holds one.
-	ledgerNews chan struct{}
-	wanted     chan []tenancy.ID
+	// ledgerChanged buffers one signal that the ledger or an account may have changed.
+	ledgerChanged chan struct{}
 
 	ledgerChanges ledgerChanges
-	// disagreements are the last ones found by digest marks; guarded by apply.
-	disagreements []Disagreement
 }
 
 var _ hraft.BatchingFSM = (*Machine)(nil)
 
-// published is what readers see of the machine, at one applied index.
+// published is the immutable snapshot of the state that readers see, at one applied index.
 type published struct {
 	applied  uint64
 	cluster  clusterRecord
@@ -99,21 +98,9 @@ type published struct {
 	lost     bool
 }
 
-func newMachine(config Config) *Machine {
-	m := &Machine{
-		config: config, watches: newWatches(), offers: newOffers(), damaged: make(chan struct{}, 1), indexWork: make(chan struct{}, 1),
-		foldWork: make(chan struct{}, 1), ledgerNews: make(chan struct{}, 1), wanted: make(chan []tenancy.ID, 1),
-	}
-	m.impaired.places = newIndex(Place.Compare)
-	m.residency.tenants.init()
-	m.residency.setBudget(config.MemoryBudgetBytes)
-	m.wantFold() // a node that stopped may have left some
-	return m
-}
-
-// Close tells the watches and closes the store with a flush. Raft must be shut down before.
+// Close ends all watches, then flushes and closes the store. Raft must be shut down first.
 func (m *Machine) Close() error {
-	m.watches.endAll(OutcomeClosed, 0)
+	m.watches.EndAll(OutcomeClosed, 0)
 	m.handles.Lock()
 	defer m.handles.Unlock()
 	m.apply.Lock()
@@ -121,7 +108,7 @@ func (m *Machine) Close() error {
 	if m.store == nil {
 		return nil
 	}
-	err := errors.Join(m.scrub.end(), m.store.Close())
+	err := errors.Join(m.integrity.scrub.end(), m.store.Close())
 	m.store = nil
 	return err
 }
@@ -129,62 +116,31 @@ func (m *Machine) Close() error {
 // Applied returns the index of the last entry whose effect is published.
 func (m *Machine) Applied() uint64 { return m.published.Load().applied }
 
-// AppliedTerm returns the term of the last TermStart applied in an entry of its own term, 0 before the first.
+// AppliedTerm returns the Raft term of the last successfully applied TermStart command, or 0 if there was none.
 func (m *Machine) AppliedTerm() uint64 { return m.published.Load().clock.term }
 
-// TermIndex returns the index of that TermStart.
+// TermIndex returns the log index of the last successfully applied TermStart command.
 func (m *Machine) TermIndex() uint64 { return m.published.Load().clock.termIndex }
 
-// LogTimeMs returns log time in Unix milliseconds (R29).
+// LogTimeMs returns log time, the replicated clock that command timestamps advance, in Unix milliseconds (R29).
 func (m *Machine) LogTimeMs() int64 { return m.published.Load().clock.logTimeMs }
 
-// ClusterID returns the id that ClusterInit gave, "" before it.
+// ClusterID returns the cluster's id, or "" until the ClusterInit command is applied.
 func (m *Machine) ClusterID() string { return m.published.Load().cluster.id }
 
 // Epoch returns how often the cluster was restored or recovered.
 func (m *Machine) Epoch() uint32 { return m.published.Load().cluster.epoch }
 
-// FeatureLevel returns the level that the leader may propose (R17).
+// FeatureLevel returns the cluster's feature level, which determines the commands that the leader may propose (R17).
 func (m *Machine) FeatureLevel() uint32 { return m.published.Load().cluster.featureLevel }
 
-// HasBoltRows reports whether all nodes know rows in Bolt's form.
-func (m *Machine) HasBoltRows() bool { return m.FeatureLevel() >= command.LevelBoltRows }
-
-// HasRPCRows reports whether all nodes know rows in the form of RPC.
-func (m *Machine) HasRPCRows() bool { return m.FeatureLevel() >= command.LevelOperations }
-
-// AllowsSegments reports whether no node will go back to a release that keeps its Raft log in one file.
+// AllowsSegments reports whether the Raft log may be stored in segment files, which older releases cannot read.
 func (m *Machine) AllowsSegments() bool { return m.FeatureLevel() >= command.LevelSegments }
 
-// AllowsLeases reports whether no node will go back to a release that knows no read leases.
+// AllowsLeases reports whether the leader may use read leases, which older releases do not honour.
 func (m *Machine) AllowsLeases() bool { return m.FeatureLevel() >= command.LevelSegments }
 
-// CheckSearch returns a *LevelError unless all nodes know vectors as values, and vector and full-text indexes. A draft takes it
-// as [graph.DraftLimits].NoSearch.
-func (m *Machine) CheckSearch() error {
-	if has := m.FeatureLevel(); has < command.LevelSearch {
-		return &LevelError{What: "vectors and search indexes", Needs: command.LevelSearch, Has: has}
-	}
-	return nil
-}
-
-// CheckTypedSchema is CheckSearch for [graph.DraftLimits].NoTypedSchema.
-func (m *Machine) CheckTypedSchema() error {
-	if has := m.FeatureLevel(); has < command.LevelOperations {
-		return &LevelError{What: "text, point and lookup indexes and property type constraints", Needs: command.LevelOperations, Has: has}
-	}
-	return nil
-}
-
-// CheckAnalyzers is CheckSearch for [graph.DraftLimits].NoNewAnalyzers.
-func (m *Machine) CheckAnalyzers() error {
-	if has := m.FeatureLevel(); has < command.LevelAnalyzers {
-		return &LevelError{What: "full-text indexes with version 2 of the analysers", Needs: command.LevelAnalyzers, Has: has}
-	}
-	return nil
-}
-
-// MaxDatabaseBytes returns what one database may hold in storage bytes; tenancy.MaxLimit stands for no limit.
+// MaxDatabaseBytes returns the cluster-wide limit on a database's stored size. tenancy.MaxLimit means no limit.
 func (m *Machine) MaxDatabaseBytes() uint64 { return m.published.Load().cluster.maxDatabaseBytes }
 
 // Registry returns the newest published snapshot of tenants, keys and databases.
@@ -196,7 +152,7 @@ func (m *Machine) Snapshots() hraft.SnapshotStore { return m.snapshots }
 // SnapshotTaken returns when the newest snapshot was written; zero if there is none.
 func (m *Machine) SnapshotTaken() (time.Time, error) { return m.snapshots.Taken() }
 
-// Flush writes what has been applied to disk, so that a start has it without the log.
+// Flush writes the applied state to disk, so that a restart does not have to replay it from the log.
 func (m *Machine) Flush() error {
 	m.handles.RLock()
 	defer m.handles.RUnlock()
@@ -216,18 +172,19 @@ func (m *Machine) DiskUsage() uint64 {
 	return m.store.DiskUsage()
 }
 
-// WaitApplied returns once Applied is at least index, or with the context's cause.
+// WaitApplied blocks until the applied index is at least index. If the context ends first, it returns the context's
+// cause.
 func (m *Machine) WaitApplied(ctx context.Context, index uint64) error {
-	return m.progress.wait(ctx, func() bool { return m.Applied() >= index })
+	return m.progress.Wait(ctx, func() bool { return m.Applied() >= index })
 }
 
-// WaitTerm returns the term of the last TermStart applied, once it is above after.
+// WaitTerm blocks until the applied term is greater than after, and returns it.
 func (m *Machine) WaitTerm(ctx context.Context, after uint64) (uint64, error) {
-	err := m.progress.wait(ctx, func() bool { return m.AppliedTerm() > after })
+	err := m.progress.Wait(ctx, func() bool { return m.AppliedTerm() > after })
 	return m.AppliedTerm(), err
 }
 
-// Meta returns the figures of a database's applied version, without loading it.
+// Meta returns the metadata (counts, size, digest, stamp) of a database's applied version without loading the database.
 func (m *Machine) Meta(t tenancy.ID, db tenancy.DatabaseID) (graph.Meta, error) {
 	d := m.Registry().find(place{t, db})
 	if d == nil {
@@ -236,13 +193,13 @@ func (m *Machine) Meta(t tenancy.ID, db tenancy.DatabaseID) (graph.Meta, error) 
 	return d.published.Load().meta, nil
 }
 
-// Digests returns the figures of all databases, by tenant and number, at one applied index. Where this node found its
-// records damaged, the digest is theirs and not what the meta record says.
+// Digests returns the metadata of all databases at one applied index, ordered by tenant and database number. For a
+// database that is damaged on this node, the digest reflects the damaged records instead of the stored metadata.
 func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
 	registry := m.Registry()
 	databases := slices.Collect(registry.databasesFrom(Place{}))
 	versions := make([]*version, 0, len(databases))
-	m.apply.Lock() // only while a pointer is read for each database
+	m.apply.Lock() // held only to read one pointer per database
 	now := m.published.Load()
 	if now.registry != registry {
 		databases = slices.AppendSeq(databases[:0], now.registry.databasesFrom(Place{}))
@@ -258,12 +215,13 @@ func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
 	return now.applied, list
 }
 
-// publishAll shows the whole state as it stands at an applied index. It needs apply, or nobody else yet.
+// publishAll publishes the entire state at an applied index. The caller holds apply, or has exclusive access to the
+// machine.
 func (m *Machine) publishAll(applied uint64) {
 	m.ledgerChanges.record(nil, true, func() {
-		m.publish(applied, m.state.registry(), m.state.members.Copy(), m.state.ledger.shown(), m.state.hub.copied())
+		m.publish(applied, m.state.registry(), m.state.members.Copy(), m.state.ledger.snapshot(), m.state.hub.snapshot())
 	})
-	m.tellLedger()
+	m.signalLedger()
 }
 
 func (m *Machine) publish(applied uint64, registry *Registry, members ordered.Map[string, memberMark], books ledgerState, hub hubState) {
@@ -271,10 +229,10 @@ func (m *Machine) publish(applied uint64, registry *Registry, members ordered.Ma
 		applied: applied, cluster: m.state.cluster, clock: m.state.clock, registry: registry, members: members,
 		ledger: books, hub: hub, audit: m.state.audit, passed: m.state.unreadable, lost: m.state.lost,
 	})
-	m.progress.broadcast()
+	m.progress.Broadcast()
 }
 
-// publishedIndex is the applied index, 0 while the machine opens.
+// publishedIndex returns the applied index, or 0 if nothing has been published yet during Open.
 func (m *Machine) publishedIndex() uint64 {
 	if p := m.published.Load(); p != nil {
 		return p.applied
@@ -282,16 +240,16 @@ func (m *Machine) publishedIndex() uint64 {
 	return 0
 }
 
-// fail stops the node: it cannot go on at an index. It does not return.
+// fail logs a fatal error at a log index and stops the node. It does not return.
 func (m *Machine) fail(index uint64, err error) {
-	m.config.Logger.Error("the state machine cannot go on", "index", index, "error", err.Error())
+	m.config.Logger.Error("the state machine cannot continue", "index", index, "error", err.Error())
 	if m.config.Fatal != nil {
 		m.config.Fatal(index, err)
 	}
 	panic(&fatalError{index, err})
 }
 
-// fatalError is what fail panics with.
+// fatalError is the panic value of a machine that cannot continue.
 type fatalError struct {
 	index uint64
 	err   error
@@ -300,44 +258,4 @@ type fatalError struct {
 // Error implements error.
 func (e *fatalError) Error() string {
 	return fmt.Sprintf("state machine stopped at index %d: %v", e.index, e.err)
-}
-
-// progress lets readers wait for what is published.
-type progress struct {
-	mu      sync.Mutex
-	changed chan struct{} // guarded by mu; nil while nobody waits; closed by the next broadcast
-}
-
-func (p *progress) broadcast() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.changed != nil {
-		close(p.changed)
-		p.changed = nil
-	}
-}
-
-// next is closed by the next broadcast.
-func (p *progress) next() <-chan struct{} {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.changed == nil {
-		p.changed = make(chan struct{})
-	}
-	return p.changed
-}
-
-func (p *progress) wait(ctx context.Context, reached func() bool) error {
-	for !reached() {
-		changed := p.next()
-		if reached() {
-			return nil
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-	}
-	return nil
 }

@@ -4,10 +4,13 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hivellm/nexus/fsm/internal/ordered"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 )
 
-// memberMark is a node's state in the log, apart from its place in Raft's configuration. Most nodes have none.
+// memberMark is the replicated status of a cluster member, removed or draining, which Raft's configuration does not
+// record. Most nodes have none.
 type memberMark byte
 
 // The stored values, which must never change.
@@ -41,7 +44,7 @@ func (b *batch) removeMember(c *RemoveMember) Result {
 		return Result{Err: &InvalidError{Err: errMemberUnnamed}}
 	}
 	b.setMember(c.NodeID, memberRemoved)
-	b.departed(c.NodeID)
+	b.removeLedgerNode(c.NodeID)
 	return Result{}
 }
 
@@ -51,17 +54,18 @@ func (b *batch) setMember(id string, mark memberMark) {
 	b.membersChanged = true
 }
 
-// encodeMember encodes a removal as the format byte alone, as the first version did.
+// encodeMember encodes a member's status. A removed member is encoded as the format byte alone, for compatibility with
+// existing stores.
 func encodeMember(mark memberMark) []byte {
 	if mark == memberRemoved {
-		return []byte{systemFormat}
+		return []byte{sysrecord.Format}
 	}
-	return []byte{systemFormat, byte(mark)}
+	return []byte{sysrecord.Format, byte(mark)}
 }
 
 func decodeMember(raw []byte) (memberMark, error) {
 	switch {
-	case len(raw) == 0 || raw[0] != systemFormat:
+	case len(raw) == 0 || raw[0] != sysrecord.Format:
 		return 0, malformed("unknown format of a member's record: %v", raw)
 	case len(raw) == 1:
 		return memberRemoved, nil
@@ -83,24 +87,24 @@ func (st *state) loadMembers(sys store.System) error {
 }
 
 // RemovedMember reports whether a node was permanently removed from this cluster (R32).
-func (m *Machine) RemovedMember(id string) bool { return m.marked(id, memberRemoved) }
+func (m *Machine) RemovedMember(id string) bool { return m.Members().marked(id, memberRemoved) }
 
 // DrainingMember reports whether a node is marked as draining.
-func (m *Machine) DrainingMember(id string) bool { return m.marked(id, memberDraining) }
+func (m *Machine) DrainingMember(id string) bool { return m.Members().marked(id, memberDraining) }
 
-func (m *Machine) marked(id string, as memberMark) bool {
-	mark, found := m.published.Load().members.Get(id)
+func (s Members) marked(id string, as memberMark) bool {
+	mark, found := s.status.Get(id)
 	return found && mark == as
 }
 
 // DrainingMembers returns the nodes that are marked as draining, sorted by id.
-func (m *Machine) DrainingMembers() []string { return m.marks(memberDraining) }
+func (s Members) DrainingMembers() []string { return s.marks(memberDraining) }
 
 // RemovedMembers returns the nodes that were permanently removed, sorted by id.
-func (m *Machine) RemovedMembers() []string { return m.marks(memberRemoved) }
+func (s Members) RemovedMembers() []string { return s.marks(memberRemoved) }
 
-func (m *Machine) marks(as memberMark) (ids []string) {
-	m.published.Load().members.Scan(func(id string, mark memberMark) bool {
+func (s Members) marks(as memberMark) (ids []string) {
+	s.status.Scan(func(id string, mark memberMark) bool {
 		if mark == as {
 			ids = append(ids, id)
 		}
@@ -108,3 +112,11 @@ func (m *Machine) marks(as memberMark) (ids []string) {
 	})
 	return slices.Clip(ids)
 }
+
+// Members is a snapshot of which nodes are draining and which were removed.
+type Members struct {
+	status ordered.Map[string, memberMark]
+}
+
+// Members returns the status of the cluster's members at the applied index.
+func (m *Machine) Members() Members { return Members{m.published.Load().members} }

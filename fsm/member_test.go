@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 	"testing"
+
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 )
 
 func TestApply_MarksMembers(t *testing.T) {
@@ -13,7 +15,7 @@ func TestApply_MarksMembers(t *testing.T) {
 	}
 	want := func(when string, draining, removed []string) {
 		t.Helper()
-		if d, x := r.m.DrainingMembers(), r.m.RemovedMembers(); !slices.Equal(d, draining) || !slices.Equal(x, removed) {
+		if d, x := r.m.Members().DrainingMembers(), r.m.Members().RemovedMembers(); !slices.Equal(d, draining) || !slices.Equal(x, removed) {
 			t.Fatalf("%s: draining %v, removed %v; wanted %v, %v", when, d, x, draining, removed)
 		}
 		for _, id := range []string{"n1", "n2", "n3"} {
@@ -57,7 +59,7 @@ func TestApply_MarksMembers(t *testing.T) {
 }
 
 func TestMember_RefusesWhatItCannotRead(t *testing.T) {
-	for _, raw := range [][]byte{nil, {2}, {systemFormat, 0}, {systemFormat, 9}, {systemFormat, 1, 1}} {
+	for _, raw := range [][]byte{nil, {2}, {sysrecord.Format, 0}, {sysrecord.Format, 9}, {sysrecord.Format, 1, 1}} {
 		if _, err := decodeMember(raw); !errors.Is(err, ErrMalformed) {
 			t.Errorf("%v: %v", raw, err)
 		}

@@ -13,14 +13,15 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// Entry is an entry of the log, for packages that pass entries on without knowing Raft (LAW 3).
+// Entry is a Raft log entry. The alias lets other packages handle entries without importing the Raft library (LAW 3).
 type Entry = hraft.Log
 
-// EntryKind tells entries with commands from Raft's own.
+// EntryKind distinguishes command entries from Raft's internal entries.
 type EntryKind = hraft.LogType
 
-// Offline is a machine that no Raft drives: a restore or a recovery works on it. Only it can be changed beside the log.
-// What would stop a node is an error here, after which it can only be closed.
+// Offline is a machine that is not attached to Raft, used for restore and recovery. Only an offline machine can be
+// modified outside the log. Errors that would stop a running node are returned instead; after one, the machine can only
+// be closed.
 type Offline struct{ *Machine }
 
 // OpenOffline opens and loads a machine.
@@ -30,13 +31,13 @@ func OpenOffline(config Config) (*Offline, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(catchFatal(m.Load), m.Blind()); err != nil {
+	if err := errors.Join(catchFatal(m.Load), m.StoreUnreadable()); err != nil {
 		return nil, errors.Join(err, m.Close())
 	}
 	return &Offline{m}, nil
 }
 
-// catchFatal returns as an error what makes a machine without Config.Fatal stop.
+// catchFatal runs work and returns the fatal error that it panics with, if any. The machine must have no Config.Fatal.
 func catchFatal(work func()) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -56,7 +57,7 @@ func (o *Offline) Replay(entry *Entry) error {
 	if entry.Index != o.Applied()+1 {
 		return fmt.Errorf("entry %d does not follow entry %d", entry.Index, o.Applied())
 	}
-	return errors.Join(catchFatal(func() { o.Apply(entry) }), o.Blind())
+	return errors.Join(catchFatal(func() { o.Apply(entry) }), o.StoreUnreadable())
 }
 
 // EndsWith reports whether an entry is the last one that was applied.
@@ -70,15 +71,16 @@ func (o *Offline) Recount(ctx context.Context) error {
 	if o.Lost() {
 		return ErrDamaged
 	}
-	return recountAll(ctx, o.store, o.state, o.state.places())
+	return verifyDatabases(ctx, o.store, o.state, o.state.places())
 }
 
-// CommandsOf returns the commands of an entry that can be read and were made for its term.
+// CommandsOf decodes the commands of a log entry. It omits those that are malformed or were created in another term
+// than the entry's.
 func CommandsOf(entry *Entry) (commands []Command) {
 	if entry.Type != hraft.LogCommand {
 		return nil
 	}
-	encoded, _ := command.Unpack(entry.Data) // what is malformed has no effect
+	encoded, _ := command.Unpack(entry.Data) // a malformed entry has no effect when applied
 	for _, raw := range encoded {
 		if c, err := command.Decode(raw); err == nil && c.Head().Term == entry.Term {
 			commands = append(commands, c)
@@ -87,13 +89,14 @@ func CommandsOf(entry *Entry) (commands []Command) {
 	return commands
 }
 
-// Withdrawals are the keys and tenants that ended after the state of a machine.
+// Withdrawals lists the keys that were revoked and the tenants that were deleted after a backup was taken, so that a
+// restore does not revive them.
 type Withdrawals struct {
 	Keys    []string
 	Tenants []tenancy.ID
 }
 
-// Note adds what a later command withdrew.
+// Note adds the keys that a command revokes or rotates, and the tenant that it deletes.
 func (w *Withdrawals) Note(c Command) {
 	switch c := c.(type) {
 	case *RevokeKey:
@@ -105,7 +108,7 @@ func (w *Withdrawals) Note(c Command) {
 	case *DeleteTenant:
 		w.Tenants = append(w.Tenants, c.Tenant)
 	case *HubChange:
-		// The hub says again which users it has deleted, when it is read from the cursor of the backup.
+		// Deleted users need no entry: HiveHub reports them again when it is read from the backup's cursor.
 		for _, row := range c.Change.Keys {
 			if row.RevokedAtMs != 0 {
 				w.Keys = append(w.Keys, row.KeyID)
@@ -114,23 +117,24 @@ func (w *Withdrawals) Note(c Command) {
 	}
 }
 
-// Fork says how a new history begins (R27).
+// Fork holds the parameters for starting a new cluster history after a restore or a recovery (R27).
 type Fork struct {
-	// ClusterID is a new one for a restore, the old one for a recovery.
+	// ClusterID is a new id for a restore, and the existing id for a recovery.
 	ClusterID string
-	// AfterTerm is the highest term that the old history is known to have used, if that is above the machine's.
+	// AfterTerm is the highest Raft term known to have been used in the old history. The new term is above both it and
+	// the machine's.
 	AfterTerm uint64
-	// Nonce tells two recoveries of the same state apart, so that the hub bills the usage of both.
+	// Nonce distinguishes two recoveries from the same state, so that HiveHub bills the usage of both.
 	Nonce string
-	// Operator is a key to add; nil for none.
+	// Operator is an operator API key to add, or nil.
 	Operator *tenancy.KeyRecord
-	// Lost are the members that must never come back.
+	// Lost lists the ids of the nodes to remove from the cluster permanently.
 	Lost      []string
 	Withdrawn Withdrawals
 }
 
-// Fork begins a new epoch, as one entry of a new term, and returns that term. Indexes and terms go on, because the stamps of
-// databases contain them.
+// Fork starts a new epoch by applying one synthetic entry in a new term, and returns that term. Log indexes and terms
+// are not reset, because the databases' version stamps contain them.
 func (o *Offline) Fork(f Fork) (term uint64, err error) {
 	o.apply.Lock()
 	defer o.apply.Unlock()
@@ -145,9 +149,9 @@ func (o *Offline) Fork(f Fork) (term uint64, err error) {
 }
 
 func (b *batch) fork(f Fork) {
-	b.giveUpAll()
+	b.abortAllParts()
 	b.dropLeases()
-	if b.since(command.LevelBounds) {
+	if b.atLevel(command.LevelBounds) {
 		series := f.ClusterID
 		if series == b.state.cluster.id {
 			series = seriesID(fmt.Sprint(series, " ", b.state.cluster.epoch, " ", b.entry, " ", f.Nonce))
@@ -155,18 +159,18 @@ func (b *batch) fork(f Fork) {
 		b.beginSeries(series)
 	}
 	if f.ClusterID != b.state.cluster.id {
-		b.becomeCluster(f.ClusterID)
+		b.changeClusterID(f.ClusterID)
 	}
 	b.state.cluster.epoch++
 	b.clusterChanged = true
-	for _, id := range b.machine.DrainingMembers() {
+	for _, id := range b.machine.Members().DrainingMembers() {
 		b.markMember(&MarkMember{NodeID: id})
 	}
 	for _, id := range f.Lost {
 		b.setMember(id, memberRemoved)
 	}
 	for _, id := range f.Withdrawn.Keys {
-		b.revokeKey(&RevokeKey{KeyID: id}) // refused if it was created later
+		b.revokeKey(&RevokeKey{KeyID: id}) // fails harmlessly if the key was created after the backup
 	}
 	for _, id := range f.Withdrawn.Tenants {
 		b.deleteTenant(&DeleteTenant{Tenant: id})
@@ -176,13 +180,13 @@ func (b *batch) fork(f Fork) {
 	}
 }
 
-// dropLeases keeps what tenants have spent, and forgets all nodes with what they were allowed to spend.
+// dropLeases removes all nodes and their leases from the ledger, and keeps the tenants' recorded usage.
 func (b *batch) dropLeases() {
 	if b.state.ledger.cluster != nil {
 		b.setLedgerCluster(b.state.ledger.cluster.Forked())
 	}
 	b.state.ledger.books.Copy().Scan(func(_ uint64, book *ledger.Book) bool {
-		if b.since(command.LevelBounds) {
+		if b.atLevel(command.LevelBounds) {
 			b.setBook(book.WithoutLeases())
 		} else {
 			b.setBook(book.Forked())
@@ -191,8 +195,8 @@ func (b *batch) dropLeases() {
 	})
 }
 
-// becomeCluster drops what has a meaning only in the old cluster: its requests, and the heads of its nodes' audit logs.
-func (b *batch) becomeCluster(id string) {
+// changeClusterID changes the cluster id, and deletes the old cluster's idempotency records and audit log heads.
+func (b *batch) changeClusterID(id string) {
 	sys := b.records.System()
 	b.state.cluster.origin = b.state.cluster.billedAs()
 	sys.Set(store.Cluster, originSuffix, []byte(b.state.cluster.origin))

@@ -23,7 +23,7 @@ func Open(config Config) (*Machine, error) {
 	if config.Store.Failed == nil {
 		m.config.Store.Failed = func(err error) { m.fail(m.publishedIndex(), err) }
 	}
-	m.config.Store.Damaged = func(error) { m.tellDamaged() }
+	m.config.Store.Damaged = func(error) { m.integrity.signalDamage() }
 	files := config.Store.Files()
 	if err := files.MakeDir(config.Dir); err != nil {
 		return nil, fmt.Errorf("create the state machine's directory: %w", err)
@@ -40,9 +40,9 @@ func Open(config Config) (*Machine, error) {
 		return nil, err
 	}
 	applied, _ := m.store.Applied()
-	m.publish(applied, nil, m.state.members.Copy(), m.state.ledger.shown(), m.state.hub.copied()) // only the members until Load has finished, which damage may prevent
-	m.watches.endAll(OutcomeSnapshot, m.state.clock.term)                                         // there are no watches yet: this sets the term
-	m.apply.Lock()                                                                                // released by Load
+	m.publish(applied, nil, m.state.members.Copy(), m.state.ledger.snapshot(), m.state.hub.snapshot()) // only the members are usable until Load succeeds
+	m.watches.EndAll(OutcomeSnapshot, m.state.clock.term)                                              // there are no watches yet: this sets the term
+	m.apply.Lock()                                                                                     // released by Load
 	return m, nil
 }
 
@@ -67,14 +67,14 @@ func (m *Machine) startEmpty(why error) error {
 	return m.openLive()
 }
 
-// Load reads tenants, keys and databases, once after Open. Until then Raft's entries wait. If a file is damaged, the
-// node waits for the store of another node (see Blind). Unknown records are fatal, because a node must not serve only
-// some of its tenants.
+// Load reads the tenants, keys and databases. It must be called once after Open, and Apply blocks until it returns. If
+// a file is corrupt, the machine enters the unreadable state until it gets another node's store. Unknown records are
+// fatal, because a node must not serve only some of its tenants.
 func (m *Machine) Load() {
 	defer m.apply.Unlock()
 	err := m.state.load(m.store)
 	if errors.Is(err, store.ErrCorrupt) {
-		m.goBlind(m.Applied(), err)
+		m.enterUnreadable(m.Applied(), err)
 		return
 	}
 	if err != nil {

@@ -9,10 +9,10 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// The outbox is an index of the books: the months of the hub's tenants, dropped ones included, whose totals the hub has not
-// acknowledged. It is derived, never stored.
+// The outbox lists the billing months whose usage HiveHub has not acknowledged yet, including those of dropped tenants.
+// It is derived from the ledger's books and is never stored.
 
-// outboxEntry is such a month.
+// outboxEntry identifies a tenant's billing month with usage that HiveHub has not acknowledged.
 type outboxEntry struct {
 	userID string
 	period ledger.Period
@@ -51,7 +51,7 @@ func (h Hub) outbox(after hivehub.OutboxPlace, limit int, reportOf func(*publish
 // Waiting returns the number of months that the hub has not acknowledged yet.
 func (h Hub) Waiting() (count int) { return h.now().hub.outbox.Len() }
 
-// updateOutbox follows the books that the batch has written or deleted.
+// updateOutbox updates the outbox of usage reports for the ledger books that the batch has written or deleted.
 func (b *batch) updateOutbox() {
 	for _, id := range b.changedTenants {
 		if b.state.indexBook(id.Number()) {
@@ -60,7 +60,7 @@ func (b *batch) updateOutbox() {
 	}
 }
 
-// loadOutbox needs the tenants and the books.
+// loadOutbox builds the outbox of usage reports. The tenants and the ledger must already be loaded.
 func (st *state) loadOutbox() {
 	st.ledger.books.Scan(func(number uint64, _ *ledger.Book) bool {
 		st.indexBook(number)

@@ -12,36 +12,98 @@ import (
 // Pinned is a version of a database whose tenant stays in memory until Release.
 type Pinned struct {
 	Graph *graph.Graph
-	// Index is that of the entry that made the version, or of a later one that did not change it: a bookmark of at
-	// least that index is true of what is read in it.
+	// Index is the log index of the entry that produced the version, or of a later entry that did not change it. It is
+	// a valid bookmark for data read from Graph.
 	Index uint64
 
-	machine  *Machine
-	database *database
+	residency *Residency
+	database  *database
 }
 
-// Release lets the tenant be evicted again. The graph may be used on: it is whole for as long as somebody holds it, but
-// nobody accounts for it any more. A second call does nothing; calls must not be concurrent.
+// Release allows the tenant to be evicted again. Graph remains valid, but after an eviction its memory is no longer
+// accounted. A second call does nothing; calls must not be concurrent.
 func (p *Pinned) Release() {
 	if p.database != nil {
-		p.machine.countColumns(p.database)
-		p.machine.unpin(p.database.home)
+		p.residency.countColumns(p.database)
+		p.residency.unpin(p.database.memory)
 		p.database = nil
 	}
 }
 
+// pinResident pins a database that is in memory.
+func (r *Residency) pinResident(at place) (Pinned, bool) {
+	t, ok := r.env.registry().tenant(at.tenant)
+	if !ok {
+		return Pinned{}, false
+	}
+	d := t.byNumber(at.database)
+	if d == nil || d.readError() != nil || d.published.Load().graph == nil {
+		return Pinned{}, false
+	}
+	r.pin(t.memory)
+	v := d.published.Load() // read after pinning, so that a concurrent eviction is noticed (see evict)
+	if v.graph == nil {
+		r.unpin(t.memory)
+		return Pinned{}, false
+	}
+	return Pinned{v.graph, v.index, r, d}, true
+}
+
+// Budget returns the memory.budget setting in bytes, or 0 if there is no limit.
+func (r *Residency) Budget() uint64 { return r.configuredBytes }
+
+// ResidentBytes returns the total size of the databases in memory, including reservations for loads in progress.
+func (r *Residency) ResidentBytes() uint64 { return r.bytes.Load() }
+
+// Resident reports whether a database is in memory.
+func (r *Residency) Resident(t tenancy.ID, db tenancy.DatabaseID) bool {
+	d := r.env.registry().find(place{t, db})
+	return d != nil && d.published.Load().graph != nil
+}
+
+// growthShare is the fraction of the memory budget, in eighths, that one tenant may grow to. The remainder ensures that
+// the tenant can still be loaded to delete data.
+const growthShare = 7
+
+// CheckRoom returns a *TooBigError if the write that turns version base into built would make the tenant too large for
+// this node's memory. A write that does not grow the database always passes. The leader calls it before proposing;
+// Apply must not, because budgets differ between nodes (LAW 4).
+func (r *Residency) CheckRoom(id tenancy.ID, db tenancy.DatabaseID, base, built *graph.Graph) error {
+	most := r.budgetBytes / 8 * growthShare
+	if built.Meta().Bytes <= base.Meta().Bytes || built.MemoryBytes() <= base.MemoryBytes() {
+		return nil
+	}
+	t, ok := r.env.registry().tenant(id)
+	if !ok {
+		return nil
+	}
+	d := t.byNumber(db)
+	if d == nil {
+		return nil
+	}
+	if size := built.MemoryBytes() + r.siblingBytes(d); size > most {
+		return &TooBigError{SizeBytes: size, BudgetBytes: r.budgetBytes, Growth: true}
+	}
+	return nil
+}
+
 // Pin returns the applied version of a database and keeps its tenant in memory until Release. A cold database is loaded
-// first, once there is room: while all tenants in memory are in use, there is none. Pin waits for both no longer than ctx
-// lasts. Errors: ErrDatabaseUnknown, ErrDamaged, a *TooBigError, ErrMemoryFull if ctx ended while there was no room, the
-// cause of ctx if it ended during the load, and what loading finds wrong.
+// first, which may have to wait for other tenants to be unpinned. Pin returns ErrDatabaseUnknown, ErrDamaged, a
+// *TooBigError, ErrMemoryFull if ctx ends while it waits for memory, the cause of ctx if it ends during the load, or
+// the load's error.
 func (m *Machine) Pin(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID) (Pinned, error) {
-	if p, ok := m.pinResident(place{t, db}); ok {
+	return m.residency.pinDatabase(ctx, t, db)
+}
+
+// pinDatabase implements [Machine.Pin].
+func (r *Residency) pinDatabase(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID) (Pinned, error) {
+	if p, ok := r.pinResident(place{t, db}); ok {
 		return p, nil
 	}
-	m.residency.waiting.Add(1)
-	defer m.residency.waiting.Add(-1)
+	r.waiting.Add(1)
+	defer r.waiting.Add(-1)
 	for {
-		p, freed, err := m.awaitLoad(ctx, place{t, db})
+		p, freed, err := r.awaitLoad(ctx, place{t, db})
 		switch {
 		case errors.Is(err, errNoRoom):
 			select {
@@ -53,60 +115,4 @@ func (m *Machine) Pin(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID) 
 			return p, err
 		}
 	}
-}
-
-// pinResident pins a database that is in memory.
-func (m *Machine) pinResident(at place) (Pinned, bool) {
-	t, ok := m.Registry().tenant(at.tenant)
-	if !ok {
-		return Pinned{}, false
-	}
-	d := t.numbered(at.database)
-	if d == nil || d.refusal() != nil || d.published.Load().graph == nil {
-		return Pinned{}, false
-	}
-	m.residency.pin(t.home)
-	v := d.published.Load() // after the pin: see evict
-	if v.graph == nil {
-		m.unpin(t.home)
-		return Pinned{}, false
-	}
-	return Pinned{v.graph, v.index, m, d}, true
-}
-
-// Budget returns memory.budget in bytes, 0 for none.
-func (m *Machine) Budget() uint64 { return m.config.MemoryBudgetBytes }
-
-// ResidentBytes returns what the databases in memory take, with what is reserved for those that are being loaded.
-func (m *Machine) ResidentBytes() uint64 { return m.residency.bytes.Load() }
-
-// Resident tells whether a database is in memory.
-func (m *Machine) Resident(t tenancy.ID, db tenancy.DatabaseID) bool {
-	d := m.Registry().find(place{t, db})
-	return d != nil && d.published.Load().graph != nil
-}
-
-// growthShare is the part of the budget, in eighths, that a tenant may grow to: what is left lets it be loaded and emptied.
-const growthShare = 7
-
-// CheckRoom refuses with a *TooBigError what makes a tenant so large that this node could not hold it: a write that
-// turns base into built, two versions of a database. What adds no bytes to the database is never refused. A leader asks
-// before it proposes; Apply never does (LAW 4).
-func (m *Machine) CheckRoom(id tenancy.ID, db tenancy.DatabaseID, base, built *graph.Graph) error {
-	most := m.residency.budgetBytes / 8 * growthShare
-	if built.Meta().Bytes <= base.Meta().Bytes || built.MemoryBytes() <= base.MemoryBytes() {
-		return nil
-	}
-	t, ok := m.Registry().tenant(id)
-	if !ok {
-		return nil
-	}
-	d := t.numbered(db)
-	if d == nil {
-		return nil
-	}
-	if size := built.MemoryBytes() + m.othersBytes(d); size > most {
-		return &TooBigError{SizeBytes: size, BudgetBytes: m.residency.budgetBytes, Growth: true}
-	}
-	return nil
 }

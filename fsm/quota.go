@@ -7,7 +7,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// checkQuota refuses growth beyond the tenant's limits, or of one database beyond the cluster's bound.
+// checkQuota returns an error if a write would exceed the tenant's quotas or the size limit of one database.
 func (b *batch) checkQuota(t *tenant, used, next tenancy.Usage, bytes, nextBytes uint64) error {
 	if refused := tenancy.CheckGrowth(t.account.Limits, used, next); refused != nil {
 		return refused
@@ -29,7 +29,7 @@ func (b *batch) maxDatabaseBytes() uint64 {
 // defaultDatabaseLimit is the limit of a database until an operator sets one. From LevelBounds on there is none: the tenant's
 // quota and the memory budget bound a database.
 func (b *batch) defaultDatabaseLimit() uint64 {
-	if b.since(command.LevelBounds) {
+	if b.atLevel(command.LevelBounds) {
 		return tenancy.MaxLimit
 	}
 	return DefaultMaxDatabaseBytes
@@ -44,10 +44,11 @@ func (b *batch) setDatabaseLimit(c *SetDatabaseLimit) Result {
 	return Result{}
 }
 
-// refuseByQuota answers a write that would grow beyond a limit, and remembers the answer under the client's key.
-func (b *batch) refuseByQuota(t *tenant, c *GraphWrite, refused error) Result {
-	if c.Idempotency != nil && !b.resumable(c) { // an import goes on once there is room
-		b.keep(t, c, IdempotencyRecord{Hash: c.Idempotency.Hash, Index: b.entry, ArrivedMs: c.Idempotency.ArrivedMs, Err: refused})
+// rejectByQuota returns the result of a write that a quota rejected, and stores it under the write's idempotency key,
+// if any.
+func (b *batch) rejectByQuota(t *tenant, c *GraphWrite, refused error) Result {
+	if c.Idempotency != nil && !b.resumable(c) { // an import step is not recorded, so that it can be retried later
+		b.storeIdempotency(t, c, IdempotencyRecord{Hash: c.Idempotency.Hash, Index: b.entry, ArrivedMs: c.Idempotency.ArrivedMs, Err: refused})
 	}
 	return Result{Err: refused, Usage: t.usage.working}
 }

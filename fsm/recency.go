@@ -8,69 +8,69 @@ import (
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 )
 
-// recency orders the tenants in memory by their last use. A request must not take a lock to record its use, so it only
-// stamps its tenant and, once, pushes it on a stack. Whoever needs the order first moves the stacked tenants to their
-// new positions: that costs nothing for the tenants that were not used. Safe for concurrent use.
+// recency keeps the tenants in memory in least recently used order. To avoid a lock, a request only timestamps its
+// tenant and pushes it on a lock-free stack, at most once. The stack is drained into the ordered set when the order is
+// needed, so idle tenants cost nothing. It is safe for concurrent use.
 type recency struct {
-	clock atomic.Uint64             // advances when a tenant is used that was not the last one used
-	moved atomic.Pointer[residence] // top of the stack of tenants that were used since they were ranked
+	clock atomic.Uint64                // advances when a tenant is used that was not the last one used
+	moved atomic.Pointer[tenantMemory] // top of the stack of tenants that were used since they were ranked
 
-	mu    sync.Mutex // guards order and each residence's rank; taken after the machine's apply lock
-	order ordered.Set[*residence]
+	mu    sync.Mutex // guards order and each tenantMemory's rank; taken after the machine's apply lock
+	order ordered.Set[*tenantMemory]
 }
 
-// rank is a tenant's position in the order.
+// rank is a tenant's sort key in the LRU order: the time of its last use, then its number.
 type rank struct{ used, number uint64 }
 
 func (r *recency) init() {
-	r.clock.Store(1) // 0 is a tenant that was never used
+	r.clock.Store(1) // a timestamp of 0 means never used
 	r.order = ordered.NewSet(usedEarlier)
 }
 
-func usedEarlier(a, b *residence) bool {
+func usedEarlier(a, b *tenantMemory) bool {
 	return cmp.Or(cmp.Compare(a.rank.used, b.rank.used), cmp.Compare(a.rank.number, b.rank.number)) < 0
 }
 
 // use marks a tenant as the last one used. The clock only moves if another tenant was used meanwhile, so readers of one
 // tenant do not write to a shared cache line.
-func (r *recency) use(home *residence) {
-	if home.used.Load() == r.clock.Load() {
+func (r *recency) use(memory *tenantMemory) {
+	if memory.used.Load() == r.clock.Load() {
 		return
 	}
-	home.used.Store(r.clock.Add(1))
-	if home.stacked.Swap(true) {
+	memory.used.Store(r.clock.Add(1))
+	if memory.stacked.Swap(true) {
 		return
 	}
 	for {
-		home.below = r.moved.Load()
-		if r.moved.CompareAndSwap(home.below, home) {
+		memory.below = r.moved.Load()
+		if r.moved.CompareAndSwap(memory.below, memory) {
 			return
 		}
 	}
 }
 
-// add enters a tenant that has begun to take memory.
-func (r *recency) add(number uint64, home *residence) {
+// add inserts a tenant into the LRU order when its first database enters memory.
+func (r *recency) add(number uint64, memory *tenantMemory) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.take(home)
-	home.rank = rank{home.used.Load(), number}
-	r.order.Set(home)
+	r.take(memory)
+	memory.rank = rank{memory.used.Load(), number}
+	r.order.Set(memory)
 }
 
-func (r *recency) remove(home *residence) {
+func (r *recency) remove(memory *tenantMemory) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.take(home)
+	r.take(memory)
 }
 
-// take removes a tenant and reports whether it was in the order. A tenant of a replaced store may have the rank of its
-// successor. The caller holds mu.
-func (r *recency) take(home *residence) bool {
-	if found, _ := r.order.Get(home); found != home {
+// take removes a tenant from the LRU order and reports whether it was there. It compares pointers, because an entry
+// from a replaced store may have the same sort key as the current one. The caller holds mu.
+func (r *recency) take(memory *tenantMemory) bool {
+	if found, _ := r.order.Get(memory); found != memory {
 		return false
 	}
-	r.order.Delete(home)
+	r.order.Delete(memory)
 	return true
 }
 
@@ -87,29 +87,29 @@ func (r *recency) len() int {
 }
 
 // oldestFirst and newestFirst visit the tenants until visit returns false. It must not call other methods of r.
-func (r *recency) oldestFirst(visit func(number uint64, home *residence) bool) {
+func (r *recency) oldestFirst(visit func(number uint64, memory *tenantMemory) bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.rerank()
-	r.order.Scan(func(home *residence) bool { return visit(home.rank.number, home) })
+	r.order.Scan(func(memory *tenantMemory) bool { return visit(memory.rank.number, memory) })
 }
 
 func (r *recency) newestFirst(visit func(number uint64) bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.rerank()
-	r.order.Reverse(func(home *residence) bool { return visit(home.rank.number) })
+	r.order.Reverse(func(memory *tenantMemory) bool { return visit(memory.rank.number) })
 }
 
-// rerank empties the stack. The caller holds mu.
+// rerank moves the recently used tenants from the stack to their new positions in the LRU order. The caller holds mu.
 func (r *recency) rerank() {
 	for next := r.moved.Swap(nil); next != nil; {
-		home := next
-		next, home.below = home.below, nil
-		home.stacked.Store(false) // before used is read, so that a later use stacks it again
-		if r.take(home) {
-			home.rank.used = home.used.Load()
-			r.order.Set(home)
+		memory := next
+		next, memory.below = memory.below, nil
+		memory.stacked.Store(false) // before used is read, so that a later use stacks it again
+		if r.take(memory) {
+			memory.rank.used = memory.used.Load()
+			r.order.Set(memory)
 		}
 	}
 }

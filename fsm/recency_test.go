@@ -30,10 +30,10 @@ func TestRecency_EvictionVisitsOnlyTenantsInUse(t *testing.T) {
 		p.Release()
 	}
 	order := &r.m.residency.tenants
-	r.m.ResidentTenants() // ranks these uses
+	r.m.Residency().ResidentTenants() // ranks these uses
 	comparisons, ranked := 0, order.order
-	order.order = ordered.NewSet(func(a, b *residence) bool { comparisons++; return usedEarlier(a, b) })
-	ranked.Scan(func(home *residence) bool { order.order.Set(home); return true })
+	order.order = ordered.NewSet(func(a, b *tenantMemory) bool { comparisons++; return usedEarlier(a, b) })
+	ranked.Scan(func(home *tenantMemory) bool { order.order.Set(home); return true })
 	comparisons = 0
 	p := pin(t, r.m, ids[0], 0)
 	p.Release()
@@ -53,16 +53,16 @@ func TestResidentTenants_AreTheNewestAndNeedNoApplyLock(t *testing.T) {
 	for range 4 {
 		readers.Go(func() {
 			for _, id := range want {
-				p, _ := r.m.pinResident(place{id, 0})
+				p, _ := r.m.residency.pinResident(place{id, 0})
 				p.Release()
-				r.m.ResidentTenants()
+				r.m.Residency().ResidentTenants()
 			}
 		})
 	}
 	readers.Wait()
 	r.m.apply.Lock()
 	defer r.m.apply.Unlock()
-	if got := r.m.ResidentTenants(); !slices.Equal(got, want) {
+	if got := r.m.Residency().ResidentTenants(); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -4,12 +4,13 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // FuzzDecodeRecords: stored records of every kind.
 func FuzzDecodeRecords(f *testing.F) {
-	f.Add(encodeIdempotency(&IdempotencyRecord{Stats: []byte("s")}))
+	f.Add(idempotency.Encode(&IdempotencyRecord{Stats: []byte("s")}))
 	f.Add(encodeClock(clockRecord{1, 2, 3, 4}))
 	f.Add(encodeCluster(clusterRecord{id: testCluster}))
 	f.Add(encodeDatabase(Database{Name: "default"}))
@@ -17,7 +18,7 @@ func FuzzDecodeRecords(f *testing.F) {
 	f.Add(encodeUnreadable(unreadableState{count: 2, last: []Unreadable{{Index: 7, Kind: 7}, {Index: 9, Whole: true}}}))
 	f.Add(encodeHubPulled(hubState{pulledMs: 1}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		_, kept := decodeIdempotency(raw)
+		_, kept := idempotency.Decode(raw)
 		_, clock := decodeClock(raw)
 		_, cluster := decodeCluster(raw)
 		_, database := decodeDatabase(0, raw)

@@ -1,34 +1,36 @@
 package fsm
 
 import (
+	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Registry is a snapshot of who there is: tenants, keys and databases at one applied index. It is immutable, but for
-// Usage, which is always that of now. It implements tenancy.Directory. Safe for concurrent use.
+// Registry is a snapshot of the tenants, keys and databases at one applied index. It is immutable, except that Usage
+// always returns current values. It implements tenancy.Directory and is safe for concurrent use.
 type Registry struct {
 	ready   bool
 	tenants ordered.Map[uint64, *tenant]
 	keys    ordered.Map[string, *tenancy.KeyRecord]
-	// living and tenantKeys are as in state.
+	// living counts the tenants that are not deleted. tenantKeys indexes key ids by tenant number.
 	living     int
 	tenantKeys ordered.Set[indexEntry[uint64, string]]
 }
 
 var _ tenancy.Directory = (*Registry)(nil)
 
-// tenant is one account with its databases. It is replaced, never changed, but for usage and home.
+// tenant is an account with its databases. It is copied on write; the copies share the mutable usage, memory and
+// idempotency.
 type tenant struct {
 	account *tenancy.Account
-	// databases of the tenant, by number. Dropped ones are not in it.
+	// databases lists the tenant's existing databases, ordered by number.
 	databases []*database
-	// nextDatabase is above every number ever given.
+	// nextDatabase is the number of the tenant's next database. Numbers are never reused.
 	nextDatabase uint32
 	usage        *usageCell
-	home         *residence
-	// kept is guarded by the machine's apply lock.
-	idempotency *idempotencyFigures
+	memory       *tenantMemory
+	// idempotency counts the tenant's idempotency records. It is guarded by the apply lock.
+	idempotency *idempotency.Totals
 }
 
 // Key implements tenancy.Directory.
@@ -61,7 +63,7 @@ func (r *Registry) Tenants() []tenancy.Account {
 // TenantCount returns the number of tenants that are not deleted.
 func (r *Registry) TenantCount() int { return r.living }
 
-// KeysOf returns the records of a tenant's keys, by id; for the zero ID those of the operators.
+// KeysOf returns a tenant's API key records, ordered by id. For the zero ID it returns the operator keys.
 func (r *Registry) KeysOf(tenant tenancy.ID) (list []tenancy.KeyRecord) {
 	for _, id := range valuesOf(r.tenantKeys, tenant.Number()) {
 		record, _ := r.keys.Get(id)
@@ -70,7 +72,7 @@ func (r *Registry) KeysOf(tenant tenancy.ID) (list []tenancy.KeyRecord) {
 	return list
 }
 
-// Keys returns the records of all keys, by id.
+// Keys returns all API key records, ordered by id.
 func (r *Registry) Keys() []tenancy.KeyRecord {
 	list := make([]tenancy.KeyRecord, 0, r.keys.Len())
 	r.keys.Scan(func(_ string, k *tenancy.KeyRecord) bool {
@@ -93,20 +95,21 @@ func (r *Registry) Databases(id tenancy.ID) []Database {
 	return list
 }
 
-// Database finds a tenant's database by name; an absent name and the alias are the default database.
+// Database finds a tenant's database by name. An empty name, or the default database's alias, selects the default
+// database.
 func (r *Registry) Database(id tenancy.ID, name string) (Database, bool) {
 	t, ok := r.tenant(id)
 	if !ok {
 		return Database{}, false
 	}
-	d := t.named(tenancy.CanonicalDatabase(name))
+	d := t.byName(tenancy.CanonicalDatabase(name))
 	if d == nil {
 		return Database{}, false
 	}
 	return d.Database, true
 }
 
-// Has tells whether a tenant that is not deleted has the database of a number.
+// Has reports whether a tenant exists and has a database with the given number.
 func (r *Registry) Has(id tenancy.ID, number tenancy.DatabaseID) bool {
 	return r.find(place{id, number}) != nil
 }
@@ -128,19 +131,19 @@ func (r *Registry) tenant(id tenancy.ID) (*tenant, bool) {
 	return t, true
 }
 
-// find returns the cell of a database, nil where there is none.
+// find returns a database, or nil if it or its tenant does not exist.
 func (r *Registry) find(p place) *database {
 	t, ok := r.tenant(p.tenant)
 	if !ok {
 		return nil
 	}
-	return t.numbered(p.database)
+	return t.byNumber(p.database)
 }
 
-// dropped tells whether nothing is left of the tenant but its account: every tenant that holds something has a database.
+// dropped reports whether the tenant's data has been deleted. Until then a tenant has at least its default database.
 func (t *tenant) dropped() bool { return len(t.databases) == 0 }
 
-func (t *tenant) named(name string) *database {
+func (t *tenant) byName(name string) *database {
 	for _, d := range t.databases {
 		if d.Name == name {
 			return d
@@ -149,7 +152,7 @@ func (t *tenant) named(name string) *database {
 	return nil
 }
 
-func (t *tenant) numbered(number tenancy.DatabaseID) *database {
+func (t *tenant) byNumber(number tenancy.DatabaseID) *database {
 	for _, d := range t.databases {
 		if d.Number == number {
 			return d
@@ -158,7 +161,7 @@ func (t *tenant) numbered(number tenancy.DatabaseID) *database {
 	return nil
 }
 
-// with returns a copy of the tenant that a change may be made to.
+// with returns a copy of the tenant with change applied to it.
 func (t *tenant) with(change func(*tenant)) *tenant {
 	next := *t
 	next.databases = append([]*database(nil), t.databases...)

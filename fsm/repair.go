@@ -12,21 +12,22 @@ import (
 	"github.com/hivellm/nexus/graph/store"
 )
 
-// Limits for catching up with the log beside the live store. Only a few entries may be left when apply is stopped.
+// Limits for replaying the log into a replacement store. Apply is paused for the final replay only when at most
+// catchUpEntries entries were left; after maxCatchUps rounds the repair fails.
 const (
 	catchUpEntries = 64
 	maxCatchUps    = 64
 )
 
-// twinBudgetBytes is the memory budget of a twin: nothing, because this machine already uses its own. Databases that
-// the log creates are evicted after every batch.
-const twinBudgetBytes = 1
+// shadowBudgetBytes is the memory budget of the temporary machine used during a repair. It is effectively zero, because
+// the live machine already uses the node's budget. New databases are evicted after every batch.
+const shadowBudgetBytes = 1
 
 // Entries visits the entries first to last of this node's own log, in order. A missing entry is an error.
 type Entries func(first, last uint64, visit func(*hraft.Log) error) error
 
 // errReplaced says that a snapshot replaced the store during the repair.
-var errReplaced = errors.New("a snapshot replaced the store meanwhile")
+var errReplaced = errors.New("a snapshot replaced the store during the repair")
 
 // Stream makes a checkpoint and returns it as a snapshot stream (R23) for another node's Adopt. It contains at least
 // everything applied so far. The caller must close it.
@@ -56,16 +57,16 @@ func (m *Machine) Adopt(ctx context.Context, source io.Reader, repaired []Place,
 	if err != nil {
 		return errors.Join(fmt.Errorf("adopt a store: %w", err), m.config.Store.Files().Remove(dir))
 	}
-	twin := m.twin(fresh, st)
+	shadow := m.shadow(fresh, st)
 	if len(repaired) == 0 {
 		repaired = st.places()
 	}
-	err = recountAll(ctx, fresh, st, repaired)
+	err = verifyDatabases(ctx, fresh, st, repaired)
 	if err == nil {
-		err = m.follow(ctx, twin, entries)
+		err = m.catchUp(ctx, shadow, entries)
 	}
 	if err == nil {
-		err = m.exchange(old, twin, entries)
+		err = m.switchStore(old, shadow, entries)
 	}
 	if err != nil {
 		return errors.Join(fmt.Errorf("adopt a store: %w", err), fresh.Close(), m.live.Remove(dir))
@@ -73,20 +74,20 @@ func (m *Machine) Adopt(ctx context.Context, source io.Reader, repaired []Place,
 	return nil
 }
 
-// twin returns a machine over another store, to apply this node's log to it. It keeps no database in memory and has no
-// listeners. After a fatal error it panics with a *fatalError.
-func (m *Machine) twin(fresh *store.Store, st *state) *Machine {
+// shadow returns a temporary machine for replaying this node's log into a replacement store. It keeps no database in
+// memory and has no watches. On a fatal error it panics with a *fatalError.
+func (m *Machine) shadow(fresh *store.Store, st *state) *Machine {
 	config := m.config
-	config.Fatal, config.MemoryBudgetBytes = nil, twinBudgetBytes
-	twin := newMachine(config)
-	twin.store, twin.state, twin.twinned = fresh, st, true
+	config.Fatal, config.MemoryBudgetBytes = nil, shadowBudgetBytes
+	shadow := newMachine(config)
+	shadow.store, shadow.state, shadow.isShadow = fresh, st, true
 	applied, _ := fresh.Applied()
-	twin.publishAll(applied)
-	return twin
+	shadow.publishAll(applied)
+	return shadow
 }
 
-// recountAll checks that the databases in the stream are intact.
-func recountAll(ctx context.Context, s *store.Store, st *state, places []Place) error {
+// verifyDatabases verifies the records of the given databases against their stored counts and digests.
+func verifyDatabases(ctx context.Context, s *store.Store, st *state, places []Place) error {
 	for _, p := range places {
 		count, err := graph.NewRecount(s.Space(p.Tenant, p.Database).Seen(st.view(place{p.Tenant, p.Database})))
 		for done := false; err == nil && !done; {
@@ -104,14 +105,14 @@ func recountAll(ctx context.Context, s *store.Store, st *state, places []Place) 
 	return nil
 }
 
-// follow applies the log to the twin until only a few entries are left.
-func (m *Machine) follow(ctx context.Context, twin *Machine, entries Entries) error {
-	if err := m.WaitApplied(ctx, twin.Applied()); err != nil {
-		return fmt.Errorf("wait until this node has applied index %d: %w", twin.Applied(), err)
+// catchUp replays the log into the temporary machine until it is only a few entries behind the live one.
+func (m *Machine) catchUp(ctx context.Context, shadow *Machine, entries Entries) error {
+	if err := m.WaitApplied(ctx, shadow.Applied()); err != nil {
+		return fmt.Errorf("wait until this node has applied index %d: %w", shadow.Applied(), err)
 	}
 	for range maxCatchUps {
-		left := m.Applied() - twin.Applied()
-		if err := twin.replay(ctx, m.Applied(), entries); err != nil {
+		left := m.Applied() - shadow.Applied()
+		if err := shadow.replay(ctx, m.Applied(), entries); err != nil {
 			return err
 		}
 		if left <= catchUpEntries {
@@ -143,9 +144,9 @@ func (m *Machine) replay(ctx context.Context, to uint64, entries Entries) error 
 	return nil
 }
 
-// exchange brings the twin to exactly this machine's index and replaces the store.
-func (m *Machine) exchange(old *store.Store, twin *Machine, entries Entries) error {
-	if err := twin.store.Flush(); err != nil { // most of the work, while apply continues
+// switchStore pauses Apply, replays the remaining entries into the temporary machine, and makes its store the live one.
+func (m *Machine) switchStore(old *store.Store, shadow *Machine, entries Entries) error {
+	if err := shadow.store.Flush(); err != nil { // most of the work, while apply continues
 		return err
 	}
 	m.handles.Lock()
@@ -155,27 +156,27 @@ func (m *Machine) exchange(old *store.Store, twin *Machine, entries Entries) err
 	if m.store != old {
 		return errReplaced
 	}
-	if err := twin.replay(context.Background(), m.Applied(), entries); err != nil {
+	if err := shadow.replay(context.Background(), m.Applied(), entries); err != nil {
 		return err
 	}
-	if twin.Applied() != m.Applied() {
-		return fmt.Errorf("the fetched store is at index %d, but this machine is at %d", twin.Applied(), m.Applied())
+	if shadow.Applied() != m.Applied() {
+		return fmt.Errorf("the fetched store is at index %d, but this machine is at %d", shadow.Applied(), m.Applied())
 	}
-	if twin.Lost() {
+	if shadow.Lost() {
 		return errors.New("the fetched store contains an unreadable record")
 	}
-	if err := twin.store.Flush(); err != nil {
+	if err := shadow.store.Flush(); err != nil {
 		return err
 	}
-	if err := m.live.Point(twin.store.Dir()); err != nil {
+	if err := m.live.Point(shadow.store.Dir()); err != nil {
 		return err
 	}
-	twin.state.evictAll()
-	if m.Blind() != nil { // this machine skipped entries while it was blind
-		m.swap(twin.store, twin.state)
+	shadow.state.evictAll()
+	if m.StoreUnreadable() != nil { // entries were skipped while the store was unreadable, so watches must end
+		m.swap(shadow.store, shadow.state)
 		return nil
 	}
-	m.replaceStore(twin.store, twin.state)
+	m.replaceStore(shadow.store, shadow.state)
 	return nil
 }
 
@@ -190,14 +191,14 @@ func (st *state) places() (list []Place) {
 	return list
 }
 
-// evictAll removes every database from memory and from the twin's accounting. Nobody else may use the state yet.
+// evictAll marks every database as cold and resets its accounted memory. The state must not be shared yet.
 func (st *state) evictAll() {
 	st.tenants.Scan(func(_ uint64, t *tenant) bool {
 		for _, d := range t.databases {
 			d.published.Store(d.published.Load().cold())
 			d.accounted = 0
 		}
-		t.home.bytes = 0
+		t.memory.bytes = 0
 		return true
 	})
 }

@@ -75,9 +75,9 @@ func (p *pair) both(commands ...Command) *hraft.Log {
 // mark lets both apply a mark of the first one's, and returns what the second one says.
 func (p *pair) mark() (uint64, []Vote) {
 	p.t.Helper()
-	mark, _ := p.m.NextMark(p.header(), 0)
+	mark, _ := p.m.Integrity().NextMark(p.header(), 0)
 	entry := p.both(mark)
-	votes, known := p.sick.Votes(entry.Index)
+	votes, known := p.sick.Integrity().Votes(entry.Index)
 	if !known {
 		p.t.Fatal("a mark just applied is not known")
 	}
@@ -112,7 +112,7 @@ func TestScenario_DamageIsFoundByLoad(t *testing.T) {
 		t.Fatalf("a damaged database loads: %v", err)
 	}
 	select {
-	case <-p.sick.Damaged():
+	case <-p.sick.Integrity().Damaged():
 	default:
 		t.Fatal("nobody is told of the damage")
 	}
@@ -120,18 +120,18 @@ func TestScenario_DamageIsFoundByLoad(t *testing.T) {
 		t.Fatalf("the other database does not load: %v", err)
 	}
 	index, votes := p.mark()
-	own, _ := p.m.Votes(index)
+	own, _ := p.m.Integrity().Votes(index)
 	if p.damaged(votes) != 1 || votes[0].Whole || votes[0].Digest == own[0].Digest || votes[1] != own[1] {
 		t.Fatalf("at the mark:\n%+v\n%+v", votes, own)
 	}
-	if found := p.sick.Disagreements(); len(found) != 1 || found[0].Tenant != p.tenant || found[0].Index != index {
+	if found := p.sick.Integrity().Disagreements(); len(found) != 1 || found[0].Tenant != p.tenant || found[0].Index != index {
 		t.Fatalf("the mark named %+v", found)
 	}
 	_, list := p.sick.Digests()
 	if !list[0].Damaged || list[1].Damaged || list[0].Meta.Digest != votes[0].Digest {
 		t.Fatalf("digests %+v", list)
 	}
-	if err := p.sick.CheckWritable(p.tenant, 0); !errors.Is(err, ErrDamaged) {
+	if err := p.sick.Integrity().CheckWritable(p.tenant, 0); !errors.Is(err, ErrDamaged) {
 		t.Fatalf("writes go on: %v", err)
 	}
 }
@@ -143,7 +143,7 @@ func TestScrub_FindsDamageOfAColdDatabase(t *testing.T) {
 	round(t, p.sick)
 	round(t, p.sick) // what is known to be damaged is not recounted
 	_, list := p.sick.Digests()
-	if !list[0].Damaged || list[1].Damaged || p.sick.Resident(p.tenant, 0) {
+	if !list[0].Damaged || list[1].Damaged || p.sick.Residency().Resident(p.tenant, 0) {
 		t.Fatalf("the scrub left %+v", list)
 	}
 	if _, list := p.m.Digests(); list[0].Damaged || list[1].Damaged {
@@ -154,7 +154,7 @@ func TestScrub_FindsDamageOfAColdDatabase(t *testing.T) {
 func round(t *testing.T, m *Machine) {
 	t.Helper()
 	for range 1000 {
-		done, err := m.ScrubStep()
+		done, err := m.Integrity().ScrubStep()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -168,18 +168,18 @@ func round(t *testing.T, m *Machine) {
 // TestScrub_EndsWithTheStore closes and replaces a store in the middle of a database.
 func TestScrub_EndsWithTheStore(t *testing.T) {
 	p := newPair(t)
-	if _, err := p.sick.ScrubStep(); err != nil {
+	if _, err := p.sick.Integrity().ScrubStep(); err != nil {
 		t.Fatal(err)
 	}
 	take(t, p.m)
 	transfer(t, p.m, p.sick)
-	if _, err := p.sick.ScrubStep(); err != nil {
+	if _, err := p.sick.Integrity().ScrubStep(); err != nil {
 		t.Fatal(err)
 	}
 	if err := p.sick.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.sick.ScrubStep(); !errors.Is(err, errClosed) {
+	if _, err := p.sick.Integrity().ScrubStep(); !errors.Is(err, errClosed) {
 		t.Fatalf("a step of a closed machine: %v", err)
 	}
 }
@@ -192,7 +192,7 @@ func TestAdopt_MakesWholeWhileTheLogGoesOn(t *testing.T) {
 			if _, err := p.sick.Graph(p.tenant, 0); !errors.Is(err, ErrDamaged) {
 				t.Fatal(err)
 			}
-			watch := p.sick.Watch(RequestID{9}, p.term)
+			watch := p.sick.Watches().Add(RequestID{9}, p.term)
 			var late *hraft.Log
 			if ahead {
 				p.must(p.write(p.other, 0, create(5, 1)))
@@ -210,7 +210,7 @@ func TestAdopt_MakesWholeWhileTheLogGoesOn(t *testing.T) {
 			if err := p.sick.Adopt(t.Context(), bytes.NewReader(raw), []Place{{Tenant: p.tenant}}, p.entries); err != nil {
 				t.Fatal(err)
 			}
-			if p.sick.Judge(Judgement{Index: index, Minority: []Place{{Tenant: p.tenant}}}) {
+			if p.sick.Integrity().Judge(Judgement{Index: index, Minority: []Place{{Tenant: p.tenant}}}) {
 				t.Fatal("a judgement of the store that was replaced hits the new one")
 			}
 			p.both(p.write(p.tenant, 0, create(2, 7)))
@@ -324,27 +324,27 @@ func TestJudge_StopsAndLetsGoOn(t *testing.T) {
 	first, _ := p.mark()
 	second, _ := p.mark()
 	place := Place{Tenant: p.other}
-	if !p.sick.Judge(Judgement{Index: second, Minority: []Place{place}}) {
+	if !p.sick.Integrity().Judge(Judgement{Index: second, Minority: []Place{place}}) {
 		t.Fatal("a judgement was refused")
 	}
 	if _, err := p.sick.Graph(p.other, 0); !errors.Is(err, ErrDamaged) {
 		t.Fatalf("reads go on: %v", err)
 	}
-	if p.sick.Judge(Judgement{Index: first}) || p.sick.Judge(Judgement{Index: second + 100}) {
+	if p.sick.Integrity().Judge(Judgement{Index: first}) || p.sick.Integrity().Judge(Judgement{Index: second + 100}) {
 		t.Fatal("an old judgement, or one of an unknown mark, was taken")
 	}
 	third, _ := p.mark()
-	if !p.sick.Judge(Judgement{Index: third, ReadOnly: []Place{place}}) {
+	if !p.sick.Integrity().Judge(Judgement{Index: third, ReadOnly: []Place{place}}) {
 		t.Fatal("a judgement was refused")
 	}
 	if _, err := p.sick.Graph(p.other, 0); err != nil {
 		t.Fatalf("reads of a read-only database stop: %v", err)
 	}
-	if err := p.sick.CheckWritable(p.other, 0); !errors.Is(err, ErrReadOnly) {
+	if err := p.sick.Integrity().CheckWritable(p.other, 0); !errors.Is(err, ErrReadOnly) {
 		t.Fatalf("writes go on: %v", err)
 	}
 	fourth, _ := p.mark()
-	if !p.sick.Judge(Judgement{Index: fourth}) || p.sick.CheckWritable(p.other, 0) != nil {
+	if !p.sick.Integrity().Judge(Judgement{Index: fourth}) || p.sick.Integrity().CheckWritable(p.other, 0) != nil {
 		t.Fatal("what was read-only stays so")
 	}
 }

@@ -4,21 +4,23 @@ import (
 	"math"
 	"sync/atomic"
 
+	"github.com/hivellm/nexus/fsm/internal/notify"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/tenancy"
 )
 
-// Which databases are in memory (R21). Databases are loaded on first use. To stay within the budget, whole tenants are
+// Databases are loaded into memory on first use (R21). To stay within the budget, whole tenants are
 // evicted, least recently used first. None of this may affect what apply decides or writes: a command has the same
 // bytes as its result whether the database is in memory or not (LAW 4).
 
-// residence tracks the memory that a tenant's databases take, and who uses them.
-type residence struct {
+// tenantMemory tracks a tenant's memory use, pin count and position in the LRU order.
+type tenantMemory struct {
 	// used is the time of the last use, from recency.clock.
 	used atomic.Uint64
-	// stacked says that the tenant is on recency's stack, above below. below belongs to whoever set stacked, then to
-	// whoever empties the stack.
+	// stacked is set while the tenant is on the stack of recently used tenants, and below links to the next entry.
+	// below is owned by the goroutine that set stacked, then by the one that drains the stack.
 	stacked atomic.Bool
-	below   *residence
+	below   *tenantMemory
 	rank    rank // guarded by recency.mu
 	// pins counts the current users. A pinned tenant is not evicted.
 	pins atomic.Int64
@@ -26,22 +28,33 @@ type residence struct {
 	bytes uint64
 }
 
-// residency tracks the memory that all tenants take.
-type residency struct {
-	budgetBytes uint64 // math.MaxUint64 for no limit
+// Residency decides which databases are in memory. It loads and pins them, accounts for their memory, and evicts the
+// least recently used tenants to stay within the budget. Its exported methods are safe for concurrent use.
+type Residency struct {
+	env environment
+	// tenant finds a tenant in the state that Apply works on. Its caller holds apply.
+	tenant    func(number uint64) (*tenant, bool)
+	integrity loadChecker
+	unbuilt   *indexQueue
+
+	loads  loadCalls
+	wanted chan []tenancy.ID // buffers the leader's newest list of tenants in memory
+
+	configuredBytes uint64 // memory.budget, 0 for no limit
+	budgetBytes     uint64 // math.MaxUint64 for no limit
 
 	// bytes is the total of all tenants. It is written under the machine's apply lock.
 	bytes atomic.Uint64
-	// tenants are those that take memory. They are added and removed under the machine's apply lock.
+	// tenants holds the tenants in memory in LRU order. They are added and removed under the apply lock.
 	tenants recency
 
 	// freed is signalled when a pin or memory was released; waiting counts the goroutines that wait for it.
-	freed   progress
+	freed   notify.Cond
 	waiting atomic.Int64
 }
 
 // setBudget bounds the memory that databases may take; 0 means no limit.
-func (r *residency) setBudget(bytes uint64) {
+func (r *Residency) setBudget(bytes uint64) {
 	if bytes == 0 {
 		bytes = math.MaxUint64
 	}
@@ -49,19 +62,19 @@ func (r *residency) setBudget(bytes uint64) {
 }
 
 // pin keeps a tenant in memory until unpin and marks it as the last one used.
-func (r *residency) pin(home *residence) {
-	home.pins.Add(1)
-	r.tenants.use(home)
+func (r *Residency) pin(memory *tenantMemory) {
+	memory.pins.Add(1)
+	r.tenants.use(memory)
 }
 
-func (r *residency) wake() {
+func (r *Residency) wake() {
 	if r.waiting.Load() > 0 {
-		r.freed.broadcast()
+		r.freed.Broadcast()
 	}
 }
 
-// account sets the memory that a database takes, to which it adds that of its columns. The caller holds apply.
-func (r *residency) account(d *database, bytes uint64) {
+// account sets a database's accounted memory to bytes plus the size of its column caches. The caller holds apply.
+func (r *Residency) account(d *database, bytes uint64) {
 	if d.dropped {
 		bytes = 0
 	}
@@ -71,73 +84,73 @@ func (r *residency) account(d *database, bytes uint64) {
 	}
 	d.columnBytes.Store(columns)
 	bytes += columns
-	before, had := d.accounted, d.home.bytes
+	before, had := d.accounted, d.memory.bytes
 	d.accounted = bytes
-	d.home.bytes += bytes - before
+	d.memory.bytes += bytes - before
 	r.bytes.Add(bytes - before)
 	switch {
-	case d.home.bytes == had:
-	case d.home.bytes == 0:
-		r.tenants.remove(d.home)
+	case d.memory.bytes == had:
+	case d.memory.bytes == 0:
+		r.tenants.remove(d.memory)
 	case had == 0:
-		r.tenants.add(d.place.tenant.Number(), d.home)
+		r.tenants.add(d.place.tenant.Number(), d.memory)
 	}
 	if bytes < before {
 		r.wake()
 	}
 }
 
-// clear resets everything after the store was replaced. The caller holds apply.
-func (r *residency) clear() {
+// clear resets the memory accounting after the store was replaced. The caller holds apply.
+func (r *Residency) clear() {
 	r.tenants.clear()
 	r.bytes.Store(0)
 	r.wake()
 }
 
 // oldest returns the least recently used tenant that nobody is using.
-func (r *residency) oldest() (number uint64, home *residence) {
-	r.tenants.oldestFirst(func(n uint64, one *residence) bool {
+func (r *Residency) oldest() (number uint64, memory *tenantMemory) {
+	r.tenants.oldestFirst(func(n uint64, one *tenantMemory) bool {
 		free := one.pins.Load() == 0
 		if free {
-			number, home = n, one
+			number, memory = n, one
 		}
 		return !free
 	})
-	return number, home
+	return number, memory
 }
 
 // fits reports whether this many more bytes stay within the budget.
-func (r *residency) fits(more uint64) bool {
+func (r *Residency) fits(more uint64) bool {
 	return more <= r.budgetBytes && r.bytes.Load() <= r.budgetBytes-more
 }
 
 // makeRoom evicts tenants until this many more bytes fit, and reports whether they do. The caller holds apply, between
 // batches.
-func (m *Machine) makeRoom(more uint64) bool {
-	if m.residency.fits(more) {
+func (r *Residency) makeRoom(more uint64) bool {
+	if r.fits(more) {
 		return true
 	}
-	for range m.residency.tenants.len() {
-		number, home := m.residency.oldest()
-		if home == nil {
+	for range r.tenants.len() {
+		number, memory := r.oldest()
+		if memory == nil {
 			return false
 		}
-		if m.dropColumns(number) && m.residency.fits(more) {
+		if r.dropTenantColumns(number) && r.fits(more) {
 			return true
 		}
-		if m.evict(number, home); m.residency.fits(more) {
+		if r.evict(number, memory); r.fits(more) {
 			return true
 		}
 	}
 	return false
 }
 
-// evict removes a tenant from memory, unless it is being pinned at the same time. The user pins first and then checks;
-// evict removes first and then checks. So at least one of them notices the other. The caller holds apply, between
-// batches.
-func (m *Machine) evict(number uint64, home *residence) {
-	t, ok := m.state.tenants.Get(number)
-	if !ok || t.home != home {
+// evict removes a tenant's databases from memory, unless the tenant is pinned concurrently. A reader pins and then
+// loads the version; evict unpublishes the version and then checks the pins. So at least one of them notices the other.
+// The caller holds apply, between batches.
+func (r *Residency) evict(number uint64, memory *tenantMemory) {
+	t, ok := r.tenant(number)
+	if !ok || t.memory != memory {
 		panic("fsm: memory is accounted to a tenant that does not exist")
 	}
 	were := make([]*version, len(t.databases))
@@ -145,45 +158,45 @@ func (m *Machine) evict(number uint64, home *residence) {
 		were[i] = d.published.Load()
 		d.published.Store(were[i].cold())
 	}
-	if home.pins.Load() > 0 {
+	if memory.pins.Load() > 0 {
 		for i, d := range t.databases {
 			d.published.Store(were[i])
 		}
 		return
 	}
-	freed := home.bytes
+	freed := memory.bytes
 	for _, d := range t.databases {
-		m.residency.account(d, 0)
+		r.account(d, 0)
 		if d.layers != nil && d.layers.staged != nil {
 			d.layers.staged.graph = nil
 		}
 	}
-	m.config.Logger.Debug("tenant evicted from memory", "tenant", t.account.ID.String(), "bytes", freed)
+	r.env.logger.Debug("tenant evicted from memory", "tenant", t.account.ID.String(), "bytes", freed)
 }
 
 // unpin ends a pin. If the pinned tenant kept memory above the budget, tenants are evicted now.
-func (m *Machine) unpin(home *residence) {
-	if home.pins.Add(-1) > 0 {
+func (r *Residency) unpin(memory *tenantMemory) {
+	if memory.pins.Add(-1) > 0 {
 		return
 	}
-	m.residency.wake()
-	if !m.residency.fits(0) {
-		m.apply.Lock()
-		defer m.apply.Unlock()
-		m.makeRoom(0)
+	r.wake()
+	if !r.fits(0) {
+		r.env.apply.Lock()
+		defer r.env.apply.Unlock()
+		r.makeRoom(0)
 	}
 }
 
 // setVersion publishes a version of a database and accounts for its memory. The caller holds apply.
-func (m *Machine) setVersion(d *database, v *version) {
+func (r *Residency) setVersion(d *database, v *version) {
 	switch {
 	case v.graph != nil:
 		v.memoryBytes = v.graph.MemoryBytes()
-		m.residency.account(d, v.memoryBytes)
+		r.account(d, v.memoryBytes)
 	default:
 		v.memoryBytes = d.published.Load().coldBytes(v.meta)
 		if d.loading == nil { // while it loads, its reservation counts
-			m.residency.account(d, 0)
+			r.account(d, 0)
 		}
 	}
 	d.published.Store(v)
@@ -205,27 +218,27 @@ func (v *version) coldBytes(meta graph.Meta) uint64 {
 
 // reserve reserves memory for loading a database, and evicts others if needed. It returns a *TooBigError if the tenant
 // can never fit, or errNoRoom while the others are in use. The caller holds apply, between batches.
-func (m *Machine) reserve(d *database) error {
-	v, most := d.published.Load(), m.mostFor(d)
+func (r *Residency) reserve(d *database) error {
+	v, most := d.published.Load(), r.memoryLimit(d)
 	if d.refusedBytes > 0 && v.meta.Bytes >= d.refusedAt.Bytes {
-		return m.tooBig(d, d.refusedBytes)
+		return r.tooBig(d, d.refusedBytes)
 	}
 	need := min(v.memoryBytes, most)
-	if !m.makeRoom(need) {
+	if !r.makeRoom(need) {
 		return errNoRoom
 	}
-	m.residency.account(d, need)
+	r.account(d, need)
 	return nil
 }
 
-// mostFor is the most that a database may take next to the tenant's other databases, if no other tenant takes anything.
-func (m *Machine) mostFor(d *database) uint64 {
-	return m.residency.budgetBytes - min(m.residency.budgetBytes, m.othersBytes(d))
+// memoryLimit returns the most memory that a database may use: the budget minus the size of its tenant's other databases.
+func (r *Residency) memoryLimit(d *database) uint64 {
+	return r.budgetBytes - min(r.budgetBytes, r.siblingBytes(d))
 }
 
-// othersBytes is the memory that the other databases of the tenant take, or would take.
-func (m *Machine) othersBytes(d *database) (sum uint64) {
-	t, ok := m.Registry().tenant(d.place.tenant)
+// siblingBytes returns the total memory size of the tenant's other databases, estimated for those that are cold.
+func (r *Residency) siblingBytes(d *database) (sum uint64) {
+	t, ok := r.env.registry().tenant(d.place.tenant)
 	if !ok {
 		return 0
 	}
@@ -239,14 +252,19 @@ func (m *Machine) othersBytes(d *database) (sum uint64) {
 
 // refuseLoad remembers the size of a database that is too large, so that it is not loaded again before it has shrunk.
 // The caller holds apply.
-func (m *Machine) refuseLoad(d *database, found uint64) error {
+func (r *Residency) refuseLoad(d *database, found uint64) error {
 	v := d.published.Load().cold()
 	v.memoryBytes = max(v.memoryBytes, found)
 	d.refusedAt, d.refusedBytes = v.meta, found
 	d.published.Store(v)
-	return m.tooBig(d, found)
+	return r.tooBig(d, found)
 }
 
-func (m *Machine) tooBig(d *database, found uint64) error {
-	return &TooBigError{SizeBytes: found + m.othersBytes(d), BudgetBytes: m.residency.budgetBytes}
+func (r *Residency) tooBig(d *database, found uint64) error {
+	return &TooBigError{SizeBytes: found + r.siblingBytes(d), BudgetBytes: r.budgetBytes}
+}
+
+// loadChecker marks a database as damaged if the error of loading it shows corruption.
+type loadChecker interface {
+	checkLoadError(d *database, err error) error
 }

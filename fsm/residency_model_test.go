@@ -53,7 +53,7 @@ func modelLog(t *testing.T, entries int) (*rig, []tenancy.ID) {
 // that never evicted.
 func TestResidency_ModelBesideApply(t *testing.T) {
 	leader, ids := modelLog(t, 160)
-	m := openBudget(t, vfs.NewMem(), leader.m.ResidentBytes()/3)
+	m := openBudget(t, vfs.NewMem(), leader.m.Residency().ResidentBytes()/3)
 	var releasing atomic.Int64
 	stop := make(chan struct{})
 	var readers sync.WaitGroup
@@ -84,8 +84,8 @@ func TestResidency_ModelBesideApply(t *testing.T) {
 	}
 	close(stop)
 	readers.Wait()
-	if m.ResidentBytes() > m.Budget() {
-		t.Errorf("%d bytes are resident with nobody reading, the budget is %d", m.ResidentBytes(), m.Budget())
+	if m.Residency().ResidentBytes() > m.Residency().Budget() {
+		t.Errorf("%d bytes are resident with nobody reading, the budget is %d", m.Residency().ResidentBytes(), m.Residency().Budget())
 	}
 	same(t, leader.m, m)
 	loadAll(t, m)
@@ -100,7 +100,7 @@ func readPinned(t *testing.T, m *Machine, id tenancy.ID, db tenancy.DatabaseID, 
 	switch {
 	case err == context.DeadlineExceeded: // the load goes on, and must not outlive the readers
 		releasing.Add(1)
-		p, _, _ = m.awaitLoad(context.Background(), place{id, db})
+		p, _, _ = m.residency.awaitLoad(context.Background(), place{id, db})
 		p.Release()
 		releasing.Add(-1)
 		return
@@ -125,23 +125,23 @@ func checkAccounts(t *testing.T, m *Machine, releasing *atomic.Int64) {
 	defer m.apply.Unlock()
 	sum, free := uint64(0), uint64(0)
 	for _, one := range m.state.tenants.Values() {
-		unpinned := one.home.pins.Load() == 0
+		unpinned := one.memory.pins.Load() == 0
 		tenant := uint64(0)
 		for _, d := range one.databases {
 			tenant += accountOf(t, d)
 		}
-		if tenant != one.home.bytes {
-			t.Errorf("%s: %d bytes are accounted, its databases take %d", one.account.Name, one.home.bytes, tenant)
+		if tenant != one.memory.bytes {
+			t.Errorf("%s: %d bytes are accounted, its databases take %d", one.account.Name, one.memory.bytes, tenant)
 		}
 		if sum += tenant; unpinned {
 			free += tenant
 		}
 	}
-	if sum != m.ResidentBytes() {
-		t.Errorf("%d bytes are accounted, tenants take %d", m.ResidentBytes(), sum)
+	if sum != m.Residency().ResidentBytes() {
+		t.Errorf("%d bytes are accounted, tenants take %d", m.Residency().ResidentBytes(), sum)
 	}
-	if sum > m.Budget() && free > 0 && releasing.Load() == 0 {
-		t.Errorf("%d bytes are resident, the budget is %d, and %d of them are of tenants that nobody uses", sum, m.Budget(), free)
+	if sum > m.Residency().Budget() && free > 0 && releasing.Load() == 0 {
+		t.Errorf("%d bytes are resident, the budget is %d, and %d of them are of tenants that nobody uses", sum, m.Residency().Budget(), free)
 	}
 }
 

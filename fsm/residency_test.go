@@ -65,7 +65,7 @@ func pin(t *testing.T, m *Machine, id tenancy.ID, db tenancy.DatabaseID) Pinned 
 
 func residents(m *Machine, ids []tenancy.ID) (list []int) {
 	for i, id := range ids {
-		if m.Resident(id, 0) {
+		if m.Residency().Resident(id, 0) {
 			list = append(list, i)
 		}
 	}
@@ -77,8 +77,8 @@ func TestResidency_LeastRecentlyUsedGoFirst(t *testing.T) {
 	fs := vfs.NewMem()
 	r, ids, each := filled(t, fs, 6, 300)
 	m := reopened(t, r, fs, 3*each+each/2)
-	if m.ResidentBytes() != 0 {
-		t.Fatalf("%d bytes are resident after the start", m.ResidentBytes())
+	if m.Residency().ResidentBytes() != 0 {
+		t.Fatalf("%d bytes are resident after the start", m.Residency().ResidentBytes())
 	}
 	for _, step := range []struct {
 		use  int
@@ -89,8 +89,8 @@ func TestResidency_LeastRecentlyUsedGoFirst(t *testing.T) {
 		if got := fmt.Sprint(residents(m, ids)); got != step.want {
 			t.Fatalf("after tenant %d was used %s are in memory, not %s", step.use, got, step.want)
 		}
-		if m.ResidentBytes() > m.Budget() {
-			t.Fatalf("%d bytes are resident, the budget is %d", m.ResidentBytes(), m.Budget())
+		if m.Residency().ResidentBytes() > m.Residency().Budget() {
+			t.Fatalf("%d bytes are resident, the budget is %d", m.Residency().ResidentBytes(), m.Residency().Budget())
 		}
 	}
 }
@@ -104,7 +104,7 @@ func TestResidency_PinnedTenantStays(t *testing.T) {
 	for _, id := range ids[1:] {
 		p := pin(t, m, id, 0)
 		p.Release()
-		if !m.Resident(ids[0], 0) {
+		if !m.Residency().Resident(ids[0], 0) {
 			t.Fatal("a pinned tenant was evicted")
 		}
 	}
@@ -153,8 +153,8 @@ func TestResidency_WaitsForRoom(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if m.ResidentBytes() > m.Budget() {
-		t.Fatalf("%d bytes are resident, the budget is %d", m.ResidentBytes(), m.Budget())
+	if m.Residency().ResidentBytes() > m.Residency().Budget() {
+		t.Fatalf("%d bytes are resident, the budget is %d", m.Residency().ResidentBytes(), m.Residency().Budget())
 	}
 }
 
@@ -170,8 +170,8 @@ func TestResidency_TooBigIsRefusedAndLosesNothing(t *testing.T) {
 			t.Fatalf("%v", err)
 		}
 	}
-	if m.ResidentBytes() != 0 {
-		t.Fatalf("%d bytes are resident", m.ResidentBytes())
+	if m.Residency().ResidentBytes() != 0 {
+		t.Fatalf("%d bytes are resident", m.Residency().ResidentBytes())
 	}
 	meta, err := m.Meta(ids[0], 0)
 	if err != nil || meta.Nodes != 3000 {
@@ -212,7 +212,7 @@ func TestCheckRoom_RefusesGrowthOnly(t *testing.T) {
 	}
 	check := func(do func(*graph.Draft)) error {
 		_, built := r.writeOn(base, ids[0], 0, do)
-		return m.CheckRoom(ids[0], 0, base, built)
+		return m.Residency().CheckRoom(ids[0], 0, base, built)
 	}
 	if err := check(create(200, 0)); err != nil {
 		t.Fatalf("a small write: %v", err)
@@ -238,26 +238,26 @@ func TestApply_ColdTouchesTheStoreOnly(t *testing.T) {
 	r.must(r.write(id, 0, create(100, 0)))
 	base, _ := r.m.Graph(id, 0)
 	write, built := r.writeOn(base, id, 0, create(5, 9))
-	rehearsal, err := r.m.Rehearse(write, base, built)
+	rehearsal, err := r.m.DryRun(write, base, built)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.m.Offer(rehearsal)
+	r.m.Offers().Offer(rehearsal)
 	evictAll(r.m)
 	r.must(write)
-	if r.m.Resident(id, 0) || r.m.ResidentBytes() != 0 {
+	if r.m.Residency().Resident(id, 0) || r.m.Residency().ResidentBytes() != 0 {
 		t.Fatal("apply made a cold database resident")
 	}
 	write, _ = r.writeOn(built, id, 0, create(3, 1))
 	r.must(write)
-	if r.m.Resident(id, 0) {
+	if r.m.Residency().Resident(id, 0) {
 		t.Fatal("apply made a cold database resident")
 	}
 	resident := openMachine(t, vfs.NewMem())
 	for _, entry := range r.log {
 		resident.Apply(entry)
 	}
-	if !resident.Resident(id, 0) {
+	if !resident.Residency().Resident(id, 0) {
 		t.Fatal("the other machine is cold too")
 	}
 	same(t, r.m, resident)

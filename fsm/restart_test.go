@@ -51,8 +51,8 @@ func TestRestart_LoadsNothing(t *testing.T) {
 	after := heapInUse()
 	heap := after - min(before, after)
 	defer m.Close()
-	if m.ResidentBytes() != 0 {
-		t.Errorf("%d bytes of data are in memory after the start", m.ResidentBytes())
+	if m.Residency().ResidentBytes() != 0 {
+		t.Errorf("%d bytes of data are in memory after the start", m.Residency().ResidentBytes())
 	}
 	started = time.Now()
 	var g *graph.Graph
@@ -63,8 +63,8 @@ func TestRestart_LoadsNothing(t *testing.T) {
 	if full && took > restartMost || heap > restartHeapMost {
 		t.Errorf("open took %v and %d bytes of heap", took, heap)
 	}
-	if m.Resident(large, 0) || m.ResidentBytes() != g.MemoryBytes() {
-		t.Errorf("%d bytes are in memory where the small tenant takes %d", m.ResidentBytes(), g.MemoryBytes())
+	if m.Residency().Resident(large, 0) || m.Residency().ResidentBytes() != g.MemoryBytes() {
+		t.Errorf("%d bytes are in memory where the small tenant takes %d", m.Residency().ResidentBytes(), g.MemoryBytes())
 	}
 }
 

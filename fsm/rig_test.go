@@ -231,8 +231,8 @@ func evictAll(m *Machine) {
 	m.apply.Lock()
 	defer m.apply.Unlock()
 	for _, t := range m.state.tenants.Values() {
-		if t.home.bytes > 0 {
-			m.evict(t.account.ID.Number(), t.home)
+		if t.memory.bytes > 0 {
+			m.residency.evict(t.account.ID.Number(), t.memory)
 		}
 	}
 }

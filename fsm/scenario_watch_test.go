@@ -7,6 +7,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	hraft "github.com/hashicorp/raft"
+
+	"github.com/hivellm/nexus/fsm/internal/watch"
 )
 
 // TestScenario_WatchIsToldBeforeTheTermIsPublished: the forwarder's machine applies a write and the TermStart behind it
@@ -16,13 +18,14 @@ func TestScenario_WatchIsToldBeforeTheTermIsPublished(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
 	write := r.write(id, 0, create(1, 0))
-	w := r.m.WatchThrough(write.Request, r.term)
+	w := r.m.Watches().AddForwarded(write.Request, r.term)
 	before := r.m.Applied()
 	entries := []*hraft.Log{r.entry(write)}
 	r.term++
 	entries = append(entries, r.entry(&TermStart{Header: r.header(), NodeID: "n2"}))
 
-	r.m.watches.mu.Lock()
+	release := make(chan struct{})
+	r.m.events = heldSink{r.m.events, release}
 	applied := make(chan struct{})
 	go func() {
 		defer close(applied)
@@ -30,7 +33,7 @@ func TestScenario_WatchIsToldBeforeTheTermIsPublished(t *testing.T) {
 	}()
 	poll(t, func() bool { index, _ := r.m.store.Applied(); return index > before })
 	early := pollFor(50*time.Millisecond, func() bool { return r.m.Applied() > before })
-	r.m.watches.mu.Unlock()
+	close(release)
 	<-applied
 	if early {
 		t.Fatal("the term was published before the watch was told: its holder would say that the write did not happen")
@@ -69,7 +72,7 @@ func TestScenario_SnapshotAtTheHolderLeavesTheOutcomeUnknown(t *testing.T) {
 	forwarder.ApplyBatch(leader.log)
 
 	write := leader.write(id, 0, create(2, 0))
-	holder := forwarder.WatchThrough(write.Request, leader.term)
+	holder := forwarder.Watches().AddForwarded(write.Request, leader.term)
 	leader.must(write)
 	leader.term++
 	leader.must(&TermStart{Header: leader.header(), NodeID: "n2"})
@@ -112,4 +115,15 @@ func TestScenario_SnapshotHoldsWhatWasApplied(t *testing.T) {
 		t.Fatal(err)
 	}
 	same(t, leader.m, follower)
+}
+
+// heldSink delays the delivery of events until release is closed.
+type heldSink struct {
+	next    eventSink
+	release <-chan struct{}
+}
+
+func (s heldSink) Notify(events []watch.Event) {
+	<-s.release
+	s.next.Notify(events)
 }

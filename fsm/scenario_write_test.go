@@ -59,7 +59,7 @@ func TestScenario_CommandOfAnEarlierTermIsRefused(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
 	left := r.write(id, 0, create(2, 0))
-	holder := r.m.WatchThrough(left.Request, r.term)
+	holder := r.m.Watches().AddForwarded(left.Request, r.term)
 	for _, term := range []uint64{2, 3} {
 		r.term = term
 		r.must(&TermStart{Header: r.header(), NodeID: "n1"})

@@ -15,8 +15,8 @@ const (
 	scrubStepDatabases = 1024
 )
 
-// scrub verifies databases that are not in memory, one at a time (R18). Its view of the store is closed before the
-// store is.
+// scrub is the state of the scrubber, which verifies the stored records of cold databases, one at a time (R18). Its
+// store snapshot must be closed before the store.
 type scrub struct {
 	mu      sync.Mutex
 	after   place           // guarded by mu: the last database that was scrubbed or skipped
@@ -25,29 +25,29 @@ type scrub struct {
 	all     bool            // guarded by mu: this round includes the databases in memory
 }
 
-// ScrubAll begins a new round, which includes the databases that are in memory.
-func (m *Machine) ScrubAll() error {
-	m.handles.RLock()
-	defer m.handles.RUnlock()
-	m.scrub.mu.Lock()
-	defer m.scrub.mu.Unlock()
-	m.scrub.after, m.scrub.all = place{}, true
-	return m.scrub.end()
+// ScrubAll restarts the scrubber with a pass that also verifies the databases that are in memory.
+func (n *Integrity) ScrubAll() error {
+	n.env.handles.RLock()
+	defer n.env.handles.RUnlock()
+	n.scrub.mu.Lock()
+	defer n.scrub.mu.Unlock()
+	n.scrub.after, n.scrub.all = place{}, true
+	return n.scrub.end()
 }
 
 // ScrubStep does a bounded part of the scrub: it verifies more records of the current database, or selects the next
 // one. It returns true after the last database. Damage has the same effect as a failed load. The caller sets the pace.
-func (m *Machine) ScrubStep() (round bool, err error) {
-	m.handles.RLock()
-	defer m.handles.RUnlock()
-	s := &m.scrub
+func (n *Integrity) ScrubStep() (round bool, err error) {
+	n.env.handles.RLock()
+	defer n.env.handles.RUnlock()
+	s := &n.scrub
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if m.store == nil {
+	if n.env.store() == nil {
 		return true, errClosed
 	}
 	if s.view == nil {
-		return m.scrubNext()
+		return n.scrubNext()
 	}
 	done, err := s.recount.Step(scrubStepBytes)
 	if err == nil && done {
@@ -56,41 +56,42 @@ func (m *Machine) ScrubStep() (round bool, err error) {
 	if err == nil && !done {
 		return false, nil
 	}
-	return false, errors.Join(m.scrubbed(err), s.end())
+	return false, errors.Join(n.finishScrub(err), s.end())
 }
 
-// scrubNext starts with the next database. The caller holds handles and the scrub's lock.
-func (m *Machine) scrubNext() (round bool, err error) {
-	d, round := m.nextToScrub()
+// scrubNext starts verifying the next database, and reports whether the pass is complete. The caller holds handles and
+// the scrubber's lock.
+func (n *Integrity) scrubNext() (round bool, err error) {
+	d, round := n.nextToScrub()
 	if round {
-		m.scrub.after, m.scrub.all = place{}, false
+		n.scrub.after, n.scrub.all = place{}, false
 	}
 	if d == nil {
 		return round, nil
 	}
-	m.apply.Lock()
+	n.env.apply.Lock()
 	if d.dropped {
-		m.apply.Unlock()
+		n.env.apply.Unlock()
 		return false, nil
 	}
-	view := m.store.Snapshot()
+	view := n.env.store().Snapshot()
 	records := view.Space(d.place.tenant, d.place.database).Seen(d.view())
-	m.apply.Unlock()
-	m.scrub.view = view
-	m.scrub.recount, err = graph.NewRecount(records)
+	n.env.apply.Unlock()
+	n.scrub.view = view
+	n.scrub.recount, err = graph.NewRecount(records)
 	if err != nil {
-		return false, errors.Join(m.scrubbed(err), m.scrub.end())
+		return false, errors.Join(n.finishScrub(err), n.scrub.end())
 	}
 	return false, nil
 }
 
-// nextToScrub advances to the round's next database that is not known to be damaged. It returns nil if the step is used
-// up, or the round is over. The caller holds the scrub's lock.
-func (m *Machine) nextToScrub() (found *database, round bool) {
+// nextToScrub returns the next database to verify, skipping those known to be damaged. It returns nil after skipping
+// scrubStepDatabases, or at the end of the pass. The caller holds the scrubber's lock.
+func (n *Integrity) nextToScrub() (found *database, round bool) {
 	skipped := 0
-	for d := range m.Registry().databasesFrom(Place{m.scrub.after.tenant, m.scrub.after.database + 1}) {
-		m.scrub.after = d.place
-		if (m.scrub.all || d.published.Load().graph == nil) && d.standing().damage == nil {
+	for d := range n.env.registry().databasesFrom(Place{n.scrub.after.tenant, n.scrub.after.database + 1}) {
+		n.scrub.after = d.place
+		if (n.scrub.all || d.published.Load().graph == nil) && d.restrictions().damage == nil {
 			return d, false
 		}
 		if skipped++; skipped == scrubStepDatabases {
@@ -100,24 +101,24 @@ func (m *Machine) nextToScrub() (found *database, round bool) {
 	return nil, true
 }
 
-// scrubbed records the result for the current database. The caller holds the scrub's lock.
-func (m *Machine) scrubbed(err error) error {
+// finishScrub records the result for the current database. The caller holds the scrub's lock.
+func (n *Integrity) finishScrub(err error) error {
 	if err == nil {
 		return nil
 	}
-	found, at := damageOf(err), m.scrub.after
+	found, at := damageOf(err), n.scrub.after
 	if found == nil {
 		return fmt.Errorf("scrub database %d of tenant %s: %w", at.database, at.tenant, err)
 	}
-	m.apply.Lock()
-	defer m.apply.Unlock()
-	if d := m.Registry().find(at); d != nil {
-		m.noteDamage(d, found)
+	n.env.apply.Lock()
+	defer n.env.apply.Unlock()
+	if d := n.env.registry().find(at); d != nil {
+		n.markDamaged(d, found)
 	}
 	return nil
 }
 
-// end finishes the current database. The caller holds mu, or handles exclusively.
+// end closes the store snapshot of the database being verified. The caller holds mu, or handles exclusively.
 func (s *scrub) end() error {
 	if s.view == nil {
 		return nil

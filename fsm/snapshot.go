@@ -11,8 +11,8 @@ import (
 	"github.com/hivellm/nexus/graph/store"
 )
 
-// What to do about a data directory that cannot be repaired. An older copy or an empty directory under the node's id is no
-// remedy: the node would have forgotten what it acknowledged.
+// Instructions for the operator when a data directory cannot be repaired. Starting from an older copy or an empty
+// directory under the same node id is unsafe, because the node would have lost entries that it acknowledged.
 const (
 	restoreBackup = "restore a backup (nexus backup restore)"
 	replaceNode   = "remove this node (nexus cluster remove) and add a new one; if it is the only node, " + restoreBackup
@@ -39,7 +39,7 @@ func (s *machineSnapshot) Persist(sink hraft.SnapshotSink) error {
 	if err := own.Adopt(s.checkpoint); err != nil {
 		return err
 	}
-	if err := s.machine.live.DropAside(); err != nil { // the store that replaced it is now complete
+	if err := s.machine.live.DropAside(); err != nil { // the new snapshot shows that the rebuilt store is complete
 		s.machine.config.Logger.Warn("could not remove the damaged store that was set aside", "error", err.Error())
 	}
 	return nil
@@ -52,7 +52,7 @@ func (s *machineSnapshot) checkpoint(dir string) (snapshot.Header, error) {
 	if m.store == nil {
 		return snapshot.Header{}, errClosed
 	}
-	if why := m.Blind(); why != nil {
+	if why := m.StoreUnreadable(); why != nil {
 		return snapshot.Header{}, fmt.Errorf("this node has no readable store to make a snapshot of: %w", why)
 	}
 	applied, term, err := m.store.Checkpoint(dir)
@@ -77,7 +77,7 @@ func (m *Machine) snapshotDamaged(file string) {
 		}
 	}
 	m.stale.Store(true)
-	m.tellDamaged()
+	m.integrity.signalDamage()
 }
 
 // SnapshotDamaged reports, once, that Raft's newest snapshot must be replaced.
@@ -86,8 +86,9 @@ func (m *Machine) SnapshotDamaged() bool { return m.stale.Swap(false) }
 // Release implements hraft.FSMSnapshot.
 func (*machineSnapshot) Release() {}
 
-// Restore implements hraft.FSM. The stream is unpacked beside the live store, verified, synced and opened, and only
-// then does CURRENT point at it (R23, R25). Versions in memory, watches and offers end with the old store.
+// Restore implements hraft.FSM. The snapshot is unpacked next to the live store, verified, synced and opened before the
+// CURRENT file is switched to it (R23, R25). In-memory versions, watches and cached dry runs are discarded with the old
+// store.
 func (m *Machine) Restore(source io.ReadCloser) error {
 	dir, err := m.live.Next()
 	if err != nil {
@@ -108,7 +109,7 @@ func (m *Machine) Restore(source io.ReadCloser) error {
 	return nil
 }
 
-// build unpacks a stream and opens its store.
+// build unpacks a snapshot stream into dir, opens it as a store, and loads and checks its state.
 func (m *Machine) build(source io.Reader, dir string) (*store.Store, *state, error) {
 	header, err := snapshot.Unpack(source, m.config.Store.Files(), dir)
 	if err != nil {
@@ -153,17 +154,18 @@ func (m *Machine) checkCluster(id string) error {
 	return nil
 }
 
-// swap installs a store that has skipped entries, so all watches end. Nothing in it may fail, because CURRENT already
-// points at the new store. The caller holds handles and apply.
+// swap installs a store that contains entries this machine has not applied, and ends all watches because their outcomes
+// are unknown. It must not fail, because CURRENT already points at the new store. The caller holds handles and apply.
 func (m *Machine) swap(fresh *store.Store, st *state) {
-	m.watches.endAll(OutcomeSnapshot, st.clock.term)
+	m.watches.EndAll(OutcomeSnapshot, st.clock.term)
 	m.replaceStore(fresh, st)
 }
 
-// replaceStore is swap for a store at the same index as the old one. The caller holds handles and apply.
+// replaceStore installs a new store, discards all state derived from the old one, and deletes the old one. Watches stay
+// active. The caller holds handles and apply.
 func (m *Machine) replaceStore(fresh *store.Store, st *state) {
 	old := m.store
-	if err := m.scrub.end(); err != nil {
+	if err := m.integrity.scrub.end(); err != nil {
 		m.config.Logger.Warn("could not close the scrub's view of the store", "error", err.Error())
 	}
 	m.store, m.state = fresh, st
@@ -171,10 +173,10 @@ func (m *Machine) replaceStore(fresh *store.Store, st *state) {
 	m.residency.clear()
 	applied, _ := fresh.Applied()
 	m.offers.drop()
-	m.voted.forget()
-	m.unbuilt = nil // it refers to databases of the old store
+	m.integrity.voted.forget()
+	m.unbuilt.databases = nil // it refers to databases of the old store
 	m.publishAll(applied)
-	m.wantFold()
+	m.signalFold()
 	if err := errors.Join(old.Close(), m.live.Remove(old.Dir())); err != nil {
 		m.config.Logger.Warn("could not remove the old store", "dir", old.Dir(), "error", err.Error())
 	}
@@ -191,7 +193,7 @@ func (m *Machine) BeforeStart(firstLogIndex, lastLogIndex uint64, snapshots hraf
 	if err := m.checkCluster(header.ClusterID); err != nil {
 		return err
 	}
-	behind := m.Applied() < header.Applied || m.Blind() != nil && header.Applied > 0
+	behind := m.Applied() < header.Applied || m.StoreUnreadable() != nil && header.Applied > 0
 	if behind {
 		m.config.Logger.Warn("restoring the newest snapshot: the store is behind it", "applied", m.Applied(), "snapshot", header.Applied)
 		err := m.restoreFrom(snapshots, newest.ID)
@@ -201,18 +203,18 @@ func (m *Machine) BeforeStart(firstLogIndex, lastLogIndex uint64, snapshots hraf
 			if forgotten {
 				return m.BeforeStart(firstLogIndex, lastLogIndex, snapshots)
 			}
-			err = errors.Join(failed, m.startWithout(newest, header, err))
+			err = errors.Join(failed, m.startWithoutSnapshot(newest, header, err))
 		}
 		if err != nil {
 			return err
 		}
 	}
 	if newest == nil && firstLogIndex > 1 {
-		return fmt.Errorf("the raft log begins at %d, and the snapshot of what is before it is gone or damaged: %s", firstLogIndex, replaceNode)
+		return fmt.Errorf("the raft log begins at %d, and the snapshot of the earlier entries is missing or damaged: %s", firstLogIndex, replaceNode)
 	}
 	reach := max(lastLogIndex, header.Applied)
 	if aside, err := m.live.Aside(); err != nil || aside != "" && reach == 0 {
-		return errors.Join(err, alone(fmt.Errorf("the store is damaged (kept in %s), and the raft log is empty", aside)))
+		return errors.Join(err, unrepairable(fmt.Errorf("the store is damaged (kept in %s), and the raft log is empty", aside)))
 	}
 	if applied := m.Applied(); applied > reach {
 		return fmt.Errorf("the store is at index %d, but the raft log ends at %d and the newest snapshot at %d: log or snapshots of this node were lost or replaced; %s", applied, lastLogIndex, header.Applied, replaceNode)
@@ -220,15 +222,15 @@ func (m *Machine) BeforeStart(firstLogIndex, lastLogIndex uint64, snapshots hraf
 	return nil
 }
 
-// startWithout handles a store that is behind a snapshot which is itself damaged. If there are other nodes, this one
-// starts blind.
-func (m *Machine) startWithout(newest *hraft.SnapshotMeta, header snapshot.Header, why error) error {
+// startWithoutSnapshot handles a store that is behind a snapshot which is itself corrupt. If the cluster has other nodes, the
+// machine starts in the unreadable state and waits for a repair; otherwise it returns an error.
+func (m *Machine) startWithoutSnapshot(newest *hraft.SnapshotMeta, header snapshot.Header, why error) error {
 	if len(newest.Configuration.Servers) < 2 {
-		return alone(why)
+		return unrepairable(why)
 	}
 	m.apply.Lock()
 	defer m.apply.Unlock()
-	m.goBlind(header.Applied, why)
+	m.enterUnreadable(header.Applied, why)
 	return nil
 }
 

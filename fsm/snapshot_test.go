@@ -95,7 +95,7 @@ func TestSnapshot_AndTailAreTheWholeLog(t *testing.T) {
 	other := openMachine(t, fs)
 	transfer(t, r.m, other)
 	same(t, r.m, other)
-	w := other.Watch(RequestID{1}, 9)
+	w := other.Watches().Add(RequestID{1}, 9)
 	r.must(r.keptWrite(id, "tail", 3))
 	r.must(&CreateDatabase{Header: r.header(), Tenant: id, Name: "second"})
 	other.ApplyBatch(r.log)

@@ -5,19 +5,20 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"math"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// clusterRecord is what is known of the whole cluster. It changes by few commands.
+// clusterRecord holds the cluster's identity and cluster-wide settings, which rarely change.
 type clusterRecord struct {
 	id               string
 	epoch            uint32
@@ -28,26 +29,28 @@ type clusterRecord struct {
 	origin string
 }
 
-// billedAs is the id under which the hub knows the usage. Reports are cumulative, so only beginSeries may change it.
+// billedAs returns the cluster id under which usage is reported to HiveHub. Reports are cumulative, so only beginSeries
+// may change it.
 func (c clusterRecord) billedAs() string { return cmp.Or(c.origin, c.id) }
 
-// clockRecord is what nearly every command moves.
+// clockRecord holds log time and the other counters that are stored with every batch.
 type clockRecord struct {
 	// logTimeMs is log time, Unix milliseconds.
 	logTimeMs int64
-	// term and termIndex are those of the last TermStart applied in its own term.
+	// term and termIndex are the term and log index of the last successfully applied TermStart command.
 	term, termIndex uint64
-	// nextTenant is above every tenant's number.
+	// nextTenant is the number of the next tenant. It is greater than all existing tenant numbers.
 	nextTenant uint64
 }
 
-// state is the machine's system space in memory, as the running batch has made it. Guarded by the machine's apply lock.
+// state is the in-memory copy of the store's system space, including the changes of the current batch. It is guarded by
+// the apply lock.
 type state struct {
 	cluster clusterRecord
 	clock   clockRecord
 	tenants ordered.Map[uint64, *tenant]
-	names   ordered.Map[string, uint64] // of tenants that hold something
-	users   ordered.Map[string, uint64] // the hub's user ids of tenants that are not deleted
+	names   ordered.Map[string, uint64] // tenant numbers by name, for tenants whose data has not been dropped
+	users   ordered.Map[string, uint64] // tenant numbers by HiveHub user id, for tenants that are not deleted
 	keys    ordered.Map[string, *tenancy.KeyRecord]
 	// living counts the tenants that are not deleted.
 	living int
@@ -59,14 +62,14 @@ type state struct {
 	ledger  ledgerState
 	hub     hubState
 	audit   auditState
-	// unreadable is what was passed over.
+	// unreadable records the log commands that were skipped.
 	unreadable unreadableState
-	// layered are the databases that have layers, and some that had.
+	// layered lists the databases that have store layers. It may include some whose layers are already merged.
 	layered []*database
-	// lost says that a database is lost on this node.
+	// lost is set if corruption has prevented a write to any database on this node.
 	lost bool
-	// nextExpiryMs is the earliest expiry of a kept id, math.MaxInt64 for none.
-	nextExpiryMs int64
+	// expiry tracks when the next idempotency record expires.
+	expiry idempotency.Expiry
 }
 
 // Suffixes of the records of the whole cluster.
@@ -76,7 +79,7 @@ var (
 	clockSuffix   = []byte("clock")
 )
 
-// loadState reads the system space and the figures of every database.
+// loadState reads the system space and the metadata of every database.
 func loadState(s *store.Store) (*state, error) {
 	st, err := beginState(s)
 	if err != nil {
@@ -88,17 +91,17 @@ func loadState(s *store.Store) (*state, error) {
 // beginState reads what Raft must know before it applies anything: the cluster, its clock and its members.
 func beginState(s *store.Store) (*state, error) {
 	st := &state{
-		tenants:      ordered.NewMap[uint64, *tenant](),
-		names:        ordered.NewMap[string, uint64](),
-		users:        ordered.NewMap[string, uint64](),
-		hub:          newHubState(),
-		keys:         ordered.NewMap[string, *tenancy.KeyRecord](),
-		userTenants:  newMultimap[string, uint64](),
-		tenantKeys:   newMultimap[uint64, string](),
-		members:      ordered.NewMap[string, memberMark](),
-		ledger:       ledgerState{books: ordered.NewMap[uint64, *ledger.Book]()},
-		nextExpiryMs: math.MaxInt64,
-		clock:        clockRecord{nextTenant: 1},
+		tenants:     ordered.NewMap[uint64, *tenant](),
+		names:       ordered.NewMap[string, uint64](),
+		users:       ordered.NewMap[string, uint64](),
+		hub:         newHubState(),
+		keys:        ordered.NewMap[string, *tenancy.KeyRecord](),
+		userTenants: newMultimap[string, uint64](),
+		tenantKeys:  newMultimap[uint64, string](),
+		members:     ordered.NewMap[string, memberMark](),
+		ledger:      ledgerState{books: ordered.NewMap[uint64, *ledger.Book]()},
+		expiry:      idempotency.NewExpiry(),
+		clock:       clockRecord{nextTenant: 1},
 	}
 	if err := loadSystem(s.System(), st.loadCluster, st.loadMembers); err != nil {
 		return nil, err
@@ -106,12 +109,12 @@ func beginState(s *store.Store) (*state, error) {
 	return st, checkLevel(st.cluster.featureLevel)
 }
 
-// load reads the rest, most of which there is of each tenant.
+// load reads the state that beginState leaves out, most of which is per tenant.
 func (st *state) load(s *store.Store) error {
 	applied, _ := s.Applied()
-	var parts errgroup.Group // what has no need of each other is read at once
+	var parts errgroup.Group // independent parts are read concurrently
 	parts.Go(func() error {
-		return loadSystem(s.System(), st.loadKeys, st.loadLedger, st.loadAudit, st.loadUnreadable, st.loadExpiry)
+		return loadSystem(s.System(), st.loadKeys, st.loadLedger, st.loadAudit, st.loadUnreadable, st.expiry.Load)
 	})
 	parts.Go(func() error {
 		if err := st.loadTenants(s, applied); err != nil {
@@ -126,7 +129,7 @@ func (st *state) load(s *store.Store) error {
 	return nil
 }
 
-// registry returns a copy for readers.
+// registry returns a copy-on-write snapshot of the tenants and keys that readers can use without a lock.
 func (st *state) registry() *Registry {
 	return &Registry{
 		ready: st.cluster.id != "", living: st.living, tenants: st.tenants.Copy(), keys: st.keys.Copy(), tenantKeys: st.tenantKeys.Copy(),
@@ -182,10 +185,10 @@ func (c *clusterRecord) fields(f *fields.Codec) {
 	f.Uint(&c.maxDatabaseBytes)
 }
 
-func encodeCluster(c clusterRecord) []byte { return encodeRecord(4, c.fields) }
+func encodeCluster(c clusterRecord) []byte { return sysrecord.Encode(4, c.fields) }
 
 func decodeCluster(raw []byte) (c clusterRecord, err error) {
-	err = decodeRecord(raw, 4, c.fields)
+	err = sysrecord.Decode(raw, 4, c.fields)
 	return c, err
 }
 
@@ -196,10 +199,10 @@ func (c *clockRecord) fields(f *fields.Codec) {
 	f.Uint(&c.nextTenant)
 }
 
-func encodeClock(c clockRecord) []byte { return encodeRecord(4, c.fields) }
+func encodeClock(c clockRecord) []byte { return sysrecord.Encode(4, c.fields) }
 
 func decodeClock(raw []byte) (c clockRecord, err error) {
-	err = decodeRecord(raw, 4, c.fields)
+	err = sysrecord.Decode(raw, 4, c.fields)
 	return c, err
 }
 
@@ -208,11 +211,11 @@ func (d *Database) fields(f *fields.Codec) {
 	f.Int(&d.CreatedAtMs)
 }
 
-func encodeDatabase(d Database) []byte { return encodeRecord(2, d.fields) }
+func encodeDatabase(d Database) []byte { return sysrecord.Encode(2, d.fields) }
 
 func decodeDatabase(number tenancy.DatabaseID, raw []byte) (Database, error) {
 	d := Database{Number: number}
-	return d, decodeRecord(raw, 2, d.fields)
+	return d, sysrecord.Decode(raw, 2, d.fields)
 }
 
 // databaseSuffix is the suffix of a database's key in the system space.
@@ -220,5 +223,3 @@ func databaseSuffix(p place) []byte {
 	suffix := binary.BigEndian.AppendUint64(nil, p.tenant.Number())
 	return binary.BigEndian.AppendUint32(suffix, uint32(p.database))
 }
-
-func tenantSuffix(id tenancy.ID) []byte { return binary.BigEndian.AppendUint64(nil, id.Number()) }

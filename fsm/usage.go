@@ -20,7 +20,7 @@ func (c *usageCell) publish() {
 
 func (c *usageCell) load() tenancy.Usage { return *c.shown.Load() }
 
-// replaced returns the usage after one database's figures changed from before to after.
+// replaced returns a tenant's usage u after the usage of one of its databases changed from before to after.
 func replaced(u, before, after tenancy.Usage) tenancy.Usage {
 	u.Nodes = u.Nodes - before.Nodes + after.Nodes
 	u.Relationships = u.Relationships - before.Relationships + after.Relationships

@@ -23,8 +23,8 @@ func TestWatch_ToldOfItsRequest(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
 	write := r.write(id, 0, create(1, 0))
-	w, other := r.m.Watch(write.Request, 1), r.m.Watch(RequestID{99}, 1)
-	cancelled := r.m.Watch(write.Request, 1)
+	w, other := r.m.Watches().Add(write.Request, 1), r.m.Watches().Add(RequestID{99}, 1)
+	cancelled := r.m.Watches().Add(write.Request, 1)
 	cancelled.Cancel()
 	cancelled.Cancel()
 	result := r.must(write)
@@ -40,7 +40,7 @@ func TestWatch_ConflictEndsTheLanesWatchOnly(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
 	write := r.write(id, 0, create(1, 0))
-	lane, forwarder := r.m.Watch(write.Request, 1), r.m.WatchThrough(write.Request, 1)
+	lane, forwarder := r.m.Watches().Add(write.Request, 1), r.m.Watches().AddForwarded(write.Request, 1)
 	wrong := *write
 	wrong.Term = 99
 	entries := []*hraft.Log{r.entry(&wrong), r.entry(write)}
@@ -55,13 +55,13 @@ func TestWatch_ConflictEndsTheLanesWatchOnly(t *testing.T) {
 
 func TestWatch_LaterTerm(t *testing.T) {
 	r := newRig(t)
-	w, later := r.m.Watch(RequestID{7}, 1), r.m.Watch(RequestID{8}, 2)
+	w, later := r.m.Watches().Add(RequestID{7}, 1), r.m.Watches().Add(RequestID{8}, 2)
 	r.term = 2
 	r.must(&TermStart{Header: r.header(), NodeID: "n2"})
 	if !ended(w) || w.Outcome().Kind != OutcomeLaterTerm || ended(later) {
 		t.Fatalf("%v %+v %v", ended(w), w.Outcome(), ended(later))
 	}
-	if late := r.m.Watch(RequestID{9}, 1); !ended(late) || late.Outcome().Kind != OutcomeLaterTerm {
+	if late := r.m.Watches().Add(RequestID{9}, 1); !ended(late) || late.Outcome().Kind != OutcomeLaterTerm {
 		t.Fatal("a watch of a term that is over waits")
 	}
 	r.refuse(&TermStart{Header: Header{Term: 1}, NodeID: "n1"}, ErrConflict)
@@ -83,7 +83,7 @@ func TestWatch_ToldBeforePublished(t *testing.T) {
 	id := r.tenant("acme")
 	for round := range 200 {
 		write := r.write(id, 0, create(1, 0))
-		w := r.m.Watch(write.Request, r.term)
+		w := r.m.Watches().Add(write.Request, r.term)
 		index := r.m.Applied() + 2
 		seen := make(chan error)
 		go func() {
@@ -104,21 +104,6 @@ func TestWatch_ToldBeforePublished(t *testing.T) {
 		if w.Outcome().Kind != OutcomeApplied {
 			t.Fatalf("round %d: %+v", round, w.Outcome())
 		}
-	}
-}
-
-func TestWatch_IsBounded(t *testing.T) {
-	table := newWatches()
-	for i := range maxWatches {
-		table.add(RequestID{byte(i), byte(i >> 8)}, 1, false)
-	}
-	w := table.add(RequestID{1}, 1, false)
-	if !ended(w) || w.Outcome().Kind != OutcomeClosed {
-		t.Fatal("one more than may be")
-	}
-	table.endAll(OutcomeSnapshot, 1)
-	if table.count != 0 || len(table.byID) != 0 {
-		t.Fatalf("%d left, %d ids", table.count, len(table.byID))
 	}
 }
 

@@ -8,7 +8,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// graphWrite applies a GraphWrite in the order of R8: tenant, database, kept id, term and base, quotas.
+// graphWrite applies a GraphWrite. It checks, in the order of R8: tenant, database, idempotency key, term and base
+// version, quotas.
 func (b *batch) graphWrite(c *GraphWrite) Result {
 	t, d, err := b.find(c.Tenant, c.Database)
 	if err != nil {
@@ -18,10 +19,10 @@ func (b *batch) graphWrite(c *GraphWrite) Result {
 		return b.writePart(t, d, c)
 	}
 	if d.lost && c.Size == nil {
-		return b.passOver(d, c)
+		return b.skipLostWrite(d, c)
 	}
 	if c.Idempotency != nil {
-		if answer := b.lookUp(t, c); answer != nil {
+		if answer := b.checkIdempotency(t, c); answer != nil {
 			return *answer
 		}
 	}
@@ -32,7 +33,7 @@ func (b *batch) graphWrite(c *GraphWrite) Result {
 	return b.write(t, d, c)
 }
 
-// find finds a living tenant and its database.
+// find returns an active tenant and one of its databases, or the error with which to reject the command.
 func (b *batch) find(id tenancy.ID, number tenancy.DatabaseID) (*tenant, *database, error) {
 	t, ok := b.state.tenants.Get(id.Number())
 	switch {
@@ -41,14 +42,15 @@ func (b *batch) find(id tenancy.ID, number tenancy.DatabaseID) (*tenant, *databa
 	case t.account.Status == tenancy.StatusSuspended:
 		return nil, nil, ErrTenantSuspended
 	}
-	d := t.numbered(number)
+	d := t.byNumber(number)
 	if d == nil {
 		return nil, nil, ErrDatabaseUnknown
 	}
 	return t, d, nil
 }
 
-// checkBase refuses what was made in another term than its entry's, or on another version than the current one.
+// checkBase returns ErrConflict unless a write was created in its entry's term and against the database's current
+// version.
 func (b *batch) checkBase(c *GraphWrite, d *database) error {
 	current := d.current().meta.Stamp
 	switch {
@@ -57,7 +59,7 @@ func (b *batch) checkBase(c *GraphWrite, d *database) error {
 	case c.Changes.Base != current:
 		return ErrConflict
 	case !after(c.Changes.Stamp, current):
-		return ErrConflict // a stamp is never rewound and never used again
+		return ErrConflict // stamps must strictly increase
 	}
 	return nil
 }
@@ -66,14 +68,14 @@ func after(a, b graph.Stamp) bool {
 	return a.Term > b.Term || a.Term == b.Term && a.Sequence > b.Sequence
 }
 
-// write computes the next version, checks quotas on exact figures, and writes.
+// write computes the database's next version, checks quotas against its exact size, and adds its records to the batch.
 func (b *batch) write(t *tenant, d *database, c *GraphWrite) Result {
-	b.giveUp(d)
+	b.abortParts(d)
 	now := d.current()
 	if refused := b.checkStatedSize(t, d, c); refused != nil {
-		return b.refuseByQuota(t, c, refused)
+		return b.rejectByQuota(t, c, refused)
 	}
-	made, err := b.make(d, c, ground{now.meta, now.graph, b.space(d)})
+	made, err := b.evaluate(d, c, writeBase{now.meta, now.graph, b.space(d)})
 	if err != nil {
 		return Result{Err: err}
 	}
@@ -81,20 +83,20 @@ func (b *batch) write(t *tenant, d *database, c *GraphWrite) Result {
 	used := t.usage.working
 	next := replaced(used, usageOf(before), usageOf(made.meta))
 	if refused := b.checkQuota(t, used, next, before.Bytes, made.meta.Bytes); refused != nil {
-		return b.refuseByQuota(t, c, refused)
+		return b.rejectByQuota(t, c, refused)
 	}
 	b.install(d, c, made)
-	return b.wrote(t, c, made.meta, next)
+	return b.finishWrite(t, c, made.meta, next)
 }
 
-// checkStatedSize refuses a write by the size that its command states, so that no node computes what a quota will refuse.
-// The decision is the same as from the computed figures.
+// checkStatedSize checks quotas against the resulting size that the command states, so that no node computes a write
+// that will be rejected. The decision is the same as with the computed size.
 func (b *batch) checkStatedSize(t *tenant, d *database, c *GraphWrite) error {
 	if c.Size == nil {
 		return nil
 	}
 	before, used := d.current().meta, t.usage.working
-	after := lostOutcome(before, c).meta
+	after := statedOutcome(before, c).meta
 	refused := b.checkQuota(t, used, replaced(used, usageOf(before), usageOf(after)), before.Bytes, after.Bytes)
 	if refused != nil {
 		b.machine.offers.take(d.place, c.Changes.Stamp)
@@ -102,12 +104,13 @@ func (b *batch) checkStatedSize(t *tenant, d *database, c *GraphWrite) error {
 	return refused
 }
 
-// wrote notes what a write left of its tenant's quotas, and its answer under the client's key.
-func (b *batch) wrote(t *tenant, c *GraphWrite, made graph.Meta, next tenancy.Usage) Result {
+// finishWrite updates the tenant's usage after a successful write, stores the idempotency record if there is a key, and
+// returns the result.
+func (b *batch) finishWrite(t *tenant, c *GraphWrite, made graph.Meta, next tenancy.Usage) Result {
 	t.usage.working = next
 	b.used = append(b.used, t.usage)
 	if c.Idempotency != nil {
-		b.keep(t, c, IdempotencyRecord{
+		b.storeIdempotency(t, c, IdempotencyRecord{
 			Hash: c.Idempotency.Hash, Index: b.entry, Stamp: made.Stamp, ArrivedMs: c.Idempotency.ArrivedMs,
 			Stats: c.Stats, Rows: c.Rows, Refusal: c.Refusal,
 		})
@@ -115,26 +118,27 @@ func (b *batch) wrote(t *tenant, c *GraphWrite, made graph.Meta, next tenancy.Us
 	return Result{Stamp: made.Stamp, Stats: c.Stats, Rows: c.Rows, Usage: next}
 }
 
-// ground is what a write is applied to: figures, the version where it is in memory, and the records.
-type ground struct {
+// writeBase is the state that a write is applied to: the metadata, the graph if it is in memory, and the stored records.
+type writeBase struct {
 	meta    graph.Meta
 	graph   *graph.Graph
 	records store.BatchSpace
 }
 
-// outcome is what a write makes of its database.
+// outcome is the computed result of a write, before it is added to the batch.
 type outcome struct {
 	meta graph.Meta
-	// out has the records, nil where the database is lost here. resident says whether its version may be kept in memory.
+	// out holds the records to write, or is nil if the database is lost on this node. resident is set if the new
+	// version may stay in memory.
 	out      *graph.Output
 	resident bool
 }
 
-// make finds out what a write makes. Of a database that is lost here that is what the command says it is: the tenant's other
-// databases share its quotas.
-func (b *batch) make(d *database, c *GraphWrite, on ground) (outcome, error) {
+// evaluate computes the result of a write. For a lost database it uses the size stated in the command, because the tenant's
+// other databases share its quotas.
+func (b *batch) evaluate(d *database, c *GraphWrite, on writeBase) (outcome, error) {
 	if d.lost {
-		return lostOutcome(on.meta, c), nil
+		return statedOutcome(on.meta, c), nil
 	}
 	out, resident, err := b.compute(d, c, on)
 	var limit *graph.LimitError
@@ -143,17 +147,18 @@ func (b *batch) make(d *database, c *GraphWrite, on ground) (outcome, error) {
 		return outcome{out.Meta, out, resident}, nil
 	case errors.As(err, &limit):
 		return outcome{}, limit
-	case !b.lose(d, err):
+	case !b.markLost(d, err):
 		b.must(err)
 	case c.Size == nil:
-		return outcome{}, b.passOver(d, c).Err
+		return outcome{}, b.skipLostWrite(d, c).Err
 	}
-	return lostOutcome(on.meta, c), nil
+	return statedOutcome(on.meta, c), nil
 }
 
-// compute takes the rehearsed outcome where this node's lane left one, else applies the changes to the version in
-// memory, or to the stored records of a cold database. resident says whether the outcome's version may be kept.
-func (b *batch) compute(d *database, c *GraphWrite, on ground) (out *graph.Output, resident bool, err error) {
+// compute returns the cached dry-run result of a write if there is one. Otherwise it applies the changes to the
+// in-memory version, or to the stored records of a cold database. resident reports whether the new version may stay in
+// memory.
+func (b *batch) compute(d *database, c *GraphWrite, on writeBase) (out *graph.Output, resident bool, err error) {
 	if offer := b.machine.offers.take(d.place, c.Changes.Stamp); offer != nil {
 		if offer.base == on.meta.Stamp {
 			return offer.out, on.graph != nil, nil
@@ -166,7 +171,7 @@ func (b *batch) compute(d *database, c *GraphWrite, on ground) (out *graph.Outpu
 	return out, on.graph != nil, err
 }
 
-// install makes an outcome the database's newest version of the batch.
+// install adds a write's records to the batch and makes its result the database's pending version.
 func (b *batch) install(d *database, c *GraphWrite, made outcome) {
 	if made.out == nil {
 		b.installLost(d, made.meta)
@@ -181,14 +186,14 @@ func (b *batch) install(d *database, c *GraphWrite, made outcome) {
 	if next.graph != nil && built != nil {
 		next.graph = graph.CarryIndexes(built, next.graph)
 	}
-	b.touch(d, next)
+	b.setPending(d, next)
 	if d.loading != nil {
 		d.loading.add(c.Changes)
 	}
 }
 
-// touch makes a version the newest one of the batch.
-func (b *batch) touch(d *database, next *version) {
+// setPending sets a database's pending version, which is published when the batch commits.
+func (b *batch) setPending(d *database, next *version) {
 	if d.pending == nil {
 		b.touched = append(b.touched, d)
 	}

@@ -143,7 +143,7 @@ func (k *Keeper) round(ctx context.Context, from int) (next int, err error) {
 	if err != nil {
 		return from, err
 	}
-	own, known := k.config.Machine.Votes(index)
+	own, known := k.config.Machine.Integrity().Votes(index)
 	if !known {
 		return next, errors.New("the digests at the checkpoint were discarded before they could be compared")
 	}
@@ -187,7 +187,7 @@ func (k *Keeper) note(index uint64, nodes []string, j judgement) {
 // next leader brings it the verdict that starts its repair.
 func (k *Keeper) settle(ctx context.Context, index uint64, nodes []string, answers map[string][]fsm.Vote, j judgement) {
 	self := k.config.Node.Self().ID
-	k.config.Machine.Judge(fsm.Judgement{Index: index, Minority: j.minority[self], ReadOnly: j.readOnly})
+	k.config.Machine.Integrity().Judge(fsm.Judgement{Index: index, Minority: j.minority[self], ReadOnly: j.readOnly})
 	for _, node := range nodes {
 		_, answered := answers[node]
 		news := len(j.minority[node]) > 0 || len(j.readOnly) > 0

@@ -180,7 +180,7 @@ func (k *Keeper) serveVotes(ctx context.Context, _ string, request []byte) ([]by
 	if err := k.config.Machine.WaitApplied(ctx, q.Index); err != nil {
 		return nil, err
 	}
-	votes, known := k.config.Machine.Votes(q.Index)
+	votes, known := k.config.Machine.Integrity().Votes(q.Index)
 	if known && bytes.Equal(sumOf(votes), q.Sum) {
 		return wire.Marshal(&ballot{Same: true, Known: true})
 	}
@@ -206,7 +206,7 @@ func (k *Keeper) serveVerdict(_ context.Context, from string, request []byte) ([
 		return nil, peer.Refuse(peer.CodeRefused, "%v", err)
 	}
 	minority := placesOf(v.Minority)
-	if !k.config.Machine.Judge(fsm.Judgement{Index: v.Index, Minority: minority, ReadOnly: placesOf(v.ReadOnly)}) {
+	if !k.config.Machine.Integrity().Judge(fsm.Judgement{Index: v.Index, Minority: minority, ReadOnly: placesOf(v.ReadOnly)}) {
 		return nil, nil // an earlier mark's
 	}
 	if len(minority) > 0 && v.Source != "" {
@@ -224,7 +224,7 @@ func (k *Keeper) reportDamage(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-k.config.Machine.Damaged():
+		case <-k.config.Machine.Integrity().Damaged():
 		}
 		k.checkFiles()
 		if _, leading := k.config.Node.Leadership(); leading {

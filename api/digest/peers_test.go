@@ -57,7 +57,7 @@ func (w *ward) marked() {
 		}
 		for index := w.patient.Machine.Applied(); index > w.mark; index-- {
 			if !slices.ContainsFunc(w.Nodes, func(n *apitest.Node) bool {
-				votes, _ := n.Machine.Votes(index)
+				votes, _ := n.Machine.Integrity().Votes(index)
 				return !slices.ContainsFunc(votes, names)
 			}) {
 				w.mark = index
@@ -108,7 +108,7 @@ func (w *ward) behind(n *apitest.Node, tenant string) (release func()) {
 
 // damaged reports whether the patient has stopped serving its copy.
 func (w *ward) damaged() bool {
-	return errors.Is(w.patient.Machine.CheckWritable(w.place.Tenant, w.place.Database), fsm.ErrDamaged)
+	return errors.Is(w.patient.Machine.Integrity().CheckWritable(w.place.Tenant, w.place.Database), fsm.ErrDamaged)
 }
 
 // TestVerdict_OnlyTheLeadersCounts: otherwise any node could stop another one's reads.

@@ -44,7 +44,7 @@ func (k *Keeper) repairs(ctx context.Context) {
 // needed reports whether one of the job's databases is still damaged. An earlier repair may have fixed them.
 func (k *Keeper) needed(one job) bool {
 	for _, p := range one.places {
-		if errors.Is(k.config.Machine.CheckWritable(p.Tenant, p.Database), fsm.ErrDamaged) {
+		if errors.Is(k.config.Machine.Integrity().CheckWritable(p.Tenant, p.Database), fsm.ErrDamaged) {
 			return true
 		}
 	}

@@ -60,7 +60,7 @@ func (k *Keeper) replace(ctx context.Context) error {
 	self := k.config.Node.Self().ID
 	voters := k.config.Node.Membership().Voters()
 	if len(voters) == 1 && voters[0] == self && len(k.config.Node.Membership().Learners()) == 0 {
-		return k.config.Machine.GiveUp()
+		return k.config.Machine.ReportUnrepairable()
 	}
 	leader, known := k.config.Node.Leader()
 	switch {

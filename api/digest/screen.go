@@ -41,7 +41,7 @@ type screened struct {
 // screening is left out, since the mark omits databases of which nothing is known there.
 func (k *Keeper) mark(ctx context.Context, from int, nodes []string) (index uint64, next int, voting []string, err error) {
 	if k.config.MarkPlaces != nil {
-		own, next := k.config.Machine.Window(from)
+		own, next := k.config.Machine.Integrity().Window(from)
 		if next > maxUnscreened {
 			if suspects, answered, ok := k.screen(ctx, own, nodes); ok {
 				index, err = k.config.MarkPlaces(ctx, suspects)
@@ -64,7 +64,7 @@ func (k *Keeper) screen(ctx context.Context, own []fsm.Vote, nodes []string) (su
 	var asking sync.WaitGroup
 	for i, node := range nodes {
 		if node == k.config.Node.Self().ID {
-			ballots[i] = ballot{Same: true, more: screened{Impaired: placesOnWire(k.config.Machine.Impaired())}}
+			ballots[i] = ballot{Same: true, more: screened{Impaired: placesOnWire(k.config.Machine.Integrity().Impaired())}}
 			continue
 		}
 		asking.Go(func() { ballots[i], errs[i] = k.askToScreen(ctx, node, request) })
@@ -129,11 +129,11 @@ func (k *Keeper) serveScreening(ctx context.Context, q question) ([]byte, error)
 	if err := machine.WaitApplied(ctx, q.more.Applied); err != nil {
 		return nil, err
 	}
-	if err := machine.Blind(); err != nil {
+	if err := machine.StoreUnreadable(); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "%v", err)
 	}
-	answer := ballot{Known: true, more: screened{Screened: true, Impaired: placesOnWire(machine.Impaired())}}
-	votes := machine.WindowAt(q.more.First.place())
+	answer := ballot{Known: true, more: screened{Screened: true, Impaired: placesOnWire(machine.Integrity().Impaired())}}
+	votes := machine.Integrity().WindowAt(q.more.First.place())
 	if answer.Same = bytes.Equal(sumOf(votes), q.Sum); !answer.Same {
 		answer.Votes = votesOnWire(votes)
 	}

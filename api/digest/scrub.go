@@ -22,9 +22,9 @@ const (
 func (k *Keeper) scrub(ctx context.Context) {
 	for rest := min(firstScrub, k.config.ScrubEvery); k.rest(ctx, rest); {
 		started := time.Now()
-		round, err := k.config.Machine.ScrubStep()
+		round, err := k.config.Machine.Integrity().ScrubStep()
 		for !round && err == nil && time.Since(started) < workSlice {
-			round, err = k.config.Machine.ScrubStep()
+			round, err = k.config.Machine.Integrity().ScrubStep()
 		}
 		rest = min(max(scrubShare*time.Since(started), shortestRest), longestRest, k.config.ScrubEvery)
 		if err != nil && ctx.Err() == nil {
@@ -84,9 +84,9 @@ func (k *Keeper) Recount(ctx context.Context) (done bool, err error) {
 // recountAll uses half a processor.
 func (k *Keeper) recountAll(ctx context.Context, r *recount) {
 	began := time.Now()
-	r.err = k.config.Machine.ScrubAll()
+	r.err = k.config.Machine.Integrity().ScrubAll()
 	for round, rested := false, began; !round && r.err == nil; {
-		round, r.err = k.config.Machine.ScrubStep()
+		round, r.err = k.config.Machine.Integrity().ScrubStep()
 		if worked := time.Since(rested); worked > workSlice {
 			if !pause(ctx, worked) {
 				r.err = ctx.Err()

@@ -20,11 +20,11 @@ type member struct {
 
 	// write is nil if the job changed nothing. Its result is then withheld until the version that it read has been
 	// applied.
-	write     *fsm.GraphWrite
-	encoded   []byte
-	rehearsal *fsm.Rehearsal
-	watch     *fsm.Watch
-	proposal  *proposer.Proposal
+	write    *fsm.GraphWrite
+	encoded  []byte
+	dryRun   *fsm.DryRun
+	watch    *fsm.Watch
+	proposal *proposer.Proposal
 
 	result Result
 	err    error
@@ -47,7 +47,7 @@ func (l *lane) compute() *batch {
 	pinned, err := l.base()
 	if err == nil {
 		b.pinned = pinned
-		err = l.set.config.Machine.CheckWritable(l.place.Tenant, l.place.Database)
+		err = l.set.config.Machine.Integrity().CheckWritable(l.place.Tenant, l.place.Database)
 	}
 	if err != nil {
 		for t := range l.dequeue(func() bool { return len(b.members) < maxBatchJobs }) {
@@ -109,10 +109,10 @@ func (l *lane) base() (fsm.Pinned, error) {
 // parts.
 func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
 	stamp := l.nextStamp(on.Stamp())
-	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes, NoSearch: l.set.config.Machine.CheckSearch()}
-	limits.NoTypedSchema = l.set.config.Machine.CheckTypedSchema()
-	limits.NoNewAnalyzers = l.set.config.Machine.CheckAnalyzers()
-	if inParts := l.set.config.Machine.Can(anyPart); !first || !inParts {
+	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes, NoSearch: l.set.config.Machine.Features().CheckSearch()}
+	limits.NoTypedSchema = l.set.config.Machine.Features().CheckTypedSchema()
+	limits.NoNewAnalyzers = l.set.config.Machine.Features().CheckAnalyzers()
+	if inParts := l.set.config.Machine.Features().Can(anyPart); !first || !inParts {
 		limits.BoundIndexWork = inParts // a job that hits this bound is executed again as the first job of a batch
 		limits.MaxIndexBytes = graph.MaxEntityIndexBytes
 		return graph.NewDraft(on, stamp, limits), nil
@@ -236,7 +236,7 @@ func (l *lane) checkCapacity(base, built *graph.Graph) error {
 	if err := l.set.config.Node.CheckDisks(); err != nil && built.Meta().Bytes > base.Meta().Bytes {
 		return err
 	}
-	return l.set.config.Machine.CheckRoom(l.place.Tenant, l.place.Database, base, built)
+	return l.set.config.Machine.Residency().CheckRoom(l.place.Tenant, l.place.Database, base, built)
 }
 
 // addRows stores the result rows in the command if another node may need them: to replay an idempotent request, or to
@@ -261,7 +261,7 @@ func (l *lane) stageViolation(m *member, base *graph.Graph, stamp graph.Stamp, r
 }
 
 func (l *lane) dryRun(m *member, write *fsm.GraphWrite, base, built *graph.Graph) (*member, *graph.Graph) {
-	rehearsal, err := l.set.config.Machine.Rehearse(write, base, built)
+	dryRun, err := l.set.config.Machine.DryRun(write, base, built)
 	if err == nil {
 		m.encoded, err = l.set.config.Machine.Encode(write)
 	}
@@ -269,7 +269,7 @@ func (l *lane) dryRun(m *member, write *fsm.GraphWrite, base, built *graph.Graph
 		m.result, m.err = Result{}, err
 		return m, nil
 	}
-	m.write, m.rehearsal = write, rehearsal
+	m.write, m.dryRun = write, dryRun
 	return m, built
 }
 

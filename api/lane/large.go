@@ -72,7 +72,7 @@ func (w *largeWrite) begun() bool { return w != nil && w.number > 0 }
 // in parts.
 func (l *lane) tooLarge(err error) bool {
 	var limit *graph.LimitError
-	return errors.As(err, &limit) && l.set.config.Machine.Can(anyPart)
+	return errors.As(err, &limit) && l.set.config.Machine.Features().Can(anyPart)
 }
 
 // end finishes a large write. On success it proposes the last part like an ordinary write. On failure it rolls back the
@@ -125,7 +125,7 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	if w.number == 0 {
 		write.Idempotency = w.ticket.job.Idempotency
 	}
-	rehearsal, err := machine.Rehearse(write, p.On, p.Built)
+	dryRun, err := machine.DryRun(write, p.On, p.Built)
 	if err != nil {
 		return next, err
 	}
@@ -133,7 +133,7 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	if err != nil {
 		return next, err
 	}
-	machine.Offer(rehearsal)
+	machine.Offers().Offer(dryRun)
 	w.pending = append(w.pending, l.set.config.Node.ProposeAll(l.alive, [][]byte{encoded}, l.term)...)
 	w.number++
 	if wrote := w.ticket.job.Wrote; wrote != nil {

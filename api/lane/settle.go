@@ -23,8 +23,8 @@ func (l *lane) propose(b *batch) {
 		if m.write == nil {
 			continue
 		}
-		m.watch = machine.Watch(m.write.Request, l.term)
-		machine.Offer(m.rehearsal)
+		m.watch = machine.Watches().Add(m.write.Request, l.term)
+		machine.Offers().Offer(m.dryRun)
 		writes, commands = append(writes, m), append(commands, m.encoded)
 	}
 	if len(commands) > 0 {
@@ -121,7 +121,7 @@ func (l *lane) applied(m *member, r fsm.Result) (again bool) {
 // notAppended handles a command that is known never to have entered the log. The job is executed again here if the term
 // has not ended, and is otherwise retried on the next leader (docs/decisions/0012).
 func (l *lane) notAppended(m *member) (again bool) {
-	l.set.config.Machine.Withdraw(l.place.Tenant, l.place.Database, m.write.Changes.Stamp)
+	l.set.config.Machine.Offers().Withdraw(l.place.Tenant, l.place.Database, m.write.Changes.Stamp)
 	if term, leading := l.set.config.Node.Leadership(); leading && term == l.term {
 		return true
 	}

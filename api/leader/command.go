@@ -30,7 +30,7 @@ func (l *Leader) Command(ctx context.Context, make func(fsm.Header) fsm.Command)
 	if err != nil {
 		return fsm.Result{}, err
 	}
-	watch := l.machine.Watch(header.Request, term)
+	watch := l.machine.Watches().Add(header.Request, term)
 	defer watch.Cancel()
 	proposal := l.node.Propose(ctx, encoded, term)
 	select {

@@ -48,10 +48,10 @@ func (g *Group) Steer(ctx context.Context, term uint64) {
 func (m *memberSteering) step(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, steerTimeout)
 	defer cancel()
-	for _, id := range m.g.config.Machine.DrainingMembers() {
+	for _, id := range m.g.config.Machine.Members().DrainingMembers() {
 		m.logFailure("drain", id, m.drain(ctx, id))
 	}
-	for _, id := range m.g.config.Machine.RemovedMembers() {
+	for _, id := range m.g.config.Machine.Members().RemovedMembers() {
 		if member, _ := m.g.config.Node.Membership().Suffrage(id); member {
 			m.logFailure("remove", id, m.expelRemoved(ctx, id))
 		}

@@ -63,13 +63,13 @@ func Connect(c LinkConfig) (l *Link, err error) {
 	l = &Link{config: c, changed: make(chan struct{}, 1)}
 	view := func() View { return c.Machine.Ledger() }
 	l.Ledger = NewLeader(LeaderConfig{
-		View: view, Propose: l.propose, Words: l.consentTransport(), Recalls: RecallTransport{Allowed: c.Machine.AllowsStandby, Send: l.recall},
+		View: view, Propose: l.propose, Words: l.consentTransport(), Recalls: RecallTransport{Allowed: c.Machine.Features().AllowsStandby, Send: l.recall},
 		MaxStaleness: c.MaxStaleness, Logger: c.Logger,
 	})
 	l.Meter, err = Open(Config{
 		Dir: c.Dir, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.changed, Report: l.report, Borrow: l.borrow,
 		Changes:   func() (View, []tenancy.ID, bool) { return c.Machine.LedgerChanges() },
-		Standby:   StandbyConfig{Allowed: c.Machine.AllowsStandby, Renew: l.renewLocal},
+		Standby:   StandbyConfig{Allowed: c.Machine.Features().AllowsStandby, Renew: l.renewLocal},
 		HasLeader: c.Leader.Known, Draining: c.Draining, NowMs: leader.NowMs, Logger: c.Logger,
 	})
 	if err != nil {
@@ -89,7 +89,7 @@ func (l *Link) Follow(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-l.config.Machine.LedgerNews():
+		case <-l.config.Machine.LedgerChanged():
 		}
 		l.Ledger.Wake()
 		signal(l.changed)

@@ -128,7 +128,7 @@ func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id fsm.Requ
 	if err != nil {
 		return Summary{}, fmt.Errorf("encode a forwarded write: %w", err)
 	}
-	watch := e.machine.WatchThrough(id, term)
+	watch := e.machine.Watches().AddForwarded(id, term)
 	defer watch.Cancel()
 	guarded := &relay.GuardedSink{Sink: sink}
 	defer r.Running.Set(running.Waiting)

@@ -28,6 +28,8 @@ var counted = []part{
 	{name: "fsm: registry", folder: "fsm", files: []string{
 		"registry.go", "admin.go", "database.go", "audit.go"}},
 	{name: "fsm: request ids", folder: "fsm", files: []string{"idempotency.go", "watch.go"}},
+	{name: "fsm: watches", folder: "fsm/internal/watch"},
+	{name: "fsm: idempotency", folder: "fsm/internal/idempotency"},
 	{name: "api", folder: "api"},
 	{name: "api/admission", folder: "api/admission"},
 	{name: "api/answer", folder: "api/answer"},

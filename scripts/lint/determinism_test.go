@@ -21,7 +21,7 @@ var deterministic = []string{"fsm", "graph", "graph/fulltext", "graph/store", "g
 // harmless.
 var exceptions = []struct{ pkg, what, function, reason string }{
 	{"graph/store", "time.Sleep", "(*health).met", "it slows down repeated reads of damaged data; no output depends on it"},
-	{"fsm", "go statement", "(*Machine).joinLoad", "it runs a reader's load, which is concurrent with Apply; Apply never calls it"},
+	{"fsm", "go statement", "(*Residency).joinLoad", "it runs a reader's load, which is concurrent with Apply; Apply never calls it"},
 }
 
 // clockNames holds the names in package time that depend on the system's clock or time zones.

@@ -65,7 +65,7 @@ func (s *Survivor) open(options fsm.StoreOptions) (err error) {
 	if s.Log, err = raft.OpenStopped(s.Dir, s.machine.Snapshots()); err != nil {
 		return err
 	}
-	if err := cmp.Or(s.machine.BeforeStart(s.Log.First, s.Log.Last, s.machine.Snapshots()), s.machine.Blind()); err != nil {
+	if err := cmp.Or(s.machine.BeforeStart(s.Log.First, s.Log.Last, s.machine.Snapshots()), s.machine.StoreUnreadable()); err != nil {
 		return err
 	}
 	return s.describe()

@@ -19,7 +19,7 @@ func raftConfig(c *config.Config, files nodeFiles, machine *fsm.Machine, logger 
 		GossipListen: c.Gossip.Listen, GossipKey: files.gossipKey, ClusterSecret: files.secret,
 		Bootstrap: c.Cluster.Bootstrap && files.operator != nil, Peers: c.Cluster.Peers, Join: c.Cluster.Join,
 		TimeoutFactor: c.TimeoutFactor, NoReadLease: !c.ReadLease,
-		ResidentBytes: machine.ResidentBytes, Snapshots: machine.Snapshots(), BeforeStart: machine.BeforeStart, Pack: fsm.Pack,
+		ResidentBytes: machine.Residency().ResidentBytes, Snapshots: machine.Snapshots(), BeforeStart: machine.BeforeStart, Pack: fsm.Pack,
 		TermStart: func(term uint64) []byte {
 			return mustEncode(&fsm.TermStart{Header: systemHeader(term), NodeID: files.identity.NodeID})
 		},

@@ -44,7 +44,7 @@ func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, 
 		return 0, err
 	}
 	defer pinned.Release()
-	q.PinVersion(fsm.Kept{Machine: x.machine, Place: fsm.Place{Tenant: p.Tenant(), Database: database.Number}, Graph: pinned.Graph})
+	q.PinVersion(fsm.PinnedVersion{Machine: x.machine, Place: fsm.Place{Tenant: p.Tenant(), Database: database.Number}, Graph: pinned.Graph})
 	client := &yieldingWriter{out: out, query: q}
 	items, err := what.Write(ctx, client, pinned.Graph, func() error { return q.Pace(0, 0) })
 	x.gate.CountRun(p, items, time.Since(began)-client.waited, began, err)

@@ -56,9 +56,9 @@ func (pr *Preparer) checkFormat(format answer.Format) error {
 	case format == answer.JSON:
 	case !format.Known():
 		return refusal.New(refusal.BadRequest, "This node does not support row format %d", format)
-	case format == answer.RPC && !pr.machine.HasRPCRows():
+	case format == answer.RPC && !pr.machine.Features().HasRPCRows():
 		return refusal.New(refusal.NotReady, "Queries over RPC are unavailable until an operator completes the cluster's upgrade with nexus upgrade finalize")
-	case !pr.machine.HasBoltRows():
+	case !pr.machine.Features().HasBoltRows():
 		return ErrBoltNotReady
 	}
 	return nil

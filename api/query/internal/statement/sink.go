@@ -92,7 +92,7 @@ func (r *RowSink) Row(g *graph.Graph, row []value.Value) error {
 		return err
 	}
 	if r.bytes += len(encoded) - start; r.bytes > bufferedBytes && r.charged != nil {
-		r.charged.Running.PinVersion(fsm.Kept{Machine: r.machine, Place: r.charged.Place(), Graph: g})
+		r.charged.Running.PinVersion(fsm.PinnedVersion{Machine: r.machine, Place: r.charged.Place(), Graph: g})
 		r.charged = nil
 	}
 	if r.Digest != nil {

@@ -96,7 +96,7 @@ func (c *client) rollback(ctx context.Context, p tenancy.Principal, id tx.ID) er
 // commit commits a transaction on the node where it lives. If that node does not respond, the outcome is taken from this node's
 // state machine.
 func (c *client) commit(ctx context.Context, p tenancy.Principal, id tx.ID, arrivedMs int64) (TxCommit, error) {
-	watch := c.machine.WatchThrough(id.Request(), id.Term)
+	watch := c.machine.Watches().AddForwarded(id.Request(), id.Term)
 	defer watch.Cancel() // cancelling twice is harmless
 	for again := leader.NewAttempts(ctx); ; {
 		response, err := c.sendCommit(ctx, p, id, arrivedMs, watch)

@@ -88,7 +88,7 @@ func (h *host) runFirst(ctx context.Context, term uint64, first firstStep, sink 
 func (h *host) pinIfCold(ctx context.Context, request statement.Input) (fsm.Pinned, error) {
 	tenant := request.Principal.Tenant()
 	database, err := admission.FindDatabase(h.machine.Registry(), tenant, request.Database)
-	if err != nil || h.machine.Resident(tenant, database.Number) {
+	if err != nil || h.machine.Residency().Resident(tenant, database.Number) {
 		return fsm.Pinned{}, nil // beginning the transaction reports an unknown database
 	}
 	ctx, r, err := h.preparer.Prepare(ctx, request)

@@ -70,8 +70,8 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 	spec := tx.Spec{
 		ID: id, Place: place, Database: database.Name, ReadOnly: start.ReadOnly, Idle: start.Idle,
 		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: start.at,
-		InParts: h.machine.Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: h.machine.CheckSearch(), NoTypedSchema: h.machine.CheckTypedSchema(),
-		NoNewAnalyzers: h.machine.CheckAnalyzers(),
+		InParts: h.machine.Features().Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: h.machine.Features().CheckSearch(), NoTypedSchema: h.machine.Features().CheckTypedSchema(),
+		NoNewAnalyzers: h.machine.Features().CheckAnalyzers(),
 		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
 			return h.lanes.Reserve(ctx, term, place, kind, count)
 		},

@@ -83,7 +83,7 @@ func (h *host) commitRetryable(ctx context.Context, p tenancy.Principal, transac
 		return TxCommit{}, err
 	case errors.Is(err, leader.ErrNotTaken), errors.Is(err, leader.ErrUnknownOutcome):
 		h.txs.Release(transaction) // Table.Close ends it
-		return h.outcomes.awaitCommit(ctx, p, id, h.machine.WatchThrough(id.Request(), id.Term))
+		return h.outcomes.awaitCommit(ctx, p, id, h.machine.Watches().AddForwarded(id.Request(), id.Term))
 	}
 	h.txs.End(transaction, tx.End{Kind: tx.Refused, Err: err})
 	return TxCommit{}, err

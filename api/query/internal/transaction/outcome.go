@@ -29,7 +29,7 @@ type resolver struct {
 // lookUpCommit returns the outcome of a commit whose transaction is not open on this node (R14).
 func (o *resolver) lookUpCommit(ctx context.Context, p tenancy.Principal, id tx.ID) (TxCommit, error) {
 	if o.txs.Term() != id.Term {
-		return o.awaitCommit(ctx, p, id, o.machine.WatchThrough(id.Request(), id.Term))
+		return o.awaitCommit(ctx, p, id, o.machine.Watches().AddForwarded(id.Request(), id.Term))
 	}
 	if commit, found, err := o.recordedCommit(ctx, p, id); found {
 		return commit, err
@@ -61,7 +61,7 @@ func (o *resolver) awaitCommit(ctx context.Context, p tenancy.Principal, id tx.I
 		if !again {
 			return commit, err
 		}
-		watch = o.machine.WatchThrough(id.Request(), id.Term)
+		watch = o.machine.Watches().AddForwarded(id.Request(), id.Term)
 	}
 }
 

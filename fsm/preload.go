@@ -6,13 +6,14 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// A new leader must not start cold (R22). Ledger ticks carry the list of tenants that the leader has in memory, and the
-// other nodes load them in the background, as far as they fit. Apply only passes the list on and decides nothing by it.
+// A new leader should already have the active tenants in memory (R22). Ledger ticks therefore carry the list of tenants
+// that the leader has in memory, and followers preload as many as fit. Apply only forwards the list; its results do not
+// depend on it.
 
 // ResidentTenants returns the tenants in memory, sorted by number: the most recently used ones, at most MaxResident.
-func (m *Machine) ResidentTenants() []tenancy.ID {
+func (r *Residency) ResidentTenants() []tenancy.ID {
 	ids := make([]tenancy.ID, 0, MaxResident)
-	m.residency.tenants.newestFirst(func(number uint64) bool {
+	r.tenants.newestFirst(func(number uint64) bool {
 		ids = append(ids, tenancy.IDFromNumber(number))
 		return len(ids) < MaxResident
 	})
@@ -21,39 +22,39 @@ func (m *Machine) ResidentTenants() []tenancy.ID {
 }
 
 // Wanted delivers the newest list of tenants that the leader has in memory. It holds one list, for one listener.
-func (m *Machine) Wanted() <-chan []tenancy.ID { return m.wanted }
+func (r *Residency) Wanted() <-chan []tenancy.ID { return r.wanted }
 
-// wantResident passes a list on and drops an older one that nobody received. The caller holds apply, so nobody else
-// sends.
-func (m *Machine) wantResident(ids []tenancy.ID) {
+// requestPreload hands the leader's list of in-memory tenants to the preloader, replacing a list that it has not received
+// yet. The caller holds apply, so there is no other sender.
+func (r *Residency) requestPreload(ids []tenancy.ID) {
 	if len(ids) == 0 {
 		return
 	}
 	select {
-	case <-m.wanted:
+	case <-r.wanted:
 	default:
 	}
-	m.wanted <- ids
+	r.wanted <- ids
 }
 
 // Warm loads those databases of these tenants that are not in memory, as far as they fit without evicting others. It
 // calls proceed before each load and stops if that returns an error. A database that cannot be loaded is skipped; its
 // next user gets the error.
-func (m *Machine) Warm(ids []tenancy.ID, proceed func() error) error {
+func (r *Residency) Warm(ids []tenancy.ID, proceed func() error) error {
 	for _, id := range ids {
-		t, ok := m.Registry().tenant(id)
+		t, ok := r.env.registry().tenant(id)
 		if !ok {
 			continue
 		}
 		for _, d := range t.databases {
 			v := d.published.Load()
-			if v.graph != nil || !m.residency.fits(v.memoryBytes) {
+			if v.graph != nil || !r.fits(v.memoryBytes) {
 				continue
 			}
 			if err := proceed(); err != nil {
 				return err
 			}
-			if pinned, err := m.load(d.place); err == nil {
+			if pinned, err := r.load(d.place); err == nil {
 				pinned.Release()
 			}
 		}

@@ -2,15 +2,17 @@ package fsm
 
 import "github.com/hivellm/nexus/graph"
 
-// Kept is a version of a database that a reader holds. Those of the same version are equal.
-type Kept struct {
+// PinnedVersion identifies a database version that a reader holds in memory. Two values for the same version compare
+// equal.
+type PinnedVersion struct {
 	Machine *Machine
 	Place   Place
 	Graph   *graph.Graph
 }
 
-// Bytes estimates the memory that the version takes beyond the applied one, which is counted for the resident tenant.
-func (k Kept) Bytes() uint64 {
+// Bytes estimates the memory that this version does not share with the newest applied version, which is already
+// accounted to the tenant.
+func (k PinnedVersion) Bytes() uint64 {
 	if d := k.Machine.Registry().find(place{k.Place.Tenant, k.Place.Database}); d != nil {
 		if applied := d.published.Load().graph; applied != nil {
 			return k.Graph.BytesBeyond(applied)

@@ -22,7 +22,7 @@ func TestWindow_VisitsOnlyItsDatabases(t *testing.T) {
 				r.m.Registry().tenants.Set(id.Number(), nil)
 			}
 		}
-		return r.m.Window(from)
+		return r.m.Integrity().Window(from)
 	}
 	first, next := only(ids[:MaxMarkDigests], 0)
 	second, next := only(ids[MaxMarkDigests-1:], next)
@@ -42,9 +42,9 @@ func TestImpaired_FollowsJudgements(t *testing.T) {
 	ids := r.tenants(3)
 	halted, readOnly := Place{Tenant: ids[2]}, Place{Tenant: ids[0]}
 	for _, j := range []Judgement{{Minority: []Place{halted}, ReadOnly: []Place{readOnly}}, {}} {
-		j.Index = r.must(r.m.MarkOf(r.header(), []Place{readOnly, halted, {Tenant: tenancy.IDFromNumber(99)}})).Index
-		r.m.Judge(j)
-		if got, want := r.m.Impaired(), slices.Concat(j.ReadOnly, j.Minority); !slices.Equal(got, want) {
+		j.Index = r.must(r.m.Integrity().MarkOf(r.header(), []Place{readOnly, halted, {Tenant: tenancy.IDFromNumber(99)}})).Index
+		r.m.Integrity().Judge(j)
+		if got, want := r.m.Integrity().Impaired(), slices.Concat(j.ReadOnly, j.Minority); !slices.Equal(got, want) {
 			t.Errorf("%v are impaired, want %v", got, want)
 		}
 	}
@@ -56,7 +56,7 @@ func TestScrub_AStepSkipsABoundedNumberOfDatabases(t *testing.T) {
 	r.m.apply.Lock() // which skipping must not need
 	defer r.m.apply.Unlock()
 	for step := range 3 {
-		if round, err := r.m.ScrubStep(); err != nil || round != (step == 2) {
+		if round, err := r.m.Integrity().ScrubStep(); err != nil || round != (step == 2) {
 			t.Fatalf("step %d: the round is over: %v, error %v", step, round, err)
 		}
 	}

@@ -99,14 +99,14 @@ func TestEncode_KeepsToTheClustersLevel(t *testing.T) {
 	}
 	write, built := r.writeOn(base, id, 0, create(1, 0))
 	write.Size = nil
-	if _, err := r.m.Rehearse(write, base, built); err != nil || write.Size != nil {
+	if _, err := r.m.DryRun(write, base, built); err != nil || write.Size != nil {
 		t.Errorf("a write says its size below the level that has words for it: %v", err)
 	}
 	r.must(&RaiseFeatureLevel{Header: r.header(), Level: 2})
 	if _, err := r.m.Encode(change); err != nil {
 		t.Errorf("at its level: %v", err)
 	}
-	if _, err := r.m.Rehearse(write, base, built); err != nil || write.Size == nil || write.Size.Nodes != 1 {
+	if _, err := r.m.DryRun(write, base, built); err != nil || write.Size == nil || write.Size.Nodes != 1 {
 		t.Errorf("a write does not say its size: %v", err)
 	}
 }
@@ -115,11 +115,11 @@ func TestEncode_KeepsToTheClustersLevel(t *testing.T) {
 func TestMachine_SearchNeedsItsLevel(t *testing.T) {
 	r := newRigAt(t, vfs.NewMem(), command.LevelBoltRows)
 	var level *LevelError
-	if err := r.m.CheckSearch(); !errors.As(err, &level) || level.Needs != command.LevelSearch || !strings.Contains(err.Error(), "nexus upgrade finalize") {
+	if err := r.m.Features().CheckSearch(); !errors.As(err, &level) || level.Needs != command.LevelSearch || !strings.Contains(err.Error(), "nexus upgrade finalize") {
 		t.Errorf("below its level: %v", err)
 	}
 	r.must(&RaiseFeatureLevel{Header: r.header(), Level: command.LevelSearch})
-	if err := r.m.CheckSearch(); err != nil {
+	if err := r.m.Features().CheckSearch(); err != nil {
 		t.Errorf("at its level: %v", err)
 	}
 }

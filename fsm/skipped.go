@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 )
 
@@ -20,7 +21,7 @@ type Unreadable struct {
 	Index    uint64
 	Position uint32
 	Kind     uint8
-	// Whole says that the whole entry was skipped, Skipped that an operator asked for it.
+	// Whole is set if the entire entry was skipped. Skipped is set if that was because of Config.SkipEntries.
 	Whole, Skipped bool
 }
 
@@ -35,25 +36,25 @@ type unreadableState struct {
 
 var unreadableSuffix = []byte("unreadable")
 
-// unreadable skips a malformed command, as every node does. A command that only this release does not know is fatal,
-// because other nodes apply it.
+// unreadable records and skips a malformed command, as every node does. A command from a newer release is fatal
+// instead, because other nodes do apply it.
 func (b *batch) unreadable(found Unreadable, err error) Result {
 	if errors.Is(err, command.ErrUnknown) {
 		b.must(err)
 	}
 	b.machine.config.Logger.Error("the log contains a malformed command: every node skips it",
 		"index", found.Index, "position", found.Position, "kind", found.Kind, "whole", found.Whole, "error", err.Error())
-	b.notePassed(found)
+	b.recordSkipped(found)
 	return Result{Err: ErrUnreadable, Index: b.entry}
 }
 
 // skip skips an entry because the operator asked for it.
 func (b *batch) skip() {
 	b.machine.config.Logger.Error("skipping an entry as configured: all nodes must skip it", "index", b.entry)
-	b.notePassed(Unreadable{Index: b.entry, Whole: true, Skipped: true})
+	b.recordSkipped(Unreadable{Index: b.entry, Whole: true, Skipped: true})
 }
 
-func (b *batch) notePassed(found Unreadable) {
+func (b *batch) recordSkipped(found Unreadable) {
 	passed := &b.state.unreadable
 	passed.count++
 	passed.last = append(slices.Clone(passed.last[max(0, len(passed.last)-maxUnreadable+1):]), found)
@@ -82,10 +83,10 @@ func (u *unreadableState) fields(f *fields.Codec) {
 	})
 }
 
-func encodeUnreadable(u unreadableState) []byte { return encodeRecord(2, u.fields) }
+func encodeUnreadable(u unreadableState) []byte { return sysrecord.Encode(2, u.fields) }
 
 func decodeUnreadable(raw []byte) (u unreadableState, err error) {
-	err = decodeRecord(raw, 2, u.fields)
+	err = sysrecord.Decode(raw, 2, u.fields)
 	return u, err
 }
 

@@ -58,7 +58,7 @@ func TestScenario_ATornRecordStopsItsDatabaseAlone(t *testing.T) {
 	p := newTorn(t)
 	write := p.write(p.tenant, 0, rename("first"))
 	write.Size = nil // as the first release wrote it
-	watch, through := p.sick.Watch(write.Header.Request, p.term), p.sick.WatchThrough(write.Header.Request, p.term)
+	watch, through := p.sick.Watches().Add(write.Header.Request, p.term), p.sick.Watches().AddForwarded(write.Header.Request, p.term)
 	p.both(write)
 	for _, w := range []*Watch{watch, through} {
 		select {
@@ -71,7 +71,7 @@ func TestScenario_ATornRecordStopsItsDatabaseAlone(t *testing.T) {
 		}
 	}
 	select {
-	case <-p.sick.Damaged():
+	case <-p.sick.Integrity().Damaged():
 	default:
 		t.Fatal("nobody is told of the damage")
 	}
@@ -157,7 +157,7 @@ func checkLost(t *testing.T, p *pair) {
 		t.Errorf("the other database: %v", err)
 	}
 	index, votes := p.mark()
-	own, _ := p.m.Votes(index)
+	own, _ := p.m.Integrity().Votes(index)
 	if p.damaged(votes) != 1 || votes[0].Whole || votes[0].Digest == own[0].Digest || votes[1] != own[1] {
 		t.Errorf("at the mark:\n%+v\n%+v", votes, own)
 	}
@@ -198,12 +198,12 @@ func TestAdopt_ATwinKeepsNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	twin := p.m.twin(fresh, st)
+	twin := p.m.shadow(fresh, st)
 	defer twin.Close()
 	if err := twin.replay(t.Context(), p.m.Applied(), p.entries); err != nil {
 		t.Fatal(err)
 	}
-	if twin.Applied() != p.m.Applied() || twin.ResidentBytes() != 0 || twin.Resident(third, 0) {
-		t.Errorf("at index %d of %d the twin has %d bytes in memory", twin.Applied(), p.m.Applied(), twin.ResidentBytes())
+	if twin.Applied() != p.m.Applied() || twin.Residency().ResidentBytes() != 0 || twin.Residency().Resident(third, 0) {
+		t.Errorf("at index %d of %d the twin has %d bytes in memory", twin.Applied(), p.m.Applied(), twin.Residency().ResidentBytes())
 	}
 }

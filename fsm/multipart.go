@@ -7,17 +7,17 @@ import (
 	"github.com/hivellm/nexus/graph/store"
 )
 
-// A write that no single command holds comes in parts. Each is applied when it comes, to what the parts before it have made,
-// and its records are put where nobody looks for them (store.View); so the last one has nothing more to do than any other.
-// Tenant, database, kept id, term and base are judged by the first part, and quotas by each, since what it takes up is taken
-// up; a refusal is that of the whole. Until the last part is applied the database is as it was. The write ends without it
-// when a term begins, when another write of the database is applied, or by GiveUpWrite.
+// A write that is too large for one command is split into parts. Each part is applied on top of the previous ones, into
+// a store layer that readers do not see (store.View), so the last part costs no more than the others. The first part
+// checks the idempotency key, term and base version. Every part checks quotas, because staged data takes space too. If
+// any part is rejected, the whole write is. The database is unchanged until the last part is applied. The write is
+// aborted by a new term, another write to the database, or a GiveUpWrite command.
 
-// writePart applies a part.
+// writePart applies one part of a multi-part write, and commits the write if the part is the last.
 func (b *batch) writePart(t *tenant, d *database, c *GraphWrite) Result {
 	if c.Part.Number == 0 {
 		if c.Idempotency != nil {
-			if answer := b.lookUp(t, c); answer != nil {
+			if answer := b.checkIdempotency(t, c); answer != nil {
 				return *answer
 			}
 		}
@@ -27,26 +27,26 @@ func (b *batch) writePart(t *tenant, d *database, c *GraphWrite) Result {
 		}
 		b.beginParts(d)
 	}
-	if d.layers == nil || d.layers.staged == nil || !d.layers.staged.awaits(c) {
+	if d.layers == nil || d.layers.staged == nil || !d.layers.staged.expects(c) {
 		b.machine.offers.take(d.place, c.Changes.Stamp)
 		return Result{Err: ErrConflict}
 	}
 	s := d.layers.staged
 	if refused := b.checkStatedSize(t, d, c); refused != nil {
-		b.giveUp(d)
-		return b.refuseByQuota(t, c, refused)
+		b.abortParts(d)
+		return b.rejectByQuota(t, c, refused)
 	}
-	made, err := b.make(d, c, b.stagedGround(d))
+	made, err := b.evaluate(d, c, b.stagedBase(d))
 	if err != nil {
-		b.giveUp(d)
+		b.abortParts(d)
 		return Result{Err: err}
 	}
 	before := d.current().meta
 	used := t.usage.working
 	next := replaced(used, usageOf(before), usageOf(made.meta))
 	if refused := b.checkQuota(t, used, next, before.Bytes, made.meta.Bytes); refused != nil {
-		b.giveUp(d)
-		return b.refuseByQuota(t, c, refused)
+		b.abortParts(d)
+		return b.rejectByQuota(t, c, refused)
 	}
 	if made.out != nil {
 		b.must(made.out.WriteTo(b.records.Space(d.place.tenant, d.place.database).Layer(s.layer, s.from)))
@@ -54,24 +54,24 @@ func (b *batch) writePart(t *tenant, d *database, c *GraphWrite) Result {
 	s.next, s.meta, s.graph = s.next+1, made.meta, nil
 	if made.resident && made.out != nil {
 		s.graph = made.out.Graph
-		b.machine.accountStaged(d)
+		b.machine.residency.accountStaged(d)
 	}
 	if !c.Part.Last {
-		d.noteLayers(b.records.System())
+		d.storeLayers(b.records.System())
 		return Result{Stamp: made.meta.Stamp, Usage: used}
 	}
 	b.finishParts(d)
-	return b.wrote(t, c, made.meta, next)
+	return b.finishWrite(t, c, made.meta, next)
 }
 
-// awaits tells whether a command is the next part.
-func (s *staged) awaits(c *GraphWrite) bool {
+// expects reports whether a command is the next part of this staged write.
+func (s *staged) expects(c *GraphWrite) bool {
 	return s.term == c.Term && s.next == c.Part.Number && (s.next == 0 || s.meta.Stamp == c.Changes.Base)
 }
 
-// beginParts opens a layer above the newest version.
+// beginParts starts a multi-part write in a new store layer, and aborts any that is in progress on the database.
 func (b *batch) beginParts(d *database) {
-	b.giveUp(d)
+	b.abortParts(d)
 	if d.layers == nil {
 		d.layers = &layers{}
 		b.state.layered = append(b.state.layered, d)
@@ -84,44 +84,46 @@ func (b *batch) beginParts(d *database) {
 	}
 }
 
-// stagedGround is what the parts so far have made.
-func (b *batch) stagedGround(d *database) ground {
+// stagedBase returns the state to which the next part of a multi-part write is applied.
+func (b *batch) stagedBase(d *database) writeBase {
 	s := d.layers.staged
 	view := &store.View{Layers: append(slices.Clone(d.layers.over), s.layer)}
-	return ground{meta: s.meta, graph: s.graph, records: b.records.Space(d.place.tenant, d.place.database).Seen(view)}
+	return writeBase{meta: s.meta, graph: s.graph, records: b.records.Space(d.place.tenant, d.place.database).Seen(view)}
 }
 
-// finishParts makes what the parts have made the newest version: their layer is seen from now on.
+// finishParts commits a multi-part write: its layer becomes visible and its result becomes the database's newest
+// version.
 func (b *batch) finishParts(d *database) {
 	s := d.layers.staged
 	d.layers.over, d.layers.staged = append(slices.Clone(d.layers.over), s.layer), nil
 	graph.WriteMeta(b.space(d), s.meta)
-	d.noteLayers(b.records.System())
-	b.touch(d, &version{meta: s.meta, index: b.entry, graph: s.graph})
+	d.storeLayers(b.records.System())
+	b.setPending(d, &version{meta: s.meta, index: b.entry, graph: s.graph})
 	if d.loading != nil {
 		d.loading.overflow()
 	}
-	b.machine.wantFold()
+	b.machine.signalFold()
 }
 
-// giveUp takes away what the parts of a write have made, where one is under way.
-func (b *batch) giveUp(d *database) {
+// abortParts aborts the database's multi-part write, if one is in progress, and deletes its staged records.
+func (b *batch) abortParts(d *database) {
 	if d.layers == nil || d.layers.staged == nil {
 		return
 	}
 	s := d.layers.staged
 	b.records.Space(d.place.tenant, d.place.database).Layer(s.layer, s.from).Drop()
 	d.layers.staged = nil
-	d.noteLayers(b.records.System())
+	d.storeLayers(b.records.System())
 	if s.graph != nil && d.loading == nil {
 		b.machine.residency.account(d, d.published.Load().memoryBytes)
 	}
 }
 
-// giveUpAll ends every write in parts: the term that would have finished them is over.
-func (b *batch) giveUpAll() {
+// abortAllParts aborts all multi-part writes. It is called when a term ends, because their remaining parts can no longer be
+// applied.
+func (b *batch) abortAllParts() {
 	for _, d := range slices.Clone(b.state.layered) {
-		b.giveUp(d)
+		b.abortParts(d)
 	}
 	b.state.layered = slices.DeleteFunc(b.state.layered, func(d *database) bool { return d.layers == nil })
 }
@@ -129,15 +131,15 @@ func (b *batch) giveUpAll() {
 func (b *batch) giveUpWrite(c *GiveUpWrite) Result {
 	_, d, err := b.find(c.Tenant, c.Database)
 	if err == nil {
-		b.giveUp(d)
+		b.abortParts(d)
 	}
 	return Result{Err: err}
 }
 
-// accountStaged counts what the version under way takes beside the one that is seen: they share what neither changed. It
-// needs apply.
-func (m *Machine) accountStaged(d *database) {
+// accountStaged accounts for the memory of a multi-part write in progress. The staged and the published version share
+// unchanged data, so the larger of the two counts. The caller holds apply.
+func (r *Residency) accountStaged(d *database) {
 	if d.loading == nil && d.published.Load().graph != nil {
-		m.residency.account(d, max(d.published.Load().memoryBytes, d.layers.staged.graph.MemoryBytes()))
+		r.account(d, max(d.published.Load().memoryBytes, d.layers.staged.graph.MemoryBytes()))
 	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hivellm/nexus/fsm/internal/idempotency"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -32,25 +34,25 @@ func (st *state) loadTenants(s *store.Store, applied uint64) error {
 			st.putTenant(t)
 			if t.account.Status != tenancy.StatusDeleted {
 				st.names.Set(t.account.Name, t.account.ID.Number())
-				st.noteUser(t.account)
+				st.indexUser(t.account)
 			}
 		}
 	}
 	return nil
 }
 
-// noteUser records which hub user a tenant belongs to.
-func (st *state) noteUser(account *tenancy.Account) {
+// indexUser records which hub user a tenant belongs to.
+func (st *state) indexUser(account *tenancy.Account) {
 	if account.UserID != "" {
 		st.users.Set(account.UserID, account.ID.Number())
 	}
 }
 
 func newTenant(account *tenancy.Account) *tenant {
-	return &tenant{account: account, usage: &usageCell{}, idempotency: &idempotencyFigures{}, home: &residence{}}
+	return &tenant{account: account, usage: &usageCell{}, idempotency: &idempotency.Totals{}, memory: &tenantMemory{}}
 }
 
-// tenantRange holds the tenants whose numbers are at least from and below below.
+// tenantRange loads the tenants whose numbers are in the half-open range [from, below).
 type tenantRange struct {
 	from, below uint64
 	tenants     []*tenant
@@ -77,7 +79,7 @@ func (r *tenantRange) load(s *store.Store, applied uint64) error {
 		return err
 	}
 	for _, t := range r.tenants {
-		if err := t.loadFigures(s, applied); err != nil {
+		if err := t.loadUsage(s, applied); err != nil {
 			return err
 		}
 	}
@@ -91,11 +93,11 @@ func (r *tenantRange) scan(sys store.System, kind store.SystemKind, fn func(suff
 			return malformed("a tenant's key of %d bytes", len(suffix))
 		}
 		if binary.BigEndian.Uint64(suffix) >= r.below {
-			return errStop
+			return sysrecord.ErrStop
 		}
 		return fn(suffix, value)
 	})
-	if errors.Is(err, errStop) {
+	if errors.Is(err, sysrecord.ErrStop) {
 		return nil
 	}
 	return err
@@ -105,16 +107,16 @@ func (r *tenantRange) scan(sys store.System, kind store.SystemKind, fn func(suff
 // tenants without any cost nothing.
 func (r *tenantRange) loadIdempotency(sys store.System) error {
 	for rest := r.tenants; len(rest) > 0; {
-		suffix, value, err := first(sys, store.IdempotencyRecords, tenantSuffix(rest[0].account.ID))
+		suffix, value, err := sysrecord.First(sys, store.IdempotencyRecords, sysrecord.TenantSuffix(rest[0].account.ID))
 		if err != nil || suffix == nil {
 			return err
 		}
 		if len(suffix) != 8 {
-			return malformed("idempotency records without their tenant's figures")
+			return malformed("idempotency records without their tenant's totals")
 		}
 		number := binary.BigEndian.Uint64(suffix)
 		if rest = tenantsFrom(rest, number); len(rest) > 0 && rest[0].account.ID.Number() == number {
-			if *rest[0].idempotency, err = decodeIdempotencyFigures(value); err != nil {
+			if *rest[0].idempotency, err = idempotency.DecodeTotals(value); err != nil {
 				return err
 			}
 			rest = rest[1:]
@@ -143,7 +145,7 @@ func (t *tenant) loadDatabase(suffix, value []byte, applied uint64) error {
 			return err
 		}
 		p := place{t.account.ID, number}
-		t.databases = append(t.databases, newDatabase(p, t.home, info, &version{index: applied}))
+		t.databases = append(t.databases, newDatabase(p, t.memory, info, &version{index: applied}))
 		return nil
 	}
 	return malformed("a database's key of %d bytes", 8+len(suffix))
@@ -157,8 +159,8 @@ func (t *tenant) decodeNext(value []byte) error {
 	return nil
 }
 
-// loadFigures reads the databases' meta records and adds up their totals.
-func (t *tenant) loadFigures(s *store.Store, applied uint64) error {
+// loadUsage reads the databases' meta records and adds up their totals.
+func (t *tenant) loadUsage(s *store.Store, applied uint64) error {
 	usage := tenancy.Usage{Databases: uint64(len(t.databases))}
 	for _, d := range t.databases {
 		meta, err := graph.LoadMeta(s.Space(d.place.tenant, d.place.database))

@@ -1,0 +1,57 @@
+package fsm
+
+import (
+	"log/slog"
+	"sync"
+
+	"github.com/hivellm/nexus/fsm/internal/watch"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// environment is what the components that work on databases share with Apply: the two locks, the live store and the
+// published registry. It gives them no way to change the replicated state.
+type environment struct {
+	logger *slog.Logger
+	// handles and apply are the machine's locks. handles is acquired first.
+	handles *sync.RWMutex
+	apply   *sync.Mutex
+	// store returns the live store, or nil once it is closed. Its caller holds handles or apply.
+	store func() *store.Store
+	// registry returns the newest published tenants and databases.
+	registry func() *Registry
+}
+
+// newMachine creates a machine without a store, and connects its components.
+func newMachine(config Config) *Machine {
+	m := &Machine{
+		config: config, watches: watch.NewTable(), offers: newOffers(), unbuilt: &indexQueue{work: make(chan struct{}, 1)},
+		foldWork: make(chan struct{}, 1), ledgerChanged: make(chan struct{}, 1),
+	}
+	m.events = m.watches
+	env := environment{
+		logger: config.Logger, handles: &m.handles, apply: &m.apply, registry: m.Registry,
+		store: func() *store.Store { return m.store },
+	}
+	m.integrity = &Integrity{env: env, damaged: make(chan struct{}, 1)}
+	m.integrity.impaired.places = newIndex(Place.Compare)
+	m.residency = &Residency{
+		env: env, integrity: m.integrity, unbuilt: m.unbuilt,
+		tenant: func(number uint64) (*tenant, bool) { return m.state.tenants.Get(number) },
+		wanted: make(chan []tenancy.ID, 1), configuredBytes: config.MemoryBudgetBytes,
+	}
+	m.residency.tenants.init()
+	m.residency.setBudget(config.MemoryBudgetBytes)
+	m.indexer = &Indexer{env: env, unbuilt: m.unbuilt, residency: m.residency, progress: &m.progress}
+	m.signalFold() // the previous run may have left unmerged layers
+	return m
+}
+
+// Residency returns the component that decides which databases are in memory.
+func (m *Machine) Residency() *Residency { return m.residency }
+
+// Indexer returns the component that builds indexes in the background.
+func (m *Machine) Indexer() *Indexer { return m.indexer }
+
+// Integrity returns the component that detects damaged databases.
+func (m *Machine) Integrity() *Integrity { return m.integrity }

@@ -1,0 +1,68 @@
+// Package feature maps a cluster's feature level to the commands and values that all of its nodes support (R17).
+package feature
+
+import (
+	"fmt"
+
+	"github.com/hivellm/nexus/fsm/command"
+)
+
+// Level is the feature level of a cluster. It is 0 until the cluster is initialised.
+type Level uint32
+
+// LevelError says that a command or value belongs to a feature level that the cluster has not reached.
+type LevelError struct {
+	What       string // the feature's name, in the plural; "" for a command
+	Needs, Has uint32
+}
+
+// Error implements error.
+func (e *LevelError) Error() string {
+	what := "this needs"
+	if e.What != "" {
+		what = e.What + " need"
+	}
+	return fmt.Sprintf("%s feature level %d, the cluster is at %d: once all nodes run this release, `nexus upgrade finalize` raises it", what, e.Needs, e.Has)
+}
+
+// HasBoltRows reports whether all nodes support result rows in the Bolt encoding.
+func (l Level) HasBoltRows() bool { return uint32(l) >= command.LevelBoltRows }
+
+// HasRPCRows reports whether all nodes support result rows in the RPC encoding.
+func (l Level) HasRPCRows() bool { return uint32(l) >= command.LevelOperations }
+
+// CheckSearch returns a *LevelError unless all nodes support vector values, vector indexes and full-text indexes. Pass
+// the result as graph.DraftLimits.NoSearch.
+func (l Level) CheckSearch() error {
+	if has := uint32(l); has < command.LevelSearch {
+		return &LevelError{What: "vectors and search indexes", Needs: command.LevelSearch, Has: has}
+	}
+	return nil
+}
+
+// CheckTypedSchema returns a *LevelError unless all nodes support text, point and lookup indexes and property type
+// constraints. Pass the result as graph.DraftLimits.NoTypedSchema.
+func (l Level) CheckTypedSchema() error {
+	if has := uint32(l); has < command.LevelOperations {
+		return &LevelError{What: "text, point and lookup indexes and property type constraints", Needs: command.LevelOperations, Has: has}
+	}
+	return nil
+}
+
+// CheckAnalyzers returns a *LevelError unless all nodes support version 2 of the full-text analysers. Pass the result
+// as graph.DraftLimits.NoNewAnalyzers.
+func (l Level) CheckAnalyzers() error {
+	if has := uint32(l); has < command.LevelAnalyzers {
+		return &LevelError{What: "full-text indexes with version 2 of the analysers", Needs: command.LevelAnalyzers, Has: has}
+	}
+	return nil
+}
+
+// Can reports whether the cluster's feature level allows a command.
+func (l Level) Can(c command.Command) bool {
+	return command.Level(c) <= max(uint32(l), command.LevelFirst) // the level is 0 until the cluster is initialised
+}
+
+// AllowsStandby reports whether all nodes support local rate tokens and standby units, which let a node admit an idle
+// tenant's requests without asking the leader.
+func (l Level) AllowsStandby() bool { return uint32(l) >= command.LevelStandby }

@@ -1,0 +1,212 @@
+package idempotency
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/result"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Limits of idempotency records (R10).
+const (
+	// WindowMs is the maximum age of a request with an idempotency key when its command is applied.
+	WindowMs = 10 * 60 * 1000
+	// LifeMs is how long a key is remembered.
+	LifeMs = 20 * 60 * 1000
+	// ImportLifeMs is how long the steps of an import are remembered.
+	ImportLifeMs = 7 * 24 * 60 * 60 * 1000
+	// MaxKeys bounds the remembered keys of a tenant.
+	MaxKeys = 100_000
+	// MaxRowsBytes bounds the rows stored for one key, MaxTenantRowsBytes those of all keys of a tenant.
+	MaxRowsBytes       = 16 << 10
+	MaxTenantRowsBytes = 16 << 20
+	// ExpireSlackMs lets expired keys accumulate, so that one scan removes many. MaxExpire bounds how many one command
+	// removes.
+	ExpireSlackMs = 1000
+	MaxExpire     = 64
+	// maxQuotaName bounds the name of a quota.
+	maxQuotaName = 64
+)
+
+// Totals counts a tenant's idempotency records and their cached result bytes, to enforce the per-tenant
+// limits.
+type Totals struct{ Count, RowsBytes uint64 }
+
+func encodeIdempotencyTotals(f Totals) []byte {
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, f.Count), f.RowsBytes)
+}
+
+// DecodeTotals decodes the record of a tenant's totals.
+func DecodeTotals(raw []byte) (Totals, error) {
+	if len(raw) != 16 {
+		return Totals{}, fields.Malformed("idempotency totals of %d bytes", len(raw))
+	}
+	return Totals{binary.BigEndian.Uint64(raw), binary.BigEndian.Uint64(raw[8:])}, nil
+}
+
+// CheckKey returns an error for an invalid key.
+func CheckKey(key string) error {
+	if len(key) == 0 || len(key) > command.MaxIdempotencyKey {
+		return &command.InvalidError{Err: fmt.Errorf("an idempotency key of %d bytes: it must have 1 to %d", len(key), command.MaxIdempotencyKey)}
+	}
+	for i := range len(key) {
+		if c := key[i]; c < 0x21 || c > 0x7e {
+			return &command.InvalidError{Err: errors.New("an idempotency key may contain only visible ASCII characters")}
+		}
+	}
+	return nil
+}
+
+// idempotencyName returns the name under which an idempotency key's record is stored. In a multi-step request, each
+// step before the last has its own record.
+func idempotencyName(k *command.IdempotencyKey) []byte {
+	if k.Last {
+		return []byte(k.Key)
+	}
+	return binary.BigEndian.AppendUint32(append([]byte(k.Key), 0), k.Part)
+}
+
+// idempotencySuffix is the store suffix of an idempotency record.
+func idempotencySuffix(t tenancy.ID, name []byte) []byte {
+	return append(sysrecord.TenantSuffix(t), name...)
+}
+
+// orderSuffix is the store suffix of an expiry record, which sorts by time.
+func orderSuffix(expiresMs int64, t tenancy.ID, name []byte) []byte {
+	suffix := binary.BigEndian.AppendUint64(nil, uint64(expiresMs))
+	suffix = binary.BigEndian.AppendUint64(suffix, t.Number())
+	return append(suffix, name...)
+}
+
+// expired is the expiry record of a key whose time has passed.
+type expired struct {
+	suffix    []byte
+	rowsBytes uint32
+}
+
+// describeIdempotency defines the encoding of an idempotency record. quota holds the quota error, with an empty name if there is
+// none.
+func describeIdempotency(k *result.IdempotencyRecord, f *fields.Codec, quota *tenancy.QuotaError) {
+	f.Fixed(k.Hash[:])
+	f.Uint(&k.Index)
+	command.Stamp(f, &k.Stamp)
+	f.Int(&k.ArrivedMs)
+	f.Bytes(&k.Stats, command.MaxBytes)
+	f.Bytes(&k.Rows, command.MaxBytes)
+	f.Bytes(&k.Refusal, command.MaxBytes)
+	fields.Text(f, &quota.Quota, maxQuotaName)
+	f.Uint(&quota.Limit)
+	f.Uint(&quota.Used)
+	f.Uint(&quota.Wanted)
+}
+
+// idempotencyFields is the number of fields of a record.
+const idempotencyFields = 12
+
+// Encode encodes a record for the store.
+func Encode(k *result.IdempotencyRecord) []byte {
+	var quota tenancy.QuotaError
+	if refused := (*tenancy.QuotaError)(nil); errors.As(k.Err, &refused) {
+		quota = *refused
+	}
+	return sysrecord.Encode(idempotencyFields, func(f *fields.Codec) { describeIdempotency(k, f, &quota) })
+}
+
+// Decode decodes a stored record. Errors wrap fields.ErrMalformed.
+func Decode(raw []byte) (*result.IdempotencyRecord, error) {
+	k, quota := &result.IdempotencyRecord{}, &tenancy.QuotaError{}
+	err := sysrecord.Decode(raw, idempotencyFields, func(f *fields.Codec) { describeIdempotency(k, f, quota) })
+	if quota.Quota != "" {
+		k.Err = quota
+	}
+	return k, err
+}
+
+// Expiry stores records and deletes them when they expire. It is not safe for concurrent use.
+type Expiry struct {
+	nextMs int64 // the earliest expiry time of any record, or math.MaxInt64 if there is none
+}
+
+// NewExpiry returns the state for a store without records.
+func NewExpiry() Expiry { return Expiry{nextMs: math.MaxInt64} }
+
+// Load reads the time at which the next record expires.
+func (x *Expiry) Load(sys store.System) error {
+	suffix, _, err := sysrecord.First(sys, store.IdempotencyExpiry, nil)
+	if err != nil || suffix == nil {
+		return err
+	}
+	if len(suffix) < 16 {
+		return fields.Malformed("an expiry key of %d bytes", len(suffix))
+	}
+	x.nextMs = int64(binary.BigEndian.Uint64(suffix))
+	return nil
+}
+
+// Put stores a record until expiresMs and adds it to the tenant's totals. Rows that exceed a limit are not stored.
+func (x *Expiry) Put(sys store.BatchSystem, t tenancy.ID, totals *Totals, key *command.IdempotencyKey, record result.IdempotencyRecord, expiresMs int64) {
+	if len(record.Rows) > MaxRowsBytes || totals.RowsBytes+uint64(len(record.Rows)) > MaxTenantRowsBytes {
+		record.Rows = nil
+	}
+	name := idempotencyName(key)
+	sys.Set(store.IdempotencyRecords, idempotencySuffix(t, name), Encode(&record))
+	sys.Set(store.IdempotencyExpiry, orderSuffix(expiresMs, t, name), binary.BigEndian.AppendUint32(nil, uint32(len(record.Rows))))
+	totals.Count++
+	totals.RowsBytes += uint64(len(record.Rows))
+	sys.Set(store.IdempotencyRecords, sysrecord.TenantSuffix(t), encodeIdempotencyTotals(*totals))
+	x.nextMs = min(x.nextMs, expiresMs)
+}
+
+// Due reports whether Expire has records to delete at a log time.
+func (x *Expiry) Due(nowMs int64) bool { return nowMs >= x.nextMs && nowMs-x.nextMs >= ExpireSlackMs }
+
+// Expire deletes a bounded number of expired records. totalsOf returns a tenant's totals, or nil if it was dropped.
+func (x *Expiry) Expire(sys store.BatchSystem, nowMs int64, totalsOf func(tenant uint64) *Totals) error {
+	var due []expired
+	earliest := int64(math.MaxInt64)
+	err := sys.Scan(store.IdempotencyExpiry, nil, func(suffix, value []byte) error {
+		if len(suffix) < 16 || len(value) != 4 {
+			return fields.Malformed("an expiry record with %d bytes of key and %d of value", len(suffix), len(value))
+		}
+		at := int64(binary.BigEndian.Uint64(suffix))
+		if at > nowMs || len(due) == MaxExpire {
+			earliest = at
+			return sysrecord.ErrStop
+		}
+		due = append(due, expired{bytes.Clone(suffix), binary.BigEndian.Uint32(value)})
+		return nil
+	})
+	if err != nil && !errors.Is(err, sysrecord.ErrStop) {
+		return err
+	}
+	for _, e := range due {
+		sys.Delete(store.IdempotencyExpiry, e.suffix)
+		totals := totalsOf(binary.BigEndian.Uint64(e.suffix[8:]))
+		if totals == nil {
+			continue // the record was deleted with its tenant
+		}
+		sys.Delete(store.IdempotencyRecords, e.suffix[8:])
+		totals.Count--
+		totals.RowsBytes -= uint64(e.rowsBytes)
+		sys.Set(store.IdempotencyRecords, e.suffix[8:16], encodeIdempotencyTotals(*totals))
+	}
+	x.nextMs = earliest
+	return nil
+}
+
+// Get returns the record of a tenant's key, or nil if there is none. With a decoding error it returns a partial record.
+func Get(sys store.System, t tenancy.ID, key *command.IdempotencyKey) (*result.IdempotencyRecord, error) {
+	raw, found, err := sys.Read(store.IdempotencyRecords, idempotencySuffix(t, idempotencyName(key)))
+	if err != nil || !found {
+		return nil, err
+	}
+	return Decode(raw)
+}

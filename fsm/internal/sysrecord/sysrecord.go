@@ -1,0 +1,63 @@
+// Package sysrecord encodes and finds the records that the state machine keeps in the store's system space.
+package sysrecord
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Format is the first byte of the system records that Encode produces.
+const Format = 1
+
+// Encode encodes a system record: the format byte, then an array of the count fields that describe visits. It
+// panics if a field exceeds its limit, which cannot happen for values from a decoded command.
+func Encode(count int, describe func(*fields.Codec)) []byte {
+	encoded, err := fields.Write([]byte{Format}, func(f *fields.Codec) {
+		f.Length(count, count)
+		describe(f)
+	})
+	if err != nil {
+		panic(fmt.Sprintf("fsm: cannot encode a record: %v", err))
+	}
+	return encoded
+}
+
+// Decode decodes a system record that Encode produced. Errors wrap fields.ErrMalformed.
+func Decode(raw []byte, count int, describe func(*fields.Codec)) error {
+	if len(raw) == 0 {
+		return fields.Malformed("an empty record")
+	}
+	if raw[0] != Format {
+		return fields.Malformed("record format %d, but this release reads format %d", raw[0], Format)
+	}
+	return fields.Read(raw[1:], func(f *fields.Codec) {
+		if length := f.Length(count, count); !f.Failed() && length != count {
+			f.Fail(fields.Malformed("a record of %d fields, not %d", length, count))
+		}
+		describe(f)
+	})
+}
+
+// ErrStop ends a scan early.
+var ErrStop = errors.New("scan stopped early")
+
+// First returns copies of the first record of a kind whose suffix is at least from, or nil.
+func First(sys store.System, kind store.SystemKind, from []byte) (suffix, value []byte, err error) {
+	err = sys.Scan(kind, from, func(s, v []byte) error {
+		suffix, value = bytes.Clone(s), bytes.Clone(v)
+		return ErrStop
+	})
+	if errors.Is(err, ErrStop) {
+		err = nil
+	}
+	return suffix, value, err
+}
+
+// TenantSuffix returns the key suffix, or the start of it, of a tenant's system records.
+func TenantSuffix(id tenancy.ID) []byte { return binary.BigEndian.AppendUint64(nil, id.Number()) }
