@@ -40,7 +40,7 @@ func (p *program) backupCreateCommand() *cobra.Command {
 	var o saveOptions
 	var stopped string
 	command := &cobra.Command{
-		Use: "create FILE|FOLDER/|-", Short: "Back up the whole cluster at one index, from any node (operator key)", Args: cobra.ExactArgs(1),
+		Use: "create FILE|DIR/|-", Short: "Back up the whole cluster at one index, from any node (operator key)", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			o.path = arguments[0]
 			if stopped != "" {
@@ -54,8 +54,8 @@ func (p *program) backupCreateCommand() *cobra.Command {
 		},
 	}
 	o.addFlags(command)
-	command.Flags().BoolVar(&o.incremental, "incremental", false, "store only what the newest backup in FOLDER lacks")
-	command.Flags().StringVar(&stopped, "data", "", "read the data folder of a stopped node instead of a cluster")
+	command.Flags().BoolVar(&o.incremental, "incremental", false, "store only the changes since the newest backup in DIR")
+	command.Flags().StringVar(&stopped, "data", "", "read the data directory of a stopped node instead of a cluster")
 	return command
 }
 
@@ -120,9 +120,9 @@ func (p *program) save(ctx context.Context, o saveOptions, fetch func(read func(
 	var base *backup.Contents
 	switch {
 	case o.path == "-" && isTerminal(p.out):
-		return usage("a backup is not for a terminal: redirect the output, or name a file")
+		return usage("a backup cannot be written to a terminal: redirect the output, or name a file")
 	case o.incremental && !restore.IsFolder(o.path):
-		return usage("--incremental needs a folder of backups, such as backups/")
+		return usage("--incremental needs a directory of backups, such as backups/")
 	case o.incremental:
 		if base, err = vault.Base(o.path); err != nil {
 			return cmp.Or(context.Cause(ctx), fmt.Errorf("no backup was made, since it could not be restored: %w\n  hint: without --incremental a full backup is made, which needs no other", err))

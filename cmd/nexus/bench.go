@@ -23,8 +23,8 @@ func (p *program) benchCommand() *cobra.Command {
 	var tenants tenantBenchFlags
 	command := &cobra.Command{
 		Use:   "bench",
-		Short: "Measure a running cluster, in a database that is made for it and deleted afterwards",
-		Long: "Measure a running cluster, in a database that is made for it and deleted afterwards.\n\n" +
+		Short: "Measure a running cluster, in a temporary database",
+		Long: "Measure a running cluster, in a temporary database.\n\n" +
 			"The clients are spread over all of --addr. Their requests and data count against the tenant's limits and bill:\n" +
 			"use a tenant of its own, on the plan unlimited.\n\nWorkloads: " + strings.Join(workload.Names(), ", ") + "\n\n" +
 			"With --tenants and an operator's key, it creates that many tenants and one without limits, measures both in turn,\n" +
@@ -57,11 +57,11 @@ func (p *program) benchCommand() *cobra.Command {
 	flags.StringSliceVar(&o.Bolt, "bolt", nil, "host:port of the nodes' Bolt ports, to measure over Bolt too; with TLS if --addr has https")
 	flags.DurationVar(&o.Span, "for", 2*time.Second, "duration of one run")
 	flags.IntVar(&o.Runs, "runs", 3, "number of runs of each workload")
-	flags.IntVar(&o.Clients, "clients", 0, "clients that ask at once (default: 4 to 64, by workload)")
+	flags.IntVar(&o.Clients, "clients", 0, "number of concurrent clients (default: 4 to 64, by workload)")
 	flags.StringVar(&consistency, "consistency", "strong", "strong or local, for reads over HTTP")
 	flags.IntVar(&o.Size.People, "people", o.Size.People, "nodes of the graph for reads, with five relationships each")
 	flags.IntVar(&o.Size.Documents, "documents", o.Size.Documents, "vectors and texts to search in")
-	flags.IntVar(&o.Size.Dimensions, "dimensions", o.Size.Dimensions, "numbers in each of those vectors")
+	flags.IntVar(&o.Size.Dimensions, "dimensions", o.Size.Dimensions, "dimensions of those vectors")
 	tenants.register(command)
 	return command
 }

@@ -32,12 +32,21 @@ func (p *program) clusterInitCommand() *cobra.Command {
 	var nodes, add, join []string
 	command := &cobra.Command{
 		Use:   "init --data DIR --node NAME=HOST:PEERPORT ...",
-		Short: "Create the files of a new cluster: a complete folder for each node",
-		Args:  cobra.NoArgs,
+		Short: "Create the files of a new cluster: a complete directory for each node",
+		Long: `Creates the certificates, the operator key and a complete directory for each node of a new cluster.
+
+Each node uses five ports:
+
+  PEERPORT-2   HTTP
+  PEERPORT-1   RPC, for the npm SDK; on loopback only
+  PEERPORT     Raft and requests between nodes
+  PEERPORT+1   gossip, TCP and UDP
+  PEERPORT+2   Bolt, for Neo4j's drivers`,
+		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			switch {
 			case dir == "":
-				return usage("--data is required: the folder to create")
+				return usage("--data is required: the directory to create")
 			case len(nodes) > 0 && len(add) > 0:
 				return usage("--node creates a new cluster and --add extends one: use only one of them")
 			case len(nodes) > 0:
@@ -49,8 +58,8 @@ func (p *program) clusterInitCommand() *cobra.Command {
 		},
 	}
 	flags := command.Flags()
-	flags.StringVar(&dir, "data", "", "folder for the cluster's files")
-	flags.StringArrayVar(&nodes, "node", nil, "a node as NAME=HOST:PEERPORT; it uses PEERPORT-2 for HTTP and PEERPORT+1 for gossip")
+	flags.StringVar(&dir, "data", "", "directory for the cluster's files")
+	flags.StringArrayVar(&nodes, "node", nil, "a node as NAME=HOST:PEERPORT; it uses the five ports from PEERPORT-2 to PEERPORT+2")
 	flags.StringArrayVar(&add, "add", nil, "an additional node for the cluster in --data, as NAME=HOST:PEERPORT")
 	flags.StringSliceVar(&join, "join", nil, "with --add: peer addresses of the running cluster")
 	return command

@@ -35,6 +35,21 @@ const (
 	devStopTimeout = 15 * time.Second
 )
 
+const devHelp = `Runs a development cluster on this machine, with two tenants, a sample graph, a HiveHub and the web console.
+
+It listens on these ports of 127.0.0.1. BASE is --base-port, and each further node adds 10.
+
+  port     by default            used for
+  BASE-1   15473                 HiveHub (not with --no-hub)
+  BASE     15474, 15484, 15494   HTTP
+  BASE+1   15475, 15485, 15495   RPC, for the npm SDK
+  BASE+2   15476, 15486, 15496   Raft and requests between nodes
+  BASE+3   15477, 15487, 15497   gossip, TCP and UDP
+  BASE+4   15478, 15488, 15498   Bolt, for Neo4j's drivers
+  BASE+9   15483                 the web console; any free port if this one is in use
+
+With --standalone it uses only BASE, BASE+1, BASE+4 and BASE+9.`
+
 // devOptions are the flags of "nexus dev".
 type devOptions struct {
 	nodes      int
@@ -52,6 +67,7 @@ func (p *program) devCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "dev",
 		Short: "Run a development cluster on this machine: three nodes, two tenants, a sample graph",
+		Long:  devHelp,
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			o.nodesGiven = c.Flags().Changed("nodes")
@@ -66,8 +82,8 @@ func (p *program) devCommand() *cobra.Command {
 	}
 	flags := command.Flags()
 	flags.IntVar(&o.nodes, "nodes", 3, "number of nodes")
-	flags.StringVar(&o.dir, "data", "", "folder to keep the cluster in between runs (default: a temporary one)")
-	flags.IntVar(&o.basePort, "base-port", devBasePort, "first port of the first node; each node uses the next ten")
+	flags.StringVar(&o.dir, "data", "", "directory to keep the cluster in between runs (default: a temporary one)")
+	flags.IntVar(&o.basePort, "base-port", devBasePort, "HTTP port of the first node; all other ports, from the one below it, move with it")
 	flags.BoolVar(&o.noSample, "no-sample", false, "do not create the sample graph")
 	flags.BoolVar(&o.noHub, "no-hub", false, "do not start a development HiveHub; tenants are created with /admin")
 	flags.StringVar(&o.contract, "contract", "", `HiveHub's contract: "extended" (default) or "published", which adds a gateway and TLS`)
@@ -148,13 +164,13 @@ func (d *development) prepareFolder(context.Context) error {
 	if d.dir == "" {
 		dir, err := os.MkdirTemp("", "nexus-dev-")
 		if err != nil {
-			return fmt.Errorf("create a temporary folder: %w", err)
+			return fmt.Errorf("create a temporary directory: %w", err)
 		}
 		d.dir, d.temporary = dir, true
 	}
 	dir, err := filepath.Abs(d.dir)
 	if err != nil {
-		return fmt.Errorf("resolve the folder's path: %w", err)
+		return fmt.Errorf("resolve the directory's path: %w", err)
 	}
 	d.dir = dir
 	return nil

@@ -47,7 +47,7 @@ func makeDevHub(dir, address string) error {
 	}
 	for _, file := range []struct{ name, content string }{{devHubEvents, randomSecret("hse_")}, {devHubAddress, address}} {
 		if err := os.WriteFile(filepath.Join(folder, file.name), []byte(file.content+"\n"), 0o600); err != nil {
-			return fmt.Errorf("create HiveHub's folder: %w", err)
+			return fmt.Errorf("create HiveHub's directory: %w", err)
 		}
 	}
 	return nil
@@ -84,7 +84,7 @@ func (d *development) findHub() error {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
 	case err != nil:
-		return fmt.Errorf("read HiveHub's folder: %w", err)
+		return fmt.Errorf("read HiveHub's directory: %w", err)
 	case d.options.noHub:
 		return usage("%s contains a cluster with a HiveHub: omit --no-hub or use another --data", d.dir)
 	}

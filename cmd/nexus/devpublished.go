@@ -21,7 +21,7 @@ const devHubGateway = "gateway.secret"
 // publishDevHub gives a new hub its gateway, and the nodes the published contract.
 func publishDevHub(dir string, nodes []provision.NodeSpec, url string) error {
 	if err := os.WriteFile(filepath.Join(dir, devHubFolder, devHubGateway), []byte(randomSecret("hsg_")+"\n"), 0o600); err != nil {
-		return fmt.Errorf("create HiveHub's folder: %w", err)
+		return fmt.Errorf("create HiveHub's directory: %w", err)
 	}
 	certificate := fmt.Sprintf("[http]\ntls_cert_file = %q\ntls_key_file = %q\n", provision.FileCertificate, provision.FileKey)
 	hub := fmt.Sprintf(`[hivehub]
@@ -59,7 +59,7 @@ usage_every = "5s"
 func (d *development) findContract(h *devHub) error {
 	_, err := os.Stat(filepath.Join(h.dir, devHubGateway))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("read HiveHub's folder: %w", err)
+		return fmt.Errorf("read HiveHub's directory: %w", err)
 	}
 	contract := hivehub.ContractExtended
 	if err == nil {

@@ -36,7 +36,7 @@ func (d *development) startStandalone(context.Context) error {
 		return err
 	}
 	if err := os.MkdirAll(d.dir, 0o700); err != nil {
-		return fmt.Errorf("create the folder: %w", err)
+		return fmt.Errorf("create the directory: %w", err)
 	}
 	executable, err := os.Executable()
 	if err != nil {

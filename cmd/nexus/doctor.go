@@ -102,9 +102,9 @@ func (p *program) doctorCommand() *cobra.Command {
 	var wait time.Duration
 	command := &cobra.Command{
 		Use:   "doctor",
-		Short: "Check the cluster and every node, and say how to mend what is wrong",
+		Short: "Check the cluster and every node, and say how to repair what is wrong",
 		Long: "Checks quorum, lag, disks, clocks, certificates, snapshots, the log archive, the hub, settings, versions, the stored bytes,\n" +
-			"digests and the systems' limits. It needs one node that answers, and no quorum. Exit code: 0 all ok, 8 warnings, 1 failures, 5 no node reached.",
+			"digests and the systems' limits. It needs one node that responds, and no quorum. Exit code: 0 all ok, 8 warnings, 1 failures, 5 no node reached.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var found health.Diagnosis
@@ -155,7 +155,7 @@ func (p *program) printDiagnosis(d health.Diagnosis) error {
 func (p *program) debugCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "debug [FILE]",
-		Short: "Collect what a maintainer needs from all nodes, without secrets or tenants' data",
+		Short: "Collect diagnostic files from all nodes, without secrets or tenants' data",
 		Long: "Writes a .tar.gz with the doctor's findings and each node's status, metrics, settings, recent log, goroutines and heap\n" +
 			"profile. FILE is nexus-debug-TIME.tar.gz unless given; - is standard output. Exit code 8: a part is missing.",
 		Args: cobra.MaximumNArgs(1),

@@ -21,10 +21,9 @@ import (
 func (p *program) exportCommand() *cobra.Command {
 	var database, format, only string
 	command := &cobra.Command{
-		Use:     "export [FILE]",
-		Short:   "Export a database as JSON Lines, CSV, a Cypher script or GraphML, to a file or to standard output",
-		Example: "  nexus export graph.jsonl.gz\n  nexus export --format csv --only nodes > nodes.csv",
-		Args:    cobra.MaximumNArgs(1),
+		Use:   "export [FILE]",
+		Short: "Export a database as JSON Lines, CSV, a Cypher script or GraphML, to a file or to standard output",
+		Args:  cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			path := cmp.Or(strings.Join(arguments, ""), "-")
 			if err := checkExportName(path, format); err != nil {

@@ -60,14 +60,14 @@ func (p *program) hubCommand() *cobra.Command {
 		},
 	}
 	flags := command.Flags()
-	flags.StringVar(&o.dir, "data", "", "folder for the hub's data; created if missing")
+	flags.StringVar(&o.dir, "data", "", "directory for the hub's data; created if missing")
 	flags.StringVar(&o.listen, "listen", defaultHubAddress, "host:port to listen on")
-	flags.StringVar(&o.keyFile, "service-key-file", "", "file with the key that nodes must send (default: "+serviceKeyName+" in the folder; created if missing)")
+	flags.StringVar(&o.keyFile, "service-key-file", "", "file with the key that nodes must send (default: "+serviceKeyName+" in the directory; created if missing)")
 	flags.StringSliceVar(&o.push, "push", nil, "nodes to send events to, such as http://127.0.0.1:15474")
 	flags.StringVar(&o.secretFile, "events-secret-file", "", "file with the secret that signs events")
 	flags.StringVar(&o.contract, "contract", hivehub.ContractExtended, `calls to serve: "extended" or "published"`)
 	flags.StringSliceVar(&o.gateway, "gateway", nil, "published contract: nodes to pass requests under "+devhub.GatewayPath+" on to, such as https://127.0.0.1:15474; see also --ca-file")
-	flags.StringVar(&o.gatewaySecretFile, "gateway-secret-file", "", "file with the secret that proves the gateway to the nodes")
+	flags.StringVar(&o.gatewaySecretFile, "gateway-secret-file", "", "file with the secret that authenticates the gateway to the nodes")
 	flags.BoolVar(&o.stopWithInput, "stop-with-input", false, "stop when standard input ends")
 	_ = flags.MarkHidden("stop-with-input")
 	command.AddCommand(p.hubCheckCommand())
@@ -189,7 +189,7 @@ func serviceKey(dir, file string) (tenancy.Secret, string, error) {
 		return key, file, err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return tenancy.Secret{}, file, fmt.Errorf("create the hub's folder: %w", err)
+		return tenancy.Secret{}, file, fmt.Errorf("create the hub's directory: %w", err)
 	}
 	text := randomSecret("hsk_")
 	if err := os.WriteFile(file, []byte(text+"\n"), 0o600); err != nil {

@@ -30,7 +30,7 @@ func (p *program) hubCheckCommand() *cobra.Command {
 	var o hubCheckOptions
 	command := &cobra.Command{
 		Use:   "check URL --user-id ID",
-		Short: "Show which calls a HiveHub serves, how its answers are understood, and the settings to use; changes nothing",
+		Short: "Show which calls a HiveHub serves, how its responses are interpreted, and the settings to use; changes nothing",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			o.url = arguments[0]
@@ -62,7 +62,7 @@ func (p *program) checkHub(ctx context.Context, o hubCheckOptions) error {
 		return err
 	}
 	if len(report.Settings) == 0 {
-		return errors.New("no contract works with these answers: check the URL, the service key and --user-id")
+		return errors.New("no contract works with these responses: check the URL, the service key and --user-id")
 	}
 	return nil
 }

@@ -52,17 +52,12 @@ func (p *program) importCommand() *cobra.Command {
 		Use:   "import FILE...",
 		Short: "Import CSV, JSON, GraphML, Cypher scripts, Parquet or xlsx into a database",
 		Long: `Import CSV, edge lists, JSON, GraphML, Cypher scripts, Parquet or xlsx into a database.
-FILE may be gzipped, a ZIP archive, a folder, or - for standard input.
+FILE may be gzipped, a ZIP archive, a directory, or - for standard input.
 
-All files are checked before anything is written. After a break, the same command goes on where it was.
+All files are checked before anything is written. After an interruption, the same command resumes the import.
 An option about files applies to all of them, or to one if its value begins with FILE=.
 
 In place of files, neo4j://user@host:7687/database or bolt://... copies a running Neo4j, Aura, Memgraph or Nexus database.`,
-		Example: `  nexus import --dry-run northwind/
-  nexus import people.csv --label Person --id email --column zip:string
-  nexus import knows.csv --type KNOWS --from a:Person.email --to b:Person.email
-  nexus import neo4j+s://example.com --source-password-file password.txt
-  nexus import people.xlsx --merge=email`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, paths []string) error { return importError(r.start(c.Context(), paths)) },
 	}
@@ -71,10 +66,10 @@ In place of files, neo4j://user@host:7687/database or bolt://... copies a runnin
 	flags.BoolVar(&r.dryRun, "dry-run", false, "check the files and the quotas, and write nothing")
 	flags.StringVar(&r.onError, "on-error", "stop", "what to do about a bad line: stop or skip")
 	flags.BoolVarP(&r.yes, "yes", "y", false, "on a terminal, do not ask whether a guessed mapping is right")
-	flags.BoolVar(&r.resume, "resume", false, "fail unless there is an unfinished import of these files to go on with")
-	flags.BoolVar(&r.restart, "restart", false, "begin anew although an import of these files is unfinished; what that wrote stays")
+	flags.BoolVar(&r.resume, "resume", false, "fail unless there is an unfinished import of these files to resume")
+	flags.BoolVar(&r.restart, "restart", false, "start over although an import of these files is unfinished; the data that it wrote is kept")
 	flags.StringVar(&r.stepSize, "step-size", "", "`NUMBER` of records in one write (default: 8192, or 256 statements)")
-	flags.StringVar(&r.stateDir, "state-dir", "", "`FOLDER` that remembers unfinished imports (default: ~/.local/state/nexus)")
+	flags.StringVar(&r.stateDir, "state-dir", "", "`DIR` for the state of unfinished imports (default: ~/.local/state/nexus)")
 	r.bolt.addFlags(flags)
 	for _, option := range sources.Options {
 		flags.Func(option.Name, option.Help, func(text string) error {
@@ -160,7 +155,7 @@ func (r *importRun) connect(ctx context.Context, files *importer.Files) (err err
 		return err
 	}
 	if r.remote.Key = r.journal.Key; r.journal.Unfinished {
-		fmt.Fprintf(r.notes, "resuming the import that began at %s; --restart begins anew\n", r.journal.Began.Format(time.DateTime))
+		fmt.Fprintf(r.notes, "resuming the import that began at %s; --restart starts over\n", r.journal.Began.Format(time.DateTime))
 	} else if r.resume {
 		return errors.New("no import of these files into this database is unfinished")
 	}

@@ -184,7 +184,7 @@ func (r *importRun) openDownload(ctx context.Context, address boltcopy.Address) 
 		return nil, err
 	case download.Resumed:
 		r.resume = false
-		fmt.Fprintf(r.notes, "resuming the download that began at %s UTC and has %s; --restart begins anew\n", download.Began.UTC().Format(time.DateTime), download.Read)
+		fmt.Fprintf(r.notes, "resuming the download that began at %s UTC and has %s; --restart starts over\n", download.Began.UTC().Format(time.DateTime), download.Read)
 	case r.resume:
 		return nil, errors.New("no copy of this source into this database is unfinished")
 	}

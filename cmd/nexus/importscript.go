@@ -90,7 +90,7 @@ func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool)
 	switch {
 	case err != nil && job.Wrote && job.Journal.InDoubt != "":
 		r.printError(err)
-		return &partlyDone{"the import stopped in a statement that may be written in part or whole. With --resume, the same command runs it again and goes on"}
+		return &partlyDone{"the import stopped in a statement that may be partly or fully applied. With --resume, the same command runs it again and continues"}
 	case err != nil && job.Wrote:
 		r.printError(err)
 		return &partlyDone{"the import stopped. What it wrote stays; once the cause is gone, the same command goes on"}
@@ -116,7 +116,7 @@ func (r *importRun) connectScripts(ctx context.Context, paths []string, job *scr
 	case err != nil:
 		return err
 	case job.Journal.Unfinished:
-		fmt.Fprintf(r.notes, "resuming after %d statements and commands; --restart begins anew\n", job.Journal.Done)
+		fmt.Fprintf(r.notes, "resuming after %d statements and commands; --restart starts over\n", job.Journal.Done)
 	case r.resume:
 		return errors.New("no import of these files into this database is unfinished")
 	}

@@ -25,12 +25,12 @@ func (p *program) inviteCommand() *cobra.Command {
 				return err
 			}
 			if dir == "" || valid < time.Second || valid > 24*time.Hour {
-				return usage("--data is required, the folder of \"cluster init\", and --valid must be from 1s to 24h")
+				return usage("--data is required, the directory of \"cluster init\", and --valid must be from 1s to 24h")
 			}
 			return p.invite(c.Context(), dir, nodes[0], valid)
 		},
 	}
-	command.Flags().StringVar(&dir, "data", "", "folder of \"cluster init\", with the authority's key")
+	command.Flags().StringVar(&dir, "data", "", "directory of \"cluster init\", with the authority's key")
 	command.Flags().DurationVar(&valid, "valid", time.Hour, "how long the token can be used")
 	return command
 }
@@ -99,7 +99,7 @@ func (p *program) joinCommand() *cobra.Command {
 		Use: "join --data DIR", Short: "Fetch the files of a new node with the token of \"cluster invite\"", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if dir == "" {
-				return usage("--data is required: the new node's data folder")
+				return usage("--data is required: the new node's data directory")
 			}
 			token, err := p.readToken(c.Context(), tokenFile)
 			if err != nil {
@@ -112,7 +112,7 @@ func (p *program) joinCommand() *cobra.Command {
 			return nil
 		},
 	}
-	command.Flags().StringVar(&dir, "data", "", "data folder of the new node")
+	command.Flags().StringVar(&dir, "data", "", "data directory of the new node")
 	command.Flags().StringVar(&tokenFile, "token-file", "", "file with the token (default: standard input)")
 	return command
 }

@@ -35,14 +35,14 @@ func (p *program) keyCreateCommand() *cobra.Command {
 	var operator, offline bool
 	var allow []string
 	command := &cobra.Command{
-		Use: "create --name NAME (--tenant ID | --operator)", Short: "Create a key; its text is shown only once", Args: cobra.NoArgs,
+		Use: "create --name NAME (--tenant ID | --operator)", Short: "Create a key; its secret is shown only once", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			body := map[string]any{"name": name}
 			switch {
 			case name == "":
 				return usage("--name is required")
 			case offline != (dir != ""), offline && (tenant != "" || expires != "" || c.Flags().Changed("allow")):
-				return usage("--offline goes with --data and creates an operator key with all functions")
+				return usage("--offline goes with --data and creates an operator key with all permissions")
 			case offline:
 				return p.createOfflineKey(c.Context(), dir, name)
 			case operator == (tenant != ""):
@@ -66,8 +66,8 @@ func (p *program) keyCreateCommand() *cobra.Command {
 	flags.StringVar(&tenant, "tenant", "", "id of the key's tenant")
 	flags.BoolVar(&operator, "operator", false, "create an operator key")
 	flags.BoolVar(&offline, "offline", false, "without a key, on the machine of a node: replace a lost operator key")
-	flags.StringVar(&dir, "data", "", "with --offline: the node's data folder")
-	flags.StringSliceVar(&allow, "allow", nil, "functions that the key may use (default: all of its role)")
+	flags.StringVar(&dir, "data", "", "with --offline: the node's data directory")
+	flags.StringSliceVar(&allow, "allow", nil, "permissions of the key, such as cypher.read (default: all of its role)")
 	flags.StringVar(&expires, "expires", "", "when the key expires, such as 2027-01-31T12:00:00Z (default: never)")
 	return command
 }

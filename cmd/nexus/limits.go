@@ -21,8 +21,7 @@ func (p *program) clusterLimitsCommand() *cobra.Command {
 	var size string
 	command := &cobra.Command{
 		Use: "limits", Short: "Show or change the limits that apply to all tenants (operator key)", Args: cobra.NoArgs,
-		Long:    "A change applies on all nodes at once. A database above a lowered limit keeps its data and stops growing.",
-		Example: "  nexus cluster limits\n  nexus cluster limits --max-database-bytes 8GiB",
+		Long: "A change applies on all nodes at once. A database above a lowered limit keeps its data and stops growing.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if !c.Flags().Changed(flag) {
 				return p.printLimits(c.Context(), http.MethodGet, nil)

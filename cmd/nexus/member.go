@@ -35,7 +35,7 @@ func (p *program) drainCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "drain NODE",
 		Short: "Remove a running node (id or unique name) from the cluster without failing requests",
-		Long: "The node stops accepting requests, transfers leadership, finishes its work, leaves the cluster for good and stops.\n" +
+		Long: "The node stops accepting requests, transfers leadership, finishes its work, leaves the cluster permanently and stops.\n" +
 			"The drain continues without this command. Run it again to see the progress.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
@@ -137,7 +137,7 @@ func (p *program) printDrain(d drain) error {
 	}
 	switch d.State {
 	case "removed":
-		printer.Note("%s has left the cluster for good; %d voters remain, failures_tolerated: %d", title, d.Voters, d.FailuresTolerated)
+		printer.Note("%s has left the cluster permanently; %d voters remain, failures_tolerated: %d", title, d.Voters, d.FailuresTolerated)
 	case "draining":
 		printer.Note("%s is being drained; %d voters will remain, failures_tolerated: %d", title, d.Voters, d.FailuresTolerated)
 	default:
@@ -150,7 +150,7 @@ func (p *program) printDrain(d drain) error {
 func (p *program) removeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "remove NODE",
-		Short: "Remove a dead node (id or unique name) from the cluster for good",
+		Short: "Remove a dead node (id or unique name) from the cluster permanently",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			cluster, err := p.client()

@@ -35,7 +35,7 @@ func (p *program) migrateCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return p.migrate(c.Context(), o) },
 	}
 	flags := command.Flags()
-	flags.StringVar(&o.from, "from", "", "data folder of the standalone node")
+	flags.StringVar(&o.from, "from", "", "data directory of the standalone node")
 	flags.StringVar(&o.tenant, "tenant", "", "target tenant, by id or unique name")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only show what would be copied, and whether it fits the tenant's limits")
 	return command
@@ -68,7 +68,7 @@ func (p *program) migrate(ctx context.Context, o migrateOptions) error {
 	case err != nil:
 		return err
 	case id == "":
-		return usage("%s is not the data folder of a standalone node", o.from)
+		return usage("%s is not the data directory of a standalone node", o.from)
 	}
 	return server.ReadStandalone(ctx, o.from, func(machine *fsm.Machine, tenant tenancy.ID) error {
 		list, err := sourceOf(machine, tenant).migrate(ctx, p, cluster, target, o.dryRun)

@@ -16,7 +16,7 @@ import (
 var pathFlags = []string{"data", "config", "archive", "history", "heads", "file"}
 
 // pathWords are the words in a command's usage line for arguments that are local paths.
-var pathWords = []string{"FILE", "FOLDER", "DIR", "SOURCE"}
+var pathWords = []string{"FILE", "DIR", "SOURCE"}
 
 func isPathFlag(c *cobra.Command, name string) bool {
 	return slices.Contains(pathFlags, name) || strings.HasSuffix(name, "-file") || strings.HasSuffix(name, "-dir") ||

@@ -19,7 +19,7 @@ import (
 // addFileFlags adds the flags that say where LOAD CSV finds its files.
 func addFileFlags(command *cobra.Command, scope *localfiles.Scope) {
 	flags := command.Flags()
-	flags.StringArrayVar(&scope.Dirs, "import-dir", nil, "further `FOLDER` in which LOAD CSV may read, and looks for file:///NAME; can be repeated")
+	flags.StringArrayVar(&scope.Dirs, "import-dir", nil, "additional `DIR` in which LOAD CSV may read, and looks for file:///NAME; can be repeated")
 	flags.BoolVar(&scope.OnNode, "files-on-node", false, "have the node read the files and URLs of LOAD CSV, instead of sending them")
 	command.PreRunE = func(*cobra.Command, []string) error {
 		if scope.OnNode && len(scope.Dirs) > 0 {
@@ -27,7 +27,7 @@ func addFileFlags(command *cobra.Command, scope *localfiles.Scope) {
 		}
 		for _, dir := range scope.Dirs {
 			if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-				return usage("--import-dir %s is not a folder", dir)
+				return usage("--import-dir %s is not a directory", dir)
 			}
 		}
 		return nil

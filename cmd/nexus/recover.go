@@ -33,22 +33,22 @@ func (p *program) recoverCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "recover --data DIR ...",
 		Short: "After the loss of a majority, make the best stopped survivor a cluster of one",
-		Long: "Shows where the log of each folder ends and what may be lost, asks for the cluster's id, and keeps what it replaces.\n" +
-			"All other members are removed for good. If a majority of them can still be started, do that instead.",
+		Long: "Shows where the log of each directory ends and what may be lost, asks for the cluster's id, and keeps what it replaces.\n" +
+			"All other members are removed permanently. If a majority of them can still be started, do that instead.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return p.recoverCluster(c.Context(), o) },
 	}
 	flags := command.Flags()
-	flags.StringArrayVar(&o.dirs, "data", nil, "data folder of a stopped survivor; once for each that can be reached")
-	flags.StringVar(&o.config, "config", "", "the survivor's configuration (default: nexus.toml in its folder)")
+	flags.StringArrayVar(&o.dirs, "data", nil, "data directory of a stopped survivor; once for each that can be reached")
+	flags.StringVar(&o.config, "config", "", "the survivor's configuration (default: nexus.toml in its directory)")
 	flags.UintSliceVar(&o.skip, "skip-entry", nil, "skip this log entry, as the cluster did")
-	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the folders, to compare survivors on several machines")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the directories, to compare survivors on several machines")
 	return command
 }
 
 func (p *program) recoverCluster(ctx context.Context, o recoverOptions) (err error) {
 	if len(o.dirs) == 0 {
-		return usage("--data is required: the data folder of a stopped survivor")
+		return usage("--data is required: the data directory of a stopped survivor")
 	}
 	var survivors []*restore.Survivor
 	for _, dir := range o.dirs {
@@ -95,14 +95,14 @@ func (p *program) printSurvivors(survivors []*restore.Survivor, best *restore.Su
 	err := p.printValue(map[string]any{"cluster_id": best.ClusterID, "folders": rows}, "folders", []string{"data", "node_id", "last_index", "term", "time", "chosen"})
 	printer := p.printer()
 	printer.Note("May be lost: writes, revocations and deletions that the cluster acknowledged after %s.", restore.Format(best.Time))
-	printer.Note("Writes until then whose outcome was unknown may take effect. Bookmarks from before are refused.")
+	printer.Note("Writes until then whose outcome was unknown may take effect. Earlier bookmarks become invalid.")
 	for _, member := range best.Log.Members {
 		if member.ID != best.NodeID {
-			printer.Note("Removed for good: node %s at %s.", member.ID, member.Peer)
+			printer.Note("Removed permanently: node %s at %s.", member.ID, member.Peer)
 		}
 	}
 	if len(survivors) > len(best.Log.Members)/2 {
-		printer.Note("These folders are a majority: if their nodes start, no recovery is needed.")
+		printer.Note("These directories are a majority: if their nodes start, no recovery is needed.")
 	}
 	return err
 }

@@ -29,29 +29,29 @@ func (p *program) renewCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return p.renew(c.Context(), o) },
 	}
 	flags := command.Flags()
-	flags.StringVar(&o.dir, "data", "", "folder of \"cluster init\", with the authority's key")
+	flags.StringVar(&o.dir, "data", "", "directory of \"cluster init\", with the authority's key")
 	flags.DurationVar(&o.life, "valid", peer.CertificateLife, "how long the certificates are valid from now")
 	flags.BoolVar(&o.authority, "authority", false, "renew the authority's certificate too")
-	flags.BoolVar(&o.offline, "offline", false, "only write the certificates to the nodes' folders in --data")
+	flags.BoolVar(&o.offline, "offline", false, "only write the certificates to the nodes' directories in --data")
 	return command
 }
 
 func (p *program) renew(ctx context.Context, o renewOptions) error {
 	if o.dir == "" || o.life <= 0 {
-		return usage("--data is required, the folder of \"cluster init\", and --valid must be positive")
+		return usage("--data is required, the directory of \"cluster init\", and --valid must be positive")
 	}
 	if o.authority {
 		if err := provision.RenewAuthority(o.dir, o.life); err != nil {
 			return err
 		}
-		p.printer().Note("give clients the new %s before their copy ends", filepath.Join(o.dir, provision.FileAuthority))
+		p.printer().Note("give clients the new %s before their copy expires", filepath.Join(o.dir, provision.FileAuthority))
 	}
 	authority, err := provision.LoadAuthority(o.dir)
 	if err != nil {
 		return err
 	}
 	if !o.authority && time.Until(authority.Expiry()) < o.life {
-		p.printer().Note("the authority ends earlier, on %s: --authority renews it too", authority.Expiry().Format(time.DateOnly))
+		p.printer().Note("the authority expires earlier, on %s: --authority renews it too", authority.Expiry().Format(time.DateOnly))
 	}
 	if !o.offline {
 		return p.renewMembers(ctx, authority, o.life)
@@ -61,7 +61,7 @@ func (p *program) renew(ctx context.Context, o renewOptions) error {
 		return err
 	}
 	if len(folders) == 0 {
-		return usage("%s has no folder of a node: copy each node's %s into a folder of its own there", o.dir, provision.FileCertificate)
+		return usage("%s has no directory of a node: copy each node's %s into a directory of its own there", o.dir, provision.FileCertificate)
 	}
 	p.printer().Note("next: copy %s and %s from %s to their nodes, then send SIGHUP or start them", provision.FileCertificate, provision.FileAuthority, strings.Join(folders, ", "))
 	return nil
@@ -104,11 +104,11 @@ func (p *program) renewMembers(ctx context.Context, authority *peer.Authority, l
 	left := slices.Clone(after.Missing)
 	for _, c := range after.Certificates {
 		if !slices.Contains(certificates, c.Certificate) {
-			left = append(left, fmt.Sprintf("%s (%s)", c.Name, cmp.Or(c.Refusal, "it answered too late")))
+			left = append(left, fmt.Sprintf("%s (%s)", c.Name, cmp.Or(c.Refusal, "it responded too late")))
 		}
 	}
 	if err := p.printValue(after, "certificates", []string{"name", "id", "expires_at", "authority_expires_at"}); err != nil || len(left) == 0 {
 		return err
 	}
-	return &partlyDone{fmt.Sprintf("not renewed: %s; run this again when they answer, or use --offline", strings.Join(left, ", "))}
+	return &partlyDone{fmt.Sprintf("not renewed: %s; run this again when they respond, or use --offline", strings.Join(left, ", "))}
 }

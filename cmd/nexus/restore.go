@@ -16,7 +16,7 @@ import (
 )
 
 // sourceHelp explains the argument of the commands that read a backup.
-const sourceHelp = "SOURCE is a backup, a folder of backups (the newest that fits is taken), the data folder of a stopped node, or - for\nstandard input."
+const sourceHelp = "SOURCE is a backup, a directory of backups (the newest that fits is taken), the data directory of a stopped node, or - for\nstandard input."
 
 // sourceOptions say which state of a cluster to read.
 type sourceOptions struct {
@@ -27,10 +27,10 @@ type sourceOptions struct {
 func (o *sourceOptions) addFlags(command *cobra.Command) {
 	flags := command.Flags()
 	flags.StringVar(&o.secretFile, "secret-file", "", "file with the passphrase or the age key of an encrypted backup")
-	flags.StringVar(&o.archive, "archive", "", "go on from the backup through the log in this folder (backup.archive_dir)")
+	flags.StringVar(&o.archive, "archive", "", "after the backup, replay the log archived in this directory (backup.archive_dir)")
 	flags.StringVar(&o.moment, "to", "", "with --archive: stop at this moment, such as 2027-01-31T12:00:00Z (default: its end)")
 	flags.UintSliceVar(&o.skip, "skip-entry", nil, "skip this log entry, as the cluster did")
-	flags.StringVar(&o.work, "work-dir", "", "folder with room for an unencrypted copy of the data (default: --data, or $TMPDIR)")
+	flags.StringVar(&o.work, "work-dir", "", "directory with space for an unencrypted copy of the data (default: --data, or $TMPDIR)")
 }
 
 // withImage reads and checks a source, for the time of use.
@@ -62,8 +62,8 @@ func (p *program) withImage(ctx context.Context, o *sourceOptions, use func(*res
 func (p *program) backupVerifyCommand() *cobra.Command {
 	var o sourceOptions
 	command := &cobra.Command{
-		Use: "verify SOURCE", Short: "Read a backup back, without a cluster, and list what it holds", Args: cobra.ExactArgs(1),
-		Long: "Restores into a temporary folder and compares every database with its digest.\n" + sourceHelp,
+		Use: "verify SOURCE", Short: "Verify a backup without a cluster, and list its contents", Args: cobra.ExactArgs(1),
+		Long: "Restores into a temporary directory and compares every database with its digest.\n" + sourceHelp,
 		RunE: func(c *cobra.Command, arguments []string) error {
 			o.path = arguments[0]
 			return p.withImage(c.Context(), &o, p.printImage)
@@ -101,7 +101,7 @@ func (p *program) backupRestoreCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "restore SOURCE (--data DIR --node NAME=HOST:PEERPORT ... | --data DIR --standalone | --tenant TENANT)",
 		Short: "Restore a backup as a new cluster, or one tenant of it into a running cluster",
-		Long:  "With --data it creates the files of a new cluster, as \"cluster init\" does, with the data in each node's folder.\n" + sourceHelp,
+		Long:  "With --data it creates the files of a new cluster, as \"cluster init\" does, with the data in each node's directory.\n" + sourceHelp,
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			o.path = arguments[0]
@@ -117,9 +117,9 @@ func (p *program) backupRestoreCommand() *cobra.Command {
 	o.addFlags(command)
 	one.addFlags(command)
 	flags := command.Flags()
-	flags.StringVar(&dir, "data", "", "new folder for the cluster's files")
+	flags.StringVar(&dir, "data", "", "new directory for the cluster's files")
 	flags.StringArrayVar(&nodes, "node", nil, "a node of the new cluster, as NAME=HOST:PEERPORT")
-	flags.BoolVar(&standalone, "standalone", false, "create the folder of a standalone node, to look at the data")
+	flags.BoolVar(&standalone, "standalone", false, "create the directory of a standalone node, to look at the data")
 	return command
 }
 
@@ -146,7 +146,7 @@ func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir stri
 		if err != nil {
 			return err
 		}
-		defer p.printer().Note("%s\nthe backup's keys work, and so does %s\nnext: copy each folder to its node and start it; clients need %s",
+		defer p.printer().Note("%s\nthe backup's keys work, and so does %s\nnext: copy each directory to its node and start it; clients need %s",
 			state, filepath.Join(dir, provision.FileOperatorKey), filepath.Join(dir, provision.FileAuthority))
 		return p.printNodes(made)
 	})

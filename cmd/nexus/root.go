@@ -60,14 +60,14 @@ func run(ctx context.Context, arguments []string, in io.Reader, out, notes io.Wr
 	p := &program{in: in, out: out, notes: notes}
 	root := p.root()
 	root.SetArgs(arguments)
-	root.SetIn(in)
-	root.SetOut(out)
-	root.SetErr(notes)
-	err := root.ExecuteContext(ctx)
+	command, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return refusal.ExitOK
 	}
 	p.printError(err)
+	if !p.began {
+		fmt.Fprintf(notes, "  try: %s --help\n", command.CommandPath())
+	}
 	return p.exitCode(err)
 }
 
@@ -109,6 +109,13 @@ func (p *program) root() *cobra.Command {
 	root.AddCommand(p.backupCommand())
 	root.AddCommand(p.consoleCommand())
 	superviseAll(root.Commands())
+	root.SetIn(p.in)
+	root.SetOut(p.out) // before the completion command is created, which keeps the writer
+	root.SetErr(p.notes)
+	addSuggestions(root)
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	addExamples(root)
 	return root
 }
 
@@ -123,9 +130,6 @@ func (p *program) printError(err error) {
 		if problem.Code == refusal.Internal && problem.Instance != "" {
 			fmt.Fprintf(p.notes, "  request: %s\n", strings.TrimPrefix(problem.Instance, "urn:nexus:request:"))
 		}
-	}
-	if !p.began {
-		fmt.Fprintln(p.notes, "  try: nexus --help")
 	}
 }
 

@@ -43,7 +43,7 @@ func (p *program) shellCommand() *cobra.Command {
 	flags := command.Flags()
 	flags.StringVar(&s.Database, "database", "", "database (default: default)")
 	flags.BoolVar(&s.FailFast, "fail-fast", false, "end a script at its first error")
-	flags.StringVar(&history, "history", "", `file that keeps what was typed, "" for none (default: ~/.nexus_history)`)
+	flags.StringVar(&history, "history", "", `file for the input history, "" for none (default: ~/.nexus_history)`)
 	flags.StringVarP(&s.Name, "file", "f", "", "run this script instead of standard input")
 	addFileFlags(command, &s.Files)
 	return command

@@ -27,9 +27,9 @@ func superviseAll(commands []*cobra.Command) {
 			continue
 		}
 		command.RunE = func(c *cobra.Command, arguments []string) error {
-			hint := "make room on that disk, and run the command again"
+			hint := "free space on that disk, and run the command again"
 			if c.Flags().Lookup("work-dir") != nil {
-				hint += "; --work-dir names another folder for the temporary copy of the data"
+				hint += "; --work-dir names another directory for the temporary copy of the data"
 			}
 			err := supervise.Run(c.Context(), func(ctx context.Context) error {
 				c.SetContext(ctx)

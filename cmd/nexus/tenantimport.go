@@ -23,7 +23,7 @@ func (o *tenantOptions) addFlags(command *cobra.Command) {
 	flags := command.Flags()
 	flags.StringVar(&o.tenant, "tenant", "", "the tenant to take from a backup of a cluster, by id or name")
 	flags.StringVar(&o.name, "name", "", "name of the new tenant (default: its own, or NAME-restored if that is taken)")
-	flags.StringVar(&o.into, "into", "", "fill this tenant instead of a new one: an empty one, or that of an interrupted run")
+	flags.StringVar(&o.into, "into", "", "restore into this tenant, by name or id, instead of a new one: an empty one, or that of an interrupted run")
 }
 
 func (p *program) tenantImportCommand() *cobra.Command {
@@ -62,7 +62,7 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 			return err
 		}
 		if err = t.fill(ctx, to); err != nil && o.into == "" {
-			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  go on with the same command and --into %[1]s, or delete it", to.ID, err)}
+			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  resume with the same command and --into %[1]s, or delete it", to.ID, err)}
 		}
 		return err
 	})

@@ -24,7 +24,7 @@ func (p *program) upgradeCheckCommand() *cobra.Command {
 		Use:   "check",
 		Short: "Check that a node can be restarted with this binary now, without interrupting service",
 		Long: "Run it with the new binary and all nodes in --addr, before each node's restart. It changes nothing.\n" +
-			"Exit code: 0 go on, 1 do not, 5 no node reached.",
+			"Exit code: 0 safe to restart, 1 not safe, 5 no node reached.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var found health.Diagnosis

@@ -91,7 +91,7 @@ func (o *operator) checkBadBackups() {
 		"restore backups --data acme --standalone":    "not empty",
 		"verify monday.nxb":                           "--secret-file",
 		"verify alone":                                "incremental",
-		"create early.nxb":                            "replaces nothing",
+		"create early.nxb":                            "never overwrites a file",
 		"verify backups --archive /mnt/archive --to 2999-01-01T00:00:00Z": "the archive ends at",
 		"verify backups --archive /mnt/archive --to 1999-01-01T00:00:00Z": "from before",
 	} {

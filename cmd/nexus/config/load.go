@@ -21,13 +21,6 @@ type Error struct{ Where, What string }
 // Error implements error.
 func (e *Error) Error() string { return e.Where + ": " + e.What }
 
-// Flags defines a flag for each setting, named by its key.
-func Flags(flags *pflag.FlagSet) {
-	for _, s := range settings {
-		flags.String(s.key, "", s.help)
-	}
-}
-
 // Load reads the file ("" = none), the environment and the flags, each overriding the one before, and validates the
 // result. Below the file are the settings that an invitation left in the data directory. Errors are an [*Error], or
 // the file's own if it cannot be read.
@@ -143,7 +136,7 @@ func tomlError(err error) string {
 func (k entry) text(want kind) (string, error) {
 	switch v := k.value.(type) {
 	case string:
-		if want == kindText || want == kindNumber {
+		if want != kindBool && want != kindList {
 			return v, nil
 		}
 	case bool:
@@ -151,11 +144,11 @@ func (k entry) text(want kind) (string, error) {
 			return strconv.FormatBool(v), nil
 		}
 	case int64:
-		if want == kindNumber {
+		if want == kindNumber || want == kindSize {
 			return strconv.FormatInt(v, 10), nil
 		}
 	case float64:
-		if want == kindNumber {
+		if want == kindNumber || want == kindSize {
 			return strconv.FormatFloat(v, 'g', -1, 64), nil
 		}
 	case []any:
@@ -163,7 +156,13 @@ func (k entry) text(want kind) (string, error) {
 			return joinStrings(v)
 		}
 	}
-	return "", fmt.Errorf("must be %s", [...]string{"a string", "true or false", "a list of strings", "a number or a string"}[want])
+	return "", fmt.Errorf("must be %s", tomlTypes[want])
+}
+
+// tomlTypes describes the TOML values that each kind accepts.
+var tomlTypes = [...]string{
+	kindText: "a string", kindBool: "true or false", kindList: "a list of strings",
+	kindNumber: "a number or a string", kindDuration: "a string", kindSize: "a number or a string",
 }
 
 func joinStrings(items []any) (string, error) {

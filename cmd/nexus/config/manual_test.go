@@ -21,8 +21,8 @@ var manualRow = regexp.MustCompile("(?m)^\\| `([a-z_.]+)`<br>`([A-Z_]+)` \\| ([a
 
 // manualKinds maps the page's type names to kinds.
 var manualKinds = map[string]kind{
-	"string": kindText, "path": kindText, "choice": kindText, "address": kindText, "duration": kindText,
-	"boolean": kindBool, "list": kindList, "size": kindNumber, "number": kindNumber,
+	"string": kindText, "path": kindText, "choice": kindText, "address": kindText, "duration": kindDuration,
+	"boolean": kindBool, "list": kindList, "size": kindSize, "number": kindNumber,
 }
 
 func readManual(t *testing.T) string {

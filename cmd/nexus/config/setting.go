@@ -24,27 +24,29 @@ type setting struct {
 	set  func(c *Config, text string) error
 }
 
-// kind is the TOML type of a setting.
+// kind is the type of a setting.
 type kind uint8
 
 const (
 	kindText kind = iota
 	kindBool
 	kindList
-	kindNumber // a TOML integer, float or string
+	kindNumber   // a TOML integer, float or string
+	kindDuration // a TOML string
+	kindSize     // a TOML number of bytes, or a string with a unit
 )
 
 // settings is the table of all settings, in the order of the documentation.
 var settings = []setting{
 	{"mode", kindText, `"cluster" or "standalone"`, oneOf(func(c *Config) *string { return &c.Mode }, ModeCluster, ModeStandalone)},
-	{"data_dir", kindText, "data folder of the node", path(func(c *Config) *string { return &c.DataDir })},
+	{"data_dir", kindText, "data directory of the node", path(func(c *Config) *string { return &c.DataDir })},
 	{"node.name", kindText, "display name of the node", text(func(c *Config) *string { return &c.Node.Name })},
 	{"http.listen", kindText, "host:port for clients", address(func(c *Config) *string { return &c.HTTP.Listen })},
 	{"http.tls_cert_file", kindText, "TLS certificate for clients", path(func(c *Config) *string { return &c.HTTP.TLSCertFile })},
 	{"http.tls_key_file", kindText, "private key of http.tls_cert_file", path(func(c *Config) *string { return &c.HTTP.TLSKeyFile })},
 	{"http.insecure", kindBool, "allow HTTP without TLS on addresses other than loopback", boolean(func(c *Config) *bool { return &c.HTTP.Insecure })},
 	{"health.listen", kindText, "host:port for balancers' checks, without a key or TLS (default: none)", address(func(c *Config) *string { return &c.HealthListen })},
-	{"http.max_body_bytes", kindNumber, "maximum size of a request body, such as 16MiB", size(func(c *Config) *int64 { return &c.HTTP.MaxBodyBytes })},
+	{"http.max_body_bytes", kindSize, "maximum size of a request body, such as 16MiB", size(func(c *Config) *int64 { return &c.HTTP.MaxBodyBytes })},
 	{"bolt.listen", kindText, `host:port for Neo4j's drivers, or "off" (default: the host of http.listen and its port + 4)`, addressOrOff(func(c *Config) *string { return &c.Bolt.Listen })},
 	{"bolt.advertise", kindText, "host:port that drivers connect to", address(func(c *Config) *string { return &c.Bolt.Advertise })},
 	{"rpc.listen", kindText, `host:port for the npm SDK, or "off" (default: loopback, the port of http.listen + 1)`, addressOrOff(func(c *Config) *string { return &c.RPC.Listen })},
@@ -60,46 +62,46 @@ var settings = []setting{
 	{"cluster.join", kindList, "peer addresses of a running cluster to join", addresses(func(c *Config) *[]string { return &c.Cluster.Join })},
 	{"cluster.secret_file", kindText, "file with the cluster's secret", path(func(c *Config) *string { return &c.Cluster.SecretFile })},
 	{"cluster.token_file", kindText, "file with a one-time token, with which a new node fetches its files into data_dir", path(func(c *Config) *string { return &c.Cluster.TokenFile })},
-	{"backup.archive_dir", kindText, "folder in which the log is archived, for restores to any moment (default: none)", path(func(c *Config) *string { return &c.Backup.ArchiveDir })},
-	{"backup.archive_retention", kindText, "how long the archive is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.Backup.ArchiveRetention })},
-	{"raft.read_lease", kindBool, "let strong reads rely on the voters' promises, and so on clocks that run (default true)", boolean(func(c *Config) *bool { return &c.ReadLease })},
+	{"backup.archive_dir", kindText, "directory in which the log is archived, for restores to any moment (default: none)", path(func(c *Config) *string { return &c.Backup.ArchiveDir })},
+	{"backup.archive_retention", kindDuration, "how long the archive is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.Backup.ArchiveRetention })},
+	{"raft.read_lease", kindBool, "serve strong reads under a leader lease, which relies on bounded clock drift (default true)", boolean(func(c *Config) *bool { return &c.ReadLease })},
 	{"raft.timeout_factor", kindNumber, "factor for Raft's timeouts, 0.1 to 100", factor(func(c *Config) *float64 { return &c.TimeoutFactor })},
-	{"transactions.lock_wait", kindText, `how long a statement waits for the locks of transactions, or "off" (default 5s)`, lockWait},
-	{"load_csv.dir", kindText, "folder with a folder for each tenant, named by its id, that LOAD CSV may read (default: none)", path(func(c *Config) *string { return &c.LoadCSV.Dir })},
+	{"transactions.lock_wait", kindDuration, `how long a statement waits for the locks of transactions, or "off" (default 5s)`, lockWait},
+	{"load_csv.dir", kindText, "directory with a directory for each tenant, named by its id, that LOAD CSV may read (default: none)", path(func(c *Config) *string { return &c.LoadCSV.Dir })},
 	{"load_csv.hosts", kindList, `hosts that LOAD CSV may download from, each as "[http://]HOST[:PORT]" (default: none)`, loadHosts},
-	{"load_csv.private_networks", kindList, "networks beside the public ones in which those hosts may be, such as 10.1.0.0/16 (default: none)", loadNetworks},
-	{"load_csv.max_bytes", kindNumber, "maximum size of the files that a tenant loads at a time, packed and unpacked (default 2GiB)", size(func(c *Config) *int64 { return &c.LoadCSV.MaxBytes })},
-	{"load_csv.timeout", kindText, "how long a statement waits for its files (default 15m)", duration(func(c *Config) *time.Duration { return &c.LoadCSV.Timeout })},
-	{"memory.budget", kindNumber, "memory limit for databases, such as 4GiB (default: half of the machine's memory)", budget},
-	{"disk.reserve", kindNumber, "disk space kept in reserve; with less free beside it, data does not grow (default: 256MiB, at most a tenth of the disk)", size(func(c *Config) *int64 { return &c.DiskReserve })},
+	{"load_csv.private_networks", kindList, "private networks in which those hosts may be, such as 10.1.0.0/16 (default: none)", loadNetworks},
+	{"load_csv.max_bytes", kindSize, "maximum size of the files that a tenant loads at a time, compressed and uncompressed (default 2GiB)", size(func(c *Config) *int64 { return &c.LoadCSV.MaxBytes })},
+	{"load_csv.timeout", kindDuration, "how long a statement waits for its files (default 15m)", duration(func(c *Config) *time.Duration { return &c.LoadCSV.Timeout })},
+	{"memory.budget", kindSize, "memory limit for databases, such as 4GiB (default: half of the machine's memory)", budget},
+	{"disk.reserve", kindSize, "disk space kept in reserve; writes that add data are rejected when less than this is free in addition (default: 256MiB, at most a tenth of the disk)", size(func(c *Config) *int64 { return &c.DiskReserve })},
 	{"audit.enabled", kindBool, "write an audit log (cluster mode; default true)", boolean(func(c *Config) *bool { return &c.Audit.Enabled })},
-	{"audit.max_bytes", kindNumber, "maximum size of the audit log, such as 1GiB; the oldest records are deleted first", size(func(c *Config) *int64 { return &c.Audit.MaxBytes })},
-	{"auth.max_staleness", kindText, "how long a node without a leader keeps authorizing requests", duration(func(c *Config) *time.Duration { return &c.MaxStaleness })},
+	{"audit.max_bytes", kindSize, "maximum size of the audit log, such as 1GiB; the oldest records are deleted first", size(func(c *Config) *int64 { return &c.Audit.MaxBytes })},
+	{"auth.max_staleness", kindDuration, "how long a node without a leader keeps authorizing requests", duration(func(c *Config) *time.Duration { return &c.MaxStaleness })},
 	{"auth.required", kindBool, "require a key for each request (default: true in a cluster, false standalone)", required},
 	{"hivehub.url", kindText, "base URL of HiveHub (default: no HiveHub)", text(func(c *Config) *string { return &c.HiveHub.URL })},
 	{"hivehub.contract", kindText, `which calls are made: "extended" (default) or "published"`, oneOf(func(c *Config) *string { return &c.HiveHub.Contract }, hivehub.ContractExtended, hivehub.ContractPublished)},
 	{"hivehub.service_key_file", kindText, "file with the key for HiveHub's API", serviceKeyFile},
 	{"hivehub.events_secret_file", kindText, "file with the secret that signs HiveHub's events", path(func(c *Config) *string { return &c.HiveHub.EventsSecretFile })},
-	{"hivehub.poll", kindText, "how often users and keys are fetched (default 10s); in the published contract, an active user's limits (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Poll })},
-	{"hivehub.usage_every", kindText, "how often usage is reported (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.UsageEvery })},
-	{"hivehub.fresh", kindText, "maximum age of HiveHub's data in normal operation (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Fresh })},
-	{"hivehub.stale", kindText, "maximum age until which the last known limits apply (default 24h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Stale })},
+	{"hivehub.poll", kindDuration, "how often users and keys are fetched (default 10s); in the published contract, an active user's limits (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Poll })},
+	{"hivehub.usage_every", kindDuration, "how often usage is reported (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.UsageEvery })},
+	{"hivehub.fresh", kindDuration, "maximum age of HiveHub's data in normal operation (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Fresh })},
+	{"hivehub.stale", kindDuration, "maximum age until which the last known limits apply (default 24h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Stale })},
 	{"hivehub.expired", kindList, `what is allowed after hivehub.stale: "read", "write" or "refuse", also per plan as "<plan>=<policy>" (default read)`, expired},
 	{"hivehub.rate", kindNumber, "published contract: calls to HiveHub per second, of the whole cluster (default 10)", callRate},
 	{"hivehub.limits_route", kindText, `published contract: where limits are read, "databases" (default) or "quota"`, oneOf(func(c *Config) *string { return &c.HiveHub.Published.Route }, hivehub.RouteDatabases, hivehub.RouteQuota)},
 	{"hivehub.plan", kindText, "published contract: plan with the limits that HiveHub omits (default free)", hubPlan},
-	{"hivehub.gateway_secret_file", kindText, "published contract: file with the secret that proves HiveHub's gateway", path(func(c *Config) *string { return &c.HiveHub.Gateway.SecretFile })},
-	{"hivehub.gateway_ca_file", kindText, "published contract: CA of the client certificate that proves HiveHub's gateway", path(func(c *Config) *string { return &c.HiveHub.Gateway.CAFile })},
+	{"hivehub.gateway_secret_file", kindText, "published contract: file with the secret that authenticates HiveHub's gateway", path(func(c *Config) *string { return &c.HiveHub.Gateway.SecretFile })},
+	{"hivehub.gateway_ca_file", kindText, "published contract: CA of the client certificate that authenticates HiveHub's gateway", path(func(c *Config) *string { return &c.HiveHub.Gateway.CAFile })},
 	{"hivehub.gateway_name", kindText, "published contract: DNS name in that client certificate", text(func(c *Config) *string { return &c.HiveHub.Gateway.Name })},
 	{"hivehub.validate_keys", kindBool, "published contract: accept keys that HiveHub issued, by asking it (default false)", boolean(func(c *Config) *bool { return &c.HiveHub.Published.ValidateKeys })},
-	{"hivehub.key_lifetime", kindText, "published contract: how long a validated key works before HiveHub must accept it again (default 5m)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Published.KeyLifetime })},
+	{"hivehub.key_lifetime", kindDuration, "published contract: how long a validated key works before HiveHub must accept it again (default 5m)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Published.KeyLifetime })},
 	{"hivehub.allow", kindList, `published contract: permissions of the gateway's users and HiveHub's keys, also as "<access key id>=<permissions>" (default all)`, hubAllow},
 	{"hivehub.report_usage", kindBool, "published contract: send usage to HiveHub (default false)", boolean(func(c *Config) *bool { return &c.HiveHub.Published.ReportUsage })},
 	{"hivehub.usage_fields", kindList, `published contract: fields of a usage report, each as "<value>=<name>"`, usageFields},
-	{"tenant.retention", kindText, "how long a deleted user's data is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Retention })},
+	{"tenant.retention", kindDuration, "how long a deleted user's data is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Retention })},
 	{"mcp.embedders", kindList, `services for embeddings that agents may name, each as "NAME URL MODEL [KEY_FILE]"`, embedders},
 	{"log.level", kindText, "debug, info, warn or error", oneOf(func(c *Config) *string { return &c.Log.Level }, "debug", "info", "warn", "error")},
-	{"log.slow_query", kindText, `log queries that take this long, or "off" (default 1s)`, slowQuery},
+	{"log.slow_query", kindDuration, `log queries that take this long, or "off" (default 1s)`, slowQuery},
 	{"log.slow_query_text", kindBool, "log the text of slow queries too, which may hold tenants' data", boolean(func(c *Config) *bool { return &c.Log.SlowQueryText })},
 	{"log.format", kindText, "text or json", oneOf(func(c *Config) *string { return &c.Log.Format }, "text", "json")},
 }

@@ -56,10 +56,10 @@ func explain(w http.ResponseWriter, _ *http.Request, err error) {
 	case errors.As(err, &problem):
 		respond(w, problem.Status, problem)
 	case errors.As(err, &interrupted):
-		refuse(w, http.StatusConflict, "UNKNOWN_OUTCOME", "The node was lost before it answered", err.Error())
+		refuse(w, http.StatusConflict, "UNKNOWN_OUTCOME", "The connection was lost before the node responded", err.Error())
 	case errors.As(err, &tooLarge):
 		refuse(w, http.StatusRequestEntityTooLarge, "PAYLOAD_TOO_LARGE", "The request is too large", err.Error())
 	default:
-		refuse(w, http.StatusBadGateway, "UNREACHABLE", "No node answers", err.Error())
+		refuse(w, http.StatusBadGateway, "UNREACHABLE", "No node responds", err.Error())
 	}
 }

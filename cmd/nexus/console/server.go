@@ -114,7 +114,7 @@ func guard(next http.Handler) http.Handler {
 		h.Set("Cache-Control", "no-store")
 		origin := r.Header.Get("Origin")
 		if !isLoopback((&url.URL{Host: r.Host}).Hostname()) || origin != "" && origin != "http://"+r.Host {
-			refuse(w, http.StatusForbidden, "FOREIGN_ORIGIN", "The console only answers its own page", "Open it by its loopback address.")
+			refuse(w, http.StatusForbidden, "FOREIGN_ORIGIN", "The console only accepts requests from its own page", "Open it by its loopback address.")
 			return
 		}
 		next.ServeHTTP(w, r)

@@ -114,7 +114,7 @@ func (f *Files) addZIP(file source.File, content *io.SectionReader, named bool) 
 	}
 	switch {
 	case !named:
-		f.leaveOut(file.Name, "it is a ZIP archive within a folder or another archive; name it by itself to import it")
+		f.leaveOut(file.Name, "it is a ZIP archive within a directory or another archive; name it by itself to import it")
 		return nil
 	case len(f.List)+len(archive.File) > maxFiles:
 		return fmt.Errorf("an import has at most %d files", maxFiles)

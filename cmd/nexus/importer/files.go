@@ -120,7 +120,7 @@ func (f *Files) addFound(path string) error {
 		return err
 	}
 	if !info.Mode().IsRegular() {
-		f.leaveOut(path, "it is a link to a folder, or no regular file; name it by itself to import it")
+		f.leaveOut(path, "it is a link to a directory, or no regular file; name it by itself to import it")
 		return nil
 	}
 	file, err := os.Open(path)

@@ -38,7 +38,7 @@ func StateFolder(given string) (string, error) {
 	state := os.Getenv("XDG_STATE_HOME")
 	home, err := os.UserHomeDir()
 	if state == "" && err != nil {
-		return "", fmt.Errorf("%w: name a folder for the import's journal with --state-dir", err)
+		return "", fmt.Errorf("%w: name a directory for the import's journal with --state-dir", err)
 	}
 	return filepath.Join(cmp.Or(state, filepath.Join(home, ".local", "state")), "nexus"), nil
 }
@@ -75,7 +75,7 @@ func SaveState(path string, state any) error {
 		err = provision.ReplaceFile(path, text, 0o600)
 	}
 	if err != nil {
-		return fmt.Errorf("write the import's journal (--state-dir names another folder): %w", err)
+		return fmt.Errorf("write the import's journal (--state-dir names another directory): %w", err)
 	}
 	return nil
 }

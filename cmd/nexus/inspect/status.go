@@ -103,7 +103,7 @@ func (s Status) Notes() []string {
 	notes := []string{fmt.Sprintf("cluster %s, term %d, commit index %d, quorum %t, failures tolerated %d",
 		s.ClusterID, s.Term, s.CommitIndex, s.Quorum, s.FailuresTolerated)}
 	if s.Stale {
-		notes = append(notes, "stale: the node that answered is not up to date with a leader, and tells what it sees itself")
+		notes = append(notes, "stale: the responding node has no contact with a leader and reports only its local view")
 	}
 	if s.Level > 0 && s.PossibleLevel > s.Level {
 		notes = append(notes, fmt.Sprintf("all nodes support a higher feature level than %d: run nexus upgrade finalize", s.Level))

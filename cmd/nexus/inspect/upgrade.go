@@ -63,7 +63,7 @@ func (n Node) checkSettled() health.Finding {
 	const wait = "nexus upgrade check --wait 5m"
 	switch {
 	case n.State != raft.StateAlive || n.Stalled || n.Disk.Short():
-		return health.Failure.Because("%s", cmp.Or(n.Note, "does not answer")).Next("nexus doctor")
+		return health.Failure.Because("%s", cmp.Or(n.Note, "does not respond")).Next("nexus doctor")
 	case n.Role == raft.RoleLearner || n.Role == raft.RoleDraining:
 		return health.Failure.Because("is joining or leaving").Next(wait)
 	case n.Behind > health.MaxLag:

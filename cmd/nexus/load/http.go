@@ -77,7 +77,7 @@ func (c *HTTPConn) Rows(request []byte) ([][]string, error) {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()
 	if err := decoder.Decode(&answer); err != nil {
-		return nil, fmt.Errorf("decode the answer: %w", err)
+		return nil, fmt.Errorf("decode the response: %w", err)
 	}
 	rows := make([][]string, len(answer.Rows))
 	for i, row := range answer.Rows {

@@ -44,7 +44,7 @@ func (p *Printer) Result(answer []byte) error {
 		table.Rows = append(table.Rows, texts)
 	}
 	if err = p.Table(table); err == nil && cells.shortened {
-		p.Note("note: long values are shortened (…); -o json and -o csv show them whole")
+		p.Note("note: long values are shortened (…); -o json and -o csv show them in full")
 	}
 	return err
 }

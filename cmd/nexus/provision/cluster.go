@@ -30,7 +30,7 @@ type Made struct {
 }
 
 // ErrExists means that a folder already contains a cluster.
-var ErrExists = errors.New("the folder already contains a cluster")
+var ErrExists = errors.New("the directory already contains a cluster")
 
 // Exists reports whether dir contains the files of a cluster.
 func Exists(dir string) bool {
@@ -47,7 +47,7 @@ func Init(dir string, nodes []NodeSpec) (Made, error) {
 		return Made{}, err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return Made{}, fmt.Errorf("create the folder: %w", err)
+		return Made{}, fmt.Errorf("create the directory: %w", err)
 	}
 	authority, err := peer.NewAuthority(newUUID())
 	if err != nil {
@@ -81,7 +81,7 @@ func Add(dir string, node NodeSpec, join []string) (Made, error) {
 	}
 	if _, err := os.Stat(filepath.Join(dir, node.Name)); err == nil {
 		return Made{}, fmt.Errorf("%w with a node %[2]s. To use the name again, remove that node (nexus cluster remove %[2]s), "+
-			"delete the folder %[3]s, and repeat this command", ErrExists, node.Name, filepath.Join(dir, node.Name))
+			"delete the directory %[3]s, and repeat this command", ErrExists, node.Name, filepath.Join(dir, node.Name))
 	}
 	added, err := writeNode(dir, authority, node, false, join)
 	if err != nil {
@@ -152,7 +152,7 @@ var nodeCopies = []string{FileAuthority, FileSecret, FileGossipKey, FileOperator
 func writeNode(dir string, authority *peer.Authority, spec NodeSpec, bootstrap bool, peers []string) (MadeNode, error) {
 	node := MadeNode{NodeSpec: spec, ID: newUUID(), Dir: filepath.Join(dir, spec.Name)}
 	if err := os.Mkdir(node.Dir, 0o700); err != nil {
-		return MadeNode{}, fmt.Errorf("create the folder of node %s: %w", spec.Name, err)
+		return MadeNode{}, fmt.Errorf("create the directory of node %s: %w", spec.Name, err)
 	}
 	contents, err := filesOf(dir, authority, node, bootstrap, peers)
 	if err != nil {

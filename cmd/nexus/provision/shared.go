@@ -78,7 +78,7 @@ func OpenShared(dir string, sealed []byte) (s Shared, err error) {
 	}
 	plain, err := cipherOf(deriveKey(secret, sharedPurpose)).Open(nil, nil, sealed, nil)
 	if err != nil {
-		return s, fmt.Errorf("%s is not the secret of this cluster: name the folder that its nodes came from", path)
+		return s, fmt.Errorf("%s is not the secret of this cluster: name the directory that its nodes came from", path)
 	}
 	return s, json.Unmarshal(plain, &s)
 }

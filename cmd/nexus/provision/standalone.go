@@ -21,7 +21,7 @@ const (
 )
 
 // ErrCluster means that a folder belongs to a node of a cluster, not to a standalone one.
-var ErrCluster = errors.New("the folder belongs to a node of a cluster")
+var ErrCluster = errors.New("the directory belongs to a node of a cluster")
 
 // StandaloneID returns the cluster id of a standalone node's folder, "" for any other folder.
 func StandaloneID(dir string) (string, error) {
@@ -48,7 +48,7 @@ func Standalone(dir string) error {
 		return fmt.Errorf("%w: %s", ErrCluster, dir)
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("create the folder: %w", err)
+		return fmt.Errorf("create the directory: %w", err)
 	}
 	key, part, err := tenancy.GenerateKey(tenancy.KeyOperator, rand.Reader)
 	if err != nil {
@@ -73,7 +73,7 @@ type file struct {
 func writeAndMove(dir string, files []file) error {
 	made, err := os.MkdirTemp(dir, "making-")
 	if err != nil {
-		return fmt.Errorf("create the folder: %w", err)
+		return fmt.Errorf("create the directory: %w", err)
 	}
 	for _, f := range files {
 		if err == nil {

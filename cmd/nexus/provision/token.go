@@ -102,7 +102,7 @@ func (t Token) JoinConfigured(ctx context.Context, dir string) error { return t.
 
 func (t Token) join(ctx context.Context, dir string, configured bool) error {
 	if id, err := ReadNodeID(dir); err != nil || id != "" {
-		return cmp.Or(err, fmt.Errorf("%s belongs to node %s: join with an empty folder", dir, id))
+		return cmp.Or(err, fmt.Errorf("%s belongs to node %s: join with an empty directory", dir, id))
 	}
 	if err := cmp.Or(os.MkdirAll(dir, 0o700), writeAndMove(dir, nil)); err != nil { // before the token is spent
 		return err

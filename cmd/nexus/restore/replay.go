@@ -19,7 +19,7 @@ func (i *Image) replayArchive(ctx context.Context, source Source) error {
 	case i.Tenant != "":
 		return errors.New("the archive continues a backup of the cluster, not the export of a tenant")
 	case !source.Moment.IsZero() && source.Moment.Before(i.Time):
-		return fmt.Errorf("the backup was made at %s, after %s: name an earlier one, or their folder", Format(i.Time), Format(source.Moment))
+		return fmt.Errorf("the backup was made at %s, after %s: name an earlier one, or their directory", Format(i.Time), Format(source.Moment))
 	}
 	if err := i.checkContinuedBy(archive); err != nil {
 		return err
@@ -39,7 +39,7 @@ func (i *Image) replayArchive(ctx context.Context, source Source) error {
 	case incomplete && reached:
 		i.Warning = fmt.Sprintf("%v: keys revoked and tenants deleted after it are not known", err)
 	case incomplete:
-		return fmt.Errorf("%w\n  it is whole until %s: restore --to a moment before that, or from a later backup", err, Format(i.Time))
+		return fmt.Errorf("%w\n  it is intact until %s: restore --to a moment before that, or from a later backup", err, Format(i.Time))
 	case err != nil:
 		return err
 	case !reached && !source.Moment.IsZero():
@@ -60,7 +60,7 @@ func (i *Image) checkContinuedBy(archive backup.Archive) error {
 	})
 	switch {
 	case departs:
-		return fmt.Errorf("the source and the archive differ in entry %d: one of them, as a rule the folder of a stopped node, has entries "+
+		return fmt.Errorf("the source and the archive differ in entry %d: one of them, usually the directory of a stopped node, has entries "+
 			"that the cluster did not commit: use another backup with this archive", i.Applied())
 	case errors.As(err, new(*backup.ConflictError)):
 		return err

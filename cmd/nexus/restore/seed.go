@@ -70,7 +70,7 @@ func PrepareTarget(dir string) error {
 	}
 	files, err := os.ReadDir(dir)
 	if slices.ContainsFunc(files, func(f fs.DirEntry) bool { return f.Name() != "lost+found" }) {
-		return fmt.Errorf("%s is not empty: a restore creates a new cluster in a new folder, and replaces nothing", dir)
+		return fmt.Errorf("%s is not empty: a restore creates a new cluster in a new directory, and overwrites nothing", dir)
 	}
 	return err
 }

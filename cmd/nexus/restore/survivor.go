@@ -45,7 +45,7 @@ func OpenSurvivorContext(ctx context.Context, dir string) (*Survivor, error) {
 
 func (s *Survivor) open(options fsm.StoreOptions) (err error) {
 	if s.NodeID, err = provision.ReadNodeID(s.Dir); err != nil || s.NodeID == "" {
-		return cmp.Or(err, fmt.Errorf("%s is not the data folder of a node: it has no %s", s.Dir, provision.FileNodeID))
+		return cmp.Or(err, fmt.Errorf("%s is not the data directory of a node: it has no %s", s.Dir, provision.FileNodeID))
 	}
 	if err := checkOwner(s.Dir); err != nil {
 		return err

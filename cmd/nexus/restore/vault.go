@@ -110,7 +110,7 @@ func (v Vault) Save(path string, from *backup.Reader, base *backup.Contents) (st
 		path = filepath.Join(path, filepath.Base(from.Header.Time.Format(nameTime)+"-"+kind+suffix))
 	}
 	if _, missing := os.Lstat(path); missing == nil {
-		return "", fmt.Errorf("%s exists, and a backup replaces nothing: choose another name, or a folder", path)
+		return "", fmt.Errorf("%s exists, and a backup never overwrites a file: choose another name, or a directory", path)
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return "", err

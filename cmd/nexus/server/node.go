@@ -87,7 +87,7 @@ func Run(ctx context.Context, c *config.Config, release Release, logger *slog.Lo
 		defer logger.Info("node stopped")
 		return n.close()
 	case <-n.raft.Removed():
-		logger.Warn("node is stopping: it was removed from the cluster, and its data folder cannot be used again", "node", c.Node.Name, "data", c.DataDir)
+		logger.Warn("node is stopping: it was removed from the cluster, and its data directory cannot be used again", "node", c.Node.Name, "data", c.DataDir)
 		return n.close()
 	case err := <-served:
 		return errors.Join(err, n.close())

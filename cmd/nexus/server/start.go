@@ -166,7 +166,7 @@ func explainStart(err error, c *config.Config) error {
 	case errors.Is(err, fs.ErrPermission):
 		advice = "the process has no permission for this file: start it as the files' owner"
 	case errors.Is(err, fs.ErrNotExist):
-		advice = "a file is missing: copy the node's complete folder, as \"nexus cluster init\" created it"
+		advice = "a file is missing: copy the node's complete directory, as \"nexus cluster init\" created it"
 	default:
 		return err
 	}

@@ -16,10 +16,10 @@ import (
 func TestExplainStart_SaysWhatToDo(t *testing.T) {
 	c := &config.Config{DataDir: "/data/n1"}
 	for want, cause := range map[string]error{
-		"the disk of /data/n1 is full":      fmt.Errorf("open the machine: %w", syscall.ENOSPC),
-		"another process uses this address": fmt.Errorf("open http.listen: %w", syscall.EADDRINUSE),
-		"start it as the files' owner":      &fs.PathError{Op: "open", Path: "x", Err: fs.ErrPermission},
-		"copy the node's complete folder":   &fs.PathError{Op: "open", Path: "x", Err: fs.ErrNotExist},
+		"the disk of /data/n1 is full":       fmt.Errorf("open the machine: %w", syscall.ENOSPC),
+		"another process uses this address":  fmt.Errorf("open http.listen: %w", syscall.EADDRINUSE),
+		"start it as the files' owner":       &fs.PathError{Op: "open", Path: "x", Err: fs.ErrPermission},
+		"copy the node's complete directory": &fs.PathError{Op: "open", Path: "x", Err: fs.ErrNotExist},
 	} {
 		err := explainStart(cause, c)
 		if !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), cause.Error()) {

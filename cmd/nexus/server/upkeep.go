@@ -59,7 +59,7 @@ func (n *node) watchFiles(ctx context.Context, c *config.Config, hangups <-chan 
 		case <-seconds:
 			err := n.takeOfflineKey(ctx, c.DataDir)
 			if err != nil && !failing {
-				n.logger.Warn("the operator key in this node's folder is not added yet", "reason", err)
+				n.logger.Warn("the operator key in this node's directory is not added yet", "reason", err)
 			}
 			failing = err != nil
 		}
@@ -130,6 +130,6 @@ func (n *node) takeOfflineKey(ctx context.Context, dir string) error {
 	if err := n.service.AddOfflineKey(ctx, *record); err != nil {
 		return err
 	}
-	n.logger.Warn("an operator key was added from this node's folder", "key_id", record.ID, "name", record.Name)
+	n.logger.Warn("an operator key was added from this node's directory", "key_id", record.ID, "name", record.Name)
 	return os.Remove(path)
 }

@@ -69,7 +69,7 @@ func (s *Session) evaluate(ctx context.Context, expression string) (values map[s
 		}
 	}
 	if notJSON.Match(result.Rows[0][1]) {
-		return nil, false, errors.New("a parameter holds only what JSON has: set a text, and convert it in the query, as in date($day)")
+		return nil, false, errors.New("a parameter can hold only JSON values: set a string, and convert it in the query, as in date($day)")
 	}
 	err = json.Unmarshal(result.Rows[0][0], &values)
 	return values, byNode, err

@@ -84,7 +84,7 @@ func Open(path string, asJSON, restart bool) (*Download, error) {
 		return d, nil
 	}
 	if err := cmp.Or(err, json.Unmarshal(text, &d.Progress)); err != nil {
-		return nil, fmt.Errorf("read %s: %w; --restart begins anew", d.checkpointPath(), err)
+		return nil, fmt.Errorf("read %s: %w; --restart starts over", d.checkpointPath(), err)
 	}
 	if info, err := os.Stat(path); err != nil || info.Size() < d.Size {
 		return nil, fmt.Errorf("%s, the download of an unfinished copy, is missing or cut short: remove what the copy wrote, then use --restart", path)

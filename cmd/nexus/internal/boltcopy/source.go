@@ -212,7 +212,7 @@ func one[T any](ctx context.Context, s *Source, text string) (found T, err error
 			return found, nil
 		}
 	}
-	return found, fmt.Errorf("%s: unexpected answer", text)
+	return found, fmt.Errorf("%s: unexpected response", text)
 }
 
 // Counts are the numbers of a database's entities.

@@ -65,7 +65,7 @@ func get(ctx context.Context, u *url.URL) (io.ReadCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = fmt.Errorf("the host answers with status %d", response.StatusCode)
+	err = fmt.Errorf("the host responded with status %d", response.StatusCode)
 	if encoding := response.Header.Get("Content-Encoding"); response.StatusCode == http.StatusOK {
 		if encoding == "" || encoding == "identity" { // the transport has undone gzip
 			return response.Body, nil

@@ -27,7 +27,7 @@ type fleet struct {
 func startFleet(ctx context.Context, o options) (*fleet, error) {
 	dir, err := os.MkdirTemp(o.dir, "cluster-")
 	if err != nil {
-		return nil, fmt.Errorf("create a temporary folder: %w", err)
+		return nil, fmt.Errorf("create a temporary directory: %w", err)
 	}
 	c, err := cluster.Start(ctx, dir, cluster.Options{Variant: cluster.Variant{Profile: o.profile != "", NoRateHeaders: !o.rateHeaders}})
 	if err != nil {

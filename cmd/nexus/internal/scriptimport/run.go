@@ -41,8 +41,8 @@ var errChanged = errors.New("the script has changed before the place where its i
 func (i *Import) Run(ctx context.Context, paths []string) error {
 	i.Wrote, i.texts = i.Journal.Unfinished, sha256.New()
 	if i.Journal.InDoubt != "" && !i.Repeat {
-		return fmt.Errorf("an earlier import stopped in the statement at %s, which may be written in part or whole. "+
-			"--resume runs it again from its first row, which is safe for MERGE but repeats CREATE; --restart begins the script anew", i.Journal.InDoubt)
+		return fmt.Errorf("an earlier import stopped in the statement at %s, which may be partly or fully applied. "+
+			"--resume runs it again from its first row, which is safe for MERGE but repeats CREATE; --restart runs the script from its start", i.Journal.InDoubt)
 	}
 	named := i.Session.Files
 	for _, path := range paths {
