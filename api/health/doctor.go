@@ -2,63 +2,31 @@ package health
 
 import (
 	"context"
-	"fmt"
-	"slices"
 	"sync"
 
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Result is the outcome of a check.
-type Result string
+type (
+	// Result is the outcome of a check.
+	Result = types.Result
+	// Finding is what a check found on a node or in the cluster.
+	Finding = types.Finding
+	// Diagnosis is a list of findings.
+	Diagnosis = types.Diagnosis
+)
 
 // The results.
 const (
-	OK      Result = "ok"
-	Warning Result = "warning"
-	Failure Result = "failure"
+	OK      = types.ResultOK
+	Warning = types.ResultWarning
+	Failure = types.ResultFailure
 )
-
-// Finding is what a check found on a node or in the cluster.
-type Finding struct {
-	Check  string `json:"check"`
-	Node   string `json:"node,omitempty"`
-	Result Result `json:"result" enum:"ok,warning,failure"`
-	Why    string `json:"why"`
-	Remedy string `json:"remedy,omitempty"`
-}
-
-// Diagnosis is a list of findings.
-type Diagnosis struct {
-	Result   Result    `json:"result" enum:"ok,warning,failure"` // the worst one
-	Findings []Finding `json:"findings"`
-	// Pending says that a node is still recounting: ask again.
-	Pending bool `json:"pending"`
-}
-
-// Add adds a finding.
-func (d *Diagnosis) Add(check, node string, f Finding) {
-	f.Check, f.Node = check, node
-	d.Findings = append(d.Findings, f)
-	if order := []Result{OK, Warning, Failure}; slices.Index(order, f.Result) > slices.Index(order, d.Result) {
-		d.Result = f.Result
-	}
-}
-
-// Because returns a finding with the result.
-func (r Result) Because(format string, args ...any) Finding {
-	return Finding{Result: r, Why: fmt.Sprintf(format, args...)}
-}
-
-// Next returns the finding with a remedy.
-func (f Finding) Next(remedy string) Finding {
-	f.Remedy = remedy
-	return f
-}
 
 // facts are all that the checks go by.
 type facts struct {

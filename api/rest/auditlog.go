@@ -9,31 +9,13 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 )
 
-// auditRow is an audit record in a response. Only operators get the hash chain: its sequence numbers would show a
-// tenant how active others are.
-type auditRow struct {
-	Time       string        `json:"time"`
-	Node       string        `json:"node"`
-	TenantID   *string       `json:"tenant_id"`
-	KeyID      *string       `json:"key_id"`
-	Function   string        `json:"function"`
-	Outcome    audit.Outcome `json:"outcome"`
-	Code       string        `json:"code,omitempty"`
-	Object     string        `json:"object,omitempty"`
-	Rows       *int64        `json:"rows,omitempty"`
-	DurationMs int64         `json:"duration_ms"`
-	RequestID  *string       `json:"request_id"`
-	Seq        uint64        `json:"seq,omitempty"`
-	Prev       string        `json:"prev,omitempty"`
-	Hash       string        `json:"hash,omitempty"`
-}
-
-func auditRowOf(e *audit.Entry, chained bool) auditRow {
-	row := auditRow{
+func auditRowOf(e *audit.Entry, chained bool) types.Audit {
+	row := types.Audit{
 		Time: e.Time.UTC().Format("2006-01-02T15:04:05.000Z"), Node: e.Node, TenantID: orNull(e.TenantID), KeyID: orNull(e.KeyID),
-		Function: e.Function, Outcome: e.Outcome, Code: e.Code, Object: e.Object,
+		Function: e.Function, Outcome: string(e.Outcome), Code: e.Code, Object: e.Object,
 		DurationMs: e.Duration.Milliseconds(), RequestID: orNull(e.RequestID),
 	}
 	if e.Rows >= 0 {
@@ -91,33 +73,12 @@ func (c *call) auditQuery() (q api.AuditQuery, err error) {
 	return q, nil
 }
 
-type auditPage struct {
-	Records []auditRow `json:"records"`
-	Next    string     `json:"next"`
-	Missing []string   `json:"missing"`
-	Stale   bool       `json:"stale,omitempty"`
-}
-
 func (c *call) answerAudit(page api.AuditPage, chained bool) error {
-	rows := make([]auditRow, 0, len(page.Entries))
+	rows := make([]types.Audit, 0, len(page.Entries))
 	for i := range page.Entries {
 		rows = append(rows, auditRowOf(&page.Entries[i], chained))
 	}
-	return c.answer(http.StatusOK, auditPage{rows, page.Next, orEmpty(page.Missing), c.stale()})
-}
-
-type auditHeadRow struct {
-	NodeID  string  `json:"node_id"`
-	Seq     uint64  `json:"seq"`
-	Hash    string  `json:"hash"`
-	NotedAt *string `json:"noted_at"`
-}
-
-type auditHeadList struct {
-	Heads      []auditHeadRow `json:"heads"`
-	AdminSeq   uint64         `json:"admin_seq"`
-	AdminChain string         `json:"admin_chain"`
-	At         *string        `json:"at"`
+	return c.answer(http.StatusOK, types.AuditPage{Records: rows, Next: page.Next, Missing: orEmpty(page.Missing), Stale: c.stale()})
 }
 
 // auditHeads is GET /admin/audit/heads: what "nexus audit verify" compares a node's files with.
@@ -129,9 +90,12 @@ func (s *Server) auditHeads(c *call) error {
 	if err != nil {
 		return err
 	}
-	rows := make([]auditHeadRow, 0, len(heads))
+	rows := make([]types.AuditHead, 0, len(heads))
 	for _, h := range heads {
-		rows = append(rows, auditHeadRow{h.NodeID, h.Seq, hex.EncodeToString(h.Hash[:]), timestamp(h.NotedMs)})
+		rows = append(rows, types.AuditHead{NodeID: h.NodeID, Seq: h.Seq, Hash: hex.EncodeToString(h.Hash[:]), NotedAt: timestamp(h.NotedMs)})
 	}
-	return c.answer(http.StatusOK, auditHeadList{rows, seq, hex.EncodeToString(chain[:]), timestamp(time.Now().UnixMilli())})
+	return c.answer(http.StatusOK, types.AuditHeadList{
+		Heads: rows, AdminSeq: seq,
+		AdminChain: hex.EncodeToString(chain[:]), At: timestamp(time.Now().UnixMilli()),
+	})
 }

@@ -3,13 +3,8 @@ package rest
 import (
 	"net/http"
 
-	"github.com/hivellm/nexus/api/rest/body"
-	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/api/types"
 )
-
-type clusterLimitsRow struct {
-	MaxDatabaseBytes tenancy.Limit `json:"max_database_bytes" doc:"The storage bytes that one database may hold; null for no limit."`
-}
 
 func (s *Server) clusterLimits(c *call) error {
 	if err := c.noBody(); err != nil {
@@ -19,27 +14,17 @@ func (s *Server) clusterLimits(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, clusterLimitsRow{limit})
+	return c.answer(http.StatusOK, types.ClusterLimits{MaxDatabaseBytes: limitToWire(limit)})
 }
 
 func (s *Server) changeClusterLimits(c *call) error {
-	const field = "max_database_bytes"
-	var limit tenancy.Limit
-	err := c.fields(func(o *body.Object) {
-		switch bytes, null, present := o.Number(field); {
-		case null:
-			limit = tenancy.NoLimit()
-		case present:
-			limit = tenancy.LimitOf(bytes)
-		default:
-			o.Refuse(field, "is required")
-		}
-	})
-	if err != nil {
+	var request types.ClusterLimits
+	if err := c.decode(&request); err != nil {
 		return err
 	}
+	limit := limitFromWire(request.MaxDatabaseBytes)
 	if err := s.service.SetDatabaseLimit(c.context, c.principal, limit); err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, clusterLimitsRow{limit})
+	return c.answer(http.StatusOK, types.ClusterLimits{MaxDatabaseBytes: limitToWire(limit)})
 }

@@ -3,20 +3,8 @@ package rest
 import (
 	"net/http"
 
-	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/types"
 )
-
-type databaseRow struct {
-	Name          string  `json:"name"`
-	CreatedAt     *string `json:"created_at"`
-	Nodes         uint64  `json:"nodes"`
-	Relationships uint64  `json:"relationships"`
-	Bytes         uint64  `json:"bytes"`
-}
-
-type databaseList struct {
-	Databases []databaseRow `json:"databases"`
-}
 
 func (s *Server) listDatabases(c *call) error {
 	if err := c.noBody(); err != nil {
@@ -26,28 +14,25 @@ func (s *Server) listDatabases(c *call) error {
 	if err != nil {
 		return err
 	}
-	rows := make([]databaseRow, 0, len(databases))
+	rows := make([]types.Database, 0, len(databases))
 	for _, d := range databases {
-		rows = append(rows, databaseRow{d.Name, timestamp(d.CreatedAtMs), d.Nodes, d.Relationships, d.Bytes})
+		rows = append(rows, types.Database{
+			Name: d.Name, CreatedAt: timestamp(d.CreatedAtMs), Nodes: d.Nodes, Relationships: d.Relationships, Bytes: d.Bytes,
+		})
 	}
-	return c.answer(http.StatusOK, databaseList{rows})
-}
-
-type newDatabaseRow struct {
-	Name      string  `json:"name"`
-	CreatedAt *string `json:"created_at"`
+	return c.answer(http.StatusOK, types.DatabaseList{Databases: rows})
 }
 
 func (s *Server) createDatabase(c *call) error {
-	var name string
-	if err := c.fields(func(o *body.Object) { name = o.RequiredText("name") }); err != nil {
+	var request types.DatabaseRequest
+	if err := c.decode(&request); err != nil {
 		return err
 	}
-	made, err := s.service.CreateDatabase(c.context, c.principal, name, &c.charge)
+	made, err := s.service.CreateDatabase(c.context, c.principal, request.Name, &c.charge)
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusCreated, newDatabaseRow{made.Name, timestamp(made.CreatedAtMs)})
+	return c.answer(http.StatusCreated, types.NewDatabase{Name: made.Name, CreatedAt: timestamp(made.CreatedAtMs)})
 }
 
 func (s *Server) dropDatabase(c *call) error {

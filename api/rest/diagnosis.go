@@ -6,6 +6,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -45,18 +46,12 @@ func (s *Server) doctor(c *call) error {
 	return c.answer(http.StatusOK, diagnosis)
 }
 
-type debugRow struct {
-	ID    string            `json:"id"`
-	Name  string            `json:"name"`
-	Files map[string][]byte `json:"files"`
-}
-
 // debug is GET /cluster/debug: this node's files for a maintainer.
 func (s *Server) debug(c *call) (err error) {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	row := debugRow{s.nodeID, s.nodeName, map[string][]byte{}}
+	row := types.Debug{ID: s.nodeID, Name: s.nodeName, Files: map[string][]byte{}}
 	if s.config.DebugFiles != nil {
 		if row.Files, err = s.config.DebugFiles(); err != nil {
 			return err

@@ -3,6 +3,7 @@
 // A walk:
 //
 //	routes             the only table {method, path, function, handler, doc}; nothing else is served (LAW 5)
+//	(package types)    the bodies of requests and responses, shared with the Go client and the command line
 //	referenceOf        /openapi.json, from that table; the tests hold each request and response against it
 //	Server.admit       X-Request-Id → authenticate 401 → freshness 503 → tenant 403, before routing
 //	 (echo's router)   404, 405

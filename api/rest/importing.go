@@ -4,14 +4,8 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/types"
 )
-
-type copyRow struct {
-	Digest        string `json:"digest"` // hexadecimal
-	Nodes         uint64 `json:"nodes"`
-	Relationships uint64 `json:"relationships"`
-	Bytes         uint64 `json:"bytes"`
-}
 
 // importTenant imports a piece of a copy. An empty body only returns the state of the import.
 func (s *Server) importTenant(c *call) error {
@@ -29,5 +23,5 @@ func (s *Server) importTenant(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, copyRow{state.Digest.String(), state.Nodes, state.Relationships, state.Bytes})
+	return c.answer(http.StatusOK, types.Copy{Digest: state.Digest.String(), Nodes: state.Nodes, Relationships: state.Relationships, Bytes: state.Bytes})
 }

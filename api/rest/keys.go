@@ -2,47 +2,36 @@ package rest
 
 import (
 	"context"
-	"math"
 	"net/http"
 	"time"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// keyRow is a key in a response.
-type keyRow struct {
-	KeyID            string              `json:"key_id"`
-	Key              string              `json:"key,omitempty"` // with the secret; only in the response that creates it
-	TenantID         *string             `json:"tenant_id"`
-	Role             string              `json:"role"`
-	Name             string              `json:"name"`
-	AllowedFunctions tenancy.FunctionSet `json:"allowed_functions"`
-	CreatedAt        *string             `json:"created_at"`
-	ExpiresAt        *string             `json:"expires_at"`
-	RevokedAt        *string             `json:"revoked_at"`
-	GraceUntil       *string             `json:"grace_until,omitempty"`
-}
-
-func keyRowOf(r tenancy.KeyRecord) keyRow {
-	return keyRow{
+func keyRowOf(r tenancy.KeyRecord) types.Key {
+	return types.Key{
 		KeyID: r.ID, TenantID: orNull(r.Tenant.String()), Role: string(r.Role), Name: r.Name,
-		AllowedFunctions: r.AllowedFunctions,
+		AllowedFunctions: permissionsOf(r.AllowedFunctions),
 		CreatedAt:        timestamp(r.CreatedAtMs), ExpiresAt: timestamp(r.ExpiresAtMs),
 		RevokedAt: timestamp(r.RevokedAtMs), GraceUntil: timestamp(r.GraceUntilMs),
 	}
 }
 
-func newKeyRow(made api.NewKey) keyRow {
+func permissionsOf(set tenancy.FunctionSet) types.Permissions {
+	if set.Absent() {
+		return nil
+	}
+	return listOf(set.Names())
+}
+
+func newKeyRow(made api.NewKey) types.Key {
 	row := keyRowOf(made.Record)
 	row.Key = made.Text
 	return row
-}
-
-type keyList struct {
-	Keys []keyRow `json:"keys"`
 }
 
 func (s *Server) listKeys(c *call) error { return c.answerKeys(s.service.Keys) }
@@ -58,11 +47,11 @@ func (c *call) answerKeys(list func(context.Context, tenancy.Principal) ([]tenan
 	if err != nil {
 		return err
 	}
-	rows := make([]keyRow, 0, len(records))
+	rows := make([]types.Key, 0, len(records))
 	for _, r := range records {
 		rows = append(rows, keyRowOf(r))
 	}
-	return c.answer(http.StatusOK, keyList{rows})
+	return c.answer(http.StatusOK, types.KeyList{Keys: rows})
 }
 
 func (s *Server) showKey(c *call) error {
@@ -97,8 +86,10 @@ func (s *Server) createKey(c *call) error {
 }
 
 func readKeySpec(o *body.Object) api.KeySpec {
-	spec := api.KeySpec{Tenant: o.Text("tenant_id"), Name: o.RequiredText("name"), ExpiresAtMs: readTime(o, "expires_at")}
-	role := tenancy.Role(o.Text("role"))
+	var request types.KeyRequest
+	o.Decode(&request)
+	spec := api.KeySpec{Tenant: request.TenantID, Name: request.Name, ExpiresAtMs: parseTime(o, "expires_at", request.ExpiresAt)}
+	role := tenancy.Role(request.Role)
 	spec.Operator = role == tenancy.RoleOperator
 	switch {
 	case role == "":
@@ -112,7 +103,11 @@ func readKeySpec(o *body.Object) api.KeySpec {
 	case !spec.Operator && spec.Tenant == "":
 		o.Refuse("tenant_id", "is required for a tenant key")
 	}
-	functions, err := tenancy.FunctionSetOf(o.Texts("allowed_functions"))
+	var names *[]string
+	if request.AllowedFunctions != nil {
+		names = &request.AllowedFunctions
+	}
+	functions, err := tenancy.FunctionSetOf(names)
 	if err == nil {
 		err = functions.CheckFor(role)
 	}
@@ -123,9 +118,8 @@ func readKeySpec(o *body.Object) api.KeySpec {
 	return spec
 }
 
-// readTime reads a time in Unix milliseconds, 0 if absent.
-func readTime(o *body.Object, field string) int64 {
-	text := o.Text(field)
+// parseTime returns the value of a field in Unix milliseconds, 0 if it is empty.
+func parseTime(o *body.Object, field, text string) int64 {
 	if text == "" {
 		return 0
 	}
@@ -157,13 +151,11 @@ func (s *Server) revokeKey(c *call) error {
 // rotateKey is POST /admin/keys/{id}/rotate {"grace_seconds"}. Without a grace period the old key is revoked
 // immediately.
 func (s *Server) rotateKey(c *call) error {
-	rotation := api.KeyRotation{ID: c.parameter("id")}
-	err := c.optionalFields(func(o *body.Object) {
-		rotation.GraceMs = 1000 * o.Integer("grace_seconds", 0, math.MaxInt32)
-	})
-	if err != nil {
+	var request types.RotateRequest
+	if err := c.decodeOptional(&request); err != nil {
 		return err
 	}
+	rotation := api.KeyRotation{ID: c.parameter("id"), GraceMs: 1000 * request.GraceSeconds}
 	made, err := s.service.RotateKey(c.context, c.principal, rotation)
 	if err != nil {
 		return err

@@ -79,11 +79,11 @@ func TestManual_NamesEveryFieldAndHeader(t *testing.T) {
 	named := func(name string) bool {
 		return regexp.MustCompile(`(?:[^\w-]|^)` + regexp.QuoteMeta(strings.ToLower(name)) + `(?:[^\w-]|$)`).MatchString(page)
 	}
-	err := filepath.WalkDir(".", func(file string, _ fs.DirEntry, err error) error {
+	check := func(file string, _ fs.DirEntry, err error) error {
 		if file == "openapi" || file == filepath.Join("internal", "neo4jhttp") { // their names are those of OpenAPI and of Neo4j
 			return fs.SkipDir
 		}
-		if err != nil || !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
+		if err != nil || !strings.HasSuffix(file, ".go") || filepath.Base(file) == "neo4jdiscovery.go" || strings.HasSuffix(file, "_test.go") {
 			return err
 		}
 		source, err := os.ReadFile(file)
@@ -94,17 +94,14 @@ func TestManual_NamesEveryFieldAndHeader(t *testing.T) {
 			}
 		}
 		return err
-	})
-	if err != nil {
-		t.Fatal(err)
+	}
+	for _, dir := range []string{".", "../types"} {
+		if err := filepath.WalkDir(dir, check); err != nil {
+			t.Fatal(err)
+		}
 	}
 	if count < 200 {
 		t.Errorf("only %d names were found in the sources: namesInSource no longer matches how they are written", count)
-	}
-	for _, limit := range limitFields {
-		if !named(limit.name) {
-			t.Errorf("docs/HTTP.md does not name the limit `%s`. Add it to the table of limits under \"Tenants\"", limit.name)
-		}
 	}
 	for _, field := range api.StatFields {
 		if !named(field.Name) {

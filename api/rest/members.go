@@ -5,21 +5,9 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
-
-// drainRow is the progress of a drain.
-type drainRow struct {
-	ID                string `json:"id"`
-	Name              string `json:"name"`
-	State             string `json:"state"`   // "none", "draining", "removed"
-	HeldBy            string `json:"held_by"` // what the drain waits for, as text; "" for nothing
-	Answers           bool   `json:"answers"`
-	RequestsLeft      int64  `json:"requests_left"`
-	TransactionsOpen  int64  `json:"transactions_open"`
-	Voters            int    `json:"voters"` // that remain after all drains
-	FailuresTolerated int    `json:"failures_tolerated"`
-}
 
 // drainOf is GET /cluster/members/{id}/drain.
 func (s *Server) drainOf(c *call) error { return s.memberStep(c, http.StatusOK, s.service.DrainOf) }
@@ -47,7 +35,7 @@ func (s *Server) memberStep(c *call, status int, step func(context.Context, tena
 	if err != nil {
 		return err
 	}
-	return c.answer(status, drainRow{
+	return c.answer(status, types.Drain{
 		ID: d.Node, Name: d.Name, State: d.State, HeldBy: d.HeldBy, Answers: d.Answers, RequestsLeft: d.Requests,
 		TransactionsOpen: d.Transactions, Voters: d.Voters, FailuresTolerated: d.FailuresTolerated,
 	})

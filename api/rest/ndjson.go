@@ -11,6 +11,7 @@ import (
 
 	encode "github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/types"
 )
 
 const (
@@ -140,8 +141,8 @@ func (l *ndjsonAnswer) finish(summary query.Summary) error {
 }
 
 // fail ends a response that has begun, with the error as its last line.
-func (l *ndjsonAnswer) fail(p problem) error {
-	encoded, err := json.Marshal(map[string]problem{"error": p})
+func (l *ndjsonAnswer) fail(p types.Problem) error {
+	encoded, err := json.Marshal(map[string]types.Problem{"error": p})
 	if err != nil {
 		return fmt.Errorf("encode an error: %w", err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
+	"github.com/hivellm/nexus/api/types"
 )
 
 // pathNeo4j begins the paths of Neo4j's HTTP interfaces.
@@ -41,7 +42,7 @@ func discoversWithoutKey(r *http.Request) bool {
 // problemWithEndpoints refuses such a request. Those clients ignore the status, and the endpoints tell nothing about the node:
 // they consist of the request's own host and of constants.
 type problemWithEndpoints struct {
-	problem
+	types.Problem
 	neo4jhttp.Discovery
 }
 

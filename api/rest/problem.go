@@ -13,43 +13,8 @@ import (
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
 	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/types"
 )
-
-// problem is an error as RFC 9457 defines it, with additional members (docs/HTTP.md).
-type problem struct {
-	Type              string           `json:"type"`
-	Title             string           `json:"title"`
-	Status            int              `json:"status"`
-	Detail            string           `json:"detail"`
-	Instance          string           `json:"instance"`
-	Code              refusal.Code     `json:"code"`
-	Error             *problemCypher   `json:"error,omitempty"`
-	Position          *problemPosition `json:"position,omitempty"`
-	Hint              string           `json:"hint,omitempty"`
-	RetryAfterSeconds int              `json:"retry_after_seconds,omitempty"`
-	Quota             string           `json:"quota,omitempty"`
-	Limit             *uint64          `json:"limit,omitempty"`
-	Used              *uint64          `json:"used,omitempty"`
-	ResetsAt          *string          `json:"resets_at,omitempty"`
-	Function          string           `json:"function,omitempty"`
-	// Stats and Bookmark belong to a write that was applied although its result is lost.
-	Stats    *queryStats `json:"stats,omitempty"`
-	Bookmark string      `json:"bookmark,omitempty"`
-	// Batches is how many batches of the query were committed before the error.
-	Batches uint64 `json:"committed_batches,omitempty"`
-}
-
-type problemCypher struct {
-	Type   string `json:"type"`
-	Phase  string `json:"phase"`
-	Detail string `json:"detail"`
-}
-
-type problemPosition struct {
-	Line   int `json:"line"`
-	Column int `json:"column"`
-	Offset int `json:"offset"`
-}
 
 // refusalOf turns any error of this package into a refusal.Error. Errors of the service already are.
 func (s *Server) refusalOf(c echo.Context, err error) *refusal.Error {
@@ -89,15 +54,15 @@ func (s *Server) refusalOf(c echo.Context, err error) *refusal.Error {
 }
 
 // problemOf converts an error to its JSON form.
-func problemOf(e *refusal.Error, requestID string) problem {
+func problemOf(e *refusal.Error, requestID string) types.Problem {
 	traits := e.Traits()
-	p := problem{
+	p := types.Problem{
 		Type:     "urn:nexus:problem:" + strings.ReplaceAll(strings.ToLower(string(e.Code)), "_", "-"),
 		Title:    traits.Title,
 		Status:   traits.Status,
 		Detail:   e.Detail,
 		Instance: "urn:nexus:request:" + requestID,
-		Code:     e.Code,
+		Code:     types.Code(e.Code),
 		Hint:     e.Hint,
 		Quota:    e.Quota,
 		Function: e.Function,
@@ -110,13 +75,13 @@ func problemOf(e *refusal.Error, requestID string) problem {
 		p.Limit, p.Used, p.ResetsAt = &e.Limit, &e.Used, timestamp(e.ResetsAtMs)
 	}
 	if e.Position != nil {
-		p.Position = &problemPosition{e.Position.Line, e.Position.Column, e.Position.Offset}
+		p.Position = &types.ProblemPosition{Line: e.Position.Line, Column: e.Position.Column, Offset: e.Position.Offset}
 	}
 	if e.Applied != nil {
-		p.Stats, p.Bookmark = new(queryStats(e.Applied.Stats)), e.Applied.Bookmark
+		p.Stats, p.Bookmark = new(types.QueryStats(e.Applied.Stats)), e.Applied.Bookmark
 	}
 	if e.Cypher != nil {
-		p.Error = &problemCypher{e.Cypher.Type, e.Cypher.Phase, e.Cypher.Detail}
+		p.Error = &types.ProblemCypher{Type: e.Cypher.Type, Phase: e.Cypher.Phase, Detail: e.Cypher.Detail}
 	}
 	return p
 }

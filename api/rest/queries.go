@@ -4,37 +4,15 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/types"
 )
 
-// queryRow is a running query.
-type queryRow struct {
-	ID          string  `json:"id"`
-	Node        string  `json:"node"`
-	TenantID    string  `json:"tenant_id"`
-	KeyID       string  `json:"key_id"`
-	Function    string  `json:"function"`
-	Database    string  `json:"database"`
-	Fingerprint string  `json:"fingerprint"`
-	State       string  `json:"state"`
-	Forwarded   bool    `json:"forwarded"`
-	StartedAt   *string `json:"started_at"`
-	ElapsedMs   int64   `json:"elapsed_ms"`
-	Rows        int64   `json:"rows"`
-	MemoryBytes int64   `json:"memory_bytes"`
-	Changes     int64   `json:"changes"`
-}
-
-func rowOfQuery(q query.RunningQuery) queryRow {
-	return queryRow{
+func rowOfQuery(q query.RunningQuery) types.Query {
+	return types.Query{
 		ID: q.ID, Node: q.Node, TenantID: q.Tenant, KeyID: q.KeyID, Function: q.Function, Database: q.Database,
 		Fingerprint: q.Fingerprint, State: q.State, Forwarded: q.Forwarded, StartedAt: timestamp(q.StartedMs),
 		ElapsedMs: q.ElapsedMs, Rows: q.Rows, MemoryBytes: q.MemoryBytes, Changes: q.Changes,
 	}
-}
-
-type queryList struct {
-	Queries []queryRow `json:"queries"`
-	Missing []string   `json:"missing"`
 }
 
 // listQueries is GET /admin/queries: the running queries of all nodes.
@@ -46,11 +24,11 @@ func (s *Server) listQueries(c *call) error {
 	if err != nil {
 		return err
 	}
-	rows := make([]queryRow, 0, len(list))
+	rows := make([]types.Query, 0, len(list))
 	for _, q := range list {
 		rows = append(rows, rowOfQuery(q))
 	}
-	return c.answer(http.StatusOK, queryList{rows, orEmpty(missing)})
+	return c.answer(http.StatusOK, types.QueryList{Queries: rows, Missing: orEmpty(missing)})
 }
 
 // showQuery is GET /admin/queries/{id}.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/rest/openapi"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -26,7 +27,7 @@ func (s *Server) openAPI(c *call) error {
 // referenceOf describes a table of routes.
 func referenceOf(table []route, version string) openapi.API {
 	reference := openapi.API{
-		Title: "Nexus", Version: version, Problem: problem{}, Custom: customSchemas(),
+		Title: "Nexus", Version: version, Problem: types.Problem{}, Custom: customSchemas(),
 		Description: "A replicated property-graph database. Every node answers every request. Times are RFC 3339 in UTC. " +
 			"Unknown request fields are rejected; later versions may add fields to responses.",
 		Schemes: map[string]openapi.Scheme{
@@ -53,7 +54,7 @@ func referenceOf(table []route, version string) openapi.API {
 	return reference
 }
 
-// customSchemas describes the types that have a MarshalJSON.
+// customSchemas describes the types whose schema reflection cannot derive.
 func customSchemas() map[reflect.Type]*openapi.Schema {
 	stats := &openapi.Schema{Type: "object", Description: "What a query changed.", Properties: map[string]*openapi.Schema{}}
 	for _, field := range api.StatFields {
@@ -63,9 +64,8 @@ func customSchemas() map[reflect.Type]*openapi.Schema {
 	limit.Description = "null: no limit."
 	functions := openapi.Schema{Type: "array", Items: &openapi.Schema{Type: "string"}, Description: "null means all permissions of the role."}
 	return map[reflect.Type]*openapi.Schema{
-		reflect.TypeFor[queryStats]():          stats,
-		reflect.TypeFor[countsByKey]():         {Type: "object", AdditionalProperties: openapi.Integer()},
-		reflect.TypeFor[tenancy.Limit]():       limit,
-		reflect.TypeFor[tenancy.FunctionSet](): functions.OrNull(),
+		reflect.TypeFor[types.QueryStats]():  stats,
+		reflect.TypeFor[types.Limit]():       limit,
+		reflect.TypeFor[types.Permissions](): functions.OrNull(),
 	}
 }

@@ -52,6 +52,16 @@ func (c *call) optionalFields(read func(*body.Object)) error {
 	return c.fieldsBy(body.ParseOptional, read)
 }
 
+// decode parses the body into request, which points to a struct of package types.
+func (c *call) decode(request any) error {
+	return c.fields(func(o *body.Object) { o.Decode(request) })
+}
+
+// decodeOptional is like decode, but accepts an empty body.
+func (c *call) decodeOptional(request any) error {
+	return c.optionalFields(func(o *body.Object) { o.Decode(request) })
+}
+
 func (c *call) fieldsBy(parse func([]byte, func() error) (*body.Object, error), read func(*body.Object)) error {
 	text, err := c.text()
 	if err != nil {

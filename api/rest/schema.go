@@ -4,39 +4,9 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/describe"
-	"github.com/hivellm/nexus/graph/value"
 )
-
-type nameCount struct {
-	Name  string `json:"name"`
-	Count uint64 `json:"count"`
-}
-
-// indexRow has the columns of SHOW INDEXES.
-type indexRow struct {
-	ID                uint64   `json:"id"`
-	Name              string   `json:"name"`
-	State             string   `json:"state"`
-	PopulationPercent float64  `json:"populationPercent"`
-	Type              string   `json:"type"`
-	EntityType        string   `json:"entityType"`
-	LabelsOrTypes     []string `json:"labelsOrTypes"`
-	Properties        []string `json:"properties"`
-	OwningConstraint  *string  `json:"owningConstraint"`
-}
-
-// constraintRow has the columns of SHOW CONSTRAINTS.
-type constraintRow struct {
-	ID            uint64   `json:"id"`
-	Name          string   `json:"name"`
-	Type          string   `json:"type"`
-	EntityType    string   `json:"entityType"`
-	LabelsOrTypes []string `json:"labelsOrTypes"`
-	Properties    []string `json:"properties"`
-	OwnedIndex    *string  `json:"ownedIndex"`
-	PropertyType  *string  `json:"propertyType"`
-}
 
 // readSchema reads the schema of the database in the query parameter.
 func (s *Server) readSchema(c *call) (api.Schema, error) {
@@ -50,24 +20,15 @@ func (s *Server) readSchema(c *call) (api.Schema, error) {
 	return s.service.Schema(c.context, c.principal, database)
 }
 
-type schemaRow struct {
-	Labels            []nameCount     `json:"labels"`
-	RelationshipTypes []nameCount     `json:"relationship_types"`
-	PropertyKeys      []string        `json:"property_keys"`
-	Indexes           []indexRow      `json:"indexes"`
-	Constraints       []constraintRow `json:"constraints"`
-}
-
 func (s *Server) schema(c *call) error {
 	schema, err := s.readSchema(c)
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, schemaRow{nameCounts(schema.Labels), nameCounts(schema.RelationshipTypes), listOf(schema.PropertyKeys), indexRows(schema), constraintRows(schema)})
-}
-
-type labelList struct {
-	Labels []nameCount `json:"labels"`
+	return c.answer(http.StatusOK, types.Schema{
+		Labels: nameCounts(schema.Labels), RelationshipTypes: nameCounts(schema.RelationshipTypes),
+		PropertyKeys: listOf(schema.PropertyKeys), Indexes: indexRows(schema), Constraints: constraintRows(schema),
+	})
 }
 
 func (s *Server) schemaLabels(c *call) error {
@@ -75,11 +36,7 @@ func (s *Server) schemaLabels(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, labelList{nameCounts(schema.Labels)})
-}
-
-type typeList struct {
-	RelationshipTypes []nameCount `json:"relationship_types"`
+	return c.answer(http.StatusOK, types.LabelList{Labels: nameCounts(schema.Labels)})
 }
 
 func (s *Server) schemaTypes(c *call) error {
@@ -87,12 +44,7 @@ func (s *Server) schemaTypes(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, typeList{nameCounts(schema.RelationshipTypes)})
-}
-
-type indexList struct {
-	Indexes     []indexRow      `json:"indexes"`
-	Constraints []constraintRow `json:"constraints"`
+	return c.answer(http.StatusOK, types.TypeList{RelationshipTypes: nameCounts(schema.RelationshipTypes)})
 }
 
 func (s *Server) schemaIndexes(c *call) error {
@@ -100,17 +52,7 @@ func (s *Server) schemaIndexes(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, indexList{indexRows(schema), constraintRows(schema)})
-}
-
-type databaseStats struct {
-	NodeCount         uint64      `json:"node_count"`
-	RelationshipCount uint64      `json:"relationship_count"`
-	Labels            countsByKey `json:"labels"`
-	RelationshipTypes countsByKey `json:"relationship_types"`
-	PropertyKeys      int         `json:"property_keys"`
-	Indexes           int         `json:"indexes"`
-	StorageBytes      uint64      `json:"storage_bytes"`
+	return c.answer(http.StatusOK, types.IndexList{Indexes: indexRows(schema), Constraints: constraintRows(schema)})
 }
 
 // stats is GET /stats. Its objects are sorted by name.
@@ -126,30 +68,25 @@ func (s *Server) stats(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, databaseStats{stats.Nodes, stats.Relationships, stats.Labels, stats.RelationshipTypes, stats.PropertyKeys, stats.Indexes, stats.StorageBytes})
+	return c.answer(http.StatusOK, types.DatabaseStats{
+		NodeCount: stats.Nodes, RelationshipCount: stats.Relationships,
+		Labels: countsByName(stats.Labels), RelationshipTypes: countsByName(stats.RelationshipTypes),
+		PropertyKeys: stats.PropertyKeys, Indexes: stats.Indexes, StorageBytes: stats.StorageBytes,
+	})
 }
 
-// countsByKey is encoded as an object from name to count, in the list's order.
-type countsByKey []describe.NameCount
-
-// MarshalJSON implements json.Marshaler.
-func (counts countsByKey) MarshalJSON() ([]byte, error) {
-	out := []byte{'{'}
-	for i, c := range counts {
-		if i > 0 {
-			out = append(out, ',')
-		}
-		out = value.AppendJSONString(out, c.Name)
-		out = append(out, ':')
-		out = value.AppendJSON(out, value.Int(int64(c.Count)))
-	}
-	return append(out, '}'), nil
-}
-
-func nameCounts(counts []describe.NameCount) []nameCount {
-	rows := make([]nameCount, 0, len(counts))
+func countsByName(counts []describe.NameCount) map[string]uint64 {
+	byName := make(map[string]uint64, len(counts))
 	for _, c := range counts {
-		rows = append(rows, nameCount{c.Name, c.Count})
+		byName[c.Name] = c.Count
+	}
+	return byName
+}
+
+func nameCounts(counts []describe.NameCount) []types.NameCount {
+	rows := make([]types.NameCount, 0, len(counts))
+	for _, c := range counts {
+		rows = append(rows, types.NameCount{Name: c.Name, Count: c.Count})
 	}
 	return rows
 }

@@ -1,11 +1,14 @@
 package rest
 
-import "github.com/hivellm/nexus/api"
+import (
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/types"
+)
 
-func indexRows(schema api.Schema) []indexRow {
-	rows := make([]indexRow, 0, len(schema.Indexes))
+func indexRows(schema api.Schema) []types.Index {
+	rows := make([]types.Index, 0, len(schema.Indexes))
 	for _, d := range schema.Indexes {
-		rows = append(rows, indexRow{
+		rows = append(rows, types.Index{
 			ID: d.ID, Name: d.Name, State: d.State.String(), PopulationPercent: d.Percent, Type: d.Kind.String(),
 			EntityType: d.Entity.String(), LabelsOrTypes: listOf(d.LabelsOrTypes), Properties: listOf(d.Properties),
 			OwningConstraint: orNull(d.OwningConstraint),
@@ -14,10 +17,10 @@ func indexRows(schema api.Schema) []indexRow {
 	return rows
 }
 
-func constraintRows(schema api.Schema) []constraintRow {
-	rows := make([]constraintRow, 0, len(schema.Constraints))
+func constraintRows(schema api.Schema) []types.Constraint {
+	rows := make([]types.Constraint, 0, len(schema.Constraints))
 	for _, d := range schema.Constraints {
-		rows = append(rows, constraintRow{
+		rows = append(rows, types.Constraint{
 			ID: d.ID, Name: d.Name, Type: d.Type(), EntityType: d.Entity.String(),
 			LabelsOrTypes: []string{d.LabelOrType}, Properties: listOf(d.Properties), OwnedIndex: orNull(d.OwnedIndex),
 			PropertyType: orNull(d.PropertyType.String()),

@@ -10,12 +10,6 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// queryStats are the counters of a query's changes in a response.
-type queryStats cypher.Stats
-
-// MarshalJSON implements json.Marshaler.
-func (s queryStats) MarshalJSON() ([]byte, error) { return appendStats(nil, cypher.Stats(s)), nil }
-
 // appendStats appends the counters of a query's changes as an object.
 func appendStats(dst []byte, s cypher.Stats) []byte {
 	dst = append(dst, '{')

@@ -4,63 +4,15 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-type tenantRow struct {
-	ID           string         `json:"id"`
-	Name         string         `json:"name"`
-	UserID       *string        `json:"user_id"`
-	Status       string         `json:"status"`
-	Plan         string         `json:"plan"`
-	Limits       tenancy.Limits `json:"limits"`
-	LimitVersion uint64         `json:"limit_version"`
-	CreatedAt    *string        `json:"created_at"`
-}
-
-func tenantRowOf(a tenancy.Account) tenantRow {
-	return tenantRow{
+func tenantRowOf(a tenancy.Account) types.Tenant {
+	return types.Tenant{
 		ID: a.ID.String(), Name: a.Name, UserID: orNull(a.UserID), Status: string(a.Status), Plan: a.Plan,
-		Limits: a.Limits, LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs),
+		Limits: limitsToWire(a.Limits), LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs),
 	}
-}
-
-// limitFields are the limits by their names in requests.
-var limitFields = []struct {
-	name string
-	of   func(*tenancy.Limits) *tenancy.Limit
-}{
-	{"max_nodes", func(l *tenancy.Limits) *tenancy.Limit { return &l.MaxNodes }},
-	{"max_relationships", func(l *tenancy.Limits) *tenancy.Limit { return &l.MaxRelationships }},
-	{"max_storage_bytes", func(l *tenancy.Limits) *tenancy.Limit { return &l.MaxStorageBytes }},
-	{"max_databases", func(l *tenancy.Limits) *tenancy.Limit { return &l.MaxDatabases }},
-	{"requests_per_second", func(l *tenancy.Limits) *tenancy.Limit { return &l.RequestsPerSecond }},
-	{"burst", func(l *tenancy.Limits) *tenancy.Limit { return &l.Burst }},
-	{"requests_per_month", func(l *tenancy.Limits) *tenancy.Limit { return &l.RequestsPerMonth }},
-	{"writes_per_month", func(l *tenancy.Limits) *tenancy.Limit { return &l.WritesPerMonth }},
-	{"max_query_ms", func(l *tenancy.Limits) *tenancy.Limit { return &l.MaxQueryMs }},
-	{"max_result_rows", func(l *tenancy.Limits) *tenancy.Limit { return &l.MaxResultRows }},
-	{"max_query_memory_bytes", func(l *tenancy.Limits) *tenancy.Limit { return &l.MaxQueryMemoryBytes }},
-}
-
-// readLimits reads limits. An absent field means the plan's limit, null means no limit.
-func readLimits(o *body.Object) (limits tenancy.Limits) {
-	o.Nested("limits", func(l *body.Object) {
-		for _, field := range limitFields {
-			switch n, null, stands := l.Number(field.name); {
-			case null:
-				*field.of(&limits) = tenancy.NoLimit()
-			case stands:
-				*field.of(&limits) = tenancy.LimitOf(n)
-			}
-		}
-	})
-	return limits
-}
-
-type tenantList struct {
-	Tenants []tenantRow `json:"tenants"`
 }
 
 func (s *Server) listTenants(c *call) error {
@@ -71,24 +23,19 @@ func (s *Server) listTenants(c *call) error {
 	if err != nil {
 		return err
 	}
-	rows := make([]tenantRow, 0, len(accounts))
+	rows := make([]types.Tenant, 0, len(accounts))
 	for _, a := range accounts {
 		rows = append(rows, tenantRowOf(a))
 	}
-	return c.answer(http.StatusOK, tenantList{rows})
+	return c.answer(http.StatusOK, types.TenantList{Tenants: rows})
 }
 
 func (s *Server) createTenant(c *call) error {
-	var spec api.TenantSpec
-	err := c.fields(func(o *body.Object) {
-		spec.Name = o.RequiredText("name")
-		spec.UserID = o.Text("user_id")
-		spec.Plan = o.Text("plan")
-		spec.Limits = readLimits(o)
-	})
-	if err != nil {
+	var request types.TenantRequest
+	if err := c.decode(&request); err != nil {
 		return err
 	}
+	spec := api.TenantSpec{Name: request.Name, UserID: request.UserID, Plan: request.Plan, Limits: limitsFromWire(request.Limits)}
 	account, err := s.service.CreateTenant(c.context, c.principal, spec)
 	if err != nil {
 		return err
@@ -110,19 +57,13 @@ func (s *Server) showTenant(c *call) error {
 }
 
 func (s *Server) updateTenant(c *call) error {
-	change := api.TenantChange{ID: c.parameter("id")}
-	err := c.fields(func(o *body.Object) {
-		change.Name = o.OptionalText("name")
-		change.Plan = o.OptionalText("plan")
-		if status := o.OptionalText("status"); status != nil {
-			change.Status = (*tenancy.AccountStatus)(status)
-		}
-		if limits := readLimits(o); o.Has("limits") {
-			change.Limits = &limits
-		}
-	})
-	if err != nil {
+	var request types.TenantChange
+	if err := c.decode(&request); err != nil {
 		return err
+	}
+	change := api.TenantChange{ID: c.parameter("id"), Name: request.Name, Plan: request.Plan, Status: (*tenancy.AccountStatus)(request.Status)}
+	if request.Limits != nil {
+		change.Limits = new(limitsFromWire(*request.Limits))
 	}
 	return s.changeTenant(c, change)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/hivellm/nexus/api/transfer/export"
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -100,11 +101,6 @@ func (c *call) allowDelivery() {
 	_ = http.NewResponseController(c.response).SetWriteDeadline(time.Now().Add(deliveryTimeout)) // a recorder of a test has no deadlines
 }
 
-// importTarget names a database for as long as it exists.
-type importTarget struct {
-	Identity string `json:"identity"`
-}
-
 // checkImport is POST /ingest/check.
 func (s *Server) checkImport(c *call) error {
 	var growth tenancy.Usage
@@ -118,7 +114,7 @@ func (s *Server) checkImport(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, importTarget{identity})
+	return c.answer(http.StatusOK, types.ImportTarget{Identity: identity})
 }
 
 // importStep is POST /ingest/steps.

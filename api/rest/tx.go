@@ -7,16 +7,11 @@ import (
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/types"
 )
 
 // maxIdleMs keeps timeout_ms of POST /tx within a time.Duration. The service's maximum is far lower.
 const maxIdleMs = 1 << 40
-
-type transactionRow struct {
-	ID        string  `json:"id"`
-	ExpiresAt *string `json:"expires_at"`
-	Locks     bool    `json:"locks,omitempty" doc:"Whether the transaction takes locks."`
-}
 
 // beginTx is POST /tx.
 func (s *Server) beginTx(c *call) error {
@@ -40,7 +35,7 @@ func (s *Server) beginTx(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusCreated, transactionRow{begun.ID, timestamp(begun.ExpiresAtMs), begun.Locks})
+	return c.answer(http.StatusCreated, types.Transaction{ID: begun.ID, ExpiresAt: timestamp(begun.ExpiresAtMs), Locks: begun.Locks})
 }
 
 // txStatement is POST /tx/{id}: it runs a statement and returns its rows as JSON or NDJSON.
@@ -79,12 +74,6 @@ func (s *Server) txStatement(c *call) error {
 	return s.answerJSON(c, run)
 }
 
-type commitRow struct {
-	Bookmark string     `json:"bookmark"`
-	Stats    queryStats `json:"stats"`
-	Replayed bool       `json:"replayed,omitempty"`
-}
-
 // commitTx is POST /tx/{id}/commit.
 func (s *Server) commitTx(c *call) error {
 	if err := c.noBody(); err != nil {
@@ -94,7 +83,7 @@ func (s *Server) commitTx(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, commitRow{done.Bookmark, queryStats(done.Stats), done.Replayed})
+	return c.answer(http.StatusOK, types.Commit{Bookmark: done.Bookmark, Stats: types.QueryStats(done.Stats), Replayed: done.Replayed})
 }
 
 // rollbackTx is DELETE /tx/{id}.

@@ -4,18 +4,12 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// quotaRow is a quota of stored data; Remaining is null without a limit.
-type quotaRow struct {
-	Used      uint64        `json:"used"`
-	Limit     tenancy.Limit `json:"limit"`
-	Remaining *uint64       `json:"remaining"`
-}
-
-func quotaRowOf(used uint64, limit tenancy.Limit) quotaRow {
-	return quotaRow{used, limit, remaining(used, limit)}
+func quotaRowOf(used uint64, limit tenancy.Limit) types.Quota {
+	return types.Quota{Used: used, Limit: limitToWire(limit), Remaining: remaining(used, limit)}
 }
 
 // remaining returns what is left of a limit, nil without one.
@@ -28,79 +22,33 @@ func remaining(used uint64, limit tenancy.Limit) *uint64 {
 	return &left
 }
 
-type storageRow struct {
-	Used      uint64        `json:"used_bytes"`
-	Limit     tenancy.Limit `json:"limit_bytes"`
-	Remaining *uint64       `json:"remaining_bytes"`
-}
-
-// periodRow is the current month's quota.
-type periodRow struct {
-	Name              string        `json:"name"`
-	RequestsUsed      uint64        `json:"requests_used"`
-	RequestsLimit     tenancy.Limit `json:"requests_limit"`
-	RequestsRemaining *uint64       `json:"requests_remaining"`
-	WritesUsed        uint64        `json:"writes_used"`
-	WritesLimit       tenancy.Limit `json:"writes_limit"`
-	WritesRemaining   *uint64       `json:"writes_remaining"`
-	ResetsAt          *string       `json:"resets_at"`
-}
-
-// totalsRow is the measured usage of a month.
-type totalsRow struct {
-	Period        string `json:"period"`
-	Requests      uint64 `json:"requests"`
-	Reads         uint64 `json:"reads"`
-	Writes        uint64 `json:"writes"`
-	RowsOut       uint64 `json:"rows_out"`
-	BytesIn       uint64 `json:"bytes_in"`
-	BytesOut      uint64 `json:"bytes_out"`
-	ComputeMs     uint64 `json:"compute_ms"`
-	StoragePeak   uint64 `json:"storage_peak_bytes"`
-	StorageMean   uint64 `json:"storage_mean_bytes"`
-	UnknownUnits  uint64 `json:"unknown_requests"`
-	UnknownWrites uint64 `json:"unknown_writes"`
-}
-
-func totalsRowOf(m api.MonthUsage) totalsRow {
-	return totalsRow{
-		m.Period.String(), m.Totals.Requests, m.Totals.Reads, m.Totals.Writes, m.Totals.RowsOut, m.Totals.BytesIn, m.Totals.BytesOut,
-		m.Totals.ComputeMs, m.PeakBytes, m.MeanBytes, m.Unknown.Requests, m.Unknown.Writes,
+func totalsRowOf(m api.MonthUsage) types.Totals {
+	return types.Totals{
+		Period: m.Period.String(), Requests: m.Totals.Requests, Reads: m.Totals.Reads, Writes: m.Totals.Writes,
+		RowsOut: m.Totals.RowsOut, BytesIn: m.Totals.BytesIn, BytesOut: m.Totals.BytesOut,
+		ComputeMs:   m.Totals.ComputeMs,
+		StoragePeak: m.PeakBytes, StorageMean: m.MeanBytes,
+		UnknownUnits: m.Unknown.Requests, UnknownWrites: m.Unknown.Writes,
 	}
 }
 
-// usageRow is a tenant's usage and limits.
-type usageRow struct {
-	TenantID      string     `json:"tenant_id"`
-	Plan          string     `json:"plan"`
-	Status        string     `json:"status"`
-	Storage       storageRow `json:"storage"`
-	Nodes         quotaRow   `json:"nodes"`
-	Relationships quotaRow   `json:"relationships"`
-	Databases     quotaRow   `json:"databases"`
-	Rate          rateRow    `json:"rate"`
-	Period        periodRow  `json:"period"`
-	Usage         totalsRow  `json:"usage"`
-}
-
-type rateRow struct {
-	PerSecond tenancy.Limit `json:"limit_per_second"`
-	Burst     tenancy.Limit `json:"burst"`
-}
-
-func usageRowOf(found api.TenantUsage) usageRow {
+func usageRowOf(found api.TenantUsage) types.Usage {
 	limits, state, running := found.Account.Limits, found.Usage, found.Running()
 	units := running.Used()
-	return usageRow{
+	return types.Usage{
 		TenantID: found.Account.ID.String(), Plan: found.Account.Plan, Status: string(found.Account.Status),
-		Storage:       storageRow{state.Bytes, limits.MaxStorageBytes, remaining(state.Bytes, limits.MaxStorageBytes)},
+		Storage: types.Storage{
+			Used: state.Bytes, Limit: limitToWire(limits.MaxStorageBytes), Remaining: remaining(state.Bytes, limits.MaxStorageBytes),
+		},
 		Nodes:         quotaRowOf(state.Nodes, limits.MaxNodes),
 		Relationships: quotaRowOf(state.Relationships, limits.MaxRelationships),
 		Databases:     quotaRowOf(state.Databases, limits.MaxDatabases),
-		Rate:          rateRow{limits.RequestsPerSecond, limits.Burst},
-		Period: periodRow{
-			running.Period.String(), units.Requests, limits.RequestsPerMonth, remaining(units.Requests, limits.RequestsPerMonth),
-			units.Writes, limits.WritesPerMonth, remaining(units.Writes, limits.WritesPerMonth), timestamp(running.ResetsAtMs),
+		Rate:          types.Rate{PerSecond: limitToWire(limits.RequestsPerSecond), Burst: limitToWire(limits.Burst)},
+		Period: types.Period{
+			Name: running.Period.String(), RequestsUsed: units.Requests, RequestsLimit: limitToWire(limits.RequestsPerMonth),
+			RequestsRemaining: remaining(units.Requests, limits.RequestsPerMonth),
+			WritesUsed:        units.Writes, WritesLimit: limitToWire(limits.WritesPerMonth),
+			WritesRemaining: remaining(units.Writes, limits.WritesPerMonth), ResetsAt: timestamp(running.ResetsAtMs),
 		},
 		Usage: totalsRowOf(running),
 	}
@@ -118,11 +66,6 @@ func (s *Server) usage(c *call) error {
 	return c.answer(http.StatusOK, usageRowOf(found))
 }
 
-type usageHistory struct {
-	usageRow
-	Periods []totalsRow `json:"periods"`
-}
-
 // tenantUsage is GET /admin/tenants/{id}/usage: the same for an operator, with the usage of earlier months.
 func (s *Server) tenantUsage(c *call) error {
 	if err := c.noBody(); err != nil {
@@ -132,9 +75,9 @@ func (s *Server) tenantUsage(c *call) error {
 	if err != nil {
 		return err
 	}
-	periods := make([]totalsRow, 0, len(found.Months))
+	periods := make([]types.Totals, 0, len(found.Months))
 	for _, m := range found.Months {
 		periods = append(periods, totalsRowOf(m))
 	}
-	return c.answer(http.StatusOK, usageHistory{usageRowOf(found), periods})
+	return c.answer(http.StatusOK, types.UsageHistory{Usage: usageRowOf(found), Periods: periods})
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 )
 
 // API is all that a document is written from.
@@ -112,6 +113,7 @@ func (w *writer) describeProblems(sample any) {
 		lists[code.Traits().Status] += fmt.Sprintf("- `%s`: %s\n", code, code.Traits().Title)
 	}
 	w.custom[reflect.TypeFor[refusal.Code]()] = codes
+	w.custom[reflect.TypeFor[types.Code]()] = codes
 	w.problems = map[int]body{}
 	for status, list := range lists {
 		w.problems[status] = w.add(body{Description: list}, content{media: "application/problem+json", sample: sample})

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -17,14 +18,7 @@ const (
 )
 
 // Discovery is what Neo4j's clients read first, at GET /.
-type Discovery struct {
-	Transaction string `json:"transaction,omitempty"`
-	Query       string `json:"query,omitempty"`
-	BoltDirect  string `json:"bolt_direct,omitempty"`
-	BoltRouting string `json:"bolt_routing,omitempty"`
-	Release     string `json:"neo4j_version,omitempty"`
-	Edition     string `json:"neo4j_edition,omitempty"`
-}
+type Discovery = types.Discovery
 
 // Discover returns the endpoints of a node as the client of a request reaches them. boltAddress is "" for none.
 func Discover(r *http.Request, boltAddress string) Discovery {

@@ -1,0 +1,63 @@
+package body
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+
+	"github.com/hivellm/nexus/api/types"
+)
+
+// Decode reads the object into request, which points to a struct of package types, as its tags direct. A string or a
+// limit without omitempty or omitzero is required. Decode uses reflection, so queries and transactions do not use it.
+// It panics on a field that it cannot decode, which is a programming error.
+func (o *Object) Decode(request any) {
+	for field, value := range reflect.ValueOf(request).Elem().Fields() {
+		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
+		required := options == ""
+		switch target := value.Addr().Interface().(type) {
+		case *string:
+			if required {
+				*target = o.RequiredText(name)
+			} else {
+				*target = o.Text(name)
+			}
+		case **string:
+			*target = o.OptionalText(name)
+		case *[]string:
+			if list := o.Texts(name); list != nil {
+				*target = *list
+			}
+		case *int64:
+			var least, most int64
+			if _, err := fmt.Sscanf(field.Tag.Get("range"), "%d,%d", &least, &most); err != nil {
+				panic(fmt.Sprintf("body: %T.%s needs a range tag", request, field.Name))
+			}
+			*target = o.Integer(name, least, most)
+		case *types.Limit:
+			if *target = o.limit(name); required && target.IsZero() {
+				o.Refuse(name, "is required")
+			}
+		case *types.Limits:
+			o.Nested(name, func(nested *Object) { nested.Decode(target) })
+		case **types.Limits:
+			o.Nested(name, func(nested *Object) {
+				*target = new(types.Limits)
+				nested.Decode(*target)
+			})
+		default:
+			panic(fmt.Sprintf("body: cannot decode %T.%s", request, field.Name))
+		}
+	}
+}
+
+// limit reads a limit: an absent field is unset, and null is unlimited.
+func (o *Object) limit(field string) types.Limit {
+	switch n, null, present := o.Number(field); {
+	case null:
+		return types.NoLimit()
+	case present:
+		return types.LimitOf(n)
+	}
+	return types.Limit{}
+}

@@ -1,0 +1,53 @@
+package types
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Result is the outcome of a health check.
+type Result string
+
+// The results, from best to worst.
+const (
+	ResultOK      Result = "ok"
+	ResultWarning Result = "warning"
+	ResultFailure Result = "failure"
+)
+
+// Finding is the outcome of one check, for a node or for the cluster.
+type Finding struct {
+	Check  string `json:"check"`
+	Node   string `json:"node,omitempty"`
+	Result Result `json:"result" enum:"ok,warning,failure"`
+	Why    string `json:"why"`
+	Remedy string `json:"remedy,omitempty"`
+}
+
+// Diagnosis is the response to GET /cluster/doctor.
+type Diagnosis struct {
+	Result   Result    `json:"result" enum:"ok,warning,failure"` // the worst one
+	Findings []Finding `json:"findings"`
+	// Pending is set while a node is still verifying its data: repeat the request.
+	Pending bool `json:"pending"`
+}
+
+// Add adds a finding.
+func (d *Diagnosis) Add(check, node string, f Finding) {
+	f.Check, f.Node = check, node
+	d.Findings = append(d.Findings, f)
+	if order := []Result{ResultOK, ResultWarning, ResultFailure}; slices.Index(order, f.Result) > slices.Index(order, d.Result) {
+		d.Result = f.Result
+	}
+}
+
+// Because returns a finding with the result.
+func (r Result) Because(format string, args ...any) Finding {
+	return Finding{Result: r, Why: fmt.Sprintf(format, args...)}
+}
+
+// Next returns the finding with a remedy.
+func (f Finding) Next(remedy string) Finding {
+	f.Remedy = remedy
+	return f
+}

@@ -1,0 +1,78 @@
+package types
+
+// TenantRequest is the body of POST /admin/tenants.
+type TenantRequest struct {
+	Name   string `json:"name"`
+	UserID string `json:"user_id,omitempty"`
+	Plan   string `json:"plan,omitempty" doc:"free, pro, enterprise or, by default, unlimited."`
+	Limits Limits `json:"limits,omitzero" doc:"Those that are given replace the plan's."`
+}
+
+// TenantChange is the body of PATCH /admin/tenants/{id}. Nil fields stay unchanged.
+type TenantChange struct {
+	Name   *string `json:"name,omitempty"`
+	Plan   *string `json:"plan,omitempty"`
+	Status *string `json:"status,omitempty" enum:"active,suspended"`
+	Limits *Limits `json:"limits,omitzero"`
+}
+
+// Tenant is an account with its effective limits. UserID is its user at HiveHub.
+type Tenant struct {
+	ID           string  `json:"id"`
+	Name         string  `json:"name"`
+	UserID       *string `json:"user_id"`
+	Status       string  `json:"status"`
+	Plan         string  `json:"plan"`
+	Limits       Limits  `json:"limits"`
+	LimitVersion uint64  `json:"limit_version"`
+	CreatedAt    *string `json:"created_at"`
+}
+
+// TenantList is the response to GET /admin/tenants.
+type TenantList struct {
+	Tenants []Tenant `json:"tenants"`
+}
+
+// Copy is the response to POST /admin/tenants/{id}/import: the contents of the target database so far.
+type Copy struct {
+	Digest        string `json:"digest"` // hexadecimal
+	Nodes         uint64 `json:"nodes"`
+	Relationships uint64 `json:"relationships"`
+	Bytes         uint64 `json:"bytes"`
+}
+
+// KeyRequest is the body of POST /admin/keys. An empty, non-nil AllowedFunctions grants no permission.
+type KeyRequest struct {
+	Name             string   `json:"name"`
+	Role             string   `json:"role,omitempty" enum:"tenant,operator"`
+	TenantID         string   `json:"tenant_id,omitempty" doc:"Required for a tenant's key."`
+	AllowedFunctions []string `json:"allowed_functions,omitzero" doc:"By default every function of the role."`
+	ExpiresAt        string   `json:"expires_at,omitempty"`
+}
+
+// RotateRequest is the body of POST /admin/keys/{id}/rotate.
+type RotateRequest struct {
+	GraceSeconds int64 `json:"grace_seconds,omitempty" range:"0,2147483647" doc:"How long the old key still works."`
+}
+
+// Key describes an API key.
+type Key struct {
+	KeyID            string      `json:"key_id"`
+	Key              string      `json:"key,omitempty"` // the secret key; set only in the response that creates it
+	TenantID         *string     `json:"tenant_id"`
+	Role             string      `json:"role"`
+	Name             string      `json:"name"`
+	AllowedFunctions Permissions `json:"allowed_functions"`
+	CreatedAt        *string     `json:"created_at"`
+	ExpiresAt        *string     `json:"expires_at"`
+	RevokedAt        *string     `json:"revoked_at"`
+	GraceUntil       *string     `json:"grace_until,omitempty"`
+}
+
+// KeyList is the response to GET /admin/keys and GET /keys.
+type KeyList struct {
+	Keys []Key `json:"keys"`
+}
+
+// Permissions lists the permissions of a key, such as cypher.read. Nil stands for all permissions of its role.
+type Permissions []string
