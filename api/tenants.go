@@ -51,6 +51,18 @@ func (s *Service) Tenants(ctx context.Context, p tenancy.Principal) ([]tenancy.A
 	return registry.Tenants(), nil
 }
 
+// TenantsNamed is like Tenants, but lists only the account with a name, if there is one.
+func (s *Service) TenantsNamed(ctx context.Context, p tenancy.Principal, name string) ([]tenancy.Account, error) {
+	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return nil, err
+	}
+	if account, found := registry.AccountNamed(name); found {
+		return []tenancy.Account{*account}, nil
+	}
+	return nil, nil
+}
+
 // Tenant returns one account, as a strong read sees it.
 func (s *Service) Tenant(ctx context.Context, p tenancy.Principal, id string) (tenancy.Account, error) {
 	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionTenantRead)

@@ -12,6 +12,7 @@ type Registry struct {
 	ready   bool
 	tenants ordered.Map[uint64, *tenant]
 	keys    ordered.Map[string, *tenancy.KeyRecord]
+	names   ordered.Map[string, uint64] // tenant numbers by name; unset unless ready
 	// living counts the tenants that are not deleted. tenantKeys indexes key ids by tenant number.
 	living     int
 	tenantKeys ordered.Set[indexEntry[uint64, string]]
@@ -40,6 +41,19 @@ func (r *Registry) Key(id string) (*tenancy.KeyRecord, bool) { return r.keys.Get
 func (r *Registry) Account(id tenancy.ID) (*tenancy.Account, bool) {
 	t, ok := r.tenant(id)
 	if !ok {
+		return nil, false
+	}
+	return t.account, true
+}
+
+// AccountNamed returns the account with a name; a deleted tenant is not found.
+func (r *Registry) AccountNamed(name string) (*tenancy.Account, bool) {
+	if !r.ready {
+		return nil, false
+	}
+	number, _ := r.names.Get(name) // no tenant has the number 0
+	t, ok := r.tenants.Get(number)
+	if !ok || t.account.Status == tenancy.StatusDeleted {
 		return nil, false
 	}
 	return t.account, true

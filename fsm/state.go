@@ -133,6 +133,7 @@ func (st *state) load(s *store.Store) error {
 func (st *state) registry() *Registry {
 	return &Registry{
 		ready: st.cluster.id != "", living: st.living, tenants: st.tenants.Copy(), keys: st.keys.Copy(), tenantKeys: st.tenantKeys.Copy(),
+		names: st.names.Copy(),
 	}
 }
 

@@ -159,7 +159,7 @@ var routes = []route{
 		doc: openapi.Describe("removeMember", "Remove a dead member for good").Returns(200, types.Drain{})},
 
 	{method: http.MethodGet, path: "/admin/tenants", function: tenancy.FunctionTenantRead, handle: (*Server).listTenants,
-		doc: openapi.Describe("listTenants", "List the tenants").Returns(200, types.TenantList{})},
+		doc: openapi.Describe("listTenants", "List the tenants").Query("name").Returns(200, types.TenantList{})},
 	{method: http.MethodPost, path: "/admin/tenants", function: tenancy.FunctionTenantWrite, handle: (*Server).createTenant,
 		doc: openapi.Describe("createTenant", "Create a tenant").Takes(types.TenantRequest{}).Returns(201, types.Tenant{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id", function: tenancy.FunctionTenantRead, handle: (*Server).showTenant,

@@ -19,7 +19,16 @@ func (s *Server) listTenants(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	accounts, err := s.service.Tenants(c.context, c.principal)
+	name, err := c.query("name")
+	if err != nil {
+		return err
+	}
+	var accounts []tenancy.Account
+	if name == "" {
+		accounts, err = s.service.Tenants(c.context, c.principal)
+	} else {
+		accounts, err = s.service.TenantsNamed(c.context, c.principal, name)
+	}
 	if err != nil {
 		return err
 	}
