@@ -1,0 +1,73 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"net/url"
+
+	"github.com/hivellm/nexus/api/types"
+)
+
+func get[Out any](ctx context.Context, c *Client, path string) (Out, error) {
+	return doJSON[Out](ctx, c, Request{Method: http.MethodGet, Path: path}, nil)
+}
+
+func post[Out any](ctx context.Context, c *Client, path string, in any) (Out, error) {
+	return doJSON[Out](ctx, c, Request{Method: http.MethodPost, Path: path}, in)
+}
+
+func (c *Client) delete(ctx context.Context, path string) error {
+	_, err := c.Do(ctx, Request{Method: http.MethodDelete, Path: path})
+	return err
+}
+
+// Databases lists the tenant's databases.
+func (c *Client) Databases(ctx context.Context) ([]types.Database, error) {
+	list, err := get[types.DatabaseList](ctx, c, "/databases")
+	return list.Databases, err
+}
+
+// CreateDatabase creates an empty database.
+func (c *Client) CreateDatabase(ctx context.Context, name string) (types.NewDatabase, error) {
+	return post[types.NewDatabase](ctx, c, "/databases", types.DatabaseRequest{Name: name})
+}
+
+// DropDatabase deletes a database with all its data.
+func (c *Client) DropDatabase(ctx context.Context, name string) error {
+	return c.delete(ctx, "/databases/"+url.PathEscape(name))
+}
+
+// Schema returns the labels, relationship types, property keys, indexes and constraints of a database; "" means
+// [Config.Database].
+func (c *Client) Schema(ctx context.Context, database string) (types.Schema, error) {
+	return get[types.Schema](ctx, c, "/schema"+c.databaseQuery(database))
+}
+
+// Stats counts the contents of a database; "" means [Config.Database].
+func (c *Client) Stats(ctx context.Context, database string) (types.DatabaseStats, error) {
+	return get[types.DatabaseStats](ctx, c, "/stats"+c.databaseQuery(database))
+}
+
+func (c *Client) databaseQuery(database string) string {
+	if database = cmp.Or(database, c.database); database == "" {
+		return ""
+	}
+	return "?database=" + url.QueryEscape(database)
+}
+
+// Usage returns the tenant's usage and limits.
+func (c *Client) Usage(ctx context.Context) (types.Usage, error) {
+	return get[types.Usage](ctx, c, "/cluster/stats/self")
+}
+
+// Keys lists the tenant's API keys, without their secrets.
+func (c *Client) Keys(ctx context.Context) ([]types.Key, error) {
+	list, err := get[types.KeyList](ctx, c, "/keys")
+	return list.Keys, err
+}
+
+// Health checks that a node is running and accepts the API key.
+func (c *Client) Health(ctx context.Context) (types.Health, error) {
+	return get[types.Health](ctx, c, "/health")
+}
