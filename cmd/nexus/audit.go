@@ -14,6 +14,7 @@ import (
 
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
@@ -102,13 +103,7 @@ func (p *program) auditHeads(ctx context.Context, file, id string) ([]audit.Head
 	if err != nil {
 		return nil, err
 	}
-	var answer struct {
-		Heads []struct {
-			NodeID string `json:"node_id"`
-			Seq    uint64 `json:"seq"`
-			Hash   string `json:"hash"`
-		} `json:"heads"`
-	}
+	var answer types.AuditHeadList
 	if json.Unmarshal(text, &answer) != nil || answer.Heads == nil {
 		return nil, errors.New("this is not the output of nexus audit heads -o json")
 	}

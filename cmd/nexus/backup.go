@@ -68,13 +68,13 @@ func (p *program) tenantExportCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			tenant, err := findTarget(c.Context(), cluster, arguments[0])
+			id, err := resolveTenant(c.Context(), cluster.API().Admin(), arguments[0])
 			if err != nil {
 				return err
 			}
 			o.path = arguments[1]
 			return p.save(c.Context(), o, func(read func(io.Reader) error) error {
-				return cluster.Download(c.Context(), "/admin/tenants/"+tenant.ID+"/export", read)
+				return cluster.Download(c.Context(), "/admin/tenants/"+id+"/export", read)
 			})
 		},
 	}

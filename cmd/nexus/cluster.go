@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"path/filepath"
 	"time"
 
@@ -156,9 +155,9 @@ func (p *program) transferLeaderCommand() *cobra.Command {
 		Short: "Transfer leadership to a node (id or unique name), or to one that the cluster chooses",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
-			body := map[string]string{}
+			var node string
 			if len(arguments) == 1 {
-				body["node"] = arguments[0]
+				node = arguments[0]
 			}
 			cluster, err := p.client()
 			if err != nil {
@@ -168,7 +167,7 @@ func (p *program) transferLeaderCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if _, err := cluster.Do(c.Context(), http.MethodPost, "/cluster/leader", body); err != nil {
+			if err := cluster.API().Cluster().TransferLeadership(c.Context(), node); err != nil {
 				return err
 			}
 			return p.awaitLeader(c.Context(), cluster, func(now leader) bool {
@@ -189,16 +188,13 @@ type leader struct {
 
 // readLeader asks a node for the leader.
 func readLeader(ctx context.Context, cluster *client.Client) (leader, error) {
-	var status struct {
-		Leader *string  `json:"leader"`
-		Nodes  []leader `json:"nodes"`
-	}
-	if err := cluster.Into(ctx, http.MethodGet, "/cluster/status", nil, &status); err != nil {
+	status, err := cluster.API().Cluster().Status(ctx)
+	if err != nil {
 		return leader{}, err
 	}
 	for _, node := range status.Nodes {
 		if status.Leader != nil && node.ID == *status.Leader {
-			return node, nil
+			return leader{node.ID, node.Name}, nil
 		}
 	}
 	return leader{}, nil

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/launch"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
@@ -237,14 +238,14 @@ func (h *devHub) register(ctx context.Context, name string) (devTenantState, err
 
 // nameDevTenant renames a user's tenant, whose name is the user's id, to the sample's name.
 func nameDevTenant(ctx context.Context, admin *client.Client, made devTenantState) (devTenantState, error) {
-	all, err := listDevTenants(ctx, admin)
+	all, err := admin.API().Admin().Tenants(ctx)
 	if err != nil {
 		return made, err
 	}
 	for _, t := range all {
 		if t.UserID != nil && *t.UserID == *made.UserID {
 			made.ID = t.ID
-			_, err := admin.Do(ctx, http.MethodPatch, "/admin/tenants/"+t.ID, map[string]string{"name": made.Name})
+			_, err := admin.API().Admin().UpdateTenant(ctx, t.ID, types.TenantChange{Name: &made.Name})
 			return made, err
 		}
 	}

@@ -2,14 +2,13 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
@@ -80,42 +79,19 @@ func makeDevTenant(ctx context.Context, admin *client.Client, name string) (devT
 	if err != nil {
 		return devTenantState{}, fmt.Errorf("create tenant %s: %w", name, err)
 	}
-	var key struct {
-		Key string `json:"key"`
-	}
-	if err := admin.Into(ctx, http.MethodPost, "/admin/keys", map[string]string{"tenant_id": id, "name": "dev"}, &key); err != nil {
+	key, err := admin.API().Admin().CreateKey(ctx, types.KeyRequest{TenantID: id, Name: "dev"})
+	if err != nil {
 		return devTenantState{}, fmt.Errorf("create a key for tenant %s: %w", name, err)
 	}
 	return devTenantState{ID: id, Name: name, Key: key.Key}, nil
 }
 
 func devTenantID(ctx context.Context, admin *client.Client, name string) (string, error) {
-	var made struct {
-		ID string `json:"id"`
+	tenant, err := admin.API().Admin().CreateTenant(ctx, types.TenantRequest{Name: name})
+	if apiclient.ErrorCode(err) == types.CodeAlreadyExists {
+		tenant, err = admin.API().Admin().TenantByName(ctx, name)
 	}
-	err := admin.Into(ctx, http.MethodPost, "/admin/tenants", map[string]string{"name": name}, &made)
-	var problem *client.Problem
-	if !errors.As(err, &problem) || problem.Code != refusal.AlreadyExists {
-		return made.ID, err
-	}
-	all, err := listDevTenants(ctx, admin)
-	if err != nil {
-		return "", err
-	}
-	for _, t := range all {
-		if t.Name == name {
-			return t.ID, nil
-		}
-	}
-	return "", problem
-}
-
-// listDevTenants returns all tenants without keys.
-func listDevTenants(ctx context.Context, admin *client.Client) ([]devTenantState, error) {
-	var all struct {
-		Tenants []devTenantState `json:"tenants"`
-	}
-	return all.Tenants, admin.Into(ctx, http.MethodGet, "/admin/tenants", nil, &all)
+	return tenant.ID, err
 }
 
 // keyTimeout is how long to wait until every node knows a new key.
@@ -133,7 +109,7 @@ func (d *development) awaitKey(ctx context.Context, tenant devTenantState) error
 			return err
 		}
 		for {
-			if _, err := node.Do(ctx, http.MethodGet, "/health", nil); err == nil {
+			if _, err := node.API().Health(ctx); err == nil {
 				break
 			}
 			select {
@@ -160,16 +136,14 @@ func (d *development) loadSampleFor(ctx context.Context, tenant devTenantState) 
 
 // loadSample creates the sample graph in an empty database.
 func loadSample(ctx context.Context, own *client.Client) error {
-	var stats struct {
-		Nodes uint64 `json:"node_count"`
-	}
-	if err := own.Into(ctx, http.MethodGet, "/stats", nil, &stats); err != nil {
+	stats, err := own.API().Stats(ctx, "")
+	if err != nil {
 		return fmt.Errorf("read the size of the sample's database: %w", err)
 	}
-	if stats.Nodes > 0 {
+	if stats.NodeCount > 0 {
 		return nil
 	}
-	if _, err := own.Do(ctx, http.MethodPost, "/cypher", queryRequest{Query: sampleGraph}); err != nil {
+	if _, err := own.API().Query(ctx, sampleGraph, nil, apiclient.WithoutIdempotencyKey()); err != nil {
 		return fmt.Errorf("create the sample graph: %w", err)
 	}
 	return nil
@@ -194,13 +168,8 @@ func (d *development) describe(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var status struct {
-		Nodes []struct {
-			ID   string `json:"id"`
-			Role string `json:"role"`
-		} `json:"nodes"`
-	}
-	if err := admin.Into(ctx, http.MethodGet, "/cluster/status", nil, &status); err != nil {
+	status, err := admin.API().Cluster().Status(ctx)
+	if err != nil {
 		return fmt.Errorf("read the cluster's status: %w", err)
 	}
 	table := output.Table{Columns: []string{"node", "http", "bolt", "role", "pid", "data"}}

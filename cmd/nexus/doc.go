@@ -5,7 +5,7 @@
 //	server, config         a running node, and its settings
 //	provision              the files of a cluster and its nodes: certificates, secrets, tokens
 //	restore                backups and stopped nodes, brought back
-//	client, output         HTTP to a cluster; tables, JSON and YAML
+//	client, output         api/client adapted to commands; tables, JSON and YAML
 //	shell, console         the terminal's and the browser's way to a graph
 //	importer, migrate      files into a database; a database into a tenant
 //	inspect                doctor and debug

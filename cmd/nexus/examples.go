@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -101,9 +102,12 @@ var examples = map[string][]string{
 	"nexus hub check": {"nexus hub check http://127.0.0.1:15473 --user-id USER_ID --service-key-file hub/service.key"},
 }
 
-// addExamples sets the examples of all commands below root.
-func addExamples(root *cobra.Command) {
+// completeHelp adds the examples to all commands below root, and explains TENANT where a command takes one.
+func completeHelp(root *cobra.Command) {
 	visitCommands(root, func(c *cobra.Command) {
+		if strings.Contains(c.Use, "TENANT") || c.Flags().Lookup("tenant") != nil {
+			c.Long = cmp.Or(c.Long, c.Short+".") + "\n\n" + tenantHelp
+		}
 		if lines := examples[c.CommandPath()]; len(lines) > 0 {
 			c.Example = "  " + strings.Join(lines, "\n  ")
 		}

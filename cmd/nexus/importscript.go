@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/internal/scriptimport"
 	"github.com/hivellm/nexus/cmd/nexus/output"
@@ -137,18 +138,13 @@ func (r *importRun) runStatement(ctx context.Context, path string, q shell.Query
 	if err != nil {
 		return err
 	}
-	var result struct {
-		Stats struct {
-			Nodes         uint64 `json:"nodes_created"`
-			Relationships uint64 `json:"relationships_created"`
-		}
-	}
+	var result types.QuerySummary
 	if err := json.Unmarshal(answer, &result); err != nil {
 		return &client.Interrupted{Cause: err}
 	}
 	report.Statements++
-	report.Nodes += result.Stats.Nodes
-	report.Relationships += result.Stats.Relationships
+	report.Nodes += result.Stats.NodesCreated
+	report.Relationships += result.Stats.RelationshipsCreated
 	fmt.Fprintf(r.notes, "%s: ", place)
 	return noteSummary(&output.Printer{Notes: r.notes}, answer)
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/http"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
@@ -40,11 +43,8 @@ func (p *program) invite(ctx context.Context, dir string, node provision.NodeSpe
 	if err != nil {
 		return err
 	}
-	var status struct {
-		ClusterID string                        `json:"cluster_id"`
-		Nodes     []struct{ Name, Peer string } `json:"nodes"`
-	}
-	if err := cluster.Into(ctx, http.MethodGet, "/cluster/status", nil, &status); err != nil {
+	status, err := cluster.API().Cluster().Status(ctx)
+	if err != nil {
 		return err
 	}
 	var peers []string
@@ -64,9 +64,10 @@ func (p *program) invite(ctx context.Context, dir string, node provision.NodeSpe
 		return err
 	}
 	hash := token.Ticket().Hash()
-	request := map[string]any{"ticket_sha256": hash[:], "sealed": sealed, "valid_seconds": int(valid.Seconds())}
-	var held struct{ Peer string }
-	if err := cluster.Into(ctx, http.MethodPost, "/cluster/invitations", request, &held); err != nil {
+	held, err := cluster.API().Cluster().Invite(ctx, types.InvitationRequest{
+		TicketSHA256: base64.StdEncoding.EncodeToString(hash[:]), Sealed: base64.StdEncoding.EncodeToString(sealed), ValidSeconds: int64(valid.Seconds()),
+	})
+	if err != nil {
 		return err
 	}
 	token.Peer = held.Peer
@@ -80,17 +81,19 @@ func (p *program) invite(ctx context.Context, dir string, node provision.NodeSpe
 
 // invitationSettings fetches the settings that must be equal on all nodes. A node of an earlier release has none to give.
 func (p *program) invitationSettings(ctx context.Context, cluster *client.Client, dir string) (provision.Shared, error) {
-	var answer struct{ Sealed []byte }
-	err := cluster.Into(ctx, http.MethodGet, "/cluster/invitations/settings", nil, &answer)
-	var problem *client.Problem
-	if err != nil && (!errors.As(err, &problem) || problem.Status != http.StatusNotFound) {
+	answer, err := cluster.API().Cluster().InvitationSettings(ctx)
+	if response, ok := errors.AsType[*apiclient.Error](err); err != nil && (!ok || response.Status != http.StatusNotFound) {
 		return provision.Shared{}, err
 	}
-	if len(answer.Sealed) == 0 {
+	if answer.Sealed == "" {
 		p.printer().Note("warning: the node runs an earlier release, so the invitation carries no settings: copy [hivehub] and the others to the new nexus.toml")
 		return provision.Shared{}, nil
 	}
-	return provision.OpenShared(dir, answer.Sealed)
+	sealed, err := base64.StdEncoding.DecodeString(answer.Sealed)
+	if err != nil {
+		return provision.Shared{}, fmt.Errorf("decode the cluster's settings: %w", err)
+	}
+	return provision.OpenShared(dir, sealed)
 }
 
 func (p *program) joinCommand() *cobra.Command {

@@ -6,6 +6,8 @@ import (
 	"net/url"
 
 	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/api/types"
 )
 
 // keyColumns are the columns of a key in tables.
@@ -35,9 +37,9 @@ func (p *program) keyCreateCommand() *cobra.Command {
 	var operator, offline bool
 	var allow []string
 	command := &cobra.Command{
-		Use: "create --name NAME (--tenant ID | --operator)", Short: "Create a key; its secret is shown only once", Args: cobra.NoArgs,
+		Use: "create --name NAME (--tenant TENANT | --operator)", Short: "Create a key; its secret is shown only once", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			body := map[string]any{"name": name}
+			body := types.KeyRequest{Name: name, ExpiresAt: expires}
 			switch {
 			case name == "":
 				return usage("--name is required")
@@ -46,24 +48,24 @@ func (p *program) keyCreateCommand() *cobra.Command {
 			case offline:
 				return p.createOfflineKey(c.Context(), dir, name)
 			case operator == (tenant != ""):
-				return usage("either --tenant ID or --operator is required")
+				return usage("either --tenant TENANT or --operator is required")
 			case operator:
-				body["role"] = "operator"
+				body.Role = "operator"
 			default:
-				body["tenant_id"] = tenant
+				var err error
+				if body.TenantID, err = p.tenantID(c.Context(), tenant); err != nil {
+					return err
+				}
 			}
 			if c.Flags().Changed("allow") {
-				body["allowed_functions"] = append([]string{}, allow...) // an empty list allows nothing, an absent one everything
-			}
-			if expires != "" {
-				body["expires_at"] = expires
+				body.AllowedFunctions = append([]string{}, allow...) // an empty list allows nothing, an absent one everything
 			}
 			return p.printObject(c.Context(), http.MethodPost, "/admin/keys", body, newKeyColumns)
 		},
 	}
 	flags := command.Flags()
 	flags.StringVar(&name, "name", "", "name that describes the key")
-	flags.StringVar(&tenant, "tenant", "", "id of the key's tenant")
+	flags.StringVar(&tenant, "tenant", "", "the key's `TENANT`, by name or id")
 	flags.BoolVar(&operator, "operator", false, "create an operator key")
 	flags.BoolVar(&offline, "offline", false, "without a key, on the machine of a node: replace a lost operator key")
 	flags.StringVar(&dir, "data", "", "with --offline: the node's data directory")
@@ -90,7 +92,7 @@ func (p *program) keyRotateCommand() *cobra.Command {
 		Use: "rotate KEY_ID", Short: "Replace a key by a new one; the old key can stay valid for a grace period", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			return p.printObject(c.Context(), http.MethodPost, "/admin/keys/"+url.PathEscape(arguments[0])+"/rotate",
-				map[string]any{"grace_seconds": grace}, newKeyColumns)
+				types.RotateRequest{GraceSeconds: grace}, newKeyColumns)
 		},
 	}
 	command.Flags().Int64Var(&grace, "grace-seconds", 0, "how long the old key stays valid")

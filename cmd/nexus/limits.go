@@ -7,14 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/output"
-	"github.com/hivellm/nexus/tenancy"
 )
-
-type clusterLimits struct {
-	MaxDatabaseBytes tenancy.Limit `json:"max_database_bytes"`
-}
 
 func (p *program) clusterLimitsCommand() *cobra.Command {
 	const flag = "max-database-bytes"
@@ -26,15 +22,15 @@ func (p *program) clusterLimitsCommand() *cobra.Command {
 			if !c.Flags().Changed(flag) {
 				return p.printLimits(c.Context(), http.MethodGet, nil)
 			}
-			limit := tenancy.NoLimit()
+			limit := types.NoLimit()
 			if size != "none" {
 				bytes, err := config.ParseSize(size)
 				if err != nil {
 					return usage("--%s: %s, or none", flag, err)
 				}
-				limit = tenancy.LimitOf(uint64(bytes))
+				limit = types.LimitOf(uint64(bytes))
 			}
-			return p.printLimits(c.Context(), http.MethodPatch, clusterLimits{limit})
+			return p.printLimits(c.Context(), http.MethodPatch, types.ClusterLimits{MaxDatabaseBytes: limit})
 		},
 	}
 	command.Flags().StringVar(&size, flag, "", "`SIZE` that one database may grow to, such as 8GiB, or none")
@@ -48,7 +44,7 @@ func (p *program) printLimits(ctx context.Context, method string, body any) erro
 		return err
 	}
 	return p.printer().Data(answer, func() (output.Table, error) {
-		var limits clusterLimits
+		var limits types.ClusterLimits
 		err := json.Unmarshal(answer, &limits)
 		return output.Table{Columns: []string{"max_database_bytes"}, Rows: [][]string{{limits.MaxDatabaseBytes.String()}}}, err
 	})

@@ -4,31 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
-	"net/url"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
 
 // drainPollInterval is how often the progress of a drain is checked.
 const drainPollInterval = 300 * time.Millisecond
-
-// drain is the progress of a drain.
-type drain struct {
-	ID                string `json:"id"`
-	Name              string `json:"name"`
-	State             string `json:"state"`
-	HeldBy            string `json:"held_by"`
-	RequestsLeft      int64  `json:"requests_left"`
-	TransactionsOpen  int64  `json:"transactions_open"`
-	Voters            int    `json:"voters"`
-	FailuresTolerated int    `json:"failures_tolerated"`
-}
-
-func memberPath(node string) string { return "/cluster/members/" + url.PathEscape(node) }
 
 func (p *program) drainCommand() *cobra.Command {
 	var wait, undo bool
@@ -55,12 +41,12 @@ func (p *program) drain(ctx context.Context, node string, wait, undo bool) error
 	if err != nil {
 		return err
 	}
-	method := http.MethodPost
+	change := cluster.API().Cluster().Drain
 	if undo {
-		method = http.MethodDelete
+		change = cluster.API().Cluster().CancelDrain
 	}
-	var now drain
-	if err := cluster.Into(ctx, method, memberPath(node)+"/drain", nil, &now); err != nil {
+	now, err := change(ctx, node)
+	if err != nil {
 		return err
 	}
 	if wait {
@@ -77,13 +63,8 @@ func (p *program) drain(ctx context.Context, node string, wait, undo bool) error
 
 // otherNodes returns a client that also tries the cluster's other nodes, since the drained node stops at the end.
 func (p *program) otherNodes(ctx context.Context, cluster *client.Client, leaving string) (*client.Client, error) {
-	var status struct {
-		Nodes []struct {
-			ID   string `json:"id"`
-			HTTP string `json:"http"`
-		} `json:"nodes"`
-	}
-	if err := cluster.Into(ctx, http.MethodGet, "/cluster/status", nil, &status); err != nil {
+	status, err := cluster.API().Cluster().Status(ctx)
+	if err != nil {
 		return nil, err
 	}
 	var more []string
@@ -97,7 +78,7 @@ func (p *program) otherNodes(ctx context.Context, cluster *client.Client, leavin
 
 // awaitDrain waits until the node has left, and prints each change of what it waits for. A temporary failure does not
 // end the wait, because the drain continues by itself.
-func (p *program) awaitDrain(ctx context.Context, cluster *client.Client, now drain) (drain, error) {
+func (p *program) awaitDrain(ctx context.Context, cluster *client.Client, now types.Drain) (types.Drain, error) {
 	ticker := time.NewTicker(drainPollInterval)
 	defer ticker.Stop()
 	for shown := ""; now.State == "draining"; {
@@ -110,9 +91,8 @@ func (p *program) awaitDrain(ctx context.Context, cluster *client.Client, now dr
 		case <-ctx.Done():
 			return now, fmt.Errorf("stopped waiting, but the drain of %s continues; to cancel it: nexus cluster drain %s --undo", now.Name, now.ID)
 		}
-		next := drain{Name: now.Name}
-		err := cluster.Into(ctx, http.MethodGet, memberPath(now.ID)+"/drain", nil, &next)
-		var unreachable *client.Unreachable
+		next, err := cluster.API().Cluster().DrainStatus(ctx, now.ID)
+		var unreachable *apiclient.UnreachableError
 		switch {
 		case errors.As(err, &unreachable):
 			return now, fmt.Errorf("%w; the drain of %s continues: use the address of another node", err, now.Name)
@@ -129,7 +109,7 @@ func (p *program) awaitDrain(ctx context.Context, cluster *client.Client, now dr
 }
 
 // printDrain prints the progress of a drain and what remains of the cluster.
-func (p *program) printDrain(d drain) error {
+func (p *program) printDrain(d types.Drain) error {
 	printer := p.printer()
 	title := d.Name
 	if title == "" {
@@ -144,7 +124,7 @@ func (p *program) printDrain(d drain) error {
 		printer.Note("%s stays; %d voters, failures_tolerated: %d", title, d.Voters, d.FailuresTolerated)
 	}
 	columns := []string{"name", "id", "state", "held_by", "requests_left", "transactions_open", "voters", "failures_tolerated"}
-	return p.printValue(map[string]any{"members": []drain{d}}, "members", columns)
+	return p.printValue(map[string]any{"members": []types.Drain{d}}, "members", columns)
 }
 
 func (p *program) removeCommand() *cobra.Command {
@@ -157,8 +137,8 @@ func (p *program) removeCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var gone drain
-			if err := cluster.Into(c.Context(), http.MethodDelete, memberPath(arguments[0]), nil, &gone); err != nil {
+			gone, err := cluster.API().Cluster().RemoveMember(c.Context(), arguments[0])
+			if err != nil {
 				return err
 			}
 			if gone.Name == "" {

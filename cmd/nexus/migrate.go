@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/migrate"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
@@ -36,7 +37,7 @@ func (p *program) migrateCommand() *cobra.Command {
 	}
 	flags := command.Flags()
 	flags.StringVar(&o.from, "from", "", "data directory of the standalone node")
-	flags.StringVar(&o.tenant, "tenant", "", "target tenant, by id or unique name")
+	flags.StringVar(&o.tenant, "tenant", "", "target `TENANT`, by name or id")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "only show what would be copied, and whether it fits the tenant's limits")
 	return command
 }
@@ -84,27 +85,14 @@ func (p *program) printMigrated(list []migratedDatabase, dryRun bool) error {
 	return p.printValue(map[string]any{"databases": list, "dry_run": dryRun}, "databases", columns)
 }
 
-// target is the tenant that receives the databases.
-type target struct {
-	ID     string         `json:"id"`
-	Name   string         `json:"name"`
-	Limits tenancy.Limits `json:"limits"`
-}
-
-// findTarget returns a tenant by id or unique name.
-func findTarget(ctx context.Context, cluster *client.Client, name string) (target, error) {
-	var answer struct {
-		Tenants []target `json:"tenants"`
+// findTarget returns the tenant that receives the databases, by name or id.
+func findTarget(ctx context.Context, cluster *client.Client, argument string) (types.Tenant, error) {
+	admin := cluster.API().Admin()
+	id, err := resolveTenant(ctx, admin, argument)
+	if err != nil {
+		return types.Tenant{}, err
 	}
-	if err := cluster.Into(ctx, http.MethodGet, "/admin/tenants", nil, &answer); err != nil {
-		return target{}, err
-	}
-	for _, t := range answer.Tenants {
-		if t.ID == name || t.Name == name {
-			return t, nil
-		}
-	}
-	return target{}, &client.Problem{Code: refusal.NotFound, Status: http.StatusNotFound, Detail: fmt.Sprintf("there is no tenant %q; create it with \"nexus tenant create\"", name)}
+	return admin.Tenant(ctx, id)
 }
 
 // source is a tenant in a machine that serves no clients.
@@ -119,7 +107,7 @@ func sourceOf(machine *fsm.Machine, tenant tenancy.ID) *source {
 }
 
 // migrate copies all databases, or only checks the limits.
-func (s *source) migrate(ctx context.Context, p *program, cluster *client.Client, to target, dryRun bool) ([]migratedDatabase, error) {
+func (s *source) migrate(ctx context.Context, p *program, cluster *client.Client, to types.Tenant, dryRun bool) ([]migratedDatabase, error) {
 	if err := s.checkFits(to.Limits); err != nil {
 		return nil, err
 	}
@@ -136,7 +124,11 @@ func (s *source) migrate(ctx context.Context, p *program, cluster *client.Client
 
 // checkFits checks the tenant's limits before anything is sent. Its other databases are only counted when pieces
 // arrive.
-func (s *source) checkFits(limits tenancy.Limits) error {
+func (s *source) checkFits(wire types.Limits) error {
+	limits, err := client.TenancyLimits(wire)
+	if err != nil {
+		return err
+	}
 	sum := tenancy.Usage{Databases: uint64(len(s.databases))}
 	for _, d := range s.databases {
 		meta, err := s.machine.Meta(s.tenant, d.Number)
@@ -186,13 +178,15 @@ type importTarget struct {
 }
 
 // Send implements migrate.Target.
-func (t importTarget) Send(ctx context.Context, piece []byte) (state migrate.State, err error) {
+func (t importTarget) Send(ctx context.Context, piece []byte) (migrate.State, error) {
 	path := fmt.Sprintf("/admin/tenants/%s/import?database=%s", url.PathEscape(t.tenant), url.QueryEscape(t.database))
 	var body any
 	if piece != nil {
 		body = client.Raw(piece)
 	}
-	err = t.cluster.Into(ctx, http.MethodPost, path, body, &state)
+	var copied types.Copy
+	err := t.cluster.Into(ctx, http.MethodPost, path, body, &copied)
+	state := migrate.State(copied)
 	var (
 		interrupted *client.Interrupted
 		unreachable *client.Unreachable

@@ -10,22 +10,19 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
 
-// queryRequest is the body of POST /cypher.
+// queryRequest is a query with the local files that it may read.
 type queryRequest struct {
-	Query       string                     `json:"query"`
-	Parameters  map[string]json.RawMessage `json:"parameters,omitempty"`
-	Database    string                     `json:"database,omitempty"`
-	Consistency string                     `json:"consistency,omitempty"`
-	Bookmark    string                     `json:"bookmark,omitempty"`
-	TimeoutMs   int64                      `json:"timeout_ms,omitempty"`
+	types.CypherRequest
 
-	files    localfiles.Scope
-	computed []string // the parameters whose values come from the cluster
+	parameters map[string]json.RawMessage // postQuery copies them into the body
+	files      localfiles.Scope
+	computed   []string // the parameters whose values come from the cluster
 }
 
 func (p *program) queryCommand() *cobra.Command {
@@ -40,7 +37,7 @@ func (p *program) queryCommand() *cobra.Command {
 			if q.Query, err = p.queryText(arguments[0]); err != nil {
 				return err
 			}
-			if q.Parameters, err = parseParameters(parameters); err != nil {
+			if q.parameters, err = parseParameters(parameters); err != nil {
 				return err
 			}
 			q.files.Typed = arguments[0] != "-"
@@ -54,7 +51,7 @@ func (p *program) queryCommand() *cobra.Command {
 	flags := command.Flags()
 	flags.StringVar(&q.Database, "database", "", "database (default: default)")
 	flags.StringArrayVar(&parameters, "param", nil, "parameter as NAME=JSON; can be repeated")
-	flags.StringVar(&q.Consistency, "consistency", "", "strong, bookmark or local (default: strong)")
+	flags.StringVar((*string)(&q.Consistency), "consistency", "", "strong, bookmark or local (default: strong)")
 	flags.StringVar(&q.Bookmark, "bookmark", "", "bookmark of an earlier result; the query sees at least that state")
 	flags.Int64Var(&q.TimeoutMs, "timeout-ms", 0, "time limit in milliseconds (default: the tenant's)")
 	addFileFlags(command, &q.files)

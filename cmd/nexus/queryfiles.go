@@ -35,12 +35,14 @@ func addFileFlags(command *cobra.Command, scope *localfiles.Scope) {
 }
 
 func requestOf(q shell.Query) queryRequest {
-	return queryRequest{Query: q.Text, Parameters: q.Parameters, Database: q.Database, files: q.Files, computed: q.Computed}
+	request := queryRequest{parameters: q.Parameters, files: q.Files, computed: q.Computed}
+	request.Query, request.Database = q.Text, q.Database
+	return request
 }
 
 // postQuery sends a query with the files that its LOAD CSV names, and returns the answer.
 func postQuery(ctx context.Context, cluster *client.Client, path string, q queryRequest) ([]byte, error) {
-	own := maps.Clone(q.Parameters)
+	own := maps.Clone(q.parameters)
 	for _, name := range q.computed {
 		delete(own, name)
 	}
@@ -49,7 +51,11 @@ func postQuery(ctx context.Context, cluster *client.Client, path string, q query
 		return nil, err
 	}
 	defer files.Close()
-	body, err := files.Body(q)
+	q.Parameters = make(map[string]any, len(q.parameters))
+	for name, value := range q.parameters {
+		q.Parameters[name] = value
+	}
+	body, err := files.Body(q.CypherRequest)
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -67,26 +67,13 @@ func (p *program) renew(ctx context.Context, o renewOptions) error {
 	return nil
 }
 
-// memberCertificates is the response of /cluster/certificates.
-type memberCertificates struct {
-	Certificates []struct {
-		ID                 string `json:"id"`
-		Name               string `json:"name"`
-		Certificate        string `json:"certificate"`
-		ExpiresAt          string `json:"expires_at"`
-		AuthorityExpiresAt string `json:"authority_expires_at"`
-		Refusal            string `json:"refusal,omitempty"`
-	} `json:"certificates"`
-	Missing []string `json:"missing"`
-}
-
 func (p *program) renewMembers(ctx context.Context, authority *peer.Authority, life time.Duration) error {
 	cluster, err := p.client()
 	if err != nil {
 		return err
 	}
-	var before, after memberCertificates
-	if err := cluster.Into(ctx, http.MethodGet, "/cluster/certificates", nil, &before); err != nil {
+	before, err := cluster.API().Cluster().Certificates(ctx)
+	if err != nil {
 		return err
 	}
 	var nodes, certificates []string
@@ -97,8 +84,9 @@ func (p *program) renewMembers(ctx context.Context, authority *peer.Authority, l
 		}
 		nodes, certificates = append(nodes, c.ID), append(certificates, string(renewed))
 	}
-	request := map[string]any{"authority": string(authority.CertificatePEM()), "nodes": nodes, "certificates": certificates}
-	if err := cluster.Into(ctx, http.MethodPost, "/cluster/certificates", request, &after); err != nil {
+	request := types.RenewalRequest{Authority: string(authority.CertificatePEM()), Nodes: nodes, Certificates: certificates}
+	after, err := cluster.API().Cluster().RenewCertificates(ctx, request)
+	if err != nil {
 		return err
 	}
 	left := slices.Clone(after.Missing)

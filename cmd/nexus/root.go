@@ -64,6 +64,7 @@ func run(ctx context.Context, arguments []string, in io.Reader, out, notes io.Wr
 	if err == nil {
 		return refusal.ExitOK
 	}
+	err = client.Adapt(err)
 	p.printError(err)
 	if !p.began {
 		fmt.Fprintf(notes, "  try: %s --help\n", command.CommandPath())
@@ -115,7 +116,7 @@ func (p *program) root() *cobra.Command {
 	addSuggestions(root)
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
-	addExamples(root)
+	completeHelp(root)
 	return root
 }
 

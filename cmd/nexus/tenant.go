@@ -2,9 +2,10 @@ package main
 
 import (
 	"net/http"
-	"net/url"
 
 	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/api/types"
 )
 
 // tenantColumns are the columns of a tenant in tables.
@@ -36,13 +37,7 @@ func (p *program) tenantCreateCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use: "create NAME", Short: "Create a tenant", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
-			body := map[string]any{"name": arguments[0]}
-			if plan != "" {
-				body["plan"] = plan
-			}
-			if user != "" {
-				body["user_id"] = user
-			}
+			body := types.TenantRequest{Name: arguments[0], Plan: plan, UserID: user}
 			return p.printObject(c.Context(), http.MethodPost, "/admin/tenants", body, tenantColumns)
 		},
 	}
@@ -55,7 +50,11 @@ func (p *program) tenantAction(use, short, method, action string) *cobra.Command
 	return &cobra.Command{
 		Use: use, Short: short, Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
-			return p.printObject(c.Context(), method, "/admin/tenants/"+url.PathEscape(arguments[0])+action, nil, tenantColumns)
+			id, err := p.tenantID(c.Context(), arguments[0])
+			if err != nil {
+				return err
+			}
+			return p.printObject(c.Context(), method, "/admin/tenants/"+id+action, nil, tenantColumns)
 		},
 	}
 }
@@ -67,7 +66,11 @@ func (p *program) tenantUsageCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "usage TENANT", Short: "Show a tenant's usage by month (with -o json also its limits)", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
-			return p.list(c.Context(), "/admin/tenants/"+url.PathEscape(arguments[0])+"/usage", "periods", usageColumns)
+			id, err := p.tenantID(c.Context(), arguments[0])
+			if err != nil {
+				return err
+			}
+			return p.list(c.Context(), "/admin/tenants/"+id+"/usage", "periods", usageColumns)
 		},
 	}
 }
@@ -80,10 +83,14 @@ func (p *program) tenantDeleteCommand() *cobra.Command {
 			if !confirmed {
 				return usage("this deletes all data of tenant %s: confirm with --yes", arguments[0])
 			}
-			if _, err := p.fetch(c.Context(), http.MethodDelete, "/admin/tenants/"+url.PathEscape(arguments[0]), nil); err != nil {
+			id, err := p.tenantID(c.Context(), arguments[0])
+			if err != nil {
 				return err
 			}
-			p.printer().Note("deleted tenant %s", arguments[0])
+			if _, err := p.fetch(c.Context(), http.MethodDelete, "/admin/tenants/"+id, nil); err != nil {
+				return err
+			}
+			p.printer().Note("deleted tenant %s", id)
 			return nil
 		},
 	}

@@ -10,7 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	apiclient "github.com/hivellm/nexus/api/client"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
 	"github.com/hivellm/nexus/tenancy"
@@ -21,9 +23,9 @@ type tenantOptions struct{ tenant, name, into string }
 
 func (o *tenantOptions) addFlags(command *cobra.Command) {
 	flags := command.Flags()
-	flags.StringVar(&o.tenant, "tenant", "", "the tenant to take from a backup of a cluster, by id or name")
+	flags.StringVar(&o.tenant, "tenant", "", "the `TENANT` to take from a backup of a cluster, by name or id")
 	flags.StringVar(&o.name, "name", "", "name of the new tenant (default: its own, or NAME-restored if that is taken)")
-	flags.StringVar(&o.into, "into", "", "restore into this tenant, by name or id, instead of a new one: an empty one, or that of an interrupted run")
+	flags.StringVar(&o.into, "into", "", "restore into this `TENANT`, by name or id, instead of a new one: an empty one, or that of an interrupted run")
 }
 
 func (p *program) tenantImportCommand() *cobra.Command {
@@ -47,14 +49,16 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		return err
 	}
 	t := tenantImport{program: p, cluster: cluster}
-	for _, path := range []string{"/cluster/status", "/admin/tenants", "/admin/keys"} { // before the long part
-		if err := cluster.Into(ctx, http.MethodGet, path, nil, &t.living); err != nil {
-			return err
-		}
+	if err := t.readCluster(ctx); err != nil { // before the long part, so that a wrong address or key fails early
+		return err
 	}
 	return p.withImage(ctx, from, func(image *restore.Image) error {
 		t.image = image
-		if err := t.choose(cmp.Or(o.tenant, image.Tenant)); err != nil {
+		argument := o.tenant
+		if argument == "" && image.Tenant != "" {
+			argument = "id:" + image.Tenant
+		}
+		if err := t.choose(argument); err != nil {
 			return err
 		}
 		to, err := t.target(ctx, o)
@@ -71,33 +75,56 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 // tenantImport copies one tenant of an image into a running cluster.
 type tenantImport struct {
 	*program
-	cluster *client.Client
-	living  struct {
-		ClusterID string        `json:"cluster_id"`
-		Tenants   []target      `json:"tenants"`
-		Keys      []importedKey `json:"keys"`
-	}
-	image   *restore.Image
-	account tenancy.Account
+	cluster   *client.Client
+	clusterID string
+	keys      []types.Key // of the running cluster
+	image     *restore.Image
+	account   tenancy.Account
 }
 
 // importedKey is a key in the command's output.
 type importedKey struct {
-	ID        string `json:"key_id"`
-	Name      string `json:"name"`
-	Tenant    string `json:"tenant_id"`
-	RevokedAt string `json:"revoked_at,omitempty"`
-	Text      string `json:"key,omitempty"` // of a new key
+	ID     string `json:"key_id"`
+	Name   string `json:"name"`
+	Tenant string `json:"tenant_id"`
+	Text   string `json:"key,omitempty"` // of a new key
 }
 
+func (t *tenantImport) readCluster(ctx context.Context) error {
+	status, err := t.cluster.API().Cluster().Status(ctx)
+	if err != nil {
+		return err
+	}
+	t.clusterID = status.ClusterID
+	if _, err := t.nameTaken(ctx, "any"); err != nil { // checks the permission
+		return err
+	}
+	t.keys, err = t.cluster.API().Admin().Keys(ctx)
+	return err
+}
+
+func (t *tenantImport) nameTaken(ctx context.Context, name string) (bool, error) {
+	_, err := t.cluster.API().Admin().TenantByName(ctx, name)
+	if apiclient.ErrorCode(err) == types.CodeNotFound {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// choose selects the tenant of the image that an argument names.
 func (t *tenantImport) choose(name string) error {
 	if name == "" {
 		return usage("this is a backup of a whole cluster: choose with --tenant")
 	}
 	accounts := t.image.Registry().Tenants()
-	at := slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.ID.String() == name })
-	if at < 0 {
-		at = slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.Name == name })
+	id, explicit := explicitTenantID(name)
+	at := slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.ID.String() == id })
+	switch named := slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.Name == name }); {
+	case explicit || named < 0:
+	case at >= 0 && at != named:
+		return ambiguousTenant(name, accounts[named].ID.String())
+	default:
+		at = named
 	}
 	if at < 0 {
 		return &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them`, name, restore.Format(t.image.Time))}
@@ -107,12 +134,14 @@ func (t *tenantImport) choose(name string) error {
 }
 
 // target finds or creates the tenant to fill.
-func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to target, err error) {
+func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Tenant, err error) {
 	if o.into != "" {
 		return findTarget(ctx, t.cluster, o.into)
 	}
 	account := t.account
-	if slices.ContainsFunc(t.living.Tenants, func(other target) bool { return other.Name == account.Name }) {
+	if taken, err := t.nameTaken(ctx, account.Name); err != nil {
+		return to, err
+	} else if taken {
 		account.Name += "-restored"
 	}
 	account.Name = cmp.Or(o.name, account.Name)
@@ -127,13 +156,13 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to target, 
 }
 
 // fill copies the databases, and then the keys: nobody can write before all is there.
-func (t *tenantImport) fill(ctx context.Context, to target) error {
+func (t *tenantImport) fill(ctx context.Context, to types.Tenant) error {
 	databases, err := sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
 	if err != nil {
 		return err
 	}
 	if t.account.Status == tenancy.StatusSuspended {
-		if _, err := t.cluster.Do(ctx, http.MethodPost, "/admin/tenants/"+to.ID+"/suspend", nil); err != nil {
+		if _, err := t.cluster.API().Admin().SuspendTenant(ctx, to.ID); err != nil {
 			return err
 		}
 	}
@@ -148,17 +177,17 @@ func (t *tenantImport) fill(ctx context.Context, to target) error {
 
 // copyKeys gives the tenant those of its keys that still count. Beside its original, and without the hub that could revoke them,
 // it gets new ones with the same rights.
-func (t *tenantImport) copyKeys(ctx context.Context, to target) ([]importedKey, error) {
+func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant) ([]importedKey, error) {
 	keys := []importedKey{}
 	for _, record := range t.image.Registry().Keys() {
 		if record.Tenant != t.account.ID || record.RevokedAtMs != 0 || !record.Live(time.Now().UnixMilli()) || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
 			continue
 		}
-		at := slices.IndexFunc(t.living.Keys, func(k importedKey) bool { return k.ID == record.ID })
-		if at >= 0 && (t.living.Keys[at].RevokedAt != "" || t.living.Keys[at].Tenant == to.ID) {
+		at := slices.IndexFunc(t.keys, func(k types.Key) bool { return k.KeyID == record.ID })
+		if at >= 0 && (t.keys[at].RevokedAt != nil || t.keys[at].TenantID != nil && *t.keys[at].TenantID == to.ID) {
 			continue
 		}
-		key, err := t.copyKey(ctx, record, to, at >= 0 || t.living.ClusterID == t.image.ClusterID() || t.account.UserID != "")
+		key, err := t.copyKey(ctx, record, to, at >= 0 || t.clusterID == t.image.ClusterID() || t.account.UserID != "")
 		if err != nil {
 			return nil, fmt.Errorf("key %s: %w", record.ID, err)
 		}
@@ -167,7 +196,7 @@ func (t *tenantImport) copyKeys(ctx context.Context, to target) ([]importedKey, 
 	return keys, nil
 }
 
-func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to target, renew bool) (key importedKey, err error) {
+func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to types.Tenant, renew bool) (key importedKey, err error) {
 	if record.Tenant, err = tenancy.ParseID(to.ID); err != nil {
 		return key, err
 	}

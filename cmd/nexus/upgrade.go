@@ -1,7 +1,6 @@
 package main
 
 import (
-	"net/http"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -55,10 +54,8 @@ func (p *program) finalizeCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var done struct {
-				FeatureLevel uint32 `json:"feature_level"`
-			}
-			if err := cluster.Into(c.Context(), http.MethodPost, "/cluster/upgrade", nil, &done); err != nil {
+			done, err := cluster.API().Cluster().FinalizeUpgrade(c.Context())
+			if err != nil {
 				return err
 			}
 			p.printer().Note("the cluster is now at feature level %d", done.FeatureLevel)

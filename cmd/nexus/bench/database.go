@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/workload"
 )
@@ -41,9 +42,9 @@ func (d *database) prepare(ctx context.Context, w *workload.Workload) error {
 	if err := d.create(ctx); err != nil {
 		return err
 	}
-	var answer struct{ Bookmark string }
+	var answer types.QuerySummary
 	for _, s := range slices.Concat(w.Data.Fill, w.Data.Index) {
-		query := map[string]any{"database": d.name, "query": s.Text, "parameters": s.Parameters}
+		query := types.StatementRequest{Database: d.name, Query: s.Text, Parameters: s.Parameters}
 		if err := d.cluster.Into(ctx, http.MethodPost, "/cypher", query, &answer); err != nil {
 			return fmt.Errorf("fill the database: %w", err)
 		}
@@ -53,7 +54,7 @@ func (d *database) prepare(ctx context.Context, w *workload.Workload) error {
 	}
 	d.holds = w.Data.Name
 	for _, node := range d.cluster.Each() {
-		query := map[string]any{"database": d.name, "query": "CALL db.awaitIndexes(300)", "bookmark": answer.Bookmark}
+		query := types.CypherRequest{StatementRequest: types.StatementRequest{Database: d.name, Query: "CALL db.awaitIndexes(300)"}, Bookmark: answer.Bookmark}
 		if _, err := node.Do(ctx, http.MethodPost, "/cypher", query); err != nil {
 			return fmt.Errorf("wait for the data: %w", err)
 		}
@@ -63,7 +64,7 @@ func (d *database) prepare(ctx context.Context, w *workload.Workload) error {
 
 func (d *database) create(ctx context.Context) error {
 	name := "bench-" + strings.ToLower(rand.Text())
-	err := d.change(ctx, http.MethodPost, "/databases", map[string]string{"name": name})
+	err := d.change(ctx, http.MethodPost, "/databases", types.DatabaseRequest{Name: name})
 	var interrupted *client.Interrupted
 	if err == nil || errors.As(err, &interrupted) || hasCode(err, refusal.UnknownOutcome) {
 		d.name = name

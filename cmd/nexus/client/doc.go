@@ -1,9 +1,11 @@
-// Package client is the command line's HTTP client of a cluster.
+// Package client adapts the Go client, api/client, to the command line. Programs should use that package instead.
 //
-//	New        addresses, tried in order; a key, which is never printed
-//	Client.Do  one request: the response body, a *Problem or an *Unreachable
+// It adds what is specific to commands: options from flags, a short retry policy, hints that name flags, exit codes, and
+// the relay of the web console. Failover and the rules for retrying a request are those of api/client.
 //
-// Invariants: a request that may have been executed is retried only if it is idempotent; the key is sent only in a header.
+//	New         a client for some addresses and a key, which is never printed
+//	Client.API  the typed methods; pass their errors through Adapt
+//	Client.Do   one request and its undecoded response, for commands that print it
 //
 // It must never depend on what a command prints.
 package client

@@ -14,7 +14,7 @@ import (
 // Endpoints returns the client's addresses with its key and the authorities that it trusts, for connections under load.
 func (c *Client) Endpoints() ([]load.Endpoint, error) {
 	var endpoints []load.Endpoint
-	for _, base := range c.bases {
+	for _, base := range c.Addresses() {
 		u, err := url.Parse(base)
 		if err != nil {
 			return nil, err
@@ -31,18 +31,25 @@ func (c *Client) Endpoints() ([]load.Endpoint, error) {
 
 // Each returns a client for each address, which tries no other.
 func (c *Client) Each() []*Client {
-	clients := make([]*Client, len(c.bases))
-	for i, base := range c.bases {
-		one := *c
-		one.bases = []string{base}
-		clients[i] = &one
+	var clients []*Client
+	for _, base := range c.Addresses() {
+		clients = append(clients, c.reconnect(base))
 	}
 	return clients
 }
 
 // Within returns a client that gives up on a node after a time.
 func (c *Client) Within(timeout time.Duration) *Client {
-	hurried := *c
-	hurried.http = &http.Client{Transport: c.http.Transport, Timeout: timeout}
-	return &hurried
+	limited := *c
+	limited.http = &http.Client{Transport: c.http.Transport, Timeout: timeout}
+	return limited.reconnect(c.Addresses()...)
+}
+
+// reconnect is connect for addresses that the client already has, and that are therefore valid.
+func (c *Client) reconnect(bases ...string) *Client {
+	copied, err := c.connect(bases)
+	if err != nil {
+		panic(err)
+	}
+	return copied
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -33,7 +34,7 @@ type Remote struct {
 
 // Check asks whether the quotas have room, and returns the database's identity.
 func (r *Remote) Check(ctx context.Context, growth tenancy.Usage) (string, error) {
-	var answer struct{ Identity string }
+	var answer types.ImportTarget
 	path := fmt.Sprintf("/ingest/check?database=%s&nodes=%d&relationships=%d&bytes=%d", url.QueryEscape(r.Database), growth.Nodes, growth.Relationships, growth.Bytes)
 	err := r.post(ctx, path, nil, &answer, tooFast)
 	return answer.Identity, err
@@ -41,12 +42,11 @@ func (r *Remote) Check(ctx context.Context, growth tenancy.Usage) (string, error
 
 // Query implements transfer.Target.
 func (r *Remote) Query(ctx context.Context, text string) ([]byte, error) {
-	var answer struct{ Rows [1]json.RawMessage }
-	err := r.post(ctx, "/cypher", struct {
-		Query    string `json:"query"`
-		Database string `json:"database,omitempty"`
-	}{text, r.Database}, &answer, tooFast)
-	return answer.Rows[0], err
+	var answer types.QueryResult
+	if err := r.post(ctx, "/cypher", types.StatementRequest{Query: text, Database: r.Database}, &answer, tooFast); err != nil || len(answer.Rows) == 0 {
+		return nil, err
+	}
+	return json.Marshal(answer.Rows[0])
 }
 
 // Write implements transfer.Target.

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
 
@@ -77,10 +78,7 @@ func (s Status) addresses() (all []string) {
 func (b *Bundle) addNode(ctx context.Context, node *client.Client, collected map[string]bool) error {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
-	var own struct {
-		ID, Name string
-		Files    map[string][]byte
-	}
+	var own types.Debug
 	if err := node.Into(ctx, http.MethodGet, "/cluster/debug", nil, &own); err != nil || collected[own.ID] {
 		return err
 	}

@@ -13,22 +13,14 @@ import (
 
 	"github.com/reeflective/readline"
 
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
 // completionTimeout is how long Tab waits for the cluster.
 const completionTimeout = 2 * time.Second
 
-type named struct{ Name string }
-
-// schema is the answer to GET /schema.
-type schema struct {
-	Labels []named
-	Types  []named  `json:"relationship_types"`
-	Keys   []string `json:"property_keys"`
-}
-
-func (s *Session) schema(ctx context.Context) (found schema, err error) {
+func (s *Session) schema(ctx context.Context) (found types.Schema, err error) {
 	err = s.Cluster.Into(ctx, http.MethodGet, "/schema?database="+url.QueryEscape(s.database()), nil, &found)
 	return found, err
 }
@@ -61,9 +53,12 @@ func (s *Session) complete(ctx context.Context, text string) (typed string, word
 		typed = argument
 		words, err = filepath.Glob(argument + "*")
 	case name == ":use":
-		var answer struct{ Databases []named }
+		var answer types.DatabaseList
 		err = s.Cluster.Into(ctx, http.MethodGet, "/databases", nil, &answer)
-		typed, words = argument, namesOf(answer.Databases)
+		typed = argument
+		for _, database := range answer.Databases {
+			words = append(words, database.Name)
+		}
 	default:
 		typed, words, err = s.completeCypher(ctx, text)
 	}
@@ -84,18 +79,18 @@ func (s *Session) completeCypher(ctx context.Context, text string) (typed string
 	typed = text[len(before):]
 	sign := before[max(0, len(before)-1):]
 	dotted := text[len(strings.TrimRightFunc(text, func(r rune) bool { return r == '.' || ast.IsNamePart(r) })):]
-	var found schema
+	var found types.Schema
 	switch {
 	case sign == "$":
 		words = slices.Sorted(maps.Keys(s.parameters))
 	case bracket != "{" && strings.ContainsAny(sign, ":|&!"):
 		found, err = s.schema(ctx)
 		if words = namesOf(found.Labels); bracket == "[" {
-			words = namesOf(found.Types)
+			words = namesOf(found.RelationshipTypes)
 		}
 	case bracket == "{" && (sign == "{" || strings.HasSuffix(before, ", ")):
 		found, err = s.schema(ctx)
-		words = found.Keys
+		words = found.PropertyKeys
 	default:
 		callables, failed := s.callables(ctx)
 		namespace, _, _ := strings.Cut(dotted, ".")
@@ -103,7 +98,7 @@ func (s *Session) completeCypher(ctx context.Context, text string) (typed string
 			return dotted, slices.Concat(keywords, callables), failed
 		}
 		found, err = s.schema(ctx)
-		words = found.Keys
+		words = found.PropertyKeys
 	}
 	for i := range words {
 		words[i] = sign + ast.QuoteName(words[i])
@@ -142,7 +137,7 @@ func (s *Session) callables(ctx context.Context) ([]string, error) {
 	return s.functions, nil
 }
 
-func namesOf(list []named) []string {
+func namesOf(list []types.NameCount) []string {
 	names := make([]string, len(list))
 	for i, item := range list {
 		names[i] = item.Name

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
 
@@ -52,8 +53,8 @@ func (s *Session) begin(ctx context.Context, _ string) error {
 	if err := s.checkDatabase(); err != nil {
 		return err
 	}
-	var begun struct{ ID string }
-	if err := s.Cluster.Into(ctx, http.MethodPost, "/tx", map[string]any{"database": s.database(), "timeout_ms": idleMs}, &begun); err != nil {
+	var begun types.Transaction
+	if err := s.Cluster.Into(ctx, http.MethodPost, "/tx", types.BeginRequest{Database: s.database(), TimeoutMs: idleMs}, &begun); err != nil {
 		return err
 	}
 	s.tx = &transaction{path: "/tx/" + begun.ID}

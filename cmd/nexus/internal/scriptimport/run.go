@@ -11,6 +11,7 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/shell"
 	"github.com/hivellm/nexus/graph/cypher/script"
@@ -124,9 +125,7 @@ func MayHaveWritten(err error) bool {
 	if !answered {
 		return errors.As(err, new(*client.Interrupted))
 	}
-	var more struct {
-		Batches uint64 `json:"committed_batches"`
-	}
+	var more types.Problem
 	_ = json.Unmarshal(problem.Raw, &more) // an answer of a proxy has none
 	return more.Batches > 0 || problem.Code == refusal.UnknownOutcome || problem.Code == refusal.AnswerLost ||
 		problem.Status >= http.StatusInternalServerError && problem.Status != http.StatusServiceUnavailable

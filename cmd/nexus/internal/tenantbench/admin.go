@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
 
@@ -34,19 +35,16 @@ func (a *adminProvider) create(ctx context.Context, names []string, plan string)
 
 // createOne returns the id of a tenant that it has created even with an error.
 func (a *adminProvider) createOne(ctx context.Context, name, plan string) (account, error) {
-	var tenant struct{ ID string }
-	if err := a.operator.Into(ctx, http.MethodPost, "/admin/tenants", map[string]string{"name": name, "plan": plan}, &tenant); err != nil {
+	var tenant types.Tenant
+	if err := a.operator.Into(ctx, http.MethodPost, "/admin/tenants", types.TenantRequest{Name: name, Plan: plan}, &tenant); err != nil {
 		if outcomeUnknown(err) {
 			a.incomplete.Store(true)
 		}
 		return account{}, err
 	}
-	var key struct {
-		ID   string `json:"key_id"`
-		Text string `json:"key"`
-	}
-	err := a.operator.Into(ctx, http.MethodPost, "/admin/keys", map[string]string{"tenant_id": tenant.ID, "name": "bench"}, &key)
-	return account{tenantID: tenant.ID, keyID: key.ID, key: key.Text}, err
+	var key types.Key
+	err := a.operator.Into(ctx, http.MethodPost, "/admin/keys", types.KeyRequest{TenantID: tenant.ID, Name: "bench"}, &key)
+	return account{tenantID: tenant.ID, keyID: key.KeyID, key: key.Key}, err
 }
 
 func (a *adminProvider) remove(ctx context.Context, prefix string) error {
@@ -69,7 +67,7 @@ func (a *adminProvider) remove(ctx context.Context, prefix string) error {
 
 // find replaces ids with those of the cluster's tenants whose names begin with prefix.
 func (a *adminProvider) find(ctx context.Context, prefix string) error {
-	var list struct{ Tenants []struct{ ID, Name string } }
+	var list types.TenantList
 	if err := a.operator.Into(ctx, http.MethodGet, "/admin/tenants", nil, &list); err != nil {
 		return err
 	}

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -125,18 +125,21 @@ func (p *Population) awaitKeys(ctx context.Context, accounts []account) error {
 
 // readLimits asks the cluster for the limits of a group, since its plans may differ from this program's.
 func (p *Population) readLimits(ctx context.Context, g *Group) error {
-	var key struct {
-		TenantID string `json:"tenant_id"`
-	}
-	var first struct{ Limits tenancy.Limits }
+	var key types.Key
+	var first types.Tenant
 	err := p.operator.Into(ctx, http.MethodGet, "/admin/keys/"+g.tenants[0].keyID, nil, &key)
+	if err == nil && key.TenantID == nil {
+		err = errors.New("the key belongs to no tenant")
+	}
 	if err == nil {
-		err = p.operator.Into(ctx, http.MethodGet, "/admin/tenants/"+key.TenantID, nil, &first)
+		err = p.operator.Into(ctx, http.MethodGet, "/admin/tenants/"+*key.TenantID, nil, &first)
+	}
+	if err == nil {
+		g.limits, err = client.TenancyLimits(first.Limits)
 	}
 	if err != nil {
 		return fmt.Errorf("read the limits of the plan %s: %w", g.plan, err)
 	}
-	g.limits = first.Limits
 	return nil
 }
 
@@ -147,7 +150,7 @@ func (p *Population) ChangePlan(ctx context.Context, g *Group, plan string) erro
 	}
 	err := forEach(ctx, len(g.tenants), func(ctx context.Context, i int) error {
 		return retry(ctx, outcomeUnknown, func() error {
-			_, err := p.operator.Do(ctx, http.MethodPatch, "/admin/tenants/"+g.tenants[i].tenantID, map[string]string{"plan": plan})
+			_, err := p.operator.Do(ctx, http.MethodPatch, "/admin/tenants/"+g.tenants[i].tenantID, types.TenantChange{Plan: &plan})
 			return err
 		})
 	})
