@@ -57,6 +57,9 @@ type Config struct {
 	// AttemptTimeout is how long one attempt waits for a response to begin before it counts as a lost connection. It
 	// must exceed the time of the slowest query. With zero, a node that hangs holds a call until its context ends.
 	AttemptTimeout time.Duration
+	// TrustProxy503 treats a 503 that does not come from Nexus as proof that the request was not executed, so that even a
+	// write without an idempotency key is retried. Some proxies also send 503 after they have passed a request on.
+	TrustProxy503 bool
 	// MaxResponseBytes bounds a buffered response, and one row of a stream. Zero means DefaultMaxResponseBytes.
 	MaxResponseBytes int
 }
@@ -75,6 +78,7 @@ type Client struct {
 	maxRetryTime     time.Duration
 	backoff          Backoff
 	attemptTimeout   time.Duration
+	trustProxy503    bool
 	maxResponseBytes int
 
 	preferred atomic.Int64 // the index of the endpoint that is tried first
@@ -103,6 +107,7 @@ func New(config Config) (*Client, error) {
 		maxRetryTime:     cmp.Or(config.MaxRetryTime, DefaultMaxRetryTime),
 		backoff:          config.Backoff,
 		attemptTimeout:   config.AttemptTimeout,
+		trustProxy503:    config.TrustProxy503,
 		maxResponseBytes: cmp.Or(config.MaxResponseBytes, DefaultMaxResponseBytes),
 	}
 	for _, endpoint := range config.Endpoints {

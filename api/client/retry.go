@@ -190,8 +190,8 @@ func (x *call) classify(err error) action {
 		return backOff
 	case response.Status < http.StatusInternalServerError:
 		return fail
-	case response.Status == http.StatusServiceUnavailable && response.Code != "" && !r.commit:
-		return tryNext // Nexus did not apply it; the 503 of a proxy makes no such promise
+	case response.Status == http.StatusServiceUnavailable && (response.Code != "" || x.client.trustProxy503) && !r.commit:
+		return tryNext // this attempt was not applied
 	case response.Status < http.StatusBadGateway || response.Status > http.StatusGatewayTimeout:
 		next = fail // an internal error is likely to recur
 	}

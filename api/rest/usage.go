@@ -50,7 +50,7 @@ func usageRowOf(found api.TenantUsage) types.Usage {
 			WritesUsed:        units.Writes, WritesLimit: limitToWire(limits.WritesPerMonth),
 			WritesRemaining: remaining(units.Writes, limits.WritesPerMonth), ResetsAt: timestamp(running.ResetsAtMs),
 		},
-		Usage: totalsRowOf(running),
+		Totals: totalsRowOf(running),
 	}
 }
 

@@ -11,7 +11,7 @@ type Usage struct {
 	Databases     Quota   `json:"databases"`
 	Rate          Rate    `json:"rate"`
 	Period        Period  `json:"period"`
-	Usage         Totals  `json:"usage"`
+	Totals        Totals  `json:"usage"`
 }
 
 // UsageHistory is the response to GET /admin/tenants/{id}/usage. Periods has the totals of each retained month.
