@@ -44,6 +44,12 @@ func TestManual_HasTheTables(t *testing.T) {
 	}
 }
 
+// tableRow formats a row of the page. It escapes bars, because Markdown ends a cell at a bar even inside a code span.
+func tableRow(code, description string) string {
+	escape := strings.NewReplacer("|", `\|`)
+	return "| `" + escape.Replace(code) + "` | " + escape.Replace(description) + " |\n"
+}
+
 func functionRows() string {
 	var b strings.Builder
 	for _, f := range Functions() {
@@ -54,7 +60,7 @@ func functionRows() string {
 				names[i] = "[" + p.Name + "]"
 			}
 		}
-		b.WriteString("| `" + f.Name + "(" + strings.Join(names, ", ") + ") :: " + f.Result.String() + "` | " + f.Description + " |\n")
+		b.WriteString(tableRow(f.Name+"("+strings.Join(names, ", ")+") :: "+f.Result.String(), f.Description))
 	}
 	return b.String()
 }
@@ -62,7 +68,7 @@ func functionRows() string {
 func procedureRows() string {
 	var b strings.Builder
 	for _, p := range Procedures() {
-		b.WriteString("| `" + shortSignature(p) + "` | " + p.Description + " |\n")
+		b.WriteString(tableRow(shortSignature(p), p.Description))
 	}
 	return b.String()
 }
@@ -81,7 +87,7 @@ func shortSignature(p *fn.Procedure) string {
 func refusedRows() string {
 	var b strings.Builder
 	for _, r := range refused {
-		b.WriteString("| `" + r.prefix + "` | " + r.instead + " |\n")
+		b.WriteString(tableRow(r.prefix, r.instead))
 	}
 	return b.String()
 }
