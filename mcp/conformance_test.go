@@ -22,7 +22,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// excluded lists the scenarios that this server does not pass, by protocol version. docs/MCP.md gives the reasons.
+// excluded lists the scenarios that this server does not pass, by protocol version. docs/specs/mcp-conformance.md gives the reasons.
 var excluded = map[string][]string{
 	"2025-11-25": {
 		"tools-call-sampling", "tools-call-elicitation", "elicitation-sep1034-defaults", "elicitation-sep1330-enums",
@@ -41,7 +41,7 @@ func TestConformance(t *testing.T) {
 	if suite == "" {
 		t.Skip("run by make mcp-conformance")
 	}
-	manual, err := os.ReadFile("../docs/MCP.md")
+	manual, err := os.ReadFile("../docs/specs/mcp-conformance.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestConformance(t *testing.T) {
 			case !isExcluded && !got.passed():
 				t.Errorf("%s: %s: %s", version, scenario, got.failures)
 			case isExcluded && !bytes.Contains(manual, []byte("`"+scenario+"`")):
-				t.Errorf("%s: %s is excluded, but docs/MCP.md gives no reason", version, scenario)
+				t.Errorf("%s: %s is excluded, but docs/specs/mcp-conformance.md gives no reason", version, scenario)
 			}
 			rows = append(rows, fmt.Sprintf("%-46s %2d passed %2d failed  %s", scenario, got.passes, len(got.failures), outcome(isExcluded, got)))
 		}

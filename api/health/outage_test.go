@@ -122,7 +122,7 @@ func checkManual(t *testing.T, served string) {
 	}
 	alerts, runbooks := read("alerts.yml"), read("RUNBOOKS.md")
 	each(`(nexus_\w+)`, alerts+read("dashboard.json"), served, `\n%s[ {]`)
-	each(`# TYPE (nexus_[^h]\w+)`, served, read("../METRICS.md"), `%s\b`) // the page abbreviates those of the hub
+	each(`# TYPE (nexus_\w+)`, served, read("../METRICS.md"), `%s\b`)
 	each(`alert: (\w+)`, alerts, runbooks, `## %s\n`)
 	each(`## (\w+)`, runbooks, alerts, `(?i)RUNBOOKS.md#%s\n`)
 }

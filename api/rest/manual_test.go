@@ -118,7 +118,7 @@ func TestManual_ExplainsEveryFunction(t *testing.T) {
 		case f.Tool() != "" && !strings.Contains(tools, "`"+f.Tool()+"`"):
 			t.Errorf("docs/MCP.md does not explain the tool `%s`. Add it to the table under \"Tools\"", f.Tool())
 		case f.Tool() == "" && !strings.Contains(keys, "`"+f.Name()+"`"):
-			t.Errorf("docs/AUTHENTICATION.md does not explain the function `%s`. Add it to a table under \"Functions\"", f.Name())
+			t.Errorf("docs/AUTHENTICATION.md does not explain the function `%s`. Add it to a table under \"Permissions\"", f.Name())
 		}
 	}
 }

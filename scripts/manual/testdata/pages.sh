@@ -23,13 +23,20 @@ members() { acme cluster members | jq -e "$1"; }
 
 before_page() {
 	case $page in
-	README | BENCHMARKS | BOLT | CLUSTER | CLUSTER_MODE | CONSOLE | CYPHER | DEPLOYMENT_GUIDE | HIVEHUB_INTEGRATION | PACKAGES | PLANTED) ;;
+	README | BENCHMARKS | BOLT | CLUSTER | CLUSTER_MODE | CONSOLE | CYPHER | DEPLOYMENT_GUIDE | HIVEHUB_INTEGRATION | PACKAGES | PLANTED | CONTRIBUTING | TUTORIAL) ;;
 	CONFIGURATION) awk '/^```$/ { exit } inside; /^```toml/ { inside = 1 }' "$repository/docs/$page.md" >nexus.toml ;;
-	AUTHENTICATION | observability/*) dev && as_operator ;;
+	AUTHENTICATION | PLANS | observability/*) dev && as_operator ;;
 	MCP)
 		dev && as_operator
 		ln -s "$NEXUS_MANUAL/node_modules" .
 		export HOME=$scratch npm_config_offline=true
+		;;
+	UPGRADE)
+		nexus cluster init --data acme --node n1=10.0.0.1:15476 --node n2=10.0.0.2:15476 --node n3=10.0.0.3:15476
+		start_nodes n1 n2 n3
+		ln -s "$binary" nexus # the new release
+		export NEXUS_ADDR=https://10.0.0.1:15474,https://10.0.0.2:15474,https://10.0.0.3:15474
+		export NEXUS_CA_FILE=acme/ca.crt NEXUS_API_KEY=$(cat acme/operator.key)
 		;;
 	MIGRATION)
 		start "nexus serve --mode standalone --data_dir alone"
@@ -45,12 +52,6 @@ before_command() {
 	case $page:$command in
 	CLUSTER:*--skip-entry*) stop "${nodes[n1]}" && ln -s acme/n1 . && typed="skip entry 81734" ;;
 	CLUSTER:*"remove n3"*) stop "${nodes[n3]}" && await members 'any(.members[]; .name == "n3" and .state == "dead")' ;;
-	CLUSTER:./nexus*) # the new release, and a third node again
-		ln -s "$binary" nexus
-		nexus cluster init --data acme --add n5=10.0.0.5:15476 --join 10.0.0.2:15476
-		start_nodes n5
-		NEXUS_ADDR=https://10.0.0.2:15474,https://10.0.0.4:15474,https://10.0.0.5:15474
-		;;
 	CONSOLE:"nexus console"*) nexus cluster init --data acme --node n1=10.0.0.1:15476 && cp acme/ca.crt . && echo "$key" >app.key ;;
 	COMMANDS:*schema.cypher*) echo 'CREATE INDEX IF NOT EXISTS FOR (o:Order) ON (o.id);' >schema.cypher ;;
 	COMMANDS:*"bench --addr 127"*)
