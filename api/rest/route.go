@@ -86,7 +86,7 @@ var routes = []route{
 
 	{method: http.MethodPost, path: "/ingest", function: tenancy.FunctionDataImport, handle: (*Server).ingest, streams: true, uploads: true, doc: describeIngest()},
 	{method: http.MethodPost, path: "/ingest/check", function: tenancy.FunctionDataImport, handle: (*Server).checkImport,
-		doc: openapi.Describe("checkImport", "Ask whether the quotas have room for an import").Query("database", "nodes", "relationships", "bytes").Returns(200, types.ImportTarget{})},
+		doc: openapi.Describe("checkImport", "Check whether an import fits into the quotas").Query("database", "nodes", "relationships", "bytes").Returns(200, types.ImportTarget{})},
 	{method: http.MethodPost, path: "/ingest/steps", function: tenancy.FunctionDataImport, handle: (*Server).importStep, streams: true, uploads: true,
 		doc: openapi.Describe("importStep", "Write a step of nexus import").Query("database", "number", "on_error").Header(headerIdempotencyKey).TakesMedia(step.MediaType).Returns(200, step.Receipt{})},
 	{method: http.MethodGet, path: "/export", function: tenancy.FunctionDataExport, handle: (*Server).export, streams: true, doc: describeExport()},
@@ -138,7 +138,7 @@ var routes = []route{
 	{method: http.MethodPost, path: "/cluster/certificates", function: tenancy.FunctionClusterWrite, handle: (*Server).renewCertificates,
 		doc: openapi.Describe("renewCertificates", "Give members their renewed certificates").Takes(types.RenewalRequest{}).Returns(200, types.CertificateList{})},
 	{method: http.MethodPost, path: "/cluster/invitations", function: tenancy.FunctionClusterWrite, handle: (*Server).invite,
-		doc: openapi.Describe("invite", "Hold the files of a new node until its token claims them").Takes(types.InvitationRequest{}).Returns(201, types.Invitation{})},
+		doc: openapi.Describe("invite", "Store a new node's files until it fetches them with its join token").Takes(types.InvitationRequest{}).Returns(201, types.Invitation{})},
 	{method: http.MethodGet, path: "/cluster/invitations/settings", function: tenancy.FunctionClusterWrite, handle: (*Server).invitationSettings,
 		doc: openapi.Describe("getInvitationSettings", "Get the encrypted settings for a new node").Returns(200, types.InvitationSettings{})},
 	{method: http.MethodPost, path: "/cluster/upgrade", function: tenancy.FunctionClusterWrite, handle: (*Server).finalizeUpgrade,
@@ -156,7 +156,7 @@ var routes = []route{
 	{method: http.MethodDelete, path: "/cluster/members/:id/drain", function: tenancy.FunctionClusterWrite, handle: (*Server).undrainMember,
 		doc: openapi.Describe("cancelDrain", "Cancel a drain").Returns(200, types.Drain{})},
 	{method: http.MethodDelete, path: "/cluster/members/:id", function: tenancy.FunctionClusterWrite, handle: (*Server).removeMember,
-		doc: openapi.Describe("removeMember", "Remove a dead member for good").Returns(200, types.Drain{})},
+		doc: openapi.Describe("removeMember", "Permanently remove a dead member").Returns(200, types.Drain{})},
 
 	{method: http.MethodGet, path: "/admin/tenants", function: tenancy.FunctionTenantRead, handle: (*Server).listTenants,
 		doc: openapi.Describe("listTenants", "List the tenants").Query("name").Returns(200, types.TenantList{})},
@@ -175,7 +175,7 @@ var routes = []route{
 	{method: http.MethodPost, path: "/admin/tenants/:id/resume", function: tenancy.FunctionTenantWrite, handle: (*Server).resumeTenant,
 		doc: openapi.Describe("resumeTenant", "Resume a suspended tenant").Returns(200, types.Tenant{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/import", function: tenancy.FunctionTenantWrite, handle: (*Server).importTenant,
-		doc: openapi.Describe("importTenant", "Import a piece of a copy of a database").Query("database").TakesMedia("application/octet-stream").Returns(200, types.Copy{})},
+		doc: openapi.Describe("importTenant", "Import a chunk of a database copy").Query("database").TakesMedia("application/octet-stream").Returns(200, types.Copy{})},
 
 	{method: http.MethodGet, path: "/admin/keys", function: tenancy.FunctionKeyRead, handle: (*Server).listKeys,
 		doc: openapi.Describe("listKeys", "List the keys, without secrets").Returns(200, types.KeyList{})},
@@ -186,7 +186,7 @@ var routes = []route{
 	{method: http.MethodPost, path: "/admin/keys/:id/revoke", function: tenancy.FunctionKeyWrite, handle: (*Server).revokeKey,
 		doc: openapi.Describe("revokeKey", "Revoke a key").Query("force").Returns(200, types.Key{})},
 	{method: http.MethodPost, path: "/admin/keys/:id/rotate", function: tenancy.FunctionKeyWrite, handle: (*Server).rotateKey,
-		doc: openapi.Describe("rotateKey", "Replace a key by one with the same rights").Takes(types.RotateRequest{}).Returns(201, types.Key{})},
+		doc: openapi.Describe("rotateKey", "Replace a key with one that has the same permissions").Takes(types.RotateRequest{}).Returns(201, types.Key{})},
 
 	{method: http.MethodGet, path: "/admin/backup", function: tenancy.FunctionBackup, handle: (*Server).backup, streams: true,
 		doc: openapi.Describe("backUp", "Return a backup of the cluster").ReturnsMedia(200, mediaBinary)},
@@ -202,7 +202,7 @@ var routes = []route{
 	{method: http.MethodGet, path: "/audit", function: tenancy.FunctionAuditRead, handle: (*Server).ownAudit,
 		doc: openapi.Describe("listAuditRecords", "Read the tenant's audit records").Query("since", "limit").Returns(200, types.AuditPage{})},
 	{method: http.MethodGet, path: "/admin/audit", function: tenancy.FunctionAuditAdmin, handle: (*Server).allAudit,
-		doc: openapi.Describe("listAllAuditRecords", "Read the audit records of everybody").Query("since", "limit", "tenant_id").Returns(200, types.AuditPage{})},
+		doc: openapi.Describe("listAllAuditRecords", "Read the audit records of all tenants and operators").Query("since", "limit", "tenant_id").Returns(200, types.AuditPage{})},
 	{method: http.MethodGet, path: "/admin/audit/heads", function: tenancy.FunctionAuditAdmin, handle: (*Server).auditHeads,
 		doc: openapi.Describe("listAuditHeads", "List the last known audit record of each node").Returns(200, types.AuditHeadList{})},
 	{method: http.MethodGet, path: "/metrics", function: tenancy.FunctionMetricsRead, handle: (*Server).metrics,
