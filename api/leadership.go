@@ -40,10 +40,10 @@ func (s *Service) foldLayers(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-s.machine.FoldWork():
+		case <-s.machine.LayerMerger().Work():
 		}
 		background := exec.Background()
-		err := s.machine.Fold(func(bool) error {
+		err := s.machine.LayerMerger().Merge(func(bool) error {
 			background.Offer()
 			return ctx.Err()
 		})

@@ -253,9 +253,9 @@ func (b *batch) commit() {
 	if b.hubChanged {
 		hub = b.state.hub.snapshot()
 	}
-	m.ledgerChanges.record(b.changedTenants, false, func() { m.publish(b.entry, registry, members, books, hub) })
+	m.ledgerFeed.record(b.changedTenants, false, func() { m.publish(b.entry, registry, members, books, hub) })
 	if b.ledgerChanged || b.registryChanged || b.clusterChanged {
-		m.signalLedger()
+		m.ledgerFeed.signal()
 	}
 	m.residency.makeRoom(0)
 }

@@ -26,7 +26,6 @@ type environment struct {
 func newMachine(config Config) *Machine {
 	m := &Machine{
 		config: config, watches: watch.NewTable(), offers: newOffers(), unbuilt: &indexQueue{work: make(chan struct{}, 1)},
-		foldWork: make(chan struct{}, 1), ledgerChanged: make(chan struct{}, 1),
 	}
 	m.events = m.watches
 	env := environment{
@@ -43,7 +42,14 @@ func newMachine(config Config) *Machine {
 	m.residency.tenants.init()
 	m.residency.setBudget(config.MemoryBudgetBytes)
 	m.indexer = &Indexer{env: env, unbuilt: m.unbuilt, residency: m.residency, progress: &m.progress}
-	m.signalFold() // the previous run may have left unmerged layers
+	m.ledgerFeed = &LedgerFeed{ledger: m.Ledger, changed: make(chan struct{}, 1)}
+	m.merger = &LayerMerger{env: env, work: make(chan struct{}, 1), layered: func() []*database {
+		if m.StoreUnreadable() != nil {
+			return nil
+		}
+		return m.state.layered
+	}}
+	m.merger.signal() // the previous run may have left unmerged layers
 	return m
 }
 
@@ -55,3 +61,9 @@ func (m *Machine) Indexer() *Indexer { return m.indexer }
 
 // Integrity returns the component that detects damaged databases.
 func (m *Machine) Integrity() *Integrity { return m.integrity }
+
+// LayerMerger returns the component that merges the layers of multi-part writes in the background.
+func (m *Machine) LayerMerger() *LayerMerger { return m.merger }
+
+// LedgerFeed returns the component that reports changes of the ledger.
+func (m *Machine) LedgerFeed() *LedgerFeed { return m.ledgerFeed }

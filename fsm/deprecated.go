@@ -43,11 +43,11 @@ func (m *Machine) WatchThrough(request RequestID, term uint64) *Watch {
 	return m.Watches().AddForwarded(request, term)
 }
 
-// LedgerNews is the former name of [Machine.LedgerChanged].
+// LedgerNews forwards to [LedgerFeed.Changed].
 //
-// Deprecated: use [Machine.LedgerChanged].
+// Deprecated: use [LedgerFeed.Changed].
 func (m *Machine) LedgerNews() <-chan struct{} {
-	return m.LedgerChanged()
+	return m.LedgerFeed().Changed()
 }
 
 // Budget calls Residency().Budget.
@@ -244,4 +244,18 @@ func (m *Machine) Watch(request RequestID, term uint64) *Watch {
 // Deprecated: use Watches().Close.
 func (m *Machine) EndWatches() {
 	m.Watches().Close()
+}
+
+// FoldWork forwards to [LayerMerger.Work].
+//
+// Deprecated: use [LayerMerger.Work].
+func (m *Machine) FoldWork() <-chan struct{} {
+	return m.LayerMerger().Work()
+}
+
+// Fold forwards to [LayerMerger.Merge].
+//
+// Deprecated: use [LayerMerger.Merge].
+func (m *Machine) Fold(pause Pause) error {
+	return m.LayerMerger().Merge(pause)
 }

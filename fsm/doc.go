@@ -22,12 +22,14 @@
 // Machine applies the log and owns the store. Each component owns its own state, and is reached by the method of
 // Machine with its name:
 //
-//	Residency  loads, pins and evicts databases within the memory budget (R21)
-//	Indexer    builds indexes in the background (R19)
-//	Integrity  compares digests, scrubs records and restricts damaged databases (R18)
-//	Watches    tells waiting requests the outcome of their commands (R10; internal/watch)
-//	Offers     caches dry-run results for Apply
-//	Features   reports what the cluster's feature level allows (R17; internal/feature)
+//	Residency    loads, pins and evicts databases within the memory budget (R21)
+//	Indexer      builds indexes in the background (R19)
+//	LayerMerger  merges the store layers of multi-part writes in the background
+//	Integrity    compares digests, scrubs records and restricts damaged databases (R18)
+//	LedgerFeed   reports which tenants' accounts and usage have changed
+//	Watches      tells waiting requests the outcome of their commands (R10; internal/watch)
+//	Offers       caches dry-run results for Apply
+//	Features     reports what the cluster's feature level allows (R17; internal/feature)
 //
 // # Corruption (R18)
 //

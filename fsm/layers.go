@@ -12,12 +12,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// foldStepBytes limits the data that one step of Fold moves while it holds the apply lock. maxLayers limits the layers
-// of one database.
-const (
-	foldStepBytes = 64 << 10
-	maxLayers     = 1 << 16
-)
+// maxLayers limits the layers of one database.
+const maxLayers = 1 << 16
 
 // layers tracks the store layers that multi-part writes have added on top of a database's base records (see
 // store.View). It is guarded by the apply lock.
@@ -117,50 +113,4 @@ func (st *state) loadLayers(s *store.Store) error {
 		}
 		return nil
 	})
-}
-
-// FoldWork returns a channel that is signalled when Fold may have work to do.
-func (m *Machine) FoldWork() <-chan struct{} { return m.foldWork }
-
-// signalFold signals that there may be layers to merge. The caller holds apply.
-func (m *Machine) signalFold() {
-	select {
-	case m.foldWork <- struct{}{}:
-	default: // a signal is already pending
-	}
-}
-
-// Fold merges the layers left by multi-part writes into the base records. It runs on the caller's goroutine,
-// concurrently with Apply, and calls pause between steps.
-func (m *Machine) Fold(pause Pause) error {
-	for {
-		done, err := m.foldStep()
-		if err != nil || done {
-			return err
-		}
-		if err := pause(false); err != nil {
-			return err
-		}
-	}
-}
-
-// foldStep merges a bounded part of one database's lowest layer. It returns true if no layers are left.
-func (m *Machine) foldStep() (done bool, err error) {
-	m.handles.RLock()
-	defer m.handles.RUnlock()
-	m.apply.Lock()
-	defer m.apply.Unlock()
-	if m.store == nil {
-		return true, errClosed
-	}
-	i := slices.IndexFunc(m.state.layered, func(d *database) bool { return d.layers != nil && len(d.layers.over) > 0 })
-	if i < 0 || m.StoreUnreadable() != nil {
-		return true, nil
-	}
-	d := m.state.layered[i]
-	_, err = m.store.Fold(d.place.tenant, d.place.database, d.layers.over[0], foldStepBytes, func(sys store.BatchSystem) {
-		d.layers.over = slices.Clone(d.layers.over[1:])
-		d.storeLayers(sys)
-	})
-	return false, err
 }

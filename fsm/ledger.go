@@ -44,17 +44,6 @@ func (m *Machine) Ledger() *Ledger {
 	return &Ledger{cluster: now.ledger.cluster, books: now.ledger.books, registry: now.registry, logTimeMs: now.clock.logTimeMs}
 }
 
-// LedgerChanged returns a channel that is signalled when the ledger or an account may have changed. Signals are coalesced,
-// and there must be only one receiver.
-func (m *Machine) LedgerChanged() <-chan struct{} { return m.ledgerChanged }
-
-func (m *Machine) signalLedger() {
-	select {
-	case m.ledgerChanged <- struct{}{}:
-	default: // a signal is already pending
-	}
-}
-
 // Cluster implements ledger.View.
 func (l *Ledger) Cluster() *ledger.Cluster { return l.cluster }
 

@@ -101,7 +101,7 @@ func TestLedger_News(t *testing.T) {
 	id := r.limited("acme", "", 1000)
 	told := func() bool {
 		select {
-		case <-r.m.LedgerChanged():
+		case <-r.m.LedgerFeed().Changed():
 			return true
 		default:
 			return false

@@ -50,18 +50,20 @@ type Machine struct {
 	live      *store.Live
 	snapshots *snapshot.Store
 
-	watches   *Watches
-	events    eventSink // watches, as Apply uses it
-	offers    *Offers
-	residency *Residency
-	indexer   *Indexer
-	unbuilt   *indexQueue
-	integrity *Integrity
+	watches    *Watches
+	events     eventSink // watches, as Apply uses it
+	offers     *Offers
+	residency  *Residency
+	indexer    *Indexer
+	unbuilt    *indexQueue
+	integrity  *Integrity
+	merger     *LayerMerger
+	ledgerFeed *LedgerFeed
 
-	progress notify.Cond // signalled whenever a state is published
-	blind    atomic.Pointer[error]
-	stale    atomic.Bool // set when the newest Raft snapshot is found corrupt
-	isShadow bool        // set for the temporary machine that Adopt replays the log into
+	progress      notify.Cond // signalled whenever a state is published
+	unreadableErr atomic.Pointer[error]
+	stale         atomic.Bool // set when the newest Raft snapshot is found corrupt
+	isShadow      bool        // set for the temporary machine that Adopt replays the log into
 
 	published atomic.Pointer[published]
 
@@ -74,12 +76,6 @@ type Machine struct {
 	// of each database.
 	apply sync.Mutex
 	state *state
-	// foldWork is signalled when there may be store layers to merge.
-	foldWork chan struct{}
-	// ledgerChanged buffers one signal that the ledger or an account may have changed.
-	ledgerChanged chan struct{}
-
-	ledgerChanges ledgerChanges
 }
 
 var _ hraft.BatchingFSM = (*Machine)(nil)
@@ -218,10 +214,10 @@ func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
 // publishAll publishes the entire state at an applied index. The caller holds apply, or has exclusive access to the
 // machine.
 func (m *Machine) publishAll(applied uint64) {
-	m.ledgerChanges.record(nil, true, func() {
+	m.ledgerFeed.record(nil, true, func() {
 		m.publish(applied, m.state.registry(), m.state.members.Copy(), m.state.ledger.snapshot(), m.state.hub.snapshot())
 	})
-	m.signalLedger()
+	m.ledgerFeed.signal()
 }
 
 func (m *Machine) publish(applied uint64, registry *Registry, members ordered.Map[string, memberMark], books ledgerState, hub hubState) {

@@ -102,7 +102,7 @@ func (b *batch) finishParts(d *database) {
 	if d.loading != nil {
 		d.loading.overflow()
 	}
-	b.machine.signalFold()
+	b.machine.merger.signal()
 }
 
 // abortParts aborts the database's multi-part write, if one is in progress, and deletes its staged records.

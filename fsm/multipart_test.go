@@ -47,7 +47,7 @@ func (r *rig) parts(t tenancy.ID, db tenancy.DatabaseID, limits graph.PartLimits
 
 func foldAll(t rapid.TB, m *Machine) {
 	t.Helper()
-	if err := m.Fold(func(bool) error { return nil }); err != nil {
+	if err := m.LayerMerger().Merge(func(bool) error { return nil }); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -144,7 +144,7 @@ func replayed(t *rapid.T, log []*hraft.Log) *Machine {
 		case 3:
 			loadAll(t, m)
 		case 4:
-			if _, err := m.foldStep(); err != nil {
+			if _, err := m.merger.step(); err != nil {
 				t.Fatal(err)
 			}
 		}

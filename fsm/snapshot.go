@@ -169,14 +169,14 @@ func (m *Machine) replaceStore(fresh *store.Store, st *state) {
 		m.config.Logger.Warn("could not close the scrub's view of the store", "error", err.Error())
 	}
 	m.store, m.state = fresh, st
-	m.blind.Store(nil)
+	m.unreadableErr.Store(nil)
 	m.residency.clear()
 	applied, _ := fresh.Applied()
 	m.offers.drop()
 	m.integrity.voted.forget()
 	m.unbuilt.databases = nil // it refers to databases of the old store
 	m.publishAll(applied)
-	m.signalFold()
+	m.merger.signal()
 	if err := errors.Join(old.Close(), m.live.Remove(old.Dir())); err != nil {
 		m.config.Logger.Warn("could not remove the old store", "dir", old.Dir(), "error", err.Error())
 	}

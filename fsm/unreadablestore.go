@@ -19,7 +19,7 @@ import (
 
 // StoreUnreadable returns the error that made the store unreadable, or nil if the store is readable.
 func (m *Machine) StoreUnreadable() error {
-	if why := m.blind.Load(); why != nil {
+	if why := m.unreadableErr.Load(); why != nil {
 		return *why
 	}
 	return nil
@@ -43,7 +43,7 @@ func (m *Machine) StoreDamage() error {
 // that their usage on this node is still reported, but all keys are removed from it. The caller holds apply.
 func (m *Machine) enterUnreadable(index uint64, why error) {
 	m.config.Logger.Error("this node's store cannot be read: requests are rejected until it is replaced from another node", "index", index, "error", why.Error())
-	m.blind.Store(&why)
+	m.unreadableErr.Store(&why)
 	now := *m.published.Load()
 	now.applied = max(now.applied, index)
 	seen := &Registry{tenants: ordered.NewMap[uint64, *tenant](), keys: ordered.NewMap[string, *tenancy.KeyRecord](), tenantKeys: newMultimap[uint64, string]()}

@@ -68,7 +68,7 @@ func Connect(c LinkConfig) (l *Link, err error) {
 	})
 	l.Meter, err = Open(Config{
 		Dir: c.Dir, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.changed, Report: l.report, Borrow: l.borrow,
-		Changes:   func() (View, []tenancy.ID, bool) { return c.Machine.LedgerChanges() },
+		Changes:   func() (View, []tenancy.ID, bool) { return c.Machine.LedgerFeed().Changes() },
 		Standby:   StandbyConfig{Allowed: c.Machine.Features().AllowsStandby, Renew: l.renewLocal},
 		HasLeader: c.Leader.Known, Draining: c.Draining, NowMs: leader.NowMs, Logger: c.Logger,
 	})
@@ -89,7 +89,7 @@ func (l *Link) Follow(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-l.config.Machine.LedgerChanged():
+		case <-l.config.Machine.LedgerFeed().Changed():
 		}
 		l.Ledger.Wake()
 		signal(l.changed)

@@ -12,7 +12,7 @@ import (
 func TestLedgerChanges_NameTheTenantsThatChanged(t *testing.T) {
 	r := newRig(t)
 	a, b := r.limited("a", "", 1000), r.limited("b", "", 1000)
-	if _, _, all := r.m.LedgerChanges(); !all {
+	if _, _, all := r.m.LedgerFeed().Changes(); !all {
 		t.Error("after a start, any tenant may have changed")
 	}
 	for _, step := range []struct {
@@ -25,22 +25,22 @@ func TestLedgerChanges_NameTheTenantsThatChanged(t *testing.T) {
 		{"a deletion", func() { r.must(&DeleteTenant{Header: r.header(), Tenant: b}) }, []tenancy.ID{b}},
 	} {
 		step.do()
-		state, got, all := r.m.LedgerChanges()
+		state, got, all := r.m.LedgerFeed().Changes()
 		if all || !slices.Equal(slices.Compact(got), step.want) || state.Cluster() != r.m.Ledger().Cluster() {
 			t.Errorf("%s: got %v (all: %v), want %v", step.what, got, all, step.want)
 		}
 	}
 	twin := openMachine(t, vfs.NewMem())
 	defer twin.Close()
-	twin.LedgerChanges()
+	twin.LedgerFeed().Changes()
 	transfer(t, r.m, twin)
-	if _, _, all := twin.LedgerChanges(); !all {
+	if _, _, all := twin.LedgerFeed().Changes(); !all {
 		t.Error("after a snapshot was installed, any tenant may have changed")
 	}
 }
 
 func TestLedgerChanges_AreBounded(t *testing.T) {
-	var c ledgerChanges
+	var c LedgerFeed
 	for range 3 {
 		c.record(make([]tenancy.ID, maxLedgerChanges/2), false, func() {})
 	}
