@@ -1,6 +1,7 @@
 package discovery
 
 import (
+	"errors"
 	"fmt"
 
 	hraft "github.com/hashicorp/raft"
@@ -27,6 +28,18 @@ func (a *Agent) considerBootstrap(answers []probed) {
 		return
 	}
 	a.config.Logger.Info("cluster bootstrapped", "cluster", a.config.ClusterID, "voters", len(servers))
+	if err := campaign(a.engine.Raft()); err != nil {
+		a.config.Logger.Warn("the first election waits for a heartbeat timeout", "error", err.Error())
+	}
+}
+
+// campaign makes a follower that has never heard from a leader start an election now, instead of after a heartbeat
+// timeout. hashicorp/raft has no call for that, but checks the timeout at once whenever it is lowered.
+func campaign(r *hraft.Raft) error {
+	settings := r.ReloadableConfig()
+	lowered := settings
+	lowered.HeartbeatTimeout--
+	return errors.Join(r.ReloadConfig(lowered), r.ReloadConfig(settings))
 }
 
 // firstConfiguration returns the configuration of a new cluster, or why it cannot be created.
@@ -68,5 +81,5 @@ func (a *Agent) BootstrapStandalone() error {
 	if err := a.life.Await(a.engine.Raft().BootstrapCluster(alone)); err != nil {
 		return fmt.Errorf("bootstrap a single node: %w", err)
 	}
-	return nil
+	return campaign(a.engine.Raft())
 }
