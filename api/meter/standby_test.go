@@ -321,7 +321,7 @@ func TestReports_OfManyTenantsAreSpread(t *testing.T) {
 		accounts := onPlan("unlimited", 8*minReportedPerSecond)
 		r := newLendingRig(t, 1, accounts...)
 		defer r.close()
-		time.Sleep(5 * time.Second)
+		time.Sleep(5*time.Second + time.Millisecond) // between two reports, which would otherwise race with the requests
 		for range seconds {
 			for _, a := range accounts {
 				r.mustAdmitLocally(r.nodes[0], a.ID, "under load")
