@@ -12,6 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/mcp/memory"
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 func decoded[T any](t testing.TB, c called) (answer T) {
@@ -78,7 +79,7 @@ func TestRemember_AtOnce(t *testing.T) {
 		apitest.WaitFor(t, "the key", func() bool { status, _ := there.message(w.keyA, "ping", map[string]any{}); return status == 200 })
 		doors = append(doors, there)
 	}
-	const rounds = 8
+	rounds := size.Of(3, 8)
 	for i := range rounds {
 		for _, lesson := range []string{
 			`{"entities":[{"name":"%[1]s"}]}`,

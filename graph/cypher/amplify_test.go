@@ -214,6 +214,9 @@ func TestAmplifyingSearches_AreCharged(t *testing.T) {
 			t.Errorf("%s under %s %s", name, analyzer, fault)
 		}
 	}
+	if testing.Short() {
+		forms = forms[:2]
+	}
 	for _, form := range forms {
 		for _, unit := range []string{"a", "a ", "é", "*a", "(", "+ ", "漢"} {
 			for _, size := range []int{1, 240, 3000, 15_000, 1 << 20} {

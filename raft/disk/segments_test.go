@@ -16,6 +16,8 @@ import (
 	hraft "github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 var plainFiles = segmentFiles{osFiles{}}
@@ -209,7 +211,7 @@ func TestSegments_AFlippedByteIsDetectedOrHarmless(t *testing.T) {
 	}
 	outcomes := map[string]int{}
 	for path, whole := range wholes {
-		for at := range whole {
+		for at := 0; at < len(whole); at += size.Of(3, 1) {
 			flip := []byte{0x01, 0xff, 0x02, 0x80, 0x10}[at%5]
 			whole[at] ^= flip
 			for path, content := range wholes {

@@ -9,11 +9,12 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/fn/fntest"
+	"github.com/hivellm/nexus/scripts/size"
 )
 
 // Nothing here runs at once, and the race detector would take minutes; .ci/run has a step without it.
 func TestFunctions_CheckTheirBudget(t *testing.T) {
-	fntest.Budgets{OnePass: map[string]bool{
+	fntest.Budgets{Stride: size.Of(16, 1), OnePass: map[string]bool{
 		"apoc.convert.toJson": true, "apoc.text.base64Encode": true, "apoc.text.base64UrlEncode": true, "apoc.text.urlencode": true, "apoc.text.urldecode": true,
 		"apoc.text.format": true, "apoc.text.lpad": true, "apoc.text.rpad": true, "apoc.text.repeat": true, "apoc.text.replace": true,
 		"apoc.text.regreplace": true, "apoc.text.slug": true, "apoc.text.jaroWinklerDistance": true,

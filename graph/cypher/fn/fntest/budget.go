@@ -28,6 +28,8 @@ type Budgets struct {
 	OnePass map[string]bool
 	// Walks holds the functions that may read all of an argument of a kind without charging for it.
 	Walks map[string]value.Kind
+	// Stride, if above 1, makes a quick check of every Stride-th function only.
+	Stride int
 }
 
 // garbage is how many times the charged bytes a function may allocate, as parts that it drops at once are not charged.
@@ -88,7 +90,8 @@ func largest(types fn.Types) (all []value.Value) {
 func (b Budgets) Check(t *testing.T, functions []*fn.Function) {
 	t.Helper()
 	byTypes := map[fn.Types][]value.Value{}
-	for _, f := range functions {
+	for i := 0; i < len(functions); i += max(b.Stride, 1) {
+		f := functions[i]
 		var call func(args []value.Value)
 		call = func(args []value.Value) {
 			if len(args) >= f.MinArgs && len(args) > 0 {
