@@ -45,6 +45,9 @@ func (s *script) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, io.ErrUnexpectedEOF
 	case step == "ok":
 		step = `{"id":"x","columns":[]}`
+	case step == "keys-full":
+		w.WriteHeader(http.StatusServiceUnavailable)
+		step = `{"code":"OVERLOADED","detail":"idempotency: no room"}`
 	case failed:
 		if status == http.StatusTooManyRequests {
 			w.Header().Set("Retry-After", "7")
@@ -95,6 +98,31 @@ func TestQuery_RetriesAndReportsTheOutcome(t *testing.T) {
 			if ErrorCode(err) != test.want || (err == nil) != (test.want == "") || test.requests != 0 && len(s.keys) != test.requests ||
 				took < test.waits || took > DefaultMaxRetryTime || s.keys[0] != s.keys[len(s.keys)-1] || (s.keys[0] == "") != test.keyless {
 				t.Errorf("%+v: got %v after %s with the keys %q", test, err, took, s.keys)
+			}
+		})
+	}
+}
+
+func TestQuery_DropsOnlyAGeneratedKeyThatWasNeverUsed(t *testing.T) {
+	for _, test := range []struct {
+		steps, ownKey string
+		want          types.Code
+		dropped       bool
+	}{
+		{steps: "keys-full ok", dropped: true},
+		{steps: "keys-full lost ok", want: types.CodeUnknownOutcome, dropped: true},
+		{steps: "lost keys-full", want: types.CodeUnknownOutcome},
+		{steps: "keys-full", ownKey: "order-7", want: types.CodeOverloaded},
+	} {
+		bubble.Test(t, func(t *testing.T) {
+			c, s := scripted(t, strings.Fields(test.steps)...)
+			_, err := c.Query(t.Context(), "CREATE ()", nil, WithIdempotencyKey(test.ownKey))
+			last := s.keys[len(s.keys)-1]
+			if ErrorCode(err) != test.want || (err == nil) != (test.want == "") || s.keys[0] == "" || (last == "") != test.dropped {
+				t.Errorf("%+v: got %v with the keys %q", test, err, s.keys)
+			}
+			if unknown, ok := errors.AsType[*UnknownOutcomeError](err); ok && unknown.IdempotencyKey != last {
+				t.Errorf("%+v: the error names the key %q, but %q was sent", test, unknown.IdempotencyKey, last)
 			}
 		})
 	}

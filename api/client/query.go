@@ -20,6 +20,7 @@ type QueryOption func(*queryOptions)
 type queryOptions struct {
 	body           types.CypherRequest
 	idempotencyKey string
+	ownKey         bool // the caller chose the key, or to send none
 }
 
 // WithDatabase runs the query in the named database instead of [Config.Database].
@@ -52,15 +53,15 @@ func WithTimeout(timeout time.Duration) QueryOption {
 func WithIdempotencyKey(key string) QueryOption {
 	return func(o *queryOptions) {
 		if key != "" {
-			o.idempotencyKey = key
+			o.idempotencyKey, o.ownKey = key, true
 		}
 	}
 }
 
 // WithoutIdempotencyKey sends no key, so the query is not retried once it may have been executed. CALL { … } IN
-// TRANSACTIONS requires it. So do writes at a sustained high rate, because a tenant can have only 100 000 keys at a time.
+// TRANSACTIONS requires it. It also saves a round trip for each write while the tenant has no room for more keys.
 func WithoutIdempotencyKey() QueryOption {
-	return func(o *queryOptions) { o.idempotencyKey = "" }
+	return func(o *queryOptions) { o.idempotencyKey, o.ownKey = "", true }
 }
 
 // milliseconds rounds away from zero, since the server takes 0 for "not set".
@@ -79,12 +80,15 @@ func milliseconds(d time.Duration) int64 {
 //
 // The query gets a random idempotency key, which the server ignores for reads, so a retried write is applied once. If
 // such a write was applied but its rows cannot be returned, the error has the code [types.CodeAnswerLost].
+//
+// A tenant can have 100 000 keys at a time. Beyond that the write is sent without a key: it is still applied at most once,
+// but a lost response is an [UnknownOutcomeError] instead of being retried. [WithIdempotencyKey] prevents that.
 func (c *Client) Query(ctx context.Context, cypher string, params Params, options ...QueryOption) (*Result, error) {
 	request, err := c.queryRequest(cypher, params, options)
 	if err != nil {
 		return nil, err
 	}
-	return c.query(ctx, request)
+	return sendQuery(ctx, request, c.query)
 }
 
 // Stream is like [Client.Query], but returns rows as they arrive, in constant memory. It retries only until the response
@@ -94,7 +98,17 @@ func (c *Client) Stream(ctx context.Context, cypher string, params Params, optio
 	if err != nil {
 		return nil, err
 	}
-	return c.stream(ctx, request)
+	return sendQuery(ctx, request, c.stream)
+}
+
+// sendQuery sends a query, and again without its generated idempotency key if the tenant has no room for that.
+func sendQuery[T any](ctx context.Context, request Request, send func(context.Context, Request) (T, error)) (T, error) {
+	result, err := send(ctx, request)
+	if !request.mayDropKey(err) {
+		return result, err
+	}
+	request.IdempotencyKey, request.optionalKey = "", false
+	return send(ctx, request)
 }
 
 func (c *Client) queryRequest(cypher string, params Params, options []QueryOption) (Request, error) {
@@ -112,7 +126,10 @@ func (c *Client) queryRequest(cypher string, params Params, options []QueryOptio
 		return Request{}, errors.New("a local read ignores bookmarks: use either WithLocalRead or WithBookmark")
 	}
 	body, err := json.Marshal(o.body)
-	return Request{Method: http.MethodPost, Path: "/cypher", Body: body, IdempotencyKey: o.idempotencyKey, Safe: local}, err
+	return Request{
+		Method: http.MethodPost, Path: "/cypher", Body: body, Safe: local,
+		IdempotencyKey: o.idempotencyKey, optionalKey: !o.ownKey,
+	}, err
 }
 
 func newStatement(cypher string, params Params) (types.StatementRequest, error) {

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/hivellm/nexus/api/types"
 )
 
 const headerIdempotencyKey = "Idempotency-Key"
@@ -39,6 +41,15 @@ type Request struct {
 	AttemptTimeout time.Duration
 
 	commit bool // the server applies a commit at most once, like a request with an idempotency key
+	// optionalKey marks an idempotency key that the client generated, and may do without.
+	optionalKey bool
+}
+
+// mayDropKey reports whether err rejected the request, without any effect, only because the tenant has no room for its
+// optional idempotency key.
+func (r *Request) mayDropKey(err error) bool {
+	response, ok := errors.AsType[*Error](err)
+	return ok && r.optionalKey && ErrorCode(err) == types.CodeOverloaded && strings.HasPrefix(response.Detail, "idempotency:")
 }
 
 func (r *Request) safe() bool {

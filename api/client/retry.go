@@ -186,6 +186,8 @@ func (x *call) classify(err error) action {
 		next = fail
 	case !responded: // the connection was lost
 	case response.Code == types.CodeUnknownOutcome:
+	case !x.inDoubt && r.mayDropKey(err):
+		return fail // the caller sends the request again without its key
 	case response.Code == types.CodeRateLimitExceeded, response.Code == "" && response.Status == http.StatusTooManyRequests:
 		return backOff
 	case response.Status < http.StatusInternalServerError:
