@@ -1,4 +1,4 @@
-// Package fsmtest holds a node's machine back on purpose, for tests of what a slow apply may not break. No product code
+// Package fsmtest lets tests delay a node's state machine or corrupt its store. No product code
 // imports it.
 package fsmtest
 
@@ -10,11 +10,11 @@ import (
 	"github.com/hivellm/nexus/fsm"
 )
 
-// Gate makes a node's machine slow: while it is held, the log goes on and nothing is applied there.
+// Gate pauses a node's state machine: while it is held, the log is replicated but no entry is applied.
 type Gate struct {
 	mu      sync.Mutex
 	held    chan struct{} // guarded by mu; not nil while held
-	waiting int           // guarded by mu: batches that stand before it
+	waiting int           // guarded by mu: number of batches blocked by the gate
 }
 
 // Hold closes the gate until release is called.
@@ -33,7 +33,7 @@ func (g *Gate) Hold() (release func()) {
 	})
 }
 
-// Waiting tells whether something stands before the gate.
+// Waiting reports whether the gate is blocking a batch of entries.
 func (g *Gate) Waiting() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -55,7 +55,7 @@ func (g *Gate) pass() {
 	g.mu.Unlock()
 }
 
-// Machine is a machine behind a gate, as Raft sees it.
+// Machine wraps a state machine so that Raft's calls of Apply wait at a Gate.
 type Machine struct {
 	*fsm.Machine
 	Gate *Gate

@@ -86,7 +86,7 @@ func sumOf(files store.Files, path string) (uint32, error) {
 	return sum.Sum32(), errors.Join(err, file.Close())
 }
 
-// sumField ends the text of a meta file with the checksum of all before it. The previous release ignores it.
+// sumField is the last field of a meta file, a checksum of the preceding bytes. The previous release ignores it.
 const sumField = `,"Sum":"`
 
 func encodeMeta(m *meta) ([]byte, error) {

@@ -13,7 +13,7 @@ const maxCheckpointStreams = 2
 var ErrBusy = errors.New("too many checkpoints are being streamed")
 
 // Stream streams a checkpoint that is not a Raft snapshot: it is never listed, and closing the stream removes it.
-// checkpoint works as in Sink.Adopt.
+// The callback has the same contract as in Sink.Adopt.
 func (s *Store) Stream(checkpoint func(dir string) (Header, error)) (io.ReadCloser, error) {
 	c, err := s.Checkpoint(checkpoint)
 	if err != nil {
@@ -29,7 +29,7 @@ type Checkpoint struct {
 	Remove func() error
 }
 
-// Checkpoint makes one. checkpoint works as in Sink.Adopt.
+// Checkpoint creates a checkpoint that is not a Raft snapshot. The callback has the same contract as in Sink.Adopt.
 func (s *Store) Checkpoint(checkpoint func(dir string) (Header, error)) (*Checkpoint, error) {
 	s.mu.Lock()
 	if s.checkpointStreams == maxCheckpointStreams {

@@ -12,5 +12,5 @@
 // Invariants: a listed snapshot is complete and durable. Only the newest is kept, besides those being streamed. No part of a
 // stream is used before its checksum was verified.
 //
-// It must never know what a store contains, nor decide whether a snapshot may be used.
+// The package does not interpret the contents of a store, and does not decide whether a snapshot may be used.
 package snapshot

@@ -34,7 +34,7 @@ type Store struct {
 	damaged func(file string)
 
 	mu                sync.Mutex
-	sequence          uint64         // guarded by mu: the last one used
+	sequence          uint64         // guarded by mu: the last sequence number used in a snapshot id
 	streamed          map[string]int // guarded by mu: open streams, by snapshot id
 	checkpointStreams int            // guarded by mu: open streams of checkpoints that are not snapshots
 }
@@ -47,7 +47,7 @@ type meta struct {
 	Sequence uint64
 	Raft     hraft.SnapshotMeta
 	Header   Header
-	Sums     map[string]uint32 // of the files that are not tables; nil if written by the previous release
+	Sums     map[string]uint32 // checksums of the files that are not tables; nil if written by the previous release
 }
 
 // Open opens the snapshots in dir, which it creates if needed, and removes unfinished ones. It calls damaged, which may
@@ -80,7 +80,7 @@ func Open(files store.Files, dir string, damaged func(file string)) (*Store, err
 	}
 	for i := range list {
 		s.sequence = max(s.sequence, list[i].Sequence)
-		if err := s.mendMeta(&list[i]); err != nil {
+		if err := s.repairMeta(&list[i]); err != nil {
 			return nil, fmt.Errorf("repair the meta file of snapshot %s: %w", list[i].Raft.ID, err)
 		}
 	}
@@ -109,9 +109,9 @@ func (s *Store) listed(name string) bool {
 	return strings.HasPrefix(name, snapshotPrefix) && s.files.Exists(s.files.Join(s.path(name), metaName))
 }
 
-// mendMeta makes sure that both copies of a snapshot's meta file are intact. Without one, Raft does not know where its
+// repairMeta makes sure that both copies of a snapshot's meta file are intact. Without one, Raft does not know where its
 // log begins.
-func (s *Store) mendMeta(m *meta) error {
+func (s *Store) repairMeta(m *meta) error {
 	raw, err := encodeMeta(m)
 	if err != nil {
 		return err

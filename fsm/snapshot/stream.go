@@ -16,11 +16,11 @@ type stream struct {
 	files   store.Files
 	dir     string
 	header  Header
-	sums    map[string]uint32 // of files without their own; nil if they were not recorded
+	sums    map[string]uint32 // checksums of the files that have none of their own; nil if they were not recorded
 	closing func() error
 	damaged func(file string) // nil for a checkpoint that is not a Raft snapshot
 
-	pending []byte // what Read returns next
+	pending []byte // bytes that the next Read returns
 	begun   bool
 	ended   bool
 	at      int // index of the current file
@@ -178,7 +178,7 @@ func (r *receiver) Write(p []byte) (int, error) {
 	return written, r.failure
 }
 
-// take processes one complete piece.
+// take processes one complete element of the stream: the header, a block or the final checksum.
 func (r *receiver) take(piece []byte) (err error) {
 	if r.phase == inSum {
 		r.phase = inNothing

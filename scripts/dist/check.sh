@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks what `make dist` has put into a folder, for this machine's architecture (docs/PACKAGES.md). It needs root. Nodes run
+# Checks what `make dist` has put into a folder, for this machine's architecture (docs/CONTRIBUTING.md). It needs root. Nodes run
 # in namespaces of their own, so they open no port of this machine and end with this script.
 #
 # NEXUS_DEBIAN_ROOT may name the result of an earlier `debootstrap --variant=minbase --include=logrotate`; it is copied.

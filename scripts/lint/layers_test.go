@@ -14,9 +14,9 @@ import (
 
 const module = "github.com/hivellm/nexus"
 
-// floors assigns packages to floors. Imports point down only, and packages on the same floor do not import each other.
+// layers assigns packages to layers. Imports point down only, and packages on the same layer do not import each other.
 // The subfolders of a package belong to it, unless they are listed themselves.
-var floors = map[string]int{
+var layers = map[string]int{
 	"cmd/nexus":    7,
 	"api/rest":     6,
 	"api/bolt":     6,
@@ -33,7 +33,7 @@ var floors = map[string]int{
 	"tenancy":      0,
 }
 
-// free lists folders outside the floors: tools that use the product. The product never imports them.
+// free lists folders outside the layers: tools that use the product. The product never imports them.
 var free = []string{"scripts", "cmd/nexus/internal/quotacost"}
 
 // imports holds the external packages that only some packages may import: a law, the prefix of the import and its
@@ -47,7 +47,7 @@ var imports = []struct {
 	{"LAW 3: only raft imports raft-boltdb", "github.com/hashicorp/raft-boltdb", []string{"raft"}},
 	{"LAW 3: only raft imports bbolt", "go.etcd.io/bbolt", []string{"raft"}},
 	{"LAW 3: only raft imports memberlist", "github.com/hashicorp/memberlist", []string{"raft"}},
-	{"LAW 3: only the doors import echo", "github.com/labstack/echo", []string{"api/rest", "mcp"}},
+	{"LAW 3: only the frontends import echo", "github.com/labstack/echo", []string{"api/rest", "mcp"}},
 	{"LAW 3: only graph and fsm import graph/store", module + "/graph/store", []string{"graph", "fsm"}},
 }
 
@@ -66,7 +66,7 @@ type listedPackage struct {
 	Imports, TestImports, XTestImports []string
 }
 
-func TestLaws_FloorsAndImports(t *testing.T) {
+func TestLaws_LayersAndImports(t *testing.T) {
 	packages := listPackages(t)
 	if len(packages) < 20 {
 		t.Fatalf("go list returns only %d packages, want at least 20: the laws were not checked", len(packages))
@@ -155,17 +155,17 @@ func floorBroken(from, to string) []string {
 	case tool(from):
 		return nil
 	case tool(to):
-		return []string{"floors: the product must not import tools: " + from + " → " + to}
+		return []string{"layers: the product must not import tools: " + from + " → " + to}
 	}
 	fromHouse, fromFloor := house(from)
 	toHouse, toFloor := house(to)
 	switch {
 	case fromHouse == "" || toHouse == "":
-		return []string{"floors: a package has no floor: " + from + " → " + to}
+		return []string{"layers: a package has no layer: " + from + " → " + to}
 	case fromHouse == toHouse:
 		return nil
 	case toFloor >= fromFloor:
-		return []string{"floors: imports must point to a lower floor"}
+		return []string{"layers: imports must point to a lower layer"}
 	}
 	return nil
 }
@@ -176,15 +176,15 @@ func owns(from, o string) bool {
 	return h == o
 }
 
-// house returns the listed package that path belongs to, and its floor.
+// house returns the listed package that path belongs to, and its layer.
 func house(path string) (string, int) {
 	best := ""
-	for name := range floors {
+	for name := range layers {
 		if within(path, name) && len(name) > len(best) {
 			best = name
 		}
 	}
-	return best, floors[best]
+	return best, layers[best]
 }
 
 func within(path, folder string) bool {
