@@ -38,7 +38,8 @@ func TestApply_WriteIsSeen(t *testing.T) {
 	}
 }
 
-// TestApply_OrderOfChecks makes commands that are wrong in several ways: the first of R8's order is answered.
+// TestApply_OrderOfChecks applies commands that fail several checks. The error must be that of the first check in R8's
+// order.
 func TestApply_OrderOfChecks(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
@@ -332,7 +333,7 @@ func TestRehearse_OfferIsInstalledOnlyInItsPlace(t *testing.T) {
 	baseA, _ := r.m.Graph(a, 0)
 	baseB, _ := r.m.Graph(b, 0)
 	writeA, builtA := r.writeOn(baseA, a, 0, create(2, 0))
-	r.sequence-- // the other lane counts by itself: the same stamp names another version there
+	r.sequence-- // another database has its own sequence, so the same stamp means a different version there
 	writeB, builtB := r.writeOn(baseB, b, 0, create(7, 100))
 	for _, c := range []struct {
 		write       *GraphWrite
@@ -399,7 +400,7 @@ func TestGraph_LoadsAfterARestart(t *testing.T) {
 	}
 }
 
-// coldWrite makes a write on a version that another machine had, so that this one stays cold.
+// coldWrite builds a write from another machine's copy of the graph, so that this machine does not load the database.
 func (r *rig) coldWrite(id tenancy.ID, base *graph.Graph) *GraphWrite {
 	c, _ := r.writeOn(base, id, 0, func(d *graph.Draft) {
 		if _, err := d.SetNodeProperty(3, "name", value.String("x")); err != nil {

@@ -6,8 +6,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// The chain over administrative commands and the nodes' heads are the same after a restart; a head never goes back, and
-// what was refused is no part of the chain.
+// The hash chain of administrative commands and the nodes' audit heads survive a restart. A head never moves backwards,
+// and rejected commands are not in the chain.
 func TestAudit_ChainAndHeadsAreKept(t *testing.T) {
 	fs := vfs.NewMem()
 	r := newRigOn(t, fs)

@@ -8,17 +8,17 @@ import (
 	"time"
 )
 
-// coldTenantHeap is what a tenant that holds nothing, and its key, may take of a node's memory, in bytes.
+// coldTenantHeap is the heap, in bytes, that an empty tenant with one API key may use on a node.
 const coldTenantHeap = 3 << 10
 
-// TestColdTenants_CostWhatTheyUse measures what tenants that hold nothing cost a node: memory and disk of one more, and
-// the time of a start. Status, digests and marks load none of them. 10 000 of them with NEXUS_FULL=1.
+// TestColdTenants_CostWhatTheyUse measures the memory, disk space and startup time that each empty tenant adds. Reading
+// status and digests must load none of them. NEXUS_FULL=1 uses 10 000 tenants.
 func TestColdTenants_CostWhatTheyUse(t *testing.T) {
 	counts := []int{10, 1000}
 	if os.Getenv("NEXUS_FULL") == "1" {
 		counts = []int{10, 1000, 10_000}
 	}
-	var few int64 // what a machine with the first count takes, whatever holds it: only more tenants are counted
+	var few int64 // the baseline; only the growth for additional tenants is counted
 	for _, count := range counts {
 		config := Config{Dir: t.TempDir()}
 		fillTenants(t, config, count)

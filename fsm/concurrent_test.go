@@ -12,13 +12,13 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// TestMachine_ReadersBesideApplySnapshotAndRestore reads everything that may be read while the log goes on, snapshots
-// are taken and the store is replaced: the race detector and the bounds of what is seen are the check.
+// TestMachine_ReadersBesideApplySnapshotAndRestore calls every read method concurrently with Apply, Snapshot and
+// Restore. The race detector and bounds on the values read are the check.
 func TestMachine_ReadersBesideApplySnapshotAndRestore(t *testing.T) {
 	leader := newRig(t)
 	id := leader.tenant("acme")
 	for range 40 {
-		leader.must(leader.keptWrite(id, "k", 2)) // the first is kept, the others are its replays
+		leader.must(leader.keptWrite(id, "k", 2)) // the first write is recorded, and the others are replayed from its record
 		leader.must(leader.write(id, 0, create(2, 0)))
 	}
 	take(t, leader.m)

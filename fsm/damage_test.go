@@ -20,11 +20,11 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// hurtNode is the disk of a stopped node: a snapshot, a store that is ahead of it, and the log that both come from.
+// hurtNode is the disk of a stopped node, for tests to corrupt: a snapshot, a store that is ahead of it, and the log.
 type hurtNode struct {
 	*pair
 	disk *vfs.MemFS
-	// first is the index at which the log begins: what is before it is in the snapshot alone.
+	// first is the first index in the log. Earlier entries exist only in the snapshot.
 	first uint64
 }
 
@@ -91,7 +91,8 @@ func readOn(t rapid.TB, fs vfs.FS, at string) []byte {
 	return raw
 }
 
-// allFlipped is a copy of the disk with a byte changed in the first block of every table: nothing of the system space is left.
+// allFlipped returns a copy of the disk with one byte changed in the first block of every table, which makes the system
+// space unreadable.
 func (n *hurtNode) allFlipped() vfs.FS {
 	n.t.Helper()
 	fs := vfs.NewMem()
@@ -138,7 +139,8 @@ func (n *hurtNode) flipped(at string, offset int) vfs.FS {
 	return fs
 }
 
-// start starts a machine as a node does: it opens and loads, Raft asks, and applies its log from its newest snapshot on.
+// start follows a node's startup sequence: it opens and loads the machine, then replays the log from the newest
+// snapshot.
 func (n *hurtNode) start(fs vfs.FS) (m *Machine, err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -169,7 +171,7 @@ func (n *hurtNode) start(fs vfs.FS) (m *Machine, err error) {
 	return m, nil
 }
 
-// offsetsOf are the bytes that are changed in turn: both ends, and some between.
+// offsetsOf returns the offsets at which a file is corrupted: both ends, and some in between.
 func offsetsOf(size int) (list []int) {
 	for part := range 7 {
 		list = append(list, part*size/7)
@@ -177,8 +179,8 @@ func offsetsOf(size int) (list []int) {
 	return append(list, size-1, size-min(size, 30))
 }
 
-// TestScenario_AFlippedByteAnywhere changes one byte of every file of a node in turn. The node starts, it serves what is right
-// or refuses, it says what is damaged, and with another node's store it is whole.
+// TestScenario_AFlippedByteAnywhere corrupts one byte in each of a node's files in turn. The node must start, return
+// correct data or an error, report the damage, and be intact after it adopts another node's store.
 func TestScenario_AFlippedByteAnywhere(t *testing.T) {
 	n := newHurtNode(t, 3)
 	outcomes := map[string]int{}
@@ -204,8 +206,8 @@ func TestScenario_AFlippedByteAnywhere(t *testing.T) {
 	}
 }
 
-// look reads everything on a machine that was started with a flipped byte, repairs it where it says that it needs it, and
-// compares it with a healthy one.
+// look reads all data from a machine with a corrupt file, repairs the machine if it reports damage, and compares it
+// with a healthy one.
 func (n *hurtNode) look(t *testing.T, m *Machine) string {
 	t.Helper()
 	if m.Applied() != n.m.Applied() {
@@ -254,8 +256,9 @@ func (n *hurtNode) look(t *testing.T, m *Machine) string {
 	return outcome
 }
 
-// TestScenario_NothingIsLeftOfTheStore: neither the store nor the snapshot can be read. Among others the node starts, also when
-// it is killed before it has another store, and lets the log go by; alone it says what is damaged, and keeps it.
+// TestScenario_NothingIsLeftOfTheStore: both the store and the snapshot are unreadable. In a cluster the node starts
+// and skips entries, even if it is killed again before it has a replacement store. A single node reports the damage and
+// preserves the files.
 func TestScenario_NothingIsLeftOfTheStore(t *testing.T) {
 	n := newHurtNode(t, 3)
 	disk := n.allFlipped()
@@ -299,8 +302,8 @@ func TestScenario_NothingIsLeftOfTheStore(t *testing.T) {
 	}
 }
 
-// TestScenario_NothingIsLeftOfTheOnlyStore: the log makes it again where it was never cut off. Else the node says what is
-// damaged, and keeps it.
+// TestScenario_NothingIsLeftOfTheOnlyStore: the store is rebuilt from the log if that was never truncated. Otherwise
+// the node reports the damage and preserves the files.
 func TestScenario_NothingIsLeftOfTheOnlyStore(t *testing.T) {
 	single := newHurtNode(t, 1)
 	disk := single.allFlipped()
@@ -330,11 +333,11 @@ func TestScenario_NothingIsLeftOfTheOnlyStore(t *testing.T) {
 	}
 }
 
-// TestScenario_ApplyMeetsADamagedSystemSpace: what is kept of a request cannot be read when the same one comes again. Every
-// other node applies the entry; this one cannot, and lives.
+// TestScenario_ApplyMeetsADamagedSystemSpace: an idempotency record is unreadable when its request is retried. This
+// node cannot apply the entry as the others do, but must keep running.
 func TestScenario_ApplyMeetsADamagedSystemSpace(t *testing.T) {
 	n := newHurtNode(t, 3)
-	noise := rand.NewChaCha8([32]byte{1}) // no two records in a block of the store
+	noise := rand.NewChaCha8([32]byte{1}) // each record gets its own block in the store
 	for i := range 60 {
 		c := n.keptWrite(n.other, fmt.Sprint("request-", i), 1)
 		c.Rows = make([]byte, 4000)
@@ -374,7 +377,8 @@ func TestScenario_ApplyMeetsADamagedSystemSpace(t *testing.T) {
 	}
 }
 
-// TestSnapshot_ADamagedOneGoesToNobody: it is noticed when a follower is to have it, and whether the store shares the damage.
+// TestSnapshot_ADamagedOneGoesToNobody: a corrupt snapshot is detected before it is sent to a follower, and the machine
+// checks whether its live store has the same corruption.
 func TestSnapshot_ADamagedOneGoesToNobody(t *testing.T) {
 	n := newHurtNode(t, 3)
 	list, err := store.Options{}.WithFS(n.disk).Files().List("/node/snapshots")
@@ -416,7 +420,8 @@ func TestSnapshot_ADamagedOneGoesToNobody(t *testing.T) {
 	}
 }
 
-// TestBeforeStart_WithoutItsSnapshotALogThatWasCutOffIsRefused: Raft's library would end the process.
+// TestBeforeStart_WithoutItsSnapshotALogThatWasCutOffIsRefused: a truncated log without its snapshot gives an error,
+// because hashicorp/raft would panic on it.
 func TestBeforeStart_WithoutItsSnapshotALogThatWasCutOffIsRefused(t *testing.T) {
 	r := newRig(t)
 	if err := r.m.BeforeStart(2, r.m.Applied(), r.m.Snapshots()); err == nil || !strings.Contains(err.Error(), "nexus cluster remove") {
@@ -424,8 +429,8 @@ func TestBeforeStart_WithoutItsSnapshotALogThatWasCutOffIsRefused(t *testing.T) 
 	}
 }
 
-// TestScenario_ACompactionMeetsDamage: no database can be named. All that is in memory goes on being served and written, and the
-// store is replaced as a whole.
+// TestScenario_ACompactionMeetsDamage: corruption found by a compaction cannot be attributed to a database. Databases
+// in memory keep serving reads and writes, and the whole store is replaced.
 func TestScenario_ACompactionMeetsDamage(t *testing.T) {
 	n := newHurtNode(t, 3)
 	m, err := n.start(n.flippedIn(n.other, n.tenant))

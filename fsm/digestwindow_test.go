@@ -14,7 +14,7 @@ func TestWindow_VisitsOnlyItsDatabases(t *testing.T) {
 	split := ids[MaxMarkDigests-1] // its second database begins the second window
 	r.must(&CreateDatabase{Header: r.header(), Tenant: split, Name: "second"})
 	only := func(visible []tenancy.ID, from int) ([]Vote, int) {
-		r.m.apply.Lock() // which a window must not need
+		r.m.apply.Lock() // reading a window must not visit it
 		defer r.m.apply.Unlock()
 		r.m.publishAll(r.m.Applied())
 		for _, id := range ids {
@@ -53,7 +53,7 @@ func TestImpaired_FollowsJudgements(t *testing.T) {
 func TestScrub_AStepSkipsABoundedNumberOfDatabases(t *testing.T) {
 	r := newRig(t)
 	r.tenants(2*scrubStepDatabases + 1)
-	r.m.apply.Lock() // which skipping must not need
+	r.m.apply.Lock() // skipping must not visit it
 	defer r.m.apply.Unlock()
 	for step := range 3 {
 		if round, err := r.m.Integrity().ScrubStep(); err != nil || round != (step == 2) {

@@ -29,7 +29,7 @@ func keyRow(number int, user string) hivehub.KeyRow {
 	}
 }
 
-// hub applies a change that must not be refused as a whole.
+// hub applies a HiveHub change, and fails the test if the command is rejected.
 func (r *rig) hub(c hivehub.Change) *HubOutcome {
 	r.t.Helper()
 	return r.must(&HubChange{Header: r.header(), Change: c}).Value.(*HubOutcome)

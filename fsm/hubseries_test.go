@@ -37,7 +37,7 @@ func (b *billing) spend(requests uint64) {
 	}
 }
 
-// take applies the hub's rules to a report.
+// take accepts or rejects a usage report as HiveHub would.
 func (b *billing) take(report hivehub.UsageReport) (accepted bool) {
 	known := b.rows[report.ClusterID]
 	switch {
@@ -50,7 +50,7 @@ func (b *billing) take(report hivehub.UsageReport) (accepted bool) {
 	return true
 }
 
-// report sends one round, and returns whether the hub accepted something.
+// report sends the pending usage reports, and returns whether the hub accepted any.
 func (b *billing) report() bool {
 	reports := b.m.Hub().Outbox(hivehub.OutboxPlace{}, 1)
 	if len(reports) == 0 || !b.take(reports[0]) && !reports[0].Final {
@@ -60,7 +60,7 @@ func (b *billing) report() bool {
 	return true
 }
 
-// lose lets a history that goes on from this state, and is then lost, report more requests.
+// lose reports further usage from a copy of the cluster and discards the copy, as when a restore loses recent history.
 func (b *billing) lose(requests uint64) {
 	now := b.m.published.Load()
 	month := b.m.Ledger().Book(b.tenant).Months[0]

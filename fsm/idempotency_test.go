@@ -124,9 +124,9 @@ func TestIdempotency_FullAndMalformed(t *testing.T) {
 	}
 }
 
-// TestIdempotency_AKeyIsRememberedAfterAnOutage: the cluster was down for a night, clocks went on. A write under a client's key is
-// applied; two seconds and 200 writes of others later its client, who got no answer, sends it again. Below the feature level
-// that brought this the key expires by log time, as nodes of the first release have it.
+// TestIdempotency_AKeyIsRememberedAfterAnOutage: after the cluster was down overnight, a write with an idempotency key
+// is applied, and retried two seconds and 200 writes later. Its record must still exist. Below LevelSizedWrites the
+// record expires by log time, as in the first release.
 func TestIdempotency_AKeyIsRememberedAfterAnOutage(t *testing.T) {
 	for level, remembered := range map[uint32]bool{command.LevelFirst: false, command.LevelSizedWrites: true} {
 		r := newRigAt(t, vfs.NewMem(), level)
@@ -151,7 +151,7 @@ func TestIdempotency_ExpireAfterTwentyMinutes(t *testing.T) {
 	for i := range 100 {
 		r.must(r.keptWrite(id, fmt.Sprint("key", i), 1))
 	}
-	if err := r.m.Close(); err != nil { // the earliest expiry and the figures come back from the store
+	if err := r.m.Close(); err != nil { // the earliest expiry and the counters are reloaded from the store
 		t.Fatal(err)
 	}
 	r.m = openMachine(t, fs)
@@ -179,7 +179,7 @@ func TestIdempotency_ExpireAfterTwentyMinutes(t *testing.T) {
 	r.must(r.keptWrite(id, "key0", 1))
 }
 
-// clock moves log time on.
+// clock advances log time.
 func (r *rig) clock(ms int64) {
 	r.timeMs += ms
 	r.must(&SetClock{Header: r.header(), NowMs: r.timeMs})

@@ -22,7 +22,7 @@ func index(name string, properties ...string) func(*graph.Draft) {
 	}
 }
 
-// people makes nodes with label P and their number as x, from first on.
+// people creates nodes with the label P, whose property x counts up from first.
 func people(first, count int) func(*graph.Draft) {
 	return func(d *graph.Draft) {
 		for i := range count {
@@ -81,8 +81,8 @@ func TestIndexes_AreBuiltBesideTheLog(t *testing.T) {
 	}
 }
 
-// TestScenario_ABuiltIndexIsCarriedOver: a lane has made a version on the one without the index; the index is finished
-// before that version is installed, and is not lost with it.
+// TestScenario_ABuiltIndexIsCarriedOver: a write is computed on a version without the index, and the index build
+// finishes before that write is applied. The index must not be lost.
 func TestScenario_ABuiltIndexIsCarriedOver(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
@@ -106,7 +106,7 @@ func TestScenario_ABuiltIndexIsCarriedOver(t *testing.T) {
 	}
 }
 
-// TestIndexes_StopAndGoOn: a build that was ended is begun again by the next call.
+// TestIndexes_StopAndGoOn: a cancelled index build is restarted by the next call.
 func TestIndexes_StopAndGoOn(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
@@ -125,7 +125,7 @@ func TestIndexes_StopAndGoOn(t *testing.T) {
 	}
 }
 
-// TestWritable_WaitsForConstraints: a follower that takes over decides nothing before its own index is whole.
+// TestWritable_WaitsForConstraints: a new leader checks no constraint before its own copy of the index is built.
 func TestWritable_WaitsForConstraints(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
@@ -153,8 +153,8 @@ func TestWritable_WaitsForConstraints(t *testing.T) {
 	waiting.Wait()
 }
 
-// TestIndexes_CountBeforeTheyAreBuilt: a definition counts for memory what its entries will take, and a tenant whose
-// index is being built stays.
+// TestIndexes_CountBeforeTheyAreBuilt: an index is charged its future memory as soon as it is defined, and its tenant
+// is not evicted during the build.
 func TestIndexes_CountBeforeTheyAreBuilt(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
@@ -184,13 +184,13 @@ func TestIndexes_CountBeforeTheyAreBuilt(t *testing.T) {
 	}
 }
 
-// TestIndexes_ApplyIsNotHeld builds an index while the log goes on. At full size, 1 000 000 nodes on a machine with nothing else
-// to do, it holds the longest apply against R16's bound.
+// TestIndexes_ApplyIsNotHeld builds an index while entries are applied. In full size, with 1 000 000 nodes on an idle
+// machine, it checks the longest Apply against R16's limit.
 func TestIndexes_ApplyIsNotHeld(t *testing.T) {
 	nodes, full := 20_000, os.Getenv("NEXUS_FULL") == "1"
 	var r *rig
 	if full {
-		nodes, r = 1_000_000, newDiskRig(t) // as a node has it: with tables of a MiB writes wait for the disk's
+		nodes, r = 1_000_000, newDiskRig(t) // the production size; with tables of 1 MiB, writes would wait for the disk
 	} else {
 		r = newRig(t)
 	}

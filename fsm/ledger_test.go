@@ -22,14 +22,14 @@ func (r *rig) limited(name, userID string, requests uint64) tenancy.ID {
 	return made.Value.(*tenancy.Account).ID
 }
 
-// tick applies a step of the ledger and tells how many of its items were refused.
+// tick applies a ledger tick and returns how many of its items were rejected.
 func (r *rig) tick(t ledger.Tick) int {
 	r.t.Helper()
 	refused, _ := r.must(&LedgerTick{Header: r.header(), Tick: &t}).Value.([]*ledger.RefusedError)
 	return len(refused)
 }
 
-// spent grants a node units of a tenant and settles some of them.
+// spent grants some of a tenant's quota to a node, and records part of it as used.
 func (r *rig) spent(id tenancy.ID, granted, spent uint64) {
 	r.t.Helper()
 	if n := r.tick(ledger.Tick{Opens: []ledger.Open{{ID: "n1", Incarnation: 1}}, Renews: nil}); n > 1 {
@@ -212,7 +212,8 @@ func copyBook(t *testing.T, s store.BatchSystem) {
 	s.Set(store.Ledger, sysrecord.TenantSuffix(tenancy.IDFromNumber(77)), raw)
 }
 
-// TestResident_FollowersLoadWhatTheLeaderHas is R22.
+// TestResident_FollowersLoadWhatTheLeaderHas checks that followers preload the tenants that the leader has in memory
+// (R22).
 func TestResident_FollowersLoadWhatTheLeaderHas(t *testing.T) {
 	r := newRig(t)
 	a, b := r.tenant("a"), r.tenant("b")
@@ -222,7 +223,7 @@ func TestResident_FollowersLoadWhatTheLeaderHas(t *testing.T) {
 	if len(list) != 2 {
 		t.Fatalf("%v resident", list)
 	}
-	for range 2 { // the older list goes
+	for range 2 { // the newer list replaces the older one
 		r.must(&LedgerTick{Header: r.header(), Tick: &ledger.Tick{}, Resident: list[:1]})
 		r.must(&LedgerTick{Header: r.header(), Tick: &ledger.Tick{}, Resident: list})
 	}

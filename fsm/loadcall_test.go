@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// The caller that starts a load may leave it like any other, and the load goes on for the next one.
+// The caller that started a load can cancel like any other waiter, and the load continues for the rest.
 func TestPin_EndsWithItsContextDuringALoad(t *testing.T) {
 	r, ids, _ := filled(t, vfs.NewMem(), 1, 100)
 	m, at := r.m, place{ids[0], 0}

@@ -15,7 +15,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// newTorn is a pair whose second machine holds a record that cannot be read.
+// newTorn returns a pair of machines, of which the second has an unreadable record.
 func newTorn(t *testing.T) *pair {
 	t.Helper()
 	p := newPair(t)
@@ -28,7 +28,7 @@ func newTorn(t *testing.T) *pair {
 	return p
 }
 
-// tear cuts the end off the record of the node with the unsound text.
+// tear truncates the stored record of the node that the test marked for corruption.
 func tear(t *testing.T, p *pair, fs vfs.FS, dir string) {
 	t.Helper()
 	changed, err := storetest.Change(dir, fs, func(key store.DecodedKey, record []byte) []byte {
@@ -42,7 +42,7 @@ func tear(t *testing.T, p *pair, fs vfs.FS, dir string) {
 	}
 }
 
-// rename gives the 100th node another text: a cold apply must read its record.
+// rename changes a property of the 100th node. Applying that to a cold database must read the node's record.
 func rename(text string) func(*graph.Draft) {
 	return func(d *graph.Draft) {
 		if _, err := d.SetNodeProperty(100, "text", value.String(text)); err != nil {
@@ -51,9 +51,9 @@ func rename(text string) func(*graph.Draft) {
 	}
 }
 
-// TestScenario_ATornRecordStopsItsDatabaseAlone: a write needs a record that cannot be read on this node. The node goes
-// on, the other database too; that one is known to be damaged, nobody is told that the write did not happen, marks name
-// it, also after a restart, and another node's store makes it whole.
+// TestScenario_ATornRecordStopsItsDatabaseAlone: a write needs a record that is unreadable on this node. The node and
+// its other database keep working, and the write is not reported as failed. The database is reported as damaged in
+// digest comparisons, also after a restart, until another node's store repairs it.
 func TestScenario_ATornRecordStopsItsDatabaseAlone(t *testing.T) {
 	p := newTorn(t)
 	write := p.write(p.tenant, 0, rename("first"))
@@ -96,8 +96,8 @@ func TestScenario_ATornRecordStopsItsDatabaseAlone(t *testing.T) {
 	}
 }
 
-// TestLost_TheTenantsOtherDatabasesStayTheSame: the databases of a tenant share its quotas, so what a quota refuses must not
-// depend on whether a node can read another database. What became of the writes to that one is known all the same.
+// TestLost_TheTenantsOtherDatabasesStayTheSame: a tenant's databases share its quotas, so quota decisions must not
+// depend on whether this node can read one of them. The outcomes of writes to the damaged database are still known.
 func TestLost_TheTenantsOtherDatabasesStayTheSame(t *testing.T) {
 	p := newTorn(t)
 	p.both(&CreateDatabase{Header: p.header(), Tenant: p.tenant, Name: "whole"})
@@ -147,7 +147,7 @@ func TestLost_TheTenantsOtherDatabasesStayTheSame(t *testing.T) {
 	}
 }
 
-// checkLost sees that one database is known to be damaged, and the other whole.
+// checkLost checks that one database is reported as damaged and the other is intact.
 func checkLost(t *testing.T, p *pair) {
 	t.Helper()
 	if _, err := p.sick.Graph(p.tenant, 0); !errors.Is(err, ErrDamaged) {
@@ -163,8 +163,8 @@ func checkLost(t *testing.T, p *pair) {
 	}
 }
 
-// TestAdopt_RefusesATornStore: a stream with a record that cannot be read takes nobody's place, though the database that
-// is repaired is whole in it.
+// TestAdopt_RefusesATornStore: a replacement store with an unreadable record is rejected, even if the database being
+// repaired is intact in it.
 func TestAdopt_RefusesATornStore(t *testing.T) {
 	p := newTorn(t)
 	source, err := p.sick.Stream()
@@ -184,7 +184,7 @@ func TestAdopt_RefusesATornStore(t *testing.T) {
 	}
 }
 
-// TestAdopt_ATwinKeepsNothing: what the log makes in the store beside leaves memory after each batch.
+// TestAdopt_ATwinKeepsNothing: the temporary machine of a repair evicts its databases after each batch.
 func TestAdopt_ATwinKeepsNothing(t *testing.T) {
 	p := newPair(t)
 	snapshot := p.stream()

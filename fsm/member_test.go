@@ -24,7 +24,7 @@ func TestApply_MarksMembers(t *testing.T) {
 			}
 		}
 	}
-	r.must(mark("n2", false)) // nothing to take away
+	r.must(mark("n2", false)) // the member has no mark to remove
 	r.must(mark("n1", true))
 	r.must(mark("n2", true))
 	r.must(mark("n2", true))

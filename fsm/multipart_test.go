@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// parts makes a write in parts on a database's applied version, and the version that it makes.
+// parts builds a multi-part write on a database's applied version, and returns it with the resulting version.
 func (r *rig) parts(t tenancy.ID, db tenancy.DatabaseID, limits graph.PartLimits, do func(*graph.Draft)) ([]Command, graph.Meta) {
 	r.t.Helper()
 	base, err := r.m.Graph(t, db)
@@ -52,9 +52,9 @@ func foldAll(t rapid.TB, m *Machine) {
 	}
 }
 
-// TestParts_AreOneWrite has a log with whole writes, writes in parts and such that end without their last part. Between the parts
-// nothing of them is seen; another machine with the same log, restarted, cold, or begun from a snapshot anywhere between
-// them, has the same bytes in the end.
+// TestParts_AreOneWrite applies a log of ordinary writes, multi-part writes and aborted multi-part writes. No part is
+// visible before the last. Another machine ends with identical bytes, even if it restarts, evicts or restores a
+// snapshot between parts.
 func TestParts_AreOneWrite(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := newRapidRig(t)
@@ -117,7 +117,7 @@ func TestParts_AreOneWrite(t *testing.T) {
 	})
 }
 
-// replayed gives a log to another machine, to which all that may happen to one happens between the entries.
+// replayed applies a log to a second machine, with restarts, evictions and snapshots between the entries.
 func replayed(t *rapid.T, log []*hraft.Log) *Machine {
 	fs := vfs.NewMem()
 	m := openMachine(t, fs)

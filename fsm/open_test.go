@@ -10,7 +10,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// TestLoad_ServesRaftWhileItLoads: what Raft asks for is known at once, and what it applies waits for the tenants.
+// TestLoad_ServesRaftWhileItLoads: the state that Raft needs is available before Load finishes, and Apply waits until
+// the tenants are loaded.
 func TestLoad_ServesRaftWhileItLoads(t *testing.T) {
 	const count = 500
 	fs := vfs.NewMem()

@@ -67,8 +67,8 @@ func TestApply_ARefusedCommandLeavesNothing(t *testing.T) {
 	}
 }
 
-// TestHub_RowsThatCannotBeUsedChangeNothing: a proposer of another version may take for a user or a key what this one does
-// not. What is known stays, byte for byte.
+// TestHub_RowsThatCannotBeUsedChangeNothing: a leader of another release may propose users or keys that this release
+// considers invalid. They must leave the store unchanged.
 func TestHub_RowsThatCannotBeUsedChangeNothing(t *testing.T) {
 	r := newRig(t)
 	r.hub(hivehub.Change{Users: []hivehub.UserRow{userRow("u", 1, tenancy.StatusActive)}, Keys: []hivehub.KeyRow{keyRow(1, "u")}})
@@ -97,7 +97,7 @@ func TestHub_RowsThatCannotBeUsedChangeNothing(t *testing.T) {
 	}
 }
 
-// unchained is dump without the machine's own audit chain, in which a change of which nothing was taken stands too.
+// unchained is dump without the audit hash chain, which also records changes that had no effect.
 func unchained(t *testing.T, m *Machine) []byte {
 	t.Helper()
 	return slices.Concat(slices.DeleteFunc(bytes.SplitAfter(dump(t, m), []byte("\n")), func(line []byte) bool {
@@ -105,7 +105,7 @@ func unchained(t *testing.T, m *Machine) []byte {
 	})...)
 }
 
-// TestAudit_HeadsAreBounded: the head that was noted longest ago makes room, never a newer one.
+// TestAudit_HeadsAreBounded: at the limit, the least recently recorded audit head is dropped.
 func TestAudit_HeadsAreBounded(t *testing.T) {
 	r := newRig(t)
 	for i := range command.MaxAuditHeads + 1 {
@@ -119,8 +119,8 @@ func TestAudit_HeadsAreBounded(t *testing.T) {
 	}
 }
 
-// TestOpen_ADamagedSystemRecordStopsTheStart: a machine never starts on half of what it knew. Every record that a start
-// reads is cut short in turn.
+// TestOpen_ADamagedSystemRecordStopsTheStart: a machine never starts with part of its state missing. The test truncates
+// each record that is read at startup in turn.
 func TestOpen_ADamagedSystemRecordStopsTheStart(t *testing.T) {
 	prepare := func(fs vfs.FS) *rig {
 		r := newRigOn(t, fs)
@@ -140,7 +140,7 @@ func TestOpen_ADamagedSystemRecordStopsTheStart(t *testing.T) {
 	sample := prepare(vfs.NewMem())
 	for _, kind := range []store.SystemKind{store.Cluster, store.Tenants, store.Keys, store.Databases, store.IdempotencyRecords, store.Members, store.Ledger, store.Hub} {
 		if err := sample.m.store.System().Scan(kind, nil, func(suffix, value []byte) error {
-			if kind != store.IdempotencyRecords || len(suffix) == 8 { // a kept id itself is read when it is asked for
+			if kind != store.IdempotencyRecords || len(suffix) == 8 { // an idempotency record is read on demand, not at startup
 				records = append(records, record{kind, bytes.Clone(suffix), bytes.Clone(value)})
 			}
 			return nil
@@ -173,7 +173,7 @@ func TestOpen_ADamagedSystemRecordStopsTheStart(t *testing.T) {
 	t.Logf("%d records", len(records))
 }
 
-// TestRegistry_OfNobody: who is not there has nothing, and a closed machine remembers nothing.
+// TestRegistry_OfNobody: lookups of unknown tenants, and lookups on a closed machine, find nothing.
 func TestRegistry_OfNobody(t *testing.T) {
 	r := newRig(t)
 	nobody, registry := tenancy.IDFromNumber(99), r.m.Registry()

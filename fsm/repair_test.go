@@ -72,7 +72,7 @@ func (p *pair) both(commands ...Command) *hraft.Log {
 	return entry
 }
 
-// mark lets both apply a mark of the first one's, and returns what the second one says.
+// mark applies the first machine's DigestMark on both machines, and returns the second one's comparison result.
 func (p *pair) mark() (uint64, []Vote) {
 	p.t.Helper()
 	mark, _ := p.m.Integrity().NextMark(p.header(), 0)
@@ -102,7 +102,7 @@ func (p *pair) damaged(votes []Vote) (count int) {
 	return count
 }
 
-// TestScenario_DamageIsFoundByLoad changes one property behind a node's back.
+// TestScenario_DamageIsFoundByLoad changes one property directly in a stopped node's store.
 func TestScenario_DamageIsFoundByLoad(t *testing.T) {
 	p := newPair(t)
 	if _, votes := p.mark(); p.damaged(votes) != 0 {
@@ -136,12 +136,12 @@ func TestScenario_DamageIsFoundByLoad(t *testing.T) {
 	}
 }
 
-// TestScrub_FindsDamageOfAColdDatabase goes round by bounded steps.
+// TestScrub_FindsDamageOfAColdDatabase scrubs all databases in bounded steps.
 func TestScrub_FindsDamageOfAColdDatabase(t *testing.T) {
 	p := newPair(t)
 	round(t, p.m)
 	round(t, p.sick)
-	round(t, p.sick) // what is known to be damaged is not recounted
+	round(t, p.sick) // a database that is already marked as damaged is not scrubbed again
 	_, list := p.sick.Digests()
 	if !list[0].Damaged || list[1].Damaged || p.sick.Residency().Resident(p.tenant, 0) {
 		t.Fatalf("the scrub left %+v", list)
@@ -238,7 +238,7 @@ func (p *pair) stream() []byte {
 	return raw
 }
 
-// TestAdopt_RefusesAndLosesNothing gives it streams that help nobody.
+// TestAdopt_RefusesAndLosesNothing offers truncated, corrupt and unusable replacement stores.
 func TestAdopt_RefusesAndLosesNothing(t *testing.T) {
 	p := newPair(t)
 	before := dump(t, p.sick)
@@ -318,7 +318,7 @@ func TestAdopt_KilledAtAnyPoint(t *testing.T) {
 	}
 }
 
-// TestJudge_StopsAndLetsGoOn is the verdict's way into the machine.
+// TestJudge_StopsAndLetsGoOn checks that the result of a digest comparison can disable a database, and enable it again.
 func TestJudge_StopsAndLetsGoOn(t *testing.T) {
 	p := newPair(t)
 	first, _ := p.mark()

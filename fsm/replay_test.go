@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// program draws one step of a tenant's life from what is there.
+// program generates one random command that is valid for a tenant's current state.
 func (r *rig) program(t *rapid.T, id tenancy.ID, name string) Command {
 	list := r.m.Registry().Databases(id)
 	db := list[rapid.IntRange(0, len(list)-1).Draw(t, "database")]
@@ -46,7 +46,7 @@ func (r *rig) program(t *rapid.T, id tenancy.ID, name string) Command {
 	return r.write(id, db.Number, func(d *graph.Draft) { mutate(t, d) })
 }
 
-// mutate draws a few changes of a draft.
+// mutate makes a few random changes to a draft.
 func mutate(t *rapid.T, d *graph.Draft) {
 	for range rapid.IntRange(1, 5).Draw(t, "changes") {
 		next := int(d.Graph().Meta().NextNode)
@@ -100,7 +100,7 @@ func TestReplay_AnyBatchingGivesTheSameBytes(t *testing.T) {
 		for rest := r.log; len(rest) > 0; {
 			n := rapid.IntRange(1, len(rest)).Draw(t, "batch")
 			if rapid.IntRange(0, 3).Draw(t, "again") == 0 && other.Applied() > 0 {
-				n = min(n+1, len(rest)) // an entry it has already comes first
+				n = min(n+1, len(rest)) // an already applied entry is delivered first
 				other.ApplyBatch(append([]*hraft.Log{r.log[other.Applied()-1]}, rest[:n]...))
 			} else {
 				other.ApplyBatch(rest[:n])
@@ -151,7 +151,7 @@ func loadAll(t rapid.TB, m *Machine) {
 	}
 }
 
-// TestReplay_TenantsInterleavedAsEachAlone: what a tenant does leaves the same whether another is there or not.
+// TestReplay_TenantsInterleavedAsEachAlone: a tenant's stored data does not depend on the writes of other tenants.
 func TestReplay_TenantsInterleavedAsEachAlone(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		both := newRapidRig(t)
@@ -198,8 +198,8 @@ func TestReplay_TenantsInterleavedAsEachAlone(t *testing.T) {
 	})
 }
 
-// TestReplay_CrashLosesNothingOfTheLog: after a crash the store is an earlier state; the log from its applied index on
-// brings back what was there.
+// TestReplay_CrashLosesNothingOfTheLog: after a crash the store is at an earlier index, and replaying the log from
+// there restores the same data.
 func TestReplay_CrashLosesNothingOfTheLog(t *testing.T) {
 	for _, flushAt := range []int{0, 3, 17, 39} {
 		fs := vfs.NewCrashableMem()

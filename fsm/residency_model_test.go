@@ -20,7 +20,8 @@ const (
 	modelReaders = 4
 )
 
-// modelLog makes a log of a leader that never evicts: tenants written in turn, databases made, written and dropped.
+// modelLog generates a log on a machine that never evicts. It creates, writes and drops the databases of several
+// tenants.
 func modelLog(t *testing.T, entries int) (*rig, []tenancy.ID) {
 	t.Helper()
 	random := rand.New(rand.NewPCG(5, 5))
@@ -48,9 +49,9 @@ func modelLog(t *testing.T, entries int) (*rig, []tenancy.ID) {
 	return r, ids
 }
 
-// TestResidency_ModelBesideApply applies a log beside readers that load, hold and let go, with room for a part: what
-// readers see is whole, memory stays within the budget unless all of it is pinned, and the bytes are those of a machine
-// that never evicted.
+// TestResidency_ModelBesideApply applies a log while readers load, pin and release databases that do not all fit into
+// memory. Readers must see consistent versions, memory must stay within the budget unless all of it is pinned, and the
+// store must equal that of a machine that never evicted.
 func TestResidency_ModelBesideApply(t *testing.T) {
 	leader, ids := modelLog(t, 160)
 	m := openBudget(t, vfs.NewMem(), leader.m.Residency().ResidentBytes()/3)
@@ -91,7 +92,7 @@ func TestResidency_ModelBesideApply(t *testing.T) {
 	loadAll(t, m)
 }
 
-// readPinned looks a version over while it is pinned.
+// readPinned checks a version's consistency while it is pinned.
 func readPinned(t *testing.T, m *Machine, id tenancy.ID, db tenancy.DatabaseID, releasing *atomic.Int64) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
@@ -118,7 +119,7 @@ func readPinned(t *testing.T, m *Machine, id tenancy.ID, db tenancy.DatabaseID, 
 	releasing.Add(-1)
 }
 
-// checkAccounts recounts what is accounted, under the apply lock.
+// checkAccounts recomputes the memory accounting under the apply lock.
 func checkAccounts(t *testing.T, m *Machine, releasing *atomic.Int64) {
 	t.Helper()
 	m.apply.Lock()

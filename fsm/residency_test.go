@@ -27,8 +27,8 @@ func openBudget(t testing.TB, fs vfs.FS, budget uint64) *Machine {
 	return m
 }
 
-// filled makes tenants with equal data, and returns them, what one takes in memory once it is loaded, and the rig, which
-// stays open on its file system's machine only until reopened.
+// filled creates tenants with identical data. It returns the open rig, the tenants, and the memory that one takes when
+// loaded.
 func filled(t *testing.T, fs vfs.FS, tenants, nodes int) (r *rig, ids []tenancy.ID, each uint64) {
 	t.Helper()
 	r = newRigOn(t, fs)
@@ -95,7 +95,7 @@ func TestResidency_LeastRecentlyUsedGoFirst(t *testing.T) {
 	}
 }
 
-// TestResidency_PinnedTenantStays: who is in use is not evicted, however long ago it began.
+// TestResidency_PinnedTenantStays: a pinned tenant is not evicted, even if it is the least recently used.
 func TestResidency_PinnedTenantStays(t *testing.T) {
 	fs := vfs.NewMem()
 	r, ids, each := filled(t, fs, 5, 300)
@@ -109,7 +109,7 @@ func TestResidency_PinnedTenantStays(t *testing.T) {
 		}
 	}
 	held.Release()
-	held.Release() // once more does nothing
+	held.Release() // releasing twice has no effect
 	for _, id := range ids[1:3] {
 		p := pin(t, m, id, 0)
 		p.Release()
@@ -119,7 +119,7 @@ func TestResidency_PinnedTenantStays(t *testing.T) {
 	}
 }
 
-// TestResidency_WaitsForRoom: a load waits for those in use, and says so when it waited in vain.
+// TestResidency_WaitsForRoom: a load waits for pinned tenants to release memory, and returns an error if it times out.
 func TestResidency_WaitsForRoom(t *testing.T) {
 	fs := vfs.NewMem()
 	r, ids, each := filled(t, fs, 3, 300)
@@ -143,7 +143,7 @@ func TestResidency_WaitsForRoom(t *testing.T) {
 		}()
 	}
 	for m.residency.waiting.Load() < 2 {
-		if _, err := m.Graph(ids[0], 0); err != nil { // and whom there is room for is served
+		if _, err := m.Graph(ids[0], 0); err != nil { // a tenant that fits is still served
 			t.Fatal(err)
 		}
 	}
@@ -158,8 +158,8 @@ func TestResidency_WaitsForRoom(t *testing.T) {
 	}
 }
 
-// TestResidency_TooBigIsRefusedAndLosesNothing names both sizes, is refused again at once, and is whole under a larger
-// budget.
+// TestResidency_TooBigIsRefusedAndLosesNothing: a tenant above the budget is rejected with both sizes, is rejected at
+// once the next time, and loads intact with a larger budget.
 func TestResidency_TooBigIsRefusedAndLosesNothing(t *testing.T) {
 	fs := vfs.NewMem()
 	r, ids, each := filled(t, fs, 2, 3000)
@@ -184,7 +184,8 @@ func TestResidency_TooBigIsRefusedAndLosesNothing(t *testing.T) {
 	}
 }
 
-// TestResidency_TenantIsWhatIsMeasured: two databases that would fit one by one make a tenant that does not.
+// TestResidency_TenantIsWhatIsMeasured: the budget applies to a whole tenant, even if each of its databases would fit
+// alone.
 func TestResidency_TenantIsWhatIsMeasured(t *testing.T) {
 	fs := vfs.NewMem()
 	r, ids, each := filled(t, fs, 1, 3000)
@@ -201,7 +202,8 @@ func TestResidency_TenantIsWhatIsMeasured(t *testing.T) {
 	}
 }
 
-// TestCheckRoom_RefusesGrowthOnly: a leader refuses what makes a tenant too large, never what makes it smaller.
+// TestCheckRoom_RefusesGrowthOnly: the leader rejects writes that grow a tenant beyond the budget, but never writes
+// that shrink it.
 func TestCheckRoom_RefusesGrowthOnly(t *testing.T) {
 	fs := vfs.NewMem()
 	r, ids, each := filled(t, fs, 1, 1000)
@@ -230,8 +232,8 @@ func TestCheckRoom_RefusesGrowthOnly(t *testing.T) {
 	}
 }
 
-// TestApply_ColdTouchesTheStoreOnly: what is applied to an evicted tenant leaves it cold, on the leader's offer too, and
-// its bytes are those of a machine that has it in memory.
+// TestApply_ColdTouchesTheStoreOnly: applying a write to an evicted tenant does not load it, even with a cached dry
+// run, and stores the same bytes as on a machine that has it in memory.
 func TestApply_ColdTouchesTheStoreOnly(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")

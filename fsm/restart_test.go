@@ -10,15 +10,14 @@ import (
 	"github.com/hivellm/nexus/graph"
 )
 
-// What is promised of a start with a million records.
+// Limits for starting a node with a million records.
 const (
 	restartMost     = 5 * time.Second
 	restartHeapMost = 200 << 20
 )
 
-// TestRestart_LoadsNothing opens a store of many records (a million with NEXUS_FULL=1): what it takes of time and heap
-// before the first query does not follow their number. The heap is compared with that of the test itself; what a real
-// process takes is looked at by scripts/chaos.
+// TestRestart_LoadsNothing opens a store with many records (a million with NEXUS_FULL=1). The time and heap needed
+// before the first query must not grow with their number. scripts/chaos measures the same for a real process.
 func TestRestart_LoadsNothing(t *testing.T) {
 	records, full := 20_000, os.Getenv("NEXUS_FULL") == "1"
 	if full {

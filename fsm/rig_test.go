@@ -23,7 +23,7 @@ const (
 	testTimeMs  = 1_800_000_000_000
 )
 
-// rig is a machine with the log it was fed. It stands in for the leader: terms, stamps and log time are its own.
+// rig is a machine together with its log. It plays the leader, and assigns terms, stamps and log time.
 type rig struct {
 	t        rapid.TB
 	m        *Machine
@@ -34,7 +34,7 @@ type rig struct {
 	requests byte
 }
 
-// openLoaded opens and loads a machine. What is fatal to a node is an error here.
+// openLoaded opens and loads a machine. It returns an error where a node would exit.
 func openLoaded(config Config) (m *Machine, err error) {
 	if m, err = Open(config); err != nil {
 		return nil, err
@@ -135,7 +135,7 @@ func (r *rig) apply(commands ...Command) []Result {
 	return results
 }
 
-// must applies one command that is not refused.
+// must applies one command, and fails the test if it is rejected.
 func (r *rig) must(c Command) Result {
 	r.t.Helper()
 	result := r.apply(c)[0]
@@ -145,7 +145,7 @@ func (r *rig) must(c Command) Result {
 	return result
 }
 
-// refuse applies one command that is refused with an error.
+// refuse applies one command, and checks that it is rejected with the given error.
 func (r *rig) refuse(c Command, with error) Result {
 	r.t.Helper()
 	result := r.apply(c)[0]
@@ -180,7 +180,7 @@ func (r *rig) write(t tenancy.ID, db tenancy.DatabaseID, do func(*graph.Draft)) 
 	return c
 }
 
-// writeOn makes a GraphWrite on a version, and the version it makes.
+// writeOn builds a GraphWrite on a version, and returns it with the resulting version.
 func (r *rig) writeOn(base *graph.Graph, t tenancy.ID, db tenancy.DatabaseID, do func(*graph.Draft)) (*GraphWrite, *graph.Graph) {
 	r.t.Helper()
 	r.sequence++
@@ -194,7 +194,7 @@ func (r *rig) writeOn(base *graph.Graph, t tenancy.ID, db tenancy.DatabaseID, do
 	return c, built
 }
 
-// create is a draft's program: nodes with a property, each related to the one before.
+// create returns a function that adds a chain of connected nodes to a draft.
 func create(count int, seed int64) func(*graph.Draft) {
 	return func(d *graph.Draft) {
 		var last graph.NodeID
@@ -237,7 +237,7 @@ func evictAll(m *Machine) {
 	}
 }
 
-// dump is every byte of a machine's store, but for the applied position.
+// dump returns all bytes in a machine's store, except for the applied index.
 func dump(t rapid.TB, m *Machine) []byte {
 	t.Helper()
 	var out bytes.Buffer

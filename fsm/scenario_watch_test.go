@@ -11,9 +11,9 @@ import (
 	"github.com/hivellm/nexus/fsm/internal/watch"
 )
 
-// TestScenario_WatchIsToldBeforeTheTermIsPublished: the forwarder's machine applies a write and the TermStart behind it
-// in one go, and the leader's answer is lost. Who sees the new term, or the index, must find the watch told. The test
-// holds the table of watches, so that whatever is published before telling shows.
+// TestScenario_WatchIsToldBeforeTheTermIsPublished: a forwarding node applies a write and the following TermStart in
+// one batch, and the leader's response is lost. The write's watch must be notified before the new term or index becomes
+// visible. The test delays the notification to expose the wrong order.
 func TestScenario_WatchIsToldBeforeTheTermIsPublished(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
@@ -62,8 +62,9 @@ func pollFor(most time.Duration, holds func() bool) bool {
 	return true
 }
 
-// TestScenario_SnapshotAtTheHolderLeavesTheOutcomeUnknown: the forwarder is behind, the term changes, and a snapshot
-// covers both the write and the TermStart. The write happened; "a later term began" would deny it.
+// TestScenario_SnapshotAtTheHolderLeavesTheOutcomeUnknown: a lagging forwarding node installs a snapshot that covers
+// both its write and the next TermStart. The write was applied, so the outcome must be reported as unknown, not as
+// failed.
 func TestScenario_SnapshotAtTheHolderLeavesTheOutcomeUnknown(t *testing.T) {
 	leader := newRig(t)
 	id := leader.tenant("acme")
@@ -86,8 +87,8 @@ func TestScenario_SnapshotAtTheHolderLeavesTheOutcomeUnknown(t *testing.T) {
 	same(t, leader.m, forwarder)
 }
 
-// TestScenario_SnapshotHoldsWhatWasApplied: the store writes no log of its own, so what Raft will forget must have been
-// flushed before the checkpoint is taken.
+// TestScenario_SnapshotHoldsWhatWasApplied: the store has no write-ahead log, so it must be flushed before the
+// checkpoint that lets Raft truncate its log.
 func TestScenario_SnapshotHoldsWhatWasApplied(t *testing.T) {
 	leader := newRig(t)
 	id := leader.tenant("acme")

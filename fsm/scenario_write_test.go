@@ -11,9 +11,10 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// The scenarios are the shapes in which a broken rule of replication does harm; docs/PLANTED.md says which rule each holds.
+// Each scenario is an interleaving that loses or duplicates data if one rule of replication is broken. docs/PLANTED.md
+// lists the rule for each.
 
-// limitNodes makes the tenant's quota of nodes.
+// limitNodes sets the tenant's node quota.
 func (r *rig) limitNodes(most uint64) {
 	r.t.Helper()
 	account := r.m.Registry().Tenants()[0]
@@ -21,8 +22,9 @@ func (r *rig) limitNodes(most uint64) {
 	r.must(&UpdateTenant{Header: r.header(), Account: account})
 }
 
-// TestScenario_WhatStoodBehindARefusedWriteDoesNotLand: two databases of one tenant at the tenant's quota. What the
-// other database used makes Apply refuse the first write of a batch; the second was computed on a state that never was.
+// TestScenario_WhatStoodBehindARefusedWriteDoesNotLand: a write to another database uses up the tenant's quota, so
+// Apply rejects the first write of a batch. The second write was computed on the first one's result, and must be
+// rejected too.
 func TestScenario_WhatStoodBehindARefusedWriteDoesNotLand(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
@@ -53,8 +55,8 @@ func TestScenario_WhatStoodBehindARefusedWriteDoesNotLand(t *testing.T) {
 	}
 }
 
-// TestScenario_CommandOfAnEarlierTermIsRefused: a batch is left in the proposer's queue, its holder gives 503 when a
-// later term begins, the node is elected again, and the batch comes out of the log at last.
+// TestScenario_CommandOfAnEarlierTermIsRefused: a batch stays in the proposal queue across a term change, after its
+// client was told that it failed. When the same node is elected again and appends it, Apply must reject it.
 func TestScenario_CommandOfAnEarlierTermIsRefused(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
@@ -75,9 +77,8 @@ func TestScenario_CommandOfAnEarlierTermIsRefused(t *testing.T) {
 	}
 }
 
-// TestScenario_IdempotencyKeyIsLookedUpBeforeBase: a request and its retry were both computed on one version, for the look-up
-// before running and the table of requests in flight may miss it. The second is the first's replay, not a conflict: a
-// commit answered by a conflict would be tried again by its client.
+// TestScenario_IdempotencyKeyIsLookedUpBeforeBase: a request and its retry were both computed on the same version. The
+// second must be answered as a replay, not as a conflict, because a client would run a conflicting transaction again.
 func TestScenario_IdempotencyKeyIsLookedUpBeforeBase(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
@@ -123,8 +124,8 @@ func (r *rig) reopen(fs vfs.FS) {
 	r.m = openMachine(r.t, fs)
 }
 
-// TestScenario_ASkippedRecordIsFound: loading computes digest and counts anew and holds them against what the database
-// says of itself (R18), so a record that was never written is an error and not a smaller answer.
+// TestScenario_ASkippedRecordIsFound: loading recomputes the digest and counts, and compares them with the stored
+// metadata (R18). A missing record therefore gives an error, not a smaller result.
 func TestScenario_ASkippedRecordIsFound(t *testing.T) {
 	fs := vfs.NewMem()
 	r := newRigOn(t, fs)

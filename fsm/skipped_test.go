@@ -24,8 +24,8 @@ func revokeOf(t *testing.T, r *rig) []byte {
 	return raw
 }
 
-// TestApply_AMalformedCommandIsPassedOver: it has no effect, those beside it in its entry have theirs, and it is shown, after
-// a restart too.
+// TestApply_AMalformedCommandIsPassedOver: a malformed command has no effect, the other commands in its entry are
+// applied, and it is reported, also after a restart.
 func TestApply_AMalformedCommandIsPassedOver(t *testing.T) {
 	fs := vfs.NewMem()
 	r := newRigOn(t, fs)
@@ -61,7 +61,7 @@ func TestApply_AMalformedCommandIsPassedOver(t *testing.T) {
 	r.tenant("globex")
 }
 
-// TestApply_AnOperatorSkipsAnEntry: the last way out, for what stops every node.
+// TestApply_AnOperatorSkipsAnEntry: an operator can skip an entry that would crash every node.
 func TestApply_AnOperatorSkipsAnEntry(t *testing.T) {
 	r := newRig(t)
 	r.tenant("acme")
@@ -80,7 +80,8 @@ func TestApply_AnOperatorSkipsAnEntry(t *testing.T) {
 	}
 }
 
-// TestEncode_KeepsToTheClustersLevel: a member that knows the first level only must be able to apply all that is proposed.
+// TestEncode_KeepsToTheClustersLevel: at the first feature level, only commands that the first release can apply are
+// encoded.
 func TestEncode_KeepsToTheClustersLevel(t *testing.T) {
 	r := &rig{t: t, m: openMachine(t, vfs.NewMem()), term: 1, timeMs: testTimeMs}
 	defer r.m.Close()
@@ -111,7 +112,8 @@ func TestEncode_KeepsToTheClustersLevel(t *testing.T) {
 	}
 }
 
-// TestMachine_SearchNeedsItsLevel: a cluster that was created by an earlier release refuses it, and says what to do.
+// TestMachine_SearchNeedsItsLevel: search indexes are rejected below their feature level, with an error that says how
+// to raise it.
 func TestMachine_SearchNeedsItsLevel(t *testing.T) {
 	r := newRigAt(t, vfs.NewMem(), command.LevelBoltRows)
 	var level *LevelError

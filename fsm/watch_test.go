@@ -76,8 +76,8 @@ func TestWatch_LaterTerm(t *testing.T) {
 	}
 }
 
-// TestWatch_ToldBeforePublished is R10's order: who sees the TermStart, or the applied index, must find every watch
-// told already. The watcher looks the moment the machine publishes.
+// TestWatch_ToldBeforePublished checks that every watch is notified before the new term or applied index becomes
+// visible (R10).
 func TestWatch_ToldBeforePublished(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")

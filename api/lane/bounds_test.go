@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// TestLanes_WhatWaitsIsBounded: one write more than the queue holds is refused at once, and those that wait all run.
+// TestLanes_WhatWaitsIsBounded: a write that finds the queue full is rejected at once, and all queued writes still run.
 func TestLanes_WhatWaitsIsBounded(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -40,7 +40,7 @@ func TestLanes_WhatWaitsIsBounded(t *testing.T) {
 	}
 }
 
-// TestLanes_WhatLeavesTheQueueDidNotHappen: by its own deadline, or with the end of the term.
+// TestLanes_WhatLeavesTheQueueDidNotHappen: a queued write has no effect if its deadline passes or the term ends.
 func TestLanes_WhatLeavesTheQueueDidNotHappen(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -80,7 +80,8 @@ func TestLanes_WhatLeavesTheQueueDidNotHappen(t *testing.T) {
 	}
 }
 
-// TestLanes_AFullTenantCostsAsMuchAsItAsks: what a quota refuses is not computed anew for each refusal before it.
+// TestLanes_AFullTenantCostsAsMuchAsItAsks: when a quota rejects a series of writes, each is not executed again for
+// every rejection before it.
 func TestLanes_AFullTenantCostsAsMuchAsItAsks(t *testing.T) {
 	const count = 64
 	r := newRig(t)
@@ -108,8 +109,8 @@ func TestLanes_AFullTenantCostsAsMuchAsItAsks(t *testing.T) {
 	}
 }
 
-// TestReserve_DoesNotWaitForTheBatchInFlight: a transaction gets its ids while a write that took the ones before them is not
-// applied yet.
+// TestReserve_DoesNotWaitForTheBatchInFlight: a transaction can reserve ids while an earlier write that allocated ids
+// is not applied yet.
 func TestReserve_DoesNotWaitForTheBatchInFlight(t *testing.T) {
 	r := newRig(t)
 	p := r.place("acme")

@@ -16,7 +16,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// drafting is a job like a transaction's commit: it brings what it changes.
+// drafting returns a job that writes to the draft directly, as the commit of a transaction does.
 func (r *rig) drafting(change func(*graph.Draft) error) *write {
 	w := r.job("RETURN 1", "")
 	w.Query = nil
@@ -26,15 +26,15 @@ func (r *rig) drafting(change func(*graph.Draft) error) *write {
 	return w
 }
 
-// encoding is a write whose rows are encoded in another way.
+// encoding returns a write job with a custom row encoder.
 func (r *rig) encoding(encode func() ([]byte, error)) *write {
 	w := r.job("CREATE (n:Wrong) RETURN 1 AS x", "")
 	w.Encode = func([]byte, *graph.Graph, []value.Value) ([]byte, error) { return encode() }
 	return w
 }
 
-// TestLanes_WhatFailsIsNobodyElses: a write that fails by a bug or a bound did not happen, its caller is told by what, and
-// the lane goes on.
+// TestLanes_WhatFailsIsNobodyElses: a write that panics or exceeds a limit has no effect, its caller gets the reason,
+// and later writes are not affected.
 func TestLanes_WhatFailsIsNobodyElses(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -71,8 +71,8 @@ func TestLanes_WhatFailsIsNobodyElses(t *testing.T) {
 	}
 }
 
-// TestLanes_AKeyInUse: under the key of a write in flight another waits for it, at most until its own deadline; and a key
-// that was used for one thing is refused for another, in the lane and where the attempt is over.
+// TestLanes_AKeyInUse: a second write with the idempotency key of a running one waits for it, at most until its own
+// deadline. Reusing a key for a different request is rejected, both by the lane and by Replay.
 func TestLanes_AKeyInUse(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -98,8 +98,8 @@ func TestLanes_AKeyInUse(t *testing.T) {
 	}
 }
 
-// TestLanes_WhatMustRunAgainEndsWithTheTerm: a write loses its place to another's, and the term is over by then. It did
-// not happen here, and may run where the leader is.
+// TestLanes_WhatMustRunAgainEndsWithTheTerm: a write must be executed again because of a conflict, but the term has
+// ended. It has no effect here, and may be retried on the new leader.
 func TestLanes_WhatMustRunAgainEndsWithTheTerm(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -132,8 +132,8 @@ func TestLanes_WhatMustRunAgainEndsWithTheTerm(t *testing.T) {
 	}
 }
 
-// TestLanes_EveryWriteIsAnsweredWhenItsDatabaseGoes: more writes wait than a batch holds, and nothing of them can run any
-// more. Each is told so.
+// TestLanes_EveryWriteIsAnsweredWhenItsDatabaseGoes: a database is dropped while more than one batch of writes is
+// queued. Every one of them gets an error.
 func TestLanes_EveryWriteIsAnsweredWhenItsDatabaseGoes(t *testing.T) {
 	const count = 2*lane.MaxBatch + 2
 	r := newRig(t)
@@ -165,9 +165,8 @@ func TestLanes_EveryWriteIsAnsweredWhenItsDatabaseGoes(t *testing.T) {
 	}
 }
 
-// TestLanes_NothingIsAnsweredFromThePast: leadership has moved, and its successor has acknowledged a write that this node's
-// machine does not have yet. A write of the old term that finds all it wants, or is refused, proposes nothing: its answer
-// would be older than what was acknowledged before it was asked for.
+// TestLanes_NothingIsAnsweredFromThePast: a new leader has acknowledged a write that this node has not applied. A job
+// of the old term that changes nothing, or fails, must not be answered from this node's stale state.
 func TestLanes_NothingIsAnsweredFromThePast(t *testing.T) {
 	r := newRigOf(t, 3)
 	account, key := r.c.Tenant(t, "ann")
@@ -178,7 +177,7 @@ func TestLanes_NothingIsAnsweredFromThePast(t *testing.T) {
 	defer release()
 	next := r.c.Follower(t)
 	apitest.WaitFor(t, "leadership to move", func() bool {
-		_ = r.node.Raft.TransferLeadership(t.Context(), next.Raft.Self().ID) // tried again until it leads
+		_ = r.node.Raft.TransferLeadership(t.Context(), next.Raft.Self().ID) // retried until the node is the leader
 		return next.Service.Ready().Leader
 	})
 	request := query.Request{Principal: apitest.Authenticate(t, next, key), Query: "MATCH (c:Counter) SET c.n = 1, c.id = 2"}
@@ -197,7 +196,7 @@ func TestLanes_NothingIsAnsweredFromThePast(t *testing.T) {
 	}
 }
 
-// nothing is the sink of an answer without rows.
+// nothing is a sink that discards results.
 type nothing struct{}
 
 func (nothing) Columns([]string) error { return nil }

@@ -12,7 +12,7 @@ import (
 
 const manyNodes = `UNWIND range(1, 60000) AS i CREATE (:Many {i: i})`
 
-// TestLanes_ALargeWriteIsOne: more than a command holds is written, changed and deleted by one statement each.
+// TestLanes_ALargeWriteIsOne: single statements create, update and delete more data than fits into one command.
 func TestLanes_ALargeWriteIsOne(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -38,8 +38,8 @@ func TestLanes_ALargeWriteIsOne(t *testing.T) {
 	}
 }
 
-// TestLanes_ALargeWriteThatEndsLeavesNothing: killed, refused by a quota or by a constraint near its end, it did not happen, and
-// what came behind it does. Under a client's key its refusal is remembered.
+// TestLanes_ALargeWriteThatEndsLeavesNothing: a large write that is killed, or violates a quota or constraint near its
+// end, has no effect, and later writes succeed. With an idempotency key, its error is recorded.
 func TestLanes_ALargeWriteThatEndsLeavesNothing(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -70,7 +70,7 @@ func TestLanes_ALargeWriteThatEndsLeavesNothing(t *testing.T) {
 	}
 }
 
-// TestLanes_OthersWriteBesideALargeWrite: another tenant's writes are answered while its parts are made.
+// TestLanes_OthersWriteBesideALargeWrite: another tenant's writes complete while a large write is proposing its parts.
 func TestLanes_OthersWriteBesideALargeWrite(t *testing.T) {
 	r := newRig(t)
 	p, other := r.place("ann"), r.place("bob")
@@ -89,7 +89,8 @@ func TestLanes_OthersWriteBesideALargeWrite(t *testing.T) {
 	}
 }
 
-// TestLanes_ALargeWriteEndsWithItsTerm: it did not happen, and may run where the leader is.
+// TestLanes_ALargeWriteEndsWithItsTerm: a large write that outlives its term has no effect, and may be retried on the
+// new leader.
 func TestLanes_ALargeWriteEndsWithItsTerm(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")

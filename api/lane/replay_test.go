@@ -16,7 +16,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// TestReplayed_ARecordThatCannotBeReadIsNoAnswer: never an empty one.
+// TestReplayed_ARecordThatCannotBeReadIsNoAnswer: an undecodable idempotency record gives an error, not an empty
+// result.
 func TestReplayed_ARecordThatCannotBeReadIsNoAnswer(t *testing.T) {
 	garbage := []byte{0xc1}
 	for name, record := range map[string]*fsm.IdempotencyRecord{
@@ -26,12 +27,13 @@ func TestReplayed_ARecordThatCannotBeReadIsNoAnswer(t *testing.T) {
 			t.Errorf("a torn %s is an answer", name)
 		}
 	}
-	if summary, err := decodeSummary(nil); err != nil || summary.Stats != (cypher.Stats{}) { // a command without one
+	if summary, err := decodeSummary(nil); err != nil || summary.Stats != (cypher.Stats{}) { // a command without a summary
 		t.Errorf("%+v, %v", summary, err)
 	}
 }
 
-// TestRecordedRows_NeverMoreThanARecordMayHold: the answer is replayed without them.
+// TestRecordedRows_NeverMoreThanARecordMayHold: rows above the size limit are not recorded, and the result is replayed
+// without them.
 func TestRecordedRows_NeverMoreThanARecordMayHold(t *testing.T) {
 	for size, kept := range map[int]bool{0: true, maxRecordedRows - 100: true, maxRecordedRows: false, maxRecordedRows + 1: false} {
 		encoded := recordedRows(Result{Columns: []string{"x"}, Rows: [][]byte{make([]byte, size)}})
@@ -41,8 +43,9 @@ func TestRecordedRows_NeverMoreThanARecordMayHold(t *testing.T) {
 	}
 }
 
-// TestTold_RowsComeWithTheCommandOrAreLost: what cannot be read is an error, never an answer without rows.
-func TestTold_RowsComeWithTheCommandOrAreLost(t *testing.T) {
+// TestResultFromApply_RowsComeWithTheCommandOrAreLost: a forwarded write's rows come from its command. Undecodable rows give an
+// error, not an empty result.
+func TestResultFromApply_RowsComeWithTheCommandOrAreLost(t *testing.T) {
 	rows := [][]byte{[]byte("[1]"), bytes.Repeat([]byte("x"), maxRecordedRows/2)}
 	passed := forwardedRows(Result{Columns: []string{"n"}, Rows: rows})
 	if len(passed) > maxRecordedRows/10 {
@@ -67,7 +70,7 @@ func TestTold_RowsComeWithTheCommandOrAreLost(t *testing.T) {
 	}
 }
 
-// TestOutcome_WhatTheClientIsTold by what the machine saw of its write (R10).
+// TestOutcome_WhatTheClientIsTold checks the client's result for each outcome that the state machine can report (R10).
 func TestOutcome_WhatTheClientIsTold(t *testing.T) {
 	quota := &tenancy.QuotaError{}
 	for _, c := range []struct {
@@ -98,7 +101,7 @@ func TestOutcome_WhatTheClientIsTold(t *testing.T) {
 	}
 }
 
-// TestExecute_NotAfterItsDeadline: a job that left the queue as its caller went away changes nothing.
+// TestExecute_NotAfterItsDeadline: a job whose caller cancels just as it is dequeued changes nothing.
 func TestExecute_NotAfterItsDeadline(t *testing.T) {
 	over, cancel := context.WithCancel(context.Background())
 	cancel()

@@ -2,7 +2,7 @@ package lane
 
 import "github.com/hivellm/nexus/fsm"
 
-// Queued returns how many writes wait in a place's lane: those of the batch in flight do not.
+// Queued returns the number of writes in a database's queue, excluding the batch in flight.
 func (l *Lanes) Queued(place fsm.Place) int {
 	l.mu.Lock()
 	one := l.lanes[place]

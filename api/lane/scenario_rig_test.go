@@ -22,9 +22,10 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// The scenarios are the shapes in which a broken rule of replication does harm; docs/PLANTED.md says which rule each holds.
+// Each scenario is an interleaving that loses or duplicates data if one rule of replication is broken. docs/PLANTED.md
+// lists the rule for each.
 
-// rig is one node's lanes, beside those that its service has for itself.
+// rig is a test cluster with a second set of lanes on its leader, separate from those that the service uses.
 type rig struct {
 	t     *testing.T
 	c     *apitest.Cluster
@@ -35,7 +36,7 @@ type rig struct {
 
 func newRig(t *testing.T) *rig { return newRigOf(t, 1) }
 
-// newRigOf is a rig on the leader of so many nodes.
+// newRigOf returns a rig on a cluster with the given number of nodes.
 func newRigOf(t *testing.T, nodes int) *rig {
 	t.Parallel()
 	r := &rig{t: t, c: apitest.StartWith(t, nodes, apitest.Options{})}
@@ -55,14 +56,14 @@ func newRigOf(t *testing.T, nodes int) *rig {
 
 func nowMs() int64 { return time.Now().UnixMilli() }
 
-// place makes a tenant and names its default database.
+// place creates a tenant and returns its default database.
 func (r *rig) place(name string) fsm.Place {
 	r.t.Helper()
 	account, _ := r.c.Tenant(r.t, name)
 	return fsm.Place{Tenant: account.ID}
 }
 
-// limitNodes sets the quota of a place's tenant.
+// limitNodes sets the node quota of a database's tenant.
 func (r *rig) limitNodes(p fsm.Place, most uint64) {
 	r.t.Helper()
 	limits := tenancy.Limits{MaxNodes: tenancy.LimitOf(most)}
@@ -72,7 +73,7 @@ func (r *rig) limitNodes(p fsm.Place, most uint64) {
 	}
 }
 
-// database makes one more database of the place's tenant.
+// database creates another database for the same tenant.
 func (r *rig) database(p fsm.Place, name string) tenancy.DatabaseID {
 	r.t.Helper()
 	command := &fsm.CreateDatabase{Header: fsm.Header{Term: r.term, TimeMs: nowMs()}, Tenant: p.Tenant, Name: name}
@@ -88,17 +89,17 @@ func (r *rig) database(p fsm.Place, name string) tenancy.DatabaseID {
 	return made.Value.(*fsm.Database).Number
 }
 
-// write is a job with what became of it.
+// write is a job together with its result.
 type write struct {
 	*lane.Job
-	// computed gets a token for each row that a run encoded.
+	// computed receives a value each time the job encodes a row.
 	computed chan struct{}
 	done     chan struct{}
 	result   lane.Result
 	err      error
 }
 
-// job prepares a query, under a client's key where one is given.
+// job prepares a query, with an idempotency key if one is given.
 func (r *rig) job(query, key string) *write {
 	r.t.Helper()
 	prepared, err := cypher.Prepare(query)
@@ -117,7 +118,7 @@ func (r *rig) job(query, key string) *write {
 	return w
 }
 
-// start runs a job in its lane. The test does not end before it.
+// start runs a job in the background. The test waits for it before it ends.
 func (r *rig) start(p fsm.Place, w *write) *write {
 	r.t.Cleanup(func() { <-w.done })
 	go func() {
@@ -129,7 +130,7 @@ func (r *rig) start(p fsm.Place, w *write) *write {
 	return w
 }
 
-// must runs a query that is not refused.
+// must runs a query and fails the test on an error.
 func (r *rig) must(p fsm.Place, query string) *write {
 	r.t.Helper()
 	w := r.start(p, r.job(query, ""))
@@ -140,8 +141,8 @@ func (r *rig) must(p fsm.Place, query string) *write {
 	return w
 }
 
-// hold closes the machine's gate behind one write of the place: its batch is in flight, and what comes now waits. The
-// caller defers release.
+// hold blocks the state machine and starts one write, so that a batch is in flight and later writes to the database
+// queue up. The caller must call release.
 func (r *rig) hold(p fsm.Place, query string) (first *write, release func()) {
 	r.t.Helper()
 	release = r.node.Gate.Hold()
@@ -150,12 +151,12 @@ func (r *rig) hold(p fsm.Place, query string) (first *write, release func()) {
 	return first, release
 }
 
-// queued waits until so many writes wait in the lane, or a moment has passed.
+// queued waits briefly until the lane's queue has the given number of writes.
 func (r *rig) queued(p fsm.Place, count int) {
 	until := time.Now().Add(100 * time.Millisecond)
 	for tick := time.NewTicker(time.Millisecond); r.lanes.Queued(p) < count && time.Now().Before(until); <-tick.C {
 	}
 }
 
-// rows are the answer's rows, as a client gets them.
+// rows returns the result's rows as a client would receive them.
 func (w *write) rows() string { return string(bytes.Join(w.result.Rows, nil)) }

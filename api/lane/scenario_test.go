@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// rounds is how often a scenario is played whose shape needs two writes in one batch, which a busy machine may part.
+// rounds is how often a scenario is repeated if it needs two writes in one batch, which a busy machine may split.
 const rounds = 10
 
 // TestScenario_LanesDoNotWaitForEachOther: while one write of a tenant runs, those of another tenant and of another
@@ -46,8 +46,8 @@ func TestScenario_LanesDoNotWaitForEachOther(t *testing.T) {
 	}
 }
 
-// TestScenario_ConstraintTakesItsPlaceInTheLane: a constraint is applied between the moment when a write could have run
-// and its own apply. The write runs behind it.
+// TestScenario_ConstraintTakesItsPlaceInTheLane: a constraint is created while a write is queued. The write must be
+// executed after it, and be checked against it.
 func TestScenario_ConstraintTakesItsPlaceInTheLane(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -69,8 +69,8 @@ func TestScenario_ConstraintTakesItsPlaceInTheLane(t *testing.T) {
 	}
 }
 
-// TestScenario_WhatFoundARefusedWriteIsNotAnswered: a MERGE finds what its predecessor in the batch has made. It is not
-// answered before the machine has made that, and never when Apply refuses the predecessor.
+// TestScenario_WhatFoundARefusedWriteIsNotAnswered: a MERGE matches a node that the previous job in its batch created.
+// It must not be answered before that job is applied, nor with that result if Apply rejects the job.
 func TestScenario_WhatFoundARefusedWriteIsNotAnswered(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -96,10 +96,10 @@ func TestScenario_WhatFoundARefusedWriteIsNotAnswered(t *testing.T) {
 	}
 }
 
-// onlyOnce is a write that cannot run a second time: it fails by what it has done.
+// onlyOnce is a write that fails if it is executed on its own result.
 const onlyOnce = "MATCH (c:Count) WITH c, 10 / c.n AS q SET c.n = 0 RETURN q"
 
-// TestScenario_RetriedKeyIsAnsweredByItsRecord: the leader looks a client's key up before it runs anything.
+// TestScenario_RetriedKeyIsAnsweredByItsRecord: the leader looks up the idempotency key before it executes a write.
 func TestScenario_RetriedKeyIsAnsweredByItsRecord(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -139,8 +139,9 @@ func TestScenario_KeyInFlightWaitsForTheFirst(t *testing.T) {
 	}
 }
 
-// TestScenario_WriteThatChangedNothingIsRemembered: the first attempt under a key is slow; its retry is answered, it
-// changed nothing; another client writes; the first attempt arrives. It must not act after the answer.
+// TestScenario_WriteThatChangedNothingIsRemembered: a retry overtakes its delayed first attempt and changes nothing,
+// then another client writes. When the first attempt arrives, it must be answered from the idempotency record and have
+// no effect.
 func TestScenario_WriteThatChangedNothingIsRemembered(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 )
 
-// reserve asks a lane that is not working for a block.
+// reserve reserves a block of ids from an idle lane.
 func reserve(t *testing.T, l *lane, current *graph.Graph, count uint64) (graph.Block, error) {
 	t.Helper()
 	one := newTicket(context.Background(), &Job{reservation: &reservation{kind: graph.NodeEntity, count: count}})
@@ -27,7 +27,7 @@ func TestReserve_BlocksNeverMeet(t *testing.T) {
 	if err != nil || second.First != 8 {
 		t.Fatalf("the second block is %v: %v", second, err)
 	}
-	// what is below another's block is not given back, what is on top is, once
+	// only the highest block can be released, and only once
 	l.releaseIDs(&Job{Unused: [2]graph.Block{graph.NodeEntity: {First: 3, Count: 5}}})
 	if l.reserved[graph.NodeEntity] != 16 {
 		t.Errorf("after a gap was given back %d are reserved", l.reserved[graph.NodeEntity])
@@ -38,7 +38,7 @@ func TestReserve_BlocksNeverMeet(t *testing.T) {
 	if err != nil || third.First != 9 {
 		t.Errorf("after the top was given back the next block is %v: %v", third, err)
 	}
-	l.releaseIDs(top) // the job runs again: the same ids are another's now
+	l.releaseIDs(top) // on a second execution, the same ids belong to another transaction
 	if l.reserved[graph.NodeEntity] != 16 {
 		t.Errorf("a job gave back twice: %d are reserved", l.reserved[graph.NodeEntity])
 	}

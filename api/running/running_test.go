@@ -28,7 +28,7 @@ func begin(t testing.TB, table *Table, n uint64) *Query {
 	return q
 }
 
-// A tenant's places and queue are bounded, and a free place goes to the tenant with the fewest queries in progress.
+// A tenant's slots and queue are bounded, and a free slot goes to the tenant with the fewest queries in progress.
 func TestBegin_PlacesAreBoundedAndFair(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{PerTenant: 2, QueuePerTenant: 1, Total: 3})
@@ -70,7 +70,7 @@ func TestBegin_PlacesAreBoundedAndFair(t *testing.T) {
 	})
 }
 
-// A query that waits for a place notices its deadline and a kill.
+// A query that waits for a slot notices its deadline and a kill.
 func TestBegin_WaitsNoLongerThanItsContext(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{PerTenant: 1})

@@ -23,7 +23,7 @@ func busy(q *Query, until time.Time, ran *time.Duration) error {
 	return nil
 }
 
-// Many long queries of one tenant together get as much of the turns as another tenant's single one.
+// Many long queries of one tenant together get as much processor time as another tenant's single one.
 func TestTurns_AreSharedByTenants(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{Processors: 1})
@@ -54,7 +54,7 @@ func TestTurns_AreSharedByTenants(t *testing.T) {
 	})
 }
 
-// ask runs a query that has so many steps between checkpoints.
+// ask runs a query with the given number of steps, each followed by a checkpoint.
 func ask(t *testing.T, table *Table, tenant uint64, steps int, step time.Duration) {
 	q := begin(t, table, tenant)
 	defer q.End()
@@ -67,8 +67,8 @@ func ask(t *testing.T, table *Table, tenant uint64, steps int, step time.Duratio
 	}
 }
 
-// load runs clients of a tenant that ask for a virtual second. The result holds how long each query took, once the group
-// is done.
+// load runs a tenant's clients for one second of virtual time. Once the wait group is done, the result holds the
+// duration of each query.
 func load(t *testing.T, group *sync.WaitGroup, table *Table, tenant uint64, clients, steps int, step time.Duration) *[]time.Duration {
 	var mu sync.Mutex
 	var took []time.Duration
@@ -105,7 +105,7 @@ func TestTurns_NobodyStarvesInAWave(t *testing.T) {
 	}
 }
 
-// The first query of a wave has done a quarter of its work when the others arrive.
+// The first query of a burst has done a quarter of its work when the others arrive.
 func TestTurns_AWaveEndsTogether(t *testing.T) {
 	const clients, step = 16, 50 * time.Microsecond
 	for _, steps := range []int{20, 40, 120, 800} {
@@ -130,7 +130,7 @@ func TestTurns_AWaveEndsTogether(t *testing.T) {
 	}
 }
 
-// Short queries pass a long one of their tenant, but leave it a part of the time.
+// Short queries overtake a long one of the same tenant, but do not starve it.
 func TestTurns_ALongQueryGoesOnAmongShortOnes(t *testing.T) {
 	const clients, steps, step = 8, 200, 100 * time.Microsecond
 	bubble.Test(t, func(t *testing.T) {
@@ -145,7 +145,8 @@ func TestTurns_ALongQueryGoesOnAmongShortOnes(t *testing.T) {
 	})
 }
 
-// Neither rare checkpoints nor queries that end before their second one get a tenant more than its share and its credit.
+// A tenant cannot exceed its share and its credit by rare checkpoints, nor by queries that end before their second
+// checkpoint.
 func TestTurns_ArePaidByTheirTime(t *testing.T) {
 	for _, step := range []time.Duration{80 * time.Microsecond, 8 * time.Millisecond} {
 		bubble.Test(t, func(t *testing.T) {
@@ -188,7 +189,7 @@ func TestTurns_LeaveAProcessorToAQuietTenant(t *testing.T) {
 	})
 }
 
-// A short query does not wait a whole turn behind a long one of the same tenant.
+// A short query does not wait a whole time slice behind a long one of the same tenant.
 func TestTurns_AShortQueryPassesItsTenantsLongOne(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{Processors: 1})
@@ -226,7 +227,7 @@ func TestTurns_AShortQueryPassesItsTenantsLongOne(t *testing.T) {
 	})
 }
 
-// A turn is taken from a query that is not running, because it waits for a client or the log.
+// The time slice is revoked from a query that is blocked on a client or the log.
 func TestTurns_AreTakenFromThoseWhoDoNotRun(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		table := NewTable(Config{Processors: 1})
@@ -276,7 +277,7 @@ func TestTurns_WaitNoLongerThanTheContext(t *testing.T) {
 	})
 }
 
-// A write that runs again in its lane may be answered, and so ended, while it is evaluated.
+// A write that its lane executes again may be answered, and so ended, during that execution.
 func TestTurns_EndMayComeDuringTheEvaluation(t *testing.T) {
 	table := NewTable(Config{Processors: 1})
 	var group sync.WaitGroup
