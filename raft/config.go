@@ -46,7 +46,7 @@ type Config struct {
 
 	// PeerListen is the host:port of the peer port. Empty: a single node without any port (standalone mode).
 	PeerListen    string
-	PeerAdvertise string // host:port that other nodes dial; empty: the listener's address
+	PeerAdvertise string // host:port that other nodes dial; empty: the host of PeerListen and the bound port
 	HTTPAddress   string // sent to other nodes, for status and redirects
 	BoltAddress   string // sent to other nodes, for clients' routing tables; "" for none
 	TLS           peer.Identity

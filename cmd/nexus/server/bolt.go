@@ -42,7 +42,8 @@ func (n *node) boltAddress(c *config.Config) string {
 	if c.Bolt.Advertise != "" {
 		return c.Bolt.Advertise
 	}
-	host, port, err := net.SplitHostPort(n.boltListener.Addr().String())
+	configured, _ := c.BoltListen()
+	host, port, err := net.SplitHostPort(tcp.AdvertisedAddress(configured, n.boltListener.Addr()))
 	if ip := net.ParseIP(host); err == nil && ip.IsUnspecified() { // clients cannot connect to 0.0.0.0
 		for _, known := range []string{c.Peer.Advertise, c.Peer.Listen} {
 			reached, _, err := net.SplitHostPort(known)

@@ -15,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/raft/internal/replication"
 	"github.com/hivellm/nexus/raft/internal/transport"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/tcp"
 )
 
 // Config holds the settings of a Network. The fields are documented in raft.Config.
@@ -80,7 +81,7 @@ func (n *Network) Listen() error {
 	n.listener = listener
 	n.advertise = n.config.PeerAdvertise
 	if n.advertise == "" {
-		n.advertise = listener.Addr().String()
+		n.advertise = tcp.AdvertisedAddress(n.config.PeerListen, listener.Addr())
 	}
 	host, _, err := net.SplitHostPort(n.advertise)
 	if ip := net.ParseIP(host); err != nil || host == "" || (ip != nil && ip.IsUnspecified()) {
