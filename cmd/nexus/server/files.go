@@ -43,7 +43,10 @@ func readFiles(c *config.Config) (files nodeFiles, err error) {
 			return files, err
 		}
 	}
-	files.operator, err = provision.ReadOperator(c.DataDir)
+	if files.operator, err = provision.ReadOperator(c.DataDir); files.operator == nil && err == nil {
+		// The files from "cluster init" may be apart from the data directory, as in a mounted secret.
+		files.operator, err = provision.ReadOperator(filepath.Dir(c.Cluster.SecretFile))
+	}
 	return files, err
 }
 

@@ -101,6 +101,10 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 		return err
 	}
 	n.machine.AwaitLoad()
+	if c.Cluster.Bootstrap && files.operator == nil && n.machine.ClusterID() == "" {
+		n.logger.Warn("this node cannot create a cluster: a file from nexus cluster init is neither in data_dir nor beside cluster.secret_file",
+			"file", provision.FileOperatorHash)
+	}
 	secrets, err := readHubSecrets(c.HiveHub)
 	if err != nil {
 		return err
