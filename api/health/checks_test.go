@@ -53,7 +53,7 @@ func TestChecks_NameEachFault(t *testing.T) {
 		{"failure quorum: 3 of 3 voters, but this node knows no leader", func(w *world) { w.Leader = "" }},
 		{"failure quorum: this node is not in a cluster yet", func(w *world) { w.Members = nil }},
 		{"warning quorum: 2 of 2 voters, tolerates 0 failures", func(w *world) { w.m.Voter = false }},
-		{"warning lag n1: is 5000 entries behind and is catching up at at 900 entries/s, about 7s left", func(w *world) {
+		{"warning lag n1: is 5000 entries behind and is catching up at 900 entries/s, about 7s left", func(w *world) {
 			w.m.Behind, w.m.Progress = 5000, &raft.Progress{EntriesPerSecond: 900, Left: 7 * time.Second}
 		}},
 		{"warning lag n1: receives a snapshot at 2.0 MiB/s, about 1m0s left", func(w *world) {
