@@ -115,7 +115,7 @@ func checkRefusals(t *testing.T, ctx context.Context, c *cluster.Cluster, left *
 	if err := left.Start(); err != nil {
 		t.Fatal(err)
 	}
-	ends(left, "was removed from the cluster: its folder cannot be used again")
+	ends(left, "was removed from the cluster: its data directory cannot be used again")
 	leader, err := c.Leader(ctx)
 	if err != nil {
 		t.Fatal(err)
