@@ -100,10 +100,10 @@ func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, s
 	load := s.running.Load(ctx, p.Tenant())
 	defer load.Release()
 	request, err := s.decodeStatement(p, step, load)
-	defer request.Files.Close()
 	if err != nil {
 		return statement.Summary{}, err
 	}
+	defer request.Files.Close()
 	id, err := s.ids.Open(p.Tenant(), step.ID)
 	if err != nil {
 		return statement.Summary{}, err
@@ -116,10 +116,10 @@ func (s *server) runFirst(ctx context.Context, p tenancy.Principal, step TxHop, 
 	load := s.running.Load(ctx, p.Tenant())
 	defer load.Release()
 	request, err := s.decodeStatement(p, step, load)
-	defer request.Files.Close()
 	if err != nil {
 		return stepResponse{}, err
 	}
+	defer request.Files.Close()
 	if err := s.validator.checkSpec(p, &step.Spec); err != nil {
 		return stepResponse{}, err
 	}
@@ -133,7 +133,7 @@ func (s *server) runFirst(ctx context.Context, p tenancy.Principal, step TxHop, 
 	return s.host.runFirst(ctx, step.Term, firstStep{start: start, reads: step.More.Reads, request: request}, sink)
 }
 
-// decodeStatement decodes and authorizes the statement of a step. The caller must close its files, even after an error.
+// decodeStatement decodes and authorizes the statement of a step. Unless it fails, the caller must close its files.
 func (s *server) decodeStatement(p tenancy.Principal, step TxHop, load *running.Load) (statement.Input, error) {
 	since := time.Now()
 	parameters, err := relay.DecodeParameters(step.Parameters, load)
@@ -146,6 +146,9 @@ func (s *server) decodeStatement(p tenancy.Principal, step TxHop, load *running.
 		Metadata: relay.DecodeMetadata(step.More.Metadata),
 		Since:    since, Load: load,
 	}}
-	_, err = s.validator.checkStatement(request.Request)
-	return request, err
+	if _, err := s.validator.checkStatement(request.Request); err != nil {
+		request.Files.Close()
+		return statement.Input{}, err
+	}
+	return request, nil
 }
