@@ -105,9 +105,14 @@ func TestPeer_RefusesRemovedAndUnknownNodes(t *testing.T) {
 	leader.machine.removed["stranger"] = true
 	leader.machine.mu.Unlock()
 	removed := c.client("stranger", leader.config.PeerListen)
-	if _, err := removed.Call(ctx, leader.config.NodeID, peer.Control, protocol.MethodProbe, make([]byte, discovery.NonceBytes)); peer.CodeOf(err) != peer.CodeRemoved {
-		t.Fatalf("a probe by a removed node: error %v, want code %q", err, peer.CodeRemoved)
-	}
+	wait(t, "a probe by a removed node to be rejected as removed", func() bool {
+		// The leader periodically closes the connections of removed nodes, which can interrupt an attempt.
+		_, err := removed.Call(testContext(t), leader.config.NodeID, peer.Control, protocol.MethodProbe, make([]byte, discovery.NonceBytes))
+		if err == nil {
+			t.Fatal("a probe by a removed node succeeded")
+		}
+		return peer.CodeOf(err) == peer.CodeRemoved
+	})
 	for _, method := range leader.Methods() {
 		want := "peer certificate of a member"
 		if method.Name == protocol.MethodProbe || method.Name == protocol.MethodJoin || method.Name == protocol.MethodGreet {
