@@ -11,7 +11,7 @@ func (r *Residency) countColumns(d *database) {
 		return
 	}
 	defer r.env.apply.Unlock()
-	if r.env.registry().find(d.place) != d { // it was dropped, or the store was replaced
+	if r.env.registry().find(d.place) != d { // the database was dropped, or the store was replaced
 		return
 	}
 	r.recount(d)

@@ -10,7 +10,7 @@ import (
 // Indexes of the state in memory, so that nothing has to scan all tenants, keys or users to find a few. They are built
 // when the state is loaded, and never stored.
 
-// newIndex returns an ordered set that is published by Copy, like the maps of the state.
+// newIndex returns a copy-on-write ordered set. Readers get a snapshot of it, made with Copy.
 func newIndex[T any](compare func(a, b T) int) ordered.Set[T] {
 	return ordered.NewSet(func(a, b T) bool { return compare(a, b) < 0 })
 }

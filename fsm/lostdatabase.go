@@ -73,7 +73,7 @@ func (st *state) loadLost(sys store.System) error {
 		if !ok {
 			return nil
 		}
-		if d := t.byNumber(tenancy.DatabaseID(binary.BigEndian.Uint32(of[8:]))); d != nil { // nil if it has been dropped since
+		if d := t.byNumber(tenancy.DatabaseID(binary.BigEndian.Uint32(of[8:]))); d != nil { // the database may have been dropped since it was marked
 			d.lost, st.lost = true, true
 			d.health.Store(&health{damage: &damage{reason: "a corrupt record prevented a write from being applied", off: unreadableOffset}})
 		}

@@ -51,7 +51,7 @@ type Machine struct {
 	snapshots *snapshot.Store
 
 	watches    *Watches
-	events     eventSink // watches, as Apply uses it
+	events     eventSink // receives the outcomes of applied commands, for the watches
 	offers     *Offers
 	residency  *Residency
 	indexer    *Indexer

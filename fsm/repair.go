@@ -146,7 +146,7 @@ func (m *Machine) replay(ctx context.Context, to uint64, entries Entries) error 
 
 // switchStore pauses Apply, replays the remaining entries into the temporary machine, and makes its store the live one.
 func (m *Machine) switchStore(old *store.Store, shadow *Machine, entries Entries) error {
-	if err := shadow.store.Flush(); err != nil { // most of the work, while apply continues
+	if err := shadow.store.Flush(); err != nil { // flush now, so that little is left to flush while Apply is paused
 		return err
 	}
 	m.handles.Lock()

@@ -195,7 +195,7 @@ func (r *Residency) setVersion(d *database, v *version) {
 		r.account(d, v.memoryBytes)
 	default:
 		v.memoryBytes = d.published.Load().coldBytes(v.meta)
-		if d.loading == nil { // while it loads, its reservation counts
+		if d.loading == nil { // a loading database is accounted for by its reservation
 			r.account(d, 0)
 		}
 	}

@@ -174,7 +174,7 @@ func (m *Machine) replaceStore(fresh *store.Store, st *state) {
 	applied, _ := fresh.Applied()
 	m.offers.drop()
 	m.integrity.voted.forget()
-	m.unbuilt.databases = nil // it refers to databases of the old store
+	m.unbuilt.databases = nil // the queued index builds belong to the old store
 	m.publishAll(applied)
 	m.merger.signal()
 	if err := errors.Join(old.Close(), m.live.Remove(old.Dir())); err != nil {

@@ -60,7 +60,7 @@ func (l *lane) settle(b *batch) {
 		l.batchJobs = min(2*l.batchJobs, maxBatchJobs)
 		return
 	}
-	l.batchJobs = 1 // a rejection may repeat, as at a full quota, and each one wastes the work of the rest of the batch
+	l.batchJobs = 1 // shrink the next batch: a rejected write, as at a full quota, wastes the work of all jobs after it
 	l.requeue(again)
 }
 

@@ -39,7 +39,7 @@ type Codec struct {
 	encoder *msgpack.Encoder // nil while reading
 
 	data    []byte
-	source  bytes.Reader // of data
+	source  bytes.Reader // reads the record that is being decoded
 	decoder msgpack.Decoder
 
 	err error
