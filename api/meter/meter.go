@@ -79,7 +79,7 @@ type Meter struct {
 	counts        counts
 
 	consentMu sync.Mutex
-	consent   ledger.Consent // guarded by restMu
+	consent   ledger.Consent // guarded by consentMu
 
 	mu     sync.Mutex // guards the fields below and every Tenant.control
 	count  int        // number of entries in tenants
