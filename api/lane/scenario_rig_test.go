@@ -123,7 +123,8 @@ func (r *rig) start(p fsm.Place, w *write) *write {
 	r.t.Cleanup(func() { <-w.done })
 	go func() {
 		defer close(w.done)
-		ctx, cancel := context.WithTimeout(context.Background(), apitest.Patience)
+		// The deadline only guards against a hang. A large write can take a minute with -race on a busy machine.
+		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 		defer cancel()
 		w.result, w.err = r.lanes.Run(ctx, r.term, p, w.Job)
 	}()
