@@ -10,8 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/backup"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/raft/peer"
@@ -30,17 +28,7 @@ func (n *node) startUpkeep(c *config.Config, hangups <-chan os.Signal) {
 		running.Wait()
 	}
 	running.Go(func() { n.watchFiles(ctx, c, hangups) })
-	if c.Backup.ArchiveDir == "" {
-		return
-	}
-	archiver := backup.NewArchiver(backup.ArchiverConfig{
-		Folder: c.Backup.ArchiveDir, Retention: c.Backup.ArchiveRetention, NodeID: n.raft.Self().ID, Machine: n.machine, Log: n.raft, Logger: n.logger,
-	})
-	n.service.Health().WatchArchive(archiver)
-	n.service.AddFigures(func() []api.Figure {
-		return []api.Figure{{Name: "nexus_archive_behind_entries", Help: "Applied log entries that are not in backup.archive_dir yet.", Value: float64(archiver.Behind())}}
-	})
-	running.Go(func() { archiver.Run(ctx) })
+	running.Go(func() { n.runBackups(ctx, c.Backup) })
 }
 
 func (n *node) watchFiles(ctx context.Context, c *config.Config, hangups <-chan os.Signal) {
