@@ -15,6 +15,8 @@ import (
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/internal/recent"
+	"github.com/hivellm/nexus/api/internal/top"
 	"github.com/hivellm/nexus/api/internal/txnumber"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
@@ -92,6 +94,8 @@ type Service struct {
 	doors   []func() []Figure // their metrics
 
 	pipeline        *lifecycle.Pipeline
+	recent          *recent.Recorder
+	top             *top.View
 	txNumbers       *txnumber.Directory
 	operations      operations
 	residents       residents
@@ -114,8 +118,9 @@ func New(c Config) (*Service, error) {
 	s := &Service{
 		Explainer: refusal.NewExplainer(c.Logger), machine: c.Machine, node: c.Node, version: c.Version, logger: c.Logger,
 		audit: c.Audit, auditHeadsEvery: cmp.Or(c.AuditHeadsEvery, headsEvery),
-		txs: tx.NewTable(), reads: tx.NewTable(), running: running.NewTable(c.Queries),
+		txs: tx.NewTable(), reads: tx.NewTable(), running: running.NewTable(c.Queries), recent: new(recent.Recorder),
 	}
+	s.running.CountProcessorTime(s.recent)
 	s.reads.Open(tx.HereTerm)
 	s.lanes = lane.New(lane.Config{Machine: c.Machine, Node: c.Node, Logger: c.Logger, NowMs: leader.NowMs, LockWait: c.LockWait})
 	s.leader = leader.New(c.Node, c.Machine, s.lanes.Term)
@@ -161,7 +166,8 @@ func (s *Service) openParts(c Config) (err error) {
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Transactions: s.openTransactions, Unsettled: s.ledger.Meter.Unsettled, Logger: c.Logger,
 		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: c.Control != nil,
 	})
-	s.pipeline = lifecycle.New(s.gate, s.Group, s)
+	s.pipeline = lifecycle.New(s.gate, s.Group, s, s.recent)
+	s.top = top.New(c.Machine, c.Node, s.gate, s.recent)
 	s.txNumbers, err = txnumber.New(txnumber.Config{Node: c.Node, Leader: s.leader, Gate: s.gate, Txs: s.txs, Secret: c.Secret, ClusterID: c.ClusterID})
 	if err != nil {
 		return err
@@ -179,6 +185,9 @@ func (s *Service) openParts(c Config) (err error) {
 
 // Health returns what tells operators how the cluster is.
 func (s *Service) Health() *health.Monitor { return s.health }
+
+// Top returns the rankings of tenants for operators.
+func (s *Service) Top() *top.View { return s.top }
 
 // openTransactions returns how many transactions of several statements this node holds.
 func (s *Service) openTransactions() int { return s.txs.Count() + s.reads.Count() }

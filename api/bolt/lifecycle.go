@@ -31,7 +31,7 @@ func recordingDenials(handle func(*session, []value.Value) error) func(*session,
 		s.current.Err = recordedError(err)
 		if outcome, _ := lifecycle.OutcomeOf(s.current.Err); outcome == audit.Denied {
 			s.current.Principal, s.current.KeyID = before, lifecycle.KeyIDOf(s.credential)
-			s.current.Audit()
+			s.current.Deny()
 		}
 		return err
 	}

@@ -3,12 +3,10 @@ package rest
 import (
 	"encoding/hex"
 	"net/http"
-	"strconv"
 	"time"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -63,14 +61,8 @@ func (c *call) auditQuery() (q api.AuditQuery, err error) {
 	if q.Since, err = c.query("since"); err != nil {
 		return q, err
 	}
-	limit, err := c.query("limit")
-	if err != nil || limit == "" {
-		return q, err
-	}
-	if q.Limit, err = strconv.Atoi(limit); err != nil || q.Limit < 1 {
-		return q, refusal.New(refusal.BadRequest, "\"limit\" must be an integer of at least 1")
-	}
-	return q, nil
+	q.Limit, err = c.limit()
+	return q, err
 }
 
 func (c *call) answerAudit(page api.AuditPage, chained bool) error {

@@ -113,6 +113,8 @@ func samples(w *world, method, path string) (sample, bool) {
 		return memberSample(w, method, path), true
 	case "GET /admin/tenants", "GET /admin/tenants/:id":
 		return sample{strings.ReplaceAll(path, ":id", w.tenantB), "", 200, func(w *world, a answer) { wantIn(w, a, `"name":"`+w.nameB+`"`) }}, true
+	case "GET /admin/top":
+		return sample{path + "?limit=10000", "", 200, func(w *world, a answer) { wantIn(w, a, `"name":"`+w.nameB+`"`) }}, true
 	case "GET /admin/tenants/:id/usage":
 		return sample{"/admin/tenants/" + w.tenantB + "/usage", "", 200, func(w *world, a answer) { wantIn(w, a, `"tenant_id":"`+w.tenantB+`"`) }}, true
 	case "POST /admin/tenants":
@@ -183,7 +185,7 @@ func samples(w *world, method, path string) (sample, bool) {
 		}}, true
 	case "GET /admin/audit/heads":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"admin_chain":"`) }}, true
-	case "GET /metrics":
+	case "GET /metrics", "GET /metrics/tenants":
 		return sample{path, "", 200, nil}, true
 	case "GET /admin/queries", "GET /admin/queries/:id", "DELETE /admin/queries/:id":
 		return querySample(w, method, path), true

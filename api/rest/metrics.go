@@ -22,8 +22,12 @@ func (s *Server) metrics(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{ErrorHandling: promhttp.HTTPErrorOnError}).ServeHTTP(c.response, c.request)
+	serveMetrics(c, s.registry)
 	return nil
+}
+
+func serveMetrics(c *call, registry *prometheus.Registry) {
+	promhttp.HandlerFor(registry, promhttp.HandlerOpts{ErrorHandling: promhttp.HTTPErrorOnError}).ServeHTTP(c.response, c.request)
 }
 
 // nodeMetrics collects the service's metrics.

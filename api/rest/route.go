@@ -168,6 +168,8 @@ var routes = []route{
 		doc: openapi.Describe("updateTenant", "Change a tenant").Takes(types.TenantChange{}).Returns(200, types.Tenant{})},
 	{method: http.MethodDelete, path: "/admin/tenants/:id", function: tenancy.FunctionTenantWrite, handle: (*Server).deleteTenant,
 		doc: openapi.Describe("deleteTenant", "Delete a tenant with its data").Returns(204, nil)},
+	{method: http.MethodGet, path: "/admin/top", function: tenancy.FunctionTenantRead, handle: (*Server).topTenants,
+		doc: openapi.Describe("rankTenants", "List the tenants by load, size or share of a limit").Query("sort", "limit", "after").Returns(200, types.Top{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id/usage", function: tenancy.FunctionTenantRead, handle: (*Server).tenantUsage,
 		doc: openapi.Describe("getTenantUsage", "Show a tenant's usage by month").Returns(200, types.UsageHistory{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/suspend", function: tenancy.FunctionTenantWrite, handle: (*Server).suspendTenant,
@@ -207,6 +209,8 @@ var routes = []route{
 		doc: openapi.Describe("listAuditHeads", "List the last known audit record of each node").Returns(200, types.AuditHeadList{})},
 	{method: http.MethodGet, path: "/metrics", function: tenancy.FunctionMetricsRead, handle: (*Server).metrics,
 		doc: openapi.Describe("getMetrics", "Return the metrics in Prometheus's format").ReturnsMedia(200, "text/plain")},
+	{method: http.MethodGet, path: "/metrics/tenants", function: tenancy.FunctionMetricsRead, handle: (*Server).tenantMetrics,
+		doc: openapi.Describe("getTenantMetrics", "Return metrics of this node's busiest tenants").Query("limit").ReturnsMedia(200, "text/plain")},
 
 	{method: http.MethodGet, path: "/admin/queries", function: tenancy.FunctionQueryAdmin, handle: (*Server).listQueries,
 		doc: openapi.Describe("listQueries", "List the running queries of all nodes").Returns(200, types.QueryList{})},

@@ -43,7 +43,7 @@ func (e *evaluation) due(now time.Time) bool {
 func (e *evaluation) await(ctx context.Context, now time.Time) error {
 	first := e.granted == nil
 	if first {
-		e.tenant.credit.spend(now, now.Sub(e.began))
+		e.endHeadStart(now)
 		e.granted = make(chan time.Duration, 1)
 	}
 	length, err := e.scheduler.acquire(ctx, e, now)
@@ -58,6 +58,13 @@ func (e *evaluation) await(ctx context.Context, now time.Time) error {
 	return nil
 }
 
+// endHeadStart charges the tenant for the time that the evaluation ran without a time slice.
+func (e *evaluation) endHeadStart(now time.Time) {
+	ran := now.Sub(e.began)
+	e.tenant.credit.spend(now, ran)
+	e.scheduler.recent.Processor(e.tenant.id, now, ran)
+}
+
 // stop releases the evaluation's time slice, or charges its head start to the tenant. The next checkpoint starts it
 // again.
 func (e *evaluation) stop() {
@@ -67,7 +74,7 @@ func (e *evaluation) stop() {
 	if now := time.Now(); e.granted != nil {
 		e.scheduler.release(e, now)
 	} else {
-		e.tenant.credit.spend(now, now.Sub(e.began))
+		e.endHeadStart(now)
 		e.scheduler.noteShortQuery(&e.tenant.share, now)
 	}
 	e.began, e.granted = time.Time{}, nil

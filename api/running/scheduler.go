@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/hivellm/nexus/api/internal/recent"
 )
 
 const (
@@ -30,7 +32,8 @@ const (
 // they run and how far these overrun their slices.
 type scheduler struct {
 	processors int
-	busy       atomic.Bool // at least one time slice is held
+	recent     *recent.Recorder // receives the time that evaluations have run; may be nil
+	busy       atomic.Bool      // at least one time slice is held
 
 	mu           sync.Mutex // guards the fields below and each tenant's share
 	holders      []holder
@@ -159,6 +162,7 @@ func (s *scheduler) endSlice(e *evaluation, now time.Time) bool {
 	}
 	own := &e.tenant.share
 	held := now.Sub(s.holders[i].since)
+	s.recent.Processor(e.tenant.id, now, held)
 	e.held += held
 	own.held += held
 	own.holding--

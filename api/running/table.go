@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -87,6 +88,9 @@ func NewTable(c Config) *Table {
 		queries: map[uint64]*Query{}, tenants: map[tenancy.ID]*tenant{},
 	}
 }
+
+// CountProcessorTime makes the table report the time that each tenant's work runs. Call it before the first query.
+func (t *Table) CountProcessorTime(recorder *recent.Recorder) { t.scheduler.recent = recorder }
 
 // ticket is a query's entry in its tenant's queue.
 type ticket struct {

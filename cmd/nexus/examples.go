@@ -69,6 +69,8 @@ var examples = map[string][]string{
 	"nexus tenant ls":      {"nexus tenant ls -o json"},
 	"nexus tenant create":  {"nexus tenant create shop --plan pro"},
 	"nexus tenant show":    {"nexus tenant show shop", "nexus tenant show t3"},
+	"nexus tenant set":     {"nexus tenant set shop --plan pro", "nexus tenant set shop --max-nodes 2000000 --max-relationships none"},
+	"nexus tenant top":     {"nexus tenant top", "nexus tenant top --sort share --limit 50", "nexus tenant top --sort id --all -o json"},
 	"nexus tenant suspend": {"nexus tenant suspend shop"},
 	"nexus tenant resume":  {"nexus tenant resume shop"},
 	"nexus tenant usage":   {"nexus tenant usage shop"},

@@ -12,7 +12,7 @@ import (
 var tenantColumns = []string{"id", "name", "status", "plan", "user_id", "created_at"}
 
 func (p *program) tenantCommand() *cobra.Command {
-	command := &cobra.Command{Use: "tenant", Short: "Create, list, suspend and delete tenants (operator key)", Args: cobra.NoArgs, RunE: needsSubcommand}
+	command := &cobra.Command{Use: "tenant", Short: "Create, list, change and delete tenants (operator key)", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(
 		&cobra.Command{
 			Use: "ls", Short: "List all tenants", Args: cobra.NoArgs,
@@ -24,7 +24,9 @@ func (p *program) tenantCommand() *cobra.Command {
 		p.tenantAction("show TENANT", "Show a tenant", http.MethodGet, ""),
 		p.tenantAction("suspend TENANT", "Reject all requests of a tenant until it is resumed", http.MethodPost, "/suspend"),
 		p.tenantAction("resume TENANT", "Reactivate a suspended tenant", http.MethodPost, "/resume"),
+		p.tenantSetCommand(),
 		p.tenantUsageCommand(),
+		p.tenantTopCommand(),
 		p.tenantDeleteCommand(),
 		p.tenantExportCommand(),
 		p.tenantImportCommand(),

@@ -6,7 +6,7 @@
 //	 ├ Request.Enter       permission 403 → audit log writable 503 → node not draining 503
 //	 └ Request.Rate        the tenant's rate 429
 //	Pipeline.CountTraffic  adds bytes to the tenant's usage
-//	Request.Finish         updates the frontend's metrics and writes the audit record
+//	Request.Finish         updates the frontend's metrics and the tenant's recent load, and writes the audit record
 //
 // The monthly quota is not charged here: only the code that runs a request knows its cost (admission.Gate.Charge).
 //

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -35,11 +36,12 @@ type Pipeline struct {
 	group   *members.Group
 	log     AuditLog
 	metrics *metrics
+	recent  *recent.Recorder
 }
 
 // New returns a node's pipeline.
-func New(gate *admission.Gate, group *members.Group, log AuditLog) *Pipeline {
-	return &Pipeline{gate: gate, group: group, log: log, metrics: newMetrics()}
+func New(gate *admission.Gate, group *members.Group, log AuditLog, recorder *recent.Recorder) *Pipeline {
+	return &Pipeline{gate: gate, group: group, log: log, metrics: newMetrics(), recent: recorder}
 }
 
 // Begin returns a request that has arrived now. id names it in the audit log.

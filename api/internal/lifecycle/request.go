@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
@@ -91,7 +92,21 @@ func (r *Request) RateUsageQuery(ctx context.Context) (meter.QuotaStatus, error)
 func (r *Request) Finish() {
 	took := time.Since(r.Started)
 	r.pipeline.metrics.observe(r, took)
+	r.countForTenant(r.Started.Add(took))
 	r.audit(took)
+}
+
+// Deny is Finish for a denied message that the frontend's metrics leave out, such as Bolt's BEGIN.
+func (r *Request) Deny() {
+	r.countForTenant(time.Now())
+	r.Audit()
+}
+
+// countForTenant adds the request to its tenant's recent load. It was refused if a permission, a limit or a full queue stopped it.
+func (r *Request) countForTenant(now time.Time) {
+	outcome, _ := OutcomeOf(r.Err)
+	refused := outcome == audit.Denied || r.Err != nil && (r.Err.Code == refusal.Overloaded || r.Err.Code == refusal.QueryLimitExceeded)
+	r.pipeline.recent.Request(r.Principal.Tenant(), now, refused)
 }
 
 // Audit is Finish for a message that the frontend's metrics leave out, such as a Bolt login.

@@ -1,0 +1,148 @@
+package recent
+
+import (
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/hivellm/nexus/tenancy"
+)
+
+const (
+	// bucketLength is the resolution of the counters. Buckets are aligned to the wall clock, so all nodes agree on them.
+	bucketLength = 10 * time.Second
+	// windowBuckets make up a window. Its last bucket may still be in progress.
+	windowBuckets = 6
+	// keptBuckets exceeds windowBuckets so that the later pages of a listing can read the window of the first.
+	keptBuckets = 2 * windowBuckets
+	// MaxAge is how long after its end a window can still be read.
+	MaxAge = (keptBuckets - windowBuckets) * bucketLength
+
+	shardCount = 64
+)
+
+// Counts are one tenant's figures in a window. They travel between nodes, and so must not get another field.
+type Counts struct {
+	// Requests includes Refused.
+	Requests, Refused uint64
+	ProcessorUs       uint64
+}
+
+// Plus returns the sum of two counts.
+func (c Counts) Plus(other Counts) Counts {
+	return Counts{c.Requests + other.Requests, c.Refused + other.Refused, c.ProcessorUs + other.ProcessorUs}
+}
+
+// WindowLength returns the length of the window that ends at a moment: at least 50 seconds, and less than 60.
+func WindowLength(end time.Time) time.Duration {
+	return (windowBuckets-1)*bucketLength + time.Duration(end.UnixNano())%bucketLength
+}
+
+func bucketOf(moment time.Time) int64 { return moment.UnixNano() / int64(bucketLength) }
+
+// bucket holds ten seconds. Its processor time would overflow only with more than 400 processors.
+type bucket struct{ requests, refused, processorUs uint32 }
+
+// history is a ring of one tenant's latest buckets.
+type history struct {
+	newest  int64
+	buckets [keptBuckets]bucket
+}
+
+// advance returns the bucket with a number, after clearing the buckets that it replaces.
+func (h *history) advance(number int64) *bucket {
+	if number <= h.newest-keptBuckets { // the clock was set back
+		*h = history{newest: number}
+	}
+	for next := max(h.newest, number-keptBuckets) + 1; next <= number; next++ {
+		h.buckets[next%keptBuckets] = bucket{}
+	}
+	h.newest = max(h.newest, number)
+	return &h.buckets[number%keptBuckets]
+}
+
+// window sums the window whose last bucket has a number.
+func (h *history) window(last int64) (sum Counts) {
+	for number := max(last-windowBuckets, h.newest-keptBuckets) + 1; number <= min(last, h.newest); number++ {
+		b := h.buckets[number%keptBuckets]
+		sum = sum.Plus(Counts{uint64(b.requests), uint64(b.refused), uint64(b.processorUs)})
+	}
+	return sum
+}
+
+type shard struct {
+	mu      sync.Mutex
+	tenants map[tenancy.ID]*history
+	swept   int64    // the bucket in which idle tenants were last removed
+	_       [40]byte // keeps shards in separate cache lines
+}
+
+// bucket returns a tenant's bucket for a moment. The caller holds mu.
+func (s *shard) bucket(tenant tenancy.ID, now time.Time) *bucket {
+	number := bucketOf(now)
+	if since := number - s.swept; since >= keptBuckets || since <= -keptBuckets {
+		s.swept = number
+		maps.DeleteFunc(s.tenants, func(_ tenancy.ID, h *history) bool { return h.newest <= number-keptBuckets })
+	}
+	h := s.tenants[tenant]
+	if h == nil {
+		if s.tenants == nil {
+			s.tenants = map[tenancy.ID]*history{}
+		}
+		h = &history{newest: number}
+		s.tenants[tenant] = h
+	}
+	return h.advance(number)
+}
+
+// Recorder holds a node's counters. It is safe for concurrent use. The zero value is ready, and a nil Recorder counts nothing.
+type Recorder struct{ shards [shardCount]shard }
+
+// Request counts a request that ended now.
+func (r *Recorder) Request(tenant tenancy.ID, now time.Time, refused bool) {
+	if r == nil || tenant.IsZero() {
+		return
+	}
+	s := &r.shards[tenant.Number()%shardCount]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	b := s.bucket(tenant, now)
+	if b.requests++; refused {
+		b.refused++
+	}
+}
+
+// Processor counts processor time that a tenant used until now.
+func (r *Recorder) Processor(tenant tenancy.ID, now time.Time, used time.Duration) {
+	if r == nil || tenant.IsZero() || used <= 0 {
+		return
+	}
+	s := &r.shards[tenant.Number()%shardCount]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.bucket(tenant, now).processorUs += uint32((used + time.Microsecond/2) / time.Microsecond)
+}
+
+// Entry is a tenant's counts. It travels between nodes, and so must not get another field.
+type Entry struct {
+	Tenant uint64 // tenancy.ID.Number
+	Counts Counts
+}
+
+// Window lists, in no order, the tenants that were active in the window that ends at a moment.
+func (r *Recorder) Window(end time.Time) (entries []Entry) {
+	last := bucketOf(end)
+	var part []Entry // entries grows outside of the shards' locks
+	for i := range r.shards {
+		s := &r.shards[i]
+		s.mu.Lock()
+		for tenant, h := range s.tenants {
+			if counts := h.window(last); counts != (Counts{}) {
+				part = append(part, Entry{tenant.Number(), counts})
+			}
+		}
+		s.mu.Unlock()
+		entries, part = append(entries, part...), part[:0]
+	}
+	return entries
+}

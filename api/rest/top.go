@@ -1,0 +1,73 @@
+package rest
+
+import (
+	"net/http"
+	"strconv"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/hivellm/nexus/api/internal/top"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+)
+
+// topTenants is GET /admin/top.
+func (s *Server) topTenants(c *call) (err error) {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	var request types.TopRequest
+	if request.Sort, err = c.query("sort"); err != nil {
+		return err
+	}
+	if request.After, err = c.query("after"); err != nil {
+		return err
+	}
+	if request.Limit, err = c.limit(); err != nil {
+		return err
+	}
+	page, err := s.service.Top().Page(c.context, c.principal, request)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, page)
+}
+
+// tenantMetrics is GET /metrics/tenants, in Prometheus's text format.
+func (s *Server) tenantMetrics(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	count, err := c.limit()
+	switch {
+	case err != nil:
+		return err
+	case count > top.MaxBusiest:
+		return refusal.New(refusal.BadRequest, `"limit" must be an integer from 1 to %d`, top.MaxBusiest)
+	case count == 0:
+		count = top.DefaultBusiest
+	}
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(uncheckedCollector{s.service.Top().Busiest(count)})
+	serveMetrics(c, registry)
+	return nil
+}
+
+// uncheckedCollector describes nothing, so that registering it does not run a collection.
+type uncheckedCollector struct{ prometheus.Collector }
+
+// Describe implements prometheus.Collector.
+func (uncheckedCollector) Describe(chan<- *prometheus.Desc) {}
+
+// limit returns the query parameter limit, 0 if absent.
+func (c *call) limit() (int, error) {
+	text, err := c.query("limit")
+	if err != nil || text == "" {
+		return 0, err
+	}
+	limit, err := strconv.Atoi(text)
+	if err != nil || limit < 1 {
+		return 0, refusal.New(refusal.BadRequest, `"limit" must be an integer of at least 1`)
+	}
+	return limit, nil
+}
