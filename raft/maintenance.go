@@ -32,6 +32,7 @@ func (n *Node) maintain() {
 		n.peers.CheckRemovals()
 		compactions.Tick()
 		learners.Check()
+		n.roster.UpdateAddresses()
 		n.transferer.CheckFitness()
 	}
 }

@@ -1,6 +1,6 @@
 // Package membership changes the Raft configuration of a running cluster.
 //
-//	Roster        lists the members, admits a joining node as a learner, demotes and removes members
+//	Roster        lists the members, admits a joining node as a learner, demotes and removes members, stores new addresses
 //	Promoter      makes a learner a voter once it has kept up with the leader for some time
 //	DataHolders   records which nodes have held data
 //

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"sync"
 
 	hraft "github.com/hashicorp/raft"
 	"github.com/vmihailenco/msgpack/v5"
@@ -34,6 +35,8 @@ type Roster struct {
 	peers      *network.Network
 	leadership Leadership
 	holders    *DataHolders
+	// removing is held while a member is removed, so that UpdateAddresses cannot add it again.
+	removing sync.Mutex
 }
 
 // NewRoster returns a roster. The caller must register ServeJoin.
@@ -73,6 +76,8 @@ func (r *Roster) Expel(ctx context.Context, nodeID string) error {
 	if _, leading := r.leadership.Leadership(); !leading {
 		return protocol.ErrNotLeader
 	}
+	r.removing.Lock()
+	defer r.removing.Unlock()
 	if err := r.life.AwaitContext(ctx, r.engine.Raft().RemoveServer(hraft.ServerID(nodeID), 0, protocol.EnqueueTimeout)); err != nil {
 		return fmt.Errorf("remove %s from the configuration: %w", nodeID, err)
 	}
