@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/operation"
@@ -99,4 +100,12 @@ func (s *Service) ControlStatus(ctx context.Context, p tenancy.Principal) (contr
 		return control.Status{State: hivehub.StateOff}, nil
 	}
 	return s.control.Status(ctx), nil
+}
+
+// SetHubIntervals changes how often HiveHub is called, and how old its data may become. Errors are hivehub.ErrConfiguration.
+func (s *Service) SetHubIntervals(intervals hivehub.Intervals) error {
+	if s.control == nil {
+		return fmt.Errorf("%w: this node has no hub", hivehub.ErrConfiguration)
+	}
+	return s.control.SetIntervals(intervals)
 }

@@ -7,6 +7,7 @@
 //	published.go, accesskey.go, usagefields.go   the rows and calls of the published contract; api/internal/hubpoll makes them
 //	Client               all calls of the contract, with retries and a circuit breaker
 //	Verifier             verifies signed events, which only trigger a pull
+//	Schedule             the intervals and windows, which can change while a node runs
 //	Windows              fresh, stale or expired, by the age of the last complete pull
 //	Reconciler           on the leader: pulls users and keys, proposes changes, reports usage, looks up unknown keys
 //	devhub               a working HiveHub for development and tests

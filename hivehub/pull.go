@@ -39,7 +39,7 @@ func (r *Reconciler) pull(ctx context.Context) error {
 	if err := r.pullPeriods(ctx); err != nil {
 		return fmt.Errorf("pull periods: %w", err)
 	}
-	if last := r.machine.LastPull(); began.Sub(last) < r.windows.Fresh/pullRecordsPerWindow && !last.IsZero() {
+	if last := r.machine.LastPull(); began.Sub(last) < r.schedule.Get().Windows.Fresh/pullRecordsPerWindow && !last.IsZero() {
 		return nil
 	}
 	return r.propose(ctx, Change{PulledAt: began})

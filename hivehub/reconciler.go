@@ -39,9 +39,7 @@ type Reconciler struct {
 	client     *Client
 	machine    Machine
 	proposer   Proposer
-	poll       time.Duration
-	usageEvery time.Duration
-	windows    Windows
+	schedule   Schedule
 	logger     *slog.Logger
 	counts     counts
 	wakePull   chan struct{} // capacity 1
@@ -94,31 +92,23 @@ func NewReconciler(config ReconcilerConfig) (*Reconciler, error) {
 	if config.Client == nil || config.Machine == nil || config.Proposer == nil {
 		return nil, fmt.Errorf("%w: a reconciler needs a client, a machine and a proposer", ErrConfiguration)
 	}
-	if config.Poll < 0 || config.UsageEvery < 0 {
-		return nil, fmt.Errorf("%w: an interval must not be negative", ErrConfiguration)
-	}
-	for _, d := range []struct {
-		value    *time.Duration
-		fallback time.Duration
-	}{{&config.Poll, DefaultPoll}, {&config.UsageEvery, DefaultUsageEvery}, {&config.Windows.Fresh, DefaultFresh}, {&config.Windows.Stale, DefaultStale}} {
-		if *d.value == 0 {
-			*d.value = d.fallback
-		}
-	}
-	if err := config.Windows.Check(); err != nil {
-		return nil, err
-	}
 	if config.Logger == nil {
 		config.Logger = slog.New(slog.DiscardHandler)
 	}
 	r := &Reconciler{
-		client: config.Client, machine: config.Machine, proposer: config.Proposer, poll: config.Poll, usageEvery: config.UsageEvery,
-		windows: config.Windows, logger: config.Logger, wakePull: make(chan struct{}, 1), wakeSend: make(chan struct{}, 1),
+		client: config.Client, machine: config.Machine, proposer: config.Proposer,
+		logger: config.Logger, wakePull: make(chan struct{}, 1), wakeSend: make(chan struct{}, 1),
 		userFaults: &UserFaults{},
+	}
+	if err := r.schedule.Set(Intervals{config.Poll, config.UsageEvery, config.Windows}); err != nil {
+		return nil, err
 	}
 	r.learner = NewLearner(ClusterQuestions, r.learn)
 	return r, nil
 }
+
+// Schedule returns the intervals in use. A change of them causes a pull and a usage report at once.
+func (r *Reconciler) Schedule() *Schedule { return &r.schedule }
 
 // Run synchronizes until the context ends, which must happen when the node stops leading. It waits for everything that
 // it started. It may be called again afterwards, but not concurrently.
@@ -133,8 +123,8 @@ func (r *Reconciler) Run(ctx context.Context) error {
 	r.learner.Open(ctx)
 
 	var work sync.WaitGroup
-	work.Go(func() { r.loop(ctx, r.poll, r.wakePull, r.pullRound) })
-	work.Go(func() { r.loop(ctx, r.usageEvery, r.wakeSend, r.report) })
+	work.Go(func() { r.loop(ctx, func(i Intervals) time.Duration { return i.Poll }, r.wakePull, r.pullRound) })
+	work.Go(func() { r.loop(ctx, func(i Intervals) time.Duration { return i.UsageEvery }, r.wakeSend, r.report) })
 	work.Wait()
 
 	r.mu.Lock()
@@ -152,13 +142,16 @@ func (r *Reconciler) Run(ctx context.Context) error {
 }
 
 // loop calls work immediately, then at each interval or wake-up.
-func (r *Reconciler) loop(ctx context.Context, every time.Duration, wake <-chan struct{}, work func(context.Context)) {
+func (r *Reconciler) loop(ctx context.Context, interval func(Intervals) time.Duration, wake <-chan struct{}, work func(context.Context)) {
 	for {
+		intervals, changed := r.schedule.Watch()
+		every := interval(intervals)
 		work(ctx)
 		timer := time.NewTimer(every*4/5 + rand.N(every*2/5+1))
 		select {
 		case <-timer.C:
 		case <-wake:
+		case <-changed:
 		case <-ctx.Done():
 		}
 		timer.Stop()
@@ -225,7 +218,7 @@ func (r *Reconciler) pullRound(ctx context.Context) {
 // logState logs a change of the state.
 func (r *Reconciler) logState() {
 	last := r.machine.LastPull()
-	state := r.windows.State(time.Now(), last)
+	state := r.schedule.Get().Windows.State(time.Now(), last)
 	r.mu.Lock()
 	before := r.state
 	r.state = state
@@ -243,7 +236,7 @@ func (r *Reconciler) logState() {
 // Status returns the current status. It is valid on every node, whether the reconciler runs or not.
 func (r *Reconciler) Status() Status {
 	last := r.machine.LastPull()
-	return Status{State: r.windows.State(time.Now(), last), LastPull: last, Breaker: r.client.Breaker(), Counts: Counts{
+	return Status{State: r.schedule.Get().Windows.State(time.Now(), last), LastPull: last, Breaker: r.client.Breaker(), Counts: Counts{
 		Pulls: r.counts.pulls.Load(), PullFailures: r.counts.pullFailures.Load(), Users: r.counts.users.Load(), Keys: r.counts.keys.Load(),
 		Refused: r.counts.refused.Load(), Reports: r.counts.reports.Load(), ReportFailures: r.counts.reportFailures.Load(),
 		Learned: r.counts.learned.Load(), Unknown: r.counts.unknown.Load(),

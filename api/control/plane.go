@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -99,23 +100,18 @@ func New(c Config) (*Plane, error) {
 	if c.Retention == 0 {
 		c.Retention = DefaultRetention
 	}
-	if c.Windows.Fresh == 0 {
-		c.Windows.Fresh = hivehub.DefaultFresh
-	}
-	if c.Windows.Stale == 0 {
-		c.Windows.Stale = max(hivehub.DefaultStale, c.Windows.Fresh)
-	}
 	p := &Plane{config: c, hub: c.Machine.Hub(), logger: c.Logger}
+	intervals := p.withDefaults(hivehub.Intervals{Poll: c.Poll, UsageEvery: c.UsageEvery, Windows: c.Windows})
 	var err error
 	p.reconciler, err = hivehub.NewReconciler(hivehub.ReconcilerConfig{
-		Client: c.Client, Machine: p.hub, Proposer: p, Poll: c.Poll, UsageEvery: c.UsageEvery, Windows: c.Windows, Logger: c.Logger,
+		Client: c.Client, Machine: p.hub, Proposer: p, Poll: intervals.Poll, UsageEvery: intervals.UsageEvery, Windows: intervals.Windows, Logger: c.Logger,
 	})
 	if err != nil {
 		return nil, err
 	}
 	p.learner = hivehub.NewLearner(hivehub.NodeQuestions, p.askLeader)
 	if c.Published != nil {
-		if p.poller, err = newPoller(c); err != nil {
+		if p.poller, err = newPoller(c, p.reconciler.Schedule()); err != nil {
 			return nil, err
 		}
 		p.due, p.waitingKnown, p.waitingUnknown = newDueList(), make(chan struct{}, maxWaiting), make(chan struct{}, maxWaiting)
@@ -133,6 +129,23 @@ func New(c Config) (*Plane, error) {
 	c.Node.HandleCall(methodStatus, tenancy.FunctionPeerStatus, p.serveStatus)
 	return p, nil
 }
+
+// withDefaults fills in the defaults that depend on the contract or on each other.
+func (p *Plane) withDefaults(i hivehub.Intervals) hivehub.Intervals {
+	if p.config.Published != nil {
+		i.Poll = cmp.Or(i.Poll, hivehub.DefaultUserPoll)
+	}
+	i.Windows.Stale = cmp.Or(i.Windows.Stale, max(hivehub.DefaultStale, i.Windows.Fresh))
+	return i
+}
+
+// SetIntervals replaces the intervals of Settings, without interrupting calls to the hub. Errors are hivehub.ErrConfiguration.
+func (p *Plane) SetIntervals(i hivehub.Intervals) error {
+	return p.reconciler.Schedule().Set(p.withDefaults(i))
+}
+
+// windows returns the windows in use.
+func (p *Plane) windows() hivehub.Windows { return p.reconciler.Schedule().Get().Windows }
 
 // Close ends calls in progress and closes the client. Lead must have returned.
 func (p *Plane) Close() {

@@ -47,7 +47,7 @@ func (s Published) WithDefaults() Published {
 	return s
 }
 
-func newPoller(c Config) (*hubpoll.Poller, error) {
+func newPoller(c Config, schedule *hivehub.Schedule) (*hubpoll.Poller, error) {
 	s := c.Published.WithDefaults()
 	plan, err := tenancy.LookupPlan(s.Plan)
 	switch {
@@ -60,7 +60,7 @@ func newPoller(c Config) (*hubpoll.Poller, error) {
 	}
 	config := hubpoll.Config{
 		Client: c.Client, Machine: c.Machine, Command: c.Command, Logger: c.Logger, Rate: s.Rate, Route: s.Route, Plan: plan,
-		Poll: cmp.Or(c.Poll, hivehub.DefaultUserPoll), Windows: c.Windows, UsageEvery: cmp.Or(c.UsageEvery, hivehub.DefaultUsageEvery),
+		Schedule: schedule,
 	}
 	if s.ValidateKeys {
 		config.KeyLifetime = s.KeyLifetime
@@ -105,7 +105,7 @@ func (p *Plane) addPolling(s *Status) {
 	if s.UsageOff = p.poller.UsageFields == nil; s.UsageOff {
 		s.Outbox = 0
 	}
-	s.ExpiredUsers = len(p.hub.CheckedBefore(time.Now().Add(-p.config.Windows.Stale), hivehub.UserCheck{}, maxExpiredUsers))
+	s.ExpiredUsers = len(p.hub.CheckedBefore(time.Now().Add(-p.windows().Stale), hivehub.UserCheck{}, maxExpiredUsers))
 }
 
 // ErrUnknownUser means that the hub does not know a user.

@@ -84,7 +84,7 @@ func (p Policies) of(plan string) hivehub.ExpiredPolicy {
 
 // State returns how recent this node's data from the hub is, by its own machine and clock.
 func (p *Plane) State() hivehub.State {
-	state := p.config.Windows.State(time.Now(), p.hub.LastPull())
+	state := p.windows().State(time.Now(), p.hub.LastPull())
 	if before := p.state.Load(); before == nil || *before != state {
 		p.logState(before, state)
 	}
@@ -123,7 +123,7 @@ func (p *Plane) Rule(account *tenancy.Account) tenancy.ControlRule {
 // stateOf returns how recent a user's limits are. The extended contract confirms all users at once.
 func (p *Plane) stateOf(userID string) hivehub.State {
 	if p.Polls() {
-		return p.config.Windows.State(time.Now(), p.hub.CheckedAt(userID))
+		return p.windows().State(time.Now(), p.hub.CheckedAt(userID))
 	}
 	return p.State()
 }

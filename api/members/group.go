@@ -37,6 +37,7 @@ type Group struct {
 	config   Config
 	requests atomic.Int64 // in progress, from clients and from other nodes
 	watch    settingsWatch
+	settings atomic.Pointer[Settings] // config.Settings, until SetSharedSettings replaces them
 
 	transfer               operation.Operation[string, struct{}]
 	drain, undrain, remove operation.Operation[string, string]
@@ -46,6 +47,7 @@ type Group struct {
 // New returns a group and registers its calls.
 func New(c Config) *Group {
 	g := &Group{config: c}
+	g.SetSharedSettings(c.Settings)
 	c.Node.HandleCall(methodWork, tenancy.FunctionPeerDrain, g.serveWork)
 	c.Node.HandleCall(methodCertificate, tenancy.FunctionPeerStatus, g.serveCertificate)
 	c.Node.HandleCall(methodSettings, tenancy.FunctionPeerStatus, g.serveSettings)

@@ -45,10 +45,13 @@ type settingsMessage struct {
 // Extension implements wire.Extended.
 func (m *settingsMessage) Extension() any { return &m.found }
 
+// SetSharedSettings replaces the settings that this node reports to the other members.
+func (g *Group) SetSharedSettings(s Settings) { g.settings.Store(&s) }
+
 func (g *Group) ownSettings() NodeSettings {
 	c := g.config
 	return NodeSettings{
-		Settings: c.Settings, Hub: c.Hub,
+		Settings: *g.settings.Load(), Hub: c.Hub,
 		Unfit: !g.Ready().Ready || c.Node.ClockOff() || c.Machine.Lost() || c.Machine.StoreDamage() != nil,
 	}
 }

@@ -3,6 +3,7 @@ package running
 import (
 	"fmt"
 	"log/slog"
+	"math"
 	"sync/atomic"
 	"time"
 
@@ -21,8 +22,8 @@ const (
 // SlowLog logs queries that took long. It is safe for concurrent use.
 type SlowLog struct {
 	logger         *slog.Logger
-	threshold      time.Duration
-	withText       bool
+	threshold      atomic.Int64 // a time.Duration
+	withText       atomic.Bool
 	lines          *rate.Limiter
 	count, omitted atomic.Uint64
 }
@@ -30,7 +31,18 @@ type SlowLog struct {
 // NewSlowLog returns a log for queries that take threshold or longer. withText includes the query text, which may
 // contain tenants' data.
 func NewSlowLog(logger *slog.Logger, threshold time.Duration, withText bool) *SlowLog {
-	return &SlowLog{logger: logger, threshold: threshold, withText: withText, lines: rate.NewLimiter(slowLinesPerSecond, slowLinesBurst)}
+	l := &SlowLog{logger: logger, lines: rate.NewLimiter(slowLinesPerSecond, slowLinesBurst)}
+	l.Set(threshold, withText)
+	return l
+}
+
+// Never is a threshold that no query reaches.
+const Never = time.Duration(math.MaxInt64)
+
+// Set replaces the arguments of NewSlowLog.
+func (l *SlowLog) Set(threshold time.Duration, withText bool) {
+	l.threshold.Store(int64(threshold))
+	l.withText.Store(withText)
 }
 
 // Slow returns the number of slow queries since the node started, including those omitted from the log.
@@ -44,7 +56,7 @@ func (t *Table) Slow() uint64 {
 // record counts and logs a finishing query if it was slow.
 func (l *SlowLog) record(q *Query) {
 	took := time.Since(q.started)
-	if took < l.threshold {
+	if took < time.Duration(l.threshold.Load()) {
 		return
 	}
 	l.count.Add(1)
@@ -59,7 +71,7 @@ func (l *SlowLog) record(q *Query) {
 	if omitted := l.omitted.Swap(0); omitted > 0 {
 		line = append(line, "omitted_before", omitted)
 	}
-	if l.withText {
+	if l.withText.Load() {
 		line = append(line, "query", fmt.Sprintf("%.*s", slowTextRunes, q.spec.Text))
 	}
 	l.logger.Warn("slow query", line...)

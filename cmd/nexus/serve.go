@@ -22,7 +22,8 @@ func (p *program) serveCommand() *cobra.Command {
 		Short: "Run a node",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			settings, err := config.Load(file, os.LookupEnv, c.Flags())
+			load := func() (*config.Config, error) { return config.Load(file, os.LookupEnv, c.Flags()) }
+			settings, err := load()
 			if err != nil {
 				return err
 			}
@@ -30,7 +31,7 @@ func (p *program) serveCommand() *cobra.Command {
 				if err := server.Join(c.Context(), settings); err != nil {
 					return err
 				}
-				if settings, err = config.Load(file, os.LookupEnv, c.Flags()); err != nil {
+				if settings, err = load(); err != nil {
 					return err
 				}
 			}
@@ -52,7 +53,8 @@ func (p *program) serveCommand() *cobra.Command {
 				defer cancel()
 				ctx = ended
 			}
-			return server.Run(ctx, settings, server.Release{Version: version, Revision: revision()}, newLogger(p.notes, settings.Log))
+			logger, level := newLogger(p.notes, settings.Log)
+			return server.Reloading{Load: load, Level: level}.Run(ctx, settings, server.Release{Version: version, Revision: revision()}, logger)
 		},
 	}
 	flags := command.Flags()
@@ -76,14 +78,13 @@ func untilEOF(ctx context.Context, in io.Reader) (context.Context, context.Cance
 	return ctx, cancel
 }
 
-func newLogger(out io.Writer, settings config.Log) *slog.Logger {
-	var level slog.Level
-	if err := level.UnmarshalText([]byte(settings.Level)); err != nil {
-		level = slog.LevelInfo // cannot happen: the configuration was checked
-	}
+// newLogger returns a logger, and its level for later changes.
+func newLogger(out io.Writer, settings config.Log) (*slog.Logger, *slog.LevelVar) {
+	level := new(slog.LevelVar)
+	_ = level.UnmarshalText([]byte(settings.Level)) // the configuration was checked
 	options := &slog.HandlerOptions{Level: level}
 	if settings.Format == "json" {
-		return slog.New(slog.NewJSONHandler(out, options))
+		return slog.New(slog.NewJSONHandler(out, options)), level
 	}
-	return slog.New(slog.NewTextHandler(out, options))
+	return slog.New(slog.NewTextHandler(out, options)), level
 }

@@ -42,22 +42,33 @@ type Config struct {
 	// Route is where limits are read; Plan fills in those that the hub omits.
 	Route string
 	Plan  tenancy.Plan
-	// Poll is the age from which an active user's limits are read again.
-	Poll    time.Duration
-	Windows hivehub.Windows
+	// Schedule has the intervals. Its Poll is the age from which an active user's limits are read again.
+	Schedule *hivehub.Schedule
 	// KeyLifetime is 0 if the hub's keys are not validated.
 	KeyLifetime time.Duration
 	// UsageFields is nil if no usage is sent.
 	UsageFields hivehub.UsageFields
-	UsageEvery  time.Duration
 }
 
 // idleAfter is the age from which the limits of a user without requests are read again. So an outage must last three quarters
 // of the stale window before anybody expires.
-func (c *Config) idleAfter() time.Duration { return c.Windows.Stale / 4 }
+func (c *Config) idleAfter() time.Duration { return c.Schedule.Get().Windows.Stale / 4 }
 
 // RefreshAfter is the age from which a request should have its user's limits read again.
-func (c *Config) RefreshAfter() time.Duration { return min(c.Poll, c.idleAfter()) }
+func (c *Config) RefreshAfter() time.Duration { return min(c.Schedule.Get().Poll, c.idleAfter()) }
+
+// pause waits for an interval that depends on the schedule, or until the schedule changes. It reports whether ctx is still alive.
+func (c *Config) pause(ctx context.Context, interval func() time.Duration) bool {
+	_, changed := c.Schedule.Watch()
+	timer := time.NewTimer(interval())
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-changed:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
 
 // CheckLevel returns a [*fsm.LevelError] until all members can apply what the published contract writes.
 func (c *Config) CheckLevel() error {
@@ -156,8 +167,9 @@ func (p *Poller) awaitLevel(ctx context.Context) bool {
 
 // keepContact shows that the hub answers even while nobody is polled, and does the term's housekeeping.
 func (t *term) keepContact(ctx context.Context) {
-	every := max(t.Windows.Fresh/probesPerWindow, time.Millisecond)
+	interval := func() time.Duration { return max(t.Schedule.Get().Windows.Fresh/probesPerWindow, time.Millisecond) }
 	for failing := false; ; {
+		every := interval()
 		if asked := time.Now(); asked.UnixMilli()-t.contactMs.Load() >= every.Milliseconds() {
 			err := t.Client.Health(t.pacer.paced(ctx, idleUser))
 			if err == nil {
@@ -176,7 +188,7 @@ func (t *term) keepContact(ctx context.Context) {
 		for _, id := range t.userFaults.Users(retriedUsers) {
 			t.enqueue(id)
 		}
-		if !sleep(ctx, every) {
+		if !t.pause(ctx, interval) {
 			return
 		}
 	}

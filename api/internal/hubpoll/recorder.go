@@ -70,8 +70,11 @@ func (c *Config) recordEvery() time.Duration {
 func (t *term) writeAnswers(ctx context.Context) {
 	every := time.NewTicker(t.recordEvery())
 	defer every.Stop()
-	for {
+	for _, changed := t.Schedule.Watch(); ; {
 		select {
+		case <-changed:
+			_, changed = t.Schedule.Watch()
+			every.Reset(t.recordEvery())
 		case <-every.C:
 		case <-t.recorder.wake:
 		case <-ctx.Done():

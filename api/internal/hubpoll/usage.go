@@ -3,6 +3,7 @@ package hubpoll
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/hivehub"
@@ -15,7 +16,7 @@ const reportsTogether = 50
 
 // reportUsage sends the totals that have changed, round after round, if the operator has turned that on.
 func (t *term) reportUsage(ctx context.Context) {
-	for t.UsageFields != nil && sleep(ctx, t.UsageEvery) {
+	for t.UsageFields != nil && t.pause(ctx, func() time.Duration { return t.Schedule.Get().UsageEvery }) {
 		var faults hivehub.ReportFaults
 		for place, more := (hivehub.OutboxPlace{}), true; more; {
 			place, more = t.reportBatch(ctx, place, &faults)

@@ -121,7 +121,7 @@ func (t *term) findIdleUsers(ctx context.Context, idle chan<- string) {
 		}
 		if len(page) < idlePage {
 			after = hivehub.UserCheck{}
-			if !sleep(ctx, min(time.Minute, t.idleAfter()/4)) {
+			if !t.pause(ctx, func() time.Duration { return min(time.Minute, t.idleAfter()/4) }) {
 				return
 			}
 		}
@@ -234,7 +234,7 @@ func (t *term) recordUser(row hivehub.UserRow, asked time.Time) *outcome {
 	if changed && known.Status != "" && row.Status != known.Status {
 		t.Logger.Info("a hub user's status changed", "user", row.UserID, "from", known.Status, "to", row.Status)
 	}
-	expired := t.Windows.State(time.Now(), t.hub.CheckedAt(row.UserID)) == hivehub.StateExpired
+	expired := t.Schedule.Get().Windows.State(time.Now(), t.hub.CheckedAt(row.UserID)) == hivehub.StateExpired
 	return t.recorder.record(changed || expired, func(p *hivehub.Poll) {
 		if changed {
 			p.Users = append(p.Users, row)

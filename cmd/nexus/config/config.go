@@ -66,9 +66,10 @@ type Config struct {
 	// SkipEntries are the indexes of log entries to skip at this start (--skip-entry); they cannot be set in a file.
 	SkipEntries []uint64
 
-	authRequired *bool  // the explicit auth.required, nil if unset
-	file         string // the configuration file, "" if none
-	base         string // the folder that relative paths are resolved against
+	authRequired *bool             // the explicit auth.required, nil if unset
+	given        map[string]source // the settings that are not left to their defaults, by key
+	file         string            // the configuration file, "" if none
+	base         string            // the folder that relative paths are resolved against
 }
 
 // Node identifies the node.

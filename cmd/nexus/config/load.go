@@ -56,7 +56,7 @@ func (c *Config) load(file string, environment func(string) (string, bool), flag
 	}
 	for _, s := range settings {
 		if text, ok := environment(s.environment()); ok && text != "" {
-			if err := s.set(c, text); err != nil {
+			if err := c.apply(s, text); err != nil {
 				return nil, &Error{s.environment(), err.Error()}
 			}
 		}
@@ -64,7 +64,7 @@ func (c *Config) load(file string, environment func(string) (string, bool), flag
 	if flags != nil {
 		for _, s := range settings {
 			if flag := flags.Lookup(s.key); flag != nil && flag.Changed {
-				if err := s.set(c, flag.Value.String()); err != nil {
+				if err := c.apply(s, flag.Value.String()); err != nil {
 					return nil, &Error{"--" + s.key, err.Error()}
 				}
 			}
@@ -81,7 +81,7 @@ func (c *Config) loadAliases(environment func(string) (string, bool)) error {
 	for _, k := range aliases {
 		s, _ := lookup(k.key)
 		if text, ok := environment(k.variable); ok && text != "" {
-			if err := s.set(c, text); err != nil {
+			if err := c.apply(s, text); err != nil {
 				return &Error{k.variable, err.Error()}
 			}
 		}
@@ -113,7 +113,7 @@ func (c *Config) loadFile(file string) error {
 		}
 		text, err := key.text(s.kind)
 		if err == nil {
-			err = s.set(c, text)
+			err = c.apply(s, text)
 		}
 		if err != nil {
 			return &Error{positions.where(file, key.name), fmt.Sprintf("%s: %s", key.name, err)}

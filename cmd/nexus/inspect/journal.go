@@ -16,7 +16,7 @@ import (
 const journalLines = 2000
 
 // harmless lists the attributes whose texts cannot come from a tenant. Messages are constants.
-var harmless = []string{slog.MessageKey, slog.LevelKey, "node", "peer", "http", "bolt", "data", "version", "status", "tenant", "function", "fingerprint", "doing"}
+var harmless = []string{slog.MessageKey, slog.LevelKey, "node", "peer", "http", "bolt", "data", "version", "status", "tenant", "function", "fingerprint", "doing", "changed", "settings"}
 
 // Journal keeps the end of a node's log. The zero value is ready, and safe for concurrent use.
 type Journal struct {

@@ -3,7 +3,9 @@
 //	start.go    opens the folder, the machine, Raft, the service and the doors, from the bottom up
 //	node.go     Run: serves until a signal, an error or the node's removal
 //	observe.go  the address for balancers, the slow-query log, the limits of the system
-//	upkeep.go   certificates on SIGHUP, offline keys, the archive of the log
+//	upkeep.go   SIGHUP, certificates, offline keys
+//	reload.go   the settings that change without a restart
+//	backups.go  scheduled backups and the archive of the log
 //	stop.go     closes from the top down, also what is only partly open
 //
 // It must never know flags or output formats.

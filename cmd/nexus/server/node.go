@@ -15,8 +15,10 @@ import (
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/api/rpc"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/inspect"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
@@ -43,6 +45,12 @@ type node struct {
 	bolt         *bolt.Server
 	rpc          *rpc.Server // nil if RPC is not served
 	logger       *slog.Logger
+	slow         *running.SlowLog
+
+	// settings are those in effect. shared returns the part of them that is compared with other nodes, with the secrets that
+	// were read at the start.
+	settings atomic.Pointer[config.Config]
+	shared   func(*config.Config) (members.Settings, error)
 
 	reserve       *reserve.Reserve
 	journal       inspect.Journal
@@ -56,6 +64,11 @@ type node struct {
 
 // Run runs a node until the context ends or the node has been removed from its cluster.
 func Run(ctx context.Context, c *config.Config, release Release, logger *slog.Logger) error {
+	return Reloading{}.Run(ctx, c, release, logger)
+}
+
+// Run is like the function Run, and reloads the node's settings on SIGHUP.
+func (r Reloading) Run(ctx context.Context, c *config.Config, release Release, logger *slog.Logger) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var collector sync.WaitGroup
 	defer collector.Wait()
@@ -71,7 +84,7 @@ func Run(ctx context.Context, c *config.Config, release Release, logger *slog.Lo
 	n.observe(ctx, c)
 	logger = n.logger
 	n.started.Store(true)
-	n.startUpkeep(c, hangups)
+	n.startUpkeep(c, r, hangups)
 	served := make(chan error, 3)
 	go func() { served <- n.http.Serve() }()
 	if n.rpc != nil {

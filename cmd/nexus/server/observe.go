@@ -1,11 +1,13 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
 	"net"
 	"os"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -39,13 +41,13 @@ func (n *node) observe(ctx context.Context, c *config.Config) {
 	}
 }
 
-// slowLog returns the slow-query log, nil if it is off.
+// slowLog creates the slow-query log. It exists even while it is off, so that a reload can turn it on.
 func (n *node) slowLog(c *config.Config) *running.SlowLog {
-	if c.Log.SlowQuery == 0 {
-		return nil
-	}
-	return running.NewSlowLog(n.logger, c.Log.SlowQuery, c.Log.SlowQueryText)
+	n.slow = running.NewSlowLog(n.logger, slowThreshold(c), c.Log.SlowQueryText)
+	return n.slow
 }
+
+func slowThreshold(c *config.Config) time.Duration { return cmp.Or(c.Log.SlowQuery, running.Never) }
 
 // hostOf returns a function that measures the system's limits. What cannot be read stays zero.
 func hostOf(c *config.Config, budget uint64) func() health.Host {

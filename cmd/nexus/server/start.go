@@ -12,6 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/damping"
+	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
@@ -26,6 +27,7 @@ import (
 // open opens all components. After an error, those that were opened are closed again.
 func open(ctx context.Context, c *config.Config, release Release, logger *slog.Logger) (n *node, err error) {
 	n = &node{release: release}
+	n.settings.Store(c)
 	n.logger = n.journal.Beside(logger)
 	if err := n.openProbe(c); err != nil {
 		return n, err
@@ -109,7 +111,8 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	if err != nil {
 		return err
 	}
-	shared, err := sharedSettings(c, secrets, files.secret)
+	n.shared = func(c *config.Config) (members.Settings, error) { return sharedSettings(c, secrets, files.secret) }
+	shared, err := n.shared(c)
 	if err != nil {
 		return err
 	}
@@ -139,7 +142,7 @@ func (n *node) openDoors(ctx context.Context, c *config.Config) (err error) {
 	settings := rest.Config{
 		Service: n.service, Listen: c.HTTP.Listen, TLSCertFile: c.HTTP.TLSCertFile, TLSKeyFile: c.HTTP.TLSKeyFile,
 		Insecure: c.HTTP.Insecure, MaxBodyBytes: c.HTTP.MaxBodyBytes, Agents: mcpHandler(n.service, c.Embedders, n.logger), Logger: n.logger, Damping: damping.New(),
-		DebugFiles: func() (map[string][]byte, error) { return n.journal.Files(c) },
+		DebugFiles: func() (map[string][]byte, error) { return n.journal.Files(n.settings.Load()) },
 		Gateway:    n.gateway,
 	}
 	if c.Mode == config.ModeStandalone {

@@ -20,18 +20,55 @@ import (
 const expiryWarning = 30 * 24 * time.Hour
 
 // startUpkeep begins what a node does with its files while it runs. stopUpkeep ends it.
-func (n *node) startUpkeep(c *config.Config, hangups <-chan os.Signal) {
+func (n *node) startUpkeep(c *config.Config, r Reloading, hangups <-chan os.Signal) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	n.stopUpkeep = func() {
 		cancel()
 		running.Wait()
 	}
-	running.Go(func() { n.watchFiles(ctx, c, hangups) })
-	running.Go(func() { n.runBackups(ctx, c.Backup) })
+	running.Go(func() { n.watchFiles(ctx, c) })
+	running.Go(func() { n.followHangups(ctx, c, r, hangups) })
 }
 
-func (n *node) watchFiles(ctx context.Context, c *config.Config, hangups <-chan os.Signal) {
+// followHangups runs the backups, and reloads certificates and settings on each SIGHUP.
+func (n *node) followHangups(ctx context.Context, c *config.Config, r Reloading, hangups <-chan os.Signal) {
+	stopBackups := n.startBackups(ctx)
+	for {
+		select {
+		case <-ctx.Done():
+			stopBackups()
+			return
+		case <-hangups:
+		}
+		if err := n.loadCertificates(c, nil); err != nil {
+			n.logger.Error("certificates were not reloaded; the node keeps those that it has", "error", err)
+		}
+		if r.Load == nil {
+			continue
+		}
+		if restart, err := n.reloadSettings(r); err != nil {
+			n.logger.Error("settings were not reloaded; the node keeps those that it has", "error", err)
+		} else if restart {
+			stopBackups()
+			stopBackups = n.startBackups(ctx)
+		}
+	}
+}
+
+// startBackups runs the backups with the settings in effect. stop ends them and waits.
+func (n *node) startBackups(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	settings := n.settings.Load().Backup
+	var running sync.WaitGroup
+	running.Go(func() { n.runBackups(ctx, settings) })
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+func (n *node) watchFiles(ctx context.Context, c *config.Config) {
 	n.logExpiry()
 	seconds, days := time.Tick(time.Second), time.Tick(24*time.Hour)
 	for failing := false; ; {
@@ -40,10 +77,6 @@ func (n *node) watchFiles(ctx context.Context, c *config.Config, hangups <-chan 
 			return
 		case <-days:
 			n.logExpiry()
-		case <-hangups:
-			if err := n.loadCertificates(c, nil); err != nil {
-				n.logger.Error("certificates were not reloaded; the node keeps those that it has", "error", err)
-			}
 		case <-seconds:
 			err := n.takeOfflineKey(ctx, c.DataDir)
 			if err != nil && !failing {

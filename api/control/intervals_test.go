@@ -1,0 +1,51 @@
+package control_test
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/scripts/bubble"
+)
+
+// TestPlane_NewIntervalsApplyAtOnce shortens intervals of a day, and then lengthens the windows during an outage of the hub.
+func TestPlane_NewIntervalsApplyAtOnce(t *testing.T) {
+	for contract, published := range map[string]*control.Published{"extended": nil, "published": {Rate: 100}} {
+		t.Run(contract, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				network := &apitest.Network{}
+				hub := apitest.StartHubOn(t, network)
+				c := apitest.StartWith(t, 1, apitest.Options{Network: network, Control: hub.Settings(func(s *control.Settings) {
+					s.Poll, s.Windows.Fresh, s.Published, s.Verifier = 24*time.Hour, 24*time.Hour, published, nil
+				})})
+				n := c.Nodes[0]
+				status := func() control.Status {
+					got, _ := n.Service.ControlStatus(t.Context(), c.Operator(t, n))
+					return got
+				}
+				set := func(fresh, stale time.Duration) error {
+					return n.Service.SetHubIntervals(hivehub.Intervals{Poll: 50 * time.Millisecond, Windows: hivehub.Windows{Fresh: fresh, Stale: stale}})
+				}
+				apitest.WaitFor(t, "the first contact", func() bool { return status().State == hivehub.StateFresh })
+				if err := set(400*time.Millisecond, 800*time.Millisecond); err != nil {
+					t.Fatal(err)
+				}
+				changed := time.Now()
+				apitest.WaitFor(t, "contacts at the new interval", func() bool {
+					return time.Since(changed) > 2*time.Second && status().State == hivehub.StateFresh
+				})
+				hub.Faults(`{"status":500}`)
+				apitest.WaitFor(t, "the short window to expire", func() bool { return status().State == hivehub.StateExpired })
+				if err := set(time.Hour, time.Minute); !errors.Is(err, hivehub.ErrConfiguration) || status().State != hivehub.StateExpired {
+					t.Errorf("windows in the wrong order: got %v and the state %s, want an error and no change", err, status().State)
+				}
+				if err := set(400*time.Millisecond, time.Hour); err != nil || status().State != hivehub.StateStale {
+					t.Errorf("a longer window: got %v and the state %s, want stale", err, status().State)
+				}
+			})
+		})
+	}
+}
