@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -14,11 +15,26 @@ import (
 
 // Archive is the archived log of one epoch of one cluster. Several nodes may write to it: they archive only committed
 // entries, so those with the same index are the same. Earlier releases could archive others (see ConflictError).
-type Archive struct{ dir string }
+type Archive struct {
+	dir   string
+	files ArchiveFiles // nil for the file system
+}
+
+// ArchiveFiles is a copy of the folder that backup.archive_dir names, outside the file system.
+type ArchiveFiles interface {
+	// Names lists the files of a subdirectory in order.
+	Names(dir string) ([]string, error)
+	Open(name string) (io.ReadCloser, error)
+}
+
+// ArchiveIn is ArchiveOf for reading a copy of the folder.
+func ArchiveIn(files ArchiveFiles, clusterID string, epoch uint32) Archive {
+	return Archive{ArchiveOf("", clusterID, epoch).dir, files}
+}
 
 // ArchiveOf returns the archive of an epoch within the folder that backup.archive_dir names.
 func ArchiveOf(folder, clusterID string, epoch uint32) Archive {
-	return Archive{filepath.Join(folder, fmt.Sprintf("%s-%d", clusterID, epoch))}
+	return Archive{dir: filepath.Join(folder, fmt.Sprintf("%s-%d", clusterID, epoch))}
 }
 
 const archiveSuffix = ".nxl"
@@ -27,7 +43,21 @@ const archiveSuffix = ".nxl"
 type segment struct {
 	path, node string
 	first      uint64
+	files      ArchiveFiles
 }
+
+// localFiles is the file system.
+type localFiles struct{}
+
+func (localFiles) Names(dir string) (names []string, err error) {
+	files, err := os.ReadDir(dir)
+	for _, file := range files {
+		names = append(names, file.Name())
+	}
+	return names, err
+}
+
+func (localFiles) Open(name string) (io.ReadCloser, error) { return os.Open(name) }
 
 func (a Archive) pathOf(first uint64, node string) string {
 	return filepath.Join(a.dir, fmt.Sprintf("%020d-%s%s", first, node, archiveSuffix))
@@ -35,12 +65,16 @@ func (a Archive) pathOf(first uint64, node string) string {
 
 // segments lists the files by their first index.
 func (a Archive) segments() (list []segment, err error) {
-	files, err := os.ReadDir(a.dir)
-	for _, file := range files {
-		name, ours := strings.CutSuffix(file.Name(), archiveSuffix)
+	files := a.files
+	if files == nil {
+		files = localFiles{}
+	}
+	names, err := files.Names(a.dir)
+	for _, file := range names {
+		name, ours := strings.CutSuffix(file, archiveSuffix)
 		number, node, _ := strings.Cut(name, "-")
 		if first, err := strconv.ParseUint(number, 10, 64); ours && err == nil {
-			list = append(list, segment{path: filepath.Join(a.dir, file.Name()), node: node, first: first})
+			list = append(list, segment{path: filepath.Join(a.dir, file), node: node, first: first, files: files})
 		}
 	}
 	return list, err
@@ -80,12 +114,19 @@ func appendEntry(to []byte, entry *fsm.Entry) []byte {
 
 // entries visits the entries of the file. It may end anywhere: its node may have died, or still be writing.
 func (s segment) entries(visit func(*fsm.Entry) error) error {
-	file, err := os.Open(s.path)
+	file, err := s.files.Open(s.path)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	next := s.first
+	if err := readArchiveFile(file, s.first, visit); !errors.Is(err, errCutOff) {
+		return err
+	}
+	return nil
+}
+
+// readArchiveFile visits the entries of a file that begins with the index next. At its end it returns errCutOff.
+func readArchiveFile(file io.Reader, next uint64, visit func(*fsm.Entry) error) error {
 	frames, err := newFrameReader(file, archiveMagic)
 	for err == nil {
 		err = readEntries(frames, func(key, data []byte) error {
@@ -95,9 +136,6 @@ func (s segment) entries(visit func(*fsm.Entry) error) error {
 			next++
 			return visit(&fsm.Entry{Index: next - 1, Term: binary.BigEndian.Uint64(key[8:]), Type: fsm.EntryKind(key[16]), Data: data})
 		})
-	}
-	if errors.Is(err, errCutOff) {
-		return nil
 	}
 	return err
 }

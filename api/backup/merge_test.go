@@ -13,7 +13,7 @@ import (
 // writeArchive writes files that are described as "NODE FIRST TERMS", with a digit for each entry. An x is an entry of term 1
 // with other data.
 func writeArchive(t *testing.T, files []string) Archive {
-	archive := Archive{t.TempDir()}
+	archive := Archive{dir: t.TempDir()}
 	for _, file := range files {
 		var node, terms string
 		var first uint64

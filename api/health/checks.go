@@ -42,6 +42,7 @@ var checks = []struct {
 	{name: "certificates", member: checkCertificates},
 	{name: "snapshots", examined: checkSnapshot},
 	{name: "archive", examined: checkArchive},
+	{name: "backups", examined: checkBackups},
 	{name: "hub", cluster: checkHub},
 	{name: "settings", cluster: checkSettings},
 	{name: "versions", cluster: checkVersions},

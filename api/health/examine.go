@@ -39,6 +39,7 @@ type examination struct {
 	Archives      bool // backup.archive_dir is set
 	ArchiveError  string
 	ArchiveBehind uint64
+	Backups       backupFacts
 
 	Reports hivehub.ReportFaults // zero unless this node leads
 	Hub     control.Faults       // likewise
@@ -89,7 +90,7 @@ func (m *Monitor) serveExamination(ctx context.Context, _ string, _ []byte) ([]b
 
 func (m *Monitor) examine(ctx context.Context) examined {
 	c := m.config
-	e := examination{Stale: c.Gate.Stale(), AuditFails: c.Audit != nil && c.Audit.Check() != nil}
+	e := examination{Stale: c.Gate.Stale(), AuditFails: c.Audit != nil && c.Audit.Check() != nil, Backups: m.backupFacts()}
 	if c.Host != nil {
 		e.Host = c.Host()
 	}

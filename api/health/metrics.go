@@ -30,6 +30,10 @@ func (m *Monitor) Collect(out chan<- prometheus.Metric) {
 		m.config.Digests.Compared() && len(m.config.Digests.Differences()) > 0)
 	archiver := m.archiver.Load()
 	g.flag("nexus_archive_failing", "1 while backup.archive_dir cannot be written.", archiver != nil && archiver.Check() != nil)
+	if archiver != nil {
+		g.add("nexus_archive_behind_entries", "Applied log entries that are not in backup.archive_dir yet.", float64(archiver.Behind()))
+	}
+	g.backups(m.backupFacts())
 	for _, member := range status.Members {
 		if member.ID == node.Self().ID {
 			g.own(status, member)

@@ -43,6 +43,7 @@ type Config struct {
 type Monitor struct {
 	config   Config
 	archiver atomic.Pointer[backup.Archiver] // nil without an archive
+	backups  atomic.Pointer[func() Backups]  // nil without a target
 }
 
 // New returns a monitor and registers its call.
@@ -52,7 +53,7 @@ func New(c Config) *Monitor {
 	return m
 }
 
-// WatchArchive includes this node's log archive in checks and metrics.
+// WatchArchive includes this node's log archive in checks and metrics, or no longer if archiver is nil.
 func (m *Monitor) WatchArchive(archiver *backup.Archiver) { m.archiver.Store(archiver) }
 
 // conditionLines are the log's lines.

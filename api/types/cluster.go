@@ -17,6 +17,7 @@ type Cluster struct {
 	FeatureLevel      uint32         `json:"feature_level"`
 	PossibleLevel     uint32         `json:"possible_feature_level"` // what all members support; 0 while one does not respond
 	Unreadable        UnreadableRows `json:"unreadable_commands"`
+	Backups           *Backups       `json:"backups,omitempty"` // nil without backup.target
 }
 
 // Member is a node of the cluster.

@@ -90,6 +90,7 @@ var examples = map[string][]string{
 
 	"nexus backup":        {"nexus backup create backups/", "nexus backup verify backups/"},
 	"nexus backup create": {"nexus backup create full.nxb --secret-file passphrase.txt", "nexus backup create backups/ --incremental"},
+	"nexus backup list":   {"nexus backup list backups/", "nexus backup list s3://acme-backups/prod --s3-region eu-west-1"},
 	"nexus backup verify": {"nexus backup verify full.nxb --secret-file passphrase.txt"},
 	"nexus backup restore": {
 		"nexus backup restore backups/ --data restored --node n1=10.0.0.1:15476",

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/internal/boltcopy"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localpath"
+	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
 )
 
 // pathFlags are the flags that take a local path, besides those that end in -file or -dir. Package config checks the
@@ -39,11 +40,20 @@ func pathArgument(c *cobra.Command, position int) string {
 	return strings.Trim(word, "[].")
 }
 
+// bucketCommands take an s3:// URL for their argument and for --archive.
+var bucketCommands = []string{
+	"nexus backup create", "nexus backup list", "nexus backup verify", "nexus backup restore", "nexus tenant export", "nexus tenant import",
+}
+
 // checkPaths refuses a URL in any flag or argument that takes a local path.
 func checkPaths(c *cobra.Command, arguments []string) (refused error) {
 	check := func(name string, paths ...string) {
+		checkPath := localpath.Check
+		if slices.Contains(bucketCommands, c.CommandPath()) && (name == "--archive" || !strings.HasPrefix(name, "--")) {
+			checkPath = storage.Check
+		}
 		for _, path := range paths {
-			if err := localpath.Check(path); err != nil && refused == nil {
+			if err := checkPath(path); err != nil && refused == nil {
 				refused = usage("%s: %s", name, err)
 			}
 		}

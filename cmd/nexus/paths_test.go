@@ -16,18 +16,28 @@ import (
 func TestPaths_RefuseURLs(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
-	for _, line := range []string{
-		"backup create URL", "backup create b/ --data URL", "backup create b/ --secret-file URL", "backup verify URL",
-		"backup verify b --archive URL", "backup verify b --work-dir URL", "backup restore URL --data d --standalone",
-		"backup restore b --data URL --standalone", "tenant export t1 URL", "tenant import URL", "export URL", "debug URL",
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "true")
+	t.Setenv("AWS_ENDPOINT_URL_S3", "http://127.0.0.1:0")
+	takeBuckets := []string{
+		"backup create URL", "backup list URL", "backup verify URL", "backup verify b --archive URL", "backup restore URL --data d --standalone",
+		"tenant export t1 URL", "tenant import URL", "serve --backup.target URL",
+	}
+	for _, line := range slices.Concat(takeBuckets, []string{
+		"backup create b/ --data URL", "backup create b/ --secret-file URL", "backup verify b --work-dir URL",
+		"backup restore b --data URL --standalone", "export URL", "debug URL",
 		"import a.csv URL", "import a.csv --state-dir URL", "migrate --from URL --tenant t1", "cluster init --data URL",
 		"cluster recover --data d --data URL", "serve --config URL", "serve --backup.archive_dir URL", "serve --data_dir URL",
-	} {
-		var notes strings.Builder
-		arguments := strings.Fields(strings.Replace(line, "URL", "s3://bucket/x/", 1))
-		code := run(t.Context(), append(arguments, "--addr", "127.0.0.1:0"), strings.NewReader(""), &notes, &notes)
-		if code != refusal.ExitUsage || !strings.Contains(notes.String(), "URLs (s3://) are not supported") {
-			t.Errorf("%s: exit code %d, %s", line, code, &notes)
+	}) {
+		for _, scheme := range []string{"gs://", "s3://"} {
+			if scheme == "s3://" && slices.Contains(takeBuckets, line) {
+				continue
+			}
+			var notes strings.Builder
+			arguments := strings.Fields(strings.Replace(line, "URL", scheme+"bucket/x/", 1))
+			code := run(t.Context(), append(arguments, "--addr", "127.0.0.1:0"), strings.NewReader(""), &notes, &notes)
+			if code != refusal.ExitUsage || !strings.Contains(notes.String(), "URLs ("+scheme+") are not supported") {
+				t.Errorf("%s: exit code %d, %s", line, code, &notes)
+			}
 		}
 	}
 	if made, err := os.ReadDir(dir); err != nil || len(made) > 0 {

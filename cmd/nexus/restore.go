@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"path/filepath"
 	"strings"
 	"time"
@@ -16,48 +17,67 @@ import (
 )
 
 // sourceHelp explains the argument of the commands that read a backup.
-const sourceHelp = "SOURCE is a backup, a directory of backups (the newest that fits is taken), the data directory of a stopped node, or - for\nstandard input."
+const sourceHelp = "SOURCE is a backup, a directory of backups (the newest that fits is taken), the data directory of a stopped node, or - for\nstandard input. A backup or a directory may be s3://BUCKET/PREFIX. The log archived in a backup.target is replayed too."
 
 // sourceOptions say which state of a cluster to read.
 type sourceOptions struct {
 	path, secretFile, archive, moment, work string
 	skip                                    []uint
+	clusterID                               string
+	s3                                      s3Options
+	// tellLoss makes withImage say what the source may lack.
+	tellLoss bool
 }
 
 func (o *sourceOptions) addFlags(command *cobra.Command) {
 	flags := command.Flags()
 	flags.StringVar(&o.secretFile, "secret-file", "", "file with the passphrase or the age key of an encrypted backup")
-	flags.StringVar(&o.archive, "archive", "", "after the backup, replay the log archived in this directory (backup.archive_dir)")
-	flags.StringVar(&o.moment, "to", "", "with --archive: stop at this moment, such as 2027-01-31T12:00:00Z (default: its end)")
+	flags.StringVar(&o.archive, "archive", "", "after the backup, replay the log archived in this directory or s3:// URL (default: that in SOURCE)")
+	flags.StringVar(&o.moment, "to", "", "stop the archived log at this moment, such as 2027-01-31T12:00:00Z (default: its end)")
 	flags.UintSliceVar(&o.skip, "skip-entry", nil, "skip this log entry, as the cluster did")
 	flags.StringVar(&o.work, "work-dir", "", "directory with space for an unencrypted copy of the data (default: --data, or $TMPDIR)")
+	flags.StringVar(&o.clusterID, "cluster-id", "", "take a backup of this cluster, if several share SOURCE")
+	o.s3.addFlags(command)
 }
 
 // withImage reads and checks a source, for the time of use.
 func (p *program) withImage(ctx context.Context, o *sourceOptions, use func(*restore.Image) error) (err error) {
 	progress := p.progress("records")
-	source := restore.Source{Path: o.path, Input: p.in, Archive: o.archive, SkipEntries: indexesOf(o.skip), Progress: progress.update}
-	if source.Vault, err = openVault(o.secretFile, nil); err != nil {
+	source := restore.Source{Path: o.path, Input: p.in, Archive: o.archive, ClusterID: o.clusterID, SkipEntries: indexesOf(o.skip), Progress: progress.update}
+	if source.Vault, err = openVault(o.secretFile, nil, o.s3); err != nil {
 		return err
 	}
 	if o.moment != "" {
-		if o.archive == "" {
-			return usage("--to needs --archive: without the log, only the moment of a backup can be restored")
-		}
 		if source.Moment, err = time.Parse(time.RFC3339, strings.Replace(o.moment, " ", "T", 1)); err != nil {
 			return usage("--to must be a time with its zone, such as 2027-01-31T12:00:00Z or 2027-01-31T13:00:00+01:00")
 		}
 	}
 	image, err := restore.Open(ctx, source, o.work)
 	progress.end()
-	if err != nil {
+	if errors.Is(err, restore.ErrNoArchive) {
+		return usage("--to needs --archive: without the log, only the moment of a backup can be restored")
+	} else if err != nil {
 		return err
 	}
 	if image.Warning != "" {
 		p.printer().Note("warning: %s", image.Warning)
 	}
-	return errors.Join(use(image), image.Close())
+	if err = use(image); err == nil && o.tellLoss && o.moment == "" {
+		p.printer().Note("%s", lossOf(image))
+	}
+	return errors.Join(err, image.Close())
 }
+
+// lossOf says what a restore lacks. The source cannot tell when its cluster stopped, so the figures are upper bounds.
+func lossOf(image *restore.Image) string {
+	text := fmt.Sprintf("the newest moment restored is %s: at most %d seconds of writes after it are lost", restore.Format(image.Time), ageSeconds(image))
+	if 0 < image.Unarchived && image.Unarchived < image.Age {
+		text += fmt.Sprintf(", and no more than about %.0f if the cluster could write to its target until it stopped", image.Unarchived.Seconds())
+	}
+	return text
+}
+
+func ageSeconds(image *restore.Image) int64 { return int64(math.Ceil(image.Age.Seconds())) }
 
 func (p *program) backupVerifyCommand() *cobra.Command {
 	var o sourceOptions
@@ -86,7 +106,8 @@ func (p *program) printImage(image *restore.Image) error {
 		}
 	}
 	p.printer().Note("intact: cluster %s at index %d, %s", image.ClusterID(), image.Applied(), restore.Format(image.Time))
-	return p.printValue(map[string]any{"cluster_id": image.ClusterID(), "index": image.Applied(), "time": restore.Format(image.Time), "databases": rows},
+	return p.printValue(map[string]any{"cluster_id": image.ClusterID(), "index": image.Applied(), "time": restore.Format(image.Time),
+		"age_seconds": ageSeconds(image), "databases": rows},
 		"databases", []string{"tenant_id", "tenant", "database", "nodes", "relationships", "digest"})
 }
 
@@ -104,7 +125,7 @@ func (p *program) backupRestoreCommand() *cobra.Command {
 		Long:  "With --data it creates the files of a new cluster, as \"cluster init\" does, with the data in each node's directory.\n" + sourceHelp,
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
-			o.path = arguments[0]
+			o.path, o.tellLoss = arguments[0], true
 			switch {
 			case one.tenant != "" && dir == "" && len(nodes) == 0 && !standalone:
 				return p.importTenant(c.Context(), &o, one)

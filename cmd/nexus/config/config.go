@@ -146,8 +146,21 @@ type Cluster struct {
 	TokenFile string
 }
 
-// Backup configures the archive of the log, which is off without a folder.
+// Backup configures scheduled backups, which are off without a Target, and the node's own archive of the log, which is off
+// without an ArchiveDir.
 type Backup struct {
+	// Target is a folder or an s3:// URL.
+	Target string
+	// Schedule is an interval or a cron expression; "" means daily.
+	Schedule  string
+	Retention time.Duration
+	// Archive says whether the log is archived in Target too.
+	Archive    bool
+	SecretFile string
+	// Recipients are public keys of age, separated by spaces.
+	Recipients           string
+	S3Endpoint, S3Region string
+
 	ArchiveDir       string
 	ArchiveRetention time.Duration
 }
@@ -195,7 +208,7 @@ func defaults() *Config {
 		Mode:          ModeCluster,
 		HTTP:          HTTP{MaxBodyBytes: DefaultMaxBodyBytes},
 		TimeoutFactor: DefaultTimeoutFactor,
-		Backup:        Backup{ArchiveRetention: 7 * 24 * time.Hour},
+		Backup:        Backup{Retention: 7 * 24 * time.Hour, Archive: true, ArchiveRetention: 7 * 24 * time.Hour},
 		ReadLease:     true,
 		LoadCSV:       query.FileSettings{MaxBytes: query.DefaultFileBytes, Timeout: query.DefaultFileTimeout},
 		MaxStaleness:  DefaultMaxStaleness,

@@ -200,6 +200,9 @@ func (c *Config) check() error {
 	case c.HiveHub.Fresh != 0 && c.HiveHub.Stale != 0 && c.HiveHub.Stale < c.HiveHub.Fresh:
 		return &Error{where, "hivehub.stale must not be shorter than hivehub.fresh"}
 	}
+	if err := c.Backup.check(where); err != nil {
+		return err
+	}
 	if err := c.checkContract(where); err != nil {
 		return err
 	}

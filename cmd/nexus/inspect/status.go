@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/reserve"
@@ -32,6 +33,7 @@ type Status struct {
 		Count uint64
 		Last  []struct{ Index uint64 }
 	} `json:"unreadable_commands"`
+	Backups *types.Backups
 }
 
 // Node is a member in a Status.
@@ -117,5 +119,5 @@ func (s Status) Notes() []string {
 			notes = append(notes, fmt.Sprintf("%s %s %s", n.Role, n.member().Title(), n.Note))
 		}
 	}
-	return notes
+	return append(notes, backupNotes(s.Backups)...)
 }

@@ -1,10 +1,13 @@
 // Package restore turns backups and the folders of stopped nodes into something that runs again.
 //
 //	Vault.Save     a backup's stream into a file or a folder of backups: incremental, encrypted
+//	Vault.List     the backups of a folder, and how far each can be carried forward
 //	Open           an Image: a machine in a temporary folder, from a backup with its bases or from a stopped node,
 //	               carried forward through the log archive, and recounted
 //	Image.Seed     the image as the first state of a new cluster's nodes
 //	Survivor       a stopped node: where its log ends, and Recover, which makes it a cluster of one
+//
+// A file or folder of backups may be in a bucket (package storage), and may be a node's backup.target (package catalog).
 //
 // Nothing is written to where it is meant to stay before all of it was read and checked. Under package supervise, a full
 // disk or an interruption ends the command and leaves no temporary files.

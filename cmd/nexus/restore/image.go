@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
 	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
@@ -18,12 +20,16 @@ import (
 
 // Source says which state to bring back.
 type Source struct {
-	// Path is a backup, a folder of backups, the folder of a stopped node, or "-" for Input.
+	// Path is a backup, a folder of backups, the folder of a stopped node, or "-" for Input. The first two may be
+	// s3:// URLs.
 	Path  string
 	Input io.Reader
 	Vault Vault
-	// Archive is a folder that backup.archive_dir named; "" for none.
+	// Archive is a folder or URL that backup.archive_dir or backup.target named. For "" a target's own archive is applied,
+	// unless Path is one file and Moment is zero.
 	Archive string
+	// ClusterID chooses among the clusters that share a folder; "" for any.
+	ClusterID string
 	// Moment is up to when the archive is applied; zero for its end.
 	Moment time.Time
 	// SkipEntries are those that the cluster skipped (R34).
@@ -43,6 +49,10 @@ type Image struct {
 	Withdrawn fsm.Withdrawals
 	// Warning is what the operator should know of the image; "" for nothing.
 	Warning string
+	// Age is how long ago Time was when the source was read: no more than that can have been lost.
+	Age time.Duration
+	// Unarchived bounds the loss if the cluster could write to its target until it stopped; zero if nothing does.
+	Unarchived time.Duration
 
 	config     fsm.Config
 	supervisor *supervise.Supervisor
@@ -53,11 +63,18 @@ const imageBudgetBytes = 256 << 20
 
 // Open reads and checks a source, in a temporary folder within work ("" for the system's). The caller must close the image.
 func Open(ctx context.Context, source Source, work string) (*Image, error) {
+	source.Vault = source.Vault.WithContext(ctx)
 	return build(ctx, work, source.SkipEntries, func(i *Image) error {
-		if err := i.read(ctx, source); err != nil || source.Archive == "" {
+		if err := i.read(ctx, source); err != nil {
 			return err
 		}
-		return i.replayArchive(ctx, source)
+		now := time.Now()
+		archive, err := i.findArchive(source)
+		if archive != nil {
+			err = i.replayArchive(ctx, source, archive)
+		}
+		i.Age = max(0, now.Sub(i.Time))
+		return err
 	})
 }
 
@@ -118,26 +135,50 @@ type chain struct {
 }
 
 func (c *chain) read() error {
-	s, folder := c.source, filepath.Dir(c.source.Path)
-	var err error
+	s := c.source
+	f, name, err := s.Vault.locate(s.Path)
 	switch {
+	case err != nil:
 	case s.Path == "-":
 		err = s.Vault.read(s.Input, c.take)
-	case IsFolder(s.Path):
-		folder = s.Path
-		err = s.Vault.newest(folder, func(h backup.Header) bool { return h.Tenant == "" && (s.Moment.IsZero() || !h.Time.After(s.Moment)) }, c.take)
+	case name == "":
+		err = c.readNewest(f)
 	default:
-		err = s.Vault.readFile(s.Path, c.take)
+		err = f.readFile(name, c.take)
 	}
-	switch {
-	case errors.Is(err, errNoBackup) && s.Moment.IsZero():
-		return fmt.Errorf("%s holds no backup of a cluster (*%s)", folder, suffix)
-	case errors.Is(err, errNoBackup):
-		return fmt.Errorf("%s holds no backup of a cluster from before %s", folder, Format(s.Moment))
-	case err != nil:
+	if err != nil {
 		return err
 	}
-	return s.Vault.readBases(folder, c.newest.Base, &c.records, c.take)
+	if s.ClusterID != "" && c.newest.ClusterID != s.ClusterID {
+		return fmt.Errorf("the backup is of cluster %s, not of %s", c.newest.ClusterID, s.ClusterID)
+	}
+	return f.readBases(c.newest.Base, &c.records, c.take)
+}
+
+func (c *chain) readNewest(f folder) error {
+	s := c.source
+	fits := func(clusterID string, made time.Time) bool {
+		return (s.ClusterID == "" || clusterID == s.ClusterID) && (s.Moment.IsZero() || !made.After(s.Moment))
+	}
+	mayFit := func(b catalog.Backup) bool { return fits(b.ClusterID, b.Time) }
+	if err := f.checkOneCluster(mayFit); err != nil {
+		return err
+	}
+	err := f.newest(mayFit, func(h backup.Header) bool { return h.Tenant == "" && fits(h.ClusterID, h.Time) }, c.take)
+	if !errors.Is(err, errNoBackup) {
+		return err
+	}
+	if _, err := os.Stat(f.path); err != nil && !storage.IsURL(f.path) {
+		return err
+	}
+	of := "a cluster"
+	if s.ClusterID != "" {
+		of = "cluster " + s.ClusterID
+	}
+	if s.Moment.IsZero() {
+		return fmt.Errorf("%s holds no backup of %s (*%s)", f.path, of, suffix)
+	}
+	return fmt.Errorf("%s holds no backup of %s from before %s", f.path, of, Format(s.Moment))
 }
 
 func (c *chain) take(r *backup.Reader) error {

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
 	"github.com/hivellm/nexus/fsm"
 )
 
 // replayArchive applies the archive up to the source's moment, and reads the rest for what was withdrawn since.
-func (i *Image) replayArchive(ctx context.Context, source Source) error {
-	archive := backup.ArchiveOf(source.Archive, i.ClusterID(), i.Epoch())
+func (i *Image) replayArchive(ctx context.Context, source Source, archive archivedLog) error {
 	switch {
 	case i.Tenant != "":
 		return errors.New("the archive continues a backup of the cluster, not the export of a tenant")
@@ -35,11 +35,15 @@ func (i *Image) replayArchive(ctx context.Context, source Source) error {
 		}
 		return context.Cause(ctx)
 	})
+	if target, ok := archive.(*catalog.Reader); ok && err == nil && !reached {
+		i.advanceTo(target.Head)
+		reached = !source.Moment.IsZero() && !source.Moment.After(i.Time)
+	}
 	switch incomplete := errors.As(err, new(*backup.GapError)) || errors.As(err, new(*backup.ConflictError)); {
 	case incomplete && reached:
 		i.Warning = fmt.Sprintf("%v: keys revoked and tenants deleted after it are not known", err)
 	case incomplete:
-		return fmt.Errorf("%w\n  it is intact until %s: restore --to a moment before that, or from a later backup", err, Format(i.Time))
+		return fmt.Errorf("%w\n  it is intact until %s: restore --to a moment before that, from a later backup, or from one backup's file alone", err, Format(i.Time))
 	case err != nil:
 		return err
 	case !reached && !source.Moment.IsZero():
@@ -51,8 +55,21 @@ func (i *Image) replayArchive(ctx context.Context, source Source) error {
 	return nil
 }
 
+// advanceTo moves the time of an image that has all of a target's archive to that of the head: nothing happened in between.
+func (i *Image) advanceTo(head catalog.Head) {
+	switch {
+	case i.Applied() < head.Index:
+		i.Warning = fmt.Sprintf("the archive ends with entry %d, but it reached entry %d at %s: files are missing", i.Applied(), head.Index, Format(head.Time))
+	case head.Time.After(i.Time):
+		i.Time = head.Time
+		fallthrough
+	case i.Time.Sub(head.Time) < catalog.ArchiveInterval:
+		i.Unarchived = catalog.ArchiveInterval
+	}
+}
+
 // checkContinuedBy returns an error if the archive has another entry in the place of the image's last one.
-func (i *Image) checkContinuedBy(archive backup.Archive) error {
+func (i *Image) checkContinuedBy(archive archivedLog) error {
 	departs := false
 	err := archive.Entries(i.Applied()-1, func(entry *fsm.Entry) error {
 		departs = !i.EndsWith(entry)

@@ -4,19 +4,22 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"filippo.io/age"
+	"golang.org/x/crypto/scrypt"
 
 	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
 	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
@@ -31,12 +34,21 @@ const ageMagic = "age-encryption.org/"
 type Vault struct {
 	recipients []age.Recipient
 	identities []age.Identity
+	passphrase string
+	buckets    storage.Options
+	ctx        context.Context // nil without WithContext
 	supervisor *supervise.Supervisor
 }
 
 // WithContext returns the vault for the command that ctx belongs to, whose interruption ends Base and Save.
 func (v Vault) WithContext(ctx context.Context) Vault {
-	v.supervisor = supervise.From(ctx)
+	v.ctx, v.supervisor = ctx, supervise.From(ctx)
+	return v
+}
+
+// WithS3 returns the vault for a server and a region of s3:// URLs. For "" the AWS_* variables apply.
+func (v Vault) WithS3(endpoint, region string) Vault {
+	v.buckets = storage.Options{Endpoint: endpoint, Region: region}
 	return v
 }
 
@@ -56,7 +68,10 @@ func NewVault(secret string, publicKeys []string) (v Vault, err error) {
 	case secret != "":
 		recipient, _ := age.NewScryptRecipient(secret) // both fail only for ""
 		identity, _ := age.NewScryptIdentity(secret)
-		v = Vault{recipients: []age.Recipient{recipient}, identities: []age.Identity{identity}}
+		v = Vault{recipients: []age.Recipient{recipient}, identities: []age.Identity{identity}, passphrase: secret}
+	}
+	if err == nil && v.passphrase == "" && len(v.recipients) > 1 {
+		_, err = age.Encrypt(io.Discard, v.recipients...) // not all kinds of keys can be mixed
 	}
 	return v, err
 }
@@ -76,65 +91,115 @@ func (v *Vault) addKeys(text string) (err error) {
 	return err
 }
 
-// Write writes a backup, without the chunks of base unless that is nil.
-func (v Vault) Write(out io.Writer, from *backup.Reader, base *backup.Contents) error {
-	if len(v.recipients) == 0 {
-		return backup.Copy(out, from, base)
+// Recipients returns those to which the vault encrypts.
+func (v Vault) Recipients() []age.Recipient { return v.recipients }
+
+// KeyTag returns eight hexadecimal digits that change with the vault's secret or recipients. They are public, so for a
+// passphrase they cost as much to guess from as a file of age does.
+func (v Vault) KeyTag(salt string) (string, error) {
+	if v.passphrase != "" {
+		tag, err := scrypt.Key([]byte(v.passphrase), []byte("nexus backup key tag "+salt), 1<<18, 8, 1, 4)
+		return hex.EncodeToString(tag), err
 	}
-	encrypted, err := age.Encrypt(out, v.recipients...)
-	if err == nil {
-		err = backup.Copy(encrypted, from, base)
+	var keys []string
+	for _, recipient := range v.recipients {
+		keys = append(keys, fmt.Sprint(recipient))
 	}
-	if err != nil {
-		return err
-	}
-	return encrypted.Close()
+	slices.Sort(keys)
+	sum := sha256.Sum256(fmt.Append(nil, salt, slices.Compact(keys)))
+	return hex.EncodeToString(sum[:4]), nil
 }
 
-// IsFolder reports whether a path means a folder of backups.
+// Write writes a backup, without the chunks of base unless that is nil.
+func (v Vault) Write(out io.Writer, from *backup.Reader, base *backup.Contents) error {
+	return catalog.Encrypt(out, v.recipients, func(out io.Writer) error { return backup.Copy(out, from, base) })
+}
+
+// IsFolder reports whether a path means a folder of backups. A bucket has no folders to look for, so its URLs go by name.
 func IsFolder(path string) bool {
+	if storage.IsURL(path) {
+		_, name := storage.Split(path)
+		return strings.HasSuffix(path, "/") || !strings.HasSuffix(name, suffix) && !strings.HasSuffix(name, ".age")
+	}
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir() || strings.HasSuffix(path, "/")
 }
 
-// nameTime is the form of the time at the start of a file's name, by which names sort.
-const nameTime = "20060102T150405.000Z"
-
 // Save writes a backup into a folder or to a new file, which gets its name only when it is whole.
 func (v Vault) Save(path string, from *backup.Reader, base *backup.Contents) (string, error) {
-	if IsFolder(path) {
+	path, _, err := v.SaveCounting(path, from, base)
+	return path, err
+}
+
+// SaveCounting is Save, and also returns the size of the file.
+func (v Vault) SaveCounting(path string, from *backup.Reader, base *backup.Contents) (_ string, size int64, err error) {
+	f, name, err := v.locate(path)
+	if err != nil {
+		return "", 0, err
+	}
+	if name == "" {
 		kind := cmp.Or(from.Header.Tenant, "full")
 		if base != nil {
 			kind = "incremental"
 		}
-		path = filepath.Join(path, filepath.Base(from.Header.Time.Format(nameTime)+"-"+kind+suffix))
+		name = filepath.Base(from.Header.Time.Format(catalog.NameTime) + "-" + kind + suffix)
+		path = f.store.Path(name)
 	}
+	write := func(out io.Writer) error { return v.Write(countingWriter{out, &size}, from, base) }
+	if storage.IsURL(path) {
+		err = f.upload(name, write)
+	} else {
+		err = v.saveFile(path, write)
+	}
+	if errors.Is(err, errExists) {
+		err = fmt.Errorf("%s exists, and a backup never overwrites a file: choose another name, or a directory", path)
+	}
+	return path, size, err
+}
+
+type countingWriter struct {
+	out   io.Writer
+	count *int64
+}
+
+func (w countingWriter) Write(p []byte) (int, error) {
+	n, err := w.out.Write(p)
+	*w.count += int64(n)
+	return n, err
+}
+
+var errExists = errors.New("the file exists")
+
+func (v Vault) saveFile(path string, write func(io.Writer) error) error {
 	if _, missing := os.Lstat(path); missing == nil {
-		return "", fmt.Errorf("%s exists, and a backup never overwrites a file: choose another name, or a directory", path)
+		return errExists
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return "", err
+		return err
 	}
 	file, err := os.CreateTemp(filepath.Dir(path), ".unfinished-")
 	if err != nil {
-		return "", err
+		return err
 	}
 	v.supervisor.Temporary(file.Name())
 	defer os.Remove(file.Name())
 	out := bufio.NewWriterSize(file, 1<<20)
-	if err := cmp.Or(v.Write(out, from, base), out.Flush(), file.Sync(), file.Close()); err != nil {
-		return "", err
+	if err := cmp.Or(write(out), out.Flush(), file.Sync(), file.Close()); err != nil {
+		return err
 	}
-	return path, v.supervisor.Commit(func() error { return provision.Move(file.Name(), path) })
+	return v.supervisor.Commit(func() error { return provision.Move(file.Name(), path) })
 }
 
 // Base returns what the next backup in a folder may refer to; nil if the folder has no backup. It reads every file that a
-// restore of the newest backup would, and returns an error if one is missing or damaged.
-func (v Vault) Base(folder string) (base *backup.Contents, err error) {
-	if _, err := os.Stat(folder); errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+// restore of that backup would, and returns an error if one is missing or damaged. A scheduled backup is never a base,
+// because it gets pruned.
+func (v Vault) Base(path string) (base *backup.Contents, err error) {
+	f, err := v.folder(path)
+	if err != nil {
+		return nil, err
 	}
-	err = v.newest(folder, func(h backup.Header) bool { return h.Tenant == "" }, func(r *backup.Reader) (err error) {
+	noScheduled := func(catalog.Backup) bool { return false }
+	err = f.newest(noScheduled, func(h backup.Header) bool { return h.Tenant == "" }, func(r *backup.Reader) (err error) {
 		r.Progress = v.supervisor.Err
 		base, err = r.Contents()
 		return err
@@ -146,107 +211,20 @@ func (v Vault) Base(folder string) (base *backup.Contents, err error) {
 		return nil, err
 	}
 	check := base.Check()
-	return base, v.readBases(folder, base.Header.Base, check, func(r *backup.Reader) error {
+	return base, f.readBases(base.Header.Base, check, func(r *backup.Reader) error {
 		r.Progress = v.supervisor.Err
 		return check.Read(r)
 	})
 }
 
-// readBases passes the backup with an id and its bases to read, which passes them to records, until those lack nothing. It
-// goes through the folder once: a base is older than what refers to it.
-func (v Vault) readBases(folder, id string, records *backup.Restore, read func(*backup.Reader) error) error {
-	if !records.Missing() {
-		return nil
-	}
-	paths, unread := v.backupsIn(folder)
-	for _, path := range paths {
-		needed := false
-		err := v.readFile(path, func(r *backup.Reader) error {
-			if needed = r.Header.ID == id; !needed {
-				return nil
-			}
-			id = r.Header.Base
-			return read(r)
-		})
-		if needed && (err != nil || !records.Missing()) {
-			return err
-		}
-		unread = errors.Join(unread, err)
-	}
-	return errors.Join(fmt.Errorf("the backup is incremental, and %s lacks one of those before it (id %s)", folder, id), unread)
-}
-
-var errNoBackup = errors.New("no such backup")
-
-// newest reads the newest backup in a folder that fits. A file that cannot be opened is an error: it may be the one.
-func (v Vault) newest(folder string, fits func(backup.Header) bool, read func(*backup.Reader) error) error {
-	paths, err := v.backupsIn(folder)
-	if err != nil {
-		return err
-	}
-	for _, path := range paths {
-		found := false
-		err := v.readFile(path, func(r *backup.Reader) error {
-			if found = fits(r.Header); !found {
-				return nil
-			}
-			return read(r)
-		})
-		if found || err != nil {
-			return err
-		}
-	}
-	return errNoBackup
-}
-
-// backupsIn lists the backups of a folder, the newest first.
-func (v Vault) backupsIn(folder string) (paths []string, err error) {
-	files, err := os.ReadDir(folder)
-	made := map[string]string{}
-	for _, file := range slices.Backward(files) {
-		if path := filepath.Join(folder, file.Name()); strings.HasSuffix(path, suffix) {
-			paths, made[path] = append(paths, path), v.timeOf(path)
-		}
-	}
-	slices.SortStableFunc(paths, func(a, b string) int { return strings.Compare(made[b], made[a]) })
-	return paths, err
-}
-
-// timeOf returns when a backup was made, in the form of nameTime. A file that somebody else has named is asked. If it cannot be
-// read it counts as the newest, which it may be.
-func (v Vault) timeOf(path string) string {
-	made, _, _ := strings.Cut(filepath.Base(path), "-")
-	if _, err := time.Parse(nameTime, made); err == nil {
-		return made
-	}
-	err := v.readFile(path, func(r *backup.Reader) error {
-		made = r.Header.Time.Format(nameTime)
-		return nil
-	})
-	if err != nil {
-		return "9999"
-	}
-	return made
-}
-
-func (v Vault) readFile(path string, read func(*backup.Reader) error) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	if err := v.read(file, read); err != nil {
-		return fmt.Errorf("backup %s: %w", path, err)
-	}
-	return nil
-}
+var errEncrypted = errors.New("it is encrypted: name its passphrase or key with --secret-file")
 
 func (v Vault) read(in io.Reader, read func(*backup.Reader) error) (err error) {
 	buffered := bufio.NewReaderSize(in, 1<<20)
 	in = buffered
 	if start, _ := buffered.Peek(len(ageMagic)); string(start) == ageMagic {
 		if len(v.identities) == 0 {
-			return errors.New("it is encrypted: name its passphrase or key with --secret-file")
+			return errEncrypted
 		}
 		if in, err = age.Decrypt(in, v.identities...); err != nil {
 			return fmt.Errorf("--secret-file does not open it, or it is damaged: %w", err)

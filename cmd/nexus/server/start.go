@@ -29,6 +29,9 @@ func open(ctx context.Context, c *config.Config, release Release, logger *slog.L
 	n = &node{release: release}
 	n.settings.Store(c)
 	n.logger = n.journal.Beside(logger)
+	if err := checkBackups(c.Backup); err != nil {
+		return n, err
+	}
 	if err := n.openProbe(c); err != nil {
 		return n, err
 	}

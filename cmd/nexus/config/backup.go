@@ -1,0 +1,47 @@
+package config
+
+import (
+	"strings"
+
+	"github.com/hivellm/nexus/cmd/nexus/internal/autobackup"
+	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
+)
+
+// backupTarget sets backup.target, a path or an s3:// URL.
+func backupTarget(c *Config, text string) error {
+	if err := storage.Check(text); err != nil {
+		return err
+	}
+	if storage.IsURL(text) {
+		c.Backup.Target = text
+		return nil
+	}
+	return path(func(c *Config) *string { return &c.Backup.Target })(c, text)
+}
+
+func backupSchedule(c *Config, text string) error {
+	c.Backup.Schedule = text
+	_, err := autobackup.ParseSchedule(text)
+	return err
+}
+
+func backupRecipients(c *Config, text string) error {
+	c.Backup.Recipients = strings.Join(strings.Fields(strings.ReplaceAll(text, ",", " ")), " ")
+	return nil
+}
+
+func backupEndpoint(c *Config, text string) error {
+	c.Backup.S3Endpoint = text
+	return storage.CheckEndpoint(text)
+}
+
+// check refuses settings that would let an operator believe in backups, or in their place or encryption, by mistake.
+func (b Backup) check(where string) error {
+	switch {
+	case b.Target == "" && b.Schedule+b.SecretFile+b.Recipients != "":
+		return &Error{where, "backup.schedule, backup.secret_file and backup.recipients require backup.target"}
+	case b.Target != "" && b.S3Endpoint != "" && !storage.IsURL(b.Target):
+		return &Error{where, "backup.s3_endpoint requires a backup.target of the form s3://BUCKET/PREFIX"}
+	}
+	return nil
+}

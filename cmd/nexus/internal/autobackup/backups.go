@@ -1,0 +1,191 @@
+package autobackup
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"sync"
+	"time"
+
+	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
+)
+
+const (
+	// listEvery is how often the backups are listed while none is due.
+	listEvery = time.Minute
+	// claimLifetime is how long a claim counts. Its node renews it every pollEvery.
+	claimLifetime = 3 * pollEvery
+	// maxRetryPause bounds the pause after a failed backup, which doubles from pollEvery on.
+	maxRetryPause = 5 * time.Minute
+)
+
+// scheduler takes the backups that fall to its node.
+type scheduler struct {
+	*Keeper
+	log catalog.Log
+
+	listedAt  time.Time
+	notBefore time.Time // of the next listing for a backup that is due
+	standby   standby
+
+	failure error // of this node's last attempt at the backup that is due
+	retryAt time.Time
+	pause   time.Duration
+
+	keyTag      string
+	keyTagKnown bool
+}
+
+func (s *scheduler) run(ctx context.Context) {
+	for {
+		if due := s.due(); time.Since(s.listedAt) >= listEvery || (due || s.view().backupErr != nil) && !time.Now().Before(s.notBefore) {
+			err := s.step(ctx)
+			if ctx.Err() != nil {
+				return
+			}
+			s.report(func(v *view) *error { return &v.backupErr }, err, "backups are failing: check backup.target", "backups work again")
+		}
+		pause := tick
+		if left := time.Until(s.Status().Due); left > 0 {
+			pause = min(pause, left)
+		}
+		if !sleep(ctx, pause) {
+			return
+		}
+	}
+}
+
+// due reports whether the target needs a backup, as far as this node has seen it.
+func (s *scheduler) due() bool {
+	v := s.view()
+	switch {
+	case v.newest.Index == 0 || !time.Now().Before(s.config.Schedule(v.newest.Time)) || !v.head.Continues(v.newest.Index):
+		return true
+	case s.config.Node.Rank() != 0: // while a secret is being changed, the nodes differ
+		return false
+	}
+	// A new secret does not open the last backup, and the old one does not open the log from now on.
+	tag, err := s.tag()
+	return err != nil || tag != v.newest.KeyTag
+}
+
+func (s *scheduler) tag() (_ string, err error) {
+	if !s.keyTagKnown && len(s.config.Recipients) > 0 {
+		s.keyTag, err = s.config.KeyTag(s.log.ClusterID)
+		s.keyTagKnown = err == nil
+	}
+	return s.keyTag, err
+}
+
+// step lists the target, and takes a backup if one is due and it is this node's turn.
+func (s *scheduler) step(ctx context.Context) error {
+	s.listedAt = time.Now()
+	s.notBefore = s.listedAt.Add(pollEvery)
+	if err := s.list(ctx); err != nil {
+		s.standby.reset()
+		return err
+	}
+	if !s.due() {
+		s.settle()
+		return nil
+	}
+	if !s.standby.over(s.config.Node.Rank()) || time.Now().Before(s.retryAt) {
+		return s.failure
+	}
+	claim, err := s.log.Claim(ctx)
+	if err != nil || claim.Node != s.config.Node.ID() && recent(claim.Time, claimLifetime) {
+		return err
+	}
+	if err := s.confirm(ctx, confirmTimeout); err != nil { // old data must not become the newest backup
+		return fmt.Errorf("%w: %w", errUnconfirmed, err)
+	}
+	if s.failure = s.take(ctx); s.failure != nil {
+		s.pause = min(max(2*s.pause, pollEvery), maxRetryPause)
+		s.retryAt = time.Now().Add(s.pause)
+		return s.failure
+	}
+	s.settle()
+	s.notBefore = time.Time{}
+	if err := s.prune(ctx); ctx.Err() == nil {
+		s.report(func(v *view) *error { return &v.pruneErr }, err, "old backups are not being deleted", "old backups are being deleted again")
+	}
+	return nil
+}
+
+// settle forgets the backup that was due.
+func (s *scheduler) settle() {
+	s.standby.reset()
+	s.failure, s.retryAt, s.pause = nil, time.Time{}, 0
+	if s.config.Node.Rank() == 0 {
+		s.notBefore = time.Time{}
+	}
+}
+
+func (s *scheduler) list(ctx context.Context) error {
+	listing, err := s.config.Store.List(ctx, "", "")
+	if err != nil {
+		return err
+	}
+	var newest catalog.Backup
+	for _, b := range catalog.Backups(listing) {
+		if b.History == s.log.History && time.Until(b.Time) < maxSkew {
+			newest = b
+		}
+	}
+	if !newest.Time.Equal(s.view().newest.Time) { // another node is at work, and has pruned
+		s.settle()
+		s.update(func(v *view) { v.pruneErr = nil })
+	}
+	s.update(func(v *view) { v.listed, v.newest = true, newest })
+	return nil
+}
+
+func (s *scheduler) take(ctx context.Context) error {
+	tag, err := s.tag()
+	if err != nil {
+		return err
+	}
+	release, err := s.claim(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+	began := time.Now()
+	s.config.Logger.Info("backup started", "target", s.config.Store.Path(""))
+	var made catalog.Backup
+	err = s.config.Node.Backup(ctx, func(h backup.Header, write func(io.Writer) error) error {
+		made = catalog.Backup{History: s.log.History, Time: h.Time, Index: h.Index, KeyTag: tag}
+		return s.config.Store.Put(ctx, made.Name(), func(out io.Writer) error { return catalog.Encrypt(out, s.config.Recipients, write) })
+	})
+	if err != nil {
+		return fmt.Errorf("take a backup: %w", err)
+	}
+	s.update(func(v *view) { v.newest = made })
+	s.config.Logger.Info("backup finished", "file", s.config.Store.Path(made.Name()), "index", made.Index, "took", time.Since(began).Round(time.Millisecond))
+	return nil
+}
+
+// claim tells the other nodes, until release is called, that this one is taking a backup.
+func (s *scheduler) claim(ctx context.Context) (release func(), err error) {
+	renew := func(ctx context.Context) error {
+		return s.log.SetClaim(ctx, catalog.Claim{Node: s.config.Node.ID(), Time: time.Now()})
+	}
+	if err := renew(ctx); err != nil {
+		return nil, err
+	}
+	held, stop := context.WithCancel(ctx)
+	var renewing sync.WaitGroup
+	renewing.Go(func() {
+		for sleep(held, pollEvery) {
+			_ = renew(held) // at worst another node takes a backup too
+		}
+	})
+	return func() {
+		stop()
+		renewing.Wait()
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastCallTimeout/2)
+		defer cancel()
+		_ = s.log.DropClaim(ctx) // otherwise it expires
+	}, nil
+}

@@ -1,0 +1,92 @@
+package restore
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/fsm"
+)
+
+// ErrNoArchive is returned for a source with a moment but no archived log.
+var ErrNoArchive = errors.New("without the archived log, only the moment of a backup can be restored")
+
+// archivedLog is a backup.Archive or a *catalog.Reader.
+type archivedLog interface {
+	Entries(after uint64, visit func(*fsm.Entry) error) error
+}
+
+// findArchive returns the log to apply to the image, nil for none.
+func (i *Image) findArchive(source Source) (archivedLog, error) {
+	if source.Archive != "" {
+		return i.namedArchive(source)
+	}
+	stopped, _ := provision.ReadNodeID(source.Path)
+	if source.Path != "-" && stopped == "" && i.Tenant == "" && (IsFolder(source.Path) || !source.Moment.IsZero()) {
+		f, _, err := source.Vault.locate(source.Path)
+		if err != nil {
+			return nil, err
+		}
+		if archive, err := i.targetArchive(f); archive != nil || err != nil {
+			return archive, err
+		}
+	}
+	if !source.Moment.IsZero() {
+		return nil, ErrNoArchive
+	}
+	return nil, nil
+}
+
+// namedArchive opens a backup.archive_dir or, if it has none of the files of one, a backup.target.
+func (i *Image) namedArchive(source Source) (archivedLog, error) {
+	f, err := source.Vault.folder(source.Archive)
+	if err != nil {
+		return nil, err
+	}
+	names, err := f.Names(i.history().Dir())
+	if !slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(name, ".nxl") }) && err == nil {
+		if archive, err := i.targetArchive(f); archive != nil || err != nil {
+			return archive, err
+		}
+	}
+	if !storage.IsURL(source.Archive) {
+		return backup.ArchiveOf(source.Archive, i.ClusterID(), i.Epoch()), nil
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	return backup.ArchiveIn(f, i.ClusterID(), i.Epoch()), nil
+}
+
+func (i *Image) history() catalog.History {
+	return catalog.History{ClusterID: i.ClusterID(), Epoch: i.Epoch()}
+}
+
+func (i *Image) targetArchive(f folder) (archivedLog, error) {
+	reader, err := catalog.Log{Store: f.store, History: i.history()}.NewReader(f.ctx, i.Applied()-1, f.vault.identities)
+	if reader == nil {
+		return nil, err
+	}
+	return reader, nil
+}
+
+// Names implements backup.ArchiveFiles.
+func (f folder) Names(dir string) (names []string, err error) {
+	listing, err := f.store.List(f.ctx, dir, "")
+	if err == nil && len(listing) == 0 {
+		err = &fs.PathError{Op: "list", Path: f.store.Path(dir), Err: fs.ErrNotExist}
+	}
+	for _, entry := range listing {
+		names = append(names, entry.Name)
+	}
+	return names, err
+}
+
+// Open implements backup.ArchiveFiles.
+func (f folder) Open(name string) (io.ReadCloser, error) { return f.store.Open(f.ctx, name) }
