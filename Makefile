@@ -63,6 +63,10 @@ amplify: ## every function and procedure with all pairs of amplifying arguments,
 faults: ## as root: nodes in network namespaces under kills, full disks, cuts and wrong clocks; the alerts in Prometheus
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 0 -v ./scripts/chaos -run '^TestHosts_'
 
+.PHONY: offsite
+offsite: build ## scheduled backups into SeaweedFS under kills and an outage, then a restore from the bucket alone; needs weed, rclone, curl and jq
+	scripts/offsite/check.sh bin/nexus
+
 .PHONY: scale
 scale: ## many tenants on three nodes: events that concern them all, an idle cluster, more data than memory
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 90m -v ./scripts/scale -skip '^TestLargeDatabase$$'

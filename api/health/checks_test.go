@@ -45,6 +45,15 @@ func TestChecks_NameEachFault(t *testing.T) {
 	if got := complaints(t, func(*world) {}); got != "" {
 		t.Errorf("a healthy cluster: %s", got)
 	}
+	now := time.Date(2027, 1, 31, 12, 0, 0, 0, time.UTC)
+	backups := func(change func(*Backups)) backupFacts {
+		b := Backups{Target: "b/", Archive: true, Last: now.Add(-3 * time.Hour), Restorable: now.Add(-5 * time.Second), Due: now.Add(time.Hour)}
+		change(&b)
+		return b.at(now)
+	}
+	if got := complaints(t, func(w *world) { w.e.Backups = backups(func(b *Backups) { b.Archive, b.Restorable = false, b.Last }) }); got != "" {
+		t.Errorf("backups without an archive: %s", got)
+	}
 	for _, c := range []struct {
 		want   string
 		change func(*world)
@@ -52,6 +61,15 @@ func TestChecks_NameEachFault(t *testing.T) {
 		{"warning quorum: 2 of 3: another loss stops writes\nfailure lag n1: does not answer", func(w *world) { w.m.State = raft.StateDead }},
 		{"failure quorum: 3 of 3 voters, but this node knows no leader", func(w *world) { w.Leader = "" }},
 		{"failure quorum: this node is not in a cluster yet", func(w *world) { w.Members = nil }},
+		{"warning backups n1: no backup is known in b/", func(w *world) { w.e.Backups = Backups{Target: "b/", Due: now}.at(now) }},
+		{"failure backups n1: unreachable; the last backup is 3h0m0s old; restorable until 2027-01-31T11:59:55.000Z (5s ago)", func(w *world) {
+			w.e.Backups = backups(func(b *Backups) { b.Error = "unreachable" })
+		}},
+		{"failure backups n1: a backup has been due for 2h0m0s", func(w *world) {
+			w.e.Backups = backups(func(b *Backups) { b.Due = now.Add(-2 * time.Hour) })
+		}},
+		{"failure backups n1: the archive lags", func(w *world) { w.e.Backups = backups(func(b *Backups) { b.Restorable = b.Last }) }},
+		{"warning backups n1: old backups are not deleted", func(w *world) { w.e.Backups = backups(func(b *Backups) { b.PruneError = "403" }) }},
 		{"warning quorum: 2 of 2 voters, tolerates 0 failures", func(w *world) { w.m.Voter = false }},
 		{"warning lag n1: is 5000 entries behind and is catching up at 900 entries/s, about 7s left", func(w *world) {
 			w.m.Behind, w.m.Progress = 5000, &raft.Progress{EntriesPerSecond: 900, Left: 7 * time.Second}

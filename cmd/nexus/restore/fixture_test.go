@@ -18,6 +18,7 @@ type testCluster struct {
 	t       *testing.T
 	machine *fsm.Offline
 	now     time.Time
+	entries []*fsm.Entry // that were applied
 }
 
 func mustSucceed(t *testing.T, err error) {
@@ -51,7 +52,9 @@ func (c *testCluster) apply(commands ...fsm.Command) {
 		mustSucceed(c.t, err)
 		encoded = append(encoded, raw)
 	}
-	mustSucceed(c.t, c.machine.Replay(&fsm.Entry{Index: c.machine.Applied() + 1, Term: 1, Data: fsm.Pack(encoded)}))
+	entry := &fsm.Entry{Index: c.machine.Applied() + 1, Term: 1, Data: fsm.Pack(encoded)}
+	c.entries = append(c.entries, entry)
+	mustSucceed(c.t, c.machine.Replay(entry))
 }
 
 func (c *testCluster) addTenants(count int) {

@@ -93,20 +93,21 @@ func (s *scheduler) step(ctx context.Context) error {
 	if !s.standby.over(s.config.Node.Rank()) || time.Now().Before(s.retryAt) {
 		return s.failure
 	}
-	claim, err := s.log.Claim(ctx)
-	if err != nil || claim.Node != s.config.Node.ID() && recent(claim.Time, claimLifetime) {
+	if claimed, err := s.claimedByOther(ctx); claimed || err != nil {
 		return err
 	}
 	if err := s.confirm(ctx, confirmTimeout); err != nil { // old data must not become the newest backup
-		return fmt.Errorf("%w: %w", errUnconfirmed, err)
+		return fmt.Errorf("this node cannot confirm that its data is current: %w", err)
 	}
-	if s.failure = s.take(ctx); s.failure != nil {
+	taken, err := s.takeUnlessPreceded(ctx)
+	if s.failure = err; err != nil {
 		s.pause = min(max(2*s.pause, pollEvery), maxRetryPause)
 		s.retryAt = time.Now().Add(s.pause)
-		return s.failure
+	}
+	if !taken {
+		return err
 	}
 	s.settle()
-	s.notBefore = time.Time{}
 	if err := s.prune(ctx); ctx.Err() == nil {
 		s.report(func(v *view) *error { return &v.pruneErr }, err, "old backups are not being deleted", "old backups are being deleted again")
 	}
@@ -141,20 +142,36 @@ func (s *scheduler) list(ctx context.Context) error {
 	return nil
 }
 
-func (s *scheduler) take(ctx context.Context) error {
+func (s *scheduler) claimedByOther(ctx context.Context) (bool, error) {
+	claim, err := s.log.Claim(ctx)
+	return claim.Node != s.config.Node.ID() && recent(claim.Time, claimLifetime), err
+}
+
+// takeUnlessPreceded claims the backup and looks again, since another node may have claimed or finished it meanwhile.
+func (s *scheduler) takeUnlessPreceded(ctx context.Context) (taken bool, err error) {
 	tag, err := s.tag()
 	if err != nil {
-		return err
+		return false, err
 	}
-	release, err := s.claim(ctx)
-	if err != nil {
-		return err
+	if err := s.renewClaim(ctx); err != nil {
+		return false, err
 	}
-	defer release()
+	if claimed, err := s.claimedByOther(ctx); claimed || err != nil {
+		return false, err
+	}
+	defer s.holdClaim(ctx)()
+	if err := s.list(ctx); err != nil || !s.due() {
+		return false, err
+	}
+	err = s.take(ctx, tag)
+	return err == nil, err
+}
+
+func (s *scheduler) take(ctx context.Context, tag string) error {
 	began := time.Now()
 	s.config.Logger.Info("backup started", "target", s.config.Store.Path(""))
 	var made catalog.Backup
-	err = s.config.Node.Backup(ctx, func(h backup.Header, write func(io.Writer) error) error {
+	err := s.config.Node.Backup(ctx, func(h backup.Header, write func(io.Writer) error) error {
 		made = catalog.Backup{History: s.log.History, Time: h.Time, Index: h.Index, KeyTag: tag}
 		return s.config.Store.Put(ctx, made.Name(), func(out io.Writer) error { return catalog.Encrypt(out, s.config.Recipients, write) })
 	})
@@ -166,19 +183,17 @@ func (s *scheduler) take(ctx context.Context) error {
 	return nil
 }
 
-// claim tells the other nodes, until release is called, that this one is taking a backup.
-func (s *scheduler) claim(ctx context.Context) (release func(), err error) {
-	renew := func(ctx context.Context) error {
-		return s.log.SetClaim(ctx, catalog.Claim{Node: s.config.Node.ID(), Time: time.Now()})
-	}
-	if err := renew(ctx); err != nil {
-		return nil, err
-	}
+func (s *scheduler) renewClaim(ctx context.Context) error {
+	return s.log.SetClaim(ctx, catalog.Claim{Node: s.config.Node.ID(), Time: time.Now()})
+}
+
+// holdClaim renews this node's claim until release is called.
+func (s *scheduler) holdClaim(ctx context.Context) (release func()) {
 	held, stop := context.WithCancel(ctx)
 	var renewing sync.WaitGroup
 	renewing.Go(func() {
 		for sleep(held, pollEvery) {
-			_ = renew(held) // at worst another node takes a backup too
+			_ = s.renewClaim(held) // at worst another node takes a backup too
 		}
 	})
 	return func() {
@@ -187,5 +202,5 @@ func (s *scheduler) claim(ctx context.Context) (release func(), err error) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastCallTimeout/2)
 		defer cancel()
 		_ = s.log.DropClaim(ctx) // otherwise it expires
-	}, nil
+	}
 }

@@ -2,7 +2,6 @@ package autobackup
 
 import (
 	"context"
-	"errors"
 	"io"
 	"log/slog"
 	"sync"
@@ -143,8 +142,6 @@ func (k *Keeper) report(field func(*view) *error, err error, failing, recovered 
 		k.config.Logger.Info(recovered)
 	}
 }
-
-var errUnconfirmed = errors.New("this node cannot confirm that its data is current")
 
 func (k *Keeper) confirm(ctx context.Context, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
