@@ -136,6 +136,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write its log archive"
           runbook: docs/observability/RUNBOOKS.md#nexusarchivefailing
+      - alert: NexusBackupFailing
+        expr: nexus_backup_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the backup target, or its backup has failed"
+          runbook: docs/observability/RUNBOOKS.md#nexusbackupfailing
+      - alert: NexusBackupOverdue
+        expr: max by (job) (nexus_backup_age_seconds) and min by (job) (nexus_backup_overdue_seconds) > 3600
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A backup is over an hour late; {{ if lt $value 0.0 }}none is known{{ else }}the last good one is {{ $value | humanizeDuration }} old{{ end }}"
+          runbook: docs/observability/RUNBOOKS.md#nexusbackupoverdue
+      - alert: NexusRestorePointOld
+        expr: max by (job) (nexus_backup_restorable_timestamp_seconds) and min by (job) (nexus_backup_archive_lag_seconds) > 60
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Nothing after {{ $value | humanizeTimestamp }} can be restored from the backup target"
+          runbook: docs/observability/RUNBOOKS.md#nexusrestorepointold
       - alert: NexusDataDiffers
         expr: nexus_digests_differ == 1
         for: 1m

@@ -17,7 +17,7 @@ import (
 const manualPath = "../../../docs/CONFIGURATION.md"
 
 // manualRow matches a setting on the page: `key`<br>`VARIABLE` | type | default.
-var manualRow = regexp.MustCompile("(?m)^\\| `([a-z_.]+)`<br>`([A-Z_]+)` \\| ([a-z]+) \\| (.*?) \\| .+ \\|$")
+var manualRow = regexp.MustCompile("(?m)^\\| `([a-z0-9_.]+)`<br>`([A-Z0-9_]+)` \\| ([a-z]+) \\| (.*?) \\| .+ \\|$")
 
 // manualKinds maps the page's type names to kinds.
 var manualKinds = map[string]kind{

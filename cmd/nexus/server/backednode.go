@@ -25,6 +25,14 @@ func (b backedNode) History() catalog.History {
 	return catalog.History{ClusterID: b.node.machine.ClusterID(), Epoch: b.node.machine.Epoch()}
 }
 
+func (b backedNode) OperatorKeyTimes() (times []int64) {
+	for _, key := range b.node.machine.Registry().KeysOf(tenancy.ID{}) {
+		times = append(times, key.CreatedAtMs)
+	}
+	slices.Sort(times)
+	return times
+}
+
 func (b backedNode) Rank() int {
 	if _, leading := b.node.raft.Leadership(); leading {
 		return 0

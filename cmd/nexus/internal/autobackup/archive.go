@@ -143,6 +143,10 @@ func (a *archiver) audit(ctx context.Context, v view) error {
 func (a *archiver) publish(ctx context.Context, patience time.Duration) error {
 	before, now := a.view().head, time.Now()
 	confirmed := a.confirm(ctx, patience) == nil
+	if a.view().rolledBack() {
+		a.audited = time.Time{}
+		return errRolledBack
+	}
 	applied := a.config.Node.Applied()
 	if err := a.collect(ctx); err != nil {
 		return err

@@ -86,6 +86,12 @@ func (s *scheduler) step(ctx context.Context) error {
 		s.standby.reset()
 		return err
 	}
+	if v := s.view(); !v.rolledBack() && s.config.Node.Applied() < v.lastIndex() {
+		_ = s.confirm(ctx, confirmTimeout) // if it fails, the node may only be behind
+	}
+	if s.view().rolledBack() {
+		return errRolledBack
+	}
 	if !s.due() {
 		s.settle()
 		return nil
@@ -98,6 +104,9 @@ func (s *scheduler) step(ctx context.Context) error {
 	}
 	if err := s.confirm(ctx, confirmTimeout); err != nil { // old data must not become the newest backup
 		return fmt.Errorf("this node cannot confirm that its data is current: %w", err)
+	}
+	if s.view().rolledBack() {
+		return errRolledBack
 	}
 	taken, err := s.takeUnlessPreceded(ctx)
 	if s.failure = err; err != nil {
@@ -125,6 +134,9 @@ func (s *scheduler) settle() {
 
 func (s *scheduler) list(ctx context.Context) error {
 	listing, err := s.config.Store.List(ctx, "", "")
+	if err == nil {
+		err = s.checkOwner(ctx)
+	}
 	if err != nil {
 		return err
 	}

@@ -36,6 +36,8 @@ type Node interface {
 	ID() string
 	// History has no cluster id until the node belongs to a cluster.
 	History() catalog.History
+	// OperatorKeyTimes returns when the operator keys were created, in order. Those keys are never deleted.
+	OperatorKeyTimes() []int64
 	// Rank is 0 for the leader. The other nodes have different ranks from 1 on.
 	Rank() int
 	// Confirm returns once the node has applied every write that was acknowledged before the call.
@@ -76,6 +78,7 @@ type view struct {
 	listed                          bool           // newest is known
 	newest                          catalog.Backup // of this history; zero for none
 	head                            catalog.Head
+	ahead                           uint64 // an index that the target had before the cluster did; 0 for none
 	backupErr, archiveErr, pruneErr error
 }
 
@@ -108,13 +111,16 @@ func (k *Keeper) update(change func(*view)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	change(&k.seen)
+	if k.seen.lastIndex() < k.seen.ahead { // the target was emptied
+		k.seen.ahead = 0
+	}
 }
 
 // Status tells what can be restored from the target. It sends no request and is safe for concurrent use.
 func (k *Keeper) Status() health.Backups {
 	v := k.view()
 	status := health.Backups{Target: k.config.Store.Path(""), Archive: k.config.Archive, Due: k.started}
-	if v.newest.Index != 0 {
+	if v.newest.Index != 0 && !v.rolledBack() {
 		status.Last, status.Restorable, status.Due = v.newest.Time, v.newest.Time, k.config.Schedule(v.newest.Time)
 		if v.head.Continues(v.newest.Index) && v.head.Time.After(v.newest.Time) {
 			status.Restorable = v.head.Time
@@ -141,12 +147,6 @@ func (k *Keeper) report(field func(*view) *error, err error, failing, recovered 
 	case err == nil && before != nil:
 		k.config.Logger.Info(recovered)
 	}
-}
-
-func (k *Keeper) confirm(ctx context.Context, timeout time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	return k.config.Node.Confirm(ctx)
 }
 
 // standby delays a follower. It counts only time in which the follower could read the target, so that all nodes do not

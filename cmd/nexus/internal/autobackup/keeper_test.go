@@ -36,7 +36,8 @@ func TestKeeper_OneNodeTakesEachBackup(t *testing.T) {
 
 func TestKeeper_NewLeaderContinuesWithoutAGap(t *testing.T) {
 	inWorld(t, nil, func(w *world) {
-		w.write(time.Hour + 15*time.Second) // within the second backup
+		time.Sleep(59 * time.Minute)
+		w.write(75 * time.Second) // within the second backup
 		w.nodes[0].kill()
 		w.set(func() { w.nodes[1].leads = true })
 		w.write(time.Minute)
@@ -47,7 +48,8 @@ func TestKeeper_NewLeaderContinuesWithoutAGap(t *testing.T) {
 func TestKeeper_FollowerTakesOverFromALeaderThatFails(t *testing.T) {
 	for _, fault := range []func(*node){func(n *node) { n.cutOff = true }, func(n *node) { n.hung = true }, func(n *node) { n.damaged = true }} {
 		inWorld(t, nil, func(w *world) {
-			w.write(59 * time.Minute)
+			w.write(time.Minute)
+			time.Sleep(58 * time.Minute)
 			w.set(func() { fault(w.nodes[0]) })
 			for range 180 {
 				w.write(time.Second)
@@ -68,16 +70,20 @@ func TestKeeper_FollowerTakesOverFromALeaderThatFails(t *testing.T) {
 }
 
 func TestKeeper_TwoLeadersHarmNothing(t *testing.T) {
-	inWorld(t, func(c *Config) { c.Retention = time.Second }, func(w *world) {
+	change := func(c *Config) {
+		c.Retention, c.Schedule = time.Second, func(last time.Time) time.Time { return last.Add(10 * time.Minute) }
+	}
+	inWorld(t, change, func(w *world) {
 		w.set(func() { w.nodes[1].leads = true })
-		w.write(3*time.Hour + 5*time.Minute)
+		w.write(35 * time.Minute)
 		w.wantLogAfter(w.backups()[0], w.nodes...)
 	})
 }
 
 func TestKeeper_NodeWithOldDataAdvancesNothing(t *testing.T) {
 	inWorld(t, nil, func(w *world) {
-		w.write(59 * time.Minute)
+		w.write(time.Minute)
+		time.Sleep(58 * time.Minute)
 		cut := time.Now()
 		w.set(func() { w.each(func(n *node) { n.stale = true }) })
 		time.Sleep(5 * time.Minute)
@@ -159,6 +165,32 @@ func TestKeeper_StartMakesUpForAMissedBackupOrANewSecret(t *testing.T) {
 	})
 }
 
+func TestKeeper_LeavesAloneWhatTheClusterHasLost(t *testing.T) {
+	for founded, want := range map[int64]error{1: errRolledBack, 2: errRefounded} {
+		inWorld(t, func(c *Config) { c.Retention = time.Second }, func(w *world) {
+			w.write(2 * time.Minute)
+			w.each(func(n *node) { n.stop() })
+			before := maps.Clone(w.files)
+			w.founded, w.applied = founded, 1
+			w.each((*node).start)
+			w.write(62 * time.Minute) // beyond the old index and the schedule
+			w.each(func(n *node) {
+				if status := n.keeper.Status(); status.Error != want.Error() {
+					w.Errorf("node %d says %+v", n.number, status)
+				}
+			})
+			w.set(func() {
+				if !maps.EqualFunc(before, w.files, bytes.Equal) {
+					w.Errorf("%v: the target was changed", want)
+				}
+				clear(w.files)
+			})
+			w.write(2 * time.Minute)
+			w.wantLogAfter(w.wantBackups(1)[0], w.nodes...)
+		})
+	}
+}
+
 func TestPrune_KeepsTheRetentionAndWhatIsNotItsOwn(t *testing.T) {
 	change := func(c *Config) {
 		c.Retention, c.Schedule = 25*time.Minute, func(last time.Time) time.Time { return last.Add(10 * time.Minute) }
@@ -203,8 +235,8 @@ func TestPrune_KeepsTwoBackupsWhateverTheirAge(t *testing.T) {
 		})
 		time.Sleep(3*time.Hour + time.Minute)
 		w.wantBackups(3)
-		if listing, _ := w.log().Store.List(w.Context(), "", ""); len(listing) != 3 {
-			w.Errorf("there is more than the backups: %v", listing)
+		if listing, _ := w.log().Store.List(w.Context(), history.Dir(), ""); len(listing) != 1 {
+			w.Errorf("without an archive there is more than the owner: %v", listing)
 		}
 	})
 }

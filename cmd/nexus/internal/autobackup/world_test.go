@@ -37,6 +37,7 @@ type world struct {
 	files           map[string][]byte
 	puts            int
 	oldest, applied uint64
+	founded         int64
 }
 
 // node is a Node, and its way to the target.
@@ -57,7 +58,7 @@ func inWorld(t *testing.T, change func(*Config), test func(*world)) {
 		t.Fatal(err)
 	}
 	bubble.Test(t, func(t *testing.T) {
-		w := &world{T: t, files: map[string][]byte{}, oldest: 1, applied: 5}
+		w := &world{T: t, files: map[string][]byte{}, oldest: 1, applied: 5, founded: 1}
 		w.identity, _ = age.GenerateX25519Identity()
 		w.config = Config{
 			Schedule: func(last time.Time) time.Time { return last.Add(time.Hour) }, Retention: 24 * time.Hour, Archive: true,
@@ -169,6 +170,8 @@ func (n *node) ID() string                  { return fmt.Sprint(n.number) }
 func (n *node) History() catalog.History    { return history }
 func (n *node) Applied() uint64             { return locked(n, &n.applied) }
 func (n *node) FirstIndex() (uint64, error) { return locked(n, &n.oldest), nil }
+
+func (n *node) OperatorKeyTimes() []int64 { return []int64{locked(n, &n.founded)} }
 
 func (n *node) Rank() int {
 	if locked(n, &n.leads) {

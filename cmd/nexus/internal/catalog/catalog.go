@@ -1,7 +1,7 @@
 // Package catalog is the layout of a backup target (docs/specs/backup.md): the names of scheduled backups, and the log
 // archive beside them.
 //
-// Names and two small records say all that scheduling and pruning need, so that a node with only a public key can do both.
+// Names and three small records say all that scheduling and pruning need, so that a node with only a public key can do both.
 // A file whose name does not match exactly is somebody else's.
 //
 // It must never know a running node, or what an entry means.

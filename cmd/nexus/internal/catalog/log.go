@@ -23,6 +23,7 @@ const ArchiveInterval = 10 * time.Second
 const (
 	headFile  = "head.json"
 	claimFile = "claim.json"
+	ownerFile = "owner.json"
 	// maxRecordBytes bounds a record or a key.
 	maxRecordBytes = 1 << 20
 )
@@ -68,6 +69,18 @@ func (l Log) SetClaim(ctx context.Context, c Claim) error { return l.writeRecord
 
 // DropClaim removes the claim.
 func (l Log) DropClaim(ctx context.Context) error { return l.Store.Delete(ctx, l.nameOf(claimFile)) }
+
+// Owner tells apart clusters with one id: nodes that lose all their data but not their certificates found such a cluster.
+type Owner struct {
+	// FoundedMs is when the cluster's first operator key was created, in Unix milliseconds.
+	FoundedMs int64 `json:"founded_ms"`
+}
+
+// Owner returns the owner, zero if there is none.
+func (l Log) Owner(ctx context.Context) (Owner, error) { return readRecord[Owner](ctx, l, ownerFile) }
+
+// SetOwner replaces the owner.
+func (l Log) SetOwner(ctx context.Context, o Owner) error { return l.writeRecord(ctx, ownerFile, o) }
 
 // readRecord takes a damaged record for a missing one, so that it gets replaced.
 func readRecord[T any](ctx context.Context, l Log, file string) (record T, err error) {
@@ -167,8 +180,10 @@ func (l Log) Expendable(listing Listing, index uint64, now time.Time) (names []s
 	return names
 }
 
-// Records returns the names of the head and the claim.
-func (l Log) Records() []string { return []string{l.nameOf(claimFile), l.nameOf(headFile)} }
+// Records returns the names of all records.
+func (l Log) Records() []string {
+	return []string{l.nameOf(claimFile), l.nameOf(ownerFile), l.nameOf(headFile)}
+}
 
 // ParseDir is the inverse of History.Dir.
 func ParseDir(name string) (h History, ok bool) {
