@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
 )
@@ -46,6 +47,9 @@ func (p *program) withImage(ctx context.Context, o *sourceOptions, use func(*res
 	source := restore.Source{Path: o.path, Input: p.in, Archive: o.archive, ClusterID: o.clusterID, SkipEntries: indexesOf(o.skip), Progress: progress.update}
 	if source.Vault, err = openVault(o.secretFile, nil, o.s3); err != nil {
 		return err
+	}
+	if o.s3.endpoint != "" && !storage.IsURL(o.path) && !storage.IsURL(o.archive) {
+		return usage("--s3-endpoint needs a URL to read from, such as s3://BUCKET/PREFIX")
 	}
 	if o.moment != "" {
 		if source.Moment, err = time.Parse(time.RFC3339, strings.Replace(o.moment, " ", "T", 1)); err != nil {

@@ -22,6 +22,27 @@ type archivedLog interface {
 	Entries(after uint64, visit func(*fsm.Entry) error) error
 }
 
+// checkMoment returns ErrNoArchive before a backup is read if no backup can have an archive.
+func (s Source) checkMoment() error {
+	if s.Moment.IsZero() || s.Archive != "" {
+		return nil
+	}
+	f, _, err := s.Vault.locate(s.Path)
+	if err != nil {
+		return err
+	}
+	listing, err := f.store.List(f.ctx, "", "")
+	if err == nil && (s.Path == "-" || !slices.ContainsFunc(listing, isHistory)) {
+		return ErrNoArchive
+	}
+	return err
+}
+
+func isHistory(entry storage.Entry) bool {
+	_, ok := catalog.ParseDir(entry.Name)
+	return ok && entry.IsDir
+}
+
 // findArchive returns the log to apply to the image, nil for none.
 func (i *Image) findArchive(source Source) (archivedLog, error) {
 	if source.Archive != "" {

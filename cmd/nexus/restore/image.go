@@ -64,6 +64,9 @@ const imageBudgetBytes = 256 << 20
 // Open reads and checks a source, in a temporary folder within work ("" for the system's). The caller must close the image.
 func Open(ctx context.Context, source Source, work string) (*Image, error) {
 	source.Vault = source.Vault.WithContext(ctx)
+	if err := source.checkMoment(); err != nil {
+		return nil, err
+	}
 	return build(ctx, work, source.SkipEntries, func(i *Image) error {
 		if err := i.read(ctx, source); err != nil {
 			return err
