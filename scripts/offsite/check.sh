@@ -29,9 +29,9 @@ now() { date -u +%Y-%m-%dT%H:%M:%S.%3NZ; }
 seconds() { date -d "$1" +%s.%3N; }
 destroy() { for name; do kill -9 "${pids[$name]}"; done; for name; do wait "${pids[$name]}" 2>/dev/null || true; unset "pids[$name]"; done; }
 
-# await repeats a command until it succeeds, for two minutes.
+# await repeats a command until it succeeds, for three minutes.
 await() {
-	local end=$((SECONDS + 120))
+	local end=$((SECONDS + 180))
 	until "$@" >/dev/null 2>&1; do
 		((SECONDS < end)) || { "$@" || fail "$*"; }
 		sleep 0.5
@@ -58,7 +58,7 @@ start_storage() {
 
 start_node() { "$nexus" serve --config "$1/$2/nexus.toml" "${@:3}" >>"$2.log" 2>&1 & pids[$2]=$!; }
 start_backed_node() {
-	start_node old "$1" --backup.target $target --backup.schedule 20s --backup.retention 45s --backup.secret_file secret --backup.s3_endpoint "$endpoint"
+	start_node old "$1" --backup.target $target --backup.schedule 20s --backup.retention 3m --backup.secret_file secret --backup.s3_endpoint "$endpoint"
 }
 address() { echo "127.0.0.1:$((port + 10 * (${1#n} - 1)))"; }
 get() { curl -fsS -m 20 -H "Authorization: Bearer $NEXUS_API_KEY" "$(address "$1")$2"; }
@@ -150,7 +150,8 @@ start_storage
 back=$(now)
 echo "away from $away to $back; one writer made $(($(wc -l <t3.acked) - acked)) writes meanwhile"
 (($(wc -l <t3.acked) > acked + 50)) || fail "the outage held up the writers"
-await shows n1 restorable_until "$back"
+restorable() { get n1 /cluster/status | jq -e --arg after "$back" '.backups.restorable_until > $after'; }
+await restorable
 echo "restorable again at $(now)"
 "$nexus" backup verify $target --secret-file secret --to "$back" >/dev/null # the log of the outage
 for node in n1 n2 n3; do await shows $node last_backup_at "$back"; done
@@ -158,9 +159,10 @@ await all_report ok
 backups_check | head -1
 
 step "pruning"
+pruned() { "$nexus" backup list $target | jq -e --arg first "$first" 'all(.backups[]; .file != $first and .note == "")'; }
+await pruned
 "$nexus" backup list $target -o table
-"$nexus" backup list $target | jq -e --arg first "$first" 'all(.backups[]; .file != $first and .note == "")' >/dev/null ||
-	fail "the first backup is still there, or the archive has a gap"
+! grep 'has a gap' n?.log || fail "the archive had a gap"
 uploads=$(s3 GET "backups?uploads=")
 [[ $uploads == *foreign.bin* && $uploads != *prod/1* ]] || fail "unfinished uploads: $uploads"
 [[ $(rclone lsf :s3:backups/prod | grep -c ^0-note) == 1100 ]] || fail "files of somebody else were deleted"

@@ -14,8 +14,9 @@ import (
 const (
 	// listEvery is how often the backups are listed while none is due.
 	listEvery = time.Minute
-	// claimLifetime is how long a claim counts. Its node renews it every pollEvery.
-	claimLifetime = 3 * pollEvery
+	// claimLifetime is how long a claim counts. Its node renews it every pollEvery, but slow storage must not make all
+	// nodes take the same backup.
+	claimLifetime = 30 * time.Second
 	// maxRetryPause bounds the pause after a failed backup, which doubles from pollEvery on.
 	maxRetryPause = 5 * time.Minute
 )
@@ -205,7 +206,9 @@ func (s *scheduler) holdClaim(ctx context.Context) (release func()) {
 	var renewing sync.WaitGroup
 	renewing.Go(func() {
 		for sleep(held, pollEvery) {
-			_ = s.renewClaim(held) // at worst another node takes a backup too
+			attempt, cancel := context.WithTimeout(held, claimLifetime/3)
+			_ = s.renewClaim(attempt) // at worst another node takes a backup too
+			cancel()
 		}
 	})
 	return func() {

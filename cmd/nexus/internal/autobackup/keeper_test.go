@@ -40,7 +40,7 @@ func TestKeeper_NewLeaderContinuesWithoutAGap(t *testing.T) {
 		w.write(75 * time.Second) // within the second backup
 		w.nodes[0].kill()
 		w.set(func() { w.nodes[1].leads = true })
-		w.write(time.Minute)
+		w.write(claimLifetime + time.Minute)
 		w.wantLogAfter(w.wantBackups(2)[0], w.nodes[1:]...)
 	})
 }
