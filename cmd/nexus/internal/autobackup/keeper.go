@@ -110,8 +110,9 @@ func (k *Keeper) view() view {
 func (k *Keeper) update(change func(*view)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	newest := k.seen.newest
 	change(&k.seen)
-	if k.seen.lastIndex() < k.seen.ahead { // the target was emptied
+	if k.seen.lastIndex() < k.seen.ahead || !k.seen.newest.Time.Equal(newest.Time) { // the target was emptied
 		k.seen.ahead = 0
 	}
 }
