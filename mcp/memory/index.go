@@ -34,7 +34,7 @@ func (v *view) named(name string) (found []*entity) {
 		return found
 	}
 	if v.byName == nil {
-		if v.hasNameIndex() { // the checks of a statement need it too
+		if v.hasNameIndex() { // the checks of an update need it too
 			v.fail(graph.ErrBuilding)
 		}
 		v.byName = map[string][]*entity{}

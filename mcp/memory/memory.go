@@ -62,13 +62,13 @@ const (
 // write plans changes on the newest version and applies them. f may be called several times.
 func (m Memory) write(ctx context.Context, f func(*plan) error) error {
 	for attempt := 1; attempt <= maxAttempts && ctx.Err() == nil; attempt++ {
-		var s statement
+		var s update
 		err := m.read(func(v *view) error {
 			p := newPlan(v)
 			if err := f(p); err != nil {
 				return err
 			}
-			s = p.statement()
+			s = p.update()
 			return nil
 		})
 		if err != nil || len(s.steps) == 0 {

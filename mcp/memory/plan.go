@@ -55,10 +55,10 @@ const (
 	byIncoming                 // and to it
 )
 
-// textKey is equal for texts that say the same. The checks of a statement compute it too.
+// textKey is equal for texts that say the same. The checks of an update compute it too.
 func textKey(text string) string { return strings.ToLower(strings.Trim(text, " ")) }
 
-// typeKey is equal for WORKS_AT, worksAt and "works at". The checks of a statement compute it too.
+// typeKey is equal for WORKS_AT, worksAt and "works at". The checks of an update compute it too.
 func typeKey(name string) string { return withoutSeparators.Replace(strings.ToLower(name)) }
 
 var withoutSeparators = strings.NewReplacer(" ", "", "_", "")

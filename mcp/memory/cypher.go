@@ -11,7 +11,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// outdated is the error of a statement whose plan no longer fits the graph.
+// outdated is the error of an update whose plan no longer fits the graph.
 const outdated = "the memory has changed since this write was planned"
 
 // matchRelationship finds a relationship from one of its ends. By its id alone, the whole graph would be read.
@@ -32,7 +32,7 @@ const (
 	relationshipChanged check = "WITH row WHERE NOT EXISTS { " + matchRelationship + "AND properties(f) = row.properties }"
 )
 
-// step is a part of a statement that writes. Rows name a new entity by -1 - its place in made.
+// step is a part of an update that writes. Rows name a new entity by -1 - its place in made.
 type step string
 
 const (
@@ -55,7 +55,7 @@ const (
 	deleteUnmentioned  step = "MATCH (n:MentionedOnly) WHERE id(n) = row AND NOT (n)--() DELETE n"
 )
 
-// The order in a statement.
+// The order in an update.
 var (
 	allChecks = []check{nameTaken, nameClaimed, entityGone, slotFilled, entityChanged, nodeChanged, relationshipChanged}
 	allSteps  = []step{
@@ -63,18 +63,18 @@ var (
 	}
 )
 
-// statement is a plan as the rows of checks and steps.
-type statement struct {
+// update is a plan as the rows of checks and steps.
+type update struct {
 	checks map[check][]value.Value
 	steps  map[step][]value.Value
 }
 
-func (s statement) check(c check, row value.Value) { s.checks[c] = append(s.checks[c], row) }
+func (s update) check(c check, row value.Value) { s.checks[c] = append(s.checks[c], row) }
 
-func (s statement) do(t step, row value.Value) { s.steps[t] = append(s.steps[t], row) }
+func (s update) do(t step, row value.Value) { s.steps[t] = append(s.steps[t], row) }
 
-// query returns the statement in Cypher, without the parts that have no rows.
-func (s statement) query() (string, *value.Map) {
+// query returns the update in Cypher, without the parts that have no rows.
+func (s update) query() (string, *value.Map) {
 	var parameters value.MapBuilder
 	unwind := func(rows []value.Value) string {
 		name := fmt.Sprintf("p%d", parameters.Len())
@@ -106,8 +106,8 @@ func (e *entity) reference() value.Value {
 	return idValue(e.id)
 }
 
-func (p *plan) statement() statement {
-	s := statement{map[check][]value.Value{}, map[step][]value.Value{}}
+func (p *plan) update() update {
+	s := update{map[check][]value.Value{}, map[step][]value.Value{}}
 	options := Properties{"limit": value.Int(maxCandidates), "analyzer": value.String(verbatim)}.value()
 	for _, name := range p.claimed {
 		if query := nameQuery(name); query != "" {
@@ -120,7 +120,7 @@ func (p *plan) statement() statement {
 			s.create(r)
 		} else {
 			p.guard(s, r)
-			s.update(r)
+			s.edit(r)
 		}
 	}
 	for _, f := range p.added {
@@ -135,7 +135,7 @@ func (p *plan) statement() statement {
 	return s
 }
 
-func (s statement) create(r *record) {
+func (s update) create(r *record) {
 	labels := []string{labelEntity}
 	if r.mentioned {
 		labels = append(labels, labelMentioned)
@@ -149,7 +149,7 @@ func (s statement) create(r *record) {
 	s.do(createEntity, Properties{"labels": listOf(labels), "set": r.set.value()}.value())
 }
 
-func (s statement) update(r *record) {
+func (s update) edit(r *record) {
 	id := idValue(r.id)
 	if r.erased {
 		s.do(deleteEntity, id)
@@ -173,7 +173,7 @@ func (s statement) update(r *record) {
 }
 
 // guard adds the checks for what the plan has read of a stored entity.
-func (p *plan) guard(s statement, r *record) {
+func (p *plan) guard(s update, r *record) {
 	id := idValue(r.id)
 	s.check(entityGone, id)
 	if r.whole {
@@ -207,7 +207,7 @@ func (p *plan) locate(f *fact) Properties {
 }
 
 // guardFact adds the check that a stored fact is as it was.
-func (p *plan) guardFact(s statement, f *fact) {
+func (p *plan) guardFact(s update, f *fact) {
 	row := p.locate(f)
 	switch f.form {
 	case asNode:
@@ -219,7 +219,7 @@ func (p *plan) guardFact(s statement, f *fact) {
 	}
 }
 
-func (p *plan) writeNew(s statement, f *fact) {
+func (p *plan) writeNew(s update, f *fact) {
 	row := Properties{"from": f.subject.reference()}
 	if f.form == asNode {
 		row["label"], row["set"] = value.String(labelFact), f.stored().value()
@@ -231,7 +231,7 @@ func (p *plan) writeNew(s statement, f *fact) {
 	s.do(createRelationship, row.value())
 }
 
-func (p *plan) writeChanged(s statement, f *fact) {
+func (p *plan) writeChanged(s update, f *fact) {
 	p.guardFact(s, f)
 	set := setNode
 	if f.form == asRelationship {
@@ -242,7 +242,7 @@ func (p *plan) writeChanged(s statement, f *fact) {
 }
 
 // writeEntry puts a remembered relation into the indexes, if it says more than its type and ends.
-func (p *plan) writeEntry(s statement, f *fact) {
+func (p *plan) writeEntry(s update, f *fact) {
 	set := Properties{"text": value.String(f.properties.String()), "about": value.String(f.subject.name + " " + f.object.name), "embedding": p.embeddingOf(f)}
 	if id, found := p.indexed(f); found {
 		s.do(setNode, Properties{"id": idValue(id), "set": set.value()}.value())
@@ -253,7 +253,7 @@ func (p *plan) writeEntry(s statement, f *fact) {
 	}
 }
 
-func (p *plan) writeErased(s statement, f *fact) {
+func (p *plan) writeErased(s update, f *fact) {
 	if slices.ContainsFunc(f.ends(), func(e *entity) bool { return p.records[e] != nil && p.records[e].whole }) {
 		p.guardFact(s, f)
 	}
