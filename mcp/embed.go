@@ -1,8 +1,11 @@
 package mcp
 
 import (
+	"errors"
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph"
@@ -22,7 +25,7 @@ func (w *work) embed(a arguments, each func(visit func(text string, embedding *v
 	var texts []string
 	var places []*value.Value
 	each(func(text string, place *value.Value) {
-		if place.IsNull() {
+		if place.IsNull() && strings.TrimSpace(text) != "" {
 			texts, places = append(texts, text), append(places, place)
 		}
 	})
@@ -41,9 +44,23 @@ func (w *work) embed(a arguments, each func(visit func(text string, embedding *v
 		*places[i], err = vectorOf(computed[i])
 	}
 	if err != nil {
-		return refusal.New(refusal.NotReady, "The embedder %s failed: %s", service.Name, err)
+		return embedderRefusal(service.Name, err)
 	}
 	return nil
+}
+
+// embedderRefusal explains a failed request to an embedder. Only what can pass by itself is told as worth a retry.
+func embedderRefusal(name string, err error) *refusal.Error {
+	refused := refusal.New(refusal.NotReady, "The embedder %s failed: %s", name, err)
+	switch status, answered := errors.AsType[*embedding.StatusError](err); {
+	case answered && status.Temporary():
+		refused.RetryAfterSeconds = int(math.Ceil(status.RetryAfter.Seconds()))
+	case answered && status.RejectsInput():
+		refused.Code, refused.Hint = refusal.BadRequest, "shorten the texts, or call without embedder; if all texts fail, the operator must check its model"
+	case !errors.Is(err, embedding.ErrUnreachable):
+		refused.Code, refused.Hint = refusal.Internal, "the operator must correct its settings; call without embedder meanwhile"
+	}
+	return refused
 }
 
 func (d *Door) embedder(name string) (embedding.Service, error) {

@@ -77,8 +77,13 @@ func (r *reader) lesson(a arguments) memory.Lesson {
 	for _, link := range a.objects("relations") {
 		l.Relations = append(l.Relations, r.relation(link))
 	}
-	if len(l.Entities)+len(l.Relations) == 0 {
-		r.refuse("pass entities or relations")
+	for _, m := range a.objects("messages") {
+		l.Messages = append(l.Messages, memory.Message{
+			Speaker: r.words(m.text("speaker")), Text: r.words(m.text("text")), SaidAt: r.span(m, "said_at").From, Embedding: r.embedding(m),
+		})
+	}
+	if len(l.Entities)+len(l.Relations)+len(l.Messages) == 0 {
+		r.refuse("pass entities or relations, or messages")
 	}
 	return l
 }
@@ -106,7 +111,7 @@ func (r *reader) entity(a arguments) memory.Entity {
 
 func (r *reader) relation(a arguments) memory.Relation {
 	p := a.further(lessonRelation.fields)
-	for _, name := range []string{"episode", "speaker", "said_at", "valid_from", "valid_to", "memory_entry"} {
+	for _, name := range []string{"episode", "speaker", "said_at", "valid_from", "valid_to", "memory_entry", "memory_statements"} {
 		if _, has := p[name]; has {
 			r.refuse("%s cannot be a property: valid_from and valid_to are fields of a relation; episode, speaker and said_at are arguments of the call", name)
 		}

@@ -2,6 +2,7 @@ package mcp
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/graph/value"
@@ -59,11 +60,11 @@ func remember(w *work, a arguments) (*result, error) {
 func recall(w *work, a arguments) (*result, error) {
 	var r reader
 	q := memory.Question{
-		Text: a.text("query"), AsOf: r.span(a, "as_of"), History: a.flag("history"),
+		Text: strings.TrimSpace(a.text("query")), AsOf: r.span(a, "as_of"), History: a.flag("history"),
 		Limit: a.limit(recallFacts), Budget: int(a.integer("max_characters", recallCharacters)),
 	}
-	if q.Text == "" && len(a.list("embedding")) == 0 {
-		r.refuse("pass a query, an embedding or both")
+	q.Filter = memory.Filter{
+		Episode: a.text("episode"), Speaker: a.text("speaker"), Said: r.ordered(memory.Span{From: r.span(a, "from").From, To: r.span(a, "to").To}),
 	}
 	if q.History && a.has("as_of") {
 		r.refuse("history is for all times and as_of for one: pass only one of them")

@@ -63,6 +63,10 @@ var memoryTools = []tool{
 		merging, []field{
 			{name: "entities", kind: listOf(lessonEntity)},
 			{name: "relations", kind: listOf(lessonRelation)},
+			{name: "messages", description: "A conversation, word for word.", kind: listOf(object(
+				field{name: "speaker", kind: memoryName, required: true}, field{name: "text", kind: factText, required: true},
+				field{name: "said_at", kind: instant}, fieldEmbedding,
+			))},
 			{name: "episode", kind: name, description: "The conversation or document that the facts come from."},
 			{name: "speaker", kind: name, description: "Who said them."},
 			{name: "said_at", kind: instant, description: "When; by default now."},
@@ -81,9 +85,13 @@ var memoryTools = []tool{
 		tenancy.FunctionMCPRecall, "Recall",
 		"Find the facts that best match a question, with their sources, times and surroundings. Letter case, accents and small typing errors do not matter.",
 		reading, []field{
-			{name: "query", kind: factText, description: "A question, a name or some words."},
+			{name: "query", kind: factText, description: "A question, a name or some words. Without one: the latest facts."},
 			fieldAsOf,
-			{name: "history", kind: boolean, description: "Include facts that have ended or not yet begun."},
+			{name: "history", kind: boolean, description: "Include facts that have ended."},
+			{name: "episode", kind: name},
+			{name: "speaker", kind: name},
+			{name: "from", kind: instant, description: "Only what was said from then on."},
+			{name: "to", kind: instant, description: "And until then."},
 			{name: "max_characters", kind: integer(100, maxAnswerBytes), description: "Size of the answer; by default 4000."},
 			{name: "limit", kind: integer(1, maxRows), description: "Most facts; by default 10."},
 			fieldEmbedding, fieldEmbedder, fieldDatabase, fieldBookmark,

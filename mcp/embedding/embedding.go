@@ -14,15 +14,16 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"slices"
 	"strings"
 	"time"
 )
 
 // Bounds of one request.
 const (
-	batchSize      = 64
-	maxTextBytes   = 8000
+	batchSize    = 64
+	maxTextBytes = 8000
+	// maxBatchBytes keeps a request below OpenAI's limit of 300 000 tokens: a token has at least one byte.
+	maxBatchBytes  = 250_000
 	maxAnswerBytes = 16 << 20
 	timeout        = 30 * time.Second
 )
@@ -53,27 +54,43 @@ var client = &http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
-// Embed returns an embedding for each text. Of a long text, the beginning counts.
+// Embed returns an embedding for each text. Of a long text, the beginning counts. Errors include [*StatusError] and ErrUnreachable.
 func (s Service) Embed(ctx context.Context, texts []string) (all [][]float32, err error) {
-	for batch := range slices.Chunk(texts, batchSize) {
-		request, err := s.request(ctx, batch)
-		if err != nil {
-			return nil, err
+	input := make([]string, len(texts))
+	for i, text := range texts {
+		text = strings.TrimSpace(text)
+		if input[i] = strings.ToValidUTF8(text[:min(len(text), maxTextBytes)], ""); input[i] == "" {
+			return nil, errors.New("an empty text has no embedding")
 		}
-		some, err := send(request, len(batch))
-		if err != nil {
+	}
+	patience := maxWait
+	for count := batchSize; len(input) > 0; {
+		batch := firstBatch(input, count)
+		some, err := s.ask(ctx, batch, &patience)
+		switch status, answered := errors.AsType[*StatusError](err); {
+		case answered && status.RejectsInput() && len(batch) > 1: // the service's limits may be lower than ours
+			count = len(batch) / 2
+		case err != nil:
 			return nil, err
+		default:
+			all, input = append(all, some...), input[len(batch):]
 		}
-		all = append(all, some...)
 	}
 	return all, nil
 }
 
-func (s Service) request(ctx context.Context, texts []string) (*http.Request, error) {
-	input := make([]string, len(texts))
+// firstBatch returns at most count texts that fit into one request.
+func firstBatch(texts []string, count int) []string {
+	room := maxBatchBytes
 	for i, text := range texts {
-		input[i] = strings.ToValidUTF8(text[:min(len(text), maxTextBytes)], "")
+		if room -= len(text); i == count || room < 0 {
+			return texts[:i]
+		}
 	}
+	return texts
+}
+
+func (s Service) request(ctx context.Context, input []string) (*http.Request, error) {
 	body, err := json.Marshal(map[string]any{"model": s.Model, "input": input})
 	if err != nil {
 		return nil, err
@@ -98,11 +115,11 @@ var errAnswer = errors.New("its answer is not one embedding for each text")
 func send(request *http.Request, count int) ([][]float32, error) {
 	response, err := client.Do(request)
 	if err != nil {
-		return nil, errors.New("it does not answer")
+		return nil, ErrUnreachable
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("it answers with status %d", response.StatusCode)
+		return nil, &StatusError{response.StatusCode, retryAfter(response.Header)}
 	}
 	var answer struct {
 		Data []struct {

@@ -83,6 +83,18 @@ func (r *ranking) byTypes(depth int) {
 	}
 }
 
+// bySource adds the facts that no index finds: those of the question's date, and the latest ones that pass the filter.
+func (r *ranking) bySource() {
+	facts := r.ofDate
+	if r.filter != (Filter{}) {
+		passing, _ := r.latest(r.filter, r.when, maxDepth, anyFact)
+		facts = slices.Concat(facts, passing)
+	}
+	for _, f := range facts {
+		r.consider(f)
+	}
+}
+
 // take considers what a node of an index stands for.
 func (r *ranking) take(id graph.NodeID) *candidate {
 	e := r.entity(id)

@@ -27,6 +27,9 @@ const (
 	slotFilled  check = "MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) WHERE id(r) > row.newest AND (row.whole OR id(o) IN row.others OR " +
 		"toLower(trim(toStringOrNull(o.text), ' ')) IN row.names OR " +
 		"replace(replace(toLower(CASE WHEN o:MemoryFact THEN toStringOrNull(o.topic) ELSE type(r) END), ' ', ''), '_', '') IN row.names)"
+	statementsChanged check = "WITH row WHERE size(keys(row.facts)) <> COUNT { MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) WITH DISTINCT row, r, o " +
+		"WITH row, CASE WHEN o:MemoryFact THEN ['f' + id(o), o." + propertyStatements + "] ELSE ['r' + id(r), r." + propertyStatements + "] END AS f " +
+		"WHERE row.facts[f[0]] = CASE WHEN f[1] IS :: STRING NOT NULL THEN f[1] ELSE '' END RETURN 1 }"
 	entityChanged       check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
 	nodeChanged         check = "WITH row WHERE NOT EXISTS { MATCH (f) WHERE id(f) = row.id AND properties(f) = row.properties }"
 	relationshipChanged check = "WITH row WHERE NOT EXISTS { " + matchRelationship + "AND properties(f) = row.properties }"
@@ -57,7 +60,7 @@ const (
 
 // The order in an update.
 var (
-	allChecks = []check{nameTaken, nameClaimed, entityGone, slotFilled, entityChanged, nodeChanged, relationshipChanged}
+	allChecks = []check{nameTaken, nameClaimed, entityGone, slotFilled, statementsChanged, entityChanged, nodeChanged, relationshipChanged}
 	allSteps  = []step{
 		deleteRelationship, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createRelationship, setRelationship, deleteUnmentioned,
 	}
@@ -170,12 +173,18 @@ func (s update) edit(r *record) {
 	if len(r.newAliases) > 0 {
 		edit("aliases", r.newAliases, nil)
 	}
+	if len(r.newEpisodes)+len(r.erasedEpisodes) > 0 {
+		edit(propertyEpisodes, r.newEpisodes, r.erasedEpisodes)
+	}
 }
 
 // guard adds the checks for what the plan has read of a stored entity.
 func (p *plan) guard(s update, r *record) {
 	id := idValue(r.id)
 	s.check(entityGone, id)
+	if len(r.statements) > 0 {
+		s.check(statementsChanged, Properties{"id": id, "facts": r.statements.value()}.value())
+	}
 	if r.whole {
 		s.check(entityChanged, Properties{"id": id, "properties": value.MapOf(p.g.NodeProperties(r.id))}.value())
 	} else if len(r.read) == 0 {
@@ -233,12 +242,16 @@ func (p *plan) writeNew(s update, f *fact) {
 
 func (p *plan) writeChanged(s update, f *fact) {
 	p.guardFact(s, f)
-	set := setNode
+	set, dropped := setNode, Properties{}
 	if f.form == asRelationship {
 		set = setRelationship
 		p.writeEntry(s, f)
+		p.g.VisitRelationshipProperties(graph.RelationshipID(f.id), func(key graph.PropertyKey, _ value.Value) bool {
+			dropped[p.g.PropertyKeyName(key)] = value.Null
+			return true
+		})
 	}
-	s.do(set, p.locate(f).with(Properties{"set": f.stored().value()}).value())
+	s.do(set, p.locate(f).with(Properties{"set": dropped.with(f.stored()).value()}).value())
 }
 
 // writeEntry puts a remembered relation into the indexes, if it says more than its type and ends.
@@ -265,7 +278,7 @@ func (p *plan) writeErased(s update, f *fact) {
 	}
 	s.do(deleteRelationship, p.locate(f).value())
 	for _, e := range f.ends() {
-		if e.mentioned {
+		if e.mentioned && !f.joined {
 			s.do(deleteUnmentioned, idValue(e.id))
 		}
 	}

@@ -61,7 +61,9 @@ func (d *deletion) finish(m Memory) Deleted {
 		}
 	}
 	for _, f := range d.erased {
-		d.report.Counts.count(f)
+		if !f.joined {
+			d.report.Counts.count(f)
+		}
 	}
 	d.report.NotFound = fitting(m, d.report.NotFound, maxListBytes)
 	return d.report

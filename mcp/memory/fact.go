@@ -102,6 +102,20 @@ type fact struct {
 	embedding       value.Value
 	Source
 	Span
+
+	listed    string       // the stored value of propertyStatements
+	said      []*statement // nil until statements is called
+	inherited []string     // see storedStatements
+	joined    bool         // the plan erases it because another fact has taken over its statements
+}
+
+// setProperties sets properties of a relation outside of any statement.
+func (f *fact) setProperties(p Properties) {
+	for _, s := range f.statements() {
+		s.properties = s.properties.with(p)
+	}
+	f.properties = f.properties.with(p)
+	f.inherited = slices.DeleteFunc(f.inherited, func(name string) bool { return !p[name].IsNull() })
 }
 
 // factKey identifies a stored fact.
@@ -173,6 +187,7 @@ func (f *fact) stored() Properties {
 	p := Properties{
 		"episode": optional(f.Episode), "speaker": optional(f.Speaker), "said_at": timeValue(f.SaidAt),
 		"valid_from": timeValue(f.From), "valid_to": timeValue(f.To), "memory_entry": optional(f.entry),
+		propertyStatements: optional(f.encodeStatements()),
 	}
 	if f.form == asNode {
 		p["text"], p["topic"], p["about"] = value.String(f.text), optional(f.topic), value.String(f.subject.name)
@@ -199,6 +214,8 @@ func (f *fact) load(name string, v value.Value) {
 		f.Speaker = v.Str()
 	case name == "memory_entry" && isText:
 		f.entry = v.Str()
+	case name == propertyStatements && isText:
+		f.listed = v.Str()
 	case v.IsNull():
 	case f.properties == nil:
 		f.properties = Properties{name: v}

@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -23,8 +24,17 @@ type Selection struct {
 	Limit int
 }
 
-func (s *Selection) narrows() bool {
-	return len(s.Facts) > 0 || s.Episode != "" || !s.Said.open() || !s.Began.open()
+func (s *Selection) narrows() bool { return len(s.Facts) > 0 || s.picksStatements() }
+
+// picksStatements reports whether the selection is of statements instead of whole facts.
+func (s *Selection) picksStatements() bool {
+	return s.Episode != "" || !s.Said.open() || !s.Began.open()
+}
+
+// picks reports whether a statement of a fact meets the conditions of source and time.
+func (s *Selection) picks(f *fact, said *statement) bool {
+	within := func(s Span, t time.Time) bool { return s.open() || !t.IsZero() && s.has(t) }
+	return (s.Episode == "" || said.Episode == s.Episode) && within(s.Said, said.SaidAt) && within(s.Began, cmp.Or(said.From, f.From))
 }
 
 // Forgotten says what was erased, or with Preview what would be.
@@ -33,6 +43,8 @@ type Forgotten struct {
 	Preview  bool     `json:"preview,omitempty"`
 	Entities []string `json:"entities,omitempty"`
 	Facts    []string `json:"facts,omitempty"`
+	// Retracted counts the erased statements of facts that stay, because they were also said at another time.
+	Retracted int `json:"statements_removed,omitempty"`
 	// Unsourced counts facts that stay, without the speaker or episode that named a forgotten entity.
 	Unsourced int `json:"sources_removed,omitempty"`
 	// Kept may mean a forgotten entity, or something else.
@@ -46,12 +58,13 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 		return report, refusal.New(refusal.BadRequest, "say what to forget: entities, facts, an episode, or from and to")
 	}
 	choose := func(p *plan) error {
-		f := &forgetting{deletion: deletion{plan: p, limit: s.Limit}, Selection: s, wanted: map[string][]*fact{}}
+		f := &forgetting{deletion: deletion{plan: p, limit: s.Limit}, revision: newRevision(p), Selection: s, wanted: map[string][]*fact{}}
 		err := f.choose()
 		report = f.told
 		report.Deleted, report.Preview = f.finish(m), s.Preview
-		report.Facts = each(first(p.erased, s.Limit), (*fact).cited)
-		report.Omitted = len(p.erased) - len(report.Facts)
+		erased := slices.DeleteFunc(slices.Clone(p.erased), func(f *fact) bool { return f.joined })
+		report.Facts = each(first(erased, s.Limit), (*fact).cited)
+		report.Omitted = len(erased) - len(report.Facts)
 		return err
 	}
 	if s.Preview {
@@ -66,6 +79,7 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 type forgetting struct {
 	deletion
 	Selection
+	revision *revision
 	told     Forgotten
 	targets  []*entity
 	mentions mentions
@@ -94,7 +108,12 @@ func (f *forgetting) choose() error {
 			return refusal.New(refusal.BadRequest, "Several entities have this fact: %q. Pass ids, or entities as well. Nothing was changed", each(first(found, maxSimilar), (*fact).cited))
 		}
 	}
+	f.revision.apply()
+	if f.Episode != "" && len(f.Facts)+len(f.Entities) == 0 && f.Said.open() && f.Began.open() {
+		f.forgetOrigins()
+	}
 	if !f.narrows() {
+		f.unsourceEntities()
 		for _, e := range f.targets {
 			f.eraseEntity(e)
 			f.told.Entities = append(f.told.Entities, shorten(e.name, maxLine))
@@ -132,7 +151,7 @@ func (f *forgetting) findTargets() error {
 					namesakes = append(namesakes, name)
 				}
 			}
-			if !f.narrows() && f.mentions.in(strings.Join(e.names(), ", ")+", "+f.extras(e).String()) == surely {
+			if !f.narrows() && f.mentions.in("the "+strings.Join(e.names(), ", ")+", "+f.extras(e).String()) == surely {
 				f.told.Kept = append(f.told.Kept, "the entity "+shorten(e.name, maxLine))
 			}
 		}
@@ -144,8 +163,7 @@ func (f *forgetting) findTargets() error {
 }
 
 func (f *forgetting) consider(c *fact) {
-	within := func(s Span, t time.Time) bool { return s.open() || !t.IsZero() && s.has(t) }
-	if f.Episode != "" && c.Episode != f.Episode || !within(f.Said, c.SaidAt) || !within(f.Began, c.From) {
+	if f.picksStatements() && !slices.ContainsFunc(c.statements(), func(s *statement) bool { return f.picks(c, s) }) {
 		return
 	}
 	key, named := f.naming(c)
@@ -158,19 +176,66 @@ func (f *forgetting) consider(c *fact) {
 	}
 	switch certainty {
 	case surely:
-		if f.erase(c); named {
+		if f.forget(c); named {
 			f.wanted[key] = append(f.wanted[key], c)
 		}
 		return
 	case perhaps:
 		f.told.Kept = append(f.told.Kept, c.cited())
 	}
-	for _, source := range []*string{&c.Speaker, &c.Episode} {
-		if !f.narrows() && f.mentions.in(*source) == surely {
+	if !f.narrows() {
+		f.unsource(c, certainty == never)
+	}
+}
+
+// forget erases a fact, or those of its statements that are selected.
+func (f *forgetting) forget(c *fact) {
+	if !f.picksStatements() {
+		f.erase(c)
+		return
+	}
+	f.peek(c.subject, c.identity())
+	c = f.known[c.key()]
+	picked := slices.DeleteFunc(slices.Clone(c.statements()), func(s *statement) bool { return !f.picks(c, s) })
+	for _, s := range picked {
+		f.revision.retract(c, s)
+	}
+	if len(picked) < len(c.statements()) {
+		f.told.Retracted += len(picked)
+	}
+}
+
+// unsource removes the names of forgotten entities from the sources of a fact that stays. With tell, it reports doubtful ones.
+func (f *forgetting) unsource(c *fact, tell bool) {
+	sources := []*string{&c.Speaker, &c.Episode}
+	for _, s := range c.statements() {
+		sources = append(sources, &s.Speaker, &s.Episode)
+	}
+	for _, source := range sources {
+		switch found := f.mentions.inSource(*source); {
+		case found == surely:
 			f.change(c)
 			*source, f.told.Unsourced = "", len(f.changed)
-		} else if !f.narrows() && certainty == never && f.mentions.in(*source) == perhaps {
-			f.told.Kept = append(f.told.Kept, c.cited()+" (from "+shorten(*source, maxLine)+")")
+		case found == perhaps && tell:
+			f.told.Kept, tell = append(f.told.Kept, c.cited()+" (from "+shorten(*source, maxLine)+")"), false
+		}
+	}
+	for _, s := range c.statements() { // the observation that it replaced is erased too
+		if s.replaced != "" && f.mentions.in(s.replaced) != never {
+			f.change(c)
+			s.replaced = ""
+		}
+	}
+}
+
+// unsourceEntities removes the names of forgotten entities from propertyEpisodes.
+func (f *forgetting) unsourceEntities() {
+	for id := range f.nodes(labelEntity) {
+		for _, episode := range textsOf(f.property(id, propertyEpisodes)) {
+			if f.mentions.inSource(episode) == surely {
+				r := f.record(f.entity(id))
+				r.erasedEpisodes, r.newEpisodes = append(r.erasedEpisodes, episode), []string{""}
+			}
 		}
 	}
 }

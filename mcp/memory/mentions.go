@@ -6,6 +6,7 @@ import (
 	"unicode"
 
 	"github.com/hivellm/nexus/graph/fulltext"
+	"github.com/hivellm/nexus/mcp/memory/lexicon"
 )
 
 // certainty is how sure it is that a text means an entity.
@@ -27,8 +28,11 @@ type mentions struct {
 type spelling struct {
 	words   []string
 	means   certainty
-	capital bool   // a single word that is another one in lower case, as Will and will
-	signs   string // the whole name if its words do not tell it from others, as C++
+	capital bool // a single word that is another one in lower case, as Will and will
+	// common is a single word that is also an ordinary one, so a capital at the start of a sentence does not make it a name.
+	// calendar is a month or weekday, which always has a capital.
+	common, calendar bool
+	signs            string // the whole name if its words do not tell it from others, as C++
 }
 
 func capitalised(word string) bool { return strings.IndexFunc(word, unicode.IsUpper) == 0 }
@@ -46,7 +50,7 @@ func (m *mentions) addEntity(e *entity) {
 
 // addNamesake adds the name of another entity, so that Ada Smith is no mention of Ada.
 func (m *mentions) addNamesake(name string) {
-	if m.in(name) == surely {
+	if m.in(name) == surely || m.inSource(name) == surely {
 		m.add(name, perhaps)
 	} else {
 		m.add(name, never)
@@ -61,6 +65,8 @@ func (m *mentions) add(name string, means certainty) {
 		}
 		if s.capital = len(s.words) == 1 && capitalised(name); len(s.words) == 1 && s.words[0] != key {
 			s.signs = key
+		} else if len(s.words) == 1 {
+			s.common, s.calendar = stopWords[key] || lexicon.Common(fulltext.Stem(key)), slices.Contains(months, key) || slices.Contains(weekdays, key)
 		}
 		list := m.names[s.words[0]]
 		at, _ := slices.BinarySearchFunc(list, s, func(a, b spelling) int { return len(b.words) - len(a.words) })
@@ -68,9 +74,29 @@ func (m *mentions) add(name string, means certainty) {
 	}
 }
 
+// sentenceWords splits a text into words, and tells which of them begin a sentence.
+func sentenceWords(text string) (words []string, opens []bool) {
+	rest := text
+	for word := range fulltext.Split(text) {
+		before, after, _ := strings.Cut(rest, word)
+		words, opens, rest = append(words, word), append(opens, len(words) == 0 || strings.ContainsAny(before, ".!?\n")), after
+	}
+	return words, opens
+}
+
+// inSource is like in for a speaker or an episode, which can be nothing but a name.
+func (m *mentions) inSource(text string) certainty {
+	if words := wordsOf(text); len(words) == 1 {
+		if i := slices.IndexFunc(m.names[words[0]], func(s spelling) bool { return s.common || s.calendar }); i >= 0 {
+			return m.names[words[0]][i].means
+		}
+	}
+	return m.in(text)
+}
+
 // in returns how surely a text mentions one of the entities.
 func (m *mentions) in(text string) (most certainty) {
-	written := slices.Collect(fulltext.Split(text))
+	written, opens := sentenceWords(text)
 	words := each(written, fulltext.Fold)
 	for at := 0; at < len(words); at++ {
 		candidates := m.names[words[at]]
@@ -81,7 +107,7 @@ func (m *mentions) in(text string) (most certainty) {
 		case i < 0 && m.parts[words[at]] && capitalised(written[at]):
 			most = max(most, perhaps)
 		case i < 0:
-		case candidates[i].capital && !capitalised(written[at]):
+		case candidates[i].capital && !capitalised(written[at]), candidates[i].calendar, candidates[i].common && opens[at]:
 			most = max(most, min(perhaps, candidates[i].means))
 		default:
 			most = max(most, candidates[i].means)

@@ -63,6 +63,7 @@ func (g *merger) merge() {
 		return
 	}
 	g.confirm(g.target)
+	g.namedIn(g.target, "")
 	for _, e := range g.sources {
 		g.record(e).whole = true
 		g.eraseEntity(e)
@@ -128,7 +129,7 @@ func (g *merger) move(old *fact) {
 		}
 	}
 	for _, known := range g.relyOn(f.subject, f.identity()) {
-		if f.repeats(known) && f.To.Equal(known.To) {
+		if _, contradicts := known.properties.compare(f.properties); !contradicts && f.To.Equal(known.To) {
 			g.absorb(known, &f)
 			return
 		}
@@ -148,6 +149,8 @@ func (g *merger) absorb(known, f *fact) {
 		return
 	}
 	g.change(known)
+	known.said = slices.Concat(known.statements(), f.statements())
+	slices.SortStableFunc(known.said, func(a, b *statement) int { return a.start().Compare(b.start()) })
 	known.properties, known.topic = known.properties.with(f.properties), cmp.Or(known.topic, f.topic)
 	known.Source = cmp.Or(known.Source, f.Source)
 	if !f.From.IsZero() && (known.From.IsZero() || f.From.Before(known.From)) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
@@ -99,6 +100,8 @@ type pager struct {
 	limit, room int
 	start, skip int // the cursor: the position of an entity, and how many of its facts were shown
 	shown       map[factKey]bool
+	// relevance orders the facts of an entity, the highest first; nil keeps their order.
+	relevance func(*fact) float32
 }
 
 // frameBytes is the room for what a page has besides its lists' items.
@@ -131,7 +134,7 @@ func (p *pager) addAll(entities []*entity) {
 
 // add adds an entity whole, and reports whether the page takes more. Only one that is larger than a page is split.
 func (p *pager) add(position int, e *entity) bool {
-	facts, at := p.facts(e), 0
+	facts, at := p.ordered(p.facts(e)), 0
 	if position == p.start {
 		at = min(p.skip, len(facts))
 	}
@@ -152,6 +155,20 @@ func (p *pager) add(position int, e *entity) bool {
 		p.Entities = append(p.Entities, shown)
 	}
 	return at == len(facts) || p.stop(position, at, "this entity has more")
+}
+
+// ordered sorts facts by relevance, so that the first page of a large entity has those that match.
+func (p *pager) ordered(facts []*fact) []*fact {
+	if p.relevance != nil {
+		scores := map[*fact]float32{}
+		for _, f := range facts {
+			if p.step() {
+				scores[f] = p.relevance(f)
+			}
+		}
+		slices.SortStableFunc(facts, func(a, b *fact) int { return cmp.Compare(scores[b], scores[a]) })
+	}
+	return facts
 }
 
 // addFact reports whether the page had room for a fact. With force, its texts are cut to fit.

@@ -39,6 +39,7 @@ func (p *plan) createEntity(given Entity) Written {
 	e := p.mention(given.Name)
 	w := Written{Merged: !e.mentioned}
 	p.confirm(e)
+	p.namedIn(e, "")
 	if e.kind == "" {
 		p.setKind(e, given.Type)
 	} else if e.kind != given.Type {
@@ -114,7 +115,7 @@ func (m Memory) CreateRelations(ctx context.Context, relations []Relation) (writ
 				written = append(written, linkOf(f))
 			} else if adds, contradicts := known[0].properties.compare(r.Properties); adds || contradicts {
 				p.change(known[0])
-				known[0].properties = known[0].properties.with(r.Properties)
+				known[0].setProperties(r.Properties)
 				link := linkOf(known[0])
 				link.Merged = true
 				written = append(written, link)

@@ -28,14 +28,17 @@ type plan struct {
 // record is an entity that a plan relies on, with its changes.
 type record struct {
 	*entity
-	set                       Properties
-	newAliases, newLabels     []string
-	newItems, erasedItems     []string
-	confirmed, erased, loaded bool // confirmed: it loses labelMentioned
-	slots                     map[slot][]*fact
+	set                         Properties
+	newAliases, newLabels       []string
+	newItems, erasedItems       []string
+	newEpisodes, erasedEpisodes []string // of propertyEpisodes
+	confirmed, erased, loaded   bool     // confirmed: it loses labelMentioned
+	slots                       map[slot][]*fact
 	// The plan is outdated if the entity gets another fact in one of these slots, or with whole any change at all.
 	read  map[slot]bool
 	whole bool
+	// statements holds the stored propertyStatements of facts that must not change meanwhile, by handle.
+	statements Properties
 }
 
 // slot names facts of an entity that have to be compared with each other.
@@ -50,6 +53,7 @@ type grouping uint8
 const (
 	byText     grouping = iota // the same observation
 	byTopic                    // observations of a topic
+	byReplaced                 // observations that replace one
 	byEnds                     // the same relation
 	byOutgoing                 // relations of a type from the entity
 	byIncoming                 // and to it
@@ -97,7 +101,15 @@ func (r *record) file(f *fact) {
 	}
 	own := f.identity()
 	put(f.subject == r.entity, own)
-	put(f.topic != "", slot{by: byTopic, name: typeKey(f.topic)})
+	if f.object == nil {
+		filed := map[slot]bool{}
+		for _, s := range f.statements() {
+			for _, at := range declaredIn(f, s) {
+				put(!filed[at.slot], at.slot)
+				filed[at.slot] = true
+			}
+		}
+	}
 	put(f.subject == r.entity && f.object != nil, slot{by: byOutgoing, name: own.name})
 	put(f.object == r.entity, slot{by: byIncoming, name: own.name})
 }
@@ -123,6 +135,16 @@ func (p *plan) peek(e *entity, s slot) []*fact {
 func (p *plan) relyOn(e *entity, s slot) []*fact {
 	p.record(e).read[s] = true
 	return p.peek(e, s)
+}
+
+// guardStatements makes the plan outdated if a stored fact is erased or gets other statements.
+func (p *plan) guardStatements(f *fact) {
+	if r := p.record(f.subject); f.form != asItem {
+		if r.statements == nil {
+			r.statements = Properties{}
+		}
+		r.statements[f.handle()] = value.String(f.listed)
+	}
 }
 
 // create adds an entity.

@@ -78,6 +78,7 @@ type term struct {
 	guess   bool
 	acronym bool     // it is written in capitals
 	phrases []string // stems in a row that count for it
+	date    *date    // it is a date instead of a word
 	weight  float32  // by rarity; those of a question add up to 1
 }
 
@@ -94,6 +95,7 @@ func (c *cover) raise(other *cover, share float32) {
 // question is a question as it is compared with texts.
 type question struct {
 	terms       []term
+	ofDate      []*fact                  // those whose times match the term that is a date
 	occurrences func(stem string) uint64 // in the memory
 	typeWords   []string                 // those of the relationship types, which no index has
 	initials    [256]bool                // the first bytes of the words that can match
@@ -116,8 +118,8 @@ func (v *view) relationTypes() map[graph.Type]string {
 	return types
 }
 
-// understand finds the terms of a question.
-func (v *view) understand(text string, types map[graph.Type]string) *question {
+// understand finds the terms of a question about the facts that hold in a span and pass a filter.
+func (v *view) understand(text string, types map[graph.Type]string, when Span, filter Filter) *question {
 	q := &question{words: map[string]*cover{}}
 	if v.words() == nil {
 		return q
@@ -130,6 +132,7 @@ func (v *view) understand(text string, types map[graph.Type]string) *question {
 		}
 	}
 	q.occurrences = func(stem string) uint64 { return v.frequency(stem, len(wordFields)-1) + inTypes[stem] }
+	named, text := findDate(text, v.now)
 	words, all := first(keywords(text), maxKeywords), float64(v.words().Len()+v.g.Meta().Relationships)
 	for i, word := range words {
 		if t := termOf(words, i, q.occurrences, all); !slices.ContainsFunc(q.terms, func(o term) bool { return o.stem == t.stem }) && len(word) <= maxLine {
@@ -141,6 +144,11 @@ func (v *view) understand(text string, types map[graph.Type]string) *question {
 		return cmp.Or(min(len(b.forms), 1)-min(len(a.forms), 1), cmp.Compare(b.weight, a.weight))
 	})
 	q.terms = first(q.terms, maxTerms)
+	if named != nil {
+		var count int
+		q.ofDate, count = v.latest(filter, when, maxDepth, func(f *fact) bool { return named.coversFact(f) > 0 })
+		q.terms = append(first(q.terms, maxTerms-1), term{word: named.text, date: named, weight: rarity(float64(count), all)})
+	}
 	q.balance()
 	return q
 }
@@ -180,9 +188,12 @@ func termOf(words []string, at int, frequency func(string) uint64, all float64) 
 	for _, stem := range related()[t.stem] {
 		allow(stem, relatedWeight)
 	}
-	t.weight = float32(math.Log(1 + (all+1)/(max(count, 1)+0.5)))
+	t.weight = rarity(count, all)
 	return t
 }
+
+// rarity is the weight of a term that count of all texts have.
+func rarity(count, all float64) float32 { return float32(math.Log(1 + (all+1)/(max(count, 1)+0.5))) }
 
 // balance scales the weights, and bounds the guesses.
 func (q *question) balance() {
@@ -193,7 +204,9 @@ func (q *question) balance() {
 	guesses := 0
 	for i := range q.terms {
 		t := &q.terms[i]
-		t.weight /= sum
+		if t.weight /= sum; t.date != nil {
+			continue
+		}
 		if t.guess = t.guess && guesses < maxGuesses; t.guess {
 			guesses++
 		}
@@ -214,6 +227,9 @@ func (t *term) query(index *fulltext.Index, fields int) string {
 			}
 		}
 	}
+	if t.date != nil && len(t.date.words) > 0 {
+		b.WriteString("(+" + strings.Join(each(t.date.words, fulltext.Stem), " +") + ") ")
+	}
 	for _, phrase := range t.phrases {
 		b.WriteString(`"` + phrase + `" `)
 	}
@@ -226,6 +242,8 @@ func (q *question) match(text string) (c cover, words int) {
 	for i := range q.terms {
 		if q.terms[i].hasPhrase(text) {
 			c[i] = guessedWeight
+		} else if d := q.terms[i].date; d != nil && d.namedIn(text) {
+			c[i] = 1
 		}
 	}
 	for word := range fulltext.Split(text) {

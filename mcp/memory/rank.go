@@ -22,7 +22,7 @@ const (
 // How much a match counts that is not in the fact's own words.
 const (
 	kindShare    = 0.8  // in the type of one of its entities
-	sourceShare  = 0.5  // in its speaker, episode or times
+	sourceShare  = 0.5  // in its speaker or episode
 	contextShare = 0.65 // in another fact of one of its entities; less if that has very many
 	repeatShare  = 0.93 // what is left for each further fact of an entity
 )
@@ -31,6 +31,8 @@ const (
 type candidate struct {
 	*fact
 	own     cover
+	worded  cover // the part of own that is in its text, type or properties, and not in the names of its entities
+	beside  cover // by its neighbours in an episode
 	words   int
 	meaning float32 // from 0 to 1
 	score   float32
@@ -54,6 +56,7 @@ type ranking struct {
 	*view
 	*question
 	when       Span
+	filter     Filter
 	types      map[graph.Type]*cover // those that match
 	candidates []*candidate
 	seen       map[factKey]*candidate // nil for one that does not hold at the time
@@ -62,13 +65,17 @@ type ranking struct {
 	compared   bool         // the memory has embeddings like that of the question
 }
 
-// rank returns about depth or more facts that hold in a span, the best first.
-func (v *view) rank(text string, embedding []float32, when Span, depth int) *ranking {
-	types := v.relationTypes()
-	r := &ranking{
-		view: v, question: v.understand(text, types), when: when,
+func newRanking(v *view, q *question, when Span, filter Filter) *ranking {
+	return &ranking{
+		view: v, question: q, when: when, filter: filter,
 		types: map[graph.Type]*cover{}, seen: map[factKey]*candidate{}, standings: map[*entity]*standing{},
 	}
+}
+
+// rank returns about depth or more facts that hold in a span and pass a filter, the best first.
+func (v *view) rank(text string, embedding []float32, when Span, filter Filter, depth int) *ranking {
+	types := v.relationTypes()
+	r := newRanking(v, v.understand(text, types, when, filter), when, filter)
 	if v.err != nil {
 		return r
 	}
@@ -76,7 +83,7 @@ func (v *view) rank(text string, embedding []float32, when Span, depth int) *ran
 		if r.terms[i].guess {
 			r.guess(&r.terms[i])
 		}
-		if r.step() {
+		if r.terms[i].date == nil && r.step() {
 			r.associate(&r.terms[i])
 		}
 	}
@@ -89,18 +96,22 @@ func (v *view) rank(text string, embedding []float32, when Span, depth int) *ran
 	r.byWords(depth)
 	r.byMeaning(embedding, depth)
 	r.byTypes(depth)
+	r.bySource()
 	for range rounds {
 		r.order()
 		r.expandBest(depth)
 	}
 	r.order()
+	r.addNeighbours(depth)
+	r.order()
 	r.diversify()
+	r.preferLater()
 	return r
 }
 
 // about returns the facts of all times that match a text best.
 func (v *view) about(text string) []*fact {
-	facts := each(first(v.rank(text, nil, Span{}, 0).candidates, minDepth), func(c *candidate) *fact { return c.fact })
+	facts := each(first(v.rank(text, nil, Span{}, Filter{}, 0).candidates, minDepth), func(c *candidate) *fact { return c.fact })
 	return slices.DeleteFunc(facts, func(f *fact) bool { return f.form == asEntity })
 }
 
@@ -134,6 +145,11 @@ func (r *ranking) consider(f *fact) *candidate {
 	c, seen := r.seen[f.key()]
 	if seen {
 		return c
+	}
+	if r.filter != (Filter{}) {
+		if _, passes := r.filter.newest(f); !passes {
+			return nil
+		}
 	}
 	c = r.assess(f)
 	if r.bytes += itemBytes; !f.overlaps(r.when) {
@@ -169,13 +185,22 @@ func (r *ranking) assess(f *fact) *candidate {
 	if len(f.properties) > 0 {
 		add(f.properties.String(), 1)
 	}
-	add(f.Speaker, sourceShare)
-	add(f.Episode, sourceShare)
-	if f.dated() {
-		add(f.From.Format("January 2006"), sourceShare)
+	c.worded = c.own
+	for _, s := range f.statements() {
+		add(s.Speaker, sourceShare)
+		add(s.Episode, sourceShare)
+	}
+	for i := range r.terms {
+		if d := r.terms[i].date; d != nil {
+			c.own[i] = max(c.own[i], d.coversFact(f))
+		}
 	}
 	for _, e := range f.ends() {
-		c.own.raise(&r.standing(e).own, 1)
+		named := &r.standing(e).own
+		c.own.raise(named, 1)
+		for i := range named {
+			c.worded[i] *= 1 - named[i]
+		}
 	}
 	return c
 }
@@ -189,6 +214,9 @@ func (r *ranking) order() {
 			all.raise(&s.context, s.share)
 			meaning, exact = max(meaning, s.share*s.meaning), max(exact, s.exact)
 		}
+		for i := range all {
+			all[i] += (1 - all[i]) * c.beside[i]
+		}
 		c.score = r.score(&all)*(1+0.1*exact+0.2/float32(4+c.words)) + meaning
 		if c.own == (cover{}) && c.meaning == 0 || c.form == asEntity {
 			c.score *= 0.8
@@ -196,14 +224,31 @@ func (r *ranking) order() {
 		if r.uncertain(c.fact) {
 			c.score *= 0.7
 		}
+		if r.upcoming(c.fact) {
+			c.score *= 0.95
+		}
 	}
 	r.sort()
+}
+
+// maxScore is the highest score that order can give.
+func (r *ranking) maxScore() (most float32) {
+	if len(r.terms) > 0 || !r.compared {
+		most = 1.15
+	}
+	if r.compared {
+		most++
+	}
+	return most
 }
 
 // uncertain reports whether a fact without a start was said only after the time in question.
 func (r *ranking) uncertain(f *fact) bool {
 	return f.open() && r.when.endedBy(f.SaidAt) && r.when.endedBy(r.now)
 }
+
+// upcoming reports whether a fact has not begun yet, in a question about the present.
+func (r *ranking) upcoming(f *fact) bool { return r.when == Span{From: r.now} && f.From.After(r.now) }
 
 func (r *ranking) sort() {
 	slices.SortStableFunc(r.candidates, func(a, b *candidate) int {

@@ -3,6 +3,7 @@ package memory
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 )
@@ -11,9 +12,11 @@ import (
 type Question struct {
 	Text      string
 	Embedding []float32
-	// AsOf is when the facts must have held; open for now. History takes those of all times instead.
+	// AsOf is when the facts must have held; open for now or later. History takes those of all times instead.
 	AsOf    Span
 	History bool
+	// Filter narrows the facts. Without Text and Embedding, the answer has the most recently said ones.
+	Filter Filter
 	// Limit bounds the facts, Budget the size of the answer.
 	Limit, Budget int
 }
@@ -40,6 +43,28 @@ type Fact struct {
 	SaidAt    string `json:"said_at,omitempty"`
 	// Uncertain says that nothing tells whether it held already at the time in question.
 	Uncertain bool `json:"may_have_begun_later,omitempty"`
+	// Upcoming says that it begins in the future.
+	Upcoming bool `json:"not_yet_begun,omitempty"`
+	// Score is how well it matches, from 0 to 1; 0 in an answer without a question.
+	Score float64 `json:"score,omitempty"`
+	// Repeats is nil if it was said only once.
+	Repeats *Repeats `json:"also_said,omitempty"`
+}
+
+// Repeats are the other statements of a fact.
+type Repeats struct {
+	Count int `json:"count"`
+	// Statements has at most maxRepeats of them: first those with a date of their own, then the latest.
+	Statements []Statement `json:"statements,omitempty"`
+}
+
+// Statement is one occasion on which a fact was said.
+type Statement struct {
+	ValidFrom string `json:"valid_from,omitempty"`
+	ValidTo   string `json:"valid_to,omitempty"`
+	Episode   string `json:"episode,omitempty"`
+	Speaker   string `json:"speaker,omitempty"`
+	SaidAt    string `json:"said_at,omitempty"`
 }
 
 // Setting is an entity of the recalled facts, with a few more of its own.
@@ -54,17 +79,28 @@ const (
 	// leastShare is the part of the best score below which a fact is not worth reading.
 	leastShare  = 0.4
 	maxSettings = 5
-	maxAlso     = 3
+	maxAlso     = 2
+	maxAliases  = 3
+	maxRepeats  = 10
+	// answeredShare is the part of a question that one fact must match for those that match only a name to be left out.
+	answeredShare = 0.8
 )
 
 // Recall returns the facts that answer a question best.
 func (m Memory) Recall(q Question) (answer Recalled, err error) {
 	err = m.read(func(v *view) error {
-		when := cmp.Or(q.AsOf, moment(v.now))
+		when := cmp.Or(q.AsOf, Span{From: v.now})
 		if q.History {
 			when = Span{}
 		}
-		answer = m.answer(v.rank(q.Text, q.Embedding, when, q.Limit+1), q)
+		if q.Text != "" || q.Embedding != nil {
+			answer = m.answer(v.rank(q.Text, q.Embedding, when, q.Filter, q.Limit+1), q)
+			return nil
+		}
+		r := newRanking(v, &question{}, when, q.Filter)
+		latest, _ := v.latest(q.Filter, when, q.Limit+1, anyFact)
+		r.candidates = each(latest, func(f *fact) *candidate { return &candidate{fact: f} })
+		answer = m.answer(r, q)
 		return nil
 	})
 	return answer, err
@@ -72,13 +108,15 @@ func (m Memory) Recall(q Question) (answer Recalled, err error) {
 
 // answer spends the budget on notes, then on facts, then on their surroundings.
 func (m Memory) answer(r *ranking, q Question) Recalled {
-	worthy := r.candidates
-	if weak := slices.IndexFunc(worthy, func(c *candidate) bool { return c.score < leastShare*worthy[0].score }); weak >= 0 {
-		worthy = worthy[:weak]
-	}
+	worthy := r.worthy()
 	a := Recalled{Facts: []Fact{}, Notes: fitting(m, r.notes(q), q.Budget/3), Truncated: true}
 	room := q.Budget - m.Size(a)
 	facts := each(first(worthy, q.Limit), r.show)
+	for i, f := range facts { // a long list of repetitions must not displace the facts
+		if f.Repeats != nil && m.Size(f.Repeats) > room/4 {
+			facts[i].Repeats.Statements = fitting(m, f.Repeats.Statements, room/4)
+		}
+	}
 	a.Facts = fitting(m, facts, room)
 	a.Truncated = len(a.Facts) < len(worthy)
 	if len(a.Facts) == 0 && len(facts) > 0 { // the beginning of the best one is better than nothing
@@ -91,10 +129,65 @@ func (m Memory) answer(r *ranking, q Question) Recalled {
 	return a
 }
 
+// worthy moves the candidates that are worth reading to the front, and returns them. It leaves out those that match much less than
+// the best fact of any time, and, once a fact answers the question, those that have nothing but a name in common with it.
+func (r *ranking) worthy() []*candidate {
+	if len(r.candidates) == 0 {
+		return nil
+	}
+	best := r.candidates[0]
+	least, answered := leastShare*best.score, !r.onlyNamed(best, best) && r.score(&best.own) >= answeredShare
+	for _, c := range r.outside {
+		least = max(least, leastShare*r.score(&c.own))
+	}
+	var worthy, others []*candidate
+	for _, c := range r.candidates {
+		if c.score < least || answered && r.onlyNamed(c, best) {
+			others = append(others, c)
+		} else {
+			worthy = append(worthy, c)
+		}
+	}
+	r.candidates = slices.Concat(worthy, others)
+	return worthy
+}
+
+// onlyNamed reports whether a fact matches by nothing but its entities and loose associations.
+// One about the other end of the best fact may be the next step of the answer, and does not count.
+func (r *ranking) onlyNamed(c, best *candidate) bool {
+	leadsOn := best.object != nil && slices.ContainsFunc(c.ends(), func(e *entity) bool {
+		return slices.Contains(best.ends(), e) && r.standing(e).own == (cover{})
+	})
+	ofDate := slices.ContainsFunc(r.terms, func(t term) bool { return t.date != nil && t.date.coversFact(c.fact) > 0 })
+	return slices.Max(c.worded[:]) < relatedWeight && c.beside == (cover{}) && c.meaning == 0 && !leadsOn && !ofDate
+}
+
+// repeatsOf returns the statements of a fact besides the one that its own fields show.
+func repeatsOf(f *fact) *Repeats {
+	var dated, others []Statement
+	shown := false
+	for _, s := range slices.Backward(f.statements()) {
+		repeat := Statement{timeText(s.From), timeText(s.To), s.Episode, s.Speaker, timeText(s.SaidAt)}
+		switch ownDate := s.dated() && !s.From.Equal(f.From); {
+		case !shown && s.Source == f.Source && !ownDate:
+			shown = true
+		case ownDate:
+			dated = append(dated, repeat)
+		case !s.foreign():
+			others = append(others, repeat)
+		}
+	}
+	if len(dated)+len(others) == 0 {
+		return nil
+	}
+	return &Repeats{len(dated) + len(others), first(append(dated, first(others, maxAlso)...), maxRepeats)}
+}
+
 func (r *ranking) show(c *candidate) Fact {
 	f := Fact{
 		ID: c.handle(), Entity: c.subject.name, Text: c.sentence(), ValidFrom: timeText(c.From), ValidTo: timeText(c.To),
 		Episode: c.Episode, Speaker: c.Speaker, SaidAt: timeText(c.SaidAt), Uncertain: r.uncertain(c.fact),
+		Upcoming: r.upcoming(c.fact), Score: math.Ceil(100*float64(c.score/r.maxScore())) / 100, Repeats: repeatsOf(c.fact),
 	}
 	if !strings.HasPrefix(c.text, c.topic+": ") {
 		f.Topic = c.topic
@@ -117,9 +210,9 @@ func (r *ranking) settings(shown int) []Setting {
 	}
 	told := map[*candidate]bool{}
 	return each(entities, func(e *entity) Setting {
-		s := Setting{Name: e.name, Type: e.kind, Aliases: first(e.aliases, maxAlso)}
+		s := Setting{Name: e.name, Type: e.kind, Aliases: first(e.aliases, maxAliases)}
 		for _, c := range r.candidates[shown:] {
-			needsTimes := r.when.open() && !c.has(r.now) || r.uncertain(c.fact)
+			needsTimes := r.when.open() && !c.has(r.now) || r.uncertain(c.fact) || r.upcoming(c.fact)
 			if len(s.Also) < maxAlso && (c.subject == e || c.object == e) && c.form != asEntity && !needsTimes && !told[c] {
 				s.Also, told[c] = append(s.Also, shorten(c.sentence(), maxLine)), true
 			}
@@ -150,7 +243,11 @@ func (r *ranking) notes(q Question) (notes []string) {
 	}
 	var unknown, guessed []string
 	for i, t := range r.terms {
-		if found[i] == 0 && len(t.forms) == 0 {
+		if t.date != nil {
+			if found[i] == 0 {
+				notes = append(notes, "no fact is known of the time: "+t.word)
+			}
+		} else if found[i] == 0 && len(t.forms) == 0 {
 			unknown = append(unknown, t.word)
 		} else if found[i] < 1 && t.forms[t.stem] == 0 {
 			guessed = append(guessed, t.word)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -41,10 +42,19 @@ type Relation struct {
 	Span
 }
 
+// Message is a turn of a conversation. It is stored word for word, as an observation about its speaker.
+type Message struct {
+	Speaker, Text string
+	// SaidAt is zero for the time of the lesson.
+	SaidAt    time.Time
+	Embedding value.Value
+}
+
 // Lesson is what one call wants remembered.
 type Lesson struct {
 	Entities  []Entity
 	Relations []Relation
+	Messages  []Message
 	Source
 }
 
@@ -60,6 +70,9 @@ func (l *Lesson) Embeddings(visit func(text string, embedding *value.Value)) {
 	for i := range l.Relations {
 		r := &l.Relations[i]
 		visit(fmt.Sprint(r.Subject, " ", r.Type, " ", r.Object, " ", r.Properties.String()), &r.Embedding)
+	}
+	for i := range l.Messages {
+		visit(l.Messages[i].Speaker+": "+l.Messages[i].Text, &l.Messages[i].Embedding)
 	}
 }
 
@@ -80,11 +93,13 @@ type Remembered struct {
 
 // learner plans a lesson.
 type learner struct {
-	*plan
+	*revision
 	source   Source
 	report   Remembered
 	resolved map[string]*entity
 	fresh    []wordedEntity
+	listed   []*entity         // those of Lesson.Entities
+	topics   map[*claim]string // of the observations of this lesson
 }
 
 type wordedEntity struct {
@@ -101,7 +116,7 @@ func (m Memory) Remember(ctx context.Context, lesson Lesson, limit int) (Remembe
 	}
 	var r Remembered
 	err := m.write(ctx, func(p *plan) error {
-		l := learner{plan: p, source: lesson.Source, resolved: map[string]*entity{}}
+		l := learner{revision: newRevision(p), topics: map[*claim]string{}, source: lesson.Source, resolved: map[string]*entity{}}
 		l.source.SaidAt = cmp.Or(l.source.SaidAt, p.now)
 		err := l.learn(lesson)
 		r = l.report
@@ -140,6 +155,7 @@ func (l *learner) learn(lesson Lesson) error {
 			return err
 		}
 		l.describe(e, given)
+		l.listed = append(l.listed, e)
 		for _, o := range given.Observations {
 			if err := l.observe(e, o); err != nil {
 				return err
@@ -157,7 +173,16 @@ func (l *learner) learn(lesson Lesson) error {
 		}
 		l.relate(subject, object, r)
 	}
-	l.noteCompetitors()
+	for _, m := range lesson.Messages {
+		speaker, err := l.resolve(Entity{Name: m.Speaker})
+		if err != nil {
+			return err
+		}
+		source := Source{Episode: l.source.Episode, Speaker: m.Speaker, SaidAt: cmp.Or(m.SaidAt, l.source.SaidAt)}
+		l.say(&fact{subject: speaker, text: m.Text}, &statement{Source: source}, m.Embedding)
+	}
+	l.tell(l.apply())
+	l.noteEpisode()
 	return nil
 }
 

@@ -29,7 +29,14 @@ func (m Memory) Search(text string, embedding []float32, paging Paging) (Page, e
 				containing, contains[e] = append(containing, e), true
 			}
 		}
-		r := p.rank(text, embedding, moment(p.now), searchDepth)
+		r := p.rank(text, embedding, moment(p.now), Filter{}, searchDepth)
+		p.relevance = func(f *fact) float32 {
+			c, _ := r.match(f.sentence())
+			if f.object == nil && strings.Contains(fulltext.Fold(f.text), part) {
+				return 1 + r.score(&c)
+			}
+			return r.score(&c)
+		}
 		complete := func(e *match) bool { return len(r.terms) > 0 && slices.Min(e.own[:len(r.terms)]) >= guessedWeight }
 		loose := embedding != nil || len(containing) == 0 && !slices.ContainsFunc(r.subjects(false), complete)
 		if loose && embedding == nil {

@@ -4,183 +4,282 @@ import (
 	"cmp"
 	"slices"
 	"time"
-
-	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/graph/value"
 )
 
-func (l *learner) observe(e *entity, o Observation) error {
-	f := &fact{form: asNode, subject: e, text: o.Text, topic: o.Topic, embedding: o.Embedding, Source: l.source, Span: o.Span}
-	var rivals []*fact
-	if o.Replaces != "" {
-		text := o.Replaces
-		if old := l.byHandle(text); old != nil && old.subject == e {
-			text = old.text
-		}
-		if rivals = l.relyOn(e, slot{by: byText, name: textKey(text)}); len(rivals) == 0 {
-			return refusal.New(refusal.NotFound, "%s has no observation %s to replace. Nothing was changed", shorten(e.name, maxLine), missingFact(text, l.facts(e)))
-		}
-		f.topic = cmp.Or(f.topic, rivals[0].topic)
-	}
-	if f.topic != "" {
-		rivals = slices.Concat(rivals, l.relyOn(e, slot{by: byTopic, name: typeKey(f.topic)}))
-	}
-	l.place(f, rivals)
-	return nil
+// This file derives from statements when facts held. It reads no graph, and its result depends only on the set of statements.
+
+// claim is what can be said: one observation about an entity, or one relation between two. It has one fact for each period in which
+// it held.
+type claim struct {
+	// like is one of its facts, stored or new, and gives the subject, object and text.
+	like   *fact
+	stored []*fact
+	events []*event
 }
 
-func (l *learner) relate(subject, object *entity, r Relation) {
-	f := &fact{form: asRelationship, subject: subject, object: object, text: r.Type, properties: r.Properties, embedding: r.Embedding, Source: l.source, Span: r.Span}
-	rivals := slices.Clone(l.relyOn(subject, f.identity())) // with other values of its properties
-	for _, old := range rivals {
-		if old.has(f.start()) {
-			f.text, f.properties = old.text, old.properties.with(f.properties)
-		}
-	}
-	if r.Replaces {
-		rivals = append(rivals, l.relyOn(subject, slot{by: byOutgoing, name: typeKey(r.Type)})...)
-	}
-	if r.TakesOver {
-		rivals = append(rivals, l.relyOn(object, slot{by: byIncoming, name: typeKey(r.Type)})...)
-	}
-	l.place(f, rivals)
+// event is a statement on the time axis.
+type event struct {
+	*statement
+	claim *claim
+	// home is the stored fact that has the statement; nil for a new one.
+	home *fact
+
+	at       time.Time
+	rank     rank
+	endedAt  *event // the first event of a rival that ends it
+	preceded bool   // it ends an event of a rival
 }
 
-// start is the earliest time at which a fact is known to hold.
-func (f *fact) start() time.Time {
-	switch {
-	case !f.From.IsZero():
-		return f.From
-	case f.endedBy(f.SaidAt):
-		return f.To.Add(-time.Nanosecond)
-	}
-	return f.SaidAt
+// rank orders events of one time.
+type rank int8
+
+const (
+	// rankOverruled is for a statement without a date that newer news has moved back to just before that news began.
+	rankOverruled rank = iota
+	rankEnd
+	rankStart
+)
+
+func compareSaid(a, b *event) int {
+	return cmp.Or(a.SaidAt.Compare(b.SaidAt), cmp.Compare(a.sequence, b.sequence), cmp.Compare(a.Episode, b.Episode),
+		cmp.Compare(a.Speaker, b.Speaker), a.To.Compare(b.To), a.From.Compare(b.From))
 }
 
-// dated reports whether a caller has said when the fact began.
-func (f *fact) dated() bool { return !f.From.IsZero() && !f.From.Equal(f.SaidAt) }
-
-// repeats reports whether two facts say the same, at whatever times.
-func (f *fact) repeats(other *fact) bool {
-	_, contradicts := other.properties.compare(f.properties)
-	return f.subject == other.subject && f.identity() == other.identity() && !contradicts
+func compareEvents(a, b *event) int {
+	return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.rank, b.rank), compareSaid(a, b))
 }
 
-// follows reports whether a known fact comes after a new one. Of a fact without a date, only the time of saying is
-// known: newer news that still holds overrules it.
-func (f *fact) follows(news *fact) bool {
-	if !f.dated() && !f.SaidAt.After(news.SaidAt) {
-		return news.endedBy(news.SaidAt)
-	}
-	return f.start().After(news.start())
+// rivalry is a set of claims of which only one can hold at a time, if a statement says so.
+type rivalry struct {
+	claims []*claim
+	// exclusive reports whether a statement ends the rivals before it.
+	exclusive func(*event) bool
+	// topic is the typeKey of a topic. If it is set, only the claims that have a statement with that topic take part.
+	topic string
+	// byProperties means that the rivals are the statements of one claim whose properties contradict each other.
+	byProperties bool
 }
 
-// place puts a fact on its timeline: it ends the rivals that came before it, and is ended by those that come after it.
-func (l *learner) place(f *fact, rivals []*fact) {
-	start, told := f.start(), f.Span
-	var earlier []*fact
-	var next *fact
-	for _, r := range rivals {
-		switch {
-		case !l.step() || f.repeats(r):
-		case !r.follows(f):
-			earlier = append(earlier, r)
-		case r.start().After(start) && !f.endedBy(r.start()):
-			next, f.To = r, r.start()
-		}
+func (r *rivalry) rivals(a, b *event) bool {
+	if a.foreign() && b.foreign() {
+		return false
 	}
-	for _, r := range earlier {
-		l.end(r, start)
+	if r.byProperties {
+		_, contradicts := a.properties.compare(b.properties)
+		return contradicts
 	}
-	for _, old := range l.relyOn(f.subject, f.identity()) {
-		if f.repeats(old) && (old.overlaps(Span{start, f.To}) || old.To.IsZero() && !old.dated() && told.From.IsZero() && !told.To.IsZero()) {
-			l.repeat(old, f, told)
-			return
-		}
-	}
-	if len(earlier)+len(l.peek(f.subject, f.identity())) > 0 && !told.endedBy(f.SaidAt) {
-		f.From = start // something else held before
-	}
-	if next != nil {
-		if next.From.IsZero() {
-			l.change(next)
-			next.From = f.To
-		}
-		l.note("%s holds only until %s, because of the later fact %s", f.line(), timeText(f.To), next.line())
-	}
-	l.add(f)
-	l.report.Added++
+	return a.claim != b.claim
 }
 
-// end ends a fact that has not ended by then.
-func (l *learner) end(f *fact, at time.Time) {
-	if at.Before(f.From) {
-		at = f.From
-	}
-	if !f.endedBy(at) {
-		l.change(f)
-		f.To = at
-		l.report.EndedCount++
-		l.report.Ended = append(l.report.Ended, f.line()+" (until "+timeText(at)+")")
-	}
-}
-
-// repeat adds to a known fact what its repetition tells about it.
-func (l *learner) repeat(old, f *fact, told Span) {
-	updated := false
-	update := func(needed bool) bool {
-		if needed {
-			l.change(old)
-			updated = true
-		}
-		return needed
-	}
-	if adds, _ := old.properties.compare(f.properties); update(adds) {
-		old.properties = old.properties.with(f.properties)
-	}
-	if update(!told.From.IsZero() && (old.From.IsZero() || told.From.Before(old.From))) {
-		old.From = told.From
-	}
-	if update(!told.To.IsZero() && !f.To.Equal(old.To)) {
-		if old.From.After(f.To) { // it was only the time of saying
-			old.From = time.Time{}
-		}
-		l.end(old, f.To)
-		old.To = f.To
-	}
-	if update(old.topic == "" && f.topic != "") {
-		old.topic = f.topic
-		l.record(old.subject).file(old)
-	}
-	if update(!f.embedding.IsNull() && !value.Equivalent(f.embedding, l.embeddingOf(old))) {
-		old.embedding = f.embedding
-	}
-	if update(old.SaidAt.IsZero() && (updated || f.Episode+f.Speaker != "")) {
-		old.Source = f.Source
-	}
-	if updated {
-		l.report.Updated++
-	} else {
-		l.report.Known++
-	}
-}
-
-// noteCompetitors tells where a new relation has joined a single older one of its type, which it may have been meant to end.
-func (l *learner) noteCompetitors() {
-	for _, f := range l.added {
-		if f.object == nil || !f.has(l.now) {
+// members returns the events that take part, in order. One that only ends a fact does so if nothing else is known of its claim.
+func (r *rivalry) members(datedOnly bool) (list []*event) {
+	for _, c := range r.claims {
+		if r.topic != "" && !slices.ContainsFunc(c.events, func(e *event) bool { return typeKey(e.topic) == r.topic }) {
 			continue
 		}
-		var others []*fact
-		for _, other := range l.peek(f.subject, slot{by: byOutgoing, name: typeKey(f.text)}) {
-			if other != f && other.has(l.now) {
-				if others = append(others, other); len(others) > 1 {
-					break
-				}
+		begins := slices.ContainsFunc(c.events, func(e *event) bool { return !e.onlyEnds() })
+		for _, e := range c.events {
+			if (e.dated() || !datedOnly) && !(e.onlyEnds() && begins) && (!r.byProperties || len(e.properties) > 0) {
+				list = append(list, e)
 			}
 		}
-		if len(others) == 1 && !others[0].fresh {
-			l.note("%s still holds; if %s ends it, send that again with replaces: true", others[0].line(), f.line())
+	}
+	slices.SortStableFunc(list, compareEvents)
+	return list
+}
+
+// timeline holds claims together with all their rivals.
+type timeline struct {
+	claims    []*claim
+	rivalries []*rivalry
+	// step counts work, and reports whether to go on.
+	step func() bool
+}
+
+// derive returns the periods of each claim, in the order of time.
+func (t *timeline) derive() map[*claim][]*period {
+	all := func(do func(*event)) {
+		for _, c := range t.claims {
+			for _, e := range c.events {
+				do(e)
+			}
 		}
+	}
+	all(func(e *event) {
+		if e.at, e.rank, e.endedAt, e.preceded = e.start(), rankStart, nil, false; e.onlyEnds() {
+			e.rank = rankEnd
+		}
+	})
+	for _, r := range t.rivalries {
+		t.findEnds(r, r.members(true))
+	}
+	for _, r := range t.rivalries {
+		t.overrule(r)
+	}
+	all(func(e *event) { e.endedAt = nil })
+	for _, r := range t.rivalries {
+		t.findEnds(r, r.members(false))
+	}
+	all(func(e *event) {
+		if e.endedAt != nil {
+			e.endedAt.preceded = true
+		}
+	})
+	periods := map[*claim][]*period{}
+	for _, c := range t.claims {
+		slices.SortStableFunc(c.events, compareEvents)
+		periods[c] = periodsOf(c.events)
+	}
+	return periods
+}
+
+// findEnds sets endedAt. An exclusive statement ends the rivals that began before it. It is itself also ended by a rival that
+// began later and was already known when it was said: history that is told late does not displace the present.
+func (t *timeline) findEnds(r *rivalry, members []*event) {
+	exclusive := slices.DeleteFunc(slices.Clone(members), func(e *event) bool { return !r.exclusive(e) })
+	for i, e := range members {
+		later := exclusive
+		if r.exclusive(e) {
+			later, exclusive = members[i+1:], exclusive[1:]
+		}
+		for _, next := range later {
+			if !t.step() {
+				return
+			}
+			if r.rivals(e, next) && (r.exclusive(next) || next.at.After(e.at) && !next.SaidAt.After(e.SaidAt)) {
+				e.endedAt = earlier(e.endedAt, next)
+				break
+			}
+		}
+	}
+}
+
+// earlier returns the earlier of two events, each of which may be nil.
+func earlier(a, b *event) *event {
+	if a == nil || b != nil && compareEvents(b, a) < 0 {
+		return b
+	}
+	return a
+}
+
+// overrule moves back statements without a date. Of those only the time of saying is known, so an exclusive statement that was
+// said later, and still held then, comes after them even if it began before they were said.
+func (t *timeline) overrule(r *rivalry) {
+	news := slices.DeleteFunc(r.members(true), func(e *event) bool {
+		return !r.exclusive(e) || e.endedBy(e.SaidAt) || e.endedAt != nil && !e.endedAt.at.After(e.SaidAt)
+	})
+	for _, e := range r.members(false) {
+		for _, n := range news {
+			if e.dated() || e.onlyEnds() || n.at.After(e.at) || !t.step() {
+				break
+			}
+			if n.SaidAt.After(e.SaidAt) && r.rivals(e, n) {
+				e.at, e.rank = n.at, rankOverruled
+				break
+			}
+		}
+	}
+}
+
+// period is a time in which a claim held without interruption. It is stored as one fact.
+type period struct {
+	Span
+	events     []*event
+	properties Properties
+	inherited  Properties
+	endedAt    *event // the rival's event that ends it, unless ender does so earlier
+	ender      *event // the statement whose end counts
+	hasForeign bool
+}
+
+func (p *period) add(e *event) {
+	p.events, p.endedAt, p.hasForeign = append(p.events, e), earlier(p.endedAt, e.endedAt), p.hasForeign || e.foreign()
+	if len(e.properties) > 0 {
+		p.properties = p.properties.with(e.properties)
+	}
+	switch old := p.ender; {
+	case e.To.IsZero():
+	case old == nil:
+		p.ender = e
+	case e.dated() && old.dated() && !e.From.Equal(old.From): // two spans that overlap are joined
+		if e.To.After(old.To) {
+			p.ender = e
+		}
+	case compareSaid(e, old) > 0: // a correction
+		p.ender = e
+	}
+}
+
+func (p *period) interruptedBefore(e *event) bool {
+	return p.endedAt != nil && compareEvents(p.endedAt, e) <= 0
+}
+
+// resumes reports whether a statement says that a fact holds again after the end that another one gave.
+func resumes(e, ender *event) bool {
+	return ender != nil && !e.at.Before(ender.To) && e.rank != rankOverruled && (e.dated() || e.SaidAt.After(ender.SaidAt))
+}
+
+// periodsOf divides the ordered events of a claim into periods.
+func periodsOf(events []*event) (periods []*period) {
+	var current *period
+	begin := func(e *event, from time.Time) *period {
+		p := &period{Span: Span{From: from}}
+		p.add(e)
+		periods = append(periods, p)
+		return p
+	}
+	for i, e := range events {
+		if current == nil {
+			if current = begin(e, e.From); !e.onlyEnds() && (e.preceded || e.bounded) {
+				current.From = e.at
+			}
+			continue
+		}
+		_, contradicts := current.inherited.with(current.properties).compare(e.properties)
+		switch {
+		case e.foreign() && current.hasForeign: // such facts are never joined
+			current = begin(e, e.From)
+		case e.onlyEnds() && contradicts:
+			begin(e, time.Time{})
+		case e.onlyEnds() && current.interruptedBefore(e) && endsFollowing(e, events[i+1:]):
+			current = begin(e, current.endedAt.at)
+		case e.onlyEnds():
+			current.add(e)
+		case resumes(e, current.ender) || current.interruptedBefore(e) && current.endedAt.claim != e.claim:
+			current = begin(e, e.at)
+		case contradicts || current.interruptedBefore(e):
+			before := current
+			before.endedAt = earlier(before.endedAt, e)
+			current = begin(e, e.at)
+			current.inherited = before.inherited.with(before.properties)
+			delete(current.inherited, "since")
+			delete(current.inherited, "until")
+		default:
+			current.add(e)
+		}
+	}
+	for _, p := range periods {
+		p.close()
+	}
+	return periods
+}
+
+// endsFollowing reports whether a statement that only ends a fact is about the next of the later events.
+func endsFollowing(e *event, later []*event) bool {
+	return len(later) > 0 && !later[0].onlyEnds() && !resumes(later[0], e)
+}
+
+// close sets To. endedAt remains only if it is the cause.
+func (p *period) close() {
+	if p.ender != nil && (p.endedAt == nil || !p.ender.To.After(p.endedAt.at)) {
+		p.To, p.endedAt = p.ender.To, nil
+	} else if p.endedAt != nil {
+		p.To = p.endedAt.at
+	}
+	if p.endedBy(p.From) {
+		p.To = p.From
+	}
+	for name := range p.properties {
+		delete(p.inherited, name)
 	}
 }

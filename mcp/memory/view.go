@@ -98,7 +98,7 @@ func (v *view) entity(id graph.NodeID) *entity {
 }
 
 // ownProperties are those of an entity's node that the memory gives a meaning.
-var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding"}
+var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes}
 
 // extras returns the other properties of an entity's node.
 func (v *view) extras(e *entity) Properties {
@@ -168,7 +168,7 @@ func (v *view) allFacts() iter.Seq[*fact] {
 
 func (v *view) observation(e *entity, id graph.NodeID) *fact {
 	f := &fact{form: asNode, id: uint64(id), subject: e, text: v.text(id, "text"), topic: v.text(id, "topic")}
-	for _, name := range [...]string{"episode", "speaker", "said_at", "valid_from", "valid_to"} {
+	for _, name := range [...]string{"episode", "speaker", "said_at", "valid_from", "valid_to", propertyStatements} {
 		f.load(name, v.property(id, name))
 	}
 	return f

@@ -33,17 +33,16 @@ func run(arguments []string) error {
 	if len(arguments) < 2 {
 		return errors.New("name the folder vocab of a model, and lists of words")
 	}
+	if arguments[0] == "proper" {
+		return writeProper(arguments[1:])
+	}
 	known, err := readModel(arguments[0])
 	if err != nil {
 		return err
 	}
-	var words []string
-	for _, path := range arguments[1:] {
-		list, err := os.ReadFile(path)
-		if err != nil {
-			return err
-		}
-		words = append(words, strings.Fields(string(list))...)
+	words, err := readWords(arguments[1:])
+	if err != nil {
+		return err
 	}
 	words = append(words, unlisted(known, words)...)
 	words = strings.Fields(fulltext.Fold(strings.Join(withoutPeople(known, words), " ")))

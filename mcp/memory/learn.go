@@ -1,0 +1,89 @@
+package memory
+
+import (
+	"cmp"
+
+	"github.com/hivellm/nexus/api/refusal"
+)
+
+// observe adds the statement of an observation.
+func (l *learner) observe(e *entity, o Observation) error {
+	s := &statement{Source: l.source, Span: o.Span, topic: o.Topic}
+	if o.Replaces != "" {
+		text := o.Replaces
+		if old := l.byHandle(text); old != nil && old.subject == e {
+			text = old.text
+		}
+		s.replaced = textKey(text)
+		replaced := l.claimOf(&fact{subject: e, text: text})
+		topic, saidBefore := l.topics[replaced]
+		if len(replaced.stored) == 0 && !saidBefore {
+			return refusal.New(refusal.NotFound, "%s has no observation %s to replace. Nothing was changed", shorten(e.name, maxLine), missingFact(text, l.facts(e)))
+		}
+		s.topic = cmp.Or(s.topic, topicOf(replaced), topic)
+	}
+	like := &fact{subject: e, text: o.Text}
+	c := l.claimOf(like)
+	l.topics[c] = cmp.Or(l.topics[c], s.topic)
+	if c.like.form == asItem && o.Embedding.IsNull() && s.repeats(&statement{Source: Source{SaidAt: l.now}}) {
+		l.report.Known++ // the item stays in its entity's list, since nothing new is known of it
+		return nil
+	}
+	l.say(like, s, o.Embedding)
+	return nil
+}
+
+// relate adds the statement of a relation.
+func (l *learner) relate(subject, object *entity, r Relation) {
+	s := &statement{Source: l.source, Span: r.Span, properties: r.Properties, replaces: r.Replaces, takesOver: r.TakesOver}
+	l.say(&fact{subject: subject, object: object, text: r.Type}, s, r.Embedding)
+}
+
+// tell fills the report: each statement counts once, and the first new one of a fact stands for what happened to that.
+func (l *learner) tell(outcomes []outcome) {
+	said := map[*event]bool{}
+	for _, e := range l.news {
+		said[e] = true
+	}
+	l.report.Known += len(l.news)
+	for _, o := range outcomes {
+		touched := false
+		for _, e := range o.period.events {
+			touched = touched || said[e]
+		}
+		switch {
+		case touched && o.before == nil:
+			l.report.Added, l.report.Known = l.report.Added+1, l.report.Known-1
+		case touched && o.updated():
+			l.report.Updated, l.report.Known = l.report.Updated+1, l.report.Known-1
+		}
+		switch by := o.period.endedAt; {
+		case o.before != nil && o.endedEarlier(), o.before == nil && said[by]:
+			l.report.EndedCount++
+			l.report.Ended = append(l.report.Ended, o.line()+" (until "+timeText(o.To)+")")
+		case touched && o.before == nil && by != nil:
+			l.note("%s holds only until %s, because of the later fact %s", o.line(), timeText(o.To), by.home.line())
+		}
+		if touched && o.before == nil {
+			l.noteCompetitor(o.fact)
+		}
+	}
+}
+
+// noteCompetitor tells if a new relation has joined a single older one of its type, which it may have been meant to end.
+func (l *learner) noteCompetitor(f *fact) {
+	if f.object == nil || !f.has(l.now) {
+		return
+	}
+	var others []*fact
+	for _, other := range l.peek(f.subject, slot{by: byOutgoing, name: typeKey(f.text)}) {
+		if other != f && other.has(l.now) && !other.joined {
+			if others = append(others, other); len(others) > 1 {
+				return
+			}
+		}
+	}
+	if len(others) == 1 && !others[0].fresh {
+		l.note("%s still holds; if %s ends it, send that again with replaces: true", others[0].line(), f.line())
+	}
+}
