@@ -119,6 +119,7 @@ type caller struct {
 	Caller
 	request context.Context // ends when the client disconnects
 	profile *profile        // nil for none
+	scope   string          // of the URL; "" for none
 }
 
 type callerKey struct{}
@@ -147,6 +148,10 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	if err != nil {
 		return err
 	}
+	scope, err := scopeIn(r.URL.RawQuery)
+	if err != nil {
+		return err
+	}
 	if err := c.grow(sdkCopies * int64(len(body))); err != nil {
 		return err
 	}
@@ -154,7 +159,7 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	defer cancel()
 	acceptsJSON, acceptsEvents := accepted(r.Header)
 	streamed := acceptsEvents && d.wantsStream(body)
-	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen}))
+	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen, scope}))
 	inside.Body = io.NopCloser(bytes.NewReader(body))
 	if acceptsJSON {
 		inside.Header = maps.Clone(r.Header)
@@ -179,6 +184,7 @@ type work struct {
 	Caller
 	context  context.Context
 	function tenancy.Function
+	scope    string   // of the memory; "" for the default one
 	reads    bool     // only reading is allowed
 	requests int      // made so far
 	notes    []string // about the arguments, for the result of its query
@@ -220,9 +226,13 @@ func (d *Door) run(ctx context.Context, c caller, t *tool, a arguments, invalid 
 	case invalid != nil:
 		return c.errorResult(refusal.New(refusal.BadRequest, "%s", invalid))
 	}
+	scope, err := c.scopeOf(t, a)
+	if err != nil {
+		return c.errorResult(err)
+	}
 	ctx, end := c.withTimeout(ctx)
 	defer end()
-	w := &work{Door: d, Caller: c.Caller, context: ctx, function: t.function, reads: t.hints.reads}
+	w := &work{scope: scope, Door: d, Caller: c.Caller, context: ctx, function: t.function, reads: t.hints.reads}
 	done, err := t.run(w, a)
 	if err != nil {
 		return c.errorResult(err)

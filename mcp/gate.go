@@ -28,7 +28,7 @@ func (d *Door) gate(next mcp.MethodHandler) mcp.MethodHandler {
 				answer, err = nil, &jsonrpc.Error{Code: jsonrpc.CodeInternalError, Message: "internal error"}
 			}
 		}()
-		if err := d.refuseUnknown(c.Caller, request); err != nil {
+		if err := d.refuseUnknown(c, request); err != nil {
 			return nil, err
 		}
 		answer, err = next(ctx, method, request)
@@ -70,7 +70,7 @@ func granted(p tenancy.Principal, what, name string) (f tenancy.Function, may bo
 }
 
 // refuseUnknown returns an error for an item that does not exist for the caller.
-func (d *Door) refuseUnknown(c Caller, request mcp.Request) error {
+func (d *Door) refuseUnknown(c caller, request mcp.Request) error {
 	var what, name string
 	switch r := request.(type) {
 	case *mcp.CallToolRequest:
@@ -84,7 +84,7 @@ func (d *Door) refuseUnknown(c Caller, request mcp.Request) error {
 	}
 	f, may := d.granted(c.Principal, what, name)
 	c.Told.Function = f
-	if may {
+	if may && !c.outsideScope(what, name) {
 		return nil
 	}
 	c.Told.Refused = notGranted
@@ -98,7 +98,7 @@ func (d *Door) refuseUnknown(c Caller, request mcp.Request) error {
 func (d *Door) hide(c caller, answer mcp.Result) {
 	hidden := func(what, name string) bool {
 		_, may := d.granted(c.Principal, what, name)
-		return !may
+		return !may || c.outsideScope(what, name)
 	}
 	switch a := answer.(type) {
 	case *mcp.ListToolsResult:

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/mcp/memory"
 )
@@ -32,7 +33,7 @@ func (d database) Run(statement string, parameters *value.Map) error {
 }
 
 func (w *work) memory(a arguments) memory.Memory {
-	return memory.Memory{Database: database{w, a}, Upgraded: w.service.CheckMemory() == nil, Size: sizeOf}
+	return memory.Memory{Database: database{w, a}, Scope: w.scope, Upgraded: w.service.CheckMemory() == nil, Size: sizeOf}
 }
 
 func (a arguments) limit(otherwise int64) int { return int(a.integer("limit", otherwise)) }
@@ -93,6 +94,12 @@ func forget(w *work, a arguments) (*result, error) {
 		return nil, err
 	}
 	w.reads = s.Preview
+	if a.flag("everything") {
+		if len(s.Entities)+len(s.Facts) > 0 || s.Episode != "" || span != (memory.Span{}) {
+			return nil, refusal.New(refusal.BadRequest, "everything cannot be combined with other conditions. Nothing was changed")
+		}
+		return answered(w.memory(a).EraseScope(w.context, s.Preview))
+	}
 	return answered(w.memory(a).Forget(w.context, s))
 }
 

@@ -27,7 +27,7 @@ var (
 		{name: "limit", kind: integer(1, maxRows), description: "Most entities."},
 		{name: "max_characters", kind: integer(500, maxAnswerBytes), description: "Size of the page; by default 20000."},
 		{name: "cursor", kind: text, description: "next_cursor of the page before."},
-		fieldDatabase, fieldBookmark,
+		fieldScope, fieldDatabase, fieldBookmark,
 	}
 
 	lessonEntity = object(
@@ -70,7 +70,7 @@ var memoryTools = []tool{
 			{name: "episode", kind: name, description: "The conversation or document that the facts come from."},
 			{name: "speaker", kind: name, description: "Who said them."},
 			{name: "said_at", kind: instant, description: "When; by default now."},
-			fieldEmbedder, fieldLines, fieldDatabase,
+			fieldEmbedder, fieldLines, fieldScope, fieldDatabase,
 		}, []field{
 			{name: "entities_created", kind: count, required: true},
 			{name: "facts_added", kind: count, required: true},
@@ -94,7 +94,7 @@ var memoryTools = []tool{
 			{name: "to", kind: instant, description: "And until then."},
 			{name: "max_characters", kind: integer(100, maxAnswerBytes), description: "Size of the answer; by default 4000."},
 			{name: "limit", kind: integer(1, maxRows), description: "Most facts; by default 10."},
-			fieldEmbedding, fieldEmbedder, fieldDatabase, fieldBookmark,
+			fieldEmbedding, fieldEmbedder, fieldScope, fieldDatabase, fieldBookmark,
 		}, []field{
 			{name: "facts", kind: listOf(anyObject), required: true, description: "The best first."},
 			{name: "entities", kind: listOf(anyObject), description: "Their entities, with a few more facts."},
@@ -112,8 +112,9 @@ var memoryTools = []tool{
 			{name: "from", kind: instant, description: "The first year, month, day or moment of the span."},
 			{name: "to", kind: instant, description: "The last one."},
 			{name: "by", kind: oneOf("said_at", "valid_from"), description: "The time that must be in the span; by default said_at."},
+			{name: "everything", kind: boolean, description: "Erase the whole scope."},
 			{name: "preview", kind: boolean, description: "Only show what would be erased."},
-			fieldLines, fieldDatabase,
+			fieldLines, fieldScope, fieldDatabase,
 		}, []field{{name: "deleted", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, forget,
 	},
 	{
@@ -122,7 +123,7 @@ var memoryTools = []tool{
 		replacing, []field{
 			{name: "into", kind: memoryName, required: true, description: "The entity that stays."},
 			{name: "names", kind: listUpTo(100, memoryName), required: true, description: "The others."},
-			fieldLines, fieldDatabase,
+			fieldLines, fieldScope, fieldDatabase,
 		}, []field{{name: "merged", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, mergeEntities,
 	},
 	{
@@ -133,7 +134,7 @@ var memoryTools = []tool{
 			{name: "b", kind: memoryName, required: true, description: "Another name."},
 			fieldAsOf,
 			{name: "max_hops", kind: integer(1, maxHops), description: "By default 6."},
-			fieldLines, fieldDatabase, fieldBookmark,
+			fieldLines, fieldScope, fieldDatabase, fieldBookmark,
 		}, []field{{name: "paths", kind: listOf(listOf(text)), required: true, description: "Each with its relations from a to b."}}, connect,
 	},
 }

@@ -160,6 +160,12 @@ func BenchmarkMemory(b *testing.B) {
 	measure("recall/name", w.keyA, "recall", func() string { return ask("who works with " + name(random.IntN(known)) + " on" + words(1)) })
 	measure("recall/typo", w.keyA, "recall", func() string { return ask(name(random.IntN(known)) + "x" + words(1)) })
 	measure("remember300", w.keyA, "remember", func() string { return lesson(30) })
+	for range 4 {
+		w.works(w.keyB, "remember", inScope("user", lesson(50)))
+	}
+	measure("scope2000/recall", w.keyB, "recall", func() string { return inScope("user", ask(words(3))) })
+	measure("scope2000/remember10", w.keyB, "remember", func() string { return inScope("user", lesson(1)) })
+	measure("recall/date", w.keyA, "recall", func() string { return ask(words(3) + " in May 2023") })
 	measure("create5000", w.keyB, "create_entities", func() string {
 		known += 5000
 		return `{"entities":[` + repeated(known, known+5000, `{"name":"entity %d","entityType":"thing","observations":["is there"]}`) + `]}`

@@ -148,12 +148,12 @@ var table = append([]tool{
 	{
 		tenancy.FunctionMCPCreateEntities, "Create entities",
 		"Create multiple new entities in the knowledge graph. An entity whose name exists gets the new observations, and is returned as merged.",
-		merging, []field{{name: "entities", kind: listOf(openObject(entityFields...)), required: true, description: "The entities."}, fieldLines, fieldDatabase}, answerEntities, createEntities,
+		merging, []field{{name: "entities", kind: listOf(openObject(entityFields...)), required: true, description: "The entities."}, fieldLines, fieldScope, fieldDatabase}, answerEntities, createEntities,
 	},
 	{
 		tenancy.FunctionMCPCreateRelations, "Create relations",
 		"Create multiple new relations between entities in the knowledge graph. Relations should be in active voice. Further fields are stored as properties. An entity that does not exist can be created later.",
-		merging, []field{fieldRelations, fieldLines, fieldDatabase}, answerRelations, createRelations,
+		merging, []field{fieldRelations, fieldLines, fieldScope, fieldDatabase}, answerRelations, createRelations,
 	},
 	{
 		tenancy.FunctionMCPAddObservations, "Add observations",
@@ -163,13 +163,13 @@ var table = append([]tool{
 				field{name: "entityName", kind: memoryName, required: true, description: "The name of the entity."},
 				field{name: "contents", kind: listOf(text), required: true, description: "The observations to add."},
 			)), required: true, description: "The observations to add, by entity."},
-			fieldLines, fieldDatabase,
+			fieldLines, fieldScope, fieldDatabase,
 		}, answerAdded, addObservations,
 	},
 	{
 		tenancy.FunctionMCPDeleteEntities, "Delete entities",
 		"Delete entities and their relations from the knowledge graph.",
-		removing, []field{{name: "entityNames", kind: listOf(text), required: true, description: "The names of the entities."}, fieldLines, fieldDatabase}, answerDone, deleteEntities,
+		removing, []field{{name: "entityNames", kind: listOf(text), required: true, description: "The names of the entities."}, fieldLines, fieldScope, fieldDatabase}, answerDone, deleteEntities,
 	},
 	{
 		tenancy.FunctionMCPDeleteObservations, "Delete observations",
@@ -179,13 +179,13 @@ var table = append([]tool{
 				field{name: "entityName", kind: memoryName, required: true, description: "The name of the entity."},
 				field{name: "observations", kind: listOf(text), required: true, description: "The observations to delete."},
 			)), required: true, description: "The observations to delete, by entity."},
-			fieldLines, fieldDatabase,
+			fieldLines, fieldScope, fieldDatabase,
 		}, answerDone, deleteObservations,
 	},
 	{
 		tenancy.FunctionMCPDeleteRelations, "Delete relations",
 		"Delete relations from the knowledge graph.",
-		removing, []field{fieldRelations, fieldLines, fieldDatabase}, answerDone, deleteRelations,
+		removing, []field{fieldRelations, fieldLines, fieldScope, fieldDatabase}, answerDone, deleteRelations,
 	},
 	{
 		tenancy.FunctionMCPReadGraph, "Read the knowledge graph",

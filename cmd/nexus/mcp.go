@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -27,7 +28,7 @@ const (
 )
 
 func (p *program) mcpCommand() *cobra.Command {
-	var profile string
+	var profile, scope string
 	command := &cobra.Command{
 		Use:   "mcp",
 		Short: "Serve MCP on standard input and output, for programs that start MCP servers themselves",
@@ -41,12 +42,23 @@ func (p *program) mcpCommand() *cobra.Command {
 				return err
 			}
 			b := &bridge{cluster: cluster, path: "/mcp", out: p.out, running: map[string]context.CancelFunc{}}
+			query := url.Values{}
 			if profile != "" {
-				b.path += "?profile=" + profile
+				query.Set("profile", profile)
+			}
+			if c.Flags().Changed("scope") {
+				if err := mcp.CheckScope(scope); err != nil {
+					return usage("--scope: %s", err)
+				}
+				query.Set("scope", scope)
+			}
+			if len(query) > 0 {
+				b.path += "?" + query.Encode()
 			}
 			return b.run(c.Context(), p.in)
 		},
 	}
+	command.Flags().StringVar(&scope, "scope", "", "serve only the memory's tools, for this separate memory, such as one user's")
 	command.Flags().StringVar(&profile, "profile", "", "list only the tools for memory, or for graph (default: all tools)")
 	return command
 }

@@ -67,13 +67,12 @@ func (r *ranking) byMeaning(embedding []float32, depth int) {
 // byTypes adds relations whose type matches.
 func (r *ranking) byTypes(depth int) {
 	types := slices.SortedFunc(maps.Keys(r.types), func(a, b graph.Type) int {
-		return cmp.Or(cmp.Compare(r.score(r.types[b]), r.score(r.types[a])), cmp.Compare(a, b))
+		return cmp.Or(cmp.Compare(r.score(r.types[b]), r.score(r.types[a])), cmp.Compare(r.g.TypeName(a), r.g.TypeName(b)))
 	})
 	for _, t := range first(types, maxExpanded) {
-		cursor := r.g.RelationshipsOfType(t)
-		for scanned, held := 0, 0; scanned < maxScanned && held < depth; scanned++ {
-			id, more := cursor.Next()
-			if !more {
+		scanned, held := 0, 0
+		for id := range r.relationshipsOf(t) {
+			if scanned++; scanned > maxScanned || held == depth {
 				break
 			}
 			if r.consider(r.relation(id)) != nil {

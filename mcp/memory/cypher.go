@@ -23,6 +23,7 @@ type check string
 const (
 	nameTaken   check = "MATCH (:Entity {name: row})"
 	nameClaimed check = "CALL db.index.fulltext.queryNodes('" + wordIndex + "', row.query, row.options) YIELD node WITH row, node WHERE NOT id(node) IN row.seen"
+	scopeGrew   check = "MATCH (n:Entity {" + propertyScope + ": row.scope}) WHERE id(n) > row.newest"
 	entityGone  check = "WITH row WHERE NOT EXISTS { MATCH (n) WHERE id(n) = row }"
 	slotFilled  check = "MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) WHERE id(r) > row.newest AND (row.whole OR id(o) IN row.others OR " +
 		"toLower(trim(toStringOrNull(o.text), ' ')) IN row.names OR " +
@@ -60,7 +61,7 @@ const (
 
 // The order in an update.
 var (
-	allChecks = []check{nameTaken, nameClaimed, entityGone, slotFilled, statementsChanged, entityChanged, nodeChanged, relationshipChanged}
+	allChecks = []check{nameTaken, nameClaimed, scopeGrew, entityGone, slotFilled, statementsChanged, entityChanged, nodeChanged, relationshipChanged}
 	allSteps  = []step{
 		deleteRelationship, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createRelationship, setRelationship, deleteUnmentioned,
 	}
@@ -77,7 +78,7 @@ func (s update) check(c check, row value.Value) { s.checks[c] = append(s.checks[
 func (s update) do(t step, row value.Value) { s.steps[t] = append(s.steps[t], row) }
 
 // query returns the update in Cypher, without the parts that have no rows.
-func (s update) query() (string, *value.Map) {
+func (s update) query(scoped bool) (string, *value.Map) {
 	var parameters value.MapBuilder
 	unwind := func(rows []value.Value) string {
 		name := fmt.Sprintf("p%d", parameters.Len())
@@ -97,7 +98,13 @@ func (s update) query() (string, *value.Map) {
 			fmt.Fprintf(&b, "\nCALL (made) { %s%s }", unwind(rows), t)
 		}
 	}
-	return b.String(), parameters.Map()
+	text := b.String()
+	if scoped {
+		for label, replacement := range scopedLabel {
+			text = strings.NewReplacer(":"+label, ":"+replacement, "|"+label, "|"+replacement).Replace(text)
+		}
+	}
+	return text, parameters.Map()
 }
 
 func idValue[T ~uint64](id T) value.Value { return value.Int(int64(id)) }
@@ -111,16 +118,10 @@ func (e *entity) reference() value.Value {
 
 func (p *plan) update() update {
 	s := update{map[check][]value.Value{}, map[step][]value.Value{}}
-	options := Properties{"limit": value.Int(maxCandidates), "analyzer": value.String(verbatim)}.value()
-	for _, name := range p.claimed {
-		if query := nameQuery(name); query != "" {
-			seen := value.List(each(p.find(query, maxCandidates), idValue))
-			s.check(nameClaimed, Properties{"query": value.String(query), "options": options, "seen": seen}.value())
-		}
-	}
+	p.guardNames(s)
 	for _, r := range p.touched {
 		if r.fresh {
-			s.create(r)
+			p.writeEntity(s, r)
 		} else {
 			p.guard(s, r)
 			s.edit(r)
@@ -138,8 +139,37 @@ func (p *plan) update() update {
 	return s
 }
 
-func (s update) create(r *record) {
-	labels := []string{labelEntity}
+// guardNames adds the checks that nobody else has taken the names of the new entities. A scope has no index of names, so there any
+// new entity makes the plan outdated.
+func (p *plan) guardNames(s update) {
+	if p.scope != "" {
+		if newest := int64(-1); p.created > 0 {
+			if ids := p.scopeNodes(labelEntity); len(ids) > 0 {
+				newest = int64(ids[len(ids)-1])
+			}
+			s.check(scopeGrew, Properties{"scope": value.String(p.scope), "newest": value.Int(newest)}.value())
+		}
+		return
+	}
+	options := Properties{"limit": value.Int(maxCandidates), "analyzer": value.String(verbatim)}.value()
+	for _, name := range p.claimed {
+		if query := nameQuery(name); query != "" {
+			seen := value.List(each(p.find(query, maxCandidates), idValue))
+			s.check(nameClaimed, Properties{"query": value.String(query), "options": options, "seen": seen}.value())
+		}
+	}
+	for _, r := range p.touched {
+		if r.fresh {
+			s.check(nameTaken, value.String(r.name))
+		}
+	}
+}
+
+func (p *plan) writeEntity(s update, r *record) {
+	labels := []string{p.label(labelEntity)}
+	if p.scope != "" {
+		r.set[propertyScope] = value.String(p.scope)
+	}
 	if r.mentioned {
 		labels = append(labels, labelMentioned)
 	} else {
@@ -148,7 +178,6 @@ func (s update) create(r *record) {
 	if len(r.aliases) > 0 {
 		r.set["aliases"] = listOf(r.aliases)
 	}
-	s.check(nameTaken, value.String(r.name))
 	s.do(createEntity, Properties{"labels": listOf(labels), "set": r.set.value()}.value())
 }
 
@@ -231,7 +260,7 @@ func (p *plan) guardFact(s update, f *fact) {
 func (p *plan) writeNew(s update, f *fact) {
 	row := Properties{"from": f.subject.reference()}
 	if f.form == asNode {
-		row["label"], row["set"] = value.String(labelFact), f.stored().value()
+		row["label"], row["set"] = value.String(p.label(labelFact)), f.stored().value()
 		s.do(createNode, row.value())
 		return
 	}
@@ -262,7 +291,7 @@ func (p *plan) writeEntry(s update, f *fact) {
 	} else if !f.embedding.IsNull() || len(f.properties) > 0 && !f.SaidAt.IsZero() {
 		f.entry = rand.Text()
 		set["memory_entry"] = value.String(f.entry)
-		s.do(createNode, Properties{"from": f.subject.reference(), "label": value.String(labelEntry), "set": set.value()}.value())
+		s.do(createNode, Properties{"from": f.subject.reference(), "label": value.String(p.label(labelEntry)), "set": set.value()}.value())
 	}
 }
 

@@ -6,14 +6,18 @@
 //	Memory     one call's access to a database: it reads versions and runs statements
 //	view       reads entities and facts from one version
 //	names      finds an entity by name, alias or another spelling, and similar ones
-//	plan       the changes that a call wants, made on a view: remember, timeline, plain, forget, merge
-//	statement  writes a plan with one query, which first checks that nobody has changed what the plan relies on
+//	plan       the changes that a call wants, made on a view: remember, plain, forget, merge
+//	statement  one occasion on which a fact was said; timeline derives from all of them when facts held;
+//	           revision loads the statements that a change concerns, and makes the stored facts match
+//	update     writes a plan with one query, which first checks that nobody has changed what the plan relies on
 //	question   turns a question into weighted terms, which guess and associate widen;
 //	           rank scores facts by them; recall fits the best into a budget
+//	scope      a separate memory within the database
 //	pages      entities with their relations, for the tools of the public memory server
 //
 // Invariants: a fact is stored in one place. A call changes all or nothing. Only forgetting erases. What is not stored as
-// it was given is reported. No caller's text becomes a part of a statement.
+// it was given is reported. A timeline depends only on the set of its statements. A view sees one scope.
+// No caller's text becomes a part of a query.
 //
 // It must never know tenants, keys or the protocol.
 package memory

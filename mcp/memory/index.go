@@ -21,12 +21,12 @@ func (v *view) hasNameIndex() bool {
 
 // named returns the entities with exactly this name. Only Cypher can make several.
 func (v *view) named(name string) (found []*entity) {
-	label, hasLabel := v.g.Label(labelEntity)
+	label, hasLabel := v.g.Label(v.label(labelEntity))
 	key, hasKey := v.g.PropertyKey("name")
 	if !hasLabel || !hasKey || !v.step() {
 		return nil
 	}
-	if index, ok := v.g.NodeIndex(label, []graph.PropertyKey{key}); ok {
+	if index, ok := v.g.NodeIndex(label, []graph.PropertyKey{key}); ok && v.scope == "" {
 		cursor := index.Seek([]value.Value{value.String(name)})
 		for id, more := cursor.Next(); more; id, more = cursor.Next() {
 			found = append(found, v.entity(id))
@@ -34,7 +34,7 @@ func (v *view) named(name string) (found []*entity) {
 		return found
 	}
 	if v.byName == nil {
-		if v.hasNameIndex() { // the checks of an update need it too
+		if v.scope == "" && v.hasNameIndex() { // the checks of an update need it too
 			v.fail(graph.ErrBuilding)
 		}
 		v.byName = map[string][]*entity{}
@@ -46,11 +46,11 @@ func (v *view) named(name string) (found []*entity) {
 	return v.byName[name]
 }
 
-// words returns the index of words; nil after an error. For a memory that has none yet, it builds one for this view.
+// words returns the index of words; nil after an error. For a scope, and a memory that has none yet, it builds one for this view.
 func (v *view) words() *fulltext.Index {
 	if v.index == nil && v.err == nil {
 		open := v.buildWords
-		if v.hasIndex(wordIndex) {
+		if v.scope == "" && v.hasIndex(wordIndex) {
 			open = v.openWords
 		}
 		index, err := open()
@@ -85,14 +85,18 @@ func (v *view) buildWords() (*fulltext.Index, error) {
 		return nil, err
 	}
 	var ids []graph.NodeID
-	for _, label := range []string{labelEntity, labelFact, labelEntry} {
+	labels, fields := []string{labelEntity, labelFact, labelEntry}, wordFields
+	if v.namesOnly {
+		labels, fields = labels[:1], fields[:nameFields]
+	}
+	for _, label := range labels {
 		ids = slices.AppendSeq(ids, v.nodes(label))
 	}
 	slices.Sort(ids)
 	builder := index.Build(1, func() error { return v.pace(v.bytes) })
 	for _, id := range slices.Compact(ids) {
 		var texts []fulltext.Text
-		for field, name := range wordFields {
+		for field, name := range fields {
 			for _, text := range textsOf(v.property(id, name)) {
 				texts = append(texts, fulltext.Text{Field: field, Text: text})
 				v.bytes += int64(len(text))
@@ -134,6 +138,9 @@ func (v *view) meter() func(int) error {
 
 // nearest returns the nodes whose embeddings are nearest to one.
 func (v *view) nearest(embedding []float32, limit int) []graph.Hit {
+	if embedding != nil && v.scope != "" {
+		return v.nearestInScope(embedding, limit)
+	}
 	if embedding == nil || !v.hasIndex(meaningIndex) {
 		return nil
 	}

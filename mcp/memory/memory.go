@@ -25,6 +25,8 @@ type Database interface {
 // Memory is the memory in a database, for one call. Errors of its methods are *refusal.Error.
 type Memory struct {
 	Database Database
+	// Scope names one of the database's separate memories; "" for the default one.
+	Scope string
 	// Upgraded says that all nodes can keep the index of words.
 	Upgraded bool
 	// Size returns the length of an answer, or of a part of one, as the caller will get it.
@@ -44,7 +46,7 @@ var wordFields = []string{"name", "aliases", "entityType", "observations", "text
 // read calls f with the newest version.
 func (m Memory) read(f func(*view) error) error {
 	return m.Database.View(func(g *graph.Graph, pace func(int64) error) error {
-		v := newView(g, pace)
+		v := newView(g, m.Scope, pace)
 		err := f(v)
 		if v.err != nil {
 			return v.err
@@ -74,7 +76,7 @@ func (m Memory) write(ctx context.Context, f func(*plan) error) error {
 		if err != nil || len(s.steps) == 0 {
 			return err
 		}
-		if err := m.Database.Run(s.query()); !worthRepeating(err) {
+		if err := m.Database.Run(s.query(m.Scope != "")); !worthRepeating(err) {
 			return err
 		}
 		time.Sleep(rand.N(min(time.Duration(attempt)*time.Millisecond, maxPause)))
@@ -93,6 +95,12 @@ func (m Memory) createIndexes(embeddings bool) error {
 	const searched = " IF NOT EXISTS FOR (n:" + labelEntity + "|" + labelFact + "|" + labelEntry + ") ON "
 	var missing []string
 	err := m.read(func(v *view) error {
+		if m.Scope != "" {
+			if !v.hasIndex(scopeIndex) {
+				missing = append(missing, "CREATE INDEX "+scopeIndex+" IF NOT EXISTS FOR (n:"+labelScoped+") ON (n."+propertyScope+")")
+			}
+			return nil
+		}
 		if !v.hasNameIndex() {
 			missing = append(missing, "CREATE INDEX "+nameIndex+" IF NOT EXISTS FOR (n:Entity) ON (n.name)")
 		}

@@ -86,7 +86,7 @@ func (g *merger) takeNode(e *entity) {
 		g.note("%s had the type %s; %s stays %s", e.name, e.kind, g.target.name, g.target.kind)
 	}
 	r := g.record(g.target)
-	r.newLabels = append(r.newLabels, slices.DeleteFunc(g.g.LabelStrings(e.id), func(l string) bool { return l == labelMentioned || l == labelEntity })...)
+	r.newLabels = append(r.newLabels, slices.DeleteFunc(g.g.LabelStrings(e.id), func(l string) bool { return l == labelMentioned || l == g.label(labelEntity) })...)
 	if embedding := g.property(e.id, "embedding"); !embedding.IsNull() && g.property(r.id, "embedding").IsNull() {
 		r.set["embedding"] = embedding
 	}

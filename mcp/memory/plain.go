@@ -55,7 +55,7 @@ func (p *plan) createEntity(given Entity) Written {
 	for name, v := range given.Extras {
 		switch name {
 		case "aliases":
-		case "name", "entityType", "observations": // from within properties
+		case "name", "entityType", "observations", propertyScope, propertyEpisodes: // the memory gives those a meaning
 			extras["properties."+name] = v
 		default:
 			extras[name] = v

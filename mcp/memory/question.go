@@ -110,6 +110,12 @@ func typeText(name string) string { return innerCapital.ReplaceAllString(name, "
 // relationTypes returns the relationship types that relations can have, with their words.
 func (v *view) relationTypes() map[graph.Type]string {
 	types := map[graph.Type]string{}
+	if own := v.ownRelationships(); own != nil {
+		for t := range own {
+			types[t] = typeText(v.g.TypeName(t))
+		}
+		return types
+	}
 	for _, name := range v.g.TypeNames() {
 		if t, _ := v.g.Type(name); v.step() {
 			types[t] = typeText(name)
@@ -124,16 +130,17 @@ func (v *view) understand(text string, types map[graph.Type]string, when Span, f
 	if v.words() == nil {
 		return q
 	}
-	inTypes := map[string]uint64{}
+	inTypes, texts := map[string]uint64{}, v.words().Len()
 	for t, text := range types {
+		texts += v.typeCount(t)
 		for _, word := range wordsOf(text) {
-			inTypes[fulltext.Stem(word)] += v.g.TypeCount(t)
+			inTypes[fulltext.Stem(word)] += v.typeCount(t)
 			q.typeWords = append(q.typeWords, word)
 		}
 	}
 	q.occurrences = func(stem string) uint64 { return v.frequency(stem, len(wordFields)-1) + inTypes[stem] }
 	named, text := findDate(text, v.now)
-	words, all := first(keywords(text), maxKeywords), float64(v.words().Len()+v.g.Meta().Relationships)
+	words, all := first(keywords(text), maxKeywords), float64(texts)
 	for i, word := range words {
 		if t := termOf(words, i, q.occurrences, all); !slices.ContainsFunc(q.terms, func(o term) bool { return o.stem == t.stem }) && len(word) <= maxLine {
 			t.acronym = capitalised(strings.ToUpper(word)) && strings.Contains(text, strings.ToUpper(word))

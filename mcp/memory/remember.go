@@ -116,6 +116,7 @@ func (m Memory) Remember(ctx context.Context, lesson Lesson, limit int) (Remembe
 	}
 	var r Remembered
 	err := m.write(ctx, func(p *plan) error {
+		p.namesOnly = true
 		l := learner{revision: newRevision(p), topics: map[*claim]string{}, source: lesson.Source, resolved: map[string]*entity{}}
 		l.source.SaidAt = cmp.Or(l.source.SaidAt, p.now)
 		err := l.learn(lesson)

@@ -12,9 +12,10 @@ import (
 
 // view reads the memory in one version. After an error its loops end early, and Memory.read returns that error.
 type view struct {
-	g   *graph.Graph
-	now time.Time
-	err error
+	g     *graph.Graph
+	scope string
+	now   time.Time
+	err   error
 
 	pace  func(int64) error
 	steps int
@@ -23,7 +24,11 @@ type view struct {
 	entities map[graph.NodeID]*entity            // so that an entity has one address
 	entries  map[*entity]map[string]graph.NodeID // their nodes with labelEntry, once they were needed
 	index    *fulltext.Index                     // nil until words is called
-	byName   map[string][]*entity                // instead of a missing index; nil until it is needed
+	// namesOnly means that only names will be searched, so an index that is built for this view needs no facts.
+	namesOnly     bool
+	members       map[string][]graph.NodeID             // see scopeNodes
+	relationships map[graph.Type][]graph.RelationshipID // see ownRelationships
+	byName        map[string][]*entity                  // instead of a missing index; nil until it is needed
 }
 
 const (
@@ -32,9 +37,9 @@ const (
 	itemBytes = 256
 )
 
-func newView(g *graph.Graph, pace func(int64) error) *view {
+func newView(g *graph.Graph, scope string, pace func(int64) error) *view {
 	return &view{
-		g: g, pace: pace, now: time.Now().UTC().Truncate(time.Millisecond),
+		g: g, scope: scope, members: map[string][]graph.NodeID{}, pace: pace, now: time.Now().UTC().Truncate(time.Millisecond),
 		entities: map[graph.NodeID]*entity{}, entries: map[*entity]map[string]graph.NodeID{},
 	}
 }
@@ -54,9 +59,10 @@ func (v *view) fail(err error) {
 	}
 }
 
+// is reports whether a node has a label. An entity must also be in the view's scope; other nodes are reached only through entities.
 func (v *view) is(id graph.NodeID, label string) bool {
-	l, known := v.g.Label(label)
-	return known && v.g.HasLabel(id, l)
+	l, known := v.g.Label(v.label(label))
+	return known && v.g.HasLabel(id, l) && (v.scope == "" || label != labelEntity || v.text(id, propertyScope) == v.scope)
 }
 
 func (v *view) property(id graph.NodeID, name string) value.Value {
@@ -71,6 +77,14 @@ func (v *view) text(id graph.NodeID, name string) string { return TextOf(v.prope
 // nodes returns the nodes with a label, by id.
 func (v *view) nodes(label string) iter.Seq[graph.NodeID] {
 	return func(yield func(graph.NodeID) bool) {
+		if v.scope != "" {
+			for _, id := range v.scopeNodes(label) {
+				if !v.step() || !yield(id) {
+					break
+				}
+			}
+			return
+		}
 		l, known := v.g.Label(label)
 		if !known {
 			return
@@ -98,7 +112,7 @@ func (v *view) entity(id graph.NodeID) *entity {
 }
 
 // ownProperties are those of an entity's node that the memory gives a meaning.
-var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes}
+var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes, propertyScope}
 
 // extras returns the other properties of an entity's node.
 func (v *view) extras(e *entity) Properties {

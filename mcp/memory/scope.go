@@ -1,0 +1,174 @@
+package memory
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"math"
+	"slices"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// A scope is a memory of its own within a database. Its nodes have other labels than those of the default memory, so they are in
+// none of that one's indexes, and its entities have propertyScope. One index finds the entities of any scope. A call reads its
+// whole scope, and indexes the words for itself, so no statistic includes another scope.
+const (
+	propertyScope = "memory_scope"
+	scopeIndex    = "nexus_memory_scopes"
+	labelScoped   = "ScopedEntity"
+)
+
+// scopedLabel has the label of the scopes for each of the default memory.
+var scopedLabel = map[string]string{labelEntity: labelScoped, labelFact: "ScopedFact", labelEntry: "ScopedRelation"}
+
+// label returns the stored form of a label.
+func (v *view) label(name string) string {
+	if v.scope == "" {
+		return name
+	}
+	return cmp.Or(scopedLabel[name], name)
+}
+
+// scopeNodes returns the nodes of the view's scope that have a label, by id.
+func (v *view) scopeNodes(label string) []graph.NodeID {
+	if ids, found := v.members[label]; found {
+		return ids
+	}
+	var ids []graph.NodeID
+	if label == labelEntity {
+		ids = slices.Collect(v.scopeEntities())
+	} else {
+		for _, id := range v.scopeNodes(labelEntity) {
+			for x := range v.links(v.entity(id), graph.Incoming) {
+				if v.is(x.Other(), label) {
+					ids = append(ids, x.Other())
+				}
+			}
+		}
+	}
+	slices.Sort(ids)
+	v.members[label], v.bytes = slices.Compact(ids), v.bytes+8*int64(len(ids))
+	return v.members[label]
+}
+
+func (v *view) scopeEntities() iter.Seq[graph.NodeID] {
+	return func(yield func(graph.NodeID) bool) {
+		label, hasLabel := v.g.Label(labelScoped)
+		key, hasKey := v.g.PropertyKey(propertyScope)
+		if !hasLabel || !hasKey {
+			return
+		}
+		var next func() (graph.NodeID, bool)
+		if index, ready := v.g.NodeIndex(label, []graph.PropertyKey{key}); ready {
+			cursor := index.Seek([]value.Value{value.String(v.scope)})
+			next = cursor.Next
+		} else {
+			cursor := v.g.NodesWithLabel(label)
+			next = cursor.Next
+		}
+		for id, more := next(); more && v.step(); id, more = next() {
+			if v.is(id, labelEntity) && !yield(id) {
+				return
+			}
+		}
+	}
+}
+
+// ownRelationships returns the relationships of the view's memory by type, each in the order of their ids. It is nil if the database
+// has no scopes: its own counts and lists serve then.
+func (v *view) ownRelationships() map[graph.Type][]graph.RelationshipID {
+	if v.relationships != nil {
+		return v.relationships
+	}
+	if label, known := v.g.Label(labelScoped); v.scope == "" {
+		if !known {
+			return nil
+		}
+		cursor := v.g.NodesWithLabel(label)
+		if _, found := cursor.Next(); !found {
+			return nil
+		}
+	}
+	v.relationships = map[graph.Type][]graph.RelationshipID{}
+	for id := range v.nodes(labelEntity) {
+		for x := range v.links(&entity{id: id}, graph.Both) {
+			if x.Outgoing() || !v.is(x.Other(), labelEntity) {
+				v.relationships[x.Type()], v.bytes = append(v.relationships[x.Type()], x.Relationship()), v.bytes+8
+			}
+		}
+	}
+	for _, ids := range v.relationships {
+		slices.Sort(ids)
+	}
+	return v.relationships
+}
+
+// typeCount returns how many of the memory's relationships have a type.
+func (v *view) typeCount(t graph.Type) uint64 {
+	if own := v.ownRelationships(); own != nil {
+		return uint64(len(own[t]))
+	}
+	return v.g.TypeCount(t)
+}
+
+// relationshipsOf returns the memory's relationships of a type.
+func (v *view) relationshipsOf(t graph.Type) iter.Seq[graph.RelationshipID] {
+	if own := v.ownRelationships(); own != nil {
+		return slices.Values(own[t])
+	}
+	return func(yield func(graph.RelationshipID) bool) {
+		cursor := v.g.RelationshipsOfType(t)
+		for id, more := cursor.Next(); more && yield(id); id, more = cursor.Next() {
+		}
+	}
+}
+
+// nearestInScope compares an embedding with all those of the scope. Its scores are those of a vector index by cosine.
+func (v *view) nearestInScope(embedding []float32, limit int) (hits []graph.Hit) {
+	var other []float32
+	for _, label := range []string{labelEntity, labelFact, labelEntry} {
+		for id := range v.nodes(label) {
+			stored := v.property(id, "embedding")
+			if stored.Kind() != value.KindVector || stored.Vector().Len() != len(embedding) {
+				continue
+			}
+			other = stored.Vector().AppendFloat32(other[:0])
+			var dot, a, b float64
+			for i, x := range embedding {
+				y := float64(other[i])
+				dot, a, b = dot+float64(x)*y, a+float64(x)*float64(x), b+y*y
+			}
+			if b > 0 {
+				hits = append(hits, graph.Hit{ID: uint64(id), Score: (1 + dot/math.Sqrt(a*b)) / 2})
+			}
+		}
+	}
+	slices.SortStableFunc(hits, func(a, b graph.Hit) int { return cmp.Compare(b.Score, a.Score) })
+	return first(hits, limit)
+}
+
+// EraseScope erases all that the memory's scope has, or with preview only counts it.
+func (m Memory) EraseScope(ctx context.Context, preview bool) (report Forgotten, err error) {
+	if m.Scope == "" {
+		return report, refusal.New(refusal.BadRequest, "everything needs a scope. Nothing was changed")
+	}
+	choose := func(d *deletion) {
+		for id := range d.nodes(labelEntity) {
+			d.eraseEntity(d.entity(id))
+		}
+	}
+	if report.Preview = preview; !preview {
+		report.Deleted, err = m.delete(ctx, 0, choose)
+		return report, err
+	}
+	err = m.read(func(v *view) error {
+		d := &deletion{plan: newPlan(v)}
+		choose(d)
+		report.Deleted = d.finish(m)
+		return nil
+	})
+	return report, err
+}
