@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"log/slog"
 	"net"
@@ -51,6 +52,8 @@ type node struct {
 	// were read at the start.
 	settings atomic.Pointer[config.Config]
 	shared   func(*config.Config) (members.Settings, error)
+	// backupSecret is the secretDigest with which the backups were started. Only followHangups uses it.
+	backupSecret [sha256.Size]byte
 
 	reserve       *reserve.Reserve
 	journal       inspect.Journal

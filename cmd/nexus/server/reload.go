@@ -1,8 +1,10 @@
 package server
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"log/slog"
+	"os"
 	"slices"
 	"strings"
 
@@ -31,6 +33,13 @@ func (n *node) reloadSettings(r Reloading) (restartBackups bool, err error) {
 	if err := level.UnmarshalText([]byte(c.Log.Level)); err != nil {
 		return false, fmt.Errorf("log.level: %w", err)
 	}
+	if err := checkBackups(c.Backup); err != nil {
+		return false, err
+	}
+	const secretKey = "backup.secret_file"
+	if secretDigest(c.Backup) != n.backupSecret && !slices.Contains(reloaded.Changed, secretKey) {
+		reloaded.Changed = append(reloaded.Changed, secretKey)
+	}
 	shared, err := n.shared(c)
 	if err != nil {
 		return false, err
@@ -52,4 +61,10 @@ func (n *node) reloadSettings(r Reloading) (restartBackups bool, err error) {
 		n.logger.Warn("these settings take effect only after a restart", "settings", strings.Join(reloaded.NeedRestart, ","))
 	}
 	return slices.ContainsFunc(reloaded.Changed, func(key string) bool { return strings.HasPrefix(key, "backup.") }), nil
+}
+
+// secretDigest identifies the contents of backup.secret_file. A file that cannot be read counts as empty: checkBackups reports it.
+func secretDigest(settings config.Backup) [sha256.Size]byte {
+	content, _ := os.ReadFile(settings.SecretFile)
+	return sha256.Sum256(content)
 }

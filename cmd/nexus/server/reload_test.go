@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 
+	"filippo.io/age"
+
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 )
@@ -89,5 +91,19 @@ func TestReloading_ChangesARunningNodeOnSIGHUP(t *testing.T) {
 	query("CREATE (:Off)")
 	if log.Count("slow query", "Off") > 0 {
 		t.Error("a query was logged after the log was turned off")
+	}
+
+	const scheduled = "log = {level = \"warn\", slow_query = \"off\", slow_query_text = true}\nbackup = {target = \"backups\", secret_file = \"secret\"}"
+	reload(scheduled, "settings were not reloaded", "backup.secret_file")
+	for i, changed := range []string{"changed=backup.target,backup.secret_file", "changed=backup.secret_file"} {
+		identity, err := age.GenerateX25519Identity()
+		if err != nil || os.WriteFile(filepath.Join(dir, "secret"), []byte(identity.String()), 0o600) != nil {
+			t.Fatal("the secret was not written")
+		}
+		reload(scheduled, "settings reloaded", changed)
+		apitest.WaitFor(t, "a backup with the new secret", func() bool {
+			files, _ := filepath.Glob(filepath.Join(dir, "backups", "*.nxb"))
+			return len(files) > i
+		})
 	}
 }

@@ -60,6 +60,7 @@ func (n *node) followHangups(ctx context.Context, c *config.Config, r Reloading,
 func (n *node) startBackups(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	settings := n.settings.Load().Backup
+	n.backupSecret = secretDigest(settings)
 	var running sync.WaitGroup
 	running.Go(func() { n.runBackups(ctx, settings) })
 	return func() {
