@@ -232,24 +232,40 @@ func (b *batch) createDatabase(c *CreateDatabase) Result {
 	return Result{Value: b.addDatabase(t, c.Name)}
 }
 
-// addDatabase creates an empty database with the tenant's next number. It is in memory from the start.
+// addDatabase creates an empty live database.
 func (b *batch) addDatabase(t *tenant, name string) *Database {
-	info := Database{Number: tenancy.DatabaseID(t.nextDatabase), Name: name, CreatedAtMs: b.state.clock.logTimeMs}
+	t = b.newDatabase(t, name, b.state.clock.logTimeMs)
+	t.usage.working.Databases++
+	b.used = append(b.used, t.usage)
+	info := t.databases[len(t.databases)-1].Database
+	return &info
+}
+
+// newDatabase creates an empty database with the tenant's next number, and returns the changed tenant. The database is in
+// memory from the start.
+func (b *batch) newDatabase(t *tenant, name string, createdAtMs int64) *tenant {
+	info := Database{Number: tenancy.DatabaseID(t.nextDatabase), Name: name, CreatedAtMs: createdAtMs}
 	empty := graph.Empty()
 	v := &version{meta: empty.Meta(), graph: empty, index: b.entry, memoryBytes: empty.MemoryBytes()}
 	d := newDatabase(place{t.account.ID, info.Number}, t.memory, info, v)
 	b.machine.residency.account(d, v.memoryBytes)
-	b.state.tenants.Set(t.account.ID.Number(), t.with(func(t *tenant) {
+	t = t.with(func(t *tenant) {
 		t.databases = append(t.databases, d)
 		t.nextDatabase++
-	}))
+	})
+	b.state.tenants.Set(t.account.ID.Number(), t)
 	sys := b.records.System()
 	sys.Set(store.Databases, databaseSuffix(d.place), encodeDatabase(info))
-	sys.Set(store.Databases, sysrecord.TenantSuffix(t.account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase+1))
-	t.usage.working.Databases++
-	b.used = append(b.used, t.usage)
+	sys.Set(store.Databases, sysrecord.TenantSuffix(t.account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
 	b.registryChanged = true
-	return &info
+	return t
+}
+
+// deleteDatabase deletes a database from the store. The caller removes it from its tenant.
+func (b *batch) deleteDatabase(d *database) {
+	b.markDropped(d)
+	b.records.Space(d.place.tenant, d.place.database).DropAll()
+	b.records.System().Delete(store.Databases, databaseSuffix(d.place))
 }
 
 // markDropped marks a database as dropped, removes its layer record and releases its accounted memory.
@@ -275,9 +291,13 @@ func (b *batch) dropDatabase(c *DropDatabase) Result {
 		return Result{Err: ErrDatabaseUnknown}
 	}
 	d := t.databases[at]
-	b.markDropped(d)
-	b.records.Space(c.Tenant, c.Database).DropAll()
-	b.records.System().Delete(store.Databases, databaseSuffix(d.place))
+	switch {
+	case d.Name == tenancy.DefaultDatabase: // it has another number after a restore in place
+		return Result{Err: ErrDatabaseDefault}
+	case !t.isLive(d): // a swap came first, so the leader has to look up the name again
+		return Result{Err: ErrConflict}
+	}
+	b.deleteDatabase(d)
 	after := tenancy.Usage{}
 	before := usageOf(d.current().meta)
 	before.Databases = 1

@@ -150,6 +150,7 @@ func (b *batch) command(c Command) Result {
 	h := c.Head()
 	b.advance(h.TimeMs)
 	b.expire()
+	b.expireSets()
 	if write, ok := c.(*GraphWrite); ok {
 		return b.graphWrite(write)
 	}
@@ -181,6 +182,12 @@ func (b *batch) command(c Command) Result {
 		return b.createDatabase(c)
 	case *DropDatabase:
 		return b.dropDatabase(c)
+	case *PrepareRestore:
+		return b.prepareRestore(c)
+	case *SwapRestore:
+		return b.swapRestore(c)
+	case *DiscardRestore:
+		return b.discardRestore(c)
 	case *RaiseFeatureLevel:
 		return b.raiseFeatureLevel(c)
 	case *SetDatabaseLimit:
@@ -257,6 +264,7 @@ func (b *batch) commit() {
 	if b.ledgerChanged || b.registryChanged || b.clusterChanged {
 		m.ledgerFeed.signal()
 	}
+	m.residency.unloadDue(b.state.clock.logTimeMs)
 	m.residency.makeRoom(0)
 }
 

@@ -37,6 +37,11 @@ type (
 	CreateDatabase = command.CreateDatabase
 	DropDatabase   = command.DropDatabase
 
+	PrepareRestore  = command.PrepareRestore
+	RestoreDatabase = command.RestoreDatabase
+	SwapRestore     = command.SwapRestore
+	DiscardRestore  = command.DiscardRestore
+
 	GraphWrite     = command.GraphWrite
 	GiveUpWrite    = command.GiveUpWrite
 	WritePart      = command.Part

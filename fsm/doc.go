@@ -10,6 +10,7 @@
 //	 ├ GraphWrite         checks tenant, database, idempotency key, term, base version and quotas, then writes records
 //	 │  └ writePart       stages one part of a large write, invisible until the last (multipart.go, layers.go)
 //	 ├ CreateTenant, …    update the registry of tenants, keys and databases, and the cluster's members
+//	 ├ SwapRestore, …     prepare databases that their tenant does not see, and swap them in (restoreinplace.go)
 //	 ├ LedgerTick         updates the usage ledger by the rules of tenancy/ledger (Machine.Ledger)
 //	 ├ HubChange          turns HiveHub's users and keys into tenants and API keys (hub.go, hubchange.go)
 //	 └ commit             stores data, index and term atomically; then publishes versions, watch outcomes and the index
@@ -45,6 +46,7 @@
 //   - The results and records of Apply depend only on the log and the store (LAW 4). They do not depend on how entries
 //     are grouped into batches, or on which databases are in memory.
 //   - A rejected command changes no data.
+//   - A name resolves only to a live database, and only those count as usage. A retained database never changes.
 //   - A cached dry-run result is used only for the same database, base version and stamp.
 //   - The databases in memory stay within the memory budget, unless pinned tenants exceed it.
 //   - The behaviour of Apply changes only with the cluster's feature level. An entry that only a newer release can

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -29,8 +30,9 @@ type Dump struct {
 	only       tenancy.ID
 }
 
-// Dump returns a copy of the applied state: of all tenants if only is zero, otherwise of that tenant. It returns
-// ErrDamaged if one of the databases is known to be damaged on this node. The caller must close the dump.
+// Dump returns a copy of the applied state: of all tenants if only is zero, otherwise of that tenant without its
+// database sets. It returns ErrDamaged if one of the databases is known to be damaged on this node. The caller must close
+// the dump.
 func (m *Machine) Dump(only tenancy.ID) (*Dump, error) {
 	checkpoint, err := m.snapshots.Checkpoint((&machineSnapshot{m, m.Applied()}).checkpoint)
 	if err != nil {
@@ -42,6 +44,9 @@ func (m *Machine) Dump(only tenancy.ID) (*Dump, error) {
 			return true
 		}
 		for _, d := range t.databases {
+			if !only.IsZero() && !t.isLive(d) {
+				continue
+			}
 			meta := d.published.Load().meta
 			dump.Entities += meta.Nodes + meta.Relationships
 			err = errors.Join(err, d.readError())
@@ -62,12 +67,37 @@ func (d *Dump) Records(visit VisitRecord) error {
 	if d.only.IsZero() {
 		return store.Dump(d.checkpoint.Dir, d.options, d.only, visit)
 	}
+	var live liveFilter
 	return store.Dump(d.checkpoint.Dir, d.options, d.only, func(key, value []byte) error {
 		if own, err := belongsTo(d.only, key, value); !own {
 			return err
 		}
+		if keep, err := live.keeps(key, value); !keep {
+			return err
+		}
 		return visit(key, value)
 	})
+}
+
+// liveFilter removes a tenant's database sets from its records, which it must see in key order.
+type liveFilter struct{ tenant tenant }
+
+func (f *liveFilter) keeps(key, value []byte) (bool, error) {
+	const tenantBytes = 8
+	k, err := store.DecodeKey(key)
+	switch {
+	case err != nil:
+		return false, err
+	case !k.System:
+		return f.tenant.setOf(k.Database) == nil, nil
+	case k.SystemKind != store.Databases && k.SystemKind != store.Layers:
+	case len(k.Suffix) == tenantBytes+1:
+		f.tenant.restores, err = decodeRestores(value)
+		return false, err
+	case len(k.Suffix) == tenantBytes+4:
+		return f.tenant.setOf(tenancy.DatabaseID(binary.BigEndian.Uint32(k.Suffix[tenantBytes:]))) == nil, nil
+	}
+	return true, nil
 }
 
 // belongsTo reports whether a record belongs in the dump of a single tenant. System records are excluded unless they

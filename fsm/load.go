@@ -155,6 +155,9 @@ func (r *Residency) finishLoad(d *database, l *loading, g *graph.Graph, err erro
 	}
 	r.setVersion(d, v)
 	r.unbuilt.queueIndexBuild(d, v.graph)
+	if r.env.registry().Retained(Place{d.place.tenant, d.place.database}) {
+		r.unloadLater(d)
+	}
 	r.makeRoom(0) // the database may be larger than its reservation
 	return v, nil
 }

@@ -133,11 +133,15 @@ func tenantsFrom(tenants []*tenant, number uint64) []*tenant {
 	return tenants
 }
 
-// loadDatabase decodes a record of the tenant's databases: the next free number, or a database.
+// loadDatabase decodes a record of the tenant's databases: the next free number, its restores, or a database.
 func (t *tenant) loadDatabase(suffix, value []byte, applied uint64) error {
 	switch len(suffix) {
 	case 0:
 		return t.decodeNext(value)
+	case 1:
+		var err error
+		t.restores, err = decodeRestores(value)
+		return err
 	case 4:
 		number := tenancy.DatabaseID(binary.BigEndian.Uint32(suffix))
 		info, err := decodeDatabase(number, value)
@@ -159,16 +163,19 @@ func (t *tenant) decodeNext(value []byte) error {
 	return nil
 }
 
-// loadUsage reads the databases' meta records and adds up their totals.
+// loadUsage reads the databases' meta records and adds up the totals of the live ones.
 func (t *tenant) loadUsage(s *store.Store, applied uint64) error {
-	usage := tenancy.Usage{Databases: uint64(len(t.databases))}
+	var usage tenancy.Usage
 	for _, d := range t.databases {
 		meta, err := graph.LoadMeta(s.Space(d.place.tenant, d.place.database))
 		if err != nil {
 			return fmt.Errorf("database %s of tenant %s: %w", d.Name, d.place.tenant, err)
 		}
 		d.published.Store(&version{meta: meta, index: applied, memoryBytes: graph.EstimateMemory(meta)})
-		usage = usage.Plus(usageOf(meta))
+		if t.isLive(d) {
+			usage = usage.Plus(usageOf(meta))
+			usage.Databases++
+		}
 	}
 	t.usage.working = usage
 	t.usage.publish()

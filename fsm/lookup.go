@@ -46,6 +46,7 @@ func valuesOf[K, V cmp.Ordered](index ordered.Set[indexEntry[K, V]], key K) (val
 func (st *state) putTenant(t *tenant) {
 	number := t.account.ID.Number()
 	old, replaced := st.tenants.Set(number, t)
+	st.indexSets(old, t)
 	if replaced && old.account.Status != tenancy.StatusDeleted {
 		st.living--
 	}

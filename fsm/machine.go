@@ -190,7 +190,8 @@ func (m *Machine) Meta(t tenancy.ID, db tenancy.DatabaseID) (graph.Meta, error) 
 }
 
 // Digests returns the metadata of all databases at one applied index, ordered by tenant and database number. For a
-// database that is damaged on this node, the digest reflects the damaged records instead of the stored metadata.
+// database that is damaged on this node, the digest reflects the damaged records instead of the stored metadata. The name
+// of a database that is not live is followed by the id of its set.
 func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
 	registry := m.Registry()
 	databases := slices.Collect(registry.databasesFrom(Place{}))
@@ -206,7 +207,11 @@ func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
 	m.apply.Unlock()
 	list = slices.Grow(list, len(databases))
 	for i, d := range databases {
-		list = append(list, digestOf(d, versions[i].meta))
+		digest := digestOf(d, versions[i].meta)
+		if t, ok := now.registry.tenants.Get(d.place.tenant.Number()); ok && !t.isLive(d) {
+			digest.Name = fmt.Sprintf("%s (restore %d)", d.Name, t.setOf(d.Number).ID)
+		}
+		list = append(list, digest)
 	}
 	return now.applied, list
 }

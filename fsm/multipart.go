@@ -41,10 +41,8 @@ func (b *batch) writePart(t *tenant, d *database, c *GraphWrite) Result {
 		b.abortParts(d)
 		return Result{Err: err}
 	}
-	before := d.current().meta
-	used := t.usage.working
-	next := replaced(used, usageOf(before), usageOf(made.meta))
-	if refused := b.checkQuota(t, used, next, before.Bytes, made.meta.Bytes); refused != nil {
+	next, refused := b.usageAfterWrite(t, d, made.meta)
+	if refused != nil {
 		b.abortParts(d)
 		return b.rejectByQuota(t, c, refused)
 	}
@@ -58,7 +56,7 @@ func (b *batch) writePart(t *tenant, d *database, c *GraphWrite) Result {
 	}
 	if !c.Part.Last {
 		d.storeLayers(b.records.System())
-		return Result{Stamp: made.meta.Stamp, Usage: used}
+		return Result{Stamp: made.meta.Stamp, Usage: t.usage.working}
 	}
 	b.finishParts(d)
 	return b.finishWrite(t, c, made.meta, next)

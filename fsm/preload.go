@@ -48,7 +48,7 @@ func (r *Residency) Warm(ids []tenancy.ID, proceed func() error) error {
 		}
 		for _, d := range t.databases {
 			v := d.published.Load()
-			if v.graph != nil || !r.fits(v.memoryBytes) {
+			if v.graph != nil || t.isRetained(d.Number) || !r.fits(v.memoryBytes) {
 				continue
 			}
 			if err := proceed(); err != nil {

@@ -4,8 +4,19 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
+
+// usageAfterWrite returns the tenant's usage once a database has the given size, and an error if it may not grow to that.
+func (b *batch) usageAfterWrite(t *tenant, d *database, after graph.Meta) (tenancy.Usage, error) {
+	before, used := d.current().meta, t.usage.working
+	if set := t.setOf(d.Number); set != nil {
+		return used, checkPreparedSize(set.member(d.Number), after.Bytes)
+	}
+	next := replaced(used, usageOf(before), usageOf(after))
+	return next, b.checkQuota(t, used, next, before.Bytes, after.Bytes)
+}
 
 // checkQuota returns an error if a write would exceed the tenant's quotas or the size limit of one database.
 func (b *batch) checkQuota(t *tenant, used, next tenancy.Usage, bytes, nextBytes uint64) error {

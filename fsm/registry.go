@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/tenancy"
@@ -24,8 +26,10 @@ var _ tenancy.Directory = (*Registry)(nil)
 // idempotency.
 type tenant struct {
 	account *tenancy.Account
-	// databases lists the tenant's existing databases, ordered by number.
+	// databases lists the tenant's existing databases, ordered by number. It includes the members of its sets.
 	databases []*database
+	// restores is nil unless the tenant has been restored in place.
+	restores *restores
 	// nextDatabase is the number of the tenant's next database. Numbers are never reused.
 	nextDatabase uint32
 	usage        *usageCell
@@ -96,20 +100,26 @@ func (r *Registry) Keys() []tenancy.KeyRecord {
 	return list
 }
 
-// Databases returns a tenant's databases, by number; nil for an unknown tenant.
+// Databases returns a tenant's live databases, the default one first and the others by number; nil for an unknown tenant.
 func (r *Registry) Databases(id tenancy.ID) []Database {
 	t, ok := r.tenant(id)
 	if !ok {
 		return nil
 	}
-	list := make([]Database, len(t.databases))
-	for i, d := range t.databases {
-		list[i] = d.Database
+	list := make([]Database, 0, len(t.databases))
+	for _, d := range t.databases {
+		switch {
+		case !t.isLive(d):
+		case d.Name == tenancy.DefaultDatabase:
+			list = slices.Insert(list, 0, d.Database)
+		default:
+			list = append(list, d.Database)
+		}
 	}
 	return list
 }
 
-// Database finds a tenant's database by name. An empty name, or the default database's alias, selects the default
+// Database finds a tenant's live database by name. An empty name, or the default database's alias, selects the default
 // database.
 func (r *Registry) Database(id tenancy.ID, name string) (Database, bool) {
 	t, ok := r.tenant(id)
@@ -123,12 +133,12 @@ func (r *Registry) Database(id tenancy.ID, name string) (Database, bool) {
 	return d.Database, true
 }
 
-// Has reports whether a tenant exists and has a database with the given number.
+// Has reports whether a tenant exists and has a database with the given number, live or not.
 func (r *Registry) Has(id tenancy.ID, number tenancy.DatabaseID) bool {
 	return r.find(place{id, number}) != nil
 }
 
-// Usage returns what a tenant uses now, summed over its databases; zero for an unknown tenant.
+// Usage returns what a tenant uses now, summed over its live databases; zero for an unknown tenant.
 func (r *Registry) Usage(id tenancy.ID) tenancy.Usage {
 	t, ok := r.tenant(id)
 	if !ok {
@@ -159,7 +169,7 @@ func (t *tenant) dropped() bool { return len(t.databases) == 0 }
 
 func (t *tenant) byName(name string) *database {
 	for _, d := range t.databases {
-		if d.Name == name {
+		if d.Name == name && t.isLive(d) {
 			return d
 		}
 	}

@@ -47,6 +47,8 @@ type Residency struct {
 	bytes atomic.Uint64
 	// tenants holds the tenants in memory in LRU order. They are added and removed under the apply lock.
 	tenants recency
+	// unloading lists the retained databases that may be in memory. It is guarded by the apply lock.
+	unloading []unloading
 
 	// freed is signalled when a pin or memory was released; waiting counts the goroutines that wait for it.
 	freed   notify.Cond
@@ -103,6 +105,7 @@ func (r *Residency) account(d *database, bytes uint64) {
 // clear resets the memory accounting after the store was replaced. The caller holds apply.
 func (r *Residency) clear() {
 	r.tenants.clear()
+	r.unloading = nil
 	r.bytes.Store(0)
 	r.wake()
 }
@@ -128,6 +131,9 @@ func (r *Residency) fits(more uint64) bool {
 // batches.
 func (r *Residency) makeRoom(more uint64) bool {
 	if r.fits(more) {
+		return true
+	}
+	if r.unloadRetained(math.MaxInt64); r.fits(more) {
 		return true
 	}
 	for range r.tenants.len() {
@@ -243,7 +249,7 @@ func (r *Residency) siblingBytes(d *database) (sum uint64) {
 		return 0
 	}
 	for _, one := range t.databases {
-		if one != d {
+		if one != d && t.sharesMemory(d, one) {
 			sum += one.published.Load().memoryBytes
 		}
 	}

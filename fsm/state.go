@@ -70,6 +70,8 @@ type state struct {
 	lost bool
 	// expiry tracks when the next idempotency record expires.
 	expiry idempotency.Expiry
+	// setExpiry orders the tenants that have database sets by the log times at which those expire.
+	setExpiry ordered.Set[indexEntry[int64, uint64]]
 }
 
 // Suffixes of the records of the whole cluster.
@@ -101,6 +103,7 @@ func beginState(s *store.Store) (*state, error) {
 		members:     ordered.NewMap[string, memberMark](),
 		ledger:      ledgerState{books: ordered.NewMap[uint64, *ledger.Book]()},
 		expiry:      idempotency.NewExpiry(),
+		setExpiry:   newMultimap[int64, uint64](),
 		clock:       clockRecord{nextTenant: 1},
 	}
 	if err := loadSystem(s.System(), st.loadCluster, st.loadMembers); err != nil {

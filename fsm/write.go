@@ -15,6 +15,10 @@ func (b *batch) graphWrite(c *GraphWrite) Result {
 	if err != nil {
 		return Result{Err: err}
 	}
+	if t.isRetained(d.Number) { // a swap came first: the leader runs the write again, on the database that is live now
+		b.machine.offers.take(d.place, c.Changes.Stamp)
+		return Result{Err: ErrConflict}
+	}
 	if c.Part != nil {
 		return b.writePart(t, d, c)
 	}
@@ -33,13 +37,14 @@ func (b *batch) graphWrite(c *GraphWrite) Result {
 	return b.write(t, d, c)
 }
 
-// find returns an active tenant and one of its databases, or the error with which to reject the command.
+// find returns an active tenant and one of its databases, or the error with which to reject the command. The prepared
+// databases of a suspended tenant are found too.
 func (b *batch) find(id tenancy.ID, number tenancy.DatabaseID) (*tenant, *database, error) {
 	t, ok := b.state.tenants.Get(id.Number())
 	switch {
 	case !ok || t.account.Status == tenancy.StatusDeleted:
 		return nil, nil, ErrTenantUnknown
-	case t.account.Status == tenancy.StatusSuspended:
+	case t.account.Status == tenancy.StatusSuspended && !t.isPrepared(number):
 		return nil, nil, ErrTenantSuspended
 	}
 	d := t.byNumber(number)
@@ -79,10 +84,8 @@ func (b *batch) write(t *tenant, d *database, c *GraphWrite) Result {
 	if err != nil {
 		return Result{Err: err}
 	}
-	before := d.current().meta
-	used := t.usage.working
-	next := replaced(used, usageOf(before), usageOf(made.meta))
-	if refused := b.checkQuota(t, used, next, before.Bytes, made.meta.Bytes); refused != nil {
+	next, refused := b.usageAfterWrite(t, d, made.meta)
+	if refused != nil {
 		return b.rejectByQuota(t, c, refused)
 	}
 	b.install(d, c, made)
@@ -95,9 +98,7 @@ func (b *batch) checkStatedSize(t *tenant, d *database, c *GraphWrite) error {
 	if c.Size == nil {
 		return nil
 	}
-	before, used := d.current().meta, t.usage.working
-	after := statedOutcome(before, c).meta
-	refused := b.checkQuota(t, used, replaced(used, usageOf(before), usageOf(after)), before.Bytes, after.Bytes)
+	_, refused := b.usageAfterWrite(t, d, statedOutcome(d.current().meta, c).meta)
 	if refused != nil {
 		b.machine.offers.take(d.place, c.Changes.Stamp)
 	}

@@ -35,6 +35,15 @@ func (g *Graph) Meta() Meta {
 // Stamp returns the stamp of the version.
 func (g *Graph) Stamp() Stamp { return g.meta.Stamp }
 
+// Advanced returns a version with the same contents and another stamp, which hands out no ids below the given ones.
+func (g *Graph) Advanced(stamp Stamp, nextNode, nextRelationship uint64) *Graph {
+	next := *g
+	next.meta.Stamp = stamp
+	next.meta.NextNode = max(g.meta.NextNode, nextNode)
+	next.meta.NextRelationship = max(g.meta.NextRelationship, nextRelationship)
+	return &next
+}
+
 // HasNode reports whether a node exists.
 func (g *Graph) HasNode(id NodeID) bool {
 	if g.reads != nil {

@@ -19,7 +19,8 @@ type parts struct {
 	stamp  func() Stamp
 	take   func(Part) (next PartLimits, err error)
 	on     *Graph
-	taken  int // operations
+	taken  int  // operations
+	failed bool // take has returned an error
 }
 
 // HandOut makes the draft hand out its changes in parts, so that it can write more than one command can hold. It must
@@ -32,6 +33,9 @@ func (d *Draft) HandOut(first PartLimits, stamp func() Stamp, take func(Part) (n
 
 // LastPart returns the changes that were not handed out yet.
 func (d *Draft) LastPart() Part { return Part{Changes: d.Changes(), On: d.parts.on, Built: d.Graph()} }
+
+// HandOutFailed reports whether an operation failed because a part could not be handed out, and not for a fault of its own.
+func (d *Draft) HandOutFailed() bool { return d.parts != nil && d.parts.failed }
 
 // partFull reports whether the operation that was just recorded belongs to the next part.
 func (d *Draft) partFull() bool {
@@ -51,6 +55,7 @@ func (d *Draft) nextPart(o *op, from, strings int) error {
 	p := d.LastPart()
 	next, err := d.parts.take(p)
 	if err != nil {
+		d.parts.failed = true
 		return err
 	}
 	d.parts.on, d.parts.taken, d.parts.limits = p.Built, d.parts.taken+d.count, next

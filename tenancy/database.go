@@ -2,11 +2,11 @@ package tenancy
 
 import "fmt"
 
-// DatabaseID is the number of a database within its tenant. Every tenant has database 0, "default". The log assigns the
+// DatabaseID is the number of a database within its tenant. A new tenant has database 0, "default". The log assigns the
 // other numbers and never reuses them.
 type DatabaseID uint32
 
-// DefaultDatabaseID is the number of the database "default".
+// DefaultDatabaseID is the number of the database "default" until a restore in place replaces it.
 const DefaultDatabaseID DatabaseID = 0
 
 const (

@@ -32,7 +32,9 @@ const (
 	// LevelAnalyzers gives new full-text indexes the second version of the analysers, adds LOAD CSV, and lets a
 	// transaction's reads be repeated from the basis of their plans. Apply decides as before.
 	LevelAnalyzers = 11
+	// LevelRestoreInPlace adds PrepareRestore, SwapRestore and DiscardRestore, and the databases that they hide from a tenant.
+	LevelRestoreInPlace = 12
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelAnalyzers
+	FeatureLevel = LevelRestoreInPlace
 )

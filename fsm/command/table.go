@@ -29,6 +29,9 @@ const (
 	kindAdoptTenant       kind = 23
 	kindSetDatabaseLimit  kind = 24
 	kindHubPoll           kind = 25
+	kindPrepareRestore    kind = 26
+	kindSwapRestore       kind = 27
+	kindDiscardRestore    kind = 28
 )
 
 // row holds the properties of one kind of command.
@@ -67,6 +70,9 @@ var table = [...]row{
 	kindAdoptTenant:       {make: func() Command { return &AdoptTenant{} }, level: LevelOperations, administrative: true},
 	kindSetDatabaseLimit:  {make: func() Command { return &SetDatabaseLimit{} }, level: LevelBounds, administrative: true},
 	kindHubPoll:           {make: func() Command { return &HubPoll{} }, level: LevelPublishedHub, administrative: true},
+	kindPrepareRestore:    {make: func() Command { return &PrepareRestore{} }, level: LevelRestoreInPlace, administrative: true},
+	kindSwapRestore:       {make: func() Command { return &SwapRestore{} }, level: LevelRestoreInPlace, administrative: true},
+	kindDiscardRestore:    {make: func() Command { return &DiscardRestore{} }, level: LevelRestoreInPlace, administrative: true},
 }
 
 // known returns the row of a kind.

@@ -30,8 +30,8 @@ type Book struct {
 // Month holds a tenant's usage and quota leases for one billing period.
 type Month struct {
 	Period Period
-	// Seq increases with every change of Totals and numbers the billing updates sent to HiveHub. Acked is the highest
-	// Seq that HiveHub has acknowledged.
+	// Seq increases with every change of Totals and with [Book.Resampled], and numbers the billing updates sent to
+	// HiveHub. Acked is the highest Seq that HiveHub has acknowledged.
 	Seq, Acked uint64
 	// Totals is the usage that nodes have reported. It is what the tenant is billed for.
 	Totals Totals

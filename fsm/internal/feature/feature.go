@@ -66,3 +66,11 @@ func (l Level) Can(c command.Command) bool {
 // AllowsStandby reports whether all nodes support local rate tokens and standby units, which let a node admit an idle
 // tenant's requests without asking the leader.
 func (l Level) AllowsStandby() bool { return uint32(l) >= command.LevelStandby }
+
+// CheckRestoreInPlace returns a *LevelError unless all nodes can prepare, swap and retain a tenant's databases.
+func (l Level) CheckRestoreInPlace() error {
+	if has := uint32(l); has < command.LevelRestoreInPlace {
+		return &LevelError{What: "restores in place", Needs: command.LevelRestoreInPlace, Has: has}
+	}
+	return nil
+}

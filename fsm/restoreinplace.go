@@ -1,0 +1,295 @@
+package fsm
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A restore in place fills new databases beside the live ones, and then changes which databases the names stand for. No
+// record moves. Lanes, locks, transactions and cached dry runs know a database by its number, so none of them can take
+// the new database for the old one.
+
+// Bounds of a tenant's sets. They are part of what Apply decides, and change only with a feature level.
+const (
+	// MaxRetainedSets is how many replaced states a tenant may have. It has at most one prepared set besides.
+	MaxRetainedSets = 8
+	// PreparedLifeMs is how long a prepared set waits for its swap.
+	PreparedLifeMs = 24 * 60 * 60 * 1000
+	// MaxKeepMs is the longest retention of a replaced state.
+	MaxKeepMs = 90 * 24 * 60 * 60 * 1000
+)
+
+// The errors with which Apply refuses the commands of a restore in place.
+var (
+	// ErrSetUnknown says that the tenant has no such prepared or retained set.
+	ErrSetUnknown = errors.New("the tenant has no such restore: it was swapped in, discarded or superseded by another, or it has expired")
+	// ErrTooManySets says that a restore would exceed MaxRetainedSets.
+	ErrTooManySets = fmt.Errorf("the tenant already has %d replaced states: discard one with `nexus tenant restores discard`", MaxRetainedSets)
+)
+
+func (b *batch) prepareRestore(c *PrepareRestore) Result {
+	t, ok := b.living(c.Tenant)
+	if !ok {
+		return Result{Err: ErrTenantUnknown}
+	}
+	if err := checkRestoreNames(c); err != nil {
+		return Result{Err: &InvalidError{Err: err}}
+	}
+	earlier := t.findSet(func(s *DatabaseSet) bool { return !s.Retained() })
+	if earlier == nil && len(t.sets()) >= MaxRetainedSets {
+		return Result{Err: ErrTooManySets}
+	}
+	set := DatabaseSet{Only: c.Only, AsOfMs: c.AsOfMs, ExpiresAtMs: b.timeOf(&c.Header) + PreparedLifeMs}
+	sizes := make([]tenancy.Usage, len(c.Databases))
+	for i, d := range c.Databases {
+		sizes[i] = tenancy.Usage{Nodes: d.Size.Nodes, Relationships: d.Size.Relationships, Bytes: d.Size.Bytes}
+	}
+	if _, refused := b.usageAfterSwap(t, &set, sizes); refused != nil && !c.IgnoreLimits {
+		return Result{Err: refused}
+	}
+	if earlier != nil && t.preparesSame(earlier, c) {
+		set.ID, set.Members = earlier.ID, earlier.Members
+		b.putRestores(t, append(t.setsWithout(set.ID), set), t.swaps())
+		return Result{Value: &set}
+	}
+	if earlier != nil {
+		t = b.deleteSet(t, earlier)
+	}
+	t, set.ID = b.takeSetID(t)
+	for _, d := range c.Databases {
+		set.Members = append(set.Members, SetMember{Number: tenancy.DatabaseID(t.nextDatabase), Digest: d.Digest, Bytes: d.Size.Bytes})
+		t = b.newDatabase(t, d.Name, d.CreatedAtMs)
+	}
+	b.putRestores(t, append(slices.Clone(t.sets()), set), t.swaps())
+	return Result{Value: &set}
+}
+
+// checkRestoreNames checks that a swap will leave the tenant with a default database, and with one database per name.
+func checkRestoreNames(c *PrepareRestore) error {
+	seen := make(map[string]bool, len(c.Databases))
+	for _, d := range c.Databases {
+		if err := tenancy.CheckDatabaseName(d.Name); err != nil {
+			return err
+		}
+		if d.Name == tenancy.DatabaseAlias {
+			return fmt.Errorf("%q is another name for the database %q", d.Name, tenancy.DefaultDatabase)
+		}
+		if seen[d.Name] {
+			return fmt.Errorf("the database %q is listed twice", d.Name)
+		}
+		seen[d.Name] = true
+	}
+	switch {
+	case c.Only == "" && !seen[tenancy.DefaultDatabase]:
+		return fmt.Errorf("a restore of a whole tenant must list the database %q", tenancy.DefaultDatabase)
+	case c.Only != "" && (len(seen) != 1 || !seen[c.Only]):
+		return fmt.Errorf("a restore of the database %q must list that database and no other", c.Only)
+	}
+	return nil
+}
+
+// preparesSame reports whether a prepared set was made for the contents that a command lists.
+func (t *tenant) preparesSame(s *DatabaseSet, c *PrepareRestore) bool {
+	return s.Only == c.Only && slices.EqualFunc(t.membersOf(s), c.Databases, func(d *database, want RestoreDatabase) bool {
+		m := s.member(d.Number)
+		return d.Name == want.Name && m.Digest == want.Digest && m.Bytes == want.Size.Bytes
+	})
+}
+
+// checkPreparedSize bounds a prepared database, which no quota covers, by the size that its restore announced. A copy can
+// be larger than its source: it numbers labels and keys anew, and such a number takes one to three bytes.
+func checkPreparedSize(m *SetMember, bytes uint64) error {
+	if bytes/3 > m.Bytes {
+		return &InvalidError{Err: fmt.Errorf("the database would take %d bytes, but its restore announced %d", bytes, m.Bytes)}
+	}
+	return nil
+}
+
+// usageAfterSwap returns what a tenant uses once databases of the given sizes have replaced those that a set covers. The
+// error is that of a write which grows the tenant by as much.
+func (b *batch) usageAfterSwap(t *tenant, s *DatabaseSet, sizes []tenancy.Usage) (tenancy.Usage, error) {
+	next, largestBefore, largest := t.usage.working, uint64(0), uint64(0)
+	for _, d := range t.replacedBy(s) {
+		before := usageOf(d.current().meta)
+		before.Databases = 1
+		next, largestBefore = replaced(next, before, tenancy.Usage{}), max(largestBefore, before.Bytes)
+	}
+	for _, size := range sizes {
+		size.Databases = 1
+		next, largest = next.Plus(size), max(largest, size.Bytes)
+	}
+	return next, b.checkQuota(t, t.usage.working, next, largestBefore, largest)
+}
+
+func (b *batch) swapRestore(c *SwapRestore) Result {
+	t, ok := b.living(c.Tenant)
+	if !ok {
+		return Result{Err: ErrTenantUnknown}
+	}
+	if c.KeepMs <= 0 || c.KeepMs > MaxKeepMs {
+		return Result{Err: &InvalidError{Err: fmt.Errorf("the retention must be from 1 to %d ms", int64(MaxKeepMs))}}
+	}
+	set := t.setByID(c.Set)
+	if set == nil {
+		if done := t.findSet(func(s *DatabaseSet) bool { return s.Retained() && s.ReplacedBy == c.Set }); done != nil {
+			return Result{Value: done} // a retry after a lost response
+		}
+		return Result{Err: ErrSetUnknown}
+	}
+	incoming, outgoing := t.membersOf(set), t.replacedBy(set)
+	verified := func(d *database, stamp graph.Stamp) bool { return d.current().meta.Stamp == stamp }
+	if !set.Retained() && !slices.EqualFunc(incoming, c.Verified, verified) {
+		return Result{Err: ErrConflict}
+	}
+	sizes := make([]tenancy.Usage, len(incoming))
+	for i, d := range incoming {
+		sizes[i] = usageOf(d.current().meta)
+	}
+	usage, refused := b.usageAfterSwap(t, set, sizes)
+	if refused != nil && !c.IgnoreLimits {
+		return Result{Err: refused}
+	}
+	now := b.timeOf(&c.Header)
+	retained := DatabaseSet{Only: set.Only, ReplacedBy: set.ID, AsOfMs: now, ExpiresAtMs: now + c.KeepMs}
+	retained.Members = b.exchange(incoming, outgoing)
+	t, retained.ID = b.takeSetID(t)
+	swaps := slices.DeleteFunc(slices.Clone(t.swaps()), func(m swapMark) bool {
+		return retained.member(m.number) != nil || t.byNumber(m.number) == nil
+	})
+	for _, d := range incoming {
+		swaps = append(swaps, swapMark{d.Number, b.entry})
+	}
+	b.putRestores(t, append(t.setsWithout(set.ID), retained), swaps)
+	t.usage.working = usage
+	b.used = append(b.used, t.usage)
+	if book, ok := b.state.ledger.books.Get(c.Tenant.Number()); ok {
+		b.setBook(book.Resampled(usage.Bytes, b.state.clock.logTimeMs))
+	}
+	return Result{Value: &retained}
+}
+
+// exchange readies the databases of both sides for a swap, and returns the outgoing ones as the members of a set.
+func (b *batch) exchange(incoming, outgoing []*database) (members []SetMember) {
+	before := make(map[string]graph.Meta, len(outgoing))
+	for _, d := range outgoing {
+		b.abortParts(d)
+		b.machine.residency.unloadLater(d)
+		before[d.Name] = d.current().meta
+		members = append(members, SetMember{Number: d.Number})
+	}
+	for _, d := range incoming {
+		b.makeLive(d, before[d.Name])
+	}
+	return members
+}
+
+// swapSequenceGap is how far a swap advances the sequence in a database's stamp. A lane may have issued stamps beyond the
+// applied one, and none of those may become the base of a write.
+const swapSequenceGap = 1 << 32
+
+// makeLive gives an incoming database a new version with the same contents. Its stamp rejects all writes that were
+// computed before the swap, its log index makes bookmarks include the swap, and its next ids are above all that the
+// replaced database has handed out.
+func (b *batch) makeLive(d *database, replaced graph.Meta) {
+	b.abortParts(d)
+	now := d.current()
+	next := &version{meta: now.meta, index: b.entry}
+	next.meta.Stamp = graph.Stamp{Term: b.term, Sequence: now.meta.Stamp.Sequence + swapSequenceGap}
+	next.meta.NextNode = max(now.meta.NextNode, replaced.NextNode)
+	next.meta.NextRelationship = max(now.meta.NextRelationship, replaced.NextRelationship)
+	if now.graph != nil {
+		next.graph = now.graph.Advanced(next.meta.Stamp, next.meta.NextNode, next.meta.NextRelationship)
+	}
+	graph.WriteMeta(b.space(d), next.meta)
+	b.setPending(d, next)
+	if d.loading != nil {
+		d.loading.overflow()
+	}
+	d.refusedBytes = 0 // it and its indexes no longer have to fit beside the replaced databases
+	d.unbuildable.Store(nil)
+}
+
+func (b *batch) discardRestore(c *DiscardRestore) Result {
+	t, ok := b.living(c.Tenant)
+	if !ok {
+		return Result{Err: ErrTenantUnknown}
+	}
+	set := t.setByID(c.Set)
+	if set == nil {
+		return Result{Err: ErrSetUnknown}
+	}
+	b.deleteSet(t, set)
+	return Result{}
+}
+
+// expireSets deletes at most one set whose time has passed.
+func (b *batch) expireSets() {
+	first, ok := b.state.setExpiry.Min()
+	if !ok || first.key > b.state.clock.logTimeMs {
+		return
+	}
+	t, _ := b.state.tenants.Get(first.value)
+	b.deleteSet(t, t.findSet(func(s *DatabaseSet) bool { return s.ExpiresAtMs == first.key }))
+}
+
+// deleteSet deletes a set with its databases, and returns the tenant without it.
+func (b *batch) deleteSet(t *tenant, s *DatabaseSet) *tenant {
+	for _, d := range t.membersOf(s) {
+		b.deleteDatabase(d)
+	}
+	t = t.with(func(t *tenant) {
+		t.databases = slices.DeleteFunc(t.databases, func(d *database) bool { return s.member(d.Number) != nil })
+	})
+	return b.putRestores(t, t.setsWithout(s.ID), t.swaps())
+}
+
+func (t *tenant) setsWithout(id uint32) []DatabaseSet {
+	return slices.DeleteFunc(slices.Clone(t.sets()), func(s DatabaseSet) bool { return s.ID == id })
+}
+
+// takeSetID uses up one of a tenant's database numbers. The caller puts the returned tenant into the state.
+func (b *batch) takeSetID(t *tenant) (*tenant, uint32) {
+	b.records.System().Set(store.Databases, sysrecord.TenantSuffix(t.account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase+1))
+	return t.with(func(t *tenant) { t.nextDatabase++ }), t.nextDatabase
+}
+
+// putRestores writes a tenant's sets and swap marks to the store and the state, and returns the changed tenant. It takes
+// ownership of sets.
+func (b *batch) putRestores(t *tenant, sets []DatabaseSet, swaps []swapMark) *tenant {
+	slices.SortFunc(sets, func(a, b DatabaseSet) int { return cmp.Compare(a.ID, b.ID) })
+	t = t.with(func(t *tenant) { t.restores = &restores{sets: sets, swaps: swaps} })
+	if suffix := restoresSuffix(t.account.ID); len(sets)+len(swaps) == 0 {
+		t.restores = nil
+		b.records.System().Delete(store.Databases, suffix)
+	} else {
+		b.records.System().Set(store.Databases, suffix, sysrecord.Encode(restoresFields, t.restores.fields))
+	}
+	b.state.putTenant(t)
+	b.registryChanged = true
+	return t
+}
+
+// indexSets replaces the entries of a tenant's sets in the order of expiry. old is nil for a new tenant.
+func (st *state) indexSets(old, t *tenant) {
+	number := t.account.ID.Number()
+	if old != nil {
+		for _, s := range old.sets() {
+			st.setExpiry.Delete(indexEntry[int64, uint64]{s.ExpiresAtMs, number})
+		}
+	}
+	for _, s := range t.sets() {
+		st.setExpiry.Set(indexEntry[int64, uint64]{s.ExpiresAtMs, number})
+	}
+}
+
+// timeOf returns the time from which a command's retention counts. After an outage, log time may be hours behind and
+// catch up within seconds, so the command's own time is used if it is later.
+func (b *batch) timeOf(h *Header) int64 { return max(b.state.clock.logTimeMs, h.TimeMs) }
