@@ -95,6 +95,9 @@ func (l *lane) compute() *batch {
 // constraints are built, and for the first batch of a term until all range indexes are (R19). The tenant must also fit
 // into memory (R21). Queued jobs may expire during this wait.
 func (l *lane) base() (fsm.Pinned, error) {
+	if l.set.config.Machine.Registry().Retained(l.place) {
+		return fsm.Pinned{}, ErrReplaced
+	}
 	need := graph.NeedConstraints
 	if !l.indexesReady {
 		need = graph.NeedRanges
@@ -120,7 +123,7 @@ func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *lar
 	limits.MaxOperations = math.MaxInt
 	draft := graph.NewDraft(on, stamp, limits)
 	w := &largeWrite{lane: l, ticket: t, base: on, draft: draft}
-	draft.HandOut(firstPart, func() graph.Stamp { return l.nextStamp(on.Stamp()) }, w.send)
+	draft.HandOut(w.firstPart(), func() graph.Stamp { return l.nextStamp(on.Stamp()) }, w.send)
 	return draft, w
 }
 

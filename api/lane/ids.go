@@ -74,7 +74,13 @@ func (l *lane) tryReserve(wanted *reservation) (done bool, err error) {
 	if l.free == nil || l.closed {
 		return false, nil
 	}
-	return true, l.reserveBlock(wanted, *l.free)
+	free := *l.free
+	if applied, err := l.set.config.Machine.Meta(l.place.Tenant, l.place.Database); err == nil { // a swap advances the ids without a batch
+		for kind, next := range nextIDs(applied) {
+			free[kind] = max(free[kind], next)
+		}
+	}
+	return true, l.reserveBlock(wanted, free)
 }
 
 // ReleaseIDs makes the unused remainders of reserved id blocks available again. It does not wait. If the term has ended

@@ -23,6 +23,9 @@ var (
 	ErrExpired = errors.New("the deadline passed before the write ran")
 )
 
+// ErrReplaced means that a restore has replaced the job's database, so the job had no effect.
+var ErrReplaced error = &ConflictError{About: "an operator has restored the database"}
+
 // ConflictError means that a transaction was not committed because data that it read has changed since it began.
 type ConflictError struct {
 	// About describes the changed data. It contains no property values.
@@ -69,6 +72,8 @@ type Job struct {
 	Encode func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error)
 	// Waiter, if not nil, makes the job wait for transactions that have locked data that it writes.
 	Waiter lock.Waiter
+	// Background makes a large write use small parts and pauses from its start, so that it does not delay other requests.
+	Background bool
 
 	locks       *lock.Owner // nil if the job has no Waiter or locking is disabled
 	locked      bool        // the last execution was stopped by a lock conflict

@@ -65,6 +65,29 @@ type largeWrite struct {
 	err    error
 }
 
+// firstPart returns the limits of the write's first part.
+func (w *largeWrite) firstPart() graph.PartLimits {
+	if w.ticket.job.Background {
+		return sharedPace.part
+	}
+	return firstPart
+}
+
+// hurryWithin is how long before its deadline a background write stops pausing. Where commits are slow, it would otherwise
+// time out on every attempt.
+const hurryWithin = 15 * time.Second
+
+// pace chooses the rate of the write's next part.
+func (w *largeWrite) pace() pace {
+	if !w.ticket.job.Background {
+		return w.lane.set.pace()
+	}
+	if deadline, ok := w.ticket.ctx.Deadline(); ok && time.Until(deadline) < hurryWithin {
+		return exclusivePace
+	}
+	return sharedPace
+}
+
 // begun reports whether at least one part has been proposed. It returns false for a nil write.
 func (w *largeWrite) begun() bool { return w != nil && w.number > 0 }
 
@@ -102,7 +125,7 @@ func (w *largeWrite) end() {
 // send proposes one part other than the last, after waiting until few enough parts are in flight. It returns the size
 // limits of the next part.
 func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
-	machine, l, pace := w.lane.set.config.Machine, w.lane, w.lane.set.pace()
+	machine, l, pace := w.lane.set.config.Machine, w.lane, w.pace()
 	if pacer := w.ticket.job.Options.Pacer; pacer != nil {
 		pacer.Over() // release the time slice while waiting for Raft
 	}

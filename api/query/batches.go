@@ -43,6 +43,9 @@ func (e *Engine) writeInBatches(ctx context.Context, r *statement.Run, term uint
 	if err := e.node.WaitApplied(ctx, index); err != nil {
 		return Summary{}, err
 	}
+	if err := r.ResolveAgain(); err != nil {
+		return Summary{}, err
+	}
 	place := r.Place()
 	base, err := e.machine.Writable(ctx, place.Tenant, place.Database, graph.NeedConstraints)
 	if err != nil {

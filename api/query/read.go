@@ -93,10 +93,13 @@ func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, s
 	return summary, nil
 }
 
-// pin returns the version that a run reads.
+// pin returns the version that a run reads. The caller has waited for the index that the read must include.
 func (e *Engine) pin(ctx context.Context, r *statement.Run) (fsm.Pinned, error) {
 	if r.System {
 		return fsm.Pinned{Graph: graph.Empty()}, nil
+	}
+	if err := r.ResolveAgain(); err != nil {
+		return fsm.Pinned{}, err
 	}
 	return e.machine.Pin(ctx, r.Input.Principal.Tenant(), r.Database.Number)
 }

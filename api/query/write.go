@@ -45,15 +45,22 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id fsm.Request
 	if r.Query.InTransactions() {
 		return e.writeInBatches(ctx, r, term, sink)
 	}
-	job := &lane.Job{
-		Query: r.Query, Options: r.Options, Request: id, Idempotency: idempotencyKey(r), Forwarded: r.Input.Forwarded,
-		Encode: r.Input.Format.AppendRow, Wrote: r.Running.Wrote, Waiter: r.Running,
+	for { // a write whose database a restore has replaced had no effect, and runs again on the new one
+		if err := r.ResolveAgain(); err != nil {
+			return Summary{}, err
+		}
+		job := &lane.Job{
+			Query: r.Query, Options: r.Options, Request: id, Idempotency: idempotencyKey(r), Forwarded: r.Input.Forwarded,
+			Encode: r.Input.Format.AppendRow, Wrote: r.Running.Wrote, Waiter: r.Running,
+		}
+		result, err := e.runInLane(ctx, r, term, job)
+		if err == nil {
+			return e.deliver(r, result, sink)
+		}
+		if !errors.Is(err, lane.ErrReplaced) || ctx.Err() != nil {
+			return Summary{}, err
+		}
 	}
-	result, err := e.runInLane(ctx, r, term, job)
-	if err != nil {
-		return Summary{}, err
-	}
-	return e.deliver(r, result, sink)
 }
 
 // runInLane runs a job. If the job needs a file whose URL was not known in advance, the file is staged outside of the lane and the

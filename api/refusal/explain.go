@@ -48,6 +48,8 @@ var sentinels = []struct {
 	{fsm.ErrIdempotencyExpired, UnknownOutcome},
 	{fsm.ErrTenantUnknown, NotFound},
 	{fsm.ErrDatabaseUnknown, NotFound},
+	{fsm.ErrSetUnknown, NotFound},
+	{fsm.ErrTooManySets, AlreadyExists},
 	{fsm.ErrDamaged, DatabaseUnavailable},
 	{fsm.ErrReadOnly, DatabaseUnavailable},
 	{fsm.ErrKeyUnknown, NotFound},

@@ -79,6 +79,8 @@ var table = []row{
 	{"grant-unchecked", "LAW 5", "./api/rest", "TestDoor/Law5"},
 	{"denial-not-audited", "LAW 5", "./api/rest", "TestDoor/Law5"},
 	{"sort-goes-on", "R20", "./graph/cypher", "TestInterrupt_ASortHasCheckpoints"},
+	{"replaced-is-read", "R20", "./api", "TestRestoreInPlace_AWaitingReadSeesTheSwap"},
+	{"replaced-is-written", "R20", "./fsm", "TestSwap_RejectsWritesComputedBeforeIt"},
 	{"never-evicted", "R21", "./fsm", "TestResidency_LeastRecentlyUsedGoFirst"},
 	{"evict-pinned", "R21", "./fsm", "TestResidency_PinnedTenantStays"},
 	{"install-cold", "R21", "./fsm", "TestApply_ColdTouchesTheStoreOnly"},

@@ -74,7 +74,7 @@ func (m *Monitor) Watch(ctx context.Context) {
 // admitted the query.
 func (m *Monitor) Recheck(q running.Spec) error {
 	registry := m.machine.Registry()
-	if !registry.Has(q.Tenant, q.Database) {
+	if !registry.Has(q.Tenant, q.Database) && !registry.Restored(q.Tenant, q.DatabaseName) {
 		return fsm.ErrDatabaseUnknown
 	}
 	return m.gate.Still(registry, q.KeyID, q.AuthVersion, q.Function)

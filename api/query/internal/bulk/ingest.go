@@ -65,6 +65,7 @@ func (x *Transfers) ingest(ctx context.Context, t Transfer, in Ingestion) (repor
 	if _, err := x.CheckImport(ctx, t, tenancy.Usage{}); err != nil {
 		return report, err
 	}
+	t.since = x.machine.Applied()
 	if err := x.gate.Charge(ctx, t.Principal, !in.DryRun, t.Charge); err != nil {
 		return report, err
 	}

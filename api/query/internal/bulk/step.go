@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -19,9 +20,11 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// stepParameters encodes a step as the parameters of a request.
-func stepParameters(s step.Step) *value.Map {
-	return value.NewMap([]string{"data", "last", "number", "skip"}, []value.Value{value.Bytes(s.Data), value.Bool(s.Last), value.Int(int64(s.Number)), value.Bool(s.Skip)})
+// stepParameters encodes a step as the parameters of a request. since is the log index at which the import began, or 0 if
+// only the idempotency record of its first step tells.
+func stepParameters(s step.Step, since uint64) *value.Map {
+	return value.NewMap([]string{"data", "last", "number", "since", "skip"},
+		[]value.Value{value.Bytes(s.Data), value.Bool(s.Last), value.Int(int64(s.Number)), value.Int(int64(since)), value.Bool(s.Skip)})
 }
 
 // stepOf reverses stepParameters. Malformed parameters yield a step without data, which step.Apply rejects.
@@ -75,6 +78,9 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 		if begun, ended := importProgress(w.machine, r.Input.Principal, r.Input.IdempotencyKey); ended || begun && s.Number == 0 {
 			return cypher.Summary{}, fsm.ErrIdempotencyMismatch // an identical step would have been replayed instead
 		}
+		if w.restoredMeanwhile(r) {
+			return cypher.Summary{}, errImportRestored
+		}
 		in.Draft = draft
 		began := time.Now()
 		receipt, err := step.Apply(s, in)
@@ -85,11 +91,33 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 		return cypher.Summary{Notifications: []cypher.Notification{{Code: "RECEIPT", Description: string(text)}}}, err
 	}
 	result, err := w.lanes.Run(ctx, term, r.Place(), job)
+	if errors.Is(err, lane.ErrReplaced) {
+		err = errImportRestored
+	}
 	if err != nil {
 		return lane.Result{}, err
 	}
 	result.Compute = compute
 	return result, nil
+}
+
+var errImportRestored = &refusal.Error{
+	Code: refusal.BadRequest, Detail: "An operator has restored the database since this import began",
+	Hint: "check what the database holds, then import again with --restart or under a new Idempotency-Key",
+}
+
+// restoredMeanwhile reports whether a swap has replaced the database since the import of a step began. The step may then
+// refer to nodes of earlier steps that are gone.
+func (w *StepWriter) restoredMeanwhile(r *statement.Run) bool {
+	swapped := w.machine.Registry().SwappedAt(r.Place())
+	if swapped == 0 {
+		return false
+	}
+	if since := record.Field(value.MapOf(r.Input.Parameters), "since"); since.Kind() == value.KindInt && since.Int() > 0 && uint64(since.Int()) < swapped {
+		return true
+	}
+	first, _ := w.machine.PartRecord(r.Input.Principal.Tenant(), &fsm.IdempotencyKey{Key: r.Input.IdempotencyKey})
+	return first != nil && first.Index < swapped
 }
 
 // runStatement runs a statement of an imported script. A statement can do more than add data, so it also needs the permission

@@ -19,6 +19,8 @@ type Transfer struct {
 	Database       string
 	IdempotencyKey string
 	Charge         *admission.Charge
+
+	since uint64 // the applied index at which an import that this node parses began
 }
 
 // Config holds the dependencies of Transfers. All fields are required.

@@ -86,6 +86,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if !ok { // deleted since the key was checked
 		return nil, nil, fsm.ErrTenantUnknown
 	}
+	r.registry = registry
 	r.Database, err = pr.FindDatabase(ctx, request.Request)
 	if r.System = IsSystem(request.Database, err); err != nil && !r.System {
 		return nil, nil, err

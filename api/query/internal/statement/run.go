@@ -30,7 +30,9 @@ type Run struct {
 	Running *running.Query
 
 	server serverInfo
-	limit  *refusal.TimeLimitError // nil if the time is unlimited
+	// registry is no newer than the one in which Database was looked up.
+	registry *fsm.Registry
+	limit    *refusal.TimeLimitError // nil if the time is unlimited
 }
 
 // End releases the run's execution slot.
@@ -44,6 +46,29 @@ func (r *Run) End() {
 func (r *Run) Place() fsm.Place {
 	return fsm.Place{Tenant: r.Input.Principal.Tenant(), Database: r.Database.Number}
 }
+
+// ResolveAgain looks up the run's database by its name again, since a restore may have replaced it while the run waited. It
+// returns fsm.ErrDatabaseUnknown if the database is gone.
+func (r *Run) ResolveAgain() error {
+	registry := r.server.preparer.machine.Registry()
+	if registry == r.registry || r.System {
+		return nil
+	}
+	r.registry = registry
+	place := r.Place()
+	if !registry.Retained(place) && registry.Has(place.Tenant, place.Database) {
+		return nil
+	}
+	database, ok := registry.Database(place.Tenant, r.Database.Name)
+	if !ok || !registry.Retained(place) && !registry.Restored(place.Tenant, database.Name) {
+		return fsm.ErrDatabaseUnknown // it was dropped; one that was created under its name is not its successor
+	}
+	r.UseDatabase(database)
+	return nil
+}
+
+// UseDatabase makes the run use another database of the same name.
+func (r *Run) UseDatabase(database fsm.Database) { r.Database, r.server.database = database, database }
 
 // Consistency returns the level of a read: the requested one, else AtBookmark if there is a bookmark, else Strong.
 func (r *Run) Consistency() Consistency {

@@ -48,7 +48,7 @@ func (s *serverInfo) Databases() []fn.Database {
 	for _, d := range s.preparer.machine.Registry().Databases(s.principal.Tenant()) {
 		known := fn.Database{
 			ID: strconv.FormatUint(uint64(d.Number), 10), Name: activity.DisplayName(d.Name), Created: time.UnixMilli(d.CreatedAtMs),
-			Default: d.Number == tenancy.DefaultDatabaseID, Current: d.Name == s.database.Name, Writer: leads, Address: s.preparer.node.Self().Bolt,
+			Default: d.Name == tenancy.DefaultDatabase, Current: d.Name == s.database.Name, Writer: leads, Address: s.preparer.node.Self().Bolt,
 		}
 		if known.Default {
 			known.Aliases = []string{d.Name}

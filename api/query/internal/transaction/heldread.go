@@ -147,6 +147,9 @@ func (h *host) beginReading(ctx context.Context, r *statement.Run, idle time.Dur
 	if err := h.activity.Recheck(r.Spec()); err != nil {
 		return nil, err
 	}
+	if err := r.ResolveAgain(); err != nil {
+		return nil, err
+	}
 	place := r.Place()
 	pinned, err := h.machine.Pin(ctx, place.Tenant, place.Database)
 	if consistency.IsLocalFailure(err) && h.leader.Term() == 0 {

@@ -147,13 +147,30 @@ func (h *host) runStatement(ctx context.Context, transaction *tx.Transaction, re
 	return h.runPrepared(ctx, r, transaction, statement.NewRowSink(sink, request.Format))
 }
 
+// stayOnSnapshot handles a statement whose database is no longer the one on which its transaction began. After a restore, a
+// transaction that only reads continues on its snapshot. One that writes gets a conflict, so that its client begins again.
+func (h *host) stayOnSnapshot(r *statement.Run, transaction *tx.Transaction) error {
+	registry, place := h.machine.Registry(), transaction.Place()
+	old, exists := registry.DatabaseAt(place)
+	switch {
+	case !exists && !registry.Restored(place.Tenant, transaction.Database()):
+		return refusal.New(refusal.NotFound, "The transaction's database was deleted; %q is now a different database", transaction.Database())
+	case !exists || transaction.Changed() || r.Query.Writes():
+		return lane.ErrReplaced
+	}
+	r.UseDatabase(old)
+	return nil
+}
+
 // runPrepared runs a prepared statement in a transaction that the caller has taken.
 func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *tx.Transaction, rows *statement.RowSink) (statement.Summary, error) {
-	if r.Database.Number != transaction.Place().Database {
-		return statement.Summary{}, refusal.New(refusal.NotFound, "The transaction's database was deleted; %q is now a different database", transaction.Database())
-	}
 	if transaction.ReadOnly() && r.Query.Writes() {
 		return statement.Summary{}, errReadOnlyTx
+	}
+	if r.Database.Number != transaction.Place().Database {
+		if err := h.stayOnSnapshot(r, transaction); err != nil {
+			return statement.Summary{}, err
+		}
 	}
 	if !transaction.Changed() && !r.Query.Writes() { // else the rows come from a draft, which is not safe to share
 		rows.ChargeVersionTo(r, h.machine)
