@@ -48,12 +48,25 @@ type Import struct {
 type ImportState struct {
 	Digest                      graph.Digest
 	Nodes, Relationships, Bytes uint64
+	// UsedSchemaIDs counts the indexes and constraints that the database ever had. The node that received the request sets
+	// it, so it is never sent between nodes.
+	UsedSchemaIDs uint64 `msgpack:"-"`
 }
 
 // ImportTenant adds a piece of a copy to a tenant's database, within the tenant's storage quotas, and returns what the
 // database holds. If it holds anything but the previous pieces, it is left alone: ALREADY_EXISTS.
 func (s *Service) ImportTenant(ctx context.Context, p tenancy.Principal, in Import) (ImportState, error) {
-	return s.operations.importTenant.Do(ctx, p, in)
+	state, err := s.operations.importTenant.Do(ctx, p, in)
+	if err != nil {
+		return state, err
+	}
+	if tenant, err := tenancy.ParseID(in.Tenant); err == nil { // Do has waited until this node has applied what the leader saw
+		if database, ok := s.machine.Registry().Database(tenant, in.Database); ok {
+			meta, _ := s.machine.Meta(tenant, database.Number) // a database that was dropped meanwhile has used none
+			state.UsedSchemaIDs = meta.NextSchema
+		}
+	}
+	return state, nil
 }
 
 func (s *Service) importTenant(ctx context.Context, _ tenancy.Principal, in Import) (ImportState, uint64, error) {
@@ -68,11 +81,16 @@ func (s *Service) importTenant(ctx context.Context, _ tenancy.Principal, in Impo
 	if err != nil {
 		return ImportState{}, 0, err
 	}
+	return s.writePiece(ctx, place, false, func(on *graph.Graph, draft *graph.Draft) error { return importPiece(on, draft, in.Piece) })
+}
+
+// writePiece runs the write of a piece in the database's lane, and returns what the database holds after it.
+func (s *Service) writePiece(ctx context.Context, place fsm.Place, background bool, write func(*graph.Graph, *graph.Draft) error) (ImportState, uint64, error) {
 	var made graph.Meta
 	job := &lane.Job{
-		Request: leader.NewRequestID(),
+		Request: leader.NewRequestID(), Background: background,
 		Draft: func(on *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
-			if err := importPiece(on, draft, in.Piece); err != nil {
+			if err := write(on, draft); err != nil {
 				return cypher.Summary{}, err
 			}
 			made = draft.Graph().Meta()
@@ -130,13 +148,18 @@ func importPiece(on *graph.Graph, draft *graph.Draft, piece *ImportPiece) error 
 	}
 	var limit *graph.LimitError
 	switch err := draft.Replay(piece.Changes); {
-	case errors.Is(err, graph.ErrBuilding), errors.As(err, &limit):
+	case errors.Is(err, graph.ErrBuilding), errors.As(err, &limit), err != nil && draft.HandOutFailed():
 		return err
 	case err != nil:
 		return refusal.New(refusal.BadRequest, "The chunk cannot be applied: %s", err)
 	}
-	if made := draft.Graph().Meta().Digest; made != piece.After {
+	switch made := draft.Graph().Meta().Digest; {
+	case made == piece.After:
+		return nil
+	case has == (graph.Digest{}) && on.Meta().NextSchema > 0:
+		return refusal.New(refusal.AlreadyExists,
+			"The database has had indexes or constraints, so those of the copy cannot keep their ids: import into a new database, or restore with --replace")
+	default:
 		return refusal.New(refusal.BadRequest, "The chunk results in digest %s instead of %s: it was corrupted in transit", made, piece.After)
 	}
-	return nil
 }

@@ -22,6 +22,8 @@ type operations struct {
 	dropDatabase   operation.Operation[string, struct{}]
 
 	setDatabaseLimit operation.Operation[uint64, struct{}]
+
+	restore restoreOperations
 }
 
 // addOperations fills the table of operations.
@@ -45,5 +47,7 @@ func (s *Service) addOperations() {
 		dropDatabase:   operation.Add(t, "database.drop", tenancy.FunctionDatabaseWrite, s.dropDatabase),
 
 		setDatabaseLimit: operation.Add(t, "cluster.database_limit", tenancy.FunctionClusterWrite, s.setDatabaseLimit),
+
+		restore: s.addRestoreOperations(t),
 	}
 }

@@ -135,6 +135,9 @@ func samples(w *world, method, path string) (sample, bool) {
 		}}, true
 	case "GET /admin/backup", "GET /admin/tenants/:id/export", "POST /admin/restore/tenants", "POST /admin/restore/keys":
 		return backupSample(w, path), true
+	case "GET /admin/tenants/:id/restores", "POST /admin/tenants/:id/restores", "POST /admin/tenants/:id/restores/:restore/import",
+		"POST /admin/tenants/:id/restores/:restore/swap", "DELETE /admin/tenants/:id/restores/:restore":
+		return restoreSample(w, method, path), true
 	case "GET /cluster/certificates":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, "BEGIN CERTIFICATE") }}, true
 	case "POST /cluster/certificates":

@@ -39,6 +39,7 @@ type Copy struct {
 	Nodes         uint64 `json:"nodes"`
 	Relationships uint64 `json:"relationships"`
 	Bytes         uint64 `json:"bytes"`
+	UsedSchemaIDs uint64 `json:"used_schema_ids,omitempty" doc:"How many ids of indexes and constraints the database has used."`
 }
 
 // KeyRequest is the body of POST /admin/keys. An empty, non-nil AllowedFunctions grants no permission.

@@ -113,7 +113,7 @@ func (s *source) migrate(ctx context.Context, p *program, cluster *client.Client
 	}
 	var list []migratedDatabase
 	for _, d := range s.databases {
-		result, err := s.migrateDatabase(ctx, p, importTarget{cluster, to.ID, d.Name}, d, dryRun)
+		result, err := s.migrateDatabase(ctx, p, tenantTarget(cluster, to.ID, d.Name), d, dryRun)
 		if err != nil {
 			return list, fmt.Errorf("database %s: %w", d.Name, err)
 		}
@@ -171,22 +171,33 @@ func (s *source) migrateDatabase(ctx context.Context, p *program, to importTarge
 	return result, err
 }
 
-// importTarget is a database of the target tenant.
+// importTarget is a database of the target tenant, or of a restore that is prepared for it. parent is the path of either.
 type importTarget struct {
 	cluster          *client.Client
-	tenant, database string
+	parent, database string
+}
+
+func tenantTarget(cluster *client.Client, tenant, database string) importTarget {
+	return importTarget{cluster, "/admin/tenants/" + url.PathEscape(tenant), database}
 }
 
 // Send implements migrate.Target.
 func (t importTarget) Send(ctx context.Context, piece []byte) (migrate.State, error) {
-	path := fmt.Sprintf("/admin/tenants/%s/import?database=%s", url.PathEscape(t.tenant), url.QueryEscape(t.database))
+	has, err := t.send(ctx, piece)
+	return migrate.State{Digest: has.Digest, Nodes: has.Nodes, Relationships: has.Relationships, Bytes: has.Bytes}, markUnknown(err)
+}
+
+func (t importTarget) send(ctx context.Context, piece []byte) (has types.Copy, err error) {
 	var body any
 	if piece != nil {
 		body = client.Raw(piece)
 	}
-	var copied types.Copy
-	err := t.cluster.Into(ctx, http.MethodPost, path, body, &copied)
-	state := migrate.State(copied)
+	err = t.cluster.Into(ctx, http.MethodPost, t.parent+"/import?database="+url.QueryEscape(t.database), body, &has)
+	return has, err
+}
+
+// markUnknown wraps the error of a call that may have had its effect, or may have it when it is repeated.
+func markUnknown(err error) error {
 	var (
 		interrupted *client.Interrupted
 		unreachable *client.Unreachable
@@ -194,9 +205,9 @@ func (t importTarget) Send(ctx context.Context, piece []byte) (migrate.State, er
 	)
 	switch {
 	case errors.As(err, &interrupted), errors.As(err, &unreachable):
-		return state, &migrate.Unknown{Cause: err}
+		return &migrate.Unknown{Cause: err}
 	case errors.As(err, &problem) && (problem.Code == refusal.UnknownOutcome || problem.Status == http.StatusServiceUnavailable):
-		return state, &migrate.Unknown{Cause: err}
+		return &migrate.Unknown{Cause: err}
 	}
-	return state, err
+	return err
 }

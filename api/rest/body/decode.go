@@ -2,6 +2,7 @@ package body
 
 import (
 	"fmt"
+	"math"
 	"reflect"
 	"strings"
 
@@ -34,6 +35,16 @@ func (o *Object) Decode(request any) {
 				panic(fmt.Sprintf("body: %T.%s needs a range tag", request, field.Name))
 			}
 			*target = o.Integer(name, least, most)
+		case *bool:
+			*target = o.Bool(name)
+		case *uint64:
+			*target = uint64(o.Integer(name, 0, math.MaxInt64))
+		case *[]types.RestoreDatabase:
+			o.Each(name, func(item *Object) {
+				var database types.RestoreDatabase
+				item.Decode(&database)
+				*target = append(*target, database)
+			})
 		case *types.Limit:
 			if *target = o.limit(name); required && target.IsZero() {
 				o.Refuse(name, "is required")

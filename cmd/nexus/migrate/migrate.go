@@ -56,15 +56,42 @@ type Report struct {
 // ErrDiffers means that the target has data that does not come from this source.
 var ErrDiffers = errors.New("the target has data that is not from this source: migrate to an empty database, or resume a migration from the same source")
 
+// ErrUsed means that the target is empty, but has had indexes or constraints. Their ids are part of the digest and are never
+// reused, so those of the source cannot be copied.
+var ErrUsed = errors.New("the target is empty, but has had indexes or constraints")
+
+// Check returns [ErrDiffers] or [ErrUsed] unless [Database] can copy a graph to a target with the given digest, which has used
+// the given number of ids for indexes and constraints.
+func Check(ctx context.Context, source *graph.Graph, digest string, usedSchemaIDs uint64) error {
+	switch digest {
+	case source.Meta().Digest.String():
+		return nil
+	case graph.Digest{}.String():
+		if usedSchemaIDs > 0 && len(source.Indexes())+len(source.Constraints()) > 0 {
+			return ErrUsed
+		}
+		return nil
+	}
+	_, err := skip(ctx, piecesOf(source), digest)
+	return err
+}
+
+func piecesOf(source *graph.Graph) *graph.Copy {
+	return graph.NewCopy(source, graph.DraftLimits{MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes})
+}
+
 // Database copies a graph to a target that is empty or has the result of an interrupted migration from the same source.
 // Errors: [ErrDiffers], the target's own, the context's.
 func Database(ctx context.Context, source *graph.Graph, target Target, progress Progress) (Report, error) {
 	report := Report{Source: source.Meta()}
-	var err error
-	if report.Target, err = target.Send(ctx, nil); err != nil {
+	err := Retry(ctx, func() (err error) {
+		report.Target, err = target.Send(ctx, nil)
+		return err
+	})
+	if err != nil {
 		return report, err
 	}
-	pieces := graph.NewCopy(source, graph.DraftLimits{MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes})
+	pieces := piecesOf(source)
 	if report.Skipped, err = skip(ctx, pieces, report.Target.Digest); err != nil {
 		return report, err
 	}
@@ -119,18 +146,28 @@ func send(ctx context.Context, target Target, piece *api.ImportPiece) (State, er
 	if err != nil {
 		return State{}, err
 	}
+	var state State
+	err = Retry(ctx, func() (err error) {
+		state, err = target.Send(ctx, body)
+		return err
+	})
+	return state, err
+}
+
+// Retry repeats a call while it fails with an [*Unknown], for a bounded number of attempts.
+func Retry(ctx context.Context, call func() error) error {
 	for attempt := 1; ; attempt++ {
-		state, err := target.Send(ctx, body)
+		err := call()
 		var unknown *Unknown
 		if !errors.As(err, &unknown) || attempt == sendAttempts {
-			return state, err
+			return err
 		}
 		timer := time.NewTimer(sendPause)
 		select {
 		case <-timer.C:
 		case <-ctx.Done():
 			timer.Stop()
-			return State{}, context.Cause(ctx)
+			return context.Cause(ctx)
 		}
 	}
 }

@@ -1,0 +1,50 @@
+package types
+
+// RestoreRequest is the body of POST /admin/tenants/{id}/restores. It announces what a restore in place will copy.
+type RestoreRequest struct {
+	Database     string            `json:"database,omitempty" doc:"The one database to replace; by default all of them."`
+	Databases    []RestoreDatabase `json:"databases"`
+	AsOf         string            `json:"as_of,omitempty" doc:"The moment whose data is restored, as an RFC 3339 time."`
+	IgnoreLimits bool              `json:"ignore_limits,omitempty" doc:"Accept data that exceeds the tenant's limits."`
+}
+
+// RestoreDatabase describes the contents of a database of a restore.
+type RestoreDatabase struct {
+	Name          string `json:"name"`
+	Digest        string `json:"digest"` // hexadecimal
+	Nodes         uint64 `json:"nodes"`
+	Relationships uint64 `json:"relationships"`
+	Bytes         uint64 `json:"bytes"`
+	CreatedAt     string `json:"created_at,omitempty" doc:"In a request: when the database was created, as an RFC 3339 time."`
+}
+
+// SwapRequest is the body of POST /admin/tenants/{id}/restores/{restore}/swap.
+type SwapRequest struct {
+	KeepSeconds  int64 `json:"keep_seconds,omitempty" range:"1,7776000" doc:"How long the replaced databases are kept; by default 7 days, at most 90."`
+	IgnoreLimits bool  `json:"ignore_limits,omitempty" doc:"Accept data that exceeds the tenant's limits."`
+}
+
+// The states of a Restore.
+const (
+	// RestorePrepared is data from a backup that has not been swapped in.
+	RestorePrepared = "prepared"
+	// RestoreReplaced is data that was live until a swap replaced it.
+	RestoreReplaced = "replaced"
+)
+
+// Restore is a set of databases that their tenant does not see, and that a swap makes live.
+type Restore struct {
+	ID    uint32 `json:"id"`
+	State string `json:"state" enum:"prepared,replaced"`
+	// Database is the one database that a swap replaces; nil if it replaces all of them.
+	Database *string `json:"database"`
+	// AsOf is the moment whose data the set holds.
+	AsOf      *string           `json:"as_of"`
+	ExpiresAt *string           `json:"expires_at"`
+	Databases []RestoreDatabase `json:"databases"`
+}
+
+// RestoreList is the response to GET /admin/tenants/{id}/restores.
+type RestoreList struct {
+	Restores []Restore `json:"restores"`
+}
