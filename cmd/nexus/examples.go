@@ -76,7 +76,12 @@ var examples = map[string][]string{
 	"nexus tenant usage":   {"nexus tenant usage shop"},
 	"nexus tenant delete":  {"nexus tenant delete shop --yes"},
 	"nexus tenant export":  {"nexus tenant export shop shop.nxb"},
-	"nexus tenant import":  {"nexus tenant import shop.nxb --name shop-copy", "nexus tenant import backups/ --tenant shop"},
+	"nexus tenant import":  {"nexus tenant import shop.nxb --name shop-copy", "nexus tenant import backups/ --tenant shop", "nexus tenant import shop.nxb --replace"},
+
+	"nexus tenant restores":         {"nexus tenant restores ls shop", "nexus tenant restores undo shop"},
+	"nexus tenant restores ls":      {"nexus tenant restores ls shop"},
+	"nexus tenant restores undo":    {"nexus tenant restores undo shop", "nexus tenant restores undo shop 3 --keep 24h"},
+	"nexus tenant restores discard": {"nexus tenant restores discard shop 3 --yes"},
 
 	"nexus key":    {"nexus key create --name web --tenant shop", "nexus key ls"},
 	"nexus key ls": {"nexus key ls -o json"},
@@ -95,6 +100,7 @@ var examples = map[string][]string{
 	"nexus backup restore": {
 		"nexus backup restore backups/ --data restored --node n1=10.0.0.1:15476",
 		"nexus backup restore backups/ --tenant shop --archive archive/ --to 2027-01-31T12:00:00Z",
+		"nexus backup restore backups/ --tenant shop --replace",
 	},
 
 	"nexus audit":        {"nexus audit verify --data prod/n1"},

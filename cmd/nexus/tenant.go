@@ -30,6 +30,7 @@ func (p *program) tenantCommand() *cobra.Command {
 		p.tenantDeleteCommand(),
 		p.tenantExportCommand(),
 		p.tenantImportCommand(),
+		p.tenantRestoresCommand(),
 	)
 	return command
 }

@@ -15,24 +15,44 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // tenantOptions say which tenant of a backup goes where.
-type tenantOptions struct{ tenant, name, into string }
+type tenantOptions struct {
+	tenant, name, into string
+
+	replace  bool
+	database string
+	swap     swapOptions
+}
 
 func (o *tenantOptions) addFlags(command *cobra.Command) {
 	flags := command.Flags()
 	flags.StringVar(&o.tenant, "tenant", "", "the `TENANT` to take from a backup of a cluster, by name or id")
 	flags.StringVar(&o.name, "name", "", "name of the new tenant (default: its own, or NAME-restored if that is taken)")
-	flags.StringVar(&o.into, "into", "", "restore into this `TENANT`, by name or id, instead of a new one: an empty one, or that of an interrupted run")
+	flags.StringVar(&o.into, "into", "", "restore into this `TENANT`, by name or id, instead of a new one: an empty one, or that of an interrupted run; any with --replace")
+	flags.BoolVar(&o.replace, "replace", false, "replace the data of the tenant with the same id, or of --into; its keys, limits and usage stay")
+	flags.StringVar(&o.database, "database", "", "with --replace: replace only this database")
+	o.swap.addFlags(command)
+}
+
+func (o *tenantOptions) check() error {
+	switch {
+	case o.replace && o.name != "":
+		return usage("--name is for a new tenant, and cannot be used with --replace")
+	case !o.replace && (o.database != "" || o.swap != swapOptions{}):
+		return usage("--database, --keep and --ignore-limits need --replace")
+	}
+	return nil
 }
 
 func (p *program) tenantImportCommand() *cobra.Command {
 	var o sourceOptions
 	var one tenantOptions
 	command := &cobra.Command{
-		Use: "import SOURCE", Short: "Create a tenant from an export or a backup", Long: sourceHelp, Args: cobra.ExactArgs(1),
+		Use: "import SOURCE", Short: "Create a tenant from an export or a backup, or replace a tenant's data", Long: sourceHelp, Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			o.path = arguments[0]
 			return p.importTenant(c.Context(), &o, one)
@@ -44,6 +64,9 @@ func (p *program) tenantImportCommand() *cobra.Command {
 }
 
 func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenantOptions) error {
+	if err := o.check(); err != nil {
+		return err
+	}
 	cluster, err := p.client()
 	if err != nil {
 		return err
@@ -51,6 +74,9 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 	t := tenantImport{program: p, cluster: cluster}
 	if err := t.readCluster(ctx); err != nil { // before the long part, so that a wrong address or key fails early
 		return err
+	}
+	if err := t.features.CheckRestoreInPlace(); o.replace && err != nil {
+		return &client.Problem{Code: refusal.Conflict, Status: http.StatusConflict, Detail: err.Error()}
 	}
 	return p.withImage(ctx, from, func(image *restore.Image) error {
 		t.image = image
@@ -60,6 +86,9 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		}
 		if err := t.choose(argument); err != nil {
 			return err
+		}
+		if o.replace {
+			return t.replace(ctx, o)
 		}
 		to, err := t.target(ctx, o)
 		if err != nil {
@@ -77,6 +106,7 @@ type tenantImport struct {
 	*program
 	cluster   *client.Client
 	clusterID string
+	features  fsm.Features
 	keys      []types.Key // of the running cluster
 	image     *restore.Image
 	account   tenancy.Account
@@ -95,7 +125,7 @@ func (t *tenantImport) readCluster(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.clusterID = status.ClusterID
+	t.clusterID, t.features = status.ClusterID, fsm.Features(status.FeatureLevel)
 	if _, err := t.nameTaken(ctx, "any"); err != nil { // checks the permission
 		return err
 	}
@@ -136,7 +166,10 @@ func (t *tenantImport) choose(name string) error {
 // target finds or creates the tenant to fill.
 func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Tenant, err error) {
 	if o.into != "" {
-		return findTarget(ctx, t.cluster, o.into)
+		if to, err = findTarget(ctx, t.cluster, o.into); err != nil {
+			return to, err
+		}
+		return to, t.checkUnused(ctx, to)
 	}
 	account := t.account
 	if taken, err := t.nameTaken(ctx, account.Name); err != nil {
