@@ -165,6 +165,12 @@ func BenchmarkMemory(b *testing.B) {
 	}
 	measure("scope2000/recall", w.keyB, "recall", func() string { return inScope("user", ask(words(3))) })
 	measure("scope2000/remember10", w.keyB, "remember", func() string { return inScope("user", lesson(1)) })
+	history := repeated(0, 2000, `{"text":"state %d","topic":"state"}`)
+	w.works(w.keyA, "remember", `{"entities":[{"name":"Sensor","observations":[`+history+`]}]}`)
+	measure("remember/topic2000", w.keyA, "remember", func() string {
+		known++
+		return fmt.Sprintf(`{"entities":[{"name":"Sensor","properties":{"state":%d}}]}`, known)
+	})
 	measure("recall/date", w.keyA, "recall", func() string { return ask(words(3) + " in May 2023") })
 	measure("create5000", w.keyB, "create_entities", func() string {
 		known += 5000

@@ -220,12 +220,6 @@ func (f *forgetting) unsource(c *fact, tell bool) {
 			f.told.Kept, tell = append(f.told.Kept, c.cited()+" (from "+shorten(*source, maxLine)+")"), false
 		}
 	}
-	for _, s := range c.statements() { // the observation that it replaced is erased too
-		if s.replaced != "" && f.mentions.in(s.replaced) != never {
-			f.change(c)
-			s.replaced = ""
-		}
-	}
 }
 
 // unsourceEntities removes the names of forgotten entities from propertyEpisodes.

@@ -14,7 +14,7 @@ func (l *learner) observe(e *entity, o Observation) error {
 		if old := l.byHandle(text); old != nil && old.subject == e {
 			text = old.text
 		}
-		s.replaced = textKey(text)
+		s.replaced = fingerprint(textKey(text))
 		replaced := l.claimOf(&fact{subject: e, text: text})
 		topic, saidBefore := l.topics[replaced]
 		if len(replaced.stored) == 0 && !saidBefore {

@@ -12,11 +12,12 @@ import (
 // revision adds and removes statements, and changes the plan so that the stored facts match the timeline that follows.
 type revision struct {
 	*plan
-	timeline timeline
-	byKey    map[place]*claim
-	examined map[place]bool // the slots in which rivals were looked for
-	news     []*event
-	removed  map[*statement]bool
+	timeline     timeline
+	byKey        map[place]*claim
+	examined     map[place]bool // the slots in which rivals were looked for
+	news         []*event
+	removed      map[*statement]bool
+	fingerprints map[*entity]map[string]slot // see slotWith
 	// embeddings are those that came with the new statements.
 	embeddings map[*event]value.Value
 }
@@ -30,7 +31,7 @@ type place struct {
 func newRevision(p *plan) *revision {
 	return &revision{
 		plan: p, timeline: timeline{step: p.step}, byKey: map[place]*claim{}, examined: map[place]bool{},
-		removed: map[*statement]bool{}, embeddings: map[*event]value.Value{},
+		removed: map[*statement]bool{}, embeddings: map[*event]value.Value{}, fingerprints: map[*entity]map[string]slot{},
 	}
 }
 
@@ -137,7 +138,7 @@ func declaredIn(f *fact, s *statement) (places []place) {
 // exposedIn returns the slots in which another claim's statement can end a fact that has no topic.
 func exposedIn(f *fact) []place {
 	if f.object == nil {
-		return []place{{f.subject, slot{by: byReplaced, name: textKey(f.text)}}}
+		return []place{{f.subject, slot{by: byReplaced, name: fingerprint(textKey(f.text))}}}
 	}
 	name := typeKey(f.text)
 	return []place{{f.subject, slot{by: byOutgoing, name: name}}, {f.object, slot{by: byIncoming, name: name}}}
@@ -165,7 +166,9 @@ func (r *revision) isDeclared(at place) bool {
 func (r *revision) addRivalry(at place, fresh []*claim) {
 	facts := r.relyOn(at.entity, at.slot)
 	if at.by == byReplaced {
-		facts = slices.Concat(facts, r.relyOn(at.entity, slot{by: byText, name: at.name}))
+		if replaced, stored := r.slotWith(at.entity, at.name); stored {
+			facts = slices.Concat(facts, r.relyOn(at.entity, replaced))
+		}
 	}
 	rivals, seen := &rivalry{}, map[*claim]bool{}
 	for _, c := range slices.Concat(each(facts, r.claimOf), fresh) {
@@ -180,6 +183,20 @@ func (r *revision) addRivalry(at place, fresh []*claim) {
 		rivals.exclusive, rivals.topic = func(*event) bool { return true }, at.name
 	}
 	r.timeline.rivalries = append(r.timeline.rivalries, rivals)
+}
+
+// slotWith returns the slot of the loaded entity's observations that have a fingerprint.
+func (r *revision) slotWith(e *entity, wanted string) (slot, bool) {
+	if r.fingerprints[e] == nil {
+		r.fingerprints[e] = map[string]slot{}
+		for s := range r.record(e).slots {
+			if s.by == byText && r.step() {
+				r.fingerprints[e][fingerprint(s.name)] = s
+			}
+		}
+	}
+	s, found := r.fingerprints[e][wanted]
+	return s, found
 }
 
 // keepEdits writes into the statements of stored facts the times that they do not explain: those that Cypher or an earlier release

@@ -2,6 +2,8 @@ package memory
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -17,7 +19,7 @@ type statement struct {
 	Span
 	topic      string
 	properties Properties
-	// replaced is the textKey of the observation that it ends.
+	// replaced is the fingerprint of the observation that it ends.
 	replaced string
 	// replaces and takesOver are the flags of a relation.
 	replaces, takesOver bool
@@ -25,6 +27,12 @@ type statement struct {
 	bounded bool
 	// sequence orders rivals that were said at the same time, by their arrival.
 	sequence int
+}
+
+// fingerprint identifies an observation by its textKey. A statement holds that in place of the text, which forget must be able to erase.
+func fingerprint(key string) string {
+	sum := sha256.Sum256([]byte(key))
+	return hex.EncodeToString(sum[:12])
 }
 
 // foreign reports whether the statement stands for a fact that was written by Cypher or by the public server's tools.
