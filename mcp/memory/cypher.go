@@ -28,7 +28,7 @@ const (
 	slotFilled  check = "MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) WHERE id(r) > row.newest AND (row.whole OR id(o) IN row.others OR " +
 		"toLower(trim(toStringOrNull(o.text), ' ')) IN row.names OR " +
 		"replace(replace(toLower(CASE WHEN o:MemoryFact THEN toStringOrNull(o.topic) ELSE type(r) END), ' ', ''), '_', '') IN row.names)"
-	statementsChanged check = "WITH row WHERE size(keys(row.facts)) <> COUNT { MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) WITH DISTINCT row, r, o " +
+	statementsChanged check = "WITH row WHERE size(keys(row.facts)) <> COUNT { MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) " +
 		"WITH row, CASE WHEN o:MemoryFact THEN ['f' + id(o), o." + propertyStatements + "] ELSE ['r' + id(r), r." + propertyStatements + "] END AS f " +
 		"WHERE row.facts[f[0]] = CASE WHEN f[1] IS :: STRING NOT NULL THEN f[1] ELSE '' END RETURN 1 }"
 	entityChanged       check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
