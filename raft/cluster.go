@@ -39,6 +39,11 @@ func (n *Node) ClockOff() bool { return n.monitor.ClockOff() }
 // in one, and while nothing is wrong.
 func (n *Node) BootstrapRefusal() error { return n.discovery.Obstacle() }
 
+// Superseded reports whether a new, empty node has taken a member's peer address, as after the loss of a data directory.
+func (n *Node) Superseded(ctx context.Context, m Member) bool {
+	return n.discovery.Superseded(ctx, m.ID, m.Peer)
+}
+
 // Removed is closed when this node learns, from its own machine or another member, that it was removed from the
 // cluster. The caller must then stop the node.
 func (n *Node) Removed() <-chan struct{} { return n.peers.Removed() }

@@ -58,6 +58,8 @@ type Config struct {
 	Bootstrap bool     // help to create the cluster if the data directory is empty
 	Peers     []string // peer addresses of all nodes of the new cluster, this one included
 	Join      []string // peer addresses of a running cluster to join if the data directory is empty
+	// SoleBootstrapper says that no other node has Bootstrap set, so this one need not have the lowest id.
+	SoleBootstrapper bool
 
 	TimeoutFactor float64 // 0 means 1
 	// NoReadLease stops this node from giving or relying on lease promises, so that strong reads depend on no clock (R3).

@@ -90,6 +90,14 @@ func Answers(ctx context.Context, identity peer.Identity, member Contact) bool {
 	return err == nil
 }
 
+// ClusterExists reports whether one of the nodes at the given peer addresses has data. It returns false without an error only
+// if all of them answered.
+func ClusterExists(ctx context.Context, identity peer.Identity, secret []byte, addresses []string) (bool, error) {
+	client := peer.NewClient(peer.ClientConfig{Identity: identity})
+	defer client.Close()
+	return discovery.ClusterExists(ctx, discovery.Config{ClusterID: identity.ClusterID, ClusterSecret: secret}, client, addresses)
+}
+
 // Seed initializes a data directory without a log as that of a voter whose history starts with the machine's current state (R27).
 // It writes a snapshot at the machine's index with the given term, and an empty log. A voter without a peer address is standalone.
 func Seed(dataDir string, machine Machine, snapshots hraft.SnapshotStore, term uint64, voters []Contact) error {

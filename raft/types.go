@@ -17,6 +17,8 @@ var (
 	ErrNotLeader = protocol.ErrNotLeader
 	// ErrUnknownNode means that a node is not in the configuration.
 	ErrUnknownNode = protocol.ErrUnknownNode
+	// ErrRemoved means that a node cannot start because it was removed from its cluster.
+	ErrRemoved = protocol.ErrRemoved
 	// ErrAlone is returned for calls between nodes on a node without a peer port.
 	ErrAlone = protocol.ErrAlone
 )

@@ -56,7 +56,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	n.roster = membership.NewRoster(members, n.life, n.engine, n.peers, n.leadership, n.holders)
 	n.discovery = discovery.New(discovery.Config{
 		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, DataDir: c.DataDir, ClusterSecret: c.ClusterSecret,
-		Bootstrap: c.Bootstrap, Peers: c.Peers, Join: c.Join, Logger: c.Logger,
+		Bootstrap: c.Bootstrap, SoleBootstrapper: c.SoleBootstrapper, Peers: c.Peers, Join: c.Join, Logger: c.Logger,
 	}, n.life, machine, n.engine, n.peers, n.holders)
 
 	n.greeter = greeting.New(greeting.Config{

@@ -1,9 +1,11 @@
 package peer
 
 import (
+	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -21,11 +23,11 @@ const CertificateLife = 10 * 365 * 24 * time.Hour
 // backdate allows for small differences between the clocks of the issuer and the nodes.
 const backdate = 10 * time.Minute
 
-// Authority signs the certificates of one cluster. It stays where "cluster init" ran; no node ever has its key.
+// Authority signs the certificates of one cluster. Only nodes that issue their own certificates have its key.
 type Authority struct {
 	clusterID      string
 	certificate    *x509.Certificate
-	key            *ecdsa.PrivateKey
+	key            crypto.Signer
 	certificatePEM []byte
 	keyPEM         []byte
 }
@@ -56,8 +58,18 @@ func NewAuthority(clusterID string) (*Authority, error) {
 	return LoadAuthority(encodePEM("CERTIFICATE", der), encodePEM("PRIVATE KEY", keyDER))
 }
 
-// LoadAuthority reads an authority from PEM.
+// LoadAuthority reads an authority that NewAuthority created, from PEM.
 func LoadAuthority(certificatePEM, keyPEM []byte) (*Authority, error) {
+	a, err := AdoptAuthority(certificatePEM, keyPEM)
+	if err == nil && !namesCluster(a.certificate) {
+		return nil, errors.New("these are not the authority files of a nexus cluster")
+	}
+	return a, err
+}
+
+// AdoptAuthority is LoadAuthority for any CA, such as one from Helm or OpenSSL. If its certificate names no cluster, the cluster
+// id is derived from its public key, which a renewal keeps.
+func AdoptAuthority(certificatePEM, keyPEM []byte) (*Authority, error) {
 	pair, err := tls.X509KeyPair(certificatePEM, keyPEM)
 	if err != nil {
 		return nil, fmt.Errorf("authority certificate and key: %w", err)
@@ -66,12 +78,26 @@ func LoadAuthority(certificatePEM, keyPEM []byte) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("authority certificate: %w", err)
 	}
-	key, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
-	if !ok || !certificate.IsCA || len(certificate.URIs) != 1 || certificate.URIs[0].Scheme != sanScheme {
-		return nil, errors.New("these are not the authority files of a nexus cluster")
+	key, ok := pair.PrivateKey.(crypto.Signer)
+	if !ok || !certificate.IsCA {
+		return nil, errors.New("these are not the authority files of a nexus cluster: the certificate is not a CA's")
 	}
-	return &Authority{clusterID: certificate.URIs[0].Host, certificate: certificate, key: key,
-		certificatePEM: certificatePEM, keyPEM: keyPEM}, nil
+	sum := sha256.Sum256(certificate.RawSubjectPublicKeyInfo)
+	clusterID := fmt.Sprintf("%x-%x-%x-%x-%x", sum[:4], sum[4:6], sum[6:8], sum[8:10], sum[10:16])
+	if namesCluster(certificate) {
+		clusterID = certificate.URIs[0].Host
+	}
+	return &Authority{clusterID: clusterID, certificate: certificate, key: key, certificatePEM: certificatePEM, keyPEM: keyPEM}, nil
+}
+
+func namesCluster(authority *x509.Certificate) bool {
+	return len(authority.URIs) == 1 && authority.URIs[0].Scheme == sanScheme
+}
+
+// Signed reports whether the authority signed a certificate, expired or not.
+func (a *Authority) Signed(certificatePEM []byte) bool {
+	certificate, err := parseCertificate(certificatePEM)
+	return err == nil && certificate.CheckSignatureFrom(a.certificate) == nil
 }
 
 // ClusterID is the id of the cluster that the authority signs for.

@@ -25,7 +25,7 @@ const (
 type Config struct {
 	NodeID, Name, ClusterID, DataDir string
 	ClusterSecret                    []byte
-	Bootstrap                        bool
+	Bootstrap, SoleBootstrapper      bool
 	Peers, Join                      []string
 	Logger                           *slog.Logger
 }
@@ -122,7 +122,12 @@ func (a *Agent) createOrJoin() {
 	if a.config.Bootstrap && len(a.config.Peers) > 0 {
 		answers := a.probeAll(a.config.Peers)
 		a.joinGossip(answers)
-		a.considerBootstrap(answers)
+		if len(a.config.Join) == 0 || !slices.ContainsFunc(answers, probed.hasData) {
+			a.considerBootstrap(answers)
+			if a.config.SoleBootstrapper {
+				return // there is no cluster to join
+			}
+		}
 	}
 	if len(a.config.Join) > 0 {
 		a.joinGossip(a.probeAll(a.config.Join))

@@ -8,7 +8,7 @@ import (
 )
 
 // considerBootstrap creates the cluster if every expected node answered, is empty and has the same secret, and this
-// node has the lowest id. The other nodes wait to hear from it.
+// node has the lowest id or is the only one that bootstraps. The other nodes wait to hear from it.
 func (a *Agent) considerBootstrap(answers []probed) {
 	servers, lowest, err := firstConfiguration(answers)
 	if err != nil {
@@ -19,7 +19,7 @@ func (a *Agent) considerBootstrap(answers []probed) {
 		a.setObstacle(fmt.Errorf("cannot bootstrap: the configured peers do not include this node (%s)", a.config.NodeID))
 		return
 	}
-	if lowest != a.config.NodeID || !a.empty() {
+	if lowest != a.config.NodeID && !a.config.SoleBootstrapper || !a.empty() {
 		return
 	}
 	err = a.life.Await(a.engine.Raft().BootstrapCluster(hraft.Configuration{Servers: servers}))

@@ -4,5 +4,6 @@
 // secret without revealing it.
 //
 // Invariants: a cluster is bootstrapped only when every configured peer has answered, is empty and has the secret, and only by the
-// peer with the lowest id. An empty node does not start if a peer has recorded that it held data.
+// peer with the lowest id, or by the only one that is configured to. An empty node does not start if a peer has recorded that it
+// held data.
 package discovery

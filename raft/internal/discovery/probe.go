@@ -40,6 +40,8 @@ type probed struct {
 	err     error
 }
 
+func (p probed) hasData() bool { return p.err == nil && !p.answer.Empty }
+
 // probeAll probes all addresses concurrently.
 func (a *Agent) probeAll(addresses []string) []probed {
 	results := make([]probed, len(addresses))
@@ -56,24 +58,53 @@ func (a *Agent) probeAll(addresses []string) []probed {
 	return results
 }
 
-// probe asks one address and verifies the proof.
 func (a *Agent) probe(address string) (probeAnswer, error) {
-	ctx, cancel := context.WithTimeout(a.life.Context(), ProbeTimeout)
+	answer, err := a.config.probe(a.life.Context(), a.peers.Client(), address)
+	a.peers.ObserveError(err)
+	return answer, err
+}
+
+// Superseded reports whether an empty node with another id advertises a member's peer address. That node replaces the member,
+// and cannot join while the member has the address.
+func (a *Agent) Superseded(ctx context.Context, nodeID, address string) bool {
+	if a.peers.Client() == nil {
+		return false
+	}
+	answer, err := a.config.probe(ctx, a.peers.Client(), address)
+	return err == nil && answer.Empty && answer.Node != nodeID && answer.Peer == address
+}
+
+// ClusterExists probes the addresses for a node that is not running. It returns true if one of them has data, false if all are
+// empty, and otherwise the error of one that did not answer. Of config it needs ClusterID and ClusterSecret.
+func ClusterExists(ctx context.Context, config Config, client *peer.Client, addresses []string) (exists bool, silent error) {
+	for _, address := range addresses {
+		switch answer, err := config.probe(ctx, client, address); {
+		case err != nil:
+			silent = err
+		case !answer.Empty:
+			return true, nil
+		}
+	}
+	return false, silent
+}
+
+// probe asks one address and verifies the proof.
+func (c Config) probe(ctx context.Context, client *peer.Client, address string) (probeAnswer, error) {
+	ctx, cancel := context.WithTimeout(ctx, ProbeTimeout)
 	defer cancel()
 	nonce := make([]byte, NonceBytes)
 	if _, err := rand.Read(nonce); err != nil {
 		return probeAnswer{}, fmt.Errorf("generate a nonce: %w", err)
 	}
-	node, encoded, err := a.peers.Client().CallAddress(ctx, address, protocol.MethodProbe, nonce)
+	node, encoded, err := client.CallAddress(ctx, address, protocol.MethodProbe, nonce)
 	if err != nil {
-		a.peers.ObserveError(err)
 		return probeAnswer{}, err
 	}
 	var answer probeAnswer
 	if err := msgpack.Unmarshal(encoded, &answer); err != nil {
 		return probeAnswer{}, fmt.Errorf("probe of %s: %w", address, err)
 	}
-	if answer.Node != node || !hmac.Equal(answer.Proof, a.proof(answer, nonce)) {
+	if answer.Node != node || !hmac.Equal(answer.Proof, c.proof(answer, nonce)) {
 		return probeAnswer{}, fmt.Errorf("node %s at %s does not hold this cluster's secret", node, address)
 	}
 	return answer, nil
@@ -88,15 +119,15 @@ func (a *Agent) ServeProbe(_ context.Context, from string, nonce []byte) ([]byte
 	if gossiping := a.peers.Gossip(); gossiping != nil {
 		answer.Gossip = gossiping.Address()
 	}
-	answer.Proof = a.proof(answer, nonce)
+	answer.Proof = a.config.proof(answer, nonce)
 	return msgpack.Marshal(answer)
 }
 
 // proof returns an HMAC-SHA256, keyed by the cluster secret, of the challenge and of the fields that decide a bootstrap.
-func (a *Agent) proof(answer probeAnswer, nonce []byte) []byte {
-	mac := hmac.New(sha256.New, a.config.ClusterSecret)
+func (c Config) proof(answer probeAnswer, nonce []byte) []byte {
+	mac := hmac.New(sha256.New, c.ClusterSecret)
 	fmt.Fprintf(mac, "nexus probe 1\x00%s\x00%s\x00%s\x00%t\x00%t\x00",
-		a.config.ClusterID, answer.Node, answer.Peer, answer.Empty, answer.Seen)
+		c.ClusterID, answer.Node, answer.Peer, answer.Empty, answer.Seen)
 	mac.Write(nonce)
 	return mac.Sum(nil)
 }
