@@ -4,6 +4,7 @@
 //	Group.TransferLeadership       moves leadership to another member
 //	Group.DrainMember              marks a member in the log; the leader then takes it out step by step (Steer)
 //	Group.RemoveMember             removes a dead member
+//	Group.Dismiss                  on the leader: drains or removes a member that the deployment no longer has
 //	Group.Enter                    counts requests in progress, and refuses new ones while the node is being drained
 //	Group.WatchSettings            on the leader: compares settings, and hands over if only other voters have the hub
 //	Group.FinalizeUpgrade          raises the cluster's feature level to what all members support

@@ -57,6 +57,8 @@ var examples = map[string][]string{
 	"nexus cluster invite":          {"nexus cluster invite n4=10.0.0.4:15476 --data prod > n4.token"},
 	"nexus cluster join":            {"nexus cluster join --data /var/lib/nexus --token-file n4.token"},
 	"nexus cluster renew":           {"nexus cluster renew --data prod", "nexus cluster renew --data prod --authority"},
+	"nexus cluster secrets":         {"nexus cluster secrets --data secrets", "nexus cluster secrets --data secrets --renew 87600h"},
+	"nexus cluster seed":            {"nexus cluster seed /backups --archive /backups/log"},
 	"nexus cluster recover":         {"nexus cluster recover --data prod/n1 --dry-run", "nexus cluster recover --data prod/n1"},
 
 	"nexus upgrade":          {"nexus upgrade check --wait 5m", "nexus upgrade finalize"},

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,7 +64,10 @@ func (p *program) recoverCluster(ctx context.Context, o recoverOptions) (err err
 	if err := p.printSurvivors(survivors, best); err != nil || o.dryRun {
 		return err
 	}
-	settings, err := config.Load(cmp.Or(o.config, filepath.Join(best.Dir, provision.FileConfig)), os.LookupEnv, nil)
+	if o.config == "" && os.Getenv("NEXUS_CLUSTER_SECRETS_DIR") == "" { // such a node may have no file
+		o.config = filepath.Join(best.Dir, provision.FileConfig)
+	}
+	settings, err := config.Load(o.config, os.LookupEnv, nil)
 	if err != nil {
 		return fmt.Errorf("%w: name the node's configuration with --config", err)
 	}
@@ -110,6 +112,9 @@ func (p *program) printSurvivors(survivors []*restore.Survivor, best *restore.Su
 // checkAlone refuses a recovery beside a member that runs: it may know more, or go on as a second cluster.
 func checkAlone(ctx context.Context, c *config.Config, s *restore.Survivor) error {
 	identity, err := peer.LoadIdentity(c.Peer.CertFile, c.Peer.KeyFile, c.Peer.CAFile)
+	if c.Cluster.SecretsDir != "" { // the node's certificate may have ended with its container
+		identity, err = provision.SecretsIdentity(c.Cluster.SecretsDir, s.NodeID)
+	}
 	if err != nil {
 		return err
 	}

@@ -33,6 +33,7 @@ const retryTime = 10 * time.Second
 const (
 	environmentAddress = "NEXUS_ADDR"
 	environmentKey     = "NEXUS_API_KEY"
+	environmentKeyFile = "NEXUS_KEY_FILE"
 	environmentCA      = "NEXUS_CA_FILE"
 )
 
@@ -101,7 +102,7 @@ func (p *program) root() *cobra.Command {
 	flags := root.PersistentFlags()
 	flags.StringVarP(&p.format, "output", "o", "", "output format: table, json or yaml; csv for query and shell (default: table on a terminal, else json)")
 	flags.StringSliceVar(&p.addresses, "addr", nil, "addresses of nodes, tried in order (default: $"+environmentAddress+" or "+defaultAddress+")")
-	flags.StringVar(&p.keyFile, "key-file", "", "file with the API key (default: the key in $"+environmentKey+")")
+	flags.StringVar(&p.keyFile, "key-file", "", "file with the API key (default: the key in $"+environmentKey+", or the file in $"+environmentKeyFile+")")
 	flags.StringVar(&p.caFile, "ca-file", "", "CA certificate of the nodes' HTTP certificates (default: $"+environmentCA+" or the system's)")
 	root.AddCommand(p.serveCommand(), p.devCommand(), p.queryCommand(), p.shellCommand(), p.mcpCommand(), p.clusterCommand(), p.upgradeCommand(),
 		p.tenantCommand(), p.keyCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
@@ -200,9 +201,13 @@ func (p *program) client() (*client.Client, error) {
 		addresses = []string{defaultAddress}
 	}
 	key := tenancy.NewSecret(strings.TrimSpace(os.Getenv(environmentKey)))
-	if p.keyFile != "" {
+	keyFile := p.keyFile
+	if keyFile == "" && key.Reveal() == "" {
+		keyFile = os.Getenv(environmentKeyFile)
+	}
+	if keyFile != "" {
 		var err error
-		if key, err = provision.ReadKey(p.keyFile); err != nil {
+		if key, err = provision.ReadKey(keyFile); err != nil {
 			return nil, usage("%s", err)
 		}
 	}

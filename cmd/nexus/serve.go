@@ -63,6 +63,7 @@ func (p *program) serveCommand() *cobra.Command {
 	flags.UintSliceVar(&skip, "skip-entry", nil, "skip this log entry, which no node can apply; needed on all nodes, asks for confirmation")
 	flags.BoolVar(&stopWithInput, "stop-with-input", false, "stop when standard input ends")
 	_ = flags.MarkHidden("stop-with-input")
+	optionalConfig(command, &file)
 	config.Flags(flags)
 	return command
 }

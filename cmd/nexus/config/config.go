@@ -144,6 +144,12 @@ type Cluster struct {
 	SecretFile string
 	// TokenFile has a token with which a node without files fetches them.
 	TokenFile string
+	// SecretsDir has the secrets from which the node makes its own id and certificate. CertificateNames are further names in
+	// that certificate.
+	SecretsDir       string
+	CertificateNames []string
+	// StatefulSet names the StatefulSet of Kubernetes whose replicas are the members.
+	StatefulSet string
 }
 
 // Backup configures scheduled backups, which are off without a Target, and the node's own archive of the log, which is off

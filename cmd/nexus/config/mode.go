@@ -17,6 +17,9 @@ func (c *Config) setStandaloneDefaults() {
 
 // checkCluster validates the settings of a node of a cluster.
 func (c *Config) checkCluster(where string) error {
+	if err := c.checkSecretsDir(where); err != nil {
+		return err
+	}
 	missing := func(key string) error { return &Error{where, key + " is required"} }
 	switch {
 	case c.Peer.Listen == "":
@@ -41,7 +44,8 @@ func (c *Config) checkStandalone(where string) error {
 	ip := net.ParseIP(host)
 	loopback := err == nil && (host == "localhost" || ip != nil && ip.IsLoopback())
 	switch {
-	case c.Peer != (Peer{}) || c.Gossip != (Gossip{}) || c.Cluster.Bootstrap || len(c.Cluster.Peers)+len(c.Cluster.Join) > 0 || c.Cluster.SecretFile != "":
+	case c.Peer != (Peer{}) || c.Gossip != (Gossip{}) || c.Cluster.Bootstrap || len(c.Cluster.Peers)+len(c.Cluster.Join) > 0 || c.Cluster.SecretFile != "",
+		c.Cluster.SecretsDir != "" || c.Cluster.StatefulSet != "" || len(c.Cluster.CertificateNames) > 0:
 		return &Error{where, `mode = "standalone" does not allow settings of peer, gossip or cluster`}
 	case c.HiveHub.URL != "":
 		return &Error{where, `mode = "standalone" does not allow hivehub.url`}

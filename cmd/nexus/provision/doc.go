@@ -6,7 +6,10 @@
 //	  node.id node.crt node.key ca.crt cluster.secret gossip.key operator.sha256 nexus.toml
 //	  hub.key hub-*.secret hub-*.crt cluster.toml   only from an invitation, with the cluster's settings
 //
-// Invariants: files have mode 0600 and are never overwritten; a node's folder has only the hash of the operator key.
+// It also handles a directory of secrets ("nexus cluster secrets"), from which nodes make their own ids and certificates
+// (secrets.go, identity.go).
+//
+// Invariants: "cluster init" writes files with mode 0600 and overwrites none; a node's folder has only the hash of the operator key.
 //
 // It must never start anything.
 package provision

@@ -128,10 +128,14 @@ func ReadOperator(dir string) (*tenancy.KeyRecord, error) {
 	if err != nil {
 		return nil, err
 	}
+	return operatorRecord(id, hash, "operator", tenancy.EveryFunction()), nil
+}
+
+func operatorRecord(id string, hash tenancy.SecretHash, name string, allowed tenancy.FunctionSet) *tenancy.KeyRecord {
 	return &tenancy.KeyRecord{
-		ID: id, SecretSHA256: hash, Name: "operator", Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator,
-		AllowedFunctions: tenancy.EveryFunction(), AuthVersion: 1,
-	}, nil
+		ID: id, SecretSHA256: hash, Name: name, Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator,
+		AllowedFunctions: allowed, AuthVersion: 1,
+	}
 }
 
 // ReplaceFile replaces the content of a file, or creates it, at one moment and durably.

@@ -8,5 +8,7 @@
 //	backups.go  scheduled backups and the archive of the log
 //	stop.go     closes from the top down, also what is only partly open
 //
+// selfprovision.go and selfmanage.go have what a node with cluster.secrets_dir does in place of an operator.
+//
 // It must never know flags or output formats.
 package server

@@ -35,6 +35,7 @@ type Release struct{ Version, Revision string }
 type node struct {
 	release Release
 	lock    *provision.DataLock
+	self    *selfManaged // nil without cluster.secrets_dir
 	machine *fsm.Machine
 	raft    *raft.Node
 	audit   *audit.Log // nil if disabled

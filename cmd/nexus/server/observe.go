@@ -33,7 +33,7 @@ func (n *node) openProbe(c *config.Config) error {
 func (n *node) observe(ctx context.Context, c *config.Config) {
 	ctx, n.stopObserving = context.WithCancel(ctx)
 	if n.probe != nil {
-		n.probe.Follow(func() bool { return ctx.Err() == nil && n.service.Ready().Ready })
+		n.probe.Follow(func() bool { return ctx.Err() == nil && n.service.Ready().Ready && !n.joining() })
 	}
 	if c.Mode == config.ModeCluster {
 		n.observing.Go(func() { n.service.Health().Watch(ctx) })

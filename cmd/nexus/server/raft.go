@@ -1,8 +1,11 @@
 package server
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"time"
 
 	"github.com/hivellm/nexus/cmd/nexus/config"
@@ -12,10 +15,40 @@ import (
 	"github.com/hivellm/nexus/raft/peer"
 )
 
+// openRaft starts consensus.
+func (n *node) openRaft(ctx context.Context, c *config.Config, settings raft.Config) (err error) {
+	if n.self == nil {
+		n.raft, err = raft.Open(ctx, settings, n.machine)
+		return err
+	}
+	if n.machine.ClusterID() == "" {
+		if settings.Peers, err = n.self.awaitPeers(ctx); err != nil {
+			return err
+		}
+	}
+	settings.Bootstrap, settings.SoleBootstrapper = c.Founder(), true
+	settings.Join = append(n.self.others(settings.Peers), settings.Join...)
+	if n.raft, err = raft.Open(ctx, settings, n.machine); errors.Is(err, raft.ErrRemoved) {
+		return errors.Join(err, n.self.markRemoved())
+	}
+	return err
+}
+
+// httpAddress returns the address that clients are told. They cannot connect to a wildcard, so it is replaced by the host of
+// peer.advertise.
+func httpAddress(c *config.Config) string {
+	host, port, _ := net.SplitHostPort(c.HTTP.Listen)
+	reached, _, err := net.SplitHostPort(c.Peer.Advertise)
+	if err == nil && (host == "" || net.ParseIP(host).IsUnspecified()) {
+		return net.JoinHostPort(reached, port)
+	}
+	return c.HTTP.Listen
+}
+
 func raftConfig(c *config.Config, files nodeFiles, machine *fsm.Machine, logger *slog.Logger) raft.Config {
 	made := raft.Config{
 		NodeID: files.identity.NodeID, Name: c.Node.Name, ClusterID: files.identity.ClusterID, DataDir: c.DataDir,
-		PeerListen: c.Peer.Listen, PeerAdvertise: c.Peer.Advertise, HTTPAddress: c.HTTP.Listen, TLS: files.identity,
+		PeerListen: c.Peer.Listen, PeerAdvertise: c.Peer.Advertise, HTTPAddress: httpAddress(c), TLS: files.identity,
 		GossipListen: c.Gossip.Listen, GossipKey: files.gossipKey, ClusterSecret: files.secret,
 		Bootstrap: c.Cluster.Bootstrap && files.operator != nil, Peers: c.Cluster.Peers, Join: c.Cluster.Join,
 		TimeoutFactor: c.TimeoutFactor, NoReadLease: !c.ReadLease,

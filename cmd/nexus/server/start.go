@@ -19,7 +19,6 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/reserve"
 )
@@ -39,9 +38,10 @@ func open(ctx context.Context, c *config.Config, release Release, logger *slog.L
 		err = n.openDoors(ctx, c)
 	}
 	if err != nil {
-		err = errors.Join(err, n.close())
+		return n, errors.Join(err, n.close())
 	}
-	return n, err
+	n.startSelfManagement(c)
+	return n, nil
 }
 
 // openFolder takes the data directory and reads the files that say who the node is.
@@ -52,10 +52,12 @@ func (n *node) openFolder(ctx context.Context, c *config.Config) (files nodeFile
 	if err := joinByToken(ctx, c); err != nil {
 		return files, err
 	}
-	if files, err = readFiles(c); err != nil {
-		return files, err
+	if c.Cluster.SecretsDir != "" {
+		files, err = n.provisionSelf(c)
+	} else if files, err = readFiles(c); err == nil {
+		n.lock, err = provision.LockData(c.DataDir)
 	}
-	if n.lock, err = provision.LockData(c.DataDir); err != nil {
+	if err != nil {
 		return files, err
 	}
 	if err := restore.FinishRecovery(c.DataDir); err != nil {
@@ -102,7 +104,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	settings := raftConfig(c, files, n.machine, n.logger)
 	settings.BoltAddress = n.boltAddress(c)
 	settings.Disk, settings.Version, settings.Revision = waiter, n.release.Version, n.release.Revision
-	if n.raft, err = raft.Open(ctx, settings, n.machine); err != nil {
+	if err := n.openRaft(ctx, c, settings); err != nil {
 		return err
 	}
 	n.machine.AwaitLoad()
@@ -175,6 +177,8 @@ func explainStart(err error, c *config.Config) error {
 		advice = "another process uses this address: stop it, or configure other ports in " + c.File()
 	case errors.Is(err, fs.ErrPermission):
 		advice = "the process has no permission for this file: start it as the files' owner"
+	case errors.Is(err, fs.ErrNotExist) && c.Cluster.SecretsDir != "":
+		advice = "a file is missing: \"nexus cluster secrets\" creates those of cluster.secrets_dir"
 	case errors.Is(err, fs.ErrNotExist):
 		advice = "a file is missing: copy the node's complete directory, as \"nexus cluster init\" created it"
 	default:

@@ -12,7 +12,7 @@ const drainTimeout = 10 * time.Second
 
 // close closes all components from the top down. It may be called once, also on a node that is only partly open.
 func (n *node) close() error {
-	faults := []error{n.closeObservers()}
+	faults := []error{n.stopSelfManagement(), n.closeObservers()}
 	n.closeDoors()
 	if n.stopUpkeep != nil {
 		n.stopUpkeep()
