@@ -20,4 +20,4 @@ USER 65532:65532
 VOLUME /data
 EXPOSE 15474 15475 15476 15477 15477/udp 15478
 ENTRYPOINT ["/usr/bin/nexus"]
-CMD ["serve", "--config", "/data/nexus.toml"]
+CMD ["serve", "--config-if-present", "/data/nexus.toml"]

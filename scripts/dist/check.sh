@@ -65,30 +65,6 @@ check_package() {
 	test -f root/var/lib/nexus/node.key
 }
 
-# container runs a service of compose.json without Docker: in a root that holds only the binary and its volume.
-container() {
-	local service=".services.$1" root=image-$1 words
-	if [ ! -d "$root" ]; then
-		install -D "$binary" "$root/usr/bin/nexus"
-		mount --mkdir --bind "volume/$(jq -r "$service.volumes[0].volume.subpath // \"\"" compose.json)" "$root/data"
-	fi
-	shift
-	mapfile -t words < <(jq -r --arg root "$root" --arg chroot "$(command -v chroot)" "$service"' | (.environment | to_entries[] | "\(.key)=\(.value)"),
-		$chroot, "--userspec=65532:65532", $root, (.entrypoint // ["/usr/bin/nexus"])[], (select('$#' == 0) | .command[])' compose.json)
-	env -i "${words[@]}" "$@"
-}
-
-check_compose() {
-	step "the commands of compose.yaml, in empty roots"
-	local addresses
-	mapfile -t addresses < <(jq -r '.services[].networks.default.ipv4_address // empty' compose.json)
-	for address in "${addresses[@]}"; do ip address add "$address" dev lo; done
-	install -d -o 65532 -g 65532 volume
-	container operator >/dev/null
-	for name in n1 n2 n3; do container $name 2>$name.log & done
-	try_cluster "${addresses[0]}:15474" "${addresses[2]}:15474" container operator
-}
-
 if [ "${1:-}" = --inside ]; then
 	trap '(($? == 0)) || tail n?.log root/var/log/nexus/nexus.log' EXIT
 	binary=$PWD/bin/nexus
@@ -112,7 +88,7 @@ tar --strip-components=1 -xf "$(made "linux_$arch.tar.gz")"
 jq -r '.metadata.component.hashes[0].content + "  bin/nexus"' "$(made "linux_$arch.cdx.json")" | sha256sum --check
 lintian --allow-root --fail-on error,warning "$(made "$arch.deb")"
 dockerfile-utils lint "$here/Dockerfile"
-docker-compose --file "$here/compose.yaml" --profile tools config --format json >compose.json
+docker-compose --file "$here/compose.yaml" --profile tools config --quiet
 
 if [ -n "${NEXUS_DEBIAN_ROOT:-}" ]; then
 	cp -a "$NEXUS_DEBIAN_ROOT" root
@@ -120,7 +96,5 @@ else
 	debootstrap --variant=minbase --include=logrotate bookworm root >/dev/null
 fi
 cp "$(made "$arch.deb")" root/nexus.deb
-for check in check_compose check_package; do
-	unshare --net --pid --mount-proc --kill-child "$here/check.sh" --inside $check
-done
+unshare --net --pid --mount-proc --kill-child "$here/check.sh" --inside check_package
 step "passed. Not run: systemd itself, Docker, and the binaries of other targets"

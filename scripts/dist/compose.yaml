@@ -10,41 +10,53 @@ x-container: &container
 
 x-node: &node
   <<: *container
-  command: [serve, --config, /data/nexus.toml, --http.insecure=true, --http.tls_cert_file=, --http.tls_key_file=, --memory.budget=1GiB]
+  depends_on: {secrets: {condition: service_completed_successfully}}
   restart: on-failure
   stop_grace_period: 30s
 
+x-settings: &settings
+  NEXUS_DATA_DIR: /data
+  NEXUS_HTTP_LISTEN: ":15474"
+  NEXUS_HTTP_INSECURE: "true"
+  NEXUS_RPC_LISTEN: ":15475"
+  NEXUS_PEER_LISTEN: ":15476"
+  NEXUS_GOSSIP_LISTEN: ":15477"
+  NEXUS_CLUSTER_SECRETS_DIR: /secrets
+  NEXUS_CLUSTER_BOOTSTRAP: "true"
+  NEXUS_CLUSTER_PEERS: n1:15476,n2:15476,n3:15476
+  NEXUS_MEMORY_BUDGET: 1GiB
+
 services:
-  # The command line, as the operator. Without a command it makes the cluster's files. Each node sees only its own folder.
+  # Creates the cluster's secrets at the first start. The volume is mounted at /data because the image's user owns that path.
+  secrets:
+    <<: *container
+    command: [cluster, secrets, --data, /data]
+    volumes: ["secrets:/data"]
+  # The command line, as the operator.
   operator:
     <<: *container
     profiles: [tools]
-    entrypoint: [/usr/bin/nexus, --key-file, /data/operator.key]
-    command: [cluster, init, --data, /data, --node, "n1=172.28.154.11:15476", --node, "n2=172.28.154.12:15476", --node, "n3=172.28.154.13:15476"]
-    environment: {NEXUS_ADDR: "172.28.154.11:15474,172.28.154.12:15474,172.28.154.13:15474"}
-    volumes: ["cluster:/data"]
+    command: [cluster, status, --wait, 1m]
+    environment: {NEXUS_ADDR: "n1:15474,n2:15474,n3:15474", NEXUS_KEY_FILE: /secrets/operator.key}
+    volumes: ["secrets:/secrets:ro"]
   n1:
     <<: *node
-    environment: {NEXUS_RPC_LISTEN: "172.28.154.11:15475", NEXUS_BOLT_ADVERTISE: "127.0.0.1:15478"}
-    networks: {default: {ipv4_address: 172.28.154.11}}
+    environment: {<<: *settings, NEXUS_NODE_NAME: n1, NEXUS_PEER_ADVERTISE: "n1:15476", NEXUS_BOLT_ADVERTISE: "127.0.0.1:15478"}
     ports: ["127.0.0.1:15474:15474", "127.0.0.1:15475:15475", "127.0.0.1:15478:15478"]
-    volumes: [{type: volume, source: cluster, target: /data, volume: {subpath: n1}}]
+    volumes: ["n1:/data", "secrets:/secrets:ro"]
   n2:
     <<: *node
-    environment: {NEXUS_RPC_LISTEN: "172.28.154.12:15475", NEXUS_BOLT_ADVERTISE: "127.0.0.1:15488"}
-    networks: {default: {ipv4_address: 172.28.154.12}}
+    environment: {<<: *settings, NEXUS_NODE_NAME: n2, NEXUS_PEER_ADVERTISE: "n2:15476", NEXUS_BOLT_ADVERTISE: "127.0.0.1:15488"}
     ports: ["127.0.0.1:15484:15474", "127.0.0.1:15485:15475", "127.0.0.1:15488:15478"]
-    volumes: [{type: volume, source: cluster, target: /data, volume: {subpath: n2}}]
+    volumes: ["n2:/data", "secrets:/secrets:ro"]
   n3:
     <<: *node
-    environment: {NEXUS_RPC_LISTEN: "172.28.154.13:15475", NEXUS_BOLT_ADVERTISE: "127.0.0.1:15498"}
-    networks: {default: {ipv4_address: 172.28.154.13}}
+    environment: {<<: *settings, NEXUS_NODE_NAME: n3, NEXUS_PEER_ADVERTISE: "n3:15476", NEXUS_BOLT_ADVERTISE: "127.0.0.1:15498"}
     ports: ["127.0.0.1:15494:15474", "127.0.0.1:15495:15475", "127.0.0.1:15498:15478"]
-    volumes: [{type: volume, source: cluster, target: /data, volume: {subpath: n3}}]
-
-networks:
-  default:
-    ipam: {config: [{subnet: 172.28.154.0/24}]}
+    volumes: ["n3:/data", "secrets:/secrets:ro"]
 
 volumes:
-  cluster:
+  secrets:
+  n1:
+  n2:
+  n3:
