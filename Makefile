@@ -13,6 +13,10 @@ dist: ## archives, Debian packages, bills of materials and checksums in bin/dist
 dist-check: ## after dist, as root: the linters, and the package in a fresh root
 	scripts/dist/check.sh bin/dist
 
+.PHONY: containers
+containers: build ## as root: the Helm chart against a real API server and compose.yaml, with the containers in namespaces; ONLY=chart or compose
+	$(GO) run ./scripts/containers -nexus bin/nexus -only '$(ONLY)' -servicemonitor-crd '$(SERVICEMONITOR_CRD)'
+
 test: ## the README's test command
 	$(GO) test ./...
 
