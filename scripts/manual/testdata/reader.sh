@@ -49,6 +49,7 @@ obstacle() {
 	*go\ test\ * | *go\ run\ ./scripts/*) go list "$(grep -o '\./[^ ]*' <<<"$1" | head -n 1)" >&2 && echo "a long job of its own; the package exists" ;;
 	*ssh\ * | scp\ * | *systemctl\ * | *apt-get\ * | sudo\ *) echo "needs a machine with systemd" ;;
 	docker\ *) echo "needs Docker" ;;
+	helm\ * | kubectl\ *) echo "needs Kubernetes; make containers runs the chart" ;;
 	claude\ *) echo "would change the reader's Claude Code" ;;
 	npx\ *) node -e 'process.exit(+(parseInt(process.versions.node) < 22))' || echo "needs Node 22" ;;
 	esac
