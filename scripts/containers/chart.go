@@ -43,6 +43,7 @@ func checkChart(h *host, crd string) {
 	step("scale to five, with the volume of the crashed pod", s.scaleUp)
 	step("scale to three", s.scaleDown)
 	step("rolling upgrade", s.upgrade)
+	step("a pod restarts while it may not read the StatefulSet", s.restartForbidden)
 	step("pod 1 loses its volume", func() { s.replace(1); s.settle(3, true, 1) })
 	step("pod 0 loses its volume", func() { s.replace(0); s.settle(3, true, 0) })
 	step("helm uninstall, and install on the old volumes", s.reinstall)
@@ -52,6 +53,7 @@ func checkChart(h *host, crd string) {
 	step("two of three volumes are lost", s.recover)
 	s.writer.stop()
 	checkRestore(s.release, s.writer.sofar())
+	checkClientTLS(k)
 }
 
 // settle waits for n members, of which exactly the given ones are new, and checks all writes on each. If available is set, no
@@ -157,9 +159,21 @@ func (s *scenario) scaleDownCrashed() {
 
 func (s *scenario) upgrade() {
 	old := s.members(3)
+	must(old[0].exec("nexus", "upgrade", "check", "--wait=1m"))
 	s.apply("image.tag=next", "settings.log.slow_query=2s")
 	s.awaitReplaced(old...)
 	s.settle(3, true)
+	must(s.member(0).exec("nexus", "upgrade", "finalize"))
+}
+
+func (s *scenario) restartForbidden() {
+	old := s.member(2)
+	run("kubectl", "delete", "rolebinding", s.name)
+	run("kubectl", "delete", "pod", s.podName(2))
+	s.awaitLog(old, "this node stays a member")
+	s.awaitReplaced(old)
+	s.settle(3, true)
+	s.apply()
 }
 
 func (s *scenario) reinstall() {

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"encoding/json"
 	"os/exec"
 	"strings"
 )
@@ -55,6 +56,8 @@ func checkValues() {
 	_, err := output(exec.Command("kubectl", "run", "unrestricted", "--image=none"))
 	require(err != nil && strings.Contains(err.Error(), "violates PodSecurity"), "the namespace does not enforce Pod Security: %v", err)
 }
+
+func jsonText(value object) string { return string(must(json.Marshal(value))) }
 
 // kubectlWith runs kubectl on manifests.
 func kubectlWith(manifests string, arguments ...string) {
