@@ -31,6 +31,7 @@ func main() {
 	inside := flag.String("inside", "", "internal: the work directory, in the new namespaces")
 	spec := flag.String("container", "", "internal: become this container")
 	flag.Parse()
+	require(*spec+*inside == "" || os.Getpid() == 1, "-inside and -container need namespaces of their own")
 	switch {
 	case *spec != "":
 		becomeContainer(*spec)
