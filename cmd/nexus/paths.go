@@ -43,6 +43,7 @@ func pathArgument(c *cobra.Command, position int) string {
 // bucketCommands take an s3:// URL for their argument and for --archive.
 var bucketCommands = []string{
 	"nexus backup create", "nexus backup list", "nexus backup verify", "nexus backup restore", "nexus tenant export", "nexus tenant import",
+	"nexus cluster seed",
 }
 
 // checkPaths refuses a URL in any flag or argument that takes a local path.

@@ -54,6 +54,7 @@ func checkChart(h *host, crd string) {
 	s.writer.stop()
 	checkRestore(s.release, s.writer.sofar())
 	checkClientTLS(k)
+	checkBucket(k)
 }
 
 // settle waits for n members, of which exactly the given ones are new, and checks all writes on each. If available is set, no

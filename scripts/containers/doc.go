@@ -9,7 +9,7 @@
 //	container.go                     the runtime: a root with the binary alone, mounts, a user, namespaces
 //	network.go, dns.go, services.go  the pod network, the cluster's DNS, and kube-proxy
 //
-// chart.go, clienttls.go and values.go have the chart's scenarios, release.go their checks, and writer.go the load. compose.go has
+// chart.go, bucket.go, clienttls.go and values.go have the chart's scenarios, release.go their checks, and writer.go the load. compose.go has
 // the scenario of the compose file.
 //
 // Invariants: commands, variables, mounts, probes and hooks come only from the manifests and the Dockerfile. A pod never gets an

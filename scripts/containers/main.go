@@ -20,7 +20,7 @@ import (
 const patience = 3 * time.Minute
 
 var programs = map[string][]string{
-	"chart":   {"helm", "kubectl", "etcd", "kube-apiserver", "kube-controller-manager"},
+	"chart":   {"helm", "kubectl", "etcd", "kube-apiserver", "kube-controller-manager", "weed", "curl"},
 	"compose": {"docker-compose"},
 }
 
