@@ -89,17 +89,22 @@ func TestMachine_OnThreeNodes(t *testing.T) {
 	c.createTenant("first")
 	away := c.follower()
 	c.links.isolate(away.config.NodeID)
+	var missed uint64
 	for i := range 20 {
-		c.createTenant(fmt.Sprintf("while away %d", i))
+		missed = c.createTenant(fmt.Sprintf("while away %d", i))
 	}
-	leader := c.leader()
-	settings := leader.engine.Raft().ReloadableConfig()
-	settings.TrailingLogs = 1
-	if err := leader.engine.Raft().ReloadConfig(settings); err != nil {
-		t.Fatal(err)
-	}
-	if err := leader.engine.Raft().Snapshot().Error(); err != nil {
-		t.Fatal(err)
+	for _, node := range c.nodes { // both compact their logs, since either may lead when the third returns
+		if node == away {
+			continue
+		}
+		settings := node.engine.Raft().ReloadableConfig()
+		settings.TrailingLogs = 1
+		if err := errors.Join(node.WaitApplied(testContext(t), missed), node.engine.Raft().ReloadConfig(settings)); err != nil {
+			t.Fatal(err)
+		}
+		if err := node.engine.Raft().Snapshot().Error(); err != nil {
+			t.Fatal(err)
+		}
 	}
 	c.links.heal(away.config.NodeID)
 	last := c.createTenant("last")
