@@ -84,6 +84,8 @@ recoverPod: ""
 serviceMonitor:
   enabled: false
   interval: 15s
+  # Also scrape the metrics of each node's busiest tenants.
+  tenants: false
   # Labels by which your Prometheus selects ServiceMonitors.
   labels: {}
 

@@ -13,20 +13,24 @@ spec:
       {{- include "nexus.selectorLabels" . | nindent 6 }}
       app.kubernetes.io/component: peers
   endpoints:
+    {{- $targets := dict "nexus" "/metrics" }}
+    {{- if .Values.serviceMonitor.tenants }}{{ $_ := set $targets "tenants" "/metrics/tenants" }}{{ end }}
+    {{- range $job, $path := $targets }}
     - port: http
-      path: /metrics
-      interval: {{ .Values.serviceMonitor.interval }}
-      scheme: {{ include "nexus.scheme" . }}
+      path: {{ $path }}
+      interval: {{ $.Values.serviceMonitor.interval }}
+      scheme: {{ include "nexus.scheme" $ }}
       authorization:
-        credentials: {name: {{ include "nexus.secretName" . | quote }}, key: metrics.key}
-      {{- if .Values.tls.enabled }}
+        credentials: {name: {{ include "nexus.secretName" $ | quote }}, key: metrics.key}
+      {{- if $.Values.tls.enabled }}
       tlsConfig:
-        serverName: {{ include "nexus.serviceHost" . }}
+        serverName: {{ include "nexus.serviceHost" $ }}
         ca:
-          secret: {name: {{ include "nexus.clientCASecret" . | quote }}, key: ca.crt}
+          secret: {name: {{ include "nexus.clientCASecret" $ | quote }}, key: ca.crt}
       {{- end }}
       # The alerts of docs/observability expect one job for each cluster, whose name begins with nexus.
       relabelings:
-        - {action: replace, targetLabel: job, replacement: nexus/{{ .Release.Namespace }}/{{ include "nexus.fullname" . }}}
+        - {action: replace, targetLabel: job, replacement: {{ $job }}/{{ $.Release.Namespace }}/{{ include "nexus.fullname" $ }}}
         - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+    {{- end }}
 {{- end }}
