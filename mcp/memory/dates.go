@@ -37,9 +37,11 @@ type date struct {
 	Span
 	// yearly means that no year was named: the span stands for that month or day of every year.
 	yearly bool
-	// words are the folded words that a text has if it names the date too; none for a date relative to now.
-	words []string
-	text  string
+	// words are the folded words that a text has if it names the date too, and wordsShare is how much that counts. The "yesterday" of
+	// a text is seldom that of the question.
+	words      []string
+	wordsShare float32
+	text       string
 }
 
 // anyYear is the year of a yearly date. It has a 29 February.
@@ -55,6 +57,7 @@ func findDate(question string, now time.Time) (*date, string) {
 			d := &date{text: question[at[0]:at[1]]}
 			if part("unit") != "" && d.setRelative(part("which"), part("count"), part("unit"), now) ||
 				part("unit") == "" && d.setAbsolute(part("year"), part("month"), part("day")) {
+				d.words = slices.DeleteFunc(wordsOf(d.text), func(word string) bool { return word == "during" || word == "since" || stopWords[word] })
 				return d, question[:at[0]] + " " + question[at[1]:]
 			}
 		}
@@ -81,7 +84,7 @@ func (d *date) setAbsolute(yearText, monthText, dayText string) (valid bool) {
 	default:
 		d.To = d.From.AddDate(1, 0, 0)
 	}
-	d.words = slices.DeleteFunc(wordsOf(d.text), func(word string) bool { return word == "during" || word == "since" || stopWords[word] })
+	d.wordsShare = 1
 	return int(d.From.Month()) == month && (dayText == "" || d.From.Day() == day)
 }
 
@@ -89,6 +92,7 @@ func (d *date) setRelative(which, count, unit string, now time.Time) (valid bool
 	if len(strings.Fields(d.text)) > 2 && count == "" { // "the last week of May" does not count from now
 		return false
 	}
+	d.wordsShare = relatedWeight
 	ago, _ := strconv.Atoi(count)
 	steps := map[string]int{"last": -1, "next": 1, "yesterday": -1, "tomorrow": 1}
 	n, today := steps[which]+steps[unit]-ago, now.Truncate(24*time.Hour)
@@ -146,7 +150,7 @@ func (d *date) coversFact(f *fact) (best float32) {
 
 // namedIn reports whether a folded text has the words of the date.
 func (d *date) namedIn(text string) bool {
-	if len(d.words) == 0 || !strings.Contains(text, d.words[0]) {
+	if !strings.Contains(text, d.words[0]) {
 		return false
 	}
 	words := wordsOf(text)

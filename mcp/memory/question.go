@@ -124,8 +124,8 @@ func (v *view) relationTypes() map[graph.Type]string {
 	return types
 }
 
-// understand finds the terms of a question about the facts that hold in a span and pass a filter.
-func (v *view) understand(text string, types map[graph.Type]string, when Span, filter Filter) *question {
+// understand finds the terms of a question.
+func (v *view) understand(asked inquiry, types map[graph.Type]string) *question {
 	q := &question{words: map[string]*cover{}}
 	if v.words() == nil {
 		return q
@@ -139,8 +139,11 @@ func (v *view) understand(text string, types map[graph.Type]string, when Span, f
 		}
 	}
 	q.occurrences = func(stem string) uint64 { return v.frequency(stem, len(wordFields)-1) + inTypes[stem] }
-	named, text := findDate(text, v.now)
+	text, named := asked.text, asked.date
 	words, all := first(keywords(text), maxKeywords), float64(texts)
+	if named != nil && !slices.ContainsFunc(words, func(word string) bool { return !stopWords[word] }) {
+		words = nil // the date is all that is asked
+	}
 	for i, word := range words {
 		if t := termOf(words, i, q.occurrences, all); !slices.ContainsFunc(q.terms, func(o term) bool { return o.stem == t.stem }) && len(word) <= maxLine {
 			t.acronym = capitalised(strings.ToUpper(word)) && strings.Contains(text, strings.ToUpper(word))
@@ -153,7 +156,7 @@ func (v *view) understand(text string, types map[graph.Type]string, when Span, f
 	q.terms = first(q.terms, maxTerms)
 	if named != nil {
 		var count int
-		q.ofDate, count = v.latest(filter, when, maxDepth, func(f *fact) bool { return named.coversFact(f) > 0 })
+		q.ofDate, count = v.latest(asked.filter, asked.when, maxDepth, func(f *fact) bool { return named.coversFact(f) > 0 })
 		q.terms = append(first(q.terms, maxTerms-1), term{word: named.text, date: named, weight: rarity(float64(count), all)})
 	}
 	q.balance()
@@ -234,7 +237,7 @@ func (t *term) query(index *fulltext.Index, fields int) string {
 			}
 		}
 	}
-	if t.date != nil && len(t.date.words) > 0 {
+	if t.date != nil {
 		b.WriteString("(+" + strings.Join(each(t.date.words, fulltext.Stem), " +") + ") ")
 	}
 	for _, phrase := range t.phrases {
@@ -250,7 +253,7 @@ func (q *question) match(text string) (c cover, words int) {
 		if q.terms[i].hasPhrase(text) {
 			c[i] = guessedWeight
 		} else if d := q.terms[i].date; d != nil && d.namedIn(text) {
-			c[i] = 1
+			c[i] = d.wordsShare
 		}
 	}
 	for word := range fulltext.Split(text) {

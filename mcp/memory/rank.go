@@ -22,7 +22,7 @@ const (
 // How much a match counts that is not in the fact's own words.
 const (
 	kindShare    = 0.8  // in the type of one of its entities
-	sourceShare  = 0.5  // in its speaker or episode
+	sourceShare  = 0.5  // in its speaker, episode or start
 	contextShare = 0.65 // in another fact of one of its entities; less if that has very many
 	repeatShare  = 0.93 // what is left for each further fact of an entity
 )
@@ -72,10 +72,21 @@ func newRanking(v *view, q *question, when Span, filter Filter) *ranking {
 	}
 }
 
-// rank returns about depth or more facts that hold in a span and pass a filter, the best first.
-func (v *view) rank(text string, embedding []float32, when Span, filter Filter, depth int) *ranking {
+// inquiry is what a ranking is for.
+type inquiry struct {
+	text      string
+	embedding []float32
+	// date was taken out of the text; nil for none.
+	date *date
+	// when and filter say which facts count.
+	when   Span
+	filter Filter
+}
+
+// rank returns about depth or more facts, the best first.
+func (v *view) rank(asked inquiry, depth int) *ranking {
 	types := v.relationTypes()
-	r := newRanking(v, v.understand(text, types, when, filter), when, filter)
+	r := newRanking(v, v.understand(asked, types), asked.when, asked.filter)
 	if v.err != nil {
 		return r
 	}
@@ -94,7 +105,7 @@ func (v *view) rank(text string, embedding []float32, when Span, filter Filter, 
 	}
 	depth = max(depth, minDepth)
 	r.byWords(depth)
-	r.byMeaning(embedding, depth)
+	r.byMeaning(asked.embedding, depth)
 	r.byTypes(depth)
 	r.bySource()
 	for range rounds {
@@ -111,7 +122,7 @@ func (v *view) rank(text string, embedding []float32, when Span, filter Filter, 
 
 // about returns the facts of all times that match a text best.
 func (v *view) about(text string) []*fact {
-	facts := each(first(v.rank(text, nil, Span{}, Filter{}, 0).candidates, minDepth), func(c *candidate) *fact { return c.fact })
+	facts := each(first(v.rank(inquiry{text: text}, 0).candidates, minDepth), func(c *candidate) *fact { return c.fact })
 	return slices.DeleteFunc(facts, func(f *fact) bool { return f.form == asEntity })
 }
 
@@ -189,6 +200,9 @@ func (r *ranking) assess(f *fact) *candidate {
 	for _, s := range f.statements() {
 		add(s.Speaker, sourceShare)
 		add(s.Episode, sourceShare)
+	}
+	if !f.From.IsZero() && !f.From.Equal(f.SaidAt) {
+		add(f.From.Format("January 2006"), sourceShare)
 	}
 	for i := range r.terms {
 		if d := r.terms[i].date; d != nil {

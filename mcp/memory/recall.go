@@ -94,7 +94,9 @@ func (m Memory) Recall(q Question) (answer Recalled, err error) {
 			when = Span{}
 		}
 		if q.Text != "" || q.Embedding != nil {
-			answer = m.answer(v.rank(q.Text, q.Embedding, when, q.Filter, q.Limit+1), q)
+			asked := inquiry{embedding: q.Embedding, when: when, filter: q.Filter}
+			asked.date, asked.text = findDate(q.Text, v.now)
+			answer = m.answer(v.rank(asked, q.Limit+1), q)
 			return nil
 		}
 		r := newRanking(v, &question{}, when, q.Filter)
@@ -142,7 +144,7 @@ func (r *ranking) worthy() []*candidate {
 	}
 	var worthy, others []*candidate
 	for _, c := range r.candidates {
-		if c.score < least || answered && r.onlyNamed(c, best) {
+		if c.score < least || r.onlyOfYear(c) || answered && r.onlyNamed(c, best) {
 			others = append(others, c)
 		} else {
 			worthy = append(worthy, c)
@@ -150,6 +152,16 @@ func (r *ranking) worthy() []*candidate {
 	}
 	r.candidates = slices.Concat(worthy, others)
 	return worthy
+}
+
+// onlyOfYear reports whether a fact has nothing in common with a question of several words but a year, as in "the 2026 World Cup".
+func (r *ranking) onlyOfYear(c *candidate) bool {
+	last := len(r.terms) - 1 // a date is the last term
+	if last < 2 || r.terms[last].date == nil {
+		return false
+	}
+	d := r.terms[last].date
+	return d.To.Equal(d.From.AddDate(1, 0, 0)) && slices.Max(c.own[:last]) < relatedWeight && c.beside == (cover{}) && c.meaning == 0
 }
 
 // onlyNamed reports whether a fact matches by nothing but its entities and loose associations.

@@ -29,7 +29,7 @@ func (m Memory) Search(text string, embedding []float32, paging Paging) (Page, e
 				containing, contains[e] = append(containing, e), true
 			}
 		}
-		r := p.rank(text, embedding, moment(p.now), Filter{}, searchDepth)
+		r := p.rank(inquiry{text: text, embedding: embedding, when: moment(p.now)}, searchDepth)
 		p.relevance = func(f *fact) float32 {
 			c, _ := r.match(f.sentence())
 			if f.object == nil && strings.Contains(fulltext.Fold(f.text), part) {
