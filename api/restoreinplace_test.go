@@ -217,7 +217,7 @@ func TestRestoreInPlace_OpenWork(t *testing.T) {
 	writer.mustRun(t, "MATCH (p:P {i: 1}) SET p.x = 1", "")
 	importStep := func(number uint32) error {
 		transfer := query.Transfer{Principal: apitest.Authenticate(t, n, r.key), IdempotencyKey: "import"}
-		_, err := n.Service.ImportStep(t.Context(), transfer, step.Step{Number: number, Data: new(step.Builder).Data(nil)})
+		_, err := n.Service.Transfers().ImportStep(t.Context(), transfer, step.Step{Number: number, Data: new(step.Builder).Data(nil)})
 		return err
 	}
 	if err := importStep(0); err != nil {

@@ -39,7 +39,7 @@ func (b backedNode) Rank() int {
 	}
 	leader, _ := b.node.raft.Leader()
 	rank := 1
-	for _, id := range slices.Concat(b.node.raft.Voters(), b.node.raft.Learners()) {
+	for _, id := range slices.Concat(b.node.raft.Membership().Voters(), b.node.raft.Membership().Learners()) {
 		if id < b.ID() && id != leader.ID {
 			rank++
 		}
