@@ -38,6 +38,9 @@ func withLocks(t *testing.T, options apitest.Options, tests map[string]func(lock
 		for name, test := range tests {
 			t.Log(name) // a bubble has no subtests
 			_, key := c.Tenant(t, name)
+			for _, n := range c.Nodes { // a transaction over HTTP uses them all
+				apitest.Authenticate(t, n, key)
+			}
 			l := locking{connection{t, c.Follower(t), key}, c, c.Leader(t)}
 			l.single("CREATE CONSTRAINT FOR (c:Counter) REQUIRE c.id IS UNIQUE", "")
 			l.single("CREATE (:Counter {id: 1, n: 0})-[:R {n: 0}]->(:Counter {id: 2, n: 0}), (:Tag {name: 'old'})", "")
