@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
@@ -97,7 +98,7 @@ func topTable(tenants []types.TopTenant) output.Table {
 		"storage%", "nodes%", "rels%", "dbs%", "rate%", "month_req%", "month_wr%"}}
 	for _, t := range tenants {
 		row := []string{t.ID, t.Name, t.Plan, strconv.FormatUint(t.Requests, 10), strconv.FormatUint(t.Refused, 10),
-			strconv.FormatFloat(t.ProcessorMs, 'f', 1, 64), roundedSize(t.StorageBytes)}
+			strconv.FormatFloat(t.ProcessorMs, 'f', 1, 64), health.Size(t.StorageBytes)}
 		s := t.Shares
 		for _, share := range []*float64{s.Storage, s.Nodes, s.Relationships, s.Databases, s.Rate, s.MonthRequests, s.MonthWrites} {
 			row = append(row, percent(share))
@@ -113,14 +114,4 @@ func percent(share *float64) string {
 		return "-"
 	}
 	return strconv.FormatFloat(math.Floor(*share*100+1e-9), 'f', 0, 64)
-}
-
-// roundedSize formats a size with the largest unit that it reaches.
-func roundedSize(bytes uint64) string {
-	for i, unit := range []string{"TiB", "GiB", "MiB", "KiB"} {
-		if size := uint64(1) << (40 - 10*i); bytes >= size {
-			return fmt.Sprintf("%.1f%s", float64(bytes)/float64(size), unit)
-		}
-	}
-	return fmt.Sprintf("%dB", bytes)
 }

@@ -151,6 +151,7 @@ func (f *forgetting) findTargets() error {
 					namesakes = append(namesakes, name)
 				}
 			}
+			// The article keeps the first name from counting as the start of a sentence.
 			if !f.narrows() && f.mentions.in("the "+strings.Join(e.names(), ", ")+", "+f.extras(e).String()) == surely {
 				f.told.Kept = append(f.told.Kept, "the entity "+shorten(e.name, maxLine))
 			}
