@@ -30,7 +30,7 @@ func (s *Service) CreateDatabase(ctx context.Context, p tenancy.Principal, name 
 	if err := refuseAlias(name); err != nil {
 		return DatabaseInfo{}, err
 	}
-	if err := s.checkExistence(ctx, p.Tenant(), name, false); err != nil {
+	if err := s.checkExistence(ctx, p, name, false); err != nil {
 		return DatabaseInfo{}, s.Explain(err)
 	}
 	if err := s.gate.Charge(ctx, p, true, charged); err != nil {
@@ -53,7 +53,7 @@ func (s *Service) DropDatabase(ctx context.Context, p tenancy.Principal, name st
 	if tenancy.CanonicalDatabase(name) == tenancy.DefaultDatabase {
 		return refusal.New(refusal.BadRequest, "The database %q cannot be deleted", tenancy.DefaultDatabase)
 	}
-	if err := s.checkExistence(ctx, p.Tenant(), name, true); err != nil {
+	if err := s.checkExistence(ctx, p, name, true); err != nil {
 		return s.Explain(err)
 	}
 	if err := s.gate.Charge(ctx, p, true, charged); err != nil {
@@ -68,7 +68,7 @@ func (s *Service) CheckDatabase(ctx context.Context, p tenancy.Principal, name s
 	if err := s.gate.Allow(p, tenancy.FunctionDatabaseRead); err != nil {
 		return err
 	}
-	if err := s.checkExistence(ctx, p.Tenant(), name, true); err != nil {
+	if err := s.checkExistence(ctx, p, name, true); err != nil {
 		return s.Explain(err)
 	}
 	return nil
@@ -84,15 +84,18 @@ func refuseAlias(name string) error {
 
 // checkExistence refuses, before anything is charged, to create a database that exists or to drop one that does not. If this
 // node's registry says so, it checks again with one as recent as a strong read's.
-func (s *Service) checkExistence(ctx context.Context, tenant tenancy.ID, name string, there bool) error {
-	_, err := admission.FindDatabase(s.machine.Registry(), tenant, name)
+func (s *Service) checkExistence(ctx context.Context, p tenancy.Principal, name string, there bool) error {
+	if err := p.Binding().CheckDatabase(p.Binding().Resolve(name)); err != nil {
+		return err
+	}
+	_, err := admission.FindDatabaseFor(s.machine.Registry(), p, name)
 	if err == nil == there {
 		return nil
 	}
 	if err := s.leader.CatchUp(ctx); err != nil { // in any case, nothing was done
 		return fmt.Errorf("%w: %w", leader.ErrNone, err)
 	}
-	switch _, err = admission.FindDatabase(s.machine.Registry(), tenant, name); {
+	switch _, err = admission.FindDatabaseFor(s.machine.Registry(), p, name); {
 	case there:
 		return err
 	case err == nil:
@@ -109,14 +112,14 @@ func (s *Service) Databases(ctx context.Context, p tenancy.Principal) ([]Databas
 	if err != nil {
 		return nil, err
 	}
-	return s.databasesOf(registry, p.Tenant())
+	return s.databasesOf(registry, p)
 }
 
-func (s *Service) databasesOf(registry *fsm.Registry, tenant tenancy.ID) ([]DatabaseInfo, error) {
-	databases := registry.Databases(tenant)
+func (s *Service) databasesOf(registry *fsm.Registry, p tenancy.Principal) ([]DatabaseInfo, error) {
+	databases := admission.DatabasesFor(registry, p)
 	list := make([]DatabaseInfo, 0, len(databases))
 	for _, d := range databases {
-		meta, err := s.machine.Meta(tenant, d.Number)
+		meta, err := s.machine.Meta(p.Tenant(), d.Number)
 		if err != nil {
 			return nil, s.Explain(err)
 		}
@@ -130,6 +133,9 @@ func (s *Service) databasesOf(registry *fsm.Registry, tenant tenancy.ID) ([]Data
 
 func (s *Service) createDatabase(ctx context.Context, p tenancy.Principal, name string) (DatabaseInfo, uint64, error) {
 	if err := refuseAlias(name); err != nil { // a node of an earlier release does not check this
+		return DatabaseInfo{}, 0, err
+	}
+	if err := p.Binding().CheckDatabase(name); err != nil {
 		return DatabaseInfo{}, 0, err
 	}
 	database, index, err := s.addDatabase(ctx, p.Tenant(), name)
@@ -147,7 +153,7 @@ func (s *Service) dropDatabase(ctx context.Context, p tenancy.Principal, name st
 	if tenancy.CanonicalDatabase(name) == tenancy.DefaultDatabase {
 		return struct{}{}, 0, refusal.New(refusal.BadRequest, "The database %q cannot be deleted", tenancy.DefaultDatabase)
 	}
-	database, err := admission.FindDatabase(s.machine.Registry(), p.Tenant(), name)
+	database, err := admission.FindDatabaseFor(s.machine.Registry(), p, name)
 	if err != nil {
 		return struct{}{}, 0, err
 	}
@@ -163,7 +169,7 @@ func (s *Service) strongVersion(ctx context.Context, p tenancy.Principal, functi
 	if err != nil {
 		return pinned, err
 	}
-	database, err := admission.FindDatabase(registry, p.Tenant(), name)
+	database, err := admission.FindDatabaseFor(registry, p, name)
 	if err != nil {
 		return pinned, s.Explain(err)
 	}

@@ -21,13 +21,21 @@ type KeySpec struct {
 	Name        string
 	Functions   tenancy.FunctionSet
 	ExpiresAtMs int64
+	// Binding confines a tenant's key.
+	Binding tenancy.Binding `msgpack:"-"`
 }
+
+// Extension implements wire.Extended.
+func (s *KeySpec) Extension() any { return &s.Binding }
 
 // NewKey is a key as it is shown once, to whoever created it. Text cannot be retrieved later.
 type NewKey struct {
 	Record tenancy.KeyRecord
 	Text   string
 }
+
+// Extension implements wire.Extended.
+func (k *NewKey) Extension() any { return k.Record.Extension() }
 
 // KeyRotation requests a new key that replaces another one. The old key keeps working for GraceMs.
 type KeyRotation struct {
@@ -37,6 +45,9 @@ type KeyRotation struct {
 
 // CreateKey creates a key for a tenant or an operator.
 func (s *Service) CreateKey(ctx context.Context, p tenancy.Principal, spec KeySpec) (NewKey, error) {
+	if err := s.machine.Features().CheckNarrowKeys(); err != nil && !spec.Binding.IsZero() { // an older leader would not see the binding
+		return NewKey{}, s.Explain(err)
+	}
 	return s.operations.createKey.Do(ctx, p, spec)
 }
 
@@ -71,7 +82,7 @@ func (s *Service) OwnKeys(ctx context.Context, p tenancy.Principal) ([]tenancy.K
 func (s *Service) createKey(ctx context.Context, _ tenancy.Principal, spec KeySpec) (NewKey, uint64, error) {
 	record := tenancy.KeyRecord{
 		Name: spec.Name, Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator,
-		AllowedFunctions: spec.Functions, ExpiresAtMs: spec.ExpiresAtMs, AuthVersion: 1,
+		AllowedFunctions: spec.Functions, ExpiresAtMs: spec.ExpiresAtMs, AuthVersion: 1, Narrowing: tenancy.Narrowing{Binding: spec.Binding},
 	}
 	if !spec.Operator {
 		account, err := admission.FindTenant(s.machine.Registry(), spec.Tenant)

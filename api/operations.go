@@ -8,18 +8,20 @@ import (
 
 // operations are the service's operations on the leader. Those on members are in api/members.
 type operations struct {
-	createTenant   operation.Operation[TenantSpec, tenancy.Account]
-	updateTenant   operation.Operation[TenantChange, tenancy.Account]
-	deleteTenant   operation.Operation[string, struct{}]
-	importTenant   operation.Operation[Import, ImportState]
-	createKey      operation.Operation[KeySpec, NewKey]
-	revokeKey      operation.Operation[string, tenancy.KeyRecord]
-	forceRevokeKey operation.Operation[string, tenancy.KeyRecord]
-	adoptTenant    operation.Operation[[]byte, tenancy.Account]
-	adoptKey       operation.Operation[[]byte, tenancy.KeyRecord]
-	rotateKey      operation.Operation[KeyRotation, NewKey]
-	createDatabase operation.Operation[string, DatabaseInfo]
-	dropDatabase   operation.Operation[string, struct{}]
+	createTenant     operation.Operation[TenantSpec, tenancy.Account]
+	updateTenant     operation.Operation[TenantChange, tenancy.Account]
+	deleteTenant     operation.Operation[string, struct{}]
+	importTenant     operation.Operation[Import, ImportState]
+	createKey        operation.Operation[KeySpec, NewKey]
+	revokeKey        operation.Operation[string, tenancy.KeyRecord]
+	forceRevokeKey   operation.Operation[string, tenancy.KeyRecord]
+	adoptTenant      operation.Operation[[]byte, tenancy.Account]
+	adoptKey         operation.Operation[[]byte, tenancy.KeyRecord]
+	rotateKey        operation.Operation[KeyRotation, NewKey]
+	deriveKey        operation.Operation[DerivedKeySpec, NewKey]
+	revokeDerivedKey operation.Operation[string, tenancy.KeyRecord]
+	createDatabase   operation.Operation[string, DatabaseInfo]
+	dropDatabase     operation.Operation[string, struct{}]
 
 	setDatabaseLimit operation.Operation[uint64, struct{}]
 
@@ -33,18 +35,20 @@ func (s *Service) addOperations() {
 	})
 	s.Group.Register(t)
 	s.operations = operations{
-		createTenant:   operation.Add(t, "tenant.create", tenancy.FunctionTenantWrite, s.createTenant),
-		updateTenant:   operation.Add(t, "tenant.update", tenancy.FunctionTenantWrite, s.updateTenant),
-		deleteTenant:   operation.Add(t, "tenant.delete", tenancy.FunctionTenantWrite, s.deleteTenant),
-		importTenant:   operation.Add(t, "tenant.import", tenancy.FunctionTenantWrite, s.importTenant),
-		createKey:      operation.Add(t, "key.create", tenancy.FunctionKeyWrite, s.createKey),
-		revokeKey:      operation.Add(t, "key.revoke", tenancy.FunctionKeyWrite, s.revokeSpareKey),
-		forceRevokeKey: operation.Add(t, "key.force_revoke", tenancy.FunctionKeyWrite, s.revokeKey),
-		adoptTenant:    operation.Add(t, "tenant.adopt", tenancy.FunctionTenantWrite, s.adoptTenant),
-		adoptKey:       operation.Add(t, "key.adopt", tenancy.FunctionKeyWrite, s.adoptKey),
-		rotateKey:      operation.Add(t, "key.rotate", tenancy.FunctionKeyWrite, s.rotateKey),
-		createDatabase: operation.Add(t, "database.create", tenancy.FunctionDatabaseWrite, s.createDatabase),
-		dropDatabase:   operation.Add(t, "database.drop", tenancy.FunctionDatabaseWrite, s.dropDatabase),
+		createTenant:     operation.Add(t, "tenant.create", tenancy.FunctionTenantWrite, s.createTenant),
+		updateTenant:     operation.Add(t, "tenant.update", tenancy.FunctionTenantWrite, s.updateTenant),
+		deleteTenant:     operation.Add(t, "tenant.delete", tenancy.FunctionTenantWrite, s.deleteTenant),
+		importTenant:     operation.Add(t, "tenant.import", tenancy.FunctionTenantWrite, s.importTenant),
+		createKey:        operation.Add(t, "key.create", tenancy.FunctionKeyWrite, s.createKey),
+		revokeKey:        operation.Add(t, "key.revoke", tenancy.FunctionKeyWrite, s.revokeSpareKey),
+		forceRevokeKey:   operation.Add(t, "key.force_revoke", tenancy.FunctionKeyWrite, s.revokeKey),
+		adoptTenant:      operation.Add(t, "tenant.adopt", tenancy.FunctionTenantWrite, s.adoptTenant),
+		adoptKey:         operation.Add(t, "key.adopt", tenancy.FunctionKeyWrite, s.adoptKey),
+		rotateKey:        operation.Add(t, "key.rotate", tenancy.FunctionKeyWrite, s.rotateKey),
+		deriveKey:        operation.Add(t, "key.derive", tenancy.FunctionKeyDerive, s.deriveKey),
+		revokeDerivedKey: operation.Add(t, "key.revoke_derived", tenancy.FunctionKeyDerive, s.revokeDerivedKey),
+		createDatabase:   operation.Add(t, "database.create", tenancy.FunctionDatabaseWrite, s.createDatabase),
+		dropDatabase:     operation.Add(t, "database.drop", tenancy.FunctionDatabaseWrite, s.dropDatabase),
 
 		setDatabaseLimit: operation.Add(t, "cluster.database_limit", tenancy.FunctionClusterWrite, s.setDatabaseLimit),
 

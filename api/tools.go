@@ -59,14 +59,17 @@ func (s *Service) ToolStats(ctx context.Context, p tenancy.Principal, database s
 
 // ToolDatabases lists the principal's databases for mcp.list_databases.
 func (s *Service) ToolDatabases(ctx context.Context, p tenancy.Principal, charged *admission.Charge) ([]DatabaseInfo, error) {
-	if err := s.beginTool(ctx, p, tenancy.FunctionMCPListDatabases, "", charged); err != nil {
+	if err := s.gate.Allow(p, tenancy.FunctionMCPListDatabases); err != nil {
 		return nil, err
+	}
+	if err := s.gate.Charge(ctx, p, false, charged); err != nil {
+		return nil, s.Explain(err)
 	}
 	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionMCPListDatabases)
 	if err != nil {
 		return nil, err
 	}
-	return s.databasesOf(registry, p.Tenant())
+	return s.databasesOf(registry, p)
 }
 
 // ToolClusterStatus returns the cluster as this node sees it, for the operator's mcp.cluster_status.
@@ -112,7 +115,7 @@ func (s *Service) beginTool(ctx context.Context, p tenancy.Principal, f tenancy.
 	if err := s.gate.Check(p, f); err != nil {
 		return s.Explain(err)
 	}
-	if _, err := admission.FindDatabase(s.machine.Registry(), p.Tenant(), database); err != nil {
+	if _, err := admission.FindDatabaseFor(s.machine.Registry(), p, database); err != nil {
 		return s.Explain(err)
 	}
 	if err := s.gate.Charge(ctx, p, false, charged); err != nil {

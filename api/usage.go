@@ -42,6 +42,9 @@ func (u TenantUsage) Running() MonthUsage { return u.Months[len(u.Months)-1] }
 
 // UsageOf returns the principal's own account and usage, as a strong read sees them.
 func (s *Service) UsageOf(ctx context.Context, p tenancy.Principal) (TenantUsage, error) {
+	if binding := p.Binding(); !binding.IsZero() {
+		return TenantUsage{}, s.Explain(&tenancy.BindingError{Wanted: "the figures of the whole tenant", Binding: binding})
+	}
 	return s.strongUsage(ctx, p, tenancy.FunctionStatsRead, p.Tenant().String())
 }
 

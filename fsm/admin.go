@@ -163,54 +163,6 @@ func (b *batch) living(id tenancy.ID) (*tenant, bool) {
 	return t, ok && t.account.Status != tenancy.StatusDeleted
 }
 
-// setKey writes a key's record to the store and the state.
-func (b *batch) setKey(record *tenancy.KeyRecord) error {
-	encoded, err := tenancy.EncodeKeyRecord(record)
-	if err != nil {
-		return &InvalidError{Err: err}
-	}
-	b.records.System().Set(store.Keys, []byte(record.ID), encoded)
-	b.state.putKey(record)
-	b.registryChanged = true
-	return nil
-}
-
-func (b *batch) createKey(c *CreateKey) Result {
-	record := c.Record
-	if _, ok := b.living(record.Tenant); !record.Tenant.IsZero() && !ok {
-		return Result{Err: ErrTenantUnknown}
-	}
-	if _, taken := b.state.keys.Get(record.ID); taken {
-		return Result{Err: ErrKeyExists}
-	}
-	var old *tenancy.KeyRecord
-	if c.Rotation != nil {
-		found, ok := b.state.keys.Get(c.Rotation.KeyID)
-		if !ok || found.Tenant != record.Tenant {
-			return Result{Err: ErrKeyUnknown}
-		}
-		rotated := found.Rotated(b.state.clock.logTimeMs, c.Rotation.GraceMs)
-		old = &rotated
-	}
-	if err := b.setKey(&record); err != nil {
-		return Result{Err: err}
-	}
-	if old != nil {
-		b.must(b.setKey(old))
-	}
-	return Result{Value: &record}
-}
-
-func (b *batch) revokeKey(c *RevokeKey) Result {
-	found, ok := b.state.keys.Get(c.KeyID)
-	if !ok {
-		return Result{Err: ErrKeyUnknown}
-	}
-	revoked := found.Revoked(b.state.clock.logTimeMs)
-	b.must(b.setKey(&revoked))
-	return Result{Value: &revoked}
-}
-
 func (b *batch) createDatabase(c *CreateDatabase) Result {
 	t, ok := b.living(c.Tenant)
 	switch {

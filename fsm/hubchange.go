@@ -166,7 +166,7 @@ func (b *batch) hubKey(row *hivehub.KeyRow, out *HubOutcome) {
 	record = tenancy.KeyRecord{
 		AuthVersion: record.AuthVersion + 1, GraceUntilMs: record.GraceUntilMs, ID: next.KeyID, Kind: next.Kind, Name: next.Name,
 		Role: tenancy.RoleTenant, Tenant: user.tenant, SecretSHA256: next.SecretSHA256, AllowedFunctions: next.Functions,
-		CreatedAtMs: next.CreatedAtMs, ExpiresAtMs: next.ExpiresAtMs, RevokedAtMs: next.RevokedAtMs,
+		CreatedAtMs: next.CreatedAtMs, ExpiresAtMs: next.ExpiresAtMs, RevokedAtMs: next.RevokedAtMs, Narrowing: record.Narrowing,
 	}
 	if err := b.setKey(&record); err != nil {
 		out.Refused++

@@ -69,10 +69,14 @@ func (st *state) putKey(record *tenancy.KeyRecord) {
 func (st *state) deleteKeys(tenant tenancy.ID) []string {
 	ids := valuesOf(st.tenantKeys, tenant.Number())
 	for _, id := range ids {
-		st.keys.Delete(id)
-		st.tenantKeys.Delete(indexEntry[uint64, string]{tenant.Number(), id})
+		st.deleteKey(tenant, id)
 	}
 	return ids
+}
+
+func (st *state) deleteKey(tenant tenancy.ID, id string) {
+	st.keys.Delete(id)
+	st.tenantKeys.Delete(indexEntry[uint64, string]{tenant.Number(), id})
 }
 
 // putUser adds or replaces a HiveHub user and updates the indexes by period end, deletion time and last poll.

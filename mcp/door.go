@@ -119,7 +119,7 @@ type caller struct {
 	Caller
 	request context.Context // ends when the client disconnects
 	profile *profile        // nil for none
-	scope   string          // of the URL; "" for none
+	scope   string          // of the credential or the URL; "" for none
 }
 
 type callerKey struct{}
@@ -148,7 +148,7 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	if err != nil {
 		return err
 	}
-	scope, err := scopeIn(r.URL.RawQuery)
+	scope, err := connectionScope(c.Principal, r.URL.RawQuery)
 	if err != nil {
 		return err
 	}

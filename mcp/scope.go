@@ -2,26 +2,17 @@ package mcp
 
 import (
 	"errors"
-	"fmt"
 	"net/url"
-	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/tenancy"
 )
 
-const maxScopeBytes = 200
-
-var fieldScope = field{name: "scope", kind: kind{name: "string", min: 1, max: maxScopeBytes}, description: "A separate memory, such as a user's."}
+var fieldScope = field{name: "scope", kind: kind{name: "string", min: 1, max: tenancy.MaxScopeBytes}, description: "A separate memory, such as a user's."}
 
 // CheckScope returns an error for a text that cannot name a scope of the memory.
-func CheckScope(scope string) error {
-	if strings.TrimSpace(scope) == "" || len(scope) > maxScopeBytes || !utf8.ValidString(scope) {
-		return fmt.Errorf("a scope must be a text of 1 to %d bytes that is not blank", maxScopeBytes)
-	}
-	return nil
-}
+func CheckScope(scope string) error { return tenancy.CheckScope(scope) }
 
 // scopeIn returns the scope in the query of a URL, "" for none. Whatever is malformed is an error, since the caller would otherwise
 // get the default memory in place of a user's.
@@ -39,12 +30,25 @@ func scopeIn(rawQuery string) (string, error) {
 	}
 }
 
-// takesScope reports whether a tool belongs to the memory.
-func (t *tool) takesScope() bool {
-	return slices.ContainsFunc(t.fields, func(f field) bool { return f.name == fieldScope.name })
+// connectionScope returns the scope of a request: that of its credential, or else of its URL; "" for none.
+func connectionScope(p tenancy.Principal, rawQuery string) (string, error) {
+	named, err := scopeIn(rawQuery)
+	switch bound := p.Binding().Scope(); {
+	case err != nil || bound == "":
+		return named, err
+	case named != "" && named != bound:
+		return "", errOtherScope
+	default:
+		return bound, nil
+	}
 }
 
-// outsideScope reports whether an item would read past the scope of the caller's URL.
+var errOtherScope = refusal.New(refusal.FunctionNotAllowed, "The credential is bound to one scope of the memory: leave out scope")
+
+// takesScope reports whether a tool belongs to the memory.
+func (t *tool) takesScope() bool { return t.function.Memory() }
+
+// outsideScope reports whether an item would read past the scope of the caller's credential or URL.
 func (c caller) outsideScope(what, name string) bool {
 	if c.scope == "" {
 		return false
@@ -53,7 +57,7 @@ func (c caller) outsideScope(what, name string) bool {
 	return what != toolItem || !found || !t.takesScope()
 }
 
-// scopeOf returns the scope of a call: that of its URL, or else of its arguments.
+// scopeOf returns the scope of a call: that of its connection, or else of its arguments.
 func (c caller) scopeOf(t *tool, a arguments) (string, error) {
 	if !t.takesScope() || !a.has(fieldScope.name) {
 		return c.scope, nil
@@ -61,6 +65,9 @@ func (c caller) scopeOf(t *tool, a arguments) (string, error) {
 	scope := a.text(fieldScope.name)
 	if err := CheckScope(scope); err != nil {
 		return "", refusal.New(refusal.BadRequest, "%s", err)
+	}
+	if bound := c.Principal.Binding().Scope(); bound != "" && scope != bound {
+		return "", errOtherScope
 	}
 	if c.scope != "" && scope != c.scope {
 		return "", refusal.New(refusal.BadRequest, "This connection is bound to one scope: leave out scope")

@@ -11,9 +11,6 @@ import (
 	"github.com/vmihailenco/msgpack/v5/msgpcode"
 )
 
-// recordFormat is the first byte of every encoded record; msgpack follows it.
-const recordFormat = 1
-
 // maxRecordBytes bounds the size of a record that is decoded.
 const maxRecordBytes = 64 << 10
 
@@ -23,32 +20,33 @@ const maxClip = 80
 // ErrRecordFormat is wrapped by every error about decoding a stored record. A machine stops when it gets one.
 var ErrRecordFormat = errors.New("record cannot be decoded")
 
-// encodeRecord encodes value after the format byte. The value must have a fixed encoding order.
-func encodeRecord(value any) ([]byte, error) {
+// encodeRecord encodes the parts of a record after its format byte, which is their number. They must have a fixed encoding
+// order.
+func encodeRecord(parts ...any) ([]byte, error) {
 	var buffer bytes.Buffer
-	buffer.WriteByte(recordFormat)
+	buffer.WriteByte(byte(len(parts)))
 	encoder := msgpack.NewEncoder(&buffer)
 	encoder.UseCompactInts(true)
-	if err := encoder.Encode(value); err != nil {
+	if err := encoder.EncodeMulti(parts...); err != nil {
 		return nil, err
 	}
 	return buffer.Bytes(), nil
 }
 
-// decodeRecord decodes the result of encodeRecord into value, a pointer. It refuses unknown formats, unknown fields and
+// decodeRecord decodes the result of encodeRecord into parts, which are pointers. It refuses unknown formats, unknown fields and
 // trailing bytes.
-func decodeRecord(data []byte, value any) error {
+func decodeRecord(data []byte, parts ...any) error {
 	if len(data) == 0 || len(data) > maxRecordBytes {
 		return fmt.Errorf("%w: %d bytes", ErrRecordFormat, len(data))
 	}
-	if data[0] != recordFormat {
+	if int(data[0]) != len(parts) {
 		return fmt.Errorf("%w: unknown format %d", ErrRecordFormat, data[0])
 	}
 	reader := bytes.NewReader(data[1:])
 	decoder := msgpack.GetDecoder() // reused, since a start decodes several records per tenant
 	decoder.Reset(reader)
 	decoder.DisallowUnknownFields(true)
-	if err := decoder.Decode(value); err != nil {
+	if err := decoder.DecodeMulti(parts...); err != nil {
 		return fmt.Errorf("%w: %w", ErrRecordFormat, err) // the decoder is not reused: a damaged length may have grown its buffer
 	}
 	msgpack.PutDecoder(decoder)

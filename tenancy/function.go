@@ -44,6 +44,9 @@ func (f Function) Charged() bool { return f.row().charged }
 // plan.
 func (f Function) Writes() bool { return f.row().writes }
 
+// Memory reports whether the function is that of a tool of the agents' memory, which stays within one scope.
+func (f Function) Memory() bool { return f.row().memory }
+
 // Tool returns the name of the function's MCP tool, "" if it has none.
 func (f Function) Tool() string {
 	if name := f.row().name; len(name) > len(toolPrefix) && name[:len(toolPrefix)] == toolPrefix {

@@ -14,7 +14,7 @@ import (
 // The names of all functions, repeated here so that a change of the table is noticed.
 const (
 	promisedTenant = `cypher.read cypher.write schema.read schema.write stats.read database.read database.write
-		data.import data.export tx audit.read health.read`
+		data.import data.export tx audit.read health.read key.derive`
 	promisedTools = `read_cypher write_cypher execute_cypher get_schema explain_cypher get_stats create_node
 		create_relationship update_node delete_node find_nodes get_neighbors find_path upsert_graph list_databases
 		create_entities create_relations add_observations delete_entities delete_observations delete_relations

@@ -28,6 +28,11 @@ func (b functionBits) with(f Function) functionBits {
 	return b
 }
 
+func (b functionBits) without(f Function) functionBits {
+	b[f.number/64] &^= 1 << (f.number % 64)
+	return b
+}
+
 func (b functionBits) and(other functionBits) functionBits {
 	return functionBits{b[0] & other[0], b[1] & other[1]}
 }

@@ -10,6 +10,7 @@ type functionRow struct {
 	administrative bool
 	charged        bool
 	writes         bool
+	memory         bool
 }
 
 // The functions of tenants.
@@ -26,76 +27,77 @@ var (
 	FunctionTx            = Function{10} // tx
 	FunctionAuditRead     = Function{11} // audit.read
 	FunctionHealthRead    = Function{12} // health.read
+	FunctionKeyDerive     = Function{13} // key.derive
 )
 
 // The functions of tenants' MCP tools. Those from create_entities to open_nodes have the names of the public memory server's tools.
 var (
-	FunctionMCPReadCypher         = Function{13} // mcp.read_cypher
-	FunctionMCPWriteCypher        = Function{14} // mcp.write_cypher
-	FunctionMCPExecuteCypher      = Function{15} // mcp.execute_cypher
-	FunctionMCPGetSchema          = Function{16} // mcp.get_schema
-	FunctionMCPExplainCypher      = Function{17} // mcp.explain_cypher
-	FunctionMCPGetStats           = Function{18} // mcp.get_stats
-	FunctionMCPCreateNode         = Function{19} // mcp.create_node
-	FunctionMCPCreateRelationship = Function{20} // mcp.create_relationship
-	FunctionMCPUpdateNode         = Function{21} // mcp.update_node
-	FunctionMCPDeleteNode         = Function{22} // mcp.delete_node
-	FunctionMCPFindNodes          = Function{23} // mcp.find_nodes
-	FunctionMCPGetNeighbors       = Function{24} // mcp.get_neighbors
-	FunctionMCPFindPath           = Function{25} // mcp.find_path
-	FunctionMCPUpsertGraph        = Function{26} // mcp.upsert_graph
-	FunctionMCPListDatabases      = Function{27} // mcp.list_databases
-	FunctionMCPCreateEntities     = Function{28} // mcp.create_entities
-	FunctionMCPCreateRelations    = Function{29} // mcp.create_relations
-	FunctionMCPAddObservations    = Function{30} // mcp.add_observations
-	FunctionMCPDeleteEntities     = Function{31} // mcp.delete_entities
-	FunctionMCPDeleteObservations = Function{32} // mcp.delete_observations
-	FunctionMCPDeleteRelations    = Function{33} // mcp.delete_relations
-	FunctionMCPReadGraph          = Function{34} // mcp.read_graph
-	FunctionMCPSearchNodes        = Function{35} // mcp.search_nodes
-	FunctionMCPOpenNodes          = Function{36} // mcp.open_nodes
-	FunctionMCPRemember           = Function{37} // mcp.remember
-	FunctionMCPRecall             = Function{38} // mcp.recall
-	FunctionMCPForget             = Function{39} // mcp.forget
-	FunctionMCPMergeEntities      = Function{40} // mcp.merge_entities
-	FunctionMCPConnect            = Function{41} // mcp.connect
+	FunctionMCPReadCypher         = Function{14} // mcp.read_cypher
+	FunctionMCPWriteCypher        = Function{15} // mcp.write_cypher
+	FunctionMCPExecuteCypher      = Function{16} // mcp.execute_cypher
+	FunctionMCPGetSchema          = Function{17} // mcp.get_schema
+	FunctionMCPExplainCypher      = Function{18} // mcp.explain_cypher
+	FunctionMCPGetStats           = Function{19} // mcp.get_stats
+	FunctionMCPCreateNode         = Function{20} // mcp.create_node
+	FunctionMCPCreateRelationship = Function{21} // mcp.create_relationship
+	FunctionMCPUpdateNode         = Function{22} // mcp.update_node
+	FunctionMCPDeleteNode         = Function{23} // mcp.delete_node
+	FunctionMCPFindNodes          = Function{24} // mcp.find_nodes
+	FunctionMCPGetNeighbors       = Function{25} // mcp.get_neighbors
+	FunctionMCPFindPath           = Function{26} // mcp.find_path
+	FunctionMCPUpsertGraph        = Function{27} // mcp.upsert_graph
+	FunctionMCPListDatabases      = Function{28} // mcp.list_databases
+	FunctionMCPCreateEntities     = Function{29} // mcp.create_entities
+	FunctionMCPCreateRelations    = Function{30} // mcp.create_relations
+	FunctionMCPAddObservations    = Function{31} // mcp.add_observations
+	FunctionMCPDeleteEntities     = Function{32} // mcp.delete_entities
+	FunctionMCPDeleteObservations = Function{33} // mcp.delete_observations
+	FunctionMCPDeleteRelations    = Function{34} // mcp.delete_relations
+	FunctionMCPReadGraph          = Function{35} // mcp.read_graph
+	FunctionMCPSearchNodes        = Function{36} // mcp.search_nodes
+	FunctionMCPOpenNodes          = Function{37} // mcp.open_nodes
+	FunctionMCPRemember           = Function{38} // mcp.remember
+	FunctionMCPRecall             = Function{39} // mcp.recall
+	FunctionMCPForget             = Function{40} // mcp.forget
+	FunctionMCPMergeEntities      = Function{41} // mcp.merge_entities
+	FunctionMCPConnect            = Function{42} // mcp.connect
 )
 
 // The administrative functions, the operator's tools last. Operators have no tenant, so none is charged.
 var (
-	FunctionMetricsRead      = Function{42} // metrics.read
-	FunctionClusterRead      = Function{43} // cluster.read
-	FunctionClusterWrite     = Function{44} // cluster.write
-	FunctionTenantRead       = Function{45} // tenant.read
-	FunctionTenantWrite      = Function{46} // tenant.write
-	FunctionKeyRead          = Function{47} // key.read
-	FunctionKeyWrite         = Function{48} // key.write
-	FunctionBackup           = Function{49} // backup
-	FunctionQueryAdmin       = Function{50} // query.admin
-	FunctionAuditAdmin       = Function{51} // audit.admin
-	FunctionMCPClusterStatus = Function{52} // mcp.cluster_status
-	FunctionMCPListTenants   = Function{53} // mcp.list_tenants
-	FunctionMCPTenantUsage   = Function{54} // mcp.tenant_usage
+	FunctionMetricsRead      = Function{43} // metrics.read
+	FunctionClusterRead      = Function{44} // cluster.read
+	FunctionClusterWrite     = Function{45} // cluster.write
+	FunctionTenantRead       = Function{46} // tenant.read
+	FunctionTenantWrite      = Function{47} // tenant.write
+	FunctionKeyRead          = Function{48} // key.read
+	FunctionKeyWrite         = Function{49} // key.write
+	FunctionBackup           = Function{50} // backup
+	FunctionQueryAdmin       = Function{51} // query.admin
+	FunctionAuditAdmin       = Function{52} // audit.admin
+	FunctionMCPClusterStatus = Function{53} // mcp.cluster_status
+	FunctionMCPListTenants   = Function{54} // mcp.list_tenants
+	FunctionMCPTenantUsage   = Function{55} // mcp.tenant_usage
 )
 
 // Functions that keys cannot have: for the hub's events, and for calls between nodes.
 var (
-	FunctionHiveHubEvents = Function{55} // hivehub.events
-	FunctionPeerRaft      = Function{56} // peer.raft
-	FunctionPeerBootstrap = Function{57} // peer.bootstrap
-	FunctionPeerRound     = Function{58} // peer.round
-	FunctionPeerReadIndex = Function{59} // peer.read_index
-	FunctionPeerForward   = Function{60} // peer.forward
-	FunctionPeerStatus    = Function{61} // peer.status
-	FunctionPeerDigest    = Function{62} // peer.digest
-	FunctionPeerAudit     = Function{63} // peer.audit
-	FunctionPeerQuery     = Function{64} // peer.query
-	FunctionPeerDrain     = Function{65} // peer.drain
-	FunctionPeerJoin      = Function{66} // peer.join
+	FunctionHiveHubEvents = Function{56} // hivehub.events
+	FunctionPeerRaft      = Function{57} // peer.raft
+	FunctionPeerBootstrap = Function{58} // peer.bootstrap
+	FunctionPeerRound     = Function{59} // peer.round
+	FunctionPeerReadIndex = Function{60} // peer.read_index
+	FunctionPeerForward   = Function{61} // peer.forward
+	FunctionPeerStatus    = Function{62} // peer.status
+	FunctionPeerDigest    = Function{63} // peer.digest
+	FunctionPeerAudit     = Function{64} // peer.audit
+	FunctionPeerQuery     = Function{65} // peer.query
+	FunctionPeerDrain     = Function{66} // peer.drain
+	FunctionPeerJoin      = Function{67} // peer.join
 )
 
 // lastListed is the number of the last function; the markers follow it.
-const lastListed = 66
+const lastListed = 67
 
 // Markers for routes that require a key but no fixed function. They cannot be granted.
 var (
@@ -122,6 +124,7 @@ var functionTable = [...]functionRow{
 	{name: "tx", authenticator: ByKey},
 	{name: "audit.read", authenticator: ByKey},
 	{name: "health.read", authenticator: ByKey},
+	{name: "key.derive", authenticator: ByKey, charged: true},
 	{name: "mcp.read_cypher", authenticator: ByKey, charged: true},
 	{name: "mcp.write_cypher", authenticator: ByKey, charged: true, writes: true},
 	{name: "mcp.execute_cypher", authenticator: ByKey, charged: true},
@@ -137,20 +140,20 @@ var functionTable = [...]functionRow{
 	{name: "mcp.find_path", authenticator: ByKey, charged: true},
 	{name: "mcp.upsert_graph", authenticator: ByKey, charged: true, writes: true},
 	{name: "mcp.list_databases", authenticator: ByKey, charged: true},
-	{name: "mcp.create_entities", authenticator: ByKey, charged: true, writes: true},
-	{name: "mcp.create_relations", authenticator: ByKey, charged: true, writes: true},
-	{name: "mcp.add_observations", authenticator: ByKey, charged: true, writes: true},
-	{name: "mcp.delete_entities", authenticator: ByKey, charged: true, writes: true},
-	{name: "mcp.delete_observations", authenticator: ByKey, charged: true, writes: true},
-	{name: "mcp.delete_relations", authenticator: ByKey, charged: true, writes: true},
-	{name: "mcp.read_graph", authenticator: ByKey, charged: true},
-	{name: "mcp.search_nodes", authenticator: ByKey, charged: true},
-	{name: "mcp.open_nodes", authenticator: ByKey, charged: true},
-	{name: "mcp.remember", authenticator: ByKey, charged: true, writes: true},
-	{name: "mcp.recall", authenticator: ByKey, charged: true},
-	{name: "mcp.forget", authenticator: ByKey, charged: true, writes: true},
-	{name: "mcp.merge_entities", authenticator: ByKey, charged: true, writes: true},
-	{name: "mcp.connect", authenticator: ByKey, charged: true},
+	{name: "mcp.create_entities", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.create_relations", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.add_observations", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.delete_entities", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.delete_observations", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.delete_relations", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.read_graph", authenticator: ByKey, charged: true, memory: true},
+	{name: "mcp.search_nodes", authenticator: ByKey, charged: true, memory: true},
+	{name: "mcp.open_nodes", authenticator: ByKey, charged: true, memory: true},
+	{name: "mcp.remember", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.recall", authenticator: ByKey, charged: true, memory: true},
+	{name: "mcp.forget", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.merge_entities", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.connect", authenticator: ByKey, charged: true, memory: true},
 	{name: "metrics.read", authenticator: ByKey, administrative: true},
 	{name: "cluster.read", authenticator: ByKey, administrative: true},
 	{name: "cluster.write", authenticator: ByKey, administrative: true},

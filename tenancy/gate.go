@@ -166,5 +166,9 @@ func principalIn(directory Directory, record *KeyRecord, nowMs int64) (Principal
 	if record.Role != RoleOperator {
 		account, _ = directory.Account(record.Tenant)
 	}
+	if record.Narrowing.Parent != "" {
+		parent, _ := directory.Key(record.Narrowing.Parent)
+		return derivedPrincipal(record, parent, account, nowMs)
+	}
 	return PrincipalOf(record, account, nowMs)
 }

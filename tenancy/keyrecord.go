@@ -48,7 +48,27 @@ type KeyRecord struct {
 	SecretSHA256 SecretHash `msgpack:"secret_sha256"`
 	// Tenant is the owner; zero for an operator's key.
 	Tenant ID `msgpack:"tenant"`
+	// Narrowing is encoded after the other fields, and only if it is set.
+	Narrowing Narrowing `msgpack:"-"`
 }
+
+// MaxDerivedKeys is the most derived keys that a tenant has at a time. Apply decides by it, so it changes only with a
+// feature level.
+const MaxDerivedKeys = 1000
+
+// Narrowing is what makes a tenant's key narrower than its functions say. It never changes.
+type Narrowing struct {
+	Binding Binding `msgpack:"binding,omitempty"`
+	// Parent is the id of the key that derived this one; "" for none. A derived key works only while its parent does, and has
+	// no function that its parent lacks.
+	Parent string `msgpack:"parent,omitempty"`
+}
+
+// IsZero reports whether the key is neither bound nor derived.
+func (n Narrowing) IsZero() bool { return n == Narrowing{} }
+
+// Extension returns the fields that follow the record in a message between nodes.
+func (r *KeyRecord) Extension() any { return &r.Narrowing }
 
 // Live reports whether the key works at nowMs: it is not expired, and not revoked or still in the grace period of a
 // rotation.
@@ -105,6 +125,12 @@ func (r *KeyRecord) Check() error {
 	if r.SecretSHA256 == (SecretHash{}) {
 		return fmt.Errorf("key %s: the hash of the secret is missing", r.ID)
 	}
+	if operator && !r.Narrowing.IsZero() {
+		return fmt.Errorf("key %s: an operator's key cannot be bound or derived", r.ID)
+	}
+	if parent := r.Narrowing.Parent; parent != "" && (CheckKeyID(parent) != nil || parent == r.ID || r.ExpiresAtMs == 0) {
+		return fmt.Errorf("key %s: a derived key must expire and name another key as its parent", r.ID)
+	}
 	return nil
 }
 
@@ -117,14 +143,24 @@ func EncodeKeyRecord(record *KeyRecord) ([]byte, error) {
 	if err := record.Check(); err != nil {
 		return nil, fmt.Errorf("encode key record: %w", err)
 	}
-	return encodeRecord(record)
+	if record.Narrowing.IsZero() {
+		return encodeRecord(record)
+	}
+	return encodeRecord(record, &record.Narrowing)
 }
 
 // DecodeKeyRecord decodes what EncodeKeyRecord returned. Its errors wrap [ErrRecordFormat].
 func DecodeKeyRecord(data []byte) (*KeyRecord, error) {
 	record := &KeyRecord{}
-	if err := decodeRecord(data, record); err != nil {
+	parts := []any{record}
+	if len(data) > 0 && data[0] == 2 {
+		parts = append(parts, &record.Narrowing)
+	}
+	if err := decodeRecord(data, parts...); err != nil {
 		return nil, fmt.Errorf("key: %w", err)
+	}
+	if len(parts) == 2 && record.Narrowing.IsZero() {
+		return nil, fmt.Errorf("key: %w: format 2 without a binding or a parent", ErrRecordFormat)
 	}
 	if err := record.Check(); err != nil {
 		return nil, fmt.Errorf("key: %w: %w", ErrRecordFormat, err)

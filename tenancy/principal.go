@@ -9,13 +9,32 @@ type Principal struct {
 	authVersion uint64
 	role        Role
 	allowed     functionBits
+	binding     Binding
 }
 
 // PrincipalOf returns the principal of a key whose holder another node authenticated, from this node's own record and
 // account (nil for an operator's key). The error is ErrInvalidToken if the key is not valid at nowMs, or if its account is
-// missing, deleted or another's.
+// missing, deleted or another's. A derived key is refused too: only a [Gate] can find its parent.
 func PrincipalOf(record *KeyRecord, account *Account, nowMs int64) (Principal, error) {
-	if record == nil || !record.Live(nowMs) || !ownerLives(record, account) {
+	if record == nil || record.Narrowing.Parent != "" {
+		return Principal{}, ErrInvalidToken
+	}
+	return ownPrincipal(record, account, nowMs)
+}
+
+// derivedPrincipal is PrincipalOf for a derived key. parent is nil if it no longer exists.
+func derivedPrincipal(record, parent *KeyRecord, account *Account, nowMs int64) (Principal, error) {
+	above, err := PrincipalOf(parent, account, nowMs)
+	if err != nil {
+		return Principal{}, err
+	}
+	p, err := ownPrincipal(record, account, nowMs)
+	p.allowed = p.allowed.and(above.allowed).without(FunctionKeyDerive)
+	return p, err
+}
+
+func ownPrincipal(record *KeyRecord, account *Account, nowMs int64) (Principal, error) {
+	if !record.Live(nowMs) || !ownerLives(record, account) {
 		return Principal{}, ErrInvalidToken
 	}
 	return Principal{
@@ -23,7 +42,8 @@ func PrincipalOf(record *KeyRecord, account *Account, nowMs int64) (Principal, e
 		tenant:      record.Tenant,
 		authVersion: record.AuthVersion,
 		role:        record.Role,
-		allowed:     record.AllowedFunctions.effective(record.Role),
+		allowed:     record.Narrowing.Binding.limit(record.AllowedFunctions.effective(record.Role)),
+		binding:     record.Narrowing.Binding,
 	}, nil
 }
 
@@ -46,6 +66,9 @@ func (p Principal) KeyID() string { return p.keyID }
 
 // AuthVersion returns the version of the key's record that was checked.
 func (p Principal) AuthVersion() uint64 { return p.authVersion }
+
+// Binding returns the databases and the scope to which the caller is confined.
+func (p Principal) Binding() Binding { return p.binding }
 
 // Role returns the kind of owner of the key.
 func (p Principal) Role() Role { return p.role }

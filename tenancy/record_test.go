@@ -29,6 +29,12 @@ func sampleKey() *KeyRecord {
 	}
 }
 
+func sampleDerivedKey() *KeyRecord {
+	record := sampleKey()
+	record.Narrowing = Narrowing{Binding: Binding{"sales,default", "ann é"}, Parent: "ParentParent0123"}
+	return record
+}
+
 func sampleOperatorKey() *KeyRecord {
 	return &KeyRecord{
 		AuthVersion: 1, CreatedAtMs: 1, AllowedFunctions: EveryFunction(), ID: "zzzzzzzzzzzzzzzz", Kind: KeyOperator,
@@ -65,7 +71,7 @@ func golden(t *testing.T, name string, have []byte) {
 }
 
 func TestRecords_GoldenBytes(t *testing.T) {
-	for name, record := range map[string]*KeyRecord{"key_record": sampleKey(), "key_record_operator": sampleOperatorKey()} {
+	for name, record := range map[string]*KeyRecord{"key_record": sampleKey(), "key_record_operator": sampleOperatorKey(), "key_record_derived": sampleDerivedKey()} {
 		data, err := EncodeKeyRecord(record)
 		if err != nil {
 			t.Fatal(err)
@@ -113,6 +119,9 @@ func TestRecords_TagsAreSorted(t *testing.T) {
 		previous := ""
 		for i := range kind.NumField() {
 			tag := kind.Field(i).Tag.Get("msgpack")
+			if tag == "-" {
+				continue
+			}
 			if tag <= previous {
 				t.Errorf("%s.%s: tag %q follows %q, want them sorted", kind.Name(), kind.Field(i).Name, tag, previous)
 			}
@@ -326,7 +335,7 @@ func TestKeyRecord_LifeOfAKey(t *testing.T) {
 
 // TestDecode_ADamagedLengthCostsTheSameEachTime: the library's decoder keeps a buffer that it grew for a wrong length.
 func TestDecode_ADamagedLengthCostsTheSameEachTime(t *testing.T) {
-	damaged := []byte{recordFormat, 0x81, 0xdb, 0xff, 0xff, 0xff, 0xff, 'a'} // a field whose name claims 4 GiB
+	damaged := []byte{1, 0x81, 0xdb, 0xff, 0xff, 0xff, 0xff, 'a'} // a field whose name claims 4 GiB
 	const times, most = 50, 3 << 20
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
@@ -342,7 +351,7 @@ func TestDecode_ADamagedLengthCostsTheSameEachTime(t *testing.T) {
 }
 
 func FuzzKeyRecordDecode(f *testing.F) {
-	for _, record := range []*KeyRecord{sampleKey(), sampleOperatorKey()} {
+	for _, record := range []*KeyRecord{sampleKey(), sampleOperatorKey(), sampleDerivedKey()} {
 		data, err := EncodeKeyRecord(record)
 		if err != nil {
 			f.Fatal(err)

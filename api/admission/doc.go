@@ -8,6 +8,7 @@
 //	Gate.Still          checks an admitted principal again, with a newer registry
 //	Gate.Rate           counts a request against its tenant's rate
 //	Gate.Charge         charges a request to its tenant's monthly quota, after every check that could refuse it unrun
+//	FindDatabaseFor     the database of a request, within its principal's binding
 //	Gate.Registry       tenants and keys as a strong read sees them, for a principal that may see them
 //
 // A request is charged once, on the node that received it (R13): against the rate before its body is read, against the

@@ -2,6 +2,7 @@ package admission
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
@@ -32,6 +33,28 @@ func FindDatabase(registry *fsm.Registry, tenant tenancy.ID, name string) (fsm.D
 		return fsm.Database{}, refusal.NoDatabase(canonical)
 	}
 	return database, nil
+}
+
+// SystemDatabase is the name under which Neo4j's tools expect a database without data.
+const SystemDatabase = "system"
+
+// FindDatabaseFor finds a database for a tenant's caller, "" for its home database. Every request of a tenant finds its database
+// here, since this enforces the caller's binding.
+func FindDatabaseFor(registry *fsm.Registry, p tenancy.Principal, name string) (fsm.Database, error) {
+	name = p.Binding().Resolve(name)
+	switch err := p.Binding().CheckDatabase(name); {
+	case err == nil:
+		return FindDatabase(registry, p.Tenant(), name)
+	case name == SystemDatabase: // whether or not the tenant has created one of that name
+		return fsm.Database{}, refusal.NoDatabase(name)
+	default:
+		return fsm.Database{}, err
+	}
+}
+
+// DatabasesFor lists the databases that a tenant's caller may know of.
+func DatabasesFor(registry *fsm.Registry, p tenancy.Principal) []fsm.Database {
+	return slices.DeleteFunc(registry.Databases(p.Tenant()), func(d fsm.Database) bool { return !p.Binding().Includes(d.Name) })
 }
 
 // IsNotFound reports whether err is a NOT_FOUND refusal.

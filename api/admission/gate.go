@@ -31,10 +31,20 @@ type Gate struct {
 	*refusal.Explainer
 	config Config
 	rules  tenancy.Gate
+	// catchingUp has one element for each request in catchUp.
+	catchingUp chan struct{}
 }
 
+// Bounds of the requests that wait because this node does not know their key or tenant. Anybody can send those.
+const (
+	catchUpWait   = 500 * time.Millisecond
+	maxCatchingUp = 64
+)
+
 // New returns a gate.
-func New(c Config) *Gate { return &Gate{Explainer: c.Explainer, config: c} }
+func New(c Config) *Gate {
+	return &Gate{Explainer: c.Explainer, config: c, catchingUp: make(chan struct{}, maxCatchingUp)}
+}
 
 // Authenticate identifies the credential's owner, then checks that this node's registry is recent enough, then that the
 // tenant is active: 401, 503, 403, in this order. Errors are *refusal.Error.
@@ -85,20 +95,33 @@ func maybeUnseen(refused error, credential tenancy.Credential) bool {
 	return wellFormed && errors.Is(refused, tenancy.ErrInvalidToken)
 }
 
-// learn asks the hub, for at most hivehub.LearnWait, about a key that this node does not know, and reports whether the key
-// may be known now. It never asks about a known key, whatever is wrong with it.
+// learn looks for a key that this node does not know, first in the log and then, for at most hivehub.LearnWait, at the hub. It
+// reports whether the key may be known now. It never asks about a known key, whatever is wrong with it.
 func (g *Gate) learn(registry *fsm.Registry, credential tenancy.Credential, refused error) bool {
-	if g.config.Control == nil || !errors.Is(refused, tenancy.ErrInvalidToken) {
+	key, _ := credential.Key()
+	if _, known := registry.Key(key.ID); known || !maybeUnseen(refused, credential) || key.Kind == tenancy.KeyOperator {
 		return false
 	}
-	key, wellFormed := credential.Key()
-	if !wellFormed || key.Kind == tenancy.KeyOperator {
-		return false
+	if _, known := g.catchUp().Key(key.ID); known {
+		return true
 	}
-	if _, known := registry.Key(key.ID); known {
-		return false
+	return g.config.Control != nil && g.config.Control.Learn(key.ID)
+}
+
+// catchUp returns the registry with what has been acknowledged so far, or the present one if that takes too long. A key is often
+// used a moment after another node has created it.
+func (g *Gate) catchUp() *fsm.Registry {
+	if _, led := g.config.Node.Leader(); led && g.config.Leader.Term() == 0 {
+		select {
+		case g.catchingUp <- struct{}{}:
+			ctx, cancel := context.WithTimeout(context.Background(), catchUpWait)
+			_ = g.config.Leader.CatchUp(ctx) // the caller decides by what this node knows
+			cancel()
+			<-g.catchingUp
+		default:
+		}
 	}
-	return g.config.Control.Learn(key.ID)
+	return g.config.Machine.Registry()
 }
 
 // staleness returns the measured age of this node's registry (R5).

@@ -24,7 +24,7 @@ func (g *Gate) AuthenticateGateway(userID, accessKeyID string) (tenancy.Principa
 	return g.authenticateByHub(func(plane *control.Plane) (tenancy.Principal, error) { return plane.GatewayUser(userID, accessKeyID) })
 }
 
-// KeysExpire reports whether the hub's keys are accepted, whose lifetime ends without a change of the registry.
+// KeysExpire reports whether the hub's keys are accepted, whose lifetime is a setting.
 func (g *Gate) KeysExpire() bool { return g.config.Control != nil && g.config.Control.ValidatesKeys() }
 
 func (g *Gate) authenticateByHub(identify func(*control.Plane) (tenancy.Principal, error)) (principal tenancy.Principal, err error) {

@@ -27,7 +27,7 @@ func (s *session) route(f []value.Value) error {
 	}
 	service := s.server.config.Service
 	if err := service.HasDatabase(s.context, s.principal, database); admission.IsNotFound(err) {
-		return &failure{codeNoDatabase, "Unable to get a routing table for database '" + named(database) + "' because this database does not exist"}
+		return &failure{codeNoDatabase, "Unable to get a routing table for database '" + s.named(database) + "' because this database does not exist"}
 	} else if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (s *session) route(f []value.Value) error {
 	}
 	table, answer := &fields{}, &fields{}
 	table.int("ttl", routeSeconds)
-	table.text("db", named(database))
+	table.text("db", s.named(database))
 	table.key("servers")
 	table.bytes = packstream.AppendListSize(table.bytes, 3)
 	for _, role := range []struct {

@@ -6,6 +6,7 @@ import (
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // run is RUN: a statement of the open transaction, or one by itself.
@@ -28,7 +29,7 @@ func (s *session) run(f []value.Value) error {
 		r.database, request.Timeout, request.Metadata = s.tx.database, s.tx.left(), s.tx.metadata
 		r.filter = s.tx.filter
 	} else {
-		r.database, request.Database = named(options.database), options.database
+		r.database, request.Database = s.named(options.database), options.database
 		request.ReadOnly, request.Timeout = options.readOnly, options.timeout
 		request.Metadata, r.filter = options.metadata, options.filter.over(s.filter)
 	}
@@ -110,9 +111,12 @@ func (s *session) finish(r *result, err error) {
 }
 
 // named returns the name that a client sees for its database. Programs insist on neo4j for the default one.
-func named(database string) string {
-	if database == "" {
-		return "neo4j"
+func (s *session) named(database string) string {
+	if database != "" {
+		return database
 	}
-	return database
+	if home := s.principal.Binding().Home(); home != tenancy.DefaultDatabase {
+		return home
+	}
+	return tenancy.DatabaseAlias
 }

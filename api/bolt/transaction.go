@@ -60,7 +60,7 @@ func (s *session) begin(f []value.Value) error {
 	if err != nil {
 		return err
 	}
-	opened := &transaction{database: named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true}
+	opened := &transaction{database: s.named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true}
 	if options.timeout > 0 {
 		opened.ends = time.Now().Add(options.timeout)
 	}

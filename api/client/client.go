@@ -39,7 +39,7 @@ type Config struct {
 	Endpoints []string
 	// APIKey authenticates all requests. A standalone node may need none.
 	APIKey string
-	// Database is the database of queries and transactions that name none; "" is the database "default".
+	// Database is the database of queries and transactions that name none; "" is the database "default", or the first one of a bound key.
 	Database string
 
 	// TLS configures https connections; nil trusts the system's certificate authorities. It excludes HTTPClient and

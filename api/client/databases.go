@@ -67,6 +67,22 @@ func (c *Client) Keys(ctx context.Context) ([]types.Key, error) {
 	return list.Keys, err
 }
 
+// DeriveKey creates an expiring key with a part of the rights of the client's key. Its text is in the result only.
+func (c *Client) DeriveKey(ctx context.Context, request types.DerivedKeyRequest) (types.Key, error) {
+	return post[types.Key](ctx, c, "/keys/derived", request)
+}
+
+// DerivedKeys lists the keys that the client's key has derived and that have not ended.
+func (c *Client) DerivedKeys(ctx context.Context) ([]types.Key, error) {
+	list, err := get[types.KeyList](ctx, c, "/keys/derived")
+	return list.Keys, err
+}
+
+// RevokeDerivedKey revokes a key that the client's key has derived.
+func (c *Client) RevokeDerivedKey(ctx context.Context, id string) error {
+	return c.delete(ctx, "/keys/derived/"+url.PathEscape(id))
+}
+
 // Health checks that a node is running and accepts the API key.
 func (c *Client) Health(ctx context.Context) (types.Health, error) {
 	return get[types.Health](ctx, c, "/health")

@@ -57,6 +57,7 @@ var sentinels = []struct {
 	{fsm.ErrUserTaken, AlreadyExists},
 	{fsm.ErrDatabaseExists, AlreadyExists},
 	{fsm.ErrKeyExists, AlreadyExists},
+	{fsm.ErrTooManyDerivedKeys, Conflict},
 	{leader.ErrNone, NoLeader},
 	{leader.ErrNotTaken, NoLeader},
 	{tx.ErrUnknown, NotFound},
@@ -143,6 +144,7 @@ func explainTyped(err error) *Error {
 		conflict *lane.ConflictError
 		quota    *tenancy.QuotaError
 		function *tenancy.FunctionNotAllowedError
+		bound    *tenancy.BindingError
 		database *tenancy.DatabaseNameError
 		grant    *tenancy.FunctionNameError
 		plan     *tenancy.UnknownPlanError
@@ -194,6 +196,8 @@ func explainTyped(err error) *Error {
 		return New(Overloaded, "memory: %s", fsm.ErrMemoryFull.Error())
 	case errors.As(err, &function):
 		return &Error{Code: FunctionNotAllowed, Detail: Sentence(function.Error()), Function: function.Function.Name()}
+	case errors.As(err, &bound):
+		return New(FunctionNotAllowed, "%s", Sentence(bound.Error()))
 	case errors.As(err, &database):
 		return New(BadRequest, "%s", database.Error())
 	case errors.As(err, &grant):

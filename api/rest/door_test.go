@@ -27,6 +27,8 @@ func TestDoor(t *testing.T) {
 		test func(*testing.T, *world)
 	}{
 		{"Law5", testLaw5},
+		{"DerivedKeys", testDerivedKeys},
+		{"KeyBoundToADatabase", testKeyBoundToADatabase},
 		{"DescribedFields", testDescribedFields},
 		{"Metrics", testMetrics},
 		{"Canaries", testCanaries},

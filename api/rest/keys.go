@@ -18,6 +18,7 @@ func keyRowOf(r tenancy.KeyRecord) types.Key {
 		AllowedFunctions: permissionsOf(r.AllowedFunctions),
 		CreatedAt:        timestamp(r.CreatedAtMs), ExpiresAt: timestamp(r.ExpiresAtMs),
 		RevokedAt: timestamp(r.RevokedAtMs), GraceUntil: timestamp(r.GraceUntilMs),
+		Databases: r.Narrowing.Binding.Databases(), Scope: r.Narrowing.Binding.Scope(), ParentKeyID: r.Narrowing.Parent,
 	}
 }
 
@@ -103,9 +104,42 @@ func readKeySpec(o *body.Object) api.KeySpec {
 	case !spec.Operator && spec.Tenant == "":
 		o.Refuse("tenant_id", "is required for a tenant key")
 	}
+	spec.Functions, spec.Binding = readFunctions(o, request.AllowedFunctions, role), readBinding(o, request.Databases, request.Scope)
+	if spec.Operator && !spec.Binding.IsZero() {
+		o.Refuse("role", "must be \"tenant\" for a key with databases or a scope")
+	}
+	if err := spec.Binding.CheckFunctions(spec.Functions); err != nil {
+		o.Refuse("allowed_functions", "is invalid: %s", err)
+	}
+	return spec
+}
+
+// readBinding converts the fields databases and scope. An empty or null one is an error: taken as absent, it would widen the key.
+func readBinding(o *body.Object, databases []string, scope *string) tenancy.Binding {
+	for _, field := range []string{"databases", "scope"} {
+		if o.Present(field) && !o.Has(field) {
+			o.Refuse(field, "cannot be null: leave it out for a key that is not bound")
+		}
+	}
+	var name string
+	if scope != nil {
+		name = *scope
+		if err := tenancy.CheckScope(name); err != nil {
+			o.Refuse("scope", "is invalid: %s", err)
+		}
+	}
+	binding, err := tenancy.NewBinding(databases, name)
+	if err != nil {
+		o.Refuse("databases", "is invalid: %s", err)
+	}
+	return binding
+}
+
+// readFunctions converts the field allowed_functions; nil is absent.
+func readFunctions(o *body.Object, list []string, role tenancy.Role) tenancy.FunctionSet {
 	var names *[]string
-	if request.AllowedFunctions != nil {
-		names = &request.AllowedFunctions
+	if list != nil {
+		names = &list
 	}
 	functions, err := tenancy.FunctionSetOf(names)
 	if err == nil {
@@ -114,8 +148,7 @@ func readKeySpec(o *body.Object) api.KeySpec {
 	if err != nil {
 		o.Refuse("allowed_functions", "is invalid: %s", err)
 	}
-	spec.Functions = functions
-	return spec
+	return functions
 }
 
 // parseTime returns the value of a field in Unix milliseconds, 0 if it is empty.

@@ -81,6 +81,12 @@ func samples(w *world, method, path string) (sample, bool) {
 				}
 			}
 		}}, true
+	case "POST /keys/derived":
+		return sample{path, `{"name":"agent"}`, 201, func(w *world, a answer) { w.refused(w.do("GET", path, a.text("key"), ""), 403, "FUNCTION_NOT_ALLOWED") }}, true
+	case "GET /keys/derived":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"keys":[]`) }}, true
+	case "DELETE /keys/derived/:id": // of another key
+		return sample{"/keys/derived/" + keyID(w.derive(w.keyA, "").text("key")), "", 404, func(w *world, a answer) { wantIn(w, a, "no such key") }}, true
 	case "GET /cluster/stats/self":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"tenant_id":"`+w.tenantA+`"`) }}, true
 	case "GET /", "GET /health":
@@ -468,6 +474,9 @@ func (w *world) cells(r route) []cell {
 		{"no function", w.key(rights.body(&none)).text("key"), 403, "FUNCTION_NOT_ALLOWED"},
 		{"all other functions", w.key(rights.body(&most)).text("key"), 403, "FUNCTION_NOT_ALLOWED"},
 	}...)
+	if needs != tenancy.FunctionHealthRead && needs != tenancy.FunctionKeyDerive {
+		cells = append(cells, cell{"a scope's functions", w.derive(w.keyA, `,"scope":"ann"`).text("key"), 403, "FUNCTION_NOT_ALLOWED"})
+	}
 	if needs.Administrative() {
 		cells = append(cells, cell{"a tenant", w.keyA, 403, "FUNCTION_NOT_ALLOWED"})
 	} else if needs != tenancy.FunctionHealthRead {

@@ -211,6 +211,12 @@ var routes = []route{
 
 	{method: http.MethodGet, path: "/keys", function: tenancy.FunctionAuditRead, handle: (*Server).ownKeys,
 		doc: openapi.Describe("listOwnKeys", "List the tenant's keys, without secrets").Returns(200, types.KeyList{})},
+	{method: http.MethodPost, path: "/keys/derived", function: tenancy.FunctionKeyDerive, handle: (*Server).deriveKey,
+		doc: openapi.Describe("deriveKey", "Derive a narrower, expiring key").Takes(types.DerivedKeyRequest{}).Returns(201, types.Key{})},
+	{method: http.MethodGet, path: "/keys/derived", function: tenancy.FunctionKeyDerive, handle: (*Server).derivedKeys,
+		doc: openapi.Describe("listDerivedKeys", "List the keys that this key has derived").Returns(200, types.KeyList{})},
+	{method: http.MethodDelete, path: "/keys/derived/:id", function: tenancy.FunctionKeyDerive, handle: (*Server).revokeDerivedKey,
+		doc: openapi.Describe("revokeDerivedKey", "Revoke a key that this key has derived").Returns(200, types.Key{})},
 	{method: http.MethodGet, path: "/audit", function: tenancy.FunctionAuditRead, handle: (*Server).ownAudit,
 		doc: openapi.Describe("listAuditRecords", "Read the tenant's audit records").Query("since", "limit").Returns(200, types.AuditPage{})},
 	{method: http.MethodGet, path: "/admin/audit", function: tenancy.FunctionAuditAdmin, handle: (*Server).allAudit,

@@ -19,7 +19,7 @@ func (c *call) listDatabases() error {
 	if err != nil {
 		return err
 	}
-	return c.answer(fields{"databases": answer.ListOf(databases, sdk.Database), "defaultDatabase": value.String(tenancy.DefaultDatabase)}.value())
+	return c.answer(fields{"databases": answer.ListOf(databases, sdk.Database), "defaultDatabase": value.String(c.home())}.value())
 }
 
 func (c *call) createDatabase() error {
@@ -28,7 +28,7 @@ func (c *call) createDatabase() error {
 
 func (c *call) dropDatabase() error {
 	name := c.arguments[0].Str()
-	if name == c.database && name != tenancy.DefaultDatabase {
+	if name == c.databaseName() && name != tenancy.DefaultDatabase {
 		return refusal.New(refusal.BadRequest, "This connection uses the database %q: switch to another one first", name)
 	}
 	return c.changed("Database deleted", c.service.DropDatabase(c.context, c.lifecycle.Principal, name, &c.charge))
@@ -38,7 +38,7 @@ func (c *call) useDatabase() error {
 	name := c.arguments[0].Str()
 	err := c.service.CheckDatabase(c.context, c.lifecycle.Principal, name)
 	if err == nil {
-		c.session.use(cmp.Or(name, tenancy.DefaultDatabase))
+		c.session.use(name, c.home())
 	}
 	return c.changed("Database selected", err)
 }
@@ -52,7 +52,11 @@ func (c *call) changed(message string, err error) error {
 	return c.answer(fields{"success": value.Bool(true), "name": c.arguments[0], "message": value.String(message)}.value())
 }
 
-func (c *call) currentDatabase() error { return c.answer(value.String(c.database)) }
+func (c *call) currentDatabase() error { return c.answer(value.String(c.databaseName())) }
+
+func (c *call) home() string { return c.lifecycle.Principal.Binding().Home() }
+
+func (c *call) databaseName() string { return cmp.Or(c.database, c.home()) }
 
 // stats has the fields of GET /stats.
 func (c *call) stats() error {

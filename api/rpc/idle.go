@@ -11,7 +11,7 @@ import (
 
 // activity decides when an unused connection is closed.
 type activity struct {
-	// switchedBy is the credential of a connection that uses another database than the default one; nil for others.
+	// switchedBy is the credential of a connection that uses another database than its home database; nil for others.
 	switchedBy atomic.Pointer[string]
 
 	mu    sync.Mutex // guards calls, and orders the changes of the deadline
@@ -37,10 +37,10 @@ func (s *session) done() {
 	}
 }
 
-// use changes the session's database. It is for the session's goroutine.
-func (s *session) use(database string) {
+// use changes the session's database, "" for home. It is for the session's goroutine.
+func (s *session) use(database, home string) {
 	s.database = database
-	if credential := s.credential; tenancy.CanonicalDatabase(database) != tenancy.DefaultDatabase {
+	if credential := s.credential; database != "" && tenancy.CanonicalDatabase(database) != home {
 		s.activity.switchedBy.Store(&credential)
 	} else {
 		s.activity.switchedBy.Store(nil)
@@ -48,7 +48,7 @@ func (s *session) use(database string) {
 }
 
 // mustStay reports whether the connection stays open although it is idle: it has switched its database, and its key is still
-// valid. The SDK would reconnect without notice, and write to the default database.
+// valid. The SDK would reconnect without notice, and write to the home database.
 func (s *session) mustStay() bool {
 	credential := s.activity.switchedBy.Load()
 	if credential == nil {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 // protocol is the only version of the protocol.
@@ -31,7 +30,7 @@ func (c *call) auth() error {
 	}
 	credential := cmp.Or(strings.TrimSpace(key.Str()), "an empty credential")
 	c.session.credential = strings.Clone(credential[:min(len(credential), maxCredentialBytes)])
-	c.session.use(tenancy.DefaultDatabase)
+	c.session.use("", "")
 	if err := c.authenticate(); err != nil {
 		return err
 	}

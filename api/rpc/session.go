@@ -50,7 +50,7 @@ type session struct {
 
 func newSession(server *Server, conn *socket.Conn) *session {
 	s := &session{
-		server: server, conn: conn, reader: bufio.NewReader(conn), database: tenancy.DefaultDatabase,
+		server: server, conn: conn, reader: bufio.NewReader(conn),
 		id: "rpc-" + strconv.FormatUint(server.last.Add(1), 10),
 	}
 	s.context, s.cancel = context.WithCancel(conn.Context())

@@ -84,7 +84,13 @@ func NewSealer(clusterSecret []byte, clusterID string) (*Sealer, error) {
 }
 
 // Seal returns id with a new text, for a tenant's transaction. A node's id may have at most 100 bytes.
-func (s *Sealer) Seal(tenant tenancy.ID, id ID) (ID, error) {
+func (s *Sealer) Seal(tenant tenancy.ID, id ID) (ID, error) { return s.seal(ofTenant(tenant), id) }
+
+// SealFor is Seal for a caller. Only callers with the same binding can open the id, so that none commits or ends a transaction
+// in a database that it cannot use.
+func (s *Sealer) SealFor(p tenancy.Principal, id ID) (ID, error) { return s.seal(ofCaller(p), id) }
+
+func (s *Sealer) seal(owner []byte, id ID) (ID, error) {
 	if len(id.Node) == 0 || len(id.Node) > maxNodeID {
 		return ID{}, fmt.Errorf("a node id of %d bytes does not fit into a transaction id", len(id.Node))
 	}
@@ -98,12 +104,21 @@ func (s *Sealer) Seal(tenant tenancy.ID, id ID) (ID, error) {
 	plain = binary.BigEndian.AppendUint64(plain, id.Term)
 	plain = binary.BigEndian.AppendUint64(plain, uint64(id.BegunMs))
 	plain = append(plain, id.Node...)
-	id.Text = idPrefix + base64.RawURLEncoding.EncodeToString(s.aead.Seal(nonce, nonce, plain, ofTenant(tenant)))
+	id.Text = idPrefix + base64.RawURLEncoding.EncodeToString(s.aead.Seal(nonce, nonce, plain, owner))
 	return id, nil
 }
 
 // Open decodes an id. It returns ErrUnknown for anything that this cluster did not create for this tenant.
 func (s *Sealer) Open(tenant tenancy.ID, text string) (ID, error) {
+	return s.open(ofTenant(tenant), text)
+}
+
+// OpenFor decodes what SealFor returned.
+func (s *Sealer) OpenFor(p tenancy.Principal, text string) (ID, error) {
+	return s.open(ofCaller(p), text)
+}
+
+func (s *Sealer) open(owner []byte, text string) (ID, error) {
 	body, ok := strings.CutPrefix(text, idPrefix)
 	if !ok || len(text) > fsm.MaxIdempotencyKey {
 		return ID{}, ErrUnknown
@@ -113,7 +128,7 @@ func (s *Sealer) Open(tenant tenancy.ID, text string) (ID, error) {
 		return ID{}, ErrUnknown
 	}
 	nonce, rest := sealed[:chacha20poly1305.NonceSizeX], sealed[chacha20poly1305.NonceSizeX:]
-	plain, err := s.aead.Open(nil, nonce, rest, ofTenant(tenant))
+	plain, err := s.aead.Open(nil, nonce, rest, owner)
 	if err != nil || len(plain) <= idFixed || plain[0] != idOfClient && plain[0] != idHeld {
 		return ID{}, ErrUnknown
 	}
@@ -125,4 +140,8 @@ func (s *Sealer) Open(tenant tenancy.ID, text string) (ID, error) {
 
 func ofTenant(tenant tenancy.ID) []byte {
 	return binary.BigEndian.AppendUint64(nil, tenant.Number())
+}
+
+func ofCaller(p tenancy.Principal) []byte {
+	return append(ofTenant(p.Tenant()), strings.Join(p.Binding().Databases(), ",")...)
 }

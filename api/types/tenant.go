@@ -49,6 +49,17 @@ type KeyRequest struct {
 	TenantID         string   `json:"tenant_id,omitempty" doc:"Required for a tenant's key."`
 	AllowedFunctions []string `json:"allowed_functions,omitzero" doc:"By default every function of the role."`
 	ExpiresAt        string   `json:"expires_at,omitempty"`
+	Databases        []string `json:"databases,omitzero" doc:"Binds the key to these databases; the first serves requests that name none."`
+	Scope            *string  `json:"scope,omitempty" doc:"Binds the key to one scope of the agents' memory."`
+}
+
+// DerivedKeyRequest is the body of POST /keys/derived. What it leaves out, the new key inherits.
+type DerivedKeyRequest struct {
+	Name             string   `json:"name"`
+	AllowedFunctions []string `json:"allowed_functions,omitzero" doc:"By default those of the calling key, except key.derive."`
+	Databases        []string `json:"databases,omitzero" doc:"Binds the key to these databases; the first serves requests that name none."`
+	Scope            *string  `json:"scope,omitempty" doc:"Binds the key to one scope of the agents' memory."`
+	LifetimeSeconds  int64    `json:"lifetime_seconds,omitempty" range:"1,7776000" doc:"By default one hour."`
 }
 
 // RotateRequest is the body of POST /admin/keys/{id}/rotate.
@@ -68,9 +79,12 @@ type Key struct {
 	ExpiresAt        *string     `json:"expires_at"`
 	RevokedAt        *string     `json:"revoked_at"`
 	GraceUntil       *string     `json:"grace_until,omitempty"`
+	Databases        []string    `json:"databases,omitempty"` // nil for all
+	Scope            string      `json:"scope,omitempty"`
+	ParentKeyID      string      `json:"parent_key_id,omitempty"` // set for a derived key
 }
 
-// KeyList is the response to GET /admin/keys and GET /keys.
+// KeyList is the response to GET /admin/keys, GET /keys and GET /keys/derived.
 type KeyList struct {
 	Keys []Key `json:"keys"`
 }

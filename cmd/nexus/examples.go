@@ -90,7 +90,12 @@ var examples = map[string][]string{
 	"nexus key create": {
 		"nexus key create --name web --tenant shop",
 		"nexus key create --name reports --tenant shop --allow cypher.read --expires 2030-01-31T12:00:00Z",
+		"nexus key create --name sales --tenant shop --databases sales",
 		"nexus key create --name monitoring --operator --allow metrics.read,health.read",
+	},
+	"nexus key derive": {
+		"nexus key derive --name agent --scope user-17 --lifetime 8h --key-file shop.key",
+		"nexus key derive --name report --databases sales --allow cypher.read --key-file shop.key",
 	},
 	"nexus key revoke": {"nexus key revoke KEY_ID"},
 	"nexus key rotate": {"nexus key rotate KEY_ID --grace-seconds 3600"},

@@ -209,11 +209,11 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant) error {
 }
 
 // copyKeys gives the tenant those of its keys that still count. Beside its original, and without the hub that could revoke them,
-// it gets new ones with the same rights.
+// it gets new ones with the same rights. Derived keys are left out: their parents derive new ones.
 func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant) ([]importedKey, error) {
 	keys := []importedKey{}
 	for _, record := range t.image.Registry().Keys() {
-		if record.Tenant != t.account.ID || record.RevokedAtMs != 0 || !record.Live(time.Now().UnixMilli()) || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
+		if record.Tenant != t.account.ID || record.Narrowing.Parent != "" || record.RevokedAtMs != 0 || !record.Live(time.Now().UnixMilli()) || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
 			continue
 		}
 		at := slices.IndexFunc(t.keys, func(k types.Key) bool { return k.KeyID == record.ID })

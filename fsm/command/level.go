@@ -34,7 +34,9 @@ const (
 	LevelAnalyzers = 11
 	// LevelRestoreInPlace adds PrepareRestore, SwapRestore and DiscardRestore, and the databases that they hide from a tenant.
 	LevelRestoreInPlace = 12
+	// LevelNarrowKeys adds keys that are bound to databases or a scope, derived keys, and callers with OAuth tokens.
+	LevelNarrowKeys = 13
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelRestoreInPlace
+	FeatureLevel = LevelNarrowKeys
 )

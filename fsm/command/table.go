@@ -95,4 +95,9 @@ func KindOf(encoded []byte) uint8 {
 func Administrative(c Command) bool { return table[c.kind()].administrative }
 
 // Level is the feature level that a cluster must have before the command may be proposed.
-func Level(c Command) uint32 { return table[c.kind()].level }
+func Level(c Command) uint32 {
+	if key, ok := c.(*CreateKey); ok && !key.Record.Narrowing.IsZero() {
+		return LevelNarrowKeys
+	}
+	return table[c.kind()].level
+}

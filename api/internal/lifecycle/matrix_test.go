@@ -23,6 +23,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 var (
 	read        = statement{"RETURN 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
 	write       = statement{"CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
+	inDefault   = statement{"USE neo4j CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
 	readSchema  = statement{"SHOW INDEXES", tenancy.FunctionSchemaRead, tenancy.FunctionMCPExecuteCypher}
 	writeSchema = statement{"DROP INDEX none IF EXISTS", tenancy.FunctionSchemaWrite, tenancy.FunctionMCPExecuteCypher}
 	failing     = statement{"UNWIND [0] AS x RETURN 1 / x", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
@@ -44,6 +45,11 @@ const (
 	suspended                    // its tenant is, after its login
 	withoutRate                  // its tenant's rate is zero
 	withoutMonthly               // its tenant's monthly quota of writes is zero
+	inDatabase                   // is bound to the database default
+	elsewhere                    // is bound to another database
+	inScope                      // is bound to a scope of the memory
+	derived                      // from a permitted key
+	orphaned                     // is derived from a key that is revoked after the login
 )
 
 // records describes the audit record of a request for each frontend: its function, and whether it has the caller's key and
@@ -80,9 +86,15 @@ var matrix = []struct {
 	{"no permission", powerless, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
 	{"operator", operator, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{"(by plan), key", "mcp.read_cypher, key", "(by plan), key", "(by plan), key"}},
 
-	// A node records 20 failed authentications a second one by one. These are 12.
+	{"bound to the database", inDatabase, inDefault, audit.OK, "", oneWrite, records{}},
+	{"bound to another database", elsewhere, inDefault, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"bound to a scope", inScope, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"derived key", derived, write, audit.OK, "", oneWrite, records{}},
+
+	// A node records 20 failed authentications a second one by one. These are 18.
 	{"unknown key", unknown, write, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, stranger, stranger}},
 	{"revoked key", revoked, write, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, unplanned, stranger}},
+	{"revoked parent", orphaned, write, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, unplanned, stranger}},
 	{"suspended tenant", suspended, write, audit.Denied, "TENANT_SUSPENDED", free, records{"unknown path", "unknown path", "(by plan)", stranger}},
 
 	{"no rate", withoutRate, write, audit.Denied, "RATE_LIMIT_EXCEEDED", free, records{unplanned, "(any key), key, tenant", unplanned, unplanned}},
@@ -134,6 +146,8 @@ type account struct {
 	service     *api.Service
 	operator    tenancy.Principal
 	tenant, key string
+	parent      string       // the id of a derived key's parent
+	before      ledger.Units // what deriving it has cost
 }
 
 func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *account {
@@ -143,7 +157,7 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 		withoutMonthly: {WritesPerMonth: tenancy.LimitOf(0)},
 	}
 	a.tenant = must(a.service.CreateTenant(t.Context(), a.operator, api.TenantSpec{Name: t.Name(), Plan: "pro", Limits: limits[c]})).ID.String()
-	permissions := []string{permission.Name()}
+	permissions, binding := []string{permission.Name()}, tenancy.Binding{}
 	switch c {
 	case operator:
 		a.key = n.cluster.OperatorKey
@@ -152,6 +166,14 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 		secret, _, err := tenancy.NewKeySecret("live", make([]byte, tenancy.KeyIDBytes), make([]byte, tenancy.KeySecretBytes))
 		a.key = must(secret, err).Reveal()
 		return a
+	case inDatabase:
+		binding = must(tenancy.NewBinding([]string{"default"}, ""))
+	case elsewhere:
+		binding = must(tenancy.NewBinding([]string{"other"}, ""))
+	case inScope:
+		binding = must(tenancy.NewBinding(nil, "ann"))
+	case derived, orphaned:
+		permissions = append(permissions, tenancy.FunctionKeyDerive.Name())
 	case powerless:
 		permissions = nil
 	case otherwise:
@@ -162,8 +184,13 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 			}
 		}
 	}
-	spec := api.KeySpec{Tenant: a.tenant, Name: "k", Functions: must(tenancy.OnlyFunctions(permissions...))}
+	spec := api.KeySpec{Tenant: a.tenant, Name: "k", Functions: must(tenancy.OnlyFunctions(permissions...)), Binding: binding}
 	a.key = must(a.service.CreateKey(t.Context(), a.operator, spec)).Text
+	if c == derived || c == orphaned {
+		parent := must(a.service.Authenticate(a.key))
+		a.key = must(a.service.DeriveKey(t.Context(), parent, api.DerivedKeySpec{Name: "k", Functions: tenancy.EveryFunction()}, nil)).Text
+		a.parent, a.before = parent.KeyID(), a.charged()
+	}
 	return a
 }
 
@@ -173,13 +200,17 @@ func (a *account) afterLogin(c caller) {
 	switch c {
 	case revoked:
 		must(a.service.RevokeKey(a.t.Context(), a.operator, a.keyID()))
+	case orphaned:
+		must(a.service.RevokeKey(a.t.Context(), a.operator, a.parent))
 	case suspended:
 		must(a.service.UpdateTenant(a.t.Context(), a.operator, api.TenantChange{ID: a.tenant, Status: new(tenancy.StatusSuspended)}))
 	}
 }
 
 func (a *account) charged() ledger.Units {
-	return must(a.service.TenantUsage(a.t.Context(), a.operator, a.tenant)).Running().Used()
+	used := must(a.service.TenantUsage(a.t.Context(), a.operator, a.tenant)).Running().Used()
+	used.Requests, used.Writes = used.Requests-a.before.Requests, used.Writes-a.before.Writes
+	return used
 }
 
 // describe returns a record as the matrix writes it. The ids of others stay as they are.

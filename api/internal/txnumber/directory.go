@@ -157,7 +157,7 @@ func (d *Directory) answer(ctx context.Context, term uint64, p tenancy.Principal
 }
 
 func (d *Directory) register(p tenancy.Principal, t Transaction) (int32, error) {
-	id, err := d.ids.Open(p.Tenant(), t.ID)
+	id, err := d.ids.OpenFor(p, t.ID)
 	if err != nil {
 		return 0, err
 	}

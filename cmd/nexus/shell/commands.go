@@ -1,7 +1,6 @@
 package shell
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,8 +64,6 @@ func (s *Session) help(context.Context, string) error {
 	}
 	return nil
 }
-
-func (s *Session) database() string { return cmp.Or(s.Database, "default") }
 
 // use switches to a database that exists. After a failure, the rest of a script or of pasted text runs no query until the next
 // :use, so that what was meant for that database does not run in another one.

@@ -21,7 +21,7 @@ import (
 const completionTimeout = 2 * time.Second
 
 func (s *Session) schema(ctx context.Context) (found types.Schema, err error) {
-	err = s.Cluster.Into(ctx, http.MethodGet, "/schema?database="+url.QueryEscape(s.database()), nil, &found)
+	err = s.Cluster.Into(ctx, http.MethodGet, "/schema?database="+url.QueryEscape(s.Database), nil, &found)
 	return found, err
 }
 

@@ -54,7 +54,7 @@ func (s *Session) begin(ctx context.Context, _ string) error {
 		return err
 	}
 	var begun types.Transaction
-	if err := s.Cluster.Into(ctx, http.MethodPost, "/tx", types.BeginRequest{Database: s.database(), TimeoutMs: idleMs}, &begun); err != nil {
+	if err := s.Cluster.Into(ctx, http.MethodPost, "/tx", types.BeginRequest{Database: s.Database, TimeoutMs: idleMs}, &begun); err != nil {
 		return err
 	}
 	s.tx = &transaction{path: "/tx/" + begun.ID}

@@ -74,3 +74,11 @@ func (l Level) CheckRestoreInPlace() error {
 	}
 	return nil
 }
+
+// CheckNarrowKeys returns a *LevelError unless all nodes enforce the bindings of keys and know callers with OAuth tokens.
+func (l Level) CheckNarrowKeys() error {
+	if has := uint32(l); has < command.LevelNarrowKeys {
+		return &LevelError{What: "bound keys, derived keys and OAuth tokens", Needs: command.LevelNarrowKeys, Has: has}
+	}
+	return nil
+}

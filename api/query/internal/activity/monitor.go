@@ -54,14 +54,14 @@ func New(c Config) *Monitor {
 	return m
 }
 
-// Watch cancels running queries whose tenant, database or API key has been removed or restricted (R20), or whose HiveHub key
-// has expired. It runs until ctx ends.
+// Watch cancels running queries whose tenant, database or API key has been removed or restricted (R20), or whose
+// credential has expired. It runs until ctx ends.
 func (m *Monitor) Watch(ctx context.Context) {
 	var seen *fsm.Registry
 	var checked time.Time
 	m.running.Watch(ctx, func() bool {
 		now := m.machine.Registry()
-		if m.gate.KeysExpire() && time.Since(checked) >= time.Second {
+		if time.Since(checked) >= time.Second { // expiry does not change the registry
 			seen, checked = nil, time.Now()
 		}
 		changed := now != seen

@@ -68,6 +68,6 @@ func (x *Transfers) findDatabase(ctx context.Context, t Transfer, function tenan
 	if err != nil {
 		return nil, fsm.Database{}, err
 	}
-	database, err := admission.FindDatabase(registry, t.Principal.Tenant(), t.Database)
+	database, err := admission.FindDatabaseFor(registry, t.Principal, t.Database)
 	return registry, database, err
 }

@@ -88,7 +88,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	}
 	r.registry = registry
 	r.Database, err = pr.FindDatabase(ctx, request.Request)
-	if r.System = IsSystem(request.Database, err); err != nil && !r.System {
+	if r.System = IsSystem(request.Principal.Binding().Resolve(request.Database), err); err != nil && !r.System {
 		return nil, nil, err
 	}
 	if err := checkZeroLimits(account.Limits); err != nil {
@@ -140,8 +140,7 @@ func (pr *Preparer) begin(ctx context.Context, r *Run, limit running.TimeLimit) 
 // FindDatabase returns the database of a request. A database that this node does not know may just have been created through
 // another node. Unless the read is local, the node therefore catches up with the leader before it reports NOT_FOUND.
 func (pr *Preparer) FindDatabase(ctx context.Context, request Request) (fsm.Database, error) {
-	tenant := request.Principal.Tenant()
-	database, err := admission.FindDatabase(pr.machine.Registry(), tenant, request.Database)
+	database, err := admission.FindDatabaseFor(pr.machine.Registry(), request.Principal, request.Database)
 	if !admission.IsNotFound(err) || request.Consistency == Local {
 		return database, err
 	}
@@ -152,5 +151,5 @@ func (pr *Preparer) FindDatabase(ctx context.Context, request Request) (fsm.Data
 	} else if err != nil {
 		return fsm.Database{}, refusal.New(refusal.Stale, "This node is behind the leader and cannot determine yet whether the database %q exists", request.Database)
 	}
-	return admission.FindDatabase(pr.machine.Registry(), tenant, request.Database)
+	return admission.FindDatabaseFor(pr.machine.Registry(), request.Principal, request.Database)
 }

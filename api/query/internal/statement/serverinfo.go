@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/query/internal/activity"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -45,17 +46,17 @@ func (s *serverInfo) User() string {
 func (s *serverInfo) Databases() []fn.Database {
 	leads := s.preparer.leader.Term() != 0
 	var list []fn.Database
-	for _, d := range s.preparer.machine.Registry().Databases(s.principal.Tenant()) {
+	for _, d := range admission.DatabasesFor(s.preparer.machine.Registry(), s.principal) {
 		known := fn.Database{
 			ID: strconv.FormatUint(uint64(d.Number), 10), Name: activity.DisplayName(d.Name), Created: time.UnixMilli(d.CreatedAtMs),
-			Default: d.Name == tenancy.DefaultDatabase, Current: d.Name == s.database.Name, Writer: leads, Address: s.preparer.node.Self().Bolt,
+			Default: d.Name == s.principal.Binding().Home(), Current: d.Name == s.database.Name, Writer: leads, Address: s.preparer.node.Self().Bolt,
 		}
-		if known.Default {
+		if d.Name == tenancy.DefaultDatabase {
 			known.Aliases = []string{d.Name}
 		}
 		list = append(list, known)
 	}
-	if s.preparer.IsSystemDatabase(s.principal.Tenant(), systemDatabase) {
+	if s.preparer.IsSystemDatabase(s.principal, systemDatabase) {
 		list = append(list, fn.Database{Name: systemDatabase, System: true, Writer: leads})
 	}
 	return list
@@ -99,6 +100,6 @@ func (s *serverInfo) Settings() []fn.Setting {
 		{Name: "db.memory.transaction.max", Value: strconv.FormatUint(limitValue(account.Limits.MaxQueryMemoryBytes), 10) + "B", Description: "The memory limit of a query; 0B is unlimited"},
 		{Name: "db.transaction.timeout", Value: strconv.FormatUint(limitValue(account.Limits.MaxQueryMs), 10) + "ms", Description: "The time limit of a query; 0ms is unlimited"},
 		{Name: "dbms.security.auth_enabled", Value: "true", Description: "Whether requests need an API key"},
-		{Name: "initial.dbms.default_database", Value: activity.DisplayName(tenancy.DefaultDatabase), Description: "The database used when a query specifies none"},
+		{Name: "initial.dbms.default_database", Value: activity.DisplayName(s.principal.Binding().Home()), Description: "The database used when a query specifies none"},
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 // systemDatabase is the database to which Neo4j's tools send SHOW DATABASES and similar commands. Every tenant has it, unless
 // the tenant created a database of that name. It is empty and read-only.
-const systemDatabase = "system"
+const systemDatabase = admission.SystemDatabase
 
 // ErrSystemWrite rejects a write to the system database.
 var ErrSystemWrite = refusal.New(refusal.BadRequest, "The database %q holds no data and cannot be written: choose another database", systemDatabase)
@@ -18,8 +18,8 @@ func IsSystem(name string, err error) bool {
 	return name == systemDatabase && admission.IsNotFound(err)
 }
 
-// IsSystemDatabase reports whether name refers to the system database for the given tenant.
-func (pr *Preparer) IsSystemDatabase(tenant tenancy.ID, name string) bool {
-	_, err := admission.FindDatabase(pr.machine.Registry(), tenant, name)
+// IsSystemDatabase reports whether name refers to the system database for the given caller.
+func (pr *Preparer) IsSystemDatabase(p tenancy.Principal, name string) bool {
+	_, err := admission.FindDatabaseFor(pr.machine.Registry(), p, name)
 	return IsSystem(name, err)
 }

@@ -114,7 +114,7 @@ func (c *Coordinator) Cypher(ctx context.Context, id string, request statement.R
 	if err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
 	}
-	opened, err := c.ids.Open(request.Principal.Tenant(), id)
+	opened, err := c.ids.OpenFor(request.Principal, id)
 	if err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
 	}

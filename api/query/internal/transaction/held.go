@@ -51,7 +51,7 @@ func (t *HeldTx) Cypher(ctx context.Context, request statement.Request, sink sta
 	if err != nil {
 		return statement.Summary{}, t.coordinator.explainer.Explain(err)
 	}
-	if query.InTransactions() || t.coordinator.preparer.IsSystemDatabase(t.principal.Tenant(), t.spec.Database) {
+	if query.InTransactions() || t.coordinator.preparer.IsSystemDatabase(t.principal, t.spec.Database) {
 		t.autoCommit = query.InTransactions()
 		summary, err := t.coordinator.autoCommit.Cypher(ctx, request, sink)
 		if t.bookmark, t.committed = summary.Bookmark, t.autoCommit && err == nil; t.committed {

@@ -40,7 +40,7 @@ func (t *HeldTx) move(ctx context.Context, request statement.Input, sink stateme
 	if err != nil {
 		return statement.Summary{}, err
 	}
-	if t.leaderID, err = c.ids.Open(t.principal.Tenant(), begun.Info.ID); err != nil {
+	if t.leaderID, err = c.ids.OpenFor(t.principal, begun.Info.ID); err != nil {
 		return statement.Summary{}, err
 	}
 	t.endReading()
@@ -87,7 +87,7 @@ func (h *host) runFirst(ctx context.Context, term uint64, first firstStep, sink 
 // result, which is zero if there was nothing to load.
 func (h *host) pinIfCold(ctx context.Context, request statement.Input) (fsm.Pinned, error) {
 	tenant := request.Principal.Tenant()
-	database, err := admission.FindDatabase(h.machine.Registry(), tenant, request.Database)
+	database, err := admission.FindDatabaseFor(h.machine.Registry(), request.Principal, request.Database)
 	if err != nil || h.machine.Residency().Resident(tenant, database.Number) {
 		return fsm.Pinned{}, nil // beginning the transaction reports an unknown database
 	}

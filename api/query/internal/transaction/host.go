@@ -54,11 +54,11 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 	if err := h.node.WaitApplied(ctx, index); err != nil {
 		return nil, err
 	}
-	database, err := admission.FindDatabase(h.machine.Registry(), p.Tenant(), start.Database)
+	database, err := admission.FindDatabaseFor(h.machine.Registry(), p, start.Database)
 	if err != nil {
 		return nil, err
 	}
-	id, err := h.ids.Seal(p.Tenant(), tx.ID{Node: h.node.Self().ID, Term: term, BegunMs: h.machine.LogTimeMs(), Held: start.held})
+	id, err := h.ids.SealFor(p, tx.ID{Node: h.node.Self().ID, Term: term, BegunMs: h.machine.LogTimeMs(), Held: start.held})
 	if err != nil {
 		return nil, err
 	}

@@ -104,7 +104,7 @@ func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, s
 		return statement.Summary{}, err
 	}
 	defer request.Files.Close()
-	id, err := s.ids.Open(p.Tenant(), step.ID)
+	id, err := s.ids.OpenFor(p, step.ID)
 	if err != nil {
 		return statement.Summary{}, err
 	}

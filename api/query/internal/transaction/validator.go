@@ -1,6 +1,8 @@
 package transaction
 
 import (
+	"cmp"
+
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/internal/statement"
@@ -40,7 +42,7 @@ func (v *validator) checkHold(p tenancy.Principal, spec *TxSpec) error {
 	return v.checkSpec(p, spec)
 }
 
-// checkSpec validates spec and caps its idle timeout.
+// checkSpec validates spec, caps its idle timeout, and names the caller's home database if it has none.
 func (v *validator) checkSpec(p tenancy.Principal, spec *TxSpec) error {
 	if spec.Bookmark != "" {
 		if _, err := v.consistency.OpenBookmark(p.Tenant(), spec.Bookmark); err != nil {
@@ -48,6 +50,7 @@ func (v *validator) checkSpec(p tenancy.Principal, spec *TxSpec) error {
 		}
 	}
 	spec.Idle = min(spec.Idle, tx.MaxIdle)
+	spec.Database = cmp.Or(spec.Database, p.Binding().Home())
 	return tenancy.CheckDatabaseName(tenancy.CanonicalDatabase(spec.Database))
 }
 
@@ -75,7 +78,7 @@ func (v *validator) checkStatement(request statement.Request) (*cypher.Query, er
 // openID decodes the id of a transaction that is to be committed or rolled back, and checks the permission for that. A held
 // transaction needs no permission, because its id is known only to nodes.
 func (v *validator) openID(p tenancy.Principal, text string) (tx.ID, error) {
-	id, err := v.ids.Open(p.Tenant(), text)
+	id, err := v.ids.OpenFor(p, text)
 	if err == nil && id.Held {
 		return id, nil
 	}

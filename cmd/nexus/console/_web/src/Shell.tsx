@@ -91,7 +91,7 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
           </label>
         )}
         {(page === "graph" || page === "browse") && !refused && (
-          <Databases tenant={key} value={database} onChange={setDatabase} />
+          <Databases key={key.id} tenant={key} value={database} onChange={setDatabase} />
         )}
         <Button icon={KeyRound} label="Add a key" onClick={askForKey} />
         <Button icon={SunMoon} label="Switch between light and dark" onClick={toggleTheme} />
@@ -137,7 +137,13 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
 
 function Databases({ tenant, value, onChange }: { tenant: Key; value: string; onChange(name: string): void }) {
   const { data, problem, reload } = useGet<{ databases: { name: string }[] }>(tenant, "/databases");
-  const names = new Set([...(data?.databases.map(({ name }) => name) ?? []), value]);
+  const listed = data?.databases.map(({ name }) => name) ?? [];
+  const names = new Set([...listed, value]);
+  // Only a key that is bound to other databases does not see "default".
+  const instead = value === "default" && !listed.includes(value) ? listed[0] : undefined;
+  useEffect(() => {
+    if (instead) onChange(instead);
+  }, [instead]);
   return (
     <label class="picker">
       <Database size={14} />

@@ -290,6 +290,17 @@ step("a quota bar moves, a limit is changed, a revoked key is refused", async ()
   await see("Use another key");
 });
 
+step("a key that is bound to a database opens that database", async () => {
+  const { key: owner } = world.dev.tenants[1];
+  await world.cypher("CREATE DATABASE sales", {}, owner);
+  const { key } = await world.ask("/keys/derived", { name: "sales", databases: ["sales"] }, owner);
+  await world.cypher("CREATE (:Invoice)", {}, key);
+  await addKey(key, "sales");
+  await visit("Browse");
+  await see("Invoice");
+  assert.equal(await page.getByLabel("Database").inputValue(), "sales");
+});
+
 step("nexus console: transfer leadership, lose a node, drain it, sign out", async () => {
   await page.close();
   page = await world.open(

@@ -1,0 +1,131 @@
+package api
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// The lifetime of a derived key.
+const (
+	DefaultDerivedLifetime = time.Hour
+	MaxDerivedLifetime     = 90 * 24 * time.Hour
+)
+
+// DerivedKeySpec describes a key that a tenant's key derives. What it leaves open is inherited.
+type DerivedKeySpec struct {
+	Name      string
+	Functions tenancy.FunctionSet
+	Binding   tenancy.Binding
+	// Lifetime is DefaultDerivedLifetime if zero. The key also ends with its parent.
+	Lifetime time.Duration
+}
+
+// DeriveKey creates an expiring key with a part of the principal's rights. It costs a write, which is stored in charged, which
+// may be nil. Errors are *refusal.Error.
+func (s *Service) DeriveKey(ctx context.Context, p tenancy.Principal, spec DerivedKeySpec, charged *admission.Charge) (NewKey, error) {
+	if err := s.gate.Allow(p, tenancy.FunctionKeyDerive); err != nil {
+		return NewKey{}, err
+	}
+	if _, err := s.derivedRecord(p, spec); err != nil {
+		return NewKey{}, s.Explain(err)
+	}
+	if err := s.gate.Charge(ctx, p, true, charged); err != nil {
+		return NewKey{}, s.Explain(err)
+	}
+	return s.operations.deriveKey.Do(ctx, p, spec)
+}
+
+// DerivedKeys lists the keys that the principal's key has derived and that have not ended, as a strong read sees them.
+func (s *Service) DerivedKeys(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
+	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionKeyDerive)
+	if err != nil {
+		return nil, err
+	}
+	now := leader.NowMs()
+	return slices.DeleteFunc(registry.KeysOf(p.Tenant()), func(r tenancy.KeyRecord) bool { return r.Narrowing.Parent != p.KeyID() || !r.Live(now) }), nil
+}
+
+// RevokeDerivedKey revokes a key that the principal's key has derived. It is free, so that it works with an exhausted quota.
+func (s *Service) RevokeDerivedKey(ctx context.Context, p tenancy.Principal, id string) (tenancy.KeyRecord, error) {
+	if err := s.machine.Features().CheckNarrowKeys(); err != nil {
+		return tenancy.KeyRecord{}, s.Explain(err)
+	}
+	return s.operations.revokeDerivedKey.Do(ctx, p, id)
+}
+
+// derivedRecord checks a request, and returns the record of its key without an id and a secret.
+func (s *Service) derivedRecord(p tenancy.Principal, spec DerivedKeySpec) (none tenancy.KeyRecord, err error) {
+	if err := s.machine.Features().CheckNarrowKeys(); err != nil {
+		return none, err
+	}
+	parent, stored := s.machine.Registry().Key(p.KeyID())
+	if !stored {
+		return none, refusal.New(refusal.BadRequest, "Only a key that begins with nx_ can derive keys: this cluster would not learn when any other credential ends")
+	}
+	if spec.Lifetime == 0 {
+		spec.Lifetime = DefaultDerivedLifetime
+	}
+	if spec.Lifetime < time.Second || spec.Lifetime > MaxDerivedLifetime {
+		return none, refusal.New(refusal.BadRequest, "A derived key lives between one second and %d days", MaxDerivedLifetime/(24*time.Hour))
+	}
+	binding, err := p.Binding().Narrow(spec.Binding)
+	if err != nil {
+		return none, err
+	}
+	if err := checkDerivedFunctions(p, binding, spec.Functions); err != nil {
+		return none, err
+	}
+	record := tenancy.KeyRecord{
+		Name: spec.Name, Role: tenancy.RoleTenant, Kind: parent.Kind, Tenant: parent.Tenant, AuthVersion: 1, AllowedFunctions: spec.Functions,
+		ExpiresAtMs: leader.NowMs() + spec.Lifetime.Milliseconds(), Narrowing: tenancy.Narrowing{Binding: binding, Parent: parent.ID},
+	}
+	if parent.ExpiresAtMs != 0 {
+		record.ExpiresAtMs = min(record.ExpiresAtMs, parent.ExpiresAtMs)
+	}
+	return record, nil
+}
+
+// checkDerivedFunctions refuses a listed function that the derived key would not have.
+func checkDerivedFunctions(parent tenancy.Principal, binding tenancy.Binding, set tenancy.FunctionSet) error {
+	if err := set.CheckFor(tenancy.RoleTenant); err != nil {
+		return err
+	}
+	for _, name := range set.Names() {
+		switch f, _ := tenancy.LookupFunction(name); {
+		case f == tenancy.FunctionKeyDerive:
+			return refusal.New(refusal.BadRequest, "A derived key cannot derive keys: leave out %s", f)
+		case !parent.Allows(f):
+			return &tenancy.FunctionNotAllowedError{Function: f}
+		}
+	}
+	if err := binding.CheckFunctions(set); err != nil {
+		return refusal.New(refusal.BadRequest, "allowed_functions: %s", err)
+	}
+	return nil
+}
+
+func (s *Service) deriveKey(ctx context.Context, p tenancy.Principal, spec DerivedKeySpec) (NewKey, uint64, error) {
+	record, err := s.derivedRecord(p, spec)
+	if err != nil {
+		return NewKey{}, 0, err
+	}
+	return s.proposeKey(ctx, record, nil)
+}
+
+func (s *Service) revokeDerivedKey(ctx context.Context, p tenancy.Principal, id string) (tenancy.KeyRecord, uint64, error) {
+	record, known := s.machine.Registry().Key(id)
+	switch {
+	case !known || record.Narrowing.Parent != p.KeyID():
+		return tenancy.KeyRecord{}, 0, fsm.ErrKeyUnknown
+	case record.RevokedAtMs != 0 && record.GraceUntilMs == 0: // a free request must not be a way to fill the log
+		return *record, 0, nil
+	}
+	return s.revokeKey(ctx, p, id)
+}
