@@ -235,7 +235,7 @@ func (k *Client) Call(ctx context.Context, method string, n *Node, path string, 
 			return fmt.Errorf("%s %s: %w", method, path, err)
 		}
 	}
-	reply, err := k.send(ctx, method, n, path, nil, body)
+	reply, err := k.send(ctx, method, n, path, http.Header{"Content-Type": {"application/json"}}, body)
 	switch {
 	case err != nil:
 		return err

@@ -30,6 +30,10 @@ func TestUpgrade(t *testing.T) {
 		u.runs[n] = previous
 	}
 	u.data = createFixture(t, ctx, u.c)
+	checkMemory := func() {}
+	if cluster.NeighbourCommit() == cluster.Neighbour { // the first release has no memory for agents
+		checkMemory = u.rememberBefore(t, ctx)
+	}
 	rounds := cluster.Size(1, 2)
 	for round := range rounds {
 		u.roll(t, ctx, fmt.Sprint("up, leader last ", round), current, false)
@@ -40,6 +44,7 @@ func TestUpgrade(t *testing.T) {
 		}
 	}
 	u.finalize(t, ctx)
+	checkMemory()
 }
 
 // roll restarts every node with a binary, one after another under load, and tests the mixes of releases on the way.
