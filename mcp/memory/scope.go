@@ -129,6 +129,10 @@ func (v *view) relationshipsOf(t graph.Type) iter.Seq[graph.RelationshipID] {
 // nearestInScope compares an embedding with all those of the scope. Its scores are those of a vector index by cosine.
 func (v *view) nearestInScope(embedding []float32, limit int) (hits []graph.Hit) {
 	var other []float32
+	keepBest := func() {
+		slices.SortStableFunc(hits, func(a, b graph.Hit) int { return cmp.Compare(b.Score, a.Score) })
+		hits = first(hits, limit)
+	}
 	for _, label := range []string{labelEntity, labelFact, labelEntry} {
 		for id := range v.nodes(label) {
 			stored := v.property(id, "embedding")
@@ -144,10 +148,13 @@ func (v *view) nearestInScope(embedding []float32, limit int) (hits []graph.Hit)
 			if b > 0 {
 				hits = append(hits, graph.Hit{ID: uint64(id), Score: (1 + dot/math.Sqrt(a*b)) / 2})
 			}
+			if len(hits) > 2*limit {
+				keepBest()
+			}
 		}
 	}
-	slices.SortStableFunc(hits, func(a, b graph.Hit) int { return cmp.Compare(b.Score, a.Score) })
-	return first(hits, limit)
+	keepBest()
+	return hits
 }
 
 // EraseScope erases all that the memory's scope has, or with preview only counts it.
