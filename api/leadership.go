@@ -65,6 +65,9 @@ func (s *Service) followLeadership() {
 	s.owned.Go(func() { s.warm(ctx) })
 	s.owned.Go(func() { s.ledger.Follow(ctx) })
 	s.owned.Go(func() { s.keepAuthFailures(ctx) })
+	if s.tokens != nil {
+		s.owned.Go(func() { s.tokens.Run(ctx) })
+	}
 	s.owned.Go(func() {
 		endTerm := func() {}
 		defer func() { endTerm() }()

@@ -15,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/api/internal/top"
 	"github.com/hivellm/nexus/api/internal/txnumber"
@@ -33,7 +34,7 @@ import (
 // DefaultLockWait is the default of Config.LockWait.
 const DefaultLockWait = lock.DefaultWait
 
-// Config holds what the service depends on. All fields are required but Logger, Audit, Control and those with a default.
+// Config holds what the service depends on. All fields are required but Logger, Audit, Control, OAuth and those with a default.
 type Config struct {
 	Machine *fsm.Machine
 	Node    *raft.Node
@@ -58,6 +59,8 @@ type Config struct {
 	AuditHeadsEvery time.Duration
 	// Control configures the control plane; nil for none.
 	Control *control.Settings
+	// OAuth says which access tokens are accepted; nil for none.
+	OAuth *OAuthSettings
 	// Settings are those that must be equal on all nodes; zero for none.
 	Settings members.Settings
 	// Host measures the system beneath the node; nil if nothing is known of it.
@@ -86,7 +89,8 @@ type Service struct {
 	running *running.Table
 	digests *digest.Keeper
 	health  *health.Monitor
-	control *control.Plane // nil if no hub is configured
+	control *control.Plane  // nil if no hub is configured
+	tokens  *oauth.Verifier // nil if OAuth is off
 	ledger  *meter.Link
 	audit   *audit.Log // nil if nothing is recorded
 	version string
@@ -139,6 +143,11 @@ func (s *Service) openParts(c Config) (err error) {
 	if err != nil {
 		return err
 	}
+	if c.OAuth != nil {
+		if s.tokens, err = oauth.NewVerifier(*c.OAuth, c.Logger); err != nil {
+			return err
+		}
+	}
 	s.ledger, err = meter.Connect(meter.LinkConfig{
 		Dir: c.SpendingDir, Cluster: c.ClusterID, Machine: c.Machine, Node: c.Node, Leader: s.leader, MaxStaleness: c.MaxStaleness, Logger: c.Logger,
 		Draining: func() bool { return members.Draining(c.Node, c.Machine) }, Resident: s.changedResidents,
@@ -159,7 +168,7 @@ func (s *Service) openParts(c Config) (err error) {
 		Every: c.DigestEvery, ScrubEvery: c.ScrubEvery,
 	})
 	s.gate = admission.New(admission.Config{
-		Machine: c.Machine, Node: c.Node, Leader: s.leader, Meter: s.ledger.Meter, Control: s.control,
+		Machine: c.Machine, Node: c.Node, Leader: s.leader, Meter: s.ledger.Meter, Control: s.control, Tokens: s.tokens,
 		MaxStaleness: c.MaxStaleness, Explainer: s.Explainer,
 	})
 	s.Group = members.New(members.Config{

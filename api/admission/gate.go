@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/refusal"
@@ -14,13 +15,14 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Config holds what a gate depends on. All fields but Control are required.
+// Config holds what a gate depends on. All fields but Control and Tokens are required.
 type Config struct {
 	Machine *fsm.Machine
 	Node    *raft.Node
 	Leader  *leader.Leader
 	Meter   *meter.Meter
-	Control *control.Plane // nil if no hub is configured
+	Control *control.Plane  // nil if no hub is configured
+	Tokens  *oauth.Verifier // nil if OAuth is off
 	// MaxStaleness is auth.max_staleness: how long a node without contact to the leader keeps authorizing (R5).
 	MaxStaleness time.Duration
 	Explainer    *refusal.Explainer

@@ -2,14 +2,23 @@ package admission
 
 import (
 	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// AuthenticateText is Authenticate for a credential as a client sent it, which may also be a key that the hub validates.
+// AuthenticateText is Authenticate for a credential as a client sent it, which may also be an OAuth access token or a key that
+// the hub validates.
 func (g *Gate) AuthenticateText(text string) (tenancy.Principal, error) {
+	if g.config.Tokens != nil && oauth.IsToken(text) { // the hub never sees one
+		principal, err := g.authenticateToken(text)
+		if err != nil {
+			return tenancy.Principal{}, g.Explain(err)
+		}
+		return principal, nil
+	}
 	credential := tenancy.ParseCredential(text)
 	if _, own := credential.Key(); !own && g.KeysExpire() {
 		if key, ok := hivehub.ParseAccessKey(text); ok {
@@ -57,6 +66,9 @@ func (g *Gate) checkTenant(registry *fsm.Registry, principal tenancy.Principal) 
 
 // principalOf returns what a caller who was authenticated earlier, here or by another member, is allowed now.
 func (g *Gate) principalOf(registry *fsm.Registry, keyID string, authVersion uint64) (tenancy.Principal, error) {
+	if oauth.IsKeyID(keyID) {
+		return oauth.Principal(registry, keyID, authVersion, leader.NowMs())
+	}
 	if g.config.Control != nil && control.IsHubIdentity(keyID) {
 		return g.config.Control.Principal(registry, keyID, authVersion)
 	}
@@ -66,7 +78,7 @@ func (g *Gate) principalOf(registry *fsm.Registry, keyID string, authVersion uin
 // knows reports whether this node can judge a forwarded caller without catching up.
 func (g *Gate) knows(keyID string, authVersion uint64) bool {
 	registry := g.config.Machine.Registry()
-	if control.IsHubIdentity(keyID) {
+	if oauth.IsKeyID(keyID) || control.IsHubIdentity(keyID) {
 		_, err := g.principalOf(registry, keyID, authVersion)
 		return err == nil
 	}

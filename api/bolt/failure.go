@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/internal/neostatus"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
@@ -36,6 +37,8 @@ func failureOf(err error) *failure {
 	switch {
 	case errors.As(err, &known):
 		return known
+	case errors.As(err, &refused) && errors.Is(err, oauth.ErrExpired): // drivers then ask their token manager for a new one
+		return &failure{neostatus.CodeTokenExpired, refused.Detail}
 	case errors.As(err, &refused):
 		f := neostatus.Translate(refused)
 		return &failure{f.Code, f.Message}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/socket"
@@ -87,7 +88,7 @@ func (s *session) login(e extra) error {
 	return nil
 }
 
-// credentialOf returns the API key. Its owner may have any name.
+// credentialOf returns the API key or the access token. Its owner may have any name.
 func (s *session) credentialOf(e *extra) (string, error) {
 	scheme, key := e.text("scheme"), strings.TrimSpace(e.text("credentials"))
 	switch {
@@ -114,6 +115,9 @@ func (s *session) openKey() string {
 func (s *session) renew() error {
 	principal, err := s.reauthenticate()
 	if refused, ok := errors.AsType[*refusal.Error](err); ok && refused.Code == refusal.InvalidToken {
+		if errors.Is(err, oauth.ErrExpired) {
+			return err
+		}
 		return errAuthExpired
 	}
 	s.principal, s.current.Principal, s.usage.active = principal, principal, err == nil
@@ -124,5 +128,5 @@ func (s *session) reauthenticate() (tenancy.Principal, error) {
 	if _, own := s.parsed.Key(); own {
 		return s.server.config.Service.Reauthenticate(s.parsed)
 	}
-	return s.server.config.Service.Authenticate(s.credential) // a key of the hub, which renews it by its text
+	return s.server.config.Service.Authenticate(s.credential) // an access token, or a key of the hub, which renews it by its text
 }

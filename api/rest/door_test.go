@@ -27,6 +27,7 @@ func TestDoor(t *testing.T) {
 		test func(*testing.T, *world)
 	}{
 		{"Law5", testLaw5},
+		{"OAuthIsOff", testOAuthIsOff},
 		{"DerivedKeys", testDerivedKeys},
 		{"KeyBoundToADatabase", testKeyBoundToADatabase},
 		{"DescribedFields", testDescribedFields},

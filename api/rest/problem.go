@@ -104,8 +104,8 @@ func (s *Server) refuse(c echo.Context, err error) {
 	if p.RetryAfterSeconds > 0 {
 		header.Set("Retry-After", strconv.Itoa(p.RetryAfterSeconds))
 	}
-	if p.Status == http.StatusUnauthorized {
-		header.Set("WWW-Authenticate", `Bearer realm="nexus"`)
+	if challenge := s.challenge(c, refused); challenge != "" {
+		header.Set("WWW-Authenticate", challenge)
 	}
 	write := func() error { return writeJSON(c.Response(), p.Status, "application/problem+json", p) }
 	if isNeo4j(c) {

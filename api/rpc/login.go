@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -11,8 +12,8 @@ import (
 // protocol is the only version of the protocol.
 const protocol = 1
 
-// maxCredentialBytes is how much of a credential a session keeps. No key is that long.
-const maxCredentialBytes = 1 << 10
+// maxCredentialBytes is how much of a credential a session keeps. No valid one is that long.
+const maxCredentialBytes = oauth.MaxTokenBytes + 1
 
 func (c *call) hello() error {
 	if version, given := c.given(0); given && version.Int() != protocol {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"github.com/hivellm/nexus/api/internal/oauth"
 )
 
 const (
@@ -65,7 +67,7 @@ func (l *SlowLog) record(q *Query) {
 		return
 	}
 	info := q.info()
-	line := []any{"elapsed_ms", took.Milliseconds(), "tenant", info.Tenant.String(), "database", info.Database, "key_id", info.KeyID,
+	line := []any{"elapsed_ms", took.Milliseconds(), "tenant", info.Tenant.String(), "database", info.Database, "key_id", oauth.ShortKeyID(info.KeyID),
 		"function", info.Function.Name(), "fingerprint", info.Fingerprint, "memory_bytes", info.MemoryBytes, "forwarded", info.Forwarded,
 		"interrupted", q.Ended() != nil}
 	if omitted := l.omitted.Swap(0); omitted > 0 {

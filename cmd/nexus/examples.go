@@ -97,8 +97,10 @@ var examples = map[string][]string{
 		"nexus key derive --name agent --scope user-17 --lifetime 8h --key-file shop.key",
 		"nexus key derive --name report --databases sales --allow cypher.read --key-file shop.key",
 	},
-	"nexus key revoke": {"nexus key revoke KEY_ID"},
-	"nexus key rotate": {"nexus key rotate KEY_ID --grace-seconds 3600"},
+	"nexus oauth":          {"nexus oauth metadata --config nexus.toml"},
+	"nexus oauth metadata": {"nexus oauth metadata --config nexus.toml > oauth-protected-resource.json"},
+	"nexus key revoke":     {"nexus key revoke KEY_ID"},
+	"nexus key rotate":     {"nexus key rotate KEY_ID --grace-seconds 3600"},
 
 	"nexus backup":        {"nexus backup create backups/", "nexus backup verify backups/"},
 	"nexus backup create": {"nexus backup create full.nxb --secret-file passphrase.txt", "nexus backup create backups/ --incremental"},

@@ -105,7 +105,7 @@ func (p *program) root() *cobra.Command {
 	flags.StringVar(&p.keyFile, "key-file", "", "file with the API key (default: the key in $"+environmentKey+", or the file in $"+environmentKeyFile+")")
 	flags.StringVar(&p.caFile, "ca-file", "", "CA certificate of the nodes' HTTP certificates (default: $"+environmentCA+" or the system's)")
 	root.AddCommand(p.serveCommand(), p.devCommand(), p.queryCommand(), p.shellCommand(), p.mcpCommand(), p.clusterCommand(), p.upgradeCommand(),
-		p.tenantCommand(), p.keyCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
+		p.tenantCommand(), p.keyCommand(), p.oauthCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
 	root.AddCommand(p.importCommand(), p.exportCommand())
 	root.AddCommand(p.doctorCommand(), p.debugCommand())
 	root.AddCommand(p.backupCommand())

@@ -19,6 +19,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/bolt"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/api/tagged"
@@ -147,7 +148,11 @@ func connectMCP(_ *testing.T, n *node, key string) (client, error) {
 func connectBolt(t *testing.T, n *node, key string) (client, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), apitest.Patience)
 	t.Cleanup(cancel)
-	driver := must(neo4j.NewDriverWithContext("bolt://"+n.Bolt.Addr().String(), neo4j.BasicAuth("anyone", key, "")))
+	credential := neo4j.BasicAuth("anyone", key, "")
+	if oauth.IsToken(key) {
+		credential = neo4j.BearerAuth(key)
+	}
+	driver := must(neo4j.NewDriverWithContext("bolt://"+n.Bolt.Addr().String(), credential))
 	t.Cleanup(func() { _ = driver.Close(ctx) })
 	return func(s statement) error {
 		session := driver.NewSession(ctx, neo4j.SessionConfig{})

@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -50,6 +51,9 @@ const (
 	inScope                      // is bound to a scope of the memory
 	derived                      // from a permitted key
 	orphaned                     // is derived from a key that is revoked after the login
+	expired                      // a token, as the following
+	unsigned
+	foreign // is for another audience
 )
 
 // records describes the audit record of a request for each frontend: its function, and whether it has the caller's key and
@@ -61,9 +65,7 @@ const (
 	stranger  = "authenticate, key"
 )
 
-// matrix is what every frontend must do with a request. Where their records differ, the order is REST, MCP, Bolt, RPC. Neo4j's
-// HTTP interfaces have those of REST.
-var matrix = []struct {
+type row struct {
 	name      string
 	caller    caller
 	statement statement
@@ -71,7 +73,11 @@ var matrix = []struct {
 	code      string
 	charge    ledger.Units
 	records   records
-}{
+}
+
+// matrix is what every frontend must do with a request. Where their records differ, the order is REST, MCP, Bolt, RPC. Neo4j's
+// HTTP interfaces have those of REST.
+var matrix = []row{
 	{"read", permitted, read, audit.OK, "", oneRead, records{}},
 	{"write", permitted, write, audit.OK, "", oneWrite, records{}},
 	{"read the schema", permitted, readSchema, audit.OK, "", oneRead, records{}},
@@ -104,10 +110,13 @@ var matrix = []struct {
 // TestFrontends_AdmitChargeAndAuditOnce sends each row of the matrix through each frontend, as a tenant of its own on the plan
 // pro. The request must be answered, charged, audited and timed as the row says, and only once.
 func TestFrontends_AdmitChargeAndAuditOnce(t *testing.T) {
-	n := startNode(t)
+	runMatrix(t, startNode(t), matrix, newAccount)
+}
+
+func runMatrix(t *testing.T, n *node, rows []row, newAccount func(*testing.T, *node, caller, tenancy.Function) *account) {
 	log := &auditReader{log: n.Audit}
 	for _, f := range frontends {
-		for _, row := range matrix {
+		for _, row := range rows {
 			t.Run(f.name+"/"+row.name, func(t *testing.T) {
 				permission := f.permission(row.statement)
 				a := newAccount(t, n, row.caller, permission)
@@ -146,6 +155,7 @@ type account struct {
 	service     *api.Service
 	operator    tenancy.Principal
 	tenant, key string
+	keyID       string       // of a token
 	parent      string       // the id of a derived key's parent
 	before      ledger.Units // what deriving it has cost
 }
@@ -194,12 +204,12 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 	return a
 }
 
-func (a *account) keyID() string { return must(tenancy.ParseKey(a.key)).ID }
+func (a *account) id() string { return cmp.Or(a.keyID, lifecycle.KeyIDOf(a.key)) }
 
 func (a *account) afterLogin(c caller) {
 	switch c {
 	case revoked:
-		must(a.service.RevokeKey(a.t.Context(), a.operator, a.keyID()))
+		must(a.service.RevokeKey(a.t.Context(), a.operator, a.id()))
 	case orphaned:
 		must(a.service.RevokeKey(a.t.Context(), a.operator, a.parent))
 	case suspended:
@@ -215,7 +225,7 @@ func (a *account) charged() ledger.Units {
 
 // describe returns a record as the matrix writes it. The ids of others stay as they are.
 func (a *account) describe(r audit.Record) string {
-	names := map[string]string{a.keyID(): "key", a.tenant: "tenant"}
+	names := map[string]string{a.id(): "key", a.tenant: "tenant"}
 	parts := []string{r.Function, cmp.Or(names[r.KeyID], r.KeyID), cmp.Or(names[r.TenantID], r.TenantID)}
 	return fmt.Sprintf("%s %s: %s", r.Outcome, r.Code, strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), ", "))
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/rest"
@@ -24,7 +25,7 @@ const (
 )
 
 // oneUserHub is a hub with one user and one key, without a port.
-type oneUserHub struct{ down, cancelled atomic.Bool }
+type oneUserHub struct{ down, cancelled, sawToken atomic.Bool }
 
 func (h *oneUserHub) RoundTrip(r *http.Request) (*http.Response, error) {
 	w, status := httptest.NewRecorder(), "active"
@@ -35,6 +36,9 @@ func (h *oneUserHub) RoundTrip(r *http.Request) (*http.Response, error) {
 	case h.down.Load():
 		w.WriteHeader(http.StatusTooManyRequests) // which opens no breaker
 	case r.Method == http.MethodPost && (r.Write(body) != nil || !strings.Contains(body.String(), hubKey)):
+		if strings.Contains(body.String(), "eyJ") {
+			h.sawToken.Store(true)
+		}
 		w.WriteHeader(http.StatusUnauthorized)
 	default:
 		fmt.Fprintf(w, `{"user_id":%q,"plan":"Pro","status":%q}`, hubUser, status)
@@ -43,8 +47,12 @@ func (h *oneUserHub) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func startPublished(t *testing.T, hub *oneUserHub, settings control.Published) *node {
+	return startPublishedWith(t, hub, settings, nil)
+}
+
+func startPublishedWith(t *testing.T, hub *oneUserHub, settings control.Published, configure func(string, *api.Config)) *node {
 	settings.Gateway, settings.ValidateKeys, settings.Rate = true, true, 100
-	cluster := apitest.StartWith(t, 1, apitest.Options{Bolt: true, Control: func() *control.Settings {
+	cluster := apitest.StartWith(t, 1, apitest.Options{Bolt: true, Configure: configure, Control: func() *control.Settings {
 		client := must(hivehub.New(hivehub.Config{URL: "https://hub.test", ServiceKey: tenancy.NewSecret("k"), Transport: hub}))
 		return &control.Settings{Client: client, Poll: 50 * time.Millisecond, Published: &settings}
 	}})

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -40,7 +41,7 @@ func (r *Request) audit(took time.Duration) {
 		return
 	}
 	if !r.Principal.IsZero() {
-		record.KeyID = r.Principal.KeyID()
+		record.KeyID = oauth.ShortKeyID(r.Principal.KeyID())
 	}
 	if tenant := r.Principal.Tenant(); !tenant.IsZero() {
 		record.TenantID = tenant.String()

@@ -11,6 +11,7 @@ import (
 const (
 	CodeUnauthorized = "Neo.ClientError.Security.Unauthorized"
 	CodeAuthExpired  = "Neo.ClientError.Security.AuthorizationExpired"
+	CodeTokenExpired = "Neo.ClientError.Security.TokenExpired"
 	CodeInvalid      = "Neo.ClientError.Request.Invalid"
 	CodeNoDatabase   = "Neo.ClientError.Database.DatabaseNotFound"
 	CodeNoTx         = "Neo.ClientError.Transaction.TransactionNotFound"

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/mcp/embedding"
@@ -59,6 +60,8 @@ type Config struct {
 	DiskReserve int64
 	// HealthListen is the address for balancers' checks; "" for none.
 	HealthListen string
+	// OAuth says which access tokens are accepted; see OAuthSettings.
+	OAuth api.OAuthSettings
 	// Embedders are the services for embeddings that agents may name.
 	Embedders []embedding.Service
 	// LoadCSV says what LOAD CSV may read on this node.

@@ -206,6 +206,9 @@ func (c *Config) check() error {
 	if err := c.checkContract(where); err != nil {
 		return err
 	}
+	if err := c.checkOAuth(where); err != nil {
+		return err
+	}
 	c.AuthRequired = c.Mode == ModeCluster
 	if c.authRequired != nil {
 		c.AuthRequired = *c.authRequired

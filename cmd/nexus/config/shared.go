@@ -25,6 +25,10 @@ func (c *Config) Shared() map[string]any {
 		"raft.read_lease":     c.ReadLease,
 		"raft.timeout_factor": strconv.FormatFloat(c.TimeoutFactor, 'g', -1, 64),
 		"hivehub.url":         strings.TrimRight(hub.URL, "/"),
+		"oauth.issuer":        c.OAuth.Issuer,
+	}
+	if c.OAuth.Issuer != "" {
+		maps.Copy(values, c.sharedOAuth())
 	}
 	if hub.URL != "" {
 		fresh := cmp.Or(hub.Fresh, hivehub.DefaultFresh)

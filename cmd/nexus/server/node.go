@@ -59,6 +59,7 @@ type node struct {
 	reserve       *reserve.Reserve
 	journal       inspect.Journal
 	probe         *health.Probe // nil without health.listen
+	probeAddress  string
 	observing     sync.WaitGroup
 	stopObserving func()      // nil until the node is open
 	started       atomic.Bool // all of the above is open
@@ -97,7 +98,8 @@ func (r Reloading) Run(ctx context.Context, c *config.Config, release Release, l
 	if n.bolt != nil {
 		go func() { served <- n.bolt.Serve() }()
 	}
-	logger.Info("node started", "node", c.Node.Name, "http", n.http.Address(), "bolt", n.boltAddress(c), "peer", c.Peer.Listen, "data", c.DataDir, "version", release.Version)
+	logger.Info("node started", "node", c.Node.Name, "http", n.http.Address(), "bolt", n.boltAddress(c), "peer", c.Peer.Listen, "health", n.probeAddress,
+		"data", c.DataDir, "version", release.Version)
 	select {
 	case <-ctx.Done():
 		logger.Info("node is stopping")

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/cmd/nexus/config"
@@ -25,7 +26,11 @@ func (n *node) openProbe(c *config.Config) error {
 	if err != nil {
 		return fmt.Errorf("listen on health.listen: %w", err)
 	}
-	n.probe = health.ServeProbe(listener)
+	n.probe, n.probeAddress = health.ServeProbe(listener), listener.Addr().String()
+	if settings := c.OAuthSettings(); settings != nil {
+		n.probe.Handle(api.OAuthMetadataPath, settings.ServeMetadata)
+		n.probe.Handle(api.OAuthMetadataPath+"/", settings.ServeMetadata)
+	}
 	return nil
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
@@ -96,7 +97,7 @@ func (m *Monitor) listLocal() (own queryList) {
 		own.more.Changes = append(own.more.Changes, q.Changes)
 		own.queries = append(own.queries, RunningQuery{
 			ID: m.queryID(q.Number), Node: self.Name,
-			Tenant: q.Tenant.String(), KeyID: q.KeyID, Function: q.Function.Name(), Database: q.Database,
+			Tenant: q.Tenant.String(), KeyID: oauth.ShortKeyID(q.KeyID), Function: q.Function.Name(), Database: q.Database,
 			Fingerprint: q.Fingerprint, State: q.State.String(), Forwarded: q.Forwarded,
 			StartedMs: q.Started.UnixMilli(), ElapsedMs: now.Sub(q.Started).Milliseconds(), Rows: q.Rows, MemoryBytes: q.MemoryBytes,
 		})

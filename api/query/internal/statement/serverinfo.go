@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/query/internal/activity"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -39,7 +40,7 @@ func (s *serverInfo) User() string {
 	if record, ok := s.preparer.machine.Registry().Key(s.principal.KeyID()); ok && record.Name != "" {
 		return record.Name
 	}
-	return s.principal.KeyID()
+	return oauth.ShortKeyID(s.principal.KeyID())
 }
 
 // Databases implements fn.Server.

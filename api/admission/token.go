@@ -1,0 +1,67 @@
+package admission
+
+import (
+	"errors"
+
+	"github.com/hivellm/nexus/api/internal/oauth"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// authenticateToken is Authenticate for an OAuth access token.
+func (g *Gate) authenticateToken(token string) (tenancy.Principal, error) {
+	grant, err := g.config.Tokens.Verify(token)
+	if err != nil {
+		return tenancy.Principal{}, refuseToken(err)
+	}
+	if g.Stale() {
+		return tenancy.Principal{}, tenancy.ErrAuthStale
+	}
+	if err := g.config.Machine.Features().CheckNarrowKeys(); err != nil {
+		return tenancy.Principal{}, err
+	}
+	registry := g.config.Machine.Registry()
+	tenant, known := g.tenantNamed(registry, grant.Tenant)
+	if !known {
+		registry = g.catchUp()
+		if tenant, known = g.tenantNamed(registry, grant.Tenant); !known {
+			return tenancy.Principal{}, refuseToken(errors.New("its claim " + g.config.Tokens.Settings().TenantClaim + " names no tenant"))
+		}
+	}
+	keyID, version := grant.KeyID(tenant)
+	principal, err := oauth.Principal(registry, keyID, version, leader.NowMs())
+	if err != nil {
+		return tenancy.Principal{}, err
+	}
+	return principal, g.checkTenant(registry, principal)
+}
+
+// refuseToken gives the reason, unlike for a key: a token cannot be guessed piece by piece, and its holder can read it.
+func refuseToken(err error) error {
+	code := refusal.InvalidToken
+	switch {
+	case errors.Is(err, oauth.ErrIssuerDown):
+		return refusal.New(refusal.NotReady, "%s", refusal.Sentence(err.Error()))
+	case errors.Is(err, oauth.ErrNoPermission):
+		code = refusal.FunctionNotAllowed
+	}
+	return refusal.New(code, "The access token is refused: %s", err).Because(err)
+}
+
+// tenantNamed finds the tenant for the value of a token's claim.
+func (g *Gate) tenantNamed(registry *fsm.Registry, claim string) (id tenancy.ID, known bool) {
+	switch g.config.Tokens.Settings().TenantBy {
+	case oauth.ByName:
+		if account, ok := registry.AccountNamed(claim); ok {
+			id = account.ID
+		}
+	case oauth.ByUser:
+		id = g.config.Machine.Hub().Tenant(claim)
+	default:
+		id, _ = tenancy.ParseID(claim) // zero if it is none
+	}
+	_, known = registry.Account(id)
+	return id, known
+}

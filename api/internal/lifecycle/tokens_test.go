@@ -1,0 +1,98 @@
+package lifecycle_test
+
+import (
+	"encoding/base64"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/internal/oauth"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/oidctest"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// TestFrontends_TreatTokensAsKeys runs the rows of the matrix with an access token in place of the key, where one can stand
+// for it, and adds rows of invalid tokens. Each group has a node of its own, whose settings bind its tokens.
+func TestFrontends_TreatTokensAsKeys(t *testing.T) {
+	provider := oidctest.Start(t, nil)
+	rowsOf := func(callers ...caller) []row {
+		return slices.DeleteFunc(slices.Clone(matrix), func(r row) bool { return !slices.Contains(callers, r.caller) })
+	}
+	unnamed := records{"authenticate", "authenticate", "authenticate", "authenticate"}
+	invalid := []row{
+		{"expired", expired, write, audit.Denied, "INVALID_TOKEN", free, unnamed},
+		{"unsigned", unsigned, write, audit.Denied, "INVALID_TOKEN", free, unnamed},
+		{"foreign audience", foreign, write, audit.Denied, "INVALID_TOKEN", free, unnamed},
+	}
+	ofSuspended := rowsOf(suspended)
+	ofSuspended[0].records[3] = "authenticate" // only a key's text has an id
+	for name, group := range map[string]struct {
+		settings api.OAuthSettings
+		rows     []row
+	}{
+		"unbound":   {rows: append(rowsOf(permitted, otherwise, withoutRate, withoutMonthly), ofSuspended...)},
+		"invalid":   {rows: invalid},
+		"databases": {api.OAuthSettings{DatabasesClaim: "databases"}, rowsOf(inDatabase, elsewhere)},
+		"scope":     {api.OAuthSettings{MemoryScopeClaim: "sub"}, rowsOf(inScope)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := group.settings
+			s.Issuer, s.Resource, s.MetadataURL, s.TenantClaim = provider.URL, oidctest.Resource, oidctest.Resource, "tenant"
+			n := serveNode(t, apitest.StartWith(t, 1, apitest.Options{Bolt: true, Configure: func(_ string, c *api.Config) { c.OAuth = &s }}), nil)
+			runMatrix(t, n, group.rows, func(t *testing.T, n *node, c caller, permission tenancy.Function) *account {
+				a := newAccount(t, n, c, permission)
+				a.key, a.keyID = tokenLike(provider, must(n.Service.Authenticate(a.key)), c), "oauth:"+a.tenant+":"+oidctest.Subject
+				return a
+			})
+		})
+	}
+}
+
+// tokenLike returns a token with the rights of a key, and of a size that a user's groups can give it.
+func tokenLike(provider *oidctest.Provider, key tenancy.Principal, c caller) string {
+	scopes := []string{"openid", "mcp.recall"}
+	for _, f := range tenancy.Functions() {
+		if key.Allows(f) || c == inScope {
+			scopes = append(scopes, f.Name())
+		}
+	}
+	claims := map[string]any{
+		"tenant": key.Tenant().String(), "scope": strings.Join(scopes, " "), "databases": key.Binding().Databases(), "groups": strings.Repeat("group ", 1500),
+	}
+	switch c {
+	case expired:
+		claims["exp"] = time.Now().Unix() - 1
+	case foreign:
+		claims["aud"] = "https://other.example/mcp"
+	case unsigned:
+		return base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"none"}`)) + "." + strings.Split(provider.Token(claims), ".")[1] + "."
+	}
+	return provider.Token(claims)
+}
+
+// TestToken_NamesAUserOfTheHub, which validates every other credential that is not a key of Nexus.
+func TestToken_NamesAUserOfTheHub(t *testing.T) {
+	provider, hub := oidctest.Start(t, nil), &oneUserHub{}
+	n := startPublishedWith(t, hub, control.Published{}, func(_ string, c *api.Config) {
+		c.OAuth = &api.OAuthSettings{Issuer: provider.URL, Resource: oidctest.Resource, MetadataURL: oidctest.Resource, TenantClaim: "sub", TenantBy: oauth.ByUser}
+	})
+	tenant := n.Machine.Hub().Tenant(hubUser)
+	token := func(user string) string { return provider.Token(map[string]any{"sub": user, "scope": "nexus.read"}) }
+	if got := apitest.Authenticate(t, n.Node, token(hubUser)).Tenant(); got != tenant {
+		t.Errorf("got the tenant %s, want %s", got, tenant)
+	}
+	if _, err := n.Service.Authenticate(token(tenant.String())); refusal.CodeOf(err) != refusal.InvalidToken || hub.sawToken.Load() {
+		t.Errorf("an unknown user: got %v, and the hub saw a token: %t", err, hub.sawToken.Load())
+	}
+	hub.cancelled.Store(true)
+	apitest.WaitFor(t, "the hub's suspension", func() bool {
+		_, err := n.Service.Authenticate(token(hubUser))
+		return refusal.CodeOf(err) == refusal.TenantSuspended
+	})
+}

@@ -1,0 +1,153 @@
+package oauth
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	exactjson "github.com/go-jose/go-jose/v4/json"
+	"github.com/go-jose/go-jose/v4/jwt"
+
+	"github.com/hivellm/nexus/tenancy"
+)
+
+const (
+	// earlyLeeway is how long before its nbf a token is accepted, since the issuer's clock may be ahead.
+	earlyLeeway = time.Minute
+	// maxSubjectBytes is OpenID Connect's limit of sub.
+	maxSubjectBytes = 255
+	// latestExpiry keeps a time in milliseconds from overflowing: the year 9999, in seconds.
+	latestExpiry = 253_402_300_799
+)
+
+var (
+	// ErrExpired means that a new token would help.
+	ErrExpired = errors.New("it has expired")
+	// ErrNoPermission means that a token is valid, but allows nothing.
+	ErrNoPermission = errors.New("it grants no permission")
+)
+
+// checkRegistered checks for whom and for when a payload was issued, and returns its registered claims.
+func (s Settings) checkRegistered(payload []byte, now time.Time) (c jwt.Claims, err error) {
+	ours := func(audience string) bool { // clients ask for the MCP URL with its query
+		return audience == s.Audience || strings.HasPrefix(audience, s.Audience+"?")
+	}
+	switch {
+	case exactjson.Unmarshal(payload, &c) != nil: // encoding/json would take a claim "AUD" for aud
+		err = errors.New("its claims are malformed")
+	case c.Issuer != s.Issuer:
+		err = fmt.Errorf("its issuer is not %s", s.Issuer)
+	case !slices.ContainsFunc(c.Audience, ours):
+		err = fmt.Errorf("its audience does not include %s", s.Audience)
+	case c.Expiry == nil:
+		err = errors.New("it lacks the claim exp")
+	case int64(*c.Expiry) <= now.Unix():
+		err = ErrExpired
+	case c.NotBefore != nil && int64(*c.NotBefore) > now.Add(earlyLeeway).Unix():
+		err = errors.New("it is not valid yet")
+	case c.Subject == "" || len(c.Subject) > maxSubjectBytes:
+		err = fmt.Errorf("it needs the claim sub, of at most %d bytes", maxSubjectBytes)
+	}
+	return c, err
+}
+
+// grantOf reads what a payload with a verified signature allows.
+func (s Settings) grantOf(payload []byte, registered jwt.Claims) (Grant, error) {
+	var c claims
+	decoder := json.NewDecoder(bytes.NewReader(payload))
+	decoder.UseNumber()
+	if err := decoder.Decode(&c); err != nil {
+		return Grant{}, errors.New("its claims are malformed")
+	}
+	if _, bound := c["cnf"]; bound {
+		return Grant{}, errors.New("it is bound to a client's key or certificate (DPoP, mutual TLS), which is not supported")
+	}
+	tenant, err := c.one(s.TenantClaim)
+	if err != nil {
+		return Grant{}, err
+	}
+	binding, err := s.bindingOf(c)
+	if err != nil {
+		return Grant{}, err
+	}
+	words := slices.DeleteFunc(c.words(s.PermissionsClaim), func(word string) bool { return permissionsByWord[word] == nil })
+	if len(words) == 0 {
+		return Grant{}, fmt.Errorf("%w: its claim %s has none of %s, %s, %s and the permissions of tenants", ErrNoPermission, s.PermissionsClaim, bundleRead, bundleWrite, bundleMemory)
+	}
+	slices.Sort(words)
+	return Grant{Tenant: tenant, ExpiresAtMs: min(int64(*registered.Expiry), latestExpiry) * 1000, holder: holderOf(registered.Subject, slices.Compact(words), binding)}, nil
+}
+
+// bindingOf refuses a token without a claim that the settings name: it would otherwise reach everything.
+func (s Settings) bindingOf(c claims) (binding tenancy.Binding, err error) {
+	var databases []string
+	var scope string
+	if s.DatabasesClaim != "" {
+		if databases = c.words(s.DatabasesClaim); len(databases) == 0 {
+			return binding, fmt.Errorf("it needs the claim %s, with names of databases", s.DatabasesClaim)
+		}
+	}
+	if s.MemoryScopeClaim != "" {
+		if scope, err = c.one(s.MemoryScopeClaim); err != nil {
+			return binding, err
+		}
+	}
+	if binding, err = tenancy.NewBinding(databases, scope); err != nil {
+		err = fmt.Errorf("its databases or its memory scope are invalid: %w", err)
+	}
+	return binding, err
+}
+
+type claims map[string]any
+
+// find returns the claim with exactly this name, such as https://example.com/tenant, or else at a path such as realm_access.roles.
+func (c claims) find(name string) any {
+	if value, ok := c[name]; ok {
+		return value
+	}
+	for at, r := range name {
+		if inner, ok := c[name[:at]].(map[string]any); ok && r == '.' {
+			return claims(inner).find(name[at+1:])
+		}
+	}
+	return nil
+}
+
+// texts returns a claim that is a string, a number or a list of those; nil for any other.
+func (c claims) texts(name string) (texts []string) {
+	value := c.find(name)
+	items, isList := value.([]any)
+	if !isList {
+		items = []any{value}
+	}
+	for _, item := range items {
+		switch item := item.(type) {
+		case string:
+			texts = append(texts, item)
+		case json.Number:
+			texts = append(texts, item.String())
+		default:
+			return nil
+		}
+	}
+	return texts
+}
+
+func (c claims) one(name string) (string, error) {
+	if texts := c.texts(name); len(texts) == 1 && texts[0] != "" {
+		return texts[0], nil
+	}
+	return "", fmt.Errorf("it needs the claim %s, with exactly one value", name)
+}
+
+// words returns the items of a list, or the words of a string. An item is not split: a role "not nexus.write" grants nothing.
+func (c claims) words(name string) []string {
+	if text, ok := c.find(name).(string); ok {
+		return strings.Fields(text)
+	}
+	return c.texts(name)
+}
