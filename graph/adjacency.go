@@ -1,242 +1,227 @@
 package graph
 
 import (
+	"bytes"
+	"encoding/binary"
+	"math/bits"
 	"slices"
-	"unsafe"
 
 	"github.com/hivellm/nexus/graph/versioned"
 )
 
-// smallEdges is the maximum number of relationships, of both directions together, that a node keeps in one slice.
-const smallEdges = 64
+// maxDelta is how many lists of a page may differ from its base. More make a write cheaper, and leave more unused bytes in the base.
+const maxDelta = 12
 
-// edge is a relationship as seen from one of its nodes. Keys sort by type, then by relationship. Both fit into one key,
-// because types are below 2^16 and ids below 2^48.
-type edge struct {
-	key   uint64
-	other NodeID
-}
-
-func edgeKey(t Type, r RelationshipID) uint64 { return uint64(t)<<48 | uint64(r) }
-
-func keyType(key uint64) Type { return Type(key >> 48) }
-
-func keyRelationship(key uint64) RelationshipID { return RelationshipID(key & (maxID - 1)) }
-
-// adjacency holds the relationships of one node, by direction and type. A few are kept in one slice, outgoing ones
-// first; many are kept in persistent trees, where adding one is cheap however many there are.
-type adjacency struct {
+// edgePage holds the edges of pageSize nodes, as an immutable base and a small delta (docs/specs/compact-graph.md). A node's list is
+// whole in one of them, so readers never combine the two, and cannot tell whether a page was merged.
+type edgePage struct {
 	token uint64
-	out   int // number of outgoing ones in small
-	small []edge
-	large *largeAdjacency
-	loops uint64 // relationships from the node to itself
+	// base is empty, or pageSize+1 offsets of 4 bytes, followed by the lists between them.
+	base []byte
+	// inDelta and inHubs have a bit for each slot in delta and hubs, which are in the order of the slots. A hub's list is empty.
+	inDelta, inHubs uint32
+	delta           []edgeList
+	hubs            []*hub
+	// held is the memory of the base, of the delta's lists and of the hubs.
+	held uint64
 }
 
-type largeAdjacency struct {
-	trees  [2]versioned.Tree[uint64, NodeID] // by Outgoing, Incoming
-	counts [2]versioned.Tree[uint64, uint64] // by type
-	loops  versioned.Tree[uint64, uint64]    // by type
+const baseHeaderBytes = 4 * (pageSize + 1)
+
+// adjacency is the edges of one node: a list, or a hub. The zero value has none.
+type adjacency struct {
+	list edgeList
+	hub  *hub
 }
 
-// ownAdjacency returns a node's adjacency for writing, if it grows with room for another edge. token must own the page.
-func ownAdjacency(p *nodePage, id NodeID, token uint64, grows bool) *adjacency {
-	var old adjacency
-	if a := p.adjacency[id&pageMask]; a != nil {
-		old = *a
+func (g *Graph) adjacencyOf(id NodeID) adjacency {
+	if p := g.edges.page(uint64(id) >> pageBits); p != nil {
+		return p.at(uint(id & pageMask))
 	}
-	room := len(old.small)
-	if grows && old.large == nil {
-		room++
-	}
-	if old.token == token && room <= cap(old.small) {
-		return p.adjacency[id&pageMask]
-	}
-	var a *adjacency
-	if room > smallEdges {
-		a = &adjacency{large: old.trees(id, token)}
-	} else {
-		a = newAdjacency(room)
-		a.out, a.small = old.out, append(a.small, old.small...)
-	}
-	if a.token, a.loops = token, old.loops; old.large != nil {
-		a.large = new(*old.large)
-	}
-	p.adjacency[id&pageMask] = a
-	return a
+	return adjacency{}
 }
 
-// roomy is an adjacency in one piece of memory with its edges, which saves every reader a wait for memory, and the garbage
-// collector an object.
-type roomy[Edges any] struct {
-	adjacency
-	edges Edges
+// rank returns the number of bits below that of a slot.
+func rank(set uint32, slot uint) int { return bits.OnesCount32(set & (1<<(slot&pageMask) - 1)) }
+
+func (p *edgePage) at(slot uint) adjacency {
+	if p.inHubs>>(slot&pageMask)&1 != 0 {
+		return adjacency{hub: p.hubs[rank(p.inHubs, slot)]}
+	}
+	return adjacency{list: p.list(slot)}
 }
 
-func withRoom[Edges any]() *adjacency {
-	r := new(roomy[Edges])
-	r.small = unsafe.Slice((*edge)(unsafe.Pointer(&r.edges)), unsafe.Sizeof(r.edges)/unsafe.Sizeof(edge{}))[:0]
-	return &r.adjacency
-}
-
-// rooms are the numbers of edges that fill the allocator's sizes.
-var rooms = [...]struct {
-	edges int
-	make  func() *adjacency
-}{
-	{0, func() *adjacency { return new(adjacency) }},
-	{1, withRoom[[1]edge]}, {2, withRoom[[2]edge]}, {4, withRoom[[4]edge]}, {6, withRoom[[6]edge]}, {9, withRoom[[9]edge]},
-	{12, withRoom[[12]edge]}, {16, withRoom[[16]edge]}, {22, withRoom[[22]edge]}, {28, withRoom[[28]edge]},
-	{36, withRoom[[36]edge]}, {44, withRoom[[44]edge]}, {52, withRoom[[52]edge]}, {smallEdges, withRoom[[smallEdges]edge]},
-}
-
-// newAdjacency returns an empty adjacency with room for at least so many edges, up to smallEdges.
-func newAdjacency(edges int) *adjacency {
-	at := 0
-	for rooms[at].edges < edges {
-		at++
-	}
-	return rooms[at].make()
-}
-
-// add adds one end of a relationship to the node self. ownAdjacency has made room for it.
-func (a *adjacency) add(d Direction, e edge, self NodeID) {
-	if e.other == self && d == Outgoing {
-		a.loops++
-	}
-	if a.large != nil {
-		a.large.add(d, e, e.other == self, a.token)
-		return
-	}
-	from, to := a.span(d)
-	i, _ := slices.BinarySearchFunc(a.small[from:to], e.key, compareEdge)
-	a.small = slices.Insert(a.small, from+i, e)
-	if d == Outgoing {
-		a.out++
-	}
-}
-
-// remove removes one end of a relationship.
-func (a *adjacency) remove(d Direction, key uint64, loop bool) {
-	if loop && d == Outgoing {
-		a.loops--
-	}
-	if a.large != nil {
-		a.large.remove(d, key, loop, a.token)
-		return
-	}
-	from, to := a.span(d)
-	i, found := slices.BinarySearchFunc(a.small[from:to], key, compareEdge)
-	if !found {
-		panic("graph: a node does not have the relationship to remove")
-	}
-	a.small = slices.Delete(a.small, from+i, from+i+1)
-	if d == Outgoing {
-		a.out--
-	}
-}
-
-func compareEdge(e edge, key uint64) int {
+func (p *edgePage) list(slot uint) edgeList {
 	switch {
-	case e.key < key:
-		return -1
-	case e.key > key:
-		return 1
+	case p.inDelta>>(slot&pageMask)&1 != 0:
+		return p.delta[rank(p.inDelta, slot)]
+	case len(p.base) == 0:
+		return nil
 	}
-	return 0
+	bounds := binary.LittleEndian.Uint64(p.base[4*slot:])
+	return p.base[uint32(bounds) : bounds>>32]
 }
 
-// span returns the part of small for a direction.
-func (a *adjacency) span(d Direction) (from, to int) {
-	if d == Outgoing {
-		return 0, a.out
+// ownEdgePage returns the page of a node for writing.
+func ownEdgePage(s *spine[edgePage], id NodeID, token uint64) *edgePage {
+	at := s.slot(uint64(id)>>pageBits, token)
+	switch p := *at; {
+	case p == nil:
+		*at = &edgePage{token: token}
+		s.bytes += versioned.AllocatedFor[edgePage]()
+	case p.token != token:
+		owned := *p
+		owned.token, owned.hubs = token, slices.Clone(p.hubs)
+		owned.delta = append(make([]edgeList, 0, min(len(p.delta)+1, maxDelta)), p.delta...)
+		s.bytes += owned.memory() - p.memory()
+		*at = &owned
 	}
-	return a.out, len(a.small)
+	return *at
 }
 
-// trees returns the edges of small in trees.
-func (a *adjacency) trees(self NodeID, token uint64) *largeAdjacency {
-	large := &largeAdjacency{}
-	for i, e := range a.small {
-		d := Outgoing
-		if i >= a.out {
-			d = Incoming
+// change adds one end of a relationship to a node of the page, or removes it.
+func (p *edgePage) change(end nodeEnd, exists bool) {
+	slot := uint(end.self & pageMask)
+	switch a := p.at(slot); {
+	case a.hub != nil:
+		p.changeHub(slot, end.self, end.edge, exists)
+	case !exists:
+		p.setList(slot, a.list.without(end.edge))
+	case a.list.len() < maxListed:
+		list, _ := a.list.with(end)
+		p.setList(slot, list)
+	default:
+		p.setList(slot, nil)
+		p.addHub(slot, newHub(a.list.appendEdges(nil), end.self, p.token))
+		p.changeHub(slot, end.self, end.edge, exists)
+	}
+}
+
+func (p *edgePage) setList(slot uint, list edgeList) {
+	if p.inDelta>>slot&1 == 0 {
+		if len(p.delta) == maxDelta {
+			p.merge()
 		}
-		large.add(d, e, e.other == self, token)
+		p.delta = slices.Insert(p.delta, rank(p.inDelta, slot), nil)
+		p.inDelta |= 1 << slot
 	}
-	return large
+	at := &p.delta[rank(p.inDelta, slot)]
+	p.held += list.memory() - at.memory()
+	*at = list
 }
 
-func (l *largeAdjacency) add(d Direction, e edge, loop bool, token uint64) {
-	l.trees[d].Set(e.key, e.other, token)
-	count(&l.counts[d], keyType(e.key), 1, token)
-	if loop && d == Outgoing {
-		count(&l.loops, keyType(e.key), 1, token)
+// merge replaces base and delta by a new base.
+func (p *edgePage) merge() { p.rebase(p.list) }
+
+// rebase replaces base and delta by a base of the given lists.
+func (p *edgePage) rebase(list func(slot uint) edgeList) {
+	size := baseHeaderBytes
+	for slot := range uint(pageSize) {
+		size += len(list(slot))
 	}
+	var base []byte
+	if size > baseHeaderBytes {
+		base = appendBase(make([]byte, 0, size), func(dst []byte, slot uint) []byte { return append(dst, list(slot)...) })
+	}
+	for _, list := range p.delta {
+		p.held -= list.memory()
+	}
+	p.delta, p.inDelta = nil, 0
+	p.setBase(base)
 }
 
-func (l *largeAdjacency) remove(d Direction, key uint64, loop bool, token uint64) {
-	if !l.trees[d].Remove(key, token) {
-		panic("graph: a node does not have the relationship to remove")
+// appendBase fills an empty buffer with a base, whose lists appendList appends.
+func appendBase(base []byte, appendList func(dst []byte, slot uint) []byte) []byte {
+	base = append(base, make([]byte, baseHeaderBytes)...)
+	binary.LittleEndian.PutUint32(base, baseHeaderBytes)
+	for slot := range uint(pageSize) {
+		base = appendList(base, slot)
+		binary.LittleEndian.PutUint32(base[4*(slot+1):], uint32(len(base)))
 	}
-	count(&l.counts[d], keyType(key), -1, token)
-	if loop && d == Outgoing {
-		count(&l.loops, keyType(key), -1, token)
-	}
+	return base
 }
 
-// count changes the count of a type, and removes it at zero.
-func count(counts *versioned.Tree[uint64, uint64], t Type, by int, token uint64) {
-	n, _ := counts.Get(uint64(t))
-	if n += uint64(by); n == 0 {
-		counts.Remove(uint64(t), token)
-	} else {
-		counts.Set(uint64(t), n, token)
-	}
+func (p *edgePage) setBase(base []byte) {
+	p.held += edgeList(base).memory() - edgeList(p.base).memory()
+	p.base = base
 }
 
-// degree counts the relationships of one direction, of all types or one.
-func (a *adjacency) degree(d Direction, t Type, all bool) uint64 {
-	if a.large != nil {
-		if all {
-			return a.large.trees[d].Len()
-		}
-		n, _ := a.large.counts[d].Get(uint64(t))
+func (p *edgePage) addHub(slot uint, h *hub) {
+	p.hubs = slices.Insert(p.hubs, rank(p.inHubs, slot), h)
+	p.inHubs |= 1 << slot
+	p.held += h.memory()
+}
+
+func (p *edgePage) changeHub(slot uint, self NodeID, e edge, exists bool) {
+	at := rank(p.inHubs, slot)
+	h := p.hubs[at]
+	if p.held -= h.memory(); h.token != p.token {
+		h = new(*h)
+		p.hubs[at], h.token = h, p.token
+	}
+	if exists {
+		h.add(e, self)
+	} else if h.remove(e, self); h.len() <= maxLeafEdges {
+		p.hubs, p.inHubs = slices.Delete(p.hubs, at, at+1), p.inHubs&^(1<<slot)
+		p.setList(slot, h.list(self))
+		return
+	}
+	p.held += h.memory()
+}
+
+func (a adjacency) empty() bool { return len(a.list) == 0 && a.hub == nil }
+
+// same reports whether two versions surely have the same edges.
+func (a adjacency) same(b adjacency) bool { return a.hub == b.hub && bytes.Equal(a.list, b.list) }
+
+// degree counts the edges of one direction and type.
+func (a adjacency) degree(d Direction, t Type) uint64 {
+	if a.hub != nil {
+		n, _ := a.hub.counts.Get(groupOf(d, t))
 		return n
 	}
-	from, to := a.span(d)
-	if !all {
-		return uint64(len(ofType(a.small[from:to], t)))
-	}
+	_, from, to := a.list.find(groupOf(d, t))
 	return uint64(to - from)
 }
 
-// ofType narrows the few edges of one direction to one type.
-func ofType(edges []edge, t Type) []edge {
-	from, to := 0, len(edges)
-	for from < to && keyType(edges[from].key) < t {
-		from++
+// total counts the edges of one direction.
+func (a adjacency) total(d Direction) uint64 {
+	if a.hub != nil {
+		return a.hub.totals[d]
 	}
-	for from < to && keyType(edges[to-1].key) > t {
-		to--
-	}
-	return edges[from:to]
+	from, to := a.list.toward(d)
+	return uint64(to - from)
 }
 
-// loopDegree counts the relationships from the node to itself, of all types or one.
-func (a *adjacency) loopDegree(self NodeID, t Type, all bool) uint64 {
+func (a adjacency) mayLoop() bool {
+	return a.list.mayLoop() || a.hub != nil && a.hub.totals[looping] > 0
+}
+
+// loops counts the relationships from the node to itself, of some types or, for nil, of all.
+func (a adjacency) loops(self NodeID, types []Type) (n uint64) {
 	switch {
-	case all || a.loops == 0:
-		return a.loops
-	case a.large != nil:
-		n, _ := a.large.loops.Get(uint64(t))
-		return n
+	case !a.mayLoop():
+		return 0
+	case a.hub != nil:
+		return a.count(looping, types)
+	case types == nil:
+		from, to := a.list.toward(Outgoing)
+		return a.list.loops(from, to, self)
 	}
-	loops := uint64(0)
-	for _, e := range ofType(a.small[:a.out], t) {
-		if e.other == self {
-			loops++
-		}
+	for _, t := range types {
+		_, from, to := a.list.find(groupOf(Outgoing, t))
+		n += a.list.loops(from, to, self)
 	}
-	return loops
+	return n
+}
+
+// count counts the edges of one direction, of some types or, for nil, of all.
+func (a adjacency) count(d Direction, types []Type) (n uint64) {
+	if types == nil {
+		return a.total(d)
+	}
+	for _, t := range types {
+		n += a.degree(d, t)
+	}
+	return n
 }

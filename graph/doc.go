@@ -8,6 +8,9 @@
 // version, its Meta with exact counts, size and digest, and the records to write. WriteTo writes them into a store batch.
 // Drafts, Apply and Load all change entities through the same type, mutation, so memory, disk and digest cannot diverge.
 //
+// A node's relationships are a packed list in the base or the delta of its page, or the leaves of a hub. WriteImage and LoadImage
+// copy a version to and from a stream, much faster than Load builds it (docs/specs/compact-graph.md).
+//
 // There are three kinds of constraints. Uniqueness is checked by each write, with the constraint's index. Existence, which is
 // also part of a key constraint, is checked at the end of a statement (Draft.Check), a replay, applied changes or a load: only
 // entities that lacked a property when they were written are checked again.

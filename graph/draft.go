@@ -120,7 +120,11 @@ func (d *Draft) Graph() *Graph {
 
 // Peek returns the version that the draft is writing, without freezing it, for look-ups between writes. Neither it nor
 // any cursor or value from it may be used after the next write, and its Meta is not up to date.
-func (d *Draft) Peek() *Graph { return d.m.g }
+func (d *Draft) Peek() *Graph {
+	d.m.link()
+	d.m.peeked = true
+	return d.m.g
+}
 
 // settle cannot fail: a draft's entities are in memory.
 func (d *Draft) settle() {
@@ -147,7 +151,7 @@ func (d *Draft) Savepoint() Savepoint {
 func (d *Draft) RollbackTo(s Savepoint) {
 	token := max(d.m.g.token, s.graph.token) + 1
 	*d.m.g = *s.graph
-	d.m.g.token = token
+	d.m.g.token, d.m.unlinked = token, d.m.unlinked[:0]
 	d.m.touched.nodes.reset(s.graph.meta.NextNode)
 	d.m.touched.relationships.reset(s.graph.meta.NextRelationship)
 	d.frozen, d.m.incomplete = s.graph, s.incomplete.clone()

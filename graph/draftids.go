@@ -13,7 +13,10 @@ type idBlocks struct {
 
 // UseIDs makes the draft take ids from the given ones on. All ids above must be reserved for it.
 func (d *Draft) UseIDs(node, relationship uint64) {
-	d.blocks = &idBlocks{of: [2]Block{
+	if d.blocks == nil {
+		d.blocks = new(idBlocks)
+	}
+	*d.blocks = idBlocks{of: [2]Block{
 		NodeEntity:         {node, math.MaxUint64 - node},
 		RelationshipEntity: {relationship, math.MaxUint64 - relationship},
 	}}

@@ -76,13 +76,13 @@ func (k *walker) drain(hops int) error {
 
 // load brings the relationships at the ends of paths into the processor's cache. No read of a loop waits for another.
 func (k *walker) load(paths []path) {
-	var found [walkWidth]*adjacency
+	var found [walkWidth]edgeList
 	for i := range paths {
-		found[i] = k.Hops[0].graph.adjacencyOf(paths[i].end)
+		found[i] = k.Hops[0].graph.adjacencyOf(paths[i].end).list
 	}
-	for _, a := range found[:len(paths)] {
-		if a != nil && len(a.small) > 0 {
-			k.loaded += a.small[0].key + a.small[len(a.small)/2].key + a.small[len(a.small)-1].key
+	for _, list := range found[:len(paths)] {
+		if len(list) > 0 {
+			k.loaded += uint64(list[0]) + uint64(list[len(list)-1])
 		}
 	}
 }

@@ -6,132 +6,131 @@ import "github.com/hivellm/nexus/graph/versioned"
 // plain value without allocations, valid as long as its version is held. With Both, a relationship from the node to
 // itself is returned once.
 type Expansion struct {
-	a       *adjacency
-	self    NodeID
-	types   []Type
-	at      int // index of the next type
-	d       Direction
-	last    Direction // the direction to end with
-	both    bool
-	started bool
-	small   []edge // the rest of the current span
-	walk    versioned.Cursor[uint64, NodeID]
-	until   uint64 // the key at which the walk ends
-	current edge
+	// list is the node's list, or the current leaf of its hub. The current edge ends at the offset at, and the last one of its
+	// span before limit. Up to quick, Next need not look at an edge.
+	list                          edgeList
+	at, limit, quick, stride      int
+	otherShift, relationshipShift uint8
+	otherBytes                    uint8
+
+	d, last Direction // the direction of the current groups, and the one to end with
+	// hidesLoops says that incoming loops were already returned as outgoing ones.
+	hidesLoops bool
+	group      group // of the current span
+	// The groups from low to below high are wanted now. span is the next one of list, and passed counts the edges before it.
+	low, high    group
+	span, passed int
+
+	types    []Type
+	nextType int
+	self     NodeID
+	hub      *hub
+	leaves   versioned.Cursor[uint64, edgeList]
 }
 
 // Expand returns the relationships of a node. If types is nil, all types are included; a type should be listed only
 // once. An unknown node has no relationships.
-func (g *Graph) Expand(id NodeID, d Direction, types []Type) Expansion {
+func (g *Graph) Expand(id NodeID, d Direction, types []Type) (e Expansion) {
 	if g.reads != nil {
 		g.reads.expand(g, id, d, types)
 	}
-	a := g.adjacencyOf(id)
-	if a == nil {
-		return Expansion{}
-	}
-	e := Expansion{a: a, self: id, types: types, d: d, last: d}
-	if d == Both {
-		e.d, e.last, e.both = Outgoing, Incoming, true
-	}
+	e.begin(g.adjacencyOf(id), id, d, types)
 	return e
 }
 
-func (g *Graph) adjacencyOf(id NodeID) *adjacency {
-	p := g.nodes.page(uint64(id) >> pageBits)
-	if p == nil {
-		return nil
+// begin prepares the zero Expansion.
+func (e *Expansion) begin(a adjacency, self NodeID, d Direction, types []Type) {
+	if a.empty() || types != nil && len(types) == 0 {
+		return
 	}
-	return p.adjacency[id&pageMask]
+	e.list, e.hub, e.self, e.types, e.d, e.last = a.list, a.hub, self, types, d, d
+	if d == Both {
+		e.d, e.last, e.hidesLoops = Outgoing, Incoming, a.mayLoop()
+	}
+	e.beginGroups()
 }
 
 // Next moves to the next relationship and reports whether there is one.
 func (e *Expansion) Next() bool {
-	if e.a == nil {
-		return false
-	}
+	e.at += e.stride
+	return e.at < e.quick || e.advance()
+}
+
+// advance is Next at the end of a span, and wherever a loop may have to be left out.
+func (e *Expansion) advance() bool {
 	for {
-		if len(e.small) > 0 {
-			e.current, e.small = e.small[0], e.small[1:]
-		} else if key, other, ok := e.walkNext(); ok {
-			e.current = edge{key, other}
-		} else if e.nextSpan() {
-			continue
-		} else {
-			e.a = nil
-			return false
-		}
-		if e.both && e.d == Incoming && e.current.other == e.self {
-			continue
-		}
-		return true
-	}
-}
-
-func (e *Expansion) walkNext() (uint64, NodeID, bool) {
-	if e.a.large == nil {
-		return 0, 0, false
-	}
-	key, other, ok := e.walk.Next()
-	if !ok || key >= e.until {
-		e.walk.End()
-		return 0, 0, false
-	}
-	return key, other, true
-}
-
-// nextSpan moves to the next type or direction.
-func (e *Expansion) nextSpan() bool {
-	if e.types == nil {
-		if e.started {
-			if e.d == e.last {
-				return false
+		for ; e.at < e.limit; e.at += e.stride {
+			if e.quick > 0 || e.Other() != e.self {
+				return true
 			}
-			e.d = e.last
 		}
-		e.started = true
-		e.open(0, 0, true)
-		return true
-	}
-	if e.at == len(e.types) {
-		if e.d == e.last {
-			return false
-		}
-		e.d, e.at = e.last, 0
-		if len(e.types) == 0 {
+		if !e.nextSpan() {
 			return false
 		}
 	}
-	t := e.types[e.at]
-	e.at++
-	e.open(t, t+1, false)
-	return true
 }
 
-// open starts with the types from t to below end in the current direction.
-func (e *Expansion) open(t, end Type, all bool) {
-	if e.a.large == nil {
-		from, to := e.a.span(e.d)
-		if e.small = e.a.small[from:to]; !all {
-			e.small = ofType(e.small, t)
+// nextSpan moves to the first edge of the next span that is wanted.
+func (e *Expansion) nextSpan() bool {
+	for e.low < e.high {
+		if e.span < e.list.spans() {
+			g, end := e.list.span(e.span)
+			from := e.passed
+			if e.span, e.passed = e.span+1, end; g < e.low {
+				continue
+			} else if g < e.high {
+				e.open(g, from, end)
+				return true
+			}
+		} else if _, leaf, ok := e.leaves.Next(); ok {
+			e.list, e.span, e.passed = leaf, 0, 0
+			continue
 		}
-		return
+		if e.nextType == max(len(e.types), 1) {
+			if e.d == e.last {
+				break
+			}
+			e.d, e.nextType = e.last, 0
+		}
+		e.beginGroups()
 	}
-	e.until = uint64(end) << 48
-	if all || end >= 1<<16 {
-		e.until = ^uint64(0)
+	e.high, e.quick, e.limit = 0, 0, 0
+	return false
+}
+
+// beginGroups asks for the next type of the current direction, or for all of them.
+func (e *Expansion) beginGroups() {
+	first, last := Type(0), Type(lastType)
+	if e.types != nil {
+		first, last = e.types[e.nextType], e.types[e.nextType]
 	}
-	e.walk = e.a.large.trees[e.d].From(edgeKey(t, 0))
+	e.nextType++
+	e.low, e.high, e.span, e.passed = groupOf(e.d, first), groupOf(e.d, last)+1, 0, 0
+	if e.hub != nil {
+		e.list, e.leaves = nil, e.hub.leaves[e.d].From(leafKey(first, 0))
+	}
+}
+
+func (e *Expansion) open(g group, from, to int) {
+	w, first := e.list.widths(), e.list.offset(0)
+	e.group, e.stride = g, w.stride()
+	e.otherBytes, e.otherShift, e.relationshipShift = uint8(w.other), shiftFor(w.other), shiftFor(w.relationship)
+	e.at, e.limit = first+(from+1)*e.stride, first+to*e.stride+1
+	if e.quick = e.limit; e.hidesLoops && e.d == Incoming {
+		e.quick = 0
+	}
 }
 
 // Relationship returns the current relationship.
-func (e *Expansion) Relationship() RelationshipID { return keyRelationship(e.current.key) }
+func (e *Expansion) Relationship() RelationshipID {
+	return RelationshipID(e.list.idBefore(e.at-int(e.otherBytes), e.relationshipShift))
+}
 
 // Other returns the node at the other end.
-func (e *Expansion) Other() NodeID { return e.current.other }
+func (e *Expansion) Other() NodeID { return NodeID(e.list.idBefore(e.at, e.otherShift)) }
 
 // Type returns the type of the current relationship.
-func (e *Expansion) Type() Type { return keyType(e.current.key) }
+func (e *Expansion) Type() Type { return e.group.typ() }
 
 // Outgoing reports whether the current relationship starts at the expanded node.
 func (e *Expansion) Outgoing() bool { return e.d == Outgoing }
@@ -143,22 +142,8 @@ func (g *Graph) Degree(id NodeID, d Direction, types []Type) uint64 {
 		g.reads.expand(g, id, d, types)
 	}
 	a := g.adjacencyOf(id)
-	if a == nil {
-		return 0
-	}
-	if types == nil {
-		return a.degreeOf(id, d, 0, true)
-	}
-	n := uint64(0)
-	for _, t := range types {
-		n += a.degreeOf(id, d, t, false)
-	}
-	return n
-}
-
-func (a *adjacency) degreeOf(self NodeID, d Direction, t Type, all bool) uint64 {
 	if d != Both {
-		return a.degree(d, t, all)
+		return a.count(d, types)
 	}
-	return a.degree(Outgoing, t, all) + a.degree(Incoming, t, all) - a.loopDegree(self, t, all)
+	return a.count(Outgoing, types) + a.count(Incoming, types) - a.loops(id, types)
 }

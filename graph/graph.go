@@ -13,6 +13,7 @@ type Graph struct {
 	reads         *ReadSet // records what is read from versions of a tracked draft; nil for all others
 	nodes         spine[nodePage]
 	relationships spine[relationshipPage]
+	edges         spine[edgePage] // by node
 	labelSets     table[idSet]
 	typeSets      table[idSet]
 	keyUses       table[uint64]
@@ -49,7 +50,11 @@ func (g *Graph) HasNode(id NodeID) bool {
 	if g.reads != nil {
 		g.reads.node(id)
 	}
-	return g.nodeRecord(id) != nil
+	return g.hasNode(id)
+}
+
+func (g *Graph) hasNode(id NodeID) bool {
+	return livingNodes(g.nodes.page(uint64(id)>>pageBits))>>(id&pageMask)&1 != 0
 }
 
 // nodeRecord returns a node's record, or nil if it does not exist.
@@ -70,6 +75,13 @@ func (g *Graph) HasLabel(id NodeID, l Label) bool {
 }
 
 func recordHasLabel(record []byte, l Label) bool {
+	if len(record) > 3 && record[2] == 0x91 && record[3] < 0x80 { // one label with a small id
+		return Label(record[3]) == l
+	}
+	return len(record) > 0 && scansLabel(record, l)
+}
+
+func scansLabel(record []byte, l Label) bool {
 	s := scanLabels(record)
 	for found, ok := s.next(); ok; found, ok = s.next() {
 		if found == l {
@@ -163,16 +175,16 @@ func (g *Graph) relationshipAt(id RelationshipID) (Relationship, bool) {
 	if p == nil || p.live&(1<<at) == 0 {
 		return Relationship{}, false
 	}
-	return p.links[at].relationship(), true
+	return p.link(uint64(at)), true
 }
 
 // relationshipProperties returns the encoded properties of a relationship, or nil if there are none.
 func (g *Graph) relationshipProperties(id RelationshipID) []byte {
 	p := g.relationships.page(uint64(id) >> pageBits)
-	if p == nil || p.properties == nil {
+	if p == nil {
 		return nil
 	}
-	return p.properties.at(uint64(id & pageMask))
+	return p.propertiesAt(uint64(id & pageMask))
 }
 
 // RelationshipProperty returns one property, or null if the relationship or property does not exist.

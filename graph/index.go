@@ -94,7 +94,7 @@ func (x *Index) whole() bool { return x.progress == nil }
 
 // coversNode reports whether this is an index of nodes that covers a node with this record.
 func (x *Index) coversNode(record []byte) bool {
-	if x.definition.Entity == NodeEntity {
+	if len(record) > 0 && x.definition.Entity == NodeEntity {
 		for _, l := range x.names {
 			if recordHasLabel(record, Label(l)) {
 				return true
@@ -105,6 +105,16 @@ func (x *Index) coversNode(record []byte) bool {
 }
 
 func (x *Index) coversType(t Type) bool { return x.covers(RelationshipEntity, uint32(t)) }
+
+// indexesOfType returns all indexes if one of them covers a type, else nil.
+func (g *Graph) indexesOfType(t Type) []*Index {
+	for _, x := range g.schema.indexes {
+		if x.definition.Entity == RelationshipEntity && x.coversType(t) {
+			return g.schema.indexes
+		}
+	}
+	return nil
+}
 
 // covers reports whether the index covers the entities with a label or type, given by its interned id.
 func (x *Index) covers(entity EntityKind, name uint32) bool {
@@ -133,10 +143,6 @@ func (x *Index) remove(values []byte, id, token uint64) {
 
 // hasNeighbour reports whether another entity has the same values as this entry.
 func (x *Index) hasNeighbour(key string) bool {
-	prefix := key[:len(key)-8]
-	if after, ok := x.entries.After(key); ok && strings.HasPrefix(after, prefix) {
-		return true
-	}
-	before, ok := x.entries.Before(key)
-	return ok && strings.HasPrefix(before, prefix)
+	before, after := x.entries.Around(key)
+	return strings.HasPrefix(before, entryValues(key)) || strings.HasPrefix(after, entryValues(key))
 }

@@ -91,7 +91,7 @@ func (m *mutation) checkNode(id NodeID, old, record []byte) error {
 }
 
 func (m *mutation) checkRelationship(id RelationshipID, t Type, properties []byte) error {
-	for _, x := range m.g.schema.indexes {
+	for _, x := range m.g.indexesOfType(t) {
 		if x.constraint != "" && x.coversType(t) {
 			m.lockEntry(x, nil, properties)
 			if err := m.checkEntry(x, uint64(id), properties); err != nil {

@@ -1,28 +1,28 @@
 package graph
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
+	"runtime"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/graph/store"
 )
 
-// Load builds a version from the records of a database, with the same code as drafts and the log. If counts, size or
-// digest differ from the meta record, the error is a *MismatchError.
+// maxLoadWorkers bounds the processors that one load takes from other work.
+const maxLoadWorkers = 4
+
+// Load builds a version from the records of a database. If counts, size or digest differ from the meta record, the error is a
+// *MismatchError.
 func Load(r Reader) (*Graph, error) { return LoadWithin(r, math.MaxUint64) }
 
 // LoadWithin is Load with a memory limit. If the version exceeds it, the error is a *TooLargeError.
 func LoadWithin(r Reader, maxMemoryBytes uint64) (*Graph, error) {
-	meta, err := LoadMeta(r)
+	g, meta, err := beginLoad(r)
 	if err != nil {
-		return nil, err
-	}
-	g := Empty()
-	if err := g.loadNames(r); err != nil {
-		return nil, err
-	}
-	if err := g.loadSchema(r); err != nil {
 		return nil, err
 	}
 	m := newMutation(g)
@@ -33,7 +33,7 @@ func LoadWithin(r Reader, maxMemoryBytes uint64) (*Graph, error) {
 	if err := m.loadRelationships(&bounded); err != nil {
 		return nil, fmt.Errorf("load relationships: %w", err)
 	}
-	if err := m.settle(); err != nil {
+	if err := g.derive(); err != nil {
 		return nil, err
 	}
 	m.countFixed()
@@ -48,58 +48,103 @@ func LoadWithin(r Reader, maxMemoryBytes uint64) (*Graph, error) {
 	return g, nil
 }
 
+// beginLoad returns the stored figures, and a version with only names and schema, whose indexes all wait for their entries.
+func beginLoad(r Reader) (*Graph, Meta, error) {
+	meta, err := LoadMeta(r)
+	g := Empty()
+	if err == nil {
+		err = g.loadNames(r)
+	}
+	if err == nil {
+		err = g.loadSchema(r)
+	}
+	for _, x := range g.schema.indexes {
+		x.progress = newProgress(0)
+	}
+	return g, meta, err
+}
+
 func (m *mutation) loadNodes(r Reader) error {
 	return r.Scan(store.Node, nil, func(suffix, record []byte) error {
-		id, err := store.DecodeID(suffix)
+		id, err := decodeEntityID(suffix, record)
+		if err == nil {
+			err = checkNodeRecord(record, m.g)
+		}
 		if err != nil {
 			return err
 		}
-		if id >= maxID {
-			return malformed("node %d", id)
-		}
-		if err := checkNodeRecord(record, m.g); err != nil {
-			return err
-		}
-		return m.writeNode(NodeID(id), nil, record)
+		m.noteIncompleteNode(NodeID(id), nil, record)
+		m.deriveNode(NodeID(id), nil, record)
+		m.g.putNode(NodeID(id), record)
+		m.g.meta.NextNode = id + 1
+		return nil
 	})
 }
 
 func (m *mutation) loadRelationships(r Reader) error {
 	return r.Scan(store.Relationship, nil, func(suffix, record []byte) error {
-		id, err := store.DecodeID(suffix)
+		id, err := decodeEntityID(suffix, record)
 		if err != nil {
 			return err
-		}
-		if id >= maxID {
-			return malformed("relationship %d", id)
 		}
 		found, properties, err := decodeRelationshipRecord(record, m.g)
 		if err != nil {
 			return err
 		}
 		for _, end := range [...]NodeID{found.Start, found.End} {
-			if _, err := m.existingNode(end); err != nil {
-				return err
+			if !m.g.HasNode(end) {
+				return &NotFoundError{What: "node", ID: uint64(end)}
 			}
 		}
-		return m.writeRelationship(RelationshipID(id), found, nil, properties, false, true)
+		m.noteIncompleteRelationship(RelationshipID(id), found.Type, properties)
+		m.putRelationship(RelationshipID(id), found, nil, properties, false, true)
+		m.g.meta.Relationships, m.g.meta.NextRelationship = m.g.meta.Relationships+1, id+1
+		return nil
 	})
 }
 
-// countFixed adds the size and digest of names and schema to meta.
-func (m *mutation) countFixed() {
-	for kind := range nameKinds {
-		n := &m.g.names[kind]
-		for id := range n.count {
-			m.g.meta.Bytes += nameBytes(n.name(uint32(id)))
+// decodeEntityID returns the id of a stored node or relationship, and checks its size.
+func decodeEntityID(suffix, record []byte) (uint64, error) {
+	id, err := store.DecodeID(suffix)
+	switch {
+	case err != nil:
+		return 0, err
+	case id >= maxID:
+		return 0, malformed("the id %d", id)
+	}
+	return id, checkRecordSize(len(record))
+}
+
+// derive makes the edges, the range indexes and the figures of a version whose pages are loaded, side by side. Each task reads
+// the pages and writes only its own result.
+func (g *Graph) derive() error {
+	parts := g.usedParts()
+	var tasks errgroup.Group
+	tasks.SetLimit(min(runtime.GOMAXPROCS(0), maxLoadWorkers))
+	var edges spine[edgePage]
+	counts, failures := make([]Meta, len(parts)), make([]error, len(g.schema.indexes))
+	start := func(task func()) {
+		if len(parts) <= 1 { // less work than starting it
+			task()
+		} else {
+			tasks.Go(func() error { task(); return nil })
 		}
 	}
-	for _, x := range m.g.schema.indexes {
-		m.countSchema(x.definition.ID, appendIndexRecord(nil, x.definition), true)
+	start(func() { edges = g.buildEdges() })
+	for i, x := range g.schema.indexes {
+		if x.searched == nil {
+			start(func() { failures[i] = g.buildEntries(x) })
+		}
 	}
-	for _, c := range m.g.schema.constraints {
-		m.countSchema(c.ID, appendConstraintRecord(nil, c), true)
+	for i, part := range parts {
+		start(func() { counts[i] = g.countPart(part) })
 	}
+	_ = tasks.Wait()
+	g.edges, g.meta.Relationships = edges, 0
+	for _, part := range counts {
+		g.meta.addCounts(part)
+	}
+	return cmp.Or(failures...)
 }
 
 func compareMeta(stored, computed Meta) error {
@@ -195,34 +240,4 @@ func (g *Graph) leaveSearches() {
 			x.progress = nil
 		}
 	}
-}
-
-// RecomputeDigest computes the digest and storage size from the data. They must equal those of Meta.
-func (g *Graph) RecomputeDigest() (Digest, uint64) {
-	scan := *g
-	scan.meta = Meta{}
-	m := newMutation(&scan)
-	nodes := g.Nodes()
-	for id, ok := nodes.Next(); ok; id, ok = nodes.Next() {
-		m.countNode(id, g.nodeRecord(id))
-	}
-	relationships := g.Relationships()
-	for id, ok := relationships.Next(); ok; id, ok = relationships.Next() {
-		r, _ := g.Relationship(id)
-		m.countRelationship(id, r, g.relationshipProperties(id))
-	}
-	m.countFixed()
-	return scan.meta.Digest, scan.meta.Bytes
-}
-
-func (m *mutation) countNode(id NodeID, record []byte) {
-	m.g.meta.Nodes++
-	m.g.meta.Bytes += m.nodeBytes(record)
-	m.g.meta.Digest = m.g.meta.Digest.add(m.digests.node(m.g, id, record))
-}
-
-func (m *mutation) countRelationship(id RelationshipID, r Relationship, properties []byte) {
-	m.g.meta.Relationships++
-	m.g.meta.Bytes += m.relationshipBytes(r, properties)
-	m.g.meta.Digest = m.g.meta.Digest.add(m.digests.relationship(m.g, id, r, properties))
 }

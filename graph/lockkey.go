@@ -123,7 +123,7 @@ func (d *Draft) Outdated(later *Graph) bool {
 
 func sameEntity(a, b *Graph, kind EntityKind, id uint64) bool {
 	if kind == NodeEntity {
-		return bytes.Equal(a.nodeRecord(NodeID(id)), b.nodeRecord(NodeID(id))) && a.adjacencyOf(NodeID(id)) == b.adjacencyOf(NodeID(id))
+		return bytes.Equal(a.nodeRecord(NodeID(id)), b.nodeRecord(NodeID(id))) && a.adjacencyOf(NodeID(id)).same(b.adjacencyOf(NodeID(id)))
 	}
 	return b.hasEntity(kind, id) && bytes.Equal(a.relationshipProperties(RelationshipID(id)), b.relationshipProperties(RelationshipID(id)))
 }

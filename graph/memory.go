@@ -14,7 +14,7 @@ import (
 // MemoryBytes returns the heap memory that this version takes, in bytes. It takes a few microseconds at most, and is
 // within a third of a measured value.
 func (g *Graph) MemoryBytes() uint64 {
-	total := uint64(unsafe.Sizeof(*g)) + g.nodes.bytes + g.relationships.bytes + g.setBytes +
+	total := uint64(unsafe.Sizeof(*g)) + g.nodes.bytes + g.relationships.bytes + g.edges.bytes + g.setBytes +
 		g.labelSets.pages.bytes + g.typeSets.pages.bytes + g.keyUses.pages.bytes
 	for i := range g.names {
 		n := &g.names[i]
@@ -47,10 +47,11 @@ func (g *Graph) indexBytes(x *Index) uint64 {
 }
 
 // The memory of an entity, in addition to the bytes of its record, as EstimateMemory assumes it: its share of pages and
-// sets, and for a relationship its two edges.
+// sets, and for a relationship its two edges, which take estimatedEdgeBytes.
 const (
-	estimatedNodeBytes         = 40
-	estimatedRelationshipBytes = 80
+	estimatedNodeBytes         = 24
+	estimatedRelationshipBytes = 16
+	estimatedEdgeBytes         = 12
 	estimatedBaseBytes         = 4 << 10
 )
 
@@ -72,19 +73,15 @@ func (p *packed) memory() uint64 {
 	return total
 }
 
-// memory returns the memory of a node's relationships, 0 if there are none.
-func (a *adjacency) memory() uint64 {
-	if a == nil {
-		return 0
-	}
-	total := versioned.Allocated(uint64(unsafe.Sizeof(*a) + uintptr(cap(a.small))*unsafe.Sizeof(edge{})))
-	if l := a.large; l != nil {
-		total += versioned.AllocatedFor[largeAdjacency]() + l.loops.Bytes(nil)
-		for d := range l.trees {
-			total += l.trees[d].Bytes(nil) + l.counts[d].Bytes(nil)
-		}
-	}
-	return total
+func (l edgeList) memory() uint64 { return versioned.Allocated(uint64(cap(l))) }
+
+func (h *hub) memory() uint64 {
+	return versioned.AllocatedFor[hub]() + h.leafBytes + h.leaves[Outgoing].Bytes(nil) + h.leaves[Incoming].Bytes(nil) + h.counts.Bytes(nil)
+}
+
+// memory returns what the page holds besides itself.
+func (p *edgePage) memory() uint64 {
+	return p.held + uint64(cap(p.delta))*uint64(unsafe.Sizeof(edgeList{})) + uint64(len(p.hubs))*uint64(unsafe.Sizeof(&hub{}))
 }
 
 func sizeOfKey(k string) uint64 { return versioned.Allocated(uint64(len(k))) }
@@ -93,7 +90,7 @@ func sizeOfKey(k string) uint64 { return versioned.Allocated(uint64(len(k))) }
 // their size.
 const memoryCheckInterval, memoryCheckBytes = 256, 64 << 10
 
-// boundedReader ends a scan once the version that is being loaded takes too much memory.
+// boundedReader ends a scan once the version that is being loaded takes too much memory. Its edges are not built yet.
 type boundedReader struct {
 	Reader
 	g        *Graph
@@ -107,7 +104,7 @@ func (b *boundedReader) Scan(kind store.Kind, from []byte, fn func(suffix, value
 	return b.Reader.Scan(kind, from, func(suffix, value []byte) error {
 		if b.records, b.bytes = b.records+1, b.bytes+len(value); b.records >= memoryCheckInterval || b.bytes >= memoryCheckBytes {
 			b.records, b.bytes = 0, 0
-			if found := b.g.MemoryBytes(); found > b.maxBytes {
+			if found := b.g.MemoryBytes() + b.g.meta.Relationships*estimatedEdgeBytes; found > b.maxBytes {
 				return &TooLargeError{MaxBytes: b.maxBytes, FoundBytes: found}
 			}
 		}

@@ -1,6 +1,8 @@
 package graph_test
 
 import (
+	"bytes"
+	"math"
 	"math/rand/v2"
 	"testing"
 
@@ -125,20 +127,51 @@ func (r *replicas) check(t reporter, m *model) {
 	if recount, err := graph.RecountStore(r.resident.space()); err != nil || recount != meta {
 		t.Fatalf("a recount gives %+v (%v)\nmeta says %+v", recount, err, meta)
 	}
+	for _, loaded := range []*graph.Graph{r.fromRecords(t), r.fromImage(t)} {
+		if loaded.Meta() != meta || graphText(loaded) != graphText(r.version) {
+			t.Fatal("the loaded version differs")
+		}
+		if err := checkIndexes(loaded, m); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func (r *replicas) fromRecords(t reporter) *graph.Graph {
+	t.Helper()
 	loaded, err := graph.Load(r.resident.space())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if loaded.Meta() != meta || graphText(loaded) != graphText(r.version) {
-		t.Fatal("the loaded version differs")
-	}
-	if err := checkIndexes(loaded, m); err != nil {
+	return loaded
+}
+
+func (r *replicas) fromImage(t reporter) *graph.Graph {
+	t.Helper()
+	loaded, err := graph.LoadImage(bytes.NewReader(imageOf(t, r.version)), r.resident.space(), math.MaxUint64)
+	if err != nil {
 		t.Fatal(err)
+	}
+	return loaded
+}
+
+// rearrange may replace the version by one with the same content in another layout.
+func (r *replicas) rearrange(t reporter, choose func(int) int) {
+	t.Helper()
+	switch way := choose(6); {
+	case way < 3:
+		r.version = r.version.Merged(func() bool { return choose(2) == 0 })
+	case r.stamp == 0:
+	case way == 3:
+		r.version, r.build = r.fromImage(t), nil
+	case way == 4:
+		r.version, r.build = r.fromRecords(t), nil
 	}
 }
 
 // TestGraph_MatchesItsModel runs random programs, split into random transactions with savepoints, against simple maps. Every
-// draft is applied in memory, to stored records, and as a built version. The last version is loaded from its records.
+// draft is applied in memory, to stored records, and as a built version. Between them, pages are merged and the version is loaded
+// from its records or its image.
 func TestGraph_MatchesItsModel(t *testing.T) {
 	d := openDisk(t)
 	rapid.Check(t, func(rt *rapid.T) {
@@ -154,6 +187,7 @@ func TestGraph_MatchesItsModel(t *testing.T) {
 
 // runTransaction runs steps in one draft, rolls some of them back, and applies it.
 func runTransaction(t reporter, p *program, r *replicas, steps int) {
+	r.rearrange(t, p.choose)
 	d := r.draft(t)
 	var saved graph.Savepoint
 	var savedModel *model

@@ -22,6 +22,9 @@ type mutation struct {
 	incomplete incomplete   // entities that may lack a required property
 	cost       indexCost    // of a draft
 	locking    locking      // of a draft
+	unlinked   []nodeEnd    // wait for link
+	linker     *linker      // lends unlinked its memory, once it has more than one relationship
+	peeked     bool         // the version has been handed out as it is, so nothing may wait
 
 	properties         []property // scratch
 	labels             []Label    // scratch
@@ -47,6 +50,7 @@ type mutationBuffers struct {
 	ids                            [2][2]uint64
 	record, hashed                 [96]byte
 	values, others                 [32]byte
+	ends                           [2]nodeEnd
 }
 
 // touchedIDs lists the entities whose size and digest were subtracted from meta.
@@ -115,7 +119,7 @@ func (m *mutation) begin(of entities) *mutation {
 	m.properties, m.resolvedProperties = r.properties[:0], r.resolvedProperties[:0]
 	m.labels, m.resolved = r.labels[:0], r.resolved[:0]
 	m.record, m.values, m.others = r.record[:0], r.values[:0], r.others[:0]
-	m.digests.buffer = r.hashed[:0]
+	m.digests.buffer, m.unlinked = r.hashed[:0], r.ends[:0]
 	m.touched.nodes.ids, m.touched.relationships.ids = r.ids[0][:0], r.ids[1][:0]
 	m.touched.nodes.reset(g.meta.NextNode)
 	m.touched.relationships.reset(g.meta.NextRelationship)
@@ -125,8 +129,9 @@ func (m *mutation) begin(of entities) *mutation {
 // end makes the mutation idle. It keeps nothing of its version.
 func (m *mutation) end() { *m = mutation{digests: digester{hash: m.digests.hash}} }
 
-// settle adds the size and digest of the touched entities to meta.
+// settle links new relationships, and adds the size and digest of the touched entities to meta.
 func (m *mutation) settle() error {
+	m.link()
 	meta := &m.g.meta
 	for _, id := range m.touched.nodes.list() {
 		record, err := m.node(NodeID(id))
@@ -191,7 +196,7 @@ func (m *mutation) nodeBytes(record []byte) uint64 {
 func (m *mutation) relationshipBytes(r Relationship, properties []byte) uint64 {
 	m.record = appendRelationshipRecord(m.record[:0], r, properties)
 	n := uint64(entityKeyBytes + len(m.record))
-	for _, x := range m.g.schema.indexes {
+	for _, x := range m.g.indexesOfType(r.Type) {
 		if x.coversType(r.Type) {
 			n += x.entryBytes(properties)
 		}

@@ -50,18 +50,19 @@ func (s *nodeSet) flatten(next uint64) {
 	s.flat = flat
 }
 
-// count returns how many of the edges lead into the set.
-func (s *nodeSet) count(edges []edge) (n uint64) {
-	switch {
-	case s.all():
-		return uint64(len(edges))
-	case s.flat != nil:
-		for _, e := range edges {
-			n += s.flat[e.other>>6] >> (e.other & 63) & 1
-		}
-	default:
-		for _, e := range edges {
-			n += s.word(uint64(e.other)>>6) >> (e.other & 63) & 1
+// count returns how many of a list's edges, from one position to another, lead into the set.
+func (s *nodeSet) count(l edgeList, from, to int) (n uint64) {
+	if s.all() || from == to {
+		return uint64(to - from)
+	}
+	w := l.widths()
+	shift, stride := shiftFor(w.other), w.stride()
+	for at, last := l.offset(from+1), l.offset(to); at <= last; at += stride {
+		other := l.idBefore(at, shift)
+		if s.flat != nil {
+			n += s.flat[other>>6] >> (other & 63) & 1
+		} else {
+			n += s.word(other>>6) >> (other & 63) & 1
 		}
 	}
 	return n

@@ -128,6 +128,7 @@ func (m *mutation) deleteNode(id NodeID) error {
 		return err
 	}
 	if m.cold == nil {
+		m.link()
 		if n := m.g.Degree(id, Both, nil); n > 0 {
 			return &ConnectedError{Node: id, Relationships: n}
 		}
@@ -173,8 +174,6 @@ func (g *Graph) putNode(id NodeID, record []byte) {
 	if record == nil {
 		p.live &^= 1 << slot
 		p.records.remove(slot)
-		g.nodes.bytes -= p.adjacency[slot].memory()
-		p.adjacency[slot] = nil
 	} else {
 		p.records.set(slot, record)
 		p.live |= 1 << slot
@@ -212,8 +211,8 @@ func (m *mutation) deriveNode(id NodeID, old, record []byte) {
 	}
 	m.g.countKeys(had, has)
 	for i, x := range m.g.schema.indexes {
-		if x.definition.Entity == NodeEntity {
-			m.moveEntry(i, uint64(id), had, x.coversNode(old), has, x.coversNode(record))
+		if was, is := x.coversNode(old), x.coversNode(record); was || is {
+			m.moveEntry(i, uint64(id), had, was, has, is)
 		}
 	}
 }

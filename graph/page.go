@@ -1,17 +1,17 @@
 package graph
 
 import (
+	"encoding/binary"
 	"math/bits"
 
 	"github.com/hivellm/nexus/graph/versioned"
 )
 
-// nodePage holds pageSize nodes: their records and adjacency.
+// nodePage holds pageSize nodes.
 type nodePage struct {
-	token     uint64
-	live      uint32
-	records   packed
-	adjacency [pageSize]*adjacency
+	token   uint64
+	live    uint32
+	records packed
 }
 
 // ownNodePage returns the page of a node for writing.
@@ -36,20 +36,44 @@ func ownNodePage(s *spine[nodePage], id NodeID, token uint64) *nodePage {
 type relationshipPage struct {
 	token      uint64
 	properties *packed // nil until one has any; owned with the page
-	live       uint32
-	links      [pageSize]link
+	// high has the bits from 32 up of each start and end. It is nil until one has any, and owned with the page.
+	high *[pageSize][2]uint16
+	live uint32
+	// links has for each slot the type in 2 bytes, and the low 4 bytes of start and end.
+	links [pageSize * linkBytes]byte
 }
 
-// link is a Relationship in 16 bytes: types are below 2^16 and ids below 2^48.
-type link struct {
-	typeAndStart uint64
-	end          NodeID
+const linkBytes = 10
+
+func (p *relationshipPage) link(slot uint64) Relationship {
+	at := (*[linkBytes]byte)(p.links[(slot&pageMask)*linkBytes:])
+	r := Relationship{Type(binary.LittleEndian.Uint16(at[:])), NodeID(binary.LittleEndian.Uint32(at[2:])), NodeID(binary.LittleEndian.Uint32(at[6:]))}
+	if p.high != nil {
+		high := p.high[slot&pageMask]
+		r.Start, r.End = r.Start|NodeID(high[0])<<32, r.End|NodeID(high[1])<<32
+	}
+	return r
 }
 
-func linkOf(r Relationship) link { return link{uint64(r.Type)<<48 | uint64(r.Start), r.End} }
+func (p *relationshipPage) setLink(slot uint64, r Relationship) {
+	at := p.links[slot*linkBytes:]
+	binary.LittleEndian.PutUint16(at, uint16(r.Type))
+	binary.LittleEndian.PutUint32(at[2:], uint32(r.Start))
+	binary.LittleEndian.PutUint32(at[6:], uint32(r.End))
+	if p.high == nil && (r.Start|r.End)>>32 != 0 {
+		p.high = new([pageSize][2]uint16)
+	}
+	if p.high != nil {
+		p.high[slot] = [2]uint16{uint16(r.Start >> 32), uint16(r.End >> 32)}
+	}
+}
 
-func (l link) relationship() Relationship {
-	return Relationship{Type(l.typeAndStart >> 48), NodeID(l.typeAndStart & (maxID - 1)), l.end}
+// propertiesAt returns the encoded properties of a slot, or nil if it has none.
+func (p *relationshipPage) propertiesAt(slot uint64) []byte {
+	if p.properties == nil {
+		return nil
+	}
+	return p.properties.at(slot)
 }
 
 // setProperties stores the encoded properties of a slot.
@@ -66,12 +90,15 @@ func (p *relationshipPage) setProperties(slot uint64, properties []byte) {
 	}
 }
 
-// propertyBytes returns the memory of the page's properties.
-func (p *relationshipPage) propertyBytes() uint64 {
-	if p.properties == nil {
-		return 0
+// memory returns what the page holds besides itself.
+func (p *relationshipPage) memory() (bytes uint64) {
+	if p.properties != nil {
+		bytes = versioned.AllocatedFor[packed]() + p.properties.memory()
 	}
-	return versioned.AllocatedFor[packed]() + p.properties.memory()
+	if p.high != nil {
+		bytes += versioned.AllocatedFor[[pageSize][2]uint16]()
+	}
+	return bytes
 }
 
 // ownRelationshipPage returns the page of a relationship for writing.
@@ -87,7 +114,10 @@ func ownRelationshipPage(s *spine[relationshipPage], id RelationshipID, token ui
 		if p.properties != nil {
 			owned.properties = new(*p.properties)
 			owned.properties.share()
-			s.bytes += owned.propertyBytes() - p.propertyBytes()
+			s.bytes += owned.memory() - p.memory()
+		}
+		if p.high != nil {
+			owned.high = new(*p.high)
 		}
 		*at = &owned
 	}

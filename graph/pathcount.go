@@ -64,7 +64,7 @@ func (g *Graph) MostWith(labels []Label) uint64 {
 
 func (p *pathCounter) oneHop(labels []Label, h Hop) error {
 	reach := p.reach(h)
-	return p.eachNode(labels, func(a *adjacency, id NodeID) error {
+	return p.eachNode(labels, func(a adjacency, id NodeID) error {
 		n, err := reach.count(a, id, p.pause)
 		p.total += n
 		return err
@@ -74,7 +74,7 @@ func (p *pathCounter) oneHop(labels []Label, h Hop) error {
 func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
 	left, right, both := p.reach(back), p.reach(on), p.reach(common(back, on))
 	onlyLoops := back.Direction != Both && on.Direction == back.Direction.Opposite()
-	visit := func(a *adjacency, id NodeID) error {
+	visit := func(a adjacency, id NodeID) error {
 		lefts, err := left.count(a, id, p.pause)
 		if err != nil || lefts == 0 {
 			return err
@@ -83,13 +83,13 @@ func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
 		twice := uint64(0)
 		if err == nil && !onlyLoops {
 			twice, err = both.count(a, id, p.pause)
-		} else if a.loops > 0 {
+		} else {
 			twice = both.loops(a, id)
 		}
 		p.add(lefts, rights, twice)
 		return err
 	}
-	return p.eachPage(labels, func(page *nodePage, first NodeID, slots uint32) error {
+	return p.eachPage(labels, func(page *edgePage, first NodeID, slots uint32) error {
 		if onlyLoops && left.takesAll() && right.takesAll() {
 			slots = p.throughSmall(page, slots)
 		}
@@ -99,15 +99,14 @@ func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
 
 // throughSmall counts the ways in and out again of a page's nodes with few relationships and no loop, and returns the slots of
 // the others. The loop calls nothing, so that its misses of the cache overlap.
-func (p *pathCounter) throughSmall(page *nodePage, slots uint32) (others uint32) {
-	paths := 0
+func (p *pathCounter) throughSmall(page *edgePage, slots uint32) (others uint32) {
+	paths, others := 0, slots&page.inHubs
 	for ; slots != 0; slots &= slots - 1 {
-		switch a := page.adjacency[bits.TrailingZeros32(slots)&pageMask]; {
-		case a == nil:
-		case a.large != nil || a.loops > 0:
+		if list := page.list(uint(bits.TrailingZeros32(slots))); list.mayLoop() {
 			others |= slots & -slots
-		default:
-			paths += a.out * (len(a.small) - a.out)
+		} else {
+			out, all := list.toward(Incoming)
+			paths += out * (all - out)
 		}
 	}
 	p.add(uint64(paths), 1, 0)
@@ -119,7 +118,7 @@ func (p *pathCounter) threeHops(back Hop, labels []Label, over, on Hop) error {
 	left, middle, right := p.reach(back), p.reach(over), p.reach(on)
 	// For each c: the ways to the right, and how many of them are also ways to the left from the current b.
 	ways := make([]struct{ right, twice uint64 }, p.graph.meta.NextNode)
-	err := p.eachNode(over.Labels, func(a *adjacency, c NodeID) (err error) {
+	err := p.eachNode(over.Labels, func(a adjacency, c NodeID) (err error) {
 		ways[c].right, err = right.count(a, c, p.pause)
 		return err
 	})
@@ -127,7 +126,7 @@ func (p *pathCounter) threeHops(back Hop, labels []Label, over, on Hop) error {
 		return err
 	}
 	var marked []NodeID
-	return p.eachNode(labels, func(a *adjacency, b NodeID) error {
+	return p.eachNode(labels, func(a adjacency, b NodeID) error {
 		for _, c := range marked {
 			ways[c].twice = 0
 		}
@@ -187,19 +186,19 @@ func (p *pathCounter) add(lefts, rights, twice uint64) {
 }
 
 // eachNode visits the nodes that have the labels and relationships. It pauses for each page.
-func (p *pathCounter) eachNode(labels []Label, visit func(*adjacency, NodeID) error) error {
-	return p.eachPage(labels, func(page *nodePage, first NodeID, slots uint32) error { return page.each(first, slots, visit) })
+func (p *pathCounter) eachNode(labels []Label, visit func(adjacency, NodeID) error) error {
+	return p.eachPage(labels, func(page *edgePage, first NodeID, slots uint32) error { return page.each(first, slots, visit) })
 }
 
-// eachPage visits the pages of nodes, each with a bit for every slot whose node has the labels. It pauses for each.
-func (p *pathCounter) eachPage(labels []Label, visit func(page *nodePage, first NodeID, slots uint32) error) error {
-	set, nodes := p.graph.nodesWith(labels), &p.graph.nodes
+// eachPage visits the pages of edges, each with a bit for every slot whose node has the labels. It pauses for each.
+func (p *pathCounter) eachPage(labels []Label, visit func(page *edgePage, first NodeID, slots uint32) error) error {
+	set, nodes := p.graph.nodesWith(labels), &p.graph.edges
 	for number, page := nodes.next(0); page != nil; number, page = nodes.next(number + 1) {
 		if err := p.pause(); err != nil {
 			return err
 		}
 		first := number << pageBits
-		if err := visit(page, NodeID(first), page.live&uint32(set.word(first>>6)>>(first&63))); err != nil {
+		if err := visit(page, NodeID(first), uint32(set.word(first>>6)>>(first&63))); err != nil {
 			return err
 		}
 	}
@@ -207,10 +206,10 @@ func (p *pathCounter) eachPage(labels []Label, visit func(page *nodePage, first 
 }
 
 // each visits those of some slots whose nodes have relationships. first is the id of the page's first node.
-func (p *nodePage) each(first NodeID, slots uint32, visit func(*adjacency, NodeID) error) error {
+func (p *edgePage) each(first NodeID, slots uint32, visit func(adjacency, NodeID) error) error {
 	for ; slots != 0; slots &= slots - 1 {
 		slot := bits.TrailingZeros32(slots)
-		if a := p.adjacency[slot]; a != nil {
+		if a := p.at(uint(slot)); !a.empty() {
 			if err := visit(a, first+NodeID(slot)); err != nil {
 				return err
 			}

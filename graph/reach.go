@@ -32,10 +32,7 @@ func (g *Graph) Reach(h Hop) Reach {
 // Count returns the number of relationships that the hop can take from a node. If it has to visit many, it calls pause for
 // each and returns its error.
 func (r *Reach) Count(from NodeID, pause func() error) (uint64, error) {
-	if a := r.graph.adjacencyOf(from); a != nil {
-		return r.count(a, from, pause)
-	}
-	return 0, nil
+	return r.count(r.graph.adjacencyOf(from), from, pause)
 }
 
 // Takes reports whether a relationship is among those that Count counts.
@@ -59,25 +56,25 @@ func (r *Reach) takesAll() bool { return r.types == nil && r.ends.all() }
 
 func (r *Reach) allows(t Type) bool { return r.types == nil || slices.Contains(r.types, t) }
 
-func (r *Reach) count(a *adjacency, from NodeID, pause func() error) (uint64, error) {
+func (r *Reach) count(a adjacency, from NodeID, pause func() error) (uint64, error) {
 	switch {
-	case a.large != nil:
+	case a.hub != nil:
 		return r.countLarge(from, pause)
-	case r.direction == Outgoing:
-		return r.among(a.small[:a.out]), nil
-	case r.direction == Incoming:
-		return r.among(a.small[a.out:]), nil
+	case r.direction != Both:
+		return r.among(a.list, r.direction), nil
 	}
-	return r.among(a.small[:a.out]) + r.among(a.small[a.out:]) - r.loops(a, from), nil
+	return r.among(a.list, Outgoing) + r.among(a.list, Incoming) - r.loops(a, from), nil
 }
 
 // among counts in the edges of one direction.
-func (r *Reach) among(edges []edge) (n uint64) {
+func (r *Reach) among(l edgeList, d Direction) (n uint64) {
 	if r.types == nil {
-		return r.ends.count(edges)
+		from, to := l.toward(d)
+		return r.ends.count(l, from, to)
 	}
 	for _, t := range r.types {
-		n += r.ends.count(ofType(edges, t))
+		_, from, to := l.find(groupOf(d, t))
+		n += r.ends.count(l, from, to)
 	}
 	return n
 }
@@ -96,24 +93,18 @@ func (r *Reach) countLarge(from NodeID, pause func() error) (n uint64, err error
 }
 
 // loops counts the relationships from a node to itself that the hop can take, which it can in any direction.
-func (r *Reach) loops(a *adjacency, self NodeID) (n uint64) {
-	if a.loops == 0 || !r.ends.has(self) {
+func (r *Reach) loops(a adjacency, self NodeID) uint64 {
+	if !a.mayLoop() || !r.ends.has(self) {
 		return 0
 	}
-	if r.types == nil {
-		return a.loops
-	}
-	for _, t := range r.types {
-		n += a.loopDegree(self, t, false)
-	}
-	return n
+	return a.loops(self, r.types)
 }
 
 // each visits the relationships that the hop can take from a node, with their far ends. It pauses as Count does.
-func (r *Reach) each(a *adjacency, from NodeID, pause func() error, visit func(x Relationship, to NodeID)) error {
+func (r *Reach) each(a adjacency, from NodeID, pause func() error, visit func(x Relationship, to NodeID)) error {
 	e := r.graph.Expand(from, r.direction, r.types)
 	for e.Next() {
-		if a.large != nil {
+		if a.hub != nil {
 			if err := pause(); err != nil {
 				return err
 			}

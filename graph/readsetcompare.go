@@ -179,21 +179,21 @@ func (c *comparison) expansions(r *ReadSet) bool {
 
 // eachExpansion compares one direction of nodes' relationships. If inCurrent is unknownName, all types are compared.
 func (c *comparison) eachExpansion(ids *idReads, d Direction, inBase, inCurrent uint32) bool {
-	return eachUnshared(ids, func(page uint64) bool { return c.base.nodes.page(page) == c.current.nodes.page(page) },
+	return eachUnshared(ids, func(page uint64) bool { return c.base.edges.page(page) == c.current.edges.page(page) },
 		func(id uint64) bool {
 			a, b := c.base.adjacencyOf(NodeID(id)), c.current.adjacencyOf(NodeID(id))
-			return a == b || sameExpansion(a, b, d, inBase, inCurrent) || c.differs("the relationships of node %d", id)
+			return a.same(b) || sameExpansion(a, b, d, inBase, inCurrent) || c.differs("the relationships of node %d", id)
 		})
 }
 
-func sameExpansion(a, b *adjacency, d Direction, inBase, inCurrent uint32) bool {
+func sameExpansion(a, b adjacency, d Direction, inBase, inCurrent uint32) bool {
 	switch {
 	case inCurrent == unknownName:
-		return sameEdges(a, b, d, 0, true)
+		return sameEdges(a, b, d, nil)
 	case inBase == unknownName:
-		return b == nil || b.degree(d, Type(inCurrent), false) == 0
+		return b.degree(d, Type(inCurrent)) == 0
 	}
-	return sameEdges(a, b, d, Type(inCurrent), false)
+	return sameEdges(a, b, d, []Type{Type(inCurrent)})
 }
 
 // members compares scans and counts.

@@ -1,11 +1,5 @@
 package graph
 
-import (
-	"slices"
-
-	"github.com/hivellm/nexus/graph/versioned"
-)
-
 // eachUnshared calls same for the ids on pages that the versions do not share, until it returns false. It returns whether
 // all calls returned true.
 func eachUnshared(ids *idReads, shared func(page uint64) bool, same func(id uint64) bool) bool {
@@ -89,43 +83,20 @@ func bitsOf(p *bitPage) (words [setWords]uint64) {
 	return words
 }
 
-// sameEdges compares the relationships of two nodes in one direction, of all types or one.
-func sameEdges(a, b *adjacency, d Direction, t Type, all bool) bool {
-	if a == nil {
-		a = &adjacency{}
-	}
-	if b == nil {
-		b = &adjacency{}
-	}
-	if a.degree(d, t, all) != b.degree(d, t, all) {
+// sameEdges compares the relationships of a node in two versions, in one direction, of some types or, for nil, of all.
+func sameEdges(a, b adjacency, d Direction, types []Type) bool {
+	if a.count(d, types) != b.count(d, types) {
 		return false
 	}
-	if a.large != nil && b.large != nil {
-		from, to := uint64(0), ^uint64(0)
-		if !all {
-			from = edgeKey(t, 0)
-			if t < MaxNames-1 {
-				to = edgeKey(t+1, 0)
-			}
+	var p, q Expansion
+	p.begin(a, 0, d, types) // the node matters only for Both
+	q.begin(b, 0, d, types)
+	for p.Next() && q.Next() {
+		if &p.list[0] == &q.list[0] && p.at == q.at { // a leaf that both share
+			p.at, q.at = p.limit, q.limit
+		} else if p.Relationship() != q.Relationship() || p.Other() != q.Other() || p.Type() != q.Type() {
+			return false
 		}
-		return versioned.SameSpan(&a.large.trees[d], &b.large.trees[d], from, to)
 	}
-	return slices.Equal(a.edges(d, t, all), b.edges(d, t, all))
-}
-
-// edges returns the relationships in one direction, of all types or one.
-func (a *adjacency) edges(d Direction, t Type, all bool) []edge {
-	if a.large == nil {
-		from, to := a.span(d)
-		if !all {
-			return ofType(a.small[from:to], t)
-		}
-		return a.small[from:to]
-	}
-	var list []edge
-	walk := a.large.trees[d].From(edgeKey(t, 0))
-	for key, other, ok := walk.Next(); ok && (all || keyType(key) == t); key, other, ok = walk.Next() {
-		list = append(list, edge{key, other})
-	}
-	return list
+	return true
 }

@@ -61,7 +61,7 @@ func (r *ReadSet) addPair(p pairRead) {
 // paired compares the relationships between pairs of nodes.
 func (c *comparison) paired(r *ReadSet) bool {
 	for _, p := range r.pairs.list {
-		if c.base.adjacencyOf(p.start) == c.current.adjacencyOf(p.start) || c.base.adjacencyOf(p.end) == c.current.adjacencyOf(p.end) {
+		if c.base.adjacencyOf(p.start).same(c.current.adjacencyOf(p.start)) || c.base.adjacencyOf(p.end).same(c.current.adjacencyOf(p.end)) {
 			continue
 		}
 		var inBase, inCurrent []Type
@@ -90,7 +90,8 @@ func (g *Graph) between(p pairRead, types []Type) (found []RelationshipID) {
 	if g.Degree(p.end, Incoming, types) < g.Degree(p.start, Outgoing, types) {
 		from, other, d = p.end, p.start, Incoming
 	}
-	for e := g.Expand(from, d, types); e.Next(); {
+	e := g.Expand(from, d, types)
+	for e.Next() {
 		if e.Other() == other {
 			found = append(found, e.Relationship())
 		}

@@ -16,11 +16,12 @@ func (m *mutation) createRelationship(id RelationshipID, r Relationship, propert
 		}
 		return err
 	}
-	if _, err := m.existingNode(r.Start); err != nil {
-		return err
-	}
-	if _, err := m.existingNode(r.End); err != nil {
-		return err
+	for _, end := range [...]NodeID{r.Start, r.End} {
+		if m.cold != nil || !m.g.hasNode(end) {
+			if _, err := m.existingNode(end); err != nil {
+				return err
+			}
+		}
 	}
 	if err := m.sortProperties(properties); err != nil {
 		return err
@@ -76,12 +77,14 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 			}
 		}
 	}
-	err := m.reserveEntries(had, has, func(x *Index) (was, is bool) {
-		covers := x.coversType(r.Type)
-		return covers && existed, covers && exists
-	})
-	if err != nil {
-		return err
+	if m.g.indexesOfType(r.Type) != nil {
+		err := m.reserveEntries(had, has, func(x *Index) (was, is bool) {
+			covers := x.coversType(r.Type)
+			return covers && existed, covers && exists
+		})
+		if err != nil {
+			return err
+		}
 	}
 	m.touchRelationship(id, r, had, existed)
 	switch {
@@ -95,47 +98,31 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 		m.cold.relationships[id] = coldRelationship{r, slices.Clone(has), exists}
 		return nil
 	}
-	m.g.countKeys(had, has)
-	for i, x := range m.g.schema.indexes {
+	m.putRelationship(id, r, had, has, existed, exists)
+	if existed != exists {
+		m.changeEnds(id, r, exists)
+	}
+	return nil
+}
+
+// putRelationship changes a relationship in its page, its type's set, the counts of keys and the indexes, but not at its nodes.
+func (m *mutation) putRelationship(id RelationshipID, r Relationship, had, has []byte, existed, exists bool) {
+	g := m.g
+	g.countKeys(had, has)
+	for i, x := range g.indexesOfType(r.Type) {
 		if x.coversType(r.Type) {
 			m.moveEntry(i, uint64(id), had, existed, has, exists)
 		}
 	}
-	m.g.putRelationship(id, r, has, existed, exists)
-	return nil
-}
-
-func (g *Graph) putRelationship(id RelationshipID, r Relationship, properties []byte, existed, exists bool) {
 	p, slot := ownRelationshipPage(&g.relationships, id, g.token), uint64(id&pageMask)
-	g.relationships.bytes -= p.propertyBytes()
-	p.setProperties(slot, properties)
-	g.relationships.bytes += p.propertyBytes()
-	p.links[slot] = linkOf(r)
+	g.relationships.bytes -= p.memory()
+	p.setProperties(slot, has)
+	p.setLink(slot, r)
+	g.relationships.bytes += p.memory()
 	if existed != exists {
 		p.live ^= 1 << slot
-		g.link(id, r, exists)
+		g.toggle(&g.typeSets, uint64(r.Type), uint64(id), exists)
 	}
-}
-
-// link adds a relationship to the set of its type and to its nodes' relationships, or removes it.
-func (g *Graph) link(id RelationshipID, r Relationship, exists bool) {
-	g.toggle(&g.typeSets, uint64(r.Type), uint64(id), exists)
-	key := edgeKey(r.Type, id)
-	g.linkEnd(Outgoing, r.Start, edge{key, r.End}, exists)
-	g.linkEnd(Incoming, r.End, edge{key, r.Start}, exists)
-}
-
-// linkEnd adds one end of a relationship to the node self, or removes it.
-func (g *Graph) linkEnd(d Direction, self NodeID, e edge, exists bool) {
-	p := ownNodePage(&g.nodes, self, g.token)
-	g.nodes.bytes -= p.adjacency[self&pageMask].memory()
-	a := ownAdjacency(p, self, g.token, exists)
-	if exists {
-		a.add(d, e, self)
-	} else {
-		a.remove(d, e.key, e.other == self)
-	}
-	g.nodes.bytes += a.memory()
 }
 
 // toggle adds an id to the set of a label or type, or removes it.

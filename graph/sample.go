@@ -149,7 +149,7 @@ func (g *Graph) EstimateEndNodes(t Type, d Direction) uint64 {
 // belongs to. Hubs raise it far above the mean degree.
 func (g *Graph) EstimateEndDegree(t Type, d Direction) float64 {
 	return g.sampled(sampleKey{kind: sampleEndDegree, direction: d, of: uint32(t)}, setCount(&g.typeSets, uint64(t)), 0, func() float64 {
-		return g.meanOverEnds(t, d, func(id NodeID) float64 { return float64(g.adjacencyOf(id).degree(d, t, false)) })
+		return g.meanOverEnds(t, d, func(id NodeID) float64 { return float64(g.adjacencyOf(id).degree(d, t)) })
 	})
 }
 

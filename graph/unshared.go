@@ -3,12 +3,12 @@ package graph
 // BytesBeyond estimates the memory that this version takes in addition to another one of its database: its own, by the part
 // of its pages that the other does not share. It takes time in proportion to what differs.
 func (g *Graph) BytesBeyond(other *Graph) uint64 {
-	own := g.nodes.pagesBeyond(&other.nodes) + g.relationships.pagesBeyond(&other.relationships)
+	own := g.nodes.pagesBeyond(&other.nodes) + g.relationships.pagesBeyond(&other.relationships) + g.edges.pagesBeyond(&other.edges)
 	if own == 0 {
 		return 0
 	}
 	meta := g.Meta()
-	all := max(own, (meta.Nodes+meta.Relationships)/pageSize)
+	all := max(own, (meta.Nodes+min(meta.Nodes, 2*meta.Relationships)+meta.Relationships)/pageSize)
 	return g.MemoryBytes() / all * own
 }
 

@@ -8,8 +8,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestTree_MatchesItsModel sets and removes keys, freezes the tree at times, and iterates in both directions from every
-// position.
+// TestTree_MatchesItsModel builds a tree, sets and removes keys, freezes it at times, and iterates in both directions from
+// every position.
 func TestTree_MatchesItsModel(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		type version struct {
@@ -17,8 +17,14 @@ func TestTree_MatchesItsModel(t *testing.T) {
 			model map[uint64]uint64
 		}
 		var kept []version
-		current, model, token := Tree[uint64, uint64]{}, map[uint64]uint64{}, uint64(1)
+		model, token := map[uint64]uint64{}, uint64(1)
 		span := rapid.SampledFrom([]uint64{50, 5000}).Draw(rt, "span")
+		built := Builder[uint64, uint64]{Token: token}
+		for key := range rapid.SampledFrom([]uint64{0, 1, fan, fan + 1, fan * fan, fan*fan + 1, 2000}).Draw(rt, "built") {
+			built.Add(2*key, key)
+			model[2*key] = key
+		}
+		current := built.Tree()
 		ascending := rapid.Bool().Draw(rt, "ascending")
 		steps := rapid.IntRange(1, 40).Draw(rt, "steps")
 		for step := range steps {
@@ -78,6 +84,14 @@ func checkTree(t *rapid.T, tr *Tree[uint64, uint64], model map[uint64]uint64) {
 			down = append(down, key)
 		}
 		slices.Reverse(down)
+		if key, v, ok := tr.AtLeast(start); ok != (len(up) > 0) || ok && (key != up[0] || v != model[key]) {
+			t.Fatalf("at least %d: got %d, %v of %v", start, key, ok, keys)
+		}
+		if _, found := model[start]; !found {
+			if before, after := tr.Around(start); before != append([]uint64{0}, down...)[len(down)] || after != append(up, 0)[0] {
+				t.Fatalf("around %d: got %d and %d of %v", start, before, after, keys)
+			}
+		}
 		if !slices.Equal(up, keys[at:]) || !slices.Equal(down, keys[:at]) {
 			t.Fatalf("from %d: got %v upwards and %v downwards of %v", start, up, down, keys)
 		}

@@ -116,6 +116,26 @@ func (c *Cursor[K, V]) End() { c.leaf = nil }
 // Tree returns the version that the cursor iterates over.
 func (c *Cursor[K, V]) Tree() *Tree[K, V] { return &c.tree }
 
+// AtLeast returns the first entry with at least key.
+func (t *Tree[K, V]) AtLeast(key K) (found K, v V, ok bool) {
+	if n, i := t.seek(key, false); n != nil {
+		return n.keys[i], n.values[i], true
+	}
+	return found, v, false
+}
+
+// Around returns the keys next to one that the tree does not have; the zero key where there is none.
+func (t *Tree[K, V]) Around(key K) (before, after K) {
+	n, i := t.seek(key, false)
+	if n != nil {
+		if after = n.keys[i]; i > 0 {
+			return n.keys[i-1], after
+		}
+	}
+	before, _ = t.Before(key)
+	return before, after
+}
+
 // After returns the first key above key.
 func (t *Tree[K, V]) After(key K) (after K, ok bool) {
 	if n, i := t.seek(key, true); n != nil {

@@ -1,0 +1,129 @@
+package graph
+
+import (
+	"math"
+
+	"github.com/hivellm/nexus/graph/versioned"
+)
+
+// maxLeafEdges bounds what a write to a hub copies. A hub with no more edges than that becomes a list again.
+const maxLeafEdges = 128
+
+// looping stands beside the two directions where a hub counts its loops.
+const looping = Both
+
+// hub holds the edges of a node that has too many for one list, so that a write is cheap however many there are.
+type hub struct {
+	token uint64
+	// leaves are the edges of each direction. A leaf's key is at least the leafKey of its edges, and below those of the next.
+	leaves    [2]versioned.Tree[uint64, edgeList]
+	leafBytes uint64
+	counts    versioned.Tree[group, uint64] // also for looping
+	totals    [3]uint64
+}
+
+// leafKey sorts the edges of one direction. Ids are below 2^48.
+func leafKey(t Type, r RelationshipID) uint64 { return uint64(t)<<48 | uint64(r) }
+
+func (e edge) leafKey() uint64 { return leafKey(e.group.typ(), e.relationship) }
+
+// newHub returns a hub with the sorted edges of the node self.
+func newHub(edges []edge, self NodeID, token uint64) *hub {
+	h := &hub{token: token}
+	for len(edges) > 0 {
+		n := 1
+		for n < min(len(edges), maxLeafEdges) && edges[n].group.direction() == edges[0].group.direction() {
+			n++
+		}
+		key := uint64(math.MaxUint64)
+		if n < len(edges) && edges[n].group.direction() == edges[0].group.direction() {
+			key = edges[n-1].leafKey()
+		}
+		h.addLeaf(key, newList(edges[:n], self, widths{}), self)
+		edges = edges[n:]
+	}
+	return h
+}
+
+// addLeaf adds and counts a leaf whose key is new.
+func (h *hub) addLeaf(key uint64, leaf edgeList, self NodeID) {
+	from := 0
+	for span := range leaf.spans() {
+		g, end := leaf.span(span)
+		h.count(g, int64(end-from), int64(leaf.loops(from, end, self)))
+		from = end
+	}
+	g, _ := leaf.span(0)
+	h.replace(g.direction(), key, nil, leaf)
+}
+
+// replace stores a leaf, or removes an empty one.
+func (h *hub) replace(d Direction, key uint64, old, leaf edgeList) {
+	h.leafBytes += leaf.memory() - old.memory()
+	if len(leaf) == 0 {
+		h.leaves[d].Remove(key, h.token)
+	} else {
+		h.leaves[d].Set(key, leaf, h.token)
+	}
+}
+
+// count changes the numbers of edges and of loops in a group. A loop counts where it is outgoing.
+func (h *hub) count(g group, edges, loops int64) {
+	change := func(g group, by int64) {
+		h.totals[g.direction()] += uint64(by)
+		if n, _ := h.counts.Get(g); n+uint64(by) == 0 {
+			h.counts.Remove(g, h.token)
+		} else {
+			h.counts.Set(g, n+uint64(by), h.token)
+		}
+	}
+	if change(g, edges); loops != 0 && g.direction() == Outgoing {
+		change(groupOf(looping, g.typ()), loops)
+	}
+}
+
+// leafOf returns the leaf that has an edge or would get it, which may be a new, empty one.
+func (h *hub) leafOf(e edge) (uint64, edgeList) {
+	if key, leaf, ok := h.leaves[e.group.direction()].AtLeast(e.leafKey()); ok {
+		return key, leaf
+	}
+	return math.MaxUint64, nil
+}
+
+func (h *hub) add(e edge, self NodeID) {
+	key, old := h.leafOf(e)
+	leaf, at := old.with(nodeEnd{self, e})
+	if d := e.group.direction(); leaf.len() > maxLeafEdges {
+		// The next new edge will follow this one, so the leaf before it stays full.
+		edges, cut := leaf.appendEdges(nil), max(at, maxLeafEdges/2)
+		h.replace(d, edges[cut-1].leafKey(), nil, newList(edges[:cut], self, widths{}))
+		leaf = newList(edges[cut:], self, widths{})
+	}
+	h.replace(e.group.direction(), key, old, leaf)
+	h.count(e.group, 1, int64(oneIf(e.other == self)))
+}
+
+func (h *hub) remove(e edge, self NodeID) {
+	key, old := h.leafOf(e)
+	h.replace(e.group.direction(), key, old, old.without(e))
+	h.count(e.group, -1, -int64(oneIf(e.other == self)))
+}
+
+func (h *hub) len() uint64 { return h.totals[Outgoing] + h.totals[Incoming] }
+
+// eachLeaf visits the leaves in their order.
+func (h *hub) eachLeaf(visit func(key uint64, leaf edgeList)) {
+	for d := range h.leaves {
+		c := h.leaves[d].From(0)
+		for key, leaf, ok := c.Next(); ok; key, leaf, ok = c.Next() {
+			visit(key, leaf)
+		}
+	}
+}
+
+// list returns the edges of a hub that has few.
+func (h *hub) list(self NodeID) edgeList {
+	edges := make([]edge, 0, h.len())
+	h.eachLeaf(func(_ uint64, leaf edgeList) { edges = leaf.appendEdges(edges) })
+	return newList(edges, self, widths{})
+}

@@ -1,0 +1,234 @@
+package graph
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"math/bits"
+	"slices"
+
+	"github.com/hivellm/nexus/graph/versioned"
+)
+
+// ErrImage is wrapped by the errors of LoadImage that mean only that the image is of no use.
+var ErrImage = errors.New("the image cannot be used")
+
+// maxImagePieceBytes bounds what is read in one piece: the keys of a leaf, which can be twice as long as their records.
+const maxImagePieceBytes = 2*MaxRecordBytes*versioned.LeafEntries + 1<<20
+
+// imageReader reads an image. After its first error it returns zeros, which end every list.
+type imageReader struct {
+	from     *bufio.Reader
+	g        *Graph
+	maxBytes uint64
+	err      error
+	scratch  []byte
+	// unchecked counts the bytes since the memory limit was checked.
+	unchecked int
+}
+
+// LoadImage is LoadWithin with an image in place of the records of nodes and relationships, which are neither read nor compared
+// with the digest. The image must be of the version that r has, and its reader must detect damage before it passes bytes on.
+func LoadImage(image io.Reader, r Reader, maxMemoryBytes uint64) (*Graph, error) {
+	g, meta, err := beginLoad(r)
+	if err != nil {
+		return nil, err
+	}
+	in := &imageReader{from: bufio.NewReaderSize(image, imageBufferBytes), g: g, maxBytes: maxMemoryBytes}
+	if !bytes.Equal(in.borrow(in.size()), appendImageHeader(nil, g, meta)) {
+		in.fail(errors.New("it is of another version or format"))
+	}
+	in.pages(in.nodes)
+	in.pages(in.relationships)
+	in.pages(in.edges)
+	in.sets(&g.labelSets, g.names[labelNames].count)
+	in.sets(&g.typeSets, g.names[typeNames].count)
+	for key := range g.names[keyNames].count {
+		*g.keyUses.own(key, g.token) = in.number()
+	}
+	for _, x := range g.schema.indexes {
+		in.index(x)
+	}
+	if _, err := in.from.Peek(1); err != io.EOF {
+		in.fail(errors.Join(errors.New("it does not end after its indexes"), err))
+	}
+	if in.err != nil {
+		return nil, in.err
+	}
+	g.meta = meta
+	g.leaveSearches()
+	return g, nil
+}
+
+func (in *imageReader) fail(err error) {
+	if in.err == nil {
+		in.err = fmt.Errorf("%w: %v", ErrImage, err) // the cause must not pass for damage of the store
+	}
+}
+
+func (in *imageReader) number() uint64 {
+	if in.err != nil {
+		return 0
+	}
+	n, err := binary.ReadUvarint(in.from)
+	if err != nil {
+		in.fail(err)
+		return 0
+	}
+	return n
+}
+
+func (in *imageReader) size() int {
+	n := in.number()
+	if n > maxImagePieceBytes {
+		in.fail(fmt.Errorf("it has a piece of %d bytes", n))
+		return 0
+	}
+	return int(n)
+}
+
+// fill reads into memory that the version keeps.
+func (in *imageReader) fill(b []byte) []byte {
+	if in.err != nil {
+		return b
+	}
+	if _, err := io.ReadFull(in.from, b); err != nil {
+		in.fail(err)
+	}
+	if in.unchecked += len(b); in.unchecked >= memoryCheckBytes {
+		in.unchecked = 0
+		in.checkMemory()
+	}
+	return b
+}
+
+func (in *imageReader) checkMemory() {
+	if found := in.g.MemoryBytes(); found > in.maxBytes && in.err == nil {
+		in.err = &TooLargeError{MaxBytes: in.maxBytes, FoundBytes: found}
+	}
+}
+
+// borrow reads bytes that are valid until its next call.
+func (in *imageReader) borrow(n int) []byte {
+	in.scratch = slices.Grow(in.scratch[:0], n)
+	return in.fill(in.scratch[:n])
+}
+
+func (in *imageReader) pages(read func(number uint64)) {
+	for number := in.number(); number != 0; number = in.number() {
+		read(number - 1)
+	}
+}
+
+func (in *imageReader) packed(p *packed) {
+	var lengths [pageSize]int
+	encoded, inline := in.borrow(in.size()), 0
+	if in.err != nil {
+		return
+	}
+	for slot := range lengths {
+		n, width := binary.Uvarint(encoded)
+		if width <= 0 || n > MaxRecordBytes {
+			in.fail(errors.New("the length of a record is malformed"))
+			return
+		}
+		if encoded, lengths[slot] = encoded[width:], int(n); n <= maxInline {
+			p.start[slot], p.length[slot] = uint32(inline), uint16(n)
+			inline += int(n)
+		}
+	}
+	p.arena = in.fill(make([]byte, inline))
+	for slot, n := range lengths {
+		if n > maxInline {
+			p.set(uint64(slot), in.borrow(n))
+		}
+	}
+	p.tidy(fullWaste)
+}
+
+func (in *imageReader) nodes(number uint64) {
+	g := in.g
+	p := ownNodePage(&g.nodes, NodeID(number<<pageBits), g.token)
+	g.nodes.branch(number >> fanBits).edition = g.columns.editions.Add(1)
+	p.live = uint32(in.number())
+	in.packed(&p.records)
+	g.nodes.bytes += p.records.memory()
+}
+
+func (in *imageReader) relationships(number uint64) {
+	p := ownRelationshipPage(&in.g.relationships, RelationshipID(number<<pageBits), in.g.token)
+	p.live = uint32(in.number())
+	in.fill(p.links[:])
+	if in.number() != 0 {
+		p.high = new([pageSize][2]uint16)
+		for slot := range p.high {
+			both := in.number()
+			p.high[slot] = [2]uint16{uint16(both >> 16), uint16(both)}
+		}
+	}
+	if in.number() != 0 {
+		p.properties = &packed{}
+		in.packed(p.properties)
+	}
+	in.g.relationships.bytes += p.memory()
+}
+
+func (in *imageReader) edges(number uint64) {
+	p := &edgePage{token: in.g.token}
+	p.setBase(in.fill(make([]byte, in.size())))
+	for slots := uint32(in.number()); slots != 0; slots &= slots - 1 {
+		slot, h := uint(bits.TrailingZeros32(slots)), &hub{token: p.token}
+		for leaves := in.number(); leaves > 0 && in.err == nil; leaves-- {
+			if key, leaf := in.number(), in.fill(make([]byte, in.size())); in.err == nil {
+				h.addLeaf(key, leaf, NodeID(number<<pageBits+uint64(slot)))
+			}
+		}
+		p.addHub(slot, h)
+	}
+	setEdgePage(&in.g.edges, number, p)
+}
+
+func (in *imageReader) sets(sets *table[idSet], count uint64) {
+	for id := range count {
+		set := sets.own(id, in.g.token)
+		in.pages(func(number uint64) {
+			p, words := set.own(number<<setBits, in.g.token), in.borrow(8*setWords)
+			for i := range p.words {
+				p.words[i] = binary.LittleEndian.Uint64(words[8*i:])
+				set.count += uint64(bits.OnesCount64(p.words[i]))
+			}
+		})
+		in.g.setBytes += set.pages.bytes
+	}
+}
+
+// index reads an index, or builds a range index that was not complete.
+func (in *imageReader) index(x *Index) {
+	x.bytes = in.number()
+	complete := in.number() != 0
+	if in.checkMemory(); in.err != nil || x.searched != nil {
+		return
+	}
+	if !complete {
+		if err := in.g.buildEntries(x); err != nil {
+			in.fail(err)
+		}
+		return
+	}
+	x.distinct = in.number()
+	var b keyBuilder
+	b.Token = in.g.token
+	var lengths [versioned.LeafEntries]int
+	for n := min(in.size(), len(lengths)); n > 0; n = min(in.size(), len(lengths)) {
+		sum := 0
+		for i := range n {
+			lengths[i] = in.size()
+			sum += lengths[i]
+		}
+		b.addLeaf(in.borrow(sum), lengths[:n])
+	}
+	x.entries, x.progress = b.Tree(), nil
+}
