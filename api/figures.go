@@ -100,7 +100,12 @@ func (s *Service) lockFigures() []Figure {
 }
 
 func (s *Service) memoryFigures() []Figure {
+	const loads = "Loads of databases that are large enough for the graph cache, by source."
+	cache := s.machine.Cache().Figures()
 	return []Figure{
+		{Name: "nexus_cache_loads_total", Help: loads, Counter: true, Label: "source", Of: "image", Value: float64(cache.Hits)},
+		{Name: "nexus_cache_loads_total", Help: loads, Counter: true, Label: "source", Of: "records", Value: float64(cache.Misses)},
+		{Name: "nexus_cache_disk_bytes", Help: "Disk space that the graph cache takes.", Value: float64(cache.DiskBytes)},
 		{Name: "nexus_resident_bytes", Help: "Estimated memory that databases take.", Value: float64(s.machine.Residency().ResidentBytes())},
 	}
 }

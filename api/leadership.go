@@ -53,6 +53,23 @@ func (s *Service) foldLayers(ctx context.Context) {
 	}
 }
 
+// maintainCache keeps the images of large databases current, until the context ends.
+func (s *Service) maintainCache(ctx context.Context) {
+	for cache := s.machine.Cache(); ; {
+		var again <-chan time.Time
+		background := exec.Background()
+		if cache.Step(time.Now(), func() error { background.Offer(); return ctx.Err() }) {
+			again = time.After(time.Second)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-cache.Work():
+		case <-again:
+		}
+	}
+}
+
 // followLeadership opens the lanes when this node's machine has applied the TermStart of a term that it leads, and closes
 // them when the term ends (R1, R2). While they are open, this node compares digests and moves members that are leaving.
 func (s *Service) followLeadership() {
@@ -60,6 +77,7 @@ func (s *Service) followLeadership() {
 	s.stop = cancel
 	s.owned.Go(func() { s.buildIndexes(ctx) })
 	s.owned.Go(func() { s.foldLayers(ctx) })
+	s.owned.Go(func() { s.maintainCache(ctx) })
 	s.owned.Go(func() { s.Activity().Watch(ctx) })
 	s.owned.Go(func() { s.Transactions().EndAbandoned(ctx) })
 	s.owned.Go(func() { s.warm(ctx) })

@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"sync"
 
+	"github.com/hivellm/nexus/fsm/internal/cachedir"
 	"github.com/hivellm/nexus/fsm/internal/watch"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -34,8 +35,9 @@ func newMachine(config Config) *Machine {
 	}
 	m.integrity = &Integrity{env: env, damaged: make(chan struct{}, 1)}
 	m.integrity.impaired.places = newIndex(Place.Compare)
+	m.cache = &Cache{env: env, options: config.Cache, dir: cachedir.Dir(config.Cache.Dir), work: make(chan struct{}, 1)}
 	m.residency = &Residency{
-		env: env, integrity: m.integrity, unbuilt: m.unbuilt,
+		env: env, cache: m.cache, integrity: m.integrity, unbuilt: m.unbuilt,
 		tenant: func(number uint64) (*tenant, bool) { return m.state.tenants.Get(number) },
 		wanted: make(chan []tenancy.ID, 1), configuredBytes: config.MemoryBudgetBytes,
 	}
@@ -55,6 +57,9 @@ func newMachine(config Config) *Machine {
 
 // Residency returns the component that decides which databases are in memory.
 func (m *Machine) Residency() *Residency { return m.residency }
+
+// Cache returns the component that keeps images of large databases on disk.
+func (m *Machine) Cache() *Cache { return m.cache }
 
 // Indexer returns the component that builds indexes in the background.
 func (m *Machine) Indexer() *Indexer { return m.indexer }

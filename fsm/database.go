@@ -48,6 +48,9 @@ type database struct {
 	// read without a lock.
 	columnBytes atomic.Uint64
 
+	// unverified is set while the version in memory descends from an image, and the scrub has not checked the records since.
+	unverified atomic.Bool
+
 	// The remaining fields are guarded by the apply lock.
 
 	// pending is the version produced by the current batch, or nil if the batch has not written to the database.
@@ -62,6 +65,8 @@ type database struct {
 	refusedBytes uint64
 	// layers lists the store layers that multi-part writes have added on top of the base records, or is nil.
 	layers *layers
+	// tracked is set once the cache knows that the database is in memory.
+	tracked bool
 	// lost is set when a corrupt record prevented a write from being applied. Later writes update only the metadata.
 	lost bool
 	// dropped is set when the database has been deleted. No further version is published.

@@ -24,6 +24,7 @@
 // Machine with its name:
 //
 //	Residency    loads, pins and evicts databases within the memory budget (R21)
+//	Cache        keeps images of large databases on disk, from which Residency loads them quickly
 //	Indexer      builds indexes in the background (R19)
 //	LayerMerger  merges the store layers of multi-part writes in the background
 //	Integrity    compares digests, scrubs records and restricts damaged databases (R18)
@@ -35,7 +36,7 @@
 // # Corruption (R18)
 //
 //	digestmark.go       nodes compare database digests at a DigestMark command; a minority stops serving the database
-//	scrub.go            verifies the records of databases that are not in memory
+//	scrub.go            verifies the records of databases that are not in memory, or came from the cache
 //	lostdatabase.go     a corrupt record prevents a write: only that database stops on this node
 //	unreadablestore.go  the system space is corrupt: entries are skipped and requests rejected
 //	repair.go           replaces the store with another node's, at the same log index

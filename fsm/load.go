@@ -122,7 +122,7 @@ func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
 		view := r.env.store().Snapshot()
 		records := view.Space(d.place.tenant, d.place.database).Seen(d.view())
 		r.env.apply.Unlock()
-		g, err := graph.LoadWithin(records, most)
+		g, err := r.read(d, records, most)
 		err = errors.Join(err, view.Close())
 		r.env.apply.Lock()
 		if err != nil || !l.full {
@@ -134,8 +134,15 @@ func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
 	r.env.apply.Lock()
 	defer r.env.apply.Unlock()
 	l.restart()
-	g, err := graph.LoadWithin(r.env.store().Space(d.place.tenant, d.place.database).Seen(d.view()), r.memoryLimit(d))
+	g, err := r.read(d, r.env.store().Space(d.place.tenant, d.place.database).Seen(d.view()), r.memoryLimit(d))
 	return r.finishLoad(d, l, g, err)
+}
+
+// read builds a database's version. A load from its records checks them; after one from an image, the scrub has to.
+func (r *Residency) read(d *database, records graph.Reader, maxMemoryBytes uint64) (*graph.Graph, error) {
+	g, cached, err := r.cache.load(d.place, records, maxMemoryBytes)
+	d.unverified.Store(cached)
+	return g, err
 }
 
 // finishLoad replays the writes queued during a load and publishes the resulting version. The caller holds apply.

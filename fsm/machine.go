@@ -33,6 +33,7 @@ type Config struct {
 	ClusterID string
 	Logger    *slog.Logger
 	Store     StoreOptions
+	Cache     CacheOptions
 	// MemoryBudgetBytes limits the total size of the databases in memory. 0 means no limit.
 	MemoryBudgetBytes uint64
 	// SkipEntries lists the indexes of log entries to skip without applying them. It is an operator's last resort for
@@ -54,6 +55,7 @@ type Machine struct {
 	events     eventSink // receives the outcomes of applied commands, for the watches
 	offers     *Offers
 	residency  *Residency
+	cache      *Cache
 	indexer    *Indexer
 	unbuilt    *indexQueue
 	integrity  *Integrity

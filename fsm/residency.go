@@ -36,6 +36,7 @@ type Residency struct {
 	tenant    func(number uint64) (*tenant, bool)
 	integrity loadChecker
 	unbuilt   *indexQueue
+	cache     *Cache
 
 	loads  loadCalls
 	wanted chan []tenancy.ID // buffers the leader's newest list of tenants in memory
@@ -171,7 +172,8 @@ func (r *Residency) evict(number uint64, memory *tenantMemory) {
 		return
 	}
 	freed := memory.bytes
-	for _, d := range t.databases {
+	for i, d := range t.databases {
+		r.cache.evict(d, were[i])
 		r.account(d, 0)
 		if d.layers != nil && d.layers.staged != nil {
 			d.layers.staged.graph = nil
@@ -199,6 +201,7 @@ func (r *Residency) setVersion(d *database, v *version) {
 	case v.graph != nil:
 		v.memoryBytes = v.graph.MemoryBytes()
 		r.account(d, v.memoryBytes)
+		defer r.cache.track(d, v.meta) // once it is published
 	default:
 		v.memoryBytes = d.published.Load().coldBytes(v.meta)
 		if d.loading == nil { // a loading database is accounted for by its reservation

@@ -15,8 +15,8 @@ const (
 	scrubStepDatabases = 1024
 )
 
-// scrub is the state of the scrubber, which verifies the stored records of cold databases, one at a time (R18). Its
-// store snapshot must be closed before the store.
+// scrub is the state of the scrubber, which verifies the stored records of cold databases and of those that came from
+// the cache, one at a time (R18). Its store snapshot must be closed before the store.
 type scrub struct {
 	mu      sync.Mutex
 	after   place           // guarded by mu: the last database that was scrubbed or skipped
@@ -91,7 +91,7 @@ func (n *Integrity) nextToScrub() (found *database, round bool) {
 	skipped := 0
 	for d := range n.env.registry().databasesFrom(Place{n.scrub.after.tenant, n.scrub.after.database + 1}) {
 		n.scrub.after = d.place
-		if (n.scrub.all || d.published.Load().graph == nil) && d.restrictions().damage == nil {
+		if (n.scrub.all || d.unverified.Load() || d.published.Load().graph == nil) && d.restrictions().damage == nil {
 			return d, false
 		}
 		if skipped++; skipped == scrubStepDatabases {
@@ -104,6 +104,9 @@ func (n *Integrity) nextToScrub() (found *database, round bool) {
 // finishScrub records the result for the current database. The caller holds the scrub's lock.
 func (n *Integrity) finishScrub(err error) error {
 	if err == nil {
+		if d := n.env.registry().find(n.scrub.after); d != nil {
+			d.unverified.Store(false)
+		}
 		return nil
 	}
 	found, at := damageOf(err), n.scrub.after

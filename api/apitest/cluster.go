@@ -186,6 +186,7 @@ func startNode(t testing.TB, c *Cluster, addresses []string, i int, authority *p
 			Dir: n.MachineDir(), ClusterID: clusterID, Logger: c.options.Logger,
 			MemoryBudgetBytes: n.MemoryBudgetBytes,
 			Store:             n.Store,
+			Cache:             fsm.CacheOptions{Dir: filepath.Join(n.dir, "cache")},
 			Fatal:             func(index uint64, err error) { fatal(fmt.Sprintf("entry %d: %v", index, err)) },
 		})
 		n.Machine = must(t, machine, err)

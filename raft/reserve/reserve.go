@@ -83,6 +83,16 @@ func Keep(ctx context.Context, c Config) (*Reserve, error) {
 // State returns the result of the last measurement.
 func (r *Reserve) State() State { return r.state.Load().(State) }
 
+// SpareBytes returns the room for files that can be deleted at any time: what is free beyond three times the reserve, so that
+// they never make the disk Low. It is negative if some should be deleted.
+func (r *Reserve) SpareBytes() int64 {
+	free, _, err := r.config.Space(r.config.Dir)
+	if err != nil {
+		return 0
+	}
+	return int64(min(free, 1<<62)) - 3*int64(r.config.SizeBytes)
+}
+
 // Await is for a writer that has found the disk full. It returns true once there is room, false if the node stops first.
 func (r *Reserve) Await() bool {
 	for r.pause() {

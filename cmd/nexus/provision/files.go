@@ -34,6 +34,8 @@ const (
 	FolderMachine  = "machine"
 	FolderAudit    = "audit"
 	FolderSpending = "spending"
+	// FolderCache has images of large databases. It may be deleted at any time.
+	FolderCache = "cache"
 )
 
 // ModePublic is the mode of files without a secret, which one user may write and another read.

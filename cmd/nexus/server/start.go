@@ -91,6 +91,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	n.machine, err = fsm.Open(fsm.Config{
 		Dir: filepath.Join(c.DataDir, provision.FolderMachine), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
 		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries,
+		Cache: fsm.CacheOptions{Dir: filepath.Join(c.DataDir, provision.FolderCache), SpareBytes: n.reserve.SpareBytes},
 		Store: fsm.StoreOptions{}.OnDiskFull(func() { waiter.Await() }),
 	})
 	if err != nil {

@@ -10,6 +10,9 @@ import (
 // drainTimeout is how long a stopping node waits for running requests.
 const drainTimeout = 10 * time.Second
 
+// cacheTimeout is how long it then writes the images from which its next start loads large databases.
+const cacheTimeout = 5 * time.Second
+
 // close closes all components from the top down. It may be called once, also on a node that is only partly open.
 func (n *node) close() error {
 	faults := []error{n.stopSelfManagement(), n.closeObservers()}
@@ -26,6 +29,11 @@ func (n *node) close() error {
 	}
 	if n.raft != nil {
 		faults = append(faults, n.raft.Close())
+	}
+	if n.service != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), cacheTimeout)
+		n.machine.Cache().SaveAll(ctx.Err)
+		cancel()
 	}
 	if n.machine != nil {
 		faults = append(faults, n.machine.Close())

@@ -179,7 +179,8 @@ func (o *countBranches) count(r *run, b *branch, from graph.NodeID) (sum matches
 	if b.nodePlace >= 0 {
 		c = r.cacheFor(b.nodePlace)
 	}
-	for e := r.graph().Expand(from, b.direction, s.types); e.Next() && !(first && sum.rows > 0); {
+	e := r.graph().Expand(from, b.direction, s.types)
+	for e.Next() && !(first && sum.rows > 0) {
 		o.edges++
 		if err := r.visit(); err != nil {
 			return sum, err

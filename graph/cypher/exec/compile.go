@@ -17,6 +17,8 @@ type compiler struct {
 	names map[nameOf]int
 	// linear is true if the stages so far pass a single row on unchanged.
 	linear bool
+	// following are the operators after the one whose stage is being made. A nested pipeline replaces them.
+	following plan.Pipeline
 	// scope and scoped are the last scope that waiting saw, and its slots.
 	scope  **bind.Symbol
 	scoped []int
@@ -89,7 +91,8 @@ func (c *compiler) pipeline(p plan.Pipeline) pipeline {
 	outer := c.linear
 	defer func() { c.linear = outer }()
 	c.linear = true // a pipeline starts with the current row only
-	for _, op := range p {
+	for i, op := range p {
+		c.following = p[i+1:]
 		s := c.stage(op)
 		c.linear = c.linear && passesAlone(op)
 		if c.program.profile != nil {

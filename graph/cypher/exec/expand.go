@@ -95,8 +95,15 @@ type expand struct {
 }
 
 func (c *compiler) expand(e *plan.Expand) stage {
-	x := c.expansion(e)
-	if !e.Into || c.plan.Rules&plan.RuleHashLookups == 0 || c.query.Writes {
+	x, filters := c.expansion(e), c.plan.Rules&plan.RuleHashLookups != 0 && !c.query.Writes
+	if filters && !e.Into && c.program.profile == nil { // PROFILE counts the rows of each operator
+		if closing := c.closingOf(e, c.following); closing != nil {
+			return func(next operator, _ *pipe) operator {
+				return &intersect{expand: expand{through: through{next}, expansion: x}, closing: closing}
+			}
+		}
+	}
+	if !e.Into || !filters {
 		return func(next operator, _ *pipe) operator { return &expand{through: through{next}, expansion: x} }
 	}
 	places := [2]int{c.cachePlace(), c.cachePlace()}
@@ -124,16 +131,21 @@ func (o *expand) push(r *run) error {
 		if err := r.visit(); err != nil {
 			return err
 		}
-		if !o.choice.allows(r, e.Type()) || o.unique.used(r, e.Relationship()) {
-			continue
-		}
-		r.row[o.rel] = value.Relationship(e.Relationship())
-		r.row[o.to] = value.Node(e.Other())
-		if err := r.pass(o.next); err != nil {
+		if err := o.follow(r, &e); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// follow passes on the row with the current relationship of an expansion, if the pattern may take it.
+func (o *expand) follow(r *run, e *graph.Expansion) error {
+	id := e.Relationship()
+	if !o.choice.allows(r, e.Type()) || o.unique.used(r, id) {
+		return nil
+	}
+	r.row[o.rel], r.row[o.to] = value.Relationship(id), value.Node(e.Other())
+	return r.pass(o.next)
 }
 
 // between finds the relationships between two known nodes, starting from the one with fewer.
@@ -151,12 +163,16 @@ func (o *expand) between(r *run, from graph.NodeID, types []graph.Type) error {
 		from, other, direction = other, from, back
 	}
 	r.hit()
-	e := g.Expand(from, direction, types)
+	e, skipped := g.Expand(from, direction, types), 0
 	for e.Next() {
-		if err := r.visit(); err != nil {
+		if r.hit(); e.Other() != other && skipped < maxSkipped {
+			skipped++
+			continue
+		}
+		if err := r.steps(skipped / edgesPerSearch); err != nil {
 			return err
 		}
-		if e.Other() != other || !o.choice.allows(r, e.Type()) || o.unique.used(r, e.Relationship()) {
+		if skipped = 0; e.Other() != other || !o.choice.allows(r, e.Type()) || o.unique.used(r, e.Relationship()) {
 			continue
 		}
 		r.row[o.rel] = value.Relationship(e.Relationship())
@@ -164,7 +180,7 @@ func (o *expand) between(r *run, from graph.NodeID, types []graph.Type) error {
 			return err
 		}
 	}
-	return nil
+	return r.steps(skipped / edgesPerSearch)
 }
 
 // apart reports whether the neighbours of one node show that it has no relationship to the other.
@@ -172,10 +188,11 @@ func (o *expand) apart(r *run, from, to graph.NodeID, types []graph.Type) (bool,
 	if o.filters == nil || r.graph().Tracked() {
 		return false, nil
 	}
-	if apart, err := o.filters[0].excludes(r, o.places[0], from, to, o.direction, types); apart || err != nil || o.filters[0].width > 0 {
-		return apart, err
+	if ready, err := o.filters[0].prepare(r, o.places[0], from, 1, o.direction, types); ready || err != nil {
+		return ready && o.filters[0].lacks(to), err
 	}
-	return o.filters[1].excludes(r, o.places[1], to, from, o.direction.Opposite(), types)
+	ready, err := o.filters[1].prepare(r, o.places[1], to, 1, o.direction.Opposite(), types)
+	return ready && o.filters[1].lacks(from), err
 }
 
 // takeRelationship binds the nodes of a known relationship, both ways round if the pattern has no direction.

@@ -2,9 +2,7 @@ package exec
 
 import (
 	"math"
-	"math/bits"
 
-	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -70,64 +68,4 @@ func (r *run) hashedList(place int, items []value.Value) *cache {
 	}
 	c.hashed = newHashIndex(hashes)
 	return c
-}
-
-// neighbours is a Bloom filter over the neighbours of one node. An expansion between two known nodes builds it for the one that
-// stays the same from row to row, and then needs no search for most pairs without a relationship.
-type neighbours struct {
-	version *graph.Graph
-	node    graph.NodeID
-	// met counts the rows with the node, until there is a filter.
-	met   uint64
-	width int // of a position in bits; 0 without a filter
-	bits  []uint64
-}
-
-const (
-	// rowsBeforeFiltering is the least number of rows with the same node that are searched without a filter. More are for a high
-	// degree: a search costs as much as adding edgesPerSearch relationships.
-	rowsBeforeFiltering, edgesPerSearch = 3, 8
-	// bitsPerNeighbour is the least size of a filter, and maxFilterWidth bounds it to 128 KiB.
-	bitsPerNeighbour, maxFilterWidth = 16, 20
-)
-
-// excludes reports whether a node is surely not a neighbour of this one.
-func (n *neighbours) excludes(r *run, place int, node, other graph.NodeID, d graph.Direction, types []graph.Type) (bool, error) {
-	g := r.graph()
-	if n.node != node || n.version != g {
-		n.version, n.node, n.met, n.width = g, node, 0, 0
-	}
-	if n.width == 0 {
-		if n.met++; n.met < rowsBeforeFiltering || n.met&(n.met+1) != 0 { // the degree is asked for ever less often
-			return false, nil
-		}
-		degree := g.Degree(node, d, types)
-		if degree > (n.met+1)*edgesPerSearch || degree > 1<<maxFilterWidth/bitsPerNeighbour {
-			return false, nil
-		}
-		if err := n.fill(r, place, degree, d, types); err != nil || n.width == 0 {
-			return false, err
-		}
-	}
-	at := scatter(other, n.width)
-	return n.bits[at>>6]>>(at&63)&1 == 0, nil
-}
-
-func (n *neighbours) fill(r *run, place int, degree uint64, d graph.Direction, types []graph.Type) error {
-	width := min(max(bits.Len64(degree*bitsPerNeighbour), 6), maxFilterWidth)
-	words := 1 << (width - 6)
-	if c := r.cacheAt(place); words > cap(n.bits) {
-		if more := int64(8*words) - c.bytes; more > 0 && !r.enlarge(c, more) {
-			return nil
-		}
-		n.bits = make([]uint64, words)
-	}
-	n.bits = n.bits[:words]
-	clear(n.bits)
-	for e := n.version.Expand(n.node, d, types); e.Next(); {
-		at := scatter(e.Other(), width)
-		n.bits[at>>6] |= 1 << (at & 63)
-	}
-	n.width = width
-	return r.steps(int(degree) / edgesPerSearch)
 }

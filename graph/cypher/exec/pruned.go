@@ -91,7 +91,8 @@ func (o *prunedExpand) begin(r *run, at graph.NodeID) error {
 		return o.search(r, at)
 	}
 	r.hit()
-	for e := r.graph().Expand(at, o.direction, o.types); e.Next() && !o.done; {
+	e := r.graph().Expand(at, o.direction, o.types)
+	for e.Next() && !o.done {
 		if err := r.visit(); err != nil {
 			return err
 		}
@@ -144,7 +145,8 @@ func (o *prunedExpand) within(length int64) bool {
 func (o *prunedExpand) extend(r *run, at int, back *cycle) error {
 	here := o.arrivals[at]
 	r.hit()
-	for e := r.graph().Expand(o.reached.nodes[at], o.direction, o.types); e.Next() && !o.done; {
+	e := r.graph().Expand(o.reached.nodes[at], o.direction, o.types)
+	for e.Next() && !o.done {
 		if err := r.visit(); err != nil {
 			return err
 		}

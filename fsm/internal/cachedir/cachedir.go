@@ -1,0 +1,105 @@
+// Package cachedir is a directory of checksummed files that may be lost at any time.
+//
+// Nothing is synced: a file that a crash has torn fails its checksums, and so does one that was renamed.
+package cachedir
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/hivellm/nexus/fsm/internal/checked"
+)
+
+// unfinished is the name of the file that is being written.
+const unfinished = "unfinished"
+
+// Dir is the path of a directory, which need not exist.
+type Dir string
+
+// File is an entry of a Dir.
+type File struct {
+	Name  string
+	Bytes int64
+}
+
+func (dir Dir) path(name string) string { return filepath.Join(string(dir), name) }
+
+// List returns the files. A directory that cannot be read has none, and Write then reports why.
+func (dir Dir) List() (files []File) {
+	entries, _ := os.ReadDir(string(dir))
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil {
+			files = append(files, File{entry.Name(), info.Size()})
+		}
+	}
+	return files
+}
+
+// Has reports whether a file exists.
+func (dir Dir) Has(name string) bool {
+	_, err := os.Stat(dir.path(name))
+	return err == nil
+}
+
+// Remove removes a file if it exists.
+func (dir Dir) Remove(name string) error {
+	if err := os.Remove(dir.path(name)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// Open opens a file. Reading fails before it would return a byte that differs from what Write stored.
+func (dir Dir) Open(name string) (io.ReadCloser, error) {
+	file, err := os.Open(dir.path(name))
+	if err != nil {
+		return nil, err
+	}
+	return struct {
+		io.Reader
+		io.Closer
+	}{checked.NewReader(file, name), file}, nil
+}
+
+// Write stores what content writes, whole or not at all, and returns the size of the file. It calls pause between blocks, and ends
+// if that fails. Calls must not overlap.
+func (dir Dir) Write(name string, content func(io.Writer) error, pause func() error) (int64, error) {
+	if err := os.MkdirAll(string(dir), 0o700); err != nil { // an operator may remove it at any time
+		return 0, err
+	}
+	file, err := os.OpenFile(dir.path(unfinished), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return 0, err
+	}
+	paced := &pacedWriter{to: file, pause: pause}
+	stream := checked.NewWriter(paced, name)
+	if err = content(stream); err == nil {
+		err = stream.Close()
+	}
+	if err = errors.Join(err, file.Close()); err == nil {
+		err = os.Rename(dir.path(unfinished), dir.path(name))
+	}
+	if err != nil {
+		return 0, errors.Join(err, dir.Remove(unfinished))
+	}
+	return paced.written, nil
+}
+
+type pacedWriter struct {
+	to      io.Writer
+	pause   func() error
+	written int64
+}
+
+// Write implements io.Writer.
+func (w *pacedWriter) Write(p []byte) (int, error) {
+	if err := w.pause(); err != nil {
+		return 0, err
+	}
+	n, err := w.to.Write(p)
+	w.written += int64(n)
+	return n, err
+}
