@@ -99,6 +99,9 @@ func (a *Agent) CheckLostData() error {
 
 // Run looks for other nodes until this node stops: first to create or join a cluster, and then to keep gossip connected.
 func (a *Agent) Run() {
+	if servers := a.engine.Servers(); len(servers) == 1 && contains(servers, a.config.NodeID) { // there is no leader to wait for
+		a.campaign()
+	}
 	for {
 		pause := discoverySlow
 		if len(a.engine.Servers()) == 0 {

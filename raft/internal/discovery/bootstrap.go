@@ -28,6 +28,10 @@ func (a *Agent) considerBootstrap(answers []probed) {
 		return
 	}
 	a.config.Logger.Info("cluster bootstrapped", "cluster", a.config.ClusterID, "voters", len(servers))
+	a.campaign()
+}
+
+func (a *Agent) campaign() {
 	if err := campaign(a.engine.Raft()); err != nil {
 		a.config.Logger.Warn("the first election waits for a heartbeat timeout", "error", err.Error())
 	}

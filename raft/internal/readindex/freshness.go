@@ -9,8 +9,8 @@ import (
 const (
 	// freshnessEvery is how often freshness is measured (R5).
 	freshnessEvery = time.Second
-	// firstMeasurementRetry is the pause between attempts until the first measurement has succeeded.
-	firstMeasurementRetry = 250 * time.Millisecond
+	// Until the first measurement has succeeded, the pause between attempts grows by a quarter from minRetry to maxRetry.
+	minRetry, maxRetry = 10 * time.Millisecond, 250 * time.Millisecond
 	// maxMeasurements bounds the measurements that wait for their index to be applied.
 	maxMeasurements = 64
 )
@@ -25,11 +25,11 @@ func (r *Reader) Freshness() (time.Duration, bool) {
 func (r *Reader) MeasureFreshness() {
 	every := time.NewTicker(freshnessEvery)
 	defer every.Stop()
-	for {
+	for retry := minRetry; ; retry = min(retry+retry/4, maxRetry) {
 		r.measure()
 		wait := every.C
 		if _, known := r.Freshness(); !known {
-			if !r.life.Pause(firstMeasurementRetry) {
+			if !r.life.Pause(retry) {
 				return
 			}
 			continue
