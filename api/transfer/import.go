@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/hivellm/nexus/api/transfer/record"
@@ -27,6 +28,8 @@ type Config struct {
 	Skip bool
 	// StepSize bounds the records of a step; 0 = the default.
 	StepSize int
+	// KeepBytes bounds the steps that Check keeps for Write, which then need not read the files again. Grow is not asked for them.
+	KeepBytes int
 	// Grow is asked for the memory that finding nodes takes.
 	Grow func(bytes int64) error
 	// Rest is called by the goroutine that reads files, before it waits and when it ends.
@@ -85,7 +88,8 @@ type Import struct {
 	plan   *source.Plan
 	config Config
 	stored map[string]*space
-	grown  int64 // the memory that a pass has been granted; the next one takes its place
+	kept   []*batch // by Check, for Write; nil for none
+	grown  int64    // the memory that a pass has been granted; the next one takes its place
 }
 
 // New prepares an import.
@@ -125,19 +129,27 @@ func ParseOnError(text string) (skip bool, err error) {
 // Check finds the bad lines and counts the others. Of a stream it reads the head, unless this is a dry run, which no Write follows.
 func (im *Import) Check(ctx context.Context, dryRun bool) (Report, error) {
 	report, read := Report{DryRun: dryRun, merges: im.plan.Merge}, source.Part.Look
+	var kept keptBatches
 	if dryRun {
 		read = source.Part.Read
+	} else if im.config.KeepBytes > 0 && !slices.ContainsFunc(im.plan.Parts, source.Part.IsStream) {
+		kept.list = []*batch{{}}
 	}
 	counts := [...]*uint64{record.Node: &report.Nodes, record.Relationship: &report.Relationships, record.Statement: &report.Statements, record.Schema: &report.Statements}
 	err := im.read(ctx, read, func(e entry) error {
 		*counts[cmp.Or(e.merges, e.Record).Kind]++
 		report.Records++
+		kept.add(e, &im.config)
 		report.Bytes += uint64(e.storageBytes)
 		return nil
 	}, func(f *record.Fault) error {
 		report.add(f)
+		kept.list = nil
 		return nil
 	})
+	if err == nil {
+		im.kept = kept.list
+	}
 	report.Mapping, report.Notes = im.plan.Mapping, im.plan.Notes
 	return report, err
 }

@@ -30,6 +30,11 @@ type pass struct {
 	bad    func(*record.Fault) error
 	file   string
 	spaces map[string]*space
+	// recent are the last two that were looked up: those of the starts and of the ends of a file's relationships.
+	recent [2]struct {
+		name  string
+		space *space
+	}
 	nodes  node
 	bytes  int64   // of the spaces and the merger
 	merger *merger // nil unless the import merges
@@ -114,11 +119,18 @@ func (p *pass) Record(r *record.Record) error {
 func rowOf(r *record.Record) string { return strconv.Itoa(cmp.Or(r.Row, r.Line)) }
 
 func (p *pass) space(name string) *space {
+	for _, recent := range p.recent {
+		if recent.space != nil && recent.name == name {
+			return recent.space
+		}
+	}
 	s := p.spaces[name]
 	if s == nil {
 		s = newSpace()
 		p.spaces[name] = s
 	}
+	p.recent[1] = p.recent[0]
+	p.recent[0].name, p.recent[0].space = name, s
 	return s
 }
 

@@ -13,51 +13,6 @@ import (
 	"github.com/hivellm/nexus/api/transfer/step"
 )
 
-// A step is full with this many bytes, or statements.
-const (
-	stepBytes      = 384 << 10
-	stepStatements = 256
-	stepMerges     = 1024
-)
-
-// batch is a step that lacks the ids of the nodes in earlier ones.
-type batch struct {
-	builder step.Builder
-	records []place
-	ends    []node
-	faults  []*record.Fault // of the lines that were skipped meanwhile
-	last    bool
-}
-
-// place is what must be remembered of a record until its step is written.
-type place struct {
-	file string
-	line int
-	kind record.Kind
-	id   record.ID
-	// merges is set for a statement that merges a node or a relationship.
-	merges bool
-}
-
-// takes reports whether a record belongs into the batch. Statements do not mix with entities, and the schema changes alone.
-func (b *batch) takes(e entry, size int) bool {
-	kind := e.Kind
-	if len(b.records) == 0 {
-		return true
-	}
-	switch first := b.records[0].kind; {
-	case b.builder.Len() >= stepBytes, first == record.Schema, kind == record.Schema, (first == record.Statement) != (kind == record.Statement):
-		return false
-	case b.records[0].merges != (e.merges != nil):
-		return false
-	case e.merges != nil:
-		return len(b.records) < cmp.Or(size, stepMerges)
-	case kind == record.Statement:
-		return len(b.records) < cmp.Or(size, stepStatements)
-	}
-	return len(b.records) < cmp.Or(size, step.MaxRecords)
-}
-
 // Write writes the import. With an error the report says what has been written.
 func (im *Import) Write(ctx context.Context) (Report, error) {
 	ctx, stop := context.WithCancel(ctx)
@@ -86,23 +41,25 @@ func (im *Import) Write(ctx context.Context) (Report, error) {
 	return w.report, cmp.Or(writeErr, readErr)
 }
 
-// fill reads the files into batches.
+// fill reads the files into batches, unless Check has kept those.
 func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
 	b := &batch{}
 	send := func(full *batch) {
 		im.config.Rest()
 		batches <- full
 	}
+	if kept := im.kept; kept != nil {
+		im.kept, kept[len(kept)-1].last = nil, true
+		for i := 0; i < len(kept) && ctx.Err() == nil; i++ {
+			send(kept[i])
+			kept[i] = nil
+		}
+		return context.Cause(ctx)
+	}
 	err := im.read(ctx, source.Part.Read, func(e entry) error {
-		if !b.takes(e, im.config.StepSize) {
-			next := &batch{records: make([]place, 0, len(b.records)), ends: make([]node, 0, len(b.ends))}
-			next.builder.Grow(b.builder.Len() * 9 / 8)
+		if next := b.add(e, im.config.StepSize); next != b {
 			send(b)
 			b = next
-		}
-		b.builder.Add(e.Record)
-		if b.records = append(b.records, place{e.file, e.Line, e.Kind, e.ID, e.merges != nil}); e.Kind == record.Relationship {
-			b.ends = append(b.ends, e.ends[:]...)
 		}
 		return nil
 	}, func(f *record.Fault) error {
@@ -185,7 +142,7 @@ func (w *writer) learn(b *batch, receipt step.Receipt) {
 			if at < len(receipt.Reasons) {
 				reason = receipt.Reasons[at]
 			}
-			w.skipped(&record.Fault{File: r.file, Line: r.line, Message: reason})
+			w.skipped(b.fault(r, reason))
 		}
 		if r.kind == record.Node {
 			id := r.id.Or(free)
@@ -214,6 +171,6 @@ func (b *batch) locate(err error) error {
 		r, what = b.records[at.Line-1], ""
 		located.Position = &refusal.Position{Line: r.line}
 	}
-	located.Detail = what + (&record.Fault{File: r.file, Line: r.line, Message: refused.Detail}).Error()
+	located.Detail = what + b.fault(r, refused.Detail).Error()
 	return &located
 }

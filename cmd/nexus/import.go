@@ -25,6 +25,9 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
+// importKeepBytes holds the steps of about five million small records.
+const importKeepBytes = 256 << 20
+
 // importRun is one run of nexus import.
 type importRun struct {
 	*program
@@ -117,7 +120,7 @@ func (r *importRun) run(ctx context.Context, paths []string) error {
 	if err != nil {
 		return err
 	}
-	job, err := transfer.New(ctx, plan, transfer.Config{Target: &r.remote, Skip: skip, StepSize: size, Written: r.written, Skipped: r.skipped})
+	job, err := transfer.New(ctx, plan, transfer.Config{Target: &r.remote, Skip: skip, StepSize: size, KeepBytes: importKeepBytes, Written: r.written, Skipped: r.skipped})
 	if err != nil {
 		return err
 	}

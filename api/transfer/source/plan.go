@@ -94,6 +94,9 @@ func (p Part) Read(sink Sink) error {
 	return p.input.with(p.input.Open, func(text io.Reader) error { return p.read(text, sink) })
 }
 
+// IsStream reports whether the part's file can be read only once.
+func (p Part) IsStream() bool { return p.input.Head != nil }
+
 // Look is Read as far as it can be repeated: of a stream it reads the head.
 func (p Part) Look(sink Sink) error {
 	return p.input.look(func(text io.Reader) error { return p.read(text, sink) })

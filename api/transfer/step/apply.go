@@ -100,7 +100,10 @@ func judge(err error) (refusal.Code, string) {
 }
 
 func (w *writer) write(r *record.Record, ends [2]End) error {
-	properties := value.SortedMap(r.Keys, r.Values)
+	var properties *value.Map
+	if len(r.Keys) > 0 || r.Kind > record.Relationship {
+		properties = value.SortedMap(r.Keys, r.Values)
+	}
 	switch r.Kind {
 	case record.Node:
 		w.nodes = append(w.nodes, graph.NodeID(w.take(graph.NodeEntity, r.ID)))
