@@ -131,3 +131,22 @@ func (c *harness) client(id, address string) *peer.Client {
 	c.t.Cleanup(client.Close)
 	return client
 }
+
+// With this factor a heartbeat timeout is longer than the test waits for a leader.
+func TestStart_ASoleVoterDoesNotWaitForALeader(t *testing.T) {
+	t.Parallel()
+	for _, standalone := range []bool{false, true} {
+		c := newCluster(t, 1)
+		node := c.nodes[0]
+		if node.config.TimeoutFactor = 100; standalone {
+			node.config.PeerListen, node.config.GossipListen, node.config.Peers = "", "", nil
+		}
+		for range 2 {
+			c.start(node)
+			if err := c.leader().Close(); err != nil {
+				t.Fatal(err)
+			}
+			node.machine = newListMachine()
+		}
+	}
+}

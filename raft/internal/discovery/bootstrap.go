@@ -75,10 +75,10 @@ func contains(servers []hraft.Server, nodeID string) bool {
 	return false
 }
 
-// BootstrapStandalone creates the one-node cluster of a node without a peer port.
+// BootstrapStandalone creates the one-node cluster of a node without a peer port, unless it exists, and starts the election.
 func (a *Agent) BootstrapStandalone() error {
 	if !a.empty() {
-		return nil
+		return campaign(a.engine.Raft())
 	}
 	id := hraft.ServerID(a.config.NodeID)
 	alone := hraft.Configuration{Servers: []hraft.Server{{Suffrage: hraft.Voter, ID: id, Address: hraft.ServerAddress(id)}}}
