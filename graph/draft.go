@@ -227,7 +227,7 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 		return 0, d.limits.NoSearch
 	}
 	ops, names := len(d.ops), d.m.markNames()
-	d.ops = appendOp(d.ops, o)
+	d.ops = appendOp(doubled(d.ops, 256), o)
 	if d.partFull() {
 		if err := d.nextPart(o, ops, strings); err != nil {
 			return 0, err

@@ -86,8 +86,17 @@ func (l *idList) add(id uint64, created bool) bool {
 		}
 		l.seen[id] = struct{}{}
 	}
-	l.ids = append(l.ids, id)
+	l.ids = append(doubled(l.ids, 1), id)
 	return true
+}
+
+// doubled returns a buffer of medium size with twice its capacity if it lacks room. Growing by a quarter, as append does from 256
+// elements on, would allocate five times the final size.
+func doubled[T any](buffer []T, room int) []T {
+	if n := len(buffer); cap(buffer)-n < room && n >= 256 && n < 1<<18 {
+		return slices.Grow(buffer, n)
+	}
+	return buffer
 }
 
 // list returns the ids without duplicates.
