@@ -25,8 +25,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// importKeepBytes holds the steps of about five million small records.
-const importKeepBytes = 256 << 20
+// importKeepBytes holds the steps of about 400 000 small records. With the collector's overhead the command stays below 128 MiB.
+const importKeepBytes = 24 << 20
 
 // importRun is one run of nexus import.
 type importRun struct {
