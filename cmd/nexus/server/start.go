@@ -88,10 +88,13 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	if err := n.recordSkip(c.SkipEntries); err != nil {
 		return err
 	}
+	var cache fsm.CacheOptions
+	if waiter.command == nil { // a command that opens a stopped node checks its records, and leaves no images behind
+		cache = fsm.CacheOptions{Dir: filepath.Join(c.DataDir, provision.FolderCache), SpareBytes: n.reserve.SpareBytes}
+	}
 	n.machine, err = fsm.Open(fsm.Config{
 		Dir: filepath.Join(c.DataDir, provision.FolderMachine), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
-		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries,
-		Cache: fsm.CacheOptions{Dir: filepath.Join(c.DataDir, provision.FolderCache), SpareBytes: n.reserve.SpareBytes},
+		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries, Cache: cache,
 		Store: fsm.StoreOptions{}.OnDiskFull(func() { waiter.Await() }),
 	})
 	if err != nil {
