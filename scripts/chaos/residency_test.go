@@ -67,11 +67,16 @@ func fill(t *testing.T, ctx context.Context, c *cluster.Cluster, k *cluster.Tena
 	}
 }
 
-// withinBudget checks that no node reports more tenants' data in memory than its memory.budget.
+// withinBudget checks that no node reports more tenants' data in memory than its memory.budget. A node counts a write or a load
+// before it evicts for it, so an excess must last to be a fault.
 func withinBudget(t *testing.T, ctx context.Context, c *cluster.Cluster, budget int) {
 	t.Helper()
 	for _, n := range c.Nodes {
-		if found := residentBytes(t, ctx, c, n); found > uint64(budget) {
+		found := residentBytes(t, ctx, c, n)
+		for until := time.Now().Add(5 * time.Second); found > uint64(budget) && time.Now().Before(until); pause(ctx) {
+			found = residentBytes(t, ctx, c, n)
+		}
+		if found > uint64(budget) {
 			t.Errorf("%s has %d bytes of tenants' data in memory, want at most its budget of %d", n.Name, found, budget)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -74,7 +75,12 @@ func (o *operator) archived() []string {
 	agreed, err := o.Agree(o.ctx)
 	o.must(err)
 	o.until("the archive", func() bool {
-		return o.read(o.run("nexus backup verify backups --archive /mnt/archive")).Index >= agreed.AppliedIndex
+		const line = "nexus backup verify backups --archive /mnt/archive"
+		data, notes, code := o.try(line)
+		if code != 0 && !strings.Contains(notes, "the archive has nothing") { // its first file may be yet to come
+			o.Fatalf("%s: exit code %d: %s", line, code, notes)
+		}
+		return code == 0 && o.read(data).Index >= agreed.AppliedIndex
 	})
 	return o.digests()
 }
