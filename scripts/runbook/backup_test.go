@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"filippo.io/age"
 
@@ -32,7 +31,7 @@ func TestBackup(t *testing.T) {
 	o.checkBadBackups()
 
 	o.write(shop.Client, "CREATE (:Order {id: 0})")
-	o.moment = time.Now().Format(time.RFC3339Nano)
+	o.markMoment()
 	o.run("nexus key revoke " + leaked.KeyID)
 	o.write(shop.Client, "MATCH (n) DETACH DELETE n")
 	o.run("nexus tenant delete --yes " + gone.ID)

@@ -20,7 +20,7 @@ func TestRestoreInPlace(t *testing.T) {
 	o.must(o.CreateDatabase(o.ctx, shop, "archive"))
 	o.run("nexus backup create backups/")
 	o.write(shop.Client, "UNWIND range(1, 100) AS i CREATE (:Order {id: i})")
-	o.moment = time.Now().Format(time.RFC3339Nano)
+	o.markMoment()
 	o.write(shop.Client, "MATCH (o:Order) WHERE o.id > 40 DELETE o")
 	o.run("NEXUS_API_KEY=" + shop.Client.Key() + " nexus query 'DROP DATABASE archive'")
 	o.must(o.CreateDatabase(o.ctx, shop, "later"))

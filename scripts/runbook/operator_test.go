@@ -137,6 +137,13 @@ func (o *operator) until(what string, holds func() bool) {
 	o.must(cluster.Until(cluster.Within(o.T, 2*time.Minute), what, func() (bool, error) { return holds(), nil }))
 }
 
+// markMoment makes now the time in commands. The log counts milliseconds, so a later write must wait for the next one.
+func (o *operator) markMoment() {
+	now := time.Now()
+	o.moment = now.Format(time.RFC3339Nano)
+	o.until("the next millisecond", func() bool { return time.Now().UnixMilli() > now.UnixMilli() })
+}
+
 func (o *operator) logs(n *cluster.Node, text string) {
 	o.Helper()
 	o.until(n.Name+" logs "+text, func() bool {
