@@ -2,7 +2,6 @@ package transfer
 
 import (
 	"cmp"
-	"unsafe"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/step"
@@ -73,27 +72,4 @@ func (b *batch) add(e entry, size int) *batch {
 
 func (b *batch) fault(at place, message string) *record.Fault {
 	return &record.Fault{File: b.files[at.file], Line: at.line, Message: message}
-}
-
-// keptBatches are those of a whole import, so that its files need not be parsed twice. Once they would be too large, or a line is
-// bad, there are none.
-type keptBatches struct {
-	list  []*batch
-	bytes int
-}
-
-func (k *keptBatches) add(e entry, c *Config) {
-	if k.list == nil {
-		return
-	}
-	last := k.list[len(k.list)-1]
-	next := last.add(e, c.StepSize)
-	if next == last {
-		return
-	}
-	k.list = append(k.list, next)
-	k.bytes += int(unsafe.Sizeof(*last)) + last.builder.Len()*9/8 + cap(last.records)*int(unsafe.Sizeof(place{})) + cap(last.ends)*int(unsafe.Sizeof(node(0)))
-	if k.bytes > c.KeepBytes {
-		k.list = nil
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"strconv"
 
@@ -28,8 +29,10 @@ type Config struct {
 	Skip bool
 	// StepSize bounds the records of a step; 0 = the default.
 	StepSize int
-	// KeepBytes bounds the steps that Check keeps for Write, which then need not read the files again. Grow is not asked for them.
-	KeepBytes int
+	// Spool is an empty file in which Check keeps up to SpoolBytes of steps. If all fit and no line is bad, Write does not read the
+	// input again. It may be nil.
+	Spool      io.ReadWriteSeeker
+	SpoolBytes int64
 	// Grow is asked for the memory that finding nodes takes.
 	Grow func(bytes int64) error
 	// Rest is called by the goroutine that reads files, before it waits and when it ends.
@@ -88,8 +91,8 @@ type Import struct {
 	plan   *source.Plan
 	config Config
 	stored map[string]*space
-	kept   []*batch // by Check, for Write; nil for none
-	grown  int64    // the memory that a pass has been granted; the next one takes its place
+	kept   *spool // by Check, for Write; nil for none
+	grown  int64  // the memory that a pass has been granted; the next one takes its place
 }
 
 // New prepares an import.
@@ -129,26 +132,31 @@ func ParseOnError(text string) (skip bool, err error) {
 // Check finds the bad lines and counts the others. Of a stream it reads the head, unless this is a dry run, which no Write follows.
 func (im *Import) Check(ctx context.Context, dryRun bool) (Report, error) {
 	report, read := Report{DryRun: dryRun, merges: im.plan.Merge}, source.Part.Look
-	var kept keptBatches
+	var kept *spool
 	if dryRun {
 		read = source.Part.Read
-	} else if im.config.KeepBytes > 0 && !slices.ContainsFunc(im.plan.Parts, source.Part.IsStream) {
-		kept.list = []*batch{{}}
+	} else if im.config.Spool != nil && !slices.ContainsFunc(im.plan.Parts, source.Part.IsStream) {
+		if _, err := im.config.Spool.Seek(0, io.SeekStart); err != nil {
+			return report, err
+		}
+		kept = &spool{file: im.config.Spool, room: im.config.SpoolBytes, open: &batch{}}
 	}
 	counts := [...]*uint64{record.Node: &report.Nodes, record.Relationship: &report.Relationships, record.Statement: &report.Statements, record.Schema: &report.Statements}
 	err := im.read(ctx, read, func(e entry) error {
 		*counts[cmp.Or(e.merges, e.Record).Kind]++
 		report.Records++
-		kept.add(e, &im.config)
+		if kept != nil && !kept.add(e, im.config.StepSize) {
+			kept = nil
+		}
 		report.Bytes += uint64(e.storageBytes)
 		return nil
 	}, func(f *record.Fault) error {
 		report.add(f)
-		kept.list = nil
+		kept = nil
 		return nil
 	})
 	if err == nil {
-		im.kept = kept.list
+		im.kept = kept
 	}
 	report.Mapping, report.Notes = im.plan.Mapping, im.plan.Notes
 	return report, err

@@ -49,12 +49,8 @@ func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
 		batches <- full
 	}
 	if kept := im.kept; kept != nil {
-		im.kept, kept[len(kept)-1].last = nil, true
-		for i := 0; i < len(kept) && ctx.Err() == nil; i++ {
-			send(kept[i])
-			kept[i] = nil
-		}
-		return context.Cause(ctx)
+		im.kept = nil
+		return kept.replay(ctx, send)
 	}
 	err := im.read(ctx, source.Part.Read, func(e entry) error {
 		if next := b.add(e, im.config.StepSize); next != b {

@@ -25,8 +25,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// importKeepBytes holds the steps of about 400 000 small records. With the collector's overhead the command stays below 128 MiB.
-const importKeepBytes = 24 << 20
+// importSpoolBytes holds the steps of about 20 million small records.
+const importSpoolBytes = 512 << 20
 
 // importRun is one run of nexus import.
 type importRun struct {
@@ -120,7 +120,15 @@ func (r *importRun) run(ctx context.Context, paths []string) error {
 	if err != nil {
 		return err
 	}
-	job, err := transfer.New(ctx, plan, transfer.Config{Target: &r.remote, Skip: skip, StepSize: size, KeepBytes: importKeepBytes, Written: r.written, Skipped: r.skipped})
+	config := transfer.Config{Target: &r.remote, Skip: skip, StepSize: size, Written: r.written, Skipped: r.skipped}
+	if spool, err := os.CreateTemp("", "nexus-import-"); err == nil { // without it the files are read twice
+		if os.Remove(spool.Name()) != nil { // Windows removes no open file
+			defer os.Remove(spool.Name())
+		}
+		defer spool.Close()
+		config.Spool, config.SpoolBytes = spool, importSpoolBytes
+	}
+	job, err := transfer.New(ctx, plan, config)
 	if err != nil {
 		return err
 	}

@@ -90,6 +90,12 @@ func (b *Builder) Add(r *record.Record) {
 // Grow makes room for records of a size.
 func (b *Builder) Grow(bytes int) { b.records = slices.Grow(b.records, bytes) }
 
+// Records returns the encoded records.
+func (b *Builder) Records() []byte { return b.records }
+
+// BuilderOf returns a builder that has the Records of another. Nothing may be added to it.
+func BuilderOf(records []byte) Builder { return Builder{records: records} }
+
 // Len returns the size of the records.
 func (b *Builder) Len() int { return len(b.records) }
 
