@@ -124,10 +124,9 @@ func (x *Index) covers(entity EntityKind, name uint32) bool {
 // add adds an entity with its values.
 func (x *Index) add(values []byte, id, token uint64) {
 	key := string(binary.BigEndian.AppendUint64(values, id))
-	if !x.hasNeighbour(key) {
+	if before, after := x.entries.SetBetween(key, struct{}{}, token); !sharesValues(key, before, after) {
 		x.distinct++
 	}
-	x.entries.Set(key, struct{}{}, token)
 }
 
 // remove removes an entity.
@@ -136,13 +135,12 @@ func (x *Index) remove(values []byte, id, token uint64) {
 	if !x.entries.Remove(key, token) {
 		panic("graph: an index does not have the entity to remove")
 	}
-	if !x.hasNeighbour(key) {
+	if before, after := x.entries.Around(key); !sharesValues(key, before, after) {
 		x.distinct--
 	}
 }
 
-// hasNeighbour reports whether another entity has the same values as this entry.
-func (x *Index) hasNeighbour(key string) bool {
-	before, after := x.entries.Around(key)
+// sharesValues reports whether one of the entries next to an entry has the same values.
+func sharesValues(key, before, after string) bool {
 	return strings.HasPrefix(before, entryValues(key)) || strings.HasPrefix(after, entryValues(key))
 }

@@ -80,12 +80,32 @@ func (n *node[K, V]) own(token uint64) *node[K, V] {
 }
 
 // Set sets the value of key.
-func (t *Tree[K, V]) Set(key K, v V, token uint64) {
+func (t *Tree[K, V]) Set(key K, v V, token uint64) { t.set(key, v, token, nil) }
+
+// SetBetween is Set for a key that the tree does not have. It returns what Around would have, mostly without a second search.
+func (t *Tree[K, V]) SetBetween(key K, v V, token uint64) (before, after K) {
+	var near neighbours[K]
+	if t.set(key, v, token, &near); !near.hasBefore {
+		near.before, _ = t.Before(key)
+	}
+	if !near.hasAfter {
+		near.after, _ = t.After(key)
+	}
+	return near.before, near.after
+}
+
+// neighbours are the keys next to a new one in its leaf. The end of the tree counts as the zero key.
+type neighbours[K any] struct {
+	before, after       K
+	hasBefore, hasAfter bool
+}
+
+func (t *Tree[K, V]) set(key K, v V, token uint64, near *neighbours[K]) {
 	if t.root == nil {
 		t.root = &node[K, V]{token: token}
 	}
 	t.root = t.root.own(token)
-	right, added := t.root.insert(key, v, token, true)
+	right, added := t.root.insert(key, v, token, true, near)
 	if added {
 		t.size++
 	}
@@ -99,12 +119,20 @@ func (t *Tree[K, V]) Set(key K, v V, token uint64) {
 
 // insert inserts an entry below an owned node. It returns the new right neighbour if the node was split. last says that
 // the node is at the right edge of the tree, where a split leaves the left half full.
-func (n *node[K, V]) insert(key K, v V, token uint64, last bool) (right *node[K, V], added bool) {
+func (n *node[K, V]) insert(key K, v V, token uint64, last bool, near *neighbours[K]) (right *node[K, V], added bool) {
 	if n.kids == nil {
 		i := n.lower(key)
 		if i < n.n && n.keys[i] == key {
 			n.values[i] = v
 			return nil, false
+		}
+		if near != nil {
+			if near.hasBefore = i > 0; i > 0 {
+				near.before = n.keys[i-1]
+			}
+			if near.hasAfter = i < n.n || last; i < n.n {
+				near.after = n.keys[i]
+			}
 		}
 		return n.put(i, key, v, nil, token, last), true
 	}
@@ -114,7 +142,7 @@ func (n *node[K, V]) insert(key K, v V, token uint64, last bool) (right *node[K,
 	}
 	kid := n.kids[i].own(token)
 	n.kids[i] = kid
-	split, added := kid.insert(key, v, token, last && i == n.n-1)
+	split, added := kid.insert(key, v, token, last && i == n.n-1, near)
 	if split == nil {
 		return nil, added
 	}

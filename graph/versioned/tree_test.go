@@ -2,6 +2,7 @@ package versioned
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"testing"
 
@@ -90,6 +91,11 @@ func checkTree(t *rapid.T, tr *Tree[uint64, uint64], model map[uint64]uint64) {
 		if _, found := model[start]; !found {
 			if before, after := tr.Around(start); before != append([]uint64{0}, down...)[len(down)] || after != append(up, 0)[0] {
 				t.Fatalf("around %d: got %d and %d of %v", start, before, after, keys)
+			}
+			grown := *tr
+			wantBefore, wantAfter := tr.Around(start)
+			if before, after := grown.SetBetween(start, 0, math.MaxUint64); before != wantBefore || after != wantAfter || grown.Len() != tr.Len()+1 {
+				t.Fatalf("set %d: between %d and %d of %v", start, before, after, keys)
 			}
 		}
 		if !slices.Equal(up, keys[at:]) || !slices.Equal(down, keys[:at]) {
