@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
@@ -76,6 +77,9 @@ func (s *Service) adoptTenant(ctx context.Context, _ tenancy.Principal, encoded 
 	account, err := tenancy.DecodeAccount(encoded)
 	if err != nil {
 		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "The body is not a valid tenant record: %s", err)
+	}
+	if err := s.cells.Placer.Reserve(ctx, cells.Newcomer{Name: account.Name, Plan: account.Plan, Tenant: account.ID}); err != nil {
+		return tenancy.Account{}, 0, err
 	}
 	return operation.Made[tenancy.Account](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
 		return &fsm.AdoptTenant{Header: h, Account: *account}

@@ -27,14 +27,18 @@ func (s *Service) checkNewTenant(userID string) error {
 	return nil
 }
 
-// createHubTenant creates the tenant of a user whom the hub confirms, in the published contract.
-func (s *Service) createHubTenant(ctx context.Context, spec TenantSpec) (none tenancy.Account, _ uint64, _ error) {
+func checkHubTenantSpec(spec TenantSpec) error {
 	if spec.Plan != "" || spec.Limits != (tenancy.Limits{}) {
-		return none, 0, refusal.New(refusal.Conflict, "HiveHub decides the plan and limits of its users: leave them out")
+		return refusal.New(refusal.Conflict, "HiveHub decides the plan and limits of its users: leave them out")
 	}
 	if err := cmp.Or(tenancy.CheckAccountName(spec.Name), hivehub.CheckUserID(spec.UserID)); err != nil {
-		return none, 0, refusal.New(refusal.BadRequest, "%s", err)
+		return refusal.New(refusal.BadRequest, "%s", err)
 	}
+	return nil
+}
+
+// createHubTenant creates the tenant of a user whom the hub confirms, in the published contract.
+func (s *Service) createHubTenant(ctx context.Context, spec TenantSpec) (none tenancy.Account, _ uint64, _ error) {
 	if tenant := s.machine.Hub().Tenant(spec.UserID); !tenant.IsZero() {
 		return none, 0, refusal.New(refusal.AlreadyExists, "User %s already has the tenant %s", spec.UserID, tenant)
 	}

@@ -2,6 +2,7 @@
 //
 // A request passes through these packages:
 //
+//	cells       in a service of several clusters, finds the one that owns its tenant (api/internal)
 //	lifecycle   admits, counts, times and audits it, for every frontend (api/internal)
 //	admission   turns a credential into a principal, checks permissions and charges
 //	query       runs Cypher and transactions: prepare, read, write, forward (running: the queries in progress on this node)

@@ -83,6 +83,7 @@ func (s *Service) followLeadership() {
 	s.owned.Go(func() { s.warm(ctx) })
 	s.owned.Go(func() { s.ledger.Follow(ctx) })
 	s.owned.Go(func() { s.keepAuthFailures(ctx) })
+	s.owned.Go(func() { s.cells.Follow(ctx) })
 	if s.tokens != nil {
 		s.owned.Go(func() { s.tokens.Run(ctx) })
 	}
@@ -106,6 +107,7 @@ func (s *Service) followLeadership() {
 			s.owned.Go(func() { s.Group.Steer(ctx, change.Term) })
 			s.owned.Go(func() { s.Group.WatchSettings(term) })
 			s.owned.Go(func() { s.noteHeads(term) })
+			s.owned.Go(func() { s.cells.Lead(term) })
 			if s.control != nil {
 				s.owned.Go(func() { s.control.Lead(term) })
 			}

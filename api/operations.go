@@ -26,6 +26,7 @@ type operations struct {
 	setDatabaseLimit operation.Operation[uint64, struct{}]
 
 	restore restoreOperations
+	cells   cellOperations
 }
 
 // addOperations fills the table of operations.
@@ -35,17 +36,17 @@ func (s *Service) addOperations() {
 	})
 	s.Group.Register(t)
 	s.operations = operations{
-		createTenant:     operation.Add(t, "tenant.create", tenancy.FunctionTenantWrite, s.createTenant),
-		updateTenant:     operation.Add(t, "tenant.update", tenancy.FunctionTenantWrite, s.updateTenant),
-		deleteTenant:     operation.Add(t, "tenant.delete", tenancy.FunctionTenantWrite, s.deleteTenant),
+		createTenant:     operation.Add(t, "tenant.create", tenancy.FunctionTenantWrite, published(s, s.createTenant)),
+		updateTenant:     operation.Add(t, "tenant.update", tenancy.FunctionTenantWrite, published(s, s.updateTenant)),
+		deleteTenant:     operation.Add(t, "tenant.delete", tenancy.FunctionTenantWrite, published(s, s.deleteTenant)),
 		importTenant:     operation.Add(t, "tenant.import", tenancy.FunctionTenantWrite, s.importTenant),
-		createKey:        operation.Add(t, "key.create", tenancy.FunctionKeyWrite, s.createKey),
+		createKey:        operation.Add(t, "key.create", tenancy.FunctionKeyWrite, published(s, s.createKey)),
 		revokeKey:        operation.Add(t, "key.revoke", tenancy.FunctionKeyWrite, s.revokeSpareKey),
 		forceRevokeKey:   operation.Add(t, "key.force_revoke", tenancy.FunctionKeyWrite, s.revokeKey),
-		adoptTenant:      operation.Add(t, "tenant.adopt", tenancy.FunctionTenantWrite, s.adoptTenant),
-		adoptKey:         operation.Add(t, "key.adopt", tenancy.FunctionKeyWrite, s.adoptKey),
-		rotateKey:        operation.Add(t, "key.rotate", tenancy.FunctionKeyWrite, s.rotateKey),
-		deriveKey:        operation.Add(t, "key.derive", tenancy.FunctionKeyDerive, s.deriveKey),
+		adoptTenant:      operation.Add(t, "tenant.adopt", tenancy.FunctionTenantWrite, published(s, s.adoptTenant)),
+		adoptKey:         operation.Add(t, "key.adopt", tenancy.FunctionKeyWrite, published(s, s.adoptKey)),
+		rotateKey:        operation.Add(t, "key.rotate", tenancy.FunctionKeyWrite, published(s, s.rotateKey)),
+		deriveKey:        operation.Add(t, "key.derive", tenancy.FunctionKeyDerive, published(s, s.deriveKey)),
 		revokeDerivedKey: operation.Add(t, "key.revoke_derived", tenancy.FunctionKeyDerive, s.revokeDerivedKey),
 		createDatabase:   operation.Add(t, "database.create", tenancy.FunctionDatabaseWrite, s.createDatabase),
 		dropDatabase:     operation.Add(t, "database.drop", tenancy.FunctionDatabaseWrite, s.dropDatabase),
@@ -53,5 +54,6 @@ func (s *Service) addOperations() {
 		setDatabaseLimit: operation.Add(t, "cluster.database_limit", tenancy.FunctionClusterWrite, s.setDatabaseLimit),
 
 		restore: s.addRestoreOperations(t),
+		cells:   s.addCellOperations(t),
 	}
 }

@@ -33,6 +33,7 @@ var peerMethods = map[string]tenancy.Function{
 	"digest.votes": tenancy.FunctionPeerDigest, "digest.verdict": tenancy.FunctionPeerDigest, "digest.damage": tenancy.FunctionPeerDigest,
 	"digest.store": tenancy.FunctionPeerDigest, "digest.sources": tenancy.FunctionPeerDigest,
 	"control.learn": tenancy.FunctionPeerForward, "control.pull": tenancy.FunctionPeerForward, "control.status": tenancy.FunctionPeerStatus,
+	"cells.relay": tenancy.FunctionPeerForward, "cells.node": tenancy.FunctionPeerForward,
 	"control.admit": tenancy.FunctionPeerForward, "control.refresh": tenancy.FunctionPeerForward,
 }
 

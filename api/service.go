@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/digest"
 	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/internal/oauth"
@@ -61,6 +62,8 @@ type Config struct {
 	Control *control.Settings
 	// OAuth says which access tokens are accepted; nil for none.
 	OAuth *OAuthSettings
+	// AwaitJoin is cell.await_join: the cluster creates no tenant until it has joined as a cell.
+	AwaitJoin bool
 	// Settings are those that must be equal on all nodes; zero for none.
 	Settings members.Settings
 	// Host measures the system beneath the node; nil if nothing is known of it.
@@ -97,6 +100,7 @@ type Service struct {
 	logger  *slog.Logger
 	doors   []func() []Figure // their metrics
 
+	cells           *cells.Service
 	pipeline        *lifecycle.Pipeline
 	recent          *recent.Recorder
 	top             *top.View
@@ -133,6 +137,7 @@ func New(c Config) (*Service, error) {
 	}
 	s.serveAuditLog()
 	s.addOperations()
+	s.cells.Serve()
 	s.followLeadership()
 	return s, nil
 }
@@ -155,9 +160,13 @@ func (s *Service) openParts(c Config) (err error) {
 	if err != nil {
 		return err
 	}
+	s.cells = cells.New(cells.Config{
+		Machine: c.Machine, Node: c.Node, Leader: s.leader, Lanes: s.lanes, Meter: s.ledger.Meter, Running: s.running, Hub: s.hubOfCells, Tokens: s.tokens,
+		MaxStaleness: c.MaxStaleness, AwaitJoin: c.AwaitJoin, Version: c.Version, Explainer: s.Explainer, Logger: c.Logger,
+	})
 	if c.Control != nil {
 		s.control, err = control.New(control.Config{
-			Settings: *c.Control, Machine: c.Machine, Node: c.Node, Command: s.leader.Command, Logger: c.Logger,
+			Settings: *c.Control, Machine: c.Machine, Node: c.Node, Command: s.leader.Command, Placer: s.cells.Placer, Logger: c.Logger,
 		})
 		if err != nil {
 			return err
@@ -183,7 +192,7 @@ func (s *Service) openParts(c Config) (err error) {
 	}
 	s.health = health.New(health.Config{
 		Machine: c.Machine, Node: c.Node, Gate: s.gate, Digests: s.digests, Control: s.control, Audit: c.Audit, Host: c.Host, Logger: c.Logger,
-		Group: s.Group,
+		Group: s.Group, Cells: s.cells.Admin.Overview,
 	})
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,
@@ -214,6 +223,7 @@ func (s *Service) Close() {
 	s.txs.Close()
 	s.reads.Close()
 	s.owned.Wait()
+	s.cells.Close()
 	s.digests.Close()
 	if s.control != nil {
 		s.control.Close()

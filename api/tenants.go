@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
@@ -77,18 +78,18 @@ func (s *Service) Tenant(ctx context.Context, p tenancy.Principal, id string) (t
 }
 
 func (s *Service) createTenant(ctx context.Context, _ tenancy.Principal, spec TenantSpec) (tenancy.Account, uint64, error) {
+	if err := s.checkTenantSpec(spec); err != nil {
+		return tenancy.Account{}, 0, err
+	}
+	if err := s.cells.Placer.Reserve(ctx, cells.Newcomer{Name: spec.Name, User: spec.UserID, Plan: spec.Plan}); err != nil {
+		return tenancy.Account{}, 0, err
+	}
 	if spec.UserID != "" && s.control != nil && s.control.Polls() {
 		return s.createHubTenant(ctx, spec)
 	}
 	plan, limits, err := tenancy.ResolveLimits(spec.Plan, spec.Limits)
 	if err != nil {
 		return tenancy.Account{}, 0, err
-	}
-	if err := s.checkNewTenant(spec.UserID); err != nil {
-		return tenancy.Account{}, 0, err
-	}
-	if err := tenancy.CheckAccountName(spec.Name); err != nil {
-		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "%s", err)
 	}
 	return operation.Made[tenancy.Account](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
 		return &fsm.CreateTenant{Header: h, Name: spec.Name, UserID: spec.UserID, Plan: plan, Explicit: spec.Limits, Limits: limits}
@@ -114,6 +115,9 @@ func (s *Service) updateTenant(ctx context.Context, _ tenancy.Principal, change 
 	if change.Name != nil {
 		if err := tenancy.CheckAccountName(*change.Name); err != nil {
 			return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "%s", err)
+		}
+		if err := s.cells.Placer.CheckName(ctx, account.ID, *change.Name); err != nil {
+			return tenancy.Account{}, 0, err
 		}
 	}
 	command := &fsm.ChangeTenant{Tenant: account.ID, Name: change.Name, Status: change.Status, Limits: change.Limits}

@@ -68,20 +68,41 @@ func (b *batch) userTaken(userID string) bool {
 }
 
 // addTenant creates a tenant with its default database. The account gets its creation time here, and the next number
-// unless it has one.
-func (b *batch) addTenant(account *tenancy.Account) (*tenancy.Account, error) {
-	number := cmp.Or(account.ID.Number(), b.state.clock.nextTenant)
-	account.ID, account.CreatedAtMs = tenancy.IDFromNumber(number), b.state.clock.logTimeMs
-	t := newTenant(account)
+// unless it has one. In a cell the number is the one that the home has given out.
+func (b *batch) addTenant(account *tenancy.Account) (_ *tenancy.Account, err error) {
+	var residence *tenancy.Residence
+	if b.state.cells.Member() {
+		if residence, err = b.takeReservation(account); err != nil {
+			return nil, err
+		}
+	}
+	account.ID, account.CreatedAtMs = tenancy.IDFromNumber(cmp.Or(account.ID.Number(), b.state.clock.nextTenant)), b.state.clock.logTimeMs
+	t, err := b.insertTenant(account, residence)
+	if err != nil {
+		return nil, err
+	}
+	b.addDatabase(t, tenancy.DefaultDatabase)
+	b.markUnpublished(account.ID)
+	return account, nil
+}
+
+// insertTenant creates a tenant without databases, in place of what is left of an earlier stay in this cell.
+func (b *batch) insertTenant(account *tenancy.Account, residence *tenancy.Residence) (*tenant, error) {
+	number, t := account.ID.Number(), newTenant(account)
+	if old, known := b.state.tenants.Get(number); known {
+		t.nextDatabase = old.nextDatabase
+	}
 	t.usage.publish()
 	if err := b.setTenant(t); err != nil {
 		return nil, err
 	}
+	if residence != nil {
+		t = b.setResidence(t, residence)
+	}
 	b.state.clock.nextTenant = max(b.state.clock.nextTenant, number+1)
 	b.state.names.Set(account.Name, number)
 	b.state.indexUser(account)
-	b.addDatabase(t, tenancy.DefaultDatabase)
-	return account, nil
+	return t, nil
 }
 
 func (b *batch) updateTenant(c *UpdateTenant) Result {
@@ -111,6 +132,9 @@ func (b *batch) replaceAccount(t *tenant, next tenancy.Account) Result {
 	}
 	b.state.names.Delete(old.Name)
 	b.state.names.Set(next.Name, next.ID.Number())
+	if next.Name != old.Name {
+		b.markUnpublished(next.ID)
+	}
 	return Result{Value: &next}
 }
 
@@ -132,22 +156,33 @@ func (b *batch) deleteTenant(c *DeleteTenant) Result {
 	return b.drop(t)
 }
 
-// drop deletes a tenant's databases, keys and idempotency records, and keeps its account as a tombstone.
+// drop deletes a tenant for good, and ends its move if it is leaving.
 func (b *batch) drop(t *tenant) Result {
+	t = b.dropData(t)
+	if stays, err := t.residenceOrZero().After(tenancy.Step{Kind: tenancy.StepGiveUp, Epoch: t.residenceOrZero().Move}); err == nil {
+		t = b.setResidence(t, &stays)
+	}
+	b.closeBook(t.account)
+	b.detachHubUser(t.account)
+	b.markUnpublished(t.account.ID)
+	return Result{Value: t.account}
+}
+
+// dropData deletes a tenant's databases, keys and idempotency records, and returns its tombstone.
+func (b *batch) dropData(t *tenant) *tenant {
 	account := *t.account
 	account.Status = tenancy.StatusDeleted
 	gone := newTenant(&account)
-	gone.nextDatabase = t.nextDatabase
+	gone.nextDatabase, gone.residence = t.nextDatabase, t.residence
 	gone.usage.publish()
-	if err := b.setTenant(gone); err != nil {
-		return Result{Err: err}
-	}
+	b.must(b.setTenant(gone))
 	b.state.names.Delete(account.Name)
-	b.closeBook(&account)
-	b.detachHubUser(&account)
 	b.records.DropTenant(account.ID)
 	sys := b.records.System()
 	sys.DropPrefix(store.Databases, sysrecord.TenantSuffix(account.ID))
+	if t.residence != nil { // it may come back, and must not use a database's number again
+		sys.Set(store.Databases, sysrecord.TenantSuffix(account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
+	}
 	sys.DropPrefix(store.IdempotencyRecords, sysrecord.TenantSuffix(account.ID))
 	for _, d := range t.databases {
 		b.markDropped(d)
@@ -155,7 +190,7 @@ func (b *batch) drop(t *tenant) Result {
 	for _, id := range b.state.deleteKeys(account.ID) {
 		sys.Delete(store.Keys, []byte(id))
 	}
-	return Result{Value: &account}
+	return gone
 }
 
 func (b *batch) living(id tenancy.ID) (*tenant, bool) {

@@ -157,6 +157,9 @@ func (b *batch) command(c Command) Result {
 	if h.Term != b.term {
 		return Result{Err: ErrConflict}
 	}
+	if b.fenced(c) {
+		return Result{Err: ErrTenantMoving}
+	}
 	switch c := c.(type) {
 	case *TermStart:
 		return b.termStart(c)
@@ -208,6 +211,24 @@ func (b *batch) command(c Command) Result {
 		return b.hubPoll(c)
 	case *AuditHeads:
 		return b.auditHeads(c)
+	case *SetCells:
+		return b.setCells(c)
+	case *PlaceTenants:
+		return b.placeTenants(c)
+	case *PublishTenants:
+		return b.publishTenants(c)
+	case *GrantMove:
+		return b.grantMove(c)
+	case *NoteDirectory:
+		return b.noteDirectory(c)
+	case *MoveTenant:
+		return b.moveTenant(c)
+	case *BeginArrival:
+		return b.beginArrival(c)
+	case *AddArrivingRecords:
+		return b.addArrivingRecords(c)
+	case *SealArrival:
+		return b.sealArrival(c)
 	}
 	panic(fmt.Sprintf("fsm: no apply for %T", c))
 }

@@ -42,6 +42,26 @@ type (
 	SwapRestore     = command.SwapRestore
 	DiscardRestore  = command.DiscardRestore
 
+	SetCells           = command.SetCells
+	Membership         = command.Membership
+	PlaceTenants       = command.PlaceTenants
+	NewPlacement       = command.NewPlacement
+	PublishTenants     = command.PublishTenants
+	Publication        = command.Publication
+	Alias              = command.Alias
+	GrantMove          = command.GrantMove
+	NoteDirectory      = command.NoteDirectory
+	Reservation        = command.Reservation
+	PublishedMark      = command.PublishedMark
+	MoveTenant         = command.MoveTenant
+	BeginArrival       = command.BeginArrival
+	ArrivingDatabase   = command.ArrivingDatabase
+	AddArrivingRecords = command.AddArrivingRecords
+	StoredOutcome      = command.StoredOutcome
+	SealArrival        = command.SealArrival
+	SealedDatabase     = command.SealedDatabase
+	ArrivingUser       = command.ArrivingUser
+
 	GraphWrite     = command.GraphWrite
 	GiveUpWrite    = command.GiveUpWrite
 	WritePart      = command.Part

@@ -11,6 +11,7 @@
 //	 │  └ writePart       stages one part of a large write, invisible until the last (multipart.go, layers.go)
 //	 ├ CreateTenant, …    update the registry of tenants, keys and databases, and the cluster's members
 //	 ├ SwapRestore, …     prepare databases that their tenant does not see, and swap them in (restoreinplace.go)
+//	 ├ MoveTenant, …      cells: their records, the home's directory, and moves (cells.go, directory.go, residence.go, arrival.go)
 //	 ├ LedgerTick         updates the usage ledger by the rules of tenancy/ledger (Machine.Ledger)
 //	 ├ HubChange          turns HiveHub's users and keys into tenants and API keys (hub.go, hubchange.go)
 //	 └ commit             stores data, index and term atomically; then publishes versions, watch outcomes and the index
@@ -30,6 +31,7 @@
 //	Integrity    compares digests, scrubs records and restricts damaged databases (R18)
 //	LedgerFeed   reports which tenants' accounts and usage have changed
 //	Watches      tells waiting requests the outcome of their commands (R10; internal/watch)
+//	Tap          collects a tenant's changes for the source of a move
 //	Offers       caches dry-run results for Apply
 //	Features     reports what the cluster's feature level allows (R17; internal/feature)
 //

@@ -33,9 +33,8 @@ type hubState struct {
 	// retained, by deletion time.
 	resets, deleted ordered.Set[indexEntry[int64, string]]
 	outbox          ordered.Set[outboxEntry]
-	// closed lists the closed usage report series of each tenant and month, oldest first. After loading, the map is
-	// copied on write.
-	closed map[tenantMonth][]closedSeries
+	// closed lists the closed usage report series of each tenant and month, oldest first, by tenantMonth.key.
+	closed ordered.Map[string, []closedSeries]
 	polls  pollState
 }
 
@@ -58,14 +57,14 @@ type hubUser struct {
 func newHubState() hubState {
 	return hubState{
 		users: ordered.NewMap[string, *hubUser](), resets: newMultimap[int64, string](), deleted: newMultimap[int64, string](), outbox: newOutbox(),
-		closed: map[tenantMonth][]closedSeries{}, polls: newPollState(),
+		closed: ordered.NewMap[string, []closedSeries](), polls: newPollState(),
 	}
 }
 
 // snapshot returns a copy-on-write snapshot that readers can use without a lock.
 func (h hubState) snapshot() hubState {
 	h.users, h.resets, h.deleted, h.outbox = h.users.Copy(), h.resets.Copy(), h.deleted.Copy(), h.outbox.Copy()
-	h.polls = h.polls.snapshot()
+	h.polls, h.closed = h.polls.snapshot(), h.closed.Copy()
 	return h
 }
 

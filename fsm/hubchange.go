@@ -49,6 +49,9 @@ func (b *batch) hubPulled(c *hivehub.Change) {
 
 // hubUser applies a user's row if it is newer, and updates the user's tenant.
 func (b *batch) hubUser(row *hivehub.UserRow, out *HubOutcome) {
+	if !b.hostsUser(row.UserID) {
+		return
+	}
 	next, statusChanged := hubUser{row: *row}, true
 	if known, ok := b.state.hub.users.Get(row.UserID); ok {
 		next = *known
@@ -146,6 +149,9 @@ func (b *batch) freeName(userID string) string {
 // hubKey applies a key's row. A key never changes its owner, and the key of a user without a tenant is refused.
 func (b *batch) hubKey(row *hivehub.KeyRow, out *HubOutcome) {
 	user, ok := b.state.hub.users.Get(row.UserID)
+	if !ok && b.state.cells.Member() {
+		return // the user has left this cell
+	}
 	if !ok || user.tenant.IsZero() {
 		out.Refused++
 		return

@@ -82,6 +82,9 @@ func (b *batch) hubPoll(c *HubPoll) Result {
 // polledUser stores a polled user row and updates the user's tenant, whose limit version rises with each change of
 // limits. The row is stored with version 0, so that any versioned row (from HiveHub's extended contract) supersedes it.
 func (b *batch) polledUser(row hivehub.UserRow, out *HubOutcome) hivehub.UserRow {
+	if !b.hostsUser(row.UserID) {
+		return row
+	}
 	var next hubUser
 	if known, ok := b.state.hub.users.Get(row.UserID); ok {
 		next = *known
@@ -125,6 +128,10 @@ func (b *batch) validatedKey(key hivehub.ValidatedKey, out *HubOutcome) {
 		out.Refused++
 		return
 	}
+	b.storeValidatedKey(key)
+}
+
+func (b *batch) storeValidatedKey(key hivehub.ValidatedKey) {
 	b.records.System().Set(store.Hub, []byte(hubKeyPrefix+key.ID), sysrecord.Encode(validatedKeyFields, func(f *fields.Codec) { command.ValidatedKey(f, &key) }))
 	b.state.hub.polls.putKey(&key)
 	b.hubChanged = true

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -25,6 +26,10 @@ type tenantMonth struct {
 	period ledger.Period
 }
 
+func (m tenantMonth) key() string {
+	return string(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(nil, m.tenant), uint32(m.period)))
+}
+
 // closedSeries records a month's sequence number and usage totals at the time its report series was closed.
 type closedSeries struct {
 	tenantMonth
@@ -36,7 +41,7 @@ type closedSeries struct {
 
 // beginSeries closes the series of all months that the hub bills, and reports later usage under id.
 func (b *batch) beginSeries(id string) {
-	sys, closed := b.records.System(), map[tenantMonth][]closedSeries{}
+	sys, closed := b.records.System(), ordered.NewMap[string, []closedSeries]()
 	sys.DropPrefix(store.Hub, []byte(hubSeriesPrefix)) // series of months that no longer exist are not rewritten
 	b.state.ledger.books.Scan(func(number uint64, book *ledger.Book) bool {
 		if t, ok := b.state.tenants.Get(number); !ok || t.account.UserID == "" {
@@ -44,8 +49,8 @@ func (b *batch) beginSeries(id string) {
 		}
 		for _, m := range book.Months {
 			month := tenantMonth{number, m.Period}
-			list := slices.Clone(b.state.hub.closed[month])
-			if len(list) == 0 || list[len(list)-1].seq < m.Seq {
+			list, _ := b.state.hub.closed.Get(month.key())
+			if list = slices.Clone(list); len(list) == 0 || list[len(list)-1].seq < m.Seq {
 				list = append(list, closedSeries{month, b.state.cluster.billedAs(), m.Seq, m.Totals})
 			}
 			for len(list) > 1 && list[1].seq <= m.Acked { // only the last acknowledged one is subtracted
@@ -54,7 +59,7 @@ func (b *batch) beginSeries(id string) {
 			for _, s := range list {
 				sys.Set(store.Hub, s.suffix(), sysrecord.Encode(closedSeriesFields, s.fields))
 			}
-			closed[month] = list
+			closed.Set(month.key(), list)
 		}
 		return true
 	})
@@ -82,7 +87,8 @@ func seriesID(seed string) string {
 // unreported returns the first series of a month that the hub has not acknowledged, with only its own totals.
 func (p *published) unreported(tenant uint64, m *ledger.Month) (billedAs string, seq uint64, totals ledger.Totals, closed bool) {
 	var before ledger.Totals
-	for _, s := range p.hub.closed[tenantMonth{tenant, m.Period}] {
+	list, _ := p.hub.closed.Get(tenantMonth{tenant, m.Period}.key())
+	for _, s := range list {
 		if s.seq > m.Acked {
 			return s.billedAs, s.seq, s.totals.Minus(before), true
 		}
@@ -93,9 +99,7 @@ func (p *published) unreported(tenant uint64, m *ledger.Month) (billedAs string,
 
 // suffix returns the store key suffix of a closed series. The records of one month sort by sequence number.
 func (s *closedSeries) suffix() []byte {
-	suffix := binary.BigEndian.AppendUint64([]byte(hubSeriesPrefix), s.tenant)
-	suffix = binary.BigEndian.AppendUint32(suffix, uint32(s.period))
-	return binary.BigEndian.AppendUint64(suffix, s.seq)
+	return binary.BigEndian.AppendUint64([]byte(hubSeriesPrefix+s.key()), s.seq)
 }
 
 const closedSeriesFields = 11
@@ -116,6 +120,7 @@ func (h *hubState) loadSeries(raw []byte) error {
 	if err := sysrecord.Decode(raw, closedSeriesFields, s.fields); err != nil {
 		return err
 	}
-	h.closed[s.tenantMonth] = append(h.closed[s.tenantMonth], s)
+	list, _ := h.closed.Get(s.key())
+	h.closed.Set(s.key(), append(list, s))
 	return nil
 }

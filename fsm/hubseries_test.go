@@ -132,7 +132,7 @@ func TestSeries_BeginsWhenTheLevelIsRaised(t *testing.T) {
 	b.lose(20)
 	b.fork("restored")
 	b.spend(2)
-	if got := b.billed(); got != 25 || b.m.Hub().Waiting() != 1 || len(b.m.state.hub.closed) != 0 {
+	if got := b.billed(); got != 25 || b.m.Hub().Waiting() != 1 || b.m.state.hub.closed.Len() != 0 {
 		t.Fatalf("billed %d with %d reports waiting, want 25, one refused report, and no new records", got, b.m.Hub().Waiting())
 	}
 	b.must(&RaiseFeatureLevel{Header: b.header(), Level: command.LevelBounds})

@@ -19,7 +19,7 @@ func (p *published) reportOf(t *tenant, m *ledger.Month) hivehub.UsageReport {
 
 func usageReport(t *tenant, period ledger.Period, billedAs string, seq uint64, totals ledger.Totals) hivehub.UsageReport {
 	return hivehub.UsageReport{
-		ClusterID: billedAs, UserID: t.account.UserID, Period: period.String(), Seq: seq, State: t.usage.load(),
+		ClusterID: billedAs, UserID: t.account.UserID, Period: period.String(), Seq: seq, State: t.ownUsage(t.usage.load()),
 		Totals: hivehub.UsageTotals{
 			Requests: totals.Requests, Reads: totals.Reads, Writes: totals.Writes, RowsOut: totals.RowsOut,
 			BytesIn: totals.BytesIn, BytesOut: totals.BytesOut, ComputeMs: totals.ComputeMs,

@@ -81,6 +81,7 @@ const ImportLifeMs = idempotency.ImportLifeMs
 // storeIdempotency stores the outcome of a write under its idempotency key.
 func (b *batch) storeIdempotency(t *tenant, c *GraphWrite, record IdempotencyRecord) {
 	b.state.expiry.Put(b.records.System(), c.Tenant, t.idempotency, c.Idempotency, record, b.idempotencyExpiry(c))
+	b.tapOutcome(c, &record)
 }
 
 // expire deletes expired idempotency records, a bounded number per command.
@@ -90,10 +91,10 @@ func (b *batch) expire() {
 	}
 }
 
-// totalsOf returns the idempotency totals of a tenant, or nil if it does not exist or was dropped.
-func (st *state) totalsOf(number uint64) *idempotency.Totals {
+// totalsOf returns the idempotency totals of a tenant, or nil if it does not exist or was dropped, and whether it has moved.
+func (st *state) totalsOf(number uint64) (totals *idempotency.Totals, moved bool) {
 	if t, ok := st.tenants.Get(number); ok && !t.dropped() {
-		return t.idempotency
+		return t.idempotency, t.residenceOrZero().Move > 1
 	}
-	return nil
+	return nil, false
 }

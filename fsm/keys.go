@@ -14,6 +14,9 @@ func (b *batch) setKey(record *tenancy.KeyRecord) error {
 		return &InvalidError{Err: err}
 	}
 	b.records.System().Set(store.Keys, []byte(record.ID), encoded)
+	if _, known := b.state.keys.Get(record.ID); !known {
+		b.markUnpublished(record.Tenant)
+	}
 	b.state.putKey(record)
 	b.registryChanged = true
 	return nil

@@ -76,6 +76,11 @@ func ledgerAccount(tenants ordered.Map[uint64, *tenant], books ordered.Map[uint6
 	if !found {
 		return nil, false
 	}
+	if !t.phase().Serves() { // it gets no units, and what nodes report late is still billed
+		account := *t.account
+		account.Status = tenancy.StatusSuspended
+		return &account, true
+	}
 	if t.account.Status == tenancy.StatusDeleted {
 		if _, kept := books.Get(id.Number()); !kept {
 			return nil, false
@@ -103,7 +108,7 @@ func (v ledgerView) StorageBytes(id tenancy.ID) uint64 {
 	if !found {
 		return 0
 	}
-	return t.usage.working.Bytes
+	return t.ownUsage(t.usage.working).Bytes
 }
 
 func (v ledgerView) LogTimeMs() int64 { return v.clock.logTimeMs }
@@ -136,7 +141,7 @@ func (b *batch) setLedgerCluster(c *ledger.Cluster) {
 // setBook writes a tenant's ledger book to the store and the state. If the tenant was dropped and the book is fully
 // settled, it deletes the book instead.
 func (b *batch) setBook(book *ledger.Book) {
-	if t, found := b.state.tenants.Get(book.Tenant.Number()); found && t.dropped() && fullySettled(book) {
+	if t, found := b.state.tenants.Get(book.Tenant.Number()); found && t.dropped() && t.phase().Owns() && fullySettled(book) {
 		b.dropBook(book.Tenant)
 		return
 	}

@@ -47,11 +47,16 @@ func (st *state) putTenant(t *tenant) {
 	number := t.account.ID.Number()
 	old, replaced := st.tenants.Set(number, t)
 	st.indexSets(old, t)
-	if replaced && old.account.Status != tenancy.StatusDeleted {
+	if replaced && old.listed() {
 		st.living--
 	}
-	if t.account.Status != tenancy.StatusDeleted {
+	if t.listed() {
 		st.living++
+	}
+	if phase := t.phase(); phase != tenancy.PhaseResident && phase != tenancy.PhaseGone {
+		st.cells.moving.Set(number, struct{}{})
+	} else if replaced && old.residence != nil {
+		st.cells.moving.Delete(number)
 	}
 	if !replaced && t.account.UserID != "" { // an account never changes its user
 		st.userTenants.Set(indexEntry[string, uint64]{t.account.UserID, number})
@@ -82,11 +87,8 @@ func (st *state) deleteKey(tenant tenancy.ID, id string) {
 // putUser adds or replaces a HiveHub user and updates the indexes by period end, deletion time and last poll.
 func (h *hubState) putUser(u *hubUser) {
 	id := u.row.UserID
-	if old, replaced := h.users.Set(id, u); replaced {
-		h.resets.Delete(indexEntry[int64, string]{old.row.ResetsAtMs, id})
-		h.deleted.Delete(indexEntry[int64, string]{old.deletedMs, id})
-		h.polls.checks.Delete(indexEntry[int64, string]{old.checkedMs, id})
-	}
+	h.deleteUser(id)
+	h.users.Set(id, u)
 	if u.deletedMs == 0 && !u.tenant.IsZero() {
 		h.polls.checks.Set(indexEntry[int64, string]{u.checkedMs, id})
 	}
@@ -95,5 +97,13 @@ func (h *hubState) putUser(u *hubUser) {
 	}
 	if u.deletedMs != 0 && !u.tenant.IsZero() {
 		h.deleted.Set(indexEntry[int64, string]{u.deletedMs, id})
+	}
+}
+
+func (h *hubState) deleteUser(id string) {
+	if old, found := h.users.Delete(id); found {
+		h.resets.Delete(indexEntry[int64, string]{old.row.ResetsAtMs, id})
+		h.deleted.Delete(indexEntry[int64, string]{old.deletedMs, id})
+		h.polls.checks.Delete(indexEntry[int64, string]{old.checkedMs, id})
 	}
 }

@@ -54,6 +54,7 @@ func (b *batch) writePart(t *tenant, d *database, c *GraphWrite) Result {
 		s.graph = made.out.Graph
 		b.machine.residency.accountStaged(d)
 	}
+	b.tapWrite(c, made.meta)
 	if !c.Part.Last {
 		d.storeLayers(b.records.System())
 		return Result{Stamp: made.meta.Stamp, Usage: t.usage.working}

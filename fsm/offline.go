@@ -151,6 +151,7 @@ func (o *Offline) Fork(f Fork) (term uint64, err error) {
 func (b *batch) fork(f Fork) {
 	b.abortAllParts()
 	b.dropLeases()
+	b.unconfirm()
 	if b.atLevel(command.LevelBounds) {
 		series := f.ClusterID
 		if series == b.state.cluster.id {

@@ -15,7 +15,9 @@ type Registry struct {
 	tenants ordered.Map[uint64, *tenant]
 	keys    ordered.Map[string, *tenancy.KeyRecord]
 	names   ordered.Map[string, uint64] // tenant numbers by name; unset unless ready
-	// living counts the tenants that are not deleted. tenantKeys indexes key ids by tenant number.
+	users   ordered.Map[string, uint64] // tenant numbers by HiveHub user id
+	cells   Cells
+	// living counts the tenants that are listed. tenantKeys indexes key ids by tenant number.
 	living     int
 	tenantKeys ordered.Set[indexEntry[uint64, string]]
 }
@@ -30,6 +32,8 @@ type tenant struct {
 	databases []*database
 	// restores is nil unless the tenant has been restored in place.
 	restores *restores
+	// residence is nil unless the tenant was created in a cell, or has moved.
+	residence *tenancy.Residence
 	// nextDatabase is the number of the tenant's next database. Numbers are never reused.
 	nextDatabase uint32
 	usage        *usageCell
@@ -66,11 +70,11 @@ func (r *Registry) AccountNamed(name string) (*tenancy.Account, bool) {
 // ClusterReady implements tenancy.Directory.
 func (r *Registry) ClusterReady() bool { return r.ready }
 
-// Tenants returns the accounts of all tenants that are not deleted, by number.
+// Tenants returns the accounts of all tenants that are not deleted or in another cell, by number.
 func (r *Registry) Tenants() []tenancy.Account {
 	list := make([]tenancy.Account, 0, r.tenants.Len())
 	r.tenants.Scan(func(_ uint64, t *tenant) bool {
-		if t.account.Status != tenancy.StatusDeleted {
+		if t.listed() {
 			list = append(list, *t.account)
 		}
 		return true
@@ -78,7 +82,7 @@ func (r *Registry) Tenants() []tenancy.Account {
 	return list
 }
 
-// TenantCount returns the number of tenants that are not deleted.
+// TenantCount returns the number of tenants that Tenants lists.
 func (r *Registry) TenantCount() int { return r.living }
 
 // KeysOf returns a tenant's API key records, ordered by id. For the zero ID it returns the operator keys.

@@ -52,7 +52,7 @@ type state struct {
 	names   ordered.Map[string, uint64] // tenant numbers by name, for tenants whose data has not been dropped
 	users   ordered.Map[string, uint64] // tenant numbers by HiveHub user id, for tenants that are not deleted
 	keys    ordered.Map[string, *tenancy.KeyRecord]
-	// living counts the tenants that are not deleted.
+	// living counts the tenants that are listed.
 	living int
 	// userTenants has the numbers of all tenants that each hub user has or had, tenantKeys the ids of each tenant's keys.
 	userTenants ordered.Set[indexEntry[string, uint64]]
@@ -62,6 +62,9 @@ type state struct {
 	ledger  ledgerState
 	hub     hubState
 	audit   auditState
+	cells   Cells
+	// taps has the tenants whose changes a move collects on this node.
+	taps map[tenancy.ID]*Tap
 	// unreadable records the log commands that were skipped.
 	unreadable unreadableState
 	// layered lists the databases that have store layers. It may include some whose layers are already merged.
@@ -97,6 +100,7 @@ func beginState(s *store.Store) (*state, error) {
 		names:       ordered.NewMap[string, uint64](),
 		users:       ordered.NewMap[string, uint64](),
 		hub:         newHubState(),
+		cells:       newCells(),
 		keys:        ordered.NewMap[string, *tenancy.KeyRecord](),
 		userTenants: newMultimap[string, uint64](),
 		tenantKeys:  newMultimap[uint64, string](),
@@ -123,7 +127,7 @@ func (st *state) load(s *store.Store) error {
 		if err := st.loadTenants(s, applied); err != nil {
 			return fmt.Errorf("load the tenants: %w", err)
 		}
-		return errors.Join(loadSystem(s.System(), st.loadHub, st.loadLost), st.loadLayers(s))
+		return errors.Join(loadSystem(s.System(), st.loadCells, st.loadHub, st.loadLost), st.loadLayers(s))
 	})
 	if err := parts.Wait(); err != nil {
 		return err
@@ -136,7 +140,7 @@ func (st *state) load(s *store.Store) error {
 func (st *state) registry() *Registry {
 	return &Registry{
 		ready: st.cluster.id != "", living: st.living, tenants: st.tenants.Copy(), keys: st.keys.Copy(), tenantKeys: st.tenantKeys.Copy(),
-		names: st.names.Copy(),
+		names: st.names.Copy(), users: st.users.Copy(), cells: st.cells.snapshot(),
 	}
 }
 

@@ -47,6 +47,7 @@ func (m *Machine) enterUnreadable(index uint64, why error) {
 	now := *m.published.Load()
 	now.applied = max(now.applied, index)
 	seen := &Registry{tenants: ordered.NewMap[uint64, *tenant](), keys: ordered.NewMap[string, *tenancy.KeyRecord](), tenantKeys: newMultimap[uint64, string]()}
+	seen.users, seen.cells = ordered.NewMap[string, uint64](), newCells()
 	if now.registry != nil {
 		seen.tenants, seen.living = now.registry.tenants, now.registry.living
 	}

@@ -44,6 +44,8 @@ func (b *batch) find(id tenancy.ID, number tenancy.DatabaseID) (*tenant, *databa
 	switch {
 	case !ok || t.account.Status == tenancy.StatusDeleted:
 		return nil, nil, ErrTenantUnknown
+	case !t.phase().Serves() && t.phase() != tenancy.PhaseArriving: // an arriving tenant has only prepared databases
+		return nil, nil, ErrTenantMoving
 	case t.account.Status == tenancy.StatusSuspended && !t.isPrepared(number):
 		return nil, nil, ErrTenantSuspended
 	}
@@ -89,6 +91,7 @@ func (b *batch) write(t *tenant, d *database, c *GraphWrite) Result {
 		return b.rejectByQuota(t, c, refused)
 	}
 	b.install(d, c, made)
+	b.tapWrite(c, made.meta)
 	return b.finishWrite(t, c, made.meta, next)
 }
 

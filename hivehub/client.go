@@ -145,6 +145,9 @@ func headerSafe(text string) bool {
 // Format never prints the service key, whatever the verb.
 func (c *Client) Format(state fmt.State, _ rune) { _, _ = state.Write([]byte("hivehub.Client")) }
 
+// URL returns the hub's base URL.
+func (c *Client) URL() string { return c.base.String() }
+
 // Close cancels all calls and waits for them. It may be called more than once.
 func (c *Client) Close() {
 	c.mu.Lock()

@@ -25,6 +25,8 @@ const (
 // ErrTooManyQuestions says that a key was not looked up because the limit of lookups is reached.
 var ErrTooManyQuestions = errors.New("hivehub: too many lookups of unknown keys")
 
+var errOtherCell = errors.New("hivehub: the key's user is not in this cell")
+
 // Questions is a rate limiter for lookups; its burst is one second's worth. The current time is a parameter. Safe for
 // concurrent use.
 type Questions struct {
@@ -181,7 +183,7 @@ func (r *Reconciler) learn(ctx context.Context, keyID string) error {
 		}
 		return err
 	}
-	part := r.newKeyChanges()
+	part := r.newKeyChanges(r.hostsOfKeys(ctx, []Key{key}))
 	if err := part.add(ctx, &key); err != nil {
 		return err
 	}
@@ -189,6 +191,9 @@ func (r *Reconciler) learn(ctx context.Context, keyID string) error {
 	if len(change.Keys) == 0 { // rejected, or known by now
 		if _, known := r.machine.Key(keyID); known {
 			return nil
+		}
+		if host := part.hosts[key.UserID]; host == HostedElsewhere || host == HostUndecided { // it must not be remembered as unknown
+			return errOtherCell
 		}
 		return ErrNotFound
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 )
@@ -30,6 +31,7 @@ var errManyPages = errors.New("the hub has more changes than one pull can fetch"
 // before its user. If a user is created in between, it is fetched by its id.
 func (r *Reconciler) pull(ctx context.Context) error {
 	began := time.Now()
+	r.undecided = false
 	if err := pullPages(ctx, r, r.machine.Cursors().Users, r.client.Users, r.applyUsers); err != nil {
 		return fmt.Errorf("pull users: %w", err)
 	}
@@ -101,8 +103,8 @@ func (r *Reconciler) applyUsers(ctx context.Context, page Page[User]) error {
 			changed.add(row)
 		}
 	}
-	move := moveOf(r.machine.Cursors().Users, page.Next)
-	rows := changed.rows()
+	rows, complete := r.ownUsers(ctx, changed.rows())
+	move := r.moveOf(r.machine.Cursors().Users, page.Next, complete)
 	for len(rows) > MaxChangeRows {
 		if err := r.propose(ctx, Change{Users: rows[:MaxChangeRows]}); err != nil {
 			return err
@@ -133,9 +135,9 @@ func (r *Reconciler) rowOf(q *Quota, lookUp func(string) (UserRow, bool)) (row U
 // LimitFaults describes the users whose last answer had neither plan nor limits; none while the reconciler does not run.
 func (r *Reconciler) LimitFaults() LimitFaults { return r.userFaults.Summary() }
 
-// moveOf returns the move of a cursor, nil if it stays.
-func moveOf(from, to Cursor) *CursorMove {
-	if from == to {
+// moveOf returns the move of a cursor, nil if it stays. complete says that no row of the page has to be read again.
+func (r *Reconciler) moveOf(from, to Cursor, complete bool) *CursorMove {
+	if r.undecided = r.undecided || !complete; from == to || r.undecided {
 		return nil
 	}
 	return &CursorMove{From: from, To: to}
@@ -184,20 +186,21 @@ func (c *userChanges) rows() []UserRow {
 
 // applyKeys proposes the changes of a page in parts of limited size. The cursor moves with the last part.
 func (r *Reconciler) applyKeys(ctx context.Context, page Page[Key]) error {
-	part := r.newKeyChanges()
+	hosts := r.hostsOfKeys(ctx, page.Rows)
+	part := r.newKeyChanges(hosts)
 	for i := range page.Rows {
 		if part.full() {
 			if err := r.propose(ctx, part.change()); err != nil {
 				return err
 			}
-			part = r.newKeyChanges()
+			part = r.newKeyChanges(hosts)
 		}
 		if err := part.add(ctx, &page.Rows[i]); err != nil {
 			return err
 		}
 	}
 	last := part.change()
-	last.KeysMove = moveOf(r.machine.Cursors().Keys, page.Next)
+	last.KeysMove = r.moveOf(r.machine.Cursors().Keys, page.Next, !slices.Contains(slices.Collect(maps.Values(hosts)), HostUndecided))
 	if len(last.Users)+len(last.Keys) == 0 && last.KeysMove == nil {
 		return nil
 	}
@@ -209,12 +212,25 @@ type keyChanges struct {
 	r             *Reconciler
 	users         *userChanges
 	unusableUsers map[string]bool // users without a valid quota at the hub
+	hosts         map[string]Host // of the keys' users; findUser decides HostNone
 	order         []string
 	changed       map[string]KeyRow
 }
 
-func (r *Reconciler) newKeyChanges() *keyChanges {
-	return &keyChanges{r: r, users: newUserChanges(r.machine), unusableUsers: map[string]bool{}, changed: map[string]KeyRow{}}
+// hostsOfKeys looks up the users of keys.
+func (r *Reconciler) hostsOfKeys(ctx context.Context, keys []Key) map[string]Host {
+	users, hosts := make([]UserRow, len(keys)), map[string]Host{}
+	for i := range keys {
+		users[i].UserID = keys[i].UserID
+	}
+	for i, host := range r.hosts(ctx, users) {
+		hosts[users[i].UserID] = host
+	}
+	return hosts
+}
+
+func (r *Reconciler) newKeyChanges(hosts map[string]Host) *keyChanges {
+	return &keyChanges{r: r, hosts: hosts, users: newUserChanges(r.machine), unusableUsers: map[string]bool{}, changed: map[string]KeyRow{}}
 }
 
 func (c *keyChanges) full() bool { return len(c.order)+len(c.users.order) >= MaxChangeRows-1 }
@@ -229,6 +245,9 @@ func (c *keyChanges) change() Change {
 
 // add adds a key. An invalid row is logged and ignored; it is an error if the hub does not respond.
 func (c *keyChanges) add(ctx context.Context, key *Key) error {
+	if host := c.hosts[key.UserID]; host == HostedElsewhere || host == HostUndecided {
+		return nil
+	}
 	row := rowOfKey(key)
 	known, ok := c.changed[row.KeyID]
 	if !ok {
@@ -263,6 +282,10 @@ func (c *keyChanges) findUser(ctx context.Context, id string) (bool, error) {
 		return false, nil
 	}
 	row, found, err := c.r.fetchUser(ctx, id)
+	if found && c.hosts[id] == HostNone {
+		c.hosts[id] = c.r.hosts(ctx, []UserRow{row})[0]
+		found = c.hosts[id] == HostedHere
+	}
 	if found {
 		c.users.add(row)
 	}

@@ -25,6 +25,8 @@ type ReconcilerConfig struct {
 	Client   *Client
 	Machine  Machine
 	Proposer Proposer
+	// Placer is nil if all users are this cluster's.
+	Placer Placer
 	// Poll and UsageEvery are the intervals for pulling users and keys and for reporting usage, with a jitter of ±20 %.
 	// 0 means the default.
 	Poll, UsageEvery time.Duration
@@ -39,6 +41,7 @@ type Reconciler struct {
 	client     *Client
 	machine    Machine
 	proposer   Proposer
+	placer     Placer
 	schedule   Schedule
 	logger     *slog.Logger
 	counts     counts
@@ -48,6 +51,8 @@ type Reconciler struct {
 	userFaults *UserFaults
 	// lastPeriodUser is the user after which the next pull looks for ended periods. Only pulls use it.
 	lastPeriodUser string
+	// undecided is set once the running pull has met a user whose cell is not known. Its cursors move no further.
+	undecided bool
 
 	mu      sync.Mutex
 	running context.Context // guarded by mu; nil while Run is not running
@@ -96,7 +101,7 @@ func NewReconciler(config ReconcilerConfig) (*Reconciler, error) {
 		config.Logger = slog.New(slog.DiscardHandler)
 	}
 	r := &Reconciler{
-		client: config.Client, machine: config.Machine, proposer: config.Proposer,
+		client: config.Client, machine: config.Machine, proposer: config.Proposer, placer: config.Placer,
 		logger: config.Logger, wakePull: make(chan struct{}, 1), wakeSend: make(chan struct{}, 1),
 		userFaults: &UserFaults{},
 	}

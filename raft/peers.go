@@ -2,6 +2,7 @@ package raft
 
 import (
 	"context"
+	"net"
 	"time"
 
 	"github.com/hivellm/nexus/raft/peer"
@@ -54,4 +55,19 @@ func (n *Node) Invite(invitation peer.Invitation) error {
 		return ErrAlone
 	}
 	return n.peers.Listener().Invite(invitation)
+}
+
+// ServeCells passes on the connections that other cells open to this node's peer port, if it has one.
+func (n *Node) ServeCells(cells peer.Cells) {
+	if listener := n.peers.Listener(); listener != nil {
+		listener.ServeCells(cells)
+	}
+}
+
+// DialCell connects to a node of another cell.
+func (n *Node) DialCell(ctx context.Context, address string, verify func(peer.Foreigner) error) (net.Conn, error) {
+	if n.peers.Client() == nil {
+		return nil, ErrAlone
+	}
+	return n.peers.Client().DialCell(ctx, address, verify)
 }

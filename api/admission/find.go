@@ -16,7 +16,7 @@ func FindTenant(registry *fsm.Registry, id string) (*tenancy.Account, error) {
 		return nil, refusal.New(refusal.NotFound, "There is no tenant %q", id)
 	}
 	account, ok := registry.Account(parsed)
-	if !ok {
+	if !ok || registry.CheckOwned(parsed) != nil {
 		return nil, refusal.New(refusal.NotFound, "There is no tenant %q", id)
 	}
 	return account, nil

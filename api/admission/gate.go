@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -182,7 +183,7 @@ func (g *Gate) Reauthorize(keyID string, authVersion uint64) (tenancy.Principal,
 	if err != nil {
 		return tenancy.Principal{}, err
 	}
-	return principal, g.rules.CheckTenant(registry, principal)
+	return principal, cmp.Or(registry.CheckServed(principal.Tenant()), g.rules.CheckTenant(registry, principal))
 }
 
 // Still checks again, with a newer registry, a principal that was admitted earlier. A strong read calls it once this node

@@ -1,6 +1,8 @@
 package admission
 
 import (
+	"cmp"
+
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/leader"
@@ -61,7 +63,7 @@ func (g *Gate) checkTenant(registry *fsm.Registry, principal tenancy.Principal) 
 			plane.Used(account)
 		}
 	}
-	return g.rules.CheckTenant(registry, principal)
+	return cmp.Or(registry.CheckServed(principal.Tenant()), g.rules.CheckTenant(registry, principal))
 }
 
 // principalOf returns what a caller who was authenticated earlier, here or by another member, is allowed now.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/packstream"
@@ -57,9 +58,11 @@ func (s *session) logon(f []value.Value) error {
 
 func (s *session) logoff([]value.Value) error {
 	s.results.drop()
+	s.dropUpstream()
 	s.countTraffic()
 	s.stage, s.parsed, s.principal, s.credential = greeted, tenancy.Credential{}, tenancy.Principal{}, ""
 	s.in.admitted(nil, socket.MaxLoginMessage)
+	s.tenant = tenancy.ID{}
 	s.client.LoggedOut()
 	return s.succeed(&fields{})
 }
@@ -70,8 +73,24 @@ func (s *session) login(e extra) error {
 	if err != nil {
 		return err
 	}
+	return s.loginWith(credential)
+}
+
+// loginWith has a credential checked in the cell of its tenant.
+func (s *session) loginWith(credential string) error {
 	request := s.server.config.Service.Pipeline().Begin(lifecycle.Bolt, s.id)
-	principal, err := s.server.config.Service.Authenticate(credential)
+	pass, err := s.enter(cells.Request{Credential: credential, Urgent: true}, credential)
+	if _, moved := errors.AsType[movedError](err); moved {
+		return err
+	} else if err != nil {
+		return &brokenError{failureOf(err)}
+	}
+	defer pass.Leave()
+	principal, tenant := tenancy.Principal{}, pass.Tenant
+	if !pass.Elsewhere {
+		principal, err = s.server.config.Service.Authenticate(credential)
+		tenant = principal.Tenant()
+	}
 	if err != nil {
 		request.RejectCredential(credential)
 		request.Err = recordedError(err)
@@ -79,11 +98,12 @@ func (s *session) login(e extra) error {
 		s.client.Damp(s.server.config.Damping, credential, err)
 		return &brokenError{failureOf(err)}
 	}
-	if err := s.client.LoggedInAs(principal.Tenant()); err != nil {
+	if err := s.client.LoggedInAs(tenant); err != nil {
 		return &brokenError{failureOf(err)}
 	}
 	credential, s.usage.active = strings.Clone(credential), true // not the white space around it
 	s.stage, s.credential, s.parsed, s.principal = ready, credential, tenancy.ParseCredential(credential), principal
+	s.tenant = tenant
 	s.in.admitted(s.newLoad, s.server.config.MaxMessageBytes)
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/damping"
+	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
@@ -38,14 +39,16 @@ type Config struct {
 // Server serves Bolt. Serve returns after Shutdown.
 type Server struct {
 	*socket.Server
-	config Config
-	last   atomic.Uint64 // number of the last connection
+	fromCells *socket.Server
+	config    Config
+	last      atomic.Uint64 // number of the last connection
 }
 
 // New returns a server for a listener.
 func New(c Config) *Server {
 	s := &Server{config: c}
 	s.Server = socket.NewWithLimits(c.Listener, c.Logger, c.Limits, s.welcome)
+	s.fromCells = socket.NewWithLimits(c.Service.CellLink().Listener(celllink.Bolt), c.Logger, c.Limits, s.welcomeCell)
 	c.Service.AddFigures(s.figures)
 	return s
 }
@@ -76,20 +79,23 @@ func (s *Server) greet(conn net.Conn, reader *bufio.Reader, client *socket.Conn)
 		_ = conn.Close()
 		return
 	}
-	session := newSession(s, client, conn, newInbox(client, conn, reader, socket.MaxLoginMessage), v)
-	if !client.OnStop(session.stop) {
+	s.serve(newSession(s, client, conn, newInbox(client, conn, reader, socket.MaxLoginMessage), v))
+}
+
+func (s *Server) serve(session *session) {
+	if !session.client.OnStop(session.stop) {
 		session.close()
 		return
 	}
 	if err := session.serve(); err != nil && !errors.Is(err, errGoodbye) && !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) {
-		session.log().Debug("a Bolt connection ended", "client", conn.RemoteAddr(), "error", err)
+		session.log().Debug("a Bolt connection ended", "client", session.conn.RemoteAddr(), "error", err)
 	}
 }
 
 func (s *Server) figures() []api.Figure {
 	return []api.Figure{
-		{Name: "nexus_bolt_connections", Help: "Open Bolt connections.", Value: float64(s.Connections())},
-		{Name: "nexus_bolt_kept_bytes", Help: "Memory that Bolt connections keep outside of running queries.", Value: float64(s.KeptBytes())},
+		{Name: "nexus_bolt_connections", Help: "Open Bolt connections.", Value: float64(s.Connections() + s.fromCells.Connections())},
+		{Name: "nexus_bolt_kept_bytes", Help: "Memory that Bolt connections keep outside of running queries.", Value: float64(s.KeptBytes() + s.fromCells.KeptBytes())},
 	}
 }
 

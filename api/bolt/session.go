@@ -43,7 +43,13 @@ type session struct {
 	filter     notificationFilter // of HELLO
 	credential string
 	parsed     tenancy.Credential
-	principal  tenancy.Principal
+	principal  tenancy.Principal // zero while there is an upstream
+	tenant     tenancy.ID
+
+	// sent is where another cell has found the tenant, if the session is for one of its clients. epoch is that of the last request.
+	sent     tenancy.Location
+	epoch    uint64
+	upstream *upstream
 
 	current lifecycle.Request // the RUN, BEGIN, COMMIT or ROUTE that is being handled; they never overlap
 	work    work
@@ -98,11 +104,15 @@ func (s *session) answer(m message) error {
 		if m.interrupts {
 			s.work.resetDone()
 		}
+		s.resetUpstream(m)
 		err = s.reset()
 	case s.failed || s.work.interrupted():
 		return s.ignore()
 	default:
-		err = s.handle(m)
+		err = s.dispatch(m)
+	}
+	if moved, ok := errors.AsType[movedError](err); ok {
+		return s.sendMoved(moved)
 	}
 	switch _, broken := errors.AsType[*brokenError](err); {
 	case err == nil:
@@ -208,6 +218,7 @@ func (s *session) ignore() error { return s.send(s.message(tagIgnored, 0)) }
 // fail sends a failure; what follows is ignored until a RESET. A transaction does not survive it.
 func (s *session) fail(err error) error {
 	s.failed = true
+	s.dropUpstream() // it knows nothing of this failure
 	told := failureOf(err)
 	if s.tx != nil && s.tx.held.Committed() {
 		told = told.afterCommit()
@@ -232,6 +243,7 @@ func (s *session) reset() error {
 func (s *session) close() {
 	s.results.drop()
 	s.endTx()
+	s.dropUpstream()
 	s.countTraffic()
 	s.in.discard()
 	s.wait()
@@ -263,7 +275,7 @@ func (s *session) stop() {
 
 // newLoad counts memory for the session's tenant.
 func (s *session) newLoad() *running.Load {
-	return s.server.config.Service.Load(s.context, s.principal)
+	return s.server.config.Service.LoadOf(s.context, s.tenant)
 }
 
 func (s *session) log() *slog.Logger { return s.server.config.Logger.With("connection", s.id) }

@@ -22,6 +22,8 @@ type transaction struct {
 	filter   notificationFilter
 	// prepaid means that its next statement does not count against the rate, since BEGIN has.
 	prepaid bool
+	// epoch is that of its tenant when it began.
+	epoch uint64
 }
 
 // bytes estimates what the transaction keeps on its connection; 0 for nil.
@@ -60,7 +62,7 @@ func (s *session) begin(f []value.Value) error {
 	if err != nil {
 		return err
 	}
-	opened := &transaction{database: s.named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true}
+	opened := &transaction{database: s.named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true, epoch: s.epoch}
 	if options.timeout > 0 {
 		opened.ends = time.Now().Add(options.timeout)
 	}

@@ -89,6 +89,16 @@ func (s *Sealer) Open(tenant tenancy.ID, text string) (Position, error) {
 	return Position{Epoch: binary.BigEndian.Uint32(plain[1:]), Index: binary.BigEndian.Uint64(plain[5:])}, nil
 }
 
+// WellFormed reports whether a text may be the bookmark of some cluster.
+func WellFormed(text string) bool {
+	body, ok := strings.CutPrefix(text, prefix)
+	if !ok || len(text) > maxText {
+		return false
+	}
+	sealed, err := base64.RawURLEncoding.Strict().DecodeString(body)
+	return err == nil && len(sealed) >= chacha20poly1305.NonceSizeX+plainSize+chacha20poly1305.Overhead
+}
+
 func associated(tenant tenancy.ID) []byte {
 	return binary.BigEndian.AppendUint64(nil, tenant.Number())
 }

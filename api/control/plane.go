@@ -58,7 +58,9 @@ type Config struct {
 	Node    Node
 	// Command proposes a system command in the term that this node leads, and waits for its outcome.
 	Command func(ctx context.Context, make func(fsm.Header) fsm.Command) (fsm.Result, error)
-	Logger  *slog.Logger
+	// Placer finds the cells of users; nil if all are this cluster's.
+	Placer hivehub.Placer
+	Logger *slog.Logger
 }
 
 // Plane is a node's part of the control plane. It is safe for concurrent use.
@@ -71,9 +73,11 @@ type Plane struct {
 	life       context.Context // ends with Close
 	end        context.CancelFunc
 	work       sync.WaitGroup
-	counts     counts
-	state      atomic.Pointer[hivehub.State] // the one that was logged last
-	leading    sync.Mutex                    // held while Lead runs, so that terms do not overlap
+	// questions bounds the lookups of UserOfKey.
+	questions *hivehub.Questions
+	counts    counts
+	state     atomic.Pointer[hivehub.State] // the one that was logged last
+	leading   sync.Mutex                    // held while Lead runs, so that terms do not overlap
 
 	// In the published contract the poller runs in place of the reconciler; otherwise these are nil.
 	poller                       *hubpoll.Poller
@@ -100,11 +104,11 @@ func New(c Config) (*Plane, error) {
 	if c.Retention == 0 {
 		c.Retention = DefaultRetention
 	}
-	p := &Plane{config: c, hub: c.Machine.Hub(), logger: c.Logger}
+	p := &Plane{config: c, hub: c.Machine.Hub(), logger: c.Logger, questions: hivehub.NewQuestions(hivehub.NodeQuestions)}
 	intervals := p.withDefaults(hivehub.Intervals{Poll: c.Poll, UsageEvery: c.UsageEvery, Windows: c.Windows})
 	var err error
 	p.reconciler, err = hivehub.NewReconciler(hivehub.ReconcilerConfig{
-		Client: c.Client, Machine: p.hub, Proposer: p, Poll: intervals.Poll, UsageEvery: intervals.UsageEvery, Windows: intervals.Windows, Logger: c.Logger,
+		Client: c.Client, Machine: p.hub, Proposer: p, Placer: c.Placer, Poll: intervals.Poll, UsageEvery: intervals.UsageEvery, Windows: intervals.Windows, Logger: c.Logger,
 	})
 	if err != nil {
 		return nil, err

@@ -59,7 +59,7 @@ func newPoller(c Config, schedule *hivehub.Schedule) (*hubpoll.Poller, error) {
 		return nil, fmt.Errorf("%w: the published contract has no events", hivehub.ErrConfiguration)
 	}
 	config := hubpoll.Config{
-		Client: c.Client, Machine: c.Machine, Command: c.Command, Logger: c.Logger, Rate: s.Rate, Route: s.Route, Plan: plan,
+		Client: c.Client, Machine: c.Machine, Command: c.Command, Placer: c.Placer, Logger: c.Logger, Rate: s.Rate, Route: s.Route, Plan: plan,
 		Schedule: schedule,
 	}
 	if s.ValidateKeys {

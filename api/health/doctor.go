@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
@@ -34,6 +35,7 @@ type facts struct {
 	examined map[string]examination // by node id
 	hub      control.Status
 	settings []members.NodeSettings
+	cells    cells.Overview
 	level    uint32
 	forked   bool // the cluster was restored or recovered
 }
@@ -50,6 +52,9 @@ func (m *Monitor) Diagnose(ctx context.Context, p tenancy.Principal) (Diagnosis,
 	if c.Group != nil {
 		asking.Go(func() { f.settings = c.Group.SettingsOf(ctx, f.Members) })
 	}
+	if c.Cells != nil {
+		asking.Go(func() { f.cells = c.Cells(ctx) })
+	}
 	answers, _ := members.Everyone(ctx, c.Node, methodExamine, nil, func(ctx context.Context) (examined, error) { return m.examine(ctx), nil })
 	asking.Wait()
 	for _, answer := range answers {
@@ -58,7 +63,9 @@ func (m *Monitor) Diagnose(ctx context.Context, p tenancy.Principal) (Diagnosis,
 	if c.Control != nil {
 		f.hub = c.Control.Status(ctx)
 	}
-	return f.diagnose(), nil
+	d := f.diagnose()
+	f.addCells(&d)
+	return d, nil
 }
 
 func (f *facts) diagnose() (d Diagnosis) {

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/backup"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/digest"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
@@ -36,7 +37,9 @@ type Config struct {
 	Group   *members.Group // nil if settings are not compared
 	Audit   *audit.Log     // nil if nothing is recorded
 	Host    func() Host    // nil if nothing is known of it
-	Logger  *slog.Logger
+	// Cells lists the cells; nil stands for a single cluster.
+	Cells  func(context.Context) cells.Overview
+	Logger *slog.Logger
 }
 
 // Monitor looks at the cluster from one node. It is safe for concurrent use.

@@ -16,6 +16,8 @@ type control struct {
 	closing []closedPeriod
 	// deleted means that the tenant was deleted: its tracker is closed and no more usage is counted.
 	deleted bool
+	// surrendered means that the tenant is fenced for a move, and that its usage has been passed on (Meter.Surrender).
+	surrendered bool
 	// sentNs is when the tenant's usage was last reported, and lastReport the number of the first report in that batch.
 	// awaitsRecheck means that the tenant is in Meter.reported.
 	sentNs        int64

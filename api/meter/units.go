@@ -17,7 +17,11 @@ func (m *Meter) spendsUntil() int64 { return max(m.endsNs.Load(), m.local.lease.
 // longer needed. It reports whether the node still holds something that it must return once the tenant is idle.
 func (m *Meter) syncUnits(t *Tenant, h ledger.Holding, now int64) (watch bool) {
 	c, current := &t.control, t.month.Load()
-	if grown := c.tracker.NewlyGranted(h); grown != (ledger.Units{}) {
+	c.surrendered = c.surrendered && !h.Active
+	if grown := c.tracker.NewlyGranted(h); grown != (ledger.Units{}) && c.surrendered { // it was planned before the fence
+		c.tracker.ReturnUnits(ledger.BalanceOf(grown))
+		t.markDirty()
+	} else if grown != (ledger.Units{}) {
 		current.updateBalance(func(r ledger.Balance) ledger.Balance { return r.Add(grown) })
 		m.setLowWater(current, h)
 		defer t.waiters.wake()

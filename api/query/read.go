@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -45,7 +46,7 @@ func (e *Engine) readStrong(ctx context.Context, r *statement.Run, summary Summa
 			return Summary{}, err
 		}
 		if local {
-			if err := e.activity.Recheck(r.Spec()); err != nil {
+			if err := cmp.Or(e.machine.Registry().CheckOwned(r.Input.Principal.Tenant()), e.activity.Recheck(r.Spec())); err != nil {
 				return Summary{}, err
 			}
 			served, err := e.evaluate(ctx, r, index, summary, sink)

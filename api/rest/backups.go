@@ -51,7 +51,7 @@ func (s *Server) adoptTenant(c *call) error {
 		return err
 	}
 	lifecycleOf(c.echo).Object = account.ID.String()
-	return c.answer(http.StatusCreated, tenantRowOf(account))
+	return c.answer(http.StatusCreated, s.tenantRowOf(account))
 }
 
 func (s *Server) adoptKey(c *call) error {

@@ -80,7 +80,7 @@ func (s *Server) clusterStatus(c *call) error {
 		Quorum: status.Quorum, FailuresTolerated: status.FailuresTolerated,
 		Nodes: memberRows(status.Members), HiveHub: hubRowOf(hub),
 		FeatureLevel: features.Level, PossibleLevel: features.Possible, Unreadable: unreadableRowsOf(features),
-		Backups: s.service.Health().Backups(),
+		Backups: s.service.Health().Backups(), Cell: s.cellName(),
 	})
 }
 

@@ -33,7 +33,7 @@ func (s *Server) deriveKey(c *call) error {
 }
 
 // derivedKeys is GET /keys/derived.
-func (s *Server) derivedKeys(c *call) error { return c.answerKeys(s.service.DerivedKeys) }
+func (s *Server) derivedKeys(c *call) error { return c.answerKeys(s.service.DerivedKeys, nil) }
 
 // revokeDerivedKey is DELETE /keys/derived/{id}.
 func (s *Server) revokeDerivedKey(c *call) error {

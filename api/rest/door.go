@@ -103,14 +103,18 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		if s.signedByHub(c.Request().Method, c.Path()) {
 			return next(c)
 		}
-		if s.config.Gateway.sent(c.Request()) {
+		byGateway := s.byGateway(c.Request())
+		if !byGateway {
+			credential = s.credential(c)
+		}
+		pass, err := s.routeCaller(c, credential, byGateway)
+		if err != nil || pass.Elsewhere {
+			return err
+		}
+		defer pass.Leave()
+		if byGateway {
 			request.Principal, err = s.authenticateGateway(&request, c.Request().Header)
 		} else {
-			if credential = credentialOf(c.Request().Header); credential == "" {
-				credential = s.config.Open.credential(c.Request(), c.Path())
-			} else if isNeo4j(c) {
-				credential = neo4jhttp.Credential(credential)
-			}
 			request.Principal, err = s.authenticate(c, credential)
 		}
 		if err != nil {
@@ -122,6 +126,18 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		}
 		return next(c)
 	}
+}
+
+// credential returns the key with which a request is authenticated.
+func (s *Server) credential(c echo.Context) string {
+	credential := credentialOf(c.Request().Header)
+	switch {
+	case credential == "":
+		return s.config.Open.credential(c.Request(), c.Path())
+	case isNeo4j(c):
+		return neo4jhttp.Credential(credential)
+	}
+	return credential
 }
 
 // damp delays the response to invalid credentials if there were too many.
@@ -197,6 +213,13 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		}
 		if err := request.reserveMemory(); err != nil {
 			return err
+		}
+		if principal.Operator() {
+			pass, err := s.routeOperator(r, request)
+			if err != nil || pass.Elsewhere {
+				return err
+			}
+			defer pass.Leave()
 		}
 		return r.handle(s, request)
 	}

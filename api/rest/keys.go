@@ -35,12 +35,12 @@ func newKeyRow(made api.NewKey) types.Key {
 	return row
 }
 
-func (s *Server) listKeys(c *call) error { return c.answerKeys(s.service.Keys) }
+func (s *Server) listKeys(c *call) error { return c.answerKeys(s.service.Keys, s.cells.Others()) }
 
 // ownKeys is GET /keys.
-func (s *Server) ownKeys(c *call) error { return c.answerKeys(s.service.OwnKeys) }
+func (s *Server) ownKeys(c *call) error { return c.answerKeys(s.service.OwnKeys, nil) }
 
-func (c *call) answerKeys(list func(context.Context, tenancy.Principal) ([]tenancy.KeyRecord, error)) error {
+func (c *call) answerKeys(list func(context.Context, tenancy.Principal) ([]tenancy.KeyRecord, error), otherCells []string) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (c *call) answerKeys(list func(context.Context, tenancy.Principal) ([]tenan
 	for _, r := range records {
 		rows = append(rows, keyRowOf(r))
 	}
-	return c.answer(http.StatusOK, types.KeyList{Keys: rows})
+	return c.answer(http.StatusOK, types.KeyList{Keys: rows, OtherCells: otherCells})
 }
 
 func (s *Server) showKey(c *call) error {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
@@ -103,6 +104,9 @@ func (s *Server) refuse(c echo.Context, err error) {
 	header := c.Response().Header()
 	if p.RetryAfterSeconds > 0 {
 		header.Set("Retry-After", strconv.Itoa(p.RetryAfterSeconds))
+	}
+	if p.Status == http.StatusServiceUnavailable && celllink.CellOf(c.Request().Context()) != 0 {
+		header.Set("Connection", "close") // the other cell's next request then tries another node
 	}
 	if challenge := s.challenge(c, refused); challenge != "" {
 		header.Set("WWW-Authenticate", challenge)

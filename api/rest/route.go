@@ -31,6 +31,10 @@ type route struct {
 	// ownUsage marks the route that shows a tenant its usage. A few such requests are served even when the rate is used
 	// up.
 	ownUsage bool
+	// about finds the cell of an operator's request, unless its path names a tenant or a key (route.subjectOf).
+	about subject
+	// places marks a route that creates a tenant. Its subject places that in the cell which a header names.
+	places bool
 }
 
 // anyObject describes a JSON object that another protocol defines.
@@ -158,9 +162,9 @@ var routes = []route{
 	{method: http.MethodDelete, path: "/cluster/members/:id", function: tenancy.FunctionClusterWrite, handle: (*Server).removeMember,
 		doc: openapi.Describe("removeMember", "Permanently remove a dead member").Returns(200, types.Drain{})},
 
-	{method: http.MethodGet, path: "/admin/tenants", function: tenancy.FunctionTenantRead, handle: (*Server).listTenants,
+	{method: http.MethodGet, path: "/admin/tenants", function: tenancy.FunctionTenantRead, handle: (*Server).listTenants, about: aboutQueried,
 		doc: openapi.Describe("listTenants", "List the tenants").Query("name").Returns(200, types.TenantList{})},
-	{method: http.MethodPost, path: "/admin/tenants", function: tenancy.FunctionTenantWrite, handle: (*Server).createTenant,
+	{method: http.MethodPost, path: "/admin/tenants", function: tenancy.FunctionTenantWrite, handle: (*Server).createTenant, about: aboutNewTenant, places: true,
 		doc: openapi.Describe("createTenant", "Create a tenant").Takes(types.TenantRequest{}).Returns(201, types.Tenant{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id", function: tenancy.FunctionTenantRead, handle: (*Server).showTenant,
 		doc: openapi.Describe("getTenant", "Show a tenant").Returns(200, types.Tenant{})},
@@ -178,10 +182,27 @@ var routes = []route{
 		doc: openapi.Describe("resumeTenant", "Resume a suspended tenant").Returns(200, types.Tenant{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/import", function: tenancy.FunctionTenantWrite, handle: (*Server).importTenant,
 		doc: openapi.Describe("importTenant", "Import a chunk of a database copy").Query("database").TakesMedia("application/octet-stream").Returns(200, types.Copy{})},
+	{method: http.MethodPost, path: "/admin/tenants/:id/move", function: tenancy.FunctionTenantWrite, handle: (*Server).moveTenant,
+		doc: openapi.Describe("moveTenant", "Begin to move a tenant to another cell").Takes(types.MoveRequest{}).Returns(202, types.Move{})},
+	{method: http.MethodGet, path: "/admin/tenants/:id/move", function: tenancy.FunctionTenantRead, handle: (*Server).showMove,
+		doc: openapi.Describe("getMove", "Show a tenant's cell and the state of its move").Returns(200, types.Move{})},
+
+	{method: http.MethodGet, path: "/admin/cells", function: tenancy.FunctionClusterRead, handle: (*Server).listCells,
+		doc: openapi.Describe("listCells", "List the cells").Returns(200, types.CellList{})},
+	{method: http.MethodPost, path: "/admin/cells", function: tenancy.FunctionClusterWrite, handle: (*Server).inviteCell, about: aboutCells,
+		doc: openapi.Describe("inviteCell", "Get the token with which a cluster joins as a cell").Takes(types.CellRequest{}).Returns(201, types.CellToken{})},
+	{method: http.MethodPatch, path: "/admin/cells/:name", function: tenancy.FunctionClusterWrite, handle: (*Server).changeCell, about: aboutCells,
+		doc: openapi.Describe("changeCell", "Change or drain a cell").Takes(types.CellChange{}).Returns(200, types.Cell{})},
+	{method: http.MethodDelete, path: "/admin/cells/:name", function: tenancy.FunctionClusterWrite, handle: (*Server).removeCell, about: aboutCells,
+		doc: openapi.Describe("removeCell", "Remove a cell").Query("force").Returns(204, nil)},
+	{method: http.MethodPost, path: "/cluster/cell", function: tenancy.FunctionClusterWrite, handle: (*Server).joinCells,
+		doc: openapi.Describe("joinCells", "Make this cluster a cell").Takes(types.CellToken{}).Returns(200, types.Cell{})},
+	{method: http.MethodDelete, path: "/cluster/cell", function: tenancy.FunctionClusterWrite, handle: (*Server).leaveCells,
+		doc: openapi.Describe("leaveCells", "Make this cluster independent again").Query("force").Returns(204, nil)},
 
 	{method: http.MethodGet, path: "/admin/keys", function: tenancy.FunctionKeyRead, handle: (*Server).listKeys,
 		doc: openapi.Describe("listKeys", "List the keys, without secrets").Returns(200, types.KeyList{})},
-	{method: http.MethodPost, path: "/admin/keys", function: tenancy.FunctionKeyWrite, handle: (*Server).createKey,
+	{method: http.MethodPost, path: "/admin/keys", function: tenancy.FunctionKeyWrite, handle: (*Server).createKey, about: aboutNewKey,
 		doc: openapi.Describe("createKey", "Create a key").Takes(types.KeyRequest{}).Returns(201, types.Key{})},
 	{method: http.MethodGet, path: "/admin/keys/:id", function: tenancy.FunctionKeyRead, handle: (*Server).showKey,
 		doc: openapi.Describe("getKey", "Show a key").Returns(200, types.Key{})},
@@ -194,9 +215,9 @@ var routes = []route{
 		doc: openapi.Describe("backUp", "Return a backup of the cluster").ReturnsMedia(200, mediaBinary)},
 	{method: http.MethodGet, path: "/admin/tenants/:id/export", function: tenancy.FunctionBackup, handle: (*Server).backup, streams: true,
 		doc: openapi.Describe("exportTenant", "Return a backup of one tenant").ReturnsMedia(200, mediaBinary)},
-	{method: http.MethodPost, path: "/admin/restore/tenants", function: tenancy.FunctionTenantWrite, handle: (*Server).adoptTenant,
+	{method: http.MethodPost, path: "/admin/restore/tenants", function: tenancy.FunctionTenantWrite, handle: (*Server).adoptTenant, about: aboutAdoptedTenant, places: true,
 		doc: openapi.Describe("adoptTenant", "Create a tenant from its account in a backup").TakesMedia(mediaBinary).Returns(201, types.Tenant{})},
-	{method: http.MethodPost, path: "/admin/restore/keys", function: tenancy.FunctionKeyWrite, handle: (*Server).adoptKey,
+	{method: http.MethodPost, path: "/admin/restore/keys", function: tenancy.FunctionKeyWrite, handle: (*Server).adoptKey, about: aboutAdoptedKey,
 		doc: openapi.Describe("adoptKey", "Add a tenant's key from its record in a backup").TakesMedia(mediaBinary).Returns(201, types.Key{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id/restores", function: tenancy.FunctionTenantRead, handle: (*Server).listRestores,
 		doc: openapi.Describe("listRestores", "List a tenant's prepared and replaced databases").Returns(200, types.RestoreList{})},
@@ -219,7 +240,7 @@ var routes = []route{
 		doc: openapi.Describe("revokeDerivedKey", "Revoke a key that this key has derived").Returns(200, types.Key{})},
 	{method: http.MethodGet, path: "/audit", function: tenancy.FunctionAuditRead, handle: (*Server).ownAudit,
 		doc: openapi.Describe("listAuditRecords", "Read the tenant's audit records").Query("since", "limit").Returns(200, types.AuditPage{})},
-	{method: http.MethodGet, path: "/admin/audit", function: tenancy.FunctionAuditAdmin, handle: (*Server).allAudit,
+	{method: http.MethodGet, path: "/admin/audit", function: tenancy.FunctionAuditAdmin, handle: (*Server).allAudit, about: aboutQueried,
 		doc: openapi.Describe("listAllAuditRecords", "Read the audit records of all tenants and operators").Query("since", "limit", "tenant_id").Returns(200, types.AuditPage{})},
 	{method: http.MethodGet, path: "/admin/audit/heads", function: tenancy.FunctionAuditAdmin, handle: (*Server).auditHeads,
 		doc: openapi.Describe("listAuditHeads", "List the last known audit record of each node").Returns(200, types.AuditHeadList{})},

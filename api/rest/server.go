@@ -15,9 +15,12 @@ import (
 
 	"github.com/labstack/echo/v4"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/damping"
+	"github.com/hivellm/nexus/api/internal/celllink"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/share"
 	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/tenancy"
@@ -101,6 +104,10 @@ type Server struct {
 	echo            *echo.Echo
 	http            *http.Server
 	listener        net.Listener
+	cells           *cells.Router
+	fromCells       *http.Server
+	toCells         *http.Transport
+	proxying        sync.Map                        // by tenancy.CellID, an *atomic.Int64 that counts the requests forwarded there
 	certificate     atomic.Pointer[tls.Certificate] // nil without TLS
 }
 
@@ -124,16 +131,21 @@ func New(c Config) (*Server, error) {
 	s.registry = newRegistry(c.Service)
 	s.reference = sync.OnceValues(referenceOf(s.routes, s.version).JSON)
 	s.echo = s.router()
-	s.http = &http.Server{
-		Handler:           s.Handler(),
+	s.http, s.fromCells = s.newHTTPServer(s.Handler()), s.newHTTPServer(http.HandlerFunc(s.serveCells))
+	s.cells, s.toCells, s.fromCells.ConnContext = c.Service.Router(), c.Service.CellLink().Transport(celllink.HTTP), celllink.WithCell
+	return s, nil
+}
+
+func (s *Server) newHTTPServer(handler http.Handler) *http.Server {
+	return &http.Server{
+		Handler:           handler,
 		ReadHeaderTimeout: readHeaderTimeout,
 		ReadTimeout:       readTimeout,
 		WriteTimeout:      writeTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeaderBytes,
-		ErrorLog:          slog.NewLogLogger(c.Logger.Handler(), slog.LevelDebug),
+		ErrorLog:          slog.NewLogLogger(s.logger.Handler(), slog.LevelDebug),
 	}
-	return s, nil
 }
 
 // router registers the routes of the table and no others.
@@ -186,8 +198,15 @@ func (s *Server) Address() string {
 	return s.listener.Addr().String()
 }
 
+// ServeCells begins to serve the requests that other cells forward, until Shutdown. Serve calls it.
+func (s *Server) ServeCells() {
+	listener := s.service.CellLink().Listener(celllink.HTTP)
+	go func() { _ = s.fromCells.Serve(listener) }() // it ends only with Shutdown
+}
+
 // Serve serves requests until Shutdown, after which it returns nil.
 func (s *Server) Serve() error {
+	s.ServeCells()
 	var err error
 	if s.http.TLSConfig != nil {
 		err = s.http.ServeTLS(s.listener, "", "")
@@ -202,11 +221,17 @@ func (s *Server) Serve() error {
 
 // Shutdown stops accepting connections and waits for running requests. When ctx ends, it closes their connections.
 func (s *Server) Shutdown(ctx context.Context) error {
-	err := s.http.Shutdown(ctx)
-	if err != nil {
-		err = errors.Join(err, s.http.Close())
+	defer s.toCells.CloseIdleConnections()
+	var servers errgroup.Group
+	for _, server := range []*http.Server{s.http, s.fromCells} {
+		servers.Go(func() error {
+			if err := server.Shutdown(ctx); err != nil {
+				return errors.Join(err, server.Close())
+			}
+			return nil
+		})
 	}
-	return err
+	return servers.Wait()
 }
 
 // loopback reports whether a host:port is reachable only from this machine.

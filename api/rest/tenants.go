@@ -8,10 +8,10 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func tenantRowOf(a tenancy.Account) types.Tenant {
+func (s *Server) tenantRowOf(a tenancy.Account) types.Tenant {
 	return types.Tenant{
 		ID: a.ID.String(), Name: a.Name, UserID: orNull(a.UserID), Status: string(a.Status), Plan: a.Plan,
-		Limits: limitsToWire(a.Limits), LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs),
+		Limits: limitsToWire(a.Limits), LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs), Cell: s.cellName(),
 	}
 }
 
@@ -34,9 +34,17 @@ func (s *Server) listTenants(c *call) error {
 	}
 	rows := make([]types.Tenant, 0, len(accounts))
 	for _, a := range accounts {
-		rows = append(rows, tenantRowOf(a))
+		rows = append(rows, s.tenantRowOf(a))
 	}
-	return c.answer(http.StatusOK, types.TenantList{Tenants: rows})
+	list := types.TenantList{Tenants: rows}
+	if name == "" {
+		list.OtherCells = s.cells.Others()
+	}
+	return c.answer(http.StatusOK, list)
+}
+
+func tenantSpecOf(r types.TenantRequest) api.TenantSpec {
+	return api.TenantSpec{Name: r.Name, UserID: r.UserID, Plan: r.Plan, Limits: limitsFromWire(r.Limits)}
 }
 
 func (s *Server) createTenant(c *call) error {
@@ -44,14 +52,13 @@ func (s *Server) createTenant(c *call) error {
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	spec := api.TenantSpec{Name: request.Name, UserID: request.UserID, Plan: request.Plan, Limits: limitsFromWire(request.Limits)}
-	account, err := s.service.CreateTenant(c.context, c.principal, spec)
+	account, err := s.service.CreateTenant(c.context, c.principal, tenantSpecOf(request))
 	if err != nil {
 		return err
 	}
 	a := lifecycleOf(c.echo)
 	a.Object, a.TenantID = account.ID.String(), account.ID.String()
-	return c.answer(http.StatusCreated, tenantRowOf(account))
+	return c.answer(http.StatusCreated, s.tenantRowOf(account))
 }
 
 func (s *Server) showTenant(c *call) error {
@@ -62,7 +69,7 @@ func (s *Server) showTenant(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, tenantRowOf(account))
+	return c.answer(http.StatusOK, s.tenantRowOf(account))
 }
 
 func (s *Server) updateTenant(c *call) error {
@@ -82,7 +89,7 @@ func (s *Server) changeTenant(c *call, change api.TenantChange) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, tenantRowOf(account))
+	return c.answer(http.StatusOK, s.tenantRowOf(account))
 }
 
 func (s *Server) suspendTenant(c *call) error { return s.setStatus(c, tenancy.StatusSuspended) }

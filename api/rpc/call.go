@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tagged"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -33,24 +34,32 @@ type call struct {
 	size    int
 	body    []byte // the encoded arguments
 	err     error  // why it must not run
+	// routed says that the call finds its cell, and is authenticated there. answered says that another cell has filled out.
+	routed, answered bool
 
-	context   context.Context
-	database  string
-	arguments []value.Value
-	load      *running.Load
-	charge    admission.Charge
-	out       tagged.Writer
+	context    context.Context
+	credential string
+	database   string
+	arguments  []value.Value
+	load       *running.Load
+	charge     admission.Charge
+	out        tagged.Writer
 
 	lifecycle lifecycle.Request
 }
 
 // authenticate gives the call the principal of the session's key. It is for the session's goroutine.
-func (c *call) authenticate() (err error) {
-	if c.lifecycle.Principal, err = c.session.authenticate(); err != nil {
-		c.lifecycle.RejectCredential(c.session.credential)
+func (c *call) authenticate() error { return c.admitAs(c.session.authenticate()) }
+
+func (c *call) admitAs(principal tenancy.Principal, err error) error {
+	if err != nil {
+		c.lifecycle.RejectCredential(c.credential)
 		return err
 	}
-	c.lifecycle.Permission = c.verb.function
+	if principal.IsZero() { // another cell records it
+		return nil
+	}
+	c.lifecycle.Principal, c.lifecycle.Permission = principal, c.verb.function
 	if c.load == nil {
 		c.load = c.service.Load(c.session.context, c.lifecycle.Principal)
 	}
@@ -59,6 +68,18 @@ func (c *call) authenticate() (err error) {
 
 // run answers and records the request.
 func (c *call) run() {
+	if c.routed {
+		defer c.route().Leave()
+	}
+	if !c.answered {
+		c.respond()
+	}
+	c.session.write(c.out.Bytes)
+	c.finish()
+}
+
+// respond runs the request, unless it has an error already, and writes the response into out.
+func (c *call) respond() {
 	c.out.Bytes = make([]byte, prefixBytes, 1<<10)
 	c.out.Ok(c.id)
 	if c.err == nil {
@@ -69,7 +90,9 @@ func (c *call) run() {
 		c.out.Bytes = c.out.Bytes[:prefixBytes]
 		c.out.Err(c.id, messageOf(c.lifecycle.Err))
 	}
-	c.session.write(c.out.Bytes)
+}
+
+func (c *call) finish() {
 	c.load.Release()
 	c.service.Pipeline().CountTraffic(c.lifecycle.Principal, admission.Traffic{BytesIn: uint64(c.size), BytesOut: uint64(len(c.out.Bytes))})
 	c.lifecycle.Finish()

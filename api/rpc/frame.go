@@ -50,12 +50,12 @@ func (s *session) read() (*call, error) {
 	_, _ = s.reader.Discard(head.Size) // it is in the buffer
 	c := &call{session: s, service: s.server.config.Service, id: head.ID, name: strings.ToUpper(head.Command), size: size}
 	switch limit := s.server.config.MaxMessageBytes; {
-	case s.principal.IsZero() && size > socket.MaxLoginMessage:
+	case !s.loggedIn && size > socket.MaxLoginMessage:
 		c.err = refusal.New(refusal.PayloadTooLarge, "Before AUTH has succeeded, a request may have at most %d bytes", socket.MaxLoginMessage)
 	case int64(size) > limit:
 		c.err = refusal.New(refusal.PayloadTooLarge, "The request is larger than %d bytes", limit)
-	case !s.principal.IsZero():
-		c.load = c.service.Load(s.context, s.principal)
+	case s.loggedIn:
+		c.load = c.service.LoadOf(s.context, s.tenant)
 	}
 	if err := s.readBody(c, size-head.Size); err != nil {
 		c.load.Release()

@@ -54,6 +54,6 @@ func (s *session) mustStay() bool {
 	if credential == nil {
 		return false
 	}
-	_, err := s.server.config.Service.Authenticate(*credential)
+	_, _, err := s.server.checkKey(s.context, s.id, *credential)
 	return refusal.CodeOf(err) != refusal.InvalidToken
 }

@@ -31,6 +31,7 @@ func (c *call) auth() error {
 	}
 	credential := cmp.Or(strings.TrimSpace(key.Str()), "an empty credential")
 	c.session.credential = strings.Clone(credential[:min(len(credential), maxCredentialBytes)])
+	c.credential = c.session.credential
 	c.session.use("", "")
 	if err := c.authenticate(); err != nil {
 		return err

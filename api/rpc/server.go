@@ -43,6 +43,7 @@ func New(c Config) *Server {
 	s := &Server{config: c, workers: make(chan struct{}, maxWorkers)}
 	s.Server = socket.NewWithLimits(c.Listener, c.Logger, c.Limits, s.welcome)
 	c.Service.AddFigures(s.figures)
+	c.Service.Router().HandleMessages(s.serveCell)
 	return s
 }
 

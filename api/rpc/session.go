@@ -42,7 +42,8 @@ type session struct {
 	// The rest belongs to the goroutine of serve.
 	reader     *bufio.Reader
 	credential string
-	principal  tenancy.Principal // of the last valid key; zero before
+	loggedIn   bool       // a key has been valid
+	tenant     tenancy.ID // of the last one
 	database   string
 	early      []*call
 	earlyBytes int
@@ -131,11 +132,12 @@ func (s *session) startEarly() {
 
 // start checks the key, which may have been revoked since the last request, and runs a call: beside others if it can.
 func (s *session) start(c *call) {
-	c.database = s.database
-	if c.verb.needsKey() {
+	c.database, c.credential = s.database, s.credential
+	if c.routed = c.verb.needsKey() && c.err == nil && !s.tenant.IsZero() && c.service.Router().Active(); c.verb.needsKey() && !c.routed {
 		if err := c.authenticate(); err != nil {
 			c.err = err
 		}
+		c.routed = c.err == nil && c.lifecycle.Principal.IsZero()
 	}
 	if c.err != nil || !c.verb.needsKey() {
 		c.run()
@@ -161,19 +163,20 @@ func (s *session) start(c *call) {
 	}
 }
 
+// authenticate checks the session's key. The principal is zero if its tenant is in another cell.
 func (s *session) authenticate() (tenancy.Principal, error) {
-	principal, err := s.server.config.Service.Authenticate(s.credential)
+	tenant, principal, err := s.server.checkKey(s.context, s.id, s.credential)
 	if err != nil {
 		s.conn.Damp(s.server.config.Damping, s.credential, err)
 		return principal, err
 	}
-	if s.principal.IsZero() || s.principal.Tenant() != principal.Tenant() {
-		if err := s.conn.LoggedInAs(principal.Tenant()); err != nil {
+	if !s.loggedIn || s.tenant != tenant {
+		if err := s.conn.LoggedInAs(tenant); err != nil {
 			return tenancy.Principal{}, err
 		}
 		s.busy() // the idle timeout replaces that of the login
 		s.done()
 	}
-	s.principal = principal
+	s.loggedIn, s.tenant = true, tenant
 	return principal, nil
 }

@@ -30,6 +30,14 @@ const (
 // ErrUnknown means that a text is not the id of a transaction of this tenant on this cluster.
 var ErrUnknown = errors.New("there is no such transaction")
 
+// ErrMoved means that a transaction was open when its tenant moved to another cell.
+var ErrMoved = errors.New("the tenant has moved to another cell, which ended the transaction without an effect; run it again")
+
+// IsID reports whether a text has the form of an id, of whichever cluster.
+func IsID(text string) bool {
+	return strings.HasPrefix(text, idPrefix) && len(text) <= fsm.MaxIdempotencyKey
+}
+
 // ID identifies a transaction and where it is held. The text is opaque, cannot be guessed, and works only for its tenant. It
 // is also the key under which the outcome of the commit is recorded (R14).
 type ID struct {

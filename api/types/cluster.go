@@ -18,6 +18,7 @@ type Cluster struct {
 	PossibleLevel     uint32         `json:"possible_feature_level"` // what all members support; 0 while one does not respond
 	Unreadable        UnreadableRows `json:"unreadable_commands"`
 	Backups           *Backups       `json:"backups,omitempty"` // nil without backup.target
+	Cell              string         `json:"cell,omitempty"`    // "" in a single cluster
 }
 
 // Member is a node of the cluster.

@@ -6,6 +6,7 @@ type TenantRequest struct {
 	UserID string `json:"user_id,omitempty"`
 	Plan   string `json:"plan,omitempty" doc:"free, pro, enterprise or, by default, unlimited."`
 	Limits Limits `json:"limits,omitzero" doc:"Those that are given replace the plan's."`
+	Cell   string `json:"cell,omitempty" doc:"The name or a label of a cell. By default the cell with the most room."`
 }
 
 // TenantChange is the body of PATCH /admin/tenants/{id}. Nil fields stay unchanged.
@@ -26,11 +27,13 @@ type Tenant struct {
 	Limits       Limits  `json:"limits"`
 	LimitVersion uint64  `json:"limit_version"`
 	CreatedAt    *string `json:"created_at"`
+	Cell         string  `json:"cell,omitempty"` // "" in a single cluster
 }
 
 // TenantList is the response to GET /admin/tenants.
 type TenantList struct {
-	Tenants []Tenant `json:"tenants"`
+	Tenants    []Tenant `json:"tenants"`
+	OtherCells []string `json:"other_cells,omitempty" doc:"The cells whose tenants the list lacks. The header X-Nexus-Cell asks one."`
 }
 
 // Copy is the response to POST /admin/tenants/{id}/import: the contents of the target database so far.
@@ -86,7 +89,8 @@ type Key struct {
 
 // KeyList is the response to GET /admin/keys, GET /keys and GET /keys/derived.
 type KeyList struct {
-	Keys []Key `json:"keys"`
+	Keys       []Key    `json:"keys"`
+	OtherCells []string `json:"other_cells,omitempty" doc:"The cells whose keys the list lacks. The header X-Nexus-Cell asks one."`
 }
 
 // Permissions lists the permissions of a key, such as cypher.read. Nil stands for all permissions of its role.

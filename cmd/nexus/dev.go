@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,7 +38,7 @@ const (
 
 const devHelp = `Runs a development cluster on this machine, with two tenants, a sample graph, a HiveHub and the web console.
 
-It listens on these ports of 127.0.0.1. BASE is --base-port, and each further node adds 10.
+It listens on these ports of 127.0.0.1. BASE is --base-port, and each further node adds 10, also in further cells.
 
   port     by default            used for
   BASE-1   15473                 HiveHub (not with --no-hub)
@@ -53,6 +54,7 @@ With --standalone it uses only BASE, BASE+1, BASE+4 and BASE+9.`
 // devOptions are the flags of "nexus dev".
 type devOptions struct {
 	nodes      int
+	cells      int
 	dir        string
 	basePort   int
 	noSample   bool
@@ -82,6 +84,7 @@ func (p *program) devCommand() *cobra.Command {
 	}
 	flags := command.Flags()
 	flags.IntVar(&o.nodes, "nodes", 3, "number of nodes")
+	flags.IntVar(&o.cells, "cells", 1, "number of cells, each a cluster of --nodes")
 	flags.StringVar(&o.dir, "data", "", "directory to keep the cluster in between runs (default: a temporary one)")
 	flags.IntVar(&o.basePort, "base-port", devBasePort, "HTTP port of the first node; all other ports, from the one below it, move with it")
 	flags.BoolVar(&o.noSample, "no-sample", false, "do not create the sample graph")
@@ -92,7 +95,7 @@ func (p *program) devCommand() *cobra.Command {
 }
 
 func (o *devOptions) check(basePortGiven bool) error {
-	last := o.basePort + devPortStep*o.nodes
+	last := o.basePort + devPortStep*o.nodes*o.cells
 	switch {
 	case o.standalone && o.nodesGiven:
 		return usage("--standalone runs one node and cannot be combined with --nodes")
@@ -100,10 +103,14 @@ func (o *devOptions) check(basePortGiven bool) error {
 		return usage("--contract must be extended or published")
 	case o.contract != "" && (o.noHub || o.standalone):
 		return usage("--contract needs a HiveHub and cannot be combined with --no-hub or --standalone")
+	case o.cells < 1 || o.cells > maxDevCells:
+		return usage("--cells must be from 1 to %d", maxDevCells)
+	case o.cells > 1 && (o.standalone || o.contract == hivehub.ContractPublished):
+		return usage("--cells cannot be combined with --standalone or --contract published")
 	case o.nodes < 1 || o.nodes > maxDevNodes:
 		return usage("--nodes must be from 1 to %d", maxDevNodes)
 	case o.basePort < 2 || last > 65535:
-		return usage("--base-port %d leaves too few ports for %d nodes", o.basePort, o.nodes)
+		return usage("--base-port %d leaves too few ports for %d nodes", o.basePort, o.nodes*o.cells)
 	}
 	if !basePortGiven {
 		o.basePort = 0 // the port of an existing cluster, else the default
@@ -155,6 +162,9 @@ func (d *development) steps() []func(context.Context) error {
 	if d.options.standalone {
 		return d.standaloneSteps()
 	}
+	if d.options.cells > 1 { // users that come before the other cells would all stay in the first
+		return []func(context.Context) error{d.prepareFolder, d.prepare, d.start, d.awaitReady, d.joinCells, d.enroll, d.populate, d.startConsole, d.describe}
+	}
 	return []func(context.Context) error{d.prepareFolder, d.prepare, d.start, d.enroll, d.awaitReady, d.populate, d.startConsole, d.describe}
 }
 
@@ -199,46 +209,76 @@ func (d *development) prepare(context.Context) (err error) {
 	return d.checkPorts()
 }
 
-// makeCluster creates a cluster like "cluster init", for nodes on this machine.
+// makeCluster creates the cluster of each cell like "cluster init", for nodes on this machine.
 func (d *development) makeCluster() error {
-	base := d.options.basePort
-	if base == 0 {
-		base = devBasePort
-	}
-	var nodes []provision.NodeSpec
-	for k := range d.options.nodes {
-		nodes = append(nodes, provision.NodeSpec{Name: fmt.Sprintf("n%d", k+1), Host: "127.0.0.1", PeerPort: base + devPortStep*k + devPeerOffset})
-	}
+	base := cmp.Or(d.options.basePort, devBasePort)
+	hub := fmt.Sprintf("127.0.0.1:%d", base-1)
 	if !d.options.noHub {
-		if err := makeDevHub(d.dir, fmt.Sprintf("127.0.0.1:%d", base-1)); err != nil {
+		if err := makeDevHub(d.dir, hub); err != nil {
 			return err
 		}
 	}
-	if _, err := provision.Init(d.dir, nodes); err != nil || d.options.noHub {
-		return err
+	for position := range d.options.cells {
+		var nodes []provision.NodeSpec
+		for k := position * d.options.nodes; len(nodes) < d.options.nodes; k++ {
+			nodes = append(nodes, provision.NodeSpec{Name: fmt.Sprintf("n%d", k+1), Host: "127.0.0.1", PeerPort: base + devPortStep*k + devPeerOffset})
+		}
+		dir, root, settings := filepath.Join(d.dir, devCellName(position)), "..", ""
+		if _, err := provision.Init(dir, nodes); err != nil {
+			return err
+		}
+		if d.options.contract == hivehub.ContractPublished {
+			return publishDevHub(dir, nodes, "http://"+hub)
+		}
+		if position > 0 {
+			root, settings = "../..", "[cell]\nawait_join = true\n"
+		}
+		if !d.options.noHub {
+			settings += devHubSettings(root, "http://"+hub)
+		}
+		if err := addSettings(dir, nodes, settings); err != nil {
+			return err
+		}
 	}
-	url := fmt.Sprintf("http://127.0.0.1:%d", base-1)
-	if d.options.contract == hivehub.ContractPublished {
-		return publishDevHub(d.dir, nodes, url)
+	return nil
+}
+
+// addSettings adds sections to the nodes' configuration files.
+func addSettings(dir string, nodes []provision.NodeSpec, settings string) error {
+	for _, n := range nodes {
+		file, err := os.OpenFile(filepath.Join(dir, n.Name, provision.FileConfig), os.O_WRONLY|os.O_APPEND, 0)
+		if err == nil {
+			_, err = file.WriteString(settings)
+			err = errors.Join(err, file.Close())
+		}
+		if err != nil {
+			return fmt.Errorf("add to the configuration of node %s: %w", n.Name, err)
+		}
 	}
-	return configureDevHub(d.dir, nodes, url)
+	return nil
 }
 
 // findNodes reads the nodes' folders, and returns an error if the flags contradict them.
 func (d *development) findNodes() error {
-	for k := 1; ; k++ {
-		dir := filepath.Join(d.dir, fmt.Sprintf("n%d", k))
-		if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
-			break
+	cells := 0
+	for ; provision.Exists(filepath.Join(d.dir, devCellName(cells))); cells++ {
+		for {
+			dir := filepath.Join(d.dir, devCellName(cells), fmt.Sprintf("n%d", len(d.nodes)+1))
+			if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
+				break
+			}
+			node, err := readDevNode(dir)
+			if err != nil {
+				return err
+			}
+			node.Cell, d.nodes = devCellName(cells), append(d.nodes, node)
 		}
-		node, err := readDevNode(dir)
-		if err != nil {
-			return err
-		}
-		d.nodes = append(d.nodes, node)
 	}
-	if len(d.nodes) != d.options.nodes {
-		return usage("%s contains a cluster of %d nodes, not %d: use --nodes %d or another --data", d.dir, len(d.nodes), d.options.nodes, len(d.nodes))
+	if cells != d.options.cells {
+		return usage("%s was created with --cells %d: use that or another --data", d.dir, cells)
+	}
+	if found := len(d.nodes) / cells; found != d.options.nodes {
+		return usage("%s contains a cluster of %d nodes, not %d: use --nodes %d or another --data", d.dir, found, d.options.nodes, found)
 	}
 	_, port, err := net.SplitHostPort(d.nodes[0].HTTP)
 	if err != nil {
@@ -313,7 +353,11 @@ func (d *development) awaitReady(ctx context.Context) error {
 }
 
 func (d *development) awaitNode(ctx context.Context, n *devNode) error {
-	node, err := d.connect(d.operator, n)
+	key, err := d.operatorOf(n.Cell)
+	if err != nil {
+		return err
+	}
+	node, err := d.connect(key, n)
 	if err != nil {
 		return err
 	}

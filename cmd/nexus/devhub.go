@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"net/http"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"time"
@@ -54,25 +55,15 @@ func makeDevHub(dir, address string) error {
 	return nil
 }
 
-// configureDevHub adds the hub to the nodes' configuration files.
-func configureDevHub(dir string, nodes []provision.NodeSpec, url string) error {
-	for _, n := range nodes {
-		file, err := os.OpenFile(filepath.Join(dir, n.Name, provision.FileConfig), os.O_WRONLY|os.O_APPEND, 0)
-		if err != nil {
-			return fmt.Errorf("add HiveHub to the configuration of node %s: %w", n.Name, err)
-		}
-		_, err = fmt.Fprintf(file, `[hivehub]
+// devHubSettings returns the hub's part of a node's configuration. root is the path from the node's folder to that of --data.
+func devHubSettings(root, url string) string {
+	return fmt.Sprintf(`[hivehub]
 url = %q
-service_key_file = "../%s/%s"
-events_secret_file = "../%s/%s"
+service_key_file = %q
+events_secret_file = %q
 poll = "2s"
 usage_every = "5s"
-`, url, devHubFolder, serviceKeyName, devHubFolder, devHubEvents)
-		if err := errors.Join(err, file.Close()); err != nil {
-			return fmt.Errorf("add HiveHub to the configuration of node %s: %w", n.Name, err)
-		}
-	}
-	return nil
+`, url, path.Join(root, devHubFolder, serviceKeyName), path.Join(root, devHubFolder, devHubEvents))
 }
 
 // findHub reads the hub's folder, if the cluster was created with a hub.
@@ -147,7 +138,7 @@ func (h *devHub) state() *devHubState {
 	return state
 }
 
-// enroll registers the sample tenants at the hub while the nodes start, unless an earlier run has done so.
+// enroll registers the sample tenants at the hub, unless an earlier run has done so.
 func (d *development) enroll(ctx context.Context) error {
 	if d.hub == nil {
 		return nil
@@ -238,7 +229,7 @@ func (h *devHub) register(ctx context.Context, name string) (devTenantState, err
 
 // nameDevTenant renames a user's tenant, whose name is the user's id, to the sample's name.
 func nameDevTenant(ctx context.Context, admin *client.Client, made devTenantState) (devTenantState, error) {
-	all, err := admin.API().Admin().Tenants(ctx)
+	all, err := admin.Tenants(ctx)
 	if err != nil {
 		return made, err
 	}

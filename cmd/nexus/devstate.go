@@ -44,6 +44,7 @@ type devNodeState struct {
 	Gossip string `json:"gossip"`
 	Pid    int    `json:"pid"`
 	Data   string `json:"data"`
+	Cell   string `json:"cell,omitempty"` // "" in the first cluster
 }
 
 type devTenantState struct {

@@ -164,23 +164,13 @@ const sampleGraph = `CREATE
 
 // describe prints the nodes, the keys and three commands to try.
 func (d *development) describe(ctx context.Context) error {
-	admin, err := d.connect(d.operator)
+	roles, err := d.roles(ctx)
 	if err != nil {
 		return err
 	}
-	status, err := admin.API().Cluster().Status(ctx)
-	if err != nil {
-		return fmt.Errorf("read the cluster's status: %w", err)
-	}
 	table := output.Table{Columns: []string{"node", "http", "bolt", "role", "pid", "data"}}
 	for _, n := range d.nodes {
-		role := ""
-		for _, s := range status.Nodes {
-			if s.ID == n.ID {
-				role = s.Role
-			}
-		}
-		table.Rows = append(table.Rows, []string{n.Name, n.HTTP, n.Bolt, role, fmt.Sprint(n.Pid), n.Data})
+		table.Rows = append(table.Rows, []string{n.Name, n.HTTP, n.Bolt, roles[n.ID], fmt.Sprint(n.Pid), n.Data})
 	}
 	keys := output.Table{Columns: []string{"tenant", "id", "key"}}
 	for _, t := range d.state.Tenants {
@@ -194,7 +184,7 @@ func (d *development) describe(ctx context.Context) error {
 	if err := printer.Table(keys); err != nil {
 		return err
 	}
-	_, err = fmt.Fprint(d.program.out, d.commands())
+	_, err = fmt.Fprint(d.program.out, d.commands(), d.cellCommands())
 	return err
 }
 

@@ -21,7 +21,7 @@ var examples = map[string][]string{
 	"nexus completion zsh":        {"nexus completion zsh > ~/.zfunc/_nexus"},
 	"nexus version":               {"nexus version -o json"},
 
-	"nexus dev":     {"nexus dev", "nexus dev --data ./dev --base-port 25474", "nexus dev --standalone"},
+	"nexus dev":     {"nexus dev", "nexus dev --data ./dev --base-port 25474", "nexus dev --standalone", "nexus dev --cells 2"},
 	"nexus serve":   {"nexus serve --config prod/n1/nexus.toml", "nexus serve --mode standalone --data_dir ./data --log.slow_query 250ms"},
 	"nexus console": {"nexus console --addr 127.0.0.1:15474 --key-file shop.key"},
 	"nexus mcp":     {"nexus mcp --key-file shop.key --profile graph"},
@@ -61,6 +61,15 @@ var examples = map[string][]string{
 	"nexus cluster seed":            {"nexus cluster seed /backups --archive /backups/log"},
 	"nexus cluster recover":         {"nexus cluster recover --data prod/n1 --dry-run", "nexus cluster recover --data prod/n1"},
 
+	"nexus cell":        {"nexus cell ls", "nexus cell add east > east.token"},
+	"nexus cell add":    {"nexus cell add east > east.token", "nexus cell add eu1 --labels eu --capacity 500GiB", "nexus cell add east --replace"},
+	"nexus cell join":   {"nexus cell join --addr 10.0.1.1:15474 --key-file east/operator.key --token-file east.token"},
+	"nexus cell ls":     {"nexus cell ls"},
+	"nexus cell set":    {"nexus cell set east --labels plan:enterprise --dedicated", "nexus cell set east --capacity disk"},
+	"nexus cell drain":  {"nexus cell drain east --wait", "nexus cell drain east --undo"},
+	"nexus cell remove": {"nexus cell remove east"},
+	"nexus cell leave":  {"nexus cell leave --addr 10.0.1.1:15474 --key-file east/operator.key"},
+
 	"nexus upgrade":          {"nexus upgrade check --wait 5m", "nexus upgrade finalize"},
 	"nexus upgrade check":    {"nexus upgrade check --addr 127.0.0.1:15474,127.0.0.1:15484,127.0.0.1:15494 --wait 5m"},
 	"nexus upgrade finalize": {"nexus upgrade finalize --key-file prod/operator.key"},
@@ -69,7 +78,8 @@ var examples = map[string][]string{
 
 	"nexus tenant":         {"nexus tenant create shop --plan pro", "nexus tenant ls"},
 	"nexus tenant ls":      {"nexus tenant ls -o json"},
-	"nexus tenant create":  {"nexus tenant create shop --plan pro"},
+	"nexus tenant create":  {"nexus tenant create shop --plan pro", "nexus tenant create shop --cell eu"},
+	"nexus tenant move":    {"nexus tenant move shop --to east"},
 	"nexus tenant show":    {"nexus tenant show shop", "nexus tenant show t3"},
 	"nexus tenant set":     {"nexus tenant set shop --plan pro", "nexus tenant set shop --max-nodes 2000000 --max-relationships none"},
 	"nexus tenant top":     {"nexus tenant top", "nexus tenant top --sort share --limit 50", "nexus tenant top --sort id --all -o json"},

@@ -37,7 +37,7 @@ func (p *program) keyListCommand() *cobra.Command {
 			if derived {
 				return p.list(c.Context(), "/keys/derived", "keys", keyColumns)
 			}
-			return p.list(c.Context(), "/admin/keys", "keys", keyColumns)
+			return p.listAll(c.Context(), "/admin/keys", "keys", keyColumns)
 		},
 	}
 	command.Flags().BoolVar(&derived, "derived", false, "with a tenant's key: list the keys that it has derived")

@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 
+	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
 
@@ -27,13 +29,44 @@ func (p *program) list(ctx context.Context, path, name string, columns []string)
 	return p.printer().Data(answer, func() (output.Table, error) { return listTable(answer, name, columns) })
 }
 
+// listAll is list for the items of all cells, which the first column tells apart.
+func (p *program) listAll(ctx context.Context, path, name string, columns []string) error {
+	cluster, err := p.client()
+	if err != nil {
+		return err
+	}
+	items, missing := client.ListAll(ctx, cluster, path, name, func(item json.RawMessage) string {
+		tree, _ := output.ParseTree(item) // it was decoded before
+		return tree.Member(columns[0]).Cell()
+	})
+	if items == nil {
+		return missing
+	}
+	if len(items) > 0 {
+		columns = withCell(items[0], columns)
+	}
+	if err := p.printValue(map[string]any{name: items}, name, columns); err != nil || missing == nil {
+		return err
+	}
+	return &partlyDone{missing.Error()}
+}
+
+// withCell adds the column of the cell for a tenant that has one.
+func withCell(item []byte, columns []string) []string {
+	var tenant struct{ Cell string }
+	if json.Unmarshal(item, &tenant) != nil || tenant.Cell == "" || slices.Contains(columns, "cell") {
+		return columns
+	}
+	return append(slices.Clip(columns), "cell")
+}
+
 // printObject sends a request and prints the object in the response.
 func (p *program) printObject(ctx context.Context, method, path string, body any, columns []string) error {
 	answer, err := p.fetch(ctx, method, path, body)
 	if err != nil {
 		return err
 	}
-	return p.printEncodedRow(answer, columns)
+	return p.printEncodedRow(answer, withCell(answer, columns))
 }
 
 // printRow prints an object that the command itself created.

@@ -45,6 +45,7 @@ type program struct {
 	addresses  []string
 	keyFile    string
 	caFile     string
+	cell       string
 	began      bool // the command has started; earlier errors are usage errors
 }
 
@@ -104,11 +105,12 @@ func (p *program) root() *cobra.Command {
 	flags.StringSliceVar(&p.addresses, "addr", nil, "addresses of nodes, tried in order (default: $"+environmentAddress+" or "+defaultAddress+")")
 	flags.StringVar(&p.keyFile, "key-file", "", "file with the API key (default: the key in $"+environmentKey+", or the file in $"+environmentKeyFile+")")
 	flags.StringVar(&p.caFile, "ca-file", "", "CA certificate of the nodes' HTTP certificates (default: $"+environmentCA+" or the system's)")
+	flags.StringVar(&p.cell, "cell", "", "cell in which an operator's command runs, or a new tenant is created (default: that of the tenant, else of the node)")
 	root.AddCommand(p.serveCommand(), p.devCommand(), p.queryCommand(), p.shellCommand(), p.mcpCommand(), p.clusterCommand(), p.upgradeCommand(),
 		p.tenantCommand(), p.keyCommand(), p.oauthCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
 	root.AddCommand(p.importCommand(), p.exportCommand())
 	root.AddCommand(p.doctorCommand(), p.debugCommand())
-	root.AddCommand(p.backupCommand())
+	root.AddCommand(p.backupCommand(), p.cellCommand())
 	root.AddCommand(p.consoleCommand())
 	superviseAll(root.Commands())
 	root.SetIn(p.in)
@@ -217,6 +219,9 @@ func (p *program) client() (*client.Client, error) {
 	made, err := client.New(client.Options{Addresses: addresses, Key: key, CAFile: cmp.Or(p.caFile, os.Getenv(environmentCA)), Patience: retryTime})
 	if err != nil {
 		return nil, usage("%s", err)
+	}
+	if p.cell != "" {
+		made = made.InCell(p.cell)
 	}
 	return made, nil
 }

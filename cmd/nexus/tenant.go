@@ -17,7 +17,7 @@ func (p *program) tenantCommand() *cobra.Command {
 		&cobra.Command{
 			Use: "ls", Short: "List all tenants", Args: cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error {
-				return p.list(c.Context(), "/admin/tenants", "tenants", tenantColumns)
+				return p.listAll(c.Context(), "/admin/tenants", "tenants", tenantColumns)
 			},
 		},
 		p.tenantCreateCommand(),
@@ -25,6 +25,7 @@ func (p *program) tenantCommand() *cobra.Command {
 		p.tenantAction("suspend TENANT", "Reject all requests of a tenant until it is resumed", http.MethodPost, "/suspend"),
 		p.tenantAction("resume TENANT", "Reactivate a suspended tenant", http.MethodPost, "/resume"),
 		p.tenantSetCommand(),
+		p.tenantMoveCommand(),
 		p.tenantUsageCommand(),
 		p.tenantTopCommand(),
 		p.tenantDeleteCommand(),

@@ -129,7 +129,7 @@ func (t *tenantImport) readCluster(ctx context.Context) error {
 	if _, err := t.nameTaken(ctx, "any"); err != nil { // checks the permission
 		return err
 	}
-	t.keys, err = t.cluster.API().Admin().Keys(ctx)
+	t.keys, err = t.cluster.Keys(ctx)
 	return err
 }
 
@@ -171,6 +171,9 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		}
 		return to, t.checkUnused(ctx, to)
 	}
+	if err := t.checkNotBilled(ctx, o); err != nil {
+		return to, err
+	}
 	account := t.account
 	if taken, err := t.nameTaken(ctx, account.Name); err != nil {
 		return to, err
@@ -186,6 +189,24 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		return to, fmt.Errorf("create tenant %q (--name chooses another name): %w", account.Name, err)
 	}
 	return to, nil
+}
+
+// checkNotBilled refuses to make a copy by accident where the export's HiveHub user has a tenant: the user's keys would not see it,
+// and nobody would be billed for it. In the export's own cluster a copy is what a restore means.
+func (t *tenantImport) checkNotBilled(ctx context.Context, o tenantOptions) error {
+	if t.account.UserID == "" || o.name != "" || t.clusterID == t.image.ClusterID() {
+		return nil
+	}
+	tenants, err := t.cluster.Tenants(ctx)
+	at := slices.IndexFunc(tenants, func(other types.Tenant) bool { return other.UserID != nil && *other.UserID == t.account.UserID })
+	if at < 0 {
+		return err
+	}
+	return &client.Problem{
+		Code: refusal.AlreadyExists, Status: http.StatusConflict,
+		Detail: fmt.Sprintf("nothing was copied: HiveHub's user %s has tenant %s here, and its keys would not see a new one", t.account.UserID, tenants[at].ID),
+		Hint:   fmt.Sprintf("--into %s fills that tenant, with --replace if it has data; --name makes a copy that nobody is billed for", tenants[at].ID),
+	}
 }
 
 // fill copies the databases, and then the keys: nobody can write before all is there.

@@ -36,7 +36,9 @@ const (
 	LevelRestoreInPlace = 12
 	// LevelNarrowKeys adds keys that are bound to databases or a scope, derived keys, and callers with OAuth tokens.
 	LevelNarrowKeys = 13
+	// LevelCells adds the commands of cells, of their directory and of moves.
+	LevelCells = 14
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelNarrowKeys
+	FeatureLevel = LevelCells
 )

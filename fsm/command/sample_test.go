@@ -68,6 +68,8 @@ func samples() []struct {
 	}
 	kept := &IdempotencyKey{Key: "my-key", Hash: [32]byte{9, 31: 1}, ArrivedMs: testTimeMs - 5, Part: 2, Last: true}
 	renamed, suspended := "other", tenancy.StatusSuspended
+	at := tenancy.Location{Tenant: account.ID, Cell: 2, Epoch: 3}
+	routes := []tenancy.Route{tenancy.RouteOfKey("k"), tenancy.RouteOfUser("u-1"), tenancy.RouteOfName("shop")}
 	return []struct {
 		name    string
 		command Command
@@ -104,6 +106,28 @@ func samples() []struct {
 			Grants: []ledger.Grant{{Tenant: account.ID, Node: 1, Incarnation: 2, Period: 202611, Units: ledger.Units{Requests: 400, Writes: 3}}},
 		}}},
 		{"audit-heads", &AuditHeads{Header: h, Heads: []AuditHead{{NodeID: "n1", Seq: 300, Hash: AuditHash{1, 31: 2}}}}},
+		{"set-cells", &SetCells{
+			Header: h, Membership: &Membership{Service: testCluster, Self: 2, Generation: "g", Unconfirmed: true}, Cursors: &hivehub.Cursors{Users: "a", Keys: "b"},
+			Cells: []tenancy.Cell{{
+				ID: 2, Name: "east", State: tenancy.CellOpen, Labels: []string{"eu"}, Dedicated: true, CapacityBytes: 1 << 40, ClusterID: testCluster,
+				Authority: []byte{1, 2}, Addresses: []string{"10.0.0.1:15476"}, RemovedNodes: []string{"n3"}, Revision: 7,
+			}}, Revision: 9, Operators: []tenancy.KeyRecord{operatorKey()},
+		}},
+		{"place-tenants", &PlaceTenants{Header: h, Placements: []NewPlacement{{Cell: 2, Routes: routes, Tenant: account.ID}}}},
+		{"publish-tenants", &PublishTenants{
+			Header: h, Publications: []Publication{{Location: at, RevisionMs: testTimeMs, Routes: routes}}, Aliases: []Alias{{routes[0], account.ID}}, NextTenant: 300,
+		}},
+		{"grant-move", &GrantMove{Header: h, From: at, After: 4, Target: 3}},
+		{"note-directory", &NoteDirectory{Header: h, Reservations: []Reservation{{routes[1], at}}, Published: []PublishedMark{{account.ID, 300}}}},
+		{"move-tenant", &MoveTenant{Header: h, Tenant: account.ID, Step: tenancy.Step{Kind: tenancy.StepRetry, Epoch: 5, Cell: 3, Text: "why"}}},
+		{"begin-arrival", &BeginArrival{Header: h, From: at, Epoch: 5, Account: account, Databases: []ArrivingDatabase{{"default", testTimeMs}}}},
+		{"add-arriving-records", &AddArrivingRecords{
+			Header: h, Tenant: account.ID, Epoch: 5, Keys: []tenancy.KeyRecord{tenantKey("k", account.ID)}, Outcomes: []StoredOutcome{{[]byte{1}, []byte{2}}},
+		}},
+		{"seal-arrival", &SealArrival{
+			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.Stamp{Term: 3, Sequence: 4}, 5, 6}},
+			User: &ArrivingUser{userRow("u-1", 4, tenancy.StatusActive), testTimeMs}, Usage: ledger.Carry{Period: 202701, Lost: ledger.Units{Requests: 2, Writes: 1}},
+		}},
 		{"mark-member", &MarkMember{Header: h, NodeID: "n3", Draining: true}},
 		{"hub-poll", &HubPoll{Header: h, Poll: hivehub.Poll{
 			Users: []hivehub.UserRow{userRow("u-1", 0, tenancy.StatusActive)}, Checks: []hivehub.UserCheck{{UserID: "u-1", AtMs: testTimeMs}},

@@ -44,6 +44,8 @@ const (
 	Audit              SystemKind = 'h'
 	Hub                SystemKind = 'u'
 	Layers             SystemKind = 's'
+	Cells              SystemKind = 'g'
+	Directory          SystemKind = 'p'
 )
 
 const (

@@ -36,6 +36,7 @@ type state struct {
 	tokensOf      map[string][]string // user → hashes, oldest first
 	usage         map[usageID]*usageRow
 	lastState     map[string]tenancy.Usage // user → the last reported state
+	lastCluster   map[string]string        // user → the cluster that reported it
 	audit         map[auditID]*auditRow
 	usersByChange btree.Map[uint64, string] // number of the last change → user
 	keysByChange  btree.Map[uint64, string] // number of the last change → key
@@ -46,7 +47,7 @@ func newState() *state {
 	return &state{
 		users: map[string]*userRow{}, emails: map[string]string{}, keys: map[string]*keyRow{}, keysOf: map[string][]string{},
 		tokens: map[string]*tokenRow{}, tokensOf: map[string][]string{}, usage: map[usageID]*usageRow{},
-		lastState: map[string]tenancy.Usage{}, audit: map[auditID]*auditRow{},
+		lastState: map[string]tenancy.Usage{}, lastCluster: map[string]string{}, audit: map[auditID]*auditRow{},
 	}
 }
 
@@ -64,7 +65,9 @@ func (s *state) apply(c *change) {
 	for i := range c.Usage {
 		row := &c.Usage[i]
 		s.usage[usageID{row.ClusterID, row.UserID, row.Period}] = row
-		s.lastState[row.UserID] = row.State
+		if row.State != (tenancy.Usage{}) || s.lastCluster[row.UserID] == row.ClusterID { // a cell that the tenant has left reports none
+			s.lastState[row.UserID], s.lastCluster[row.UserID] = row.State, row.ClusterID
+		}
 	}
 	for i := range c.Audit {
 		row := &c.Audit[i]

@@ -19,6 +19,7 @@
 //     meanwhile, it gets no new exchanges.
 //  8. An error that wraps [ErrNotTaken] means that the other node certainly did not run the call. An [Error] is the answer
 //     of the handler. After any other error the call may have run.
+//  9. "nexus-cell/1" is for nodes of other cells, which have other authorities: see [Cells] and [Client.DialCell].
 //
 // Invariants: frames, windows, exchanges, connections and handshakes are bounded; a node id is only taken from a
 // certificate; a slow exchange delays no other; ErrNotTaken after a lost connection requires that no byte of the request

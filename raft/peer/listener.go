@@ -56,6 +56,7 @@ type Listener struct {
 	accepted map[net.Conn]string // guarded by mu: every open connection, with its node once known
 
 	invitations invitations
+	cells       atomic.Pointer[Cells]
 
 	large         *semaphore.Weighted // bytes of requests in parts
 	handlers      atomic.Int64        // running
@@ -184,10 +185,17 @@ func (l *Listener) welcome(raw net.Conn) {
 	if guest { // it has shown no certificate, so all of its visit counts as a handshake
 		err = l.invitations.serve(secured)
 	}
+	foreign := err == nil && secured.ConnectionState().NegotiatedProtocol == protocolCell
+	if foreign {
+		err = l.acceptCell(raw, secured)
+	}
 	<-l.shaking
 	if err != nil {
 		l.forget(raw)
 		l.logRefusal(raw, err)
+		return
+	}
+	if foreign {
 		return
 	}
 	if guest {
@@ -233,6 +241,9 @@ func (l *Listener) handshake(raw net.Conn) (*tls.Conn, error) {
 func (l *Listener) configFor(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	if slices.Equal(hello.SupportedProtos, []string{protocolJoin}) && l.invitations.pending() {
 		return joinConfig(l.config.Identity), nil
+	}
+	if cells := l.cells.Load(); slices.Equal(hello.SupportedProtos, []string{protocolCell}) && cells != nil && (*cells).Open() {
+		return cellConfig(l.config.Identity), nil
 	}
 	return serverConfig(l.config.Identity, l.config.Gate), nil
 }

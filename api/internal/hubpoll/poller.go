@@ -35,7 +35,9 @@ type Config struct {
 	Machine *fsm.Machine
 	// Command proposes a system command in the term that this node leads, and waits for its outcome.
 	Command func(ctx context.Context, make func(fsm.Header) fsm.Command) (fsm.Result, error)
-	Logger  *slog.Logger
+	// Placer is nil if all users are this cluster's.
+	Placer hivehub.Placer
+	Logger *slog.Logger
 
 	// Rate limits the calls per second.
 	Rate int

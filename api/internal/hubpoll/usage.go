@@ -59,6 +59,9 @@ func (t *term) reportBatch(ctx context.Context, after hivehub.OutboxPlace, fault
 
 // report returns nil if a report need not be sent again.
 func (t *term) report(ctx context.Context, report hivehub.UsageReport) error {
+	if t.hub.Elsewhere(report.UserID) { // the hub has one total for a user, which the owner reports
+		return nil
+	}
 	err := t.Client.ReportTotals(t.pacer.paced(ctx, usageReport), report, t.UsageFields)
 	user, known := t.hub.User(report.UserID)
 	switch {

@@ -25,6 +25,9 @@ const (
 // ErrUnknownUser says that the hub does not know a user, or that the user can have no tenant in this month.
 var ErrUnknownUser = errors.New("HiveHub does not know the user")
 
+// errOtherCell is not remembered: the user may come to this cell.
+var errOtherCell = errors.New("the user is not placed in this cell")
+
 // errUnconfirmed is the fault of a user whose 404 may be the route's.
 var errUnconfirmed = errors.New("the user is not suspended, because the route answers for no other user either")
 
@@ -165,6 +168,9 @@ func (t *term) poll(ctx context.Context, c class, userID string) (*outcome, erro
 	}
 	t.count(func(c *hivehub.Counts) { c.Pulls++ })
 	t.userFaults.Set(userID, nil)
+	if t.Placer != nil && t.Placer.Place(ctx, []hivehub.UserRow{row})[0] != hivehub.HostedHere {
+		return nil, errOtherCell
+	}
 	return t.recordUser(row, asked), nil
 }
 

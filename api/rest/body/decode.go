@@ -39,6 +39,16 @@ func (o *Object) Decode(request any) {
 			*target = o.Bool(name)
 		case *uint64:
 			*target = uint64(o.Integer(name, 0, math.MaxInt64))
+		case **[]string:
+			*target = o.Texts(name)
+		case **bool:
+			if given, is := o.Has(name), o.Bool(name); given {
+				*target = &is
+			}
+		case **uint64:
+			if given, n := o.Has(name), o.Integer(name, 0, math.MaxInt64); given {
+				*target = new(uint64(n))
+			}
 		case *[]types.RestoreDatabase:
 			o.Each(name, func(item *Object) {
 				var database types.RestoreDatabase

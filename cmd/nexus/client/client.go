@@ -41,11 +41,13 @@ type Options struct {
 
 // Client sends requests to a cluster. Safe for concurrent use.
 type Client struct {
-	api      *apiclient.Client
-	key      tenancy.Secret
-	patience time.Duration
-	http     *http.Client
-	roots    *x509.CertPool // nil for those of the system
+	api       *apiclient.Client
+	key       tenancy.Secret
+	patience  time.Duration
+	http      *http.Client
+	transport http.RoundTripper // without a cell
+	cell      string
+	roots     *x509.CertPool // nil for those of the system
 }
 
 // New creates a client. It does not connect.
@@ -61,7 +63,8 @@ func New(o Options) (*Client, error) {
 			return nil, fmt.Errorf("%s contains no PEM certificate", o.CAFile)
 		}
 	}
-	c.http = &http.Client{Transport: apiclient.NewTransport(&tls.Config{RootCAs: c.roots, MinVersion: tls.VersionTLS12})}
+	c.transport = apiclient.NewTransport(&tls.Config{RootCAs: c.roots, MinVersion: tls.VersionTLS12})
+	c.http = &http.Client{Transport: c.transport}
 	return c.connect(o.Addresses)
 }
 

@@ -45,6 +45,8 @@ type Config struct {
 	TimeoutFactor float64
 	// ReadLease lets the leader answer strong reads without a round while the voters' promises last.
 	ReadLease bool
+	// AwaitJoin keeps a new cluster empty until it has joined as a cell.
+	AwaitJoin bool
 	// MaxStaleness is how long a node that lost contact with the leader keeps authorizing requests (R5).
 	MaxStaleness time.Duration
 	// LockWait is how long a statement waits for locks; 0 = the default, negative = no locks are taken.

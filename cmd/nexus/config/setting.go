@@ -75,6 +75,7 @@ var settings = []setting{
 	{"backup.s3_region", kindText, "region of the bucket (default: $AWS_REGION, or the bucket is asked)", text(func(c *Config) *string { return &c.Backup.S3Region })},
 	{"backup.archive_dir", kindText, "directory in which the log is archived, for restores to any moment (default: none)", path(func(c *Config) *string { return &c.Backup.ArchiveDir })},
 	{"backup.archive_retention", kindDuration, "how long the archive is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.Backup.ArchiveRetention })},
+	{"cell.await_join", kindBool, "create no tenant until this cluster has joined as a cell (default false)", boolean(func(c *Config) *bool { return &c.AwaitJoin })},
 	{"raft.read_lease", kindBool, "serve strong reads under a leader lease, which relies on bounded clock drift (default true)", boolean(func(c *Config) *bool { return &c.ReadLease })},
 	{"raft.timeout_factor", kindNumber, "factor for Raft's timeouts, 0.1 to 100", factor(func(c *Config) *float64 { return &c.TimeoutFactor })},
 	{"transactions.lock_wait", kindDuration, `how long a statement waits for the locks of transactions, or "off" (default 5s)`, lockWait},

@@ -34,6 +34,7 @@ type Status struct {
 		Last  []struct{ Index uint64 }
 	} `json:"unreadable_commands"`
 	Backups *types.Backups
+	Cell    string
 }
 
 // Node is a member in a Status.
@@ -104,6 +105,9 @@ func (s Status) Sentence() string { return health.Summary{Text: s.Summary, Next:
 func (s Status) Notes() []string {
 	notes := []string{fmt.Sprintf("cluster %s, term %d, commit index %d, quorum %t, failures tolerated %d",
 		s.ClusterID, s.Term, s.CommitIndex, s.Quorum, s.FailuresTolerated)}
+	if s.Cell != "" {
+		notes = append(notes, fmt.Sprintf(`this is cell %s: "nexus cell ls" lists the others, and --cell shows one`, s.Cell))
+	}
 	if s.Stale {
 		notes = append(notes, "stale: the responding node has no contact with a leader and reports only its local view")
 	}

@@ -135,7 +135,7 @@ func (n *node) openService(ctx context.Context, c *config.Config) error {
 	loads := c.LoadCSV
 	loads.TempDir = c.DataDir
 	n.service, err = api.New(api.Config{
-		Control: plane, OAuth: c.OAuthSettings(), Settings: shared, Files: loads,
+		Control: plane, OAuth: c.OAuthSettings(), Settings: shared, Files: loads, AwaitJoin: c.AwaitJoin,
 		Renew: func(certificate, authority []byte) error {
 			return n.loadCertificates(c, map[string][]byte{c.Peer.CertFile: certificate, c.Peer.CAFile: authority})
 		},

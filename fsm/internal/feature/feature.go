@@ -82,3 +82,11 @@ func (l Level) CheckNarrowKeys() error {
 	}
 	return nil
 }
+
+// CheckCells returns a *LevelError unless all nodes support cells.
+func (l Level) CheckCells() error {
+	if has := uint32(l); has < command.LevelCells {
+		return &LevelError{What: "cells", Needs: command.LevelCells, Has: has}
+	}
+	return nil
+}

@@ -65,13 +65,25 @@ func CheckKey(key string) error {
 	return nil
 }
 
-// idempotencyName returns the name under which an idempotency key's record is stored. In a multi-step request, each
+// Name returns the name under which an idempotency key's record is stored. In a multi-step request, each
 // step before the last has its own record.
-func idempotencyName(k *command.IdempotencyKey) []byte {
+func Name(k *command.IdempotencyKey) []byte {
 	if k.Last {
 		return []byte(k.Key)
 	}
 	return binary.BigEndian.AppendUint32(append([]byte(k.Key), 0), k.Part)
+}
+
+// KeyNamed returns the key with a Name.
+func KeyNamed(name []byte) (*command.IdempotencyKey, error) {
+	key, part, stepwise := bytes.Cut(name, []byte{0})
+	k := &command.IdempotencyKey{Key: string(key), Last: !stepwise}
+	if stepwise && len(part) != 4 {
+		return nil, errors.New("the name of an idempotency record has no valid step")
+	} else if stepwise {
+		k.Part = binary.BigEndian.Uint32(part)
+	}
+	return k, CheckKey(k.Key)
 }
 
 // idempotencySuffix is the store suffix of an idempotency record.
@@ -156,7 +168,7 @@ func (x *Expiry) Put(sys store.BatchSystem, t tenancy.ID, totals *Totals, key *c
 	if len(record.Rows) > MaxRowsBytes || totals.RowsBytes+uint64(len(record.Rows)) > MaxTenantRowsBytes {
 		record.Rows = nil
 	}
-	name := idempotencyName(key)
+	name := Name(key)
 	sys.Set(store.IdempotencyRecords, idempotencySuffix(t, name), Encode(&record))
 	sys.Set(store.IdempotencyExpiry, orderSuffix(expiresMs, t, name), binary.BigEndian.AppendUint32(nil, uint32(len(record.Rows))))
 	totals.Count++
@@ -168,8 +180,9 @@ func (x *Expiry) Put(sys store.BatchSystem, t tenancy.ID, totals *Totals, key *c
 // Due reports whether Expire has records to delete at a log time.
 func (x *Expiry) Due(nowMs int64) bool { return nowMs >= x.nextMs && nowMs-x.nextMs >= ExpireSlackMs }
 
-// Expire deletes a bounded number of expired records. totalsOf returns a tenant's totals, or nil if it was dropped.
-func (x *Expiry) Expire(sys store.BatchSystem, nowMs int64, totalsOf func(tenant uint64) *Totals) error {
+// Expire deletes a bounded number of expired records. totalsOf returns a tenant's totals, or nil if it was dropped, and
+// whether the tenant may have left this cell and come back. Its earlier stay has then left entries for the same records.
+func (x *Expiry) Expire(sys store.BatchSystem, nowMs int64, totalsOf func(tenant uint64) (totals *Totals, returned bool)) error {
 	var due []expired
 	earliest := int64(math.MaxInt64)
 	err := sys.Scan(store.IdempotencyExpiry, nil, func(suffix, value []byte) error {
@@ -189,9 +202,22 @@ func (x *Expiry) Expire(sys store.BatchSystem, nowMs int64, totalsOf func(tenant
 	}
 	for _, e := range due {
 		sys.Delete(store.IdempotencyExpiry, e.suffix)
-		totals := totalsOf(binary.BigEndian.Uint64(e.suffix[8:]))
+		totals, returned := totalsOf(binary.BigEndian.Uint64(e.suffix[8:]))
 		if totals == nil {
 			continue // the record was deleted with its tenant
+		}
+		if returned {
+			raw, found, err := sys.Read(store.IdempotencyRecords, e.suffix[8:])
+			if err != nil {
+				return err
+			} else if !found {
+				continue
+			}
+			record, err := Decode(raw)
+			if err != nil {
+				return err
+			}
+			e.rowsBytes = uint32(len(record.Rows))
 		}
 		sys.Delete(store.IdempotencyRecords, e.suffix[8:])
 		totals.Count--
@@ -204,7 +230,7 @@ func (x *Expiry) Expire(sys store.BatchSystem, nowMs int64, totalsOf func(tenant
 
 // Get returns the record of a tenant's key, or nil if there is none. With a decoding error it returns a partial record.
 func Get(sys store.System, t tenancy.ID, key *command.IdempotencyKey) (*result.IdempotencyRecord, error) {
-	raw, found, err := sys.Read(store.IdempotencyRecords, idempotencySuffix(t, idempotencyName(key)))
+	raw, found, err := sys.Read(store.IdempotencyRecords, idempotencySuffix(t, Name(key)))
 	if err != nil || !found {
 		return nil, err
 	}

@@ -53,6 +53,9 @@ func (c *Resolver) StrongIndex(ctx context.Context) (index uint64, local bool, e
 // error has the code STALE.
 func (c *Resolver) WaitBookmark(ctx context.Context, tenant tenancy.ID, text string) (uint64, error) {
 	position, err := c.OpenBookmark(tenant, text)
+	if err == nil && position == (bookmark.Position{}) {
+		position.Index, err = c.leader.ReadIndex(ctx)
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -62,9 +65,15 @@ func (c *Resolver) WaitBookmark(ctx context.Context, tenant tenancy.ID, text str
 	return c.machine.Applied(), nil
 }
 
-// OpenBookmark decodes a tenant's bookmark. A bookmark from another recovery epoch is invalid (R6).
+// OpenBookmark decodes a tenant's bookmark. A bookmark from another recovery epoch is invalid (R6). One that another cell may
+// have sealed cannot be read: it has the zero position, and stands for a strong read.
 func (c *Resolver) OpenBookmark(tenant tenancy.ID, text string) (bookmark.Position, error) {
 	position, err := c.sealer.Open(tenant, text)
+	if err != nil && bookmark.WellFormed(text) {
+		if residence, _ := c.machine.Registry().Residence(tenant); residence.ArrivedMs != 0 {
+			return bookmark.Position{}, nil
+		}
+	}
 	if err == nil && position.Epoch != c.machine.Epoch() {
 		err = bookmark.ErrInvalid
 	}

@@ -1,6 +1,7 @@
 package transaction
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -115,6 +116,9 @@ func (c *Coordinator) Cypher(ctx context.Context, id string, request statement.R
 		return statement.Summary{}, c.explainer.Explain(err)
 	}
 	opened, err := c.ids.OpenFor(request.Principal, id)
+	if err != nil && c.outcomes.fromAnotherCell(request.Principal, id) {
+		err = tx.ErrMoved
+	}
 	if err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
 	}
@@ -163,6 +167,13 @@ func (c *Coordinator) route(ctx context.Context, id tx.ID, query *cypher.Query, 
 // arrived, in Unix milliseconds. Errors are *refusal.Error.
 func (c *Coordinator) Commit(ctx context.Context, p tenancy.Principal, id string, arrivedMs int64) (TxCommit, error) {
 	opened, err := c.validator.openID(p, id)
+	if errors.Is(err, tx.ErrUnknown) && c.outcomes.fromAnotherCell(p, id) {
+		commit, found, recordErr := c.outcomes.recordedCommit(ctx, p, tx.ID{Text: id})
+		if found && recordErr == nil {
+			return commit, nil
+		}
+		err = cmp.Or(recordErr, tx.ErrMoved)
+	}
 	if err != nil {
 		return TxCommit{}, c.explainer.Explain(err)
 	}

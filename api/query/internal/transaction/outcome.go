@@ -191,3 +191,10 @@ func (o *resolver) endedOrLost(p tenancy.Principal, id tx.ID) error {
 	}
 	return tx.ErrLost
 }
+
+// fromAnotherCell reports whether an id that this cluster cannot read may be that of a transaction from before its tenant's move.
+// The record of its commit, if there is one, has moved too.
+func (o *resolver) fromAnotherCell(p tenancy.Principal, text string) bool {
+	residence, _ := o.machine.Registry().Residence(p.Tenant())
+	return tx.IsID(text) && residence.ArrivedMs != 0 && o.machine.LogTimeMs()-residence.ArrivedMs < idempotencyWindowMs
+}

@@ -67,12 +67,12 @@ func (a *adminProvider) remove(ctx context.Context, prefix string) error {
 
 // find replaces ids with those of the cluster's tenants whose names begin with prefix.
 func (a *adminProvider) find(ctx context.Context, prefix string) error {
-	var list types.TenantList
-	if err := a.operator.Into(ctx, http.MethodGet, "/admin/tenants", nil, &list); err != nil {
+	tenants, err := a.operator.Tenants(ctx)
+	if err != nil {
 		return err
 	}
 	a.ids = nil
-	for _, t := range list.Tenants {
+	for _, t := range tenants {
 		if strings.HasPrefix(t.Name, prefix) {
 			a.ids = append(a.ids, t.ID)
 		}

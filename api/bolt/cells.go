@@ -1,0 +1,149 @@
+package bolt
+
+import (
+	"bufio"
+	"context"
+	"errors"
+
+	"github.com/vmihailenco/msgpack/v5"
+
+	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A session whose tenant is in another cell has a second session there, to which it relays its messages (upstream.go). Between
+// two statements it follows the tenant, so the client's connection outlives a move.
+
+// greeting takes the place of the handshake, HELLO and LOGON between cells. It is answered with a greetingAnswer.
+type greeting struct {
+	Sent         tenancy.Location
+	Major, Minor byte
+	UTC          bool
+	Severity     level
+	Disabled     categories
+	Credential   string
+}
+
+// greetingAnswer is empty if the session is ready.
+type greetingAnswer struct {
+	Moved         tenancy.Location
+	Code, Message string
+}
+
+// tagMoved is that of the answer to a request whose tenant has left. The rest of it is the new location in msgpack.
+const tagMoved = 0x7D
+
+// errTxMoved is retried by drivers.
+var errTxMoved = refusal.New(refusal.Conflict, "The tenant has moved to another cell, which ended the transaction without an effect; run it again")
+
+// movedError ends the session of another cell, which sends the request on.
+type movedError struct{ to tenancy.Location }
+
+// Error implements error.
+func (movedError) Error() string { return "the tenant has moved to another cell" }
+
+// welcomeCell serves a session for a client of another cell.
+func (s *Server) welcomeCell(client *socket.Conn) {
+	reader := bufio.NewReaderSize(client, readerBytes)
+	var g greeting
+	if err := msgpack.NewDecoder(reader).Decode(&g); err != nil {
+		return
+	}
+	session := newSession(s, client, client, newInbox(client, client, reader, socket.MaxLoginMessage), version{g.Major, g.Minor})
+	session.sent, session.utc, session.filter = g.Sent, g.UTC, notificationFilter{g.Severity, g.Disabled}
+	var answer greetingAnswer
+	err := session.loginWith(g.Credential)
+	if moved, ok := errors.AsType[movedError](err); ok {
+		answer.Moved = moved.to
+	} else if err != nil {
+		answer.Code, answer.Message = failureOf(err).code, failureOf(err).message
+	} else if !spoken.has(session.version) {
+		answer.Code, answer.Message = codeUnavailable, "The tenant's cell does not speak this version of Bolt"
+	}
+	encoded, err := msgpack.Marshal(&answer)
+	if err == nil {
+		_, err = client.Write(encoded)
+	}
+	if err != nil || answer != (greetingAnswer{}) {
+		session.close()
+		return
+	}
+	session.settle()
+	s.serve(session)
+}
+
+// enter finds the session's cell. If that is another one, the session has an upstream afterwards, or there is an error.
+func (s *session) enter(request cells.Request, credential string) (cells.Pass, error) {
+	request.Sent = s.sent
+	pass, err := s.server.config.Service.Router().Route(s.context, request, func(to tenancy.Location) (tenancy.Location, error) {
+		if s.tx != nil {
+			return tenancy.Location{}, errTxMoved
+		}
+		return s.connect(to, credential)
+	})
+	switch {
+	case err != nil:
+	case s.tx != nil && (pass.Elsewhere || pass.Epoch != s.tx.epoch):
+		pass.Leave()
+		err = errTxMoved
+	case pass.Elsewhere && s.sent.Cell != 0:
+		err = movedError{pass.Location}
+	}
+	return pass, err
+}
+
+// dispatch handles a message in the cell of the session's tenant.
+func (s *session) dispatch(m message) error {
+	tag := m.tag()
+	if s.tenant.IsZero() || m.refused != nil || tag == tagLogoff || !s.server.config.Service.Router().Active() {
+		return s.handle(m)
+	}
+	for {
+		if s.upstream != nil {
+			if again, err := s.relay(m); !again {
+				return err
+			}
+		}
+		if tag != tagRun && tag != tagBegin && tag != tagCommit && tag != tagRoute {
+			return s.handle(m)
+		}
+		pass, err := s.enter(cells.Request{Name: cells.Name{Tenant: s.tenant}, Urgent: s.tx != nil}, s.credential)
+		if err != nil {
+			return err
+		}
+		if !pass.Elsewhere {
+			defer pass.Leave()
+			s.epoch = pass.Epoch
+			return s.handle(m)
+		}
+	}
+}
+
+// sendMoved tells the other cell where to send the request.
+func (s *session) sendMoved(moved movedError) error {
+	location, err := msgpack.Marshal(&moved.to)
+	if err == nil {
+		err = s.send(append(packstream.AppendStruct(nil, tagMoved, 0), location...))
+	}
+	return errors.Join(errGoodbye, err)
+}
+
+// Serve accepts connections, of clients and of other cells, until Shutdown, after which it returns nil.
+func (s *Server) Serve() error {
+	served := make(chan error, 1)
+	go func() { served <- s.fromCells.Serve() }()
+	if err := s.Server.Serve(); err != nil {
+		return err
+	}
+	return <-served
+}
+
+// Shutdown stops accepting connections, asks each to end and waits for them. When ctx ends, it closes them.
+func (s *Server) Shutdown(ctx context.Context) error {
+	stopped := make(chan error, 1)
+	go func() { stopped <- s.fromCells.Shutdown(ctx) }()
+	return errors.Join(s.Server.Shutdown(ctx), <-stopped)
+}

@@ -1,0 +1,241 @@
+package bolt
+
+import (
+	"bufio"
+	"context"
+	"encoding/binary"
+	"errors"
+	"io"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/vmihailenco/msgpack/v5"
+
+	"github.com/hivellm/nexus/api/internal/celllink"
+	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// upstreamAhead is how many answers of the owner wait for the session.
+const upstreamAhead = 8
+
+// upstream is a session's connection to the cell that owns its tenant. The state of the protocol is there.
+type upstream struct {
+	at   tenancy.Location
+	conn net.Conn
+	out  *outbox
+	// answers is closed when the connection ends, after err is set. closed ends its reader.
+	answers chan []byte
+	closed  chan struct{}
+	err     error
+
+	inTx bool
+	// ahead says that the client's next message, a PULL, has been sent with the RUN before it.
+	ahead bool
+}
+
+// connect implements cells.Forward: it opens a session at another cell.
+func (s *session) connect(to tenancy.Location, credential string) (moved tenancy.Location, err error) {
+	service := s.server.config.Service
+	conn, err := service.CellLink().Dial(s.context, to.Cell, celllink.Bolt)
+	if err != nil {
+		return moved, err
+	}
+	reader := bufio.NewReaderSize(conn, readerBytes)
+	answer, err := greet(conn, reader, &greeting{to, s.version.major, s.version.minor, s.utc, s.filter.severity, s.filter.disabled, credential})
+	if err != nil || answer != (greetingAnswer{}) {
+		_ = conn.Close()
+	}
+	switch {
+	case err != nil:
+		return moved, service.Router().Lost(to, false, err)
+	case answer.Code != "":
+		return moved, &failure{answer.Code, answer.Message}
+	case answer.Moved.Cell != 0:
+		return answer.Moved, nil
+	}
+	s.results.drop()
+	s.countTraffic() // the owner counts from now on
+	u := &upstream{at: to, conn: conn, out: &outbox{conn: conn}, answers: make(chan []byte, upstreamAhead), closed: make(chan struct{})}
+	s.upstream, s.principal = u, tenancy.Principal{}
+	go u.read(reader)
+	return moved, nil
+}
+
+func greet(conn net.Conn, reader *bufio.Reader, g *greeting) (answer greetingAnswer, err error) {
+	encoded, err := msgpack.Marshal(g)
+	if err = errors.Join(err, conn.SetDeadline(time.Now().Add(receiveTimeout+socket.LoginTimeout))); err == nil {
+		_, err = conn.Write(encoded)
+	}
+	if err == nil {
+		err = msgpack.NewDecoder(reader).Decode(&answer)
+	}
+	return answer, errors.Join(err, conn.SetDeadline(time.Time{}))
+}
+
+// read passes on the owner's messages until the connection ends.
+func (u *upstream) read(reader *bufio.Reader) {
+	defer close(u.answers)
+	for body := []byte(nil); ; {
+		var head [2]byte
+		if _, u.err = io.ReadFull(reader, head[:]); u.err != nil {
+			return
+		}
+		at, size := len(body), int(binary.BigEndian.Uint16(head[:]))
+		if size > 0 {
+			body = slices.Grow(body, size)[:at+size]
+			if _, u.err = io.ReadFull(reader, body[at:]); u.err != nil {
+				return
+			}
+			continue
+		}
+		select {
+		case u.answers <- body: // an empty one is a sign of life
+			body = nil
+		case <-u.closed:
+			return
+		}
+	}
+}
+
+// dropUpstream ends the session at the owner, with its query and its transaction.
+func (s *session) dropUpstream() {
+	if u := s.upstream; u != nil {
+		s.upstream = nil
+		s.countTraffic() // for nobody
+		close(u.closed)
+		_ = u.conn.SetDeadline(time.Now()) // so that TLS does not wait to say goodbye
+		_ = u.conn.Close()
+		for range u.answers {
+		}
+	}
+}
+
+// relay has the owner answer a message. again says that it has not run, and that the tenant's cell has to be found anew.
+func (s *session) relay(m message) (again bool, err error) {
+	u, tag := s.upstream, m.tag()
+	if !u.ahead {
+		select {
+		case <-u.answers: // the owner has closed an idle connection, or is gone
+			if s.dropUpstream(); u.inTx || tag == tagPull || tag == tagDiscard {
+				return false, s.lost(u, 0)
+			}
+			return true, nil
+		default:
+		}
+		s.sendUpstream(m)
+	} else {
+		u.ahead = false
+	}
+	m.load.Yield()
+	var last []byte
+	err = s.during(func(ctx context.Context) (err error) {
+		if tag == tagCommit {
+			ctx = context.WithoutCancel(ctx)
+		}
+		last, err = u.receive(ctx, s.out.add)
+		return err
+	})
+	if err != nil {
+		if s.dropUpstream(); err == errUpstreamLost {
+			err = s.lost(u, tag)
+		}
+		return false, err
+	}
+	return s.finishRelay(tag, last)
+}
+
+// sendUpstream sends a message, and a PULL that has come with a RUN. receive notices if that fails.
+func (s *session) sendUpstream(m message) {
+	u := s.upstream
+	_ = u.out.add(m.body)
+	if m.tag() == tagRun {
+		if next, waiting := s.in.ready(); waiting {
+			if u.ahead = next.tag() == tagPull && next.err == nil && next.refused == nil; u.ahead {
+				_ = u.out.add(next.body)
+			}
+			s.in.giveBack(next)
+		}
+	}
+	if u.out.flush() != nil {
+		_ = u.conn.Close()
+	}
+	u.out.shrink()
+}
+
+// finishRelay follows the state of the owner's session by the last answer to a request, and passes that on.
+func (s *session) finishRelay(tag byte, last []byte) (again bool, err error) {
+	u := s.upstream
+	switch last[1] {
+	case tagMoved:
+		s.dropUpstream()
+		var to tenancy.Location
+		if err := msgpack.Unmarshal(last[2:], &to); err != nil {
+			return false, err
+		}
+		s.server.config.Service.Router().Redirected(to)
+		return true, nil
+	case tagSuccess:
+		u.inTx = tag == tagBegin || u.inTx && tag != tagCommit && tag != tagRollback
+		s.usage.active = s.usage.active || tag != tagTelemetry
+	default:
+		s.failed, u.inTx = true, false
+	}
+	return false, s.out.add(last)
+}
+
+var errUpstreamLost = errors.New("the connection to the tenant's cell was lost")
+
+// receive passes on the records of an answer, and returns the message that ends it.
+func (u *upstream) receive(ctx context.Context, record func([]byte) error) ([]byte, error) {
+	silence := time.NewTimer(receiveTimeout)
+	defer silence.Stop()
+	for {
+		select {
+		case body, open := <-u.answers:
+			if !open {
+				return nil, errUpstreamLost
+			} else if len(body) >= 2 && body[1] != tagRecord {
+				return body, nil
+			} else if len(body) >= 2 {
+				if err := record(body); err != nil {
+					return nil, err
+				}
+			}
+			silence.Reset(receiveTimeout)
+		case <-silence.C:
+			return nil, errUpstreamLost
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+}
+
+// lost returns the failure for a request that the owner has not answered; tag is 0 if it was not sent.
+func (s *session) lost(u *upstream, tag byte) error {
+	mayHaveWritten := tag == tagCommit || !u.inTx && tag != tagBegin && tag != tagRoute
+	return s.server.config.Service.Router().Lost(u.at, mayHaveWritten, errors.Join(errUpstreamLost, u.err))
+}
+
+// resetUpstream passes a RESET on. A session in an unclear state is replaced by a new one.
+func (s *session) resetUpstream(m message) {
+	u := s.upstream
+	if u == nil {
+		return
+	}
+	pending := 1
+	if u.ahead && s.failed { // its PULL is ignored there too
+		pending++
+	} else if u.ahead {
+		s.dropUpstream()
+		return
+	}
+	u.ahead, u.inTx = false, false
+	for s.sendUpstream(m); pending > 0; pending-- {
+		if last, err := u.receive(s.context, func([]byte) error { return errUpstreamLost }); err != nil || pending == 1 && last[1] != tagSuccess {
+			s.dropUpstream()
+			return
+		}
+	}
+}

@@ -1,0 +1,214 @@
+package cells
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Admin is what operators do with cells. Its methods run on the leader, except where they say otherwise, and check no permission.
+// It is safe for concurrent use.
+type Admin struct {
+	*Config
+	links  *links
+	home   *home
+	member *member
+	mover  *mover
+}
+
+// Overview describes the cells as one of them sees them.
+type Overview struct {
+	Self  tenancy.CellID
+	Cells []Status
+	// HomeError says why the cells have no reports; "" if the home has answered.
+	HomeError string
+	// Unconfirmed says that this cell was restored, and serves no tenant yet.
+	Unconfirmed bool
+}
+
+// Overview lists the cells; none in a single cluster. Any node answers, also without the home.
+func (a *Admin) Overview(ctx context.Context) Overview {
+	cells := a.cells()
+	o := Overview{Self: cells.Self, Unconfirmed: cells.Unconfirmed}
+	if !cells.Member() {
+		return o
+	}
+	var err error
+	if o.Cells, err = survey.call(ctx, a.links, tenancy.HomeCell, struct{}{}); err != nil {
+		o.Cells, o.HomeError = nil, a.Explainer.Explain(err).Detail
+		for _, cell := range cells.All() {
+			if cell.State != tenancy.CellRemoved {
+				o.Cells = append(o.Cells, Status{Cell: *cell})
+			}
+		}
+	}
+	return o
+}
+
+// Change holds the changes of a cell; nil fields stay as they are.
+type Change struct {
+	Name          string
+	Draining      *bool
+	Labels        *[]string
+	Dedicated     *bool
+	CapacityBytes *uint64
+}
+
+// Change changes a cell, at the home.
+func (a *Admin) Change(ctx context.Context, change Change) (Status, error) {
+	return a.replace(ctx, change.Name, func(s *Status) error {
+		if change.Labels != nil {
+			s.Labels = *change.Labels
+		}
+		if change.Dedicated != nil {
+			s.Dedicated = *change.Dedicated
+		}
+		if change.CapacityBytes != nil {
+			s.CapacityBytes = min(*change.CapacityBytes, tenancy.MaxLimit)
+		}
+		if err := tenancy.CheckCell(s.Name, s.Labels); err != nil {
+			return refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
+		}
+		if change.Draining == nil {
+			return nil
+		}
+		if s.State = tenancy.CellOpen; !*change.Draining {
+			return nil
+		}
+		s.State = tenancy.CellDraining
+		w := wish{from: &s.Cell}
+		empty := s.Report != nil && s.Report.Tenants == 0
+		if !empty && !slices.ContainsFunc(a.cells().All(), func(c *tenancy.Cell) bool { return c.State == tenancy.CellOpen && w.allows(c) }) {
+			return refusal.New(refusal.Conflict, `No other open cell has the labels of %s and is as dedicated, so its tenants have nowhere to go: add one, or use "nexus tenant move --to"`, s.Name)
+		}
+		return nil
+	})
+}
+
+// Removal names a cell to remove. Force gives up its tenants.
+type Removal struct {
+	Name  string
+	Force bool
+}
+
+// Remove removes a cell, at the home.
+func (a *Admin) Remove(ctx context.Context, r Removal) (Status, error) {
+	return a.replace(ctx, r.Name, func(s *Status) error {
+		switch {
+		case s.ID == tenancy.HomeCell:
+			return refusal.New(refusal.Conflict, "The home keeps the directory, and cannot be removed")
+		case r.Force:
+		case s.Silent():
+			return refusal.New(refusal.Conflict, "Cell %s does not report, so it may have tenants; --force gives them up", s.Name)
+		case s.State != tenancy.CellDraining || s.Report.Revision < s.Revision:
+			return refusal.New(refusal.Conflict, `Cell %s takes tenants: run "nexus cell drain %[1]s" first`, s.Name)
+		case s.Report.Tenants+s.Report.Moving+s.Report.Unreported > 0:
+			return refusal.New(refusal.Conflict, "Cell %s is not empty yet: %d tenants, %d moves and %d usage reports for HiveHub are left",
+				s.Name, s.Report.Tenants, s.Report.Moving, s.Report.Unreported)
+		}
+		s.State = tenancy.CellRemoved
+		return nil
+	})
+}
+
+func (a *Admin) replace(ctx context.Context, name string, change func(*Status) error) (Status, error) {
+	if err := a.home.changing.enter(ctx); err != nil {
+		return Status{}, err
+	}
+	defer a.home.changing.leave()
+	if !a.cells().Member() {
+		return Status{}, errNoCells
+	}
+	if err := a.home.checkHome(); err != nil {
+		return Status{}, err
+	}
+	cell, err := cellNamed(a.cells(), name)
+	if err != nil {
+		return Status{}, err
+	}
+	s := Status{Cell: *cell}
+	s.Report, s.Silence = a.home.rooms.last(cell.ID)
+	if err := change(&s); err != nil {
+		return Status{}, err
+	}
+	result, err := a.propose(ctx, &fsm.SetCells{Cells: []tenancy.Cell{s.Cell}})
+	s.Revision = result.Index
+	return s, err
+}
+
+// Leave makes this cluster independent. Unless it was removed or is the only cell, that needs force: its tenants may then also
+// be served by another cell.
+func (a *Admin) Leave(ctx context.Context, force bool) (struct{}, error) {
+	cells := a.cells()
+	if !cells.Member() {
+		return struct{}{}, errNoCells
+	}
+	self, _ := cells.Cell(cells.Self)
+	others := slices.ContainsFunc(cells.All(), func(c *tenancy.Cell) bool { return c != self && c.State != tenancy.CellRemoved })
+	if !force && others && self.State != tenancy.CellRemoved {
+		return struct{}{}, refusal.New(refusal.Conflict, "Cell %s is a part of its service: drain and remove it first, or use --force for a restored copy that must not join", self.Name)
+	}
+	_, err := a.propose(ctx, &fsm.SetCells{Membership: &fsm.Membership{}})
+	return struct{}{}, err
+}
+
+// Move asks for a tenant to be moved to a cell with a name or label; "" for the one with the most room among those like its own.
+type Move struct {
+	Tenant tenancy.ID
+	Label  string
+}
+
+// Move begins a move, in the tenant's cell. Repeating it changes nothing.
+func (a *Admin) Move(ctx context.Context, m Move) (struct{}, error) {
+	registry := a.Machine.Registry()
+	cells := registry.Cells()
+	if !cells.Member() {
+		return struct{}{}, errNoCells
+	}
+	self, _ := cells.Cell(cells.Self)
+	switch residence, _ := registry.Residence(m.Tenant); {
+	case m.Label != "" && self.Has(m.Label) && residence.Phase == tenancy.PhaseResident:
+		return struct{}{}, refusal.New(refusal.AlreadyExists, "Tenant %s is in cell %s already", m.Tenant, self.Name)
+	case residence.Phase.Owns() && residence.Phase != tenancy.PhaseResident && residence.Wish == m.Label:
+		return struct{}{}, nil
+	case residence.Phase.Owns() && residence.Phase != tenancy.PhaseResident:
+		return struct{}{}, refusal.New(refusal.Conflict, "Tenant %s is moving already", m.Tenant)
+	}
+	if err := checkMovable(registry, m.Tenant); err != nil {
+		return struct{}{}, err
+	}
+	w := wish{required: m.Label, from: self}
+	allowed := func() bool {
+		return slices.ContainsFunc(a.cells().All(), func(c *tenancy.Cell) bool { return c.State == tenancy.CellOpen && w.allows(c) })
+	}
+	if !allowed() {
+		if _, _ = a.member.sync(ctx); !allowed() { // the cell may have just joined
+			return struct{}{}, w.refusal(false)
+		}
+	}
+	_, err := a.step(ctx, m.Tenant, tenancy.Step{Kind: tenancy.StepLeave, Text: m.Label})
+	signal(a.mover.wakeup)
+	return struct{}{}, err
+}
+
+// Whereabouts is a tenant's cell, and the state of its move.
+type Whereabouts struct {
+	tenancy.Residence
+	// Cell is the owner's name. Target is that of the running attempt's target, or "".
+	Cell, TargetName string
+}
+
+// Whereabouts describes a tenant as a registry has it. Any node answers.
+func (a *Admin) Whereabouts(registry *fsm.Registry, id tenancy.ID) (w Whereabouts, err error) {
+	if !registry.Cells().Member() {
+		return w, errNoCells
+	}
+	w.Residence, _ = registry.Residence(id)
+	if w.Cell = a.nameOf(registry.Location(id).Cell); w.Target != 0 {
+		w.TargetName = a.nameOf(w.Target)
+	}
+	return w, nil
+}

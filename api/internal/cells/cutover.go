@@ -1,0 +1,124 @@
+package cells
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/tenancy/ledger"
+)
+
+const (
+	// maxHolds is how often requests are held in vain, holdAgainAfter apart, before the fence comes anyway. The writes that
+	// still run then fail without an effect.
+	maxHolds       = 10
+	holdAgainAfter = time.Second
+	// fencedFor bounds how long a tenant stays fenced for the target's sake.
+	fencedFor = 5 * time.Second
+)
+
+// cutOver holds the tenant's requests, fences it, completes the copy, and passes the tenant on.
+func (a *attempt) cutOver(ctx context.Context) error {
+	id := a.to.Tenant
+	paused, err := a.hold(ctx)
+	if err != nil {
+		return err
+	}
+	index, err := a.step(ctx, id, tenancy.Step{Kind: tenancy.StepFence, Epoch: a.to.Epoch})
+	if err != nil {
+		return err
+	}
+	fenced := time.Now()
+	a.logStep("fenced")
+	finals, all := a.nodes.surrender(ctx, id, index)
+	if !all {
+		a.Logger.Warn("a node has not confirmed a fence: the move waits until it has stopped serving, and its units count as lost", "tenant", id)
+		if !pause(ctx, a.cutOffWait()-time.Since(fenced), nil) {
+			return ctx.Err()
+		}
+	}
+	sealing, cancel := context.WithTimeout(ctx, fencedFor)
+	defer cancel()
+	if err := a.seal(sealing, finals); err != nil {
+		return err
+	}
+	a.logStep("sealed")
+	if _, err := a.step(ctx, id, tenancy.Step{Kind: tenancy.StepDepart, Epoch: a.to.Epoch}); err != nil {
+		return err
+	}
+	a.moves.Add(1)
+	a.logStep("departed")
+	if _, err := activate.call(ctx, a.links, a.to.Cell, a.to); err == nil { // otherwise mover.settle repeats it
+		a.logStep("activated", "pause_ms", time.Since(paused).Milliseconds())
+	}
+	return nil
+}
+
+// hold returns when the target has nearly all writes and no request of the tenant runs, apart from long reads. since is when the
+// requests began to wait.
+func (a *attempt) hold(ctx context.Context) (since time.Time, err error) {
+	for tries := 1; ; tries++ {
+		if err := a.catchUp(ctx); err != nil {
+			return since, err
+		}
+		if since = time.Now(); a.nodes.hold(ctx, a.to.Tenant) || tries == maxHolds {
+			return since, nil
+		}
+		if a.nodes.release(ctx, a.to.Tenant); !pause(ctx, holdAgainAfter, nil) {
+			return since, ctx.Err()
+		}
+	}
+}
+
+// seal sends the rest of a fenced tenant, and has the target compare the digests.
+func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
+	if err := a.sendChanges(ctx); err != nil {
+		return err
+	}
+	id, registry, hub := a.to.Tenant, a.Machine.Registry(), a.Machine.Hub()
+	if err := checkMovable(registry, id); err != nil {
+		return err
+	}
+	account, _ := registry.Account(id)
+	c := &fsm.SealArrival{Epoch: a.to.Epoch, Account: *account, Usage: a.usage(account, finals)}
+	for i, d := range a.databases {
+		meta, err := a.Machine.Meta(id, d.Number)
+		if err != nil {
+			return err
+		} else if meta.Stamp != a.sent[i].Stamp {
+			return refusal.New(refusal.Conflict, "A write to the database %s was not sent", d.Name)
+		}
+		c.Databases = append(c.Databases, fsm.SealedDatabase{Digest: meta.Digest, NextNode: meta.NextNode, NextRelationship: meta.NextRelationship})
+	}
+	var lists []*fsm.AddArrivingRecords
+	for keys := range slices.Chunk(registry.KeysOf(id), command.MaxArrivingRecords/4) {
+		lists = append(lists, &fsm.AddArrivingRecords{Keys: keys})
+	}
+	if row, known := hub.User(account.UserID); known {
+		c.User = &fsm.ArrivingUser{Row: row, CheckedMs: max(0, hub.CheckedAt(account.UserID).UnixMilli())}
+		for keys := range slices.Chunk(hub.KeysOfUser(account.UserID), command.MaxArrivingRecords/4) {
+			lists = append(lists, &fsm.AddArrivingRecords{HubKeys: keys})
+		}
+	}
+	for _, list := range lists {
+		list.Tenant, list.Epoch = id, a.to.Epoch
+		if err := sendCommand(ctx, a, records, list); err != nil {
+			return err
+		}
+	}
+	return sendCommand(ctx, a, seal, c)
+}
+
+// usage returns what the tenant has spent of its month, in this cell and in those before.
+func (a *attempt) usage(account *tenancy.Account, finals []ledger.Final) ledger.Carry {
+	view := a.Machine.Ledger()
+	book := view.Book(account.ID)
+	if book == nil {
+		book = ledger.NewBook(account)
+	}
+	return book.Carry(view.Cluster(), book.CurrentPeriod(view.Cluster(), account), finals)
+}

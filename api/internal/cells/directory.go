@@ -1,0 +1,198 @@
+package cells
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// The calls of the directory. Lists are answered in their order.
+var (
+	locate     = method[[]Name, []tenancy.Location]{name: "locate", anyNode: true}
+	place      = method[[]Newcomer, []tenancy.Location]{name: "place"}
+	publish    = method[packed[*fsm.PublishTenants], struct{}]{name: "publish"}
+	grant      = method[moveRequest, tenancy.Location]{name: "grant"}
+	placements = method[[]tenancy.ID, []placement]{name: "placements"}
+)
+
+// moveRequest asks for the target and the epoch of an attempt.
+type moveRequest struct {
+	From  tenancy.Location
+	After uint64
+	Label string
+}
+
+// placement is a tenant's location, and the last attempt to move it.
+type placement struct {
+	At, Attempt tenancy.Location
+}
+
+// directory serves the directory, at the home.
+type directory struct {
+	machine *fsm.Machine
+	rooms   *rooms
+	propose func(context.Context, fsm.Command) (fsm.Result, error)
+	// catchUp waits until this node has applied all that was acknowledged.
+	catchUp func(context.Context) error
+}
+
+func (d *directory) serve(l *links) {
+	locate.serve(l, d.locate)
+	place.serve(l, d.place)
+	publish.serve(l, d.publish)
+	grant.serve(l, d.grant)
+	placements.serve(l, d.placements)
+}
+
+var errIncomplete = refusal.New(refusal.NotReady, `The home was restored, and its directory is incomplete until every cell has reported: see "nexus cell ls"`)
+
+// check returns the records of the cells if the directory can decide about a number of tenants.
+func (d *directory) check(tenants int) (*fsm.Cells, error) {
+	switch cells := d.machine.Registry().Cells(); {
+	case cells.Self != tenancy.HomeCell:
+		return nil, errNotHome
+	case cells.Unconfirmed:
+		return nil, errIncomplete
+	case tenants > command.MaxPlacements:
+		return nil, refusal.New(refusal.PayloadTooLarge, "A call of the directory may name %d tenants", command.MaxPlacements)
+	default:
+		return cells, nil
+	}
+}
+
+// find returns the location of a name, or zero. The home's first tenants are only in its registry.
+func (d *directory) find(name Name) (tenancy.Location, error) {
+	registry, id := d.machine.Registry(), name.Tenant
+	if local := name.local(registry, d.machine.Hub()); !local.IsZero() {
+		id = local
+	}
+	var err error
+	if id.IsZero() {
+		id, err = d.machine.Directory().Tenant(name.route())
+	}
+	if id.IsZero() || err != nil {
+		return tenancy.Location{}, err
+	}
+	p, err := d.machine.Directory().Placement(id)
+	at := p.Location
+	if own := registry.Location(id); own.Cell != 0 && own.Epoch >= at.Epoch {
+		at = own
+	}
+	if cell, known := registry.Cells().Cell(at.Cell); !known || cell.State == tenancy.CellRemoved {
+		return tenancy.Location{}, err
+	}
+	return at, err
+}
+
+// locate answers from what this node has applied: a cell corrects an old location. Only a miss needs a strong read.
+func (d *directory) locate(ctx context.Context, _ tenancy.CellID, names []Name) ([]tenancy.Location, error) {
+	_, undecided := d.check(len(names))
+	if undecided != nil && undecided != errIncomplete {
+		return nil, undecided
+	}
+	found, strong := make([]tenancy.Location, len(names)), false
+	for i := 0; i < len(names); i++ {
+		var err error
+		if found[i], err = d.find(names[i]); err != nil {
+			return nil, err
+		}
+		if found[i].Cell != 0 || strong {
+			continue
+		}
+		if undecided != nil {
+			return nil, undecided
+		}
+		if err := d.catchUp(ctx); err != nil {
+			return nil, err
+		}
+		strong, i = true, i-1
+	}
+	return found, nil
+}
+
+func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []Newcomer) ([]tenancy.Location, error) {
+	cells, err := d.check(len(newcomers))
+	if err != nil {
+		return nil, err
+	}
+	d.rooms.awaitReports(ctx, cells)
+	found, chooser, c := make([]tenancy.Location, len(newcomers)), d.rooms.chooser(cells), &fsm.PlaceTenants{}
+	var positions []int
+	for i, n := range newcomers {
+		var routes []tenancy.Route
+		for _, name := range []Name{{User: n.User}, {Account: n.Name}} {
+			if name != (Name{}) && found[i].Cell == 0 && err == nil {
+				found[i], err = d.find(name)
+				routes = append(routes, name.route())
+			}
+		}
+		if err != nil {
+			return nil, err
+		} else if found[i].Cell != 0 {
+			continue
+		}
+		cell, err := chooser.choose(wish{required: n.Label, preferred: preferredBy(n.User, n.Plan)})
+		if err != nil {
+			return nil, err
+		}
+		c.Placements, positions = append(c.Placements, fsm.NewPlacement{Cell: cell, Routes: routes, Tenant: n.Tenant}), append(positions, i)
+	}
+	if len(positions) == 0 {
+		return found, nil
+	}
+	placed, _, err := operation.Made[[]tenancy.Location](d.propose(ctx, c))
+	if err != nil {
+		return nil, err
+	}
+	for k, i := range positions {
+		found[i] = placed[k]
+	}
+	if slices.Contains(placed, tenancy.Location{}) {
+		return nil, refusal.New(refusal.NotReady, "The chosen cell has begun to drain")
+	}
+	return found, nil
+}
+
+func (d *directory) publish(ctx context.Context, _ tenancy.CellID, request packed[*fsm.PublishTenants]) (none struct{}, err error) {
+	c, err := request.unpack()
+	if err == nil {
+		_, err = d.propose(ctx, c)
+	}
+	return none, err
+}
+
+func (d *directory) grant(ctx context.Context, from tenancy.CellID, r moveRequest) (to tenancy.Location, err error) {
+	cells, err := d.check(1)
+	if err != nil {
+		return to, err
+	}
+	d.rooms.awaitReports(ctx, cells)
+	source, _ := cells.Cell(from)
+	to.Tenant, r.From.Cell = r.From.Tenant, from
+	if to.Cell, err = d.rooms.chooser(cells).choose(wish{required: r.Label, from: source}); err != nil {
+		return to, err
+	}
+	to.Epoch, _, err = operation.Made[uint64](d.propose(ctx, &fsm.GrantMove{From: r.From, After: r.After, Target: to.Cell}))
+	return to, err
+}
+
+// placements is for a restored cell. The home may ask itself as soon as all cells have published.
+func (d *directory) placements(_ context.Context, from tenancy.CellID, ids []tenancy.ID) ([]placement, error) {
+	if _, err := d.check(len(ids)); err != nil && (err != errIncomplete || from != tenancy.HomeCell) {
+		return nil, err
+	}
+	list := make([]placement, len(ids))
+	for i, id := range ids {
+		p, err := d.machine.Directory().Placement(id)
+		if err != nil {
+			return nil, err
+		}
+		list[i] = placement{At: p.Location, Attempt: tenancy.Location{Tenant: id, Cell: p.Target, Epoch: p.Move}}
+	}
+	return list, nil
+}

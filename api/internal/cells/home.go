@@ -1,0 +1,205 @@
+package cells
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+const (
+	// beatEvery is how often each cell's leader reports to the home. A cell that was silent for silentAfter gets no tenants.
+	beatEvery, silentAfter = time.Second, 5 * time.Second
+	// homeName is the name of the first cell.
+	homeName = "home"
+)
+
+// Report is what a cell says about itself. The home's leader keeps the last one in memory.
+type Report struct {
+	// Revision, Operators and Generation say what the cell has of the home's state.
+	Revision   uint64
+	Operators  [sha256.Size]byte
+	Generation string
+
+	Addresses, RemovedNodes []string
+	Tenants                 int
+	StoredBytes, DiskBytes  uint64
+	// Moving counts the tenants that arrive or leave, Unreported the months whose usage HiveHub lacks.
+	Moving, Unreported int
+	Unconfirmed        bool
+	Version            string
+	Level              uint32
+}
+
+// news is the home's answer to a report.
+type news struct {
+	Generation  string
+	Unconfirmed bool
+	Operators   [sha256.Size]byte
+	Update      packed[*fsm.SetCells] // nil if the cell has everything
+}
+
+var (
+	heartbeat = method[Report, news]{name: "heartbeat"}
+	survey    = method[struct{}, []Status]{name: "survey"}
+)
+
+// Status is a cell's record with its last report.
+type Status struct {
+	tenancy.Cell
+	// Report is nil if the home's leader has not heard of the cell, and Silence says for how long otherwise.
+	Report  *Report
+	Silence time.Duration
+}
+
+// home is the work of the home's leader. It is safe for concurrent use.
+type home struct {
+	*Config
+	// changing is held while a record of a cell is read and replaced.
+	changing gate
+	rooms    rooms
+
+	mu          sync.Mutex
+	invitations map[[sha256.Size]byte]invitation // guarded by mu; by the hash of their tickets
+}
+
+func newHome(c *Config, l *links) *home {
+	h := &home{Config: c, changing: newGate(), invitations: map[[sha256.Size]byte]invitation{}}
+	heartbeat.serve(l, h.serveHeartbeat)
+	survey.serve(l, func(context.Context, tenancy.CellID, struct{}) ([]Status, error) { return h.statuses(), h.checkHome() })
+	enroll.serve(l, h.enroll)
+	(&directory{machine: c.Machine, rooms: &h.rooms, propose: c.propose, catchUp: c.Leader.CatchUp}).serve(l)
+	return h
+}
+
+func (h *home) beginTerm() { h.rooms.forget() }
+
+var errNotHome = refusal.New(refusal.Conflict, "This cell is not the home")
+
+func (h *home) checkHome() error {
+	if h.cells().Self != tenancy.HomeCell {
+		return errNotHome
+	}
+	return nil
+}
+
+// generation names the home's history, which a restore or a recovery ends.
+func (h *home) generation() string { return fmt.Sprint(h.Machine.ClusterID(), "/", h.Machine.Epoch()) }
+
+func (h *home) serveHeartbeat(ctx context.Context, from tenancy.CellID, r Report) (n news, err error) {
+	if err := h.checkHome(); err != nil {
+		return n, err
+	}
+	h.rooms.note(from, &r)
+	if err := h.noteNodes(ctx, from, &r); err != nil {
+		return n, err
+	}
+	registry := h.Machine.Registry()
+	cells := registry.Cells()
+	n = news{Generation: h.generation(), Unconfirmed: cells.Unconfirmed}
+	if from == tenancy.HomeCell {
+		n.Unconfirmed = slices.ContainsFunc(h.statuses(), func(s Status) bool { return s.Report == nil || s.Report.Generation != n.Generation })
+		return n, nil
+	}
+	if r.Generation != n.Generation {
+		r.Revision = 0
+	}
+	update := &fsm.SetCells{Revision: cells.Revision}
+	if r.Revision != cells.Revision {
+		update.Cells = recordsSince(cells, r.Revision)
+	}
+	if cell, _ := cells.Cell(from); cell.State != tenancy.CellRemoved {
+		operators := registry.KeysOf(tenancy.ID{})
+		if n.Operators = hashOf(operators); n.Operators != r.Operators {
+			update.Operators = operators
+		}
+	}
+	if len(update.Cells)+len(update.Operators) > 0 {
+		n.Update, err = pack(update)
+	}
+	return n, err
+}
+
+func recordsSince(cells *fsm.Cells, revision uint64) (list []tenancy.Cell) {
+	for _, cell := range cells.All() {
+		if cell.Revision > revision {
+			list = append(list, *cell)
+		}
+	}
+	return list
+}
+
+func hashOf(keys []tenancy.KeyRecord) [sha256.Size]byte {
+	h := sha256.New()
+	for i := range keys {
+		encoded, _ := tenancy.EncodeKeyRecord(&keys[i]) // it was stored this way
+		h.Write(encoded)
+	}
+	return [sha256.Size]byte(h.Sum(nil))
+}
+
+// noteNodes records a change of a cell's members. The home also takes its own new identity after a restore.
+func (h *home) noteNodes(ctx context.Context, from tenancy.CellID, r *Report) error {
+	changed := func() (tenancy.Cell, bool) {
+		known, _ := h.cells().Cell(from)
+		cell := *known
+		if len(r.Addresses) > 0 {
+			cell.Addresses = r.Addresses
+		}
+		if cell.RemovedNodes = r.RemovedNodes; from == tenancy.HomeCell {
+			cell.ClusterID, cell.Authority = h.Machine.ClusterID(), h.Node.Identity().Authority()
+		}
+		same := cell.ClusterID == known.ClusterID && slices.Equal(cell.Addresses, known.Addresses) && slices.Equal(cell.RemovedNodes, known.RemovedNodes)
+		return cell, !same && cell.State != tenancy.CellRemoved
+	}
+	if _, differs := changed(); !differs {
+		return nil
+	}
+	if err := h.changing.enter(ctx); err != nil {
+		return err
+	}
+	defer h.changing.leave()
+	cell, _ := changed()
+	_, err := h.propose(ctx, &fsm.SetCells{Cells: []tenancy.Cell{cell}})
+	return err
+}
+
+// statuses lists the cells that were not removed.
+func (h *home) statuses() (list []Status) {
+	for _, cell := range h.cells().All() {
+		if cell.State != tenancy.CellRemoved {
+			report, silence := h.rooms.last(cell.ID)
+			list = append(list, Status{Cell: *cell, Report: report, Silence: silence})
+		}
+	}
+	return list
+}
+
+// Capacity returns how much the cell should store; 0 if that is not known.
+func (s *Status) Capacity() uint64 {
+	if s.Report == nil {
+		return s.CapacityBytes
+	}
+	return cmp.Or(s.CapacityBytes, s.Report.DiskBytes)
+}
+
+// Silent reports whether the home gets no reports from the cell.
+func (s *Status) Silent() bool { return s.Report == nil || s.Silence > silentAfter }
+
+var errNoCells = refusal.New(refusal.NotFound, `This cluster is not a cell: "nexus cell add" makes it the home of others`)
+
+func cellNamed(cells *fsm.Cells, name string) (*tenancy.Cell, error) {
+	for _, cell := range cells.All() {
+		if cell.Name == name && cell.State != tenancy.CellRemoved {
+			return cell, nil
+		}
+	}
+	return nil, refusal.New(refusal.NotFound, "There is no cell %.80q", name)
+}

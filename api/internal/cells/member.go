@@ -1,0 +1,128 @@
+package cells
+
+import (
+	"context"
+	"crypto/sha256"
+	"slices"
+	"sync/atomic"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A cell's size is reported in steps, so that the noise of compactions does not decide between cells that are alike.
+const storedStep, diskStep = 64 << 20, 1 << 30
+
+// member is what a cell's leader does towards the home. It is safe for concurrent use.
+type member struct {
+	*Config
+	links *links
+	// wakeup starts the next heartbeat, and changed the next publication.
+	wakeup, changed chan struct{}
+	// away is set while the home does not answer.
+	away atomic.Bool
+	// publishing is held while tenants are published, which keeps their order.
+	publishing gate
+
+	// syncing is held during a heartbeat, and guards operators: the hash of the home's keys as this node has applied them.
+	syncing   gate
+	operators [sha256.Size]byte
+}
+
+func newMember(c *Config, l *links) *member {
+	return &member{Config: c, links: l, wakeup: make(chan struct{}, 1), changed: make(chan struct{}, 1), publishing: newGate(), syncing: newGate()}
+}
+
+// beat reports to the home until ctx ends.
+func (m *member) beat(ctx context.Context) {
+	var logged string
+	for again := true; again; again = pause(ctx, beatEvery, m.wakeup) {
+		if !m.cells().Member() {
+			continue
+		}
+		n, err := m.sync(ctx)
+		if m.away.Store(err != nil); err == nil {
+			err = m.catchUpWith(ctx, n)
+		}
+		switch {
+		case err == nil && logged != "":
+			logged = ""
+			m.Logger.Info("the home cell answers again")
+		case err != nil && err.Error() != logged && ctx.Err() == nil:
+			logged = err.Error()
+			m.Logger.Warn("this cell is not in step with the home", "error", err)
+		}
+	}
+}
+
+// sync sends a report, and applies the changes that the home answers with.
+func (m *member) sync(ctx context.Context) (news, error) {
+	if err := m.syncing.enter(ctx); err != nil {
+		return news{}, err
+	}
+	defer m.syncing.leave()
+	registry := m.Machine.Registry()
+	cells := registry.Cells()
+	report := m.describe(m.Node.Surveyed().Members)
+	if report.DiskBytes == 0 { // there was no survey yet
+		report = m.describe(m.Node.Members(ctx))
+	}
+	report.Revision, report.Operators, report.Generation, report.Unconfirmed = cells.Revision, m.operators, cells.Generation, cells.Unconfirmed
+	report.Tenants, report.Moving = registry.TenantCount(), len(cells.Moving())
+	n, err := heartbeat.call(ctx, m.links, tenancy.HomeCell, report)
+	if err != nil || n.Update == nil {
+		return n, err
+	}
+	update, err := n.Update.unpack()
+	if err != nil {
+		return n, err
+	}
+	if _, err = m.propose(ctx, &fsm.SetCells{Cells: update.Cells, Revision: update.Revision, Operators: update.Operators}); err == nil {
+		m.operators = n.Operators
+	}
+	return n, err
+}
+
+// describe returns the part of a report that is about the cluster's nodes.
+func (c *Config) describe(members []raft.Member) Report {
+	r := Report{
+		RemovedNodes: c.Machine.Members().RemovedMembers(), StoredBytes: c.Machine.DiskUsage() / storedStep * storedStep,
+		Unreported: c.Machine.Hub().Waiting(), Version: c.Version, Level: c.Machine.FeatureLevel(),
+	}
+	for _, m := range members {
+		r.Addresses = append(r.Addresses, m.Peer)
+		if disk := (m.DiskTotal + diskStep/2) / diskStep * diskStep; disk > 0 && (r.DiskBytes == 0 || disk < r.DiskBytes) {
+			r.DiskBytes = disk
+		}
+	}
+	slices.Sort(r.Addresses)
+	return r
+}
+
+// catchUpWith does what a restore of the home, or of this cell, has left to do.
+func (m *member) catchUpWith(ctx context.Context, n news) error {
+	cells := m.cells()
+	membership := cells.Membership
+	if self, _ := cells.Cell(cells.Self); self.State == tenancy.CellRemoved {
+		return nil
+	}
+	switch {
+	case membership.Generation != n.Generation:
+		if err := m.publishAll(ctx); err != nil {
+			return err
+		}
+		membership.Generation = n.Generation
+	case membership.Unconfirmed && !n.Unconfirmed:
+		if err := m.confirm(ctx); err != nil {
+			return err
+		}
+		membership.Unconfirmed = false
+		m.Logger.Info("the restored cell has compared its tenants with the directory, and serves them")
+	default:
+		return nil
+	}
+	_, err := m.propose(ctx, &fsm.SetCells{Membership: &membership})
+	signal(m.wakeup)
+	return err
+}

@@ -1,0 +1,232 @@
+package cells
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+const (
+	// maxHeld bounds the requests that wait on a node for moves.
+	maxHeld = 8192
+	// holdSlack is how much longer a request waits than a move does for a source node that is cut off.
+	holdSlack = 10 * time.Second
+)
+
+// Request is what a frontend knows of a request before it is authenticated.
+type Request struct {
+	// Credential names the tenant unless Name does.
+	Credential string
+	Name       Name
+	// Sent is where another cell has found the tenant; zero for the request of a client. Such a request is never passed on again.
+	Sent tenancy.Location
+	// Urgent lets a request pass until the fence. It is for those in a transaction, for whose locks others may wait.
+	Urgent bool
+	// Vouched says that HiveHub's gateway has named the user, who therefore gets a cell.
+	Vouched bool
+}
+
+// Pass says where a request runs. The zero value lets it run here.
+type Pass struct {
+	// Location is that of the tenant, if it is known. Elsewhere says that it is another cell's.
+	tenancy.Location
+	Elsewhere bool
+
+	holds *holds // that count the request
+}
+
+// Leave must be called once when the request has ended.
+func (p Pass) Leave() {
+	if p.holds != nil {
+		p.holds.leave(p.Tenant)
+	}
+}
+
+// Router decides where requests run. It is safe for concurrent use.
+type Router struct {
+	*Config
+	links  *links
+	placer *Placer
+	holds  *holds
+	cache  cache
+	// asking has an element for each look-up at the home.
+	asking  chan struct{}
+	waiting atomic.Int64
+
+	lookups, held, forwarded atomic.Uint64
+	handleMessage            atomic.Pointer[func(context.Context, Message) (Message, error)]
+
+	life    context.Context // ends with close
+	end     context.CancelFunc
+	closing sync.Once
+}
+
+func newRouter(c *Config, links *links, placer *Placer) *Router {
+	r := &Router{Config: c, links: links, placer: placer, holds: newHolds(), asking: make(chan struct{}, maxLookups)}
+	r.life, r.end = context.WithCancel(context.Background())
+	message.serve(links, r.serveMessage)
+	return r
+}
+
+func (r *Router) close() {
+	r.closing.Do(func() {
+		r.end()
+		for range maxLookups { // waits for those that run, and lets no other begin
+			r.asking <- struct{}{}
+		}
+	})
+}
+
+// Active reports whether the cluster is a cell. Otherwise every request runs here.
+func (r *Router) Active() bool { return r.cells().Member() }
+
+// Enter finds the cell of a request, and waits while its tenant is between two. What names no tenant runs here, and so does
+// what names none that exists, to be refused as in a single cluster. Errors are *refusal.Error.
+func (r *Router) Enter(ctx context.Context, request Request) (Pass, error) {
+	registry := r.Machine.Registry()
+	if !registry.Cells().Member() {
+		return Pass{}, nil
+	}
+	at := request.Sent
+	if at.Cell == 0 {
+		name := request.Name
+		if name == (Name{}) {
+			name = r.nameOfCredential(registry, request.Credential)
+		}
+		if name == (Name{}) {
+			return Pass{}, nil
+		}
+		var err error
+		if at, err = r.find(ctx, registry, name, &request); err != nil || at.Tenant.IsZero() {
+			return Pass{}, err
+		}
+	}
+	return r.enterAt(ctx, registry, at, &request)
+}
+
+func (r *Router) enterAt(ctx context.Context, registry *fsm.Registry, at tenancy.Location, request *Request) (Pass, error) {
+	if pass, _, decided := r.decide(registry, at, request); decided {
+		return pass, nil
+	}
+	return r.await(ctx, at, request)
+}
+
+// decide compares a location with what this cell knows. A request that must wait does so for a hold, or else for the log.
+func (r *Router) decide(registry *fsm.Registry, at tenancy.Location, request *Request) (pass Pass, hold <-chan struct{}, decided bool) {
+	residence, _ := registry.Residence(at.Tenant)
+	cells := registry.Cells()
+	switch newer := at.Cell != 0 && (at.Epoch > residence.Epoch || residence.Owner == 0 && !residence.Phase.Owns()); {
+	case newer && at.Cell != cells.Self:
+		return Pass{Location: at, Elsewhere: true}, nil, true
+	case newer, cells.Unconfirmed:
+		return Pass{}, nil, false
+	case residence.Phase.Serves():
+		if hold = r.holds.enter(at.Tenant, request.Urgent); hold != nil {
+			return Pass{}, hold, false
+		}
+		if now := r.Machine.Registry(); now != registry && now.CheckServed(at.Tenant) != nil { // the fence has replaced the hold
+			r.holds.leave(at.Tenant)
+			return Pass{}, nil, false
+		}
+		return Pass{Location: tenancy.Location{Tenant: at.Tenant, Cell: cells.Self, Epoch: residence.Epoch}, holds: r.holds}, nil, true
+	case residence.Phase == tenancy.PhaseFenced, residence.Phase == tenancy.PhaseSealed:
+		return Pass{}, nil, false
+	}
+	owner := registry.Location(at.Tenant)
+	if known, _ := r.cache.get(Name{Tenant: at.Tenant}, forever); known.Epoch > owner.Epoch && known.Cell != cells.Self {
+		owner = known
+	}
+	if cell, known := cells.Cell(owner.Cell); owner.Cell == 0 || known && cell.State == tenancy.CellRemoved {
+		return Pass{}, nil, true
+	}
+	return Pass{Location: owner, Elsewhere: true}, nil, true
+}
+
+var errUnconfirmed = refusal.New(refusal.NotReady,
+	`This cell was restored, and serves no tenant until it has compared them with the directory: "nexus cell ls" says what it waits for`)
+
+// await decides a request whose tenant is moving, or that this node has not heard of yet.
+func (r *Router) await(ctx context.Context, at tenancy.Location, request *Request) (Pass, error) {
+	if r.cells().Unconfirmed {
+		return Pass{}, errUnconfirmed
+	}
+	defer r.waiting.Add(-1)
+	if r.waiting.Add(1) > maxHeld {
+		return Pass{}, refusal.New(refusal.Overloaded, "moves: %d requests already wait on this node for tenants that move", maxHeld)
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.cutOffWait()+holdSlack)
+	defer cancel()
+	defer context.AfterFunc(r.life, cancel)()
+	if residence, _ := r.Machine.Registry().Residence(at.Tenant); !residence.Phase.Owns() && residence.Phase != tenancy.PhaseSealed {
+		if err := r.Leader.CatchUp(ctx); err != nil {
+			return Pass{}, r.Explainer.Explain(err)
+		}
+		// The home has placed it here, and its first request creates it. Or a restore has lost it.
+		if residence, _ = r.Machine.Registry().Residence(at.Tenant); residence.Phase == tenancy.PhaseGone && residence.Epoch < max(1, at.Epoch) {
+			return Pass{Location: at}, nil
+		}
+	}
+	r.held.Add(1)
+	for ctx.Err() == nil {
+		applied := r.Machine.Applied()
+		pass, hold, decided := r.decide(r.Machine.Registry(), at, request)
+		switch {
+		case decided:
+			return pass, nil
+		case hold == nil:
+			_ = r.Machine.WaitApplied(ctx, applied+1) // the loop looks at ctx
+		default:
+			select {
+			case <-hold:
+			case <-ctx.Done():
+			}
+		}
+	}
+	return Pass{}, r.Explainer.Explain(fsm.ErrTenantMoving)
+}
+
+// cutOffWait is how long after a fence a node that has not applied it may still admit requests (R5), by a clock that is a tenth slow.
+func (c *Config) cutOffWait() time.Duration { return c.MaxStaleness + c.MaxStaleness/10 }
+
+// Redirected notes the answer of a cell that does not own a tenant any more.
+func (r *Router) Redirected(to tenancy.Location) { r.cache.put(Name{Tenant: to.Tenant}, to) }
+
+// OtherCell returns the cell with a name; 0 if it is this one. Errors are *refusal.Error.
+func (r *Router) OtherCell(name string) (tenancy.CellID, error) {
+	cells := r.cells()
+	if !cells.Member() {
+		return 0, errNoCells
+	}
+	cell, err := cellNamed(cells, name)
+	if err != nil || cell.ID == cells.Self {
+		return 0, err
+	}
+	return cell.ID, nil
+}
+
+// Self returns this cluster's record; nil unless it is a cell.
+func (r *Router) Self() *tenancy.Cell {
+	cells := r.cells()
+	if !cells.Member() {
+		return nil
+	}
+	cell, _ := cells.Cell(cells.Self)
+	return cell
+}
+
+// Others returns the names of the other cells.
+func (r *Router) Others() (names []string) {
+	if cells := r.cells(); cells.Member() {
+		for _, cell := range cells.All() {
+			if cell.ID != cells.Self && cell.State != tenancy.CellRemoved {
+				names = append(names, cell.Name)
+			}
+		}
+	}
+	return names
+}

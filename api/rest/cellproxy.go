@@ -1,0 +1,207 @@
+package rest
+
+import (
+	"bytes"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/labstack/echo/v4"
+
+	"github.com/hivellm/nexus/api/internal/celllink"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Headers between cells. They count only on a connection of celllink, and a client's are removed.
+const (
+	headerOfCells = "X-Nexus-Cell-"
+	// headerSentTo is where the sender has found the tenant. headerMovedTo comes with 421, and names a newer location.
+	headerSentTo  = headerOfCells + "Sent-To"
+	headerMovedTo = headerOfCells + "Moved-To"
+	// The client's address, whether it used TLS, and whether it has proved to be HiveHub's gateway.
+	headerClient  = headerOfCells + "Client"
+	headerTLS     = headerOfCells + "Tls"
+	headerGateway = headerOfCells + "Gateway"
+)
+
+const (
+	// maxBufferedBody is the largest body that is read before it is forwarded. Others are sent when the owner asks for them.
+	maxBufferedBody = 64 << 10
+	// maxProxied bounds the requests that a node forwards to one cell at once, so that a cell which hangs affects no other.
+	maxProxied = 2048
+	// proxyStepTimeout is how long a client may take for each part of a body.
+	proxyStepTimeout = 60 * time.Second
+)
+
+// hopHeaders concern one connection.
+var hopHeaders = []string{"Connection", "Expect", "Keep-Alive", "Proxy-Connection", "Te", "Trailer", "Transfer-Encoding", "Upgrade"}
+
+var proxyBuffers = sync.Pool{New: func() any { return new([32 << 10]byte) }}
+
+func formatLocation(l tenancy.Location) string {
+	return fmt.Sprint(l.Tenant.Number(), " ", l.Cell, " ", l.Epoch)
+}
+
+// parseLocation returns zero for a malformed text.
+func parseLocation(text string) (l tenancy.Location) {
+	var tenant uint64
+	if _, err := fmt.Sscan(text, &tenant, &l.Cell, &l.Epoch); err != nil {
+		return tenancy.Location{}
+	}
+	l.Tenant = tenancy.IDFromNumber(tenant)
+	return l
+}
+
+// serveCells serves the requests that other cells forward, as if their clients had sent them.
+func (s *Server) serveCells(w http.ResponseWriter, r *http.Request) {
+	if r.RemoteAddr = r.Header.Get(headerClient); r.Header.Get(headerTLS) != "" {
+		r.TLS = &tls.ConnectionState{}
+	}
+	s.echo.ServeHTTP(w, r)
+}
+
+// byGateway reports whether HiveHub's gateway has sent a request, to this cell or to the one that forwards it.
+func (s *Server) byGateway(r *http.Request) bool {
+	if celllink.CellOf(r.Context()) != 0 {
+		return r.Header.Get(headerGateway) != ""
+	}
+	return s.config.Gateway.sent(r)
+}
+
+// proxied is a request that is forwarded to another cell.
+type proxied struct {
+	server   *Server
+	echo     echo.Context
+	control  *http.ResponseController
+	header   http.Header
+	body     []byte // nil until it is read, and for a large one
+	streamed bool
+	// touched is set once the stream of a large body has been read from, and ended once its handler may have returned.
+	touched, ended atomic.Bool
+}
+
+// newProxied prepares a request. body is nil unless it has been read.
+func (s *Server) newProxied(c echo.Context, byGateway bool, body []byte) *proxied {
+	r := c.Request()
+	p := &proxied{server: s, echo: c, control: http.NewResponseController(c.Response()), header: r.Header.Clone(), body: body}
+	for name := range p.header {
+		if strings.HasPrefix(name, headerOfCells) {
+			delete(p.header, name)
+		}
+	}
+	for _, name := range hopHeaders {
+		delete(p.header, name)
+	}
+	delete(p.header, hivehub.HeaderGatewaySecret)
+	p.header[headerRequestID], p.header[headerClient] = []string{lifecycleOf(c).ID}, []string{r.RemoteAddr}
+	if r.TLS != nil {
+		p.header.Set(headerTLS, "1")
+	}
+	if byGateway {
+		p.header.Set(headerGateway, "1")
+	}
+	if p.streamed = body == nil && (r.ContentLength < 0 || r.ContentLength > maxBufferedBody); p.streamed {
+		p.header.Set("Expect", "100-continue")
+	}
+	return p
+}
+
+// forward implements cells.Forward. It answers the client, unless the tenant has moved on or there is an error.
+func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err error) {
+	s, in := p.server, p.echo.Request()
+	counter, _ := s.proxying.LoadOrStore(to.Cell, new(atomic.Int64))
+	defer counter.(*atomic.Int64).Add(-1)
+	if counter.(*atomic.Int64).Add(1) > maxProxied {
+		return moved, refusal.New(refusal.Overloaded, "requests: this node is already forwarding %d to the tenant's cell", maxProxied)
+	}
+	out, err := p.request(to)
+	if err != nil {
+		return moved, err
+	}
+	response, err := s.toCells.RoundTrip(out)
+	if err != nil {
+		p.ended.Store(p.touched.Load())
+		return moved, s.cells.Lost(to, in.Method != http.MethodGet, err)
+	}
+	defer response.Body.Close()
+	if moved = parseLocation(response.Header.Get(headerMovedTo)); moved.Cell != 0 && !p.touched.Load() {
+		return moved, nil
+	}
+	defer p.ended.Store(true)
+	if moved.Cell != 0 {
+		return tenancy.Location{}, refusal.New(refusal.NotReady, "The tenant has moved to another cell; the request had no effect and can be sent again")
+	}
+	return moved, p.answer(response)
+}
+
+func (p *proxied) request(to tenancy.Location) (*http.Request, error) {
+	in := p.echo.Request()
+	if p.body == nil && !p.streamed {
+		p.body = make([]byte, in.ContentLength)
+		if _, err := io.ReadFull(in.Body, p.body); err != nil {
+			return nil, refusal.New(refusal.BadRequest, "The body ended before its Content-Length")
+		}
+		in.Body = io.NopCloser(bytes.NewReader(p.body)) // the request may run here after all
+	}
+	_ = errors.Join(p.control.SetReadDeadline(time.Time{}), p.control.SetWriteDeadline(time.Time{})) // the owner limits the request's time
+	target := *in.URL
+	target.Scheme, target.Host = "http", celllink.Host(to.Cell)
+	out := (&http.Request{Method: in.Method, URL: &target, Host: in.Host, Header: p.header.Clone()}).WithContext(in.Context())
+	out.Header.Set(headerSentTo, formatLocation(to))
+	switch {
+	case p.streamed:
+		_ = p.control.EnableFullDuplex() // HTTP/2 always is
+		out.Body, out.ContentLength = io.NopCloser(p), in.ContentLength
+	case len(p.body) > 0:
+		out.Body, out.ContentLength = io.NopCloser(bytes.NewReader(p.body)), int64(len(p.body))
+	}
+	return out, nil
+}
+
+// Read reads a large body from the client.
+func (p *proxied) Read(into []byte) (int, error) {
+	if p.touched.Store(true); p.ended.Load() {
+		return 0, http.ErrBodyReadAfterClose
+	}
+	_ = p.control.SetReadDeadline(time.Now().Add(proxyStepTimeout))
+	n, err := p.echo.Request().Body.Read(into)
+	if err == io.EOF {
+		_ = p.control.SetReadDeadline(time.Time{})
+	}
+	return n, err
+}
+
+// answer passes the owner's response on as it arrives.
+func (p *proxied) answer(response *http.Response) error {
+	w := p.echo.Response()
+	for _, name := range hopHeaders {
+		delete(response.Header, name)
+	}
+	for name, values := range response.Header {
+		w.Header()[name] = values
+	}
+	w.WriteHeader(response.StatusCode)
+	buffer := proxyBuffers.Get().(*[32 << 10]byte)
+	defer proxyBuffers.Put(buffer)
+	for {
+		n, err := response.Body.Read(buffer[:])
+		_ = p.control.SetWriteDeadline(time.Now().Add(proxyStepTimeout))
+		if _, writeErr := w.Write(buffer[:n]); writeErr != nil && n > 0 || err != nil && err != io.EOF {
+			return refusal.New(refusal.NotReady, "The response of another cell was cut off").Because(errors.Join(err, writeErr))
+		}
+		if err == io.EOF {
+			return nil
+		}
+		if response.ContentLength < 0 {
+			_ = p.control.Flush() // the next write notices a failure
+		}
+	}
+}

@@ -1,0 +1,127 @@
+package rpc
+
+import (
+	"context"
+
+	"github.com/vmihailenco/msgpack/v5"
+
+	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A request of another cell's tenant is sent there by itself, with the key and the database that its connection has.
+
+// forwarded is such a request. Without a name it only has its key checked.
+type forwarded struct {
+	Sent                 tenancy.Location
+	Credential, Database string
+	RequestID            string
+	ID                   uint32
+	Name                 string
+	Body                 []byte
+	Size                 int
+}
+
+// forwardedAnswer is a newer location, the refusal of the key, or a response with the connection's database afterwards.
+type forwardedAnswer struct {
+	Moved          tenancy.Location
+	Code           refusal.Code
+	Detail         string
+	Frame          []byte
+	Database, Home string
+}
+
+// forward finds the cell of a request, and has it answered there if that is another one: then the pass is Elsewhere.
+func (s *Server) forward(ctx context.Context, request forwarded, mayWrite bool) (pass cells.Pass, answer forwardedAnswer, err error) {
+	router := s.config.Service.Router()
+	pass, err = router.Route(ctx, cells.Request{Credential: request.Credential}, func(to tenancy.Location) (tenancy.Location, error) {
+		request.Sent, answer = to, forwardedAnswer{}
+		encoded, err := msgpack.Marshal(&request)
+		if err == nil {
+			encoded, err = router.SendMessage(ctx, to, mayWrite, encoded)
+		}
+		if err == nil {
+			err = msgpack.Unmarshal(encoded, &answer)
+		}
+		return answer.Moved, err
+	})
+	if err == nil && answer.Code != "" {
+		err = &refusal.Error{Code: answer.Code, Detail: answer.Detail}
+	}
+	return pass, answer, err
+}
+
+// serveCell answers a request that another cell has forwarded.
+func (s *Server) serveCell(ctx context.Context, encoded cells.Message) (cells.Message, error) {
+	var request forwarded
+	if err := msgpack.Unmarshal(encoded, &request); err != nil {
+		return nil, err
+	}
+	service := s.config.Service
+	pass, err := service.Router().Enter(ctx, cells.Request{Sent: request.Sent})
+	if err != nil {
+		return nil, err
+	}
+	defer pass.Leave()
+	if pass.Elsewhere {
+		return msgpack.Marshal(&forwardedAnswer{Moved: pass.Location})
+	}
+	session := &session{server: s, context: ctx, credential: request.Credential, database: request.Database}
+	c := &call{session: session, service: service, id: request.ID, name: request.Name, verb: verbNamed(request.Name), size: request.Size, body: request.Body}
+	c.database, c.credential, c.lifecycle = request.Database, request.Credential, service.Pipeline().Begin(lifecycle.RPC, request.RequestID)
+	var answer forwardedAnswer
+	if err := c.identify(); err != nil {
+		c.lifecycle.Err = c.refusalOf(err)
+		answer.Code, answer.Detail = c.lifecycle.Err.Code, c.lifecycle.Err.Detail
+	} else if request.Name != "" {
+		c.respond()
+		answer.Frame, answer.Database, answer.Home = c.out.Bytes, session.database, c.home()
+	}
+	c.finish()
+	return msgpack.Marshal(&answer)
+}
+
+// identify is authenticate for a call that does not concern its session's state.
+func (c *call) identify() error {
+	principal, err := c.service.Authenticate(c.credential)
+	return c.admitAs(principal, err)
+}
+
+// route has a call of a session in a cell answered where its tenant is. If that is here, the pass must be left afterwards.
+func (c *call) route() cells.Pass {
+	s := c.session
+	c.load.Yield()
+	function := c.verb.function
+	pass, answer, err := s.server.forward(s.context, forwarded{
+		Credential: c.credential, Database: c.database, RequestID: c.lifecycle.ID, ID: c.id, Name: c.name, Body: c.body, Size: c.size,
+	}, function == tenancy.FunctionByPlan || function.Writes() || function == tenancy.FunctionDatabaseWrite)
+	switch {
+	case err != nil:
+		c.err = err
+	case !pass.Elsewhere:
+		c.err = c.identify()
+	default:
+		if c.out.Bytes, c.answered = answer.Frame, true; c.verb.changesSession {
+			s.use(answer.Database, answer.Home)
+		}
+	}
+	if c.err != nil {
+		s.conn.Damp(s.server.config.Damping, c.credential, c.err)
+	}
+	return pass
+}
+
+// checkKey authenticates a credential in the cell of its tenant. The principal is zero if that is another one.
+func (s *Server) checkKey(ctx context.Context, requestID, credential string) (tenant tenancy.ID, principal tenancy.Principal, err error) {
+	if s.config.Service.Router().Active() {
+		pass, _, err := s.forward(ctx, forwarded{Credential: credential, RequestID: requestID}, false)
+		if err != nil || pass.Elsewhere {
+			return pass.Tenant, principal, err
+		}
+		defer pass.Leave()
+	}
+	principal, err = s.config.Service.Authenticate(credential)
+	return principal.Tenant(), principal, err
+}

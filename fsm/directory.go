@@ -1,0 +1,249 @@
+package fsm
+
+import (
+	"encoding/binary"
+	"errors"
+	"slices"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// The directory says which cell owns each tenant. Only the home has it, and only in the store: it takes no memory for a tenant.
+
+// Prefixes of the records of kind store.Directory: a tenant's placement, and the tenant of a route.
+const (
+	placementPrefix = "t"
+	routePrefix     = "n"
+)
+
+// maxAliases bounds the aliases of a tenant. The oldest one makes room.
+const maxAliases = 64
+
+// ErrNotOwner says that the directory has a newer owner of a tenant than the cell that wants to move it.
+var ErrNotOwner = errors.New("the directory has a newer owner of the tenant")
+
+// Placement is the directory's record of a tenant. That of a deleted one stays, without routes.
+type Placement struct {
+	Publication
+	// Move is the last epoch that was given out, and Target where that attempt was to go.
+	Move    uint64
+	Target  tenancy.CellID
+	aliases []tenancy.Route
+}
+
+const placementFields = 8
+
+func (p *Placement) fields(f *fields.Codec) {
+	p.Publication.Fields(f)
+	f.Uint(&p.Move)
+	f.Uint32((*uint32)(&p.Target))
+	command.Routes(f, &p.aliases)
+}
+
+func routeSuffix(route tenancy.Route) []byte { return append([]byte(routePrefix), route[:]...) }
+
+func readPlacement(sys store.System, id tenancy.ID) (p Placement, err error) {
+	raw, found, err := sys.Read(store.Directory, tenantKeyed(placementPrefix, id))
+	if err == nil && found {
+		err = sysrecord.Decode(raw, placementFields, p.fields)
+	}
+	return p, err
+}
+
+func readRoute(sys store.System, route tenancy.Route) (tenancy.ID, error) {
+	raw, found, err := sys.Read(store.Directory, routeSuffix(route))
+	if err != nil || !found {
+		return tenancy.ID{}, err
+	}
+	if len(raw) != 8 {
+		return tenancy.ID{}, malformed("a route of %d bytes", len(raw))
+	}
+	return tenancy.IDFromNumber(binary.BigEndian.Uint64(raw)), nil
+}
+
+// Directory reads the home's directory as of the last applied entry. It is safe for concurrent use.
+type Directory struct{ machine *Machine }
+
+// Directory returns a reader of the directory.
+func (m *Machine) Directory() Directory { return Directory{m} }
+
+// Placement returns a tenant's record; zero if there is none.
+func (d Directory) Placement(id tenancy.ID) (Placement, error) {
+	d.machine.handles.RLock()
+	defer d.machine.handles.RUnlock()
+	if d.machine.store == nil {
+		return Placement{}, errClosed
+	}
+	return readPlacement(d.machine.store.System(), id)
+}
+
+// Tenant returns the tenant that a route names; zero if there is none.
+func (d Directory) Tenant(route tenancy.Route) (tenancy.ID, error) {
+	d.machine.handles.RLock()
+	defer d.machine.handles.RUnlock()
+	if d.machine.store == nil {
+		return tenancy.ID{}, errClosed
+	}
+	return readRoute(d.machine.store.System(), route)
+}
+
+func (b *batch) placement(id tenancy.ID) Placement {
+	p, err := readPlacement(b.records.System().System, id)
+	b.must(err)
+	return p
+}
+
+// placementOf returns the record that a route names; zero if there is none, or if its cell was removed with the tenant.
+func (b *batch) placementOf(route tenancy.Route) Placement {
+	id, err := readRoute(b.records.System().System, route)
+	if b.must(err); id.IsZero() {
+		return Placement{}
+	}
+	if p := b.placement(id); b.cellExists(p.Cell) {
+		return p
+	}
+	return Placement{}
+}
+
+func (b *batch) cellExists(id tenancy.CellID) bool {
+	cell, ok := b.state.cells.Cell(id)
+	return ok && cell.State != tenancy.CellRemoved
+}
+
+func (b *batch) setPlacement(p *Placement) {
+	b.records.System().Set(store.Directory, tenantKeyed(placementPrefix, p.Tenant), sysrecord.Encode(placementFields, p.fields))
+	b.state.clock.nextTenant = max(b.state.clock.nextTenant, p.Tenant.Number()+1)
+}
+
+func (b *batch) setRoute(route tenancy.Route, id tenancy.ID) {
+	b.records.System().Set(store.Directory, routeSuffix(route), sysrecord.TenantSuffix(id))
+}
+
+// deleteRoute deletes a route unless it names another tenant by now.
+func (b *batch) deleteRoute(route tenancy.Route, id tenancy.ID) {
+	holder, err := readRoute(b.records.System().System, route)
+	if b.must(err); holder == id {
+		b.records.System().Delete(store.Directory, routeSuffix(route))
+	}
+}
+
+var errNotHome = &InvalidError{Err: errors.New("only the home cell keeps the directory")}
+
+func (b *batch) placeTenants(c *PlaceTenants) Result {
+	if b.state.cells.Self != tenancy.HomeCell {
+		return Result{Err: errNotHome}
+	}
+	locations := make([]tenancy.Location, len(c.Placements))
+	for i := range c.Placements {
+		locations[i] = b.place(&c.Placements[i])
+	}
+	return Result{Value: &locations}
+}
+
+// place returns the zero location if the cell takes no tenants.
+func (b *batch) place(n *NewPlacement) tenancy.Location {
+	for _, route := range n.Routes {
+		if p := b.placementOf(route); p.Cell != 0 {
+			return p.Location
+		}
+	}
+	if cell, ok := b.state.cells.Cell(n.Cell); !ok || cell.State != tenancy.CellOpen {
+		return tenancy.Location{}
+	}
+	id := tenancy.IDFromNumber(b.state.clock.nextTenant)
+	if number := n.Tenant.Number(); number > id.Number() && number <= maxAdoptedNumber {
+		id = n.Tenant
+	}
+	p := &Placement{Publication: Publication{Location: tenancy.Location{Tenant: id, Cell: n.Cell, Epoch: 1}, Routes: n.Routes}, Move: 1}
+	for _, route := range n.Routes {
+		b.setRoute(route, id)
+	}
+	b.setPlacement(p)
+	return p.Location
+}
+
+func (b *batch) publishTenants(c *PublishTenants) Result {
+	if b.state.cells.Self != tenancy.HomeCell {
+		return Result{Err: errNotHome}
+	}
+	for i := range c.Publications {
+		b.publishTenant(&c.Publications[i])
+	}
+	for _, alias := range c.Aliases {
+		b.addAlias(alias)
+	}
+	b.state.clock.nextTenant = max(b.state.clock.nextTenant, min(c.NextTenant, 2*maxAdoptedNumber))
+	return Result{}
+}
+
+func (b *batch) publishTenant(news *Publication) {
+	p := b.placement(news.Tenant)
+	if news.Tenant.IsZero() || news.Epoch < p.Epoch || news.Epoch == p.Epoch && news.RevisionMs < p.RevisionMs {
+		return
+	}
+	deleted := news.RevisionMs != 0 && len(news.Routes) == 0
+	if len(news.Routes) == 0 && !deleted { // a former owner knows only where the tenant went
+		news.Routes = p.Routes
+	}
+	had, has := routeSet(p.Routes), routeSet(news.Routes)
+	for _, route := range p.Routes {
+		if !has[route] {
+			b.deleteRoute(route, p.Tenant)
+		}
+	}
+	for _, route := range news.Routes {
+		if !had[route] && b.placementOf(route).Cell == 0 {
+			b.setRoute(route, news.Tenant)
+		}
+	}
+	p.aliases = slices.DeleteFunc(p.aliases, func(route tenancy.Route) bool {
+		if deleted {
+			b.deleteRoute(route, p.Tenant)
+		}
+		return deleted || has[route]
+	})
+	p.Publication, p.Move = *news, max(p.Move, news.Epoch)
+	b.setPlacement(&p)
+}
+
+func routeSet(routes []tenancy.Route) map[tenancy.Route]bool {
+	set := make(map[tenancy.Route]bool, len(routes))
+	for _, route := range routes {
+		set[route] = true
+	}
+	return set
+}
+
+func (b *batch) addAlias(alias Alias) {
+	p := b.placement(alias.Tenant)
+	if len(p.Routes) == 0 || b.placementOf(alias.Route).Cell != 0 {
+		return
+	}
+	if len(p.aliases) == maxAliases {
+		b.deleteRoute(p.aliases[0], p.Tenant)
+		p.aliases = p.aliases[1:]
+	}
+	p.aliases = append(p.aliases, alias.Route)
+	b.setRoute(alias.Route, p.Tenant)
+	b.setPlacement(&p)
+}
+
+func (b *batch) grantMove(c *GrantMove) Result {
+	if b.state.cells.Self != tenancy.HomeCell {
+		return Result{Err: errNotHome}
+	}
+	p := b.placement(c.From.Tenant)
+	if c.From.Tenant.IsZero() || c.From.Epoch < p.Epoch {
+		return Result{Err: ErrNotOwner}
+	}
+	if c.From.Epoch > p.Epoch || p.Cell == 0 { // its publication is yet to come
+		p.Location, p.RevisionMs = c.From, 0
+	}
+	p.Move, p.Target = max(p.Move, p.Epoch, c.After)+1, c.Target
+	b.setPlacement(&p)
+	return Result{Value: &p.Move}
+}
