@@ -1,7 +1,7 @@
 # Nexus: the project's targets. `make check` is what must hold before a change lands.
 GO ?= go
 
-.PHONY: build test check lint bench chaos planted kit fuzz audit cover mcp-conformance mcp-clients cost upgrade
+.PHONY: build test check lint bench cells chaos planted kit fuzz audit cover mcp-conformance mcp-clients cost upgrade
 
 build: ## the one binary
 	CGO_ENABLED=0 $(GO) build -o bin/nexus ./cmd/nexus
@@ -55,6 +55,9 @@ kit: ## the openCypher TCK, totals by category
 
 planted: ## every planted bug, and the test that catches it
 	$(GO) run ./scripts/planted/run
+
+cells: ## cells in full size: moves under load, and with a fault at every step; what requests cost; a simulation of 1 000 cells
+	NEXUS_FULL=1 $(GO) test -count=1 -p 1 -timeout 60m -v ./tenancy ./scripts/virtual ./scripts/chaos ./api/internal/cells -run '^TestCells|^TestResidence'
 
 chaos: ## whole-product checks in full size: kills, histories, isolation, lanes; then planted bugs caught from outside
 	NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -count=1 -timeout 90m -v ./scripts/chaos ./scripts/isolation

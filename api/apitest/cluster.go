@@ -96,6 +96,8 @@ type Options struct {
 	// only the first one; "" = none.
 	Born    uint32
 	Earlier string
+	// Beside is the Links of another cluster, which this one shares, so that its nodes are numbered after those.
+	Beside *Links
 }
 
 // Cluster is a group of nodes with one operator key.
@@ -147,8 +149,10 @@ func StartWith(t testing.TB, n int, options Options) *Cluster {
 		t.Fatal(err)
 	}
 	c.authority = authority
-	addresses := options.Network.addresses(t, n)
-	c.Links = newLinks(addresses, options.Network)
+	if c.Links = options.Beside; c.Links == nil {
+		c.Links = newLinks(options.Network)
+	}
+	addresses := c.Links.add(t, options.Network, n)
 	for i := range n {
 		c.Nodes = append(c.Nodes, startNode(t, c, addresses, i, authority, *init))
 	}
@@ -162,7 +166,7 @@ func nodeName(i int) string { return fmt.Sprintf("n%d", i+1) }
 
 func startNode(t testing.TB, c *Cluster, addresses []string, i int, authority *peer.Authority, init fsm.ClusterInit) *Node {
 	t.Helper()
-	nodeID, clusterID, name := randomID(), c.ID, nodeName(i)
+	nodeID, clusterID, name := randomID(), c.ID, c.Links.ownerOf(addresses[i])
 	certificate, key, err := authority.Issue(nodeID, []string{"127.0.0.1"})
 	if err != nil {
 		t.Fatal(err)
@@ -285,6 +289,9 @@ func (n *Node) Restart(t testing.TB) {
 	n.open()
 	WaitFor(t, "node ready", func() bool { return n.Service.Ready().Ready })
 }
+
+// Reopen is Restart without the wait, for a node that needs others to become ready.
+func (n *Node) Reopen() { n.open() }
 
 // must fails the test if err is not nil.
 func must[T any](t testing.TB, made T, err error) T {

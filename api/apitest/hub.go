@@ -121,14 +121,20 @@ func (h *Hub) Faults(faults string) {
 // Billed returns how many requests of a user were reported to the hub.
 func (h *Hub) Billed(id string) (requests uint64) {
 	h.t.Helper()
+	for _, row := range h.Reports(id) {
+		requests += row.Totals.Requests
+	}
+	return requests
+}
+
+// Reports returns the last report of each cluster about each month of a user.
+func (h *Hub) Reports(id string) []hivehub.UsageReport {
+	h.t.Helper()
 	var usage struct {
 		Rows []hivehub.UsageReport `json:"rows"`
 	}
 	h.call("GET", "/dev/usage?user_id="+id, hubServiceKey, "", &usage)
-	for _, row := range usage.Rows {
-		requests += row.Totals.Requests
-	}
-	return requests
+	return usage.Rows
 }
 
 // Event returns an event that is signed now.

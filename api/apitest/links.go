@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"sync"
+	"testing"
 
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -16,25 +17,40 @@ var errCut = errors.New("link cut by the test")
 // channel.
 type Links struct {
 	mu       sync.Mutex
-	owner    map[string]string  // address → name; never changed
+	owner    map[string]string  // guarded by mu: address → name
 	isolated map[string]bool    // guarded by mu
 	open     map[*link]bool     // guarded by mu
 	letters  map[string]*Letter // guarded by mu, by the sender's name
 	reach    peer.Dial          // the underlying network
 }
 
-func newLinks(addresses []string, network *Network) *Links {
-	l := &Links{reach: network.dial(), owner: map[string]string{}, isolated: map[string]bool{}, open: map[*link]bool{}, letters: map[string]*Letter{}}
-	for i, address := range addresses {
-		l.owner[address] = nodeName(i)
+func newLinks(network *Network) *Links {
+	return &Links{reach: network.dial(), owner: map[string]string{}, isolated: map[string]bool{}, open: map[*link]bool{}, letters: map[string]*Letter{}}
+}
+
+// add names more nodes, and returns their peer addresses.
+func (l *Links) add(t testing.TB, network *Network, count int) (addresses []string) {
+	t.Helper()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for range count {
+		name := nodeName(len(l.owner))
+		address := network.address(t, name)
+		l.owner[address], addresses = name, append(addresses, address)
 	}
-	return l
+	return addresses
+}
+
+func (l *Links) ownerOf(address string) string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.owner[address]
 }
 
 // dial returns a node's raft.Config.Dial.
 func (l *Links) dial(from string) peer.Dial {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
-		to := l.owner[address]
+		to := l.ownerOf(address)
 		if l.cut(from, to) {
 			return nil, errCut
 		}

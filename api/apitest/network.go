@@ -25,16 +25,13 @@ type Network struct {
 	ports map[string]*port // guarded by mu, by address
 }
 
-// addresses returns the peer addresses of so many nodes.
-func (n *Network) addresses(t testing.TB, count int) []string {
+// address returns the peer address of a node.
+func (n *Network) address(t testing.TB, node string) string {
 	t.Helper()
-	addresses := make([]string, count)
-	for i := range addresses {
-		if addresses[i] = nodeName(i) + ".test:1"; n == nil {
-			addresses[i] = tcptest.Reserve(t)
-		}
+	if n == nil {
+		return tcptest.Reserve(t)
 	}
-	return addresses
+	return node + ".test:1"
 }
 
 func (n *Network) listen() peer.Open {

@@ -22,6 +22,9 @@
 //	                     successful response is complete, correct and not stale
 //	  Histories          operations under kills, pauses and transfers, checked for linearizability
 //	  Quotas             monthly, rate and storage limits hold across all nodes, under kills, and can be used up
+//	TestCells            three cells on a hub (`make cells`): a move under load, what a request costs, a cell that is down, and
+//	                     histories while nodes are killed or paused at each step of a move
+//	TestCells_Restore    the commands, up to a cell and a home that come back from backups
 //	TestMembers          a fourth node joins and the leader is drained under load; removed nodes are refused
 //	TestResidency        thirty tenants in turn on nodes with memory for ten: memory stays within its budget
 //	TestRestart          a node with many records restarts after a stop and a kill: soon, and without loading them

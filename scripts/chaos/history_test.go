@@ -35,7 +35,7 @@ func checkHistories(t *testing.T, c *cluster.Cluster) {
 	var total, unknown int
 	var faults tally
 	for number := range histories {
-		h := &history{c: c, k: k.Client, number: number, begin: time.Now(), seed: random.Uint64()}
+		h := &history{c: c, nodes: c.Nodes, k: k.Client, number: number, begin: time.Now(), seed: random.Uint64()}
 		h.record(t, random, &faults)
 		u := h.judge(t)
 		total, unknown = total+len(h.operations), unknown+u
@@ -50,6 +50,7 @@ func checkHistories(t *testing.T, c *cluster.Cluster) {
 // history is one recorded run over its own registers.
 type history struct {
 	c      *cluster.Cluster
+	nodes  []*cluster.Node // that clients send to
 	k      *cluster.Client
 	number int
 	seed   uint64
@@ -171,7 +172,7 @@ func (h *history) run(ctx context.Context, in input, client, sequence int) (outp
 	}
 	whole := cluster.Refused
 	for attempt := range attempts {
-		node := h.c.Nodes[(client+attempt)%len(h.c.Nodes)]
+		node := h.nodes[(client+attempt)%len(h.nodes)]
 		answer, outcome, err := h.k.Cypher(ctx, node, q)
 		switch {
 		case outcome == cluster.Done:

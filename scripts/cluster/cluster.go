@@ -30,7 +30,8 @@ type Options struct {
 	// Hub also runs a development hub, which the nodes use and which pushes events to them.
 	Hub bool
 
-	onHosts bool // see OnHosts
+	onHosts   bool // see OnHosts
+	firstNode int  // the number before that of the first node
 }
 
 const (
@@ -54,6 +55,7 @@ type Cluster struct {
 	Network *hosts.Network
 
 	options Options
+	cells   []*Cluster // see AddCell
 	binary  string
 	base    int // the first port
 	web     *http.Client
@@ -123,7 +125,7 @@ func (c *Cluster) provision(ctx context.Context) error {
 	}
 	args := []string{"cluster", "init", "--data", c.Dir}
 	for i := range c.options.Nodes {
-		name, port := fmt.Sprintf("n%d", i+1), base+i*portsPerNode
+		name, port := fmt.Sprintf("n%d", c.options.firstNode+i+1), base+i*portsPerNode
 		c.Nodes = append(c.Nodes, newNode(c, name, port))
 		peer := fmt.Sprintf("127.0.0.1:%d", port+peerOffset)
 		if c.options.onHosts {
@@ -144,12 +146,12 @@ func (c *Cluster) provision(ctx context.Context) error {
 	return nil
 }
 
-// processes returns the nodes, and the hub if there is one.
+// processes returns the nodes of all cells, and the hub if there is one.
 func (c *Cluster) processes() []*Node {
 	if c.Hub == nil {
-		return c.Nodes
+		return c.AllNodes()
 	}
-	return append(slices.Clip(c.Nodes), c.Hub.Node)
+	return append(c.AllNodes(), c.Hub.Node)
 }
 
 // Close kills every process and releases the ports. The folder is not deleted.
@@ -157,6 +159,9 @@ func (c *Cluster) Close() error {
 	var errs []error
 	for _, n := range c.processes() {
 		errs = append(errs, n.Kill())
+	}
+	for _, cell := range c.cells {
+		errs = append(errs, cell.Close())
 	}
 	c.web.CloseIdleConnections()
 	errs = append(errs, c.closeHosts())

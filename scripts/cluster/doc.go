@@ -8,6 +8,7 @@
 //	reserve                  a range of free ports that no other test cluster on this machine uses
 //	Start                    `nexus cluster init`, then `nexus serve` for each node; returns when all are ready
 //	OnHosts                  the same with a network namespace and a disk for each node (package hosts)
+//	Cluster.AddCell          another cluster on the same hub, joined as a cell
 //	Node.Kill/Pause/Stop     signals to one process, by its id; Restart continues with another binary
 //	Cluster.Tenant           tenants and keys over /admin with DIR/operator.key
 //	Client.Cypher            a query over HTTP, with its outcome as far as it is known

@@ -160,3 +160,18 @@ func (h *Hub) billed(ctx context.Context, query string) (total Cost, err error) 
 	}
 	return total, err
 }
+
+// Reported is the sum of what all clusters have reported about a user in the current month.
+type Reported struct{ Requests, Nodes, Relationships uint64 }
+
+// Reported returns the sum of the user's last reports.
+func (u *User) Reported(ctx context.Context) (sum Reported, err error) {
+	var usage struct {
+		Rows []struct{ Totals, State Reported }
+	}
+	err = u.hub.operator.Call(ctx, http.MethodGet, u.hub.Node, "/dev/usage?user_id="+u.ID, nil, &usage)
+	for _, row := range usage.Rows {
+		sum = Reported{sum.Requests + row.Totals.Requests, sum.Nodes + row.State.Nodes, sum.Relationships + row.State.Relationships}
+	}
+	return sum, err
+}

@@ -19,6 +19,7 @@ import (
 // endpoint is a node's HTTP handler, without a port.
 type endpoint struct {
 	http.Handler
+	server *rest.Server
 	life   context.Context // of all requests
 	cut    context.CancelFunc
 	asking sync.WaitGroup
@@ -30,7 +31,7 @@ func newEndpoint(t *testing.T, n *apitest.Node) *endpoint {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &endpoint{Handler: server.Handler()}
+	d := &endpoint{Handler: server.Handler(), server: server}
 	d.life, d.cut = context.WithCancel(t.Context())
 	return d
 }
