@@ -132,7 +132,7 @@ func (s *session) sendMoved(moved movedError) error {
 }
 
 // Serve accepts connections, of clients and of other cells, until Shutdown, after which it returns nil.
-func (s *Server) Serve() error {
+func (s Server) Serve() error {
 	served := make(chan error, 1)
 	go func() { served <- s.fromCells.Serve() }()
 	if err := s.Server.Serve(); err != nil {
@@ -142,7 +142,7 @@ func (s *Server) Serve() error {
 }
 
 // Shutdown stops accepting connections, asks each to end and waits for them. When ctx ends, it closes them.
-func (s *Server) Shutdown(ctx context.Context) error {
+func (s Server) Shutdown(ctx context.Context) error {
 	stopped := make(chan error, 1)
 	go func() { stopped <- s.fromCells.Shutdown(ctx) }()
 	return errors.Join(s.Server.Shutdown(ctx), <-stopped)

@@ -41,12 +41,12 @@ type Server struct {
 	*socket.Server
 	fromCells *socket.Server
 	config    Config
-	last      atomic.Uint64 // number of the last connection
+	last      *atomic.Uint64 // number of the last connection
 }
 
 // New returns a server for a listener.
 func New(c Config) *Server {
-	s := &Server{config: c}
+	s := &Server{config: c, last: new(atomic.Uint64)}
 	s.Server = socket.NewWithLimits(c.Listener, c.Logger, c.Limits, s.welcome)
 	s.fromCells = socket.NewWithLimits(c.Service.CellLink().Listener(celllink.Bolt), c.Logger, c.Limits, s.welcomeCell)
 	c.Service.AddFigures(s.figures)
