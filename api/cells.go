@@ -115,6 +115,9 @@ func (s *Service) LeaveCells(ctx context.Context, p tenancy.Principal, force boo
 
 // MoveTenant begins to move one of this cell's tenants to a cell with a name or label.
 func (s *Service) MoveTenant(ctx context.Context, p tenancy.Principal, id, label string) (cells.Whereabouts, error) {
+	if err := s.Allow(p, tenancy.FunctionTenantWrite); err != nil {
+		return cells.Whereabouts{}, err
+	}
 	account, err := admission.FindTenant(s.machine.Registry(), id)
 	if err == nil {
 		_, err = s.operations.cells.move.Do(ctx, p, cells.Move{Tenant: account.ID, Label: label})
