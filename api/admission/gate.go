@@ -179,17 +179,29 @@ func (g *Gate) Forwarded(ctx context.Context, keyID string, authVersion uint64) 
 // Reauthorize returns what a key that this node admitted earlier is allowed now.
 func (g *Gate) Reauthorize(keyID string, authVersion uint64) (tenancy.Principal, error) {
 	registry := g.config.Machine.Registry()
-	principal, err := g.principalOf(registry, keyID, authVersion)
+	principal, err := g.principalAgain(registry, keyID, authVersion)
 	if err != nil {
 		return tenancy.Principal{}, err
 	}
 	return principal, cmp.Or(registry.CheckServed(principal.Tenant()), g.rules.CheckTenant(registry, principal))
 }
 
+// principalAgain is principalOf for a key that was admitted earlier. In a cell, one without a record may have moved away with its
+// tenant, so the client is told to send the request again. If the key is invalid, that one is refused.
+func (g *Gate) principalAgain(registry *fsm.Registry, keyID string, authVersion uint64) (tenancy.Principal, error) {
+	principal, err := g.principalOf(registry, keyID, authVersion)
+	if err != nil && registry.Cells().Member() {
+		if _, known := registry.Key(keyID); !known {
+			err = fsm.ErrTenantMoving
+		}
+	}
+	return principal, err
+}
+
 // Still checks again, with a newer registry, a principal that was admitted earlier. A strong read calls it once this node
 // has caught up, so a revoked key reads nothing on any node, however late the node hears of the revocation.
 func (g *Gate) Still(registry *fsm.Registry, keyID string, authVersion uint64, function tenancy.Function) error {
-	principal, err := g.principalOf(registry, keyID, authVersion)
+	principal, err := g.principalAgain(registry, keyID, authVersion)
 	if err != nil {
 		return err
 	}
