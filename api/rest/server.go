@@ -198,15 +198,17 @@ func (s *Server) Address() string {
 	return s.listener.Addr().String()
 }
 
-// ServeCells begins to serve the requests that other cells forward, until Shutdown. Serve calls it.
-func (s *Server) ServeCells() {
+// ServeCells begins to serve the requests that other cells forward, until Shutdown or the end of the listener that it returns.
+// Serve calls it.
+func (s *Server) ServeCells() net.Listener {
 	listener := s.service.CellLink().Listener(celllink.HTTP)
-	go func() { _ = s.fromCells.Serve(listener) }() // it ends only with Shutdown
+	go func() { _ = s.fromCells.Serve(listener) }() // it has no other errors
+	return listener
 }
 
 // Serve serves requests until Shutdown, after which it returns nil.
 func (s *Server) Serve() error {
-	s.ServeCells()
+	defer s.ServeCells().Close()
 	var err error
 	if s.http.TLSConfig != nil {
 		err = s.http.ServeTLS(s.listener, "", "")
