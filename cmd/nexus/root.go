@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -94,6 +95,9 @@ func (p *program) root() *cobra.Command {
 				if err := output.CheckFormat(p.format); err != nil {
 					return usage("%s", err)
 				}
+			}
+			if p.cell != "" && c.Parent() == c.Root() && slices.Contains([]string{"query", "shell", "mcp", "import", "export"}, c.Name()) {
+				return usage("--cell is for operators' commands: a tenant's key finds its own cell")
 			}
 			p.began = true
 			return checkPaths(c, arguments)
