@@ -12,7 +12,6 @@ import (
 	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/membership"
 	"github.com/hivellm/nexus/raft/internal/protocol"
-	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
 // mark sets a mark on every machine, as a command of the log would.
@@ -141,38 +140,6 @@ func TestJoin_RefusesANodeThatLostItsData(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "held data") || leader.engine.IsMember("node-9") {
 		t.Fatalf("a join request by a node that lost its data: error %v, want a refusal", err)
 	}
-}
-
-// TestMember_IsFoundAtOtherPorts restarts a node at another address.
-func TestMember_IsFoundAtOtherPorts(t *testing.T) {
-	t.Parallel()
-	c := startAll(t, 3)
-	moved := c.follower()
-	id := moved.config.NodeID
-	if err := moved.Close(); err != nil {
-		t.Fatal(err)
-	}
-	moved.Node = nil
-	old := moved.config.PeerListen
-	moved.config.PeerListen = tcptest.Reserve(t)
-	c.links.mu.Lock()
-	delete(c.links.owner, old)
-	c.links.owner[moved.config.PeerListen] = id
-	c.links.mu.Unlock()
-	written := c.write("while it was away")
-	c.start(moved)
-	if err := moved.WaitApplied(testContext(t), written.Index); err != nil {
-		t.Fatalf("the cluster did not find the node at its new address: %v", err)
-	}
-	leader := c.leader()
-	wait(t, "its address to be known", func() bool {
-		for _, m := range leader.Status(testContext(t)).Members {
-			if m.ID == id {
-				return m.Peer == moved.config.PeerListen && m.State == StateAlive
-			}
-		}
-		return false
-	})
 }
 
 func TestOpen_RefusesForeignAndIncompleteLogs(t *testing.T) {
