@@ -80,8 +80,7 @@ func (a *Admin) Change(ctx context.Context, change Change) (Status, error) {
 		}
 		s.State = tenancy.CellDraining
 		w := wish{from: &s.Cell}
-		empty := s.Report != nil && s.Report.Tenants == 0
-		if !empty && !slices.ContainsFunc(a.cells().All(), func(c *tenancy.Cell) bool { return c.State == tenancy.CellOpen && w.allows(c) }) {
+		if !a.home.rooms.empty(s.ID) && !slices.ContainsFunc(a.cells().All(), func(c *tenancy.Cell) bool { return c.State == tenancy.CellOpen && w.allows(c) }) {
 			return refusal.New(refusal.Conflict, `No other open cell has the labels of %s and is as dedicated, so its tenants have nowhere to go: add one, or use "nexus tenant move --to"`, s.Name)
 		}
 		return nil

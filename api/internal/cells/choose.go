@@ -65,6 +65,14 @@ func (r *rooms) last(id tenancy.CellID) (*Report, time.Duration) {
 	return nil, 0
 }
 
+// empty reports whether a cell is known to have no tenant, and none was sent there since.
+func (r *rooms) empty(id tenancy.CellID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	one := r.cells[id]
+	return one != nil && one.report.Tenants == 0 && one.heard.Sub(one.placed) > beatEvery
+}
+
 // awaitReports gives the cells time to report to a new leader, so that it does not send every tenant to the first one.
 func (r *rooms) awaitReports(ctx context.Context, cells *fsm.Cells) {
 	unheard := func() bool {
