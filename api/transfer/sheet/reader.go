@@ -97,7 +97,8 @@ type Reader struct {
 	Unterminated bool
 
 	lines    *bufio.Scanner
-	read     int // lines
+	block    strings.Builder // holds the latest lines
+	read     int             // lines
 	rowBytes int
 	invalid  bool // the row is not UTF-8
 	cells    []Cell
@@ -180,7 +181,18 @@ func (r *Reader) line() (string, error) {
 	r.Unterminated = last != '\n' && last != '\r'
 	r.invalid = r.invalid || !utf8.Valid(r.lines.Bytes())
 	r.rowBytes += len(r.lines.Bytes())
-	return r.lines.Text(), nil
+	return r.text(r.lines.Bytes()), nil
+}
+
+// text returns a line as a string. Short lines share an allocation, which whoever keeps a cell for long must not hold on to.
+func (r *Reader) text(line []byte) string {
+	const blockBytes = 4 << 10
+	if r.block.Cap()-r.block.Len() < len(line) {
+		r.block.Reset()
+		r.block.Grow(max(blockBytes, len(line)))
+	}
+	r.block.Write(line)
+	return r.block.String()[r.block.Len()-len(line):]
 }
 
 // row reads the cells of the next row, however many they are.
