@@ -2,11 +2,14 @@ package rest
 
 import (
 	"bytes"
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
+	"net/netip"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -26,8 +29,9 @@ const (
 	// headerSentTo is where the sender has found the tenant. headerMovedTo comes with 421, and names a newer location.
 	headerSentTo  = headerOfCells + "Sent-To"
 	headerMovedTo = headerOfCells + "Moved-To"
-	// The client's address, whether it used TLS, and whether it has proved to be HiveHub's gateway.
+	// The client's address, the one that it has connected to, whether it used TLS, and whether it has proved to be HiveHub's gateway.
 	headerClient  = headerOfCells + "Client"
+	headerEntry   = headerOfCells + "Entry"
 	headerTLS     = headerOfCells + "Tls"
 	headerGateway = headerOfCells + "Gateway"
 )
@@ -65,7 +69,11 @@ func (s *Server) serveCells(w http.ResponseWriter, r *http.Request) {
 	if r.RemoteAddr = r.Header.Get(headerClient); r.Header.Get(headerTLS) != "" {
 		r.TLS = &tls.ConnectionState{}
 	}
-	s.echo.ServeHTTP(w, r)
+	var entry net.Addr // MCP's guard against DNS rebinding depends on it
+	if address, err := netip.ParseAddrPort(r.Header.Get(headerEntry)); err == nil {
+		entry = net.TCPAddrFromAddrPort(address)
+	}
+	s.echo.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), http.LocalAddrContextKey, entry)))
 }
 
 // byGateway reports whether HiveHub's gateway has sent a request, to this cell or to the one that forwards it.
@@ -102,6 +110,9 @@ func (s *Server) newProxied(c echo.Context, byGateway bool, body []byte) *proxie
 	}
 	delete(p.header, hivehub.HeaderGatewaySecret)
 	p.header[headerRequestID], p.header[headerClient] = []string{lifecycleOf(c).ID}, []string{r.RemoteAddr}
+	if entry, known := r.Context().Value(http.LocalAddrContextKey).(net.Addr); known {
+		p.header.Set(headerEntry, entry.String())
+	}
 	if r.TLS != nil {
 		p.header.Set(headerTLS, "1")
 	}

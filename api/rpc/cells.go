@@ -68,14 +68,21 @@ func (s *Server) serveCell(ctx context.Context, encoded cells.Message) (cells.Me
 	if pass.Elsewhere {
 		return msgpack.Marshal(&forwardedAnswer{Moved: pass.Location})
 	}
+	var answer forwardedAnswer
+	if request.Name == "" { // the other cell accounts for the login that this is part of
+		if _, err := service.Authenticate(request.Credential); err != nil {
+			refused := service.Explain(err)
+			answer.Code, answer.Detail = refused.Code, refused.Detail
+		}
+		return msgpack.Marshal(&answer)
+	}
 	session := &session{server: s, context: ctx, credential: request.Credential, database: request.Database}
 	c := &call{session: session, service: service, id: request.ID, name: request.Name, verb: verbNamed(request.Name), size: request.Size, body: request.Body}
 	c.database, c.credential, c.lifecycle = request.Database, request.Credential, service.Pipeline().Begin(lifecycle.RPC, request.RequestID)
-	var answer forwardedAnswer
 	if err := c.identify(); err != nil {
 		c.lifecycle.Err = c.refusalOf(err)
 		answer.Code, answer.Detail = c.lifecycle.Err.Code, c.lifecycle.Err.Detail
-	} else if request.Name != "" {
+	} else {
 		c.respond()
 		answer.Frame, answer.Database, answer.Home = c.out.Bytes, session.database, c.home()
 	}

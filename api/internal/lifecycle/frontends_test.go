@@ -67,6 +67,9 @@ type node struct {
 	cluster    *apitest.Cluster
 	http       http.Handler
 	rpcAddress string
+	// entry is the node of another cell to which the matrix sends its requests, or nil. cell is then the name of this node's.
+	entry *node
+	cell  string
 }
 
 func must[T any](v T, err error) T {
@@ -83,9 +86,12 @@ func startNode(t *testing.T) *node {
 func serveNode(t *testing.T, cluster *apitest.Cluster, gateway *rest.Gateway) *node {
 	n := &node{Node: cluster.Nodes[0], cluster: cluster}
 	tools := mcp.New(mcp.Config{Service: n.Service})
-	n.http = must(rest.New(rest.Config{Service: n.Service, Gateway: gateway, Agents: func(w http.ResponseWriter, r *http.Request, a rest.Agent) error {
+	server := must(rest.New(rest.Config{Service: n.Service, Gateway: gateway, Agents: func(w http.ResponseWriter, r *http.Request, a rest.Agent) error {
 		return tools.Serve(w, r, a.Body, mcp.Caller{Principal: a.Principal, RequestID: a.RequestID, ArrivedMs: a.ArrivedMs, Told: a.Told, Grow: a.Grow})
-	}})).Handler()
+	}}))
+	n.http = server.Handler()
+	fromCells := server.ServeCells()
+	t.Cleanup(func() { _, _ = fromCells.Close(), server.Shutdown(context.Background()) })
 	logger, listener := slog.New(slog.DiscardHandler), must(net.Listen("tcp", "127.0.0.1:0"))
 	n.rpcAddress = listener.Addr().String()
 	for _, server := range []interface {

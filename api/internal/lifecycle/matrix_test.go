@@ -113,6 +113,10 @@ func TestFrontends_AdmitChargeAndAuditOnce(t *testing.T) {
 	runMatrix(t, startNode(t), matrix, newAccount)
 }
 
+func rowsOf(callers ...caller) []row {
+	return slices.DeleteFunc(slices.Clone(matrix), func(r row) bool { return !slices.Contains(callers, r.caller) })
+}
+
 func runMatrix(t *testing.T, n *node, rows []row, newAccount func(*testing.T, *node, caller, tenancy.Function) *account) {
 	log := &auditReader{log: n.Audit}
 	for _, f := range frontends {
@@ -121,7 +125,7 @@ func runMatrix(t *testing.T, n *node, rows []row, newAccount func(*testing.T, *n
 				permission := f.permission(row.statement)
 				a := newAccount(t, n, row.caller, permission)
 				timed := n.timed(f.histogram)
-				send, err := f.connect(t, n, a.key)
+				send, err := f.connect(t, cmp.Or(n.entry, n), a.key)
 				loggedIn := err == nil
 				if loggedIn {
 					a.afterLogin(row.caller)
@@ -166,7 +170,13 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 		withoutRate:    {RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(0)},
 		withoutMonthly: {WritesPerMonth: tenancy.LimitOf(0)},
 	}
-	a.tenant = must(a.service.CreateTenant(t.Context(), a.operator, api.TenantSpec{Name: t.Name(), Plan: "pro", Limits: limits[c]})).ID.String()
+	tenant := api.TenantSpec{Name: t.Name(), Plan: "pro", Limits: limits[c]}
+	if n.entry != nil {
+		if _, _, err := a.service.PlaceTenant(t.Context(), a.operator, tenant, n.cell, tenancy.ID{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	a.tenant = must(a.service.CreateTenant(t.Context(), a.operator, tenant)).ID.String()
 	permissions, binding := []string{permission.Name()}, tenancy.Binding{}
 	switch c {
 	case operator:

@@ -2,7 +2,6 @@ package lifecycle_test
 
 import (
 	"encoding/base64"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,9 +20,6 @@ import (
 // for it, and adds rows of invalid tokens. Each group has a node of its own, whose settings bind its tokens.
 func TestFrontends_TreatTokensAsKeys(t *testing.T) {
 	provider := oidctest.Start(t, nil)
-	rowsOf := func(callers ...caller) []row {
-		return slices.DeleteFunc(slices.Clone(matrix), func(r row) bool { return !slices.Contains(callers, r.caller) })
-	}
 	unnamed := records{"authenticate", "authenticate", "authenticate", "authenticate"}
 	invalid := []row{
 		{"expired", expired, write, audit.Denied, "INVALID_TOKEN", free, unnamed},
@@ -45,12 +41,17 @@ func TestFrontends_TreatTokensAsKeys(t *testing.T) {
 			s := group.settings
 			s.Issuer, s.Resource, s.MetadataURL, s.TenantClaim = provider.URL, oidctest.Resource, oidctest.Resource, "tenant"
 			n := serveNode(t, apitest.StartWith(t, 1, apitest.Options{Bolt: true, Configure: func(_ string, c *api.Config) { c.OAuth = &s }}), nil)
-			runMatrix(t, n, group.rows, func(t *testing.T, n *node, c caller, permission tenancy.Function) *account {
-				a := newAccount(t, n, c, permission)
-				a.key, a.keyID = tokenLike(provider, must(n.Service.Authenticate(a.key)), c), "oauth:"+a.tenant+":"+oidctest.Subject
-				return a
-			})
+			runMatrix(t, n, group.rows, withToken(provider))
 		})
+	}
+}
+
+// withToken is newAccount with a token in place of the key.
+func withToken(provider *oidctest.Provider) func(*testing.T, *node, caller, tenancy.Function) *account {
+	return func(t *testing.T, n *node, c caller, permission tenancy.Function) *account {
+		a := newAccount(t, n, c, permission)
+		a.key, a.keyID = tokenLike(provider, must(n.Service.Authenticate(a.key)), c), "oauth:"+a.tenant+":"+oidctest.Subject
+		return a
 	}
 }
 
