@@ -60,7 +60,13 @@ func (p *program) backupCreateCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return p.save(c.Context(), o, func(read func(io.Reader) error) error { return cluster.Download(c.Context(), "/admin/backup", read) })
+			if err := p.save(c.Context(), o, func(read func(io.Reader) error) error { return cluster.Download(c.Context(), "/admin/backup", read) }); err != nil {
+				return err
+			}
+			if status, err := cluster.API().Cluster().Status(c.Context()); err == nil && status.Cell != "" { // a key for backups need not read the status
+				p.printer().Note("this is cell %s alone; back up each other cell with --cell", status.Cell)
+			}
+			return nil
 		},
 	}
 	o.addFlags(command)

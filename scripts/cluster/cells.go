@@ -10,12 +10,12 @@ import (
 	"slices"
 )
 
-// AddCell starts a cluster with the same hub and settings, and joins it to this one. It ends with this cluster. Its nodes are
-// numbered after the others, and it has the home's Operator. It must not be called concurrently with other methods.
-func (c *Cluster) AddCell(ctx context.Context, name string) (*Cluster, error) {
+// StartBeside starts a cluster with the same hub and settings, and further ones in env. It ends with this cluster, and its nodes
+// are numbered after the others. It must not be called concurrently with other methods.
+func (c *Cluster) StartBeside(ctx context.Context, name string, env ...string) (*Cluster, error) {
 	options, dir := c.options, filepath.Join(c.Dir, name)
 	options.Hub, options.Binary, options.firstNode = false, c.binary, len(c.AllNodes())
-	options.Env = append(slices.Clip(options.Env), "NEXUS_CELL_AWAIT_JOIN=true")
+	options.Env = append(slices.Clip(options.Env), env...)
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create the folder of a cell: %w", err)
 	}
@@ -24,6 +24,15 @@ func (c *Cluster) AddCell(ctx context.Context, name string) (*Cluster, error) {
 		return nil, err
 	}
 	c.cells = append(c.cells, cell)
+	return cell, nil
+}
+
+// AddCell is StartBeside for a cluster that joins this one as a cell. It has the home's Operator.
+func (c *Cluster) AddCell(ctx context.Context, name string) (*Cluster, error) {
+	cell, err := c.StartBeside(ctx, name, "NEXUS_CELL_AWAIT_JOIN=true")
+	if err != nil {
+		return nil, err
+	}
 	var token struct {
 		Token string `json:"token"`
 	}

@@ -23,7 +23,7 @@ members() { acme cluster members | jq -e "$1"; }
 
 before_page() {
 	case $page in
-	README | BENCHMARKS | BOLT | CLUSTER | CLUSTER_MODE | CONSOLE | CYPHER | DEPLOYMENT_GUIDE | HIVEHUB_INTEGRATION | KUBERNETES | PACKAGES | PLANTED | CONTRIBUTING | TUTORIAL) ;;
+	README | BENCHMARKS | BOLT | CELLS | CLUSTER | CLUSTER_MODE | CONSOLE | CYPHER | DEPLOYMENT_GUIDE | HIVEHUB_INTEGRATION | KUBERNETES | PACKAGES | PLANTED | CONTRIBUTING | TUTORIAL) ;;
 	CONFIGURATION) awk '/^```$/ { exit } inside; /^```toml/ { inside = 1 }' "$repository/docs/$page.md" >nexus.toml ;;
 	AUTHENTICATION | PLANS | observability/*) dev && as_operator ;;
 	MCP)
