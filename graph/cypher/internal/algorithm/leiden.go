@@ -40,12 +40,8 @@ func Leiden(r Runner, g *Graph, o LeidenOptions) (HierarchyResult, error) {
 	}
 	l := &leiden{c, o, newRandom(o.RandomSeed, 0), make([]uint32, n), make([]bool, n),
 		make([]uint32, n), make([]uint32, n), make([]float64, n), make([]float64, n)}
-	for range leidenRounds - 1 {
-		if _, err := l.round(func() error { return m.err }); err != nil {
-			return HierarchyResult{}, err
-		}
-		copyAll(m, l.community, l.cluster)
-		l.startAtInput()
+	if err := l.improve(); err != nil {
+		return HierarchyResult{}, err
 	}
 	var result HierarchyResult
 	converged, err := l.round(func() error { return l.record(r, &result, o.IncludeIntermediateCommunities) })
@@ -56,7 +52,8 @@ func Leiden(r Runner, g *Graph, o LeidenOptions) (HierarchyResult, error) {
 	return l.conclude(result)
 }
 
-const leidenRounds = 2
+// maxLeidenRounds bounds the rounds on a graph without clear communities, where each gains a little.
+const maxLeidenRounds = 4
 
 type leiden struct {
 	*clustering
@@ -70,12 +67,29 @@ type leiden struct {
 	partVolume, outer []float64
 }
 
+// improve runs the rounds before the last, as long as they gain more than the tolerance.
+func (l *leiden) improve() error {
+	previous := math.Inf(-1)
+	for range maxLeidenRounds - 1 {
+		if _, err := l.round(func() error { return l.m.err }); err != nil {
+			return err
+		}
+		modularity := l.modularity()
+		copyAll(l.m, l.community, l.cluster)
+		if l.startAtInput(); modularity-previous <= l.o.Tolerance {
+			break
+		}
+		previous = modularity
+	}
+	return l.m.err
+}
+
 // round leaves its communities in cluster. It calls completed after each level.
 func (l *leiden) round(completed func() error) (converged bool, err error) {
 	for level := 0; l.m.err == nil; level++ {
 		l.moveUntilStable()
 		n := l.level.Nodes()
-		communities := l.renumber(l.community)
+		communities := l.renumber(l.community[:n])
 		if converged = communities == n; converged && level > 0 {
 			break
 		}
@@ -83,7 +97,7 @@ func (l *leiden) round(completed func() error) (converged bool, err error) {
 		if !last {
 			l.measureCommunities()
 			gain := l.refine()
-			parts = l.renumber(l.part)
+			parts = l.renumber(l.part[:n])
 			converged = parts == n || level > 0 && gain <= l.o.Tolerance
 			last = converged
 		}
@@ -204,5 +218,5 @@ func (l *leiden) splitDisconnected() int {
 		}
 	}
 	sets.flatten(l.m)
-	return l.renumber(l.part)
+	return l.renumber(sets)
 }

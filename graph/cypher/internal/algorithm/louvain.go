@@ -16,44 +16,116 @@ type LouvainOptions struct {
 
 // Louvain finds communities by moving nodes while the modularity rises, merging each community into a node, and repeating
 // (Blondel and others, 2008). A directed graph is read as undirected. Weights must not be negative.
+//
+// After the last of several levels the input's nodes may move once more (Rotta and Noack, 2011), which makes up for what the
+// limit on passes loses. The earlier levels are divided along the final communities, so that they stay nested.
 func Louvain(r Runner, g *Graph, o LouvainOptions) (HierarchyResult, error) {
-	if err := reserve(r, clusteringBytes(g, o.Seeds)); err != nil {
+	n, m := g.Nodes(), newMeter(r)
+	if err := reserve(r, clusteringBytes(g, o.Seeds), 4*(n/runLength+1)); err != nil {
 		return HierarchyResult{}, err
 	}
-	m := newMeter(r)
 	c, err := newClustering(m, g, o.Seeds, 1)
 	if err != nil {
 		return HierarchyResult{}, err
 	}
+	l := &louvain{clustering: c, o: o, runs: make([]uint32, n/runLength+1)}
 	var result HierarchyResult
-	for level := 0; level < o.MaxLevels && !result.DidConverge; level++ {
-		gain := c.sweep(o.MaxIterations, o.Tolerance)
-		count := c.renumber(c.community)
-		if result.DidConverge = count == c.level.Nodes(); result.DidConverge && level > 0 {
+	if result.DidConverge, err = l.ascend(r); err != nil {
+		return HierarchyResult{}, err
+	}
+	if last := len(l.levels) - 1; last > 0 {
+		copyAll(m, l.community, l.cluster)
+		l.startAtInput()
+		l.sweep()
+		for _, labels := range l.levels[:last] {
+			l.coarsenInput(labels, l.divide(labels))
+			if err := l.record(r, &result, o.IncludeIntermediateCommunities); err != nil {
+				return HierarchyResult{}, err
+			}
+		}
+		l.coarsenInput(l.community, l.renumber(l.community))
+	}
+	if err := l.record(r, &result, o.IncludeIntermediateCommunities); err != nil {
+		return HierarchyResult{}, err
+	}
+	return l.conclude(result)
+}
+
+// runLength is the number of consecutive nodes that are visited together. The runs are shuffled, since the order of the nodes
+// often follows their labels and biases the result, and within a run the edges are read in sequence.
+const runLength = 16
+
+type louvain struct {
+	*clustering
+	o    LouvainOptions
+	rng  random
+	runs []uint32
+	// levels has the cluster of each input node after each level.
+	levels [][]uint32
+}
+
+// ascend finds the levels, and reports whether they ended before the limit.
+func (l *louvain) ascend(r Runner) (converged bool, err error) {
+	for level := 0; level < l.o.MaxLevels && !converged && l.m.err == nil; level++ {
+		gain := l.sweep()
+		count := l.renumber(l.community[:l.level.Nodes()])
+		if converged = count == l.level.Nodes(); converged && level > 0 {
 			break
 		}
-		c.coarsen(c.community, count)
-		if err := c.record(r, &result, o.IncludeIntermediateCommunities); err != nil {
-			return HierarchyResult{}, err
-		}
 		// Seeds may leave nothing to gain in the first level, and still be worth merging in the second.
-		result.DidConverge = result.DidConverge || level > 0 && gain <= o.Tolerance
-		identity(m, c.community[:count])
-		c.measureCommunities()
+		converged = converged || level > 0 && gain <= l.o.Tolerance
+		l.coarsen(l.community, count)
+		identity(l.m, l.community[:count])
+		l.measureCommunities()
+		if l.levels, err = grow(r, l.m, l.levels); err != nil {
+			return false, err
+		}
+		if err := reserve(r, rounded(4*len(l.cluster))); err != nil {
+			return false, err
+		}
+		l.levels = append(l.levels, make([]uint32, len(l.cluster)))
+		copyAll(l.m, l.levels[level], l.cluster)
 	}
-	return c.conclude(result)
+	return converged, l.m.err
 }
 
 // sweep tries to move each node of the level, in several passes, and returns the gain in modularity.
-func (c *clustering) sweep(passes int, tolerance float64) (total float64) {
-	for range passes {
+func (l *louvain) sweep() (total float64) {
+	n := l.level.Nodes()
+	runs := l.runs[:n/runLength+1]
+	l.rng.permutation(l.m, runs)
+	for range l.o.MaxIterations {
 		var gain float64
-		for u := uint32(0); int(u) < c.level.Nodes() && c.m.err == nil; u++ {
-			gain += c.move(u)
+		for i := 0; i < len(runs) && l.m.err == nil; i++ {
+			for u := int(runs[i]) * runLength; u < min(int(runs[i]+1)*runLength, n) && l.m.err == nil; u++ {
+				gain += l.move(uint32(u))
+			}
 		}
-		if total += gain; gain <= tolerance {
+		if total += gain; gain <= max(l.o.Tolerance, 0) {
 			break
 		}
 	}
 	return total
+}
+
+// divide gives input nodes the same label only if they had it before and are in the same community. It returns the number of labels.
+func (l *louvain) divide(labels []uint32) (count int) {
+	identity(l.m, l.cluster)
+	l.groupMembers(labels, len(labels))
+	for k := 0; k < len(labels) && l.m.err == nil; k++ {
+		for i := l.starts[k]; i < l.starts[k+1] && !l.m.spend(2); i++ {
+			u := l.members[i]
+			l.links.add(l.community[u], 0)
+			labels[u] = uint32(count) + l.links.slot[l.community[u]] - 1
+		}
+		count += len(l.links.entries)
+		l.links.reset(l.m)
+	}
+	return count
+}
+
+// coarsenInput is coarsen for labels of the input's nodes.
+func (l *louvain) coarsenInput(labels []uint32, count int) {
+	identity(l.m, l.cluster)
+	l.coarsen(labels, count)
 }
