@@ -27,7 +27,7 @@ func Betweenness(r Runner, g *Graph, o BetweennessOptions) (CentralityResult, er
 	if count < n {
 		sample = 16 * count
 	}
-	if err := reserve(r, 8*n, sample, jobBytes(r, count, scratch*(n+1))); err != nil {
+	if err := reserve(r, 8*n, sample, jobBytes(r, count, scratch*(n+1)+nodeSorterBytes(n))); err != nil {
 		return CentralityResult{}, err
 	}
 	if err := positiveWeights.check(m, g); err != nil {

@@ -15,19 +15,20 @@ type brandes struct {
 	// Without weights: where each level begins in order, and a value for each place in order.
 	levels  []uint32
 	byPlace []float64
+	sorter  nodeSorter
 
 	// With weights.
 	distance []float64
 	queue    nodeQueue
 }
 
-const brandesBytes = 16 + 4 + 8 + 8 + 4 + 8 // for each node, without the queue
+const brandesBytes = 16 + 4 + 8 + 8 + 4 + 8 // for each node, without the queue and the sorter
 
 func newBrandes(g *Graph) *brandes {
 	n := g.Nodes()
 	b := &brandes{g: g, totals: make([]fixedPoint, n), order: make([]uint32, 0, n), paths: make([]float64, n), credit: make([]float64, n)}
 	if g.Weights == nil {
-		b.levels, b.byPlace = make([]uint32, 0, n+1), make([]float64, n)
+		b.levels, b.byPlace, b.sorter = make([]uint32, 0, n+1), make([]float64, n), newNodeSorter(n)
 	} else {
 		b.distance, b.queue = make([]float64, n), newNodeQueue(n)
 	}
@@ -60,6 +61,7 @@ func (b *brandes) countByLevel(m *meter, source uint32) error {
 	b.levels = b.levels[:0]
 	for first, end := 0, 1; first < end && m.err == nil; first, end = end, len(order) {
 		b.levels = append(b.levels, uint32(first))
+		b.sorter.sortIfLarge(m, order[first:end])
 		for i := first; i < end && !m.spend(1); i++ {
 			if b.byPlace[i] = paths[order[i]]; !finite(b.byPlace[i]) {
 				return overflow("the number of shortest paths")

@@ -14,7 +14,7 @@ type ClosenessOptions struct {
 func Closeness(r Runner, g *Graph, o ClosenessOptions) (CentralityResult, error) {
 	n, m := g.Nodes(), newMeter(r)
 	tasks := (n + sourcesAtOnce - 1) / sourcesAtOnce
-	if err := reserve(r, 8*n, jobBytes(r, tasks, multiSearchBytes*n)); err != nil {
+	if err := reserve(r, 8*n, jobBytes(r, tasks, multiSearchBytes*n+nodeSorterBytes(n))); err != nil {
 		return CentralityResult{}, err
 	}
 	workers := make([]*multiSearch, r.Workers())
@@ -47,7 +47,7 @@ func Closeness(r Runner, g *Graph, o ClosenessOptions) (CentralityResult, error)
 
 const (
 	sourcesAtOnce    = 64
-	multiSearchBytes = 32 + 8 + 3*4 // for each node
+	multiSearchBytes = 32 + 8 + 3*4 // for each node, without the sorter
 )
 
 // multiSearch runs a breadth-first search from 64 sources at once, one for each bit of a word (Then and others, 2014).
@@ -58,6 +58,7 @@ type multiSearch struct {
 	arriving []uint64
 	// frontier and next list the nodes of this level and the next, and reached those of all levels.
 	frontier, next, reached []uint32
+	sorter                  nodeSorter
 }
 
 type searchedNode struct {
@@ -69,7 +70,8 @@ type searchedNode struct {
 
 func newMultiSearch(g *Graph) *multiSearch {
 	n := g.Nodes()
-	return &multiSearch{g, make([]searchedNode, n), make([]uint64, n), make([]uint32, 0, n), make([]uint32, 0, n), make([]uint32, 0, n)}
+	return &multiSearch{g, make([]searchedNode, n), make([]uint64, n),
+		make([]uint32, 0, n), make([]uint32, 0, n), make([]uint32, 0, n), newNodeSorter(n)}
 }
 
 func (s *multiSearch) run(m *meter, first, end int) {
@@ -80,6 +82,7 @@ func (s *multiSearch) run(m *meter, first, end int) {
 	}
 	for depth := uint64(1); len(s.frontier) > 0 && m.err == nil; depth++ {
 		s.expand(m)
+		s.sorter.sortIfLarge(m, s.next)
 		s.arrive(m, depth)
 	}
 	for i := 0; i < len(s.reached) && !m.spend(1); i++ {
