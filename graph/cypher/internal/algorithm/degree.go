@@ -34,15 +34,26 @@ func Degree(r Runner, g *Graph, o DegreeOptions) (CentralityResult, error) {
 		}
 	}
 	if o.Orientation != OrientationNatural {
-		for s := whole(len(g.Targets)); m.next(&s); {
-			for i, v := range g.Targets[s.lo:s.hi] {
-				if w := g.weight(uint32(s.lo + i)); w > 0 {
-					scores[v] += w
-				}
+		addIncoming(m, g, scores)
+	}
+	return finish(m, CentralityResult{scores})
+}
+
+func addIncoming(m *meter, g *Graph, scores []float64) {
+	for s := whole(len(g.Targets)); m.next(&s); {
+		targets := g.Targets[s.lo:s.hi]
+		if g.Weights == nil {
+			for _, v := range targets {
+				scores[v]++
+			}
+			continue
+		}
+		for i, w := range g.Weights[s.lo:s.hi] {
+			if w > 0 {
+				scores[targets[i]] += w
 			}
 		}
 	}
-	return finish(m, CentralityResult{scores})
 }
 
 // positiveDegree returns the sum of the positive weights of a node's edges.
