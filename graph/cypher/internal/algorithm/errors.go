@@ -14,7 +14,7 @@ var (
 	ErrProperty = errors.New("invalid node property")
 	// ErrDirected says that the algorithm is defined only for undirected graphs.
 	ErrDirected = errors.New("the algorithm needs an undirected graph")
-	// ErrOverflow says that a sum, a count or an identifier is too large for its type.
+	// ErrOverflow says that a sum, a count or an identifier is outside the range of its type.
 	ErrOverflow = errors.New("numeric overflow")
 )
 

@@ -50,8 +50,8 @@ func newNeighbourIndex(m *meter, g *Graph, o NodeSimilarityOptions, compared int
 			}
 			x.sizes[a] += weight
 		})
-		// A score adds or multiplies two sizes.
-		if size := x.sizes[a]; !finite(2*size) || o.Metric == Cosine && !finite(size*size) {
+		// A score adds two sizes, or for Cosine multiplies them.
+		if size := x.sizes[a]; !finite(2*size) || o.Metric == Cosine && size > 0 && (size < 1e-150 || size > 1e150) {
 			return nil, overflow("the sum of a node's relationship weights")
 		}
 	}
