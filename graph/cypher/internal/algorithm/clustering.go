@@ -62,7 +62,8 @@ func newClustering(m *meter, g *Graph, seeds []int64, gamma float64) (*clusterin
 	c := &clustering{m: m, seeding: seeding, input: g, gamma: gamma,
 		cluster: make([]uint32, n), community: make([]uint32, n), strength: make([]float64, n), inside: make([]float64, n),
 		volume: make([]float64, n), size: make([]uint32, n), unused: make([]uint32, 0, n), links: newTally(n),
-		number: make([]uint32, n), members: make([]uint32, n), starts: make([]uint32, n+2), names: make([]int64, n), sums: make([]float64, n)}
+		number: make([]uint32, n), members: make([]uint32, n), starts: make([]uint32, n+2),
+		names: make([]int64, n), sums: make([]float64, n)}
 	seeding.assign(m, c.community)
 	c.startAtInput()
 	for u := 0; u < n && !m.spend(1); u++ {

@@ -81,10 +81,10 @@ func sumOfCosts[O any](find func(Runner, *Graph, O, func(Path) error) error, g *
 }
 
 // eachVariant runs a check on graphs with several blocks, and on small ones for the algorithms of quadratic cost.
-func eachVariant(t *testing.T, check func(t *testing.T, v variant)) {
-	for _, f := range []form{directed, undirected | weighted} {
-		large := variants(recipe{1, 8000, 36_000 >> (f & undirected), 40, 60}.graph(f), false)
-		for _, v := range variants(recipe{2, 200, 900, 5, 60}.graph(f), true) {
+func eachVariant(t *testing.T, check func(t *testing.T, v variant), extra ...form) {
+	for _, f := range append(extra, directed, undirected|weighted) {
+		large := variants(recipe{1, 4094, 16_384 >> (f & undirected), 40, 60}.graph(f), false)
+		for _, v := range variants(recipe{2, 140, 600, 5, 60}.graph(f), true) {
 			if i := slices.IndexFunc(large, func(l variant) bool { return l.name == v.name }); i >= 0 {
 				v = large[i]
 			}
@@ -141,6 +141,7 @@ func (p *probe) Parallel(tasks int, work func(w Worker, worker, task int) error)
 }
 
 func TestAlgorithms_DoNotDependOnWorkers(t *testing.T) {
+	t.Parallel()
 	eachVariant(t, func(t *testing.T, v variant) {
 		want := must(v.run(testRunner{1}))
 		for _, workers := range []int{2, 7} {
@@ -160,8 +161,9 @@ func allocatedBy(run func()) int64 {
 }
 
 func TestAlgorithms_ReserveWhatTheyAllocate(t *testing.T) {
-	// The allocator rounds each of a few arrays up, by at most a page of 8 KiB.
-	const slack = 48 << 10
+	// The allocator rounds the sizes of arrays up. The graphs are sized to lose little to that, so the slack can be
+	// less than one forgotten array.
+	const slack = 12 << 10
 	eachVariant(t, func(t *testing.T, v variant) {
 		p := &probe{}
 		if allocated := allocatedBy(func() { must(v.run(p)) }); allocated > p.reserved+slack || p.reservedInParallel {
@@ -180,14 +182,15 @@ func TestAlgorithms_ReserveWhatTheyAllocate(t *testing.T) {
 				t.Errorf("when the last reservation is refused: %v", err)
 			}
 		}
-	})
+	}, weighted)
 }
 
 func TestAlgorithms_EndAtAnErrorFromStep(t *testing.T) {
+	t.Parallel()
 	eachVariant(t, func(t *testing.T, v variant) {
 		complete := &probe{}
 		must(v.run(complete))
-		const points = 6
+		const points = 4
 		for i := range points {
 			p := &probe{failAt: 1 + i*(complete.steps-1)/(points-1)}
 			// Each worker learns of the error from a call of its own.

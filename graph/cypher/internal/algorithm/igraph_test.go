@@ -79,6 +79,7 @@ var igraphModularities = map[string]func(g *Graph) float64{
 }
 
 func TestAlgorithms_AgreeWithIgraph(t *testing.T) {
+	t.Parallel()
 	var golden struct {
 		Cases []struct {
 			Recipe             recipe

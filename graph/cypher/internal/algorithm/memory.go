@@ -40,6 +40,8 @@ func reserve(r Runner, sizes ...int) error {
 // jobBytes is the memory of a job with the given number of tasks, whose workers each allocate scratch bytes at their first task.
 func jobBytes(r Runner, tasks, scratch int) int {
 	const perWorker = int(unsafe.Sizeof(meter{})) + 8
+	// The allocator rounds each of a worker's arrays up to a page, which adds up over many workers.
+	scratch += min(scratch/8, 64<<10)
 	return min(product(min(r.Workers(), tasks), scratch), maxReservation) + r.Workers()*perWorker
 }
 

@@ -6,7 +6,7 @@ const (
 	// stride is the number of units that a meter collects before it calls Step.
 	stride = 8192
 	// grain is the number of nodes and edges in one task of a parallel pass over a graph.
-	grain = 1 << 15
+	grain = 1 << 13
 )
 
 // meter batches the reports of one goroutine, so that an inner loop can count single edges.

@@ -60,7 +60,8 @@ func NodeSimilarity(r Runner, g *Graph, o NodeSimilarityOptions) (NodeSimilarity
 	if s.limit > 0 {
 		expected = min(expected, s.limit)
 	}
-	err := reserve(r, neighbourIndexBytes(g, compared), product(batch, s.k, 16), 4*batch, 16*expected, jobBytes(r, batch, comparerBytes*(compared+1)))
+	err := reserve(r, neighbourIndexBytes(g, compared), product(batch, s.k, 16), 4*batch, 16*expected,
+		jobBytes(r, batch, comparerBytes*(compared+1)))
 	if err != nil {
 		return NodeSimilarityResult{}, err
 	}
