@@ -42,7 +42,7 @@ func variants(g *Graph, exhaustive bool) (all []variant) {
 	}
 	add("NodeSimilarity of hubs", similar(func(o *NodeSimilarityOptions) { o.DegreeCutoff, o.TopN = 24, 50 }))
 	if g.Undirected {
-		add("Leiden", func(r Runner) (any, error) { return Leiden(r, g, LeidenOptions{2, 1, 0.01, 1, 5, seeds, true}) })
+		add("Leiden", func(r Runner) (any, error) { return Leiden(r, g, LeidenOptions{2, 1, 0.01, 1, 5, seeds, false}) })
 		add("TriangleCount", func(r Runner) (any, error) { return TriangleCount(r, g, TriangleCountOptions{50}) })
 		add("Coefficient", func(r Runner) (any, error) { return LocalClusteringCoefficient(r, g, ClusteringCoefficientOptions{}) })
 		add("KCore", func(r Runner) (any, error) { return KCore(r, g) })
