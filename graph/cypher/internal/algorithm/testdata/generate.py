@@ -88,11 +88,13 @@ def modularities(g, w):
     def mean(find, gamma=1):
         return [statistics.mean(g.modularity(find().membership, w, gamma) for _ in range(RUNS))]
 
-    return {
+    values = {
         "louvain": mean(lambda: g.community_multilevel(weights=w)),
         "leiden": mean(lambda: g.community_leiden("modularity", weights=w)),
-        "leidenGamma2": mean(lambda: g.community_leiden("modularity", weights=w, resolution=2), 2),
     }
+    if w and g.vcount() <= 1000:
+        values["leidenGamma2"] = mean(lambda: g.community_leiden("modularity", weights=w, resolution=2), 2)
+    return values
 
 
 random.seed(1)
