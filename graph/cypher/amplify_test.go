@@ -66,12 +66,15 @@ func callables() (all []callable) {
 			all = append(all, c)
 		}
 	}
-	for _, a := range fn.Aggregates() {
+	for _, a := range library.Aggregates() {
 		all = append(all, aggregating(a.Name, "", a.Params), aggregating(a.Name, "DISTINCT ", a.Params))
 	}
 	for _, name := range slices.Sorted(maps.Keys(cypher.Builtins)) {
 		p := cypher.Builtins[name]
 		if name == "apoc.util.sleep" { // it allocates nothing, and would sleep for the largest integer
+			continue
+		}
+		if isAlgorithm(name) { // see TestAmplifyingAlgorithms_AreCharged
 			continue
 		}
 		if n := len(p.Params) - 2; strings.HasPrefix(name, "apoc.export.") { // they refuse a file, and need stream
@@ -83,6 +86,8 @@ func callables() (all []callable) {
 			all = append(all, callable{name, fmt.Sprintf("CALL %s(%s)", name, placeholders(0, n)), typesOf(p.Params[:n])})
 		}
 	}
+	all = append(all, callable{"gds.graph.project", "UNWIND range(1, 100000) AS i RETURN gds.graph.project('b', i, i + 1, " +
+		"{sourceNodeLabels: $p0, targetNodeProperties: {a: $p1}, relationshipType: $p2, relationshipProperties: $p3})", []fn.Types{fn.Any, fn.Any, fn.Text, fn.Map}})
 	for _, operator := range []string{"+", "||", "=", "<", "IN", "=~", "CONTAINS", "STARTS WITH"} {
 		all = append(all, callable{operator, "RETURN $p0 " + operator + " $p1", []fn.Types{fn.Text | fn.List | fn.Map, fn.Text | fn.List | fn.Map}})
 	}
@@ -169,6 +174,7 @@ func ofTypes(all []argument, types fn.Types) []argument {
 func TestAmplifyingArguments_AreCharged(t *testing.T) {
 	g := amplifyingGraph(t)
 	heavy, plain := amplifyingArguments(t, g)
+	project(t, g, "CALL gds.graph.project('a', {a: {properties: {a: 'vector'}}}, {a: {properties: {a: {defaultValue: 1}}}})")
 	limit := 40
 	if os.Getenv("NEXUS_FULL") != "" {
 		limit = len(heavy) * len(heavy)

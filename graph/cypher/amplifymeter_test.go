@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
@@ -104,6 +105,7 @@ func metered(g *graph.Graph, q *cypher.Query, parameters *value.Map, taken func(
 	now := threadTime()
 	m := &meter{taken: taken, base: taken(), allocated: allocatedBytes(), began: now, last: now}
 	options := cypher.Options{Parameters: parameters, Now: time.Unix(1e9, 0), Limits: cypher.Limits{MaxMemoryBytes: meteredLimit}, Pacer: m}
+	options.Projections = maps.Clone(meteredProjections)
 	var err error
 	switch ctx := context.Background(); {
 	case q.InTransactions():

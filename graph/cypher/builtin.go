@@ -5,11 +5,12 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/apoc"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/gds"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // builtins holds the procedures that are available unless the caller provides others.
-var builtins = fn.NewProcedures(slices.Concat(apoc.Procedures(), nameProcedures(), indexProcedures(), searchProcedures(), embeddingProcedures(), schemaProcedures(), serverProcedures())...)
+var builtins = fn.NewProcedures(slices.Concat(apoc.Procedures(), gds.Procedures(), nameProcedures(), indexProcedures(), searchProcedures(), embeddingProcedures(), schemaProcedures(), serverProcedures())...)
 
 // nameProcedures list the names in the database.
 func nameProcedures() []*fn.Procedure {

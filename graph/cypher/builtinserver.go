@@ -38,7 +38,6 @@ func serverProcedures() []*fn.Procedure {
 			}
 			return []value.Value{value.MapOf(c.Server.Metadata())}
 		}),
-		gdsGraphs,
 		listed("dbms.procedures", "like `SHOW PROCEDURES`", "PROCEDURES", "name", "signature", "description", "mode", "worksOnSystem"),
 		listed("dbms.functions", "like `SHOW FUNCTIONS`", "FUNCTIONS", "name", "signature", "category", "description", "aggregating"),
 		listed("dbms.clientConfig", "like `SHOW SETTINGS`", "SETTINGS", setting...),
@@ -108,10 +107,4 @@ func searched(p *fn.Procedure) *fn.Procedure {
 		})
 	}
 	return p
-}
-
-// gdsGraphs answers programs that count the projections of Neo4j's graph data science library: there never are any.
-var gdsGraphs = &fn.Procedure{
-	Name: "gds.graph.list", Description: "the projected graphs, of which there are none", Columns: []string{"graphName", "database", "nodeCount", "relationshipCount"},
-	Call: func(*fn.Context, []value.Value, func(row []value.Value) error) error { return nil },
 }

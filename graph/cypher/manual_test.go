@@ -8,15 +8,17 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/fn/fntest"
 	"github.com/hivellm/nexus/graph/cypher/parse"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// manual is the page that documents the language, apocManual and searchManual document APOC's functions and searches.
+// manual is the page that documents the language, and the others document APOC's functions, searches and algorithms.
 const (
 	manual       = "../../docs/CYPHER.md"
 	apocManual   = "../../docs/APOC.md"
 	searchManual = "../../docs/SEARCH.md"
+	gdsManual    = "../../docs/ALGORITHMS.md"
 )
 
 // manualGraph is the sample graph of "nexus dev", on which the page's examples run.
@@ -50,8 +52,8 @@ func TestManual_HasEveryProcedure(t *testing.T) {
 		documented[row[1]] = row[2]
 	}
 	for _, p := range builtins {
-		if strings.HasPrefix(p.Name, "apoc.") {
-			continue // on a page of its own
+		if strings.HasPrefix(p.Name, "apoc.") || strings.HasPrefix(p.Name, "gds.") {
+			continue // on pages of their own
 		}
 		if got := documented[p.Signature()]; got != p.Description {
 			t.Errorf("%s documents %s as %q, want %q", manual, p.Signature(), got, p.Description)
@@ -66,7 +68,7 @@ func TestManual_HasEveryProcedure(t *testing.T) {
 // TestManual_ExamplesRun runs each example on the sample graph. A text block after an example is the result of its last
 // query.
 func TestManual_ExamplesRun(t *testing.T) {
-	examples := regexp.MustCompile("(?s)```cypher\n(.*?)```\n(?:\n```text\n(.*?)```\n)?").FindAllStringSubmatch(readManual(t, manual)+readManual(t, apocManual)+readManual(t, searchManual), -1)
+	examples := regexp.MustCompile("(?s)```cypher\n(.*?)```\n(?:\n```text\n(.*?)```\n)?").FindAllStringSubmatch(readManual(t, manual)+readManual(t, apocManual)+readManual(t, searchManual)+readManual(t, gdsManual), -1)
 	if len(examples) == 0 {
 		t.Fatalf("%s has no examples", manual)
 	}
@@ -77,11 +79,12 @@ func TestManual_ExamplesRun(t *testing.T) {
 		}
 		var queries parse.Statements
 		var answer string
+		options := Options{Projections: fntest.Projections{}}
 		for _, query := range append(queries.Add(example[1]), queries.Open()) {
 			if strings.TrimSpace(query) == "" {
 				continue
 			}
-			if g, answer, err = ask(t, g, query); err != nil {
+			if g, answer, err = askWith(t, g, query, options); err != nil {
 				t.Errorf("%s\n%v", query, err)
 				break
 			}
@@ -168,6 +171,11 @@ func TestManual_RefusesWhatItSays(t *testing.T) {
 // ask runs a query and returns the new version of the graph and the result as lines.
 func ask(t *testing.T, g *graph.Graph, text string) (*graph.Graph, string, error) {
 	t.Helper()
+	return askWith(t, g, text, Options{})
+}
+
+func askWith(t *testing.T, g *graph.Graph, text string, options Options) (*graph.Graph, string, error) {
+	t.Helper()
 	q, err := Prepare(text)
 	if err != nil {
 		return g, "", err
@@ -175,13 +183,13 @@ func ask(t *testing.T, g *graph.Graph, text string) (*graph.Graph, string, error
 	var answer answerLines
 	if q.InTransactions() {
 		commits := &Commits{Graph: g}
-		_, err := Transact(t.Context(), q, g, Options{}, commits, &answer)
+		_, err := Transact(t.Context(), q, g, options, commits, &answer)
 		return commits.Graph, spaced(strings.Join(answer, "\n")), err
 	}
 	stamp := g.Stamp()
 	stamp.Term, stamp.Sequence = 1, stamp.Sequence+1
 	d := graph.NewDraft(g, stamp, graph.DraftLimits{})
-	if _, err := Write(t.Context(), q, d, Options{}, &answer); err != nil {
+	if _, err := Write(t.Context(), q, d, options, &answer); err != nil {
 		return g, "", err
 	}
 	written, err := graph.BuildAll(d.Graph())

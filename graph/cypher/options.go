@@ -29,6 +29,8 @@ type Options struct {
 	Pacer exec.Pacer
 	// Server answers questions about the server; nil where there is none.
 	Server fn.Server
+	// Projections holds the projected graphs of the database; nil makes their use fail.
+	Projections fn.Projections
 	// Files gives LOAD CSV its files; nil makes it fail.
 	Files Files
 	// Basis, if set, replaces the planner's rules and statistics. Planned, if set, is told the basis of the plan before it runs.
@@ -86,7 +88,7 @@ func (o *Options) inputs() exec.Inputs {
 	in := exec.Inputs{
 		Parameters: o.Parameters, Procedures: o.Procedures, Clock: o.Clock, Random: o.Random,
 		Seed: o.Seed, MaxRows: o.Limits.MaxRows, MaxMemoryBytes: o.Limits.MaxMemoryBytes, Pacer: o.Pacer, Server: o.Server, PlanOnly: o.PlanOnly,
-		Files: o.Files,
+		Files: o.Files, Projections: o.Projections,
 		Basis: o.Basis, Planned: o.Planned,
 	}
 	if in.Procedures == nil {

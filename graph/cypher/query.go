@@ -96,6 +96,9 @@ func (q *Query) InTransactions() bool { return q.bound.InTransactions || q.chang
 // at the same time of the statement.
 func (q *Query) Volatile() bool { return q.bound.Volatile || q.bound.LoadsFiles }
 
+// UsesProjections reports whether the query's own text uses projected graphs, and so needs Options.Projections.
+func (q *Query) UsesProjections() bool { return q.bound.Projections }
+
 // Constant reports whether the result follows from the text, the parameters and the time, so that any graph gives the same.
 func (q *Query) Constant() bool {
 	return !q.Volatile() && !q.bound.ReadsGraph && !q.bound.ReadsSchema && !q.bound.Updates
@@ -145,6 +148,9 @@ func run(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, opts Opt
 }
 
 func runWith(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, in exec.Inputs, sink Sink) (Summary, error) {
+	if in.Projections != nil {
+		in.Projections.Restart()
+	}
 	result, err := exec.Run(ctx, q.bound, &q.plans, g, d, in, sink)
 	if err != nil {
 		return Summary{}, convertError(err)

@@ -3,6 +3,7 @@ package bind
 import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/library"
 )
 
 // forbidAggregates makes aggregates an error until the returned function is called.
@@ -66,7 +67,7 @@ func isAggregate(e ast.Expr) bool {
 	case *ast.CountStar:
 		return true
 	case *ast.FunctionCall:
-		_, ok := fn.LookupAggregate(call.FullName())
+		_, ok := library.LookupAggregate(call.FullName())
 		return ok
 	}
 	return false

@@ -10,10 +10,14 @@ import (
 
 func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 	name := x.FullName()
-	if f, ok := fn.LookupAggregate(name); ok {
-		if len(x.Args) != len(f.Params) {
+	if f, ok := library.LookupAggregate(name); ok {
+		if len(x.Args) > len(f.Params) || len(x.Args) < len(f.Params)-f.Optional {
 			return AnyType, b.wrongArguments(x, f.Name)
 		}
+		if f.Projections && x.Distinct {
+			return AnyType, b.unsupported(x, "DISTINCT in "+f.Name+"()", "use WITH DISTINCT before it")
+		}
+		b.query.Volatile, b.query.Projections = b.query.Volatile || f.Projections, b.query.Projections || f.Projections
 		return b.aggregate(x, f, x.Distinct, x.Args, s)
 	}
 	if strings.EqualFold(name, "exists") && len(x.Args) == 1 {
@@ -38,7 +42,8 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 		return AnyType, b.fail(x, ast.SyntaxError, "NonConstantExpression", "%s() cannot be used in an aggregate function", f.Name)
 	}
 	b.bindPosition(x)
-	b.query.Volatile = b.query.Volatile || f.Volatile
+	b.query.Volatile, b.query.Projections = b.query.Volatile || f.Volatile, b.query.Projections || f.Projections
+	b.query.ReadsGraph = b.query.ReadsGraph || strings.HasPrefix(f.Name, "gds.util.asNode") // other functions get their nodes from a pattern
 	for i, arg := range x.Args {
 		t, err := b.expr(arg, s)
 		if err != nil {

@@ -59,6 +59,8 @@ type Query struct {
 	CrossProduct bool
 	// Volatile reports whether the query has a SHOW or a function that is volatile.
 	Volatile bool
+	// Projections reports whether the query uses projected graphs.
+	Projections bool
 	// Deletes reports whether nodes or relationships may be deleted while the query runs.
 	Deletes bool
 	// Refs maps a variable, used or declared, to its symbol.

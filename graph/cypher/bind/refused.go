@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/apoc"
+	"github.com/hivellm/nexus/graph/cypher/internal/gds"
 )
 
 const compositeHint = "there are no composite databases: SHOW DATABASES lists the databases, and USE chooses one"
@@ -24,6 +25,9 @@ func insteadOf(name string) (string, bool) {
 		return "the server calls no other service: compute embeddings in your program, and send them as parameters", true
 	}
 	if hint, ok := refused[lower]; ok {
+		return hint, true
+	}
+	if hint, ok := gds.Instead(name); ok {
 		return hint, true
 	}
 	return apoc.Instead(name)

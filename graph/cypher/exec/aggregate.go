@@ -35,7 +35,7 @@ type aggregate struct {
 	shared *grouping
 	groups rowSet
 	states []fn.Accumulator // len(calls) for each group
-	args   [2]value.Value
+	args   [5]value.Value
 	held   int64
 }
 
@@ -182,6 +182,11 @@ func (o *aggregate) finish(r *run) error {
 			if slow, ok := state.(fn.Settling); ok {
 				if err := slow.Settle(r.step); err != nil {
 					return err
+				}
+			}
+			if late, ok := state.(fn.Finishing); ok {
+				if err := late.Finish(&r.fn, r.program.plan.Query.Text); err != nil {
+					return convertError(c.at, err)
 				}
 			}
 			v, err := state.Result()

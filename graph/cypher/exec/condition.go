@@ -62,7 +62,7 @@ func callCondition(at ast.Node, e *fn.Error, err error) *ast.Condition {
 		return ast.NewCondition(ast.ConditionSearchFailed, name)
 	case (name == "db.awaitIndex" || name == "db.resampleIndex") && e.Detail == fn.InvalidArgumentValue:
 		return ast.NewCondition(ast.ConditionNoIndex)
-	case !strings.HasPrefix(strings.ToLower(name), "apoc."):
+	case !strings.HasPrefix(strings.ToLower(name), "apoc.") && !strings.HasPrefix(name, "gds."):
 		return nil
 	case e.Detail == "ValidationFailed":
 		return ast.NewCondition(ast.ConditionValidationFailed, kind, name)

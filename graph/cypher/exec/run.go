@@ -25,6 +25,7 @@ type Inputs struct {
 	MaxMemoryBytes uint64
 	Pacer          Pacer
 	Server         fn.Server
+	Projections    fn.Projections
 	// Transactions commits what CALL { … } IN TRANSACTIONS writes; nil where a query cannot commit by itself.
 	Transactions Transactions
 	PlanOnly     bool
@@ -176,7 +177,7 @@ func (r *run) begin(ctx context.Context, p *program, g *graph.Graph, d *graph.Dr
 		r.counts = make([]measure, len(p.profile)+1)
 		r.current = len(p.profile)
 	}
-	r.fn = fn.Context{Graph: g, Before: g, Clock: in.Clock, Random: in.Random, Budget: r, Server: in.Server, Procedures: in.Procedures}
+	r.fn = fn.Context{Graph: g, Before: g, Clock: in.Clock, Random: in.Random, Budget: r, Server: in.Server, Projections: in.Projections, Procedures: in.Procedures}
 	if r.fn.Random == nil {
 		r.fn.Random = r.random
 	}

@@ -10,8 +10,13 @@ import (
 type Aggregate struct {
 	// Name is the name as Cypher writes it.
 	Name string
-	// Params are the parameters. The number of arguments must match exactly.
-	Params []Param
+	// Description says in a few words what it returns. Cypher's own functions have theirs in package show.
+	Description string
+	// Params are the parameters. A call may leave out the last Optional ones.
+	Params   []Param
+	Optional int
+	// Projections: the function uses Context.Projections, and takes no DISTINCT.
+	Projections bool
 	// Result is the set of kinds that a non-null result may have.
 	Result Types
 	// Fixed is true if the state has a constant size without distinct, so that it need not be measured for each row.

@@ -39,6 +39,8 @@ type Context struct {
 	Budget Budget
 	// Server answers questions about the server; nil where there is none.
 	Server Server
+	// Projections holds the projected graphs of the database; nil where there are none.
+	Projections Projections
 	// Queries runs queries inside the statement; nil where that is not possible.
 	Queries Queries
 	// Procedures are those that the query can call.

@@ -30,6 +30,8 @@ type Function struct {
 	TakesNull bool
 	// Reads: the function reads the graph (Context.Graph).
 	Reads bool
+	// Projections: the function uses Context.Projections.
+	Projections bool
 	// Eval calls the function. It neither keeps nor changes args, and len(args) must satisfy Accepts. Errors are
 	// *Error, or come from the budget.
 	Eval func(c *Context, args []value.Value) (value.Value, error)

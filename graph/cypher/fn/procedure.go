@@ -29,6 +29,8 @@ type Procedure struct {
 	Writes bool
 	// Server: the procedure tells about the server, and does not read the graph.
 	Server bool
+	// Projections: the procedure uses Context.Projections.
+	Projections bool
 	// Apart: Call replaces the graph in the Context by one of its own, which has the nodes and relationships of its row.
 	// Nothing else in the query may read the graph.
 	Apart bool

@@ -1,4 +1,4 @@
-// Package library joins the tables of functions: Cypher's own in fn, and those of APOC in apoc.
+// Package library joins the tables of functions: Cypher's own in fn, those of APOC in apoc, and those of GDS in gds.
 package library
 
 import (
@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/apoc"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/gds"
 )
 
 // format is Cypher's own, but package apoc has the code for its patterns.
@@ -23,12 +24,26 @@ func Lookup(name string) (*fn.Function, bool) {
 	if strings.EqualFold(name, format.Name) {
 		return format, true
 	}
-	return apoc.Lookup(name)
+	if f, ok := apoc.Lookup(name); ok {
+		return f, true
+	}
+	return gds.Lookup(name)
 }
+
+// LookupAggregate finds an aggregate function by name, in any case.
+func LookupAggregate(name string) (*fn.Aggregate, bool) {
+	if strings.EqualFold(name, gds.Project.Name) {
+		return gds.Project, true
+	}
+	return fn.LookupAggregate(name)
+}
+
+// Aggregates returns all aggregate functions. The caller may change the slice, but not the functions.
+func Aggregates() []*fn.Aggregate { return append(fn.Aggregates(), gds.Project) }
 
 // Functions returns all scalar functions, sorted by name. The caller may change the slice, but not the functions.
 func Functions() []*fn.Function {
-	all := slices.Concat(fn.Functions(), apoc.Functions(), []*fn.Function{format})
+	all := slices.Concat(fn.Functions(), apoc.Functions(), gds.Functions(), []*fn.Function{format})
 	slices.SortFunc(all, func(a, b *fn.Function) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

@@ -55,8 +55,12 @@ func allFunctions() []shownFunction {
 		}
 		all = append(all, shownFunction{about, f.Name, f.Params, f.MinArgs, f.Result, false, own})
 	}
-	for _, a := range fn.Aggregates() {
-		all = append(all, shownFunction{aboutFunctions[a.Name], a.Name, a.Params, len(a.Params), a.Result, true, true})
+	for _, a := range library.Aggregates() {
+		about, own := aboutFunctions[a.Name]
+		if !own {
+			about.text = a.Description
+		}
+		all = append(all, shownFunction{about, a.Name, a.Params, len(a.Params) - a.Optional, a.Result, true, own})
 	}
 	for name, result := range listForms {
 		params := []fn.Param{{Name: "variable", Types: fn.Any}, {Name: "list", Types: fn.List}}
