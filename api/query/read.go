@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/raft"
 )
 
 // read runs a read-only query. Reads never go through the log.
@@ -22,6 +23,9 @@ func (e *Engine) read(ctx context.Context, r *statement.Run, sink Sink) (Summary
 	summary := Summary{Consistency: level, Node: e.node.Self().Name}
 	var index uint64
 	var err error
+	if r.NeedsLeader() {
+		return e.readOnLeader(ctx, r, sink)
+	}
 	switch level {
 	case Strong:
 		return e.readStrong(ctx, r, summary, sink)
@@ -63,6 +67,40 @@ func (e *Engine) readStrong(ctx context.Context, r *statement.Run, summary Summa
 			return Summary{}, leader.ErrNone
 		}
 	}
+}
+
+// readOnLeader is a strong read on the leader, whatever level was asked for.
+func (e *Engine) readOnLeader(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
+	if r.Input.Bookmark != "" {
+		if _, err := e.consistency.OpenBookmark(r.Input.Principal.Tenant(), r.Input.Bookmark); err != nil {
+			return Summary{}, err
+		}
+	}
+	guarded := &relay.GuardedSink{Sink: sink}
+	return leader.Do(ctx, e.leader, func(uint64) (Summary, error) {
+		return e.readHere(ctx, r, sink)
+	}, func(string, uint64) (Summary, error) {
+		served, err := e.forwardRead(ctx, r, guarded)
+		if errors.Is(err, leader.ErrNotTaken) && guarded.Started() { // it must not be repeated
+			err = refusal.New(refusal.NotReady, "The leader was lost during the response, and its projections with it: project the graph again")
+		}
+		return served, err
+	})
+}
+
+// readHere is a strong read on this node, which was the leader a moment ago.
+func (e *Engine) readHere(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
+	index, err := e.node.ReadIndex(ctx)
+	if err == nil {
+		err = e.node.WaitApplied(ctx, index)
+	}
+	switch {
+	case errors.Is(err, raft.ErrNoLeader): // this node no longer leads and nothing was sent: another node may be asked
+		return Summary{}, leader.ErrNotTaken
+	case err != nil:
+		return Summary{}, err
+	}
+	return e.evaluate(ctx, r, index, Summary{Consistency: Strong, Node: e.node.Self().Name}, sink)
 }
 
 // evaluate runs the query on this node's applied version, which is at least as new as index.

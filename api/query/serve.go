@@ -10,7 +10,6 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/wire"
-	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -84,15 +83,5 @@ func (e *Engine) runForwarded(ctx context.Context, r *statement.Run, remote Hop,
 		term := remote.Term
 		return e.writeHere(ctx, r, remote.ID, term, sink)
 	}
-	index, err := e.node.ReadIndex(ctx)
-	if err == nil {
-		err = e.node.WaitApplied(ctx, index)
-	}
-	switch {
-	case errors.Is(err, raft.ErrNoLeader): // this node no longer leads and nothing was sent: another node may be asked
-		return Summary{}, leader.ErrNotTaken
-	case err != nil:
-		return Summary{}, err
-	}
-	return e.evaluate(ctx, r, index, Summary{Consistency: Strong, Node: e.node.Self().Name}, sink)
+	return e.readHere(ctx, r, sink)
 }

@@ -116,6 +116,21 @@ func (q *Query) Pace(rows uint64, memory int64) error {
 	return q.work.await(q.context.Context, now)
 }
 
+// Processors returns how many goroutines of a query can run at once.
+func (q *Query) Processors() int { return q.table.scheduler.processors }
+
+// Assist returns Pace and Over for a further goroutine of the query. It waits for time slices as another query of the tenant
+// would, so the tenant's share stays the same. over must be called before End.
+func (q *Query) Assist() (pace func() error, over func()) {
+	work := &evaluation{scheduler: &q.table.scheduler, tenant: q.tenant, neverWaits: true}
+	return func() error {
+		if now := time.Now(); work.due(now) {
+			return work.await(q.context.Context, now)
+		}
+		return nil
+	}, work.stop
+}
+
 // Wrote adds to the progress counter of a large write. The counted changes become visible only when the write commits.
 func (q *Query) Wrote(changes int) { q.changes.Add(int64(changes)) }
 

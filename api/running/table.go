@@ -89,6 +89,9 @@ func NewTable(c Config) *Table {
 	}
 }
 
+// MemoryLimit returns the bytes that all queries together may hold.
+func (t *Table) MemoryLimit() int64 { return t.config.MemoryBytes }
+
 // CountProcessorTime makes the table report the time that each tenant's work runs. Call it before the first query.
 func (t *Table) CountProcessorTime(recorder *recent.Recorder) { t.scheduler.recent = recorder }
 

@@ -138,7 +138,7 @@ func (w *StepWriter) runStatement(ctx context.Context, r *statement.Run, draft *
 	}
 	r.Options.Seed++ // or every statement would draw the same random numbers
 	options := r.Options
-	options.Parameters = parameters
+	options.Parameters, options.Projections = parameters, nil // a resumed import would lack the projections of its earlier steps
 	summary, err := cypher.Write(ctx, query, draft, options, discardRows{})
 	return summary.Stats, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/activity"
 	"github.com/hivellm/nexus/api/query/internal/loadcsv"
+	"github.com/hivellm/nexus/api/query/internal/projection"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
@@ -40,6 +41,7 @@ type Preparer struct {
 	activity *activity.Monitor
 	files    *loadcsv.Store
 	plans    *cypher.Cache
+	catalog  *projection.Catalog
 }
 
 // NewPreparer returns a preparer with an empty plan cache.
@@ -47,6 +49,10 @@ func NewPreparer(c Config) *Preparer {
 	return &Preparer{
 		machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, running: c.Running, activity: c.Activity, files: c.Files,
 		plans: cypher.NewCache(planCacheBytes),
+		catalog: projection.NewCatalog(projection.Config{Term: c.Leader.Term, Running: c.Running, Exists: func(p fsm.Place) bool {
+			registry := c.Machine.Registry()
+			return registry.Has(p.Tenant, p.Database) && !registry.Retained(p)
+		}}),
 	}
 }
 
@@ -100,6 +106,10 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	}
 	r.server = serverInfo{ctx, pr, request.Principal, r.Database, request.Metadata}
 	r.Options.Server = &r.server
+	if !r.System && (query.UsesProjections() || query.Writes()) { // both run on the leader; a write may call gds in an inner query
+		r.projections = projection.Session{Catalog: pr.catalog, Place: r.Place(), Limit: int64(r.Options.Limits.MaxMemoryBytes)}
+		r.Options.Projections = &r.projections
+	}
 	return ctx, r, nil
 }
 

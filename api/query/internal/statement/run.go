@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/internal/projection"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
@@ -29,7 +30,8 @@ type Run struct {
 	// Running is the statement's entry among the running queries.
 	Running *running.Query
 
-	server serverInfo
+	server      serverInfo
+	projections projection.Session
 	// registry is no newer than the one in which Database was looked up.
 	registry *fsm.Registry
 	limit    *refusal.TimeLimitError // nil if the time is unlimited
@@ -68,7 +70,12 @@ func (r *Run) ResolveAgain() error {
 }
 
 // UseDatabase makes the run use another database of the same name.
-func (r *Run) UseDatabase(database fsm.Database) { r.Database, r.server.database = database, database }
+func (r *Run) UseDatabase(database fsm.Database) {
+	r.Database, r.server.database, r.projections.Place.Database = database, database, database.Number
+}
+
+// NeedsLeader reports whether a read must run on the leader, which has the projections.
+func (r *Run) NeedsLeader() bool { return r.Query.UsesProjections() && !r.System }
 
 // Consistency returns the level of a read: the requested one, else AtBookmark if there is a bookmark, else Strong.
 func (r *Run) Consistency() Consistency {

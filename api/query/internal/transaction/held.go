@@ -51,7 +51,9 @@ func (t *HeldTx) Cypher(ctx context.Context, request statement.Request, sink sta
 	if err != nil {
 		return statement.Summary{}, t.coordinator.explainer.Explain(err)
 	}
-	if query.InTransactions() || t.coordinator.preparer.IsSystemDatabase(t.principal, t.spec.Database) {
+	// Projections are on the leader, where a read-only transaction cannot move: it has recorded no reads to replay.
+	outside := query.UsesProjections() && t.spec.ReadOnly && !t.onLeader()
+	if outside || query.InTransactions() || t.coordinator.preparer.IsSystemDatabase(t.principal, t.spec.Database) {
 		t.autoCommit = query.InTransactions()
 		summary, err := t.coordinator.autoCommit.Cypher(ctx, request, sink)
 		if t.bookmark, t.committed = summary.Bookmark, t.autoCommit && err == nil; t.committed {

@@ -1,0 +1,176 @@
+package projection
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+const (
+	// maxIdle is how long a projection is kept without a use.
+	maxIdle = time.Hour
+	// sweepEvery is how often the catalog looks for projections that have ended, while it has any.
+	sweepEvery = 10 * time.Second
+	// maxPerTenant bounds the projections of a tenant.
+	maxPerTenant = 100
+	// minBytes is the least that a projection counts, which bounds their number.
+	minBytes = 16 << 10
+)
+
+// Config holds what a catalog depends on.
+type Config struct {
+	// Term returns the term that this node leads, or 0.
+	Term func() uint64
+	// Exists reports whether this cluster serves a database.
+	Exists  func(fsm.Place) bool
+	Running *running.Table
+}
+
+// Catalog holds the projections of all tenants. It is safe for concurrent use.
+type Catalog struct {
+	config Config
+	// budget is half of the memory for queries.
+	budget int64
+
+	mu       sync.Mutex // guards all below
+	term     uint64
+	tenants  map[tenancy.ID]*holdings
+	bytes    int64
+	sweeping bool
+}
+
+type holdings struct {
+	entries map[key]*entry
+	bytes   int64
+}
+
+type key struct {
+	database tenancy.DatabaseID
+	name     string
+}
+
+type entry struct {
+	projection fn.Projection
+	bytes      int64
+	load       *running.Load
+	used       time.Time
+}
+
+// NewCatalog returns an empty catalog.
+func NewCatalog(c Config) *Catalog {
+	return &Catalog{config: c, budget: c.Running.MemoryLimit() / 2, tenants: map[tenancy.ID]*holdings{}}
+}
+
+// lock also ends the projections of an earlier term.
+func (c *Catalog) lock() {
+	c.mu.Lock()
+	if term := c.config.Term(); term != c.term {
+		c.term = term
+		c.removeIf(func(fsm.Place, *entry) bool { return true })
+	}
+}
+
+func (c *Catalog) removeIf(ended func(fsm.Place, *entry) bool) {
+	for tenant, h := range c.tenants {
+		for k, e := range h.entries {
+			if ended(fsm.Place{Tenant: tenant, Database: k.database}, e) {
+				c.remove(tenant, k)
+			}
+		}
+	}
+}
+
+func (c *Catalog) sweep() {
+	c.lock()
+	defer c.mu.Unlock()
+	now := time.Now()
+	c.removeIf(func(place fsm.Place, e *entry) bool { return now.Sub(e.used) > maxIdle || !c.config.Exists(place) })
+	if c.sweeping = len(c.tenants) > 0; c.sweeping {
+		time.AfterFunc(sweepEvery, c.sweep)
+	}
+}
+
+// The caller of the methods below holds mu.
+
+func (c *Catalog) find(tenant tenancy.ID, k key) *entry {
+	if h := c.tenants[tenant]; h != nil {
+		return h.entries[k]
+	}
+	return nil
+}
+
+func (c *Catalog) remove(tenant tenancy.ID, k key) {
+	e, h := c.find(tenant, k), c.tenants[tenant]
+	if e == nil {
+		return
+	}
+	e.load.Release()
+	h.bytes, c.bytes = h.bytes-e.bytes, c.bytes-e.bytes
+	if delete(h.entries, k); len(h.entries) == 0 {
+		delete(c.tenants, tenant)
+	}
+}
+
+// put adds a projection, or replaces one by another that is no smaller. limit is the tenant's memory limit; 0 for none.
+func (c *Catalog) put(tenant tenancy.ID, k key, p fn.Projection, limit int64) error {
+	if c.term == 0 {
+		return refusal.New(refusal.NotReady, "The leader has changed: project the graph again")
+	}
+	h, e := c.tenants[tenant], c.find(tenant, k)
+	if h == nil {
+		h = &holdings{entries: map[key]*entry{}}
+	}
+	if e == nil {
+		e = &entry{load: c.config.Running.Load(context.Background(), tenant)}
+	}
+	more := max(0, max(p.Bytes(), minBytes)-e.bytes)
+	switch {
+	case e.projection == nil && len(h.entries) == maxPerTenant:
+		return refusal.New(refusal.QueryLimitExceeded, "A tenant can have %d projections: remove one with gds.graph.drop", maxPerTenant)
+	case limit > 0 && h.bytes+more > limit:
+		return refusal.New(refusal.QueryLimitExceeded, "The tenant's projections would take %d bytes, and max_query_memory_bytes allows %d: remove one with gds.graph.drop", h.bytes+more, limit)
+	case !c.makeRoom(h.bytes+more, more):
+		return refusal.New(refusal.QueryLimitExceeded, "The leader has %d bytes for the projections of all tenants, and this one would exceed its share: remove one with gds.graph.drop", c.budget)
+	}
+	if err := e.load.Grow(more); err != nil {
+		return err
+	}
+	e.projection, e.bytes, e.used = p, e.bytes+more, time.Now()
+	h.entries[k], h.bytes, c.tenants[tenant], c.bytes = e, h.bytes+more, h, c.bytes+more
+	if !c.sweeping {
+		c.sweeping = true
+		time.AfterFunc(sweepEvery, c.sweep)
+	}
+	return nil
+}
+
+// makeRoom frees more bytes for a tenant that would then hold wanted, from the tenant that holds most, as long as that is more.
+func (c *Catalog) makeRoom(wanted, more int64) bool {
+	for c.bytes+more > c.budget {
+		var largest tenancy.ID
+		most := wanted
+		for tenant, h := range c.tenants {
+			if h.bytes > most {
+				largest, most = tenant, h.bytes
+			}
+		}
+		if largest.IsZero() {
+			return false
+		}
+		var oldest key
+		var used time.Time
+		for k, e := range c.tenants[largest].entries {
+			if used.IsZero() || e.used.Before(used) {
+				oldest, used = k, e.used
+			}
+		}
+		c.remove(largest, oldest)
+	}
+	return true
+}
