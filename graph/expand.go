@@ -129,6 +129,22 @@ func (e *Expansion) Relationship() RelationshipID {
 // Other returns the node at the other end.
 func (e *Expansion) Other() NodeID { return NodeID(e.list.idBefore(e.at, e.otherShift)) }
 
+// MaxRun is the most relationships that Expansion.Run returns.
+const MaxRun = maxListed
+
+// Run returns the number of relationships, from the current one on, that lie together, and moves to the last of them. It stores
+// their other nodes, and their ids unless relationships is nil.
+func (e *Expansion) Run(others, relationships *[MaxRun]uint64) (n int) {
+	list, at, end, stride, shift := e.list, e.at, max(e.quick, e.at+1), e.stride, e.otherShift
+	for ; at < end; at, n = at+stride, n+1 {
+		if others[n] = list.idBefore(at, shift); relationships != nil {
+			relationships[n] = list.idBefore(at-int(e.otherBytes), e.relationshipShift)
+		}
+	}
+	e.at = at - stride
+	return n
+}
+
 // Type returns the type of the current relationship.
 func (e *Expansion) Type() Type { return e.group.typ() }
 

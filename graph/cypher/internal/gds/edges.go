@@ -6,19 +6,31 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/internal/algorithm"
 )
 
-// edgesInto calls emit with the source of each edge into a node, and with a handle by which its properties are found.
-type edgesInto func(target uint32, emit func(source uint32, handle uint64)) error
+// edgesInto calls emit with the sources of the edges into a node, some at a time, and with the handles by which their properties are
+// found, if there are any.
+type edgesInto func(target uint32, emit func(sources []uint32, handles []uint64)) error
 
 // buildRows returns the edges by source, and their handles if they are wanted. Since it visits the targets in ascending order, the
-// rows need no sorting.
-func buildRows(r *runner, nodes int, into edgesInto, wantHandles bool) (g algorithm.Graph, handles []uint64, err error) {
+// rows need no sorting. degree tells the length of a row; if it is nil, the edges are visited once more to count them.
+func buildRows(r *runner, nodes int, into edgesInto, degree func(uint32) uint32, wantHandles bool) (g algorithm.Graph, handles []uint64, err error) {
 	// While the rows are filled, next[u+1] is where the next edge of u goes. In the end that is where the row of u+1 begins.
 	next, err := allocate[uint32](r, nodes+2)
 	if err != nil {
 		return g, nil, err
 	}
-	count := func(source uint32, _ uint64) { next[source+2]++ }
-	if err := r.each(nodes, 8, func(v uint32) error { return into(v, count) }); err != nil {
+	count := func(sources []uint32, _ []uint64) {
+		for _, source := range sources {
+			next[source+2]++
+		}
+	}
+	err = r.each(nodes, 8, func(u uint32) error {
+		if degree == nil {
+			return into(u, count)
+		}
+		next[u+2] = degree(u)
+		return nil
+	})
+	if err != nil {
 		return g, nil, err
 	}
 	total := 0
@@ -39,10 +51,13 @@ func buildRows(r *runner, nodes int, into edgesInto, wantHandles bool) (g algori
 		return g, nil, err
 	}
 	var target uint32
-	place := func(source uint32, handle uint64) {
-		at := next[source+1]
-		if next[source+1], g.Targets[at] = at+1, target; wantHandles {
-			handles[at] = handle
+	place := func(sources []uint32, given []uint64) {
+		free, targets, target := next[1:], g.Targets, target
+		for i, source := range sources {
+			at := free[source]
+			if free[source], targets[at] = at+1, target; wantHandles {
+				handles[at] = given[i]
+			}
 		}
 	}
 	g.Offsets = next[:nodes+1]
@@ -83,13 +98,15 @@ func (l *edgeList) rows(r *runner, nodes int, undirected bool) (g algorithm.Grap
 		return g, nil, err
 	}
 	others := [2][]uint32{l.sources, l.targets}
-	g, handles, err := buildRows(r, nodes, func(v uint32, emit func(uint32, uint64)) (err error) {
+	handle := make([]uint64, 1)
+	g, handles, err := buildRows(r, nodes, func(v uint32, emit func([]uint32, []uint64)) (err error) {
 		for at := first[v]; at != 0 && err == nil; at = next[at-1] {
-			emit(others[(at-1)%2][(at-1)/2], uint64(at-1)/2)
+			handle[0] = uint64(at-1) / 2
+			emit(others[(at-1)%2][handle[0]:][:1], handle)
 			err = r.Step(8)
 		}
 		return err
-	}, len(l.values) > 0)
+	}, nil, len(l.values) > 0)
 	g.Undirected, values = undirected, make([][]float64, len(l.values))
 	for k := 0; k < len(values) && err == nil; k++ {
 		if values[k], err = allocate[float64](r, len(handles)); err == nil {

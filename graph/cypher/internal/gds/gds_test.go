@@ -124,9 +124,13 @@ func TestProjections_HaveTheEdgesThatMatch(t *testing.T) {
 		d.must("CALL gds.graph.project('larger', ['B', 'A'], {R: " + part + ", S: " + part + "})")
 		d.must("CALL { " + edges + "RETURN a, b, w UNION ALL MATCH (n:A) RETURN id(n) AS a, null AS b, 0 AS w } " +
 			"RETURN gds.graph.project('rows', a, b, {relationshipType: 'R', relationshipProperties: {w: w}})")
+		d.must("CALL gds.graph.project('whole', ['A', 'B', '*'], {R: " + part + "})")
 		want := d.must(edges + "RETURN a, b, toFloat(w) AS w ORDER BY a, b, w").String()
 		const ranks = "CALL gds.pageRank.stream('%s', {nodeLabels: '%s', relationshipTypes: 'R', relationshipWeightProperty: 'w'}) YIELD nodeId, score RETURN nodeId, round(score, 9)"
 		wantRanks := d.must(fmt.Sprintf(ranks, "larger", "A")).String()
+		if got := d.must(fmt.Sprintf(ranks, "whole", "A")).String(); got != wantRanks {
+			r.Fatalf("the view of all nodes ranks %s, want %s", got, wantRanks)
+		}
 		for _, name := range []string{"native", "rows"}[:1+min(1, len(want))] {
 			got := d.must("CALL gds.graph.relationshipProperty.stream('" + name + "', 'w') YIELD sourceNodeId AS a, targetNodeId AS b, propertyValue AS w RETURN a, b, w ORDER BY a, b, w")
 			if got.String() != want {

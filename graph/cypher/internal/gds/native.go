@@ -182,7 +182,7 @@ func (b *nativeBuilder) addType(spec partSpec) (err error) {
 		}
 	}
 	var handles []uint64
-	if s.graph, handles, err = buildRows(b.runner, len(b.p.ids), b.edgesInto(types, spec.orientation), len(spec.properties) > 0); err != nil {
+	if s.graph, handles, err = buildRows(b.runner, len(b.p.ids), b.edgesInto(types, spec), b.degree(types, spec.orientation), len(spec.properties) > 0); err != nil {
 		return err
 	}
 	var starts []uint32
@@ -204,20 +204,41 @@ func (b *nativeBuilder) addType(spec partSpec) (err error) {
 }
 
 // edgesInto has the ids of relationships as handles. It expands each direction by itself, so that an undirected loop is two edges.
-func (b *nativeBuilder) edgesInto(types []graph.Type, o algorithm.Orientation) edgesInto {
-	directions := [][]graph.Direction{{graph.Incoming}, {graph.Outgoing}, {graph.Outgoing, graph.Incoming}}[o]
-	return func(target uint32, emit func(uint32, uint64)) error {
+func (b *nativeBuilder) edgesInto(types []graph.Type, spec partSpec) edgesInto {
+	directions := [][]graph.Direction{{graph.Incoming}, {graph.Outgoing}, {graph.Outgoing, graph.Incoming}}[spec.orientation]
+	var others, handles [graph.MaxRun]uint64
+	var sources [graph.MaxRun]uint32
+	wanted := &handles
+	if len(spec.properties) == 0 {
+		wanted = nil
+	}
+	return func(target uint32, emit func([]uint32, []uint64)) error {
 		for _, d := range directions {
 			for e := b.g.Expand(graph.NodeID(b.p.ids[target]), d, types); e.Next(); {
-				if source, ok := b.numbers.of(uint64(e.Other())); ok {
-					emit(source, uint64(e.Relationship()))
-				}
-				if err := b.Step(4); err != nil {
+				n := e.Run(&others, wanted)
+				emit(sources[:b.numbers.keep(others[:n], &sources, wanted)], handles[:])
+				if err := b.Step(2 * n); err != nil {
 					return err
 				}
 			}
 		}
 		return nil
+	}
+}
+
+// degree returns how many edges each node gets, or nil unless all nodes are projected.
+func (b *nativeBuilder) degree(types []graph.Type, o algorithm.Orientation) func(uint32) uint32 {
+	if uint64(len(b.p.ids)) != b.g.Meta().Nodes {
+		return nil
+	}
+	return func(u uint32) (n uint32) {
+		if o != algorithm.OrientationReverse {
+			n = uint32(b.g.Degree(graph.NodeID(b.p.ids[u]), graph.Outgoing, types))
+		}
+		if o != algorithm.OrientationNatural {
+			n += uint32(b.g.Degree(graph.NodeID(b.p.ids[u]), graph.Incoming, types))
+		}
+		return n
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/internal/algorithm"
 	"github.com/hivellm/nexus/graph/value"
@@ -193,6 +194,27 @@ func newNumbering(r *runner, ids []uint64) (n numbering, err error) {
 		n.dense[ids[u]-ids[0]] = u + 1
 		return nil
 	})
+}
+
+// keep stores the numbers of those ids that have one, moves their handles, if any, to the same places, and counts them.
+func (n *numbering) keep(ids []uint64, numbers *[graph.MaxRun]uint32, handles *[graph.MaxRun]uint64) (kept int) {
+	first, dense := n.ids[0], n.dense
+	for i, id := range ids {
+		var number uint32 // plus one
+		if id-first < uint64(len(dense)) {
+			number = dense[id-first]
+		} else if u, ok := n.of(id); ok {
+			number = u + 1
+		}
+		if number == 0 {
+			continue
+		}
+		if numbers[kept] = number - 1; handles != nil {
+			handles[kept] = handles[i]
+		}
+		kept++
+	}
+	return kept
 }
 
 func (n *numbering) of(id uint64) (uint32, bool) {
