@@ -32,7 +32,7 @@ func project(t *testing.T, g *graph.Graph, text string) {
 
 // isAlgorithm reports whether a procedure is one that only takes options which the general test would not guess.
 func isAlgorithm(name string) bool {
-	return strings.HasPrefix(name, "gds.") && !strings.HasPrefix(name, "gds.graph.") && name != "gds.version"
+	return strings.HasPrefix(name, "gds.") && !strings.HasPrefix(name, "gds.graph.") && !cypher.Builtins[name].Server
 }
 
 // Every algorithm runs in every mode on graphs with many nodes or many edges, and on a small one with each option that could amplify

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/scripts/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -27,13 +27,12 @@ type rig struct {
 }
 
 func inRig(t *testing.T, test func(*rig)) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r, table := &rig{T: t}, running.NewTable(running.Config{MemoryBytes: 20 << 20})
 		r.term.Store(1)
 		r.catalog = NewCatalog(Config{Term: r.term.Load, Running: table, Exists: func(p fsm.Place) bool { return p.Tenant.Number() != r.dropped.Load() }})
 		test(r)
 		r.term.Store(0)
-		synctest.Wait()
 		<-time.After(2 * sweepEvery)
 		if held := table.Figures().MemoryBytes; held != 0 {
 			t.Errorf("a node that no longer leads holds %d bytes", held)

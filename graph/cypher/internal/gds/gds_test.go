@@ -195,7 +195,7 @@ func TestManual_HasEveryProcedureAndOption(t *testing.T) {
 		names = append(names, f.Name)
 	}
 	for _, p := range gds.Procedures() {
-		if strings.HasPrefix(p.Name, "gds.graph.") || p.Name == "gds.version" {
+		if strings.HasPrefix(p.Name, "gds.graph.") || p.Server {
 			names = append(names, p.Name)
 			continue
 		}

@@ -20,6 +20,9 @@ func Procedures() []*fn.Procedure {
 		Call: func(_ *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
 			return yield([]value.Value{value.String(version)})
 		},
+	}, {
+		Name: "gds.list", Description: "the procedures and functions of GDS, or those whose names contain a text", Server: true, Call: listLibrary,
+		Params: []fn.Param{{Name: "name", Types: fn.Text}}, Optional: 1, Columns: []string{"name", "description", "signature", "type"},
 	}}
 	for _, p := range slices.Concat(catalogProcedures, contentProcedures) {
 		marked := *p
@@ -30,6 +33,30 @@ func Procedures() []*fn.Procedure {
 		all = append(all, d.procedures()...)
 	}
 	return all
+}
+
+func listLibrary(_ *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+	rows := [][]string{{Project.Name, Project.Description, signature(Project.Name, Project.Params, Project.Result), "function"}}
+	for _, p := range Procedures() {
+		rows = append(rows, []string{p.Name, p.Description, p.Signature(), "procedure"})
+	}
+	for _, f := range functions {
+		rows = append(rows, []string{f.Name, f.Description, signature(f.Name, f.Params, f.Result), "function"})
+	}
+	slices.SortFunc(rows, slices.Compare)
+	for _, row := range rows {
+		if !args[0].IsNull() && !strings.Contains(row[0], args[0].Str()) {
+			continue
+		}
+		if err := yield(texts(row).List()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func signature(name string, params []fn.Param, result fn.Types) string {
+	return (&fn.Procedure{Name: name, Params: params, Columns: []string{result.String()}}).Signature()
 }
 
 // Functions returns all scalar functions. The caller may change the slice, but not the functions.
@@ -55,7 +82,7 @@ func Instead(name string) (string, bool) {
 	case strings.HasPrefix(lower, "gds.similarity."):
 		return "use vector.similarity.cosine() or vector.similarity.euclidean()", true
 	}
-	return "SHOW PROCEDURES YIELD name WHERE name STARTS WITH 'gds.' lists those that are", true
+	return "CALL gds.list() lists those that are", true
 }
 
 func function(f fn.Function, body fn.Body, params ...fn.Param) *fn.Function {
