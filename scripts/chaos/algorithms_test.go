@@ -20,6 +20,7 @@ func TestAlgorithms_BesideAQuietTenant(t *testing.T) {
 	ask(quiet, "CREATE (:Person {id: 7})")
 	ask(busy, "UNWIND range(1, 500000) AS i RETURN gds.graph.project('g', i % 100003, i * i % 99991)")
 	load := newPacedLoad(t)
+	defer load.stop()
 	load.addHTTP(ctx, "reads", quiet.Client, n, "MATCH (p:Person {id: 7}) RETURN p.id")
 	load.addHTTP(ctx, "writes", quiet.Client, n, "CREATE (:Written)")
 	load.take(ctx, 20)

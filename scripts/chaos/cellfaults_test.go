@@ -29,7 +29,7 @@ func (s *service) checkMoveFaults(t *testing.T) {
 		}
 	}
 	random.Shuffle(len(faults), func(i, k int) { faults[i], faults[k] = faults[k], faults[i] })
-	c, at := s.customerIn(t, cluster.Within(t, time.Minute), "faults", "east"), "east"
+	c, at := s.customerIn(t, cluster.Within(t, time.Minute), "faults", "unlimited", "east"), "east"
 	cluster.Ask(t, t.Context(), c.Client, s.Nodes[0], cluster.Query{Text: "CREATE INDEX FOR (r:Register) ON (r.history)"})
 	moves, stayed, operations, unknown := cluster.Size(1, 100), 0, 0, 0
 	for number := range moves {

@@ -50,9 +50,9 @@ type customer struct {
 }
 
 // customerIn registers a user whose tenant is in a cell.
-func (s *service) customerIn(t *testing.T, ctx context.Context, name, cell string) *customer {
+func (s *service) customerIn(t *testing.T, ctx context.Context, name, plan, cell string) *customer {
 	t.Helper()
-	user, err := s.Hub.Register(ctx, name, "unlimited")
+	user, err := s.Hub.Register(ctx, name, plan)
 	must(t, err)
 	c := &customer{user: user}
 	_, c.Client, err = user.Key(ctx)
@@ -174,7 +174,7 @@ func quantile(sorted []time.Duration, q float64) time.Duration {
 // checkLiveMove moves a tenant under writers and readers at both cells, beside a neighbour in each.
 func (s *service) checkLiveMove(t *testing.T) {
 	ctx, east, west := cluster.Within(t, 10*time.Minute), s.cells["east"], s.cells["west"]
-	c, people, requests := s.customerIn(t, ctx, "mover", "east"), cluster.Size(2_000, 100_000), 0
+	c, people, requests := s.customerIn(t, ctx, "mover", "enterprise", "east"), cluster.Size(2_000, 100_000), 0
 	run := func(text string, from int) *cluster.Answer {
 		requests++
 		return cluster.Ask(t, ctx, c.Client, east.Nodes[0], cluster.Query{Text: text, Parameters: map[string]any{"from": from, "all": people}})
@@ -191,7 +191,7 @@ func (s *service) checkLiveMove(t *testing.T) {
 	const write, read = "CREATE (:Written)", "MATCH (:Person {id: 7})-[:KNOWS]->(b) RETURN b.name"
 	load := newPacedLoad(t)
 	for _, name := range []string{"east", "west"} {
-		neighbour, nodes := s.customerIn(t, ctx, "neighbour-"+name, name), s.cells[name].Nodes
+		neighbour, nodes := s.customerIn(t, ctx, "neighbour-"+name, "enterprise", name), s.cells[name].Nodes
 		load.addHTTP(ctx, "neighbour's reads in "+name, neighbour.Client, nodes[0], read)
 		load.addHTTP(ctx, "neighbour's writes in "+name, neighbour.Client, nodes[1], write)
 	}
@@ -239,9 +239,9 @@ func (s *service) awaitBill(t *testing.T, ctx context.Context, c *customer, requ
 // checkCellDown has clients at their own cell and at another one while a third, and then the home, is frozen and killed.
 func (s *service) checkCellDown(t *testing.T) {
 	ctx := cluster.Within(t, 5*time.Minute)
-	c, lost := s.customerIn(t, ctx, "steady", "east"), map[string]*customer{}
+	c, lost := s.customerIn(t, ctx, "steady", "enterprise", "east"), map[string]*customer{}
 	for _, name := range []string{"west", "home"} {
-		lost[name] = s.customerIn(t, ctx, "lost-"+name, name)
+		lost[name] = s.customerIn(t, ctx, "lost-"+name, "pro", name)
 	}
 	for name, other := range map[string]string{"west": "home", "home": "west"} {
 		t.Run(name, func(t *testing.T) {

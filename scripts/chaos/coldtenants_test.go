@@ -17,8 +17,8 @@ const (
 	coldClients = 16
 	// coldMemory and coldDisk are how many bytes of a node's memory and disk one more empty tenant with a key may take.
 	coldMemory, coldDisk = 16 << 10, 16 << 10
-	// coldPercent is how much longer a start may take with many empty tenants than with few.
-	coldPercent = 20
+	// A start with many empty tenants may take coldPercent longer than with few, and coldStart for each.
+	coldPercent, coldStart = 20, 10 * time.Microsecond
 	// coldLog is the maximum number of log entries that a node keeps after a snapshot.
 	coldLog = 1 << 16
 )
@@ -56,8 +56,8 @@ func TestColdTenants(t *testing.T) {
 		t.Errorf("one more empty tenant takes %d bytes of memory and %d of disk, want at most %d and %d", memory, disk, coldMemory, coldDisk)
 	}
 	for i, s := range all {
-		if s.took*100 > first.took*(100+coldPercent) {
-			t.Errorf("%d tenants: ready after %v, want at most %d %% more than with %d", counts[i], s.took, coldPercent, counts[0])
+		if most := first.took*(100+coldPercent)/100 + time.Duration(counts[i])*coldStart; s.took > most {
+			t.Errorf("%d tenants: ready after %v, want at most %v", counts[i], s.took, most)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package chaos
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -49,6 +50,10 @@ func checkDamage(t *testing.T, c *cluster.Cluster) {
 			t.Fatal(err)
 		}
 		if err := fsmtest.ChangeProperty(filepath.Join(damaged.Dir, "machine"), id, 0, originalText, corruptText); err != nil {
+			t.Fatal(err)
+		}
+		// With an image of the database, the node answers correctly, and only its scrub finds the damage (fsm tests that).
+		if err := os.RemoveAll(filepath.Join(damaged.Dir, "cache")); err != nil {
 			t.Fatal(err)
 		}
 		restart(t, ctx, c, damaged)

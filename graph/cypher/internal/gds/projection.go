@@ -137,7 +137,7 @@ func find(c *fn.Context, given value.Value) (*projection, error) {
 }
 
 func missing(name string) error {
-	return invalid("the graph %q does not exist: project it again. A projection ends when it is not used for an hour, or the cluster changes its leader", name)
+	return invalid("the graph %q does not exist: project it again. A projection ends when it is not used for an hour, when its memory is needed, and when the leader changes", name)
 }
 
 // checkFree fails early if a name is taken.
