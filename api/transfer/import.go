@@ -64,6 +64,8 @@ type Report struct {
 	Mapping  []string        `json:"mapping,omitempty"`
 	Notes    []string        `json:"notes,omitempty"`
 	Bookmark string          `json:"bookmark,omitempty"`
+	// Tables is Mapping for programs. Only a dry run has it.
+	Tables []source.TableMapping `json:"tables,omitempty"`
 
 	// Records measures progress. Bytes is the least storage that they take.
 	Records uint64 `json:"-"`
@@ -159,5 +161,8 @@ func (im *Import) Check(ctx context.Context, dryRun bool) (Report, error) {
 		im.kept = kept
 	}
 	report.Mapping, report.Notes = im.plan.Mapping, im.plan.Notes
+	if dryRun {
+		report.Tables = im.plan.Tables
+	}
 	return report, err
 }

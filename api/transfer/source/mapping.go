@@ -296,6 +296,7 @@ func (t *table) addParts() {
 	}
 	if t.plain {
 		p.Mapping = append(p.Mapping, t.titled(t.describe()))
+		p.Tables = append(p.Tables, t.mapping())
 	}
 }
 

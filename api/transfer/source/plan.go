@@ -48,6 +48,8 @@ type Plan struct {
 	// Mapping has, for each plain table, the options that say what it becomes. Guessed is set if not all of it was given.
 	Mapping []string
 	Guessed bool
+	// Tables has the same as Mapping, for programs.
+	Tables []TableMapping
 	// Notes tell what was decided about the files.
 	Notes []string
 
@@ -59,6 +61,7 @@ type Plan struct {
 	// files counts all of them, graphs those of GraphML and of APOC's JSON.
 	files, graphs int
 	leftOut       int // files
+	mappedColumns int // in Tables
 	used          map[givenValue]bool
 }
 

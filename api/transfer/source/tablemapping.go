@@ -1,0 +1,71 @@
+package source
+
+import "path/filepath"
+
+// maxMappedColumns bounds the columns in the Tables of a plan. A table that would exceed it lists none.
+const maxMappedColumns = 4096
+
+// TableMapping is what a plain table becomes, for programs that let users edit it. Its fields are named after the options.
+type TableMapping struct {
+	// File is the name by which FILE= refers to the table.
+	File        string   `json:"file"`
+	Labels      []string `json:"labels,omitempty"`
+	LabelColumn string   `json:"label_column,omitempty"`
+	ID          string   `json:"id,omitempty"`
+	Links       []Link   `json:"links,omitempty"`
+	// From and To are set if the rows are relationships.
+	From       *Link  `json:"from,omitempty"`
+	To         *Link  `json:"to,omitempty"`
+	Type       string `json:"type,omitempty"`
+	TypeColumn string `json:"type_column,omitempty"`
+	// CreatesEnds is --ends create.
+	CreatesEnds bool            `json:"creates_ends,omitempty"`
+	Columns     []ColumnMapping `json:"columns,omitempty"`
+}
+
+// Link is a column that names nodes, which Target describes as LABEL or LABEL.KEY. The ends of a relationship have no Type.
+type Link struct {
+	Column string `json:"column"`
+	Type   string `json:"type,omitempty"`
+	Target string `json:"target"`
+}
+
+// ColumnMapping is a column in the order of the header. Property is "" if it is not stored.
+type ColumnMapping struct {
+	Name     string `json:"name"`
+	Type     string `json:"type"`
+	Property string `json:"property"`
+}
+
+// mapping has the facts of describe, and all columns.
+func (t *table) mapping() TableMapping {
+	m := TableMapping{CreatesEnds: t.createsEnds && (t.from != nil || t.links != nil)}
+	if t.Name != "" {
+		m.File = filepath.Base(t.Name)
+	}
+	if t.from == nil && !t.labelled {
+		m.Labels = t.labels
+	}
+	if t.from == nil && t.labelColumns != nil {
+		m.LabelColumn = t.labelColumns[0].name
+	}
+	if t.from != nil {
+		m.From, m.To = &Link{Column: t.from.name, Target: t.from.target}, &Link{Column: t.to.name, Target: t.to.target}
+		if m.Type = t.relationshipType; t.typeColumn != nil {
+			m.TypeColumn = t.typeColumn.name
+		}
+	}
+	if t.key != nil {
+		m.ID = t.key.name
+	}
+	for _, c := range t.links {
+		m.Links = append(m.Links, Link{c.name, c.linkType, c.target})
+	}
+	if t.plan.mappedColumns+len(t.columns) <= maxMappedColumns {
+		t.plan.mappedColumns += len(t.columns)
+		for _, c := range t.columns {
+			m.Columns = append(m.Columns, ColumnMapping{c.name, c.typ.String(), c.property})
+		}
+	}
+	return m
+}
