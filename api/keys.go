@@ -70,6 +70,19 @@ func (s *Service) Keys(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyR
 	return registry.Keys(), nil
 }
 
+// TenantKeys is like Keys, for one tenant. Its cost does not depend on the number of tenants.
+func (s *Service) TenantKeys(ctx context.Context, p tenancy.Principal, id string) ([]tenancy.KeyRecord, error) {
+	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionKeyRead)
+	if err != nil {
+		return nil, err
+	}
+	account, err := admission.FindTenant(registry, id)
+	if err != nil {
+		return nil, err
+	}
+	return registry.KeysOf(account.ID), nil
+}
+
 // OwnKeys lists the keys of the principal's tenant. It needs the function of the audit log, whose records name them.
 func (s *Service) OwnKeys(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
 	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionAuditRead)

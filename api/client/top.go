@@ -17,6 +17,9 @@ func (a Admin) Top(ctx context.Context, request types.TopRequest) (types.Top, er
 	if request.After != "" {
 		query.Set("after", request.After)
 	}
+	if request.Search != "" {
+		query.Set("search", request.Search)
+	}
 	if request.Limit != 0 {
 		query.Set("limit", strconv.Itoa(request.Limit))
 	}

@@ -40,6 +40,13 @@ func (s *Server) listKeys(c *call) error { return c.answerKeys(s.service.Keys, s
 // ownKeys is GET /keys.
 func (s *Server) ownKeys(c *call) error { return c.answerKeys(s.service.OwnKeys, nil) }
 
+// tenantKeys is GET /admin/tenants/{id}/keys.
+func (s *Server) tenantKeys(c *call) error {
+	return c.answerKeys(func(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
+		return s.service.TenantKeys(ctx, p, c.parameter("id"))
+	}, nil)
+}
+
 func (c *call) answerKeys(list func(context.Context, tenancy.Principal) ([]tenancy.KeyRecord, error), otherCells []string) error {
 	if err := c.noBody(); err != nil {
 		return err

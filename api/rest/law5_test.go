@@ -123,6 +123,8 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path + "?limit=10000", "", 200, func(w *world, a answer) { wantIn(w, a, `"name":"`+w.nameB+`"`) }}, true
 	case "GET /admin/tenants/:id/usage":
 		return sample{"/admin/tenants/" + w.tenantB + "/usage", "", 200, func(w *world, a answer) { wantIn(w, a, `"tenant_id":"`+w.tenantB+`"`) }}, true
+	case "GET /admin/tenants/:id/keys":
+		return sample{"/admin/tenants/" + w.tenantB + "/keys", "", 200, func(w *world, a answer) { wantIn(w, a, keyID(w.keyB)) }}, true
 	case "POST /admin/tenants":
 		return sample{path, `{"name":"fresh","limits":{"max_nodes":5,"burst":null}}`, 201, func(w *world, a answer) {
 			wantIn(w, w.want(w.do("GET", "/admin/tenants/"+id(a), w.operator, ""), 200), `"max_nodes":5`)

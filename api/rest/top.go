@@ -23,6 +23,9 @@ func (s *Server) topTenants(c *call) (err error) {
 	if request.After, err = c.query("after"); err != nil {
 		return err
 	}
+	if request.Search, err = c.query("search"); err != nil {
+		return err
+	}
 	if request.Limit, err = c.limit(); err != nil {
 		return err
 	}

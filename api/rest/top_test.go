@@ -127,3 +127,43 @@ func TestTenantMetrics_HaveOnlyTheBusiestTenants(t *testing.T) {
 		t.Errorf("got %v, want no deleted tenant", got)
 	}
 }
+
+func TestTop_SearchesNamesIDsPlansAndStatuses(t *testing.T) {
+	t.Parallel()
+	w := worldsOf(t, 1)[0]
+	w.want(w.do("PATCH", "/admin/tenants/"+w.tenantA, w.operator, `{"name":"Äpfel Shop","plan":"enterprise"}`), 200)
+	w.want(w.do("PATCH", "/admin/tenants/"+w.tenantB, w.operator, `{"name":"workshop","status":"suspended"}`), 200)
+	for search, want := range map[string][]string{
+		"SHOP": {w.tenantA, w.tenantB}, "%C3%A4pf": {w.tenantA}, w.tenantB: {w.tenantB}, "Enterprise": {w.tenantA}, "suspended": {w.tenantB}, "enter": nil,
+	} {
+		var got []string
+		for after, more := "", true; more; {
+			top := w.top("sort=id&limit=1&search=" + search + "&after=" + after)
+			for _, tenant := range top.Tenants {
+				got = append(got, tenant.ID)
+			}
+			if more = top.Next != nil; more {
+				after = *top.Next
+			}
+			if top.Total != len(want) {
+				t.Errorf("%s: the total is %d, want %d", search, top.Total, len(want))
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, want %v", search, got, want)
+		}
+	}
+}
+
+func TestTenantKeys_ListsThoseOfOneTenant(t *testing.T) {
+	t.Parallel()
+	w := worldsOf(t, 1)[0]
+	var list types.KeyList
+	if err := json.Unmarshal([]byte(w.want(w.do("GET", "/admin/tenants/"+w.tenantB+"/keys", w.operator, ""), 200).raw), &list); err != nil {
+		t.Fatal(err)
+	}
+	if len(list.Keys) != 1 || *list.Keys[0].TenantID != w.tenantB || list.Keys[0].Key != "" {
+		t.Errorf("got %+v, want the one key of %s without its secret", list.Keys, w.tenantB)
+	}
+	w.refused(w.do("GET", "/admin/tenants/t999/keys", w.operator, ""), 404, "NOT_FOUND")
+}

@@ -50,5 +50,7 @@ type TopRequest struct {
 	Sort string
 	// After is Top.Next of the previous page.
 	After string
+	// Search keeps the tenants whose name contains it, or whose id, plan or status it is. Letter case is ignored.
+	Search string
 	Limit int
 }

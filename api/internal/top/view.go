@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
@@ -73,9 +74,17 @@ func (v *View) Page(ctx context.Context, p tenancy.Principal, request types.TopR
 		return types.Top{}, v.gate.Explain(err)
 	}
 	window := recent.WindowLength(at.end)
-	page, more := o.page(allFigures(registry, v.machine.Ledger(), counts, window), at.after, limit)
+	matches, total := matcher(request.Search), 0
+	wanted := func(account *tenancy.Account) bool {
+		if !matches(account) {
+			return false
+		}
+		total++
+		return true
+	}
+	page, more := o.page(allFigures(registry, wanted, v.machine.Ledger(), counts, window), at.after, limit)
 	top := types.Top{
-		Tenants: make([]types.TopTenant, len(page)), Total: registry.TenantCount(), WindowMs: window.Milliseconds(),
+		Tenants: make([]types.TopTenant, len(page)), Total: total, WindowMs: window.Milliseconds(),
 		Missing: append([]string{}, missing...),
 	}
 	for i := range page {
@@ -105,11 +114,24 @@ func (v *View) collect(ctx context.Context, end time.Time) (sums map[uint64]rece
 	return sums, missing, nil
 }
 
-// allFigures yields the figures of each tenant. It reuses one value for all of them.
-func allFigures(registry *fsm.Registry, books *fsm.Ledger, counts map[uint64]recent.Counts, window time.Duration) iter.Seq[*figures] {
+// matcher returns the test of types.TopRequest.Search.
+func matcher(search string) func(*tenancy.Account) bool {
+	search = strings.ToLower(search)
+	id, err := tenancy.ParseID(search)
+	return func(a *tenancy.Account) bool {
+		return search == "" || err == nil && a.ID == id || strings.EqualFold(a.Plan, search) || string(a.Status) == search ||
+			strings.Contains(strings.ToLower(a.Name), search)
+	}
+}
+
+// allFigures yields the figures of each wanted tenant. It reuses one value for all of them.
+func allFigures(registry *fsm.Registry, wanted func(*tenancy.Account) bool, books *fsm.Ledger, counts map[uint64]recent.Counts, window time.Duration) iter.Seq[*figures] {
 	return func(yield func(*figures) bool) {
 		var f figures
 		for account, usage := range registry.AllTenants() {
+			if !wanted(account) {
+				continue
+			}
 			f = figures{account: account, usage: usage, recent: counts[account.ID.Number()], window: window}
 			if book := books.Book(account.ID); book != nil {
 				month, _ := book.Month(book.CurrentPeriod(books.Cluster(), account)) // absent until something is spent in it
