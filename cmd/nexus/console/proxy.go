@@ -7,7 +7,9 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"slices"
+	"strings"
 
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
 
@@ -18,10 +20,10 @@ const (
 	maxBodyBytes = 64 << 20
 )
 
-// proxy passes a request on to the cluster and streams the response back. Of the headers, only media types pass in
-// either direction: a node never sees the session's token, and cannot redirect the browser.
+// proxy passes a request on to the cluster and streams the response back. Only the headers of passedHeaders reach
+// the node, and only the media type comes back: a node never sees the session's token, and cannot redirect the browser.
 func (s *Server) proxy(w http.ResponseWriter, r *http.Request, current *session) {
-	header := http.Header{"Accept": r.Header["Accept"], "Content-Type": {"application/json"}}
+	header := passedHeaders(r.Header)
 	if id := r.Header.Get(headerKey); id != "" {
 		keys := current.list()
 		i := slices.IndexFunc(keys, func(k Key) bool { return k.ID == id })
@@ -43,6 +45,20 @@ func (s *Server) proxy(w http.ResponseWriter, r *http.Request, current *session)
 		ErrorLog:     log.New(io.Discard, "", 0), // the page reports a response that was cut off
 	}
 	proxy.ServeHTTP(w, r)
+}
+
+// passedHeaders returns the allowed headers of the page's request. Its body is JSON, unless it is a form with files.
+func passedHeaders(given http.Header) http.Header {
+	passed := http.Header{"Content-Type": {"application/json"}}
+	if media := given.Get("Content-Type"); strings.HasPrefix(media, "multipart/form-data;") {
+		passed.Set("Content-Type", media)
+	}
+	for _, name := range []string{"Accept", "Idempotency-Key", types.HeaderCell} {
+		if value := given.Get(name); value != "" {
+			passed.Set(name, value)
+		}
+	}
+	return passed
 }
 
 // explain responds to a request that no node served.

@@ -137,6 +137,23 @@ func TestProxy_TriesAnotherNodeOnlyWhereSafe(t *testing.T) {
 	open(t, start(t, dying)).want(502, "GET /api/stats", "")
 }
 
+func TestProxy_PassesOnlyAllowedHeaders(t *testing.T) {
+	b := open(t, start(t, func(w http.ResponseWriter, r *http.Request) {
+		for _, name := range []string{"Content-Type", "Idempotency-Key", "X-Nexus-Cell", "X-Nexus-Cell-Other", "Cookie", "Authorization"} {
+			must(io.WriteString(w, r.Header.Get(name)+"|"))
+		}
+	}))
+	const form = "multipart/form-data; boundary=b"
+	got := b.want(200, "POST /api/ingest", "", "Content-Type", form, "Idempotency-Key", "once", "X-Nexus-Cell", "east",
+		"X-Nexus-Cell-Other", "1", "Cookie", "a=b", "Authorization", "Bearer own")
+	if got != form+"|once|east||||" {
+		t.Errorf("the node got %s", got)
+	}
+	if got := b.want(200, "POST /api/cypher", "", "Content-Type", "text/plain"); got != "application/json||||||" {
+		t.Errorf("the node got %s", got)
+	}
+}
+
 func TestProxy_FollowsNoRedirect(t *testing.T) {
 	var asked atomic.Int32
 	open(t, start(t, func(w http.ResponseWriter, r *http.Request) {
