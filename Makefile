@@ -48,7 +48,7 @@ console-screenshots: build ## the same, and it renews the pictures in docs/conso
 	SCREENSHOTS=$(CURDIR)/docs/console $(WEB)/check.sh
 
 console-bench: build ## the console's frame rates with 5 000 nodes and with a million rows
-	cd $(WEB) && npm ci --prefer-offline && node test/measure.js
+	cd $(WEB) && npm ci --prefer-offline && test/run.sh test/measure.js
 
 kit: ## the openCypher TCK, totals by category
 	$(GO) test ./graph/cypher/tck -run 'TestKit' -v | tail -60

@@ -7,7 +7,8 @@ trap 'rm -rf "$built"' EXIT
 
 npm ci --prefer-offline --loglevel=error
 npx tsc
+npx tsc -p test
 npx oxlint --deny-warnings --no-error-on-unmatched-pattern --ignore-path unlinted.txt .
 node build.js "$built"
 diff -rq "$built" ../dist || { echo 'the embedded console differs from its sources: run "make console"'; exit 1; }
-node --test-reporter=spec test/console.test.js
+test/run.sh test/*.test.*

@@ -1,17 +1,18 @@
 // The frame around the pages: navigation, and the choice of key and database.
 import { Building2, Database, Gauge, KeyRound, LogOut, Server, Shapes, SunMoon, Waypoints } from "lucide-preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { type Key, send, type Session, signOut } from "./api/http";
+import { get, type Key, send, type Session, signOut } from "./api/http";
 import type { Schema } from "./api/shapes";
 import { BrowsePage } from "./browse/BrowsePage";
 import { ClusterPage } from "./cluster/ClusterPage";
 import { GraphPage } from "./graph/GraphPage";
+import { assignColors } from "./picture/appearance";
 import { TenantPage } from "./tenant/TenantPage";
 import { recall, remember, route, toggleTheme } from "./ui/browser";
 import { Button } from "./ui/controls";
 import { Dialog } from "./ui/Dialog";
 import { clip, sentence } from "./ui/format";
-import { useGet, useWindowEvent } from "./ui/hooks";
+import { useGet, useLoad, useWindowEvent } from "./ui/hooks";
 import { askForKey, Failure, State } from "./ui/states";
 
 const PAGES = { graph: Waypoints, browse: Shapes, tenant: Gauge, cluster: Server };
@@ -29,7 +30,14 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
   const key = tenants.find(({ id }) => id === keyId) ?? tenants[0] ?? NO_KEY;
   const target = useMemo(() => ({ key, database }), [key.id, database]);
   const page = Object.hasOwn(PAGES, place.page) ? place.page : operator && !tenants.length ? "cluster" : "graph";
-  const schema = useGet<Schema>(key, "/schema?" + new URLSearchParams({ database }));
+  const schema = useLoad(
+    async (signal) => {
+      const loaded = await get<Schema>(key, "/schema?" + new URLSearchParams({ database }), signal);
+      assignColors(loaded.labels.map(({ name }) => name));
+      return loaded;
+    },
+    [target],
+  );
   const refused = ["AUTHENTICATION_REQUIRED", "INVALID_TOKEN"].includes(schema.problem?.code ?? "");
 
   useWindowEvent("askforkey", () => setDialog("key"));

@@ -1,73 +1,15 @@
-// The console in Chromium, used as a person would. The tests build on each other. SCREENSHOTS names a folder for pictures.
+// The console in Chromium, used as a person would.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { after, before, test } from "node:test";
-import { CONSOLE_PORT, until, World } from "./world.js";
+import { addKey, click, picture, region, saved, scenario, screenshot, see, step, submit, visit, world } from "./scenario";
+import { CONSOLE_PORT, until } from "./world";
 
 const LONG = "UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b WITH a, b WHERE a * b % 7 = 9 ";
 
-const world = new World();
-let page;
-let failed = false;
+scenario();
 
-before(async () => {
-  await world.start();
-  page = world.page;
-});
-after(() => world.stop());
-
-function step(name, body) {
-  test(name, async (t) => {
-    if (failed) return t.skip("an earlier step failed");
-    try {
-      await body();
-      assert.deepEqual(world.incidents, []);
-    } catch (error) {
-      failed = true;
-      console.error(world.incidents, (await page.locator("body").innerText()).slice(0, 2000));
-      throw error;
-    }
-  });
-}
-
-const see = (text, within = page) => within.getByText(text).filter({ visible: true }).first().waitFor();
-const click = (name, within = page) => within.getByRole("button", { name, exact: true }).click();
-const visit = (name) => page.getByRole("link", { name }).click();
-const region = (name) => page.getByRole("region", { name, exact: true });
 const running = async () => (await world.ask("/admin/queries")).queries.length;
 
-async function submit(name) {
-  await click(name, page.getByRole("dialog"));
-  await page.getByRole("dialog").waitFor({ state: "detached" });
-}
-
-/** Waits until a picture of this size has come to rest and is painted. */
-async function picture(nodes, relationships) {
-  const stage = page.getByRole("application", { name: new RegExp(`of ${nodes} nodes? and ${relationships} rel`) });
-  await stage.and(page.locator("[aria-busy=false]")).locator("canvas[data-items]").waitFor();
-  return stage;
-}
-
-async function saved(button) {
-  const [download] = await Promise.all([page.waitForEvent("download"), click(button)]);
-  return readFileSync(await download.path());
-}
-
-async function screenshot(name) {
-  if (!process.env.SCREENSHOTS) return;
-  await page.mouse.move(0, 0);
-  await page.screenshot({ path: join(process.env.SCREENSHOTS, name + ".png") });
-}
-
-async function addKey(key, name) {
-  await click("Add a key");
-  await page.getByLabel("API key").fill(key);
-  await page.getByLabel("Name to show").fill(name);
-  await submit("Use this key");
-}
-
-step("the link of nexus dev shows the sample graph, once", async () => {
+step("the link of nexus dev shows the sample graph, once", async (page) => {
   await picture(10, 15);
   await screenshot("graph");
   assert.equal((await saved("Save as PNG")).toString("latin1", 1, 4), "PNG");
@@ -78,11 +20,11 @@ step("the link of nexus dev shows the sample graph, once", async () => {
   await picture(10, 15);
 });
 
-step("search, colour and caption, in the dark", async () => {
+step("search, colour and caption, in the dark", async (page) => {
   await page.emulateMedia({ colorScheme: "dark" });
   await page.locator("summary", { hasText: "Person" }).click();
-  await click("violet");
-  await page.getByRole("combobox", { name: "Caption" }).selectOption("joined");
+  await click("violet", page.locator("details[open]"));
+  await page.getByRole("combobox", { name: "Caption", exact: true }).selectOption("joined");
   await page.getByLabel("Search the picture").fill("ada");
   await see("1 found");
   await page.keyboard.press("Enter");
@@ -90,7 +32,7 @@ step("search, colour and caption, in the dark", async () => {
   assert.equal(await page.locator(".badge .dot").evaluate((dot) => dot.style.background), "rgb(201, 173, 250)");
   await click("Close");
   await page.locator("summary", { hasText: "Person" }).click();
-  await page.getByRole("combobox", { name: "Caption" }).selectOption("");
+  await page.getByRole("combobox", { name: "Caption", exact: true }).selectOption("");
   await page.getByLabel("Search the picture").press("Enter");
   await page.getByLabel("Search the picture").fill("");
   await screenshot("dark");
@@ -116,7 +58,7 @@ step("expand and undo, by mouse and by keyboard", async () => {
   await picture(5, 3);
 });
 
-step("completion, errors, plans, history and links", async () => {
+step("completion, errors, plans, history and links", async (page) => {
   await world.write("MATCH (s");
   await page.keyboard.type(":Se");
   await page.getByRole("option", { name: /^Service/ }).waitFor();
@@ -154,7 +96,7 @@ step("completion, errors, plans, history and links", async () => {
   await see("RETRUN", page.getByRole("textbox", { name: "Query" }));
 });
 
-step("Stop ends reads and writes on the server, and so does an operator", async () => {
+step("Stop ends reads and writes on the server, and so does an operator", async (page) => {
   for (const end of ["RETURN count(*)", "CREATE (:Never)"]) {
     await world.run(LONG + end);
     await until(running);
@@ -171,7 +113,7 @@ step("Stop ends reads and writes on the server, and so does an operator", async 
   await see("QUERY_KILLED");
 });
 
-step("a million rows, exact numbers and a wide graph", async () => {
+step("a million rows, exact numbers and a wide graph", async (page) => {
   await world.run("UNWIND range(1, 1000000) AS i RETURN i");
   await click("Last page");
   await see(/^1000000$/, region("Result"));
@@ -189,7 +131,7 @@ step("a million rows, exact numbers and a wide graph", async () => {
   await picture(101, 100);
 });
 
-step("hostile texts stay text", async () => {
+step("hostile texts stay text", async (page) => {
   const markup = "<img src=x onerror=alert(1)>`) DETACH DELETE e //";
   const names = ["<script>alert(1)</script>", "\u202eevil", "=1+1", "x".repeat(1_000_000), "javascript:alert(1)"];
   await world.cypher(
@@ -222,7 +164,7 @@ step("hostile texts stay text", async () => {
   assert.equal(await page.locator("main :is(img, script, a)").count(), 0);
 });
 
-step("browse, edit with the type kept, delete with a count", async () => {
+step("browse, edit with the type kept, delete with a count", async (page) => {
   await world.cypher("CREATE CONSTRAINT person_name FOR (p:Person) REQUIRE p.name IS UNIQUE");
   await world.cypher('MATCH (p {name: "Alan"}) SET p.born = date("1912-06-01")');
   await page.getByLabel("Tenant’s key").selectOption({ label: "acme" });
@@ -243,7 +185,7 @@ step("browse, edit with the type kept, delete with a count", async () => {
   await click("Person 4");
 });
 
-step("a narrow window has no page wider than itself", async () => {
+step("a narrow window has no page wider than itself", async (page) => {
   const size = page.viewportSize();
   await page.setViewportSize({ width: 390, height: 800 });
   for (const [name, text] of Object.entries({
@@ -262,7 +204,7 @@ step("a narrow window has no page wider than itself", async () => {
   await page.setViewportSize(size);
 });
 
-step("a quota bar moves, a limit is changed, a revoked key is refused", async () => {
+step("a quota bar moves, a limit is changed, a revoked key is refused", async (page) => {
   const { id } = await world.ask("/admin/tenants", { name: "initech", plan: "pro", limits: { max_nodes: 1000 } });
   const { key, key_id } = await world.ask("/admin/keys", { tenant_id: id, name: "app" });
   await world.ask("/admin/keys", { tenant_id: id, name: "reports", allowed_functions: ["cypher.read", "data.export"] });
@@ -290,7 +232,7 @@ step("a quota bar moves, a limit is changed, a revoked key is refused", async ()
   await see("Use another key");
 });
 
-step("a key that is bound to a database opens that database", async () => {
+step("a key that is bound to a database opens that database", async (page) => {
   const { key: owner } = world.dev.tenants[1];
   await world.cypher("CREATE DATABASE sales", {}, owner);
   const { key } = await world.ask("/keys/derived", { name: "sales", databases: ["sales"] }, owner);
@@ -301,9 +243,9 @@ step("a key that is bound to a database opens that database", async () => {
   assert.equal(await page.getByLabel("Database").inputValue(), "sales");
 });
 
-step("nexus console: transfer leadership, lose a node, drain it, sign out", async () => {
+step("nexus console: transfer leadership, lose a node, drain it, sign out", async (page) => {
   await page.close();
-  page = await world.open(
+  world.page = await world.open(
     await world.nexus(
       "console",
       "--listen",
@@ -327,6 +269,6 @@ step("nexus console: transfer leadership, lose a node, drain it, sign out", asyn
   await submit("Drain");
   await see(/Draining:|n1 has left/);
   await click("Sign out");
-  await click("Sign out", page.getByRole("dialog"));
+  await click("Sign out", world.page.getByRole("dialog"));
   await see("needs a new link");
 });

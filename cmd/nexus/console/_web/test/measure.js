@@ -1,5 +1,5 @@
 // Prints how fast the console draws a large graph and takes a million rows. Nothing is asserted.
-import { World } from "./world.js";
+import { World } from "./world";
 
 const PAN_MS = 3000;
 const world = new World();

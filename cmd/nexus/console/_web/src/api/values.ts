@@ -66,6 +66,10 @@ export function isPath(value: unknown): value is { nodes: GraphNode[]; relations
 
 export const isNumber = (value: unknown) => typeof value === "number" || JSON.isRawJSON(value);
 
+/** The nearest float to a number, and NaN for any other value. */
+export const numberOf = (value: unknown) =>
+  typeof value === "number" ? value : JSON.isRawJSON(value) ? Number(value.rawJSON) : NaN;
+
 /** A text as it is, anything else as JSON. */
 export const plain = (value: unknown) => (typeof value === "string" ? value : JSON.stringify(value ?? null));
 

@@ -4,11 +4,13 @@ import { useMemo, useState } from "preact/hooks";
 import { rowsOf, type Target } from "../api/query";
 import { type Entity, type GraphNode, isNode, quoted, Subgraph } from "../api/values";
 import { Inspector } from "../entity/Inspector";
-import { Cell, Name } from "../graph/Rows";
+import { Cell, Name } from "../graph/Cell";
+import { Captions } from "../picture/captions";
 import { Picture } from "../picture/Explorer";
 import { Button, Search, Segments, Text } from "../ui/controls";
 import { useLoad, useSettled } from "../ui/hooks";
 import { Await, State } from "../ui/states";
+import { nextOrder, type Order, SortHeader } from "../ui/SortHeader";
 
 export interface Subject {
   kind: "all" | "label" | "type" | "key";
@@ -20,7 +22,7 @@ type Row = [entity: Entity, from: GraphNode | null, to: GraphNode | null];
 const PAGE = 50;
 const MAX_COLUMNS = 12;
 
-function queryOf({ kind, name }: Subject, searching: boolean) {
+function queryOf({ kind, name }: Subject, searching: boolean, order?: Order<string>) {
   const where =
     (kind === "key" ? "e[$name] IS NOT NULL" : "true") +
     (searching ? " AND any(k IN keys(e) WHERE toLower(toStringOrNull(e[k])) CONTAINS $search)" : "");
@@ -29,24 +31,41 @@ function queryOf({ kind, name }: Subject, searching: boolean) {
   const relationships = `MATCH (a)-[e${named}]->(b) WHERE ${where} RETURN e, a, b`;
   const all =
     kind === "key" ? `CALL { ${nodes} UNION ALL ${relationships} } RETURN e, a, b` : kind === "type" ? relationships : nodes;
-  return `${all} SKIP $skip LIMIT ${PAGE + 1}`;
+  const ordered = order ? ` ORDER BY e[$key] IS NULL, e[$key] ${order.descending ? "DESC" : "ASC"}, elementId(e)` : "";
+  return `${all}${ordered} SKIP $skip LIMIT ${PAGE + 1}`;
 }
 
 export function Listing({ target, subject }: { target: Target; subject: Subject }) {
   const [page, setPage] = useState(0);
   const [view, setView] = useState<"Table" | "Picture">("Table");
   const [typed, setTyped] = useState("");
+  const [order, setOrder] = useState<Order<string>>();
   const search = useSettled(typed).toLowerCase();
   const loaded = useLoad(
-    (signal) => rowsOf<Row>(target, queryOf(subject, !!search), { name: subject.name, search, skip: page * PAGE }, signal),
-    [page, search, view],
+    (signal) =>
+      rowsOf<Row>(
+        target,
+        queryOf(subject, !!search, order),
+        { name: subject.name, key: order?.by ?? null, search, skip: page * PAGE },
+        signal,
+      ),
+    [page, search, view, order],
   );
   const graph = useMemo(() => new Subgraph().collect(loaded.data?.slice(0, PAGE)), [loaded.data]);
 
   function content(rows: Row[]) {
     if (!rows.length) return <State icon={SearchX} title="Nothing found" tone="plain" />;
     return view === "Table" ? (
-      <Entities rows={rows.slice(0, PAGE)} target={target} onChange={loaded.reload} />
+      <Entities
+        rows={rows.slice(0, PAGE)}
+        target={target}
+        order={order}
+        onChange={loaded.reload}
+        onOrder={(key) => {
+          setOrder(nextOrder(order, key));
+          setPage(0);
+        }}
+      />
     ) : (
       <Picture key={graph} graph={graph} target={target} />
     );
@@ -81,7 +100,16 @@ export function Listing({ target, subject }: { target: Target; subject: Subject 
   );
 }
 
-function Entities({ rows, target, onChange }: { rows: Row[]; target: Target; onChange(): void }) {
+interface EntitiesProps {
+  rows: Row[];
+  target: Target;
+  order?: Order<string>;
+  onOrder(key: string): void;
+  onChange(): void;
+}
+
+function Entities({ rows, target, order, onOrder, onChange }: EntitiesProps) {
+  const captions = useMemo(() => new Captions(new Subgraph().collect(rows).nodes.values()), [rows]);
   const [id, select] = useState("");
   const selected = rows.find(([entity]) => entity.elementId === id)?.[0];
   const keys = [...new Set(rows.flatMap(([entity]) => Object.keys(entity.properties)))].slice(0, MAX_COLUMNS);
@@ -93,9 +121,12 @@ function Entities({ rows, target, onChange }: { rows: Row[]; target: Target; onC
             <tr>
               <th />
               {keys.map((key) => (
-                <th>
-                  <Text of={key} />
-                </th>
+                <SortHeader
+                  key={key}
+                  name={key}
+                  descending={order?.by === key ? order.descending : undefined}
+                  onClick={() => onOrder(key)}
+                />
               ))}
             </tr>
           </thead>
@@ -105,16 +136,16 @@ function Entities({ rows, target, onChange }: { rows: Row[]; target: Target; onC
                 <td>
                   <button class="line">
                     {isNode(entity) ? (
-                      <Name node={entity} />
+                      <Name node={entity} captions={captions} />
                     ) : (
                       <>
-                        <Name node={from!} />→<Name node={to!} />
+                        <Name node={from!} captions={captions} />→<Name node={to!} captions={captions} />
                       </>
                     )}
                   </button>
                 </td>
                 {keys.map((key) => (
-                  <td>{Object.hasOwn(entity.properties, key) && <Cell value={entity.properties[key]} />}</td>
+                  <td>{Object.hasOwn(entity.properties, key) && <Cell value={entity.properties[key]} captions={captions} />}</td>
                 ))}
               </tr>
             ))}
@@ -125,6 +156,7 @@ function Entities({ rows, target, onChange }: { rows: Row[]; target: Target; onC
         <Inspector
           key={id}
           entity={selected}
+          caption={isNode(selected) ? captions.of(selected) : undefined}
           target={target}
           onEdited={onChange}
           onDeleted={onChange}

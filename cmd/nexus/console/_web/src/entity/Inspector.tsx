@@ -2,7 +2,8 @@ import { Pencil, Plus, Trash2, X } from "lucide-preact";
 import { useState } from "preact/hooks";
 import type { Target } from "../api/query";
 import { type Entity, isNode, plain } from "../api/values";
-import { captionOf, colorOf } from "../picture/appearance";
+import { colorOf } from "../picture/appearance";
+import { captionOf } from "../picture/captions";
 import { Badge, Button, type Children, Dot, Text } from "../ui/controls";
 import { clip } from "../ui/format";
 import { usePages } from "../ui/Table";
@@ -10,6 +11,8 @@ import { DeleteDialog, PropertyDialog } from "./edit";
 
 interface Props extends Children {
   entity: Entity;
+  /** What a node is called among those around it. */
+  caption?: string;
   target: Target;
   onEdited(): void;
   onDeleted(): void;
@@ -17,7 +20,7 @@ interface Props extends Children {
 }
 
 /** The properties of a node or relationship. Its children are more buttons. */
-export function Inspector({ entity, target, onEdited, onDeleted, onClose, children }: Props) {
+export function Inspector({ entity, caption, target, onEdited, onDeleted, onClose, children }: Props) {
   const [editing, setEditing] = useState<{ name?: string }>();
   const [deleting, setDeleting] = useState(false);
   const properties = Object.entries(entity.properties);
@@ -27,7 +30,7 @@ export function Inspector({ entity, target, onEdited, onDeleted, onClose, childr
       <section>
         <header class="line">
           <h2 class="grow">
-            <Text of={isNode(entity) ? captionOf(entity) : entity.type} />
+            <Text of={isNode(entity) ? caption || captionOf(entity) : entity.type} />
           </h2>
           <Button icon={X} label="Close" onClick={onClose} />
         </header>

@@ -1,7 +1,7 @@
 // Changing and deleting one node or relationship. Names and values travel as parameters, never as query text.
 import { rowsOf, type Target } from "../api/query";
 import { type Entity, isNode, parseExact, plain, type Properties } from "../api/values";
-import { captionOf } from "../picture/appearance";
+import { captionOf } from "../picture/captions";
 import { Text } from "../ui/controls";
 import { Dialog } from "../ui/Dialog";
 import { clip, count, number } from "../ui/format";

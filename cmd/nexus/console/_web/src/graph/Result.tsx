@@ -1,16 +1,18 @@
 import { Check, CircleStop, Download, Hourglass, SearchX } from "lucide-preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Run } from "../api/query";
 import { Picture } from "../picture/Explorer";
 import { Badge, Button, Segments, Text } from "../ui/controls";
 import { count, duration, number } from "../ui/format";
 import { useAction, useCounter } from "../ui/hooks";
 import { Failure, Notice, ProblemNotice, Progress, State } from "../ui/states";
+import { axesOf, Chart } from "./Chart";
+import { columnSources } from "./columns";
 import { exportRows } from "./export";
 import { Plan } from "./Plan";
 import { JsonRows, TableRows } from "./Rows";
 
-type View = "Picture" | "Table" | "JSON" | "Plan";
+type View = "Picture" | "Table" | "Chart" | "JSON" | "Plan";
 
 const SLOW_MS = 1000;
 
@@ -21,13 +23,14 @@ export function Result({ run }: { run: Run }) {
   const { summary, lines, graph } = run;
   if (!lines.length && !summary?.plan) return <NoRows run={run} />;
 
+  const axes = axesOf(run);
   const view = chosen ?? (summary?.plan ? "Plan" : graph.size ? "Picture" : "Table");
   return (
     <>
       <header class="bar">
         <Segments<View>
           label="View"
-          options={[...(graph.size ? ["Picture" as const] : []), "Table", "JSON", "Plan"]}
+          options={[...(graph.size ? ["Picture" as const] : []), "Table", ...(axes ? ["Chart" as const] : []), "JSON", "Plan"]}
           value={view}
           onChange={setView}
         />
@@ -63,14 +66,20 @@ export function Result({ run }: { run: Run }) {
         ))}
       {graph.size > 0 && (
         <div class="fill" hidden={view !== "Picture"}>
-          <Picture graph={graph} target={run.target} />
+          <RunPicture run={run} />
         </div>
       )}
       {view === "Table" && <TableRows run={run} />}
+      {view === "Chart" && axes && <Chart run={run} axes={axes} />}
       {view === "JSON" && <JsonRows run={run} />}
       {view === "Plan" && <Plan run={run} />}
     </>
   );
+}
+
+function RunPicture({ run }: { run: Run }) {
+  const columns = useMemo(() => columnSources(run), [run]);
+  return <Picture graph={run.graph} target={run.target} columns={columns} />;
 }
 
 const Changes = ({ run }: { run: Run }) => (

@@ -7,8 +7,16 @@ import { Button, type Children, Search } from "../ui/controls";
 import { clip, count, number } from "../ui/format";
 import { useAction, useWindowEvent } from "../ui/hooks";
 import { ProblemNotice } from "../ui/states";
+import type { Layout } from "./layout.worker";
 import { isVertex, type Item, type Scene } from "./scene";
 import { Stage } from "./stage";
+
+const LAYOUTS: Record<Layout, string> = {
+  force: "Network",
+  down: "Tree, top down",
+  right: "Tree, left to right",
+  radial: "Radial tree",
+};
 
 interface Props extends Children {
   scene: Scene;
@@ -38,7 +46,7 @@ export function Canvas(props: Props) {
   useLayoutEffect(() => stage.current!.draw());
   useWindowEvent("themechange", onChange);
   useWindowEvent("appearancechange", () => {
-    scene.restyle();
+    stage.current!.restyle();
     onChange();
   });
 
@@ -107,6 +115,22 @@ export function Canvas(props: Props) {
         <Button icon={Plus} label="Zoom in" onClick={keys["+"]} />
         <Button icon={Minus} label="Zoom out" onClick={keys["-"]} />
         <Button icon={Maximize} label="Fit to the window" onClick={keys.f} />
+        <select
+          aria-label="Layout"
+          value={scene.layout}
+          onChange={(event) => {
+            scene.layout = event.currentTarget.value as Layout;
+            stage.current!.fit();
+            stage.current!.arrange(1);
+            onChange();
+          }}
+        >
+          {Object.entries(LAYOUTS).map(([layout, name]) => (
+            <option key={layout} value={layout}>
+              {name}
+            </option>
+          ))}
+        </select>
         <Button icon={Shuffle} label="Arrange again" onClick={() => stage.current!.arrange(1)} />
         <Button
           icon={ImageDown}

@@ -13,16 +13,17 @@ import { Canvas } from "./Canvas";
 import { Legend } from "./Legend";
 import { isVertex, type Item, Scene, type Vertex } from "./scene";
 import type { Stage } from "./stage";
+import type { Source } from "./styling";
 
 /** More than this is drawn only after a question. */
 const FLUID = { nodes: 5000, relationships: 20_000, expansion: 300 };
 const SAMPLE_NODES = 1000;
 
-export function Picture({ graph, target }: { graph: Subgraph; target: Target }) {
+export function Picture({ graph, target, columns = [] }: { graph: Subgraph; target: Target; columns?: Source[] }) {
   const wide = graph.nodes.size > FLUID.nodes || graph.relationships.size > FLUID.relationships;
   const [wanted, setWanted] = useState(wide ? undefined : graph);
   const scene = useLoad(async (signal) => wanted && new Scene().add(await withEnds(wanted, target, signal)), [wanted]);
-  if (wanted) return <Await of={scene}>{(data) => <Explorer scene={data!} target={target} />}</Await>;
+  if (wanted) return <Await of={scene}>{(data) => <Explorer scene={data!} target={target} columns={columns} />}</Await>;
   return (
     <State icon={Waypoints} title="This is a wide graph" tone="warn">
       <p>
@@ -62,7 +63,7 @@ async function withEnds(graph: Subgraph, target: Target, signal: AbortSignal) {
   return graph;
 }
 
-function Explorer({ scene, target }: { scene: Scene; target: Target }) {
+function Explorer({ scene, target, columns }: { scene: Scene; target: Target; columns: Source[] }) {
   const stage = useRef<Stage>(null);
   const [, changed] = useCounter();
   const { busy, problem, perform } = useAction();
@@ -148,6 +149,7 @@ function Explorer({ scene, target }: { scene: Scene; target: Target }) {
         <Inspector
           key={selected.entity.elementId}
           entity={selected.entity}
+          caption={isVertex(selected) ? selected.caption : undefined}
           target={target}
           onClose={() => {
             scene.selected = undefined;
@@ -177,7 +179,16 @@ function Explorer({ scene, target }: { scene: Scene; target: Target }) {
           </Button>
         </Inspector>
       ) : (
-        <Legend scene={scene} onChange={changed} />
+        <Legend
+          scene={scene}
+          columns={columns}
+          onChange={changed}
+          onRule={(kind, rule) => {
+            scene.rules[kind] = rule;
+            stage.current!.restyle();
+            changed();
+          }}
+        />
       )}
       {crowd && (
         <Dialog

@@ -1,12 +1,18 @@
-// The labels and types in a picture, and how each label looks.
+// The labels and types in a picture, and how they look.
 import { EyeOff, MoveRight } from "lucide-preact";
+import { Fragment } from "preact";
 import { useMemo } from "preact/hooks";
+import { isNode } from "../api/values";
 import { Button, Dot, Text } from "../ui/controls";
-import { clip, count, number } from "../ui/format";
-import { captionKeyOf, choose, colorOf, PALETTE } from "./appearance";
-import type { Item, Scene, Vertex } from "./scene";
+import { count, number } from "../ui/format";
+import { choiceOf, colorOf, type Kind } from "./appearance";
+import { ColorKey, Looks, RuleControls } from "./Looks";
+import type { Item, Scene } from "./scene";
+import type { Rule, Source } from "./styling";
 
 const MAX_ENTRIES = 100;
+/** The items of a label or type whose property keys are offered. */
+const MAX_SAMPLED = 1000;
 
 const SHORTCUTS = {
   Select: ["←", "→", "↑", "↓"],
@@ -23,93 +29,88 @@ function groups<T>(items: T[], names: (item: T) => string[]) {
   return [...found].sort(([, a], [, b]) => b.size - a.size).slice(0, MAX_ENTRIES);
 }
 
-export function Legend({ scene, onChange }: { scene: Scene; onChange(): void }) {
-  const labels = useMemo(
-    () => groups(scene.vertices, ({ entity }) => (entity.labels.length ? entity.labels : [""])),
-    [scene.vertices],
-  );
-  const types = useMemo(() => groups(scene.edges, ({ entity }) => [entity.type]), [scene.edges]);
-  const hider = (items: Set<Item>) => (
-    <Button
-      icon={EyeOff}
-      onClick={() => {
-        scene.hide((item) => items.has(item));
-        onChange();
-      }}
-    >
-      Hide all
-    </Button>
-  );
+const namesOf = ({ entity }: Item) => (!isNode(entity) ? [entity.type] : entity.labels.length ? entity.labels : [""]);
+
+const keysOf = (items: Iterable<Item>) =>
+  groups([...items].slice(0, MAX_SAMPLED), ({ entity }) => Object.keys(entity.properties))
+    .map(([key]) => key)
+    .sort();
+
+interface Props {
+  scene: Scene;
+  columns: Source[];
+  onRule(kind: Kind, rule: Rule): void;
+  onChange(): void;
+}
+
+export function Legend(props: Props) {
   return (
     <aside class="panel" aria-label="Legend">
-      <section>
-        <h3>{count(scene.vertices.length, "node")}</h3>
-        {labels.map(([label, vertices]) => (
-          <details key={label} name="legend">
-            <summary class="entry">
-              <Dot color={colorOf(label)} />
-              <Text of={label || "no label"} />
-              <small>{number(vertices.size)}</small>
-            </summary>
-            <div class="options">
-              <Looks label={label} vertices={vertices} />
-              {hider(vertices)}
-            </div>
-          </details>
-        ))}
-      </section>
-      <section>
-        <h3>{count(scene.edges.length, "relationship")}</h3>
-        {types.map(([type, edges]) => (
-          <details key={type} name="legend">
-            <summary class="entry">
-              <MoveRight size={12} />
-              <Text of={type} />
-              <small>{number(edges.size)}</small>
-            </summary>
-            <div class="options">{hider(edges)}</div>
-          </details>
-        ))}
-      </section>
+      <Section kind="node" items={props.scene.vertices} {...props} />
+      <Section kind="relationship" items={props.scene.edges} {...props} />
       <dl class="facts shortcuts">
         {Object.entries(SHORTCUTS).map(([action, keys]) => (
-          <>
+          <Fragment key={action}>
             <dt>{action}</dt>
             <dd>
               {keys.map((key) => (
-                <kbd>{key}</kbd>
+                <kbd key={key}>{key}</kbd>
               ))}
             </dd>
-          </>
+          </Fragment>
         ))}
       </dl>
     </aside>
   );
 }
 
-function Looks({ label, vertices }: { label: string; vertices: Set<Vertex> }) {
-  const keys = useMemo(() => groups([...vertices], ({ entity }) => Object.keys(entity.properties)), [vertices]);
+function Section({ kind, items, scene, columns, onRule, onChange }: Props & { kind: Kind; items: Item[] }) {
+  const entries = useMemo(
+    () => groups(items, namesOf).map(([name, members]) => ({ name, members, keys: keysOf(members) })),
+    [items],
+  );
+  const keys = useMemo(() => [...new Set(entries.flatMap((entry) => entry.keys))].slice(0, 3 * MAX_ENTRIES).sort(), [entries]);
+  const own = columns.filter((source) => source.kind === kind);
+  const [rule, scales] = [scene.rules[kind], scene.scales[kind]];
+  function hide(members: Set<Item>) {
+    scene.hide((item) => members.has(item));
+    onChange();
+  }
   return (
-    <>
-      <div class="swatches">
-        {Object.entries(PALETTE).map(([name, color]) => (
-          <button
-            aria-label={name}
-            aria-pressed={color === colorOf(label)}
-            style={{ background: color }}
-            onClick={() => choose(label, { color })}
-          />
-        ))}
-      </div>
-      <label class="field">
-        Caption
-        <select value={captionKeyOf(label)} onChange={(event) => choose(label, { caption: event.currentTarget.value })}>
-          <option value="">automatic</option>
-          {keys.map(([key]) => (
-            <option value={key}>{clip(key)}</option>
-          ))}
-        </select>
-      </label>
-    </>
+    <section>
+      <h3>{count(items.length, kind)}</h3>
+      {entries.map(({ name, members, keys }) => (
+        <details key={name} name="legend">
+          <summary class="entry">
+            {kind === "node" ? (
+              <Dot color={rule.color || choiceOf(kind, name).colorBy ? "var(--line)" : colorOf(name)} />
+            ) : (
+              <MoveRight size={12} color={choiceOf(kind, name).color} />
+            )}
+            <Text of={name || "no label"} />
+            <small>{number(members.size)}</small>
+          </summary>
+          <div class="options">
+            <Looks kind={kind} name={name} keys={keys} />
+            <Button icon={EyeOff} onClick={() => hide(members)}>
+              Hide all
+            </Button>
+          </div>
+        </details>
+      ))}
+      {own.length + keys.length > 0 && (
+        <RuleControls
+          kind={kind}
+          rule={rule}
+          columns={own}
+          keys={keys}
+          scale={scales[0]}
+          onChange={(next) => onRule(kind, next)}
+        />
+      )}
+      {scales.map((scale) => (
+        <ColorKey key={scale.title} scale={scale} />
+      ))}
+    </section>
   );
 }

@@ -1,7 +1,6 @@
-// The colour and the caption of each label. The user's choices are kept in the browser.
-import { type GraphNode, plain } from "../api/values";
+// How each label and relationship type looks. The user's choices and the colours of labels are kept in the browser.
+import type { GraphNode } from "../api/values";
 import { recall, remember } from "../ui/browser";
-import { clip } from "../ui/format";
 
 /** Light enough for dark captions, in both themes. */
 export const PALETTE = {
@@ -17,39 +16,74 @@ export const PALETTE = {
   grey: "#bcc4d4",
 };
 
-const COLORS = Object.values(PALETTE);
-const USUAL_CAPTIONS = [/^name$/i, /^title$/i, /(name|title|label)$/i, /^id$/i, /id$/i, /./];
+export const COLORS = Object.values(PALETTE);
 
-interface Choice {
+/** Of each stored list; the oldest names are forgotten. */
+const MAX_NAMES = 1000;
+const MAX_NAME_LENGTH = 200;
+
+export type Kind = "node" | "relationship";
+
+export interface Choice {
   color?: string;
-  caption?: string;
+  /** A factor on the usual radius or width. */
+  size?: number;
+  /** A property key; null for no caption. */
+  caption?: string | null;
+  /** Property keys that override color and size. */
+  colorBy?: string;
+  sizeBy?: string;
 }
 
-const chosen = new Map(recall<[string, Choice][]>("appearance", []));
-const assigned = new Map<string, string>();
+const STORES = { node: "appearance", relationship: "typeAppearance" };
 
-export function choose(label: string, choice: Choice) {
-  const merged = { ...chosen.get(label), ...choice };
-  chosen.delete(label);
-  chosen.set(label, merged);
-  remember("appearance", [...chosen]);
+const load = <T>(store: string) => new Map(recall<[string, T][]>(store, []));
+
+function save(store: string, names: Map<string, unknown>) {
+  for (const name of names.keys()) if (names.size > MAX_NAMES) names.delete(name);
+  remember(
+    store,
+    [...names].filter(([name]) => name.length <= MAX_NAME_LENGTH),
+  );
+}
+
+const chosen = { node: load<Choice>(STORES.node), relationship: load<Choice>(STORES.relationship) };
+const assigned = load<string>("colors");
+/** The labels of the current database, whose colours should differ. */
+let neighbours: string[] = [];
+
+export const choiceOf = (kind: Kind, name: string): Choice => chosen[kind].get(name) ?? {};
+
+/** Changes a choice; without one, it returns to the defaults. */
+export function choose(kind: Kind, name: string, choice?: Choice) {
+  const merged = { ...choiceOf(kind, name), ...choice };
+  chosen[kind].delete(name);
+  if (choice) chosen[kind].set(name, merged);
+  save(STORES[kind], chosen[kind]);
   dispatchEvent(new Event("appearancechange"));
 }
 
-export function colorOf(label: string) {
-  if (!assigned.has(label)) assigned.set(label, label ? COLORS[assigned.size % COLORS.length] : PALETTE.grey);
-  return chosen.get(label)?.color ?? assigned.get(label)!;
+/** Gives each new label the colour that is rarest among `labels`. A label keeps its colour from then on. */
+export function assignColors(labels: string[]) {
+  neighbours = labels.slice(0, MAX_NAMES / 2);
+  if (neighbours.every((label) => assigned.has(label))) return;
+  for (const [label, color] of load<string>("colors")) assigned.set(label, color); // of other tabs
+  const uses = COLORS.map((color) => neighbours.filter((label) => assigned.get(label) === color).length);
+  for (const label of neighbours.filter((name) => !assigned.has(name))) {
+    const rarest = uses.indexOf(Math.min(...uses));
+    uses[rarest]++;
+    assigned.set(label, COLORS[rarest]);
+  }
+  save("colors", assigned);
 }
 
-export const captionKeyOf = (label: string) => chosen.get(label)?.caption ?? "";
+export function colorOf(label: string) {
+  const known = choiceOf("node", label).color ?? (label ? assigned.get(label) : PALETTE.grey);
+  if (known) return known;
+  if (neighbours.length < MAX_NAMES / 2) assignColors([...neighbours, label]);
+  return assigned.get(label) ?? COLORS[label.length % COLORS.length];
+}
 
 /** The label that decides how a node looks: the one styled last, else its first. */
 export const mainLabel = ({ labels }: GraphNode) =>
-  (labels.length > 1 && [...chosen.keys()].findLast((label) => labels.includes(label))) || (labels[0] ?? "");
-
-export function captionOf(node: GraphNode) {
-  const keys = Object.keys(node.properties);
-  let key = captionKeyOf(mainLabel(node));
-  for (const usual of USUAL_CAPTIONS) key ||= keys.find((candidate) => usual.test(candidate)) ?? "";
-  return keys.includes(key) ? clip(plain(node.properties[key]), 28) : `#${node.id}`;
-}
+  (labels.length > 1 && [...chosen.node.keys()].findLast((label) => labels.includes(label))) || (labels[0] ?? "");

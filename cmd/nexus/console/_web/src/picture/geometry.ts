@@ -1,7 +1,9 @@
 // The shapes of a scene, in its own coordinates.
-import type { Edge, Item, Point, Scene } from "./scene";
+import type { Edge, Item, Point, Scene, Vertex } from "./scene";
 
 export const RADIUS = 26;
+
+export const radiusOf = ({ size }: Vertex) => RADIUS * size;
 
 export type Curve = [Point, Point, Point, Point];
 
@@ -19,8 +21,14 @@ export function curveOf({ from, to, bend }: Edge): Curve {
   const loop = from === to;
   const leaves = loop ? -2.15 : direction(from, to) + bend * 0.45;
   const arrives = loop ? -1 : direction(to, from) - bend * 0.45;
-  const reach = loop ? 90 + 28 * bend : (distance(from, to) + RADIUS) / 3;
-  return [step(from, leaves, RADIUS + 2), step(from, leaves, reach), step(to, arrives, reach), step(to, arrives, RADIUS + 3)];
+  const [start, end] = [radiusOf(from), radiusOf(to)];
+  const reach = loop ? 64 + 28 * bend : Math.max(2, (distance(from, to) - start - end) / 3);
+  return [
+    step(from, leaves, start + 2),
+    step(from, leaves, start + reach),
+    step(to, arrives, end + reach),
+    step(to, arrives, end + 3),
+  ];
 }
 
 export function along([a, b, c, d]: Curve, t: number): Point {
@@ -30,7 +38,9 @@ export function along([a, b, c, d]: Curve, t: number): Point {
 }
 
 export function vertexAt(scene: Scene, point: Point) {
-  return scene.vertices.findLast((vertex) => Math.abs(vertex.x - point.x) <= RADIUS && distance(vertex, point) <= RADIUS);
+  return scene.vertices.findLast(
+    (vertex) => Math.abs(vertex.x - point.x) <= radiusOf(vertex) && distance(vertex, point) <= radiusOf(vertex),
+  );
 }
 
 /** What a click means: the node at a point or within `slack` of it, else a relationship. */
@@ -50,13 +60,14 @@ function touches(edge: Edge, point: Point) {
   return false;
 }
 
-export function boundsOf(points: Point[]) {
+export function boundsOf(vertices: Vertex[]) {
   const box = { left: Infinity, top: Infinity, right: -Infinity, bottom: -Infinity };
-  for (const { x, y } of points) {
-    box.left = Math.min(box.left, x);
-    box.right = Math.max(box.right, x);
-    box.top = Math.min(box.top, y);
-    box.bottom = Math.max(box.bottom, y);
+  for (const vertex of vertices) {
+    const [{ x, y }, radius] = [vertex, radiusOf(vertex)];
+    box.left = Math.min(box.left, x - radius);
+    box.right = Math.max(box.right, x + radius);
+    box.top = Math.min(box.top, y - radius);
+    box.bottom = Math.max(box.bottom, y + radius);
   }
   return box;
 }

@@ -1,24 +1,21 @@
 // Draws a scene on a canvas, with less detail the more there is to see.
 import type { ZoomTransform } from "d3-zoom";
 import { themeColor } from "../ui/browser";
-import { clip } from "../ui/format";
-import { along, curveOf, direction, distance, RADIUS, step } from "./geometry";
+import { curveOf, direction, radiusOf, step } from "./geometry";
+import { Lettering } from "./lettering";
 import type { Edge, Item, Point, Scene, Vertex } from "./scene";
 
 const MAX_DETAILED_EDGES = 800;
-/** Below this scale, texts that shrink with the picture cannot be read. */
-const MIN_TEXT_SCALE = 0.7;
-const MAX_TAGS = 60;
-const INK = "#171a2b";
+/** How many nodes may get a caption: all of a small picture, the best connected of a large one. */
+const MAX_CAPTIONS = 400;
+const MAX_CAPTIONS_IN_A_CROWD = 12;
+const CROWD = 1000;
 
 /** Paints what the camera sees, and returns how many items that is. */
 export function paint(canvas: HTMLCanvasElement, scene: Scene, camera: ZoomTransform, density: number) {
   const pen = canvas.getContext("2d")!;
   pen.reset();
   pen.setTransform(camera.k * density, 0, 0, camera.k * density, camera.x * density, camera.y * density);
-  pen.textAlign = "center";
-  pen.textBaseline = "middle";
-  pen.lineJoin = "round";
 
   const [left, top] = camera.invert([0, 0]).map((n) => n - 100);
   const [right, bottom] = camera.invert([canvas.width / density, canvas.height / density]).map((n) => n + 100);
@@ -29,10 +26,13 @@ export function paint(canvas: HTMLCanvasElement, scene: Scene, camera: ZoomTrans
   const painter = new Painter(pen, scene, camera.k);
   const crowded = edges.length > MAX_DETAILED_EDGES;
   if (crowded) painter.hairlines(edges, density);
-  for (const edge of crowded ? edges.filter((edge) => painter.stressed(edge)).slice(0, MAX_DETAILED_EDGES) : edges)
-    painter.edge(edge);
+  const detailed = crowded ? edges.filter((edge) => painter.stressed(edge)).slice(0, MAX_DETAILED_EDGES) : edges;
+  for (const edge of detailed) painter.edge(edge);
   for (const vertex of vertices) painter.vertex(vertex);
-  if (camera.k < MIN_TEXT_SCALE) painter.tags(vertices);
+
+  pen.setTransform(density, 0, 0, density, 0, 0);
+  const size = { width: canvas.width / density, height: canvas.height / density };
+  painter.captions(new Lettering(pen, camera, size, themeColor("surface")), vertices, detailed);
   return vertices.length + edges.length;
 }
 
@@ -59,10 +59,11 @@ class Painter {
   /** Separate lines of at most one pixel are what a canvas draws fastest without a graphics card. */
   hairlines(edges: Edge[], density: number) {
     const { pen } = this;
-    pen.strokeStyle = this.colors.line;
+    let current;
     pen.lineWidth = 0.99 / (this.scale * density);
     pen.globalAlpha = this.scene.matches ? 0.1 : Math.min(0.8, (30 * density) / Math.sqrt(edges.length));
-    for (const { from, to } of edges) {
+    for (const { from, to, color = this.colors.line } of edges) {
+      if (color !== current) pen.strokeStyle = current = color;
       pen.beginPath();
       pen.moveTo(from.x, from.y);
       pen.lineTo(to.x, to.y);
@@ -72,84 +73,54 @@ class Painter {
 
   edge(edge: Edge) {
     const { pen, colors } = this;
-    const curve = curveOf(edge);
-    const [a, b, c, tip] = curve;
+    const [a, b, c, tip] = curveOf(edge);
     this.dim(edge);
-    pen.strokeStyle = pen.fillStyle = this.stressed(edge) ? colors.accent : colors.line;
-    pen.lineWidth = Math.max(edge === this.scene.selected ? 2.2 : 1.2, 0.7 / this.scale);
+    pen.strokeStyle = pen.fillStyle = this.stressed(edge) ? colors.accent : (edge.color ?? colors.line);
+    pen.lineWidth = Math.max(edge === this.scene.selected ? 2.2 : edge.color ? 1.8 : 1.2, 0.7 / this.scale) * edge.size ** 2;
     pen.beginPath();
     pen.moveTo(a.x, a.y);
     pen.bezierCurveTo(b.x, b.y, c.x, c.y, tip.x, tip.y);
     pen.stroke();
+    const head = 6 + 1.6 * pen.lineWidth;
     const back = direction(edge.to, tip);
     pen.beginPath();
-    for (const { x, y } of [step(tip, back, -1.5), step(tip, back - 0.45, 8), step(tip, back + 0.45, 8)]) pen.lineTo(x, y);
+    for (const { x, y } of [step(tip, back, -1.5), step(tip, back - 0.45, head), step(tip, back + 0.45, head)]) pen.lineTo(x, y);
     pen.fill();
-    if (this.scale < MIN_TEXT_SCALE) return;
-
-    const middle = along(curve, 0.5);
-    const room = edge.from === edge.to ? 30 : Math.max(3, Math.floor((distance(a, tip) - 20) / 5));
-    pen.save();
-    pen.translate(middle.x, middle.y - (edge.from === edge.to ? 9 : 0));
-    pen.rotate(a.x < tip.x ? direction(a, tip) : direction(tip, a));
-    pen.font = "500 9px Inter, sans-serif";
-    const text = this.scene.note?.(edge.entity) ?? clip(edge.entity.type, Math.min(room, 30));
-    const width = Math.min(pen.measureText(text).width, 5 * room) + 4;
-    pen.fillStyle = colors.ground;
-    pen.fillRect(-width / 2, -5, width, 10);
-    pen.fillStyle = this.stressed(edge) ? colors.accent : colors.muted;
-    pen.fillText(text, 0, 0.5, width - 4);
-    pen.restore();
   }
 
   vertex(vertex: Vertex) {
-    const { pen, colors } = this;
-    const radius = Math.max(RADIUS, 1.6 / this.scale);
+    const { colors } = this;
+    const radius = Math.max(radiusOf(vertex), (1.6 * vertex.size) / this.scale);
     this.dim(vertex);
     if (vertex === this.scene.selected || this.scene.matches?.has(vertex)) {
       this.disc(vertex, radius + 5 / this.scale, colors.accent);
       this.disc(vertex, radius + (vertex === this.scene.selected ? 2.5 : 4) / this.scale, colors.ground);
     }
-    this.disc(vertex, radius, vertex.color);
+    this.disc(vertex, radius, vertex.color ?? colors.line);
     if (vertex.pinned) {
-      this.disc(step(vertex, -0.8, RADIUS), 6, colors.ground);
-      this.disc(step(vertex, -0.8, RADIUS), 4, colors.text);
+      this.disc(step(vertex, -0.8, radius), 6, colors.ground);
+      this.disc(step(vertex, -0.8, radius), 4, colors.text);
     }
-    if (this.scale < MIN_TEXT_SCALE) return;
-
-    pen.font = "550 11px Inter, sans-serif";
-    const note = this.scene.note?.(vertex.entity);
-    const fits = !note && pen.measureText(vertex.caption).width < 2 * RADIUS - 5;
-    pen.fillStyle = INK;
-    pen.fillText(note ?? (fits ? vertex.caption : initials(vertex.caption)), vertex.x, vertex.y + 0.5, 2 * RADIUS - 5);
-    if (fits) return;
-    pen.strokeStyle = colors.ground;
-    pen.lineWidth = 4;
-    pen.fillStyle = colors.text;
-    pen.strokeText(vertex.caption, vertex.x, vertex.y + RADIUS + 13, 180);
-    pen.fillText(vertex.caption, vertex.x, vertex.y + RADIUS + 13, 180);
   }
 
-  /** Captions of a fixed size, for the best connected nodes first, where there is room. */
-  tags(vertices: Vertex[]) {
-    const { pen, scale, scene } = this;
-    const candidates = vertices.filter((vertex) => scene.matches?.has(vertex) ?? true).sort((a, b) => b.degree - a.degree);
-    const placed: (Point & { width: number })[] = [];
-    pen.scale(1 / scale, 1 / scale);
-    Object.assign(pen, {
-      font: "550 11px Inter, sans-serif",
-      globalAlpha: 1,
-      lineWidth: 3,
-      strokeStyle: this.colors.ground,
-      fillStyle: this.colors.text,
-    });
-    for (const vertex of candidates.slice(0, candidates.length > 1000 ? MAX_TAGS / 5 : MAX_TAGS)) {
-      const text = vertex.caption + (scene.note ? ` · ${scene.note(vertex.entity)}` : "");
-      const [x, y, width] = [vertex.x * scale, (vertex.y + RADIUS) * scale + 9, Math.min(180, pen.measureText(text).width)];
-      if (placed.some((other) => Math.abs(other.y - y) < 20 && Math.abs(other.x - x) < (other.width + width) / 2 + 10)) continue;
-      placed.push({ x, y, width });
-      pen.strokeText(text, x, y, 180);
-      pen.fillText(text, x, y, 180);
+  /** The selected node comes first, then the largest and best connected; relationships get the room that is left. */
+  captions(lettering: Lettering, vertices: Vertex[], edges: Edge[]) {
+    const { scene, colors } = this;
+    const first = (item: Item) => +(item === scene.selected) + +!!scene.matches?.has(item);
+    const named = vertices
+      .filter((vertex) => vertex.caption)
+      .sort((a, b) => first(b) - first(a) || b.size - a.size || b.degree - a.degree)
+      .slice(0, vertices.length > CROWD ? MAX_CAPTIONS_IN_A_CROWD : MAX_CAPTIONS);
+    lettering.avoid(vertices);
+    for (const vertex of named) {
+      this.dim(vertex);
+      const note = scene.note?.(vertex.entity);
+      const inside = lettering.within(vertex, note ?? vertex.caption);
+      if (note || !inside) lettering.beside(vertex, vertex.caption + (note && !inside ? ` · ${note}` : ""), colors.text);
+    }
+    for (const edge of edges.filter(({ caption }) => caption).sort((a, b) => +!!this.stressed(b) - +!!this.stressed(a))) {
+      this.dim(edge);
+      lettering.alongside(edge, edge.caption, this.stressed(edge) ? colors.accent : colors.muted);
     }
   }
 
@@ -164,5 +135,3 @@ class Painter {
     this.pen.fill();
   }
 }
-
-const initials = (text: string) => (text.match(/(?<![\p{L}\p{N}])[\p{L}\p{N}]/gu) ?? []).slice(0, 2).join("").toUpperCase();

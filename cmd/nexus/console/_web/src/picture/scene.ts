@@ -1,22 +1,23 @@
 // What a picture contains and where it stands, with undo. It knows nothing of the screen.
 import { type Entity, type GraphNode, isNode, plain, type Relationship, type Subgraph } from "../api/values";
 import { clip } from "../ui/format";
-import { captionOf, colorOf, mainLabel } from "./appearance";
+import { colorOf, type Kind, mainLabel } from "./appearance";
+import type { Layout } from "./layout.worker";
+import type { Scale } from "./scale";
+import { type Look, type Rule, style } from "./styling";
 
 export interface Point {
   x: number;
   y: number;
 }
 
-export interface Vertex extends Point {
+export interface Vertex extends Point, Look {
   entity: GraphNode;
-  color: string;
-  caption: string;
   pinned: boolean;
   degree: number;
 }
 
-export interface Edge {
+export interface Edge extends Look {
   entity: Relationship;
   from: Vertex;
   to: Vertex;
@@ -37,6 +38,10 @@ export class Scene {
   selected?: Item;
   /** What a search has found; all else is dimmed. */
   matches?: Set<Item>;
+  layout: Layout = "force";
+  rules: Record<Kind, Rule> = { node: {}, relationship: {} };
+  /** What the colours mean, where values decide them. */
+  scales: Record<Kind, Scale[]> = { node: [], relationship: [] };
   private past: { action: string; vertices: Vertex[]; edges: Edge[]; places: Point[] }[] = [];
   private deleted = new Set<Item>();
 
@@ -56,7 +61,8 @@ export class Scene {
         const [distance, angle] = [45 * Math.sqrt(i + 1), i * GOLDEN_ANGLE];
         byId.set(entity.id, {
           entity,
-          ...this.looks(entity),
+          size: 1,
+          caption: "",
           pinned: false,
           degree: 0,
           x: around.x + distance * Math.cos(angle),
@@ -66,7 +72,7 @@ export class Scene {
     const edges = new Map(this.edges.map((edge) => [edge.entity.id, edge]));
     for (const entity of graph.relationships.values()) {
       const [from, to] = [byId.get(entity.startNodeId), byId.get(entity.endNodeId)];
-      if (from && to && !edges.has(entity.id)) edges.set(entity.id, { entity, from, to, bend: 0 });
+      if (from && to && !edges.has(entity.id)) edges.set(entity.id, { entity, from, to, bend: 0, size: 1, caption: "" });
     }
     this.show([...byId.values()], [...edges.values()]);
     return this;
@@ -83,7 +89,6 @@ export class Scene {
     if (!before) return;
     before.vertices.forEach((vertex, i) => Object.assign(vertex, before.places[i]));
     this.show(before.vertices, before.edges);
-    this.restyle();
   }
 
   hide(hidden: (item: Item) => boolean) {
@@ -101,7 +106,16 @@ export class Scene {
   }
 
   restyle() {
-    for (const vertex of this.vertices) Object.assign(vertex, this.looks(vertex.entity));
+    const { vertices, edges, rules, note } = this;
+    if (!note) {
+      this.scales = { node: style("node", vertices, rules.node), relationship: style("relationship", edges, rules.relationship) };
+      return;
+    }
+    for (const vertex of vertices) {
+      vertex.color = colorOf(mainLabel(vertex.entity));
+      vertex.caption = clip(mainLabel(vertex.entity), 28);
+    }
+    for (const edge of edges) edge.caption = note(edge.entity);
   }
 
   search(text: string) {
@@ -129,10 +143,7 @@ export class Scene {
       to.degree++;
     }
     spread(this.edges);
-  }
-
-  private looks(node: GraphNode) {
-    return { color: colorOf(mainLabel(node)), caption: this.note ? clip(mainLabel(node), 28) : captionOf(node) };
+    this.restyle();
   }
 }
 

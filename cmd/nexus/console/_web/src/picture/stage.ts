@@ -3,7 +3,7 @@ import { drag } from "d3-drag";
 import { pointer, select } from "d3-selection";
 import { type D3ZoomEvent, zoom, zoomIdentity } from "d3-zoom";
 import { themeColor } from "../ui/browser";
-import { boundsOf, itemAt, RADIUS, vertexAt } from "./geometry";
+import { boundsOf, itemAt, radiusOf, vertexAt } from "./geometry";
 import type { LayoutReport, LayoutRequest } from "./layout.worker";
 import { paint } from "./paint";
 import { isVertex, type Item, type Point, type Scene, type Vertex } from "./scene";
@@ -72,14 +72,26 @@ export class Stage {
     this.worker = new Worker("/dist/layout.js");
     this.worker.onmessage = ({ data }: MessageEvent<LayoutReport>) => this.glide(vertices, data);
     this.worker.postMessage({
+      layout: this.scene.layout,
       heat,
       spacing: this.scene.note ? 200 : 140,
-      landscape: this.host.clientWidth > this.host.clientHeight,
-      nodes: vertices.map((v) => (v.pinned || v === anchor ? { fx: v.x, fy: v.y } : { x: v.x, y: v.y })),
+      aspect: this.host.clientWidth / this.host.clientHeight || 2,
+      nodes: vertices.map((v) => ({
+        ...(v.pinned || v === anchor ? { fx: v.x, fy: v.y } : { x: v.x, y: v.y }),
+        size: v.size,
+        room: radiusOf(v) + 12 + (v.caption.length > 7 ? 1.3 * Math.min(v.caption.length, 24) : 0),
+      })),
       links: edges
         .filter(({ from, to }) => from !== to)
         .map(({ from, to }) => ({ source: index.get(from)!, target: index.get(to)! })),
     } satisfies LayoutRequest);
+  }
+
+  /** Applies changed looks. Nodes whose size has changed make room for each other. */
+  restyle() {
+    const sizes = this.scene.vertices.map(({ size }) => size);
+    this.scene.restyle();
+    if (this.scene.vertices.some(({ size }, i) => size !== sizes[i])) this.arrange(0.3);
   }
 
   freeze() {
@@ -101,7 +113,7 @@ export class Stage {
     const { left, top, right, bottom } = boundsOf(this.scene.vertices);
     const scale = Math.max(
       0.005,
-      Math.min(1.35, (0.88 * width) / (right - left + 3 * RADIUS), (height - 120) / (bottom - top + 3 * RADIUS)),
+      Math.min(1.35, (width - Math.min(150, width / 6)) / (right - left), (height - 130) / (bottom - top)),
     );
     this.look({ x: (left + right) / 2, y: (top + bottom) / 2 }, scale);
   }

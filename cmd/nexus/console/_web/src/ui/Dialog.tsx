@@ -9,12 +9,13 @@ interface Props extends Children {
   action?: string;
   danger?: boolean;
   disabled?: boolean;
+  wide?: boolean;
   onSubmit?(form: FormData): unknown;
   onClose(): void;
 }
 
 /** A modal form. It stays open while its action runs, and if that fails. */
-export function Dialog({ title, action, danger, disabled, onSubmit, onClose, children }: Props) {
+export function Dialog({ title, action, danger, disabled, wide, onSubmit, onClose, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const { busy, problem, perform } = useAction();
   const close = () => dialog.current?.close();
@@ -29,7 +30,13 @@ export function Dialog({ title, action, danger, disabled, onSubmit, onClose, chi
   }
 
   return (
-    <dialog ref={dialog} aria-label={title} onClose={onClose} onKeyDown={(event) => event.stopPropagation()}>
+    <dialog
+      ref={dialog}
+      class={wide ? "broad" : ""}
+      aria-label={title}
+      onClose={onClose}
+      onKeyDown={(event) => event.stopPropagation()}
+    >
       <form onSubmit={submit}>
         <h2>{title}</h2>
         {children}

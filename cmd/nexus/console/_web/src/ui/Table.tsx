@@ -21,7 +21,7 @@ export function usePages(total: number, size: number) {
       <Button icon={ChevronsRight} label="Last page" disabled={page === last} onClick={() => turn(last)} />
     </footer>
   );
-  return { page, indexes, pager };
+  return { page, indexes, pager, turn };
 }
 
 interface Props<T> {

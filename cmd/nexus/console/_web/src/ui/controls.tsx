@@ -66,6 +66,32 @@ export function Search({
   );
 }
 
+/** A choice beside its label. Each option is a value and its text. */
+export function Select({
+  label,
+  options,
+  value,
+  onChange,
+}: {
+  label: string;
+  options: [string, string][];
+  value: string;
+  onChange(value: string): void;
+}) {
+  return (
+    <label class="setting">
+      {label}
+      <select aria-label={label} value={value} onChange={(event) => onChange(event.currentTarget.value)}>
+        {options.map(([option, text]) => (
+          <option key={option} value={option}>
+            {text}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
 export function Segments<T extends string>({
   label,
   options,
