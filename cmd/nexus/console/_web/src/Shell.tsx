@@ -1,6 +1,6 @@
 // The frame around the pages: navigation, and the choice of key and database.
 import { Building2, Database, Gauge, KeyRound, LogOut, Server, Shapes, SunMoon, Waypoints } from "lucide-preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { get, type Key, send, type Session, signOut } from "./api/http";
 import type { Schema } from "./api/shapes";
 import { BrowsePage } from "./browse/BrowsePage";
@@ -8,7 +8,7 @@ import { ClusterPage } from "./cluster/ClusterPage";
 import { GraphPage } from "./graph/GraphPage";
 import { assignColors } from "./picture/appearance";
 import { TenantPage } from "./tenant/TenantPage";
-import { recall, remember, route, toggleTheme } from "./ui/browser";
+import { recallInTab, rememberInTab, route, toggleTheme } from "./ui/browser";
 import { Button } from "./ui/controls";
 import { Dialog } from "./ui/Dialog";
 import { clip, sentence } from "./ui/format";
@@ -22,13 +22,20 @@ const NO_KEY: Key = { id: "", name: "no key", operator: false };
 
 export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded(): void }) {
   const [place, setPlace] = useState(route);
-  const [keyId, setKeyId] = useState(() => recall("key", ""));
-  const [database, setDatabase] = useState(place.parameters.get("database") ?? "default");
   const [dialog, setDialog] = useState<"key" | "sign out">();
   const tenants = session.keys.filter((key) => !key.operator);
   const operator = session.keys.findLast((key) => key.operator);
-  const key = tenants.find(({ id }) => id === keyId) ?? tenants[0] ?? NO_KEY;
+  const keyOf = (wanted: string) => tenants.find(({ id }) => id === wanted) ?? tenants[0] ?? NO_KEY;
+  const [chosen, setChosen] = useState(() => {
+    const last = recallInTab("target", { key: "", database: "default" });
+    const linked = place.parameters.get("database");
+    return linked ? { key: keyOf(last.key).id, database: linked } : last;
+  });
+  const key = keyOf(chosen.key);
+  const database = key.id === chosen.key ? chosen.database : "default";
   const target = useMemo(() => ({ key, database }), [key.id, database]);
+  const choose = (id: string, database = "default") => setChosen({ key: id, database });
+  const setDatabase = (name: string) => choose(key.id, name);
   const page = Object.hasOwn(PAGES, place.page) ? place.page : operator && !tenants.length ? "cluster" : "graph";
   const schema = useLoad(
     async (signal) => {
@@ -45,18 +52,18 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
   useWindowEvent("focus", schema.reload);
   useWindowEvent("hashchange", () => {
     setPlace(route());
-    setDatabase(route().parameters.get("database") ?? database);
+    const linked = route().parameters.get("database");
+    if (linked) setDatabase(linked);
     schema.reload();
   });
+  useLayoutEffect(() => rememberInTab("target", { key: key.id, database }), [target]);
+  // A link is used once: else a reload would bring back its query and database, in place of what the user has made of them.
+  useLayoutEffect(() => {
+    if (place.parameters.size) history.replaceState(null, "", "#/" + place.page);
+  }, [place]);
   useEffect(() => {
     document.title = `${sentence(page)} · Nexus`;
   }, [page]);
-
-  function choose(id: string) {
-    setKeyId(id);
-    remember("key", id);
-    setDatabase("default");
-  }
 
   async function addKey(form: FormData) {
     const added: Key = await (await send("/session/keys", { method: "POST", body: Object.fromEntries(form) })).json();
@@ -110,6 +117,8 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
         <GraphPage
           hidden={page !== "graph" || refused}
           target={target}
+          keys={tenants}
+          onTarget={(next) => choose(next.key.id, next.database)}
           schema={schema}
           link={place.parameters}
           preview={session.preview}
@@ -135,7 +144,8 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
       {dialog === "sign out" && (
         <Dialog title="Sign out?" action="Sign out" onSubmit={signOut} onClose={() => setDialog(undefined)}>
           <p>
-            The keys that you added and the history of queries are forgotten. To come back, use the newest link in the terminal.
+            The keys that you added, the draft and the history are forgotten; saved queries stay. To come back, use the newest
+            link in the terminal.
           </p>
         </Dialog>
       )}
@@ -147,6 +157,8 @@ function Databases({ tenant, value, onChange }: { tenant: Key; value: string; on
   const { data, problem, reload } = useGet<{ databases: { name: string }[] }>(tenant, "/databases");
   const listed = data?.databases.map(({ name }) => name) ?? [];
   const names = new Set([...listed, value]);
+  const missing = (name: string) => data && name !== "neo4j" && !listed.includes(name);
+  useWindowEvent("graphchange", reload);
   // Only a key that is bound to other databases does not see "default".
   const instead = value === "default" && !listed.includes(value) ? listed[0] : undefined;
   useEffect(() => {
@@ -160,7 +172,9 @@ function Databases({ tenant, value, onChange }: { tenant: Key; value: string; on
       ) : (
         <select aria-label="Database" value={value} onFocus={reload} onChange={(event) => onChange(event.currentTarget.value)}>
           {[...names].map((name) => (
-            <option value={name}>{clip(name)}</option>
+            <option key={name} value={name}>
+              {clip(name) + (missing(name) ? " (missing)" : "")}
+            </option>
           ))}
         </select>
       )}

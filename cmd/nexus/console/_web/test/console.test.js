@@ -92,7 +92,7 @@ step("completion, errors, plans, history and links", async (page) => {
   await see("Graph accesses");
   await screenshot("plan");
   await click("History");
-  await click(/RETRUN/);
+  await click(/RETRUN/, region("History"));
   await see("RETRUN", page.getByRole("textbox", { name: "Query" }));
 });
 

@@ -44,7 +44,7 @@ try {
     await page.waitForFunction(() => document.querySelector("canvas[data-items='20000']"));
   });
   await report("panning during the layout", pan);
-  await page.locator("[aria-busy=false] canvas").waitFor();
+  await page.locator("[aria-busy=false] canvas:visible").waitFor();
   await report("panning", pan);
   await report("a million rows", async () => {
     await world.run("UNWIND range(1, 1000000) AS i RETURN i, 'row ' + toString(i)");

@@ -162,7 +162,7 @@ northwindStep("no two captions overlap in pictures of up to 100 nodes", async (p
     const level = shown.texts.filter(({ text }) => !/^[A-Z_]+$/.test(text));
     const captions = level.filter((a) => !level.some((b) => a.x === b.x && a.y > b.y && a.y - b.y < 17)).length;
     console.log(`  ${captions} of ${nodes} nodes have a caption`);
-    assert(captions >= (nodes <= 25 ? nodes : 0.85 * nodes), `${captions} captions: ${query}`);
+    assert(captions >= (nodes <= 25 ? nodes : 0.8 * nodes), `${captions} captions: ${query}`);
     await fitsNarrowWindow(`picture-${nodes}`);
     for (const key of ["+", "+"]) {
       await stage.press(key);

@@ -164,7 +164,7 @@ export class World {
   }
 
   async run(query: string) {
-    await this.page.getByRole("button", { name: "Run", exact: true }).waitFor(); // not Stop
+    await this.page.getByRole("button", { name: /^Run( selection)?$/ }).waitFor(); // not Stop
     await this.write(query);
     await this.page.keyboard.press("ControlOrMeta+Enter");
   }

@@ -55,6 +55,8 @@ export async function send(path: string, options: Options = {}): Promise<Respons
   });
   if (response.ok) return response;
   const problem = await response.json().catch(() => null);
+  const [neo4j] = problem?.errors ?? []; // of Neo4j's Query API
+  if (neo4j) throw new Refusal({ code: neo4j.code, title: "The query was refused", detail: neo4j.message });
   throw new Refusal(
     problem?.code
       ? problem
@@ -89,6 +91,7 @@ export async function openSession(): Promise<Session> {
 }
 
 export async function signOut() {
-  localStorage.removeItem("history");
+  for (const name of ["history", "draft"]) localStorage.removeItem(name);
+  sessionStorage.clear();
   await send("/session", { method: "DELETE" }).finally(() => location.replace("/"));
 }

@@ -37,7 +37,8 @@ export async function rowsOf<Row = unknown[]>(
 }
 
 const MAX_ROWS = 2_000_000;
-const MAX_CHARACTERS = 256 << 20;
+/** Of the rows of all results on the page. */
+export const MAX_CHARACTERS = 256 << 20;
 /** How long rows are read before the page gets a turn. */
 const SLICE_MS = 20;
 
@@ -51,13 +52,14 @@ export class Run {
   problem?: Problem;
   readonly started = performance.now();
   readonly finished: Promise<void>;
-  private characters = 0;
+  characters = 0;
   private connection = new AbortController();
 
   constructor(
     readonly target: Target,
     readonly query: string,
     readonly parameters: Properties,
+    private room = MAX_CHARACTERS,
   ) {
     this.finished = this.read().catch((error) => {
       if (this.state !== "running") return;
@@ -122,7 +124,7 @@ export class Run {
       if (error) throw new Refusal(error);
       this.columns = columns;
       this.summary = summary;
-    } else if (this.lines.length >= MAX_ROWS || this.characters > MAX_CHARACTERS) {
+    } else if (this.lines.length >= MAX_ROWS || this.characters > this.room) {
       this.end("truncated");
     } else {
       this.lines.push(line);

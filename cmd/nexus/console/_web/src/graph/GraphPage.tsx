@@ -1,154 +1,169 @@
-import { Braces, Check, History as HistoryIcon, Link, ListTree, Play, Square, Timer } from "lucide-preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { rowsOf, Run, type Target } from "../api/query";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { Key } from "../api/http";
+import type { Target } from "../api/query";
 import type { Schema } from "../api/shapes";
-import { parseExact, type Properties } from "../api/values";
-import { Button } from "../ui/controls";
-import { type Loaded, useAction, useCounter, useLoad } from "../ui/hooks";
-import { ProblemNotice } from "../ui/states";
+import { recallInTab, rememberInTab } from "../ui/browser";
+import { clip } from "../ui/format";
+import { type Loaded, useAction, useCounter, useWindowEvent } from "../ui/hooks";
+import { Notice, ProblemNotice } from "../ui/states";
 import { Editor, type EditorOwner } from "./editor";
-import { History, record } from "./History";
-import { Result } from "./Result";
+import { Frames } from "./Frames";
+import { History } from "./History";
+import { type Entry, entryOf, record, Trail } from "./library";
+import { SavedQueries } from "./Saved";
+import { type Drawer, Toolbar } from "./Toolbar";
+import { Vocabulary } from "./vocabulary";
 import { FromLink, OVERVIEW, Welcome } from "./Welcome";
+import { type Mode, Workbench } from "./workbench";
 
 interface Props {
   hidden: boolean;
   target: Target;
+  /** The tenants' keys of the session. */
+  keys: Key[];
   schema: Loaded<Schema>;
   link: URLSearchParams;
   preview: boolean;
+  onTarget(target: Target): void;
 }
 
 const SCHEMA_AGE_MS = 5000;
-const MODIFIER = /Mac/.test(navigator.userAgent) ? "⌘" : "Ctrl";
+/** A longer draft is not kept over a reload. */
+const MAX_DRAFT = 200_000;
 
-export function GraphPage({ hidden, target, schema, link, preview }: Props) {
+export function GraphPage({ hidden, target, keys, schema, link, preview, onTarget }: Props) {
   const host = useRef<HTMLDivElement>(null);
   const editor = useRef<Editor>(null!);
-  const owner = useRef<EditorOwner>(null!);
+  const owner = useRef<EditorOwner & { used(target: Target): void }>(null!);
   const refreshed = useRef(0);
-  const [run, setRun] = useState<Run>();
-  const [parameters, setParameters] = useState("");
-  const [drawer, setDrawer] = useState<"parameters" | "history">();
-  const [typed, setTyped] = useState(false);
+  const untouched = useRef(true);
   const [, changed] = useCounter();
+  const [bench] = useState(() => new Workbench({ changed, used: (used) => owner.current.used(used) }));
+  const [trail] = useState(() => new Trail());
+  const [drawer, setDrawer] = useState<Drawer>();
+  const [linked, setLinked] = useState(false);
+  const [warning, setWarning] = useState<string>();
   const { problem, perform } = useAction();
-  const running = run?.state === "running";
-  const linked = link.get("query");
+  const vocabulary = useMemo(() => new Vocabulary(target), [target]);
+  const use = (database: string) => onTarget({ key: target.key, database });
 
-  async function execute(mode?: "EXPLAIN" | "PROFILE") {
-    const { text } = editor.current;
-    if (run?.state === "running" || !text.trim()) return;
-    const next = new Run(
-      target,
-      mode ? `${mode} ${text.replace(/^\s*(EXPLAIN|PROFILE)\b/i, "")}` : text,
-      readParameters(parameters),
-    );
-    record(text);
-    setRun(next);
-    await next.finished;
-    if (editor.current.text === text) next.problem = editor.current.mark(next.query, next.problem);
-    if (next.changes.length) dispatchEvent(new Event("graphchange"));
+  async function execute(mode?: Mode) {
+    const whole = editor.current.text;
+    const { text, from } = editor.current.selection ?? { text: whole, from: 0 };
+    const frame = bench.prepare(text, target);
+    if (!frame) return;
+    untouched.current = false;
+    editor.current.forget();
+    setLinked(false);
+    setWarning(undefined);
+    record(text, target);
+    trail.reset();
+    await bench.execute(frame, mode);
+    const failed = frame.steps.find(({ run }) => run?.problem);
+    if (failed?.run?.problem && editor.current.text === whole)
+      failed.run.problem = editor.current.mark(failed.run.query, from + failed.statement.to, failed.run.problem);
     changed();
   }
 
-  /** Keeps completion up with what other clients write. */
-  function refresh() {
-    setTyped(true);
-    if (Date.now() - refreshed.current < SCHEMA_AGE_MS) return;
-    refreshed.current = Date.now();
-    schema.reload();
-  }
-
-  const start = (mode?: "EXPLAIN" | "PROFILE") => perform(() => execute(mode));
+  const start = (mode?: Mode) => perform(() => execute(mode));
   const write = (query: string) => {
-    editor.current.text = query;
+    editor.current.write(query);
     editor.current.focus();
   };
   const writeAndRun = (query: string) => {
     write(query);
     start();
   };
-  const toggle = (name: typeof drawer) => ({
-    "aria-expanded": drawer === name,
-    onClick: () => setDrawer(drawer === name ? undefined : name),
-  });
-  const vocabulary = {
-    schema: schema.data,
-    functions: useNames(target, "FUNCTIONS", typed),
-    procedures: useNames(target, "PROCEDURES", typed),
-  };
+
+  /** Puts a query into the editor, and goes to where it belongs, so that running it again does not write elsewhere. */
+  function open({ query, database, key: wanted }: Entry) {
+    const key = wanted ? keys.find(({ id }) => id === wanted.id) : target.key;
+    write(query);
+    setDrawer(undefined);
+    setWarning(undefined);
+    if (database === undefined) setWarning("This query has no database recorded. Check the chosen one before you run it.");
+    else if (key || wanted?.id === target.key.id) onTarget({ key: key ?? target.key, database });
+    else {
+      use(database);
+      setWarning(
+        `This query belongs to the key ${clip(wanted!.name)}, which this session lacks. Check the chosen one before you run it.`,
+      );
+    }
+  }
+
   owner.current = {
+    target,
     vocabulary,
+    parameters() {
+      try {
+        return Object.keys(bench.readParameters());
+      } catch {
+        return []; // Run says what is wrong with them
+      }
+    },
     run: start,
     explain: () => start("EXPLAIN"),
-    stop: () => run?.stop(),
-    typed: refresh,
+    stop: () => bench.stop(),
+    used: onTarget,
+    travel(by, always) {
+      const { text } = editor.current;
+      if (!always && text && !trail.shows(text)) return false;
+      const entry = trail.move(by, text, target);
+      if (entry) open(entry);
+      return true;
+    },
+    changed(edited) {
+      if (edited) rememberInTab("draft", editor.current.text.length > MAX_DRAFT ? "" : editor.current.text);
+      changed();
+    },
+    // Keeps completion up with what other clients write.
+    typed() {
+      untouched.current = false;
+      if (Date.now() - refreshed.current < SCHEMA_AGE_MS) return;
+      refreshed.current = Date.now();
+      schema.reload();
+    },
   };
 
   useLayoutEffect(() => {
-    editor.current = new Editor(host.current!, () => owner.current);
+    editor.current = new Editor(host.current!, recallInTab("draft", ""), () => owner.current);
     editor.current.focus();
     return () => editor.current.close();
   }, []);
-  useLayoutEffect(() => () => run?.stop(), [run]);
-  useLayoutEffect(() => setRun(undefined), [target]);
+  useLayoutEffect(() => vocabulary.learn(schema.data), [vocabulary, schema.data]);
+  useWindowEvent("graphchange", () => vocabulary.forgetKeys());
+  useLayoutEffect(() => editor.current.forget(), [target]);
+  useLayoutEffect(() => bench.remove((frame) => frame.target.key.id !== target.key.id), [target.key.id]);
   // Anybody can make a link, so its query is only shown.
   useLayoutEffect(() => {
-    if (linked === null) return;
-    write(linked);
-    setParameters(link.get("parameters") ?? "");
-    setDrawer(link.get("parameters") ? "parameters" : undefined);
-    setRun(undefined);
+    const query = link.get("query");
+    if (query === null) return;
+    untouched.current = false;
+    write(query);
+    bench.setParameters(link.get("parameters") ?? "");
+    setDrawer(link.get("parameters") ? "Parameters" : undefined);
+    setLinked(true);
   }, [link]);
   useLayoutEffect(() => {
-    if (preview && !hidden && !typed && !run && !editor.current.text && schema.data?.labels.length) writeAndRun(OVERVIEW);
+    if (preview && !hidden && untouched.current && ["", OVERVIEW].includes(editor.current.text) && schema.data?.labels.length)
+      writeAndRun(OVERVIEW);
   }, [schema.data]);
 
+  const { frames, parameters } = bench;
   return (
     <div class="workspace" hidden={hidden}>
       <section class="card composer">
         <div ref={host} />
-        <div class="bar">
-          <Button
-            kind={running ? "danger" : "primary"}
-            icon={running ? Square : Play}
-            label={running ? "Stop" : "Run"}
-            onClick={() => (running ? run.stop() : start())}
-          >
-            {running ? "Stop" : "Run"}
-            <kbd>
-              {MODIFIER} {running ? "." : "Enter"}
-            </kbd>
-          </Button>
-          <Button
-            icon={ListTree}
-            disabled={running}
-            title="Show what the query would do, without running it"
-            onClick={() => start("EXPLAIN")}
-          >
-            Explain
-          </Button>
-          <Button
-            icon={Timer}
-            disabled={running}
-            title="Run the query, also its writes, and measure each operator"
-            onClick={() => start("PROFILE")}
-          >
-            Profile
-          </Button>
-          <span class="grow" />
-          <Button icon={Braces} kind="quiet" label="Parameters" {...toggle("parameters")}>
-            <span class="wide">Parameters</span>
-          </Button>
-          <Button icon={HistoryIcon} kind="quiet" label="History" {...toggle("history")}>
-            <span class="wide">History</span>
-          </Button>
-          <CopyLink
-            fields={() => ({ database: target.database, query: editor.current.text, ...(parameters && { parameters }) })}
-          />
-        </div>
-        {drawer === "parameters" && (
+        <Toolbar
+          editor={editor.current}
+          running={!!bench.running}
+          drawer={drawer}
+          linkFields={() => ({ database: target.database, query: editor.current.text, ...(parameters && { parameters }) })}
+          onRun={start}
+          onStop={() => bench.stop()}
+          onDrawer={setDrawer}
+        />
+        {drawer === "Parameters" && (
           <label class="drawer field">
             Parameters as JSON
             <textarea
@@ -156,70 +171,30 @@ export function GraphPage({ hidden, target, schema, link, preview }: Props) {
               spellcheck={false}
               placeholder='{"name": "Ada"}'
               value={parameters}
-              onInput={(event) => setParameters(event.currentTarget.value)}
+              onInput={(event) => bench.setParameters(event.currentTarget.value)}
             />
           </label>
         )}
-        {drawer === "history" && (
-          <History
-            onPick={(query) => {
-              write(query);
-              setDrawer(undefined);
-            }}
-          />
-        )}
+        {drawer === "Saved" && <SavedQueries current={() => entryOf(editor.current.text, target)} onPick={open} />}
+        {drawer === "History" && <History onPick={open} />}
+        {warning && <Notice>{warning}</Notice>}
         <ProblemNotice problem={problem} />
       </section>
-      <section class="card fill" aria-label="Result">
-        {run ? (
-          <Result key={run} run={run} />
-        ) : linked ? (
-          <FromLink />
-        ) : (
-          <Welcome target={target} schema={schema} onRun={writeAndRun} onWrite={write} />
+      <div class="results">
+        {(linked || !frames.length) && (
+          <section class="card frame open" aria-label="Result">
+            {linked ? <FromLink /> : <Welcome key={target} target={target} schema={schema} onRun={writeAndRun} onWrite={write} />}
+          </section>
         )}
-      </section>
+        <Frames
+          frames={frames}
+          folded={linked}
+          schemaOf={({ database }) => (database === target.database ? schema.data : undefined)}
+          onEdit={(frame) => open(entryOf(frame.text, frame.target))}
+          onClose={(closed) => bench.remove((frame) => frame === closed)}
+          onUse={use}
+        />
+      </div>
     </div>
-  );
-}
-
-function readParameters(text: string) {
-  try {
-    return parseExact(text.trim() || "{}") as Properties;
-  } catch (error) {
-    throw new Error(`The parameters are not JSON: ${(error as Error).message}`);
-  }
-}
-
-/** Names for completion. They cost a query, so they are fetched only for a user who types. */
-function useNames(target: Target, of: "FUNCTIONS" | "PROCEDURES", wanted: boolean) {
-  return (
-    useLoad(
-      async (signal) => (wanted ? (await rowsOf<[string]>(target, `SHOW ${of} YIELD name`, {}, signal)).flat() : []),
-      [wanted, target.key.id],
-    ).data ?? []
-  );
-}
-
-function CopyLink({ fields }: { fields(): Record<string, string> }) {
-  const [copied, setCopied] = useState(false);
-  const { problem, perform } = useAction();
-  async function copy() {
-    await navigator.clipboard.writeText(`${location.origin}/#/graph?${new URLSearchParams(fields())}`);
-    setCopied(true);
-  }
-  return (
-    <>
-      <Button
-        icon={copied ? Check : Link}
-        kind="quiet"
-        label="Copy link"
-        onClick={() => perform(copy)}
-        onBlur={() => setCopied(false)}
-      >
-        <span class="wide">{copied ? "Copied" : "Copy link"}</span>
-      </Button>
-      <ProblemNotice problem={problem} />
-    </>
   );
 }

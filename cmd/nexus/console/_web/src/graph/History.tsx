@@ -1,46 +1,43 @@
 import { Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { recall, remember } from "../ui/browser";
-import { Button, Search, Text } from "../ui/controls";
+import { remember } from "../ui/browser";
+import { Badge, Button, Search, Text } from "../ui/controls";
 import { moment } from "../ui/format";
 import { useCounter } from "../ui/hooks";
+import { type Entry, history } from "./library";
 
-const MAX_ENTRIES = 100;
-const MAX_CHARACTERS = 20_000;
+/** The key and the database of a query. */
+export const Place = ({ entry: { key, database } }: { entry: Entry }) => (
+  <Badge>
+    <Text of={(key?.id ? `${key.name} / ` : "") + (database ?? "no database recorded")} length={50} />
+  </Badge>
+);
 
-const entries = () => recall<{ query: string; time: number }[]>("history", []);
-
-/** Adds a query to the history. Parameters are not kept. */
-export function record(query: string) {
-  if (query.length > MAX_CHARACTERS) return;
-  remember("history", [{ query, time: Date.now() }, ...entries().filter((entry) => entry.query !== query)].slice(0, MAX_ENTRIES));
-}
-
-export function History({ onPick }: { onPick(query: string): void }) {
+export function History({ onPick }: { onPick(entry: Entry): void }) {
   const [search, setSearch] = useState("");
   const [, changed] = useCounter();
-  const found = entries().filter(({ query }) => query.toLowerCase().includes(search.toLowerCase()));
+  const found = history().filter(({ query, database }) => `${query} ${database}`.toLowerCase().includes(search.toLowerCase()));
+  function clear() {
+    remember("history", []);
+    changed();
+  }
   return (
     <section class="drawer" aria-label="History">
       <div class="line">
         <Search label="Search the history" value={search} onChange={setSearch} />
         <span class="grow" />
-        <Button
-          icon={Trash2}
-          kind="quiet"
-          onClick={() => {
-            remember("history", []);
-            changed();
-          }}
-        >
+        <Button icon={Trash2} kind="quiet" onClick={clear}>
           Clear
         </Button>
       </div>
       <div class="scroll history">
-        {found.map(({ query, time }) => (
-          <button class="entry" onClick={() => onPick(query)}>
-            <Text of={query} length={200} />
-            <small>{moment(time)}</small>
+        {found.map((entry, i) => (
+          <button key={i} class="entry" onClick={() => onPick(entry)}>
+            <code class="grow">
+              <Text of={entry.query} length={200} />
+            </code>
+            <Place entry={entry} />
+            <small class="wide">{moment(entry.time)}</small>
           </button>
         ))}
         {!found.length && <p class="nothing">No queries.</p>}

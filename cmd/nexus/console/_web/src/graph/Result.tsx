@@ -1,12 +1,14 @@
 import { Check, CircleStop, Download, Hourglass, SearchX } from "lucide-preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Run } from "../api/query";
+import type { Schema } from "../api/shapes";
 import { Picture } from "../picture/Explorer";
 import { Badge, Button, Segments, Text } from "../ui/controls";
 import { count, duration, number } from "../ui/format";
-import { useAction, useCounter } from "../ui/hooks";
+import { useAction, useLoad } from "../ui/hooks";
 import { Failure, Notice, ProblemNotice, Progress, State } from "../ui/states";
 import { axesOf, Chart } from "./Chart";
+import { check, hasUnknownNames } from "./check";
 import { columnSources } from "./columns";
 import { exportRows } from "./export";
 import { Plan } from "./Plan";
@@ -16,12 +18,18 @@ type View = "Picture" | "Table" | "Chart" | "JSON" | "Plan";
 
 const SLOW_MS = 1000;
 
-export function Result({ run }: { run: Run }) {
+export function Result({ run, schema }: { run: Run; schema?: Schema }) {
   const [chosen, setView] = useState<View>();
   const exporting = useAction();
   if (run.state === "running") return <Running run={run} />;
   const { summary, lines, graph } = run;
-  if (!lines.length && !summary?.plan) return <NoRows run={run} />;
+  if (!lines.length && !summary?.plan)
+    return (
+      <>
+        <Hints run={run} schema={schema} />
+        <NoRows run={run} />
+      </>
+    );
 
   const axes = axesOf(run);
   const view = chosen ?? (summary?.plan ? "Plan" : graph.size ? "Picture" : "Table");
@@ -41,6 +49,7 @@ export function Result({ run }: { run: Run }) {
         <Changes run={run} />
         {(["csv", "json"] as const).map((format) => (
           <Button
+            key={format}
             icon={Download}
             kind="quiet"
             label={`Save as ${format.toUpperCase()}`}
@@ -59,11 +68,12 @@ export function Result({ run }: { run: Run }) {
       )}
       {summary?.notifications
         .filter(({ code }) => code !== "PROFILE")
-        .map(({ description }) => (
-          <Notice>
+        .map(({ description }, i) => (
+          <Notice key={i}>
             <Text of={description} length={400} />
           </Notice>
         ))}
+      <Hints run={run} schema={schema} />
       {graph.size > 0 && (
         <div class="fill" hidden={view !== "Picture"}>
           <RunPicture run={run} />
@@ -77,6 +87,28 @@ export function Result({ run }: { run: Run }) {
   );
 }
 
+/** Mistyped names, which make a query find nothing without failing. They cost a request, so it is made only if one seems likely. */
+function Hints({ run, schema }: { run: Run; schema?: Schema }) {
+  const { data } = useLoad(
+    async (signal) => {
+      const likely = schema ? hasUnknownNames(run.query, schema) : !run.lines.length;
+      return run.state === "done" && !run.changes.length && likely ? check(run.target, run.query, signal) : [];
+    },
+    [run],
+  );
+  return (
+    <>
+      {data
+        ?.filter(({ severity, from, to }) => severity === "warning" && from < to)
+        .map(({ message }, i) => (
+          <Notice key={i}>
+            <bdi>{message}</bdi>
+          </Notice>
+        ))}
+    </>
+  );
+}
+
 function RunPicture({ run }: { run: Run }) {
   const columns = useMemo(() => columnSources(run), [run]);
   return <Picture graph={run.graph} target={run.target} columns={columns} />;
@@ -85,7 +117,7 @@ function RunPicture({ run }: { run: Run }) {
 const Changes = ({ run }: { run: Run }) => (
   <>
     {run.changes.map(([name, n]) => (
-      <Badge tone="good">
+      <Badge key={name} tone="good">
         {name.replace("_", " ")}: {number(n)}
       </Badge>
     ))}
@@ -93,12 +125,11 @@ const Changes = ({ run }: { run: Run }) => (
 );
 
 function Running({ run }: { run: Run }) {
-  const [, tick] = useCounter();
+  const [elapsed, setElapsed] = useState(0);
   useEffect(() => {
-    const timer = setInterval(tick, 200);
+    const timer = setInterval(() => setElapsed(performance.now() - run.started), 200);
     return () => clearInterval(timer);
-  }, []);
-  const elapsed = performance.now() - run.started;
+  }, [run]);
   if (elapsed < SLOW_MS)
     return (
       <div class="state">

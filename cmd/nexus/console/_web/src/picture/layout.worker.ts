@@ -68,7 +68,7 @@ onmessage = ({ data: { layout, nodes, links, heat, spacing, aspect } }: MessageE
       const places = nodes.map((node) => node[axis]!);
       return Math.max(...places) - Math.min(...places) + spacing;
     };
-    if (!large) balance = Math.min(2, Math.max(0.5, balance * ((aspect * extent("y")) / extent("x")) ** 0.03));
+    if (!large) balance = Math.min(2.6, Math.max(0.4, balance * ((aspect * extent("y")) / extent("x")) ** 0.03));
     pull.x.strength(GRAVITY / balance);
     pull.y.strength(GRAVITY * balance);
   }

@@ -1,19 +1,26 @@
 // What the browser keeps and does for the page: preferences, the theme, the address and downloads.
 
-export function recall<T>(name: string, otherwise: T): T {
+export function recall<T>(name: string, otherwise: T, storage = localStorage): T {
   try {
-    return JSON.parse(localStorage.getItem(name) ?? "");
+    return JSON.parse(storage.getItem(name) ?? "");
   } catch {
     return otherwise;
   }
 }
 
-export function remember(name: string, value: unknown) {
+export function remember(name: string, value: unknown, storage = localStorage) {
   try {
-    localStorage.setItem(name, JSON.stringify(value));
+    storage.setItem(name, JSON.stringify(value));
   } catch (error) {
     console.warn(`${name} is not kept`, error);
   }
+}
+
+/** What this tab had before a reload; a new tab begins with what any tab had last. */
+export const recallInTab = <T>(name: string, otherwise: T) => recall(name, recall(name, otherwise), sessionStorage);
+
+export function rememberInTab(name: string, value: unknown) {
+  for (const storage of [sessionStorage, localStorage]) remember(name, value, storage);
 }
 
 const root = document.documentElement;

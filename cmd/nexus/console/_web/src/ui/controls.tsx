@@ -1,5 +1,6 @@
 import { type LucideIcon, Search as SearchIcon } from "lucide-preact";
 import type { ComponentChildren, ComponentProps } from "preact";
+import { useRef } from "preact/hooks";
 import type { Quota } from "../api/shapes";
 import { clip } from "./format";
 
@@ -28,6 +29,26 @@ export function Button({ icon: Icon, kind, label, children, ...rest }: ButtonPro
       {Icon && <Icon size={15} />}
       {children}
     </button>
+  );
+}
+
+/** A button that opens the browser's choice of files. */
+export function FileButton({
+  accept,
+  multiple,
+  onFiles,
+  ...rest
+}: ButtonProps & { accept?: string; multiple?: boolean; onFiles(files: File[]): void }) {
+  const input = useRef<HTMLInputElement>(null);
+  function chosen({ currentTarget }: { currentTarget: HTMLInputElement }) {
+    if (currentTarget.files?.length) onFiles([...currentTarget.files]);
+    currentTarget.value = ""; // so that the same file can be chosen again
+  }
+  return (
+    <>
+      <Button {...rest} onClick={() => input.current!.click()} />
+      <input ref={input} type="file" hidden accept={accept} multiple={multiple} onChange={chosen} />
+    </>
   );
 }
 

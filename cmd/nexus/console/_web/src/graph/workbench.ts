@@ -1,0 +1,147 @@
+// Runs scripts one statement after another, and keeps their results.
+import { type Problem, problemOf } from "../api/http";
+import { MAX_CHARACTERS, Run, type Target } from "../api/query";
+import { parseExact, type Properties } from "../api/values";
+import { recall, remember } from "../ui/browser";
+import { number } from "../ui/format";
+import { checkCommand, COMMANDS, databaseOutcome, exists, type Outcome } from "./commands";
+import { databaseCommand, type Statement, statementsOf, usedDatabase, withoutMode } from "./script";
+
+const MAX_FRAMES = 20;
+const MAX_STATEMENTS = 1000;
+
+export type Mode = "EXPLAIN" | "PROFILE";
+
+export interface Step {
+  statement: Statement;
+  state: "waiting" | "running" | "done" | "failed" | "stopped";
+  run?: Run;
+  outcome?: Outcome;
+  problem?: Problem;
+}
+
+/** One press of Run. */
+export interface Frame {
+  id: number;
+  text: string;
+  /** Where its first statement ran. */
+  target: Target;
+  steps: Step[];
+  stopping: AbortController;
+}
+
+interface Listener {
+  changed(): void;
+  used(target: Target): void;
+}
+
+const charactersOf = (frames: Frame[]) =>
+  frames.flatMap(({ steps }) => steps).reduce((sum, { run }) => sum + (run?.characters ?? 0), 0);
+
+export class Workbench {
+  /** The newest first. */
+  frames: Frame[] = [];
+  running?: Frame;
+  /** As JSON, the way the user wrote them. Only this tab keeps them. */
+  parameters = recall("parameters", "", sessionStorage);
+  private lastId = 0;
+
+  constructor(private listener: Listener) {}
+
+  setParameters(text: string) {
+    this.parameters = text;
+    remember("parameters", text, sessionStorage);
+    this.listener.changed();
+  }
+
+  /** Throws unless the whole script can be tried. */
+  prepare(text: string, target: Target): Frame | undefined {
+    const statements = statementsOf(text);
+    if (this.running || !statements.length) return undefined;
+    if (statements.length > MAX_STATEMENTS)
+      throw new Error(`A script has at most ${number(MAX_STATEMENTS)} statements. Import a longer one as a file.`);
+    statements.forEach(checkCommand);
+    this.readParameters();
+    const steps = statements.map((statement): Step => ({ statement, state: "waiting" }));
+    return { id: ++this.lastId, text, target, steps, stopping: new AbortController() };
+  }
+
+  /** Runs the steps until one does not succeed. Each is a transaction of its own. */
+  async execute(frame: Frame, mode?: Mode) {
+    this.running = frame;
+    this.frames = [frame, ...this.frames].slice(0, MAX_FRAMES);
+    let { target } = frame;
+    const use = (database: string) => this.listener.used((target = { key: target.key, database }));
+    for (const step of frame.steps) {
+      step.state = "running";
+      try {
+        await (step.statement.command ? this.command(frame, step, target, use, mode) : this.query(frame, step, target, mode));
+        step.problem = step.run?.problem;
+      } catch (error) {
+        if (!frame.stopping.signal.aborted) step.problem = problemOf(error);
+      }
+      step.state = step.problem ? "failed" : step.outcome || step.run?.state === "done" ? "done" : "stopped";
+      while (this.frames.length > 1 && charactersOf(this.frames) > MAX_CHARACTERS) this.frames = this.frames.slice(0, -1);
+      if (step.state !== "done" || frame.stopping.signal.aborted) break;
+    }
+    this.running = undefined;
+    this.listener.changed();
+    if (frame.steps.some(({ run, outcome }) => run?.changes.length || (run && outcome))) dispatchEvent(new Event("graphchange"));
+  }
+
+  stop() {
+    this.running?.stopping.abort();
+    for (const { run } of this.running?.steps ?? []) run?.stop();
+  }
+
+  remove(removed: (frame: Frame) => boolean) {
+    if (this.running && removed(this.running)) this.stop();
+    this.frames = this.frames.filter((frame) => !removed(frame));
+    this.listener.changed();
+  }
+
+  readParameters() {
+    let values;
+    try {
+      values = parseExact(this.parameters.trim() || "{}");
+    } catch (error) {
+      throw new Error(`The parameters are not JSON: ${(error as Error).message}`);
+    }
+    if (!/^\s*(\{|$)/.test(this.parameters)) throw new Error('The parameters must be a JSON object, such as {"name": "Ada"}.');
+    return values as Properties;
+  }
+
+  private async command(frame: Frame, step: Step, target: Target, use: (database: string) => void, mode?: Mode) {
+    const { name, argument } = step.statement.command!;
+    this.listener.changed();
+    step.outcome = await COMMANDS[name](argument, {
+      target,
+      parameters: this.readParameters(),
+      readOnly: mode === "EXPLAIN",
+      signal: frame.stopping.signal,
+      use,
+      setParameters: (values) => this.setParameters(Object.keys(values).length ? JSON.stringify(values, null, 2) : ""),
+      clear: () => this.remove((other) => other !== frame),
+    });
+  }
+
+  private async query(frame: Frame, step: Step, target: Target, mode?: Mode) {
+    const { text } = step.statement;
+    const parameters = this.readParameters();
+    const about = databaseCommand(text, parameters);
+    let existed = about && !about.creates;
+    if (about?.conditional) {
+      this.listener.changed();
+      existed = await exists(target, about.name, frame.stopping.signal);
+      frame.stopping.signal.throwIfAborted();
+    }
+    // A picture must expand in the database in which its query ran.
+    const database = usedDatabase(text) ?? target.database;
+    const room = MAX_CHARACTERS - charactersOf([frame]);
+    step.run = new Run({ key: target.key, database }, mode ? `${mode} ${withoutMode(text)}` : text, parameters, room);
+    this.listener.changed();
+    await step.run.finished;
+    if (about && step.run.state === "done" && !step.run.columns.length && !step.run.changes.length)
+      step.outcome = databaseOutcome(about.creates, about.name, existed, target.database);
+  }
+}
