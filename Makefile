@@ -47,7 +47,7 @@ console-check: build ## the embedded files against their sources, and the consol
 console-screenshots: build ## the same, and it renews the pictures in docs/console
 	SCREENSHOTS=$(CURDIR)/docs/console $(WEB)/check.sh
 
-console-bench: build ## the console's frame rates with 5 000 nodes and with a million rows
+console-bench: build ## the console's frame rates with 5 000 nodes, a million rows and 100 000 tenants
 	cd $(WEB) && npm ci --prefer-offline && test/run.sh test/measure.js
 
 kit: ## the openCypher TCK, totals by category

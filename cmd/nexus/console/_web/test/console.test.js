@@ -1,7 +1,22 @@
 // The console in Chromium, used as a person would.
 import assert from "node:assert/strict";
-import { addKey, click, picture, region, saved, scenario, screenshot, see, step, submit, visit, world } from "./scenario";
-import { CONSOLE_PORT, until } from "./world";
+import {
+  addKey,
+  click,
+  fitsNarrowWindow,
+  painted,
+  picture,
+  region,
+  saved,
+  scenario,
+  screenshot,
+  see,
+  step,
+  submit,
+  visit,
+  world,
+} from "./scenario";
+import { CONSOLE_PORT, eventually, until } from "./world";
 
 const LONG = "UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b WITH a, b WHERE a * b % 7 = 9 ";
 
@@ -221,10 +236,10 @@ step("a quota bar moves, a limit is changed, a revoked key is refused", async (p
   await visit("Cluster");
   await page.getByLabel("Search the tenants").fill("ini");
   await until(async () => (await region("Tenants").getByRole("row").count()) === 2);
-  await click("Limits…");
+  await click("initech", region("Tenants"));
   await page.getByLabel("Max nodes").fill("2000");
   await submit("Save");
-  await see("of 2,000");
+  await see("42%", region("Tenants"));
   await world.ask(`/admin/keys/${key_id}/revoke`, {});
   await page.getByLabel("Search the audit log").fill("key.write " + key_id);
   await until(async () => (await region("Requests and audit log").getByRole("cell", { name: "key.write" }).count()) === 2);
@@ -243,7 +258,7 @@ step("a key that is bound to a database opens that database", async (page) => {
   assert.equal(await page.getByLabel("Database").inputValue(), "sales");
 });
 
-step("nexus console: transfer leadership, lose a node, drain it, sign out", async (page) => {
+step("nexus console: transfer leadership, lose a node, drain it", async (page) => {
   await page.close();
   world.page = await world.open(
     await world.nexus(
@@ -262,12 +277,40 @@ step("nexus console: transfer leadership, lose a node, drain it, sign out", asyn
   await click("Make leader…", next);
   await submit("Transfer");
   await see(/^leader$/, next);
-  process.kill(world.dev.nodes[0].pid, "SIGKILL"); // the node that the console talks to
+  world.kill("n1"); // the node that the console talks to
   await see("n1 does not answer: the cluster tolerates no failure");
   await screenshot("cluster");
   await click("Drain…", region("Node n1"));
   await submit("Drain");
   await see(/Draining:|n1 has left/);
+  assert.equal(await region("Cells").count(), 0);
+  await see("not scheduled", region("Backups"));
+});
+
+step("without a quorum the page says so once, and offers no change; sign out", async (page) => {
+  const { name } = await eventually(async () => {
+    const { nodes, leader } = await world.ask("/cluster/status");
+    return nodes.find(({ id, name }) => id === leader && name !== "n1") ?? assert.fail("no leader");
+  });
+  world.kill(name); // leaves a voter that is alive
+  await Promise.all(
+    ["/admin/queries", "/admin/top"].map((path) =>
+      page.waitForResponse((response) => response.url().includes(path) && response.status() === 503),
+    ),
+  );
+  await see("Without a quorum");
+  await painted();
+  await eventually(async () =>
+    assert.match(
+      (await page.locator(".notice:not(.good, .tile *), .state[role=alert]").filter({ visible: true }).allInnerTexts()).join(
+        "\n",
+      ),
+      /^Without a quorum.*$/,
+    ),
+  );
+  const actions = page.getByRole("button", { name: /^(Make leader|Drain|New tenant)…$|^Cancel the drain$/ });
+  assert((await actions.count()) >= 5 && (await actions.evaluateAll((all) => all.every(({ disabled }) => disabled))));
+  await fitsNarrowWindow("quorum");
   await click("Sign out");
   await click("Sign out", world.page.getByRole("dialog"));
   await see("needs a new link");

@@ -1,7 +1,8 @@
-// Prints how fast the console draws a large graph and takes a million rows. Nothing is asserted.
+// Prints how fast the console draws a large graph, takes a million rows, and lists TENANTS tenants (default 100 000). Nothing is asserted.
 import { World } from "./world";
 
 const PAN_MS = 3000;
+const TENANTS = Number(process.env.TENANTS ?? 100_000);
 const world = new World();
 
 /** Does some work, and reports the frames that the page made meanwhile. */
@@ -32,6 +33,27 @@ async function pan() {
   await mouse.up();
 }
 
+async function listTenants(page) {
+  let made = world.dev.tenants.length;
+  const make = async () => {
+    while (made < TENANTS) await world.ask("/admin/tenants", { name: `tenant ${++made}`, plan: "pro" });
+  };
+  await Promise.all(Array.from({ length: 64 }, make));
+  const card = page.getByRole("region", { name: "Tenants", exact: true });
+  await report("the first tenants", async () => {
+    await page.getByRole("link", { name: "Cluster" }).click();
+    await card.getByText(`1–10 of ${TENANTS.toLocaleString("en")}`).waitFor();
+  });
+  await report("sorting them", async () => {
+    await card.getByRole("button", { name: "Nearest limit" }).click();
+    await card.getByRole("button", { name: "acme" }).waitFor({ state: "detached" });
+  });
+  await report("searching them", async () => {
+    await card.getByLabel("Search the tenants").fill(`tenant ${TENANTS}`);
+    await card.getByText("1–1 of 1").waitFor();
+  });
+}
+
 try {
   await world.start();
   const { page } = world;
@@ -50,6 +72,7 @@ try {
     await world.run("UNWIND range(1, 1000000) AS i RETURN i, 'row ' + toString(i)");
     await page.getByText("of 1,000,000").waitFor();
   });
+  await listTenants(page);
 } finally {
   await world.stop();
 }

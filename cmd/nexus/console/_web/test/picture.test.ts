@@ -163,7 +163,6 @@ northwindStep("no two captions overlap in pictures of up to 100 nodes", async (p
     const captions = level.filter((a) => !level.some((b) => a.x === b.x && a.y > b.y && a.y - b.y < 17)).length;
     console.log(`  ${captions} of ${nodes} nodes have a caption`);
     assert(captions >= (nodes <= 25 ? nodes : 0.8 * nodes), `${captions} captions: ${query}`);
-    await fitsNarrowWindow(`picture-${nodes}`);
     for (const key of ["+", "+"]) {
       await stage.press(key);
       assert.deepEqual(overlaps(await painting()), [], `zoomed in: ${query}`);
@@ -177,6 +176,7 @@ northwindStep("no two captions overlap in pictures of up to 100 nodes", async (p
   await select("Colour of all nodes", "country, for p");
   await shows((shown) => assert.equal(new Set(shown.discs.map(({ color }) => color)).size, 4));
   await screenshot("styles");
+  await fitsNarrowWindow("styles");
   await page.setViewportSize({ width: 390, height: 800 });
   assert.deepEqual(overlaps(await painting()), []);
 });

@@ -28,7 +28,7 @@ export async function until(holds: () => unknown) {
 }
 
 /** Waits until some assertions pass, and fails with the last of their errors. */
-export async function eventually(check: () => Promise<unknown>) {
+export async function eventually<T>(check: () => Promise<T>) {
   for (const end = Date.now() + PATIENCE_MS; ; await pause(50)) {
     try {
       return await check();
@@ -59,6 +59,7 @@ export class World {
   link = "";
   dev!: Dev;
   page!: Page;
+  private killed = new Set<string>();
   private browser?: Browser;
   private processes: { child: ChildProcess; exited: Promise<unknown[]> }[] = [];
   private folder = mkdtempSync(join(tmpdir(), "nexus-console-"));
@@ -123,9 +124,14 @@ export class World {
     return page;
   }
 
-  /** Sends a request to the first node. */
+  kill(node: string) {
+    this.killed.add(node);
+    process.kill(this.dev.nodes.find(({ name }) => name === node)!.pid, "SIGKILL");
+  }
+
+  /** Sends a request to the first node that the test has not killed. */
   request(path: string, body: unknown, key: string, method = body ? "POST" : "GET") {
-    return fetch(`http://${this.dev.nodes[0].http}${path}`, {
+    return fetch(`http://${this.dev.nodes.find(({ name }) => !this.killed.has(name))!.http}${path}`, {
       method,
       body: body instanceof FormData ? body : JSON.stringify(body),
       headers: { Authorization: `Bearer ${key}` },

@@ -4,6 +4,8 @@ export interface Key {
   id: string;
   name: string;
   operator: boolean;
+  /** The cell in which an operator's requests run; by default that of the node that gets them. */
+  cell?: string;
 }
 
 export interface Session {
@@ -18,6 +20,8 @@ export interface Problem {
   title: string;
   detail: string;
   hint?: string;
+  /** How many steps of an import were written before it failed. */
+  committed_batches?: number;
   position?: { line: number; column: number; offset: number } | null;
 }
 
@@ -39,14 +43,22 @@ interface Options {
   body?: unknown;
   accept?: string;
   token?: string;
+  idempotencyKey?: string;
   signal?: AbortSignal;
 }
 
 /** Sends a request; anything but success is thrown as a Refusal. */
 export async function send(path: string, options: Options = {}): Promise<Response> {
   const { key, method, body, signal, accept = "application/json", token = localStorage.getItem("token") ?? "" } = options;
-  const headers = { Accept: accept, "X-Console-Token": token, "X-Console-Key": key?.id ?? "" };
-  const response = await fetch(path, { method, headers, body: JSON.stringify(body), signal }).catch(() => {
+  const headers = {
+    Accept: accept,
+    "X-Console-Token": token,
+    "X-Console-Key": key?.id ?? "",
+    ...(key?.cell && { "X-Nexus-Cell": key.cell }),
+    ...(options.idempotencyKey && { "Idempotency-Key": options.idempotencyKey }),
+  };
+  const content = body instanceof FormData ? body : JSON.stringify(body);
+  const response = await fetch(path, { method, headers, body: content, signal }).catch(() => {
     throw new Refusal({
       code: "UNREACHABLE",
       title: "The console has stopped",
@@ -72,8 +84,8 @@ export async function get<T>(key: Key, path: string, signal?: AbortSignal): Prom
   return (await send("/api" + path, { key, signal })).json();
 }
 
-export async function change(key: Key, method: "POST" | "PATCH" | "DELETE", path: string, body?: unknown) {
-  await send("/api" + path, { key, method, body });
+export function change(key: Key, method: "POST" | "PATCH" | "DELETE", path: string, body?: unknown) {
+  return send("/api" + path, { key, method, body });
 }
 
 /** Continues this browser's session, or else opens one with the ticket in the address. */

@@ -49,6 +49,7 @@ export interface KeyRecord {
   expires_at: string | null;
   revoked_at: string | null;
   grace_until?: string;
+  databases?: string[];
 }
 
 export interface AuditRecord {
@@ -91,6 +92,47 @@ export interface Status {
   condition?: "healthy" | "degraded" | "down";
   summary?: string;
   next?: string;
+  backups?: Backups;
+  cell?: string;
+}
+
+export interface Backups {
+  target: string;
+  archive: boolean;
+  last_backup_at: string | null;
+  last_backup_age_seconds: number | null;
+  restorable_until: string | null;
+  restorable_age_seconds: number | null;
+  next_backup_at: string;
+  error?: string;
+}
+
+export interface Cell {
+  name: string;
+  self: boolean;
+  state: "open" | "draining";
+  condition: string;
+  next?: string;
+  labels: string[];
+  dedicated: boolean;
+  capacity_bytes: number;
+  stored_bytes: number;
+  tenants: number;
+  moving: number;
+  version: string;
+}
+
+export interface CellList {
+  cells: Cell[];
+  home_error?: string;
+}
+
+export interface Move {
+  cell: string;
+  moving: boolean;
+  to?: string;
+  failed_attempts: number;
+  failure?: string;
 }
 
 export interface Drain {
@@ -109,6 +151,24 @@ export interface Tenant {
   status: string;
   plan: string;
   limits: Record<string, Limit>;
+  cell?: string;
+}
+
+export interface RankedTenant extends Pick<Tenant, "id" | "name" | "status" | "plan"> {
+  processor_ms: number;
+  storage_bytes: number;
+  nodes: number;
+  month_requests: number;
+  month_writes: number;
+  /** The used part of each limit; null where there is none. */
+  shares: Record<string, number | null>;
+}
+
+export interface Ranking {
+  tenants: RankedTenant[];
+  total: number;
+  next: string | null;
+  missing: string[];
 }
 
 export interface RunningQuery {

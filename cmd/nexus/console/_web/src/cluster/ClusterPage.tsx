@@ -1,14 +1,17 @@
 import { ShieldAlert, ShieldCheck, ShieldX } from "lucide-preact";
+import { useState } from "preact/hooks";
 import type { Key } from "../api/http";
-import type { Status, Tenant } from "../api/shapes";
+import type { Cell, CellList, Status } from "../api/shapes";
 import { Audit } from "../audit/Audit";
+import { Tenants } from "../tenants/Tenants";
 import { Badge, Text, type Tone } from "../ui/controls";
-import { count, moment, number, sentence } from "../ui/format";
-import { useGet } from "../ui/hooks";
-import { Await, Failure } from "../ui/states";
+import { clip, count, moment, number, sentence } from "../ui/format";
+import { type Loaded, useGet } from "../ui/hooks";
+import { Await, Failure, isOutage, Notice, OutageReported, ProblemNotice } from "../ui/states";
+import { Backups } from "./Backups";
+import { Cells } from "./Cells";
 import { Members } from "./Members";
 import { Queries } from "./Queries";
-import { Tenants } from "./Tenants";
 
 const CONDITIONS = {
   healthy: { Icon: ShieldCheck, tone: "good" },
@@ -18,25 +21,73 @@ const CONDITIONS = {
 
 const HUB_TONES: Record<string, Tone> = { fresh: "good", stale: "warn", expired: "bad" };
 
+const CELLS_MS = 3000;
+
 export function ClusterPage({ operator }: { operator: Key }) {
-  const status = useGet<Status>(operator, "/cluster/status", 1000);
-  const tenants = useGet<{ tenants: Tenant[] }>(operator, "/admin/tenants", 10_000);
-  if (status.problem && ["INVALID_TOKEN", "UNREACHABLE", "NO_SESSION"].includes(status.problem.code))
+  const cells = useGet<CellList>(operator, "/admin/cells", CELLS_MS);
+  const [chosen, choose] = useState<string>();
+  const other = cells.data?.cells.find(({ name, self }) => name === chosen && !self)?.name;
+  const there = { ...operator, cell: other };
+  const status = useGet<Status>(there, "/cluster/status", 1000);
+  if (!other && status.problem && ["INVALID_TOKEN", "UNREACHABLE", "NO_SESSION"].includes(status.problem.code))
     return <Failure problem={status.problem} />;
+  const leaderless = !!status.data && (!status.data.quorum || !status.data.leader);
+  const shown = other ?? status.data?.cell;
   return (
     <div class="page">
-      <Await of={status}>
-        {(data) => (
-          <>
-            <Summary status={data} />
-            <Members operator={operator} status={data} onChange={status.reload} />
-          </>
+      <OutageReported.Provider value={leaderless || isOutage(status.problem)}>
+        {cells.data?.cells.length ? (
+          <Cells loaded={cells} shown={shown} onShow={({ name }) => choose(name)} />
+        ) : (
+          status.data?.cell &&
+          !isOutage(cells.problem) && <ProblemNotice problem={cells.problem}>The cells are not listed.</ProblemNotice>
         )}
-      </Await>
-      <Queries operator={operator} tenants={tenants.data?.tenants ?? []} />
-      <Tenants operator={operator} loaded={tenants} />
-      <Audit reader={operator} />
+        <Cluster
+          key={other}
+          operator={there}
+          status={status}
+          cells={cells.data?.cells ?? []}
+          cell={shown}
+          leaderless={leaderless}
+        />
+      </OutageReported.Provider>
     </div>
+  );
+}
+
+interface Props {
+  operator: Key;
+  status: Loaded<Status>;
+  cells: Cell[];
+  cell?: string;
+  leaderless: boolean;
+}
+
+/** One cluster, which may be a cell. */
+function Cluster({ operator, status, cells, cell, leaderless }: Props) {
+  const down = leaderless || isOutage(status.problem);
+  return (
+    <>
+      <OutageReported.Provider value={false}>
+        <Await of={status}>
+          {(data) => (
+            <>
+              <Summary status={data} />
+              {leaderless && !status.problem && (
+                <Notice tone="bad">
+                  Without a quorum nothing can be changed, and the lists below may be incomplete or out of date.
+                </Notice>
+              )}
+              <Members operator={operator} status={data} disabled={down} onChange={status.reload} />
+            </>
+          )}
+        </Await>
+      </OutageReported.Provider>
+      <Queries operator={operator} />
+      <Tenants operator={operator} cells={cells} cell={cell} disabled={down} />
+      {status.data && <Backups state={status.data.backups} />}
+      <Audit reader={operator} />
+    </>
   );
 }
 
@@ -59,13 +110,13 @@ function Summary({ status }: { status: Status }) {
       </span>
       <div class="grow">
         <h1 aria-live="polite">
-          <Text of={state} length={200} />: the cluster {outlook}
+          <Text of={state} length={200} />: the {status.cell ? `cell ${clip(status.cell)}` : "cluster"} {outlook}
         </h1>
         {condition !== "healthy" &&
           [status.summary, status.next].map(
-            (text) =>
+            (text, i) =>
               text && (
-                <p>
+                <p key={i}>
                   <Text of={text} length={600} />
                 </p>
               ),

@@ -11,7 +11,18 @@ import { Notice, ProblemNotice, Progress } from "../ui/states";
 
 const drainPath = ({ id }: Member) => `/cluster/members/${encodeURIComponent(id)}/drain`;
 
-export function Members({ operator, status, onChange }: { operator: Key; status: Status; onChange(): void }) {
+/** `disabled` while the cluster has no quorum, which all actions need. */
+export function Members({
+  operator,
+  status,
+  disabled,
+  onChange,
+}: {
+  operator: Key;
+  status: Status;
+  disabled: boolean;
+  onChange(): void;
+}) {
   const [leading, setLeading] = useState<Member>();
   const [leaving, setLeaving] = useState<Member>();
   const [drained, setDrained] = useState<Member>();
@@ -28,13 +39,16 @@ export function Members({ operator, status, onChange }: { operator: Key; status:
         {status.nodes.map((member) => (
           <MemberTile key={member.id} member={member}>
             {member.role === "draining" ? (
-              <Draining operator={operator} member={member} />
+              <Draining operator={operator} member={member} disabled={disabled} />
             ) : (
               <footer class="row">
-                <Button disabled={member.role !== "voter" || member.state !== "alive"} onClick={() => setLeading(member)}>
+                <Button
+                  disabled={disabled || member.role !== "voter" || member.state !== "alive"}
+                  onClick={() => setLeading(member)}
+                >
                   Make leader…
                 </Button>
-                <Button disabled={status.nodes.length === 1} onClick={() => setLeaving(member)}>
+                <Button disabled={disabled || status.nodes.length === 1} onClick={() => setLeaving(member)}>
                   Drain…
                 </Button>
               </footer>
@@ -127,7 +141,7 @@ function MemberTile({ member, children }: Children & { member: Member }) {
   );
 }
 
-function Draining({ operator, member }: { operator: Key; member: Member }) {
+function Draining({ operator, member, disabled }: { operator: Key; member: Member; disabled: boolean }) {
   const { data, problem } = useGet<Drain>(operator, drainPath(member), 500);
   const cancel = useAction();
   return (
@@ -145,7 +159,10 @@ function Draining({ operator, member }: { operator: Key; member: Member }) {
       )}
       <ProblemNotice problem={cancel.problem ?? problem} />
       <footer class="row">
-        <Button disabled={cancel.busy} onClick={() => cancel.perform(() => change(operator, "DELETE", drainPath(member)))}>
+        <Button
+          disabled={disabled || cancel.busy}
+          onClick={() => cancel.perform(() => change(operator, "DELETE", drainPath(member)))}
+        >
           Cancel the drain
         </Button>
         <Progress />

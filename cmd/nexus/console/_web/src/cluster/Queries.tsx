@@ -8,11 +8,16 @@ import { useGet } from "../ui/hooks";
 import { Await, Missing } from "../ui/states";
 import { Table } from "../ui/Table";
 
+/** A tenant's id, until its name is known. */
+function TenantName({ operator, id }: { operator: Key; id: string }) {
+  return <Text of={useGet<Tenant>(operator, "/admin/tenants/" + id).data?.name ?? id} />;
+}
+
 /** The running queries, the oldest first. */
-export function Queries({ operator, tenants }: { operator: Key; tenants: Tenant[] }) {
+export function Queries({ operator }: { operator: Key }) {
   const loaded = useGet<{ queries: RunningQuery[]; missing: string[] }>(operator, "/admin/queries", 1000);
   const [chosen, choose] = useState<RunningQuery>();
-  const owner = ({ tenant_id }: RunningQuery) => <Text of={tenants.find(({ id }) => id === tenant_id)?.name ?? tenant_id} />;
+  const owner = ({ tenant_id }: RunningQuery) => <TenantName operator={operator} id={tenant_id} />;
   return (
     <Card title="Running queries">
       <Await of={loaded}>

@@ -63,7 +63,7 @@ function FrameView({ frame, newest, schemaOf, onEdit, onClose, onUse }: Actions 
   const { steps } = frame;
   const reached = steps.findLast(({ state }) => state !== "waiting") ?? steps[0];
   const step = picked ?? reached;
-  const database = steps.length === 1 && step.run ? step.run.target.database : frame.target.database;
+  const database = (step.run ?? frame).target.database;
   useLayoutEffect(() => {
     if (newest || choice?.open) card.current!.scrollIntoView({ block: "nearest" });
   }, [newest, choice]);

@@ -14,7 +14,7 @@ import { sortedRows } from "./sort";
 
 const CELLS_PER_PAGE = 3000;
 /** Columns share the width by what their first rows hold, counted in characters between these bounds. */
-const WIDTH = { rows: 20, least: 10, most: 50, padding: 6, pixelsEnough: 170 };
+const WIDTH = { rows: 20, least: 10, most: 50, padding: 6, pixelsEnough: 210 };
 
 const opens = (value: unknown) => value !== null && typeof value !== "boolean" && !isNumber(value);
 

@@ -7,12 +7,12 @@ import { useGet } from "../ui/hooks";
 import { Await } from "../ui/states";
 import { Table } from "../ui/Table";
 
-export interface Allowance extends Quota {
+interface Allowance extends Quota {
   format(n: number): string;
   resets?: string;
 }
 
-export function allowances({ storage, nodes, relationships, databases, period }: Usage): Record<string, Allowance> {
+function allowances({ storage, nodes, relationships, databases, period }: Usage): Record<string, Allowance> {
   return {
     Storage: { used: storage.used_bytes, limit: storage.limit_bytes, format: bytes },
     Nodes: { ...nodes, format: number },
@@ -123,7 +123,7 @@ function Keys({ tenant }: { tenant: Key }) {
   );
 }
 
-function keyState({ revoked_at, expires_at, grace_until }: KeyRecord) {
+export function keyState({ revoked_at, expires_at, grace_until }: KeyRecord) {
   if (revoked_at && !grace_until) return <Badge tone="bad">revoked</Badge>;
   const end = [expires_at, grace_until].filter(Boolean).sort()[0];
   if (!end) return <Badge tone="good">active</Badge>;

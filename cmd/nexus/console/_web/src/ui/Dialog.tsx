@@ -23,6 +23,8 @@ export function Dialog({ title, action, danger, disabled, wide, onSubmit, onClos
 
   function submit(event: SubmitEvent) {
     event.preventDefault();
+    event.stopPropagation(); // to a dialog around this one
+    if (!action) return;
     perform(async () => {
       await onSubmit?.(new FormData(event.target as HTMLFormElement));
       close();

@@ -127,7 +127,7 @@ export function Segments<T extends string>({
   return (
     <div class="segments" role="group" aria-label={label}>
       {options.map((option) => (
-        <button key={option} aria-pressed={option === value} onClick={() => onChange(option)}>
+        <button key={option} type="button" aria-pressed={option === value} onClick={() => onChange(option)}>
           {option}
         </button>
       ))}

@@ -43,7 +43,7 @@ export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, inputs: un
 }
 
 export const useGet = <T>(key: Key, path: string, everyMs?: number) =>
-  useLoad((signal) => get<T>(key, path, signal), [key.id, path], everyMs);
+  useLoad((signal) => get<T>(key, path, signal), [key.id, key.cell, path], everyMs);
 
 /** Tracks work that a user starts. */
 export function useAction() {

@@ -1,6 +1,7 @@
 // What is shown in place of data: nothing yet, nothing at all, or a problem.
 import { CircleAlert, Gauge, KeyRound, Link, Lock, type LucideIcon, Unplug } from "lucide-preact";
-import type { ComponentChildren } from "preact";
+import { type ComponentChildren, createContext } from "preact";
+import { useContext } from "preact/hooks";
 import type { Problem } from "../api/http";
 import { Button, type Children, Text, type Tone } from "./controls";
 import { sentence } from "./format";
@@ -87,17 +88,27 @@ export function ProblemNotice({ problem, children }: Children & { problem?: Prob
   ) : null;
 }
 
-export const Missing = ({ nodes }: { nodes: string[] }) =>
-  nodes.length ? (
+export function Missing({ nodes }: { nodes: string[] }) {
+  const reported = useContext(OutageReported);
+  return nodes.length && !reported ? (
     <Notice>
       Incomplete: no answer from <Text of={nodes.join(", ")} length={200} />.
     </Notice>
   ) : null;
+}
 
 export const Progress = () => <div class="progress" role="progressbar" aria-label="Working" />;
 
+/** Whether a problem comes from a cluster that cannot serve, and not from the request. */
+export const isOutage = (problem?: Problem) => ["NO_LEADER", "AUTH_STALE", "STALE", "NOT_READY"].includes(problem?.code ?? "");
+
+/** True within a page that says by itself that the cluster is down, so that its parts need not repeat it. */
+export const OutageReported = createContext(false);
+
 /** Shows data once it is there, and says so if it could not be renewed. */
 export function Await<T>({ of, children }: { of: Loaded<T>; children(data: T): ComponentChildren }) {
+  const reported = useContext(OutageReported) && isOutage(of.problem);
+  if (reported && of.data === undefined) return <p class="nothing">Not available now.</p>;
   if (of.data === undefined)
     return of.problem ? (
       <Failure problem={of.problem} retry={of.reload} />
@@ -108,7 +119,7 @@ export function Await<T>({ of, children }: { of: Loaded<T>; children(data: T): C
     );
   return (
     <>
-      <ProblemNotice problem={of.problem}>What you see is out of date.</ProblemNotice>
+      <ProblemNotice problem={reported ? undefined : of.problem}>What you see is out of date.</ProblemNotice>
       {children(of.data)}
     </>
   );
