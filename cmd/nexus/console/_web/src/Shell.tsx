@@ -1,11 +1,12 @@
 // The frame around the pages: navigation, and the choice of key and database.
-import { Building2, Database, Gauge, KeyRound, LogOut, Server, Shapes, SunMoon, Waypoints } from "lucide-preact";
+import { Building2, Database, FileUp, Gauge, KeyRound, LogOut, Server, Shapes, SunMoon, Waypoints } from "lucide-preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { get, type Key, send, type Session, signOut } from "./api/http";
 import type { Schema } from "./api/shapes";
 import { BrowsePage } from "./browse/BrowsePage";
 import { ClusterPage } from "./cluster/ClusterPage";
 import { GraphPage } from "./graph/GraphPage";
+import { ImportPage } from "./import/ImportPage";
 import { assignColors } from "./picture/appearance";
 import { TenantPage } from "./tenant/TenantPage";
 import { recallInTab, rememberInTab, route, toggleTheme } from "./ui/browser";
@@ -15,7 +16,7 @@ import { clip, sentence } from "./ui/format";
 import { useGet, useLoad, useWindowEvent } from "./ui/hooks";
 import { askForKey, Failure, State } from "./ui/states";
 
-const PAGES = { graph: Waypoints, browse: Shapes, tenant: Gauge, cluster: Server };
+const PAGES = { graph: Waypoints, browse: Shapes, import: FileUp, tenant: Gauge, cluster: Server };
 
 /** A standalone node serves its own machine without a key. */
 const NO_KEY: Key = { id: "", name: "no key", operator: false };
@@ -105,7 +106,7 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
             </select>
           </label>
         )}
-        {(page === "graph" || page === "browse") && !refused && (
+        {(page === "graph" || page === "browse" || page === "import") && !refused && (
           <Databases key={key.id} tenant={key} value={database} onChange={setDatabase} />
         )}
         <Button icon={KeyRound} label="Add a key" onClick={askForKey} />
@@ -123,6 +124,7 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
           link={place.parameters}
           preview={session.preview}
         />
+        <ImportPage hidden={page !== "import" || refused} target={target} />
         {content()}
       </main>
       {dialog === "key" && (

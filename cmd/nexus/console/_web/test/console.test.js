@@ -205,6 +205,7 @@ step("a narrow window has no page wider than itself", async (page) => {
   await page.setViewportSize({ width: 390, height: 800 });
   for (const [name, text] of Object.entries({
     Browse: "Labels",
+    Import: "Drop files here",
     Tenant: "in use here",
     Cluster: "globex",
     Graph: "Show me the graph",

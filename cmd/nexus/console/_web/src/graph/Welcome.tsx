@@ -49,9 +49,7 @@ export function Welcome({ target, schema, onRun, onWrite }: Props) {
 
 export const EmptyGraph = ({ onWrite }: Pick<Props, "onWrite">) => (
   <State icon={Sprout} title="This database is empty">
-    <p>
-      Create its first nodes with a query, or load files with <code>nexus import</code>.
-    </p>
+    <p>Create its first nodes with a query, or drop files on this page to import them.</p>
     <Button kind="primary" onClick={() => onWrite(FIRST_NODES)}>
       Write an example for me
     </Button>

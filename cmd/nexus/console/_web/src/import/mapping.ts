@@ -1,0 +1,124 @@
+// What files become, as a dry run of POST /ingest reports it (docs/IMPORT.md), and the user's changes as its options.
+import { clip } from "../ui/format";
+
+export interface Link {
+  column: string;
+  type?: string;
+  /** LABEL or LABEL.KEY. */
+  target: string;
+}
+
+export interface Column {
+  name: string;
+  type: string;
+  /** Empty if it is not stored. */
+  property: string;
+  /** The type that the user has chosen, or "ignore". */
+  declared?: string;
+}
+
+export interface Table {
+  file: string;
+  labels?: string[];
+  label_column?: string;
+  id?: string;
+  links?: Link[];
+  from?: Link;
+  to?: Link;
+  type?: string;
+  type_column?: string;
+  creates_ends?: boolean;
+  columns?: Column[];
+  /** Set once the user has changed it. The server guesses the others anew at each check. */
+  edited?: boolean;
+}
+
+export interface Report {
+  nodes: number;
+  relationships: number;
+  statements: number;
+  merged?: number;
+  bad_lines: number;
+  errors?: { file?: string; line: number; column?: number; message: string }[];
+  notes?: string[];
+  tables?: Table[];
+}
+
+export interface Settings {
+  merge: boolean;
+  skip: boolean;
+  /** Options as nexus import takes them, one in each line. */
+  more: string;
+}
+
+/** The page decides on these. */
+const RESERVED = ["database", "dry_run", "on_error"];
+
+function filled(text: string | undefined, what: string, { file }: Table) {
+  if (!text?.trim()) throw new Error(`${clip(file)}: ${what} is missing.`);
+  return text.trim();
+}
+
+function* optionsOfTable(table: Table): Generator<[string, string]> {
+  const { from, to, links = [] } = table;
+  if (from && to) {
+    if (table.type_column) yield ["type_column", table.type_column];
+    else yield ["type", filled(table.type, "the type", table)];
+    for (const [name, end] of [["from", from] as const, ["to", to] as const])
+      yield [name, `${end.column}:${filled(end.target, "the label of an end", table)}`];
+  } else {
+    if (table.label_column) yield ["label_column", table.label_column];
+    if (!table.label_column || table.labels?.join("")) yield ["label", filled(table.labels?.join(":"), "the label", table)];
+    yield ["id", table.id || "none"];
+    yield ["link", "none"];
+    for (const { column, type, target } of links)
+      yield ["link", `${column}:${filled(type, "the type of a link", table)}:${filled(target, "the label of a link", table)}`];
+  }
+  if (from || links.length) yield ["ends", table.creates_ends ? "create" : "match"];
+  for (const { name, property, declared } of table.columns ?? []) {
+    if (declared === "ignore") yield ["column", `${name}:ignore`];
+    else if (property && (declared || property !== name)) yield ["column", `${name}:${declared ?? "auto"}:${property}`];
+  }
+}
+
+/** The query of POST /ingest. */
+export function optionsOf(database: string, tables: Table[], { merge, skip, more }: Settings) {
+  const query = new URLSearchParams({ database, on_error: skip ? "skip" : "stop", ...(merge && { merge: "true" }) });
+  for (const table of tables.filter(({ edited }) => edited))
+    for (const [name, value] of optionsOfTable(table)) query.append(name, `${table.file}=${value}`);
+  for (const line of more.split("\n").filter((text) => text.trim())) {
+    const [, name, value] = /^\s*--([a-z-]+)(?:=|\s+)(.*?)\s*$/.exec(line) ?? [];
+    if (!name) throw new Error(`Write each further option as --NAME VALUE, not as ${clip(line)}.`);
+    if (RESERVED.includes(name.replaceAll("-", "_"))) throw new Error(`--${name} is chosen elsewhere on this page.`);
+    query.append(name.replaceAll("-", "_"), value.replace(/^(["'])(.*)\1$/, "$2"));
+  }
+  return query;
+}
+
+/** Replaces a table. What referred to its label follows a new one. */
+export function replaced(tables: Table[], next: Table): Table[] {
+  const before = tables.find(({ file }) => file === next.file)?.labels?.[0];
+  const after = next.labels?.[0];
+  const refers = (link?: Link) => !!link && !!before && !!after && before !== after && link.target.split(".")[0] === before;
+  const follow = (link: Link) => (refers(link) ? { ...link, target: after + link.target.slice(before!.length) } : link);
+  return tables.map((old) => {
+    const table = old.file === next.file ? { ...next, edited: true } : old;
+    const { from, to, links = [] } = table;
+    if (![from, to, ...links].some(refers)) return table;
+    return { ...table, edited: true, from: from && follow(from), to: to && follow(to), links: links.map(follow) };
+  });
+}
+
+/** The tables of a new report, which stay edited where they were. */
+export function refreshed(tables: Table[], reported: Table[]): Table[] {
+  return reported.map((table) => {
+    const old = tables.find(({ file, edited }) => edited && file === table.file);
+    if (!old) return table;
+    const declared = new Map(old.columns?.map((column) => [column.name, column.declared]));
+    return {
+      ...table,
+      edited: true,
+      columns: table.columns?.map((column) => ({ ...column, declared: declared.get(column.name) })),
+    };
+  });
+}
