@@ -13,7 +13,7 @@ export interface Painting {
   curves: { width: number; color: string }[];
 }
 
-type Recorded = HTMLCanvasElement & { painting?: Painting };
+export type Recorded = HTMLCanvasElement & { painting?: Painting };
 
 /** Runs in the page. */
 export function recordPaintings() {

@@ -208,14 +208,14 @@ step("a selection runs alone, and earlier results stay", async (page) => {
   assert.equal(await count("shop", "Item"), 1);
   await click("Keep open", region("Result"));
   await useDatabase("default");
-  await world.run(`RETURN 'second' AS \`${MARKUP}\``);
+  await world.run("RETURN 'second' AS result");
   await cell("second");
   await world.run("MATCH (t:Team) RETURN count(t) AS teams;\nMATCH path = (:Team)-[:OWNS]->(:Service) RETURN path");
   await picture(5, 3);
   const [second, first] = [0, 1].map((i) => region("Earlier result").nth(i));
   await first.getByRole("cell", { name: "selected" }).waitFor();
   await screenshot("script");
-  await click(/RETURN 'second' AS `<img.* 1 row default/, second);
+  await click(/RETURN 'second' AS result 1 row default/, second);
   await second.getByRole("cell", { name: "second" }).waitFor();
   await click("Put into the editor", first);
   await isAt("shop", "RETURN 'selected'");

@@ -1,6 +1,6 @@
 // Captions, styles and layouts of pictures.
 import assert from "node:assert/strict";
-import { discOf, overlaps, type Painting, painting, recordPaintings } from "./canvas";
+import { discOf, overlaps, type Painting, painting, type Recorded, recordPaintings } from "./canvas";
 import {
   click,
   fitsNarrowWindow,
@@ -46,6 +46,15 @@ step("a column of the row sizes and colours its node", async (page) => {
   });
   await page.getByLabel("Each number is a group").uncheck();
   await shows((shown) => assert.equal(discOf(shown, "Grace").color, discOf(shown, "Ada").color));
+});
+
+step("typing does not paint the picture again", async (page) => {
+  const canvas = page.locator("canvas").filter({ visible: true });
+  await painting();
+  const before = await canvas.evaluateHandle((element: Recorded) => element.painting);
+  await page.getByRole("textbox", { name: "Query" }).pressSequentially(" // abc");
+  await painting();
+  assert(await canvas.evaluate((element: Recorded, old) => element.painting === old, before));
 });
 
 step("with several nodes in a row, a column is for the one that is chosen", async () => {

@@ -17,6 +17,7 @@ import type { Target } from "../api/query";
 import type { Schema } from "../api/shapes";
 import { Badge, Button, Text } from "../ui/controls";
 import { count, number } from "../ui/format";
+import { Frozen } from "../ui/Frozen";
 import { Failure, Notice, Progress, State } from "../ui/states";
 import { OutcomeView } from "./Outcome";
 import { Result } from "./Result";
@@ -70,7 +71,14 @@ function FrameView({ frame, newest, schemaOf, onEdit, onClose, onUse }: Actions 
 
   function content() {
     if (step.outcome) return <OutcomeView outcome={step.outcome} onUse={onUse} />;
-    if (step.run) return <Result key={step.run} run={step.run} schema={schemaOf(step.run.target)} />;
+    const { run } = step;
+    // Else each keystroke in the editor would paint the picture again.
+    if (run)
+      return (
+        <Frozen key={run} inputs={[run.state, run.problem]}>
+          <Result run={run} schema={schemaOf(run.target)} />
+        </Frozen>
+      );
     if (step.problem) return <Failure problem={step.problem} />;
     if (step.state === "stopped") return <State icon={CircleStop} title="Stopped" tone="plain" />;
     return (

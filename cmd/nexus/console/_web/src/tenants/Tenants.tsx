@@ -95,6 +95,7 @@ export function Tenants({ operator, cells, cell, disabled }: Props) {
                 icon={ChevronRight}
                 label="Next page"
                 disabled={!next}
+                aria-disabled={!loaded.data}
                 onClick={() => loaded.data && turn(1, [...cursors, next!])}
               />
             </footer>
