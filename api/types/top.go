@@ -52,5 +52,5 @@ type TopRequest struct {
 	After string
 	// Search keeps the tenants whose name contains it, or whose id, plan or status it is. Letter case is ignored.
 	Search string
-	Limit int
+	Limit  int
 }
