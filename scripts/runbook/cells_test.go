@@ -18,7 +18,9 @@ func TestCells_Commands(t *testing.T) {
 	o.write(k, "UNWIND range(1, 100) AS i CREATE (:Order {id: i})")
 	_, err = o.AddCell(o.ctx, "east")
 	o.must(err)
-	prints := func(line, want string) bool { return strings.Contains(strings.Join(strings.Fields(o.run(line)), ""), want) }
+	prints := func(line, want string) bool {
+		return strings.Contains(strings.Join(strings.Fields(o.run(line)), ""), want)
+	}
 	o.until("both cells' reports", func() bool { return strings.Count(o.run("nexus cell ls"), "ready") == 2 })
 
 	o.run("nexus tenant move " + user.ID + " --to east")
