@@ -110,7 +110,11 @@ func (u *upgrade) checkMixed(t *testing.T, ctx context.Context, l *load, sides .
 			}
 		}
 		u.data.check(t, ctx, u.c)
-		newQuota(t, ctx, u.c, fmt.Sprint("quota ", u.mixtures)).exhaust(t, ctx, u.c.Nodes)
+		// Alone among nodes of the first release, a new leader refuses tenants with a rate limit (docs/UPGRADE.md).
+		alone := !slices.ContainsFunc(u.c.Nodes, func(n *cluster.Node) bool { return (n == leader) != (u.runs[n] == u.current) })
+		if !alone || cluster.NeighbourCommit() == cluster.Neighbour {
+			newQuota(t, ctx, u.c, fmt.Sprint("quota ", u.mixtures)).exhaust(t, ctx, u.c.Nodes)
+		}
 		u.checkFinalizeRefused(t, ctx, leader)
 	}
 }

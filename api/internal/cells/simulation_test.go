@@ -159,7 +159,7 @@ func TestCells_Simulation(t *testing.T) {
 	h.open()
 	t.Logf("a start takes %v", time.Since(began).Round(time.Millisecond))
 	lookUp("a name, after the start", func(i int) Name { return Name{Account: simulatedUser(i)} }, true)
-	if heap := heapBytes(); heap > 64<<20 {
+	if heap := heapBytes(); heap > 128<<20 { // the store's caches; the directory itself is on disk
 		t.Errorf("the heap has %d MiB", heap>>20)
 	}
 }
