@@ -55,7 +55,7 @@ func TestAlgorithms_RejectBadData(t *testing.T) {
 		"KCore":             {errorOf(KCore(serial, g)), ErrDirected},
 		"node weight":       {errorOf(LabelPropagation(serial, g, LabelPropagationOptions{1, nil, nan})), ErrProperty},
 		"latitude":          {errorOf(collect(AStar, serial, g, AStarOptions{Target: 2, Latitudes: nan, Longitudes: nan})), ErrProperty},
-		"heuristic":         {errorOf(collect(AStar, serial, g, AStarOptions{Target: 2, Heuristic: failing})), errStopped},
+		"heuristic":         {errorOf(collect(withHeuristic, serial, g, guidedOptions{Target: 2, Heuristic: failing})), errStopped},
 		"callback":          {Dijkstra(serial, g, DijkstraOptions{}, func(Path) error { return errStopped }), errStopped},
 		"callback of Yen":   {Yen(serial, g, YenOptions{0, 2, 1}, func(Path) error { return errStopped }), errStopped},
 		"seed":              {errorOf(WCC(serial, g, WCCOptions{Seeds: []int64{math.MaxInt64, NoSeed, 0}})), ErrOverflow},

@@ -199,3 +199,21 @@ func with[O any](o O, change func(o *O)) O {
 	change(&o)
 	return o
 }
+
+// Reverse runs reverse by itself.
+func Reverse(r Runner, g *Graph) (*Graph, error) {
+	if err := reserve(r, reverseBytes(g)); err != nil {
+		return nil, err
+	}
+	m := newMeter(r)
+	return finish(m, reverse(m, g))
+}
+
+type guidedOptions struct {
+	Source, Target uint32
+	Heuristic      func(uint32) (float64, error)
+}
+
+func withHeuristic(r Runner, g *Graph, o guidedOptions, visit func(Path) error) error {
+	return guided(r, g, o.Source, o.Target, o.Heuristic, visit)
+}

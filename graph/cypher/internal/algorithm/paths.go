@@ -72,14 +72,16 @@ type AStarOptions struct {
 	// Latitudes and Longitudes have each node's latitudeProperty and longitudeProperty, in degrees. The estimate is the
 	// great-circle distance to the target in nautical miles. They must be finite for the nodes that the search reaches.
 	Latitudes, Longitudes []float64
-	// Heuristic, if not nil, replaces the coordinates: it estimates the cost from a node to the target, as a finite number.
-	// It is called at most once for a node, on the calling goroutine, and its error ends the run.
-	Heuristic func(node uint32) (float64, error)
 }
 
 // AStar calls visit with a path to the target, if there is one. The path is a cheapest one if no estimate is too high.
 // Weights must not be negative.
 func AStar(r Runner, g *Graph, o AStarOptions, visit func(Path) error) error {
+	return guided(r, g, o.Source, o.Target, o.greatCircle, visit)
+}
+
+// guided is AStar with any estimate of the cost from a node to the target. That is called at most once for a node.
+func guided(r Runner, g *Graph, source, target uint32, heuristic func(uint32) (float64, error), visit func(Path) error) error {
 	n, m := g.Nodes(), newMeter(r)
 	if err := reserve(r, (searchBytes+8)*n); err != nil {
 		return err
@@ -88,12 +90,9 @@ func AStar(r Runner, g *Graph, o AStarOptions, visit func(Path) error) error {
 		return err
 	}
 	s := newSearch(m, g)
-	s.heuristic, s.estimate = o.Heuristic, make([]float64, n)
-	if o.Heuristic == nil {
-		s.heuristic = o.greatCircle
-	}
-	if s.start(o.Source, 0); s.reach(o.Target) {
-		if err := s.emit(o.Target, visit); err != nil {
+	s.heuristic, s.estimate = heuristic, make([]float64, n)
+	if s.start(source, 0); s.reach(target) {
+		if err := s.emit(target, visit); err != nil {
 			return err
 		}
 	}

@@ -56,7 +56,7 @@ func TestAStar_FindsTheCheapestPathWithAnInconsistentHeuristic(t *testing.T) {
 	for seed := range 40 {
 		g, rng := recipe{seed, 80, 300, 4, 70}.graph(form(seed%4)), random(seed)
 		remaining, asked := distances(must(Reverse(serial, g)), 30), map[uint32]bool{}
-		paths := must(collect(AStar, serial, g, AStarOptions{Source: 60, Target: 30, Heuristic: func(u uint32) (float64, error) {
+		paths := must(collect(withHeuristic, serial, g, guidedOptions{Source: 60, Target: 30, Heuristic: func(u uint32) (float64, error) {
 			if asked[u] {
 				t.Errorf("seed %d: node %d is estimated twice", seed, u)
 			}

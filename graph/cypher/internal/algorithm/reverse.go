@@ -1,15 +1,5 @@
 package algorithm
 
-// Reverse returns the graph with every edge turned around, with its weights. Parallel edges keep their order.
-// An undirected graph is its own reverse, and is returned as it is.
-func Reverse(r Runner, g *Graph) (*Graph, error) {
-	if err := reserve(r, reverseBytes(g)); err != nil {
-		return nil, err
-	}
-	m := newMeter(r)
-	return finish(m, reverse(m, g))
-}
-
 func graphBytes(nodes, edges int, weighted bool) int {
 	if weighted {
 		return 4*(nodes+2) + 12*edges
