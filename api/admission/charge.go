@@ -53,7 +53,11 @@ func (g *Gate) rate(ctx context.Context, p tenancy.Principal, admit func(*meter.
 	if err != nil {
 		return meter.QuotaStatus{}, g.Explain(err)
 	}
-	err = admit(t, ctx)
+	return g.standing(t, admit(t, ctx))
+}
+
+// standing returns where a tenant stands after a request was admitted, or refused with err.
+func (g *Gate) standing(t *meter.Tenant, err error) (meter.QuotaStatus, error) {
 	standing := t.QuotaStatus()
 	if err != nil {
 		return standing, addLimit(standing, g.Explain(err))

@@ -2,6 +2,7 @@ package bolt
 
 import (
 	"context"
+	"time"
 
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
@@ -42,7 +43,7 @@ func (s *session) execute(r *result, request query.Request, bookmarks []string) 
 	if err := s.renew(); err != nil {
 		return err
 	}
-	leave, err := s.admit()
+	leave, err := s.admit(request.Timeout)
 	if err != nil {
 		return err
 	}
@@ -60,16 +61,23 @@ func (s *session) execute(r *result, request query.Request, bookmarks []string) 
 	})
 }
 
-// admit admits a statement. BEGIN has passed the rate for the first one of its transaction.
-func (s *session) admit() (leave func(), err error) {
+// admit admits a statement within its time limit. BEGIN has passed the rate for the first one of its transaction.
+func (s *session) admit(timeout time.Duration) (leave func(), err error) {
 	if err := s.client.Reserve(0); err != nil {
 		return nil, err
 	}
-	if s.tx != nil && s.tx.prepaid {
+	prepaid := s.tx != nil && s.tx.prepaid
+	if prepaid {
 		s.tx.prepaid = false
-		return s.current.Enter()
 	}
-	return s.current.Admit(s.context)
+	if leave, err = s.current.Enter(); err != nil || prepaid {
+		return leave, err
+	}
+	if _, err := s.current.RateQuery(s.context, s.current.Started, func() time.Duration { return timeout }); err != nil {
+		leave()
+		return nil, err
+	}
+	return leave, nil
 }
 
 func (s *session) evaluate(ctx context.Context, r *result, request query.Request, bookmarks []string) (query.Summary, error) {

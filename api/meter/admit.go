@@ -56,6 +56,12 @@ func (e *ExhaustedError) Error() string {
 // has no token, it asks the leader for one (R31). A request that finds a token on this node needs no network call or
 // log entry.
 func (t *Tenant) Admit(ctx context.Context) error {
+	return t.AdmitWithin(func() (context.Context, context.CancelFunc) { return ctx, func() {} })
+}
+
+// AdmitWithin is Admit for a request whose deadline takes work to find. It calls within only if the request has to wait, and waits
+// no longer than the context that it returns.
+func (t *Tenant) AdmitWithin(within func() (context.Context, context.CancelFunc)) error {
 	t.ensureSynced()
 	p := t.limiter.Load()
 	if !p.limited {
@@ -96,6 +102,8 @@ func (t *Tenant) Admit(ctx context.Context) error {
 	}
 	if capacity := headroom(p.whole.Burst); (lends || p.mayGrow) && t.waiters.enter(capacity) {
 		defer t.waiters.leave()
+		ctx, cancel := within()
+		defer cancel()
 		err = t.awaitRate(ctx, capacity)
 	} else {
 		t.starved.Add(1)

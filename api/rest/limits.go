@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/meter"
+	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -25,15 +26,29 @@ const (
 // checkRate counts the request against the tenant's rate and sets the rate limit headers, which docs/HTTP.md describes.
 func (c *call) checkRate(request *lifecycle.Request, r route) error {
 	standing, err := meter.QuotaStatus{}, error(nil)
-	if r.ownUsage {
+	switch {
+	case r.ownUsage:
 		standing, err = request.RateUsageQuery(c.context)
-	} else {
+	case r.timed && c.body != nil: // the time of a query with files begins when they have arrived
+		standing, err = request.RateQuery(c.context, c.since, c.timeout)
+	default:
 		standing, err = request.Rate(c.context)
 	}
 	if standing.Terms != nil {
 		setRateHeaders(c.response.Header(), standing, c.arrivedMs)
 	}
 	return err
+}
+
+// timeout returns the timeout_ms of a query whose body has not been parsed, or 0. The handler reports a faulty body.
+func (c *call) timeout() time.Duration {
+	defer c.load.Yield()
+	text, err := c.text()
+	if err != nil {
+		return 0
+	}
+	timeout, _ := body.TimeoutOf(text, c.load.Pace) // the handler meets the cause of an interruption again
+	return timeout
 }
 
 // quota is one of a tenant's limits as the headers show it. Times are in seconds.

@@ -28,6 +28,8 @@ type route struct {
 	uploads bool
 	// takesFiles marks a route whose body may be a form with files, which its handler then reads.
 	takesFiles bool
+	// timed marks a route that runs one query, whose timeout_ms also bounds a wait for the tenant's rate.
+	timed bool
 	// ownUsage marks the route that shows a tenant its usage. A few such requests are served even when the rate is used
 	// up.
 	ownUsage bool
@@ -42,12 +44,12 @@ type anyObject = map[string]any
 
 // routes is the table. With FunctionByPlan, the service checks the function that the query's plan needs.
 var routes = []route{
-	{method: http.MethodPost, path: "/cypher", function: tenancy.FunctionByPlan, handle: (*Server).cypher, streams: true, takesFiles: true,
+	{method: http.MethodPost, path: "/cypher", function: tenancy.FunctionByPlan, handle: (*Server).cypher, streams: true, takesFiles: true, timed: true,
 		doc: openapi.Describe("cypher", "Run a query").Header(headerIdempotencyKey).Takes(types.CypherRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
 
 	{method: http.MethodPost, path: "/tx", function: tenancy.FunctionTx, handle: (*Server).beginTx,
 		doc: openapi.Describe("beginTransaction", "Begin a transaction").Takes(types.BeginRequest{}).Returns(201, types.Transaction{})},
-	{method: http.MethodPost, path: "/tx/:id", function: tenancy.FunctionByPlan, handle: (*Server).txStatement, streams: true, takesFiles: true,
+	{method: http.MethodPost, path: "/tx/:id", function: tenancy.FunctionByPlan, handle: (*Server).txStatement, streams: true, takesFiles: true, timed: true,
 		doc: openapi.Describe("runStatement", "Run a query in a transaction").Takes(types.StatementRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
 	{method: http.MethodPost, path: "/tx/:id/commit", function: tenancy.FunctionTx, handle: (*Server).commitTx,
 		doc: openapi.Describe("commitTransaction", "Commit a transaction").Returns(200, types.Commit{})},

@@ -37,7 +37,7 @@ type hostileTenant struct {
 	mu     sync.Mutex // guards all below
 	under  map[int]string
 	late   time.Duration
-	latest string // the text of the request that exceeded its timeout most
+	latest string // the outcome and text of the request that exceeded its timeout most
 	ends   map[string]int
 }
 
@@ -147,7 +147,7 @@ func (w *hostileTenant) ask(ctx context.Context, client int) {
 	answer, _, err := w.key.Cypher(context.WithoutCancel(ctx), w.cluster.Nodes[(client+next)%len(w.cluster.Nodes)], cluster.Query{Text: text, TimeoutMs: int(span / time.Millisecond)})
 	late, end := time.Since(began)-span, "no response"
 	if err == nil && answer.Problem != nil {
-		end = answer.Problem.Code
+		end = strings.TrimSpace(answer.Problem.Code + " " + answer.Problem.Quota)
 	} else if err == nil {
 		end = "success"
 	}
@@ -159,7 +159,7 @@ func (w *hostileTenant) ask(ctx context.Context, client int) {
 		w.ends[text+": "+answer.Problem.Detail]++
 	}
 	if late > w.late {
-		w.late, w.latest = late, text
+		w.late, w.latest = late, end+" for "+text
 	}
 }
 

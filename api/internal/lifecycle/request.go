@@ -83,6 +83,12 @@ func (r *Request) Rate(ctx context.Context) (meter.QuotaStatus, error) {
 	return r.pipeline.gate.Rate(ctx, r.Principal)
 }
 
+// RateQuery is Rate for a query whose time limit has been running since a given time, and so bounds a wait for the rate. timeout
+// returns the client's own limit, 0 for none; it is called only if the query has to wait.
+func (r *Request) RateQuery(ctx context.Context, since time.Time, timeout func() time.Duration) (meter.QuotaStatus, error) {
+	return r.pipeline.gate.RateQuery(ctx, r.Principal, since, timeout)
+}
+
 // RateUsageQuery is Rate for a request for the tenant's own usage. A few of those pass even when the rate is used up.
 func (r *Request) RateUsageQuery(ctx context.Context) (meter.QuotaStatus, error) {
 	return r.pipeline.gate.Look(ctx, r.Principal)

@@ -134,7 +134,9 @@ func (c *Coordinator) runCharged(ctx context.Context, given statement.Request, q
 		return statement.Summary{}, c.explainer.Explain(err)
 	}
 	defer request.Files.Close()
-	if err := c.gate.Charge(ctx, request.Principal, query.Writes(), request.Charge); err != nil {
+	charging, cancel := c.gate.WithTimeLimit(ctx, request.Principal, cmp.Or(request.Since, started), request.Timeout)
+	defer cancel()
+	if err := c.gate.Charge(charging, request.Principal, query.Writes(), request.Charge); err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
 	}
 	if request.Uploads != nil {

@@ -1,0 +1,114 @@
+package lifecycle_test
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/bolt"
+	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A node that cannot reach the leader lets a request wait a second or more for a token or for units of the month. A query with a
+// shorter time limit must be answered at that limit.
+func TestTimeLimit_BoundsTheWaitForAdmission(t *testing.T) {
+	const limit = 100 * time.Millisecond
+	noToken := tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(1), Burst: tenancy.LimitOf(1)}
+	noUnits := tenancy.Limits{RequestsPerMonth: tenancy.LimitOf(1)}
+	hurried := noToken
+	hurried.MaxQueryMs = tenancy.LimitOf(uint64(limit.Milliseconds()))
+	type target struct {
+		*node
+		network          *apitest.Network
+		key, transaction string
+	}
+	post := func(path, fields string) func(target) string {
+		return func(to target) string {
+			return to.do("POST", strings.Replace(path, "{id}", to.transaction, 1), to.key, `{"query":"RETURN 1"`+fields+`}`).Body.String()
+		}
+	}
+	timeout := fmt.Sprintf(`,"timeout_ms":%d`, limit.Milliseconds())
+	for _, c := range []struct {
+		name   string
+		limits tenancy.Limits
+		send   func(target) string
+		want   string
+	}{
+		{"a token", noToken, post("/cypher", timeout), "requests_per_second"},
+		{"a token, by the plan's limit", hurried, post("/cypher", ""), "requests_per_second"},
+		{"a token, by the plan's limit below the client's", hurried, post("/cypher", `,"timeout_ms":60000`), "requests_per_second"},
+		{"a token in a transaction", noToken, post("/tx/{id}", timeout), "requests_per_second"},
+		{"a token over Bolt", noToken, func(to target) string { return runOverBolt(to.network, to.key, limit) }, "rate"},
+		{"units", noUnits, post("/cypher", timeout), "requests_per_month"},
+		{"units in a transaction", noUnits, post("/tx/{id}", timeout), "requests_per_month"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				network := &apitest.Network{}
+				cluster := apitest.StartWith(t, 3, apitest.Options{Network: network})
+				leader, follower := cluster.Leader(t), cluster.Follower(t)
+				operator := cluster.Operator(t, leader)
+				tenant := must(leader.Service.CreateTenant(t.Context(), operator, api.TenantSpec{Name: "ann", Limits: c.limits}))
+				key := must(leader.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: tenant.ID.String(), Name: "k", Functions: tenancy.EveryFunction()})).Text
+				begun := must(follower.Service.Transactions().Begin(t.Context(), apitest.Authenticate(t, follower, key), query.TxSpec{}))
+				to := target{serveInMemory(t, network, follower), network, key, begun.ID}
+				cluster.Links.Isolate(follower.Name)
+
+				began := time.Now()
+				if got, took := c.send(to), time.Since(began); took != limit || !strings.Contains(got, c.want) {
+					t.Errorf("answered after %v with %q, want %q after %v", took, got, c.want, limit)
+				}
+			})
+		})
+	}
+}
+
+const boltInMemory = "bolt:7687"
+
+// serveInMemory serves a node's HTTP and Bolt without sockets, so that virtual time can advance.
+func serveInMemory(t *testing.T, network *apitest.Network, n *apitest.Node) *node {
+	server := bolt.New(bolt.Config{
+		Service: n.Service, Listener: must(network.Listen("tcp", boltInMemory)), MaxMessageBytes: 1 << 20, Logger: slog.New(slog.DiscardHandler),
+	})
+	served := make(chan error, 1)
+	go func() { served <- server.Serve() }()
+	t.Cleanup(func() {
+		if err := errors.Join(server.Shutdown(context.Background()), <-served); err != nil {
+			t.Error(err)
+		}
+	})
+	return &node{Node: n, http: must(rest.New(rest.Config{Service: n.Service})).Handler()}
+}
+
+// runOverBolt logs in with Bolt 5.0, and returns the answer to a RUN with a timeout below 128 ms.
+func runOverBolt(network *apitest.Network, key string, timeout time.Duration) string {
+	conn := must(network.Dial(context.Background(), "tcp", boltInMemory))
+	defer conn.Close()
+	must(conn.Write([]byte("\x60\x60\xb0\x17\x00\x00\x00\x05" + strings.Repeat("\x00", 12))))
+	must(io.ReadFull(conn, make([]byte, 4)))
+	text := func(s string) string { return string([]byte{0xd0, byte(len(s))}) + s }
+	exchangeBolt(conn, "\xb1\x01\xa4"+text("user_agent")+text("test")+text("scheme")+text("basic")+text("principal")+text("ann")+text("credentials")+text(key))
+	return exchangeBolt(conn, "\xb3\x10"+text("RETURN 1")+"\xa0\xa1"+text("tx_timeout")+string([]byte{byte(timeout.Milliseconds())}))
+}
+
+// exchangeBolt sends a message and returns its answer, each of one chunk.
+func exchangeBolt(conn net.Conn, message string) string {
+	must(conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(message))), message+"\x00\x00"...)))
+	var size [2]byte
+	must(io.ReadFull(conn, size[:]))
+	answer := make([]byte, int(binary.BigEndian.Uint16(size[:]))+2)
+	must(io.ReadFull(conn, answer))
+	return string(answer)
+}
