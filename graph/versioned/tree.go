@@ -120,8 +120,12 @@ func (t *Tree[K, V]) set(key K, v V, token uint64, near *neighbours[K]) {
 // insert inserts an entry below an owned node. It returns the new right neighbour if the node was split. last says that
 // the node is at the right edge of the tree, where a split leaves the left half full.
 func (n *node[K, V]) insert(key K, v V, token uint64, last bool, near *neighbours[K]) (right *node[K, V], added bool) {
+	rising := last && n.n > 0 && n.keys[n.n-1] < key // as ids and times are, which then need no search
 	if n.kids == nil {
-		i := n.lower(key)
+		i := n.n
+		if !rising {
+			i = n.lower(key)
+		}
 		if i < n.n && n.keys[i] == key {
 			n.values[i] = v
 			return nil, false
@@ -136,9 +140,11 @@ func (n *node[K, V]) insert(key K, v V, token uint64, last bool, near *neighbour
 		}
 		return n.put(i, key, v, nil, token, last), true
 	}
-	i := n.child(key)
-	if key < n.keys[i] {
-		n.keys[i] = key
+	i := n.n - 1
+	if !rising {
+		if i = n.child(key); key < n.keys[i] {
+			n.keys[i] = key
+		}
 	}
 	kid := n.kids[i].own(token)
 	n.kids[i] = kid
