@@ -83,17 +83,15 @@ func ownEdgePage(s *spine[edgePage], id NodeID, token uint64) *edgePage {
 func (p *edgePage) change(end nodeEnd, exists bool) {
 	slot := uint(end.self & pageMask)
 	switch a := p.at(slot); {
-	case a.hub != nil:
-		p.changeHub(slot, end.self, end.edge, exists)
+	case !exists && a.hub != nil:
+		p.removeFromHub(slot, end.self, end.edge)
 	case !exists:
 		p.setList(slot, a.list.without(end.edge))
-	case a.list.len() < maxListed:
-		list, _ := a.list.with(end)
+	case a.hub == nil && a.list.len() < maxListed:
+		list, _ := a.list.with(end.self, end.edge)
 		p.setList(slot, list)
 	default:
-		p.setList(slot, nil)
-		p.addHub(slot, newHub(a.list.appendEdges(nil), end.self, p.token))
-		p.changeHub(slot, end.self, end.edge, exists)
+		p.addToHub(slot, end.self, end.edge)
 	}
 }
 
@@ -152,16 +150,32 @@ func (p *edgePage) addHub(slot uint, h *hub) {
 	p.held += h.memory()
 }
 
-func (p *edgePage) changeHub(slot uint, self NodeID, e edge, exists bool) {
+// ownHub returns a node's hub for writing. The caller adds its memory to held again.
+func (p *edgePage) ownHub(slot uint) *hub {
 	at := rank(p.inHubs, slot)
 	h := p.hubs[at]
 	if p.held -= h.memory(); h.token != p.token {
 		h = new(*h)
 		p.hubs[at], h.token = h, p.token
 	}
-	if exists {
-		h.add(e, self)
-	} else if h.remove(e, self); h.len() <= maxLeafEdges {
+	return h
+}
+
+// addToHub adds edges to a node that is a hub, or becomes one by them.
+func (p *edgePage) addToHub(slot uint, self NodeID, edges ...edge) {
+	if a := p.at(slot); a.hub == nil {
+		p.setList(slot, nil)
+		p.addHub(slot, newHub(a.list.appendEdges(nil), self, p.token))
+	}
+	h := p.ownHub(slot)
+	h.add(self, edges)
+	p.held += h.memory()
+}
+
+func (p *edgePage) removeFromHub(slot uint, self NodeID, e edge) {
+	h := p.ownHub(slot)
+	if h.remove(e, self); h.len() <= maxLeafEdges {
+		at := rank(p.inHubs, slot)
 		p.hubs, p.inHubs = slices.Delete(p.hubs, at, at+1), p.inHubs&^(1<<slot)
 		p.setList(slot, h.list(self))
 		return

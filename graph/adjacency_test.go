@@ -53,6 +53,57 @@ func TestSupernode_MatchesItsModel(t *testing.T) {
 	}
 }
 
+// TestBursts_MatchTheirModel creates runs of relationships of one type at one node, as an import does. The runs make lists
+// into hubs, fill and split leaves, and take their ids from blocks that interleave, so that they fall between older edges.
+func TestBursts_MatchTheirModel(t *testing.T) {
+	const nodes, rounds = 300, 8
+	for seed, blockIDs := range []int{1, 3, 10, 30, 100, 5000} {
+		random := rand.New(rand.NewPCG(uint64(seed), 9))
+		p := &program{choose: random.IntN, model: newModel()}
+		draft := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{MaxBytes: 64 << 20})
+		for range nodes {
+			if err := p.createNode(draft); err != nil {
+				t.Fatal(err)
+			}
+		}
+		version, text := draft.Graph(), p.model.text()
+		for round, block := range random.Perm(rounds) {
+			draft = graph.NewDraft(version, graph.Stamp{Sequence: uint64(round) + 2}, graph.DraftLimits{MaxBytes: 64 << 20})
+			for range len(p.model.relationships) / 3 {
+				id, _ := p.relationship()
+				if err := draft.DeleteRelationship(id); err != nil {
+					t.Fatal(err)
+				}
+				delete(p.model.relationships, id)
+			}
+			created := 0
+			for range 8 {
+				self, kind, incoming := graph.NodeID(random.IntN(2)), p.word(typeWords), random.IntN(2) == 0
+				for range 1 + random.IntN(2<<random.IntN(9)) {
+					start, end := self, graph.NodeID(random.IntN(1+random.IntN(nodes)))
+					if incoming {
+						start, end = end, start
+					}
+					draft.UseIDs(nodes, uint64((created/blockIDs*rounds+block)*blockIDs+created%blockIDs))
+					id, err := draft.CreateRelationship(kind, start, end, nil)
+					if created++; err != nil {
+						t.Fatal(err)
+					}
+					p.model.relationships[id] = modelRelationship{kind: kind, start: start, end: end}
+				}
+			}
+			next := draft.Graph()
+			if graphText(version) != text {
+				t.Fatalf("seed %d, round %d: the version before has changed", seed, round)
+			}
+			if version, text = next, p.model.text(); graphText(version) != text {
+				t.Fatalf("seed %d, round %d: the graph differs from its model", seed, round)
+			}
+			checkTypes(t, version, p.model)
+		}
+	}
+}
+
 // checkTypes compares Expand and Degree by type with the model, for node 0 and a small one.
 func checkTypes(t *testing.T, g *graph.Graph, m *model) {
 	t.Helper()

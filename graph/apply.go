@@ -122,6 +122,8 @@ func applyBuilt(in Input) (*Output, error) {
 	for i := range out.names {
 		out.names[i] = in.Graph.names[i].count
 	}
+	created := func(now, before uint64) []uint64 { return make([]uint64, 0, now-min(now, before)) }
+	out.log.nodes, out.log.relationships = created(out.Meta.Nodes, in.Meta.Nodes), created(out.Meta.Relationships, in.Meta.Relationships)
 	for {
 		o, err := r.next()
 		if err != nil {

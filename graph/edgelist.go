@@ -193,31 +193,64 @@ func (l edgeList) search(from, to int, id RelationshipID) int {
 	return from
 }
 
-// with returns a copy with one more edge, and its position. The list must not be full.
-func (l edgeList) with(end nodeEnd) (edgeList, int) {
-	return l.appendWith(make([]byte, 0, max(len(l), listHeaderBytes)+listSpanBytes+l.widths().covering(end.edge).stride()), end)
+// adjoining returns how many of the first edges would stand side by side in the list, in their order: at least one.
+func (l edgeList) adjoining(edges []edge) int {
+	n, first := 1, edges[0]
+	for n < len(edges) && edges[n].group == first.group && edges[n].relationship > edges[n-1].relationship {
+		n++
+	}
+	if n > 1 {
+		if _, from, to := l.find(first.group); l.search(from, to, first.relationship) < to {
+			return 1
+		}
+	}
+	return n
+}
+
+// covering returns the widths that the list needs with more edges.
+func (l edgeList) covering(edges []edge) widths {
+	var all edge
+	for _, e := range edges {
+		all.relationship, all.other = all.relationship|e.relationship, all.other|e.other
+	}
+	return l.widths().covering(all)
+}
+
+// with returns a copy with more edges of the node self, and the position of the first. They must be adjoining, and fit.
+func (l edgeList) with(self NodeID, edges ...edge) (edgeList, int) {
+	return l.appendWith(make([]byte, 0, max(len(l), listHeaderBytes)+listSpanBytes+len(edges)*l.covering(edges).stride()), self, edges)
 }
 
 // appendWith is with for a copy that is appended to dst.
-func (l edgeList) appendWith(dst []byte, end nodeEnd) ([]byte, int) {
-	w, header := l.widths().covering(end.edge), len(dst)
+func (l edgeList) appendWith(dst []byte, self NodeID, edges []edge) ([]byte, int) {
+	w, header, first := l.covering(edges), len(dst), edges[0]
 	if len(l) == 0 {
-		return appendList(dst, []edge{end.edge}, end.self, w), 0
+		return appendList(dst, edges, self, w), 0
 	} else if w != l.widths() {
-		l = newList(l.appendEdges(nil), end.self, w)
+		l = l.widened(self, w)
 	}
-	span, from, to := l.find(end.group)
-	at, spanAt := l.search(from, to, end.relationship), listHeaderBytes+listSpanBytes*span
+	span, from, to := l.find(first.group)
+	at, spanAt := l.search(from, to, first.relationship), listHeaderBytes+listSpanBytes*span
 	if dst = append(dst, l[:spanAt]...); from == to {
-		dst = binary.LittleEndian.AppendUint32(dst, uint32(end.group)<<8|uint32(at))
+		dst = binary.LittleEndian.AppendUint32(dst, uint32(first.group)<<8|uint32(at))
 		dst[header+spansAt]++
 	}
 	cut := l.offset(at)
-	dst = append(w.append(append(dst, l[spanAt:cut]...), end.edge), l[cut:]...)
-	if edgeList(dst[header:]).count(span, end.group, 1); end.other == end.self {
-		dst[header+flagsAt] |= mayLoop
+	dst = append(dst, l[spanAt:cut]...)
+	for _, e := range edges {
+		if dst = w.append(dst, e); e.other == self {
+			dst[header+flagsAt] |= mayLoop
+		}
 	}
+	dst = append(dst, l[cut:]...)
+	edgeList(dst[header:]).count(span, first.group, len(edges))
 	return dst, at
+}
+
+// widened returns a copy with greater widths.
+func (l edgeList) widened(self NodeID, w widths) edgeList {
+	var edges [maxListed]edge
+	return newList(l.appendEdges(edges[:0]), self, w)
 }
 
 // without returns a copy without an edge.
@@ -240,7 +273,7 @@ func (l edgeList) without(e edge) edgeList {
 	return out
 }
 
-// count corrects header and spans of a list that is being made, for an edge more or less in a span.
+// count corrects header and spans of a list that is being made, for more or fewer edges in a span.
 func (l edgeList) count(span int, g group, by int) {
 	for i := span; i < l.spans(); i++ {
 		l[listHeaderBytes+listSpanBytes*i] += byte(by)

@@ -90,17 +90,32 @@ func (h *hub) leafOf(e edge) (uint64, edgeList) {
 	return math.MaxUint64, nil
 }
 
-func (h *hub) add(e edge, self NodeID) {
-	key, old := h.leafOf(e)
-	leaf, at := old.with(nodeEnd{self, e})
-	if d := e.group.direction(); leaf.len() > maxLeafEdges {
+// add adds edges of the node self. It copies a leaf once for all that adjoin in it.
+func (h *hub) add(self NodeID, edges []edge) {
+	for len(edges) > 0 {
+		key, old := h.leafOf(edges[0])
+		n := old.adjoining(edges[:min(len(edges), max(1, maxLeafEdges-old.len()))])
+		for edges[n-1].leafKey() > key {
+			n--
+		}
+		h.addToLeaf(key, old, self, edges[:n])
+		edges = edges[n:]
+	}
+}
+
+// addToLeaf adds adjoining edges to a leaf that has room for them, or one edge to a full leaf, which it splits.
+func (h *hub) addToLeaf(key uint64, old edgeList, self NodeID, added []edge) {
+	g := added[0].group
+	leaf, at := old.with(self, added...)
+	loops := leaf.loops(at, at+len(added), self)
+	if leaf.len() > maxLeafEdges {
 		// The next new edge will follow this one, so the leaf before it stays full.
 		edges, cut := leaf.appendEdges(nil), max(at, maxLeafEdges/2)
-		h.replace(d, edges[cut-1].leafKey(), nil, newList(edges[:cut], self, widths{}))
+		h.replace(g.direction(), edges[cut-1].leafKey(), nil, newList(edges[:cut], self, widths{}))
 		leaf = newList(edges[cut:], self, widths{})
 	}
-	h.replace(e.group.direction(), key, old, leaf)
-	h.count(e.group, 1, int64(oneIf(e.other == self)))
+	h.replace(g.direction(), key, old, leaf)
+	h.count(g, int64(len(added)), int64(loops))
 }
 
 func (h *hub) remove(e edge, self NodeID) {

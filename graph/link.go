@@ -22,6 +22,7 @@ type nodeEnd struct {
 type linker struct {
 	ends         []nodeEnd
 	order, spare []uint64 // the node above the position of each end
+	edges        []edge   // the new ones of one node
 	// lists has the new lists of a page, and steps those on the way to one.
 	lists []byte
 	steps [2][]byte
@@ -118,20 +119,18 @@ func (k *linker) linkPage(g *Graph, ends []nodeEnd, order []uint64) {
 	for k.lists = k.lists[:0]; len(order) > 0; {
 		run := order[:sharing(order, unlinkedBits)]
 		order = order[len(run):]
-		slot := uint(run[0] >> unlinkedBits & pageMask)
-		a, from := p.at(slot), len(k.lists)
-		listed := a.hub == nil && a.list.len()+len(run) <= maxListed
-		for i, word := range run {
-			switch end := ends[word&(1<<unlinkedBits-1)]; {
-			case !listed:
-				p.change(end, true)
-			case i < len(run)-1:
-				a.list, _ = a.list.appendWith(k.steps[i&1][:0], end)
-				k.steps[i&1] = a.list
-			default:
-				k.lists, _ = a.list.appendWith(k.lists, end)
-				changed, bounds[slot] = changed|1<<slot, [2]int{from, len(k.lists)}
-			}
+		self := NodeID(run[0] >> unlinkedBits)
+		k.edges = k.edges[:0]
+		for _, word := range run {
+			k.edges = append(k.edges, ends[word&(1<<unlinkedBits-1)].edge)
+		}
+		slot := uint(self & pageMask)
+		if a := p.at(slot); a.hub != nil || a.list.len()+len(run) > maxListed {
+			p.addToHub(slot, self, k.edges...)
+		} else {
+			from := len(k.lists)
+			k.extend(a.list, self)
+			changed, bounds[slot] = changed|1<<slot, [2]int{from, len(k.lists)}
 		}
 	}
 	list := func(slot uint) edgeList {
@@ -149,6 +148,19 @@ func (k *linker) linkPage(g *Graph, ends []nodeEnd, order []uint64) {
 		}
 	}
 	g.edges.bytes += p.memory()
+}
+
+// extend appends to k.lists a node's list with k.edges.
+func (k *linker) extend(list edgeList, self NodeID) {
+	for edges, step := k.edges, 0; ; step ^= 1 {
+		n := list.adjoining(edges)
+		if n == len(edges) {
+			k.lists, _ = list.appendWith(k.lists, self, edges)
+			return
+		}
+		k.steps[step], _ = list.appendWith(k.steps[step][:0], self, edges[:n])
+		list, edges = k.steps[step], edges[n:]
+	}
 }
 
 // changeEnd adds one end of a relationship to its node, or removes it.
