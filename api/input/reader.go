@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"slices"
 	"unicode/utf16"
 	"unicode/utf8"
 )
@@ -46,14 +47,14 @@ func (r *reader) Read(p []byte) (int, error) {
 
 // fill reads one chunk and decodes what it can.
 func (r *reader) fill() {
-	chunk := make([]byte, chunkBytes)
-	n, err := r.in.Read(chunk)
-	r.raw, r.err = append(r.raw, chunk[:n]...), err
+	r.raw = slices.Grow(r.raw, chunkBytes)
+	n, err := r.in.Read(r.raw[len(r.raw):][:chunkBytes])
+	r.raw, r.err = r.raw[:len(r.raw)+n], err
 	if !r.known && !r.decide() {
 		return
 	}
 	if r.order == nil {
-		r.text, r.raw = r.raw, nil
+		r.text, r.raw = r.raw, r.raw[:0] // the text is used up before the next read
 		return
 	}
 	r.text = r.fromUTF16()

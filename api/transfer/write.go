@@ -79,8 +79,9 @@ func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
 type writer struct {
 	config Config
 	report Report
-	nodes  node // in the steps so far
-	ids    runs // of those that were written
+	nodes  node       // in the steps so far
+	ids    runs       // of those that were written
+	ends   []step.End // scratch
 }
 
 func (w *writer) write(ctx context.Context, b *batch) error {
@@ -90,11 +91,11 @@ func (w *writer) write(ctx context.Context, b *batch) error {
 	if len(b.records) == 0 {
 		return nil
 	}
-	ends := make([]step.End, len(b.ends))
-	for i, n := range b.ends {
-		ends[i] = w.end(n)
+	w.ends = w.ends[:0]
+	for _, n := range b.ends {
+		w.ends = append(w.ends, w.end(n))
 	}
-	receipt, err := w.config.Target.Write(ctx, step.Step{Number: uint32(w.report.Steps), Last: b.last, Skip: w.config.Skip, Data: b.builder.Data(ends)})
+	receipt, err := w.config.Target.Write(ctx, step.Step{Number: uint32(w.report.Steps), Last: b.last, Skip: w.config.Skip, Data: b.builder.Data(w.ends)})
 	if err != nil {
 		return b.locate(err)
 	}
