@@ -3,7 +3,9 @@ package chaos
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/cluster"
 )
 
@@ -57,12 +60,38 @@ func checkDamagedFiles(t *testing.T, c *cluster.Cluster) {
 		started := time.Now()
 		restart(t, ctx, c, damaged)
 		awaitRepair(t, ctx, owner, damaged)
+		awaitIntact(t, ctx, c)
 		took := time.Since(started)
 		t.Logf("%s (%d files): repaired %v after the start", one.name, changed, took.Round(time.Millisecond))
 		if took > repairLimit {
 			t.Errorf("%s: the repair took %v, want at most %v", one.name, took, repairLimit)
 		}
 		agree(t, c, owner.ID)
+	}
+}
+
+// awaitIntact waits until every node has recounted all its records without a finding, and reports the same digests. One
+// database that reads correctly does not show that: it may come from its image, or from a file that was not hit.
+func awaitIntact(t *testing.T, ctx context.Context, c *cluster.Cluster) {
+	t.Helper()
+	var last error
+	err := cluster.Until(ctx, "intact records on all nodes", func() (bool, error) {
+		var found types.Diagnosis
+		if last = c.Client(c.Operator).Call(ctx, http.MethodGet, c.Nodes[0], "/cluster/doctor", nil, &found); last != nil {
+			return false, nil
+		}
+		recounts := slices.DeleteFunc(found.Findings, func(f types.Finding) bool { return f.Check != "recount" })
+		if len(recounts) != len(c.Nodes) || slices.ContainsFunc(recounts, func(f types.Finding) bool { return f.Result != types.ResultOK }) {
+			last = fmt.Errorf("the doctor's recounts: %+v", recounts)
+			return false, nil
+		}
+		if _, last = c.Agree(ctx); errors.Is(last, cluster.ErrDigestsDiffer) {
+			return false, nil
+		}
+		return true, last
+	})
+	if err != nil {
+		t.Fatalf("%v; last seen: %v", err, last)
 	}
 }
 

@@ -3,8 +3,12 @@ package cluster
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 )
+
+// ErrDigestsDiffer says that nodes report different digests. One that knows a database to be damaged does so until its repair.
+var ErrDigestsDiffer = errors.New("digests differ")
 
 // Agree waits until every running node has applied the same index, and returns the digests at that index. It fails if
 // they differ.
@@ -44,7 +48,7 @@ func sameDigests(all []Digest) error {
 			return err
 		}
 		if string(got) != string(want) {
-			return fmt.Errorf("digests differ at index %d:\n%s: %s\n%s: %s", d.AppliedIndex, all[0].Node, want, d.Node, got)
+			return fmt.Errorf("%w at index %d:\n%s: %s\n%s: %s", ErrDigestsDiffer, d.AppliedIndex, all[0].Node, want, d.Node, got)
 		}
 	}
 	return nil
