@@ -317,6 +317,7 @@ func TestScenario_ForwardOfAnEarlierTermArrivesLate(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.lead(t, s.third)
+		apitest.WaitFor(t, "the old leader to notice", func() bool { return !s.leader.Service.Ready().Leader })
 		s.lead(t, s.leader)
 		stream, err := s.follower.Raft.Stream(ctx, s.leader.Raft.Self().ID, query.MethodCypher, letter)
 		if err != nil {
