@@ -91,10 +91,8 @@ func (m *mutation) loadRelationships(r Reader) error {
 		if err != nil {
 			return err
 		}
-		for _, end := range [...]NodeID{found.Start, found.End} {
-			if !m.g.HasNode(end) {
-				return &NotFoundError{What: "node", ID: uint64(end)}
-			}
+		if last := uint64(max(found.Start, found.End)); last >= m.g.meta.NextNode { // buildEdges finds other missing nodes
+			return &NotFoundError{What: "node", ID: last}
 		}
 		m.noteIncompleteRelationship(RelationshipID(id), found.Type, properties)
 		m.putRelationship(RelationshipID(id), found, nil, properties, false, true)
@@ -122,6 +120,7 @@ func (g *Graph) derive() error {
 	var tasks errgroup.Group
 	tasks.SetLimit(min(runtime.GOMAXPROCS(0), maxLoadWorkers))
 	var edges spine[edgePage]
+	var edgesFailure error
 	counts, failures := make([]Meta, len(parts)), make([]error, len(g.schema.indexes))
 	start := func(task func()) {
 		if len(parts) <= 1 { // less work than starting it
@@ -130,7 +129,7 @@ func (g *Graph) derive() error {
 			tasks.Go(func() error { task(); return nil })
 		}
 	}
-	start(func() { edges = g.buildEdges() })
+	start(func() { edges, edgesFailure = g.buildEdges() })
 	for i, x := range g.schema.indexes {
 		if x.searched == nil {
 			start(func() { failures[i] = g.buildEntries(x) })
@@ -144,7 +143,7 @@ func (g *Graph) derive() error {
 	for _, part := range counts {
 		g.meta.addCounts(part)
 	}
-	return cmp.Or(failures...)
+	return cmp.Or(edgesFailure, cmp.Or(failures...))
 }
 
 func compareMeta(stored, computed Meta) error {

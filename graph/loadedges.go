@@ -1,39 +1,92 @@
 package graph
 
 import (
+	"encoding/binary"
+	"math/bits"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/versioned"
 )
 
-// pendingEnds are the ends of relationships at the nodes of one page: a relationship's id, and above it the node's slot and the
-// direction.
-type pendingEnds struct {
+// A load sorts the ends of relationships in two passes: into buckets of consecutive nodes, then each bucket by bin, which is the node
+// within the bucket above the direction. Neither pass writes to more places at a time than the processor's caches hold.
+const (
+	bucketBits = 9
+	bucketSize = 1 << bucketBits
+	endBinBits = bucketBits + 1
+	endBins    = 1 << endBinBits
+)
+
+// bucket has the ends of relationships at bucketSize nodes, in an endFormat.
+type bucket struct {
 	count int
-	ends  []uint64
+	ends  []byte
 }
 
-const endBins = 2 * pageSize
+// endFormat has the widths in bytes of an end's three little-endian fields: its type above its bin, its relationship, and the other
+// node. An end has all of its edge, since looking the relationship up would miss the processor's caches in a large graph.
+type endFormat struct {
+	head int
+	widths
+}
 
-// buildEdges returns the edges of all relationships, each page as one base. While it runs it takes 16 bytes for a relationship.
-func (g *Graph) buildEdges() (edges spine[edgePage]) {
-	var pages table[pendingEnds]
-	g.eachEnd(func(node NodeID, _ uint64) { pages.own(uint64(node)>>pageBits, g.token).count++ })
-	g.eachEnd(func(node NodeID, end uint64) {
-		p := pages.at(uint64(node) >> pageBits)
-		p.ends = append(slices.Grow(p.ends, p.count-len(p.ends)), end)
+// endPadding follows the last end, so that every field can be read and written as a word.
+const endPadding = 8
+
+func (g *Graph) endFormat() endFormat {
+	largest := edge{relationship: RelationshipID(g.meta.NextRelationship), other: NodeID(g.meta.NextNode)}
+	return endFormat{(bits.Len64(g.names[typeNames].count) + endBinBits + 7) / 8, widths{}.covering(largest)}
+}
+
+func (f endFormat) size() int { return f.head + f.stride() }
+
+// append adds an edge of a node. ends must have the capacity for it and for endPadding.
+func (f endFormat) append(ends []byte, node NodeID, e edge) []byte {
+	end := ends[len(ends):cap(ends)]
+	binary.LittleEndian.PutUint64(end, uint64(e.group.typ())<<endBinBits|uint64(node%bucketSize)<<1|uint64(e.group.direction()))
+	binary.LittleEndian.PutUint64(end[f.head:], uint64(e.relationship))
+	binary.LittleEndian.PutUint64(end[f.head+f.relationship:], uint64(e.other))
+	return ends[:len(ends)+f.size()]
+}
+
+// binAt returns the bin of the end that begins at an offset.
+func binAt(ends []byte, at int) int { return int(binary.LittleEndian.Uint16(ends[at:]) % endBins) }
+
+// edgeAt returns the edge of the end that begins at an offset.
+func (f endFormat) edgeAt(ends []byte, at int) edge {
+	field := func(offset, width int) uint64 {
+		return binary.LittleEndian.Uint64(ends[at+offset:cap(ends)]) & (1<<(8*width) - 1)
+	}
+	head := field(0, f.head)
+	return edge{groupOf(Direction(head&1), Type(head>>endBinBits)),
+		RelationshipID(field(f.head, f.relationship)), NodeID(field(f.head+f.relationship, f.other))}
+}
+
+// buildEdges returns the edges of all relationships, each page as one base, or a *NotFoundError if one ends at a missing node. While
+// it runs it takes two ends for a relationship: 16 bytes with up to 16 million ids and 63 types.
+func (g *Graph) buildEdges() (spine[edgePage], error) {
+	var buckets table[bucket]
+	b := pageBuilder{graph: g, format: g.endFormat()}
+	g.eachEnd(func(node NodeID, _ edge) { buckets.own(uint64(node)>>bucketBits, g.token).count++ })
+	g.eachEnd(func(node NodeID, e edge) {
+		k := buckets.at(uint64(node) >> bucketBits)
+		if k.ends == nil {
+			k.ends = make([]byte, 0, k.count*b.format.size()+endPadding)
+		}
+		k.ends = b.format.append(k.ends, node, e)
 	})
-	b := pageBuilder{graph: g}
-	for at, part := pages.pages.next(0); part != nil; at, part = pages.pages.next(at + 1) {
-		for i := range part.items {
-			if ends := part.items[i].ends; ends != nil {
-				number := at<<tableBits + uint64(i)
-				setEdgePage(&edges, number, b.build(NodeID(number<<pageBits), ends))
-				part.items[i].ends = nil
+	for at, part := buckets.pages.next(0); part != nil; at, part = buckets.pages.next(at + 1) {
+		for i, k := range part.items {
+			if k.count == 0 {
+				continue
 			}
+			if err := b.addBucket(NodeID(at<<tableBits+uint64(i))<<bucketBits, k); err != nil {
+				return spine[edgePage]{}, err
+			}
+			part.items[i].ends = nil
 		}
 	}
-	return edges
+	return b.pages, nil
 }
 
 // setEdgePage stores a page that a load has made.
@@ -43,50 +96,74 @@ func setEdgePage(edges *spine[edgePage], number uint64, p *edgePage) {
 }
 
 // eachEnd visits both ends of the relationships, by type and then by id.
-func (g *Graph) eachEnd(visit func(node NodeID, end uint64)) {
+func (g *Graph) eachEnd(visit func(node NodeID, e edge)) {
 	for t := range g.names[typeNames].count {
 		c := setCursor{set: g.typeSets.at(t)}
 		for id, ok := c.next(); ok; id, ok = c.next() {
 			r, _ := g.relationshipAt(RelationshipID(id))
-			visit(r.Start, (uint64(r.Start&pageMask)<<1|uint64(Outgoing))<<48|id)
-			visit(r.End, (uint64(r.End&pageMask)<<1|uint64(Incoming))<<48|id)
+			visit(r.Start, edge{groupOf(Outgoing, r.Type), RelationshipID(id), r.End})
+			visit(r.End, edge{groupOf(Incoming, r.Type), RelationshipID(id), r.Start})
 		}
 	}
 }
 
-// pageBuilder has the scratch memory of buildEdges.
+// pageBuilder has the result and the scratch memory of buildEdges.
 type pageBuilder struct {
-	graph *Graph
-	edges []edge
-	base  []byte
+	graph   *Graph
+	format  endFormat
+	pages   spine[edgePage]
+	offsets []int // of a bucket's ends, sorted by bin
+	edges   []edge
+	base    []byte
 }
 
-// build makes the page that begins with the node first. Sorting its ends by node and direction keeps their order otherwise.
-func (b *pageBuilder) build(first NodeID, ends []uint64) *edgePage {
+// addBucket makes the pages of the bucket that begins with the node first. Sorting its ends by bin keeps their order otherwise.
+func (b *pageBuilder) addBucket(first NodeID, k bucket) error {
 	var starts [endBins + 1]int
-	for _, end := range ends {
-		starts[end>>48+1]++
+	size := b.format.size()
+	for at := 0; at < len(k.ends); at += size {
+		starts[binAt(k.ends, at)+1]++
 	}
 	for bin := range endBins {
 		starts[bin+1] += starts[bin]
 	}
-	b.edges = slices.Grow(b.edges[:0], len(ends))[:len(ends)]
+	b.offsets = slices.Grow(b.offsets[:0], k.count)[:k.count]
 	next := starts
-	for _, end := range ends {
-		id, bin := RelationshipID(end&(maxID-1)), end>>48
-		r, _ := b.graph.relationshipAt(id)
-		b.edges[next[bin]] = edge{groupOf(Direction(bin&1), r.Type), id, [...]NodeID{Outgoing: r.End, Incoming: r.Start}[bin&1]}
+	for at := 0; at < len(k.ends); at += size {
+		bin := binAt(k.ends, at)
+		b.offsets[next[bin]] = at
 		next[bin]++
+	}
+	for node := 0; node < bucketSize; node += pageSize {
+		if err := b.addPage(first+NodeID(node), k.ends, starts[2*node:][:2*pageSize+1]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addPage makes the page that begins with the node first, if it has edges. starts says where each of its bins begins in offsets.
+func (b *pageBuilder) addPage(first NodeID, ends []byte, starts []int) (err error) {
+	if starts[0] == starts[2*pageSize] {
+		return nil
 	}
 	p := &edgePage{token: b.graph.token}
 	b.base = appendBase(b.base[:0], func(dst []byte, slot uint) []byte {
-		edges, self := b.edges[starts[2*slot]:starts[2*slot+2]], first+NodeID(slot)
-		if len(edges) > maxListed {
-			p.addHub(slot, newHub(edges, self, p.token))
+		offsets, self := b.offsets[starts[2*slot]:starts[2*slot+2]], first+NodeID(slot)
+		if len(offsets) > 0 && !b.graph.hasNode(self) {
+			err = &NotFoundError{What: "node", ID: uint64(self)}
+		}
+		b.edges = slices.Grow(b.edges[:0], len(offsets))
+		for _, at := range offsets {
+			b.edges = append(b.edges, b.format.edgeAt(ends, at))
+		}
+		if len(b.edges) > maxListed {
+			p.addHub(slot, newHub(b.edges, self, p.token))
 			return dst
 		}
-		return appendList(dst, edges, self, widths{})
+		return appendList(dst, b.edges, self, widths{})
 	})
 	p.setBase(slices.Clone(b.base))
-	return p
+	setEdgePage(&b.pages, uint64(first)>>pageBits, p)
+	return err
 }
