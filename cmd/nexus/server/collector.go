@@ -29,7 +29,8 @@ func paceCollector(ctx context.Context) {
 	tick := time.NewTicker(collectEvery)
 	defer tick.Stop()
 	samples := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}}
-	var allocated uint64
+	metrics.Read(samples)
+	allocated := samples[0].Value.Uint64()
 	percent, grown := usualPercent, false
 	for {
 		select {

@@ -78,7 +78,6 @@ func (r Reloading) Run(ctx context.Context, c *config.Config, release Release, l
 	var collector sync.WaitGroup
 	defer collector.Wait()
 	defer cancel()
-	collector.Go(func() { paceCollector(ctx) })
 	hangups := make(chan os.Signal, 1)
 	signal.Notify(hangups, syscall.SIGHUP)
 	defer signal.Stop(hangups)
@@ -86,6 +85,7 @@ func (r Reloading) Run(ctx context.Context, c *config.Config, release Release, l
 	if err != nil {
 		return explainStart(err, c)
 	}
+	collector.Go(func() { paceCollector(ctx) }) // not earlier: reading the log at the start is no load to keep memory for
 	n.observe(ctx, c)
 	logger = n.logger
 	n.started.Store(true)
