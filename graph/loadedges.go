@@ -8,8 +8,8 @@ import (
 	"github.com/hivellm/nexus/graph/versioned"
 )
 
-// A load sorts the ends of relationships in two passes: into buckets of consecutive nodes, then each bucket by bin, which is the node
-// within the bucket above the direction. Neither pass writes to more places at a time than the processor's caches hold.
+// A load sorts the ends of relationships in two passes: into buckets of consecutive nodes, then each bucket by bin. A bin is one
+// direction of one node. Each pass writes to fewer places at a time than a single one would, and so misses the processor's caches less.
 const (
 	bucketBits = 9
 	bucketSize = 1 << bucketBits
@@ -63,7 +63,8 @@ func (f endFormat) edgeAt(ends []byte, at int) edge {
 }
 
 // buildEdges returns the edges of all relationships, each page as one base, or a *NotFoundError if one ends at a missing node. While
-// it runs it takes two ends for a relationship: 16 bytes with up to 16 million ids and 63 types.
+// it runs it takes two ends for a relationship: 16 bytes with up to 16 million ids and 63 types. The scratch memory of
+// pageBuilder adds 8 bytes for each end in the fullest bucket, and 24 for each at the node with the most.
 func (g *Graph) buildEdges() (spine[edgePage], error) {
 	var buckets table[bucket]
 	b := pageBuilder{graph: g, format: g.endFormat()}

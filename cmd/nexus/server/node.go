@@ -85,7 +85,8 @@ func (r Reloading) Run(ctx context.Context, c *config.Config, release Release, l
 	if err != nil {
 		return explainStart(err, c)
 	}
-	collector.Go(func() { paceCollector(ctx) }) // not earlier: reading the log at the start is no load to keep memory for
+	// Pacing begins after open, which allocates heavily while it reads the log: that would raise the heap's target as requests do.
+	collector.Go(func() { paceCollector(ctx) })
 	n.observe(ctx, c)
 	logger = n.logger
 	n.started.Store(true)
