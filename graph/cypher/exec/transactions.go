@@ -92,8 +92,9 @@ func (o *batches) push(r *run) error {
 	if err := o.rows.add(r); err != nil || int64(o.rows.count) < o.size {
 		return err
 	}
-	began := r.graph()
+	began, rows := r.graph(), o.rows
 	err := o.flush(r)
+	rows.restore(r, rows.count-1) // the loops before it go on from the last row, which may have had no result
 	r.readFrom(began)
 	return err
 }
