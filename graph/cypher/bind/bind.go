@@ -33,6 +33,9 @@ type binder struct {
 	// asksPosition is true if the query calls linenumber() or file(); loading is then the LOAD CSV that they refer to, or nil.
 	asksPosition bool
 	loading      *LoadCSV
+	// shared maps the slot of a variable that is passed on to that of its source; aliases are the symbols that may have one.
+	shared  map[int]int
+	aliases []*Symbol
 }
 
 // enclosing is what a sequence of clauses has from the query around it.
@@ -86,6 +89,7 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	}
 	b.query.ReadsGraph = b.query.ReadsGraph || b.apart != nil
 	b.query.Root = union
+	b.shareSlots()
 	b.setParameters()
 	b.query.Columns, b.query.Updates = union.Parts[0].Columns, b.query.Writes
 	if tree.Mode == ast.ModeExplain {

@@ -34,8 +34,7 @@ func (b *binder) callQuery(c *ast.Call, p *fn.Procedure, args Arguments, s *scop
 	}
 	sub.Returns, sub.Writes = len(sub.Query.Out) > 0, sub.Query.writes()
 	_, sub.Yields, err = b.yield(c, p, s, func(column int, name string) *Symbol {
-		from := sub.Query.Out[column]
-		return &Symbol{Name: name, Slot: from.Slot, Type: from.Type}
+		return b.alias(name, sub.Query.Out[column], nil)
 	})
 	if err != nil {
 		return nil, err

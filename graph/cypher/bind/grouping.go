@@ -59,7 +59,7 @@ func (g *grouping) keys(parent *scope) *scope {
 	s := &scope{parent: parent}
 	for _, key := range g.project.Items {
 		if v, ok := key.Expr.(*ast.Variable); ok && g.query.Refs[v] != nil {
-			s.add(&Symbol{Name: v.Name, Slot: key.Out.Slot, Type: key.Out.Type, source: key.Out.source})
+			s.add(g.alias(v.Name, key.Out, key.Out.source))
 		}
 	}
 	return s
@@ -102,7 +102,7 @@ func (g *grouping) constants() *scope {
 	s := g.rows.inner()
 	for _, symbol := range g.rows.symbols {
 		if from := symbol.source; from != nil && from.Slot < g.enclosing.slots && symbol.Slot >= g.enclosing.slots {
-			s.add(&Symbol{Name: symbol.Name, Slot: from.Slot, Type: symbol.Type, source: from})
+			s.add(g.alias(symbol.Name, from, from))
 		}
 	}
 	return s

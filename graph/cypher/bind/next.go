@@ -33,7 +33,9 @@ func (b *binder) next(part *Part, before []ast.Clause, c *ast.Next, s *scope) (C
 		if i := slices.IndexFunc(last.Items, func(item *ast.ReturnItem) bool { return item.Named() == nil }); i >= 0 {
 			return nil, nil, b.fail(last.Items[i], ast.SyntaxError, "NoExpressionAlias", "an expression before NEXT needs an alias: add AS")
 		}
-		part.Clauses[len(part.Clauses)-1].(*Project).Returns = false
+		p := part.Clauses[len(part.Clauses)-1].(*Project)
+		p.Returns = false
+		b.keepSlots(p)
 		return nil, s, nil
 	case *ast.CallSubquery:
 		if last.Braced && len(s.symbols) > 0 {
@@ -101,7 +103,7 @@ func (b *binder) byRow(query *ast.RegularQuery, incoming []*Symbol, s *scope) (*
 	name := func(i int) string { return inputName + strconv.Itoa(i) }
 	aliases := make([]*Symbol, len(incoming))
 	for i, symbol := range incoming {
-		aliases[i] = &Symbol{Name: name(i), Slot: symbol.Slot, Type: symbol.Type}
+		aliases[i] = b.alias(name(i), symbol, nil)
 	}
 	return b.scopeOf(aliases), func() []ast.Clause {
 		return []ast.Clause{restoring(query.Span, incoming, func(i int) ast.Expr { return &ast.Variable{Span: query.Span, Name: name(i)} })}

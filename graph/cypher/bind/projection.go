@@ -24,6 +24,7 @@ func (b *binder) with(c *ast.With, s *scope) (Clause, *scope, error) {
 	if err := b.withWhere(p, c.Where, sorted); err != nil {
 		return nil, nil, err
 	}
+	b.keepSlots(p)
 	return p, b.scopeAfter(p), nil
 }
 

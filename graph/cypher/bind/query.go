@@ -9,6 +9,7 @@ import (
 // Symbol is a variable of one scope, named or anonymous.
 type Symbol struct {
 	Name string
+	// Slot is the place of its value in a row. A variable that WITH passes on has the slot of its source.
 	Slot int
 	Type Type
 	// declaration is the variable that declares the symbol; nil if it takes its name from another one, as after WITH *.

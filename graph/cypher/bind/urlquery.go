@@ -63,7 +63,9 @@ func (s *slicer) union(u *Union, filters []int) {
 				}
 			case *Project:
 				for _, item := range c.Items {
-					s.add(&Project{Items: []Item{item}}, item.Expr, item.Out)
+					if !s.known[item.Out.Slot] { // else it is passed on
+						s.add(&Project{Items: []Item{item}}, item.Expr, item.Out)
+					}
 				}
 				if c.Where != nil && s.add(&Project{Where: c.Where}, c.Where, nil) {
 					own = append(own, len(s.steps)-1)

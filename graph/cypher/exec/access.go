@@ -34,7 +34,7 @@ func (c *compiler) plainSlot(e ast.Expr) (int, bool) {
 	if slot, ok := c.query.Slots[e]; ok {
 		return slot, true
 	}
-	if x, ok := e.(*ast.Variable); ok {
+	if x, ok := e.(*ast.Variable); ok && c.query.Refs[x] != nil { // NaN and Infinity have no slot
 		return c.slot(x), true
 	}
 	return 0, false

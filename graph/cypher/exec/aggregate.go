@@ -41,8 +41,8 @@ type aggregate struct {
 
 func (c *compiler) aggregate(o *plan.Aggregate) stage {
 	g := &grouping{keys: c.items(o.Keys), weights: o.Weights}
-	for _, key := range g.keys {
-		g.keySlots = append(g.keySlots, key.slot)
+	for _, key := range o.Keys {
+		g.keySlots = append(g.keySlots, key.Out.Slot)
 	}
 	for _, a := range o.Aggregates {
 		g.calls = append(g.calls, call{a.Function, a.Distinct, a.Function.Fixed && !a.Distinct, c.exprs(a.Args), a.Slot, a.Call})
@@ -105,7 +105,7 @@ func (o *aggregate) countNodes(r *run, nodes []value.NodeID) error {
 
 // groupOf returns the group of the current row, which it adds if necessary.
 func (o *aggregate) groupOf(r *run) (int32, error) {
-	if len(o.shared.keys) == 0 && o.groups.count() > 0 {
+	if len(o.shared.keySlots) == 0 && o.groups.count() > 0 {
 		return 0, nil
 	}
 	if err := compute(r, o.shared.keys); err != nil {
@@ -167,7 +167,7 @@ func (o *aggregate) add(r *run, c *call, state fn.Accumulator) error {
 }
 
 func (o *aggregate) finish(r *run) error {
-	if o.groups.count() == 0 && len(o.shared.keys) == 0 {
+	if o.groups.count() == 0 && len(o.shared.keySlots) == 0 {
 		if _, err := o.group(r, hashSeed); err != nil {
 			return err
 		}

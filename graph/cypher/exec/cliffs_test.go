@@ -98,3 +98,15 @@ func TestCaches_AreChargedAndGiveWay(t *testing.T) {
 		t.Errorf("got %v, want 20000", got)
 	}
 }
+
+func TestBranches_ReadAVariableThatWithPassesOn(t *testing.T) {
+	g := write(t, graph.Empty(), `UNWIND range(1, 10) AS i CREATE (c:Customer) WITH c UNWIND range(1, 20) AS j CREATE (c)-[:PLACED]->(o:Order {due: 5})
+		WITH o UNWIND range(1, 8) AS k CREATE (o)-[:SHIPPED]->(:Parcel {day: k})`)
+	const match = "MATCH (c:Customer)-[:PLACED]->(o:Order) WITH c, o MATCH (o)-[:SHIPPED]->(p:Parcel) "
+	if got, _ := hits(t, g, match+"WHERE p.day > o.due WITH c, count(p) AS n RETURN count(c), sum(n)"); got != "10 | 600" {
+		t.Errorf("got %s, want 10 customers with 600 late parcels", got)
+	}
+	if after := write(t, g, match+"WHERE o.due IS NULL OR p.day > 100 WITH DISTINCT c DETACH DELETE c"); after.Meta().Nodes != g.Meta().Nodes {
+		t.Error("a customer that does not match was deleted")
+	}
+}

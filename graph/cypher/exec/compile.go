@@ -125,7 +125,7 @@ func (c *compiler) stage(op plan.Op) stage {
 		return c.indexSieve(o)
 	case *plan.CheckNode:
 		return c.checkNode(o)
-	case *plan.NodeFilter, *plan.PropertyFilter, *plan.Filter, *plan.Copy:
+	case *plan.NodeFilter, *plan.PropertyFilter, *plan.Filter:
 		return check(c.test(op))
 	case *plan.HashJoin:
 		return c.hashJoin(o)

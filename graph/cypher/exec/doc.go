@@ -8,8 +8,8 @@
 // shortcuts that feed an aggregation without rows. cache.go has the memory of hash joins, hashed look-ups and counted branches,
 // which only saves time.
 //
-// Invariants: a program is immutable and shared, while all state is in the run and its operators; every symbol has its
-// own slot, so a row is only copied to keep it; a writing clause passes no row on before it has processed the last one,
+// Invariants: a program is immutable and shared, while all state is in the run and its operators; every variable has one
+// slot, so a row is only copied to keep it; a writing clause passes no row on before it has processed the last one,
 // so each clause reads the graph as it was when the clause began; every loop calls step, which checks the deadline.
 //
 // It must not depend on the parser, tenants or wire formats.

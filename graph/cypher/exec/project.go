@@ -13,10 +13,13 @@ type computed struct {
 	slot int
 }
 
+// items compiles the items of a projection, except for the variables that stay in their slots.
 func (c *compiler) items(items []bind.Item) []computed {
-	list := make([]computed, len(items))
-	for i, item := range items {
-		list[i] = computed{c.expr(item.Expr), item.Out.Slot}
+	list := make([]computed, 0, len(items))
+	for _, item := range items {
+		if slot, plain := c.plainSlot(item.Expr); !plain || slot != item.Out.Slot {
+			list = append(list, computed{c.expr(item.Expr), item.Out.Slot})
+		}
 	}
 	return list
 }

@@ -244,7 +244,7 @@ func TestRewrites_ChangeNoAnswer(t *testing.T) {
 			}
 		}
 	}
-	for _, operator := range []string{"Copy", "DistinctNodes", "HashJoin", "PrunedExpand", "PrunedExpandInto", "CountBranches", "ExistsBranches", "NodeByID", "RelationshipByID"} {
+	for _, operator := range []string{"DistinctNodes", "HashJoin", "PrunedExpand", "PrunedExpandInto", "CountBranches", "ExistsBranches", "NodeByID", "RelationshipByID"} {
 		if seen[operator] < 3 {
 			t.Errorf("only %d plans had %s", seen[operator], operator)
 		}

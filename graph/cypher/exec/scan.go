@@ -115,14 +115,6 @@ func (c *compiler) test(op plan.Op) condition {
 		return c.nodeFilter(o)
 	case *plan.PropertyFilter:
 		return c.propertyFilter(o)
-	case *plan.Copy:
-		from, to := o.From.Slot, slots(o.To)
-		return func(r *run) (bool, error) {
-			for _, slot := range to {
-				r.row[slot] = r.row[from]
-			}
-			return true, nil
-		}
 	}
 	return c.condition(op.(*plan.Filter).Expr)
 }

@@ -50,11 +50,9 @@ func (o *CountBranches) line() string {
 	eachBranch(o.Branches, func(b *Branch) {
 		text := strings.TrimSpace(b.text(""))
 		for _, op := range slices.Concat(b.Edge, b.Node) {
-			if _, copies := op.(*Copy); !copies {
+			if _, labels := op.(*NodeFilter); !labels {
 				_, details, _ := strings.Cut(op.line(), " ")
-				if _, labels := op.(*NodeFilter); !labels {
-					text += " {" + details + "}"
-				}
+				text += " {" + details + "}"
 			}
 		}
 		parts = append(parts, text)
@@ -296,10 +294,7 @@ func (k counting) operator(o *ordering, p *partial) *CountBranches {
 // checksOf places some conditions of a limb: first those of its relationship, then the labels and the conditions of its far node.
 func (k *counting) checksOf(o *ordering, l *limb, conditions []int) (ops Pipeline) {
 	_, to := l.nodes()
-	place := func(symbol *bind.Symbol, far bool) {
-		if o.copies[symbol] != nil && len(conditions) > 0 && (far || len(l.edge) > 0) {
-			ops = append(ops, o.copies[symbol])
-		}
+	place := func(far bool) {
 		for _, i := range conditions {
 			if k.weighed[i].needs.has(l.ends[1-l.from]) == far {
 				o.filters[i].placed = true
@@ -307,10 +302,10 @@ func (k *counting) checksOf(o *ordering, l *limb, conditions []int) (ops Pipelin
 			}
 		}
 	}
-	if place(l.Symbol, false); len(to.Labels) > 0 {
+	if place(false); len(to.Labels) > 0 {
 		ops = append(ops, &NodeFilter{to})
 	}
-	place(to.Symbol, true)
+	place(true)
 	return ops
 }
 

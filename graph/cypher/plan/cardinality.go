@@ -27,7 +27,7 @@ const maxEstimate = 1e15
 type cardinality struct {
 	query *bind.Query
 	stats *statistics
-	// declared has, by slot, the node that a symbol was first matched as; passed, the slot from which a WITH passes it on.
+	// declared has, by slot, the node that a symbol was first matched as; passed, the slot that a subquery returns in it.
 	// Both are nil until they are needed.
 	declared map[int]*bind.Node
 	passed   map[int]int

@@ -17,7 +17,7 @@ type planner struct {
 	present   map[property]bool
 	estimates cardinality
 	// aliases are those of the query graph that is being planned.
-	aliases map[int]alias
+	aliases map[int]*bind.Symbol
 	// weights are those of the projections that get their rows from a CountBranches.
 	weights map[*bind.Project][]Weight
 	// priced counts the work of the searches for join orders.

@@ -22,8 +22,6 @@ type ordering struct {
 	taken   []*bind.Relationship
 	// judged holds the shortest paths with conditions on them.
 	judged []*bind.PathUse
-	// copies give their values to the aliases that conditions read.
-	copies map[*bind.Symbol]*Copy
 	// steps are the decisions so far. Only elements of the parts up to lastPart are chosen.
 	steps    []step
 	lastPart int
@@ -44,7 +42,6 @@ func (p *planner) orderingOf(q *queryGraph) *ordering {
 	for i := range q.parts {
 		o.gather(i)
 	}
-	o.findCopies()
 	return o
 }
 
@@ -185,9 +182,6 @@ func hasOnlyLabel(node *bind.Node, label string) bool {
 
 func (o *ordering) markKnown(symbol *bind.Symbol) {
 	o.known[symbol] = true
-	if o.copies[symbol] != nil && o.owned[symbol] {
-		o.ops = append(o.ops, o.copies[symbol])
-	}
 	if o.rules.has(RulePushFilters) {
 		o.placeFilters(false)
 	}

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -14,8 +13,8 @@ type queryGraph struct {
 	parts   []queryPart
 	// clause is the index of the part that first has a node or relationship. Relationships must differ only within a part.
 	clause map[*bind.Symbol]int
-	// renamed has, by slot, the symbols to which a WITH only passes on the value of another.
-	renamed map[int]alias
+	// renamed has, by slot, the first symbol of each variable that a WITH passes on.
+	renamed map[int]*bind.Symbol
 	// consumer is the projection that gets the matches, if it follows at once.
 	consumer *bind.Project
 	// preceded is true if operators come before the first one of the graph; merging, in MERGE.
@@ -28,16 +27,6 @@ type queryPart struct {
 	where   []ast.Expr
 }
 
-type alias struct{ symbol, of *bind.Symbol }
-
-// Copy gives a value to the symbols that a later WITH will pass it on to, because its conditions are checked before it.
-type Copy struct {
-	From *bind.Symbol
-	To   []*bind.Symbol
-}
-
-func (o *Copy) line() string { return "Copy " + name(o.From) }
-
 func single(pattern *bind.Pattern, where []ast.Expr) *queryGraph {
 	return &queryGraph{pattern: pattern, parts: []queryPart{{pattern, where}}}
 }
@@ -48,8 +37,8 @@ func (p *planner) ref(v *ast.Variable) *bind.Symbol { return p.original(p.query.
 // original looks through the aliases of the query graph that is being planned.
 func (p *planner) original(symbol *bind.Symbol) *bind.Symbol {
 	if symbol != nil {
-		if a, ok := p.aliases[symbol.Slot]; ok {
-			return a.of
+		if first, ok := p.aliases[symbol.Slot]; ok {
+			return first
 		}
 	}
 	return symbol
@@ -68,7 +57,7 @@ func (p *planner) matches(ops Pipeline, clauses []bind.Clause) (Pipeline, int) {
 	q, taken := single(first.Pattern, conjuncts(first.Where)), 1
 	var projections Pipeline
 	if p.rules.has(RuleMergeClauses) && len(clauses) > 1 && p.mergeable(first) {
-		q.renamed = map[int]alias{}
+		q.renamed = map[int]*bind.Symbol{}
 		p.aliases = q.renamed
 		for ; taken < min(len(clauses), maxSearched) && p.merge(q, clauses[taken], &projections); taken++ {
 		}
@@ -179,7 +168,7 @@ func (q *queryGraph) owned() map[*bind.Symbol]bool {
 // passedOn returns the symbol that an item only passes on, or nil.
 func (p *planner) passedOn(item bind.Item) *bind.Symbol {
 	v, ok := item.Expr.(*ast.Variable)
-	if _, shared := p.query.Slots[item.Expr]; !ok || shared {
+	if !ok || p.query.Refs[v] == nil || p.query.Refs[v].Slot != item.Out.Slot {
 		return nil
 	}
 	return p.ref(v)
@@ -188,7 +177,7 @@ func (p *planner) passedOn(item bind.Item) *bind.Symbol {
 func (p *planner) addAliases(items []bind.Item, wanted func(of *bind.Symbol) bool) {
 	for _, item := range items {
 		if of := p.passedOn(item); of != nil && wanted(of) {
-			p.aliases[item.Out.Slot] = alias{item.Out, of}
+			p.aliases[item.Out.Slot] = of
 		}
 	}
 }
@@ -336,31 +325,5 @@ func (q *queryGraph) combine(p *planner) {
 			}
 			q.pattern.Paths = append(q.pattern.Paths, c)
 		}
-	}
-}
-
-// findCopies notes the aliases that conditions read, and gives those of earlier symbols their values.
-func (o *ordering) findCopies() {
-	if len(o.aliases) == 0 {
-		return
-	}
-	read := map[int]alias{}
-	for _, c := range o.filters {
-		see := func(symbol *bind.Symbol) {
-			if a, ok := o.aliases[symbol.Slot]; ok {
-				read[symbol.Slot] = a
-			}
-		}
-		o.visitWritten(c.reads(), see)
-	}
-	o.copies = map[*bind.Symbol]*Copy{}
-	for _, slot := range slices.Sorted(maps.Keys(read)) {
-		a := read[slot]
-		if o.copies[a.of] == nil {
-			if o.copies[a.of] = (&Copy{From: a.of}); !o.owned[a.of] {
-				o.ops = append(o.ops, o.copies[a.of])
-			}
-		}
-		o.copies[a.of].To = append(o.copies[a.of].To, a.symbol)
 	}
 }

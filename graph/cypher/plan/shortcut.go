@@ -45,15 +45,16 @@ type Dependence struct {
 func (d Dependence) none() bool { return !d.Other && len(d.Keys) == 0 }
 
 func (p *planner) dependence(on *bind.Symbol, list ...ast.Expr) (d Dependence) {
+	isIt := func(symbol *bind.Symbol) bool { return symbol != nil && symbol.Slot == on.Slot }
 	see := func(n ast.Node) bool {
 		switch x := n.(type) {
 		case *ast.Property:
-			if symbol, key := p.propertyOf(x); symbol == on {
+			if symbol, key := p.propertyOf(x); isIt(symbol) {
 				d.Keys = append(d.Keys, key)
 				return false
 			}
 		case *ast.Variable:
-			d.Other = d.Other || p.query.Refs[x] == on
+			d.Other = d.Other || isIt(p.query.Refs[x])
 		case *ast.Subquery, *ast.NodePattern, *ast.MapProjection:
 			d.Other = true
 		}
