@@ -81,3 +81,32 @@ func TestLimits_ReportLargeAllocationsInAdvance(t *testing.T) {
 		t.Errorf("the pacer was told of at most %d bytes, want at least 24000000", p.most)
 	}
 }
+
+// TestLimits_HeldRowsCountWhatTheyNeed runs within the memory of the smallest plan.
+func TestLimits_HeldRowsCountWhatTheyNeed(t *testing.T) {
+	const shared = `WITH [i IN range(1, 3000) | {id: i}] AS rows UNWIND rows AS row `
+	const unread = `UNWIND range(1, 400) AS i WITH i, range(i, 10000) AS list ` // 240 KB for each row
+	g := write(t, graph.Empty(), nil, `CREATE INDEX FOR (n:Item) ON (n.id)`, `UNWIND range(1, 3000) AS i CREATE (:Item {id: i})`)
+	for _, text := range []string{
+		shared + `MERGE (n:Item {id: row.id}) SET n.seen = true RETURN count(*)`,
+		shared + `MERGE (n:Item {id: row.id}) SET n.of = size(rows) RETURN sum(size(rows))`,
+		shared + `WITH * ORDER BY -row.id RETURN sum(size(rows))`,
+		shared + `WITH * ORDER BY -row.id LIMIT 900 RETURN sum(size(rows))`,
+		shared + `WITH row, {all: rows} AS m CREATE () RETURN sum(size(m.all))`,
+		`WITH [range(1, 5000), range(2, 5000)] AS two UNWIND range(1, 1000) AS i UNWIND two AS list CREATE () RETURN sum(size(list))`,
+		`WITH range(1, 5000) AS list UNWIND range(1, 700) AS i WITH DISTINCT list, i RETURN count(*)`,
+		`MATCH (n:Item) WITH collect(n) AS items UNWIND items AS n SET n.seen = 2 RETURN count(*)`,
+		unread + `CREATE ({n: size(list)}) WITH * RETURN sum(i)`,
+		unread + `ORDER BY size(list) RETURN sum(i)`,
+	} {
+		d := graph.NewDraft(g, graph.Stamp{Term: 2, Sequence: 1}, graph.DraftLimits{})
+		if _, err := cypher.Write(t.Context(), mustPrepare(t, text), d, cypher.Options{}, &discard{}); err != nil {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+	d := graph.NewDraft(g, graph.Stamp{Term: 2, Sequence: 1}, graph.DraftLimits{})
+	_, err := cypher.Write(t.Context(), mustPrepare(t, unread+`CREATE () RETURN sum(size(list))`), d, cypher.Options{}, &discard{})
+	if limit, ok := errors.AsType[*cypher.LimitError](err); !ok || limit.Limit != "memory" {
+		t.Errorf("a list for each row that is read later: got the error %v, want the memory limit", err)
+	}
+}

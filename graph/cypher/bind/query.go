@@ -175,7 +175,7 @@ type Create struct {
 	// ReadsOwn is true if a property may depend on something that the clause itself creates. Then each part is created
 	// before the properties of the next are computed.
 	ReadsOwn bool
-	// Live holds the symbols in scope after the clause, as in all writing clauses: those that its rows keep.
+	// Live holds the symbols in scope after the clause, as in all writing clauses. Its rows keep those that are read later.
 	Live []*Symbol
 }
 

@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/graph/cypher/internal/audit"
+	"github.com/hivellm/nexus/graph/cypher/internal/dataflow"
+	"github.com/hivellm/nexus/graph/cypher/plan"
 )
 
 // auditLimits gives a run without limits those of the tests' plan.
@@ -25,5 +27,15 @@ func (r *run) auditNegative() {
 func (r *run) auditEnd(outer int64) {
 	if audit.Active != nil && r.memory != outer {
 		audit.Active.Report(r.program.text, fmt.Sprintf("%d bytes are still held at the end", r.memory-outer))
+	}
+}
+
+// auditPlan reports a plan that may read a slot before it is written.
+func auditPlan(p *plan.Plan) {
+	if audit.Active == nil {
+		return
+	}
+	if err := dataflow.Verify(p); err != nil {
+		audit.Active.Report(p.Query.Text, err.Error())
 	}
 }

@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"sync"
+
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 )
@@ -18,8 +20,9 @@ type barrier struct {
 
 // waiting says how a writing clause holds rows back. It is the compiled form, which all executions share.
 type waiting struct {
-	// slots are the slots to keep: all that are in scope after the clause.
-	slots []int
+	// slots returns the slots to keep: those in scope after the clause that are read later. They are found on first use, since a
+	// script of thousands of clauses for a single row needs none.
+	slots func() []int
 	// last is true if no clause follows, so that the rows are not needed.
 	last bool
 	// linear is true if all stages before this one pass a single row on unchanged and do not touch it afterwards.
@@ -27,7 +30,7 @@ type waiting struct {
 }
 
 func newBarrier(next operator, p *pipe, w waiting) barrier {
-	return barrier{waiting: w, next: next, pipe: p, kept: buffer{slots: w.slots}}
+	return barrier{waiting: w, next: next, pipe: p}
 }
 
 // keep holds the current row back.
@@ -38,6 +41,8 @@ func (b *barrier) keep(r *run) error {
 	case b.linear && r.alone:
 		b.inPlace = true
 		return r.step()
+	case b.kept.count == 0:
+		b.kept.slots = b.slots()
 	}
 	return b.kept.add(r)
 }
@@ -57,18 +62,11 @@ func (b *barrier) open(r *run) error {
 }
 
 // waiting compiles how a writing clause holds rows back.
-func (c *compiler) waiting(live []*bind.Symbol, last bool) waiting {
-	w := waiting{last: last, linear: c.linear}
-	if last || len(live) == 0 {
-		return w
+func (c *compiler) waiting(op plan.Op, scope []*bind.Symbol, last bool) waiting {
+	w, liveness := waiting{last: last, linear: c.linear}, c.liveness
+	if !last {
+		w.slots = sync.OnceValue(func() []int { return liveness().After(op, scope) })
 	}
-	if c.scope != &live[0] {
-		c.scope, c.scoped = &live[0], nil
-	}
-	for len(c.scoped) < len(live) { // scopes only grow at the end, so all clauses share one list
-		c.scoped = append(c.scoped, live[len(c.scoped)].Slot)
-	}
-	w.slots = c.scoped[:len(live):len(live)]
 	return w
 }
 

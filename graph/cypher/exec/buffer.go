@@ -8,7 +8,7 @@ type buffer struct {
 	values []value.Value
 	count  int
 	held   int64
-	nested nestedBytes
+	sizes  holdings
 }
 
 // rowOverhead is the estimated size of a kept row without its slots.
@@ -19,13 +19,11 @@ func (b *buffer) add(r *run) error {
 	if err := r.step(); err != nil {
 		return err
 	}
-	size := int64(rowOverhead)
 	for _, slot := range b.slots {
-		v := r.row[slot]
-		b.values = value.Append(b.values, v)
-		size += weight(v)
+		b.values = value.Append(b.values, r.row[slot])
 	}
-	size += b.nested.of(r, b.values[len(b.values)-len(b.slots):])
+	own, nested := b.sizes.add(r, b.values[len(b.values)-len(b.slots):])
+	size := rowOverhead + own + nested
 	b.count++
 	b.held += size
 	return r.hold(size)
@@ -52,29 +50,8 @@ func (b *buffer) replay(r *run, next operator, p *pipe) error {
 		}
 	}
 	r.release(b.held)
-	b.values, b.count, b.held = nil, 0, 0
+	*b = buffer{slots: b.slots}
 	return next.finish(r)
-}
-
-// nestedBytes counts what the rows that an operator keeps hold inside their lists and maps. Such values are often shared, as
-// those of a parameter are, so a row counts no more of them than the run has built since the row before.
-type nestedBytes struct {
-	begun bool
-	made  int64 // run.made at the row before
-}
-
-// of returns the bytes of a row beyond the weight of its values. The first row has none: it was within the limit when it was built.
-func (n *nestedBytes) of(r *run, row []value.Value) (bytes int64) {
-	fresh := r.made - n.made
-	if n.begun && fresh > 0 {
-		for _, v := range row {
-			if v.Kind() == value.KindList || v.Kind() == value.KindMap {
-				bytes += max(0, v.Spread()-weight(v))
-			}
-		}
-	}
-	n.begun, n.made = true, r.made
-	return min(bytes, max(fresh, 0))
 }
 
 // weight returns the approximate size of a value in bytes, without nested values.

@@ -2,9 +2,11 @@ package exec
 
 import (
 	"fmt"
+	"sync"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/internal/dataflow"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 )
 
@@ -19,9 +21,8 @@ type compiler struct {
 	linear bool
 	// following are the operators after the one whose stage is being made. A nested pipeline replaces them.
 	following plan.Pipeline
-	// scope and scoped are the last scope that waiting saw, and its slots.
-	scope  **bind.Symbol
-	scoped []int
+	// liveness analyzes the plan when it is first called.
+	liveness func() dataflow.Liveness
 	// regexBytes is the memory of the regular expressions that the program holds.
 	regexBytes int
 }
@@ -36,6 +37,8 @@ func compile(q *bind.Query, p *plan.Plan) *program {
 	c := &compiler{query: q, plan: p, names: map[nameOf]int{}, program: &program{
 		text: q.Text, columns: q.Columns, writes: q.Writes, deletes: q.Deletes, params: q.Parameters, paramAt: q.ParameterAt, plan: p,
 	}}
+	auditPlan(p)
+	c.liveness = sync.OnceValue(func() dataflow.Liveness { return dataflow.Analyze(p) })
 	c.program.width = q.Width
 	if q.Mode == ast.ModeProfile {
 		c.program.profile = map[plan.Op]int{}

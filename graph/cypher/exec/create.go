@@ -263,7 +263,7 @@ type create struct {
 }
 
 func (c *compiler) create(o *plan.Create) stage {
-	m, w := c.maker(o.Clause, false), c.waiting(o.Clause.Live, o.Last)
+	m, w := c.maker(o.Clause, false), c.waiting(o, o.Clause.Live, o.Last)
 	return func(next operator, p *pipe) operator {
 		return &create{barrier: newBarrier(next, p, w), maker: m}
 	}

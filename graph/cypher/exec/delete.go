@@ -41,7 +41,7 @@ func (g *gathered[T]) add(r *run, id T) error {
 }
 
 func (c *compiler) delete(o *plan.Delete) stage {
-	targets, w := c.exprs(o.Clause.Targets), c.waiting(o.Clause.Live, o.Last)
+	targets, w := c.exprs(o.Clause.Targets), c.waiting(o, o.Clause.Live, o.Last)
 	return func(next operator, p *pipe) operator {
 		return &remove{
 			barrier: newBarrier(next, p, w), targets: targets, detach: o.Clause.Detach, at: o.Clause.At,

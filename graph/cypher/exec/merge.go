@@ -48,7 +48,7 @@ func (c *compiler) merge(o *plan.Merge) stage {
 			m.found = append(m.found, path.Symbol.Slot)
 		}
 	}
-	w := c.waiting(o.Clause.Live, o.Last)
+	w := c.waiting(o, o.Clause.Live, o.Last)
 	return func(next operator, p *pipe) operator {
 		return &merge{barrier: newBarrier(next, p, w), shared: m}
 	}

@@ -16,7 +16,7 @@ type foreach struct {
 }
 
 func (c *compiler) foreach(o *plan.Foreach) stage {
-	list, body, w := c.expr(o.Clause.List), c.pipeline(o.Body), c.waiting(o.Clause.Live, o.Last)
+	list, body, w := c.expr(o.Clause.List), c.pipeline(o.Body), c.waiting(o, o.Clause.Live, o.Last)
 	slot, at := o.Clause.Out.Slot, o.Clause.List
 	return func(next operator, p *pipe) operator {
 		return &foreach{newBarrier(next, p, w), list, slot, body, at}
@@ -77,7 +77,7 @@ func (c *compiler) callSubquery(o *plan.CallSubquery) stage {
 	if !o.Clause.Writes {
 		return func(next operator, _ *pipe) operator { return &subquery{through{next}, inner, returns} }
 	}
-	w := c.waiting(o.Clause.Live, o.Last)
+	w := c.waiting(o, o.Clause.Live, o.Last)
 	w.linear = false // a row may become several
 	return func(next operator, p *pipe) operator {
 		return &writingSubquery{newBarrier(next, p, w), inner, returns}

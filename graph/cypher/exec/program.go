@@ -176,6 +176,7 @@ func RunWith(
 
 // explainPlan returns a plan as a tree, and as rows of text unless only that is wanted.
 func explainPlan(p *plan.Plan, g *graph.Graph, in *Inputs, sink Sink) (Result, error) {
+	auditPlan(p)
 	if in.Planned != nil {
 		in.Planned(p.Basis())
 	}

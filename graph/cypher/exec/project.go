@@ -3,6 +3,7 @@ package exec
 import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/internal/dataflow"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -17,7 +18,7 @@ type computed struct {
 func (c *compiler) items(items []bind.Item) []computed {
 	list := make([]computed, 0, len(items))
 	for _, item := range items {
-		if slot, plain := c.plainSlot(item.Expr); !plain || slot != item.Out.Slot {
+		if !dataflow.PassesOn(c.query, item) {
 			list = append(list, computed{c.expr(item.Expr), item.Out.Slot})
 		}
 	}

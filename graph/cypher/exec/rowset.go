@@ -9,7 +9,7 @@ type rowSet struct {
 	hashes []uint64
 	values []value.Value
 	held   int64
-	nested nestedBytes
+	sizes  holdings
 }
 
 func newRowSet(width int) *rowSet { return &rowSet{width: width} }
@@ -62,12 +62,11 @@ func (s *rowSet) equal(r *run, slots []int, row int32) bool {
 // insert adds the current row after find has not found it.
 func (s *rowSet) insert(r *run, slots []int, hash uint64) (int32, error) {
 	row := int32(len(s.hashes))
-	size := int64(rowSetOverhead)
 	for _, slot := range slots {
 		s.values = value.Append(s.values, r.row[slot])
-		size += weight(r.row[slot])
 	}
-	size += s.nested.of(r, s.values[len(s.values)-len(slots):])
+	own, nested := s.sizes.add(r, s.values[len(s.values)-len(slots):])
+	size := rowSetOverhead + own + nested
 	s.hashes = value.Append(s.hashes, hash)
 	if 4*len(s.hashes) > 3*len(s.places) {
 		s.grow()

@@ -30,7 +30,8 @@ type sorted struct {
 	most   int64 // number of rows needed; -1 for all
 	known  bool
 	held   int64
-	nested nestedBytes
+	sizes  holdings
+	nested int64 // the part of held that is inside lists and maps
 	// full is true once rows were cut. From then on, a new row must sort before the last one kept.
 	full    bool
 	scratch []value.Value
@@ -39,8 +40,11 @@ type sorted struct {
 // topSlack is how many rows more than twice the limit are kept before they are cut.
 const topSlack = 1024
 
+// sortedRowOverhead includes the slice of a row.
+const sortedRowOverhead = rowOverhead + 24
+
 func (c *compiler) sort(o *plan.Sort) stage {
-	s := &sorting{slots: slots(o.Out), skipAt: o.Skip, limAt: o.Limit}
+	s := &sorting{slots: c.liveness().After(o, o.Out), skipAt: o.Skip, limAt: o.Limit}
 	for _, key := range o.Keys {
 		s.keys = append(s.keys, sortKey{c.expr(key.Expr), key.Descending})
 	}
@@ -112,12 +116,10 @@ func (o *sorted) keep(r *run) error {
 	for _, slot := range o.shared.slots {
 		row = append(row, r.row[slot])
 	}
-	size := rowOverhead + 24 + o.nested.of(r, row)
-	for _, v := range row {
-		size += weight(v)
-	}
+	own, nested := o.sizes.add(r, row)
+	size := sortedRowOverhead + own + nested
 	o.rows = value.Append(o.rows, row)
-	o.held += size
+	o.held, o.nested = o.held+size, o.nested+nested
 	if err := r.hold(size); err != nil {
 		return err
 	}
@@ -135,9 +137,15 @@ func (o *sorted) cut(r *run) error {
 	before := int64(len(o.rows))
 	clear(o.rows[o.most:])
 	o.rows, o.full = o.rows[:o.most], true
-	freed := o.held * (before - o.most) / before
-	o.held -= freed
-	r.release(freed)
+	o.nested = o.nested * o.most / before
+	held := o.nested
+	clear(o.sizes.counted) // a row that stays may share what one that goes was charged for
+	for _, row := range o.rows {
+		own, _ := o.sizes.add(r, row)
+		held += sortedRowOverhead + own
+	}
+	r.release(o.held - held)
+	o.held = held
 	return nil
 }
 
@@ -184,6 +192,6 @@ func (o *sorted) finish(r *run) error {
 		}
 	}
 	r.release(o.held)
-	o.rows, o.held, o.full = nil, 0, false
+	o.rows, o.held, o.nested, o.sizes, o.full = nil, 0, 0, holdings{}, false
 	return o.next.finish(r)
 }

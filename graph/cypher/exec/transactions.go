@@ -38,15 +38,15 @@ const defaultBatchRows = 1000
 type batching struct {
 	inner   *union
 	returns bool
-	// before holds the slots that are in scope before the subquery, after those that it adds to them. kept is false if no
-	// clause follows.
-	before, after []int
-	kept          bool
-	eager         bool // rows go on only after the last batch
-	rows          eval // the size of a batch; nil for the default
-	at            ast.Node
-	onError       ast.OnError
-	status        int // the slot of the status, -1 if it is not reported
+	// before holds the slots that the subquery or a later clause needs, after those that it adds, and later those of both that a
+	// later clause reads. kept is false if no clause follows.
+	before, after, later []int
+	kept                 bool
+	eager                bool // rows go on only after the last batch
+	rows                 eval // the size of a batch; nil for the default
+	at                   ast.Node
+	onError              ast.OnError
+	status               int // the slot of the status, -1 if it is not reported
 }
 
 // batches collects rows, and runs the subquery for many of them in one transaction. The rows come from the version on which
@@ -71,17 +71,13 @@ func (c *compiler) batches(o *plan.CallSubquery) stage {
 		shared.status = t.Status.Slot
 		added = append(slices.Clip(added), t.Status)
 	}
-	shared.after = slots(added)
-	for _, symbol := range o.Clause.Live {
-		if !slices.Contains(added, symbol) {
-			shared.before = append(shared.before, symbol.Slot)
-		}
-	}
+	shared.after, shared.later = slots(added), c.liveness().After(o, o.Clause.Live)
+	shared.before = slices.DeleteFunc(c.liveness().Before(o, o.Clause.Live), func(slot int) bool { return slices.Contains(shared.after, slot) })
 	if t.Rows != nil {
 		shared.rows, shared.at = c.expr(t.Rows), t.Rows
 	}
 	return func(next operator, p *pipe) operator {
-		return &batches{next: next, pipe: p, shared: shared, rows: buffer{slots: shared.before}, waiting: buffer{slots: slices.Concat(shared.before, shared.after)}}
+		return &batches{next: next, pipe: p, shared: shared, rows: buffer{slots: shared.before}, waiting: buffer{slots: shared.later}}
 	}
 }
 
@@ -226,7 +222,7 @@ type batch struct {
 
 // write runs the subquery for the rows of the batch, one after another. It can run again, on another draft.
 func (b *batch) write(d *graph.Draft) error {
-	b.results = buffer{slots: slices.Concat(b.shared.before, b.shared.after)}
+	b.results = buffer{slots: b.shared.later}
 	r, err := b.outer.fill(d, b.shared.at, func(r *run) error {
 		for i := range b.rows.count {
 			b.rows.restore(r, i)

@@ -287,7 +287,7 @@ type update struct {
 }
 
 func (c *compiler) update(o *plan.Update) stage {
-	u, w := c.updater(o.Clause.Writes), c.waiting(o.Clause.Live, o.Last)
+	u, w := c.updater(o.Clause.Writes), c.waiting(o, o.Clause.Live, o.Last)
 	return func(next operator, p *pipe) operator { return &update{newBarrier(next, p, w), u} }
 }
 

@@ -1,4 +1,4 @@
-// Package audit lets tests check how queries account for memory, without a change to each call. Nothing but package
+// Package audit lets tests check plans and the accounting of memory, without a change to each call. Nothing but package
 // plantest sets it, so it is off in the product.
 package audit
 
@@ -6,7 +6,7 @@ package audit
 type Settings struct {
 	// MaxRows and MaxMemoryBytes are the limits of the runs that have none of their own.
 	MaxRows, MaxMemoryBytes uint64
-	// Report is called when the account of a query is wrong.
+	// Report is called when the plan or the account of a query is wrong.
 	Report func(query, problem string)
 }
 

@@ -1,5 +1,6 @@
 // Package plantest makes all queries of a test binary run under the limits of the smallest plan, unless they set their own,
-// and panic if their charged bytes go negative or are not all released at the end. A test file imports it for this effect.
+// and panic if their plan fails dataflow.Verify, or if their charged bytes go negative or are not all released at the end. A test
+// file imports it for this effect.
 package plantest
 
 import "github.com/hivellm/nexus/graph/cypher/internal/audit"
