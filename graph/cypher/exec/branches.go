@@ -36,9 +36,9 @@ func product(a, b uint64) uint64 {
 // branch is a compiled plan.Branch.
 type branch struct {
 	expansion
-	edge, node []condition
-	counted    int // the program's index of a property, or -1
-	children   []*branch
+	edge, node, recheck []condition
+	counted             int // the program's index of a property, or -1
+	children            []*branch
 	// hop is set if nothing but labels is asked of the far node, so that the graph can count by itself.
 	hop *hop
 	// place is that of the cache: by the near node for a branch on a known node. nodePlace is by the far node, or -1.
@@ -96,6 +96,7 @@ func (c *compiler) countBranches(o *plan.CountBranches) stage {
 func (c *compiler) branches(planned []*plan.Branch, all *int) (list []*branch) {
 	for _, p := range planned {
 		b := &branch{expansion: c.expansion(&p.Expand), edge: c.tests(p.Edge), node: c.tests(p.Node), counted: -1, nodePlace: -1, number: *all}
+		b.recheck = c.strictFilters(p.Recheck)
 		*all++
 		if b.children = c.branches(p.Branches, all); p.Counted != "" {
 			b.counted = c.key(p.Counted)
@@ -122,6 +123,11 @@ func (o *countBranches) push(r *run) error {
 			return err
 		}
 		total = total.times(m)
+	}
+	if r.suppressed != nil {
+		if err := o.recheck(r, o.branches); err != nil {
+			return err
+		}
 	}
 	o.pipe.weight = total
 	return o.next.push(r)
@@ -175,10 +181,7 @@ func (o *countBranches) count(r *run, b *branch, from graph.NodeID) (sum matches
 		}
 		return matches{n, n}, err
 	}
-	var c *cache
-	if b.nodePlace >= 0 {
-		c = r.cacheFor(b.nodePlace)
-	}
+	c := b.nodeCache(r)
 	e := r.graph().Expand(from, b.direction, s.types)
 	for e.Next() && !(first && sum.rows > 0) {
 		o.edges++
@@ -195,6 +198,14 @@ func (o *countBranches) count(r *run, b *branch, from graph.NodeID) (sum matches
 		sum = sum.plus(m)
 	}
 	return sum, nil
+}
+
+// nodeCache returns the cache of the far nodes, or nil.
+func (b *branch) nodeCache(r *run) *cache {
+	if b.nodePlace < 0 {
+		return nil
+	}
+	return r.cacheFor(b.nodePlace)
 }
 
 // beyond returns the matches that begin with one relationship. c is the cache of the far nodes, or nil.
@@ -267,11 +278,7 @@ func (o *countBranches) withoutTaken(r *run, b *branch, from graph.NodeID, m mat
 		if b.direction == graph.Outgoing && known.Start != from || b.direction == graph.Incoming && known.End != from || !o.follows(r, b, known.Type) {
 			continue
 		}
-		var c *cache
-		if b.nodePlace >= 0 {
-			c = r.cacheFor(b.nodePlace)
-		}
-		again, err := o.beyond(r, b, c, id, to)
+		again, err := o.beyond(r, b, b.nodeCache(r), id, to)
 		if err != nil {
 			return m, err
 		}

@@ -13,14 +13,14 @@ import (
 )
 
 func (c *compiler) nodeByID(o *plan.NodeByID) stage {
-	return c.byID(o.Node.Symbol.Slot, o.Value, o.List, func(g *graph.Graph, v value.Value) (value.Value, bool) {
+	return c.byID(o.Node.Symbol.Slot, o.Value, o.List, c.allNodes(&plan.AllNodes{Node: o.Node}), func(g *graph.Graph, v value.Value) (value.Value, bool) {
 		id, ok := entityID(v, o.Element, "n:")
 		return value.Node(graph.NodeID(id)), ok && g.HasNode(graph.NodeID(id))
 	})
 }
 
 func (c *compiler) relationshipByID(o *plan.RelationshipByID) stage {
-	return c.byID(o.Relationship.Symbol.Slot, o.Value, o.List, func(g *graph.Graph, v value.Value) (value.Value, bool) {
+	return c.byID(o.Relationship.Symbol.Slot, o.Value, o.List, allRelationships(o.Relationship.Symbol.Slot), func(g *graph.Graph, v value.Value) (value.Value, bool) {
 		id, ok := entityID(v, o.Element, "r:")
 		if ok {
 			_, ok = g.Relationship(graph.RelationshipID(id))
@@ -29,12 +29,24 @@ func (c *compiler) relationshipByID(o *plan.RelationshipByID) stage {
 	})
 }
 
-// byID finds an entity by its id, or those of a list. The condition with the id is checked again on the row.
-func (c *compiler) byID(slot int, id ast.Expr, list bool, find func(*graph.Graph, value.Value) (value.Value, bool)) stage {
-	e := c.expr(id)
+func allRelationships(slot int) stage {
 	return func(next operator, _ *pipe) operator {
+		scan := indexScan{through{next}, &indexing{slot: slot}}
+		return &pushFunc{through{next}, func(r *run) error { return scan.relationships(r, new(r.graph().Relationships())) }}
+	}
+}
+
+// byID finds an entity by its id, or those of a list. The condition with the id is checked again on the row. scan
+// finds all entities, for an id that cannot be computed.
+func (c *compiler) byID(slot int, id ast.Expr, list bool, scan stage, find func(*graph.Graph, value.Value) (value.Value, bool)) stage {
+	e := c.expr(id)
+	return func(next operator, p *pipe) operator {
 		return &pushFunc{through{next}, func(r *run) error {
+			before := r.charges()
 			v, err := e(r)
+			if err != nil && r.recovers(err, before) {
+				return scan(next, p).push(r)
+			}
 			if err != nil {
 				return err
 			}

@@ -23,6 +23,8 @@ type compiler struct {
 	following plan.Pipeline
 	// liveness analyzes the plan when it is first called.
 	liveness func() dataflow.Liveness
+	// moved has the moved conditions in the form that raises their errors.
+	moved map[plan.Op]condition
 	// regexBytes is the memory of the regular expressions that the program holds.
 	regexBytes int
 }
@@ -98,7 +100,7 @@ func (c *compiler) pipeline(p plan.Pipeline) pipeline {
 		c.following = p[i+1:]
 		s := c.stage(op)
 		c.linear = c.linear && passesAlone(op)
-		if c.program.profile != nil {
+		if _, hidden := op.(*plan.Recheck); c.program.profile != nil && !hidden { // its hits go to the operator before it
 			s = c.counted(op, s)
 		}
 		l = append(l, s)
@@ -130,6 +132,8 @@ func (c *compiler) stage(op plan.Op) stage {
 		return c.checkNode(o)
 	case *plan.NodeFilter, *plan.PropertyFilter, *plan.Filter:
 		return check(c.test(op))
+	case *plan.Recheck:
+		return c.recheck(o)
 	case *plan.HashJoin:
 		return c.hashJoin(o)
 	case *plan.DistinctNodes:

@@ -175,7 +175,11 @@ func (o *dynamicScan) seek(r *run, label graph.Label) (cursor graph.NodeCursor, 
 			continue
 		}
 		if index, ok := r.graph().NodeIndex(label, []graph.PropertyKey{k}); ok {
+			before := r.charges()
 			v, err := o.values[i](r)
+			if err != nil && r.recovers(err, before) {
+				continue
+			}
 			return index.Seek([]value.Value{v}), true, err
 		}
 	}

@@ -27,7 +27,7 @@ func (c *compiler) countEnds(o *plan.CountEnds) stage {
 
 func (o *countEnds) push(r *run) error {
 	g, from := r.graph(), r.row[o.from]
-	if g.Tracked() || from.Kind() != value.KindNode {
+	if g.Tracked() || r.suppressed != nil || from.Kind() != value.KindNode {
 		return o.next.push(r)
 	}
 	if o.version != g {

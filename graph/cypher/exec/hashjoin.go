@@ -1,11 +1,9 @@
 package exec
 
 import (
-	"errors"
 	"math"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -40,9 +38,6 @@ func (c *compiler) hashJoin(o *plan.HashJoin) stage {
 	return func(next operator, p *pipe) operator { return &hashJoin{through{next}, j, scan(next, p)} }
 }
 
-// ofTheQuery reports whether an error is that of an expression. The scan reports it, if its conditions get that far.
-func ofTheQuery(err error) bool { return errors.As(err, new(*ast.Error)) }
-
 func (o *hashJoin) push(r *run) error {
 	c := r.cacheFor(o.place)
 	if c.uses++; c.uses > scansBeforeHashing && !c.off && !c.hashed.built() {
@@ -53,10 +48,10 @@ func (o *hashJoin) push(r *run) error {
 	if !c.hashed.built() {
 		return o.scan.push(r)
 	}
-	table, nodes, before := c.hashed, c.nodes, r.built
+	table, nodes, before := c.hashed, c.nodes, r.charges()
 	v, err := o.probe(r)
-	if r.built = before; err != nil {
-		if ofTheQuery(err) {
+	if r.built = before.built; err != nil {
+		if r.recovers(err, before) {
 			return o.scan.push(r)
 		}
 		return err
@@ -103,9 +98,10 @@ func (o *joining) build(r *run, c *cache) error {
 		if err := r.visit(); err != nil {
 			return err
 		}
+		before := r.charges()
 		v, err := o.keyOf(r, g, id)
 		if err != nil {
-			if c.off = true; ofTheQuery(err) {
+			if c.off = true; r.recovers(err, before) {
 				return nil
 			}
 			return err

@@ -118,7 +118,16 @@ type part struct {
 	all      bool // the index cannot answer the conditions
 }
 
+// part computes the values of a scan. If one fails, everything is scanned.
 func (x *indexing) part(r *run, buf []value.Value) (p part, err error) {
+	before := r.charges()
+	if p, err = x.evaluate(r, buf); err != nil && r.recovers(err, before) {
+		return part{all: true}, nil
+	}
+	return p, err
+}
+
+func (x *indexing) evaluate(r *run, buf []value.Value) (p part, err error) {
 	p.equal = buf
 	for _, e := range x.equal {
 		v, err := e(r)

@@ -25,7 +25,11 @@ func (c *compiler) indexSieve(o *plan.IndexSieve) stage {
 
 func (o *indexSieve) push(r *run) error {
 	r.hit()
+	before := r.charges()
 	args, err := evaluate(r, o.args)
+	if err != nil && r.recovers(err, before) {
+		return o.everything(r)
+	}
 	if err != nil || slices.ContainsFunc(args, value.Value.IsNull) {
 		return err
 	}

@@ -87,12 +87,12 @@ type closing struct {
 }
 
 // closingOf finds such a step among the operators after an expansion, or returns nil. A row that the step would drop can be dropped
-// early if those between them neither fail nor have an effect.
+// early if those between them have no effect.
 func (c *compiler) closingOf(e *plan.Expand, after plan.Pipeline) *closing {
 	found := []*bind.Symbol{e.To.Symbol}
 	for _, op := range after {
 		switch later := op.(type) {
-		case *plan.NodeFilter:
+		case *plan.NodeFilter, *plan.Recheck:
 		case *plan.Expand:
 			known, other, d := later.From.Symbol, later.To.Symbol, later.Direction
 			if !later.Into {

@@ -149,6 +149,8 @@ type run struct {
 	courtesy Courtesy
 	slept    time.Duration // while it had a draft
 	remarks
+	// suppressed is the last error of a moved condition, or nil. It is never reset, as remembered counts may rest on it.
+	suppressed error
 	// granted is true while a procedure runs that may write, and depth is how many queries this one runs in.
 	granted bool
 	// commits is true while a procedure runs that commits by itself.

@@ -114,9 +114,9 @@ func (c *compiler) test(op plan.Op) condition {
 	case *plan.NodeFilter:
 		return c.nodeFilter(o)
 	case *plan.PropertyFilter:
-		return c.propertyFilter(o)
+		return c.filter(o, o.Moved)
 	}
-	return c.condition(op.(*plan.Filter).Expr)
+	return c.filter(op, op.(*plan.Filter).Moved)
 }
 
 func (c *compiler) tests(ops plan.Pipeline) (list []condition) {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher/bind"
 )
 
 // Basis is all that a plan depends on besides its query and the constraints. With it another node makes the same plan, and so
@@ -13,6 +12,8 @@ type Basis struct {
 	Rules Rules
 	// Facts replace those of the graph.
 	Facts []Fact
+	// Level14 asks for the join orders of feature levels 11 to 14. It is not sent: each node knows the cluster's level.
+	Level14 bool `msgpack:"-"`
 }
 
 // Fact is one statistic. Its kinds are sent between nodes, and keep their numbers.
@@ -26,21 +27,16 @@ type Fact struct {
 	Indexes []string `msgpack:",omitempty"`
 }
 
-// MakeFrom is Make with the rules and facts of a basis.
-func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
-	return makePlan(q, &statistics{graph: g, given: basis.Facts}, basis.Rules)
-}
-
 // Basis returns what the plan was made from.
 func (p *Plan) Basis() *Basis { return &p.basis }
 
 // Follows reports whether MakeFrom would give this plan.
 func (p *Plan) Follows(g *graph.Graph, basis Basis) bool {
-	return p.Rules == basis.Rules && p.holds(&statistics{graph: g, given: basis.Facts})
+	return p.Rules == basis.Rules && p.basis.Level14 == basis.Level14 && p.holds(&statistics{graph: g, given: basis.Facts})
 }
 
-func basisOf(rules Rules, facts []fact) Basis {
-	basis := Basis{Rules: rules, Facts: make([]Fact, 0, len(facts))}
+func basisOf(given Basis, facts []fact) Basis {
+	basis := Basis{Rules: given.Rules, Level14: given.Level14, Facts: make([]Fact, 0, len(facts))}
 	for _, f := range facts {
 		if f.kind == factRequired || f.kind == factTypeRequired { // a plan is wrong without its constraints
 			continue

@@ -25,6 +25,8 @@ type Branch struct {
 	// Node checks the far node, once for each. If a condition reads the relationship or the near node, Edge has all checks
 	// instead, in the order in which an Expand's rows would meet them.
 	Edge, Node Pipeline
+	// Recheck has those of the checks whose errors count if the relationship is part of a whole match.
+	Recheck Pipeline
 	// Counted is a property of the far node that an aggregate counts, or "".
 	Counted  string
 	Branches []*Branch
@@ -276,6 +278,12 @@ func (k counting) operator(o *ordering, p *partial) *CountBranches {
 		} else {
 			b.Node = k.checksOf(o, l, l.node)
 		}
+		for _, at := range slices.Concat(l.edge, l.node) {
+			if c := o.filters[at]; c.undecided {
+				c.markMoved()
+				c.undecided, b.Recheck = false, append(b.Recheck, c.op())
+			}
+		}
 		if k.counted.symbol == to.Symbol {
 			b.Counted = k.counted.key
 		}
@@ -297,8 +305,7 @@ func (k *counting) checksOf(o *ordering, l *limb, conditions []int) (ops Pipelin
 	place := func(far bool) {
 		for _, i := range conditions {
 			if k.weighed[i].needs.has(l.ends[1-l.from]) == far {
-				o.filters[i].placed = true
-				ops = append(ops, o.filters[i].op())
+				ops = append(ops, o.place(o.filters[i]))
 			}
 		}
 	}

@@ -23,12 +23,18 @@ type condition struct {
 	drawn bool
 	// placed is true once the condition is in the pipeline.
 	placed bool
+	// part is the index of its part of the query graph. undecided is true from its placement until its errors have a place too.
+	part      int
+	undecided bool
+	filter    Filter // the operator for expr
 }
 
 // PropertyFilter checks a property in the pattern of a node or of a single relationship.
 type PropertyFilter struct {
 	Symbol *bind.Symbol
 	Test   bind.PropertyTest
+	// Moved is as in Filter.
+	Moved bool
 }
 
 // conjuncts splits a condition at its ANDs.
@@ -54,12 +60,13 @@ func (o *ordering) gather(index int) {
 		c.after = true
 	}
 	for _, c := range o.filters[first:] {
+		c.part = index
 		for _, of := range o.requires(c) {
 			if o.owned[of.symbol] {
 				o.present[of] = true
 			}
 		}
-		if index > 0 && !o.isSafe(c) {
+		if index > 0 && !o.mayPrecede(c) {
 			c.needs = append(c.needs, o.ownedBefore(index)...)
 		}
 	}
@@ -84,13 +91,13 @@ func (o *ordering) gatherInside(pattern *bind.Pattern) {
 	}
 }
 
-// isSafe reports whether a condition may be checked before the clauses that precede it.
-func (o *ordering) isSafe(c *condition) bool {
+// mayPrecede reports whether a condition may be checked before the clauses that precede it.
+func (o *ordering) mayPrecede(c *condition) bool {
 	own := func(symbol *bind.Symbol) bool { return o.owned[symbol] }
 	if c.test != nil {
-		return o.safeOperand(c.test.Test.Value, own)
+		return o.isCheapOperand(c.test.Test.Value, own)
 	}
-	return o.safe(c.expr, own)
+	return o.isCheap(c.expr, own)
 }
 
 // ownedBefore returns the symbols that the parts before one bind.
@@ -100,7 +107,7 @@ func (o *ordering) ownedBefore(index int) []*bind.Symbol {
 }
 
 func (o *ordering) property(symbol *bind.Symbol, test bind.PropertyTest) {
-	c := &condition{test: &PropertyFilter{symbol, test}}
+	c := &condition{test: &PropertyFilter{Symbol: symbol, Test: test}}
 	c.needs = o.needs(test.Value)
 	if o.owned[symbol] {
 		c.needs = append(c.needs, symbol)
@@ -110,7 +117,7 @@ func (o *ordering) property(symbol *bind.Symbol, test bind.PropertyTest) {
 
 func (o *ordering) conditions(list []ast.Expr) {
 	for _, e := range list {
-		o.filters = append(o.filters, &condition{expr: e, needs: o.needs(e), drawn: o.draws(e)})
+		o.filters = append(o.filters, &condition{expr: e, filter: Filter{Expr: e}, needs: o.needs(e), drawn: o.draws(e)})
 	}
 }
 
@@ -146,8 +153,7 @@ func (o *ordering) placeFilters(all bool) {
 		if !all && !o.rules.has(RulePushFilters) {
 			continue
 		}
-		c.placed = true
-		o.ops = append(o.ops, c.op())
+		o.ops = append(o.ops, o.place(c))
 	}
 }
 
@@ -159,7 +165,7 @@ func (c *condition) op() Op {
 	case c.each != nil:
 		return c.each
 	}
-	return &Filter{c.expr}
+	return &c.filter
 }
 
 func (o *ordering) ready(c *condition) bool {

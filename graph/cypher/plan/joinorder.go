@@ -60,6 +60,9 @@ func (p *planner) planEstimated(q *queryGraph, always bool) planned {
 	if !reorderable(q.pattern) || size > maxSearched || len(written.filters) > maxWeighed || p.priced > maxPriced || !written.hasChoices() && !always {
 		return result
 	}
+	if slices.ContainsFunc(q.pattern.Relationships, p.mayFailToExpand) {
+		return result
+	}
 	m := newCostModel(p.orderingOf(q))
 	first := m.begin()
 	for _, s := range written.steps {
@@ -216,7 +219,7 @@ func (o *ordering) inOrder(m *costModel, c candidate) Pipeline {
 	for _, s := range c.steps() {
 		switch {
 		case s.semi != nil:
-			o.filters[s.semi.condition].placed = true
+			o.place(o.filters[s.semi.condition])
 			o.startAt(s.node, s.semi.op)
 		case s.node != nil:
 			op, _ := o.access(s.node)
@@ -231,6 +234,5 @@ func (o *ordering) inOrder(m *costModel, c candidate) Pipeline {
 	if c.counted == 0 {
 		return o.end()
 	}
-	count := m.counting().operator(o, c.partial)
-	return append(o.end(), count)
+	return o.end(m.counting().operator(o, c.partial))
 }

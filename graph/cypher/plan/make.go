@@ -13,6 +13,8 @@ type planner struct {
 	stats *statistics
 	rules Rules
 	plan  *Plan
+	// level14 is Basis.Level14.
+	level14 bool
 	// present holds the properties that every match has because of the pattern's own conditions.
 	present   map[property]bool
 	estimates cardinality
@@ -28,12 +30,15 @@ type planner struct {
 
 // Make plans a bound query, except for schema commands, with the statistics and indexes of a graph.
 func Make(q *bind.Query, g *graph.Graph, rules Rules) *Plan {
-	return makePlan(q, &statistics{graph: g}, rules)
+	return MakeFrom(q, g, Basis{Rules: rules})
 }
 
-func makePlan(q *bind.Query, stats *statistics, rules Rules) *Plan {
+// MakeFrom is Make with the rules and facts of a basis.
+func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
+	stats, rules := &statistics{graph: g, given: basis.Facts}, basis.Rules
 	p := &planner{
-		query: q, stats: stats, rules: rules, present: map[property]bool{}, weights: map[*bind.Project][]Weight{}, estimates: cardinality{query: q, stats: stats},
+		query: q, stats: stats, rules: rules, level14: basis.Level14,
+		present: map[property]bool{}, weights: map[*bind.Project][]Weight{}, estimates: cardinality{query: q, stats: stats},
 		plan: &Plan{Query: q, Rules: rules, Patterns: map[ast.Expr]Pipeline{}, Subqueries: map[*ast.Subquery]*Union{}},
 	}
 	for e, use := range q.Patterns {
@@ -53,7 +58,7 @@ func makePlan(q *bind.Query, stats *statistics, rules Rules) *Plan {
 		p.plan.Subqueries[e] = u
 	}
 	p.plan.Root = p.union(q.Root)
-	p.plan.facts, p.plan.basis = stats.facts, basisOf(rules, stats.facts)
+	p.plan.facts, p.plan.basis = stats.facts, basisOf(basis, stats.facts)
 	return p.plan
 }
 
@@ -127,7 +132,7 @@ func filtered(ops Pipeline, where ast.Expr) Pipeline {
 	if where == nil {
 		return ops
 	}
-	return append(ops, &Filter{where})
+	return append(ops, &Filter{Expr: where})
 }
 
 // matchClause plans a MATCH that is optional or has a SEARCH.
@@ -203,7 +208,7 @@ func (p *planner) project(ops Pipeline, c *bind.Project) Pipeline {
 		ops = append(ops, &Limit{c.Limit})
 	}
 	if c.Where != nil {
-		ops = append(ops, &Filter{c.Where})
+		ops = append(ops, &Filter{Expr: c.Where})
 	}
 	return ops
 }

@@ -57,6 +57,9 @@ func (o *ordering) asWritten() Pipeline {
 		for o.start() {
 			o.expandAll()
 		}
+		if o.lastPart < len(o.parts)-1 {
+			o.recheck(o.lastPart)
+		}
 	}
 	return o.end()
 }
@@ -76,8 +79,8 @@ func (o *ordering) begin() {
 	}
 }
 
-// end builds the paths, and checks the remaining conditions.
-func (o *ordering) end() Pipeline {
+// end builds the paths, and checks the remaining conditions. counts is the operator for the rest of the pattern, if there is one.
+func (o *ordering) end(counts ...Op) Pipeline {
 	for _, path := range o.pattern.Paths {
 		if path.Symbol != nil && !slices.Contains(o.judged, path) {
 			o.ops = append(o.ops, &BuildPath{path})
@@ -89,6 +92,8 @@ func (o *ordering) end() Pipeline {
 	}
 	o.placeFilters(true)
 	o.dropUnusedLists()
+	o.ops = append(o.ops, counts...)
+	o.recheck(len(o.parts))
 	return o.ops
 }
 

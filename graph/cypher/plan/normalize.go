@@ -25,10 +25,12 @@ type queryGraph struct {
 type queryPart struct {
 	pattern *bind.Pattern
 	where   []ast.Expr
+	// copied is true if the conditions are checked again outside of the query graph.
+	copied bool
 }
 
 func single(pattern *bind.Pattern, where []ast.Expr) *queryGraph {
-	return &queryGraph{pattern: pattern, parts: []queryPart{{pattern, where}}}
+	return &queryGraph{pattern: pattern, parts: []queryPart{{pattern: pattern, where: where}}}
 }
 
 // ref returns the symbol whose value a variable has, or nil.
@@ -103,10 +105,11 @@ func (p *planner) merge(q *queryGraph, clause bind.Clause, projections *Pipeline
 	case *bind.Match:
 		// The properties of a variable-length relationship are computed before it is followed, which may now be first.
 		late := slices.ContainsFunc(c.Pattern.Relationships, func(r *bind.Relationship) bool { return r.Variable && len(r.Properties) > 0 })
-		if late || !p.mergeable(c) || q.size()+len(c.Pattern.Nodes)+len(c.Pattern.Relationships) > maxSearched || p.rebinds(q, c.Pattern) {
+		if late || !p.mergeable(c) || p.mayLackNode(c.Pattern, q.pattern) ||
+			q.size()+len(c.Pattern.Nodes)+len(c.Pattern.Relationships) > maxSearched || p.rebinds(q, c.Pattern) {
 			return false
 		}
-		q.parts = append(q.parts, queryPart{c.Pattern, conjuncts(c.Where)})
+		q.parts = append(q.parts, queryPart{pattern: c.Pattern, where: conjuncts(c.Where)})
 	case *bind.Project:
 		computes := slices.ContainsFunc(c.Items, func(item bind.Item) bool { return p.passedOn(item) == nil })
 		if computes || c.Returns || c.Aggregating || c.Distinct || len(c.OrderBy) > 0 || c.Skip != nil || c.Limit != nil || c.Where != nil && p.draws(c.Where) {
@@ -185,7 +188,7 @@ func (p *planner) addAliases(items []bind.Item, wanted func(of *bind.Symbol) boo
 // maxPulled is how many later clauses are looked at.
 const maxPulled = 16
 
-// pullConditions adds to a query graph those conditions of later clauses that concern only its own rows, and cannot fail. They
+// pullConditions adds to a query graph those conditions of later clauses that concern only its own rows, and are cheap. They
 // also stay where they are.
 func (p *planner) pullConditions(q *queryGraph, later []bind.Clause) {
 	owned, firstSlot, grouped := q.owned(), p.query.Width, false
@@ -213,8 +216,8 @@ func (p *planner) pullConditions(q *queryGraph, later []bind.Clause) {
 			return
 		}
 		for _, e := range conjuncts(where) {
-			if symbols := p.used(e, nil); slices.ContainsFunc(symbols, own) && !slices.ContainsFunc(symbols, not(available)) && p.safe(e, own) {
-				q.parts = append(q.parts, queryPart{where: []ast.Expr{e}})
+			if symbols := p.used(e, nil); slices.ContainsFunc(symbols, own) && !slices.ContainsFunc(symbols, not(available)) && p.isCheap(e, own) {
+				q.parts = append(q.parts, queryPart{where: []ast.Expr{e}, copied: true})
 			}
 		}
 	}
@@ -222,16 +225,16 @@ func (p *planner) pullConditions(q *queryGraph, later []bind.Clause) {
 
 func not[T any](f func(T) bool) func(T) bool { return func(x T) bool { return !f(x) } }
 
-// safe reports whether a condition is cheap, and cannot fail because of the entities that a query graph tries for its own
-// symbols. Only such a condition may see rows that an earlier clause would have dropped.
-func (p *planner) safe(e ast.Expr, own func(*bind.Symbol) bool) bool {
-	operand := func(e ast.Expr) bool { return p.safeOperand(e, own) }
+// isCheap reports whether a condition only compares the own symbols of a query graph. Only such a condition may see rows that an
+// earlier clause would have dropped.
+func (p *planner) isCheap(e ast.Expr, own func(*bind.Symbol) bool) bool {
+	operand := func(e ast.Expr) bool { return p.isCheapOperand(e, own) }
 	if _, shared := p.query.Slots[e]; shared {
 		return false
 	}
 	switch x := e.(type) {
 	case *ast.Unary:
-		return x.Operator == ast.OpNot && p.safe(x.Operand, own)
+		return x.Operator == ast.OpNot && p.isCheap(x.Operand, own)
 	case *ast.IsNull:
 		return operand(x.Operand)
 	case *ast.Chain:
@@ -241,7 +244,7 @@ func (p *planner) safe(e ast.Expr, own func(*bind.Symbol) bool) bool {
 	case *ast.Binary:
 		switch x.Operator {
 		case ast.OpAnd, ast.OpOr, ast.OpXor:
-			return p.safe(x.Left, own) && p.safe(x.Right, own)
+			return p.isCheap(x.Left, own) && p.isCheap(x.Right, own)
 		case ast.OpIn, ast.OpStartsWith, ast.OpEndsWith, ast.OpContains:
 			return operand(x.Left) && operand(x.Right)
 		}
@@ -252,8 +255,8 @@ func (p *planner) safe(e ast.Expr, own func(*bind.Symbol) bool) bool {
 
 func isVariable(e ast.Expr) bool { _, ok := e.(*ast.Variable); return ok }
 
-// safeOperand reports whether an expression is an own symbol, its property or id, or reads no own symbol.
-func (p *planner) safeOperand(e ast.Expr, own func(*bind.Symbol) bool) bool {
+// isCheapOperand reports whether an expression is an own symbol, its property or id, or reads no own symbol.
+func (p *planner) isCheapOperand(e ast.Expr, own func(*bind.Symbol) bool) bool {
 	if p.readsSlots(e) || p.draws(e) || searches(e) {
 		return false
 	}

@@ -127,7 +127,11 @@ type ShortestPath struct {
 type BuildPath struct{ Path *bind.PathUse }
 
 // Filter passes on rows for which an expression is true.
-type Filter struct{ Expr ast.Expr }
+type Filter struct {
+	Expr ast.Expr
+	// Moved is true if a row also passes where the expression fails: see Recheck.
+	Moved bool
+}
 
 // Optional passes on the rows of its pipeline or, if there are none, one row with nulls.
 type Optional struct {

@@ -89,6 +89,9 @@ func (p *planner) countDegree(ops Pipeline, c *bind.Project) Pipeline {
 // lastPlainExpand returns the Expand with which a pipeline ends, and its place, if it asks for nothing but labels and types; else nil.
 func lastPlainExpand(ops Pipeline) (*Expand, int) {
 	at := len(ops) - 1
+	for at > 0 && isRecheck(ops[at]) { // no shortcut is taken once that has work to do
+		at--
+	}
 	if at < 1 {
 		return nil, 0
 	}

@@ -23,7 +23,7 @@ func rankedCall(c *bind.Call) *Call {
 func searchFirst(s *bind.Search) Pipeline {
 	ops := Pipeline{rankedCall(s.Call)}
 	if s.Same != nil {
-		ops = append(ops, &Filter{s.Same})
+		ops = append(ops, &Filter{Expr: s.Same})
 	}
 	return ops
 }

@@ -82,6 +82,7 @@ func (o *ordering) repetition(r *bind.Relationship, reversed bool) (body Repetit
 	inner.bindNode(from)
 	inner.expandAll()
 	inner.placeFilters(true)
+	inner.recheck(0)
 	body = Repetition{Ops: inner.ops, From: from.Symbol, To: to.Symbol}
 	for _, step := range r.Body.Relationships {
 		body.Over = append(body.Over, step.Symbol)

@@ -94,6 +94,7 @@ func (o *ordering) selected() Pipeline {
 	s.Accept = o.accept()
 	o.ops = append(o.ops, s)
 	o.placeFilters(true)
+	o.recheck(0)
 	return o.ops
 }
 
@@ -118,7 +119,11 @@ func (o *ordering) leg(r *bind.Relationship, reversed bool, checks map[*bind.Nod
 func (o *ordering) conditionsOn(symbol *bind.Symbol, after bool) (ops Pipeline) {
 	for _, c := range o.filters {
 		other := slices.ContainsFunc(c.needs, func(s *bind.Symbol) bool { return s != symbol && !o.known[s] })
-		if !c.placed && !c.drawn && !other && (after || !c.after) {
+		switch {
+		case c.placed || c.drawn || other:
+		case after:
+			ops = append(ops, o.place(c))
+		case !c.after: // it decides which paths are selected, so its error cannot wait
 			c.placed, ops = true, append(ops, c.op())
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // semiJoin starts a query graph inside one of its conditions: the nodes for which a pattern exists are those that the pattern finds.
 type semiJoin struct {
 	op *DistinctNodes
-	// condition is the index of the condition, which need not be checked again.
+	// condition is the index of the condition, which is only checked again after an error.
 	condition  int
 	rows, cost float64
 }
@@ -47,7 +47,7 @@ func (m *costModel) semiJoins() (steps []step) {
 			continue
 		}
 		at := slices.IndexFunc(m.pattern.Nodes, func(n *bind.Node) bool { return n.Symbol == c.needs[0] })
-		if at < 0 || m.readsAliasOf(c.expr, c.needs[0]) {
+		if at < 0 || m.mayLackNode(inner.Pattern, m.pattern) || m.readsAliasOf(c.expr, c.needs[0]) {
 			continue
 		}
 		node := m.pattern.Nodes[at]
@@ -63,16 +63,17 @@ func (m *costModel) semiJoins() (steps []step) {
 	return steps
 }
 
-// readsAliasOf reports whether an expression knows a symbol under another name, which has no value yet while it is sought.
+// readsAliasOf reports whether an expression knows a symbol under a later name, which rules out a join at feature level 14.
 func (p *planner) readsAliasOf(e ast.Expr, of *bind.Symbol) (found bool) {
 	p.visitWritten(e, func(symbol *bind.Symbol) { found = found || symbol != of && p.original(symbol) == of })
-	return found
+	return found && p.level14
 }
 
 // unbound returns the query graph of an inner MATCH that finds an outer node itself; nil if its pattern lacks the node, or if it
-// has a condition that could fail for nodes that the outer pattern excludes.
+// has a condition that is too costly for nodes that the outer pattern excludes.
 func (p *planner) unbound(inner *bind.Match, node *bind.Node) *queryGraph {
 	q := single(inner.Pattern, conjuncts(inner.Where))
+	q.parts[0].copied = true
 	q.parts = append(q.parts, queryPart{})
 	q.combine(p)
 	at := slices.IndexFunc(q.pattern.Nodes, func(n *bind.Node) bool { return n.Symbol == node.Symbol })
@@ -82,7 +83,7 @@ func (p *planner) unbound(inner *bind.Match, node *bind.Node) *queryGraph {
 	found := q.pattern.Nodes[at]
 	found.Bound, found.Labels = false, append(found.Labels, node.Labels...)
 	o := p.orderingOf(q)
-	if slices.ContainsFunc(o.filters, not(o.isSafe)) {
+	if slices.ContainsFunc(o.filters, not(o.mayPrecede)) {
 		return nil
 	}
 	return q

@@ -215,7 +215,7 @@ func reorders(op Op) bool {
 	switch op.(type) {
 	case *AllNodes, *LabelScan, *NodeByID, *RelationshipByID, *TypeScan, *IndexScan, *CheckNode, *NodeFilter, *PropertyFilter, *Filter,
 		*TakeRelationship, *Expand, *VarExpand, *TakeList, *ShortestPath, *BuildPath, *Optional, *Unwind, *Project, *Distinct,
-		*HashJoin, *DistinctNodes, *PrunedExpand:
+		*Recheck, *HashJoin, *DistinctNodes, *PrunedExpand:
 		return false
 	}
 	return true

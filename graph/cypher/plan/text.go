@@ -42,6 +42,9 @@ func (w *textWriter) union(u *Union, depth int) {
 
 func (w *textWriter) pipeline(p Pipeline, depth int) {
 	for _, op := range p {
+		if isRecheck(op) {
+			continue
+		}
 		w.indent(depth)
 		w.WriteString(op.line())
 		w.WriteString(w.note(op))

@@ -89,6 +89,9 @@ func (t *treeBuilder) pipeline(p Pipeline, rows float64, names []string) *Node {
 	before := &Node{Operator: "Argument", Identifiers: names, EstimatedRows: rows}
 	var last Op
 	for i, op := range p {
+		if isRecheck(op) {
+			continue
+		}
 		node := t.operator(op, last, before)
 		last = op
 		if i > 0 || len(names) > 0 {

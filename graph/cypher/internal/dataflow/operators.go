@@ -66,6 +66,12 @@ func (w *walker) patternStep(op plan.Op) {
 		w.expr(o.Test.Value)
 	case *plan.Filter:
 		w.expr(o.Expr)
+	case *plan.Recheck:
+		for i, condition := range o.Conditions {
+			if _, seen := w.spans[condition]; !seen { // else its slots are valid still: nothing holds rows back within a pattern
+				w.pipeline(o.Conditions[i : i+1])
+			}
+		}
 	case *plan.TakeRelationship:
 		w.read(o.Relationship.Symbol)
 		w.relationship(o.Relationship, o.Unique)
