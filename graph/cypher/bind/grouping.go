@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/fn"
 )
 
 // grouping binds the expressions that are computed after a projection has grouped its rows: the items with aggregates,
@@ -23,8 +22,9 @@ type grouping struct {
 	enclosing enclosing
 	// slots is the first slot of the projection.
 	slots int
-	// sorting is true for ORDER BY and WHERE.
-	sorting bool
+	// sorting is true for ORDER BY and WHERE, and filtering for WHERE.
+	sorting, filtering bool
+	repetitions
 	// collect receives the aggregates of the expression that is being bound.
 	collect *[]Aggregate
 	// computed maps the structure of each item and aggregate to its slot; shapes holds that of the patterns and subqueries in
@@ -110,7 +110,7 @@ func (g *grouping) constants() *scope {
 
 // forSorting returns the grouping for ORDER BY and WHERE, and the names that they see besides the columns.
 func (g grouping) forSorting() (*grouping, *scope) {
-	g.sorting = true
+	g.sorting, g.repetitions = true, g.findRepetitions()
 	shadows := &scope{parent: g.enclosing.scope}
 	for _, symbol := range g.rows.symbols {
 		if outer := g.enclosing.scope.lookup(symbol.Name); outer != nil && outer.root() != symbol.root() {
@@ -120,7 +120,7 @@ func (g grouping) forSorting() (*grouping, *scope) {
 	return &g, g.keys(shadows)
 }
 
-// bind resolves the names of an expression. collect receives its aggregates; nil if it must have none.
+// bind resolves the names of an expression. collect receives its aggregates.
 func (g *grouping) bind(e ast.Expr, s *scope, collect *[]Aggregate) (Type, error) {
 	b := g.binder
 	before := b.collect
@@ -132,11 +132,13 @@ func (g *grouping) bind(e ast.Expr, s *scope, collect *[]Aggregate) (Type, error
 
 // sortKey binds a key of ORDER BY, or the condition of WHERE.
 //
-// A name that a column redefines means the column. Only where that makes no sense, as in `WITH DISTINCT n.name AS n WHERE
-// n.name > 'M'`, may the expression repeat an item with the old meaning of its names.
-func (g *grouping) sortKey(e ast.Expr, s *scope, collect *[]Aggregate) (Type, error) {
+// A name that a column redefines means the column, except in a repeated item (repeated.go). If that gives a type error, all
+// such names are tried with their old meaning.
+func (g *grouping) sortKey(e ast.Expr, s *scope) (Type, error) {
+	g.key, g.locals = e, g.query.Width
+	collect := &[]Aggregate{} // share finds each among those of the items
 	t, err := g.bind(e, s, collect)
-	if failed := (*ast.Error)(nil); errors.As(err, &failed) && failed.Detail == "InvalidArgumentType" || err == nil && g.readsPropertyOfProperty(e) {
+	if failed := (*ast.Error)(nil); errors.As(err, &failed) && failed.Detail == "InvalidArgumentType" {
 		if old := g.oldNames(e, s); old != nil {
 			if t, err := g.bind(e, old, collect); err == nil && g.share(e) == nil {
 				return t, nil
@@ -149,29 +151,6 @@ func (g *grouping) sortKey(e ast.Expr, s *scope, collect *[]Aggregate) (Type, er
 		return t, err
 	}
 	return t, g.share(e)
-}
-
-// readsPropertyOfProperty reports whether an expression reads `n.key` where the column `n` is itself a property of the old
-// `n`, and so is no node, relationship or map.
-func (g *grouping) readsPropertyOfProperty(e ast.Expr) (found bool) {
-	for _, item := range g.project.Items {
-		defined, ok := item.Expr.(*ast.Property)
-		if !ok {
-			continue
-		}
-		old, ok := defined.Target.(*ast.Variable)
-		if !ok || old.Name != item.Out.Name || g.query.Refs[old] == nil || g.query.Refs[old].Type.is(fn.Map) {
-			continue
-		}
-		ast.WalkExpr(e, func(x ast.Expr) bool {
-			if read, ok := x.(*ast.Property); ok {
-				v, ok := read.Target.(*ast.Variable)
-				found = found || ok && g.query.Refs[v] == item.Out && (read.Key.Text == defined.Key.Text || g.query.Refs[old].Type.is(fn.Entity))
-			}
-			return !found
-		})
-	}
-	return found
 }
 
 // oldNames returns a scope in which the redefined names of an expression are those of the input rows. It returns nil if there

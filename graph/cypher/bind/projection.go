@@ -54,7 +54,8 @@ func (b *binder) withWhere(p *Project, where ast.Expr, sorted afterItems) error 
 	if where == nil || sorted.grouping == nil {
 		return b.predicate(where, sorted.scope)
 	}
-	t, err := sorted.grouping.sortKey(where, sorted.scope, nil)
+	sorted.grouping.filtering = true
+	t, err := sorted.grouping.sortKey(where, sorted.scope)
 	if err != nil {
 		return err
 	}
@@ -202,7 +203,7 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 		case item != nil:
 			b.query.Slots[key.Expr] = item.Slot
 		case grouped:
-			_, err = sorted.grouping.sortKey(key.Expr, sorted.scope, &[]Aggregate{})
+			_, err = sorted.grouping.sortKey(key.Expr, sorted.scope)
 		case aggregates(key.Expr):
 			err = b.fail(key, ast.SyntaxError, "InvalidAggregation", "ORDER BY can only use aggregates that are also in its WITH or RETURN")
 		default:

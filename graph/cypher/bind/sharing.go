@@ -82,7 +82,7 @@ func (g *grouping) slotOf(e ast.Expr) (int, bool) {
 
 // share makes a bound expression read what the projection has computed, and fails if it still reads an ungrouped symbol.
 func (g *grouping) share(e ast.Expr) error {
-	s := sharing{grouping: g, aggregating: aggregates(e)}
+	s := sharing{grouping: g, aggregating: aggregates(e) && !g.filtering}
 	s.visit(e, false, false)
 	return s.err
 }
@@ -90,7 +90,7 @@ func (g *grouping) share(e ast.Expr) error {
 // sharing is one walk of share.
 type sharing struct {
 	*grouping
-	// aggregating is true if the whole expression has an aggregate.
+	// aggregating is true if the whole expression has an aggregate, and is no WHERE.
 	aggregating bool
 	err         error
 }
@@ -160,6 +160,10 @@ func (s *sharing) aggregate(call ast.Expr) {
 	}
 	if slot, ok := s.slotOf(call); ok {
 		s.readFrom(call, slot)
+		return
+	}
+	if s.filtering {
+		s.err = s.fail(call, ast.SyntaxError, "InvalidAggregation", "WHERE can only use aggregates that are also in its WITH")
 		return
 	}
 	s.err = s.fail(call, ast.SyntaxError, "UndefinedVariable", "ORDER BY can only use aggregates that are also in its WITH or RETURN")

@@ -197,7 +197,10 @@ func (p *planner) project(ops Pipeline, c *bind.Project) Pipeline {
 			ops = p.skipWorse(ops, c.OrderBy[0])
 		}
 		if c.Where != nil {
-			s.Out = append(append([]*bind.Symbol(nil), s.Out...), p.used(c.Where, c.Out)...)
+			s.Out = append(s.Out, p.used(c.Where, c.Out)...)
+			for _, a := range c.Aggregates { // WHERE may repeat one that is only a part of an item
+				s.Out = append(s.Out, &bind.Symbol{Slot: a.Slot})
+			}
 		}
 		ops = append(ops, s)
 	}

@@ -1,0 +1,114 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/fn"
+)
+
+// After grouping, ORDER BY and WHERE may repeat an item whose variable a column has redefined, as in
+// `RETURN m {.title}, m.year, count(*) ORDER BY m.year`. A whole key then means the item, as in Neo4j. A part of a key means
+// the item if the column cannot stand for the variable there.
+
+// repetitions recognizes the items of a projection that redefines names.
+type repetitions struct {
+	// redefined has the items whose columns give the name of a variable another value, by that name.
+	redefined map[string]Item
+	// texts has the text of each item that is more than a variable.
+	texts map[string]bool
+	// key is the expression that is being bound, and locals the first slot of the variables that it declares.
+	key    ast.Expr
+	locals int
+}
+
+func (g *grouping) findRepetitions() (found repetitions) {
+	items := g.project.all()
+	for _, item := range items {
+		if old := g.rows.lookup(item.Out.Name); old != nil && old.root() != item.Out.root() {
+			if found.redefined == nil {
+				found.redefined, found.texts = map[string]Item{}, map[string]bool{}
+			}
+			found.redefined[item.Out.Name] = item
+		}
+	}
+	for _, item := range items {
+		if _, plain := item.Expr.(*ast.Variable); !plain && found.texts != nil {
+			found.texts[ast.Structure(item.Expr, nameOf)] = true
+		}
+	}
+	return found
+}
+
+// scopeFor returns the scope for a part of a sort key: s, or one with the names of the input rows if it means an item.
+func (g *grouping) scopeFor(e ast.Expr, s *scope) *scope {
+	if g == nil || g.texts == nil || g.enclosing != g.binder.enclosing || !g.texts[ast.Structure(e, nameOf)] {
+		return s
+	}
+	old, meansItem, local := s.inner(), e == g.key, false
+	see := func(v *ast.Variable, key string) {
+		symbol := s.lookup(v.Name)
+		local = local || symbol != nil && symbol.Slot >= g.locals
+		if column, ok := g.redefined[v.Name]; ok && symbol == column.Out {
+			old.add(g.rows.lookup(v.Name))
+			meansItem = meansItem || !g.canReplace(column, key)
+		}
+	}
+	ast.Walk(e, func(n ast.Node) bool {
+		v, key := ast.PatternVariable(n), ""
+		switch x := n.(type) {
+		case *ast.Variable:
+			v = x
+		case *ast.Property:
+			v, _ = x.Target.(*ast.Variable)
+			key = x.Key.Text
+		}
+		if v != nil {
+			see(v, key)
+		}
+		return v == nil || key == ""
+	})
+	if !meansItem || local {
+		return s
+	}
+	return old
+}
+
+// canReplace reports whether a column can stand for the variable that it redefines, where a key is read of it, or for "" all of it.
+func (g *grouping) canReplace(column Item, key string) bool {
+	was, is := g.rows.lookup(column.Out.Name).Type, column.Out.Type
+	if was.is(fn.Entity|fn.Path) && g.readsOnlyProperties(column.Expr) && is.Kinds != fn.Map {
+		return false
+	}
+	if key == "" {
+		return is.can(was.Kinds) || is.can(fn.Integer|fn.Float) && was.can(fn.Integer|fn.Float)
+	}
+	switch x := column.Expr.(type) {
+	case *ast.MapProjection:
+		return projectedColumn{of: x}.has(key)
+	case *ast.MapLiteral:
+		return slices.ContainsFunc(x.Entries, func(entry ast.MapEntry) bool { return entry.Key.Text == key })
+	case *ast.Property:
+		if v, ok := x.Target.(*ast.Variable); ok && v.Name == column.Out.Name && x.Key.Text == key {
+			return was.is(fn.Map)
+		}
+	}
+	return is.can(fn.Entity | fn.Map | fn.Temporal | fn.Duration | fn.Point)
+}
+
+// readsOnlyProperties reports whether an expression is computed from stored properties alone, and so is no entity.
+func (g *grouping) readsOnlyProperties(e ast.Expr) bool {
+	only := true
+	ast.WalkExpr(e, func(x ast.Expr) bool {
+		switch x := x.(type) {
+		case *ast.Property:
+			if of := g.symbolAt(x.Target); of != nil && of.Type.is(fn.Entity) {
+				return false
+			}
+		case *ast.Variable, *ast.Subquery, *ast.PatternExpr, *ast.MapLiteral:
+			only = false
+		}
+		return only
+	})
+	return only
+}
