@@ -38,7 +38,10 @@ const (
 	LevelNarrowKeys = 13
 	// LevelCells adds the commands of cells, of their directory and of moves.
 	LevelCells = 14
+	// LevelProbes changes which join order the basis of a plan gives, for the reads of a transaction that the leader repeats.
+	// Apply decides as before.
+	LevelProbes = 15
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelCells
+	FeatureLevel = LevelProbes
 )

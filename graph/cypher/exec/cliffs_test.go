@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // town has 2 000 people in a ring, who all live in one city, and 1 000 visitors.
@@ -108,5 +109,42 @@ func TestBranches_ReadAVariableThatWithPassesOn(t *testing.T) {
 	}
 	if after := write(t, g, match+"WHERE o.due IS NULL OR p.day > 100 WITH DISTINCT c DETACH DELETE c"); after.Meta().Nodes != g.Meta().Nodes {
 		t.Error("a customer that does not match was deleted")
+	}
+}
+
+// TestJoinOrder_LeavesOnlyAnUnselectiveStart compares a query with one whose clauses cannot be planned together.
+func TestJoinOrder_LeavesOnlyAnUnselectiveStart(t *testing.T) {
+	g := write(t, town(t), "UNWIND range(0, 39) AS i CREATE (s:Street {id: i}) WITH s UNWIND range(s.id, 1999, 40) AS j MATCH (p:P {id: j}) CREATE (p)-[:AT]->(s)")
+	const far = " MATCH (a)-[:KNOWS*1..5]->(:P)-[:AT]->(:Street {id: 3}) RETURN count(*)"
+	for first, most := range map[string]float64{
+		"MATCH (a:P) WHERE toUpper(a.phone) = 'P1234'":                                      1,
+		"MATCH (a:P) WHERE a.phone CONTAINS '1234'":                                         1,
+		"MATCH (a:P) WHERE a.id > 1997":                                                     1,
+		"WITH 1997 AS n MATCH (a:P) WHERE a.id > n":                                         1,
+		"MATCH w = (:P {id: 1})-[:KNOWS*1..4]->(a) WHERE all(n IN nodes(w) WHERE n.id < 3)": 1,
+		"MATCH (a:P) WHERE a.phone CONTAINS 'p'":                                            0.1,
+		"MATCH (a:P) WHERE a.id > 7":                                                        0.1,
+	} {
+		want, written := hits(t, g, first+" WITH * SKIP 0"+far)
+		if got, looked := hits(t, g, first+far); got != want || float64(looked) > most*float64(written) {
+			t.Errorf("%s: got %s after %d hits; the written order gives %s after %d", first, got, looked, want, written)
+		}
+	}
+}
+
+func TestProbes_FollowTheParametersOfEachRun(t *testing.T) {
+	g, plans := town(t), &exec.Plans{}
+	q := prepare(t, "PROFILE MATCH (a:P) WHERE a.id > $from MATCH (a)-[:KNOWS*1..4]->(b:P {age: 3}) RETURN a, b")
+	for _, from := range []int64{1997, 7, 1996, 8} {
+		var basis *plan.Basis
+		in := exec.Inputs{Parameters: value.NewMap([]string{"from"}, []value.Value{value.Int(from)}), Planned: func(b *plan.Basis) { basis = b }}
+		result, err := exec.Run(context.Background(), q, plans, g, nil, in, &rows{})
+		if err != nil || strings.HasPrefix(result.Profile, "IndexRange a") != (from > 1000) {
+			t.Errorf("from %d: got the error %v and the plan\n%s", from, err, result.Profile)
+		}
+		in.Basis = basis
+		if again, err := exec.Run(context.Background(), q, &exec.Plans{}, g, nil, in, &rows{}); err != nil || again.Profile != result.Profile {
+			t.Errorf("from %d: the plan's basis gives the error %v and the plan\n%s", from, err, again.Profile)
+		}
 	}
 }

@@ -45,7 +45,7 @@ func compile(q *bind.Query, p *plan.Plan) *program {
 	if q.Mode == ast.ModeProfile {
 		c.program.profile = map[plan.Op]int{}
 	}
-	c.program.root = c.union(p.Root)
+	c.program.root, c.program.probes = c.union(p.Root), c.probes()
 	for _, out := range p.Root.Bound.Out {
 		c.program.out = append(c.program.out, out.Slot)
 	}

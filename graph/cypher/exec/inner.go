@@ -7,6 +7,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -84,7 +85,12 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 		g = r.draft.Graph()
 	}
 	in.Parameters = parameters
-	inner, err := newRun(r.ctx, prepared.Plans.program(q, g.Untracked(), r.program.plan.Rules), g, r.draft, &in)
+	outer := r.program.plan.Basis()
+	compiled, err := prepared.Plans.program(r.ctx, q, g, plan.Basis{Rules: outer.Rules, Level14: outer.Level14}, &in)
+	if err != nil {
+		return err
+	}
+	inner, err := newRun(r.ctx, compiled, g, r.draft, &in)
 	if err != nil {
 		return innerError(q.Text, err)
 	}

@@ -44,7 +44,7 @@ func TestPlans_DependOnTheGraphAlone(t *testing.T) {
 	var plans Plans
 	for round := range 6 {
 		g := graphs[round%len(graphs)]
-		got := plans.program(query, g, plan.AllRules).plan.String()
+		got := plans.cached(query, g, plan.Basis{Rules: plan.AllRules}).plan.String()
 		if want := plan.Make(query, g, plan.AllRules).String(); got != want {
 			t.Errorf("round %d: the plan is\n%s\nwant\n%s", round, got, want)
 		}
@@ -72,11 +72,11 @@ func TestPlans_SurviveAWrite(t *testing.T) {
 	}
 	var plans Plans
 	g := grown(graph.Empty(), 1001)
-	first := plans.program(query, g, plan.AllRules)
-	if plans.program(query, grown(g, 1), plan.AllRules) != first {
+	first := plans.cached(query, g, plan.Basis{Rules: plan.AllRules})
+	if plans.cached(query, grown(g, 1), plan.Basis{Rules: plan.AllRules}) != first {
 		t.Error("one more node leads to a new plan")
 	}
-	if plans.program(query, grown(g, 1000), plan.AllRules) == first {
+	if plans.cached(query, grown(g, 1000), plan.Basis{Rules: plan.AllRules}) == first {
 		t.Error("a plan is reused for a graph of twice the size")
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -29,54 +28,11 @@ type program struct {
 	labels  []string
 	types   []string
 	plan    *plan.Plan
+	probes  []probe
 	tallies int // number of pipelines in expressions that count rows
 	caches  int
 	// profile maps operators to the indexes of their counters; nil without PROFILE.
 	profile map[plan.Op]int
-}
-
-// Plans caches the most recently used programs of a query. The zero Plans is empty. It is safe for concurrent use.
-type Plans struct{ kept atomic.Pointer[[]kept] }
-
-// maxKept is how many programs of a query are cached, for use with different graphs.
-const maxKept = 8
-
-// kept is a program with the digest of the graph for which it was made or last found valid, since equal data has equal
-// digests. unbuilt identifies the indexes that this node has not finished building.
-type kept struct {
-	digest  graph.Digest
-	unbuilt uint64
-	rules   plan.Rules
-	program *program
-}
-
-// program returns the cached or a new program for a graph: always the one that planning on this graph would give. What
-// the planner reads does not affect the result, so it is not part of a transaction's read set.
-func (p *Plans) program(q *bind.Query, g *graph.Graph, rules plan.Rules) *program {
-	g = g.Untracked()
-	digest, unbuilt := g.Meta().Digest, g.UnbuiltMark()
-	var before []kept
-	if list := p.kept.Load(); list != nil {
-		before = *list
-	}
-	for i := range before {
-		if k := &before[i]; k.rules == rules && (k.digest == digest && k.unbuilt == unbuilt || k.program.plan.Holds(g)) {
-			return k.program
-		}
-	}
-	made := kept{digest: digest, unbuilt: unbuilt, rules: rules, program: compile(q, plan.Make(q, g, rules))}
-	list := append([]kept{made}, before[:min(len(before), maxKept-1)]...)
-	p.kept.Store(&list)
-	return made.program
-}
-
-// programFrom is program for a basis that another node has planned with. A new program is not cached.
-func (p *Plans) programFrom(q *bind.Query, g *graph.Graph, basis plan.Basis) *program {
-	g = g.Untracked()
-	if own := p.program(q, g, basis.Rules); len(basis.Facts) == 0 || own.plan.Follows(g, basis) {
-		return own
-	}
-	return compile(q, plan.MakeFrom(q, g, basis))
 }
 
 // basis returns the given basis, or one with only the rules.
@@ -127,16 +83,19 @@ func RunWith(
 	if q.Schema != nil {
 		return runSchema(ctx, q, d, &s.inputs, sink)
 	}
-	if q.Mode == ast.ModeExplain {
-		return explainPlan(plan.MakeFrom(q, g.Untracked(), in.basis(rules)), g, &s.inputs, sink)
-	}
 	if q.InTransactions && in.Transactions == nil {
 		return Result{}, withPosition(q.Text, fail(nil, ast.SemanticError, "InvalidClauseComposition", "CALL { … } IN TRANSACTIONS cannot run in a transaction"))
 	}
 	r, out := &s.run, &s.out
-	compiled := plans.programFrom(q, g, in.basis(rules))
+	compiled, err := plans.program(ctx, q, g, in.basis(rules), &s.inputs)
+	if err != nil {
+		return Result{}, err
+	}
 	if in.Planned != nil {
 		in.Planned(compiled.plan.Basis())
+	}
+	if q.Mode == ast.ModeExplain {
+		return explainPlan(compiled.plan, g, &s.inputs, sink)
 	}
 	if err := r.begin(ctx, compiled, g, d, &s.inputs); err != nil {
 		return Result{}, withPosition(q.Text, err)
@@ -176,10 +135,6 @@ func RunWith(
 
 // explainPlan returns a plan as a tree, and as rows of text unless only that is wanted.
 func explainPlan(p *plan.Plan, g *graph.Graph, in *Inputs, sink Sink) (Result, error) {
-	auditPlan(p)
-	if in.Planned != nil {
-		in.Planned(p.Basis())
-	}
 	if in.PlanOnly {
 		return Result{Plan: p.Tree(g, nil), Warnings: p.Warnings}, sink.Columns(nil)
 	}

@@ -114,10 +114,7 @@ func (m *costModel) counting() counting {
 	}
 	for _, path := range m.pattern.Paths {
 		if path.Symbol != nil {
-			k.listed |= m.elementsOf(path.Nodes)
-			for _, r := range path.Relationships {
-				k.listed |= m.bits[r.Symbol]
-			}
+			k.listed |= m.elementsOf(symbolsOf(path))
 		}
 	}
 	return k

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"math"
+	"slices"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -55,6 +56,8 @@ type weighed struct {
 	*condition
 	needs       elements
 	share, cost float64
+	// varied is true if the share is that of a scenario.
+	varied bool
 }
 
 // link is a relationship with the estimates for its left and its right side.
@@ -117,16 +120,24 @@ func newCostModel(o *ordering) *costModel {
 	return m
 }
 
-// elementsOf returns the elements that own symbols stand for; all for a path.
+// elementsOf returns the elements that own symbols stand for.
 func (m *costModel) elementsOf(symbols []*bind.Symbol) (set elements) {
 	for _, symbol := range symbols {
 		if bit, ok := m.bits[symbol]; ok {
 			set |= bit
 		} else if m.owned[symbol] {
-			return m.all
+			set |= m.elementsOfPath(symbol)
 		}
 	}
 	return set
+}
+
+func (m *costModel) elementsOfPath(symbol *bind.Symbol) elements {
+	if m.level14 {
+		return m.all
+	}
+	at := slices.IndexFunc(m.pattern.Paths, func(path *bind.PathUse) bool { return path.Symbol == symbol })
+	return m.elementsOf(symbolsOf(m.pattern.Paths[at]))
 }
 
 func (m *costModel) nodeFor(symbol *bind.Symbol) *bind.Node {
@@ -241,6 +252,7 @@ func (m *costModel) extend(from *partial, s step) *partial {
 	next := &partial{last: s, before: from}
 	// For one row: how many candidates the step tries at what cost, and how many it would find without any condition.
 	var tried, cost, unfiltered, once float64
+	seeks := false
 	switch {
 	case s.semi != nil:
 		next.known = from.known | m.bits[s.node.Symbol]
@@ -248,11 +260,11 @@ func (m *costModel) extend(from *partial, s step) *partial {
 	case s.node != nil:
 		a := m.accessOf(s, from.known)
 		next.known = from.known | m.bits[s.node.Symbol]
-		tried, cost, once, unfiltered = a.rows, a.each, a.once, m.population[s.node]
+		tried, cost, once, unfiltered, seeks = a.rows, a.each, a.once, m.population[s.node], !a.scans
 	case s.starts:
 		a, l := m.accessOf(s, from.known), m.linkOf(s.relationship)
 		next.known = from.known | l.bit | l.ends[0] | l.ends[1]
-		tried, cost, unfiltered = a.rows, a.each, m.population[l.Left]*l.degree[0]*l.arriving[1]
+		tried, cost, unfiltered, seeks = a.rows, a.each, m.population[l.Left]*l.degree[0]*l.arriving[1], !a.scans
 	default:
 		l := m.linkOf(s.relationship)
 		next.known = from.known | l.bit | l.ends[0] | l.ends[1]
@@ -260,6 +272,10 @@ func (m *costModel) extend(from *partial, s step) *partial {
 		unfiltered = tried
 	}
 	share, checking := m.checks(from.known, next.known)
+	if seeks && slices.ContainsFunc(m.weighed, func(w weighed) bool { return w.varied && next.known.has(w.needs) && !from.known.has(w.needs) }) {
+		tried = max(1, unfiltered*share) // in a scenario, an index finds what its conditions pass
+		cost = seekCost + tried*scanCost
+	}
 	next.rows = min(max(1, from.rows*min(tried, unfiltered*share)), maxEstimate)
 	next.cost = from.cost + once + from.rows*(cost+tried*checking)
 	return next

@@ -4,9 +4,11 @@
 //
 //  1. normalize.go makes one query graph of consecutive clauses, and moves conditions into it.
 //  2. match.go plans it in the order of its text. start.go chooses how a node is found: by index.go, sieve.go, union.go, or a
-//     scan that hashjoin.go may replace. filter.go checks each condition as early as possible.
+//     scan that hashjoin.go may replace. filter.go checks each condition as early as possible, path.go builds the paths that
+//     they read, and recheck.go keeps their errors where they are written.
 //  3. joinorder.go searches for a cheaper order, which may begin with a semi-join (semijoin.go) and end by counting branches
-//     (branches.go). cost.go prices its steps, cardinality.go estimates their rows from statistics.go.
+//     (branches.go). cost.go prices its steps, cardinality.go estimates their rows from statistics.go, and risk.go rejects
+//     an order that would cost much if they were wrong.
 //  4. The next projection may prune variable-length searches (prune.go), read an index in order (sorted.go), or add a shortcut
 //     (shortcut.go).
 //
@@ -15,7 +17,7 @@
 //
 // Invariants: a plan refers to labels, types and keys by name and never contains ids or data, so it is correct, if
 // perhaps slow, on every graph; conditions that an index answers are checked again on the row; without any rule, the
-// result is the same.
+// result is the same; a moved condition may drop a row, but never raises an error.
 //
 // It must not depend on property values, rows or how an operator runs.
 package plan

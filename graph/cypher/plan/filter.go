@@ -103,7 +103,13 @@ func (o *ordering) mayPrecede(c *condition) bool {
 // ownedBefore returns the symbols that the parts before one bind.
 func (o *ordering) ownedBefore(index int) []*bind.Symbol {
 	earlier := queryGraph{parts: o.parts[:index]}
-	return slices.SortedFunc(maps.Keys(earlier.owned()), func(a, b *bind.Symbol) int { return a.Slot - b.Slot })
+	owned := earlier.owned()
+	for _, path := range o.pattern.Paths {
+		if !o.level14 {
+			delete(owned, path.Symbol) // it has matched with its nodes and relationships
+		}
+	}
+	return slices.SortedFunc(maps.Keys(owned), func(a, b *bind.Symbol) int { return a.Slot - b.Slot })
 }
 
 func (o *ordering) property(symbol *bind.Symbol, test bind.PropertyTest) {

@@ -73,7 +73,7 @@ func (p *planner) planEstimated(q *queryGraph, always bool) planned {
 	if total < smallGraphCost && p.isSmall() {
 		return result
 	}
-	best := m.search(first)
+	best := m.choose(first)
 	if best.total >= margin*total || best.total >= margin*total*written.readShare(first.rows) {
 		return result
 	}
@@ -119,24 +119,27 @@ func (o *ordering) readShare(rows float64) float64 {
 
 func (m *costModel) begin() *partial { return &partial{known: m.bound, rows: 1} }
 
-// search returns the cheapest order that a beam search finds. Of the partial orders with the same elements it keeps the
-// cheapest, so for small patterns it is dynamic programming.
-func (m *costModel) search(written *partial) candidate {
-	best := candidate{total: math.Inf(1)}
-	counting := m.counting()
+// complete returns the candidate that counts all that a partial order lacks.
+func (m *costModel) complete(p *partial, k *counting) candidate {
+	c := candidate{partial: p, counted: m.all &^ p.known, total: p.cost + p.rows*m.consuming()}
+	if c.counted != 0 {
+		c.total += k.cost(p)
+	}
+	return c
+}
+
+// search returns the cheapest acceptable order that a beam search finds. Of the partial orders with the same elements it keeps
+// the cheapest, so for small patterns it is dynamic programming.
+func (m *costModel) search(written *partial, k *counting, semis []step, acceptable func(candidate) bool) candidate {
+	best := m.complete(written, k)
 	finish := func(p *partial) {
-		c := candidate{partial: p, counted: m.all &^ p.known, total: p.cost + p.rows*m.consuming()}
-		if c.counted != 0 {
-			c.total += counting.cost(p)
-		}
-		if c.total < best.total {
+		if c := m.complete(p, k); c.total < best.total && acceptable(c) {
 			best = c
 		}
 	}
 	for p := written; p != nil; p = p.before {
 		finish(p)
 	}
-	semis := m.semiJoins()
 	width := max(1, searchEffort/bits.OnesCount64(uint64(m.all)))
 	for beam := []*partial{m.begin()}; len(beam) > 0 && m.priced <= maxPriced; {
 		cheapest := map[elements]*partial{}

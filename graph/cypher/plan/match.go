@@ -82,9 +82,8 @@ func (o *ordering) begin() {
 // end builds the paths, and checks the remaining conditions. counts is the operator for the rest of the pattern, if there is one.
 func (o *ordering) end(counts ...Op) Pipeline {
 	for _, path := range o.pattern.Paths {
-		if path.Symbol != nil && !slices.Contains(o.judged, path) {
-			o.ops = append(o.ops, &BuildPath{path})
-			o.markKnown(path.Symbol)
+		if o.lacksPath(path) {
+			o.buildPath(path)
 		}
 	}
 	for _, path := range o.judged {
@@ -189,6 +188,7 @@ func (o *ordering) markKnown(symbol *bind.Symbol) {
 	o.known[symbol] = true
 	if o.rules.has(RulePushFilters) {
 		o.placeFilters(false)
+		o.buildFilteredPaths()
 	}
 }
 

@@ -16,6 +16,8 @@ type Plan struct {
 	Subqueries map[*ast.Subquery]*Union
 	// Warnings tell of the hints that the plan does not follow.
 	Warnings bind.Warnings
+	// Probes are what a run should measure, to see whether another plan is cheaper.
+	Probes []Probe
 	// facts are the statistics that the plan is based on.
 	facts []fact
 	basis Basis

@@ -9,16 +9,29 @@ import (
 )
 
 // start chooses the cheapest node or relationship to start from. It returns false if all nodes are known.
+//
+// The conditions of later clauses may find that start faster, but do not choose it: that is left to the search for a join order.
 func (o *ordering) start() bool {
-	node, op, cost := o.cheapest(o.pattern.Nodes)
+	own := o
+	if o.lastPart < len(o.parts)-1 && !o.level14 {
+		own = new(*o)
+		own.filters = slices.DeleteFunc(slices.Clone(o.filters), func(c *condition) bool { return c.part > o.lastPart })
+	}
+	node, op, cost := own.cheapest(o.pattern.Nodes)
 	if node == nil {
 		return false
 	}
-	if scan, r := o.relationshipStart(cost); scan != nil {
+	if scan, r := own.relationshipStart(cost); scan != nil {
+		if own != o {
+			scan, _ = o.relationshipAccess(r)
+		}
 		o.startAtRelationship(r, scan)
-	} else {
-		o.startAt(node, op)
+		return true
 	}
+	if own != o {
+		op, _ = o.access(node)
+	}
+	o.startAt(node, op)
 	return true
 }
 

@@ -50,6 +50,8 @@ const (
 	factEndNodes     // the number of nodes that could have such a relationship
 	factEndDegree    // the degree of the node that a random one belongs to
 	factValues       // among how many nodes with the label one has a given value of the property
+	// factManyStarts is 1 if a Probe has found many rows at the symbol with this slot. Only a basis can say so.
+	factManyStarts
 )
 
 // sharedBy is the number that stands for a share of 1.

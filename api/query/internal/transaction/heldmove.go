@@ -117,7 +117,7 @@ func (h *host) replayReads(ctx context.Context, transaction *tx.Transaction, fir
 				Principal: first.request.Principal, Query: read.Query, Parameters: parameters, Format: read.Format,
 				Load: first.request.Load,
 			},
-			Forwarded: first.request.Forwarded, Now: time.Unix(0, read.AtNs), Basis: cmp.Or(read.Basis, writtenOrder),
+			Forwarded: first.request.Forwarded, Now: time.Unix(0, read.AtNs), Basis: h.commonBasis(*cmp.Or(read.Basis, writtenOrder)),
 		}, replayed)
 		if errors.As(err, new(*cypher.Error)) || err == nil && !replayed.same() {
 			err = errReadChanged

@@ -47,7 +47,13 @@ type Read struct {
 }
 
 // writtenOrder reproduces the plans of releases before command.LevelAnalyzers, which neither send nor accept a basis.
-var writtenOrder = &cypher.PlanBasis{Rules: plan.WrittenOrderRules}
+var writtenOrder = &cypher.PlanBasis{Rules: plan.WrittenOrderRules, Level14: true}
+
+// commonBasis returns a basis from which every node of the cluster makes the same plan.
+func (h *host) commonBasis(basis cypher.PlanBasis) *cypher.PlanBasis {
+	basis.Level14 = basis.Level14 || h.machine.FeatureLevel() < command.LevelProbes
+	return &basis
+}
 
 // errMoveToLeader means that this node cannot serve a read now, and has sent nothing to the client.
 var errMoveToLeader = errors.New("this node cannot serve the read")
@@ -68,8 +74,12 @@ func readBytes(request statement.Input) int {
 // read runs a statement on this node, on the version that the transaction's first statement pinned.
 func (t *HeldTx) read(ctx context.Context, request statement.Input, sink statement.Sink) (statement.Summary, error) {
 	h := t.coordinator.host
-	if !t.spec.ReadOnly && h.machine.FeatureLevel() < command.LevelAnalyzers {
+	switch {
+	case t.spec.ReadOnly:
+	case h.machine.FeatureLevel() < command.LevelAnalyzers:
 		request.Basis = writtenOrder
+	default:
+		request.Basis = h.commonBasis(cypher.PlanBasis{Rules: plan.AllRules})
 	}
 	ctx, r, err := h.preparer.Prepare(ctx, request)
 	if err != nil {

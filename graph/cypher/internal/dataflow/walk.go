@@ -61,6 +61,9 @@ type walker struct {
 func walk(p *plan.Plan, verifying bool) *walker {
 	w := &walker{plan: p, verifying: verifying, valid: make([]bool, p.Query.Width)}
 	w.lastRead, w.spans = make([]int, p.Query.Width), map[plan.Op]span{}
+	for _, probe := range p.Probes {
+		w.inner(append(plan.Pipeline{probe.Start}, probe.Checks...))
+	}
 	w.write(p.Query.Given...)
 	w.union(p.Root)
 	return w
