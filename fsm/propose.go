@@ -29,5 +29,6 @@ type LevelError = feature.LevelError
 // Features reports which commands and values all nodes of a cluster support.
 type Features = feature.Level
 
-// Features returns the features of the cluster's current feature level.
+// Features returns the features of the cluster's current feature level. The result does not follow the level when it rises, so
+// callers must keep neither the result nor a method value of it; scripts/lint checks that.
 func (m *Machine) Features() Features { return Features(m.FeatureLevel()) }

@@ -96,6 +96,8 @@ type Options struct {
 	// only the first one; "" = none.
 	Born    uint32
 	Earlier string
+	// Joining is how many of the nodes, the last ones, join the cluster that the others create.
+	Joining int
 	// Beside is the Links of another cluster, which this one shares, so that its nodes are numbered after those.
 	Beside *Links
 }
@@ -184,6 +186,10 @@ func startNode(t testing.TB, c *Cluster, addresses []string, i int, authority *p
 	}
 	clock := func() time.Time { return time.Now().Add(time.Duration(n.Ahead.Load())) }
 	fatal := func(reason string) { panic(name + ": " + reason) }
+	peers, join := addresses[:len(addresses)-c.options.Joining], []string(nil)
+	if i >= len(peers) {
+		peers, join = nil, peers
+	}
 	n.open = func() {
 		t.Helper()
 		machine, err := fsm.Open(fsm.Config{
@@ -199,7 +205,7 @@ func startNode(t testing.TB, c *Cluster, addresses []string, i int, authority *p
 			NodeID: nodeID, Name: name, ClusterID: clusterID, DataDir: n.dir,
 			BoltAddress: boltAddress,
 			PeerListen:  addresses[i], TLS: identity, ClusterSecret: c.secret(),
-			Bootstrap: true, Peers: addresses,
+			Bootstrap: join == nil, Peers: peers, Join: join,
 			Snapshots: machine.Snapshots(), BeforeStart: machine.BeforeStart, Pack: fsm.Pack,
 			TermStart: func(term uint64) []byte { return encode(t, &fsm.TermStart{Header: header(term), NodeID: nodeID}) },
 			ClusterInit: func(term uint64, _ uint32) []byte {

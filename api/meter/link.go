@@ -62,14 +62,15 @@ type Link struct {
 func Connect(c LinkConfig) (l *Link, err error) {
 	l = &Link{config: c, changed: make(chan struct{}, 1)}
 	view := func() View { return c.Machine.Ledger() }
+	allowsStandby := func() bool { return c.Machine.Features().AllowsStandby() }
 	l.Ledger = NewLeader(LeaderConfig{
-		View: view, Propose: l.propose, Words: l.consentTransport(), Recalls: RecallTransport{Allowed: c.Machine.Features().AllowsStandby, Send: l.recall},
+		View: view, Propose: l.propose, Words: l.consentTransport(), Recalls: RecallTransport{Allowed: allowsStandby, Send: l.recall},
 		MaxStaleness: c.MaxStaleness, Logger: c.Logger,
 	})
 	l.Meter, err = Open(Config{
 		Dir: c.Dir, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.changed, Report: l.report, Borrow: l.borrow,
 		Changes:   func() (View, []tenancy.ID, bool) { return c.Machine.LedgerFeed().Changes() },
-		Standby:   StandbyConfig{Allowed: c.Machine.Features().AllowsStandby, Renew: l.renewLocal},
+		Standby:   StandbyConfig{Allowed: allowsStandby, Renew: l.renewLocal},
 		HasLeader: c.Leader.Known, Draining: c.Draining, NowMs: leader.NowMs, Logger: c.Logger,
 	})
 	if err != nil {

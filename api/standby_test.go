@@ -1,0 +1,73 @@
+package api_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/bubble"
+)
+
+// TestStandby_ComesOnWithItsLevel: no node has to restart before quiet tenants stop waiting for the log.
+func TestStandby_ComesOnWithItsLevel(t *testing.T) {
+	for name, options := range map[string]apitest.Options{
+		"new cluster": {}, "joined node": {Joining: 1}, "finalize": {Born: command.LevelStandby - 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				options.Network = &apitest.Network{}
+				c := apitest.StartWith(t, 3, options)
+				keys := proTenants(t, c, 20)
+				if options.Born != 0 {
+					if got := entriesPerQuietRequest(t, c, keys); got < 0.5 {
+						t.Errorf("below the level: %.2f log entries for each request, want about 1", got)
+					}
+					if _, err := c.Nodes[0].Service.FinalizeUpgrade(t.Context(), c.Operator(t, c.Nodes[0])); err != nil {
+						t.Fatal(err)
+					}
+				}
+				if got := entriesPerQuietRequest(t, c, keys); got > 0.1 {
+					t.Errorf("%.2f log entries for each request, want at most 0.1", got)
+				}
+			})
+		})
+	}
+}
+
+// proTenants creates tenants on the plan pro, and returns their keys.
+func proTenants(t *testing.T, c *apitest.Cluster, count int) (keys []string) {
+	t.Helper()
+	leader, plan := c.Leader(t), "pro"
+	for i := range count {
+		account, key := c.Tenant(t, fmt.Sprint("quiet", i))
+		if _, err := leader.Service.UpdateTenant(t.Context(), c.Operator(t, leader), api.TenantChange{ID: account.ID.String(), Plan: &plan}); err != nil {
+			t.Fatal(err)
+		}
+		keys = append(keys, key)
+	}
+	return keys
+}
+
+// entriesPerQuietRequest sends a local read of each tenant to each node, in two rounds with a pause in virtual time. It returns
+// the log entries for each request of the second round, on the node that needed most.
+func entriesPerQuietRequest(t *testing.T, c *apitest.Cluster, keys []string) (worst float64) {
+	t.Helper()
+	for range 2 {
+		time.Sleep(15 * time.Second)
+		worst = 0
+		for _, n := range c.Nodes {
+			before := n.Machine.Applied()
+			for _, key := range keys {
+				if _, err := ask(n, key, query.Request{Query: "RETURN 1", Consistency: query.Local}); err != nil {
+					t.Fatalf("a read on %s: %v", n.Name, err)
+				}
+			}
+			worst = max(worst, float64(n.Machine.Applied()-before)/float64(len(keys)))
+		}
+	}
+	return worst
+}
