@@ -56,10 +56,11 @@ func (p *Plane) admit(waiting chan struct{}, request admission) error {
 	ctx, cancel := context.WithTimeout(p.life, AdmitWait)
 	defer cancel()
 	p.counts.learnQuestions.Add(1)
-	answer, err := p.admitHere(ctx, request)
-	if errors.Is(err, hivehub.ErrNotRunning) {
-		err = p.askWith(ctx, methodAdmit, &request, &answer)
-	}
+	var answer learned
+	err := onLeader(ctx, func() (err error) {
+		answer, err = p.admitHere(ctx, request)
+		return err
+	}, func() error { return p.askWith(ctx, methodAdmit, &request, &answer) })
 	if err == nil && answer.Unknown {
 		return tenancy.ErrInvalidToken
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft/peer"
@@ -45,18 +46,16 @@ func (p *Plane) Learn(keyID string) bool {
 // askLeader looks a key up for this node's learner.
 func (p *Plane) askLeader(ctx context.Context, keyID string) error {
 	p.counts.learnQuestions.Add(1)
-	err := p.reconciler.Learn(ctx, keyID)
-	if !errors.Is(err, hivehub.ErrNotRunning) {
-		return err
-	}
-	var answer learned
-	if err := p.ask(ctx, methodLearn, []byte(keyID), &answer); err != nil {
-		return err
-	}
-	if answer.Unknown {
-		return hivehub.ErrNotFound
-	}
-	return p.config.Node.WaitApplied(ctx, answer.Index)
+	return onLeader(ctx, func() error { return p.reconciler.Learn(ctx, keyID) }, func() error {
+		var answer learned
+		if err := p.ask(ctx, methodLearn, []byte(keyID), &answer); err != nil {
+			return err
+		}
+		if answer.Unknown {
+			return hivehub.ErrNotFound
+		}
+		return p.config.Node.WaitApplied(ctx, answer.Index)
+	})
 }
 
 func (p *Plane) serveLearn(ctx context.Context, _ string, request []byte) ([]byte, error) {
@@ -70,15 +69,13 @@ func (p *Plane) serveLearn(ctx context.Context, _ string, request []byte) ([]byt
 
 // pull makes the leader pull from the hub now, and waits until this node has applied the result.
 func (p *Plane) pull(ctx context.Context) error {
-	err := p.reconciler.PullNow(ctx)
-	if !errors.Is(err, hivehub.ErrNotRunning) {
-		return err
-	}
-	var index uint64
-	if err := p.ask(ctx, methodPull, nil, &index); err != nil {
-		return err
-	}
-	return p.config.Node.WaitApplied(ctx, index)
+	return onLeader(ctx, func() error { return p.reconciler.PullNow(ctx) }, func() error {
+		var index uint64
+		if err := p.ask(ctx, methodPull, nil, &index); err != nil {
+			return err
+		}
+		return p.config.Node.WaitApplied(ctx, index)
+	})
 }
 
 func (p *Plane) servePull(ctx context.Context, _ string, _ []byte) ([]byte, error) {
@@ -112,7 +109,7 @@ type Status struct {
 func (p *Plane) Status(ctx context.Context) Status {
 	s := Status{State: p.State(), LastPull: p.hub.LastPull(), Outbox: p.hub.Waiting()}
 	p.addPolling(&s)
-	if leader, ok := p.config.Node.Leader(); ok && leader.ID == p.config.Node.Self().ID {
+	if leading, ok := p.config.Node.Leader(); ok && leading.ID == p.config.Node.Self().ID {
 		s.Breaker = p.reconciler.Status().Breaker
 		return s
 	}
@@ -159,13 +156,28 @@ func Configured(ctx context.Context, node Node, nodeID string) (bool, error) {
 	return err == nil, err
 }
 
+// onLeader calls here, and then there if this node does not talk to the hub. No node does during an election, or between a
+// leader's election and its call of Lead, so onLeader then retries until ctx ends or leader.Patience has passed.
+func onLeader(ctx context.Context, here, there func() error) error {
+	for again := leader.NewAttempts(ctx); ; {
+		err := here()
+		if !errors.Is(err, hivehub.ErrNotRunning) {
+			return err
+		}
+		err = there()
+		if missed := errors.Is(err, errNoLeader) || errors.Is(err, peer.ErrNotTaken); !missed || !again.Pause() {
+			return err
+		}
+	}
+}
+
 // ask calls the leader.
 func (p *Plane) ask(ctx context.Context, method string, request []byte, into any) error {
-	leader, ok := p.config.Node.Leader()
-	if !ok || leader.ID == p.config.Node.Self().ID {
+	leading, ok := p.config.Node.Leader()
+	if !ok || leading.ID == p.config.Node.Self().ID {
 		return errNoLeader
 	}
-	answer, err := p.config.Node.Call(ctx, leader.ID, method, request)
+	answer, err := p.config.Node.Call(ctx, leading.ID, method, request)
 	if err != nil {
 		return fmt.Errorf("call the leader: %w", err)
 	}

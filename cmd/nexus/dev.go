@@ -157,7 +157,7 @@ func (p *program) dev(ctx context.Context, o devOptions) (err error) {
 	return nil
 }
 
-// steps returns the steps of the start, in order.
+// steps returns the steps of the start, in order. Users enroll once the nodes can act on the events that the hub then sends.
 func (d *development) steps() []func(context.Context) error {
 	if d.options.standalone {
 		return d.standaloneSteps()
@@ -165,7 +165,7 @@ func (d *development) steps() []func(context.Context) error {
 	if d.options.cells > 1 { // users that come before the other cells would all stay in the first
 		return []func(context.Context) error{d.prepareFolder, d.prepare, d.start, d.awaitReady, d.joinCells, d.enroll, d.populate, d.startConsole, d.describe}
 	}
-	return []func(context.Context) error{d.prepareFolder, d.prepare, d.start, d.enroll, d.awaitReady, d.populate, d.startConsole, d.describe}
+	return []func(context.Context) error{d.prepareFolder, d.prepare, d.start, d.awaitReady, d.enroll, d.populate, d.startConsole, d.describe}
 }
 
 // prepareFolder sets the data folder, and creates a temporary one by default.
@@ -316,14 +316,17 @@ func checkPort(address, owner string) error {
 	return nil
 }
 
-// start starts a process for each node.
-func (d *development) start(context.Context) error {
+// start starts the hub and, once the hub can answer a leader's first pull, a process for each node.
+func (d *development) start(ctx context.Context) error {
 	executable, err := os.Executable()
 	if err != nil {
 		return fmt.Errorf("find this program's file: %w", err)
 	}
 	if d.hub != nil {
 		if err := d.hub.start(executable, d.addresses()); err != nil {
+			return err
+		}
+		if err := d.hub.await(ctx); err != nil {
 			return err
 		}
 	}

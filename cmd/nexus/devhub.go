@@ -147,9 +147,6 @@ func (d *development) enroll(ctx context.Context) error {
 	for _, t := range d.state.Tenants {
 		known[t.Name] = true
 	}
-	if err := d.hub.await(ctx); err != nil {
-		return err
-	}
 	for _, name := range devTenants {
 		if known[name] {
 			continue
