@@ -21,7 +21,7 @@ func TestIngest(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, test := range map[string]func(*testing.T, *world){
-		"Merge": testMerge, "MergeResumes": testMergeResumes, "EdgeList": testEdgeList, "CutExport": testCutExport,
+		"Merge": testMerge, "MergeResumes": testMergeResumes, "EdgeList": testEdgeList, "CutExport": testCutExport, "Use": testIngestUse,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, newWorld(t, cluster, server)) })
 	}
@@ -49,6 +49,18 @@ func testMergeResumes(_ *testing.T, w *world) {
 	w.want(w.ingest("merge&step_size=2", graph, headerIdempotencyKey, "k"), 409)
 	wantIn(w, w.want(w.ingest("merge&step_size=2&on_error=skip", graph, headerIdempotencyKey, "k"), 200), `"replayed_steps":3,"bad_lines":2`)
 	w.wantRows("MATCH (n) OPTIONAL MATCH (n)-[r]->() RETURN count(n), count(r)", "[[2,1]]")
+}
+
+func testIngestUse(_ *testing.T, w *world) {
+	for statement, named := range map[string]string{
+		"USE scratch CREATE ()": "USE names", "PROFILE USE scratch CREATE ()": "USE names", "use scratch CREATE INDEX FOR (n:A) ON (n.k)": "USE names",
+		"CREATE DATABASE scratch": "CREATE DATABASE", "CALL gds.graph.project('g', '*', '*')": "gds",
+	} {
+		wantIn(w, w.refused(w.ingest("step_size=1", "CREATE (:A);\n"+statement), 400, "BAD_REQUEST"), named)
+	}
+	w.wantRows("MATCH (n) RETURN count(n)", "[[0]]")
+	wantIn(w, w.want(w.ingest("on_error=skip", "USE neo4j CREATE (:Own);\nUSE scratch CREATE (:Other);"), 200), `"bad_lines":1`)
+	w.wantRows("MATCH (n) RETURN labels(n)", `[[["Own"]]]`)
 }
 
 func testEdgeList(_ *testing.T, w *world) {

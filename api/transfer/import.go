@@ -15,6 +15,9 @@ import (
 )
 
 // Target is the database of an import. What it refuses is a *refusal.Error.
+//
+// If it also has the method IsNamed(ctx, name string) (bool, error), a statement whose USE names another database is a bad line,
+// which Check finds. Otherwise the database refuses the statement's step.
 type Target interface {
 	// Write writes a step at most once.
 	Write(ctx context.Context, s step.Step) (step.Receipt, error)

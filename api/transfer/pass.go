@@ -84,6 +84,11 @@ func (p *pass) Record(r *record.Record) error {
 	fault := e.measure()
 	switch {
 	case fault != nil:
+	case r.Kind > record.Relationship:
+		var err error
+		if fault, err = p.checkUse(r); err != nil {
+			return err
+		}
 	case r.Kind == record.Node:
 		fault = p.checkKey(r)
 	case r.Kind == record.Relationship && r.Table != "":

@@ -22,7 +22,6 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/importer"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/cmd/nexus/output"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 // importSpoolBytes holds the steps of about 20 million small records.
@@ -38,6 +37,7 @@ type importRun struct {
 
 	scope   localfiles.Scope // of LOAD CSV in scripts
 	remote  importer.Remote
+	target  *importDatabase // nil before findTarget
 	journal *importer.Journal
 	bar     *progress
 	records uint64    // of the whole import
@@ -116,11 +116,14 @@ func (r *importRun) run(ctx context.Context, paths []string) error {
 	if err := r.connect(ctx, &files); err != nil {
 		return err
 	}
+	if err := r.checkNoScriptJournal(paths); err != nil {
+		return err
+	}
 	plan, err := sources.NewPlan(files.List, r.options)
 	if err != nil {
 		return err
 	}
-	config := transfer.Config{Target: &r.remote, Skip: skip, StepSize: size, Written: r.written, Skipped: r.skipped}
+	config := transfer.Config{Target: r.target, Skip: skip, StepSize: size, Written: r.written, Skipped: r.skipped}
 	if spool, err := os.CreateTemp("", "nexus-import-"); err == nil { // without it the files are read twice
 		if os.Remove(spool.Name()) != nil { // Windows removes no open file
 			defer os.Remove(spool.Name())
@@ -155,14 +158,10 @@ func (r *importRun) takeMergeKeys(arguments []string) (paths []string) {
 
 // connect finds the database, and the import that is to go on.
 func (r *importRun) connect(ctx context.Context, files *importer.Files) (err error) {
-	if r.remote.Client, err = r.client(); err != nil {
+	if err := r.findTarget(ctx); err != nil {
 		return err
 	}
-	database, err := r.remote.Check(ctx, tenancy.Usage{})
-	if err != nil {
-		return err
-	}
-	if r.journal, err = importer.OpenJournal(r.stateDir, database, files, r.restart); err != nil {
+	if r.journal, err = importer.OpenJournal(r.stateDir, r.target.identity, files, r.restart); err != nil {
 		return err
 	}
 	if r.remote.Key = r.journal.Key; r.journal.Unfinished {

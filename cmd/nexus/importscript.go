@@ -12,10 +12,10 @@ import (
 	"github.com/hivellm/nexus/api/transfer"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/importer"
 	"github.com/hivellm/nexus/cmd/nexus/internal/scriptimport"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/shell"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 // ratePatience is how long a statement is sent again while the tenant's rate is used up, and ratePause how often.
@@ -24,7 +24,15 @@ const ratePatience, ratePause = 30 * time.Second, 200 * time.Millisecond
 // runScripts imports scripts statement by statement, if one of the files needs that. Otherwise handled is false.
 func (r *importRun) runScripts(ctx context.Context, paths []string) (handled bool, err error) {
 	named := slices.Equal(r.options["format"], []string{"cypher"})
-	needy := slices.IndexFunc(paths, func(path string) bool { return scriptimport.IsScript(path, named) && scriptimport.NeedsSession(path) })
+	isTarget := func(database string) (bool, error) {
+		if err := r.findTarget(ctx); err != nil {
+			return false, err
+		}
+		return r.target.IsNamed(ctx, database)
+	}
+	needy := slices.IndexFunc(paths, func(path string) bool {
+		return scriptimport.IsScript(path, named) && scriptimport.NeedsSession(path, isTarget)
+	})
 	if needy < 0 {
 		if r.scope.OnNode || len(r.scope.Dirs) > 0 {
 			return true, usage("--import-dir and --files-on-node are for scripts with LOAD CSV, and there is none")
@@ -46,15 +54,15 @@ func (r *importRun) runScripts(ctx context.Context, paths []string) (handled boo
 	if err != nil {
 		return true, err
 	}
-	if goOn, err := r.checkScripts(paths, skip); !goOn {
+	if goOn, err := r.checkScripts(paths, skip, isTarget); !goOn {
 		return true, err
 	}
 	return true, r.writeScripts(ctx, paths, skip)
 }
 
 // checkScripts lists the mistakes that the texts show.
-func (r *importRun) checkScripts(paths []string, skip bool) (goOn bool, err error) {
-	checked, err := scriptimport.Check(paths)
+func (r *importRun) checkScripts(paths []string, skip bool, isTarget scriptimport.IsTarget) (goOn bool, err error) {
+	checked, err := scriptimport.Check(paths, isTarget)
 	if err != nil || !r.dryRun && (skip || checked.Bad == 0) {
 		return err == nil, err
 	}
@@ -106,14 +114,13 @@ func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool)
 
 // connectScripts finds the database, and the import that is to go on.
 func (r *importRun) connectScripts(ctx context.Context, paths []string, job *scriptimport.Import) (err error) {
-	if r.remote.Client, err = r.client(); err != nil {
+	if err := r.findTarget(ctx); err != nil {
 		return err
 	}
-	database, err := r.remote.Check(ctx, tenancy.Usage{})
-	if err != nil {
+	if err := r.checkNoStepJournal(paths); err != nil {
 		return err
 	}
-	switch job.Journal, err = scriptimport.OpenJournal(r.stateDir, database, paths, r.restart); {
+	switch job.Journal, err = scriptimport.OpenJournal(r.stateDir, r.target.identity, paths, r.restart); {
 	case err != nil:
 		return err
 	case job.Journal.Unfinished:
@@ -122,6 +129,39 @@ func (r *importRun) connectScripts(ctx context.Context, paths []string, job *scr
 		return errors.New("no import of these files into this database is unfinished")
 	}
 	return nil
+}
+
+// errOtherMode refuses to resume an import whose progress was recorded in the other kind of journal: it would start over.
+var errOtherMode = errors.New("an import of these scripts is unfinished, and cannot change between running in steps and statement by statement: " +
+	"check what it wrote, then use --restart")
+
+// checkNoStepJournal returns errOtherMode if an import of the paths in steps is unfinished.
+func (r *importRun) checkNoStepJournal(paths []string) error {
+	var files importer.Files
+	defer files.Close()
+	if err := files.Open(paths, r.in); err != nil {
+		return err
+	}
+	journal, err := importer.OpenJournal(r.stateDir, r.target.identity, &files, r.restart)
+	switch {
+	case err != nil:
+		return err
+	case journal.Unfinished:
+		return errOtherMode
+	}
+	return journal.End() // one that --restart has passed over
+}
+
+// checkNoScriptJournal returns errOtherMode if an import of the paths statement by statement is unfinished.
+func (r *importRun) checkNoScriptJournal(paths []string) error {
+	journal, err := scriptimport.OpenJournal(r.stateDir, r.target.identity, paths, r.restart)
+	switch {
+	case err != nil || r.dryRun:
+		return err
+	case journal.Unfinished:
+		return errOtherMode
+	}
+	return journal.Remove() // one that --restart has passed over
 }
 
 // runStatement runs a statement, notes what it has changed, and drops its rows.

@@ -128,7 +128,7 @@ var (
 	// clearScript overrules a file's name; likelyScript decides only for a file whose name says nothing.
 	clearScript = regexp.MustCompile(`^(?:\s|//.*|/\*(?s:.*?)\*/)*(?i::(?:begin|auto|params?|use)\s|BEGIN\s*\n|LOAD\s+CSV\s|USING\s+PERIODIC\s|UNWIND\s*[\[$]|` +
 		`(?:CREATE|MERGE|MATCH)\s*\(\w*\s*[:{]|CREATE\s+(?:\w+\s+)?(?:INDEX|CONSTRAINT)\s.*\b(?:ON|FOR)\b)`)
-	likelyScript = regexp.MustCompile(`^(?i://|/\*|:begin\b|(create|merge|match|unwind|call|with|drop|foreach)[\s(])`)
+	likelyScript = regexp.MustCompile(`^(?i://|/\*|:begin\b|(use\s+\S+\s+)?(create|merge|match|unwind|call|with|drop|foreach)[\s(])`)
 	// tableRow is a first line of words between separators, such as `Match ID,Call date`.
 	tableRow = regexp.MustCompile(`^[\pL\w ]+(?:[,\t|][\pL\w ]*|;[\pL\w ]+)+\r?\n`)
 )

@@ -101,6 +101,10 @@ func takeStatement(r *record.Record, text string, column int) *record.Fault {
 		return record.Faultf(r.Line, column, "the statement is not UTF-8")
 	case query.LoadsFiles():
 		return record.Faultf(r.Line, column, "a script with LOAD CSV must be named by itself to nexus import: not in a directory, an archive, a pipe or a request")
+	case query.Kind() == cypher.KindDatabase:
+		return record.Faultf(r.Line, column, "a script with CREATE DATABASE or DROP DATABASE must be named by itself to nexus import: not in a directory, an archive, a pipe or a request")
+	case query.UsesProjections():
+		return record.Faultf(r.Line, column, "the projections of gds are not supported in an import: run the statement with nexus query")
 	case query.InTransactions():
 		return record.Faultf(r.Line, column, "a statement that commits by itself is not supported in an import: run it with nexus query")
 	case query.Kind() == cypher.KindSchemaWrite:

@@ -121,3 +121,9 @@ func (t ingestTarget) Query(ctx context.Context, text string) ([]byte, error) {
 	_, err := t.transfers.query(ctx, statement.Request{Principal: t.Principal, Database: t.Database, Query: text, ReadOnly: true}, &row)
 	return row, err
 }
+
+// IsNamed reports whether a name in USE stands for the import's database.
+func (t ingestTarget) IsNamed(_ context.Context, name string) (bool, error) {
+	binding := t.Principal.Binding()
+	return binding.Resolve(name) == binding.Resolve(t.Database), nil
+}

@@ -126,15 +126,9 @@ func (w *StepWriter) runStatement(ctx context.Context, r *statement.Run, draft *
 	if err := r.Running.Pace(0, 0); err != nil {
 		return cypher.Stats{}, err
 	}
-	query, err := cypher.Prepare(text) // bypasses the plan cache, which a dump would flush
+	query, err := w.preparer.PrepareImported(r, text, parameters)
 	if err != nil {
 		return cypher.Stats{}, err
-	}
-	if err := w.preparer.CheckPlan(statement.Request{Principal: r.Input.Principal}, query); err != nil {
-		return cypher.Stats{}, err
-	}
-	if query.InTransactions() {
-		return cypher.Stats{}, refusal.New(refusal.BadRequest, "A statement with CALL { … } IN TRANSACTIONS cannot be imported")
 	}
 	r.Options.Seed++ // or every statement would draw the same random numbers
 	options := r.Options

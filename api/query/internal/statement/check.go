@@ -19,8 +19,8 @@ var planPermissions = map[cypher.Kind]tenancy.Function{
 // Permission returns the permission that a plan of the given kind needs.
 func Permission(kind cypher.Kind) tenancy.Function { return planPermissions[kind] }
 
-// CheckPlan checks the request's permission, and rejects a plan that writes if the request is read-only.
-func (pr *Preparer) CheckPlan(request Request, query *cypher.Query) error {
+// checkPlan checks the request's permission, and rejects a plan that writes if the request is read-only.
+func (pr *Preparer) checkPlan(request Request, query *cypher.Query) error {
 	kind := query.Kind()
 	if request.OnPlan != nil {
 		request.OnPlan(request.permission(kind))

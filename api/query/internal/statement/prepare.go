@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft"
 )
 
@@ -74,13 +75,10 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if err != nil {
 		return nil, nil, err
 	}
-	if request.Database, err = query.Database(request.Database, request.Parameters); err != nil {
+	if request.Database, err = pr.route(request.Request, query); err != nil {
 		return nil, nil, err
 	}
 	r.Query, r.Input.Database = query, request.Database
-	if err := pr.CheckPlan(request.Request, query); err != nil {
-		return nil, nil, err
-	}
 	if err := pr.checkFormat(request.Format); err != nil {
 		return nil, nil, err
 	}
@@ -111,6 +109,40 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 		r.Options.Projections = &r.projections
 	}
 	return ctx, r, nil
+}
+
+// route authorizes the plan of a query, and returns the name of the database on which the query must run.
+func (pr *Preparer) route(request Request, query *cypher.Query) (database string, err error) {
+	if database, err = query.Database(request.Database, request.Parameters); err != nil {
+		return "", err
+	}
+	return database, pr.checkPlan(request, query)
+}
+
+// PrepareImported parses, authorizes and routes a statement within the run of an import step. A step is one write to one
+// database, so a statement for another database, or one that commits by itself, is rejected.
+func (pr *Preparer) PrepareImported(step *Run, text string, parameters *value.Map) (*cypher.Query, error) {
+	query, err := cypher.Prepare(text) // bypasses the plan cache, which a dump would flush
+	if err != nil {
+		return nil, err
+	}
+	principal, own := step.Input.Principal, step.Database.Name
+	database, err := pr.route(Request{Principal: principal, Database: own, Parameters: parameters}, query)
+	if err != nil {
+		return nil, err
+	}
+	switch database = principal.Binding().Resolve(database); {
+	case query.Kind() == cypher.KindDatabase:
+		return nil, refusal.New(refusal.BadRequest, "CREATE DATABASE and DROP DATABASE cannot run in a step of an import")
+	case query.InTransactions():
+		return nil, refusal.New(refusal.BadRequest, "A statement with CALL { … } IN TRANSACTIONS cannot be imported")
+	case database == own:
+		return query, nil
+	}
+	if err := principal.Binding().CheckDatabase(database); err != nil {
+		return nil, err
+	}
+	return nil, refusal.New(refusal.BadRequest, "USE names the database %.64q, but this import writes to %q", database, own)
 }
 
 // longQueryBytes is the length from which parsing a query takes so long that it must be scheduled like execution.

@@ -1,5 +1,5 @@
 // Package scriptimport is nexus import for Cypher scripts that cannot be cut into steps: those with LOAD CSV, with
-// statements that commit by themselves, or with :param.
+// statements that commit by themselves, with USE of another database, or with :param.
 //
 //	NeedsSession   tells such a script from a dump
 //	Check          reads all statements, and finds the mistakes in their texts

@@ -56,5 +56,5 @@ func OpenJournal(dir, database string, paths []string, restart bool) (*Journal, 
 // save puts the journal on disk.
 func (j *Journal) save() error { return importer.SaveState(j.path, j) }
 
-// remove ends the journal: the next import of the scripts is a new one.
-func (j *Journal) remove() error { return os.RemoveAll(j.path) }
+// Remove ends the journal: the next import of the scripts is a new one.
+func (j *Journal) Remove() error { return os.RemoveAll(j.path) }

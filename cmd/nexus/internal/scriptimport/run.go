@@ -59,13 +59,13 @@ func (i *Import) Run(ctx context.Context, paths []string) error {
 	if i.count < i.Journal.Done {
 		return errChanged
 	}
-	return i.Journal.remove()
+	return i.Journal.Remove()
 }
 
 // stop leaves the journal for the next run, unless nothing was written.
 func (i *Import) stop() error {
 	if !i.Wrote {
-		return i.Journal.remove()
+		return i.Journal.Remove()
 	}
 	return i.Journal.save()
 }

@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -86,10 +87,40 @@ func isParam(s script.Statement) bool {
 // apocBatch begins the parameter in which a dump of APOC has the rows of its next statement. Steps take those.
 const apocBatch = ":param rows => ["
 
+// IsTarget reports whether a name in USE stands for the database of the import.
+type IsTarget func(database string) (bool, error)
+
+// dataStatement matches the usual statements of a dump, which neither have USE nor are commands for databases.
+var dataStatement = regexp.MustCompile(`^(?i:CREATE\s*[(/]|MERGE|MATCH|UNWIND)`)
+
+// leavesTarget reports whether a statement creates or drops a database, or names another one than the import's in USE. A name
+// in a parameter is left to the cluster.
+func leavesTarget(s script.Statement, isTarget IsTarget) (bool, error) {
+	if s.Command || dataStatement.MatchString(s.Text) {
+		return false, nil
+	}
+	query, err := cypher.Prepare(s.Text)
+	if err != nil {
+		return false, nil // reported as a mistake in the text
+	}
+	if query.Kind() == cypher.KindDatabase {
+		return true, nil
+	}
+	name, err := query.Database("", nil)
+	if err != nil || name == "" {
+		return false, nil
+	}
+	own, err := isTarget(name)
+	return !own, err
+}
+
 // NeedsSession reports whether a script has a statement that no step of an import can hold. One that cannot be read has none.
-func NeedsSession(path string) bool {
+func NeedsSession(path string, isTarget IsTarget) bool {
 	return errStop == each(path, func(s script.Statement) error {
 		if isParam(s) && !strings.HasPrefix(s.Text, apocBatch) {
+			return errStop
+		}
+		if leaves, err := leavesTarget(s, isTarget); leaves || err != nil { // Check reports the error
 			return errStop
 		}
 		mentions := func(word string) bool { return localfiles.ContainsWord(s.Text, word) }
@@ -113,11 +144,26 @@ type Checked struct {
 	Mistakes []string
 }
 
-// Check checks the texts of all statements.
-func Check(paths []string) (c Checked, err error) {
+// Check checks the texts of all statements. A :use is an error and not a mistake: if it were skipped, the statements after it
+// would run on the wrong database.
+func Check(paths []string, isTarget IsTarget) (c Checked, err error) {
 	for _, path := range paths {
+		inTransaction := false
 		err := each(path, func(s script.Statement) error {
 			line, mistake := check(s)
+			switch name := commandName(s); name {
+			case ":use":
+				return fmt.Errorf("%s, line %d: %s", path, line, mistake)
+			case ":begin", ":commit", ":rollback":
+				inTransaction = name == ":begin"
+			}
+			leaves, err := leavesTarget(s, isTarget)
+			if err != nil {
+				return err
+			}
+			if leaves && inTransaction {
+				line, mistake = s.Line, "USE of another database, CREATE DATABASE and DROP DATABASE cannot run between :begin and :commit"
+			}
 			switch {
 			case mistake == "" && !s.Command:
 				c.Statements++

@@ -1,0 +1,80 @@
+package api_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// TestImportStep_ChecksStatementsLikeAnyOther sends steps through a follower, as a client does that has checked nothing.
+func TestImportStep_ChecksStatementsLikeAnyOther(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}})
+		n := c.Follower(t)
+		account, key := c.Tenant(t, "ann")
+		plan := "unlimited"
+		if _, err := n.Service.UpdateTenant(t.Context(), c.Operator(t, n), api.TenantChange{ID: account.ID.String(), Plan: &plan}); err != nil {
+			t.Fatal(err)
+		}
+		must(t, n, key, "CREATE DATABASE scratch")
+		keyBoundTo := func(databases []string, scope string) string {
+			binding, err := tenancy.NewBinding(databases, scope)
+			if err != nil {
+				t.Fatal(err)
+			}
+			made, err := n.Service.CreateKey(t.Context(), c.Operator(t, n), api.KeySpec{
+				Tenant: account.ID.String(), Name: "bound", Functions: tenancy.EveryFunction(), Binding: binding,
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return made.Text
+		}
+		bound, scoped := keyBoundTo([]string{"scratch"}, ""), keyBoundTo(nil, "notes")
+		for _, test := range []struct {
+			key, text string
+			code      refusal.Code
+			names     string
+			counts    string // of the nodes in default and in scratch
+		}{
+			{key, "USE scratch CREATE ()", refusal.BadRequest, "USE", "[0][0]"},
+			{key, "PROFILE USE scratch CREATE ()", refusal.BadRequest, "USE", "[0][0]"},
+			{key, "USE graph.byName($name) CREATE ()", refusal.BadRequest, "USE", "[0][0]"},
+			{key, "USE nowhere CREATE ()", refusal.BadRequest, "nowhere", "[0][0]"},
+			{key, "USE system CREATE ()", refusal.BadRequest, "system", "[0][0]"},
+			{key, "DROP DATABASE scratch", refusal.BadRequest, "DROP DATABASE", "[0][0]"},
+			{key, "LOAD CSV FROM 'file:///a.csv' AS row CREATE ()", refusal.QuerySemantic, "LOAD CSV", "[0][0]"},
+			{key, "USE Neo4j CREATE ()", "", "", "[2][0]"},
+			{key, "EXPLAIN CREATE ()", "", "", "[1][0]"},
+			{key, "PROFILE CREATE ()", "", "", "[2][0]"},
+			{bound, "USE neo4j CREATE ()", refusal.FunctionNotAllowed, "bound", "[0][0]"},
+			{bound, "USE scratch CREATE ()", "", "", "[0][2]"},
+			{scoped, "CREATE ()", refusal.FunctionNotAllowed, "data.import", "[0][0]"},
+		} {
+			var b step.Builder
+			for _, text := range []string{"CREATE ()", test.text} {
+				b.Add(&record.Record{Kind: record.Statement, Names: []string{text}, Keys: []string{"name"}, Values: []value.Value{value.String("scratch")}})
+			}
+			_, err := n.Service.Transfers().ImportStep(t.Context(), query.Transfer{Principal: apitest.Authenticate(t, n, test.key)}, step.Step{Data: b.Data(nil)})
+			if code(err) != test.code || err != nil && !strings.Contains(err.Error(), test.names) {
+				t.Errorf("%s: got %v, want the code %q and the text %q", test.text, err, test.code, test.names)
+			}
+			counts := ""
+			for _, database := range []string{"neo4j", "scratch"} {
+				counts += string(must(t, n, key, "USE "+database+" MATCH (n) DELETE n RETURN count(*)").rows[0])
+			}
+			if counts != test.counts {
+				t.Errorf("%s: default and scratch have %s nodes, want %s", test.text, counts, test.counts)
+			}
+		}
+	})
+}
