@@ -38,8 +38,8 @@ type scenario struct {
 	share      float64
 }
 
-// priceIn returns the total cost of a candidate in a scenario.
-func (m *costModel) priceIn(s scenario, c candidate, k *counting) float64 {
+// priceIn prices a candidate in a scenario.
+func (m *costModel) priceIn(s scenario, c candidate, k *counting) candidate {
 	estimated := m.weighed
 	defer func() { m.weighed = estimated }()
 	m.weighed = slices.Clone(estimated)
@@ -50,7 +50,7 @@ func (m *costModel) priceIn(s scenario, c candidate, k *counting) float64 {
 	for _, step := range c.steps() {
 		p = m.extend(p, step)
 	}
-	return m.complete(p, k).total
+	return m.complete(p, k)
 }
 
 // choose returns the cheapest order that is bearable if the estimates are wrong.
@@ -68,7 +68,8 @@ func (m *costModel) choose(written *partial) candidate {
 		return best
 	}
 	few := scenario{conditions: probed}
-	if m.priceIn(few, best, k) <= maxLoss*(m.priceIn(few, base, k)+negligibleCost) {
+	least := m.priceIn(few, base, k).first().cost // if the start finds nothing
+	if m.priceIn(few, best, k).total <= maxLoss*(least+negligibleCost) {
 		return best
 	}
 	key := factKey{kind: factManyStarts, name: strconv.Itoa(start.last.symbol().Slot)}
@@ -76,9 +77,9 @@ func (m *costModel) choose(written *partial) candidate {
 		return best
 	}
 	kept := m.search(written, k, nil, func(c candidate) bool { return keepsStart(c) && bearable(c) })
-	if least := m.priceIn(few, kept, k); kept.total > max(least, best.total) {
+	if kept.total > max(least, best.total) {
 		probe := m.probe(start.last, probed)
-		breakEven := 1 + (start.rows-1)*max(0, best.total-least)/(kept.total-least)
+		breakEven := start.rows * max(0, best.total-least) / (kept.total - least)
 		probe.Rows, probe.Candidates = uint64(breakEven)+1, uint64(min(best.total/scanCost, maxEstimate))
 		probe.Fact = Fact{Kind: uint8(key.kind), Name: key.name, Number: 1}
 		m.plan.Probes = append(m.plan.Probes, probe)
@@ -104,11 +105,11 @@ func (m *costModel) bearable(written candidate, k *counting, probed []int) func(
 	}
 	costs := make([]float64, len(scenarios))
 	for i, s := range scenarios {
-		costs[i] = m.priceIn(s, written, k) + negligibleCost
+		costs[i] = m.priceIn(s, written, k).total + negligibleCost
 	}
 	return func(c candidate) bool {
 		for i, s := range scenarios {
-			if loss := m.priceIn(s, c, k) / costs[i]; loss > maxLoss && loss*loss > written.total/c.total {
+			if loss := m.priceIn(s, c, k).total / costs[i]; loss > maxLoss && loss*loss > written.total/c.total {
 				return false
 			}
 		}
