@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 )
 
 // grouping binds the expressions that are computed after a projection has grouped its rows: the items with aggregates,
@@ -132,13 +133,13 @@ func (g *grouping) bind(e ast.Expr, s *scope, collect *[]Aggregate) (Type, error
 
 // sortKey binds a key of ORDER BY, or the condition of WHERE.
 //
-// A name that a column redefines means the column, except in a repeated item (repeated.go). If that gives a type error, all
+// A name that a column redefines means the column, except in a repeated item (repeated.go). If that makes no sense, all
 // such names are tried with their old meaning.
 func (g *grouping) sortKey(e ast.Expr, s *scope) (Type, error) {
 	g.key, g.locals = e, g.query.Width
 	collect := &[]Aggregate{} // share finds each among those of the items
 	t, err := g.bind(e, s, collect)
-	if failed := (*ast.Error)(nil); errors.As(err, &failed) && failed.Detail == "InvalidArgumentType" {
+	if failed := (*ast.Error)(nil); errors.As(err, &failed) && failed.Detail == "InvalidArgumentType" || err == nil && g.readsPropertyOfProperty(e) {
 		if old := g.oldNames(e, s); old != nil {
 			if t, err := g.bind(e, old, collect); err == nil && g.share(e) == nil {
 				return t, nil
@@ -151,6 +152,29 @@ func (g *grouping) sortKey(e ast.Expr, s *scope) (Type, error) {
 		return t, err
 	}
 	return t, g.share(e)
+}
+
+// readsPropertyOfProperty reports whether an expression reads `n.key` where the column `n` is itself a property of the old
+// `n`, and so is no node, relationship or map.
+func (g *grouping) readsPropertyOfProperty(e ast.Expr) (found bool) {
+	for _, item := range g.project.Items {
+		defined, ok := item.Expr.(*ast.Property)
+		if !ok {
+			continue
+		}
+		old, ok := defined.Target.(*ast.Variable)
+		if !ok || old.Name != item.Out.Name || g.query.Refs[old] == nil || g.query.Refs[old].Type.is(fn.Map) {
+			continue
+		}
+		ast.WalkExpr(e, func(x ast.Expr) bool {
+			if read, ok := x.(*ast.Property); ok {
+				v, ok := read.Target.(*ast.Variable)
+				found = found || ok && g.query.Refs[v] == item.Out && (read.Key.Text == defined.Key.Text || g.query.Refs[old].Type.is(fn.Entity))
+			}
+			return !found
+		})
+	}
+	return found
 }
 
 // oldNames returns a scope in which the redefined names of an expression are those of the input rows. It returns nil if there

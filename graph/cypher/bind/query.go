@@ -71,6 +71,9 @@ type Query struct {
 	// Slots holds expressions that are read from a slot instead of computed: aggregates, and expressions that ORDER BY
 	// or an aggregating item shares with the projection.
 	Slots map[ast.Expr]int
+	// Repeated holds the parts of ORDER BY and WHERE that repeat an item with a redefined name. If the new value of that name has
+	// the wrong type for such a part, it means the column of the item.
+	Repeated map[ast.Expr]*Symbol
 	// Patterns and Subqueries hold the bound form of patterns and subqueries in expressions.
 	Patterns   map[ast.Expr]*PatternUse
 	Subqueries map[*ast.Subquery]*Union

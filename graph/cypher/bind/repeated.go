@@ -9,14 +9,14 @@ import (
 
 // After grouping, ORDER BY and WHERE may repeat an item whose variable a column has redefined, as in
 // `RETURN m {.title}, m.year, count(*) ORDER BY m.year`. A whole key then means the item, as in Neo4j. A part of a key means
-// the item if the column cannot stand for the variable there.
+// the item if the column cannot stand for the variable there. Where the types do not tell, the run decides: Query.Repeated.
 
 // repetitions recognizes the items of a projection that redefines names.
 type repetitions struct {
 	// redefined has the items whose columns give the name of a variable another value, by that name.
 	redefined map[string]Item
-	// texts has the text of each item that is more than a variable.
-	texts map[string]bool
+	// texts has the columns of the items that are more than a variable, by their text.
+	texts map[string]*Symbol
 	// key is the expression that is being bound, and locals the first slot of the variables that it declares.
 	key    ast.Expr
 	locals int
@@ -27,14 +27,14 @@ func (g *grouping) findRepetitions() (found repetitions) {
 	for _, item := range items {
 		if old := g.rows.lookup(item.Out.Name); old != nil && old.root() != item.Out.root() {
 			if found.redefined == nil {
-				found.redefined, found.texts = map[string]Item{}, map[string]bool{}
+				found.redefined, found.texts = map[string]Item{}, map[string]*Symbol{}
 			}
 			found.redefined[item.Out.Name] = item
 		}
 	}
 	for _, item := range items {
 		if _, plain := item.Expr.(*ast.Variable); !plain && found.texts != nil {
-			found.texts[ast.Structure(item.Expr, nameOf)] = true
+			found.texts[ast.Structure(item.Expr, nameOf)] = item.Out
 		}
 	}
 	return found
@@ -42,15 +42,21 @@ func (g *grouping) findRepetitions() (found repetitions) {
 
 // scopeFor returns the scope for a part of a sort key: s, or one with the names of the input rows if it means an item.
 func (g *grouping) scopeFor(e ast.Expr, s *scope) *scope {
-	if g == nil || g.texts == nil || g.enclosing != g.binder.enclosing || !g.texts[ast.Structure(e, nameOf)] {
+	if g == nil || g.texts == nil || g.enclosing != g.binder.enclosing {
 		return s
 	}
-	old, meansItem, local := s.inner(), e == g.key, false
+	item := g.texts[ast.Structure(e, nameOf)]
+	if item == nil || !g.filtering && aggregates(g.key) && !aggregates(e) && !simple(e) { // share would refuse the latter
+		return s
+	}
+	old, meansItem, local, sameTypes := s.inner(), e == g.key, false, true
 	see := func(v *ast.Variable, key string) {
 		symbol := s.lookup(v.Name)
 		local = local || symbol != nil && symbol.Slot >= g.locals
 		if column, ok := g.redefined[v.Name]; ok && symbol == column.Out {
-			old.add(g.rows.lookup(v.Name))
+			was := g.rows.lookup(v.Name)
+			old.add(was)
+			sameTypes = sameTypes && was.Type.is(fn.Entity) && symbol.Type.Kinds == was.Type.Kinds
 			meansItem = meansItem || !g.canReplace(column, key)
 		}
 	}
@@ -68,10 +74,17 @@ func (g *grouping) scopeFor(e ast.Expr, s *scope) *scope {
 		}
 		return v == nil || key == ""
 	})
-	if !meansItem || local {
-		return s
+	switch {
+	case local:
+	case meansItem:
+		return old
+	case !sameTypes:
+		if g.query.Repeated == nil {
+			g.query.Repeated = map[ast.Expr]*Symbol{}
+		}
+		g.query.Repeated[e] = item
 	}
-	return old
+	return s
 }
 
 // canReplace reports whether a column can stand for the variable that it redefines, where a key is read of it, or for "" all of it.
@@ -88,10 +101,6 @@ func (g *grouping) canReplace(column Item, key string) bool {
 		return projectedColumn{of: x}.has(key)
 	case *ast.MapLiteral:
 		return slices.ContainsFunc(x.Entries, func(entry ast.MapEntry) bool { return entry.Key.Text == key })
-	case *ast.Property:
-		if v, ok := x.Target.(*ast.Variable); ok && v.Name == column.Out.Name && x.Key.Text == key {
-			return was.is(fn.Map)
-		}
 	}
 	return is.can(fn.Entity | fn.Map | fn.Temporal | fn.Duration | fn.Point)
 }

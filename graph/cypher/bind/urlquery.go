@@ -97,6 +97,9 @@ func (s *slicer) add(clause Clause, e ast.Expr, out *Symbol) bool {
 
 // visit notes what a part of an expression reads, and reports whether that is known.
 func (s *slicer) visit(n ast.Node, whole ast.Span, into *step) bool {
+	if e, ok := n.(ast.Expr); ok && s.query.Repeated[e] != nil {
+		return false
+	}
 	switch x := n.(type) {
 	case *ast.Parameter:
 		into.parameters = append(into.parameters, x.Name)

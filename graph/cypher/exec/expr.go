@@ -54,6 +54,9 @@ func (c *compiler) parameter(name string) int {
 
 func (c *compiler) expr(e ast.Expr) eval {
 	compiled := c.exprOf(e)
+	if item := c.query.Repeated[e]; item != nil {
+		compiled = orItem(compiled, item.Slot)
+	}
 	if !c.nests(e) {
 		return compiled
 	}

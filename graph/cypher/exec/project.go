@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"errors"
+
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/internal/dataflow"
@@ -38,6 +40,18 @@ func compute(r *run, items []computed) error {
 		r.row[items[i].slot] = v
 	}
 	return nil
+}
+
+// orItem evaluates a part of ORDER BY or WHERE that means the item in a slot if its redefined names have the wrong types.
+func orItem(e eval, slot int) eval {
+	return func(r *run) (value.Value, error) {
+		before := r.charges()
+		v, err := e(r)
+		if failed, ok := errors.AsType[*ast.Error](err); ok && failed.Type == ast.TypeError && r.recovers(err, before) {
+			return r.row[slot], nil
+		}
+		return v, err
+	}
 }
 
 type project struct {

@@ -273,7 +273,7 @@ func (p *planner) isCheapOperand(e ast.Expr, own func(*bind.Symbol) bool) bool {
 func (p *planner) readsSlots(e ast.Expr) (found bool) {
 	ast.WalkExpr(e, func(x ast.Expr) bool {
 		_, shared := p.query.Slots[x]
-		found = found || shared
+		found = found || shared || p.query.Repeated[x] != nil
 		return !found
 	})
 	return found

@@ -180,6 +180,7 @@ func (w *walker) expr(e ast.Expr) {
 		w.readSlot(slot, "")
 		return
 	}
+	w.read(q.Repeated[e])
 	declaring := func(variables ...*ast.Variable) {
 		w.nested(func() {
 			for _, v := range variables {
