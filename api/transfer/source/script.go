@@ -61,8 +61,8 @@ func (r *scriptReader) statement(s script.Statement) error {
 	if words := shellWords.FindString(s.Text); words != "" {
 		s.Text, s.Line, s.Column = s.Text[len(words):], s.Line+strings.Count(words, "\n"), 1
 	}
-	if s.Text == "" {
-		return nil
+	if err := s.CheckUse(); err != nil || s.Text == "" {
+		return err
 	}
 	if rest, found := strings.CutPrefix(s.Text, "UNWIND $rows AS "); found && r.rows != "" {
 		s.Text, r.rows = "UNWIND "+r.rows+" AS "+rest, ""

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -137,4 +138,15 @@ func (r *Reader) last() (Statement, error) {
 		return last, nil
 	}
 	return Statement{}, io.EOF
+}
+
+// bareUse matches USE without a query, with which scripts for other systems switch the database for the statements that follow.
+var bareUse = regexp.MustCompile(`^(?i:USE(?:\s+DATABASE)?)\s+\S+\s*$`)
+
+// CheckUse returns an error for USE without a query. It must end a script: the next statements are meant for another database.
+func (s Statement) CheckUse() error {
+	if bareUse.MatchString(s.Text) {
+		return fmt.Errorf("line %d: USE without a query is not supported: begin each statement with it, or import into that database", s.Line)
+	}
+	return nil
 }

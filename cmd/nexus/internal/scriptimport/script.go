@@ -150,6 +150,9 @@ func Check(paths []string, isTarget IsTarget) (c Checked, err error) {
 	for _, path := range paths {
 		inTransaction := false
 		err := each(path, func(s script.Statement) error {
+			if err := s.CheckUse(); err != nil {
+				return fmt.Errorf("%s, %w", path, err)
+			}
 			line, mistake := check(s)
 			switch name := commandName(s); name {
 			case ":use":
