@@ -67,3 +67,27 @@ func TestHeld_PlansAsOlderNodesDo(t *testing.T) {
 	across.mustRun("CREATE (:Seen)", "")
 	across.mustCommit()
 }
+
+func TestHeld_KeepsTheJoinOrdersOfItsLevel(t *testing.T) {
+	c := apitest.StartWith(t, 3, apitest.Options{Born: command.LevelCells})
+	_, key := c.Tenant(t, "ann")
+	client := connection{t, c.Follower(t), key}
+	for _, text := range []string{opposedPairs, "CREATE CONSTRAINT FOR (p:Page) REQUIRE p.n IS UNIQUE", "MATCH (t:Tag) WHERE t.n <= 100 SET t:Top"} {
+		must(t, client.at, key, text)
+	}
+	const selective, fromPages, fromTags = "MATCH (p:Page) WHERE p.n <= 2 MATCH (p)-[:HAS]->(t:Top) RETURN p.n, t.n LIMIT 1", "[1,1]", "[2,2]"
+	if got := must(t, client.at, key, selective).text(); got != fromPages {
+		t.Errorf("outside of a transaction: got %s, want %s", got, fromPages)
+	}
+	before := client.readAt("MATCH (t:Top) RETURN count(t)", "[100]")
+	before.mustRun(selective, fromTags)
+	before.mustRun("CREATE (:Seen)", "")
+	before.mustCommit()
+	if _, err := c.Leader(t).Service.FinalizeUpgrade(t.Context(), c.Operator(t, c.Leader(t))); err != nil {
+		t.Fatal(err)
+	}
+	apitest.WaitFor(t, "the new level", func() bool { return client.at.Machine.FeatureLevel() >= command.LevelProbes })
+	after := client.readAt(selective, fromPages)
+	after.mustRun("CREATE (:Seen)", "")
+	after.mustCommit()
+}

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
@@ -41,15 +42,16 @@ func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 		present: map[property]bool{}, weights: map[*bind.Project][]Weight{}, estimates: cardinality{query: q, stats: stats},
 		plan: &Plan{Query: q, Rules: rules, Patterns: map[ast.Expr]Pipeline{}, Subqueries: map[*ast.Subquery]*Union{}},
 	}
-	for e, use := range q.Patterns {
+	for _, e := range inTextOrder(q.Patterns) {
+		use := q.Patterns[e]
 		ops := p.match(use.Pattern, conjuncts(use.Where))
 		if _, exists := e.(*ast.PatternExpr); exists && use.Path == nil {
 			p.prune(ops, nil)
 		}
 		p.plan.Patterns[e] = ops
 	}
-	for e, union := range q.Subqueries {
-		u := p.union(union)
+	for _, e := range inTextOrder(q.Subqueries) {
+		u := p.union(q.Subqueries[e])
 		for _, part := range u.Parts {
 			if e.Kind == ast.SubqueryExists {
 				p.prune(part, nil)
@@ -60,6 +62,15 @@ func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 	p.plan.Root = p.union(q.Root)
 	p.plan.facts, p.plan.basis = stats.facts, basisOf(basis, stats.facts)
 	return p.plan
+}
+
+// inTextOrder returns the keys of a map by their positions. All patterns share the bounds on pricing and probes, so their order
+// must be the same on every node.
+func inTextOrder[K interface {
+	comparable
+	ast.Node
+}, V any](m map[K]V) []K {
+	return slices.SortedFunc(maps.Keys(m), func(a, b K) int { return a.Pos().Start - b.Pos().Start })
 }
 
 func (p *planner) union(u *bind.Union) *Union {
