@@ -140,7 +140,7 @@ func TestLoadCSV_HoldsOnlyWhatTheQueryKeeps(t *testing.T) {
 		"LOAD CSV FROM 'rows' AS r CALL (r) { MERGE (:A) } IN TRANSACTIONS OF 100 ROWS":       "batched 1",
 		"LOAD CSV FROM 'rows' AS r RETURN size(collect(r))":                                   "(memory)",
 		"LOAD CSV WITH HEADERS FROM 'rows' AS r WITH r ORDER BY linenumber() RETURN count(r)": "(memory)",
-		"LOAD CSV FROM 'rows' AS r CREATE (n) SET n.a = size(r)":                                    "(memory)",
+		"LOAD CSV FROM 'rows' AS r CREATE (n) SET n.a = size(r)":                              "(memory)",
 		"LOAD CSV FROM 'field' AS r RETURN 1":                                                 "(memory)",
 	} {
 		if got := load(t, query, opts); !strings.HasSuffix(got, want) {

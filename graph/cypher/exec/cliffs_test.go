@@ -2,6 +2,7 @@ package exec_test
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +20,18 @@ func town(t *testing.T) *graph.Graph {
 	g = write(t, g, "MATCH (p:P) UNWIND [1, 2, 3] AS d MATCH (q:P {id: (p.id + d) % 2000}) CREATE (p)-[:KNOWS]->(q)")
 	return write(t, g, "UNWIND range(0, 999) AS i CREATE (:Visitor {phone: 'p' + 3 * i})")
 }
+
+// budget ends a run after some checkpoints.
+type budget struct{ left int }
+
+func (b *budget) Pace(uint64, int64) error {
+	if b.left--; b.left < 0 {
+		return errors.New("the query takes too many steps")
+	}
+	return nil
+}
+
+func (*budget) Over() {}
 
 // hits returns the rows of a query, and how often it has looked at the graph.
 func hits(t *testing.T, g *graph.Graph, query string) (_ string, total uint64) {

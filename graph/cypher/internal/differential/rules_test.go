@@ -1,0 +1,117 @@
+package differential
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/size"
+)
+
+var (
+	allRules     = plan.Basis{Rules: plan.AllRules}
+	writtenOrder = plan.Basis{Rules: plan.WrittenOrderRules}
+)
+
+// The budgets of a reference run in a small and in a large graph. The run under test has slack times as much.
+const (
+	smallBudget, largeBudget budget = 25, 50
+	slack                           = 400
+)
+
+// check says what is wrong with the outcome of a query, given that of its total spelling, or returns "". A plan may omit an error of
+// the written order, but never adds one, and no row for which a condition has failed is returned or written.
+func (d *database) check(q query, got, want outcome) string {
+	switch {
+	case want.err != nil:
+		return fmt.Sprintf("the error %q in its total spelling %s", want.err, q.total)
+	case got.err == nil:
+		return q.differences(got, want)
+	case q.total == q.plain || d.run(q.plain, plan.Basis{}, largeBudget).err == nil:
+		return fmt.Sprintf("the error %q, which the written order does not", got.err)
+	}
+	return ""
+}
+
+// invent replaces statistics with those of some large graph, so that a small one gets every kind of plan.
+func invent(random *rand.Rand, basis plan.Basis) plan.Basis {
+	basis.Facts = slices.Clone(basis.Facts)
+	for i := range basis.Facts {
+		if basis.Facts[i].Number = 1 << random.IntN(20); basis.Facts[i].Name == "" {
+			basis.Facts[i].Number = 1 << 20
+		}
+	}
+	return basis
+}
+
+// TestRewrites_ChangeNoAnswer compares plans for invented statistics with the plan without any rule. Each graph has a seed of its
+// own, from NEXUS_SEED on.
+func TestRewrites_ChangeNoAnswer(t *testing.T) {
+	const normal = 200
+	r, first, graphs := newReport(t), setting(t, "NEXUS_SEED", 0), setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Of(10, normal), 2000))
+	for seed := first; seed < first+graphs; seed++ {
+		g := newGenerator(uint64(seed))
+		d := load(t, g.graph(g.fewNodes()))
+		for range 40 {
+			comparePlans(r, seed, d, g.next(), rand.New(rand.NewPCG(g.Uint64(), 0)))
+		}
+	}
+	if graphs >= normal {
+		r.requireCoverage()
+	}
+}
+
+func comparePlans(r *report, seed int, d *database, q query, random *rand.Rand) {
+	want, basis, planFor := d.run(q.total, plan.Basis{}, smallBudget), allRules, d.planner(q.written)
+	for round := 0; round < 4 && !want.tooLarge; round++ {
+		if round == 3 {
+			basis.Rules &^= 1 << random.IntN(len(plan.RuleNames))
+		}
+		got := d.run(q.written, basis, 10*smallBudget)
+		if got.tooLarge {
+			r.outcomes["too large"]++
+			return
+		}
+		problem := d.check(q, got, want)
+		if round == 2 && planFor(basis) != planFor(got.basis) {
+			problem = "the plan\n" + planFor(basis) + "whose basis does not repeat it,"
+		}
+		if r.count(d, q, got); problem != "" {
+			r.fail(seed, d, q, got, problem)
+			return
+		}
+		if len(want.rows) == 0 && random.IntN(2) == 0 { // queries without rows show less
+			return
+		}
+		basis = invent(random, got.basis)
+	}
+}
+
+// TestJoinOrders_AreNotFarWorseThanTheWrittenOne compares results and hits in skewed graphs, with their real statistics.
+func TestJoinOrders_AreNotFarWorseThanTheWrittenOne(t *testing.T) {
+	r, first := newReport(t), setting(t, "NEXUS_SEED", 0)
+	for seed := first; seed < first+setting(t, "NEXUS_LARGE_GRAPHS", cluster.Size(size.Of(1, 2), 10)); seed++ {
+		g := newGenerator(uint64(seed))
+		d := load(t, g.graph(g.manyNodes()))
+		for range size.Of(40, 600) {
+			q := g.next()
+			want := d.run(q.total, writtenOrder, largeBudget)
+			if want.tooLarge {
+				r.outcomes["too large"]++
+				continue
+			}
+			written := d.run("PROFILE "+q.total, writtenOrder, 2*largeBudget)
+			r.compareHits(seed, q.total, d.run("PROFILE "+q.total, allRules, slack*largeBudget), written)
+			got := d.run(q.written, allRules, slack*largeBudget)
+			if r.count(d, q, got); got.tooLarge {
+				r.fail(seed, d, q, got, fmt.Sprint("the error ", got.err))
+			} else if problem := d.check(q, got, want); problem != "" {
+				r.fail(seed, d, q, got, problem)
+			}
+		}
+	}
+	r.requireFewCliffs()
+}
