@@ -46,8 +46,8 @@ func (g *generator) tree() string {
 	if g.large() {
 		text = "MATCH (" + start + ":A) WHERE " + g.selective(start) + " " + text
 	}
-	for range g.IntN(3) {
-		text += g.of(" ", " WITH * ") + g.step()
+	for range [...]int{0, 1, 1, 1, 2}[g.IntN(5)] {
+		text += g.of(" ", " WITH * ", " WITH * ") + g.step()
 	}
 	key := g.of(start, start, g.pick(node))
 	g.scope = []variable{{key, node}}

@@ -50,8 +50,8 @@ func newReport(t *testing.T) *report {
 	return r
 }
 
-// planner returns the function that gives the plan of a query for a basis, as text.
-func (d *database) planner(text string) func(plan.Basis) string {
+// planner returns the function that gives the plan of a query for a basis.
+func (d *database) planner(text string) func(plan.Basis) *plan.Plan {
 	if text == d.planned {
 		return d.planFor
 	}
@@ -63,14 +63,14 @@ func (d *database) planner(text string) func(plan.Basis) string {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	d.planned, d.planFor = text, func(basis plan.Basis) string { return plan.MakeFrom(q, d.graph, basis).String() }
+	d.planned, d.planFor = text, func(basis plan.Basis) *plan.Plan { return plan.MakeFrom(q, d.graph, basis) }
 	return d.planFor
 }
 
 var procedures = fn.NewProcedures(apoc.Procedures()...)
 
-// count notes a comparison, with the operators and rules of its plan.
-func (r *report) count(d *database, q query, got outcome) {
+// count notes a comparison, with the operators and rules of its plan, and returns the plan's text.
+func (r *report) count(d *database, q query, got outcome) string {
 	switch r.comparisons++; {
 	case got.err != nil:
 		r.outcomes["errors"]++
@@ -82,16 +82,17 @@ func (r *report) count(d *database, q query, got outcome) {
 		r.outcomes["reads with rows"]++
 	}
 	planFor := d.planner(q.written)
-	text := planFor(got.basis)
+	text := planFor(got.basis).String()
 	for line := range strings.Lines(text) {
 		r.operators[strings.Fields(line)[0]]++
 	}
 	for i, name := range plan.RuleNames {
 		without := got.basis
-		if without.Rules &^= 1 << i; r.looksFor(i) && planFor(without) != text {
+		if without.Rules &^= 1 << i; r.looksFor(i) && planFor(without).String() != text {
 			r.rules[name]++
 		}
 	}
+	return text
 }
 
 // looksFor reports whether to try the current plan without a rule. A quick run stops once it has seen the rule.

@@ -36,13 +36,31 @@ func (d *database) check(q query, got, want outcome) string {
 	return ""
 }
 
-// invent replaces statistics with those of some large graph, so that a small one gets every kind of plan.
+// The kinds of plan.Fact that count the relationships of a type, and all.
+const factType, factRelationships = 2, 9
+
+// invent replaces statistics with those of some large graph, so that a small one gets every kind of plan. Every other graph is
+// dense, which makes counting pay.
 func invent(random *rand.Rand, basis plan.Basis) plan.Basis {
 	basis.Facts = slices.Clone(basis.Facts)
+	dense := random.IntN(2) == 0
 	for i := range basis.Facts {
-		if basis.Facts[i].Number = 1 << random.IntN(20); basis.Facts[i].Name == "" {
-			basis.Facts[i].Number = 1 << 20
+		switch f := &basis.Facts[i]; {
+		case dense && (f.Kind == factType || f.Kind == factRelationships):
+			f.Number = 1 << (15 + random.IntN(5))
+		case dense:
+			f.Number = 1 << (9 + random.IntN(3))
+		case f.Name == "":
+			f.Number = 1 << 20
+		default:
+			f.Number = 1 << random.IntN(20)
 		}
+	}
+	switch basis.Rules = plan.AllRules; random.IntN(4) {
+	case 0:
+		basis.Rules &^= 1 << random.IntN(len(plan.RuleNames))
+	case 1: // the other rewrites then meet the shape that was written
+		basis.Rules &^= plan.RuleJoinOrder | plan.RuleStartByCounts | plan.RuleTypeScan
 	}
 	return basis
 }
@@ -51,7 +69,7 @@ func invent(random *rand.Rand, basis plan.Basis) plan.Basis {
 // own, from NEXUS_SEED on.
 func TestRewrites_ChangeNoAnswer(t *testing.T) {
 	const normal = 200
-	r, first, graphs := newReport(t), setting(t, "NEXUS_SEED", 0), setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Of(10, normal), 2000))
+	r, first, graphs := newReport(t), setting(t, "NEXUS_SEED", 0), setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Of(10, normal), 2700))
 	for seed := first; seed < first+graphs; seed++ {
 		g := newGenerator(uint64(seed))
 		d := load(t, g.graph(g.fewNodes()))
@@ -64,29 +82,33 @@ func TestRewrites_ChangeNoAnswer(t *testing.T) {
 	}
 }
 
+// comparePlans runs each of the different plans that some statistics give for a query.
 func comparePlans(r *report, seed int, d *database, q query, random *rand.Rand) {
-	want, basis, planFor := d.run(q.total, plan.Basis{}, smallBudget), allRules, d.planner(q.written)
-	for round := 0; round < 4 && !want.tooLarge; round++ {
-		if round == 3 {
-			basis.Rules &^= 1 << random.IntN(len(plan.RuleNames))
+	want, planFor, seen := d.run(q.total, plan.Basis{}, smallBudget), d.planner(q.written), map[string]bool{}
+	rounds := 8
+	if len(want.rows) == 0 && q.total == q.plain { // it shows less
+		rounds = 2
+	}
+	for basis := allRules; rounds > 0 && !want.tooLarge; rounds, basis = rounds-1, invent(random, basis) {
+		planned := planFor(basis)
+		text := planned.String()
+		if basis = *planned.Basis(); seen[text] {
+			continue
 		}
+		seen[text] = true
 		got := d.run(q.written, basis, 10*smallBudget)
 		if got.tooLarge {
 			r.outcomes["too large"]++
 			return
 		}
 		problem := d.check(q, got, want)
-		if round == 2 && planFor(basis) != planFor(got.basis) {
-			problem = "the plan\n" + planFor(basis) + "whose basis does not repeat it,"
+		if r.count(d, q, got) != text {
+			problem = "the plan\n" + text + "whose basis does not repeat it,"
 		}
-		if r.count(d, q, got); problem != "" {
+		if problem != "" {
 			r.fail(seed, d, q, got, problem)
 			return
 		}
-		if len(want.rows) == 0 && random.IntN(2) == 0 { // queries without rows show less
-			return
-		}
-		basis = invent(random, got.basis)
 	}
 }
 

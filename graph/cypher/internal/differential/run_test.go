@@ -121,7 +121,7 @@ type database struct {
 	// The last results of prepare and planner.
 	prepared *cypher.Query
 	planned  string
-	planFor  func(plan.Basis) string
+	planFor  func(plan.Basis) *plan.Plan
 }
 
 func load(t *testing.T, statements []string) *database {
