@@ -160,9 +160,38 @@ func (m *costModel) weigh(c *condition) weighed {
 		w.share = m.estimates.share(c.expr, func(v *ast.Variable) *bind.Node { return m.nodeFor(m.ref(v)) })
 	}
 	if searches(c.reads()) {
-		w.cost = patternCost
+		w.cost = patternCost + m.pathsCost(c.reads())
 	}
 	return w
+}
+
+// pathsCost prices the patterns in a condition that are longer than one relationship.
+func (m *costModel) pathsCost(e ast.Expr) (cost float64) {
+	add := func(pattern *bind.Pattern) {
+		rows := 1.0
+		for i, r := range pattern.Relationships {
+			if rows = min(rows*paths(r, m.estimates.degree(sideOf(r, false))), maxEstimate); i > 0 || r.Variable {
+				cost += rows * edgeCost
+			}
+		}
+	}
+	ast.Walk(e, func(n ast.Node) bool {
+		x, _ := n.(ast.Expr)
+		subquery, _ := n.(*ast.Subquery)
+		switch use, u := m.query.Patterns[x], m.query.Subqueries[subquery]; {
+		case m.level14:
+		case use != nil:
+			add(use.Pattern)
+		case u != nil:
+			for _, clause := range u.Parts[0].Clauses {
+				if match, ok := clause.(*bind.Match); ok {
+					add(match.Pattern)
+				}
+			}
+		}
+		return true
+	})
+	return cost
 }
 
 // checks returns the share of rows that pass the conditions that more elements make ready, and their cost for one row.

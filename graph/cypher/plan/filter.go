@@ -105,8 +105,9 @@ func (o *ordering) ownedBefore(index int) []*bind.Symbol {
 	earlier := queryGraph{parts: o.parts[:index]}
 	owned := earlier.owned()
 	for _, path := range o.pattern.Paths {
-		if !o.level14 {
-			delete(owned, path.Symbol) // it has matched with its nodes and relationships
+		filtered := slices.ContainsFunc(o.filters, func(c *condition) bool { return c.part < index && slices.Contains(c.needs, path.Symbol) })
+		if !filtered && !o.level14 {
+			delete(owned, path.Symbol) // it need not be built yet
 		}
 	}
 	return slices.SortedFunc(maps.Keys(owned), func(a, b *bind.Symbol) int { return a.Slot - b.Slot })

@@ -190,7 +190,11 @@ func (m *costModel) choices(p, written *partial, semis []step) (steps []step) {
 		}
 	}
 	follows := slices.ContainsFunc(steps, func(s step) bool { return s.relationship != nil })
+	reachable := m.reachableFrom(p.known)
 	start := func(s step) {
+		if follows && !m.level14 && !reachable.has(m.bits[s.symbol()]) { // it would repeat an unrelated pattern for each row so far
+			return
+		}
 		if a := m.accessOf(s, p.known); !math.IsInf(a.each, 1) && (!follows || !a.scans && a.rows <= maxSecondStart) {
 			steps = append(steps, s)
 		}
@@ -206,6 +210,19 @@ func (m *costModel) choices(p, written *partial, semis []step) (steps []step) {
 		}
 	}
 	return steps
+}
+
+// reachableFrom returns some elements with all that relationships connect them to.
+func (m *costModel) reachableFrom(set elements) elements {
+	for before := elements(0); before != set; {
+		before = set
+		for i := range m.links {
+			if l := &m.links[i]; set&(l.ends[0]|l.ends[1]) != 0 {
+				set |= l.bit | l.ends[0] | l.ends[1]
+			}
+		}
+	}
+	return set
 }
 
 func (p *partial) steps() (list []step) {

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -181,6 +182,39 @@ func (m *costModel) probe(start step, conditions []int) Probe {
 		o.startAtRelationship(start.relationship, op)
 	}
 	return Probe{Start: o.ops[0], Checks: o.ops[1:]}
+}
+
+// upTo returns an ordering without the conditions of the parts after one; o itself if there are none.
+func (o *ordering) upTo(part int) *ordering {
+	later := func(c *condition) bool { return c.part > part }
+	if o.level14 || !slices.ContainsFunc(o.filters, later) {
+		return o
+	}
+	own := *o
+	own.filters = slices.DeleteFunc(slices.Clone(o.filters), later)
+	return &own
+}
+
+// clearGain is by which factor the condition of a later clause must beat a seek of the written one.
+const clearGain = 30
+
+// cautiousAccess returns the cheapest access to a symbol. But a seek by the conditions of its own clause may find far less than is
+// estimated, so that of a later clause replaces it only if it is clearly better.
+func (o *ordering) cautiousAccess(symbol *bind.Symbol, cheapest func(*ordering) (Op, float64)) (Op, float64) {
+	op, rows := cheapest(o)
+	own := o.upTo(o.clause[symbol])
+	if own == o || rows <= maxSecondStart {
+		return op, rows
+	}
+	written, expected := cheapest(own)
+	if _, all := written.(*TypeScan); all || written == nil || isScan(written) || scansWhole(written) || expected >= clearGain*rows {
+		return op, rows
+	}
+	if scan, ok := written.(*IndexScan); ok && (scan.From != nil || scan.To != nil) { // a later clause may close an open range
+		from, to := o.bounds(symbol, scan.Keys[len(scan.Equal)])
+		scan.From, scan.To = cmp.Or(scan.From, from), cmp.Or(scan.To, to)
+	}
+	return written, expected
 }
 
 // first returns the partial order after the first step, or the empty one.

@@ -10,15 +10,14 @@ import (
 
 // start chooses the cheapest node or relationship to start from. It returns false if all nodes are known.
 //
-// The conditions of later clauses may find that start faster, but do not choose it: that is left to the search for a join order.
+// The labels and conditions of later clauses may find that start faster, but do not choose it: that is left to the search for a join order.
 func (o *ordering) start() bool {
-	own := o
-	if o.lastPart < len(o.parts)-1 && !o.level14 {
-		own = new(*o)
-		own.filters = slices.DeleteFunc(slices.Clone(o.filters), func(c *condition) bool { return c.part > o.lastPart })
+	own, nodes := o.upTo(o.lastPart), o.pattern.Nodes
+	if o.lastPart < len(o.parts)-1 && !o.level14 && !o.parts[0].copied { // a semi-join is not written
+		nodes = o.unknownAsWritten()
 	}
-	node, op, cost := own.cheapest(o.pattern.Nodes)
-	if node == nil {
+	chosen, op, cost := own.cheapest(nodes)
+	if chosen == nil {
 		return false
 	}
 	if scan, r := own.relationshipStart(cost); scan != nil {
@@ -28,11 +27,21 @@ func (o *ordering) start() bool {
 		o.startAtRelationship(r, scan)
 		return true
 	}
-	if own != o {
+	node := o.pattern.Nodes[slices.IndexFunc(o.pattern.Nodes, func(n *bind.Node) bool { return n.Symbol == chosen.Symbol })]
+	if own != o || node != chosen {
 		op, _ = o.access(node)
 	}
 	o.startAt(node, op)
 	return true
+}
+
+// unknownAsWritten returns the nodes that the current part has still to find, with only its own labels.
+func (o *ordering) unknownAsWritten() []*bind.Node {
+	pattern := o.parts[o.lastPart].pattern
+	if pattern == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(pattern.Nodes), func(n *bind.Node) bool { return n.Bound || o.known[n.Symbol] })
 }
 
 // cheapest returns the unknown node with the fewest candidates and how to find them, or nil.
@@ -117,6 +126,10 @@ func (o *ordering) relationshipStart(nodeCost float64) (Op, *bind.Relationship) 
 
 // relationshipAccess returns the cheapest way to start at a relationship and the estimated number of candidates, or nil.
 func (o *ordering) relationshipAccess(r *bind.Relationship) (Op, float64) {
+	return o.cautiousAccess(r.Symbol, func(o *ordering) (Op, float64) { return o.cheapestRelationshipAccess(r) })
+}
+
+func (o *ordering) cheapestRelationshipAccess(r *bind.Relationship) (Op, float64) {
 	if id, element := o.knownID(r.Symbol); id != nil {
 		return &RelationshipByID{Relationship: r, Value: id, Element: element}, 1
 	}
@@ -155,6 +168,10 @@ func (o *ordering) typeScan(r *bind.Relationship) (*TypeScan, float64) {
 
 // access returns the cheapest way to find the candidates for a node, and their estimated number.
 func (o *ordering) access(node *bind.Node) (Op, float64) {
+	return o.cautiousAccess(node.Symbol, func(o *ordering) (Op, float64) { return o.cheapestAccess(node) })
+}
+
+func (o *ordering) cheapestAccess(node *bind.Node) (Op, float64) {
 	if id, element := o.knownID(node.Symbol); id != nil {
 		return &NodeByID{Node: node, Value: id, Element: element}, byIDCost
 	}

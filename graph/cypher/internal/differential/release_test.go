@@ -118,7 +118,7 @@ func (r release) compare(into *report, seed int, d *database, q query, large boo
 	case want.err != nil || q.differences(got, want) != "":
 		r.explain(into, seed, d, q, got, want)
 	case large:
-		into.compareHits(seed, q.written, d.run("PROFILE "+q.written, allRules, slack*largeBudget), r.run("PROFILE "+q.written, q.writes))
+		into.compareHits(seed, d, q.written, d.run("PROFILE "+q.written, allRules, slack*largeBudget), r.run("PROFILE "+q.written, q.writes))
 	}
 }
 

@@ -130,12 +130,12 @@ func (r *report) requireCoverage() {
 // a hub or a frequent value can cause one, but in no more than one query of cliffRarity.
 const cliffFactor, cliffHits, cliffRarity = 10, 1000, 1000
 
-func (r *report) compareHits(seed int, text string, got, written outcome) {
+func (r *report) compareHits(seed int, d *database, text string, got, written outcome) {
 	switch {
 	case written.err != nil:
 	case got.tooLarge || got.hits > max(cliffHits, cliffFactor*written.hits):
 		r.cliffs++
-		r.t.Logf("NEXUS_SEED=%d: %d hits against %d: %s", seed, got.hits, written.hits, text)
+		r.t.Logf("NEXUS_SEED=%d: %d hits against %d: %s\n%s", seed, got.hits, written.hits, text, d.planner(text)(got.basis))
 	case got.hits > cliffFactor*written.hits:
 		r.outcomes["tenfold hits, but few"]++
 	case written.hits > max(cliffHits, cliffFactor*got.hits):

@@ -126,7 +126,7 @@ func TestJoinOrders_AreNotFarWorseThanTheWrittenOne(t *testing.T) {
 				continue
 			}
 			written := d.run("PROFILE "+q.total, writtenOrder, 2*largeBudget)
-			r.compareHits(seed, q.total, d.run("PROFILE "+q.total, allRules, slack*largeBudget), written)
+			r.compareHits(seed, d, q.total, d.run("PROFILE "+q.total, allRules, slack*largeBudget), written)
 			got := d.run(q.written, allRules, slack*largeBudget)
 			if r.count(d, q, got); got.tooLarge {
 				r.fail(seed, d, q, got, fmt.Sprint("the error ", got.err))
