@@ -87,8 +87,9 @@ IMPORT_SIZE ?= 5000000
 import: ## an import of IMPORT_SIZE relationships is killed and resumed twice; time and memory of imports
 	NEXUS_IMPORT_SIZE=$(IMPORT_SIZE) $(GO) test -count=1 -timeout 40m -v ./scripts/chaos -run '^TestImport$$'
 
-upgrade: ## a cluster goes from the release before to this one and back, under load, in full size; then from the first release
+upgrade: ## a cluster goes from the release before to this one and back, under load, in full size; then from each older release
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 60m -v ./scripts/upgrade
+	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -count=1 -timeout 60m -v ./scripts/upgrade
 	NEXUS_NEIGHBOUR=a90bc24b8ea8 $(GO) test -count=1 -timeout 60m -v ./scripts/upgrade
 
 audit: ## authorization, isolation, canaries, vulnerabilities, static analysis and a minute of each fuzz target, in one table

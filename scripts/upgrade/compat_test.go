@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,7 +28,7 @@ type expected struct {
 // TestCompat opens the data folder of killed nodes of each earlier release and finds all data. After changes, stopped
 // or killed, the previous release opens its own again.
 func TestCompat(t *testing.T) {
-	for _, commit := range []string{"a90bc24", "6e0b9c8"} {
+	for _, commit := range []string{"a90bc24", "6e0b9c8", "c4860037"} {
 		t.Run(commit, func(t *testing.T) { checkCompat(t, commit) })
 	}
 }
@@ -137,12 +138,26 @@ func checkExpected(t *testing.T, ctx context.Context, d *cluster.Development, wa
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows := rowsOf(digest)
-	for _, look := range want.Digest {
-		if fmt.Sprint(rows) != fmt.Sprint(look) {
-			t.Errorf("digests: got\n%v, want\n%v", rows, look)
+	got := digestLines(rowsOf(digest))
+	for _, reading := range want.Digest {
+		if want := digestLines(reading); !slices.Equal(got, want) {
+			t.Errorf("digests: got\n%v, want\n%v", got, want)
 		}
 	}
+}
+
+// replacedDataExpires is the day on which nodes delete the databases that a restore replaced in the archive of c4860037.
+var replacedDataExpires = time.Date(2027, time.March, 29, 0, 0, 0, 0, time.UTC)
+
+// digestLines returns the rows that have not expired, sorted: want.json orders databases by name, a node by number.
+func digestLines(rows [][4]any) (lines []string) {
+	for _, row := range rows {
+		if line := fmt.Sprint(row); time.Now().Before(replacedDataExpires) || !strings.Contains(line, " (restore ") {
+			lines = append(lines, line)
+		}
+	}
+	slices.Sort(lines)
+	return lines
 }
 
 // askBuilt repeats a query while it shows an index that is being built, as some are after their database was loaded.
@@ -161,7 +176,7 @@ func askBuilt(t *testing.T, ctx context.Context, k *cluster.Tenant, n *cluster.N
 // same compares JSON regardless of spaces and escapes; numbers are compared as text.
 func same(a, b json.RawMessage) bool { return canonical(a) == canonical(b) }
 
-// shortTime is a time without seconds, as the previous release writes it if they are 0 (decision 0033).
+// shortTime is a time without seconds, as releases up to 6e0b9c8 write it if they are 0 (decision 0033).
 var shortTime = regexp.MustCompile(`"((?:\d{4}-\d\d-\d\dT)?\d\d:\d\d)((?:Z|[+-]\d\d:\d\d)?(?:\[[^"]*\])?)"`)
 
 func canonical(text json.RawMessage) string {

@@ -3,6 +3,7 @@ package upgrade
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,6 +12,9 @@ import (
 
 // buildLimit limits the time to build both binaries with a cold cache.
 const buildLimit = 15 * time.Minute
+
+// fromFirstRelease reports whether the earlier release under test is the one with feature level 1.
+func fromFirstRelease() bool { return strings.HasPrefix(cluster.NeighbourCommit(), "a90bc24") }
 
 // releases builds the previous release and this one, and skips the test if there is no previous one.
 func releases(t *testing.T) (previous, current string) {

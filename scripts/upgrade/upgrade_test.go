@@ -31,7 +31,7 @@ func TestUpgrade(t *testing.T) {
 	}
 	u.data = createFixture(t, ctx, u.c)
 	checkMemory := func() {}
-	if cluster.NeighbourCommit() == cluster.Neighbour { // the first release has no memory for agents
+	if !fromFirstRelease() { // the first release has no memory for agents
 		checkMemory = u.rememberBefore(t, ctx)
 	}
 	rounds := cluster.Size(1, 2)
@@ -112,7 +112,7 @@ func (u *upgrade) checkMixed(t *testing.T, ctx context.Context, l *load, sides .
 		u.data.check(t, ctx, u.c)
 		// Alone among nodes of the first release, a new leader refuses tenants with a rate limit (docs/UPGRADE.md).
 		alone := !slices.ContainsFunc(u.c.Nodes, func(n *cluster.Node) bool { return (n == leader) != (u.runs[n] == u.current) })
-		if !alone || cluster.NeighbourCommit() == cluster.Neighbour {
+		if !alone || !fromFirstRelease() {
 			newQuota(t, ctx, u.c, fmt.Sprint("quota ", u.mixtures)).exhaust(t, ctx, u.c.Nodes)
 		}
 		u.checkFinalizeRefused(t, ctx, leader)
