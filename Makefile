@@ -1,5 +1,7 @@
 # Nexus: the project's targets. `make check` is what must hold before a change lands.
 GO ?= go
+# A recipe fails if any command of a pipeline does. The make of macOS does not know .SHELLFLAGS.
+SHELL := /usr/bin/env bash -o pipefail
 
 .PHONY: build test check lint bench cells chaos planted kit fuzz audit cover mcp-conformance mcp-clients cost upgrade
 
@@ -52,6 +54,10 @@ console-bench: build ## the console's frame rates with 5 000 nodes, a million ro
 
 kit: ## the openCypher TCK, totals by category
 	$(GO) test ./graph/cypher/tck -run 'TestKit' -v | tail -60
+
+.PHONY: differential
+differential: ## generated queries under every kind of plan, and against the binary of 6e0b9c8; NEXUS_SEED draws others
+	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -count=1 -timeout 90m -v ./graph/cypher/internal/differential
 
 planted: ## every planted bug, and the test that catches it
 	$(GO) run ./scripts/planted/run
@@ -136,7 +142,7 @@ cost: ## what safety costs: admission, cluster mode, quotas, audit and tenants, 
 FUZZTIME ?= 30s
 fuzz: ## every fuzz target in turn, FUZZTIME each
 	@set -e; grep -rl --include='*_test.go' '^func Fuzz' . | xargs -n1 dirname | sort -u | while read -r dir; do \
-	  for target in $$(grep -h '^func Fuzz' $$dir/*_test.go | sed 's/func \(Fuzz[A-Za-z0-9]*\).*/\1/'); do \
+	  for target in $$(grep -h '^func Fuzz' $$dir/*_test.go | sed 's/func \(Fuzz[A-Za-z0-9_]*\).*/\1/'); do \
 	    echo "== $$dir $$target"; $(GO) test "$$dir" -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) | tail -3; \
 	  done; \
 	done
