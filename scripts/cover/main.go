@@ -2,7 +2,7 @@
 // fails below a minimum. counted.go lists what counts.
 //
 //	go run ./scripts/cover                         run the tests and print the table
-//	go run ./scripts/cover -missing api/meter      … and list the places in that part that no test covers
+//	go run ./scripts/cover -missing api/meter      … and list the places in that package that no test covers
 //	go run ./scripts/cover -missing "" FILE…       the same from existing profiles made with -coverpkg
 package main
 
@@ -13,9 +13,11 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"os/signal"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,7 +29,7 @@ import (
 const module = "github.com/hivellm/nexus/"
 
 func main() {
-	missing := flag.String("missing", "none", "list what no test covers in the parts whose name contains this")
+	missing := flag.String("missing", "none", "list what no test covers in the packages whose name contains this")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -52,19 +54,19 @@ func run(ctx context.Context, profiles []string, missing string) (failed error) 
 	if err != nil {
 		return errors.Join(failed, err)
 	}
-	for _, p := range counted {
-		if strings.Contains(p.name, missing) {
+	for _, p := range seen.packages() {
+		if strings.Contains(p, missing) {
 			seen.listMissing(os.Stdout, p)
 		}
 	}
 	return errors.Join(failed, seen.conclude(os.Stdout))
 }
 
-// measure runs the tests of all folders in counted. Each test counts for the code in all of them.
+// measure runs the tests of all counted packages and of the simulations. Each test counts for the code in all packages.
 func measure(ctx context.Context, profile string) error {
-	list := folders()
+	list := patterns()
 	command := exec.CommandContext(ctx, "go", append([]string{"test", "-timeout", "30m",
-		"-coverpkg=" + strings.Join(list, ","), "-coverprofile=" + profile}, list...)...)
+		"-coverpkg=" + strings.Join(list, ","), "-coverprofile=" + profile, simulations}, list...)...)
 	command.Stdout, command.Stderr = os.Stderr, os.Stderr
 	if err := command.Run(); err != nil {
 		return fmt.Errorf("tests failed: %w", err)
@@ -82,7 +84,7 @@ type block struct {
 // coverage maps blocks to whether a test covers them.
 type coverage map[block]bool
 
-// read merges profiles: a block is covered if it is in one of them.
+// read merges the counted files of profiles: a block is covered if it is in one of them.
 func read(names []string) (coverage, error) {
 	seen := coverage{}
 	for _, name := range names {
@@ -92,6 +94,9 @@ func read(names []string) (coverage, error) {
 		}
 		for _, p := range profiles {
 			file := strings.TrimPrefix(p.FileName, module)
+			if !counts(file) {
+				continue
+			}
 			for _, b := range p.Blocks {
 				at := block{file, b.StartLine, b.StartCol, b.EndLine, b.NumStmt}
 				seen[at] = seen[at] || b.Count > 0
@@ -101,14 +106,25 @@ func read(names []string) (coverage, error) {
 	return seen, nil
 }
 
-// share is how many of a part's statements are covered.
+// share is how many of a package's statements are covered.
 type share struct{ covered, all int }
 
 func (s share) percent() float64 { return 100 * float64(s.covered) / float64(s.all) }
 
-func (c coverage) of(p part) (s share) {
+// packages returns the directories that have statements, in order.
+func (c coverage) packages() []string {
+	dirs := map[string]bool{}
+	for at := range c {
+		if at.statements > 0 {
+			dirs[path.Dir(at.file)] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(dirs))
+}
+
+func (c coverage) of(dir string) (s share) {
 	for at, covered := range c {
-		if p.holds(at.file) {
+		if path.Dir(at.file) == dir {
 			s.all += at.statements
 			if covered {
 				s.covered += at.statements
@@ -118,22 +134,25 @@ func (c coverage) of(p part) (s share) {
 	return s
 }
 
-// conclude prints the table. It fails if the coverage is too low, or if there is none for a part.
+// conclude prints the table. It fails if the coverage is too low, or if there is none for a subtree.
 func (c coverage) conclude(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	defer w.Flush()
-	fmt.Fprintln(w, "PART\tSTATEMENTS\tNOT COVERED\tCOVERAGE\t")
+	fmt.Fprintln(w, "PACKAGE\tSTATEMENTS\tNOT COVERED\tCOVERAGE\t")
 	row := func(name string, s share) {
 		fmt.Fprintf(w, "%s\t%d\t%d\t%.1f %%\t\n", name, s.all, s.all-s.covered, s.percent())
 	}
 	var total share
-	for _, p := range counted {
-		s := c.of(p)
-		if s.all == 0 {
-			return errors.New("no profile contains " + p.name)
-		}
-		row(p.name, s)
+	packages := c.packages()
+	for _, dir := range packages {
+		s := c.of(dir)
+		row(dir, s)
 		total = share{total.covered + s.covered, total.all + s.all}
+	}
+	for _, subtree := range counted {
+		if !slices.ContainsFunc(packages, func(dir string) bool { return within(dir, subtree) }) {
+			return errors.New("no profile contains " + subtree)
+		}
 	}
 	row("total", total)
 	if total.percent() < floor {
@@ -142,11 +161,11 @@ func (c coverage) conclude(out io.Writer) error {
 	return nil
 }
 
-// listMissing lists the places in a part that no test covers, in order.
-func (c coverage) listMissing(out io.Writer, p part) {
+// listMissing lists the places in a package that no test covers, in order.
+func (c coverage) listMissing(out io.Writer, dir string) {
 	var places []block
 	for at, covered := range c {
-		if !covered && p.holds(at.file) {
+		if !covered && path.Dir(at.file) == dir {
 			places = append(places, at)
 		}
 	}
