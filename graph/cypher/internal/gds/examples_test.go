@@ -11,8 +11,21 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/scripts/cluster"
 )
+
+// pages are the pages of the manual whose procedures Nexus has. The page write-back-to-nodes is not one: it needs
+// gds.graph.nodeLabel.write, and renames properties as it writes them.
+var pages = []string{
+	"algorithms/article-rank", "algorithms/astar", "algorithms/betweenness-centrality", "algorithms/bfs",
+	"algorithms/closeness-centrality", "algorithms/degree-centrality", "algorithms/dijkstra-single-source",
+	"algorithms/dijkstra-source-target", "algorithms/k-core", "algorithms/label-propagation", "algorithms/leiden",
+	"algorithms/local-clustering-coefficient", "algorithms/louvain", "algorithms/node-similarity", "algorithms/page-rank",
+	"algorithms/strongly-connected-components", "algorithms/triangle-count", "algorithms/wcc", "algorithms/yens",
+	"machine-learning/node-embeddings/fastrp",
+	"management-ops/graph-creation/graph-project", "management-ops/graph-creation/graph-project-cypher-projection",
+	"management-ops/graph-drop", "management-ops/graph-exists", "management-ops/graph-list",
+	"management-ops/graph-reads/graph-stream-nodes", "management-ops/utility-functions",
+}
 
 // differences has the examples whose printed results are not ours, by page and by a part of their query.
 var differences = map[string]map[string]string{
@@ -35,18 +48,17 @@ var (
 // TestExamples_OfGDSsManual runs the pages of the manual of GDS 2.13 (github.com/neo4j/graph-data-science, doc/modules/ROOT/pages)
 // as its own tests do: each example, or group of examples, after all statements that set the page up.
 func TestExamples_OfGDSsManual(t *testing.T) {
-	dir, ok := cluster.Shared("data", "gds-manual")
-	if !ok {
-		t.Skip("NOT CHECKED: ../shared/data/gds-manual is absent")
+	checkout := os.Getenv("NEXUS_GDS")
+	if checkout == "" {
+		t.Skip("set NEXUS_GDS to the absolute path of a checkout of github.com/neo4j/graph-data-science, branch 2.13")
 	}
-	pages, _ := filepath.Glob(filepath.Join(dir, "*.adoc"))
 	counts := map[string]int{}
 	for _, path := range pages {
-		page, err := os.ReadFile(path)
+		page, err := os.ReadFile(filepath.Join(checkout, "doc/modules/ROOT/pages", path+".adoc"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		name := strings.TrimSuffix(filepath.Base(path), ".adoc")
+		name := filepath.Base(path)
 		t.Run(name, func(t *testing.T) {
 			base, groups, blocks := newDatabase(t), map[string]*database{}, exampleOrUp.FindAllStringSubmatch(string(page), -1)
 			for _, block := range blocks {
