@@ -221,7 +221,7 @@ func TestMeter_MoreTenantsThanAReportHolds(t *testing.T) {
 func TestMeter_KeepsCountingOnAFullDisk(t *testing.T) {
 	full, err := os.OpenFile("/dev/full", os.O_RDWR, 0)
 	if err != nil {
-		t.Skip(err)
+		t.Skipf("needs the /dev/full of Linux: %v", err)
 	}
 	defer full.Close()
 	bubble.Test(t, func(t *testing.T) {

@@ -3,6 +3,7 @@ package gossip
 import (
 	"net"
 	"net/netip"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -67,6 +68,9 @@ func TestStart_ListensOnlyOnTheHostsAddress(t *testing.T) {
 	bound, err := netip.ParseAddr(g.list.LocalNode().Addr.String())
 	if err != nil || !bound.IsLoopback() {
 		t.Errorf("the advertised address is %s, want a loopback address", g.list.LocalNode().Address())
+	}
+	if runtime.GOOS != "linux" {
+		t.Skip("the rest needs Linux, where 127.0.0.2 is a loopback address")
 	}
 	// A listener on every interface would occupy the port on each loopback address.
 	port := netip.MustParseAddrPort(g.Address()).Port()

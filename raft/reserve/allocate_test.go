@@ -26,7 +26,7 @@ func TestWriteZeros_AllocatesOrFails(t *testing.T) {
 	}
 	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
 	if err != nil {
-		t.Skip(err)
+		t.Skipf("needs the /dev/full of Linux: %v", err)
 	}
 	defer full.Close()
 	if err := writeZeros(full, 0, size); err == nil {

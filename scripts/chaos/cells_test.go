@@ -276,6 +276,7 @@ func (s *service) checkCellDown(t *testing.T) {
 // BenchmarkCells reports the processor time of the servers for a statement: in a single cluster, in the tenant's own cell, and through
 // another cell. The three take turns, so that they share the machine's noise.
 func BenchmarkCells(b *testing.B) {
+	cluster.NeedsLinux(b)
 	home, ctx := cluster.New(b, cluster.Options{}), b.Context()
 	check := func(err error) {
 		if err != nil {

@@ -26,6 +26,7 @@ const (
 // TestColdTenants measures from outside what empty tenants cost a node: memory and disk per tenant, and the time of a
 // start. Status, metrics, ledger ticks and snapshots load none of them.
 func TestColdTenants(t *testing.T) {
+	cluster.NeedsLinux(t)
 	counts := []int{10, 300}
 	if cluster.Full() {
 		counts = []int{10, 1_000, 10_000}

@@ -12,6 +12,7 @@ const idleMostPercent = 8.0
 
 // checkIdle measures the CPU time of an idle cluster.
 func checkIdle(t *testing.T, c *cluster.Cluster) {
+	cluster.NeedsLinux(t)
 	span := time.Duration(cluster.Size(3, 10)) * time.Second
 	if _, err := c.Agree(cluster.Within(t, 30*time.Second)); err != nil {
 		t.Fatal(err)

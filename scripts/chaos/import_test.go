@@ -22,6 +22,7 @@ const maxImporterBytes = 128 << 20
 // TestImport imports NEXUS_IMPORT_SIZE relationships between a fifth as many nodes. The client is killed after a third, and again,
 // together with the leader, after two thirds. It logs the figures of this and of other imports.
 func TestImport(t *testing.T) {
+	cluster.NeedsLinux(t)
 	size, err := strconv.Atoi(os.Getenv("NEXUS_IMPORT_SIZE"))
 	if err != nil {
 		t.Skip("NOT CHECKED: make import, or set NEXUS_IMPORT_SIZE to 250000 or more")

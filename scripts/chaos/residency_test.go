@@ -21,6 +21,7 @@ const (
 // TestResidency reads and writes thirty tenants in turn on nodes whose memory.budget is a third of their data: no
 // request fails, no process takes more than the budget and 512 MiB, and the digests agree.
 func TestResidency(t *testing.T) {
+	cluster.NeedsLinux(t)
 	budget := cluster.Size(16<<20, 256<<20)
 	nodes := 3 * budget / residencyTenants / (residencyText + 200)
 	c := cluster.New(t, cluster.Options{Env: []string{fmt.Sprintf("NEXUS_MEMORY_BUDGET=%d", budget)}})

@@ -20,6 +20,7 @@ const (
 // ready in time, replays at most the end of its log, loads no data, takes little memory, and answers a small tenant
 // without loading the large one.
 func TestRestart(t *testing.T) {
+	cluster.NeedsLinux(t)
 	for _, nodes := range []int{1, 3} {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) { checkRestart(t, nodes) })
 	}

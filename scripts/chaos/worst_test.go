@@ -45,6 +45,7 @@ type hostileTenant struct {
 // the largest bodies, responses that are not read, requests that trickle in or break off. Meanwhile another tenant's
 // point reads take less than a second, no process takes more than memory.budget and 512 MiB, and none ends.
 func TestWorst(t *testing.T) {
+	cluster.NeedsLinux(t)
 	c := cluster.New(t, cluster.Options{Env: []string{fmt.Sprintf("NEXUS_MEMORY_BUDGET=%d", worstBudget)}})
 	ctx := cluster.Within(t, 30*time.Minute)
 	quiet := tenant(t, ctx, c, "quiet")

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"testing"
 	"time"
@@ -38,6 +39,14 @@ func Random(t testing.TB) *rand.Rand {
 	}
 	t.Logf("%s=%d", EnvSeed, seed)
 	return rand.New(rand.NewPCG(seed, 0))
+}
+
+// NeedsLinux skips a test that measures the memory or processor time of a node, unless it runs on Linux.
+func NeedsLinux(t testing.TB) {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("needs Linux: it reads the memory or processor time of a process from /proc")
+	}
 }
 
 // aloneTimeout is the time limit for other whole-product checks on this machine to finish.

@@ -111,6 +111,7 @@ func TestUnpack_StaysInItsFolder(t *testing.T) {
 
 // TestNode_Lifecycle controls a process other than the product, to test the harness itself.
 func TestNode_Lifecycle(t *testing.T) {
+	NeedsLinux(t)
 	dir := t.TempDir()
 	script := filepath.Join(dir, "serve")
 	if err := os.WriteFile(script, []byte("#!/bin/sh\necho started\nwhile :; do read -r line < /dev/zero; done\n"), 0o700); err != nil {

@@ -21,6 +21,7 @@ const (
 
 // TestIdle compares an idle cluster with ten tenants and with very many, then measures first requests.
 func TestIdle(t *testing.T) {
+	cluster.NeedsLinux(t)
 	c := start(t, cluster.Options{})
 	ctx := cluster.Within(t, 40*time.Minute)
 	use := func(clients []*cluster.Client) {

@@ -44,6 +44,7 @@ type largeRun struct {
 // TestLargeDatabase takes a database beyond 2³¹ bytes through everything that handles it as a whole, on the plan enterprise
 // and without any change of a limit.
 func TestLargeDatabase(t *testing.T) {
+	cluster.NeedsLinux(t)
 	c := start(t, cluster.Options{Nodes: 1, Spare: 1, Env: []string{fmt.Sprint("NEXUS_MEMORY_BUDGET=", largeBudget)}})
 	r := &largeRun{T: t, ctx: cluster.Within(t, 55*time.Minute), c: c}
 	r.client = adminTenants(t, r.ctx, c, "large-", "enterprise", 1)[0]
