@@ -21,15 +21,8 @@ import (
 	"github.com/hivellm/nexus/scripts/oidctest"
 )
 
-// serveBehindProxy runs a node with OAuth behind a proxy, as the manual describes it, and returns the URLs of the proxy and of
-// the node's client port.
-func serveBehindProxy(t *testing.T, issuer string) (public, direct string) {
-	proxy := httptest.NewUnstartedServer(nil)
-	t.Cleanup(proxy.Close)
-	public = "http://" + proxy.Listener.Addr().String()
-	c := config.Standalone(t.TempDir())
-	c.HTTP.Listen, c.HealthListen, c.AuthRequired = "127.0.0.1:0", "127.0.0.1:0", true
-	c.OAuth = api.OAuthSettings{Issuer: issuer, Resource: public + "/mcp", MetadataURL: public + api.OAuthMetadataPath + "/mcp", TenantClaim: "org", TenantBy: "name"}
+// runNode runs a node until the test ends. The result returns the URL of a listener by its name in the log.
+func runNode(t *testing.T, c *config.Config) func(listener string) *url.URL {
 	var log apitest.Logged
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
@@ -41,15 +34,27 @@ func serveBehindProxy(t *testing.T, issuer string) (public, direct string) {
 		}
 	})
 	apitest.WaitFor(t, "the node", func() bool { return log.Count("node started") > 0 })
-	to := func(field string) *url.URL {
-		return &url.URL{Scheme: "http", Host: regexp.MustCompile(field + `=(\S+)`).FindStringSubmatch(log.String())[1]}
+	return func(listener string) *url.URL {
+		return &url.URL{Scheme: "http", Host: regexp.MustCompile(" " + listener + `=(\S+)`).FindStringSubmatch(log.String())[1]}
 	}
+}
+
+// serveBehindProxy runs a node with OAuth behind a proxy, as the manual describes it, and returns the URLs of the proxy and of
+// the node's client port.
+func serveBehindProxy(t *testing.T, issuer string) (public, direct string) {
+	proxy := httptest.NewUnstartedServer(nil)
+	t.Cleanup(proxy.Close)
+	public = "http://" + proxy.Listener.Addr().String()
+	c := config.Standalone(t.TempDir())
+	c.HTTP.Listen, c.HealthListen, c.AuthRequired = "127.0.0.1:0", "127.0.0.1:0", true
+	c.OAuth = api.OAuthSettings{Issuer: issuer, Resource: public + "/mcp", MetadataURL: public + api.OAuthMetadataPath + "/mcp", TenantClaim: "org", TenantBy: "name"}
+	to := runNode(t, c)
 	routes := http.NewServeMux()
-	routes.Handle("/mcp", httputil.NewSingleHostReverseProxy(to(" http")))
-	routes.Handle(api.OAuthMetadataPath+"/", httputil.NewSingleHostReverseProxy(to(" health")))
+	routes.Handle("/mcp", httputil.NewSingleHostReverseProxy(to("http")))
+	routes.Handle(api.OAuthMetadataPath+"/", httputil.NewSingleHostReverseProxy(to("health")))
 	proxy.Config.Handler = routes
 	proxy.Start()
-	return public, to(" http").String()
+	return public, to("http").String()
 }
 
 // TestOAuth_TheSDKsClientFindsTheIssuerSignsInAndCallsATool: the client is told only the URL of /mcp and its own registration.
