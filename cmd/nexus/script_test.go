@@ -20,11 +20,14 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"nexus": main})
 }
 
-// TestScripts runs the scripts in testdata/script, which use the command line as users do.
-func TestScripts(t *testing.T) {
+// TestSmoke is the one test outside `make system` whose nodes are processes. They run the test binary, so nothing is built.
+func TestSmoke(t *testing.T) { runScripts(t, "testdata/smoke") }
+
+// runScripts runs the scripts in a directory, which use the command line as users do.
+func runScripts(t *testing.T, dir string) {
 	var ranges atomic.Int32 // the number of port ranges in use, so that scripts never share ports
 	testscript.Run(t, testscript.Params{
-		Dir:                 "testdata/script",
+		Dir:                 dir,
 		RequireExplicitExec: true,
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("NO_COLOR", "1")

@@ -71,10 +71,10 @@ func list(fuzzTime time.Duration) ([]check, error) {
 		{name: "authorization matrix", command: []string{"go", "test", "-count=1", "-v", "-run", "TestDoor/Law5$", "./api/rest"}, says: regexp.MustCompile(`\d+ routes, \d+ cells.*`)},
 		{name: "authorization matrix of RPC", command: []string{"go", "test", "-count=1", "-v", "-run", "TestDoor/Matrix$", "./api/rpc"}, says: regexp.MustCompile(`\d+ verbs, \d+ refusals`)},
 		{name: "peer methods", command: []string{"go", "test", "-count=1", "-v", "-run", "TestPeerMethods", "./api"}, says: regexp.MustCompile(`\d+ peer methods.*`)},
-		{name: "isolation", command: []string{"go", "test", "-count=1", "-v", "./scripts/isolation"}, says: regexp.MustCompile(`\d+ answers, \d+ differ from the run alone`)},
+		{name: "isolation", command: []string{"go", "test", "-count=1", "-tags=system", "-v", "./scripts/isolation"}, says: regexp.MustCompile(`\d+ answers, \d+ differ from the run alone`)},
 		{name: "canary secrets", command: []string{"go", "test", "-count=1", "-v", "-run", "TestDoor/Canaries$", "./api/rest"}, says: regexp.MustCompile(`\d+ canaries.*`)},
 		{name: "architecture rules", command: []string{"go", "test", "-count=1", "./scripts/lint"}},
-		{name: "static analysis", command: []string{"go", "tool", "staticcheck", "./..."}},
+		{name: "static analysis", command: []string{"go", "tool", "staticcheck", "-tags=system", "./..."}},
 		vulnerabilities(),
 	}
 	targets, err := fuzzChecks(fuzzTime)

@@ -2,7 +2,6 @@
 //
 // The race detector makes a test five to ten times slower, and finds in a short run what it finds in a long one through the
 // same code. So a test whose size matters runs small under the detector and with -short, and in its normal size otherwise.
-// .ci/run runs the tests of every file that imports this package both ways; if the file has none, those of its package.
 package size
 
 import "testing"

@@ -25,7 +25,7 @@ type listed struct {
 // listCompiled compiles the product without patches, and returns its packages and what they import.
 func listCompiled(t *testing.T, root string) (all []listed) {
 	list := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-json=ImportPath,Dir,Export,GoFiles", "./cmd/nexus", "./scripts/planted")
-	list.Dir, list.Env, list.Stderr = root, append(os.Environ(), "CGO_ENABLED=0"), os.Stderr
+	list.Dir, list.Stderr = root, os.Stderr
 	out, err := list.Output()
 	if err != nil {
 		t.Fatal(err)

@@ -51,7 +51,7 @@ func newBench(ctx context.Context, root, bin, overlay string, rows []row) *bench
 // compile makes the test binary of a package.
 func (b *bench) compile(ctx context.Context, pkg string) (string, error) {
 	binary := filepath.Join(b.bin, strings.ReplaceAll(strings.TrimPrefix(pkg, "./"), "/", "-")+".test")
-	command := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-overlay", b.overlay, "-o", binary, pkg)
+	command := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-tags=system", "-overlay", b.overlay, "-o", binary, pkg)
 	command.Dir, command.Stderr = b.root, os.Stderr
 	if err := command.Run(); err != nil {
 		return "", fmt.Errorf("the tests of %s do not build", pkg)
