@@ -112,6 +112,8 @@ func (r release) compare(into *report, seed int, d *database, q query, large boo
 	got, want := d.run(q.written, allRules, slack*largeBudget), r.run(q.written, q.writes)
 	into.count(d, q, got)
 	switch {
+	case got.err != nil && want.err == nil && len(q.corrections) > 0 && r.run(q.plain, q.writes).err != nil:
+		into.outcomes["corrected: "+slices.Min(q.corrections)]++
 	case got.err != nil && want.err == nil:
 		into.fail(seed, d, q, got, fmt.Sprintf("the error %q, which the earlier release does not", got.err))
 	case got.err != nil:
