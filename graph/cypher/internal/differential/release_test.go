@@ -100,7 +100,7 @@ func TestPreviousRelease_GivesTheSameAnswers(t *testing.T) {
 			r.requireFewCliffs()
 		})
 	}
-	compare("small", setting(t, "NEXUS_SMALL_GRAPHS", 400), 250, (*generator).fewNodes)
+	compare("small", setting(t, "NEXUS_SMALL_GRAPHS", 750), 250, (*generator).fewNodes)
 	compare("skewed", setting(t, "NEXUS_LARGE_GRAPHS", 40), 500, (*generator).manyNodes)
 }
 
