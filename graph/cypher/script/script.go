@@ -140,8 +140,14 @@ func (r *Reader) last() (Statement, error) {
 	return Statement{}, io.EOF
 }
 
+// gap matches spaces and comments, and graphName what USE can name.
+const (
+	gap       = `(?:\s|//.*|/\*(?:[^*]|\*+[^*/])*\*+/)*`
+	graphName = "(?:`[^`]*`|" + `graph\.byName\s*\([^()]*\)|[\pL\w.$'"-]+)`
+)
+
 // bareUse matches USE without a query, with which scripts for other systems switch the database for the statements that follow.
-var bareUse = regexp.MustCompile(`^(?i:USE(?:\s+DATABASE)?)\s+\S+\s*$`)
+var bareUse = regexp.MustCompile(`^(?i)USE\b` + gap + `(?:DATABASE\b` + gap + `)?` + graphName + gap + `$`)
 
 // CheckUse returns an error for USE without a query. It must end a script: the next statements are meant for another database.
 func (s Statement) CheckUse() error {

@@ -36,3 +36,20 @@ func TestSplitter_TellsWhatIsUnfinished(t *testing.T) {
 		}
 	}
 }
+
+func TestStatement_UseNeedsAQuery(t *testing.T) {
+	for text, refused := range map[string]bool{
+		"USE shop;": true, "use database shop;": true, "/* next */ USE shop;": true, "USE shop // from here on\n;": true,
+		"USE /* now */ shop /* only */;": true, "USE `my shop`;": true, "USE`shop`;": true, "USE graph.byName( 'shop' );": true,
+		"USE shop CREATE ();": false, "USE `shop`CREATE();": false, "USE shop /* a */ CREATE () /* b */;": false,
+		"USE shop // a\nFINISH;": false, "USE graph.byName('shop')CREATE();": false, "USE database CREATE();": false, "USER;": false,
+	} {
+		s, err := NewReader(strings.NewReader(text)).Next()
+		if err != nil {
+			t.Fatalf("%q: %v", text, err)
+		}
+		if err := s.CheckUse(); (err != nil) != refused {
+			t.Errorf("%q: got the error %v, want one: %t", text, err, refused)
+		}
+	}
+}
