@@ -17,7 +17,7 @@ dist-check: ## after dist, as root: the linters, and the package in a fresh root
 
 .PHONY: containers
 containers: build ## as root: the Helm chart against a real API server and compose.yaml, with the containers in namespaces; ONLY=chart or compose
-	$(GO) run ./scripts/containers -nexus bin/nexus -only '$(ONLY)' -servicemonitor-crd '$(SERVICEMONITOR_CRD)'
+	$(GO) run ./scripts/dist/containers -nexus bin/nexus -only '$(ONLY)' -servicemonitor-crd '$(SERVICEMONITOR_CRD)'
 
 test: ## the README's test command
 	$(GO) test ./...
@@ -28,23 +28,23 @@ SYSTEM_TEST = $(GO) test -tags system -count=1 -p 1 -timeout 30m
 SYSTEM_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' '^//go:build system' .)))
 system: ## the suites with processes, which have the build tag "system"; then the upgrade from 6e0b9c8
 	$(SYSTEM_TEST) -skip '^TestSmoke$$' $(SYSTEM_PACKAGES)
-	NEXUS_NEIGHBOUR=6e0b9c8bf14b $(SYSTEM_TEST) -run '^TestUpgrade$$|^TestCompat$$/6e0b9c8' ./scripts/upgrade
+	NEXUS_NEIGHBOUR=6e0b9c8bf14b $(SYSTEM_TEST) -run '^TestUpgrade$$|^TestCompat$$/6e0b9c8' ./scripts/test/upgrade
 
 .PHONY: quick
 quick: ## the product's packages and the checks of structure, with tests in their small sizes
-	GOGC=400 $(GO) test -short -vet=off -p 6 -exec 'env -u GOGC' $$($(GO) list ./... | grep -v /scripts/) ./scripts/lint ./scripts/manual
+	GOGC=400 $(GO) test -short -vet=off -p 6 -exec 'env -u GOGC' $$($(GO) list ./... | grep -v /scripts/) ./scripts/test/lint ./scripts/test/manual
 
 lint: ## layering rules, format, vet, staticcheck, the Go API
 	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { gofmt -l $$(git ls-files '*.go'); exit 1; }
 	$(GO) vet -tags system ./...
 	$(GO) tool staticcheck -tags system ./...
 	.ci/apidiff
-	$(GO) test ./scripts/lint
+	$(GO) test ./scripts/test/lint
 
 check: lint planted system ## everything but benches and chaos
 	$(GO) test -race ./...
 	$(GO) test ./...
-	NEXUS_FULL=1 $(GO) test -count=1 -timeout 30m -v ./scripts/virtual
+	NEXUS_FULL=1 $(GO) test -count=1 -timeout 30m -v ./scripts/test/virtual
 
 WEB := cmd/nexus/console/_web
 .PHONY: console console-check console-screenshots console-bench
@@ -68,13 +68,13 @@ differential: ## generated queries under every kind of plan, and against the bin
 	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -count=1 -timeout 90m -v ./graph/cypher/internal/differential
 
 planted: ## every planted bug, and the test that catches it
-	$(GO) run ./scripts/planted/run
+	$(GO) run ./scripts/test/planted/run
 
 cells: ## cells in full size: moves under load, and with a fault at every step; what requests cost; a simulation of 1 000 cells
-	NEXUS_FULL=1 $(GO) test -tags system -count=1 -p 1 -timeout 60m -v ./tenancy ./scripts/virtual ./scripts/chaos ./api/internal/cells -run '^TestCells|^TestResidence'
+	NEXUS_FULL=1 $(GO) test -tags system -count=1 -p 1 -timeout 60m -v ./tenancy ./scripts/test/virtual ./scripts/test/chaos ./api/internal/cells -run '^TestCells|^TestResidence'
 
 chaos: ## whole-product checks in full size: kills, histories, isolation, lanes; then planted bugs caught from outside
-	NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -tags system -count=1 -timeout 90m -v ./scripts/chaos ./scripts/isolation
+	NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -tags system -count=1 -timeout 90m -v ./scripts/test/chaos ./scripts/test/isolation
 
 .PHONY: amplify
 amplify: ## every function and procedure with all pairs of amplifying arguments, against its charges
@@ -82,35 +82,35 @@ amplify: ## every function and procedure with all pairs of amplifying arguments,
 
 .PHONY: faults
 faults: ## as root: nodes in network namespaces under kills, full disks, cuts and wrong clocks; the alerts in Prometheus
-	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 0 -v ./scripts/chaos -run '^TestHosts_'
+	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 0 -v ./scripts/test/chaos -run '^TestHosts_'
 
 .PHONY: offsite
 offsite: build ## scheduled backups into SeaweedFS under kills and an outage, then a restore from the bucket alone; needs weed, rclone, curl and jq
-	scripts/offsite/check.sh bin/nexus
+	scripts/test/offsite/check.sh bin/nexus
 
 .PHONY: scale
 scale: ## many tenants on three nodes: events that concern them all, an idle cluster, more data than memory
-	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 90m -v ./scripts/scale -skip '^TestLargeDatabase$$'
+	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 90m -v ./scripts/bench/scale -skip '^TestLargeDatabase$$'
 
 .PHONY: large-database
 large-database: ## a database of 3 GiB is written, loaded cold, read, backed up and sent to a new node; needs 12 GiB of memory and 25 GiB of disk
-	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/scale -run '^TestLargeDatabase$$'
+	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/bench/scale -run '^TestLargeDatabase$$'
 
 .PHONY: import
 IMPORT_SIZE ?= 5000000
 import: ## an import of IMPORT_SIZE relationships is killed and resumed twice; time and memory of imports
-	NEXUS_IMPORT_SIZE=$(IMPORT_SIZE) $(GO) test -tags system -count=1 -timeout 40m -v ./scripts/chaos -run '^TestImport$$'
+	NEXUS_IMPORT_SIZE=$(IMPORT_SIZE) $(GO) test -tags system -count=1 -timeout 40m -v ./scripts/test/chaos -run '^TestImport$$'
 
 upgrade: ## a cluster goes from the release before to this one and back, under load, in full size; then from each older release
-	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/upgrade
-	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/upgrade
-	NEXUS_NEIGHBOUR=a90bc24b8ea8 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/upgrade
+	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
+	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
+	NEXUS_NEIGHBOUR=a90bc24b8ea8 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
 
 audit: ## authorization, isolation, canaries, vulnerabilities, static analysis and a minute of each fuzz target, in one table
-	$(GO) run ./scripts/audit
+	$(GO) run ./scripts/test/audit
 
 cover: ## how many statements of cluster mode the tests run, by package; fails below 95 %
-	$(GO) run ./scripts/cover
+	$(GO) run ./scripts/test/cover
 
 # The suite's "latest" does not know the protocol of 2026-07-28 yet. It needs Node 22 or newer, which comes with it.
 CONFORMANCE := bin/mcp-conformance
@@ -126,7 +126,7 @@ CLIENTS_PACKAGES := @hivehub/nexus-sdk@2.1.0 openapi-typescript@7 openapi-fetch@
 clients: ## the npm SDK in both modes, and a client generated from /openapi.json, against a follower
 	mkdir -p $(CLIENTS)
 	npm install --prefix $(CLIENTS) --ignore-scripts --no-audit --no-fund --loglevel=error $(CLIENTS_PACKAGES)
-	NEXUS_CLIENTS=$(CLIENTS) $(GO) test -tags system ./scripts/clients -count=1 -v
+	NEXUS_CLIENTS=$(CLIENTS) $(GO) test -tags system ./scripts/test/clients -count=1 -v
 
 MCP_CLIENTS ?= $(CURDIR)/bin/mcp-clients
 mcp-clients: ## the programs of docs/MEMORY.md with their libraries from npm and a scripted model
@@ -138,13 +138,13 @@ mcp-clients: ## the programs of docs/MEMORY.md with their libraries from npm and
 manual: ## the commands of README.md and docs/, as they are written; PAGE=HTTP for one page
 	mkdir -p $(CLIENTS)
 	npm install --prefix $(CLIENTS) --ignore-scripts --no-audit --no-fund --loglevel=error $$(grep -om1 '@modelcontextprotocol/inspector@[0-9.]*' docs/MCP.md)
-	NEXUS_MANUAL=$(CLIENTS) $(GO) test ./scripts/manual -count=1 -timeout 60m -v -run 'TestPages/$(PAGE)'
+	NEXUS_MANUAL=$(CLIENTS) $(GO) test ./scripts/test/manual -count=1 -timeout 60m -v -run 'TestPages/$(PAGE)'
 
 bench: ## Nexus beside its peers on this machine; docs/BENCHMARKS.md tells more
 	$(GO) run ./scripts/bench
 
 cost: ## what safety costs: admission, cluster mode, quotas, audit and tenants, with and without, side by side
-	$(GO) build -o bin/cost ./scripts/cost
+	$(GO) build -o bin/cost ./scripts/bench/cost
 	taskset -c 0 bin/cost -plans free,pro
 
 FUZZTIME ?= 30s

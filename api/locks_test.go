@@ -14,8 +14,8 @@ import (
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/scripts/bubble"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // locking is a client of a follower, in virtual time.

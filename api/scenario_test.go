@@ -15,7 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft/peer"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // In these scenarios a violation of a replication rule would do harm. docs/PLANTED.md lists the rule for each.

@@ -17,7 +17,7 @@ import (
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/scripts/leaks"
+	"github.com/hivellm/nexus/scripts/test/leaks"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 

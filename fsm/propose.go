@@ -30,5 +30,5 @@ type LevelError = feature.LevelError
 type Features = feature.Level
 
 // Features returns the features of the cluster's current feature level. The result does not follow the level when it rises, so
-// callers must keep neither the result nor a method value of it; scripts/lint checks that.
+// callers must keep neither the result nor a method value of it; scripts/test/lint checks that.
 func (m *Machine) Features() Features { return Features(m.FeatureLevel()) }

@@ -17,7 +17,7 @@ const (
 )
 
 // TestRestart_LoadsNothing opens a store with many records (a million with NEXUS_FULL=1). The time and heap needed
-// before the first query must not grow with their number. scripts/chaos measures the same for a real process.
+// before the first query must not grow with their number. scripts/test/chaos measures the same for a real process.
 func TestRestart_LoadsNothing(t *testing.T) {
 	records, full := 20_000, os.Getenv("NEXUS_FULL") == "1"
 	if full {

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // TestEdges_KeepTheirOrderInEveryLayout grows lists into hubs and shrinks them again, in batches of every size and with ids that

@@ -12,7 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/mcp/memory"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 func decoded[T any](t testing.TB, c called) (answer T) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/mcp/memory"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // randomLesson returns a call of remember with one statement, about entities whose names end in @. Few values are used, so that

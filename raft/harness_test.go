@@ -23,7 +23,7 @@ import (
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/proposer"
 	"github.com/hivellm/nexus/raft/tcp/tcptest"
-	"github.com/hivellm/nexus/scripts/leaks"
+	"github.com/hivellm/nexus/scripts/test/leaks"
 )
 
 func TestMain(m *testing.M) {

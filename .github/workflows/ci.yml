@@ -38,9 +38,9 @@ jobs:
         run: |
           cat >>nexus/.ci/expected-skips <<END
           api/bolt TestPrograms
-          scripts/upgrade TestCompat/a90bc24
-          scripts/upgrade TestCompat/6e0b9c8
-          scripts/upgrade TestCompat/c4860037
+          scripts/test/upgrade TestCompat/a90bc24
+          scripts/test/upgrade TestCompat/6e0b9c8
+          scripts/test/upgrade TestCompat/c4860037
           END
 
       - run: nexus/.ci/run

@@ -9,7 +9,7 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // A path keeps the direction of its relationships, and entities their element ids.

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/internal/neostatus"
-	"github.com/hivellm/nexus/scripts/oidctest"
+	"github.com/hivellm/nexus/scripts/test/oidctest"
 )
 
 // TestToken_TheDriverRenewsOneThatHasExpired: its token manager is not told when a token expires. It calls a follower.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 func TestPackage_ImportsOnlyTheStandardLibrary(t *testing.T) {

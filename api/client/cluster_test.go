@@ -15,7 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/client"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 type transportFunc func(*http.Request) (*http.Response, error)

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // TestPlane_NewIntervalsApplyAtOnce shortens intervals of a day, and then lengthens the windows during an outage of the hub.

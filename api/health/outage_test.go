@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/raft/reserve"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // door asks one node over HTTP.

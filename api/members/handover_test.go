@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // startMixed starts three nodes, of which those in withHub have the hub at their start. It needs virtual time.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/bubble"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // ideal is a reference token bucket, implemented independently of the ledger's code.

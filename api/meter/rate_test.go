@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/bubble"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/scripts/oidctest"
+	"github.com/hivellm/nexus/scripts/test/oidctest"
 )
 
 const metadataURL = "https://example.com/nexus.json"

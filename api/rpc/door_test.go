@@ -17,7 +17,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Everything is asked of a follower. scripts/clients runs the SDK itself.
+// Everything is asked of a follower. scripts/test/clients runs the SDK itself.
 func TestDoor(t *testing.T) {
 	cluster := apitest.Start(t, 3)
 	for name, test := range map[string]func(*testing.T, *world){

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // TestLoad_LargeBodiesComeAtATenantsRate: all clients of a tenant share the rate, and another tenant has its own.

@@ -18,7 +18,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/library"
 	"github.com/hivellm/nexus/graph/fulltext"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // callable is a query that calls one function, procedure or operator with the parameters $p0, $p1 and so on.

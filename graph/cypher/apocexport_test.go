@@ -15,7 +15,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/script"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 func TestRun_APOCExport(t *testing.T) { scenarios(t, "apocexport.txt") }

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// zoneData is the time-zone database, created by scripts/tzdata: a magic line, the release, the sorted names with the
+// zoneData is the time-zone database, created by scripts/gen/tzdata: a magic line, the release, the sorted names with the
 // position of their data, and the data. The host's time zones are never used.
 //
 //go:embed zones.bin

@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // TestIndex_MatchesItsModel sets and removes vectors of all kinds, keeps versions, and holds the answers of each against the

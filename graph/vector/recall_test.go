@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // minRecall is the share of the ten nearest that a search must find on average.

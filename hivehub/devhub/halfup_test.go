@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 

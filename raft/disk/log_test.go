@@ -13,7 +13,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 	"go.uber.org/goleak"
 
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/leaks"
+	"github.com/hivellm/nexus/scripts/test/leaks"
 )
 
 func TestMain(m *testing.M) { leaks.Main(m) }

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 func TestReserve_FollowsTheDisk(t *testing.T) {

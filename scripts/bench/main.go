@@ -16,7 +16,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/cmd/nexus/workload"
 	"github.com/hivellm/nexus/scripts/bench/peer"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // options are the flags.

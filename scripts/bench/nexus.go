@@ -12,7 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/cmd/nexus/workload"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // clusterTimeout bounds the wait for a leader, and for nodes to agree.

@@ -4,7 +4,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // A server is quiet when it takes less than quietTime of a processor within quietSpan. It is waited for up to quietLooks times.

@@ -5,7 +5,7 @@
 //	sbom.go      the modules in a binary, as CycloneDX
 //	pack.go      the archive, and the Debian package from the files in deb/
 //	check.sh     installs and runs the results; lints the unit, the Dockerfile and compose.yaml
-//	chart/       the Helm chart; scripts/containers runs it and compose.yaml
+//	chart/       the Helm chart; scripts/dist/containers runs it and compose.yaml
 //
 // Invariant: no file holds the time or a path of the build. It must not import packages of the product.
 package main

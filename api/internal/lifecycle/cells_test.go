@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/scripts/oidctest"
+	"github.com/hivellm/nexus/scripts/test/oidctest"
 	"github.com/hivellm/nexus/tenancy"
 )
 

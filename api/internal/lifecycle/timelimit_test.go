@@ -17,7 +17,7 @@ import (
 	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/rest"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 

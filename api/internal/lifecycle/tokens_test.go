@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/scripts/oidctest"
+	"github.com/hivellm/nexus/scripts/test/oidctest"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // runIssuer follows an issuer whose keys have the digest that published holds; 0 means that it is down, and 255 that it hangs.

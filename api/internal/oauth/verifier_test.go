@@ -16,7 +16,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"go.uber.org/goleak"
 
-	"github.com/hivellm/nexus/scripts/oidctest"
+	"github.com/hivellm/nexus/scripts/test/oidctest"
 	"github.com/hivellm/nexus/tenancy"
 )
 

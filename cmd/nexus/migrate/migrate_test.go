@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // target applies pieces like a leader. fault can make it fail.

@@ -18,7 +18,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
-	"github.com/hivellm/nexus/scripts/oidctest"
+	"github.com/hivellm/nexus/scripts/test/oidctest"
 )
 
 // runNode runs a node until the test ends. The result returns the URL of a listener by its name in the log.

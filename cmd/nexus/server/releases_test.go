@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/cmd/nexus/config"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // TestRun_OpensTheDataOfEveryRelease reads and changes what testdata/releases/record.sh wrote with each release's binary.

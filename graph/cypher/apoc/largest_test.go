@@ -9,7 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/fn/fntest"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // Nothing here runs at once, and the race detector would take minutes; .ci/run has a step without it.

@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/graph/cypher/plan"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // relationshipQuery draws a query with a condition on a relationship, in any direction, whose nodes are free or bound

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/parse"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // variant is the engine with other planner rules or indexes, which must not change any result.

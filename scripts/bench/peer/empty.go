@@ -9,7 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/raft/tcp"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // EmptyServerCommand is the first argument with which this program must call [EmptyServer] with the others.

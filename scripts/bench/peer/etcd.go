@@ -14,7 +14,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // StartEtcd starts three members of the program in a folder. Clients are spread over them, and share one connection to

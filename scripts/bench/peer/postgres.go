@@ -15,7 +15,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/cmd/nexus/workload"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // inSQL has the statements by their names. $1 is the parameter $id, or else each is an array of a column of $rows.

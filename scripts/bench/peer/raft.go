@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // RaftMemberCommand is the first argument with which this program must call [RaftMember] with the others.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/cmd/nexus/workload"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/bench/peer"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // falkor is FalkorDB on one thread, with Nexus's indexes. It does not sync its writes.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 //go:embed kuzu.mjs

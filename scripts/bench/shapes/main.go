@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // engine is a running database with one graph.

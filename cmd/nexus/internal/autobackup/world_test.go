@@ -21,7 +21,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 var history = catalog.History{ClusterID: "c-1", Epoch: 1}

@@ -14,7 +14,7 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j/dbtype"
 
-	"github.com/hivellm/nexus/scripts/bubble"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // fakeSource answers as Neo4j or Memgraph do. Each node has a relationship to itself, with its own id.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/internal/tenantbench"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/internal/tenantbench"
 )
 
-// options are the flags, which scripts/cost describes and has checked.
+// options are the flags, which scripts/bench/cost describes and has checked.
 type options struct {
 	runs, tenants int
 	span          time.Duration

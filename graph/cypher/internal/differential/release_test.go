@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/graph/cypher/plan"
-	"github.com/hivellm/nexus/scripts/cluster"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // release is a tenant's graph in a node of an earlier release.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/graph/cypher/plan"
-	"github.com/hivellm/nexus/scripts/cluster"
-	"github.com/hivellm/nexus/scripts/size"
+	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 var (

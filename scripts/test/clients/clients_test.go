@@ -1,0 +1,61 @@
+//go:build system
+
+package clients
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/scripts/test/cluster"
+)
+
+func TestClients(t *testing.T) {
+	installed := os.Getenv("NEXUS_CLIENTS")
+	if installed == "" {
+		t.Skip("SKIPPED: needs packages from npm; run make clients")
+	}
+	c, ctx, dir := cluster.New(t, cluster.Options{}), cluster.Within(t, 10*time.Minute), t.TempDir()
+	follower := c.Nodes[0]
+	if c.Leads(ctx, follower) {
+		follower = c.Nodes[1]
+	}
+	var reference json.RawMessage
+	if err := c.Client(c.Operator).Call(ctx, "GET", follower, "/openapi.json", nil, &reference); err != nil {
+		t.Fatal(err)
+	}
+	modules := filepath.Join(installed, "node_modules")
+	err := errors.Join(os.CopyFS(dir, os.DirFS("testdata")), os.Symlink(modules, filepath.Join(dir, "node_modules")),
+		os.WriteFile(filepath.Join(dir, "openapi.json"), reference, 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, program := range []struct{ name, script string }{
+		{"SDK/binary", "node sdk.mjs nexus"},
+		{"SDK/HTTP", "node sdk.mjs http"},
+		{"Generated", `validate-api openapi.json && openapi-typescript openapi.json -o nexus.d.mts &&
+			tsc --strict --skipLibCheck --module nodenext --target es2022 generated.mts && node generated.mjs`},
+	} {
+		t.Run(program.name, func(t *testing.T) {
+			tenant, err := c.Tenant(ctx, program.name, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			command := exec.CommandContext(ctx, "sh", "-c", program.script)
+			command.Dir = dir
+			command.Env = append(os.Environ(), "PATH="+filepath.Join(modules, ".bin")+":"+os.Getenv("PATH"), "no_proxy=127.0.0.1",
+				"NEXUS_ADDR="+follower.HTTP, "NEXUS_API_KEY="+tenant.Key(), "NEXUS_OPERATOR_KEY="+c.Operator)
+			out, err := command.CombinedOutput()
+			if t.Logf("%s", out); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	if c.Leads(ctx, follower) {
+		t.Error("the node that was asked has become the leader")
+	}
+}

@@ -1,0 +1,204 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/hivellm/nexus/scripts/test/planted/patch"
+)
+
+// Variant is how the binary is built.
+type Variant struct {
+	// Planted includes the planted bugs, which NEXUS_PLANT turns on.
+	Planted bool
+	// Race enables the race detector, which needs a C compiler.
+	Race bool
+	// Profile adds a listener for net/http/pprof at the address in NEXUS_BENCH_PPROF. It comes from an overlay, as the
+	// product itself has none.
+	Profile bool
+	// Clock lets Node.SetClock shift the wall clock of one process, by an overlay of package time.
+	Clock bool
+	// NoRateHeaders omits the rate limit headers by an overlay, so that tenants with and without limits get the same
+	// responses. Limits are enforced as usual.
+	NoRateHeaders bool
+}
+
+func (v Variant) name() string {
+	parts := []string{"nexus"}
+	for _, part := range []struct {
+		on   bool
+		name string
+	}{{v.Planted, "planted"}, {v.Race, "race"}, {v.Profile, "profile"}, {v.Clock, "clock"}, {v.NoRateHeaders, "norateheaders"}} {
+		if part.on {
+			parts = append(parts, part.name)
+		}
+	}
+	return strings.Join(parts, "-")
+}
+
+// EnvBinary is the environment variable with the path of an existing binary to use for the plain variant instead of
+// building one.
+const EnvBinary = "NEXUS_BINARY"
+
+// profileSource is the file that the profile variant adds to cmd/nexus.
+const profileSource = `package main
+
+import (
+	"net"
+	"net/http"
+	_ "net/http/pprof"
+	"os"
+)
+
+func init() {
+	address := os.Getenv("NEXUS_BENCH_PPROF")
+	if address == "" {
+		return
+	}
+	listener, err := net.Listen("tcp", address)
+	if err != nil {
+		panic(err)
+	}
+	go http.Serve(listener, nil)
+}
+`
+
+// Root returns the root of the repository: the nearest parent folder with a go.mod.
+func Root() (string, error) {
+	dir, err := os.Getwd()
+	if err != nil {
+		return "", fmt.Errorf("find the repository: %w", err)
+	}
+	for {
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+			return dir, nil
+		}
+		parent := filepath.Dir(dir)
+		if parent == dir {
+			return "", errors.New("find the repository: no go.mod here or above")
+		}
+		dir = parent
+	}
+}
+
+// Build builds the binary of a variant, if it is out of date, and returns its path. Only one process builds at a time.
+func Build(ctx context.Context, v Variant) (string, error) {
+	if ready := os.Getenv(EnvBinary); ready != "" && v == (Variant{}) {
+		return filepath.Abs(ready)
+	}
+	root, err := Root()
+	if err != nil {
+		return "", err
+	}
+	dir := harnessDir()
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return "", fmt.Errorf("create a folder for binaries: %w", err)
+	}
+	unlock, err := lockFile(ctx, filepath.Join(dir, "build.lock"))
+	if err != nil {
+		return "", err
+	}
+	defer unlock()
+	return build(ctx, v, root, dir)
+}
+
+func build(ctx context.Context, v Variant, root, dir string) (string, error) {
+	path := filepath.Join(dir, v.name())
+	args := []string{"build", "-buildvcs=false", "-o", path}
+	env := append(os.Environ(), "CGO_ENABLED=0")
+	if v.Race {
+		args = append(args, "-race")
+		env = append(os.Environ(), "CGO_ENABLED=1")
+	}
+	if v.Profile || v.Planted || v.Clock || v.NoRateHeaders {
+		overlay, err := v.overlay(root, dir)
+		if err != nil {
+			return "", err
+		}
+		args = append(args, "-overlay", overlay)
+	}
+	command := exec.CommandContext(ctx, "go", append(args, "./cmd/nexus")...)
+	command.Dir, command.Env = root, env
+	if out, err := command.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("build %s: %w\n%s", v.name(), err, out)
+	}
+	return path, nil
+}
+
+// overlay writes the overlay of a variant.
+func (v Variant) overlay(root, dir string) (file string, err error) {
+	replace := map[string]string{}
+	if v.Planted {
+		if replace, err = patch.Overlay(root, dir); err != nil {
+			return "", err
+		}
+	}
+	if v.Clock {
+		if err := overlayClock(dir, replace); err != nil {
+			return "", err
+		}
+	}
+	if v.NoRateHeaders {
+		if err := overlayRateHeaders(root, dir, replace); err != nil {
+			return "", err
+		}
+	}
+	if v.Profile {
+		source := filepath.Join(dir, "pprof.go")
+		if err := os.WriteFile(source, []byte(profileSource), 0o600); err != nil {
+			return "", err
+		}
+		replace[filepath.Join(root, "cmd", "nexus", "pprof_overlay.go")] = source
+	}
+	file = filepath.Join(dir, v.name()+"-overlay.json")
+	return file, patch.WriteOverlay(file, replace)
+}
+
+// harnessDir returns the folder for this user's test binaries and locks.
+func harnessDir() string {
+	return filepath.Join(os.TempDir(), fmt.Sprintf("nexus-harness-%d", os.Getuid()))
+}
+
+// lockFile waits for an exclusive lock on a file. The kernel releases it if this process dies.
+func lockFile(ctx context.Context, path string) (unlock func(), err error) {
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, fmt.Errorf("lock %s: %w", path, err)
+	}
+	err = Until(ctx, "the lock "+path, func() (bool, error) { return tryLock(file) })
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return func() { _ = file.Close() }, nil // closing releases the lock
+}
+
+func tryLock(file *os.File) (bool, error) {
+	err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+	if errors.Is(err, syscall.EWOULDBLOCK) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// Shared returns a path in the shared data, which is in NEXUS_SHARED or in ../shared beside the repository, and reports
+// whether it exists.
+func Shared(parts ...string) (string, bool) {
+	base := os.Getenv("NEXUS_SHARED")
+	if base == "" {
+		root, err := Root()
+		if err != nil {
+			return "", false
+		}
+		base = filepath.Join(filepath.Dir(root), "shared")
+	}
+	path := filepath.Join(append([]string{base}, parts...)...)
+	_, err := os.Stat(path)
+	return path, !errors.Is(err, fs.ErrNotExist) && err == nil
+}

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"slices"
+	"strings"
+)
+
+// floor is the minimum share of statements, in percent, that tests must cover.
+const floor = 95
+
+// counted holds the subtrees with the code of cluster mode: who a caller is, what it may do and how much, and what keeps
+// tenants apart. Every file below them counts unless it is excluded, so code that is added or moved there is measured.
+var counted = []string{"api", "fsm", "hivehub", "mcp", "tenancy"}
+
+// excluded holds the subtrees that decide nothing about callers and tenants.
+var excluded = []string{
+	"api/apitest", "fsm/fsmtest", // test helpers
+	"api/client", "api/types", // the client library
+	"api/packstream", "api/tagged", "api/transfer", "api/rest/openapi", // data formats
+	"mcp/advice", "mcp/embedding", "mcp/memory", // what tools do within one database
+}
+
+// simulations is the package that tests cells and HiveHub's published contract. Its own code does not count.
+const simulations = "./scripts/test/virtual"
+
+// counts reports whether a file, relative to the repository's root, is measured.
+func counts(file string) bool {
+	holds := func(subtree string) bool { return within(file, subtree) }
+	return slices.ContainsFunc(counted, holds) && !slices.ContainsFunc(excluded, holds)
+}
+
+func within(path, subtree string) bool { return strings.HasPrefix(path+"/", subtree+"/") }
+
+// patterns returns the counted subtrees as patterns for the go command.
+func patterns() (list []string) {
+	for _, subtree := range counted {
+		list = append(list, "./"+subtree+"/...")
+	}
+	return list
+}

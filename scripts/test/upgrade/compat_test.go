@@ -1,0 +1,273 @@
+//go:build system
+
+package upgrade
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/scripts/test/cluster"
+)
+
+// expected is an archive's want.json: the responses of the node that wrote it.
+type expected struct {
+	// Answers are the columns and the rows by tenant and "DATABASE QUERY".
+	Answers []map[string][2]json.RawMessage `json:"answers"`
+	// Digest has for each reading rows of tenant, database, digest and bytes.
+	Digest [][][4]any `json:"digest"`
+}
+
+// TestCompat opens the data folder of killed nodes of each earlier release and finds all data. After changes, stopped
+// or killed, the previous release opens its own again.
+func TestCompat(t *testing.T) {
+	for _, commit := range []string{"a90bc24", "6e0b9c8", "c4860037"} {
+		t.Run(commit, func(t *testing.T) { checkCompat(t, commit) })
+	}
+}
+
+func checkCompat(t *testing.T, commit string) {
+	previous, current := releases(t)
+	archive, there := cluster.Shared("compat", commit+".tar.gz")
+	if !there {
+		t.Skipf("SKIPPED: there is no %s, a data folder of an earlier release", archive)
+	}
+	endings := []string{"stopped", "killed"}
+	if !strings.HasPrefix(cluster.NeighbourCommit(), commit) {
+		previous, endings = current, endings[1:]
+	}
+	release, err := cluster.Alone(cluster.Within(t, 10*time.Minute))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(release)
+	for _, how := range endings {
+		t.Run(how, func(t *testing.T) {
+			ctx := cluster.Within(t, 3*time.Minute)
+			dir, want := unpack(t, archive)
+			d := develop(t, ctx, dir, current)
+			checkExpected(t, ctx, d, want)
+			checkOnce(t, ctx, d)
+			left := makeChanges(t, ctx, d, want)
+			if err := end(ctx, d, how); err != nil {
+				t.Fatal(err)
+			}
+			d = develop(t, ctx, dir, previous)
+			left.check(t, ctx, d)
+			if err := end(ctx, d, "stopped"); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+}
+
+func unpack(t *testing.T, archive string) (dir string, want expected) {
+	t.Helper()
+	file, err := os.Open(archive)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	content, err := gzip.NewReader(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir = t.TempDir()
+	if err := cluster.Unpack(content, dir); err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(filepath.Join(dir, "want.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(text, &want); err != nil || len(want.Answers) == 0 || len(want.Digest) == 0 {
+		t.Fatalf("want.json of %s: got %d tenants, %d digests, %v, want some of both", archive, len(want.Answers), len(want.Digest), err)
+	}
+	return dir, want
+}
+
+// develop starts a development cluster on a folder. It ends with the test; its log is shown if the test failed.
+func develop(t *testing.T, ctx context.Context, dir, binary string) *cluster.Development {
+	t.Helper()
+	began := time.Now()
+	d, err := cluster.Develop(ctx, dir, binary)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Logf("%s is ready after %v", filepath.Base(binary), time.Since(began).Round(time.Millisecond))
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(d.Tail(20))
+		}
+		if err := d.End(context.WithoutCancel(ctx)); err != nil {
+			t.Error(err)
+		}
+	})
+	return d
+}
+
+func end(ctx context.Context, d *cluster.Development, how string) error {
+	if how == "killed" {
+		return d.Kill(ctx)
+	}
+	return d.End(ctx)
+}
+
+// checkExpected runs every query of the archive on every node, and compares the digests.
+func checkExpected(t *testing.T, ctx context.Context, d *cluster.Development, want expected) {
+	t.Helper()
+	for i, answers := range want.Answers {
+		for question, answer := range answers {
+			database, text, _ := strings.Cut(question, " ")
+			for _, n := range d.Nodes {
+				got := askBuilt(t, ctx, d.Tenants[i], n, cluster.Query{Text: text, Database: database})
+				if !same(got.Columns, answer[0]) || !same(got.RawRows, answer[1]) {
+					t.Errorf("%s, %s: %s: got\n%s%s, want\n%s%s", n.Name, d.Tenants[i].Name, question, got.Columns, got.RawRows, answer[0], answer[1])
+				}
+			}
+		}
+	}
+	digest, err := d.Agree(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := digestLines(rowsOf(digest))
+	for _, reading := range want.Digest {
+		if want := digestLines(reading); !slices.Equal(got, want) {
+			t.Errorf("digests: got\n%v, want\n%v", got, want)
+		}
+	}
+}
+
+// replacedDataExpires is the day on which nodes delete the databases that a restore replaced in the archive of c4860037.
+var replacedDataExpires = time.Date(2027, time.March, 29, 0, 0, 0, 0, time.UTC)
+
+// digestLines returns the rows that have not expired, sorted: want.json orders databases by name, a node by number.
+func digestLines(rows [][4]any) (lines []string) {
+	for _, row := range rows {
+		if line := fmt.Sprint(row); time.Now().Before(replacedDataExpires) || !strings.Contains(line, " (restore ") {
+			lines = append(lines, line)
+		}
+	}
+	slices.Sort(lines)
+	return lines
+}
+
+// askBuilt repeats a query while it shows an index that is being built, as some are after their database was loaded.
+func askBuilt(t *testing.T, ctx context.Context, k *cluster.Tenant, n *cluster.Node, q cluster.Query) (answer *cluster.Answer) {
+	t.Helper()
+	err := cluster.Until(ctx, "the indexes to be built", func() (bool, error) {
+		answer = ask(t, ctx, k, n, q)
+		return !bytes.Contains(answer.RawRows, []byte(`"POPULATING"`)), nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return answer
+}
+
+// same compares JSON regardless of spaces and escapes; numbers are compared as text.
+func same(a, b json.RawMessage) bool { return canonical(a) == canonical(b) }
+
+// shortTime is a time without seconds, as releases up to 6e0b9c8 write it if they are 0 (decision 0033).
+var shortTime = regexp.MustCompile(`"((?:\d{4}-\d\d-\d\dT)?\d\d:\d\d)((?:Z|[+-]\d\d:\d\d)?(?:\[[^"]*\])?)"`)
+
+func canonical(text json.RawMessage) string {
+	text = shortTime.ReplaceAll(text, []byte(`"$1:00$2"`))
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	var value any
+	if err := decoder.Decode(&value); err != nil {
+		return "not JSON: " + string(text)
+	}
+	return fmt.Sprintf("%#v", value)
+}
+
+// checkOnce retries a write with its Idempotency-Key. Keys are kept for 20 minutes of log time: in a younger folder the
+// write is replayed, in an older one it is applied again, and from then on replayed.
+func checkOnce(t *testing.T, ctx context.Context, d *cluster.Development) {
+	t.Helper()
+	for _, k := range d.Tenants {
+		once := cluster.Query{Text: "CREATE (:Once)", Key: "compat-1"}
+		replayed := ask(t, ctx, k, d.Nodes[0], once).Replayed
+		made := count(t, ctx, k, d.Nodes[0])
+		if !replayed && made != 2 || made > 2 {
+			t.Errorf("%s: got %d nodes after a retry (replayed: %v), want 2, or 1 if replayed", k.Name, made, replayed)
+		}
+		for _, n := range d.Nodes {
+			if !ask(t, ctx, k, n, once).Replayed {
+				t.Errorf("%s, %s: a retry was applied again, want a replayed response", n.Name, k.Name)
+			}
+			if got := count(t, ctx, k, n); got != made {
+				t.Errorf("%s, %s: got %d nodes, want %d", n.Name, k.Name, got, made)
+			}
+		}
+	}
+}
+
+func count(t *testing.T, ctx context.Context, k *cluster.Tenant, n *cluster.Node) int64 {
+	t.Helper()
+	made, err := ask(t, ctx, k, n, cluster.Query{Text: "MATCH (o:Once) RETURN count(o)"}).Int()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return made
+}
+
+// changes is what this release wrote into a folder.
+type changes struct {
+	want    expected
+	written cluster.Query
+	rows    []string // its result, by tenant
+}
+
+// makeChanges writes to every tenant, and records what the previous release must find.
+func makeChanges(t *testing.T, ctx context.Context, d *cluster.Development, asked expected) changes {
+	t.Helper()
+	r := changes{written: cluster.Query{Text: "MATCH (p:P) WHERE p.id < 50 SET p.seen = [1, 2.5] RETURN count(p), collect(p.id)[..3]", Key: "compat-2"}}
+	for i, k := range d.Tenants {
+		r.rows = append(r.rows, string(ask(t, ctx, k, d.Nodes[1], r.written).RawRows))
+		answers := map[string][2]json.RawMessage{}
+		for question := range asked.Answers[i] {
+			database, text, _ := strings.Cut(question, " ")
+			answer := askBuilt(t, ctx, k, d.Nodes[2], cluster.Query{Text: text, Database: database})
+			answers[question] = [2]json.RawMessage{answer.Columns, answer.RawRows}
+		}
+		r.want.Answers = append(r.want.Answers, answers)
+	}
+	digest, err := d.Agree(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.want.Digest = [][][4]any{rowsOf(digest)}
+	return r
+}
+
+// check checks all of it, including the replay of the write.
+func (r changes) check(t *testing.T, ctx context.Context, d *cluster.Development) {
+	t.Helper()
+	checkExpected(t, ctx, d, r.want)
+	for i, k := range d.Tenants {
+		for _, n := range d.Nodes {
+			if got := ask(t, ctx, k, n, r.written); !got.Replayed || string(got.RawRows) != r.rows[i] {
+				t.Errorf("%s, %s: retry: got %s (replayed: %v), want %s, replayed", n.Name, k.Name, got.RawRows, got.Replayed, r.rows[i])
+			}
+		}
+	}
+}
+
+func rowsOf(digest cluster.Digest) (rows [][4]any) {
+	for _, one := range digest.Databases {
+		rows = append(rows, [4]any{one.TenantID, one.Database, one.Digest, float64(one.Bytes)})
+	}
+	return rows
+}
