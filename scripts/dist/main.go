@@ -116,7 +116,7 @@ func (r *release) askNative() error {
 func (r *release) build(system, arch string) (binary string, err error) {
 	binary = filepath.Join(r.work, "nexus-"+system+"-"+arch)
 	_, err = run([]string{"CGO_ENABLED=0", "GOOS=" + system, "GOARCH=" + arch}, "go", "build", "-trimpath", "-buildvcs=false",
-		"-ldflags=-s -w -X main.linkedVersion="+r.version+" -X main.linkedRevision="+r.revision, "-o", binary, "./cmd/nexus")
+		"-ldflags=-s -w -X "+cliPackage+".linkedVersion="+r.version+" -X "+cliPackage+".linkedRevision="+r.revision, "-o", binary, "./cmd/nexus")
 	return binary, err
 }
 
@@ -166,3 +166,6 @@ func run(environment []string, program string, arguments ...string) (string, err
 	}
 	return strings.TrimSpace(string(out)), nil
 }
+
+// cliPackage has the variables that the linker sets.
+const cliPackage = "github.com/hivellm/nexus/cmd/nexus/internal/cli"

@@ -1,0 +1,52 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+// fromGoRun reports whether "go run" built this program. Its file is deleted at the end.
+func fromGoRun() bool {
+	executable, err := os.Executable()
+	return err == nil && slices.Contains(strings.Split(filepath.ToSlash(filepath.Dir(executable)), "/"), "exe") &&
+		strings.Contains(executable, "go-build")
+}
+
+// commandName returns the command that runs this program.
+func commandName() string {
+	if fromGoRun() {
+		return "go run ./cmd/nexus"
+	}
+	executable, err := os.Executable()
+	if err != nil {
+		return "nexus"
+	}
+	return executable
+}
+
+// followLauncher cancels the context when the parent "go run" is gone, since that forwards Ctrl-C but no other signal.
+func followLauncher(ctx context.Context, cancel context.CancelCauseFunc) {
+	parent := os.Getppid()
+	if !fromGoRun() || parent == 1 {
+		return
+	}
+	go func() {
+		ticker := time.NewTicker(500 * time.Millisecond)
+		defer ticker.Stop()
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-ticker.C:
+				if os.Getppid() != parent {
+					cancel(errors.New("the parent process has ended"))
+				}
+			}
+		}
+	}()
+}

@@ -1,0 +1,108 @@
+package cli
+
+import (
+	"cmp"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/api/transfer/export"
+	sources "github.com/hivellm/nexus/api/transfer/source"
+)
+
+func (p *program) exportCommand() *cobra.Command {
+	var database, format, only string
+	command := &cobra.Command{
+		Use:   "export [FILE]",
+		Short: "Export a database as JSON Lines, CSV, a Cypher script or GraphML, to a file or to standard output",
+		Args:  cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, arguments []string) error {
+			path := cmp.Or(strings.Join(arguments, ""), "-")
+			if err := checkExportName(path, format); err != nil {
+				return err
+			}
+			what, err := export.New(cmp.Or(format, sources.FormatOf(path)), only)
+			if err != nil {
+				return usage("%s", err)
+			}
+			cluster, err := p.client()
+			if err != nil {
+				return err
+			}
+			query := url.Values{"database": {database}, "format": {what.Name}, "only": {only}}
+			return cluster.Download(c.Context(), "/export?"+query.Encode(), func(body io.Reader) error {
+				if err := p.saveExport(path, body); err != nil {
+					return fmt.Errorf("the export is not complete: %w", err)
+				}
+				return nil
+			})
+		},
+	}
+	command.Flags().StringVar(&database, "database", "", "database (default: default)")
+	command.Flags().StringVar(&format, "format", "", "jsonl, csv, cypher or graphml (default: by the file's name, else jsonl)")
+	command.Flags().StringVar(&only, "only", "", "some of schema,nodes,relationships (default: all)")
+	return command
+}
+
+// unwritten are the extensions of formats and of packings that an export does not have.
+var unwritten = strings.Fields(`.xlsx .xlsm .xls .xlsb .ods .parquet .pq .feather .arrow .avro .orc .tsv .edges .edgelist .gml .gexf .dot .gv .net .gdf .graphson
+	.ttl .nt .rdf .jsonld .sql .sqlite .db .dump .yaml .yml .html .pdf .zip .tar .tgz .bz2 .xz .zst .lz4 .7z`)
+
+// checkExportName refuses a name that asks for what is not written, unless --format says what to write.
+func checkExportName(path, format string) error {
+	if extension := filepath.Ext(strings.TrimSuffix(strings.ToLower(path), ".gz")); format == "" && slices.Contains(unwritten, extension) {
+		return usage("an export is not written as %s: end the name in .jsonl, .csv, .cypher or .graphml, perhaps with .gz, or say --format", extension[1:])
+	}
+	return nil
+}
+
+// saveExport writes to standard output, or to a file that gets its name once it is whole.
+func (p *program) saveExport(path string, body io.Reader) error {
+	if path == "-" {
+		return p.copyExport(p.out, body)
+	}
+	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
+		return usage("%s is not a regular file: name one, or redirect standard output", path)
+	}
+	file, err := os.CreateTemp(filepath.Dir(path), ".nexus-export-")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(file.Name())
+	if strings.EqualFold(filepath.Ext(path), ".gz") {
+		packed := gzip.NewWriter(file)
+		err = cmp.Or(p.copyExport(packed, body), packed.Close())
+	} else {
+		err = p.copyExport(file, body)
+	}
+	if err := errors.Join(err, file.Sync(), file.Close()); err != nil {
+		return err
+	}
+	return os.Rename(file.Name(), path)
+}
+
+// copyExport shows on a terminal how much has arrived; the whole size is not known.
+func (p *program) copyExport(out io.Writer, body io.Reader) error {
+	shown := isTerminal(p.notes) && !isTerminal(out)
+	for mebibytes := 1; ; mebibytes++ {
+		switch _, err := io.CopyN(out, body, 1<<20); {
+		case err == io.EOF:
+			return nil
+		case err != nil:
+			return err
+		case shown:
+			fmt.Fprintf(p.notes, "\rexported %d MiB", mebibytes)
+			if mebibytes == 1 {
+				defer fmt.Fprintln(p.notes)
+			}
+		}
+	}
+}

@@ -1,0 +1,112 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/cmd/nexus/internal/hubcheck"
+	"github.com/hivellm/nexus/cmd/nexus/output"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// environmentServiceKey has the service key itself, as in HiveHub's SDK.
+const environmentServiceKey = "HIVEHUB_CLOUD_SERVICE_API_KEY"
+
+// hubCheckOptions are the argument and flags of "nexus hub check".
+type hubCheckOptions struct{ url, userID, serviceKeyFile, accessKeyFile string }
+
+func (p *program) hubCheckCommand() *cobra.Command {
+	var o hubCheckOptions
+	command := &cobra.Command{
+		Use:   "check URL --user-id ID",
+		Short: "Show which calls a HiveHub serves, how its responses are interpreted, and the settings to use; changes nothing",
+		Args:  cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, arguments []string) error {
+			o.url = arguments[0]
+			return p.checkHub(c.Context(), o)
+		},
+	}
+	flags := command.Flags()
+	flags.StringVar(&o.userID, "user-id", "", "id of a user whom the hub knows")
+	flags.StringVar(&o.serviceKeyFile, "service-key-file", "", "file with the key for HiveHub's API (default: $"+environmentServiceKey+")")
+	flags.StringVar(&o.accessKeyFile, "access-key-file", "", "file with a key of that user, to try its validation")
+	return command
+}
+
+func (p *program) checkHub(ctx context.Context, o hubCheckOptions) error {
+	serviceKey, options, err := o.read()
+	if err != nil {
+		return usage("%s", err)
+	}
+	client, err := hivehub.New(hivehub.Config{URL: o.url, ServiceKey: serviceKey, Logger: slog.New(slog.NewTextHandler(p.notes, nil))})
+	if err != nil {
+		return usage("%s", err)
+	}
+	defer client.Close()
+	report := hubcheck.Run(ctx, client, options)
+	if file, err := filepath.Abs(o.serviceKeyFile); err == nil && o.serviceKeyFile != "" && len(report.Settings) > 0 {
+		report.Settings = slices.Insert(report.Settings, 1, fmt.Sprintf("service_key_file = %q", file))
+	}
+	if err := p.printHubCheck(report); err != nil {
+		return err
+	}
+	if len(report.Settings) == 0 {
+		return errors.New("no contract works with these responses: check the URL, the service key and --user-id")
+	}
+	return nil
+}
+
+func (o hubCheckOptions) read() (serviceKey tenancy.Secret, options hubcheck.Options, err error) {
+	options = hubcheck.Options{URL: o.url, UserID: o.userID}
+	if err := hivehub.CheckUserID(o.userID); err != nil {
+		return serviceKey, options, fmt.Errorf("--user-id is required: %w", err)
+	}
+	if serviceKey = tenancy.NewSecret(os.Getenv(environmentServiceKey)); o.serviceKeyFile != "" {
+		serviceKey, err = provision.ReadKey(o.serviceKeyFile)
+	} else if serviceKey.IsZero() {
+		err = errors.New("--service-key-file or $" + environmentServiceKey + " is required")
+	}
+	if err != nil || o.accessKeyFile == "" {
+		return serviceKey, options, err
+	}
+	text, err := provision.ReadKey(o.accessKeyFile)
+	if err != nil {
+		return serviceKey, options, err
+	}
+	var ok bool
+	if options.Key, ok = hivehub.ParseAccessKey(text.Reveal()); !ok {
+		err = errors.New("--access-key-file has a key of Nexus or no key at all, and a node would not send it to the hub")
+	}
+	return serviceKey, options, err
+}
+
+func (p *program) printHubCheck(report hubcheck.Report) error {
+	text, err := json.Marshal(report)
+	if err != nil {
+		return err
+	}
+	asTable := false
+	err = p.printer().Data(text, func() (output.Table, error) {
+		asTable = true
+		table := output.Table{Columns: []string{"call", "origin", "result", "understood"}}
+		for _, c := range report.Calls {
+			table.Rows = append(table.Rows, []string{c.Call, c.Origin, c.Result, c.Understood})
+		}
+		return table, nil
+	})
+	if err == nil && asTable && len(report.Settings) > 0 {
+		p.printer().Note("\nsettings to use:\n[hivehub]\n%s", strings.Join(report.Settings, "\n"))
+	}
+	return err
+}

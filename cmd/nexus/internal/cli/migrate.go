@@ -1,0 +1,213 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/migrate"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/cmd/nexus/server"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+type migrateOptions struct {
+	from, tenant string
+	dryRun       bool
+}
+
+func (p *program) migrateCommand() *cobra.Command {
+	var o migrateOptions
+	command := &cobra.Command{
+		Use:   "migrate --from DIR --tenant TENANT",
+		Short: "Copy a standalone node's databases to a tenant of a running cluster (operator key)",
+		Long: "The standalone node must be stopped; its data is not changed. Each database is copied, including ids, to one with the same\n" +
+			"name, which must be empty or missing. To continue an interrupted migration, run the same command again. At the end, the\n" +
+			"digests of both databases are compared.",
+		Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error { return p.migrate(c.Context(), o) },
+	}
+	flags := command.Flags()
+	flags.StringVar(&o.from, "from", "", "data directory of the standalone node")
+	flags.StringVar(&o.tenant, "tenant", "", "target `TENANT`, by name or id")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "only show what would be copied, and whether it fits the tenant's limits")
+	return command
+}
+
+// migratedDatabase is a database in the command's output.
+type migratedDatabase struct {
+	Database      string `json:"database"`
+	Nodes         uint64 `json:"nodes"`
+	Relationships uint64 `json:"relationships"`
+	Bytes         uint64 `json:"bytes"`
+	Digest        string `json:"digest"`
+	// State is "fits", "copied" or "was there".
+	State string `json:"state"`
+}
+
+func (p *program) migrate(ctx context.Context, o migrateOptions) error {
+	if o.from == "" || o.tenant == "" {
+		return usage("--from and --tenant are required: see nexus migrate --help")
+	}
+	cluster, err := p.client()
+	if err != nil {
+		return err
+	}
+	target, err := findTarget(ctx, cluster, o.tenant)
+	if err != nil {
+		return err
+	}
+	switch id, err := provision.StandaloneID(o.from); {
+	case err != nil:
+		return err
+	case id == "":
+		return usage("%s is not the data directory of a standalone node", o.from)
+	}
+	return server.ReadStandalone(ctx, o.from, func(machine *fsm.Machine, tenant tenancy.ID) error {
+		list, err := sourceOf(machine, tenant).migrate(ctx, p, cluster, target, o.dryRun)
+		return errors.Join(err, p.printMigrated(list, o.dryRun))
+	})
+}
+
+func (p *program) printMigrated(list []migratedDatabase, dryRun bool) error {
+	if len(list) == 0 {
+		return nil
+	}
+	columns := []string{"database", "nodes", "relationships", "bytes", "digest", "state"}
+	return p.printValue(map[string]any{"databases": list, "dry_run": dryRun}, "databases", columns)
+}
+
+// findTarget returns the tenant that receives the databases, by name or id.
+func findTarget(ctx context.Context, cluster *client.Client, argument string) (types.Tenant, error) {
+	admin := cluster.API().Admin()
+	id, err := resolveTenant(ctx, admin, argument)
+	if err != nil {
+		return types.Tenant{}, err
+	}
+	return admin.Tenant(ctx, id)
+}
+
+// source is a tenant in a machine that serves no clients.
+type source struct {
+	machine   *fsm.Machine
+	tenant    tenancy.ID
+	databases []fsm.Database
+}
+
+func sourceOf(machine *fsm.Machine, tenant tenancy.ID) *source {
+	return &source{machine, tenant, machine.Registry().Databases(tenant)}
+}
+
+// migrate copies all databases, or only checks the limits.
+func (s *source) migrate(ctx context.Context, p *program, cluster *client.Client, to types.Tenant, dryRun bool) ([]migratedDatabase, error) {
+	if err := s.checkFits(to.Limits); err != nil {
+		return nil, err
+	}
+	var list []migratedDatabase
+	for _, d := range s.databases {
+		result, err := s.migrateDatabase(ctx, p, tenantTarget(cluster, to.ID, d.Name), d, dryRun)
+		if err != nil {
+			return list, fmt.Errorf("database %s: %w", d.Name, err)
+		}
+		list = append(list, result)
+	}
+	return list, nil
+}
+
+// checkFits checks the tenant's limits before anything is sent. Its other databases are only counted when pieces
+// arrive.
+func (s *source) checkFits(wire types.Limits) error {
+	limits, err := client.TenancyLimits(wire)
+	if err != nil {
+		return err
+	}
+	sum := tenancy.Usage{Databases: uint64(len(s.databases))}
+	for _, d := range s.databases {
+		meta, err := s.machine.Meta(s.tenant, d.Number)
+		if err != nil {
+			return err
+		}
+		sum = sum.Plus(tenancy.Usage{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes})
+	}
+	if refused := tenancy.CheckGrowth(limits, tenancy.Usage{}, sum); refused != nil {
+		return &client.Problem{Code: refusal.StorageQuotaExceeded, Status: http.StatusForbidden, Detail: "nothing was copied: " + refused.Error()}
+	}
+	return nil
+}
+
+func (s *source) migrateDatabase(ctx context.Context, p *program, to importTarget, d fsm.Database, dryRun bool) (migratedDatabase, error) {
+	pinned, err := s.machine.Pin(ctx, s.tenant, d.Number)
+	if err != nil {
+		return migratedDatabase{}, err
+	}
+	defer pinned.Release()
+	meta := pinned.Graph.Meta()
+	result := migratedDatabase{d.Name, meta.Nodes, meta.Relationships, meta.Bytes, meta.Digest.String(), "fits"}
+	if dryRun {
+		state, err := to.Send(ctx, nil)
+		if err == nil && state.Nodes+state.Relationships > 0 && state.Digest != result.Digest {
+			p.printer().Note("database %s: the target already has %d nodes; the migration continues only if they were copied from this source", d.Name, state.Nodes)
+		}
+		return result, err
+	}
+	progress := p.progress(d.Name)
+	defer progress.end()
+	report, err := migrate.Database(ctx, pinned.Graph, to, progress.update)
+	if errors.Is(err, migrate.ErrDiffers) {
+		err = &client.Problem{Code: refusal.AlreadyExists, Status: http.StatusConflict, Detail: err.Error()}
+	}
+	result.State = "copied"
+	if report.Pieces == 0 {
+		result.State = "was there"
+	}
+	return result, err
+}
+
+// importTarget is a database of the target tenant, or of a restore that is prepared for it. parent is the path of either.
+type importTarget struct {
+	cluster          *client.Client
+	parent, database string
+}
+
+func tenantTarget(cluster *client.Client, tenant, database string) importTarget {
+	return importTarget{cluster, "/admin/tenants/" + url.PathEscape(tenant), database}
+}
+
+// Send implements migrate.Target.
+func (t importTarget) Send(ctx context.Context, piece []byte) (migrate.State, error) {
+	has, err := t.send(ctx, piece)
+	return migrate.State{Digest: has.Digest, Nodes: has.Nodes, Relationships: has.Relationships, Bytes: has.Bytes}, markUnknown(err)
+}
+
+func (t importTarget) send(ctx context.Context, piece []byte) (has types.Copy, err error) {
+	var body any
+	if piece != nil {
+		body = client.Raw(piece)
+	}
+	err = t.cluster.Into(ctx, http.MethodPost, t.parent+"/import?database="+url.QueryEscape(t.database), body, &has)
+	return has, err
+}
+
+// markUnknown wraps the error of a call that may have had its effect, or may have it when it is repeated.
+func markUnknown(err error) error {
+	var (
+		interrupted *client.Interrupted
+		unreachable *client.Unreachable
+		problem     *client.Problem
+	)
+	switch {
+	case errors.As(err, &interrupted), errors.As(err, &unreachable):
+		return &migrate.Unknown{Cause: err}
+	case errors.As(err, &problem) && (problem.Code == refusal.UnknownOutcome || problem.Status == http.StatusServiceUnavailable):
+		return &migrate.Unknown{Cause: err}
+	}
+	return err
+}

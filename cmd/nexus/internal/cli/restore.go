@@ -1,0 +1,181 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
+)
+
+// sourceHelp explains the argument of the commands that read a backup.
+const sourceHelp = "SOURCE is a backup, a directory of backups (the newest that fits is taken), the data directory of a stopped node, or - for\nstandard input. A backup or a directory may be s3://BUCKET/PREFIX. The log archived in a backup.target is replayed too."
+
+// sourceOptions say which state of a cluster to read.
+type sourceOptions struct {
+	path, secretFile, archive, moment, work string
+	skip                                    []uint
+	clusterID                               string
+	s3                                      s3Options
+	// tellLoss makes withImage say what the source may lack.
+	tellLoss bool
+}
+
+func (o *sourceOptions) addFlags(command *cobra.Command) {
+	flags := command.Flags()
+	flags.StringVar(&o.secretFile, "secret-file", "", "file with the passphrase or the age key of an encrypted backup")
+	flags.StringVar(&o.archive, "archive", "", "after the backup, replay the log archived in this directory or s3:// URL (default: that in SOURCE)")
+	flags.StringVar(&o.moment, "to", "", "stop the archived log at this moment, such as 2027-01-31T12:00:00Z (default: its end)")
+	flags.UintSliceVar(&o.skip, "skip-entry", nil, "skip this log entry, as the cluster did")
+	flags.StringVar(&o.work, "work-dir", "", "directory with space for an unencrypted copy of the data (default: --data, or $TMPDIR)")
+	flags.StringVar(&o.clusterID, "cluster-id", "", "take a backup of this cluster, if several share SOURCE")
+	o.s3.addFlags(command)
+}
+
+// withImage reads and checks a source, for the time of use.
+func (p *program) withImage(ctx context.Context, o *sourceOptions, use func(*restore.Image) error) (err error) {
+	progress := p.progress("records")
+	source := restore.Source{Path: o.path, Input: p.in, Archive: o.archive, ClusterID: o.clusterID, SkipEntries: indexesOf(o.skip), Progress: progress.update}
+	if source.Vault, err = openVault(o.secretFile, nil, o.s3); err != nil {
+		return err
+	}
+	if o.s3.endpoint != "" && !storage.IsURL(o.path) && !storage.IsURL(o.archive) {
+		return usage("--s3-endpoint needs a URL to read from, such as s3://BUCKET/PREFIX")
+	}
+	if o.moment != "" {
+		if source.Moment, err = time.Parse(time.RFC3339, strings.Replace(o.moment, " ", "T", 1)); err != nil {
+			return usage("--to must be a time with its zone, such as 2027-01-31T12:00:00Z or 2027-01-31T13:00:00+01:00")
+		}
+	}
+	image, err := restore.Open(ctx, source, o.work)
+	progress.end()
+	if errors.Is(err, restore.ErrNoArchive) {
+		return usage("--to needs --archive: without the log, only the moment of a backup can be restored")
+	} else if err != nil {
+		return err
+	}
+	if image.Warning != "" {
+		p.printer().Note("warning: %s", image.Warning)
+	}
+	if err = use(image); err == nil && o.tellLoss && o.moment == "" {
+		p.printer().Note("%s", lossOf(image))
+	}
+	return errors.Join(err, image.Close())
+}
+
+// lossOf says what a restore lacks. The source cannot tell when its cluster stopped, so the figures are upper bounds.
+func lossOf(image *restore.Image) string {
+	text := fmt.Sprintf("the newest moment restored is %s: at most %d seconds of writes after it are lost", restore.Format(image.Time), ageSeconds(image))
+	if 0 < image.Unarchived && image.Unarchived < image.Age {
+		text += fmt.Sprintf(", and no more than about %.0f if the cluster could write to its target until it stopped", image.Unarchived.Seconds())
+	}
+	return text
+}
+
+func ageSeconds(image *restore.Image) int64 { return int64(math.Ceil(image.Age.Seconds())) }
+
+func (p *program) backupVerifyCommand() *cobra.Command {
+	var o sourceOptions
+	command := &cobra.Command{
+		Use: "verify SOURCE", Short: "Verify a backup without a cluster, and list its contents", Args: cobra.ExactArgs(1),
+		Long: "Restores into a temporary directory and compares every database with its digest.\n" + sourceHelp,
+		RunE: func(c *cobra.Command, arguments []string) error {
+			o.path = arguments[0]
+			return p.withImage(c.Context(), &o, p.printImage)
+		},
+	}
+	o.addFlags(command)
+	return command
+}
+
+func (p *program) printImage(image *restore.Image) error {
+	rows := []map[string]any{}
+	for _, tenant := range image.Registry().Tenants() {
+		for _, d := range image.Registry().Databases(tenant.ID) {
+			meta, err := image.Meta(tenant.ID, d.Number)
+			if err != nil {
+				return err
+			}
+			rows = append(rows, map[string]any{"tenant_id": tenant.ID.String(), "tenant": tenant.Name, "database": d.Name,
+				"nodes": meta.Nodes, "relationships": meta.Relationships, "bytes": meta.Bytes, "digest": meta.Digest.String()})
+		}
+	}
+	p.printer().Note("intact: cluster %s at index %d, %s", image.ClusterID(), image.Applied(), restore.Format(image.Time))
+	return p.printValue(map[string]any{"cluster_id": image.ClusterID(), "index": image.Applied(), "time": restore.Format(image.Time),
+		"age_seconds": ageSeconds(image), "databases": rows},
+		"databases", []string{"tenant_id", "tenant", "database", "nodes", "relationships", "digest"})
+}
+
+func (p *program) backupRestoreCommand() *cobra.Command {
+	var (
+		o          sourceOptions
+		one        tenantOptions
+		dir        string
+		nodes      []string
+		standalone bool
+	)
+	command := &cobra.Command{
+		Use:   "restore SOURCE (--data DIR --node NAME=HOST:PEERPORT ... | --data DIR --standalone | --tenant TENANT)",
+		Short: "Restore a backup as a new cluster, or one tenant of it into a running cluster",
+		Long:  "With --data it creates the files of a new cluster, as \"cluster init\" does, with the data in each node's directory.\n" + sourceHelp,
+		Args:  cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, arguments []string) error {
+			o.path, o.tellLoss = arguments[0], true
+			switch {
+			case one.tenant != "" && dir == "" && len(nodes) == 0 && !standalone:
+				return p.importTenant(c.Context(), &o, one)
+			case one != tenantOptions{} || dir == "" || standalone == (len(nodes) > 0):
+				return usage("use either --data with --node for each node of the new cluster, --data with --standalone, or --tenant")
+			}
+			return p.restoreCluster(c.Context(), &o, dir, nodes)
+		},
+	}
+	o.addFlags(command)
+	one.addFlags(command)
+	flags := command.Flags()
+	flags.StringVar(&dir, "data", "", "new directory for the cluster's files")
+	flags.StringArrayVar(&nodes, "node", nil, "a node of the new cluster, as NAME=HOST:PEERPORT")
+	flags.BoolVar(&standalone, "standalone", false, "create the directory of a standalone node, to look at the data")
+	return command
+}
+
+// restoreCluster creates a cluster or, without nodes, a standalone node.
+func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir string, texts []string) error {
+	nodes, err := parseNodes(texts)
+	if err != nil {
+		return err
+	}
+	if err := restore.PrepareTarget(dir); err != nil {
+		return err
+	}
+	o.work = cmp.Or(o.work, dir)
+	return p.withImage(ctx, o, func(image *restore.Image) error {
+		state := fmt.Sprintf("restored index %d of cluster %s, %s", image.Applied(), image.ClusterID(), restore.Format(image.Time))
+		if image.Registry().Cells().Member() {
+			state += "\nit was a cell, and serves no tenant until it has joined again with \"nexus cell add NAME --replace\", or run \"nexus cell leave --force\""
+		}
+		if len(nodes) == 0 {
+			if err := image.SeedStandalone(dir); err != nil {
+				return err
+			}
+			p.printer().Note("%s\nnext: nexus serve --mode standalone --data_dir %s", state, dir)
+			return nil
+		}
+		made, err := image.SeedCluster(dir, nodes)
+		if err != nil {
+			return err
+		}
+		defer p.printer().Note("%s\nthe backup's keys work, and so does %s\nnext: copy each directory to its node and start it; clients need %s",
+			state, filepath.Join(dir, provision.FileOperatorKey), filepath.Join(dir, provision.FileAuthority))
+		return p.printNodes(made)
+	})
+}

@@ -1,0 +1,267 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// tenantOptions say which tenant of a backup goes where.
+type tenantOptions struct {
+	tenant, name, into string
+
+	replace  bool
+	database string
+	swap     swapOptions
+}
+
+func (o *tenantOptions) addFlags(command *cobra.Command) {
+	flags := command.Flags()
+	flags.StringVar(&o.tenant, "tenant", "", "the `TENANT` to take from a backup of a cluster, by name or id")
+	flags.StringVar(&o.name, "name", "", "name of the new tenant (default: its own, or NAME-restored if that is taken)")
+	flags.StringVar(&o.into, "into", "", "restore into this `TENANT`, by name or id, instead of a new one: an empty one, or that of an interrupted run; any with --replace")
+	flags.BoolVar(&o.replace, "replace", false, "replace the data of the tenant with the same id, or of --into; its keys, limits and usage stay")
+	flags.StringVar(&o.database, "database", "", "with --replace: replace only this database")
+	o.swap.addFlags(command)
+}
+
+func (o *tenantOptions) check() error {
+	switch {
+	case o.replace && o.name != "":
+		return usage("--name is for a new tenant, and cannot be used with --replace")
+	case !o.replace && (o.database != "" || o.swap != swapOptions{}):
+		return usage("--database, --keep and --ignore-limits need --replace")
+	}
+	return nil
+}
+
+func (p *program) tenantImportCommand() *cobra.Command {
+	var o sourceOptions
+	var one tenantOptions
+	command := &cobra.Command{
+		Use: "import SOURCE", Short: "Create a tenant from an export or a backup, or replace a tenant's data", Long: sourceHelp, Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, arguments []string) error {
+			o.path = arguments[0]
+			return p.importTenant(c.Context(), &o, one)
+		},
+	}
+	o.addFlags(command)
+	one.addFlags(command)
+	return command
+}
+
+func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenantOptions) error {
+	if err := o.check(); err != nil {
+		return err
+	}
+	cluster, err := p.client()
+	if err != nil {
+		return err
+	}
+	t := tenantImport{program: p, cluster: cluster}
+	if err := t.readCluster(ctx); err != nil { // before the long part, so that a wrong address or key fails early
+		return err
+	}
+	if err := t.features.CheckRestoreInPlace(); o.replace && err != nil {
+		return &client.Problem{Code: refusal.Conflict, Status: http.StatusConflict, Detail: err.Error()}
+	}
+	return p.withImage(ctx, from, func(image *restore.Image) error {
+		t.image = image
+		argument := o.tenant
+		if argument == "" && image.Tenant != "" {
+			argument = "id:" + image.Tenant
+		}
+		if err := t.choose(argument); err != nil {
+			return err
+		}
+		if o.replace {
+			return t.replace(ctx, o)
+		}
+		to, err := t.target(ctx, o)
+		if err != nil {
+			return err
+		}
+		if err = t.fill(ctx, to); err != nil && o.into == "" {
+			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  resume with the same command and --into %[1]s, or delete it", to.ID, err)}
+		}
+		return err
+	})
+}
+
+// tenantImport copies one tenant of an image into a running cluster.
+type tenantImport struct {
+	*program
+	cluster   *client.Client
+	clusterID string
+	features  fsm.Features
+	keys      []types.Key // of the running cluster
+	image     *restore.Image
+	account   tenancy.Account
+}
+
+// importedKey is a key in the command's output.
+type importedKey struct {
+	ID     string `json:"key_id"`
+	Name   string `json:"name"`
+	Tenant string `json:"tenant_id"`
+	Text   string `json:"key,omitempty"` // of a new key
+}
+
+func (t *tenantImport) readCluster(ctx context.Context) error {
+	status, err := t.cluster.API().Cluster().Status(ctx)
+	if err != nil {
+		return err
+	}
+	t.clusterID, t.features = status.ClusterID, fsm.Features(status.FeatureLevel)
+	if _, err := t.nameTaken(ctx, "any"); err != nil { // checks the permission
+		return err
+	}
+	t.keys, err = t.cluster.Keys(ctx)
+	return err
+}
+
+func (t *tenantImport) nameTaken(ctx context.Context, name string) (bool, error) {
+	_, err := t.cluster.API().Admin().TenantByName(ctx, name)
+	if apiclient.ErrorCode(err) == types.CodeNotFound {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// choose selects the tenant of the image that an argument names.
+func (t *tenantImport) choose(name string) error {
+	if name == "" {
+		return usage("this is a backup of a whole cluster: choose with --tenant")
+	}
+	accounts := t.image.Registry().Tenants()
+	id, explicit := explicitTenantID(name)
+	at := slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.ID.String() == id })
+	switch named := slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.Name == name }); {
+	case explicit || named < 0:
+	case at >= 0 && at != named:
+		return ambiguousTenant(name, accounts[named].ID.String())
+	default:
+		at = named
+	}
+	if at < 0 {
+		return &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them`, name, restore.Format(t.image.Time))}
+	}
+	t.account = accounts[at]
+	return nil
+}
+
+// target finds or creates the tenant to fill.
+func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Tenant, err error) {
+	if o.into != "" {
+		if to, err = findTarget(ctx, t.cluster, o.into); err != nil {
+			return to, err
+		}
+		return to, t.checkUnused(ctx, to)
+	}
+	if err := t.checkNotBilled(ctx, o); err != nil {
+		return to, err
+	}
+	account := t.account
+	if taken, err := t.nameTaken(ctx, account.Name); err != nil {
+		return to, err
+	} else if taken {
+		account.Name += "-restored"
+	}
+	account.Name = cmp.Or(o.name, account.Name)
+	encoded, err := tenancy.EncodeAccount(&account)
+	if err == nil {
+		err = t.cluster.Into(ctx, http.MethodPost, "/admin/restore/tenants", client.Raw(encoded), &to)
+	}
+	if err != nil {
+		return to, fmt.Errorf("create tenant %q (--name chooses another name): %w", account.Name, err)
+	}
+	return to, nil
+}
+
+// checkNotBilled refuses to make a copy by accident where the export's HiveHub user has a tenant: the user's keys would not see it,
+// and nobody would be billed for it. In the export's own cluster a copy is what a restore means.
+func (t *tenantImport) checkNotBilled(ctx context.Context, o tenantOptions) error {
+	if t.account.UserID == "" || o.name != "" || t.clusterID == t.image.ClusterID() {
+		return nil
+	}
+	tenants, err := t.cluster.Tenants(ctx)
+	at := slices.IndexFunc(tenants, func(other types.Tenant) bool { return other.UserID != nil && *other.UserID == t.account.UserID })
+	if at < 0 {
+		return err
+	}
+	return &client.Problem{
+		Code: refusal.AlreadyExists, Status: http.StatusConflict,
+		Detail: fmt.Sprintf("nothing was copied: HiveHub's user %s has tenant %s here, and its keys would not see a new one", t.account.UserID, tenants[at].ID),
+		Hint:   fmt.Sprintf("--into %s fills that tenant, with --replace if it has data; --name makes a copy that nobody is billed for", tenants[at].ID),
+	}
+}
+
+// fill copies the databases, and then the keys: nobody can write before all is there.
+func (t *tenantImport) fill(ctx context.Context, to types.Tenant) error {
+	databases, err := sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
+	if err != nil {
+		return err
+	}
+	if t.account.Status == tenancy.StatusSuspended {
+		if _, err := t.cluster.API().Admin().SuspendTenant(ctx, to.ID); err != nil {
+			return err
+		}
+	}
+	keys, err := t.copyKeys(ctx, to)
+	if err != nil {
+		return err
+	}
+	t.printer().Note("tenant %s (%s) holds what %s held at %s; the digests of its databases are equal", to.ID, to.Name, t.account.ID, restore.Format(t.image.Time))
+	return t.printValue(map[string]any{"id": to.ID, "name": to.Name, "time": restore.Format(t.image.Time), "databases": databases, "keys": keys},
+		"keys", []string{"tenant_id", "key_id", "name", "key"})
+}
+
+// copyKeys gives the tenant those of its keys that still count. Beside its original, and without the hub that could revoke them,
+// it gets new ones with the same rights. Derived keys are left out: their parents derive new ones.
+func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant) ([]importedKey, error) {
+	keys := []importedKey{}
+	for _, record := range t.image.Registry().Keys() {
+		if record.Tenant != t.account.ID || record.Narrowing.Parent != "" || record.RevokedAtMs != 0 || !record.Live(time.Now().UnixMilli()) || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
+			continue
+		}
+		at := slices.IndexFunc(t.keys, func(k types.Key) bool { return k.KeyID == record.ID })
+		if at >= 0 && (t.keys[at].RevokedAt != nil || t.keys[at].TenantID != nil && *t.keys[at].TenantID == to.ID) {
+			continue
+		}
+		key, err := t.copyKey(ctx, record, to, at >= 0 || t.clusterID == t.image.ClusterID() || t.account.UserID != "")
+		if err != nil {
+			return nil, fmt.Errorf("key %s: %w", record.ID, err)
+		}
+		keys = append(keys, key)
+	}
+	return keys, nil
+}
+
+func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to types.Tenant, renew bool) (key importedKey, err error) {
+	if record.Tenant, err = tenancy.ParseID(to.ID); err != nil {
+		return key, err
+	}
+	if renew {
+		if key.Text, err = newSecretFor(&record); err != nil {
+			return key, err
+		}
+	}
+	encoded, err := tenancy.EncodeKeyRecord(&record)
+	if err == nil {
+		err = t.cluster.Into(ctx, http.MethodPost, "/admin/restore/keys", client.Raw(encoded), &key)
+	}
+	return key, err
+}

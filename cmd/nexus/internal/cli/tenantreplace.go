@@ -1,0 +1,135 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/migrate"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// replace restores the chosen tenant of the image in place: it prepares its databases beside the live ones, and swaps them in.
+func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
+	to, err := t.replaceTarget(ctx, o.into)
+	if err != nil {
+		return err
+	}
+	from := sourceOf(t.image.Machine, t.account.ID)
+	request := types.RestoreRequest{AsOf: t.image.Time.UTC().Format(time.RFC3339Nano), IgnoreLimits: o.swap.ignoreLimits}
+	if o.database != "" {
+		request.Database = tenancy.CanonicalDatabase(o.database)
+		from.databases = slices.DeleteFunc(from.databases, func(d fsm.Database) bool { return d.Name != request.Database })
+		if len(from.databases) == 0 {
+			return &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`tenant %s had no database %q at %s; "nexus backup verify" lists them`,
+				t.account.ID, o.database, restore.Format(t.image.Time))}
+		}
+	}
+	id, databases, err := t.prepare(ctx, from, to, request)
+	if err != nil {
+		t.printer().Note("tenant %s is unchanged", to.ID)
+		return err
+	}
+	replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, o.swap)
+	if err != nil {
+		return err
+	}
+	what := fmt.Sprintf("tenant %s (%s)", to.ID, to.Name)
+	if o.database != "" {
+		what = fmt.Sprintf("database %s of %s", request.Database, what)
+	}
+	t.printer().Note("%s holds what %s held at %s; the digests are equal\n%s", what, t.account.ID, restore.Format(t.image.Time), undoHint(to.ID, replaced))
+	return t.printValue(map[string]any{"id": to.ID, "name": to.Name, "time": restore.Format(t.image.Time), "databases": databases, "replaced": replaced},
+		"databases", []string{"database", "nodes", "relationships", "bytes", "digest"})
+}
+
+// replaceTarget returns the tenant that --into names, or else the one with the id of the backup's tenant. In another cluster
+// that id may belong to a stranger, so the name or the hub user must then be the same too.
+func (t *tenantImport) replaceTarget(ctx context.Context, into string) (types.Tenant, error) {
+	if into != "" {
+		return findTarget(ctx, t.cluster, into)
+	}
+	to, err := t.cluster.API().Admin().Tenant(ctx, t.account.ID.String())
+	if apiclient.ErrorCode(err) == types.CodeNotFound {
+		return to, &client.Problem{Code: refusal.NotFound, Status: http.StatusNotFound,
+			Detail: fmt.Sprintf("the cluster has no tenant %s to replace: name one with --into, or leave out --replace to create one", t.account.ID)}
+	}
+	if err != nil {
+		return to, err
+	}
+	sameUser := to.UserID != nil && *to.UserID == t.account.UserID
+	if t.clusterID != t.image.ClusterID() && to.Name != t.account.Name && !sameUser {
+		return to, usage("the backup is of another cluster, where %s is %q; here it is %q: name the tenant to replace with --into", to.ID, t.account.Name, to.Name)
+	}
+	return to, nil
+}
+
+// prepare copies the source's databases to hidden ones of a tenant, and returns the id of that restore. It continues an
+// interrupted restore of the same contents.
+func (t *tenantImport) prepare(ctx context.Context, from *source, to types.Tenant, request types.RestoreRequest) (uint32, []migratedDatabase, error) {
+	for _, d := range from.databases {
+		meta, err := from.machine.Meta(from.tenant, d.Number)
+		if err != nil {
+			return 0, nil, err
+		}
+		request.Databases = append(request.Databases, types.RestoreDatabase{
+			Name: d.Name, Digest: meta.Digest.String(), Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes,
+			CreatedAt: time.UnixMilli(d.CreatedAtMs).UTC().Format(time.RFC3339Nano),
+		})
+	}
+	var prepared types.Restore
+	path := restoresPath(to.ID)
+	if err := untilKnown(ctx, func() error { return t.cluster.Into(ctx, http.MethodPost, path, request, &prepared) }); err != nil {
+		return 0, nil, err
+	}
+	var list []migratedDatabase
+	for _, d := range from.databases {
+		target := importTarget{t.cluster, fmt.Sprintf("%s/%d", path, prepared.ID), d.Name}
+		result, err := from.migrateDatabase(ctx, t.program, target, d, false)
+		if err != nil {
+			return 0, nil, fmt.Errorf("database %s: %w", d.Name, err)
+		}
+		list = append(list, result)
+	}
+	return prepared.ID, list, nil
+}
+
+func restoresPath(tenant string) string {
+	return "/admin/tenants/" + url.PathEscape(tenant) + "/restores"
+}
+
+// checkUnused returns an error, before anything is copied, unless every database of the source can be copied to a tenant that
+// already exists.
+func (t *tenantImport) checkUnused(ctx context.Context, to types.Tenant) error {
+	from := sourceOf(t.image.Machine, t.account.ID)
+	for _, d := range from.databases {
+		has, err := tenantTarget(t.cluster, to.ID, d.Name).send(ctx, nil)
+		if err != nil {
+			return err
+		}
+		pinned, err := from.machine.Pin(ctx, from.tenant, d.Number)
+		if err != nil {
+			return err
+		}
+		err = migrate.Check(ctx, pinned.Graph, has.Digest, has.UsedSchemaIDs)
+		pinned.Release()
+		if errors.Is(err, migrate.ErrDiffers) || errors.Is(err, migrate.ErrUsed) {
+			return &client.Problem{Code: refusal.AlreadyExists, Status: http.StatusConflict,
+				Detail: fmt.Sprintf("nothing was copied: database %s: %v; --replace replaces what tenant %s holds", d.Name, err, to.ID)}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

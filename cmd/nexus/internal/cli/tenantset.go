@@ -1,0 +1,125 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/output"
+)
+
+// limitFlag is the flag of one limit. It implements pflag.Value.
+type limitFlag struct {
+	name, help string
+	limit      *types.Limit
+}
+
+func limitFlags(l *types.Limits) []limitFlag {
+	return []limitFlag{
+		{"max-nodes", "nodes in all databases", &l.MaxNodes},
+		{"max-relationships", "relationships in all databases", &l.MaxRelationships},
+		{"max-storage-bytes", "size of all databases, such as 2GiB", &l.MaxStorageBytes},
+		{"max-databases", "number of databases", &l.MaxDatabases},
+		{"requests-per-second", "rate of requests in the whole cluster", &l.RequestsPerSecond},
+		{"burst", "requests that may arrive at once", &l.Burst},
+		{"requests-per-month", "monthly quota of requests", &l.RequestsPerMonth},
+		{"writes-per-month", "monthly quota of writes", &l.WritesPerMonth},
+		{"max-query-ms", "time of one query, in milliseconds", &l.MaxQueryMs},
+		{"max-result-rows", "rows that one query returns", &l.MaxResultRows},
+		{"max-query-memory-bytes", "memory of one query, such as 256MiB", &l.MaxQueryMemoryBytes},
+	}
+}
+
+func (f limitFlag) Type() string {
+	if strings.HasSuffix(f.name, "-bytes") {
+		return "SIZE"
+	}
+	return "N"
+}
+
+func (f limitFlag) String() string {
+	if f.limit.IsZero() {
+		return ""
+	}
+	return f.limit.String()
+}
+
+func (f limitFlag) Set(text string) error {
+	switch number, err := strconv.ParseUint(text, 10, 63); {
+	case text == "none":
+		*f.limit = types.NoLimit()
+	case err == nil:
+		*f.limit = types.LimitOf(number)
+	case f.Type() == "N":
+		return errors.New("use an integer of at least 0, or none")
+	default:
+		bytes, err := config.ParseSize(text)
+		if err != nil {
+			return fmt.Errorf("%w, or none", err)
+		}
+		*f.limit = types.LimitOf(uint64(bytes))
+	}
+	return nil
+}
+
+func (p *program) tenantSetCommand() *cobra.Command {
+	var name, plan string
+	var limits types.Limits
+	command := &cobra.Command{
+		Use: "set TENANT", Short: "Change a tenant's plan, limits or name", Args: cobra.ExactArgs(1),
+		Long: "A limit is a number, or none. It overrides the plan's, also after a change of plan. The change applies on all nodes at\n" +
+			"once. A tenant above a lowered limit keeps its data and stops growing. The plan and limits of a HiveHub user are set at the hub.",
+		RunE: func(c *cobra.Command, arguments []string) error {
+			var change types.TenantChange
+			if c.Flags().Changed("name") {
+				change.Name = &name
+			}
+			if c.Flags().Changed("plan") {
+				change.Plan = &plan
+			}
+			if limits != (types.Limits{}) {
+				change.Limits = &limits
+			}
+			switch {
+			case change == types.TenantChange{}:
+				return usage("name what to change: --plan, --name, or a limit such as --max-nodes")
+			case change.Plan != nil && plan == "": // the route would take it for unlimited
+				return usage("--plan must not be empty")
+			}
+			id, err := p.tenantID(c.Context(), arguments[0])
+			if err != nil {
+				return err
+			}
+			answer, err := p.fetch(c.Context(), http.MethodPatch, "/admin/tenants/"+id, change)
+			if err != nil {
+				return err
+			}
+			return p.printer().Data(answer, func() (output.Table, error) { return tenantSettingsTable(answer) })
+		},
+	}
+	flags := command.Flags()
+	flags.StringVar(&plan, "plan", "", "free, pro, enterprise or unlimited")
+	flags.StringVar(&name, "name", "", "new name of the tenant")
+	for _, f := range limitFlags(&limits) {
+		flags.Var(f, f.name, f.help)
+	}
+	return command
+}
+
+// tenantSettingsTable lists a tenant's name, plan and effective limits.
+func tenantSettingsTable(answer []byte) (output.Table, error) {
+	var tenant types.Tenant
+	err := json.Unmarshal(answer, &tenant)
+	table := output.Table{Columns: []string{"setting", "value"}, Rows: [][]string{{"id", tenant.ID}, {"name", tenant.Name}, {"plan", tenant.Plan}}}
+	for _, f := range limitFlags(&tenant.Limits) {
+		table.Rows = append(table.Rows, []string{strings.ReplaceAll(f.name, "-", "_"), f.String()})
+	}
+	return table, err
+}

@@ -1,8 +1,0 @@
-//go:build system
-
-package main
-
-import "testing"
-
-// TestScripts covers the commands and modes that TestSmoke does not.
-func TestScripts(t *testing.T) { runScripts(t, "testdata/script") }
