@@ -24,6 +24,9 @@ type templates struct {
 	variables int
 	apart     map[[2]string]bool
 	inPattern map[string]bool
+	// item and column are an item of WITH and its name, and sortKeys the keys of the ORDER BY that may follow.
+	item, column string
+	sortKeys     []string
 }
 
 // visible are the variables that an expression may use.
@@ -118,11 +121,28 @@ func (g *templates) pair() (inside, after string) {
 		end := fmt.Sprintf("WHERE %s %% 2 = 0 RETURN %s, %s } RETURN %s, %[2]s, %[3]s", e, key, column, a)
 		return with + end, with + "WITH * " + end
 	}
-	with := oneOf(g.t, "WITH DISTINCT %s AS %s, %s AS %s ", "WITH %s AS %s, sum(%s) AS %s ")
-	with = match + fmt.Sprintf(with, b, key, row, column)
+	distinct := oneOf(g.t, "DISTINCT ", "")
+	if g.item, g.column = row, column; distinct == "" {
+		g.item = "sum(" + row + ")"
+	}
+	with := fmt.Sprintf("%sWITH %s%s AS %s, %s AS %s ", match, distinct, b, key, g.item, column)
 	e := g.number(grouped.withNumber(column), 2)
-	end := oneOf(g.t, "WHERE "+e+" % 2 = 0", fmt.Sprintf("ORDER BY %s, id(%s), %s LIMIT 3", e, key, column)) + " RETURN " + key + ", " + column
+	g.sortKeys = []string{e, "id(" + key + ")", column}
+	end := oneOf(g.t, "WHERE "+e+" % 2 = 0", orderBy(g.sortKeys)) + " RETURN " + key + ", " + column
 	return with + end, with + "WITH * " + end
+}
+
+func orderBy(keys []string) string { return "ORDER BY " + strings.Join(keys, ", ") + " LIMIT 3" }
+
+// meant returns the template that a query means under some names: a sort key that reads like an item stands for its column.
+func (g *templates) meant(template string, name func(variable int) string) string {
+	keys := slices.Clone(g.sortKeys)
+	for i, key := range keys {
+		if written(key, name) == written(g.item, name) {
+			keys[i] = g.column
+		}
+	}
+	return strings.Replace(template, orderBy(g.sortKeys), orderBy(keys), 1)
 }
 
 // inherit keeps a variable apart from all that another one is apart from.
@@ -212,6 +232,7 @@ func TestNames_RenamingChangesNoAnswer(t *testing.T) {
 func TestNames_ShadowingChangesNoAnswer(t *testing.T) {
 	checkNames(t, func(g *templates, inside, _ string) (string, string) {
 		names := g.fewNames()
-		return written(inside, func(i int) string { return names[i] }), written(inside, ownName)
+		shadowing := func(i int) string { return names[i] }
+		return written(inside, shadowing), written(g.meant(inside, shadowing), ownName)
 	})
 }
