@@ -93,22 +93,22 @@ func Add[In, Out any](t *Table, name string, f tenancy.Function, run func(ctx co
 
 // Do runs the operation on the leader, and returns once this node's machine has applied it. Errors are *refusal.Error.
 func (o Operation[In, Out]) Do(ctx context.Context, p tenancy.Principal, in In) (Out, error) {
-	out, err := o.do(ctx, p, in)
-	if err != nil {
+	var out Out
+	if err := o.table.do(ctx, p, o.name, &in, &out); err != nil {
 		return out, o.table.config.Gate.Explain(err)
 	}
 	return out, nil
 }
 
-func (o Operation[In, Out]) do(ctx context.Context, p tenancy.Principal, in In) (out Out, err error) {
-	t := o.table
-	body, err := wire.Marshal(&in)
+// do takes pointers to the input and the output. It is not generic, or every importer would compile it for every operation.
+func (t *Table) do(ctx context.Context, p tenancy.Principal, name string, in, out any) error {
+	body, err := wire.Marshal(in)
 	if err != nil {
-		return out, fmt.Errorf("encode %s: %w", o.name, err)
+		return fmt.Errorf("encode %s: %w", name, err)
 	}
-	r := t.rows[o.name]
+	r := t.rows[name]
 	if err := t.config.Gate.Check(p, r.function); err != nil {
-		return out, err
+		return err
 	}
 	result, err := leader.Do(ctx, t.config.Leader, func(term uint64) (Result, error) {
 		if err := t.catchUp(ctx, term, r); err != nil {
@@ -116,18 +116,18 @@ func (o Operation[In, Out]) do(ctx context.Context, p tenancy.Principal, in In) 
 		}
 		return r.run(ctx, p, body)
 	}, func(node string, _ uint64) (Result, error) {
-		return t.ask(ctx, node, &Request{Name: o.name, KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Body: body})
+		return t.ask(ctx, node, &Request{Name: name, KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Body: body})
 	})
 	if err != nil {
-		return out, err
+		return err
 	}
 	if err := t.config.Node.WaitApplied(ctx, result.Index); err != nil { // it was done, although this node cannot see it yet
-		return out, errors.Join(leader.ErrUnknownOutcome, err)
+		return errors.Join(leader.ErrUnknownOutcome, err)
 	}
-	if err := wire.Unmarshal(result.Body, &out); err != nil {
-		return out, fmt.Errorf("decode the answer of %s: %w", o.name, err)
+	if err := wire.Unmarshal(result.Body, out); err != nil {
+		return fmt.Errorf("decode the answer of %s: %w", name, err)
 	}
-	return out, nil
+	return nil
 }
 
 // catchUp prepares this node to run an operation in the term that it leads. The state on which the operation decides must be

@@ -16,7 +16,7 @@ import (
 // Commit returns the error of a failed write, so writers need not check each one.
 type Batch struct {
 	store *Store
-	batch *pebble.Batch
+	batch hidden // see batchOf
 	err   error
 	// run is the kind of nodes or relationships that was written last, runBytes how much of it the cuts do not know of.
 	run      kindPrefix
@@ -27,7 +27,7 @@ type Batch struct {
 
 // NewBatch returns a batch whose own writes can be read through its spaces.
 func (s *Store) NewBatch() *Batch {
-	return &Batch{store: s, batch: s.db.NewBatch()}
+	return &Batch{store: s, batch: dbOf(s).NewBatch()}
 }
 
 // Commit atomically writes the batch together with its position in the log, which must be above the store's. It does
@@ -42,12 +42,12 @@ func (b *Batch) Commit(index, term uint64) error {
 		return fmt.Errorf("write to a batch: %w", b.err)
 	}
 	b.endRun()
-	b.store.awaitRoom(b.batch.Len())
-	if err := b.batch.Commit(pebble.NoSync); err != nil {
+	b.store.awaitRoom(batchOf(b).Len())
+	if err := batchOf(b).Commit(pebble.NoSync); err != nil {
 		return failure("commit to", err)
 	}
 	b.store.applied.Store(&at)
-	return b.batch.Close()
+	return batchOf(b).Close()
 }
 
 // commitInPlace is Commit for changes that no reader notices. The store's position stays the same.
@@ -56,18 +56,18 @@ func (b *Batch) commitInPlace() error {
 		return errors.Join(fmt.Errorf("write to a batch: %w", b.err), b.Discard())
 	}
 	b.endRun()
-	b.store.awaitRoom(b.batch.Len())
-	if err := b.batch.Commit(pebble.NoSync); err != nil {
+	b.store.awaitRoom(batchOf(b).Len())
+	if err := batchOf(b).Commit(pebble.NoSync); err != nil {
 		return failure("commit to", err)
 	}
-	return b.batch.Close()
+	return batchOf(b).Close()
 }
 
 // Discard drops the batch. It must not be called after Commit.
-func (b *Batch) Discard() error { return b.batch.Close() }
+func (b *Batch) Discard() error { return batchOf(b).Close() }
 
 // Len returns the size of the pending writes in bytes.
-func (b *Batch) Len() int { return b.batch.Len() }
+func (b *Batch) Len() int { return batchOf(b).Len() }
 
 // regionOf returns a key's bit in Batch.changed: all tenants share one, and each kind of system record has another.
 func regionOf(key []byte) uint64 {
@@ -80,7 +80,7 @@ func regionOf(key []byte) uint64 {
 func (b *Batch) set(key, value []byte) {
 	b.changed |= regionOf(key)
 	if b.err == nil {
-		b.err = b.batch.Set(key, value, nil)
+		b.err = batchOf(b).Set(key, value, nil)
 	}
 	if key[0] != partTenant || Kind(key[spacePrefixSize]) != Node && Kind(key[spacePrefixSize]) != Relationship {
 		return
@@ -99,7 +99,7 @@ func (b *Batch) endRun() {
 func (b *Batch) delete(key []byte) {
 	b.changed |= regionOf(key)
 	if b.err == nil {
-		b.err = b.batch.Delete(key, nil)
+		b.err = batchOf(b).Delete(key, nil)
 	}
 }
 
@@ -108,7 +108,7 @@ func (b *Batch) deleteRange(prefix []byte) { b.deleteBetween(prefix, after(prefi
 func (b *Batch) deleteBetween(first, end []byte) {
 	b.changed = math.MaxUint64
 	if b.err == nil {
-		b.err = b.batch.DeleteRange(first, end, nil)
+		b.err = batchOf(b).DeleteRange(first, end, nil)
 	}
 }
 
@@ -118,12 +118,12 @@ type batchReader struct{ of *Batch }
 // Get implements reader.
 func (r batchReader) Get(key []byte) ([]byte, io.Closer, error) {
 	if r.of.changed&regionOf(key) == 0 {
-		return r.of.store.db.Get(key)
+		return dbOf(r.of.store).Get(key)
 	}
 	if err := r.of.index(); err != nil {
 		return nil, nil, err
 	}
-	return r.of.batch.Get(key)
+	return batchOf(r.of).Get(key)
 }
 
 // NewIter implements reader.
@@ -131,16 +131,16 @@ func (r batchReader) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
 	if err := r.of.index(); err != nil {
 		return nil, err
 	}
-	return r.of.batch.NewIter(o)
+	return batchOf(r.of).NewIter(o)
 }
 
 func (b *Batch) index() error {
-	if b.batch.Indexed() {
+	if batchOf(b).Indexed() {
 		return nil
 	}
-	plain := b.batch
-	b.batch = b.store.db.NewIndexedBatch()
-	b.err = errors.Join(b.err, b.batch.Apply(plain, nil), plain.Close())
+	plain := batchOf(b)
+	b.batch = dbOf(b.store).NewIndexedBatch()
+	b.err = errors.Join(b.err, batchOf(b).Apply(plain, nil), plain.Close())
 	return b.err
 }
 

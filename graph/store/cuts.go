@@ -40,20 +40,22 @@ func (c *cuts) wrote(prefix kindPrefix, sizeBytes int) {
 	}
 }
 
-// policy implements pebble.SpanPolicyFunc: a table that begins at start ends at the next border of a busy kind.
-func (c *cuts) policy(start []byte) (policy pebble.SpanPolicy, end []byte, err error) {
-	c.mu.Lock()
-	sorted := slices.Clone(c.sampled)
-	c.mu.Unlock()
-	slices.SortFunc(sorted, func(a, b kindPrefix) int { return bytes.Compare(a[:], b[:]) })
-	for i := busySamples - 1; i < len(sorted); i++ {
-		switch prefix := sorted[i][:]; {
-		case sorted[i] != sorted[i+1-busySamples]:
-		case bytes.HasPrefix(start, prefix):
-			return policy, after(prefix), nil
-		case bytes.Compare(start, prefix) < 0:
-			return policy, prefix, nil
+// policyOf implements pebble.SpanPolicyFunc: a table that begins at start ends at the next border of a busy kind.
+func policyOf(c *cuts) pebble.SpanPolicyFunc {
+	return func(start []byte) (policy pebble.SpanPolicy, end []byte, err error) {
+		c.mu.Lock()
+		sorted := slices.Clone(c.sampled)
+		c.mu.Unlock()
+		slices.SortFunc(sorted, func(a, b kindPrefix) int { return bytes.Compare(a[:], b[:]) })
+		for i := busySamples - 1; i < len(sorted); i++ {
+			switch prefix := sorted[i][:]; {
+			case sorted[i] != sorted[i+1-busySamples]:
+			case bytes.HasPrefix(start, prefix):
+				return policy, after(prefix), nil
+			case bytes.Compare(start, prefix) < 0:
+				return policy, prefix, nil
+			}
 		}
+		return policy, nil, nil
 	}
-	return policy, nil, nil
 }

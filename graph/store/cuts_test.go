@@ -26,7 +26,7 @@ func TestCuts_SetOnlyBusyKindsApart(t *testing.T) {
 		if err := s.Flush(); err != nil {
 			t.Fatal(err)
 		}
-		if got := s.db.Metrics().Levels[0].TablesFlushed; got != c.tables {
+		if got := dbOf(s).Metrics().Levels[0].TablesFlushed; got != c.tables {
 			t.Errorf("the writes of %d tenants make %d tables, want %d", c.tenants, got, c.tables)
 		}
 		if err := s.Close(); err != nil {

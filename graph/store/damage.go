@@ -42,8 +42,8 @@ type health struct {
 
 func newHealth(o Options) *health { return &health{options: o, moved: make(chan struct{}, 1)} }
 
-// listener is what Pebble tells. Without DataCorruption it would end the process at the first byte that is not right.
-func (h *health) listener() *pebble.EventListener {
+// listenerOf is what Pebble tells. Without DataCorruption it would end the process at the first byte that is not right.
+func listenerOf(h *health) *pebble.EventListener {
 	return &pebble.EventListener{
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
 			h.met(fmt.Errorf("%w: %s: %w", ErrCorrupt, info.Path, info.Details))
@@ -102,7 +102,7 @@ func (s *Store) awaitRoom(written int) {
 		return
 	}
 	s.unmeasured = 0
-	for s.Damage() == nil && s.db.Metrics().Levels[0].Sublevels >= stopSublevels {
+	for s.Damage() == nil && dbOf(s).Metrics().Levels[0].Sublevels >= stopSublevels {
 		<-s.health.moved
 	}
 }

@@ -186,7 +186,7 @@ func TestStore_CompactionFindsDamage(t *testing.T) {
 	if _, _, err := s.Checkpoint("/copy"); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("checkpoint of a damaged store: error %v, want ErrCorrupt", err)
 	}
-	t.Logf("runs that wait: %d", s.db.Metrics().Levels[0].Sublevels)
+	t.Logf("runs that wait: %d", dbOf(s).Metrics().Levels[0].Sublevels)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}

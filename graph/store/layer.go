@@ -117,7 +117,7 @@ func (sp Space) scanView(kind Kind, from []byte, fn func(suffix, value []byte) e
 		if first, bounded := sp.view.Until.of(kind); bounded {
 			end = AppendID(bytes.Clone(prefix), first)
 		}
-		it, err := sp.from.NewIter(&pebble.IterOptions{LowerBound: append(bytes.Clone(prefix), from...), UpperBound: end})
+		it, err := sp.from.(reader).NewIter(&pebble.IterOptions{LowerBound: append(bytes.Clone(prefix), from...), UpperBound: end})
 		if err != nil {
 			return failure("scan", err)
 		}

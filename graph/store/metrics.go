@@ -15,7 +15,7 @@ type Metrics struct {
 
 // Metrics returns the current figures. Safe for concurrent use.
 func (s *Store) Metrics() Metrics {
-	m := s.db.Metrics()
+	m := dbOf(s).Metrics()
 	return Metrics{
 		DiskBytes:         m.DiskSpaceUsage(),
 		MemTableBytes:     m.MemTable.Size,

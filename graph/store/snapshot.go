@@ -11,13 +11,13 @@ import (
 
 // Snapshot is a consistent view of the whole store at one applied position. Safe for concurrent use until Close.
 type Snapshot struct {
-	view *pebble.Snapshot
+	view hidden // a *pebble.Snapshot
 	at   position
 }
 
 // Snapshot opens a view. No batch may be committed meanwhile, or the position and the view would not match.
 func (s *Store) Snapshot() *Snapshot {
-	return &Snapshot{view: s.db.NewSnapshot(), at: *s.applied.Load()}
+	return &Snapshot{view: dbOf(s).NewSnapshot(), at: *s.applied.Load()}
 }
 
 // Applied returns the position of the view.
@@ -32,7 +32,7 @@ func (s *Snapshot) Space(t tenancy.ID, db tenancy.DatabaseID) Space {
 func (s *Snapshot) System() System { return System{from: s.view} }
 
 // Close ends the view.
-func (s *Snapshot) Close() error { return s.view.Close() }
+func (s *Snapshot) Close() error { return s.view.(*pebble.Snapshot).Close() }
 
 // Checkpoint creates a complete store in dir, which must not exist, with everything committed so far. It flushes, then
 // makes hard links, so the cost depends on what has changed. It returns the position read back from the checkpoint's
@@ -44,7 +44,7 @@ func (s *Store) Checkpoint(dir string) (index, term uint64, err error) {
 	if err := s.Flush(); err != nil {
 		return 0, 0, err
 	}
-	if err := s.db.Checkpoint(dir); err != nil {
+	if err := dbOf(s).Checkpoint(dir); err != nil {
 		return 0, 0, fmt.Errorf("into %s: %w", dir, failure("checkpoint", err))
 	}
 	return PeekApplied(dir, Options{fs: s.fs})

@@ -18,7 +18,7 @@ type reader interface {
 // Space is read access to one tenant's database. It is a small value, safe for concurrent use while its store or
 // snapshot is open. That of a batch is for the batch's goroutine.
 type Space struct {
-	from   reader
+	from   hidden
 	prefix [spacePrefixSize]byte
 	view   *View
 }
@@ -53,7 +53,7 @@ func (sp Space) key(kind Kind, suffix []byte) []byte {
 }
 
 // System is read access to the system space.
-type System struct{ from reader }
+type System struct{ from hidden }
 
 // System returns the system space.
 func (s *Store) System() System { return System{from: s.db} }
@@ -75,8 +75,8 @@ func systemKey(kind SystemKind, suffix []byte) []byte {
 	return append(key, suffix...)
 }
 
-func read(from reader, key []byte) ([]byte, bool, error) {
-	value, closer, err := from.Get(key)
+func read(from hidden, key []byte) ([]byte, bool, error) {
+	value, closer, err := from.(reader).Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, false, nil
 	}
@@ -88,8 +88,8 @@ func read(from reader, key []byte) ([]byte, bool, error) {
 }
 
 // scan calls fn for the keys that begin with prefix, starting at prefix+start. fn gets the rest of the key.
-func scan(from reader, prefix, start []byte, fn func(suffix, value []byte) error) error {
-	it, err := from.NewIter(&pebble.IterOptions{
+func scan(from hidden, prefix, start []byte, fn func(suffix, value []byte) error) error {
+	it, err := from.(reader).NewIter(&pebble.IterOptions{
 		LowerBound: append(append([]byte(nil), prefix...), start...),
 		UpperBound: after(prefix),
 	})

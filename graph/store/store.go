@@ -62,7 +62,7 @@ func (o Options) fileSystem() vfs.FS {
 
 // Store is an open store. Safe for concurrent use, except that only one batch may be committed at a time.
 type Store struct {
-	db      *pebble.DB
+	db      hidden // see dbOf
 	dir     string
 	fs      vfs.FS
 	health  *health
@@ -95,7 +95,7 @@ func Open(dir string, o Options) (*Store, error) {
 	health := newHealth(o)
 	p := pebbleOptions(o, health)
 	cuts := &cuts{}
-	p.Lock, p.Experimental.SpanPolicyFunc = lock, cuts.policy
+	p.Lock, p.Experimental.SpanPolicyFunc = lock, policyOf(cuts)
 	if err := checkFiles(fs, dir); err != nil {
 		return nil, fmt.Errorf("open the store: %w", err)
 	}
@@ -141,7 +141,7 @@ func pebbleOptions(o Options, h *health) *pebble.Options {
 		FormatMajorVersion:    diskFormat,
 		L0StopWritesThreshold: math.MaxInt32, // awaitRoom limits writes instead
 		Logger:                pebbleLogger{o.Logger},
-		EventListener:         h.listener(),
+		EventListener:         listenerOf(h),
 	}
 	if o.Brief {
 		p.L0CompactionThreshold = stopSublevels
@@ -180,7 +180,7 @@ func (s *Store) check() error {
 }
 
 func (s *Store) empty() (bool, error) {
-	it, err := s.db.NewIter(nil)
+	it, err := dbOf(s).NewIter(nil)
 	if err != nil {
 		return false, failure("inspect", err)
 	}
@@ -192,7 +192,7 @@ func (s *Store) empty() (bool, error) {
 }
 
 func (s *Store) create() error {
-	b := s.db.NewBatch()
+	b := dbOf(s).NewBatch()
 	if err := b.Set(systemKey(systemFormat, nil), binary.BigEndian.AppendUint32(nil, FormatVersion), nil); err != nil {
 		return err
 	}
@@ -214,21 +214,21 @@ func (s *Store) Applied() (index, term uint64) {
 
 // Flush makes everything committed so far durable.
 func (s *Store) Flush() error {
-	if err := s.db.Flush(); err != nil {
+	if err := dbOf(s).Flush(); err != nil {
 		return failure("flush", err)
 	}
 	return nil
 }
 
 // DiskUsage returns the disk space that the store takes, in bytes.
-func (s *Store) DiskUsage() uint64 { return s.db.Metrics().DiskSpaceUsage() }
+func (s *Store) DiskUsage() uint64 { return dbOf(s).Metrics().DiskSpaceUsage() }
 
 // Dir returns the directory of the store.
 func (s *Store) Dir() string { return s.dir }
 
 // Close flushes and closes the store. All snapshots and batches must be closed first.
 func (s *Store) Close() error {
-	if err := errors.Join(s.db.Flush(), s.db.Close()); err != nil {
+	if err := errors.Join(dbOf(s).Flush(), dbOf(s).Close()); err != nil {
 		return failure("close", err)
 	}
 	return nil

@@ -2,6 +2,7 @@ package disk
 
 import (
 	"errors"
+	"io"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -38,10 +39,10 @@ type segments struct {
 	// append, but not a failed rotation or truncation of the end: a repeated one would list a table that was never written.
 	stale atomic.Bool
 
-	writing sync.Mutex   // held during every change
-	mu      sync.RWMutex // held too while files are closed or overwritten, from which the library does not protect readers
-	library *wal.WAL     // guarded by either
-	room    []byte       // guarded by writing: for the entries of an append, which the library copies
+	writing sync.Mutex    // held during every change
+	mu      sync.RWMutex  // held too while files are closed or overwritten, from which the library does not protect readers
+	library writeAheadLog // guarded by either
+	room    []byte        // guarded by writing: for the entries of an append, which the library copies
 }
 
 // appendRoomBytes is how much of an append needs no memory of its own.
@@ -257,4 +258,10 @@ func (s *segments) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return errors.Join(s.library.Close(), s.mark.file.Sync(), s.mark.file.Close())
+}
+
+// writeAheadLog is a *wal.WAL. The interface keeps its generic types from being compiled again in every package above this one.
+type writeAheadLog interface {
+	hraft.LogStore
+	io.Closer
 }

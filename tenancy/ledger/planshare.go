@@ -25,7 +25,7 @@ const (
 
 // rateTable holds the leader's in-memory rate state of the tenants that have had recent traffic.
 type rateTable struct {
-	tenants *btree.Map[uint64, *rateState]
+	tenants rateStates
 	cursor  uint64
 	// since is the time from which the token pool of a tenant that is not in the table has certainly been refilling.
 	since int64
@@ -332,4 +332,14 @@ func (d shareSplit) parts(shared Rate) (bursts, rates []uint64) {
 		}
 	}
 	return bursts, rates
+}
+
+// rateStates is a B-tree by tenant number. The interface keeps it from being compiled again in every package above this one.
+type rateStates interface {
+	Get(tenant uint64) (*rateState, bool)
+	Set(tenant uint64, state *rateState) (*rateState, bool)
+	Delete(tenant uint64) (*rateState, bool)
+	Len() int
+	Scan(visit func(uint64, *rateState) bool)
+	Ascend(from uint64, visit func(uint64, *rateState) bool)
 }

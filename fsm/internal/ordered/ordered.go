@@ -29,9 +29,17 @@ type Map[K cmp.Ordered, V any] interface {
 // NewMap returns an empty map.
 func NewMap[K cmp.Ordered, V any]() Map[K, V] { return treeMap[K, V]{&btree.Map[K, V]{}} }
 
-type treeMap[K cmp.Ordered, V any] struct{ *btree.Map[K, V] }
+// treeMap does not embed its tree, or each of the tree's methods would get wrappers for each K and V.
+type treeMap[K cmp.Ordered, V any] struct{ tree *btree.Map[K, V] }
 
-func (m treeMap[K, V]) Copy() Map[K, V] { return treeMap[K, V]{m.Map.Copy()} }
+func (m treeMap[K, V]) Get(key K) (V, bool)                  { return m.tree.Get(key) }
+func (m treeMap[K, V]) Set(key K, value V) (V, bool)         { return m.tree.Set(key, value) }
+func (m treeMap[K, V]) Delete(key K) (V, bool)               { return m.tree.Delete(key) }
+func (m treeMap[K, V]) Len() int                             { return m.tree.Len() }
+func (m treeMap[K, V]) Values() []V                          { return m.tree.Values() }
+func (m treeMap[K, V]) Scan(visit func(K, V) bool)           { m.tree.Scan(visit) }
+func (m treeMap[K, V]) Ascend(from K, visit func(K, V) bool) { m.tree.Ascend(from, visit) }
+func (m treeMap[K, V]) Copy() Map[K, V]                      { return treeMap[K, V]{m.tree.Copy()} }
 
 // Set is ordered by a function. Scans end when visit returns false.
 type Set[T any] interface {
@@ -53,6 +61,15 @@ func NewSet[T any](less func(a, b T) bool) Set[T] {
 	return treeSet[T]{btree.NewBTreeGOptions(less, btree.Options{NoLocks: true})}
 }
 
-type treeSet[T any] struct{ *btree.BTreeG[T] }
+type treeSet[T any] struct{ tree *btree.BTreeG[T] }
 
-func (s treeSet[T]) Copy() Set[T] { return treeSet[T]{s.BTreeG.Copy()} }
+func (s treeSet[T]) Get(item T) (T, bool)              { return s.tree.Get(item) }
+func (s treeSet[T]) Set(item T) (T, bool)              { return s.tree.Set(item) }
+func (s treeSet[T]) Delete(item T) (T, bool)           { return s.tree.Delete(item) }
+func (s treeSet[T]) Len() int                          { return s.tree.Len() }
+func (s treeSet[T]) Min() (T, bool)                    { return s.tree.Min() }
+func (s treeSet[T]) Clear()                            { s.tree.Clear() }
+func (s treeSet[T]) Scan(visit func(T) bool)           { s.tree.Scan(visit) }
+func (s treeSet[T]) Reverse(visit func(T) bool)        { s.tree.Reverse(visit) }
+func (s treeSet[T]) Ascend(from T, visit func(T) bool) { s.tree.Ascend(from, visit) }
+func (s treeSet[T]) Copy() Set[T]                      { return treeSet[T]{s.tree.Copy()} }
