@@ -18,8 +18,10 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/library"
 	"github.com/hivellm/nexus/graph/fulltext"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/scripts/test/size"
 )
+
+// stride is how many functions, algorithms or forms of a search share one that is tried. `make system` tries them all.
+var stride = 16
 
 // callable is a query that calls one function, procedure or operator with the parameters $p0, $p1 and so on.
 type callable struct {
@@ -169,8 +171,7 @@ func ofTypes(all []argument, types fn.Types) []argument {
 }
 
 // Every function, procedure and operator gets arguments whose product is large. It must not take more memory than it is
-// charged, nor run long without a checkpoint. NEXUS_FULL=1 tries all pairs of arguments instead of a sample;
-// -short tries one callable in sixteen.
+// charged, nor run long without a checkpoint. NEXUS_FULL=1 tries all pairs of arguments instead of a sample.
 func TestAmplifyingArguments_AreCharged(t *testing.T) {
 	g := amplifyingGraph(t)
 	heavy, plain := amplifyingArguments(t, g)
@@ -180,7 +181,7 @@ func TestAmplifyingArguments_AreCharged(t *testing.T) {
 		limit = len(heavy) * len(heavy)
 	}
 	ran, refusing := 0, []string(nil)
-	for sample := range slices.Chunk(callables(), size.Of(16, 1)) {
+	for sample := range slices.Chunk(callables(), stride) {
 		c := sample[0]
 		t.Run(c.name, func(t *testing.T) {
 			ran++
@@ -220,10 +221,8 @@ func TestAmplifyingSearches_AreCharged(t *testing.T) {
 			t.Errorf("%s under %s %s", name, analyzer, fault)
 		}
 	}
-	if testing.Short() {
-		forms = forms[:2]
-	}
-	for _, form := range forms {
+	for sample := range slices.Chunk(forms, stride) {
+		form := sample[0]
 		for _, unit := range []string{"a", "a ", "é", "*a", "(", "+ ", "漢"} {
 			for _, size := range []int{1, 240, 3000, 15_000, 1 << 20} {
 				one := strings.ReplaceAll(form, "_", strings.Repeat(unit, max(1, size/len(unit))))

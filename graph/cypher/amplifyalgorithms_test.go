@@ -56,7 +56,9 @@ func TestAmplifyingAlgorithms_AreCharged(t *testing.T) {
 		{"topK": huge, "similarityCutoff": value.Int(0)}, {"bottomK": huge, "bottomN": huge}, {"embeddingDimension": value.Int(1 << 16)},
 		{"iterationWeights": value.List(slices.Repeat([]value.Value{one}, 1024))}, {"sourceNodes": value.List(slices.Repeat([]value.Value{one}, 1<<20))},
 	}
-	for _, name := range slices.DeleteFunc(slices.Sorted(maps.Keys(cypher.Builtins)), func(name string) bool { return !isAlgorithm(name) }) {
+	algorithms := slices.DeleteFunc(slices.Sorted(maps.Keys(cypher.Builtins)), func(name string) bool { return !isAlgorithm(name) })
+	for sample := range slices.Chunk(algorithms, stride) {
+		name := sample[0]
 		q, ran := mustPrepare(t, fmt.Sprintf("CALL %s($graph, $options)", name)), 0
 		for _, graphName := range []string{"small", "edges", "nodes"} {
 			for _, given := range amplifying {
