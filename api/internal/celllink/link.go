@@ -190,6 +190,7 @@ type listener struct {
 	purpose Purpose
 	conns   chan *Conn
 	done    chan struct{}
+	closing sync.Once
 }
 
 // Accept implements net.Listener.
@@ -208,8 +209,8 @@ func (l *listener) Close() error {
 	defer l.link.mu.Unlock()
 	if l.link.listeners[l.purpose] == l {
 		delete(l.link.listeners, l.purpose)
-		close(l.done)
 	}
+	l.closing.Do(func() { close(l.done) }) // also if another listener has replaced this one
 	return nil
 }
 
