@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
@@ -48,7 +47,7 @@ func (s *Service) DerivedKeys(ctx context.Context, p tenancy.Principal) ([]tenan
 	if err != nil {
 		return nil, err
 	}
-	now := leader.NowMs()
+	now := s.node.NowMs()
 	return slices.DeleteFunc(registry.KeysOf(p.Tenant()), func(r tenancy.KeyRecord) bool { return r.Narrowing.Parent != p.KeyID() || !r.Live(now) }), nil
 }
 
@@ -84,7 +83,7 @@ func (s *Service) derivedRecord(p tenancy.Principal, spec DerivedKeySpec) (none 
 	}
 	record := tenancy.KeyRecord{
 		Name: spec.Name, Role: tenancy.RoleTenant, Kind: parent.Kind, Tenant: parent.Tenant, AuthVersion: 1, AllowedFunctions: spec.Functions,
-		ExpiresAtMs: leader.NowMs() + spec.Lifetime.Milliseconds(), Narrowing: tenancy.Narrowing{Binding: binding, Parent: parent.ID},
+		ExpiresAtMs: s.node.NowMs() + spec.Lifetime.Milliseconds(), Narrowing: tenancy.Narrowing{Binding: binding, Parent: parent.ID},
 	}
 	if parent.ExpiresAtMs != 0 {
 		record.ExpiresAtMs = min(record.ExpiresAtMs, parent.ExpiresAtMs)

@@ -170,11 +170,11 @@ func TestMembers_Leave(t *testing.T) {
 		}
 		_, err = e.ask(next, (*api.Service).RemoveMember, other.Name)
 		e.refused(err, refusal.Conflict, "nexus cluster drain "+other.Name)
-		c.Links.Isolate(dead.Name) // without gossip its name is unknown
+		c.Links.Isolate(dead.Name)
 		apitest.WaitFor(t, "its silence", func() bool { return next.Raft.Status(t.Context()).FailuresTolerated == 0 })
 		_, err = e.ask(next, (*api.Service).DrainMember, other.Name)
-		e.refused(err, refusal.Conflict, "of the 2 voters that remain 2 must answer, and 1 does ("+e.id(dead)+" does not)")
-		e.refused(err, refusal.Conflict, "nexus cluster remove "+e.id(dead))
+		e.refused(err, refusal.Conflict, "of the 2 voters that remain 2 must answer, and 1 does ("+dead.Name+" does not)")
+		e.refused(err, refusal.Conflict, "nexus cluster remove "+dead.Name)
 		_, err = e.ask(next, (*api.Service).DrainMember, "nobody")
 		e.refused(err, refusal.NotFound, "nobody")
 		if d := e.must(next, (*api.Service).RemoveMember, e.id(dead)); d.State != members.DrainRemoved || d.Voters != 2 || d.FailuresTolerated != 0 {

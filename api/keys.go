@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
@@ -124,7 +123,7 @@ func (s *Service) rotateKey(ctx context.Context, _ tenancy.Principal, rotation K
 	if !ok {
 		return NewKey{}, 0, fsm.ErrKeyUnknown
 	}
-	if !old.Live(leader.NowMs()) {
+	if !old.Live(s.node.NowMs()) {
 		return NewKey{}, 0, refusal.New(refusal.Conflict, "Key %s is revoked or expired: create a new key instead", rotation.ID)
 	}
 	record := *old

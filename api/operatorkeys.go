@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
@@ -23,10 +22,10 @@ func (s *Service) ForceRevokeKey(ctx context.Context, p tenancy.Principal, id st
 
 // revokeSpareKey revokes a key unless that would lock the operators out.
 func (s *Service) revokeSpareKey(ctx context.Context, p tenancy.Principal, id string) (tenancy.KeyRecord, uint64, error) {
-	if key, known := s.machine.Registry().Key(id); known && createsKeys(key) {
+	if key, known := s.machine.Registry().Key(id); known && s.createsKeys(key) {
 		s.operatorKeys.Lock()
 		defer s.operatorKeys.Unlock()
-		if !slices.ContainsFunc(s.machine.Registry().KeysOf(tenancy.ID{}), func(other tenancy.KeyRecord) bool { return other.ID != id && createsKeys(&other) }) {
+		if !slices.ContainsFunc(s.machine.Registry().KeysOf(tenancy.ID{}), func(other tenancy.KeyRecord) bool { return other.ID != id && s.createsKeys(&other) }) {
 			return tenancy.KeyRecord{}, 0, refusal.New(refusal.Conflict,
 				"Key %s is the last operator key that can create keys: rotate it, create another one first, or revoke it with --force (?force=true)", id)
 		}
@@ -35,8 +34,8 @@ func (s *Service) revokeSpareKey(ctx context.Context, p tenancy.Principal, id st
 }
 
 // createsKeys reports whether a key can make any other, and is not about to end by a rotation.
-func createsKeys(key *tenancy.KeyRecord) bool {
-	return key.RevokedAtMs == 0 && key.Live(leader.NowMs()) && key.AllowedFunctions.Allows(key.Role, tenancy.FunctionKeyWrite)
+func (s *Service) createsKeys(key *tenancy.KeyRecord) bool {
+	return key.RevokedAtMs == 0 && key.Live(s.node.NowMs()) && key.AllowedFunctions.Allows(key.Role, tenancy.FunctionKeyWrite)
 }
 
 // AddOfflineKey adds a key that was put into this node's data directory (R32). No node asks another to create a key on its

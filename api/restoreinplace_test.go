@@ -266,7 +266,7 @@ func TestRestoreInPlace_RespectsTheDiskReserve(t *testing.T) {
 	backup := r.version()
 	must(t, r.via, r.key, "CREATE (:P)")
 	replaced := r.swap(r.mustPrepare(backup, "default"))
-	r.via.Disk.Set(reserve.Low)
+	r.via.SetDisk(t, reserve.Low)
 	apitest.WaitFor(t, "the short disk to be noticed", func() bool { return r.via.Raft.CheckDisks() != nil })
 	_, err := r.prepare(backup, "default")
 	wantSaid(t, "a restore", err, refusal.Overloaded, "disk")

@@ -130,7 +130,7 @@ func New(c Config) (*Service, error) {
 	}
 	s.running.CountProcessorTime(s.recent)
 	s.reads.Open(tx.HereTerm)
-	s.lanes = lane.New(lane.Config{Machine: c.Machine, Node: c.Node, Logger: c.Logger, NowMs: leader.NowMs, LockWait: c.LockWait})
+	s.lanes = lane.New(lane.Config{Machine: c.Machine, Node: c.Node, Logger: c.Logger, NowMs: c.Node.NowMs, LockWait: c.LockWait})
 	s.leader = leader.New(c.Node, c.Machine, s.lanes.Term)
 	if err := s.openParts(c); err != nil {
 		return nil, err

@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"net/http"
@@ -10,7 +10,7 @@ import (
 // BenchmarkCall measures a small query without a network, as a tool call and over /cypher.
 func BenchmarkCall(b *testing.B) {
 	w := newWorld(b)
-	handler := w.http.Config.Handler
+	handler := w.node.HTTP.Handler()
 	const query = `{"query":"RETURN $x AS x","parameters":{"x":1}}`
 	for path, body := range map[string]string{
 		"/cypher": query, "/mcp": `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"read_cypher","arguments":` + query + `}}`,

@@ -1,23 +1,15 @@
-package mcp
+package mcp_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hivellm/nexus/mcp"
 )
 
 func (w *world) derived(parent, fields string) string {
 	w.t.Helper()
 	return w.must(201, "POST", "/keys/derived", parent, `{"name":"agent",`+fields+`}`)["key"].(string)
-}
-
-// TestTools_ThoseOfTheMemoryTakeAScope: a key that is bound to a scope gets every tool whose permission counts as the memory's.
-func TestTools_ThoseOfTheMemoryTakeAScope(t *testing.T) {
-	for _, tool := range table {
-		if has := slices.ContainsFunc(tool.fields, func(f field) bool { return f.name == fieldScope.name }); has != tool.takesScope() {
-			t.Errorf("%s: it has the field scope: %t, but counts as a tool of the memory: %t", tool.function, has, !has)
-		}
-	}
 }
 
 func TestKeyBoundToAScope_ReadsNothingPastIt(t *testing.T) {
@@ -43,9 +35,9 @@ func TestKeyBoundToAScope_ReadsNothingPastIt(t *testing.T) {
 		t.Errorf("another scope in the URL: got %d %s, want 403", status, got)
 	}
 	_, listed := w.message(key, "tools/list", struct{}{})
-	for _, tool := range table {
-		name := tool.function.Tool()
-		if !tool.takesScope() && (strings.Contains(listed, `"name":"`+name+`"`) || w.call(key, name, `{"query":"MATCH (n) RETURN n"}`).data != nil) {
+	for _, tool := range mcp.Table {
+		name := tool.Name()
+		if !tool.TakesScope() && (strings.Contains(listed, `"name":"`+name+`"`) || w.call(key, name, `{"query":"MATCH (n) RETURN n"}`).data != nil) {
 			t.Errorf("%s is listed or works", name)
 		}
 	}

@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"encoding/json"
@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/mcp"
 	"github.com/hivellm/nexus/mcp/embedding"
 )
 
@@ -63,13 +63,13 @@ func repeated(from, to int, format string) string {
 func TestProfiles_AreShortAndOnlyList(t *testing.T) {
 	w := newWorld(t)
 	const list = `{"jsonrpc":"2.0","id":1,"method":"tools/list"}`
-	for _, p := range profiles {
-		own := w.key(w.ownerA(), strings.Fields("mcp."+strings.Join(p.tools, " mcp."))...)
-		for path, key := range map[string]string{"/mcp?profile=" + p.name: w.keyA, "/mcp": own} {
+	for profile, tools := range mcp.Profiles() {
+		own := w.key(w.ownerA(), strings.Fields("mcp."+strings.Join(tools, " mcp."))...)
+		for path, key := range map[string]string{"/mcp?profile=" + profile: w.keyA, "/mcp": own} {
 			_, answer, _ := w.do("POST", path, key, list, agentHeaders...)
-			t.Logf("%s at %s: %d bytes", p.name, path, len(answer))
-			if n := strings.Count(answer, `"inputSchema"`); n != len(p.tools) || len(answer) > 12_000 || strings.Contains(answer, "bookmark") {
-				t.Errorf("%s at %s: %d tools in %d bytes, want %d in at most 12000, without bookmarks", p.name, path, n, len(answer), len(p.tools))
+			t.Logf("%s at %s: %d bytes", profile, path, len(answer))
+			if n := strings.Count(answer, `"inputSchema"`); n != len(tools) || len(answer) > 12_000 || strings.Contains(answer, "bookmark") {
+				t.Errorf("%s at %s: %d tools in %d bytes, want %d in at most 12000, without bookmarks", profile, path, n, len(answer), len(tools))
 			}
 		}
 	}
@@ -97,9 +97,7 @@ func TestEmbedder_ComputesWhatIsMissing(t *testing.T) {
 		fmt.Fprintf(w, `{"data":[%s]}`, strings.Join(data, ","))
 	}))
 	defer service.Close()
-	w := newWorldWith(t, func(s *api.Service) *Door {
-		return New(Config{Service: s, Embedders: []embedding.Service{{Name: "good", URL: service.URL}, {Name: "moved", URL: service.URL + "/moved"}}})
-	})
+	w := newWorldWith(t, withEmbedders(embedding.Service{Name: "good", URL: service.URL}, embedding.Service{Name: "moved", URL: service.URL + "/moved"}))
 	lesson := `{"entities":[{"name":"Mia","observations":[` + repeated(0, 70, `"note %d"`) + `,"Keeps bees"]}],"embedder":`
 	before := w.digests()
 	if got := w.call(w.keyA, "remember", lesson+`"moved"}`); !strings.Contains(got.text, "status 307") || w.digests() != before {
@@ -108,5 +106,17 @@ func TestEmbedder_ComputesWhatIsMissing(t *testing.T) {
 	w.works(w.keyA, "remember", lesson+`"good"}`)
 	if got := w.works(w.keyA, "recall", `{"query":"honey","embedder":"good","limit":1}`); !strings.Contains(got.text, `"fact":"Keeps bees"`) {
 		t.Errorf("got %s, want the bees", got.text)
+	}
+}
+
+func TestArguments_StringsStayStrings(t *testing.T) {
+	w := newWorld(t)
+	if got := w.works(w.keyA, "read_cypher", `{"query":"UNWIND range(1, $n) AS x RETURN x, $t","limit":"5","parameters":"{\"n\":9,\"t\":\"5\"}"}`); got.structured["row_count"] != json.Number("5") {
+		t.Errorf("got %s, want 5 rows", got.raw)
+	}
+	w.works(w.keyA, "read_cypher", `{"query":"RETURN 1","limit":"","parameters":"","database":"","bookmark":"","timeout_ms":""}`)
+	w.works(w.keyA, "create_node", `{"labels":"[\"T\"]","properties":{"n":"5"}}`)
+	if got := firstCell(w.cypher(w.keyA, "MATCH (t:T) RETURN t.n + ''")); got != "5" {
+		t.Errorf("the property \"5\" became %v", got)
 	}
 }

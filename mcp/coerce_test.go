@@ -3,6 +3,7 @@ package mcp
 import (
 	"encoding/json"
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -56,18 +57,6 @@ func TestArguments_EquivalentForms(t *testing.T) {
 	}
 }
 
-func TestArguments_StringsStayStrings(t *testing.T) {
-	w := newWorld(t)
-	if got := w.works(w.keyA, "read_cypher", `{"query":"UNWIND range(1, $n) AS x RETURN x, $t","limit":"5","parameters":"{\"n\":9,\"t\":\"5\"}"}`); got.structured["row_count"] != json.Number("5") {
-		t.Errorf("got %s, want 5 rows", got.raw)
-	}
-	w.works(w.keyA, "read_cypher", `{"query":"RETURN 1","limit":"","parameters":"","database":"","bookmark":"","timeout_ms":""}`)
-	w.works(w.keyA, "create_node", `{"labels":"[\"T\"]","properties":{"n":"5"}}`)
-	if got := firstCell(w.cypher(w.keyA, "MATCH (t:T) RETURN t.n + ''")); got != "5" {
-		t.Errorf("the property \"5\" became %v", got)
-	}
-}
-
 // The memory of a parsed string is reserved before it is parsed.
 func TestArguments_ReserveMemoryBeforeParsing(t *testing.T) {
 	reserved := int64(0)
@@ -79,5 +68,14 @@ func TestArguments_ReserveMemoryBeforeParsing(t *testing.T) {
 	var refused *refusal.Error
 	if !errors.As(err, &refused) || refused.Code != refusal.Overloaded || reserved < 4*200 {
 		t.Errorf("reserved %d bytes, then %v, want at least %d and OVERLOADED", reserved, err, 4*200)
+	}
+}
+
+// TestTools_ThoseOfTheMemoryTakeAScope: a key that is bound to a scope gets every tool whose permission counts as the memory's.
+func TestTools_ThoseOfTheMemoryTakeAScope(t *testing.T) {
+	for _, tool := range table {
+		if has := slices.ContainsFunc(tool.fields, func(f field) bool { return f.name == fieldScope.name }); has != tool.takesScope() {
+			t.Errorf("%s: it has the field scope: %t, but counts as a tool of the memory: %t", tool.function, has, !has)
+		}
 	}
 }

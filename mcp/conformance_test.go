@@ -1,11 +1,9 @@
-package mcp
+package mcp_test
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -16,10 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
-
-	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/mcp"
 )
 
 // excluded lists the scenarios that this server does not pass, by protocol version. docs/specs/mcp-conformance.md gives the reasons.
@@ -155,35 +151,12 @@ func required(t *testing.T, suite, version string) (scenarios []string) {
 // added here.
 func startConformanceServer(t *testing.T) string {
 	t.Helper()
-	w := newWorldWith(t, conformanceDoor)
-	handler := w.http.Config.Handler
+	w := newWorldWith(t, apitest.Options{MCP: mcp.AddSuite})
+	handler := w.node.HTTP.Handler()
 	keyed := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
 		r.Header.Set("Authorization", "Bearer "+w.keyA)
 		handler.ServeHTTP(out, r)
 	}))
 	t.Cleanup(keyed.Close)
 	return keyed.URL + "/mcp"
-}
-
-// conformanceDoor returns a Door with the suite's tools, resources and prompts besides the product's.
-func conformanceDoor(service *api.Service) *Door {
-	d := &Door{service: service, logger: slog.New(slog.DiscardHandler), progressEvery: progressEvery}
-	d.granted = func(p tenancy.Principal, what, name string) (tenancy.Function, bool) {
-		if isSuiteItem(name) {
-			return tenancy.FunctionMCPReadCypher, true
-		}
-		return granted(p, what, name)
-	}
-	d.wantsStream = func(body []byte) bool {
-		return hasProgressToken(body) || bytes.Contains(body, []byte(`"test_tool_with_logging"`))
-	}
-	o := options()
-	o.CompletionHandler = func(context.Context, *sdk.CompleteRequest) (*sdk.CompleteResult, error) {
-		return &sdk.CompleteResult{Completion: sdk.CompletionResultDetails{Values: []string{}}}, nil
-	}
-	server := sdk.NewServer(d.implementation(), o)
-	d.register(server)
-	addSuiteItems(server)
-	d.createHandlers(server)
-	return d
 }

@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"encoding/json"
@@ -7,10 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/mcp"
 )
 
 // A result has the id of its call and must not be stored by caches, in protocol versions with and without sessions.
@@ -60,7 +59,7 @@ func TestDoor_ToolResults(t *testing.T) {
 // The SDK's copies of a body count for the tenant: what just fits over /cypher does not fit as a tool call.
 func TestDoor_ChargesTheMemoryOfALargeBody(t *testing.T) {
 	cluster := apitest.StartWith(t, 1, apitest.Options{QueryMemoryBytes: 32 << 20})
-	w := worldOf(t, cluster, cluster.Nodes[0], plainDoor)
+	w := worldOf(t, cluster, cluster.Nodes[0])
 	query := func(bytes int) string {
 		return `{"query":"RETURN size($s) AS n","parameters":{"s":"` + strings.Repeat("x", bytes) + `"}}`
 	}
@@ -75,11 +74,7 @@ func TestDoor_ChargesTheMemoryOfALargeBody(t *testing.T) {
 }
 
 func TestDoor_AuditsAPanicAsAFailure(t *testing.T) {
-	w := newWorldWith(t, func(s *api.Service) *Door {
-		d := plainDoor(s)
-		d.granted = func(tenancy.Principal, string, string) (tenancy.Function, bool) { panic("canary") }
-		return d
-	})
+	w := newWorldWith(t, apitest.Options{MCP: func(d *mcp.Door) { d.PanicAtAuthorization("canary") }})
 	_, answer, header := w.do("POST", "/mcp", w.keyA, `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"get_stats"}}`, agentHeaders...)
 	if !strings.Contains(answer, `"code":-32603`) || strings.Contains(answer, "canary") {
 		t.Errorf("got %s, want an internal error without details", answer)

@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"encoding/json"
@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/mcp/embedding"
 )
 
@@ -37,13 +36,11 @@ func TestEmbedder_LimitsAndFailures(t *testing.T) {
 		}
 	}))
 	defer service.Close()
-	w := newWorldWith(t, func(s *api.Service) *Door {
-		var services []embedding.Service
-		for _, name := range strings.Fields("400 401 503 limited 5 100") {
-			services = append(services, embedding.Service{Name: name, URL: service.URL + "/" + name})
-		}
-		return New(Config{Service: s, Embedders: services})
-	})
+	var services []embedding.Service
+	for _, name := range strings.Fields("400 401 503 limited 5 100") {
+		services = append(services, embedding.Service{Name: name, URL: service.URL + "/" + name})
+	}
+	w := newWorldWith(t, withEmbedders(services...))
 	for name, retry := range map[string]bool{"400": false, "401": false, "503": true} {
 		if got := w.call(w.keyA, "recall", `{"query":"x","embedder":"`+name+`"}`); !strings.Contains(got.text, "status "+name) || strings.Contains(got.text, "retry") != retry {
 			t.Errorf("status %s: got %q; advice to retry is wanted: %t", name, got.text, retry)

@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"encoding/json"
@@ -63,7 +63,7 @@ func TestManual_Clients(t *testing.T) {
 		_, key := w.tenant(name)
 		node := exec.CommandContext(t.Context(), "node", filepath.Join(folder, name), "Hello")
 		node.Env = []string{
-			"NEXUS_ADDR=" + w.http.URL, "NEXUS_API_KEY=" + key, "MODEL=scripted",
+			"NEXUS_ADDR=" + w.url, "NEXUS_API_KEY=" + key, "MODEL=scripted",
 			"ANTHROPIC_BASE_URL=" + model.URL, "ANTHROPIC_API_KEY=none", "OPENAI_BASE_URL=" + model.URL, "OPENAI_API_KEY=none",
 		}
 		out, err := node.CombinedOutput()

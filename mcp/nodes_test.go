@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"strings"
@@ -9,12 +9,13 @@ import (
 
 // TestDoor_RevokedOnEveryNode revokes keys while they are in use: the next call fails on every node.
 func TestDoor_RevokedOnEveryNode(t *testing.T) {
+	t.Parallel()
 	cluster := apitest.Start(t, 3)
-	first := worldOf(t, cluster, cluster.Leader(t), plainDoor)
+	first := worldOf(t, cluster, cluster.Leader(t))
 	nodes := []*world{first}
 	for _, n := range cluster.Nodes {
 		if n != cluster.Leader(t) {
-			nodes = append(nodes, first.at(n, plainDoor))
+			nodes = append(nodes, first.at(n))
 		}
 	}
 	const call = `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"read_cypher","arguments":{"query":"RETURN 1"}}}`

@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"context"
@@ -8,16 +8,13 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/mcp"
 )
 
 // A client gets progress notifications until its call ends, in both protocol versions.
 func TestProgress_NotificationsWhileACallRuns(t *testing.T) {
-	w := newWorldWith(t, func(s *api.Service) *Door {
-		d := New(Config{Service: s})
-		d.progressEvery = 10 * time.Millisecond
-		return d
-	})
+	w := newWorldWith(t, apitest.Options{MCP: func(d *mcp.Door) { d.SetProgressEvery(10 * time.Millisecond) }})
 	const endless = "UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b WITH a, b WHERE a + b < 0 RETURN count(*) AS n"
 	for _, version := range []string{"2025-11-25", "2026-07-28"} {
 		var received atomic.Int32

@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/mcp"
 )
 
 // TestReadCypher_NeverWrites sends writes that a check of the query's text could miss.
@@ -69,7 +70,7 @@ func TestDoor_Requests(t *testing.T) {
 	}{
 		{"no key", "POST", "", body, nil, 401},
 		{"a key", "POST", w.keyA, body, nil, 200},
-		{"the server's own page", "POST", w.keyA, body, []string{"Origin", w.http.URL}, 200},
+		{"the server's own page", "POST", w.keyA, body, []string{"Origin", w.url}, 200},
 		{"another site's page", "POST", w.keyA, body, []string{"Origin", "http://evil.example"}, 403},
 		{"a page without an origin", "POST", w.keyA, body, []string{"Origin", "null"}, 403},
 		{"a cross-site request", "POST", w.keyA, body, []string{"Sec-Fetch-Site", "cross-site"}, 403},
@@ -147,7 +148,7 @@ func TestDoor_DisconnectEndsTheQuery(t *testing.T) {
 	for _, version := range []string{"2025-11-25", "2026-07-28"} {
 		ctx, leave := context.WithCancel(t.Context())
 		body := `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"read_cypher","arguments":{"query":"` + endless + `"},"_meta":{"io.modelcontextprotocol/protocolVersion":"` + version + `","io.modelcontextprotocol/clientInfo":{"name":"t","version":"1"},"io.modelcontextprotocol/clientCapabilities":{}}}}`
-		request, err := http.NewRequestWithContext(ctx, "POST", w.http.URL+"/mcp", strings.NewReader(body))
+		request, err := http.NewRequestWithContext(ctx, "POST", w.url+"/mcp", strings.NewReader(body))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -160,7 +161,7 @@ func TestDoor_DisconnectEndsTheQuery(t *testing.T) {
 		request.Header.Set("Authorization", "Bearer "+w.keyA)
 		left := make(chan error, 1)
 		go func() {
-			response, err := w.http.Client().Do(request)
+			response, err := w.client.Do(request)
 			if err == nil {
 				_ = response.Body.Close()
 			}
@@ -245,12 +246,12 @@ func TestRows_Limits(t *testing.T) {
 		t.Errorf("a long read: got %s, want 7 rows, truncated, with more and bookmark", long.text)
 	}
 	wide := w.works(w.keyA, "read_cypher", `{"query":"UNWIND range(1, 1000) AS x RETURN range(1, 1000) AS l","limit":1000}`)
-	if n := len(wide.structured["rows"].([]any)); wide.structured["truncated"] != true || n == 0 || n > 100 || len(wide.text) > maxAnswerBytes+1024 {
-		t.Errorf("a wide read: got %d rows, %d bytes, want 1 to 100 rows within %d bytes", n, len(wide.text), maxAnswerBytes+1024)
+	if n := len(wide.structured["rows"].([]any)); wide.structured["truncated"] != true || n == 0 || n > 100 || len(wide.text) > mcp.MaxAnswerBytes+1024 {
+		t.Errorf("a wide read: got %d rows, %d bytes, want 1 to 100 rows within %d bytes", n, len(wide.text), mcp.MaxAnswerBytes+1024)
 	}
 	huge := w.works(w.keyA, "read_cypher", `{"query":"RETURN range(1, 100000) AS l"}`)
-	if huge.structured["truncated"] != true || huge.structured["more"] != moreTooLarge {
-		t.Errorf("a row that is too large: got %.200s, want truncated and the hint %q", huge.text, moreTooLarge)
+	if huge.structured["truncated"] != true || huge.structured["more"] != mcp.MoreTooLarge {
+		t.Errorf("a row that is too large: got %.200s, want truncated and the hint %q", huge.text, mcp.MoreTooLarge)
 	}
 	write := w.works(w.keyA, "write_cypher", `{"query":"UNWIND range(1, 500) AS x CREATE (n:B {x: x}) RETURN n","limit":3}`)
 	if write.structured["truncated"] != true || len(write.structured["rows"].([]any)) != 3 {
@@ -325,8 +326,8 @@ func TestHostile_StaysHome(t *testing.T) {
 		{"create_node", `{"labels":["` + strings.Repeat(mark, 1<<16) + `"]}`}, {"create_node", `{"` + strings.Repeat(mark, 1<<16) + `":1}`},
 	} {
 		own, foreign := w.call(w.keyA, c.tool, c.arguments), w.call(w.keyB, c.tool, c.arguments)
-		if len(own.raw) > 3*maxAnswerBytes || strings.ContainsAny(own.text+own.raw, "\x1b\u0085\u202e\u200b\ufeff") {
-			t.Errorf("%s: got %d bytes, want at most %d without control characters", c.tool, len(own.raw), 3*maxAnswerBytes)
+		if len(own.raw) > 3*mcp.MaxAnswerBytes || strings.ContainsAny(own.text+own.raw, "\x1b\u0085\u202e\u200b\ufeff") {
+			t.Errorf("%s: got %d bytes, want at most %d without control characters", c.tool, len(own.raw), 3*mcp.MaxAnswerBytes)
 		}
 		sent := strings.Contains(c.arguments+c.tool, mark) // an error may repeat what the caller sent
 		if !sent && strings.Contains(foreign.raw, mark) {

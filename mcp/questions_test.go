@@ -1,6 +1,6 @@
 //go:build !race
 
-package mcp
+package mcp_test
 
 import (
 	"encoding/json"
@@ -9,12 +9,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/mcp"
 	"github.com/hivellm/nexus/mcp/memory"
 )
 
 // TestRecall_VagueQuestions asks model-labelled questions. The right entity must be among the first five that are named.
 // It asks one at a time, and the race detector would take minutes; .ci/run has a step without it.
 func TestRecall_VagueQuestions(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	files, _ := filepath.Glob("testdata/questions/*.txt")
 	asked, found := 0, map[string]int{"recall": 0, "search_nodes": 0}
@@ -69,5 +71,5 @@ func firstNames(t *testing.T, c called) (names []string) {
 	for _, e := range answer.Entities {
 		add(e.Name)
 	}
-	return upTo(names, 5)
+	return mcp.UpTo(names, 5)
 }

@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"encoding/json"
@@ -71,11 +71,12 @@ func TestMemory_Budgets(t *testing.T) {
 
 // Agents on three nodes tell the same facts in different spellings, and contradict each other about one topic.
 func TestRemember_AtOnce(t *testing.T) {
+	t.Parallel()
 	cluster := apitest.Start(t, 3)
-	w := worldOf(t, cluster, cluster.Nodes[0], plainDoor)
+	w := worldOf(t, cluster, cluster.Nodes[0])
 	var doors []*world
 	for _, n := range cluster.Nodes {
-		there := w.at(n, plainDoor)
+		there := w.at(n)
 		apitest.WaitFor(t, "the key", func() bool { status, _ := there.message(w.keyA, "ping", map[string]any{}); return status == 200 })
 		doors = append(doors, there)
 	}

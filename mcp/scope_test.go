@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"fmt"
@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/hivellm/nexus/mcp"
 )
 
 // inScope adds a scope to the arguments of a call.
@@ -31,7 +33,7 @@ func TestScope_AnswersAsADatabaseOfItsOwn(t *testing.T) {
 			`"relations":[`+repeated(0, 30, `{"from":"Mia","relationType":"works_at","to":"Shop %d"}`)+`]}`)
 		for _, line := range linesOf(t, filepath.Join("testdata/calls", file)) {
 			name, arguments, _ := strings.Cut(line, " ")
-			if tool, found := lookup(name); !found || !tool.takesScope() {
+			if tool, found := mcp.Lookup(name); !found || !tool.TakesScope() {
 				continue
 			}
 			if name == "remember" && !strings.Contains(arguments, `"said_at"`) { // so that all four have the same times

@@ -3,6 +3,7 @@
 package mcp
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // The official conformance suite expects tools, resources and prompts of its own, by name. They are served only in
@@ -169,4 +172,25 @@ func addSuitePrompts(s *sdk.Server) {
 	add("test_prompt_with_image", func(map[string]string) []sdk.Content {
 		return []sdk.Content{&sdk.ImageContent{Data: dot, MIMEType: "image/gif"}, textContent("Please analyze the image above.")}
 	})
+}
+
+// AddSuite adds the suite's tools, resources and prompts to the product's.
+func AddSuite(d *Door) {
+	d.granted = func(p tenancy.Principal, what, name string) (tenancy.Function, bool) {
+		if isSuiteItem(name) {
+			return tenancy.FunctionMCPReadCypher, true
+		}
+		return granted(p, what, name)
+	}
+	d.wantsStream = func(body []byte) bool {
+		return hasProgressToken(body) || bytes.Contains(body, []byte(`"test_tool_with_logging"`))
+	}
+	o := options()
+	o.CompletionHandler = func(context.Context, *sdk.CompleteRequest) (*sdk.CompleteResult, error) {
+		return &sdk.CompleteResult{Completion: sdk.CompletionResultDetails{Values: []string{}}}, nil
+	}
+	server := sdk.NewServer(d.implementation(), o)
+	d.register(server)
+	addSuiteItems(server)
+	d.createHandlers(server)
 }

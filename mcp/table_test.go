@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/mcp"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -117,8 +118,8 @@ func TestTools_Walk(t *testing.T) {
 			registered++
 		}
 	}
-	if len(all) != registered || len(table) != registered {
-		t.Errorf("%d tools are served and %d are in the table, want the %d of tenancy", len(all), len(table), registered)
+	if len(all) != registered || len(mcp.Table) != registered {
+		t.Errorf("%d tools are served and %d are in the table, want the %d of tenancy", len(all), len(mcp.Table), registered)
 	}
 	t.Logf("%d tools, %d cells", len(all), cells)
 }
@@ -171,10 +172,10 @@ func (w *world) walk(tool string, f tenancy.Function) (cells int) {
 	if !strings.Contains(done.text, e.contains) {
 		w.t.Errorf("%s: got %s, want %s in it", tool, done.text, e.contains)
 	}
-	row, _ := lookup(tool)
+	row, _ := mcp.Lookup(tool)
 	if answered, err := value.FromJSON(done.data); err != nil {
 		w.t.Errorf("%s: the result is not valid JSON: %v", tool, err)
-	} else if err := openObject(row.answers...).check(tool, answered); err != nil {
+	} else if err := row.CheckAnswer(answered); err != nil {
 		w.t.Errorf("%s: the result does not match the output schema: %v", tool, err)
 	}
 	if e.query != "" {

@@ -1,4 +1,4 @@
-package mcp
+package mcp_test
 
 import (
 	"bytes"
@@ -6,16 +6,15 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 	"go.uber.org/goleak"
 
-	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/mcp/embedding"
 )
 
 func TestMain(m *testing.M) {
@@ -26,7 +25,9 @@ func TestMain(m *testing.M) {
 type world struct {
 	t                testing.TB
 	cluster          *apitest.Cluster
-	http             *httptest.Server
+	node             *apitest.Node
+	url              string
+	client           *http.Client
 	operator         string
 	tenantA, tenantB string // tenants' ids
 	keyA, keyB       string
@@ -34,50 +35,41 @@ type world struct {
 
 func newWorld(t testing.TB) *world {
 	t.Helper()
-	return newWorldWith(t, plainDoor)
+	return newWorldWith(t, apitest.Options{})
 }
 
-func newWorldWith(t testing.TB, doorOf func(*api.Service) *Door) *world {
+func newWorldWith(t testing.TB, options apitest.Options) *world {
 	t.Helper()
-	cluster := apitest.Start(t, 1)
-	return worldOf(t, cluster, cluster.Nodes[0], doorOf)
+	options.MaxBodyBytes = 8 << 20
+	cluster := apitest.StartWith(t, 1, options)
+	return worldOf(t, cluster, cluster.Nodes[0])
 }
 
-// worldOf serves a node of a cluster and creates two tenants.
-func worldOf(t testing.TB, cluster *apitest.Cluster, n *apitest.Node, doorOf func(*api.Service) *Door) *world {
+func withEmbedders(services ...embedding.Service) apitest.Options {
+	return apitest.Options{Settings: func(_ string, c *config.Config) { c.Embedders = services }}
+}
+
+// worldOf creates two tenants through a node of a cluster.
+func worldOf(t testing.TB, cluster *apitest.Cluster, n *apitest.Node) *world {
 	t.Helper()
-	cluster.Operator(t, n)
-	w := (&world{t: t, cluster: cluster, operator: cluster.OperatorKey}).at(n, doorOf)
+	w := (&world{t: t, cluster: cluster, operator: cluster.OperatorKey, client: &http.Client{Transport: &http.Transport{}}}).at(n)
+	t.Cleanup(w.client.CloseIdleConnections)
 	w.tenantA, w.keyA = w.tenant("one")
 	w.tenantB, w.keyB = w.tenant("two")
 	return w
 }
 
 // at returns the same world through another node.
-func (w *world) at(n *apitest.Node, doorOf func(*api.Service) *Door) *world {
-	w.t.Helper()
-	server, err := rest.New(rest.Config{Service: n.Service, MaxBodyBytes: 8 << 20, Agents: agentsOf(doorOf(n.Service))})
-	if err != nil {
-		w.t.Fatal(err)
-	}
+func (w *world) at(n *apitest.Node) *world {
 	there := *w
-	there.http = httptest.NewServer(server.Handler())
-	w.t.Cleanup(there.http.Close)
+	there.node, there.url = n, "http://"+n.HTTPAddress
 	return &there
-}
-
-func plainDoor(s *api.Service) *Door { return New(Config{Service: s}) }
-
-func agentsOf(door *Door) rest.Agents {
-	return func(w http.ResponseWriter, r *http.Request, a rest.Agent) error {
-		return door.Serve(w, r, a.Body, Caller{Principal: a.Principal, RequestID: a.RequestID, ArrivedMs: a.ArrivedMs, Told: a.Told, Grow: a.Grow})
-	}
 }
 
 // do sends one HTTP request and returns status, body and headers.
 func (w *world) do(method, path, key, body string, headers ...string) (int, string, http.Header) {
 	w.t.Helper()
-	request, err := http.NewRequest(method, w.http.URL+path, strings.NewReader(body))
+	request, err := http.NewRequest(method, w.url+path, strings.NewReader(body))
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -90,7 +82,7 @@ func (w *world) do(method, path, key, body string, headers ...string) (int, stri
 		}
 		request.Header.Set(headers[i], headers[i+1])
 	}
-	response, err := w.http.Client().Do(request)
+	response, err := w.client.Do(request)
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -244,7 +236,7 @@ func (w *world) sessionWith(key, version string, o *sdk.ClientOptions) *sdk.Clie
 	w.t.Helper()
 	client := sdk.NewClient(&sdk.Implementation{Name: "test", Version: "1"}, o)
 	transport := &sdk.StreamableClientTransport{
-		Endpoint: w.http.URL + "/mcp", HTTPClient: &http.Client{Transport: keyed{key, w.http.Client().Transport}}, MaxRetries: -1,
+		Endpoint: w.url + "/mcp", HTTPClient: &http.Client{Transport: keyed{key, w.client.Transport}}, MaxRetries: -1,
 	}
 	session, err := client.Connect(context.Background(), transport, &sdk.ClientSessionOptions{ProtocolVersion: version})
 	if err != nil {

@@ -9,6 +9,9 @@ import (
 // Self returns this node's own contact.
 func (n *Node) Self() Contact { return n.peers.Self() }
 
+// NowMs returns this host's wall clock (Config.Clock) in Unix milliseconds. It enters the log only inside commands (R29).
+func (n *Node) NowMs() int64 { return n.config.Clock().UnixMilli() }
+
 // Membership returns the component that reads and changes the Raft configuration.
 func (n *Node) Membership() *Membership { return n.roster }
 

@@ -11,6 +11,7 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
+	"github.com/hivellm/nexus/raft/gossip"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/reserve"
 )
@@ -104,6 +105,8 @@ type Config struct {
 	Listen  peer.Open
 	Logger  *slog.Logger
 	Version string
+	// GossipTransport is used instead of the ports at GossipListen, unless it is nil.
+	GossipTransport gossip.Transport
 }
 
 // normalize checks a configuration and fills in defaults.

@@ -53,10 +53,10 @@ func New(c Config) *Gate {
 // tenant is active: 401, 503, 403, in this order. Errors are *refusal.Error.
 func (g *Gate) Authenticate(credential tenancy.Credential) (tenancy.Principal, error) {
 	registry := g.config.Machine.Registry()
-	principal, err := g.rules.Authenticate(registry, credential, leader.NowMs())
+	principal, err := g.rules.Authenticate(registry, credential, g.config.Node.NowMs())
 	if err != nil && g.learn(registry, credential, err) {
 		registry = g.config.Machine.Registry()
-		principal, err = g.rules.Authenticate(registry, credential, leader.NowMs())
+		principal, err = g.rules.Authenticate(registry, credential, g.config.Node.NowMs())
 	}
 	stale := g.rules.CheckFreshness(g.staleness(), g.config.MaxStaleness.Milliseconds())
 	if err != nil && (stale == nil || !maybeUnseen(err, credential)) {
@@ -79,7 +79,7 @@ var observing = map[tenancy.Function]bool{
 // Observer is the exception to R5, for a request that Authenticate has refused as stale: by the keys that this node knew
 // last, an operator may still look at it. The principal must be used for that function only.
 func (g *Gate) Observer(credential string, function tenancy.Function) (tenancy.Principal, bool) {
-	principal, err := g.rules.Authenticate(g.config.Machine.Registry(), tenancy.ParseCredential(credential), leader.NowMs())
+	principal, err := g.rules.Authenticate(g.config.Machine.Registry(), tenancy.ParseCredential(credential), g.config.Node.NowMs())
 	if err != nil || !principal.Operator() || !observing[function] {
 		return tenancy.Principal{}, false
 	}

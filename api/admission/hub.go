@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -69,12 +68,12 @@ func (g *Gate) checkTenant(registry *fsm.Registry, principal tenancy.Principal) 
 // principalOf returns what a caller who was authenticated earlier, here or by another member, is allowed now.
 func (g *Gate) principalOf(registry *fsm.Registry, keyID string, authVersion uint64) (tenancy.Principal, error) {
 	if oauth.IsKeyID(keyID) {
-		return oauth.Principal(registry, keyID, authVersion, leader.NowMs())
+		return oauth.Principal(registry, keyID, authVersion, g.config.Node.NowMs())
 	}
 	if g.config.Control != nil && control.IsHubIdentity(keyID) {
 		return g.config.Control.Principal(registry, keyID, authVersion)
 	}
-	return g.rules.Reauthorize(registry, keyID, authVersion, leader.NowMs())
+	return g.rules.Reauthorize(registry, keyID, authVersion, g.config.Node.NowMs())
 }
 
 // knows reports whether this node can judge a forwarded caller without catching up.

@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
@@ -31,7 +30,7 @@ func (g *Gate) authenticateToken(token string) (tenancy.Principal, error) {
 		}
 	}
 	keyID, version := grant.KeyID(tenant)
-	principal, err := oauth.Principal(registry, keyID, version, leader.NowMs())
+	principal, err := oauth.Principal(registry, keyID, version, g.config.Node.NowMs())
 	if err != nil {
 		return tenancy.Principal{}, err
 	}

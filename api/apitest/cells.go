@@ -3,7 +3,6 @@ package apitest
 import (
 	"testing"
 
-	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/internal/cells"
 )
 
@@ -12,11 +11,6 @@ func (c *Cluster) StartBeside(t testing.TB, n int) *Cluster {
 	t.Helper()
 	options := c.options
 	options.Beside = c.Links
-	options.Configure = func(node string, config *api.Config) {
-		if config.AwaitJoin = true; c.options.Configure != nil {
-			c.options.Configure(node, config)
-		}
-	}
 	return StartWith(t, n, options)
 }
 

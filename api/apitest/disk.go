@@ -1,22 +1,27 @@
 package apitest
 
 import (
-	"sync/atomic"
+	"testing"
 
 	"github.com/hivellm/nexus/raft/reserve"
 )
 
-// Disk is the state that a node reports for its disk; unknown until it is set.
-type Disk struct{ state atomic.Value }
+const (
+	diskBytes = 1 << 40
+	// reserveBytes is small because the ballast is a real file.
+	reserveBytes = 64 << 10
+)
 
-// Set sets the state.
-func (d *Disk) Set(state reserve.State) { d.state.Store(state) }
+// freeBytes is the free space that puts a disk into each state.
+var freeBytes = map[reserve.State]uint64{reserve.OK: diskBytes / 2, reserve.Low: reserveBytes / 4, reserve.Full: 0}
 
-// State implements raft.Disk.
-func (d *Disk) State() reserve.State {
-	state, _ := d.state.Load().(reserve.State)
-	return state
+func (n *Node) diskSpace(string) (free, total uint64, err error) {
+	return n.freeBytes.Load(), diskBytes, nil
 }
 
-// Await implements raft.Disk.
-func (*Disk) Await() bool { return false }
+// SetDisk changes the free space that the node measures, and waits until it has noticed. Its writes still succeed.
+func (n *Node) SetDisk(t testing.TB, state reserve.State) {
+	t.Helper()
+	n.freeBytes.Store(freeBytes[state])
+	WaitFor(t, "a disk that is "+string(state), func() bool { return n.Reserve.State() == state })
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
@@ -12,11 +13,12 @@ import (
 func (c *Cluster) Ghost(t testing.TB) string {
 	t.Helper()
 	id, leader := randomID(), c.Leader(t)
-	certificate, key, err := c.authority.Issue(id, []string{"127.0.0.1"})
+	authority, err := provision.LoadAuthority(c.dir)
+	certificate, key, err := must(t, authority, err).Issue(id, []string{"127.0.0.1"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	identity, err := peer.NewIdentity(certificate, key, c.authority.CertificatePEM())
+	identity, err := peer.NewIdentity(certificate, key, authority.CertificatePEM())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,13 +5,17 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strconv"
 	"testing"
 	"time"
 
 	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/tenancy"
@@ -53,23 +57,38 @@ func StartHubOn(t testing.TB, network *Network) *Hub {
 	return h
 }
 
-// Settings returns the settings of a node that uses this hub; change may adjust them.
-func (h *Hub) Settings(change func(*control.Settings)) func() *control.Settings {
-	return func() *control.Settings {
-		client, err := hivehub.New(hivehub.Config{URL: h.server.URL, ServiceKey: tenancy.NewSecret(hubServiceKey), Transport: h.network.transport()})
-		if err != nil {
-			h.t.Fatal(err)
+// Settings returns the settings of nodes that use this hub; adjust may be nil.
+func (h *Hub) Settings(adjust func(*control.Settings)) *HubSettings {
+	return &HubSettings{URL: h.server.URL, ServiceKey: hubServiceKey, EventsSecret: hubEventsSecret, Transport: h.network.transport(), Adjust: adjust}
+}
+
+// HubSettings connect nodes to a hub. Only URL and ServiceKey are required.
+type HubSettings struct {
+	URL, ServiceKey, EventsSecret, GatewaySecret string
+	// Published selects the published contract.
+	Published *control.Published
+	Transport http.RoundTripper
+	// Adjust changes what a node has made of its settings, without their bounds.
+	Adjust func(*control.Settings)
+}
+
+// configure writes the secrets into a node's directory, and sets its section "hivehub".
+func (s *HubSettings) configure(c *config.Config) (err error) {
+	file := func(name, secret string) string {
+		if secret == "" {
+			return ""
 		}
-		verifier, err := hivehub.NewVerifier(tenancy.NewSecret(hubEventsSecret))
-		if err != nil {
-			h.t.Fatal(err)
-		}
-		settings := &control.Settings{Client: client, Verifier: verifier}
-		if change != nil {
-			change(settings)
-		}
-		return settings
+		path := filepath.Join(c.DataDir, name)
+		err = errors.Join(err, os.WriteFile(path, []byte(secret), 0o600))
+		return path
 	}
+	hub := &c.HiveHub
+	hub.URL, hub.ServiceKeyFile = s.URL, file("service.key", s.ServiceKey)
+	hub.EventsSecretFile, hub.Gateway.SecretFile = file("events.secret", s.EventsSecret), file("gateway.secret", s.GatewaySecret)
+	if s.Published != nil {
+		hub.Contract, hub.Published = hivehub.ContractPublished, *s.Published
+	}
+	return err
 }
 
 // User registers a user with a plan, and returns the user's id and token.

@@ -3,42 +3,50 @@ package apitest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"sync"
-	"testing"
+	"sync/atomic"
 
+	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
 // errCut is the error of every connection over a cut link.
 var errCut = errors.New("link cut by the test")
 
-// Links are the connections between the nodes of a test cluster, by the nodes' names. They carry both Raft and the peer
-// channel.
+// Links are the connections between the nodes of a test cluster, by the nodes' names. They carry Raft, the peer
+// channel and gossip.
 type Links struct {
 	mu       sync.Mutex
+	nodes    int                // guarded by mu
 	owner    map[string]string  // guarded by mu: address → name
 	isolated map[string]bool    // guarded by mu
 	open     map[*link]bool     // guarded by mu
 	letters  map[string]*Letter // guarded by mu, by the sender's name
-	reach    peer.Dial          // the underlying network
+	sent     atomic.Int64
+	reach    peer.Dial // the underlying network
 }
 
 func newLinks(network *Network) *Links {
 	return &Links{reach: network.dial(), owner: map[string]string{}, isolated: map[string]bool{}, open: map[*link]bool{}, letters: map[string]*Letter{}}
 }
 
-// add names more nodes, and returns their peer addresses.
-func (l *Links) add(t testing.TB, network *Network, count int) (addresses []string) {
-	t.Helper()
+// addNode names another node, and gives it the ports that it has on a network in memory.
+func (l *Links) addNode() provision.NodeSpec {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for range count {
-		name := nodeName(len(l.owner))
-		address := network.address(t, name)
-		l.owner[address], addresses = name, append(addresses, address)
+	l.nodes++
+	return provision.NodeSpec{Name: fmt.Sprintf("n%d", l.nodes), Host: "127.0.0.1", PeerPort: 1006 + 10*l.nodes}
+}
+
+// own notes the addresses at which other nodes reach a node.
+func (l *Links) own(name string, addresses ...string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, address := range addresses {
+		l.owner[address] = name
 	}
-	return addresses
 }
 
 func (l *Links) ownerOf(address string) string {
@@ -84,6 +92,9 @@ func (l *Links) Isolate(name string) {
 	l.mu.Unlock()
 	l.close(func(k *link) bool { return k.from == name || k.to == name })
 }
+
+// Sent returns how many messages nodes have written to the connections that they opened: requests, but not their answers.
+func (l *Links) Sent() int64 { return l.sent.Load() }
 
 // Heal lets a node connect again.
 func (l *Links) Heal(name string) {
@@ -149,6 +160,7 @@ type link struct {
 
 // Write implements net.Conn.
 func (k *link) Write(data []byte) (int, error) {
+	k.links.sent.Add(1)
 	letter := k.links.letter(k.from)
 	k.mu.Lock()
 	k.sent += len(data)

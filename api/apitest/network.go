@@ -11,7 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/raft/gossip/gossiptest"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
@@ -21,22 +23,23 @@ type Network struct {
 	// Delay returns the latency of what is sent now; nil for none. Set it before the first Listen.
 	Delay func() time.Duration
 
-	mu    sync.Mutex
-	ports map[string]*port // guarded by mu, by address
+	gossip gossiptest.Network
+	mu     sync.Mutex
+	ports  map[string]*port // guarded by mu, by address
 }
 
-// address returns the peer address of a node.
-func (n *Network) address(t testing.TB, node string) string {
+// address returns an address to listen on. On loopback, the system chooses the port.
+func (n *Network) address(t testing.TB, port int) string {
 	t.Helper()
 	if n == nil {
 		return tcptest.Reserve(t)
 	}
-	return node + ".test:1"
+	return fmt.Sprintf("127.0.0.1:%d", port)
 }
 
 func (n *Network) listen() peer.Open {
 	if n == nil {
-		return net.Listen
+		return tcp.Listen
 	}
 	return n.Listen
 }

@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"errors"
@@ -45,7 +45,8 @@ func (w world) driverOf(n *apitest.Node, tenant string, functions tenancy.Functi
 }
 
 func TestProjections_AreReachedFromAnyNodeByTheirDatabaseAlone(t *testing.T) {
-	w := newWorldWith(t, 3, apitest.Options{Bolt: true, TimeoutFactor: 8})
+	t.Parallel()
+	w := newWorldWith(t, 3, apitest.Options{TimeoutFactor: 8})
 	follower := w.cluster.Follower(t)
 	driver := w.driver("bolt", follower)
 	w.run(driver, ring)
@@ -114,7 +115,7 @@ func TestAlgorithms_KeepThePlansLimits(t *testing.T) {
 
 // A write that has to wait for a lock runs again, and must not find the projection of its first run.
 func TestProjections_OfAWriteThatRunsAgain(t *testing.T) {
-	w := newWorldWith(t, 1, apitest.Options{Bolt: true, Configure: func(_ string, c *api.Config) { c.LockWait = time.Hour }})
+	w := newWorldWith(t, 1, apitest.Options{Configure: func(_ string, c *api.Config) { c.LockWait = time.Hour }})
 	n := w.cluster.Nodes[0]
 	driver := w.driver("bolt", n)
 	w.run(driver, ring)

@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"testing"
@@ -11,7 +11,7 @@ import (
 
 // Only the legacy analyser finds a stop word. An index is created with and without an explicit transaction.
 func TestFulltextIndex_GetsTheAnalyzersOfItsLevel(t *testing.T) {
-	w := newWorldWith(t, 1, apitest.Options{Bolt: true, Born: command.LevelAnalyzers - 1})
+	w := newWorldWith(t, 1, apitest.Options{Born: command.LevelAnalyzers - 1})
 	node := w.cluster.Nodes[0]
 	driver := w.driver("bolt", node)
 	inTransaction := func(query string) int {

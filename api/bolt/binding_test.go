@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"errors"
@@ -13,7 +13,7 @@ import (
 
 // TestBoundKey_HasItsHomeDatabase: a routing driver asks for the home database, and then names it in every request.
 func TestBoundKey_HasItsHomeDatabase(t *testing.T) {
-	w := newWorldWith(t, 3, apitest.Options{Bolt: true, TimeoutFactor: 4})
+	w := newWorldWith(t, 3, apitest.Options{TimeoutFactor: 4})
 	follower := w.cluster.Follower(t)
 	owner := w.driver("bolt", follower)
 	w.run(owner, "CREATE DATABASE sales")

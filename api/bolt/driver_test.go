@@ -1,7 +1,6 @@
-package bolt
+package bolt_test
 
 import (
-	"log/slog"
 	"reflect"
 	"testing"
 	"time"
@@ -9,8 +8,6 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 )
-
-var discarded = slog.New(slog.DiscardHandler)
 
 // Every value goes there and back unchanged, through the leader and through a follower.
 func TestDriver_KeepsValues(t *testing.T) {

@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"strings"
@@ -7,30 +7,21 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func limited(limits socket.Limits) func(*Config, *world) {
-	return func(c *Config, _ *world) { c.Limits = limits }
+func limited(limits socket.Limits) apitest.Options {
+	return apitest.Options{Bolt: func(c *bolt.Config) { c.Limits = limits }}
 }
 
 // useTenant makes the world's key one of a new tenant with the free plan, changed by limits.
 func (w *world) useTenant(name string, limits tenancy.Limits) tenancy.Principal {
 	w.t.Helper()
-	n := w.cluster.Nodes[0]
-	operator := w.cluster.Operator(w.t, n)
-	account, err := n.Service.CreateTenant(w.context, operator, api.TenantSpec{Name: name, Plan: "free", Limits: limits})
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	made, err := n.Service.CreateKey(w.context, operator, api.KeySpec{Tenant: account.ID.String(), Name: name, Functions: tenancy.EveryFunction()})
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.key = made.Text
-	return apitest.Authenticate(w.t, n, w.key)
+	_, w.key = w.cluster.TenantWith(w.t, api.TenantSpec{Name: name, Plan: "free", Limits: limits})
+	return apitest.Authenticate(w.t, w.cluster.Nodes[0], w.key)
 }
 
 func (c *rawClient) run(text string, extra ...any) {
@@ -39,7 +30,7 @@ func (c *rawClient) run(text string, extra ...any) {
 }
 
 func TestConnections_AreSharedAmongTenants(t *testing.T) {
-	w := newWorld(t, 1, limited(socket.Limits{Connections: 8}))
+	w := newWorldWith(t, 1, limited(socket.Limits{Connections: 8}))
 	w.login()
 	w.login()
 	third, _ := w.dial(0, 8, 8, 5)
@@ -59,7 +50,7 @@ func TestConnections_KeepNoMoreThanTheirTenantsShare(t *testing.T) {
 		"an unread plan": func(c *rawClient) { c.run("EXPLAIN MATCH (`" + large + "`) RETURN 1") },
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, 1, limited(socket.Limits{KeptBytes: pool}))
+			w := newWorldWith(t, 1, limited(socket.Limits{KeptBytes: pool}))
 			var clients []*rawClient
 			for answer := "SUCCESS"; !strings.Contains(answer, "share of this node's memory"); {
 				if !strings.HasPrefix(answer, "SUCCESS") || len(clients) > pool/2/len(large)+2 {
@@ -81,14 +72,14 @@ func TestConnections_KeepNoMoreThanTheirTenantsShare(t *testing.T) {
 			for _, c := range append(clients, other) {
 				c.send(tagReset)
 			}
-			apitest.WaitFor(t, "the release of all memory", func() bool { return w.servers[0].KeptBytes() == 0 })
+			apitest.WaitFor(t, "the release of all memory", func() bool { return w.cluster.Nodes[0].Bolt.KeptBytes() == 0 })
 		})
 	}
 }
 
 func TestBegin_RefusesLargeOptions(t *testing.T) {
 	c := newWorld(t, 1).login()
-	large := strings.Repeat("x", maxMetadataBytes)
+	large := strings.Repeat("x", bolt.MaxMetadataBytes)
 	c.send(tagBegin, options("tx_metadata", options("note", large)))
 	c.send(tagReset)
 	c.run("USE neo4j RETURN 1", "db", large)
@@ -96,6 +87,7 @@ func TestBegin_RefusesLargeOptions(t *testing.T) {
 }
 
 func TestBegin_CountsAgainstTheRateInPlaceOfTheFirstStatement(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t, 1)
 	w.useTenant("slow", tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(1), Burst: tenancy.LimitOf(3)})
 	c := w.login()
@@ -132,22 +124,11 @@ func TestBegin_CostsOneRequestWithOrWithoutAStatement(t *testing.T) {
 
 // RESET needs no valid key, so it keeps no connection open.
 func TestSession_ClosesWhenIdle(t *testing.T) {
-	w := newWorld(t, 1, limited(socket.Limits{Idle: 50 * time.Millisecond}))
+	w := newWorldWith(t, 1, limited(socket.Limits{Idle: 50 * time.Millisecond}))
 	c, _ := w.dial(0, 0, 0, 5)
 	c.send(tagHello, options("scheme", "bearer", "credentials", w.key))
 	apitest.WaitFor(t, "the end of the connection", func() bool {
 		_, _ = c.conn.Write([]byte{0, 2, 0xB0, tagReset, 0, 0})
-		return w.servers[0].Connections() == 0
+		return w.cluster.Nodes[0].Bolt.Connections() == 0
 	})
-}
-
-func TestSession_KeepsSmallBuffers(t *testing.T) {
-	out := &outbox{buffer: make([]byte, 0, flushBytes)}
-	if out.shrink(); cap(out.buffer) > maxIdleBuffer {
-		t.Errorf("an idle outbox keeps %d bytes", cap(out.buffer))
-	}
-	in := &inbox{queue: []message{{body: make([]byte, smallMessage)}}}
-	if !in.full() {
-		t.Error("the inbox reads ahead beyond its bytes")
-	}
 }

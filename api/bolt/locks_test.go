@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"errors"
@@ -12,7 +12,7 @@ import (
 )
 
 func TestLocks_HaveNeo4jsCodes(t *testing.T) {
-	w := newWorldWith(t, 1, apitest.Options{Bolt: true, Configure: func(_ string, c *api.Config) { c.LockWait = time.Hour }})
+	w := newWorldWith(t, 1, apitest.Options{Configure: func(_ string, c *api.Config) { c.LockWait = time.Hour }})
 	n := w.cluster.Nodes[0]
 	driver := w.driver("bolt", n)
 	session := func() neo4j.SessionWithContext { return w.session(driver, neo4j.SessionConfig{}) }

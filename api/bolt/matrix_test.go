@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -36,20 +37,20 @@ type sample struct {
 // samples returns those of every request in the table that asks for anything by itself.
 func samples(t *testing.T) (all []sample) {
 	anyPlan := slices.Collect(maps.Keys(statementOf))
-	for tag, r := range requests {
+	for tag, r := range bolt.Requests() {
 		switch tag {
 		case tagRun:
 			for f, text := range statementOf {
 				all = append(all, sample{text, []tenancy.Function{f}, func(c *rawClient) { c.send(tag, value.String(text), options(), options()) }})
 			}
 		case tagBegin:
-			all = append(all, sample{r.name, anyPlan, func(c *rawClient) { c.send(tag, options()) }})
+			all = append(all, sample{r.Name(), anyPlan, func(c *rawClient) { c.send(tag, options()) }})
 		case tagRoute:
-			all = append(all, sample{r.name, anyPlan, func(c *rawClient) { c.send(tag, options(), value.List(nil), options()) }})
+			all = append(all, sample{r.Name(), anyPlan, func(c *rawClient) { c.send(tag, options(), value.List(nil), options()) }})
 		case tagPull, tagDiscard, tagCommit, tagRollback: // they go on with what RUN or BEGIN was allowed
 		case tagHello, tagLogon, tagLogoff, tagTelemetry: // they reach nothing of a tenant
 		default:
-			t.Fatalf("%s has no sample", r.name)
+			t.Fatalf("%s has no sample", r.Name())
 		}
 	}
 	return all
@@ -224,11 +225,11 @@ func (m *matrix) walkLogins() {
 
 // walkWithoutLogin sends every request but LOGON after a LOGOFF.
 func (m *matrix) walkWithoutLogin() {
-	for tag, r := range requests {
+	for tag, r := range bolt.Requests() {
 		if tag != tagLogon {
 			client := m.loggedOff()
-			client.send(tag, slices.Repeat([]value.Value{options()}, r.fields)...)
-			m.check(r.name+" without a login", client, "FAILURE cannot be sent")
+			client.send(tag, slices.Repeat([]value.Value{options()}, r.Fields())...)
+			m.check(r.Name()+" without a login", client, "FAILURE cannot be sent")
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"bufio"
@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -24,7 +25,7 @@ type rawClient struct {
 // dial connects and sends an opening. It returns the four bytes that the server answers.
 func (w *world) dial(offers ...byte) (*rawClient, []byte) {
 	w.t.Helper()
-	conn, err := net.Dial("tcp", w.cluster.Nodes[0].Bolt.Addr().String())
+	conn, err := net.Dial("tcp", w.cluster.Nodes[0].BoltAddress)
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -153,9 +154,9 @@ func TestHandshake_ChoosesAVersion(t *testing.T) {
 		}
 	}
 	c, got := w.dial(0, 0, 1, 0xFF)
-	manifest := make([]byte, 1+4*len(spoken)+1)
-	if _, err := io.ReadFull(c.reader, manifest); err != nil || !bytes.Equal(got, manifestOffer[:]) || int(manifest[0]) != len(spoken) {
-		t.Fatalf("got %v %v, %v; want a list of %d versions", got, manifest, err, len(spoken))
+	manifest := make([]byte, 1+4*bolt.SpokenVersions+1)
+	if _, err := io.ReadFull(c.reader, manifest); err != nil || !bytes.Equal(got, manifestOffer[:]) || int(manifest[0]) != bolt.SpokenVersions {
+		t.Fatalf("got %v %v, %v; want a list of %d versions", got, manifest, err, bolt.SpokenVersions)
 	}
 	c.write([]byte{0, 0, 6, 5, 0})
 	c.send(tagHello, options())
@@ -245,7 +246,7 @@ func TestSession_NeedsALogin(t *testing.T) {
 		c, _ := w.dial(0, 0, 4, 5)
 		c.send(tagHello, options())
 		c.expect("SUCCESS")
-		fields := make([]value.Value, requests[tag].fields)
+		fields := make([]value.Value, bolt.Requests()[tag].Fields())
 		for i := range fields {
 			fields[i] = options()
 		}

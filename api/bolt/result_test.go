@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"context"
@@ -39,6 +39,7 @@ func TestDriver_ReadsEntities(t *testing.T) {
 
 // A client that reads slowly gets every row, in parts, while the server keeps few of them.
 func TestDriver_ReadsInParts(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t, 1)
 	driver := w.driver("bolt", w.cluster.Nodes[0])
 	rows := size.Of[int64](10_000, 200_000)

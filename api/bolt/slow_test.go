@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"slices"
@@ -14,7 +14,7 @@ import (
 // A client that stops reading keeps a version. Once writes have replaced more of it than queries may hold, its query ends
 // without waiting for it. A client that reads on gets more rows than that memory would hold.
 func TestDriver_PaysForTheVersionThatItKeeps(t *testing.T) {
-	w := newWorldWith(t, 1, apitest.Options{Bolt: true, QueryMemoryBytes: 4 << 20})
+	w := newWorldWith(t, 1, apitest.Options{QueryMemoryBytes: 4 << 20})
 	node := w.cluster.Nodes[0]
 	driver := w.driver("bolt", node)
 	for range 8 {

@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"context"
@@ -18,8 +18,9 @@ import (
 
 // TestToken_TheDriverRenewsOneThatHasExpired: its token manager is not told when a token expires. It calls a follower.
 func TestToken_TheDriverRenewsOneThatHasExpired(t *testing.T) {
+	t.Parallel()
 	provider := oidctest.Start(t, nil)
-	w := newWorldWith(t, 3, apitest.Options{Bolt: true, TimeoutFactor: 4, Configure: func(_ string, c *api.Config) {
+	w := newWorldWith(t, 3, apitest.Options{TimeoutFactor: 4, Configure: func(_ string, c *api.Config) {
 		c.OAuth = &api.OAuthSettings{Issuer: provider.URL, Resource: oidctest.Resource, MetadataURL: oidctest.Resource, TenantClaim: "org", TenantBy: "name"}
 	}})
 	follower := w.cluster.Follower(t)
@@ -29,7 +30,7 @@ func TestToken_TheDriverRenewsOneThatHasExpired(t *testing.T) {
 	apitest.Authenticate(t, follower, token(time.Hour))
 	brief := token(3 * time.Second)
 	var issued atomic.Int32
-	driver, err := neo4j.NewDriverWithContext("bolt://"+follower.Bolt.Addr().String(), auth.BearerTokenManager(func(context.Context) (neo4j.AuthToken, *time.Time, error) {
+	driver, err := neo4j.NewDriverWithContext("bolt://"+follower.BoltAddress, auth.BearerTokenManager(func(context.Context) (neo4j.AuthToken, *time.Time, error) {
 		if issued.Add(1) == 1 {
 			return neo4j.BearerAuth(brief), nil, nil
 		}

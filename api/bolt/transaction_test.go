@@ -1,10 +1,10 @@
-package bolt
+package bolt_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/query"
 )
 
@@ -24,11 +24,8 @@ func TestCommit_AfterTheTimeoutFailsOnlyIfItRollsBack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := &session{context: w.context, out: &outbox{}, in: newInbox(nil, nil, nil, 0), tx: &transaction{held: held, ends: time.Now().Add(-time.Second)}}
-		s.looking.Store(true) // there is no connection to watch
-		if err := s.commit(nil); (err != nil) != rolledBack {
+		if err := bolt.CommitAfterTimeout(w.context, held); (err != nil) != rolledBack {
 			t.Errorf("%s: got %v, want a failure = %v", text, err, rolledBack)
 		}
-		s.endTx()
 	}
 }

@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"bufio"
@@ -18,6 +18,8 @@ import (
 	"github.com/coder/websocket"
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -39,9 +41,9 @@ func selfSigned(t *testing.T) tls.Certificate {
 }
 
 func TestServer_SpeaksTLS(t *testing.T) {
-	w := newWorld(t, 1, func(c *Config, _ *world) {
+	w := newWorldWith(t, 1, apitest.Options{Bolt: func(c *bolt.Config) {
 		c.TLS = &tls.Config{Certificates: []tls.Certificate{selfSigned(t)}, MinVersion: tls.VersionTLS12}
-	})
+	}})
 	w.ask(w.driver("bolt+ssc", w.cluster.Nodes[0]), "RETURN 1", nil)
 	if err := w.driver("bolt", w.cluster.Nodes[0]).VerifyConnectivity(w.context); err == nil {
 		t.Error("a client without TLS was served")
@@ -50,11 +52,15 @@ func TestServer_SpeaksTLS(t *testing.T) {
 
 // Neo4j Browser speaks Bolt inside WebSocket. What a page without a key asks is refused, even where other clients need none.
 func TestServer_SpeaksWebSocket(t *testing.T) {
-	w := newWorld(t, 1, func(c *Config, w *world) { c.OpenKey = tenancy.NewSecret(w.key) })
+	var openKey tenancy.Secret
+	w := newWorldWith(t, 1, apitest.Options{Bolt: func(c *bolt.Config) { c.OpenKey = openKey }})
+	openKey = tenancy.NewSecret(w.key)
+	w.cluster.Nodes[0].Stop(t)
+	w.cluster.Nodes[0].Restart(t)
 	for _, c := range []struct {
 		scheme, key, want string
 	}{{"basic", w.key, "SUCCESS"}, {"none", "", "FAILURE Unauthorized"}} {
-		socket, _, err := websocket.Dial(w.context, "ws://"+w.cluster.Nodes[0].Bolt.Addr().String(), nil) //nolint:bodyclose // there is none
+		socket, _, err := websocket.Dial(w.context, "ws://"+w.cluster.Nodes[0].BoltAddress, nil) //nolint:bodyclose // there is none
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -69,7 +75,7 @@ func TestServer_SpeaksWebSocket(t *testing.T) {
 		client.expect("SUCCESS", c.want)
 		_ = conn.Close()
 	}
-	open, err := neo4j.NewDriverWithContext("bolt://"+w.cluster.Nodes[0].Bolt.Addr().String(), neo4j.NoAuth())
+	open, err := neo4j.NewDriverWithContext("bolt://"+w.cluster.Nodes[0].BoltAddress, neo4j.NoAuth())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,8 +87,8 @@ func TestServer_SpeaksWebSocket(t *testing.T) {
 func TestDriver_FindsTheLeader(t *testing.T) {
 	w := newWorld(t, 3)
 	all, leader := w.cluster.Follower(t).Service.BoltAddresses(w.context)
-	if len(all) != 3 || len(leader) != 1 || leader[0] != w.cluster.Leader(t).Bolt.Addr().String() {
-		t.Errorf("the table has %v with the leader %v, want three nodes and %s", all, leader, w.cluster.Leader(t).Bolt.Addr())
+	if len(all) != 3 || len(leader) != 1 || leader[0] != w.cluster.Leader(t).BoltAddress {
+		t.Errorf("the table has %v with the leader %v, want three nodes and %s", all, leader, w.cluster.Leader(t).BoltAddress)
 	}
 	result := w.ask(w.driver("neo4j", w.cluster.Follower(t)), "CREATE (n:Routed) RETURN n", nil)
 	if address := result.Summary.Server().Address(); address != leader[0] {
@@ -96,7 +102,7 @@ func TestServer_Shutdown(t *testing.T) {
 	idle, running := w.login(), w.login()
 	running.send(tagRun, options(), options(), options()) // malformed, so that the server is about to answer
 	_ = running.receive()
-	if err := w.servers[0].Shutdown(w.context); err != nil {
+	if err := w.cluster.Nodes[0].Bolt.Shutdown(w.context); err != nil {
 		t.Error(err)
 	}
 	if got := idle.receive(); got != "EOF" {

@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"testing"
@@ -57,7 +57,7 @@ func TestVector_TravelsAsItself(t *testing.T) {
 
 // TestVector_NeedsItsLevel: until an upgrade is finished no vector is stored or accepted, and the refusal says what to do.
 func TestVector_NeedsItsLevel(t *testing.T) {
-	w := newWorldWith(t, 1, apitest.Options{Bolt: true, Born: command.LevelBoltRows})
+	w := newWorldWith(t, 1, apitest.Options{Born: command.LevelBoltRows})
 	if _, got := w.dial(0, 0, 0, 6); got[3] != 0 {
 		t.Errorf("Bolt 6.0 is spoken: %v", got)
 	}

@@ -1,4 +1,4 @@
-package bolt
+package bolt_test
 
 import (
 	"context"
@@ -17,42 +17,24 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 type world struct {
 	t       testing.TB
 	cluster *apitest.Cluster
-	servers []*Server
 	key     string
 	context context.Context
 }
 
-func newWorld(t testing.TB, nodes int, configure ...func(*Config, *world)) *world {
+func newWorld(t testing.TB, nodes int) *world {
 	t.Helper()
-	return newWorldWith(t, nodes, apitest.Options{Bolt: true}, configure...)
+	return newWorldWith(t, nodes, apitest.Options{})
 }
 
-func newWorldWith(t testing.TB, nodes int, options apitest.Options, configure ...func(*Config, *world)) *world {
+func newWorldWith(t testing.TB, nodes int, options apitest.Options) *world {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	t.Cleanup(cancel)
+	options.MaxBodyBytes = 1 << 20
 	w := &world{t: t, cluster: apitest.StartWith(t, nodes, options), context: ctx}
 	_, w.key = w.cluster.Tenant(t, "acme")
 	for _, n := range w.cluster.Nodes {
 		apitest.Authenticate(t, n, w.key) // waits until the node knows the key
-		config := Config{Service: n.Service, Listener: n.Bolt, MaxMessageBytes: 1 << 20, Logger: discarded}
-		for _, change := range configure {
-			change(&config, w)
-		}
-		server := New(config)
-		w.servers = append(w.servers, server)
-		served := make(chan error, 1)
-		go func() { served <- server.Serve() }()
-		t.Cleanup(func() {
-			stopping, cancel := context.WithTimeout(context.Background(), 5*time.Second)
-			defer cancel()
-			if err := server.Shutdown(stopping); err != nil {
-				t.Errorf("Shutdown: %v", err)
-			}
-			if err := <-served; err != nil {
-				t.Errorf("Serve: %v", err)
-			}
-		})
 	}
 	return w
 }
@@ -60,7 +42,7 @@ func newWorldWith(t testing.TB, nodes int, options apitest.Options, configure ..
 // driver connects Neo4j's official driver to a node.
 func (w *world) driver(scheme string, n *apitest.Node) neo4j.DriverWithContext {
 	w.t.Helper()
-	driver, err := neo4j.NewDriverWithContext(scheme+"://"+n.Bolt.Addr().String(), neo4j.BasicAuth("anyone", w.key, ""))
+	driver, err := neo4j.NewDriverWithContext(scheme+"://"+n.BoltAddress, neo4j.BasicAuth("anyone", w.key, ""))
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -58,10 +59,12 @@ func TestPlane_ThroughTheLeader(t *testing.T) {
 
 // TestPlane_FailsWhatItCannotAsk: events and unknown keys are refused while the hub fails, and while the node is cut off.
 // The hub then sends the event again, and afterwards both work.
-func TestPlane_FailsWhatItCannotAsk(t *testing.T) {
-	t.Parallel()
-	hub := apitest.StartHub(t)
-	c := apitest.StartWith(t, 3, apitest.Options{Control: hub.Settings(func(s *control.Settings) { s.Poll = time.Hour })})
+func TestPlane_FailsWhatItCannotAsk(t *testing.T) { bubble.Test(t, testFailsWhatItCannotAsk) }
+
+func testFailsWhatItCannotAsk(t *testing.T) {
+	network := &apitest.Network{}
+	hub := apitest.StartHubOn(t, network)
+	c := apitest.StartWith(t, 3, apitest.Options{Network: network, Control: hub.Settings(func(s *control.Settings) { s.Poll = time.Hour })})
 	leader, follower := c.Leader(t), c.Follower(t)
 	apitest.WaitFor(t, "the first pull", func() bool { return !follower.Machine.Hub().LastPull().IsZero() })
 	refused := func(while string) {
@@ -99,11 +102,10 @@ func TestPlane_FailsWhatItCannotAsk(t *testing.T) {
 // TestNew_RefusesSettingsThatCannotWork: the state would be stale before it stops being fresh.
 func TestNew_RefusesSettingsThatCannotWork(t *testing.T) {
 	t.Parallel()
-	hub := apitest.StartHub(t)
-	n := apitest.Start(t, 1).Nodes[0]
-	settings := hub.Settings(func(s *control.Settings) { s.Windows = hivehub.Windows{Fresh: time.Hour, Stale: time.Minute} })()
-	defer settings.Client.Close()
-	if _, err := control.New(control.Config{Settings: *settings, Machine: n.Machine, Node: n.Raft}); !errors.Is(err, hivehub.ErrConfiguration) {
+	var settings control.Settings
+	n := apitest.StartWith(t, 1, apitest.Options{Control: apitest.StartHub(t).Settings(func(s *control.Settings) { settings = *s })}).Nodes[0]
+	settings.Windows = hivehub.Windows{Fresh: time.Hour, Stale: time.Minute}
+	if _, err := control.New(control.Config{Settings: settings, Machine: n.Machine, Node: n.Raft}); !errors.Is(err, hivehub.ErrConfiguration) {
 		t.Errorf("got %v, want ErrConfiguration", err)
 	}
 }

@@ -203,3 +203,16 @@ func (l *Lanes) withdraw(place fsm.Place, t *ticket) bool {
 	l.mu.Unlock()
 	return one != nil && one.remove(t)
 }
+
+// Queued returns the number of writes in a database's queue, excluding the batch in flight.
+func (l *Lanes) Queued(place fsm.Place) int {
+	l.mu.Lock()
+	one := l.lanes[place]
+	l.mu.Unlock()
+	if one == nil {
+		return 0
+	}
+	one.mu.Lock()
+	defer one.mu.Unlock()
+	return len(one.queue)
+}

@@ -10,7 +10,7 @@ import (
 	"github.com/hivellm/nexus/raft/proposer"
 )
 
-// NowMs is the host's wall clock in Unix milliseconds. It enters the log only inside commands (R29).
+// NowMs is the process's wall clock in Unix milliseconds. The time of a command is that of raft.Node.NowMs.
 func NowMs() int64 { return time.Now().UnixMilli() }
 
 // NewRequestID returns a random id for a write without an idempotency key (R10).
@@ -25,7 +25,7 @@ func (l *Leader) Command(ctx context.Context, make func(fsm.Header) fsm.Command)
 	if term == 0 {
 		return fsm.Result{}, ErrNotTaken
 	}
-	header := fsm.Header{Term: term, TimeMs: NowMs(), Request: NewRequestID()}
+	header := fsm.Header{Term: term, TimeMs: l.node.NowMs(), Request: NewRequestID()}
 	encoded, err := l.machine.Encode(make(header))
 	if err != nil {
 		return fsm.Result{}, err

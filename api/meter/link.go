@@ -71,7 +71,7 @@ func Connect(c LinkConfig) (l *Link, err error) {
 		Dir: c.Dir, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.changed, Report: l.report, Borrow: l.borrow,
 		Changes:   func() (View, []tenancy.ID, bool) { return c.Machine.LedgerFeed().Changes() },
 		Standby:   StandbyConfig{Allowed: allowsStandby, Renew: l.renewLocal},
-		HasLeader: c.Leader.Known, Draining: c.Draining, NowMs: leader.NowMs, Logger: c.Logger,
+		HasLeader: c.Leader.Known, Draining: c.Draining, NowMs: c.Node.NowMs, Logger: c.Logger,
 	})
 	if err != nil {
 		return nil, err

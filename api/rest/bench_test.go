@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"net/http/httptest"
@@ -20,12 +20,8 @@ func BenchmarkDoor_Create(b *testing.B) {
 
 func benchmarkCypher(b *testing.B, body string) {
 	cluster := apitest.Start(b, 1)
-	cluster.Operator(b, cluster.Nodes[0])
 	_, key := cluster.Tenant(b, "bench")
-	server, err := New(Config{Service: cluster.Nodes[0].Service})
-	if err != nil {
-		b.Fatal(err)
-	}
+	server := cluster.Nodes[0].HTTP
 	b.ReportAllocs()
 	for b.Loop() {
 		request := httptest.NewRequest("POST", "/cypher", strings.NewReader(body))

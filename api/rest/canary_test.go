@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"encoding/json"
@@ -18,11 +18,7 @@ func testCanaries(t *testing.T, _ *world) {
 	log := &apitest.Logged{}
 	logger := slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	cluster := apitest.StartWith(t, 1, apitest.Options{Logger: logger})
-	cluster.Operator(t, cluster.Nodes[0])
-	server, err := New(Config{Service: cluster.Nodes[0].Service, Logger: logger})
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := cluster.Nodes[0].HTTP
 	w := newWorld(t, cluster, server)
 	canaries := []string{"canaryvalue", "canaryliteral", "canarylabel", "canaryparameter", "canarykey", secretOf(w.keyA), secretOf(w.keyB), secretOf(w.operator)}
 	var seen strings.Builder

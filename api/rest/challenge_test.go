@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"encoding/base64"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/oidctest"
 )
@@ -23,11 +24,7 @@ func newOAuthWorld(t *testing.T, level uint32) (*world, *oidctest.Provider) {
 	cluster := apitest.StartWith(t, 1, apitest.Options{Born: level, Configure: func(_ string, c *api.Config) {
 		c.OAuth = &api.OAuthSettings{Issuer: provider.URL, Resource: oidctest.Resource, MetadataURL: metadataURL, TenantClaim: "tenant"}
 	}})
-	cluster.Operator(t, cluster.Nodes[0])
-	server, err := New(Config{Service: cluster.Nodes[0].Service, Agents: agentsOf(cluster.Nodes[0].Service)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := cluster.Nodes[0].HTTP
 	return newWorld(t, cluster, server), provider
 }
 
@@ -57,9 +54,9 @@ func TestOAuth_ChallengesLeadToTheIssuer(t *testing.T) {
 	}
 
 	all := token(w.tenantA, "nexus.write key.derive key.write backup")
-	for _, r := range routes {
-		if r.function.Administrative() || strings.HasPrefix(r.path, "/keys/derived") {
-			w.refused(w.do(r.method, r.path, all, ""), 403, "FUNCTION_NOT_ALLOWED")
+	for _, r := range rest.Routes {
+		if r.Function().Administrative() || strings.HasPrefix(r.Path(), "/keys/derived") {
+			w.refused(w.do(r.Method(), r.Path(), all, ""), 403, "FUNCTION_NOT_ALLOWED")
 		}
 	}
 	provider.Down.Store(true)

@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"strings"
@@ -8,13 +8,9 @@ import (
 )
 
 func TestCypher_TakesAFormWithFiles(t *testing.T) {
-	cluster := apitest.Start(t, 1)
+	cluster := apitest.StartWith(t, 1, apitest.Options{MaxBodyBytes: 1 << 10})
 	node := cluster.Nodes[0]
-	cluster.Operator(t, node)
-	server, err := New(Config{Service: node.Service, MaxBodyBytes: 1 << 10, Agents: agentsOf(node.Service)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := node.HTTP
 	w := newWorld(t, cluster, server)
 	w.want(w.do("PATCH", "/admin/tenants/"+w.tenantA, w.operator, `{"plan":"unlimited"}`), 200)
 	part := func(name, content string) string {

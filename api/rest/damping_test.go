@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"net/http/httptest"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/damping"
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -14,9 +15,10 @@ import (
 func TestDamping_NeverDelaysAValidKey(t *testing.T) {
 	cluster, server := newServer(t)
 	w := newWorld(t, cluster, server)
-	server.damping = damping.New()
+	failures := damping.New()
+	server.SetDamping(failures)
 	guess := withSecret(t, w.keyA)
-	server.damping.Failed(time.Now().Add(time.Hour), "", guess) // as many failures as take an hour to be forgotten
+	failures.Failed(time.Now().Add(time.Hour), "", guess) // as many failures as take an hour to be forgotten
 	began := time.Now()
 	w.refused(w.do("GET", "/health", guess, ""), 401, "INVALID_TOKEN")
 	if took := time.Since(began); took < damping.ResponseDelay {
@@ -33,7 +35,7 @@ func TestDamping_NeverDelaysAValidKey(t *testing.T) {
 func TestOpen_RefusesBrowserPages(t *testing.T) {
 	cluster, server := newServer(t)
 	w := newWorld(t, cluster, server)
-	server.config.Open = Open{Key: tenancy.NewSecret(w.keyA), Everywhere: true}
+	server.SetOpen(rest.Open{Key: tenancy.NewSecret(w.keyA), Everywhere: true})
 	for _, c := range []struct {
 		host, origin string
 		status       int

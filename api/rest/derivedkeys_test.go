@@ -1,10 +1,11 @@
-package rest
+package rest_test
 
 import (
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -71,13 +72,13 @@ func testKeyBoundToADatabase(t *testing.T, w *world) {
 	}
 	w.want(w.do("DELETE", open, w.keyA, ""), 204)
 
-	for _, r := range routes {
-		if r.function.Administrative() || r.function.Authenticator() != tenancy.ByKey {
+	for _, r := range rest.Routes {
+		if r.Function().Administrative() || r.Function().Authenticator() != tenancy.ByKey {
 			continue
 		}
-		s, _ := samples(w, r.method, r.path)
-		if got := w.do(r.method, s.path, key, s.body, headersOf(r)...).Body.String(); strings.Contains(strings.ToLower(got), "canary") {
-			t.Errorf("%s %s shows another database: %s", r.method, r.path, got)
+		s, _ := samples(w, r.Method(), r.Path())
+		if got := w.do(r.Method(), s.path, key, s.body, headersOf(r)...).Body.String(); strings.Contains(strings.ToLower(got), "canary") {
+			t.Errorf("%s %s shows another database: %s", r.Method(), r.Path(), got)
 		}
 	}
 	for _, query := range []string{"MATCH (n) RETURN n", "SHOW DATABASES YIELD *", "SHOW INDEXES", "USE system SHOW DATABASES", "CALL db.labels()", "SHOW HOME DATABASE"} {

@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"bytes"
@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -183,28 +184,28 @@ func testDoorRequestID(t *testing.T, w *world) {
 }
 
 func testDoorBoundsRequestsInFlight(t *testing.T, w *world) {
-	for range maxInFlight {
-		w.server.inFlight <- struct{}{}
+	for range rest.MaxInFlight {
+		w.server.InFlight() <- struct{}{}
 	}
 	r := w.do("GET", "/health", w.keyA, "")
 	w.refused(r, 503, "OVERLOADED")
 	if r.Header().Get("Retry-After") == "" {
 		t.Error("503 without Retry-After")
 	}
-	for range maxInFlight {
-		<-w.server.inFlight
+	for range rest.MaxInFlight {
+		<-w.server.InFlight()
 	}
-	principal, err := w.server.service.Authenticate(w.keyA)
+	principal, err := w.cluster.Nodes[0].Service.Authenticate(w.keyA)
 	if err != nil {
 		t.Fatal(err)
 	}
 	taken := int64(0)
-	for w.server.tenantsInFlight.Take(principal.Tenant(), 1) {
+	for w.server.TenantsInFlight().Take(principal.Tenant(), 1) {
 		taken++
 	}
 	w.refused(w.do("GET", "/health", w.keyA, ""), 503, "OVERLOADED")
 	w.want(w.do("GET", "/health", w.keyB, ""), 200)
-	w.server.tenantsInFlight.Add(principal.Tenant(), -taken)
+	w.server.TenantsInFlight().Add(principal.Tenant(), -taken)
 	w.want(w.do("GET", "/health", w.keyA, ""), 200)
 }
 
@@ -389,33 +390,33 @@ func testAdminInvalidRequests(t *testing.T, w *world) {
 }
 
 func testListenOffLoopbackNeedsTLSOrAWord(t *testing.T, w *world) {
-	open := func(c Config) error {
+	open := func(c rest.Config) error {
 		c.Service = w.cluster.Nodes[0].Service
-		s, err := New(c)
+		s, err := rest.New(c)
 		if err != nil {
 			t.Fatal(err)
 		}
 		err = s.Listen()
 		if err == nil {
-			err = s.listener.Close()
+			err = s.Listener().Close()
 		}
 		return err
 	}
-	if err := open(Config{Listen: "0.0.0.0:0"}); !errors.Is(err, ErrInsecure) {
+	if err := open(rest.Config{Listen: "0.0.0.0:0"}); !errors.Is(err, rest.ErrInsecure) {
 		t.Errorf("listening on all addresses without TLS: got %v, want ErrInsecure", err)
 	}
-	for _, c := range []Config{{Listen: "127.0.0.1:0"}, {Listen: "[::1]:0"}, {Listen: "0.0.0.0:0", Insecure: true}} {
+	for _, c := range []rest.Config{{Listen: "127.0.0.1:0"}, {Listen: "[::1]:0"}, {Listen: "0.0.0.0:0", Insecure: true}} {
 		if err := open(c); err != nil && !strings.Contains(err.Error(), "::1") { // a machine without IPv6
 			t.Errorf("listening on %s: %v", c.Listen, err)
 		}
 	}
-	if err := open(Config{Listen: "0.0.0.0:0", TLSCertFile: "none", TLSKeyFile: "none"}); err == nil {
+	if err := open(rest.Config{Listen: "0.0.0.0:0", TLSCertFile: "none", TLSKeyFile: "none"}); err == nil {
 		t.Error("listening with missing TLS files succeeded")
 	}
 }
 
 func testServerServesAndShutsDown(t *testing.T, w *world) {
-	serving(t, Config{Service: w.cluster.Nodes[0].Service, Listen: "127.0.0.1:0"}, func(address string) {
+	serving(t, rest.Config{Service: w.cluster.Nodes[0].Service, Listen: "127.0.0.1:0"}, func(address string) {
 		transport := &http.Transport{}
 		defer transport.CloseIdleConnections()
 		askOverHTTP(t, transport, "http://"+address, w.keyA)
@@ -424,7 +425,7 @@ func testServerServesAndShutsDown(t *testing.T, w *world) {
 
 func testServerSpeaksTLS(t *testing.T, w *world) {
 	certificate, key, roots := certified(t)
-	serving(t, Config{Service: w.cluster.Nodes[0].Service, Listen: "127.0.0.1:0", TLSCertFile: certificate, TLSKeyFile: key}, func(address string) {
+	serving(t, rest.Config{Service: w.cluster.Nodes[0].Service, Listen: "127.0.0.1:0", TLSCertFile: certificate, TLSKeyFile: key}, func(address string) {
 		transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}
 		defer transport.CloseIdleConnections()
 		askOverHTTP(t, transport, "https://"+address, w.keyA)
@@ -452,9 +453,9 @@ func certified(t *testing.T) (certificateFile, keyFile string, roots *x509.CertP
 }
 
 // serving runs a server while use runs.
-func serving(t *testing.T, c Config, use func(address string)) {
+func serving(t *testing.T, c rest.Config, use func(address string)) {
 	t.Helper()
-	s, err := New(c)
+	s, err := rest.New(c)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"errors"
@@ -6,13 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // testDoorPanicIsHidden: the client learns only the request's id, and the node keeps running.
 func testDoorPanicIsHidden(t *testing.T, w *world) {
 	thrown := any("canary of a panic")
-	server, err := New(Config{Service: w.cluster.Nodes[0].Service, Agents: func(http.ResponseWriter, *http.Request, Agent) error { panic(thrown) }})
+	server, err := rest.New(rest.Config{Service: w.cluster.Nodes[0].Service, Agents: func(http.ResponseWriter, *http.Request, rest.Agent) error { panic(thrown) }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,36 +55,36 @@ func testKeysInvalidRequests(t *testing.T, w *world) {
 // testListenInvalidAddresses: a port in use, and access without a key from other machines.
 func testListenInvalidAddresses(t *testing.T, w *world) {
 	service := w.cluster.Nodes[0].Service
-	make := func(c Config) *Server {
+	make := func(c rest.Config) *rest.Server {
 		c.Service = service
-		s, err := New(c)
+		s, err := rest.New(c)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return s
 	}
-	open := Open{Key: tenancy.NewSecret(w.keyA), Everywhere: true}
-	if err := make(Config{Listen: "0.0.0.0:0", Insecure: true, Open: open}).Listen(); err == nil || errors.Is(err, ErrInsecure) {
+	open := rest.Open{Key: tenancy.NewSecret(w.keyA), Everywhere: true}
+	if err := make(rest.Config{Listen: "0.0.0.0:0", Insecure: true, Open: open}).Listen(); err == nil || errors.Is(err, rest.ErrInsecure) {
 		t.Errorf("access without a key on all addresses: got %v, want an error other than ErrInsecure", err)
 	}
-	first := make(Config{Listen: "127.0.0.1:0"})
+	first := make(rest.Config{Listen: "127.0.0.1:0"})
 	if first.Address() != "" {
 		t.Errorf("the address before Listen is %s, want none", first.Address())
 	}
 	if err := first.Listen(); err != nil {
 		t.Fatal(err)
 	}
-	if err := make(Config{Listen: first.Address()}).Listen(); err == nil {
+	if err := make(rest.Config{Listen: first.Address()}).Listen(); err == nil {
 		t.Error("two servers listen on one port")
 	}
-	if err := first.listener.Close(); err != nil {
+	if err := first.Listener().Close(); err != nil {
 		t.Fatal(err)
 	}
 	if err := first.Serve(); err == nil {
 		t.Error("Serve succeeded with a closed listener")
 	}
 	alive := *w
-	alive.server = make(Config{Open: Open{Key: open.Key}})
+	alive.server = make(rest.Config{Open: rest.Open{Key: open.Key}})
 	alive.want(alive.do("GET", "/health", "", ""), 200)
 	alive.refused(alive.do("GET", "/stats", "", ""), 401, "AUTHENTICATION_REQUIRED")
 }

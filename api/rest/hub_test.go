@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"strings"
@@ -12,11 +12,7 @@ import (
 func TestHubEvent_PullsBeforeItAnswers(t *testing.T) {
 	hub := apitest.StartHub(t)
 	cluster := apitest.StartWith(t, 1, apitest.Options{Control: hub.Settings(nil)})
-	cluster.Operator(t, cluster.Nodes[0])
-	server, err := New(Config{Service: cluster.Nodes[0].Service})
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := cluster.Nodes[0].HTTP
 	w := &world{t: t, cluster: cluster, server: server, operator: cluster.OperatorKey}
 	user, token := hub.User("ann@example.org", "pro")
 	_, key := hub.Key(token, "")

@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"bytes"
@@ -13,13 +13,9 @@ import (
 
 // TestIngest runs under the limits of the default plan.
 func TestIngest(t *testing.T) {
-	cluster := apitest.Start(t, 1)
+	cluster := apitest.StartWith(t, 1, apitest.Options{MaxBodyBytes: 512 << 10})
 	node := cluster.Leader(t)
-	cluster.Operator(t, node)
-	server, err := New(Config{Service: node.Service, MaxBodyBytes: 512 << 10, Agents: agentsOf(node.Service)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := node.HTTP
 	for name, test := range map[string]func(*testing.T, *world){
 		"Merge": testMerge, "MergeResumes": testMergeResumes, "EdgeList": testEdgeList, "CutExport": testCutExport, "Use": testIngestUse,
 	} {

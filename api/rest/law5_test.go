@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -215,8 +216,8 @@ func samples(w *world, method, path string) (sample, bool) {
 }
 
 // headersOf returns the headers that a route requires; only MCP has any.
-func headersOf(r route) []string {
-	if r.path != pathAgents {
+func headersOf(r rest.Route) []string {
+	if r.Path() != pathAgents {
 		return nil
 	}
 	return []string{"Content-Type", "application/json", "Accept", "application/json, text/event-stream"}
@@ -327,7 +328,7 @@ type cell struct {
 // testLaw5 sends a request of every kind of caller to every route that echo serves, and compares with the table.
 func testLaw5(t *testing.T, w *world) {
 	w.cypher(w.keyA, "CREATE (p:Person) RETURN 1 AS x")
-	served := w.server.echo.Routes()
+	served := w.server.Echo().Routes()
 	slices.SortFunc(served, func(a, b *echo.Route) int {
 		return strings.Compare(orderOf(a.Method, a.Path), orderOf(b.Method, b.Path))
 	})
@@ -337,14 +338,14 @@ func testLaw5(t *testing.T, w *world) {
 		if !ok {
 			t.Fatalf("%s %s is served but not in the table", r.Method, r.Path)
 		}
-		if row.function.Authenticator() == tenancy.ByHubSignature {
+		if row.Function().Authenticator() == tenancy.ByHubSignature {
 			checked += w.walkSigned(row)
 			continue
 		}
 		checked += w.walk(row)
 	}
-	if len(served) != len(routes) {
-		t.Errorf("%d routes are served, want the %d of the table", len(served), len(routes))
+	if len(served) != len(rest.Routes) {
+		t.Errorf("%d routes are served, want the %d of the table", len(served), len(rest.Routes))
 	}
 	w.recorded()
 	t.Logf("%d routes, %d cells, %d refusals in the audit log", len(served), checked, len(w.refusals))
@@ -380,31 +381,31 @@ func (w *world) recorded() {
 }
 
 // listed returns the table's row of a route that echo serves.
-func listed(served *echo.Route) (route, bool) {
-	i := slices.IndexFunc(routes, func(row route) bool { return row.method == served.Method && row.path == served.Path })
+func listed(served *echo.Route) (rest.Route, bool) {
+	i := slices.IndexFunc(rest.Routes, func(row rest.Route) bool { return row.Method() == served.Method && row.Path() == served.Path })
 	if i < 0 {
-		return route{}, false
+		return rest.Route{}, false
 	}
-	return routes[i], true
+	return rest.Routes[i], true
 }
 
 // walkSigned checks a route that HiveHub signs: no key gives access.
-func (w *world) walkSigned(r route) (checked int) {
+func (w *world) walkSigned(r rest.Route) (checked int) {
 	w.t.Helper()
 	for name, key := range map[string]string{"no key": "", "a tenant": w.keyA, "the operator": w.operator} {
 		checked++
-		recorder := w.do(r.method, r.path, key, `{"type":"user.suspended","id":"u"}`, "X-Hivehub-Signature", strings.Repeat("0", 64), "X-Hivehub-Timestamp", "1", "X-Hivehub-Nonce", strings.Repeat("n", 16))
+		recorder := w.do(r.Method(), r.Path(), key, `{"type":"user.suspended","id":"u"}`, "X-Hivehub-Signature", strings.Repeat("0", 64), "X-Hivehub-Timestamp", "1", "X-Hivehub-Nonce", strings.Repeat("n", 16))
 		if recorder.Code != 401 || !strings.Contains(recorder.Body.String(), `"code":"INVALID_TOKEN"`) {
-			w.t.Errorf("%s %s, %s: status %d %s, want 401 INVALID_TOKEN", r.method, r.path, name, recorder.Code, recorder.Body)
+			w.t.Errorf("%s %s, %s: status %d %s, want 401 INVALID_TOKEN", r.Method(), r.Path(), name, recorder.Code, recorder.Body)
 		}
 	}
 	return checked
 }
 
 func TestRoutes_EachHasAFunctionOfAKey(t *testing.T) {
-	for _, r := range routes {
-		if r.function.IsZero() || (r.function.Authenticator() != tenancy.ByKey && r.function.Authenticator() != tenancy.ByHubSignature) || r.handle == nil {
-			t.Errorf("%s %s has no handler, or no function that a key or a signature can grant", r.method, r.path)
+	for _, r := range rest.Routes {
+		if r.Function().IsZero() || (r.Function().Authenticator() != tenancy.ByKey && r.Function().Authenticator() != tenancy.ByHubSignature) || !r.HasHandler() {
+			t.Errorf("%s %s has no handler, or no function that a key or a signature can grant", r.Method(), r.Path())
 		}
 	}
 	e := echo.New()
@@ -427,31 +428,31 @@ func orderOf(method, path string) string {
 }
 
 // walk checks one route with every kind of caller.
-func (w *world) walk(r route) (checked int) {
+func (w *world) walk(r rest.Route) (checked int) {
 	w.t.Helper()
-	s, ok := samples(w, r.method, r.path)
+	s, ok := samples(w, r.Method(), r.Path())
 	if !ok {
-		w.t.Fatalf("%s %s has no sample", r.method, r.path)
+		w.t.Fatalf("%s %s has no sample", r.Method(), r.Path())
 	}
 	cells := w.cells(r)
 	before := w.digests()
 	for _, c := range cells {
 		checked++
-		recorder := w.do(r.method, s.path, c.key, s.body, headersOf(r)...)
+		recorder := w.do(r.Method(), s.path, c.key, s.body, headersOf(r)...)
 		w.refusals = append(w.refusals, recorder.Header().Get(headerRequestID))
-		if strings.HasPrefix(r.path, pathNeo4j) {
+		if strings.HasPrefix(r.Path(), pathNeo4j) {
 			c.status, c.code = neo4jRefusal(r, c)
 		}
 		if recorder.Code != c.status || !strings.Contains(recorder.Body.String(), `"code":"`+c.code+`"`) {
-			w.t.Errorf("%s %s, %s: status %d %s, want %d %s", r.method, r.path, c.name, recorder.Code, recorder.Body, c.status, c.code)
+			w.t.Errorf("%s %s, %s: status %d %s, want %d %s", r.Method(), r.Path(), c.name, recorder.Code, recorder.Body, c.status, c.code)
 		}
 	}
 	if after := w.digests(); after != before {
-		w.t.Errorf("%s %s: a refused request changed data", r.method, r.path)
+		w.t.Errorf("%s %s: a refused request changed data", r.Method(), r.Path())
 	}
-	allowed := w.do(r.method, s.path, w.exactly(r), s.body, headersOf(r)...)
+	allowed := w.do(r.Method(), s.path, w.exactly(r), s.body, headersOf(r)...)
 	if allowed.Code != s.status {
-		w.t.Errorf("%s %s with the right function: status %d %s, want %d", r.method, r.path, allowed.Code, allowed.Body, s.status)
+		w.t.Errorf("%s %s with the right function: status %d %s, want %d", r.Method(), r.Path(), allowed.Code, allowed.Body, s.status)
 		return checked + 1
 	}
 	if s.check != nil {
@@ -461,12 +462,12 @@ func (w *world) walk(r route) (checked int) {
 }
 
 // cells lists the callers that a route must refuse.
-func (w *world) cells(r route) []cell {
+func (w *world) cells(r rest.Route) []cell {
 	needs := functionOf(r)
 	rights := w.rights(needs)
 	revoked := w.key(rights.body(nil)).text("key")
 	w.want(w.do("POST", "/admin/keys/"+keyID(revoked)+"/revoke", w.operator, ""), 200)
-	suspendedID, suspended := w.tenant("suspended-" + strings.NewReplacer("/", "-", ":", "").Replace(strings.ToLower(r.method)+r.path))
+	suspendedID, suspended := w.tenant("suspended-" + strings.NewReplacer("/", "-", ":", "").Replace(strings.ToLower(r.Method())+r.Path()))
 	w.want(w.do("POST", "/admin/tenants/"+suspendedID+"/suspend", w.operator, ""), 200)
 	none, most := []string{}, w.allBut(needs)
 	cells := []cell{
@@ -498,11 +499,11 @@ func (w *world) cells(r route) []cell {
 }
 
 // functionOf returns the function that a route's sample needs.
-func functionOf(r route) tenancy.Function {
-	if r.function == tenancy.FunctionByPlan {
+func functionOf(r rest.Route) tenancy.Function {
+	if r.Function() == tenancy.FunctionByPlan {
 		return tenancy.FunctionCypherWrite
 	}
-	return r.function
+	return r.Function()
 }
 
 // rights describes the keys that can have a function: the JSON field of their owner, and their kind.
@@ -538,7 +539,7 @@ func (w *world) allBut(f tenancy.Function) (names []string) {
 }
 
 // exactly creates a key with only a route's function.
-func (w *world) exactly(r route) string {
+func (w *world) exactly(r rest.Route) string {
 	f := functionOf(r)
 	only := []string{f.Name()}
 	if f == tenancy.FunctionAnyKey {

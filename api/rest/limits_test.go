@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"net/http"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/meter"
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -262,7 +263,7 @@ X-Ratelimit-Reset: 60
 	} {
 		header, got := http.Header{}, &strings.Builder{}
 		standing.Terms = &terms
-		setRateHeaders(header, standing, nowMs)
+		rest.SetRateHeaders(header, standing, nowMs)
 		if err := header.Write(got); err != nil {
 			t.Fatal(err)
 		}

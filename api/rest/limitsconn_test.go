@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"bytes"
@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hivellm/nexus/api/rest"
 )
 
 // testLimitsAreSentOnce: on one connection, with and without TLS, a response to a tenant with limits has each
@@ -16,10 +18,10 @@ import (
 func testLimitsAreSentOnce(t *testing.T, w *world) {
 	_, limited := w.limitedTenant("limited over a connection", `{"requests_per_month":1000}`)
 	certificate, key, roots := certified(t)
-	plain := Config{Service: w.cluster.Nodes[0].Service, Listen: "127.0.0.1:0"}
+	plain := rest.Config{Service: w.cluster.Nodes[0].Service, Listen: "127.0.0.1:0"}
 	secure := plain
 	secure.TLSCertFile, secure.TLSKeyFile = certificate, key
-	for scheme, config := range map[string]Config{"http": plain, "https": secure} {
+	for scheme, config := range map[string]rest.Config{"http": plain, "https": secure} {
 		serving(t, config, func(address string) {
 			transport := &http.Transport{
 				TLSClientConfig: &tls.Config{RootCAs: roots}, MaxConnsPerHost: 1, ExpectContinueTimeout: 10 * time.Second,

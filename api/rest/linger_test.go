@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"bufio"
@@ -8,12 +8,14 @@ import (
 	"net/http"
 	"testing"
 	"time"
+
+	"github.com/hivellm/nexus/api/rest"
 )
 
 // testErrorsReachClientsThatStillSend: a client that sends its whole body before it reads gets the error, not a broken
 // connection.
 func testErrorsReachClientsThatStillSend(t *testing.T, w *world) {
-	serving(t, Config{Service: w.cluster.Nodes[0].Service, Listen: "127.0.0.1:0", MaxBodyBytes: 1 << 20}, func(address string) {
+	serving(t, rest.Config{Service: w.cluster.Nodes[0].Service, Listen: "127.0.0.1:0", MaxBodyBytes: 1 << 20}, func(address string) {
 		chunk := make([]byte, 64<<10)
 		for name, c := range map[string]struct {
 			key, framing string

@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -28,24 +29,24 @@ func manual(t *testing.T, page string) string {
 var pathParameter = regexp.MustCompile(`:(\w+)`)
 
 // manualRow returns the beginning of a route's row in docs/HTTP.md.
-func manualRow(r route) string {
-	function := "`" + r.function.Name() + "`"
+func manualRow(r rest.Route) string {
+	function := "`" + r.Function().Name() + "`"
 	switch {
-	case r.function == tenancy.FunctionByPlan:
+	case r.Function() == tenancy.FunctionByPlan:
 		function = "by plan"
-	case r.function == tenancy.FunctionAnyKey:
+	case r.Function() == tenancy.FunctionAnyKey:
 		function = "any key"
-	case r.function.Authenticator() == tenancy.ByHubSignature:
+	case r.Function().Authenticator() == tenancy.ByHubSignature:
 		function = "HiveHub's signature"
 	}
-	return fmt.Sprintf("| `%s` | `%s` | %s |", r.method, pathParameter.ReplaceAllString(r.path, "{$1}"), function)
+	return fmt.Sprintf("| `%s` | `%s` | %s |", r.Method(), pathParameter.ReplaceAllString(r.Path(), "{$1}"), function)
 }
 
 func TestManual_DescribesEveryRoute(t *testing.T) {
 	var rows, named []string
-	for _, r := range routes {
+	for _, r := range rest.Routes {
 		rows = append(rows, manualRow(r))
-		named = append(named, r.method+" "+pathParameter.ReplaceAllString(r.path, "{$1}"))
+		named = append(named, r.Method()+" "+pathParameter.ReplaceAllString(r.Path(), "{$1}"))
 	}
 	page := manual(t, "HTTP.md")
 	found := regexp.MustCompile("(?m)^\\| `[A-Z]+` \\| `/[^`]*` \\|[^|]*\\|").FindAllString(page, -1)

@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"encoding/base64"
@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -44,10 +45,10 @@ func neo4jSample(path string) sample {
 }
 
 // neo4jRefusal returns the status and code that a caller gets. A statement is refused with Neo4j's status.
-func neo4jRefusal(r route, c cell) (int, string) {
+func neo4jRefusal(r rest.Route, c cell) (int, string) {
 	status := c.status
-	if r.function == tenancy.FunctionByPlan && strings.Contains(c.name, "function") {
-		status = map[string]int{"/db/:name/tx/commit": 200, "/db/:name/query/v2": 400}[r.path]
+	if r.Function() == tenancy.FunctionByPlan && strings.Contains(c.name, "function") {
+		status = map[string]int{"/db/:name/tx/commit": 200, "/db/:name/query/v2": 400}[r.Path()]
 	}
 	return status, neostatus.CodeOf(refusal.Code(c.code))
 }
@@ -121,13 +122,9 @@ func basic(key string) string {
 func TestNeo4j(t *testing.T) {
 	cluster := apitest.Start(t, 3)
 	leader := cluster.Leader(t)
-	cluster.Operator(t, leader)
-	var servers []*Server // the leader's is the last
+	var servers []*rest.Server // the leader's is the last
 	for _, n := range append(slices.DeleteFunc(slices.Clone(cluster.Nodes), func(n *apitest.Node) bool { return n == leader }), leader) {
-		server, err := New(Config{Service: n.Service})
-		if err != nil {
-			t.Fatal(err)
-		}
+		server := n.HTTP
 		servers = append(servers, server)
 	}
 	for _, c := range []struct {
@@ -407,7 +404,7 @@ func testNeo4jAccounting(t *testing.T, w *neo4jWorld) {
 	var from uint64
 	apitest.WaitFor(t, "a record of each statement", func() bool {
 		for _, n := range w.cluster.Nodes {
-			if n.Service != w.server.service {
+			if n.HTTP != w.server {
 				continue
 			}
 			page, err := n.Audit.Read(from, audit.Filter{}, audit.MaxPage)

@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"encoding/json"
@@ -19,6 +19,7 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/api/rest/openapi"
 )
 
@@ -43,7 +44,7 @@ type describedBody struct {
 }
 
 var loadReference = sync.OnceValues(func() (*reference, error) {
-	text, err := referenceOf(routes, "test").JSON()
+	text, err := rest.Reference()
 	if err != nil {
 		return nil, err
 	}
@@ -116,8 +117,8 @@ func (r *reference) check(method, path, sent string, got *httptest.ResponseRecor
 // conforms holds an exchange against /openapi.json. Every request of world.do passes here.
 func (w *world) conforms(request *http.Request, sent string, got *httptest.ResponseRecorder) {
 	w.t.Helper()
-	c := w.server.echo.NewContext(request, nil)
-	w.server.echo.Router().Find(request.Method, request.URL.EscapedPath(), c)
+	c := w.server.Echo().NewContext(request, nil)
+	w.server.Echo().Router().Find(request.Method, request.URL.EscapedPath(), c)
 	path, _ := openapi.Template(c.Path())
 	if err := theReference(w.t).check(request.Method, path, sent, got); err != nil {
 		w.t.Errorf("%s %s differs from its doc in route.go: %v", request.Method, path, err)
@@ -138,7 +139,7 @@ func TestReference_TheCheckCanFail(t *testing.T) {
 		{201, `{"name":"a"}`, `{"name":"a","created_at":null,"more":1}`, false},
 	} {
 		got := httptest.NewRecorder()
-		if err := writeJSON(got, c.status, "application/json", json.RawMessage(c.answer)); err != nil {
+		if err := rest.WriteJSON(got, c.status, "application/json", json.RawMessage(c.answer)); err != nil {
 			t.Fatal(err)
 		}
 		if err := theReference(t).check("POST", "/databases", c.sent, got); (err == nil) != c.conforms {
@@ -177,9 +178,9 @@ func TestReference_HasEveryErrorAndAllThatHandlersRead(t *testing.T) {
 // testDescribedFields sends each described field of each request with a wrong type. A handler that reads it says so.
 func testDescribedFields(t *testing.T, w *world) {
 	r := theReference(t)
-	for _, row := range routes {
-		path, _ := openapi.Template(row.path)
-		request := r.Paths[path][strings.ToLower(row.method)].RequestBody.Content["application/json"].Schema
+	for _, row := range rest.Routes {
+		path, _ := openapi.Template(row.Path())
+		request := r.Paths[path][strings.ToLower(row.Method())].RequestBody.Content["application/json"].Schema
 		if request == nil || request.Ref == "" || strings.HasPrefix(path, pathNeo4j) { // see testNeo4jFields
 			continue
 		}
@@ -197,8 +198,8 @@ func testDescribedFields(t *testing.T, w *world) {
 			}
 			fields[name] = 0.5
 			sent, _ := json.Marshal(fields)
-			if detail := w.refused(w.do(row.method, row.path, key, string(sent)), 400, "BAD_REQUEST").text("detail"); !strings.HasPrefix(detail, strconv.Quote(name)+" must be") {
-				t.Errorf("%s %s does not read its described field %s: %s", row.method, path, name, detail)
+			if detail := w.refused(w.do(row.Method(), row.Path(), key, string(sent)), 400, "BAD_REQUEST").text("detail"); !strings.HasPrefix(detail, strconv.Quote(name)+" must be") {
+				t.Errorf("%s %s does not read its described field %s: %s", row.Method(), path, name, detail)
 			}
 		}
 	}

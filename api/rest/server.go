@@ -44,6 +44,8 @@ type Config struct {
 	Listen                  string
 	TLSCertFile, TLSKeyFile string
 	Insecure                bool
+	// OpenPort opens the port at Listen; nil for TCP.
+	OpenPort func(network, address string) (net.Listener, error)
 	// MaxBodyBytes is the maximum size of a request body; 0 means DefaultMaxBodyBytes.
 	MaxBodyBytes int64
 	// Agents serves /mcp; without it, the path answers 404.
@@ -119,6 +121,9 @@ func New(c Config) (*Server, error) {
 	if c.MaxBodyBytes <= 0 {
 		c.MaxBodyBytes = DefaultMaxBodyBytes
 	}
+	if c.OpenPort == nil {
+		c.OpenPort = tcp.Listen
+	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -179,7 +184,7 @@ func (s *Server) Listen() error {
 	}
 	s.http.TLSConfig = s.TLSConfig()
 	c.Gateway.askForCertificate(s.http.TLSConfig)
-	listener, err := tcp.Listen("tcp", c.Listen)
+	listener, err := c.OpenPort("tcp", c.Listen)
 	if err != nil {
 		return fmt.Errorf("listen on http.listen: %w", err)
 	}

@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"encoding/json"
@@ -16,13 +16,9 @@ import (
 
 // worldsOf returns the same two tenants as seen through each node of a new cluster.
 func worldsOf(t *testing.T, nodes int) (worlds []*world) {
-	cluster := apitest.Start(t, nodes)
+	cluster := apitest.StartWith(t, nodes, apitest.Options{MaxBodyBytes: 2 << 20, TimeoutFactor: apitest.SteadyFactor})
 	for _, n := range cluster.Nodes {
-		cluster.Operator(t, n)
-		server, err := New(Config{Service: n.Service, MaxBodyBytes: 2 << 20})
-		if err != nil {
-			t.Fatal(err)
-		}
+		server := n.HTTP
 		if len(worlds) == 0 {
 			worlds = append(worlds, newWorld(t, cluster, server))
 			continue

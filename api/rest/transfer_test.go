@@ -1,4 +1,4 @@
-package rest
+package rest_test
 
 import (
 	"fmt"
@@ -17,13 +17,9 @@ import (
 
 // TestTransfer asks a follower, which holds bodies of up to 512 KiB.
 func TestTransfer(t *testing.T) {
-	cluster := apitest.Start(t, 2)
+	cluster := apitest.StartWith(t, 2, apitest.Options{MaxBodyBytes: 512 << 10, TimeoutFactor: apitest.SteadyFactor})
 	follower := cluster.Follower(t)
-	cluster.Operator(t, follower)
-	server, err := New(Config{Service: follower.Service, MaxBodyBytes: 512 << 10, Agents: agentsOf(follower.Service)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := follower.HTTP
 	for name, test := range map[string]func(*testing.T, *world){
 		"EveryValue": testEveryValue, "Northwind": testNorthwind, "BadLines": testBadLines, "Scripts": testScripts,
 		"BrokenStream": testBrokenStream, "Quota": testIngestQuota, "StoredNodes": testStoredNodes,

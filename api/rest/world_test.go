@@ -1,20 +1,17 @@
-package rest
+package rest_test
 
 import (
 	"bytes"
 	"encoding/json"
-	"net/http"
 	"net/http/httptest"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
 
-	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/mcp"
+	"github.com/hivellm/nexus/api/rest"
 )
 
 func TestMain(m *testing.M) {
@@ -25,34 +22,22 @@ func TestMain(m *testing.M) {
 type world struct {
 	t                                          testing.TB
 	cluster                                    *apitest.Cluster
-	server                                     *Server
+	server                                     *rest.Server
 	operator                                   string
 	tenantA, tenantB, keyA, keyB, nameA, nameB string
 	refusals                                   []string // request ids
 }
 
-// newServer starts a node with an operator key, and an HTTP server for it.
-func newServer(t *testing.T) (*apitest.Cluster, *Server) {
+// newServer starts a node, and returns its HTTP server.
+func newServer(t *testing.T) (*apitest.Cluster, *rest.Server) {
 	t.Helper()
-	cluster := apitest.Start(t, 1)
-	cluster.Operator(t, cluster.Nodes[0])
-	server, err := New(Config{Service: cluster.Nodes[0].Service, MaxBodyBytes: 2 << 20, Agents: agentsOf(cluster.Nodes[0].Service)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	server.damping = nil // tests send many invalid keys from one address
+	cluster := apitest.StartWith(t, 1, apitest.Options{MaxBodyBytes: 2 << 20})
+	server := cluster.Nodes[0].HTTP
+	server.SetDamping(nil) // tests send many invalid keys from one address
 	return cluster, server
 }
 
-// agentsOf connects the MCP handler as cmd/nexus does.
-func agentsOf(service *api.Service) Agents {
-	door := mcp.New(mcp.Config{Service: service})
-	return func(w http.ResponseWriter, r *http.Request, a Agent) error {
-		return door.Serve(w, r, a.Body, mcp.Caller{Principal: a.Principal, RequestID: a.RequestID, ArrivedMs: a.ArrivedMs, Told: a.Told, Grow: a.Grow})
-	}
-}
-
-func newWorld(t *testing.T, cluster *apitest.Cluster, server *Server) *world {
+func newWorld(t *testing.T, cluster *apitest.Cluster, server *rest.Server) *world {
 	t.Helper()
 	w := &world{t: t, cluster: cluster, server: server, operator: cluster.OperatorKey}
 	w.nameA, w.nameB = "one of "+t.Name(), "two of "+t.Name()
@@ -76,13 +61,7 @@ func (w *world) key(body string) answer {
 // do sends a request. Headers are given as pairs.
 func (w *world) do(method, path, key, body string, headers ...string) *httptest.ResponseRecorder {
 	w.t.Helper()
-	request := httptest.NewRequest(method, path, strings.NewReader(body))
-	if key != "" {
-		request.Header.Set("Authorization", "Bearer "+key)
-	}
-	for i := 0; i < len(headers); i += 2 {
-		request.Header.Set(headers[i], headers[i+1])
-	}
+	request := apitest.Request(method, path, key, body, headers...)
 	recorder := httptest.NewRecorder()
 	w.server.Handler().ServeHTTP(recorder, request)
 	if recorder.Header().Get(headerRequestID) == "" || recorder.Header().Get(headerNode) == "" {

@@ -1,4 +1,4 @@
-package rpc
+package rpc_test
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -19,7 +20,7 @@ import (
 
 // Everything is asked of a follower. scripts/test/clients runs the SDK itself.
 func TestDoor(t *testing.T) {
-	cluster := apitest.Start(t, 3)
+	cluster := start(t, 3, nil)
 	for name, test := range map[string]func(*testing.T, *world){
 		"Matrix": testMatrix, "Values": testValues, "Databases": testDatabases, "ExternalIDs": testExternalIDs,
 		"Login": testLogin, "BadRequests": testBadRequests, "LongQueries": testLongQueries, "Quotas": testQuotas,
@@ -53,12 +54,12 @@ var samples = []sample{
 
 func TestVerbs_EachHasASampleAndIsInTheManual(t *testing.T) {
 	manual := string(must(os.ReadFile("../../docs/SDK.md")))
-	for name, v := range verbs {
-		if open := name == "HELLO" || name == "AUTH" || name == "QUIT"; open == v.needsKey() || !open && !slices.ContainsFunc(samples, func(s sample) bool { return s.verb == name }) {
+	for name, v := range rpc.Verbs {
+		if open := name == "HELLO" || name == "AUTH" || name == "QUIT"; open == v.NeedsKey() || !open && !slices.ContainsFunc(samples, func(s sample) bool { return s.verb == name }) {
 			t.Errorf("%s needs a function and a sample", name)
 		}
-		if !strings.Contains(manual, "`"+v.usage(name)+"`") {
-			t.Errorf("docs/SDK.md lacks `%s`", v.usage(name))
+		if !strings.Contains(manual, "`"+v.Usage(name)+"`") {
+			t.Errorf("docs/SDK.md lacks `%s`", v.Usage(name))
 		}
 	}
 }
@@ -139,10 +140,10 @@ func testDatabases(t *testing.T, w *world) {
 
 func testExternalIDs(t *testing.T, w *world) {
 	c, created := w.login(w.key), 0
-	for range 2 * maxCalls {
+	for range 2 * rpc.MaxCalls {
 		c.send("NODE_CREATE_EXT", strconv.Quote(`{"labels":["a) DELETE n //"],"properties":{"x":1,"_id":"other"},"external_id":"bytes:AB"}`))
 	}
-	for range 2 * maxCalls {
+	for range 2 * rpc.MaxCalls {
 		if !strings.Contains(c.receive(), "already exists") {
 			created++
 		}
@@ -178,7 +179,14 @@ func testLogin(_ *testing.T, w *world) {
 	c.ask("PING", ``, "INVALID_TOKEN")
 	c.ask("QUIT", ``, "OK")
 	c.expect("closed")
-	w.serve(tenancy.NewSecret(w.key))
+}
+
+func TestLogin_IsOptionalWithAnOpenKey(t *testing.T) {
+	var openKey tenancy.Secret
+	cluster := start(t, 1, func(c *rpc.Config) { c.OpenKey = openKey })
+	w := newWorld(t, cluster, cluster.Nodes[0])
+	openKey = tenancy.NewSecret(w.key)
+	w.restart()
 	w.dial().ask("PING", ``, "PONG")
 	w.login("wrong").ask("PING", ``, "INVALID_TOKEN")
 }
@@ -208,9 +216,10 @@ func testLongQueries(t *testing.T, w *world) {
 			return err == nil && len(list) > 0 == want
 		}
 	}
+	defer w.restart() // for the other tests
 	over, cancel := context.WithCancel(t.Context())
 	cancel()
-	for _, end := range []func(*client) error{(*client).Close, func(*client) error { return w.server.Shutdown(over) }} {
+	for _, end := range []func(*client) error{(*client).Close, func(*client) error { return w.node.RPC.Shutdown(over) }} {
 		c := w.login(w.key)
 		c.send("CYPHER", `"UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b WITH a, b WHERE a + b < 0 RETURN count(*)"`)
 		apitest.WaitFor(t, "the query to run", running(true))
@@ -245,10 +254,10 @@ func FuzzSession(f *testing.F) {
 	for _, s := range samples {
 		f.Add(append(frame(1, s.verb, s.arguments), frame(2, "QUIT", ``)...))
 	}
-	cluster := apitest.Start(f, 1)
+	cluster := start(f, 1, nil)
 	shared := newWorld(f, cluster, cluster.Nodes[0])
 	f.Fuzz(func(t *testing.T, sent []byte) {
-		c := (&world{t: t, server: shared.server}).login(shared.key)
+		c := (&world{t: t, node: shared.node}).login(shared.key)
 		_, _ = c.Write(sent) // the server may hang up before the end
 		_ = c.CloseWrite()
 		for got := ""; got != "closed"; got = c.receive() {

@@ -1,20 +1,19 @@
-package rpc
+package rpc_test
 
 import (
 	"testing"
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 func TestConnections_AreSharedAmongTenants(t *testing.T) {
-	cluster := apitest.Start(t, 1)
+	cluster := start(t, 1, func(c *rpc.Config) { c.Limits.Connections = 8 })
 	w := newWorld(t, cluster, cluster.Nodes[0])
 	_, other := cluster.Tenant(t, "other")
-	w.limits.Connections = 8
-	w.serve(tenancy.Secret{})
 	first := w.login(w.key)
 	w.login(w.key).ask("PING", "", "PONG")
 	third := w.dial()
@@ -23,17 +22,18 @@ func TestConnections_AreSharedAmongTenants(t *testing.T) {
 	neighbour := w.login(other)
 	neighbour.ask("PING", "", "PONG")
 	_, _ = first.Close(), neighbour.Close()
-	apitest.WaitFor(t, "the end of a connection", func() bool { return w.server.Connections() == 2 })
+	apitest.WaitFor(t, "the end of a connection", func() bool { return w.node.RPC.Connections() == 2 })
 	third.ask("PING", "", "PONG")
 }
 
 func TestConnections_CloseWhenIdleUnlessTheyHaveSwitchedTheirDatabase(t *testing.T) {
-	cluster := apitest.Start(t, 1)
+	var limits socket.Limits
+	cluster := start(t, 1, func(c *rpc.Config) { c.Limits = limits })
 	w := newWorld(t, cluster, cluster.Nodes[0])
 	w.login(w.key).ask("DB_CREATE", `"second"`, "success")
 	key := w.keyWith(func(tenancy.Function) bool { return true })
-	w.limits = socket.Limits{Idle: 100 * time.Millisecond}
-	w.serve(tenancy.Secret{})
+	limits = socket.Limits{Idle: 100 * time.Millisecond}
+	w.restart()
 	var switched *client
 	apitest.WaitFor(t, "a switch within the idle timeout", func() bool {
 		switched = w.dial()

@@ -1,11 +1,9 @@
-package rpc
+package rpc_test
 
 import (
-	"context"
 	"encoding/binary"
 	"errors"
 	"io"
-	"log/slog"
 	"net"
 	"strings"
 	"testing"
@@ -16,7 +14,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/api/tagged"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -26,15 +24,13 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const maxMessage = 1 << 20
 
-// world is a server on one node of a cluster, and a tenant of its own.
+// world is one node of a cluster, and a tenant of its own.
 type world struct {
 	t           testing.TB
 	cluster     *apitest.Cluster
 	node        *apitest.Node
-	server      *Server
 	operator    tenancy.Principal
 	tenant, key string
-	limits      socket.Limits // of the next server
 }
 
 func must[T any](v T, err error) T {
@@ -47,24 +43,21 @@ func must[T any](v T, err error) T {
 func newWorld(t testing.TB, cluster *apitest.Cluster, node *apitest.Node) *world {
 	account, key := cluster.Tenant(t, t.Name())
 	apitest.Authenticate(t, node, key)
-	w := &world{t: t, cluster: cluster, node: node, operator: cluster.Operator(t, node), tenant: account.ID.String(), key: key}
-	w.serve(tenancy.Secret{})
-	return w
+	return &world{t: t, cluster: cluster, node: node, operator: cluster.Operator(t, node), tenant: account.ID.String(), key: key}
 }
 
-func (w *world) serve(openKey tenancy.Secret) {
-	server := New(Config{
-		Service: w.node.Service, Listener: must(net.Listen("tcp", "127.0.0.1:0")), MaxMessageBytes: maxMessage, OpenKey: openKey,
-		Logger: slog.New(slog.DiscardHandler), Limits: w.limits,
-	})
-	served := make(chan error)
-	go func() { served <- server.Serve() }()
-	w.t.Cleanup(func() {
-		if err := errors.Join(server.Shutdown(context.Background()), <-served); err != nil {
-			w.t.Error(err)
-		}
-	})
-	w.server = server
+// start starts a cluster. configure adjusts the frontend at each start of a node, and may be nil.
+func start(t testing.TB, nodes int, configure func(*rpc.Config)) *apitest.Cluster {
+	options := apitest.Options{MaxBodyBytes: maxMessage, RPC: configure}
+	if nodes > 1 {
+		options.TimeoutFactor = apitest.SteadyFactor
+	}
+	return apitest.StartWith(t, nodes, options)
+}
+
+func (w *world) restart() {
+	w.node.Stop(w.t)
+	w.node.Restart(w.t)
 }
 
 // keyWith creates a key of the tenant with the functions that keep accepts.
@@ -86,7 +79,7 @@ type client struct {
 }
 
 func (w *world) dial() *client {
-	conn := must(net.DialTCP("tcp", nil, w.server.config.Listener.Addr().(*net.TCPAddr)))
+	conn := must(net.Dial("tcp", w.node.RPCAddress)).(*net.TCPConn)
 	_ = conn.SetDeadline(time.Now().Add(time.Minute))
 	w.t.Cleanup(func() { _ = conn.Close() })
 	return &client{TCPConn: conn, t: w.t}

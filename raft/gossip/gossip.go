@@ -38,7 +38,12 @@ type Config struct {
 	Key       []byte // 16, 24 or 32 bytes
 	Meta      Meta
 	Logger    *slog.Logger
+	// Transport is used instead of the ports at Listen, unless it is nil. Close shuts it down.
+	Transport Transport
 }
+
+// Transport carries the packets and streams of gossip.
+type Transport = memberlist.Transport
 
 // Node is what gossip knows of one node.
 type Node struct {
@@ -50,12 +55,20 @@ type Node struct {
 
 // Gossip is this node's gossip member. Its methods may be called from any goroutine.
 type Gossip struct {
-	list    *memberlist.Memberlist
+	list    memberList
 	meta    []byte
 	address string
 	mu      sync.Mutex
 	nodes   map[string]Node // guarded by mu, by node id
 	changed func()
+}
+
+// memberList is a *memberlist.Memberlist. The interface keeps its B-tree from being compiled again in every package above this one.
+type memberList interface {
+	Join(addresses []string) (int, error)
+	LocalNode() *memberlist.Node
+	Leave(timeout time.Duration) error
+	Shutdown() error
 }
 
 // Start opens the gossip port. It calls changed, which must not block, whenever a node joined, left or moved. changed
@@ -145,7 +158,7 @@ func settings(config Config, g *Gossip) (*memberlist.Config, error) {
 	s.Name, s.Label = config.NodeID, config.ClusterID
 	s.BindAddr, s.BindPort = host, port
 	s.AdvertiseAddr, s.AdvertisePort = advertise, port
-	s.SecretKey = config.Key
+	s.SecretKey, s.Transport = config.Key, config.Transport
 	s.ProbeInterval, s.ProbeTimeout = probeInterval, probeTimeout
 	s.GossipInterval, s.PushPullInterval = gossipInterval, pushPullInterval
 	s.TCPTimeout = tcpTimeout

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -104,7 +103,7 @@ type batch struct {
 
 func (m *member) newBatch() *batch {
 	// Log time never goes back within a history. After a restore it lags, and the clock takes its place.
-	b := &batch{revisionMs: max(m.Machine.LogTimeMs(), leader.NowMs()-clockSlack.Milliseconds())}
+	b := &batch{revisionMs: max(m.Machine.LogTimeMs(), m.Node.NowMs()-clockSlack.Milliseconds())}
 	b.registry, b.NextTenant = m.Machine.Registry(), m.Machine.NextTenant()
 	return b
 }

@@ -10,20 +10,18 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/oidctest"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 // TestFrontends_ThroughAnotherCell sends the matrix to the home, for tenants of a second cell. That cell must answer, charge and
 // audit as if the client had come to it.
 func TestFrontends_ThroughAnotherCell(t *testing.T) {
 	provider := oidctest.Start(t, nil)
-	home := apitest.StartWith(t, 1, apitest.Options{Bolt: true, Configure: func(_ string, c *api.Config) {
+	home := apitest.StartWith(t, 1, apitest.Options{Configure: func(_ string, c *api.Config) {
 		c.OAuth = &api.OAuthSettings{Issuer: provider.URL, Resource: oidctest.Resource, MetadataURL: oidctest.Resource, TenantClaim: "tenant"}
 	}})
-	entry := serveNode(t, home, nil)
+	entry := nodeOf(home)
 	for i, run := range []func(*testing.T, *node){
 		func(t *testing.T, owner *node) {
 			runMatrix(t, owner, rowsOf(permitted, otherwise, powerless, inDatabase, elsewhere, inScope, derived, revoked, orphaned, suspended, withoutRate, withoutMonthly), newAccount)
@@ -34,7 +32,7 @@ func TestFrontends_ThroughAnotherCell(t *testing.T) {
 	} {
 		name := []string{"keys", "tokens"}[i]
 		t.Run(name, func(t *testing.T) {
-			owner := serveNode(t, home.AddCell(t, 1, name), nil)
+			owner := nodeOf(home.AddCell(t, 1, name))
 			owner.entry, owner.cell = entry, name
 			run(t, owner)
 		})
@@ -47,7 +45,7 @@ func TestFrontends_ThroughAnotherCell(t *testing.T) {
 // TestHubUser_HasOneGraphAtEveryCell comes with its key and through the gateway, before and after a move.
 func TestHubUser_HasOneGraphAtEveryCell(t *testing.T) {
 	home := startPublished(t, &oneUserHub{}, control.Published{})
-	east := serveNode(t, home.cluster.AddCell(t, 1, "east"), must(rest.NewGateway(tenancy.NewSecret(gatewaySecret), nil, "")))
+	east := nodeOf(home.cluster.AddCell(t, 1, "east"))
 	tenant, written := home.Machine.Hub().Tenant(hubUser), uint64(0)
 	for _, owner := range []*node{home, east} {
 		if owner == east {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -18,13 +17,9 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/rest"
-	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/api/tagged"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/mcp"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -64,9 +59,8 @@ var frontends = [...]frontend{
 // node is a cluster of one that serves all frontends.
 type node struct {
 	*apitest.Node
-	cluster    *apitest.Cluster
-	http       http.Handler
-	rpcAddress string
+	cluster *apitest.Cluster
+	http    http.Handler
 	// entry is the node of another cell to which the matrix sends its requests, or nil. cell is then the name of this node's.
 	entry *node
 	cell  string
@@ -80,36 +74,11 @@ func must[T any](v T, err error) T {
 }
 
 func startNode(t *testing.T) *node {
-	return serveNode(t, apitest.StartWith(t, 1, apitest.Options{Bolt: true}), nil)
+	return nodeOf(apitest.StartWith(t, 1, apitest.Options{}))
 }
 
-func serveNode(t *testing.T, cluster *apitest.Cluster, gateway *rest.Gateway) *node {
-	n := &node{Node: cluster.Nodes[0], cluster: cluster}
-	tools := mcp.New(mcp.Config{Service: n.Service})
-	server := must(rest.New(rest.Config{Service: n.Service, Gateway: gateway, Agents: func(w http.ResponseWriter, r *http.Request, a rest.Agent) error {
-		return tools.Serve(w, r, a.Body, mcp.Caller{Principal: a.Principal, RequestID: a.RequestID, ArrivedMs: a.ArrivedMs, Told: a.Told, Grow: a.Grow})
-	}}))
-	n.http = server.Handler()
-	fromCells := server.ServeCells()
-	t.Cleanup(func() { _, _ = fromCells.Close(), server.Shutdown(context.Background()) })
-	logger, listener := slog.New(slog.DiscardHandler), must(net.Listen("tcp", "127.0.0.1:0"))
-	n.rpcAddress = listener.Addr().String()
-	for _, server := range []interface {
-		Serve() error
-		Shutdown(context.Context) error
-	}{
-		bolt.New(bolt.Config{Service: n.Service, Listener: n.Bolt, MaxMessageBytes: 1 << 20, Logger: logger}),
-		rpc.New(rpc.Config{Service: n.Service, Listener: listener, MaxMessageBytes: 1 << 20, Logger: logger}),
-	} {
-		served := make(chan error, 1)
-		go func() { served <- server.Serve() }()
-		t.Cleanup(func() {
-			if err := errors.Join(server.Shutdown(context.Background()), <-served); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	return n
+func nodeOf(cluster *apitest.Cluster) *node {
+	return &node{Node: cluster.Nodes[0], cluster: cluster, http: cluster.Nodes[0].HTTP.Handler()}
 }
 
 func (n *node) do(method, path, key, body string) *httptest.ResponseRecorder {
@@ -158,7 +127,7 @@ func connectBolt(t *testing.T, n *node, key string) (client, error) {
 	if oauth.IsToken(key) {
 		credential = neo4j.BearerAuth(key)
 	}
-	driver := must(neo4j.NewDriverWithContext("bolt://"+n.Bolt.Addr().String(), credential))
+	driver := must(neo4j.NewDriverWithContext("bolt://"+n.BoltAddress, credential))
 	t.Cleanup(func() { _ = driver.Close(ctx) })
 	return func(s statement) error {
 		session := driver.NewSession(ctx, neo4j.SessionConfig{})
@@ -172,7 +141,7 @@ func connectBolt(t *testing.T, n *node, key string) (client, error) {
 }
 
 func connectRPC(t *testing.T, n *node, key string) (client, error) {
-	conn := must(net.Dial("tcp", n.rpcAddress))
+	conn := must(net.Dial("tcp", n.RPCAddress))
 	t.Cleanup(func() { _ = conn.Close() })
 	if err := conn.SetDeadline(time.Now().Add(apitest.Patience)); err != nil {
 		t.Fatal(err)

@@ -13,9 +13,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -52,11 +50,11 @@ func startPublished(t *testing.T, hub *oneUserHub, settings control.Published) *
 
 func startPublishedWith(t *testing.T, hub *oneUserHub, settings control.Published, configure func(string, *api.Config)) *node {
 	settings.Gateway, settings.ValidateKeys, settings.Rate = true, true, 100
-	cluster := apitest.StartWith(t, 1, apitest.Options{Bolt: true, Configure: configure, Control: func() *control.Settings {
-		client := must(hivehub.New(hivehub.Config{URL: "https://hub.test", ServiceKey: tenancy.NewSecret("k"), Transport: hub}))
-		return &control.Settings{Client: client, Poll: 50 * time.Millisecond, Published: &settings}
+	cluster := apitest.StartWith(t, 1, apitest.Options{Configure: configure, Control: &apitest.HubSettings{
+		URL: "https://hub.test", ServiceKey: "k", GatewaySecret: gatewaySecret, Transport: hub, Published: &settings,
+		Adjust: func(s *control.Settings) { s.Poll = 50 * time.Millisecond },
 	}})
-	n := serveNode(t, cluster, must(rest.NewGateway(tenancy.NewSecret(gatewaySecret), nil, "")))
+	n := nodeOf(cluster)
 	apitest.Authenticate(t, n.Node, hubKey)
 	return n
 }

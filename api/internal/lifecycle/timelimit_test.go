@@ -3,10 +3,8 @@ package lifecycle_test
 import (
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net"
 	"strings"
 	"testing"
@@ -14,9 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/query"
-	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -50,7 +46,7 @@ func TestTimeLimit_BoundsTheWaitForAdmission(t *testing.T) {
 		{"a token, by the plan's limit", hurried, post("/cypher", ""), "requests_per_second"},
 		{"a token, by the plan's limit below the client's", hurried, post("/cypher", `,"timeout_ms":60000`), "requests_per_second"},
 		{"a token in a transaction", noToken, post("/tx/{id}", timeout), "requests_per_second"},
-		{"a token over Bolt", noToken, func(to target) string { return runOverBolt(to.network, to.key, limit) }, "rate"},
+		{"a token over Bolt", noToken, func(to target) string { return runOverBolt(to.network, to.BoltAddress, to.key, limit) }, "rate"},
 		{"units", noUnits, post("/cypher", timeout), "requests_per_month"},
 		{"units in a transaction", noUnits, post("/tx/{id}", timeout), "requests_per_month"},
 	} {
@@ -63,7 +59,7 @@ func TestTimeLimit_BoundsTheWaitForAdmission(t *testing.T) {
 				tenant := must(leader.Service.CreateTenant(t.Context(), operator, api.TenantSpec{Name: "ann", Limits: c.limits}))
 				key := must(leader.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: tenant.ID.String(), Name: "k", Functions: tenancy.EveryFunction()})).Text
 				begun := must(follower.Service.Transactions().Begin(t.Context(), apitest.Authenticate(t, follower, key), query.TxSpec{}))
-				to := target{serveInMemory(t, network, follower), network, key, begun.ID}
+				to := target{&node{Node: follower, http: follower.HTTP.Handler()}, network, key, begun.ID}
 				cluster.Links.Isolate(follower.Name)
 
 				began := time.Now()
@@ -75,26 +71,9 @@ func TestTimeLimit_BoundsTheWaitForAdmission(t *testing.T) {
 	}
 }
 
-const boltInMemory = "bolt:7687"
-
-// serveInMemory serves a node's HTTP and Bolt without sockets, so that virtual time can advance.
-func serveInMemory(t *testing.T, network *apitest.Network, n *apitest.Node) *node {
-	server := bolt.New(bolt.Config{
-		Service: n.Service, Listener: must(network.Listen("tcp", boltInMemory)), MaxMessageBytes: 1 << 20, Logger: slog.New(slog.DiscardHandler),
-	})
-	served := make(chan error, 1)
-	go func() { served <- server.Serve() }()
-	t.Cleanup(func() {
-		if err := errors.Join(server.Shutdown(context.Background()), <-served); err != nil {
-			t.Error(err)
-		}
-	})
-	return &node{Node: n, http: must(rest.New(rest.Config{Service: n.Service})).Handler()}
-}
-
 // runOverBolt logs in with Bolt 5.0, and returns the answer to a RUN with a timeout below 128 ms.
-func runOverBolt(network *apitest.Network, key string, timeout time.Duration) string {
-	conn := must(network.Dial(context.Background(), "tcp", boltInMemory))
+func runOverBolt(network *apitest.Network, address, key string, timeout time.Duration) string {
+	conn := must(network.Dial(context.Background(), "tcp", address))
 	defer conn.Close()
 	must(conn.Write([]byte("\x60\x60\xb0\x17\x00\x00\x00\x05" + strings.Repeat("\x00", 12))))
 	must(io.ReadFull(conn, make([]byte, 4)))

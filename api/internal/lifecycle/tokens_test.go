@@ -40,7 +40,7 @@ func TestFrontends_TreatTokensAsKeys(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := group.settings
 			s.Issuer, s.Resource, s.MetadataURL, s.TenantClaim = provider.URL, oidctest.Resource, oidctest.Resource, "tenant"
-			n := serveNode(t, apitest.StartWith(t, 1, apitest.Options{Bolt: true, Configure: func(_ string, c *api.Config) { c.OAuth = &s }}), nil)
+			n := nodeOf(apitest.StartWith(t, 1, apitest.Options{Configure: func(_ string, c *api.Config) { c.OAuth = &s }}))
 			runMatrix(t, n, group.rows, withToken(provider))
 		})
 	}

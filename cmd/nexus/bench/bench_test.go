@@ -2,23 +2,18 @@ package bench
 
 import (
 	"context"
-	"crypto/tls"
-	"encoding/pem"
 	"errors"
-	"log/slog"
 	"net/http"
-	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/bolt"
-	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/cmd/nexus/workload"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -32,25 +27,16 @@ func must(t *testing.T, err error) {
 
 // serve starts a node with both doors behind TLS, and returns a tenant's client and options for the shortest run.
 func serve(t *testing.T) (*client.Client, Options) {
-	c, logger := apitest.StartWith(t, 1, apitest.Options{Bolt: true}), slog.New(slog.DiscardHandler)
+	c := apitest.StartWith(t, 1, apitest.Options{Settings: func(_ string, c *config.Config) {
+		c.HTTP.TLSCertFile, c.HTTP.TLSKeyFile = c.Peer.CertFile, c.Peer.KeyFile
+	}})
 	n := c.Nodes[0]
-	door, err := rest.New(rest.Config{Service: n.Service, Listen: "127.0.0.1:0", Logger: logger})
-	must(t, err)
-	web := httptest.NewTLSServer(door.Handler())
-	drivers := bolt.New(bolt.Config{Service: n.Service, Listener: n.Bolt, MaxMessageBytes: 1 << 20, Logger: logger, TLS: &tls.Config{Certificates: web.TLS.Certificates}})
-	served := make(chan error, 1)
-	go func() { served <- drivers.Serve() }()
-	t.Cleanup(func() {
-		web.Close()
-		must(t, errors.Join(drivers.Shutdown(context.Background()), <-served))
-	})
-	authority := filepath.Join(t.TempDir(), "ca.pem")
-	must(t, os.WriteFile(authority, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: web.Certificate().Raw}), 0o600))
+	authority := filepath.Join(n.Dir, provision.FileAuthority)
 	_, key := c.Tenant(t, "acme")
-	cluster, err := client.New(client.Options{Addresses: []string{web.URL}, Key: tenancy.NewSecret(key), CAFile: authority})
+	cluster, err := client.New(client.Options{Addresses: []string{"https://" + n.HTTPAddress}, Key: tenancy.NewSecret(key), CAFile: authority})
 	must(t, err)
 	return cluster, Options{Workloads: workload.Names(), Size: workload.Size{People: 100, Documents: 100, Dimensions: 8},
-		Bolt: []string{n.Bolt.Addr().String()}, Span: time.Nanosecond, Runs: 1, Clients: 1, Local: true, Note: t.Logf}
+		Bolt: []string{n.BoltAddress}, Span: time.Nanosecond, Runs: 1, Clients: 1, Local: true, Note: t.Logf}
 }
 
 func TestRun_LeavesTheTenantAsItWas(t *testing.T) {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -27,14 +25,9 @@ func check(t *testing.T, err error) {
 
 // connect starts a node, and returns a client of a tenant.
 func connect(t *testing.T) *client.Client {
-	cluster := apitest.Start(t, 1)
-	cluster.Operator(t, cluster.Nodes[0])
-	door, err := rest.New(rest.Config{Service: cluster.Nodes[0].Service, MaxBodyBytes: 1 << 20})
-	check(t, err)
-	server := httptest.NewServer(door.Handler())
-	t.Cleanup(server.Close)
+	cluster := apitest.StartWith(t, 1, apitest.Options{MaxBodyBytes: 1 << 20})
 	as := func(key string) *client.Client {
-		c, err := client.New(client.Options{Addresses: []string{server.URL}, Key: tenancy.NewSecret(key)})
+		c, err := client.New(client.Options{Addresses: []string{cluster.Nodes[0].HTTPAddress}, Key: tenancy.NewSecret(key)})
 		check(t, err)
 		return c
 	}

@@ -25,6 +25,7 @@ type Config struct {
 	HTTPAddress, BoltAddress         string
 	GossipListen                     string
 	GossipKey                        []byte
+	GossipTransport                  gossip.Transport
 	TLS                              peer.Identity
 	MaxRequestBytes                  int64
 	Dial                             peer.Dial
@@ -102,7 +103,7 @@ func (n *Network) StartGossip() error {
 	}
 	started, err := gossip.Start(gossip.Config{
 		NodeID: n.config.NodeID, ClusterID: n.config.ClusterID,
-		Listen: n.config.GossipListen, Advertise: host, Key: n.config.GossipKey,
+		Listen: n.config.GossipListen, Advertise: host, Key: n.config.GossipKey, Transport: n.config.GossipTransport,
 		Meta:   gossip.Meta{Name: n.config.Name, Peer: n.advertise, HTTP: n.config.HTTPAddress, Version: n.config.Version, Bolt: n.config.BoltAddress},
 		Logger: n.config.Logger,
 	}, nil)

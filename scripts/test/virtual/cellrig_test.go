@@ -67,7 +67,6 @@ func (s *service) add(name string, cluster *apitest.Cluster) *cell {
 
 func (c *cell) open(t *testing.T, at int) {
 	d := newEndpoint(t, c.Nodes[at])
-	d.server.ServeCells()
 	c.endpoints[at].Store(d)
 }
 

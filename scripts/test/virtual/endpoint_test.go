@@ -27,11 +27,7 @@ type endpoint struct {
 
 func newEndpoint(t *testing.T, n *apitest.Node) *endpoint {
 	t.Helper()
-	server, err := rest.New(rest.Config{Service: n.Service})
-	if err != nil {
-		t.Fatal(err)
-	}
-	d := &endpoint{Handler: server.Handler(), server: server}
+	d := &endpoint{Handler: n.HTTP.Handler(), server: n.HTTP}
 	d.life, d.cut = context.WithCancel(t.Context())
 	return d
 }

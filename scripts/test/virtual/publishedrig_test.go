@@ -20,7 +20,6 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -202,10 +201,9 @@ func (l *lockedLog) has(text string) bool {
 // publishedCluster is a cluster with the default settings of the published contract, and all three ways in turned on.
 type publishedCluster struct {
 	*apitest.Cluster
-	t        *testing.T
-	line     *hubLine
-	log      lockedLog
-	handlers sync.Map // by *api.Service, which a restart replaces
+	t    *testing.T
+	line *hubLine
+	log  lockedLog
 }
 
 func startPublished(t *testing.T, hub http.Handler, nodes int, change func(*control.Settings, *apitest.Options)) *publishedCluster {
@@ -215,11 +213,9 @@ func startPublished(t *testing.T, hub http.Handler, nodes int, change func(*cont
 	if change != nil {
 		change(&settings, &options)
 	}
-	options.Control = func() *control.Settings {
-		own, err := settings, error(nil)
-		own.Client, err = hivehub.New(hivehub.Config{URL: "https://hub.test", ServiceKey: tenancy.NewSecret(serviceKey), Transport: c.line})
-		check(t, err)
-		return &own
+	options.Control = &apitest.HubSettings{
+		URL: "https://hub.test", ServiceKey: serviceKey, GatewaySecret: gatewaySecret, Transport: c.line, Published: settings.Published,
+		Adjust: func(s *control.Settings) { s.Windows = settings.Windows },
 	}
 	c.Cluster = apitest.StartWith(t, nodes, options)
 	time.Sleep(time.Second) // the leader has heard from the hub
@@ -268,14 +264,6 @@ func (who caller) credential() string {
 
 // send makes a request over HTTP, and returns its code, "" for success.
 func (c *publishedCluster) send(n *apitest.Node, who caller, path, body string) (refusal.Code, string) {
-	handler, ok := c.handlers.Load(n.Service)
-	if !ok {
-		gateway, err := rest.NewGateway(tenancy.NewSecret(gatewaySecret), nil, "")
-		check(c.t, err)
-		server, err := rest.New(rest.Config{Service: n.Service, Gateway: gateway})
-		check(c.t, err)
-		handler, _ = c.handlers.LoadOrStore(n.Service, server.Handler())
-	}
 	request, got := httptest.NewRequestWithContext(c.t.Context(), http.MethodPost, path, strings.NewReader(body)), httptest.NewRecorder()
 	if who.way == byGateway {
 		request.TLS = &tls.ConnectionState{}
@@ -285,7 +273,7 @@ func (c *publishedCluster) send(n *apitest.Node, who caller, path, body string) 
 	} else {
 		request.Header.Set("Authorization", "Bearer "+who.credential())
 	}
-	handler.(http.Handler).ServeHTTP(got, request)
+	n.HTTP.Handler().ServeHTTP(got, request)
 	var problem struct{ Code refusal.Code }
 	if got.Code > 299 && (json.Unmarshal(got.Body.Bytes(), &problem) != nil || problem.Code == "") {
 		c.t.Errorf("got status %d with body %q, want a problem with a code", got.Code, got.Body)

@@ -3,7 +3,6 @@ package tenantbench
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -14,9 +13,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -49,12 +46,10 @@ func serve(t *testing.T, handler http.Handler, key string, intercept interceptor
 // startNode returns the operator's client of a node that has the tenant "bench-other".
 func startNode(t *testing.T, options apitest.Options, intercept interceptor) *client.Client {
 	c := apitest.StartWith(t, 1, options)
-	frontend, err := rest.New(rest.Config{Service: c.Nodes[0].Service, Listen: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
-	must(t, err)
 	if options.Control == nil {
 		c.Tenant(t, "bench-other")
 	}
-	_, operator := serve(t, frontend.Handler(), c.OperatorKey, intercept)
+	_, operator := serve(t, c.Nodes[0].HTTP.Handler(), c.OperatorKey, intercept)
 	return operator
 }
 
@@ -166,10 +161,8 @@ func TestRun_CreatesAndDeletesUsersOfAHub(t *testing.T) {
 	t.Cleanup(func() { must(t, hub.Close()) })
 	o, url := shortest(t), ""
 	url, o.Hub = serve(t, hub, serviceKey, atCall(4, "/dev/users", loseAnswer))
-	operator := startNode(t, apitest.Options{Control: func() *control.Settings {
-		c, err := hivehub.New(hivehub.Config{URL: url, ServiceKey: tenancy.NewSecret(serviceKey)})
-		must(t, err)
-		return &control.Settings{Client: c, Poll: 50 * time.Millisecond}
+	operator := startNode(t, apitest.Options{Control: &apitest.HubSettings{
+		URL: url, ServiceKey: serviceKey, Adjust: func(s *control.Settings) { s.Poll = 50 * time.Millisecond },
 	}}, nil)
 	if results, err := Run(t.Context(), operator, o); err != nil || len(results) != 8 {
 		t.Errorf("got %d results and %v, want 8", len(results), err)

@@ -1,0 +1,101 @@
+package apitest
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"runtime"
+	"time"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/nodetest"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fsmtest"
+	"github.com/hivellm/nexus/raft"
+)
+
+// defaultBudgetBytes stands in for half of the machine's memory, so that tests do not depend on the machine.
+const defaultBudgetBytes = 1 << 30
+
+// loadSettings reads the node's nexus.toml, and applies its addresses and the cluster's options.
+func (n *Node) loadSettings() (*config.Config, error) {
+	c, err := config.Load(filepath.Join(n.Dir, provision.FileConfig), func(string) (string, bool) { return "", false }, nil)
+	if err != nil {
+		return nil, err
+	}
+	o := n.cluster.options
+	c.HTTP.Listen, c.Bolt.Listen, c.RPC.Listen, c.Peer.Listen = n.HTTPAddress, n.BoltAddress, n.RPCAddress, n.peerAddress
+	if c.Cluster.Bootstrap {
+		c.Cluster.Peers = n.cluster.peers
+	}
+	if o.Network == nil {
+		c.Gossip.Listen = ""
+	}
+	c.DiskReserve, c.MemoryBudget = reserveBytes, int64(cmp.Or(n.MemoryBudgetBytes, defaultBudgetBytes))
+	c.TimeoutFactor, c.MaxStaleness = cmp.Or(o.TimeoutFactor, c.TimeoutFactor), cmp.Or(o.MaxStaleness, c.MaxStaleness)
+	c.HTTP.MaxBodyBytes = cmp.Or(o.MaxBodyBytes, c.HTTP.MaxBodyBytes)
+	c.Audit.Enabled = c.Audit.Enabled && !o.Unaudited
+	c.AwaitJoin = o.Beside != nil
+	if o.Control != nil {
+		err = o.Control.configure(c)
+	}
+	if o.Settings != nil {
+		o.Settings(n.Name, c)
+	}
+	return c, err
+}
+
+// environment returns the host of one run of the node. faults has the errors that the node logs.
+func (n *Node) environment(faults *Logged) nodetest.Environment {
+	o, links := n.cluster.options, n.cluster.Links
+	env := nodetest.Environment{
+		Listen: o.Network.listen(), Dial: links.dial(n.Name),
+		Now:       func() time.Time { return time.Now().Add(time.Duration(n.Ahead.Load())) },
+		DiskSpace: n.diskSpace, Store: n.Store,
+		Processors: func() int { return runtime.GOMAXPROCS(0) }, LimitMemory: func(uint64, *slog.Logger) {},
+		Hangups: n.hangups, Reloading: nodetest.Reloading{Load: n.loadSettings, Level: new(slog.LevelVar)},
+		Exit: func(code int) { panic(fmt.Sprintf("%s exits with %d:\n%s", n.Name, code, faults)) },
+		Overrides: nodetest.Overrides{
+			Raft: n.overrideLevels, Service: n.overrideService, Bolt: o.Bolt, RPC: o.RPC, MCP: o.MCP,
+			Applier: func(m *fsm.Machine) raft.Machine { return &fsmtest.Machine{Machine: m, Gate: n.Gate} },
+		},
+	}
+	if o.Control != nil {
+		env.Hub = o.Control.Transport
+	}
+	if o.Network != nil {
+		listener, err := o.Network.Listen("tcp", n.spec.Gossip())
+		reaches := func(address string) bool { return !links.cut(n.Name, links.ownerOf(address)) }
+		env.Gossip = o.Network.gossip.Transport(must(n.t, listener, err), env.Dial, reaches)
+	}
+	return env
+}
+
+// overrideLevels imitates earlier releases.
+func (n *Node) overrideLevels(c *raft.Config) {
+	o := n.cluster.options
+	if n.Name == o.Earlier {
+		c.Level = command.LevelFirst
+	}
+	if encode := c.ClusterInit; o.Born != 0 {
+		c.ClusterInit = func(term uint64, _ uint32) []byte { return encode(term, o.Born) }
+	}
+}
+
+func (n *Node) overrideService(c *api.Config) {
+	o, q := n.cluster.options, &c.Queries
+	c.DigestEvery, c.ScrubEvery = cmp.Or(o.DigestEvery, c.DigestEvery), cmp.Or(o.ScrubEvery, c.ScrubEvery)
+	c.AuditHeadsEvery = cmp.Or(o.AuditHeadsEvery, c.AuditHeadsEvery)
+	q.PerTenant, q.QueuePerTenant = cmp.Or(o.QueriesAtOnce, q.PerTenant), cmp.Or(o.QueriesQueued, q.QueuePerTenant)
+	q.MemoryBytes = cmp.Or(o.QueryMemoryBytes, q.MemoryBytes)
+	if c.Control != nil && o.Control != nil && o.Control.Adjust != nil {
+		o.Control.Adjust(c.Control)
+	}
+	if o.Configure != nil {
+		o.Configure(n.Name, c)
+	}
+}

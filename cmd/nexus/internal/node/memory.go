@@ -1,0 +1,67 @@
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"math"
+	"os"
+	"runtime/debug"
+
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+)
+
+const (
+	// goOverhead is what Go's heap may take in addition to memory.budget before the collector works harder: caches of
+	// the store and the log, running queries, and versions that are being replaced. Memory outside the heap, about 180
+	// MiB of mapped files, comes on top; in total the process stays below the budget plus 512 MiB.
+	goOverhead = 288 << 20
+	// fallbackBudget is the budget if the machine's memory is unknown.
+	fallbackBudget = 1 << 30
+)
+
+// memoryBudget returns memory.budget, or its default.
+func memoryBudget(c *config.Config) uint64 {
+	return uint64(cmp.Or(c.MemoryBudget, defaultBudget(machineMemory())))
+}
+
+// limitMemory sets Go's memory limit, so that the heap does not grow to twice the budget between two collections. A
+// GOMEMLIMIT in the environment takes precedence.
+func limitMemory(budget uint64, logger *slog.Logger) {
+	limit := debug.SetMemoryLimit(-1)
+	if limit == math.MaxInt64 {
+		limit = int64(budget) + goOverhead
+		debug.SetMemoryLimit(limit)
+	}
+	logger.Info("memory limits", "budget_bytes", budget, "go_limit_bytes", limit)
+}
+
+// defaultBudget returns half of the machine's memory, given in bytes; 0 means unknown.
+func defaultBudget(machine int64) int64 {
+	if machine == 0 {
+		return fallbackBudget
+	}
+	return max(machine/2, config.MinMemoryBudget)
+}
+
+// MemoryFlags returns flags that divide the memory among nodes on the same machine, unless the environment sets it.
+func MemoryFlags(nodes int) []string {
+	if os.Getenv("NEXUS_MEMORY_BUDGET") != "" {
+		return nil
+	}
+	share := max(defaultBudget(machineMemory())/int64(nodes), config.MinMemoryBudget)
+	return []string{"--memory.budget", fmt.Sprint(share)}
+}
+
+// minQueryMemory is the memory for all running queries on the smallest node.
+const minQueryMemory = 256 << 20
+
+// queryLimits gives all queries together the processors and half of the memory budget.
+func queryLimits(budget uint64, processors int, slow *running.SlowLog) running.Config {
+	return running.Config{
+		Slow:        slow,
+		Processors:  processors,
+		MemoryBytes: max(minQueryMemory, int64(budget/2)),
+	}
+}

@@ -1,0 +1,100 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/peer"
+)
+
+// openRaft starts consensus.
+func (n *Node) openRaft(ctx context.Context, c *config.Config, settings raft.Config) (err error) {
+	var machine raft.Machine = n.machine
+	if wrap := n.env.Overrides.Applier; wrap != nil {
+		machine = wrap(n.machine)
+	}
+	if n.self == nil {
+		n.raft, err = raft.Open(ctx, settings, machine)
+		return err
+	}
+	if n.machine.ClusterID() == "" {
+		if settings.Peers, err = n.self.awaitPeers(ctx); err != nil {
+			return err
+		}
+	}
+	settings.Bootstrap, settings.SoleBootstrapper = c.Founder(), true
+	settings.Join = append(n.self.others(settings.Peers), settings.Join...)
+	if n.raft, err = raft.Open(ctx, settings, machine); errors.Is(err, raft.ErrRemoved) {
+		return errors.Join(err, n.self.markRemoved())
+	}
+	return err
+}
+
+// httpAddress returns the address that clients are told. They cannot connect to a wildcard, so it is replaced by the host of
+// peer.advertise.
+func httpAddress(c *config.Config) string {
+	host, port, _ := net.SplitHostPort(c.HTTP.Listen)
+	reached, _, err := net.SplitHostPort(c.Peer.Advertise)
+	if err == nil && (host == "" || net.ParseIP(host).IsUnspecified()) {
+		return net.JoinHostPort(reached, port)
+	}
+	return c.HTTP.Listen
+}
+
+func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
+	machine := n.machine
+	made := raft.Config{
+		NodeID: files.identity.NodeID, Name: c.Node.Name, ClusterID: files.identity.ClusterID, DataDir: c.DataDir,
+		PeerListen: c.Peer.Listen, PeerAdvertise: c.Peer.Advertise, HTTPAddress: httpAddress(c), TLS: files.identity,
+		GossipListen: c.Gossip.Listen, GossipKey: files.gossipKey, ClusterSecret: files.secret,
+		Bootstrap: c.Cluster.Bootstrap && files.operator != nil, Peers: c.Cluster.Peers, Join: c.Cluster.Join,
+		TimeoutFactor: c.TimeoutFactor, NoReadLease: !c.ReadLease,
+		ResidentBytes: machine.Residency().ResidentBytes, Snapshots: machine.Snapshots(), BeforeStart: machine.BeforeStart, Pack: fsm.Pack,
+		TermStart: func(term uint64) []byte {
+			return mustEncode(&fsm.TermStart{Header: n.systemHeader(term), NodeID: files.identity.NodeID})
+		},
+		MaxRequestBytes: max(peer.DefaultMaxRequestBytes, peerEncodingFactor*c.HTTP.MaxBodyBytes),
+		Logger:          n.logger, Level: fsm.FeatureLevel,
+		Listen: n.env.Listen, Dial: n.env.Dial, GossipTransport: n.env.Gossip, Clock: n.env.Now,
+		Fatal: func(reason string) {
+			n.logger.Error("fatal error, stopping the node", "reason", reason)
+			n.env.Exit(refusal.ExitFailure)
+		},
+
+		AllowsStableConversion: func() bool { return machine.FeatureLevel() >= command.LevelBounds },
+	}
+	if files.operator != nil {
+		made.ClusterInit = func(term uint64, level uint32) []byte {
+			header := n.systemHeader(term)
+			operator := *files.operator
+			operator.CreatedAtMs = header.TimeMs
+			return mustEncode(&fsm.ClusterInit{
+				Header: header, ClusterID: files.identity.ClusterID, OperatorKey: operator, FeatureLevel: level,
+			})
+		}
+	}
+	return made
+}
+
+// peerEncodingFactor is how much larger a request may be between nodes than over HTTP: "9e9," becomes nine bytes.
+const peerEncodingFactor = 3
+
+func (n *Node) systemHeader(term uint64) fsm.Header {
+	return fsm.Header{Term: term, TimeMs: n.env.Now().UnixMilli()}
+}
+
+// mustEncode encodes a command that the node itself creates. An error is a bug.
+func mustEncode(command fsm.Command) []byte {
+	encoded, err := fsm.Encode(command)
+	if err != nil {
+		panic(fmt.Sprintf("encode a system command: %v", err))
+	}
+	return encoded
+}

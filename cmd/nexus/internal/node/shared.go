@@ -1,0 +1,29 @@
+package node
+
+import (
+	"fmt"
+
+	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+)
+
+// sharedSettings returns the settings that this node compares with the others, and passes on to invitations.
+func sharedSettings(c *config.Config, hub hubSecrets, clusterSecret []byte) (s members.Settings, err error) {
+	shared := provision.Shared{Values: c.SharedChanges(), ServiceKey: hub.serviceKey.Reveal(), EventsSecret: hub.events.Reveal()}
+	shared.GatewaySecret, shared.GatewayCA = hub.gateway.Reveal(), hub.gatewayCA
+	s.Values = map[string]string{}
+	for key, value := range c.Shared() {
+		s.Values[key] = fmt.Sprint(value)
+	}
+	if c.HiveHub.URL != "" {
+		s.Values["hivehub.service_key_file"] = provision.Fingerprint(clusterSecret, shared.ServiceKey)
+		s.Values["hivehub.events_secret_file"] = provision.Fingerprint(clusterSecret, shared.EventsSecret)
+	}
+	if c.HiveHub.PublishedSettings() != nil {
+		s.Values["hivehub.gateway_secret_file"] = provision.Fingerprint(clusterSecret, shared.GatewaySecret)
+		s.Values["hivehub.gateway_ca_file"] = provision.Fingerprint(clusterSecret, shared.GatewayCA)
+	}
+	s.Sealed, err = shared.Seal(clusterSecret)
+	return s, err
+}

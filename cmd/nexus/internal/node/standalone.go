@@ -1,0 +1,146 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"path/filepath"
+	"time"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A standalone node runs the same code as a cluster node: it is a cluster of one with one tenant and no peer port. A
+// request without a key is authenticated with a key of that tenant, which the node keeps in its folder.
+
+const (
+	// StandaloneTenant is the name of the only tenant.
+	StandaloneTenant = "default"
+	// standaloneTimeout is how long to wait for the node to become the leader.
+	standaloneTimeout = 60 * time.Second
+)
+
+// checkMode returns an error if the folder belongs to the other mode. A folder never changes its mode.
+func checkMode(c *config.Config) error {
+	id, err := provision.StandaloneID(c.DataDir)
+	if err != nil {
+		return err
+	}
+	if c.Mode == config.ModeCluster {
+		if id != "" {
+			return fmt.Errorf("%s contains a standalone node, which cannot join a cluster: start it with --mode standalone, or copy its data to a tenant of a running cluster with \"nexus migrate --from %s --tenant TENANT\"", c.DataDir, c.DataDir)
+		}
+		return nil
+	}
+	err = provision.Standalone(c.DataDir)
+	if errors.Is(err, provision.ErrCluster) {
+		return fmt.Errorf("%s contains a cluster node, which cannot run standalone: start it with --mode cluster, or use another data_dir", c.DataDir)
+	}
+	return err
+}
+
+// standaloneFiles reads the files of a standalone node.
+func standaloneFiles(c *config.Config) (files nodeFiles, err error) {
+	if files.identity.ClusterID, err = provision.StandaloneID(c.DataDir); err != nil {
+		return files, err
+	}
+	if files.identity.NodeID, err = provision.ReadNodeID(c.DataDir); err != nil {
+		return files, err
+	}
+	if files.secret, err = provision.ReadSecret(filepath.Join(c.DataDir, provision.FileSecret)); err != nil {
+		return files, err
+	}
+	files.operator, err = provision.ReadOperator(c.DataDir)
+	return files, err
+}
+
+// prepareStandalone waits until the node leads, and finds or creates the tenant and its key.
+func prepareStandalone(ctx context.Context, c *config.Config, service *api.Service) (rest.Open, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, standaloneTimeout, fmt.Errorf("the node has not become the leader after %v", standaloneTimeout))
+	defer cancel()
+	operator, err := standaloneOperator(ctx, c, service)
+	if err != nil {
+		return rest.Open{}, err
+	}
+	account, err := standaloneAccount(ctx, service, operator)
+	if err != nil {
+		return rest.Open{}, err
+	}
+	path := filepath.Join(c.DataDir, provision.FileDefaultKey)
+	key, err := provision.ReadKey(path)
+	if err == nil {
+		if _, err = service.Authenticate(key.Reveal()); err == nil {
+			return rest.Open{Key: key, Everywhere: !c.AuthRequired}, nil
+		}
+	}
+	var refused *refusal.Error
+	if !errors.Is(err, fs.ErrNotExist) && !(errors.As(err, &refused) && refused.Code == refusal.InvalidToken) {
+		return rest.Open{}, err
+	}
+	made, err := service.CreateKey(ctx, operator, api.KeySpec{Tenant: account.ID.String(), Name: StandaloneTenant, Functions: tenancy.EveryFunction()})
+	if err != nil {
+		return rest.Open{}, err
+	}
+	return rest.Open{Key: tenancy.NewSecret(made.Text), Everywhere: !c.AuthRequired}, provision.WriteKey(path, made.Text)
+}
+
+// standaloneOperator authenticates the operator once the node leads.
+func standaloneOperator(ctx context.Context, c *config.Config, service *api.Service) (tenancy.Principal, error) {
+	key, err := provision.ReadKey(filepath.Join(c.DataDir, provision.FileOperatorKey))
+	if err != nil {
+		return tenancy.Principal{}, err
+	}
+	ticker := time.NewTicker(10 * time.Millisecond)
+	defer ticker.Stop()
+	for {
+		if service.Ready().Leader {
+			if operator, err := service.Authenticate(key.Reveal()); err == nil {
+				return operator, nil
+			}
+		}
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+			return tenancy.Principal{}, context.Cause(ctx)
+		}
+	}
+}
+
+func standaloneAccount(ctx context.Context, service *api.Service, operator tenancy.Principal) (tenancy.Account, error) {
+	accounts, err := service.Tenants(ctx, operator)
+	if err != nil {
+		return tenancy.Account{}, err
+	}
+	for _, a := range accounts {
+		if a.Name == StandaloneTenant {
+			return a, nil
+		}
+	}
+	return service.CreateTenant(ctx, operator, api.TenantSpec{Name: StandaloneTenant})
+}
+
+// ReadStandalone opens a standalone node without serving clients, which applies the end of its log, for the time of read.
+func ReadStandalone(ctx context.Context, dir string, read func(*fsm.Machine, tenancy.ID) error) (err error) {
+	settings, n := config.Standalone(dir), &Node{env: processEnvironment(), logger: slog.New(slog.DiscardHandler)}
+	defer func() { err = errors.Join(err, n.close()) }()
+	if err := n.openService(ctx, settings); err != nil {
+		return explainStart(err, settings)
+	}
+	open, err := prepareStandalone(ctx, settings, n.service)
+	if err != nil {
+		return err
+	}
+	owner, err := n.service.Authenticate(open.Key.Reveal())
+	if err != nil {
+		return err
+	}
+	return read(n.machine, owner.Tenant())
+}

@@ -1,0 +1,86 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+)
+
+// drainTimeout is how long a stopping node waits for running requests.
+const drainTimeout = 10 * time.Second
+
+// cacheTimeout is how long it then writes the images from which its next start loads large databases.
+const cacheTimeout = 5 * time.Second
+
+func (n *Node) close() error { return n.Stop(context.Background()) }
+
+// Stop closes all components from the top down. It may be called once, also on a node that is only partly open. Once the
+// context has ended, it skips what only saves time later: the transfer of leadership, and the images for the next start.
+func (n *Node) Stop(ctx context.Context) error {
+	faults := []error{n.stopSelfManagement(), n.closeObservers()}
+	n.closeFrontends()
+	if n.stopUpkeep != nil {
+		n.stopUpkeep()
+	}
+	if n.service != nil {
+		n.transferLeadership(ctx)
+		n.service.Close()
+	}
+	if n.audit != nil {
+		faults = append(faults, n.audit.Close())
+	}
+	if n.raft != nil {
+		faults = append(faults, n.raft.Close())
+	}
+	if n.service != nil {
+		ctx, cancel := context.WithTimeout(ctx, cacheTimeout)
+		n.machine.Cache().SaveAll(ctx.Err)
+		cancel()
+	}
+	if n.machine != nil {
+		faults = append(faults, n.machine.Close())
+	}
+	if n.probe != nil {
+		faults = append(faults, n.probe.Close())
+	}
+	if n.lock != nil {
+		faults = append(faults, n.lock.Release())
+	}
+	return errors.Join(faults...)
+}
+
+// closeFrontends stops accepting requests and waits for running ones, except for writes whose outcome cannot become known.
+func (n *Node) closeFrontends() {
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
+	var frontends, others sync.WaitGroup
+	if n.http != nil {
+		others.Go(func() { n.service.LetGo(ctx) })
+		frontends.Go(func() {
+			if err := n.http.Shutdown(ctx); err != nil {
+				n.logger.Warn("running requests were interrupted", "error", err)
+			}
+		})
+	}
+	frontends.Go(func() { n.closeBolt(ctx) })
+	frontends.Go(func() { n.closeRPC(ctx) })
+	frontends.Wait()
+	cancel()
+	others.Wait()
+	n.serving.Wait()
+}
+
+// transferTimeout is how long a stopping leader tries to transfer leadership.
+const transferTimeout = time.Second
+
+// transferLeadership avoids an election when the leader stops. If it fails, there will be an election.
+func (n *Node) transferLeadership(ctx context.Context) {
+	if _, leading := n.raft.Leadership(); !leading || ctx.Err() != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
+	defer cancel()
+	if err := n.raft.TransferLeadership(ctx, ""); err != nil {
+		n.logger.Debug("leadership was not transferred", "error", err)
+	}
+}
