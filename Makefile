@@ -141,11 +141,16 @@ manual: ## the commands of README.md and docs/, as they are written; PAGE=HTTP f
 	NEXUS_MANUAL=$(CLIENTS) $(GO) test ./scripts/test/manual -count=1 -timeout 60m -v -run 'TestPages/$(PAGE)'
 
 bench: ## Nexus beside its peers on this machine; docs/BENCHMARKS.md tells more
-	$(GO) run ./scripts/bench
+	$(GO) run ./scripts/bench peers,searches,growth $(FLAGS)
 
+.PHONY: figures
+figures: ## measures every row of the README's table, and rewrites it and docs/BENCHMARKS.md; ONLY=peers,… FLAGS='-falkordb DIR -kuzu DIR'
+	$(GO) run ./scripts/bench figures -only '$(ONLY)' $(FLAGS)
+
+# On one processor, as waking another one can take a virtual machine longer than a request.
 cost: ## what safety costs: admission, cluster mode, quotas, audit and tenants, with and without, side by side
-	$(GO) build -o bin/cost ./scripts/bench/cost
-	taskset -c 0 bin/cost -plans free,pro
+	$(GO) build -o bin/bench ./scripts/bench
+	taskset -c 0 bin/bench cost -plans free,pro $(FLAGS)
 
 FUZZTIME ?= 30s
 fuzz: ## every fuzz target in turn, FUZZTIME each

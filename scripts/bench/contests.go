@@ -1,9 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
+
+	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 // system is a kind of server.
@@ -13,6 +16,10 @@ const (
 	threeNodes   system = "three nodes"
 	oneNode      system = "one node"
 	grownNode    system = "one node with 100 × the graph"
+	secondNode   system = "another node"
+	secondTenant system = "another tenant of one node" // which must be running
+	unaudited    system = "one node without an audit log"
+	standalone   system = "a standalone node"
 	falkorDB     system = "FalkorDB"
 	falkorSynced system = "FalkorDB, synced AOF"
 	postgreSQL   system = "PostgreSQL"
@@ -21,7 +28,17 @@ const (
 	emptyHTTP    system = "three HTTP servers that do nothing"
 )
 
-func (s system) isNexus() bool { return s == threeNodes || s == oneNode || s == grownNode }
+// clusters say how the systems of Nexus are started.
+var clusters = map[system]cluster.Options{
+	threeNodes: {Nodes: 3},
+	oneNode:    {Nodes: 1},
+	grownNode:  {Nodes: 1},
+	secondNode: {Nodes: 1},
+	unaudited:  {Nodes: 1, Env: []string{"NEXUS_AUDIT_ENABLED=false"}},
+	standalone: {Nodes: 1, Spare: 1},
+}
+
+func (s system) isNexus() bool { return clusters[s].Nodes > 0 || s == secondTenant }
 
 // growth is how many times the people grownNode holds.
 const growth = 100
@@ -44,10 +61,7 @@ func (s side) String() string {
 	if !s.system.isNexus() {
 		return string(s.system)
 	}
-	text := string(s.system)
-	if s.at != "" {
-		text = string(s.at) + " of " + text
-	}
+	text := cmp.Or(string(s.at), string(s.system))
 	if s.instead != "" {
 		text = "`" + s.instead + "` at " + text
 	}
@@ -66,15 +80,26 @@ type pair struct {
 	wanted     float64 // 0 for none
 }
 
-// contest is a workload whose sides take turns.
+// quantity is what the ratios of a contest are of.
+type quantity int
+
+const (
+	rates  quantity = iota // operations in a time
+	times                  // the time for an operation
+	memory                 // resident memory
+)
+
+// contest is a workload whose sides alternate.
 type contest struct {
 	name, what, workload string
 	clients              int
-	pairs                []pair
+	compares             quantity
+	// pairs are shown in the manual, extra ones are not.
+	pairs, extra []pair
+	// size has 0 where the default applies. candidates is FalkorDB's efRuntime.
+	size       workload.Size
+	candidates int
 }
-
-// memoryContest compares resident memory, where the others compare rates.
-const memoryContest = "memory"
 
 var (
 	spread          = side{system: threeNodes}
@@ -90,52 +115,108 @@ var (
 	falkor          = side{system: falkorDB}
 	postgres        = side{system: postgreSQL}
 	empty           = side{system: emptyHTTP}
-
-	replicatedWrites = []pair{{spread, side{system: etcd}, 2}, {spread, side{system: bareRaft}, 1}, {atLeader, side{system: bareRaft}, 0}}
+	etcdMembers     = side{system: etcd}
+	raftMembers     = side{system: bareRaft}
+	grownBolt       = side{system: grownNode, bolt: true}
 )
 
-// reads returns the pairs of a short read. Bolt's are always strong, which three nodes pay a round for and PostgreSQL does not.
-func reads(overPostgres float64) []pair {
-	return []pair{{spreadLocal, falkor, 0}, {singleBolt, postgres, overPostgres}, {spreadBolt, postgres, 0}, {spreadLocal, postgres, 0}, {empty, falkor, 0}}
+// peerContests begin with memory, while the servers have done nothing else.
+var peerContests = []contest{
+	{name: "memory", what: "memory after loading and grouping", workload: "group", clients: 3, compares: memory, pairs: []pair{{spreadLocal, falkor, 1.2}}},
+	shortRead("point reads", "point", 1),
+	shortRead("1 hop", "hop1", 1),
+	shortRead("2 hops", "hop2", 1),
+	shortRead("3 hops", "hop3", 2),
+	rate("strong", "strong point reads", "point", 16, pair{atLeader, atLeaderLocal, 0.9}, pair{atFollower, atFollowerLocal, 0.6}),
+	rate("group-1", "`avg(age)` by city", "group", 1, pair{atLeaderLocal, falkor, 0}),
+	rate("group-16", "`avg(age)` by city", "group", 16, pair{spreadLocal, falkor, 0}, pair{atLeaderLocal, falkor, 0}),
+	rate("paths-1", "count of all 2-hop paths", "paths", 1, pair{atLeaderLocal, falkor, 0}),
+	rate("paths-16", "count of all 2-hop paths", "paths", 16, pair{spreadLocal, falkor, 0}),
+	creates(1).also(pair{atLeader, raftMembers, 0}),
+	creates(16, pair{single, side{system: falkorSynced}, 0}, pair{single, postgres, 1.5}).also(pair{singleBolt, postgres, 0}),
+	creates(64, pair{spread, etcdMembers, 2}, pair{spread, raftMembers, 1}).also(pair{atLeader, raftMembers, 0}),
+	creates(256, pair{spread, etcdMembers, 2}, pair{spread, raftMembers, 1}).also(pair{atLeader, raftMembers, 0}),
+	rate("unwind-rows", "nodes by `UNWIND $rows` of 1 000", "unwind", 8, pair{spread, postgres, 1}),
+	rate("unwind-range", "nodes by `UNWIND range` of 1 000", "range", 8).also(pair{spread, postgres, 0}),
 }
 
-// grown returns the pair of a contest of growth.
-func grown() []pair {
-	return []pair{{side{system: grownNode, bolt: true}, singleBolt, 1.5}}
+// peerHeadlines are the pairs that the README shows, in its order. against replaces the name of the other side.
+var peerHeadlines = []struct {
+	measurement, contest string
+	own, other           side
+	against              string
+}{
+	{"2-hop reads, one node, Bolt", "reads-hop2", singleBolt, postgres, ""},
+	{"point reads, one node, Bolt", "reads-point", singleBolt, postgres, ""},
+	{"point reads, three nodes, HTTP, `local`", "reads-point", spreadLocal, falkor, ""},
+	{"durable creates, three nodes, 64 clients", "creates-64", spread, etcdMembers, ""},
+	{"the same with 256 clients", "creates-256", spread, etcdMembers, ""},
+	{"durable creates, one node, 16 clients", "creates-16", single, postgres, ""},
+	{"bulk creates by `UNWIND`, three nodes", "unwind-rows", spread, postgres, "a single PostgreSQL"},
+	{"memory of a node with a small graph", "memory", spreadLocal, falkor, ""},
 }
 
-// contests begin with memory, while the servers have done nothing else.
-var contests = []contest{
-	{memoryContest, "memory of a node after loading and grouping", "group", 3, []pair{{spreadLocal, falkor, 1.2}}},
-	{"reads-point", "point reads", "point", 16, reads(1)},
-	{"reads-hop1", "1 hop", "hop1", 16, reads(1)},
-	{"reads-hop2", "2 hops", "hop2", 16, reads(1)},
-	{"reads-hop3", "3 hops", "hop3", 16, reads(2)},
-	{"strong", "strong point reads", "point", 16, []pair{{atLeader, atLeaderLocal, 0.9}, {atFollower, atFollowerLocal, 0.6}}},
-	{"group-1", "`avg(age)` by city", "group", 1, []pair{{atLeaderLocal, falkor, 0}}},
-	{"group-16", "`avg(age)` by city", "group", 16, []pair{{spreadLocal, falkor, 0}, {atLeaderLocal, falkor, 0}}},
-	{"paths-1", "count of all 2-hop paths", "paths", 1, []pair{{atLeaderLocal, falkor, 0}}},
-	{"paths-16", "count of all 2-hop paths", "paths", 16, []pair{{spreadLocal, falkor, 0}}},
-	{"creates-1", "single creates", "create", 1, []pair{{atLeader, side{system: bareRaft}, 0}}},
-	{"creates-16", "single creates", "create", 16, []pair{{single, side{system: falkorSynced}, 0}, {single, postgres, 1.5}, {singleBolt, postgres, 0}}},
-	{"creates-64", "single creates", "create", 64, replicatedWrites},
-	{"creates-256", "single creates", "create", 256, replicatedWrites},
-	{"unwind-rows", "nodes by `UNWIND $rows` of 1 000", "unwind", 8, []pair{{spread, postgres, 1}}},
-	{"unwind-range", "nodes by `UNWIND range` of 1 000", "range", 8, []pair{{spread, postgres, 0}}},
-	{"embedding-list", "cost of a create with an indexed embedding of 768 numbers", "embedding", 64, []pair{{spread, plainCreates, 3}}},
-	{"embedding-vector", "cost of a create with that embedding as a vector of FLOAT32", "embedding32", 64, []pair{{spread, plainCreates, 3}}},
-	{"search-vectors", "searches by a vector", "vectors", 4, []pair{{singleBolt, falkor, 2}}},
-	{"search-words", "searches by two words", "words", 4, []pair{{singleBolt, falkor, 2}}},
-	{"growth-point", "cost of a point read", "point", 16, grown()},
-	{"growth-hop1", "cost of 1 hop", "hop1", 16, grown()},
-	{"growth-hop2", "cost of 2 hops", "hop2", 16, grown()},
-	{"growth-hop3", "cost of 3 hops", "hop3", 16, grown()},
-	{"growth-link", "cost of a new node with a relationship", "link", 64, grown()},
-	{"growth-star", "cost of a node's millionth relationship", "star", 64, []pair{{singleBolt, side{system: oneNode, bolt: true, instead: "link"}, 2}}},
+var searchContests = []contest{
+	vectors("vectors-long", 30_000, 768, 80),
+	vectors("vectors-short", 30_000, 128, 60),
+	vectors("vectors-many", 100_000, 128, 80),
+	rate("words", "searches by two words", "words", 4, pair{singleBolt, falkor, 2}),
 }
 
-// comparesCost reports whether the contest's ratios are of the time for an operation, and not of operations in a time.
-func (c contest) comparesCost() bool { return c.isNamed("embedding") || c.isNamed("growth") }
+var growthContests = []contest{
+	costOf("a create with an indexed embedding of 768 numbers", "embedding", 64, pair{spread, plainCreates, 3}),
+	costOf("a create with that embedding as a vector of FLOAT32", "embedding32", 64, pair{spread, plainCreates, 3}),
+	costOf("a point read", "point", 16, pair{grownBolt, singleBolt, 1.5}),
+	costOf("1 hop", "hop1", 16, pair{grownBolt, singleBolt, 1.5}),
+	costOf("2 hops", "hop2", 16, pair{grownBolt, singleBolt, 1.5}),
+	costOf("3 hops", "hop3", 16, pair{grownBolt, singleBolt, 1.5}),
+	costOf("a new node with a relationship", "link", 64, pair{grownBolt, singleBolt, 1.5}),
+	costOf("a node's millionth relationship", "star", 64, pair{singleBolt, side{system: oneNode, bolt: true, instead: "link"}, 2}),
+}
+
+func rate(name, what, workload string, clients int, pairs ...pair) contest {
+	return contest{name: name, what: what, workload: workload, clients: clients, pairs: pairs}
+}
+
+// shortRead compares Bolt at one node: its reads are strong, which three nodes pay a round for and PostgreSQL does not.
+func shortRead(what, workload string, overPostgres float64) contest {
+	return rate("reads-"+workload, what, workload, 16, pair{spreadLocal, falkor, 0}, pair{singleBolt, postgres, overPostgres}, pair{empty, falkor, 0}).
+		also(pair{spreadBolt, postgres, 0}, pair{spreadLocal, postgres, 0})
+}
+
+func creates(clients int, pairs ...pair) contest {
+	return rate(fmt.Sprint("creates-", clients), "single creates", "create", clients, pairs...)
+}
+
+func vectors(name string, documents, dimensions, candidates int) contest {
+	c := rate(name, "searches by a vector", "vectors", 4, pair{singleBolt, falkor, 2})
+	c.size, c.candidates = workload.Size{Documents: documents, Dimensions: dimensions}, candidates
+	return c
+}
+
+func costOf(what, workload string, clients int, p pair) contest {
+	return contest{name: workload, what: "cost of " + what, workload: workload, clients: clients, compares: times, pairs: []pair{p}}
+}
+
+func (c contest) also(extra ...pair) contest {
+	c.extra = extra
+	return c
+}
+
+func (c contest) String() string { return c.name }
+
+// with returns the contest with the sizes and pairs that the options ask for.
+func (c contest) with(o options) contest {
+	usual := workload.DefaultSize()
+	c.size.People = cmp.Or(o.size.People, usual.People)
+	c.size.Documents = cmp.Or(o.size.Documents, c.size.Documents, usual.Documents)
+	c.size.Dimensions = cmp.Or(o.size.Dimensions, c.size.Dimensions, usual.Dimensions)
+	c.candidates = cmp.Or(o.candidates, c.candidates)
+	if !o.published {
+		c.pairs = slices.Concat(c.pairs, c.extra)
+	}
+	return c
+}
 
 // sides returns each side once.
 func (c contest) sides() (sides []side) {
@@ -151,28 +232,3 @@ func (c contest) sides() (sides []side) {
 
 // excuses reports whether a side is known to answer wrongly, and is measured nevertheless.
 func (c contest) excuses(s side) bool { return c.workload == "paths" && s == falkor }
-
-func (c contest) isNamed(name string) bool {
-	return c.name == name || strings.HasPrefix(c.name, name+"-")
-}
-
-func contestNames() (names []string) {
-	for _, c := range contests {
-		names = append(names, c.name)
-	}
-	return names
-}
-
-// choose returns the contests that -only names, in the order of the table.
-func choose(only string) ([]contest, error) {
-	if only == "" {
-		return contests, nil
-	}
-	names := strings.Split(only, ",")
-	for _, name := range names {
-		if !slices.ContainsFunc(contests, func(c contest) bool { return c.isNamed(name) }) {
-			return nil, fmt.Errorf("-only has %q: there are %s", name, strings.Join(contestNames(), ", "))
-		}
-	}
-	return slices.DeleteFunc(slices.Clone(contests), func(c contest) bool { return !slices.ContainsFunc(names, c.isNamed) }), nil
-}

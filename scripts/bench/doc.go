@@ -1,23 +1,21 @@
-// Command bench measures Nexus beside FalkorDB, PostgreSQL, etcd and a bare hashicorp/raft on this machine, in turn in the
-// same rounds, and prints ratios with their spread as Markdown (`make bench`).
+// Command bench measures Nexus on this machine and prints Markdown. docs/BENCHMARKS.md has the methods and results.
 //
-//	go run ./scripts/bench [-falkordb DIR] [-postgres DIR] [-etcd DIR] [-alone] [-binary FILE]
-//	                       [-only NAME,…] [-for 1.2s] [-runs 3] [-profile DIR]
+//	go run ./scripts/bench SUITE[,SUITE…] [flags]    -h after a suite lists the flags
+//	go run ./scripts/bench figures [-only SUITE,…]   also rewrites the tables of README.md and docs/BENCHMARKS.md
 //
-// The folders hold the peers' programs: `bin` of the npm package @falkordblite/linux-x64, that of PostgreSQL with initdb, and
-// the one with etcd. A peer that is absent is named, and its rows have no ratio.
+// A suite is a row in main.go, and a table of workloads:
 //
-// Package shapes is a command of its own, for single queries on large graphs.
+//	peers, searches, growth   contests.go; compare.go runs them
+//	shapes                    package shapes
+//	tenants, hub              tenants.go
+//	cost                      cost.go, with gobench.go for benchmarks in process and quotas.go for many tenants
+//	failures, tck             checks.go, which reads the figures of tests
 //
-// A walk:
+// The suites share stage.go and nexus.go, which start and fill servers; measure.go, which measures one side;
+// cmd/nexus/load/paired, which alternates the sides and has the statistics; and package report.
 //
-//	contests    the table of what is compared with what, and the wanted ratios
-//	stage       starts and fills servers when they are needed: nexus.go, and package peer
-//	measure     verifies the answers of each side, warms it up, and gives it a turn in each round
-//	usage       processor time and memory
-//	report      the ratios, and the figures of each side
+// Invariants: answers are verified before they are timed; a flag that no chosen suite uses is an error; only a suite
+// that has succeeded changes a page.
 //
-// Invariants: a ratio is of two turns of one round; a contest of writes has servers of its own.
-//
-// Of the product it must import only the workloads and the clients of `nexus bench`, and the sockets of package tcp.
+// Of the product it must import only clients, workloads, the table of plans and the sockets of package tcp.
 package main

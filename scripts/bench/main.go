@@ -1,114 +1,143 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"os/signal"
-	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
 	"github.com/hivellm/nexus/scripts/bench/peer"
+	"github.com/hivellm/nexus/scripts/bench/report"
+	"github.com/hivellm/nexus/scripts/bench/shapes"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
-// options are the flags.
-type options struct {
-	span                     time.Duration
-	runs, candidates         int
-	only, profile, binary    string
-	alone                    bool
-	falkordb, postgres, etcd string
-	size                     workload.Size
+// suite is a set of measurements with one report.
+type suite struct {
+	name    string
+	measure func(context.Context, options, *report.Report) error
+	// flags are the names of the flags that apply, with spaces between them.
+	flags string
+	// runs is the default of -runs.
+	runs int
+	// anchor is the section of docs/BENCHMARKS.md that the suite's rows in the README link to; "" if it has none.
+	anchor string
+	// isTest is set if `go test` does the work, and so takes the machine's lock itself.
+	isTest bool
 }
+
+const contestFlags = "for runs only binary profile "
+
+var suites = []suite{
+	{name: "peers", measure: measurePeers, runs: 3, flags: contestFlags + "people alone falkordb postgres etcd",
+		anchor: "compared-with-other-databases"},
+	{name: "shapes", measure: measureShapes, flags: "only binary scale limit falkordb kuzu", anchor: "query-shapes"},
+	{name: "searches", measure: measureSearches, runs: 5, flags: contestFlags + "documents dimensions candidates alone falkordb",
+		anchor: "searches-compared-with-falkordb"},
+	{name: "tenants", measure: adminTenants.measure, runs: 7, flags: "for runs binary tenants", anchor: "many-small-tenants"},
+	{name: "failures", measure: measureFailures, isTest: true, anchor: "failures"},
+	{name: "tck", measure: measureTCK, isTest: true, anchor: "correctness"},
+	{name: "growth", measure: measureGrowth, runs: 3, flags: contestFlags + "people"},
+	{name: "hub", measure: hubTenants.measure, runs: 7, flags: "for runs binary tenants"},
+	{name: "cost", measure: measureCost, runs: 10, flags: "for runs only profile people tenants plans rate-headers reads"},
+}
+
+func (s suite) String() string { return s.name }
+
+func (s suite) takes(flag string) bool { return slices.Contains(strings.Fields(s.flags), flag) }
 
 // peerPrograms are the peers that run as this program, by their first argument.
 var peerPrograms = map[string]func(arguments []string) error{peer.RaftMemberCommand: peer.RaftMember, peer.EmptyServerCommand: peer.EmptyServer}
 
 func main() {
 	var err error
-	if len(os.Args) > 1 && peerPrograms[os.Args[1]] != nil {
+	switch {
+	case len(os.Args) < 2 || strings.HasPrefix(os.Args[1], "-"):
+		err = fmt.Errorf("the first argument must be figures, or some of %v with commas between them", suites)
+	case peerPrograms[os.Args[1]] != nil:
 		err = peerPrograms[os.Args[1]](os.Args[2:])
-	} else {
+	default:
 		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-		err = run(ctx, parseFlags())
+		err = run(ctx, os.Args[1], os.Args[2:])
 		stop()
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, flag.ErrHelp) {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(1)
 	}
 }
 
-func parseFlags() options {
-	o := options{size: workload.DefaultSize()}
-	flag.DurationVar(&o.span, "for", 1200*time.Millisecond, "duration of one turn")
-	flag.IntVar(&o.runs, "runs", 3, "number of rounds, in each of which every side has a turn")
-	flag.StringVar(&o.only, "only", "", "comma-separated names, or their parts before the dash (default all): "+strings.Join(contestNames(), ", "))
-	flag.StringVar(&o.profile, "profile", "", "write a CPU profile of every node and contest to this folder, from a turn that does not count")
-	flag.StringVar(&o.binary, "binary", "", "the nexus to measure (default: built from this tree)")
-	flag.BoolVar(&o.alone, "alone", false, "measure Nexus without its peers")
-	flag.StringVar(&o.falkordb, "falkordb", folderOf("falkordb.so"), "the folder with redis-server and falkordb.so")
-	flag.StringVar(&o.postgres, "postgres", folderOf("/usr/lib/postgresql/15/bin/initdb", "initdb"), "the folder with postgres and initdb")
-	flag.StringVar(&o.etcd, "etcd", folderOf("etcd"), "the folder with etcd")
-	flag.IntVar(&o.size.People, "people", o.size.People, "nodes of the graph for reads, with five relationships each")
-	flag.IntVar(&o.size.Documents, "documents", o.size.Documents, "vectors and texts to search in")
-	flag.IntVar(&o.size.Dimensions, "dimensions", o.size.Dimensions, "numbers in each of those vectors")
-	flag.IntVar(&o.candidates, "candidates", 60, "FalkorDB's efRuntime: choose it so that both find equally many of the nearest vectors")
-	flag.Parse()
-	return o
-}
-
-// folderOf returns the folder of the first program that is found, or "".
-func folderOf(programs ...string) string {
-	for _, program := range programs {
-		if path, err := exec.LookPath(program); err == nil {
-			return filepath.Dir(path)
-		}
-	}
-	return ""
-}
-
-func (o options) check() error {
-	switch {
-	case o.span <= 0 || o.runs < 1:
-		return errors.New("-for and -runs must be more than 0")
-	case o.profile != "" && o.binary != "":
-		return errors.New("-profile needs a binary that is built for it: leave out -binary")
-	}
-	return o.size.Check()
-}
-
-// run goes on after a contest that fails, and prints what it has measured in any case.
-func run(ctx context.Context, o options) error {
-	chosen, err := choose(o.only)
-	if err := errors.Join(err, o.check()); err != nil {
-		return err
-	}
-	release, err := cluster.Alone(ctx)
+func run(ctx context.Context, names string, arguments []string) error {
+	o, err := parseFlags(arguments)
 	if err != nil {
 		return err
 	}
-	defer release()
-	r := &report{}
-	s := &stage{options: o, report: r, servers: map[system]server{}}
-	s.nameAbsent(chosen)
-	for _, c := range chosen {
-		if ctx.Err() != nil {
-			break
+	if names == "figures" {
+		return writeFigures(ctx, o)
+	}
+	chosen, err := choose(suites, names)
+	if err := cmp.Or(err, o.appliesTo(chosen)); err != nil {
+		return err
+	}
+	return runSuites(ctx, o, chosen, func(suite, *report.Report) error { return nil })
+}
+
+// runSuites prints the report of each suite, and passes a complete one to done. It goes on after a suite that fails.
+func runSuites(ctx context.Context, o options, chosen []suite, done func(suite, *report.Report) error) (failed error) {
+	for _, s := range chosen {
+		r := report.New(os.Stderr)
+		err := s.run(ctx, o, r)
+		fmt.Printf("## %s\n\n`%s` on %s\n\n%s%s", s, o.command(s), load.Machine(), &r.Results, &r.Details)
+		if err == nil {
+			err = done(s, r)
 		}
-		if failed := s.hold(ctx, c); failed != nil {
-			r.note("**FAILED: %s.**", c.name)
-			err = errors.Join(err, fmt.Errorf("%s: %w", c.name, failed), s.clear())
+		if err != nil {
+			failed = errors.Join(failed, fmt.Errorf("%s: %w", s, err))
+		}
+		if ctx.Err() != nil {
+			return cmp.Or(failed, ctx.Err())
 		}
 	}
-	fmt.Printf("%s; servers and clients on this machine; %d people; %d rounds of %v for each side\n\n%s", load.Machine(), o.size.People, o.runs, o.span, r)
-	return errors.Join(err, s.clear())
+	return failed
+}
+
+func (s suite) run(ctx context.Context, o options, r *report.Report) error {
+	if !s.isTest {
+		release, err := cluster.Alone(ctx)
+		if err != nil {
+			return err
+		}
+		defer release()
+	}
+	o.runs = cmp.Or(o.runs, s.runs)
+	return s.measure(ctx, o, r)
+}
+
+func measureShapes(ctx context.Context, o options, r *report.Report) error {
+	return shapes.Run(ctx, shapes.Options{Kuzu: o.kuzu, FalkorDB: o.falkordb, Binary: o.binary, Only: o.only, Scale: o.scale, Limit: o.limit}, r)
+}
+
+// choose returns the rows that a comma-separated list names, in the order of the table; all for "". The part of a name
+// before a dash stands for all that begin with it.
+func choose[Row fmt.Stringer](table []Row, list string) ([]Row, error) {
+	if list == "" {
+		return slices.Clone(table), nil
+	}
+	names := strings.Split(list, ",")
+	matches := func(r Row, name string) bool { return strings.HasPrefix(r.String()+"-", name+"-") }
+	for _, name := range names {
+		if !slices.ContainsFunc(table, func(r Row) bool { return matches(r, name) }) {
+			return nil, fmt.Errorf("%q is none of %v", name, table)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(table), func(r Row) bool {
+		return !slices.ContainsFunc(names, func(name string) bool { return matches(r, name) })
+	}), nil
 }

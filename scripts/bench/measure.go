@@ -1,149 +1,149 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"path/filepath"
-	"runtime"
-	"strings"
+	"os"
 	"time"
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/load/paired"
 	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
-// entrant is a side in a contest, and what was measured of it.
+// entrant is the clients of one side, and what was measured of it.
 type entrant struct {
 	side   side
 	server server
 	crowd  *workload.Crowd
+	each   int // operations in a request
 
-	rates, residentMiB     []float64 // by round
-	latencies              load.Histogram
-	operations             float64
-	serverTime, clientTime time.Duration
+	recall    float64       // the share of right answers
+	indexTime time.Duration // of building the index for searches
+	rounds    []sample
+	latencies load.Histogram
 }
 
-// hold measures a contest and adds it to the report.
-func (s *stage) hold(ctx context.Context, c contest) error {
-	w, err := workload.New(c.workload, s.size)
-	if err != nil {
-		return err
-	}
-	if w.Writes() || w.Data.Name != s.data {
-		if err := s.clear(); err != nil {
-			return err
-		}
-	}
-	var entrants []*entrant
-	for _, side := range c.sides() {
-		if !s.takesPart(side.system) {
-			continue
-		}
-		e, err := s.enter(ctx, c, w, side)
-		if err == nil {
-			defer e.crowd.Close()
-			err = s.prepare(ctx, c, e)
-		}
-		if err != nil {
-			return fmt.Errorf("%s: %w", side, err)
-		}
-		entrants = append(entrants, e)
-	}
-	for round := range s.runs {
-		for i := range entrants {
-			e := entrants[(round+i)%len(entrants)] // another one begins each round
-			if err := e.turn(ctx, s.span, w.Each); err != nil {
-				return fmt.Errorf("%s: %w", e.side, err)
-			}
-		}
-	}
-	s.report.add(c, entrants)
-	return s.examine(ctx, c, entrants)
+// sample is what one operation took during a run, in nanoseconds.
+type sample struct {
+	// time is the duration of the run divided by its operations.
+	time float64
+	// server and client are processor time.
+	server, client float64
+	// residentMiB is the memory of the server's largest process afterwards.
+	residentMiB float64
 }
 
-func (s *stage) enter(ctx context.Context, c contest, w *workload.Workload, side side) (*entrant, error) {
-	w, err := s.workloadOf(side, w)
-	if err != nil {
-		return nil, err
-	}
-	server, err := s.server(ctx, side.system, w.Data)
-	if err != nil {
-		return nil, err
-	}
-	if side.system == grownNode {
-		w.Data.Fill = nil // gigabytes, which the clients' garbage collector would go through
-		runtime.GC()
-	}
+func (s sample) rate() float64       { return float64(time.Second) / s.time }
+func (s sample) elapsed() float64    { return s.time }
+func (s sample) serverTime() float64 { return s.server }
+func (s sample) clientTime() float64 { return s.client }
+func (s sample) memory() float64     { return s.residentMiB }
+
+func (e *entrant) series(figure func(sample) float64) paired.Series {
+	return paired.SeriesOf(e.rounds, figure)
+}
+
+// connect connects clients to a server that holds the workload's data. The caller must close the crowd.
+func connect(ctx context.Context, server server, side side, w *workload.Workload, clients int) (*entrant, error) {
 	dial, err := server.dialer(ctx, side)
 	if err != nil {
 		return nil, err
 	}
-	crowd, err := w.Connect(c.clients, dial)
-	return &entrant{side: side, server: server, crowd: crowd}, err
+	crowd, err := w.Connect(clients, dial)
+	return &entrant{side: side, server: server, crowd: crowd, each: w.Each}, err
 }
 
-// workloadOf returns what a side does in a contest of w.
-func (s *stage) workloadOf(side side, w *workload.Workload) (*workload.Workload, error) {
-	size := s.size
-	if side.system == grownNode {
-		size.People *= growth
-	} else if side.instead == "" {
-		return w, nil
-	}
-	own, err := workload.New(cmp.Or(side.instead, w.Name), size)
-	if err == nil && side.instead != "" {
-		own.Data = w.Data
-	}
-	return own, err
-}
-
-// prepare verifies a side's answers and warms it up.
-func (s *stage) prepare(ctx context.Context, c contest, e *entrant) error {
-	switch right, err := e.crowd.Verify(ctx); {
-	case errors.Is(err, workload.ErrWrong) && e.side == empty:
-	case errors.Is(err, workload.ErrWrong) && c.excuses(e.side):
-		s.report.note("%s, %s: %v.", c.what, e.side, err)
-	case err != nil:
-		return err
-	case c.isNamed("search"):
-		s.report.note("%s, %s: recall %.3f.", c.what, e.side, right)
-	}
-	err := e.crowd.WarmUp(ctx, s.span)
-	awaitQuiet(e.server)
-	return err
-}
-
-// turn measures one run. What the server does after its last answer counts as its processor time, and disturbs nobody else.
-func (e *entrant) turn(ctx context.Context, span time.Duration, each int) error {
-	server, client := usageOf(e.server.Processes()), ownUsage()
+// run sends requests for a span. usageAfter is serverUsage or awaitQuiet.
+func (e *entrant) run(ctx context.Context, span time.Duration, usageAfter func(server) usage) (sample, error) {
+	server, client := serverUsage(e.server), ownUsage()
 	result, err := e.crowd.Run(ctx, span)
+	if err != nil {
+		return sample{}, fmt.Errorf("%s: %w", e.side, err)
+	}
+	clientTime, serverTime := ownUsage().since(client), usageAfter(e.server).since(server)
+	e.latencies.Merge(&result.Latencies)
+	operations := float64(result.Latencies.Count()) * float64(e.each)
+	return sample{
+		time: float64(result.Elapsed) / operations, server: float64(serverTime) / operations, client: float64(clientTime) / operations,
+		residentMiB: largestMiB(e.server.Processes()),
+	}, nil
+}
+
+// examine checks that the nodes of Nexus still agree, and writes their profiles if the options ask for them.
+func (e *entrant) examine(ctx context.Context, o options, name string, span time.Duration) error {
+	n, own := e.server.(*nexus)
+	if !own {
+		return nil
+	}
+	err := n.profile(ctx, o, name+" "+e.side.String(), span, func(span time.Duration) error {
+		_, err := e.crowd.Run(ctx, span)
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	e.clientTime += ownUsage().since(client)
-	e.serverTime += awaitQuiet(e.server).since(server)
-	e.rates = append(e.rates, result.PerSecond()*float64(each))
-	e.residentMiB = append(e.residentMiB, largestMiB(e.server.Processes()))
-	e.operations += float64(result.Latencies.Count()) * float64(each)
-	e.latencies.Merge(&result.Latencies)
-	return nil
+	return n.agree(ctx)
 }
 
-// examine checks that the nodes of Nexus still agree, and writes their profiles if that is asked for.
-func (s *stage) examine(ctx context.Context, c contest, entrants []*entrant) (err error) {
-	for _, e := range entrants {
-		n, own := e.server.(*nexus)
-		if !own {
-			continue
+// A server is quiet when it takes less than quietTime of a processor within quietSpan. It is waited for up to quietLooks times.
+const (
+	quietSpan, quietTime = 40 * time.Millisecond, 10 * time.Millisecond
+	quietLooks           = 75
+)
+
+// usage is the processor time of processes so far, by their ids. Only Linux tells it: elsewhere it is empty.
+type usage map[int]time.Duration
+
+func usageOf(pids []int) usage {
+	u := usage{}
+	for _, pid := range pids {
+		if used, err := cluster.CPUTimeOf(pid); err == nil { // a helper process may have ended
+			u[pid] = used
 		}
-		if s.profile != "" {
-			name := strings.NewReplacer(",", "", " ", "-").Replace(strings.ToLower(c.name + " " + e.side.String()))
-			err = errors.Join(err, n.profile(ctx, e.crowd, filepath.Join(s.profile, name), s.span))
-		}
-		err = errors.Join(err, n.agree(ctx))
 	}
+	return u
+}
+
+// checkUsageIsKnown returns an error on a system that does not tell the processor time of a process.
+func checkUsageIsKnown() error {
+	_, err := cluster.CPUTimeOf(os.Getpid())
 	return err
+}
+
+func serverUsage(s server) usage { return usageOf(s.Processes()) }
+
+// ownUsage is that of the clients.
+func ownUsage() usage { return usageOf([]int{os.Getpid()}) }
+
+func (u usage) since(before usage) (total time.Duration) {
+	for pid, used := range u {
+		total += used - before[pid]
+	}
+	return total
+}
+
+// awaitQuiet waits for the end of work that a server has put off, such as compactions, and returns its usage up to then.
+func awaitQuiet(s server) usage {
+	before := serverUsage(s)
+	for range quietLooks {
+		time.Sleep(quietSpan)
+		now := serverUsage(s)
+		if now.since(before) < quietTime {
+			break
+		}
+		before = now
+	}
+	return before
+}
+
+// largestMiB returns the resident memory of the largest process.
+func largestMiB(pids []int) (largest float64) {
+	for _, pid := range pids {
+		if resident, err := cluster.ResidentBytesOf(pid); err == nil {
+			largest = max(largest, float64(resident)/(1<<20))
+		}
+	}
+	return largest
 }

@@ -1,14 +1,18 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
+	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/cmd/nexus/workload"
 	"github.com/hivellm/nexus/scripts/bench/peer"
+	"github.com/hivellm/nexus/scripts/bench/report"
 )
 
 // loadTimeout bounds filling a server and building its index.
@@ -34,34 +38,68 @@ func (o other) dialer(context.Context, side) (dial, error) { return o.Dial, nil 
 // stage has the servers that run. All hold the same data.
 type stage struct {
 	options
-	report  *report
-	servers map[system]server
-	data    string // its name
+	report *report.Report
+	// limits are those of Nexus's tenants.
+	limits     map[string]any
+	servers    map[system]server
+	indexTimes map[system]time.Duration
+	data       string // its name
+	// emptyMiB is the memory of the largest node of the Nexus that was started last, before it got data.
+	emptyMiB float64
 }
 
-// missingFlag returns the flag without which a system cannot run, or "".
-func (o options) missingFlag(s system) string {
-	switch {
-	case (s == falkorDB || s == falkorSynced) && o.falkordb == "":
-		return "-falkordb"
-	case s == postgreSQL && o.postgres == "":
-		return "-postgres"
-	case s == etcd && o.etcd == "":
-		return "-etcd"
+func newStage(o options, r *report.Report) *stage {
+	return &stage{options: o, report: r, servers: map[system]server{}, indexTimes: map[system]time.Duration{}}
+}
+
+// takesPart reports whether a system is measured, and notes a peer that is not installed.
+func (s *stage) takesPart(system system) bool {
+	if s.alone {
+		return system.isNexus()
 	}
-	return ""
-}
-
-func (o options) takesPart(s system) bool { return s.isNexus() || !o.alone && o.missingFlag(s) == "" }
-
-func (s *stage) nameAbsent(chosen []contest) {
-	for _, c := range chosen {
-		for _, side := range c.sides() {
-			if flag := s.missingFlag(side.system); flag != "" && !s.alone {
-				s.report.note("**ABSENT: %s.** Its rows have no ratio: give its folder with `%s`.", side, flag)
-			}
+	for _, i := range s.installations() {
+		if strings.HasPrefix(string(system), i.name) && i.directory == "" {
+			s.report.Results.Note("**ABSENT: %s.** Its rows are left out: give its directory with `-%s`.", i.name, i.flag)
+			return false
 		}
 	}
+	return true
+}
+
+// enter connects the clients of a side to its server. The caller must close the crowd.
+func (s *stage) enter(ctx context.Context, w *workload.Workload, side side, clients int) (*entrant, error) {
+	w, err := s.workloadOf(side, w)
+	if err != nil {
+		return nil, err
+	}
+	server, err := s.server(ctx, side.system, w.Data)
+	if err != nil {
+		return nil, err
+	}
+	if side.system == grownNode {
+		w.Data.Fill = nil // gigabytes, which the clients' garbage collector would go through
+		runtime.GC()
+	}
+	e, err := connect(ctx, server, side, w, clients)
+	if err == nil {
+		e.indexTime = s.indexTimes[side.system]
+	}
+	return e, err
+}
+
+// workloadOf returns what a side does in a contest of w.
+func (s *stage) workloadOf(side side, w *workload.Workload) (*workload.Workload, error) {
+	size := s.size
+	if side.system == grownNode {
+		size.People *= growth
+	} else if side.instead == "" {
+		return w, nil
+	}
+	own, err := workload.New(cmp.Or(side.instead, w.Name), size)
+	if err == nil && side.instead != "" {
+		own.Data = w.Data
+	}
+	return own, err
 }
 
 // server returns a system that holds the data, and starts it if need be.
@@ -85,17 +123,13 @@ func (s *stage) server(ctx context.Context, system system, data workload.Data) (
 	if err := started.Load(ctx, data.Index); err != nil {
 		return nil, err
 	}
-	s.report.note("The index of %d %s, %s: built in %.2f s.", s.size.Documents, data.Name, system, time.Since(began).Seconds())
+	s.indexTimes[system] = time.Since(began)
 	return started, nil
 }
 
 func (s *stage) start(ctx context.Context, system system) (_ server, err error) {
 	var started *peer.Server
 	switch system {
-	case threeNodes:
-		return startNexus(ctx, 3, s.options)
-	case oneNode, grownNode:
-		return startNexus(ctx, 1, s.options)
 	case falkorDB, falkorSynced:
 		started, err = peer.FalkorDB{Programs: s.falkordb, Durable: system == falkorSynced, Dimensions: s.size.Dimensions, Candidates: s.candidates}.Start(ctx)
 	case postgreSQL:
@@ -106,12 +140,35 @@ func (s *stage) start(ctx context.Context, system system) (_ server, err error) 
 		started, err = peer.StartRaft(ctx)
 	case emptyHTTP:
 		started, err = peer.StartEmpty(ctx)
+	default:
+		return s.startOwn(ctx, system)
 	}
 	if err != nil {
 		return nil, err
 	}
-	s.report.note("Peer: %s.", started.Version)
+	s.report.Results.Peer(started.Version)
 	return other{started}, nil
+}
+
+// startOwn starts a system of Nexus, with a tenant.
+func (s *stage) startOwn(ctx context.Context, system system) (_ server, err error) {
+	var n *nexus
+	name := "bench"
+	if system == secondTenant {
+		n, name = &nexus{cluster: s.servers[oneNode].(*nexus).cluster, isGuest: true}, "second"
+	} else if n, err = startNexus(ctx, s.options, clusters[system]); err != nil {
+		return nil, err
+	}
+	if system == standalone {
+		err = n.becomeStandalone(ctx)
+	} else {
+		n.tenant, err = n.cluster.Tenant(ctx, name, s.limits)
+	}
+	if err != nil {
+		return nil, errors.Join(err, n.Close())
+	}
+	s.emptyMiB = largestMiB(n.Processes())
+	return n, nil
 }
 
 // clear ends all servers.
@@ -120,5 +177,6 @@ func (s *stage) clear() (err error) {
 		err = errors.Join(err, running.Close())
 	}
 	clear(s.servers)
+	clear(s.indexTimes)
 	return err
 }

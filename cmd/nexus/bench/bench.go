@@ -5,14 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/load/paired"
 	"github.com/hivellm/nexus/cmd/nexus/workload"
 )
 
@@ -109,18 +108,16 @@ func (o Options) measure(ctx context.Context, d *database, w *workload.Workload,
 	if err := crowd.WarmUp(ctx, o.Span); err != nil {
 		return r, err
 	}
-	var rates []float64
 	var latencies load.Histogram
-	for range o.Runs {
-		run, err := crowd.Run(ctx, o.Span)
-		if err != nil {
-			return r, err
-		}
-		rates = append(rates, math.Round(run.PerSecond()*float64(w.Each)*10)/10)
+	rates, err := paired.Run(o.Runs, []*workload.Crowd{crowd}, func(c *workload.Crowd) (float64, error) {
+		run, err := c.Run(ctx, o.Span)
 		latencies.Merge(&run.Latencies)
+		return run.PerSecond() * float64(w.Each), err
+	})
+	if err != nil {
+		return r, err
 	}
-	slices.Sort(rates)
-	r.SlowestRun, r.PerSecond, r.FastestRun = rates[0], rates[(len(rates)-1)/2], rates[len(rates)-1]
+	r.SlowestRun, r.PerSecond, r.FastestRun = paired.Series(rates[0]).Spread().Rounded(1)
 	r.P50Ms, r.P99Ms, r.MaxMs = ms(latencies.Quantile(0.5)), ms(latencies.Quantile(0.99)), ms(latencies.Max())
 	return r, nil
 }

@@ -23,6 +23,10 @@ type FalkorDB struct {
 	Durable bool
 	// Dimensions and Candidates (efRuntime) are those of the vector index.
 	Dimensions, Candidates int
+	// Settings are the module's arguments.
+	Settings []string
+	// Data is a directory for saved graphs that outlives the server; "" for a temporary one.
+	Data string
 }
 
 // Start starts one server.
@@ -37,7 +41,8 @@ func (f FalkorDB) Start(ctx context.Context) (*Server, error) {
 			return err
 		}
 		host, port, _ := strings.Cut(addresses[0], ":")
-		arguments := []string{"--bind", host, "--port", port, "--dir", s.dir, "--save", "", "--loadmodule", filepath.Join(programs, "falkordb.so")}
+		arguments := []string{"--bind", host, "--port", port, "--dir", cmp.Or(f.Data, s.dir), "--save", ""}
+		arguments = slices.Concat(arguments, []string{"--loadmodule", filepath.Join(programs, "falkordb.so")}, f.Settings)
 		if f.Durable {
 			arguments = append(arguments, "--appendonly", "yes", "--appendfsync", "always")
 		}
@@ -100,7 +105,7 @@ func (f FalkorDB) command(s load.Statement) []string {
 		verb = "GRAPH.QUERY"
 	}
 	for name, v := range s.Parameters {
-		written := literal(v)
+		written := Literal(v)
 		if s.Name == "words" {
 			written = strings.ReplaceAll(written, " ", "|") // either word, as in Nexus
 		}
@@ -112,17 +117,19 @@ func (f FalkorDB) command(s load.Statement) []string {
 	return []string{verb, "bench", text}
 }
 
-// literal writes a parameter in Cypher.
-func literal(v any) string {
+// Literal writes a parameter in Cypher.
+func Literal(v any) string {
 	switch v := v.(type) {
 	case string:
 		return strconv.Quote(v)
 	case []float32:
 		return "[" + join(v, func(x float32) string { return strconv.FormatFloat(float64(x), 'f', -1, 32) }) + "]"
+	case []any:
+		return "[" + join(v, Literal) + "]"
 	case []workload.Row:
-		return "[" + join(v, func(row workload.Row) string { return literal(row) }) + "]"
+		return "[" + join(v, func(row workload.Row) string { return Literal(row) }) + "]"
 	case workload.Row:
-		return "{" + join(slices.Sorted(maps.Keys(v)), func(key string) string { return key + ":" + literal(v[key]) }) + "}"
+		return "{" + join(slices.Sorted(maps.Keys(v)), func(key string) string { return key + ":" + Literal(v[key]) }) + "}"
 	}
 	return fmt.Sprint(v)
 }

@@ -105,11 +105,11 @@ func sqlOf(s load.Statement) (text string, parameters []string, err error) {
 		return "", nil, errUnknown(s)
 	}
 	if id, numbered := s.Parameters["id"]; numbered {
-		return sql.text, []string{literal(id)}, nil
+		return sql.text, []string{Literal(id)}, nil
 	}
 	rows, _ := s.Parameters["rows"].([]workload.Row)
 	for _, column := range sql.columns {
-		parameters = append(parameters, "{"+join(rows, func(row workload.Row) string { return literal(row[column]) })+"}")
+		parameters = append(parameters, "{"+join(rows, func(row workload.Row) string { return Literal(row[column]) })+"}")
 	}
 	return sql.text, parameters, nil
 }

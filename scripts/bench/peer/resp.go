@@ -131,10 +131,13 @@ func take(reader *bufio.Reader, size int) ([]byte, error) {
 // Redis is a connection for any commands.
 type Redis struct{ *respConn }
 
-// DialRedis connects to a server.
-func DialRedis(address string) (Redis, error) {
-	conn, err := dialRESP(address, nil)
-	return Redis{conn}, err
+// DialRedis connects to a server of FalkorDB.
+func (s *Server) DialRedis() (Redis, error) {
+	conn, err := s.Dial(0)
+	if err != nil {
+		return Redis{}, err
+	}
+	return Redis{conn.(*respConn)}, nil
 }
 
 // Do sends a command, and returns the rows of its answer if that is the result of a query.

@@ -10,5 +10,6 @@
 //
 // TestLargeDatabase takes one database of 3 GiB through a restart, a backup and a snapshot (`make large-database`).
 //
-// It must not import packages of the product.
+// They are tests, and not suites of scripts/bench, because they assert limits under a fixed rate and compare no sides.
+// Of the product they must import only the histogram of package load.
 package scale

@@ -90,7 +90,7 @@ func follower(t *testing.T, ctx context.Context, c *cluster.Cluster) *cluster.No
 }
 
 // restart kills a node and starts it again. As behind a load balancer, it gets requests again when it is ready.
-func restart(ctx context.Context, c *cluster.Cluster, l *load, n *cluster.Node) error {
+func restart(ctx context.Context, c *cluster.Cluster, l *steadyLoad, n *cluster.Node) error {
 	killed := n.Kill()
 	l.use(slices.DeleteFunc(slices.Clone(c.Nodes), func(other *cluster.Node) bool { return other == n }))
 	defer l.use(c.Nodes)

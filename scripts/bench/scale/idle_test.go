@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
@@ -72,18 +73,18 @@ func measureIdle(t *testing.T, ctx context.Context, c *cluster.Cluster) (percent
 // checkFirstRequests compares each tenant's first request with its second one, at the nodes in turn.
 func checkFirstRequests(t *testing.T, ctx context.Context, c *cluster.Cluster, clients []*cluster.Client, q cluster.Query) {
 	t.Helper()
-	var took [2][]time.Duration
+	var took [2]load.Histogram
 	for i, k := range clients {
 		for turn := range took {
 			began := time.Now()
 			if err := once(ctx, k, c.Nodes[i%3], q); err != nil {
 				t.Fatal(err)
 			}
-			took[turn] = append(took[turn], time.Since(began))
+			took[turn].Add(time.Since(began))
 		}
 	}
-	first, usual := quantile(took[0], 50), quantile(took[1], 50)
-	t.Logf("%s after %v: median %v, p99 %v; the next request %v, p99 %v", q.Text, quietFor, first, quantile(took[0], 99), usual, quantile(took[1], 99))
+	first, usual := took[0].Quantile(0.5), took[1].Quantile(0.5)
+	t.Logf("%s after %v: median %v, p99 %v; the next request %v, p99 %v", q.Text, quietFor, first, took[0].Quantile(0.99), usual, took[1].Quantile(0.99))
 	if first > 2*usual {
 		t.Errorf("%s: the first request takes %.1f times as long as the next, want at most 2", q.Text, float64(first)/float64(usual))
 	}

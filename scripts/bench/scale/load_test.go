@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
@@ -89,9 +90,9 @@ func once(ctx context.Context, k *cluster.Client, n *cluster.Node, q cluster.Que
 	return answer.Err()
 }
 
-// load sends requests at a fixed rate, whether earlier ones were answered or not. A request that a node cannot take goes to the
+// steadyLoad sends requests at a fixed rate, whether earlier ones were answered or not. A request that a node cannot take goes to the
 // next one, and its time includes that.
-type load struct {
+type steadyLoad struct {
 	nodes atomic.Pointer[[]*cluster.Node]
 	// charged sums the units in the responses; unknown counts requests without one.
 	charged, unknown atomic.Uint64
@@ -100,13 +101,13 @@ type load struct {
 	running sync.WaitGroup
 
 	mu      sync.Mutex
-	took    []time.Duration
+	took    load.Histogram
 	refused map[string]int
 }
 
 // startLoad sends perSecond requests, of which every tenth writes. choose returns the tenant of the i-th.
-func startLoad(ctx context.Context, nodes []*cluster.Node, perSecond int, choose func(i int) *cluster.Client) *load {
-	l := &load{refused: map[string]int{}}
+func startLoad(ctx context.Context, nodes []*cluster.Node, perSecond int, choose func(i int) *cluster.Client) *steadyLoad {
+	l := &steadyLoad{refused: map[string]int{}}
 	l.use(nodes)
 	sending, stop := context.WithCancel(ctx)
 	l.stop = stop
@@ -128,12 +129,12 @@ func startLoad(ctx context.Context, nodes []*cluster.Node, perSecond int, choose
 }
 
 // use sets the nodes that get requests.
-func (l *load) use(nodes []*cluster.Node) {
+func (l *steadyLoad) use(nodes []*cluster.Node) {
 	own := slices.Clone(nodes)
 	l.nodes.Store(&own)
 }
 
-func (l *load) send(ctx context.Context, k *cluster.Client, q cluster.Query, turn int) {
+func (l *steadyLoad) send(ctx context.Context, k *cluster.Client, q cluster.Query, turn int) {
 	began, code := time.Now(), "no node answered"
 	for nodes, tried := *l.nodes.Load(), 0; tried < len(nodes); tried++ {
 		answer, outcome, err := k.Cypher(ctx, nodes[(turn+tried)%len(nodes)], q)
@@ -153,34 +154,29 @@ func (l *load) send(ctx context.Context, k *cluster.Client, q cluster.Query, tur
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.took = append(l.took, time.Since(began)); code != "" {
+	if l.took.Add(time.Since(began)); code != "" {
 		l.refused[code]++
 	}
 }
 
 // report logs the requests that have ended since the last report, and fails if a limit refused one.
-func (l *load) report(t *testing.T, what string) {
+func (l *steadyLoad) report(t *testing.T, what string) {
 	t.Helper()
 	l.mu.Lock()
 	took, refused := l.took, maps.Clone(l.refused)
-	l.took = nil
+	l.took = load.Histogram{}
 	clear(l.refused)
 	l.mu.Unlock()
-	if len(took) == 0 {
+	if took.Count() == 0 {
 		t.Fatalf("%s: no request has ended", what)
 	}
-	t.Logf("%-34s %6d requests, median %v, p99 %v, longest %v, failed %v", what, len(took), quantile(took, 50), quantile(took, 99), quantile(took, 100), refused)
+	t.Logf("%-34s %6d requests, median %v, p99 %v, longest %v, failed %v", what, took.Count(), took.Quantile(0.5), took.Quantile(0.99), took.Max(), refused)
 	if count := refused["RATE_LIMIT_EXCEEDED"] + refused["QUOTA_EXCEEDED"]; count > 0 {
 		t.Errorf("%s: %d requests were refused below their limits", what, count)
 	}
 }
 
-func (l *load) end() {
+func (l *steadyLoad) end() {
 	l.stop()
 	l.running.Wait()
-}
-
-func quantile(took []time.Duration, percent int) time.Duration {
-	slices.Sort(took)
-	return took[(len(took)-1)*percent/100].Round(10 * time.Microsecond)
 }

@@ -1,13 +1,11 @@
-package main
+package shapes
 
 import (
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"net"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -18,9 +16,9 @@ import (
 
 // falkor is FalkorDB on one thread, with Nexus's indexes. It does not sync its writes.
 type falkor struct {
-	process
-	conn             peer.Redis
-	programs, folder string
+	setUp  peer.FalkorDB
+	server *peer.Server // nil after a start that has failed
+	conn   peer.Redis
 	// overran is true if a query has gone on beyond its limit. The next one needs a new server.
 	overran bool
 }
@@ -30,11 +28,10 @@ const overrun = 2 * time.Second
 
 func falkorAt(programs string) starter {
 	return func(ctx context.Context, folder string, d *dataset, _ string) (engine, error) {
-		programs, err := filepath.Abs(programs)
-		f := &falkor{programs: programs, folder: folder}
-		if err != nil {
-			return nil, err
-		}
+		f := &falkor{setUp: peer.FalkorDB{Programs: programs, Data: folder, Settings: []string{
+			"THREAD_COUNT", "1", "OMP_THREAD_COUNT", "1", "RESULTSET_SIZE", "-1",
+			"TIMEOUT_MAX", fmt.Sprint(loadLimit.Milliseconds()), "QUERY_MEM_CAPACITY", fmt.Sprint(4 << 30),
+		}}}
 		if err := f.start(ctx); err != nil {
 			return nil, err
 		}
@@ -47,26 +44,26 @@ func falkorAt(programs string) starter {
 }
 
 func (f *falkor) start(ctx context.Context) error {
-	address, err := freeAddress()
+	server, err := f.setUp.Start(ctx)
 	if err != nil {
 		return err
 	}
-	host, port, _ := net.SplitHostPort(address)
-	f.process = process{cluster.Child(filepath.Join(f.programs, "redis-server"), "--bind", host, "--port", port, "--dir", f.folder, "--save", "",
-		"--loadmodule", filepath.Join(f.programs, "falkordb.so"), "THREAD_COUNT", "1", "OMP_THREAD_COUNT", "1", "RESULTSET_SIZE", "-1",
-		"TIMEOUT_MAX", fmt.Sprint(loadLimit.Milliseconds()), "QUERY_MEM_CAPACITY", fmt.Sprint(4<<30))}
-	if err := f.Start(); err != nil {
-		return err
+	if f.conn, err = server.DialRedis(); err != nil {
+		return errors.Join(err, server.Close())
 	}
-	return cluster.Until(ctx, "FalkorDB", func() (ready bool, err error) {
-		if f.conn, err = peer.DialRedis(address); err != nil {
-			return false, nil
-		}
-		if _, err := f.conn.Do("GRAPH.LIST"); err != nil { // it is still loading
-			return false, f.conn.Close()
-		}
-		return true, nil
-	})
+	f.server = server
+	return nil
+}
+
+func (f *falkor) pid() int { return f.server.Processes()[0] }
+
+func (f *falkor) version() string { return f.server.Version }
+
+func (f *falkor) close() {
+	if f.server != nil {
+		_, _ = f.conn.Close(), f.server.Close() // it may have ended
+		f.server = nil
+	}
 }
 
 // The types of GRAPH.BULK.
@@ -128,7 +125,7 @@ func (f *falkor) awaitIndexes(ctx context.Context) error {
 func (f *falkor) ask(_ context.Context, text string, set parameters, limit time.Duration) ([][]string, error) {
 	if set != nil {
 		for name, v := range set {
-			text = name + "=" + literal(v) + " " + text
+			text = name + "=" + peer.Literal(v) + " " + text
 		}
 		text = "CYPHER " + text
 	}
@@ -152,24 +149,4 @@ func (f *falkor) restart(ctx context.Context) error {
 		return err
 	}
 	return f.awaitIndexes(ctx)
-}
-
-// literal writes a parameter in Cypher.
-func literal(v any) string {
-	var items []string
-	switch v := v.(type) {
-	case string:
-		return strconv.Quote(v)
-	case []any:
-		for _, item := range v {
-			items = append(items, literal(item))
-		}
-		return "[" + strings.Join(items, ",") + "]"
-	case parameters:
-		for key, item := range v {
-			items = append(items, key+":"+literal(item))
-		}
-		return "{" + strings.Join(items, ",") + "}"
-	}
-	return fmt.Sprint(v)
 }

@@ -1,4 +1,4 @@
-package main
+package shapes
 
 import (
 	"cmp"
@@ -23,7 +23,10 @@ type kuzu struct {
 	process
 	requests *json.Encoder
 	answers  *json.Decoder
+	release  string
 }
+
+func (k *kuzu) version() string { return kuzuName + " " + k.release }
 
 func kuzuAt(modules string) starter {
 	return func(ctx context.Context, folder string, d *dataset, files string) (engine, error) {
@@ -42,13 +45,15 @@ func kuzuAt(modules string) starter {
 		if err := command.Start(); err != nil {
 			return nil, err
 		}
-		k := &kuzu{process{command}, json.NewEncoder(in), json.NewDecoder(out)}
-		for _, statement := range kuzuLoad(d, files) {
-			if _, err := k.ask(ctx, statement, nil, loadLimit); err != nil {
+		k := &kuzu{process: process{command}, requests: json.NewEncoder(in), answers: json.NewDecoder(out)}
+		var rows [][]string
+		for _, statement := range append(kuzuLoad(d, files), "CALL db_version() RETURN *") {
+			if rows, err = k.ask(ctx, statement, nil, loadLimit); err != nil {
 				k.close()
 				return nil, fmt.Errorf("%s: %w", statement, err)
 			}
 		}
+		k.release = rows[0][0]
 		return k, nil
 	}
 }

@@ -1,10 +1,13 @@
-package main
+package shapes
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
-	"math"
-	"strings"
 	"time"
+
+	"github.com/hivellm/nexus/cmd/nexus/load/paired"
+	"github.com/hivellm/nexus/scripts/bench/report"
 )
 
 // result is the processor time of one query. If it is capped, the query had that much when it reached the time limit.
@@ -17,18 +20,16 @@ type result struct {
 
 // String returns milliseconds.
 func (r result) String() string {
-	ms := r.time.Seconds() * 1000
+	ms := report.Number(r.time.Seconds() * 1000)
 	switch {
 	case r.err != nil:
 		return "error"
 	case r.time == 0:
 		return "–"
 	case r.capped:
-		return fmt.Sprintf("> %.0f", ms)
-	case ms < 10:
-		return fmt.Sprintf("%.2f", ms)
+		return "> " + ms
 	}
-	return fmt.Sprintf("%.0f", ms)
+	return ms
 }
 
 // results are by shape and engine.
@@ -49,27 +50,33 @@ func (all results) ratio(name string) (ratio float64, differing []string) {
 	return ratio, differing
 }
 
-// String returns the table as Markdown.
-func (all results) String() string {
-	var out strings.Builder
-	out.WriteString("| shape | Nexus | Kuzu | FalkorDB | to the faster peer |\n|---|---:|---:|---:|---:|\n")
-	logs, count, worst := 0.0, 0, 0.0
+// report adds the table and its summary. A shape that Nexus did not answer is an error, as the summary would hide it.
+func (all results) report(out *report.Report) (err error) {
+	var ratios paired.Series
 	for _, s := range shapes {
-		if _, measured := all[[2]string{s.name, nexusName}]; !measured {
+		ours, measured := all[[2]string{s.name, nexusName}]
+		if !measured {
 			continue
+		}
+		if ours.err != nil || ours.capped {
+			err = errors.Join(err, fmt.Errorf("%s in Nexus: %w", s.name, cmp.Or(ours.err, errTimeLimit)))
 		}
 		ratio, differing := all.ratio(s.name)
 		cell := "–"
 		if ratio > 0 {
-			cell, logs, count, worst = fmt.Sprintf("%.2g", ratio), logs+math.Log(ratio), count+1, max(worst, ratio)
+			cell, ratios = report.Number(ratio), append(ratios, ratio)
 		}
 		for _, peer := range differing {
 			cell += "; " + peer + " answers differently"
 		}
-		fmt.Fprintf(&out, "| %s | %s | %s | %s | %s |\n", s.name, all[[2]string{s.name, nexusName}], all[[2]string{s.name, kuzuName}], all[[2]string{s.name, falkorName}], cell)
+		out.Results.Row("shape | Nexus: | Kuzu: | FalkorDB: | to the faster peer:",
+			s.name, ours.String(), all[[2]string{s.name, kuzuName}].String(), all[[2]string{s.name, falkorName}].String(), cell)
 	}
-	if count > 0 {
-		fmt.Fprintf(&out, "\nGeometric mean of %d ratios: %.2f. The highest: %.1f.\n", count, math.Exp(logs/float64(count)), worst)
+	if len(ratios) > 0 {
+		mean, worst := ratios.GeometricMean(), ratios.Spread().Max
+		out.Results.Note("Over %d shapes, the geometric mean of the ratios is %s, and the worst is %s.", len(ratios), report.Number(mean), report.Number(worst))
+		out.Headline(fmt.Sprintf("%d query shapes, processor time", len(ratios)),
+			fmt.Sprintf("%s × the faster of Kuzu and FalkorDB on average, %s × at worst", report.Number(mean), report.Number(worst)), report.Speed(1/mean, 1/worst))
 	}
-	return out.String()
+	return err
 }

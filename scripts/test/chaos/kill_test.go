@@ -115,6 +115,8 @@ func checkKills(t *testing.T, c *cluster.Cluster) {
 	r.report(t, failovers)
 	if err := r.verify(ctx); err != nil {
 		t.Error(err)
+	} else { // scripts/bench reads this line, and the one on the leader's death
+		t.Logf("none lost or doubled: %d kills, %d writers, %d acknowledged writes", rounds, killWriters, r.acknowledged.Load())
 	}
 	agree(t, c, k.ID)
 }

@@ -34,7 +34,7 @@ var layers = map[string]int{
 }
 
 // free lists folders outside the layers: tools that use the product. The product never imports them.
-var free = []string{"api/apitest", "scripts", "cmd/nexus/internal/quotacost"}
+var free = []string{"api/apitest", "scripts"}
 
 // imports holds the external packages that only some packages may import: a law, the prefix of the import and its
 // owners.

@@ -1,4 +1,4 @@
-// Package tenantbench is the workload of many small tenants, for `nexus bench --tenants` and quotacost.
+// Package tenantbench is the workload of many small tenants, for `nexus bench --tenants` and scripts/bench.
 //
 // Overview:
 //

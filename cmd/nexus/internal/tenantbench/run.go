@@ -5,12 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
-	"slices"
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/load/paired"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -119,68 +118,43 @@ func (o Options) finish(ctx context.Context, population *Population) error {
 	return population.Remove(ctx)
 }
 
-// side is one group in a comparison.
-type side struct {
-	driver *Driver
-	rates  []float64 // of each round
-	total  Tally
-}
-
-// compare measures both groups in alternating order, so that a drift in the machine's speed affects both alike.
+// compare measures both groups in alternating rounds.
 func (o Options) compare(ctx context.Context, groups [2]*Group, w Workload, access Access) (one, many Result, err error) {
 	clients := cmp.Or(o.Clients, w.Clients)
-	var sides [2]side
+	var drivers [2]*Driver
 	for i, g := range groups {
-		if sides[i].driver, err = g.Connect(w, access, clients); err != nil {
+		if drivers[i], err = g.Connect(w, access, clients); err != nil {
 			return one, many, err
 		}
-		defer sides[i].driver.Close()
-		if _, err := sides[i].driver.RunFor(ctx, min(o.Span/4, time.Second)); err != nil {
+		defer drivers[i].Close()
+		if _, err := drivers[i].RunFor(ctx, min(o.Span/4, time.Second)); err != nil {
 			return one, many, err
 		}
 	}
-	for round := range o.Rounds {
-		for turn := range sides {
-			s := &sides[(round+turn)%len(sides)]
-			tally, err := s.driver.RunFor(ctx, o.Span)
-			if err != nil {
-				return one, many, err
-			}
-			s.rates = append(s.rates, tally.PerSecond())
-			s.total.Add(tally)
-		}
+	rounds, err := paired.Run(o.Rounds, drivers[:], func(d *Driver) (*Tally, error) { return d.RunFor(ctx, o.Span) })
+	if err != nil {
+		return one, many, err
 	}
 	one = Result{Workload: w.Name, Access: access, Tenants: 1, Active: 1, Plan: tenancy.PlanUnlimited, Clients: clients}
 	many = Result{Workload: w.Name, Access: access, Tenants: o.Tenants, Active: o.Active, Plan: o.Plan, Clients: clients}
-	sides[0].summarize(&one, sides[0].rates)
-	sides[1].summarize(&many, sides[0].rates)
+	one.summarize(rounds[0], rounds[0])
+	many.summarize(rounds[1], rounds[0])
 	return one, many, nil
 }
 
-// summarize fills in the side's figures. A round in which the baseline had no success has no ratio.
-func (s *side) summarize(r *Result, baseline []float64) {
-	var ratios []float64
-	for i, rate := range s.rates {
-		if baseline[i] > 0 {
-			ratios = append(ratios, rate/baseline[i])
-		}
+// summarize fills in the figures of a side's rounds.
+func (r *Result) summarize(rounds, baseline []*Tally) {
+	rates := paired.SeriesOf(rounds, (*Tally).PerSecond)
+	r.SlowestRun, r.PerSecond, r.FastestRun = rates.Spread().Rounded(1)
+	r.LowestRatio, r.Ratio, r.HighestRatio = rates.Over(paired.SeriesOf(baseline, (*Tally).PerSecond)).Spread().Rounded(3)
+	var total Tally
+	for _, round := range rounds {
+		total.Add(round)
 	}
-	r.SlowestRun, r.PerSecond, r.FastestRun = spread(s.rates, 10)
-	r.LowestRatio, r.Ratio, r.HighestRatio = spread(ratios, 1000)
-	latencies := &s.total.Latencies
+	latencies := &total.Latencies
 	r.P50Ms, r.P99Ms, r.MaxMs = ms(latencies.Quantile(0.5)), ms(latencies.Quantile(0.99)), ms(latencies.Max())
-	r.Succeeded, r.OverLimit, r.BelowLimit = latencies.Count(), s.total.OverLimit.Total(), s.total.BelowLimit.Total()
-	r.OverLimitByCode, r.BelowLimitByCode = s.total.OverLimit, s.total.BelowLimit
-}
-
-// spread returns the minimum, median and maximum, rounded to multiples of 1/scale.
-func spread(numbers []float64, scale float64) (least, median, most float64) {
-	if len(numbers) == 0 {
-		return 0, 0, 0
-	}
-	sorted := slices.Sorted(slices.Values(numbers))
-	at := func(i int) float64 { return math.Round(sorted[i]*scale) / scale }
-	return at(0), at((len(sorted) - 1) / 2), at(len(sorted) - 1)
+	r.Succeeded, r.OverLimit, r.BelowLimit = latencies.Count(), total.OverLimit.Total(), total.BelowLimit.Total()
+	r.OverLimitByCode, r.BelowLimitByCode = total.OverLimit, total.BelowLimit
 }
 
 func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

@@ -1,19 +1,17 @@
-package main
+package shapes
 
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"maps"
 	"os"
-	"os/signal"
 	"regexp"
 	"slices"
 	"strconv"
-	"syscall"
 	"time"
 
+	"github.com/hivellm/nexus/scripts/bench/report"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
@@ -33,58 +31,53 @@ var errTimeLimit = errors.New("the query has reached the time limit")
 // loadLimit is the time limit while an engine is loaded.
 const loadLimit = time.Hour
 
-type options struct {
-	kuzu, falkordb, binary, only string
-	scale                        float64
-	limit                        time.Duration
+// Options say what Run measures.
+type Options struct {
+	// Kuzu is a node_modules directory with kuzu; FalkorDB has redis-server and falkordb.so. "" leaves the peer out.
+	Kuzu, FalkorDB string
+	// Binary is "" to build Nexus from this tree.
+	Binary string
+	// Only is a regular expression for the names of shapes.
+	Only string
+	// Scale is 1 for the graphs of the manual.
+	Scale float64
+	// Limit is the time limit of a query.
+	Limit time.Duration
 }
 
-func main() {
-	var o options
-	flag.StringVar(&o.kuzu, "kuzu", "", "a node_modules folder with kuzu")
-	flag.StringVar(&o.falkordb, "falkordb", "", "the folder with redis-server and falkordb.so")
-	flag.StringVar(&o.binary, "binary", "", "the nexus to measure (default: built from this tree)")
-	flag.StringVar(&o.only, "only", "", "a regular expression for the names of shapes")
-	flag.Float64Var(&o.scale, "scale", 1, "the size of the graphs")
-	flag.DurationVar(&o.limit, "limit", 20*time.Second, "the time limit of a query")
-	flag.Parse()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, o)
-	if stop(); err != nil {
-		fmt.Fprintln(os.Stderr, "shapes:", err)
-		os.Exit(1)
-	}
-}
-
-func run(ctx context.Context, o options) (err error) {
-	only, err := regexp.Compile(o.only)
-	if err == nil && o.binary == "" {
-		o.binary, err = cluster.Build(ctx, cluster.Variant{})
+// Run measures the shapes, and reports those that it has measured even after an error.
+func Run(ctx context.Context, o Options, out *report.Report) (err error) {
+	only, err := regexp.Compile(o.Only)
+	if err == nil && o.Binary == "" {
+		o.Binary, err = cluster.Build(ctx, cluster.Variant{})
 	}
 	if err != nil {
 		return err
 	}
-	starters := map[string]starter{nexusName: nexusAt(o.binary)}
-	if o.kuzu != "" {
-		starters[kuzuName] = kuzuAt(o.kuzu)
+	starters := map[string]starter{nexusName: nexusAt(o.Binary)}
+	if o.Kuzu != "" {
+		starters[kuzuName] = kuzuAt(o.Kuzu)
 	}
-	if o.falkordb != "" {
-		starters[falkorName] = falkorAt(o.falkordb)
+	if o.FalkorDB != "" {
+		starters[falkorName] = falkorAt(o.FalkorDB)
 	}
 	all := results{}
-	defer func() { fmt.Print(all) }()
+	defer func() { err = errors.Join(err, all.report(out)) }()
 	for _, name := range slices.Sorted(maps.Keys(generators)) {
 		chosen := slices.DeleteFunc(slices.Clone(shapes), func(s shape) bool { return s.graph != name || !only.MatchString(s.name) })
 		if len(chosen) > 0 {
-			if err := o.measureGraph(ctx, generate(name, o.scale), chosen, starters, all); err != nil {
+			if err := o.measureGraph(ctx, generate(name, o.Scale), chosen, starters, all, out); err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
 		}
 	}
+	if len(all) == 0 {
+		return fmt.Errorf("no shape matches %q", o.Only)
+	}
 	return nil
 }
 
-func (o options) measureGraph(ctx context.Context, d *dataset, chosen []shape, starters map[string]starter, all results) error {
+func (o Options) measureGraph(ctx context.Context, d *dataset, chosen []shape, starters map[string]starter, all results, out *report.Report) error {
 	files, err := os.MkdirTemp("", "nexus-shapes-")
 	if err != nil {
 		return err
@@ -101,6 +94,9 @@ func (o options) measureGraph(ctx context.Context, d *dataset, chosen []shape, s
 		e, err := starters[name](ctx, folder, d, files)
 		if err != nil {
 			return fmt.Errorf("load %s: %w", name, err)
+		}
+		if peer, ok := e.(interface{ version() string }); ok {
+			out.Results.Peer(peer.version())
 		}
 		for _, s := range chosen {
 			r := o.measure(ctx, e, name, s)
@@ -127,13 +123,13 @@ const (
 )
 
 // measure returns the mean over a shape's parameters in its best round.
-func (o options) measure(ctx context.Context, e engine, name string, s shape) (r result) {
+func (o Options) measure(ctx context.Context, e engine, name string, s shape) (r result) {
 	for round, spent := 0, time.Duration(0); round < maxRounds && spent < slow && (round < 2 || spent < enough); round++ {
 		sets, answers := s.parameters(round), ""
 		before, err := cluster.CPUTimeOf(e.pid())
 		for i := 0; i < len(sets) && err == nil; i++ {
 			var rows [][]string
-			rows, err = e.ask(ctx, s.textFor(name), sets[i], o.limit)
+			rows, err = e.ask(ctx, s.textFor(name), sets[i], o.Limit)
 			answers += fmt.Sprintln(rows)
 		}
 		after, cpuErr := cluster.CPUTimeOf(e.pid())

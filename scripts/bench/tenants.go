@@ -1,0 +1,96 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/hivellm/nexus/cmd/nexus/benchtest"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/scripts/bench/report"
+	"github.com/hivellm/nexus/scripts/test/cluster"
+)
+
+// population is a run of `nexus bench --tenants` on a new cluster.
+type population struct {
+	plan string
+	// hub creates the tenants at a development hub, instead of through /admin.
+	hub bool
+	// idle is the number of idle tenants for each active one.
+	idle     int
+	accesses []benchtest.Access
+}
+
+type populations []population
+
+var (
+	bothAccesses = []benchtest.Access{benchtest.Uniform, benchtest.Zipf}
+
+	adminTenants = populations{{plan: "pro", accesses: bothAccesses}}
+	hubTenants   = populations{
+		{plan: "free", hub: true, accesses: bothAccesses},
+		{plan: "pro", hub: true, idle: 9, accesses: []benchtest.Access{benchtest.Uniform}},
+	}
+)
+
+const tenantColumns = "tenants: | active: | plan | access | `local` point reads a second: | ratio: | creates a second: | ratio:"
+
+func (all populations) measure(ctx context.Context, o options, r *report.Report) error {
+	refused := 0
+	for _, p := range all {
+		results, err := p.run(ctx, o)
+		if err != nil {
+			return err
+		}
+		for four := range slices.Chunk(results, 4) { // reads and creates, each of the one tenant and of the many
+			reportTenants(r, four[1], four[3])
+		}
+		for _, result := range results {
+			refused += int(result.BelowLimit)
+		}
+	}
+	r.Results.Note("%s requests were refused below their limits.", report.Count(refused))
+	return nil
+}
+
+func (p population) run(ctx context.Context, o options) (_ []benchtest.Result, err error) {
+	n, err := startNexus(ctx, o, cluster.Options{Hub: p.hub})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, n.Close()) }()
+	operator, err := n.operator()
+	if err != nil {
+		return nil, err
+	}
+	run := benchtest.Options{
+		GroupSpec: benchtest.GroupSpec{Plan: p.plan, Tenants: (1 + p.idle) * o.tenants, Active: o.tenants, Local: true},
+		Keep:      true, Workloads: benchtest.Workloads(), Accesses: p.accesses, Span: o.span, Rounds: o.runs,
+		Note: func(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) },
+	}
+	if hub := n.cluster.Hub; hub != nil {
+		key, err := provision.ReadKey(filepath.Join(hub.Dir, "service.key"))
+		if err != nil {
+			return nil, err
+		}
+		if run.Hub, err = client.New(client.Options{Addresses: []string{hub.HTTP}, Key: key}); err != nil {
+			return nil, err
+		}
+	}
+	return benchtest.Run(ctx, operator, run)
+}
+
+func reportTenants(r *report.Report, reads, creates benchtest.Result) {
+	access, what, against := "in turn", report.Count(reads.Tenants)+" tenants with limits, in rotation", " one tenant without limits"
+	if reads.Access == benchtest.Zipf {
+		access, what, against = "Zipf", "the same with skewed access, beyond the busiest tenants' rates", ""
+	}
+	readRatio, createRatio := report.Number(reads.Ratio), report.Number(creates.Ratio)
+	r.Results.Row(tenantColumns, report.Count(reads.Tenants), report.Count(reads.Active), "`"+reads.Plan+"`", access,
+		report.Number(reads.PerSecond), readRatio, report.Number(creates.PerSecond), createRatio)
+	r.Headline(what, fmt.Sprintf("reads %s ×, creates %s ×%s", readRatio, createRatio, against), report.Speed(reads.Ratio, creates.Ratio))
+}
