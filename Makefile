@@ -67,6 +67,10 @@ kit: ## the openCypher TCK, totals by category
 differential: ## generated queries under every kind of plan, and against the binary of 6e0b9c8; NEXUS_SEED draws others
 	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -count=1 -timeout 90m -v ./graph/cypher/internal/differential
 
+.PHONY: budgets
+budgets: ## rewrites the counts in scripts/test/budget/budgets.txt that have left their tolerance
+	NEXUS_BUDGETS=$(CURDIR)/scripts/test/budget/budgets.txt $(GO) test -count=1 -p 1 -run '^TestBudgets_' ./scripts/test/budget ./scripts/bench/shapes
+
 planted: ## every planted bug, and the test that catches it
 	$(GO) run ./scripts/test/planted/run
 
@@ -78,7 +82,7 @@ chaos: ## whole-product checks in full size: kills, histories, isolation, lanes;
 
 .PHONY: amplify
 amplify: ## every function and procedure with all pairs of amplifying arguments, against its charges
-	NEXUS_FULL=1 $(GO) test -count=1 -timeout 60m ./graph/cypher -run '^TestAmplifying'
+	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 60m ./graph/cypher -run '^TestAmplifying'
 
 .PHONY: faults
 faults: ## as root: nodes in network namespaces under kills, full disks, cuts and wrong clocks; the alerts in Prometheus

@@ -146,4 +146,10 @@ var table = []row{
 	{"mcp-tool-not-hidden", "LAW 5", "./mcp", "TestTools_Walk"},
 	{"mcp-reader-writes", "MCP", "./mcp", "TestReadCypher_NeverWrites"},
 	{"mcp-loud-answers", "MCP", "./mcp", "TestHostile_StaysHome"},
+	{"standby-level-of-start", "budgets", "./scripts/test/budget", "TestBudgets_Requests"},
+	{"plan-cache-off", "budgets", "./scripts/test/budget", "TestBudgets_Requests"},
+	{"group-commit-off", "budgets", "./scripts/test/budget", "TestBudgets_Requests"},
+	{"read-lease-off", "budgets", "./scripts/test/budget", "TestBudgets_Requests"},
+	{"image-cache-off", "budgets", "./scripts/test/budget", "TestBudgets_ColdLoad"},
+	{"index-seeks-off", "budgets", "./scripts/bench/shapes", "TestBudgets_ShapeHits"},
 }
