@@ -63,6 +63,8 @@ type Config struct {
 	SoleBootstrapper bool
 
 	TimeoutFactor float64 // 0 means 1
+	// CommitTimeout is how long a leader without new entries waits before it tells followers of a commit; 0 = by TimeoutFactor.
+	CommitTimeout time.Duration
 	// NoReadLease stops this node from giving or relying on lease promises, so that strong reads depend on no clock (R3).
 	NoReadLease bool
 	// MaxRequestBytes is the largest request that another node may send; 0 = peer.DefaultMaxRequestBytes.

@@ -29,6 +29,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 
 	n.engine = engine.New(engine.Config{
 		NodeID: c.NodeID, Factor: factor, Snapshots: c.Snapshots, BeforeStart: c.BeforeStart, Fatal: c.Fatal, Logger: c.Logger,
+		CommitTimeout: c.CommitTimeout,
 	}, machine, store, n.promises)
 	n.peers = network.New(network.Config{
 		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, Version: c.Version, PeerListen: c.PeerListen, PeerAdvertise: c.PeerAdvertise,

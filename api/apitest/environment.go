@@ -21,6 +21,9 @@ import (
 // defaultBudgetBytes stands in for half of the machine's memory, so that tests do not depend on the machine.
 const defaultBudgetBytes = 1 << 30
 
+// commitTimeout applies on the real clock. Scaled by SteadyFactor, it would be most of the time of a test that asks a follower.
+const commitTimeout = 25 * time.Millisecond
+
 // loadSettings reads the node's nexus.toml, and applies its addresses and the cluster's options.
 func (n *Node) loadSettings() (*config.Config, error) {
 	c, err := config.Load(filepath.Join(n.Dir, provision.FileConfig), func(string) (string, bool) { return "", false }, nil)
@@ -60,7 +63,7 @@ func (n *Node) environment(faults *Logged) nodetest.Environment {
 		Hangups: n.hangups, Reloading: nodetest.Reloading{Load: n.loadSettings, Level: new(slog.LevelVar)},
 		Exit: func(code int) { panic(fmt.Sprintf("%s exits with %d:\n%s", n.Name, code, faults)) },
 		Overrides: nodetest.Overrides{
-			Raft: n.overrideLevels, Service: n.overrideService, Bolt: o.Bolt, RPC: o.RPC, MCP: o.MCP,
+			Raft: n.overrideRaft, Service: n.overrideService, Bolt: o.Bolt, RPC: o.RPC, MCP: o.MCP,
 			Applier: func(m *fsm.Machine) raft.Machine { return &fsmtest.Machine{Machine: m, Gate: n.Gate} },
 		},
 	}
@@ -75,9 +78,11 @@ func (n *Node) environment(faults *Logged) nodetest.Environment {
 	return env
 }
 
-// overrideLevels imitates earlier releases.
-func (n *Node) overrideLevels(c *raft.Config) {
+func (n *Node) overrideRaft(c *raft.Config) {
 	o := n.cluster.options
+	if o.Network == nil {
+		c.CommitTimeout = commitTimeout
+	}
 	if n.Name == o.Earlier {
 		c.Level = command.LevelFirst
 	}

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"math"
@@ -24,12 +25,13 @@ type Machine interface {
 
 // Config holds the settings of an Engine. The fields are documented in raft.Config.
 type Config struct {
-	NodeID      string
-	Factor      protocol.Factor
-	Snapshots   hraft.SnapshotStore
-	BeforeStart func(firstLogIndex, lastLogIndex uint64, snapshots hraft.SnapshotStore) error
-	Fatal       func(reason string)
-	Logger      *slog.Logger
+	NodeID        string
+	Factor        protocol.Factor
+	CommitTimeout time.Duration // 0 = the protocol's, times Factor
+	Snapshots     hraft.SnapshotStore
+	BeforeStart   func(firstLogIndex, lastLogIndex uint64, snapshots hraft.SnapshotStore) error
+	Fatal         func(reason string)
+	Logger        *slog.Logger
 }
 
 // Engine runs the library for one node. It is safe for concurrent use, except that Start, Rebuild and Stop must not overlap.
@@ -190,7 +192,7 @@ func (c Config) library(notify chan<- bool) *hraft.Config {
 	l.HeartbeatTimeout = c.Factor.Scale(protocol.HeartbeatTimeout)
 	l.ElectionTimeout = c.Factor.Scale(protocol.HeartbeatTimeout)
 	l.LeaderLeaseTimeout = c.Factor.Scale(protocol.LeaseTimeout)
-	l.CommitTimeout = c.Factor.Scale(protocol.CommitTimeout)
+	l.CommitTimeout = cmp.Or(c.CommitTimeout, c.Factor.Scale(protocol.CommitTimeout))
 	l.MaxAppendEntries = protocol.MaxAppendEntries
 	l.SnapshotInterval = never // package compaction triggers snapshots (R26)
 	l.SnapshotThreshold = math.MaxUint64

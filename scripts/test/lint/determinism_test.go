@@ -5,7 +5,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -58,7 +57,6 @@ func law4Findings(t *testing.T) []finding {
 	config := &packages.Config{
 		Mode: packages.NeedName | packages.NeedFiles | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo | packages.NeedImports,
 		Dir:  root(t),
-		Env:  append(os.Environ(), "CGO_ENABLED=0"), // as the product is built, so that nothing is compiled again
 	}
 	patterns := make([]string, len(deterministic))
 	for i, d := range deterministic {

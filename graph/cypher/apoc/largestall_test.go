@@ -1,0 +1,5 @@
+//go:build system && !race
+
+package apoc
+
+func init() { stride = 1 }
