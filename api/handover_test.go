@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
@@ -89,5 +90,20 @@ func TestWatchSettings_ALeaderWithoutTheHubHandsOver(t *testing.T) {
 		n3.Restart(t)
 		wantSteady(t, leader)
 		wantFinding(t, c, leader, "warning hub: this cluster had a hub")
+	})
+}
+
+func TestTransferLeadership_SaysWhyItCannot(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		alone := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})
+		n := alone.Nodes[0]
+		wantCode(t, "without another voter", n.Service.TransferLeadership(t.Context(), alone.Operator(t, n), ""), refusal.Conflict)
+
+		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}})
+		n, dead := c.Leader(t), c.Follower(t)
+		wantCode(t, "to a learner", n.Service.TransferLeadership(t.Context(), c.Operator(t, n), c.Ghost(t)), refusal.Conflict)
+		c.Links.Isolate(dead.Name)
+		time.Sleep(5 * time.Second)
+		wantCode(t, "to a dead voter", n.Service.TransferLeadership(t.Context(), c.Operator(t, n), dead.Raft.Self().ID), refusal.NotReady)
 	})
 }

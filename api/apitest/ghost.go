@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/raft/peer"
-	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
 // Ghost adds a learner that dies at once, and returns its id: a member that never answers.
@@ -22,11 +21,11 @@ func (c *Cluster) Ghost(t testing.TB) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client := peer.NewClient(peer.ClientConfig{Identity: identity})
+	client := peer.NewClient(peer.ClientConfig{Identity: identity, Dial: c.options.Network.dial()})
 	defer client.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
-	if _, _, err := client.CallAddress(ctx, leader.Raft.Self().Peer, "member.join", []byte(tcptest.Reserve(t))); err != nil {
+	if _, _, err := client.CallAddress(ctx, leader.Raft.Self().Peer, "member.join", []byte(c.options.Network.address(t, c.Links.addNode().PeerPort))); err != nil {
 		t.Fatal(err)
 	}
 	return id

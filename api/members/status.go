@@ -2,6 +2,7 @@ package members
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -25,7 +26,7 @@ func (g *Group) TransferLeadership(ctx context.Context, p tenancy.Principal, to 
 
 func (g *Group) transferLeadership(ctx context.Context, _ tenancy.Principal, to string) (struct{}, uint64, error) {
 	if to == "" {
-		return struct{}{}, g.config.Machine.Applied(), g.config.Node.TransferLeadership(ctx, "")
+		return struct{}{}, g.config.Machine.Applied(), g.transferTo(ctx, "")
 	}
 	m, err := findMember(g.config.Node.Status(ctx), to)
 	switch {
@@ -34,7 +35,19 @@ func (g *Group) transferLeadership(ctx context.Context, _ tenancy.Principal, to 
 	case g.leaving(m.ID):
 		return struct{}{}, 0, refusal.New(refusal.Conflict, "%s is being drained and cannot lead", m.Title())
 	}
-	return struct{}{}, g.config.Machine.Applied(), g.config.Node.TransferLeadership(ctx, m.ID)
+	return struct{}{}, g.config.Machine.Applied(), g.transferTo(ctx, m.ID)
+}
+
+// transferTo gives the operator the reason why a transfer has failed.
+func (g *Group) transferTo(ctx context.Context, nodeID string) error {
+	switch err := g.config.Node.TransferLeadership(ctx, nodeID); {
+	case err == nil, errors.Is(err, raft.ErrNoLeader), ctx.Err() != nil:
+		return err
+	case errors.Is(err, raft.ErrUnknownNode):
+		return refusal.New(refusal.Conflict, "Leadership can move only to another voter that is not being drained")
+	default:
+		return refusal.New(refusal.NotReady, "%s", refusal.Sentence(err.Error()))
+	}
 }
 
 // findMember finds a member by id or unique name.
