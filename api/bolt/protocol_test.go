@@ -254,3 +254,27 @@ func TestSession_NeedsALogin(t *testing.T) {
 		c.expect("FAILURE cannot be sent")
 	}
 }
+
+func TestSession_RefusesOptionsOfTheWrongType(t *testing.T) {
+	w := newWorld(t, 1)
+	wrong := value.Bool(true)
+	for name, send := range map[string]func(*rawClient){
+		"BEGIN": func(c *rawClient) { c.send(tagBegin, options("tx_timeout", wrong)) },
+		"RUN":   func(c *rawClient) { c.run("RETURN 1", "bookmarks", wrong) },
+		"ROUTE": func(c *rawClient) { c.send(tagRoute, options(), value.List(nil), options("db", wrong)) },
+		"PULL while the query runs": func(c *rawClient) {
+			c.run("UNWIND range(1, 1000000) AS i RETURN i")
+			c.expect("SUCCESS")
+			c.send(tagPull, options("n", wrong))
+		},
+	} {
+		c := w.login()
+		send(c)
+		if got := c.receive(); !strings.HasPrefix(got, "FAILURE") || !strings.Contains(got, "ClientError") {
+			t.Errorf("%s: got %s, want an error of the client", name, got)
+		}
+	}
+	c, _ := w.dial(0, 0, 4, 4)
+	c.send(tagHello, options("patch_bolt", wrong))
+	c.expect("FAILURE patch_bolt")
+}

@@ -267,3 +267,9 @@ func FuzzSession(f *testing.F) {
 		}
 	})
 }
+
+func TestCypher_TakesManyValuesThroughAFollower(t *testing.T) {
+	cluster := start(t, 2, nil)
+	w := newWorld(t, cluster, cluster.Follower(t))
+	w.login(w.key).ask("CYPHER", `"CREATE (n {list: $l}) RETURN size(n.list)", {"l":[`+strings.Repeat("1,", 70_000)+`1]}`, "[[70001]]")
+}

@@ -20,8 +20,9 @@ var excluded = []string{
 	"mcp/advice", "mcp/embedding", "mcp/memory", // what tools do within one database
 }
 
-// simulations is the package that tests cells and HiveHub's published contract. Its own code does not count.
-const simulations = "./scripts/test/virtual"
+// callers holds the subtrees whose tests count although their own code does not: the simulations of cells and of HiveHub, and the
+// commands, with their scripts of `make system`.
+var callers = []string{"scripts/test/virtual", "cmd"}
 
 // counts reports whether a file, relative to the repository's root, is measured.
 func counts(file string) bool {
@@ -31,9 +32,9 @@ func counts(file string) bool {
 
 func within(path, subtree string) bool { return strings.HasPrefix(path+"/", subtree+"/") }
 
-// patterns returns the counted subtrees as patterns for the go command.
-func patterns() (list []string) {
-	for _, subtree := range counted {
+// patterns returns subtrees as patterns for the go command.
+func patterns(subtrees []string) (list []string) {
+	for _, subtree := range subtrees {
 		list = append(list, "./"+subtree+"/...")
 	}
 	return list

@@ -62,11 +62,11 @@ func run(ctx context.Context, profiles []string, missing string) (failed error) 
 	return errors.Join(failed, seen.conclude(os.Stdout))
 }
 
-// measure runs the tests of all counted packages and of the simulations. Each test counts for the code in all packages.
+// measure runs the tests of all counted packages and of their callers. Each test counts for the code in all packages.
 func measure(ctx context.Context, profile string) error {
-	list := patterns()
-	command := exec.CommandContext(ctx, "go", append([]string{"test", "-timeout", "30m",
-		"-coverpkg=" + strings.Join(list, ","), "-coverprofile=" + profile, simulations}, list...)...)
+	list := patterns(slices.Concat(callers, counted))
+	command := exec.CommandContext(ctx, "go", append([]string{"test", "-tags=system", "-timeout", "30m",
+		"-coverpkg=" + strings.Join(patterns(counted), ","), "-coverprofile=" + profile}, list...)...)
 	command.Stdout, command.Stderr = os.Stderr, os.Stderr
 	if err := command.Run(); err != nil {
 		return fmt.Errorf("tests failed: %w", err)

@@ -10,7 +10,7 @@ import (
 )
 
 func TestSubtrees_Exist(t *testing.T) {
-	for _, subtree := range slices.Concat(counted, excluded, []string{simulations}) {
+	for _, subtree := range slices.Concat(counted, excluded, callers) {
 		if _, err := os.Stat(filepath.Join("../../..", subtree)); err != nil {
 			t.Error(err)
 		}

@@ -34,9 +34,10 @@ type Environment struct {
 	// Durations, schedules, audit records, the arrival of requests, OAuth and the polls of HiveHub use package time.
 	Now func() time.Time
 
-	// DiskSpace measures the disk of the data directory.
+	// DiskSpace measures the disk of the data directory for the reserve. The sizes in a node's status are the host's.
 	DiskSpace func(dir string) (freeBytes, totalBytes uint64, err error)
-	// Store has the file system of the store and its snapshots; the zero value is the host's.
+	// Store has the file system of the store and its snapshots; the zero value is the host's, which the log and all other
+	// files always use.
 	Store fsm.StoreOptions
 
 	// Processors returns how many queries may compute at once.

@@ -1,0 +1,21 @@
+package bolt_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/graph/value"
+)
+
+func TestSession_OfBolt44GetsThePatchAndNotifications(t *testing.T) {
+	w := newWorld(t, 1)
+	c, _ := w.dial(0, 0, 4, 4)
+	c.send(tagHello, options("scheme", "bearer", "credentials", w.key, "patch_bolt", value.List([]value.Value{value.String("utc")})))
+	c.expect("SUCCESS utc")
+	c.run("EXPLAIN MATCH (a), (b) RETURN a, b")
+	c.send(tagPull, options("n", -1))
+	c.expect("SUCCESS")
+	if got := c.receive(); !strings.Contains(got, "notifications") || !strings.Contains(got, "Statement.CartesianProduct") || strings.Contains(got, "statuses") {
+		t.Errorf("got %s, want a notification in place of the statuses of Bolt 5.6", got)
+	}
+}

@@ -1,0 +1,96 @@
+package fsm
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// becomeCell makes the machine one of two cells.
+func (r *rig) becomeCell(self tenancy.CellID) *SetCells {
+	return &SetCells{Header: r.header(), Membership: &Membership{Service: "service", Self: self}, Cells: []tenancy.Cell{
+		{ID: tenancy.HomeCell, Name: "home", State: tenancy.CellOpen}, {ID: 2, Name: "east", State: tenancy.CellDraining},
+	}}
+}
+
+func (r *rig) wantRefused(what string, c Command) {
+	r.t.Helper()
+	if result := r.apply(c)[0]; result.Err == nil {
+		r.t.Errorf("%s was applied: %+v", what, result)
+	}
+}
+
+func TestCells_OnlyTheHomeChangesTheDirectory(t *testing.T) {
+	r := newRig(t)
+	at := tenancy.Location{Tenant: r.tenant("acme"), Cell: tenancy.HomeCell, Epoch: 1}
+	r.refuse(&PlaceTenants{Header: r.header()}, errNotHome)
+	r.refuse(&PublishTenants{Header: r.header()}, errNotHome)
+	r.refuse(&GrantMove{Header: r.header(), From: at, Target: 2}, errNotHome)
+	r.wantRefused("news of cells in a single cluster", &SetCells{Header: r.header()})
+	r.refuse(r.becomeCell(2), ErrNotEmpty)
+	r.must(r.becomeCell(tenancy.HomeCell))
+	r.wantRefused("a second membership", r.becomeCell(2))
+}
+
+func TestDirectory_PlacesANameOnceAndBoundsItsAliases(t *testing.T) {
+	r := newRig(t)
+	r.must(r.becomeCell(tenancy.HomeCell))
+	place := func(name string, cell tenancy.CellID, id tenancy.ID) tenancy.Location {
+		placement := NewPlacement{Cell: cell, Routes: []tenancy.Route{tenancy.RouteOfName(name)}, Tenant: id}
+		return (*r.must(&PlaceTenants{Header: r.header(), Placements: []NewPlacement{placement}}).Value.(*[]tenancy.Location))[0]
+	}
+	at := place("shop", tenancy.HomeCell, tenancy.IDFromNumber(40))
+	if again, draining := place("shop", 2, tenancy.ID{}), place("blog", 2, tenancy.ID{}); at.Tenant.Number() != 40 || again != at || draining.Cell != 0 {
+		t.Errorf("got %+v, for the same name %+v, and in a draining cell %+v", at, again, draining)
+	}
+	r.refuse(&GrantMove{Header: r.header(), From: tenancy.Location{Tenant: at.Tenant, Cell: 2}, Target: tenancy.HomeCell}, ErrNotOwner)
+
+	alias := func(i int) tenancy.Route { return tenancy.RouteOfName(fmt.Sprint("alias-", i)) }
+	leads := func(i int) bool {
+		id, err := r.m.Directory().Tenant(alias(i))
+		return err == nil && id == at.Tenant
+	}
+	for i := range maxAliases + 1 {
+		r.must(&PublishTenants{Header: r.header(), Aliases: slices.Repeat([]Alias{{Route: alias(i), Tenant: at.Tenant}}, 2)})
+	}
+	if leads(0) || !leads(1) || !leads(maxAliases) {
+		t.Error("the newest aliases have not replaced exactly the oldest")
+	}
+	if r.must(&PublishTenants{Header: r.header(), Publications: []Publication{{Location: at, RevisionMs: 1}}}); leads(1) {
+		t.Error("an alias outlives its tenant")
+	}
+}
+
+func TestFork_RepeatsWhatWasWithdrawnSinceTheBackup(t *testing.T) {
+	r := newRig(t)
+	gone, kept, operator := r.tenant("gone"), r.tenant("kept"), operatorKey().ID
+	var withdrawn Withdrawals
+	for _, c := range []Command{
+		&RevokeKey{KeyID: operator}, &CreateKey{}, &CreateKey{Rotation: &Rotation{KeyID: "rotated"}}, &DeleteTenant{Tenant: gone},
+		&HubChange{Change: hivehub.Change{Keys: []hivehub.KeyRow{{KeyID: "live"}, {KeyID: "revoked", RevokedAtMs: 1}}}},
+	} {
+		withdrawn.Note(c)
+	}
+	if want := []string{operator, "rotated", "revoked"}; !slices.Equal(withdrawn.Keys, want) {
+		t.Errorf("got the keys %v, want %v", withdrawn.Keys, want)
+	}
+	offline := &Offline{r.m}
+	if !offline.EndsWith(r.log[len(r.log)-1]) || offline.EndsWith(r.log[0]) {
+		t.Error("the machine does not end with its last entry")
+	}
+	if _, err := offline.Fork(Fork{ClusterID: testCluster, Lost: []string{"n2"}, Withdrawn: withdrawn}); err != nil {
+		t.Fatal(err)
+	}
+	registry := r.m.Registry()
+	if key, _ := registry.Key(operator); key.RevokedAtMs == 0 || !r.m.RemovedMember("n2") {
+		t.Error("the revoked key or the lost member is back")
+	}
+	for account := range registry.AllTenants() {
+		if account.ID != kept && account.Status != tenancy.StatusDeleted {
+			t.Errorf("the deleted tenant %s is back", account.Name)
+		}
+	}
+}

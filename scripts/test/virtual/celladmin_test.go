@@ -1,0 +1,208 @@
+package virtual
+
+import (
+	"encoding/json"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+)
+
+// says sends an operator's request, "METHOD PATH" with a body in JSON or "", and matches the status and the answer.
+func (s *service) says(via *cell, request, body, pattern string, header ...string) {
+	s.t.Helper()
+	var in any
+	if body != "" {
+		in = json.RawMessage(body)
+	}
+	method, path, _ := strings.Cut(request, " ")
+	if got := s.operate(via, method, path, in, header...); !regexp.MustCompile("(?s)" + pattern).MatchString(got.String()) {
+		s.t.Errorf("%s %s at %s: want %s, got %s", request, body, via.name, pattern, got)
+	}
+}
+
+// untilSilent is longer than the home waits for a cell's report.
+const untilSilent = 30 * time.Second
+
+func TestCells_AreListedAndExaminedFromBothSidesOfACut(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		s.tenantIn(home, "shop", "eu")
+		s.says(east, "PATCH /admin/cells/east", `{"labels":[""]}`, `^400`)
+		s.says(east, "PATCH /admin/cells/west", `{"draining":true}`, `^404`)
+		s.says(east, "PATCH /admin/cells/east", `{"labels":["eu","fast"],"capacity_bytes":1073741824,"draining":false}`, `^200`)
+		time.Sleep(3 * time.Second)
+		for _, via := range s.cells {
+			s.says(via, "GET /admin/cells", "", `^200.*"home".*"ready".*"east".*"ready".*\["eu","fast"\].*1073741824`)
+			s.says(via, "GET /cluster/doctor", "", `east is open, with 1 tenant, among 2 cells`, "X-Nexus-Cell", "east")
+		}
+		s.says(home, "GET /cluster/doctor", "", `^404`, "X-Nexus-Cell", "west")
+
+		home.Links.Isolate(east.Nodes[0].Name)
+		time.Sleep(untilSilent)
+		s.says(home, "GET /admin/cells", "", `"east".*"silent"`)
+		s.says(home, "GET /cluster/doctor", "", `east does not report to the home`)
+		s.says(east, "GET /admin/cells", "", `"home".*"unknown".*"home_error":"\w`)
+		s.says(east, "GET /cluster/doctor", "", `tenants work on, but none is placed or moved`)
+		s.says(home, "POST /admin/tenants", `{"name":"new","cell":"eu"}`, `^503.*No cell that could take the tenant reports`)
+		s.says(home, "DELETE /admin/cells/east", "", `^409.*--force`)
+		s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
+		s.says(home, "POST /admin/tenants", `{"name":"shop"}`, `^201`) // the name was given up with the cell
+		s.says(east, "DELETE /cluster/cell", "", `^409`)
+		s.says(east, "DELETE /cluster/cell?force=true", "", `^204`)
+		s.says(east, "GET /admin/cells", "", `"cells":\[\]`)
+	})
+}
+
+func TestCells_RefuseAMoveOrANameWithTheReason(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, key := s.tenantIn(home, "shop", "eu")
+		blog, _ := s.tenantIn(home, "blog", "home")
+		time.Sleep(2 * time.Second)
+		s.says(home, "PATCH /admin/tenants/"+shop.ID, `{"name":"blog"}`, `^409`)
+		s.says(home, "PATCH /admin/tenants/"+shop.ID, `{"name":"store"}`, `^200`)
+		s.says(home, "GET /admin/keys/"+key.KeyID, "", `^200.*"`+shop.ID+`"`)
+		s.says(east, "GET /admin/tenants/t999", "", `^404`)
+
+		move := "POST /admin/tenants/" + shop.ID + "/move"
+		s.says(home, move, `{"to":"eu"}`, `^409.*in cell east already`)
+		s.says(home, move, `{"to":"asia"}`, `^404.*No other open cell has the name or label`)
+		s.says(home, move, `{}`, `^404.*No other open cell is like east`)
+
+		resume := s.pauseAt("copied", func() { s.beginMove(shop.ID, home) })
+		s.says(east, move, `{"to":"home"}`, `^202`)
+		s.says(east, move, `{"to":"asia"}`, `^409.*moving already`)
+		if m := s.whereabouts(shop.ID); !m.Moving || m.To != "home" {
+			t.Errorf("got %+v during the move to the home", m)
+		}
+		if resume(); s.settle(shop.ID) != home || s.settle(blog.ID) != home {
+			t.Error("the home does not have both tenants")
+		}
+		for _, c := range s.cells {
+			s.says(home, "PATCH /admin/cells/"+c.name, `{"dedicated":true}`, `^200`)
+		}
+		s.says(home, "POST /admin/tenants", `{"name":"new"}`, `^404.*all are draining or dedicated`)
+	})
+}
+
+// pauseAt calls begin, and returns when a move has reached a step. The move goes on after resume.
+func (s *service) pauseAt(step string, begin func()) (resume func()) {
+	reached, resumed := make(chan struct{}), make(chan struct{})
+	s.steps.armed.Store(&armedStep{step, func() { close(reached); <-resumed }})
+	resume = sync.OnceFunc(func() { close(resumed) })
+	s.t.Cleanup(resume)
+	begin()
+	select {
+	case <-reached:
+	case <-time.After(time.Minute):
+		s.t.Fatalf("no move has reached the step %q", step)
+	}
+	return resume
+}
+
+func TestCells_ASealedCopySurvivesTheLossOfItsSource(t *testing.T) {
+	for step, want := range map[string]refusal.Code{"copied": refusal.InvalidToken, "sealed": ""} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			shop, key := s.tenantIn(home, "shop", "eu")
+			home.must(t, key.Key, "CREATE ()")
+			s.pauseAt(step, func() { s.beginMove(shop.ID, home) })
+			home.Links.Isolate(east.Nodes[0].Name)
+			s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
+			time.Sleep(untilSilent)
+			got := home.query(0, key.Key, "MATCH (n) RETURN count(n)")
+			if expect(t, "after the step "+step, got, want); want == "" && !strings.Contains(got.String(), "[[1]]") {
+				t.Errorf("got %s, want the tenant's node", got)
+			}
+		})
+	}
+}
+
+func TestCells_AMoveCarriesALargeWriteAndAnIdempotencyKeyThereAndBack(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, key := s.tenantIn(home, "shop", "home")
+		once := func() bool { return home.must(t, key.Key, "CREATE (:Once)", "Idempotency-Key", "k").Replayed }
+		once()
+		resume := s.pauseAt("copied", func() { s.beginMove(shop.ID, east) })
+		home.must(t, key.Key, "UNWIND range(1, 60) AS i CREATE ({text: apoc.text.repeat('x', 100000) + i})")
+		if resume(); s.settle(shop.ID) != east || home.must(t, key.Key, "MATCH (n) RETURN count(n)").Rows[0][0] != 61 {
+			t.Fatalf("the move has not carried the write: %+v", s.whereabouts(shop.ID))
+		}
+		if s.move(shop.ID, home); !once() {
+			t.Error("the write ran again after two moves")
+		}
+	})
+}
+
+func TestCells_RefuseAClusterThatDoesNotFit(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		join := func(c *cell, request types.CellRequest) response {
+			var token types.CellToken
+			s.operate(home, http.MethodPost, "/admin/cells", request).into(t, &token)
+			return c.send(0, c.OperatorKey, http.MethodPost, "/cluster/cell", types.CellToken{Token: token.Token})
+		}
+		expect(t, "a cell under another name", join(east, types.CellRequest{Name: "west", Replace: true}), refusal.Conflict)
+		west := s.add("west", home.StartBeside(t, 1))
+		invitation := west.send(0, west.OperatorKey, http.MethodPost, "/admin/cells", types.CellRequest{Name: "north"})
+		expect(t, "an invitation by a cluster that awaits its own", invitation, refusal.Conflict)
+		home.Links.Isolate(west.Nodes[0].Name)
+		expect(t, "without a way to the home", join(west, types.CellRequest{Name: "west"}), refusal.NotReady)
+	})
+}
+
+// TestCells_PlaceAUserOfThePublishedHubAtItsFirstRequest: nobody tells the cells of a new user in that contract.
+func TestCells_PlaceAUserOfThePublishedHubAtItsFirstRequest(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		hub := newDevelopmentHub(t)
+		c := startPublished(t, hub, 1, func(s *control.Settings, _ *apitest.Options) { s.Published.Route = "quota" })
+		home, east := c.Nodes[0], c.AddCell(t, 1, "east", "plan:pro").Nodes[0]
+		time.Sleep(3 * time.Second)
+		users := hub.newUsers(t, 2)
+		for way, u := range users {
+			hub.upgrade(t, u)
+			who := c.callerOf(u, way)
+			c.want(home, who, "CREATE ()", "")
+			time.Sleep(3 * time.Second)
+			if _, body := c.send(east, who, "/cypher", `{"query":"MATCH (n) RETURN count(n)"}`); !strings.Contains(body, "[[1]]") {
+				t.Errorf("by the %s: the other cell answers %s", wayNames[way], body)
+			}
+		}
+		c.want(home, caller{hubUser: hubUser{id: "00000009-0000-4000-8000-000000000000"}, way: byGateway}, "RETURN 1", refusal.InvalidToken)
+		c.want(home, caller{hubUser: hubUser{key: "hh_live_0123456789abcdef"}, way: byHubKey}, "RETURN 1", refusal.InvalidToken)
+		time.Sleep(2 * time.Minute)
+		if got := hub.reportedNodes(t, users[0]); got != 1 || east.Figure("nexus_hub_reports_total") < 1 {
+			t.Errorf("the hub was told of %d nodes, want 1, by the tenant's cell", got)
+		}
+		c.line.failWith(func(*http.Request) int { return http.StatusTooManyRequests })
+		for way, u := range hub.newUsers(t, 2) {
+			c.want(home, c.callerOf(u, way), "RETURN 1", refusal.NotReady)
+		}
+		if here, there := home.Machine.Registry().TenantCount(), east.Machine.Registry().TenantCount(); here != 0 || there != 2 {
+			t.Errorf("the home has %d tenants and the cell for their plan %d, want 0 and 2", here, there)
+		}
+	})
+}
+
+func TestCells_TheHomeLearnsOfARemovedNode(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		east := s.cells[0].AddCell(t, 3, "east")
+		dead := east.Follower(t)
+		dead.Stop(t)
+		time.Sleep(15 * time.Second)
+		if _, err := east.Leader(t).Service.Dismiss(t.Context(), dead.Raft.Self().ID); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(15 * time.Second)
+		if record, _ := s.cells[0].Nodes[0].Machine.Registry().Cells().Cell(2); len(record.Addresses) != 2 || !slices.Contains(record.RemovedNodes, dead.Raft.Self().ID) {
+			t.Errorf("the home has the addresses %v and the removed nodes %v", record.Addresses, record.RemovedNodes)
+		}
+	})
+}
