@@ -146,3 +146,22 @@ func TestStore_DamageFoundWhileRunningIsRepaired(t *testing.T) {
 		})
 	}
 }
+
+func TestSlowLog_CountsTheLinesThatItOmits(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var log apitest.Logged
+		c := apitest.StartWith(t, 1, apitest.Options{
+			Network: &apitest.Network{}, Logger: slog.New(slog.NewTextHandler(&log, nil)),
+			Settings: func(_ string, c *config.Config) { c.Log.SlowQuery = time.Millisecond },
+		})
+		_, key := c.Tenant(t, "ann")
+		for range 200 {
+			must(t, c.Nodes[0], key, "CALL apoc.util.sleep(1)")
+		}
+		time.Sleep(10 * time.Second)
+		must(t, c.Nodes[0], key, "CALL apoc.util.sleep(1)")
+		if lines := log.Count("slow query"); lines > 150 || log.Count("omitted_before") == 0 || c.Nodes[0].Figure("nexus_queries_slow_total") != 201 {
+			t.Errorf("got %d lines for 201 slow queries, %d of them with a count of omitted ones", lines, log.Count("omitted_before"))
+		}
+	})
+}

@@ -4,10 +4,14 @@ import (
 	"encoding/json"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/mcp"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -63,4 +67,30 @@ func TestGetSchema_TruncatesALargeOne(t *testing.T) {
 	if got := w.works(w.keyA, "get_schema", `{}`); got.structured["truncated"] != true || len(got.data) > mcp.MaxAnswerBytes {
 		t.Errorf("got %d bytes, truncated = %v", len(got.data), got.structured["truncated"])
 	}
+}
+
+func TestTools_SayThatANodeWithoutAMajorityCannotAnswer(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		cluster := apitest.StartWith(t, 2, apitest.Options{Network: &apitest.Network{}, MaxStaleness: time.Hour})
+		_, tenant := cluster.Tenant(t, "ann")
+		n := cluster.Leader(t)
+		cluster.Follower(t).Stop(t)
+		time.Sleep(2 * time.Second)
+		var calls sync.WaitGroup
+		for tool, e := range exercises {
+			key, ids := tenant, 0
+			if f, _ := tenancy.LookupTool(tool); f.Administrative() {
+				key = cluster.OperatorKey
+			}
+			arguments := e.arguments(func(string) string { ids++; return strconv.Itoa(ids) })
+			body := `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"` + tool + `","arguments":` + arguments + `}}`
+			calls.Go(func() {
+				got := n.Do("POST", "/mcp", key, body, agentHeaders...).Body.String()
+				if writes := e.query != ""; strings.Contains(got, "INTERNAL") || writes && !strings.Contains(got, `"isError":true`) {
+					t.Errorf("%s: got %s", tool, got)
+				}
+			})
+		}
+		calls.Wait()
+	})
 }

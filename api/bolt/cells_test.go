@@ -3,6 +3,7 @@ package bolt_test
 import (
 	"net/http"
 	"testing"
+	"time"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
@@ -33,6 +34,9 @@ func TestSession_FollowsItsTenantBetweenCells(t *testing.T) {
 	tenant := apitest.Authenticate(t, home, w.key).Tenant()
 	cells := map[string]*apitest.Node{"home": home, "east": w.cluster.AddCell(t, 1, "east").Nodes[0], "west": w.cluster.AddCell(t, 1, "west").Nodes[0]}
 	idle, inTx := w.login(), w.login()
+	if end := time.Now().Add(3 * time.Minute); idle.conn.SetDeadline(end) != nil || inTx.conn.SetDeadline(end) != nil {
+		t.Fatal("the connections cannot last for the whole test")
+	}
 	for _, to := range []string{"east", "west", "home", "east"} {
 		inTx.beginAndCreate()
 		if r := home.Do("POST", "/admin/tenants/"+tenant.String()+"/move", w.cluster.OperatorKey, `{"to":"`+to+`"}`); r.Code != http.StatusAccepted {
@@ -57,7 +61,7 @@ func TestSession_FollowsItsTenantBetweenCells(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	home.Do("POST", "/admin/keys/"+revoked.Record.ID+"/revoke", w.cluster.OperatorKey, "")
+	cells["east"].Do("POST", "/admin/keys/"+revoked.Record.ID+"/revoke", w.cluster.OperatorKey, "")
 	wrong.send(tagHello, options("scheme", "bearer", "credentials", revoked.Text))
 	wrong.expect("FAILURE Security")
 

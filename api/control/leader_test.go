@@ -2,6 +2,8 @@ package control_test
 
 import (
 	"errors"
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -107,6 +109,13 @@ func TestNew_RefusesSettingsThatCannotWork(t *testing.T) {
 	settings.Windows = hivehub.Windows{Fresh: time.Hour, Stale: time.Minute}
 	if _, err := control.New(control.Config{Settings: settings, Machine: n.Machine, Node: n.Raft}); !errors.Is(err, hivehub.ErrConfiguration) {
 		t.Errorf("got %v, want ErrConfiguration", err)
+	}
+	settings.Windows = hivehub.Windows{}
+	for want, published := range map[string]control.Published{"gold": {Plan: "gold"}, "the rate": {Rate: -1}, "no events": {}} {
+		settings.Published = &published
+		if _, err := control.New(control.Config{Settings: settings, Machine: n.Machine, Node: n.Raft}); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%+v: got %v, want %q", published, err, want)
+		}
 	}
 }
 

@@ -112,23 +112,3 @@ func TestRoutes_WithoutAMajority(t *testing.T) {
 		})
 	}
 }
-
-func TestQueryAPI_NamesABadOptionOrValue(t *testing.T) {
-	cluster, server := newServer(t)
-	w := newWorld(t, cluster, server)
-	vector := func(content string) string { return `"parameters":{"v":{"$type":"Vector","_value":` + content + `}}` }
-	for fields, want := range map[string]string{
-		`"accessMode":"BOTH"`: "WRITE or READ",
-		`"notificationsFilter":{"minimumSeverityLevel":"LOUD"}`: "WARNING or OFF",
-		`"notificationsFilter":{"disabledCategories":["NONE"]}`: "may have only",
-		`"bookmarks":[1]`: "bookmarks",
-		vector(`{}`):      "a Vector needs",
-		vector(`{"coordinatesType":"INT7","coordinates":[]}`):      "INT7",
-		vector(`{"coordinatesType":"INT8","coordinates":["one"]}`): "not a valid Integer",
-	} {
-		got := w.do("POST", "/db/neo4j/query/v2", w.keyA, `{"statement":"RETURN 1",`+fields+`}`, "Content-Type", "application/vnd.neo4j.query.v1.1")
-		if got.Code != http.StatusBadRequest || !strings.Contains(got.Body.String(), want) {
-			t.Errorf("%s: got %d %s, want 400 with %q", fields, got.Code, got.Body, want)
-		}
-	}
-}

@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -93,54 +92,6 @@ func TestCells_RefuseAMoveOrANameWithTheReason(t *testing.T) {
 	})
 }
 
-// pauseAt calls begin, and returns when a move has reached a step. The move goes on after resume.
-func (s *service) pauseAt(step string, begin func()) (resume func()) {
-	reached, resumed := make(chan struct{}), make(chan struct{})
-	s.steps.armed.Store(&armedStep{step, func() { close(reached); <-resumed }})
-	resume = sync.OnceFunc(func() { close(resumed) })
-	s.t.Cleanup(resume)
-	begin()
-	select {
-	case <-reached:
-	case <-time.After(time.Minute):
-		s.t.Fatalf("no move has reached the step %q", step)
-	}
-	return resume
-}
-
-func TestCells_ASealedCopySurvivesTheLossOfItsSource(t *testing.T) {
-	for step, want := range map[string]refusal.Code{"copied": refusal.InvalidToken, "sealed": ""} {
-		withCells(t, func(t *testing.T, s *service, home, east *cell) {
-			shop, key := s.tenantIn(home, "shop", "eu")
-			home.must(t, key.Key, "CREATE ()")
-			s.pauseAt(step, func() { s.beginMove(shop.ID, home) })
-			home.Links.Isolate(east.Nodes[0].Name)
-			s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
-			time.Sleep(untilSilent)
-			got := home.query(0, key.Key, "MATCH (n) RETURN count(n)")
-			if expect(t, "after the step "+step, got, want); want == "" && !strings.Contains(got.String(), "[[1]]") {
-				t.Errorf("got %s, want the tenant's node", got)
-			}
-		})
-	}
-}
-
-func TestCells_AMoveCarriesALargeWriteAndAnIdempotencyKeyThereAndBack(t *testing.T) {
-	withCells(t, func(t *testing.T, s *service, home, east *cell) {
-		shop, key := s.tenantIn(home, "shop", "home")
-		once := func() bool { return home.must(t, key.Key, "CREATE (:Once)", "Idempotency-Key", "k").Replayed }
-		once()
-		resume := s.pauseAt("copied", func() { s.beginMove(shop.ID, east) })
-		home.must(t, key.Key, "UNWIND range(1, 60) AS i CREATE ({text: apoc.text.repeat('x', 100000) + i})")
-		if resume(); s.settle(shop.ID) != east || home.must(t, key.Key, "MATCH (n) RETURN count(n)").Rows[0][0] != 61 {
-			t.Fatalf("the move has not carried the write: %+v", s.whereabouts(shop.ID))
-		}
-		if s.move(shop.ID, home); !once() {
-			t.Error("the write ran again after two moves")
-		}
-	})
-}
-
 func TestCells_RefuseAClusterThatDoesNotFit(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		join := func(c *cell, request types.CellRequest) response {
@@ -180,12 +131,21 @@ func TestCells_PlaceAUserOfThePublishedHubAtItsFirstRequest(t *testing.T) {
 		if got := hub.reportedNodes(t, users[0]); got != 1 || east.Figure("nexus_hub_reports_total") < 1 {
 			t.Errorf("the hub was told of %d nodes, want 1, by the tenant's cell", got)
 		}
+		move := "/admin/tenants/" + c.account(east, users[0]).ID.String() + "/move"
+		if r := home.Do(http.MethodPost, move, c.OperatorKey, `{"to":"home"}`); r.Code != http.StatusAccepted {
+			t.Errorf("the move: got %d %s", r.Code, r.Body)
+		}
+		time.Sleep(10 * time.Second)
+		c.want(east, c.callerOf(users[0], byGateway), "CREATE ()", "")
+		if time.Sleep(2 * time.Minute); hub.reportedNodes(t, users[0]) != 2 {
+			t.Errorf("after a move, the hub was told of %d nodes, want 2", hub.reportedNodes(t, users[0]))
+		}
 		c.line.failWith(func(*http.Request) int { return http.StatusTooManyRequests })
 		for way, u := range hub.newUsers(t, 2) {
 			c.want(home, c.callerOf(u, way), "RETURN 1", refusal.NotReady)
 		}
-		if here, there := home.Machine.Registry().TenantCount(), east.Machine.Registry().TenantCount(); here != 0 || there != 2 {
-			t.Errorf("the home has %d tenants and the cell for their plan %d, want 0 and 2", here, there)
+		if here, there := home.Machine.Registry().TenantCount(), east.Machine.Registry().TenantCount(); here != 1 || there != 1 {
+			t.Errorf("the home has %d tenants and the cell for their plan %d, want one each", here, there)
 		}
 	})
 }

@@ -71,3 +71,21 @@ func TestCells_ARecoveredCellGivesUpWhatHasMovedSince(t *testing.T) {
 		})
 	}
 }
+
+// TestCells_ARecoveredSourceTakesBackAMoveThatItHadNotDecided: the home knows only of the attempt, so the target is asked.
+func TestCells_ARecoveredSourceTakesBackAMoveThatItHadNotDecided(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, key := s.tenantIn(home, "shop", "eu")
+		east.must(t, key.Key, "CREATE ()")
+		earlier := east.copyOf(t)
+		resume := s.pauseAt("copied", func() { s.beginMove(shop.ID, home) })
+		east.Links.Isolate(east.Nodes[0].Name)
+		resume()
+		east.recoverFrom(t, earlier)
+		east.Links.Heal(east.Nodes[0].Name)
+		time.Sleep(untilSilent)
+		if s.settle(shop.ID) != east || home.must(t, key.Key, "MATCH (n) RETURN count(n)").Rows[0][0] != 1 {
+			t.Errorf("got %+v, want the tenant and its node in east", s.whereabouts(shop.ID))
+		}
+	})
+}
