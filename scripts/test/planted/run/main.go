@@ -21,7 +21,7 @@ import (
 const testTimeout = 60 * time.Second
 
 func main() {
-	only := flag.String("only", "", "run only rows whose bug contains this text")
+	only := flag.String("only", "", "run only rows whose bug contains this text, or whose rule it is")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -56,7 +56,7 @@ func run(ctx context.Context, out io.Writer, only string) error {
 	}
 	var rows []row
 	for _, r := range table {
-		if strings.Contains(r.plant, only) {
+		if strings.Contains(r.plant, only) || r.rule == only {
 			rows = append(rows, r)
 		}
 	}
