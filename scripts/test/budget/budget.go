@@ -35,7 +35,6 @@ type row struct {
 // Check fails the test unless the table has exactly these counts for the scenario, each within its tolerance.
 func Check(t testing.TB, scenario string, counts Counts) {
 	t.Helper()
-	t.Log(scenario, counts)
 	if path := os.Getenv(updateVariable); path != "" {
 		if err := update(path, scenario, counts); err != nil {
 			t.Fatal(err)
@@ -47,7 +46,7 @@ func Check(t testing.TB, scenario string, counts Counts) {
 		t.Fatal(err)
 	}
 	if _, changes := compare(rows, scenario, counts); len(changes) > 0 {
-		t.Errorf("%s:\n%s\nIf that is intended, run make budgets.", scenario, strings.Join(changes, "\n"))
+		t.Errorf("%s: %s. If that is intended, run make budgets.", scenario, strings.Join(changes, "; "))
 	}
 }
 

@@ -27,6 +27,11 @@ import (
 // latency is that of each message. It lets concurrent writes queue behind a commit, and is far below any period of a node.
 const latency = 10 * time.Microsecond
 
+func TestMain(m *testing.M) {
+	runtime.GOMAXPROCS(2) // pools and workers are per processor, so allocations would depend on the machine
+	m.Run()
+}
+
 // cluster is a new cluster of three in virtual time, with counters.
 type cluster struct {
 	*apitest.Cluster
