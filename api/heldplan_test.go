@@ -30,6 +30,13 @@ func (c connection) readAt(text, want string) (h *heldTx) {
 	return h
 }
 
+// awaitIndexes returns when every node has built the tenant's indexes, on which its plans depend.
+func awaitIndexes(t *testing.T, c *apitest.Cluster, key string) {
+	for _, n := range c.Nodes {
+		apitest.WaitFor(t, "the indexes of "+n.Name, func() bool { return must(t, n, key, "CALL db.awaitIndexes()").summary.Node == n.Name })
+	}
+}
+
 func TestHeld_IsRepeatedWithItsOwnPlan(t *testing.T) {
 	c := apitest.Start(t, 3)
 	for place, at := range map[string]*apitest.Node{"leader": c.Leader(t), "follower": c.Follower(t)} {
@@ -52,6 +59,7 @@ func TestHeld_PlansAsOlderNodesDo(t *testing.T) {
 	client := connection{t, c.Follower(t), key}
 	must(t, client.at, key, opposedPairs)
 	must(t, client.at, key, "CREATE CONSTRAINT FOR (t:Tag) REQUIRE t.n IS UNIQUE")
+	awaitIndexes(t, c, key)
 	if plan := must(t, client.at, key, "EXPLAIN "+anyRarePair).text(); strings.Contains(plan, "LabelScan p") {
 		t.Fatalf("the plan keeps the written order, so the test proves nothing: %s", plan)
 	}
@@ -75,6 +83,7 @@ func TestHeld_KeepsTheJoinOrdersOfItsLevel(t *testing.T) {
 	for _, text := range []string{opposedPairs, "CREATE CONSTRAINT FOR (p:Page) REQUIRE p.n IS UNIQUE", "MATCH (t:Tag) WHERE t.n <= 100 SET t:Top"} {
 		must(t, client.at, key, text)
 	}
+	awaitIndexes(t, c, key)
 	const selective, fromPages, fromTags = "MATCH (p:Page) WHERE p.n <= 2 MATCH (p)-[:HAS]->(t:Top) RETURN p.n, t.n LIMIT 1", "[1,1]", "[2,2]"
 	if got := must(t, client.at, key, selective).text(); got != fromPages {
 		t.Errorf("outside of a transaction: got %s, want %s", got, fromPages)

@@ -123,7 +123,7 @@ func TestReserve_DoesNotWaitForTheBatchInFlight(t *testing.T) {
 	if err != nil {
 		t.Fatalf("a reservation behind a batch in flight: %v", err)
 	}
-	r.lanes.GiveBack(r.term, p, [2]graph.Block{graph.NodeEntity: {First: block.First + 1, Count: 7}})
+	r.lanes.ReleaseIDs(r.term, p, [2]graph.Block{graph.NodeEntity: {First: block.First + 1, Count: 7}})
 	again, err := r.lanes.Reserve(ctx, r.term, p, graph.NodeEntity, 8)
 	release()
 	<-write.done
