@@ -6,7 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
 // maxDelta is how many lists of a page may differ from its base. More make a write cheaper, and leave more unused bytes in the base.
@@ -64,11 +64,11 @@ func (p *edgePage) list(slot uint) edgeList {
 
 // ownEdgePage returns the page of a node for writing.
 func ownEdgePage(s *spine[edgePage], id NodeID, token uint64) *edgePage {
-	at := s.slot(uint64(id)>>pageBits, token)
+	at := pageSlot(s, uint64(id)>>pageBits, token)
 	switch p := *at; {
 	case p == nil:
 		*at = &edgePage{token: token}
-		s.bytes += versioned.AllocatedFor[edgePage]()
+		s.bytes += heapsize.For[edgePage]()
 	case p.token != token:
 		owned := *p
 		owned.token, owned.hubs = token, slices.Clone(p.hubs)

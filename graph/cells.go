@@ -3,8 +3,8 @@ package graph
 import (
 	"slices"
 
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/graph/versioned"
 )
 
 // Cells holds one property of the rows of a segment, side by side. It is immutable and shares no memory with a version.
@@ -31,8 +31,8 @@ func (c *Cells) memory() uint64 {
 	if c == nil {
 		return 0
 	}
-	return cellsEntryBytes + versioned.AllocatedFor[Cells]() + versioned.Allocated(uint64(len(c.Missing))) +
-		versioned.Allocated(uint64(2*len(c.Codes)+8*len(c.Integers)+8*len(c.Floats)))
+	return cellsEntryBytes + heapsize.For[Cells]() + heapsize.Of(uint64(len(c.Missing))) +
+		heapsize.Of(uint64(2*len(c.Codes)+8*len(c.Integers)+8*len(c.Floats)))
 }
 
 // numberCells returns the cells AsNumbers of encoded values.
@@ -100,7 +100,7 @@ func (d *dictionary) cells(values [][]byte, nodes uint64) *Cells {
 			}
 			code = uint16(len(d.codes))
 			d.codes[string(raw)] = code
-			d.bytes += codeEntryBytes + versioned.Allocated(uint64(len(raw)))
+			d.bytes += codeEntryBytes + heapsize.Of(uint64(len(raw)))
 		}
 		codes[row] = code
 	}

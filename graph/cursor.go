@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"strings"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // idCursor iterates over ids: those of all entities, of a set, or of a part of an index.
@@ -113,12 +113,12 @@ func (g *Graph) RelationshipsOfType(t Type) RelationshipCursor {
 
 // entryCursor iterates over the entries of an index whose keys are in [from, to), or begin with prefix.
 type entryCursor struct {
-	walk       versioned.Cursor[string, struct{}]
+	walk       btree.Cursor[string, struct{}]
 	prefix     string // if not empty, ends the walk
 	from, to   string
 	descending bool
 	// equal iterates upwards over the entries with the values in group. A descending cursor visits group after group.
-	equal versioned.Cursor[string, struct{}]
+	equal btree.Cursor[string, struct{}]
 	group string
 }
 

@@ -1,6 +1,6 @@
 package graph
 
-import "github.com/hivellm/nexus/graph/versioned"
+import "github.com/hivellm/nexus/graph/internal/btree"
 
 // Expansion iterates over the relationships of one node: outgoing before incoming, then by type, then by id. It is a
 // plain value without allocations, valid as long as its version is held. With Both, a relationship from the node to
@@ -25,7 +25,7 @@ type Expansion struct {
 	nextType int
 	self     NodeID
 	hub      *hub
-	leaves   versioned.Cursor[uint64, edgeList]
+	leaves   btree.Cursor[uint64, edgeList]
 }
 
 // Expand returns the relationships of a node. If types is nil, all types are included; a type should be listed only

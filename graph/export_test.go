@@ -1,6 +1,6 @@
 package graph
 
-import "github.com/hivellm/nexus/graph/versioned"
+import "github.com/hivellm/nexus/graph/internal/heapsize"
 
 // RecountMemory computes the memory that Graph tracks incrementally: pages, their content, and sets.
 func (g *Graph) RecountMemory() (kept, counted uint64) {
@@ -36,17 +36,17 @@ func recountSpine[P any](s *spine[P], held func(*P) uint64) uint64 {
 		if m == nil {
 			continue
 		}
-		total += versioned.AllocatedFor[middle[P]]()
+		total += heapsize.For[middle[P]]()
 		for _, b := range m.branches {
 			if b == nil {
 				continue
 			}
-			total += versioned.AllocatedFor[branch[P]]()
+			total += heapsize.For[branch[P]]()
 			for _, p := range b.pages {
 				if p == nil {
 					continue
 				}
-				total += versioned.AllocatedFor[P]()
+				total += heapsize.For[P]()
 				if held != nil {
 					total += held(p)
 				}

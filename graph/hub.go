@@ -3,7 +3,7 @@ package graph
 import (
 	"math"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // maxLeafEdges bounds what a write to a hub copies. A hub with no more edges than that becomes a list again.
@@ -16,9 +16,9 @@ const looping = Both
 type hub struct {
 	token uint64
 	// leaves are the edges of each direction. A leaf's key is at least the leafKey of its edges, and below those of the next.
-	leaves    [2]versioned.Tree[uint64, edgeList]
+	leaves    [2]btree.Tree[uint64, edgeList]
 	leafBytes uint64
-	counts    versioned.Tree[group, uint64] // also for looping
+	counts    btree.Tree[group, uint64] // also for looping
 	totals    [3]uint64
 }
 
@@ -61,9 +61,9 @@ func (h *hub) addLeaf(key uint64, leaf edgeList, self NodeID) {
 func (h *hub) replace(d Direction, key uint64, old, leaf edgeList) {
 	h.leafBytes += leaf.memory() - old.memory()
 	if len(leaf) == 0 {
-		h.leaves[d].Remove(key, h.token)
+		btree.Remove(&h.leaves[d], key, h.token)
 	} else {
-		h.leaves[d].Set(key, leaf, h.token)
+		btree.Set(&h.leaves[d], key, leaf, h.token)
 	}
 }
 
@@ -72,9 +72,9 @@ func (h *hub) count(g group, edges, loops int64) {
 	change := func(g group, by int64) {
 		h.totals[g.direction()] += uint64(by)
 		if n, _ := h.counts.Get(g); n+uint64(by) == 0 {
-			h.counts.Remove(g, h.token)
+			btree.Remove(&h.counts, g, h.token)
 		} else {
-			h.counts.Set(g, n+uint64(by), h.token)
+			btree.Set(&h.counts, g, n+uint64(by), h.token)
 		}
 	}
 	if change(g, edges); loops != 0 && g.direction() == Outgoing {

@@ -10,14 +10,14 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // ErrImage is wrapped by the errors of LoadImage that mean only that the image is of no use.
 var ErrImage = errors.New("the image cannot be used")
 
 // maxImagePieceBytes bounds what is read in one piece: the keys of a leaf, which can be twice as long as their records.
-const maxImagePieceBytes = 2*MaxRecordBytes*versioned.LeafEntries + 1<<20
+const maxImagePieceBytes = 2*MaxRecordBytes*btree.LeafEntries + 1<<20
 
 // imageReader reads an image. After its first error it returns zeros, which end every list.
 type imageReader struct {
@@ -47,7 +47,7 @@ func LoadImage(image io.Reader, r Reader, maxMemoryBytes uint64) (*Graph, error)
 	in.sets(&g.labelSets, g.names[labelNames].count)
 	in.sets(&g.typeSets, g.names[typeNames].count)
 	for key := range g.names[keyNames].count {
-		*g.keyUses.own(key, g.token) = in.number()
+		*ownItem(&g.keyUses, key, g.token) = in.number()
 	}
 	for _, x := range g.schema.indexes {
 		in.index(x)
@@ -193,7 +193,7 @@ func (in *imageReader) edges(number uint64) {
 
 func (in *imageReader) sets(sets *table[idSet], count uint64) {
 	for id := range count {
-		set := sets.own(id, in.g.token)
+		set := ownItem(sets, id, in.g.token)
 		in.pages(func(number uint64) {
 			p, words := set.own(number<<setBits, in.g.token), in.borrow(8*setWords)
 			for i := range p.words {
@@ -221,7 +221,7 @@ func (in *imageReader) index(x *Index) {
 	x.distinct = in.number()
 	var b keyBuilder
 	b.Token = in.g.token
-	var lengths [versioned.LeafEntries]int
+	var lengths [btree.LeafEntries]int
 	for n := min(in.size(), len(lengths)); n > 0; n = min(in.size(), len(lengths)) {
 		sum := 0
 		for i := range n {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/graph/internal/btree"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/graph/versioned"
 )
 
 // indexEntryBytes is the storage size of an index entry in addition to its encoded values (docs/specs/records.md).
@@ -23,7 +23,7 @@ type Index struct {
 	constraint string   // the constraint that owns it, or ""
 	names      []uint32 // the interned labels or types
 	keys       []PropertyKey
-	entries    versioned.Tree[string, struct{}]
+	entries    btree.Tree[string, struct{}]
 	distinct   uint64
 	searched   searched // the content of a vector or full-text index; nil for a range index
 	// bytes is the storage size of the entries, including those that are not built yet.
@@ -124,7 +124,7 @@ func (x *Index) covers(entity EntityKind, name uint32) bool {
 // add adds an entity with its values.
 func (x *Index) add(values []byte, id, token uint64) {
 	key := string(binary.BigEndian.AppendUint64(values, id))
-	if before, after := x.entries.SetBetween(key, struct{}{}, token); !sharesValues(key, before, after) {
+	if before, after := btree.SetBetween(&x.entries, key, struct{}{}, token); !sharesValues(key, before, after) {
 		x.distinct++
 	}
 }
@@ -132,7 +132,7 @@ func (x *Index) add(values []byte, id, token uint64) {
 // remove removes an entity.
 func (x *Index) remove(values []byte, id, token uint64) {
 	key := string(binary.BigEndian.AppendUint64(values, id))
-	if !x.entries.Remove(key, token) {
+	if !btree.Remove(&x.entries, key, token) {
 		panic("graph: an index does not have the entity to remove")
 	}
 	if before, after := x.entries.Around(key); !sharesValues(key, before, after) {

@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
 // A load sorts the ends of relationships in two passes: into buckets of consecutive nodes, then each bucket by bin. A bin is one
@@ -68,7 +68,7 @@ func (f endFormat) edgeAt(ends []byte, at int) edge {
 func (g *Graph) buildEdges() (spine[edgePage], error) {
 	var buckets table[bucket]
 	b := pageBuilder{graph: g, format: g.endFormat()}
-	g.eachEnd(func(node NodeID, _ edge) { buckets.own(uint64(node)>>bucketBits, g.token).count++ })
+	g.eachEnd(func(node NodeID, _ edge) { ownItem(&buckets, uint64(node)>>bucketBits, g.token).count++ })
 	g.eachEnd(func(node NodeID, e edge) {
 		k := buckets.at(uint64(node) >> bucketBits)
 		if k.ends == nil {
@@ -92,8 +92,8 @@ func (g *Graph) buildEdges() (spine[edgePage], error) {
 
 // setEdgePage stores a page that a load has made.
 func setEdgePage(edges *spine[edgePage], number uint64, p *edgePage) {
-	*edges.slot(number, p.token) = p
-	edges.bytes += versioned.AllocatedFor[edgePage]() + p.memory()
+	*pageSlot(edges, number, p.token) = p
+	edges.bytes += heapsize.For[edgePage]() + p.memory()
 }
 
 // eachEnd visits both ends of the relationships, by type and then by id.

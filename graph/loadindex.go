@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // maxSharedKeyBytes is the most that the keys of one leaf take in one piece of memory, which stays while any of them does.
@@ -13,7 +13,7 @@ const maxSharedKeyBytes = 4 << 10
 
 // keyBuilder makes the entries of a range index from their keys in ascending order.
 type keyBuilder struct {
-	versioned.Builder[string, struct{}]
+	btree.Builder[string, struct{}]
 }
 
 // addLeaf adds up to a leaf of keys, which lie one after another in a buffer.
@@ -37,7 +37,7 @@ func eachLeaf(next func() (string, bool), leaf func(keys []byte, lengths []int))
 	var keys []byte
 	var lengths []int
 	for more := true; more; keys, lengths = keys[:0], lengths[:0] {
-		for len(lengths) < versioned.LeafEntries {
+		for len(lengths) < btree.LeafEntries {
 			var key string
 			if key, more = next(); !more {
 				break

@@ -3,8 +3,9 @@ package graph
 import (
 	"unsafe"
 
+	"github.com/hivellm/nexus/graph/internal/btree"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 	"github.com/hivellm/nexus/graph/store"
-	"github.com/hivellm/nexus/graph/versioned"
 )
 
 // The memory that a version takes. Every spine keeps the total of its own parts, its pages and their content, which
@@ -43,7 +44,7 @@ func (g *Graph) indexBytes(x *Index) uint64 {
 		return 0
 	}
 	key := x.bytes/entries - indexEntryBytes + entryIDBytes
-	return versioned.BytesOf[string, struct{}](entries) + entries*versioned.Allocated(key)
+	return btree.BytesOf[string, struct{}](entries) + entries*heapsize.Of(key)
 }
 
 // The memory of an entity, in addition to the bytes of its record, as EstimateMemory assumes it: its share of pages and
@@ -63,20 +64,20 @@ func EstimateMemory(m Meta) uint64 {
 
 // memory returns the memory of a page's records.
 func (p *packed) memory() uint64 {
-	total := versioned.Allocated(uint64(cap(p.arena))) + uint64(p.slabBytes)
+	total := heapsize.Of(uint64(cap(p.arena))) + uint64(p.slabBytes)
 	if len(p.large) > 0 {
-		total += versioned.Allocated(uint64(cap(p.large)) * uint64(unsafe.Sizeof(largeRecord{})))
+		total += heapsize.Of(uint64(cap(p.large)) * uint64(unsafe.Sizeof(largeRecord{})))
 		for i := range p.large {
-			total += versioned.Allocated(uint64(p.large[i].ownBytes()))
+			total += heapsize.Of(uint64(p.large[i].ownBytes()))
 		}
 	}
 	return total
 }
 
-func (l edgeList) memory() uint64 { return versioned.Allocated(uint64(cap(l))) }
+func (l edgeList) memory() uint64 { return heapsize.Of(uint64(cap(l))) }
 
 func (h *hub) memory() uint64 {
-	return versioned.AllocatedFor[hub]() + h.leafBytes + h.leaves[Outgoing].Bytes(nil) + h.leaves[Incoming].Bytes(nil) + h.counts.Bytes(nil)
+	return heapsize.For[hub]() + h.leafBytes + h.leaves[Outgoing].Bytes(nil) + h.leaves[Incoming].Bytes(nil) + h.counts.Bytes(nil)
 }
 
 // memory returns what the page holds besides itself.
@@ -84,7 +85,7 @@ func (p *edgePage) memory() uint64 {
 	return p.held + uint64(cap(p.delta))*uint64(unsafe.Sizeof(edgeList{})) + uint64(len(p.hubs))*uint64(unsafe.Sizeof(&hub{}))
 }
 
-func sizeOfKey(k string) uint64 { return versioned.Allocated(uint64(len(k))) }
+func sizeOfKey(k string) uint64 { return heapsize.Of(uint64(len(k))) }
 
 // memoryCheckInterval and memoryCheckBytes bound the records between two checks of the memory limit. Indexes can multiply
 // their size.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // nameKind distinguishes the kinds of interned names.
@@ -25,7 +25,7 @@ var limitWords = [nameKinds]string{"labels", "relationship types", "property key
 type names struct {
 	count  uint64
 	byID   table[string]
-	byName versioned.Tree[string, uint32]
+	byName btree.Tree[string, uint32]
 }
 
 func (n *names) id(name string) (uint32, bool) { return n.byName.Get(name) }
@@ -42,8 +42,8 @@ func (n *names) name(id uint32) string {
 func (n *names) add(name string, token uint64) uint32 {
 	id := uint32(n.count)
 	name = strings.Clone(name)
-	*n.byID.own(n.count, token) = name
-	n.byName.Set(name, id, token)
+	*ownItem(&n.byID, n.count, token) = name
+	btree.Set(&n.byName, name, id, token)
 	n.count++
 	return id
 }
@@ -52,8 +52,8 @@ func (n *names) add(name string, token uint64) uint32 {
 func (n *names) truncate(count, token uint64) {
 	for n.count > count {
 		n.count--
-		at := n.byID.own(n.count, token)
-		n.byName.Remove(*at, token)
+		at := ownItem(&n.byID, n.count, token)
+		btree.Remove(&n.byName, *at, token)
 		*at = ""
 	}
 }

@@ -224,9 +224,9 @@ func (g *Graph) countKeys(had, has []byte) {
 		return
 	}
 	for p, ok := before.next(); ok; p, ok = before.next() {
-		*g.keyUses.own(uint64(p.key), g.token)--
+		*ownItem(&g.keyUses, uint64(p.key), g.token)--
 	}
 	for p, ok := after.next(); ok; p, ok = after.next() {
-		*g.keyUses.own(uint64(p.key), g.token)++
+		*ownItem(&g.keyUses, uint64(p.key), g.token)++
 	}
 }

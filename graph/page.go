@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"math/bits"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
 // nodePage holds pageSize nodes.
@@ -16,11 +16,11 @@ type nodePage struct {
 
 // ownNodePage returns the page of a node for writing.
 func ownNodePage(s *spine[nodePage], id NodeID, token uint64) *nodePage {
-	at := s.slot(uint64(id)>>pageBits, token)
+	at := pageSlot(s, uint64(id)>>pageBits, token)
 	switch p := *at; {
 	case p == nil:
 		*at = &nodePage{token: token}
-		s.bytes += versioned.AllocatedFor[nodePage]()
+		s.bytes += heapsize.For[nodePage]()
 	case p.token != token:
 		owned := *p
 		owned.token = token
@@ -93,21 +93,21 @@ func (p *relationshipPage) setProperties(slot uint64, properties []byte) {
 // memory returns what the page holds besides itself.
 func (p *relationshipPage) memory() (bytes uint64) {
 	if p.properties != nil {
-		bytes = versioned.AllocatedFor[packed]() + p.properties.memory()
+		bytes = heapsize.For[packed]() + p.properties.memory()
 	}
 	if p.high != nil {
-		bytes += versioned.AllocatedFor[[pageSize][2]uint16]()
+		bytes += heapsize.For[[pageSize][2]uint16]()
 	}
 	return bytes
 }
 
 // ownRelationshipPage returns the page of a relationship for writing.
 func ownRelationshipPage(s *spine[relationshipPage], id RelationshipID, token uint64) *relationshipPage {
-	at := s.slot(uint64(id)>>pageBits, token)
+	at := pageSlot(s, uint64(id)>>pageBits, token)
 	switch p := *at; {
 	case p == nil:
 		*at = &relationshipPage{token: token}
-		s.bytes += versioned.AllocatedFor[relationshipPage]()
+		s.bytes += heapsize.For[relationshipPage]()
 	case p.token != token:
 		owned := *p
 		owned.token = token
@@ -147,13 +147,13 @@ func (t *table[T]) at(i uint64) *T {
 	return &p.items[i&tableMask]
 }
 
-// own returns an item for writing. It must not be used after the next freeze.
-func (t *table[T]) own(i, token uint64) *T {
-	at := t.pages.slot(i>>tableBits, token)
+// ownItem returns an item for writing. It must not be used after the next freeze.
+func ownItem[T any](t *table[T], i, token uint64) *T {
+	at := pageSlot(&t.pages, i>>tableBits, token)
 	switch p := *at; {
 	case p == nil:
 		*at = &tablePage[T]{token: token}
-		t.pages.bytes += versioned.AllocatedFor[tablePage[T]]()
+		t.pages.bytes += heapsize.For[tablePage[T]]()
 	case p.token != token:
 		owned := *p
 		owned.token = token
@@ -201,11 +201,11 @@ func (s *idSet) remove(id, token uint64) {
 }
 
 func (s *idSet) own(id, token uint64) *bitPage {
-	at := s.pages.slot(id>>setBits, token)
+	at := pageSlot(&s.pages, id>>setBits, token)
 	switch p := *at; {
 	case p == nil:
 		*at = &bitPage{token: token}
-		s.pages.bytes += versioned.AllocatedFor[bitPage]()
+		s.pages.bytes += heapsize.For[bitPage]()
 	case p.token != token:
 		owned := *p
 		owned.token = token

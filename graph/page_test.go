@@ -12,7 +12,7 @@ func TestSpine_FindsPages(t *testing.T) {
 	var s spine[bitPage]
 	numbers := []uint64{0, 1, 31, 32, 63, 64, 1023, 1024, 4096, 70_000, 1 << 20}
 	for _, n := range numbers {
-		*s.slot(n, 1) = &bitPage{token: n}
+		*pageSlot(&s, n, 1) = &bitPage{token: n}
 	}
 	var found []uint64
 	for i, p := s.next(0); p != nil; i, p = s.next(i + 1) {

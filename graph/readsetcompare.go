@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // Difference compares everything in the set in current with base, the version on which the draft began, and names the first
@@ -261,7 +261,7 @@ func sameContent(a, b *Index, from, to string) bool {
 	if a.searched != nil {
 		return a.searched.same(b.searched)
 	}
-	return versioned.SameSpan(&a.entries, &b.entries, from, to)
+	return btree.SameSpan(&a.entries, &b.entries, from, to)
 }
 
 func (g *Graph) indexOf(id uint64) *Index {

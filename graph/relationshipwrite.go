@@ -127,7 +127,7 @@ func (m *mutation) putRelationship(id RelationshipID, r Relationship, had, has [
 
 // toggle adds an id to the set of a label or type, or removes it.
 func (g *Graph) toggle(sets *table[idSet], set, id uint64, in bool) {
-	s := sets.own(set, g.token)
+	s := ownItem(sets, set, g.token)
 	g.setBytes -= s.pages.bytes
 	if in {
 		s.add(id, g.token)

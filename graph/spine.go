@@ -3,13 +3,14 @@ package graph
 import (
 	"unsafe"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
 // Paged tables: a spine finds a page by its number in three steps and copies what it writes. Every part has the token
 // of the mutation that created it. A mutation changes parts with its own token in place and copies all others. Tokens
 // increase from version to version, so no other version can reach a part with the same token. A write copies one part
-// on each level. Parts are small, which makes small writes cheap but the top level longer.
+// on each level. Parts are small, which makes small writes cheap but the top level longer. Writes are functions, for the
+// reason that package btree gives.
 
 const (
 	fanBits = 4
@@ -54,18 +55,18 @@ func (s *spine[P]) page(i uint64) *P {
 // branch returns branch i, which must exist.
 func (s *spine[P]) branch(i uint64) *branch[P] { return s.top[i>>fanBits].branches[i&(fan-1)] }
 
-// slot returns the place of page i, and makes the path to it writable for token. The page itself may be nil or belong
+// pageSlot returns the place of page i, and makes the path to it writable for token. The page itself may be nil or belong
 // to another token.
-func (s *spine[P]) slot(i, token uint64) **P {
+func pageSlot[P any](s *spine[P], i, token uint64) **P {
 	t := i >> (2 * fanBits)
 	if s.token != token || t >= uint64(len(s.top)) {
-		s.ownTop(int(t)+1, token)
+		ownTop(s, int(t)+1, token)
 	}
 	m := s.top[t]
 	if m == nil {
 		m = &middle[P]{token: token}
 		s.top[t] = m
-		s.bytes += versioned.AllocatedFor[middle[P]]()
+		s.bytes += heapsize.For[middle[P]]()
 	} else if m.token != token {
 		owned := *m
 		owned.token = token
@@ -75,7 +76,7 @@ func (s *spine[P]) slot(i, token uint64) **P {
 	at := &m.branches[i>>fanBits&(fan-1)]
 	if *at == nil {
 		*at = &branch[P]{token: token}
-		s.bytes += versioned.AllocatedFor[branch[P]]()
+		s.bytes += heapsize.For[branch[P]]()
 	} else if (*at).token != token {
 		owned := **at
 		owned.token = token
@@ -84,7 +85,7 @@ func (s *spine[P]) slot(i, token uint64) **P {
 	return &(*at).pages[i&(fan-1)]
 }
 
-func (s *spine[P]) ownTop(size int, token uint64) {
+func ownTop[P any](s *spine[P], size int, token uint64) {
 	s.bytes += uint64(max(size-len(s.top), 0)) * uint64(unsafe.Sizeof(s.top[0]))
 	if s.token != token {
 		top := make([]*middle[P], max(size, len(s.top)))

@@ -3,7 +3,7 @@ package graph
 // BytesBeyond estimates the memory that this version takes in addition to another one of its database: its own, by the part
 // of its pages that the other does not share. It takes time in proportion to what differs.
 func (g *Graph) BytesBeyond(other *Graph) uint64 {
-	own := g.nodes.pagesBeyond(&other.nodes) + g.relationships.pagesBeyond(&other.relationships) + g.edges.pagesBeyond(&other.edges)
+	own := pagesBeyond(&g.nodes, &other.nodes) + pagesBeyond(&g.relationships, &other.relationships) + pagesBeyond(&g.edges, &other.edges)
 	if own == 0 {
 		return 0
 	}
@@ -13,7 +13,7 @@ func (g *Graph) BytesBeyond(other *Graph) uint64 {
 }
 
 // pagesBeyond counts the pages that another spine does not share.
-func (s *spine[P]) pagesBeyond(other *spine[P]) (count uint64) {
+func pagesBeyond[P any](s *spine[P], other *spine[P]) (count uint64) {
 	for t, m := range s.top {
 		if t < len(other.top) && other.top[t] == m {
 			continue

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"unsafe"
 
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 	"github.com/hivellm/nexus/graph/vector"
-	"github.com/hivellm/nexus/graph/versioned"
 )
 
 // A part gets an index with its indexFrom-th vector, and gives it up below indexDownTo. So its memory stays in proportion
@@ -65,5 +65,5 @@ func (p *vectorPart) same(other *vectorPart) bool {
 }
 
 func (p *vectorPart) memory() uint64 {
-	return uint64(unsafe.Sizeof(*p)) + versioned.Allocated(8*uint64(cap(p.few))) + p.index.MemoryBytes()
+	return uint64(unsafe.Sizeof(*p)) + heapsize.Of(8*uint64(cap(p.few))) + p.index.MemoryBytes()
 }

@@ -1,10 +1,13 @@
 package fulltext
 
-import "github.com/hivellm/nexus/graph/versioned"
+import (
+	"github.com/hivellm/nexus/graph/internal/btree"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
+)
 
 // dictionary has the postings of the words of a field. A page has the words above its key, up to that of the next page.
 type dictionary struct {
-	pages  versioned.Tree[string, *page]
+	pages  btree.Tree[string, *page]
 	words  uint64
 	bytes  uint64 // the memory of the pages and lists
 	writer *writer
@@ -36,13 +39,13 @@ func (d *dictionary) edit(text []byte, token uint64) (string, *page) {
 	key, found := d.page(string(text))
 	if found == nil {
 		p := &page{token: token}
-		d.pages.Set("", p, token)
+		btree.Set(&d.pages, "", p, token)
 		d.bytes += p.size()
 		return "", p
 	}
 	p := found.own(token)
 	if p != found {
-		d.pages.Set(key, p, token)
+		btree.Set(&d.pages, key, p, token)
 		d.bytes += p.size() - found.size()
 	}
 	return key, p
@@ -123,7 +126,7 @@ func (d *dictionary) split(key string, p *page, token uint64) {
 	d.bytes += p.size() + right.size()
 	last, _ := p.text(len(p.starts) - 1)
 	middle := string(last)
-	d.pages.Set(middle, right, token)
+	btree.Set(&d.pages, middle, right, token)
 	if p.isFull() {
 		d.split(key, p, token)
 	}
@@ -191,10 +194,10 @@ func (d *dictionary) shrink(key string, p *page, token uint64) {
 		d.bytes -= p.size() + right.size()
 		p.join(right)
 		d.bytes += p.size()
-		d.pages.Remove(next, token)
+		btree.Remove(&d.pages, next, token)
 	case len(p.starts) == 0 && key != "":
 		d.bytes -= p.size()
-		d.pages.Remove(key, token)
+		btree.Remove(&d.pages, key, token)
 	}
 }
 
@@ -213,5 +216,5 @@ func (d *dictionary) get(text string) (postings, bool) {
 
 // size returns the memory of the dictionary.
 func (d *dictionary) size() uint64 {
-	return d.bytes + d.writer.size() + d.pages.Bytes(func(key string) uint64 { return versioned.Allocated(uint64(len(key))) })
+	return d.bytes + d.writer.size() + d.pages.Bytes(func(key string) uint64 { return heapsize.Of(uint64(len(key))) })
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
 // Config describes an index.
@@ -153,10 +153,10 @@ func (f *field) resize(id uint64, before, after uint32, token uint64) {
 
 // MemoryBytes estimates the memory of the index.
 func (x *Index) MemoryBytes() uint64 {
-	total := versioned.AllocatedFor[Index]() + x.entities.size()
+	total := heapsize.For[Index]() + x.entities.size()
 	for i := range x.fields {
 		f := &x.fields[i]
-		total += versioned.AllocatedFor[field]() + f.words.size() + f.entities.size()
+		total += heapsize.For[field]() + f.words.size() + f.entities.size()
 	}
 	return total
 }

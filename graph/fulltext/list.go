@@ -1,6 +1,9 @@
 package fulltext
 
-import "github.com/hivellm/nexus/graph/versioned"
+import (
+	"github.com/hivellm/nexus/graph/internal/btree"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
+)
 
 // A block with fewer postings is merged with a neighbour if both together have at most mostMerged.
 const (
@@ -15,7 +18,7 @@ type list struct {
 	bytes uint64 // the memory of the blocks
 	bound bound  // that of all postings since the list was made
 	// blocks has all blocks but the last one, by lower bounds of their ids. That of the first block is 0.
-	blocks versioned.Tree[uint64, *block]
+	blocks btree.Tree[uint64, *block]
 	// tail is the last block, with its lower bound. It is nil only if there are no postings.
 	tail *block
 	from uint64
@@ -33,9 +36,9 @@ func (l *list) postings() postings { return postings{count: l.count, list: l} }
 
 // size returns the memory of the list.
 func (l *list) size() uint64 {
-	size := versioned.AllocatedFor[list]() + l.bytes
+	size := heapsize.For[list]() + l.bytes
 	if l.blocks.Len() > 0 {
-		size += versioned.BytesOf[uint64, *block](l.blocks.Len())
+		size += btree.BytesOf[uint64, *block](l.blocks.Len())
 	}
 	return size
 }
@@ -72,7 +75,7 @@ func (l *list) set(from uint64, b *block, token uint64) {
 	if from == l.from {
 		l.tail = b
 	} else {
-		l.blocks.Set(from, b, token)
+		btree.Set(&l.blocks, from, b, token)
 	}
 }
 
@@ -87,7 +90,7 @@ func (l *list) add(p posting, token uint64) {
 		l.bytes += l.tail.size()
 		return
 	case found.count == blockSize && found == l.tail && p.id > found.last:
-		l.blocks.Set(from, found, token)
+		btree.Set(&l.blocks, from, found, token)
 		l.tail, l.from = newBlock(p, token), p.id
 		l.bytes += l.tail.size()
 		return
@@ -118,10 +121,10 @@ func (l *list) split(from uint64, b *block, p posting, token uint64) {
 	}
 	l.bytes += right.size()
 	if from == l.from {
-		l.blocks.Set(from, b, token)
+		btree.Set(&l.blocks, from, b, token)
 		l.tail, l.from = right, first
 	} else {
-		l.blocks.Set(first, right, token)
+		btree.Set(&l.blocks, first, right, token)
 	}
 }
 
@@ -174,10 +177,10 @@ func (l *list) merge(from uint64, left *block, next uint64, right *block, token 
 	joined.join(right)
 	l.bytes += joined.size()
 	if next == l.from {
-		l.blocks.Remove(from, token)
+		btree.Remove(&l.blocks, from, token)
 		l.tail, l.from = joined, from
 	} else {
-		l.blocks.Remove(next, token)
-		l.blocks.Set(from, joined, token)
+		btree.Remove(&l.blocks, next, token)
+		btree.Set(&l.blocks, from, joined, token)
 	}
 }

@@ -4,7 +4,8 @@ import (
 	"encoding/binary"
 	"math"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/btree"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
 // end is the id after the last entity.
@@ -13,14 +14,14 @@ const end = math.MaxUint64
 // reader iterates over the postings of a word, a block at a time.
 type reader struct {
 	meter  *meter
-	blocks versioned.Tree[uint64, *block]
+	blocks btree.Tree[uint64, *block]
 	tail   *block // the block after blocks
 	packed block  // the tail of packed postings
 	limit  *bound
 	block  *block // the current one
 	at     int
 	id     uint64 // the current entity, or end
-	next   versioned.Cursor[uint64, *block]
+	next   btree.Cursor[uint64, *block]
 
 	ids         [blockSize]uint64
 	frequencies [blockSize]uint32
@@ -30,7 +31,7 @@ type reader struct {
 	place, placeIndex int
 }
 
-var readerBytes = int(versioned.AllocatedFor[reader]())
+var readerBytes = int(heapsize.For[reader]())
 
 // open sets a reader before the first posting. It can be used again.
 func (r *reader) open(p postings, m *meter) {
@@ -41,7 +42,7 @@ func (r *reader) open(p postings, m *meter) {
 	if p.list == nil {
 		r.packed = unpack(p.small)
 		r.tail, r.limit = &r.packed, &r.packed.bound
-		r.blocks, r.next = versioned.Tree[uint64, *block]{}, versioned.Cursor[uint64, *block]{}
+		r.blocks, r.next = btree.Tree[uint64, *block]{}, btree.Cursor[uint64, *block]{}
 		return
 	}
 	r.blocks, r.tail, r.limit = p.list.blocks, p.list.tail, &p.list.bound

@@ -3,7 +3,7 @@ package fulltext
 import (
 	"bytes"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // walk iterates over the words of a dictionary in their order.
@@ -11,7 +11,7 @@ type walk struct {
 	dictionary *dictionary
 	page       *page // nil at the end
 	at         int   // the number of the next word in the page
-	pages      versioned.Cursor[string, *page]
+	pages      btree.Cursor[string, *page]
 }
 
 // from returns a walk that begins with the first word that is not below text.

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
 // pageSize is the number of partitions in a page of the directory.
@@ -160,5 +160,5 @@ func widen(to []int16, row []int8) {
 
 // pageBytes returns the memory of a page without its partitions.
 func pageBytes(size int) uint64 {
-	return versioned.AllocatedFor[page]() + versioned.AllocatedFor[centres]() + versioned.Allocated(uint64(pageSize*size))
+	return heapsize.For[page]() + heapsize.For[centres]() + heapsize.Of(uint64(pageSize*size))
 }

@@ -1,6 +1,6 @@
 // Package vector finds the nearest vectors of a database's entities.
 //
-// An Index is one version, copied by value. Set and Remove follow the rules of graph/versioned: what has the token is changed
+// An Index is one version, copied by value. Set and Remove follow the rules of package btree: what has the token is changed
 // in place, the rest is copied, so a version that was kept never changes.
 //
 // Overview: a vector is rotated, so that no component tells more than another, and rounded to 8 bits a component (code.go).

@@ -3,15 +3,16 @@ package vector
 import (
 	"slices"
 
-	"github.com/hivellm/nexus/graph/versioned"
+	"github.com/hivellm/nexus/graph/internal/btree"
+	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
 // places maps entities to the numbers of their partitions. It stores runs of near ids, which take a third of the memory of a
-// tree with an entry for each, and follows the rules of graph/versioned.
+// tree with an entry for each, and follows the rules of package btree.
 type places struct {
 	// runs is sorted by the complement of each run's base, so that the run of an id is the first one from its complement
 	// on.
-	runs versioned.Tree[uint64, *run]
+	runs btree.Tree[uint64, *run]
 	size uint64
 }
 
@@ -59,7 +60,7 @@ func (p *places) own(base uint64, r *run, token uint64) *run {
 	}
 	owned := *r
 	owned.token = token
-	p.runs.Set(^base, &owned, token)
+	btree.Set(&p.runs, ^base, &owned, token)
 	return &owned
 }
 
@@ -69,7 +70,7 @@ func (p *places) Set(id uint64, partition uint32, token uint64) {
 	if r == nil {
 		if base, r = p.extend(id, token); r == nil {
 			base, r = id, &run{token: token}
-			p.runs.Set(^base, r, token)
+			btree.Set(&p.runs, ^base, r, token)
 		}
 	}
 	r = p.own(base, r, token)
@@ -90,7 +91,7 @@ func (p *places) Set(id uint64, partition uint32, token uint64) {
 			first = base + uint64(r.offsets[at])
 		}
 		r.split(at, right)
-		p.runs.Set(^first, right, token)
+		btree.Set(&p.runs, ^first, right, token)
 		if i >= at && id >= first {
 			r, base = right, first
 			i, _ = slices.BinarySearch(r.offsets[:r.n], uint16(id-base))
@@ -113,8 +114,8 @@ func (p *places) extend(id, token uint64) (base uint64, r *run) {
 	for i := range owned.offsets[:r.n] {
 		owned.offsets[i] += uint16(base - id)
 	}
-	p.runs.Remove(^base, token)
-	p.runs.Set(^id, &owned, token)
+	btree.Remove(&p.runs, ^base, token)
+	btree.Set(&p.runs, ^id, &owned, token)
 	return id, &owned
 }
 
@@ -152,7 +153,7 @@ func (p *places) Remove(id, token uint64) {
 	p.size--
 	switch {
 	case r.n == 0:
-		p.runs.Remove(^base, token)
+		btree.Remove(&p.runs, ^base, token)
 	case r.n < maxRun/4:
 		p.merge(base, r, token)
 	}
@@ -180,7 +181,7 @@ func (p *places) join(before uint64, left *run, base uint64, r *run, token uint6
 	for i, offset := range r.offsets[:r.n] {
 		left.insert(left.n, uint16(base-before)+offset, r.partitions[i])
 	}
-	p.runs.Remove(^base, token)
+	btree.Remove(&p.runs, ^base, token)
 	return true
 }
 
@@ -189,5 +190,5 @@ func (p *places) Len() uint64 { return p.size }
 
 // bytes returns the memory of the places.
 func (p *places) bytes() uint64 {
-	return p.runs.Bytes(nil) + p.runs.Len()*versioned.AllocatedFor[run]()
+	return p.runs.Bytes(nil) + p.runs.Len()*heapsize.For[run]()
 }

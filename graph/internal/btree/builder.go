@@ -1,4 +1,4 @@
-package versioned
+package btree
 
 import "cmp"
 

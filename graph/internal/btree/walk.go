@@ -1,4 +1,4 @@
-package versioned
+package btree
 
 import "cmp"
 
@@ -159,7 +159,7 @@ func SameSpan[K cmp.Ordered, V comparable](a, b *Tree[K, V], from, to K) bool {
 	}
 	p, q := a.From(from), b.From(from)
 	for {
-		p.skipShared(&q)
+		skipShared(&p, &q)
 		k, v, more := p.Next()
 		l, w, others := q.Next()
 		more, others = more && k < to, others && l < to
@@ -175,7 +175,7 @@ func SameSpan[K cmp.Ordered, V comparable](a, b *Tree[K, V], from, to K) bool {
 }
 
 // skipShared moves both cursors past leaves that they share, if they are at the same position.
-func (c *Cursor[K, V]) skipShared(other *Cursor[K, V]) {
+func skipShared[K cmp.Ordered, V any](c *Cursor[K, V], other *Cursor[K, V]) {
 	for c.leaf != nil && c.leaf == other.leaf && c.at == other.at {
 		last := c.leaf.keys[c.leaf.n-1]
 		c.leaf, c.at = c.tree.seek(last, true)

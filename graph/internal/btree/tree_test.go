@@ -1,4 +1,4 @@
-package versioned
+package btree
 
 import (
 	"maps"
@@ -39,12 +39,12 @@ func TestTree_MatchesItsModel(t *testing.T) {
 				}
 				_, found := model[key]
 				if remove {
-					if current.Remove(key, token) != found {
+					if Remove(&current, key, token) != found {
 						rt.Fatalf("remove %d: got %v, want %v", key, !found, found)
 					}
 					delete(model, key)
 				} else {
-					current.Set(key, uint64(step), token)
+					Set(&current, key, uint64(step), token)
 					model[key] = uint64(step)
 				}
 			}
@@ -94,7 +94,7 @@ func checkTree(t *rapid.T, tr *Tree[uint64, uint64], model map[uint64]uint64) {
 			}
 			grown := *tr
 			wantBefore, wantAfter := tr.Around(start)
-			if before, after := grown.SetBetween(start, 0, math.MaxUint64); before != wantBefore || after != wantAfter || grown.Len() != tr.Len()+1 {
+			if before, after := SetBetween(&grown, start, 0, math.MaxUint64); before != wantBefore || after != wantAfter || grown.Len() != tr.Len()+1 {
 				t.Fatalf("set %d: between %d and %d of %v", start, before, after, keys)
 			}
 		}

@@ -1,4 +1,4 @@
-package versioned
+package btree
 
 import "cmp"
 
@@ -66,7 +66,7 @@ func (t *Tree[K, V]) Get(key K) (V, bool) {
 }
 
 // own returns the node itself, or a copy that token may write to.
-func (n *node[K, V]) own(token uint64) *node[K, V] {
+func own[K cmp.Ordered, V any](n *node[K, V], token uint64) *node[K, V] {
 	if n.token == token {
 		return n
 	}
@@ -80,12 +80,12 @@ func (n *node[K, V]) own(token uint64) *node[K, V] {
 }
 
 // Set sets the value of key.
-func (t *Tree[K, V]) Set(key K, v V, token uint64) { t.set(key, v, token, nil) }
+func Set[K cmp.Ordered, V any](t *Tree[K, V], key K, v V, token uint64) { set(t, key, v, token, nil) }
 
 // SetBetween is Set for a key that the tree does not have. It returns what Around would have, mostly without a second search.
-func (t *Tree[K, V]) SetBetween(key K, v V, token uint64) (before, after K) {
+func SetBetween[K cmp.Ordered, V any](t *Tree[K, V], key K, v V, token uint64) (before, after K) {
 	var near neighbours[K]
-	if t.set(key, v, token, &near); !near.hasBefore {
+	if set(t, key, v, token, &near); !near.hasBefore {
 		near.before, _ = t.Before(key)
 	}
 	if !near.hasAfter {
@@ -100,12 +100,12 @@ type neighbours[K any] struct {
 	hasBefore, hasAfter bool
 }
 
-func (t *Tree[K, V]) set(key K, v V, token uint64, near *neighbours[K]) {
+func set[K cmp.Ordered, V any](t *Tree[K, V], key K, v V, token uint64, near *neighbours[K]) {
 	if t.root == nil {
 		t.root = &node[K, V]{token: token}
 	}
-	t.root = t.root.own(token)
-	right, added := t.root.insert(key, v, token, true, near)
+	t.root = own(t.root, token)
+	right, added := insert(t.root, key, v, token, true, near)
 	if added {
 		t.size++
 	}
@@ -119,7 +119,7 @@ func (t *Tree[K, V]) set(key K, v V, token uint64, near *neighbours[K]) {
 
 // insert inserts an entry below an owned node. It returns the new right neighbour if the node was split. last says that
 // the node is at the right edge of the tree, where a split leaves the left half full.
-func (n *node[K, V]) insert(key K, v V, token uint64, last bool, near *neighbours[K]) (right *node[K, V], added bool) {
+func insert[K cmp.Ordered, V any](n *node[K, V], key K, v V, token uint64, last bool, near *neighbours[K]) (right *node[K, V], added bool) {
 	rising := last && n.n > 0 && n.keys[n.n-1] < key // as ids and times are, which then need no search
 	if n.kids == nil {
 		i := n.n
@@ -138,7 +138,7 @@ func (n *node[K, V]) insert(key K, v V, token uint64, last bool, near *neighbour
 				near.after = n.keys[i]
 			}
 		}
-		return n.put(i, key, v, nil, token, last), true
+		return put(n, i, key, v, nil, token, last), true
 	}
 	i := n.n - 1
 	if !rising {
@@ -146,36 +146,36 @@ func (n *node[K, V]) insert(key K, v V, token uint64, last bool, near *neighbour
 			n.keys[i] = key
 		}
 	}
-	kid := n.kids[i].own(token)
+	kid := own(n.kids[i], token)
 	n.kids[i] = kid
-	split, added := kid.insert(key, v, token, last && i == n.n-1, near)
-	if split == nil {
+	sibling, added := insert(kid, key, v, token, last && i == n.n-1, near)
+	if sibling == nil {
 		return nil, added
 	}
 	var none V
-	return n.put(i+1, split.keys[0], none, split, token, last), added
+	return put(n, i+1, sibling.keys[0], none, sibling, token, last), added
 }
 
 // put inserts an entry at i, and splits the node if it is full.
-func (n *node[K, V]) put(i int, key K, v V, kid *node[K, V], token uint64, last bool) *node[K, V] {
+func put[K cmp.Ordered, V any](n *node[K, V], i int, key K, v V, kid *node[K, V], token uint64, last bool) *node[K, V] {
 	if n.n < fan {
-		n.shift(i, key, v, kid)
+		shift(n, i, key, v, kid)
 		return nil
 	}
 	at := fan / 2
 	if last && i == fan {
 		at = fan
 	}
-	right := n.split(at, token)
+	right := split(n, at, token)
 	if i > at || at == fan {
-		right.shift(i-at, key, v, kid)
+		shift(right, i-at, key, v, kid)
 	} else {
-		n.shift(i, key, v, kid)
+		shift(n, i, key, v, kid)
 	}
 	return right
 }
 
-func (n *node[K, V]) shift(i int, key K, v V, kid *node[K, V]) {
+func shift[K cmp.Ordered, V any](n *node[K, V], i int, key K, v V, kid *node[K, V]) {
 	copy(n.keys[i+1:n.n+1], n.keys[i:n.n])
 	n.keys[i] = key
 	if n.kids == nil {
@@ -189,17 +189,17 @@ func (n *node[K, V]) shift(i int, key K, v V, kid *node[K, V]) {
 }
 
 // split moves everything from at on to a new right neighbour.
-func (n *node[K, V]) split(at int, token uint64) *node[K, V] {
+func split[K cmp.Ordered, V any](n *node[K, V], at int, token uint64) *node[K, V] {
 	right := &node[K, V]{token: token}
 	if n.kids != nil {
 		right.kids = new([fan]*node[K, V])
 	}
-	n.move(at, right)
+	move(n, at, right)
 	return right
 }
 
 // move appends everything from at on to another node.
-func (n *node[K, V]) move(at int, to *node[K, V]) {
+func move[K cmp.Ordered, V any](n *node[K, V], at int, to *node[K, V]) {
 	copy(to.keys[to.n:], n.keys[at:n.n])
 	clear(n.keys[at:n.n])
 	if n.kids == nil {
@@ -214,12 +214,12 @@ func (n *node[K, V]) move(at int, to *node[K, V]) {
 }
 
 // Remove removes key and reports whether it was there.
-func (t *Tree[K, V]) Remove(key K, token uint64) bool {
+func Remove[K cmp.Ordered, V any](t *Tree[K, V], key K, token uint64) bool {
 	if _, found := t.Get(key); !found {
 		return false
 	}
-	t.root = t.root.own(token)
-	t.root.delete(key, token)
+	t.root = own(t.root, token)
+	remove(t.root, key, token)
 	t.size--
 	for t.root.kids != nil && t.root.n == 1 {
 		t.root = t.root.kids[0]
@@ -230,38 +230,38 @@ func (t *Tree[K, V]) Remove(key K, token uint64) bool {
 	return true
 }
 
-// delete removes an existing key from below an owned node.
-func (n *node[K, V]) delete(key K, token uint64) {
+// remove removes an existing key from below an owned node.
+func remove[K cmp.Ordered, V any](n *node[K, V], key K, token uint64) {
 	if n.kids == nil {
-		n.drop(n.lower(key))
+		drop(n, n.lower(key))
 		return
 	}
 	i := n.child(key)
-	kid := n.kids[i].own(token)
+	kid := own(n.kids[i], token)
 	n.kids[i] = kid
-	kid.delete(key, token)
+	remove(kid, key, token)
 	switch {
 	case kid.n == 0:
-		n.drop(i)
+		drop(n, i)
 	case kid.n < fewest && i+1 < n.n && kid.n+n.kids[i+1].n <= mostMerged:
-		n.merge(i, token)
+		merge(n, i, token)
 	case kid.n < fewest && i > 0 && kid.n+n.kids[i-1].n <= mostMerged:
-		n.merge(i-1, token)
+		merge(n, i-1, token)
 	}
 }
 
 // merge moves child i+1 into child i.
-func (n *node[K, V]) merge(i int, token uint64) {
-	left, right := n.kids[i].own(token), n.kids[i+1].own(token)
+func merge[K cmp.Ordered, V any](n *node[K, V], i int, token uint64) {
+	left, right := own(n.kids[i], token), own(n.kids[i+1], token)
 	n.kids[i] = left
 	if right.kids != nil {
 		right.keys[0] = n.keys[i+1]
 	}
-	right.move(0, left)
-	n.drop(i + 1)
+	move(right, 0, left)
+	drop(n, i+1)
 }
 
-func (n *node[K, V]) drop(i int) {
+func drop[K cmp.Ordered, V any](n *node[K, V], i int) {
 	var key K
 	copy(n.keys[i:n.n], n.keys[i+1:n.n])
 	n.keys[n.n-1] = key

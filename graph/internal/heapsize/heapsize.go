@@ -1,0 +1,22 @@
+// Package heapsize estimates what objects take on the heap.
+package heapsize
+
+import (
+	"math/bits"
+	"unsafe"
+)
+
+// Of returns what the allocator uses for an object of n bytes. Its size classes are about an eighth apart.
+func Of(n uint64) uint64 {
+	if n <= 128 {
+		return (n + 15) &^ 15
+	}
+	step := uint64(1) << (bits.Len64(n-1) - 4)
+	return (n + step - 1) &^ (step - 1)
+}
+
+// For returns what the allocator uses for one object of a type.
+func For[T any]() uint64 {
+	var one T
+	return Of(uint64(unsafe.Sizeof(one)))
+}
