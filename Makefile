@@ -25,8 +25,8 @@ test: ## the README's test command
 # The suites take turns, as clusters side by side would distort each other's timing. The limit allows for cold builds of releases.
 .PHONY: system
 SYSTEM_TEST = $(GO) test -tags system -count=1 -p 1 -timeout 30m
-SYSTEM_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' '^//go:build system' .)))
-system: ## the suites with processes, which have the build tag "system"; then the upgrade from 6e0b9c8
+SYSTEM_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' -e '^//go:build system' -e 'size\.Long' .)))
+system: ## the suites with processes, which have the build tag "system", and the long tests in their normal size; then the upgrade from 6e0b9c8
 	$(SYSTEM_TEST) -skip '^TestSmoke$$' $(SYSTEM_PACKAGES)
 	NEXUS_NEIGHBOUR=6e0b9c8bf14b $(SYSTEM_TEST) -run '^TestUpgrade$$|^TestCompat$$/6e0b9c8' ./scripts/test/upgrade
 
@@ -65,7 +65,7 @@ kit: ## the openCypher TCK, totals by category
 
 .PHONY: differential
 differential: ## generated queries under every kind of plan, and against the binary of 6e0b9c8; NEXUS_SEED draws others
-	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -count=1 -timeout 90m -v ./graph/cypher/internal/differential
+	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -tags system -count=1 -timeout 90m -v ./graph/cypher/internal/differential
 
 .PHONY: budgets
 budgets: ## rewrites the counts in scripts/test/budget/budgets.txt that have left their tolerance

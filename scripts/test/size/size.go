@@ -13,3 +13,11 @@ func Of[T any](small, normal T) T {
 	}
 	return normal
 }
+
+// Long is Of for a test that takes many seconds: "go test ./..." runs it small too, and "make system" in its normal size.
+func Long[T any](small, normal T) T {
+	if !system {
+		return small
+	}
+	return Of(small, normal)
+}

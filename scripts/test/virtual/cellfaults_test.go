@@ -50,7 +50,7 @@ func moveFaults() (list []moveFault) {
 func TestCells_MovesUnderFaults(t *testing.T) {
 	random, faults := cluster.Random(t), moveFaults()
 	random.Shuffle(len(faults), func(i, k int) { faults[i], faults[k] = faults[k], faults[i] })
-	runMoveFaults(t, random, 0, faults[:cluster.Size(size.Of(3, 8), len(faults))])
+	runMoveFaults(t, random, 0, faults[:cluster.Size(size.Long(3, 8), len(faults))])
 }
 
 // TestCells_Fencing has the faults in which a mistake in the fencing would show.

@@ -46,7 +46,7 @@ type span struct{ asked, answered time.Time }
 // with wrong clocks. The limits are never exceeded, the rate limit in no time window. After the faults, the rest of the
 // month can be used up, and all of it is billed.
 func TestLimits_UnderFaults(t *testing.T) {
-	length, random := time.Duration(cluster.Size(size.Of(1, 3), 30))*time.Minute, cluster.Random(t)
+	length, random := time.Duration(cluster.Size(size.Long(1, 3), 30))*time.Minute, cluster.Random(t)
 	bubble.Test(t, func(t *testing.T) {
 		w := newLimited(t, random)
 		monthID, monthKey := w.tenant("month", tenancy.Limits{RequestsPerMonth: tenancy.LimitOf(month)})

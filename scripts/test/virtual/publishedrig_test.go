@@ -49,7 +49,7 @@ type publishedHub interface {
 }
 
 // reduced reports whether tests run in their small size.
-func reduced() bool { return !cluster.Full() && size.Of(true, false) }
+func reduced() bool { return !cluster.Full() && size.Long(true, false) }
 
 // onBothHubs runs a test in virtual time against the development hub and against the mock; a reduced run only against the mock.
 func onBothHubs(t *testing.T, test func(*testing.T, publishedHub)) {

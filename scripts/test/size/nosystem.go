@@ -1,0 +1,5 @@
+//go:build !system
+
+package size
+
+const system = false
