@@ -27,7 +27,7 @@ var ledgerClusterSuffix = []byte("cluster")
 // Ledger is the state of the ledger at one applied index, with the registry at that index. It implements ledger.View. It is
 // immutable except for StorageBytes, which is always current. Safe for concurrent use.
 //
-// A deleted tenant of a hub user can still be found here, with StatusDeleted, as long as its book exists: until all its
+// A dropped tenant of a hub user can still be found here, with StatusDeleted, as long as its book exists: until all its
 // leases are settled and the hub has acknowledged every month.
 type Ledger struct {
 	cluster   *ledger.Cluster
@@ -59,9 +59,21 @@ func (l *Ledger) Books(visit func(*ledger.Book) bool) {
 	l.books.Scan(func(_ uint64, b *ledger.Book) bool { return visit(b) })
 }
 
-// Account implements ledger.View.
+// Account implements ledger.View. A deleted user's tenant counts as suspended while its data is retained: the user may return,
+// and a node that has closed its lease gets no units for the rest of the month.
 func (l *Ledger) Account(id tenancy.ID) (*tenancy.Account, bool) {
-	return ledgerAccount(l.registry.tenants, l.books, id)
+	account, found := ledgerAccount(l.registry.tenants, l.books, id)
+	if found && account.Status == tenancy.StatusDeleted {
+		if t, _ := l.registry.tenants.Get(id.Number()); !t.dropped() {
+			return suspended(*account), true
+		}
+	}
+	return account, found
+}
+
+func suspended(account tenancy.Account) *tenancy.Account {
+	account.Status = tenancy.StatusSuspended
+	return &account
 }
 
 // StorageBytes implements ledger.View.
@@ -77,9 +89,7 @@ func ledgerAccount(tenants ordered.Map[uint64, *tenant], books ordered.Map[uint6
 		return nil, false
 	}
 	if !t.phase().Serves() { // it gets no units, and what nodes report late is still billed
-		account := *t.account
-		account.Status = tenancy.StatusSuspended
-		return &account, true
+		return suspended(*t.account), true
 	}
 	if t.account.Status == tenancy.StatusDeleted {
 		if _, kept := books.Get(id.Number()); !kept {
