@@ -207,7 +207,9 @@ func (st *state) loadHub(sys store.System) error {
 			}
 			st.hub.putUser(user)
 			if t, ok := st.tenants.Get(user.tenant.Number()); ok && user.deletedMs != 0 {
-				st.names.Set(t.account.Name, user.tenant.Number()) // the name stays reserved until the data is dropped
+				// It keeps its name and its user until its data is dropped.
+				st.names.Set(t.account.Name, user.tenant.Number())
+				st.indexUser(t.account)
 			}
 			return nil
 		}
