@@ -3,6 +3,7 @@ package api_test
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -96,6 +97,32 @@ func TestWatchSettings_ALeaderWithoutTheHubHandsOver(t *testing.T) {
 		n3.Restart(t)
 		wantSteady(t, leader)
 		wantFinding(t, c, leader, "warning hub: this cluster had a hub")
+	})
+}
+
+// Raft refuses entries during a transfer. A lane that executed its jobs again without a pause would stop virtual time.
+func TestTransferLeadership_WritesWaitForIt(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{Delay: func() time.Duration { return 5 * time.Millisecond }}})
+		n := c.Leader(t)
+		var keys []string
+		for i := range 20 {
+			_, key := c.Tenant(t, fmt.Sprint("shop", i))
+			keys = append(keys, key)
+		}
+		var writers sync.WaitGroup
+		for i, key := range keys {
+			writers.Go(func() {
+				time.Sleep(time.Duration(i) * 3 * time.Millisecond)
+				if got := n.Do("POST", "/cypher", key, `{"query":"CREATE ()"}`); got.Code != 200 {
+					t.Errorf("write %d gets %d %s", i, got.Code, got.Body)
+				}
+			})
+		}
+		if err := n.Service.TransferLeadership(t.Context(), c.Operator(t, n), ""); err != nil {
+			t.Error(err)
+		}
+		writers.Wait()
 	})
 }
 

@@ -30,6 +30,8 @@ type lane struct {
 
 	// indexesReady records that the database's indexes have been built in this term. Only the worker goroutine uses it.
 	indexesReady bool
+	// refused means that Raft did not append a command of the last batch, although the term goes on.
+	refused bool
 	// sequence is the sequence number of the last version stamp issued. Only the worker goroutine uses it.
 	sequence uint64
 	// batchJobs is the maximum number of jobs in the next batch. Only the worker goroutine uses it.
@@ -140,9 +142,19 @@ func (l *lane) close() {
 // this term.
 func (l *lane) work() {
 	for l.hasWork() {
-		l.batch()
+		if l.batch(); l.refused {
+			l.refused = false
+			select {
+			case <-l.alive.Done():
+			case <-time.After(refusedPause):
+			}
+		}
 	}
 }
+
+// refusedPause is the wait before jobs are executed again that Raft has refused, as it does all through a leadership transfer.
+// The end of the term ends the wait.
+const refusedPause = 20 * time.Millisecond
 
 func (l *lane) batch() {
 	b := l.compute()

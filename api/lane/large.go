@@ -225,6 +225,7 @@ func (w *largeWrite) failed(m *member, err error) {
 		l.requeue([]*ticket{t})
 	case errors.Is(err, errTermEnded):
 		if term, leading := l.set.config.Node.Leadership(); leading && term == l.term {
+			l.refused = true
 			l.requeue([]*ticket{t})
 			return
 		}

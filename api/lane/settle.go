@@ -123,6 +123,7 @@ func (l *lane) applied(m *member, r fsm.Result) (again bool) {
 func (l *lane) notAppended(m *member) (again bool) {
 	l.set.config.Machine.Offers().Withdraw(l.place.Tenant, l.place.Database, m.write.Changes.Stamp)
 	if term, leading := l.set.config.Node.Leadership(); leading && term == l.term {
+		l.refused = true
 		return true
 	}
 	m.ticket.answer(Result{}, leader.ErrNotTaken)
