@@ -74,13 +74,17 @@ func (r *Router) findNew(ctx context.Context, name Name, request *Request, homeE
 		return tenancy.Location{Tenant: local}, nil
 	}
 	if homeErr != nil {
-		return tenancy.Location{}, refusal.New(refusal.NotReady, "This cell does not know the caller or the tenant, and the home cell cannot be asked").Because(homeErr)
+		return tenancy.Location{}, errNoHome(homeErr)
 	}
 	if user == "" {
 		return tenancy.Location{}, nil
 	}
 	at, err := r.placer.placeUser(ctx, user, name)
 	return r.cache.put(name, at), err
+}
+
+func errNoHome(cause error) error {
+	return refusal.New(refusal.NotReady, "This cell does not know the caller or the tenant, and the home cell cannot be asked").Because(cause)
 }
 
 // ask asks the home.

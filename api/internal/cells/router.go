@@ -110,7 +110,18 @@ func (r *Router) Enter(ctx context.Context, request Request) (Pass, error) {
 }
 
 func (r *Router) enterAt(ctx context.Context, registry *fsm.Registry, at tenancy.Location, request *Request) (Pass, error) {
-	if pass, _, decided := r.decide(registry, at, request); decided {
+	pass, _, decided := r.decide(registry, at, request)
+	if decided && pass == (Pass{}) && registry.Location(at.Tenant).Cell != 0 {
+		// The tenant went to a cell that has been removed. Only the home knows where it has moved from there.
+		var err error
+		if at, err = r.ask(ctx, Name{Tenant: at.Tenant}); err != nil {
+			return Pass{}, errNoHome(err)
+		} else if at.Cell == 0 {
+			return Pass{}, nil
+		}
+		pass, _, decided = r.decide(registry, at, request)
+	}
+	if decided {
 		return pass, nil
 	}
 	return r.await(ctx, at, request)
