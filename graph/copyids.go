@@ -108,7 +108,7 @@ func (c *Copy) schema() copyPhase {
 func useUpSchemaID(d *Draft, x IndexDefinition) error {
 	x.OwningConstraint = ""
 	before := d.Savepoint()
-	_, err := d.CreateIndex(x)
+	_, err := d.copyIndex(x)
 	if err == nil {
 		err = d.DropIndex(x.Name)
 	}
