@@ -12,6 +12,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/gossip"
+	"github.com/hivellm/nexus/raft/internal/knobs"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/reserve"
 )
@@ -109,6 +110,8 @@ type Config struct {
 	Version string
 	// GossipTransport is used instead of the ports at GossipListen, unless it is nil.
 	GossipTransport gossip.Transport
+	// Knobs are for this module's tests.
+	Knobs knobs.Knobs
 }
 
 // normalize checks a configuration and fills in defaults.

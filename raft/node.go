@@ -65,7 +65,7 @@ func Open(ctx context.Context, config Config, machine Machine) (*Node, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	store, err := disk.Open(config.DataDir, config.Fatal)
+	store, err := disk.OpenOn(config.Knobs.Files, config.DataDir, config.Fatal)
 	if err != nil {
 		return nil, err
 	}

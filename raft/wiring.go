@@ -67,7 +67,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 		NodeID: c.NodeID, DataDir: c.DataDir, Peers: c.Peers, Join: c.Join, Factor: factor, Snapshots: c.Snapshots, Logger: c.Logger,
 	}, n.life, machine, store, n.engine, n.peers)
 	n.compactor = compaction.New(compaction.Config{
-		DataDir: c.DataDir, Disk: c.Disk, AllowsStableConversion: c.AllowsStableConversion, Logger: c.Logger,
+		DataDir: c.DataDir, Disk: c.Disk, AllowsStableConversion: c.AllowsStableConversion, SnapshotEntries: c.Knobs.SnapshotEntries, Logger: c.Logger,
 	}, n.life, machine, store, n.engine)
 	return n
 }

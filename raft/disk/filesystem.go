@@ -3,11 +3,12 @@ package disk
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
+
+	"github.com/hivellm/nexus/raft/internal/knobs"
 )
 
 // fileSystem has every call of this package that may need room on the disk, so that a test can fail each in turn.
@@ -20,14 +21,7 @@ type fileSystem interface {
 	openBoltStore(path string, noSync bool) (*raftboltdb.BoltStore, error)
 }
 
-// writableFile is an open file. The error of a failed Sync is never harmless.
-type writableFile interface {
-	io.ReaderAt
-	io.WriterAt
-	io.Closer
-	Truncate(size int64) error
-	Sync() error
-}
+type writableFile = knobs.File
 
 // osFiles is the operating system's file system. Its files are private to the user.
 type osFiles struct{}
@@ -63,6 +57,18 @@ func (osFiles) openBoltStore(path string, noSync bool) (*raftboltdb.BoltStore, e
 func boltOptions() *bbolt.Options {
 	return &bbolt.Options{Timeout: lockTimeout, FreelistType: bbolt.FreelistMapType, NoFreelistSync: true}
 }
+
+// simulatedFiles leaves the segments to a simulation.
+type simulatedFiles struct {
+	osFiles
+	files knobs.Files
+}
+
+func (s simulatedFiles) open(path string, flag int) (writableFile, error) {
+	return s.files.OpenFile(path, flag)
+}
+
+func (s simulatedFiles) syncDirectory(path string) error { return s.files.SyncDirectory(path) }
 
 type osFile struct{ *os.File }
 

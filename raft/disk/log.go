@@ -12,6 +12,8 @@ import (
 	hraft "github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
 	berrors "go.etcd.io/bbolt/errors"
+
+	"github.com/hivellm/nexus/raft/internal/knobs"
 )
 
 // HangLimit is how long a log write may take before the process ends. Large writes get extra time for a slow disk.
@@ -54,7 +56,16 @@ type Log struct {
 
 // Open opens the log in a directory. It calls fatal, at most once per write, for a write that hangs.
 func Open(directory string, fatal func(reason string)) (*Log, error) {
-	return openWith(directory, segmentOptions{system: osFiles{}, files: segmentFiles{osFiles{}}, sizeBytes: segmentBytes}, fatal)
+	return OpenOn(nil, directory, fatal)
+}
+
+// OpenOn is Open with the files of a simulation, unless they are nil.
+func OpenOn(files knobs.Files, directory string, fatal func(reason string)) (*Log, error) {
+	var system fileSystem = osFiles{}
+	if files != nil {
+		system = simulatedFiles{files: files}
+	}
+	return openWith(directory, segmentOptions{system: system, files: segmentFiles{system}, sizeBytes: segmentBytes}, fatal)
 }
 
 func openWith(directory string, options segmentOptions, fatal func(reason string)) (*Log, error) {

@@ -12,6 +12,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"github.com/hivellm/nexus/raft/tcp"
 )
 
 // protocolJoin is for a machine that has no certificate yet. It sends a ticket and receives what was left for it. The port
@@ -114,7 +116,7 @@ func joinConfig(identity Identity) *tls.Config {
 // Claim fetches an invitation from the peer port at address. The caller has no authority to check the node with: it must
 // trust the result only if its seal holds.
 func Claim(ctx context.Context, address string, ticket Ticket) (sealed []byte, err error) {
-	raw, err := (&net.Dialer{Timeout: handshakeTimeout}).DialContext(ctx, "tcp", address)
+	raw, err := tcp.DialerOr((&net.Dialer{Timeout: handshakeTimeout}).DialContext)(ctx, "tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("reach the node that holds the invitation: %w", err)
 	}

@@ -37,8 +37,12 @@ func (l listener) Accept() (net.Conn, error) {
 	return adopt(plain)
 }
 
-// Dial is DialContext of the zero net.Dialer.
+// Dial is DialContext of the zero net.Dialer, unless the context is of WithDialer.
 func Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	return DialerOr(dialHost)(ctx, network, address)
+}
+
+func dialHost(ctx context.Context, network, address string) (net.Conn, error) {
 	plain, err := new(net.Dialer).DialContext(ctx, network, address)
 	if err != nil {
 		return nil, err

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -63,8 +64,9 @@ func New(o Options) (*Client, error) {
 			return nil, fmt.Errorf("%s contains no PEM certificate", o.CAFile)
 		}
 	}
-	c.transport = apiclient.NewTransport(&tls.Config{RootCAs: c.roots, MinVersion: tls.VersionTLS12})
-	c.http = &http.Client{Transport: c.transport}
+	transport := apiclient.NewTransport(&tls.Config{RootCAs: c.roots, MinVersion: tls.VersionTLS12})
+	transport.DialContext = tcp.DialerOr(transport.DialContext)
+	c.transport, c.http = transport, &http.Client{Transport: transport}
 	return c.connect(o.Addresses)
 }
 

@@ -1,6 +1,7 @@
 package compaction
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -39,6 +40,7 @@ type Config struct {
 	DataDir                string
 	Disk                   interface{ State() reserve.State }
 	AllowsStableConversion func() bool
+	SnapshotEntries        uint64
 	Logger                 *slog.Logger
 }
 
@@ -95,7 +97,7 @@ func (c *Compactor) SinceSnapshot() (sizeBytes uint64, overdue bool) {
 
 func (c *Compactor) due() bool {
 	entries, sizeBytes := c.store.Since()
-	return entries >= compactEntries || sizeBytes >= compactBytes || c.requested.Load()
+	return entries >= cmp.Or(c.config.SnapshotEntries, compactEntries) || sizeBytes >= compactBytes || c.requested.Load()
 }
 
 // adaptTrailing converts trailingBytes into a number of entries, using the mean size of those since the last snapshot.
@@ -105,7 +107,7 @@ func (c *Compactor) adaptTrailing() error {
 		return nil
 	}
 	settings := c.engine.Raft().ReloadableConfig()
-	settings.TrailingLogs = trailingEntries(entries, sizeBytes)
+	settings.TrailingLogs = cmp.Or(c.config.SnapshotEntries, trailingEntries(entries, sizeBytes))
 	if c.config.Disk.State().Short() {
 		settings.TrailingLogs = protocol.MaxAppendEntries
 	}

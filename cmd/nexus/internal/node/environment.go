@@ -36,8 +36,8 @@ type Environment struct {
 
 	// DiskSpace measures the disk of the data directory for the reserve. The sizes in a node's status are the host's.
 	DiskSpace func(dir string) (freeBytes, totalBytes uint64, err error)
-	// Store has the file system of the store and its snapshots; the zero value is the host's, which the log and all other
-	// files always use.
+	// Store has the file system of the store and its snapshots; the zero value is the host's, which all other files
+	// use. Overrides.Raft can give the log another one.
 	Store fsm.StoreOptions
 
 	// Processors returns how many queries may compute at once.
@@ -57,7 +57,8 @@ type Environment struct {
 // Overrides let tests change what no setting reaches, such as an interval. Each is called with what the node has assembled,
 // just before it is used, and may be nil.
 type Overrides struct {
-	Raft func(*raft.Config)
+	Machine func(*fsm.Config)
+	Raft    func(*raft.Config)
 	// Applier wraps the state machine that Raft calls.
 	Applier func(*fsm.Machine) raft.Machine
 	Service func(*api.Config)

@@ -91,11 +91,11 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 	if waiter.command == nil { // a command that opens a stopped node checks its records, and leaves no images behind
 		cache = fsm.CacheOptions{Dir: filepath.Join(c.DataDir, provision.FolderCache), SpareBytes: n.reserve.SpareBytes}
 	}
-	n.machine, err = fsm.Open(fsm.Config{
+	n.machine, err = fsm.Open(overridden(fsm.Config{
 		Dir: filepath.Join(c.DataDir, provision.FolderMachine), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
 		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries, Cache: cache,
 		Store: n.env.Store.OnDiskFull(func() { waiter.Await() }),
-	})
+	}, n.env.Overrides.Machine))
 	if err != nil {
 		return fmt.Errorf("open the state machine: %w", err)
 	}
