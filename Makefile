@@ -67,6 +67,12 @@ kit: ## the openCypher TCK, totals by category
 differential: ## generated queries under every kind of plan, and against the binary of 6e0b9c8; NEXUS_SEED draws others
 	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -tags system -count=1 -timeout 90m -v ./graph/cypher/internal/differential
 
+.PHONY: simulate
+MINUTES ?= 10
+simulate: ## the simulation with new seeds, for MINUTES; docs/SIMULATION.md has the FLAGS
+	$(GO) test -c -o bin/simulate ./scripts/test/simulation
+	bin/simulate -minutes $(MINUTES) $(FLAGS)
+
 .PHONY: budgets
 budgets: ## rewrites the counts in scripts/test/budget/budgets.txt that have left their tolerance
 	NEXUS_BUDGETS=$(CURDIR)/scripts/test/budget/budgets.txt $(GO) test -count=1 -p 1 -run '^TestBudgets_' ./scripts/test/budget ./scripts/bench/shapes

@@ -93,32 +93,6 @@ func TestCells_Placement(t *testing.T) {
 	})
 }
 
-func TestCells_TheHubReachesATenantWhereItIs(t *testing.T) {
-	withCells(t, func(t *testing.T, s *service, home, east *cell) {
-		u := s.register("ada", "pro")
-		for _, to := range []*cell{east, home} {
-			s.beginMove(u.tenant, to)
-			s.hub.Change(u.id, `{"status":"suspended"}`) // during the move
-			s.settle(u.tenant)
-			time.Sleep(2 * time.Second)
-			for _, via := range s.cells {
-				expect(t, "suspended", via.query(0, u.key, "RETURN 1"), refusal.TenantSuspended)
-			}
-			s.hub.Change(u.id, `{"status":"active"}`)
-			id, key := s.hub.Key(u.token, "")
-			time.Sleep(2 * time.Second)
-			for _, via := range s.cells {
-				via.must(t, key, "RETURN 1")
-			}
-			s.hub.Revoke(u.token, id)
-			time.Sleep(2 * time.Second)
-			for _, via := range s.cells {
-				expect(t, "revoked", via.query(0, key, "RETURN 1"), refusal.InvalidToken)
-			}
-		}
-	})
-}
-
 func TestCells_WhatAMoveCarries(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		tenant, key := s.tenantIn(east, "shop", "home")

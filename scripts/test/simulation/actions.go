@@ -1,0 +1,137 @@
+package simulation
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/test/simulation/history"
+)
+
+// action is something that can happen to a service.
+type action struct {
+	name string
+	// group is the set of actions with which it is enabled; "" is always enabled.
+	group string
+	// weight is how often it is drawn, relative to others.
+	weight int
+	// level is the feature level that it needs.
+	level uint32
+	run   func(step)
+}
+
+const newest = command.FeatureLevel
+
+var actions = []action{
+	{"start", "", 0, 0, start},
+	{"end", "", 0, 0, end},
+	{"check", "", 1, 0, checkService},
+	{"wait", "", 2, 0, func(s step) { time.Sleep(choose(s, "for", time.Second, 3*time.Second, 15*time.Second)) }},
+	{"finalize", "", 6, 0, finalize},
+
+	{"tenant-create", "", 3, 0, createTenant},
+	{"write", "", 12, 0, write},
+	{"read", "", 4, 0, read},
+	{"writes", "", 2, 0, writeMany},
+	{"transaction", "transactions", 6, 0, transaction},
+	{"begin", "transactions", 3, 0, begin},
+	{"commit", "transactions", 4, 0, commit},
+	{"batches", "transactions", 2, command.LevelOperations, writeBatches},
+	{"database", "schema", 4, 0, toggleDatabase},
+	{"schema", "schema", 8, command.LevelOperations, changeSchema},
+	{"churn", "bulk", 3, 0, churn},
+	{"large-write", "bulk", 1, command.LevelLargeWrites, writeLarge},
+	{"ingest", "imports", 2, command.LevelOperations, ingest},
+	{"import", "imports", 4, command.LevelOperations, beginImport},
+	{"import-resume", "imports", 3, command.LevelOperations, resumeImport},
+	{"memory", "imports", 3, command.LevelOperations, changeMemory},
+
+	{"key-create", "keys", 3, 0, createKey},
+	{"key-derive", "keys", 3, command.LevelNarrowKeys, deriveKey},
+	{"key-end", "keys", 5, 0, endKey},
+	{"key-probe", "keys", 3, 0, probeEndedKey},
+	{"operator-key", "keys", 3, 0, createOperatorKey},
+	{"operator-key-end", "keys", 3, 0, endOperatorKey},
+
+	{"user-create", "", 4, 0, createUser},
+	{"status", "accounts", 5, 0, deactivate},
+	{"reactivate", "accounts", 4, 0, reactivate},
+	{"plan", "accounts", 3, 0, changePlan},
+	{"exhaust", "accounts", 2, 0, exhaustQuota},
+	{"burst", "accounts", 1, 0, exceedRate},
+	{"kill-query", "accounts", 1, 0, killQuery},
+	{"hub-event", "accounts", 1, 0, sendHubEvent},
+	{"hub-fault", "network", 2, 0, disturbHub},
+	{"days", "time", 2, 0, passDays},
+
+	{"node-join", "members", 3, 0, joinNode},
+	{"node-drain", "members", 3, 0, drainNode},
+	{"node-remove", "members", 2, 0, removeNode},
+	{"leader", "members", 3, 0, transferLeader},
+	{"maintain", "members", 2, command.LevelBounds, maintain},
+	{"recover", "members", 1, 0, recoverCell},
+
+	{"backup", "backups", 6, 0, takeBackup},
+	{"restore-copy", "backups", 2, command.LevelOperations, restoreCopy},
+	{"restore-replace", "backups", 3, command.LevelRestoreInPlace, restoreInPlace},
+	{"restore-undo", "backups", 2, command.LevelRestoreInPlace, undoRestore},
+	{"restore-discard", "backups", 2, command.LevelRestoreInPlace, discardRestore},
+	{"restore-beside", "backups", 1, 0, restoreBeside},
+	{"restore-cell", "backups", 3, 0, restoreCell},
+
+	{"cell-add", "cells", 5, newest, addCell},
+	{"move", "cells", 12, newest, moveTenant},
+	{"cell-drain", "cells", 4, newest, drainCell},
+	{"cell-lose", "cells", 1, newest, loseCell},
+
+	{"crash", "crashes", 7, 0, crash},
+	{"restart", "crashes", 5, 0, restart},
+	{"cut", "network", 3, 0, cut},
+	{"freeze", "network", 3, 0, freeze},
+	{"slow", "network", 1, 0, slowLinks},
+	{"disk", "crashes", 2, 0, fillDisk},
+	{"clock", "time", 4, 0, stepClock},
+	{"doctor", "", 2, 0, askDoctor},
+	{"repair", "", 4, 0, func(s step) { s.need(s.disturbed()); s.repair() }},
+}
+
+// Actions returns the names of the actions that are drawn.
+func Actions() (names []string) {
+	for _, a := range actions {
+		if a.weight > 0 {
+			names = append(names, a.name)
+		}
+	}
+	return names
+}
+
+// Draws reports whether a seed draws all of some actions.
+func Draws(seed uint64, names []string) bool {
+	steps := draw(seed)
+	return !slices.ContainsFunc(names, func(name string) bool {
+		return !slices.ContainsFunc(steps, func(s history.Step) bool { return s.Action == name })
+	})
+}
+
+// draw returns the actions of a seed. Their choices are made as they run. A seed enables half of the groups, and in those it
+// omits some actions and favours others, so that rare ones meet, and none always undoes another (swarm testing).
+func draw(seed uint64) []history.Step {
+	steps := []history.Step{{Action: "start"}, {Number: 1, Action: "tenant-create"}, {Number: 2, Action: "user-create"}}
+	var names []string
+	random := steps[0].Random(seed, "actions")
+	for _, a := range actions {
+		factor := 1
+		if a.group != "" {
+			factor = steps[0].Random(seed, "group "+a.group).IntN(2) * []int{0, 2, 2, 2, 2, 5}[random.IntN(6)]
+		}
+		names = append(names, slices.Repeat([]string{a.name}, factor*a.weight)...)
+	}
+	for range 40 + random.IntN(80) {
+		steps = append(steps, history.Step{Number: len(steps), Action: names[random.IntN(len(names))]})
+	}
+	// The service may shrink at last, when its cells hold all that the run has left in them.
+	for range 4 * random.IntN(2) {
+		steps = append(steps, history.Step{Number: len(steps), Action: "cell-drain"})
+	}
+	return steps
+}

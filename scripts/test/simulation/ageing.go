@@ -1,0 +1,89 @@
+package simulation
+
+import (
+	"bytes"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"testing/synctest"
+	"time"
+
+	"github.com/hivellm/nexus/api/types"
+)
+
+// An aged database may cost twice as much as a fresh copy, and this much more.
+const memorySlack, diskSlack, quotaSlack = 1 << 20, 1 << 20, 4 << 10
+
+var residentBytes = regexp.MustCompile(`(?m)^nexus_resident_bytes (\S+)`)
+
+// costs returns the memory and the disk space that a node's databases take.
+func costs(w *world, c *cell) (memory, disk int) {
+	h := c.hosts[0]
+	found := residentBytes.FindSubmatch(w.call(h, c.ownKey, "GET /metrics", nil).Body)
+	if found == nil {
+		w.fail("ageing", "%s has no metrics", h)
+	}
+	tables := map[string]int{} // a snapshot has links to them
+	eachFile(w, filepath.Join(h.Dir, "machine"), func(path string, content []byte) { tables[filepath.Base(path)] = len(content) })
+	for _, size := range tables {
+		disk += size
+	}
+	return int(decode[float64](w, found[1])), disk
+}
+
+func eachFile(w *world, dir string, visit func(path string, content []byte)) {
+	synctest.Wait()
+	w.check(filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		content, err := os.ReadFile(path)
+		visit(path, content)
+		return err
+	}))
+}
+
+// checkAgeing compares a cell with one that is restored from a new backup, and its tenants with copies. All have just been read.
+func checkAgeing(s step, c *cell) {
+	tenants := filter(s.tenantsIn(c), (*tenant).works)
+	if len(tenants) == 0 {
+		return
+	}
+	memory, disk := costs(s.world, c)
+	b := createBackup(s, c, "full")
+	fresh := openBeside(s, b, false)
+	freshMemory, freshDisk := costs(s.world, fresh)
+	fresh.destroy()
+	if !(s.churned && s.avoid(deadPages)) && memory > 2*freshMemory+memorySlack {
+		s.fail("ageing", "the memory of %s is %d bytes, and that of a fresh copy %d", c, memory, freshMemory)
+	}
+	if !(s.churned && s.avoid(erasedDataStays)) && len(s.erased) == 0 && disk > 2*freshDisk+diskSlack {
+		s.fail("erasure", "the store of %s has %d bytes, and that of a fresh copy %d", c, disk, freshDisk)
+	}
+	charged := func(t *tenant) uint64 {
+		return decode[types.Usage](s.world, s.must("tenant", "usage", t.argument())).Storage.Used
+	}
+	for _, t := range b.copyable(s.world) {
+		if aged, copied := charged(t), charged(copyTenant(s, b, t, s.unique("copy"))); aged > 2*copied+quotaSlack {
+			s.fail("ageing", "the quota of %s counts %d bytes, and that of a fresh copy %d", t, aged, copied)
+		}
+	}
+}
+
+// checkErasure checks that no node has data which was deleted more than a day ago.
+func checkErasure(w *world) {
+	if len(w.erased) == 0 || w.avoid(erasedDataStays) {
+		return
+	}
+	time.Sleep(time.Minute)
+	for _, h := range w.hosts() {
+		eachFile(w, h.Dir, func(path string, content []byte) {
+			if slices.ContainsFunc(w.erased, func(text string) bool { return bytes.Contains(content, []byte(text[:32])) }) {
+				w.fail("erasure", "%s has data that was deleted days ago", path)
+			}
+		})
+	}
+	w.erased = nil
+}

@@ -1,0 +1,166 @@
+package simulation
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/test/simulation/model"
+)
+
+// backup is a file or a moment of the archived log, and what the model held then.
+type backup struct {
+	name, kind string
+	// source are the arguments that name it.
+	source []string
+	time   time.Time
+	cell   *cell
+	// accounts has the tenants that were certainly in the cell. If complete, there were no others, and the model was certain.
+	accounts map[*tenant]model.Account
+	complete bool
+
+	moves        map[*tenant]int
+	level        uint32
+	member       bool
+	cells        []*cell
+	operatorKeys model.Keys
+	checked      bool
+}
+
+func (b *backup) String() string { return b.name }
+
+func takeBackup(s step) {
+	s.need(len(s.backups) < maxBackups)
+	c, kinds := choose(s, "cell", s.cells...), []string{"full", "full", "incremental", "export"}
+	if s.scheduled {
+		kinds = append(kinds, "moment", "moment", "moment")
+	}
+	s.backups = append(s.backups, createBackup(s, c, choose(s, "kind", kinds...)))
+}
+
+func createBackup(s step, c *cell, kind string) *backup {
+	b := &backup{
+		name: s.name("b"), kind: kind, cell: c, source: []string{s.path(s.unique("backup") + ".nxb")}, accounts: map[*tenant]model.Account{},
+		level: s.level, member: c.member, cells: s.cells, operatorKeys: s.operatorKeys, complete: kind != "export", moves: map[*tenant]int{},
+	}
+	tenants := s.tenants
+	switch kind {
+	case "full":
+		s.at(c.hosts...).must("backup", "create", b.source[0])
+	case "incremental":
+		dir := c.dir + "-backups/"
+		if _, err := os.Stat(dir); err != nil {
+			s.repair()
+			s.at(c.hosts...).must("backup", "create", dir)
+		}
+		time.Sleep(time.Second) // files are named by their time
+		b.source[0] = decode[struct{ File string }](s.world, s.at(c.hosts...).must("backup", "create", dir, "--incremental")).File
+	case "export":
+		tenants = []*tenant{s.working(func(t *tenant) bool { return t.cell == c })}
+		s.must("tenant", "export", tenants[0].argument(), b.source[0])
+	case "moment":
+		if s.faults["clock"] {
+			s.repair()
+		}
+		time.Sleep(5 * time.Millisecond)
+		b.time = time.Now()
+		b.source = []string{c.settings["backup.target"], "--to", b.time.UTC().Format("2006-01-02T15:04:05.000Z")}
+		time.Sleep(5 * time.Millisecond)
+	}
+	for _, t := range tenants {
+		b.complete = b.complete && t.certain() && t.movingTo == nil
+		if t.cell == c && t.movingTo == nil && !t.announced {
+			b.accounts[t], b.moves[t] = t.Account, t.moves
+		}
+	}
+	return b
+}
+
+// advertised reports whether a backup must restore: a file always, a moment if "backup list" includes it. It ends all faults.
+func (b *backup) advertised(w *world) bool {
+	if w.repair(); b.kind != "moment" {
+		return true
+	}
+	if w.wrongClock && w.avoid(clockStepCutsRestore) {
+		return false
+	}
+	time.Sleep(time.Until(b.time.Add(11 * time.Second))) // the log is archived every ten
+	if age := time.Since(b.time); (w.pruning && age > 90*time.Second || age > 72*time.Hour) && slices.Contains(w.cells, b.cell) {
+		return false // it may be pruned before the restore reads it
+	}
+	type listed struct {
+		Time  time.Time
+		Until time.Time `json:"restorable_until"`
+	}
+	list := decode[struct{ Backups []listed }](w, w.offline("", "backup", "list", b.source[0]))
+	return slices.ContainsFunc(list.Backups, func(l listed) bool { return l.Time.Before(b.time) && l.Until.After(b.time) })
+}
+
+func (b *backup) restoreCommand(arguments ...string) []string {
+	if b.kind == "export" {
+		return slices.Concat([]string{"tenant", "import"}, b.source, arguments)
+	}
+	return slices.Concat([]string{"backup", "restore"}, b.source, arguments)
+}
+
+// active returns the tenants that worked at the time of the backup, and still exist.
+func (b *backup) active(w *world) []*tenant {
+	return filter(w.tenants, func(t *tenant) bool {
+		return b.accounts[t].Status == model.Active && t.Status != model.Deleted && t.ID == b.accounts[t].ID
+	})
+}
+
+// copyable returns those of them that were within their limits.
+func (b *backup) copyable(w *world) []*tenant {
+	return filter(b.active(w), func(t *tenant) bool {
+		a := b.accounts[t]
+		return w.level >= command.LevelOperations && a.Content.Nodes() <= a.Plan.Nodes && len(a.Content) <= a.Plan.Databases
+	})
+}
+
+// checkBackup restores a backup as a cluster, and one of its tenants.
+func checkBackup(s step, b *backup) {
+	if b.checked = true; b.kind != "export" {
+		openBeside(s, b, false).destroy()
+	}
+	if tenants := b.copyable(s.world); len(tenants) > 0 {
+		copyTenant(s, b, tenants[s.serial%len(tenants)], s.unique("copy"))
+	}
+}
+
+func restoreBeside(s step) {
+	b, standalone := choose(s, "backup", filter(s.backups, func(b *backup) bool { return b.kind != "export" })...), s.flag("standalone")
+	s.need(!(standalone && b.member && s.avoid(standaloneCopyFails)) && b.advertised(s.world))
+	s.offline("", append([]string{"backup", "verify"}, b.source...)...)
+	openBeside(s, b, standalone).destroy()
+}
+
+// openBeside restores a backup as a node that has no contact with the service or the hub, and compares its tenants.
+func openBeside(s step, b *backup, standalone bool) (c *cell) {
+	if standalone {
+		c = &cell{dir: s.path(s.unique("standalone")), settings: map[string]string{"mode": "standalone", "auth.required": "true"}}
+		h := c.addHost(s, s.name("n"))
+		s.offline("", b.restoreCommand("--data", h.Dir, "--standalone")...)
+		c.ownKey = readKey(s.world, h.Dir)
+	} else {
+		c = createCluster(s, "beside", 1, b.restoreCommand()...)
+		clear(c.settings)
+	}
+	c.hosts[0].Partition(-1)
+	startCluster(s.world, c)
+	operator := s.at(c.hosts...).as(c.ownKey)
+	if b.member {
+		operator.must("cell", "leave", "--force")
+	}
+	for _, t := range b.active(s.world) {
+		then := &tenant{name: fmt.Sprintf("%s of the %s backup %s", t, b.kind, b), Account: b.accounts[t]}
+		if !strings.HasPrefix(then.Keys[0].Text, "nx_") { // only the hub knows that key
+			then.Keys = model.Keys{issuedKey(s.world, "first", operator.must("key", "create", "--name", "first", "--tenant", t.argument()))}
+		}
+		compare(s.world, "backup", then, c.hosts...)
+	}
+	return c
+}

@@ -1,0 +1,140 @@
+package simulation
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/hivellm/nexus/scripts/test/simulation/site"
+)
+
+func (w *world) disturbed() bool { return len(w.faults) > 0 }
+
+// victims chooses a node, or all nodes of a cell.
+func victims(s step) []*site.Host {
+	c := choose(s, "cell", s.cells...)
+	if len(c.hosts) == 1 || choose(s, "all", false, false, true) {
+		return c.hosts
+	}
+	return []*site.Host{choose(s, "node", c.hosts...)}
+}
+
+// crash ends nodes, at once or during the next steps.
+func crash(s step) {
+	hosts, how := victims(s), choose(s, "how", "kill", "power", "power", "terminate")
+	delay := time.Duration(choose(s, "after_hops", 0, 0, 1, 2, 3, 5, 8, 13, 40))*s.latency + s.latency/2
+	s.faults["crash"] = true
+	s.crashes.Go(func() {
+		time.Sleep(delay)
+		s.logf("%s %v", how, hosts)
+		var err error
+		if how != "terminate" {
+			err = s.site.Crash(how == "power", hosts...)
+		}
+		for _, h := range hosts {
+			err = errors.Join(err, h.Terminate())
+		}
+		if err != nil {
+			panic(err)
+		}
+	})
+}
+
+// restart starts the nodes that are down, and leaves the other faults.
+func restart(s step) {
+	s.need(s.faults["crash"] && !s.faults["disk"])
+	s.crashes.Wait()
+	for _, h := range s.hosts() {
+		s.check(h.Start())
+	}
+}
+
+func cut(s step) {
+	s.need(len(s.hosts()) > 1)
+	for _, h := range victims(s) {
+		h.Partition(s.Number)
+	}
+	s.faults["cut"] = true
+}
+
+func freeze(s step) {
+	s.need(len(s.hosts()) > 1 && !s.faults["freeze"])
+	choose(s, "node", s.hosts()...).Freeze(true)
+	s.faults["freeze"] = true
+}
+
+func slowLinks(s step) {
+	s.site.SetLatency(choose(s, "latency", 30*time.Millisecond, 150*time.Millisecond))
+	s.faults["slow"] = true
+}
+
+func fillDisk(s step) {
+	choose(s, "node", s.hosts()...).SetFreeBytes(choose[uint64](s, "free", 0, site.ReserveBytes/4))
+	s.faults["disk"] = true
+}
+
+func stepClock(s step) {
+	hosts, ahead := victims(s), choose(s, "by", -time.Minute, 3*time.Second, time.Minute, time.Minute, time.Hour, 24*time.Hour)
+	s.need(ahead < time.Hour || !s.avoid(logTimeRunsAhead))
+	for _, h := range hosts {
+		h.SetClock(ahead)
+	}
+	s.faults["clock"], s.wrongClock = true, true
+}
+
+// passDays stops the whole service for days or months.
+func passDays(s step) {
+	days := time.Duration(choose(s, "days", 2, 31, 120)) * 24 * time.Hour
+	s.repair()
+	checkUsage(s.world)
+	for _, h := range s.hosts() {
+		s.check(h.Terminate())
+	}
+	time.Sleep(days)
+	s.report.Stopped += days
+	for _, t := range s.tenants {
+		if t.announced = true; days > 6*24*time.Hour {
+			t.importing, t.undo = nil, nil
+		}
+	}
+	s.faults["crash"] = true
+	s.repair()
+	checkMonth(s.world)
+	checkErasure(s.world)
+}
+
+// repair ends all faults, and waits until everything that was begun has ended and the model is certain.
+func (w *world) repair() {
+	if w.disturbed() {
+		w.crashes.Wait()
+		w.logf("REPAIR %v", slices.Sorted(maps.Keys(w.faults)))
+		w.site.SetLatency(w.latency)
+		if w.faults["hub"] {
+			w.hub.call(serviceKey, "POST /dev/faults", object{})
+		}
+		for _, h := range w.hosts() {
+			h.Freeze(false)
+			h.Partition(0)
+			h.SetClock(0)
+			h.SetFreeBytes(site.DiskBytes)
+		}
+		for _, h := range w.hosts() {
+			w.check(h.Start())
+		}
+		clear(w.faults)
+		time.Sleep(spreadTime)
+		awaitSound(w)
+		for _, t := range w.tenants {
+			awaitMove(w, t, true)
+		}
+	}
+	for _, t := range w.tenants {
+		if awaitMove(w, t, false); t.announced {
+			awaitAccount(w, t)
+		}
+		if len(t.Possible) > 0 {
+			compare(w, "data", t, w.hosts()...)
+		}
+	}
+}

@@ -1,0 +1,130 @@
+package simulation_test
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/simulation"
+	"github.com/hivellm/nexus/scripts/test/simulation/history"
+	"github.com/hivellm/nexus/scripts/test/simulation/search"
+	"github.com/hivellm/nexus/scripts/test/size"
+)
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// run runs a seed or a file. The files of a run that fails are kept.
+func run(t *testing.T, source string) history.Report {
+	h, err := load(source)
+	check(t, err)
+	dir, err := os.MkdirTemp(*out, "nexus-simulation-")
+	check(t, err)
+	r, err := search.Run(h, nil, dir)
+	if check(t, err); r.Failure == "" {
+		check(t, os.RemoveAll(dir))
+		return r
+	}
+	if len(h.Steps) == 0 {
+		r, err = search.Shorten(r, nil, dir, *shorten)
+		check(t, err)
+	}
+	t.Errorf("%s\n%sThe log is in %s.", r.Failure, r.History, dir)
+	return r
+}
+
+// runHere runs -replay in this process. There can be only one such run: compressors that the product shares belong to the
+// bubble that has first used them.
+func runHere(t *testing.T) {
+	h, err := load(*replay)
+	check(t, err)
+	names, err := sought()
+	check(t, err)
+	dir, err := outputDir()
+	check(t, err)
+	bubble.Test(t, func(t *testing.T) {
+		r, err := simulation.Run(simulation.Options{History: h, Seek: names, Dir: dir})
+		if check(t, err); r.Failure != "" {
+			t.Error(r.Failure)
+		}
+	})
+	t.Logf("The steps and the log are in %s.", dir)
+}
+
+// TestSimulation runs the saved histories and some fixed seeds. Together they must use every action, command and route.
+func TestSimulation(t *testing.T) {
+	if *replay != "" {
+		runHere(t)
+		return
+	}
+	sources, err := filepath.Glob("testdata/histories/*.txt")
+	check(t, err)
+	for seed := range size.Of(0, 10) {
+		sources = append(sources, strconv.Itoa(seed+1))
+	}
+	var used []string
+	ran := 0
+	for _, source := range sources {
+		t.Run(strings.TrimSuffix(filepath.Base(source), ".txt"), func(t *testing.T) {
+			r := run(t, source)
+			used, ran = slices.Concat(used, r.Seen, r.Completed), ran+1
+		})
+	}
+	if ran < len(sources) || t.Failed() {
+		return
+	}
+	for name, pattern := range features(t) {
+		if !slices.ContainsFunc(used, regexp.MustCompile("^"+pattern+"$").MatchString) {
+			t.Errorf("no run has used %s: let an action use it, and add that step to a history", name)
+		}
+	}
+}
+
+// unusable has what no client can bring about.
+var unusable = []string{
+	"command SetClock", // nothing proposes it
+	"DELETE /mcp",      // always 405
+}
+
+// features returns the actions, log commands and mutating routes, each with a pattern for its use in a report.
+func features(t *testing.T) map[string]string {
+	patterns := map[string]string{}
+	for _, name := range simulation.Actions() {
+		patterns["action "+name] = name
+	}
+	table, err := os.ReadFile("../../../fsm/command/table.go")
+	check(t, err)
+	for _, kind := range regexp.MustCompile(`kind(\w+) +kind = (\d+)`).FindAllStringSubmatch(string(table), -1) {
+		patterns["command "+kind[1]] = "command " + kind[2]
+	}
+	var reference struct{ Paths map[string]map[string]any }
+	bubble.Test(t, func(t *testing.T) {
+		c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})
+		check(t, json.Unmarshal(c.Nodes[0].Do("GET", "/openapi.json", c.OperatorKey, "").Body.Bytes(), &reference))
+	})
+	for path, methods := range reference.Paths {
+		for method := range methods {
+			if route := strings.ToUpper(method) + " " + path; method != "get" {
+				patterns[route] = regexp.MustCompile(`\{\w+\}`).ReplaceAllString(route, "[^/]+")
+			}
+		}
+	}
+	for _, name := range unusable {
+		if patterns[name] == "" {
+			t.Errorf("there is no %s, or the commands and routes were not found", name)
+		}
+		delete(patterns, name)
+	}
+	return patterns
+}

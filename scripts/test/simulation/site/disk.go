@@ -1,0 +1,157 @@
+package site
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"syscall"
+)
+
+// disk knows how to undo what one run of a node has written and not synced. The files are the host's, so that commands can read
+// them, but no sync reaches the host. Files and directories are known by their inodes, as they may be renamed or linked.
+//
+// Deletions, renames across directories, and the names in the data directory itself are durable at once.
+type disk struct {
+	root string
+
+	mu    sync.Mutex
+	files map[uint64]*unsyncedFile  // guarded by mu
+	names map[uint64][]unsyncedName // guarded by mu; by directory, in order
+}
+
+type unsyncedFile struct {
+	handle      *os.File // also keeps the inode from being reused
+	size        int64    // at the last sync
+	overwritten []extent
+}
+
+type extent struct {
+	offset int64
+	data   []byte
+}
+
+// unsyncedName is a name that was created, or given to what had the name from. replaced is what a file of that name had held.
+type unsyncedName struct {
+	name, from string
+	replaced   []byte
+}
+
+func newDisk(root string) *disk {
+	return &disk{root: root, files: map[uint64]*unsyncedFile{}, names: map[uint64][]unsyncedName{}}
+}
+
+func (d *disk) close() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, f := range d.files {
+		_ = f.handle.Close()
+	}
+	clear(d.files)
+}
+
+// inodeOf returns 0 for a path that does not exist.
+func inodeOf(path string) uint64 {
+	info, err := os.Stat(path)
+	if err != nil {
+		return 0
+	}
+	return info.Sys().(*syscall.Stat_t).Ino
+}
+
+// watch begins to follow a file that was opened for writing.
+func (d *disk) watch(path string) (inode uint64, err error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if inode = inodeOf(path); d.files[inode] != nil {
+		return inode, nil
+	}
+	f := &unsyncedFile{}
+	if f.handle, err = os.Open(path); err != nil {
+		return 0, err
+	}
+	d.files[inode] = f
+	f.size, err = f.handle.Seek(0, io.SeekEnd)
+	return inode, err
+}
+
+// overwriting keeps the synced part of a range that is about to change.
+func (d *disk) overwriting(inode uint64, from, to int64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if f := d.files[inode]; f != nil && from < f.size {
+		data := make([]byte, min(to, f.size)-from)
+		n, _ := f.handle.ReadAt(data, from) // the rest was kept when it was truncated
+		f.overwritten = append(f.overwritten, extent{from, data[:n]})
+	}
+}
+
+func (d *disk) named(path string, change unsyncedName) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if dir := filepath.Dir(path); dir != d.root {
+		inode := inodeOf(dir)
+		change.name = filepath.Base(path)
+		d.names[inode] = append(d.names[inode], change)
+	}
+}
+
+// sync makes a file's content or a directory's names durable.
+func (d *disk) sync(inode uint64) (err error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	delete(d.names, inode)
+	if f := d.files[inode]; f != nil {
+		f.overwritten = nil
+		f.size, err = f.handle.Seek(0, io.SeekEnd)
+	}
+	return err
+}
+
+// copyTree copies a file or a directory, as it is or with only what is synced. Nothing may write meanwhile.
+func (d *disk) copyTree(from, to string, onlySynced bool) error {
+	entries, err := os.ReadDir(from)
+	if errors.Is(err, syscall.ENOTDIR) {
+		return d.copyFile(from, to, onlySynced)
+	}
+	err = errors.Join(err, os.Mkdir(to, 0o700))
+	for _, entry := range entries {
+		err = errors.Join(err, d.copyTree(filepath.Join(from, entry.Name()), filepath.Join(to, entry.Name()), onlySynced))
+	}
+	if onlySynced {
+		for _, change := range slices.Backward(d.names[inodeOf(from)]) {
+			err = errors.Join(err, change.undo(to))
+		}
+	}
+	return err
+}
+
+func (c unsyncedName) undo(dir string) error {
+	path := filepath.Join(dir, c.name)
+	if c.from == "" {
+		return os.RemoveAll(path)
+	}
+	if err := os.Rename(path, filepath.Join(dir, c.from)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if c.replaced == nil {
+		return nil
+	}
+	return os.WriteFile(path, c.replaced, 0o600)
+}
+
+func (d *disk) copyFile(from, to string, onlySynced bool) error {
+	content, err := os.ReadFile(from)
+	if f := d.files[inodeOf(from)]; f != nil && onlySynced {
+		synced := make([]byte, f.size)
+		copy(synced, content)
+		for _, old := range slices.Backward(f.overwritten) {
+			copy(synced[old.offset:], old.data)
+		}
+		content = synced
+	}
+	return errors.Join(err, os.WriteFile(to, content, 0o600))
+}

@@ -1,0 +1,95 @@
+package site
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+// scribble creates, appends, syncs and renames at random.
+func scribble(seed uint64, files vfs.FS, dir string) {
+	random := rand.New(rand.NewPCG(seed, 0))
+	syncDirectory := func(path string) {
+		opened := must(files.OpenDir(path))
+		defer opened.Close()
+		must(0, opened.Sync())
+	}
+	must(0, files.MkdirAll(dir, 0o700))
+	syncDirectory(filepath.Dir(dir))
+	var open []vfs.File
+	var paths []string
+	for step := range 30 {
+		path, at := filepath.Join(dir, fmt.Sprint(step)), random.IntN(max(1, len(open)))
+		switch kind := random.IntN(6); {
+		case kind == 0 || len(open) == 0:
+			open, paths = append(open, must(files.Create(path, ""))), append(paths, path)
+		case kind == 1:
+			must(0, open[at].Sync())
+		case kind == 2:
+			syncDirectory(dir)
+		case kind == 3:
+			must(0, files.Rename(paths[at], path))
+			paths[at] = path
+		default:
+			must(fmt.Fprint(open[at], step))
+		}
+	}
+	for _, file := range open {
+		must(0, file.Close())
+	}
+}
+
+func contents(files vfs.FS, dir string) map[string]string {
+	all := map[string]string{}
+	for _, name := range must(files.List(dir)) {
+		file := must(files.Open(filepath.Join(dir, name)))
+		all[name] = string(must(io.ReadAll(file)))
+		must(0, file.Close())
+	}
+	return all
+}
+
+func TestDisk_LosesWhatPebblesCrashableFileSystemLoses(t *testing.T) {
+	for seed := range uint64(100) {
+		d, reference, crashed := newDisk(t.TempDir()), vfs.NewCrashableMem(), filepath.Join(t.TempDir(), "crashed")
+		scribble(seed, newStoreFiles(d), filepath.Join(d.root, "store"))
+		scribble(seed, reference, "/store")
+		must(0, d.copyTree(d.root, crashed, true))
+		d.close()
+		got, want := contents(vfs.Default, filepath.Join(crashed, "store")), contents(reference.CrashClone(vfs.CrashCloneCfg{}), "/store")
+		if !maps.Equal(got, want) {
+			t.Fatalf("seed %d: got %v, want %v", seed, got, want)
+		}
+	}
+}
+
+func TestDisk_UndoesOverwritesOnlyWithoutPower(t *testing.T) {
+	d := newDisk(t.TempDir())
+	defer d.close()
+	file := must(d.OpenFile(filepath.Join(d.root, "log"), os.O_CREATE|os.O_RDWR))
+	defer file.Close()
+	must(file.WriteAt([]byte("synced"), 0))
+	must(0, file.Sync())
+	must(0, file.Truncate(3))
+	must(file.WriteAt([]byte("omething"), 1))
+	for losesPower, want := range map[bool]string{true: "synced", false: "something"} {
+		crashed := filepath.Join(t.TempDir(), "crashed")
+		must(0, d.copyTree(d.root, crashed, losesPower))
+		if got := contents(vfs.Default, crashed)["log"]; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

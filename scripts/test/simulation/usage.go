@@ -1,0 +1,115 @@
+package simulation
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/scripts/test/simulation/model"
+	"github.com/hivellm/nexus/scripts/test/simulation/site"
+)
+
+// loseUsage notes that a cell may have lost usage that it had not reported, as the manual allows for a lost node.
+func loseUsage(w *world, c *cell) {
+	for _, t := range w.tenantsIn(c) {
+		t.unmetered = true
+	}
+}
+
+// shownUsage returns the sum of all months that "tenant usage" has shown. The month before the current one must be kept.
+func shownUsage(w *world, t *tenant) (total model.Usage) {
+	shown := map[string]model.Usage{}
+	for _, p := range decode[types.UsageHistory](w, w.must("tenant", "usage", t.argument())).Periods {
+		shown[p.Period] = model.Usage{Requests: int(p.Requests), Writes: int(p.Writes)}
+	}
+	w.logf("the months of %s are %v; admitted: %v", t, shown, t.meter)
+	maps.Copy(t.months, shown)
+	months := slices.Sorted(maps.Keys(t.months))
+	if t.moves > 0 && time.Now().Month() != w.began.Month() && w.avoid(moveForgetsMonths) {
+		t.unmetered = true
+	} else if previous := len(months) - 2; previous >= 0 && shown[months[previous]] != t.months[months[previous]] {
+		w.fail("billing", "the usage of %s in the past month %s is gone", t, months[previous])
+	}
+	for _, usage := range t.months {
+		total = total.Plus(usage)
+	}
+	return total
+}
+
+// checkUsage compares what is billed with what was admitted. There must be no faults.
+func checkUsage(w *world) {
+	time.Sleep(2 * hubPoll)
+	for _, t := range w.tenants {
+		reported := t.user != "" && !w.hub.published
+		if t.Status == model.Deleted && !reported {
+			continue
+		}
+		w.eventually("billing", 45*time.Second, func() string {
+			var total model.Usage
+			if reported {
+				total = w.hub.billed(t)
+			} else {
+				total = shownUsage(w, t)
+			}
+			if t.unmetered {
+				t.meter.Least, t.unmetered = model.Usage{}, false
+			}
+			if !t.meter.Allows(total) {
+				return fmt.Sprintf("%s is billed %+v, and was admitted %+v", t, total, t.meter)
+			}
+			t.meter.Least = total
+			return ""
+		})
+	}
+}
+
+// exhaustQuota leaves a tenant a few writes for the month. Exactly so many must be admitted, at whichever nodes.
+func exhaustQuota(s step) {
+	t, left := s.working(func(t *tenant) bool { return t.user == "" }), choose(s, "left", 0, 1, 7)
+	s.repair()
+	time.Sleep(2 * spreadTime)
+	usage := func() types.Usage { return decode[types.Usage](s.world, s.must("tenant", "usage", t.argument())) }
+	before, admitted, st := usage(), 0, model.Update(1)
+	s.must("tenant", "set", t.argument(), "--writes-per-month", strconv.Itoa(int(before.Period.WritesUsed)+left))
+	time.Sleep(spreadTime)
+	for range left + len(s.hosts()) {
+		if o := s.send(t, statement(model.DefaultDatabase, st)); !o.is(types.CodeQuotaExceeded) {
+			conclude(s.world, t, o, t.Content.With(model.DefaultDatabase, st.Apply))
+			admitted++
+		}
+	}
+	after := usage()
+	lost := int(after.Totals.UnknownWrites - before.Totals.UnknownWrites) // with a removed node; they count against the limit
+	if (admitted > left || admitted+lost < left) && after.Period.Name == before.Period.Name {
+		s.fail("limits", "%s had %d writes left, and was admitted %d", t, left, admitted)
+	}
+	s.must("tenant", "set", t.argument(), "--writes-per-month", "20000")
+	time.Sleep(spreadTime)
+}
+
+// exceedRate sends twice a tenant's burst at once, to all nodes.
+func exceedRate(s step) {
+	t := s.working(func(t *tenant) bool { return t.movingTo == nil })
+	var clients sync.WaitGroup
+	r, began, responses := query(model.DefaultDatabase, "RETURN 1"), time.Now(), make([]site.Response, 2*t.Plan.Burst)
+	for i := range responses {
+		h := s.next(t.cell.hosts)
+		clients.Go(func() { responses[i] = s.site.Call(h.Address(), t.Keys[0].Text, r.route, r.body) })
+	}
+	clients.Wait()
+	for _, response := range responses {
+		if response.Status != http.StatusTooManyRequests {
+			t.meter.Count(r.cost, response.OK())
+		}
+	}
+	took, admitted := time.Since(began), len(filter(responses, site.Response.OK))
+	if float64(admitted) > float64(t.Plan.Burst)+float64(t.Plan.Rate)*took.Seconds() {
+		s.fail("limits", "%s was admitted %d requests in %v, beyond %#v", t, admitted, took, t.Plan)
+	}
+	time.Sleep(2 * time.Second) // refills the burst
+}
