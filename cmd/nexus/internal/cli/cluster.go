@@ -206,14 +206,20 @@ func (p *program) awaitLeader(ctx context.Context, cluster *client.Client, wante
 	defer cancel()
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
+	var other leader
 	for {
 		now, err := readLeader(ctx, cluster)
 		if err == nil && now != (leader{}) && wanted(now) {
 			return p.printValue(map[string]any{"leaders": []leader{now}}, "leaders", []string{"name", "id"})
+		} else if err == nil {
+			other = now
 		}
 		select {
 		case <-ticker.C:
 		case <-ctx.Done():
+			if other != (leader{}) {
+				return errors.New("the leader stepped down, but " + other.Name + " won the election: run the command again")
+			}
 			return errors.Join(errors.New("leadership was transferred, but the new leader is not known yet"), err)
 		}
 	}
