@@ -1,6 +1,7 @@
 package cells
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -43,6 +44,9 @@ func (a *attempt) cutOver(ctx context.Context) error {
 	}
 	sealing, cancel := context.WithTimeout(ctx, fencedFor)
 	defer cancel()
+	if err := a.recordUsage(sealing, finals); err != nil {
+		return err
+	}
 	if err := a.seal(sealing, finals); err != nil {
 		return err
 	}
@@ -111,6 +115,26 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 		}
 	}
 	return sendCommand(ctx, a, seal, c)
+}
+
+// recordUsage puts into the ledger what the nodes have spent and not yet reported. The tenant takes that usage along, so a
+// report that came after its return would count it twice. The units count as outstanding too, until the nodes' own reports.
+func (a *attempt) recordUsage(ctx context.Context, finals []ledger.Final) error {
+	id, view, tick := a.to.Tenant, a.Machine.Ledger(), &ledger.Tick{}
+	for _, f := range finals {
+		node, known := view.Cluster().NodeByID(f.Node)
+		if known && view.Book(id).LeaseOf(node.Number, f.Incarnation, f.Period).Spent != f.Spent {
+			tick.Settles = append(tick.Settles, ledger.Settle{Tenant: id, Node: node.Number, Incarnation: f.Incarnation, Period: f.Period, Spent: f.Spent})
+		}
+	}
+	if tick.Empty() {
+		return nil
+	}
+	slices.SortFunc(tick.Settles, func(x, y ledger.Settle) int {
+		return cmp.Or(cmp.Compare(x.Period, y.Period), cmp.Compare(x.Node, y.Node))
+	})
+	_, err := a.propose(ctx, &fsm.LedgerTick{Tick: tick})
+	return err
 }
 
 // usage returns what the tenant has spent of its month, in this cell and in those before.

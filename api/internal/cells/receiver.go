@@ -3,7 +3,6 @@ package cells
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"time"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
-	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // The calls of a source. An attempt is named by the location that the tenant is to have.
@@ -45,15 +43,14 @@ type receiver struct {
 	*Config
 	links  *links
 	member *member
-	nodes  *nodes
 	// arrived has HiveHub's changes read that were kept back for a tenant.
 	arrived chan struct{}
 }
 
-func newReceiver(c *Config, l *links, m *member, n *nodes) *receiver {
-	r := &receiver{Config: c, links: l, member: m, nodes: n, arrived: make(chan struct{}, 1)}
+func newReceiver(c *Config, l *links, m *member) *receiver {
+	r := &receiver{Config: c, links: l, member: m, arrived: make(chan struct{}, 1)}
 	serveCommand(r, arrive, r.checkArrival)
-	serveCommand(r, records, func(_ context.Context, from tenancy.CellID, c *fsm.AddArrivingRecords) error {
+	serveCommand(r, records, func(from tenancy.CellID, c *fsm.AddArrivingRecords) error {
 		return r.checkSource(from, c.Tenant, c.Epoch)
 	})
 	serveCommand(r, seal, r.verify)
@@ -82,11 +79,11 @@ func newReceiver(c *Config, l *links, m *member, n *nodes) *receiver {
 var errDone = errors.New("done already")
 
 // serveCommand serves a call whose command goes into the log if check lets it.
-func serveCommand[C fsm.Command](r *receiver, m method[packed[C], struct{}], check func(context.Context, tenancy.CellID, C) error) {
+func serveCommand[C fsm.Command](r *receiver, m method[packed[C], struct{}], check func(tenancy.CellID, C) error) {
 	m.serve(r.links, func(ctx context.Context, from tenancy.CellID, request packed[C]) (none struct{}, err error) {
 		c, err := request.unpack()
 		if err == nil {
-			err = check(ctx, from, c)
+			err = check(from, c)
 		}
 		if err == nil {
 			_, err = r.propose(ctx, c)
@@ -104,33 +101,13 @@ func (r *receiver) checkSource(from tenancy.CellID, id tenancy.ID, epoch uint64)
 	return nil
 }
 
-func (r *receiver) checkArrival(ctx context.Context, from tenancy.CellID, c *fsm.BeginArrival) error {
+func (r *receiver) checkArrival(from tenancy.CellID, c *fsm.BeginArrival) error {
 	cells := r.cells()
 	switch self, _ := cells.Cell(cells.Self); {
 	case c.From.Cell != from:
 		return tenancy.ErrStep
 	case cells.Unconfirmed, self.State != tenancy.CellOpen:
 		return refusal.New(refusal.NotReady, "Cell %s takes no tenants now", self.Name)
-	}
-	return r.awaitReports(ctx, c.Account.ID)
-}
-
-// awaitReports waits until the ledger has the usage of a tenant's earlier stay in this cell. The tenant brings that usage back,
-// so a report after its arrival would count twice.
-func (r *receiver) awaitReports(ctx context.Context, id tenancy.ID) error {
-	if residence, known := r.Machine.Registry().Residence(id); !known || residence.Phase.Owns() {
-		return nil
-	}
-	finals, _ := r.nodes.surrender(ctx, id, 0)
-	unreported := func(f ledger.Final) bool {
-		view := r.Machine.Ledger()
-		node, _ := view.Cluster().NodeByID(f.Node)
-		return view.Book(id).LeaseOf(node.Number, f.Incarnation, f.Period).Spent.Requests < f.Spent.Requests
-	}
-	for began := time.Now(); slices.ContainsFunc(finals, unreported); {
-		if time.Since(began) > confirmTimeout || !pause(ctx, ledger.TickInterval/10, nil) {
-			return refusal.New(refusal.NotReady, "The cell has not yet recorded the tenant's earlier usage")
-		}
 	}
 	return nil
 }
@@ -171,7 +148,7 @@ func (p *piece) replay(on *graph.Graph, draft *graph.Draft) error {
 }
 
 // verify compares the digests of a seal with those of the copy, and notes the versions that it has looked at.
-func (r *receiver) verify(_ context.Context, from tenancy.CellID, c *fsm.SealArrival) error {
+func (r *receiver) verify(from tenancy.CellID, c *fsm.SealArrival) error {
 	id, registry := c.Account.ID, r.Machine.Registry()
 	if err := r.checkSource(from, id, c.Epoch); err != nil {
 		return err

@@ -99,7 +99,7 @@ func New(config Config) *Service {
 	s.Placer = &Placer{Config: c, links: calls, member: s.member}
 	s.Router = newRouter(c, calls, s.Placer)
 	s.mover = newMover(c, calls, s.Router.holds)
-	s.receiver = newReceiver(c, calls, s.member, s.mover.nodes)
+	s.receiver = newReceiver(c, calls, s.member)
 	s.Admin = &Admin{Config: c, links: calls, home: s.home, member: s.member, mover: s.mover}
 	return s
 }
