@@ -50,7 +50,7 @@ func New(c Config) *Transport {
 		ServerAddressProvider: serverAddresses(c.Resolve),
 		Logger:                c.Logger,
 		Stream:                t.streams,
-		MaxPool:               3,
+		MaxPool:               pooledConnections,
 		MaxRPCsInFlight:       1, // pipelining can deadlock
 		Timeout:               protocol.TransportTimeout,
 	})
