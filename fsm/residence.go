@@ -171,7 +171,8 @@ func (b *batch) moveTenant(c *MoveTenant) Result {
 	case next.Phase == tenancy.PhaseDeparted:
 		b.forgetHubUser(t.account)
 	case next.Phase == tenancy.PhaseGone && !t.dropped():
-		t = b.purge(t)
+		// One of the home's first tenants has no residence yet, without which its next database number would not be stored.
+		t = b.purge(t.with(func(t *tenant) { t.residence = &next }))
 	case next.Phase.Owns() && !before.Owns():
 		next.ArrivedMs = b.state.clock.logTimeMs
 	}
