@@ -71,6 +71,7 @@ func beginImport(s step) {
 func resumeImport(s step) {
 	t := s.working(hasRoom(importSteps*importStepRows), func(t *tenant) bool { return t.importing != nil })
 	unfinished := t.importing
+	s.need(len(t.Content[model.DefaultDatabase].Items) > 0) // a database that was emptied is refused
 	s.need(t.cell.cluster == unfinished.cluster && t.moves == unfinished.moves && t.movingTo == nil || !s.avoid(importDoubles))
 	if s.disturbed() {
 		t.meter.Count(model.Usage{Requests: 100, Writes: 100}, false) // it repeats steps for some seconds
