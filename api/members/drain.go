@@ -109,6 +109,8 @@ func heldBy(m raft.Member, status raft.Status, w Work, answers bool, left raft.L
 		return "leadership is being transferred"
 	case m.Voter && !left.Bearable():
 		return fmt.Sprintf("without it %d of %d voters would answer (%s %s not)", left.Answering, left.Voters, strings.Join(left.Silent, ", "), does(len(left.Silent)))
+	case w.Unsettled > 0:
+		return fmt.Sprintf("the usage of %d tenants is not in the ledger yet", w.Unsettled)
 	case m.Voter:
 		return "it is being demoted"
 	}

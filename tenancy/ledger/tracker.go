@@ -74,7 +74,7 @@ func (s *Tracker) Rollover(period Period, balance Balance) *Tracker {
 	next := *s
 	next.Period, next.granted, next.returned, next.sent, next.unitAsks = period, Units{}, Units{}, Entry{}, Units{}
 	s.Close(balance)
-	s.releasedSeq, s.shareSeq, s.reduced, s.window = 0, 0, false, demandWindow{}
+	s.releasedSeq, s.shareSeq, s.reduced = 0, 0, false
 	return &next
 }
 
@@ -152,7 +152,7 @@ func (s *Tracker) ReturnUnits(balance Balance) { s.returned = s.returned.plus(ba
 // balance, and no request may be counted in this period afterwards.
 func (s *Tracker) Close(balance Balance) {
 	s.ReturnUnits(balance)
-	s.closed = true
+	s.closed, s.window = true, demandWindow{}
 }
 
 // Urgency says how soon a tenant's usage must be reported to the leader.
