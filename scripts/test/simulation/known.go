@@ -27,7 +27,7 @@ var (
 	logTimeLags            = Fault{"log_time_lags", `^month:`}
 	secondOwner            = Fault{"restored_home_second_owner", `^owner: .* in the cells \[home c`}
 	cellsCannotRejoin      = Fault{"cells_cannot_rejoin_older_home", `^command: nexus cell (add|join)`}
-	restoredHomeLags       = Fault{"restored_home_has_older_epoch", `The tenant is moving to another cell|Cell \w+ cannot be reached`}
+	restoredHomeLags       = Fault{"restored_home_has_older_epoch", `The tenant is moving to another cell|Cell \w+ cannot be reached|There is no tenant`}
 	removedCellServes      = Fault{"removed_cell_keeps_serving", `^fence:`}
 	lostTenantServedEmpty  = Fault{"restored_cell_serves_empty_graph", `^lost:`}
 	readyButServesNobody   = Fault{"ready_but_serves_nobody", `^ready:`}
