@@ -12,21 +12,23 @@ import (
 // maxDelta is how many lists of a page may differ from its base. More make a write cheaper, and leave more unused bytes in the base.
 const maxDelta = 12
 
-// edgePage holds the edges of pageSize nodes, as an immutable base and a small delta (docs/specs/compact-graph.md). A node's list is
+// edgePage holds the edges of up to pageSize nodes, as an immutable base and a small delta (docs/specs/compact-graph.md). A node's list is
 // whole in one of them, so readers never combine the two, and cannot tell whether a page was merged.
 type edgePage struct {
-	token uint64
-	// base is empty, or pageSize+1 offsets of 4 bytes, followed by the lists between them.
+	layout
+	// base is empty, or offsets of 4 bytes, one more than there are slots, followed by the lists between them.
 	base []byte
 	// inDelta and inHubs have a bit for each slot in delta and hubs, which are in the order of the slots. A hub's list is empty.
 	inDelta, inHubs uint32
 	delta           []edgeList
 	hubs            []*hub
 	// held is the memory of the base, of the delta's lists and of the hubs.
-	held uint64
+	held   uint64
+	token  uint64
+	shrunk bool // an edge was removed
 }
 
-const baseHeaderBytes = 4 * (pageSize + 1)
+func (p *edgePage) baseHeaderBytes() int { return 4 * int(p.slots(pageBits)+1) }
 
 // adjacency is the edges of one node: a list, or a hub. The zero value has none.
 type adjacency struct {
@@ -36,7 +38,9 @@ type adjacency struct {
 
 func (g *Graph) adjacencyOf(id NodeID) adjacency {
 	if p := g.edges.page(uint64(id) >> pageBits); p != nil {
-		return p.at(uint(id & pageMask))
+		if slot := p.slot(uint64(id)); slot < pageSize {
+			return p.at(uint(slot))
+		}
 	}
 	return adjacency{}
 }
@@ -62,26 +66,65 @@ func (p *edgePage) list(slot uint) edgeList {
 	return p.base[uint32(bounds) : bounds>>32]
 }
 
-// ownEdgePage returns the page of a node for writing.
-func ownEdgePage(s *spine[edgePage], id NodeID, token uint64) *edgePage {
-	at := pageSlot(s, uint64(id)>>pageBits, token)
-	switch p := *at; {
-	case p == nil:
-		*at = &edgePage{token: token}
-		s.bytes += heapsize.For[edgePage]()
-	case p.token != token:
-		owned := *p
-		owned.token, owned.hubs = token, slices.Clone(p.hubs)
-		owned.delta = append(make([]edgeList, 0, min(len(p.delta)+1, maxDelta)), p.delta...)
-		s.bytes += owned.memory() - p.memory()
-		*at = &owned
+// live returns a bit for each slot with edges.
+func (p *edgePage) live() uint32 {
+	live := p.inHubs
+	for slot := range uint(p.slots(pageBits)) {
+		if len(p.list(slot)) > 0 {
+			live |= 1 << slot
+		}
 	}
-	return *at
+	return live
+}
+
+func (p *edgePage) blockBits() uint8           { return pageBits }
+func (p *edgePage) header() (*layout, *uint64) { return &p.layout, &p.token }
+func (p *edgePage) load() int                  { return bits.OnesCount32(p.live()) }
+
+func (p *edgePage) appendIDs(ids []uint64) []uint64 { return p.appendMarked(ids, 0, uint64(p.live())) }
+
+func (p *edgePage) empty() bool {
+	return !slices.ContainsFunc(p.delta, func(l edgeList) bool { return len(l) > 0 }) && p.live() == 0
+}
+
+func (p *edgePage) share() {
+	p.hubs = slices.Clone(p.hubs)
+	p.delta = append(make([]edgeList, 0, min(len(p.delta)+1, maxDelta)), p.delta...)
+}
+
+// trim merges a page from which edges were removed, if that frees a quarter of its memory.
+func (p *edgePage) trim() {
+	if !p.shrunk {
+		return
+	}
+	held := p.memory()
+	for _, h := range p.hubs {
+		held -= h.memory()
+	}
+	if 3*held > 4*heapsize.Of(uint64(p.baseBytes(p.list))) {
+		p.merge()
+	}
+}
+
+func (p *edgePage) fill(_ []uint64, pages []*edgePage) {
+	if len(pages) == 0 {
+		return
+	}
+	var lists [pageSize]edgeList
+	for _, q := range pages {
+		q.eachMoved(q.live(), &p.layout, func(from, to uint64) {
+			a := q.at(uint(from))
+			if lists[to] = a.list; a.hub != nil {
+				p.addHub(uint(to), a.hub)
+			}
+		})
+	}
+	p.rebase(func(slot uint) edgeList { return lists[slot] })
 }
 
 // change adds one end of a relationship to a node of the page, or removes it.
-func (p *edgePage) change(end nodeEnd, exists bool) {
-	slot := uint(end.self & pageMask)
+func (p *edgePage) change(slot uint, end nodeEnd, exists bool) {
+	p.shrunk = p.shrunk || !exists
 	switch a := p.at(slot); {
 	case !exists && a.hub != nil:
 		p.removeFromHub(slot, end.self, end.edge)
@@ -113,13 +156,9 @@ func (p *edgePage) merge() { p.rebase(p.list) }
 
 // rebase replaces base and delta by a base of the given lists.
 func (p *edgePage) rebase(list func(slot uint) edgeList) {
-	size := baseHeaderBytes
-	for slot := range uint(pageSize) {
-		size += len(list(slot))
-	}
 	var base []byte
-	if size > baseHeaderBytes {
-		base = appendBase(make([]byte, 0, size), func(dst []byte, slot uint) []byte { return append(dst, list(slot)...) })
+	if size := p.baseBytes(list); size > p.baseHeaderBytes() {
+		base = p.appendBase(make([]byte, 0, size), func(dst []byte, slot uint) []byte { return append(dst, list(slot)...) })
 	}
 	for _, list := range p.delta {
 		p.held -= list.memory()
@@ -128,11 +167,20 @@ func (p *edgePage) rebase(list func(slot uint) edgeList) {
 	p.setBase(base)
 }
 
+// baseBytes returns the size of a base of the given lists.
+func (p *edgePage) baseBytes(list func(slot uint) edgeList) int {
+	size := p.baseHeaderBytes()
+	for slot := range uint(p.slots(pageBits)) {
+		size += len(list(slot))
+	}
+	return size
+}
+
 // appendBase fills an empty buffer with a base, whose lists appendList appends.
-func appendBase(base []byte, appendList func(dst []byte, slot uint) []byte) []byte {
-	base = append(base, make([]byte, baseHeaderBytes)...)
-	binary.LittleEndian.PutUint32(base, baseHeaderBytes)
-	for slot := range uint(pageSize) {
+func (p *edgePage) appendBase(base []byte, appendList func(dst []byte, slot uint) []byte) []byte {
+	base = append(base, make([]byte, p.baseHeaderBytes())...)
+	binary.LittleEndian.PutUint32(base, uint32(len(base)))
+	for slot := range uint(p.slots(pageBits)) {
 		base = appendList(base, slot)
 		binary.LittleEndian.PutUint32(base[4*(slot+1):], uint32(len(base)))
 	}

@@ -21,7 +21,7 @@ type Cells struct {
 	// Missing, in a column AsNumbers, marks the rows without the property. It is nil if there are none.
 	Missing []bool
 
-	edition uint64 // of the segment that they were made from
+	edition segmentEdition // of the segment that they were made from
 }
 
 // cellsEntryBytes is the memory of an entry in a column's map of cells.

@@ -48,7 +48,7 @@ type columns struct {
 // Column holds one property of the nodes with a label. It is safe for concurrent use.
 type Column struct {
 	name       columnName
-	cells      map[uint64]*Cells // by segment; nil if the column has no room
+	cells      map[uint64]*Cells // by the first id of the segment; nil if the column has no room
 	dictionary dictionary
 	bytes      uint64
 	used       uint64 // by columns.clock
@@ -68,7 +68,8 @@ func (g *Graph) Column(l Label, key PropertyKey, form ColumnForm) *Column {
 	defer all.mu.Unlock()
 	all.clock++
 	if i := slices.IndexFunc(all.list, func(c *Column) bool { return c.name == name }); i >= 0 {
-		if c := all.list[i]; !c.worn() {
+		c := all.list[i]
+		if c.prune(g); !c.worn() {
 			c.used, all.list = all.clock, append(slices.Delete(all.list, i, i+1), c)
 			return c
 		}
@@ -85,6 +86,9 @@ func (g *Graph) Column(l Label, key PropertyKey, form ColumnForm) *Column {
 
 // ColumnBytes returns the memory that the columns of the version's database take now. It is not part of MemoryBytes.
 func (g *Graph) ColumnBytes() uint64 { return g.columns.bytes.Load() }
+
+// columnLimit returns the memory at which columns stop growing.
+func (g *Graph) columnLimit() uint64 { return g.nodes.bytes/columnShare + columnSlackBytes }
 
 // DropColumns frees the columns of the version's database. Scans that use them go on without.
 func (g *Graph) DropColumns() {
@@ -112,12 +116,12 @@ func (c *Column) find(s *Segments) (cells *Cells, room bool) {
 	all := s.graph.columns
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	cells = c.cells[s.number()]
+	cells = c.cells[s.first()]
 	if cells != nil && cells.edition == s.edition() {
 		return cells, true
 	}
-	c.forget(s)
-	for c.cells != nil && all.bytes.Load() >= s.graph.nodes.bytes/columnShare+columnSlackBytes {
+	c.forget(all, s.first())
+	for c.cells != nil && all.bytes.Load() >= s.graph.columnLimit() {
 		if !all.dropIdle() {
 			return nil, false
 		}
@@ -144,18 +148,34 @@ func (c *Column) make(s *Segments, pause func() error) (cells *Cells, err error)
 	if c.name.form == AsCodes {
 		cells = c.dictionary.cells(values, s.set.count)
 	}
-	c.forget(s)
-	cells.edition, c.cells[s.number()] = s.edition(), cells
+	c.forget(all, s.first())
+	cells.edition, c.cells[s.first()] = s.edition(), cells
 	all.account(c, c.bytes+cells.memory()+c.dictionary.bytes-before)
 	return cells, nil
 }
 
 // forget removes the cells of a segment. The caller holds mu, as for all that follows.
-func (c *Column) forget(s *Segments) {
-	if cells := c.cells[s.number()]; cells != nil {
-		delete(c.cells, s.number())
+func (c *Column) forget(all *columns, first uint64) {
+	if cells := c.cells[first]; cells != nil {
+		delete(c.cells, first)
 		c.replaced++
-		s.graph.columns.account(c, c.bytes-cells.memory())
+		all.account(c, c.bytes-cells.memory())
+	}
+}
+
+// prune removes the cells of segments that a version does not have, once the column has too many or has run out of room.
+func (c *Column) prune(g *Graph) {
+	var pages spine[bitPage]
+	if set := g.labelSets.at(uint64(c.name.label)); set != nil {
+		pages = set.pages
+	}
+	if len(c.cells) <= int(pages.pages+pages.pages/8) && g.ColumnBytes() < g.columnLimit() {
+		return
+	}
+	for first := range c.cells {
+		if p := pages.page(first >> setBits); p == nil || p.first != first {
+			c.forget(g.columns, first)
+		}
 	}
 }
 

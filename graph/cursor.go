@@ -12,9 +12,9 @@ import (
 type idCursor struct {
 	nodes         *spine[nodePage]
 	relationships *spine[relationshipPage]
-	page          uint64 // the next page to visit
-	first         uint64 // the id of bit 0 in live
-	live          uint32
+	page          *entityPage
+	after         uint64 // the block at which to continue
+	live          uint32 // the slots of page that are left
 	set           setCursor
 	entries       *entryCursor
 }
@@ -33,30 +33,28 @@ func (c *idCursor) next() (uint64, bool) {
 	}
 	bit := uint64(bits.TrailingZeros32(c.live))
 	c.live &= c.live - 1
-	return c.first + bit, true
+	return c.page.id(bit), true
 }
 
 func (c *idCursor) nextPage() bool {
-	var at uint64
-	switch {
-	case c.nodes != nil:
-		i, p := c.nodes.next(c.page)
-		if p == nil {
-			c.nodes = nil
-			return false
+	from := c.after << pageBits
+	if c.page = nil; c.nodes != nil {
+		if p, after := c.nodes.next(c.after); p != nil {
+			c.page, c.after = &p.entityPage, after
 		}
-		at, c.live = i, p.live
-	case c.relationships != nil:
-		i, p := c.relationships.next(c.page)
-		if p == nil {
-			c.relationships = nil
-			return false
+	} else if c.relationships != nil {
+		if p, after := c.relationships.next(c.after); p != nil {
+			c.page, c.after = &p.entityPage, after
 		}
-		at, c.live = i, p.live
-	default:
+	}
+	if c.page == nil {
+		c.nodes, c.relationships = nil, nil
 		return false
 	}
-	c.first, c.page = at<<pageBits, at+1
+	// The page has ids that were visited if the draft was compacted since the previous one.
+	for c.live = c.page.live; c.live != 0 && c.page.id(uint64(bits.TrailingZeros32(c.live))) < from; {
+		c.live &= c.live - 1
+	}
 	return true
 }
 

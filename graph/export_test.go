@@ -5,9 +5,9 @@ import "github.com/hivellm/nexus/graph/internal/heapsize"
 // RecountMemory computes the memory that Graph tracks incrementally: pages, their content, and sets.
 func (g *Graph) RecountMemory() (kept, counted uint64) {
 	kept = g.nodes.bytes + g.relationships.bytes + g.edges.bytes + g.setBytes + g.labelSets.pages.bytes + g.typeSets.pages.bytes + g.keyUses.pages.bytes
-	counted = recountSpine(&g.nodes, func(p *nodePage) uint64 { return p.records.memory() })
+	counted = recountSpine(&g.nodes, pageBytes[nodePage])
 	counted += recountSpine(&g.edges, func(p *edgePage) uint64 {
-		total := p.memory() - p.held + edgeList(p.base).memory()
+		total := pageBytes(p) - p.held + edgeList(p.base).memory()
 		for _, list := range p.delta {
 			total += list.memory()
 		}
@@ -17,41 +17,37 @@ func (g *Graph) RecountMemory() (kept, counted uint64) {
 		}
 		return total
 	})
-	counted += recountSpine(&g.relationships, func(p *relationshipPage) uint64 { return p.memory() })
-	counted += recountSpine(&g.keyUses.pages, nil)
+	counted += recountSpine(&g.relationships, pageBytes[relationshipPage])
+	counted += recountSpine(&g.keyUses.pages, func(*tablePage[uint64]) uint64 { return heapsize.For[tablePage[uint64]]() })
 	for _, sets := range []*table[idSet]{&g.labelSets, &g.typeSets} {
 		counted += recountSpine(&sets.pages, func(p *tablePage[idSet]) (total uint64) {
 			for i := range p.items {
-				total += recountSpine(&p.items[i].pages, nil)
+				total += recountSpine(&p.items[i].pages, pageBytes[bitPage])
 			}
-			return total
+			return total + heapsize.For[tablePage[idSet]]()
 		})
 	}
 	return kept, counted
 }
 
-func recountSpine[P any](s *spine[P], held func(*P) uint64) uint64 {
-	total := uint64(len(s.top)) * 8
-	for _, m := range s.top {
-		if m == nil {
-			continue
-		}
-		total += heapsize.For[middle[P]]()
-		for _, b := range m.branches {
-			if b == nil {
-				continue
-			}
-			total += heapsize.For[branch[P]]()
-			for _, p := range b.pages {
-				if p == nil {
-					continue
-				}
-				total += heapsize.For[P]()
-				if held != nil {
-					total += held(p)
-				}
-			}
-		}
+func recountSpine[P any](s *spine[P], bytes func(*P) uint64) uint64 {
+	total := recountBranch(s.root)
+	for p, after := s.next(0); p != nil; p, after = s.next(after) {
+		total += bytes(p)
+	}
+	return total
+}
+
+func recountBranch(b *branch) uint64 {
+	if b == nil {
+		return 0
+	}
+	if b.dirty != 0 {
+		panic("a frozen version has a dirty branch")
+	}
+	total := heapsize.For[branch]()
+	for i := range uint64(fan) {
+		total += recountBranch(b.child(i))
 	}
 	return total
 }
@@ -60,14 +56,15 @@ func recountSpine[P any](s *spine[P], held func(*P) uint64) uint64 {
 func (g *Graph) Merged(choose func() bool) *Graph {
 	next := *g
 	next.token++
-	for number, p := g.edges.next(0); p != nil; number, p = g.edges.next(number + 1) {
+	for p, after := g.edges.next(0); p != nil; p, after = g.edges.next(after) {
 		if choose() {
-			owned := ownEdgePage(&next.edges, NodeID(number<<pageBits), next.token)
+			owned, _, _ := ownPage(&next.edges, p.first, next.token)
 			next.edges.bytes -= owned.memory()
 			owned.merge()
 			next.edges.bytes += owned.memory()
 		}
 	}
+	next.compact()
 	return &next
 }
 

@@ -54,16 +54,17 @@ func (g *Graph) HasNode(id NodeID) bool {
 }
 
 func (g *Graph) hasNode(id NodeID) bool {
-	return livingNodes(g.nodes.page(uint64(id)>>pageBits))>>(id&pageMask)&1 != 0
+	p := g.nodes.page(uint64(id) >> pageBits)
+	return p != nil && p.uses(p.slot(uint64(id)))
 }
 
 // nodeRecord returns a node's record, or nil if it does not exist.
 func (g *Graph) nodeRecord(id NodeID) []byte {
 	p := g.nodes.page(uint64(id) >> pageBits)
-	if p == nil || p.live&(1<<(id&pageMask)) == 0 {
+	if p == nil {
 		return nil
 	}
-	return p.records.at(uint64(id & pageMask))
+	return p.records.at(p.slot(uint64(id)))
 }
 
 // HasLabel reports whether a node exists and has a label.
@@ -170,12 +171,17 @@ func (g *Graph) Relationship(id RelationshipID) (Relationship, bool) {
 }
 
 func (g *Graph) relationshipAt(id RelationshipID) (Relationship, bool) {
-	p := g.relationships.page(uint64(id) >> pageBits)
-	at := id & pageMask
-	if p == nil || p.live&(1<<at) == 0 {
-		return Relationship{}, false
+	if p := g.relationships.page(uint64(id) >> pageBits); p != nil {
+		if slot := p.slot(uint64(id)); p.uses(slot) {
+			return p.link(slot), true
+		}
 	}
-	return p.link(uint64(at)), true
+	return Relationship{}, false
+}
+
+func (g *Graph) hasRelationship(id RelationshipID) bool {
+	_, found := g.relationshipAt(id)
+	return found
 }
 
 // relationshipProperties returns the encoded properties of a relationship, or nil if there are none.
@@ -184,7 +190,7 @@ func (g *Graph) relationshipProperties(id RelationshipID) []byte {
 	if p == nil {
 		return nil
 	}
-	return p.propertiesAt(uint64(id & pageMask))
+	return p.propertiesAt(p.slot(uint64(id)))
 }
 
 // RelationshipProperty returns one property, or null if the relationship or property does not exist.

@@ -127,6 +127,7 @@ func (m *model) text() string {
 			keys[key]++
 		}
 	}
+	relationships := sortedKeys(m.relationships)
 	for _, id := range sortedKeys(m.nodes) {
 		n := m.nodes[id]
 		fmt.Fprintf(&text, "n%d %v%s", id, sortedKeys(n.labels), propertyText(n.properties))
@@ -135,7 +136,7 @@ func (m *model) text() string {
 			labels[l]++
 		}
 		var out, in, loops []string
-		for _, r := range sortedKeys(m.relationships) {
+		for _, r := range relationships {
 			x := m.relationships[r]
 			if x.start == id {
 				out = append(out, fmt.Sprintf("%s %d>%d", x.kind, r, x.end))
@@ -151,7 +152,7 @@ func (m *model) text() string {
 		slices.Sort(in)
 		fmt.Fprintf(&text, " %v %v %d\n", out, in, len(out)+len(in)-len(loops))
 	}
-	for _, id := range sortedKeys(m.relationships) {
+	for _, id := range relationships {
 		r := m.relationships[id]
 		fmt.Fprintf(&text, "r%d %s %d %d%s\n", id, r.kind, r.start, r.end, propertyText(r.properties))
 		count(r.properties)

@@ -120,8 +120,27 @@ func (h *hub) addToLeaf(key uint64, old edgeList, self NodeID, added []edge) {
 
 func (h *hub) remove(e edge, self NodeID) {
 	key, old := h.leafOf(e)
-	h.replace(e.group.direction(), key, old, old.without(e))
+	d, leaf := e.group.direction(), old.without(e)
+	if h.replace(d, key, old, leaf); leaf.len() > 0 && leaf.len() < maxLeafEdges/2 {
+		before, hasBefore := h.leaves[d].Before(key)
+		if after, ok := h.leaves[d].After(key); !(ok && h.join(d, key, after, self)) && hasBefore {
+			h.join(d, before, key, self)
+		}
+	}
 	h.count(e.group, -1, -int64(oneIf(e.other == self)))
+}
+
+// join merges the leaves with two consecutive keys, and reports whether they were small enough.
+func (h *hub) join(d Direction, first, second uint64, self NodeID) bool {
+	a, _ := h.leaves[d].Get(first)
+	b, _ := h.leaves[d].Get(second)
+	if a.len()+b.len() > maxLeafEdges*3/4 {
+		return false
+	}
+	var edges [maxLeafEdges]edge
+	h.replace(d, first, a, nil)
+	h.replace(d, second, b, newList(b.appendEdges(a.appendEdges(edges[:0])), self, widths{}))
+	return true
 }
 
 func (h *hub) len() uint64 { return h.totals[Outgoing] + h.totals[Incoming] }

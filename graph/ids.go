@@ -25,8 +25,7 @@ type PropertyKey uint32
 // maxID is above all ids of nodes and relationships.
 const maxID = 1 << 48
 
-// maxIDGap bounds how far a new id may be above the next unused one: ids come in blocks, and the size of the paged
-// tables depends on the highest id.
+// maxIDGap bounds how far a new id may be above the next unused one: ids come in blocks.
 const maxIDGap = 1 << 24
 
 // Stamp identifies a version of a database: the Raft term and the lane's sequence number in it. Stamps only increase

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/binary"
 	"io"
+	"math/bits"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -12,7 +13,7 @@ import (
 // (docs/specs/compact-graph.md). It is no record of the database: it repeats what the store has, and is only read beside it.
 
 // imageFormat changes with any layout that an image contains, including the keys of indexes.
-const imageFormat = 1
+const imageFormat = 2
 
 // imageBufferBytes is the buffer for writing and reading an image.
 const imageBufferBytes = 64 << 10
@@ -41,7 +42,7 @@ func (g *Graph) WriteImage(to io.Writer) error {
 	w.sized(appendImageHeader(nil, g, g.meta))
 	writePages(w, &g.nodes, func(p *nodePage) {
 		w.number(uint64(p.live))
-		w.packed(&p.records)
+		w.packed(&p.records, p.live)
 	})
 	writePages(w, &g.relationships, w.relationships)
 	writePages(w, &g.edges, w.edges)
@@ -60,10 +61,13 @@ func (g *Graph) WriteImage(to io.Writer) error {
 	return w.Flush()
 }
 
-// writePages writes each page after its number plus one, and then a zero.
-func writePages[P any](w *imageWriter, s *spine[P], write func(*P)) {
-	for number, p := s.next(0); p != nil && !w.failed(); number, p = s.next(number + 1) {
-		w.number(number + 1)
+// writePages writes each page after its first id plus one and its offsets, and then a zero.
+func writePages[P any, Page idPage[P]](w *imageWriter, s *spine[P], write func(*P)) {
+	for p, after := s.next(0); p != nil && !w.failed(); p, after = s.next(after) {
+		l, _ := Page(p).header()
+		w.number(l.first + 1)
+		w.scratch = append(w.scratch[:0], l.offsets...)
+		w.sized(w.scratch)
 		write(p)
 	}
 	w.number(0)
@@ -83,10 +87,10 @@ func (w *imageWriter) sized(b []byte) {
 	w.bytes(b)
 }
 
-// packed writes the lengths, then the records of the arena, then the large ones.
-func (w *imageWriter) packed(p *packed) {
+// packed writes the lengths up to the last slot in use, then the records of the arena, then the large ones.
+func (w *imageWriter) packed(p *packed, live uint32) {
 	w.scratch = w.scratch[:0]
-	for slot := range uint64(pageSize) {
+	for slot := range uint64(bits.Len32(live)) {
 		w.scratch = binary.AppendUvarint(w.scratch, uint64(len(p.at(slot))))
 	}
 	w.sized(w.scratch)
@@ -101,21 +105,17 @@ func (w *imageWriter) packed(p *packed) {
 
 func (w *imageWriter) relationships(p *relationshipPage) {
 	w.number(uint64(p.live))
-	w.bytes(p.links[:])
-	if w.number(oneIf(p.high != nil)); p.high != nil {
-		for _, high := range p.high {
-			w.number(uint64(high[0])<<16 | uint64(high[1]))
-		}
-	}
+	w.number(uint64(p.idBytes))
+	w.bytes(p.links)
 	if w.number(oneIf(p.properties != nil)); p.properties != nil {
-		w.packed(p.properties)
+		w.packed(p.properties, p.live)
 	}
 }
 
 func (w *imageWriter) edges(p *edgePage) {
 	base := p.base
 	if len(p.delta) > 0 {
-		w.scratch = appendBase(w.scratch[:0], func(dst []byte, slot uint) []byte { return append(dst, p.list(slot)...) })
+		w.scratch = p.appendBase(w.scratch[:0], func(dst []byte, slot uint) []byte { return append(dst, p.list(slot)...) })
 		base = w.scratch
 	}
 	w.sized(base)

@@ -59,6 +59,7 @@ func LoadImage(image io.Reader, r Reader, maxMemoryBytes uint64) (*Graph, error)
 		return nil, in.err
 	}
 	g.meta = meta
+	g.compact()
 	g.leaveSearches()
 	return g, nil
 }
@@ -117,9 +118,11 @@ func (in *imageReader) borrow(n int) []byte {
 	return in.fill(in.scratch[:n])
 }
 
-func (in *imageReader) pages(read func(number uint64)) {
-	for number := in.number(); number != 0; number = in.number() {
-		read(number - 1)
+func (in *imageReader) pages(read func(layout)) {
+	for first := in.number(); first != 0; first = in.number() {
+		if offsets := in.borrow(in.size()); in.err == nil {
+			read(layout{first - 1, string(offsets)})
+		}
 	}
 }
 
@@ -129,14 +132,14 @@ func (in *imageReader) packed(p *packed) {
 	if in.err != nil {
 		return
 	}
-	for slot := range lengths {
+	for slot := 0; slot < pageSize && len(encoded) > 0; slot++ {
 		n, width := binary.Uvarint(encoded)
 		if width <= 0 || n > MaxRecordBytes {
 			in.fail(errors.New("the length of a record is malformed"))
 			return
 		}
 		if encoded, lengths[slot] = encoded[width:], int(n); n <= maxInline {
-			p.start[slot], p.length[slot] = uint32(inline), uint16(n)
+			p.start[slot], p.length[slot] = uint16(inline), uint16(n)
 			inline += int(n)
 		}
 	}
@@ -149,57 +152,51 @@ func (in *imageReader) packed(p *packed) {
 	p.tidy(fullWaste)
 }
 
-func (in *imageReader) nodes(number uint64) {
-	g := in.g
-	p := ownNodePage(&g.nodes, NodeID(number<<pageBits), g.token)
-	g.nodes.branch(number >> fanBits).edition = g.columns.editions.Add(1)
-	p.live = uint32(in.number())
-	in.packed(&p.records)
-	g.nodes.bytes += p.records.memory()
+func (in *imageReader) entityPage(l layout) entityPage {
+	return entityPage{token: in.g.token, layout: l, live: uint32(in.number())}
 }
 
-func (in *imageReader) relationships(number uint64) {
-	p := ownRelationshipPage(&in.g.relationships, RelationshipID(number<<pageBits), in.g.token)
-	p.live = uint32(in.number())
-	in.fill(p.links[:])
-	if in.number() != 0 {
-		p.high = new([pageSize][2]uint16)
-		for slot := range p.high {
-			both := in.number()
-			p.high[slot] = [2]uint16{uint16(both >> 16), uint16(both)}
-		}
-	}
+func (in *imageReader) nodes(l layout) {
+	p := &nodePage{entityPage: in.entityPage(l)}
+	in.packed(&p.records)
+	addPage(&in.g.nodes, p).edition = in.g.columns.editions.Add(1)
+}
+
+func (in *imageReader) relationships(l layout) {
+	p := &relationshipPage{entityPage: in.entityPage(l), idBytes: uint8(in.number())}
+	p.links = in.fill(make([]byte, p.slots(pageBits)*p.linkBytes()))
 	if in.number() != 0 {
 		p.properties = &packed{}
 		in.packed(p.properties)
 	}
-	in.g.relationships.bytes += p.memory()
+	addPage(&in.g.relationships, p)
 }
 
-func (in *imageReader) edges(number uint64) {
-	p := &edgePage{token: in.g.token}
+func (in *imageReader) edges(l layout) {
+	p := &edgePage{layout: l, token: in.g.token}
 	p.setBase(in.fill(make([]byte, in.size())))
 	for slots := uint32(in.number()); slots != 0; slots &= slots - 1 {
 		slot, h := uint(bits.TrailingZeros32(slots)), &hub{token: p.token}
 		for leaves := in.number(); leaves > 0 && in.err == nil; leaves-- {
 			if key, leaf := in.number(), in.fill(make([]byte, in.size())); in.err == nil {
-				h.addLeaf(key, leaf, NodeID(number<<pageBits+uint64(slot)))
+				h.addLeaf(key, leaf, NodeID(p.id(uint64(slot))))
 			}
 		}
 		p.addHub(slot, h)
 	}
-	setEdgePage(&in.g.edges, number, p)
+	addPage(&in.g.edges, p)
 }
 
 func (in *imageReader) sets(sets *table[idSet], count uint64) {
 	for id := range count {
 		set := ownItem(sets, id, in.g.token)
-		in.pages(func(number uint64) {
-			p, words := set.own(number<<setBits, in.g.token), in.borrow(8*setWords)
+		in.pages(func(l layout) {
+			p, words := &bitPage{layout: l, token: in.g.token}, in.borrow(8*setWords)
 			for i := range p.words {
 				p.words[i] = binary.LittleEndian.Uint64(words[8*i:])
-				set.count += uint64(bits.OnesCount64(p.words[i]))
 			}
+			set.count += uint64(p.members())
+			addPage(&set.pages, p)
 		})
 		in.g.setBytes += set.pages.bytes
 	}

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math/bits"
 	"slices"
 )
 
@@ -105,13 +104,9 @@ func (b *Build) Len() int { return len(b.indexes) }
 // Apart returns the number of pages in which a version differs from the build's current one, counting up to most. It is
 // the cost of CatchUp.
 func (b *Build) Apart(to *Graph, most int) (pages int) {
-	count := func() bool {
-		pages++
-		return pages < most
-	}
-	_ = sameSpine(&b.at.nodes, &to.nodes, func(uint64, *nodePage, *nodePage) bool { return count() }) &&
-		sameSpine(&b.at.relationships, &to.relationships, func(uint64, *relationshipPage, *relationshipPage) bool { return count() })
-	return pages
+	nodes := max(pagesBeyond(&b.at.nodes, &to.nodes, most), pagesBeyond(&to.nodes, &b.at.nodes, most))
+	relationships := max(pagesBeyond(&b.at.relationships, &to.relationships, most), pagesBeyond(&to.relationships, &b.at.relationships, most))
+	return min(nodes+relationships, most)
 }
 
 // CatchUp updates the indexes for a later version. Indexes that were dropped meanwhile are dropped from the build.
@@ -128,23 +123,24 @@ func (b *Build) CatchUp(to *Graph, pause func() error) error {
 	}
 	b.scratch.g = to
 	var err error
-	look := func(page uint64, live uint32, one func(id uint64)) bool {
-		if pause != nil && err == nil {
+	visited := 0
+	proceed := func() bool {
+		if pause != nil && visited%pageSize == 0 {
 			err = pause()
 		}
-		for ; live != 0; live &= live - 1 {
-			one(page<<pageBits + uint64(bits.TrailingZeros32(live)))
-		}
+		visited++
 		return err == nil
 	}
 	if len(nodes) > 0 {
-		sameSpine(&b.at.nodes, &to.nodes, func(page uint64, p, q *nodePage) bool {
-			return look(page, livingNodes(p)|livingNodes(q), func(id uint64) { b.moveNode(to, NodeID(id), nodes) })
+		eachUnsharedNode(b.at, to, func(id NodeID) bool {
+			b.moveNode(to, id, nodes)
+			return proceed()
 		})
 	}
-	if len(relationships) > 0 {
-		sameSpine(&b.at.relationships, &to.relationships, func(page uint64, p, q *relationshipPage) bool {
-			return look(page, livingRelationships(p)|livingRelationships(q), func(id uint64) { b.moveRelationship(to, RelationshipID(id), relationships) })
+	if len(relationships) > 0 && err == nil {
+		eachUnsharedRelationship(b.at, to, func(id RelationshipID) bool {
+			b.moveRelationship(to, id, relationships)
+			return proceed()
 		})
 	}
 	b.at = to

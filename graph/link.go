@@ -65,8 +65,12 @@ func (m *mutation) link() {
 	}
 	k.sort()
 	for rest := k.order; len(rest) > 0; {
-		n := sharing(rest, unlinkedBits+pageBits)
-		k.linkPage(m.g, ends, rest[:n])
+		p, _, _ := ownPage(&m.g.edges, rest[0]>>unlinkedBits, m.g.token)
+		n := sharing(rest, unlinkedBits)
+		for n < len(rest) && p.slot(rest[n]>>unlinkedBits) < pageSize {
+			n++
+		}
+		k.linkPage(m.g, p, ends, rest[:n])
 		rest = rest[n:]
 	}
 }
@@ -111,8 +115,7 @@ func sharing(words []uint64, lowest int) (n int) {
 }
 
 // linkPage adds the ends at the nodes of one page.
-func (k *linker) linkPage(g *Graph, ends []nodeEnd, order []uint64) {
-	p := ownEdgePage(&g.edges, NodeID(order[0]>>unlinkedBits), g.token)
+func (k *linker) linkPage(g *Graph, p *edgePage, ends []nodeEnd, order []uint64) {
 	g.edges.bytes -= p.memory()
 	var changed uint32
 	var bounds [pageSize][2]int
@@ -124,7 +127,7 @@ func (k *linker) linkPage(g *Graph, ends []nodeEnd, order []uint64) {
 		for _, word := range run {
 			k.edges = append(k.edges, ends[word&(1<<unlinkedBits-1)].edge)
 		}
-		slot := uint(self & pageMask)
+		slot := uint(p.slot(uint64(self)))
 		if a := p.at(slot); a.hub != nil || a.list.len()+len(run) > maxListed {
 			p.addToHub(slot, self, k.edges...)
 		} else {
@@ -165,8 +168,8 @@ func (k *linker) extend(list edgeList, self NodeID) {
 
 // changeEnd adds one end of a relationship to its node, or removes it.
 func (g *Graph) changeEnd(end nodeEnd, exists bool) {
-	p := ownEdgePage(&g.edges, end.self, g.token)
+	p, slot, _ := ownPage(&g.edges, uint64(end.self), g.token)
 	g.edges.bytes -= p.memory()
-	p.change(end, exists)
+	p.change(uint(slot), end, exists)
 	g.edges.bytes += p.memory()
 }

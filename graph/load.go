@@ -15,6 +15,9 @@ import (
 // maxLoadWorkers bounds the processors that one load takes from other work.
 const maxLoadWorkers = 4
 
+// recordsPerCompaction bounds the nearly empty pages of a load whose ids are sparse.
+const recordsPerCompaction = 256
+
 // Load builds a version from the records of a database. If counts, size or digest differ from the meta record, the error is a
 // *MismatchError.
 func Load(r Reader) (*Graph, error) { return LoadWithin(r, math.MaxUint64) }
@@ -33,6 +36,7 @@ func LoadWithin(r Reader, maxMemoryBytes uint64) (*Graph, error) {
 	if err := m.loadRelationships(&bounded); err != nil {
 		return nil, fmt.Errorf("load relationships: %w", err)
 	}
+	g.compact()
 	if err := g.derive(); err != nil {
 		return nil, err
 	}
@@ -76,7 +80,10 @@ func (m *mutation) loadNodes(r Reader) error {
 		m.noteIncompleteNode(NodeID(id), nil, record)
 		m.deriveNode(NodeID(id), nil, record)
 		m.g.putNode(NodeID(id), record)
-		m.g.meta.NextNode = id + 1
+		m.g.meta.Nodes, m.g.meta.NextNode = m.g.meta.Nodes+1, id+1
+		if m.g.meta.Nodes%recordsPerCompaction == 0 {
+			m.g.compact()
+		}
 		return nil
 	})
 }
@@ -97,6 +104,9 @@ func (m *mutation) loadRelationships(r Reader) error {
 		m.noteIncompleteRelationship(RelationshipID(id), found.Type, properties)
 		m.putRelationship(RelationshipID(id), found, nil, properties, false, true)
 		m.g.meta.Relationships, m.g.meta.NextRelationship = m.g.meta.Relationships+1, id+1
+		if m.g.meta.Relationships%recordsPerCompaction == 0 {
+			m.g.compact()
+		}
 		return nil
 	})
 }
@@ -139,7 +149,7 @@ func (g *Graph) derive() error {
 		start(func() { counts[i] = g.countPart(part) })
 	}
 	_ = tasks.Wait()
-	g.edges, g.meta.Relationships = edges, 0
+	g.edges, g.meta.Nodes, g.meta.Relationships = edges, 0, 0
 	for _, part := range counts {
 		g.meta.addCounts(part)
 	}

@@ -2,35 +2,50 @@ package graph
 
 import "math/bits"
 
-// partPages is the number of pages in one part of a spine's top level.
-const partPages = fan * fan
+// partPages is the number of pages of nodes, and of relationships, that one task of a load counts.
+const partPages = 256
 
-// countPart returns the figures of the nodes and relationships in one part of the version's spines. It only reads.
-func (g *Graph) countPart(part int) Meta {
+// pagePart is some of a version's pages.
+type pagePart struct {
+	nodes         []*nodePage
+	relationships []*relationshipPage
+}
+
+// countPart returns the figures of the nodes and relationships in a part. It only reads.
+func (g *Graph) countPart(part pagePart) Meta {
 	scan := Graph{names: g.names, schema: g.schema}
 	m := newMutation(&scan)
-	for number := uint64(part) * partPages; number < uint64(part+1)*partPages; number++ {
-		nodes, relationships := g.nodes.page(number), g.relationships.page(number)
-		for live := livingNodes(nodes); live != 0; live &= live - 1 {
+	for _, p := range part.nodes {
+		for live := p.live; live != 0; live &= live - 1 {
 			slot := uint64(bits.TrailingZeros32(live))
-			m.countNode(NodeID(number<<pageBits+slot), nodes.records.at(slot))
+			m.countNode(NodeID(p.id(slot)), p.records.at(slot))
 		}
-		for live := livingRelationships(relationships); live != 0; live &= live - 1 {
+	}
+	for _, p := range part.relationships {
+		for live := p.live; live != 0; live &= live - 1 {
 			slot := uint64(bits.TrailingZeros32(live))
-			m.countRelationship(RelationshipID(number<<pageBits+slot), relationships.link(slot), relationships.propertiesAt(slot))
+			m.countRelationship(RelationshipID(p.id(slot)), p.link(slot), p.propertiesAt(slot))
 		}
 	}
 	return scan.meta
 }
 
-// usedParts returns the parts for which countPart finds anything.
-func (g *Graph) usedParts() (parts []int) {
-	for part := range max(len(g.nodes.top), len(g.relationships.top)) {
-		if g.nodes.part(part) != nil || g.relationships.part(part) != nil {
-			parts = append(parts, part)
-		}
+// usedParts divides the pages of nodes and relationships into parts.
+func (g *Graph) usedParts() []pagePart {
+	parts := make([]pagePart, (max(g.nodes.pages, g.relationships.pages)+partPages-1)/partPages)
+	var nodes, relationships uint64
+	for i := range parts {
+		parts[i] = pagePart{nextPages(&g.nodes, &nodes), nextPages(&g.relationships, &relationships)}
 	}
 	return parts
+}
+
+// nextPages returns up to partPages pages from a block on, and moves the block past them.
+func nextPages[P any](s *spine[P], block *uint64) (pages []*P) {
+	for p, after := s.next(*block); p != nil && len(pages) < partPages; p, after = s.next(after) {
+		pages, *block = append(pages, p), after
+	}
+	return pages
 }
 
 // addCounts adds a result of countPart.

@@ -4,8 +4,6 @@ import (
 	"encoding/binary"
 	"math/bits"
 	"slices"
-
-	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
 // A load sorts the ends of relationships in two passes: into buckets of consecutive nodes, then each bucket by bin. A bin is one
@@ -76,24 +74,19 @@ func (g *Graph) buildEdges() (spine[edgePage], error) {
 		}
 		k.ends = b.format.append(k.ends, node, e)
 	})
-	for at, part := buckets.pages.next(0); part != nil; at, part = buckets.pages.next(at + 1) {
+	for part, after := buckets.pages.next(0); part != nil; part, after = buckets.pages.next(after) {
 		for i, k := range part.items {
 			if k.count == 0 {
 				continue
 			}
-			if err := b.addBucket(NodeID(at<<tableBits+uint64(i))<<bucketBits, k); err != nil {
+			if err := b.addBucket(NodeID((after-1)<<tableBits+uint64(i))<<bucketBits, k); err != nil {
 				return spine[edgePage]{}, err
 			}
 			part.items[i].ends = nil
 		}
+		compactSpine(&b.pages, g.token, g.sparseIDs(NodeEntity))
 	}
 	return b.pages, nil
-}
-
-// setEdgePage stores a page that a load has made.
-func setEdgePage(edges *spine[edgePage], number uint64, p *edgePage) {
-	*pageSlot(edges, number, p.token) = p
-	edges.bytes += heapsize.For[edgePage]() + p.memory()
 }
 
 // eachEnd visits both ends of the relationships, by type and then by id.
@@ -148,8 +141,8 @@ func (b *pageBuilder) addPage(first NodeID, ends []byte, starts []int) (err erro
 	if starts[0] == starts[2*pageSize] {
 		return nil
 	}
-	p := &edgePage{token: b.graph.token}
-	b.base = appendBase(b.base[:0], func(dst []byte, slot uint) []byte {
+	p := &edgePage{layout: layout{first: uint64(first)}, token: b.graph.token}
+	b.base = p.appendBase(b.base[:0], func(dst []byte, slot uint) []byte {
 		offsets, self := b.offsets[starts[2*slot]:starts[2*slot+2]], first+NodeID(slot)
 		if len(offsets) > 0 && !b.graph.hasNode(self) {
 			err = &NotFoundError{What: "node", ID: uint64(self)}
@@ -165,6 +158,6 @@ func (b *pageBuilder) addPage(first NodeID, ends []byte, starts []int) (err erro
 		return appendList(dst, b.edges, self, widths{})
 	})
 	p.setBase(slices.Clone(b.base))
-	setEdgePage(&b.pages, uint64(first)>>pageBits, p)
+	addPage(&b.pages, p)
 	return err
 }

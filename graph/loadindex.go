@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
-// maxSharedKeyBytes is the most that the keys of one leaf take in one piece of memory, which stays while any of them does.
+// maxSharedKeyBytes is the most that the keys of one leaf take in one piece of memory, until one of them is removed.
 const maxSharedKeyBytes = 4 << 10
 
 // keyBuilder makes the entries of a range index from their keys in ascending order.

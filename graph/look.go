@@ -116,18 +116,13 @@ func (c *comparison) sameFound(of *looks) bool {
 	was.label, is.label = c.resolve(labelNames, of.label)
 	was.key, is.key = c.resolve(keyNames, of.key)
 	spans := merged(of.spans)
-	return sameSpine(&c.base.nodes, &c.current.nodes, func(_ uint64, p, q *nodePage) bool {
-		for i := range uint64(pageSize) {
-			a, b := p.record(i), q.record(i)
-			if bytes.Equal(a, b) {
-				continue
-			}
-			a, b = was.value(a), is.value(b)
-			if !bytes.Equal(a, b) && (among(spans, a) || among(spans, b)) {
-				return false
-			}
+	return eachUnsharedNode(c.base, c.current, func(id NodeID) bool {
+		a, b := c.base.nodeRecord(id), c.current.nodeRecord(id)
+		if bytes.Equal(a, b) {
+			return true
 		}
-		return true
+		a, b = was.value(a), is.value(b)
+		return bytes.Equal(a, b) || !among(spans, a) && !among(spans, b)
 	})
 }
 
@@ -149,14 +144,6 @@ func (f *found) value(record []byte) []byte {
 	}
 	f.buffer = value.AppendOrdered(f.buffer[:0], decodeProperty(raw))
 	return f.buffer
-}
-
-// record returns the record of a node on a page, or nil if there is none.
-func (p *nodePage) record(i uint64) []byte {
-	if p == nil || p.live&(1<<i) == 0 {
-		return nil
-	}
-	return p.records.at(i)
 }
 
 // merged returns spans that cover the same values, sorted and apart.

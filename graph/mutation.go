@@ -138,9 +138,10 @@ func (m *mutation) begin(of entities) *mutation {
 // end makes the mutation idle. It keeps nothing of its version.
 func (m *mutation) end() { *m = mutation{digests: digester{hash: m.digests.hash}} }
 
-// settle links new relationships, and adds the size and digest of the touched entities to meta.
+// settle links new relationships, compacts the pages, and adds the size and digest of the touched entities to meta.
 func (m *mutation) settle() error {
 	m.link()
+	m.g.compact()
 	meta := &m.g.meta
 	for _, id := range m.touched.nodes.list() {
 		record, err := m.node(NodeID(id))

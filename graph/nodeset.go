@@ -20,34 +20,72 @@ func (g *Graph) nodesWith(labels []Label) (s nodeSet) {
 // all reports whether every node is in the set.
 func (s *nodeSet) all() bool { return len(s.sets) == 0 }
 
-func (s *nodeSet) has(id NodeID) bool { return s.word(uint64(id)>>6)>>(id&63)&1 != 0 }
-
-// word returns the bits of the 64 ids from 64 i on.
-func (s *nodeSet) word(i uint64) uint64 {
+func (s *nodeSet) has(id NodeID) bool {
 	if s.flat != nil {
-		return s.flat[i]
+		return s.flat[id>>6]>>(id&63)&1 != 0
 	}
-	word := ^uint64(0)
 	for _, set := range s.sets {
-		p := set.pages.page(i / setWords)
-		if p == nil {
-			return 0
+		if !set.has(uint64(id)) {
+			return false
 		}
-		word &= p.words[i%setWords]
 	}
-	return word
+	return true
 }
 
-// flatten prepares the set for very many questions about ids below next.
-func (s *nodeSet) flatten(next uint64) {
-	if s.all() {
+// slots returns a bit for each slot of a page whose node is in the set.
+func (s *nodeSet) slots(page *layout) (in uint32) {
+	switch {
+	case s.all():
+		return 1<<page.slots(pageBits) - 1
+	case s.flat != nil && page.dense():
+		return uint32(s.flat[page.first>>6] >> (page.first & 63))
+	}
+	for slot := range page.slots(pageBits) {
+		in |= uint32(oneIf(s.has(NodeID(page.id(slot))))) << slot
+	}
+	return in
+}
+
+// maxFlatWordsPerNode bounds a flat set by the nodes that exist, however many ids were used.
+const maxFlatWordsPerNode = 2
+
+// flatWords returns the length of a flat set of the version's nodes, or 0 if their ids are too sparse for one.
+func (g *Graph) flatWords() uint64 {
+	if blocks := g.meta.NextNode / setSize; blocks*setWords <= maxFlatWordsPerNode*g.meta.Nodes {
+		return (blocks + 1) * setWords
+	}
+	return 0
+}
+
+// flatten prepares the set for very many questions. words is the result of flatWords.
+func (s *nodeSet) flatten(words uint64) {
+	if s.all() || words == 0 {
 		return
 	}
-	flat := make([]uint64, next/64+1)
-	for i := range flat {
-		flat[i] = s.word(uint64(i))
+	s.flat = s.sets[0].flatten(make([]uint64, words))
+	if len(s.sets) > 1 {
+		other := make([]uint64, words)
+		for _, set := range s.sets[1:] {
+			for i, word := range set.flatten(other) {
+				s.flat[i], other[i] = s.flat[i]&word, 0
+			}
+		}
 	}
-	s.flat = flat
+}
+
+// flatten sets the bit of each member in words that are zero, and returns them.
+func (s *idSet) flatten(flat []uint64) []uint64 {
+	var ids [setSize]uint64
+	for p, after := s.pages.next(0); p != nil; p, after = s.pages.next(after) {
+		if p.dense() {
+			copy(flat[p.first>>6:], p.words[:])
+			continue
+		}
+		for _, id := range p.appendIDs(ids[:0]) {
+			flat[id>>6] |= 1 << (id & 63)
+		}
+	}
+	return flat
 }
 
 // count returns how many of a list's edges, from one position to another, lead into the set.
@@ -62,7 +100,7 @@ func (s *nodeSet) count(l edgeList, from, to int) (n uint64) {
 		if s.flat != nil {
 			n += s.flat[other>>6] >> (other & 63) & 1
 		} else {
-			n += s.word(other>>6) >> (other & 63) & 1
+			n += oneIf(s.has(NodeID(other)))
 		}
 	}
 	return n

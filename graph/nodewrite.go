@@ -168,8 +168,8 @@ func (m *mutation) writeNode(id NodeID, old, record []byte) error {
 }
 
 func (g *Graph) putNode(id NodeID, record []byte) {
-	p, slot := ownNodePage(&g.nodes, id, g.token), uint64(id&pageMask)
-	g.nodes.branch(uint64(id) >> segmentBits).edition = g.columns.editions.Add(1)
+	p, slot, holder := ownPage(&g.nodes, uint64(id), g.token)
+	holder.edition = g.columns.editions.Add(1)
 	g.nodes.bytes -= p.records.memory()
 	if record == nil {
 		p.live &^= 1 << slot
@@ -178,7 +178,7 @@ func (g *Graph) putNode(id NodeID, record []byte) {
 		p.records.set(slot, record)
 		p.live |= 1 << slot
 		if slot == pageMask {
-			p.records.trim()
+			p.records.seal()
 		}
 	}
 	g.nodes.bytes += p.records.memory()

@@ -12,15 +12,18 @@ const (
 const (
 	maxInline   = 1024   // longer records are stored outside the arena
 	lengthLarge = 0xffff // marks the slot of such a record
-	minGarbage  = 512    // an arena with less garbage is not compacted
+	maxArena    = 0xffff // nearly twice the most that is in use
+	// An arena is trimmed when more than minWaste bytes and 1/arenaWaste of it are unused.
+	minWaste, arenaWaste = 32, 5
 )
 
 // packed holds the records of a page in one arena. Bytes are only appended, never overwritten, so returned slices do
 // not change.
 type packed struct {
-	start     [pageSize]uint32
+	start     [pageSize]uint16
 	length    [pageSize]uint16
-	garbage   uint32
+	garbage   uint16
+	shared    bool   // the spare capacity of the arena belongs to another page
 	slabBytes uint32 // memory of the slab that large records share, if any
 	arena     []byte
 	large     []largeRecord
@@ -35,7 +38,7 @@ type largeRecord struct {
 // at returns the record of a slot, empty if there is none.
 func (p *packed) at(slot uint64) []byte {
 	n := p.length[slot&pageMask]
-	if n == 0 {
+	if n == 0 || slot >= pageSize {
 		return nil
 	}
 	if n == lengthLarge {
@@ -49,7 +52,7 @@ func (p *packed) at(slot uint64) []byte {
 		}
 		return nil
 	}
-	from := p.start[slot&pageMask]
+	from := uint32(p.start[slot&pageMask])
 	return p.arena[from : from+uint32(n) : from+uint32(n)]
 }
 
@@ -64,12 +67,34 @@ func (p *packed) set(slot uint64, record []byte) {
 	if len(record) == 0 {
 		return
 	}
-	if p.garbage > minGarbage && p.garbage > uint32(len(p.arena))/2 {
+	switch size := len(p.arena) + len(record); {
+	case p.shared: // most writes change one record of a page
 		p.compact(len(record))
+	case size > min(cap(p.arena), maxArena):
+		p.compact(size - int(p.garbage))
 	}
-	p.start[slot] = uint32(len(p.arena))
+	p.start[slot] = uint16(len(p.arena))
 	p.length[slot] = uint16(len(record))
 	p.arena = append(p.arena, record...)
+}
+
+// setAll gives an empty page the records of other pages.
+func (p *packed) setAll(records *[pageSize][]byte) {
+	size := 0
+	for _, record := range records {
+		if len(record) <= maxInline {
+			size += len(record)
+		}
+	}
+	p.arena = make([]byte, 0, size)
+	for slot, record := range records {
+		if len(record) > maxSlabbed { // it has memory of its own, which pages can share
+			p.large, p.length[slot] = append(p.large, largeRecord{slot: uint8(slot), data: record}), lengthLarge
+		} else {
+			p.set(uint64(slot), record)
+		}
+	}
+	p.tidy(fullWaste)
 }
 
 // remove empties a slot.
@@ -83,41 +108,46 @@ func (p *packed) remove(slot uint64) {
 			p.tidy(changedWaste)
 		}
 	default:
-		p.garbage += uint32(n)
+		p.garbage += n
 	}
 	p.length[slot] = 0
 }
 
 // compact copies the records to a new arena with room for more bytes.
 func (p *packed) compact(room int) {
-	size := 0
-	for _, n := range p.length {
-		if n != lengthLarge {
-			size += int(n)
-		}
+	old, garbage := p.arena, int(p.garbage)
+	p.arena, p.garbage, p.shared = make([]byte, 0, len(old)-garbage+room), 0, false
+	if garbage == 0 {
+		p.arena = append(p.arena, old...)
+		return
 	}
-	arena := make([]byte, 0, size+room)
-	for slot, n := range p.length {
+	from, to := 0, 0 // records that lie side by side are copied together
+	for slot, n := range &p.length {
 		if n == 0 || n == lengthLarge {
 			continue
 		}
-		from := p.start[slot]
-		p.start[slot] = uint32(len(arena))
-		arena = append(arena, p.arena[from:from+uint32(n)]...)
+		if start := int(p.start[slot]); start != to {
+			p.arena, from, to = append(p.arena, old[from:to]...), start, start
+		}
+		p.start[slot], to = uint16(len(p.arena)+to-from), to+int(n)
 	}
-	p.arena, p.garbage = arena, 0
+	p.arena = append(p.arena, old[from:to]...)
 }
 
-// trim removes unused capacity from a page that has just become full.
-func (p *packed) trim() {
+// seal removes unused capacity from a page that has just become full.
+func (p *packed) seal() {
 	if cap(p.arena) > len(p.arena)+len(p.arena)/8 || p.garbage > 0 {
 		p.compact(0)
 	}
 	p.tidy(fullWaste)
 }
 
-// share prepares a copied struct for a new owner: from now on, appends allocate new memory.
-func (p *packed) share() {
-	p.arena = p.arena[:len(p.arena):len(p.arena)]
-	p.large = slices.Clone(p.large)
+// trim frees garbage and unused capacity, if that is worth a copy.
+func (p *packed) trim() {
+	if waste := cap(p.arena) - len(p.arena) + int(p.garbage); waste > max(minWaste, cap(p.arena)/arenaWaste) {
+		p.compact(0)
+	}
 }
+
+// share prepares a copied struct for a new owner.
+func (p *packed) share() { p.shared, p.large = true, slices.Clone(p.large) }

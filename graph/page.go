@@ -3,69 +3,84 @@ package graph
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 
 	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
-// nodePage holds pageSize nodes.
+// entityPage is what pages of nodes and of relationships have in common.
+type entityPage struct {
+	token uint64
+	layout
+	live uint32 // by slot
+}
+
+// uses reports whether a result of slot stands for an entity.
+func (p *entityPage) uses(slot uint64) bool { return slot < pageSize && p.live>>slot&1 != 0 }
+
+func (p *entityPage) header() (*layout, *uint64) { return &p.layout, &p.token }
+func (p *entityPage) empty() bool                { return p.live == 0 }
+func (p *entityPage) load() int                  { return bits.OnesCount32(p.live) }
+
+func (p *entityPage) appendIDs(ids []uint64) []uint64 { return p.appendMarked(ids, 0, uint64(p.live)) }
+
+// nodePage holds up to pageSize nodes.
 type nodePage struct {
-	token   uint64
-	live    uint32
+	entityPage
 	records packed
 }
 
-// ownNodePage returns the page of a node for writing.
-func ownNodePage(s *spine[nodePage], id NodeID, token uint64) *nodePage {
-	at := pageSlot(s, uint64(id)>>pageBits, token)
-	switch p := *at; {
-	case p == nil:
-		*at = &nodePage{token: token}
-		s.bytes += heapsize.For[nodePage]()
-	case p.token != token:
-		owned := *p
-		owned.token = token
-		s.bytes -= owned.records.memory()
-		owned.records.share()
-		s.bytes += owned.records.memory()
-		*at = &owned
+func (p *nodePage) blockBits() uint8 { return pageBits }
+func (p *nodePage) share()           { p.records.share() }
+func (p *nodePage) trim()            { p.records.trim() }
+func (p *nodePage) memory() uint64   { return p.records.memory() }
+
+func (p *nodePage) fill(_ []uint64, pages []*nodePage) {
+	if len(pages) == 0 {
+		return
 	}
-	return *at
+	var records [pageSize][]byte
+	for _, q := range pages {
+		q.eachMoved(q.live, &p.layout, func(from, to uint64) { records[to], p.live = q.records.at(from), p.live|1<<to })
+	}
+	p.records.setAll(&records)
 }
 
-// relationshipPage holds pageSize relationships.
+// relationshipPage holds up to pageSize relationships.
 type relationshipPage struct {
-	token      uint64
-	properties *packed // nil until one has any; owned with the page
-	// high has the bits from 32 up of each start and end. It is nil until one has any, and owned with the page.
-	high *[pageSize][2]uint16
-	live uint32
-	// links has for each slot the type in 2 bytes, and the low 4 bytes of start and end.
-	links [pageSize * linkBytes]byte
+	entityPage
+	// links has for each slot the type in 2 bytes, and start and end in idBytes each. It is owned with the page.
+	links      []byte
+	idBytes    uint8
+	properties *packed // nil while none has any; owned with the page
 }
 
-const linkBytes = 10
+// minLinkIDBytes makes a link at least a word, so that each id can be read as one.
+const minLinkIDBytes = 3
+
+func (p *relationshipPage) linkBytes() uint64 { return 2 + 2*uint64(p.idBytes) }
 
 func (p *relationshipPage) link(slot uint64) Relationship {
-	at := (*[linkBytes]byte)(p.links[(slot&pageMask)*linkBytes:])
-	r := Relationship{Type(binary.LittleEndian.Uint16(at[:])), NodeID(binary.LittleEndian.Uint32(at[2:])), NodeID(binary.LittleEndian.Uint32(at[6:]))}
-	if p.high != nil {
-		high := p.high[slot&pageMask]
-		r.Start, r.End = r.Start|NodeID(high[0])<<32, r.End|NodeID(high[1])<<32
-	}
-	return r
+	size, shift := p.linkBytes(), shiftFor(int(p.idBytes))&63
+	head, tail := binary.LittleEndian.Uint64(p.links[slot*size:]), binary.LittleEndian.Uint64(p.links[slot*size+size-8:])
+	return Relationship{Type(uint16(head)), NodeID(head >> 16 << shift >> shift), NodeID(tail >> shift)}
 }
 
 func (p *relationshipPage) setLink(slot uint64, r Relationship) {
-	at := p.links[slot*linkBytes:]
-	binary.LittleEndian.PutUint16(at, uint16(r.Type))
-	binary.LittleEndian.PutUint32(at[2:], uint32(r.Start))
-	binary.LittleEndian.PutUint32(at[6:], uint32(r.End))
-	if p.high == nil && (r.Start|r.End)>>32 != 0 {
-		p.high = new([pageSize][2]uint16)
+	if width := uint8(max(minLinkIDBytes, (bits.Len64(uint64(r.Start|r.End))+7)/8)); width > p.idBytes {
+		p.widen(width)
 	}
-	if p.high != nil {
-		p.high[slot] = [2]uint16{uint16(r.Start >> 32), uint16(r.End >> 32)}
-	}
+	var link [16]byte
+	binary.LittleEndian.PutUint64(link[:], uint64(r.Type)|uint64(r.Start)<<16)
+	binary.LittleEndian.PutUint64(link[2+p.idBytes:], uint64(r.End))
+	copy(p.links[slot*p.linkBytes():], link[:p.linkBytes()])
+}
+
+func (p *relationshipPage) widen(idBytes uint8) {
+	old := *p
+	p.idBytes = idBytes
+	p.links = make([]byte, p.slots(pageBits)*p.linkBytes())
+	old.eachMoved(old.live, &p.layout, func(from, to uint64) { p.setLink(to, old.link(from)) })
 }
 
 // propertiesAt returns the encoded properties of a slot, or nil if it has none.
@@ -86,171 +101,50 @@ func (p *relationshipPage) setProperties(slot uint64, properties []byte) {
 	}
 	p.properties.set(slot, properties)
 	if slot == pageMask {
+		p.properties.seal()
+	}
+}
+
+func (p *relationshipPage) blockBits() uint8 { return pageBits }
+
+func (p *relationshipPage) share() {
+	p.links = slices.Clone(p.links)
+	if p.properties != nil {
+		p.properties = new(*p.properties)
+		p.properties.share()
+	}
+}
+
+func (p *relationshipPage) trim() {
+	switch {
+	case p.properties == nil:
+	case p.properties.length == [pageSize]uint16{}:
+		p.properties = nil
+	default:
 		p.properties.trim()
 	}
 }
 
-// memory returns what the page holds besides itself.
-func (p *relationshipPage) memory() (bytes uint64) {
+func (p *relationshipPage) memory() uint64 {
+	bytes := heapsize.Of(uint64(len(p.links)))
 	if p.properties != nil {
-		bytes = heapsize.For[packed]() + p.properties.memory()
-	}
-	if p.high != nil {
-		bytes += heapsize.For[[pageSize][2]uint16]()
+		bytes += heapsize.For[packed]() + p.properties.memory()
 	}
 	return bytes
 }
 
-// ownRelationshipPage returns the page of a relationship for writing.
-func ownRelationshipPage(s *spine[relationshipPage], id RelationshipID, token uint64) *relationshipPage {
-	at := pageSlot(s, uint64(id)>>pageBits, token)
-	switch p := *at; {
-	case p == nil:
-		*at = &relationshipPage{token: token}
-		s.bytes += heapsize.For[relationshipPage]()
-	case p.token != token:
-		owned := *p
-		owned.token = token
-		if p.properties != nil {
-			owned.properties = new(*p.properties)
-			owned.properties.share()
-			s.bytes += owned.memory() - p.memory()
-		}
-		if p.high != nil {
-			owned.high = new(*p.high)
-		}
-		*at = &owned
+func (p *relationshipPage) fill(_ []uint64, pages []*relationshipPage) {
+	var properties [pageSize][]byte
+	for _, q := range pages {
+		q.eachMoved(q.live, &p.layout, func(from, to uint64) {
+			p.setLink(to, q.link(from))
+			p.live |= 1 << to
+			if properties[to] = q.propertiesAt(from); properties[to] != nil && p.properties == nil {
+				p.properties = &packed{}
+			}
+		})
 	}
-	return *at
-}
-
-const (
-	tableBits = 3 // log2 of the items in a page
-	tableSize = 1 << tableBits
-	tableMask = tableSize - 1
-)
-
-// tablePage holds tableSize small items by dense id.
-type tablePage[T any] struct {
-	token uint64
-	items [tableSize]T
-}
-
-// table is a persistent vector of small items. Missing items are zero.
-type table[T any] struct{ pages spine[tablePage[T]] }
-
-func (t *table[T]) at(i uint64) *T {
-	p := t.pages.page(i >> tableBits)
-	if p == nil {
-		return nil
+	if p.properties != nil {
+		p.properties.setAll(&properties)
 	}
-	return &p.items[i&tableMask]
-}
-
-// ownItem returns an item for writing. It must not be used after the next freeze.
-func ownItem[T any](t *table[T], i, token uint64) *T {
-	at := pageSlot(&t.pages, i>>tableBits, token)
-	switch p := *at; {
-	case p == nil:
-		*at = &tablePage[T]{token: token}
-		t.pages.bytes += heapsize.For[tablePage[T]]()
-	case p.token != token:
-		owned := *p
-		owned.token = token
-		*at = &owned
-	}
-	return &(*at).items[i&tableMask]
-}
-
-const (
-	setWords = 16
-	setBits  = 10 // log2 of the ids in a bit page
-)
-
-// bitPage says which of 1024 ids are in a set.
-type bitPage struct {
-	token uint64
-	words [setWords]uint64
-}
-
-// idSet is a persistent, ordered set of ids that knows its size.
-type idSet struct {
-	count uint64
-	pages spine[bitPage]
-}
-
-// has reports whether id is in the set, which may be nil.
-func (s *idSet) has(id uint64) bool {
-	if s == nil {
-		return false
-	}
-	p := s.pages.page(id >> setBits)
-	return p != nil && p.words[id>>6&(setWords-1)]>>(id&63)&1 != 0
-}
-
-// add adds id, which must not be in the set.
-func (s *idSet) add(id, token uint64) {
-	s.own(id, token).words[id>>6&(setWords-1)] |= 1 << (id & 63)
-	s.count++
-}
-
-// remove removes id, which must be in the set.
-func (s *idSet) remove(id, token uint64) {
-	s.own(id, token).words[id>>6&(setWords-1)] &^= 1 << (id & 63)
-	s.count--
-}
-
-func (s *idSet) own(id, token uint64) *bitPage {
-	at := pageSlot(&s.pages, id>>setBits, token)
-	switch p := *at; {
-	case p == nil:
-		*at = &bitPage{token: token}
-		s.pages.bytes += heapsize.For[bitPage]()
-	case p.token != token:
-		owned := *p
-		owned.token = token
-		*at = &owned
-	}
-	return *at
-}
-
-// setCursor iterates over an idSet in ascending order.
-type setCursor struct {
-	set  *idSet
-	page *bitPage
-	at   uint64 // number of the page
-	word uint64 // index of the current word
-	rest uint64
-}
-
-func (c *setCursor) next() (uint64, bool) {
-	for c.rest == 0 {
-		if c.page != nil && c.word+1 < setWords {
-			c.word++
-		} else if !c.nextPage() {
-			return 0, false
-		}
-		c.rest = c.page.words[c.word]
-	}
-	bit := uint64(bits.TrailingZeros64(c.rest))
-	c.rest &= c.rest - 1
-	return c.at<<setBits + c.word<<6 + bit, true
-}
-
-// nextPage moves to the next page.
-func (c *setCursor) nextPage() bool {
-	if c.set == nil {
-		return false
-	}
-	from := c.at
-	if c.page != nil {
-		from++
-	}
-	c.at, c.page = c.set.pages.next(from)
-	c.word = 0
-	if c.page == nil {
-		c.set = nil
-		return false
-	}
-	return true
 }

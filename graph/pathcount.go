@@ -24,7 +24,7 @@ type pathCounter struct {
 }
 
 // CountPaths returns the number of paths that match a chain and take no relationship twice, or math.MaxUint64 if they are
-// more. It does not enumerate them: its time is at most proportional to node ids and relationships. It calls pause regularly
+// more. It does not enumerate them: its time is at most proportional to nodes and relationships. It calls pause regularly
 // and returns its error. The version must not be tracked.
 func (g *Graph) CountPaths(c Chain, pause func() error) (n uint64, err error) {
 	p, first := pathCounter{graph: g, pause: pause}, c.Hops[0]
@@ -42,15 +42,14 @@ func (g *Graph) CountPaths(c Chain, pause func() error) (n uint64, err error) {
 
 // CountPathsCost returns about how many nodes CountPaths visits, and how much memory it takes at most.
 func (g *Graph) CountPathsCost(c Chain) (nodes, bytes uint64) {
-	ids := g.meta.NextNode
-	nodes, bytes = ids/pageSize, ids/2 // every page is looked at, and up to four sets are flat
+	nodes, bytes = uint64(g.edges.pages), 6*8*g.flatWords() // every page is looked at, and up to six sets are flat
 	switch len(c.Hops) {
 	case 1:
 		return nodes + g.MostWith(c.Labels), bytes
 	case 2:
 		return nodes + g.MostWith(c.Hops[0].Labels), bytes
 	}
-	return nodes + g.MostWith(c.Hops[0].Labels) + g.MostWith(c.Hops[1].Labels), bytes + 16*ids
+	return nodes + g.MostWith(c.Hops[0].Labels) + g.MostWith(c.Hops[1].Labels), bytes + g.waysBytes()
 }
 
 // MostWith returns an upper bound for the number of nodes that have all of some labels.
@@ -89,11 +88,11 @@ func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
 		p.add(lefts, rights, twice)
 		return err
 	}
-	return p.eachPage(labels, func(page *edgePage, first NodeID, slots uint32) error {
+	return p.eachPage(labels, func(page *edgePage, slots uint32) error {
 		if onlyLoops && left.takesAll() && right.takesAll() {
 			slots = p.throughSmall(page, slots)
 		}
-		return page.each(first, slots, visit)
+		return page.each(slots, visit)
 	})
 }
 
@@ -116,25 +115,25 @@ func (p *pathCounter) throughSmall(page *edgePage, slots uint32) (others uint32)
 // threeHops counts for each relationship that the middle hop takes, from a node b to a node c.
 func (p *pathCounter) threeHops(back Hop, labels []Label, over, on Hop) error {
 	left, middle, right := p.reach(back), p.reach(over), p.reach(on)
-	// For each c: the ways to the right, and how many of them are also ways to the left from the current b.
-	ways := make([]struct{ right, twice uint64 }, p.graph.meta.NextNode)
+	ways := p.graph.newWays()
 	err := p.eachNode(over.Labels, func(a adjacency, c NodeID) (err error) {
-		ways[c].right, err = right.count(a, c, p.pause)
+		ways.of(c).right, err = right.count(a, c, p.pause)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	var marked []NodeID
+	var marked []*waysOn
 	return p.eachNode(labels, func(a adjacency, b NodeID) error {
-		for _, c := range marked {
-			ways[c].twice = 0
+		for _, from := range marked {
+			from.twice = 0
 		}
 		marked = marked[:0]
 		mark := func(x Relationship, c NodeID) {
 			if right.takes(c, x) {
-				if ways[c].twice++; ways[c].twice == 1 {
-					marked = append(marked, c)
+				from := ways.of(c)
+				if from.twice++; from.twice == 1 {
+					marked = append(marked, from)
 				}
 			}
 		}
@@ -151,9 +150,47 @@ func (p *pathCounter) threeHops(back Hop, labels []Label, over, on Hop) error {
 		}
 		return middle.each(a, b, p.pause, func(x Relationship, c NodeID) {
 			inLeft, inRight := oneIf(left.takes(b, x)), oneIf(right.takes(c, x))
-			p.add(lefts-inLeft, ways[c].right-inRight, ways[c].twice-inLeft*inRight)
+			from := ways.of(c)
+			p.add(lefts-inLeft, from.right-inRight, from.twice-inLeft*inRight)
 		})
 	})
+}
+
+// waysOn counts the ways to the right from a node c, and how many of them are also ways to the left from the current b.
+type waysOn struct{ right, twice uint64 }
+
+// waysByNode is an array by id or, where that would be larger, a hash table that is at most half full.
+type waysByNode struct {
+	keys   []NodeID // 1 + the id; nil for an array
+	values []waysOn
+}
+
+func (g *Graph) waysBytes() uint64 { return min(16*g.meta.NextNode, 2*24*g.meta.Nodes) }
+
+func (g *Graph) newWays() waysByNode {
+	if g.waysBytes() == 16*g.meta.NextNode {
+		return waysByNode{values: make([]waysOn, g.meta.NextNode)}
+	}
+	return waysByNode{make([]NodeID, 2*g.meta.Nodes), make([]waysOn, 2*g.meta.Nodes)}
+}
+
+func (w *waysByNode) of(id NodeID) *waysOn {
+	if w.keys != nil {
+		id = w.place(id)
+	}
+	return &w.values[id]
+}
+
+func (w *waysByNode) place(id NodeID) NodeID {
+	high, low := bits.Mul64(uint64(id), 0x9e3779b97f4a7c15)
+	at, _ := bits.Mul64((high^low)*0x9e3779b97f4a7c15, uint64(len(w.keys)))
+	for w.keys[at] != 0 && w.keys[at] != id+1 {
+		if at++; at == uint64(len(w.keys)) {
+			at = 0
+		}
+	}
+	w.keys[at] = id + 1
+	return NodeID(at)
 }
 
 // common returns the hop that takes what two hops from one node both take. If their directions are opposite, only its loops do.
@@ -172,7 +209,7 @@ func common(a, b Hop) Hop {
 
 func (p *pathCounter) reach(h Hop) Reach {
 	r := p.graph.Reach(h)
-	r.ends.flatten(p.graph.meta.NextNode)
+	r.ends.flatten(p.graph.flatWords())
 	return r
 }
 
@@ -187,30 +224,30 @@ func (p *pathCounter) add(lefts, rights, twice uint64) {
 
 // eachNode visits the nodes that have the labels and relationships. It pauses for each page.
 func (p *pathCounter) eachNode(labels []Label, visit func(adjacency, NodeID) error) error {
-	return p.eachPage(labels, func(page *edgePage, first NodeID, slots uint32) error { return page.each(first, slots, visit) })
+	return p.eachPage(labels, func(page *edgePage, slots uint32) error { return page.each(slots, visit) })
 }
 
 // eachPage visits the pages of edges, each with a bit for every slot whose node has the labels. It pauses for each.
-func (p *pathCounter) eachPage(labels []Label, visit func(page *edgePage, first NodeID, slots uint32) error) error {
+func (p *pathCounter) eachPage(labels []Label, visit func(page *edgePage, slots uint32) error) error {
 	set, nodes := p.graph.nodesWith(labels), &p.graph.edges
-	for number, page := nodes.next(0); page != nil; number, page = nodes.next(number + 1) {
+	set.flatten(p.graph.flatWords())
+	for page, after := nodes.next(0); page != nil; page, after = nodes.next(after) {
 		if err := p.pause(); err != nil {
 			return err
 		}
-		first := number << pageBits
-		if err := visit(page, NodeID(first), uint32(set.word(first>>6)>>(first&63))); err != nil {
+		if err := visit(page, set.slots(&page.layout)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// each visits those of some slots whose nodes have relationships. first is the id of the page's first node.
-func (p *edgePage) each(first NodeID, slots uint32, visit func(adjacency, NodeID) error) error {
+// each visits those of some slots whose nodes have relationships.
+func (p *edgePage) each(slots uint32, visit func(adjacency, NodeID) error) error {
 	for ; slots != 0; slots &= slots - 1 {
 		slot := bits.TrailingZeros32(slots)
 		if a := p.at(uint(slot)); !a.empty() {
-			if err := visit(a, first+NodeID(slot)); err != nil {
+			if err := visit(a, NodeID(p.id(uint64(slot)))); err != nil {
 				return err
 			}
 		}

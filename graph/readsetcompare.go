@@ -198,11 +198,11 @@ func sameExpansion(a, b adjacency, d Direction, inBase, inCurrent uint32) bool {
 
 // members compares scans and counts.
 func (c *comparison) members(r *ReadSet) bool {
-	if r.allNodes && !sameSpine(&c.base.nodes, &c.current.nodes, func(_ uint64, a, b *nodePage) bool { return livingNodes(a) == livingNodes(b) }) {
+	if r.allNodes && !eachUnsharedNode(c.base, c.current, func(id NodeID) bool { return c.base.hasNode(id) == c.current.hasNode(id) }) {
 		return c.differs("the set of all nodes")
 	}
-	if r.allRelationships && !sameSpine(&c.base.relationships, &c.current.relationships,
-		func(_ uint64, a, b *relationshipPage) bool { return livingRelationships(a) == livingRelationships(b) }) {
+	if r.allRelationships && !eachUnsharedRelationship(c.base, c.current,
+		func(id RelationshipID) bool { return c.base.hasRelationship(id) == c.current.hasRelationship(id) }) {
 		return c.differs("the set of all relationships")
 	}
 	return c.named("nodes with the label", r, labelNames, &c.base.labelSets, &c.current.labelSets) &&
@@ -218,20 +218,6 @@ func (c *comparison) named(what string, r *ReadSet, kind nameKind, base, current
 		inBase, inCurrent := c.resolve(kind, name)
 		return setCount(base, uint64(inBase)) == setCount(current, uint64(inCurrent)) || c.differs("the number of %s %s", what, c.text(kind, name))
 	})
-}
-
-func livingNodes(p *nodePage) uint32 {
-	if p == nil {
-		return 0
-	}
-	return p.live
-}
-
-func livingRelationships(p *relationshipPage) uint32 {
-	if p == nil {
-		return 0
-	}
-	return p.live
 }
 
 // spans compares ranges of indexes. The schema is the same, so both versions have each index. Those that were complete

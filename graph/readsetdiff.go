@@ -13,55 +13,6 @@ func eachUnshared(ids *idReads, shared func(page uint64) bool, same func(id uint
 	})
 }
 
-// sameSpine calls same for the pages that two tables do not share, until it returns false. A missing page is nil.
-func sameSpine[P any](a, b *spine[P], same func(page uint64, p, q *P) bool) bool {
-	for t := range max(len(a.top), len(b.top)) {
-		p, q := a.part(t), b.part(t)
-		if p == q {
-			continue
-		}
-		for k := range fan {
-			if !sameBranch(uint64(t*fan+k)<<fanBits, p.part(k), q.part(k), same) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-func sameBranch[P any](first uint64, a, b *branch[P], same func(page uint64, p, q *P) bool) bool {
-	if a == b {
-		return true
-	}
-	for i := range fan {
-		var p, q *P
-		if a != nil {
-			p = a.pages[i]
-		}
-		if b != nil {
-			q = b.pages[i]
-		}
-		if p != q && !same(first+uint64(i), p, q) {
-			return false
-		}
-	}
-	return true
-}
-
-func (s *spine[P]) part(t int) *middle[P] {
-	if t >= len(s.top) {
-		return nil
-	}
-	return s.top[t]
-}
-
-func (m *middle[P]) part(k int) *branch[P] {
-	if m == nil {
-		return nil
-	}
-	return m.branches[k]
-}
-
 // sameSet compares two sets of ids. Nil is an empty set.
 func sameSet(a, b *idSet) bool {
 	if a == nil {
@@ -73,14 +24,7 @@ func sameSet(a, b *idSet) bool {
 	if a.count != b.count {
 		return false
 	}
-	return sameSpine(&a.pages, &b.pages, func(_ uint64, p, q *bitPage) bool { return bitsOf(p) == bitsOf(q) })
-}
-
-func bitsOf(p *bitPage) (words [setWords]uint64) {
-	if p != nil {
-		words = p.words
-	}
-	return words
+	return eachIDBeyond(&a.pages, &b.pages, b.has)
 }
 
 // sameEdges compares the relationships of a node in two versions, in one direction, of some types or, for nil, of all.

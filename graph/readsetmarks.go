@@ -5,9 +5,6 @@ import "slices"
 // readToken owns every page of a read set, since pages are never shared between sets.
 const readToken = 1
 
-// bitPageBytes is the memory of a bit page with its share of the spine.
-const bitPageBytes = 160
-
 // idReads is a set of ids. The first few are listed, so that a statement that reads little allocates nothing; the others are bits.
 type idReads struct {
 	few    [3]uint64
@@ -17,11 +14,7 @@ type idReads struct {
 
 // mark adds an id and returns how many bytes that took.
 func (s *idReads) mark(id uint64) int {
-	page := s.set.pages.page(id >> setBits)
-	if page != nil && page.words[id>>6&(setWords-1)]&(1<<(id&63)) != 0 {
-		return 0
-	}
-	if slices.Contains(s.few[:s.listed], id) {
+	if s.set.has(id) || slices.Contains(s.few[:s.listed], id) {
 		return 0
 	}
 	if s.listed < len(s.few) {
@@ -29,11 +22,9 @@ func (s *idReads) mark(id uint64) int {
 		s.listed++
 		return 0
 	}
+	before := s.set.pages.bytes
 	s.set.add(id, readToken)
-	if page != nil {
-		return 0
-	}
-	return bitPageBytes
+	return int(s.set.pages.bytes - before)
 }
 
 // each calls fn for the ids until it returns false. It returns whether all calls returned true.

@@ -114,7 +114,7 @@ func (m *mutation) putRelationship(id RelationshipID, r Relationship, had, has [
 			m.moveEntry(i, uint64(id), had, existed, has, exists)
 		}
 	}
-	p, slot := ownRelationshipPage(&g.relationships, id, g.token), uint64(id&pageMask)
+	p, slot, _ := ownPage(&g.relationships, uint64(id), g.token)
 	g.relationships.bytes -= p.memory()
 	p.setProperties(slot, has)
 	p.setLink(slot, r)

@@ -78,7 +78,7 @@ func (s *idSet) sample(visit func(id uint64)) (n uint64) {
 		return from + (part+1)*0x9e3779b97f4a7c15>>20%(to-from)
 	}
 	wanted, before := rank(0), uint64(0)
-	for at, p := s.pages.next(0); p != nil; at, p = s.pages.next(at + 1) {
+	for p, after := s.pages.next(0); p != nil; p, after = s.pages.next(after) {
 		for i, word := range p.words {
 			inWord := uint64(bits.OnesCount64(word))
 			for wanted < before+inWord {
@@ -86,7 +86,7 @@ func (s *idSet) sample(visit func(id uint64)) (n uint64) {
 				for range wanted - before {
 					rest &= rest - 1
 				}
-				visit(at<<setBits + uint64(i)<<6 + uint64(bits.TrailingZeros64(rest)))
+				visit(p.id(uint64(i)<<6 + uint64(bits.TrailingZeros64(rest))))
 				if n++; n == parts {
 					return n
 				}

@@ -2,24 +2,19 @@ package graph
 
 import "math/bits"
 
-// SegmentSize is the number of consecutive node ids in a segment: those of one branch of the spine.
-const SegmentSize = 1 << segmentBits
-
-const (
-	segmentBits  = pageBits + fanBits
-	segmentWords = SegmentSize / 64
-)
+// SegmentSize is the most rows in a segment, which is one page of a label's set.
+const SegmentSize = setSize
 
 // Segments iterates over the nodes with a label, a segment at a time. The rows of a segment are its nodes with the label, in
 // the order of their ids. It is for one goroutine.
 type Segments struct {
-	graph   *Graph
-	set     *idSet
-	next    uint64 // number of the segment after the current one
-	members []uint64
-	rows    int
-	listed  bool // offsets is that of the current segment
-	offsets [SegmentSize]uint16
+	graph  *Graph
+	set    *idSet
+	page   *bitPage
+	after  uint64 // the block at which to continue
+	rows   int
+	listed bool // slots is that of the current segment
+	slots  [SegmentSize]uint16
 }
 
 // Segments returns the segments that have nodes with a label. Nothing that is read through them is recorded, so the version
@@ -37,17 +32,12 @@ func (g *Graph) mustBeUntracked() {
 
 // Next moves to the next segment and reports whether there is one.
 func (s *Segments) Next() bool {
-	const perPage = setWords / segmentWords
-	for s.rows, s.listed = 0, false; s.rows == 0 && s.set != nil; s.next++ {
-		number, page := s.set.pages.next(s.next / perPage)
+	for s.rows, s.listed = 0, false; s.rows == 0 && s.set != nil; {
+		page, after := s.set.pageFrom(s.after)
 		if page == nil {
 			return false
 		}
-		s.next = max(s.next, number*perPage)
-		s.members = page.words[s.next%perPage*segmentWords:][:segmentWords]
-		for _, word := range s.members {
-			s.rows += bits.OnesCount64(word)
-		}
+		s.page, s.after, s.rows = page, after, page.members()
 	}
 	return s.rows > 0
 }
@@ -60,24 +50,30 @@ func (s *Segments) Node(row uint16) NodeID {
 	if !s.listed {
 		s.list()
 	}
-	return NodeID(s.number()<<segmentBits + uint64(s.offsets[row]))
+	return NodeID(s.page.id(uint64(s.slots[row])))
 }
 
 func (s *Segments) list() {
 	row := 0
-	for i, word := range s.members {
+	for i, word := range &s.page.words {
 		for ; word != 0; word &= word - 1 {
-			s.offsets[row] = uint16(i<<6 + bits.TrailingZeros64(word))
+			s.slots[row] = uint16(i<<6 + bits.TrailingZeros64(word))
 			row++
 		}
 	}
 	s.listed = true
 }
 
-func (s *Segments) number() uint64 { return s.next - 1 }
+// first returns the id that identifies the current segment.
+func (s *Segments) first() uint64 { return s.page.first }
 
-// edition returns a number that is equal in two versions of a database only if the segment has the same records in both.
-func (s *Segments) edition() uint64 { return s.graph.nodes.branch(s.number()).edition }
+// segmentEdition is equal for segments with the same first id, in two versions of a database, only if they have the same records.
+type segmentEdition struct{ last, written uint64 }
+
+func (s *Segments) edition() segmentEdition {
+	last := s.page.last(setBits)
+	return segmentEdition{last, s.graph.nodes.top().latestEdition(s.first()>>pageBits, last>>pageBits)}
+}
 
 // encoded fills values with one property of each row, nil where it is missing. It calls pause for each.
 func (s *Segments) encoded(values [][]byte, key PropertyKey, pause func() error) error {

@@ -12,7 +12,7 @@ func TestPacked_KeepsLargeRecordsTight(t *testing.T) {
 	for slot := range uint64(pageSize) {
 		full.set(slot, record(slot))
 	}
-	if full.trim(); full.memory() > pageSize*size*21/20 {
+	if full.seal(); full.memory() > pageSize*size*21/20 {
 		t.Errorf("%d bytes of records take %d", pageSize*size, full.memory())
 	}
 	changed := full

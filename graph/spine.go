@@ -6,126 +6,211 @@ import (
 	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
-// Paged tables: a spine finds a page by its number in three steps and copies what it writes. Every part has the token
-// of the mutation that created it. A mutation changes parts with its own token in place and copies all others. Tokens
-// increase from version to version, so no other version can reach a part with the same token. A write copies one part
-// on each level. Parts are small, which makes small writes cheap but the top level longer. Writes are functions, for the
-// reason that package btree gives.
+// Ids are grouped into blocks of equal size. A spine is a persistent radix tree that finds a page by the number of a block. An
+// entry of a branch is empty, a branch or a page. Where ids are dense, each block has a page on the lowest level. Where they are
+// sparse, a page stands in several consecutive entries of one branch, on any level (docs/specs/reclaiming.md).
+//
+// Branches and pages have the token of the mutation that created them. A mutation changes those with its own token in place and
+// copies all others. Tokens increase from version to version, so no other version can reach one with the same token. Writes are
+// functions, for the reason that package btree gives.
 
 const (
 	fanBits = 4
 	fan     = 1 << fanBits
 )
 
-type branch[P any] struct {
+type branch struct {
+	// inner marks the entries that are branches, and dirty those that were written since the last compaction.
+	inner, dirty uint16
+	// entries are untyped, since an array for each type would double what every write copies.
+	entries [fan]unsafe.Pointer
 	token   uint64
-	edition uint64 // of the records, in a spine of nodes. Unlike a token it differs between two drafts on one base
-	pages   [fan]*P
+	// edition, in a spine of nodes, is at least that of the last write to any block whose path ends here. Unlike a token it differs
+	// between two drafts on one base.
+	edition uint64
 }
 
-type middle[P any] struct {
-	token    uint64
-	branches [fan]*branch[P]
-}
-
-// spine is a persistent vector of pages. The zero spine is empty.
-type spine[P any] struct {
-	token uint64
-	bytes uint64 // of all parts and pages, and of the pages' content if their owner adds it
-	top   []*middle[P]
-}
-
-// page returns page i, or nil if it does not exist.
-func (s *spine[P]) page(i uint64) *P {
-	t := i >> (2 * fanBits)
-	if t >= uint64(len(s.top)) {
+// child returns the branch in an entry, or nil.
+func (b *branch) child(i uint64) *branch {
+	if b.inner>>i&1 == 0 {
 		return nil
 	}
-	m := s.top[t]
-	if m == nil {
-		return nil
-	}
-	b := m.branches[i>>fanBits&(fan-1)]
-	if b == nil {
-		return nil
-	}
-	return b.pages[i&(fan-1)]
+	return (*branch)(b.entries[i])
 }
 
-// branch returns branch i, which must exist.
-func (s *spine[P]) branch(i uint64) *branch[P] { return s.top[i>>fanBits].branches[i&(fan-1)] }
-
-// pageSlot returns the place of page i, and makes the path to it writable for token. The page itself may be nil or belong
-// to another token.
-func pageSlot[P any](s *spine[P], i, token uint64) **P {
-	t := i >> (2 * fanBits)
-	if s.token != token || t >= uint64(len(s.top)) {
-		ownTop(s, int(t)+1, token)
-	}
-	m := s.top[t]
-	if m == nil {
-		m = &middle[P]{token: token}
-		s.top[t] = m
-		s.bytes += heapsize.For[middle[P]]()
-	} else if m.token != token {
-		owned := *m
-		owned.token = token
-		m = &owned
-		s.top[t] = m
-	}
-	at := &m.branches[i>>fanBits&(fan-1)]
-	if *at == nil {
-		*at = &branch[P]{token: token}
-		s.bytes += heapsize.For[branch[P]]()
-	} else if (*at).token != token {
-		owned := **at
-		owned.token = token
-		*at = &owned
-	}
-	return &(*at).pages[i&(fan-1)]
+// position is a branch with its place in the tree.
+type position struct {
+	*branch
+	first uint64 // block
+	shift uint8  // log2 of the blocks in an entry
 }
 
-func ownTop[P any](s *spine[P], size int, token uint64) {
-	s.bytes += uint64(max(size-len(s.top), 0)) * uint64(unsafe.Sizeof(s.top[0]))
-	if s.token != token {
-		top := make([]*middle[P], max(size, len(s.top)))
-		copy(top, s.top)
-		s.top, s.token = top, token
-		return
-	}
-	for len(s.top) < size {
-		s.top = append(s.top, nil)
-	}
+func (at position) entry(block uint64) uint64 { return block >> at.shift & (fan - 1) }
+
+func (at position) covers(block uint64) bool { return (block-at.first)>>at.shift < fan }
+
+// below returns the position of the branch in an entry. Its branch is nil if there is none.
+func (at position) below(i uint64) position {
+	return position{at.child(i), at.first + i<<at.shift, at.shift - fanBits}
 }
 
-// next returns the first page whose number is at least i, or nil.
-func (s *spine[P]) next(i uint64) (uint64, *P) {
-	if p := s.page(i); p != nil {
-		return i, p
+// radix is a spine without the type of its pages.
+type radix struct {
+	root  *branch
+	bytes uint64 // of branches and pages, and of the pages' content if their owner adds it
+	tail  uint64 // the highest block that has had a page of its own
+	pages uint32
+	shift uint8 // of the root
+}
+
+// spine is a persistent map from blocks to pages. The zero spine is empty.
+type spine[P any] struct{ radix }
+
+// page returns the page that has whatever exists of a block, or nil.
+func (s *spine[P]) page(block uint64) *P { return (*P)(s.find(block)) }
+
+// next returns the first page from a block on, or nil, and the block at which to continue.
+func (s *spine[P]) next(block uint64) (*P, uint64) {
+	p, after := s.top().next(block)
+	return (*P)(p), after
+}
+
+func (r *radix) top() position { return position{r.root, 0, r.shift} }
+
+func (r *radix) find(block uint64) unsafe.Pointer {
+	b, shift := r.root, r.shift&63
+	for i := block >> shift; b != nil && i < fan; i = block >> shift & (fan - 1) {
+		if shift == 0 || b.inner>>i&1 == 0 {
+			return b.entries[i]
+		}
+		b, shift = (*branch)(b.entries[i]), (shift-fanBits)&63
 	}
-	for t := i >> (2 * fanBits); t < uint64(len(s.top)); t++ {
-		if m := s.top[t]; m != nil {
-			if at, p := m.next(t<<(2*fanBits), i); p != nil {
-				return at, p
+	return nil
+}
+
+func (at position) next(block uint64) (unsafe.Pointer, uint64) {
+	for i := (max(block, at.first) - at.first) >> at.shift; at.branch != nil && i < fan; i++ {
+		if below := at.below(i); below.branch != nil {
+			if p, after := below.next(block); p != nil {
+				return p, after
 			}
+		} else if p := at.entries[i]; p != nil {
+			for i < fan && at.entries[i] == p {
+				i++
+			}
+			return p, at.first + i<<at.shift
 		}
 	}
-	return 0, nil
+	return nil, 0
 }
 
-// next returns the part's first page whose number is at least i. first is the number of the part's first page.
-func (m *middle[P]) next(first, i uint64) (uint64, *P) {
-	for k := range uint64(fan) {
-		from := first + k<<fanBits
-		b := m.branches[k]
-		if b == nil || from+fan <= i {
-			continue
-		}
-		for j := range uint64(fan) {
-			if p := b.pages[j]; p != nil && from+j >= i {
-				return from + j, p
-			}
+// latestEdition returns the highest edition of the blocks from first to last.
+func (at position) latestEdition(first, last uint64) (edition uint64) {
+	if at.inner == 0 {
+		return at.edition
+	}
+	for i := at.entry(max(first, at.first)); i < fan && at.first+i<<at.shift <= last; i++ {
+		if below := at.below(i); below.branch != nil {
+			edition = max(edition, below.latestEdition(first, last))
+		} else {
+			edition = max(edition, at.edition)
 		}
 	}
-	return 0, nil
+	return edition
+}
+
+func ownBranch(b *branch, token uint64) *branch {
+	if b.token != token {
+		b = new(*b)
+		b.token = token
+	}
+	return b
+}
+
+// own makes the existing path to a block writable, marks it dirty, and returns its last branch.
+func (r *radix) own(block, token uint64) position {
+	if r.root == nil {
+		r.root = &branch{token: token}
+		r.bytes += heapsize.For[branch]()
+		for block>>r.shift >= fan {
+			r.shift += fanBits
+		}
+	}
+	for r.root = ownBranch(r.root, token); block>>r.shift >= fan; r.shift += fanBits {
+		r.root = &branch{token: token, inner: 1, dirty: 1, entries: [fan]unsafe.Pointer{unsafe.Pointer(r.root)}}
+		r.bytes += heapsize.For[branch]()
+	}
+	for at := r.top(); ; {
+		i := at.entry(block)
+		at.dirty |= 1 << i
+		below := at.below(i)
+		if below.branch == nil {
+			return at
+		}
+		if below.token != token {
+			below.branch = ownBranch(below.branch, token)
+			at.entries[i] = unsafe.Pointer(below.branch)
+		}
+		at = below
+	}
+}
+
+// extend is own for blocks that no page covers. It adds branches for as long as first and last are in one entry.
+func (r *radix) extend(first, last, token uint64) position {
+	at := r.own(last, token)
+	for at.shift > 0 && at.entry(first) == at.entry(last) {
+		i := at.entry(last)
+		at.entries[i], at.inner = unsafe.Pointer(&branch{token: token, edition: at.edition}), at.inner|1<<i
+		r.bytes += heapsize.For[branch]()
+		at = at.below(i)
+		at.dirty = 1 << at.entry(last)
+	}
+	return at
+}
+
+// touch makes the next compaction look at the page of a block, if there is one.
+func (r *radix) touch(block, token uint64) {
+	if r.find(block) != nil {
+		r.own(block, token)
+	}
+}
+
+// replace puts a page, or nil, into all entries of another, one of which is i.
+func (b *branch) replace(i uint64, p unsafe.Pointer) {
+	old := b.entries[i]
+	for i > 0 && b.entries[i-1] == old {
+		i--
+	}
+	for ; i < fan && b.entries[i] == old; i++ {
+		b.entries[i] = p
+	}
+}
+
+// peer returns the tree's branch at the position of another tree's, or nil.
+func (r *radix) peer(of position) *branch {
+	at := r.top()
+	if at.shift < of.shift || !at.covers(of.first) {
+		return nil
+	}
+	for at.branch != nil && at.shift > of.shift {
+		at = at.below(at.entry(of.first))
+	}
+	return at.branch
+}
+
+// eachUnshared visits the pages that another tree does not have in the same place, until visit returns false. It returns whether
+// all calls returned true.
+func (at position) eachUnshared(other *radix, visit func(unsafe.Pointer) bool) bool {
+	peer := other.peer(at)
+	if at.branch == nil || at.branch == peer {
+		return true
+	}
+	for i, p := range at.entries {
+		switch below := at.below(uint64(i)); {
+		case p == nil || peer != nil && peer.entries[i] == p || i > 0 && at.entries[i-1] == p:
+		case below.branch != nil && !below.eachUnshared(other, visit), below.branch == nil && !visit(p):
+			return false
+		}
+	}
+	return true
 }

@@ -12,10 +12,10 @@ type Builder[K cmp.Ordered, V any] struct {
 // LeafEntries is how many entries in a row share a leaf.
 const LeafEntries = fan
 
-// Add adds an entry whose key is above all earlier ones.
+// Add adds an entry whose key is above all earlier ones. The keys of one leaf may be parts of one string.
 func (b *Builder[K, V]) Add(key K, v V) {
 	if b.size%fan == 0 {
-		b.leaves = append(b.leaves, &node[K, V]{token: b.Token})
+		b.leaves = append(b.leaves, &node[K, V]{token: b.Token, built: true})
 	}
 	leaf := b.leaves[len(b.leaves)-1]
 	leaf.keys[leaf.n], leaf.values[leaf.n] = key, v
@@ -37,6 +37,7 @@ func (b *Builder[K, V]) Tree() Tree[K, V] {
 			}
 			parent := above[len(above)-1]
 			parent.keys[parent.n], parent.kids[parent.n] = kid.keys[0], kid
+			cloneKey(&parent.keys[parent.n])
 			parent.n++
 		}
 		level = above

@@ -1,18 +1,22 @@
 package btree
 
-import "cmp"
+import (
+	"cmp"
+	"strings"
+)
 
 // fan is the maximum number of entries or children of a node.
 const (
 	fan        = 32
-	fewest     = fan / 4     // a node with fewer is merged with a neighbour if possible
-	mostMerged = fan * 3 / 4 // the maximum size after a merge
+	fewest     = fan * 5 / 8 // a node with fewer is merged with a neighbour if possible
+	mostMerged = fan - 2     // the maximum size after a merge
 )
 
 // node is a leaf (kids is nil) or an inner node, whose keys are lower bounds of its children's keys.
 type node[K cmp.Ordered, V any] struct {
 	token  uint64
 	n      int
+	built  bool // some keys are from a Builder, and may share one piece of memory
 	keys   [fan]K
 	values [fan]V
 	kids   *[fan]*node[K, V]
@@ -191,6 +195,7 @@ func shift[K cmp.Ordered, V any](n *node[K, V], i int, key K, v V, kid *node[K, 
 // split moves everything from at on to a new right neighbour.
 func split[K cmp.Ordered, V any](n *node[K, V], at int, token uint64) *node[K, V] {
 	right := &node[K, V]{token: token}
+	detach(n)
 	if n.kids != nil {
 		right.kids = new([fan]*node[K, V])
 	}
@@ -234,6 +239,7 @@ func Remove[K cmp.Ordered, V any](t *Tree[K, V], key K, token uint64) bool {
 func remove[K cmp.Ordered, V any](n *node[K, V], key K, token uint64) {
 	if n.kids == nil {
 		drop(n, n.lower(key))
+		detach(n)
 		return
 	}
 	i := n.child(key)
@@ -250,6 +256,20 @@ func remove[K cmp.Ordered, V any](n *node[K, V], key K, token uint64) {
 	}
 }
 
+// detach gives each key of an owned leaf its own memory, so that the last one does not keep that of all.
+func detach[K cmp.Ordered, V any](n *node[K, V]) {
+	for i := 0; n.built && i < n.n; i++ {
+		cloneKey(&n.keys[i])
+	}
+	n.built = false
+}
+
+func cloneKey(key any) {
+	if s, ok := key.(*string); ok {
+		*s = strings.Clone(*s)
+	}
+}
+
 // merge moves child i+1 into child i.
 func merge[K cmp.Ordered, V any](n *node[K, V], i int, token uint64) {
 	left, right := own(n.kids[i], token), own(n.kids[i+1], token)
@@ -257,6 +277,8 @@ func merge[K cmp.Ordered, V any](n *node[K, V], i int, token uint64) {
 	if right.kids != nil {
 		right.keys[0] = n.keys[i+1]
 	}
+	detach(left)
+	detach(right)
 	move(right, 0, left)
 	drop(n, i+1)
 }
