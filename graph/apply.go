@@ -26,7 +26,7 @@ type Output struct {
 	Graph *Graph // nil if the database is not in memory
 
 	made  entities
-	names nameMark // number of names before the changes
+	names []nameID // that were added or freed
 	log   touchedLog
 }
 
@@ -52,9 +52,9 @@ func Apply(in Input) (*Output, error) {
 		m.end()
 		idleMutations.Put(m)
 	}()
-	out := &Output{made: of, names: m.markNames()}
+	out, before := &Output{made: of}, of.g.names
 	m.log = &out.log
-	m.g.meta.Stamp = in.Changes.Stamp
+	m.g.meta.Stamp, m.g.namesUsed = in.Changes.Stamp, false
 	if err := m.applyAll(in.Changes); err != nil {
 		return nil, err
 	}
@@ -66,6 +66,7 @@ func Apply(in Input) (*Output, error) {
 	if err := m.settle(); err != nil {
 		return nil, err
 	}
+	out.findNames(&before, in.Changes.Strings)
 	if out.Meta = m.g.meta; m.cold == nil {
 		out.Graph = m.g
 	}
@@ -119,9 +120,7 @@ func applyBuilt(in Input) (*Output, error) {
 	}
 	defer r.close()
 	out := &Output{Meta: in.Built.meta, Graph: in.Built, made: entities{g: in.Built}}
-	for i := range out.names {
-		out.names[i] = in.Graph.names[i].count
-	}
+	out.findNames(&in.Graph.names, in.Changes.Strings)
 	created := func(now, before uint64) []uint64 { return make([]uint64, 0, now-min(now, before)) }
 	out.log.nodes, out.log.relationships = created(out.Meta.Nodes, in.Meta.Nodes), created(out.Meta.Relationships, in.Meta.Relationships)
 	for {
@@ -137,6 +136,7 @@ func applyBuilt(in Input) (*Output, error) {
 			out.log.nodes = append(out.log.nodes, o.id)
 		case opCreateRelationship, opSetRelationshipProperty, opDeleteRelationship:
 			out.log.relationships = append(out.log.relationships, o.id)
+		case opFreeName:
 		default:
 			out.log.schema = schemaDifference(in.Graph, in.Built)
 		}
@@ -157,7 +157,7 @@ func schemaDifference(a, b *Graph) (ids []uint64) {
 	return ids
 }
 
-// WriteTo writes the changed records, the new names and the meta record. It may be called once.
+// WriteTo writes the changed records, names and the meta record. It may be called once.
 func (o *Output) WriteTo(w Writer) error {
 	o.writeNames(w)
 	put := putter(w)
@@ -200,11 +200,29 @@ func putter(w Writer) func(kind store.Kind, id uint64, record []byte) {
 	}
 }
 
-func (o *Output) writeNames(w Writer) {
+// findNames notes the ids whose names have changed. All such names are among the strings of the changes.
+func (o *Output) findNames(before *[nameKinds]names, strings []string) {
 	for kind := range nameKinds {
-		n := &o.made.g.names[kind]
-		for id := o.names[kind]; id < n.count; id++ {
-			w.Set(store.Name, nameSuffix(kind, uint32(id)), appendNameRecord(nil, n.name(uint32(id))))
+		old, now := &before[kind], &o.made.g.names[kind]
+		for i := 0; old.byID != now.byID && i < len(strings); i++ {
+			was, known := old.id(strings[i])
+			is, stays := now.id(strings[i])
+			if known && !now.has(was) {
+				o.names = append(o.names, nameID{kind, was})
+			}
+			if stays && (!known || was != is) {
+				o.names = append(o.names, nameID{kind, is})
+			}
+		}
+	}
+}
+
+func (o *Output) writeNames(w Writer) {
+	for _, name := range o.names {
+		if n := &o.made.g.names[name.kind]; n.has(name.id) {
+			w.Set(store.Name, nameSuffix(name.kind, name.id), appendNameRecord(nil, n.name(name.id)))
+		} else {
+			w.Delete(store.Name, nameSuffix(name.kind, name.id))
 		}
 	}
 }

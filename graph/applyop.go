@@ -10,6 +10,9 @@ func (m *mutation) apply(t *stringTable, o *op) (changed int, err error) {
 		return m.applyRelationship(t, o)
 	case opSetNodeProperty, opSetRelationshipProperty:
 		return m.applyProperty(t, o)
+	case opFreeName:
+		t.ids[o.id] = t.ids[o.id][:0]
+		return 1, m.freeName(nameKind(o.id), t.strings[o.names[0]])
 	case opDeleteNode:
 		return 1, m.deleteNode(NodeID(o.id))
 	case opDeleteRelationship:
@@ -105,6 +108,7 @@ func (m *mutation) applyProperty(t *stringTable, o *op) (int, error) {
 
 func (m *mutation) applySchema(t *stringTable, o *op) error {
 	name := t.strings[o.names[0]]
+	m.suspects.complete = false
 	switch o.code {
 	case opDropIndex:
 		return m.dropIndex(name, o.bytes)

@@ -28,6 +28,8 @@ func loadCold(r Reader, meta Meta) (*Graph, *coldRecords, error) {
 	if err := g.loadSchema(r); err != nil {
 		return nil, nil, err
 	}
+	g.compact()
+	g.token++ // Apply compares the names with these
 	return g, &coldRecords{
 		reader: r, nodes: map[NodeID][]byte{}, relationships: map[RelationshipID]coldRelationship{},
 	}, nil

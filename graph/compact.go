@@ -36,6 +36,9 @@ func (g *Graph) compact() {
 	g.compactSets(&g.labelSets, sparseNodes)
 	g.compactSets(&g.typeSets, sparseRelationships)
 	compactTable(&g.keyUses, nil)
+	for kind := range g.names {
+		g.names[kind].compact(g.token)
+	}
 	if g.ColumnBytes() > 2*g.columnLimit() {
 		g.DropColumns()
 	}

@@ -1,6 +1,9 @@
 package graph
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // closeIDGap creates and deletes entities until next is close enough to id: no id may be more than maxIDGap above the next
 // one.
@@ -51,7 +54,7 @@ func (c *Copy) useUpRelationshipID(d *Draft, id uint64, node func(uint64) (NodeI
 	between := func(end NodeID) error {
 		make := func(id uint64) (RelationshipID, error) {
 			d.UseIDs(0, id)
-			return d.CreateRelationship(c.source.names[typeNames].name(0), end, end, nil)
+			return d.CreateRelationship(cmp.Or(c.source.TypeName(0), "UNUSED"), end, end, nil)
 		}
 		return useUpID(d, id, make, d.DeleteRelationship)
 	}

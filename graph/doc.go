@@ -11,6 +11,9 @@
 // A node's relationships are a packed list in the base or the delta of its page, or the leaves of a hub. WriteImage and LoadImage
 // copy a version to and from a stream, much faster than Load builds it (docs/specs/compact-graph.md).
 //
+// Memory follows live data: before a version is frozen, the pages that were written are removed, trimmed or merged (compact.go).
+// Draft.FreeUnusedNames does the like for labels, types and keys (docs/specs/reclaiming.md).
+//
 // There are three kinds of constraints. Uniqueness is checked by each write, with the constraint's index. Existence, which is
 // also part of a key constraint, is checked at the end of a statement (Draft.Check), a replay, applied changes or a load: only
 // entities that lacked a property when they were written are checked again.
@@ -24,7 +27,7 @@
 // that readers write; they have a lock of their own.
 //
 // Invariants: a page is changed in place only by the mutation whose token it has; a frozen version is never written; interned
-// ids are private to one database and are never removed; ids of entities are never reused; the Meta of a frozen version is
+// ids are private to one database, and keep their names for as long as those are in use; ids of entities are never reused; the Meta of a frozen version is
 // up to date.
 //
 // The package must never know tenants, the log, queries, clocks or files.

@@ -79,7 +79,7 @@ func NewDraft(base *Graph, stamp Stamp, limits DraftLimits) *Draft {
 	g.token++
 	g.meta.Stamp = stamp
 	d := &Draft{m: newMutation(&g), base: base.meta.Stamp, limits: limits, origin: base, begun: base}
-	d.m.decides = true
+	d.m.decides, d.m.suspects.complete = true, base.namesUsed
 	r := &d.buffers
 	d.table.strings = r.strings[:0]
 	for kind := range d.table.ids {
@@ -201,6 +201,9 @@ func (d *Draft) Replay(c Changes) error {
 		if o == nil {
 			return d.Check()
 		}
+		if o.code == opFreeName { // what is unused depends on the version
+			continue
+		}
 		if o.defines() {
 			if err := d.redefine(o, c.Strings); err != nil {
 				return err
@@ -226,7 +229,8 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 		d.table.truncate(strings)
 		return 0, d.limits.NoSearch
 	}
-	ops, names := len(d.ops), d.m.markNames()
+	ops := len(d.ops)
+	d.m.interned = d.m.interned[:0]
 	d.ops = appendOp(doubled(d.ops, 256), o)
 	if d.partFull() {
 		if err := d.nextPart(o, ops, strings); err != nil {
@@ -243,13 +247,13 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 	case len(d.ops)-ops > d.limits.MaxOperationBytes:
 		err = &LimitError{Limit: "command bytes", Max: uint64(d.limits.MaxOperationBytes), Found: uint64(len(d.ops) - ops)}
 	default:
-		d.frozen, d.begun = nil, nil
+		d.frozen, d.begun, d.m.g.namesUsed = nil, nil, false
 		changed, err = d.m.apply(&d.table, o)
 	}
 	if err != nil || changed == 0 {
 		d.ops = d.ops[:ops]
-		if names != d.m.markNames() {
-			d.m.dropNames(names)
+		if len(d.m.interned) > 0 {
+			d.m.dropNames()
 			d.table.truncate(strings)
 		} else if len(d.table.strings) > strings {
 			d.table.truncate(strings)

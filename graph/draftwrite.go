@@ -49,7 +49,7 @@ func (d *Draft) CreateRelationship(typ string, from, to NodeID, props *value.Map
 func (d *Draft) SetNodeProperty(id NodeID, key string, v value.Value) (bool, error) {
 	d.Lock(NodeEntity, uint64(id))
 	if r := d.m.g.reads; r != nil {
-		r.setProperty(d.m.g, &r.nodes, ofNodes, uint64(id), key)
+		r.setProperty(&r.nodes, ofNodes, uint64(id), key)
 	}
 	if record := d.m.g.nodeRecord(id); v.IsNull() && record != nil {
 		k, known := d.m.g.names[keyNames].id(key)
@@ -64,7 +64,7 @@ func (d *Draft) SetNodeProperty(id NodeID, key string, v value.Value) (bool, err
 func (d *Draft) SetRelationshipProperty(id RelationshipID, key string, v value.Value) (bool, error) {
 	d.Lock(RelationshipEntity, uint64(id))
 	if r := d.m.g.reads; r != nil {
-		r.setProperty(d.m.g, &r.relationships, ofRelationships, uint64(id), key)
+		r.setProperty(&r.relationships, ofRelationships, uint64(id), key)
 	}
 	if _, found := d.m.g.relationshipAt(id); found && v.IsNull() {
 		k, known := d.m.g.names[keyNames].id(key)

@@ -10,6 +10,7 @@ type Graph struct {
 	token         uint64 // of the mutation that created it; later versions on top of it have others
 	meta          Meta
 	names         [nameKinds]names
+	namesUsed     bool     // no name is unused, as FreeUnusedNames has found; false if that is not known
 	reads         *ReadSet // records what is read from versions of a tracked draft; nil for all others
 	nodes         spine[nodePage]
 	relationships spine[relationshipPage]

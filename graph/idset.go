@@ -20,15 +20,6 @@ type bitPage struct {
 	token uint64
 }
 
-// has reports whether an id is in the page, which may be nil.
-func (p *bitPage) has(id uint64) bool {
-	if p == nil {
-		return false
-	}
-	slot := p.slot(id)
-	return slot < setSize && p.words[slot>>6]>>(slot&63)&1 != 0
-}
-
 func (p *bitPage) members() (n int) {
 	for _, word := range &p.words {
 		n += bits.OnesCount64(word)
@@ -75,7 +66,17 @@ type idSet struct {
 }
 
 // has reports whether id is in the set, which may be nil.
-func (s *idSet) has(id uint64) bool { return s != nil && s.pages.page(id>>setBits).has(id) }
+func (s *idSet) has(id uint64) bool {
+	if s == nil {
+		return false
+	}
+	p := s.pages.page(id >> setBits)
+	if p == nil {
+		return false
+	}
+	slot := p.slot(id)
+	return slot < setSize && p.words[slot>>6]>>(slot&63)&1 != 0
+}
 
 // add adds id, which must not be in the set.
 func (s *idSet) add(id, token uint64) {

@@ -23,8 +23,8 @@ const imageBufferBytes = 64 << 10
 func appendImageHeader(dst []byte, g *Graph, meta Meta) []byte {
 	names := xxhash.New()
 	for kind := range nameKinds {
-		for id := range g.names[kind].count {
-			_, _ = names.Write(appendNameRecord([]byte{byte(kind)}, g.names[kind].name(uint32(id)))) // never fails
+		for id := range g.names[kind].ids {
+			_, _ = names.Write(appendNameRecord(nameSuffix(kind, uint32(id)), g.names[kind].name(uint32(id)))) // never fails
 		}
 	}
 	return names.Sum(appendMeta(append(dst, imageFormat), meta))
@@ -46,9 +46,9 @@ func (g *Graph) WriteImage(to io.Writer) error {
 	})
 	writePages(w, &g.relationships, w.relationships)
 	writePages(w, &g.edges, w.edges)
-	w.sets(&g.labelSets, g.names[labelNames].count)
-	w.sets(&g.typeSets, g.names[typeNames].count)
-	for key := range g.names[keyNames].count {
+	w.sets(&g.labelSets, &g.names[labelNames])
+	w.sets(&g.typeSets, &g.names[typeNames])
+	for key := range g.names[keyNames].ids {
 		var uses uint64
 		if at := g.keyUses.at(key); at != nil {
 			uses = *at
@@ -129,8 +129,8 @@ func (w *imageWriter) edges(p *edgePage) {
 	}
 }
 
-func (w *imageWriter) sets(sets *table[idSet], count uint64) {
-	for id := range count {
+func (w *imageWriter) sets(sets *table[idSet], of *names) {
+	for id := range of.ids {
 		set := sets.at(id)
 		if set == nil {
 			set = &idSet{}

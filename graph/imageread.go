@@ -44,9 +44,9 @@ func LoadImage(image io.Reader, r Reader, maxMemoryBytes uint64) (*Graph, error)
 	in.pages(in.nodes)
 	in.pages(in.relationships)
 	in.pages(in.edges)
-	in.sets(&g.labelSets, g.names[labelNames].count)
-	in.sets(&g.typeSets, g.names[typeNames].count)
-	for key := range g.names[keyNames].count {
+	in.sets(&g.labelSets, &g.names[labelNames])
+	in.sets(&g.typeSets, &g.names[typeNames])
+	for key := range g.names[keyNames].ids {
 		*ownItem(&g.keyUses, key, g.token) = in.number()
 	}
 	for _, x := range g.schema.indexes {
@@ -187,8 +187,8 @@ func (in *imageReader) edges(l layout) {
 	addPage(&in.g.edges, p)
 }
 
-func (in *imageReader) sets(sets *table[idSet], count uint64) {
-	for id := range count {
+func (in *imageReader) sets(sets *table[idSet], of *names) {
+	for id := range of.ids {
 		set := ownItem(sets, id, in.g.token)
 		in.pages(func(l layout) {
 			p, words := &bitPage{layout: l, token: in.g.token}, in.borrow(8*setWords)

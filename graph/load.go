@@ -180,8 +180,11 @@ func compareMeta(stored, computed Meta) error {
 	return nil
 }
 
-// loadNames reads the interned names. Their ids must be consecutive.
+// loadNames reads the interned names.
 func (g *Graph) loadNames(r Reader) error {
+	for kind := range g.names {
+		g.names[kind].ownFreed() // any may have been freed since a version that is still in memory
+	}
 	return r.Scan(store.Name, nil, func(suffix, record []byte) error {
 		if len(suffix) != nameSuffixBytes || suffix[0] >= byte(nameKinds) {
 			return malformed("key of a name")
@@ -192,10 +195,10 @@ func (g *Graph) loadNames(r Reader) error {
 		if err != nil {
 			return err
 		}
-		if _, doubled := n.id(name); doubled || uint64(id) != n.count || id >= MaxNames {
+		if _, doubled := n.id(name); doubled || uint64(id) < n.end || id >= MaxNames {
 			return malformed("name %d of kind %d", id, suffix[0])
 		}
-		n.add(name, g.token)
+		n.set(uint64(id), name, g.token)
 		return nil
 	})
 }

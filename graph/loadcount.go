@@ -80,7 +80,7 @@ func (m *mutation) countRelationship(id RelationshipID, r Relationship, properti
 func (m *mutation) countFixed() {
 	for kind := range nameKinds {
 		n := &m.g.names[kind]
-		for id := range n.count {
+		for id := range n.ids {
 			m.g.meta.Bytes += nameBytes(n.name(uint32(id)))
 		}
 	}

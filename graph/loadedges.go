@@ -33,7 +33,7 @@ const endPadding = 8
 
 func (g *Graph) endFormat() endFormat {
 	largest := edge{relationship: RelationshipID(g.meta.NextRelationship), other: NodeID(g.meta.NextNode)}
-	return endFormat{(bits.Len64(g.names[typeNames].count) + endBinBits + 7) / 8, widths{}.covering(largest)}
+	return endFormat{(bits.Len64(g.names[typeNames].end) + endBinBits + 7) / 8, widths{}.covering(largest)}
 }
 
 func (f endFormat) size() int { return f.head + f.stride() }
@@ -91,7 +91,7 @@ func (g *Graph) buildEdges() (spine[edgePage], error) {
 
 // eachEnd visits both ends of the relationships, by type and then by id.
 func (g *Graph) eachEnd(visit func(node NodeID, e edge)) {
-	for t := range g.names[typeNames].count {
+	for t := range g.names[typeNames].ids {
 		c := setCursor{set: g.typeSets.at(t)}
 		for id, ok := c.next(); ok; id, ok = c.next() {
 			r, _ := g.relationshipAt(RelationshipID(id))

@@ -3,6 +3,7 @@ package graph
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -71,8 +72,7 @@ func (g *Graph) hasEntity(kind EntityKind, id uint64) bool {
 	if kind == NodeEntity {
 		return g.nodeRecord(NodeID(id)) != nil
 	}
-	_, found := g.relationshipAt(RelationshipID(id))
-	return found
+	return g.hasRelationship(RelationshipID(id))
 }
 
 // lockEntry reports the key of the entry that an entity's properties give it in a uniqueness constraint's index. had are the
@@ -189,7 +189,7 @@ func (l *MergeLock) add(text, properties []byte) {
 func (l *MergeLock) appendName(text []byte, kind nameKind, id uint32) []byte {
 	d, start := l.draft, len(text)
 	text = append(append(append(text, byte(kind)), d.m.g.names[kind].name(id)...), 0)
-	if uint64(id) >= d.origin.names[kind].count {
+	if old, now := &d.origin.names[kind], &d.m.g.names[kind]; !old.agree(now, id) && !slices.Contains(old.recent(), now.name(id)) {
 		d.m.locking.locker.Want(hashLock(^xxhash.Sum64(text[start:])))
 	}
 	return text

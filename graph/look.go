@@ -118,7 +118,7 @@ func (c *comparison) sameFound(of *looks) bool {
 	spans := merged(of.spans)
 	return eachUnsharedNode(c.base, c.current, func(id NodeID) bool {
 		a, b := c.base.nodeRecord(id), c.current.nodeRecord(id)
-		if bytes.Equal(a, b) {
+		if was.label == is.label && was.key == is.key && bytes.Equal(a, b) {
 			return true
 		}
 		a, b = was.value(a), is.value(b)

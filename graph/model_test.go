@@ -202,6 +202,9 @@ func runTransaction(t reporter, p *program, r *replicas, steps int) {
 			}
 		case 2:
 			d.Graph()
+		case 3:
+			freeNames(t, d)
+			savedModel = nil
 		}
 		if err := p.step(d); err != nil {
 			t.Fatal(err)

@@ -22,6 +22,8 @@ type mutation struct {
 	incomplete incomplete   // entities that may lack a required property
 	cost       indexCost    // of a draft
 	locking    locking      // of a draft
+	suspects   suspects     // of a draft
+	interned   []nameID     // by the current operation
 	unlinked   []nodeEnd    // wait for link
 	linker     *linker      // lends unlinked its memory, once it has more than one relationship
 	peeked     bool         // the version has been handed out as it is, so nothing may wait
@@ -256,8 +258,8 @@ func (m *mutation) intern(kind nameKind, name string) (uint32, error) {
 	if id, ok := n.id(name); ok {
 		return id, nil
 	}
-	if n.count >= MaxNames {
-		return 0, &LimitError{Limit: limitWords[kind], Max: MaxNames, Found: n.count + 1}
+	if n.byName.Len() >= MaxNames {
+		return 0, &LimitError{Limit: limitWords[kind], Max: MaxNames, Found: MaxNames + 1}
 	}
 	if len(name) > MaxNameBytes {
 		return 0, &LimitError{Limit: LimitNameBytes, Max: MaxNameBytes, Found: uint64(len(name))}
@@ -266,7 +268,10 @@ func (m *mutation) intern(kind nameKind, name string) (uint32, error) {
 		return 0, malformed("a name that is not UTF-8")
 	}
 	m.g.meta.Bytes += nameBytes(name)
-	return n.add(name, m.g.token), nil
+	id := n.add(name, m.g.token)
+	m.interned = append(m.interned, nameID{kind, id})
+	m.suspects.add(kind, id)
+	return id, nil
 }
 
 // nameBytes returns the storage size of an interned name: its key (kind 'i', kind of name, id) and record.
@@ -277,24 +282,12 @@ func nameBytes(name string) uint64 {
 // nameSuffixBytes is the length of the suffix of a name's key.
 const nameSuffixBytes = 5
 
-// nameMark records the number of names of each kind.
-type nameMark [nameKinds]uint64
-
-func (m *mutation) markNames() (mark nameMark) {
-	for i := range mark {
-		mark[i] = m.g.names[i].count
-	}
-	return mark
-}
-
-// dropNames removes the names that were added since a mark, after an operation that failed.
-func (m *mutation) dropNames(mark nameMark) {
-	for i := range mark {
-		n := &m.g.names[i]
-		for id := mark[i]; id < n.count; id++ {
-			m.g.meta.Bytes -= nameBytes(n.name(uint32(id)))
-		}
-		n.truncate(mark[i], m.g.token)
+// dropNames removes the names that an operation has added before it failed.
+func (m *mutation) dropNames() {
+	for _, name := range m.interned {
+		n := &m.g.names[name.kind]
+		m.g.meta.Bytes -= nameBytes(n.name(name.id))
+		n.remove(name.id, m.g.token)
 	}
 }
 

@@ -1,7 +1,7 @@
 package graph
 
 import (
-	"slices"
+	"iter"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
@@ -20,12 +20,38 @@ const (
 // limitWords name the limit for each kind in errors.
 var limitWords = [nameKinds]string{"labels", "relationship types", "property keys"}
 
-// names is a persistent table that maps the names of one kind to ids and back. Ids start at 0 and are never removed
-// from a frozen version.
+// names is a persistent table that maps the names of one kind to ids and back. A new name gets the lowest unused id.
 type names struct {
-	count  uint64
+	end    uint64 // one above the highest id
 	byID   table[string]
 	byName btree.Tree[string, uint32]
+	freed  *freedNames // nil while the table has only grown
+}
+
+// freedNames is what removed names leave. Each change makes a copy.
+type freedNames struct {
+	gaps   idSet    // the unused ids below end
+	recent []string // the last one was freed last
+}
+
+func (n *names) ownFreed() *freedNames {
+	if n.freed == nil {
+		n.freed = &freedNames{}
+	} else {
+		n.freed = new(*n.freed)
+	}
+	return n.freed
+}
+
+func (n *names) hasGaps() bool { return n.end != n.byName.Len() }
+
+func (n *names) has(id uint32) bool {
+	return uint64(id) < n.end && !(n.hasGaps() && n.freed.gaps.has(uint64(id)))
+}
+
+// agree reports whether an id stands for the same name in a table and in a later version of it.
+func (n *names) agree(later *names, id uint32) bool {
+	return n.has(id) && (n.freed == later.freed || later.has(id) && n.name(id) == later.name(id))
 }
 
 func (n *names) id(name string) (uint32, bool) { return n.byName.Get(name) }
@@ -40,37 +66,52 @@ func (n *names) name(id uint32) string {
 
 // add interns a new name. The caller has checked the limit.
 func (n *names) add(name string, token uint64) uint32 {
-	id := uint32(n.count)
-	name = strings.Clone(name)
-	*ownItem(&n.byID, n.count, token) = name
-	btree.Set(&n.byName, name, id, token)
-	n.count++
-	return id
+	id := n.end
+	if n.hasGaps() {
+		c := setCursor{set: &n.freed.gaps}
+		id, _ = c.next()
+		n.ownFreed().gaps.remove(id, token)
+	}
+	n.set(id, name, token)
+	return uint32(id)
 }
 
-// truncate removes the names from id count on. Nothing may refer to them.
-func (n *names) truncate(count, token uint64) {
-	for n.count > count {
-		n.count--
-		at := ownItem(&n.byID, n.count, token)
-		btree.Remove(&n.byName, *at, token)
-		*at = ""
+// set gives a new name an id that is unused and not among the gaps.
+func (n *names) set(id uint64, name string, token uint64) {
+	for ; n.end < id; n.end++ {
+		n.ownFreed().gaps.add(n.end, token)
+	}
+	name, n.end = strings.Clone(name), max(n.end, id+1)
+	*ownItem(&n.byID, id, token) = name
+	btree.Set(&n.byName, name, uint32(id), token)
+}
+
+// remove removes a name to which nothing refers.
+func (n *names) remove(id uint32, token uint64) {
+	at, gaps := ownItem(&n.byID, uint64(id), token), &n.ownFreed().gaps
+	btree.Remove(&n.byName, *at, token)
+	*at = ""
+	for gaps.add(uint64(id), token); n.end > 0 && gaps.has(n.end-1); n.end-- {
+		gaps.remove(n.end-1, token)
 	}
 }
 
-// live returns the names for which used returns true, sorted.
-func (n *names) live(used func(id uint64) bool) []string {
-	var list []string
-	for id := range n.count {
-		if used(id) {
-			list = append(list, n.name(uint32(id)))
+func (n *names) compact(token uint64) {
+	if compactTable(&n.byID, nil); n.freed != nil {
+		compactSpine(&n.freed.gaps.pages, token, false)
+	}
+}
+
+// ids yields the ids that have names, in ascending order.
+func (n *names) ids(yield func(uint64) bool) {
+	for id := range n.end {
+		if n.has(uint32(id)) && !yield(id) {
+			return
 		}
 	}
-	slices.Sort(list)
-	return list
 }
 
-// Label returns the id of a label that this database has ever used.
+// Label returns the id of a label in this version. It may be another one in a later version.
 func (g *Graph) Label(name string) (Label, bool) {
 	id, ok := g.names[labelNames].id(name)
 	if !ok && g.reads != nil {
@@ -82,7 +123,7 @@ func (g *Graph) Label(name string) (Label, bool) {
 // LabelName returns the name of a label, or "" for an unknown id.
 func (g *Graph) LabelName(l Label) string { return g.names[labelNames].name(uint32(l)) }
 
-// Type returns the id of a relationship type that this database has ever used.
+// Type returns the id of a relationship type in this version. It may be another one in a later version.
 func (g *Graph) Type(name string) (Type, bool) {
 	id, ok := g.names[typeNames].id(name)
 	if !ok && g.reads != nil {
@@ -94,7 +135,7 @@ func (g *Graph) Type(name string) (Type, bool) {
 // TypeName returns the name of a relationship type, or "" for an unknown id.
 func (g *Graph) TypeName(t Type) string { return g.names[typeNames].name(uint32(t)) }
 
-// PropertyKey returns the id of a property key that this database has ever used.
+// PropertyKey returns the id of a property key in this version. It may be another one in a later version.
 func (g *Graph) PropertyKey(name string) (PropertyKey, bool) {
 	id, ok := g.names[keyNames].id(name)
 	if !ok && g.reads != nil {
@@ -107,31 +148,49 @@ func (g *Graph) PropertyKey(name string) (PropertyKey, bool) {
 func (g *Graph) PropertyKeyName(k PropertyKey) string { return g.names[keyNames].name(uint32(k)) }
 
 // LabelNames returns the labels that are in use, sorted.
-func (g *Graph) LabelNames() []string {
-	g.noteListing(labelNames)
-	return g.names[labelNames].live(func(id uint64) bool { return setCount(&g.labelSets, id) > 0 })
-}
+func (g *Graph) LabelNames() []string { return g.usedNames(labelNames) }
 
 // TypeNames returns the relationship types that are in use, sorted.
-func (g *Graph) TypeNames() []string {
-	g.noteListing(typeNames)
-	return g.names[typeNames].live(func(id uint64) bool { return setCount(&g.typeSets, id) > 0 })
-}
+func (g *Graph) TypeNames() []string { return g.usedNames(typeNames) }
 
 // PropertyKeyNames returns the property keys that are in use, sorted.
-func (g *Graph) PropertyKeyNames() []string {
-	g.noteListing(keyNames)
-	return g.names[keyNames].live(g.usesKey)
-}
+func (g *Graph) PropertyKeyNames() []string { return g.usedNames(keyNames) }
 
-// usesKey reports whether any entity has a property with the key.
-func (g *Graph) usesKey(id uint64) bool {
-	at := g.keyUses.at(id)
-	return at != nil && *at > 0
-}
-
-func (g *Graph) noteListing(kind nameKind) {
+func (g *Graph) usedNames(kind nameKind) (list []string) {
 	if g.reads != nil {
 		g.reads.listed[kind] = true
 	}
+	for name, used := range g.allNames(kind) {
+		if used {
+			list = append(list, name)
+		}
+	}
+	return list
+}
+
+// Names yields the interned labels, relationship types and property keys, each sorted, and whether an entity uses them. Nothing
+// that is read through them is recorded.
+func (g *Graph) Names() (labels, types, keys iter.Seq2[string, bool]) {
+	return g.allNames(labelNames), g.allNames(typeNames), g.allNames(keyNames)
+}
+
+func (g *Graph) allNames(kind nameKind) iter.Seq2[string, bool] {
+	return func(yield func(string, bool) bool) {
+		c := g.names[kind].byName.From("")
+		for name, id, ok := c.Next(); ok && yield(name, g.usesName(kind, id)); {
+			name, id, ok = c.Next()
+		}
+	}
+}
+
+// usesName reports whether any entity has a label, type or key.
+func (g *Graph) usesName(kind nameKind, id uint32) bool {
+	switch kind {
+	case labelNames:
+		return setCount(&g.labelSets, uint64(id)) > 0
+	case typeNames:
+		return setCount(&g.typeSets, uint64(id)) > 0
+	}
+	at := g.keyUses.at(uint64(id))
+	return at != nil && *at > 0
 }

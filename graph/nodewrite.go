@@ -198,7 +198,7 @@ func (m *mutation) deriveNode(id NodeID, old, record []byte) {
 			if remains && l == shared {
 				shared, remains = fewer.next()
 			} else {
-				m.g.toggle(&m.g.labelSets, uint64(l), uint64(id), added)
+				m.toggle(NodeEntity, uint32(l), uint64(id), added)
 			}
 		}
 	}
@@ -209,7 +209,7 @@ func (m *mutation) deriveNode(id NodeID, old, record []byte) {
 	if record != nil {
 		has = nodeProperties(record)
 	}
-	m.g.countKeys(had, has)
+	m.countKeys(had, has)
 	for i, x := range m.g.schema.indexes {
 		if was, is := x.coversNode(old), x.coversNode(record); was || is {
 			m.moveEntry(i, uint64(id), had, was, has, is)
@@ -218,15 +218,19 @@ func (m *mutation) deriveNode(id NodeID, old, record []byte) {
 }
 
 // countKeys updates the counts of property keys if the set of keys has changed.
-func (g *Graph) countKeys(had, has []byte) {
+func (m *mutation) countKeys(had, has []byte) {
 	before, after := scanProperties(had), scanProperties(has)
 	if before.left == after.left {
 		return
 	}
-	for p, ok := before.next(); ok; p, ok = before.next() {
-		*ownItem(&g.keyUses, uint64(p.key), g.token)--
-	}
+	g := m.g
 	for p, ok := after.next(); ok; p, ok = after.next() {
 		*ownItem(&g.keyUses, uint64(p.key), g.token)++
+	}
+	for p, ok := before.next(); ok; p, ok = before.next() {
+		uses := ownItem(&g.keyUses, uint64(p.key), g.token)
+		if *uses--; *uses == 0 {
+			m.suspects.add(keyNames, uint32(p.key))
+		}
 	}
 }

@@ -2,7 +2,6 @@ package graph
 
 import (
 	"math"
-	"slices"
 	"sync"
 
 	"github.com/hivellm/nexus/graph/value"
@@ -30,6 +29,7 @@ const (
 	opCreateConstraint
 	opDropConstraint
 	opCreateSearch // an index that is no range index; only since feature level LevelSearch
+	opFreeName     // only since feature level LevelFreeNames
 )
 
 // Changes are the operations of a draft, with explicit ids. They refer to labels, types and keys by their own table of
@@ -45,7 +45,7 @@ type Changes struct {
 // op is one decoded operation. Its slices share memory with the decoder and the encoded bytes.
 type op struct {
 	code       byte
-	id         uint64
+	id         uint64   // of the entity; the nameKind of a name that is freed
 	names      []uint32 // labels, or the type; for schema operations: name, labels or types, properties
 	start, end uint64
 	properties []opProperty // exactly one for a set operation
@@ -126,6 +126,11 @@ func (r *opReader) next() (*op, error) {
 		o.id = f.uint()
 	case opCreateIndex, opCreateConstraint:
 		r.definition()
+	case opFreeName:
+		if o.id = f.uint(); o.id >= uint64(nameKinds) {
+			f.bad = true
+		}
+		r.name()
 	case opCreateSearch:
 		r.searchDefinition()
 	case opDropIndex, opDropConstraint:
@@ -233,82 +238,6 @@ func CheckChanges(c Changes) error {
 	return nil
 }
 
-// stringTable numbers the strings of changes and caches the interned id of each.
-type stringTable struct {
-	strings []string
-	refs    map[string]uint32      // never iterated; nil while there are few strings
-	ids     [nameKinds][]idPlusOne // by number
-	size    int                    // bytes of the strings
-}
-
-type idPlusOne uint32
-
-// ref returns the number of a string, which it adds if necessary.
-func (t *stringTable) ref(s string) uint32 {
-	if t.refs == nil {
-		if i := slices.Index(t.strings, s); i >= 0 {
-			return uint32(i)
-		}
-	} else if ref, ok := t.refs[s]; ok {
-		return ref
-	}
-	ref := uint32(len(t.strings))
-	switch {
-	case t.refs != nil:
-		t.refs[s] = ref
-	case ref == fewStrings:
-		t.index(s)
-	}
-	t.strings = append(t.strings, s)
-	t.size += len(s) + stringOverhead
-	return ref
-}
-
-// fewStrings is the number of strings up to which a table is searched linearly.
-const fewStrings = 16
-
-// index creates the map of all strings and the next one.
-func (t *stringTable) index(next string) {
-	t.refs = make(map[string]uint32, 2*fewStrings)
-	for i, s := range t.strings {
-		t.refs[s] = uint32(i)
-	}
-	t.refs[next] = uint32(len(t.strings))
-}
-
-// stringOverhead is what each string of the table adds to a command's size in addition to its bytes.
-const stringOverhead = 5
-
-// truncate removes the strings from n on, and the cached ids, since some may be of removed names.
-func (t *stringTable) truncate(n int) {
-	for _, s := range t.strings[n:] {
-		delete(t.refs, s) // does nothing for a nil map
-		t.size -= len(s) + stringOverhead
-	}
-	t.strings = t.strings[:n]
-	for kind := range t.ids {
-		t.ids[kind] = t.ids[kind][:0]
-	}
-}
-
-// resolve returns the interned id of a string, and interns it if necessary.
-func (t *stringTable) resolve(m *mutation, kind nameKind, ref uint32) (uint32, error) {
-	ids := t.ids[kind]
-	if int(ref) < len(ids) && ids[ref] != 0 {
-		return uint32(ids[ref] - 1), nil
-	}
-	id, err := m.intern(kind, t.strings[ref])
-	if err != nil {
-		return 0, err
-	}
-	for len(ids) <= int(ref) {
-		ids = append(ids, 0)
-	}
-	ids[ref] = idPlusOne(id + 1)
-	t.ids[kind] = ids
-	return id, nil
-}
-
 // isPlain reports whether a value has one of the most common kinds, which can always be stored.
 func isPlain(v value.Value) bool {
 	switch v.Kind() {
@@ -386,6 +315,8 @@ func appendOp(dst []byte, o *op) []byte {
 			dst = appendUint(dst, uint64(o.allowed))
 		}
 		return dst
+	case opFreeName:
+		return appendUint(appendUint(dst, o.id), uint64(o.names[0]))
 	case opCreateSearch:
 		dst = appendUint(appendUint(dst, uint64(o.search.kind)), uint64(o.entity))
 		dst = appendNameList(appendUint(dst, uint64(o.names[0])), o.names[1:1+o.search.over])

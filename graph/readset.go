@@ -9,7 +9,7 @@ import (
 // Ids are stored as bits, and names by their ids in the base, so the size depends on the graph and not on the number of
 // reads. Only the goroutine of the draft may use it; once that has stopped, any goroutine may compare it.
 type ReadSet struct {
-	names nameMark // number of names in the base; higher ids belong to the draft
+	names *[nameKinds]names // of the first base
 	next  [2]uint64
 
 	nodes         entityReads
@@ -70,7 +70,8 @@ type indexSpan struct {
 // must be called before the draft is used.
 func (d *Draft) Track() *ReadSet {
 	g := d.m.g
-	r := &ReadSet{names: d.m.markNames(), next: [2]uint64{g.meta.NextNode, g.meta.NextRelationship}, beyond: noIDs}
+	r := &ReadSet{names: &d.origin.names, next: [2]uint64{g.meta.NextNode, g.meta.NextRelationship}, beyond: noIDs}
+	d.adjustNames()
 	g.reads, d.frozen = r, nil
 	return r
 }
@@ -138,9 +139,9 @@ func (r *ReadSet) property(g *Graph, of *entityReads, kind int, id uint64, k Pro
 }
 
 // setProperty records that a property was set, because the caller learns whether that changed anything.
-func (r *ReadSet) setProperty(g *Graph, of *entityReads, kind int, id uint64, key string) {
+func (r *ReadSet) setProperty(of *entityReads, kind int, id uint64, key string) {
 	name := nameRef{name: key}
-	if k, ok := g.names[keyNames].id(key); ok && uint64(k) < r.names[keyNames] {
+	if k, ok := r.names[keyNames].id(key); ok {
 		name = nameRef{id: k}
 	}
 	r.mark(of.keys.set(name), kind, id)
@@ -206,7 +207,7 @@ const spanBytes = 112
 // ref translates an id of a name to the base, or to its text if the base does not know it. It returns false for an
 // unknown id.
 func (r *ReadSet) ref(g *Graph, kind nameKind, id uint32) (nameRef, bool) {
-	if uint64(id) < r.names[kind] {
+	if r.names[kind].agree(&g.names[kind], id) {
 		return nameRef{id: id}, true
 	}
 	name := g.names[kind].name(id)

@@ -25,7 +25,7 @@ func (r *ReadSet) RecentDifference(base, current *Graph) string {
 	if base.meta.Stamp == current.meta.Stamp {
 		return ""
 	}
-	c := &comparison{base: base, current: current}
+	c := &comparison{base: base, current: current, recorded: r.names}
 	schema := base.meta.SchemaVersion == current.meta.SchemaVersion
 	switch {
 	case !schema:
@@ -38,11 +38,12 @@ func (r *ReadSet) RecentDifference(base, current *Graph) string {
 	return c.difference
 }
 
-// comparison compares two versions of a database. The first is an ancestor of the second, so ids of names in the first
-// mean the same in the second.
+// comparison compares two versions of a database. The first is an ancestor of the second. A name that was freed in between
+// may have another id in the second, and its id another name.
 type comparison struct {
 	base, current *Graph
-	difference    string // the first that was found
+	recorded      *[nameKinds]names // what the ids of the read set stand for
+	difference    string            // the first that was found
 }
 
 // differs notes a difference. It returns false, as the comparison that found it does.
@@ -53,29 +54,50 @@ func (c *comparison) differs(format string, args ...any) bool {
 
 // text returns a name as queries write it.
 func (c *comparison) text(kind nameKind, name nameRef) string {
+	return "`" + c.spelling(kind, name) + "`"
+}
+
+func (c *comparison) spelling(kind nameKind, name nameRef) string {
 	if name.name == "" {
-		name.name = c.base.names[kind].name(name.id)
+		return c.recorded[kind].name(name.id)
 	}
-	return "`" + name.name + "`"
+	return name.name
 }
 
 // unknownName is an id that no name can have.
 const unknownName = math.MaxUint32
 
-// resolve returns a name's ids in both versions, unknownName if there is none. The base may know a name that was recorded as text,
-// if the draft was rebased since.
+// resolve returns a name's ids in both versions, unknownName if there is none.
 func (c *comparison) resolve(kind nameKind, name nameRef) (inBase, inCurrent uint32) {
-	if name.name == "" {
-		return name.id, name.id
+	in := func(g *Graph) uint32 {
+		if id, ok := g.names[kind].id(c.spelling(kind, name)); ok {
+			return id
+		}
+		return unknownName
 	}
-	id, ok := c.current.names[kind].id(name.name)
-	switch {
-	case !ok:
-		return unknownName, unknownName
-	case uint64(id) >= c.base.names[kind].count:
-		return unknownName, id
+	return in(c.base), in(c.current)
+}
+
+// sameLabels compares the labels in two records of a node.
+func (c *comparison) sameLabels(a, b []byte) bool {
+	was, is := scanLabels(a), scanLabels(b)
+	same := was.left == is.left && (a == nil) == (b == nil)
+	for l, ok := was.next(); ok && same; l, ok = was.next() {
+		other, _ := is.next()
+		same = c.base.LabelName(l) == c.current.LabelName(other)
 	}
-	return id, id
+	return same
+}
+
+// sameProperties compares two encoded maps.
+func (c *comparison) sameProperties(a, b []byte) bool {
+	was, is := scanProperties(a), scanProperties(b)
+	same := was.left == is.left && (len(a) == 0) == (len(b) == 0)
+	for p, ok := was.next(); ok && same; p, ok = was.next() {
+		q, _ := is.next()
+		same = bytes.Equal(p.value, q.value) && c.base.PropertyKeyName(p.key) == c.current.PropertyKeyName(q.key)
+	}
+	return same
 }
 
 // figures compares totals, and ids that no entity had.
@@ -92,21 +114,15 @@ func (c *comparison) figures(r *ReadSet) bool {
 
 // names compares names that were not found, and lists of names.
 func (c *comparison) names(r *ReadSet) bool {
-	unused := [nameKinds]func(id uint32) bool{
-		labelNames: func(id uint32) bool { return setCount(&c.current.labelSets, uint64(id)) == 0 },
-		typeNames:  func(id uint32) bool { return setCount(&c.current.typeSets, uint64(id)) == 0 },
-		keyNames:   func(id uint32) bool { return !c.current.usesKey(uint64(id)) },
-	}
-	lists := [nameKinds]func(*Graph) []string{(*Graph).LabelNames, (*Graph).TypeNames, (*Graph).PropertyKeyNames}
 	for kind := range nameKinds {
 		same := r.absent[kind].each(func(name nameRef) bool {
 			_, id := c.resolve(kind, name)
-			return id == unknownName || unused[kind](id) || c.differs("the %s %s, which did not exist", kindWords[kind], c.text(kind, name))
+			return id == unknownName || !c.current.usesName(kind, id) || c.differs("the %s %s, which did not exist", kindWords[kind], c.text(kind, name))
 		})
 		switch {
 		case !same:
 			return false
-		case r.listed[kind] && !slices.Equal(lists[kind](c.base), lists[kind](c.current)):
+		case r.listed[kind] && !slices.Equal(c.base.usedNames(kind), c.current.usedNames(kind)):
 			return c.differs("the set of names for a %s", kindWords[kind])
 		}
 	}
@@ -117,10 +133,9 @@ func (c *comparison) names(r *ReadSet) bool {
 var kindWords = [nameKinds]string{labelNames: "label", typeNames: "relationship type", keyNames: "property"}
 
 func (c *comparison) entities(r *ReadSet) bool {
-	labels := func(record []byte) []byte { return record[:len(record)-len(nodeProperties(record))] }
 	same := c.eachNode("node %d", &r.nodes.existence, func(a, b []byte) bool { return (a == nil) == (b == nil) }) &&
-		c.eachNode("the labels of node %d", &r.labels, func(a, b []byte) bool { return bytes.Equal(labels(a), labels(b)) }) &&
-		c.eachNode("the properties of node %d", &r.nodes.properties, func(a, b []byte) bool { return bytes.Equal(nodeProperties(a), nodeProperties(b)) }) &&
+		c.eachNode("the labels of node %d", &r.labels, c.sameLabels) &&
+		c.eachNode("the properties of node %d", &r.nodes.properties, func(a, b []byte) bool { return c.sameProperties(nodeProperties(a), nodeProperties(b)) }) &&
 		r.nodes.keys.each(func(name nameRef, ids *idReads) bool {
 			property := c.property(name)
 			return c.eachNode("the property "+c.text(keyNames, name)+" of node %d", ids, func(a, b []byte) bool { return property(nodeProperties(a), nodeProperties(b)) })
@@ -130,7 +145,7 @@ func (c *comparison) entities(r *ReadSet) bool {
 		b, inCurrent := c.current.relationshipAt(id)
 		return a == b && inBase == inCurrent
 	}) && c.eachRelationship("the properties of relationship %d", &r.relationships.properties, func(id RelationshipID) bool {
-		return bytes.Equal(c.base.relationshipProperties(id), c.current.relationshipProperties(id))
+		return c.sameProperties(c.base.relationshipProperties(id), c.current.relationshipProperties(id))
 	}) && r.relationships.keys.each(func(name nameRef, ids *idReads) bool {
 		property := c.property(name)
 		return c.eachRelationship("the property "+c.text(keyNames, name)+" of relationship %d", ids, func(id RelationshipID) bool {
@@ -166,7 +181,7 @@ func (c *comparison) expansions(r *ReadSet) bool {
 		all := c.eachExpansion(&r.expanded[d], d, unknownName, unknownName)
 		if !all || !r.expandedTypes[d].each(func(name nameRef, ids *idReads) bool {
 			inBase, inCurrent := c.resolve(typeNames, name)
-			if inCurrent == unknownName {
+			if inBase == unknownName && inCurrent == unknownName {
 				return true
 			}
 			return c.eachExpansion(ids, d, inBase, inCurrent)
@@ -177,7 +192,7 @@ func (c *comparison) expansions(r *ReadSet) bool {
 	return true
 }
 
-// eachExpansion compares one direction of nodes' relationships. If inCurrent is unknownName, all types are compared.
+// eachExpansion compares one direction of nodes' relationships. If both ids are unknownName, all types are compared.
 func (c *comparison) eachExpansion(ids *idReads, d Direction, inBase, inCurrent uint32) bool {
 	return eachUnshared(ids, func(page uint64) bool { return c.base.edges.page(page) == c.current.edges.page(page) },
 		func(id uint64) bool {
@@ -188,10 +203,10 @@ func (c *comparison) eachExpansion(ids *idReads, d Direction, inBase, inCurrent 
 
 func sameExpansion(a, b adjacency, d Direction, inBase, inCurrent uint32) bool {
 	switch {
+	case inBase != inCurrent: // no relationship of the type is in both
+		return a.count(d, typeList(inBase))+b.count(d, typeList(inCurrent)) == 0
 	case inCurrent == unknownName:
 		return sameEdges(a, b, d, nil)
-	case inBase == unknownName:
-		return b.degree(d, Type(inCurrent)) == 0
 	}
 	return sameEdges(a, b, d, []Type{Type(inCurrent)})
 }

@@ -92,14 +92,14 @@ func (r *ReadSet) addNames(to, from *nameReads) {
 // Replay; the old draft stays valid then, and must not be used otherwise.
 func (d *Draft) Rebase(later *Graph) (*Draft, error) {
 	moved := NewDraft(later, later.meta.Stamp, d.limits)
-	if !d.Empty() {
+	if moved.adjustNames(); !d.Empty() {
 		if err := moved.Replay(d.Changes()); err != nil {
 			return nil, err
 		}
 	}
 	r := d.m.g.reads
-	for kind := range nameKinds {
-		r.names[kind] = later.names[kind].count
+	if r.names = new(*r.names); r.sealed != nil { // a copy does not keep the old base in memory
+		r.sealed.names = r.names
 	}
 	r.next = [2]uint64{later.meta.NextNode, later.meta.NextRelationship}
 	r.Forget()

@@ -168,7 +168,7 @@ func checkNodeRecord(record []byte, g *Graph) error {
 		return malformed("node record of an unknown format")
 	}
 	for range r.array() {
-		if uint64(r.uint32()) >= g.names[labelNames].count {
+		if !g.names[labelNames].has(r.uint32()) {
 			return malformed("node record with an unknown label")
 		}
 	}
@@ -177,7 +177,7 @@ func checkNodeRecord(record []byte, g *Graph) error {
 
 func checkProperties(r *frameReader, g *Graph) error {
 	for range r.mapped() {
-		if uint64(r.uint32()) >= g.names[keyNames].count {
+		if !g.names[keyNames].has(r.uint32()) {
 			return malformed("record with an unknown property key")
 		}
 		if r.raw(); r.bad {
@@ -199,7 +199,7 @@ func decodeRelationshipRecord(record []byte, g *Graph) (Relationship, []byte, er
 	kind := r.uint32()
 	found := Relationship{Type(kind), NodeID(r.uint()), NodeID(r.uint())}
 	properties := r.rest
-	if uint64(kind) >= g.names[typeNames].count {
+	if !g.names[typeNames].has(kind) {
 		return Relationship{}, nil, malformed("relationship record with an unknown type")
 	}
 	if err := checkProperties(&r, g); err != nil {

@@ -108,7 +108,7 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 // putRelationship changes a relationship in its page, its type's set, the counts of keys and the indexes, but not at its nodes.
 func (m *mutation) putRelationship(id RelationshipID, r Relationship, had, has []byte, existed, exists bool) {
 	g := m.g
-	g.countKeys(had, has)
+	m.countKeys(had, has)
 	for i, x := range g.indexesOfType(r.Type) {
 		if x.coversType(r.Type) {
 			m.moveEntry(i, uint64(id), had, existed, has, exists)
@@ -121,18 +121,19 @@ func (m *mutation) putRelationship(id RelationshipID, r Relationship, had, has [
 	g.relationships.bytes += p.memory()
 	if existed != exists {
 		p.live ^= 1 << slot
-		g.toggle(&g.typeSets, uint64(r.Type), uint64(id), exists)
+		m.toggle(RelationshipEntity, uint32(r.Type), uint64(id), exists)
 	}
 }
 
 // toggle adds an id to the set of a label or type, or removes it.
-func (g *Graph) toggle(sets *table[idSet], set, id uint64, in bool) {
-	s := ownItem(sets, set, g.token)
+func (m *mutation) toggle(entity EntityKind, name uint32, id uint64, in bool) {
+	g := m.g
+	s := ownItem(g.covered(entity), uint64(name), g.token)
 	g.setBytes -= s.pages.bytes
 	if in {
 		s.add(id, g.token)
-	} else {
-		s.remove(id, g.token)
+	} else if s.remove(id, g.token); s.count == 0 {
+		m.suspects.add(entity.names(), name)
 	}
 	g.setBytes += s.pages.bytes
 }

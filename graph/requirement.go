@@ -133,10 +133,10 @@ func (m *mutation) missing(d *requirement, at int, id uint64) error {
 	if r := m.g.reads; r != nil {
 		if d.entity == NodeEntity {
 			r.nodeLabels(NodeID(id))
-			r.setProperty(m.g, &r.nodes, ofNodes, id, d.properties[at])
+			r.setProperty(&r.nodes, ofNodes, id, d.properties[at])
 		} else {
 			r.relationship(RelationshipID(id))
-			r.setProperty(m.g, &r.relationships, ofRelationships, id, d.properties[at])
+			r.setProperty(&r.relationships, ofRelationships, id, d.properties[at])
 		}
 	}
 	return &MissingPropertyError{Constraint: d.constraint, Entity: d.entity, Over: d.over, Key: d.properties[at], ID: id, Type: d.allowed}

@@ -4,6 +4,8 @@ import (
 	"math/bits"
 	"sync"
 
+	"github.com/cespare/xxhash/v2"
+
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -36,7 +38,7 @@ const (
 type sampleKey struct {
 	kind      sampleKind
 	direction Direction
-	of, with  uint32
+	of, with  uint64 // hashes of names, since ids are reused
 }
 
 type sampleResult struct {
@@ -115,7 +117,7 @@ func (g *Graph) meanOverEnds(t Type, d Direction, measure func(NodeID) float64) 
 // EstimateLabelledEnds returns about what share of the relationships of a type are Outgoing or Incoming ones of a node with a
 // label.
 func (g *Graph) EstimateLabelledEnds(t Type, d Direction, l Label) float64 {
-	key := sampleKey{sampleLabelledEnds, d, uint32(t), uint32(l)}
+	key := sampleKey{sampleLabelledEnds, d, xxhash.Sum64String(g.TypeName(t)), xxhash.Sum64String(g.LabelName(l))}
 	return g.sampled(key, setCount(&g.typeSets, uint64(t)), setCount(&g.labelSets, uint64(l)), func() float64 {
 		return g.meanOverEnds(t, d, func(id NodeID) float64 {
 			if recordHasLabel(g.nodeRecord(id), l) {
@@ -130,7 +132,7 @@ func (g *Graph) EstimateLabelledEnds(t Type, d Direction, l Label) float64 {
 // rarest label that nine of ten such ends have, or all.
 func (g *Graph) EstimateEndNodes(t Type, d Direction) uint64 {
 	count := setCount(&g.typeSets, uint64(t))
-	return uint64(g.sampled(sampleKey{kind: sampleEndLabel, direction: d, of: uint32(t)}, count, g.meta.Nodes, func() float64 {
+	return uint64(g.sampled(sampleKey{kind: sampleEndLabel, direction: d, of: xxhash.Sum64String(g.TypeName(t))}, count, g.meta.Nodes, func() float64 {
 		seen, fewest := map[Label]uint64{}, g.meta.Nodes
 		g.meanOverEnds(t, d, func(id NodeID) float64 {
 			s := scanLabels(g.nodeRecord(id))
@@ -148,7 +150,7 @@ func (g *Graph) EstimateEndNodes(t Type, d Direction) uint64 {
 // EstimateEndDegree returns about how many Outgoing or Incoming relationships of a type the node has that a random one of them
 // belongs to. Hubs raise it far above the mean degree.
 func (g *Graph) EstimateEndDegree(t Type, d Direction) float64 {
-	return g.sampled(sampleKey{kind: sampleEndDegree, direction: d, of: uint32(t)}, setCount(&g.typeSets, uint64(t)), 0, func() float64 {
+	return g.sampled(sampleKey{kind: sampleEndDegree, direction: d, of: xxhash.Sum64String(g.TypeName(t))}, setCount(&g.typeSets, uint64(t)), 0, func() float64 {
 		return g.meanOverEnds(t, d, func(id NodeID) float64 { return float64(g.adjacencyOf(id).degree(d, t)) })
 	})
 }
@@ -160,7 +162,7 @@ func (g *Graph) EstimateEqualShare(l Label, k PropertyKey) float64 {
 	if at := g.keyUses.at(uint64(k)); at != nil {
 		uses = *at
 	}
-	return g.sampled(sampleKey{kind: sampleValues, of: uint32(l), with: uint32(k)}, count, uses, func() float64 {
+	return g.sampled(sampleKey{kind: sampleValues, of: xxhash.Sum64String(g.LabelName(l)), with: xxhash.Sum64String(g.PropertyKeyName(k))}, count, uses, func() float64 {
 		seen, present, pairs := map[uint64]uint64{}, uint64(0), uint64(0)
 		n := g.labelSets.at(uint64(l)).sample(func(id uint64) {
 			if v := decodeProperty(findProperty(nodeProperties(g.nodeRecord(NodeID(id))), k)); !v.IsNull() {

@@ -184,8 +184,23 @@ func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) e
 	return job.tryLocks()
 }
 
-// run executes the job on a draft of current, and stores its result in m.
+// run executes the job on a draft of current, and frees the names that it leaves unused. Those that were left at an earlier feature
+// level go first, since they count for the limit.
 func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
+	frees := l.set.config.Machine.Features().FreesNames()
+	if frees && current.NamesMayBeInTheWay() {
+		if err := draft.FreeUnusedNames(); err != nil {
+			return err
+		}
+	}
+	if err := l.evaluate(m, current, draft); err != nil || !frees {
+		return err
+	}
+	return draft.FreeUnusedNames()
+}
+
+// evaluate writes the job's changes to the draft, and stores its result in m.
+func (l *lane) evaluate(m *member, current *graph.Graph, draft *graph.Draft) error {
 	job := m.ticket.job
 	if job.Draft != nil {
 		l.releaseIDs(job)

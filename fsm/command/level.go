@@ -41,7 +41,9 @@ const (
 	// LevelProbes changes which join order the basis of a plan gives, for the reads of a transaction that the leader repeats.
 	// Apply decides as before.
 	LevelProbes = 15
+	// LevelFreeNames adds the operation that frees an unused label, type or property key.
+	LevelFreeNames = 16
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelProbes
+	FeatureLevel = LevelFreeNames
 )

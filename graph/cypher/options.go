@@ -38,7 +38,7 @@ type Options struct {
 	Planned func(*PlanBasis)
 	// PlanOnly makes EXPLAIN return its plan in the Summary, without rows.
 	PlanOnly bool
-	// WarnOfUnknownNames makes a query that only reads warn of labels, types and property keys that the graph has never had.
+	// WarnOfUnknownNames makes a query that only reads warn of labels, types and property keys that the graph does not have.
 	WarnOfUnknownNames bool
 }
 

@@ -1,6 +1,7 @@
 package cypher
 
 import (
+	"iter"
 	"strings"
 	"unicode/utf8"
 
@@ -16,14 +17,11 @@ const (
 	NotificationUnknownPropertyKey = "UNKNOWN_PROPERTY_KEY_WARNING"
 )
 
-// nameKinds describes each kind of name. at returns the name with an id, or "" after the last one.
-var nameKinds = [...]struct {
-	code, word string
-	at         func(g *graph.Graph, id uint32) string
-}{
-	bind.LabelName: {NotificationUnknownLabel, "label", func(g *graph.Graph, id uint32) string { return g.LabelName(graph.Label(id)) }},
-	bind.TypeName:  {NotificationUnknownType, "relationship type", func(g *graph.Graph, id uint32) string { return g.TypeName(graph.Type(id)) }},
-	bind.KeyName:   {NotificationUnknownPropertyKey, "property key", func(g *graph.Graph, id uint32) string { return g.PropertyKeyName(graph.PropertyKey(id)) }},
+// nameKinds describes each kind of name.
+var nameKinds = [...]struct{ code, word string }{
+	bind.LabelName: {NotificationUnknownLabel, "label"},
+	bind.TypeName:  {NotificationUnknownType, "relationship type"},
+	bind.KeyName:   {NotificationUnknownPropertyKey, "property key"},
 }
 
 const (
@@ -38,7 +36,7 @@ const (
 	maxPositionBytes = 16 << 10
 )
 
-// appendUnknownNames appends a warning for each name in a query that a graph has never had.
+// appendUnknownNames appends a warning for each name in a query that a graph does not have, and has not had recently.
 func appendUnknownNames(list []Notification, q *bind.Query, g *graph.Graph) []Notification {
 	if len(q.Names) == 0 {
 		return list
@@ -62,7 +60,7 @@ func knows(g *graph.Graph, use bind.NameUse) (known bool) {
 	case bind.KeyName:
 		_, known = g.PropertyKey(use.Name.Text)
 	}
-	return known
+	return known || g.RecentlyFreed(use.Name.Text)
 }
 
 func unknownName(text string, use bind.NameUse, nearest string) Notification {
@@ -84,7 +82,7 @@ func unknownName(text string, use bind.NameUse, nearest string) Notification {
 	return n
 }
 
-// nearestName returns the known name that is most like an unknown one, or "" if none is close. It stops when the steps
+// nearestName returns the name in use that is most like an unknown one, or "" if none is close. It stops when the steps
 // are used up.
 func nearestName(g *graph.Graph, use bind.NameUse, steps *int) (nearest string) {
 	name := use.Name.Text
@@ -92,13 +90,13 @@ func nearestName(g *graph.Graph, use bind.NameUse, steps *int) (nearest string) 
 		return ""
 	}
 	within := min(len(name)/3, 3)
-	for id := uint32(0); *steps > 0 && within >= 0; id++ {
-		known := nameKinds[use.Kind].at(g, id)
-		if known == "" {
+	var names [len(nameKinds)]iter.Seq2[string, bool]
+	names[bind.LabelName], names[bind.TypeName], names[bind.KeyName] = g.Names()
+	for known, used := range names[use.Kind] {
+		if *steps--; *steps < 0 || within < 0 {
 			break
 		}
-		*steps--
-		if len(known) > min(len(name)+within, maxNearestBytes) || len(known) < len(name)-within {
+		if !used || len(known) > min(len(name)+within, maxNearestBytes) || len(known) < len(name)-within {
 			continue
 		}
 		if d := editDistance(name, known, within, steps); d <= within {

@@ -56,3 +56,16 @@ func TestRun_BoundsTheSearchForSimilarNames(t *testing.T) {
 		t.Errorf("got %q, want 16 warnings of which only the first ones suggest a name", got)
 	}
 }
+
+func TestRun_NeitherSuggestsNorWarnsOfANameThatWasJustInUse(t *testing.T) {
+	g := write(t, graph.Empty(), nil, `CREATE (n:Patient) DELETE n`)
+	freed := graph.NewDraft(g, g.Stamp(), graph.DraftLimits{})
+	if err := freed.FreeUnusedNames(); err != nil {
+		t.Fatal(err)
+	}
+	for _, g := range []*graph.Graph{g, freed.Graph()} {
+		if got := strings.Join(warnings(t, g, `MATCH (n:Patient|Patien) RETURN n`), " "); got != "The label `Patien` does not exist." {
+			t.Errorf("got %q", got)
+		}
+	}
+}

@@ -58,6 +58,9 @@ func (l Level) CheckAnalyzers() error {
 	return nil
 }
 
+// FreesNames reports whether all nodes can apply the operations of graph.Draft.FreeUnusedNames.
+func (l Level) FreesNames() bool { return uint32(l) >= command.LevelFreeNames }
+
 // Can reports whether the cluster's feature level allows a command.
 func (l Level) Can(c command.Command) bool {
 	return command.Level(c) <= max(uint32(l), command.LevelFirst) // the level is 0 until the cluster is initialised

@@ -118,11 +118,13 @@ func scatter(id graph.NodeID, width int) uint64 {
 }
 
 // countTable holds matches by node. It begins as a small hash table, and then becomes an array over all ids whose pages are
-// allocated when they are needed: the nodes of a label mostly have ids near each other.
+// allocated when they are needed: the nodes of a label mostly have ids near each other. Where most ids are unused, the hash table
+// grows instead.
 type countTable struct {
 	keys   []graph.NodeID // 1 + an id, or 0
 	values []matches
 	used   int
+	bits   int // log2 of the length of keys
 	// pages have 1 + the rows, or 0.
 	pages []*[countPage]matches
 }
@@ -131,12 +133,14 @@ const (
 	hashedCountBits = 9
 	countPage       = 256
 	countBytes      = 16
+	// maxIDsPerNode is the ratio of ids to nodes up to which pages are used.
+	maxIDsPerNode = 3
 )
 
 func (t *countTable) place(id graph.NodeID) uint64 {
-	at := scatter(id, hashedCountBits)
+	at := scatter(id, t.bits)
 	for t.keys[at] != 0 && t.keys[at] != id+1 {
-		at = (at + 1) % (1 << hashedCountBits)
+		at = (at + 1) & (1<<t.bits - 1)
 	}
 	return at
 }
@@ -156,25 +160,14 @@ func (t *countTable) get(id graph.NodeID) (matches, bool) {
 
 // remember adds the matches of a node to a cache, if there is memory for them.
 func (r *run) remember(c *cache, id graph.NodeID, m matches) {
-	const size = 1 << hashedCountBits
 	t, page := &c.counts, uint64(id)/countPage
-	if t.keys == nil {
-		if !r.enlarge(c, size*(8+countBytes)) {
-			return
-		}
-		t.keys, t.values = make([]graph.NodeID, size), make([]matches, size)
-	}
-	if t.used < size/2 {
-		at := t.place(id)
-		t.keys[at], t.values[at], t.used = id+1, m, t.used+1
+	if t.pages == nil && t.used == len(t.keys)/2 && !r.growCounts(c) {
 		return
 	}
 	if t.pages == nil {
-		pages := r.graph().Untracked().Meta().NextNode/countPage + 1
-		if !r.enlarge(c, int64(pages)*8) {
-			return
-		}
-		t.pages = make([]*[countPage]matches, pages)
+		at := t.place(id)
+		t.keys[at], t.values[at], t.used = id+1, m, t.used+1
+		return
 	}
 	if page >= uint64(len(t.pages)) { // the draft has created it
 		return
@@ -186,4 +179,29 @@ func (r *run) remember(c *cache, id graph.NodeID, m matches) {
 		t.pages[page] = new([countPage]matches)
 	}
 	t.pages[page][id%countPage] = matches{m.rows + 1, m.counted}
+}
+
+// growCounts gives a full hash table more places, or pages. It returns false if there is no memory for that.
+func (r *run) growCounts(c *cache) bool {
+	old, meta := c.counts, r.graph().Untracked().Meta()
+	if old.keys != nil && meta.NextNode <= maxIDsPerNode*meta.Nodes {
+		pages := meta.NextNode/countPage + 1
+		if !r.enlarge(c, int64(pages)*8) {
+			return false
+		}
+		c.counts.pages = make([]*[countPage]matches, pages)
+		return true
+	}
+	t, bits := &c.counts, max(old.bits+1, hashedCountBits)
+	if !r.enlarge(c, int64(1<<bits-len(old.keys))*(8+countBytes)) {
+		return false
+	}
+	t.keys, t.values, t.bits = make([]graph.NodeID, 1<<bits), make([]matches, 1<<bits), bits
+	for i, key := range old.keys {
+		if key != 0 {
+			at := t.place(key - 1)
+			t.keys[at], t.values[at] = key, old.values[i]
+		}
+	}
+	return true
 }

@@ -170,11 +170,9 @@ func (r *run) begin(ctx context.Context, p *program, g *graph.Graph, d *graph.Dr
 	r.ctx, r.done, r.program, r.draft, r.nodes = ctx, ctx.Done(), p, d, graph.NewNodeReader(g)
 	r.inputs, r.seed, r.row = in, in.Seed, make([]value.Value, p.width)
 	tokens := make([]int64, len(p.keys)+len(p.labels)+len(p.types))
-	for i := range tokens {
-		tokens[i] = -1
-	}
 	r.keys, tokens = tokens[:len(p.keys)], tokens[len(p.keys):]
 	r.labels, r.types = tokens[:len(p.labels)], tokens[len(p.labels):]
+	r.forgetNames()
 	if p.profile != nil {
 		r.counts = make([]measure, len(p.profile)+1)
 		r.current = len(p.profile)
@@ -225,6 +223,16 @@ func (r *run) setGraph(g *graph.Graph) { r.fn.Graph = g }
 func (r *run) readFrom(g *graph.Graph) {
 	if g != r.fn.Graph {
 		r.fn.Graph, r.nodes = g, graph.NewNodeReader(g)
+		r.forgetNames() // a commit in between may have freed some, and reused their ids
+	}
+}
+
+// forgetNames marks the ids of all keys, labels and types as not looked up.
+func (r *run) forgetNames() {
+	for _, ids := range [...][]int64{r.keys, r.labels, r.types} {
+		for i := range ids {
+			ids[i] = -1
+		}
 	}
 }
 

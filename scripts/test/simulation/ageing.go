@@ -56,7 +56,7 @@ func checkAgeing(s step, c *cell) {
 	fresh := openBeside(s, b, false)
 	freshMemory, freshDisk := costs(s.world, fresh)
 	fresh.destroy()
-	if !(s.churned && s.avoid(deadPages)) && memory > 2*freshMemory+memorySlack {
+	if memory > 2*freshMemory+memorySlack {
 		s.fail("ageing", "the memory of %s is %d bytes, and that of a fresh copy %d", c, memory, freshMemory)
 	}
 	if !(s.churned && s.avoid(erasedDataStays)) && len(s.erased) == 0 && disk > 2*freshDisk+diskSlack {

@@ -153,7 +153,7 @@ func churn(s step) {
 	const messages = 400
 	s.need(s.scale.BudgetBytes == 0)
 	t, database := inDatabase(s, hasRoom(messages))
-	text, ownKeys := model.Text(s.Number, 800), s.flag("own_keys") && !s.avoid(namesNeverFreed)
+	text, ownKeys := model.Text(s.Number, 800), s.flag("own_keys") && s.level >= command.LevelFreeNames
 	s.churned = true
 	for turn := range choose(s, "turns", 2, 8) {
 		create, fields := model.Create(s.firstKey(), messages, text), object{}

@@ -74,14 +74,14 @@ func (b *nativeBuilder) build() (err error) {
 // checkNames refuses what is probably misspelt. A property with a default may be one that nothing has yet.
 func (b *nativeBuilder) checkNames() error {
 	for i, part := range slices.Concat(b.labels, b.types) {
-		if _, known := b.g.Label(part.stored); i < len(b.labels) && !known && part.stored != everything {
+		if _, known := b.g.Label(part.stored); i < len(b.labels) && !known && b.unexpected(part.stored) {
 			return invalid("the database has no label %q", part.stored)
 		}
-		if _, known := b.g.Type(part.stored); i >= len(b.labels) && !known && part.stored != everything {
+		if _, known := b.g.Type(part.stored); i >= len(b.labels) && !known && b.unexpected(part.stored) {
 			return invalid("the database has no relationship type %q", part.stored)
 		}
 		for _, p := range part.properties {
-			if _, known := b.g.PropertyKey(p.stored); !known && p.stored != everything && p.otherwise.IsNull() {
+			if _, known := b.g.PropertyKey(p.stored); !known && b.unexpected(p.stored) && p.otherwise.IsNull() {
 				return invalid("the database has no property %q, and it has no defaultValue", p.stored)
 			}
 		}
@@ -89,10 +89,18 @@ func (b *nativeBuilder) checkNames() error {
 	return nil
 }
 
+// unexpected reports whether a name that the database does not have is an error.
+func (b *nativeBuilder) unexpected(name string) bool {
+	return name != everything && !b.g.RecentlyFreed(name)
+}
+
 // eachNode visits the nodes with a stored label.
 func (b *nativeBuilder) eachNode(stored string, visit func(graph.NodeID) error) (err error) {
 	nodes := b.g.Nodes()
-	if l, _ := b.g.Label(stored); stored != everything {
+	if l, known := b.g.Label(stored); stored != everything {
+		if !known {
+			return nil
+		}
 		nodes = b.g.NodesWithLabel(l)
 	}
 	for id, ok := nodes.Next(); ok && err == nil; id, ok = nodes.Next() {
@@ -173,8 +181,10 @@ func (b *nativeBuilder) addNodeProperty(label string, spec propertySpec) error {
 func (b *nativeBuilder) addType(spec partSpec) (err error) {
 	s := &relationships{name: spec.name}
 	var types []graph.Type
-	if t, _ := b.g.Type(spec.stored); spec.stored != everything {
-		types, s.storedType = []graph.Type{t}, spec.stored
+	if t, known := b.g.Type(spec.stored); spec.stored != everything {
+		if types, s.storedType = []graph.Type{}, spec.stored; known {
+			types = append(types, t)
+		}
 	}
 	if b.validate {
 		if err := b.checkEnds(types); err != nil {
