@@ -105,6 +105,9 @@ func (l *layout) search(offset uint64) (slot uint64) {
 
 // appendMarked appends the ids of the slots that are marked in a word, whose lowest bit stands for the slot from.
 func (l *layout) appendMarked(ids []uint64, from, marks uint64) []uint64 {
+	for ; marks != 0 && !l.dense() && l.offsets[0] == narrowOffset; marks &= marks - 1 { // without a call for each
+		ids = append(ids, l.first+l.word(from+uint64(bits.TrailingZeros64(marks))))
+	}
 	for ; marks != 0; marks &= marks - 1 {
 		ids = append(ids, l.id(from+uint64(bits.TrailingZeros64(marks))))
 	}

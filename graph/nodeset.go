@@ -1,16 +1,19 @@
 package graph
 
+import "slices"
+
 // nodeSet tells which existing nodes have all of some labels.
 type nodeSet struct {
-	sets []*idSet // of the labels that not every node has
-	flat []uint64 // a bit for each id; nil unless flatten has made it
+	sets    []*idSet // of the labels that not every node has
+	flat    []uint64 // a bit for each id from 64 × skipped on; nil unless flatten has made it
+	skipped uint64
 }
 
 func (g *Graph) nodesWith(labels []Label) (s nodeSet) {
 	for _, l := range labels {
 		if set := g.labelSets.at(uint64(l)); set == nil {
 			s.sets = append(s.sets, &idSet{})
-		} else if set.count != g.meta.Nodes {
+		} else if set.count != g.meta.Nodes && !slices.Contains(s.sets, set) {
 			s.sets = append(s.sets, set)
 		}
 	}
@@ -22,7 +25,7 @@ func (s *nodeSet) all() bool { return len(s.sets) == 0 }
 
 func (s *nodeSet) has(id NodeID) bool {
 	if s.flat != nil {
-		return s.flat[id>>6]>>(id&63)&1 != 0
+		return s.from(uint64(id))&1 != 0
 	}
 	for _, set := range s.sets {
 		if !set.has(uint64(id)) {
@@ -32,13 +35,21 @@ func (s *nodeSet) has(id NodeID) bool {
 	return true
 }
 
+// from returns the bits of a flat set from an id to the end of its word.
+func (s *nodeSet) from(id uint64) uint64 {
+	if at := id>>6 - s.skipped; at < uint64(len(s.flat)) {
+		return s.flat[at] >> (id & 63)
+	}
+	return 0
+}
+
 // slots returns a bit for each slot of a page whose node is in the set.
 func (s *nodeSet) slots(page *layout) (in uint32) {
 	switch {
 	case s.all():
 		return 1<<page.slots(pageBits) - 1
 	case s.flat != nil && page.dense():
-		return uint32(s.flat[page.first>>6] >> (page.first & 63))
+		return uint32(s.from(page.first))
 	}
 	for slot := range page.slots(pageBits) {
 		in |= uint32(oneIf(s.has(NodeID(page.id(slot))))) << slot
@@ -49,24 +60,29 @@ func (s *nodeSet) slots(page *layout) (in uint32) {
 // maxFlatWordsPerNode bounds a flat set by the nodes that exist, however many ids were used.
 const maxFlatWordsPerNode = 2
 
-// flatWords returns the length of a flat set of the version's nodes, or 0 if their ids are too sparse for one.
-func (g *Graph) flatWords() uint64 {
-	if blocks := g.meta.NextNode / setSize; blocks*setWords <= maxFlatWordsPerNode*g.meta.Nodes {
-		return (blocks + 1) * setWords
+// flatWords returns the range of words that a flat set of the version's nodes needs. It is empty if their ids are too sparse for one.
+func (g *Graph) flatWords() (skipped, words uint64) {
+	p, _ := g.nodes.next(0)
+	if p == nil {
+		return 0, 0
 	}
-	return 0
+	skipped = p.first / setSize * setWords
+	if words = g.meta.NextNode/setSize*setWords - skipped; words > maxFlatWordsPerNode*g.meta.Nodes {
+		return 0, 0
+	}
+	return skipped, words + setWords
 }
 
-// flatten prepares the set for very many questions. words is the result of flatWords.
-func (s *nodeSet) flatten(words uint64) {
+// flatten prepares the set for very many questions. It takes the results of flatWords.
+func (s *nodeSet) flatten(skipped, words uint64) {
 	if s.all() || words == 0 {
 		return
 	}
-	s.flat = s.sets[0].flatten(make([]uint64, words))
+	s.flat, s.skipped = s.sets[0].flatten(make([]uint64, words), skipped), skipped
 	if len(s.sets) > 1 {
 		other := make([]uint64, words)
 		for _, set := range s.sets[1:] {
-			for i, word := range set.flatten(other) {
+			for i, word := range set.flatten(other, skipped) {
 				s.flat[i], other[i] = s.flat[i]&word, 0
 			}
 		}
@@ -74,15 +90,15 @@ func (s *nodeSet) flatten(words uint64) {
 }
 
 // flatten sets the bit of each member in words that are zero, and returns them.
-func (s *idSet) flatten(flat []uint64) []uint64 {
+func (s *idSet) flatten(flat []uint64, skipped uint64) []uint64 {
 	var ids [setSize]uint64
 	for p, after := s.pages.next(0); p != nil; p, after = s.pages.next(after) {
-		if p.dense() {
-			copy(flat[p.first>>6:], p.words[:])
+		if p.dense() && !p.empty() {
+			copy(flat[p.first>>6-skipped:], p.words[:])
 			continue
 		}
 		for _, id := range p.appendIDs(ids[:0]) {
-			flat[id>>6] |= 1 << (id & 63)
+			flat[id>>6-skipped] |= 1 << (id & 63)
 		}
 	}
 	return flat
@@ -98,7 +114,7 @@ func (s *nodeSet) count(l edgeList, from, to int) (n uint64) {
 	for at, last := l.offset(from+1), l.offset(to); at <= last; at += stride {
 		other := l.idBefore(at, shift)
 		if s.flat != nil {
-			n += s.flat[other>>6] >> (other & 63) & 1
+			n += s.from(other) & 1
 		} else {
 			n += oneIf(s.has(NodeID(other)))
 		}

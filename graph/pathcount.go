@@ -21,6 +21,7 @@ type pathCounter struct {
 	graph *Graph
 	pause func() error
 	total uint64
+	flat  []nodeSet // made so far
 }
 
 // CountPaths returns the number of paths that match a chain and take no relationship twice, or math.MaxUint64 if they are
@@ -42,7 +43,8 @@ func (g *Graph) CountPaths(c Chain, pause func() error) (n uint64, err error) {
 
 // CountPathsCost returns about how many nodes CountPaths visits, and how much memory it takes at most.
 func (g *Graph) CountPathsCost(c Chain) (nodes, bytes uint64) {
-	nodes, bytes = uint64(g.edges.pages), 6*8*g.flatWords() // every page is looked at, and up to six sets are flat
+	_, words := g.flatWords()
+	nodes, bytes = uint64(g.edges.pages), 5*8*words // every page is looked at, and up to four sets are flat, with one as scratch
 	switch len(c.Hops) {
 	case 1:
 		return nodes + g.MostWith(c.Labels), bytes
@@ -71,8 +73,11 @@ func (p *pathCounter) oneHop(labels []Label, h Hop) error {
 }
 
 func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
-	left, right, both := p.reach(back), p.reach(on), p.reach(common(back, on))
+	left, right, both := p.reach(back), p.reach(on), p.graph.Reach(common(back, on))
 	onlyLoops := back.Direction != Both && on.Direction == back.Direction.Opposite()
+	if !onlyLoops {
+		both.ends = p.flattened(both.ends)
+	}
 	visit := func(a adjacency, id NodeID) error {
 		lefts, err := left.count(a, id, p.pause)
 		if err != nil || lefts == 0 {
@@ -209,8 +214,17 @@ func common(a, b Hop) Hop {
 
 func (p *pathCounter) reach(h Hop) Reach {
 	r := p.graph.Reach(h)
-	r.ends.flatten(p.graph.flatWords())
+	r.ends = p.flattened(r.ends)
 	return r
+}
+
+func (p *pathCounter) flattened(s nodeSet) nodeSet {
+	if i := slices.IndexFunc(p.flat, func(made nodeSet) bool { return slices.Equal(made.sets, s.sets) }); i >= 0 {
+		return p.flat[i]
+	}
+	s.flatten(p.graph.flatWords())
+	p.flat = append(p.flat, s)
+	return s
 }
 
 // add adds lefts × rights − twice.
@@ -229,8 +243,7 @@ func (p *pathCounter) eachNode(labels []Label, visit func(adjacency, NodeID) err
 
 // eachPage visits the pages of edges, each with a bit for every slot whose node has the labels. It pauses for each.
 func (p *pathCounter) eachPage(labels []Label, visit func(page *edgePage, slots uint32) error) error {
-	set, nodes := p.graph.nodesWith(labels), &p.graph.edges
-	set.flatten(p.graph.flatWords())
+	set, nodes := p.flattened(p.graph.nodesWith(labels)), &p.graph.edges
 	for page, after := nodes.next(0); page != nil; page, after = nodes.next(after) {
 		if err := p.pause(); err != nil {
 			return err
