@@ -224,7 +224,7 @@ func TestCheckRoom_RefusesGrowthOnly(t *testing.T) {
 		t.Fatalf("a large write: %v", err)
 	}
 	m.residency.setBudget(each / 2)
-	if err := check(create(1, 0)); !errors.As(err, &big) {
+	if err := check(create(32, 0)); !errors.As(err, &big) { // a single node may take no more memory
 		t.Fatalf("a write to a tenant that is too large already: %v", err)
 	}
 	if err := check(func(d *graph.Draft) { _ = d.DeleteRelationship(0) }); err != nil {

@@ -20,7 +20,7 @@ type itemShape struct {
 	indexed                  bool
 }
 
-var itemShapes = []itemShape{{"small nodes", 0, 0, false}, {"indexed texts", 200, 0, true}, {"relationships", 0, 2, false}}
+var itemShapes = []itemShape{{"small nodes", 0, 0, false}, {"indexed texts", 200, 0, true}, {"indexed numbers", 0, 0, true}, {"relationships", 0, 2, false}}
 
 const anchorNodes = 4
 
@@ -136,23 +136,29 @@ var churns = []churn{
 	thinning(2), thinning(15), thinning(30), thinning(32), thinning(100), // 15 and 30 leave pages just over half full
 }
 
+// runtimeNoiseBytes is what the runtime itself may free between two measurements of the heap.
+const runtimeNoiseBytes = 64 << 10
+
 func TestChurn_LeavesLittleMoreThanAFreshCopy(t *testing.T) {
 	items := size.Long(500, 2000)
 	for _, shape := range itemShapes {
-		costs := func(c churn) [3]float64 {
+		costs := func(c churn) [2]float64 {
 			g := c.run(shape, items)
 			if g.Meta().Nodes != uint64(items+anchorNodes) {
 				t.Fatalf("%s leaves %d nodes", c.name, g.Meta().Nodes)
 			}
 			counted, image, with := g.MemoryBytes(), len(imageOf(t, g)), heap()
 			runtime.KeepAlive(g)
-			return [...]float64{float64(counted), float64(with) - float64(heap()), float64(image)}
+			if taken := int64(with - heap()); taken > int64(counted)*4/3+runtimeNoiseBytes {
+				t.Errorf("%s, %s: the version takes %d bytes, and counts %d", shape.name, c.name, taken, counted)
+			}
+			return [...]float64{float64(counted), float64(image)}
 		}
 		fresh := costs(noChurn)
 		for _, c := range churns {
 			aged := costs(c)
-			ratios := []float64{aged[0] / fresh[0], aged[1] / fresh[1], aged[2] / fresh[2]}
-			if t.Logf("%s, %s: counted, heap and image are %.2f of a fresh copy's", shape.name, c.name, ratios); slices.Max(ratios) > 2 {
+			ratios := []float64{aged[0] / fresh[0], aged[1] / fresh[1]}
+			if t.Logf("%s, %s: memory and image are %.2f of a fresh copy's", shape.name, c.name, ratios); slices.Max(ratios) > 2 {
 				t.Fail()
 			}
 		}
@@ -197,5 +203,27 @@ func TestColumns_FollowAQueue(t *testing.T) {
 	}
 	if g := a.repeat(items, func(i int) { a.remove(a.items[i]) }); g.ColumnBytes() > 0 {
 		t.Errorf("the columns of no nodes take %d bytes", g.ColumnBytes())
+	}
+}
+
+// TestLoadedIndex_FreesItsKeys: a load puts the keys of a leaf into one piece of memory.
+func TestLoadedIndex_FreesItsKeys(t *testing.T) {
+	const nodes = 32 * 500
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide)
+	sure(d.CreateIndex(graph.IndexDefinition{Name: "n", LabelsOrTypes: []string{"Item"}, Properties: []string{"n"}}))
+	for i := range nodes {
+		sure(d.CreateNode([]string{"Item"}, properties("n", fmt.Sprintf("%0100d", i))))
+	}
+	_, records := storedVersion(t, d)
+	d = graph.NewDraft(sure(graph.Load(records)), graph.Stamp{Sequence: 2}, wide)
+	for id := range graph.NodeID(nodes) {
+		if id%32 != 0 {
+			sure(0, d.DeleteNode(id))
+		}
+	}
+	g := d.Graph()
+	with := heap()
+	if counted, taken := g.MemoryBytes(), int64(with-heap()); taken > 2*int64(counted) {
+		t.Errorf("the version takes %d bytes, and counts %d", taken, counted)
 	}
 }

@@ -98,24 +98,6 @@ func (m *mutation) freeName(kind nameKind, name string) error {
 	return nil
 }
 
-// WithoutFreeing returns the changes without the operations that free names, for a Replay by a release that may not know them.
-func (c Changes) WithoutFreeing() (Changes, error) {
-	r, err := readOps(c)
-	if err != nil {
-		return c, err
-	}
-	defer r.close()
-	for c.Ops, c.Count = make([]byte, 0, len(c.Ops)), 0; ; {
-		o, err := r.next()
-		if o == nil {
-			return c, err
-		}
-		if o.code != opFreeName {
-			c.Ops, c.Count = appendOp(c.Ops, o), c.Count+1
-		}
-	}
-}
-
 // A name that comes and goes, such as the label of a queue, is not to be treated as new or misspelt each time. So a version in memory
 // remembers up to maxRecentNames of each kind that were freed last, of up to maxRecentNameBytes. They are never stored or shown.
 const maxRecentNames, maxRecentNameBytes = 16, 64

@@ -40,8 +40,9 @@ func TestFreeUnusedNames_KeepsItsFormat(t *testing.T) {
 	if got := fmt.Sprintf("%x", d.Changes().Ops[len(before.Ops):]); got != "120000120201" || d.Graph().Meta().Bytes != 0 {
 		t.Errorf("the operations are %s, and leave %d bytes", got, d.Graph().Meta().Bytes)
 	}
-	if got := sure(d.Changes().WithoutFreeing()); fmt.Sprint(got) != fmt.Sprint(before) {
-		t.Errorf("without freeing: %v, want %v", got, before)
+	replayed := graph.NewDraft(made(t, 0, nil, nil), graph.Stamp{Sequence: 2}, wide)
+	if sure(0, replayed.Replay(d.Changes())); replayed.Operations() != before.Count {
+		t.Errorf("a replay frees what another version did not use")
 	}
 }
 

@@ -200,10 +200,6 @@ func (a *attempt) sendWrites(ctx context.Context, i int, writes []fsm.TappedWrit
 				break
 			}
 			for _, part := range writes[0].Parts {
-				part, err := part.WithoutFreeing() // the target may have an earlier release, and frees its own
-				if err != nil {
-					return err
-				}
 				p.Changes, operations, size = append(p.Changes, part), operations+part.Count, size+len(part.Ops)
 			}
 			after, writes = writes[0].After, writes[1:]

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -175,6 +174,12 @@ func TestShortcuts_HaveCheckpoints(t *testing.T) {
 
 func TestShortcuts_LeaveReadSetsAsTheyAre(t *testing.T) {
 	g := write(t, graph.Empty(), "UNWIND range(1, 100) AS i CREATE (a:A {x: 1})-[:R]->(a)")
+	var later []*graph.Graph
+	for _, id := range []string{"0", "50", "99"} {
+		for _, change := range []string{"SET a.x = 2", "SET a.y = 2", "SET r.x = 2", "SET a:B", "REMOVE a:A", "DELETE r", "CREATE ()", "CREATE (a)-[:R]->()", "CREATE (a)<-[:S]-()"} {
+			later = append(later, write(t, g, "MATCH (a)-[r]->() WHERE id(a) = "+id+" "+change).Advanced(graph.Stamp{Term: 2}, 0, 0))
+		}
+	}
 	for _, text := range withShortcuts {
 		var sets []*graph.ReadSet
 		for _, rules := range []plan.Rules{plan.AllRules, plan.AllRules &^ shortcuts} {
@@ -184,8 +189,13 @@ func TestShortcuts_LeaveReadSetsAsTheyAre(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if !reflect.DeepEqual(sets[0], sets[1]) {
-			t.Errorf("%s: the read set is %+v, without shortcuts %+v", text, sets[0], sets[1])
+		if sets[0].Bytes() != sets[1].Bytes() {
+			t.Errorf("%s: the read set has %d bytes, without shortcuts %d", text, sets[0].Bytes(), sets[1].Bytes())
+		}
+		for _, changed := range later {
+			if with, without := sets[0].Difference(g, changed), sets[1].Difference(g, changed); with != without {
+				t.Errorf("%s conflicts with %q, without shortcuts with %q", text, with, without)
+			}
 		}
 	}
 }

@@ -34,7 +34,7 @@ func (g *generator) properties(id int) string {
 }
 
 // graph draws the statements that make a graph with loops, parallel relationships, absent properties, mixed types and some of the
-// indexes. A large one also has hubs, a rare label and frequent values.
+// indexes. A large one also has hubs, a rare label, frequent values and, if its size is odd, mostly ids of deleted entities.
 func (g *generator) graph(size int) (statements []string) {
 	g.size = size
 	var nodes, relationships []string
@@ -57,12 +57,18 @@ func (g *generator) graph(size int) (statements []string) {
 		}
 		relationships = append(relationships, fmt.Sprintf("[%d, '%s', %d, {%s}]", g.IntN(size), typ, to, g.properties(id)))
 	}
+	idsPerNode, idsPerRelationship := 1, 1
+	if g.large() && size%2 == 1 {
+		idsPerNode, idsPerRelationship = 4+size%17, 3
+	}
 	for rows := range slices.Chunk(nodes, 200) {
-		statements = append(statements, "UNWIND ["+strings.Join(rows, ", ")+"] AS row CREATE (n:$(row[0])) SET n = row[1]")
+		statements = append(statements, fmt.Sprintf(`UNWIND [%s] AS row UNWIND range(1, %d) AS k
+			CREATE (n:$(row[0])) SET n = CASE k WHEN 1 THEN row[1] ELSE {} END WITH n, k WHERE k > 1 DELETE n`, strings.Join(rows, ", "), idsPerNode))
 	}
 	for rows := range slices.Chunk(relationships, 200) {
-		statements = append(statements, "UNWIND ["+strings.Join(rows, ", ")+
-			"] AS row MATCH (a) WHERE id(a) = row[0] MATCH (b) WHERE id(b) = row[2] CREATE (a)-[r:$(row[1])]->(b) SET r = row[3]")
+		statements = append(statements, fmt.Sprintf(`UNWIND [%s] AS row MATCH (a) WHERE id(a) = %[2]d * row[0] MATCH (b) WHERE id(b) = %[2]d * row[2]
+			UNWIND range(1, %d) AS k CREATE (a)-[r:$(row[1])]->(b) SET r = CASE k WHEN 1 THEN row[3] ELSE {} END WITH r, k WHERE k > 1 DELETE r`,
+			strings.Join(rows, ", "), idsPerNode, idsPerRelationship))
 	}
 	for _, index := range indexes {
 		if g.oneIn(2) {
