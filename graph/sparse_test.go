@@ -186,3 +186,23 @@ func TestSparseIDs_MatchTheirModel(t *testing.T) {
 		})
 	}
 }
+
+// TestColumns_SeeAWriteBelowABranchThatIsGone: the page moves down, is written there, and moves up again.
+func TestColumns_SeeAWriteBelowABranchThatIsGone(t *testing.T) {
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{}, wide)
+	create := func(label string, first, count uint64) {
+		d.UseIDs(first, 0)
+		for range count {
+			sure(d.CreateNode([]string{label}, properties("n", 1)))
+		}
+	}
+	create("A", 0, 32)
+	create("B", 1000, 1)
+	sumOfColumn(d.Graph(), "A")
+	create("B", 100, 1)
+	sure(d.SetNodeProperty(0, "n", value.Int(2)))
+	sure(0, d.DeleteNode(100))
+	if got := sumOfColumn(d.Graph(), "A"); got != 33 {
+		t.Errorf("the column adds up to %d, want 33", got)
+	}
+}

@@ -22,6 +22,7 @@ var exceptions = []struct{ pkg, what, function, reason string }{
 	{"graph/store", "time.Sleep", "(*health).met", "it slows down repeated reads of damaged data; no output depends on it"},
 	{"fsm", "go statement", "(*Residency).joinLoad", "it runs a reader's load, which is concurrent with Apply; Apply never calls it"},
 	{"fsm", "range over a map", "(*Cache).step", "it decides the order in which local files are written; Apply never calls it"},
+	{"graph", "range over a map", "(*Column).prune", "a reader removes cached cells, in any order; Apply never calls it"},
 	{"fsm/internal/cachedir", "os", "", "a file is used only in place of records with the same stamp and digest"},
 }
 
