@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/copypiece"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
@@ -68,6 +69,9 @@ func (s *Service) ImportTenant(ctx context.Context, p tenancy.Principal, in Impo
 	}
 	return state, nil
 }
+
+// FeatureLevel returns the cluster's feature level as this node has applied it. It decides what operations a piece may have.
+func (s *Service) FeatureLevel() uint32 { return s.machine.FeatureLevel() }
 
 func (s *Service) importTenant(ctx context.Context, _ tenancy.Principal, in Import) (ImportState, uint64, error) {
 	account, err := admission.FindTenant(s.machine.Registry(), in.Tenant)
@@ -139,7 +143,7 @@ func (s *Service) importPlace(ctx context.Context, tenant tenancy.ID, name strin
 func importPiece(on *graph.Graph, draft *graph.Draft, piece *ImportPiece) error {
 	has := on.Meta().Digest
 	switch {
-	case has == piece.After: // the piece was sent before
+	case copypiece.Applied(on, piece.Before, piece.After, piece.Changes):
 		return nil
 	case has != piece.Before && has == (graph.Digest{}):
 		return refusal.New(refusal.Conflict, "The database is empty: start the import with its first chunk")

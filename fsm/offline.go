@@ -8,6 +8,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -72,6 +73,11 @@ func (o *Offline) Recount(ctx context.Context) error {
 		return ErrDamaged
 	}
 	return verifyDatabases(ctx, o.store, o.state, o.state.places())
+}
+
+// LoadOnce loads a database from its records. Unlike Pin, it leaves nothing in memory.
+func (o *Offline) LoadOnce(id tenancy.ID, number tenancy.DatabaseID) (*graph.Graph, error) {
+	return graph.Load(o.store.Space(id, number).Seen(o.state.view(place{id, number})))
 }
 
 // CommandsOf decodes the commands of a log entry. It omits those that are malformed or were created in another term

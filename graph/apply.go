@@ -136,7 +136,7 @@ func applyBuilt(in Input) (*Output, error) {
 			out.log.nodes = append(out.log.nodes, o.id)
 		case opCreateRelationship, opSetRelationshipProperty, opDeleteRelationship:
 			out.log.relationships = append(out.log.relationships, o.id)
-		case opFreeName:
+		case opFreeName, opRaiseIDs:
 		default:
 			out.log.schema = schemaDifference(in.Graph, in.Built)
 		}

@@ -10,6 +10,8 @@ func (m *mutation) apply(t *stringTable, o *op) (changed int, err error) {
 		return m.applyRelationship(t, o)
 	case opSetNodeProperty, opSetRelationshipProperty:
 		return m.applyProperty(t, o)
+	case opRaiseIDs:
+		return m.raiseIDs(o), nil
 	case opFreeName:
 		t.ids[o.id] = t.ids[o.id][:0]
 		return 1, m.freeName(nameKind(o.id), t.strings[o.names[0]])

@@ -1,10 +1,13 @@
 package graph
 
-import "errors"
+import (
+	"errors"
+	"slices"
+)
 
 // Copy splits a version into changes that recreate it in an empty database with the same ids: first indexes and
 // constraints, then nodes, then relationships, each in the order of their ids, and finally whatever makes later ids
-// start above all that were ever used. The pieces depend only on the version, so an interrupted copy can be resumed by
+// start above all that were ever used. The pieces depend only on the version and the limits, so an interrupted copy can be resumed by
 // comparing digests. A Copy keeps what it has copied in memory. Only one goroutine may use it.
 type Copy struct {
 	source *Graph
@@ -47,34 +50,61 @@ func (c *Copy) Next() (Changes, error) {
 	return draft.Changes(), nil
 }
 
+// schema copies indexes and constraints, with their ids, before there is any data. Ids in between belonged to dropped
+// ones.
+func (c *Copy) schema() copyPhase {
+	owned := func(x IndexDefinition) bool { return x.OwningConstraint != "" }
+	indexes, constraints := slices.DeleteFunc(c.source.Indexes(), owned), c.source.Constraints()
+	return func(d *Draft) (bool, error) {
+		next := d.m.g.meta.NextSchema
+		switch {
+		case len(indexes) > 0 && (len(constraints) == 0 || indexes[0].ID < constraints[0].ID):
+			x := indexes[0]
+			if next < x.ID {
+				return true, skipSchemaIDs(d, x.ID, x)
+			}
+			if _, err := d.copyIndex(x); err != nil {
+				return true, err
+			}
+			indexes = indexes[1:]
+		case len(constraints) > 0:
+			x := constraints[0]
+			first := x.ID
+			if x.OwnedIndex != "" {
+				first-- // its index was created before it
+			}
+			if next < first {
+				return true, skipSchemaIDs(d, first, x.index())
+			}
+			if _, err := d.CreateConstraint(x); err != nil {
+				return true, err
+			}
+			constraints = constraints[1:]
+		default:
+			return false, nil
+		}
+		return true, nil
+	}
+}
+
 // nodes copies the nodes.
 func (c *Copy) nodes() copyPhase {
 	ids := c.source.Nodes()
 	id, ok := ids.Next()
 	return func(d *Draft) (bool, error) {
-		if !ok {
+		switch {
+		case !ok:
 			return false, nil
+		case uint64(id) > d.m.g.meta.NextNode+maxIDGap:
+			return true, c.skipNodeIDs(d, uint64(id))
 		}
-		if err := c.node(d, id); err != nil {
+		d.UseIDs(uint64(id), 0)
+		if _, err := d.CreateNode(c.source.LabelStrings(id), c.source.NodeProperties(id)); err != nil {
 			return true, err
 		}
 		id, ok = ids.Next()
 		return true, nil
 	}
-}
-
-// node copies a node. If its id is far above the last one, it creates and deletes nodes in between.
-func (c *Copy) node(d *Draft, id NodeID) error {
-	labels, properties := c.source.LabelStrings(id), c.source.NodeProperties(id)
-	make := func(id uint64) (NodeID, error) {
-		d.UseIDs(id, 0)
-		return d.CreateNode(labels, properties)
-	}
-	if err := closeIDGap(d, &d.m.g.meta.NextNode, uint64(id), make, d.DeleteNode); err != nil {
-		return err
-	}
-	_, err := make(uint64(id))
-	return err
 }
 
 // relationships copies the relationships.
@@ -82,28 +112,18 @@ func (c *Copy) relationships() copyPhase {
 	ids := c.source.Relationships()
 	id, ok := ids.Next()
 	return func(d *Draft) (bool, error) {
-		if !ok {
+		switch {
+		case !ok:
 			return false, nil
+		case uint64(id) > d.m.g.meta.NextRelationship+maxIDGap:
+			return true, c.skipRelationshipIDs(d, uint64(id))
 		}
-		if err := c.relationship(d, id); err != nil {
+		r, _ := c.source.Relationship(id)
+		d.UseIDs(0, uint64(id))
+		if _, err := d.CreateRelationship(c.source.TypeName(r.Type), r.Start, r.End, c.source.RelationshipProperties(id)); err != nil {
 			return true, err
 		}
 		id, ok = ids.Next()
 		return true, nil
 	}
-}
-
-// relationship copies a relationship in the same way as node.
-func (c *Copy) relationship(d *Draft, id RelationshipID) error {
-	r, _ := c.source.Relationship(id)
-	typ, properties := c.source.TypeName(r.Type), c.source.RelationshipProperties(id)
-	make := func(id uint64) (RelationshipID, error) {
-		d.UseIDs(0, id)
-		return d.CreateRelationship(typ, r.Start, r.End, properties)
-	}
-	if err := closeIDGap(d, &d.m.g.meta.NextRelationship, uint64(id), make, d.DeleteRelationship); err != nil {
-		return err
-	}
-	_, err := make(uint64(id))
-	return err
 }

@@ -13,7 +13,7 @@ import (
 func TestCopy_IsEqual(t *testing.T) {
 	for seed := range uint64(60) {
 		source := randomGraph(t, seed)
-		limits := graph.DraftLimits{MaxOperations: 4 + int(seed%9)}
+		limits := graph.DraftLimits{MaxOperations: 4 + int(seed%9), RaisesIDs: seed%3 == 0}
 		target := graph.Empty()
 		c := graph.NewCopy(source, limits)
 		for piece := uint64(1); ; piece++ {
@@ -42,8 +42,8 @@ func wantCopied(t *testing.T, seed uint64, source, target graph.Meta) {
 	if target.Digest != source.Digest || target.Nodes != source.Nodes || target.Relationships != source.Relationships {
 		t.Fatalf("seed %d: copied %+v, have %+v", seed, source, target)
 	}
-	if target.NextNode < source.NextNode || target.NextRelationship < source.NextRelationship {
-		t.Fatalf("seed %d: next ids of the copy are too low: copied %+v, have %+v", seed, source, target)
+	if target.NextNode != source.NextNode || target.NextRelationship != source.NextRelationship || target.NextSchema != source.NextSchema {
+		t.Fatalf("seed %d: next ids of the copy differ: copied %+v, have %+v", seed, source, target)
 	}
 }
 
@@ -102,17 +102,19 @@ func TestCopy_FarIDs(t *testing.T) {
 		}
 	}
 	source := draft.Graph()
-	c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: 2})
-	for {
-		changes, err := c.Next()
-		if err != nil {
-			t.Fatal(err)
+	for _, raises := range []bool{false, true} {
+		c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: 2, RaisesIDs: raises})
+		for {
+			changes, err := c.Next()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if changes.Count == 0 {
+				break
+			}
 		}
-		if changes.Count == 0 {
-			break
-		}
+		wantCopied(t, 0, source.Meta(), c.Made())
 	}
-	wantCopied(t, 0, source.Meta(), c.Made())
 }
 
 // TestCopy_TooLarge copies a node that fits into no piece.

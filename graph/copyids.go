@@ -2,121 +2,122 @@ package graph
 
 import (
 	"cmp"
-	"slices"
+	"errors"
+	"fmt"
 )
 
-// closeIDGap creates and deletes entities until next is close enough to id: no id may be more than maxIDGap above the next
-// one.
-func closeIDGap[ID ~uint64](d *Draft, next *uint64, id uint64, make func(uint64) (ID, error), remove func(ID) error) error {
-	for id > *next+maxIDGap {
-		if err := useUpID(d, *next+maxIDGap, make, remove); err != nil {
-			return err
-		}
-	}
-	return nil
-}
+// A copy keeps ids, and never hands out one that its source has used. With DraftLimits.RaisesIDs an operation skips the ids of what was
+// deleted. Otherwise the copy uses them up, by creating something and deleting it again.
 
-// useUpID uses up an id by creating and deleting an entity. After an error nothing has changed.
-func useUpID[ID ~uint64](d *Draft, id uint64, make func(uint64) (ID, error), remove func(ID) error) error {
-	before := d.Savepoint()
-	made, err := make(id)
-	if err == nil {
-		err = remove(made)
+// errNoRaising is the error for that operation without DraftLimits.RaisesIDs.
+var errNoRaising = errors.New("raising the next ids needs a higher feature level: run `nexus upgrade finalize` on the target")
+
+// raiseIDs raises the next ids of nodes, relationships and the schema to at least the given ones.
+func (d *Draft) raiseIDs(node, relationship, schema uint64) error {
+	if !d.limits.RaisesIDs {
+		return errNoRaising
 	}
-	if err != nil {
-		d.RollbackTo(before)
-	}
+	o := d.begin(opRaiseIDs, schema)
+	o.start, o.end = node, relationship
+	_, err := d.run(o, len(d.table.strings))
 	return err
 }
 
-// lastIDs moves the next ids past those of deleted entities, because ids are never reused.
+// raiseIDs applies the operation, and returns 1 if it has changed anything.
+func (m *mutation) raiseIDs(o *op) int {
+	meta, before := &m.g.meta, m.g.meta
+	meta.NextNode, meta.NextRelationship, meta.NextSchema = max(meta.NextNode, o.start), max(meta.NextRelationship, o.end), max(meta.NextSchema, o.id)
+	return int(oneIf(*meta != before))
+}
+
+// lastIDs moves the next ids up to those of the source.
 func (c *Copy) lastIDs() copyPhase {
 	return func(d *Draft) (bool, error) {
 		next, last := &d.m.g.meta, c.source.meta
-		node := func(id uint64) (NodeID, error) {
-			d.UseIDs(id, 0)
-			return d.CreateNode(nil, nil)
-		}
 		switch {
+		case d.limits.RaisesIDs && (next.NextNode < last.NextNode || next.NextRelationship < last.NextRelationship || next.NextSchema < last.NextSchema):
+			return true, d.raiseIDs(last.NextNode, last.NextRelationship, last.NextSchema)
 		case next.NextNode < last.NextNode:
-			return true, useUpID(d, min(last.NextNode-1, next.NextNode+maxIDGap), node, d.DeleteNode)
+			return true, c.skipNodeIDs(d, last.NextNode)
 		case next.NextRelationship < last.NextRelationship:
-			id := min(last.NextRelationship-1, next.NextRelationship+maxIDGap)
-			return true, c.useUpRelationshipID(d, id, node)
+			return true, c.skipRelationshipIDs(d, last.NextRelationship)
+		case next.NextSchema < last.NextSchema && len(d.m.g.schema.indexes)+len(d.m.g.schema.constraints) < MaxSchema:
+			return true, skipSchemaIDs(d, last.NextSchema, placeholderIndex(0))
 		}
 		return false, nil
 	}
 }
 
-// useUpRelationshipID uses up a relationship id. If there are no nodes left, it creates one temporarily, with the first
-// id that the source never used.
-func (c *Copy) useUpRelationshipID(d *Draft, id uint64, node func(uint64) (NodeID, error)) error {
-	between := func(end NodeID) error {
-		make := func(id uint64) (RelationshipID, error) {
-			d.UseIDs(0, id)
-			return d.CreateRelationship(cmp.Or(c.source.TypeName(0), "UNUSED"), end, end, nil)
-		}
-		return useUpID(d, id, make, d.DeleteRelationship)
-	}
-	ids := c.source.Nodes()
-	if end, found := ids.Next(); found {
-		return between(end)
-	}
-	return useUpID(d, d.m.g.meta.NextNode, node, func(end NodeID) error {
-		if err := between(end); err != nil {
-			return err
-		}
-		return d.DeleteNode(end)
-	})
-}
-
-// schema copies indexes and constraints, with their ids, before there is any data. Ids in between belonged to dropped
-// ones.
-func (c *Copy) schema() copyPhase {
-	owned := func(x IndexDefinition) bool { return x.OwningConstraint != "" }
-	indexes, constraints := slices.DeleteFunc(c.source.Indexes(), owned), c.source.Constraints()
-	return func(d *Draft) (bool, error) {
-		next := d.m.g.meta.NextSchema
-		switch {
-		case len(indexes) > 0 && (len(constraints) == 0 || indexes[0].ID < constraints[0].ID):
-			x := indexes[0]
-			if next < x.ID {
-				return true, useUpSchemaID(d, x)
-			}
-			if _, err := d.copyIndex(x); err != nil {
-				return true, err
-			}
-			indexes = indexes[1:]
-		case len(constraints) > 0:
-			x := constraints[0]
-			first := x.ID
-			if x.OwnedIndex != "" {
-				first-- // its index was created before it
-			}
-			if next < first {
-				return true, useUpSchemaID(d, x.index())
-			}
-			if _, err := d.CreateConstraint(x); err != nil {
-				return true, err
-			}
-			constraints = constraints[1:]
-		default:
-			return false, nil
-		}
-		return true, nil
-	}
-}
-
-// useUpSchemaID uses up an id by creating and dropping an index.
-func useUpSchemaID(d *Draft, x IndexDefinition) error {
-	x.OwningConstraint = ""
+// atomically takes back what a write has done if it fails.
+func atomically(d *Draft, write func() error) error {
 	before := d.Savepoint()
-	_, err := d.copyIndex(x)
-	if err == nil {
-		err = d.DropIndex(x.Name)
-	}
+	err := write()
 	if err != nil {
 		d.RollbackTo(before)
 	}
 	return err
+}
+
+// skipNodeIDs moves the next id of nodes towards a higher one.
+func (c *Copy) skipNodeIDs(d *Draft, until uint64) error {
+	if d.limits.RaisesIDs {
+		return d.raiseIDs(until, 0, 0)
+	}
+	return withTemporaryNode(d, min(until-1, d.m.g.meta.NextNode+maxIDGap), func(NodeID) error { return nil })
+}
+
+func withTemporaryNode(d *Draft, id uint64, use func(NodeID) error) error {
+	return atomically(d, func() error {
+		d.UseIDs(id, 0)
+		node, err := d.CreateNode(nil, nil)
+		if err != nil {
+			return err
+		}
+		return cmp.Or(use(node), d.DeleteNode(node))
+	})
+}
+
+// skipRelationshipIDs is skipNodeIDs for relationships. All nodes must have been copied.
+func (c *Copy) skipRelationshipIDs(d *Draft, until uint64) error {
+	if d.limits.RaisesIDs {
+		return d.raiseIDs(0, until, 0)
+	}
+	loop := func(at NodeID) error {
+		d.UseIDs(0, min(until-1, d.m.g.meta.NextRelationship+maxIDGap))
+		id, err := d.CreateRelationship(cmp.Or(c.source.TypeName(0), placeholderName), at, at, nil)
+		if err != nil {
+			return err
+		}
+		return d.DeleteRelationship(id)
+	}
+	nodes := c.source.Nodes()
+	if at, found := nodes.Next(); found {
+		return atomically(d, func() error { return loop(at) })
+	}
+	return withTemporaryNode(d, 0, loop)
+}
+
+const placeholderName = "unused"
+
+func placeholderIndex(number int) IndexDefinition {
+	name := fmt.Sprint(placeholderName, number)
+	return IndexDefinition{Name: name, LabelsOrTypes: []string{name}, Properties: []string{name}}
+}
+
+// skipSchemaIDs is skipNodeIDs for indexes and constraints. It uses up an id with the given index, whose names the copy needs anyway,
+// or with a placeholder if the schema has its like.
+func skipSchemaIDs(d *Draft, until uint64, x IndexDefinition) error {
+	if d.limits.RaisesIDs {
+		return d.raiseIDs(0, 0, until)
+	}
+	x.OwningConstraint = ""
+	for n := 0; n <= 2*MaxSchema && d.m.g.checkIndex(&x) != nil; n++ { // each item can rule out two
+		x = placeholderIndex(n)
+	}
+	return atomically(d, func() error {
+		if _, err := d.copyIndex(x); err != nil {
+			return err
+		}
+		return d.DropIndex(x.Name)
+	})
 }

@@ -30,6 +30,8 @@ type DraftLimits struct {
 	// NoNewAnalyzers is the same for copying a full-text index with version 2 of the analysers. While it is set, new indexes
 	// get the legacy ones.
 	NoNewAnalyzers error
+	// RaisesIDs allows the operation with which a Copy skips the ids of what was deleted.
+	RaisesIDs bool
 }
 
 // Draft is a private version on top of a base, with the operations that lead to it. Only one goroutine may use it, but
@@ -201,25 +203,29 @@ func (d *Draft) Replay(c Changes) error {
 		if o == nil {
 			return d.Check()
 		}
-		if o.code == opFreeName { // what is unused depends on the version
-			continue
-		}
-		if o.defines() {
-			if err := d.redefine(o, c.Strings); err != nil {
-				return err
-			}
-			continue
-		}
-		for i, ref := range o.names {
-			o.names[i] = d.table.ref(c.Strings[ref])
-		}
-		for i := range o.properties {
-			o.properties[i].key = d.table.ref(c.Strings[o.properties[i].key])
-		}
-		if _, err := d.run(o, len(d.table.strings)); err != nil {
+		if err := d.replay(o, c.Strings); err != nil {
 			return err
 		}
 	}
+}
+
+func (d *Draft) replay(o *op, strings []string) error {
+	switch {
+	case o.code == opFreeName: // what is unused depends on the version
+		return nil
+	case o.code == opRaiseIDs:
+		return d.raiseIDs(o.start, o.end, o.id)
+	case o.defines():
+		return d.redefine(o, strings)
+	}
+	for i, ref := range o.names {
+		o.names[i] = d.table.ref(strings[ref])
+	}
+	for i := range o.properties {
+		o.properties[i].key = d.table.ref(strings[o.properties[i].key])
+	}
+	_, err := d.run(o, len(d.table.strings))
+	return err
 }
 
 // run records and applies one operation. One that fails or changes nothing leaves no trace. strings is the number of

@@ -30,6 +30,7 @@ const (
 	opDropConstraint
 	opCreateSearch // an index that is no range index; only since feature level LevelSearch
 	opFreeName     // only since feature level LevelFreeNames
+	opRaiseIDs     // only since feature level LevelRaiseIDs. Its start, end and id are the next ids of nodes, relationships and the schema
 )
 
 // Changes are the operations of a draft, with explicit ids. They refer to labels, types and keys by their own table of
@@ -126,6 +127,8 @@ func (r *opReader) next() (*op, error) {
 		o.id = f.uint()
 	case opCreateIndex, opCreateConstraint:
 		r.definition()
+	case opRaiseIDs:
+		o.start, o.end, o.id = f.uint(), f.uint(), f.uint()
 	case opFreeName:
 		if o.id = f.uint(); o.id >= uint64(nameKinds) {
 			f.bad = true
@@ -315,6 +318,8 @@ func appendOp(dst []byte, o *op) []byte {
 			dst = appendUint(dst, uint64(o.allowed))
 		}
 		return dst
+	case opRaiseIDs:
+		return appendUint(appendUint(appendUint(dst, o.start), o.end), o.id)
 	case opFreeName:
 		return appendUint(appendUint(dst, o.id), uint64(o.names[0]))
 	case opCreateSearch:

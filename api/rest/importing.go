@@ -17,7 +17,7 @@ func (s *Server) importTenant(c *call) (err error) {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, copyRowOf(state))
+	return c.answer(http.StatusOK, s.copyRowOf(state))
 }
 
 // importPiece returns the database that a request names, and the piece in its body, nil if that is empty.
@@ -28,8 +28,9 @@ func (c *call) importPiece() (database string, piece *api.ImportPiece, err error
 	return database, piece, err
 }
 
-func copyRowOf(state api.ImportState) types.Copy {
+func (s *Server) copyRowOf(state api.ImportState) types.Copy {
 	return types.Copy{
 		Digest: state.Digest.String(), Nodes: state.Nodes, Relationships: state.Relationships, Bytes: state.Bytes, UsedSchemaIDs: state.UsedSchemaIDs,
+		FeatureLevel: s.service.FeatureLevel(),
 	}
 }

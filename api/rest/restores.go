@@ -128,7 +128,7 @@ func (s *Server) fillRestore(c *call) (err error) {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, copyRowOf(state))
+	return c.answer(http.StatusOK, s.copyRowOf(state))
 }
 
 func (s *Server) swapRestore(c *call) error {

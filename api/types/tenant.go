@@ -43,6 +43,7 @@ type Copy struct {
 	Relationships uint64 `json:"relationships"`
 	Bytes         uint64 `json:"bytes"`
 	UsedSchemaIDs uint64 `json:"used_schema_ids,omitempty" doc:"How many ids of indexes and constraints the database has used."`
+	FeatureLevel  uint32 `json:"feature_level,omitempty" doc:"The cluster's, which decides what operations a chunk may have."`
 }
 
 // KeyRequest is the body of POST /admin/keys. An empty, non-nil AllowedFunctions grants no permission.

@@ -43,7 +43,9 @@ const (
 	LevelProbes = 15
 	// LevelFreeNames adds the operation that frees an unused label, type or property key.
 	LevelFreeNames = 16
+	// LevelRaiseIDs adds the operation that raises the next ids of a database, for copies.
+	LevelRaiseIDs = 17
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelFreeNames
+	FeatureLevel = LevelRaiseIDs
 )

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/copypiece"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
@@ -127,11 +128,10 @@ func (r *receiver) write(ctx context.Context, from tenancy.CellID, p piece) (non
 }
 
 func (p *piece) replay(on *graph.Graph, draft *graph.Draft) error {
-	switch has := on.Meta().Digest; has {
-	case p.After: // it was sent before
+	switch has := on.Meta().Digest; {
+	case copypiece.Applied(on, p.Before, p.After, p.Changes...):
 		return nil
-	case p.Before:
-	default:
+	case has != p.Before:
 		return refusal.New(refusal.Conflict, "The copy has the digest %s instead of %s", has, p.Before)
 	}
 	for _, changes := range p.Changes {

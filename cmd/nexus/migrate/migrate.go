@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 )
 
@@ -19,7 +20,8 @@ type State struct {
 	Bytes         uint64 `json:"bytes"`
 }
 
-// Target is the database to fill.
+// Target is the database to fill. If it has a method FeatureLevel(context.Context) (uint32, error), pieces may use what a cluster of
+// that level can apply.
 type Target interface {
 	// Send applies a piece and returns the state after it; nil only returns the state. Sending an applied piece again
 	// has no effect.
@@ -72,27 +74,42 @@ func Check(ctx context.Context, source *graph.Graph, digest string, usedSchemaID
 		}
 		return nil
 	}
-	_, err := skip(ctx, piecesOf(source), digest)
+	_, _, err := remainder(ctx, source, digest, true)
 	return err
 }
 
-func piecesOf(source *graph.Graph) *graph.Copy {
-	return graph.NewCopy(source, graph.DraftLimits{MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes})
+// remainder returns a copy without the pieces that lead to a digest, and their number. A copy that began without raising ids,
+// and so has other pieces, is continued that way.
+func remainder(ctx context.Context, source *graph.Graph, digest string, raisesIDs bool) (*graph.Copy, int, error) {
+	pieces := graph.NewCopy(source, graph.DraftLimits{MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes, RaisesIDs: raisesIDs})
+	skipped, err := skip(ctx, pieces, digest)
+	if raisesIDs && errors.Is(err, ErrDiffers) {
+		return remainder(ctx, source, digest, false)
+	}
+	return pieces, skipped, err
 }
 
 // Database copies a graph to a target that is empty or has the result of an interrupted migration from the same source.
 // Errors: [ErrDiffers], the target's own, the context's.
 func Database(ctx context.Context, source *graph.Graph, target Target, progress Progress) (Report, error) {
 	report := Report{Source: source.Meta()}
+	var level uint32
 	err := Retry(ctx, func() (err error) {
+		if cluster, ok := target.(interface {
+			FeatureLevel(context.Context) (uint32, error)
+		}); ok {
+			if level, err = cluster.FeatureLevel(ctx); err != nil {
+				return err
+			}
+		}
 		report.Target, err = target.Send(ctx, nil)
 		return err
 	})
 	if err != nil {
 		return report, err
 	}
-	pieces := piecesOf(source)
-	if report.Skipped, err = skip(ctx, pieces, report.Target.Digest); err != nil {
+	var pieces *graph.Copy
+	if pieces, report.Skipped, err = remainder(ctx, source, report.Target.Digest, level >= command.LevelRaiseIDs); err != nil {
 		return report, err
 	}
 	for {

@@ -22,9 +22,12 @@ type archivedLog interface {
 	Entries(after uint64, visit func(*fsm.Entry) error) error
 }
 
+// bounded reports whether the archive is to be applied only up to some point.
+func (s Source) bounded() bool { return !s.Moment.IsZero() || s.Index != 0 }
+
 // checkMoment returns ErrNoArchive before a backup is read if no backup can have an archive.
 func (s Source) checkMoment() error {
-	if s.Moment.IsZero() || s.Archive != "" {
+	if !s.bounded() || s.Archive != "" {
 		return nil
 	}
 	f, _, err := s.Vault.locate(s.Path)
@@ -49,7 +52,7 @@ func (i *Image) findArchive(source Source) (archivedLog, error) {
 		return i.namedArchive(source)
 	}
 	stopped, _ := provision.ReadNodeID(source.Path)
-	if source.Path != "-" && stopped == "" && i.Tenant == "" && (IsFolder(source.Path) || !source.Moment.IsZero()) {
+	if source.Path != "-" && stopped == "" && i.Tenant == "" && (IsFolder(source.Path) || source.bounded()) {
 		f, _, err := source.Vault.locate(source.Path)
 		if err != nil {
 			return nil, err
@@ -58,7 +61,7 @@ func (i *Image) findArchive(source Source) (archivedLog, error) {
 			return archive, err
 		}
 	}
-	if !source.Moment.IsZero() {
+	if source.bounded() {
 		return nil, ErrNoArchive
 	}
 	return nil, nil

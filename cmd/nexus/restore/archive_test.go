@@ -160,3 +160,23 @@ func TestBase_IsNeverAScheduledBackup(t *testing.T) {
 		t.Errorf("got %+v, %v", base, err)
 	}
 }
+
+func TestOpen_IsNotCutShortByAWrongClock(t *testing.T) {
+	g := newTestTarget(t)
+	for _, second := range []time.Duration{3610, 20, 21, 40} { // entries 6 to 9
+		g.now = g.second(second)
+		g.addTenants(1)
+	}
+	g.archive(6, 9)
+	mustSucceed(t, g.log.SetHead(t.Context(), catalog.Head{From: 1, Index: 9, Time: g.second(60)}))
+	if warning := g.want(7, 30, func(s *Source) { s.Moment = g.second(30) }); !strings.Contains(warning, "entries 6 to 6") {
+		t.Errorf("warned %q", warning)
+	}
+	g.want(8, 60, nil)
+	g.refused("--to-index 5 (stamped 2027-01-15T08:00:03.000Z)\n  --to-index 6 ", func(s *Source) { s.Moment = g.second(15) })
+	g.refused("the archive ends at", func(s *Source) { s.Moment = g.second(100) })
+	g.want(6, 20, func(s *Source) { s.Index = 7 })
+	g.want(8, 40, func(s *Source) { s.Index = 9 })
+	g.refused("ends with entry 9", func(s *Source) { s.Index = 10 })
+	g.refused("from before entry 1", func(s *Source) { s.Index = 1 })
+}

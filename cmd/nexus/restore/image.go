@@ -26,12 +26,14 @@ type Source struct {
 	Input io.Reader
 	Vault Vault
 	// Archive is a folder or URL that backup.archive_dir or backup.target named. For "" a target's own archive is applied,
-	// unless Path is one file and Moment is zero.
+	// unless Path is one file and Moment and Index are zero.
 	Archive string
 	// ClusterID chooses among the clusters that share a folder; "" for any.
 	ClusterID string
 	// Moment is up to when the archive is applied; zero for its end.
 	Moment time.Time
+	// Index is the last entry to apply, in place of a Moment; 0 for none.
+	Index uint64
 	// SkipEntries are those that the cluster skipped (R34).
 	SkipEntries []uint64
 	// Progress is told how many records were read.
@@ -43,6 +45,8 @@ type Image struct {
 	*fsm.Offline
 	// Time is the moment of the state.
 	Time time.Time
+	// EntryTime is that of the last entry that was applied from the archive; zero for none.
+	EntryTime time.Time
 	// Tenant is set if the image has only that one.
 	Tenant string
 	// Withdrawn is what ended after the moment, as far as the archive tells.
@@ -160,14 +164,14 @@ func (c *chain) read() error {
 
 func (c *chain) readNewest(f folder) error {
 	s := c.source
-	fits := func(clusterID string, made time.Time) bool {
-		return (s.ClusterID == "" || clusterID == s.ClusterID) && (s.Moment.IsZero() || !made.After(s.Moment))
+	fits := func(clusterID string, made time.Time, index uint64) bool {
+		return (s.ClusterID == "" || clusterID == s.ClusterID) && (s.Moment.IsZero() || !made.After(s.Moment)) && (s.Index == 0 || index <= s.Index)
 	}
-	mayFit := func(b catalog.Backup) bool { return fits(b.ClusterID, b.Time) }
+	mayFit := func(b catalog.Backup) bool { return fits(b.ClusterID, b.Time, b.Index) }
 	if err := f.checkOneCluster(mayFit); err != nil {
 		return err
 	}
-	err := f.newest(mayFit, func(h backup.Header) bool { return h.Tenant == "" && fits(h.ClusterID, h.Time) }, c.take)
+	err := f.newest(mayFit, func(h backup.Header) bool { return h.Tenant == "" && fits(h.ClusterID, h.Time, h.Index) }, c.take)
 	if !errors.Is(err, errNoBackup) {
 		return err
 	}
@@ -177,6 +181,9 @@ func (c *chain) readNewest(f folder) error {
 	of := "a cluster"
 	if s.ClusterID != "" {
 		of = "cluster " + s.ClusterID
+	}
+	if s.Index != 0 {
+		return fmt.Errorf("%s holds no backup of %s from before entry %d", f.path, of, s.Index)
 	}
 	if s.Moment.IsZero() {
 		return fmt.Errorf("%s holds no backup of %s (*%s)", f.path, of, suffix)

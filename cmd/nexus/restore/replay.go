@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
@@ -13,21 +14,29 @@ import (
 	"github.com/hivellm/nexus/fsm"
 )
 
-// replayArchive applies the archive up to the source's moment, and reads the rest for what was withdrawn since.
+// replayArchive applies the archive up to the source's moment or index, and reads the rest for what was withdrawn since.
 func (i *Image) replayArchive(ctx context.Context, source Source, archive archivedLog) error {
 	switch {
 	case i.Tenant != "":
 		return errors.New("the archive continues a backup of the cluster, not the export of a tenant")
 	case !source.Moment.IsZero() && source.Moment.Before(i.Time):
 		return fmt.Errorf("the backup was made at %s, after %s: name an earlier one, or their directory", Format(i.Time), Format(source.Moment))
+	case source.Index != 0 && source.Index < i.Applied():
+		return fmt.Errorf("the backup has the entries up to %d, after %d: name an earlier one, or their directory", i.Applied(), source.Index)
 	}
 	if err := i.checkContinuedBy(archive); err != nil {
 		return err
 	}
-	reached := false
-	err := archive.Entries(i.Applied(), func(entry *fsm.Entry) error {
+	last, judged, err := i.lastEntry(ctx, source, archive)
+	if err != nil {
+		return err
+	}
+	err = archive.Entries(i.Applied(), func(entry *fsm.Entry) error {
 		commands := fsm.CommandsOf(entry)
-		if reached = reached || !source.Moment.IsZero() && timeOf(commands).After(source.Moment); !reached {
+		if entry.Index > judged && timeOf(commands).After(source.Moment) { // the archive has grown meanwhile
+			last = min(last, i.Applied())
+		}
+		if entry.Index <= last {
 			return i.replay(ctx, entry, commands)
 		}
 		for _, c := range commands {
@@ -35,31 +44,74 @@ func (i *Image) replayArchive(ctx context.Context, source Source, archive archiv
 		}
 		return context.Cause(ctx)
 	})
+	reached := i.Applied() >= last
 	if target, ok := archive.(*catalog.Reader); ok && err == nil && !reached {
 		i.advanceTo(target.Head)
 		reached = !source.Moment.IsZero() && !source.Moment.After(i.Time)
 	}
-	switch incomplete := errors.As(err, new(*backup.GapError)) || errors.As(err, new(*backup.ConflictError)); {
-	case incomplete && reached:
-		i.Warning = fmt.Sprintf("%v: keys revoked and tenants deleted after it are not known", err)
-	case incomplete:
+	switch {
+	case incomplete(err) && reached:
+		i.warn("%v: keys revoked and tenants deleted after it are not known", err)
+	case incomplete(err):
 		return fmt.Errorf("%w\n  it is intact until %s: restore --to a moment before that, from a later backup, or from one backup's file alone", err, Format(i.Time))
 	case err != nil:
 		return err
 	case !reached && !source.Moment.IsZero():
 		return fmt.Errorf("the archive ends at %s, before %s: leave out --to to restore all of it", Format(i.Time), Format(source.Moment))
+	case !reached && source.Index != 0:
+		return fmt.Errorf("the archive ends with entry %d, before %d: leave out --to-index to restore all of it", i.Applied(), source.Index)
 	}
-	if reached {
+	if !source.Moment.IsZero() {
 		i.Time = source.Moment
 	}
 	return nil
+}
+
+// incomplete reports whether an error of an archive leaves the entries before it usable.
+func incomplete(err error) bool {
+	return errors.As(err, new(*backup.GapError)) || errors.As(err, new(*backup.ConflictError))
+}
+
+func (i *Image) warn(format string, args ...any) {
+	if i.Warning != "" {
+		i.Warning += "; "
+	}
+	i.Warning += fmt.Sprintf(format, args...)
+}
+
+// lastEntry returns the index up to which the archive is applied, math.MaxUint64 for all of it. For a moment it reads the whole
+// archive, since only later entries can show that a time was wrong. judged is the last entry for which the result holds.
+func (i *Image) lastEntry(ctx context.Context, source Source, archive archivedLog) (last, judged uint64, err error) {
+	if source.Moment.IsZero() {
+		return cmp.Or(source.Index, math.MaxUint64), math.MaxUint64, nil
+	}
+	line, read := timeline{moment: source.Moment}, i.Applied()
+	line.add(point{read, i.Time})
+	err = archive.Entries(read, func(entry *fsm.Entry) error {
+		if at := timeOf(fsm.CommandsOf(entry)); !at.IsZero() {
+			line.add(point{entry.Index, at})
+		}
+		read = entry.Index
+		return context.Cause(ctx)
+	})
+	if err != nil && !incomplete(err) {
+		return 0, 0, err
+	}
+	if target, ok := archive.(*catalog.Reader); ok && target.Head.Index == read && !target.Head.Time.IsZero() {
+		line.add(point{read, target.Head.Time})
+	}
+	last, warning, err := line.end()
+	if warning != "" {
+		i.warn("%s", warning)
+	}
+	return cmp.Or(last, math.MaxUint64), read, err
 }
 
 // advanceTo moves the time of an image that has all of a target's archive to that of the head: nothing happened in between.
 func (i *Image) advanceTo(head catalog.Head) {
 	switch {
 	case i.Applied() < head.Index:
-		i.Warning = fmt.Sprintf("the archive ends with entry %d, but it reached entry %d at %s: files are missing", i.Applied(), head.Index, Format(head.Time))
+		i.warn("the archive ends with entry %d, but it reached entry %d at %s: files are missing", i.Applied(), head.Index, Format(head.Time))
 	case head.Time.After(i.Time):
 		i.Time = head.Time
 		fallthrough
@@ -86,8 +138,10 @@ func (i *Image) checkContinuedBy(archive archivedLog) error {
 }
 
 func (i *Image) replay(ctx context.Context, entry *fsm.Entry, commands []fsm.Command) error {
-	if at := timeOf(commands); at.After(i.Time) {
-		i.Time = at
+	if at := timeOf(commands); !at.IsZero() {
+		if i.EntryTime = at; at.After(i.Time) || i.Time.Sub(at) > clockTolerance {
+			i.Time = at
+		}
 	}
 	return cmp.Or(context.Cause(ctx), i.Replay(entry))
 }
@@ -95,7 +149,7 @@ func (i *Image) replay(ctx context.Context, entry *fsm.Entry, commands []fsm.Com
 // timeOf returns when the leader made the last of some commands, zero for none.
 func timeOf(commands []fsm.Command) (latest time.Time) {
 	for _, c := range commands {
-		if at := time.UnixMilli(c.Head().TimeMs); at.After(latest) {
+		if at := time.UnixMilli(c.Head().TimeMs); c.Head().TimeMs > 0 && at.After(latest) {
 			latest = at
 		}
 	}

@@ -79,13 +79,11 @@ func createBackup(s step, c *cell, kind string) *backup {
 	return b
 }
 
-// advertised reports whether a backup must restore: a file always, a moment if "backup list" includes it. It ends all faults.
+// advertised reports whether a backup must restore: a file always, a moment if "backup list" includes it and no wrong clock has made
+// it ambiguous. It ends all faults.
 func (b *backup) advertised(w *world) bool {
 	if w.repair(); b.kind != "moment" {
 		return true
-	}
-	if w.wrongClock && w.avoid(clockStepCutsRestore) {
-		return false
 	}
 	time.Sleep(time.Until(b.time.Add(11 * time.Second))) // the log is archived every ten
 	if age := time.Since(b.time); (w.pruning && age > 90*time.Second || age > 72*time.Hour) && slices.Contains(w.cells, b.cell) {
@@ -96,7 +94,8 @@ func (b *backup) advertised(w *world) bool {
 		Until time.Time `json:"restorable_until"`
 	}
 	list := decode[struct{ Backups []listed }](w, w.offline("", "backup", "list", b.source[0]))
-	return slices.ContainsFunc(list.Backups, func(l listed) bool { return l.Time.Before(b.time) && l.Until.After(b.time) })
+	return slices.ContainsFunc(list.Backups, func(l listed) bool { return l.Time.Before(b.time) && l.Until.After(b.time) }) &&
+		!(w.wrongClock && strings.Contains(terminal{w: w}.try(append([]string{"backup", "verify"}, b.source...)...).String(), "is ambiguous"))
 }
 
 func (b *backup) restoreCommand(arguments ...string) []string {

@@ -18,8 +18,6 @@ type Fault struct {
 // The exclusions.
 var (
 	erasedDataStays        = Fault{"erased_data_stays", `^erasure:`}
-	unrestorableTenant     = Fault{"tenant_cannot_be_restored", `an equivalent \w+ exists already`}
-	clockStepCutsRestore   = Fault{"clock_step_cuts_restore", `^backup: .* differs`}
 	logTimeRunsAhead       = Fault{"clock_step_stops_commits", `^progress: a write .*(UNKNOWN_OUTCOME|NO_LEADER|too old)`}
 	graceFollowsLogTime    = Fault{"grace_follows_log_time", `^credential:`}
 	logTimeLags            = Fault{"log_time_lags", `^month:`}
@@ -44,7 +42,7 @@ var (
 
 // Known lists them.
 var Known = []Fault{
-	erasedDataStays, unrestorableTenant, clockStepCutsRestore, logTimeRunsAhead, logTimeLags,
+	erasedDataStays, logTimeRunsAhead, logTimeLags,
 	secondOwner, cellsCannotRejoin, removedCellServes, lostTenantServedEmpty, readyButServesNobody, standaloneCopyFails,
 	operatorKeySurvives, importDoubles, moveForgetsMonths, usageUnbilled, copyLeavesRegion, loneUserNeverSuspended,
 	drainDropsRetained, drainHidesReason, frozenNodeHangs, leftCellIgnoresHub, graceFollowsLogTime, restoredHomeLags,

@@ -131,17 +131,11 @@ func toggleDatabase(s step) {
 	conclude(s.world, t, s.send(t, r), next)
 }
 
-// shadowed has, for each constraint without an index, the definition that indexes its property.
-var shadowed = map[string]string{"required_k": "unique_k", "typed_v": "range_v"}
-
 // changeSchema creates and drops some indexes and constraints.
 func changeSchema(s step) {
 	t, database := inDatabase(s)
 	for i := range choose(s, "count", 1, 3, 6) {
 		d, has := choose(s, fmt.Sprint("d", i+1), model.Definitions...), t.Content[database]
-		if !has.Schema[d.Name] && has.Schema[shadowed[d.Name]] && s.avoid(unrestorableTenant) {
-			continue
-		}
 		if !apply(s.world, t, database, d.Toggle(has), false) {
 			return
 		}

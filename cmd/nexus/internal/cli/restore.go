@@ -23,6 +23,7 @@ const sourceHelp = "SOURCE is a backup, a directory of backups (the newest that 
 // sourceOptions say which state of a cluster to read.
 type sourceOptions struct {
 	path, secretFile, archive, moment, work string
+	index                                   uint64
 	skip                                    []uint
 	clusterID                               string
 	s3                                      s3Options
@@ -35,6 +36,7 @@ func (o *sourceOptions) addFlags(command *cobra.Command) {
 	flags.StringVar(&o.secretFile, "secret-file", "", "file with the passphrase or the age key of an encrypted backup")
 	flags.StringVar(&o.archive, "archive", "", "after the backup, replay the log archived in this directory or s3:// URL (default: that in SOURCE)")
 	flags.StringVar(&o.moment, "to", "", "stop the archived log at this moment, such as 2027-01-31T12:00:00Z (default: its end)")
+	flags.Uint64Var(&o.index, "to-index", 0, "stop the archived log after this entry, where a wrong clock makes --to ambiguous")
 	flags.UintSliceVar(&o.skip, "skip-entry", nil, "skip this log entry, as the cluster did")
 	flags.StringVar(&o.work, "work-dir", "", "directory with space for an unencrypted copy of the data (default: --data, or $TMPDIR)")
 	flags.StringVar(&o.clusterID, "cluster-id", "", "take a backup of this cluster, if several share SOURCE")
@@ -51,6 +53,9 @@ func (p *program) withImage(ctx context.Context, o *sourceOptions, use func(*res
 	if o.s3.endpoint != "" && !storage.IsURL(o.path) && !storage.IsURL(o.archive) {
 		return usage("--s3-endpoint needs a URL to read from, such as s3://BUCKET/PREFIX")
 	}
+	if source.Index = o.index; o.index != 0 && o.moment != "" {
+		return usage("use either --to or --to-index")
+	}
 	if o.moment != "" {
 		if source.Moment, err = time.Parse(time.RFC3339, strings.Replace(o.moment, " ", "T", 1)); err != nil {
 			return usage("--to must be a time with its zone, such as 2027-01-31T12:00:00Z or 2027-01-31T13:00:00+01:00")
@@ -59,14 +64,20 @@ func (p *program) withImage(ctx context.Context, o *sourceOptions, use func(*res
 	image, err := restore.Open(ctx, source, o.work)
 	progress.end()
 	if errors.Is(err, restore.ErrNoArchive) {
-		return usage("--to needs --archive: without the log, only the moment of a backup can be restored")
+		return usage("--to needs --archive, and so does --to-index: without the log, only the moment of a backup can be restored")
 	} else if err != nil {
 		return err
 	}
 	if image.Warning != "" {
 		p.printer().Note("warning: %s", image.Warning)
 	}
-	if err = use(image); err == nil && o.tellLoss && o.moment == "" {
+	bounded := o.moment != "" || o.index != 0
+	if !image.EntryTime.IsZero() {
+		p.printer().Note("replayed the log up to entry %d, stamped %s", image.Applied(), restore.Format(image.EntryTime))
+	} else if bounded {
+		p.printer().Note("the log adds nothing to the backup, which ends with entry %d", image.Applied())
+	}
+	if err = use(image); err == nil && o.tellLoss && !bounded {
 		p.printer().Note("%s", lossOf(image))
 	}
 	return errors.Join(err, image.Close())
@@ -82,38 +93,6 @@ func lossOf(image *restore.Image) string {
 }
 
 func ageSeconds(image *restore.Image) int64 { return int64(math.Ceil(image.Age.Seconds())) }
-
-func (p *program) backupVerifyCommand() *cobra.Command {
-	var o sourceOptions
-	command := &cobra.Command{
-		Use: "verify SOURCE", Short: "Verify a backup without a cluster, and list its contents", Args: cobra.ExactArgs(1),
-		Long: "Restores into a temporary directory and compares every database with its digest.\n" + sourceHelp,
-		RunE: func(c *cobra.Command, arguments []string) error {
-			o.path = arguments[0]
-			return p.withImage(c.Context(), &o, p.printImage)
-		},
-	}
-	o.addFlags(command)
-	return command
-}
-
-func (p *program) printImage(image *restore.Image) error {
-	rows := []map[string]any{}
-	for _, tenant := range image.Registry().Tenants() {
-		for _, d := range image.Registry().Databases(tenant.ID) {
-			meta, err := image.Meta(tenant.ID, d.Number)
-			if err != nil {
-				return err
-			}
-			rows = append(rows, map[string]any{"tenant_id": tenant.ID.String(), "tenant": tenant.Name, "database": d.Name,
-				"nodes": meta.Nodes, "relationships": meta.Relationships, "bytes": meta.Bytes, "digest": meta.Digest.String()})
-		}
-	}
-	p.printer().Note("intact: cluster %s at index %d, %s", image.ClusterID(), image.Applied(), restore.Format(image.Time))
-	return p.printValue(map[string]any{"cluster_id": image.ClusterID(), "index": image.Applied(), "time": restore.Format(image.Time),
-		"age_seconds": ageSeconds(image), "databases": rows},
-		"databases", []string{"tenant_id", "tenant", "database", "nodes", "relationships", "digest"})
-}
 
 func (p *program) backupRestoreCommand() *cobra.Command {
 	var (

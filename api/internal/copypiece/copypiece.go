@@ -1,0 +1,26 @@
+// Package copypiece decides whether a database already has a piece of a copy (graph.Copy), for imports, restores and moves.
+package copypiece
+
+import (
+	"math"
+
+	"github.com/hivellm/nexus/graph"
+)
+
+// Applied reports whether a piece that leads from one digest to another is to be skipped, because it was sent before.
+//
+// The digest does not show that of a piece that only uses up ids. Such a piece is applied again, which does no harm unless it creates
+// and drops indexes: that uses up more ids each time, so it is done only while the database has used none.
+func Applied(on *graph.Graph, before, after graph.Digest, changes ...graph.Changes) bool {
+	meta := on.Meta()
+	if meta.Digest != after || before != after {
+		return meta.Digest == after
+	}
+	trial := graph.NewDraft(on, meta.Stamp, graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: math.MaxInt, RaisesIDs: true})
+	for _, c := range changes {
+		if trial.Replay(c) != nil {
+			return false // the caller gets the error when it applies the piece
+		}
+	}
+	return meta.NextSchema > 0 && trial.Graph().Meta().SchemaVersion != meta.SchemaVersion
+}
