@@ -20,7 +20,7 @@ func TestPlaces_MatchTheirModel(t *testing.T) {
 		var kept []version
 		for range rapid.IntRange(1, 30).Draw(rt, "steps") {
 			from := rapid.SampledFrom([]uint64{0, 500, 1 << 16, 1 << 40, math.MaxUint64 - 3000}).Draw(rt, "from")
-			by := rapid.SampledFrom([]uint64{1, 7, 700, 1 << 15, 1 << 20}).Draw(rt, "by")
+			by := rapid.SampledFrom([]uint64{1, 7, 700, 1 << 15, 1 << 20, 1 << 31}).Draw(rt, "by")
 			n := rapid.Uint64Range(1, 400).Draw(rt, "n")
 			remove := rapid.IntRange(0, 2).Draw(rt, "what") == 0
 			descending := rapid.Bool().Draw(rt, "descending")
@@ -68,6 +68,7 @@ func TestPlaces_StayPacked(t *testing.T) {
 		"ascending":  func(i uint64) uint64 { return i },
 		"descending": func(i uint64) uint64 { return n - i },
 		"sparse":     func(i uint64) uint64 { return i * 50 },
+		"far apart":  func(i uint64) uint64 { return i * 100_000 },
 		"scattered":  func(i uint64) uint64 { return i * 7919 % n },
 	} {
 		var p places
