@@ -118,3 +118,27 @@ func BenchmarkSearch(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkReplace overwrites texts, one or many with each token.
+func BenchmarkReplace(b *testing.B) {
+	for name, batch := range map[string]int{"alone": 1, "batch": 5000} {
+		b.Run(name, func(b *testing.B) {
+			x, c := loadIndex(), loadCorpus()
+			for i := 0; b.Loop(); i++ {
+				at, round := i*7919%benchDocuments, i/benchDocuments
+				x.Move(uint64(at)*3, texts(c.texts[(at+round)%benchDocuments]), texts(c.texts[(at+round+1)%benchDocuments]), uint64(2+i/batch))
+			}
+		})
+	}
+}
+
+// BenchmarkLargeWrite fills an index with one token.
+func BenchmarkLargeWrite(b *testing.B) {
+	c := loadCorpus()
+	for b.Loop() {
+		x := newIndex("", "text")
+		for id, text := range c.texts[:5000] {
+			x.Move(uint64(id), nil, texts(text), 1)
+		}
+	}
+}

@@ -91,6 +91,14 @@ func fit(data []byte) []byte {
 	return append(make([]byte, 0, len(data)), data...)
 }
 
+// trim frees the room that removals have left, once it is more than grow would make.
+func trim(data []byte) []byte {
+	if cap(data) <= len(data)+len(data)/2+3*room {
+		return data
+	}
+	return append(make([]byte, 0, len(data)+room), data...)
+}
+
 func appendHead(dst []byte, distance uint64, p posting) []byte {
 	dst = binary.AppendUvarint(dst, distance)
 	dst = binary.AppendUvarint(dst, uint64(len(p.positions)))
@@ -169,6 +177,8 @@ func (b *block) remove(id uint64) bool {
 	if !s.postingAfter || s.id != id {
 		return false
 	}
+	frequency, n := binary.Uvarint(b.heads[s.distanceEnd:])
+	length, _ := binary.Uvarint(b.heads[s.distanceEnd+n:])
 	b.places = slices.Delete(b.places, s.place, s.placeEnd)
 	if b.count--; s.headEnd == len(b.heads) {
 		b.heads, b.last = b.heads[:s.head], s.before
@@ -177,7 +187,9 @@ func (b *block) remove(id uint64) bool {
 		var buffer [binary.MaxVarintLen64]byte
 		b.heads = slices.Replace(b.heads, s.head, s.headEnd+n, binary.AppendUvarint(buffer[:0], id-s.before+distance)...)
 	}
-	b.limit()
+	if b.bound.restsOn(uint32(frequency), uint32(length)) {
+		b.limit()
+	}
 	return true
 }
 

@@ -20,6 +20,22 @@ func (b *bound) add(frequency, length uint32) {
 	}
 }
 
+// include widens the bound to the postings of another.
+func (b *bound) include(other bound) {
+	b.frequency = max(b.frequency, other.frequency)
+	for i, length := range other.lengths {
+		if length > 0 && (b.lengths[i] == 0 || length < b.lengths[i]) {
+			b.lengths[i] = length
+		}
+	}
+}
+
+// restsOn reports whether the bound may be tighter without one of its postings.
+func (b *bound) restsOn(frequency, length uint32) bool {
+	// Below 4, the highest frequency goes only with the last posting of its kind, which is then also the shortest.
+	return frequency > 0 && (b.lengths[min(frequency, 4)-1] == uint16(min(length, math.MaxUint16)) || frequency >= 4 && frequency == b.frequency)
+}
+
 // most returns the highest score that a posting within the bound can have.
 func (w *weight) most(b *bound) float64 {
 	most := 0.0

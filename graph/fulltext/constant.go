@@ -1,19 +1,15 @@
 package fulltext
 
-import "github.com/RoaringBitmap/roaring/v2/roaring64"
-
 // constantScorer matches the entities of a set, all with the same score.
 type constantScorer struct {
-	ids   roaring64.IntPeekable64
+	ids   *idSet
+	at    uint64
 	value float64
 }
 
 func (s *constantScorer) seek(id uint64) uint64 {
-	s.ids.AdvanceIfNeeded(id)
-	if !s.ids.HasNext() {
-		return end
-	}
-	return s.ids.PeekNext()
+	s.at = s.ids.seek(max(id, s.at))
+	return s.at
 }
 
 func (s *constantScorer) score() float64 { return s.value }

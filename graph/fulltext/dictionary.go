@@ -79,7 +79,7 @@ func (d *dictionary) add(w *word, one posting, token uint64) {
 		d.bytes -= l.size()
 		l.add(one, token)
 		d.bytes += l.size()
-		by.keep(w, l)
+		by.keep(w, l, d.bytes)
 	}
 	d.bytes += p.size()
 	if p.isFull() {
@@ -137,7 +137,8 @@ func (d *dictionary) split(key string, p *page, token uint64) {
 
 // remove removes the posting of an entity from a word.
 func (d *dictionary) remove(w *word, id, token uint64) {
-	d.writerOf(token).forget(w)
+	d.writerOf(token).forget(w, d.bytes)
+	words := d.words
 	key, p := d.edit(w.text, token)
 	i, found := p.find(w.text)
 	if !found || !d.removeFrom(p, i, id, token) {
@@ -145,14 +146,17 @@ func (d *dictionary) remove(w *word, id, token uint64) {
 	}
 	if d.words == 0 {
 		*d = dictionary{}
-	} else if len(p.starts) < pageWords/4 {
+	} else if d.words < words && len(p.starts) < pageWords/2 {
 		d.shrink(key, p, token)
 	}
 }
 
 func (d *dictionary) removeFrom(p *page, i int, id, token uint64) bool {
 	d.bytes -= p.size()
-	defer func() { d.bytes += p.size() }()
+	defer func() {
+		p.trim()
+		d.bytes += p.size()
+	}()
 	before := p.postings(i)
 	if before.count == 1 && before.list == nil {
 		b := unpack(before.small)
@@ -175,7 +179,7 @@ func (d *dictionary) removeFrom(p *page, i int, id, token uint64) bool {
 	if l.count == 0 {
 		p.remove(i)
 		d.words--
-	} else if small, ok := l.pack(buffer[:0], smallBytes/2); ok {
+	} else if small, ok := l.pack(buffer[:0], smallBytes*3/4); ok {
 		p.setList(i, nil)
 		p.setSmall(i, small)
 	} else {
@@ -185,20 +189,27 @@ func (d *dictionary) removeFrom(p *page, i int, id, token uint64) bool {
 	return true
 }
 
-// shrink merges a page that has few words with the next one.
+// shrink merges a page that has few words with a neighbour.
 func (d *dictionary) shrink(key string, p *page, token uint64) {
-	after := d.pages.From(key + "\x00")
-	next, right, ok := after.Next()
-	switch {
-	case ok && len(p.starts)+len(right.starts) <= pageWords*3/4 && len(p.data)+len(right.data) <= pageBytes:
-		d.bytes -= p.size() + right.size()
-		p.join(right)
-		d.bytes += p.size()
-		btree.Remove(&d.pages, next, token)
-	case len(p.starts) == 0 && key != "":
-		d.bytes -= p.size()
-		btree.Remove(&d.pages, key, token)
+	if previous, left := d.page(key); left != nil && (len(p.starts) == 0 || left.fits(p)) {
+		d.merge(previous, left, key, p, token)
+		return
 	}
+	after := d.pages.From(key)
+	after.Next()
+	if next, right, ok := after.Next(); ok && p.fits(right) {
+		d.merge(key, p, next, right, token)
+	}
+}
+
+// merge joins two pages that follow each other.
+func (d *dictionary) merge(key string, left *page, next string, right *page, token uint64) {
+	d.bytes -= left.size() + right.size()
+	joined := left.own(token)
+	joined.join(right)
+	d.bytes += joined.size()
+	btree.Remove(&d.pages, next, token)
+	btree.Set(&d.pages, key, joined, token)
 }
 
 // get returns the postings of a word, and whether there are any.

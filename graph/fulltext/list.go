@@ -1,22 +1,25 @@
 package fulltext
 
 import (
+	"encoding/binary"
+
 	"github.com/hivellm/nexus/graph/internal/btree"
 	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
 // A block with fewer postings is merged with a neighbour if both together have at most mostMerged.
 const (
-	fewest     = blockSize / 4
-	mostMerged = blockSize * 3 / 4
+	fewest     = blockSize / 2
+	mostMerged = blockSize * 7 / 8
 )
 
 // list has the postings of a word in blocks. Most writes change only the tail.
 type list struct {
-	token uint64
-	count uint64
-	bytes uint64 // the memory of the blocks
-	bound bound  // that of all postings since the list was made
+	token    uint64
+	count    uint64
+	bytes    uint64 // the memory of the blocks
+	bound    bound  // that of its postings, and of the last removals
+	removals uint32 // since bound was computed
 	// blocks has all blocks but the last one, by lower bounds of their ids. That of the first block is 0.
 	blocks btree.Tree[uint64, *block]
 	// tail is the last block, with its lower bound. It is nil only if there are no postings.
@@ -68,6 +71,28 @@ func (l *list) at(id uint64) (uint64, *block) {
 	cursor := l.blocks.Below(id + 1)
 	from, b, _ := cursor.Previous()
 	return from, b
+}
+
+// ends returns the lowest and the highest id; zeros for an empty list.
+func (l *list) ends() (first, last uint64) {
+	if l.tail == nil {
+		return 0, 0
+	}
+	_, b := l.at(0)
+	first, _ = binary.Uvarint(b.heads)
+	return first, l.tail.last
+}
+
+// lastOfBlocks returns the highest id in n blocks, from the one that contains id.
+func (l *list) lastOfBlocks(id uint64, n int) uint64 {
+	from, _ := l.at(id)
+	blocks := l.blocks.From(from)
+	for _, b, ok := blocks.Next(); ok; _, b, ok = blocks.Next() {
+		if n--; n == 0 {
+			return b.last
+		}
+	}
+	return l.tail.last
 }
 
 // set replaces the block with a lower bound.
@@ -139,6 +164,7 @@ func (l *list) remove(id, token uint64) bool {
 	if !b.remove(id) {
 		return false
 	}
+	b.heads, b.places = trim(b.heads), trim(b.places)
 	l.bytes += b.size() - before
 	if l.count--; l.count == 0 {
 		*l = list{token: l.token}
@@ -150,7 +176,23 @@ func (l *list) remove(id, token uint64) bool {
 	if b.count < fewest && l.blocks.Len() > 0 {
 		l.shrink(from, b, token)
 	}
+	if l.removals++; uint64(l.removals) > l.blocks.Len() {
+		l.limit()
+	}
 	return true
+}
+
+// limit sets the bound anew, so that searches do not reckon with the scores of removed postings. It visits each block, which
+// one removal pays for.
+func (l *list) limit() {
+	l.bound, l.removals = l.tail.bound, 0
+	if l.blocks.Len() == 0 {
+		return
+	}
+	blocks := l.blocks.From(0)
+	for _, b, ok := blocks.Next(); ok; _, b, ok = blocks.Next() {
+		l.bound.include(b.bound)
+	}
 }
 
 // shrink merges a block that has few postings, or none, with a neighbour.
@@ -175,6 +217,7 @@ func (l *list) merge(from uint64, left *block, next uint64, right *block, token 
 	l.bytes -= left.size() + right.size()
 	joined := left.own(token)
 	joined.join(right)
+	joined.clip()
 	l.bytes += joined.size()
 	if next == l.from {
 		btree.Remove(&l.blocks, from, token)

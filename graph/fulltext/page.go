@@ -52,6 +52,18 @@ func (p *page) size() uint64 {
 	return heapsize.For[page]() + uint64(2*cap(p.starts)+cap(p.data)) + 16*uint64(cap(p.lists))
 }
 
+// trim frees the room that removals have left.
+func (p *page) trim() {
+	if p.data = trim(p.data); cap(p.lists) > 2*len(p.lists)+1 {
+		p.lists = append([]numbered(nil), p.lists...)
+	}
+}
+
+// fits reports whether two pages together leave room for further words.
+func (p *page) fits(other *page) bool {
+	return len(p.starts)+len(other.starts) <= pageWords*3/4 && len(p.data)+len(other.data) <= pageBytes*3/4
+}
+
 func (p *page) isFull() bool {
 	return len(p.starts) > pageWords || len(p.data) > pageBytes && len(p.starts) > 1
 }

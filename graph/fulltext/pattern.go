@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/RoaringBitmap/roaring/v2/roaring64"
 )
 
 // pattern finds words in a dictionary.
@@ -26,7 +24,7 @@ func (n patternNode) scorer(s *search, boost float64) scorer {
 	if n.pattern.match == nil {
 		return s.everyScorer(&f.entities, boost)
 	}
-	ids, left := roaring64.New(), int(f.entities.count)
+	ids := newIDSet(&f.entities, &s.meter)
 	words := f.words.from([]byte(n.pattern.from))
 	var r reader
 	for word, ok := words.next(); ok && s.meter.poll(); word, ok = words.next() {
@@ -35,27 +33,14 @@ func (n patternNode) scorer(s *search, boost float64) scorer {
 			break
 		}
 		if matches {
-			p := words.postings()
-			size := min(left, int(p.count))
-			left -= size
-			s.addIDs(ids, &r, p, size)
+			r.open(words.postings(), &s.meter)
+			for id := r.seek(0); id != end; id = r.seek(r.block.last + 1) {
+				ids.add(r.ids[:r.block.count])
+			}
 		}
 	}
-	return &constantScorer{ids.Iterator(), boost}
-}
-
-// idBytes is about what an entity takes in a set.
-const idBytes = 8
-
-// addIDs adds the entities of a word to a set, of which at most new are not in it yet.
-func (s *search) addIDs(ids *roaring64.Bitmap, r *reader, p postings, new int) {
-	if !s.meter.take(new * idBytes) {
-		return
-	}
-	r.open(p, &s.meter)
-	for id := r.seek(0); id != end; id = r.seek(r.block.last + 1) {
-		ids.AddMany(r.ids[:r.block.count])
-	}
+	ids.sort()
+	return &constantScorer{ids: ids, value: boost}
 }
 
 // pattern returns the pattern of a token.

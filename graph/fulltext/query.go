@@ -38,7 +38,7 @@ func (n wordNode) scorer(s *search, boost float64) scorer {
 
 // wordScorer returns a scorer of a word. factor is its boost times its rarity.
 func (s *search) wordScorer(f *field, p postings, factor float64) scorer {
-	w := &wordScorer{weight: f.weigh(factor)}
+	w := &wordScorer{entities: &s.index.entities, weight: f.weigh(factor)}
 	w.open(p, &s.meter)
 	w.peak = w.weight.most(w.limit)
 	return w

@@ -106,10 +106,17 @@ func (r *reader) decode() {
 			at += 3
 			continue
 		}
-		distance, n := binary.Uvarint(data[at:])
+		distance, n := uint64(data[at]&0x7f)|uint64(data[at+1])<<7, 2 // as between most ids that lie apart
+		if data[at] < 0x80 || data[at+1] >= 0x80 {
+			distance, n = binary.Uvarint(data[at:])
+		}
+		if id += distance; data[at+n]|data[at+n+1] < 0x80 {
+			r.ids[i], r.frequencies[i], r.lengths[i] = id, uint32(data[at+n]), uint32(data[at+n+1])
+			at += n + 2
+			continue
+		}
 		frequency, m := binary.Uvarint(data[at+n:])
 		length, o := binary.Uvarint(data[at+n+m:])
-		id += distance
 		r.ids[i], r.frequencies[i], r.lengths[i] = id, uint32(frequency), uint32(length)
 		at += n + m + o
 	}

@@ -18,6 +18,8 @@ type wordScorer struct {
 	reader
 	weight weight
 	peak   float64 // see most
+	// entities has all those of the index.
+	entities *list
 }
 
 func (s *wordScorer) most() float64 { return s.peak }

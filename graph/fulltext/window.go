@@ -14,6 +14,9 @@ type window struct {
 	scores [windowSize]float64
 }
 
+// maxDenseSpan is the most ids that the entities of a sparse window may span for plain windows to be faster.
+const maxDenseSpan = 4 * windowSize
+
 const windowBytes = 9 * windowSize
 
 func (w *window) id() uint64 { return w.from + uint64(w.at) }
@@ -38,6 +41,10 @@ func (w *window) next(id uint64) bool {
 
 // fill adds up the scores of the words for the window of the current entity. They are all at that entity or after it.
 func (s *wordsScorer) fill(words []*wordScorer) {
+	if last := words[0].entities.lastOfBlocks(s.at, sparseBlocks); last-s.at > maxDenseSpan {
+		s.fillSparse(words, last)
+		return
+	}
 	if s.window == nil {
 		words[0].meter.take(windowBytes)
 		s.window = new(window)

@@ -17,6 +17,7 @@ type wordsScorer struct {
 	least  float64
 	grid   grid
 	window *window
+	sparse *sparseWindow
 	at     uint64
 	total  float64
 }
@@ -72,6 +73,12 @@ func (s *wordsScorer) next(id uint64) (sum float64, rest int) {
 	if s.window != nil && s.window.next(id) {
 		s.at = s.window.id()
 		return s.window.scores[s.window.at], s.window.rest
+	}
+	if s.sparse != nil {
+		if e := s.sparse.next(id); e != nil {
+			s.at = e.id
+			return e.score, s.sparse.rest
+		}
 	}
 	needed := s.words[s.needed:]
 	if len(needed) == 1 {

@@ -3,10 +3,12 @@ package fulltext
 import "github.com/hivellm/nexus/graph/internal/heapsize"
 
 // A writer remembers the lists of some words after it has changed knownAfter of them: small writes do without. Their number
-// grows with the changes, up to knownWords.
+// grows with the changes, up to knownWords. The last writer stays with its version, so it
+// remembers at most one word for each bytesPerKnown of the dictionary.
 const (
-	knownAfter = 4096
-	knownWords = 8192
+	knownAfter    = 4096
+	knownWords    = 8192
+	bytesPerKnown = 512
 )
 
 // writer is what the writes with one token share. Nothing else uses it.
@@ -45,10 +47,10 @@ func (w *writer) list(one *word) *list {
 }
 
 // keep remembers a list that the token owns, unless it knows a longer one with the same place.
-func (w *writer) keep(one *word, l *list) {
+func (w *writer) keep(one *word, l *list, dictionaryBytes uint64) {
 	w.changes++
 	if isPower := w.changes&(w.changes-1) == 0; isPower && w.changes >= knownAfter && len(w.known) < knownWords {
-		w.known = make([]knownWord, w.changes/4)
+		w.known = make([]knownWord, min(uint64(w.changes/4), knownWords, 1+dictionaryBytes/bytesPerKnown))
 	}
 	if w.known == nil {
 		return
@@ -58,8 +60,11 @@ func (w *writer) keep(one *word, l *list) {
 	}
 }
 
-// forget forgets a word, whose list may go.
-func (w *writer) forget(one *word) {
+// forget forgets a word, whose list may go, and all words if the dictionary has shrunk by half.
+func (w *writer) forget(one *word, dictionaryBytes uint64) {
+	if uint64(len(w.known)) > 1+2*dictionaryBytes/bytesPerKnown {
+		w.known, w.changes = nil, 0
+	}
 	if w.known != nil {
 		w.known[one.hash%uint32(len(w.known))] = knownWord{}
 	}
