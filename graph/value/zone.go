@@ -64,7 +64,8 @@ func loadZone(name string) (*time.Location, error) {
 	}
 	row := []byte(zoneData[zoneHeader+i*zoneRowSize:][zoneNameSize:zoneRowSize])
 	place, length := binary.BigEndian.Uint32(row), binary.BigEndian.Uint32(row[4:])
-	location, err := time.LoadLocationFromTZData(name, []byte(zoneData[place:place+length]))
+	// The location is kept for good, and name may be a part of a long string.
+	location, err := time.LoadLocationFromTZData(zoneName(i), []byte(zoneData[place:place+length]))
 	if err != nil {
 		return nil, temporalFault("the data of time zone %s is unreadable: %v", name, err)
 	}
