@@ -44,8 +44,9 @@ type storedValues struct {
 	floats        bool
 }
 
-// admit checks a value that is not null, and returns it with a vector as a list.
+// admit checks a value that is not null, and returns a copy to keep, with a vector as a list.
 func (s *storedValues) admit(v value.Value) (value.Value, error) {
+	shared := v.Kind() == value.KindList
 	if v.Kind() == value.KindVector {
 		vector := v.Vector()
 		items := make([]value.Value, vector.Len())
@@ -67,6 +68,9 @@ func (s *storedValues) admit(v value.Value) (value.Value, error) {
 	}
 	if s.list && s.numbers {
 		return v, invalid("the node property %q has both numbers and lists", s.name)
+	}
+	if shared {
+		v = v.Detach()
 	}
 	return v, nil
 }

@@ -232,7 +232,7 @@ func (k *call) store(v *view, out *outcome) (int, error) {
 
 // mutate adds to the projection as it is now: other calls may have added to it meanwhile.
 func (k *call) mutate(v *view, change func(*projection)) error {
-	return v.Projections.Update(k.graphName.Str(), func(current fn.Projection) (fn.Projection, error) {
+	return v.Projections.Update(strings.Clone(k.graphName.Str()), func(current fn.Projection) (fn.Projection, error) {
 		p, ok := current.(*projection)
 		if !ok || p.origin != v.of.origin {
 			return nil, invalid("the graph %q was dropped while %s ran", k.graphName.Str(), k.Name)

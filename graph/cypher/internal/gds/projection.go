@@ -155,6 +155,10 @@ func taken(name string) error {
 
 // add keeps a new projection.
 func add(c *fn.Context, name string, p *projection) error {
+	if err := c.Charge(int(p.configuration.Spread())); err != nil {
+		return err
+	}
+	p.configuration = p.configuration.Detach()
 	p.created, p.modified, p.origin = c.Clock.Statement, c.Clock.Statement, new(byte)
 	return c.Projections.Update(name, func(current fn.Projection) (fn.Projection, error) {
 		if current != nil {
