@@ -2,14 +2,8 @@ package cypher
 
 import (
 	"container/list"
+	"strings"
 	"sync"
-)
-
-// queryOverheadBytes is the estimated size of a prepared query with its plans, and perTextByte what each byte of its
-// text adds.
-const (
-	queryOverheadBytes = 8 << 10
-	perTextByte        = 128
 )
 
 // Cache caches prepared queries up to an estimated total size, and evicts the least recently used ones first. It is
@@ -33,7 +27,7 @@ func (c *Cache) Prepare(text string) (*Query, error) {
 	if q := c.find(text); q != nil {
 		return q, nil
 	}
-	q, err := Prepare(text)
+	q, err := Prepare(strings.Clone(text)) // the text may be a part of a script
 	if err != nil {
 		return nil, err
 	}
@@ -60,22 +54,39 @@ func (c *Cache) find(text string) *Query {
 }
 
 func (c *Cache) keep(q *Query) {
-	size := weight(q)
-	if size > c.maxBytes {
-		return
-	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, ok := c.entries[q.Text()]; ok {
-		return
-	}
-	c.entries[q.Text()] = c.order.PushFront(q)
-	for c.bytes += size; c.bytes > c.maxBytes; {
-		last := c.order.Back()
-		old := c.order.Remove(last).(*Query)
-		delete(c.entries, old.Text())
-		c.bytes -= weight(old)
+	if _, ok := c.entries[q.Text()]; !ok {
+		q.cache, c.entries[q.Text()] = c, c.order.PushFront(q)
+		c.count(q)
 	}
 }
 
-func weight(q *Query) int64 { return queryOverheadBytes + perTextByte*int64(len(q.Text())) }
+// recount is for a query whose plans have changed.
+func (c *Cache) recount(q *Query) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.count(q)
+}
+
+// count brings the weight of a query up to date, and evicts what no longer fits. The caller holds mu.
+func (c *Cache) count(q *Query) {
+	weight := q.weight()
+	more := weight - q.counted.Swap(weight)
+	element := c.entries[q.Text()]
+	if element == nil || element.Value != q { // evicted while it ran
+		return
+	}
+	if c.bytes += more; weight > c.maxBytes {
+		c.evict(element)
+	}
+	for c.bytes > c.maxBytes && c.order.Len() > 0 {
+		c.evict(c.order.Back())
+	}
+}
+
+func (c *Cache) evict(element *list.Element) {
+	q := c.order.Remove(element).(*Query)
+	delete(c.entries, q.Text())
+	c.bytes -= q.counted.Load()
+}

@@ -2,3 +2,6 @@ package cypher
 
 // Builtins are the built-in procedures.
 var Builtins = builtins
+
+// Bytes returns what the cache counts.
+func (c *Cache) Bytes() int64 { return c.bytes }

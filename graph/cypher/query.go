@@ -3,6 +3,7 @@ package cypher
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -29,6 +30,10 @@ const (
 type Query struct {
 	bound *bind.Query
 	plans exec.Plans
+	steps int64 // see countSteps
+	// cache is the one that has prepared the query, or nil. counted is the weight that it knows, and is written under its lock.
+	cache   *Cache
+	counted atomic.Int64
 }
 
 // Prepare parses and checks a query. Errors are *Error.
@@ -66,7 +71,7 @@ func bindQuery(tree *ast.Query, procedures fn.Procedures) (*Query, error) {
 	if err != nil {
 		return nil, convertError(err)
 	}
-	return &Query{bound: bound}, nil
+	return &Query{bound: bound, steps: countSteps(tree)}, nil
 }
 
 // Kind returns what the query does.
@@ -152,6 +157,9 @@ func runWith(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, in e
 		in.Projections.Restart()
 	}
 	result, err := exec.Run(ctx, q.bound, &q.plans, g, d, in, sink)
+	if q.cache != nil && q.weight() != q.counted.Load() {
+		q.cache.recount(q)
+	}
 	if err != nil {
 		return Summary{}, convertError(err)
 	}

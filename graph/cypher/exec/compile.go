@@ -25,7 +25,7 @@ type compiler struct {
 	liveness func() dataflow.Liveness
 	// moved has the moved conditions in the form that raises their errors.
 	moved map[plan.Op]condition
-	// regexBytes is the memory of the regular expressions that the program holds.
+	// regexBytes is the memory of the regular expressions that were compiled for the program, held or not.
 	regexBytes int
 }
 

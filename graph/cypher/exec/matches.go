@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// Programs are cached outside of any budget. So one holds compiled regular expressions only in proportion to its text, and
+// All tenants share the cache of programs. So a program holds compiled regular expressions only in proportion to its text, and
 // leaves the others to its runs.
 const heldRegexBytes, heldRegexBytesPerByte = 32 << 10, 400
 
@@ -20,6 +20,7 @@ func (c *compiler) heldPattern(e ast.Expr) *regex.Pattern {
 	if !ok {
 		return nil
 	}
+	before := c.regexBytes
 	pattern, err := regex.CompileWithin(literal.Value, func(bytes int) error {
 		if c.regexBytes += bytes; c.regexBytes > heldRegexBytes+heldRegexBytesPerByte*min(len(c.query.Text), regex.MaxExpression/8) {
 			return errNotHeld
@@ -29,6 +30,7 @@ func (c *compiler) heldPattern(e ast.Expr) *regex.Pattern {
 	if err != nil {
 		return nil
 	}
+	c.program.regexBytes += c.regexBytes - before
 	return pattern
 }
 

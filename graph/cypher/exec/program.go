@@ -33,6 +33,8 @@ type program struct {
 	caches  int
 	// profile maps operators to the indexes of their counters; nil without PROFILE.
 	profile map[plan.Op]int
+	// regexBytes is the memory of the regular expressions that it holds.
+	regexBytes int
 }
 
 // basis returns the given basis, or one with only the rules.
