@@ -51,8 +51,17 @@ type lockedWrite struct {
 // maxRecentWrites bounds the writes that Outdated looks at.
 const maxRecentWrites = 1024
 
+// keptRecentWrites is the room for them that an open transaction keeps between statements, without a charge.
+const keptRecentWrites = 16
+
 // ReportLocks makes the draft tell locker the keys of its further writes; nil ends that.
-func (d *Draft) ReportLocks(locker Locker) { d.m.locking = locking{locker, d.m.locking.recent[:0]} }
+func (d *Draft) ReportLocks(locker Locker) {
+	recent := d.m.locking.recent
+	if clear(recent); cap(recent) > keptRecentWrites {
+		recent = nil
+	}
+	d.m.locking = locking{locker, recent[:0]}
+}
 
 // Lock reports the key of a node or relationship, as a write to it would.
 func (d *Draft) Lock(kind EntityKind, id uint64) {

@@ -2,6 +2,7 @@ package lock
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -33,7 +34,7 @@ type Table struct {
 	exclusive map[Key]*Owner
 	shared    map[Key]int // how often each is held
 	queues    map[Key][]*request
-	grown     bool   // a map has been large: it is dropped once it is empty, since it would never shrink
+	peak      int    // the most entries since the maps were made; a map never shrinks by itself
 	tickets   uint64 // the last one given
 	closed    error
 }
@@ -118,7 +119,7 @@ func (t *Table) take(o *Owner, keys []Key) {
 		}
 		o.held = append(o.held, key)
 	}
-	t.grown = t.grown || len(t.exclusive)+len(t.shared) > largeMap
+	t.peak = max(t.peak, t.entries())
 }
 
 // drop takes an owner's locks away from the index from on. It returns the requests that wake must look at.
@@ -135,6 +136,9 @@ func (t *Table) drop(o *Owner, from int, waiting []*request) []*request {
 		}
 	}
 	o.held, o.kept = o.held[:from], min(o.kept, from)
+	if cap(o.held) > 2*from+largeMap {
+		o.held = append([]Key(nil), o.held...)
+	}
 	return t.queuedFor(keys, waiting)
 }
 
@@ -164,9 +168,21 @@ func (t *Table) wake(list []*request) {
 			r.done <- nil
 		}
 	}
-	if t.grown && len(t.exclusive)+len(t.shared)+len(t.queues) == 0 {
-		t.exclusive, t.shared, t.queues, t.grown = nil, nil, nil, false
+	if t.peak > largeMap && t.entries() <= t.peak/4 {
+		t.exclusive, t.shared, t.queues, t.peak = fitted(t.exclusive), fitted(t.shared), fitted(t.queues), t.entries()
 	}
+}
+
+func (t *Table) entries() int { return len(t.exclusive) + len(t.shared) + len(t.queues) }
+
+// fitted returns a copy of a map without the room of removed entries, which maps.Clone would keep.
+func fitted[V any](m map[Key]V) map[Key]V {
+	if len(m) == 0 {
+		return nil
+	}
+	small := make(map[Key]V, len(m))
+	maps.Copy(small, m)
+	return small
 }
 
 // grantable reports whether all locks of a request are available. It begins with the one that was not, which mostly still is not.
@@ -189,7 +205,7 @@ func (t *Table) enqueue(r *request) {
 		t.queues[key] = slices.Insert(queue, position(queue, r), r)
 	}
 	r.owner.waiting = r
-	t.grown = t.grown || len(t.queues) > largeMap
+	t.peak = max(t.peak, t.entries())
 }
 
 func (t *Table) dequeue(r *request) {
