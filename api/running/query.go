@@ -86,6 +86,10 @@ type Query struct {
 	slotReleased bool                       // the slot is released during a lock wait; guarded by Table.mu
 
 	work evaluation
+
+	// evicted means that other tenants need its memory, and leaving, which the table guards, that it was refused more.
+	evicted atomic.Bool
+	leaving bool
 }
 
 // Set sets the query's state.
@@ -99,6 +103,9 @@ func (q *Query) Ended() error { return context.Cause(q.context.Context) }
 func (q *Query) Pace(rows uint64, memory int64) error {
 	if err := context.Cause(q.context.Context); err != nil {
 		return err
+	}
+	if q.evicted.Load() {
+		return ErrMemory
 	}
 	now := time.Now()
 	q.rows.Store(int64(rows))

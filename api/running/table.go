@@ -46,6 +46,7 @@ type Table struct {
 	mu       sync.Mutex // guards the fields below, except counts
 	queries  map[uint64]*Query
 	tenants  map[tenancy.ID]*tenant
+	retained map[*Retained]struct{} // those with bytes
 	eligible eligible
 	holding  int64  // number of tenants that have memory charged
 	queued   int    // number of queries that wait for a slot
@@ -85,7 +86,7 @@ func NewTable(c Config) *Table {
 	}
 	return &Table{
 		config: c, scheduler: scheduler{processors: c.Processors},
-		queries: map[uint64]*Query{}, tenants: map[tenancy.ID]*tenant{},
+		queries: map[uint64]*Query{}, tenants: map[tenancy.ID]*tenant{}, retained: map[*Retained]struct{}{},
 	}
 }
 
@@ -239,10 +240,15 @@ func (t *Table) setMemory(q *Query, count *atomic.Int64, memory int64) error {
 	}
 	before := count.Swap(memory)
 	t.charge(q.tenant, memory-before)
+	q.leaving = false
 	if memory <= before {
 		return nil
 	}
-	return t.overMemory(q.tenant)
+	err := t.overMemory(q.tenant)
+	if err != nil { // its memory is about to be freed, so reclaim need not end others for it
+		q.leaving = true
+	}
+	return err
 }
 
 // overMemory returns ErrMemory if the node is over its memory limit and the tenant uses more than an equal share of
@@ -326,8 +332,8 @@ func (t *Table) Figures() Figures {
 }
 
 // Watch does the table's periodic work until ctx ends: it cancels queries whose access was revoked, starts the timers
-// of time limits, and charges pinned versions. changed is polled, and reports whether access must be checked again. check
-// returns the reason to cancel a query, or nil.
+// of time limits, charges pinned versions, and reclaims memory. changed is polled, and reports whether access must be
+// checked again. check returns the reason to cancel a query, or nil.
 func (t *Table) Watch(ctx context.Context, changed func() bool, check func(Spec) error) {
 	tick := time.NewTicker(recheckInterval)
 	defer tick.Stop()
@@ -347,6 +353,7 @@ func (t *Table) Watch(ctx context.Context, changed func() bool, check func(Spec)
 		for _, q := range t.all() {
 			q.context.arm()
 		}
+		t.reclaim()
 		t.sweep()
 	}
 }

@@ -1,7 +1,6 @@
 package projection
 
 import (
-	"context"
 	"sync"
 	"time"
 
@@ -58,7 +57,7 @@ type key struct {
 type entry struct {
 	projection fn.Projection
 	bytes      int64
-	load       *running.Load
+	memory     *running.Retained
 	used       time.Time
 }
 
@@ -96,6 +95,15 @@ func (c *Catalog) sweep() {
 	}
 }
 
+// evict removes a projection whose memory other tenants need, unless it has ended.
+func (c *Catalog) evict(tenant tenancy.ID, k key, e *entry) {
+	c.lock()
+	defer c.mu.Unlock()
+	if c.find(tenant, k) == e {
+		c.remove(tenant, k)
+	}
+}
+
 // The caller of the methods below holds mu.
 
 func (c *Catalog) find(tenant tenancy.ID, k key) *entry {
@@ -110,7 +118,7 @@ func (c *Catalog) remove(tenant tenancy.ID, k key) {
 	if e == nil {
 		return
 	}
-	e.load.Release()
+	e.memory.Set(0)
 	h.bytes, c.bytes = h.bytes-e.bytes, c.bytes-e.bytes
 	if delete(h.entries, k); len(h.entries) == 0 {
 		delete(c.tenants, tenant)
@@ -127,7 +135,8 @@ func (c *Catalog) put(tenant tenancy.ID, k key, p fn.Projection, limit int64) er
 		h = &holdings{entries: map[key]*entry{}}
 	}
 	if e == nil {
-		e = &entry{load: c.config.Running.Load(context.Background(), tenant)}
+		e = &entry{}
+		e.memory = c.config.Running.Retain(tenant, func() { c.evict(tenant, k, e) })
 	}
 	more := max(0, max(p.Bytes(), minBytes)-e.bytes)
 	switch {
@@ -138,7 +147,7 @@ func (c *Catalog) put(tenant tenancy.ID, k key, p fn.Projection, limit int64) er
 	case !c.makeRoom(h.bytes+more, more):
 		return refusal.New(refusal.QueryLimitExceeded, "The leader has %d bytes for the projections of all tenants, and this one would exceed its share: remove one with gds.graph.drop", c.budget)
 	}
-	if err := e.load.Grow(more); err != nil {
+	if err := e.memory.Reserve(e.bytes + more); err != nil {
 		return err
 	}
 	e.projection, e.bytes, e.used = p, e.bytes+more, time.Now()

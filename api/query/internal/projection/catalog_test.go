@@ -110,3 +110,24 @@ func TestSession_RestartUndoesOnlyItsOwnUpdates(t *testing.T) {
 		r.want(1, "dropped", "replaced since")
 	})
 }
+
+func TestCatalog_SharesTheMemoryOfQueries(t *testing.T) {
+	inRig(t, func(r *rig) {
+		table := r.catalog.config.Running
+		go table.Watch(r.Context(), func() bool { return false }, nil)
+		r.put(1, "small", 0, true)
+		if held := table.Figures().MemoryBytes; held != minBytes {
+			r.Errorf("a small projection is charged %d bytes, want %d", held, minBytes)
+		}
+		r.put(1, "large", 9, true)
+		for _, tenant := range []uint64{2, 3} {
+			load := table.Load(r.Context(), tenancy.IDFromNumber(tenant))
+			defer load.Release()
+			if err := load.Grow(6 << 20); err != nil {
+				r.Fatal(err)
+			}
+		}
+		<-time.After(time.Second)
+		r.want(1, "small")
+	})
+}

@@ -1,0 +1,118 @@
+package running
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Retained accounts for memory that outlives a request, such as that of a projection or an open transaction. It counts towards
+// the same limit as query memory, from the first byte. It is safe for concurrent use. A nil Retained accounts for nothing.
+type Retained struct {
+	table  *Table
+	tenant tenancy.ID
+	evict  func()
+	bytes  int64 // guarded by the table
+}
+
+// Retain returns an account without bytes. When other tenants need the memory, the table calls evict, without
+// a lock and perhaps repeatedly, to have it freed.
+func (t *Table) Retain(of tenancy.ID, evict func()) *Retained {
+	return &Retained{table: t, tenant: of, evict: evict}
+}
+
+// Reserve is Set, but refuses growth with ErrMemory if the node is short of memory and the tenant is over its share.
+func (r *Retained) Reserve(bytes int64) error {
+	if r == nil {
+		return nil
+	}
+	r.table.mu.Lock()
+	defer r.table.mu.Unlock()
+	before := r.bytes
+	if r.set(bytes); bytes <= before {
+		return nil
+	}
+	err := r.table.overMemory(r.table.tenantEntry(r.tenant))
+	if err != nil {
+		r.set(before)
+	}
+	return err
+}
+
+// Set sets the charged bytes. The owner must set 0 in the end.
+func (r *Retained) Set(bytes int64) {
+	if r != nil {
+		r.table.mu.Lock()
+		defer r.table.mu.Unlock()
+		r.set(bytes)
+	}
+}
+
+func (r *Retained) set(bytes int64) {
+	if bytes == r.bytes {
+		return
+	}
+	t := r.table
+	t.charge(t.tenantEntry(r.tenant), bytes-r.bytes)
+	if r.bytes = bytes; bytes > 0 {
+		t.retained[r] = struct{}{}
+	} else {
+		delete(t.retained, r)
+	}
+}
+
+// consumer is a query or a Retained.
+type consumer struct {
+	tenant *tenant
+	bytes  int64
+	evict  func()
+}
+
+// reclaim brings the node back within its memory limit. A tenant within its share is never refused, so the memory has to come
+// from those that took more earlier. Otherwise n tenants could hold 1 + 1/2 + … + 1/n times the limit.
+func (t *Table) reclaim() {
+	for _, h := range t.excess() {
+		h.evict()
+	}
+}
+
+// excess returns the largest consumers of tenants over their share, as many as the limit requires.
+func (t *Table) excess() (chosen []consumer) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	over := t.held - t.config.MemoryBytes
+	if over <= 0 {
+		return nil
+	}
+	share, freed := t.config.MemoryBytes/t.holding, map[*tenant]int64{}
+	var all []consumer
+	for _, q := range t.queries {
+		if bytes := q.memory.Load() + q.pinned.Load(); q.leaving || q.evicted.Load() {
+			over, freed[q.tenant] = over-bytes, freed[q.tenant]+bytes
+		} else if bytes > 0 {
+			all = append(all, consumer{q.tenant, bytes, q.evict})
+		}
+	}
+	for r := range t.retained {
+		all = append(all, consumer{t.tenants[r.tenant], r.bytes, r.evict})
+	}
+	all = slices.DeleteFunc(all, func(h consumer) bool { return h.tenant.held <= share })
+	slices.SortFunc(all, func(a, b consumer) int { return cmp.Compare(b.bytes, a.bytes) })
+	for _, h := range all {
+		if over > 0 && h.tenant.held-freed[h.tenant] > share {
+			chosen, over, freed[h.tenant] = append(chosen, h), over-h.bytes, freed[h.tenant]+h.bytes
+		}
+	}
+	return chosen
+}
+
+// evict ends a query at its next checkpoint, and a read also while it waits for its client. A write that is past its last
+// checkpoint goes on: ErrMemory would tell its client to repeat it.
+func (q *Query) evict() {
+	q.evicted.Store(true)
+	q.table.counts.overMemory.Add(1)
+	if q.version.Load() != nil {
+		q.context.cancel(ErrMemory)
+	}
+}
