@@ -32,6 +32,8 @@ func TestLimits_CountEverythingInARow(t *testing.T) {
 		"reduce":           `RETURN size(reduce(a = [], x IN range(1, 20) | a + [` + list + `])) AS n`,
 		"nested, sorted":   `UNWIND range(1, 20) AS i WITH i, {l: ` + list + `} AS m ORDER BY -i RETURN size(m.l) AS n`,
 		"nested, distinct": `UNWIND range(1, 20) AS i WITH DISTINCT [[i], ` + list + `] AS m RETURN size(m) AS n`,
+		"collected":        `UNWIND range(1, 20) AS i RETURN size(collect(` + list + `)) AS n`,
+		"distinct lists":   `UNWIND range(1, 20) AS i RETURN count(DISTINCT [i, ` + list + `]) AS n`,
 		"an inner query":   `RETURN size(apoc.cypher.runFirstColumnMany('UNWIND range(1, 20) AS i RETURN ` + list + `', {})) AS n`,
 		"a list to unwind": `UNWIND [` + list + repeated(more, `, `+list) + `] AS l RETURN size(l) AS n`,
 	} {

@@ -17,7 +17,7 @@ type collect struct {
 
 func (c *collect) Add(args []value.Value) error {
 	c.items = value.Append(c.items, args[0])
-	c.bytes += sizeOf(args[0])
+	c.bytes += args[0].Spread()
 	return nil
 }
 
@@ -42,4 +42,4 @@ func (e *extreme) Add(args []value.Value) error {
 }
 
 func (e *extreme) Result() (value.Value, error) { return e.best, nil }
-func (e *extreme) Size() int64                  { return sizeOf(e.best) }
+func (e *extreme) Size() int64                  { return e.best.Spread() }

@@ -30,7 +30,7 @@ func (s *distinctSet) add(v value.Value) bool {
 	known, taken := s.first[h]
 	if !taken {
 		s.first[h] = v
-		s.bytes += distinctEntryBytes + sizeOf(v)
+		s.bytes += distinctEntryBytes + v.Spread()
 		return true
 	}
 	if value.Equivalent(known, v) {
@@ -45,7 +45,7 @@ func (s *distinctSet) add(v value.Value) bool {
 		s.more = map[uint64][]value.Value{}
 	}
 	s.more[h] = append(s.more[h], v)
-	s.bytes += distinctEntryBytes + sizeOf(v)
+	s.bytes += distinctEntryBytes + v.Spread()
 	return true
 }
 
@@ -63,13 +63,3 @@ func (s *distinctSet) addNodes(ids []value.NodeID) (fresh int64) {
 
 // valueBytes is the size of a Value without what it points to.
 const valueBytes = 24
-
-// sizeOf returns the approximate size of v in bytes.
-func sizeOf(v value.Value) int64 {
-	switch v.Kind() {
-	case value.KindString, value.KindBytes, value.KindList, value.KindMap, value.KindPath, value.KindVector:
-		return valueBytes + int64(value.EncodedLen(v))
-	default:
-		return valueBytes
-	}
-}
