@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -125,6 +126,21 @@ func TestStatements_RetainNoPartOfTheRequest(t *testing.T) {
 			t.Errorf("%s: %v", text, err)
 		} else if source.Retained(left) {
 			t.Errorf("%s keeps a part of the request", text)
+		}
+	}
+}
+
+// A query is charged for the part that it holds, as in collect(left(text, 5)).
+func TestFunctions_CopyASmallPartOfALongString(t *testing.T) {
+	for _, part := range []string{
+		"left($s, 5)", "right($s, 5)", "substring($s, 1, 5)", "rtrim($s)", "split($s, ',')[1]", "apoc.text.split($s, ',')[1]",
+		"apoc.text.regexGroups($s, 'a(.)')", "reduce(s = $s, i IN range(1, 50) | left(s, size(s) * 9 / 10))",
+	} {
+		source, out := fntest.NewSource(), &lastValue{}
+		long := value.String(source.Text("a,b," + strings.Repeat(" ", 60_000)))
+		options := cypher.Options{Parameters: named(map[string]value.Value{"s": long})}
+		if _, err := cypher.Read(t.Context(), mustPrepare(t, "RETURN "+part), graph.Empty(), options, out); err != nil || source.Retained(out) {
+			t.Errorf("%s keeps the whole string (%v)", part, err)
 		}
 	}
 }

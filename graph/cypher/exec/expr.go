@@ -303,6 +303,9 @@ func (c *compiler) function(x *ast.FunctionCall) eval {
 			values = append(values, v)
 		}
 		v, err := f.Eval(&r.fn, values)
+		if err == nil && len(values) > 0 && values[0].Kind() == value.KindString && len(values[0].Str()) >= longString {
+			v, err = r.detachParts(v, values[0].Str())
+		}
 		if err != nil {
 			return value.Null, convertError(x, err)
 		}
