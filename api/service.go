@@ -29,6 +29,7 @@ import (
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft"
 )
 
@@ -129,6 +130,11 @@ func New(c Config) (*Service, error) {
 		txs: tx.NewTable(), reads: tx.NewTable(), running: running.NewTable(c.Queries), recent: new(recent.Recorder),
 	}
 	s.running.CountProcessorTime(s.recent)
+	replaced := func(place fsm.Place, g *graph.Graph) uint64 {
+		return fsm.PinnedVersion{Machine: c.Machine, Place: place, Graph: g}.Bytes()
+	}
+	s.txs.ChargeTo(s.running, replaced)
+	s.reads.ChargeTo(s.running, replaced)
 	s.reads.Open(tx.HereTerm)
 	s.lanes = lane.New(lane.Config{Machine: c.Machine, Node: c.Node, Logger: c.Logger, NowMs: c.Node.NowMs, LockWait: c.LockWait})
 	s.leader = leader.New(c.Node, c.Machine, s.lanes.Term)

@@ -71,6 +71,7 @@ var sentinels = []struct {
 	{tx.ErrEnding, NotFound},
 	{tx.ErrEnded, NotFound},
 	{tx.ErrLost, Conflict},
+	{tx.ErrEvicted, Conflict},
 	{lock.ErrDeadlock, Conflict},
 	{lock.ErrReleased, Conflict},
 	{tx.ErrSchemaAfterData, BadRequest},

@@ -28,8 +28,10 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*lane.Job, er
 	}, nil
 }
 
-// finish releases the locks of an ended transaction, and gives its unused ids back.
+// finish releases the locks of an ended transaction, and gives its unused ids back. It drops the data, since a stopped timer may
+// keep the transaction reachable until it would have fired.
 func (t *Transaction) finish() {
+	defer func() { t.base, t.draft, t.reads = nil, nil, nil }()
 	t.locks.Release()
 	if t.draft == nil {
 		return

@@ -22,6 +22,8 @@ var (
 	// ErrSchemaAfterData and ErrDataAfterSchema mean that a transaction would change both data and the schema.
 	ErrSchemaAfterData = errors.New("cannot change the schema in a transaction that has changed data: commit it, and use another one")
 	ErrDataAfterSchema = errors.New("cannot change data in a transaction that has changed the schema: commit it, and use another one")
+	// ErrEvicted means that a transaction was rolled back because other tenants needed its memory.
+	ErrEvicted = errors.New("the transaction was rolled back because the node is short of memory and its tenant held more than its share: begin again")
 	// ErrLost means that a transaction ended with its leader's term, and that nothing was applied.
 	ErrLost = errors.New("the transaction was lost because leadership moved, and nothing was applied: begin again")
 )

@@ -20,7 +20,7 @@ func (t *Transaction) SetClient(keyID string, metadata *value.Map, query lock.Wa
 	if t.locks != nil {
 		t.locks.Identify(query.Number())
 		t.waiter = query
-		t.client.Store(&client{keyID, metadata, query.Number()})
+		t.client.Store(&client{keyID, value.MapOf(metadata).Detach().Map(), query.Number()})
 	}
 }
 

@@ -160,6 +160,8 @@ func (s *lockingStatement) prepareNext() error {
 	if err != nil {
 		return conflicting(err)
 	}
+	t.table.mu.Lock()
+	defer t.table.mu.Unlock()
 	t.draft, t.base, t.index = moved, newest, max(t.index, index)
 	return nil
 }

@@ -1,6 +1,12 @@
 package tx
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+)
 
 // Bounds of the estimated memory of open transactions. They never refuse a commit or a rollback.
 const (
@@ -10,9 +16,16 @@ const (
 	maxNodeBytes = 1 << 30
 )
 
+// ChargeTo makes transactions, and the old versions that they read, count as memory of the node's queries. replaced returns the
+// bytes of a version that the applied one does not share. Call it before the first transaction.
+func (t *Table) ChargeTo(queries *running.Table, replaced func(fsm.Place, *graph.Graph) uint64) {
+	t.queries, t.replaced = queries, replaced
+}
+
 // hold updates the memory of a transaction. It refuses growth beyond a bound: with a *LimitError for the tenant's,
 // ErrNodeFull for the node's.
 func (t *Table) hold(transaction *Transaction, bytes int) error {
+	copies := transaction.copiedBytes()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.open[transaction.id.Text] != transaction {
@@ -22,9 +35,10 @@ func (t *Table) hold(transaction *Transaction, bytes int) error {
 	switch {
 	case more > 0 && mine.bytes+more > MaxTenantBytes:
 		return &LimitError{fmt.Sprintf("%d MiB of memory for all open transactions of its tenant", MaxTenantBytes>>20)}
-	case more > 0 && t.bytes+more > maxNodeBytes:
+	case more > 0 && (t.bytes+more > maxNodeBytes || transaction.memory.Reserve(int64(bytes+copies+transaction.pinned)) != nil):
 		return ErrNodeFull
 	}
+	transaction.copies = copies
 	t.count(mine, transaction, bytes)
 	return nil
 }
@@ -43,4 +57,5 @@ func (t *Table) count(mine *holding, transaction *Transaction, bytes int) {
 	mine.bytes += bytes - transaction.held
 	t.bytes += bytes - transaction.held
 	transaction.held = bytes
+	transaction.memory.Set(int64(bytes + transaction.copies + transaction.pinned))
 }

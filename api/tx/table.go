@@ -5,6 +5,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -26,12 +29,20 @@ const (
 
 // Table holds the open transactions of the term that this node leads. It is safe for concurrent use.
 type Table struct {
+	// Set by ChargeTo, or nil:
+	queries  *running.Table
+	replaced func(fsm.Place, *graph.Graph) uint64
+	// measured has the last results of chargeVersions, to which it belongs.
+	measured map[versionPair]uint64
+
 	mu      sync.Mutex // guards all below
 	term    uint64     // 0 while closed
 	open    map[string]*Transaction
 	tenants map[tenancy.ID]*holding
 	bytes   int // of all tenants
 	ended   map[string]End
+	// measuring means that chargeVersions runs, or its timer.
+	measuring bool
 }
 
 // holding is the table's entry for a tenant.
@@ -67,6 +78,7 @@ func (t *Table) shut() {
 	for _, transaction := range t.open {
 		transaction.clock.Stop()
 		transaction.release()
+		transaction.memory.Set(0)
 	}
 	t.term, t.open, t.tenants, t.bytes, t.ended = 0, nil, nil, 0, nil
 }
@@ -88,6 +100,10 @@ func (t *Table) Begin(transaction *Transaction) error {
 	mine.open++
 	t.open[transaction.id.Text] = transaction
 	transaction.table, transaction.ends = t, time.Now().Add(MaxAge)
+	if t.queries != nil {
+		transaction.memory = t.queries.Retain(transaction.place.Tenant, func() { t.terminate(transaction, func() {}, ErrEvicted) })
+		t.measureLater()
+	}
 	transaction.until = time.Now().Add(transaction.idleFor)
 	transaction.clock = time.AfterFunc(transaction.idleFor, func() { t.expire(transaction) })
 	return nil
@@ -226,6 +242,7 @@ func (t *Table) remove(transaction *Transaction, end End) {
 	delete(t.open, text)
 	mine := t.of(transaction.place.Tenant)
 	mine.open--
+	transaction.copies, transaction.pinned = 0, 0
 	t.count(mine, transaction, 0)
 	t.remember(mine, transaction.id, end)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -82,16 +83,20 @@ type Transaction struct {
 
 	turn chan struct{} // full while a step runs
 
-	table *Table // written by Table.Begin
+	// Written by Table.Begin:
+	table  *Table
+	memory *running.Retained
 	// Guarded by the table:
-	clock *time.Timer // runs between steps
-	until time.Time   // when clock fires
-	ends  time.Time   // when it reaches MaxAge
-	steps int         // running and waiting
-	held  int         // bytes counted for it
+	clock  *time.Timer // runs between steps
+	until  time.Time   // when clock fires
+	ends   time.Time   // when it reaches MaxAge
+	steps  int         // running and waiting
+	held   int         // bytes counted for it
+	copies int         // the last result of copiedBytes
+	pinned int         // its part of the memory of an old version
 
 	// The rest belongs to the running step.
-	base       *graph.Graph
+	base       *graph.Graph // written while also holding the table's lock
 	index      uint64
 	hasRead    bool        // a statement has run
 	waiter     lock.Waiter // the running statement's query
@@ -260,9 +265,19 @@ func recovered(run func() (cypher.Summary, error)) (summary cypher.Summary, err 
 
 // bytes estimates the transaction's memory.
 func (t *Transaction) bytes() int {
-	bytes := max(t.draft.Bytes()+t.draft.Operations()*bytesPerOperation, int(t.draft.IndexBytes())) + t.reads.Bytes() + t.locks.Bytes()
+	bytes := t.draftBytes() + t.reads.Bytes() + t.locks.Bytes()
 	if c := t.client.Load(); c != nil && c.metadata != nil {
 		bytes += int(value.MapOf(c.metadata).Spread())
 	}
 	return bytes
+}
+
+func (t *Transaction) draftBytes() int {
+	return max(t.draft.Bytes()+t.draft.Operations()*bytesPerOperation, int(t.draft.IndexBytes()))
+}
+
+// copiedBytes is what large values take beyond draftBytes. They count once for the limits of transactions, but the node holds them
+// in operations, in records and in index entries.
+func (t *Transaction) copiedBytes() int {
+	return max(0, 2*t.draft.Bytes()+int(t.draft.IndexBytes())-t.draftBytes())
 }
