@@ -13,9 +13,10 @@ import (
 )
 
 const (
-	// goOverhead is what Go's heap may take in addition to memory.budget before the collector works harder: caches of
-	// the store and the log, running queries, and versions that are being replaced. Memory outside the heap, about 180
-	// MiB of mapped files, comes on top; in total the process stays below the budget plus 512 MiB.
+	// processOverhead is what the process may take beside its data and its queries.
+	processOverhead = 512 << 20
+	// goOverhead is the part of it in Go's heap: caches of the store, the log and plans, and versions that are being replaced. The
+	// rest is mostly mapped files.
 	goOverhead = 288 << 20
 	// fallbackBudget is the budget if the machine's memory is unknown.
 	fallbackBudget = 1 << 30
@@ -35,6 +36,9 @@ func limitMemory(budget uint64, logger *slog.Logger) {
 		debug.SetMemoryLimit(limit)
 	}
 	logger.Info("memory limits", "budget_bytes", budget, "go_limit_bytes", limit)
+	if machine, bound := uint64(machineMemory()), processBound(budget); machine > 0 && bound > machine {
+		logger.Warn("under full load the node may need more memory than it has: lower memory.budget", "needed_bytes", bound, "machine_bytes", machine)
+	}
 }
 
 // defaultBudget returns half of the machine's memory, given in bytes; 0 means unknown.
@@ -57,11 +61,16 @@ func MemoryFlags(nodes int) []string {
 // minQueryMemory is the memory for all running queries on the smallest node.
 const minQueryMemory = 256 << 20
 
+func queryMemory(budget uint64) uint64 { return max(minQueryMemory, budget/2) }
+
+// processBound returns the memory that the process may take (docs/CLUSTER.md).
+func processBound(budget uint64) uint64 { return budget + queryMemory(budget) + processOverhead }
+
 // queryLimits gives all queries together the processors and half of the memory budget.
 func queryLimits(budget uint64, processors int, slow *running.SlowLog) running.Config {
 	return running.Config{
 		Slow:        slow,
 		Processors:  processors,
-		MemoryBytes: max(minQueryMemory, int64(budget/2)),
+		MemoryBytes: int64(queryMemory(budget)),
 	}
 }

@@ -88,6 +88,7 @@ func (r Reloading) Run(ctx context.Context, c *config.Config, release Release, l
 	}
 	// Pacing begins after the start, which allocates heavily while it reads the log: that would raise the heap's target as requests do.
 	collector.Go(func() { paceCollector(ctx) })
+	collector.Go(func() { heapLimitsOf(memoryBudget(c), uint64(machineMemory())).follow(ctx) })
 	select {
 	case <-ctx.Done():
 		n.logger.Info("node is stopping")
