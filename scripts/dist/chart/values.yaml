@@ -31,7 +31,7 @@ tls:
 settings:
   log.format: json
 
-# memory.budget is half of the memory limit, unless `settings` has it.
+# memory.budget is half of the memory limit, unless `settings` has it. Below 2Gi, set a smaller one (docs/CLUSTER.md, Memory).
 resources:
   requests:
     cpu: "1"
