@@ -136,6 +136,7 @@ func TestIDSet_SortsAndStaysSmall(t *testing.T) {
 		}
 		for range 100 * entities {
 			one := all[source.IntN(entities):][:1]
+			set.reserve(1)
 			set.add(one)
 			want[one[0]] = true
 		}

@@ -7,10 +7,10 @@ import (
 
 const (
 	idBytes = 8
-	// A set becomes a bitmap once that has at most so many words for each id that its list has room for.
+	// A set becomes a bitmap once that has at most so many words for each id that its list would have room for.
 	bitmapWordsPerID = 4
-	// radixFrom is the number of ids from which they are sorted by digits of radixBits.
-	radixFrom, radixBits = 512, 11
+	// radixFrom is the number of ids from which they are sorted by digits of at most radixBits.
+	radixFrom, radixBits = 64, 12
 )
 
 // idSet collects entities, and then returns them by rising ids. It is a list, or a bitmap where that is hardly larger, so its
@@ -23,7 +23,7 @@ type idSet struct {
 
 	bitmap []uint64
 	list   []uint64
-	// recent has a distance, plus one, by its hash. It keeps most repetitions out of a long list.
+	// recent has a distance, plus one, by its hash. It keeps most repetitions out of a list with a large part of the entities.
 	recent []uint64
 }
 
@@ -33,16 +33,18 @@ func newIDSet(entities *list, m *meter) *idSet {
 	return &idSet{meter: m, first: first, span: last - first, entities: int(entities.count)}
 }
 
-// add adds the ids of a block, unless the search has ended.
+// add adds ids for which reserve has made room.
 func (s *idSet) add(ids []uint64) {
-	if s.bitmap == nil && len(s.list)+len(ids) > cap(s.list) && !s.grow() {
-		return
-	}
 	for _, id := range ids {
-		if at := id - s.first; s.bitmap != nil {
+		switch at := id - s.first; {
+		case s.bitmap != nil:
 			s.bitmap[at/64] |= 1 << (at % 64)
-		} else if seen := &s.recent[at*oddMultiplier>>32&uint64(len(s.recent)-1)]; *seen != at+1 {
-			*seen, s.list = at+1, append(s.list, at)
+		case s.recent == nil:
+			s.list = append(s.list, at)
+		default:
+			if seen := &s.recent[at*oddMultiplier>>32*uint64(len(s.recent))>>32]; *seen != at+1 {
+				*seen, s.list = at+1, append(s.list, at)
+			}
 		}
 	}
 }
@@ -50,13 +52,16 @@ func (s *idSet) add(ids []uint64) {
 // oddMultiplier spreads a small number over 64 bits.
 const oddMultiplier = 0x9e3779b97f4a7c15
 
-// grow makes room for a block of ids. It returns false if the meter refuses.
-func (s *idSet) grow() bool {
-	if len(s.list) >= 2*max(s.entities, blockSize) { // at least half are repetitions
+// reserve makes room for the n entities of a word. It returns false if the meter refuses.
+func (s *idSet) reserve(n int) bool {
+	if s.bitmap != nil || len(s.list)+n <= cap(s.list) {
+		return true
+	}
+	if cap(s.list) >= 2*s.entities { // without repetitions, half of it is free
 		s.sort()
 		return s.meter.err == nil
 	}
-	room := max(2*cap(s.list), blockSize)
+	room := max(2*cap(s.list), len(s.list)+n+n/2, blockSize)
 	if words := s.span/64 + 1; words <= uint64(bitmapWordsPerID*room) {
 		if !s.meter.take(int(words) * idBytes) {
 			return false
@@ -71,7 +76,9 @@ func (s *idSet) grow() bool {
 	if !s.meter.take((room - cap(s.list)) * 2 * idBytes) {
 		return false
 	}
-	s.list, s.recent = append(make([]uint64, 0, room), s.list...), make([]uint64, room)
+	if s.list = append(make([]uint64, 0, room), s.list...); room > s.entities {
+		s.recent = make([]uint64, room)
+	}
 	return true
 }
 
@@ -80,34 +87,47 @@ func (s *idSet) sort() {
 	if len(s.list) < radixFrom {
 		slices.Sort(s.list)
 	} else {
-		for shift := 0; shift < bits.Len64(s.span); shift += radixBits {
-			if !s.meter.take(0) {
-				s.list = s.list[:0]
-			}
-			s.sortByDigit(shift)
-		}
-		clear(s.recent)
+		s.radixSort()
 	}
 	s.list = slices.Compact(s.list)
 }
 
-// sortByDigit is one pass of a radix sort, for which list and recent exchange their memory.
-func (s *idSet) sortByDigit(shift int) {
-	var starts [1 << radixBits]int
-	for _, at := range s.list {
-		starts[at>>shift%(1<<radixBits)]++
+// radixSort leaves an empty list if the search has ended.
+func (s *idSet) radixSort() {
+	from, to := s.list, s.recent
+	if to == nil {
+		to = make([]uint64, len(from))
 	}
-	sum := 0
-	for digit, n := range &starts {
+	length, most := bits.Len64(s.span|1), min(radixBits, bits.Len(uint(len(from)))+1)
+	passes := (length + most - 1) / most
+	width := (length + passes - 1) / passes
+	for pass := range passes {
+		if !s.meter.take(0) {
+			from = nil
+		}
+		sortByDigit(to, from, uint(pass*width), 1<<width-1)
+		from, to = to[:len(from)], from
+	}
+	s.list = append(s.list[:0], from...)
+	clear(s.recent)
+}
+
+// sortByDigit is one pass of a radix sort.
+func sortByDigit(to, from []uint64, shift uint, mask uint64) {
+	var starts [1 << radixBits]uint32
+	shift, mask = shift%64, mask%(1<<radixBits) // spares the checks in the loops
+	for _, at := range from {
+		starts[at>>shift&mask]++
+	}
+	sum := uint32(0)
+	for digit, n := range starts[:mask+1] {
 		starts[digit], sum = sum, sum+n
 	}
-	sorted := s.recent[:len(s.list)]
-	for _, at := range s.list {
-		start := &starts[at>>shift%(1<<radixBits)]
-		sorted[*start] = at
+	for _, at := range from {
+		start := &starts[at>>shift&mask]
+		to[*start] = at
 		*start++
 	}
-	s.list, s.recent = sorted, s.list[:cap(s.list)]
 }
 
 // seek returns the first entity with at least id, or end. id must not fall from call to call.

@@ -32,8 +32,11 @@ func (n patternNode) scorer(s *search, boost float64) scorer {
 		if !more {
 			break
 		}
-		if matches {
-			r.open(words.postings(), &s.meter)
+		if !matches {
+			continue
+		}
+		if p := words.postings(); ids.reserve(int(p.count)) {
+			r.open(p, &s.meter)
 			for id := r.seek(0); id != end; id = r.seek(r.block.last + 1) {
 				ids.add(r.ids[:r.block.count])
 			}

@@ -8,7 +8,7 @@ import "github.com/hivellm/nexus/graph/internal/heapsize"
 const (
 	knownAfter    = 4096
 	knownWords    = 8192
-	bytesPerKnown = 512
+	bytesPerKnown = 256
 )
 
 // writer is what the writes with one token share. Nothing else uses it.
