@@ -80,8 +80,9 @@ func TestIndex_MemoryFollowsLiveTexts(t *testing.T) {
 				p := age(history, size.Long[uint64](300, 2000), shape.words, shape.batch)
 				p.checkHits(t)
 				counted := float64(p.aged.MemoryBytes()) / float64(p.fresh.MemoryBytes())
-				heap := float64(liveheap.Free(&p.aged)) / float64(liveheap.Free(&p.fresh))
-				if t.Logf("%.2f times a fresh index as counted, %.2f on the heap", counted, heap); max(counted, heap) > 2 {
+				heap, freshHeap := float64(liveheap.Free(&p.aged)), float64(liveheap.Free(&p.fresh))
+				t.Logf("%.2f times a fresh index as counted, %.2f on the heap", counted, heap/freshHeap)
+				if max(counted, heap/(freshHeap+liveheap.Noise)) > 2 {
 					t.Error("want at most 2")
 				}
 			})

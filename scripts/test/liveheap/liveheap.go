@@ -3,6 +3,9 @@ package liveheap
 
 import "runtime"
 
+// Noise is by how many bytes Free may fall short, because the runtime starts threads meanwhile.
+const Noise = 12 << 10
+
 // Bytes returns the size of all reachable objects.
 func Bytes() int64 {
 	runtime.GC()
