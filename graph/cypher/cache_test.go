@@ -51,6 +51,7 @@ func denseQueries(n int) []string {
 		variables + " RETURN [1" + numbered(",COUNT{RETURN *}", n) + "]",
 		"RETURN 1 AS a" + numbered(" UNION RETURN 1 AS a", n),
 		"RETURN range(1, 100000), apoc.text.repeat('a', 1000000)",
+		numbered("CALL apoc.meta.relTypeProperties() YIELD relType AS t# ", min(n, 10)) + "RETURN 1",
 		"SHOW TRANSACTIONS YIELD *",
 	}
 }

@@ -15,6 +15,7 @@ func (b *binder) callQuery(c *ast.Call, p *fn.Procedure, args Arguments, s *scop
 	if err != nil {
 		return nil, fmt.Errorf("the procedure %s: %w", p.Name, err)
 	}
+	b.query.InlinedBytes += len(p.Query)
 	outside := b.inProcedure
 	b.inProcedure = true
 	b.gather(root)

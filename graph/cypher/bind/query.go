@@ -30,6 +30,8 @@ type Query struct {
 	// Root is nil for a schema command, which is in Schema.
 	Root   *Union
 	Schema ast.Statement
+	// InlinedBytes is the length of the queries that stand in the place of calls of procedures.
+	InlinedBytes int
 	// Width is how many slots a row has.
 	Width      int
 	Columns    []string
