@@ -117,12 +117,12 @@ func (m *mutation) applySchema(t *stringTable, o *op) error {
 	case opDropConstraint:
 		return m.dropConstraint(name, o.bytes)
 	}
-	d := o.index(t.strings)
+	d := o.index(t.strings).detached()
 	if o.code != opCreateConstraint {
 		return m.createIndex(d, o.bytes)
 	}
 	return m.createConstraint(ConstraintDefinition{
-		Name: name, Kind: o.constraint, Entity: o.entity, LabelOrType: d.LabelsOrTypes[0], Properties: d.Properties, PropertyType: o.allowed,
+		Name: d.Name, Kind: o.constraint, Entity: o.entity, LabelOrType: d.LabelsOrTypes[0], Properties: d.Properties, PropertyType: o.allowed,
 	}, o.bytes)
 }
 

@@ -1,6 +1,9 @@
 package graph
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // readToken owns every page of a read set, since pages are never shared between sets.
 const readToken = 1
@@ -96,7 +99,7 @@ func (s *nameReads) add(name nameRef) int {
 	if found || len(s.fresh) > maxReadNames {
 		return 0
 	}
-	s.fresh = slices.Insert(s.fresh, i, name.name)
+	s.fresh = slices.Insert(s.fresh, i, strings.Clone(name.name))
 	return 16 + len(name.name)
 }
 
@@ -130,7 +133,7 @@ func (k *keyedReads) set(name nameRef) *idReads {
 		i := slices.IndexFunc(k.fresh, func(f freshReads) bool { return f.name == name.name })
 		if i < 0 {
 			i = len(k.fresh)
-			k.fresh = append(k.fresh, freshReads{name.name, &idReads{}})
+			k.fresh = append(k.fresh, freshReads{strings.Clone(name.name), &idReads{}})
 		}
 		return k.fresh[i].ids
 	}

@@ -4,10 +4,11 @@ import "slices"
 
 // stringTable numbers the strings of changes and caches the interned id of each.
 type stringTable struct {
-	strings []string
-	refs    map[string]uint32      // never iterated; nil while there are few strings
-	ids     [nameKinds][]idPlusOne // by number
-	size    int                    // bytes of the strings
+	strings  []string
+	refs     map[string]uint32      // never iterated; nil while there are few strings
+	ids      [nameKinds][]idPlusOne // by number
+	size     int                    // bytes of the strings
+	detached int                    // how many of the strings are copies of its own
 }
 
 type idPlusOne uint32
@@ -54,7 +55,8 @@ func (t *stringTable) truncate(n int) {
 		delete(t.refs, s) // does nothing for a nil map
 		t.size -= len(s) + stringOverhead
 	}
-	t.strings = t.strings[:n]
+	clear(t.strings[n:])
+	t.strings, t.detached = t.strings[:n], min(t.detached, n)
 	for kind := range t.ids {
 		t.ids[kind] = t.ids[kind][:0]
 	}

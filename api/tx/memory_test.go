@@ -88,6 +88,8 @@ func TestTransaction_CountsWhatItKeeps(t *testing.T) {
 		"UNWIND range(1, 2500) AS i CREATE ({text: apoc.text.repeat('x', 1000)})",
 		"UNWIND range(1, 5000) AS i CREATE (:N {i: i})-[:R]->()",
 		"UNWIND range(1, 500) AS i CREATE (:Indexed {text: apoc.text.repeat('x', 4000) + i})",
+		"CREATE ({text: apoc.text.repeat('x', 900000)})",
+		"UNWIND range(1, 250) AS i CREATE ({text: apoc.text.repeat('x', 16000), i: 1 / (250 - i)})", // fails
 	} {
 		b := newBench(t)
 		b.apply("CREATE INDEX FOR (n:Indexed) ON n.text")

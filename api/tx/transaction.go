@@ -204,6 +204,7 @@ func (t *Transaction) Run(ctx context.Context, q *cypher.Query, opts cypher.Opti
 	if err := t.accepts(q); err != nil {
 		return cypher.Summary{}, err
 	}
+	defer func() { t.draft.Trim() }()
 	if t.locks != nil && q.Kind() == cypher.KindWrite && q.Writes() {
 		return t.runLocking(ctx, q, opts, sink)
 	}

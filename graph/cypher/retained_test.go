@@ -20,6 +20,7 @@ import (
 type survivors struct {
 	cache       *cypher.Cache
 	projections fntest.Projections
+	draft       *graph.Draft // that of an open transaction, with its read set and its version
 }
 
 // survive runs a query in a transaction, and returns what is left.
@@ -29,13 +30,14 @@ func survive(t *testing.T, g *graph.Graph, text string, parameters *value.Map) (
 	if err != nil {
 		return s, err
 	}
-	draft := graph.NewDraft(g, g.Stamp(), graph.DraftLimits{})
-	draft.Track()
+	s.draft = graph.NewDraft(g, g.Stamp(), graph.DraftLimits{})
+	s.draft.Track()
 	options := cypher.Options{Parameters: parameters, Now: time.Unix(1e9, 0), Projections: s.projections, Limits: cypher.Limits{MaxMemoryBytes: 256 << 10}}
-	saved := draft.Savepoint()
-	if _, err = cypher.Write(t.Context(), q, draft, options, &discard{}); err != nil {
-		draft.RollbackTo(saved)
+	saved := s.draft.Savepoint()
+	if _, err = cypher.Write(t.Context(), q, s.draft, options, &discard{}); err != nil {
+		s.draft.RollbackTo(saved)
 	}
+	s.draft.Trim()
 	return s, err
 }
 
@@ -119,6 +121,13 @@ func TestStatements_RetainNoPartOfTheRequest(t *testing.T) {
 		"CALL gds.louvain.mutate($a, {mutateProperty: $new, includeIntermediateCommunities: true})",
 		"CALL gds.nodeSimilarity.mutate($a, {mutateProperty: $new, mutateRelationshipType: $new})",
 		"RETURN datetime({timezone: $zone}), $a =~ $new",
+		"CREATE (n:$($new) $map)-[:$($new) {p: $list}]->(:a {text: $new})",
+		"MERGE (n:a {text: $new}) SET n[$new] = $new",
+		"MATCH (n:a) OPTIONAL MATCH (n)-[:$($new)]->(:$($new)) RETURN n[$new]",
+		"MATCH (n:a) WHERE n.text STARTS WITH $new RETURN n",
+		"CREATE INDEX $new FOR (n:b) ON n.b",
+		"CREATE CONSTRAINT $new FOR (n:b) REQUIRE n.b IS UNIQUE",
+		"CREATE FULLTEXT INDEX $new FOR (n:b) ON EACH [n.b] OPTIONS {indexConfig: {`fulltext.analyzer`: $analyzer}}",
 	} {
 		source := fntest.NewSource()
 		left, err := survive(t, g, source.Text(text), source.Cut(parameters).Map())
