@@ -184,3 +184,14 @@ func TestLoadWithin_StopsAtTheLimit(t *testing.T) {
 		t.Errorf("the loaded version takes %.2f of the memory of the built one, want 0.7 to 1.3", ratio)
 	}
 }
+
+func TestBytesBeyond_CountsTheRecordsThatDiffer(t *testing.T) {
+	for _, size := range []uint64{7 << 10, 100 << 10} { // in a slab, and apart
+		base := made(t, 64, nil, long(int(size)))
+		d := graph.NewDraft(base, graph.Stamp{Sequence: 2}, wide)
+		sure(d.SetNodeProperty(3, "seen", value.Bool(true)))
+		if got := d.Graph().BytesBeyond(base); got < size || got > 2*size || base.BytesBeyond(base) != 0 {
+			t.Errorf("one changed record of %d bytes counts %d", size, got)
+		}
+	}
+}

@@ -1,15 +1,44 @@
 package graph
 
-import "unsafe"
+import (
+	"unsafe"
+
+	"github.com/hivellm/nexus/graph/internal/heapsize"
+)
 
 // Versions share the pages that no write between them has touched, so comparing two takes time in proportion to what differs.
 
-// BytesBeyond estimates the memory that this version takes in addition to another one of its database: its own, by the part
-// of its pages that the other does not share.
-func (g *Graph) BytesBeyond(other *Graph) uint64 {
+// BytesBeyond estimates the memory that this version takes in addition to another one of its database: that of the pages of nodes
+// and relationships that the other does not share, and of everything else by the share of such pages.
+func (g *Graph) BytesBeyond(other *Graph) (bytes uint64) {
 	all := int(g.nodes.pages) + int(g.relationships.pages) + int(g.edges.pages)
-	own := pagesBeyond(&g.nodes, &other.nodes, all) + pagesBeyond(&g.relationships, &other.relationships, all) + pagesBeyond(&g.edges, &other.edges, all)
-	return g.MemoryBytes() / uint64(max(all, 1)) * uint64(own)
+	own := pagesBeyond(&g.edges, &other.edges, all)
+	eachPageBeyond(&g.nodes, &other.nodes, func(p *nodePage) bool {
+		own, bytes = own+1, bytes+pageBytes(p)-p.records.sharedBytes(func(slot uint64) []byte { return other.nodeRecord(NodeID(p.id(slot))) })
+		return true
+	})
+	eachPageBeyond(&g.relationships, &other.relationships, func(p *relationshipPage) bool {
+		if own, bytes = own+1, bytes+pageBytes(p); p.properties != nil {
+			bytes -= p.properties.sharedBytes(func(slot uint64) []byte { return other.relationshipProperties(RelationshipID(p.id(slot))) })
+		}
+		return true
+	})
+	return bytes + (g.MemoryBytes()-g.nodes.bytes-g.relationships.bytes)/uint64(max(all, 1))*uint64(own)
+}
+
+// sharedBytes returns the memory of the large records that are the very same in another version.
+func (p *packed) sharedBytes(other func(slot uint64) []byte) (bytes uint64) {
+	var slab uint32
+	for _, l := range p.large {
+		switch {
+		case unsafe.SliceData(other(uint64(l.slot))) != unsafe.SliceData(l.data):
+		case l.inSlab:
+			slab = p.slabBytes
+		default:
+			bytes += heapsize.Of(uint64(l.ownBytes()))
+		}
+	}
+	return bytes + uint64(slab)
 }
 
 // eachPageBeyond visits the pages that another spine does not have, until visit returns false. It returns whether all calls

@@ -88,11 +88,13 @@ func TestTransaction_CountsWhatItKeeps(t *testing.T) {
 		"UNWIND range(1, 2500) AS i CREATE ({text: apoc.text.repeat('x', 1000)})",
 		"UNWIND range(1, 5000) AS i CREATE (:N {i: i})-[:R]->()",
 		"UNWIND range(1, 500) AS i CREATE (:Indexed {text: apoc.text.repeat('x', 4000) + i})",
+		"MATCH (n:Large) SET n.seen = true",
 		"CREATE ({text: apoc.text.repeat('x', 900000)})",
 		"UNWIND range(1, 250) AS i CREATE ({text: apoc.text.repeat('x', 16000), i: 1 / (250 - i)})", // fails
 	} {
 		b := newBench(t)
 		b.apply("CREATE INDEX FOR (n:Indexed) ON n.text")
+		b.apply("UNWIND range(1, 200) AS i CREATE (:Large {text: apoc.text.repeat('x', 16000)})")
 		q, err := cypher.Prepare(text)
 		if err != nil {
 			t.Fatal(err)

@@ -98,6 +98,8 @@ type Transaction struct {
 	// The rest belongs to the running step.
 	base       *graph.Graph // written while also holding the table's lock
 	index      uint64
+	pageBytes  int // of the draft beyond base, when it had measuredAt operations
+	measuredAt int
 	hasRead    bool        // a statement has run
 	waiter     lock.Waiter // the running statement's query
 	waited     time.Duration
@@ -278,7 +280,11 @@ func (t *Transaction) draftBytes() int {
 }
 
 // copiedBytes is what large values take beyond draftBytes. They count once for the limits of transactions, but the node holds them
-// in operations, in records and in index entries.
+// in operations, in records and in index entries. A small change also copies its record and its page. Measuring that visits all
+// changed pages, so it is repeated only when the operations have grown by a sixteenth.
 func (t *Transaction) copiedBytes() int {
-	return max(0, 2*t.draft.Bytes()+int(t.draft.IndexBytes())-t.draftBytes())
+	if n := t.draft.Operations(); n < t.measuredAt || n > t.measuredAt+t.measuredAt/16 {
+		t.measuredAt, t.pageBytes = n, int(t.draft.Graph().BytesBeyond(t.base))
+	}
+	return max(0, t.draft.Bytes()+max(t.draft.Bytes(), t.pageBytes)+int(t.draft.IndexBytes())-t.draftBytes())
 }
