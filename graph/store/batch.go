@@ -23,6 +23,7 @@ type Batch struct {
 	runBytes int
 	// changed has a bit for each region of keys that the batch may have changed.
 	changed uint64
+	drops   bool // see Drops
 }
 
 // NewBatch returns a batch whose own writes can be read through its spaces.
@@ -69,6 +70,9 @@ func (b *Batch) Discard() error { return batchOf(b).Close() }
 // Len returns the size of the pending writes in bytes.
 func (b *Batch) Len() int { return batchOf(b).Len() }
 
+// Drops reports whether the batch deletes a range of keys, such as a database, or an idempotency record, which may hold rows.
+func (b *Batch) Drops() bool { return b.drops }
+
 // regionOf returns a key's bit in Batch.changed: all tenants share one, and each kind of system record has another.
 func regionOf(key []byte) uint64 {
 	if key[0] == partTenant {
@@ -106,7 +110,7 @@ func (b *Batch) delete(key []byte) {
 func (b *Batch) deleteRange(prefix []byte) { b.deleteBetween(prefix, after(prefix)) }
 
 func (b *Batch) deleteBetween(first, end []byte) {
-	b.changed = math.MaxUint64
+	b.changed, b.drops = math.MaxUint64, true
 	if b.err == nil {
 		b.err = batchOf(b).DeleteRange(first, end, nil)
 	}
@@ -193,7 +197,10 @@ func (s BatchSystem) Set(kind SystemKind, suffix, value []byte) {
 }
 
 // Delete removes a record. It is not an error if the record does not exist.
-func (s BatchSystem) Delete(kind SystemKind, suffix []byte) { s.batch.delete(systemKey(kind, suffix)) }
+func (s BatchSystem) Delete(kind SystemKind, suffix []byte) {
+	s.batch.drops = s.batch.drops || kind == IdempotencyRecords
+	s.batch.delete(systemKey(kind, suffix))
+}
 
 // DropPrefix removes the records of a kind whose suffixes begin with prefix.
 func (s BatchSystem) DropPrefix(kind SystemKind, prefix []byte) {

@@ -28,7 +28,15 @@ type kindPrefix [spacePrefixSize + 1]byte
 type cuts struct {
 	mu      sync.Mutex // guards all below
 	sampled []kindPrefix
-	bytes   int // written since the last sample
+	bytes   int      // written since the last sample
+	fences  [][]byte // sorted
+}
+
+// fence makes all new tables end at some sorted keys, until the next call.
+func (c *cuts) fence(keys ...[]byte) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.fences = keys
 }
 
 // wrote notes that records of one kind were written.
@@ -40,22 +48,33 @@ func (c *cuts) wrote(prefix kindPrefix, sizeBytes int) {
 	}
 }
 
-// policyOf implements pebble.SpanPolicyFunc: a table that begins at start ends at the next border of a busy kind.
+// policyOf implements pebble.SpanPolicyFunc: a table that begins at start ends at the next fence or border of a busy kind.
 func policyOf(c *cuts) pebble.SpanPolicyFunc {
 	return func(start []byte) (policy pebble.SpanPolicy, end []byte, err error) {
 		c.mu.Lock()
-		sorted := slices.Clone(c.sampled)
+		sampled, fences := slices.Clone(c.sampled), c.fences
 		c.mu.Unlock()
-		slices.SortFunc(sorted, func(a, b kindPrefix) int { return bytes.Compare(a[:], b[:]) })
-		for i := busySamples - 1; i < len(sorted); i++ {
-			switch prefix := sorted[i][:]; {
-			case sorted[i] != sorted[i+1-busySamples]:
-			case bytes.HasPrefix(start, prefix):
-				return policy, after(prefix), nil
-			case bytes.Compare(start, prefix) < 0:
-				return policy, prefix, nil
+		end = nextBorder(sampled, start)
+		for _, fence := range fences {
+			if bytes.Compare(start, fence) < 0 && (end == nil || bytes.Compare(fence, end) < 0) {
+				end = fence
 			}
 		}
-		return policy, nil, nil
+		return policy, end, nil
 	}
+}
+
+// nextBorder returns the first border of a busy kind after a key, or nil. It sorts the samples.
+func nextBorder(sampled []kindPrefix, start []byte) []byte {
+	slices.SortFunc(sampled, func(a, b kindPrefix) int { return bytes.Compare(a[:], b[:]) })
+	for i := busySamples - 1; i < len(sampled); i++ {
+		switch prefix := sampled[i][:]; {
+		case sampled[i] != sampled[i+1-busySamples]:
+		case bytes.HasPrefix(start, prefix):
+			return after(prefix)
+		case bytes.Compare(start, prefix) < 0:
+			return prefix
+		}
+	}
+	return nil
 }

@@ -74,9 +74,10 @@ func (h *health) signal() {
 	}
 }
 
-// background hears of errors of flushes and compactions. Those of damaged files were told where they were read.
+// background hears of errors of flushes and compactions. Those of damaged files were told where they were read. A flush that
+// a split has cancelled is repeated.
 func (h *health) background(err error) {
-	if pebble.IsCorruptionError(err) {
+	if pebble.IsCorruptionError(err) || errors.Is(err, pebble.ErrCancelledCompaction) {
 		return
 	}
 	pebbleLogger{h.options.Logger}.Errorf("%v", err)
@@ -95,14 +96,15 @@ func (s *Store) Damage() error {
 }
 
 // awaitRoom holds writes back while compactions are behind. Pebble would do so itself, and for ever once a damaged file
-// ends every compaction; whoever brings another store would wait for the write that waits.
+// ends every compaction; whoever brings another store would wait for the write that waits. Nor does it wait for
+// compactions that have no room: deletes must go on.
 func (s *Store) awaitRoom(written int) {
 	s.unmeasured += written
 	if s.unmeasured < s.memTableBytes {
 		return
 	}
 	s.unmeasured = 0
-	for s.Damage() == nil && dbOf(s).Metrics().Levels[0].Sublevels >= stopSublevels {
+	for s.Damage() == nil && s.governor.starvedUntil.Load() == nil && dbOf(s).Metrics().Levels[0].Sublevels >= stopSublevels {
 		<-s.health.moved
 	}
 }

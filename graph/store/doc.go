@@ -7,6 +7,7 @@
 //	 ├ Space(tenant, db)    one tenant's database: the only access to graph data
 //	 ├ NewBatch()           pending writes; Commit writes them atomically with the Raft index and term
 //	 ├ Snapshot()           a consistent view of all spaces at one applied index
+//	 ├ Purge()              compacts away all that was deleted or overwritten (docs/specs/reclaiming-disk.md)
 //	 └ Checkpoint(dir)      a flush, then hard links: the content of a Raft snapshot
 //	Damage()                the first damaged file found; readers get ErrCorrupt, and the owner is notified
 //	Live                    manages the CURRENT file, which names the live store's directory (R25)

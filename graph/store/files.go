@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -72,6 +73,18 @@ func (f Files) Modified(path string) (time.Time, error) {
 		return time.Time{}, err
 	}
 	return info.ModTime(), nil
+}
+
+// Linked reports whether two paths name one file. If the file system cannot tell, it is enough that both exist.
+func (f Files) Linked(a, b string) bool {
+	one, errOne := f.fs.Stat(a)
+	other, errOther := f.fs.Stat(b)
+	if errOne != nil || errOther != nil {
+		return false
+	}
+	x, known := one.Sys().(*syscall.Stat_t)
+	y, _ := other.Sys().(*syscall.Stat_t)
+	return !known || x.Ino == y.Ino
 }
 
 // IsDir reports whether path is a directory.

@@ -11,13 +11,16 @@ import (
 
 // Snapshot is a consistent view of the whole store at one applied position. Safe for concurrent use until Close.
 type Snapshot struct {
-	view hidden // a *pebble.Snapshot
-	at   position
+	view  hidden // a *pebble.Snapshot
+	at    position
+	users *users
 }
 
 // Snapshot opens a view. No batch may be committed meanwhile, or the position and the view would not match.
 func (s *Store) Snapshot() *Snapshot {
-	return &Snapshot{view: dbOf(s).NewSnapshot(), at: *s.applied.Load()}
+	view := &Snapshot{view: dbOf(s).NewSnapshot(), at: *s.applied.Load(), users: s.users}
+	s.users.addView(view)
+	return view
 }
 
 // Applied returns the position of the view.
@@ -32,7 +35,10 @@ func (s *Snapshot) Space(t tenancy.ID, db tenancy.DatabaseID) Space {
 func (s *Snapshot) System() System { return System{from: s.view} }
 
 // Close ends the view.
-func (s *Snapshot) Close() error { return s.view.(*pebble.Snapshot).Close() }
+func (s *Snapshot) Close() error {
+	defer s.users.removeView(s)
+	return s.view.(*pebble.Snapshot).Close()
+}
 
 // Checkpoint creates a complete store in dir, which must not exist, with everything committed so far. It flushes, then
 // makes hard links, so the cost depends on what has changed. It returns the position read back from the checkpoint's
@@ -43,6 +49,14 @@ func (s *Store) Checkpoint(dir string) (index, term uint64, err error) {
 	}
 	if err := s.Flush(); err != nil {
 		return 0, 0, err
+	}
+	return s.Link(dir)
+}
+
+// Link is Checkpoint without the flush: it has what is durable, and takes almost no disk space.
+func (s *Store) Link(dir string) (index, term uint64, err error) {
+	if err := s.Damage(); err != nil {
+		return 0, 0, fmt.Errorf("cannot make a checkpoint: %w", err)
 	}
 	if err := dbOf(s).Checkpoint(dir); err != nil {
 		return 0, 0, fmt.Errorf("into %s: %w", dir, failure("checkpoint", err))

@@ -37,6 +37,9 @@ type Options struct {
 	// Damaged is called once, when a reader or a background compaction finds a damaged file. The rules for Failed
 	// apply. See [Store.Damage].
 	Damaged func(error)
+	// Room is asked now and then whether a compaction may take more disk space. If not, the compaction is cancelled and
+	// repeated in smaller parts. The rules for Failed apply. nil means no limit.
+	Room func() bool
 
 	fs vfs.FS
 }
@@ -48,9 +51,9 @@ func (o Options) WithFS(fs vfs.FS) Options {
 }
 
 // OnDiskFull returns options with which a write that finds the disk full calls await, and is then tried once more. Other
-// writes wait meanwhile.
+// writes wait meanwhile, but files can be deleted.
 func (o Options) OnDiskFull(await func()) Options {
-	return o.WithFS(vfs.OnDiskFull(o.fileSystem(), await))
+	return o.WithFS(waitingFS{vfs.OnDiskFull(o.fileSystem(), await), o.fileSystem()})
 }
 
 func (o Options) fileSystem() vfs.FS {
@@ -68,6 +71,10 @@ type Store struct {
 	health  *health
 	cuts    *cuts
 	applied atomic.Pointer[position]
+
+	users     *users
+	governor  *governor
+	splitting atomic.Bool // splitSoon is at work
 
 	// unmeasured is the size of the data committed since the compactions were last checked. Only the committing
 	// goroutine uses it.
@@ -96,6 +103,8 @@ func Open(dir string, o Options) (*Store, error) {
 	p := pebbleOptions(o, health)
 	cuts := &cuts{}
 	p.Lock, p.Experimental.SpanPolicyFunc = lock, policyOf(cuts)
+	governor := &governor{room: o.Room}
+	govern(p, governor)
 	if err := checkFiles(fs, dir); err != nil {
 		return nil, fmt.Errorf("open the store: %w", err)
 	}
@@ -103,10 +112,11 @@ func Open(dir string, o Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, openFailure(err))
 	}
-	s := &Store{db: db, dir: dir, fs: fs, health: health, cuts: cuts, memTableBytes: int(p.MemTableSize)}
+	s := &Store{db: db, dir: dir, fs: fs, health: health, cuts: cuts, users: newUsers(), governor: governor, memTableBytes: int(p.MemTableSize)}
 	if err := s.check(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the store in %s: %w", dir, err), db.Close())
 	}
+	governor.store.Store(s)
 	return s, nil
 }
 
@@ -125,6 +135,9 @@ func openFailure(err error) error {
 // first only reads the new format.
 const diskFormat = pebble.FormatValueSeparation
 
+// manifestBytes is the size from which the list of tables is written anew, once most of it is history. Each checkpoint copies it.
+const manifestBytes = 64 << 10
+
 func pebbleOptions(o Options, h *health) *pebble.Options {
 	cacheBytes, memTableBytes := o.CacheBytes, o.MemTableBytes
 	if cacheBytes == 0 {
@@ -140,6 +153,7 @@ func pebbleOptions(o Options, h *health) *pebble.Options {
 		MemTableSize:          memTableBytes,
 		FormatMajorVersion:    diskFormat,
 		L0StopWritesThreshold: math.MaxInt32, // awaitRoom limits writes instead
+		MaxManifestFileSize:   manifestBytes,
 		Logger:                pebbleLogger{o.Logger},
 		EventListener:         listenerOf(h),
 	}
@@ -228,6 +242,7 @@ func (s *Store) Dir() string { return s.dir }
 
 // Close flushes and closes the store. All snapshots and batches must be closed first.
 func (s *Store) Close() error {
+	s.users.close()
 	if err := errors.Join(dbOf(s).Flush(), dbOf(s).Close()); err != nil {
 		return failure("close", err)
 	}

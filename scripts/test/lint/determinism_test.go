@@ -20,10 +20,20 @@ var deterministic = []string{"fsm", "graph", "graph/fulltext", "graph/store", "g
 // harmless.
 var exceptions = []struct{ pkg, what, function, reason string }{
 	{"graph/store", "time.Sleep", "(*health).met", "it slows down repeated reads of damaged data; no output depends on it"},
+	{"graph/store", "time.Now", "govern", compactionOnly},
+	{"graph/store", "time.Now", "(*governor).admit", compactionOnly},
+	{"graph/store", "time.Since", "(*governor).admit", compactionOnly},
+	{"graph/store", "time.Now", "(*governor).explain", compactionOnly},
+	{"graph/store", "time.Until", "(governedFS).Create", compactionOnly},
+	{"graph/store", "time.After", "pause", compactionOnly},
+	{"graph/store", "crypto/rand", "gapAfter", compactionOnly},
+	{"graph/store", "go statement", "(*Store).splitSoon", compactionOnly},
 	{"fsm", "go statement", "(*Residency).joinLoad", "it runs a reader's load, which is concurrent with Apply; Apply never calls it"},
 	{"fsm", "range over a map", "(*Cache).step", "it decides the order in which local files are written; Apply never calls it"},
 	{"fsm/internal/cachedir", "os", "", "a file is used only in place of records with the same stamp and digest"},
 }
+
+const compactionOnly = "it decides when and where tables are compacted, which changes no record; Apply never calls it"
 
 // clockNames holds the names in package time that depend on the system's clock or time zones.
 var clockNames = []string{"Now", "Since", "Until", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker", "Sleep", "Local", "LoadLocation"}
