@@ -15,6 +15,7 @@
 //  6. [Log.ConvertStable] then hands raft.db to hashicorp/raft-boltdb, with a checksum in each value (stable.go). bolt.go
 //     is the format before that, which earlier releases read.
 //  7. [Space] returns the free space on a directory's disk.
+//  8. [Log.Erase] removes the bytes of deleted entries from the files.
 //
 // Invariants: writes are synced before they are acknowledged; the counters never go below zero.
 //

@@ -38,6 +38,10 @@ func deleting(low, high uint64) operation {
 		}}
 }
 
+func erasing(through uint64) operation {
+	return operation{fmt.Sprint("erase to ", through), func(log *Log) error { return log.Erase(through) }, func(*logState) {}}
+}
+
 func setting(key, value string) operation {
 	return operation{"set " + key, func(log *Log) error { return log.Set([]byte(key), []byte(value)) },
 		func(s *logState) { s.values[key] = value }}
@@ -49,17 +53,19 @@ func unchanging(name string, run func(*Log) error) operation {
 
 // history has every kind of write, in each format of the log. An entry of 700 bytes fills a segment.
 var history = []operation{
-	setting(TermKey, "1"), appending(1, 6, 1, 10), deleting(6, 6), deleting(1, 1),
+	setting(TermKey, "1"), appending(1, 6, 1, 10), deleting(6, 6), deleting(1, 1), erasing(1),
 	unchanging("move", (*Log).MoveToSegments),
 	setting(TermKey, "2"), appending(6, 7, 2, 10), deleting(7, 7), appending(7, 7, 3, 700),
 	unchanging("convert", (*Log).ConvertStable),
 	setting(TermKey, "4"), setting("LastVoteCand", "node-2"),
 	appending(8, 9, 4, 10), deleting(9, 9), // within the last segment
 	appending(9, 9, 5, 700), deleting(2, 3), // the head, just after a rotation
+	erasing(3),
 	appending(10, 10, 5, 700), deleting(8, 10), // several segments, just after a rotation
 	appending(8, 9, 6, 10),
 	unchanging("repair", func(log *Log) error { return log.Replace(entryOf(8, 6, 10)) }),
 	deleting(4, 9), appending(100, 101, 7, 10), // a snapshot is installed
+	deleting(100, 100), erasing(100), appending(102, 102, 7, 10),
 }
 
 // fullDiskRun plays the history on a disk that fills up once.
