@@ -35,6 +35,9 @@ func (n *Node) DiskState() reserve.State { return n.config.Disk.State() }
 // CheckDisks returns a *DiskError while data must not grow (R28). A voter that does not answer does not block writes.
 func (n *Node) CheckDisks() error { return n.monitor.CheckDisks() }
 
+// CheckOverwrites returns a *DiskError while data must not be replaced either: see reserve.Reserve.Tight.
+func (n *Node) CheckOverwrites() error { return n.monitor.CheckOverwrites() }
+
 // ClockOff reports whether, at the last survey, this node's clock differed so much from the voters' that it must not lead (R29).
 func (n *Node) ClockOff() bool { return n.monitor.ClockOff() }
 

@@ -15,8 +15,10 @@ func (n *Node) Propose(ctx context.Context, command []byte, term uint64) *propos
 	return n.proposer.Propose(ctx, command, term)
 }
 
-// ProposeAll is Propose for commands that belong together. They enter the log in order, in as few entries as possible.
+// ProposeAll is Propose for commands that belong together. They enter the log in order, in as few entries as possible. While this
+// node's disk is short, large ones may first wait for a snapshot.
 func (n *Node) ProposeAll(ctx context.Context, commands [][]byte, term uint64) []*proposer.Proposal {
+	n.compactor.AwaitRoom(ctx, commands)
 	return n.proposer.ProposeAll(ctx, commands, term)
 }
 

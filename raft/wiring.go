@@ -68,6 +68,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	}, n.life, machine, store, n.engine, n.peers)
 	n.compactor = compaction.New(compaction.Config{
 		DataDir: c.DataDir, Disk: c.Disk, AllowsStableConversion: c.AllowsStableConversion, SnapshotEntries: c.Knobs.SnapshotEntries, Logger: c.Logger,
+		SlowestApplied: n.monitor.SlowestApplied,
 	}, n.life, machine, store, n.engine)
 	return n
 }

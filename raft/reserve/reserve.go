@@ -48,11 +48,13 @@ type Config struct {
 
 // Reserve watches the disk of a data directory. It is safe for concurrent use.
 type Reserve struct {
-	config   Config
-	ctx      context.Context
-	stop     func()
-	watching sync.WaitGroup
-	state    atomic.Value // State
+	config          Config
+	ctx             context.Context
+	stop            func()
+	watching        sync.WaitGroup
+	state           atomic.Value // State
+	compactionBytes atomic.Uint64
+	tight           atomic.Bool
 
 	mu   sync.Mutex
 	held bool // guarded by mu: the ballast exists
@@ -90,7 +92,24 @@ func (r *Reserve) SpareBytes() int64 {
 	if err != nil {
 		return 0
 	}
-	return int64(min(free, 1<<62)) - 3*int64(r.config.SizeBytes)
+	return int64(min(free, 1<<62)) - int64(2*r.config.SizeBytes+max(r.config.SizeBytes, r.compactionBytes.Load()))
+}
+
+// Tight reports whether a short disk has also lost half of the ballast's room, so that the rest is needed to get smaller.
+func (r *Reserve) Tight() bool { return r.tight.Load() }
+
+// SetCompactionBytes sets how much room the store needs to get smaller. If that exceeds the reserve, the disk is Low earlier.
+func (r *Reserve) SetCompactionBytes(sizeBytes uint64) { r.compactionBytes.Store(sizeBytes) }
+
+// AllowsCompaction reports whether a compaction may write more. It may use the ballast, but leaves a quarter of the reserve to the
+// log and the store's flushes.
+func (r *Reserve) AllowsCompaction() bool {
+	free, _, err := r.config.Space(r.config.Dir)
+	if err == nil && free < r.config.SizeBytes/2 {
+		r.check()
+		free, _, err = r.config.Space(r.config.Dir)
+	}
+	return err != nil || free >= r.config.SizeBytes/4 // a disk that is gone fails the write
 }
 
 // Await is for a writer that has found the disk full. It returns true once there is room, false if the node stops first.
@@ -130,6 +149,7 @@ func (r *Reserve) check() State {
 	if err != nil || r.ctx.Err() != nil {
 		return before // a disk that is gone fails the next write
 	}
+	r.tight.Store(free < r.mark(OK)-r.config.SizeBytes/2)
 	now, err := r.adjust(free, before)
 	r.state.Store(now)
 	if now != before {
@@ -160,7 +180,7 @@ func (r *Reserve) adjust(free uint64, before State) (State, error) {
 
 // mark is how much must be free for a disk in a state to count as ok.
 func (r *Reserve) mark(state State) uint64 {
-	mark := r.config.SizeBytes
+	mark := max(r.config.SizeBytes, r.compactionBytes.Load())
 	if !r.held {
 		mark += r.config.SizeBytes
 	}

@@ -25,6 +25,8 @@ const (
 	overdueFactor = 4
 	// trailingBytes is roughly how much log is kept behind a snapshot, for followers that lag slightly.
 	trailingBytes = 64 << 20
+	// shortTrailingBytes is the same while the disk is short.
+	shortTrailingBytes = 8 << 20
 	// minTrailing and maxTrailing bound the same as a number of entries.
 	minTrailing = 128
 	maxTrailing = 1 << 16
@@ -42,6 +44,8 @@ type Config struct {
 	AllowsStableConversion func() bool
 	SnapshotEntries        uint64
 	Logger                 *slog.Logger
+	// SlowestApplied returns the lowest applied index of the other members that replicate the log.
+	SlowestApplied func() uint64
 }
 
 // Machine reports whether the cluster's feature level allows the segmented log format.
@@ -97,7 +101,7 @@ func (c *Compactor) SinceSnapshot() (sizeBytes uint64, overdue bool) {
 
 func (c *Compactor) due() bool {
 	entries, sizeBytes := c.store.Since()
-	return entries >= cmp.Or(c.config.SnapshotEntries, compactEntries) || sizeBytes >= compactBytes || c.requested.Load()
+	return entries >= cmp.Or(c.config.SnapshotEntries, compactEntries) || sizeBytes >= compactBytes || c.requested.Load() || c.crowded()
 }
 
 // adaptTrailing converts trailingBytes into a number of entries, using the mean size of those since the last snapshot.
@@ -109,7 +113,11 @@ func (c *Compactor) adaptTrailing() error {
 	settings := c.engine.Raft().ReloadableConfig()
 	settings.TrailingLogs = cmp.Or(c.config.SnapshotEntries, trailingEntries(entries, sizeBytes))
 	if c.config.Disk.State().Short() {
-		settings.TrailingLogs = protocol.MaxAppendEntries
+		// A member that fell off the log would need room for a snapshot, and its disk is likely as short.
+		last := c.engine.Raft().LastIndex()
+		needed := last - min(last, c.config.SlowestApplied()) + 1
+		least := min(protocol.MaxAppendEntries, 1+shortTrailingBytes*entries/max(1, sizeBytes))
+		settings.TrailingLogs = max(least, min(needed, settings.TrailingLogs))
 	}
 	if err := c.engine.Raft().ReloadConfig(settings); err != nil {
 		return fmt.Errorf("set trailing logs: %w", err)

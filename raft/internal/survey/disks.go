@@ -1,6 +1,9 @@
 package survey
 
-import "fmt"
+import (
+	"fmt"
+	"math"
+)
 
 // DiskError rejects a write that adds data, because a voter is short of disk space (R28).
 type DiskError struct{ Node string }
@@ -23,4 +26,35 @@ func (m *Monitor) CheckDisks() error {
 		}
 	}
 	return nil
+}
+
+// CheckOverwrites is CheckDisks for writes that replace data, whose old copy takes room until it is compacted. They are rejected
+// only once a disk is tight.
+func (m *Monitor) CheckOverwrites() error {
+	if m.tight() {
+		return &DiskError{m.config.Name}
+	}
+	members := m.Last().Members
+	for i := range members {
+		if member := &members[i]; member.Voter && member.diskTight && member.ID != m.config.NodeID {
+			return &DiskError{member.Title()}
+		}
+	}
+	return nil
+}
+
+func (m *Monitor) tight() bool {
+	disk, measured := m.config.Disk.(interface{ Tight() bool })
+	return measured && disk.Tight()
+}
+
+// SlowestApplied returns the lowest applied index of the other healthy members in the last survey; the largest number for none.
+func (m *Monitor) SlowestApplied() uint64 {
+	lowest := uint64(math.MaxUint64)
+	for _, member := range m.Last().Members {
+		if member.ID != m.config.NodeID && member.Healthy() {
+			lowest = min(lowest, member.AppliedIndex)
+		}
+	}
+	return lowest
 }

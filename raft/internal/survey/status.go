@@ -37,7 +37,8 @@ type Member struct {
 	// These are zero if the member did not answer, or runs a release that does not report them.
 	Revision                           string
 	Disk                               reserve.State
-	DiskTotal                          uint64        // bytes
+	DiskTotal                          uint64 // bytes
+	diskTight                          bool
 	ClockOffset                        time.Duration // how far its clock is ahead of this node's
 	CertificateExpiry, AuthorityExpiry time.Time
 
