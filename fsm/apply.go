@@ -41,6 +41,9 @@ type batch struct {
 	clusterChanged, hubChanged      bool
 	ledgerChanged, auditChanged     bool
 	unreadableChanged               bool
+	// overwrites says that a write has done more than create, and deleted which entries have left dead data.
+	overwrites bool
+	deleted    Deletions
 }
 
 // Apply implements hraft.FSM.
@@ -116,6 +119,7 @@ func (b *batch) apply(entry *hraft.Log) []any {
 		}
 		result := b.command(c)
 		result.Index = entry.Index
+		b.noteDeletions(c, result)
 		b.chain(c, raw, result)
 		b.addEvents(c, result)
 		results[i] = result
@@ -280,6 +284,9 @@ func (b *batch) commit() {
 	}
 	if b.hubChanged {
 		hub = b.state.hub.snapshot()
+	}
+	if b.deleted.Last != 0 {
+		m.reclaimer.note(b.deleted)
 	}
 	m.ledgerFeed.record(b.changedTenants, false, func() { m.publish(b.entry, registry, members, books, hub) })
 	if b.ledgerChanged || b.registryChanged || b.clusterChanged {

@@ -29,6 +29,7 @@ func newMachine(config Config) *Machine {
 		config: config, watches: watch.NewTable(), offers: newOffers(), unbuilt: &indexQueue{work: make(chan struct{}, 1)},
 	}
 	m.events = m.watches
+	m.reclaimer = &Reclaimer{machine: m}
 	env := environment{
 		logger: config.Logger, handles: &m.handles, apply: &m.apply, registry: m.Registry,
 		store: func() *store.Store { return m.store },

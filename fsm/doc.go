@@ -28,6 +28,7 @@
 //	Cache        keeps images of large databases on disk, from which Residency loads them quickly
 //	Indexer      builds indexes in the background (R19)
 //	LayerMerger  merges the store layers of multi-part writes in the background
+//	Reclaimer    removes deleted data from the store, the snapshot and the images
 //	Integrity    compares digests, scrubs records and restricts damaged databases (R18)
 //	LedgerFeed   reports which tenants' accounts and usage have changed
 //	Watches      tells waiting requests the outcome of their commands (R10; internal/watch)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -38,6 +39,9 @@ func (m *Machine) DryRun(c *GraphWrite, base, built *graph.Graph) (r *DryRun, er
 	if err != nil {
 		return nil, fmt.Errorf("dry run of a write: %w", err)
 	}
+	if err := m.checkOverwrites(base.Meta(), out); err != nil {
+		return nil, err
+	}
 	if m.FeatureLevel() >= command.LevelSizedWrites {
 		c.Size = &command.Size{Nodes: out.Meta.Nodes, Relationships: out.Meta.Relationships, Bytes: out.Meta.Bytes}
 	}
@@ -48,6 +52,34 @@ func (m *Machine) DryRun(c *GraphWrite, base, built *graph.Graph) (r *DryRun, er
 		out:   out,
 	}, nil
 }
+
+func (m *Machine) checkOverwrites(before graph.Meta, out *graph.Output) error {
+	if m.config.CheckOverwrites == nil {
+		return nil
+	}
+	refused := m.config.CheckOverwrites()
+	if refused == nil {
+		return nil
+	}
+	var stored storedBytes
+	if err := out.WriteTo(&stored); err != nil || out.Meta.Bytes+uint64(stored) <= before.Bytes {
+		return err
+	}
+	return refused
+}
+
+// storedBytes is a graph.Writer that adds up the records of nodes and relationships.
+type storedBytes uint64
+
+// Set implements graph.Writer.
+func (n *storedBytes) Set(kind store.Kind, _, value []byte) {
+	if kind == store.Node || kind == store.Relationship {
+		*n += storedBytes(len(value))
+	}
+}
+
+// Delete implements graph.Writer.
+func (*storedBytes) Delete(store.Kind, []byte) {}
 
 // offerKey identifies the version that a write will produce. It includes the database, because stamps are unique only
 // within one.

@@ -9,6 +9,9 @@ import (
 	"github.com/hivellm/nexus/graph/store"
 )
 
+// snapshotsName is the name of the snapshots' directory in that of the machine.
+const snapshotsName = "snapshots"
+
 // Open opens the machine in its directory, or creates an empty one, and reads only what Raft needs before it applies
 // anything. [Machine.Load] reads the rest in a goroutine while Raft elects a leader, which takes longer than reading
 // ten thousand tenants.
@@ -29,7 +32,7 @@ func Open(config Config) (*Machine, error) {
 		return nil, fmt.Errorf("create the state machine's directory: %w", err)
 	}
 	var err error
-	if m.snapshots, err = snapshot.Open(files, files.Join(config.Dir, "snapshots"), m.snapshotDamaged); err != nil {
+	if m.snapshots, err = snapshot.Open(files, files.Join(config.Dir, snapshotsName), m.snapshotDamaged); err != nil {
 		return nil, err
 	}
 	m.live = store.NewLive(config.Dir, m.config.Store)
@@ -39,6 +42,7 @@ func Open(config Config) (*Machine, error) {
 	if err != nil {
 		return nil, err
 	}
+	m.reclaimer.live.Store(m.store)
 	applied, _ := m.store.Applied()
 	m.publish(applied, nil, m.state.members.Copy(), m.state.ledger.snapshot(), m.state.hub.snapshot()) // only the members are usable until Load succeeds
 	m.watches.EndAll(OutcomeSnapshot, m.state.clock.term)                                              // there are no watches yet: this sets the term

@@ -46,7 +46,15 @@ func (s *machineSnapshot) Persist(sink hraft.SnapshotSink) error {
 }
 
 func (s *machineSnapshot) checkpoint(dir string) (snapshot.Header, error) {
-	m := s.machine
+	header, err := s.machine.checkpointBy((*store.Store).Checkpoint, dir)
+	if err == nil && header.Applied < s.index {
+		err = fmt.Errorf("the checkpoint is at index %d, but the snapshot needs index %d: the store was not flushed", header.Applied, s.index)
+	}
+	return header, err
+}
+
+// checkpointBy makes a checkpoint of the live store with one of its methods.
+func (m *Machine) checkpointBy(method func(*store.Store, string) (index, term uint64, err error), dir string) (snapshot.Header, error) {
 	m.handles.RLock()
 	defer m.handles.RUnlock()
 	if m.store == nil {
@@ -55,12 +63,9 @@ func (s *machineSnapshot) checkpoint(dir string) (snapshot.Header, error) {
 	if why := m.StoreUnreadable(); why != nil {
 		return snapshot.Header{}, fmt.Errorf("this node has no readable store to make a snapshot of: %w", why)
 	}
-	applied, term, err := m.store.Checkpoint(dir)
+	applied, term, err := method(m.store, dir)
 	if err != nil {
 		return snapshot.Header{}, err
-	}
-	if applied < s.index {
-		return snapshot.Header{}, fmt.Errorf("the checkpoint is at index %d, but the snapshot needs index %d: the store was not flushed", applied, s.index)
 	}
 	return snapshot.Header{Applied: applied, AppliedTerm: term, ClusterID: m.ClusterID(), Epoch: m.Epoch()}, nil
 }
@@ -172,6 +177,8 @@ func (m *Machine) replaceStore(fresh *store.Store, st *state) {
 	m.unreadableErr.Store(nil)
 	m.residency.clear()
 	applied, _ := fresh.Applied()
+	m.reclaimer.live.Store(fresh)
+	m.reclaimer.note(Deletions{Last: applied, Replaced: true})
 	m.offers.drop()
 	m.integrity.voted.forget()
 	m.unbuilt.databases = nil // the queued index builds belong to the old store

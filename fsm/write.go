@@ -142,9 +142,11 @@ type outcome struct {
 // other databases share its quotas.
 func (b *batch) evaluate(d *database, c *GraphWrite, on writeBase) (outcome, error) {
 	if d.lost {
+		b.overwrites = true
 		return statedOutcome(on.meta, c), nil
 	}
 	out, resident, err := b.compute(d, c, on)
+	b.overwrites = b.overwrites || err != nil || !onlyCreates(c, on.meta, out.Meta)
 	var limit *graph.LimitError
 	switch {
 	case err == nil:

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	hraft "github.com/hashicorp/raft"
@@ -32,6 +33,10 @@ type Store struct {
 	dir   string
 	// damaged is called with the name of a damaged file of a Raft snapshot that was about to be streamed.
 	damaged func(file string)
+
+	// finished counts the changes of the newest snapshot. renewed and received are the sequence numbers of the last snapshot that
+	// Renew made, and of the last that came from another node, which the machine may still have to restore.
+	finished, renewed, received atomic.Uint64
 
 	mu                sync.Mutex
 	sequence          uint64         // guarded by mu: the last sequence number used in a snapshot id
@@ -176,6 +181,8 @@ func (s *Store) Create(version hraft.SnapshotVersion, index, term uint64, config
 
 // List implements hraft.SnapshotStore. The newest snapshot is first.
 func (s *Store) List() ([]*hraft.SnapshotMeta, error) {
+	s.mu.Lock() // or a snapshot could be reaped while it is read
+	defer s.mu.Unlock()
 	list, err := s.metas()
 	if err != nil {
 		return nil, err
@@ -262,11 +269,11 @@ func (s *Store) Forget(newest *hraft.SnapshotMeta, firstLogIndex, lastLogIndex u
 	return true, s.files.SyncDir(s.dir)
 }
 
-// reapDamaged removes the snapshots that were set aside. The caller holds mu.
+// reapDamaged removes the snapshots that were set aside, and what an interrupted reap has left. The caller holds mu.
 func (s *Store) reapDamaged() error {
 	names, err := s.files.List(s.dir)
 	for _, name := range names {
-		if strings.HasPrefix(name, damagedPrefix) {
+		if strings.HasPrefix(name, damagedPrefix) || s.halfReaped(name) {
 			err = errors.Join(err, s.files.Remove(s.path(name)))
 		}
 	}
@@ -420,6 +427,10 @@ func (k *Sink) finish() error {
 		return err
 	}
 	s := k.store
+	defer s.finished.Add(1)
+	if !k.adopted {
+		s.received.Store(k.meta.Sequence)
+	}
 	if err := s.files.Rename(k.temporary, s.path(k.ID())); err != nil {
 		return err
 	}
