@@ -16,6 +16,9 @@ const (
 var freeBytes = map[reserve.State]uint64{reserve.OK: diskBytes / 2, reserve.Low: reserveBytes / 4, reserve.Full: 0}
 
 func (n *Node) diskSpace(string) (free, total uint64, err error) {
+	if n.FreeBytes != nil {
+		return n.FreeBytes(), diskBytes, nil
+	}
 	return n.freeBytes.Load(), diskBytes, nil
 }
 

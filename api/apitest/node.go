@@ -36,6 +36,8 @@ type Node struct {
 	MemoryBudgetBytes uint64
 	// Store configures the machine's store. Change it between Stop and Restart.
 	Store fsm.StoreOptions
+	// FreeBytes measures the disk in the place of SetDisk, unless it is nil. Change it between Stop and Restart.
+	FreeBytes func() uint64
 
 	t           testing.TB
 	cluster     *Cluster

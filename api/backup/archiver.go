@@ -56,6 +56,9 @@ type Archiver struct {
 // NewArchiver returns an archiver that does nothing before Run.
 func NewArchiver(config ArchiverConfig) *Archiver { return &Archiver{config: config} }
 
+// Archived returns the last index that is known to be in the archive. Safe for concurrent use.
+func (a *Archiver) Archived() uint64 { return a.archived.Load() }
+
 // Behind returns how many applied entries are not in the archive yet. Safe for concurrent use.
 func (a *Archiver) Behind() uint64 {
 	applied := a.config.Machine.Applied()

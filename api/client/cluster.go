@@ -92,3 +92,13 @@ func (c Cluster) Invite(ctx context.Context, request types.InvitationRequest) (t
 func (c Cluster) InvitationSettings(ctx context.Context) (types.InvitationSettings, error) {
 	return get[types.InvitationSettings](ctx, c.client, "/cluster/invitations/settings")
 }
+
+// Erasure tells how far the nodes have removed deleted data from their disks.
+func (c Cluster) Erasure(ctx context.Context) (types.Erasure, error) {
+	return get[types.Erasure](ctx, c.client, "/cluster/erasure")
+}
+
+// Erase makes the nodes begin that now. Repeat it with the index of its result until that is done.
+func (c Cluster) Erase(ctx context.Context, request types.ErasureRequest) (types.Erasure, error) {
+	return doJSON[types.Erasure](ctx, c.client, Request{Method: http.MethodPost, Path: "/cluster/erasure"}, request)
+}

@@ -43,6 +43,7 @@ var checks = []struct {
 	{name: "snapshots", examined: checkSnapshot},
 	{name: "archive", examined: checkArchive},
 	{name: "backups", examined: checkBackups},
+	{name: "erasure", examined: checkErasure},
 	{name: "hub", cluster: checkHub},
 	{name: "settings", cluster: checkSettings},
 	{name: "versions", cluster: checkVersions},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/reserve"
@@ -21,7 +22,7 @@ type world struct {
 
 // complaints returns all findings that are not ok after a change.
 func complaints(t *testing.T, change func(*world)) (text string) {
-	w := world{e: examination{Host: Host{MaxFiles: 65536}, Compared: true}}
+	w := world{e: examination{Host: Host{MaxFiles: 65536}, Compared: true, Erasure: &types.NodeErasure{}}}
 	w.Leader, w.level, w.hub.State, w.examined = "n1", 7, hivehub.StateFresh, map[string]examination{}
 	for _, id := range []string{"n1", "n2", "n3"} {
 		w.Members = append(w.Members, raft.Member{ID: id, Voter: true, State: raft.StateAlive, Level: 7, Version: "1", DiskFree: 500, DiskTotal: 1000})
@@ -76,6 +77,10 @@ func TestChecks_NameEachFault(t *testing.T) {
 		}},
 		{"warning lag n1: receives a snapshot at 2.0 MiB/s, about 1m0s left", func(w *world) {
 			w.m.State, w.m.Progress = raft.StateSuspect, &raft.Progress{BytesPerSecond: 2 << 20, Left: time.Minute}
+		}},
+		{"warning erasure n1: it is starting, or runs a release", func(w *world) { w.e.Erasure = nil }},
+		{"warning erasure n1: overdue since 2027-01-31T12:00:00Z: it waits for n2", func(w *world) {
+			w.e.Erasure = &types.NodeErasure{Deadline: &now, Overdue: true, WaitsFor: "n2"}
 		}},
 		{"warning disks n1", func(w *world) { w.m.DiskFree = 100 }},
 		{"writes that add data are refused\nfailure disks n1", func(w *world) { w.m.Disk = reserve.Low }},

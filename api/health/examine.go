@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft/reserve"
@@ -40,6 +41,7 @@ type examination struct {
 	ArchiveError  string
 	ArchiveBehind uint64
 	Backups       backupFacts
+	Erasure       *types.NodeErasure // nil from an earlier release
 
 	Reports hivehub.ReportFaults // zero unless this node leads
 	Hub     control.Faults       // likewise
@@ -90,7 +92,7 @@ func (m *Monitor) serveExamination(ctx context.Context, _ string, _ []byte) ([]b
 
 func (m *Monitor) examine(ctx context.Context) examined {
 	c := m.config
-	e := examination{Stale: c.Gate.Stale(), AuditFails: c.Audit != nil && c.Audit.Check() != nil, Backups: m.backupFacts()}
+	e := examination{Stale: c.Gate.Stale(), AuditFails: c.Audit != nil && c.Audit.Check() != nil, Backups: m.backupFacts(), Erasure: m.erasureStatus()}
 	if c.Host != nil {
 		e.Host = c.Host()
 	}

@@ -34,6 +34,8 @@ func (m *Monitor) Collect(out chan<- prometheus.Metric) {
 		g.add("nexus_archive_behind_entries", "Applied log entries that are not in backup.archive_dir yet.", float64(archiver.Behind()))
 	}
 	g.backups(m.backupFacts())
+	erasure := m.erasureStatus()
+	g.flag("nexus_erasure_overdue", "1 while deleted data is on this node's disk for longer than erasure.deadline.", erasure != nil && erasure.Overdue)
 	for _, member := range status.Members {
 		if member.ID == node.Self().ID {
 			g.own(status, member)

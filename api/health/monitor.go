@@ -47,12 +47,14 @@ type Monitor struct {
 	config   Config
 	archiver atomic.Pointer[backup.Archiver] // nil without an archive
 	backups  atomic.Pointer[func() Backups]  // nil without a target
+	eraser   atomic.Pointer[Eraser]          // nil while the node starts
 }
 
-// New returns a monitor and registers its call.
+// New returns a monitor and registers its calls.
 func New(c Config) *Monitor {
 	m := &Monitor{config: c}
 	c.Node.HandleCall(methodExamine, tenancy.FunctionPeerStatus, m.serveExamination)
+	c.Node.HandleCall(methodErase, tenancy.FunctionPeerForward, m.serveErase)
 	return m
 }
 

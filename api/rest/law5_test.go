@@ -106,6 +106,8 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"role":"leader"`) }}, true
 	case "GET /cluster/digest":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"tenant_id":"`+w.tenantA+`"`) }}, true
+	case "GET /cluster/erasure", "POST /cluster/erasure":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"erased_through":`) }}, true
 	case "GET /cluster/limits":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"max_database_bytes":`) }}, true
 	case "PATCH /cluster/limits":

@@ -136,6 +136,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write its log archive"
           runbook: docs/observability/RUNBOOKS.md#nexusarchivefailing
+      - alert: NexusErasureOverdue
+        expr: nexus_erasure_overdue == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} holds deleted data past its deadline"
+          runbook: docs/observability/RUNBOOKS.md#nexuserasureoverdue
       - alert: NexusBackupFailing
         expr: nexus_backup_failing == 1
         for: 5m

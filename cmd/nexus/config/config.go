@@ -20,10 +20,11 @@ const (
 
 // Defaults.
 const (
-	DefaultMaxBodyBytes  = 16 << 20
-	DefaultMaxStaleness  = 10 * time.Second
-	DefaultTimeoutFactor = 1.0
-	DefaultAuditBytes    = 1 << 30
+	DefaultMaxBodyBytes    = 16 << 20
+	DefaultMaxStaleness    = 10 * time.Second
+	DefaultErasureDeadline = 24 * time.Hour
+	DefaultTimeoutFactor   = 1.0
+	DefaultAuditBytes      = 1 << 30
 	// DefaultStandaloneListen and DefaultStandaloneName apply to standalone nodes.
 	DefaultStandaloneListen = "127.0.0.1:15474"
 	DefaultStandaloneName   = "standalone"
@@ -60,6 +61,8 @@ type Config struct {
 	Log          Log
 	// DiskReserve is the disk space that is kept in reserve, in bytes; 0 = the default of raft/reserve.
 	DiskReserve int64
+	// ErasureDeadline is how long deleted data may stay on the disk; 0 = the default.
+	ErasureDeadline time.Duration
 	// HealthListen is the address for balancers' checks; "" for none.
 	HealthListen string
 	// OAuth says which access tokens are accepted; see OAuthSettings.
@@ -216,14 +219,15 @@ func (c *Config) File() string { return c.file }
 
 func defaults() *Config {
 	return &Config{
-		Mode:          ModeCluster,
-		HTTP:          HTTP{MaxBodyBytes: DefaultMaxBodyBytes},
-		TimeoutFactor: DefaultTimeoutFactor,
-		Backup:        Backup{Retention: 7 * 24 * time.Hour, Archive: true, ArchiveRetention: 7 * 24 * time.Hour},
-		ReadLease:     true,
-		LoadCSV:       query.FileSettings{MaxBytes: query.DefaultFileBytes, Timeout: query.DefaultFileTimeout},
-		MaxStaleness:  DefaultMaxStaleness,
-		Audit:         Audit{Enabled: true, MaxBytes: DefaultAuditBytes},
-		Log:           Log{Level: "info", Format: "text", SlowQuery: time.Second},
+		Mode:            ModeCluster,
+		HTTP:            HTTP{MaxBodyBytes: DefaultMaxBodyBytes},
+		TimeoutFactor:   DefaultTimeoutFactor,
+		Backup:          Backup{Retention: 7 * 24 * time.Hour, Archive: true, ArchiveRetention: 7 * 24 * time.Hour},
+		ReadLease:       true,
+		LoadCSV:         query.FileSettings{MaxBytes: query.DefaultFileBytes, Timeout: query.DefaultFileTimeout},
+		MaxStaleness:    DefaultMaxStaleness,
+		ErasureDeadline: DefaultErasureDeadline,
+		Audit:           Audit{Enabled: true, MaxBytes: DefaultAuditBytes},
+		Log:             Log{Level: "info", Format: "text", SlowQuery: time.Second},
 	}
 }

@@ -20,6 +20,7 @@ func (c *Config) Shared() map[string]any {
 	hub := c.HiveHub
 	values := map[string]any{
 		"auth.max_staleness":  c.MaxStaleness.String(),
+		"erasure.deadline":    cmp.Or(c.ErasureDeadline, DefaultErasureDeadline).String(),
 		"http.max_body_bytes": sizeText(c.HTTP.MaxBodyBytes),
 		"memory.budget":       sizeText(c.MemoryBudget),
 		"raft.read_lease":     c.ReadLease,

@@ -41,6 +41,7 @@ var actions = []action{
 	{"schema", "schema", 8, command.LevelOperations, changeSchema},
 	{"churn", "bulk", 3, 0, churn},
 	{"large-write", "bulk", 1, command.LevelLargeWrites, writeLarge},
+	{"erase", "bulk", 2, 0, erase},
 	{"ingest", "imports", 2, command.LevelOperations, ingest},
 	{"import", "imports", 4, command.LevelOperations, beginImport},
 	{"import-resume", "imports", 3, command.LevelOperations, resumeImport},

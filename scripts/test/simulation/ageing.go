@@ -51,7 +51,11 @@ func checkAgeing(s step, c *cell) {
 	if len(tenants) == 0 {
 		return
 	}
-	memory, disk := costs(s.world, c)
+	memory, _ := costs(s.world, c)
+	if s.churned {
+		s.at(c.hosts...).must("cluster", "erase")
+	}
+	_, disk := costs(s.world, c)
 	b := createBackup(s, c, "full")
 	fresh := openBeside(s, b, false)
 	freshMemory, freshDisk := costs(s.world, fresh)
@@ -59,7 +63,7 @@ func checkAgeing(s step, c *cell) {
 	if !(s.churned && s.avoid(deadPages)) && memory > 2*freshMemory+memorySlack {
 		s.fail("ageing", "the memory of %s is %d bytes, and that of a fresh copy %d", c, memory, freshMemory)
 	}
-	if !(s.churned && s.avoid(erasedDataStays)) && len(s.erased) == 0 && disk > 2*freshDisk+diskSlack {
+	if disk > 2*freshDisk+diskSlack {
 		s.fail("erasure", "the store of %s has %d bytes, and that of a fresh copy %d", c, disk, freshDisk)
 	}
 	charged := func(t *tenant) uint64 {
@@ -74,14 +78,27 @@ func checkAgeing(s step, c *cell) {
 
 // checkErasure checks that no node has data which was deleted more than a day ago.
 func checkErasure(w *world) {
-	if len(w.erased) == 0 || w.avoid(erasedDataStays) {
+	if len(w.erased) == 0 {
 		return
 	}
 	time.Sleep(time.Minute)
+	checkErased(w)
+}
+
+// erase has the operator erase all that is deleted, in every cell.
+func erase(s step) {
+	s.repair()
+	for _, c := range s.cells {
+		s.at(c.hosts...).must("cluster", "erase")
+	}
+	checkErased(s.world)
+}
+
+func checkErased(w *world) {
 	for _, h := range w.hosts() {
 		eachFile(w, h.Dir, func(path string, content []byte) {
 			if slices.ContainsFunc(w.erased, func(text string) bool { return bytes.Contains(content, []byte(text[:32])) }) {
-				w.fail("erasure", "%s has data that was deleted days ago", path)
+				w.fail("erasure", "%s has data that should be erased", path)
 			}
 		})
 	}

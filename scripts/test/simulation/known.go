@@ -19,7 +19,6 @@ type Fault struct {
 var (
 	deadPages              = Fault{"deleted_nodes_keep_memory", `^ageing: the memory`}
 	namesNeverFreed        = Fault{"names_never_freed", `^ageing: the quota`}
-	erasedDataStays        = Fault{"erased_data_stays", `^erasure:`}
 	unrestorableTenant     = Fault{"tenant_cannot_be_restored", `an equivalent \w+ exists already`}
 	clockStepCutsRestore   = Fault{"clock_step_cuts_restore", `^backup: .* differs`}
 	logTimeRunsAhead       = Fault{"clock_step_stops_commits", `^progress: a write .*(UNKNOWN_OUTCOME|NO_LEADER|too old)`}
@@ -46,7 +45,7 @@ var (
 
 // Known lists them.
 var Known = []Fault{
-	deadPages, namesNeverFreed, erasedDataStays, unrestorableTenant, clockStepCutsRestore, logTimeRunsAhead, logTimeLags,
+	deadPages, namesNeverFreed, unrestorableTenant, clockStepCutsRestore, logTimeRunsAhead, logTimeLags,
 	secondOwner, cellsCannotRejoin, removedCellServes, lostTenantServedEmpty, readyButServesNobody, standaloneCopyFails,
 	operatorKeySurvives, importDoubles, moveForgetsMonths, usageUnbilled, copyLeavesRegion, loneUserNeverSuspended,
 	drainDropsRetained, drainHidesReason, frozenNodeHangs, leftCellIgnoresHub, graceFollowsLogTime, restoredHomeLags,

@@ -117,6 +117,9 @@ func (k *Keeper) update(change func(*view)) {
 	}
 }
 
+// Archived returns the last index that is known to be in the target's log. It is safe for concurrent use.
+func (k *Keeper) Archived() uint64 { return k.view().head.Index }
+
 // Status tells what can be restored from the target. It sends no request and is safe for concurrent use.
 func (k *Keeper) Status() health.Backups {
 	v := k.view()

@@ -103,7 +103,7 @@ func (p *program) doctorCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "doctor",
 		Short: "Check the cluster and every node, and say how to repair what is wrong",
-		Long: "Checks quorum, lag, disks, clocks, certificates, snapshots, the log archive, the hub, settings, versions, the stored bytes,\n" +
+		Long: "Checks quorum, lag, disks, clocks, certificates, snapshots, the log archive, erasure, the hub, settings, versions, the stored bytes,\n" +
 			"digests and the systems' limits. It needs one node that responds, and no quorum. Exit code: 0 all ok, 8 warnings, 1 failures, 5 no node reached.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -59,6 +59,8 @@ func (n *Node) runBackups(ctx context.Context, settings config.Backup) {
 		})
 		monitor.WatchArchive(archiver)
 		defer monitor.WatchArchive(nil)
+		n.archiver.Store(archiver)
+		defer n.archiver.Store(nil)
 		running.Go(func() { archiver.Run(ctx) })
 	}
 	if settings.Target != "" {
@@ -78,7 +80,9 @@ func (n *Node) keepTarget(ctx context.Context, settings config.Backup) {
 			c.Node, c.Logger = backedNode{n}, n.logger
 			keeper := autobackup.New(c)
 			n.service.Health().WatchBackups(keeper.Status)
+			n.keeper.Store(keeper)
 			keeper.Run(ctx)
+			n.keeper.Store(nil)
 			return
 		}
 		n.logger.Error("backups cannot start", "error", err)

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"github.com/hivellm/nexus/cmd/nexus/internal/reclaim"
 	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/raft/reserve"
 )
@@ -13,10 +14,11 @@ type diskWaiter struct {
 	*reserve.Reserve
 	command *supervise.Supervisor // nil in a serving node
 	dir     string
+	space   *reclaim.Space
 }
 
 func (n *Node) diskWaiter(ctx context.Context, dir string) diskWaiter {
-	return diskWaiter{n.reserve, supervise.From(ctx), dir}
+	return diskWaiter{n.reserve, supervise.From(ctx), dir, n.space}
 }
 
 // Await is for a writer that has found the disk full.
@@ -24,5 +26,6 @@ func (d diskWaiter) Await() bool {
 	if d.command != nil {
 		d.command.DiskFull(d.dir)
 	}
+	d.space.Release()
 	return d.Reserve.Await()
 }

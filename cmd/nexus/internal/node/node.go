@@ -14,6 +14,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/backup"
 	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/members"
@@ -22,6 +23,8 @@ import (
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/inspect"
+	"github.com/hivellm/nexus/cmd/nexus/internal/autobackup"
+	"github.com/hivellm/nexus/cmd/nexus/internal/reclaim"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
@@ -58,6 +61,12 @@ type Node struct {
 	shared   func(*config.Config) (members.Settings, error)
 	// backupSecret is the secretDigest with which the backups were started. Only followHangups uses it.
 	backupSecret [sha256.Size]byte
+	// archiver and keeper are those that run, or nil.
+	archiver atomic.Pointer[backup.Archiver]
+	keeper   atomic.Pointer[autobackup.Keeper]
+
+	space  *reclaim.Space
+	eraser *reclaim.Eraser // nil in a command that has opened a stopped node
 
 	reserve       *reserve.Reserve
 	journal       inspect.Journal

@@ -15,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/internal/reclaim"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
 	"github.com/hivellm/nexus/fsm"
@@ -71,7 +72,9 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 	if err != nil {
 		return err
 	}
+	n.space = reclaim.NewSpace(n.reserve, n.logger)
 	waiter := n.diskWaiter(ctx, c.DataDir)
+	storeOptions := n.prepareStore(c, waiter)
 	fatal := func(index uint64, err error) {
 		if waiter.command != nil { // it has no log
 			waiter.command.Fail(fmt.Errorf("the node in %s cannot continue at index %d: %w", c.DataDir, index, err))
@@ -93,11 +96,14 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 	}
 	n.machine, err = fsm.Open(overridden(fsm.Config{
 		Dir: filepath.Join(c.DataDir, provision.FolderMachine), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
-		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries, Cache: cache,
-		Store: n.env.Store.OnDiskFull(func() { waiter.Await() }),
+		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries, Cache: cache, Store: storeOptions,
+		CheckOverwrites: func() error { return n.raft.CheckOverwrites() }, // Raft is open before the first write
 	}, n.env.Overrides.Machine))
 	if err != nil {
 		return fmt.Errorf("open the state machine: %w", err)
+	}
+	if waiter.command == nil {
+		n.openEraser(c)
 	}
 	go n.machine.Load()
 	n.logger.Info("store opened", "store_index", n.machine.Applied())

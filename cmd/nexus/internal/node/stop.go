@@ -38,6 +38,9 @@ func (n *Node) Stop(ctx context.Context) error {
 		n.machine.Cache().SaveAll(ctx.Err)
 		cancel()
 	}
+	if n.eraser != nil && n.started.Load() {
+		n.eraser.Close()
+	}
 	if n.machine != nil {
 		faults = append(faults, n.machine.Close())
 	}

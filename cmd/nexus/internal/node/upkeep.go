@@ -29,6 +29,11 @@ func (n *Node) startUpkeep(c *config.Config, r Reloading, hangups <-chan os.Sign
 	}
 	running.Go(func() { n.watchFiles(ctx, c) })
 	running.Go(func() { n.followHangups(ctx, c, r, hangups) })
+	if n.eraser != nil {
+		n.service.Health().WatchErasure(n.eraser)
+		running.Go(func() { n.space.Run(ctx) })
+		running.Go(func() { n.eraser.Run(ctx, n.raft) })
+	}
 }
 
 // followHangups runs the backups, and reloads certificates and settings on each SIGHUP.
