@@ -29,18 +29,28 @@ func (m *Monitor) CheckDisks() error {
 }
 
 // CheckOverwrites is CheckDisks for writes that replace data, whose old copy takes room until it is compacted. They are rejected
-// only once a disk is tight.
+// only while the quorum depends on a voter whose disk is tight.
 func (m *Monitor) CheckOverwrites() error {
-	if m.tight() {
-		return &DiskError{m.config.Name}
-	}
-	members := m.Last().Members
+	members, voters, roomy, named := m.Last().Members, 0, 0, ""
 	for i := range members {
-		if member := &members[i]; member.Voter && member.diskTight && member.ID != m.config.NodeID {
-			return &DiskError{member.Title()}
+		member := &members[i]
+		if !member.Voter {
+			continue
+		}
+		tight := member.diskTight
+		if voters++; member.ID == m.config.NodeID {
+			tight = m.tight()
+		}
+		if tight {
+			named = member.Title()
+		} else if member.Healthy() {
+			roomy++
 		}
 	}
-	return nil
+	if named == "" || roomy > voters/2 {
+		return nil
+	}
+	return &DiskError{named}
 }
 
 func (m *Monitor) tight() bool {

@@ -174,11 +174,13 @@ func TestSpace_ANodeStartsOnAFullDisk(t *testing.T) {
 	}
 }
 
-func TestSpace_OverwritesStopBeforeTheRoomToShrinkIsGone(t *testing.T) {
+func TestSpace_OverwritesStopBeforeTheyCostTheQuorum(t *testing.T) {
 	inVirtualTime(t, 3, apitest.Options{}, func(t *testing.T, s service) {
 		s.run("CREATE (:Person {text: 'aaaa'})")
 		s.Follower(t).SetDisk(t, reserve.Low)
 		apitest.WaitFor(t, "the leader to notice", func() bool { return s.Leader(t).Raft.CheckDisks() != nil })
+		s.run("MATCH (p:Person) SET p.text = 'cccc'") // the other two are a quorum
+		s.Leader(t).SetDisk(t, reserve.Low)
 		answer := s.Leader(t).Do("POST", "/cypher", s.key, `{"query":"MATCH (p:Person) SET p.text = 'bbb'"}`)
 		if answer.Code != http.StatusServiceUnavailable || !strings.Contains(answer.Body.String(), "short of disk space") {
 			t.Errorf("an overwrite gets %d %s", answer.Code, answer.Body)
