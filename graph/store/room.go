@@ -180,6 +180,14 @@ func (f governedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.Fil
 	return governedFile{file, g, c}, nil
 }
 
+// GetDiskUsage implements vfs.FS. Pebble widens a compaction up to half of the free space, which would join the parts of a split.
+func (f governedFS) GetDiskUsage(path string) (vfs.DiskUsage, error) {
+	if f.governor.starvedUntil.Load() != nil {
+		return vfs.DiskUsage{}, nil
+	}
+	return f.FS.GetDiskUsage(path)
+}
+
 type governedFile struct {
 	vfs.File
 	governor *governor

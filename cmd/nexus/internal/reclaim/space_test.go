@@ -49,6 +49,10 @@ func (d *smallDisk) usedBytes() (sum int64) {
 
 func (d *smallDisk) freeBytes() uint64 { return uint64(max(0, d.sizeBytes.Load()-d.usedBytes())) }
 
+func (d *smallDisk) GetDiskUsage(string) (vfs.DiskUsage, error) {
+	return vfs.DiskUsage{AvailBytes: d.freeBytes(), TotalBytes: uint64(d.sizeBytes.Load()), UsedBytes: uint64(d.usedBytes())}, nil
+}
+
 func (d *smallDisk) leave(freeBytes int64) {
 	d.sizeBytes.Store(d.usedBytes() + freeBytes)
 	d.credit.Store(0)
