@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
-	"io"
 	"io/fs"
 	"log/slog"
 	"net/http"
@@ -240,9 +239,14 @@ func TestEraser_WaitsForAnAbsentMemberWhileTheDeadlineAllows(t *testing.T) {
 }
 
 func TestEraser_WaitsForTheArchive(t *testing.T) {
-	// The compressor of backups is shared, and would belong to the first bubble that uses it.
+	// The compressor and decompressor of backups are shared, and would belong to the first bubble that uses them.
 	outside := apitest.Start(t, 1).Nodes[0]
-	must(t, backup.Write(io.Discard, outside.Machine, tenancy.ID{}, time.Now))
+	var written bytes.Buffer
+	must(t, backup.Write(&written, outside.Machine, tenancy.ID{}, time.Now))
+	reader, err := backup.NewReader(&written)
+	must(t, err)
+	err = (&backup.Restore{Put: func(_, _ []byte) error { return nil }}).Read(reader)
+	must(t, err)
 	outside.Stop(t)
 	for _, setting := range []string{"backup.archive_dir", "backup.target"} {
 		t.Run(setting, func(t *testing.T) {
