@@ -1,6 +1,9 @@
 package survey
 
-import "fmt"
+import (
+	"fmt"
+	"math"
+)
 
 // DiskError rejects a write that adds data, because a voter is short of disk space (R28).
 type DiskError struct{ Node string }
@@ -23,4 +26,45 @@ func (m *Monitor) CheckDisks() error {
 		}
 	}
 	return nil
+}
+
+// CheckOverwrites is CheckDisks for writes that replace data, whose old copy takes room until it is compacted. They are rejected
+// only while the quorum depends on a voter whose disk is tight.
+func (m *Monitor) CheckOverwrites() error {
+	members, voters, roomy, named := m.Last().Members, 0, 0, ""
+	for i := range members {
+		member := &members[i]
+		if !member.Voter {
+			continue
+		}
+		tight := member.diskTight
+		if voters++; member.ID == m.config.NodeID {
+			tight = m.tight()
+		}
+		if tight {
+			named = member.Title()
+		} else if member.Healthy() {
+			roomy++
+		}
+	}
+	if named == "" || roomy > voters/2 {
+		return nil
+	}
+	return &DiskError{named}
+}
+
+func (m *Monitor) tight() bool {
+	disk, measured := m.config.Disk.(interface{ Tight() bool })
+	return measured && disk.Tight()
+}
+
+// SlowestApplied returns the lowest applied index of the other healthy members in the last survey; the largest number for none.
+func (m *Monitor) SlowestApplied() uint64 {
+	lowest := uint64(math.MaxUint64)
+	for _, member := range m.Last().Members {
+		if member.ID != m.config.NodeID && member.Healthy() {
+			lowest = min(lowest, member.AppliedIndex)
+		}
+	}
+	return lowest
 }

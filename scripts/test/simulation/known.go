@@ -17,7 +17,6 @@ type Fault struct {
 
 // The exclusions.
 var (
-	erasedDataStays        = Fault{"erased_data_stays", `^erasure:`}
 	logTimeRunsAhead       = Fault{"clock_step_stops_commits", `^progress: a write .*(UNKNOWN_OUTCOME|NO_LEADER|too old)`}
 	graceFollowsLogTime    = Fault{"grace_follows_log_time", `^credential:`}
 	logTimeLags            = Fault{"log_time_lags", `^month:`}
@@ -42,7 +41,7 @@ var (
 
 // Known lists them.
 var Known = []Fault{
-	erasedDataStays, logTimeRunsAhead, logTimeLags,
+	logTimeRunsAhead, logTimeLags,
 	secondOwner, cellsCannotRejoin, removedCellServes, lostTenantServedEmpty, readyButServesNobody, standaloneCopyFails,
 	operatorKeySurvives, importDoubles, moveForgetsMonths, usageUnbilled, copyLeavesRegion, loneUserNeverSuspended,
 	drainDropsRetained, drainHidesReason, frozenNodeHangs, leftCellIgnoresHub, graceFollowsLogTime, restoredHomeLags,
