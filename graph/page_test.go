@@ -7,6 +7,28 @@ import (
 	"pgregory.net/rapid"
 )
 
+// TestSpine_FindsPages uses ids that are far apart, up to the highest, on pages of their own and then merged.
+func TestSpine_FindsPages(t *testing.T) {
+	var s idSet
+	ids := []uint64{0, setSize - 1, setSize, fan*setSize - 1, fan * setSize, 70_000, 1 << 20, 1 << 32, 1 << 47, maxID - 1}
+	for _, id := range ids {
+		s.add(id, 1)
+	}
+	for _, pages := range []uint32{9, 2} {
+		var found []uint64
+		c := setCursor{set: &s}
+		for id, ok := c.next(); ok; id, ok = c.next() {
+			if found = append(found, id); !s.has(id) || s.has(id+2) {
+				t.Errorf("%d is missing, or %d is found", id, id+2)
+			}
+		}
+		if !slices.Equal(found, ids) || s.pages.pages != pages {
+			t.Errorf("found %v on %d pages, want %v on %d", found, s.pages.pages, ids, pages)
+		}
+		compactSpine(&s.pages, 1, true)
+	}
+}
+
 // TestPacked_KeepsRecords replaces records of every size, inline and large, in an order that makes the arena compact.
 func TestPacked_KeepsRecords(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
