@@ -137,8 +137,12 @@ func TestSpace_DeletesFreeAShortDisk(t *testing.T) {
 	for _, name := range []string{"running", "restarted"} {
 		t.Run(name, func(t *testing.T) {
 			s, n, disk := startFilled(t)
-			disk.leave(6 * mib)
-			apitest.WaitFor(t, "growth to be refused, for the room of a compaction", func() bool { return n.Raft.CheckDisks() != nil })
+			apitest.WaitFor(t, "growth to be refused, for the room of a compaction", func() bool {
+				_, neededBytes, err := n.Machine.Reclaimer().Measure() // tables have 2 or 4 MB, by when they were compacted
+				must(t, err)
+				disk.leave(min(6*mib, (reserveBytes+int64(neededBytes))/2))
+				return n.Raft.CheckDisks() != nil
+			})
 			if s.run(deleteAThird); name == "restarted" {
 				n.Stop(t)
 				n.Restart(t)
