@@ -24,6 +24,7 @@ type operations struct {
 	dropDatabase     operation.Operation[string, struct{}]
 
 	setDatabaseLimit operation.Operation[uint64, struct{}]
+	repairTime       operation.Operation[struct{}, timeChange]
 
 	restore restoreOperations
 	cells   cellOperations
@@ -52,6 +53,7 @@ func (s *Service) addOperations() {
 		dropDatabase:     operation.Add(t, "database.drop", tenancy.FunctionDatabaseWrite, s.dropDatabase),
 
 		setDatabaseLimit: operation.Add(t, "cluster.database_limit", tenancy.FunctionClusterWrite, s.setDatabaseLimit),
+		repairTime:       operation.Add(t, "cluster.repair_time", tenancy.FunctionClusterWrite, s.repairTime),
 
 		restore: s.addRestoreOperations(t),
 		cells:   s.addCellOperations(t),

@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // setTenant writes a tenant's account to the store and sets its entry in the state.
@@ -82,6 +83,9 @@ func (b *batch) addTenant(account *tenancy.Account) (_ *tenancy.Account, err err
 		return nil, err
 	}
 	b.addDatabase(t, tenancy.DefaultDatabase)
+	if month := ledger.PeriodOf(b.state.clock.settledMs()); month != ledger.PeriodOf(account.CreatedAtMs) { // a jump begins no month
+		b.setBook(&ledger.Book{Tenant: account.ID, Months: []ledger.Month{{Period: month}}})
+	}
 	b.markUnpublished(account.ID)
 	return account, nil
 }

@@ -18,9 +18,6 @@ import (
 // never split.
 const maxBatchBytes = 4 << 20
 
-// maxLogTimeAdvanceMs is the most that one command may advance log time, the replicated clock (R29).
-const maxLogTimeAdvanceMs = 10_000
-
 // batch applies consecutive log entries and collects their effects in one store batch. The apply lock is held for its
 // whole life.
 type batch struct {
@@ -30,6 +27,9 @@ type batch struct {
 
 	// entry and term are the index and term of the log entry that is being applied.
 	entry, term uint64
+	// clocksAgree says that the entry has the time of a majority. nowMs dates the records of the current command.
+	clocksAgree bool
+	nowMs       int64
 
 	touched []*database
 	used    []*usageCell
@@ -109,6 +109,7 @@ func (b *batch) apply(entry *hraft.Log) []any {
 		b.unreadable(Unreadable{Index: b.entry, Whole: true}, err)
 		return nil
 	}
+	b.readClocks(entry.Data)
 	results := make([]any, len(commands))
 	b.events = slices.Grow(b.events, len(commands))
 	for i, raw := range commands {
@@ -237,21 +238,15 @@ func (b *batch) command(c Command) Result {
 	panic(fmt.Sprintf("fsm: no apply for %T", c))
 }
 
-// advance moves log time forward to a command's timestamp, by at most maxLogTimeAdvanceMs. It never moves it back.
-func (b *batch) advance(timeMs int64) {
-	clock := &b.state.clock
-	if clock.logTimeMs != 0 {
-		timeMs = min(timeMs, clock.logTimeMs+maxLogTimeAdvanceMs)
-	}
-	clock.logTimeMs = max(clock.logTimeMs, timeMs)
-}
-
 // commit writes the batch to the store and then makes it visible in this order: database versions, watch outcomes,
 // applied index (R10). Finally it evicts tenants if the memory budget is exceeded.
 func (b *batch) commit() {
 	m := b.machine
 	sys := b.records.System()
 	sys.Set(store.Cluster, clockSuffix, encodeClock(b.state.clock))
+	if b.state.clock.time.Begun() {
+		sys.Set(store.Cluster, timeSuffix, b.state.clock.time.Encode())
+	}
 	if b.clusterChanged {
 		sys.Set(store.Cluster, clusterSuffix, encodeCluster(b.state.cluster))
 	}
@@ -292,7 +287,7 @@ func (b *batch) commit() {
 	if b.ledgerChanged || b.registryChanged || b.clusterChanged {
 		m.ledgerFeed.signal()
 	}
-	m.residency.unloadDue(b.state.clock.logTimeMs)
+	m.residency.unloadDue(b.state.clock.elapsedMs())
 	m.residency.makeRoom(0)
 }
 

@@ -86,14 +86,6 @@ func checkLevel(level uint32) error {
 	return nil
 }
 
-func (b *batch) setClock(c *SetClock) Result {
-	if c.NowMs <= 0 {
-		return Result{Err: &InvalidError{Err: errors.New("the time must be after 1970")}}
-	}
-	b.state.clock.logTimeMs = c.NowMs
-	return Result{}
-}
-
 // recordMismatch logs and records a digest mismatch. The caller holds apply.
 func (n *Integrity) recordMismatch(d Disagreement) {
 	n.env.logger.Error("digest differs from the leader's", "tenant", d.Tenant.String(), "database", uint32(d.Database),

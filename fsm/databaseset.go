@@ -40,6 +40,14 @@ type SetMember struct {
 // Retained reports whether the set holds databases that were live once.
 func (s *DatabaseSet) Retained() bool { return s.ReplacedBy != 0 }
 
+// sinceMs returns the time from which the set's expiry counts.
+func (s *DatabaseSet) sinceMs() int64 {
+	if s.Retained() {
+		return s.AsOfMs
+	}
+	return s.ExpiresAtMs - PreparedLifeMs
+}
+
 func (s *DatabaseSet) member(number tenancy.DatabaseID) *SetMember {
 	at, found := slices.BinarySearchFunc(s.Members, number, func(m SetMember, n tenancy.DatabaseID) int {
 		return cmp.Compare(m.Number, n)

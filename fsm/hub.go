@@ -136,13 +136,13 @@ func (h Hub) PeriodsOver(now time.Time, after string, limit int) (ids []string) 
 	return ids[:min(len(ids), limit)]
 }
 
-// Overdue returns up to MaxHubDrops tenants whose HiveHub user was deleted at least retention ago, measured in log
+// Overdue returns up to MaxHubDrops tenants whose HiveHub user was deleted at least retention ago, measured in settled
 // time.
 func (h Hub) Overdue(retention time.Duration) (ids []tenancy.ID) {
 	now := h.now()
 	now.hub.deleted.Scan(func(p indexEntry[int64, string]) bool {
 		user, _ := now.hub.users.Get(p.value)
-		if !user.overdue(now.clock.logTimeMs, retention.Milliseconds()) {
+		if !user.overdue(&now.clock, retention.Milliseconds()) {
 			return false
 		}
 		ids = append(ids, user.tenant)
@@ -159,8 +159,8 @@ func (h Hub) Knows(account *tenancy.Account) bool {
 }
 
 // overdue reports whether the user is deleted and the retention period of its tenant's data has passed.
-func (u *hubUser) overdue(logTimeMs, retentionMs int64) bool {
-	return u.deletedMs != 0 && !u.tenant.IsZero() && logTimeMs-u.deletedMs >= retentionMs
+func (u *hubUser) overdue(clock *clockRecord, retentionMs int64) bool {
+	return u.deletedMs != 0 && !u.tenant.IsZero() && clock.settledSince(u.deletedMs)-u.deletedMs >= retentionMs
 }
 
 // userOf returns the hub user that a key belongs to, or "".

@@ -39,7 +39,7 @@ func (b *batch) hubPulled(c *hivehub.Change) {
 		hub.cursors.Keys = move.To
 	}
 	if !c.PulledAt.IsZero() {
-		hub.pulledMs = max(hub.pulledMs, c.PulledAt.UnixMilli())
+		hub.pulledMs = max(hub.pulledMs, b.notAhead(c.PulledAt.UnixMilli()))
 	}
 	if hub.cursors != before || hub.pulledMs != pulled {
 		b.records.System().Set(store.Hub, []byte(hubPulledSuffix), encodeHubPulled(*hub))
@@ -122,7 +122,7 @@ func (b *batch) syncAccount(u *hubUser, t *tenant, statusChanged bool, out *HubO
 	case u.row.Status != tenancy.StatusDeleted:
 		u.deletedMs = 0
 	case u.deletedMs == 0:
-		u.deletedMs = max(1, b.state.clock.logTimeMs)
+		u.deletedMs = max(1, b.nowMs)
 	}
 	if account == *t.account {
 		return nil
@@ -188,7 +188,7 @@ func (b *batch) dropOverdue(id tenancy.ID, retentionMs int64, out *HubOutcome) {
 		return
 	}
 	user, ok := b.state.hub.users.Get(t.account.UserID)
-	if !ok || user.tenant != id || !user.overdue(b.state.clock.logTimeMs, retentionMs) {
+	if !ok || user.tenant != id || !user.overdue(&b.state.clock, retentionMs) {
 		return
 	}
 	if result := b.drop(t); result.Err == nil {

@@ -73,10 +73,14 @@ func (b *batch) hubPoll(c *HubPoll) Result {
 	}
 	b.forgetOldKeys(poll.ForgetKeysBeforeMs)
 	if poll.ContactMs > 0 {
-		b.state.hub.polls.contactMs, b.hubChanged = poll.ContactMs, true
-		b.records.System().Set(store.Hub, []byte(hubContactSuffix), encodeTime(poll.ContactMs))
+		b.setHubContact(b.notAhead(poll.ContactMs))
 	}
 	return Result{Value: out}
+}
+
+func (b *batch) setHubContact(ms int64) {
+	b.state.hub.polls.contactMs, b.hubChanged = ms, true
+	b.records.System().Set(store.Hub, []byte(hubContactSuffix), encodeTime(ms))
 }
 
 // polledUser stores a polled user row and updates the user's tenant, whose limit version rises with each change of
@@ -100,10 +104,10 @@ func (b *batch) polledUser(row hivehub.UserRow, out *HubOutcome) hivehub.UserRow
 	return next.row
 }
 
-// inCurrentMonth returns the row with its billing period set to the month of log time, unless it already has a later
+// inCurrentMonth returns the row with its billing period set to the month of settled time, unless it already has a later
 // period.
 func (b *batch) inCurrentMonth(row hivehub.UserRow) hivehub.UserRow {
-	period := ledger.PeriodOf(b.state.clock.logTimeMs)
+	period := ledger.PeriodOf(b.state.clock.settledMs())
 	if known, err := ledger.ParsePeriod(row.Period); err == nil {
 		period = max(period, known)
 	}
@@ -117,8 +121,8 @@ func (b *batch) checkedUser(check hivehub.UserCheck) {
 		return
 	}
 	next := *user
-	next.checkedMs = check.AtMs
-	b.records.System().Set(store.Hub, []byte(hubCheckPrefix+check.UserID), encodeTime(check.AtMs))
+	next.checkedMs = b.notAhead(check.AtMs)
+	b.records.System().Set(store.Hub, []byte(hubCheckPrefix+check.UserID), encodeTime(next.checkedMs))
 	b.state.hub.putUser(&next)
 	b.hubChanged = true
 }
@@ -128,6 +132,7 @@ func (b *batch) validatedKey(key hivehub.ValidatedKey, out *HubOutcome) {
 		out.Refused++
 		return
 	}
+	key.ValidatedAtMs = b.notAhead(key.ValidatedAtMs)
 	b.storeValidatedKey(key)
 }
 

@@ -23,7 +23,7 @@ func (b *batch) checkIdempotency(t *tenant, c *GraphWrite) *Result {
 		return &Result{Replay: record, Stats: record.Stats}
 	}
 	switch {
-	case b.state.clock.logTimeMs-c.Idempotency.ArrivedMs > idempotency.WindowMs:
+	case b.state.clock.elapsedMs()-c.Idempotency.ArrivedMs > idempotency.WindowMs:
 		return &Result{Err: ErrIdempotencyExpired}
 	case t.idempotency.Count >= idempotency.MaxKeys:
 		return &Result{Err: ErrIdempotencyFull}
@@ -31,11 +31,11 @@ func (b *batch) checkIdempotency(t *tenant, c *GraphWrite) *Result {
 	return nil
 }
 
-// idempotencyExpiry returns the log time at which a write's idempotency record expires. After an outage, log time may
-// be hours behind and catch up within seconds, so the command's timestamp is used if it is later.
+// idempotencyExpiry returns the elapsed time at which a write's idempotency record expires. Until cluster time begins, that
+// may lag by hours and catch up within seconds, so the command's timestamp is used if it is later.
 func (b *batch) idempotencyExpiry(c *GraphWrite) int64 {
-	from := b.state.clock.logTimeMs
-	if b.atLevel(command.LevelSizedWrites) {
+	from := b.state.clock.elapsedMs()
+	if b.atLevel(command.LevelSizedWrites) && !b.state.clock.time.Begun() {
 		from = max(from, c.TimeMs)
 	}
 	if b.resumable(c) {
@@ -86,7 +86,7 @@ func (b *batch) storeIdempotency(t *tenant, c *GraphWrite, record IdempotencyRec
 
 // expire deletes expired idempotency records, a bounded number per command.
 func (b *batch) expire() {
-	if nowMs := b.state.clock.logTimeMs; b.state.expiry.Due(nowMs) {
+	if nowMs := b.state.clock.elapsedMs(); b.state.expiry.Due(nowMs) {
 		b.must(b.state.expiry.Expire(b.records.System(), nowMs, b.state.totalsOf))
 	}
 }

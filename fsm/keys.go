@@ -36,7 +36,7 @@ func (b *batch) createKey(c *CreateKey) Result {
 		if !ok || found.Tenant != record.Tenant {
 			return Result{Err: ErrKeyUnknown}
 		}
-		rotated := found.Rotated(b.state.clock.logTimeMs, c.Rotation.GraceMs)
+		rotated := found.Rotated(b.nowMs, c.Rotation.GraceMs)
 		old = &rotated
 	}
 	ended, err := b.checkDerived(&record)
@@ -62,9 +62,10 @@ func (b *batch) checkDerived(record *tenancy.KeyRecord) (ended []string, err err
 	if record.Narrowing.Parent == "" {
 		return nil, nil
 	}
-	now := b.state.clock.logTimeMs
+	ahead := record.CreatedAtMs - b.notAhead(record.CreatedAtMs) // a jump was withdrawn while the command waited
+	record.CreatedAtMs, record.ExpiresAtMs = record.CreatedAtMs-ahead, record.ExpiresAtMs-ahead
 	parent, ok := b.state.keys.Get(record.Narrowing.Parent)
-	if !ok || parent.Tenant != record.Tenant || parent.Narrowing.Parent != "" || !parent.Live(now) {
+	if !ok || parent.Tenant != record.Tenant || parent.Narrowing.Parent != "" || !parent.Live(b.nowMs) {
 		return nil, ErrKeyUnknown
 	}
 	if narrowed, err := parent.Narrowing.Binding.Narrow(record.Narrowing.Binding); err != nil || narrowed != record.Narrowing.Binding {
@@ -76,6 +77,7 @@ func (b *batch) checkDerived(record *tenancy.KeyRecord) (ended []string, err err
 		if key.Narrowing.Parent == "" {
 			continue
 		}
+		now := b.state.clock.settledSince(key.CreatedAtMs)
 		if above, ok := b.state.keys.Get(key.Narrowing.Parent); ok && above.Live(now) && key.Live(now) {
 			live++
 		} else {

@@ -41,7 +41,7 @@ var _ ledger.View = (*Ledger)(nil)
 // Ledger returns the newest published state of the ledger.
 func (m *Machine) Ledger() *Ledger {
 	now := m.published.Load()
-	return &Ledger{cluster: now.ledger.cluster, books: now.ledger.books, registry: now.registry, logTimeMs: now.clock.logTimeMs}
+	return &Ledger{cluster: now.ledger.cluster, books: now.ledger.books, registry: now.registry, logTimeMs: now.clock.settledMs()}
 }
 
 // Cluster implements ledger.View.
@@ -121,7 +121,9 @@ func (v ledgerView) StorageBytes(id tenancy.ID) uint64 {
 	return t.ownUsage(t.usage.working).Bytes
 }
 
-func (v ledgerView) LogTimeMs() int64 { return v.clock.logTimeMs }
+func (v ledgerView) LogTimeMs() int64 { return v.clock.settledMs() }
+
+func (v ledgerView) ProvisionalTimeMs() int64 { return v.clock.logTimeMs }
 
 func (b *batch) ledgerTick(c *LedgerTick) Result {
 	b.machine.residency.requestPreload(c.Resident)

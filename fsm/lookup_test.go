@@ -125,7 +125,7 @@ func checkIndexes(t *rapid.T, m *Machine, after string) {
 		}
 	}
 	for _, user := range now.hub.users.Values() {
-		if user.overdue(now.clock.logTimeMs, 0) {
+		if user.overdue(&now.clock, 0) {
 			want.Overdue++
 		}
 		if row := user.row; row.UserID > after && row.Status == tenancy.StatusActive && row.ResetsAtMs <= end.UnixMilli() && len(want.PeriodsOver) < 2 {

@@ -88,6 +88,7 @@ var _ hraft.BatchingFSM = (*Machine)(nil)
 // published is the immutable snapshot of the state that readers see, at one applied index.
 type published struct {
 	applied  uint64
+	at       time.Time // of the publication, only for Machine.Time
 	cluster  clusterRecord
 	clock    clockRecord
 	registry *Registry
@@ -123,7 +124,7 @@ func (m *Machine) AppliedTerm() uint64 { return m.published.Load().clock.term }
 // TermIndex returns the log index of the last successfully applied TermStart command.
 func (m *Machine) TermIndex() uint64 { return m.published.Load().clock.termIndex }
 
-// LogTimeMs returns log time, the replicated clock that command timestamps advance, in Unix milliseconds (R29).
+// LogTimeMs returns the time of the last applied entry, with provisional jumps, in Unix milliseconds (R29).
 func (m *Machine) LogTimeMs() int64 { return m.published.Load().clock.logTimeMs }
 
 // ClusterID returns the cluster's id, or "" until the ClusterInit command is applied.
@@ -232,7 +233,7 @@ func (m *Machine) publishAll(applied uint64) {
 
 func (m *Machine) publish(applied uint64, registry *Registry, members ordered.Map[string, memberMark], books ledgerState, hub hubState) {
 	m.published.Store(&published{
-		applied: applied, cluster: m.state.cluster, clock: m.state.clock, registry: registry, members: members,
+		applied: applied, at: time.Now(), cluster: m.state.cluster, clock: m.state.clock, registry: registry, members: members,
 		ledger: books, hub: hub, audit: m.state.audit, passed: m.state.unreadable, lost: m.state.lost,
 	})
 	m.progress.Broadcast()

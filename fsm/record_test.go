@@ -11,7 +11,7 @@ import (
 // FuzzDecodeRecords: stored records of every kind.
 func FuzzDecodeRecords(f *testing.F) {
 	f.Add(idempotency.Encode(&IdempotencyRecord{Stats: []byte("s")}))
-	f.Add(encodeClock(clockRecord{1, 2, 3, 4}))
+	f.Add(encodeClock(clockRecord{logTimeMs: 1, term: 2, termIndex: 3, nextTenant: 4}))
 	f.Add(encodeCluster(clusterRecord{id: testCluster}))
 	f.Add(encodeDatabase(Database{Name: "default"}))
 	f.Add(encodeHubUser(&hubUser{row: userRow("u", 1, tenancy.StatusActive)}))

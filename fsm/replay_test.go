@@ -34,7 +34,11 @@ func (r *rig) program(t *rapid.T, id tenancy.ID, name string) Command {
 		c.Idempotency = &IdempotencyKey{Key: fmt.Sprint("k", rapid.IntRange(0, 4).Draw(t, "kept")), ArrivedMs: r.timeMs, Last: true}
 		return c
 	case 5:
-		r.timeMs += rapid.Int64Range(0, 9*60*1000).Draw(t, "time")
+		r.timeMs += rapid.Int64Range(-dayMs, dayMs).Draw(t, "time")
+		if rapid.Bool().Draw(t, "reading") {
+			r.monotonicMs += rapid.Int64Range(1, hourMs).Draw(t, "elapsed")
+			return &DigestMark{Header: r.header()}
+		}
 		return &SetClock{Header: r.header(), NowMs: r.timeMs}
 	case 6:
 		n := rapid.Uint64Range(1, 9).Draw(t, "spent")

@@ -174,7 +174,7 @@ func (b *batch) moveTenant(c *MoveTenant) Result {
 		// One of the home's first tenants has no residence yet, without which its next database number would not be stored.
 		t = b.purge(t.with(func(t *tenant) { t.residence = &next }))
 	case next.Phase.Owns() && !before.Owns():
-		next.ArrivedMs = b.state.clock.logTimeMs
+		next.ArrivedMs = b.state.clock.elapsedMs()
 	}
 	t = b.setResidence(t, &next)
 	if next.Phase.Owns() != before.Owns() {
@@ -189,7 +189,7 @@ func (b *batch) moveTenant(c *MoveTenant) Result {
 // resample has HiveHub told of the storage that a tenant has brought or taken along.
 func (b *batch) resample(t *tenant) {
 	if book, ok := b.state.ledger.books.Get(t.account.ID.Number()); ok {
-		b.setBook(book.Resampled(t.ownUsage(t.usage.working).Bytes, b.state.clock.logTimeMs))
+		b.setBook(book.Resampled(t.ownUsage(t.usage.working).Bytes, b.state.clock.settledMs()))
 	}
 }
 

@@ -171,7 +171,7 @@ func (b *batch) swapRestore(c *SwapRestore) Result {
 	t.usage.working = usage
 	b.used = append(b.used, t.usage)
 	if book, ok := b.state.ledger.books.Get(c.Tenant.Number()); ok {
-		b.setBook(book.Resampled(usage.Bytes, b.state.clock.logTimeMs))
+		b.setBook(book.Resampled(usage.Bytes, b.state.clock.settledMs()))
 	}
 	return Result{Value: &retained}
 }
@@ -237,7 +237,9 @@ func (b *batch) expireSets() {
 		return
 	}
 	t, _ := b.state.tenants.Get(first.value)
-	b.deleteSet(t, t.findSet(func(s *DatabaseSet) bool { return s.ExpiresAtMs == first.key }))
+	if set := t.findSet(func(s *DatabaseSet) bool { return s.ExpiresAtMs == first.key }); first.key <= b.state.clock.settledSince(set.sinceMs()) {
+		b.deleteSet(t, set)
+	}
 }
 
 // deleteSet deletes a set with its databases, and returns the tenant without it.
@@ -289,7 +291,3 @@ func (st *state) indexSets(old, t *tenant) {
 		st.setExpiry.Set(indexEntry[int64, uint64]{s.ExpiresAtMs, number})
 	}
 }
-
-// timeOf returns the time from which a command's retention counts. After an outage, log time may be hours behind and
-// catch up within seconds, so the command's own time is used if it is later.
-func (b *batch) timeOf(h *Header) int64 { return max(b.state.clock.logTimeMs, h.TimeMs) }

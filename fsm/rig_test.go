@@ -32,6 +32,8 @@ type rig struct {
 	timeMs   int64
 	sequence uint64
 	requests byte
+	// monotonicMs is 0 while entries have no reading.
+	monotonicMs int64
 }
 
 // openLoaded opens and loads a machine. It returns an error where a node would exit.
@@ -117,6 +119,9 @@ func (r *rig) entry(commands ...Command) *hraft.Log {
 		encoded = append(encoded, raw)
 	}
 	e := &hraft.Log{Index: uint64(len(r.log) + 1), Term: r.term, Type: hraft.LogCommand, Data: Pack(encoded)}
+	if r.monotonicMs != 0 {
+		e.Data = command.PackTimed(command.Reading{MonotonicMs: r.monotonicMs, ClockMs: r.timeMs}, encoded)
+	}
 	r.log = append(r.log, e)
 	return e
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/clustertime"
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
@@ -35,8 +36,9 @@ func (c clusterRecord) billedAs() string { return cmp.Or(c.origin, c.id) }
 
 // clockRecord holds log time and the other counters that are stored with every batch.
 type clockRecord struct {
-	// logTimeMs is log time, Unix milliseconds.
+	// logTimeMs is log time, Unix milliseconds. Once time has begun, which has a record of its own, it is time.NowMs.
 	logTimeMs int64
+	time      clustertime.State
 	// term and termIndex are the term and log index of the last successfully applied TermStart command.
 	term, termIndex uint64
 	// nextTenant is the number of the next tenant. It is greater than all existing tenant numbers.
@@ -82,6 +84,7 @@ var (
 	clusterSuffix = []byte("cluster")
 	originSuffix  = []byte("origin")
 	clockSuffix   = []byte("clock")
+	timeSuffix    = []byte("time")
 )
 
 // loadState reads the system space and the metadata of every database.
@@ -171,7 +174,13 @@ func (st *state) loadCluster(sys store.System) error {
 	if err != nil || !found {
 		return err
 	}
-	st.clock, err = decodeClock(raw)
+	if st.clock, err = decodeClock(raw); err != nil {
+		return err
+	}
+	if raw, found, err = sys.Read(store.Cluster, timeSuffix); err != nil || !found {
+		return err
+	}
+	st.clock.time, err = clustertime.Decode(raw)
 	return err
 }
 

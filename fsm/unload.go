@@ -5,7 +5,7 @@ import "slices"
 // A tenant that is in use is never evicted, so the databases that a restore has replaced leave memory by themselves.
 // This is local to the node, and does not affect what Apply decides.
 
-// unloadAfterMs is how long a replaced database stays in memory, in log time, for the requests that found it just before
+// unloadAfterMs is how long a replaced database stays in memory, in elapsed time, for the requests that found it just before
 // the swap.
 const unloadAfterMs = 5000
 
@@ -32,7 +32,7 @@ func (r *Residency) unloadDue(nowMs int64) {
 	r.unloadRetained(nowMs)
 }
 
-// unloadRetained removes from memory the retained databases that are due at a log time. Readers that hold a version keep
+// unloadRetained removes from memory the retained databases that are due at an elapsed time. Readers that hold a version keep
 // it. The caller holds apply, between batches.
 func (r *Residency) unloadRetained(nowMs int64) {
 	r.unloading = slices.DeleteFunc(r.unloading, func(u unloading) bool {

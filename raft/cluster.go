@@ -9,9 +9,6 @@ import (
 // Self returns this node's own contact.
 func (n *Node) Self() Contact { return n.peers.Self() }
 
-// NowMs returns this host's wall clock (Config.Clock) in Unix milliseconds. It enters the log only inside commands (R29).
-func (n *Node) NowMs() int64 { return n.config.Clock().UnixMilli() }
-
 // Membership returns the component that reads and changes the Raft configuration.
 func (n *Node) Membership() *Membership { return n.roster }
 
@@ -37,9 +34,6 @@ func (n *Node) CheckDisks() error { return n.monitor.CheckDisks() }
 
 // CheckOverwrites returns a *DiskError while data must not be replaced either: see reserve.Reserve.Tight.
 func (n *Node) CheckOverwrites() error { return n.monitor.CheckOverwrites() }
-
-// ClockOff reports whether, at the last survey, this node's clock differed so much from the voters' that it must not lead (R29).
-func (n *Node) ClockOff() bool { return n.monitor.ClockOff() }
 
 // BootstrapRefusal returns the reason why this node can neither create nor join a cluster. It is nil once the node is
 // in one, and while nothing is wrong.

@@ -94,6 +94,8 @@ type Config struct {
 
 	// Clock is this host's clock. Nil: time.Now.
 	Clock func() time.Time
+	// Time packs the entries in place of Pack, unless it is nil.
+	Time Timekeeper
 
 	// Disk watches the disk of DataDir. Nil: this node's disk never blocks writes.
 	Disk Disk

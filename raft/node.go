@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	hraft "github.com/hashicorp/raft"
@@ -30,6 +31,7 @@ import (
 
 // Node is a member of a cluster. Its methods may be called from any goroutine until Close.
 type Node struct {
+	created  time.Time
 	config   Config
 	machine  Machine
 	store    *disk.Log
@@ -104,7 +106,7 @@ func (n *Node) start() error {
 	if err := n.engine.Start(connect); err != nil {
 		return err
 	}
-	n.proposer = proposer.New(proposer.Config{Log: n.engine, Pack: n.config.Pack, Term: n.leadership.Leadership})
+	n.proposer = proposer.New(proposer.Config{Log: n.engine, Pack: n.pack, Term: n.leadership.Leadership})
 	n.life.Go(n.leadership.Run)
 	n.life.Go(n.reads.MeasureFreshness)
 	n.life.Go(n.maintain)

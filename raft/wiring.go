@@ -1,6 +1,8 @@
 package raft
 
 import (
+	"time"
+
 	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/compaction"
 	"github.com/hivellm/nexus/raft/internal/discovery"
@@ -23,6 +25,7 @@ import (
 func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	n := &Node{
 		config: c, machine: machine, store: store, life: lifetime.New(), promises: round.NewPromises(), progress: new(replication.Tracker),
+		created: time.Now(),
 	}
 	store.AwaitRoomWith(c.Disk.Await)
 	factor := protocol.Factor(c.TimeoutFactor)
@@ -43,7 +46,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	}, n.life, machine, n.engine, n.peers, n.progress)
 
 	n.leadership = leadership.NewTracker(leadership.TrackerConfig{
-		Pack: c.Pack, TermStart: c.TermStart, ClusterInit: c.ClusterInit, Logger: c.Logger,
+		Pack: n.pack, TermStart: c.TermStart, ClusterInit: c.ClusterInit, Logger: c.Logger,
 	}, n.life, machine, n.engine, n.monitor)
 	n.transferer = leadership.NewTransferer(leadership.TransferConfig{
 		NodeID: c.NodeID, Factor: factor, Disk: c.Disk, Unfit: c.Unfit, Logger: c.Logger,

@@ -53,7 +53,7 @@ type Residence struct {
 	Attempts uint32
 	// Failure is why the last attempt was rolled back.
 	Failure string
-	// ArrivedMs is the log time at which the tenant last became resident by a move, or 0.
+	// ArrivedMs is the cluster's elapsed time at which the tenant last became resident by a move, or 0.
 	ArrivedMs int64
 }
 

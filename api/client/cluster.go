@@ -68,6 +68,11 @@ func (c Cluster) SetLimits(ctx context.Context, limits types.ClusterLimits) (typ
 	return doJSON[types.ClusterLimits](ctx, c.client, Request{Method: http.MethodPatch, Path: "/cluster/limits"}, limits)
 }
 
+// RepairTime sets the cluster's time to what the clocks of a majority of the voters show.
+func (c Cluster) RepairTime(ctx context.Context) (types.TimeRepair, error) {
+	return post[types.TimeRepair](ctx, c.client, "/cluster/time", nil)
+}
+
 // FinalizeUpgrade raises the feature level to what all members support. A downgrade is then no longer possible.
 func (c Cluster) FinalizeUpgrade(ctx context.Context) (types.Upgrade, error) {
 	return post[types.Upgrade](ctx, c.client, "/cluster/upgrade", nil)

@@ -39,6 +39,7 @@ var checks = []struct {
 	{name: "lag", member: checkLag, silentToo: true},
 	{name: "disks", member: checkDisk},
 	{name: "clocks", member: checkClock},
+	{name: "time", cluster: checkTime},
 	{name: "certificates", member: checkCertificates},
 	{name: "snapshots", examined: checkSnapshot},
 	{name: "archive", examined: checkArchive},

@@ -106,6 +106,9 @@ func TestChecks_NameEachFault(t *testing.T) {
 		{"warning recount n1", func(w *world) { w.e.Recounting = true }},
 		{"failure digests: no majority", func(w *world) { w.e.ReadOnly.Count = 1 }},
 		{"failure digests: a node differs", func(w *world) { w.e.Differing.Count = 1 }},
+		{"warning time: a wrong time has begun the month 2037-01", func(w *world) {
+			w.time.Trusted, w.time.SettledMs, w.time.clocks, w.time.month = true, now.UnixMilli(), raft.Clocks{NowMs: now.UnixMilli(), Agreed: true}, 203701
+		}},
 		{"warning limits n1", func(w *world) { w.e.MaxFiles = 1024 }},
 		{"failure limits n1", func(w *world) { w.e.OpenFiles = 65000 }},
 		{"warning limits n1: memory.budget", func(w *world) { w.e.MemoryBytes, w.e.BudgetBytes = 1<<30, 1<<30 }},

@@ -36,6 +36,7 @@ type facts struct {
 	hub      control.Status
 	settings []members.NodeSettings
 	cells    cells.Overview
+	time     timeFacts
 	level    uint32
 	forked   bool // the cluster was restored or recovered
 }
@@ -49,6 +50,7 @@ func (m *Monitor) Diagnose(ctx context.Context, p tenancy.Principal) (Diagnosis,
 	f := facts{Status: c.Node.Status(ctx), examined: map[string]examination{}, hub: control.Status{State: hivehub.StateOff}, level: c.Machine.FeatureLevel()}
 	f.hub.LastPull, f.forked = c.Machine.Hub().LastPull(), c.Machine.Epoch() > 0
 	var asking sync.WaitGroup
+	asking.Go(func() { f.time = m.timeFacts(c.Node.CompareClocks()) })
 	if c.Group != nil {
 		asking.Go(func() { f.settings = c.Group.SettingsOf(ctx, f.Members) })
 	}

@@ -33,6 +33,7 @@ func (m *Monitor) Collect(out chan<- prometheus.Metric) {
 	if archiver != nil {
 		g.add("nexus_archive_behind_entries", "Applied log entries that are not in backup.archive_dir yet.", float64(archiver.Behind()))
 	}
+	g.add("nexus_cluster_time_offset_seconds", "How far the cluster's settled time is ahead of the majority's clocks.", float64(m.timeFacts(node.Clocks()).aheadMs())/1000)
 	g.backups(m.backupFacts())
 	erasure := m.erasureStatus()
 	g.flag("nexus_erasure_overdue", "1 while deleted data is on this node's disk for longer than erasure.deadline.", erasure != nil && erasure.Overdue)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -50,6 +51,9 @@ func (g *Group) raiseLevel(ctx context.Context, _ tenancy.Principal, _ struct{})
 	case oldest.Level > now:
 		level := min(oldest.Level, fsm.FeatureLevel)
 		result, err := g.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.RaiseFeatureLevel{Header: h, Level: level} })
+		if err == nil && now < command.LevelClusterTime && level >= command.LevelClusterTime { // cluster time begins with the next entry
+			result, err = g.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.DigestMark{Header: h} })
+		}
 		return level, result.Index, err
 	case now < fsm.FeatureLevel:
 		return 0, 0, &refusal.Error{Code: refusal.Conflict, Detail: fmt.Sprintf("%s runs release %s, which supports only feature level %d", oldest.Title(), oldest.Version, oldest.Level),

@@ -92,6 +92,17 @@ func unreadableRowsOf(f members.Features) types.UnreadableRows {
 	return rows
 }
 
+func (s *Server) repairTime(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	done, err := s.service.RepairTime(c.context, c.principal)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, done)
+}
+
 // finalizeUpgrade is POST /cluster/upgrade: it raises the cluster's feature level to what all members support.
 func (s *Server) finalizeUpgrade(c *call) error {
 	if err := c.noBody(); err != nil {

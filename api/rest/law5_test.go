@@ -108,6 +108,8 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"tenant_id":"`+w.tenantA+`"`) }}, true
 	case "GET /cluster/erasure", "POST /cluster/erasure":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"erased_through":`) }}, true
+	case "POST /cluster/time":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"previous":`) }}, true
 	case "GET /cluster/limits":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"max_database_bytes":`) }}, true
 	case "PATCH /cluster/limits":

@@ -153,6 +153,8 @@ var routes = []route{
 		doc: openapi.Describe("getClusterLimits", "Show the limits that apply to all tenants").Returns(200, types.ClusterLimits{})},
 	{method: http.MethodPatch, path: "/cluster/limits", function: tenancy.FunctionClusterWrite, handle: (*Server).changeClusterLimits,
 		doc: openapi.Describe("changeClusterLimits", "Change the limits that apply to all tenants").Takes(types.ClusterLimits{}).Returns(200, types.ClusterLimits{})},
+	{method: http.MethodPost, path: "/cluster/time", function: tenancy.FunctionClusterWrite, handle: (*Server).repairTime,
+		doc: openapi.Describe("repairTime", "Set the cluster's time to what the clocks of a majority show").Returns(200, types.TimeRepair{})},
 	{method: http.MethodGet, path: "/cluster/erasure", function: tenancy.FunctionClusterRead, handle: (*Server).erasure,
 		doc: openapi.Describe("getErasure", "Show how far the nodes have erased deleted data").Returns(200, types.Erasure{})},
 	{method: http.MethodPost, path: "/cluster/erasure", function: tenancy.FunctionClusterWrite, handle: (*Server).erase,

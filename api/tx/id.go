@@ -45,7 +45,7 @@ type ID struct {
 	// Node is the id of the node that holds the transaction, and Term the term that it leads.
 	Node string
 	Term uint64
-	// BegunMs is the log time when it began, in Unix milliseconds.
+	// BegunMs is when it began, as fsm.Time.ElapsedMs.
 	BegunMs int64
 	// Held means that a client's connection holds the transaction, so only nodes know the id. Such a client sends a commit
 	// once, and its outcome is not recorded.

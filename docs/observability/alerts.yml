@@ -94,6 +94,13 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} is off"
           runbook: docs/observability/RUNBOOKS.md#nexusclockoff
+      - alert: NexusClusterTimeOff
+        expr: nexus_cluster_time_offset_seconds > 15 or nexus_cluster_time_offset_seconds < -600
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster's time differs from the clocks, as {{ $labels.instance }} sees them"
+          runbook: docs/observability/RUNBOOKS.md#nexusclustertimeoff
       - alert: NexusCertificateExpiring
         expr: nexus_certificate_days_left < 30
         for: 5m

@@ -87,7 +87,7 @@ func Cell(f *fields.Codec, c *tenancy.Cell) {
 // Publication is a tenant's location with everything that names it.
 type Publication struct {
 	tenancy.Location
-	// RevisionMs orders the publications of one epoch: it is the owner's log time.
+	// RevisionMs orders the publications of one epoch: it is the owner's fsm.Time.RevisionMs.
 	RevisionMs int64
 	Routes     []tenancy.Route
 }

@@ -17,7 +17,7 @@ type Header struct {
 	// Term is the Raft term in which the command was created. The command is rejected if its log entry has another
 	// term.
 	Term uint64
-	// TimeMs is the leader's wall clock in Unix milliseconds. The replicated clock (log time) is derived from it.
+	// TimeMs is the leader's time in Unix milliseconds. Below LevelClusterTime, log time is derived from it.
 	TimeMs int64
 	// Request lets a node watch for the outcome of this command. It is zero if no node needs to.
 	Request RequestID

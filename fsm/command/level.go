@@ -45,7 +45,9 @@ const (
 	LevelFreeNames = 16
 	// LevelRaiseIDs adds the operation that raises the next ids of a database, for copies.
 	LevelRaiseIDs = 17
+	// LevelClusterTime adds entries with a clock reading, from which the cluster's time follows.
+	LevelClusterTime = 18
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelRaiseIDs
+	FeatureLevel = LevelClusterTime
 )

@@ -61,7 +61,7 @@ func TestDecode_ItsVerdictNeverChanges(t *testing.T) {
 			t.Errorf("%s: error %v, want %v", name, err, c.want)
 		}
 	}
-	if _, err := Unpack([]byte{entryVersion + 1}); !errors.Is(err, ErrUnknown) {
+	if _, err := Unpack([]byte{timedVersion + 1}); !errors.Is(err, ErrUnknown) {
 		t.Errorf("an entry of a later release: error %v, want ErrUnknown", err)
 	}
 }

@@ -48,7 +48,7 @@ type IdempotencyKey struct {
 	Key string
 	// Hash is the hash of the request. The same key with another hash is refused.
 	Hash [32]byte
-	// ArrivedMs is the log time at which the request arrived, in Unix milliseconds.
+	// ArrivedMs is when the request arrived, as fsm.Time.Arrival returns it.
 	ArrivedMs int64
 	// Part numbers the commands of one request from 0. Only the last one writes the record of the request itself.
 	Part uint32

@@ -19,8 +19,16 @@ type View interface {
 	Account(id tenancy.ID) (*tenancy.Account, bool)
 	// StorageBytes returns the total size of a tenant's databases.
 	StorageBytes(id tenancy.ID) uint64
-	// LogTimeMs returns the replicated time of the Raft log, in Unix milliseconds.
+	// LogTimeMs returns the replicated time of the Raft log without provisional jumps, in Unix milliseconds.
 	LogTimeMs() int64
+}
+
+// provisionalTimeMs returns the time of a view with provisional jumps, if it can have any.
+func provisionalTimeMs(view View) int64 {
+	if v, ok := view.(interface{ ProvisionalTimeMs() int64 }); ok {
+		return v.ProvisionalTimeMs()
+	}
+	return view.LogTimeMs()
 }
 
 // Change is the result of applying a tick. The caller stores its records in place of the previous ones.

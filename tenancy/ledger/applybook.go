@@ -7,13 +7,14 @@ import (
 )
 
 // rollOver starts a tenant's next billing period at HiveHub's request. Periods only move forward, and at most to the
-// month after the log time, so that a hub with a wrong clock cannot skip far into the future.
+// month after the log time, so that a hub with a wrong clock cannot skip far into the future. A provisional jump
+// counts here: the hub confirms it, and does not repeat its request.
 func (s *applier) rollOver(t Rollover) {
 	b := s.book(t.Tenant)
 	switch {
 	case b == nil:
 		s.refuse("turn", t.Tenant, 0, ErrTenant)
-	case t.Period <= b.last().Period || t.Period > max(firstPeriod, PeriodOf(s.view.LogTimeMs())).Next():
+	case t.Period <= b.last().Period || t.Period > max(firstPeriod, PeriodOf(provisionalTimeMs(s.view))).Next():
 		s.refuse("turn", t.Tenant, 0, ErrPeriod)
 	default:
 		s.startPeriod(b, t.Period)

@@ -102,8 +102,11 @@ type batch struct {
 }
 
 func (m *member) newBatch() *batch {
-	// Log time never goes back within a history. After a restore it lags, and the clock takes its place.
-	b := &batch{revisionMs: max(m.Machine.LogTimeMs(), m.Node.NowMs()-clockSlack.Milliseconds())}
+	now := m.Machine.Time()
+	b := &batch{revisionMs: now.RevisionMs}
+	if !now.Trusted { // log time lags after a restore, and the clock takes its place
+		b.revisionMs = max(b.revisionMs, m.Node.NowMs()-clockSlack.Milliseconds())
+	}
 	b.registry, b.NextTenant = m.Machine.Registry(), m.Machine.NextTenant()
 	return b
 }

@@ -172,7 +172,7 @@ func (t *term) keepContact(ctx context.Context) {
 	interval := func() time.Duration { return max(t.Schedule.Get().Windows.Fresh/probesPerWindow, time.Millisecond) }
 	for failing := false; ; {
 		every := interval()
-		if asked := time.Now(); asked.UnixMilli()-t.contactMs.Load() >= every.Milliseconds() {
+		if asked := time.Now(); asked.Sub(time.UnixMilli(t.contactMs.Load())).Abs() >= every { // the clock may have gone back
 			err := t.Client.Health(t.pacer.paced(ctx, idleUser))
 			if err == nil {
 				t.contactMs.Store(asked.UnixMilli())

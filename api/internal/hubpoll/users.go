@@ -253,11 +253,15 @@ func (t *term) recordUser(row hivehub.UserRow, asked time.Time) *outcome {
 func (t *term) beginMonths(ctx context.Context) {
 	for sleep(ctx, time.Second) {
 		for after := ""; ; {
-			over := t.hub.PeriodsOver(time.Now(), after, hivehub.MaxChangeRows)
+			now := time.Now()
+			if cluster := t.Machine.Time(); cluster.Trusted {
+				now = time.UnixMilli(cluster.SettledMs)
+			}
+			over := t.hub.PeriodsOver(now, after, hivehub.MaxChangeRows)
 			if len(over) == 0 || t.propose(ctx, hivehub.Poll{NewMonth: over}) != nil {
 				break
 			}
-			if t.Machine.Ledger().LogTimeMs() < time.Now().Add(-proposeTimeout).UnixMilli() { // it is still catching up
+			if t.Machine.Ledger().LogTimeMs() < now.Add(-proposeTimeout).UnixMilli() { // it is still catching up
 				break
 			}
 			after = over[len(over)-1]

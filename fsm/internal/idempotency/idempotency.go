@@ -177,7 +177,7 @@ func (x *Expiry) Put(sys store.BatchSystem, t tenancy.ID, totals *Totals, key *c
 	x.nextMs = min(x.nextMs, expiresMs)
 }
 
-// Due reports whether Expire has records to delete at a log time.
+// Due reports whether Expire has records to delete at a time.
 func (x *Expiry) Due(nowMs int64) bool { return nowMs >= x.nextMs && nowMs-x.nextMs >= ExpireSlackMs }
 
 // Expire deletes a bounded number of expired records. totalsOf returns a tenant's totals, or nil if it was dropped, and

@@ -34,7 +34,7 @@ type IdempotencyRecord struct {
 	Index uint64
 	// Stamp identifies the database version that the write produced. It is zero if the write was rejected.
 	Stamp graph.Stamp
-	// ArrivedMs is the log time at which the request arrived, in Unix milliseconds.
+	// ArrivedMs is that of the request's command.IdempotencyKey.
 	ArrivedMs int64
 	// Stats, Rows and Refusal are the encoded statistics, result rows and query error from the command. Rows is nil if
 	// it was too large to store.

@@ -105,8 +105,11 @@ func (t *Tracker) publish() {
 // again.
 func (t *Tracker) openTerm(term uint64) bool {
 	if !t.opened(term) {
-		if t.monitor.ClockOff() { // its commands would advance log time irreversibly; it is about to hand over
+		if t.monitor.ClockOff() { // it is about to hand over
 			return false
+		}
+		if !t.monitor.Clocks().Agreed { // as after an outage, which the term's first entry should account for
+			t.monitor.CompareClocks()
 		}
 		t.proposeSystem(t.config.TermStart(term))
 		if t.machine.AppliedTerm() != term {

@@ -16,14 +16,16 @@ func (m *Monitor) MeasureClockSkew() time.Duration { return offMedian(m.clockOff
 
 // ClockOff reports whether this node's clock exceeded MaxClockSkew at the last periodic survey. It asks no node, so that an
 // election does not wait for a dead one.
-func (m *Monitor) ClockOff() bool {
-	var offsets []time.Duration
-	for _, member := range m.Last().Members {
+func (m *Monitor) ClockOff() bool { return offMedian(votersOffsets(m.Last())) > MaxClockSkew }
+
+// votersOffsets returns how far the clock of each voter that answered a survey is ahead of this node's.
+func votersOffsets(status Status) (offsets []time.Duration) {
+	for _, member := range status.Members {
 		if member.Voter && member.State == StateAlive {
 			offsets = append(offsets, member.ClockOffset)
 		}
 	}
-	return offMedian(offsets) > MaxClockSkew
+	return offsets
 }
 
 // clockOffsets returns how far the clock of each voter that answers is ahead of this node's, this node included. It

@@ -53,7 +53,8 @@ type Monitor struct {
 	peers    *network.Network
 	progress *replication.Tracker
 
-	last atomic.Pointer[Status] // nil before the first periodic survey
+	last   atomic.Pointer[Status]    // nil before the first periodic survey
+	agreed atomic.Pointer[agreement] // nil until a majority's clocks have agreed
 }
 
 // New returns a monitor. The caller must run Run and register ServeStatus.
@@ -65,7 +66,7 @@ func New(config Config, life *lifetime.Group, machine Machine, engine *engine.En
 // needs its own goroutine, because that of maintenance waits for snapshots and can therefore block on a full disk.
 func (m *Monitor) Run(asLeader func(Status)) {
 	for {
-		status := m.Status(m.life.Context())
+		status := m.CompareClocks()
 		m.last.Store(&status)
 		pause := followerSurveyEvery
 		switch status.Leader {

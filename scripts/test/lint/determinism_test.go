@@ -19,6 +19,8 @@ var deterministic = []string{"fsm", "graph", "graph/fulltext", "graph/store", "g
 // exceptions holds the exceptions to LAW 4: the package, what it uses, in which function ("" = any), and why that is
 // harmless.
 var exceptions = []struct{ pkg, what, function, reason string }{
+	{"fsm", "time.Now", "(*Machine).publish", "only Machine.Time reads it"},
+	{"fsm", "time.Since", "(*Machine).Time", "it serves requests, and Apply does not call it"},
 	{"graph/store", "time.Sleep", "(*health).met", "it slows down repeated reads of damaged data; no output depends on it"},
 	{"graph/store", "time.Now", "govern", compactionOnly},
 	{"graph/store", "time.Now", "(*governor).admit", compactionOnly},

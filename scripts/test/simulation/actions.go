@@ -92,6 +92,7 @@ var actions = []action{
 	{"slow", "network", 1, 0, slowLinks},
 	{"disk", "crashes", 2, 0, fillDisk},
 	{"clock", "time", 4, 0, stepClock},
+	{"repair-time", "time", 1, command.LevelClusterTime, repairTime},
 	{"doctor", "", 2, 0, askDoctor},
 	{"repair", "", 4, 0, func(s step) { s.need(s.disturbed()); s.repair() }},
 }

@@ -24,6 +24,10 @@ func complaints(w *world, c *cell, h *site.Host) (found []string) {
 	// Limits and the share of free space are those of the real machine.
 	expected := map[string]bool{"limits": true, "disks": true, "quorum": len(c.hosts) == 2, "versions": w.level < newest}
 	for _, f := range decode[types.Diagnosis](w, r.Body).Findings {
+		// A clock that was behind at a start seems to jump when it is corrected. Below its level, log time stays ahead.
+		if f.Check == "time" && w.wrongClock && (strings.Contains(f.Why, "have jumped") || strings.HasPrefix(f.Why, "log time")) {
+			continue
+		}
 		if f.Result == "failure" || f.Result == "warning" && !expected[f.Check] {
 			found = append(found, fmt.Sprintf("%s %s: %s", f.Check, f.Node, f.Why))
 		}
@@ -94,9 +98,6 @@ func checkOwners(w *world) {
 
 // checkMonth checks that quotas are those of the calendar's month.
 func checkMonth(w *world) {
-	if w.avoid(logTimeLags) {
-		return
-	}
 	for _, t := range filter(w.tenants, (*tenant).works) {
 		w.eventually("month", time.Minute, func() string {
 			shown, want := decode[types.Usage](w, w.must("tenant", "usage", t.argument())).Period.Name, time.Now().UTC().Format("2006-01")

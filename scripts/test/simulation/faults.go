@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
 
@@ -75,8 +76,9 @@ func fillDisk(s step) {
 }
 
 func stepClock(s step) {
-	hosts, ahead := victims(s), choose(s, "by", -time.Minute, 3*time.Second, time.Minute, time.Minute, time.Hour, 24*time.Hour)
-	s.need(ahead < time.Hour || !s.avoid(logTimeRunsAhead))
+	const decade = 3650 * 24 * time.Hour
+	hosts, ahead := victims(s), choose(s, "by", -decade, -24*time.Hour, -time.Minute, 3*time.Second, time.Minute, time.Hour, 24*time.Hour, decade)
+	s.need(ahead.Abs() < time.Hour || s.level >= command.LevelClusterTime)
 	for _, h := range hosts {
 		h.SetClock(ahead)
 	}
@@ -100,8 +102,18 @@ func passDays(s step) {
 	}
 	s.faults["crash"] = true
 	s.repair()
-	checkMonth(s.world)
+	if s.level >= command.LevelClusterTime { // below it, log time lags
+		repairTime(s) // an hour of running nodes would take minutes
+		checkMonth(s.world)
+	}
 	checkErasure(s.world)
+}
+
+func repairTime(s step) {
+	s.repair()
+	for _, c := range s.cells {
+		s.at(c.hosts...).must("cluster", "repair-time", "--yes")
+	}
 }
 
 // repair ends all faults, and waits until everything that was begun has ended and the model is certain.

@@ -17,9 +17,6 @@ type Fault struct {
 
 // The exclusions.
 var (
-	logTimeRunsAhead       = Fault{"clock_step_stops_commits", `^progress: a write .*(UNKNOWN_OUTCOME|NO_LEADER|too old)`}
-	graceFollowsLogTime    = Fault{"grace_follows_log_time", `^credential:`}
-	logTimeLags            = Fault{"log_time_lags", `^month:`}
 	secondOwner            = Fault{"restored_home_second_owner", `^owner: .* in the cells \[home c`}
 	cellsCannotRejoin      = Fault{"cells_cannot_rejoin_older_home", `^command: nexus cell (add|join)`}
 	restoredHomeLags       = Fault{"restored_home_has_older_epoch", `The tenant is moving to another cell|Cell \w+ cannot be reached|There is no tenant`}
@@ -41,10 +38,9 @@ var (
 
 // Known lists them.
 var Known = []Fault{
-	logTimeRunsAhead, logTimeLags,
 	secondOwner, cellsCannotRejoin, removedCellServes, lostTenantServedEmpty, readyButServesNobody, standaloneCopyFails,
 	operatorKeySurvives, importDoubles, moveForgetsMonths, usageUnbilled, copyLeavesRegion, loneUserNeverSuspended,
-	drainDropsRetained, drainHidesReason, frozenNodeHangs, leftCellIgnoresHub, graceFollowsLogTime, restoredHomeLags,
+	drainDropsRetained, drainHidesReason, frozenNodeHangs, leftCellIgnoresHub, restoredHomeLags,
 }
 
 // avoid is asked where a known fault could show. It reports whether to steer clear of it.

@@ -92,10 +92,7 @@ func TestSimulation(t *testing.T) {
 }
 
 // unusable has what no client can bring about.
-var unusable = []string{
-	"command SetClock", // nothing proposes it
-	"DELETE /mcp",      // always 405
-}
+var unusable = []string{"DELETE /mcp"} // always 405
 
 // features returns the actions, log commands and mutating routes, each with a pattern for its use in a report.
 func features(t *testing.T) map[string]string {

@@ -71,6 +71,9 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if r.Started.IsZero() {
 		r.Started = time.Now()
 	}
+	if request.IdempotencyKey != "" && !request.Forwarded {
+		r.Input.ArrivedMs = pr.machine.Time().Arrival(request.ArrivedMs, time.Now().UnixMilli())
+	}
 	query, err := pr.parseRequest(request.Request)
 	if err != nil {
 		return nil, nil, err

@@ -51,7 +51,7 @@ type Request struct {
 	Format answer.Format
 	// Route scopes IdempotencyKey: the same key on another route identifies a different request.
 	Route string
-	// ArrivedMs is when the request arrived, in Unix milliseconds (R10).
+	// ArrivedMs is when the request arrived, in Unix milliseconds (R10). A Run has it as fsm.Time.Arrival returns it.
 	ArrivedMs int64
 
 	// Since is when the timeout started, such as the end of the request's body; zero = when the service is called.

@@ -188,6 +188,7 @@ func (c *Coordinator) Commit(ctx context.Context, p tenancy.Principal, id string
 
 // commit commits a transaction on the node where it lives.
 func (c *Coordinator) commit(ctx context.Context, p tenancy.Principal, id tx.ID, arrivedMs int64) (TxCommit, error) {
+	arrivedMs = c.host.machine.Time().Arrival(arrivedMs, leader.NowMs())
 	if id.Node == c.node.Self().ID {
 		return c.host.commit(ctx, p, id, arrivedMs)
 	}

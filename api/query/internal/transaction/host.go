@@ -58,7 +58,7 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 	if err != nil {
 		return nil, err
 	}
-	id, err := h.ids.SealFor(p, tx.ID{Node: h.node.Self().ID, Term: term, BegunMs: h.machine.LogTimeMs(), Held: start.held})
+	id, err := h.ids.SealFor(p, tx.ID{Node: h.node.Self().ID, Term: term, BegunMs: h.machine.Time().ElapsedMs, Held: start.held})
 	if err != nil {
 		return nil, err
 	}

@@ -151,7 +151,7 @@ func (o *resolver) notCommittedError(id tx.ID) error {
 }
 
 func (o *resolver) recordExpired(id tx.ID) bool {
-	return o.machine.LogTimeMs()-id.BegunMs >= idempotencyWindowMs
+	return o.machine.Time().ElapsedMs-id.BegunMs >= idempotencyWindowMs
 }
 
 // closedError explains why a transaction accepts no more statements: its client ended it, or it was lost.
@@ -196,5 +196,5 @@ func (o *resolver) endedOrLost(p tenancy.Principal, id tx.ID) error {
 // The record of its commit, if there is one, has moved too.
 func (o *resolver) fromAnotherCell(p tenancy.Principal, text string) bool {
 	residence, _ := o.machine.Registry().Residence(p.Tenant())
-	return tx.IsID(text) && residence.ArrivedMs != 0 && o.machine.LogTimeMs()-residence.ArrivedMs < idempotencyWindowMs
+	return tx.IsID(text) && residence.ArrivedMs != 0 && o.machine.Time().ElapsedMs-residence.ArrivedMs < idempotencyWindowMs
 }

@@ -40,6 +40,8 @@ type Node interface {
 	OperatorKeyTimes() []int64
 	// Rank is 0 for the leader. The other nodes have different ranks from 1 on.
 	Rank() int
+	// SettledTime is the time by which backups expire. A jump of the clocks does not advance it at once.
+	SettledTime() time.Time
 	// Confirm returns once the node has applied every write that was acknowledged before the call.
 	Confirm(ctx context.Context) error
 	Applied() uint64

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
+	"github.com/hivellm/nexus/scripts/test/simulation/history"
 )
 
 func TestKeeper_OneNodeTakesEachBackup(t *testing.T) {
@@ -238,6 +239,14 @@ func TestPrune_KeepsTwoBackupsWhateverTheirAge(t *testing.T) {
 		if listing, _ := w.log().Store.List(w.Context(), history.Dir(), ""); len(listing) != 1 {
 			w.Errorf("without an archive there is more than the owner: %v", listing)
 		}
+	})
+}
+
+func TestPrune_WaitsForAJumpOfTheClocksToSettle(t *testing.T) {
+	inWorld(t, func(c *Config) { c.Retention, c.Archive = time.Second, false }, func(w *world) {
+		w.set(func() { w.jump = 24 * time.Hour })
+		time.Sleep(3*time.Hour + time.Minute)
+		w.wantBackups(4)
 	})
 }
 

@@ -29,7 +29,7 @@ func (s *scheduler) prune(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	cutoff := time.Now().Add(-s.config.Retention)
+	cutoff := s.config.Node.SettledTime().Add(-s.config.Retention)
 	kept, expired := splitByRetention(catalog.Backups(listing), s.log.History, cutoff)
 	bases := possibleBases(listing)
 	for _, b := range expired {

@@ -28,6 +28,7 @@ var history = catalog.History{ClusterID: "c-1", Epoch: 1}
 
 // world is a cluster of three and its target, in virtual time.
 type world struct {
+	jump time.Duration // of the clocks, provisional
 	*testing.T
 	config   Config
 	identity *age.X25519Identity
@@ -172,6 +173,8 @@ func (n *node) Applied() uint64             { return locked(n, &n.applied) }
 func (n *node) FirstIndex() (uint64, error) { return locked(n, &n.oldest), nil }
 
 func (n *node) OperatorKeyTimes() []int64 { return []int64{locked(n, &n.founded)} }
+
+func (n *node) SettledTime() time.Time { return time.Now().Add(-locked(n, &n.jump)) }
 
 func (n *node) Rank() int {
 	if locked(n, &n.leads) {

@@ -47,6 +47,14 @@ func (b backedNode) Rank() int {
 	return rank
 }
 
+func (b backedNode) SettledTime() time.Time {
+	now := b.node.env.Now()
+	if t := b.node.machine.Time(); t.Trusted && t.SettledMs < now.UnixMilli() {
+		return time.UnixMilli(t.SettledMs)
+	}
+	return now
+}
+
 func (b backedNode) Confirm(ctx context.Context) error {
 	if b.node.raft.ClockOff() { // it would misdate backups, and prune by the wrong time
 		return errors.New("its clock differs from those of the other nodes")

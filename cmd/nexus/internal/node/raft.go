@@ -62,7 +62,7 @@ func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
 		},
 		MaxRequestBytes: max(peer.DefaultMaxRequestBytes, peerEncodingFactor*c.HTTP.MaxBodyBytes),
 		Logger:          n.logger, Level: fsm.FeatureLevel,
-		Listen: n.env.Listen, Dial: n.env.Dial, GossipTransport: n.env.Gossip, Clock: n.env.Now,
+		Listen: n.env.Listen, Dial: n.env.Dial, GossipTransport: n.env.Gossip, Clock: n.env.Now, Time: timekeeper{machine},
 		Fatal: func(reason string) {
 			n.logger.Error("fatal error, stopping the node", "reason", reason)
 			n.env.Exit(refusal.ExitFailure)
@@ -97,4 +97,21 @@ func mustEncode(command fsm.Command) []byte {
 		panic(fmt.Sprintf("encode a system command: %v", err))
 	}
 	return encoded
+}
+
+// timekeeper implements raft.Timekeeper.
+type timekeeper struct{ machine *fsm.Machine }
+
+func (t timekeeper) Pack(commands [][]byte, monotonicMs, clockMs int64) []byte {
+	if t.machine.FeatureLevel() < command.LevelClusterTime {
+		return command.Pack(commands)
+	}
+	return command.PackTimed(command.Reading{MonotonicMs: monotonicMs, ClockMs: clockMs}, commands)
+}
+
+func (t timekeeper) EarliestMs() int64 {
+	if now := t.machine.Time(); now.Trusted {
+		return now.SettledMs
+	}
+	return 0
 }
