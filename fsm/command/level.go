@@ -47,7 +47,9 @@ const (
 	LevelRaiseIDs = 17
 	// LevelClusterTime adds entries with a clock reading, from which the cluster's time follows.
 	LevelClusterTime = 18
+	// LevelOneService changes how cells treat lost, diverged and retained tenants, and their usage (docs/specs/commands.md).
+	LevelOneService = 19
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelClusterTime
+	FeatureLevel = LevelOneService
 )
