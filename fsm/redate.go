@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/internal/clustertime"
@@ -24,6 +25,9 @@ func (b *batch) redate(back clustertime.Rewind) {
 		t, _ := b.state.tenants.Get(number)
 		sets := slices.Clone(t.sets())
 		for i := range sets {
+			if sets[i].ExpiresAtMs == math.MaxInt64 { // that of an arrival
+				continue
+			}
 			ahead := max(0, sets[i].sinceMs()-back.ToMs)
 			if sets[i].ExpiresAtMs -= ahead; sets[i].Retained() {
 				sets[i].AsOfMs -= ahead

@@ -29,11 +29,12 @@ func shownUsage(w *world, t *tenant) (total model.Usage) {
 	}
 	w.logf("the months of %s are %v; admitted: %v", t, shown, t.meter)
 	maps.Copy(t.months, shown)
-	months := slices.Sorted(maps.Keys(t.months))
+	current, err := time.Parse("2006-01", slices.Max(slices.Collect(maps.Keys(t.months))))
+	w.check(err)
 	if t.moves > 0 && time.Now().Month() != w.began.Month() && w.avoid(moveForgetsMonths) {
 		t.unmetered = true
-	} else if previous := len(months) - 2; previous >= 0 && shown[months[previous]] != t.months[months[previous]] {
-		w.fail("billing", "the usage of %s in the past month %s is gone", t, months[previous])
+	} else if previous := current.AddDate(0, -1, 0).Format("2006-01"); shown[previous] != t.months[previous] {
+		w.fail("billing", "the usage of %s in the past month %s is gone", t, previous)
 	}
 	for _, usage := range t.months {
 		total = total.Plus(usage)

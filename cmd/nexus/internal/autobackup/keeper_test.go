@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
-	"github.com/hivellm/nexus/scripts/test/simulation/history"
 )
 
 func TestKeeper_OneNodeTakesEachBackup(t *testing.T) {
