@@ -23,8 +23,6 @@ const (
 	expiryWarnDays   = 30
 	expiryFailDays   = 7
 	leastMaxFiles    = 4096
-	// processBytes is the memory that a node takes beside memory.budget.
-	processBytes = 512 << 20
 )
 
 // checks is the table. Each row has one function: for the cluster, for each member that answers, or for its examination.
@@ -254,8 +252,8 @@ func checkLimits(e examination) Finding {
 		return Failure.Because("%s", files).Next(moreFiles)
 	case e.MaxFiles < leastMaxFiles:
 		return Warning.Because("%s; a busy node needs %d", files, leastMaxFiles).Next(moreFiles)
-	case e.MemoryBytes > 0 && e.BudgetBytes+processBytes > e.MemoryBytes:
-		return Warning.Because("%s leaves less than %s for the process", memory, Size(processBytes)).Next("lower memory.budget and restart it")
+	case e.MemoryBytes > 0 && e.BoundBytes > e.MemoryBytes:
+		return Warning.Because("%s: under full load the process may take %s", memory, Size(e.BoundBytes)).Next("lower memory.budget and restart it")
 	}
 	return OK.Because("%s, %s", files, memory)
 }

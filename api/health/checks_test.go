@@ -111,7 +111,7 @@ func TestChecks_NameEachFault(t *testing.T) {
 		}},
 		{"warning limits n1", func(w *world) { w.e.MaxFiles = 1024 }},
 		{"failure limits n1", func(w *world) { w.e.OpenFiles = 65000 }},
-		{"warning limits n1: memory.budget", func(w *world) { w.e.MemoryBytes, w.e.BudgetBytes = 1<<30, 1<<30 }},
+		{"warning limits n1: memory.budget", func(w *world) { w.e.MemoryBytes, w.e.BoundBytes = 1<<30, 1<<30+1 }},
 	} {
 		if got := complaints(t, c.change); !strings.Contains(got, c.want) {
 			t.Errorf("got %q, want %q in it", got, c.want)

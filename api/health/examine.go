@@ -23,6 +23,8 @@ const recountPatience = members.AskPatience / 2
 type Host struct {
 	OpenFiles, MaxFiles      uint64
 	MemoryBytes, BudgetBytes uint64
+	// BoundBytes is the memory that the process may take with that budget.
+	BoundBytes uint64
 	// ClientCertificate is when the certificate that clients see expires, if it is not the node's own.
 	ClientCertificate time.Time
 }

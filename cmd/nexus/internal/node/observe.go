@@ -56,7 +56,7 @@ func slowThreshold(c *config.Config) time.Duration { return cmp.Or(c.Log.SlowQue
 // hostOf returns a function that measures the system's limits. What cannot be read stays zero.
 func hostOf(c *config.Config, budget uint64) func() health.Host {
 	return func() health.Host {
-		host := health.Host{MemoryBytes: uint64(machineMemory()), BudgetBytes: budget}
+		host := health.Host{MemoryBytes: uint64(machineMemory()), BudgetBytes: budget, BoundBytes: processBound(budget)}
 		var limit unix.Rlimit
 		if unix.Getrlimit(unix.RLIMIT_NOFILE, &limit) == nil {
 			host.MaxFiles = limit.Cur
