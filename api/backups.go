@@ -23,8 +23,8 @@ func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string
 	if err != nil {
 		return err
 	}
-	var only tenancy.ID
-	if tenant != "" {
+	only, _ := tenancy.ParseID(tenant) // zero for the cluster
+	if residence, _ := registry.Residence(only); tenant != "" && residence.Phase != tenancy.PhaseDiverged {
 		account, err := admission.FindTenant(registry, tenant)
 		if err != nil {
 			return s.Explain(err)

@@ -15,6 +15,8 @@ import (
 // The operations on cells are for the frontends of this module, whose types they use. Errors are *refusal.Error.
 
 type cellOperations struct {
+	resolve operation.Operation[cells.Resolution, struct{}]
+
 	invite operation.Operation[cells.Invitation, cells.Token]
 	join   operation.Operation[string, cells.Status]
 	change operation.Operation[cells.Change, cells.Status]
@@ -26,6 +28,8 @@ type cellOperations struct {
 func (s *Service) addCellOperations(t *operation.Table) cellOperations {
 	admin := s.cells.Admin
 	return cellOperations{
+		resolve: operation.Add(t, "tenant.resolve", tenancy.FunctionTenantWrite, onLeader(s, admin.Resolve)),
+
 		invite: operation.Add(t, "cell.invite", tenancy.FunctionClusterWrite, onLeader(s, admin.Invite)),
 		join:   operation.Add(t, "cell.join", tenancy.FunctionClusterWrite, onLeader(s, admin.Join)),
 		change: operation.Add(t, "cell.change", tenancy.FunctionClusterWrite, onLeader(s, admin.Change)),
@@ -86,13 +90,33 @@ func (s *Service) Cells(ctx context.Context, p tenancy.Principal) (cells.Overvie
 	return s.cells.Admin.Overview(ctx), nil
 }
 
+// allowNewCell refuses a key that could not read tenants' data otherwise: cells trust each other with all of it.
+func (s *Service) allowNewCell(p tenancy.Principal) error {
+	if err := s.Allow(p, tenancy.FunctionClusterWrite); err != nil || p.Allows(tenancy.FunctionBackup) || p.Allows(tenancy.FunctionKeyWrite) {
+		return err
+	}
+	return refusal.New(refusal.FunctionNotAllowed, "Cells can read each other's tenants, so this needs the permission backup or key.write besides cluster.write")
+}
+
+// ResolveTenant restores or gives up a tenant that this cell has lost, or deletes its diverged copy.
+func (s *Service) ResolveTenant(ctx context.Context, p tenancy.Principal, r cells.Resolution) error {
+	_, err := s.operations.cells.resolve.Do(ctx, p, r)
+	return err
+}
+
 // InviteCell returns the token with which a cluster joins. The first one makes this cluster the home.
 func (s *Service) InviteCell(ctx context.Context, p tenancy.Principal, i cells.Invitation) (cells.Token, error) {
+	if err := s.allowNewCell(p); err != nil {
+		return cells.Token{}, err
+	}
 	return s.operations.cells.invite.Do(ctx, p, i)
 }
 
 // JoinCells makes this cluster a cell of the home that gave out a token.
 func (s *Service) JoinCells(ctx context.Context, p tenancy.Principal, token string) (cells.Status, error) {
+	if err := s.allowNewCell(p); err != nil {
+		return cells.Status{}, err
+	}
 	return s.operations.cells.join.Do(ctx, p, token)
 }
 

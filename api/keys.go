@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -113,9 +114,21 @@ func (s *Service) revokeKey(ctx context.Context, _ tenancy.Principal, id string)
 	if _, known := s.machine.Registry().Key(id); !known { // only ids of existing keys go into the log, never arbitrary input
 		return tenancy.KeyRecord{}, 0, fsm.ErrKeyUnknown
 	}
-	return operation.Made[tenancy.KeyRecord](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.RevokeKey{Header: h, KeyID: id}
-	}))
+	return s.endKey(ctx, id, nil, func(h fsm.Header) fsm.Command { return &fsm.RevokeKey{Header: h, KeyID: id} })
+}
+
+// endKey proposes a command that revokes or rotates a key, if id names one. The end of an operator's key reaches all cells.
+func (s *Service) endKey(ctx context.Context, id string, successor *tenancy.KeyRecord, command func(fsm.Header) fsm.Command) (made tenancy.KeyRecord, index uint64, err error) {
+	propose := func() (err error) {
+		made, index, err = operation.Made[tenancy.KeyRecord](s.leader.Command(ctx, command))
+		return err
+	}
+	if key, known := s.machine.Registry().Key(id); known && key.Tenant.IsZero() {
+		err = s.cells.Admin.EndOperatorKey(ctx, id, successor, propose)
+	} else {
+		err = propose()
+	}
+	return made, index, err
 }
 
 func (s *Service) rotateKey(ctx context.Context, _ tenancy.Principal, rotation KeyRotation) (NewKey, uint64, error) {
@@ -141,9 +154,9 @@ func (s *Service) proposeKey(ctx context.Context, record tenancy.KeyRecord, rota
 	if err := record.Check(); err != nil {
 		return NewKey{}, 0, refusal.New(refusal.BadRequest, "%s", err)
 	}
-	kept, index, err := operation.Made[tenancy.KeyRecord](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		record.CreatedAtMs = h.TimeMs
+	record.CreatedAtMs = s.node.NowMs()
+	kept, index, err := s.endKey(ctx, cmp.Or(rotation, &fsm.Rotation{}).KeyID, &record, func(h fsm.Header) fsm.Command {
 		return &fsm.CreateKey{Header: h, Record: record, Rotation: rotation}
-	}))
+	})
 	return NewKey{Record: kept, Text: key.Reveal()}, index, err
 }

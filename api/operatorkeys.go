@@ -25,7 +25,14 @@ func (s *Service) revokeSpareKey(ctx context.Context, p tenancy.Principal, id st
 	if key, known := s.machine.Registry().Key(id); known && s.createsKeys(key) {
 		s.operatorKeys.Lock()
 		defer s.operatorKeys.Unlock()
-		if !slices.ContainsFunc(s.machine.Registry().KeysOf(tenancy.ID{}), func(other tenancy.KeyRecord) bool { return other.ID != id && s.createsKeys(&other) }) {
+		others := s.cells.Admin.HomeKeys(ctx, id) // a cell's own key does not work at the home
+		if others == nil {
+			others = s.machine.Registry().KeysOf(tenancy.ID{})
+		}
+		if !slices.ContainsFunc(others, func(other tenancy.KeyRecord) bool {
+			own, known := s.machine.Registry().Key(other.ID)
+			return known && other.ID != id && s.createsKeys(own)
+		}) {
 			return tenancy.KeyRecord{}, 0, refusal.New(refusal.Conflict,
 				"Key %s is the last operator key that can create keys: rotate it, create another one first, or revoke it with --force (?force=true)", id)
 		}

@@ -48,6 +48,11 @@ const maxAdoptedNumber = 1 << 40
 
 func (b *batch) adoptTenant(c *AdoptTenant) Result {
 	account := c.Account
+	if b.state.cells.LostAt(account.ID) != 0 {
+		if _, isCopy := b.reservation(tenancy.RouteOfName(account.Name)); !isCopy {
+			return b.recreateLost(&account)
+		}
+	}
 	if _, taken := b.state.names.Get(account.Name); taken {
 		return Result{Err: ErrTenantExists}
 	}
@@ -83,7 +88,8 @@ func (b *batch) addTenant(account *tenancy.Account) (_ *tenancy.Account, err err
 		return nil, err
 	}
 	b.addDatabase(t, tenancy.DefaultDatabase)
-	if month := ledger.PeriodOf(b.state.clock.settledMs()); month != ledger.PeriodOf(account.CreatedAtMs) { // a jump begins no month
+	_, inherited := b.state.ledger.books.Get(account.ID.Number())
+	if month := ledger.PeriodOf(b.state.clock.settledMs()); !inherited && month != ledger.PeriodOf(account.CreatedAtMs) { // a jump begins no month
 		b.setBook(&ledger.Book{Tenant: account.ID, Months: []ledger.Month{{Period: month}}})
 	}
 	b.markUnpublished(account.ID)
@@ -106,6 +112,7 @@ func (b *batch) insertTenant(account *tenancy.Account, residence *tenancy.Reside
 	b.state.clock.nextTenant = max(b.state.clock.nextTenant, number+1)
 	b.state.names.Set(account.Name, number)
 	b.state.indexUser(account)
+	b.inheritUsage(account)
 	return t, nil
 }
 

@@ -31,6 +31,7 @@ const (
 	residencePrefix   = "t"
 	unpublishedPrefix = "u"
 	reservationPrefix = "r"
+	lostTenantPrefix  = "l"
 )
 
 // Cells is what a cluster knows of the service that it is a cell of (docs/specs/cells.md). The one of a Registry is immutable.
@@ -40,20 +41,25 @@ type Cells struct {
 	Revision uint64
 
 	records ordered.Map[tenancy.CellID, *tenancy.Cell]
-	// moving has the tenants that are neither resident nor gone.
+	// moving has the tenants that arrive or leave.
 	moving ordered.Map[uint64, struct{}]
 	// unpublished has the tenants whose routes or location the home may lack, with the log index of the last change.
 	unpublished ordered.Map[uint64, uint64]
+	// lost has the epochs of the tenants whose data the cell lacks.
+	lost     ordered.Map[uint64, uint64]
+	diverged ordered.Map[uint64, struct{}]
 }
 
 func newCells() Cells {
 	return Cells{
 		records: ordered.NewMap[tenancy.CellID, *tenancy.Cell](), moving: ordered.NewMap[uint64, struct{}](), unpublished: ordered.NewMap[uint64, uint64](),
+		lost: ordered.NewMap[uint64, uint64](), diverged: ordered.NewMap[uint64, struct{}](),
 	}
 }
 
 func (c Cells) snapshot() Cells {
 	c.records, c.moving, c.unpublished = c.records.Copy(), c.moving.Copy(), c.unpublished.Copy()
+	c.lost, c.diverged = c.lost.Copy(), c.diverged.Copy()
 	return c
 }
 
@@ -148,13 +154,13 @@ func (b *batch) storeMembership() {
 	b.registryChanged = true
 }
 
-// leaveService makes the cluster independent. It keeps the tenants that it owns, and deletes the copies of all others.
+// leaveService makes the cluster independent. It keeps the tenants that it owns or that have diverged, and deletes the copies of all others.
 func (b *batch) leaveService() {
 	for _, t := range b.state.tenants.Values() {
 		if t.residence == nil {
 			continue
 		}
-		if !t.phase().Owns() && !t.dropped() {
+		if !t.phase().Owns() && t.phase() != tenancy.PhaseDiverged && !t.dropped() {
 			t = b.purge(t)
 		}
 		b.setResidence(t, nil)
@@ -178,7 +184,7 @@ func tenantKeyed(prefix string, id tenancy.ID) []byte {
 
 // markUnpublished notes that a tenant's routes or location have changed. The home finds its first tenants without the directory.
 func (b *batch) markUnpublished(id tenancy.ID) {
-	if t, ok := b.state.tenants.Get(id.Number()); ok && t.published() {
+	if t, ok := b.state.tenants.Get(id.Number()); ok && t.published(b.state.cells.Self) {
 		b.state.cells.unpublished.Set(id.Number(), b.entry)
 		b.records.System().Set(store.Cells, tenantKeyed(unpublishedPrefix, id), binary.BigEndian.AppendUint64(nil, b.entry))
 		b.registryChanged = true
@@ -209,7 +215,7 @@ func locationCodec(l *tenancy.Location) func(*fields.Codec) {
 	return func(f *fields.Codec) { command.Location(f, l) }
 }
 
-// reservation returns where the home has placed a new tenant. It is void if the cell has since had that tenant.
+// reservation returns where the home has placed a new tenant. It is void if the cell has since had or lost that tenant.
 func (b *batch) reservation(route tenancy.Route) (at tenancy.Location, found bool) {
 	raw, found, err := b.records.System().Read(store.Cells, append([]byte(reservationPrefix), route[:]...))
 	if b.must(err); !found {
@@ -217,7 +223,7 @@ func (b *batch) reservation(route tenancy.Route) (at tenancy.Location, found boo
 	}
 	b.must(sysrecord.Decode(raw, locationFields, locationCodec(&at)))
 	t, known := b.state.tenants.Get(at.Tenant.Number())
-	return at, !at.Tenant.IsZero() && (!known || t.phase() == tenancy.PhaseGone && t.residence.Epoch < at.Epoch)
+	return at, !at.Tenant.IsZero() && b.state.cells.LostAt(at.Tenant) == 0 && (!known || t.phase() == tenancy.PhaseGone && t.residence.Epoch < at.Epoch)
 }
 
 // takeReservation gives the account of a cell's new tenant its number, and returns its residence.
@@ -263,6 +269,8 @@ func (st *state) loadCells(sys store.System) error {
 			return st.loadResidence(binary.BigEndian.Uint64(suffix[1:]), value)
 		case kind == unpublishedPrefix && len(suffix) == 9 && len(value) == 8:
 			st.cells.unpublished.Set(binary.BigEndian.Uint64(suffix[1:]), binary.BigEndian.Uint64(value))
+		case kind == lostTenantPrefix && len(suffix) == 9 && len(value) == 8:
+			st.cells.lost.Set(binary.BigEndian.Uint64(suffix[1:]), binary.BigEndian.Uint64(value))
 		case kind != reservationPrefix:
 			return malformed("an unknown record %q about cells", suffix)
 		}

@@ -91,6 +91,26 @@ func (d Directory) Tenant(route tenancy.Route) (tenancy.ID, error) {
 	return readRoute(d.machine.store.System(), route)
 }
 
+// Scan visits the records of the tenants after a number, until visit returns false.
+func (d Directory) Scan(after uint64, visit func(*Placement) bool) error {
+	d.machine.handles.RLock()
+	defer d.machine.handles.RUnlock()
+	if d.machine.store == nil {
+		return errClosed
+	}
+	err := d.machine.store.System().Scan(store.Directory, tenantKeyed(placementPrefix, tenancy.IDFromNumber(after+1)), func(_, raw []byte) error {
+		var p Placement // no other prefix sorts after that of placements
+		if err := sysrecord.Decode(raw, placementFields, p.fields); err != nil || visit(&p) {
+			return err
+		}
+		return sysrecord.ErrStop
+	})
+	if errors.Is(err, sysrecord.ErrStop) {
+		return nil
+	}
+	return err
+}
+
 func (b *batch) placement(id tenancy.ID) Placement {
 	p, err := readPlacement(b.records.System().System, id)
 	b.must(err)
@@ -196,7 +216,7 @@ func (b *batch) publishTenant(news *Publication) {
 		}
 	}
 	for _, route := range news.Routes {
-		if !had[route] && b.placementOf(route).Cell == 0 {
+		if !had[route] && b.mayTake(&p, news, b.placementOf(route)) {
 			b.setRoute(route, news.Tenant)
 		}
 	}
@@ -208,6 +228,12 @@ func (b *batch) publishTenant(news *Publication) {
 	})
 	p.Publication, p.Move = *news, max(p.Move, news.Epoch)
 	b.setPlacement(&p)
+}
+
+// mayTake reports whether a publication gets a route from its holder: if there is none, or if a restored home has created the holder
+// because it did not know of the tenant. before is the tenant's record so far.
+func (b *batch) mayTake(before *Placement, news *Publication, holder Placement) bool {
+	return holder.Cell == 0 || b.atLevel(command.LevelOneService) && before.RevisionMs == 0 && b.state.cluster.history.Precedes(news.Tenant, holder.Tenant)
 }
 
 func routeSet(routes []tenancy.Route) map[tenancy.Route]bool {
@@ -242,6 +268,9 @@ func (b *batch) grantMove(c *GrantMove) Result {
 	}
 	if c.From.Epoch > p.Epoch || p.Cell == 0 { // its publication is yet to come
 		p.Location, p.RevisionMs = c.From, 0
+	}
+	if b.atLevel(command.LevelOneService) {
+		p.Move = max(p.Move, b.state.cluster.history.FirstEpoch)
 	}
 	p.Move, p.Target = max(p.Move, p.Epoch, c.After)+1, c.Target
 	b.setPlacement(&p)

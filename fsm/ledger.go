@@ -157,6 +157,10 @@ func (b *batch) setBook(book *ledger.Book) {
 		b.dropBook(book.Tenant)
 		return
 	}
+	b.putBook(book)
+}
+
+func (b *batch) putBook(book *ledger.Book) {
 	encoded, err := ledger.EncodeBook(book)
 	b.must(err)
 	b.records.System().Set(store.Ledger, sysrecord.TenantSuffix(book.Tenant), encoded)

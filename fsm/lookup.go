@@ -53,7 +53,12 @@ func (st *state) putTenant(t *tenant) {
 	if t.listed() {
 		st.living++
 	}
-	if phase := t.phase(); phase != tenancy.PhaseResident && phase != tenancy.PhaseGone {
+	if t.phase() == tenancy.PhaseDiverged {
+		st.cells.diverged.Set(number, struct{}{})
+	} else if replaced && old.phase() == tenancy.PhaseDiverged {
+		st.cells.diverged.Delete(number)
+	}
+	if phase := t.phase(); phase != tenancy.PhaseResident && !phase.Left() {
 		st.cells.moving.Set(number, struct{}{})
 	} else if replaced && old.residence != nil {
 		st.cells.moving.Delete(number)

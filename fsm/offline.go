@@ -137,6 +137,10 @@ type Fork struct {
 	// Lost lists the ids of the nodes to remove from the cluster permanently.
 	Lost      []string
 	Withdrawn Withdrawals
+	// NowMs is the Unix time, by which tenant numbers are skipped; 0 skips none.
+	NowMs int64
+	// Standalone says that the result has no peer port, and so is no cell.
+	Standalone bool
 }
 
 // Fork starts a new epoch by applying one synthetic entry in a new term, and returns that term. Log indexes and terms
@@ -157,6 +161,10 @@ func (o *Offline) Fork(f Fork) (term uint64, err error) {
 func (b *batch) fork(f Fork) {
 	b.abortAllParts()
 	b.dropLeases()
+	if f.Standalone && b.state.cells.Member() {
+		b.leaveService()
+	}
+	b.beginHistory(f.NowMs)
 	b.unconfirm()
 	if b.atLevel(command.LevelBounds) {
 		series := f.ClusterID

@@ -32,8 +32,8 @@ func (t *tenant) residenceOrZero() tenancy.Residence {
 func (t *tenant) listed() bool { return t.account.Status != tenancy.StatusDeleted && t.phase().Owns() }
 
 // published reports whether the cell tells the home about the tenant.
-func (t *tenant) published() bool {
-	return t.residence != nil && t.residence.Epoch > 0 && t.phase() <= tenancy.PhaseDeparted
+func (t *tenant) published(self tenancy.CellID) bool {
+	return t.residence != nil && t.residence.Epoch > 0 && (t.phase() <= tenancy.PhaseDeparted || t.residence.Owner == self)
 }
 
 // Residence returns a tenant's state in this cell. known is false if the cell has never had the tenant.
@@ -52,12 +52,18 @@ func (r *Registry) Residences() iter.Seq2[tenancy.ID, tenancy.Residence] {
 	}
 }
 
-// CheckServed returns ErrTenantMoving if the cell must not run a request of the tenant.
+// CheckServed returns ErrTenantMoving, ErrTenantLost or ErrCellRemoved if the cell must not run a request of the tenant.
 func (r *Registry) CheckServed(id tenancy.ID) error {
 	if !r.cells.Member() {
 		return nil
 	}
-	if t, ok := r.tenants.Get(id.Number()); ok && (!t.phase().Serves() || r.cells.Unconfirmed) {
+	switch t, ok := r.tenants.Get(id.Number()); {
+	case !ok:
+	case r.cells.Removed():
+		return ErrCellRemoved
+	case r.cells.LostAt(id) != 0:
+		return ErrTenantLost
+	case !t.phase().Serves() || r.cells.Unconfirmed:
 		return ErrTenantMoving
 	}
 	return nil
@@ -74,9 +80,12 @@ func (r *Registry) CheckOwned(id tenancy.ID) error {
 	return nil
 }
 
-// TenantOfUser returns the tenant that has a HiveHub user's id and data in this cluster; zero if there is none.
+// TenantOfUser returns the tenant that has a HiveHub user's id and data in this cluster, unless it has diverged; zero if there is none.
 func (r *Registry) TenantOfUser(userID string) tenancy.ID {
 	number, _ := r.users.Get(userID)
+	if _, diverged := r.cells.diverged.Get(number); diverged {
+		return tenancy.ID{}
+	}
 	return tenancy.IDFromNumber(number)
 }
 
@@ -94,10 +103,15 @@ func (r *Registry) Location(id tenancy.ID) tenancy.Location {
 func (r *Registry) Publication(id tenancy.ID, logTimeMs int64) Publication {
 	p := Publication{Location: r.Location(id)}
 	t, ok := r.tenants.Get(id.Number())
-	if ok && t.phase().Owns() {
-		p.RevisionMs = logTimeMs
+	if !ok || r.cells.LostAt(id) != 0 {
+		return p
 	}
-	if !ok || t.dropped() {
+	if p.Cell == r.cells.Self {
+		p.RevisionMs = logTimeMs
+	} else if t.dropped() && p.Cell == tenancy.HomeCell && t.account.UserID != "" { // a restored home may have lost all record of it
+		p.Routes = []tenancy.Route{tenancy.RouteOfUser(t.account.UserID)}
+	}
+	if t.dropped() || t.phase() == tenancy.PhaseDiverged {
 		return p
 	}
 	p.Routes = append(p.Routes, tenancy.RouteOfName(t.account.Name))
@@ -155,6 +169,12 @@ func (b *batch) moveTenant(c *MoveTenant) Result {
 	switch {
 	case kind == tenancy.StepArrive, kind == tenancy.StepSeal, !b.state.cells.Member():
 		return Result{Err: &InvalidError{Err: errors.New("this step of a move needs another command, or a cell")}}
+	case kind >= tenancy.StepDiverge && !b.atLevel(command.LevelOneService):
+		return Result{Err: tenancy.ErrStep}
+	case kind == tenancy.StepLose, kind == tenancy.StepFind:
+		return b.markLostTenant(c.Tenant, c.Step)
+	case kind == tenancy.StepLeave && b.state.cells.LostAt(c.Tenant) != 0:
+		return Result{Err: ErrTenantLost}
 	case !ok, kind == tenancy.StepLeave && !t.listed():
 		return Result{Err: ErrTenantUnknown}
 	}
@@ -168,6 +188,8 @@ func (b *batch) moveTenant(c *MoveTenant) Result {
 		for _, d := range t.databases {
 			b.abortParts(d)
 		}
+	case next.Phase == tenancy.PhaseDiverged:
+		t = b.setAside(t)
 	case next.Phase == tenancy.PhaseDeparted:
 		b.forgetHubUser(t.account)
 	case next.Phase == tenancy.PhaseGone && !t.dropped():

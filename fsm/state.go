@@ -28,6 +28,8 @@ type clusterRecord struct {
 	// origin is the id of the current series of usage reports after a restore or a recovery; otherwise "". It has a record
 	// of its own.
 	origin string
+	// history has a record of its own too.
+	history History
 }
 
 // billedAs returns the cluster id under which usage is reported to HiveHub. Reports are cumulative, so only beginSeries
@@ -113,7 +115,7 @@ func beginState(s *store.Store) (*state, error) {
 		setExpiry:   newMultimap[int64, uint64](),
 		clock:       clockRecord{nextTenant: 1},
 	}
-	if err := loadSystem(s.System(), st.loadCluster, st.loadMembers); err != nil {
+	if err := loadSystem(s.System(), st.loadCluster, st.loadHistory, st.loadMembers); err != nil {
 		return nil, err
 	}
 	return st, checkLevel(st.cluster.featureLevel)

@@ -21,9 +21,11 @@ const (
 	PhaseArriving
 	// PhaseSealed is complete and verified, and waits for the source's decision.
 	PhaseSealed
+	// PhaseDiverged is a copy that was served beside another after a restore. It is kept for the operator, and nothing of it changes.
+	PhaseDiverged
 )
 
-var phaseNames = [...]string{"resident", "leaving", "fenced", "departed", "gone", "arriving", "sealed"}
+var phaseNames = [...]string{"resident", "leaving", "fenced", "departed", "gone", "arriving", "sealed", "diverged"}
 
 // String returns the phase's name.
 func (p Phase) String() string { return phaseNames[p] }
@@ -36,6 +38,9 @@ func (p Phase) Serves() bool { return p <= PhaseLeaving }
 
 // Owns reports whether the tenant belongs to the cell.
 func (p Phase) Owns() bool { return p <= PhaseFenced }
+
+// Left reports whether the tenant neither belongs to the cell nor is on its way to it or from it.
+func (p Phase) Left() bool { return p == PhaseGone || p == PhaseDiverged }
 
 // Residence is one cell's state of a tenant. The zero value is that of a tenant which was created before its cluster became
 // a cell, and has never moved.
@@ -82,6 +87,17 @@ const (
 	StepRelocate
 )
 
+// The steps that reconcile a cell with the directory.
+const (
+	// StepDiverge tells an owner that Cell serves the tenant at Epoch. Its own cell and epoch say that the user has another tenant.
+	StepDiverge StepKind = iota + 20
+	// StepDrop deletes a diverged copy.
+	StepDrop
+	// StepLose marks a tenant whose data the cell should have at Epoch, and StepFind ends that. They change no Residence.
+	StepLose
+	StepFind
+)
+
 // Step is a transition with its arguments. Epoch names the attempt, so a late or repeated step changes no other.
 type Step struct {
 	Kind              StepKind
@@ -111,6 +127,12 @@ func (r Residence) After(s Step) (Residence, error) {
 		r.Phase, r.Target, r.Attempts, r.Failure = PhaseResident, 0, r.Attempts+1, s.Text
 	case k == StepPurge && p == PhaseDeparted && running:
 		r.Phase = PhaseGone
+	case k == StepDiverge && p.Owns() && s.Epoch >= r.Epoch && s.Cell != 0:
+		r = Residence{Phase: PhaseDiverged, Epoch: s.Epoch, Owner: s.Cell, Move: max(r.Move, s.Epoch)}
+	case k == StepDrop && p == PhaseDiverged:
+		r.Phase = PhaseGone
+	case p == PhaseDiverged:
+		return r, ErrStep
 	case k == StepArrive && !p.Owns() && newer:
 		r = Residence{Phase: PhaseArriving, Epoch: s.OwnerEpoch, Owner: s.Cell, Move: s.Epoch}
 	case k == StepSeal && p == PhaseArriving && running:

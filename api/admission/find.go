@@ -16,6 +16,9 @@ func FindTenant(registry *fsm.Registry, id string) (*tenancy.Account, error) {
 		return nil, refusal.New(refusal.NotFound, "There is no tenant %q", id)
 	}
 	account, ok := registry.Account(parsed)
+	if !ok && registry.Cells().Member() && registry.Cells().LostAt(parsed) != 0 {
+		return nil, refusal.New(refusal.NotFound, `Tenant %s is lost: "nexus doctor" says how to restore it`, id)
+	}
 	if !ok || registry.CheckOwned(parsed) != nil {
 		return nil, refusal.New(refusal.NotFound, "There is no tenant %q", id)
 	}

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,7 +25,8 @@ func (p *Plane) Identity() string {
 // if the hub cannot be asked, as an unknown key is then refused in a single cluster too. The error is ErrNotAsked.
 func (p *Plane) UserOfKey(ctx context.Context, credential string) (string, error) {
 	own, isOwn := tenancy.ParseCredential(credential).Key()
-	if isOwn == p.Polls() {
+	key, _ := hivehub.ParseAccessKey(credential)
+	if isOwn == p.Polls() || p.refused.Has(cmp.Or(own.ID, key.ID)) {
 		return "", nil
 	}
 	if allowed := p.questions.Allow(time.Now()); !allowed && isOwn {
@@ -35,12 +37,16 @@ func (p *Plane) UserOfKey(ctx context.Context, credential string) (string, error
 	ctx, cancel := context.WithTimeout(ctx, AdmitWait)
 	defer cancel()
 	if isOwn {
-		key, _ := p.config.Client.Key(ctx, own.ID)
-		return key.UserID, nil
+		found, err := p.config.Client.Key(ctx, own.ID)
+		if errors.Is(err, hivehub.ErrNotFound) {
+			p.refused.Add(own.ID)
+		}
+		return found.UserID, nil
 	}
-	key, _ := hivehub.ParseAccessKey(credential)
 	accepted, err := p.config.Client.ValidateKey(ctx, key)
-	if err != nil && !errors.Is(err, hivehub.ErrKeyRejected) {
+	if errors.Is(err, hivehub.ErrKeyRejected) {
+		p.refused.Add(key.ID)
+	} else if err != nil {
 		return "", fmt.Errorf("%w: %v", ErrNotAsked, err)
 	}
 	return accepted.UserID, nil

@@ -75,6 +75,7 @@ type Plane struct {
 	work       sync.WaitGroup
 	// questions bounds the lookups of UserOfKey.
 	questions *hivehub.Questions
+	refused   hubpoll.Refusals
 	counts    counts
 	state     atomic.Pointer[hivehub.State] // the one that was logged last
 	leading   sync.Mutex                    // held while Lead runs, so that terms do not overlap

@@ -6,6 +6,10 @@ import "github.com/hivellm/nexus/api/internal/cells"
 func (f *facts) addCells(d *Diagnosis) {
 	const check = "cells"
 	o := &f.cells
+	if o.Removed {
+		d.Add(check, "", Failure.Because("this cell was removed from its service, and serves no tenant").Next("export what you need and stop it, or: nexus cell leave"))
+		return
+	}
 	if o.HomeError != "" {
 		finding := Warning.Because("%s: tenants work on, but none is placed or moved", o.HomeError).Next("nexus doctor, at the home")
 		for _, cell := range o.Cells {
@@ -17,6 +21,9 @@ func (f *facts) addCells(d *Diagnosis) {
 		return
 	}
 	for _, cell := range o.Cells {
+		for _, finding := range differences(o, &cell) {
+			d.Add(check, "", finding)
+		}
 		switch condition, next := cell.Condition(); {
 		case condition == cells.ConditionSilent:
 			d.Add(check, "", Warning.Because("%s does not report to the home", cell.Name).Next(next))

@@ -44,6 +44,8 @@ var sentinels = []struct {
 	{running.ErrTerminated, QueryKilled},
 	{fsm.ErrConflict, Conflict},
 	{fsm.ErrTenantMoving, NotReady},
+	{fsm.ErrTenantLost, NotReady},
+	{fsm.ErrCellRemoved, NotReady},
 	{fsm.ErrNotEmpty, Conflict},
 	{fsm.ErrNotPlaced, NotReady},
 	{fsm.ErrNotOwner, Conflict},

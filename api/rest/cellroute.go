@@ -65,7 +65,7 @@ func (s *Server) routeOperator(r route, c *call) (pass cells.Pass, err error) {
 	if err != nil || !s.cells.Active() || to.Cell == 0 && name == (cells.Name{}) {
 		return pass, err
 	}
-	request, proxied := cells.Request{Name: name, Urgent: strings.HasSuffix(r.path, "/move")}, s.newProxied(c.echo, false, append([]byte{}, c.body...))
+	request, proxied := cells.Request{Name: name, Operator: true, Urgent: strings.HasSuffix(r.path, "/move")}, s.newProxied(c.echo, false, append([]byte{}, c.body...))
 	if to.Cell != 0 {
 		return s.cells.RouteTo(c.context, to, request, proxied.forward)
 	}

@@ -2,6 +2,7 @@ package rest
 
 import (
 	"cmp"
+	"encoding/hex"
 	"fmt"
 	"net/http"
 
@@ -18,6 +19,7 @@ func cellRowOf(s cells.Status, self tenancy.CellID) types.Cell {
 	}
 	row.Condition, row.Next = s.Condition()
 	if r := s.Report; r != nil {
+		row.Lost, row.Diverged = r.LostCount, r.DivergedCount
 		row.StoredBytes, row.Tenants, row.Moving, row.Unreported = r.StoredBytes, r.Tenants, r.Moving, r.Unreported
 		row.Version, row.FeatureLevel, row.Current = r.Version, r.Level, r.Revision >= s.Revision
 	}
@@ -92,6 +94,25 @@ func (s *Server) joinCells(c *call) error {
 	row := cellRowOf(status, status.ID)
 	row.Condition, row.Next, lifecycleOf(c.echo).Object = cells.ConditionUnknown, "", status.Name
 	return c.answer(http.StatusOK, row)
+}
+
+func (s *Server) resolveTenant(c *call) error {
+	var r types.Resolution
+	if err := c.decode(&r); err != nil {
+		return err
+	}
+	id, err := tenancy.ParseID(c.parameter("id"))
+	if err != nil {
+		return refusal.New(refusal.NotFound, "There is no tenant %.80q", c.parameter("id"))
+	}
+	account, err := hex.DecodeString(r.Account)
+	if err != nil {
+		return refusal.New(refusal.BadRequest, "The account is not in hexadecimal")
+	}
+	if err := s.service.ResolveTenant(c.context, c.principal, cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force}); err != nil {
+		return err
+	}
+	return c.done()
 }
 
 func (s *Server) leaveCells(c *call) error {

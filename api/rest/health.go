@@ -33,6 +33,9 @@ func (s *Server) ready(c *call) error {
 		return err
 	}
 	readiness := s.service.Ready()
+	if reason := s.cells.Unready(); readiness.Ready && reason != "" {
+		readiness.Ready, readiness.Reason = false, reason
+	}
 	answer := types.Readiness{Ready: readiness.Ready, Leader: readiness.Leader, Reason: readiness.Reason, Stale: c.stale()}
 	if c.principal.Operator() {
 		answer.AppliedIndex = &readiness.AppliedIndex

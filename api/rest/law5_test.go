@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"net/http/httptest"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -155,6 +156,8 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"cells":[]`) }}, true
 	case "POST /admin/cells":
 		return sample{path, `{"name":"home"}`, 409, func(w *world, a answer) { wantIn(w, a, "the first cell") }}, true
+	case "POST /admin/tenants/:id/resolve":
+		return sample{strings.Replace(path, ":id", w.tenantB, 1), `{"action":"discard"}`, 404, func(w *world, a answer) { wantIn(w, a, "not a cell") }}, true
 	case "POST /cluster/cell":
 		return sample{path, `{"token":"nxc_"}`, 400, func(w *world, a answer) { wantIn(w, a, "not a token") }}, true
 	case "PATCH /admin/cells/:name", "POST /admin/tenants/:id/move":
@@ -331,7 +334,8 @@ type cell struct {
 
 // testLaw5 sends a request of every kind of caller to every route that echo serves, and compares with the table.
 func testLaw5(t *testing.T, w *world) {
-	w.cypher(w.keyA, "CREATE (p:Person) RETURN 1 AS x")
+	w.cypher(w.keyA, "CREATE (p:Person {note: '"+privateText+"'}) RETURN 1 AS x")
+	w.cypher(w.keyB, "CREATE (:Note {text: '"+privateText+"'})")
 	served := w.server.Echo().Routes()
 	slices.SortFunc(served, func(a, b *echo.Route) int {
 		return strings.Compare(orderOf(a.Method, a.Path), orderOf(b.Method, b.Path))
@@ -431,6 +435,10 @@ func orderOf(method, path string) string {
 	return late + path
 }
 
+const privateText = "only for its tenant"
+
+var wayToData = regexp.MustCompile(privateText + `|nx_(live|test|op)_\w{40}|nxc_\w|PRIVATE KEY`)
+
 // walk checks one route with every kind of caller.
 func (w *world) walk(r rest.Route) (checked int) {
 	w.t.Helper()
@@ -458,6 +466,12 @@ func (w *world) walk(r rest.Route) (checked int) {
 	if allowed.Code != s.status {
 		w.t.Errorf("%s %s with the right function: status %d %s, want %d", r.Method(), r.Path(), allowed.Code, allowed.Body, s.status)
 		return checked + 1
+	}
+	// SECURITY.md: without backup and key.write, an operator gets no data, nor a key or token that leads to it.
+	if f := functionOf(r); f.Administrative() && f != tenancy.FunctionBackup && f != tenancy.FunctionKeyWrite {
+		if found := wayToData.FindString(allowed.Body.String()); found != "" {
+			w.t.Errorf("%s %s shows %q to a key with only %s", r.Method(), r.Path(), found, f.Name())
+		}
 	}
 	if s.check != nil {
 		s.check(w, w.want(allowed, s.status))
@@ -493,6 +507,9 @@ func (w *world) cells(r rest.Route) []cell {
 	}...)
 	if needs != tenancy.FunctionHealthRead && needs != tenancy.FunctionKeyDerive {
 		cells = append(cells, cell{"a scope's functions", w.derive(w.keyA, `,"scope":"ann"`).text("key"), 403, "FUNCTION_NOT_ALLOWED"})
+	}
+	if addsCell(r) {
+		cells = append(cells, cell{"no way to data", w.key(rights.body(&[]string{needs.Name()})).text("key"), 403, "FUNCTION_NOT_ALLOWED"})
 	}
 	if needs.Administrative() {
 		cells = append(cells, cell{"a tenant", w.keyA, 403, "FUNCTION_NOT_ALLOWED"})
@@ -548,8 +565,14 @@ func (w *world) exactly(r rest.Route) string {
 	only := []string{f.Name()}
 	if f == tenancy.FunctionAnyKey {
 		only = []string{}
+	} else if addsCell(r) {
+		only = append(only, "backup")
 	}
 	return w.key(w.rights(f).body(&only)).text("key")
+}
+
+func addsCell(r rest.Route) bool {
+	return r.Method() == "POST" && (r.Path() == "/admin/cells" || r.Path() == "/cluster/cell")
 }
 
 func unknownKey(t testing.TB, kind string) string {

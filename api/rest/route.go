@@ -210,6 +210,8 @@ var routes = []route{
 	{method: http.MethodDelete, path: "/cluster/cell", function: tenancy.FunctionClusterWrite, handle: (*Server).leaveCells,
 		doc: openapi.Describe("leaveCells", "Make this cluster independent again").Query("force").Returns(204, nil)},
 
+	{method: http.MethodPost, path: "/admin/tenants/:id/resolve", function: tenancy.FunctionTenantWrite, handle: (*Server).resolveTenant,
+		doc: openapi.Describe("resolveTenant", "Restore or give up a lost tenant, or delete a diverged copy").Takes(types.Resolution{}).Returns(204, nil)},
 	{method: http.MethodGet, path: "/admin/keys", function: tenancy.FunctionKeyRead, handle: (*Server).listKeys,
 		doc: openapi.Describe("listKeys", "List the keys, without secrets").Returns(200, types.KeyList{})},
 	{method: http.MethodPost, path: "/admin/keys", function: tenancy.FunctionKeyWrite, handle: (*Server).createKey, about: aboutNewKey,

@@ -30,6 +30,9 @@ type Cell struct {
 	Unreported    int      `json:"unreported" doc:"Usage reports that HiveHub has not accepted."`
 	Version       string   `json:"version"`
 	FeatureLevel  uint32   `json:"feature_level"`
+
+	Lost     int `json:"lost,omitempty" doc:"Tenants whose data the cell lacks after a restore."`
+	Diverged int `json:"diverged,omitempty" doc:"Copies that took writes beside the tenant that is served."`
 }
 
 // CellRequest is the body of POST /admin/cells.

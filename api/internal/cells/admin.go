@@ -27,12 +27,13 @@ type Overview struct {
 	HomeError string
 	// Unconfirmed says that this cell was restored, and serves no tenant yet.
 	Unconfirmed bool
+	Removed     bool
 }
 
 // Overview lists the cells; none in a single cluster. Any node answers, also without the home.
 func (a *Admin) Overview(ctx context.Context) Overview {
 	cells := a.cells()
-	o := Overview{Self: cells.Self, Unconfirmed: cells.Unconfirmed}
+	o := Overview{Self: cells.Self, Unconfirmed: cells.Unconfirmed, Removed: cells.Member() && cells.Removed()}
 	if !cells.Member() {
 		return o
 	}
@@ -100,6 +101,8 @@ func (a *Admin) Remove(ctx context.Context, r Removal) (Status, error) {
 		case s.ID == tenancy.HomeCell:
 			return refusal.New(refusal.Conflict, "The home keeps the directory, and cannot be removed")
 		case r.Force:
+		case s.Report != nil && s.Report.LostCount+s.Report.DivergedCount > 0:
+			return refusal.New(refusal.Conflict, `Cell %s has lost tenants or diverged copies: see "nexus doctor"`, s.Name)
 		case s.Silent():
 			return refusal.New(refusal.Conflict, "Cell %s does not report, so it may have tenants; --force gives them up", s.Name)
 		case s.State != tenancy.CellDraining || s.Report.Revision < s.Revision:
@@ -149,6 +152,9 @@ func (a *Admin) Leave(ctx context.Context, force bool) (struct{}, error) {
 	others := slices.ContainsFunc(cells.All(), func(c *tenancy.Cell) bool { return c != self && c.State != tenancy.CellRemoved })
 	if !force && others && self.State != tenancy.CellRemoved {
 		return struct{}{}, refusal.New(refusal.Conflict, "Cell %s is a part of its service: drain and remove it first, or use --force for a restored copy that must not join", self.Name)
+	}
+	if lost, _ := cells.Lost(1); !force && len(lost) > 0 {
+		return struct{}{}, refusal.New(refusal.Conflict, "Cell %s has lost tenants, such as %s: restore them first, or give them up with --force", self.Name, lost[0])
 	}
 	_, err := a.propose(ctx, &fsm.SetCells{Membership: &fsm.Membership{}})
 	return struct{}{}, err

@@ -25,6 +25,8 @@ func (s *Status) Condition() (condition, next string) {
 	switch {
 	case s.Silent():
 		return ConditionSilent, "start it, and let it reach the home's peer ports; " + rejoin(s.Name)
+	case s.Report.Unconfirmed && s.Report.Obstacle != "":
+		return ConditionUnconfirmed, s.Report.Obstacle
 	case s.Report.Unconfirmed && s.ID == tenancy.HomeCell:
 		return ConditionUnconfirmed, "it waits until every other cell has reported, or is removed"
 	case s.Report.Unconfirmed:

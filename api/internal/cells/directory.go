@@ -30,6 +30,9 @@ type moveRequest struct {
 // placement is a tenant's location, and the last attempt to move it.
 type placement struct {
 	At, Attempt tenancy.Location
+	RevisionMs  int64
+	// Named says that it has routes, and Superseded that its user's route leads to another tenant.
+	Named, Superseded bool
 }
 
 // directory serves the directory, at the home.
@@ -47,6 +50,9 @@ func (d *directory) serve(l *links) {
 	publish.serve(l, d.publish)
 	grant.serve(l, d.grant)
 	placements.serve(l, d.placements)
+	examine.serve(l, d.examine)
+	holdings.serve(l, d.holdings)
+	reclaim.serve(l, d.reclaim)
 }
 
 var errIncomplete = refusal.New(refusal.NotReady, `The home was restored, and its directory is incomplete until every cell has reported: see "nexus cell ls"`)
@@ -160,9 +166,19 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 
 func (d *directory) publish(ctx context.Context, _ tenancy.CellID, request packed[*fsm.PublishTenants]) (none struct{}, err error) {
 	c, err := request.unpack()
-	if err == nil {
-		_, err = d.propose(ctx, c)
+	if err != nil {
+		return none, err
 	}
+	for i, news := range c.Publications {
+		if news.RevisionMs == 0 && len(news.Routes) == 1 { // a former owner's one route must not replace all
+			if p, err := d.machine.Directory().Placement(news.Tenant); err != nil {
+				return none, err
+			} else if len(p.Routes) > 0 || p.RevisionMs != 0 {
+				c.Publications[i].Routes = nil
+			}
+		}
+	}
+	_, err = d.propose(ctx, c)
 	return none, err
 }
 
@@ -179,20 +195,4 @@ func (d *directory) grant(ctx context.Context, from tenancy.CellID, r moveReques
 	}
 	to.Epoch, _, err = operation.Made[uint64](d.propose(ctx, &fsm.GrantMove{From: r.From, After: r.After, Target: to.Cell}))
 	return to, err
-}
-
-// placements is for a restored cell. The home may ask itself as soon as all cells have published.
-func (d *directory) placements(_ context.Context, from tenancy.CellID, ids []tenancy.ID) ([]placement, error) {
-	if _, err := d.check(len(ids)); err != nil && (err != errIncomplete || from != tenancy.HomeCell) {
-		return nil, err
-	}
-	list := make([]placement, len(ids))
-	for i, id := range ids {
-		p, err := d.machine.Directory().Placement(id)
-		if err != nil {
-			return nil, err
-		}
-		list[i] = placement{At: p.Location, Attempt: tenancy.Location{Tenant: id, Cell: p.Target, Epoch: p.Move}}
-	}
-	return list, nil
 }

@@ -27,6 +27,14 @@ type Report struct {
 	Revision   uint64
 	Operators  [sha256.Size]byte
 	Generation string
+	// OAuth has the settings by which tokens are accepted; "" from an earlier release.
+	OAuth string
+	// Lost and Diverged have up to namedTenants ids.
+	Lost, Diverged           []tenancy.ID
+	LostCount, DivergedCount int
+	// Obstacle says what keeps the cell from agreeing with the home until an operator acts.
+	Obstacle    string
+	ActiveUsers []string
 
 	Addresses, RemovedNodes []string
 	Tenants                 int
@@ -75,6 +83,9 @@ func newHome(c *Config, l *links) *home {
 	heartbeat.serve(l, h.serveHeartbeat)
 	survey.serve(l, func(context.Context, tenancy.CellID, struct{}) ([]Status, error) { return h.statuses(), h.checkHome() })
 	enroll.serve(l, h.enroll)
+	recall.serve(l, h.serveRecall)
+	shareKeys.serve(l, h.serveKeys)
+	witnesses.serve(l, h.serveWitnesses)
 	(&directory{machine: c.Machine, rooms: &h.rooms, propose: c.propose, catchUp: c.Leader.CatchUp}).serve(l)
 	return h
 }
@@ -97,6 +108,11 @@ func (h *home) serveHeartbeat(ctx context.Context, from tenancy.CellID, r Report
 	if err := h.checkHome(); err != nil {
 		return n, err
 	}
+	if last, _ := h.rooms.last(from); r.OAuth == "" && last != nil && last.Generation != r.Generation { // its release does not call recall
+		if err := h.recall(ctx, from, nil); err != nil {
+			return n, err
+		}
+	}
 	h.rooms.note(from, &r)
 	if err := h.noteNodes(ctx, from, &r); err != nil {
 		return n, err
@@ -108,12 +124,13 @@ func (h *home) serveHeartbeat(ctx context.Context, from tenancy.CellID, r Report
 		n.Unconfirmed = slices.ContainsFunc(h.statuses(), func(s Status) bool { return s.Report == nil || s.Report.Generation != n.Generation })
 		return n, nil
 	}
+	revision := r.Revision
 	if r.Generation != n.Generation {
-		r.Revision = 0
+		revision = 0
 	}
 	update := &fsm.SetCells{Revision: cells.Revision}
-	if r.Revision != cells.Revision {
-		update.Cells = recordsSince(cells, r.Revision)
+	if revision != cells.Revision {
+		update.Cells = recordsSince(cells, revision)
 	}
 	if cell, _ := cells.Cell(from); cell.State != tenancy.CellRemoved {
 		operators := registry.KeysOf(tenancy.ID{})

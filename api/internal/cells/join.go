@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -80,6 +82,16 @@ func (c *Config) hubIdentity() string {
 	return "no hub"
 }
 
+// oauthIdentity is equal for clusters that accept the same tokens for the same tenants.
+func (c *Config) oauthIdentity() string {
+	if c.Tokens == nil {
+		return "none"
+	}
+	s := c.Tokens.Settings().WithDefaults()
+	return fmt.Sprintf("the issuer %s, the audience %s, tenants by %s, and the claims %q", s.Issuer, s.Audience, s.TenantBy,
+		[]string{s.TenantClaim, s.PermissionsClaim, s.DatabasesClaim, s.MemoryScopeClaim})
+}
+
 // checkCanBeCell returns the cluster's description if it can be a cell.
 func (c *Config) checkCanBeCell(ctx context.Context) (Report, error) {
 	if c.Node.Self().Peer == "" {
@@ -138,7 +150,7 @@ func (a *Admin) becomeHome(ctx context.Context, r Report) error {
 	}
 	id := a.Machine.ClusterID()
 	_, err := a.propose(ctx, &fsm.SetCells{
-		Membership: &fsm.Membership{Service: id, Self: tenancy.HomeCell, Generation: a.home.generation()},
+		Membership: &fsm.Membership{Service: cmp.Or(a.Machine.History().Root, id), Self: tenancy.HomeCell, Generation: a.home.generation()},
 		Cells: []tenancy.Cell{{
 			ID: tenancy.HomeCell, Name: homeName, State: tenancy.CellOpen, ClusterID: id, Authority: a.Node.Identity().Authority(),
 			Addresses: r.Addresses, RemovedNodes: r.RemovedNodes,
@@ -163,6 +175,9 @@ func (a *Admin) Join(ctx context.Context, text string) (Status, error) {
 	if was.Self == tenancy.HomeCell {
 		return Status{}, refusal.New(refusal.Conflict, "This cluster is the home: send the token to the new cluster, with its --addr and its operator's key")
 	}
+	if a.cells().Removed() {
+		return Status{}, refusal.New(refusal.Conflict, "This cell was removed, which is final: export its tenants, and import them")
+	}
 	if was.Self == 0 && a.Machine.NextTenant() > 1 {
 		return Status{}, fsm.ErrNotEmpty
 	}
@@ -182,6 +197,7 @@ func (a *Admin) Join(ctx context.Context, text string) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
+	c.Cells = a.withoutRevived(c.Cells)
 	if _, err := a.propose(ctx, c); err != nil {
 		return Status{}, err
 	}
@@ -211,6 +227,9 @@ func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application)
 		return nil, err
 	}
 	defer h.changing.leave()
+	if h.replaced(&app) {
+		return nil, errReplaced
+	}
 	ticket := sha256.Sum256(app.Ticket[:])
 	h.mu.Lock()
 	i, found := h.invitations[ticket]
@@ -225,6 +244,12 @@ func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application)
 	if err != nil {
 		return nil, err
 	}
+	if own, theirs := h.oauthIdentity(), app.Report.OAuth; app.Was.Self == 0 && theirs != "" && theirs != own {
+		return nil, refusal.New(refusal.Conflict, "All cells need the same [oauth] settings: the home has %s, but this cluster has %s", own, theirs)
+	}
+	if level := h.Machine.FeatureLevel(); level < command.LevelOneService && app.Was.Self != 0 && cell.Revision == 0 && !h.cells().Unconfirmed {
+		return nil, &fsm.LevelError{What: "at the home, cells that are newer than its backup", Needs: command.LevelOneService, Has: level}
+	}
 	cursors := h.Machine.Hub().Cursors() // before the cell can get a user
 	if _, err := h.propose(ctx, &fsm.SetCells{Cells: []tenancy.Cell{cell}}); err != nil {
 		return nil, err
@@ -235,7 +260,7 @@ func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application)
 	registry := h.Machine.Registry()
 	cells := registry.Cells()
 	c := &fsm.SetCells{
-		Membership: &fsm.Membership{Service: cells.Service, Self: cell.ID, Unconfirmed: app.Was.Unconfirmed},
+		Membership: &fsm.Membership{Service: cells.Service, Self: cell.ID, Unconfirmed: app.Was.Unconfirmed || app.Was.Self == 0 && !fresh},
 		Cells:      recordsSince(cells, 0), Revision: cells.Revision, Operators: registry.KeysOf(tenancy.ID{}),
 	}
 	if fresh {
@@ -263,7 +288,8 @@ func (h *home) recordFor(i *invitation, app *application) (cell tenancy.Cell, fr
 	case len(all) == tenancy.MaxCells:
 		return cell, false, refusal.New(refusal.Conflict, "A service can have had %d cells", tenancy.MaxCells)
 	default:
-		cell.ID, fresh = all[len(all)-1].ID+1, true
+		// Each history has numbers of its own: a restored home may not know all cells.
+		cell.ID, fresh = max(all[len(all)-1].ID, tenancy.CellID(h.Machine.Epoch())*tenancy.MaxCells)+1, true
 	}
 	if slices.ContainsFunc(all, func(c *tenancy.Cell) bool {
 		return c.ClusterID == app.ClusterID && c.ID != cell.ID && c.State != tenancy.CellRemoved

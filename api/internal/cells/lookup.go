@@ -15,7 +15,7 @@ const (
 	maxLookups    = 64
 	lookupTimeout = 2 * time.Second
 	// A cached answer is renewed in the background when it is used after refreshAfter, since a name may pass to another tenant.
-	// That of a cell which cannot be reached is renewed after unreachableRefresh.
+	// That of a cell which cannot be reached is renewed after unreachableRefresh, and so is any soon after a change of the cells.
 	refreshAfter, unreachableRefresh = time.Minute, time.Second
 	forever                          = time.Duration(math.MaxInt64)
 	// catchUpTimeout bounds the wait of a follower that may not have applied a new name yet.
@@ -31,8 +31,12 @@ func (r *Router) find(ctx context.Context, registry *fsm.Registry, name Name, re
 	if residence, _ := registry.Residence(local); residence.Phase != tenancy.PhaseGone {
 		return tenancy.Location{Tenant: local}, nil
 	}
-	cached, due := r.cache.get(name, refreshAfter)
-	if cell, known := registry.Cells().Cell(cached.Cell); known && cell.State == tenancy.CellRemoved {
+	maxAge := refreshAfter
+	if at := r.changed.Load(); at != nil && time.Since(*at) < refreshAfter {
+		maxAge = unreachableRefresh
+	}
+	cached, due := r.cache.get(name, maxAge)
+	if isRemoved(registry.Cells(), cached.Cell) {
 		cached = tenancy.Location{}
 	}
 	if byOperator := request.Name.Account != ""; cached.Cell != 0 && !byOperator { // an operator may just have used a name again
@@ -105,6 +109,9 @@ func (r *Router) askNow(ctx context.Context, name Name) (tenancy.Location, error
 	found, err := locate.call(ctx, r.links, tenancy.HomeCell, []Name{name})
 	if err != nil || len(found) != 1 {
 		return tenancy.Location{}, err
+	}
+	if known, _ := r.cache.get(Name{Tenant: found[0].Tenant}, forever); isRemoved(r.cells(), known.Cell) { // its epoch may be of a lost history
+		r.cache.put(Name{Tenant: known.Tenant}, tenancy.Location{})
 	}
 	return r.cache.put(name, found[0]), nil
 }

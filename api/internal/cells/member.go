@@ -1,8 +1,10 @@
 package cells
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"slices"
 	"sync/atomic"
 
@@ -14,24 +16,43 @@ import (
 // A cell's size is reported in steps, so that the noise of compactions does not decide between cells that are alike.
 const storedStep, diskStep = 64 << 20, 1 << 30
 
+// namedTenants bounds each list of tenants in a report.
+const namedTenants = 50
+
 // member is what a cell's leader does towards the home. It is safe for concurrent use.
 type member struct {
 	*Config
 	links *links
 	// wakeup starts the next heartbeat, and changed the next publication.
 	wakeup, changed chan struct{}
-	// away is set while the home does not answer.
-	away atomic.Bool
+	// away is set while the home does not answer, and inStep while it has all of this cell's publications of earlier histories.
+	away, inStep atomic.Bool
+	// unreconciled and unshared hold the last errors that only an operator can end.
+	unreconciled, unshared atomic.Pointer[string]
 	// publishing is held while tenants are published, which keeps their order.
 	publishing gate
 
-	// syncing is held during a heartbeat, and guards operators: the hash of the home's keys as this node has applied them.
+	// syncing is held during a heartbeat, and guards the home's operator keys as this node has applied them, with their hash.
 	syncing   gate
+	homeKeys  []tenancy.KeyRecord
 	operators [sha256.Size]byte
 }
 
 func newMember(c *Config, l *links) *member {
-	return &member{Config: c, links: l, wakeup: make(chan struct{}, 1), changed: make(chan struct{}, 1), publishing: newGate(), syncing: newGate()}
+	m := &member{Config: c, links: l, wakeup: make(chan struct{}, 1), changed: make(chan struct{}, 1), publishing: newGate(), syncing: newGate()}
+	recheck.serve(l, func(ctx context.Context, _ tenancy.CellID, at tenancy.Location) (struct{}, error) {
+		return struct{}{}, m.compare(ctx, []tenancy.Location{at})
+	})
+	return m
+}
+
+// note keeps an error for the next reports, unless it may pass by itself.
+func (m *member) note(into *atomic.Pointer[string], err error) {
+	if err == nil {
+		into.Store(nil)
+	} else if !transient(err) {
+		into.Store(&m.Explainer.Explain(err).Detail)
+	}
 }
 
 // beat reports to the home until ctx ends.
@@ -44,7 +65,10 @@ func (m *member) beat(ctx context.Context) {
 		n, err := m.sync(ctx)
 		if m.away.Store(err != nil); err == nil {
 			err = m.catchUpWith(ctx, n)
+		} else {
+			err = errors.Join(err, m.fenceIfReplaced(ctx))
 		}
+		m.inStep.Store(err == nil)
 		switch {
 		case err == nil && logged != "":
 			logged = ""
@@ -70,18 +94,31 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	}
 	report.Revision, report.Operators, report.Generation, report.Unconfirmed = cells.Revision, m.operators, cells.Generation, cells.Unconfirmed
 	report.Tenants, report.Moving = registry.TenantCount(), len(cells.Moving())
+	report.Lost, report.LostCount = cells.Lost(namedTenants)
+	report.Diverged, report.DivergedCount = cells.Diverged(namedTenants)
+	report.ActiveUsers, report.Obstacle = m.activeUsers(), *cmp.Or(m.unreconciled.Load(), m.unshared.Load(), new(""))
 	n, err := heartbeat.call(ctx, m.links, tenancy.HomeCell, report)
-	if err != nil || n.Update == nil {
-		return n, err
+	if err == nil && n.Update != nil {
+		err = m.applyNews(ctx, n)
 	}
-	update, err := n.Update.unpack()
-	if err != nil {
-		return n, err
-	}
-	if _, err = m.propose(ctx, &fsm.SetCells{Cells: update.Cells, Revision: update.Revision, Operators: update.Operators}); err == nil {
-		m.operators = n.Operators
+	if err == nil && !m.cells().Removed() {
+		_ = m.shareEndedKeys(ctx) // the next report has the error, and tries again
 	}
 	return n, err
+}
+
+func (m *member) applyNews(ctx context.Context, n news) error {
+	update, err := n.Update.unpack()
+	if err != nil {
+		return err
+	}
+	if err := m.applyKeys(ctx, &fsm.SetCells{Cells: m.withoutRevived(update.Cells), Revision: update.Revision, Operators: update.Operators}); err != nil {
+		return err
+	}
+	if m.operators = n.Operators; len(update.Operators) > 0 {
+		m.homeKeys = update.Operators
+	}
+	return nil
 }
 
 // describe returns the part of a report that is about the cluster's nodes.
@@ -90,6 +127,7 @@ func (c *Config) describe(members []raft.Member) Report {
 		RemovedNodes: c.Machine.Members().RemovedMembers(), StoredBytes: c.Machine.DiskUsage() / storedStep * storedStep,
 		Unreported: c.Machine.Hub().Waiting(), Version: c.Version, Level: c.Machine.FeatureLevel(),
 	}
+	r.OAuth = c.oauthIdentity()
 	for _, m := range members {
 		r.Addresses = append(r.Addresses, m.Peer)
 		if disk := (m.DiskTotal + diskStep/2) / diskStep * diskStep; disk > 0 && (r.DiskBytes == 0 || disk < r.DiskBytes) {
@@ -104,7 +142,7 @@ func (c *Config) describe(members []raft.Member) Report {
 func (m *member) catchUpWith(ctx context.Context, n news) error {
 	cells := m.cells()
 	membership := cells.Membership
-	if self, _ := cells.Cell(cells.Self); self.State == tenancy.CellRemoved {
+	if cells.Removed() {
 		return nil
 	}
 	switch {
@@ -112,9 +150,12 @@ func (m *member) catchUpWith(ctx context.Context, n news) error {
 		if err := m.publishAll(ctx); err != nil {
 			return err
 		}
+		if err := m.sendRecords(ctx); err != nil {
+			return err
+		}
 		membership.Generation = n.Generation
 	case membership.Unconfirmed && !n.Unconfirmed:
-		if err := m.confirm(ctx); err != nil {
+		if err := m.compareAll(ctx, true); err != nil {
 			return err
 		}
 		membership.Unconfirmed = false

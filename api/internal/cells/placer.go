@@ -75,6 +75,9 @@ func (p *Placer) Reserve(ctx context.Context, n Newcomer) error {
 	if elsewhere {
 		return refusal.New(refusal.AlreadyExists, "Tenant %s in cell %s has that name or user", at.Tenant, p.nameOf(at.Cell))
 	}
+	if p.cells().LostAt(at.Tenant) != 0 {
+		return refusal.New(refusal.AlreadyExists, `The lost tenant %s has that name or user: see "nexus doctor"`, at.Tenant)
+	}
 	_, err = p.propose(ctx, &fsm.NoteDirectory{Reservations: []fsm.Reservation{{Route: n.reservedAs(), Location: at}}})
 	return err
 }
@@ -158,7 +161,8 @@ func (p *Placer) Place(ctx context.Context, users []hivehub.UserRow) []hivehub.H
 
 // hostOf returns HostNone if the home has to be asked.
 func (p *Placer) hostOf(registry *fsm.Registry, user hivehub.UserRow) hivehub.Host {
-	if cells := registry.Cells(); !cells.Member() || cells.Unconfirmed {
+	cells := registry.Cells()
+	if cells.Unconfirmed || !cells.Member() && p.Machine.NextTenant() == 1 {
 		return hivehub.HostUndecided
 	}
 	residence, known := registry.Residence(registry.TenantOfUser(user.UserID))
@@ -170,7 +174,7 @@ func (p *Placer) hostOf(registry *fsm.Registry, user hivehub.UserRow) hivehub.Ho
 		return hivehub.HostedElsewhere
 	case known, followed && user.Status == tenancy.StatusDeleted:
 		return hivehub.HostedHere
-	case user.Status == tenancy.StatusDeleted:
+	case user.Status == tenancy.StatusDeleted, !cells.Member(), cells.Removed():
 		return hivehub.HostedElsewhere // it gets no tenant
 	}
 	return hivehub.HostNone
@@ -207,7 +211,8 @@ func (p *Placer) placeAll(ctx context.Context, users []hivehub.UserRow, position
 		residence, known := registry.Residence(found[k].Tenant)
 		switch {
 		case found[k].Cell == 0:
-		case found[k].Cell != registry.Cells().Self, known && !residence.Phase.Owns() && residence.Epoch >= found[k].Epoch:
+		case found[k].Cell != registry.Cells().Self, registry.Cells().LostAt(found[k].Tenant) != 0,
+			known && !residence.Phase.Owns() && residence.Epoch >= found[k].Epoch:
 			hosts[i] = hivehub.HostedElsewhere
 		default:
 			hosts[i] = hivehub.HostedHere

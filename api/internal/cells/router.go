@@ -29,6 +29,14 @@ type Request struct {
 	Urgent bool
 	// Vouched says that HiveHub's gateway has named the user, who therefore gets a cell.
 	Vouched bool
+	// Operator says that an operator asks about the tenant.
+	Operator bool
+}
+
+// byOperator proves nothing: the request is authenticated where it runs.
+func (r *Request) byOperator() bool {
+	key, own := tenancy.ParseCredential(r.Credential).Key()
+	return r.Operator || own && key.Kind == tenancy.KeyOperator
 }
 
 // Pass says where a request runs. The zero value lets it run here.
@@ -57,6 +65,8 @@ type Router struct {
 	// asking has an element for each look-up at the home.
 	asking  chan struct{}
 	waiting atomic.Int64
+	// changed is when the records of the cells last changed.
+	changed atomic.Pointer[time.Time]
 
 	lookups, held, forwarded atomic.Uint64
 	handleMessage            atomic.Pointer[func(context.Context, Message) (Message, error)]
@@ -85,6 +95,18 @@ func (r *Router) close() {
 // Active reports whether the cluster is a cell. Otherwise every request runs here.
 func (r *Router) Active() bool { return r.cells().Member() }
 
+// Unready returns why the cell serves no tenant, or "".
+func (r *Router) Unready() string {
+	switch cells := r.cells(); {
+	case !cells.Member():
+	case cells.Removed():
+		return "this cell was removed from its service"
+	case cells.Unconfirmed:
+		return "this cell was restored or replaced, and has not compared its tenants with the directory"
+	}
+	return ""
+}
+
 // Enter finds the cell of a request, and waits while its tenant is between two. What names no tenant runs here, and so does
 // what names none that exists, to be refused as in a single cluster. Errors are *refusal.Error.
 func (r *Router) Enter(ctx context.Context, request Request) (Pass, error) {
@@ -101,6 +123,11 @@ func (r *Router) Enter(ctx context.Context, request Request) (Pass, error) {
 		if name == (Name{}) {
 			return Pass{}, nil
 		}
+		if registry.Cells().Removed() && request.Operator { // its tenants can be exported
+			return Pass{}, nil
+		} else if registry.Cells().Removed() {
+			return Pass{}, r.Explainer.Explain(fsm.ErrCellRemoved)
+		}
 		var err error
 		if at, err = r.find(ctx, registry, name, &request); err != nil || at.Tenant.IsZero() {
 			return Pass{}, err
@@ -110,6 +137,12 @@ func (r *Router) Enter(ctx context.Context, request Request) (Pass, error) {
 }
 
 func (r *Router) enterAt(ctx context.Context, registry *fsm.Registry, at tenancy.Location, request *Request) (Pass, error) {
+	if lost := registry.Cells().LostAt(at.Tenant); lost != 0 && lost >= at.Epoch {
+		if request.byOperator() {
+			return Pass{}, nil
+		}
+		return Pass{}, r.Explainer.Explain(fsm.ErrTenantLost)
+	}
 	pass, _, decided := r.decide(registry, at, request)
 	if decided && pass == (Pass{}) && registry.Location(at.Tenant).Cell != 0 {
 		// The tenant went to a cell that has been removed. Only the home knows where it has moved from there.
@@ -152,7 +185,10 @@ func (r *Router) decide(registry *fsm.Registry, at tenancy.Location, request *Re
 	if known, _ := r.cache.get(Name{Tenant: at.Tenant}, forever); known.Epoch > owner.Epoch && known.Cell != cells.Self {
 		owner = known
 	}
-	if cell, known := cells.Cell(owner.Cell); owner.Cell == 0 || known && cell.State == tenancy.CellRemoved {
+	if owner.Cell == cells.Self { // its user has another tenant
+		return Pass{Location: owner}, nil, true
+	}
+	if owner.Cell == 0 || isRemoved(cells, owner.Cell) {
 		return Pass{}, nil, true
 	}
 	return Pass{Location: owner, Elsewhere: true}, nil, true
@@ -177,9 +213,13 @@ func (r *Router) await(ctx context.Context, at tenancy.Location, request *Reques
 		if err := r.Leader.CatchUp(ctx); err != nil {
 			return Pass{}, r.Explainer.Explain(err)
 		}
-		// The home has placed it here, and its first request creates it. Or a restore has lost it.
+		// The home has placed it here, and its first request creates it.
 		if residence, _ = r.Machine.Registry().Residence(at.Tenant); residence.Phase == tenancy.PhaseGone && residence.Epoch < max(1, at.Epoch) {
 			return Pass{Location: at}, nil
+		}
+	} else if residence.Phase.Serves() && at.Epoch > residence.Epoch { // this node is behind, or the cell's backup was
+		if _, err := recheck.call(ctx, r.links, at.Cell, at); err != nil {
+			r.Logger.Debug("a newer location was not checked", "tenant", at.Tenant, "error", err)
 		}
 	}
 	r.held.Add(1)

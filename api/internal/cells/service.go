@@ -118,7 +118,7 @@ func (s *Service) Lead(ctx context.Context) {
 	}
 	s.home.beginTerm()
 	var work sync.WaitGroup
-	for _, loop := range []func(context.Context){s.member.beat, s.member.publishChanges, s.mover.run, s.receiver.run} {
+	for _, loop := range []func(context.Context){s.member.beat, s.member.publishChanges, s.member.reconcile, s.mover.run, s.receiver.run} {
 		work.Go(func() { loop(ctx) })
 	}
 	work.Wait()
@@ -130,6 +130,7 @@ func (s *Service) Follow(ctx context.Context) {
 		if now := s.home.cells().Revision; now != revision {
 			revision = now
 			s.Link.CloseDistrusted()
+			s.Router.changed.Store(new(time.Now()))
 		}
 	}
 }

@@ -86,3 +86,16 @@ func (t *term) noteValidation(err error) {
 		t.setFaults(func(f *Faults) { f.Validation = err.Error() })
 	}
 }
+
+// Refusals remembers the keys that the hub has refused, on a node that asks it in order to find a key's cell. The zero value is
+// ready. It is safe for concurrent use.
+type Refusals struct{ keys holds }
+
+// Has reports whether a key was refused within hivehub.UnknownMemory.
+func (r *Refusals) Has(keyID string) bool { return r.keys.has(keyID) }
+
+// Add remembers a key. The caller bounds its calls to a few a second, since each visits all keys.
+func (r *Refusals) Add(keyID string) {
+	r.keys.sweep()
+	r.keys.set(keyID, hivehub.UnknownMemory)
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hivellm/nexus/hivehub"
@@ -215,9 +216,20 @@ func (t *term) readLimits(ctx context.Context, c class, userID string) (hivehub.
 // routeAnswers reports whether the route of limits answers for some active user now. A hub that has lost or moved the route
 // answers 404 for everybody.
 func (t *term) routeAnswers(ctx context.Context, c class) bool {
+	own := slices.DeleteFunc(t.hub.CheckedLast(witnessCandidates), func(id string) bool {
+		row, _ := t.hub.User(id)
+		return row.Status != tenancy.StatusActive
+	})
+	cells, _ := t.Placer.(interface {
+		OtherUsers(context.Context) []string
+	})
+	return t.answersFor(ctx, c, own) || cells != nil && t.answersFor(ctx, c, cells.OtherUsers(ctx))
+}
+
+func (t *term) answersFor(ctx context.Context, c class, users []string) bool {
 	asked := 0
-	for _, id := range t.hub.CheckedLast(witnessCandidates) {
-		if row, _ := t.hub.User(id); row.Status != tenancy.StatusActive || t.notFound.has(id) {
+	for _, id := range users {
+		if t.notFound.has(id) {
 			continue
 		}
 		_, err := t.readLimits(ctx, c, id)

@@ -32,7 +32,7 @@ func (i *Image) SeedFirst(dataDir, work, clusterID string, self raft.Contact, op
 		return err
 	}
 	err := i.create(seeded, func(staged string) error {
-		fork := fsm.Fork{ClusterID: clusterID, Withdrawn: i.Withdrawn}
+		fork := fsm.Fork{ClusterID: clusterID, Withdrawn: i.Withdrawn, NowMs: time.Now().UnixMilli()}
 		if _, known := i.Registry().Key(operator.ID); !known {
 			operator.CreatedAtMs = time.Now().UnixMilli()
 			fork.Operator = &operator

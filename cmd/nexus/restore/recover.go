@@ -61,7 +61,7 @@ func (s *Survivor) prepare(ctx context.Context, staged string, skip []uint64) (e
 		return err
 	}
 	defer func() { err = errors.Join(err, image.Close()) }()
-	fork := fsm.Fork{ClusterID: s.ClusterID, AfterTerm: s.Log.CurrentTerm, Nonce: rand.Text()}
+	fork := fsm.Fork{ClusterID: s.ClusterID, AfterTerm: s.Log.CurrentTerm, Nonce: rand.Text(), NowMs: time.Now().UnixMilli()}
 	var voters []raft.Contact
 	for _, member := range s.Log.Members {
 		if member.ID == s.NodeID {

@@ -26,7 +26,7 @@ func (i *Image) SeedCluster(dir string, nodes []provision.NodeSpec) (made provis
 		if made, err = provision.Init(staged, nodes); err != nil {
 			return err
 		}
-		term, err := i.forkAs(made.ClusterID, staged)
+		term, err := i.forkAs(fsm.Fork{ClusterID: made.ClusterID, NowMs: time.Now().UnixMilli()}, staged)
 		if err != nil {
 			return err
 		}
@@ -55,7 +55,7 @@ func (i *Image) SeedStandalone(dir string) error {
 		if err != nil {
 			return err
 		}
-		term, err := i.forkAs(clusterID, staged)
+		term, err := i.forkAs(fsm.Fork{ClusterID: clusterID, Standalone: true}, staged)
 		if err != nil {
 			return err
 		}
@@ -116,13 +116,14 @@ func moveContent(from, to string) error {
 }
 
 // forkAs gives the image to another cluster, with the operator key whose hash is in dir.
-func (i *Image) forkAs(clusterID, dir string) (term uint64, err error) {
+func (i *Image) forkAs(fork fsm.Fork, dir string) (term uint64, err error) {
 	operator, err := provision.ReadOperator(dir)
 	if err != nil {
 		return 0, err
 	}
 	operator.CreatedAtMs = time.Now().UnixMilli()
-	return i.Fork(fsm.Fork{ClusterID: clusterID, Operator: operator, Withdrawn: i.Withdrawn})
+	fork.Operator, fork.Withdrawn = operator, i.Withdrawn
+	return i.Fork(fork)
 }
 
 // seed writes a machine and a log into each data directory, from one reading of the image.

@@ -51,7 +51,10 @@ func (o *operator) restore(cell *cluster.Cluster, backup string) *cluster.Node {
 	}
 	cell.Nodes[0] = cell.NodeIn(filepath.Join(dir, "n2"), 2)
 	must(o.t, cell.Nodes[0].Start())
-	must(o.t, cell.Ready(o.ctx))
+	must(o.t, cluster.Until(o.ctx, "a leader", func() (bool, error) { // it is not ready before it has joined
+		_, err := o.try(cell.Nodes[0], "", "cluster", "limits")
+		return err == nil, nil
+	}))
 	return cell.Nodes[0]
 }
 
@@ -119,7 +122,7 @@ func TestCells_Restore(t *testing.T) {
 	if got := o.count(leaves.Client, home.Nodes[0]); got != 4 {
 		t.Errorf("got %d nodes through the restored home, want 4", got)
 	}
-	if out := o.run(home.Nodes[0], "tenant", "create", "newest"); !strings.Contains(out, `"t4"`) || !strings.Contains(o.run(home.Nodes[0], "tenant", "show", "later"), `"t3"`) {
+	if out := o.run(home.Nodes[0], "tenant", "create", "newest"); !strings.Contains(out, `001"`) || !strings.Contains(o.run(home.Nodes[0], "tenant", "show", "later"), `"t3"`) {
 		t.Errorf("after t3, which the backup lacks, came %s", out)
 	}
 

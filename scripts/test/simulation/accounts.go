@@ -127,7 +127,7 @@ func deactivate(s step) {
 	if t.user != "" && s.hub.published {
 		// The hub's 404 counts only while it answers about another user.
 		confirms := func(other *tenant) bool { return other != t && other.user != "" && other.works() }
-		s.need(slices.ContainsFunc(s.tenants, confirms) && (slices.ContainsFunc(s.tenantsIn(t.cell), confirms) || !s.avoid(loneUserNeverSuspended)))
+		s.need(slices.ContainsFunc(s.tenants, confirms))
 		status = model.Suspended // nothing deletes data in this contract
 	}
 	setStatus(s.world, t, status)

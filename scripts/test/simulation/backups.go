@@ -132,7 +132,7 @@ func checkBackup(s step, b *backup) {
 
 func restoreBeside(s step) {
 	b, standalone := choose(s, "backup", filter(s.backups, func(b *backup) bool { return b.kind != "export" })...), s.flag("standalone")
-	s.need(!(standalone && b.member && s.avoid(standaloneCopyFails)) && b.advertised(s.world))
+	s.need(b.advertised(s.world))
 	s.offline("", append([]string{"backup", "verify"}, b.source...)...)
 	openBeside(s, b, standalone).destroy()
 }
@@ -151,7 +151,7 @@ func openBeside(s step, b *backup, standalone bool) (c *cell) {
 	c.hosts[0].Partition(-1)
 	startCluster(s.world, c)
 	operator := s.at(c.hosts...).as(c.ownKey)
-	if b.member {
+	if b.member && !standalone {
 		operator.must("cell", "leave", "--force")
 	}
 	for _, t := range b.active(s.world) {

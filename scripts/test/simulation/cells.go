@@ -125,7 +125,7 @@ func removeCell(s step, c *cell) {
 	s.must("cell", "remove", c.name)
 	s.cells = without(s.cells, c)
 	time.Sleep(spreadTime)
-	if tenants := filter(s.tenants, (*tenant).works); len(tenants) > 0 && !s.avoid(readyButServesNobody) {
+	if tenants := filter(s.tenants, (*tenant).works); len(tenants) > 0 {
 		h := c.hosts[0]
 		s.check(errors.Join(h.Terminate(), h.Start()))
 		time.Sleep(5 * time.Second)
@@ -156,18 +156,16 @@ func loseCell(s step) {
 		s.forget(t)
 	}
 	for _, t := range users {
-		if t.moves > 0 && s.avoid(usageUnbilled) {
-			s.hub.call(serviceKey, "PATCH /dev/users/"+t.user, object{"status": model.Deleted})
-			continue
-		}
 		next := newTenant(t.name)
 		next.user, next.Plan, next.Keys, next.announced = t.user, t.Plan, unchanged(t.Keys, nil), true
 		if s.tenants = append(s.tenants, next); !s.hub.published {
 			next.meter = t.meter
+		} else { // a former cell continues the user's month
+			next.meter.Most = t.meter.Most
 		}
 	}
 	s.repair()
-	if len(users) > 0 && s.flag("returns") && !s.avoid(removedCellServes) {
+	if len(users) > 0 && s.flag("returns") {
 		for _, h := range c.hosts {
 			s.check(h.Start())
 		}
@@ -187,9 +185,13 @@ func goOnAlone(w *world, c *cell) {
 	w.cells, w.tenants, w.backups = []*cell{c}, w.tenantsIn(c), nil
 	w.must("cell", "leave", "--force")
 	c.name, c.member, c.dedicated = "home", false, false
-	if w.hub == nil || w.avoid(leftCellIgnoresHub) {
-		delete(c.settings, "cell.await_join")
-		w.check(w.site.Crash(false, c.hosts...))
-		w.faults["crash"] = true
+	if users := filter(w.tenants, func(t *tenant) bool { return t.user != "" && t.works() && !w.hub.published }); len(users) > 0 {
+		for _, status := range []string{model.Suspended, model.Active} {
+			setStatus(w, users[0], status)
+			w.repair()
+		}
 	}
+	delete(c.settings, "cell.await_join") // with it, no tenant is created
+	w.check(w.site.Crash(false, c.hosts...))
+	w.faults["crash"] = true
 }

@@ -115,7 +115,6 @@ func createOperatorKey(s step) {
 
 func endOperatorKey(s step) {
 	key, c, began := choose(s, "key", lasting(s.operatorKeys)...), choose(s, "cell", s.cells...), time.Now()
-	s.need(c == s.cells[0] || !s.avoid(operatorKeySurvives))
 	if s.flag("rotate") {
 		s.operatorKeys = rotate(s, s.at(c.hosts...), s.operatorKeys, key)
 	} else {

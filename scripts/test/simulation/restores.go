@@ -18,7 +18,7 @@ func copyTenant(s step, b *backup, t *tenant, name string) *tenant {
 	copied.Plan, copied.Content, copied.Possible = then.Plan, then.Content, then.Possible
 	copied.copied = t.copied || t.user != ""
 	adopt(s.world, copied)
-	if t.cell == b.cell && t.cell.dedicated && !s.avoid(copyLeavesRegion) && !copied.cell.dedicated {
+	if t.cell == b.cell && t.cell.dedicated && !copied.cell.dedicated {
 		s.fail("placement", "%s is in the dedicated cell %s, and its copy in %s", t, t.cell, copied.cell)
 	}
 	compare(s.world, "backup", copied, s.next(s.hosts()))
@@ -79,11 +79,7 @@ func discardRestores(w *world, tenant string) {
 func restoreCell(s step) {
 	b := choose(s, "backup", filter(s.backups, func(b *backup) bool { return b.complete && slices.Contains(s.cells, b.cell) })...)
 	c, isHome := b.cell, b.cell == s.cells[0]
-	newer := filter(s.cells, func(other *cell) bool { return !slices.Contains(b.cells, other) })
-	s.need(!isHome || len(newer) == 0 || b.member && !s.avoid(secondOwner) || !b.member && !s.avoid(cellsCannotRejoin))
 	s.need(b.advertised(s.world))
-	returned := func(t *tenant) bool { moves, held := b.moves[t]; return held && t.moves > moves }
-	s.need(!(isHome && slices.ContainsFunc(s.tenantsIn(c), returned) && s.avoid(restoredHomeLags)))
 	checkUsage(s.world)
 	c.destroy()
 	restored := createCluster(s, c.name, choose(s, "nodes", 1, 1, 3), b.restoreCommand()...)
@@ -98,8 +94,9 @@ func restoreCell(s step) {
 	} else {
 		joinCell(s.world, c, "--replace")
 	}
+	tenants := resolveLosses(s.world, b)
 	awaitSound(s.world)
-	for _, t := range s.tenants {
+	for _, t := range tenants {
 		rollBack(s.world, b, t)
 	}
 	checkOwners(s.world)
@@ -134,23 +131,19 @@ func rollBack(w *world, b *backup, t *tenant) {
 	then, held := b.accounts[t]
 	switch {
 	case t.cell != b.cell && !(held && (t.Status == model.Deleted || t.ID != then.ID)):
-	case !held && t.moves > 0 && t.works() && t.Content.Nodes() > 0 && b.cell != w.cells[0]:
-		// Its data is in the backups of its former cell.
-		if w.forget(t); !w.avoid(lostTenantServedEmpty) {
-			time.Sleep(5 * hubPoll)
-			if lines, o := readLines(w, t, w.next(w.hosts())); o.OK() {
-				w.fail("lost", "%s arrived after the backup of %s, and is served as %q", t, b.cell, lines)
-			}
-		}
 	case !held || t.ID != then.ID || t.Status == model.Deleted || then.Status == model.Deleted || t.user != "" && w.hub.published && t.Status != model.Active:
 		w.forget(t)
 	default:
-		if t.user == "" {
-			t.Status, t.Plan = then.Status, then.Plan
-		}
-		t.Content, t.Keys = then.Content, unchanged(t.Keys, then.Keys)
-		t.announced, t.unmetered, t.open, t.importing, t.undo = true, t.user == "" || w.hub.published, nil, nil, nil
-		clear(t.months)
-		t.restores = len(decode[types.RestoreList](w, w.must("tenant", "restores", "ls", t.argument())).Restores)
+		rollBackTo(w, t, then)
 	}
+}
+
+func rollBackTo(w *world, t *tenant, then model.Account) {
+	if t.user == "" {
+		t.Status, t.Plan = then.Status, then.Plan
+	}
+	t.Content, t.Keys = then.Content, unchanged(t.Keys, then.Keys)
+	t.announced, t.unmetered, t.open, t.importing, t.undo = true, t.user == "" || w.hub.published, nil, nil, nil
+	clear(t.months)
+	t.restores = len(decode[types.RestoreList](w, w.must("tenant", "restores", "ls", t.argument())).Restores)
 }

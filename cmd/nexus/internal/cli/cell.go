@@ -31,7 +31,7 @@ func (p *program) cellCommand() *cobra.Command {
 			"every tenant is.",
 	}
 	command.AddCommand(p.cellAddCommand(), p.cellJoinCommand(), p.cellListCommand(), p.cellSetCommand(), p.cellDrainCommand(),
-		p.cellRemoveCommand(), p.cellLeaveCommand())
+		p.cellRemoveCommand(), p.cellLeaveCommand(), p.cellDiscardCommand())
 	return command
 }
 

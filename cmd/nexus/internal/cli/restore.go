@@ -139,7 +139,9 @@ func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir stri
 	o.work = cmp.Or(o.work, dir)
 	return p.withImage(ctx, o, func(image *restore.Image) error {
 		state := fmt.Sprintf("restored index %d of cluster %s, %s", image.Applied(), image.ClusterID(), restore.Format(image.Time))
-		if image.Registry().Cells().Member() {
+		if member := image.Registry().Cells().Member(); member && len(nodes) == 0 {
+			state += "\nit was a cell; the standalone copy has that cell's tenants, and is no part of the service"
+		} else if member {
 			state += "\nit was a cell, and serves no tenant until it has joined again with \"nexus cell add NAME --replace\", or run \"nexus cell leave --force\""
 		}
 		if len(nodes) == 0 {

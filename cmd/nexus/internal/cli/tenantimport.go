@@ -87,6 +87,9 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		if err := t.choose(argument); err != nil {
 			return err
 		}
+		if lost, err := t.restoreIfLost(ctx, o); lost || err != nil {
+			return err
+		}
 		if o.replace {
 			return t.replace(ctx, o)
 		}
@@ -106,6 +109,8 @@ type tenantImport struct {
 	*program
 	cluster   *client.Client
 	clusterID string
+	askedCell string // "" in a single cluster
+	lost      bool   // the tenant is restored under its id and keys
 	features  fsm.Features
 	keys      []types.Key // of the running cluster
 	image     *restore.Image
@@ -125,7 +130,7 @@ func (t *tenantImport) readCluster(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.clusterID, t.features = status.ClusterID, fsm.Features(status.FeatureLevel)
+	t.clusterID, t.askedCell, t.features = status.ClusterID, status.Cell, fsm.Features(status.FeatureLevel)
 	if _, err := t.nameTaken(ctx, "any"); err != nil { // checks the permission
 		return err
 	}
@@ -181,9 +186,13 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		account.Name += "-restored"
 	}
 	account.Name = cmp.Or(o.name, account.Name)
+	placing, err := t.placing(ctx)
+	if err != nil {
+		return to, err
+	}
 	encoded, err := tenancy.EncodeAccount(&account)
 	if err == nil {
-		err = t.cluster.Into(ctx, http.MethodPost, "/admin/restore/tenants", client.Raw(encoded), &to)
+		err = placing.Into(ctx, http.MethodPost, "/admin/restore/tenants", client.Raw(encoded), &to)
 	}
 	if err != nil {
 		return to, fmt.Errorf("create tenant %q (--name chooses another name): %w", account.Name, err)
@@ -221,6 +230,9 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant) error {
 		}
 	}
 	keys, err := t.copyKeys(ctx, to)
+	if err == nil && t.lost {
+		err = resolve(ctx, t.cluster, to.ID, types.Resolution{Action: types.ResolveServe})
+	}
 	if err != nil {
 		return err
 	}
@@ -241,8 +253,10 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant) ([]importe
 		if at >= 0 && (t.keys[at].RevokedAt != nil || t.keys[at].TenantID != nil && *t.keys[at].TenantID == to.ID) {
 			continue
 		}
-		key, err := t.copyKey(ctx, record, to, at >= 0 || t.clusterID == t.image.ClusterID() || t.account.UserID != "")
-		if err != nil {
+		key, err := t.copyKey(ctx, record, to, !t.lost && (at >= 0 || t.clusterID == t.image.ClusterID() || t.account.UserID != ""))
+		if t.lost && apiclient.ErrorCode(err) == types.CodeAlreadyExists { // HiveHub has brought it
+			continue
+		} else if err != nil {
 			return nil, fmt.Errorf("key %s: %w", record.ID, err)
 		}
 		keys = append(keys, key)

@@ -1,0 +1,120 @@
+package cells
+
+import (
+	"context"
+
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// The calls by which a cell compares itself with the directory.
+var (
+	// examine is placements, and also says whose user has another tenant.
+	examine = method[[]claim, []placement]{name: "examine"}
+	// holdings lists the tenants with data that the directory has in the calling cell, after a number.
+	holdings = method[uint64, holdingsPage]{name: "holdings"}
+	// reclaim grants a new epoch for a tenant that the directory has in the calling cell, or in a removed one.
+	reclaim = method[tenancy.ID, uint64]{name: "reclaim"}
+)
+
+// holdingsScanned bounds the records that one call reads.
+const holdingsScanned = 32_768
+
+// claim is a tenant that a cell has, with its HiveHub user.
+type claim struct {
+	Tenant tenancy.ID
+	User   string
+}
+
+type holdingsPage struct {
+	Tenants []placement
+	Last    uint64
+	More    bool
+}
+
+func placementOf(p *fsm.Placement) placement {
+	return placement{At: p.Location, Attempt: tenancy.Location{Tenant: p.Tenant, Cell: p.Target, Epoch: p.Move}, RevisionMs: p.RevisionMs, Named: len(p.Routes) > 0}
+}
+
+// checkFor is check, except that a restored home may ask itself as soon as all cells have published.
+func (d *directory) checkFor(from tenancy.CellID, tenants int) error {
+	if _, err := d.check(tenants); err != nil && (err != errIncomplete || from != tenancy.HomeCell) {
+		return err
+	}
+	return nil
+}
+
+func (d *directory) placements(ctx context.Context, from tenancy.CellID, ids []tenancy.ID) ([]placement, error) {
+	claims := make([]claim, len(ids))
+	for i, id := range ids {
+		claims[i].Tenant = id
+	}
+	return d.examine(ctx, from, claims)
+}
+
+func (d *directory) examine(_ context.Context, from tenancy.CellID, claims []claim) ([]placement, error) {
+	if err := d.checkFor(from, len(claims)); err != nil {
+		return nil, err
+	}
+	list := make([]placement, len(claims))
+	for i, c := range claims {
+		p, err := d.machine.Directory().Placement(c.Tenant)
+		if err != nil {
+			return nil, err
+		}
+		list[i] = placementOf(&p)
+		if list[i].Superseded, err = d.superseded(c); err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// superseded reports whether another tenant is served to the user of a claim.
+func (d *directory) superseded(c claim) (bool, error) {
+	if c.User == "" {
+		return false, nil
+	}
+	holder, err := d.machine.Directory().Tenant(tenancy.RouteOfUser(c.User))
+	if err != nil || holder.IsZero() || holder == c.Tenant {
+		return false, err
+	}
+	if level := d.machine.FeatureLevel(); level < command.LevelOneService { // the route may be with the wrong one
+		return false, &fsm.LevelError{What: "at the home, two tenants of one user", Needs: command.LevelOneService, Has: level}
+	}
+	p, err := d.machine.Directory().Placement(holder)
+	return p.RevisionMs != 0 && !isRemoved(d.machine.Registry().Cells(), p.Cell), err
+}
+
+func (d *directory) holdings(_ context.Context, from tenancy.CellID, after uint64) (page holdingsPage, err error) {
+	if err := d.checkFor(from, 0); err != nil {
+		return page, err
+	}
+	scanned := 0
+	err = d.machine.Directory().Scan(after, func(p *fsm.Placement) bool {
+		deleted := p.RevisionMs != 0 && len(p.Routes) == 0
+		onlyPlaced := p.RevisionMs == 0 && len(p.Routes) > 0 && p.Epoch == 1 && p.Target == 0
+		if scanned++; p.Cell == from && !deleted && !onlyPlaced {
+			page.Tenants = append(page.Tenants, placementOf(p))
+		}
+		page.Last, page.More = p.Tenant.Number(), scanned == holdingsScanned
+		return !page.More
+	})
+	return page, err
+}
+
+func (d *directory) reclaim(ctx context.Context, from tenancy.CellID, id tenancy.ID) (uint64, error) {
+	if err := d.checkFor(from, 1); err != nil {
+		return 0, err
+	}
+	p, err := d.machine.Directory().Placement(id)
+	if err != nil {
+		return 0, err
+	} else if p.Cell != from && !isRemoved(d.machine.Registry().Cells(), p.Cell) {
+		return 0, fsm.ErrNotOwner
+	}
+	epoch, _, err := operation.Made[uint64](d.propose(ctx, &fsm.GrantMove{From: p.Location, Target: from}))
+	return epoch, err
+}

@@ -1,0 +1,232 @@
+package cells
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// recheck has a cell's own leader reconcile the tenant of a request, whose sender knows a newer location than the cell.
+var recheck = method[tenancy.Location, struct{}]{name: "recheck"}
+
+// correction is what a cell does about one of its tenants, given the directory's record.
+type correction uint8
+
+const (
+	keep     correction = iota
+	relocate            // take the directory's location, which deletes the copy unless that is this cell
+	takeBack            // keep serving, under a new epoch
+	diverge             // stop serving, and keep the copy if it was written
+)
+
+// copyState is what a correction depends on, besides the directory.
+type copyState struct {
+	tenancy.Residence
+	self tenancy.CellID
+	// restored says that the copy is as a restore has left it, and is not served.
+	restored     bool
+	ownerRemoved bool // the directory's
+	revisionMs   int64
+}
+
+func (c copyState) correction(p placement) correction {
+	switch newer := p.At.Epoch > c.Epoch; {
+	case c.Phase.Left():
+		return keep
+	case !c.Phase.Owns() && !(newer && c.restored): // the move decides
+		return keep
+	case !c.Phase.Owns():
+		return relocate
+	case p.Superseded:
+		return diverge
+	case !newer && c.restored && p.At.Epoch == c.Epoch && p.RevisionMs > c.revisionMs: // its publications would be ignored
+		return takeBack
+	case !newer:
+		return keep
+	case c.ownerRemoved:
+		return takeBack
+	case c.restored, p.At.Cell == c.self:
+		return relocate
+	}
+	return diverge
+}
+
+// reconcile compares the tenants with the directory in each term, and whenever the records of the cells change, until ctx ends.
+// Every join, removal and restore changes them.
+func (m *member) reconcile(ctx context.Context) {
+	for compared := uint64(0); pause(ctx, publishEvery, nil); {
+		cells := m.cells()
+		if !cells.Member() || cells.Unconfirmed || cells.Removed() || !m.inStep.Load() || cells.Revision == compared {
+			continue
+		}
+		if err := m.compareAll(ctx, cells.Self == tenancy.HomeCell && m.Machine.Epoch() > 0); err != nil {
+			pause(ctx, beatEvery, nil)
+			continue
+		}
+		compared = cells.Revision
+	}
+}
+
+// compareAll corrects each tenant that the cell has. With findLost it also marks those that it should have.
+func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
+	defer func() { m.note(&m.unreconciled, err) }()
+	var known []tenancy.Location
+	for id, residence := range m.Machine.Registry().Residences() {
+		if residence.Phase != tenancy.PhaseGone {
+			known = append(known, tenancy.Location{Tenant: id})
+		}
+	}
+	lost, _ := m.cells().Lost(math.MaxInt)
+	for _, id := range lost {
+		known = append(known, tenancy.Location{Tenant: id})
+	}
+	for some := range slices.Chunk(known, command.MaxPlacements) {
+		if err := m.compare(ctx, some); err != nil {
+			return err
+		}
+	}
+	for page := (holdingsPage{More: findLost}); page.More; {
+		if page, err = holdings.call(ctx, m.links, tenancy.HomeCell, page.Last); isUnknownCall(err) {
+			m.Logger.Warn("the home's release cannot say which tenants this cell has lost")
+			return nil
+		}
+		for _, p := range page.Tenants {
+			err = cmp.Or(err, m.markIfLost(ctx, p))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// compare corrects tenants by the directory, or by the given locations where those are newer.
+func (m *member) compare(ctx context.Context, tenants []tenancy.Location) error {
+	registry, ids, claims := m.Machine.Registry(), make([]tenancy.ID, len(tenants)), make([]claim, len(tenants))
+	for i, t := range tenants {
+		ids[i], claims[i].Tenant = t.Tenant, t.Tenant
+		if account, ok := registry.Account(t.Tenant); ok {
+			claims[i].User = account.UserID
+		}
+	}
+	found, err := examine.call(ctx, m.links, tenancy.HomeCell, claims)
+	if isUnknownCall(err) {
+		found, err = placements.call(ctx, m.links, tenancy.HomeCell, ids)
+	}
+	if err != nil {
+		return err
+	}
+	for i, p := range found {
+		if tenants[i].Epoch > p.At.Epoch {
+			p.At = tenants[i]
+		}
+		err = cmp.Or(err, m.correct(ctx, ids[i], p))
+	}
+	return err
+}
+
+func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err error) {
+	registry, history := m.Machine.Registry(), m.Machine.History()
+	cells := registry.Cells()
+	if lost := cells.LostAt(id); lost != 0 && lost < p.At.Epoch && p.At.Cell != cells.Self { // it had moved on
+		if err := m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepFind, Epoch: lost}); err != nil {
+			return err
+		}
+	}
+	c := copyState{self: cells.Self, revisionMs: m.newBatch().revisionMs}
+	c.Residence, _ = registry.Residence(id)
+	// An earlier release's restore has noted no term.
+	c.restored = cells.Unconfirmed && (history.Term == 0 && m.Machine.Epoch() > 0 || !registry.WrittenAfter(id, history.Term))
+	if cells.Unconfirmed && c.Phase.Owns() && p.At.Cell == c.self {
+		if p.At, err = m.askTarget(ctx, p); err != nil {
+			return err
+		}
+	}
+	c.ownerRemoved = isRemoved(cells, p.At.Cell)
+	step := tenancy.Step{Kind: tenancy.StepRelocate, Epoch: p.At.Epoch, Cell: p.At.Cell}
+	switch c.correction(p) {
+	case takeBack:
+		if step.Epoch, err = reclaim.call(ctx, m.links, tenancy.HomeCell, id); err == nil {
+			step.Cell = 0
+			_, err = m.step(ctx, id, step)
+		}
+	case relocate:
+		if step.Cell == c.self {
+			step.Cell = 0
+		} else {
+			m.Logger.Warn("a restored tenant has moved away since the backup, and is deleted here", "tenant", id, "cell", m.nameOf(step.Cell))
+		}
+		if _, err = m.step(ctx, id, step); errors.Is(err, tenancy.ErrStep) { // the backup has only a part of a tenant that arrived later
+			_, err = m.step(ctx, id, tenancy.Step{Kind: tenancy.StepDiscard, Epoch: c.Move})
+		}
+	case diverge:
+		if step.Kind = tenancy.StepDiverge; p.At.Epoch <= c.Epoch {
+			step.Epoch, step.Cell = c.Epoch, c.self
+		}
+		if err = m.newStep(ctx, id, step); err == nil {
+			m.Logger.Warn("another cell serves this tenant or its user, so this copy is fenced", "tenant", id)
+		}
+	}
+	return cmp.Or(err, m.discardUnwritten(ctx, id))
+}
+
+// askTarget returns a tenant's location after a move that this cell may have decided, and the home has not heard of.
+func (m *member) askTarget(ctx context.Context, p placement) (tenancy.Location, error) {
+	if p.Attempt.Cell == 0 || p.Attempt.Epoch <= p.At.Epoch || isRemoved(m.cells(), p.Attempt.Cell) {
+		return p.At, nil
+	}
+	theirs, err := discard.call(ctx, m.links, p.Attempt.Cell, p.Attempt)
+	if theirs.Epoch < p.Attempt.Epoch {
+		theirs = p.At
+	}
+	return theirs, err
+}
+
+// discardUnwritten deletes a diverged copy that has nothing but what its backup has.
+func (m *member) discardUnwritten(ctx context.Context, id tenancy.ID) error {
+	registry := m.Machine.Registry()
+	if residence, _ := registry.Residence(id); residence.Phase == tenancy.PhaseDiverged && !registry.WrittenAfter(id, m.Machine.History().Term) {
+		return m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDrop})
+	}
+	return nil
+}
+
+// markIfLost marks a tenant that the directory has in this cell, unless the cell has it, or has passed it on.
+func (m *member) markIfLost(ctx context.Context, p placement) error {
+	registry, at := m.Machine.Registry(), p.At
+	if residence, _ := registry.Residence(at.Tenant); !residence.Phase.Left() || max(residence.Epoch, registry.Cells().LostAt(at.Tenant)) >= at.Epoch {
+		return nil
+	}
+	if now, err := m.askTarget(ctx, p); err != nil || now != at {
+		return err
+	}
+	err := m.newStep(ctx, at.Tenant, tenancy.Step{Kind: tenancy.StepLose, Epoch: at.Epoch})
+	if err == nil {
+		m.Logger.Error("a tenant of this cell is not in its backup, and is lost", "tenant", at.Tenant)
+	}
+	return err
+}
+
+// newStep takes a step that needs command.LevelOneService.
+func (c *Config) newStep(ctx context.Context, id tenancy.ID, step tenancy.Step) error {
+	if level := c.Machine.FeatureLevel(); level < command.LevelOneService {
+		return c.Explainer.Explain(&fsm.LevelError{What: "lost or diverged tenants, such as " + id.String() + ",", Needs: command.LevelOneService, Has: level})
+	}
+	_, err := c.step(ctx, id, step)
+	return err
+}
+
+func isRemoved(cells *fsm.Cells, id tenancy.CellID) bool {
+	cell, known := cells.Cell(id)
+	return known && cell.State == tenancy.CellRemoved
+}
+
+// isUnknownCall reports whether a call that has no other reason for NOT_FOUND went to an earlier release.
+func isUnknownCall(err error) bool { return err != nil && refusal.CodeOf(err) == refusal.NotFound }

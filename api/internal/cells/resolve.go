@@ -1,0 +1,105 @@
+package cells
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Resolution is an operator's decision about a lost tenant or a diverged copy.
+type Resolution struct {
+	Tenant tenancy.ID
+	Action string
+	// Account is that of a backup, for types.ResolveRecreate. Force accepts it under any name and user.
+	Account []byte
+	Force   bool
+}
+
+// Resolve carries out a decision, in the cell that has lost the tenant or keeps the copy. Each action may be repeated; once the
+// matter is settled, the error is NOT_FOUND.
+func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err error) {
+	registry := a.Machine.Registry()
+	cells := registry.Cells()
+	if !cells.Member() {
+		return none, errNoCells
+	}
+	residence, _ := registry.Residence(r.Tenant)
+	at := tenancy.Location{Tenant: r.Tenant, Cell: cells.Self, Epoch: cells.LostAt(r.Tenant)}
+	_, exists := registry.Account(r.Tenant)
+	switch {
+	case r.Action == types.ResolveDiscard && residence.Phase == tenancy.PhaseDiverged:
+		return none, a.newStep(ctx, r.Tenant, tenancy.Step{Kind: tenancy.StepDrop})
+	case at.Epoch == 0:
+		return none, refusal.New(refusal.NotFound, "Cell %s has not lost tenant %s, and has no diverged copy of it to discard", a.nameOf(at.Cell), r.Tenant)
+	case r.Action == types.ResolveRecreate:
+		return none, a.recreate(ctx, r)
+	case r.Action == types.ResolveServe && exists && residence.Phase.Owns():
+		err = a.rereadHub(ctx, r.Tenant)
+	case r.Action == types.ResolveServe:
+		err = refusal.New(refusal.Conflict, "Tenant %s has not been recreated", r.Tenant)
+	case r.Action != types.ResolveDiscard:
+		err = refusal.New(refusal.BadRequest, "The action must be recreate, serve or discard")
+	case exists:
+		_, err = a.propose(ctx, &fsm.DeleteTenant{Tenant: r.Tenant})
+	}
+	if err == nil && r.Action == types.ResolveDiscard {
+		err = a.publishDeleted(ctx, at)
+	}
+	if err == nil {
+		err = a.newStep(ctx, r.Tenant, tenancy.Step{Kind: tenancy.StepFind, Epoch: at.Epoch})
+	}
+	a.member.publishSoon(ctx)
+	signal(a.member.wakeup)
+	return none, err
+}
+
+// recreate creates a lost tenant from an account, unless that is of another tenant with the same id.
+func (a *Admin) recreate(ctx context.Context, r Resolution) error {
+	account, err := tenancy.DecodeAccount(r.Account)
+	if err != nil || account.ID != r.Tenant {
+		return refusal.New(refusal.BadRequest, "The account is not a valid record of tenant %s", r.Tenant)
+	}
+	name := Name{Account: account.Name}
+	if account.UserID != "" {
+		name = Name{User: account.UserID}
+	}
+	record, err := placements.call(ctx, a.links, tenancy.HomeCell, []tenancy.ID{r.Tenant})
+	if err != nil {
+		return err
+	}
+	named, err := locate.call(ctx, a.links, tenancy.HomeCell, []Name{name})
+	if err != nil {
+		return err
+	}
+	if record[0].Named && !r.Force && !slices.Contains(named, record[0].At) {
+		return refusal.New(refusal.Conflict, "The lost tenant %s had another name or user: --into id:%[1]s restores it all the same, and --name makes a copy", r.Tenant)
+	}
+	_, err = a.propose(ctx, &fsm.AdoptTenant{Account: *account})
+	return err
+}
+
+// rereadHub applies what HiveHub has changed about a tenant and its keys since its backup. The cell has read past that.
+func (a *Admin) rereadHub(ctx context.Context, id tenancy.ID) error {
+	hub := a.Hub()
+	if account, ok := a.Machine.Registry().Account(id); !ok || account.UserID == "" || hub == nil {
+		return nil
+	}
+	if _, err := a.propose(ctx, &fsm.SetCells{Cursors: &hivehub.Cursors{}}); err != nil {
+		return err
+	}
+	return hub.PullNow(ctx)
+}
+
+// publishDeleted frees the name and the user of a tenant in the directory.
+func (a *Admin) publishDeleted(ctx context.Context, at tenancy.Location) error {
+	record, err := placements.call(ctx, a.links, tenancy.HomeCell, []tenancy.ID{at.Tenant})
+	if err != nil {
+		return err
+	}
+	return a.member.send(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{{Location: at, RevisionMs: record[0].RevisionMs + 1}}})
+}

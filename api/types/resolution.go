@@ -1,0 +1,17 @@
+package types
+
+// The actions of a Resolution.
+const (
+	// ResolveRecreate creates a lost tenant without data, and ResolveServe ends its loss once it is filled.
+	ResolveRecreate = "recreate"
+	ResolveServe    = "serve"
+	// ResolveDiscard gives up a lost tenant, or deletes a diverged copy.
+	ResolveDiscard = "discard"
+)
+
+// Resolution is the body of POST /admin/tenants/{id}/resolve.
+type Resolution struct {
+	Action  string `json:"action" enum:"recreate,serve,discard"`
+	Account string `json:"account,omitempty" doc:"For recreate: the tenant's record from a backup, in hexadecimal."`
+	Force   bool   `json:"force,omitempty" doc:"For recreate: the record may have another name or user than the lost tenant."`
+}

@@ -1,0 +1,104 @@
+package cli
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// What an import does in a service of cells: it restores a lost tenant, and keeps a copy in its region.
+
+func resolve(ctx context.Context, cluster *client.Client, tenant string, r types.Resolution) error {
+	_, err := cluster.Do(ctx, http.MethodPost, "/admin/tenants/"+tenant+"/resolve", r)
+	return err
+}
+
+// restoreIfLost restores the chosen tenant under its id and keys, if a cell has lost it and no copy is asked for.
+func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost bool, err error) {
+	id := t.account.ID.String()
+	if t.askedCell == "" || o.name != "" || o.database != "" || !slices.Contains([]string{"", id, "id:" + id}, o.into) {
+		return false, nil
+	}
+	account, err := tenancy.EncodeAccount(&t.account)
+	if err != nil {
+		return false, err
+	}
+	var cells types.CellList // asked first, since the cell of a tenant that is not lost may be down
+	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || !slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.Lost > 0 }) {
+		return false, err
+	}
+	err = resolve(ctx, t.cluster, id, types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(account), Force: o.into != ""})
+	if apiclient.ErrorCode(err) == types.CodeNotFound {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	t.lost = true
+	to, err := t.cluster.API().Admin().Tenant(ctx, id)
+	if err == nil {
+		err = t.fill(ctx, to)
+	}
+	if err != nil {
+		return true, &partlyDone{fmt.Sprintf("tenant %s is still lost: %v\n  resume with the same command", id, err)}
+	}
+	return true, nil
+}
+
+// placing returns the client that creates a copy. Unless --cell says otherwise, that of a tenant in a cell with labels, or in a
+// dedicated one, goes there; without the tenant, the cell of the backup counts.
+func (t *tenantImport) placing(ctx context.Context) (*client.Client, error) {
+	if t.askedCell == "" || t.cell != "" {
+		return t.cluster, nil
+	}
+	var list types.CellList
+	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &list); err != nil {
+		return nil, err
+	}
+	at := slices.IndexFunc(list.Cells, func(c types.Cell) bool { return c.ClusterID == t.image.ClusterID() })
+	original, err := t.cluster.API().Admin().Tenant(ctx, t.account.ID.String())
+	if err == nil && (at >= 0 || original.Name == t.account.Name) {
+		at = slices.IndexFunc(list.Cells, func(c types.Cell) bool { return c.Name == original.Cell })
+	}
+	if at < 0 || !list.Cells[at].Dedicated && len(list.Cells[at].Labels) == 0 {
+		return t.cluster, nil
+	}
+	t.printer().Note("the copy goes to cell %s, like its original; --cell chooses another", list.Cells[at].Name)
+	return t.cluster.InCell(list.Cells[at].Name), nil
+}
+
+func (p *program) cellDiscardCommand() *cobra.Command {
+	var confirmed bool
+	command := &cobra.Command{
+		Use: "discard NAME ID... --yes", Short: "Give up tenants that a cell has lost, or delete its diverged copies", Args: cobra.MinimumNArgs(2),
+		Long: "\"nexus doctor\" names their ids. The HiveHub user of a lost tenant gets a new, empty one. No tenant that is served is touched.",
+		RunE: func(c *cobra.Command, arguments []string) error {
+			if at := slices.IndexFunc(arguments[1:], func(id string) bool { return !isTenantID(id) }); at >= 0 {
+				return usage("%q is not the id of a tenant, such as t7", arguments[1+at])
+			} else if !confirmed {
+				return usage("this cannot be undone: confirm with --yes")
+			}
+			cluster, err := p.client()
+			if err != nil {
+				return err
+			}
+			for _, id := range arguments[1:] {
+				if err := resolve(c.Context(), cluster.InCell(arguments[0]), id, types.Resolution{Action: types.ResolveDiscard}); err != nil {
+					return err
+				}
+				p.printer().Note("cell %s has discarded %s", arguments[0], id)
+			}
+			return nil
+		},
+	}
+	command.Flags().BoolVar(&confirmed, "yes", false, "confirm the deletion")
+	return command
+}

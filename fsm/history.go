@@ -1,0 +1,74 @@
+package fsm
+
+import (
+	"cmp"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// History says where a cluster's last restore or recovery began. It is zero if there was none.
+type History struct {
+	// Root is the id that the cluster had before its first restore.
+	Root string
+	// Term is the Raft term of the fork. Writes since then have later ones.
+	Term uint64
+	// FirstTenant and FirstEpoch are above the tenant numbers and the epochs of moves that the lost history has given out.
+	FirstTenant, FirstEpoch uint64
+}
+
+// History returns the cluster's.
+func (m *Machine) History() History { return m.published.Load().cluster.history }
+
+// Precedes reports whether the first tenant was created before the fork, and the second one after it.
+func (h History) Precedes(earlier, later tenancy.ID) bool {
+	return earlier.Number() < h.FirstTenant && h.FirstTenant <= later.Number()
+}
+
+// A fork skips leastSkipped tenant numbers, and one for each skipEveryMs since the state was saved. Cells may have those tenants.
+const leastSkipped, skipEveryMs, mostSkipped = 10_000, 10, 1 << 38
+
+const historyFields = 4
+
+var historySuffix = []byte("history")
+
+func (h *History) fields(f *fields.Codec) {
+	fields.Text(f, &h.Root, command.MaxClusterID)
+	f.Uint(&h.Term)
+	f.Uint(&h.FirstTenant)
+	f.Uint(&h.FirstEpoch)
+}
+
+// beginHistory is the part of a fork that lets cells be reconciled with the cluster, also if it was not their home yet.
+func (b *batch) beginHistory(nowMs int64) {
+	clock, h := &b.state.clock, &b.state.cluster.history
+	if nowMs > 0 && b.state.cells.Self <= tenancy.HomeCell {
+		next := clock.nextTenant + leastSkipped + uint64(min(max(0, nowMs-clock.settledMs())/skipEveryMs, mostSkipped))
+		clock.nextTenant = next/1000*1000 + 1001
+	}
+	*h = History{Root: cmp.Or(h.Root, b.state.cluster.id), Term: b.term, FirstTenant: clock.nextTenant, FirstEpoch: uint64(max(nowMs, clock.logTimeMs))}
+	b.records.System().Set(store.Cluster, historySuffix, sysrecord.Encode(historyFields, h.fields))
+}
+
+func (st *state) loadHistory(sys store.System) error {
+	raw, found, err := sys.Read(store.Cluster, historySuffix)
+	if err != nil || !found {
+		return err
+	}
+	return sysrecord.Decode(raw, historyFields, st.cluster.history.fields)
+}
+
+// WrittenAfter reports whether any database of a tenant was written, or has arrived, after a term.
+func (r *Registry) WrittenAfter(id tenancy.ID, term uint64) bool {
+	if t, ok := r.tenants.Get(id.Number()); ok {
+		for _, d := range t.databases {
+			if d.published.Load().meta.Stamp.Term > term {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,64 @@
+package virtual
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+)
+
+func (s *service) operatorKey(via *cell, functions ...string) (key types.Key) {
+	s.t.Helper()
+	request := map[string]any{"name": "colleague", "role": "operator"}
+	if functions != nil {
+		request["allowed_functions"] = functions
+	}
+	s.operate(via, http.MethodPost, "/admin/keys", request).into(s.t, &key)
+	time.Sleep(2 * time.Second)
+	return key
+}
+
+func (s *service) expectEverywhere(what string, key types.Key, code refusal.Code) {
+	s.t.Helper()
+	time.Sleep(3 * time.Second)
+	for _, c := range s.cells {
+		expect(s.t, what+" at "+c.name, c.send(0, key.Key, http.MethodGet, "/admin/keys", nil), code)
+	}
+}
+
+func TestCells_AnOperatorKeyEndsEverywhere(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		west := s.addCell("west")
+		s.says(east, "POST /admin/keys/"+home.Operator(t, home.Nodes[0]).KeyID()+"/revoke", "", `^409.*last operator key`)
+		first, second, local := s.operatorKey(home), types.Key{}, s.operatorKey(east)
+		s.operate(east, http.MethodPost, "/admin/keys/"+first.KeyID+"/rotate", map[string]int{"grace_seconds": 3600}).into(t, &second)
+		s.expectEverywhere("the successor", second, "")
+		s.expectEverywhere("a key in its grace period", first, "")
+		s.says(west, "POST /admin/keys/"+first.KeyID+"/revoke", "", `^200`)
+		s.expectEverywhere("a key that was revoked in its grace period", first, refusal.InvalidToken)
+
+		earlier := home.copyOf(t)
+		home.Links.Isolate(home.Nodes[0].Name)
+		s.says(east, "POST /admin/keys/"+second.KeyID+"/rotate", "{}", `^503`)
+		s.says(east, "POST /admin/keys/"+second.KeyID+"/revoke", "", `^200`)
+		s.operate(east, http.MethodPost, "/admin/keys/"+local.KeyID+"/rotate", struct{}{}).into(t, &local)
+		home.Links.Heal(home.Nodes[0].Name)
+		s.expectEverywhere("a key that was revoked without the home", second, refusal.InvalidToken)
+		expect(t, "the successor of a cell's own key", home.send(0, local.Key, http.MethodGet, "/admin/keys", nil), refusal.InvalidToken)
+		home.recoverFrom(t, earlier)
+		s.expectEverywhere("a revoked key in the home's earlier state", second, refusal.InvalidToken)
+	})
+}
+
+func TestCells_AreAddedOnlyByWhoMayReadData(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		narrow := s.operatorKey(home, "cluster.read", "cluster.write", "tenant.write")
+		expect(t, "add", east.send(0, narrow.Key, http.MethodPost, "/admin/cells", types.CellRequest{Name: "west"}), refusal.FunctionNotAllowed)
+		expect(t, "join", east.send(0, narrow.Key, http.MethodPost, "/cluster/cell", types.CellToken{Token: "nxc_"}), refusal.FunctionNotAllowed)
+		for _, more := range []string{"backup", "key.write"} {
+			expect(t, more, east.send(0, s.operatorKey(home, "cluster.write", more).Key, http.MethodPost, "/admin/cells", types.CellRequest{Name: "west"}), "")
+		}
+	})
+}

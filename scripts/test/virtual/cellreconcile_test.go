@@ -1,0 +1,140 @@
+package virtual
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+)
+
+// rejoin has a cluster join under the name of a cell that exists, or did.
+func (s *service) rejoin(c *cell) {
+	s.t.Helper()
+	var token types.CellToken
+	s.operate(s.cells[0], http.MethodPost, "/admin/cells", types.CellRequest{Name: c.name, Replace: true}).into(s.t, &token)
+	c.send(0, c.OperatorKey, http.MethodPost, "/cluster/cell", types.CellToken{Token: token.Token}).into(s.t, new(types.Cell))
+	time.Sleep(8 * time.Second)
+}
+
+func (s *service) wantNodes(key string, want int64) {
+	s.t.Helper()
+	for _, via := range s.cells {
+		if got := via.must(s.t, key, "MATCH (n) RETURN count(n)").Rows[0][0]; got != want {
+			s.t.Errorf("got %d nodes through %s, want %d", got, via.name, want)
+		}
+	}
+}
+
+// The home's state predates its only other cell, so it serves old copies, and gives that cell's users new tenants.
+func TestCells_KeepBothCopiesThatTookWrites(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home := s.cells[0]
+		written, writtenKey := s.tenantIn(home, "written", "")
+		idle, idleKey := s.tenantIn(home, "idle", "")
+		home.must(t, idleKey.Key, "CREATE (n) DELETE n")
+		earlier, east := home.copyOf(t), s.addCell("east", "plan:pro")
+		s.move(written.ID, east)
+		s.move(idle.ID, east)
+		busy, quiet := s.register("busy", "pro"), s.register("quiet", "pro")
+		keys := []string{writtenKey.Key, idleKey.Key, busy.key, quiet.key}
+		for _, key := range keys {
+			east.must(t, key, "CREATE (), ()")
+		}
+		home.recoverFrom(t, earlier)
+		home.must(t, writtenKey.Key, "CREATE ()")
+		home.must(t, busy.key, "CREATE ()")
+		second := home.Nodes[0].Machine.Registry().TenantOfUser(busy.id).String()
+		_, newKey := s.tenantIn(home, "new", "")
+
+		s.rejoin(east)
+		home.kill(t, 0)
+		home.restart(t, 0)
+		time.Sleep(5 * time.Second)
+		for _, key := range keys {
+			s.wantNodes(key, 2)
+		}
+		s.wantNodes(newKey.Key, 0)
+		s.says(east, "GET /cluster/doctor", "", `home keeps diverged copies[^"]* 2 tenants: `+written.ID+" "+second+`"`)
+		s.says(east, "POST /admin/tenants/"+written.ID+"/resolve", `{"action":"discard"}`, `^404`)
+		for _, id := range []string{written.ID, second} {
+			s.says(east, "GET /admin/tenants/"+id+"/export", "", `^200`, types.HeaderCell, "home")
+			s.says(east, "POST /admin/tenants/"+id+"/resolve", `{"action":"discard"}`, `^204`, types.HeaderCell, "home")
+			s.says(east, "GET /admin/tenants/"+id+"/export", "", `^404`, types.HeaderCell, "home")
+		}
+		s.move(written.ID, home)
+		s.move(busy.tenant, home)
+		s.wantNodes(writtenKey.Key, 2)
+		s.wantNodes(busy.key, 2)
+		time.Sleep(10 * time.Second)
+		if billed := s.hub.Billed(busy.id); billed != 6 {
+			t.Errorf("%d requests are billed, want 6", billed)
+		}
+	})
+}
+
+func TestCells_TheHomeWaitsForACellThatItLearnsOf(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		shop, key := s.tenantIn(home, "shop", "home")
+		earlier, west := home.copyOf(t), s.addCell("west")
+		s.move(shop.ID, west)
+		west.must(t, key.Key, "CREATE ()")
+		west.Links.Isolate(west.Nodes[0].Name)
+		home.recoverFrom(t, earlier)
+		expect(t, "the old copy", home.query(0, key.Key, "CREATE ()"), refusal.NotReady)
+		s.says(home, "GET /ready", "", `^503`)
+		west.Links.Heal(west.Nodes[0].Name)
+		time.Sleep(8 * time.Second)
+		s.wantNodes(key.Key, 1)
+	})
+}
+
+func TestCells_ALostTenantIsEmptyOnlyOnTheOperatorsWord(t *testing.T) {
+	for at, name := range []string{"home", "east"} {
+		t.Run(name, func(t *testing.T) {
+			withCells(t, func(t *testing.T, s *service, _, _ *cell) {
+				lost, other := s.cells[at], s.cells[1-at]
+				s.says(lost, "PATCH /admin/cells/"+other.name, `{"labels":["plan:pro"]}`, `^200`)
+				earlier, ann := lost.copyOf(t), s.register("ann", "pro")
+				other.must(t, ann.key, "CREATE ()")
+				s.move(ann.tenant, lost)
+				lost.recoverFrom(t, earlier)
+				lost.kill(t, 0)
+				lost.restart(t, 0)
+				s.hub.Change(ann.id, `{"plan":"enterprise"}`)
+				time.Sleep(8 * time.Second)
+				for _, via := range s.cells {
+					if got := via.query(0, ann.key, "RETURN 1"); !strings.Contains(got.String(), "data was lost") {
+						t.Errorf("through %s: %s", via.name, got)
+					}
+				}
+				s.says(other, "GET /cluster/doctor", "", name+" has lost 1 tenant: "+ann.tenant)
+				s.says(other, "POST /admin/tenants/"+ann.tenant+"/resolve", `{"action":"serve"}`, `^409`)
+				s.says(other, "POST /admin/tenants/"+ann.tenant+"/resolve", `{"action":"discard"}`, `^204`)
+				for range 8 { // caches are renewed by use
+					lost.query(0, ann.key, "RETURN 1")
+					other.query(0, ann.key, "RETURN 1")
+					time.Sleep(10 * time.Second)
+				}
+				s.wantNodes(ann.key, 0)
+			})
+		})
+	}
+}
+
+func TestCells_AReplacedClusterStopsServing(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, key := s.tenantIn(home, "shop", "eu")
+		east.Links.Isolate(east.Nodes[0].Name)
+		s.rejoin(s.add("east", home.StartBeside(t, 1)))
+		east.Links.Heal(east.Nodes[0].Name)
+		time.Sleep(5 * time.Second)
+		expect(t, "the replaced cluster", east.query(0, key.Key, "CREATE ()"), refusal.NotReady)
+		s.says(home, "GET /cluster/doctor", "", "east has lost 1 tenant: "+shop.ID)
+		s.says(home, "POST /admin/tenants", `{"name":"shop"}`, `^409.*lost`)
+	})
+}
