@@ -68,8 +68,9 @@ type application struct {
 	Authority []byte
 	Report    Report
 	Hub       string
-	// Was is the membership of a cluster that is a cell already.
-	Was fsm.Membership
+	// Was is the membership of a cluster that is a cell already, and Record its record.
+	Was    fsm.Membership
+	Record *tenancy.Cell
 }
 
 // enroll is the call by which a node of the home passes an application to its leader.
@@ -175,13 +176,14 @@ func (a *Admin) Join(ctx context.Context, text string) (Status, error) {
 	if was.Self == tenancy.HomeCell {
 		return Status{}, refusal.New(refusal.Conflict, "This cluster is the home: send the token to the new cluster, with its --addr and its operator's key")
 	}
-	if a.cells().Removed() {
+	if was.Self != 0 && a.cells().Removed() {
 		return Status{}, refusal.New(refusal.Conflict, "This cell was removed, which is final: export its tenants, and import them")
 	}
 	if was.Self == 0 && a.Machine.NextTenant() > 1 {
 		return Status{}, fsm.ErrNotEmpty
 	}
-	request, err := msgpack.Marshal(&application{Ticket: t.Ticket, Authority: a.Node.Identity().Authority(), Report: report, Hub: a.hubIdentity(), Was: was})
+	record, _ := a.cells().Cell(was.Self)
+	request, err := msgpack.Marshal(&application{Ticket: t.Ticket, Authority: a.Node.Identity().Authority(), Report: report, Hub: a.hubIdentity(), Was: was, Record: record})
 	if err != nil {
 		return Status{}, err
 	}
@@ -285,6 +287,9 @@ func (h *home) recordFor(i *invitation, app *application) (cell tenancy.Cell, fr
 	case existing != nil, taken:
 		return cell, false, refusal.New(refusal.Conflict, "The cluster is not cell %s", i.Name)
 	case app.Was.Self != 0: // it joined after the backup of a restored home
+		if r := app.Record; r != nil && len(i.Labels) == 0 && !i.Dedicated {
+			cell.Labels, cell.Dedicated, cell.CapacityBytes = r.Labels, r.Dedicated, cmp.Or(i.CapacityBytes, r.CapacityBytes)
+		}
 	case len(all) == tenancy.MaxCells:
 		return cell, false, refusal.New(refusal.Conflict, "A service can have had %d cells", tenancy.MaxCells)
 	default:

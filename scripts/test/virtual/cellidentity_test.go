@@ -2,11 +2,15 @@ package virtual
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/scripts/test/oidctest"
 )
 
 func (s *service) operatorKey(via *cell, functions ...string) (key types.Key) {
@@ -60,5 +64,37 @@ func TestCells_AreAddedOnlyByWhoMayReadData(t *testing.T) {
 		for _, more := range []string{"backup", "key.write"} {
 			expect(t, more, east.send(0, s.operatorKey(home, "cluster.write", more).Key, http.MethodPost, "/admin/cells", types.CellRequest{Name: "west"}), "")
 		}
+	})
+}
+
+func TestCells_RememberAKeyThatTheHubRefused(t *testing.T) {
+	onBothHubs(t, func(t *testing.T, hub publishedHub) {
+		c := startPublished(t, hub, 1, nil)
+		c.AddCell(t, 1, "east")
+		for range 100 {
+			c.want(c.Nodes[0], caller{hubUser: hubUser{key: "hh_live_" + strings.Repeat("a", 40)}, way: byHubKey}, "RETURN 1", refusal.InvalidToken)
+		}
+		if calls := c.line.count("validate"); calls != 2 { // to find its cell, and to admit it
+			t.Errorf("the hub was asked %d times", calls)
+		}
+	})
+}
+
+func TestCells_NeedTheSameOAuthSettings(t *testing.T) {
+	provider, claim := oidctest.Start(t, nil), "tenant"
+	home := apitest.StartWith(t, 1, apitest.Options{Configure: func(_ string, c *api.Config) {
+		c.OAuth = &api.OAuthSettings{Issuer: provider.URL, Resource: oidctest.Resource, MetadataURL: oidctest.Resource, TenantClaim: claim}
+	}})
+	east := home.AddCell(t, 1, "east").Nodes[0]
+	claim = "org"
+	west := home.StartBeside(t, 1)
+	token := home.Nodes[0].Do(http.MethodPost, "/admin/cells", home.OperatorKey, `{"name":"west"}`).Body.String()
+	if got := west.Nodes[0].Do(http.MethodPost, "/cluster/cell", west.OperatorKey, token); !strings.Contains(got.Body.String(), "same [oauth] settings") {
+		t.Errorf("a join gets %d %s", got.Code, got.Body)
+	}
+	east.Stop(t)
+	east.Restart(t)
+	apitest.WaitFor(t, "the doctor's warning", func() bool {
+		return strings.Contains(home.Nodes[0].Do(http.MethodGet, "/cluster/doctor", home.OperatorKey, "").Body.String(), "[oauth] settings differ: east")
 	})
 }

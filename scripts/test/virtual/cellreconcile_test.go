@@ -59,6 +59,7 @@ func TestCells_KeepBothCopiesThatTookWrites(t *testing.T) {
 			s.wantNodes(key, 2)
 		}
 		s.wantNodes(newKey.Key, 0)
+		s.says(home, "GET /admin/cells", "", `"labels":\["plan:pro"\]`)
 		s.says(east, "GET /cluster/doctor", "", `home keeps diverged copies[^"]* 2 tenants: `+written.ID+" "+second+`"`)
 		s.says(east, "POST /admin/tenants/"+written.ID+"/resolve", `{"action":"discard"}`, `^404`)
 		for _, id := range []string{written.ID, second} {

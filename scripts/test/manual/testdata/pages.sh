@@ -50,6 +50,11 @@ before_page() {
 
 before_command() {
 	case $page:$command in
+	CELLS:*"--data home "*) stop $server ;;
+	CELLS:*"restore east.nxb"*) stop "${nodes[east]}" ;;
+	CELLS:*"restore home.nxb"*) stop "${nodes[home]}" ;;
+	CELLS:*"import home.nxb"*) await eval '(nexus doctor || true) | grep "east has lost"' ;;
+	CELLS:*"count(o)"*) await curl -H "Authorization: Bearer $NEXUS_API_KEY" "http://$NEXUS_ADDR/ready" ;;
 	CLUSTER:*--skip-entry*) stop "${nodes[n1]}" && ln -s acme/n1 . && typed="skip entry 81734" ;;
 	CLUSTER:*"remove n3"*) stop "${nodes[n3]}" && await members 'any(.members[]; .name == "n3" and .state == "dead")' ;;
 	CONSOLE:"nexus console"*) nexus cluster init --data acme --node n1=10.0.0.1:15476 && cp acme/ca.crt . && echo "$key" >app.key ;;
@@ -76,6 +81,11 @@ after_command() {
 	case $page:$command in
 	*"cluster init --data acme"*"--node n3"*) start_nodes n1 n2 n3 ;;
 	*"--add n4"*) start_nodes n4 && await members '[.members[] | select(.role != "learner" and .state == "alive")] | length == 4' ;;
+	CELLS:"nexus serve"*)
+		name=${command##* } && name=${name%%/*} && nodes[$name]=$server
+		await nexus cluster limits --key-file $name/operator.key --addr "$(grep -o '127.0.0.1:160.0' $name/n1/nexus.toml)"
+		;;
+	CELLS:*"count(o)"*) eval "$command" | jq -e '.rows == [[2]]' ;;
 	MCP:*"key create"*) NEXUS_API_KEY=$(grep -o 'nx_live_\w*' "$scratch/out" | tail -n 1) ;;
 	esac
 }
