@@ -213,9 +213,8 @@ func (r *Router) await(ctx context.Context, at tenancy.Location, request *Reques
 		if err := r.Leader.CatchUp(ctx); err != nil {
 			return Pass{}, r.Explainer.Explain(err)
 		}
-		// The home has placed it here, and its first request creates it.
 		if residence, _ = r.Machine.Registry().Residence(at.Tenant); residence.Phase == tenancy.PhaseGone && residence.Epoch < max(1, at.Epoch) {
-			return Pass{Location: at}, nil
+			return r.enterAbsent(ctx, at)
 		}
 	} else if residence.Phase.Serves() && at.Epoch > residence.Epoch { // this node is behind, or the cell's backup was
 		if _, err := recheck.call(ctx, r.links, at.Cell, at); err != nil {
@@ -239,6 +238,19 @@ func (r *Router) await(ctx context.Context, at tenancy.Location, request *Reques
 		}
 	}
 	return Pass{}, r.Explainer.Explain(fsm.ErrTenantMoving)
+}
+
+// enterAbsent decides a request for a stay of which this cell has no record. Either the home has placed the tenant here, and its
+// first request creates it, or the stay is not in the cell's backup.
+func (r *Router) enterAbsent(ctx context.Context, at tenancy.Location) (Pass, error) {
+	now, err := r.ask(ctx, Name{Tenant: at.Tenant})
+	switch {
+	case err != nil && at.Epoch > 1:
+		return Pass{}, errNoHome(err)
+	case now.Epoch > at.Epoch && now.Cell != at.Cell:
+		return Pass{Location: now, Elsewhere: true}, nil
+	}
+	return Pass{Location: at}, nil
 }
 
 // cutOffWait is how long after a fence a node that has not applied it may still admit requests (R5), by a clock that is a tenth slow.

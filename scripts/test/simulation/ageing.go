@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing/synctest"
 	"time"
 
@@ -97,7 +98,8 @@ func erase(s step) {
 func checkErased(w *world) {
 	for _, h := range w.hosts() {
 		eachFile(w, h.Dir, func(path string, content []byte) {
-			if slices.ContainsFunc(w.erased, func(text string) bool { return bytes.Contains(content, []byte(text[:32])) }) {
+			kept := strings.Contains(path, "/before-recovery-") // for the operator to delete (docs/SECURITY.md)
+			if !kept && slices.ContainsFunc(w.erased, func(text string) bool { return bytes.Contains(content, []byte(text[:32])) }) {
 				w.fail("erasure", "%s has data that should be erased", path)
 			}
 		})

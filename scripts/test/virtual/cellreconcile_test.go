@@ -139,3 +139,16 @@ func TestCells_AReplacedClusterStopsServing(t *testing.T) {
 		s.says(home, "POST /admin/tenants", `{"name":"shop"}`, `^409.*lost`)
 	})
 }
+
+func TestCells_ARecoveredCellPassesOnATenantThatCameAndWent(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		west := s.addCell("west")
+		shop, key := s.tenantIn(home, "shop", "west")
+		earlier := east.copyOf(t)
+		s.move(shop.ID, east)
+		west.must(t, key.Key, "CREATE ()") // it remembers that cell
+		s.move(shop.ID, home)
+		east.recoverFrom(t, earlier)
+		west.must(t, key.Key, "CREATE ()")
+	})
+}
