@@ -38,6 +38,8 @@ type ArchiverConfig struct {
 		FirstIndex() (uint64, error)
 		Entries(first, last uint64, visit func(*fsm.Entry) error) error
 	}
+	// Now is the time by which files expire; nil stands for time.Now.
+	Now    func() time.Time
 	Logger *slog.Logger
 }
 
@@ -234,9 +236,13 @@ func (a *Archiver) openFile(archive Archive, first uint64) (err error) {
 
 // prune deletes this node's files that are older than the retention.
 func (a *Archiver) prune(archive Archive) error {
+	now := time.Now()
+	if a.config.Now != nil {
+		now = a.config.Now()
+	}
 	list, err := archive.segments()
 	for _, s := range list {
-		if info, missing := os.Stat(s.path); s.node == a.config.NodeID && missing == nil && time.Since(info.ModTime()) > a.config.Retention {
+		if info, missing := os.Stat(s.path); s.node == a.config.NodeID && missing == nil && now.Sub(info.ModTime()) > a.config.Retention {
 			err = errors.Join(err, os.Remove(s.path))
 		}
 	}

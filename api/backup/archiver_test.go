@@ -38,3 +38,17 @@ func TestArchiver_TellsWhileItCannotWrite(t *testing.T) {
 		t.Error("a step that hangs is no failure")
 	}
 }
+
+func TestArchiver_PrunesByTheGivenTime(t *testing.T) {
+	folder, log, now := t.TempDir(), span{1, 10}, time.Now().Add(-time.Hour)
+	archive := ArchiveOf(folder, "c", 0)
+	a := NewArchiver(ArchiverConfig{Folder: folder, NodeID: "a", Machine: log, Log: log, Now: func() time.Time { return now }, Logger: slog.New(slog.DiscardHandler)})
+	defer a.closeFile()
+	must(0, a.step())
+	for _, want := range []int{1, 0} {
+		if must(0, a.prune(archive)); len(must(archive.segments())) != want {
+			t.Errorf("at %v, want %d files", now, want)
+		}
+		now = now.Add(2 * time.Hour)
+	}
+}
