@@ -97,6 +97,8 @@ type Config struct {
 
 	// Disk watches the disk of DataDir. Nil: this node's disk never blocks writes.
 	Disk Disk
+	// StallLimit is how long a write to the log may take before Fatal is called; 0 = five minutes.
+	StallLimit time.Duration
 	// Revision is the commit that this program was built from, for the status.
 	Revision string
 	// ResidentBytes is reported in the status. May be nil.

@@ -5,6 +5,7 @@
 // delegates to them. Each component owns its state, states its invariants in its doc.go, and uses only those listed above it:
 //
 //	protocol, lifetime   shared names, errors and timeouts; the node's context and goroutines
+//	stall                times the writes of the log (R28)
 //	replication          the leader's record of each member's progress
 //	transport            Raft's RPCs over the peer port
 //	engine               the instance of hashicorp/raft, which is rebuilt after two known faults

@@ -11,7 +11,6 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -378,10 +377,6 @@ func (c *harness) add(id string) *testNode {
 
 		AllowsStableConversion: func() bool { return true },
 		Fatal: func(reason string) {
-			if strings.Contains(reason, "no answer from the disk") {
-				c.t.Logf("node %s: %s", id, reason) // may happen on a disk shared with other tests
-				return
-			}
 			c.t.Errorf("node %s: fatal: %s", id, reason)
 		},
 	}}

@@ -22,6 +22,7 @@ import (
 	"github.com/hivellm/nexus/raft/internal/readindex"
 	"github.com/hivellm/nexus/raft/internal/repair"
 	"github.com/hivellm/nexus/raft/internal/replication"
+	"github.com/hivellm/nexus/raft/internal/stall"
 	"github.com/hivellm/nexus/raft/internal/survey"
 	"github.com/hivellm/nexus/raft/internal/transport"
 	"github.com/hivellm/nexus/raft/proposer"
@@ -65,7 +66,8 @@ func Open(ctx context.Context, config Config, machine Machine) (*Node, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	store, err := disk.OpenOn(config.Knobs.Files, config.DataDir, config.Fatal)
+	watchdog := &stall.Watchdog{Limit: config.StallLimit, Fatal: config.Fatal, Logger: config.Logger, Delay: config.Knobs.DelayWrite}
+	store, err := disk.OpenOn(config.Knobs.Files, config.DataDir, watchdog)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +101,9 @@ func (n *Node) start() error {
 	standalone := n.peers.Listener() == nil
 	var connect func(hclog.Logger) *transport.Transport
 	if !standalone {
-		connect = func(logger hclog.Logger) *transport.Transport { return n.peers.NewTransport(n.progress, logger) }
+		connect = func(logger hclog.Logger) *transport.Transport {
+			return n.peers.NewTransport(transport.Config{Engine: n.engine, Progress: n.progress, Logger: logger})
+		}
 	}
 	if err := n.engine.Start(connect); err != nil {
 		return err

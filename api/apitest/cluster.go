@@ -19,6 +19,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/mcp"
+	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/gossip/gossiptest"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -43,6 +44,8 @@ type Options struct {
 	MaxBodyBytes int64
 	// Configure adjusts the service's configuration of the named node at each start; it may be nil.
 	Configure func(node string, c *api.Config)
+	// Raft does the same for the configuration of Raft.
+	Raft func(node string, c *raft.Config)
 	// MaxStaleness is auth.max_staleness; 0 = 10 s.
 	MaxStaleness time.Duration
 	// QueriesAtOnce and QueriesQueued are a tenant's limits on one node; 0 = the defaults of api/running.

@@ -89,6 +89,9 @@ func (n *Node) overrideRaft(c *raft.Config) {
 	if encode := c.ClusterInit; o.Born != 0 {
 		c.ClusterInit = func(term uint64, _ uint32) []byte { return encode(term, o.Born) }
 	}
+	if o.Raft != nil {
+		o.Raft(n.Name, c)
+	}
 }
 
 func (n *Node) overrideService(c *api.Config) {

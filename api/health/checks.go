@@ -86,6 +86,8 @@ func checkDisk(f *facts, m raft.Member) Finding {
 		free += " of " + Size(m.DiskTotal)
 	}
 	switch {
+	case m.DiskStall > 0:
+		return Failure.Because("%s", diskStall(m)).Next(remedyStall)
 	case m.Disk.Short():
 		return Failure.Because("%s: the disk is %s, and data must not grow", free, m.Disk).Next(remedyDisk)
 	case f.examined[m.ID].AuditFails:

@@ -80,6 +80,8 @@ func trouble(m raft.Member, quorum bool) (fault, remedy string) {
 		return "does not answer", "start it or " + network + " (if it is permanently lost: nexus cluster remove " + m.Title() + ")"
 	case m.State != raft.StateAlive:
 		return "does not answer", "start it or " + network
+	case m.DiskStall > 0:
+		return diskStall(m), remedyStall
 	case m.Disk == reserve.Full:
 		return "has a full disk and is not replicating", remedyDisk
 	case m.Disk == reserve.Low:
@@ -95,6 +97,12 @@ func receivesSnapshot(m raft.Member) bool {
 }
 
 const remedyDisk = "free space on its disk or enlarge it; it resumes automatically"
+
+const remedyStall = "check its storage; it resumes automatically, or exits at disk.stall_limit"
+
+func diskStall(m raft.Member) string {
+	return fmt.Sprintf("has waited %v for a write to its disk", m.DiskStall.Round(time.Second))
+}
 
 // Note describes a member that is in trouble or catches up, to follow its name; "" for others.
 func Note(m raft.Member) string {

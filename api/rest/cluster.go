@@ -42,7 +42,7 @@ func memberRows(members []raft.Member) []types.Member {
 			DiskFree: m.DiskFree, ResidentBytes: m.ResidentBytes, FeatureLevel: m.Level,
 			Revision: m.Revision, Stalled: m.Stalled, Disk: string(m.Disk), DiskTotal: m.DiskTotal, ClockOffsetMs: m.ClockOffset.Milliseconds(),
 			CertificateDays: daysLeft(m.CertificateExpiry), AuthorityDays: daysLeft(m.AuthorityExpiry),
-			Progress: progressRowOf(m.Progress), Note: health.Note(m),
+			Progress: progressRowOf(m.Progress), Note: health.Note(m), DiskStallMs: m.DiskStall.Milliseconds(),
 		}
 		if m.LastContact >= 0 {
 			ms := m.LastContact.Milliseconds()

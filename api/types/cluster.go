@@ -39,6 +39,7 @@ type Member struct {
 
 	Revision        string    `json:"revision,omitempty"`
 	Stalled         bool      `json:"stalled"`
+	DiskStallMs     int64     `json:"disk_stall_ms,omitempty"`
 	Disk            string    `json:"disk,omitempty" enum:"ok,low,full"`
 	DiskTotal       uint64    `json:"disk_total_bytes,omitempty"`
 	ClockOffsetMs   int64     `json:"clock_offset_ms"`

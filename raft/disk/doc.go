@@ -6,8 +6,8 @@
 //     accepts the formats of all feature levels (docs/specs/raft-log.md); a new log begins in the oldest.
 //  2. [Log] is the log store that Raft uses. It declares itself monotonic, so that Raft deletes old entries after it has
 //     installed a snapshot. It never returns an entry that fails its check: [Log.RepairWith] provides a copy.
-//  3. Every write is timed. One that takes longer than [HangLimit] is fatal (R28): it runs inside Raft's main loop, so the
-//     node can neither transfer leadership nor answer, and only ending the process helps. After a failed write there is no
+//  3. Every write is timed. One that takes longer than [HangLimit] shows in [Log.Stall], and is fatal only at the
+//     watchdog's limit (R28). After a failed write there is no
 //     other, because the content of the disk is unknown. A full disk is the exception: the write can be repeated.
 //  4. [Log.Since] returns the entries and bytes since the last snapshot, which trigger the next one.
 //  5. [Log.MoveToSegments] moves the entries from raft.db into the segments of hashicorp/raft-wal, where an append costs

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	hraft "github.com/hashicorp/raft"
 )
@@ -82,9 +81,6 @@ type fullDiskRun struct {
 func (r *fullDiskRun) open() (err error) {
 	r.fatal = ""
 	r.log, err = openWith(r.directory, segmentOptions{system: r.disk, files: segmentFiles{r.disk}, sizeBytes: 700}, func(reason string) { r.fatal = reason })
-	if err == nil {
-		r.log.limit = time.Hour
-	}
 	return err
 }
 

@@ -14,13 +14,11 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 
 	"github.com/hivellm/nexus/raft/internal/knobs"
+	"github.com/hivellm/nexus/raft/internal/stall"
 )
 
-// HangLimit is how long a log write may take before the process ends. Large writes get extra time for a slow disk.
-const HangLimit = 3 * time.Second
-
-// slowDiskBytesPerSecond is the lowest speed at which a disk does not count as hanging.
-const slowDiskBytesPerSecond = 8 << 20
+// HangLimit is how long a log write may take before it counts as stalled. Large writes get extra time for a slow disk.
+const HangLimit = stall.After
 
 // lockTimeout bounds the wait for another process to release raft.db.
 const lockTimeout = time.Second
@@ -38,12 +36,12 @@ type Store interface {
 type Log struct {
 	store  Store
 	folder *folder // the same store; nil for that of a test
-	limit  time.Duration
 	fatal  func(reason string)
 	broken atomic.Pointer[error]  // the error of the first failed write, after which there is no other
 	repair atomic.Pointer[Repair] // nil: there are no copies
 	room   func() bool            // nil: nobody waits for room
 
+	watchdog  *stall.Watchdog
 	truncated atomic.Bool // entries at the end were deleted, and none has been appended since
 
 	scanning atomic.Bool // count the entries that are read
@@ -54,18 +52,22 @@ type Log struct {
 	stored   atomic.Uint64
 }
 
-// Open opens the log in a directory. It calls fatal, at most once per write, for a write that hangs.
+// Open opens the log in a directory. It calls fatal, at most once per write, for a write that fails or hangs for minutes.
 func Open(directory string, fatal func(reason string)) (*Log, error) {
-	return OpenOn(nil, directory, fatal)
+	return OpenOn(nil, directory, &stall.Watchdog{Fatal: fatal})
 }
 
-// OpenOn is Open with the files of a simulation, unless they are nil.
-func OpenOn(files knobs.Files, directory string, fatal func(reason string)) (*Log, error) {
+// OpenOn is Open with a watchdog, and with the files of a simulation, unless they are nil.
+func OpenOn(files knobs.Files, directory string, watchdog *stall.Watchdog) (*Log, error) {
 	var system fileSystem = osFiles{}
 	if files != nil {
 		system = simulatedFiles{files: files}
 	}
-	return openWith(directory, segmentOptions{system: system, files: segmentFiles{system}, sizeBytes: segmentBytes}, fatal)
+	log, err := openWith(directory, segmentOptions{system: system, files: segmentFiles{system}, sizeBytes: segmentBytes}, watchdog.Fatal)
+	if err == nil {
+		log.watchdog = watchdog
+	}
+	return log, err
 }
 
 func openWith(directory string, options segmentOptions, fatal func(reason string)) (*Log, error) {
@@ -73,7 +75,7 @@ func openWith(directory string, options segmentOptions, fatal func(reason string
 	if err != nil {
 		return nil, err
 	}
-	log := Watch(opened, HangLimit, fatal)
+	log := Watch(opened, stall.DefaultLimit, fatal)
 	log.folder = opened
 	return log, nil
 }
@@ -106,7 +108,7 @@ func openError(path string, err error) error {
 
 // Watch wraps a store, such as a test's store that hangs.
 func Watch(store Store, limit time.Duration, fatal func(reason string)) *Log {
-	return &Log{store: store, limit: limit, fatal: fatal}
+	return &Log{store: store, fatal: fatal, watchdog: &stall.Watchdog{Limit: limit, Fatal: fatal}}
 }
 
 // Close closes the files.
@@ -204,20 +206,20 @@ func (l *Log) StoreLogs(entries []*hraft.Log) error {
 // Stored returns the number of entries written since the start.
 func (l *Log) Stored() uint64 { return l.stored.Load() }
 
-// DeleteRange implements hraft.LogStore. It has no time limit: deleting much may take long, and nothing waits for it.
+// DeleteRange implements hraft.LogStore. Deleting the beginning has no time limit: it runs outside Raft's main loop.
 // Deleting the end of the log waits out a full disk: after installing a snapshot the library tries only once, and goes on
 // with entries that the snapshot contradicts.
 func (l *Log) DeleteRange(low, high uint64) error {
-	remove := func() error { return l.once("DeleteRange", func() error { return l.store.DeleteRange(low, high) }) }
+	remove := func() error { return l.store.DeleteRange(low, high) }
 	last, err := l.store.LastIndex()
 	if err != nil {
 		return err
 	}
 	if last < low || high < last {
-		return remove()
+		return l.once("DeleteRange", remove)
 	}
 	l.truncated.Store(true)
-	return l.awaitRoom(remove)
+	return l.writePatiently("DeleteRange", 0, remove)
 }
 
 // Set implements hraft.StableStore under the watchdog.
@@ -245,8 +247,7 @@ func (l *Log) awaitRoom(write func() error) error {
 
 // write runs one write under the watchdog.
 func (l *Log) write(name string, sizeBytes int, write func() error) error {
-	defer l.watch(name, sizeBytes)()
-	return l.once(name, write)
+	return l.watchdog.Watch(name, sizeBytes, func() error { return l.once(name, write) })
 }
 
 // once runs one write, unless an earlier one failed. After a failed sync the kernel may have dropped the data and
@@ -327,28 +328,5 @@ func (l *Log) count(entry *hraft.Log) {
 	}
 }
 
-// looks is how often a write is checked before it counts as hanging. If the process itself was paused, as in a
-// suspended virtual machine, the next check only comes later: the disk is not to blame.
-const looks = 10
-
-// watch ends the process if the caller does not call over in time.
-func (l *Log) watch(write string, sizeBytes int) (over func()) {
-	limit := l.limit + time.Duration(sizeBytes)*time.Second/slowDiskBytesPerSecond
-	var ended atomic.Bool
-	var look func(left int)
-	look = func(left int) {
-		switch {
-		case ended.Load():
-		case left > 0:
-			time.AfterFunc(limit/looks, func() { look(left - 1) })
-		default:
-			l.fatal(fmt.Sprintf("a write of %d bytes to the raft log (%s) hangs: no answer from the disk for %s",
-				sizeBytes, write, limit))
-		}
-	}
-	first := time.AfterFunc(limit/looks, func() { look(looks - 1) })
-	return func() {
-		ended.Store(true)
-		first.Stop()
-	}
-}
+// Stall returns how long a stalled write has taken so far, or 0.
+func (l *Log) Stall() time.Duration { return l.watchdog.Stall() }

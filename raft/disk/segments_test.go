@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"time"
 
 	hraft "github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
@@ -58,11 +57,7 @@ func (w watchedFile) WriteAt(data []byte, offset int64) (int, error) {
 
 // openSmall opens a log whose segments are full after a few entries.
 func openSmall(t *testing.T, directory string, files types.VFS) (*Log, error) {
-	log, err := openWith(directory, segmentOptions{system: osFiles{}, files: files, sizeBytes: 700}, func(reason string) { t.Error(reason) })
-	if err == nil {
-		log.limit = time.Hour
-	}
-	return log, err
+	return openWith(directory, segmentOptions{system: osFiles{}, files: files, sizeBytes: 700}, func(reason string) { t.Error(reason) })
 }
 
 // newSmall returns an empty log in small segments, in term 1.

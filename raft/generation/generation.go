@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"sync"
+	"time"
 )
 
 // Store is durable storage in the data directory.
@@ -77,13 +78,14 @@ type Register struct {
 	nodeID string
 	start  Mark
 
-	mu     sync.Mutex
-	stored record // guarded by mu; Seen is replaced, never changed
+	changing chan struct{} // holds a value during a change, which may wait for a stalled disk
+	mu       sync.Mutex
+	stored   record // written under changing and mu; Seen is replaced, never changed
 }
 
 // Open takes what is stored under Key, nil for nothing. Its error may be a verdict.
 func Open(store Store, encoded []byte, nodeID, address string) (*Register, error) {
-	r := &Register{store: store, nodeID: nodeID, stored: record{Seen: map[string]Mark{}}}
+	r := &Register{store: store, nodeID: nodeID, changing: make(chan struct{}, 1), stored: record{Seen: map[string]Mark{}}}
 	if len(encoded) > 0 {
 		if err := json.Unmarshal(encoded, &r.stored); err != nil {
 			return nil, fmt.Errorf("has a damaged record of generations: %w", err)
@@ -120,7 +122,7 @@ func (r *Register) Meet(ours Greeting, nodeID string, theirs Greeting) error {
 	case theirs.Own == remembered:
 		return nil
 	case !theirs.Own.olderThan(remembered):
-		return r.change(func(next *record) {
+		return r.changeBefore(time.After(maxMarkWait), func(next *record) {
 			if theirs.Own.Generation >= next.Seen[nodeID].Generation {
 				next.Seen[nodeID] = theirs.Own
 			}
@@ -135,10 +137,22 @@ func (r *Register) Meet(ours Greeting, nodeID string, theirs Greeting) error {
 // what only the witness still has.
 func goesOn(older, witness Greeting) bool { return older.Acknowledged && witness.Starting }
 
+// maxMarkWait is how long another node's mark waits for earlier changes. Marks keep arriving while the disk stalls, and each
+// supersedes the one before.
+const maxMarkWait = 10 * time.Second
+
+var errStalled = errors.New("an earlier write still waits for the disk")
+
 // change stores a changed record, and only then uses it.
-func (r *Register) change(edit func(next *record)) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (r *Register) change(edit func(next *record)) error { return r.changeBefore(nil, edit) }
+
+func (r *Register) changeBefore(timeout <-chan time.Time, edit func(next *record)) error {
+	select {
+	case r.changing <- struct{}{}:
+		defer func() { <-r.changing }()
+	case <-timeout:
+		return errStalled
+	}
 	next := r.stored
 	next.Seen = maps.Clone(next.Seen)
 	edit(&next)
@@ -147,6 +161,8 @@ func (r *Register) change(edit func(next *record)) error {
 		err = r.store.Set([]byte(Key), encoded)
 	}
 	if err == nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
 		r.stored = next
 	}
 	return err

@@ -61,6 +61,8 @@ type Config struct {
 	Log          Log
 	// DiskReserve is the disk space that is kept in reserve, in bytes; 0 = the default of raft/reserve.
 	DiskReserve int64
+	// DiskStallLimit is how long a write to the Raft log may take before the node exits; 0 = the default of package raft.
+	DiskStallLimit time.Duration
 	// ErasureDeadline is how long deleted data may stay on the disk; 0 = the default.
 	ErasureDeadline time.Duration
 	// HealthListen is the address for balancers' checks; "" for none.
@@ -227,6 +229,7 @@ func defaults() *Config {
 		LoadCSV:         query.FileSettings{MaxBytes: query.DefaultFileBytes, Timeout: query.DefaultFileTimeout},
 		MaxStaleness:    DefaultMaxStaleness,
 		ErasureDeadline: DefaultErasureDeadline,
+		DiskStallLimit:  5 * time.Minute,
 		Audit:           Audit{Enabled: true, MaxBytes: DefaultAuditBytes},
 		Log:             Log{Level: "info", Format: "text", SlowQuery: time.Second},
 	}

@@ -86,6 +86,7 @@ var settings = []setting{
 	{"load_csv.timeout", kindDuration, "how long a statement waits for its files (default 15m)", duration(func(c *Config) *time.Duration { return &c.LoadCSV.Timeout })},
 	{"memory.budget", kindSize, "memory limit for databases, such as 4GiB (default: half of the machine's memory)", budget},
 	{"disk.reserve", kindSize, "disk space kept in reserve; writes that add data are rejected when less than this is free in addition (default: 256MiB, at most a tenth of the disk)", size(func(c *Config) *int64 { return &c.DiskReserve })},
+	{"disk.stall_limit", kindDuration, "how long the node waits for a write to its log before it exits (default 5m)", duration(func(c *Config) *time.Duration { return &c.DiskStallLimit })},
 	{"erasure.deadline", kindDuration, "how long deleted or overwritten data may stay on this node's disk (default 24h)", duration(func(c *Config) *time.Duration { return &c.ErasureDeadline })},
 	{"audit.enabled", kindBool, "write an audit log (cluster mode; default true)", boolean(func(c *Config) *bool { return &c.Audit.Enabled })},
 	{"audit.max_bytes", kindSize, "maximum size of the audit log, such as 1GiB; the oldest records are deleted first", size(func(c *Config) *int64 { return &c.Audit.MaxBytes })},

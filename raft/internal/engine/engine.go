@@ -53,6 +53,8 @@ type Engine struct {
 	compactedTo atomic.Uint64
 	// committedTo is the last entry that the library has passed to the machine. The log is committed up to it.
 	committedTo atomic.Uint64
+	// resigned is the last term whose leadership this node has given up.
+	resigned atomic.Uint64
 }
 
 // instance is one run of the library with its transport.

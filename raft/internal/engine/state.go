@@ -2,17 +2,20 @@ package engine
 
 import hraft "github.com/hashicorp/raft"
 
-// Elected returns the current term, and whether the library is the leader in it. State and term cannot be read atomically, so
-// the term is read before and after the state.
+// Elected returns the current term, and whether the library leads it and has not resigned. State and term cannot be read
+// atomically, so the term is read before and after the state.
 func (e *Engine) Elected() (term uint64, leader bool) {
 	instance := e.Raft()
 	term = instance.CurrentTerm()
-	return term, instance.State() == hraft.Leader && instance.CurrentTerm() == term
+	return term, instance.State() == hraft.Leader && instance.CurrentTerm() == term && !e.Resigned(term)
 }
 
 // LeaderID returns the id of the leader, or "" if it is unknown.
 func (e *Engine) LeaderID() string {
 	_, id := e.Raft().LeaderWithID()
+	if string(id) == e.config.NodeID && e.Resigned(e.Raft().CurrentTerm()) {
+		return ""
+	}
 	return string(id)
 }
 

@@ -9,6 +9,9 @@ type Knobs struct {
 	SnapshotEntries uint64
 	// Files writes the segments of the log, in the place of package os.
 	Files Files
+	// DelayWrite is called at the start of each timed write of the log, and blocks to stall it. No lock of the log is held then,
+	// so virtual time goes on.
+	DelayWrite func()
 }
 
 // Files opens files of the host's file system, from which the log also reads directly.

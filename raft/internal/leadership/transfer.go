@@ -125,7 +125,7 @@ func (t *Transferer) successor(ctx context.Context, nodeID string) (hraft.Server
 			continue
 		}
 		known = true
-		if answers[i] != nil && answers[i].Disk != reserve.Full && (best < 0 || answers[i].Applied > answers[best].Applied) {
+		if answers[i] != nil && answers[i].Disk != reserve.Full && answers[i].DiskStall == 0 && (best < 0 || answers[i].Applied > answers[best].Applied) {
 			best = i
 		}
 	}

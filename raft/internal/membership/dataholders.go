@@ -49,11 +49,11 @@ func (h *DataHolders) Has(nodeID string) bool {
 
 // Record records in raft.db that a node holds data.
 func (h *DataHolders) Record(nodeID string) error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
 	if err := h.store.SetUint64([]byte(dataHolderKey+nodeID), 1); err != nil {
 		return fmt.Errorf("record that node %s holds data: %w", nodeID, err)
 	}
+	h.mu.Lock() // only now, so that probes are answered while the disk stalls
+	defer h.mu.Unlock()
 	h.known[nodeID] = true
 	return nil
 }

@@ -8,11 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hashicorp/go-hclog"
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/gossip"
-	"github.com/hivellm/nexus/raft/internal/replication"
 	"github.com/hivellm/nexus/raft/internal/transport"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/tcp"
@@ -114,11 +112,10 @@ func (n *Network) StartGossip() error {
 	return nil
 }
 
-// NewTransport returns a transport for one Raft instance. The peer port must be open.
-func (n *Network) NewTransport(progress *replication.Tracker, logger hclog.Logger) *transport.Transport {
-	return transport.New(transport.Config{
-		Listener: n.listener, Client: n.client, Advertise: n.advertise, Resolve: n.Address, Progress: progress, Logger: logger,
-	})
+// NewTransport returns a transport for one Raft instance, and fills in the fields of c that concern the peer port, which must be open.
+func (n *Network) NewTransport(c transport.Config) *transport.Transport {
+	c.Listener, c.Client, c.Advertise, c.Resolve = n.listener, n.client, n.advertise, n.Address
+	return transport.New(c)
 }
 
 // Listener returns the listener of the peer port, or nil without one.

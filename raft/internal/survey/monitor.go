@@ -142,6 +142,7 @@ func (m *Monitor) describe(server hraft.Server, answer *Report, status Status) M
 		member.Peer, member.AppliedIndex, member.DiskFree = answer.Peer, answer.Applied, answer.DiskFree
 		member.ResidentBytes, member.Level = answer.Resident, max(firstLevel, answer.Level)
 		member.Behind = status.CommitIndex - min(status.CommitIndex, answer.Applied)
+		member.DiskStall = answer.DiskStall
 	}
 	return member
 }
@@ -156,7 +157,7 @@ func (m *Monitor) addProgress(members []Member, answers []*Report) {
 	}
 	for i := range members {
 		member := &members[i]
-		member.Stalled = member.Disk == reserve.Full
+		member.Stalled = member.Disk == reserve.Full || member.DiskStall > 0
 		if progress, known := leader.Followers[member.ID]; known {
 			member.Progress = &progress
 			member.Stalled = member.Stalled || progress.Silence > max(replication.StallAfter, m.config.Factor.Scale(replication.StallAfter))

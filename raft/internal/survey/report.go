@@ -36,6 +36,7 @@ type Report struct {
 	Disk              reserve.State                   `msgpack:"disk"`
 	DiskTotal         uint64                          `msgpack:"disk_total"`
 	DiskTight         bool                            `msgpack:"disk_tight,omitempty"`
+	DiskStall         time.Duration                   `msgpack:"disk_stall,omitempty"`
 	CertificateExpiry time.Time                       `msgpack:"certificate_expiry,omitempty"`
 	AuthorityExpiry   time.Time                       `msgpack:"authority_expiry,omitempty"`
 	Term              uint64                          `msgpack:"term"`
@@ -92,7 +93,7 @@ func (m *Monitor) ownReport() Report {
 		Applied: m.machine.Applied(), Commit: m.engine.Raft().CommitIndex(),
 		Last: m.engine.Raft().LastIndex(), ClockMs: m.config.Clock().UnixMilli(), Level: m.config.Level, Bolt: m.config.BoltAddress}
 	status.Revision, status.Disk = m.config.Revision, m.config.Disk.State()
-	status.DiskTight = m.tight()
+	status.DiskTight, status.DiskStall = m.tight(), m.engine.DiskStall()
 	status.Term, status.Followers = m.engine.Raft().CurrentTerm(), m.followers()
 	status.CertificateExpiry, status.AuthorityExpiry = m.config.TLS.Expiry()
 	if free, total, err := disk.Space(m.config.DataDir); err == nil {

@@ -20,6 +20,7 @@ type Config struct {
 	Advertise string
 	// Resolve returns the current peer address of a node.
 	Resolve  func(nodeID string) (string, bool)
+	Engine   Engine
 	Progress *replication.Tracker
 	Logger   hclog.Logger
 }
@@ -33,6 +34,7 @@ type Config struct {
 // the main goroutine like any other request.
 type Transport struct {
 	replication.RecordingTransport
+	engine   Engine
 	streams  *streamLayer
 	instance atomic.Pointer[hraft.Raft] // nil until Bind
 	requests chan hraft.RPC
@@ -44,7 +46,7 @@ type Transport struct {
 
 // New returns a transport that accepts connections at once. The caller must close it or shut it down.
 func New(c Config) *Transport {
-	t := &Transport{streams: newStreamLayer(c), requests: make(chan hraft.RPC), stopped: make(chan struct{})}
+	t := &Transport{engine: c.Engine, streams: newStreamLayer(c), requests: make(chan hraft.RPC), stopped: make(chan struct{})}
 	t.Tracker = c.Progress
 	t.NetworkTransport = hraft.NewNetworkTransportWithConfig(&hraft.NetworkTransportConfig{
 		ServerAddressProvider: serverAddresses(c.Resolve),
@@ -72,14 +74,6 @@ func (t *Transport) Bind(instance *hraft.Raft) { t.instance.Store(instance) }
 
 // Consumer implements hraft.Transport.
 func (t *Transport) Consumer() <-chan hraft.RPC { return t.requests }
-
-// pass hands a request to the main goroutine.
-func (t *Transport) pass(request hraft.RPC) {
-	select {
-	case t.requests <- request:
-	case <-t.stopped:
-	}
-}
 
 // SetHeartbeatHandler implements hraft.Transport.
 func (t *Transport) SetHeartbeatHandler(serve func(hraft.RPC)) {

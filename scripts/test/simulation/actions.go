@@ -90,7 +90,7 @@ var actions = []action{
 	{"cut", "network", 3, 0, cut},
 	{"freeze", "network", 3, 0, freeze},
 	{"slow", "network", 1, 0, slowLinks},
-	{"disk", "crashes", 2, 0, fillDisk},
+	{"disk", "crashes", 2, 0, disturbDisk},
 	{"clock", "time", 4, 0, stepClock},
 	{"doctor", "", 2, 0, askDoctor},
 	{"repair", "", 4, 0, func(s step) { s.need(s.disturbed()); s.repair() }},

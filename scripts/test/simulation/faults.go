@@ -69,7 +69,16 @@ func slowLinks(s step) {
 	s.faults["slow"] = true
 }
 
-func fillDisk(s step) {
+// disturbDisk fills a disk, or stalls those of some nodes for a while.
+func disturbDisk(s step) {
+	if choose(s, "fault", "full", "stall") == "stall" {
+		length := choose(s, "for", 4*time.Second, 8*time.Second, 20*time.Second)
+		for _, h := range victims(s) {
+			h.StallDisk(length)
+		}
+		s.faults["stall"] = true
+		return
+	}
 	choose(s, "node", s.hosts()...).SetFreeBytes(choose[uint64](s, "free", 0, site.ReserveBytes/4))
 	s.faults["disk"] = true
 }
@@ -114,6 +123,7 @@ func (w *world) repair() {
 			w.hub.call(serviceKey, "POST /dev/faults", object{})
 		}
 		for _, h := range w.hosts() {
+			h.StallDisk(0)
 			h.Freeze(false)
 			h.Partition(0)
 			h.SetClock(0)

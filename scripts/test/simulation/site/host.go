@@ -56,6 +56,7 @@ type Host struct {
 	port      int
 	ahead     atomic.Int64
 	freeBytes atomic.Uint64
+	stallEnd  atomic.Int64 // Unix nanoseconds
 
 	node   *nodetest.Node     // guarded by site.switching; nil while stopped
 	cancel context.CancelFunc // guarded by site.switching
@@ -88,6 +89,15 @@ func (h *Host) SetClock(ahead time.Duration) { h.ahead.Store(int64(ahead)) }
 
 // SetFreeBytes sets the free space that the node measures. Its writes succeed regardless.
 func (h *Host) SetFreeBytes(free uint64) { h.freeBytes.Store(free) }
+
+// StallDisk makes the writes of the node's log wait, for a time from now.
+func (h *Host) StallDisk(length time.Duration) { h.stallEnd.Store(time.Now().Add(length).UnixNano()) }
+
+func (h *Host) awaitDisk() {
+	for time.Now().UnixNano() < h.stallEnd.Load() {
+		time.Sleep(100 * time.Millisecond)
+	}
+}
 
 // Start starts the node unless it runs. It does not wait for a leader.
 func (h *Host) Start() error {
@@ -163,6 +173,7 @@ func (h *Host) environment(errorLog fmt.Stringer) nodetest.Environment {
 
 func (h *Host) overrideRaft(c *raft.Config) {
 	c.Knobs.Files, c.Knobs.SnapshotEntries = h.disk, h.Scale.SnapshotEntries
+	c.Knobs.DelayWrite = h.awaitDisk
 	if encode, level := c.ClusterInit, h.Scale.Level; encode != nil && level != 0 {
 		c.ClusterInit = func(term uint64, _ uint32) []byte { return encode(term, level) }
 	}
@@ -209,6 +220,7 @@ func (h *Host) Destroy() {
 
 // abandon ends the goroutines of a node that is cut off.
 func (h *Host) abandon() {
+	h.StallDisk(0)
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
 	h.cancel()
