@@ -99,6 +99,8 @@ type Config struct {
 	Disk Disk
 	// StallLimit is how long a write to the log may take before Fatal is called; 0 = five minutes.
 	StallLimit time.Duration
+	// Archives returns, by name, the last entry that each archive has; 0 if that is unknown. The log after it is kept (R26). May be nil.
+	Archives func() map[string]uint64
 	// Revision is the commit that this program was built from, for the status.
 	Revision string
 	// ResidentBytes is reported in the status. May be nil.
@@ -176,6 +178,15 @@ type Disk interface {
 	State() reserve.State
 	// Await blocks until there is free space, and returns false if the node stops first.
 	Await() bool
+}
+
+// spareDisk returns the room for log that is kept for readers, and whether the disk is short. A Disk that does not measure that room
+// has none.
+func (c Config) spareDisk() (spareBytes int64, short bool) {
+	if disk, measured := c.Disk.(interface{ SpareBytes() int64 }); measured {
+		spareBytes = disk.SpareBytes()
+	}
+	return spareBytes, c.Disk.State().Short()
 }
 
 // unwatchedDisk is the disk of a node without a reserve.

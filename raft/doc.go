@@ -6,6 +6,7 @@
 //
 //	protocol, lifetime   shared names, errors and timeouts; the node's context and goroutines
 //	stall                times the writes of the log (R28)
+//	retention            keeps the log for members and archives that are behind (R26)
 //	replication          the leader's record of each member's progress
 //	transport            Raft's RPCs over the peer port
 //	engine               the instance of hashicorp/raft, which is rebuilt after two known faults

@@ -16,7 +16,8 @@ func (n *Node) Propose(ctx context.Context, command []byte, term uint64) *propos
 }
 
 // ProposeAll is Propose for commands that belong together. They enter the log in order, in as few entries as possible. While this
-// node's disk is short, large ones may first wait for a snapshot.
+// node's disk is short, large ones may first wait for a snapshot. They are also slowed if the log that is kept for a member or an
+// archive is running out of room (R26).
 func (n *Node) ProposeAll(ctx context.Context, commands [][]byte, term uint64) []*proposer.Proposal {
 	n.compactor.AwaitRoom(ctx, commands)
 	return n.proposer.ProposeAll(ctx, commands, term)

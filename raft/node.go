@@ -22,6 +22,7 @@ import (
 	"github.com/hivellm/nexus/raft/internal/readindex"
 	"github.com/hivellm/nexus/raft/internal/repair"
 	"github.com/hivellm/nexus/raft/internal/replication"
+	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/internal/stall"
 	"github.com/hivellm/nexus/raft/internal/survey"
 	"github.com/hivellm/nexus/raft/internal/transport"
@@ -37,6 +38,7 @@ type Node struct {
 	life     *lifetime.Group
 	promises *round.Promises      // given by reads, honoured by engine
 	progress *replication.Tracker // fed by the transport and by monitor
+	holds    *retention.Holds     // likewise; honoured by engine and compactor
 
 	engine     *engine.Engine
 	peers      *network.Network
@@ -102,7 +104,7 @@ func (n *Node) start() error {
 	var connect func(hclog.Logger) *transport.Transport
 	if !standalone {
 		connect = func(logger hclog.Logger) *transport.Transport {
-			return n.peers.NewTransport(transport.Config{Engine: n.engine, Progress: n.progress, Logger: logger})
+			return n.peers.NewTransport(transport.Config{Engine: n.engine, Holds: n.holds, Progress: n.progress, Logger: logger})
 		}
 	}
 	if err := n.engine.Start(connect); err != nil {

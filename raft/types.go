@@ -7,6 +7,7 @@ import (
 	"github.com/hivellm/nexus/raft/internal/network"
 	"github.com/hivellm/nexus/raft/internal/protocol"
 	"github.com/hivellm/nexus/raft/internal/replication"
+	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/internal/survey"
 )
 
@@ -43,6 +44,8 @@ type (
 	Member = survey.Member
 	// Progress describes how a member replicates the log, as the leader sees it.
 	Progress = replication.Progress
+	// Backlog describes a member or an archive for which the log is kept.
+	Backlog = retention.Status
 	// Loss describes the voters that would remain if some members were gone.
 	Loss = survey.Loss
 	// DiskError rejects a write that adds data, because a voter is short of disk space (R28).

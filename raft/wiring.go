@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/raft/internal/readindex"
 	"github.com/hivellm/nexus/raft/internal/repair"
 	"github.com/hivellm/nexus/raft/internal/replication"
+	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/internal/survey"
 	"github.com/hivellm/nexus/raft/round"
 	"github.com/hivellm/nexus/tenancy"
@@ -27,9 +28,10 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	store.AwaitRoomWith(c.Disk.Await)
 	factor := protocol.Factor(c.TimeoutFactor)
 
+	n.holds = retention.New(retention.Config{Disk: c.spareDisk, Archives: c.Archives, Logger: c.Logger})
 	n.engine = engine.New(engine.Config{
 		NodeID: c.NodeID, Factor: factor, Snapshots: c.Snapshots, BeforeStart: c.BeforeStart, Fatal: c.Fatal, Logger: c.Logger,
-		CommitTimeout: c.CommitTimeout,
+		CommitTimeout: c.CommitTimeout, DataDir: c.DataDir, Holds: n.holds,
 	}, machine, store, n.promises)
 	n.peers = network.New(network.Config{
 		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, Version: c.Version, PeerListen: c.PeerListen, PeerAdvertise: c.PeerAdvertise,
@@ -39,7 +41,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	n.monitor = survey.New(survey.Config{
 		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, DataDir: c.DataDir, HTTPAddress: c.HTTPAddress, BoltAddress: c.BoltAddress,
 		Version: c.Version, Revision: c.Revision, Level: c.Level, Factor: factor, TLS: c.TLS, Clock: c.Clock, Disk: c.Disk,
-		ResidentBytes: c.ResidentBytes,
+		ResidentBytes: c.ResidentBytes, Holds: n.holds,
 	}, n.life, machine, n.engine, n.peers, n.progress)
 
 	n.leadership = leadership.NewTracker(leadership.TrackerConfig{
@@ -68,7 +70,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	}, n.life, machine, store, n.engine, n.peers)
 	n.compactor = compaction.New(compaction.Config{
 		DataDir: c.DataDir, Disk: c.Disk, AllowsStableConversion: c.AllowsStableConversion, SnapshotEntries: c.Knobs.SnapshotEntries, Logger: c.Logger,
-		SlowestApplied: n.monitor.SlowestApplied,
+		SlowestApplied: n.monitor.SlowestApplied, Holds: n.holds,
 	}, n.life, machine, store, n.engine)
 	return n
 }

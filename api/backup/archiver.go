@@ -41,12 +41,12 @@ type ArchiverConfig struct {
 	Logger *slog.Logger
 }
 
-// Archiver copies what a node has applied into an archive. The node never waits for it.
+// Archiver copies what a node has applied into an archive. The node keeps the log after Archived, within bounds (R26).
 type Archiver struct {
 	config   ArchiverConfig
 	archived atomic.Uint64             // the last index that was written
 	failure  atomic.Pointer[error]     // of the last step; nil if it succeeded
-	stepping atomic.Pointer[time.Time] // when the running step began; nil between steps
+	stepping atomic.Pointer[time.Time] // when the running step began or last committed; nil between steps
 
 	file    *os.File // nil before the first entry, and after an error
 	opened  time.Time
@@ -143,21 +143,28 @@ func (a *Archiver) step() error {
 		return err
 	}
 	var pairs []byte
-	err = a.config.Log.Entries(first, last, func(entry *fsm.Entry) error {
+	synced := time.Now()
+	return a.config.Log.Entries(first, last, func(entry *fsm.Entry) error {
 		if pairs = appendEntry(pairs, entry); len(pairs) < maxChunkBytes && entry.Index < last {
 			return nil
 		}
 		err := a.append(archive, first, pairs)
 		pairs, first = pairs[:0], entry.Index+1
+		if err == nil && (entry.Index == last || time.Since(synced) >= archiveEvery) {
+			err = a.commit(entry.Index)
+			synced = time.Now()
+		}
 		return err
 	})
-	if err != nil {
-		return err
-	}
+}
+
+// commit syncs the entries up to last. A long step commits as it goes, so that the node sees its progress and frees the log.
+func (a *Archiver) commit(last uint64) error {
 	if err := a.file.Sync(); err != nil {
 		return err
 	}
 	a.archived.Store(last)
+	a.stepping.Store(new(time.Now()))
 	if a.written >= segmentBytes || time.Since(a.opened) >= segmentAge {
 		a.closeFile()
 	}

@@ -41,8 +41,8 @@ var checks = []struct {
 	{name: "clocks", member: checkClock},
 	{name: "certificates", member: checkCertificates},
 	{name: "snapshots", examined: checkSnapshot},
-	{name: "archive", examined: checkArchive},
-	{name: "backups", examined: checkBackups},
+	{name: "archive", examined: checkArchiveDir},
+	{name: "backups", examined: checkTarget},
 	{name: "erasure", examined: checkErasure},
 	{name: "hub", cluster: checkHub},
 	{name: "settings", cluster: checkSettings},
@@ -67,8 +67,8 @@ func checkQuorum(f *facts) Finding {
 
 func checkLag(f *facts, m raft.Member) Finding {
 	fault, remedy := trouble(m, f.Quorum)
-	switch {
-	case receivesSnapshot(m):
+	switch progress, _ := catchingUp(m); {
+	case progress != "":
 		return Warning.Because("%s", fault).Next(remedy)
 	case !m.Healthy():
 		return Failure.Because("%s", fault).Next(remedy)

@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/reserve"
 )
 
@@ -42,6 +43,8 @@ type examination struct {
 	ArchiveBehind uint64
 	Backups       backupFacts
 	Erasure       *types.NodeErasure // nil from an earlier release
+
+	ArchiveBacklog, TargetBacklog raft.Backlog
 
 	Reports hivehub.ReportFaults // zero unless this node leads
 	Hub     control.Faults       // likewise
@@ -105,6 +108,7 @@ func (m *Monitor) examine(ctx context.Context) examined {
 	if c.Control != nil {
 		e.Reports, e.Hub = c.Control.ReportFaults(), c.Control.Faults()
 	}
+	e.ArchiveBacklog, e.TargetBacklog = c.Node.Compactor().Backlog("backup.archive_dir"), c.Node.Compactor().Backlog("backup.target")
 	e.LogBytes, e.SnapshotOverdue = c.Node.Compactor().SinceSnapshot()
 	if taken, err := c.Machine.SnapshotTaken(); err != nil {
 		e.SnapshotError = err.Error()

@@ -21,6 +21,9 @@ func (m *Monitor) Collect(out chan<- prometheus.Metric) {
 	status, g := node.Surveyed(), gauges{out: out}
 	logBytes, _ := node.Compactor().SinceSnapshot()
 	g.add("nexus_raft_log_since_snapshot_bytes", "Size of the log after this node's last snapshot.", float64(logBytes))
+	retainedBytes, slowing := node.Compactor().Retained()
+	g.add("nexus_raft_log_retained_bytes", "Size of the log that is kept only for members and archives that are behind.", float64(retainedBytes))
+	g.flag("nexus_raft_writes_slowed", "1 while this leader slows writes, so that a member or an archive can catch up.", slowing)
 	g.flag("nexus_stale", "1 while this node's keys are too old to serve tenants.", m.config.Gate.Stale())
 	g.flag("nexus_cluster_quorum", "1 while a majority of the voters is healthy, as this node sees it.", status.Quorum)
 	g.add("nexus_cluster_voters", "Voters in the configuration.", float64(status.Voters().Voters))

@@ -72,10 +72,11 @@ func Summarize(status raft.Status) Summary {
 
 // trouble returns what is wrong with a member, to follow its name, and what helps; "" if nothing is.
 func trouble(m raft.Member, quorum bool) (fault, remedy string) {
+	if fault, remedy = catchingUp(m); fault != "" {
+		return fault, remedy
+	}
 	network := "check the network to and from " + m.Peer
 	switch {
-	case receivesSnapshot(m): // a new node knows no members before that, and answers none
-		return "receives a snapshot " + pace(*m.Progress), "wait; nexus cluster status shows how far it is"
 	case m.State != raft.StateAlive && quorum:
 		return "does not answer", "start it or " + network + " (if it is permanently lost: nexus cluster remove " + m.Title() + ")"
 	case m.State != raft.StateAlive:
@@ -90,10 +91,6 @@ func trouble(m raft.Member, quorum bool) (fault, remedy string) {
 		return fmt.Sprintf("responds but has not replicated for %v", m.Progress.Silence.Round(time.Second)), "read its log, and " + network
 	}
 	return "", ""
-}
-
-func receivesSnapshot(m raft.Member) bool {
-	return m.Progress != nil && m.Progress.BytesPerSecond > 0 && !m.Disk.Short()
 }
 
 const remedyDisk = "free space on its disk or enlarge it; it resumes automatically"

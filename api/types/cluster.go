@@ -60,6 +60,13 @@ type Progress struct {
 	EntriesPerSecond int64  `json:"entries_per_second"`
 	BytesPerSecond   int64  `json:"snapshot_bytes_per_second"`
 	LeftMs           *int64 `json:"left_ms"` // nil if the member is not catching up
+
+	// These are set while the leader keeps its log for the member.
+	SnapshotBytes int64 `json:"snapshot_bytes,omitempty"`
+	SentBytes     int64 `json:"snapshot_sent_bytes,omitempty"`
+	LogBytes      int64 `json:"log_bytes,omitempty"`
+	CaughtUpInMs  int64 `json:"caught_up_in_ms,omitempty"` // for snapshot and log; 0 if it does not gain on the writes
+	SlowsWrites   bool  `json:"slows_writes,omitempty"`
 }
 
 // Hub is the state of the connection to HiveHub.

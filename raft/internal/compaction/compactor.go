@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/raft/internal/engine"
 	"github.com/hivellm/nexus/raft/internal/lifetime"
 	"github.com/hivellm/nexus/raft/internal/protocol"
+	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/reserve"
 )
 
@@ -44,6 +45,7 @@ type Config struct {
 	AllowsStableConversion func() bool
 	SnapshotEntries        uint64
 	Logger                 *slog.Logger
+	Holds                  *retention.Holds
 	// SlowestApplied returns the lowest applied index of the other members that replicate the log.
 	SlowestApplied func() uint64
 }
@@ -69,8 +71,9 @@ func New(config Config, life *lifetime.Group, machine Machine, store *disk.Log, 
 	return &Compactor{config: config, life: life, machine: machine, store: store, engine: engine}
 }
 
-// Compact takes a snapshot now and deletes all but about 64 MiB of the log behind it.
+// Compact takes a snapshot now and deletes all but about 64 MiB of the log behind it, and what readers hold.
 func (c *Compactor) Compact() error {
+	c.config.Holds.Update()
 	if err := c.adaptTrailing(); err != nil {
 		return err
 	}
@@ -99,7 +102,28 @@ func (c *Compactor) SinceSnapshot() (sizeBytes uint64, overdue bool) {
 	return sizeBytes, entries >= overdueFactor*compactEntries || sizeBytes >= overdueFactor*compactBytes
 }
 
+// Backlog returns how far an archive of raft.Config.Archives is behind.
+func (c *Compactor) Backlog(archive string) retention.Status {
+	status := c.config.Holds.Status(archive)
+	status.Slowing = status.Slowing && c.leads()
+	return status
+}
+
+// Retained returns the size of the log that is kept only for members and archives, and whether this node slows writers for them.
+func (c *Compactor) Retained() (sizeBytes int64, slowing bool) {
+	sizeBytes, slowing = c.config.Holds.Retained()
+	return sizeBytes, slowing && c.leads()
+}
+
+func (c *Compactor) leads() bool {
+	_, elected := c.engine.Elected()
+	return elected
+}
+
 func (c *Compactor) due() bool {
+	if c.leads() && c.engine.LacksSnapshotEntry() {
+		return true
+	}
 	entries, sizeBytes := c.store.Since()
 	return entries >= cmp.Or(c.config.SnapshotEntries, compactEntries) || sizeBytes >= compactBytes || c.requested.Load() || c.crowded()
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/internal/lifetime"
 )
 
 // Writes that add no data go on while the disk is short, and their entries take room until the next snapshot, which needs as
@@ -31,11 +32,15 @@ func (c *Compactor) crowded() bool {
 	return err == nil && sizeBytes >= max(free/freeShare, leastCrowdingBytes)
 }
 
-// AwaitRoom delays large proposals until the next snapshot if the log has used up its share of the disk.
+// AwaitRoom delays large proposals until the next snapshot if the log has used up its share of the disk, and any
+// proposal while writers are slowed for a reader of the log.
 func (c *Compactor) AwaitRoom(ctx context.Context, commands [][]byte) {
 	sizeBytes := 0
 	for _, command := range commands {
 		sizeBytes += len(command)
+	}
+	if delay := c.config.Holds.Delay(sizeBytes); delay > 0 && !lifetime.Sleep(ctx, delay) {
+		return
 	}
 	for waited := time.Duration(0); sizeBytes >= smallProposalBytes && waited < maxRoomWait && c.crowded(); waited += roomPoll {
 		select {
@@ -61,5 +66,9 @@ func (c *Compactor) Erase(through uint64) error {
 	if len(list) == 0 || list[0].Index <= through {
 		return errNoLaterSnapshot
 	}
-	return c.store.Erase(through)
+	if err := c.store.Erase(through); err != nil {
+		return err
+	}
+	c.config.Holds.Deleted(through)
+	return nil
 }

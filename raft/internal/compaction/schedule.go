@@ -22,6 +22,7 @@ func NewSchedule(compactor *Compactor) *Schedule {
 
 // Tick compacts and converts the log if that is due. It must be called periodically, and blocks while a snapshot is taken.
 func (s *Schedule) Tick() {
+	s.compactor.config.Holds.Update()
 	s.reclaimed = s.compactor.reclaim(s.reclaimed)
 	if !time.Now().After(s.notBefore) {
 		return
@@ -34,8 +35,9 @@ func (s *Schedule) Tick() {
 
 // maintainLog compacts the log if that is due, and converts it to each newer format once the cluster allows that.
 func (c *Compactor) maintainLog() (err error) {
+	err = c.engine.TruncateReleased() // first, because a snapshot may need the room
 	if c.due() {
-		err = c.Compact()
+		err = errors.Join(err, c.Compact())
 	}
 	if c.machine.AllowsSegments() {
 		err = errors.Join(err, c.store.MoveToSegments())

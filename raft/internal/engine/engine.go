@@ -13,6 +13,7 @@ import (
 
 	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/protocol"
+	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/internal/transport"
 	"github.com/hivellm/nexus/raft/round"
 )
@@ -25,13 +26,14 @@ type Machine interface {
 
 // Config holds the settings of an Engine. The fields are documented in raft.Config.
 type Config struct {
-	NodeID        string
-	Factor        protocol.Factor
-	CommitTimeout time.Duration // 0 = the protocol's, times Factor
-	Snapshots     hraft.SnapshotStore
-	BeforeStart   func(firstLogIndex, lastLogIndex uint64, snapshots hraft.SnapshotStore) error
-	Fatal         func(reason string)
-	Logger        *slog.Logger
+	NodeID, DataDir string
+	Holds           *retention.Holds
+	Factor          protocol.Factor
+	CommitTimeout   time.Duration // 0 = the protocol's, times Factor
+	Snapshots       hraft.SnapshotStore
+	BeforeStart     func(firstLogIndex, lastLogIndex uint64, snapshots hraft.SnapshotStore) error
+	Fatal           func(reason string)
+	Logger          *slog.Logger
 }
 
 // Engine runs the library for one node. It is safe for concurrent use, except that Start, Rebuild and Stop must not overlap.
@@ -51,6 +53,8 @@ type Engine struct {
 	lastVoters atomic.Pointer[committedVoters]
 	// compactedTo is the index of the last snapshot that this node took itself.
 	compactedTo atomic.Uint64
+	// startedFrom is the index of the newest snapshot at the start of the instance.
+	startedFrom atomic.Uint64
 	// committedTo is the last entry that the library has passed to the machine. The log is committed up to it.
 	committedTo atomic.Uint64
 	// resigned is the last term whose leadership this node has given up.
@@ -60,6 +64,7 @@ type Engine struct {
 // instance is one run of the library with its transport.
 type instance struct {
 	raft      *hraft.Raft
+	log       retainedLog
 	transport *transport.Transport // nil without a peer port
 }
 
@@ -123,8 +128,10 @@ func (e *Engine) newInstance() (*instance, error) {
 	if err := e.continueFromSnapshot(first, last); err != nil {
 		return nil, err
 	}
-	cache := timedLog{disk.NewCache(e.store), e.latencies.sync}
-	started := &instance{}
+	if !e.Started() {
+		e.config.Holds.Opened(first, last, fullSegmentBytes(e.config.DataDir))
+	}
+	started := &instance{log: retainedLog{timedLog{disk.NewCache(e.store), e.latencies.sync}, e}}
 	var carrier hraft.Transport
 	if e.connect == nil {
 		_, carrier = hraft.NewInmemTransport(hraft.ServerAddress(e.config.NodeID))
@@ -133,7 +140,7 @@ func (e *Engine) newInstance() (*instance, error) {
 		carrier = started.transport
 	}
 	err = e.store.Scan(func() error {
-		started.raft, err = hraft.NewRaft(e.config.library(e.notify), watchedMachine{e.machine, &e.committedTo}, cache,
+		started.raft, err = hraft.NewRaft(e.config.library(e.notify), watchedMachine{e.machine, &e.committedTo}, started.log,
 			promisedStore{e.store, e.promises}, e.Snapshots(), carrier)
 		return err
 	})

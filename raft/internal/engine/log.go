@@ -35,6 +35,7 @@ func (e *Engine) continueFromSnapshot(first, last uint64) error {
 		return nil
 	}
 	e.store.Snapshotted(list[0].Index)
+	e.startedFrom.Store(list[0].Index)
 	if Superseded(e.store, last, list[0]) {
 		return e.store.DeleteRange(first, last)
 	}

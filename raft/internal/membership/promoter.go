@@ -2,6 +2,7 @@ package membership
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	hraft "github.com/hashicorp/raft"
@@ -58,7 +59,7 @@ func (p *Promoter) ready(nodeID string) bool {
 	ctx, cancel := context.WithTimeout(p.roster.life.Context(), survey.Timeout)
 	defer cancel()
 	status := p.monitor.Ask(ctx, nodeID)
-	if status == nil || status.Applied+promotionLag < p.roster.engine.Raft().CommitIndex() {
+	if status == nil || status.Applied+promotionLag < p.roster.engine.Raft().CommitIndex() || p.replays(nodeID) {
 		delete(p.closeSince, nodeID)
 		return false
 	}
@@ -68,6 +69,14 @@ func (p *Promoter) ready(nodeID string) bool {
 		return false
 	}
 	return time.Since(since) >= p.delay
+}
+
+// replays reports whether a learner still reads log that was kept for it. Its promotionLag entries may then be gigabytes, for which
+// commits would wait.
+func (p *Promoter) replays(nodeID string) bool {
+	return slices.ContainsFunc(p.monitor.Last().Members, func(m survey.Member) bool {
+		return m.ID == nodeID && m.Progress != nil && m.Progress.Backlog.Replaying
+	})
 }
 
 // promote makes a learner a voter. A failure is only logged, since the next check tries again.

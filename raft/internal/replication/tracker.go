@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/raft/internal/protocol"
+	"github.com/hivellm/nexus/raft/internal/retention"
 )
 
 const (
@@ -26,6 +27,8 @@ type Progress struct {
 	BytesPerSecond   float64 `msgpack:"bytes_per_second"`
 	// Left estimates the time until it has the snapshot or has caught up; negative if its lag is not shrinking.
 	Left time.Duration `msgpack:"left"`
+	// Backlog is set by the survey while the member catches up.
+	Backlog retention.Status `msgpack:"backlog"`
 }
 
 // Tracker records the progress of the members in the term that this node leads. The zero value is ready, and it is safe for

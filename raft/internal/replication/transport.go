@@ -5,12 +5,15 @@ import (
 	"time"
 
 	hraft "github.com/hashicorp/raft"
+
+	"github.com/hivellm/nexus/raft/internal/retention"
 )
 
-// RecordingTransport reports acknowledged appends and the progress of snapshots to a Tracker.
+// RecordingTransport reports acknowledged appends and the progress of snapshots to a Tracker and to the holds on the log.
 type RecordingTransport struct {
 	*hraft.NetworkTransport
 	Tracker *Tracker
+	Holds   *retention.Holds
 }
 
 // AppendEntries implements hraft.Transport.
@@ -18,6 +21,9 @@ func (t RecordingTransport) AppendEntries(id hraft.ServerID, target hraft.Server
 	err := t.NetworkTransport.AppendEntries(id, target, request, response)
 	if heartbeat := request.PrevLogEntry == 0 && len(request.Entries) == 0; err == nil && response.Success && !heartbeat {
 		t.Tracker.update(request.Term, string(id), func(f *follower) { f.acknowledged = time.Now() })
+		t.Holds.Acknowledged(string(id), request.PrevLogEntry+uint64(len(request.Entries)), request.LeaderCommitIndex)
+	} else if err != nil {
+		t.Holds.Unreachable(string(id))
 	}
 	return err
 }
@@ -25,8 +31,10 @@ func (t RecordingTransport) AppendEntries(id hraft.ServerID, target hraft.Server
 // InstallSnapshot implements hraft.Transport.
 func (t RecordingTransport) InstallSnapshot(id hraft.ServerID, target hraft.ServerAddress, request *hraft.InstallSnapshotRequest, response *hraft.InstallSnapshotResponse, data io.Reader) error {
 	update := func(change func(*follower)) { t.Tracker.update(request.Term, string(id), change) }
+	transfer := t.Holds.BeginTransfer(string(id), request.LastLogIndex, request.Size)
 	update(func(f *follower) { f.snapshotBegan, f.snapshotBytes = time.Now(), request.Size })
-	err := t.NetworkTransport.InstallSnapshot(id, target, request, response, io.TeeReader(data, sentCounter(update)))
+	err := t.NetworkTransport.InstallSnapshot(id, target, request, response, io.TeeReader(data, io.MultiWriter(transfer, sentCounter(update))))
+	transfer.End(err == nil && response.Success)
 	update(func(f *follower) {
 		f.snapshotBytes, f.sentBytes, f.measured = 0, 0, time.Time{}
 		if err == nil && response.Success {

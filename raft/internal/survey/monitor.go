@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/raft/internal/network"
 	"github.com/hivellm/nexus/raft/internal/protocol"
 	"github.com/hivellm/nexus/raft/internal/replication"
+	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/reserve"
 )
@@ -36,6 +37,7 @@ type Config struct {
 	Clock                            func() time.Time
 	Disk                             interface{ State() reserve.State }
 	ResidentBytes                    func() uint64
+	Holds                            *retention.Holds
 }
 
 // Machine is the part of the replicated state that a survey reports.
@@ -75,6 +77,8 @@ func (m *Monitor) Run(asLeader func(Status)) {
 			pause = leaderSurveyEvery
 		case "":
 			pause = leaderSurveyEvery
+		default:
+			m.mirrorHolds(status)
 		}
 		if !m.life.Pause(pause) {
 			return
@@ -170,6 +174,15 @@ func (m *Monitor) measureFollowers(status Status) {
 	for _, member := range status.Members {
 		if member.State == StateAlive {
 			m.progress.Observe(status.Term, member.ID, member.AppliedIndex, member.Behind)
+		}
+	}
+}
+
+// mirrorHolds keeps on a follower the log that the leader keeps for the other members.
+func (m *Monitor) mirrorHolds(status Status) {
+	for _, member := range status.Members {
+		if member.Progress != nil && member.ID != m.config.NodeID {
+			m.config.Holds.Mirror(member.ID, member.Progress.Backlog)
 		}
 	}
 }

@@ -115,6 +115,7 @@ func (m *Monitor) followers() map[string]replication.Progress {
 	for _, server := range m.engine.Servers() {
 		if id := string(server.ID); id != m.config.NodeID {
 			if progress, ok := m.progress.Progress(term, id); ok {
+				progress.Backlog = m.config.Holds.Status(id)
 				all[id] = progress
 			}
 		}

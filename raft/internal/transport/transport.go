@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/raft/internal/protocol"
 	"github.com/hivellm/nexus/raft/internal/replication"
+	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -21,6 +22,7 @@ type Config struct {
 	// Resolve returns the current peer address of a node.
 	Resolve  func(nodeID string) (string, bool)
 	Engine   Engine
+	Holds    *retention.Holds
 	Progress *replication.Tracker
 	Logger   hclog.Logger
 }
@@ -47,7 +49,7 @@ type Transport struct {
 // New returns a transport that accepts connections at once. The caller must close it or shut it down.
 func New(c Config) *Transport {
 	t := &Transport{engine: c.Engine, streams: newStreamLayer(c), requests: make(chan hraft.RPC), stopped: make(chan struct{})}
-	t.Tracker = c.Progress
+	t.Tracker, t.Holds = c.Progress, c.Holds
 	t.NetworkTransport = hraft.NewNetworkTransportWithConfig(&hraft.NetworkTransportConfig{
 		ServerAddressProvider: serverAddresses(c.Resolve),
 		Logger:                c.Logger,

@@ -96,6 +96,7 @@ type Member struct {
 	Role            string `json:"role"`
 	AppliedIndex    uint64 `json:"applied_index"`
 	Behind          uint64 `json:"behind"`
+	Note            string `json:"note"`
 	CertificateDays int    `json:"certificate_days_left"`
 	// ResidentBytes is the memory that the tenants' data take on the node.
 	ResidentBytes uint64 `json:"resident_bytes"`

@@ -7,12 +7,13 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 )
 
 // Add creates the files of one more node, which joins through the existing ones, and starts it without waiting for it.
-// Options.Spare must allow for it. Do not call it while others use c.Nodes.
-func (c *Cluster) Add(ctx context.Context) (*Node, error) {
+// Options.Spare must allow for it. Do not call it while others use c.Nodes. env is added to its environment.
+func (c *Cluster) Add(ctx context.Context, env ...string) (*Node, error) {
 	if len(c.Nodes) >= c.options.Nodes+c.options.Spare {
 		return nil, errors.New("Options.Spare does not allow for another node")
 	}
@@ -27,6 +28,7 @@ func (c *Cluster) Add(ctx context.Context) (*Node, error) {
 		return nil, err
 	}
 	n := newNode(c, name, port)
+	n.env = slices.Concat(n.env, env)
 	c.Nodes = append(c.Nodes, n)
 	return n, n.Start()
 }

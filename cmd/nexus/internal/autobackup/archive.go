@@ -50,7 +50,7 @@ func (a *archiver) run(ctx context.Context) {
 			if err == nil && !a.audited.IsZero() {
 				a.nextRound = began.Add(catalog.ArchiveInterval - tick/2)
 			}
-		case !a.audited.IsZero() && !a.failing: // a busy log may be compacted within one interval
+		case !a.audited.IsZero() && !a.failing: // so that a busy log need not be kept for a whole interval
 			err = a.collect(ctx)
 		default:
 			continue
@@ -215,5 +215,6 @@ func (a *archiver) upload(ctx context.Context) (err error) {
 		return err
 	}
 	a.stored, a.batch = a.batch.Last, backup.Batch{}
+	a.update(func(v *view) { v.uploaded = a.stored })
 	return nil
 }

@@ -78,6 +78,7 @@ type view struct {
 	listed                          bool           // newest is known
 	newest                          catalog.Backup // of this history; zero for none
 	head                            catalog.Head
+	uploaded                        uint64 // the last entry that this node has put into the target
 	ahead                           uint64 // an index that the target had before the cluster did; 0 for none
 	backupErr, archiveErr, pruneErr error
 }
@@ -119,6 +120,12 @@ func (k *Keeper) update(change func(*view)) {
 
 // Archived returns the last index that is known to be in the target's log. It is safe for concurrent use.
 func (k *Keeper) Archived() uint64 { return k.view().head.Index }
+
+// Uploaded is Archived, but also advances during a long upload, before the head is written.
+func (k *Keeper) Uploaded() uint64 {
+	v := k.view()
+	return max(v.head.Index, v.uploaded)
+}
 
 // Status tells what can be restored from the target. It sends no request and is safe for concurrent use.
 func (k *Keeper) Status() health.Backups {

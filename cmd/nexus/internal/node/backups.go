@@ -94,3 +94,21 @@ func (n *Node) keepTarget(ctx context.Context, settings config.Backup) {
 		}
 	}
 }
+
+// archives implements raft.Config.Archives. An archive that is configured counts before it has started.
+func (n *Node) archives() map[string]uint64 {
+	settings, stored := n.settings.Load().Backup, map[string]uint64{}
+	if settings.ArchiveDir != "" {
+		stored["backup.archive_dir"] = 0
+		if archiver := n.archiver.Load(); archiver != nil {
+			stored["backup.archive_dir"] = archiver.Archived()
+		}
+	}
+	if settings.Target != "" && settings.Archive {
+		stored["backup.target"] = 0
+		if keeper := n.keeper.Load(); keeper != nil {
+			stored["backup.target"] = keeper.Uploaded()
+		}
+	}
+	return stored
+}

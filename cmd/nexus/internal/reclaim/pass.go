@@ -100,7 +100,8 @@ func (p *pass) eraseLog(context.Context) (string, error) {
 		return "the first survey of the members", nil
 	}
 	for _, m := range members {
-		if m.ID != e.node.Self().ID && m.AppliedIndex <= p.cut && (patient || m.State != raft.StateDead) {
+		joining := m.Progress != nil && m.Progress.BytesPerSecond > 0 // it answers only once it has its snapshot
+		if m.ID != e.node.Self().ID && m.AppliedIndex <= p.cut && (patient || joining || m.State != raft.StateDead) {
 			return fmt.Sprintf("node %s to catch up", m.Title()), nil
 		}
 	}
