@@ -24,7 +24,7 @@ var peerMethods = map[string]tenancy.Function{
 	"api.examine":  tenancy.FunctionPeerStatus,
 	"api.erase":    tenancy.FunctionPeerForward,
 	"api.settings": tenancy.FunctionPeerStatus, "api.recent": tenancy.FunctionPeerStatus,
-	"member.greet": tenancy.FunctionPeerBootstrap, "api.certificate": tenancy.FunctionPeerStatus,
+	"member.greet": tenancy.FunctionPeerBootstrap, "member.room": tenancy.FunctionPeerBootstrap, "api.certificate": tenancy.FunctionPeerStatus,
 	"api.cypher": tenancy.FunctionPeerForward, "api.tx": tenancy.FunctionPeerForward, "api.operation": tenancy.FunctionPeerForward,
 	"api.work": tenancy.FunctionPeerDrain, "api.queries": tenancy.FunctionPeerQuery, "api.kill": tenancy.FunctionPeerQuery, "api.terminate": tenancy.FunctionPeerQuery,
 	"api.transactions": tenancy.FunctionPeerQuery, "api.tx_number": tenancy.FunctionPeerForward, "api.file": tenancy.FunctionPeerForward,

@@ -116,7 +116,7 @@ func (m *Machine) Restore(source io.ReadCloser) error {
 
 // build unpacks a snapshot stream into dir, opens it as a store, and loads and checks its state.
 func (m *Machine) build(source io.Reader, dir string) (*store.Store, *state, error) {
-	header, err := snapshot.Unpack(source, m.config.Store.Files(), dir)
+	header, err := m.snapshots.Unpack(source, dir)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -115,7 +115,8 @@ func TestPeer_RefusesRemovedAndUnknownNodes(t *testing.T) {
 	})
 	for _, method := range leader.Methods() {
 		want := "peer certificate of a member"
-		if method.Name == protocol.MethodProbe || method.Name == protocol.MethodJoin || method.Name == protocol.MethodGreet {
+		if method.Name == protocol.MethodProbe || method.Name == protocol.MethodJoin || method.Name == protocol.MethodGreet ||
+			method.Name == protocol.MethodRoom {
 			want = "peer certificate"
 		}
 		if method.Admission.String() != want {

@@ -189,6 +189,14 @@ func (c Config) spareDisk() (spareBytes int64, short bool) {
 	return spareBytes, c.Disk.State().Short()
 }
 
+// claimDisk is reserve.Reserve.Claim. A Disk without that method accepts every snapshot.
+func (c Config) claimDisk(sizeBytes uint64) (missingBytes uint64) {
+	if disk, measured := c.Disk.(interface{ Claim(uint64) uint64 }); measured {
+		return disk.Claim(sizeBytes)
+	}
+	return 0
+}
+
 // unwatchedDisk is the disk of a node without a reserve.
 type unwatchedDisk struct{}
 

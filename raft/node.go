@@ -104,7 +104,7 @@ func (n *Node) start() error {
 	var connect func(hclog.Logger) *transport.Transport
 	if !standalone {
 		connect = func(logger hclog.Logger) *transport.Transport {
-			return n.peers.NewTransport(transport.Config{Engine: n.engine, Holds: n.holds, Progress: n.progress, Logger: logger})
+			return n.peers.NewTransport(transport.Config{Engine: n.engine, Holds: n.holds, Claim: n.config.claimDisk, Progress: n.progress, Logger: logger})
 		}
 	}
 	if err := n.engine.Start(connect); err != nil {

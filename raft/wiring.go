@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/raft/internal/replication"
 	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/internal/survey"
+	"github.com/hivellm/nexus/raft/internal/transport"
 	"github.com/hivellm/nexus/raft/round"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -83,5 +84,7 @@ func (n *Node) registerMethods() {
 	n.peers.HandleCall(protocol.MethodTransfer, tenancy.FunctionPeerDrain, n.transferer.ServeTransfer)
 	n.peers.HandleCall(protocol.MethodProbe, tenancy.FunctionPeerBootstrap, n.discovery.ServeProbe)
 	n.peers.HandleCall(protocol.MethodJoin, tenancy.FunctionPeerBootstrap, n.roster.ServeJoin)
+	// A node that joins knows no members before it has its snapshot.
+	n.peers.HandleCall(protocol.MethodRoom, tenancy.FunctionPeerBootstrap, transport.ClaimRoom(n.config.claimDisk).Serve)
 	n.peers.HandleCall(protocol.MethodEntry, tenancy.FunctionPeerRaft, n.repairer.ServeEntry)
 }

@@ -77,6 +77,8 @@ func trouble(m raft.Member, quorum bool) (fault, remedy string) {
 	}
 	network := "check the network to and from " + m.Peer
 	switch {
+	case m.Progress != nil && m.Progress.MissingBytes > 0:
+		return "needs " + Size(m.Progress.MissingBytes) + " more disk space to receive a snapshot", remedyDisk
 	case m.State != raft.StateAlive && quorum:
 		return "does not answer", "start it or " + network + " (if it is permanently lost: nexus cluster remove " + m.Title() + ")"
 	case m.State != raft.StateAlive:

@@ -21,7 +21,7 @@ func progressRowOf(p *raft.Progress) *types.Progress {
 	}
 	row := &types.Progress{SilenceMs: p.Silence.Milliseconds(), EntriesPerSecond: int64(p.EntriesPerSecond), BytesPerSecond: int64(p.BytesPerSecond)}
 	row.SnapshotBytes, row.SentBytes, row.LogBytes = p.Backlog.SnapshotBytes, p.Backlog.SentBytes, p.Backlog.LogBytes
-	row.CaughtUpInMs, row.SlowsWrites = p.Backlog.Left.Milliseconds(), p.Backlog.Slowing
+	row.CaughtUpInMs, row.SlowsWrites, row.MissingBytes = p.Backlog.Left.Milliseconds(), p.Backlog.Slowing, p.MissingBytes
 	if p.Left >= 0 {
 		row.LeftMs = new(p.Left.Milliseconds())
 	}

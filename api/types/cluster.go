@@ -60,6 +60,8 @@ type Progress struct {
 	EntriesPerSecond int64  `json:"entries_per_second"`
 	BytesPerSecond   int64  `json:"snapshot_bytes_per_second"`
 	LeftMs           *int64 `json:"left_ms"` // nil if the member is not catching up
+	// MissingBytes is the disk space that the member lacks for the snapshot which it needs.
+	MissingBytes uint64 `json:"disk_missing_bytes,omitempty"`
 
 	// These are set while the leader keeps its log for the member.
 	SnapshotBytes int64 `json:"snapshot_bytes,omitempty"`

@@ -215,7 +215,7 @@ func (s *Store) Open(id string) (*hraft.SnapshotMeta, io.ReadCloser, error) {
 	opened := newStream(s.files, s.files.Join(s.path(id), checkpointName), m.Header, m.Sums, func() error {
 		return s.release(id)
 	})
-	opened.damaged = s.damaged
+	opened.damaged, opened.owner = s.damaged, s
 	return &m.Raft, opened, nil
 }
 

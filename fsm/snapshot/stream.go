@@ -19,6 +19,7 @@ type stream struct {
 	sums    map[string]uint32 // checksums of the files that have none of their own; nil if they were not recorded
 	closing func() error
 	damaged func(file string) // nil for a checkpoint that is not a Raft snapshot
+	owner   *Store            // likewise
 
 	pending []byte // bytes that the next Read returns
 	begun   bool

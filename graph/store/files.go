@@ -87,6 +87,9 @@ func (f Files) Linked(a, b string) bool {
 	return !known || x.Ino == y.Ino
 }
 
+// LinkOrCopy makes a hard link, or a synced copy on a file system that has none.
+func (f Files) LinkOrCopy(from, to string) error { return vfs.LinkOrCopy(f.fs, from, to) }
+
 // IsDir reports whether path is a directory.
 func (f Files) IsDir(path string) bool {
 	info, err := f.fs.Stat(path)

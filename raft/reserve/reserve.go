@@ -55,6 +55,7 @@ type Reserve struct {
 	state           atomic.Value // State
 	compactionBytes atomic.Uint64
 	tight           atomic.Bool
+	claim           atomic.Pointer[claim]
 
 	mu   sync.Mutex
 	held bool // guarded by mu: the ballast exists
@@ -86,13 +87,13 @@ func Keep(ctx context.Context, c Config) (*Reserve, error) {
 func (r *Reserve) State() State { return r.state.Load().(State) }
 
 // SpareBytes returns the room for files that can be deleted at any time: what is free beyond three times the reserve, so that
-// they never make the disk Low. It is negative if some should be deleted.
+// they never make the disk Low. A Claim is deducted. It is negative if some should be deleted.
 func (r *Reserve) SpareBytes() int64 {
 	free, _, err := r.config.Space(r.config.Dir)
 	if err != nil {
 		return 0
 	}
-	return int64(min(free, 1<<62)) - int64(2*r.config.SizeBytes+max(r.config.SizeBytes, r.compactionBytes.Load()))
+	return int64(min(free, 1<<62)) - int64(r.claimedBytes()+2*r.config.SizeBytes+max(r.config.SizeBytes, r.compactionBytes.Load()))
 }
 
 // Tight reports whether a short disk has also lost half of the ballast's room, so that the rest is needed to get smaller.

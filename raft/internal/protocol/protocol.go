@@ -20,6 +20,7 @@ const (
 	MethodJoin      = "member.join"
 	MethodGreet     = "member.greet"
 	MethodEntry     = "raft.entry"
+	MethodRoom      = "member.room"
 )
 
 // The error codes of these methods.

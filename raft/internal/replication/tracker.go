@@ -27,6 +27,8 @@ type Progress struct {
 	BytesPerSecond   float64 `msgpack:"bytes_per_second"`
 	// Left estimates the time until it has the snapshot or has caught up; negative if its lag is not shrinking.
 	Left time.Duration `msgpack:"left"`
+	// MissingBytes is the disk space that it lacks for the snapshot which it needs.
+	MissingBytes uint64 `msgpack:"missing_bytes,omitempty"`
 	// Backlog is set by the survey while the member catches up.
 	Backlog retention.Status `msgpack:"backlog"`
 }
@@ -50,6 +52,7 @@ type follower struct {
 
 	snapshotBegan            time.Time
 	snapshotBytes, sentBytes int64 // 0 unless a snapshot is being sent
+	missingBytes             uint64
 }
 
 // Observe records a member's applied index and its lag, in entries, from a survey in the given term.
@@ -93,7 +96,7 @@ func (f *follower) measure(now time.Time, applied, behind uint64) {
 }
 
 func (f *follower) progress(now time.Time) Progress {
-	p := Progress{Silence: now.Sub(f.acknowledged), EntriesPerSecond: f.speed, Left: -1}
+	p := Progress{Silence: now.Sub(f.acknowledged), EntriesPerSecond: f.speed, Left: -1, MissingBytes: f.missingBytes}
 	switch {
 	case f.sentBytes > 0 && now.After(f.snapshotBegan):
 		p.BytesPerSecond = float64(f.sentBytes) / now.Sub(f.snapshotBegan).Seconds()

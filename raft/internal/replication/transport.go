@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"fmt"
 	"io"
 	"time"
 
@@ -14,6 +15,8 @@ type RecordingTransport struct {
 	*hraft.NetworkTransport
 	Tracker *Tracker
 	Holds   *retention.Holds
+	// AskRoom returns how much disk space a member lacks for a snapshot.
+	AskRoom func(nodeID string, sizeBytes int64) (missingBytes uint64)
 }
 
 // AppendEntries implements hraft.Transport.
@@ -32,6 +35,12 @@ func (t RecordingTransport) AppendEntries(id hraft.ServerID, target hraft.Server
 func (t RecordingTransport) InstallSnapshot(id hraft.ServerID, target hraft.ServerAddress, request *hraft.InstallSnapshotRequest, response *hraft.InstallSnapshotResponse, data io.Reader) error {
 	update := func(change func(*follower)) { t.Tracker.update(request.Term, string(id), change) }
 	transfer := t.Holds.BeginTransfer(string(id), request.LastLogIndex, request.Size)
+	missingBytes := t.AskRoom(string(id), request.Size)
+	update(func(f *follower) { f.missingBytes = missingBytes })
+	if missingBytes > 0 {
+		transfer.End(false)
+		return fmt.Errorf("the receiver's disk lacks %d bytes for the snapshot", missingBytes)
+	}
 	update(func(f *follower) { f.snapshotBegan, f.snapshotBytes = time.Now(), request.Size })
 	err := t.NetworkTransport.InstallSnapshot(id, target, request, response, io.TeeReader(data, io.MultiWriter(transfer, sentCounter(update))))
 	transfer.End(err == nil && response.Success)

@@ -23,6 +23,7 @@ type Config struct {
 	Resolve  func(nodeID string) (string, bool)
 	Engine   Engine
 	Holds    *retention.Holds
+	Claim    ClaimRoom
 	Progress *replication.Tracker
 	Logger   hclog.Logger
 }
@@ -37,6 +38,8 @@ type Config struct {
 type Transport struct {
 	replication.RecordingTransport
 	engine   Engine
+	claim    ClaimRoom
+	logger   hclog.Logger
 	streams  *streamLayer
 	instance atomic.Pointer[hraft.Raft] // nil until Bind
 	requests chan hraft.RPC
@@ -49,7 +52,8 @@ type Transport struct {
 // New returns a transport that accepts connections at once. The caller must close it or shut it down.
 func New(c Config) *Transport {
 	t := &Transport{engine: c.Engine, streams: newStreamLayer(c), requests: make(chan hraft.RPC), stopped: make(chan struct{})}
-	t.Tracker, t.Holds = c.Progress, c.Holds
+	t.claim, t.logger = c.Claim, c.Logger
+	t.Tracker, t.Holds, t.AskRoom = c.Progress, c.Holds, t.askRoom
 	t.NetworkTransport = hraft.NewNetworkTransportWithConfig(&hraft.NetworkTransportConfig{
 		ServerAddressProvider: serverAddresses(c.Resolve),
 		Logger:                c.Logger,
@@ -62,7 +66,7 @@ func New(c Config) *Transport {
 		for {
 			select {
 			case request := <-t.RecordingTransport.Consumer():
-				t.pass(request)
+				t.admit(request)
 			case <-t.stopped:
 				return
 			}
