@@ -23,6 +23,8 @@ import (
 	"github.com/hivellm/nexus/raft/internal/readindex"
 	"github.com/hivellm/nexus/raft/internal/repair"
 	"github.com/hivellm/nexus/raft/internal/replication"
+	"github.com/hivellm/nexus/raft/internal/retention"
+	"github.com/hivellm/nexus/raft/internal/stall"
 	"github.com/hivellm/nexus/raft/internal/survey"
 	"github.com/hivellm/nexus/raft/internal/transport"
 	"github.com/hivellm/nexus/raft/proposer"
@@ -38,6 +40,7 @@ type Node struct {
 	life     *lifetime.Group
 	promises *round.Promises      // given by reads, honoured by engine
 	progress *replication.Tracker // fed by the transport and by monitor
+	holds    *retention.Holds     // likewise; honoured by engine and compactor
 
 	engine     *engine.Engine
 	peers      *network.Network
@@ -67,7 +70,8 @@ func Open(ctx context.Context, config Config, machine Machine) (*Node, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	store, err := disk.OpenOn(config.Knobs.Files, config.DataDir, config.Fatal)
+	watchdog := &stall.Watchdog{Limit: config.StallLimit, Fatal: config.Fatal, Logger: config.Logger, Delay: config.Knobs.DelayWrite}
+	store, err := disk.OpenOn(config.Knobs.Files, config.DataDir, watchdog)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +105,9 @@ func (n *Node) start() error {
 	standalone := n.peers.Listener() == nil
 	var connect func(hclog.Logger) *transport.Transport
 	if !standalone {
-		connect = func(logger hclog.Logger) *transport.Transport { return n.peers.NewTransport(n.progress, logger) }
+		connect = func(logger hclog.Logger) *transport.Transport {
+			return n.peers.NewTransport(transport.Config{Engine: n.engine, Holds: n.holds, Claim: n.config.claimDisk, Progress: n.progress, Logger: logger})
+		}
 	}
 	if err := n.engine.Start(connect); err != nil {
 		return err

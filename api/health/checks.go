@@ -40,8 +40,8 @@ var checks = []struct {
 	{name: "time", cluster: checkTime},
 	{name: "certificates", member: checkCertificates},
 	{name: "snapshots", examined: checkSnapshot},
-	{name: "archive", examined: checkArchive},
-	{name: "backups", examined: checkBackups},
+	{name: "archive", examined: checkArchiveDir},
+	{name: "backups", examined: checkTarget},
 	{name: "erasure", examined: checkErasure},
 	{name: "hub", cluster: checkHub},
 	{name: "settings", cluster: checkSettings},
@@ -66,8 +66,8 @@ func checkQuorum(f *facts) Finding {
 
 func checkLag(f *facts, m raft.Member) Finding {
 	fault, remedy := trouble(m, f.Quorum)
-	switch {
-	case receivesSnapshot(m):
+	switch progress, _ := catchingUp(m); {
+	case progress != "":
 		return Warning.Because("%s", fault).Next(remedy)
 	case !m.Healthy():
 		return Failure.Because("%s", fault).Next(remedy)
@@ -85,6 +85,8 @@ func checkDisk(f *facts, m raft.Member) Finding {
 		free += " of " + Size(m.DiskTotal)
 	}
 	switch {
+	case m.DiskStall > 0:
+		return Failure.Because("%s", diskStall(m)).Next(remedyStall)
 	case m.Disk.Short():
 		return Failure.Because("%s: the disk is %s, and data must not grow", free, m.Disk).Next(remedyDisk)
 	case f.examined[m.ID].AuditFails:

@@ -72,14 +72,19 @@ func Summarize(status raft.Status) Summary {
 
 // trouble returns what is wrong with a member, to follow its name, and what helps; "" if nothing is.
 func trouble(m raft.Member, quorum bool) (fault, remedy string) {
+	if fault, remedy = catchingUp(m); fault != "" {
+		return fault, remedy
+	}
 	network := "check the network to and from " + m.Peer
 	switch {
-	case receivesSnapshot(m): // a new node knows no members before that, and answers none
-		return "receives a snapshot " + pace(*m.Progress), "wait; nexus cluster status shows how far it is"
+	case m.Progress != nil && m.Progress.MissingBytes > 0:
+		return "needs " + Size(m.Progress.MissingBytes) + " more disk space to receive a snapshot", remedyDisk
 	case m.State != raft.StateAlive && quorum:
 		return "does not answer", "start it or " + network + " (if it is permanently lost: nexus cluster remove " + m.Title() + ")"
 	case m.State != raft.StateAlive:
 		return "does not answer", "start it or " + network
+	case m.DiskStall > 0:
+		return diskStall(m), remedyStall
 	case m.Disk == reserve.Full:
 		return "has a full disk and is not replicating", remedyDisk
 	case m.Disk == reserve.Low:
@@ -90,11 +95,13 @@ func trouble(m raft.Member, quorum bool) (fault, remedy string) {
 	return "", ""
 }
 
-func receivesSnapshot(m raft.Member) bool {
-	return m.Progress != nil && m.Progress.BytesPerSecond > 0 && !m.Disk.Short()
-}
-
 const remedyDisk = "free space on its disk or enlarge it; it resumes automatically"
+
+const remedyStall = "check its storage; it resumes automatically, or exits at disk.stall_limit"
+
+func diskStall(m raft.Member) string {
+	return fmt.Sprintf("has waited %v for a write to its disk", m.DiskStall.Round(time.Second))
+}
 
 // Note describes a member that is in trouble or catches up, to follow its name; "" for others.
 func Note(m raft.Member) string {

@@ -20,6 +20,8 @@ func progressRowOf(p *raft.Progress) *types.Progress {
 		return nil
 	}
 	row := &types.Progress{SilenceMs: p.Silence.Milliseconds(), EntriesPerSecond: int64(p.EntriesPerSecond), BytesPerSecond: int64(p.BytesPerSecond)}
+	row.SnapshotBytes, row.SentBytes, row.LogBytes = p.Backlog.SnapshotBytes, p.Backlog.SentBytes, p.Backlog.LogBytes
+	row.CaughtUpInMs, row.SlowsWrites, row.MissingBytes = p.Backlog.Left.Milliseconds(), p.Backlog.Slowing, p.MissingBytes
 	if p.Left >= 0 {
 		row.LeftMs = new(p.Left.Milliseconds())
 	}
@@ -42,7 +44,7 @@ func memberRows(members []raft.Member) []types.Member {
 			DiskFree: m.DiskFree, ResidentBytes: m.ResidentBytes, FeatureLevel: m.Level,
 			Revision: m.Revision, Stalled: m.Stalled, Disk: string(m.Disk), DiskTotal: m.DiskTotal, ClockOffsetMs: m.ClockOffset.Milliseconds(),
 			CertificateDays: daysLeft(m.CertificateExpiry), AuthorityDays: daysLeft(m.AuthorityExpiry),
-			Progress: progressRowOf(m.Progress), Note: health.Note(m),
+			Progress: progressRowOf(m.Progress), Note: health.Note(m), DiskStallMs: m.DiskStall.Milliseconds(),
 		}
 		if m.LastContact >= 0 {
 			ms := m.LastContact.Milliseconds()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/raft/internal/protocol"
 	"github.com/hivellm/nexus/raft/internal/replication"
+	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -20,6 +21,9 @@ type Config struct {
 	Advertise string
 	// Resolve returns the current peer address of a node.
 	Resolve  func(nodeID string) (string, bool)
+	Engine   Engine
+	Holds    *retention.Holds
+	Claim    ClaimRoom
 	Progress *replication.Tracker
 	Logger   hclog.Logger
 }
@@ -33,6 +37,9 @@ type Config struct {
 // the main goroutine like any other request.
 type Transport struct {
 	replication.RecordingTransport
+	engine   Engine
+	claim    ClaimRoom
+	logger   hclog.Logger
 	streams  *streamLayer
 	instance atomic.Pointer[hraft.Raft] // nil until Bind
 	requests chan hraft.RPC
@@ -44,8 +51,9 @@ type Transport struct {
 
 // New returns a transport that accepts connections at once. The caller must close it or shut it down.
 func New(c Config) *Transport {
-	t := &Transport{streams: newStreamLayer(c), requests: make(chan hraft.RPC), stopped: make(chan struct{})}
-	t.Tracker = c.Progress
+	t := &Transport{engine: c.Engine, streams: newStreamLayer(c), requests: make(chan hraft.RPC), stopped: make(chan struct{})}
+	t.claim, t.logger = c.Claim, c.Logger
+	t.Tracker, t.Holds, t.AskRoom = c.Progress, c.Holds, t.askRoom
 	t.NetworkTransport = hraft.NewNetworkTransportWithConfig(&hraft.NetworkTransportConfig{
 		ServerAddressProvider: serverAddresses(c.Resolve),
 		Logger:                c.Logger,
@@ -58,7 +66,7 @@ func New(c Config) *Transport {
 		for {
 			select {
 			case request := <-t.RecordingTransport.Consumer():
-				t.pass(request)
+				t.admit(request)
 			case <-t.stopped:
 				return
 			}
@@ -72,14 +80,6 @@ func (t *Transport) Bind(instance *hraft.Raft) { t.instance.Store(instance) }
 
 // Consumer implements hraft.Transport.
 func (t *Transport) Consumer() <-chan hraft.RPC { return t.requests }
-
-// pass hands a request to the main goroutine.
-func (t *Transport) pass(request hraft.RPC) {
-	select {
-	case t.requests <- request:
-	case <-t.stopped:
-	}
-}
 
 // SetHeartbeatHandler implements hraft.Transport.
 func (t *Transport) SetHeartbeatHandler(serve func(hraft.RPC)) {
