@@ -232,6 +232,8 @@ func (b *batch) command(c Command) Result {
 		return b.beginArrival(c)
 	case *AddArrivingRecords:
 		return b.addArrivingRecords(c)
+	case *command.AddArrivingHistory:
+		return b.addArrivingHistory(c)
 	case *SealArrival:
 		return b.sealArrival(c)
 	}

@@ -136,6 +136,10 @@ func (b *batch) sealArrival(c *SealArrival) Result {
 	if account.UserID != t.account.UserID || c.User != nil && c.User.Row.UserID != account.UserID || !c.Usage.Period.Valid() {
 		return Result{Err: &InvalidError{Err: errors.New("the seal has another user than the arrival, or no period")}}
 	}
+	retained := account.Status == tenancy.StatusDeleted && t.history != nil && c.User != nil
+	if retained {
+		account.Status = tenancy.StatusSuspended
+	}
 	if err := b.checkArrivingAccount(&account); err != nil {
 		return Result{Err: err}
 	}
@@ -154,6 +158,9 @@ func (b *batch) sealArrival(c *SealArrival) Result {
 	if c.User != nil {
 		b.setHubUser(&hubUser{row: c.User.Row, tenant: account.ID, checkedMs: c.User.CheckedMs})
 		b.records.System().Set(store.Hub, []byte(hubCheckPrefix+account.UserID), encodeTime(c.User.CheckedMs))
+	}
+	if retained {
+		t = b.retain(t)
 	}
 	b.carryUsage(&account, c.Usage)
 	sealed, err := t.residence.After(tenancy.Step{Kind: tenancy.StepSeal, Epoch: c.Epoch})

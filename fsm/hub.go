@@ -145,7 +145,9 @@ func (h Hub) Overdue(retention time.Duration) (ids []tenancy.ID) {
 		if !user.overdue(&now.clock, retention.Milliseconds()) {
 			return false
 		}
-		ids = append(ids, user.tenant)
+		if now.registry.CheckOwned(user.tenant) == nil { // a sealed copy waits for its source's verdict
+			ids = append(ids, user.tenant)
+		}
 		return len(ids) < MaxHubDrops
 	})
 	return ids
@@ -206,11 +208,6 @@ func (st *state) loadHub(sys store.System) error {
 				return err
 			}
 			st.hub.putUser(user)
-			if t, ok := st.tenants.Get(user.tenant.Number()); ok && user.deletedMs != 0 {
-				// It keeps its name and its user until its data is dropped.
-				st.names.Set(t.account.Name, user.tenant.Number())
-				st.indexUser(t.account)
-			}
 			return nil
 		}
 		return malformed("an unknown hub record %q", suffix)

@@ -32,7 +32,7 @@ func (st *state) loadTenants(s *store.Store, applied uint64) error {
 	for i := range ranges {
 		for _, t := range ranges[i].tenants {
 			st.putTenant(t)
-			if t.account.Status != tenancy.StatusDeleted {
+			if t.account.Status != tenancy.StatusDeleted || !t.dropped() { // a deleted user's tenant keeps its name with its data
 				st.names.Set(t.account.Name, t.account.ID.Number())
 				st.indexUser(t.account)
 			}
@@ -133,7 +133,7 @@ func tenantsFrom(tenants []*tenant, number uint64) []*tenant {
 	return tenants
 }
 
-// loadDatabase decodes a record of the tenant's databases: the next free number, its restores, or a database.
+// loadDatabase decodes a record of the tenant's databases: the next free number, its restores, its history, or a database.
 func (t *tenant) loadDatabase(suffix, value []byte, applied uint64) error {
 	switch len(suffix) {
 	case 0:
@@ -142,6 +142,9 @@ func (t *tenant) loadDatabase(suffix, value []byte, applied uint64) error {
 		var err error
 		t.restores, err = decodeRestores(value)
 		return err
+	case len(historySuffix):
+		t.history = &history{}
+		return sysrecord.Decode(value, historyFields, t.history.fields)
 	case 4:
 		number := tenancy.DatabaseID(binary.BigEndian.Uint32(suffix))
 		info, err := decodeDatabase(number, value)

@@ -69,7 +69,7 @@ const growthShare = 7
 // this node's memory. A write that does not grow the database always passes. The leader calls it before proposing;
 // Apply must not, because budgets differ between nodes (LAW 4).
 func (r *Residency) CheckRoom(id tenancy.ID, db tenancy.DatabaseID, base, built *graph.Graph) error {
-	most := r.budgetBytes / 8 * growthShare
+	most := r.MaxTenantBytes()
 	if built.Meta().Bytes <= base.Meta().Bytes || built.MemoryBytes() <= base.MemoryBytes() {
 		return nil
 	}

@@ -34,6 +34,8 @@ type tenant struct {
 	restores *restores
 	// residence is nil unless the tenant was created in a cell, or has moved.
 	residence *tenancy.Residence
+	// history is nil unless the tenant has arrived at LevelOneService.
+	history *history
 	// nextDatabase is the number of the tenant's next database. Numbers are never reused.
 	nextDatabase uint32
 	usage        *usageCell
@@ -48,7 +50,7 @@ func (r *Registry) Key(id string) (*tenancy.KeyRecord, bool) { return r.keys.Get
 // Account implements tenancy.Directory; a deleted tenant is not found.
 func (r *Registry) Account(id tenancy.ID) (*tenancy.Account, bool) {
 	t, ok := r.tenant(id)
-	if !ok {
+	if !ok || t.account.Status == tenancy.StatusDeleted {
 		return nil, false
 	}
 	return t.account, true
@@ -153,7 +155,7 @@ func (r *Registry) Usage(id tenancy.ID) tenancy.Usage {
 
 func (r *Registry) tenant(id tenancy.ID) (*tenant, bool) {
 	t, ok := r.tenants.Get(id.Number())
-	if !ok || t.account.Status == tenancy.StatusDeleted {
+	if !ok || !t.readable() {
 		return nil, false
 	}
 	return t, true

@@ -155,7 +155,7 @@ func (b *batch) moveTenant(c *MoveTenant) Result {
 	switch {
 	case kind == tenancy.StepArrive, kind == tenancy.StepSeal, !b.state.cells.Member():
 		return Result{Err: &InvalidError{Err: errors.New("this step of a move needs another command, or a cell")}}
-	case !ok, kind == tenancy.StepLeave && !t.listed():
+	case !ok, kind == tenancy.StepLeave && !b.mayLeave(t):
 		return Result{Err: ErrTenantUnknown}
 	}
 	before := t.phase()

@@ -124,6 +124,11 @@ var attemptEvents = []func(m *model, a *modelAttempt, source *modelCell, epoch u
 			a.discard = true
 		}
 	},
+	func(_ *model, a *modelAttempt, _ *modelCell, _ uint8, step modelStep) {
+		if step(a.from, StepGiveUp) { // an operator cancels the move, while the leader goes on with the attempt
+			a.discard = true
+		}
+	},
 	func(m *model, _ *modelAttempt, _ *modelCell, epoch uint8, _ modelStep) { m.ask(epoch) },
 	func(m *model, a *modelAttempt, _ *modelCell, epoch uint8, step modelStep) {
 		if a.activate && (m.cells[a.to].epoch >= epoch || step(a.to, StepActivate)) {

@@ -128,6 +128,10 @@ func samples() []struct {
 			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.Stamp{Term: 3, Sequence: 4}, 5, 6}},
 			User: &ArrivingUser{userRow("u-1", 4, tenancy.StatusActive), testTimeMs}, Usage: ledger.Carry{Period: 202701, Lost: ledger.Units{Requests: 2, Writes: 1}},
 		}},
+		{"add-arriving-history", &AddArrivingHistory{
+			Header: h, Tenant: account.ID, Epoch: 5, Origins: []uint32{0, 3}, NextDatabase: 4, Cells: []tenancy.CellID{1, 3}, DeletedMs: testTimeMs,
+			Usage: ledger.Book{Tenant: account.ID, Months: []ledger.Month{{Period: 202612, Totals: ledger.Totals{Requests: 2, Writes: 1}}, {Period: 202701}}},
+		}},
 		{"mark-member", &MarkMember{Header: h, NodeID: "n3", Draining: true}},
 		{"hub-poll", &HubPoll{Header: h, Poll: hivehub.Poll{
 			Users: []hivehub.UserRow{userRow("u-1", 0, tenancy.StatusActive)}, Checks: []hivehub.UserCheck{{UserID: "u-1", AtMs: testTimeMs}},

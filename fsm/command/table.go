@@ -41,6 +41,7 @@ const (
 	kindBeginArrival       kind = 35
 	kindAddArrivingRecords kind = 36
 	kindSealArrival        kind = 37
+	kindAddArrivingHistory kind = 38
 )
 
 // row holds the properties of one kind of command.
@@ -91,6 +92,7 @@ var table = [...]row{
 	kindBeginArrival:       {make: func() Command { return &BeginArrival{} }, level: LevelCells, administrative: true},
 	kindAddArrivingRecords: {make: func() Command { return &AddArrivingRecords{} }, level: LevelCells},
 	kindSealArrival:        {make: func() Command { return &SealArrival{} }, level: LevelCells, administrative: true},
+	kindAddArrivingHistory: {make: func() Command { return &AddArrivingHistory{} }, level: LevelOneService},
 }
 
 // known returns the row of a kind.

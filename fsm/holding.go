@@ -1,0 +1,54 @@
+package fsm
+
+import (
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Holding describes a tenant whose data a cell owns, for its move. That includes the retained data of a deleted user.
+type Holding struct {
+	Account tenancy.Account
+	// User is nil unless HiveHub has reported the tenant's user. DeletedMs is when it reported the user as deleted, or 0.
+	User      *ArrivingUser
+	DeletedMs int64
+	// The sizes of the live databases: together, of the largest, and together in memory.
+	Bytes, LargestBytes, MemoryBytes uint64
+	// Restores says that the tenant has databases of a restore in place.
+	Restores     bool
+	NextDatabase uint32
+}
+
+// Holding returns false if another cell owns the tenant, or its data was dropped. The account and the user are of one log index.
+func (m *Machine) Holding(id tenancy.ID) (Holding, bool) {
+	now := m.published.Load()
+	t, ok := now.registry.tenants.Get(id.Number())
+	if !ok || t.dropped() || !t.phase().Owns() {
+		return Holding{}, false
+	}
+	h := Holding{Account: *t.account, Restores: len(t.sets()) > 0, NextDatabase: t.nextDatabase}
+	if user, known := now.hub.users.Get(t.account.UserID); known {
+		h.User, h.DeletedMs = &ArrivingUser{Row: user.row, CheckedMs: user.checkedMs}, user.deletedMs
+	}
+	for _, d := range t.databases {
+		if v := d.published.Load(); t.isLive(d) {
+			h.Bytes, h.LargestBytes, h.MemoryBytes = h.Bytes+v.meta.Bytes, max(h.LargestBytes, v.meta.Bytes), h.MemoryBytes+v.memoryBytes
+		}
+	}
+	return h, true
+}
+
+// Retained counts the deleted users whose data the cluster still keeps.
+func (h Hub) Retained() int { return h.now().hub.deleted.Len() }
+
+// MaxTenantBytes returns the size in memory to which one tenant may grow on this node.
+func (r *Residency) MaxTenantBytes() uint64 { return r.budgetBytes / 8 * growthShare }
+
+// mayLeave reports whether a tenant has data that a move can take.
+func (b *batch) mayLeave(t *tenant) bool {
+	return t.listed() || b.atLevel(command.LevelOneService) && t.phase().Owns() && !t.dropped()
+}
+
+// readable reports whether a tenant's databases can be looked up. Those of a deleted user can only while a move copies them.
+func (t *tenant) readable() bool {
+	return t.account.Status != tenancy.StatusDeleted || t.phase() == tenancy.PhaseLeaving || t.phase() == tenancy.PhaseFenced
+}
