@@ -36,6 +36,11 @@ type batches struct {
 
 // writeInBatches runs a query with CALL { … } IN TRANSACTIONS on this node, which leads term.
 func (e *Engine) writeInBatches(ctx context.Context, r *statement.Run, term uint64, sink Sink) (Summary, error) {
+	end, ok := e.running.Batched().Begin(r.Input.Principal.Tenant())
+	if !ok {
+		return Summary{}, fsm.ErrTenantMoving
+	}
+	defer end()
 	index, err := e.leader.Confirm(ctx, term)
 	if err != nil {
 		return Summary{}, err

@@ -71,11 +71,17 @@ type Applied struct {
 func (e *Error) AfterBatches(n uint64) *Error {
 	after := *e
 	after.More.Batches, after.cause = n, nil
-	after.Detail = fmt.Sprintf("%s. Before that, %d batches of the query were committed, and they stay", strings.TrimSuffix(e.Detail, "."), n)
+	after.Detail = fmt.Sprintf("%s. Before that, %d batches of the query were committed, and they stay", e.Reason(), n)
 	if e.Traits().Retryable {
 		after.Code, after.RetryAfterSeconds, after.Hint = UnknownOutcome, 0, "check which changes were committed before you send the query again"
 	}
 	return &after
+}
+
+// Reason returns the detail without its claim that the request had no effect, for a request that has had one in part.
+func (e *Error) Reason() string {
+	reason, _, _ := strings.Cut(e.Detail, "; the request had no effect")
+	return strings.TrimSuffix(reason, ".")
 }
 
 // Error implements error.

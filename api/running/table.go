@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/batched"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/graph/value"
@@ -42,6 +43,7 @@ const recheckInterval = 100 * time.Millisecond
 type Table struct {
 	config    Config
 	scheduler scheduler
+	batched   batched.Writes
 
 	mu       sync.Mutex // guards the fields below, except counts
 	queries  map[uint64]*Query
@@ -56,6 +58,9 @@ type Table struct {
 
 	counts counts
 }
+
+// Batched returns the requests of this node that commit more than once.
+func (t *Table) Batched() *batched.Writes { return &t.batched }
 
 // counts are the cumulative counters behind Figures.
 type counts struct{ started, killed, revoked, refused, queued, overMemory atomic.Uint64 }

@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -29,6 +30,11 @@ type Ingestion struct {
 // Ingest imports files, and charges one write. Errors are *refusal.Error. Once a step has been written, the error says so and
 // is not retryable (R10).
 func (x *Transfers) Ingest(ctx context.Context, t Transfer, in Ingestion) (transfer.Report, error) {
+	end, ok := x.running.Batched().Begin(t.Principal.Tenant())
+	if !ok {
+		return transfer.Report{}, x.explainer.Explain(fsm.ErrTenantMoving)
+	}
+	defer end()
 	report, err := x.ingest(ctx, t, in)
 	if err == nil {
 		return report, nil
@@ -36,7 +42,7 @@ func (x *Transfers) Ingest(ctx context.Context, t Transfer, in Ingestion) (trans
 	refused := x.explainIngestion(ctx, err)
 	if report.Steps > 0 {
 		detail := fmt.Sprintf("%s. Before that, %d steps with %d nodes, %d relationships and %d statements were written, and they are not rolled back",
-			strings.TrimSuffix(refused.Detail, "."), report.Steps, report.Nodes, report.Relationships, report.Statements)
+			refused.Reason(), report.Steps, report.Nodes, report.Relationships, report.Statements)
 		refused = refused.AfterBatches(report.Steps)
 		if refused.Detail, refused.Hint = detail, "sending the body again would write them twice; only an import with an Idempotency-Key can be resumed"; t.IdempotencyKey != "" {
 			refused.Hint = "send the body again under the same Idempotency-Key: they are not written twice"
