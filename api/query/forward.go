@@ -190,7 +190,7 @@ func withResponseGrace(ctx context.Context) (context.Context, context.CancelFunc
 // deliverOutcome builds the result of a forwarded write from the outcome that this node's state machine observed. The rows come
 // from the applied command or from the idempotency record.
 func (e *Engine) deliverOutcome(r *statement.Run, outcome fsm.WatchOutcome, sink Sink) (Summary, error) {
-	key := idempotencyKey(r)
+	key := e.idempotencyKey(r)
 	if outcome.Kind == fsm.OutcomeApplied {
 		result, err := lane.ResultFromApply(e.machine, r.Place(), key, outcome.Result)
 		if err != nil {

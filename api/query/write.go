@@ -50,7 +50,7 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id fsm.Request
 			return Summary{}, err
 		}
 		job := &lane.Job{
-			Query: r.Query, Options: r.Options, Request: id, Idempotency: idempotencyKey(r), Forwarded: r.Input.Forwarded,
+			Query: r.Query, Options: r.Options, Request: id, Idempotency: e.idempotencyKey(r), Forwarded: r.Input.Forwarded,
 			Encode: r.Input.Format.AppendRow, Wrote: r.Running.Wrote, Waiter: r.Running,
 		}
 		result, err := e.runInLane(ctx, r, term, job)
@@ -144,12 +144,12 @@ var rowsNotCached = cypher.Notification{
 }
 
 // idempotencyKey returns the key under which a write is recorded, or nil if the client sent none.
-func idempotencyKey(r *statement.Run) *fsm.IdempotencyKey {
+func (e *Engine) idempotencyKey(r *statement.Run) *fsm.IdempotencyKey {
 	if r.Input.IdempotencyKey == "" {
 		return nil
 	}
 	if r.Input.IsImportStep() {
-		return bulk.IdempotencyKey(r)
+		return bulk.IdempotencyKey(r, e.machine.Registry().Origin(r.Place()))
 	}
 	return &fsm.IdempotencyKey{Key: r.Input.IdempotencyKey, Hash: requestHash(r), ArrivedMs: r.Input.ArrivedMs, Last: true}
 }

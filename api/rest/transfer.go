@@ -17,7 +17,6 @@ import (
 	"github.com/hivellm/nexus/api/transfer/export"
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/api/transfer/step"
-	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -110,11 +109,11 @@ func (s *Server) checkImport(c *call) error {
 	if err != nil {
 		return err
 	}
-	identity, err := s.service.Transfers().CheckImport(c.context, t, growth)
+	target, err := s.service.Transfers().ImportTarget(c.context, t, growth)
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, types.ImportTarget{Identity: identity})
+	return c.answer(http.StatusOK, target)
 }
 
 // importStep is POST /ingest/steps.

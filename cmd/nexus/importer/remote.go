@@ -34,10 +34,20 @@ type Remote struct {
 
 // Check asks whether the quotas have room, and returns the database's identity.
 func (r *Remote) Check(ctx context.Context, growth tenancy.Usage) (string, error) {
+	target, err := r.check(ctx, growth)
+	return target.Identity, err
+}
+
+// Describe returns all that identifies the database.
+func (r *Remote) Describe(ctx context.Context) (types.ImportTarget, error) {
+	return r.check(ctx, tenancy.Usage{})
+}
+
+func (r *Remote) check(ctx context.Context, growth tenancy.Usage) (types.ImportTarget, error) {
 	var answer types.ImportTarget
 	path := fmt.Sprintf("/ingest/check?database=%s&nodes=%d&relationships=%d&bytes=%d", url.QueryEscape(r.Database), growth.Nodes, growth.Relationships, growth.Bytes)
 	err := r.post(ctx, path, nil, &answer, tooFast)
-	return answer.Identity, err
+	return answer, err
 }
 
 // Query implements transfer.Target.
@@ -70,7 +80,8 @@ func (r *Remote) Write(ctx context.Context, s step.Step) (receipt step.Receipt, 
 		refused.Position = &refusal.Position{Line: problem.Position.Line}
 	}
 	if refused.Code == refusal.IdempotencyMismatch {
-		refused.Detail, refused.Hint = "the files or options are not those with which this step was written", "undo the change; or remove what was written, and use --restart"
+		refused.Detail = "the files or options are not those with which this step was written, or the database was replaced since"
+		refused.Hint = "undo the change; or remove what was written, and use --restart"
 	}
 	return receipt, refused
 }

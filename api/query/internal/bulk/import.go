@@ -3,6 +3,8 @@ package bulk
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -21,14 +24,28 @@ var errImportNotReady = refusal.New(refusal.NotReady, "Imports are unavailable u
 // CheckImport returns an error if an import of the given size would exceed a quota. identity distinguishes the database from
 // every other, past or present, in any cluster or recovery epoch. Errors are *refusal.Error.
 func (x *Transfers) CheckImport(ctx context.Context, t Transfer, growth tenancy.Usage) (identity string, err error) {
+	target, err := x.ImportTarget(ctx, t, growth)
+	return target.Identity, err
+}
+
+// ImportTarget is CheckImport, and also returns what identifies the database after a move or a recovery.
+func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy.Usage) (types.ImportTarget, error) {
 	registry, database, err := x.findDatabase(ctx, t, tenancy.FunctionDataImport)
 	if err == nil {
 		err = x.checkQuota(registry, t.Principal.Tenant(), database, growth)
 	}
 	if err != nil {
-		return "", x.explainer.Explain(err)
+		return types.ImportTarget{}, x.explainer.Explain(err)
 	}
-	return x.activity.Fingerprint(t.Principal.Tenant(), fmt.Sprintf("database %d, epoch %d", database.Number, x.machine.Epoch())), nil
+	id := t.Principal.Tenant()
+	account, _ := registry.Account(id) // checkQuota has found it
+	lineage := sha256.Sum256(fmt.Appendf(nil, "%s %d %q %d", id, account.CreatedAtMs, database.Name, database.CreatedAtMs))
+	return types.ImportTarget{
+		Identity: x.activity.Fingerprint(id, fmt.Sprintf("database %d, epoch %d", database.Number, x.machine.Epoch())),
+		Lineage:  hex.EncodeToString(lineage[:16]),
+		Origin:   registry.Origin(fsm.Place{Tenant: id, Database: database.Number}),
+		Epoch:    registry.Location(id).Epoch,
+	}, nil
 }
 
 func (x *Transfers) checkQuota(registry *fsm.Registry, tenant tenancy.ID, database fsm.Database, growth tenancy.Usage) error {

@@ -38,13 +38,14 @@ func stepOf(r *statement.Run) step.Step {
 }
 
 // IdempotencyKey returns the key under which a step is recorded, or nil if the client sent none. The hash excludes Step.Skip, so
-// that an import which stopped at a bad line can be resumed with that option changed.
-func IdempotencyKey(r *statement.Run) *fsm.IdempotencyKey {
+// that an import which stopped at a bad line can be resumed with that option changed. origin is that of the database, which
+// a move keeps.
+func IdempotencyKey(r *statement.Run, origin uint32) *fsm.IdempotencyKey {
 	if r.Input.IdempotencyKey == "" {
 		return nil
 	}
 	s, h := stepOf(r), sha256.New()
-	fmt.Fprintf(h, "step %d of database %d:", s.Number, r.Database.Number)
+	fmt.Fprintf(h, "step %d of database %d:", s.Number, origin)
 	h.Write(s.Data)
 	return &fsm.IdempotencyKey{Key: r.Input.IdempotencyKey, Hash: [32]byte(h.Sum(nil)), ArrivedMs: r.Input.ArrivedMs, Part: s.Number, Last: s.Last}
 }
@@ -68,7 +69,8 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 	in.Run = func(text string, parameters *value.Map) (cypher.Stats, error) {
 		return w.runStatement(ctx, r, in.Draft, text, parameters)
 	}
-	job := &lane.Job{Options: r.Options, Request: id, Idempotency: IdempotencyKey(r), NewIDs: true, FreeIDs: &in.Free, Patience: relay.OutcomeWait}
+	key := IdempotencyKey(r, w.machine.Registry().Origin(r.Place()))
+	job := &lane.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: relay.OutcomeWait}
 	job.Wrote = func(operations int) {
 		sent++
 		r.Running.Wrote(operations)

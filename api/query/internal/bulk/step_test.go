@@ -11,7 +11,7 @@ import (
 func TestIdempotencyKey_IgnoresOnlySkip(t *testing.T) {
 	keyOf := func(s step.Step) fsm.IdempotencyKey {
 		request := statement.Request{IdempotencyKey: "k", Parameters: stepParameters(s, 0)}
-		return *IdempotencyKey(&statement.Run{Input: statement.Input{Request: request}})
+		return *IdempotencyKey(&statement.Run{Input: statement.Input{Request: request}}, 0)
 	}
 	want := keyOf(step.Step{Data: []byte("a"), Number: 1}).Hash
 	if keyOf(step.Step{Data: []byte("a"), Number: 1, Skip: true}).Hash != want {
@@ -20,7 +20,7 @@ func TestIdempotencyKey_IgnoresOnlySkip(t *testing.T) {
 	if keyOf(step.Step{Data: []byte("b"), Number: 1}).Hash == want || keyOf(step.Step{Data: []byte("a"), Number: 2}).Hash == want {
 		t.Error("different steps have the same hash")
 	}
-	if key := IdempotencyKey(&statement.Run{}); key != nil {
+	if key := IdempotencyKey(&statement.Run{}, 0); key != nil {
 		t.Errorf("a request without a key: got %+v, want nil", key)
 	}
 }

@@ -44,9 +44,8 @@ type importRun struct {
 	told    time.Time // when progress was last printed as a line
 
 	// The copy of a running database.
-	bolt           boltOptions
-	targetIdentity string
-	whenWritten    func() // called after the last step, while the import can still be resumed
+	bolt        boltOptions
+	whenWritten func() // called after the last step, while the import can still be resumed
 }
 
 func (p *program) importCommand() *cobra.Command {
@@ -161,7 +160,7 @@ func (r *importRun) connect(ctx context.Context, files *importer.Files) (err err
 	if err := r.findTarget(ctx); err != nil {
 		return err
 	}
-	if r.journal, err = importer.OpenJournal(r.stateDir, r.target.identity, files, r.restart); err != nil {
+	if r.journal, err = r.stepJournal(files, r.restart); err != nil {
 		return err
 	}
 	if r.remote.Key = r.journal.Key; r.journal.Unfinished {

@@ -22,7 +22,6 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/importer"
 	"github.com/hivellm/nexus/cmd/nexus/internal/boltcopy"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 // boltOptions are the options of nexus import for a running database.
@@ -107,7 +106,7 @@ func (r *importRun) canGoOn(download *boltcopy.Download) bool {
 	if files.Open([]string{download.Path}, nil) != nil {
 		return false
 	}
-	journal, err := importer.OpenJournal(r.stateDir, r.targetIdentity, &files, false)
+	journal, err := r.stepJournal(&files, false)
 	return err != nil || journal.Unfinished
 }
 
@@ -164,10 +163,7 @@ func (r *importRun) sourcePassword(ctx context.Context, address boltcopy.Address
 
 // openDownload finds the download of this source for this database.
 func (r *importRun) openDownload(ctx context.Context, address boltcopy.Address) (_ *boltcopy.Download, err error) {
-	if r.remote.Client, err = r.client(); err != nil {
-		return nil, err
-	}
-	if r.targetIdentity, err = r.remote.Check(ctx, tenancy.Usage{}); err != nil {
+	if err := r.findTarget(ctx); err != nil {
 		return nil, err
 	}
 	folder, err := importer.StateFolder(r.stateDir)
@@ -177,8 +173,15 @@ func (r *importRun) openDownload(ctx context.Context, address boltcopy.Address) 
 	if r.dryRun && r.restart {
 		return nil, usage("--restart would drop the download of an unfinished copy, and --dry-run changes nothing: use one of them")
 	}
-	name := sha256.Sum256(fmt.Appendf(nil, "%q %q", r.targetIdentity, address))
-	download, err := boltcopy.Open(filepath.Join(folder, fmt.Sprintf("copy-%x.jsonl", name[:8])), r.bolt.asJSON, r.restart)
+	pathOf := func(database string) string {
+		name := sha256.Sum256(fmt.Appendf(nil, "%q %q", database, address))
+		return filepath.Join(folder, fmt.Sprintf("copy-%x.jsonl", name[:8]))
+	}
+	database := r.target.stateName(func(name string) bool {
+		_, err := os.Stat(pathOf(name))
+		return err == nil
+	})
+	download, err := boltcopy.Open(pathOf(database), r.bolt.asJSON, r.restart)
 	switch {
 	case err != nil:
 		return nil, err

@@ -120,7 +120,7 @@ func (r *importRun) connectScripts(ctx context.Context, paths []string, job *scr
 	if err := r.checkNoStepJournal(paths); err != nil {
 		return err
 	}
-	switch job.Journal, err = scriptimport.OpenJournal(r.stateDir, r.target.identity, paths, r.restart); {
+	switch job.Journal, err = r.scriptJournal(paths); {
 	case err != nil:
 		return err
 	case job.Journal.Unfinished:
@@ -142,7 +142,7 @@ func (r *importRun) checkNoStepJournal(paths []string) error {
 	if err := files.Open(paths, r.in); err != nil {
 		return err
 	}
-	journal, err := importer.OpenJournal(r.stateDir, r.target.identity, &files, r.restart)
+	journal, err := r.stepJournal(&files, r.restart)
 	switch {
 	case err != nil:
 		return err
@@ -154,7 +154,7 @@ func (r *importRun) checkNoStepJournal(paths []string) error {
 
 // checkNoScriptJournal returns errOtherMode if an import of the paths statement by statement is unfinished.
 func (r *importRun) checkNoScriptJournal(paths []string) error {
-	journal, err := scriptimport.OpenJournal(r.stateDir, r.target.identity, paths, r.restart)
+	journal, err := r.scriptJournal(paths)
 	switch {
 	case err != nil || r.dryRun:
 		return err

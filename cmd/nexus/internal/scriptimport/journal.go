@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/importer"
 )
 
@@ -20,6 +21,8 @@ type Journal struct {
 	Hash string `json:"hash"`
 	// InDoubt is the place of the next statement if that may have had an effect, else "".
 	InDoubt string `json:"in_doubt,omitempty"`
+	// Database is the target as the last run found it.
+	Database types.ImportTarget `json:"database,omitzero"`
 	// Unfinished is set if an earlier run has left the journal.
 	Unfinished bool `json:"-"`
 	path       string
@@ -51,6 +54,18 @@ func OpenJournal(dir, database string, paths []string, restart bool) (*Journal, 
 	}
 	j.Unfinished = true
 	return j, nil
+}
+
+// Follow notes the database of this run. It returns an error if that may lack statements which the journal counts as done: only a
+// move changes the identity and keeps all data.
+func (j *Journal) Follow(now types.ImportTarget) error {
+	was := j.Database
+	if moved := now.Epoch > was.Epoch && now.Origin == was.Origin; was.Identity != "" && was.Identity != now.Identity && !moved {
+		return fmt.Errorf("the database was restored or recovered since an import of these scripts stopped after %d statements and commands: "+
+			"check what it holds, then use --restart", j.Done)
+	}
+	j.Database = now
+	return nil
 }
 
 // save puts the journal on disk.
