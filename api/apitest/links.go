@@ -24,6 +24,7 @@ type Links struct {
 	isolated map[string]bool    // guarded by mu
 	open     map[*link]bool     // guarded by mu
 	letters  map[string]*Letter // guarded by mu, by the sender's name
+	frozen   sync.Map           // by name
 	sent     atomic.Int64
 	reach    peer.Dial // the underlying network
 }
@@ -93,6 +94,9 @@ func (l *Links) Isolate(name string) {
 	l.close(func(k *link) bool { return k.from == name || k.to == name })
 }
 
+// Freeze loses all that is sent to a node or by it, for good, and closes no connection.
+func (l *Links) Freeze(name string) { l.frozen.Store(name, true) }
+
 // Sent returns how many messages nodes have written to the connections that they opened: requests, but not their answers.
 func (l *Links) Sent() int64 { return l.sent.Load() }
 
@@ -161,6 +165,11 @@ type link struct {
 // Write implements net.Conn.
 func (k *link) Write(data []byte) (int, error) {
 	k.links.sent.Add(1)
+	for _, name := range []string{k.from, k.to} {
+		if _, frozen := k.links.frozen.Load(name); frozen {
+			return len(data), nil
+		}
+	}
 	letter := k.links.letter(k.from)
 	k.mu.Lock()
 	k.sent += len(data)

@@ -127,7 +127,7 @@ func (s *Server) newProxied(c echo.Context, byGateway bool, body []byte) *proxie
 
 // forward implements cells.Forward. It answers the client, unless the tenant has moved on or there is an error.
 func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err error) {
-	s, in := p.server, p.echo.Request()
+	s := p.server
 	counter, _ := s.proxying.LoadOrStore(to.Cell, new(atomic.Int64))
 	defer counter.(*atomic.Int64).Add(-1)
 	if counter.(*atomic.Int64).Add(1) > maxProxied {
@@ -137,10 +137,10 @@ func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err erro
 	if err != nil {
 		return moved, err
 	}
-	response, err := s.toCells.RoundTrip(out)
+	response, err := p.roundTrip(to, out)
 	if err != nil {
 		p.ended.Store(p.touched.Load())
-		return moved, s.cells.Lost(to, in.Method != http.MethodGet, err)
+		return moved, err
 	}
 	defer response.Body.Close()
 	if moved = parseLocation(response.Header.Get(headerMovedTo)); moved.Cell != 0 && !p.touched.Load() {

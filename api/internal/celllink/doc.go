@@ -6,7 +6,8 @@
 //	Link.Join                  the one call of a cluster that is not yet a cell
 //
 // Invariants: a connection's cell is taken only from a verified certificate. An error that wraps [ErrUnreachable] means that no
-// byte of a request was sent. Connections are bounded, and so is the time of one from a stranger.
+// byte of a request was sent. Connections are bounded, and so is the time of one from a stranger. No connection outlasts a node
+// that has stopped answering (watch.go).
 //
 // It knows nothing of tenants, or of what a call means.
 package celllink

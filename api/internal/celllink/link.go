@@ -57,16 +57,19 @@ type Link struct {
 	// turn spreads connections over the nodes of a cell.
 	turn atomic.Uint32
 
-	mu        sync.Mutex // guards all below
-	listeners map[Purpose]*listener
-	accepted  map[*Conn]struct{}
-	failed    map[string]time.Time // by address
-	closed    bool
+	mu         sync.Mutex // guards all below
+	listeners  map[Purpose]*listener
+	accepted   map[*Conn]struct{}
+	failed     map[string]time.Time // by address
+	remotes    map[remoteKey]*remote
+	transports []*http.Transport
+	closed     bool
 }
 
 // New returns a link, and serves the port. cells returns the newest records.
 func New(port Port, cells func() *fsm.Cells) *Link {
 	l := &Link{port: port, cells: cells, listeners: map[Purpose]*listener{}, accepted: map[*Conn]struct{}{}, failed: map[string]time.Time{}}
+	l.remotes = map[remoteKey]*remote{}
 	l.calls = newCalls(l)
 	port.ServeCells(l)
 	return l
@@ -229,7 +232,10 @@ func (l *Link) Dial(ctx context.Context, id tenancy.CellID, purpose Purpose) (ne
 func (l *Link) dial(ctx context.Context, cell *tenancy.Cell, purpose Purpose) (conn net.Conn, err error) {
 	err = errors.New("it has no address")
 	for _, address := range l.inOrder(cell.Addresses) {
-		if conn, err = l.open(ctx, cell, address, purpose); err == nil {
+		if conn, err = l.open(ctx, cell, address, purpose); purpose != joining {
+			conn = l.watch(cell.ID, address, conn)
+		}
+		if err == nil {
 			return conn, nil
 		} else if ctx.Err() != nil {
 			break
@@ -291,7 +297,7 @@ func Host(id tenancy.CellID) string { return fmt.Sprint("cell-", id) }
 
 // Transport returns an HTTP client's connections to other cells. Its owner must close the idle ones in the end.
 func (l *Link) Transport(purpose Purpose) *http.Transport {
-	return &http.Transport{
+	t := &http.Transport{
 		MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTimeout, DisableCompression: true, ExpectContinueTimeout: time.Minute,
 		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
 			var id tenancy.CellID
@@ -301,6 +307,10 @@ func (l *Link) Transport(purpose Purpose) *http.Transport {
 			return l.Dial(ctx, id, purpose)
 		},
 	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.transports = append(l.transports, t)
+	return t
 }
 
 type cellKey struct{}

@@ -1,0 +1,53 @@
+package rest
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/http/httptrace"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// ownerGrace is how long after a query's timeout_ms its owner may still answer. The owner knows the outcome, and this node does not.
+const ownerGrace = 2 * time.Second
+
+var errOwnerLate = errors.New("no answer within timeout_ms")
+
+// timeout returns the timeout_ms of a query whose body this node has read, or 0.
+func (p *proxied) timeout() time.Duration {
+	timeout, _ := body.TimeoutOf(p.body, func() error { return nil }) // only an interruption is an error
+	timed := func(r route) bool { return r.timed && r.path == p.echo.Path() && r.method == p.echo.Request().Method }
+	if timeout == 0 || !slices.ContainsFunc(p.server.routes, timed) {
+		return 0
+	}
+	return timeout
+}
+
+// roundTrip sends a request to the owner, and waits for the beginning of its answer while the request has time. The owner limits
+// the rest.
+func (p *proxied) roundTrip(to tenancy.Location, out *http.Request) (*http.Response, error) {
+	var connected atomic.Bool
+	timeout := p.timeout()
+	if timeout > 0 {
+		ctx, cancel := context.WithCancelCause(out.Context()) // it ends with the client's request
+		left := time.Until(lifecycleOf(p.echo).Started.Add(timeout))
+		defer time.AfterFunc(max(left, max(0, left)+ownerGrace), func() { cancel(errOwnerLate) }).Stop()
+		out = out.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}))
+	}
+	response, err := p.server.toCells.RoundTrip(out)
+	switch {
+	case err == nil:
+		return response, nil
+	case context.Cause(out.Context()) != errOwnerLate:
+		return nil, p.server.cells.Lost(to, out.Method != http.MethodGet, err)
+	case connected.Load():
+		return nil, refusal.New(refusal.UnknownOutcome, "The tenant's cell has not answered within the timeout_ms of %d: the request may have had its effect", timeout.Milliseconds())
+	}
+	return nil, refusal.New(refusal.NotReady, "The tenant's cell was not reached within the timeout_ms of %d; the request had no effect", timeout.Milliseconds())
+}
