@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
@@ -91,8 +90,8 @@ func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error
 	if err != nil {
 		return AuditPage{}, s.Explain(fmt.Errorf("encode a request for audit records: %w", err))
 	}
-	answers, missing := members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(request) })
-	page := AuditPage{Missing: missing}
+	collected := s.collectAudit(ctx, request, encoded)
+	page := AuditPage{Missing: collected.Missing}
 	type placed struct {
 		entry audit.Entry
 		node  string
@@ -102,7 +101,7 @@ func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error
 	for node, from := range request.From {
 		next[node] = from
 	}
-	for _, a := range answers {
+	for _, a := range collected.Answers {
 		next[a.NodeID] = a.Page.Next
 		for _, e := range a.Page.Entries {
 			all = append(all, placed{e, a.NodeID})

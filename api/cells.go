@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/operation"
@@ -21,6 +20,7 @@ type cellOperations struct {
 	remove operation.Operation[cells.Removal, cells.Status]
 	leave  operation.Operation[bool, struct{}]
 	move   operation.Operation[cells.Move, struct{}]
+	cancel operation.Operation[tenancy.ID, struct{}]
 }
 
 func (s *Service) addCellOperations(t *operation.Table) cellOperations {
@@ -32,6 +32,7 @@ func (s *Service) addCellOperations(t *operation.Table) cellOperations {
 		remove: operation.Add(t, "cell.remove", tenancy.FunctionClusterWrite, onLeader(s, admin.Remove)),
 		leave:  operation.Add(t, "cell.leave", tenancy.FunctionClusterWrite, onLeader(s, admin.Leave)),
 		move:   operation.Add(t, "tenant.move", tenancy.FunctionTenantWrite, onLeader(s, admin.Move)),
+		cancel: operation.Add(t, "tenant.move.cancel", tenancy.FunctionTenantWrite, onLeader(s, admin.CancelMove)),
 	}
 }
 
@@ -111,34 +112,6 @@ func (s *Service) RemoveCell(ctx context.Context, p tenancy.Principal, r cells.R
 func (s *Service) LeaveCells(ctx context.Context, p tenancy.Principal, force bool) error {
 	_, err := s.operations.cells.leave.Do(ctx, p, force)
 	return err
-}
-
-// MoveTenant begins to move one of this cell's tenants to a cell with a name or label.
-func (s *Service) MoveTenant(ctx context.Context, p tenancy.Principal, id, label string) (cells.Whereabouts, error) {
-	if err := s.Allow(p, tenancy.FunctionTenantWrite); err != nil {
-		return cells.Whereabouts{}, err
-	}
-	account, err := admission.FindTenant(s.machine.Registry(), id)
-	if err == nil {
-		_, err = s.operations.cells.move.Do(ctx, p, cells.Move{Tenant: account.ID, Label: label})
-	}
-	if err != nil {
-		return cells.Whereabouts{}, s.Explain(err)
-	}
-	return s.cells.Admin.Whereabouts(s.machine.Registry(), account.ID)
-}
-
-// Whereabouts returns a tenant's cell and the state of its move, as a strong read sees them.
-func (s *Service) Whereabouts(ctx context.Context, p tenancy.Principal, id string) (cells.Whereabouts, error) {
-	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionTenantRead)
-	if err != nil {
-		return cells.Whereabouts{}, err
-	}
-	account, err := admission.FindTenant(registry, id)
-	if err != nil {
-		return cells.Whereabouts{}, s.Explain(err)
-	}
-	return s.cells.Admin.Whereabouts(registry, account.ID)
 }
 
 // PlaceTenant returns the cell in which a tenant is to be created, and whether that is another one. label may be "". id is the one

@@ -143,6 +143,7 @@ func New(c Config) (*Service, error) {
 	}
 	s.serveAuditLog()
 	s.addOperations()
+	s.cells.ServeAudit(s.serveCellAudit)
 	s.cells.Serve()
 	s.followLeadership()
 	return s, nil

@@ -2,6 +2,7 @@ package raft
 
 import (
 	"context"
+	"math"
 
 	"github.com/hivellm/nexus/raft/reserve"
 )
@@ -28,6 +29,14 @@ func (n *Node) Surveyed() Status { return n.monitor.Last() }
 
 // DiskState returns the state of this node's disk.
 func (n *Node) DiskState() reserve.State { return n.config.Disk.State() }
+
+// DiskRoomBytes returns how much data this node's disk can take without refusing writes. A disk that is not watched has no limit.
+func (n *Node) DiskRoomBytes() uint64 {
+	if disk, ok := n.config.Disk.(interface{ RoomBytes() uint64 }); ok {
+		return disk.RoomBytes()
+	}
+	return math.MaxUint64
+}
 
 // CheckDisks returns a *DiskError while data must not grow (R28). A voter that does not answer does not block writes.
 func (n *Node) CheckDisks() error { return n.monitor.CheckDisks() }

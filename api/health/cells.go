@@ -24,6 +24,8 @@ func (f *facts) addCells(d *Diagnosis) {
 			d.Add(check, "", Failure.Because("%s was restored and serves no tenant", cell.Name).Next(next))
 		case condition == cells.ConditionUnconfirmed:
 			d.Add(check, "", Warning.Because("%s was restored and serves no tenant", cell.Name).Next(next))
+		case cell.Report.Blocked > 0:
+			d.Add(check, "", Warning.Because("%s cannot leave %s now; %s", plural(cell.Report.Blocked, "tenant"), cell.Name, cell.Report.Obstacle).Next("nexus cell moves"))
 		case cell.ID == o.Self:
 			d.Add(check, "", OK.Because("%s is %s, with %s, among %s", cell.Name, cell.State, plural(cell.Report.Tenants, "tenant"), plural(len(o.Cells), "cell")))
 		}

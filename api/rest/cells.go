@@ -19,6 +19,7 @@ func cellRowOf(s cells.Status, self tenancy.CellID) types.Cell {
 	row.Condition, row.Next = s.Condition()
 	if r := s.Report; r != nil {
 		row.StoredBytes, row.Tenants, row.Moving, row.Unreported = r.StoredBytes, r.Tenants, r.Moving, r.Unreported
+		row.Retained, row.Blocked, row.Obstacle = r.Retained, r.Blocked, r.Obstacle
 		row.Version, row.FeatureLevel, row.Current = r.Version, r.Level, r.Revision >= s.Revision
 	}
 	return row
@@ -105,10 +106,16 @@ func (s *Server) leaveCells(c *call) error {
 	return c.done()
 }
 
-func moveRowOf(id string, w cells.Whereabouts) types.Move {
-	return types.Move{
-		TenantID: id, Cell: w.Cell, Epoch: w.Epoch, Moving: w.Phase != tenancy.PhaseResident, To: w.TargetName, FailedAttempts: w.Attempts, Failure: w.Failure,
+func moveRowOf(w cells.Whereabouts) types.Move {
+	row := types.Move{
+		TenantID: w.Tenant.String(), Cell: w.Cell, Epoch: w.Epoch, Moving: w.Phase != tenancy.PhaseResident, To: w.TargetName,
+		FailedAttempts: w.Attempts, Failure: w.Failure,
+		Stage: w.Progress.Stage, CopiedBytes: w.Progress.CopiedBytes, TotalBytes: w.Progress.TotalBytes, Obstacle: w.Progress.Obstacle,
 	}
+	if row.Moving {
+		row.Wanted = w.Wish
+	}
+	return row
 }
 
 func (s *Server) moveTenant(c *call) error {
@@ -120,7 +127,7 @@ func (s *Server) moveTenant(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusAccepted, moveRowOf(c.parameter("id"), w))
+	return c.answer(http.StatusAccepted, moveRowOf(w))
 }
 
 func (s *Server) showMove(c *call) error {
@@ -131,7 +138,33 @@ func (s *Server) showMove(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, moveRowOf(c.parameter("id"), w))
+	return c.answer(http.StatusOK, moveRowOf(w))
+}
+
+func (s *Server) cancelMove(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	w, err := s.service.CancelMove(c.context, c.principal, c.parameter("id"))
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, moveRowOf(w))
+}
+
+func (s *Server) listMoves(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	moves, err := s.service.Moves(c.context, c.principal)
+	if err != nil {
+		return err
+	}
+	list := types.MoveList{Moves: []types.Move{}, OtherCells: s.cells.Others()}
+	for _, w := range moves {
+		list.Moves = append(list.Moves, moveRowOf(w))
+	}
+	return c.answer(http.StatusOK, list)
 }
 
 // cellName returns "" in a single cluster.

@@ -153,13 +153,15 @@ func samples(w *world, method, path string) (sample, bool) {
 		return restoreSample(w, method, path), true
 	case "GET /admin/cells": // the cluster stays a single one; package scripts/test/virtual has cells
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"cells":[]`) }}, true
+	case "GET /admin/moves":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"moves":[]`) }}, true
 	case "POST /admin/cells":
 		return sample{path, `{"name":"home"}`, 409, func(w *world, a answer) { wantIn(w, a, "the first cell") }}, true
 	case "POST /cluster/cell":
 		return sample{path, `{"token":"nxc_"}`, 400, func(w *world, a answer) { wantIn(w, a, "not a token") }}, true
 	case "PATCH /admin/cells/:name", "POST /admin/tenants/:id/move":
 		return sample{strings.NewReplacer(":id", w.tenantB, ":name", "east").Replace(path), "{}", 404, func(w *world, a answer) { wantIn(w, a, "not a cell") }}, true
-	case "DELETE /admin/cells/:name", "DELETE /cluster/cell", "GET /admin/tenants/:id/move":
+	case "DELETE /admin/cells/:name", "DELETE /cluster/cell", "GET /admin/tenants/:id/move", "DELETE /admin/tenants/:id/move":
 		return sample{strings.NewReplacer(":id", w.tenantB, ":name", "east").Replace(path), "", 404, func(w *world, a answer) { wantIn(w, a, "not a cell") }}, true
 	case "GET /cluster/certificates":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, "BEGIN CERTIFICATE") }}, true

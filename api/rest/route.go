@@ -196,6 +196,10 @@ var routes = []route{
 		doc: openapi.Describe("moveTenant", "Begin to move a tenant to another cell").Takes(types.MoveRequest{}).Returns(202, types.Move{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id/move", function: tenancy.FunctionTenantRead, handle: (*Server).showMove,
 		doc: openapi.Describe("getMove", "Show a tenant's cell and the state of its move").Returns(200, types.Move{})},
+	{method: http.MethodDelete, path: "/admin/tenants/:id/move", function: tenancy.FunctionTenantWrite, handle: (*Server).cancelMove,
+		doc: openapi.Describe("cancelMove", "Cancel a tenant's move").Returns(200, types.Move{})},
+	{method: http.MethodGet, path: "/admin/moves", function: tenancy.FunctionTenantRead, handle: (*Server).listMoves,
+		doc: openapi.Describe("listMoves", "List the moves out of a cell, and what blocks them").Returns(200, types.MoveList{})},
 
 	{method: http.MethodGet, path: "/admin/cells", function: tenancy.FunctionClusterRead, handle: (*Server).listCells,
 		doc: openapi.Describe("listCells", "List the cells").Returns(200, types.CellList{})},

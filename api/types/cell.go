@@ -27,6 +27,9 @@ type Cell struct {
 	StoredBytes   uint64   `json:"stored_bytes"`
 	Tenants       int      `json:"tenants"`
 	Moving        int      `json:"moving"`
+	Retained      int      `json:"retained,omitempty" doc:"Deleted users whose data is kept. A draining cell counts them among its tenants."`
+	Blocked       int      `json:"blocked,omitempty" doc:"Tenants that are to leave, and cannot now."`
+	Obstacle      string   `json:"obstacle,omitempty" doc:"What blocks the first of them."`
 	Unreported    int      `json:"unreported" doc:"Usage reports that HiveHub has not accepted."`
 	Version       string   `json:"version"`
 	FeatureLevel  uint32   `json:"feature_level"`
@@ -71,4 +74,16 @@ type Move struct {
 	// Failure is why the last of FailedAttempts was rolled back.
 	FailedAttempts uint32 `json:"failed_attempts"`
 	Failure        string `json:"failure,omitempty"`
+	// Wanted is the name or label that the move asks for.
+	Wanted      string `json:"wanted,omitempty"`
+	Stage       string `json:"stage,omitempty" enum:"waiting,copying,switching,blocked"`
+	CopiedBytes uint64 `json:"copied_bytes,omitempty"`
+	TotalBytes  uint64 `json:"total_bytes,omitempty"`
+	Obstacle    string `json:"obstacle,omitempty" doc:"What keeps the move from going on."`
+}
+
+// MoveList is the response of GET /admin/moves: the tenants that leave one cell, and those that its drain cannot move.
+type MoveList struct {
+	Moves      []Move   `json:"moves"`
+	OtherCells []string `json:"other_cells,omitempty"`
 }

@@ -95,6 +95,17 @@ func (r *Reserve) SpareBytes() int64 {
 	return int64(min(free, 1<<62)) - int64(2*r.config.SizeBytes+max(r.config.SizeBytes, r.compactionBytes.Load()))
 }
 
+// RoomBytes returns how much data can be added while the disk stays half a reserve away from Low.
+func (r *Reserve) RoomBytes() uint64 {
+	free, _, err := r.config.Space(r.config.Dir)
+	if err != nil {
+		return 0
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return free - min(free, r.mark(r.State())+r.config.SizeBytes/2)
+}
+
 // Tight reports whether a short disk has also lost half of the ballast's room, so that the rest is needed to get smaller.
 func (r *Reserve) Tight() bool { return r.tight.Load() }
 

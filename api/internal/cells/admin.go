@@ -75,15 +75,13 @@ func (a *Admin) Change(ctx context.Context, change Change) (Status, error) {
 		if change.Draining == nil {
 			return nil
 		}
-		if s.State = tenancy.CellOpen; !*change.Draining {
+		if !*change.Draining {
+			s.State = tenancy.CellOpen
 			return nil
 		}
+		err := a.checkDrain(ctx, s)
 		s.State = tenancy.CellDraining
-		w := wish{from: &s.Cell}
-		if !a.home.rooms.empty(s.ID) && !slices.ContainsFunc(a.cells().All(), func(c *tenancy.Cell) bool { return c.State == tenancy.CellOpen && w.allows(c) }) {
-			return refusal.New(refusal.Conflict, `No other open cell has the labels of %s and is as dedicated, so its tenants have nowhere to go: add one, or use "nexus tenant move --to"`, s.Name)
-		}
-		return nil
+		return err
 	})
 }
 
@@ -104,6 +102,8 @@ func (a *Admin) Remove(ctx context.Context, r Removal) (Status, error) {
 			return refusal.New(refusal.Conflict, "Cell %s does not report, so it may have tenants; --force gives them up", s.Name)
 		case s.State != tenancy.CellDraining || s.Report.Revision < s.Revision:
 			return refusal.New(refusal.Conflict, `Cell %s takes tenants: run "nexus cell drain %[1]s" first`, s.Name)
+		case s.Report.Retained > 0:
+			return refusal.New(refusal.Conflict, `Cell %s is not empty yet: it retains the data of %d deleted users; see "nexus cell moves"`, s.Name, s.Report.Retained)
 		case s.Report.Tenants+s.Report.Moving+s.Report.Unreported > 0:
 			return refusal.New(refusal.Conflict, "Cell %s is not empty yet: %d tenants, %d moves and %d usage reports for HiveHub are left",
 				s.Name, s.Report.Tenants, s.Report.Moving, s.Report.Unreported)
@@ -152,62 +152,4 @@ func (a *Admin) Leave(ctx context.Context, force bool) (struct{}, error) {
 	}
 	_, err := a.propose(ctx, &fsm.SetCells{Membership: &fsm.Membership{}})
 	return struct{}{}, err
-}
-
-// Move asks for a tenant to be moved to a cell with a name or label; "" for the one with the most room among those like its own.
-type Move struct {
-	Tenant tenancy.ID
-	Label  string
-}
-
-// Move begins a move, in the tenant's cell. Repeating it changes nothing.
-func (a *Admin) Move(ctx context.Context, m Move) (struct{}, error) {
-	registry := a.Machine.Registry()
-	cells := registry.Cells()
-	if !cells.Member() {
-		return struct{}{}, errNoCells
-	}
-	self, _ := cells.Cell(cells.Self)
-	switch residence, _ := registry.Residence(m.Tenant); {
-	case m.Label != "" && self.Has(m.Label) && residence.Phase == tenancy.PhaseResident:
-		return struct{}{}, refusal.New(refusal.AlreadyExists, "Tenant %s is in cell %s already", m.Tenant, self.Name)
-	case residence.Phase.Owns() && residence.Phase != tenancy.PhaseResident && residence.Wish == m.Label:
-		return struct{}{}, nil
-	case residence.Phase.Owns() && residence.Phase != tenancy.PhaseResident:
-		return struct{}{}, refusal.New(refusal.Conflict, "Tenant %s is moving already", m.Tenant)
-	}
-	if err := checkMovable(registry, m.Tenant); err != nil {
-		return struct{}{}, err
-	}
-	w := wish{required: m.Label, from: self}
-	allowed := func() bool {
-		return slices.ContainsFunc(a.cells().All(), func(c *tenancy.Cell) bool { return c.State == tenancy.CellOpen && w.allows(c) })
-	}
-	if !allowed() {
-		if _, _ = a.member.sync(ctx); !allowed() { // the cell may have just joined
-			return struct{}{}, w.refusal(false)
-		}
-	}
-	_, err := a.step(ctx, m.Tenant, tenancy.Step{Kind: tenancy.StepLeave, Text: m.Label})
-	signal(a.mover.wakeup)
-	return struct{}{}, err
-}
-
-// Whereabouts is a tenant's cell, and the state of its move.
-type Whereabouts struct {
-	tenancy.Residence
-	// Cell is the owner's name. Target is that of the running attempt's target, or "".
-	Cell, TargetName string
-}
-
-// Whereabouts describes a tenant as a registry has it. Any node answers.
-func (a *Admin) Whereabouts(registry *fsm.Registry, id tenancy.ID) (w Whereabouts, err error) {
-	if !registry.Cells().Member() {
-		return w, errNoCells
-	}
-	w.Residence, _ = registry.Residence(id)
-	if w.Cell = a.nameOf(registry.Location(id).Cell); w.Target != 0 {
-		w.TargetName = a.nameOf(w.Target)
-	}
-	return w, nil
 }

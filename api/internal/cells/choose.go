@@ -70,7 +70,7 @@ func (r *rooms) empty(id tenancy.CellID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	one := r.cells[id]
-	return one != nil && one.report.Tenants == 0 && one.heard.Sub(one.placed) > beatEvery
+	return one != nil && one.report.Tenants+one.report.Retained == 0 && one.heard.Sub(one.placed) > beatEvery
 }
 
 // awaitReports gives the cells time to report to a new leader, so that it does not send every tenant to the first one.
@@ -93,6 +93,8 @@ type wish struct {
 	preferred []string
 	// from is the cell that a tenant leaves. Unless a label is required, the tenant goes to one with all of its labels.
 	from *tenancy.Cell
+	// only is the one cell that a source has checked, or 0.
+	only tenancy.CellID
 }
 
 func preferredBy(userID, plan string) []string {
@@ -162,7 +164,7 @@ func (c *chooser) choose(w wish) (tenancy.CellID, error) {
 
 func (w *wish) allows(cell *tenancy.Cell) bool {
 	switch {
-	case w.from != nil && cell.ID == w.from.ID:
+	case w.from != nil && cell.ID == w.from.ID, w.only != 0 && cell.ID != w.only:
 		return false
 	case w.required != "":
 		return cell.Has(w.required)

@@ -31,9 +31,12 @@ const (
 // attempt is one attempt to move a tenant, on the source's leader.
 type attempt struct {
 	*mover
-	from, to  tenancy.Location
-	tap       *fsm.Tap
-	databases []fsm.Database
+	job         *job
+	target      *Status
+	targetLevel uint32
+	from, to    tenancy.Location
+	tap         *fsm.Tap
+	databases   []fsm.Database
 	// sent describes each database as the target has it.
 	sent []graph.Meta
 }
@@ -81,13 +84,21 @@ func (a *attempt) run(ctx context.Context) error {
 
 func (a *attempt) begin(ctx context.Context) error {
 	registry := a.Machine.Registry()
-	if err := checkMovable(registry, a.to.Tenant); err != nil {
+	h, err := a.movable(a.to.Tenant)
+	if err == nil {
+		a.targetLevel, err = a.checkFit(ctx, a.target, &h, a.to.Epoch)
+	}
+	if err != nil {
 		return err
 	}
-	account, _ := registry.Account(a.to.Tenant)
+	a.job.update(func(p *Progress) { *p = Progress{Stage: stageCopying, TotalBytes: h.Bytes} })
+	account := h.Account
+	if account.Status == tenancy.StatusDeleted { // nothing can be written to a deleted tenant, so only the seal has that status
+		account.Status = tenancy.StatusSuspended
+	}
 	a.databases = registry.Databases(a.to.Tenant)
 	a.sent = make([]graph.Meta, len(a.databases))
-	c := &fsm.BeginArrival{From: a.from, Epoch: a.to.Epoch, Account: *account}
+	c := &fsm.BeginArrival{From: a.from, Epoch: a.to.Epoch, Account: account}
 	for _, d := range a.databases {
 		c.Databases = append(c.Databases, fsm.ArrivingDatabase{Name: d.Name, CreatedAtMs: d.CreatedAtMs})
 	}
@@ -113,14 +124,18 @@ func (a *attempt) copyDatabase(ctx context.Context, i int) error {
 	a.sent[i] = pinned.Graph.Meta()
 	pieces := graph.NewCopy(pinned.Graph, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: pieceBytes, RaisesIDs: a.Machine.Features().RaisesIDs()})
 	for {
-		began, before := time.Now(), pieces.Made().Digest
+		began, before := time.Now(), pieces.Made()
 		changes, err := pieces.Next()
 		if err != nil || changes.Count == 0 {
 			return err
 		}
-		if err := send(ctx, a, write, piece{a.to, i, before, pieces.Made().Digest, []graph.Changes{changes}}); err != nil {
+		if err := send(ctx, a, write, piece{a.to, i, before.Digest, pieces.Made().Digest, []graph.Changes{changes}}); err != nil {
 			return err
 		}
+		a.job.update(func(p *Progress) {
+			p.CopiedBytes += pieces.Made().Bytes - before.Bytes
+			p.TotalBytes = max(p.TotalBytes, p.CopiedBytes)
+		})
 		if changes.Count >= pieceOperations/2 && !pause(ctx, time.Since(began), nil) {
 			return ctx.Err()
 		}
@@ -171,6 +186,9 @@ func (a *attempt) sendChanges(ctx context.Context) error {
 	tapped, err := a.tap.Take()
 	if err != nil {
 		return err
+	}
+	if residence, _ := a.Machine.Registry().Residence(a.to.Tenant); residence.Move != a.to.Epoch || residence.Target == 0 {
+		return tenancy.ErrStep
 	}
 	if registry := a.Machine.Registry(); !slices.Equal(registry.Databases(a.to.Tenant), a.databases) || len(registry.DatabaseSets(a.to.Tenant)) > 0 {
 		return refusal.New(refusal.Conflict, "The tenant's databases were created, dropped or restored during the copy")

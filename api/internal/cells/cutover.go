@@ -13,14 +13,8 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-const (
-	// maxHolds is how often requests are held in vain, holdAgainAfter apart, before the fence comes anyway. The writes that
-	// still run then fail without an effect.
-	maxHolds       = 10
-	holdAgainAfter = time.Second
-	// fencedFor bounds how long a tenant stays fenced for the target's sake.
-	fencedFor = 5 * time.Second
-)
+// fencedFor bounds how long a tenant stays fenced for the target's sake.
+const fencedFor = 5 * time.Second
 
 // cutOver holds the tenant's requests, fences it, completes the copy, and passes the tenant on.
 func (a *attempt) cutOver(ctx context.Context) error {
@@ -62,33 +56,20 @@ func (a *attempt) cutOver(ctx context.Context) error {
 	return nil
 }
 
-// hold returns when the target has nearly all writes and no request of the tenant runs, apart from long reads. since is when the
-// requests began to wait.
-func (a *attempt) hold(ctx context.Context) (since time.Time, err error) {
-	for tries := 1; ; tries++ {
-		if err := a.catchUp(ctx); err != nil {
-			return since, err
-		}
-		if since = time.Now(); a.nodes.hold(ctx, a.to.Tenant) || tries == maxHolds {
-			return since, nil
-		}
-		if a.nodes.release(ctx, a.to.Tenant); !pause(ctx, holdAgainAfter, nil) {
-			return since, ctx.Err()
-		}
-	}
-}
-
 // seal sends the rest of a fenced tenant, and has the target compare the digests.
 func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 	if err := a.sendChanges(ctx); err != nil {
 		return err
 	}
 	id, registry, hub := a.to.Tenant, a.Machine.Registry(), a.Machine.Hub()
-	if err := checkMovable(registry, id); err != nil {
+	h, err := a.movable(id)
+	if err != nil {
 		return err
 	}
-	account, _ := registry.Account(id)
-	c := &fsm.SealArrival{Epoch: a.to.Epoch, Account: *account, Usage: a.usage(account, finals)}
+	c := &fsm.SealArrival{Epoch: a.to.Epoch, Account: h.Account, User: h.User, Usage: a.usage(&h.Account, finals)}
+	if err := a.sendHistory(ctx, &h, c.Usage.Period); err != nil {
+		return err
+	}
 	for i, d := range a.databases {
 		meta, err := a.Machine.Meta(id, d.Number)
 		if err != nil {
@@ -102,9 +83,8 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 	for keys := range slices.Chunk(registry.KeysOf(id), command.MaxArrivingRecords/4) {
 		lists = append(lists, &fsm.AddArrivingRecords{Keys: keys})
 	}
-	if row, known := hub.User(account.UserID); known {
-		c.User = &fsm.ArrivingUser{Row: row, CheckedMs: max(0, hub.CheckedAt(account.UserID).UnixMilli())}
-		for keys := range slices.Chunk(hub.KeysOfUser(account.UserID), command.MaxArrivingRecords/4) {
+	if h.User != nil {
+		for keys := range slices.Chunk(hub.KeysOfUser(h.Account.UserID), command.MaxArrivingRecords/4) {
 			lists = append(lists, &fsm.AddArrivingRecords{HubKeys: keys})
 		}
 	}

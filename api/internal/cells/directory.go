@@ -25,6 +25,8 @@ type moveRequest struct {
 	From  tenancy.Location
 	After uint64
 	Label string
+	// Target is the cell that the source has checked, and Label its name; 0 from an earlier release.
+	Target tenancy.CellID
 }
 
 // placement is a tenant's location, and the last attempt to move it.
@@ -174,7 +176,7 @@ func (d *directory) grant(ctx context.Context, from tenancy.CellID, r moveReques
 	d.rooms.awaitReports(ctx, cells)
 	source, _ := cells.Cell(from)
 	to.Tenant, r.From.Cell = r.From.Tenant, from
-	if to.Cell, err = d.rooms.chooser(cells).choose(wish{required: r.Label, from: source}); err != nil {
+	if to.Cell, err = d.rooms.chooser(cells).choose(wish{required: r.Label, from: source, only: r.Target}); err != nil {
 		return to, err
 	}
 	to.Epoch, _, err = operation.Made[uint64](d.propose(ctx, &fsm.GrantMove{From: r.From, After: r.After, Target: to.Cell}))

@@ -7,7 +7,8 @@
 //	home       on the home's leader: the records of cells (home.go), the directory (directory.go), the choice of a cell (choose.go)
 //	member     on each cell's leader: heartbeats (member.go), publishing (publish.go), the check after a restore (confirm.go)
 //	mover      on the source's leader: runs moves (mover.go), each attempt a copy (copy.go) and a cutover (cutover.go)
-//	receiver   on the target's leader (receiver.go)
+//	           with the checks before (fit.go), its progress (jobs.go, moves.go), and the moves of a drain (drain.go)
+//	receiver   on the target's leader (receiver.go), within its room (intake.go)
 //	links      calls to other cells and to the nodes of this one (links.go)
 //
 // Invariants: a tenant changes its owner only by a step in the source's log. Every call between cells may be lost, late or

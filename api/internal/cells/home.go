@@ -31,6 +31,9 @@ type Report struct {
 	Addresses, RemovedNodes []string
 	Tenants                 int
 	StoredBytes, DiskBytes  uint64
+	// Retained counts the deleted users with data, and Blocked the tenants that cannot leave now. Obstacle says why for one of them.
+	Retained, Blocked int
+	Obstacle          string
 	// Moving counts the tenants that arrive or leave, Unreported the months whose usage HiveHub lacks.
 	Moving, Unreported int
 	Unconfirmed        bool

@@ -70,6 +70,7 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	}
 	report.Revision, report.Operators, report.Generation, report.Unconfirmed = cells.Revision, m.operators, cells.Generation, cells.Unconfirmed
 	report.Tenants, report.Moving = registry.TenantCount(), len(cells.Moving())
+	m.reportMoves(&report)
 	n, err := heartbeat.call(ctx, m.links, tenancy.HomeCell, report)
 	if err != nil || n.Update == nil {
 		return n, err

@@ -2,14 +2,12 @@ package cells
 
 import (
 	"context"
-	"errors"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -19,13 +17,13 @@ const (
 	lookEvery = 250 * time.Millisecond
 	// maxCopies bounds the tenants that a cell copies at once, and maxSettling the departed ones that it looks after at once.
 	maxCopies, maxSettling = 2, 256
+	// maxJobs bounds the moves that are worked on, or wait for something. Others wait for their turn.
+	maxJobs = 128
 	// maxAttempts is the number of attempts after which a move is given up. The pause between two doubles up to maxBackoff.
 	maxAttempts = 8
 	maxBackoff  = 10 * time.Second
 	// A departed tenant's copy is kept for purgeAfter, and while its reads run for at most purgeBy.
 	purgeAfter, purgeBy = time.Second, 10 * time.Minute
-	// drainAgainAfter is the pause before a drain returns to the tenants that did not move.
-	drainAgainAfter = 10 * time.Second
 )
 
 // verdict asks the source what has become of an attempt.
@@ -34,15 +32,20 @@ var verdict = method[tenancy.Location, tenancy.Verdict]{name: "verdict"}
 // mover runs the moves of a source, on its leader. All that it needs to go on is in the log.
 type mover struct {
 	*Config
-	links  *links
-	nodes  *nodes
-	wakeup chan struct{}
+	links               *links
+	nodes               *nodes
+	wakeup, drainWakeup chan struct{}
+	// slots has an element for each copy. A move that waits for something has none.
+	slots gate
 
 	moves, rolledBack atomic.Uint64
 }
 
 func newMover(c *Config, l *links, h *holds) *mover {
-	m := &mover{Config: c, links: l, nodes: newNodes(c, h), wakeup: make(chan struct{}, 1)}
+	m := &mover{Config: c, links: l, nodes: newNodes(c, h), wakeup: make(chan struct{}, 1), drainWakeup: make(chan struct{}, 1)}
+	m.slots = make(gate, maxCopies)
+	listMoves.serve(l, m.list)
+	weigh.serve(l, m.weigh)
 	verdict.serve(l, func(_ context.Context, _ tenancy.CellID, attempt tenancy.Location) (tenancy.Verdict, error) {
 		registry := c.Machine.Registry()
 		if registry.Cells().Unconfirmed {
@@ -86,28 +89,22 @@ func (m *mover) run(ctx context.Context) {
 	var leaving, settling tasks
 	defer leaving.Wait()
 	defer settling.Wait()
-	var drain drain
+	leaving.Go(func() { m.runDrain(ctx) })
 	for again := true; again; again = pause(ctx, lookEvery, m.wakeup) {
 		registry := m.Machine.Registry()
 		if cells := registry.Cells(); !cells.Member() || cells.Unconfirmed {
 			continue
 		}
-		waiting := 0
 		for _, id := range registry.Cells().Moving() {
 			switch residence, _ := registry.Residence(id); {
 			case residence.Phase == tenancy.PhaseDeparted:
 				settling.start(id, maxSettling, m.wakeup, func() { m.settle(ctx, id) })
 			case !residence.Phase.Owns():
 			case residence.Target != 0: // its attempt runs, or ended with an earlier term, and then its tenant may be fenced
-				waiting++
 				leaving.start(id, maxSettling, m.wakeup, func() { m.abandon(ctx, id) })
 			default:
-				waiting++
-				leaving.start(id, maxCopies, m.wakeup, func() { m.attempt(ctx, id) })
+				leaving.start(id, maxJobs, m.wakeup, func() { m.attempt(ctx, id) })
 			}
-		}
-		if waiting < maxCopies {
-			m.drainNext(ctx, &drain)
 		}
 	}
 }
@@ -118,30 +115,63 @@ func (m *mover) abandon(ctx context.Context, id tenancy.ID) {
 	}
 }
 
-// attempt tries once to move a tenant. It waits while the home cannot grant that.
+// attempt tries once to move a tenant, and pauses after a failure.
 func (m *mover) attempt(ctx context.Context, id tenancy.ID) {
-	registry := m.Machine.Registry()
-	residence, _ := registry.Residence(id)
+	defer signal(m.drainWakeup)
+	ctx, j := m.jobs.begin(ctx, id)
+	defer j.end()
+	residence, _ := m.Machine.Registry().Residence(id)
 	if residence.Phase != tenancy.PhaseLeaving {
 		return
 	}
-	to, err := grant.callWithin(ctx, 2*callTimeout, m.links, tenancy.HomeCell, moveRequest{From: registry.Location(id), After: residence.Move, Label: residence.Wish})
-	if err != nil && transient(err) {
-		pause(ctx, beatEvery, nil)
-		return
-	} else if err != nil {
-		m.rollBack(ctx, id, residence.Move, err)
-		return
+	j.enter(stageWaiting, residence.Failure)
+	epoch := residence.Move
+	a, err := m.prepare(ctx, j, residence)
+	if err == nil {
+		if _, err := m.step(ctx, id, tenancy.Step{Kind: tenancy.StepAttempt, Epoch: a.to.Epoch, Cell: a.to.Cell}); err != nil {
+			pause(ctx, lookEvery, nil)
+			return
+		}
+		a.logStep("begun")
+		if epoch, err = a.to.Epoch, a.run(ctx); err == nil {
+			return
+		}
 	}
-	if _, err := m.step(ctx, id, tenancy.Step{Kind: tenancy.StepAttempt, Epoch: to.Epoch, Cell: to.Cell}); err != nil {
-		pause(ctx, lookEvery, nil)
-		return
-	}
-	a := &attempt{mover: m, from: registry.Location(id), to: to}
-	a.logStep("begun")
-	if err := a.run(ctx); err != nil {
-		m.rollBack(ctx, id, to.Epoch, err)
+	j.freeSlot()
+	j.update(func(p *Progress) { *p = Progress{Stage: stageWaiting, Obstacle: reasonOf(err)} })
+	m.rollBack(ctx, id, epoch, err)
+	if now, _ := m.Machine.Registry().Residence(id); isLeaving(now) {
 		pause(ctx, min(maxBackoff, lookEvery<<residence.Attempts), nil)
+	}
+}
+
+// prepare finds a target, and gets a slot and an epoch for an attempt. It waits while the home cannot grant one.
+func (m *mover) prepare(ctx context.Context, j *job, residence tenancy.Residence) (*attempt, error) {
+	a := &attempt{mover: m, job: j, from: m.Machine.Registry().Location(j.tenant)}
+	for {
+		cells, err := m.listCells(ctx)
+		if err == nil {
+			if a.target, err = m.findTarget(ctx, cells, j.tenant, residence.Wish); err != nil {
+				return nil, err
+			}
+			if waited, err := j.takeSlot(ctx, m.slots); err != nil {
+				return nil, err
+			} else if waited > beatEvery { // the cells have reported since
+				continue
+			}
+			request := moveRequest{From: a.from, After: residence.Move, Label: a.target.Name, Target: a.target.ID}
+			a.to, err = grant.callWithin(ctx, 2*callTimeout, m.links, tenancy.HomeCell, request)
+		}
+		switch {
+		case err == nil && a.to.Cell != a.target.ID:
+			return nil, refusal.New(refusal.Conflict, "Cell %s has the name of cell %s as a label: remove that, or upgrade the home", m.nameOf(a.to.Cell), a.target.Name)
+		case err == nil, !transient(err):
+			return a, err
+		}
+		j.freeSlot()
+		if j.enter(stageWaiting, reasonOf(err)); !pause(ctx, beatEvery, nil) {
+			return nil, ctx.Err()
+		}
 	}
 }
 
@@ -151,12 +181,9 @@ func (m *mover) rollBack(ctx context.Context, id tenancy.ID, epoch uint64, cause
 		return
 	}
 	residence, _ := m.Machine.Registry().Residence(id)
-	reason := cause.Error()
-	if refused, ok := errors.AsType[*refusal.Error](cause); ok {
-		reason = refused.Detail
-	}
+	reason := reasonOf(cause)
 	step := tenancy.Step{Kind: tenancy.StepRetry, Epoch: epoch, Text: strings.ToValidUTF8(reason[:min(len(reason), command.MaxStepText)], "")}
-	if residence.Attempts+1 >= maxAttempts || !transient(cause) && refusal.CodeOf(cause) != refusal.Conflict || residence.Target == 0 {
+	if residence.Attempts+1 >= maxAttempts || !transient(cause) && (refusal.CodeOf(cause) != refusal.Conflict || residence.Target == 0) {
 		step.Kind = tenancy.StepGiveUp
 	}
 	if _, err := m.step(ctx, id, step); err != nil {
@@ -192,44 +219,4 @@ func (m *mover) settle(ctx context.Context, id tenancy.ID) {
 			}
 		}
 	}
-}
-
-// drain has the tenants that a draining cell has yet to send away.
-type drain struct {
-	queue  []tenancy.ID
-	listed time.Time
-}
-
-// drainNext asks for the move of one more tenant, if the cell is draining.
-func (m *mover) drainNext(ctx context.Context, d *drain) {
-	registry := m.Machine.Registry()
-	if self, _ := registry.Cells().Cell(registry.Cells().Self); self.State != tenancy.CellDraining {
-		*d = drain{}
-		return
-	}
-	if len(d.queue) == 0 && time.Since(d.listed) > drainAgainAfter {
-		d.listed = time.Now()
-		for account := range registry.AllTenants() {
-			d.queue = append(d.queue, account.ID)
-		}
-	}
-	if len(d.queue) == 0 {
-		return
-	}
-	id := d.queue[0]
-	d.queue = d.queue[1:]
-	if _, err := m.step(ctx, id, tenancy.Step{Kind: tenancy.StepLeave}); err == nil || errors.Is(err, tenancy.ErrStep) || errors.Is(err, fsm.ErrTenantUnknown) {
-		signal(m.wakeup)
-	}
-}
-
-// checkMovable returns an error for a tenant that cannot be moved as it is.
-func checkMovable(registry *fsm.Registry, id tenancy.ID) error {
-	if _, exists := registry.Account(id); !exists {
-		return refusal.New(refusal.NotFound, "There is no tenant %q", id)
-	}
-	if len(registry.DatabaseSets(id)) > 0 {
-		return refusal.New(refusal.BadRequest, `Tenant %s has databases of a restore in place, which do not move: discard them with "nexus tenant restores discard"`, id)
-	}
-	return nil
 }

@@ -21,6 +21,9 @@ const (
 	// have been charged and have their version, and the source keeps its copy for them.
 	drainFor, readsAfter = 400 * time.Millisecond, 100 * time.Millisecond
 	drainPoll            = time.Millisecond
+	// batchesPoll is how long a node waits for the end of batched writes before the leader sends their changes on. A bar on new ones
+	// lasts for barLife unless the leader renews or lifts it.
+	batchesPoll, barLife = 100 * time.Millisecond, 10 * time.Second
 	// nodeTimeout is how long a node has to answer beyond that. confirmTimeout is longer: to give up on it costs a long wait.
 	nodeTimeout, confirmTimeout = 300 * time.Millisecond, 3 * time.Second
 )
@@ -32,6 +35,8 @@ const (
 	orderRelease
 	orderSurrender
 	orderCount
+	orderAwaitBatches
+	orderMeasure
 )
 
 type order struct {
@@ -39,12 +44,17 @@ type order struct {
 	Tenant tenancy.ID
 	// Index is that of the fence.
 	Index uint64
+	// Bar has new batched writes refused.
+	Bar bool
 }
 
 type outcome struct {
 	// Busy says that requests of the tenant run.
 	Busy  bool
 	Final ledger.Final
+	// Oldest is the age of the oldest batched write.
+	Oldest time.Duration
+	Space  space
 }
 
 // nodes lets the leader of a source reach all its members. It is safe for concurrent use.
@@ -75,7 +85,26 @@ func (n *nodes) hold(ctx context.Context, id tenancy.ID) bool {
 	return !slices.ContainsFunc(outcomes, func(o outcome) bool { return o.Busy })
 }
 
-// release ends a hold.
+// awaitBatches waits a moment for the end of a tenant's batched writes, and returns the age of the oldest if some still run.
+func (n *nodes) awaitBatches(ctx context.Context, id tenancy.ID, bar bool) (oldest time.Duration, busy bool) {
+	outcomes, _ := n.all(ctx, batchesPoll+nodeTimeout, order{Kind: orderAwaitBatches, Tenant: id, Bar: bar})
+	for _, o := range outcomes {
+		oldest, busy = max(oldest, o.Oldest), busy || o.Busy
+	}
+	return oldest, busy
+}
+
+// space returns the least that the nodes which answer can take.
+func (n *nodes) space(ctx context.Context) space {
+	outcomes, _ := n.all(ctx, nodeTimeout, order{Kind: orderMeasure})
+	least := unlimited
+	for _, o := range outcomes {
+		least = space{min(least.DiskBytes, o.Space.DiskBytes), min(least.MemoryBytes, o.Space.MemoryBytes)}
+	}
+	return least
+}
+
+// release ends a hold, and a bar on batched writes.
 func (n *nodes) release(ctx context.Context, id tenancy.ID) {
 	n.all(ctx, nodeTimeout, order{Kind: orderRelease, Tenant: id})
 }
@@ -134,7 +163,17 @@ func (n *nodes) obey(ctx context.Context, o order) (done outcome, err error) {
 	case orderHold:
 		n.holds.begin(o.Tenant)
 		done.Busy = !n.drained(ctx, o.Tenant)
+	case orderAwaitBatches:
+		if o.Bar {
+			n.Running.Batched().Bar(o.Tenant, barLife)
+		}
+		brief, cancel := context.WithTimeout(ctx, batchesPoll)
+		defer cancel()
+		done.Oldest, done.Busy = n.Running.Batched().Await(brief, o.Tenant)
+	case orderMeasure:
+		done.Space = space{n.Node.DiskRoomBytes(), n.Machine.Residency().MaxTenantBytes()}
 	case orderRelease:
+		n.Running.Batched().Bar(o.Tenant, 0)
 		n.holds.end(o.Tenant)
 	case orderCount:
 		done.Busy = n.holds.count(o.Tenant) > 0
@@ -142,6 +181,7 @@ func (n *nodes) obey(ctx context.Context, o order) (done outcome, err error) {
 		if err := n.Node.WaitApplied(ctx, o.Index); err != nil {
 			return done, err
 		}
+		n.Running.Batched().Bar(o.Tenant, 0)
 		n.holds.end(o.Tenant) // the fence keeps requests back from now on
 		done.Final, err = n.Meter.Surrender(o.Tenant)
 	default:

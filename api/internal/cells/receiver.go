@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
@@ -44,14 +45,18 @@ type receiver struct {
 	*Config
 	links  *links
 	member *member
+	intake *intake
 	// arrived has HiveHub's changes read that were kept back for a tenant.
 	arrived chan struct{}
 }
 
-func newReceiver(c *Config, l *links, m *member) *receiver {
-	r := &receiver{Config: c, links: l, member: m, arrived: make(chan struct{}, 1)}
+func newReceiver(c *Config, l *links, m *member, n *nodes) *receiver {
+	r := &receiver{Config: c, links: l, member: m, intake: newIntake(c, l, n), arrived: make(chan struct{}, 1)}
 	serveCommand(r, arrive, r.checkArrival)
 	serveCommand(r, records, func(from tenancy.CellID, c *fsm.AddArrivingRecords) error {
+		return r.checkSource(from, c.Tenant, c.Epoch)
+	})
+	serveCommand(r, addHistory, func(from tenancy.CellID, c *command.AddArrivingHistory) error {
 		return r.checkSource(from, c.Tenant, c.Epoch)
 	})
 	serveCommand(r, seal, r.verify)
@@ -119,6 +124,9 @@ func (r *receiver) write(ctx context.Context, from tenancy.CellID, p piece) (non
 	numbers, err := r.Machine.Registry().ArrivingDatabases(id, p.Attempt.Epoch)
 	if err != nil || r.checkSource(from, id, p.Attempt.Epoch) != nil || p.Database < 0 || p.Database >= len(numbers) {
 		return none, tenancy.ErrStep
+	}
+	if err := r.intake.checkPiece(ctx, &p); err != nil {
+		return none, err
 	}
 	job := &lane.Job{Request: leader.NewRequestID(), Draft: func(on *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 		return cypher.Summary{}, p.replay(on, draft)

@@ -50,6 +50,8 @@ type Config struct {
 	Version   string
 	Explainer *refusal.Explainer
 	Logger    *slog.Logger
+
+	jobs *jobs
 }
 
 // cells returns what the cluster knows of its service now.
@@ -93,13 +95,14 @@ type Service struct {
 // New returns the components, and registers their calls between nodes.
 func New(config Config) *Service {
 	c := &config
+	c.jobs = newJobs()
 	link := celllink.New(c.Node, c.cells)
 	calls := newLinks(c, link)
 	s := &Service{Link: link, home: newHome(c, calls), member: newMember(c, calls)}
 	s.Placer = &Placer{Config: c, links: calls, member: s.member}
 	s.Router = newRouter(c, calls, s.Placer)
 	s.mover = newMover(c, calls, s.Router.holds)
-	s.receiver = newReceiver(c, calls, s.member)
+	s.receiver = newReceiver(c, calls, s.member, s.mover.nodes)
 	s.Admin = &Admin{Config: c, links: calls, home: s.home, member: s.member, mover: s.mover}
 	return s
 }

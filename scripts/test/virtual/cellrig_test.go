@@ -39,13 +39,17 @@ type cell struct {
 }
 
 // newService starts a home with a number of nodes. Its hub is read every second.
-func newService(t *testing.T, nodes int) *service {
+func newService(t *testing.T, nodes int, adjust ...func(*apitest.Options)) *service {
 	network := &apitest.Network{Delay: func() time.Duration { return rand.N(time.Millisecond) }}
 	s := &service{t: t, hub: apitest.StartHubOn(t, network)}
-	s.add("home", apitest.StartWith(t, nodes, apitest.Options{
+	options := apitest.Options{
 		Network: network, MaxStaleness: cellStaleness, Logger: slog.New(&s.steps), Unaudited: true,
 		Control: s.hub.Settings(func(c *control.Settings) { c.Poll, c.UsageEvery = time.Second, 2*time.Second }),
-	}))
+	}
+	for _, change := range adjust {
+		change(&options)
+	}
+	s.add("home", apitest.StartWith(t, nodes, options))
 	return s
 }
 

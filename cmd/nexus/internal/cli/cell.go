@@ -31,7 +31,7 @@ func (p *program) cellCommand() *cobra.Command {
 			"every tenant is.",
 	}
 	command.AddCommand(p.cellAddCommand(), p.cellJoinCommand(), p.cellListCommand(), p.cellSetCommand(), p.cellDrainCommand(),
-		p.cellRemoveCommand(), p.cellLeaveCommand())
+		p.cellMovesCommand(), p.cellRemoveCommand(), p.cellLeaveCommand())
 	return command
 }
 
@@ -187,6 +187,9 @@ func (p *program) noteCells(list types.CellList) {
 		p.printer().Note("%s: tenants work on, but none is placed or moved", list.HomeError)
 	}
 	for _, c := range list.Cells {
+		if c.Blocked > 0 {
+			p.printer().Note("%s", blockedIn(c))
+		}
 		if c.Next != "" {
 			p.printer().Note("%s is %s: %s", c.Name, c.Condition, c.Next)
 		}
@@ -226,7 +229,7 @@ func (p *program) cellDrainCommand() *cobra.Command {
 		},
 	}
 	command.Flags().BoolVar(&wait, "wait", false, "wait until the cell is empty, and can be removed")
-	command.Flags().BoolVar(&undo, "undo", false, "cancel the drain; tenants that have moved stay where they are")
+	command.Flags().BoolVar(&undo, "undo", false, "cancel the drain and its moves; tenants that have moved stay where they are")
 	command.MarkFlagsMutuallyExclusive("wait", "undo")
 	return command
 }
@@ -246,6 +249,8 @@ func (p *program) awaitEmptyCell(ctx context.Context, name string) error {
 			return "", fmt.Errorf("the drain of %s was canceled", name)
 		case c.Condition != "ready":
 			return name + " is " + c.Condition, nil
+		case c.Blocked > 0 && c.Tenants > 0:
+			return blockedIn(c), nil
 		case c.Tenants+c.Moving+c.Unreported > 0:
 			return fmt.Sprintf("%s: tenants %d, moving %d, usage reports for HiveHub %d", name, c.Tenants, c.Moving, c.Unreported), nil
 		case !c.Current:

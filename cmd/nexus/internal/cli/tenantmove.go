@@ -19,7 +19,7 @@ var moveColumns = []string{"tenant_id", "cell", "epoch", "moving"}
 
 func (p *program) tenantMoveCommand() *cobra.Command {
 	var to string
-	var noWait bool
+	var noWait, cancel bool
 	command := &cobra.Command{
 		Use: "move TENANT", Short: "Move a tenant to another cell while it works", Args: cobra.ExactArgs(1),
 		Long: "Requests wait for a moment at the end, and open transactions must be run again. The move continues without this command.",
@@ -31,12 +31,32 @@ func (p *program) tenantMoveCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if cancel {
+				return p.printObject(c.Context(), http.MethodDelete, "/admin/tenants/"+id+"/move", nil, moveColumns)
+			}
 			return p.moveTenant(c.Context(), id, to, !noWait)
 		},
 	}
 	command.Flags().StringVar(&to, "to", "", "name or label of the cell (default: the one with the most room among those with the same labels)")
 	command.Flags().BoolVar(&noWait, "no-wait", false, "return when the move has begun")
+	command.Flags().BoolVar(&cancel, "cancel", false, "end the tenant's move; it stays in its cell")
+	command.MarkFlagsMutuallyExclusive("cancel", "to")
+	command.MarkFlagsMutuallyExclusive("cancel", "no-wait")
 	return command
+}
+
+func (p *program) cellMovesCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "moves", Short: "List the moves of all cells, with their progress and what blocks them", Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			return p.listAll(c.Context(), "/admin/moves", "moves", []string{"tenant_id", "cell", "wanted", "to", "stage", "copied_bytes", "total_bytes", "obstacle"})
+		},
+	}
+}
+
+// blockedIn says what keeps tenants from leaving a cell.
+func blockedIn(c types.Cell) string {
+	return fmt.Sprintf(`%s: tenants %d, blocked %d (see "nexus cell moves"); %s`, c.Name, c.Tenants, c.Blocked, c.Obstacle)
 }
 
 func (p *program) moveTenant(ctx context.Context, id, to string, wait bool) error {
@@ -55,6 +75,10 @@ func (p *program) moveTenant(ctx context.Context, id, to string, wait bool) erro
 			switch err := cluster.Into(ctx, http.MethodGet, path, nil, &now); {
 			case err != nil:
 				return "", err
+			case now.Moving && now.Obstacle != "" && now.Obstacle != now.Failure:
+				return fmt.Sprintf("%s waits: %s", id, now.Obstacle), nil
+			case now.Moving && now.TotalBytes > 0:
+				return fmt.Sprintf("%s is leaving cell %s: %d%% copied", id, now.Cell, now.CopiedBytes*10/now.TotalBytes*10), nil
 			case now.Moving && now.Failure != "":
 				return fmt.Sprintf("attempt %d was rolled back: %s", now.FailedAttempts, now.Failure), nil
 			case now.Moving:

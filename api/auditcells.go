@@ -1,0 +1,57 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// auditAnswers has the answers of nodes, and names those that gave none.
+type auditAnswers struct {
+	Answers []auditAnswer
+	Missing []string
+}
+
+// collectAudit asks the nodes of this cluster, and for one tenant's records also those of its former cells.
+func (s *Service) collectAudit(ctx context.Context, request auditRequest, encoded []byte) auditAnswers {
+	all := s.collectOwnAudit(ctx, request, encoded)
+	id, err := tenancy.ParseID(request.Tenant)
+	if err != nil {
+		return all
+	}
+	answers, silent := s.cells.FormerAudit(ctx, id, encoded)
+	for cell, answer := range answers {
+		var theirs auditAnswers
+		if wire.Unmarshal(answer, &theirs) != nil {
+			silent = append(silent, cell)
+			continue
+		}
+		all.Answers = append(all.Answers, theirs.Answers...)
+		for _, node := range theirs.Missing {
+			silent = append(silent, cell+", node "+node)
+		}
+	}
+	for _, name := range slices.Sorted(slices.Values(silent)) {
+		all.Missing = append(all.Missing, "cell "+name)
+	}
+	return all
+}
+
+func (s *Service) collectOwnAudit(ctx context.Context, request auditRequest, encoded []byte) (own auditAnswers) {
+	own.Answers, own.Missing = members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(request) })
+	return own
+}
+
+// serveCellAudit answers the cell that a tenant has moved to.
+func (s *Service) serveCellAudit(ctx context.Context, encoded cells.Message) (cells.Message, error) {
+	var request auditRequest
+	if err := wire.Unmarshal(encoded, &request); err != nil {
+		return nil, fmt.Errorf("decode another cell's request for audit records: %w", err)
+	}
+	return wire.Marshal(new(s.collectOwnAudit(ctx, request, encoded)))
+}
