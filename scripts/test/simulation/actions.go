@@ -82,6 +82,7 @@ var actions = []action{
 
 	{"cell-add", "cells", 5, newest, addCell},
 	{"move", "cells", 12, newest, moveTenant},
+	{"move-cancel", "cells", 2, newest, cancelMove},
 	{"cell-drain", "cells", 4, newest, drainCell},
 	{"cell-lose", "cells", 1, newest, loseCell},
 

@@ -64,6 +64,35 @@ func moveTenant(s step) {
 	}
 }
 
+// cancelMove begins a move and cancels it. The tenant stays, unless the move was decided first.
+func cancelMove(s step) {
+	t := s.working(func(t *tenant) bool { return t.restores == 0 })
+	s.repair()
+	from, to := t.cell, choose(s, "to", without(s.cells, t.cell)...)
+	after := choose(s, "after", 0, 10*time.Millisecond, 50*time.Millisecond, 200*time.Millisecond)
+	s.must("tenant", "move", t.argument(), "--to", to.name, "--no-wait")
+	time.Sleep(after)
+	if t.movingTo = to; s.at().try("tenant", "move", "id:"+t.ID, "--cancel").Exit == 0 {
+		t.movingTo = from
+	}
+	awaitMove(s.world, t, false)
+	if listed := decode[types.MoveList](s.world, s.must("cell", "moves")).Moves; len(listed) > 0 {
+		s.fail("move", "no tenant moves, and the list has %+v", listed)
+	}
+}
+
+// locateRetained asks for the cell of a deleted user's data, if that is still kept.
+func locateRetained(w *world, t *tenant) {
+	if r := w.call(w.next(w.hosts()), w.operator, "GET /admin/tenants/"+t.ID+"/move", nil); r.OK() {
+		name := decode[types.Move](w, r.Body).Cell
+		at := slices.IndexFunc(w.cells, func(c *cell) bool { return c.name == name && c != t.cell })
+		if at < 0 {
+			w.fail("command", "the data of %s is in %s after the drain of %s", t, name, t.cell)
+		}
+		t.cell, t.moves = w.cells[at], t.moves+1
+	}
+}
+
 // awaitMove waits for the end of a tenant's move, if it has one. A move that met faults may have been given up.
 func awaitMove(w *world, t *tenant, metFaults bool) {
 	if t.movingTo == nil {
@@ -90,12 +119,16 @@ func drainCell(s step) {
 	removes := c != s.cells[0] && choose(s, "remove", true, true, false)
 	s.repair()
 	tenants := s.tenantsIn(c)
-	retains := slices.ContainsFunc(tenants, func(t *tenant) bool { return t.user != "" && t.Status == model.Deleted })
-	s.need(!(removes && retains && s.avoid(drainDropsRetained)))
-	if slices.ContainsFunc(tenants, func(t *tenant) bool { return t.undo != nil && t.works() }) && !s.avoid(drainHidesReason) {
-		if result := s.at().try("cell", "drain", c.name, "--wait"); result.Exit != 0 && !strings.Contains(result.Notes, "restore") {
-			s.fail("drain", "a restore in place blocks the drain of %s, which says %s", c, result)
-		}
+	// Nobody can discard the restores of a deleted user, so the drain would wait for days.
+	s.need(!slices.ContainsFunc(tenants, func(t *tenant) bool { return t.user != "" && t.Status == model.Deleted && t.restores > 0 }))
+	if slices.ContainsFunc(tenants, func(t *tenant) bool { return t.undo != nil && t.works() }) {
+		s.must("cell", "drain", c.name)
+		s.eventually("drain", moveTime, func() string {
+			if result := s.at().try("cell", "ls"); !strings.Contains(result.Notes, "restore in place") {
+				return fmt.Sprintf("a restore in place blocks the drain of %s, and the list of cells says %s", c, result)
+			}
+			return ""
+		})
 	}
 	for _, listed := range decode[types.TenantList](s.world, s.must("tenant", "ls")).Tenants {
 		if listed.Cell == c.name && listed.Status != model.Deleted {
@@ -105,6 +138,7 @@ func drainCell(s step) {
 	s.must("cell", "drain", c.name, "--wait")
 	for _, t := range tenants {
 		if t.Status == model.Deleted {
+			locateRetained(s.world, t)
 			continue
 		}
 		t.restores, t.undo = 0, nil

@@ -76,7 +76,7 @@ func (w *world) call(h *site.Host, key, route string, body any, headers ...strin
 	switch {
 	case r.Status == http.StatusInternalServerError && !bytes.Contains(r.Body, []byte("TransactionCommitFailed")): // Neo4j's unknown outcome
 		w.fail("progress", "%s at %s: %s", route, h, r)
-	case r.Code == site.TimedOut && h.Responds() && !(w.faults["freeze"] && len(w.cells) > 1 && w.avoid(frozenNodeHangs)):
+	case r.Code == site.TimedOut && h.Responds():
 		w.fail("progress", "%s has no answer from %s after %v", route, h, site.RequestTimeout)
 	}
 	return r

@@ -45,7 +45,7 @@ func start(s step) {
 
 // createCluster writes the files of a cluster with "cluster init" or "backup restore".
 func createCluster(s step, name string, nodes int, command ...string) *cell {
-	c := &cell{name: name, cluster: s.name("cluster"), dir: s.path(s.unique(name)), settings: s.hub.settings()}
+	c := &cell{name: name, dir: s.path(s.unique(name)), settings: s.hub.settings()}
 	if s.scheduled {
 		c.settings["backup.target"] = c.dir + "-target"
 	}
@@ -175,7 +175,7 @@ func recoverCell(s step) {
 	time.Sleep(time.Second)
 	s.check(s.site.Crash(s.flag("power"), survivor))
 	c.destroy()
-	c.hosts, c.cluster = []*site.Host{survivor}, s.name("cluster")
+	c.hosts = []*site.Host{survivor}
 	s.offline(id+"\n", "cluster", "recover", "--data", survivor.Dir)
 	loseUsage(s.world, c)
 	s.faults["crash"] = true

@@ -17,9 +17,6 @@ type unfinishedImport struct {
 	arguments []string
 	// rest is the effect of the rows that it has not written.
 	rest func(model.Database)
-	// cluster is where it began, and moves are the tenant's at the time.
-	cluster string
-	moves   int
 }
 
 // importRows returns the effect of some rows of the step's file.
@@ -65,14 +62,13 @@ func beginImport(s step) {
 	}
 	time.Sleep(time.Second)
 	compare(s.world, "data", t, s.next(s.hosts()))
-	t.importing = &unfinishedImport{arguments, importRows(s, t.Content.Nodes()-before.Nodes(), rows), t.cell.cluster, t.moves}
+	t.importing = &unfinishedImport{arguments, importRows(s, t.Content.Nodes()-before.Nodes(), rows)}
 }
 
 func resumeImport(s step) {
 	t := s.working(hasRoom(importSteps*importStepRows), func(t *tenant) bool { return t.importing != nil })
 	unfinished := t.importing
 	s.need(len(t.Content[model.DefaultDatabase].Items) > 0) // a database that was emptied is refused
-	s.need(t.cell.cluster == unfinished.cluster && t.moves == unfinished.moves && t.movingTo == nil || !s.avoid(importDoubles))
 	if s.disturbed() {
 		t.meter.Count(model.Usage{Requests: 100, Writes: 100}, false) // it repeats steps for some seconds
 	}

@@ -26,21 +26,16 @@ var (
 	standaloneCopyFails    = Fault{"standalone_copy_of_cell_fails", `^(panic|host):`}
 	leftCellIgnoresHub     = Fault{"left_cell_ignores_hub", `^(account|doctor: .* hub )`}
 	operatorKeySurvives    = Fault{"operator_key_revoked_in_one_cell", `^credential: operator key|no such key`}
-	importDoubles          = Fault{"import_resumed_after_move_doubles", `^import: .* 0 missing`}
-	moveForgetsMonths      = Fault{"move_forgets_past_months", `^billing: .*(past month| o\d+ is billed)`}
 	usageUnbilled          = Fault{"usage_unbilled_after_lost_cell", `^billing: .* u\d+ is billed|usage reports for HiveHub [1-9]\d* nexus: stopped waiting|hub refuses`}
 	copyLeavesRegion       = Fault{"restored_copy_leaves_region", `^placement:`}
 	loneUserNeverSuspended = Fault{"dedicated_user_never_suspended", `^account: .* is suspended, and gets 200`}
-	drainDropsRetained     = Fault{"drain_drops_retained_tenant", `^account: .* was tenant`}
-	drainHidesReason       = Fault{"drain_hides_why_it_waits", `^drain:`}
-	frozenNodeHangs        = Fault{"frozen_node_hangs_forwarded_requests", `^progress: .* has no answer`}
 )
 
 // Known lists them.
 var Known = []Fault{
 	secondOwner, cellsCannotRejoin, removedCellServes, lostTenantServedEmpty, readyButServesNobody, standaloneCopyFails,
-	operatorKeySurvives, importDoubles, moveForgetsMonths, usageUnbilled, copyLeavesRegion, loneUserNeverSuspended,
-	drainDropsRetained, drainHidesReason, frozenNodeHangs, leftCellIgnoresHub, restoredHomeLags,
+	operatorKeySurvives, usageUnbilled, copyLeavesRegion, loneUserNeverSuspended,
+	leftCellIgnoresHub, restoredHomeLags,
 }
 
 // avoid is asked where a known fault could show. It reports whether to steer clear of it.

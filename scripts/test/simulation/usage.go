@@ -30,9 +30,7 @@ func shownUsage(w *world, t *tenant) (total model.Usage) {
 	w.logf("the months of %s are %v; admitted: %v", t, shown, t.meter)
 	maps.Copy(t.months, shown)
 	months := slices.Sorted(maps.Keys(t.months))
-	if t.moves > 0 && time.Now().Month() != w.began.Month() && w.avoid(moveForgetsMonths) {
-		t.unmetered = true
-	} else if previous := len(months) - 2; previous >= 0 && shown[months[previous]] != t.months[months[previous]] {
+	if previous := len(months) - 2; previous >= 0 && shown[months[previous]] != t.months[months[previous]] {
 		w.fail("billing", "the usage of %s in the past month %s is gone", t, months[previous])
 	}
 	for _, usage := range t.months {

@@ -53,8 +53,6 @@ type world struct {
 type cell struct {
 	name, dir string
 	hosts     []*site.Host
-	// cluster changes whenever the id of its cluster does.
-	cluster string
 	// ownKey is the operator key with which it was created or restored.
 	ownKey            string
 	member, dedicated bool
