@@ -2,73 +2,129 @@ package fsm
 
 import (
 	"cmp"
+	"encoding/binary"
+	"errors"
+	"slices"
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// History says where a cluster's last restore or recovery began. It is zero if there was none.
-type History struct {
-	// Root is the id that the cluster had before its first restore.
-	Root string
-	// Term is the Raft term of the fork. Writes since then have later ones.
-	Term uint64
-	// FirstTenant and FirstEpoch are above the tenant numbers and the epochs of moves that the lost history has given out.
-	FirstTenant, FirstEpoch uint64
+// history is what a tenant has brought from other cells besides its data. It is immutable, and stored as one record of kind
+// store.Databases.
+type history struct {
+	// origins belong to the databases that arrived, whose numbers here count up from first.
+	first   uint32
+	origins []uint32
+	cells   []tenancy.CellID
+	// deletedMs is read only by the seal.
+	deletedMs int64
 }
 
-// History returns the cluster's.
-func (m *Machine) History() History { return m.published.Load().cluster.history }
+// historySuffix follows the tenant's number. Its length tells the record from the others of its kind.
+const historySuffix, historyFields = "hi", 4
 
-// Precedes reports whether the first tenant was created before the fork, and the second one after it.
-func (h History) Precedes(earlier, later tenancy.ID) bool {
-	return earlier.Number() < h.FirstTenant && h.FirstTenant <= later.Number()
+func (h *history) fields(f *fields.Codec) {
+	f.Uint32(&h.first)
+	fields.List(f, &h.origins, command.MaxRestoreDatabases, (*fields.Codec).Uint32)
+	fields.List(f, &h.cells, command.MaxFormerCells, func(f *fields.Codec, id *tenancy.CellID) { f.Uint32((*uint32)(id)) })
+	f.Int(&h.deletedMs)
 }
 
-// A fork skips leastSkipped tenant numbers, and one for each skipEveryMs since the state was saved. Cells may have those tenants.
-const leastSkipped, skipEveryMs, mostSkipped = 10_000, 10, 1 << 38
-
-const historyFields = 4
-
-var historySuffix = []byte("history")
-
-func (h *History) fields(f *fields.Codec) {
-	fields.Text(f, &h.Root, command.MaxClusterID)
-	f.Uint(&h.Term)
-	f.Uint(&h.FirstTenant)
-	f.Uint(&h.FirstEpoch)
-}
-
-// beginHistory is the part of a fork that lets cells be reconciled with the cluster, also if it was not their home yet.
-func (b *batch) beginHistory(nowMs int64) {
-	clock, h := &b.state.clock, &b.state.cluster.history
-	if nowMs > 0 && b.state.cells.Self <= tenancy.HomeCell {
-		next := clock.nextTenant + leastSkipped + uint64(min(max(0, nowMs-clock.settledMs())/skipEveryMs, mostSkipped))
-		clock.nextTenant = next/1000*1000 + 1001
+func (b *batch) addArrivingHistory(c *command.AddArrivingHistory) Result {
+	t, ok := b.arriving(c.Tenant, c.Epoch)
+	if !ok {
+		return Result{Err: tenancy.ErrStep}
 	}
-	*h = History{Root: cmp.Or(h.Root, b.state.cluster.id), Term: b.term, FirstTenant: clock.nextTenant, FirstEpoch: uint64(max(nowMs, clock.logTimeMs))}
-	b.records.System().Set(store.Cluster, historySuffix, sysrecord.Encode(historyFields, h.fields))
-}
-
-func (st *state) loadHistory(sys store.System) error {
-	raw, found, err := sys.Read(store.Cluster, historySuffix)
-	if err != nil || !found {
-		return err
+	if len(c.Origins) != len(t.databases) || len(c.Usage.Months) == 0 {
+		return Result{Err: &InvalidError{Err: errors.New("a tenant's history needs an origin for each database, and a month")}}
 	}
-	return sysrecord.Decode(raw, historyFields, st.cluster.history.fields)
+	h := &history{first: uint32(t.databases[0].Number), origins: c.Origins, cells: c.Cells, deletedMs: c.DeletedMs}
+	t = t.with(func(t *tenant) { t.history, t.nextDatabase = h, max(t.nextDatabase, c.NextDatabase) })
+	sys := b.records.System()
+	sys.Set(store.Databases, append(sysrecord.TenantSuffix(c.Tenant), historySuffix...), sysrecord.Encode(historyFields, h.fields))
+	sys.Set(store.Databases, sysrecord.TenantSuffix(c.Tenant), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
+	b.state.putTenant(t)
+	b.registryChanged = true
+	b.carryMonths(t.account, c.Usage.Months)
+	return Result{}
 }
 
-// WrittenAfter reports whether any database of a tenant was written, or has arrived, after a term.
-func (r *Registry) WrittenAfter(id tenancy.ID, term uint64) bool {
-	if t, ok := r.tenants.Get(id.Number()); ok {
-		for _, d := range t.databases {
-			if d.published.Load().meta.Stamp.Term > term {
-				return true
-			}
+// carryMonths makes a tenant's book show the months of its former cell, which reports them to HiveHub itself.
+func (b *batch) carryMonths(account *tenancy.Account, months []ledger.Month) {
+	book, past := ledger.Book{Tenant: account.ID}, months[:len(months)-1]
+	if own, returns := b.state.ledger.books.Get(account.ID.Number()); returns {
+		book = *own
+	}
+	book.Months = slices.DeleteFunc(slices.Clone(book.Months), func(m ledger.Month) bool {
+		return m.Period < months[0].Period && m.Settled() && m.Acked == m.Seq
+	})
+	for i, m := range months {
+		at, found := slices.BinarySearchFunc(book.Months, m.Period, func(m ledger.Month, p ledger.Period) int { return cmp.Compare(m.Period, p) })
+		if !found {
+			book.Months = slices.Insert(book.Months, at, ledger.Month{Period: m.Period})
+		}
+		if own := &book.Months[at]; i < len(past) && own.Seq == 0 { // this cell has no report of that month
+			own.Storage = m.Storage
 		}
 	}
-	return false
+	book.Months = book.Months[max(0, len(book.Months)-ledger.MaxMonths):]
+	b.setBook(&book)
+	for _, m := range past {
+		b.carryUsage(account, ledger.Carry{Period: m.Period, Totals: m.Totals, Lost: m.Lost})
+	}
+}
+
+// retain turns a sealed copy into the retained data of a deleted user, whose retention goes on from where it began.
+func (b *batch) retain(t *tenant) *tenant {
+	account := *t.account
+	account.Status = tenancy.StatusDeleted
+	t = t.with(func(t *tenant) { t.account = &account })
+	b.must(b.setTenant(t))
+	known, _ := b.state.hub.users.Get(account.UserID)
+	user := *known
+	user.deletedMs = max(1, min(t.history.deletedMs, b.nowMs))
+	b.setHubUser(&user)
+	return t
+}
+
+// Origin returns the number that a database had in the cell where it was created. No other database of its tenant has that origin.
+func (r *Registry) Origin(p Place) uint32 {
+	number := uint32(p.Database)
+	if t, ok := r.tenants.Get(p.Tenant.Number()); ok && t.history != nil {
+		if h := t.history; number >= h.first && int(number-h.first) < len(h.origins) {
+			return h.origins[number-h.first]
+		}
+	}
+	return number
+}
+
+// FormerCells returns the other cells of the service that have owned a tenant of this one. If the tenant has arrived without its
+// history, it returns the first cells of the service.
+func (r *Registry) FormerCells(id tenancy.ID) (former []tenancy.CellID) {
+	t, ok := r.tenants.Get(id.Number())
+	if !ok || !r.cells.Member() || t.residenceOrZero().ArrivedMs == 0 && t.history == nil {
+		return nil
+	}
+	if t.history != nil {
+		former = slices.Clone(t.history.cells)
+	} else {
+		former = r.cells.ids()
+	}
+	former = slices.DeleteFunc(former, func(id tenancy.CellID) bool {
+		cell, known := r.cells.Cell(id)
+		return !known || id == r.cells.Self || cell.State == tenancy.CellRemoved
+	})
+	return former[:min(len(former), command.MaxFormerCells)]
+}
+
+func (c *Cells) ids() (ids []tenancy.CellID) {
+	for _, cell := range c.All() {
+		ids = append(ids, cell.ID)
+	}
+	return ids
 }

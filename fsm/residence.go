@@ -175,7 +175,7 @@ func (b *batch) moveTenant(c *MoveTenant) Result {
 		return b.markLostTenant(c.Tenant, c.Step)
 	case kind == tenancy.StepLeave && b.state.cells.LostAt(c.Tenant) != 0:
 		return Result{Err: ErrTenantLost}
-	case !ok, kind == tenancy.StepLeave && !t.listed():
+	case !ok, kind == tenancy.StepLeave && !b.mayLeave(t):
 		return Result{Err: ErrTenantUnknown}
 	}
 	before := t.phase()

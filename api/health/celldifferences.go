@@ -26,8 +26,8 @@ func differences(o *cells.Overview, cell *cells.Status) (found []Finding) {
 		found = append(found, Warning.Because("%s keeps diverged copies, with writes that are not served, of %s", cell.Name, listTenants(r.Diverged, r.DivergedCount)).
 			Next("nexus tenant export id:ID FILE --cell "+cell.Name+", which nexus tenant import can put beside the tenant or in its place; then "+discard))
 	}
-	if r.Obstacle != "" {
-		found = append(found, grave.Because("%s does not agree with the home: %s", cell.Name, r.Obstacle).Next("do that, then: nexus doctor"))
+	if r.Disagreement != "" {
+		found = append(found, grave.Because("%s does not agree with the home: %s", cell.Name, r.Disagreement).Next("do that, then: nexus doctor"))
 	}
 	if home != nil && home.OAuth != "" && r.OAuth != "" && r.OAuth != home.OAuth {
 		found = append(found, Warning.Because("the [oauth] settings differ: %s has %s, and the home %s", cell.Name, r.OAuth, home.OAuth).Next("give all cells the same"))

@@ -12,7 +12,7 @@ import (
 // The calls by which a cell compares itself with the directory.
 var (
 	// examine is placements, and also says whose user has another tenant.
-	examine = method[[]claim, []placement]{name: "examine"}
+	examine = method[[]ownCopy, []placement]{name: "examine"}
 	// holdings lists the tenants with data that the directory has in the calling cell, after a number.
 	holdings = method[uint64, holdingsPage]{name: "holdings"}
 	// reclaim grants a new epoch for a tenant that the directory has in the calling cell, or in a removed one.
@@ -22,8 +22,8 @@ var (
 // holdingsScanned bounds the records that one call reads.
 const holdingsScanned = 32_768
 
-// claim is a tenant that a cell has, with its HiveHub user.
-type claim struct {
+// ownCopy is a tenant that a cell has, with its HiveHub user.
+type ownCopy struct {
 	Tenant tenancy.ID
 	User   string
 }
@@ -47,19 +47,19 @@ func (d *directory) checkFor(from tenancy.CellID, tenants int) error {
 }
 
 func (d *directory) placements(ctx context.Context, from tenancy.CellID, ids []tenancy.ID) ([]placement, error) {
-	claims := make([]claim, len(ids))
+	copies := make([]ownCopy, len(ids))
 	for i, id := range ids {
-		claims[i].Tenant = id
+		copies[i].Tenant = id
 	}
-	return d.examine(ctx, from, claims)
+	return d.examine(ctx, from, copies)
 }
 
-func (d *directory) examine(_ context.Context, from tenancy.CellID, claims []claim) ([]placement, error) {
-	if err := d.checkFor(from, len(claims)); err != nil {
+func (d *directory) examine(_ context.Context, from tenancy.CellID, copies []ownCopy) ([]placement, error) {
+	if err := d.checkFor(from, len(copies)); err != nil {
 		return nil, err
 	}
-	list := make([]placement, len(claims))
-	for i, c := range claims {
+	list := make([]placement, len(copies))
+	for i, c := range copies {
 		p, err := d.machine.Directory().Placement(c.Tenant)
 		if err != nil {
 			return nil, err
@@ -72,8 +72,8 @@ func (d *directory) examine(_ context.Context, from tenancy.CellID, claims []cla
 	return list, nil
 }
 
-// superseded reports whether another tenant is served to the user of a claim.
-func (d *directory) superseded(c claim) (bool, error) {
+// superseded reports whether another tenant is served to the user of a copy.
+func (d *directory) superseded(c ownCopy) (bool, error) {
 	if c.User == "" {
 		return false, nil
 	}

@@ -32,13 +32,16 @@ type Report struct {
 	// Lost and Diverged have up to namedTenants ids.
 	Lost, Diverged           []tenancy.ID
 	LostCount, DivergedCount int
-	// Obstacle says what keeps the cell from agreeing with the home until an operator acts.
-	Obstacle    string
-	ActiveUsers []string
+	// Disagreement says what keeps the cell from agreeing with the home until an operator acts.
+	Disagreement string
+	ActiveUsers  []string
 
 	Addresses, RemovedNodes []string
 	Tenants                 int
 	StoredBytes, DiskBytes  uint64
+	// Retained counts the deleted users with data, and Blocked the tenants that cannot leave now. Obstacle says why for one of them.
+	Retained, Blocked int
+	Obstacle          string
 	// Moving counts the tenants that arrive or leave, Unreported the months whose usage HiveHub lacks.
 	Moving, Unreported int
 	Unconfirmed        bool

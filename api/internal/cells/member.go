@@ -96,7 +96,8 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	report.Tenants, report.Moving = registry.TenantCount(), len(cells.Moving())
 	report.Lost, report.LostCount = cells.Lost(namedTenants)
 	report.Diverged, report.DivergedCount = cells.Diverged(namedTenants)
-	report.ActiveUsers, report.Obstacle = m.activeUsers(), *cmp.Or(m.unreconciled.Load(), m.unshared.Load(), new(""))
+	report.ActiveUsers, report.Disagreement = m.activeUsers(), *cmp.Or(m.unreconciled.Load(), m.unshared.Load(), new(""))
+	m.reportMoves(&report)
 	n, err := heartbeat.call(ctx, m.links, tenancy.HomeCell, report)
 	if err == nil && n.Update != nil {
 		err = m.applyNews(ctx, n)

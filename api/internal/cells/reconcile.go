@@ -109,14 +109,14 @@ func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
 
 // compare corrects tenants by the directory, or by the given locations where those are newer.
 func (m *member) compare(ctx context.Context, tenants []tenancy.Location) error {
-	registry, ids, claims := m.Machine.Registry(), make([]tenancy.ID, len(tenants)), make([]claim, len(tenants))
+	ids, copies := make([]tenancy.ID, len(tenants)), make([]ownCopy, len(tenants))
 	for i, t := range tenants {
-		ids[i], claims[i].Tenant = t.Tenant, t.Tenant
-		if account, ok := registry.Account(t.Tenant); ok {
-			claims[i].User = account.UserID
+		ids[i], copies[i].Tenant = t.Tenant, t.Tenant
+		if h, ok := m.Machine.Holding(t.Tenant); ok {
+			copies[i].User = h.Account.UserID
 		}
 	}
-	found, err := examine.call(ctx, m.links, tenancy.HomeCell, claims)
+	found, err := examine.call(ctx, m.links, tenancy.HomeCell, copies)
 	if isUnknownCall(err) {
 		found, err = placements.call(ctx, m.links, tenancy.HomeCell, ids)
 	}

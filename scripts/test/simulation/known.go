@@ -15,20 +15,8 @@ type Fault struct {
 	Symptom string
 }
 
-// The exclusions.
-var (
-	importDoubles      = Fault{"import_resumed_after_move_doubles", `^import: .* 0 missing`}
-	moveForgetsMonths  = Fault{"move_forgets_past_months", `^billing: .*(past month| o\d+ is billed)`}
-	drainDropsRetained = Fault{"drain_drops_retained_tenant", `^account: .* was tenant`}
-	drainHidesReason   = Fault{"drain_hides_why_it_waits", `^drain:`}
-	frozenNodeHangs    = Fault{"frozen_node_hangs_forwarded_requests", `^progress: .* has no answer`}
-)
-
-// Known lists them.
-var Known = []Fault{
-	importDoubles, moveForgetsMonths,
-	drainDropsRetained, drainHidesReason, frozenNodeHangs,
-}
+// Known lists the exclusions.
+var Known []Fault
 
 // avoid is asked where a known fault could show. It reports whether to steer clear of it.
 func (w *world) avoid(f Fault) bool {

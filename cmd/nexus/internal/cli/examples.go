@@ -72,6 +72,7 @@ var examples = map[string][]string{
 	"nexus cell remove":  {"nexus cell remove east"},
 	"nexus cell discard": {"nexus cell discard east t7 t9 --yes"},
 	"nexus cell leave":   {"nexus cell leave --addr 10.0.1.1:15474 --key-file east/operator.key"},
+	"nexus cell moves":   {"nexus cell moves"},
 
 	"nexus upgrade":          {"nexus upgrade check --wait 5m", "nexus upgrade finalize"},
 	"nexus upgrade check":    {"nexus upgrade check --addr 127.0.0.1:15474,127.0.0.1:15484,127.0.0.1:15494 --wait 5m"},
@@ -82,7 +83,7 @@ var examples = map[string][]string{
 	"nexus tenant":         {"nexus tenant create shop --plan pro", "nexus tenant ls"},
 	"nexus tenant ls":      {"nexus tenant ls -o json"},
 	"nexus tenant create":  {"nexus tenant create shop --plan pro", "nexus tenant create shop --cell eu"},
-	"nexus tenant move":    {"nexus tenant move shop --to east"},
+	"nexus tenant move":    {"nexus tenant move shop --to east", "nexus tenant move shop --cancel"},
 	"nexus tenant show":    {"nexus tenant show shop", "nexus tenant show t3"},
 	"nexus tenant set":     {"nexus tenant set shop --plan pro", "nexus tenant set shop --max-nodes 2000000 --max-relationships none"},
 	"nexus tenant top":     {"nexus tenant top", "nexus tenant top --sort share --limit 50", "nexus tenant top --sort id --all -o json"},
