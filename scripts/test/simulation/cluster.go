@@ -178,6 +178,10 @@ func recoverCell(s step) {
 	c.hosts = []*site.Host{survivor}
 	s.offline(id+"\n", "cluster", "recover", "--data", survivor.Dir)
 	loseUsage(s.world, c)
+	if s.hub != nil && s.level < command.LevelBounds { // the hub may refuse its reports otherwise (docs/UPGRADE.md)
+		startCluster(s.world, c)
+		finalize(s)
+	}
 	s.faults["crash"] = true
 	s.repair()
 }

@@ -36,10 +36,19 @@ func Run(h history.History, seek []string, dir string) (history.Report, error) {
 	if err != nil {
 		return report, fmt.Errorf("%w: %v: %s", err, failed, output)
 	}
-	if failed != nil && report.Failure == "" {
+	if failed != nil && report.Failure == "" && !leftOnlyFutures(string(output)) {
 		report.Failure = fmt.Sprintf("panic: %.600s (%v)", panicLine.Find(output), failed)
 	}
 	return report, errors.Join(os.WriteFile(filepath.Join(dir, "output.txt"), output, 0o600), os.RemoveAll(filepath.Join(dir, "data")))
+}
+
+// leftOnlyFutures reports whether a run ended well but for goroutines of stopped nodes that wait for hashicorp/raft. It leaves queued
+// futures unanswered at its shutdown, which ends a real process too.
+func leftOnlyFutures(output string) bool {
+	const blocked, inFuture = "synctest bubble 1]:\n", "github.com/hashicorp/raft.(*deferError).Error("
+	found := panicLine.FindAllString(output, -1)
+	return len(found) == 1 && strings.Contains(found[0], "main bubble goroutine has exited") &&
+		strings.Contains(output, blocked) && strings.Count(output, blocked) == strings.Count(output, blocked+inFuture)
 }
 
 var (
