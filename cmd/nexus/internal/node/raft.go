@@ -55,7 +55,7 @@ func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
 		PeerListen: c.Peer.Listen, PeerAdvertise: c.Peer.Advertise, HTTPAddress: httpAddress(c), TLS: files.identity,
 		GossipListen: c.Gossip.Listen, GossipKey: files.gossipKey, ClusterSecret: files.secret,
 		Bootstrap: c.Cluster.Bootstrap && files.operator != nil, Peers: c.Cluster.Peers, Join: c.Cluster.Join,
-		TimeoutFactor: c.TimeoutFactor, NoReadLease: !c.ReadLease, StallLimit: c.DiskStallLimit, Archives: n.archives,
+		TimeoutFactor: c.TimeoutFactor, NoReadLease: !c.ReadLease,
 		ResidentBytes: machine.Residency().ResidentBytes, Snapshots: machine.Snapshots(), BeforeStart: machine.BeforeStart, Pack: fsm.Pack,
 		TermStart: func(term uint64) []byte {
 			return mustEncode(&fsm.TermStart{Header: n.systemHeader(term), NodeID: files.identity.NodeID})
@@ -68,6 +68,7 @@ func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
 			n.env.Exit(refusal.ExitFailure)
 		},
 
+		StallLimit: c.DiskStallLimit, Archives: n.archives,
 		AllowsStableConversion: func() bool { return machine.FeatureLevel() >= command.LevelBounds },
 	}
 	if files.operator != nil {
