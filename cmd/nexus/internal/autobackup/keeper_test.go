@@ -241,6 +241,14 @@ func TestPrune_KeepsTwoBackupsWhateverTheirAge(t *testing.T) {
 	})
 }
 
+func TestPrune_WaitsForAJumpOfTheClocksToSettle(t *testing.T) {
+	inWorld(t, func(c *Config) { c.Retention, c.Archive = time.Second, false }, func(w *world) {
+		w.set(func() { w.jump = 24 * time.Hour })
+		time.Sleep(3*time.Hour + time.Minute)
+		w.wantBackups(4)
+	})
+}
+
 func TestParseSchedule(t *testing.T) {
 	last := time.Date(2027, 1, 31, 12, 0, 5, 0, time.FixedZone("", 3600)) // a Sunday
 	for text, want := range map[string]string{
