@@ -90,6 +90,7 @@ const (
 // The steps that reconcile a cell with the directory.
 const (
 	// StepDiverge tells an owner that Cell serves the tenant at Epoch. Its own cell and epoch say that the user has another tenant.
+	// It also keeps a departed copy whose target has lost it.
 	StepDiverge StepKind = iota + 20
 	// StepDrop deletes a diverged copy.
 	StepDrop
@@ -127,7 +128,7 @@ func (r Residence) After(s Step) (Residence, error) {
 		r.Phase, r.Target, r.Attempts, r.Failure = PhaseResident, 0, r.Attempts+1, s.Text
 	case k == StepPurge && p == PhaseDeparted && running:
 		r.Phase = PhaseGone
-	case k == StepDiverge && p.Owns() && s.Epoch >= r.Epoch && s.Cell != 0:
+	case k == StepDiverge && p <= PhaseDeparted && s.Epoch >= r.Epoch && s.Cell != 0:
 		r = Residence{Phase: PhaseDiverged, Epoch: s.Epoch, Owner: s.Cell, Move: max(r.Move, s.Epoch)}
 	case k == StepDrop && p == PhaseDiverged:
 		r.Phase = PhaseGone

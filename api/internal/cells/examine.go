@@ -38,6 +38,12 @@ func placementOf(p *fsm.Placement) placement {
 	return placement{At: p.Location, Attempt: tenancy.Location{Tenant: p.Tenant, Cell: p.Target, Epoch: p.Move}, RevisionMs: p.RevisionMs, Named: len(p.Routes) > 0}
 }
 
+func hasData(p *fsm.Placement) bool {
+	deleted := p.RevisionMs != 0 && len(p.Routes) == 0
+	onlyPlaced := p.RevisionMs == 0 && len(p.Routes) > 0 && p.Epoch == 1 && p.Target == 0
+	return !deleted && !onlyPlaced
+}
+
 // checkFor is check, except that a restored home may ask itself as soon as all cells have published.
 func (d *directory) checkFor(from tenancy.CellID, tenants int) error {
 	if _, err := d.check(tenants); err != nil && (err != errIncomplete || from != tenancy.HomeCell) {
@@ -94,9 +100,7 @@ func (d *directory) holdings(_ context.Context, from tenancy.CellID, after uint6
 	}
 	scanned := 0
 	err = d.machine.Directory().Scan(after, func(p *fsm.Placement) bool {
-		deleted := p.RevisionMs != 0 && len(p.Routes) == 0
-		onlyPlaced := p.RevisionMs == 0 && len(p.Routes) > 0 && p.Epoch == 1 && p.Target == 0
-		if scanned++; p.Cell == from && !deleted && !onlyPlaced {
+		if scanned++; p.Cell == from && hasData(p) {
 			page.Tenants = append(page.Tenants, placementOf(p))
 		}
 		page.Last, page.More = p.Tenant.Number(), scanned == holdingsScanned

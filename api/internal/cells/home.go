@@ -49,6 +49,8 @@ type Report struct {
 	Level              uint32
 }
 
+func (r *Report) ofEarlierRelease() bool { return r.OAuth == "" }
+
 // news is the home's answer to a report.
 type news struct {
 	Generation  string
@@ -111,7 +113,7 @@ func (h *home) serveHeartbeat(ctx context.Context, from tenancy.CellID, r Report
 	if err := h.checkHome(); err != nil {
 		return n, err
 	}
-	if last, _ := h.rooms.last(from); r.OAuth == "" && last != nil && last.Generation != r.Generation { // its release does not call recall
+	if last, _ := h.rooms.last(from); r.ofEarlierRelease() && last != nil && last.Generation != r.Generation { // it does not call recall
 		if err := h.recall(ctx, from, nil); err != nil {
 			return n, err
 		}

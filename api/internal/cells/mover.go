@@ -209,6 +209,10 @@ func (m *mover) settle(ctx context.Context, id tenancy.ID) {
 		if !active {
 			_, err := activate.call(ctx, m.links, to.Cell, to)
 			active = err == nil
+			if !active && m.cells().IsPublished(id) && (refusal.CodeOf(err) == refusal.NotFound || isRemoved(m.cells(), to.Cell)) {
+				// This is the last copy. It stays departed if the step fails.
+				_ = m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDiverge, Epoch: to.Epoch, Cell: to.Cell})
+			}
 		}
 		if !pause(ctx, purgeAfter, nil) {
 			return

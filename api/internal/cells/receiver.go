@@ -62,6 +62,9 @@ func newReceiver(c *Config, l *links, m *member, n *nodes) *receiver {
 	serveCommand(r, seal, r.verify)
 	write.serve(l, r.write)
 	activate.serve(l, func(ctx context.Context, from tenancy.CellID, attempt tenancy.Location) (none struct{}, err error) {
+		if r.cells().Member() && r.cells().LostAt(attempt.Tenant) != 0 {
+			return none, refusal.New(refusal.NotFound, "The target has lost tenant %s", attempt.Tenant)
+		}
 		if residence, _ := r.Machine.Registry().Residence(attempt.Tenant); residence.Epoch >= attempt.Epoch {
 			return none, nil
 		}

@@ -142,11 +142,7 @@ func TestCatchUp_ALeaderHasTheEntryOfItsSnapshot(t *testing.T) {
 }
 
 func TestCatchUp_AnArchiveHasNoGapAfterAnOutage(t *testing.T) {
-	// The compressor and decompressor of backups are shared, and would belong to the first bubble that uses them.
-	outside, written := apitest.Start(t, 1).Nodes[0], &bytes.Buffer{}
-	check(t, backup.Write(written, outside.Machine, tenancy.ID{}, time.Now))
-	check(t, (&backup.Restore{Put: func(_, _ []byte) error { return nil }}).Read(succeeded(backup.NewReader(written))))
-	outside.Stop(t)
+	startCompressors(t)
 	for _, setting := range []string{"backup.archive_dir", "backup.target"} {
 		t.Run(setting, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -179,4 +175,12 @@ func TestCatchUp_AnArchiveHasNoGapAfterAnOutage(t *testing.T) {
 			})
 		})
 	}
+}
+
+// startCompressors must precede a bubble with backups. Their compressors are shared, and would belong to the first one.
+func startCompressors(t *testing.T) {
+	outside, written := apitest.Start(t, 1).Nodes[0], &bytes.Buffer{}
+	check(t, backup.Write(written, outside.Machine, tenancy.ID{}, time.Now))
+	check(t, (&backup.Restore{Put: func(_, _ []byte) error { return nil }}).Read(succeeded(backup.NewReader(written))))
+	outside.Stop(t)
 }

@@ -31,6 +31,7 @@ func (s *service) wantNodes(key string, want int64) {
 
 // The home's state predates its only other cell, so it serves old copies, and gives that cell's users new tenants.
 func TestCells_KeepBothCopiesThatTookWrites(t *testing.T) {
+	startCompressors(t)
 	bubble.Test(t, func(t *testing.T) {
 		s := newService(t, 1)
 		home := s.cells[0]
@@ -151,4 +152,26 @@ func TestCells_ARecoveredCellPassesOnATenantThatCameAndWent(t *testing.T) {
 		east.recoverFrom(t, earlier)
 		west.must(t, key.Key, "CREATE ()")
 	})
+}
+
+func TestCells_TheSourceKeepsTheLastCopy(t *testing.T) {
+	startCompressors(t)
+	for _, fate := range []string{"recovered", "removed"} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			shop, key := s.tenantIn(home, "shop", "home")
+			home.must(t, key.Key, "CREATE ()")
+			earlier := east.copyOf(t)
+			resume := s.pauseAt("departed", func() { s.beginMove(shop.ID, east) })
+			east.Links.Isolate(east.Nodes[0].Name)
+			if resume(); fate == "removed" {
+				s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
+			} else {
+				east.recoverFrom(t, earlier)
+				east.Links.Heal(east.Nodes[0].Name)
+			}
+			time.Sleep(untilSilent)
+			s.says(home, "GET /cluster/doctor", "", `home keeps diverged copies`)
+			s.says(home, "GET /admin/tenants/"+shop.ID+"/export", "", `^200`, types.HeaderCell, "home")
+		})
+	}
 }
