@@ -3,6 +3,7 @@ package fsm
 import (
 	"fmt"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
@@ -34,6 +35,7 @@ type Ledger struct {
 	books     ordered.Map[uint64, *ledger.Book]
 	registry  *Registry
 	logTimeMs int64
+	level     uint32
 }
 
 var _ ledger.View = (*Ledger)(nil)
@@ -41,7 +43,7 @@ var _ ledger.View = (*Ledger)(nil)
 // Ledger returns the newest published state of the ledger.
 func (m *Machine) Ledger() *Ledger {
 	now := m.published.Load()
-	return &Ledger{cluster: now.ledger.cluster, books: now.ledger.books, registry: now.registry, logTimeMs: now.clock.settledMs()}
+	return &Ledger{cluster: now.ledger.cluster, books: now.ledger.books, registry: now.registry, logTimeMs: now.clock.settledMs(), level: now.cluster.featureLevel}
 }
 
 // Cluster implements ledger.View.
@@ -62,7 +64,7 @@ func (l *Ledger) Books(visit func(*ledger.Book) bool) {
 // Account implements ledger.View. A deleted user's tenant counts as suspended while its data is retained: the user may return,
 // and a node that has closed its lease gets no units for the rest of the month.
 func (l *Ledger) Account(id tenancy.ID) (*tenancy.Account, bool) {
-	account, found := ledgerAccount(l.registry.tenants, l.books, id)
+	account, found := ledgerAccount(l.registry.tenants, l.books, l.level, id)
 	if found && account.Status == tenancy.StatusDeleted {
 		if t, _ := l.registry.tenants.Get(id.Number()); !t.dropped() {
 			return suspended(*account), true
@@ -83,10 +85,15 @@ func (l *Ledger) StorageBytes(id tenancy.ID) uint64 { return l.registry.Usage(id
 func (l *Ledger) LogTimeMs() int64 { return l.logTimeMs }
 
 // ledgerAccount returns a tenant's account, unless the tenant is deleted and its ledger book is gone too.
-func ledgerAccount(tenants ordered.Map[uint64, *tenant], books ordered.Map[uint64, *ledger.Book], id tenancy.ID) (*tenancy.Account, bool) {
+func ledgerAccount(tenants ordered.Map[uint64, *tenant], books ordered.Map[uint64, *ledger.Book], level uint32, id tenancy.ID) (*tenancy.Account, bool) {
 	t, found := tenants.Get(id.Number())
 	if !found {
 		return nil, false
+	}
+	if t.phase() == tenancy.PhaseGone && t.account.UserID != "" && level >= command.LevelOneService {
+		if _, kept := books.Get(id.Number()); !kept { // the user's next tenant has it, so nodes must not report that usage again
+			return nil, false
+		}
 	}
 	if !t.phase().Serves() { // it gets no units, and what nodes report late is still billed
 		return suspended(*t.account), true
@@ -110,7 +117,7 @@ func (v ledgerView) Book(id tenancy.ID) *ledger.Book {
 }
 
 func (v ledgerView) Account(id tenancy.ID) (*tenancy.Account, bool) {
-	return ledgerAccount(v.tenants, v.ledger.books, id)
+	return ledgerAccount(v.tenants, v.ledger.books, v.cluster.featureLevel, id)
 }
 
 func (v ledgerView) StorageBytes(id tenancy.ID) uint64 {
