@@ -35,6 +35,17 @@ func (b *batch) hubLedger(c *hivehub.Change) {
 	}
 }
 
+// retryPeriods begins the months that HiveHub had named while log time was too far behind for them.
+func (b *batch) retryPeriods() {
+	for users := range slices.Chunk(b.state.hub.users.Values(), hivehub.MaxChangeRows) {
+		rows := make([]hivehub.UserRow, len(users))
+		for i, user := range users {
+			rows[i] = user.row
+		}
+		b.hubLedger(&hivehub.Change{Users: rows})
+	}
+}
+
 // periodChanges returns the billing period changes that the users' rows cause for their tenants, sorted by tenant.
 func (b *batch) periodChanges(rows []hivehub.UserRow) []ledger.Rollover {
 	var turns []ledger.Rollover

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/clustertime"
+	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // maxLogTimeAdvanceMs is the most that one command may advance log time until cluster time begins.
@@ -90,9 +91,13 @@ func (b *batch) readClocks(entry []byte) {
 }
 
 func (b *batch) timeMoved(back clustertime.Rewind) {
+	before := b.state.clock.logTimeMs
 	b.state.clock.logTimeMs = b.state.clock.time.NowMs
 	if b.nowMs = b.state.clock.logTimeMs; back.ToMs != 0 {
 		b.redate(back)
+	}
+	if b.nowMs-before > clustertime.ProvisionalMs && ledger.PeriodOf(b.nowMs) > ledger.PeriodOf(before) {
+		b.retryPeriods()
 	}
 }
 

@@ -150,3 +150,18 @@ func TestTime_OnlyTheHubEndsAMonthDuringAJump(t *testing.T) {
 		}
 	}
 }
+
+func TestTime_BeginsAMonthThatLogTimeHadRefused(t *testing.T) {
+	r, row := newRig(t), userRow("u", 1, tenancy.StatusActive)
+	r.hub(users(row))
+	account, _ := r.account("u")
+	r.timeMs += 120 * dayMs
+	row.Period = ledger.PeriodOf(r.timeMs).String()
+	r.hub(users(row))
+	for _, atMs := range []int64{testTimeMs, r.timeMs} {
+		if got := (&batch{state: r.m.state}).currentPeriod(account.ID); got != ledger.PeriodOf(atMs) {
+			t.Errorf("the month is %s, want %s", got, ledger.PeriodOf(atMs))
+		}
+		r.pass(0, 0)
+	}
+}
