@@ -38,8 +38,8 @@ type ArchiverConfig struct {
 		FirstIndex() (uint64, error)
 		Entries(first, last uint64, visit func(*fsm.Entry) error) error
 	}
-	// Now is the time by which files expire; nil stands for time.Now.
-	Now    func() time.Time
+	// Clock has the time by which files expire; nil stands for the host's.
+	Clock  interface{ SettledTime() time.Time }
 	Logger *slog.Logger
 }
 
@@ -244,8 +244,8 @@ func (a *Archiver) openFile(archive Archive, first uint64) (err error) {
 // prune deletes this node's files that are older than the retention.
 func (a *Archiver) prune(archive Archive) error {
 	now := time.Now()
-	if a.config.Now != nil {
-		now = a.config.Now()
+	if a.config.Clock != nil {
+		now = a.config.Clock.SettledTime()
 	}
 	list, err := archive.segments()
 	for _, s := range list {

@@ -39,10 +39,14 @@ func TestArchiver_TellsWhileItCannotWrite(t *testing.T) {
 	}
 }
 
+type setClock struct{ now *time.Time }
+
+func (c setClock) SettledTime() time.Time { return *c.now }
+
 func TestArchiver_PrunesByTheGivenTime(t *testing.T) {
 	folder, log, now := t.TempDir(), span{1, 10}, time.Now().Add(-time.Hour)
 	archive := ArchiveOf(folder, "c", 0)
-	a := NewArchiver(ArchiverConfig{Folder: folder, NodeID: "a", Machine: log, Log: log, Now: func() time.Time { return now }, Logger: slog.New(slog.DiscardHandler)})
+	a := NewArchiver(ArchiverConfig{Folder: folder, NodeID: "a", Machine: log, Log: log, Clock: setClock{&now}, Logger: slog.New(slog.DiscardHandler)})
 	defer a.closeFile()
 	must(0, a.step())
 	for _, want := range []int{1, 0} {

@@ -56,7 +56,7 @@ func (n *Node) runBackups(ctx context.Context, settings config.Backup) {
 	if settings.ArchiveDir != "" {
 		archiver := backup.NewArchiver(backup.ArchiverConfig{
 			Folder: settings.ArchiveDir, Retention: settings.ArchiveRetention, NodeID: n.raft.Self().ID, Machine: n.machine, Log: n.raft, Logger: n.logger,
-			Now: backedNode{n}.SettledTime,
+			Clock: backedNode{n},
 		})
 		monitor.WatchArchive(archiver)
 		defer monitor.WatchArchive(nil)
