@@ -80,6 +80,13 @@ func restoreCell(s step) {
 	b := choose(s, "backup", filter(s.backups, func(b *backup) bool { return b.complete && slices.Contains(s.cells, b.cell) })...)
 	c, isHome := b.cell, b.cell == s.cells[0]
 	s.need(b.advertised(s.world))
+	if s.hub != nil && s.hub.published { // a suspension since the backup counts again only while the hub answers about another user
+		suspended := func(t *tenant) bool { return t.user != "" && t.cell == c && t.Status != model.Active }
+		confirms := func(t *tenant) bool {
+			return t.user != "" && t.works() && (t.cell != c || b.accounts[t].Status == model.Active)
+		}
+		s.need(!slices.ContainsFunc(s.tenants, suspended) || slices.ContainsFunc(s.tenants, confirms))
+	}
 	checkUsage(s.world)
 	c.destroy()
 	restored := createCluster(s, c.name, choose(s, "nodes", 1, 1, 3), b.restoreCommand()...)
