@@ -45,7 +45,7 @@ func (f waitingFS) Remove(name string) error { return f.plain.Remove(name) }
 // RemoveAll implements vfs.FS.
 func (f waitingFS) RemoveAll(name string) error { return f.plain.RemoveAll(name) }
 
-// governor limits the disk space and the speed of compactions. Pebble runs one that writes at a time.
+// governor limits the disk space and the speed of compactions. Pebble runs one that writes at a time, rarely two.
 type governor struct {
 	room    func() bool
 	store   atomic.Pointer[Store] // nil until it is open
@@ -62,13 +62,13 @@ type purgeStep struct {
 	cancel context.CancelCauseFunc
 }
 
-// compaction is the state of the running compaction. Its writes do not overlap.
+// compaction is the state of the running compaction. Two that start together share it.
 type compaction struct {
 	inputs    []tableSpan
-	unchecked int
+	unchecked atomic.Int64
 	paced     bool
-	resumed   time.Time
-	cancelled bool
+	resumed   atomic.Pointer[time.Time]
+	cancelled atomic.Bool
 }
 
 // govern makes the compactions of a store obey g.
@@ -83,7 +83,8 @@ func govern(p *pebble.Options, g *governor) {
 			return
 		}
 		step := g.step.Load()
-		c := &compaction{paced: step != nil && step.paced, resumed: time.Now()}
+		c := &compaction{paced: step != nil && step.paced}
+		c.resumed.Store(new(time.Now()))
 		for _, level := range info.Input {
 			for _, t := range level.Tables {
 				span := spanOf(level.Level, t)
@@ -104,15 +105,15 @@ func govern(p *pebble.Options, g *governor) {
 // admit returns an error if the running compaction must not write more.
 func (g *governor) admit(c *compaction, sizeBytes int) error {
 	if c.paced {
-		if worked := time.Since(c.resumed); worked >= workSlice {
+		if worked := time.Since(*c.resumed.Load()); worked >= workSlice {
 			g.sleep(min(restFactor*worked, maxRest))
-			c.resumed = time.Now()
+			c.resumed.Store(new(time.Now()))
 		}
 	}
-	if c.unchecked += sizeBytes; c.unchecked < roomCheckBytes || g.room == nil {
+	if c.unchecked.Add(int64(sizeBytes)) < roomCheckBytes || g.room == nil {
 		return nil
 	}
-	c.unchecked = 0
+	c.unchecked.Store(0)
 	for range roomTries {
 		if g.room() {
 			return nil
@@ -127,8 +128,7 @@ func (g *governor) explain(c *compaction, err error) error {
 	if g.room == nil || !errors.Is(err, syscall.ENOSPC) {
 		return err
 	}
-	if !c.cancelled {
-		c.cancelled = true
+	if !c.cancelled.Swap(true) {
 		g.starvedUntil.Store(new(time.Now().Add(starvedPause)))
 		if step := g.step.Load(); step != nil {
 			step.cancel(errNoRoom)
