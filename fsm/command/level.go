@@ -49,7 +49,9 @@ const (
 	LevelClusterTime = 18
 	// LevelOneService changes how cells treat lost, diverged and retained tenants, and their usage (docs/specs/commands.md).
 	LevelOneService = 19
+	// LevelLargeBatches raises the limits on indexes and on the size of a message (docs/specs/commands.md).
+	LevelLargeBatches = 20
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelOneService
+	FeatureLevel = LevelLargeBatches
 )
