@@ -78,7 +78,7 @@ func (d *directory) examine(_ context.Context, from tenancy.CellID, copies []own
 	return list, nil
 }
 
-// superseded reports whether another tenant is served to the user of a copy.
+// superseded reports whether the user of a copy has another tenant, which may be lost.
 func (d *directory) superseded(c ownCopy) (bool, error) {
 	if c.User == "" {
 		return false, nil
@@ -91,7 +91,7 @@ func (d *directory) superseded(c ownCopy) (bool, error) {
 		return false, &fsm.LevelError{What: "at the home, two tenants of one user", Needs: command.LevelOneService, Has: level}
 	}
 	p, err := d.machine.Directory().Placement(holder)
-	return p.RevisionMs != 0 && !isRemoved(d.machine.Registry().Cells(), p.Cell), err
+	return hasData(&p) && !isRemoved(d.machine.Registry().Cells(), p.Cell), err
 }
 
 func (d *directory) holdings(_ context.Context, from tenancy.CellID, after uint64) (page holdingsPage, err error) {

@@ -214,6 +214,8 @@ func (p *Placer) placeAll(ctx context.Context, users []hivehub.UserRow, position
 		case found[k].Cell != registry.Cells().Self, registry.Cells().LostAt(found[k].Tenant) != 0,
 			known && !residence.Phase.Owns() && residence.Epoch >= found[k].Epoch:
 			hosts[i] = hivehub.HostedElsewhere
+		case found[k].Cell == tenancy.HomeCell && found[k].Epoch > 1 && residence.Phase.Left(): // it has had data, and is about to be marked lost
+			hosts[i] = hivehub.HostUndecided
 		default:
 			hosts[i] = hivehub.HostedHere
 			note.Reservations = append(note.Reservations, fsm.Reservation{Route: names[k].route(), Location: found[k]})

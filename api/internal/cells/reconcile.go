@@ -24,6 +24,7 @@ const (
 	relocate            // take the directory's location, which deletes the copy unless that is this cell
 	takeBack            // keep serving, under a new epoch
 	diverge             // stop serving, and keep the copy if it was written
+	purge               // delete a departed copy, which leaves the tenant lost
 )
 
 // copyState is what a correction depends on, besides the directory.
@@ -42,6 +43,8 @@ func (c copyState) correction(p placement) correction {
 		return keep
 	case !c.Phase.Owns() && !(newer && c.restored): // the move decides
 		return keep
+	case c.Phase == tenancy.PhaseDeparted && p.At.Cell == c.self: // the tenant came back after the backup
+		return purge
 	case !c.Phase.Owns():
 		return relocate
 	case p.Superseded:
@@ -166,6 +169,8 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 		if _, err = m.step(ctx, id, step); errors.Is(err, tenancy.ErrStep) { // the backup has only a part of a tenant that arrived later
 			_, err = m.step(ctx, id, tenancy.Step{Kind: tenancy.StepDiscard, Epoch: c.Move})
 		}
+	case purge:
+		_, err = m.step(ctx, id, tenancy.Step{Kind: tenancy.StepPurge, Epoch: c.Move})
 	case diverge:
 		if step.Kind = tenancy.StepDiverge; p.At.Epoch <= c.Epoch {
 			step.Epoch, step.Cell = c.Epoch, c.self

@@ -6,8 +6,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// The model of "Reconciling" in docs/specs/cells.md: one tenant, three cells, one backup and its restore. Moves are atomic here;
-// TestResidence_Model has their steps. A restored home may serve before any cell has published, as if it knew of none.
+// The model of "Reconciling" in docs/specs/cells.md: one tenant, three cells, one backup and its restore. Moves are atomic here,
+// but for the purge; TestResidence_Model has their steps. A restored home may serve before any cell has published, as if it knew of none.
 
 type modelCopy struct {
 	tenancy.Residence
@@ -39,6 +39,12 @@ func (m *restoreModel) publish(id tenancy.CellID) {
 	}
 }
 
+func (m *restoreModel) purge(id tenancy.CellID) {
+	if c := &m.cells[id]; !c.unconfirmed {
+		c.Residence, _ = c.After(tenancy.Step{Kind: tenancy.StepPurge, Epoch: c.Move})
+	}
+}
+
 func (m *restoreModel) compare(id tenancy.CellID) {
 	c := &m.cells[id]
 	step := tenancy.Step{Epoch: m.at.Epoch, Cell: m.at.Cell}
@@ -47,6 +53,8 @@ func (m *restoreModel) compare(id tenancy.CellID) {
 		if step.Kind = tenancy.StepRelocate; step.Cell == id {
 			step.Cell = 0
 		}
+	case purge:
+		step = tenancy.Step{Kind: tenancy.StepPurge, Epoch: c.Move}
 	case diverge:
 		step.Kind = tenancy.StepDiverge
 	}
@@ -65,7 +73,7 @@ func (m *restoreModel) move(from, to tenancy.CellID) {
 		return
 	}
 	m.cells[to] = modelCopy{Residence: tenancy.Residence{Epoch: epoch, Move: epoch}, writes: m.cells[from].writes, written: true}
-	m.cells[from] = modelCopy{Residence: tenancy.Residence{Phase: tenancy.PhaseGone, Epoch: epoch, Owner: to, Move: epoch}}
+	m.cells[from] = modelCopy{Residence: tenancy.Residence{Phase: tenancy.PhaseDeparted, Epoch: epoch, Owner: to, Move: epoch}}
 	m.granted, m.moves = epoch, m.moves+1
 }
 
@@ -79,6 +87,7 @@ func (m restoreModel) successors() (next []restoreModel) {
 	for id := tenancy.CellID(1); id <= 3; id++ {
 		try(true, func(m *restoreModel) { m.publish(id) })
 		try(true, func(m *restoreModel) { m.compare(id) })
+		try(true, func(m *restoreModel) { m.purge(id) })
 		try(m.serves(id) && m.lastWrite < 4, func(m *restoreModel) {
 			m.lastWrite = max(1, 2*m.lastWrite)
 			m.cells[id].writes, m.cells[id].written, m.owed = m.cells[id].writes|m.lastWrite, true, m.owed|m.lastWrite
@@ -109,9 +118,14 @@ func TestReconcile_Model(t *testing.T) {
 				seen[next], open = true, append(open, next)
 			}
 		}
-		for _, phase := range []func(tenancy.CellID){m.publish, m.compare} {
+		for _, phase := range []func(tenancy.CellID){m.publish, m.purge, m.compare} {
 			for id := tenancy.CellID(1); id <= 3; id++ {
 				phase(id)
+			}
+		}
+		for id, c := range open[0].cells {
+			if !c.Phase.Owns() && m.cells[id].Phase.Owns() {
+				t.Fatalf("cell %d serves a copy that it had passed on: %+v\nafter %+v", id, m, open[0])
 			}
 		}
 		answering, kept := 0, uint8(0)
