@@ -157,6 +157,7 @@ func changePlan(s step) {
 		plan = choose(s, "plan", model.Free, model.Pro, model.Pro)
 	}
 	plan.Nodes = choose(s, "nodes", 10, 50, 5000)
+	s.need(plan.Name != model.Free.Name || !lostFreeQuota(s.world, t))
 	if t.user != "" {
 		t.Plan = plan
 		s.hub.change(t, object{"plan": plan.Name, "quota": object{"max_nodes": plan.Nodes}})

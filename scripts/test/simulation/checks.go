@@ -15,6 +15,9 @@ import (
 // recoveryTime is how long a service may take to become sound after its faults have ended.
 const recoveryTime = 2 * time.Minute
 
+// longestJump is the lag beyond which cluster time needs the operator's repair (docs/specs/time.md).
+const longestJump = 366 * 24 * time.Hour
+
 // complaints returns what the doctor at a node finds, but for warnings that are true of a sound simulation.
 func complaints(w *world, c *cell, h *site.Host) (found []string) {
 	r := w.call(h, w.operator, "GET /cluster/doctor", nil)
@@ -50,6 +53,10 @@ func awaitSound(w *world) {
 			}
 			found := strings.Join(complaints(w, c, w.next(c.hosts)), "; ")
 			w.logf("the doctor of %s finds %q", c, found)
+			if w.report.Stopped > longestJump && strings.Contains(found, "does not follow so far by itself") {
+				w.at(c.hosts...).try("cluster", "repair-time", "--yes")
+				loseUsage(w, c) // of the months that are not kept
+			}
 			return found
 		})
 	}

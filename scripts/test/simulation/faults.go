@@ -112,14 +112,20 @@ func passDays(s step) {
 	s.faults["crash"] = true
 	s.repair()
 	if s.level >= command.LevelClusterTime { // below it, log time lags
-		repairTime(s) // an hour of running nodes would take minutes
+		setClusterTime(s) // an hour of running nodes would take minutes
 		checkMonth(s.world)
 	}
 	checkErasure(s.world)
 }
 
 func repairTime(s step) {
-	s.repair()
+	if s.repair(); s.report.Stopped > 0 { // cluster time may lag by months, whose usage is not kept beyond the repair
+		checkUsage(s.world)
+	}
+	setClusterTime(s)
+}
+
+func setClusterTime(s step) {
 	for _, c := range s.cells {
 		s.at(c.hosts...).must("cluster", "repair-time", "--yes")
 	}

@@ -21,6 +21,18 @@ func loseUsage(w *world, c *cell) {
 	}
 }
 
+// lostFreeQuota reports whether a tenant's lost units alone would use up a month of the free plan. They count against any
+// limit (docs/specs/ledger.md), and one grant of a larger plan can be that large.
+func lostFreeQuota(w *world, t *tenant) bool {
+	const freeRequests, freeWrites = 100_000, 20_000
+	result := w.at().try("tenant", "usage", t.argument())
+	if result.Exit != 0 {
+		return false
+	}
+	totals := decode[types.Usage](w, result.Out).Totals
+	return totals.UnknownUnits >= freeRequests || totals.UnknownWrites >= freeWrites
+}
+
 // shownUsage returns the sum of all months that "tenant usage" has shown. The month before the current one must be kept.
 func shownUsage(w *world, t *tenant) (total model.Usage) {
 	shown := map[string]model.Usage{}
