@@ -152,7 +152,7 @@ func importPiece(on *graph.Graph, draft *graph.Draft, piece *ImportPiece) error 
 	}
 	var limit *graph.LimitError
 	switch err := draft.Replay(piece.Changes); {
-	case errors.Is(err, graph.ErrBuilding), errors.As(err, &limit), err != nil && draft.HandOutFailed():
+	case errors.Is(err, graph.ErrBuilding), errors.As(err, &limit), errors.As(err, new(*fsm.LevelError)), err != nil && draft.HandOutFailed():
 		return err
 	case err != nil:
 		return refusal.New(refusal.BadRequest, "The chunk cannot be applied: %s", err)

@@ -138,23 +138,12 @@ func applyBuilt(in Input) (*Output, error) {
 			out.log.relationships = append(out.log.relationships, o.id)
 		case opFreeName, opRaiseIDs:
 		default:
-			out.log.schema = schemaDifference(in.Graph, in.Built)
+			if out.log.schema == nil {
+				out.log.schema = schemaDifference(in.Graph, in.Built)
+			}
 		}
 	}
 	return out, nil
-}
-
-// schemaDifference returns the ids of all indexes and constraints of both versions.
-func schemaDifference(a, b *Graph) (ids []uint64) {
-	for _, g := range []*Graph{a, b} {
-		for _, x := range g.schema.indexes {
-			ids = append(ids, x.definition.ID)
-		}
-		for _, c := range g.schema.constraints {
-			ids = append(ids, c.ID)
-		}
-	}
-	return ids
 }
 
 // WriteTo writes the changed records, names and the meta record. It may be called once.

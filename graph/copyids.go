@@ -41,7 +41,7 @@ func (c *Copy) lastIDs() copyPhase {
 			return true, c.skipNodeIDs(d, last.NextNode)
 		case next.NextRelationship < last.NextRelationship:
 			return true, c.skipRelationshipIDs(d, last.NextRelationship)
-		case next.NextSchema < last.NextSchema && len(d.m.g.schema.indexes)+len(d.m.g.schema.constraints) < MaxSchema:
+		case next.NextSchema < last.NextSchema && d.m.g.schema.len()+len(d.m.g.schema.defined().constraints) < MaxSchema:
 			return true, skipSchemaIDs(d, last.NextSchema, placeholderIndex(0))
 		}
 		return false, nil

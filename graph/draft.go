@@ -30,6 +30,8 @@ type DraftLimits struct {
 	// NoNewAnalyzers is the same for copying a full-text index with version 2 of the analysers. While it is set, new indexes
 	// get the legacy ones.
 	NoNewAnalyzers error
+	// NoLargeSchema is the same for exceeding MaxSchema.
+	NoLargeSchema error
 	// RaisesIDs allows the operation with which a Copy skips the ids of what was deleted.
 	RaisesIDs bool
 }

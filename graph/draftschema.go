@@ -1,6 +1,9 @@
 package graph
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // CreateIndex creates an index. Without a name it gets one derived from its definition. The result includes id,
 // name and state. The storage size of the entries is computed now; the entries themselves are built later (Build).
@@ -26,7 +29,7 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if err := checkNameBytes(definition.Name, definition.LabelsOrTypes, definition.Properties); err != nil {
 		return IndexDefinition{}, err
 	}
-	if err := d.m.g.checkIndex(&definition); err != nil {
+	if err := cmp.Or(d.m.g.checkIndex(&definition), d.checkSchemaLevel()); err != nil {
 		return IndexDefinition{}, err
 	}
 	bytes := uint64(0)
@@ -42,7 +45,7 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if err := d.defineIndex(&definition, bytes); err != nil {
 		return IndexDefinition{}, err
 	}
-	x := d.m.g.schema.indexes[d.m.g.schema.index(definition.Name)]
+	x := d.m.g.schema.at(d.m.g.schema.index(definition.Name))
 	definition = x.definition
 	definition.State, definition.Percent = x.state()
 	return definition, nil
@@ -61,7 +64,7 @@ func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDef
 	if err := checkNameBytes(definition.Name, []string{definition.LabelOrType}, definition.Properties); err != nil {
 		return ConstraintDefinition{}, err
 	}
-	if err := d.m.g.checkConstraint(&definition); err != nil {
+	if err := cmp.Or(d.m.g.checkConstraint(&definition), d.checkSchemaLevel()); err != nil {
 		return ConstraintDefinition{}, err
 	}
 	if err := d.m.validate(&definition); err != nil {
@@ -80,11 +83,18 @@ func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDef
 	}
 	s := &d.m.g.schema
 	if built != nil {
-		owned := s.ownIndex(s.index(index.Name), d.m.g.token)
-		owned.entries, owned.distinct, owned.progress = built.entries, built.distinct, nil
-		d.m.cost.built(d.m.g.indexBytes(owned))
+		s.complete(s.index(index.Name), built, d.m.g.token)
+		d.m.cost.built(built.builtBytes())
 	}
-	return s.constraints[s.constraint(definition.Name)], nil
+	return *s.constraint(definition.Name), nil
+}
+
+// checkSchemaLevel refuses another index or constraint if an earlier release could not apply it.
+func (d *Draft) checkSchemaLevel() error {
+	if s := &d.m.g.schema; s.len()+len(s.defined().constraints) >= MaxSchema-1 {
+		return d.limits.NoLargeSchema
+	}
+	return nil
 }
 
 // checkNameBytes checks the length of the names in a definition. Apply does not check it, because everything in the log
@@ -160,8 +170,8 @@ func (d *Draft) DropIndex(name string) error { return d.drop(opDropIndex, name, 
 // DropConstraint drops a constraint and, if it has one, its index.
 func (d *Draft) DropConstraint(name string) error {
 	index := ""
-	if i := d.m.g.schema.constraint(name); i >= 0 {
-		index = d.m.g.schema.constraints[i].OwnedIndex
+	if c := d.m.g.schema.constraint(name); c != nil {
+		index = c.OwnedIndex
 	}
 	return d.drop(opDropConstraint, name, index)
 }
@@ -170,7 +180,7 @@ func (d *Draft) drop(code byte, name, index string) error {
 	strings := len(d.table.strings)
 	o := d.begin(code, 0)
 	if i := d.m.g.schema.index(index); i >= 0 {
-		o.bytes = d.m.g.schema.indexes[i].bytes
+		o.bytes = d.m.g.schema.at(i).bytes
 	}
 	d.nameLabels([]string{name})
 	_, err := d.run(o, strings)

@@ -43,7 +43,7 @@ type LimitError struct {
 	Found uint64
 }
 
-// LimitNameBytes is the one limit that cannot be avoided by splitting a write.
+// LimitNameBytes is the Limit of a *LimitError about the length of a name.
 const LimitNameBytes = "name bytes"
 
 func (e *LimitError) Error() string {

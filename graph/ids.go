@@ -87,5 +87,5 @@ const (
 	MaxRecordBytes   = 2 << 20
 	MaxNames         = 65_536
 	MaxNameBytes     = 16 << 10
-	MaxSchema        = 1_000 // indexes and constraints together
+	MaxSchema        = 1_000 // indexes and constraints together, with DraftLimits.NoLargeSchema
 )

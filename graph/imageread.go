@@ -61,6 +61,7 @@ func LoadImage(image io.Reader, r Reader, maxMemoryBytes uint64) (*Graph, error)
 	g.meta = meta
 	g.compact()
 	g.leaveSearches()
+	g.schema.endLoad()
 	return g, nil
 }
 

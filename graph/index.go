@@ -106,16 +106,6 @@ func (x *Index) coversNode(record []byte) bool {
 
 func (x *Index) coversType(t Type) bool { return x.covers(RelationshipEntity, uint32(t)) }
 
-// indexesOfType returns all indexes if one of them covers a type, else nil.
-func (g *Graph) indexesOfType(t Type) []*Index {
-	for _, x := range g.schema.indexes {
-		if x.definition.Entity == RelationshipEntity && x.coversType(t) {
-			return g.schema.indexes
-		}
-	}
-	return nil
-}
-
 // covers reports whether the index covers the entities with a label or type, given by its interned id.
 func (x *Index) covers(entity EntityKind, name uint32) bool {
 	return x.definition.Entity == entity && slices.Contains(x.names, name)

@@ -36,19 +36,20 @@ const (
 
 // Unbuilt reports whether one of the needed indexes is incomplete.
 func (g *Graph) Unbuilt(need IndexNeed) bool {
-	return slices.ContainsFunc(g.schema.indexes, func(x *Index) bool {
-		return x.awaited() && (x.constraint != "" || need == NeedAll || need == NeedRanges && x.searched == nil)
-	})
+	for x := range g.schema.unbuilt {
+		if x.awaited() && (x.constraint != "" || need == NeedAll || need == NeedRanges && x.searched == nil) {
+			return true
+		}
+	}
+	return false
 }
 
 // UnbuiltMark identifies the set of incomplete indexes: 0 if there are none. For versions with the same schema,
 // different sets have different marks, except for hash collisions.
 func (g *Graph) UnbuiltMark() uint64 {
 	mark := uint64(0)
-	for _, x := range g.schema.indexes {
-		if !x.whole() {
-			mark = (mark ^ (x.definition.ID + 1)) * 0x9e3779b97f4a7c15
-		}
+	for x := range g.schema.unbuilt {
+		mark = (mark ^ (x.definition.ID + 1)) * 0x9e3779b97f4a7c15
 	}
 	return mark
 }
@@ -56,7 +57,7 @@ func (g *Graph) UnbuiltMark() uint64 {
 // NewBuild returns a build of the incomplete indexes of a version, or nil if there are none.
 func NewBuild(g *Graph) *Build {
 	b := &Build{at: g, token: g.token + 1}
-	for _, x := range g.schema.indexes {
+	for x := range g.schema.unbuilt {
 		if x.awaited() {
 			b.indexes = append(b.indexes, &Index{
 				token: b.token, definition: x.definition, constraint: x.constraint, names: x.names, keys: x.keys, progress: x.progress,
@@ -186,21 +187,18 @@ func (b *Build) move(x *Index, id uint64, had []byte, wasCovered bool, has []byt
 // entries is not the one in the log.
 func (b *Build) Install() (*Graph, error) {
 	g := *b.at
-	g.token = max(g.token, b.token)
-	g.schema.token = 0 // owned by no mutation
-	g.schema.indexes = slices.Clone(g.schema.indexes)
-	for i, there := range g.schema.indexes {
-		at := slices.IndexFunc(b.indexes, func(x *Index) bool { return x.definition.ID == there.definition.ID })
-		if at < 0 || there.whole() {
+	g.token = max(g.token, b.token) + 1
+	for _, x := range b.indexes {
+		i := g.schema.position(x.definition.ID)
+		if i < 0 || g.schema.at(i).whole() {
 			continue
 		}
-		x := b.indexes[at]
-		if x.bytes != there.bytes {
+		if there := g.schema.at(i); x.bytes != there.bytes {
 			return nil, &MismatchError{
 				What: "size of index " + x.definition.Name, Stored: fmt.Sprint(there.bytes), Computed: fmt.Sprint(x.bytes),
 			}
 		}
-		g.schema.indexes[i] = x
+		g.schema.complete(i, x, g.token)
 	}
 	return &g, nil
 }
@@ -210,10 +208,7 @@ func (b *Build) Install() (*Graph, error) {
 // versions do not share.
 func CarryIndexes(from, to *Graph) *Graph {
 	b := &Build{at: from, token: from.token + 1}
-	for _, x := range to.schema.indexes {
-		if x.whole() {
-			continue
-		}
+	for x := range to.schema.unbuilt {
 		if there := from.indexOf(x.definition.ID); there != nil && there.whole() {
 			owned := *there
 			owned.token = b.token

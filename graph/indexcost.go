@@ -1,6 +1,6 @@
 package graph
 
-// One operation can change an entry in each of a thousand indexes, so its size says little about the memory and time that it
+// One operation can change an entry in thousands of indexes, so its size says little about the memory and time that it
 // takes. A draft estimates the entries before it builds them, and checks the estimate against its limits.
 
 const (
@@ -48,14 +48,15 @@ func (x *Index) entryMemory(properties []byte, covered bool) uint64 {
 	return size + entryOverheadBytes
 }
 
-// reserveEntries is called before an entity's properties change. covers says whether an index covers it before and after.
+// reserveEntries is called before an entity's properties change. covers says whether one of the indexes covers it before and after.
 // Only drafts have limits: everything in the log must be applied.
-func (m *mutation) reserveEntries(had, has []byte, covers func(x *Index) (was, is bool)) error {
+func (m *mutation) reserveEntries(indexes []int, had, has []byte, covers func(x *Index) (was, is bool)) error {
 	if !m.decides {
 		return nil
 	}
 	var added, removed uint64
-	for _, x := range m.g.schema.indexes {
+	for _, i := range indexes {
+		x := m.g.schema.at(i)
 		if was, is := covers(x); was != is || is && !sameProperties(x.keys, had, has) {
 			added, removed = added+x.entryMemory(has, is), removed+x.entryMemory(had, was)
 		}
@@ -74,7 +75,7 @@ func (m *mutation) reserveEntries(had, has []byte, covers func(x *Index) (was, i
 }
 
 func (m *mutation) reserveNodeEntries(old, record []byte) error {
-	if !m.decides || len(m.g.schema.indexes) == 0 {
+	if !m.decides || m.g.schema.len() == 0 {
 		return nil
 	}
 	var had, has []byte
@@ -84,7 +85,7 @@ func (m *mutation) reserveNodeEntries(old, record []byte) error {
 	if record != nil {
 		has = nodeProperties(record)
 	}
-	return m.reserveEntries(had, has, func(x *Index) (was, is bool) { return x.coversNode(old), x.coversNode(record) })
+	return m.reserveEntries(m.g.schema.onNode(old, record), had, has, func(x *Index) (was, is bool) { return x.coversNode(old), x.coversNode(record) })
 }
 
 // built counts the index of a new constraint. The largest one is left out: it is no larger than the data, and a constraint

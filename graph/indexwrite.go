@@ -14,7 +14,7 @@ func (m *mutation) moveEntry(i int, id uint64, had []byte, wasCovered bool, has 
 	if !wasCovered && !covered {
 		return
 	}
-	x := m.g.schema.indexes[i]
+	x := m.g.schema.at(i)
 	if !x.whole() {
 		before, after := x.coveredBytes(had, wasCovered), x.coveredBytes(has, covered)
 		if before != after {
@@ -74,8 +74,8 @@ func (m *mutation) checkNode(id NodeID, old, record []byte) error {
 	if record == nil {
 		return nil
 	}
-	for _, x := range m.g.schema.indexes {
-		if x.constraint != "" && x.coversNode(record) {
+	for _, i := range m.g.schema.onNode(nil, record) {
+		if x := m.g.schema.at(i); x.constraint != "" {
 			var had []byte
 			if m.locking.locker != nil && x.coversNode(old) {
 				had = nodeProperties(old)
@@ -91,8 +91,8 @@ func (m *mutation) checkNode(id NodeID, old, record []byte) error {
 }
 
 func (m *mutation) checkRelationship(id RelationshipID, t Type, properties []byte) error {
-	for _, x := range m.g.indexesOfType(t) {
-		if x.constraint != "" && x.coversType(t) {
+	for _, i := range m.g.schema.onRelationship(t, nil, properties) {
+		if x := m.g.schema.at(i); x.constraint != "" {
 			m.lockEntry(x, nil, properties)
 			if err := m.checkEntry(x, uint64(id), properties); err != nil {
 				return err

@@ -42,6 +42,7 @@ func LoadWithin(r Reader, maxMemoryBytes uint64) (*Graph, error) {
 	}
 	m.countFixed()
 	g.leaveSearches()
+	g.schema.endLoad()
 	if err := compareMeta(meta, g.meta); err != nil {
 		return nil, err
 	}
@@ -131,7 +132,7 @@ func (g *Graph) derive() error {
 	tasks.SetLimit(min(runtime.GOMAXPROCS(0), maxLoadWorkers))
 	var edges spine[edgePage]
 	var edgesFailure error
-	counts, failures := make([]Meta, len(parts)), make([]error, len(g.schema.indexes))
+	counts, failures := make([]Meta, len(parts)), make([]error, g.schema.len())
 	start := func(task func()) {
 		if len(parts) <= 1 { // less work than starting it
 			task()
@@ -216,15 +217,16 @@ func (g *Graph) loadSchema(r Reader) error {
 			return err
 		}
 		if constraint != nil {
-			g.schema.constraints = append(g.schema.constraints, *constraint)
-			return nil
+			_, err := g.appendConstraint(constraint)
+			return err
 		}
 		return g.loadIndex(*index)
 	})
 	if err != nil {
 		return err
 	}
-	return g.resolveRequirements()
+	g.schema.catalogLoaded()
+	return nil
 }
 
 func (g *Graph) loadIndex(d IndexDefinition) error {
@@ -235,7 +237,7 @@ func (g *Graph) loadIndex(d IndexDefinition) error {
 	if x.searched != nil {
 		x.progress = newProgress(0)
 	}
-	g.schema.indexes = append(g.schema.indexes, x)
+	g.schema.push(x)
 	return nil
 }
 

@@ -21,23 +21,13 @@ func (g *Graph) MemoryBytes() uint64 {
 		n := &g.names[i]
 		total += n.byID.pages.bytes + n.byName.Bytes(sizeOfKey)
 	}
-	for _, x := range g.schema.indexes {
-		total += uint64(unsafe.Sizeof(*x)) + g.indexBytes(x)
-	}
-	return total
+	return total + g.schemaBytes()
 }
 
-// indexBytes returns the memory that an index's entries take. An index that is not built yet counts as if it were,
-// because it soon will be.
-func (g *Graph) indexBytes(x *Index) uint64 {
-	if x.searched != nil {
-		if x.whole() {
-			return x.searched.memory()
-		}
+// unbuiltBytes estimates the memory of an incomplete index. It counts as if it were built, because it soon will be.
+func (g *Graph) unbuiltBytes(x *Index) uint64 {
+	if x.searched != nil || x.bytes == 0 {
 		return x.bytes
-	}
-	if x.whole() {
-		return x.entries.Bytes(sizeOfKey)
 	}
 	entries := min(g.coveredCount(x), x.bytes/(indexEntryBytes+1))
 	if entries == 0 {

@@ -197,10 +197,8 @@ const entityKeyBytes = 9
 // nodeBytes returns the storage size of a node, including its index entries.
 func (m *mutation) nodeBytes(record []byte) uint64 {
 	n := uint64(entityKeyBytes + len(record))
-	for _, x := range m.g.schema.indexes {
-		if x.coversNode(record) {
-			n += x.entryBytes(nodeProperties(record))
-		}
+	for _, i := range m.g.schema.onNode(nil, record) {
+		n += m.g.schema.at(i).entryBytes(nodeProperties(record))
 	}
 	return n
 }
@@ -208,10 +206,8 @@ func (m *mutation) nodeBytes(record []byte) uint64 {
 func (m *mutation) relationshipBytes(r Relationship, properties []byte) uint64 {
 	m.record = appendRelationshipRecord(m.record[:0], r, properties)
 	n := uint64(entityKeyBytes + len(m.record))
-	for _, x := range m.g.indexesOfType(r.Type) {
-		if x.coversType(r.Type) {
-			n += x.entryBytes(properties)
-		}
+	for _, i := range m.g.schema.onRelationship(r.Type, nil, properties) {
+		n += m.g.schema.at(i).entryBytes(properties)
 	}
 	return n
 }

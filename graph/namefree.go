@@ -75,14 +75,8 @@ func (m *mutation) unusedNames() (unused []nameID) {
 }
 
 func (s *schema) usesName(name nameID) bool {
-	if name.kind == keyNames {
-		key := PropertyKey(name.id)
-		return slices.ContainsFunc(s.indexes, func(x *Index) bool { return slices.Contains(x.keys, key) }) ||
-			slices.ContainsFunc(s.requirements, func(r requirement) bool { return slices.Contains(r.keys, key) })
-	}
-	return slices.ContainsFunc(s.indexes, func(x *Index) bool {
-		return x.definition.Entity.names() == name.kind && slices.Contains(x.names, name.id)
-	}) || slices.ContainsFunc(s.requirements, func(r requirement) bool { return r.entity.names() == name.kind && r.name == name.id })
+	c := s.defined()
+	return c.indexUses.of(name) != nil || c.requirementUses.of(name) != nil
 }
 
 // freeName applies the operation. If the database is not in memory, it relies on the draft's check that no entity uses the name.

@@ -210,10 +210,9 @@ func (m *mutation) deriveNode(id NodeID, old, record []byte) {
 		has = nodeProperties(record)
 	}
 	m.countKeys(had, has)
-	for i, x := range m.g.schema.indexes {
-		if was, is := x.coversNode(old), x.coversNode(record); was || is {
-			m.moveEntry(i, uint64(id), had, was, has, is)
-		}
+	for _, i := range m.g.schema.onNode(old, record) {
+		x := m.g.schema.at(i)
+		m.moveEntry(i, uint64(id), had, x.coversNode(old), has, x.coversNode(record))
 	}
 }
 

@@ -266,10 +266,8 @@ func sameContent(a, b *Index, from, to string) bool {
 }
 
 func (g *Graph) indexOf(id uint64) *Index {
-	for _, x := range g.schema.indexes {
-		if x.definition.ID == id {
-			return x
-		}
+	if i := g.schema.position(id); i >= 0 {
+		return g.schema.at(i)
 	}
 	return nil
 }

@@ -77,11 +77,8 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 			}
 		}
 	}
-	if m.g.indexesOfType(r.Type) != nil {
-		err := m.reserveEntries(had, has, func(x *Index) (was, is bool) {
-			covers := x.coversType(r.Type)
-			return covers && existed, covers && exists
-		})
+	if indexes := m.g.schema.onRelationship(r.Type, had, has); indexes != nil {
+		err := m.reserveEntries(indexes, had, has, func(*Index) (was, is bool) { return existed, exists })
 		if err != nil {
 			return err
 		}
@@ -109,10 +106,8 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 func (m *mutation) putRelationship(id RelationshipID, r Relationship, had, has []byte, existed, exists bool) {
 	g := m.g
 	m.countKeys(had, has)
-	for i, x := range g.indexesOfType(r.Type) {
-		if x.coversType(r.Type) {
-			m.moveEntry(i, uint64(id), had, existed, has, exists)
-		}
+	for _, i := range g.schema.onRelationship(r.Type, had, has) {
+		m.moveEntry(i, uint64(id), had, existed, has, exists)
 	}
 	p, slot, _ := ownPage(&g.relationships, uint64(id), g.token)
 	g.relationships.bytes -= p.memory()

@@ -12,21 +12,18 @@ type requirement struct {
 	allowed    PropertyType // 0 unless of kind Typed
 }
 
-// resolveRequirements derives the requirements from the constraints of the schema.
-func (g *Graph) resolveRequirements() error {
-	g.schema.requirements = nil
-	for i := range g.schema.constraints {
-		c := &g.schema.constraints[i]
-		if c.Kind == Unique {
-			continue
-		}
-		d, known := g.requirementOf(c)
-		if !known {
-			return malformed("constraint %d uses an unknown name", c.ID)
-		}
-		g.schema.requirements = append(g.schema.requirements, d)
+// appendConstraint appends a constraint to the catalog, and returns its requirement or nil. The caller lists the names of that.
+func (g *Graph) appendConstraint(d *ConstraintDefinition) (*requirement, error) {
+	c := g.schema.ownCatalog(g.token)
+	if c.constraints = append(c.constraints, d); d.Kind == Unique {
+		return nil, nil
 	}
-	return nil
+	r, known := g.requirementOf(d)
+	if !known {
+		return nil, malformed("constraint %d uses an unknown name", d.ID)
+	}
+	c.requirements = append(c.requirements, &r)
+	return &r, nil
 }
 
 // requirementOf returns the requirement of a constraint. If the database does not know one of its names, that becomes
@@ -69,9 +66,9 @@ func (s incomplete) clone() incomplete {
 
 // noteIncompleteNode records a node whose new record lacks a required property. old is nil for a new node.
 func (m *mutation) noteIncompleteNode(id NodeID, old, record []byte) {
-	for i := range m.g.schema.requirements {
-		d := &m.g.schema.requirements[i]
-		if d.entity == NodeEntity && recordHasLabel(record, Label(d.name)) && d.firstMissing(nodeProperties(record)) >= 0 {
+	c := m.g.schema.defined()
+	for _, i := range c.requirementUses.addLabels(nil, record) {
+		if c.requirements[i].firstMissing(nodeProperties(record)) >= 0 {
 			m.incomplete.nodes = append(m.incomplete.nodes, uint64(id))
 			return
 		}
@@ -79,9 +76,9 @@ func (m *mutation) noteIncompleteNode(id NodeID, old, record []byte) {
 }
 
 func (m *mutation) noteIncompleteRelationship(id RelationshipID, t Type, properties []byte) {
-	for i := range m.g.schema.requirements {
-		d := &m.g.schema.requirements[i]
-		if d.entity == RelationshipEntity && Type(d.name) == t && d.firstMissing(properties) >= 0 {
+	c := m.g.schema.defined()
+	for _, i := range c.requirementUses.of(nameID{typeNames, uint32(t)}) {
+		if c.requirements[i].firstMissing(properties) >= 0 {
 			m.incomplete.relationships = append(m.incomplete.relationships, uint64(id))
 			return
 		}
@@ -107,11 +104,8 @@ func (m *mutation) checkRequirements() error {
 
 // checkRequirementsOf checks one entity. It ignores one that was deleted.
 func (m *mutation) checkRequirementsOf(entity EntityKind, id uint64) error {
-	for i := range m.g.schema.requirements {
-		d := &m.g.schema.requirements[i]
-		if d.entity != entity || !m.g.covers(d, id) {
-			continue
-		}
+	for _, i := range m.g.requirementsOn(entity, id) {
+		d := m.g.schema.catalog.requirements[i]
 		if at := d.firstMissing(m.g.propertiesOf(entity, id)); at >= 0 {
 			return m.missing(d, at, id)
 		}
@@ -119,13 +113,16 @@ func (m *mutation) checkRequirementsOf(entity EntityKind, id uint64) error {
 	return nil
 }
 
-// covers reports whether an entity exists and has the label or type of a requirement.
-func (g *Graph) covers(d *requirement, id uint64) bool {
-	if d.entity == NodeEntity {
-		return recordHasLabel(g.nodeRecord(NodeID(id)), Label(d.name))
+// requirementsOn returns the positions of the requirements that cover an entity, if it exists.
+func (g *Graph) requirementsOn(entity EntityKind, id uint64) []int {
+	uses := &g.schema.defined().requirementUses
+	if entity == NodeEntity {
+		return uses.addLabels(nil, g.nodeRecord(NodeID(id)))
 	}
-	r, exists := g.relationshipAt(RelationshipID(id))
-	return exists && r.Type == Type(d.name)
+	if r, exists := g.relationshipAt(RelationshipID(id)); exists {
+		return uses.of(nameID{typeNames, uint32(r.Type)})
+	}
+	return nil
 }
 
 // missing returns the error for a missing property. It also adds what the error reveals to the read set.

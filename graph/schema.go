@@ -1,6 +1,7 @@
 package graph
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/value"
@@ -116,68 +117,76 @@ func (k ConstraintKind) ownsIndex() bool { return k == Unique || k == Key }
 // Mandatory reports whether constraints of this kind require their properties to exist.
 func (k ConstraintKind) Mandatory() bool { return k == Exists || k == Key }
 
-// schema holds the indexes and constraints of a version, each sorted by id.
-type schema struct {
-	token        uint64
-	indexes      []*Index
-	constraints  []ConstraintDefinition
-	requirements []requirement // derived from constraints; replaced, never changed in place
-}
-
-// own prepares the schema's slices for writing by token.
-func (s *schema) own(token uint64) {
-	if s.token != token {
-		s.token = token
-		s.indexes = slices.Clone(s.indexes)
-		s.constraints = slices.Clone(s.constraints)
-	}
-}
-
-// ownIndex returns index i for writing by token.
-func (s *schema) ownIndex(i int, token uint64) *Index {
-	s.own(token)
-	if x := s.indexes[i]; x.token != token {
-		owned := *x
-		owned.token = token
-		if x.searched != nil {
-			owned.searched = x.searched.clone()
-		}
-		s.indexes[i] = &owned
-	}
-	return s.indexes[i]
-}
-
-func (s *schema) index(name string) int {
-	return slices.IndexFunc(s.indexes, func(x *Index) bool { return x.definition.Name == name })
-}
-
-func (s *schema) constraint(name string) int {
-	return slices.IndexFunc(s.constraints, func(c ConstraintDefinition) bool { return c.Name == name })
+// described returns a copy of the definition, with the current state on this node.
+func (x *Index) described() IndexDefinition {
+	d := x.definition.clone()
+	d.State, d.Percent = x.state()
+	return d
 }
 
 // Indexes returns the definitions of all indexes, sorted by id, with their current state on this node.
 func (g *Graph) Indexes() []IndexDefinition {
-	list := make([]IndexDefinition, len(g.schema.indexes))
+	list := make([]IndexDefinition, g.schema.len())
 	for i, x := range g.schema.indexes {
-		list[i] = x.definition.clone()
-		list[i].State, list[i].Percent = x.state()
+		list[i] = x.described()
 	}
 	return list
 }
 
-// Constraints returns all constraints, sorted by id.
-func (g *Graph) Constraints() []ConstraintDefinition {
-	list := slices.Clone(g.schema.constraints)
-	for i := range list {
-		list[i].Properties = slices.Clone(list[i].Properties)
+// IndexesOver is Indexes for one label or type.
+func (g *Graph) IndexesOver(entity EntityKind, name string) []IndexDefinition {
+	positions := g.usersOf(&g.schema.defined().indexUses, entity, name)
+	list := make([]IndexDefinition, len(positions))
+	for at, i := range positions {
+		list[at] = g.schema.at(i).described()
 	}
 	return list
+}
+
+// usersOf returns the positions that use a label or type.
+func (g *Graph) usersOf(uses *nameUses, entity EntityKind, name string) []int {
+	if id, known := g.names[entity.names()].id(name); known {
+		return uses.of(nameID{entity.names(), id})
+	}
+	return nil
+}
+
+// VectorIndexes visits the definitions of the vector indexes by id, without their state. They must not be changed.
+func (g *Graph) VectorIndexes() iter.Seq[*IndexDefinition] {
+	return func(yield func(*IndexDefinition) bool) {
+		for _, i := range g.schema.defined().indexUses.of(kindName(VectorIndex)) {
+			if !yield(&g.schema.at(i).definition) {
+				return
+			}
+		}
+	}
+}
+
+// Constraints returns all constraints, sorted by id.
+func (g *Graph) Constraints() (list []ConstraintDefinition) {
+	for i, c := range g.schema.defined().constraints {
+		list = append(list, *c)
+		list[i].Properties = slices.Clone(c.Properties)
+	}
+	return list
+}
+
+// RequiredProperties returns, sorted, the properties that existence and key constraints require of a label or type.
+func (g *Graph) RequiredProperties(entity EntityKind, name string) (keys []string) {
+	c := g.schema.defined()
+	for _, i := range g.usersOf(&c.requirementUses, entity, name) {
+		if d := c.requirements[i]; d.allowed == 0 {
+			keys = append(keys, d.properties...)
+		}
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
 }
 
 // Index returns the range, text or point index with this name, if it is complete.
 func (g *Graph) Index(name string) (*Index, bool) {
-	if i := g.schema.index(name); i >= 0 && g.schema.indexes[i].searched == nil && g.schema.indexes[i].whole() {
-		return g.handOut(g.schema.indexes[i]), true
+	if i := g.schema.index(name); i >= 0 && g.schema.at(i).searched == nil && g.schema.at(i).whole() {
+		return g.handOut(g.schema.at(i)), true
 	}
 	return nil, false
 }
@@ -195,8 +204,8 @@ func (g *Graph) RelationshipIndex(t Type, keys []PropertyKey) (*Index, bool) {
 }
 
 func (g *Graph) findIndex(entity EntityKind, name uint32, keys []PropertyKey) (*Index, bool) {
-	for _, x := range g.schema.indexes {
-		if x.definition.Kind == RangeIndex && x.covers(entity, name) && x.whole() && slices.Equal(x.keys, keys) {
+	for _, i := range g.schema.over(entity, name) {
+		if x := g.schema.at(i); x.definition.Kind == RangeIndex && x.whole() && slices.Equal(x.keys, keys) {
 			return g.handOut(x), true
 		}
 	}

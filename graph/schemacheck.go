@@ -1,19 +1,33 @@
 package graph
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
+
+// The limits of one database. The index of a constraint counts as an index.
+const maxIndexes, maxConstraints = 10_000, 10_000
+
+// LimitIndexes and LimitConstraints are the Limit of a *LimitError about the size of the schema.
+const LimitIndexes, LimitConstraints = "indexes in a database", "constraints in a database"
 
 // checkIndex returns an error for a definition that is malformed or already exists.
 func (g *Graph) checkIndex(d *IndexDefinition) error {
 	if err := g.checkDefinition(d); err != nil {
 		return err
 	}
-	for _, x := range g.schema.indexes {
-		have := &x.definition
+	uses := &g.schema.defined().indexUses
+	similar := uses.of(kindName(LookupIndex))
+	if d.Kind != LookupIndex {
+		similar = g.usersOf(uses, d.Entity, d.LabelsOrTypes[0])
+	}
+	for _, i := range similar {
+		have := &g.schema.at(i).definition
 		if have.Kind == d.Kind && have.Entity == d.Entity && slices.Equal(have.LabelsOrTypes, d.LabelsOrTypes) && slices.Equal(have.Properties, d.Properties) {
 			return &AlreadyExistsError{What: have.what(), Name: have.Name, SameSchema: true, SameName: have.Name == d.Name}
 		}
 	}
-	return g.checkName(d.Name)
+	return cmp.Or(g.checkName(d.Name), g.checkRoom(true, d.OwningConstraint != ""))
 }
 
 // what returns "constraint" if a constraint owns the index, otherwise "index".
@@ -49,7 +63,7 @@ func (g *Graph) checkExists(d *ConstraintDefinition) error {
 	if len(d.Properties) > 1 {
 		return &UnsupportedError{Feature: "an existence constraint over several properties (make one for each)"}
 	}
-	for _, have := range g.schema.constraints {
+	for _, have := range g.schema.defined().constraints {
 		if have.Kind == d.Kind && have.Entity == d.Entity && have.LabelOrType == d.LabelOrType && slices.Equal(have.Properties, d.Properties) {
 			if have.PropertyType != d.PropertyType {
 				return &UnsupportedError{Feature: "a second type for a property (drop the constraint `" + have.Name + "` first)"}
@@ -57,7 +71,7 @@ func (g *Graph) checkExists(d *ConstraintDefinition) error {
 			return &AlreadyExistsError{What: "constraint", Name: have.Name, SameSchema: true, SameName: have.Name == d.Name}
 		}
 	}
-	return g.checkName(d.Name)
+	return cmp.Or(g.checkName(d.Name), g.checkRoom(false, true))
 }
 
 // takes reports whether an index of this kind can have so many labels or types, and properties.
@@ -75,8 +89,16 @@ func (g *Graph) checkDefinition(d *IndexDefinition) error {
 	if d.Name == "" || !d.Kind.takes(len(d.LabelsOrTypes), len(d.Properties)) || slices.Contains(d.LabelsOrTypes, "") || slices.Contains(d.Properties, "") {
 		return malformed("an index or constraint without a name, label or property")
 	}
-	if n := len(g.schema.indexes) + len(g.schema.constraints); n >= MaxSchema-1 {
-		return &LimitError{Limit: "indexes and constraints", Max: MaxSchema, Found: uint64(n + 2)}
+	return nil
+}
+
+// checkRoom checks the limits for another index, another constraint, or both.
+func (g *Graph) checkRoom(index, constraint bool) error {
+	switch {
+	case index && g.schema.len() >= maxIndexes:
+		return &LimitError{Limit: LimitIndexes, Max: maxIndexes, Found: maxIndexes + 1}
+	case constraint && len(g.schema.defined().constraints) >= maxConstraints:
+		return &LimitError{Limit: LimitConstraints, Max: maxConstraints, Found: maxConstraints + 1}
 	}
 	return nil
 }
@@ -84,9 +106,9 @@ func (g *Graph) checkDefinition(d *IndexDefinition) error {
 // checkName returns an error if an index or constraint already has the name.
 func (g *Graph) checkName(name string) error {
 	if i := g.schema.index(name); i >= 0 {
-		return &AlreadyExistsError{What: g.schema.indexes[i].definition.what(), Name: name}
+		return &AlreadyExistsError{What: g.schema.at(i).definition.what(), Name: name}
 	}
-	if g.schema.constraint(name) >= 0 {
+	if g.schema.constraint(name) != nil {
 		return &AlreadyExistsError{What: "constraint", Name: name}
 	}
 	return nil

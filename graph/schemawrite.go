@@ -1,6 +1,7 @@
 package graph
 
 import (
+	"cmp"
 	"fmt"
 	"hash/fnv"
 	"slices"
@@ -52,9 +53,12 @@ func (m *mutation) createConstraint(d ConstraintDefinition, bytes uint64) error 
 	d.ID = m.g.meta.NextSchema
 	d.Properties = slices.Clone(d.Properties)
 	m.g.meta.NextSchema++
-	m.g.schema.constraints = append(m.g.schema.constraints, d)
 	m.countSchema(d.ID, appendConstraintRecord(nil, d), true)
-	return m.g.resolveRequirements()
+	r, err := m.g.appendConstraint(&d)
+	if c := m.g.schema.catalog; r != nil {
+		c.requirementUses.add(len(c.requirements)-1, r.usedNames)
+	}
+	return err
 }
 
 // prepareExists does what createIndex does, for a constraint without an index.
@@ -76,7 +80,6 @@ func (m *mutation) prepareExists(d *ConstraintDefinition, bytes uint64) error {
 			return err
 		}
 	}
-	m.g.schema.own(m.g.token)
 	m.g.meta.SchemaVersion++
 	return nil
 }
@@ -140,8 +143,7 @@ func unique(ids []uint64) []uint64 {
 
 // putIndex adds an index.
 func (m *mutation) putIndex(x *Index) {
-	m.g.schema.own(m.g.token)
-	m.g.schema.indexes = append(m.g.schema.indexes, x)
+	m.g.schema.addIndex(x, m.g.token)
 	m.g.meta.NextSchema++
 	m.g.meta.Bytes += x.bytes
 	m.countSchema(x.definition.ID, appendIndexRecord(nil, x.definition), true)
@@ -169,7 +171,7 @@ func (m *mutation) dropIndex(name string, bytes uint64) error {
 	if i < 0 {
 		return &NotFoundError{What: "index", Name: name}
 	}
-	if owner := m.g.schema.indexes[i].definition.OwningConstraint; owner != "" {
+	if owner := m.g.schema.at(i).definition.OwningConstraint; owner != "" {
 		return &OwnedIndexError{Index: name, Constraint: owner}
 	}
 	if err := m.removeIndex(i, bytes); err != nil {
@@ -183,24 +185,22 @@ func (m *mutation) removeIndex(i int, bytes uint64) error {
 	if err := m.settle(); err != nil {
 		return err
 	}
-	x := m.g.schema.indexes[i]
+	x := m.g.schema.at(i)
 	if m.cold == nil && bytes != x.bytes || bytes > m.g.meta.Bytes {
 		return malformed("the entries of index `%s` have %d bytes, not %d", x.definition.Name, x.bytes, bytes)
 	}
 	m.g.meta.Bytes -= bytes
-	m.g.schema.own(m.g.token)
-	m.g.schema.indexes = slices.Delete(m.g.schema.indexes, i, i+1)
+	m.g.schema.removeIndex(i, m.g.token)
 	m.countSchema(x.definition.ID, appendIndexRecord(nil, x.definition), false)
 	return nil
 }
 
 // dropConstraint drops a constraint and, if it has one, its index.
 func (m *mutation) dropConstraint(name string, bytes uint64) error {
-	i := m.g.schema.constraint(name)
-	if i < 0 {
+	d := m.g.schema.constraint(name)
+	if d == nil {
 		return &NotFoundError{What: "constraint", Name: name}
 	}
-	d := m.g.schema.constraints[i]
 	switch {
 	case d.Kind.ownsIndex():
 		if err := m.removeIndex(m.g.schema.index(d.OwnedIndex), bytes); err != nil {
@@ -209,24 +209,20 @@ func (m *mutation) dropConstraint(name string, bytes uint64) error {
 	case bytes != 0:
 		return malformed("constraint `%s` has no index but a size of %d bytes", name, bytes)
 	}
-	m.g.schema.own(m.g.token)
-	m.g.schema.constraints = slices.Delete(m.g.schema.constraints, i, i+1)
-	m.countSchema(d.ID, appendConstraintRecord(nil, d), false)
+	m.g.schema.ownCatalog(m.g.token).removeConstraint(d)
+	m.countSchema(d.ID, appendConstraintRecord(nil, *d), false)
 	m.g.meta.SchemaVersion++
-	return m.g.resolveRequirements()
+	return nil
 }
 
 // schemaRecord returns the record of an index or constraint, or nil if it does not exist.
 func (g *Graph) schemaRecord(id uint64) []byte {
-	for _, x := range g.schema.indexes {
-		if x.definition.ID == id {
-			return appendIndexRecord(nil, x.definition)
-		}
+	if x := g.indexOf(id); x != nil {
+		return appendIndexRecord(nil, x.definition)
 	}
-	for _, c := range g.schema.constraints {
-		if c.ID == id {
-			return appendConstraintRecord(nil, c)
-		}
+	all := g.schema.defined().constraints
+	if i, found := slices.BinarySearchFunc(all, id, func(c *ConstraintDefinition, id uint64) int { return cmp.Compare(c.ID, id) }); found {
+		return appendConstraintRecord(nil, *all[i])
 	}
 	return nil
 }

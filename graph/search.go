@@ -28,7 +28,7 @@ func (g *Graph) Search(name string, kind IndexKind) (Search, error) {
 	if i < 0 {
 		return Search{}, &NotFoundError{What: "index", Name: name}
 	}
-	x := g.schema.indexes[i]
+	x := g.schema.at(i)
 	if x.definition.Kind != kind {
 		return Search{}, &SearchKindError{Index: name, Is: x.definition.Kind, Want: kind}
 	}

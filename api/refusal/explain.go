@@ -178,12 +178,8 @@ func explainTyped(err error) *Error {
 		return New(Overloaded, "memory: %s", running.ErrMemory.Error())
 	case errors.As(err, &limit):
 		return explainLimit(limit)
-	case errors.As(err, &draft) && draft.Limit == graph.LimitNameBytes:
-		return New(QueryLimitExceeded, "A name may have at most %d bytes, but one has %d", draft.Max, draft.Found)
-	case errors.As(err, &draft) && draft.Limit == graph.LimitIndexBytes:
-		return New(QueryLimitExceeded, "%s; write less at once, or drop indexes that cover large values", Sentence(draft.Error()))
 	case errors.As(err, &draft):
-		return New(QueryLimitExceeded, "%s; split the write, for example by passing fewer rows to UNWIND", Sentence(draft.Error()))
+		return explainWriteLimit(draft)
 	case errors.As(err, &step):
 		return New(QueryLimitExceeded, "%s; commit it or roll it back, and continue in another one", Sentence(step.Error()))
 	case errors.As(err, &conflict):

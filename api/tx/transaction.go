@@ -58,8 +58,8 @@ type Spec struct {
 	GiveBack func(unused [2]graph.Block)
 	// InParts means that a commit may be larger than one command.
 	InParts bool
-	// NoSearch, NoTypedSchema and NoNewAnalyzers are those of its draft.
-	NoSearch, NoTypedSchema, NoNewAnalyzers error
+	// NoSearch, NoTypedSchema, NoNewAnalyzers and NoLargeSchema are those of its draft.
+	NoSearch, NoTypedSchema, NoNewAnalyzers, NoLargeSchema error
 	// Now is when the transaction began, for Cypher's transaction clock.
 	Now time.Time
 	// Locks, if not nil, is the table in which its statements take locks. Newest then returns the applied version of the database,
@@ -136,6 +136,7 @@ func New(s Spec) *Transaction {
 		}
 		limits.MaxIndexBytes = MaxTenantBytes
 		limits.NoSearch, limits.NoTypedSchema, limits.NoNewAnalyzers = s.NoSearch, s.NoTypedSchema, s.NoNewAnalyzers
+		limits.NoLargeSchema = s.NoLargeSchema
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)
 		t.reads = t.draft.Track()

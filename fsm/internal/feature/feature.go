@@ -58,6 +58,15 @@ func (l Level) CheckAnalyzers() error {
 	return nil
 }
 
+// CheckLargeSchema returns a *LevelError unless all nodes accept more than graph.MaxSchema indexes and constraints. Pass the
+// result as graph.DraftLimits.NoLargeSchema.
+func (l Level) CheckLargeSchema() error {
+	if has := uint32(l); has < command.LevelLargeBatches {
+		return &LevelError{What: "more than 999 indexes and constraints in a database", Needs: command.LevelLargeBatches, Has: has}
+	}
+	return nil
+}
+
 // FreesNames reports whether all nodes can apply the operations of graph.Draft.FreeUnusedNames.
 func (l Level) FreesNames() bool { return uint32(l) >= command.LevelFreeNames }
 

@@ -1,0 +1,199 @@
+package graph
+
+import (
+	"slices"
+	"sort"
+	"unsafe"
+)
+
+// headIndexes is how many indexes a schema keeps in a plain slice, which a write copies and MemoryBytes visits as a whole.
+const headIndexes = 32
+
+// schema holds the indexes and constraints of a version, each sorted by id. An index is addressed by its position in that order.
+// The cost of a read or a write does not depend on the indexes that it does not use.
+type schema struct {
+	token   uint64
+	head    []*Index
+	tail    *schemaTail // nil unless head is full
+	catalog *catalog    // nil if nothing was ever defined; read it through defined
+}
+
+// schemaTail holds the indexes after the head.
+type schemaTail struct {
+	indexes table[*Index]
+	count   int
+	// open are the positions of those that the schema's token may change in place. closedBytes is the builtBytes of the others.
+	open        []int
+	closedBytes uint64
+}
+
+func (s *schema) len() int {
+	if s.tail == nil {
+		return len(s.head)
+	}
+	return headIndexes + s.tail.count
+}
+
+func (s *schema) at(i int) *Index {
+	if i < len(s.head) {
+		return s.head[i]
+	}
+	return *s.tail.indexes.at(uint64(i))
+}
+
+// indexes visits all indexes with their positions.
+func (s *schema) indexes(yield func(int, *Index) bool) {
+	for i := range s.len() {
+		if !yield(i, s.at(i)) {
+			return
+		}
+	}
+}
+
+// position returns that of the index with an id, or -1.
+func (s *schema) position(id uint64) int {
+	i := sort.Search(s.len(), func(i int) bool { return s.at(i).definition.ID >= id })
+	if i == s.len() || s.at(i).definition.ID != id {
+		return -1
+	}
+	return i
+}
+
+// own prepares the head and the tail for writing by token.
+func (s *schema) own(token uint64) {
+	if s.token == token {
+		return
+	}
+	s.token, s.head = token, slices.Clone(s.head)
+	if s.tail != nil {
+		s.tail = new(*s.tail)
+		s.closeTail()
+	}
+}
+
+// closeTail adds up the memory of the indexes that will not change in place any more.
+func (s *schema) closeTail() {
+	if t := s.tail; t != nil {
+		t.closedBytes, t.open = t.builtBytes(), nil
+	}
+}
+
+func (t *schemaTail) builtBytes() uint64 {
+	total := t.closedBytes
+	for _, i := range t.open {
+		total += (*t.indexes.at(uint64(i))).builtBytes()
+	}
+	return total
+}
+
+// ownIndex returns index i for writing by token.
+func (s *schema) ownIndex(i int, token uint64) *Index {
+	s.own(token)
+	x := s.at(i)
+	if x.token == token {
+		return x
+	}
+	owned := new(*x)
+	owned.token = token
+	if x.searched != nil {
+		owned.searched = x.searched.clone()
+	}
+	if t := s.tail; i >= headIndexes {
+		*ownItem(&t.indexes, uint64(i), token) = owned
+		t.closedBytes, t.open = t.closedBytes-x.builtBytes(), append(t.open, i)
+	} else {
+		s.head[i] = owned
+	}
+	return owned
+}
+
+// push appends an index to an owned schema, but not to its catalog.
+func (s *schema) push(x *Index) {
+	i := s.len()
+	if i < headIndexes {
+		s.head = append(s.head, x)
+		return
+	}
+	if s.tail == nil {
+		s.tail = &schemaTail{}
+	}
+	t := s.tail
+	*ownItem(&t.indexes, uint64(i), s.token) = x
+	if t.count++; x.token == s.token {
+		t.open = append(t.open, i)
+	} else {
+		t.closedBytes += x.builtBytes()
+	}
+}
+
+// addIndex adds an index with a higher id than all others.
+func (s *schema) addIndex(x *Index, token uint64) {
+	s.own(token)
+	c, i := s.ownCatalog(token), s.len()
+	at, _ := s.findName(x.definition.Name)
+	c.byName = slices.Insert(c.byName, at, i)
+	c.indexUses.add(i, x.usedNames)
+	if s.push(x); !x.whole() {
+		c.unbuilt = append(c.unbuilt, i)
+	}
+}
+
+// removeIndex removes index i. Those after it move up.
+func (s *schema) removeIndex(i int, token uint64) {
+	before, c := *s, s.ownCatalog(token)
+	*s = schema{token: token, catalog: c}
+	for at, x := range before.indexes {
+		if at != i {
+			s.push(x)
+		}
+	}
+	c.byName, c.unbuilt = closeGap(c.byName, i), closeGap(c.unbuilt, i)
+	c.indexUses.remove(i)
+}
+
+// complete gives index i the content of one that was built separately.
+func (s *schema) complete(i int, built *Index, token uint64) {
+	x, c := s.ownIndex(i, token), s.ownCatalog(token)
+	x.entries, x.distinct, x.searched, x.progress = built.entries, built.distinct, built.searched, nil
+	c.unbuilt = slices.DeleteFunc(c.unbuilt, func(at int) bool { return at == i })
+}
+
+// unbuilt visits the incomplete indexes.
+func (s *schema) unbuilt(yield func(*Index) bool) {
+	for _, i := range s.defined().unbuilt {
+		if x := s.at(i); !x.whole() && !yield(x) { // a load completes them in place
+			return
+		}
+	}
+}
+
+// builtBytes returns the memory of the entries of a complete index, and 0 for another.
+func (x *Index) builtBytes() uint64 {
+	switch {
+	case !x.whole():
+		return 0
+	case x.searched != nil:
+		return x.searched.memory()
+	}
+	return x.entries.Bytes(sizeOfKey)
+}
+
+// definitionBytes estimates the names of an index or constraint, and its share of the catalog.
+const definitionBytes = 128
+
+// schemaBytes returns the memory of all indexes and constraints.
+func (g *Graph) schemaBytes() uint64 {
+	s := &g.schema
+	total := uint64(s.len())*uint64(unsafe.Sizeof(Index{})+definitionBytes) +
+		uint64(len(s.defined().constraints))*uint64(unsafe.Sizeof(ConstraintDefinition{})+definitionBytes)
+	for _, x := range s.head {
+		total += x.builtBytes()
+	}
+	if s.tail != nil {
+		total += s.tail.builtBytes()
+	}
+	for x := range s.unbuilt {
+		total += g.unbuiltBytes(x)
+	}
+	return total
+}
