@@ -114,11 +114,33 @@ func hitRows(entity graph.EntityKind, yield func([]value.Value) error) func(grap
 	}
 }
 
-// nearest yields the k nearest for which yield does not return fn.ErrLeftOut.
+// prefilterer is a statement that can list the entities that may pass the conditions of its current CALL, within a budget.
+type prefilterer interface {
+	Prefilter(over []string, budget float64) (ids []uint64, ok bool, err error)
+}
+
+// nearest yields the k nearest for which yield does not return fn.ErrLeftOut. Before each search of the whole index, it applies the
+// conditions first if that costs no more than the search. So it is never much slower than the better of the two orders.
 func nearest(c *fn.Context, s graph.Search, vector []float32, k int, yield func(graph.Hit) error) error {
-	find := func(depth int) ([]graph.Hit, bool, error) {
-		hits, err := s.Nearest(graph.Nearest{Vector: vector, K: depth, Charge: c.Charge})
-		return hits, len(hits) == depth, searchFault(err)
+	statement, filters := c.Queries.(prefilterer)
+	var among []uint64
+	filtered, n := false, graph.Nearest{Vector: vector, K: k, Charge: c.Charge}
+	find := func(int) (hits []graph.Hit, more bool, err error) {
+		if filters && !filtered {
+			if among, filtered, err = statement.Prefilter(s.Definition().LabelsOrTypes, s.Cost(n)); err != nil {
+				return nil, false, err
+			}
+			if filtered {
+				n.K = k
+			}
+		}
+		if filtered {
+			hits, err = s.NearestAmong(among, n)
+		} else {
+			hits, err = s.Nearest(n)
+		}
+		more, n.K = len(hits) == n.K, n.K*widening
+		return hits, more, searchFault(err)
 	}
 	return widen(k, k, find, func(h graph.Hit) uint64 { return h.ID }, yield)
 }

@@ -21,6 +21,7 @@ type cache struct {
 	counts countTable
 	hashed hashIndex
 	nodes  []graph.NodeID
+	merged *mergeTable
 	// hasNull is true if list has a null.
 	hasNull bool
 }

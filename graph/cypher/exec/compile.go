@@ -119,6 +119,9 @@ func (c *compiler) stage(op plan.Op) stage {
 	case *plan.NodeByID:
 		return c.nodeByID(o)
 	case *plan.LabelScan:
+		if o.Hashed {
+			return c.mergeScan(o)
+		}
 		return c.labelScan(o)
 	case *plan.NameLabels:
 		return c.nameLabels(o)

@@ -151,37 +151,49 @@ func (o *dynamicScan) candidates(r *run) (graph.NodeCursor, error) {
 		return r.graph().Nodes(), nil
 	}
 	var rarest graph.Label
+	var best dynamicSeek
 	fewest, counts := uint64(0), r.graph().Untracked()
 	for i, name := range names {
 		label, ok := r.graph().Label(name.Str())
 		if !ok {
 			return graph.NodeCursor{}, nil
 		}
-		if cursor, found, err := o.seek(r, label); found || err != nil {
-			return cursor, err
+		if err := o.improve(r, label, &best); err != nil {
+			return graph.NodeCursor{}, err
 		}
 		if n := counts.LabelCount(label); i == 0 || n < fewest {
 			rarest, fewest = label, n
 		}
 	}
+	if best.index != nil {
+		return best.index.Seek([]value.Value{best.value}), nil
+	}
 	return r.graph().NodesWithLabel(rarest), nil
 }
 
-// seek looks a known property up in an index on the label, if there is one.
-func (o *dynamicScan) seek(r *run, label graph.Label) (cursor graph.NodeCursor, found bool, err error) {
+// dynamicSeek is an index with the value to look up.
+type dynamicSeek struct {
+	index *graph.Index
+	value value.Value
+}
+
+// improve replaces a seek if the label has a more selective index on a known property.
+func (o *dynamicScan) improve(r *run, label graph.Label, best *dynamicSeek) error {
 	for i, key := range o.keys {
 		k, ok := r.key(key)
 		if !ok {
 			continue
 		}
-		if index, ok := r.graph().NodeIndex(label, []graph.PropertyKey{k}); ok {
-			before := r.charges()
-			v, err := o.values[i](r)
-			if err != nil && r.recovers(err, before) {
-				continue
-			}
-			return index.Seek([]value.Value{v}), true, err
+		index, ok := r.graph().NodeIndex(label, []graph.PropertyKey{k})
+		if !ok || best.index != nil && entriesPerValue(index) >= entriesPerValue(best.index) {
+			continue
+		}
+		before := r.charges()
+		if v, err := o.values[i](r); err == nil {
+			*best = dynamicSeek{index, v}
+		} else if !r.recovers(err, before) {
+			return err
 		}
 	}
-	return graph.NodeCursor{}, false, nil
+	return nil
 }

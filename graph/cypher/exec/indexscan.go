@@ -22,6 +22,9 @@ type indexing struct {
 }
 
 func (c *compiler) indexScan(o *plan.IndexScan) stage {
+	if o.Rivals != nil {
+		return c.rivalSeeks(o)
+	}
 	x := c.indexing(o)
 	return func(next operator, _ *pipe) operator { return &indexScan{through{next}, x} }
 }

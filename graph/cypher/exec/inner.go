@@ -86,7 +86,7 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 	}
 	in.Parameters = parameters
 	outer := r.program.plan.Basis()
-	compiled, err := prepared.Plans.program(r.ctx, q, g, plan.Basis{Rules: outer.Rules, Level14: outer.Level14}, &in)
+	compiled, err := prepared.Plans.program(r.ctx, q, g, plan.Basis{Rules: outer.Rules, Level14: outer.Level14, Level19: outer.Level19}, &in)
 	if err != nil {
 		return err
 	}

@@ -30,7 +30,7 @@ type kept struct {
 // not cached. What the planner reads does not affect the result, so it is not part of a transaction's read set.
 func (p *Plans) program(ctx context.Context, q *bind.Query, g *graph.Graph, basis plan.Basis, in *Inputs) (_ *program, err error) {
 	g = g.Untracked()
-	own := p.cached(q, g, plan.Basis{Rules: basis.Rules, Level14: basis.Level14})
+	own := p.cached(q, g, plan.Basis{Rules: basis.Rules, Level14: basis.Level14, Level19: basis.Level19})
 	switch {
 	case len(basis.Facts) > 0 && !own.plan.Follows(g, basis):
 		return compile(q, plan.MakeFrom(q, g, basis)), nil
@@ -62,6 +62,6 @@ func (p *Plans) cached(q *bind.Query, g *graph.Graph, basis plan.Basis) *program
 }
 
 func (k *kept) has(basis plan.Basis) bool {
-	return k.basis.Rules == basis.Rules && k.basis.Level14 == basis.Level14 &&
+	return k.basis.Rules == basis.Rules && k.basis.Level14 == basis.Level14 && k.basis.Level19 == basis.Level19 &&
 		slices.EqualFunc(k.basis.Facts, basis.Facts, func(a, b plan.Fact) bool { return a.Name == b.Name })
 }

@@ -52,6 +52,7 @@ type procedureCall struct {
 	arguments
 	clause             *bind.Call
 	conditions, floors []condition // of a ranked procedure
+	prefilter          *prefilter
 }
 
 type condition = func(r *run) (bool, error)
@@ -62,8 +63,9 @@ func (c *compiler) call(o *plan.Call) stage {
 	}
 	args := c.arguments(&o.Clause.Arguments)
 	conditions, floors := c.conditions(o.Conditions), c.conditions(o.Floors)
+	prefilter := c.prefilter(o.Prefilter, conditions)
 	return func(next operator, _ *pipe) operator {
-		return &procedureCall{through{next}, args, o.Clause, conditions, floors}
+		return &procedureCall{through{next}, args, o.Clause, conditions, floors, prefilter}
 	}
 }
 
@@ -95,7 +97,8 @@ func (o *procedureCall) push(r *run) error {
 	if err != nil {
 		return err
 	}
-	r.fn.Yielded = o.clause.Fields
+	defer func(outer *prefilter) { r.prefilter = outer }(r.prefilter)
+	r.fn.Yielded, r.prefilter = o.clause.Fields, o.prefilter
 	if len(procedure.Columns) == 0 {
 		if err := r.procedure(procedure, args, func([]value.Value) error { return nil }); err != nil {
 			return convertError(o.At, err)

@@ -151,6 +151,10 @@ type run struct {
 	remarks
 	// suppressed is the last error of a moved condition, or nil. It is never reset, as remembered counts may rest on it.
 	suppressed error
+	// prefilter is that of the procedure whose code is running, or nil.
+	prefilter *prefilter
+	// merged is the first entity of the pattern that a MERGE has created last, for a mergeScan.
+	merged value.Value
 	// granted is true while a procedure runs that may write, and depth is how many queries this one runs in.
 	granted bool
 	// commits is true while a procedure runs that commits by itself.

@@ -14,6 +14,8 @@ type Basis struct {
 	Facts []Fact
 	// Level14 asks for the join orders of feature levels 11 to 14. It is not sent: each node knows the cluster's level.
 	Level14 bool `msgpack:"-"`
+	// Level19 asks for the plans of the levels up to 19, likewise. Level14 implies it.
+	Level19 bool `msgpack:"-"`
 }
 
 // Fact is one statistic. Its kinds are sent between nodes, and keep their numbers.
@@ -32,13 +34,19 @@ func (p *Plan) Basis() *Basis { return &p.basis }
 
 // Follows reports whether MakeFrom would give this plan.
 func (p *Plan) Follows(g *graph.Graph, basis Basis) bool {
-	return p.Rules == basis.Rules && p.basis.Level14 == basis.Level14 && p.holds(&statistics{graph: g, given: basis.Facts})
+	return p.Rules == basis.Rules && p.basis.Level14 == basis.Level14 && p.basis.Level19 == basis.Level19 &&
+		p.holds(&statistics{graph: g, given: basis.Facts})
+}
+
+// fromSchema reports whether a fact is the same on every node, and so no part of a basis. A plan is wrong without its constraints.
+func (k factKind) fromSchema() bool {
+	return k == factRequired || k == factTypeRequired || k == factVectorLabels || k == factVectorTypes
 }
 
 func basisOf(given Basis, facts []fact) Basis {
-	basis := Basis{Rules: given.Rules, Level14: given.Level14, Facts: make([]Fact, 0, len(facts))}
+	basis := Basis{Rules: given.Rules, Level14: given.Level14, Level19: given.Level19, Facts: make([]Fact, 0, len(facts))}
 	for _, f := range facts {
-		if f.kind == factRequired || f.kind == factTypeRequired { // a plan is wrong without its constraints
+		if f.kind.fromSchema() {
 			continue
 		}
 		sent := Fact{Kind: uint8(f.kind), Name: f.name, With: f.with, Direction: f.direction, Number: f.number}
@@ -53,7 +61,7 @@ func basisOf(given Basis, facts []fact) Basis {
 // givenFact returns what the basis says of a fact. An index that is still being built here counts: its scan reads the label instead.
 func (s *statistics) givenFact(key factKey) (fact, bool) {
 	at := slices.IndexFunc(s.given, func(f Fact) bool { return key == factKey{factKind(f.Kind), f.Direction, f.Name, f.With} })
-	if at < 0 || key.kind == factRequired || key.kind == factTypeRequired {
+	if at < 0 || key.kind.fromSchema() {
 		return fact{}, false
 	}
 	f, given := fact{factKey: key, number: s.given[at].Number}, s.given[at].Indexes

@@ -12,6 +12,7 @@
 //  4. The next projection may prune variable-length searches (prune.go), read an index in order (sorted.go), or add a shortcut
 //     (shortcut.go).
 //
+// filled.go corrects the statistics for what the statement itself writes. prefilter.go lets a vector search begin with its conditions.
 // hint.go follows USING; repeat.go plans quantified paths and selected.go path selectors; text.go and tree.go show plans; basis.go
 // lets another node make the same plan. docs/specs/planner.md has the conditions of each rewrite.
 //

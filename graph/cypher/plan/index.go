@@ -37,6 +37,8 @@ type IndexScan struct {
 	Order      Order
 	// Nulls also returns those without the property, at their place in the order. The index then has a single property.
 	Nulls bool
+	// Rivals are seeks that may replace this one. The run takes the most selective for each row, since the statement fills the indexes.
+	Rivals []*IndexScan
 }
 
 // Bound is the lower or upper bound of a range.
@@ -110,6 +112,9 @@ func (o *ordering) index(x indexed, over string, count float64) (Op, float64) {
 	if best == nil {
 		return nil, 0
 	}
+	if x.relationship != nil { // a node's labels are considered together
+		best = o.safestSeek(best, x, over)
+	}
 	return best, min(cost, max(count-smallCost, 0)-smallCost)
 }
 
@@ -155,7 +160,7 @@ func (o *ordering) indexUse(x indexed, d graph.IndexDefinition) (*IndexScan, flo
 			return nil, 0
 		}
 	}
-	return op, o.found(op, d.Name)
+	return op, o.found(op, d)
 }
 
 // narrow finds a condition on the property after those that equal values.
@@ -175,8 +180,8 @@ func (o *ordering) narrow(op *IndexScan, key string) {
 }
 
 // found estimates how many entries a scan returns.
-func (o *ordering) found(op *IndexScan, name string) float64 {
-	entries, distinct := o.stats.entries(name), max(1, o.stats.distinct(name))
+func (o *ordering) found(op *IndexScan, d graph.IndexDefinition) float64 {
+	entries, distinct := o.stats.indexSize(d)
 	share := func(equal int) float64 { return math.Pow(distinct, -float64(equal)/float64(len(op.Keys))) }
 	rows := entries * share(len(op.Equal))
 	switch {

@@ -14,8 +14,8 @@ type planner struct {
 	stats *statistics
 	rules Rules
 	plan  *Plan
-	// level14 is Basis.Level14.
-	level14 bool
+	// level14 and level19 are those of the Basis.
+	level14, level19 bool
 	// present holds the properties that every match has because of the pattern's own conditions.
 	present   map[property]bool
 	estimates cardinality
@@ -38,9 +38,12 @@ func Make(q *bind.Query, g *graph.Graph, rules Rules) *Plan {
 func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 	stats, rules := &statistics{graph: g, given: basis.Facts}, basis.Rules
 	p := &planner{
-		query: q, stats: stats, rules: rules, level14: basis.Level14,
+		query: q, stats: stats, rules: rules, level14: basis.Level14, level19: basis.Level14 || basis.Level19,
 		present: map[property]bool{}, weights: map[*bind.Project][]Weight{}, estimates: cardinality{query: q, stats: stats},
 		plan: &Plan{Query: q, Rules: rules, Patterns: map[ast.Expr]Pipeline{}, Subqueries: map[*ast.Subquery]*Union{}},
+	}
+	if len(q.Patterns)+len(q.Subqueries) > 0 {
+		stats.noteAllFills(q.Root) // an expression may stand after any clause
 	}
 	for _, e := range inTextOrder(q.Patterns) {
 		use := q.Patterns[e]
@@ -59,7 +62,11 @@ func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 		}
 		p.plan.Subqueries[e] = u
 	}
+	clear(stats.filled[:])
 	p.plan.Root = p.union(q.Root)
+	for _, part := range p.plan.Root.Parts {
+		p.hashMerges(part)
+	}
 	p.plan.facts, p.plan.basis = stats.facts, basisOf(basis, stats.facts)
 	return p.plan
 }
@@ -102,6 +109,7 @@ func (p *planner) clauses(clauses []bind.Clause, ops Pipeline) Pipeline {
 }
 
 func (p *planner) otherClause(ops Pipeline, clause bind.Clause, last bool) Pipeline {
+	p.stats.noteFills(clause)
 	switch c := clause.(type) {
 	case *bind.Match:
 		return p.matchClause(ops, c)
@@ -125,7 +133,7 @@ func (p *planner) otherClause(ops Pipeline, clause bind.Clause, last bool) Pipel
 		return append(ops, &Foreach{c, p.clauses(c.Body, nil), last})
 	case *bind.Call:
 		if c.Ranked {
-			return append(ops, rankedCall(c))
+			return append(ops, p.rankedCall(c))
 		}
 		return filtered(append(ops, &Call{Clause: c}), c.Where)
 	case *bind.CallSubquery:
@@ -152,7 +160,7 @@ func (p *planner) matchClause(ops Pipeline, c *bind.Match) Pipeline {
 	q.preceded = len(ops) > 0
 	inner := p.planGraph(q).ops
 	if c.Search != nil {
-		inner = append(searchFirst(c.Search), inner...)
+		inner = append(p.searchFirst(c.Search), inner...)
 	}
 	if !c.Optional {
 		return append(ops, inner...)

@@ -47,6 +47,9 @@ type LabelScan struct {
 	Sought *IndexScan
 	// Hinted is true if the query asks for this scan.
 	Hinted bool
+	// Hashed lets the run keep a hash table of the nodes by the properties in their pattern. The scan is that of a MERGE which
+	// changes no other node than the one that it finds or creates.
+	Hashed bool
 }
 
 // NameLabels computes the dynamic labels and types of a pattern.
@@ -220,6 +223,8 @@ type Foreach struct {
 type Call struct {
 	Clause             *bind.Call
 	Conditions, Floors []ast.Expr
+	// Prefilter is nil unless the call is a vector search that may begin with its conditions.
+	Prefilter *Prefilter
 }
 
 // Given assigns the arguments of a procedure to the variables of its query, which follows as CallSubquery.

@@ -7,7 +7,7 @@ import (
 
 // rankedCall splits the condition after a search: `score > 0.5` fails for all later rows once it fails for one, since
 // their scores are no higher.
-func rankedCall(c *bind.Call) *Call {
+func (p *planner) rankedCall(c *bind.Call) *Call {
 	o := &Call{Clause: c}
 	for _, e := range conjuncts(c.Where) {
 		if isFloor(e, c) {
@@ -16,20 +16,21 @@ func rankedCall(c *bind.Call) *Call {
 			o.Conditions = append(o.Conditions, e)
 		}
 	}
+	o.Prefilter = p.prefilter(o)
 	return o
 }
 
 // searchFirst finds the candidates of a SEARCH before the rest of its pattern.
-func searchFirst(s *bind.Search) Pipeline {
-	ops := Pipeline{rankedCall(s.Call)}
+func (p *planner) searchFirst(s *bind.Search) Pipeline {
+	ops := Pipeline{p.rankedCall(s.Call)}
 	if s.Same != nil {
 		ops = append(ops, &Filter{Expr: s.Same})
 	}
 	return ops
 }
 
-// scoreField is the column of the score in a ranked procedure.
-const scoreField = 1
+// The columns of a ranked procedure.
+const entityField, scoreField = 0, 1
 
 // isFloor reports whether an expression compares the score with a number that does not depend on the row.
 func isFloor(e ast.Expr, c *bind.Call) bool {

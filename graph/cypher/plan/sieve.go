@@ -51,8 +51,8 @@ func (o *ordering) sieve(x indexed, d graph.IndexDefinition) (Op, float64) {
 	}
 	of := property{x.symbol, d.Properties[0]}
 	op := &IndexSieve{Scan: &IndexScan{Node: x.node, Relationship: x.relationship, Over: d.LabelsOrTypes[0], Keys: d.Properties}, Index: d.Name, Kind: d.Kind}
-	entries := o.stats.entries(d.Name)
-	each := entries / max(1, o.stats.distinct(d.Name))
+	entries, distinct := o.stats.indexSize(d)
+	each := entries / distinct
 	if value := o.equal(of.symbol, of.key); value != nil {
 		op.Test, op.Args, op.rows = SieveSeek, []ast.Expr{value}, each
 	} else if list := o.in(of.symbol, of.key); list != nil {

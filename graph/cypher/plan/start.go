@@ -177,7 +177,8 @@ func (o *ordering) cheapestAccess(node *bind.Node) (Op, float64) {
 	}
 	cost := o.stats.nodes()
 	var op Op = &AllNodes{node}
-	for _, name := range labels(node) {
+	names := labels(node)
+	for _, name := range names {
 		count := o.stats.label(name)
 		if o.rules.has(RuleLabelScan) && (count < cost || isAll(op)) {
 			op, cost = &LabelScan{Node: node, Label: name}, count
@@ -186,6 +187,7 @@ func (o *ordering) cheapestAccess(node *bind.Node) (Op, float64) {
 			op, cost = index, c
 		}
 	}
+	op = o.safestSeek(op, ofNode(node), names...)
 	if list, element := o.listedIDs(node.Symbol); list != nil && (isScan(op) || lengthOf(list) < cost) {
 		return &NodeByID{Node: node, Value: list, Element: element, List: true}, min(lengthOf(list), cost)
 	}

@@ -16,6 +16,8 @@ type statistics struct {
 	// given are the facts of a Basis. exact leaves numbers as they are, for display.
 	given []Fact
 	exact bool
+	// filled is, by kind of entity, what the statement may have filled before the clause that is being planned ends.
+	filled [2]filled
 }
 
 // fact is one fact about a graph. Numbers are rounded: see coarse.
@@ -52,6 +54,8 @@ const (
 	factValues       // among how many nodes with the label one has a given value of the property
 	// factManyStarts is 1 if a Probe has found many rows at the symbol with this slot. Only a basis can say so.
 	factManyStarts
+	factVectorLabels // the labels of the vector index with the name, or of all
+	factVectorTypes  // the same for types
 )
 
 // sharedBy is the number that stands for a share of 1.
@@ -83,7 +87,9 @@ func (s *statistics) read(key factKey) fact {
 	return l
 }
 
-func (s *statistics) relationships() float64 { return float64(s.fact(factRelationships, "").number) }
+func (s *statistics) relationships() float64 {
+	return assumedSize(s.fact(factRelationships, ""), s.filled[graph.RelationshipEntity].created)
+}
 
 // labelledEnds is never 0: a sample misses what is rare.
 func (s *statistics) labelledEnds(typ string, d graph.Direction, label string) float64 {
@@ -102,11 +108,17 @@ func (s *statistics) equalShare(label, key string) float64 {
 	return 1 / float64(max(1, s.keyed(factKey{kind: factValues, name: label, with: key}).number))
 }
 
-func (s *statistics) nodes() float64 { return float64(s.fact(factNodes, "").number) }
+func (s *statistics) nodes() float64 {
+	return assumedSize(s.fact(factNodes, ""), s.filled[graph.NodeEntity].created)
+}
 
-func (s *statistics) label(name string) float64 { return float64(s.fact(factLabel, name).number) }
+func (s *statistics) label(name string) float64 {
+	return assumedSize(s.fact(factLabel, name), s.filled[graph.NodeEntity].has(name))
+}
 
-func (s *statistics) typ(name string) float64 { return float64(s.fact(factType, name).number) }
+func (s *statistics) typ(name string) float64 {
+	return assumedSize(s.fact(factType, name), s.filled[graph.RelationshipEntity].has(name))
+}
 
 func (s *statistics) indexes(entity graph.EntityKind, over string) []graph.IndexDefinition {
 	if entity == graph.RelationshipEntity {
@@ -164,9 +176,13 @@ func readFact(g *graph.Graph, key factKey) fact {
 	case factTypeIndexes:
 		l.indexes = indexesOver(g, graph.RelationshipEntity, name, online)
 	case factRequired:
-		l.keys = requiredProperties(g, graph.NodeEntity, name)
+		l.keys = g.RequiredProperties(graph.NodeEntity, name)
 	case factTypeRequired:
-		l.keys = requiredProperties(g, graph.RelationshipEntity, name)
+		l.keys = g.RequiredProperties(graph.RelationshipEntity, name)
+	case factVectorLabels:
+		l.keys = vectorNames(g, graph.NodeEntity, name)
+	case factVectorTypes:
+		l.keys = vectorNames(g, graph.RelationshipEntity, name)
 	case factEntries:
 		if x, ok := g.Index(name); ok {
 			l.number = x.Len()
@@ -210,25 +226,10 @@ func indexesOver(g *graph.Graph, entity graph.EntityKind, over string, usable fu
 	if g.Meta().SchemaVersion == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(g.Indexes(), func(d graph.IndexDefinition) bool {
+	return slices.DeleteFunc(g.IndexesOver(entity, over), func(d graph.IndexDefinition) bool {
 		planned := d.Kind == graph.RangeIndex || d.Kind == graph.TextIndex || d.Kind == graph.PointIndex
-		return !planned || d.Entity != entity || d.LabelsOrTypes[0] != over || !usable(d)
+		return !planned || !usable(d)
 	})
-}
-
-// requiredProperties returns the sorted properties that existence and key constraints require.
-func requiredProperties(g *graph.Graph, entity graph.EntityKind, over string) []string {
-	if g.Meta().SchemaVersion == 0 {
-		return nil
-	}
-	var keys []string
-	for _, c := range g.Constraints() {
-		if c.Kind.Mandatory() && c.Entity == entity && c.LabelOrType == over {
-			keys = append(keys, c.Properties...)
-		}
-	}
-	slices.Sort(keys)
-	return slices.Compact(keys)
 }
 
 // Holds reports whether planning on this graph would give the same plan.
@@ -246,5 +247,5 @@ func (p *Plan) holds(s *statistics) bool {
 }
 
 func sameIndex(a, b graph.IndexDefinition) bool {
-	return a.Name == b.Name && a.Kind == b.Kind && slices.Equal(a.Properties, b.Properties)
+	return a.Name == b.Name && a.Kind == b.Kind && a.OwningConstraint == b.OwningConstraint && slices.Equal(a.Properties, b.Properties)
 }

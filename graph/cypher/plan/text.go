@@ -141,6 +141,9 @@ func (o *IndexScan) line() string {
 	if o.Nulls {
 		text += " with nulls"
 	}
+	for _, rival := range o.Rivals {
+		text += " or" + strings.TrimPrefix(rival.line(), rival.word())
+	}
 	return text
 }
 

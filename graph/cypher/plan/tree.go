@@ -174,6 +174,12 @@ func innerPlans(op Op) []*Union {
 		return one(o.Check)
 	case *SelectPaths:
 		return o.inner()
+	case *Call:
+		var starts []*Union
+		for i := 0; o.Prefilter != nil && i < len(o.Prefilter.Starts); i++ {
+			starts = append(starts, one(Pipeline{o.Prefilter.Starts[i].Op})...)
+		}
+		return starts
 	case *Merge:
 		return one(o.Match)
 	case *Foreach:

@@ -52,6 +52,7 @@ var writtenOrder = &cypher.PlanBasis{Rules: plan.WrittenOrderRules, Level14: tru
 // commonBasis returns a basis from which every node of the cluster makes the same plan.
 func (h *host) commonBasis(basis cypher.PlanBasis) *cypher.PlanBasis {
 	basis.Level14 = basis.Level14 || h.machine.FeatureLevel() < command.LevelProbes
+	basis.Level19 = h.machine.FeatureLevel() < command.LevelLargeBatches
 	return &basis
 }
 

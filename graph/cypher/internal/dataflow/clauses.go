@@ -107,6 +107,9 @@ func (w *walker) writingClause(op plan.Op) {
 		w.hold(o.Clause.Live)
 	case *plan.Call:
 		w.exprs(o.Clause.Exprs...)
+		for i := 0; o.Prefilter != nil && i < len(o.Prefilter.Starts); i++ {
+			w.inner(plan.Pipeline{o.Prefilter.Starts[i].Op}, o.Prefilter.Symbol)
+		}
 		w.write(o.Clause.Out...)
 		w.exprs(o.Floors...)
 		w.exprs(o.Conditions...)

@@ -115,6 +115,9 @@ func (w *walker) patternStep(op plan.Op) {
 
 func (w *walker) indexScan(o *plan.IndexScan) {
 	w.exprs(o.Equal...)
+	for _, rival := range o.Rivals {
+		w.exprs(rival.Equal...)
+	}
 	w.exprs(o.In, o.StartsWith)
 	for _, bound := range [...]*plan.Bound{o.From, o.To} {
 		if bound != nil {

@@ -6,9 +6,12 @@ import (
 )
 
 // next draws a query for the last graph.
-func (g *generator) next() query {
+func (g *generator) next() query { return g.nextWith(g.body) }
+
+// nextWith draws a query whose clauses before RETURN come from a function.
+func (g *generator) nextWith(body func() string) query {
 	g.query, g.scope, g.names, g.risky, g.ordinary = query{}, nil, 0, g.oneIn(3), g.oneIn(2)
-	text := g.body() + " " + g.returns()
+	text := body() + " " + g.returns()
 	g.written, g.plain, g.total = spelling(text, "$1"), spelling(text, "$2"), spelling(text, "$3")
 	return g.query
 }

@@ -67,7 +67,15 @@ func (d *database) planner(text string) func(plan.Basis) *plan.Plan {
 	return d.planFor
 }
 
-var procedures = fn.NewProcedures(apoc.Procedures()...)
+// procedures are only for planning: of the vector searches, the signatures suffice.
+var procedures = fn.NewProcedures(append(apoc.Procedures(), vectorSearch("Nodes", "node"), vectorSearch("Relationships", "relationship"))...)
+
+func vectorSearch(of, column string) *fn.Procedure {
+	return &fn.Procedure{
+		Name: "db.index.vector.query" + of, Ranked: true, Columns: []string{column, "score"},
+		Params: []fn.Param{{Types: fn.Text}, {Types: fn.Integer}, {Types: fn.List}},
+	}
+}
 
 // count notes a comparison, with the operators and rules of its plan, and returns the plan's text.
 func (r *report) count(d *database, q query, got outcome) string {

@@ -1,0 +1,92 @@
+package cypher_test
+
+import (
+	"testing"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+type ignoredRows struct{}
+
+func (ignoredRows) Columns([]string) error                { return nil }
+func (ignoredRows) Row(*graph.Graph, []value.Value) error { return nil }
+
+// profiledHits returns how often a statement looks at the graph, within the memory of the smallest plan.
+func profiledHits(t *testing.T, g *graph.Graph, text string, basis *plan.Basis) (hits uint64) {
+	t.Helper()
+	q, err := cypher.Prepare("PROFILE " + text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	options := cypher.Options{Basis: basis, Limits: cypher.Limits{MaxMemoryBytes: 64 << 20}}
+	summary, err := cypher.Write(t.Context(), q, graph.NewDraft(g, graph.Stamp{Term: 9}, graph.DraftLimits{}), options, ignoredRows{})
+	if err != nil {
+		t.Fatalf("%s: %v", text, err)
+	}
+	for nodes := []*plan.Node{summary.Plan}; len(nodes) > 0; nodes = append(nodes[1:], nodes[0].Children...) {
+		hits += nodes[0].Hits
+	}
+	return hits
+}
+
+func TestFirstBatch_IsLinear(t *testing.T) {
+	g := write(t, graph.Empty(), nil,
+		"CREATE INDEX FOR (n:Two) ON (n.tenant)", "CREATE INDEX FOR (n:Two) ON (n.uid)",
+		"CREATE INDEX FOR (n:Keyed) ON (n.tenant)", "CREATE CONSTRAINT FOR (n:Keyed) REQUIRE n.uid IS UNIQUE",
+		"CREATE INDEX FOR (n:Pair) ON (n.tenant)", "CREATE INDEX FOR (n:Pair) ON (n.tenant, n.uid)",
+		"CREATE INDEX FOR ()-[r:TWO]-() ON (r.tenant)", "CREATE INDEX FOR ()-[r:TWO]-() ON (r.uid)",
+		"CREATE INDEX FOR (n:Base) ON (n.uid)", "CREATE INDEX FOR (n:Owned) ON (n.tenant)", "UNWIND range(1, 50) AS i CREATE (:Base {uid: -i})")
+	for _, clauses := range []string{
+		"MERGE (:Two {tenant: 'a', uid: i})", "MERGE (:Two {tenant: i, uid: 'a'})", "MERGE (:Keyed {tenant: 'a', uid: i})",
+		"MERGE (:Pair {tenant: 'a', uid: i})", "MERGE (:Base:Plain {uid: i})", "MERGE (:Owned:Base {tenant: 'a', uid: i})",
+		"MERGE (:$('Two') {tenant: 'a', uid: i})", "MERGE (n:Plain {tenant: 'a', uid: i}) ON CREATE SET n.seen = 1",
+		"MERGE (:Base {uid: i})-[:NEW]->(:Plain)", "MERGE ()-[:TWO {tenant: 'a', uid: i}]->()",
+		"FOREACH (j IN [i] | MERGE (:Two {tenant: 'a', uid: j}))",
+		"CREATE (:Plain {uid: i}) WITH i MATCH (n:Plain {uid: i - 1}) RETURN count(n)",
+		"CREATE (n:Base {uid: i}) SET n:Plain WITH i RETURN EXISTS { (:Plain:Base {uid: i}) }",
+		"CALL (i) { OPTIONAL MATCH (n:Plain:Base {uid: i}) WITH n WHERE n IS NULL CREATE (:Plain:Base {uid: i}) }",
+	} {
+		if hits := profiledHits(t, g, "UNWIND range(1, 500) AS i "+clauses, nil); hits > 500*20 {
+			t.Errorf("%s: %d hits for 500 rows", clauses, hits)
+		}
+	}
+}
+
+func TestSeek_PrefersAUniqueIndex(t *testing.T) {
+	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (n:K) ON (n.batch)", "CREATE CONSTRAINT FOR (n:K) REQUIRE n.uid IS UNIQUE",
+		"UNWIND range(1, 4200) AS i CREATE (:K {uid: i, batch: CASE WHEN i < 100 THEN 0 ELSE i END})")
+	const text = "MATCH (n:K {batch: 0, uid: 7}) RETURN n"
+	now, before := profiledHits(t, g, text, nil), profiledHits(t, g, text, &plan.Basis{Rules: plan.AllRules, Level19: true})
+	if now > 10 || before < 100 {
+		t.Errorf("%d hits, and %d at level 19, whose plans must stay", now, before)
+	}
+}
+
+func TestSearch_BeginsWithTheCheaperOfFilterAndIndex(t *testing.T) {
+	g := write(t, graph.Empty(), nil, "CREATE VECTOR INDEX near FOR (c:Chunk) ON c.v", "CREATE VECTOR INDEX links FOR ()-[r:HAS]-() ON r.v",
+		"CREATE INDEX FOR (c:Chunk) ON (c.owner)", "CREATE INDEX FOR (u:User) ON (u.id)", "CREATE INDEX FOR ()-[r:HAS]-() ON (r.owner)",
+		`UNWIND range(1, 300) AS i CREATE (u:User {id: i}) WITH u, i UNWIND range(1, 10) AS j
+			CREATE (u)-[:HAS {owner: i, v: [300 - i, i, j]}]->(:Chunk {owner: i, part: j, v: [300 - i, i, j]})`)
+	const call = "CALL db.index.vector.queryNodes('near', 3, [1, 0, 0]) YIELD node, score WHERE "
+	for text, most := range map[string]uint64{
+		call + "node.owner = 290":                       50,
+		call + "node.owner IN [280, 290] AND score > 0": 100,
+		call + "node.owner = 280 OR node.owner = 290":   100,
+		call + "node.owner > 298 AND node.part = 2":     100,
+		call + "(node)<-[:HAS]-(:User {id: 290})":       200,
+		call + "node.part > 0":                          10,
+		call + "node.owner > 0":                         500,
+		"WITH 'near' AS x, 290 AS o CALL db.index.vector.queryNodes(x, 3, [1, 0, 0]) YIELD node WHERE node.owner = o": 50,
+		"MATCH ()-[r]->() SEARCH r IN (VECTOR INDEX links FOR [1, 0, 0] WHERE r.owner = 290 LIMIT 3)":                 50,
+	} {
+		if hits := profiledHits(t, g, text+" RETURN count(*)", nil); hits > most {
+			t.Errorf("%s: %d hits, want at most %d", text, hits, most)
+		}
+	}
+	if hits := profiledHits(t, g, call+"node.owner = 290 RETURN 1", &plan.Basis{Rules: plan.AllRules, Level19: true}); hits < 2000 {
+		t.Errorf("%d hits at level 19, which must search as earlier releases do", hits)
+	}
+}
