@@ -49,7 +49,11 @@ func (w *boltWriter) value(v value.Value) {
 	case value.KindPath:
 		w.path(v.Path())
 	case value.KindList:
-		w.list(v.List())
+		if v.Packed() != nil {
+			w.dst = packstream.AppendValue(w.dst, v, w.form)
+		} else {
+			w.list(v.List())
+		}
 	case value.KindMap:
 		w.properties(v.Map())
 	default:

@@ -78,10 +78,8 @@ func (r *Reader) value(depth int) (value.Value, error) {
 	if depth > value.MaxNesting {
 		return value.Null, malformed("lists and maps nested deeper than %d", value.MaxNesting)
 	}
-	if r.seen++; r.seen%value.LookEvery == 0 && r.look != nil {
-		if err := r.look(); err != nil {
-			return value.Null, err
-		}
+	if err := r.count(1); err != nil {
+		return value.Null, err
 	}
 	marker, err := r.byte()
 	if err != nil {
@@ -155,10 +153,11 @@ func (r *Reader) text(n int) (value.Value, error) {
 }
 
 func (r *Reader) list(n, depth int) (value.Value, error) {
-	items := make([]value.Value, 0, min(n, value.LookEvery))
-	if depth < value.MaxNesting {
-		items = r.floats(items)
+	if floats, ok := value.PackFloats(r.bytes, n, markFloat); ok && depth < value.MaxNesting {
+		r.bytes = r.bytes[len(floats.Packed()):]
+		return floats, r.count(n / value.PackedPerStep)
 	}
+	items := make([]value.Value, 0, min(n, value.LookEvery))
 	for len(items) < n {
 		item, err := r.value(depth + 1)
 		if err != nil {
@@ -169,14 +168,14 @@ func (r *Reader) list(n, depth int) (value.Value, error) {
 	return value.List(items), nil
 }
 
-// floats fills a list's room as long as floats come, as they do in an embedding, and no look is due.
-func (r *Reader) floats(items []value.Value) []value.Value {
-	rest, most := r.bytes, min(cap(items), value.LookEvery-1-r.seen%value.LookEvery)
-	for ; len(items) < most && len(rest) >= 9 && rest[0] == markFloat; rest = rest[9:] {
-		items = append(items, value.Float(math.Float64frombits(binary.BigEndian.Uint64(rest[1:]))))
+// count counts n values, and calls look for every value.LookEvery.
+func (r *Reader) count(n int) error {
+	for r.seen += n; r.seen >= value.LookEvery && r.look != nil; r.seen -= value.LookEvery {
+		if err := r.look(); err != nil {
+			return err
+		}
 	}
-	r.bytes, r.seen = rest, r.seen+len(items)
-	return items
+	return nil
 }
 
 func (r *Reader) mapOf(n, depth int) (value.Value, error) {

@@ -1,6 +1,10 @@
 package packstream
 
-import "github.com/hivellm/nexus/graph/value"
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/graph/value"
+)
 
 // Tags of the structures that stand for Cypher's values.
 const (
@@ -48,9 +52,15 @@ func AppendValue(dst []byte, v value.Value, form Form) []byte {
 	case value.KindBytes:
 		return AppendBytes(dst, v.Bytes())
 	case value.KindList:
-		list := v.List()
-		dst = AppendListSize(dst, len(list))
-		for _, item := range list {
+		dst = AppendListSize(dst, v.Len())
+		if floats := v.Packed(); floats != nil {
+			dst = slices.Grow(dst, len(floats))
+			for i := range floats.Len() {
+				dst = AppendFloat(dst, floats.At(i))
+			}
+			return dst
+		}
+		for _, item := range v.List() {
 			dst = AppendValue(dst, item, form)
 		}
 		return dst

@@ -148,14 +148,8 @@ func appendEncodedVector(dst []float32, raw []byte) ([]float32, bool) {
 func EncodedFloats(b []byte) int {
 	n, items, ok := floatItems(b)
 	head := len(b) - len(items)
-	if !ok || n == 0 || 9*n > len(items) || head != countSize(n) {
+	if !ok || n == 0 || head != countSize(n) || !allFloats(items, n, floatCode) {
 		return 0
-	}
-	for at := 0; at < 9*n; at += 9 {
-		bits := binary.BigEndian.Uint64(items[at+1 : at+9])
-		if items[at] != 0xcb || bits&^(1<<63) > infinite && bits != nanBits {
-			return 0
-		}
 	}
 	return head + 9*n
 }

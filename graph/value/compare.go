@@ -65,7 +65,7 @@ func compareSameKind(a, b Value) int {
 	case KindBytes:
 		return bytes.Compare(a.Bytes(), b.Bytes())
 	case KindList:
-		return compareLists(a.List(), b.List())
+		return compareLists(a, b)
 	case KindMap:
 		return compareMaps(a.Map(), b.Map())
 	case KindPath:
@@ -80,13 +80,13 @@ func compareSameKind(a, b Value) int {
 	return compareTemporal(a, b)
 }
 
-func compareLists(a, b []Value) int {
-	for i := range min(len(a), len(b)) {
-		if c := Compare(a[i], b[i]); c != 0 {
+func compareLists(a, b Value) int {
+	for i := range min(a.Len(), b.Len()) {
+		if c := Compare(a.Item(i), b.Item(i)); c != 0 {
 			return c
 		}
 	}
-	return compare(len(a), len(b))
+	return compare(a.Len(), b.Len())
 }
 
 func compareMaps(a, b *Map) int {
@@ -228,8 +228,8 @@ func Hash(v Value, seed uint64) uint64 {
 	case KindBytes:
 		return hashText(h, string(v.Bytes()))
 	case KindList:
-		for _, item := range v.List() {
-			h = Hash(item, h)
+		for i := range v.Len() {
+			h = Hash(v.Item(i), h)
 		}
 		return h
 	case KindMap:

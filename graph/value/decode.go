@@ -172,13 +172,15 @@ func (d *decoder) list(n, depth int) (Value, error) {
 	if n > len(d.bytes) {
 		return Null, fault("%d items exceed the data", n)
 	}
+	if depth < MaxNesting && packable(n) && allFloats(d.bytes, n, floatCode) {
+		if err := d.advance(n / PackedPerStep); err != nil {
+			return Null, err
+		}
+		raw, err := d.take(n * floatBytes)
+		return PackedFloats(raw).list(), err
+	}
 	items := make([]Value, 0, min(n, mostAtOnce))
 	for len(items) < n {
-		if depth < MaxNesting {
-			if items = d.floats(items, n-len(items)); len(items) == n {
-				break
-			}
-		}
 		item, err := d.value(depth + 1)
 		if err != nil {
 			return Null, err
@@ -186,21 +188,6 @@ func (d *decoder) list(n, depth int) (Value, error) {
 		items = Append(items, item)
 	}
 	return List(items), nil
-}
-
-// floats appends up to most finite floats that come next, as far as items has room and no look is due.
-func (d *decoder) floats(items []Value, most int) []Value {
-	rest, room := d.bytes, items[len(items):min(cap(items), len(items)+min(most, d.stepsLeft()))]
-	read := 0
-	for ; read < len(room) && len(rest) >= 9 && rest[0] == 0xcb; read++ {
-		bits := binary.BigEndian.Uint64(rest[1:9])
-		if bits&infinite == infinite {
-			break
-		}
-		room[read].kind, room[read].number, rest = KindFloat, bits, rest[9:]
-	}
-	d.bytes, d.steps = rest, d.steps+read
-	return items[:len(items)+read]
 }
 
 func (d *decoder) mapOf(n, depth int) (Value, error) {

@@ -11,6 +11,9 @@ func (v Value) Detach() Value {
 	case KindBytes:
 		return Bytes(Clone(v.Bytes()))
 	case KindList:
+		if p := v.Packed(); p != nil {
+			return PackedFloats(Clone(p)).list()
+		}
 		return List(detachAll(v.List()))
 	case KindMap:
 		return MapOf(v.Map().detach())

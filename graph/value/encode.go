@@ -39,7 +39,10 @@ func AppendEncoded(dst []byte, v Value) []byte {
 	case KindBytes:
 		return append(appendLength(dst, len(v.Bytes()), 0xc4, 0xc5, 0xc6), v.Bytes()...)
 	case KindList:
-		dst = appendCount(dst, len(v.List()), 0x90, 0xdc)
+		dst = appendCount(dst, v.Len(), 0x90, 0xdc)
+		if p := v.Packed(); p != nil {
+			return append(dst, p...)
+		}
 		for _, item := range v.List() {
 			dst = AppendEncoded(dst, item)
 		}
@@ -74,7 +77,10 @@ func EncodedLen(v Value) int {
 		n := len(v.Bytes())
 		return n + lengthSize(n)
 	case KindList:
-		n := countSize(len(v.List()))
+		n := countSize(v.Len())
+		if p := v.Packed(); p != nil {
+			return n + len(p)
+		}
 		for _, item := range v.List() {
 			n += EncodedLen(item)
 		}

@@ -13,20 +13,20 @@ func Equal(a, b Value) Ternary {
 	case a.kind != b.kind:
 		return False
 	case a.kind == KindList:
-		return equalLists(a.List(), b.List())
+		return equalLists(a, b)
 	case a.kind == KindMap:
 		return equalMaps(a.Map(), b.Map())
 	}
 	return TernaryOf(compareSameKind(a, b) == 0)
 }
 
-func equalLists(a, b []Value) Ternary {
-	if len(a) != len(b) {
+func equalLists(a, b Value) Ternary {
+	if a.Len() != b.Len() {
 		return False
 	}
 	all := True
-	for i := range a {
-		if all = all.And(Equal(a[i], b[i])); all == False {
+	for i := range a.Len() {
+		if all = all.And(Equal(a.Item(i), b.Item(i))); all == False {
 			return False
 		}
 	}

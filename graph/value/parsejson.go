@@ -32,29 +32,38 @@ func FromJSONWith(text []byte, look func() error) (Value, error) {
 }
 
 type jsonParser struct {
-	text []byte
-	at   int
+	text  []byte
+	at    int
+	spare []Value // the memory of the last list that was packed
 	pace
 }
 
 // pace calls look regularly during long work.
 type pace struct {
 	look  func() error // may be nil
-	steps int
+	steps int          // since the last look; negative after a list was packed
 }
 
 // LookEvery is the number of values between two calls of look. A map counts as two, in addition to its keys and values.
 const LookEvery = 1024
 
-func (p *pace) step() error {
-	if p.steps++; p.steps%LookEvery != 0 || p.look == nil {
-		return nil
+func (p *pace) step() error { return p.advance(1) }
+
+// advance counts n values.
+func (p *pace) advance(n int) error {
+	for p.steps += n; p.steps >= LookEvery; p.steps -= LookEvery {
+		if p.look == nil {
+			continue
+		}
+		if err := p.look(); err != nil {
+			return err
+		}
 	}
-	return p.look()
+	return nil
 }
 
 // stepsLeft returns how many values may be read without step.
-func (p *pace) stepsLeft() int { return LookEvery - 1 - p.steps%LookEvery }
+func (p *pace) stepsLeft() int { return LookEvery - 1 - p.steps }
 
 func (p *jsonParser) fault(format string, args ...any) error {
 	return fmt.Errorf("%w at byte %d: %s", ErrJSON, p.at, fmt.Sprintf(format, args...))
@@ -169,13 +178,21 @@ func (p *jsonParser) array(depth int) (Value, error) {
 			return Null, err
 		}
 		if len(items) == 0 && v.kind == KindFloat { // an embedding, most likely
-			items = make([]Value, 0, 1+p.numbersAhead())
+			if n := 1 + p.numbersAhead(); n == cap(p.spare) {
+				items, p.spare = p.spare, nil
+			} else {
+				items = make([]Value, 0, n)
+			}
 		}
 		if items = Append(items, v); v.kind == KindFloat {
 			items = p.fractions(items)
 		}
 	}
 	p.at++
+	if packed, ok := pack(items); ok {
+		p.spare, p.steps = items[:0], p.steps-len(items)+len(items)/PackedPerStep
+		return packed, nil
+	}
 	return List(items), nil
 }
 

@@ -55,7 +55,7 @@ func TestLongListsOfFloats_AreReadWithLooks(t *testing.T) {
 	}
 	looks = 0
 	decoded, _, err := DecodeWith(AppendEncoded(nil, parsed), look)
-	if err != nil || looks != count/LookEvery || !slices.Equal(decoded.List(), parsed.List()) {
+	if err != nil || looks != count/PackedPerStep/LookEvery || !slices.Equal(decoded.List(), parsed.List()) {
 		t.Fatalf("the encoding: %d looks, %v", looks, err)
 	}
 }

@@ -35,6 +35,9 @@ func (e *NotStorableError) Error() string {
 // Storable returns a *NotStorableError if a value cannot be a property: maps, entities, paths, lists that contain them
 // or null, vectors or other lists, and values that are too large. Null can be stored: it removes the property.
 func Storable(v Value) error {
+	if v.Packed() != nil {
+		return nil
+	}
 	if v.kind == KindList {
 		for _, item := range v.List() {
 			if item.kind == KindVector || !scalar(item.kind) {
@@ -53,7 +56,7 @@ func Storable(v Value) error {
 // Stored returns the value that a property holds. A list of integers and floats becomes a list of floats: programs in
 // JavaScript and others write 1.0 as 1.
 func Stored(v Value) Value {
-	if v.kind != KindList {
+	if v.kind != KindList || v.Packed() != nil {
 		return v
 	}
 	ints, floats := 0, 0
@@ -82,6 +85,9 @@ func Stored(v Value) Value {
 // AppendStoredFloats does the work of Stored, Storable and AppendEncoded in one pass if v is an embedding: a list of 16 to
 // 65 535 numbers that are not all integers. Otherwise it returns false.
 func AppendStoredFloats(dst []byte, v Value) ([]byte, bool) {
+	if v.Packed() != nil {
+		return AppendEncoded(dst, v), true
+	}
 	if v.kind != KindList || v.number < 16 || v.number > math.MaxUint16 ||
 		!slices.ContainsFunc(v.List(), func(item Value) bool { return item.kind == KindFloat }) {
 		return dst, false

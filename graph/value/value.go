@@ -122,6 +122,13 @@ const fewItems = 64
 
 // Part returns the items of a list in [from, to) as a list that shares memory with it.
 func (v Value) Part(from, to int) Value {
+	if p := v.Packed(); p != nil {
+		part := p[from*floatBytes : to*floatBytes].list()
+		if to-from > fewItems {
+			part.spread = v.spread
+		}
+		return part
+	}
 	items := v.List()[from:to:to]
 	if len(items) <= fewItems {
 		return List(items)
@@ -133,6 +140,9 @@ func (v Value) Part(from, to int) Value {
 func (v Value) Slice(from, to int) Value {
 	if count := to - from; count > fewItems && 2*count*valueBytes >= int(v.spread) {
 		return v.Part(from, to)
+	}
+	if v.Packed() != nil {
+		return v.Part(from, to).Detach()
 	}
 	return List(Clone(v.List()[from:to]))
 }
@@ -215,9 +225,11 @@ func (v Value) Bytes() []byte {
 	return unsafe.Slice((*byte)(v.pointer), int(v.number))
 }
 
-// List returns the items of a list. They must not be changed.
+// List returns the items of a list. They must not be changed. A packed list is unpacked, which Len and Item avoid.
 func (v Value) List() []Value {
-	v.must(KindList)
+	if v.must(KindList); v.number >= packedFlag {
+		return (*floatList)(v.pointer).items()
+	}
 	return unsafe.Slice((*Value)(v.pointer), int(v.number))
 }
 

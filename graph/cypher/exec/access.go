@@ -94,7 +94,7 @@ func (c *compiler) index(x *ast.Index) eval {
 		}
 		switch v.Kind() {
 		case value.KindList:
-			return element(x, v.List(), i)
+			return element(x, v, i)
 		case value.KindMap, value.KindNode, value.KindRelationship:
 			return entry(r, x, v, i)
 		}
@@ -102,18 +102,18 @@ func (c *compiler) index(x *ast.Index) eval {
 	}
 }
 
-func element(x *ast.Index, list []value.Value, i value.Value) (value.Value, error) {
+func element(x *ast.Index, list, i value.Value) (value.Value, error) {
 	if i.Kind() != value.KindInt {
 		return value.Null, fail(x.Index, ast.TypeError, "ListElementAccessByNonInteger", "the index of a list must be INTEGER, found %s", i.Kind())
 	}
 	at := i.Int()
 	if at < 0 {
-		at += int64(len(list))
+		at += int64(list.Len())
 	}
-	if at < 0 || at >= int64(len(list)) {
+	if at < 0 || at >= int64(list.Len()) {
 		return value.Null, nil
 	}
-	return list[at], nil
+	return list.Item(int(at)), nil
 }
 
 func entry(r *run, x *ast.Index, v, i value.Value) (value.Value, error) {
@@ -156,12 +156,11 @@ func (c *compiler) slice(x *ast.Slice) eval {
 		if v.Kind() != value.KindList {
 			return value.Null, fail(x, ast.TypeError, "InvalidArgumentType", "only a list can be sliced, found %s", v.Kind())
 		}
-		list := v.List()
-		low, known, err := sliceEnd(r, from, x.From, 0, len(list))
+		low, known, err := sliceEnd(r, from, x.From, 0, v.Len())
 		if err != nil || !known {
 			return value.Null, err
 		}
-		high, known, err := sliceEnd(r, to, x.To, len(list), len(list))
+		high, known, err := sliceEnd(r, to, x.To, v.Len(), v.Len())
 		if err != nil || !known {
 			return value.Null, err
 		}

@@ -64,7 +64,7 @@ func weight(v value.Value) int64 {
 	case value.KindVector:
 		return v.Spread()
 	case value.KindList:
-		return valueBytes * int64(1+len(v.List()))
+		return valueBytes * int64(1+v.Len())
 	case value.KindMap:
 		return valueBytes * int64(1+2*v.Map().Len())
 	case value.KindPath:

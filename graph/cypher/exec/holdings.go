@@ -64,6 +64,9 @@ func addressOf(v value.Value) unsafe.Pointer {
 	case value.KindBytes:
 		return unsafe.Pointer(unsafe.SliceData(v.Bytes()))
 	case value.KindList:
+		if floats := v.Packed(); floats != nil {
+			return unsafe.Pointer(unsafe.SliceData(floats))
+		}
 		return unsafe.Pointer(unsafe.SliceData(v.List()))
 	case value.KindMap:
 		return unsafe.Pointer(v.Map())

@@ -27,7 +27,7 @@ func (m *remarks) include(later remarks) {
 
 // noteStored looks whether a stored value is a list of mixed types. Integers among floats become floats.
 func (r *run) noteStored(key string, v value.Value) {
-	if v.Kind() != value.KindList || r.mixedList != "" {
+	if v.Kind() != value.KindList || v.Packed() != nil || r.mixedList != "" {
 		return
 	}
 	list := v.List()

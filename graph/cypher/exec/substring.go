@@ -29,7 +29,7 @@ func hasPartOf(v value.Value, whole string) bool {
 	case value.KindString:
 		return uintptr(unsafe.Pointer(unsafe.StringData(v.Str())))-uintptr(unsafe.Pointer(unsafe.StringData(whole))) < uintptr(len(whole))
 	case value.KindList:
-		return slices.ContainsFunc(v.List(), func(item value.Value) bool { return hasPartOf(item, whole) })
+		return v.Packed() == nil && slices.ContainsFunc(v.List(), func(item value.Value) bool { return hasPartOf(item, whole) })
 	case value.KindMap:
 		for i := range v.Map().Len() {
 			if _, item := v.Map().At(i); hasPartOf(item, whole) {

@@ -80,6 +80,11 @@ func (k conversion) list(c *Context, args []value.Value) (value.Value, error) {
 		v := args[0].Vector()
 		return c.ListOf(v.Len(), func(i int) (value.Value, error) { return k.convert(v.Number(i)) })
 	}
+	if args[0].Packed() != nil {
+		if first, _ := k.orNull(c, []value.Value{args[0].Item(0)}); first.Kind() == value.KindFloat {
+			return args[0], nil
+		}
+	}
 	from := args[0].List()
 	return c.ListOf(len(from), func(i int) (value.Value, error) { return k.orNull(c, from[i:i+1]) })
 }

@@ -17,10 +17,9 @@ func Floats(v value.Value) ([]float32, bool) {
 	if v.Kind() != value.KindList {
 		return nil, false
 	}
-	items := v.List()
-	list := make([]float32, len(items))
-	for i := range items {
-		n, ok := items[i].Number()
+	list := make([]float32, v.Len())
+	for i := range list {
+		n, ok := v.Item(i).Number()
 		if list[i] = float32(n); !ok || list[i]*0 != 0 { // only a finite number gives 0
 			return nil, false
 		}

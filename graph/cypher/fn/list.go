@@ -32,7 +32,7 @@ func size(_ *Context, args []value.Value) (value.Value, error) {
 	case value.KindVector:
 		return value.Int(int64(v.Vector().Len())), nil
 	default:
-		return value.Int(int64(len(v.List()))), nil
+		return value.Int(int64(v.Len())), nil
 	}
 }
 
@@ -41,7 +41,7 @@ func isEmpty(_ *Context, args []value.Value) (value.Value, error) {
 	case value.KindString:
 		return value.Bool(v.Str() == ""), nil
 	case value.KindList:
-		return value.Bool(len(v.List()) == 0), nil
+		return value.Bool(v.Len() == 0), nil
 	default:
 		return value.Bool(v.Map().Len() == 0), nil
 	}

@@ -2,7 +2,6 @@ package fn
 
 import (
 	"errors"
-	"math"
 	"strconv"
 	"strings"
 
@@ -81,97 +80,4 @@ func (c *Context) numbersOf(v value.Value, count int) ([]value.Value, error) {
 
 func wrongDimension(dimension, found int) error {
 	return fault(ArgumentError, InvalidArgumentValue, "vector() needs as many numbers as its dimension, %d, but found %d", dimension, found)
-}
-
-// coordinates returns a vector or a list of finite numbers. The result is valid until the next call with the same place.
-func (c *Context) coordinates(place int, function string, v value.Value) ([]float64, error) {
-	to := c.vectors[place][:0]
-	if v.Kind() == value.KindVector {
-		c.vectors[place] = v.Vector().AppendFloat64(to)
-		return c.vectors[place], nil
-	}
-	items := v.List()
-	if len(items) > cap(to) {
-		if err := c.Charge(8 * len(items)); err != nil {
-			return nil, err
-		}
-		to = make([]float64, len(items))
-		c.vectors[place] = to
-	}
-	to = to[:len(items)]
-	for from := 0; from < len(items); from += pollEvery {
-		until := min(from+pollEvery, len(items))
-		if read := readNumbers(to[from:until], items[from:until]); from+read < until {
-			return nil, fault(ArgumentError, InvalidArgumentValue, "%s() needs finite numbers, found %s at index %d", function, found(items[from+read]), from+read)
-		}
-		if err := c.Poll(until - 1); err != nil {
-			return nil, err
-		}
-	}
-	return to, nil
-}
-
-// readNumbers reads items up to the first that is not a finite number, and returns their count.
-func readNumbers(to []float64, items []value.Value) int {
-	for i := range items {
-		f, isNumber := items[i].Number()
-		if !isNumber || f-f != 0 {
-			return i
-		}
-		to[i] = f
-	}
-	return len(items)
-}
-
-// found names an item that is not a finite number.
-func found(v value.Value) string {
-	if v.Kind() == value.KindFloat {
-		return value.FormatFloat(v.Float())
-	}
-	return v.Kind().String()
-}
-
-// pair returns the coordinates of two vectors, which must have the same dimension.
-func (c *Context) pair(function string, args []value.Value) (a, b []float64, err error) {
-	if a, err = c.coordinates(0, function, args[0]); err != nil {
-		return nil, nil, err
-	}
-	if b, err = c.coordinates(1, function, args[1]); err != nil {
-		return nil, nil, err
-	}
-	if len(a) != len(b) || len(a) == 0 {
-		return nil, nil, fault(ArgumentError, InvalidArgumentValue, "%s() needs two vectors of the same dimension, found %d and %d", function, len(a), len(b))
-	}
-	return a, b, nil
-}
-
-func cosineSimilarity(c *Context, args []value.Value) (value.Value, error) {
-	a, b, err := c.pair("vector.similarity.cosine", args)
-	if err != nil {
-		return value.Null, err
-	}
-	ab, aa, bb := 0.0, 0.0, 0.0
-	for i, x := range a {
-		y := b[i]
-		ab += float64(x * y)
-		aa += float64(x * x)
-		bb += float64(y * y)
-	}
-	lengths := math.Sqrt(aa) * math.Sqrt(bb)
-	if lengths == 0 || math.IsInf(lengths, 0) {
-		return value.Null, fault(ArgumentError, InvalidArgumentValue, "vector.similarity.cosine() needs vectors whose length is neither zero nor infinite")
-	}
-	return value.Float((1 + max(-1, min(1, ab/lengths))) / 2), nil
-}
-
-func euclideanSimilarity(c *Context, args []value.Value) (value.Value, error) {
-	a, b, err := c.pair("vector.similarity.euclidean", args)
-	if err != nil {
-		return value.Null, err
-	}
-	sum := 0.0
-	for i, x := range a {
-		sum += float64((x - b[i]) * (x - b[i]))
-	}
-	return value.Float(1 / (1 + sum)), nil
 }
