@@ -36,11 +36,9 @@ var floatBuffers = sync.Pool{New: func() any { return new([]float32) }}
 func (v *vectors) move(in searchedIn, id uint64, had, has []byte, token uint64) {
 	floats := floatBuffers.Get().(*[]float32)
 	defer floatBuffers.Put(floats)
-	if v.read(floats, findProperty(had, in.x.keys[0])) {
-		if i, found := v.find(len(*floats)); found {
-			if v.parts[i].remove(id, token); v.parts[i].len() == 0 {
-				v.parts = slices.Delete(v.parts, i, i+1)
-			}
+	if i, found := v.find(encodedDimensions(findProperty(had, in.x.keys[0]))); found { // a part ignores an entity that it lacks
+		if v.parts[i].remove(id, token); v.parts[i].len() == 0 {
+			v.parts = slices.Delete(v.parts, i, i+1)
 		}
 	}
 	if !v.read(floats, findProperty(has, in.x.keys[0])) {
@@ -52,6 +50,15 @@ func (v *vectors) move(in searchedIn, id uint64, had, has []byte, token uint64) 
 		}
 		return dst
 	}, token)
+}
+
+// encodedDimensions returns the length of an encoded list or vector, and 0 for other values.
+func encodedDimensions(raw []byte) int {
+	if value.IsEncodedVector(raw) {
+		return decodeProperty(raw).Vector().Len()
+	}
+	n, _ := readCount(raw, 0x90, 0xdc)
+	return n
 }
 
 // read decodes a property and reports whether it belongs in the index: other values, other dimensions, and for cosine

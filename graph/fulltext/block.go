@@ -187,10 +187,23 @@ func (b *block) remove(id uint64) bool {
 		var buffer [binary.MaxVarintLen64]byte
 		b.heads = slices.Replace(b.heads, s.head, s.headEnd+n, binary.AppendUvarint(buffer[:0], id-s.before+distance)...)
 	}
-	if b.bound.restsOn(uint32(frequency), uint32(length)) {
+	if b.bound.restsOn(uint32(frequency), uint32(length)) && !b.hasLike(frequency, length) {
 		b.limit()
 	}
 	return true
+}
+
+// hasLike reports whether a posting has the given frequency and length.
+func (b *block) hasLike(frequency, length uint64) bool {
+	for at := 0; at < len(b.heads); {
+		at = skip(b.heads, at, 1)
+		f, n := binary.Uvarint(b.heads[at:])
+		l, m := binary.Uvarint(b.heads[at+n:])
+		if at += n + m; f == frequency && l == length {
+			return true
+		}
+	}
+	return false
 }
 
 // limit sets the bound anew.
