@@ -132,9 +132,9 @@ func applyBuilt(in Input) (*Output, error) {
 			break
 		}
 		switch o.code {
-		case opCreateNode, opSetNodeProperty, opAddLabels, opRemoveLabels, opDeleteNode:
+		case opCreateNode, opSetNodeProperty, opSetNodeProperties, opAddLabels, opRemoveLabels, opDeleteNode:
 			out.log.nodes = append(out.log.nodes, o.id)
-		case opCreateRelationship, opSetRelationshipProperty, opDeleteRelationship:
+		case opCreateRelationship, opSetRelationshipProperty, opSetRelationshipProperties, opDeleteRelationship:
 			out.log.relationships = append(out.log.relationships, o.id)
 		case opFreeName, opRaiseIDs:
 		default:

@@ -8,8 +8,10 @@ func (m *mutation) apply(t *stringTable, o *op) (changed int, err error) {
 		return m.applyLabels(t, o)
 	case opCreateRelationship:
 		return m.applyRelationship(t, o)
-	case opSetNodeProperty, opSetRelationshipProperty:
-		return m.applyProperty(t, o)
+	case opSetNodeProperty, opSetNodeProperties:
+		return m.applyProperties(t, o, NodeEntity)
+	case opSetRelationshipProperty, opSetRelationshipProperties:
+		return m.applyProperties(t, o, RelationshipEntity)
 	case opRaiseIDs:
 		return m.raiseIDs(o), nil
 	case opFreeName:
@@ -75,37 +77,6 @@ func (m *mutation) resolveProperties(t *stringTable, o *op) ([]property, error) 
 	}
 	m.resolvedProperties = list
 	return list, nil
-}
-
-func (m *mutation) applyProperty(t *stringTable, o *op) (int, error) {
-	p := o.properties[0]
-	raw := p.value
-	if raw[0] == encodedNull {
-		raw = nil
-	}
-	var err error
-	if o.code == opSetNodeProperty {
-		_, err = m.existingNode(NodeID(o.id))
-	} else {
-		_, _, err = m.existingRelationship(RelationshipID(o.id))
-	}
-	if err != nil {
-		return 0, err
-	}
-	key, err := t.resolve(m, keyNames, p.key)
-	if err != nil {
-		return 0, err
-	}
-	var changed bool
-	if o.code == opSetNodeProperty {
-		changed, err = m.setNodeProperty(NodeID(o.id), PropertyKey(key), raw)
-	} else {
-		changed, err = m.setRelationshipProperty(RelationshipID(o.id), PropertyKey(key), raw)
-	}
-	if changed {
-		return 1, err
-	}
-	return 0, err
 }
 
 func (m *mutation) applySchema(t *stringTable, o *op) error {

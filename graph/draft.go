@@ -34,6 +34,8 @@ type DraftLimits struct {
 	NoLargeSchema error
 	// RaisesIDs allows the operation with which a Copy skips the ids of what was deleted.
 	RaisesIDs bool
+	// NoPropertyLists forbids the operations that set several properties.
+	NoPropertyLists bool
 }
 
 // Draft is a private version on top of a base, with the operations that lead to it. Only one goroutine may use it, but
@@ -50,10 +52,13 @@ type Draft struct {
 	count  int
 	blocks *idBlocks // source of ids; nil: the next unused ones
 	parts  *parts    // nil if all changes are kept for Changes
+	// namesAdjusted means that the ids of new names are not those that Apply would give (adjustNames).
+	namesAdjusted bool
 
-	op      op     // scratch
-	values  []byte // scratch: the encoded properties of op
-	offsets []int  // scratch: where they end
+	op      op      // scratch
+	values  []byte  // scratch: the encoded properties of op
+	offsets []int   // scratch: where they end
+	order   []int32 // scratch of orderByKey
 	buffers draftBuffers
 }
 
@@ -217,6 +222,8 @@ func (d *Draft) replay(o *op, strings []string) error {
 		return nil
 	case o.code == opRaiseIDs:
 		return d.raiseIDs(o.start, o.end, o.id)
+	case d.limits.NoPropertyLists && (o.code == opSetNodeProperties || o.code == opSetRelationshipProperties):
+		return errNoPropertyLists
 	case o.defines():
 		return d.redefine(o, strings)
 	}
@@ -303,10 +310,15 @@ func (d *Draft) encodeProperties(props *value.Map) (err error) {
 		d.offsets = append(d.offsets, len(d.values))
 		d.op.properties = append(d.op.properties, opProperty{key: d.table.ref(key)})
 	}
+	d.attachValues()
+	return nil
+}
+
+// attachValues gives the properties of the scratch operation their encoded values, once all are encoded.
+func (d *Draft) attachValues() {
 	from := 0
 	for i, to := range d.offsets {
 		d.op.properties[i].value = d.values[from:to:to]
 		from = to
 	}
-	return nil
 }

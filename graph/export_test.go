@@ -74,3 +74,5 @@ func EmptyFrom(first uint64) *Graph {
 	g.meta.NextNode, g.meta.NextRelationship = first, first
 	return g
 }
+
+func (d *Draft) CanAdopt(f *Frozen) bool { return d.canAdopt(f) }

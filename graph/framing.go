@@ -215,9 +215,36 @@ func longSize(b []byte) int {
 	if b[0] == 0xd9 {
 		return 2 + int(b[1])
 	}
+	if n := floatListSize(b); n > 0 {
+		return n
+	}
 	rest, err := value.SkipEncoded(b)
 	if err != nil {
 		panic("graph: unreadable record: " + err.Error())
 	}
 	return len(b) - len(rest)
+}
+
+// floatListSize is sizeOf for a list of 16 to 65 535 floats, and 0 for any other value.
+func floatListSize(b []byte) int {
+	const float, step = 0xcb, 9
+	if b[0] != 0xdc {
+		return 0
+	}
+	size := 3 + step*int(binary.BigEndian.Uint16(b[1:]))
+	if size > len(b) {
+		return 0
+	}
+	for b = b[3:size]; len(b) > 8*step; b = b[8*step:] {
+		if b[0] != float || b[step] != float || b[2*step] != float || b[3*step] != float ||
+			b[4*step] != float || b[5*step] != float || b[6*step] != float || b[7*step] != float {
+			return 0
+		}
+	}
+	for ; len(b) > 0; b = b[step:] {
+		if b[0] != float {
+			return 0
+		}
+	}
+	return size
 }

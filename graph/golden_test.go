@@ -44,6 +44,22 @@ func goldenDraft(t *testing.T) *graph.Draft {
 	return d
 }
 
+// propertyListsDraft sets several properties of a node and of a relationship.
+func propertyListsDraft(t *testing.T) *graph.Draft {
+	t.Helper()
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 5, Sequence: 1}, graph.DraftLimits{})
+	a := mustNode(t, d, nil, "a", 1, "b", 2)
+	if _, err := d.CreateRelationship("T", a, a, nil); err != nil {
+		t.Fatal(err)
+	}
+	for _, entity := range []graph.EntityKind{graph.NodeEntity, graph.RelationshipEntity} {
+		if _, done, _ := d.TrySetProperties(entity, 0, []graph.PropertyWrite{{Key: "z", Value: value.Int(1)}, {Key: "a"}, {Key: "b", Value: value.Int(2)}}); !done {
+			t.Fatal("nothing was written")
+		}
+	}
+	return d
+}
+
 // constraintsDraft creates one constraint of each kind that goldenDraft does not cover.
 func constraintsDraft(t *testing.T) *graph.Draft {
 	t.Helper()
@@ -75,6 +91,7 @@ func constraintsDraft(t *testing.T) *graph.Draft {
 func TestGolden_Formats(t *testing.T) {
 	t.Run("first", func(t *testing.T) { sameFormats(t, "formats.golden", goldenDraft(t)) })
 	t.Run("constraints", func(t *testing.T) { sameFormats(t, "constraints.golden", constraintsDraft(t)) })
+	t.Run("property lists", func(t *testing.T) { sameFormats(t, "propertylists.golden", propertyListsDraft(t)) })
 }
 
 func sameFormats(t *testing.T, golden string, d *graph.Draft) {

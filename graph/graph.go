@@ -127,11 +127,7 @@ func (g *Graph) NodeProperty(id NodeID, key PropertyKey) value.Value {
 	if g.reads != nil {
 		g.reads.nodeProperty(g, id, key)
 	}
-	record := g.nodeRecord(id)
-	if record == nil {
-		return value.Null
-	}
-	return decodeProperty(findProperty(nodeProperties(record), key))
+	return decodeFound(g.findProperty(NodeEntity, uint64(id), key))
 }
 
 // NodeProperties returns all properties of a node. The map is empty if the node does not exist.
@@ -199,7 +195,7 @@ func (g *Graph) RelationshipProperty(id RelationshipID, key PropertyKey) value.V
 	if g.reads != nil {
 		g.reads.relationshipProperty(g, id, key)
 	}
-	return decodeProperty(findProperty(g.relationshipProperties(id), key))
+	return decodeFound(g.findProperty(RelationshipEntity, uint64(id), key))
 }
 
 // RelationshipProperties returns all properties of a relationship. The map is empty if the relationship does not exist.

@@ -13,7 +13,7 @@ import (
 // (docs/specs/compact-graph.md). It is no record of the database: it repeats what the store has, and is only read beside it.
 
 // imageFormat changes with any layout that an image contains, including the keys of indexes.
-const imageFormat = 2
+const imageFormat = 3
 
 // imageBufferBytes is the buffer for writing and reading an image.
 const imageBufferBytes = 64 << 10
@@ -87,7 +87,7 @@ func (w *imageWriter) sized(b []byte) {
 	w.bytes(b)
 }
 
-// packed writes the lengths up to the last slot in use, then the records of the arena, then the large ones.
+// packed writes the lengths up to the last slot in use, then the records of the arena, then the large ones with their digests.
 func (w *imageWriter) packed(p *packed, live uint32) {
 	w.scratch = w.scratch[:0]
 	for slot := range uint64(bits.Len32(live)) {
@@ -97,7 +97,9 @@ func (w *imageWriter) packed(p *packed, live uint32) {
 	for _, large := range [...]bool{false, true} {
 		for slot, n := range p.length {
 			if n != 0 && (n == lengthLarge) == large {
-				w.bytes(p.at(uint64(slot)))
+				if w.bytes(p.at(uint64(slot))); large {
+					w.bytes(p.largeAt(uint64(slot)).digest[:])
+				}
 			}
 		}
 	}

@@ -147,7 +147,10 @@ func (in *imageReader) packed(p *packed) {
 	p.arena = in.fill(make([]byte, inline))
 	for slot, n := range lengths {
 		if n > maxInline {
-			p.set(uint64(slot), in.borrow(n))
+			if record := in.borrow(n); in.err == nil {
+				p.set(uint64(slot), record)
+				in.fill(p.largeAt(uint64(slot)).digest[:])
+			}
 		}
 	}
 	p.tidy(fullWaste)

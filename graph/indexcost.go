@@ -32,6 +32,8 @@ type indexCost struct {
 	added    uint64
 	// changed counts entries that were added or removed since the draft, or its current part, began.
 	changed uint64
+	// entries is the number of times that an entity has changed in an index.
+	entries uint64
 	// largestBuilt is the size of the largest index that was built for a constraint.
 	largestBuilt uint64
 }
@@ -59,6 +61,7 @@ func (m *mutation) reserveEntries(indexes []int, had, has []byte, covers func(x 
 		x := m.g.schema.at(i)
 		if was, is := covers(x); was != is || is && !sameProperties(x.keys, had, has) {
 			added, removed = added+x.entryMemory(has, is), removed+x.entryMemory(had, was)
+			m.cost.entries++
 		}
 	}
 	if added >= reserveFromBytes && m.cost.reserver != nil {

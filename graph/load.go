@@ -147,7 +147,7 @@ func (g *Graph) derive() error {
 		}
 	}
 	for i, part := range parts {
-		start(func() { counts[i] = g.countPart(part) })
+		start(func() { counts[i] = g.countPart(part, true) })
 	}
 	_ = tasks.Wait()
 	g.edges, g.meta.Nodes, g.meta.Relationships = edges, 0, 0

@@ -11,20 +11,26 @@ type pagePart struct {
 	relationships []*relationshipPage
 }
 
-// countPart returns the figures of the nodes and relationships in a part. It only reads.
-func (g *Graph) countPart(part pagePart) Meta {
+// countPart returns the figures of the nodes and relationships in a part. While loading it gives large records their
+// digests; otherwise it only reads.
+func (g *Graph) countPart(part pagePart, loading bool) Meta {
 	scan := Graph{names: g.names, schema: g.schema}
 	m := newMutation(&scan)
+	keep := func(p *packed, slot uint64, d Digest) {
+		if loading && p != nil && p.isLarge(slot) {
+			p.largeAt(slot).digest = d
+		}
+	}
 	for _, p := range part.nodes {
 		for live := p.live; live != 0; live &= live - 1 {
 			slot := uint64(bits.TrailingZeros32(live))
-			m.countNode(NodeID(p.id(slot)), p.records.at(slot))
+			keep(&p.records, slot, m.countNode(NodeID(p.id(slot)), p.records.at(slot)))
 		}
 	}
 	for _, p := range part.relationships {
 		for live := p.live; live != 0; live &= live - 1 {
 			slot := uint64(bits.TrailingZeros32(live))
-			m.countRelationship(RelationshipID(p.id(slot)), p.link(slot), p.propertiesAt(slot))
+			keep(p.properties, slot, m.countRelationship(RelationshipID(p.id(slot)), p.link(slot), p.propertiesAt(slot)))
 		}
 	}
 	return scan.meta
@@ -58,22 +64,26 @@ func (m *Meta) addCounts(part Meta) {
 func (g *Graph) RecomputeDigest() (Digest, uint64) {
 	scan := Graph{names: g.names, schema: g.schema}
 	for _, part := range g.usedParts() {
-		scan.meta.addCounts(g.countPart(part))
+		scan.meta.addCounts(g.countPart(part, false))
 	}
 	newMutation(&scan).countFixed()
 	return scan.meta.Digest, scan.meta.Bytes
 }
 
-func (m *mutation) countNode(id NodeID, record []byte) {
+func (m *mutation) countNode(id NodeID, record []byte) Digest {
 	m.g.meta.Nodes++
 	m.g.meta.Bytes += m.nodeBytes(record)
-	m.g.meta.Digest = m.g.meta.Digest.add(m.digests.node(m.g, id, record))
+	d := m.digests.node(m.g, id, record)
+	m.addDigest(d, nil)
+	return d
 }
 
-func (m *mutation) countRelationship(id RelationshipID, r Relationship, properties []byte) {
+func (m *mutation) countRelationship(id RelationshipID, r Relationship, properties []byte) Digest {
 	m.g.meta.Relationships++
 	m.g.meta.Bytes += m.relationshipBytes(r, properties)
-	m.g.meta.Digest = m.g.meta.Digest.add(m.digests.relationship(m.g, id, r, properties))
+	d := m.digests.relationship(m.g, id, r, properties)
+	m.addDigest(d, nil)
+	return d
 }
 
 // countFixed adds the size and digest of names and schema to meta.

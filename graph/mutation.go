@@ -152,7 +152,7 @@ func (m *mutation) settle() error {
 		}
 		if record != nil {
 			meta.Bytes += m.nodeBytes(record)
-			meta.Digest = meta.Digest.add(m.digests.node(m.g, NodeID(id), record))
+			m.addDigest(m.digests.node(m.g, NodeID(id), record), m.large(NodeEntity, id, len(record)))
 		}
 	}
 	for _, id := range m.touched.relationships.list() {
@@ -162,7 +162,7 @@ func (m *mutation) settle() error {
 		}
 		if found {
 			meta.Bytes += m.relationshipBytes(r, properties)
-			meta.Digest = meta.Digest.add(m.digests.relationship(m.g, RelationshipID(id), r, properties))
+			m.addDigest(m.digests.relationship(m.g, RelationshipID(id), r, properties), m.large(RelationshipEntity, id, len(properties)))
 		}
 	}
 	if m.log != nil {
@@ -174,12 +174,23 @@ func (m *mutation) settle() error {
 	return nil
 }
 
+// addDigest adds the digest of an entity to meta, and keeps it in large unless that is nil.
+func (m *mutation) addDigest(d Digest, large *largeRecord) {
+	if m.g.meta.Digest = m.g.meta.Digest.add(d); large != nil {
+		large.digest = d
+	}
+}
+
 // touchNode subtracts a node's old record, which is nil for a new node, from meta when it is first touched.
 func (m *mutation) touchNode(id NodeID, old []byte) {
 	if !m.touched.nodes.add(uint64(id), old == nil) || old == nil {
 		return
 	}
 	m.g.meta.Bytes -= m.nodeBytes(old)
+	if l := m.large(NodeEntity, uint64(id), len(old)); l != nil {
+		m.g.meta.Digest = m.g.meta.Digest.subtract(l.digest)
+		return
+	}
 	m.g.meta.Digest = m.g.meta.Digest.subtract(m.digests.node(m.g, id, old))
 }
 
@@ -188,6 +199,10 @@ func (m *mutation) touchRelationship(id RelationshipID, r Relationship, properti
 		return
 	}
 	m.g.meta.Bytes -= m.relationshipBytes(r, properties)
+	if l := m.large(RelationshipEntity, uint64(id), len(properties)); l != nil {
+		m.g.meta.Digest = m.g.meta.Digest.subtract(l.digest)
+		return
+	}
 	m.g.meta.Digest = m.g.meta.Digest.subtract(m.digests.relationship(m.g, id, r, properties))
 }
 

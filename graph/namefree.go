@@ -117,13 +117,14 @@ func (g *Graph) RecentlyFreed(name string) bool {
 	return slices.ContainsFunc(g.names[:], func(n names) bool { return slices.Contains(n.recent(), name) })
 }
 
-// adjustNames prepares a transaction's draft, whose ids of names are its own because its operations are replayed. It makes the room
+// adjustNames prepares a transaction's draft, whose ids of names are its own because its operations can be replayed. It makes the room
 // that its commit will make. And it gives ids to recent names: reading an unknown name conflicts with any use of it by others.
 func (d *Draft) adjustNames() {
 	g := d.m.g
 	if !d.origin.namesUsed && slices.ContainsFunc(g.names[:], func(n names) bool { return n.end > MaxNames/2 }) {
 		for _, name := range d.m.unusedNames() {
 			g.names[name.kind].remove(name.id, g.token)
+			d.namesAdjusted = true
 		}
 	}
 	for kind := range g.names {
@@ -131,6 +132,7 @@ func (d *Draft) adjustNames() {
 		for _, name := range n.recent() {
 			if _, known := n.id(name); !known && n.byName.Len() < MaxNames/2 {
 				n.add(name, g.token)
+				d.namesAdjusted = true
 			}
 		}
 	}

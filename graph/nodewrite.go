@@ -1,9 +1,7 @@
 package graph
 
 import (
-	"bytes"
 	"slices"
-	"strings"
 	"sync"
 )
 
@@ -29,56 +27,6 @@ func (m *mutation) createNode(id NodeID, labels []Label, properties []property) 
 	defer recordBuffers.Put(record)
 	*record = appendNodeRecord((*record)[:0], m.sortLabels(labels), properties)
 	return m.writeNode(id, nil, *record)
-}
-
-// setNodeProperty sets a property, or removes it if raw is nil, and reports whether anything changed.
-func (m *mutation) setNodeProperty(id NodeID, key PropertyKey, raw []byte) (bool, error) {
-	old, err := m.existingNode(id)
-	if err != nil {
-		return false, err
-	}
-	properties := nodeProperties(old)
-	if bytes.Equal(findProperty(properties, key), raw) {
-		return false, nil
-	}
-	list, err := m.withProperty(properties, key, raw)
-	if err != nil {
-		return false, err
-	}
-	record := recordBuffers.Get().(*[]byte)
-	defer recordBuffers.Put(record)
-	*record = appendProperties(append((*record)[:0], old[:len(old)-len(properties)]...), list)
-	return true, m.writeNode(id, old, *record)
-}
-
-// withProperty returns the properties with one of them set or, if raw is nil, removed.
-func (m *mutation) withProperty(properties []byte, key PropertyKey, raw []byte) ([]property, error) {
-	if len(raw) > MaxPropertyBytes {
-		return nil, &LimitError{Limit: "property bytes", Max: MaxPropertyBytes, Found: uint64(len(raw))}
-	}
-	list, at := m.properties[:0], -1
-	name := m.g.PropertyKeyName(key)
-	s := scanProperties(properties)
-	for p, ok := s.next(); ok; p, ok = s.next() {
-		switch {
-		case p.key == key:
-			at = len(list)
-			p.value = raw
-		case at < 0 && strings.Compare(m.g.PropertyKeyName(p.key), name) > 0:
-			at = len(list)
-			list = append(list, property{key, raw})
-		}
-		list = append(list, p)
-	}
-	if at < 0 {
-		at = len(list)
-		list = append(list, property{key, raw})
-	}
-	if raw == nil {
-		list = slices.Delete(list, at, at+1)
-	}
-	m.properties = list[:0]
-	return list, nil
 }
 
 // addLabels adds labels and returns how many of them the node did not have.
@@ -137,7 +85,7 @@ func (m *mutation) deleteNode(id NodeID) error {
 }
 
 // writeNode replaces a node's record. old is nil for a new node, record for a deleted one. One call only adds or only
-// removes labels or property keys, so equal counts mean equal sets.
+// removes labels, so equal counts mean equal sets.
 func (m *mutation) writeNode(id NodeID, old, record []byte) error {
 	if err := checkRecordSize(len(record)); err != nil {
 		return err
@@ -213,23 +161,5 @@ func (m *mutation) deriveNode(id NodeID, old, record []byte) {
 	for _, i := range m.g.schema.onNode(old, record) {
 		x := m.g.schema.at(i)
 		m.moveEntry(i, uint64(id), had, x.coversNode(old), has, x.coversNode(record))
-	}
-}
-
-// countKeys updates the counts of property keys if the set of keys has changed.
-func (m *mutation) countKeys(had, has []byte) {
-	before, after := scanProperties(had), scanProperties(has)
-	if before.left == after.left {
-		return
-	}
-	g := m.g
-	for p, ok := after.next(); ok; p, ok = after.next() {
-		*ownItem(&g.keyUses, uint64(p.key), g.token)++
-	}
-	for p, ok := before.next(); ok; p, ok = before.next() {
-		uses := ownItem(&g.keyUses, uint64(p.key), g.token)
-		if *uses--; *uses == 0 {
-			m.suspects.add(keyNames, uint32(p.key))
-		}
 	}
 }

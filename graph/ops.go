@@ -31,6 +31,9 @@ const (
 	opCreateSearch // an index that is no range index; only since feature level LevelSearch
 	opFreeName     // only since feature level LevelFreeNames
 	opRaiseIDs     // only since feature level LevelRaiseIDs. Its start, end and id are the next ids of nodes, relationships and the schema
+	// These two exist since feature level LevelLargeBatches.
+	opSetNodeProperties
+	opSetRelationshipProperties
 )
 
 // Changes are the operations of a draft, with explicit ids. They refer to labels, types and keys by their own table of
@@ -49,7 +52,7 @@ type op struct {
 	id         uint64   // of the entity; the nameKind of a name that is freed
 	names      []uint32 // labels, or the type; for schema operations: name, labels or types, properties
 	start, end uint64
-	properties []opProperty // exactly one for a set operation
+	properties []opProperty
 	entity     EntityKind
 	constraint ConstraintKind
 	allowed    PropertyType // of a constraint of kind Typed
@@ -120,6 +123,9 @@ func (r *opReader) next() (*op, error) {
 	case opSetNodeProperty, opSetRelationshipProperty:
 		o.id = f.uint()
 		r.propertyList(2)
+	case opSetNodeProperties, opSetRelationshipProperties:
+		o.id = f.uint()
+		r.propertyList(f.array())
 	case opAddLabels, opRemoveLabels:
 		o.id = f.uint()
 		r.nameList()
@@ -306,6 +312,8 @@ func appendOp(dst []byte, o *op) []byte {
 	case opSetNodeProperty, opSetRelationshipProperty:
 		dst = appendUint(appendUint(dst, o.id), uint64(o.properties[0].key))
 		return append(dst, o.properties[0].value...)
+	case opSetNodeProperties, opSetRelationshipProperties:
+		return appendOpProperties(appendUint(dst, o.id), o.properties)
 	case opAddLabels, opRemoveLabels:
 		return appendNameList(appendUint(dst, o.id), o.names)
 	case opDeleteNode, opDeleteRelationship:

@@ -29,12 +29,6 @@ type packed struct {
 	large     []largeRecord
 }
 
-type largeRecord struct {
-	slot   uint8
-	inSlab bool
-	data   []byte
-}
-
 // at returns the record of a slot, empty if there is none.
 func (p *packed) at(slot uint64) []byte {
 	n := p.length[slot&pageMask]
@@ -42,25 +36,31 @@ func (p *packed) at(slot uint64) []byte {
 		return nil
 	}
 	if n == lengthLarge {
-		if slot < uint64(len(p.large)) && uint64(p.large[slot].slot) == slot { // as in a page of embeddings
-			return p.large[slot].data
-		}
-		for i := range p.large {
-			if uint64(p.large[i].slot) == slot {
-				return p.large[i].data
-			}
-		}
-		return nil
+		return p.largeAt(slot).record()
 	}
 	from := uint32(p.start[slot&pageMask])
 	return p.arena[from : from+uint32(n) : from+uint32(n)]
+}
+
+func (p *packed) isLarge(slot uint64) bool { return slot < pageSize && p.length[slot] == lengthLarge }
+
+// largeAt returns the record of a slot for which isLarge holds.
+func (p *packed) largeAt(slot uint64) *largeRecord {
+	if slot < uint64(len(p.large)) && uint64(p.large[slot].slot) == slot { // as in a page of embeddings
+		return &p.large[slot]
+	}
+	for i := 0; ; i++ {
+		if uint64(p.large[i].slot) == slot {
+			return &p.large[i]
+		}
+	}
 }
 
 // set copies a record into a slot.
 func (p *packed) set(slot uint64, record []byte) {
 	p.remove(slot)
 	if len(record) > maxInline {
-		p.large = append(p.large, largeRecord{slot: uint8(slot), data: slices.Clone(record)})
+		p.large = append(p.large, newLargeRecord(slot, record))
 		p.length[slot] = lengthLarge
 		return
 	}
@@ -78,20 +78,32 @@ func (p *packed) set(slot uint64, record []byte) {
 	p.arena = append(p.arena, record...)
 }
 
+// recordPlace is a slot of some page. The zero value stands for no record.
+type recordPlace struct {
+	page *packed
+	slot uint64
+}
+
 // setAll gives an empty page the records of other pages.
-func (p *packed) setAll(records *[pageSize][]byte) {
+func (p *packed) setAll(records *[pageSize]recordPlace) {
 	size := 0
-	for _, record := range records {
-		if len(record) <= maxInline {
-			size += len(record)
+	for _, from := range records {
+		if from.page != nil && !from.page.isLarge(from.slot) {
+			size += len(from.page.at(from.slot))
 		}
 	}
 	p.arena = make([]byte, 0, size)
-	for slot, record := range records {
-		if len(record) > maxSlabbed { // it has memory of its own, which pages can share
-			p.large, p.length[slot] = append(p.large, largeRecord{slot: uint8(slot), data: record}), lengthLarge
-		} else {
-			p.set(uint64(slot), record)
+	for slot, from := range records {
+		switch {
+		case from.page == nil:
+		case from.page.isLarge(from.slot):
+			l := *from.page.largeAt(from.slot)
+			if l.slot = uint8(slot); l.inSlab { // any other has memory of its own, which pages can share
+				l.data, l.inSlab = slices.Clone(l.data), false
+			}
+			p.large, p.length[slot] = append(p.large, l), lengthLarge
+		default:
+			p.set(uint64(slot), from.page.at(from.slot))
 		}
 	}
 	p.tidy(fullWaste)
@@ -104,8 +116,8 @@ func (p *packed) remove(slot uint64) {
 		return
 	case lengthLarge:
 		p.large = slices.DeleteFunc(p.large, func(l largeRecord) bool { return uint64(l.slot) == slot })
-		if p.slabBytes > 0 {
-			p.tidy(changedWaste)
+		if !slices.ContainsFunc(p.large, func(l largeRecord) bool { return l.inSlab }) {
+			p.slabBytes = 0
 		}
 	default:
 		p.garbage += n
@@ -146,6 +158,9 @@ func (p *packed) seal() {
 func (p *packed) trim() {
 	if waste := cap(p.arena) - len(p.arena) + int(p.garbage); waste > max(minWaste, cap(p.arena)/arenaWaste) {
 		p.compact(0)
+	}
+	if p.slabBytes > 0 {
+		p.tidy(changedWaste)
 	}
 }
 

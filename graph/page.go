@@ -39,9 +39,9 @@ func (p *nodePage) fill(_ []uint64, pages []*nodePage) {
 	if len(pages) == 0 {
 		return
 	}
-	var records [pageSize][]byte
+	var records [pageSize]recordPlace
 	for _, q := range pages {
-		q.eachMoved(q.live, &p.layout, func(from, to uint64) { records[to], p.live = q.records.at(from), p.live|1<<to })
+		q.eachMoved(q.live, &p.layout, func(from, to uint64) { records[to], p.live = recordPlace{&q.records, from}, p.live|1<<to })
 	}
 	p.records.setAll(&records)
 }
@@ -134,12 +134,12 @@ func (p *relationshipPage) memory() uint64 {
 }
 
 func (p *relationshipPage) fill(_ []uint64, pages []*relationshipPage) {
-	var properties [pageSize][]byte
+	var properties [pageSize]recordPlace
 	for _, q := range pages {
 		q.eachMoved(q.live, &p.layout, func(from, to uint64) {
 			p.setLink(to, q.link(from))
 			p.live |= 1 << to
-			if properties[to] = q.propertiesAt(from); properties[to] != nil && p.properties == nil {
+			if properties[to] = (recordPlace{q.properties, from}); q.propertiesAt(from) != nil && p.properties == nil {
 				p.properties = &packed{}
 			}
 		})

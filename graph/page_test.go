@@ -37,10 +37,7 @@ func TestPacked_KeepsRecords(t *testing.T) {
 		for range rapid.IntRange(1, 120).Draw(rt, "steps") {
 			slot := rapid.Uint64Range(0, pageSize-1).Draw(rt, "slot")
 			size := rapid.SampledFrom([]int{0, 1, 40, 400, maxInline, maxInline + 1, 5000}).Draw(rt, "size")
-			record := make([]byte, size)
-			for i := range record {
-				record[i] = byte(slot) + byte(size) + byte(i)
-			}
+			record := recordOfSize(size, byte(slot)+byte(size))
 			before := p
 			before.share()
 			p.set(slot, record)

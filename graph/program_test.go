@@ -157,10 +157,35 @@ func setModel(properties map[string]value.Value, key string, v value.Value) {
 	}
 }
 
+func (p *program) setSeveral(d *graph.Draft, entity graph.EntityKind, id uint64, properties map[string]value.Value) error {
+	writes := make([]graph.PropertyWrite, 2+p.choose(4))
+	for i := range writes {
+		writes[i].Key, writes[i].Value = p.change()
+	}
+	count, done, err := d.TrySetProperties(entity, id, writes)
+	if !done {
+		if err == nil && len(d.Peek().Constraints()) == 0 {
+			err = errors.New("properties were not set, although there is no constraint")
+		}
+		return err
+	}
+	want := 0
+	for _, w := range writes {
+		if !w.Value.IsNull() || !properties[w.Key].IsNull() {
+			want++
+		}
+		setModel(properties, w.Key, w.Value)
+	}
+	return expect("properties set", count, want)
+}
+
 func (p *program) setNode(d *graph.Draft) error {
 	id, ok := p.node()
 	if !ok {
 		return nil
+	}
+	if p.choose(2) == 0 {
+		return p.setSeveral(d, graph.NodeEntity, uint64(id), p.model.nodes[id].properties)
 	}
 	key, v := p.change()
 	if _, err := d.SetNodeProperty(id, key, v); err != nil {
@@ -174,6 +199,9 @@ func (p *program) setRelationship(d *graph.Draft) error {
 	id, ok := p.relationship()
 	if !ok {
 		return nil
+	}
+	if p.choose(2) == 0 {
+		return p.setSeveral(d, graph.RelationshipEntity, uint64(id), p.model.relationships[id].properties)
 	}
 	key, v := p.change()
 	if _, err := d.SetRelationshipProperty(id, key, v); err != nil {

@@ -33,6 +33,9 @@ func (r *NodeReader) Property(id NodeID, key PropertyKey) value.Value {
 	if r.id != id {
 		r.move(id)
 	}
+	if len(r.properties) > maxInline {
+		return decodeFound(r.page.records.largeAt(r.slot).find(key))
+	}
 	return decodeProperty(findProperty(r.properties, key))
 }
 

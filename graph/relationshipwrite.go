@@ -1,9 +1,6 @@
 package graph
 
-import (
-	"bytes"
-	"slices"
-)
+import "slices"
 
 // createRelationship creates a relationship between two existing nodes.
 func (m *mutation) createRelationship(id RelationshipID, r Relationship, properties []property) error {
@@ -32,27 +29,6 @@ func (m *mutation) createRelationship(id RelationshipID, r Relationship, propert
 		has = m.packed
 	}
 	return m.writeRelationship(id, r, nil, has, false, true)
-}
-
-// setRelationshipProperty sets a property, or removes it if raw is nil, and reports whether anything changed.
-func (m *mutation) setRelationshipProperty(id RelationshipID, key PropertyKey, raw []byte) (bool, error) {
-	r, had, err := m.existingRelationship(id)
-	if err != nil {
-		return false, err
-	}
-	if bytes.Equal(findProperty(had, key), raw) {
-		return false, nil
-	}
-	list, err := m.withProperty(had, key, raw)
-	if err != nil {
-		return false, err
-	}
-	var has []byte
-	if len(list) > 0 {
-		m.packed = appendProperties(m.packed[:0], list)
-		has = m.packed
-	}
-	return true, m.writeRelationship(id, r, had, has, true, true)
 }
 
 // deleteRelationship deletes a relationship.

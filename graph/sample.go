@@ -165,7 +165,7 @@ func (g *Graph) EstimateEqualShare(l Label, k PropertyKey) float64 {
 	return g.sampled(sampleKey{kind: sampleValues, of: xxhash.Sum64String(g.LabelName(l)), with: xxhash.Sum64String(g.PropertyKeyName(k))}, count, uses, func() float64 {
 		seen, present, pairs := map[uint64]uint64{}, uint64(0), uint64(0)
 		n := g.labelSets.at(uint64(l)).sample(func(id uint64) {
-			if v := decodeProperty(findProperty(nodeProperties(g.nodeRecord(NodeID(id))), k)); !v.IsNull() {
+			if v := decodeFound(g.findProperty(NodeEntity, uint64(id), k)); !v.IsNull() {
 				hash := value.Hash(v, 0)
 				pairs, present = pairs+seen[hash], present+1
 				seen[hash]++

@@ -81,7 +81,8 @@ func (s Search) Nearest(n Nearest) ([]Hit, error) {
 	}
 	hits, err := v.parts[i].search(vector.Query{
 		Vector: n.Vector, K: n.K, Keep: n.Keep, Charge: n.Charge, Fetch: func(id uint64, dst []float32) []float32 {
-			dst, _ = value.AppendFloats(dst, findProperty(s.g.propertiesOf(s.x.definition.Entity, id), s.x.keys[0]))
+			raw, _ := s.g.findProperty(s.x.definition.Entity, id, s.x.keys[0])
+			dst, _ = value.AppendFloats(dst, raw)
 			return dst
 		},
 		Record: func(id uint64) []byte {

@@ -29,7 +29,8 @@ func (in searchedIn) property(id uint64) []byte {
 	if in.x.definition.Entity == NodeEntity && !in.g.HasNode(NodeID(id)) {
 		return nil
 	}
-	return findProperty(in.g.propertiesOf(in.x.definition.Entity, id), in.x.keys[0])
+	raw, _ := in.g.findProperty(in.x.definition.Entity, id, in.x.keys[0])
+	return raw
 }
 
 // newSearched returns an empty index of the definition's kind, nil for a range index. The settings were checked by the

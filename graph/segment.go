@@ -81,7 +81,7 @@ func (s *Segments) encoded(values [][]byte, key PropertyKey, pause func() error)
 		if err := pause(); err != nil {
 			return err
 		}
-		values[row] = findProperty(nodeProperties(s.graph.nodeRecord(s.Node(uint16(row)))), key)
+		values[row], _ = s.graph.findProperty(NodeEntity, uint64(s.Node(uint16(row))), key)
 	}
 	return nil
 }

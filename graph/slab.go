@@ -30,14 +30,14 @@ func (p *packed) tidy(share int) {
 	for i, l := range p.large {
 		if len(l.data) <= maxSlabbed {
 			slab = append(slab, l.data...)
-			p.large[i] = largeRecord{slot: l.slot, inSlab: true, data: slices.Clip(slab[len(slab)-len(l.data):])}
+			p.large[i].inSlab, p.large[i].data = true, slices.Clip(slab[len(slab)-len(l.data):])
 		}
 	}
 	p.slabBytes = uint32(cap(slab))
 }
 
 // ownBytes returns the memory of a record outside the slab.
-func (l largeRecord) ownBytes() int {
+func (l *largeRecord) ownBytes() int {
 	if l.inSlab {
 		return 0
 	}

@@ -7,7 +7,7 @@ import (
 
 func TestPacked_KeepsLargeRecordsTight(t *testing.T) {
 	const size = 9*768 + 10
-	record := func(n uint64) []byte { return bytes.Repeat([]byte{byte(n)}, size) }
+	record := func(n uint64) []byte { return recordOfSize(size, byte(n)) }
 	var full packed
 	for slot := range uint64(pageSize) {
 		full.set(slot, record(slot))
@@ -25,6 +25,7 @@ func TestPacked_KeepsLargeRecordsTight(t *testing.T) {
 			t.Fatalf("slot %d has another record", slot)
 		}
 		changed.remove(slot)
+		changed.trim()
 		if left := (pageMask - slot) * size; changed.memory() > left*4/3+2*minSlabSaving {
 			t.Fatalf("%d bytes of records take %d", left, changed.memory())
 		}

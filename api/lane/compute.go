@@ -113,6 +113,7 @@ func (l *lane) base() (fsm.Pinned, error) {
 func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
 	stamp := l.nextStamp(on.Stamp())
 	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes, NoSearch: l.set.config.Machine.Features().CheckSearch()}
+	limits.NoPropertyLists = !l.set.config.Machine.Features().SetsPropertyLists()
 	limits.NoTypedSchema = l.set.config.Machine.Features().CheckTypedSchema()
 	limits.NoNewAnalyzers = l.set.config.Machine.Features().CheckAnalyzers()
 	limits.NoLargeSchema = l.set.config.Machine.Features().CheckLargeSchema()

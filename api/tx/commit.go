@@ -22,7 +22,7 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*lane.Job, er
 	if !open {
 		return nil, ErrGone
 	}
-	c := &commit{base: transaction.base, reads: transaction.reads, changes: transaction.draft.Changes(), seen: transaction.draft.Graph().Untracked(), stats: transaction.stats}
+	c := &commit{base: transaction.base, reads: transaction.reads, written: transaction.draft.Freeze(), stats: transaction.stats}
 	return &lane.Job{
 		Draft: c.draft, Request: transaction.id.Request(), Idempotency: transaction.id.IdempotencyKey(transaction.arrivedMs), Unused: transaction.draft.TakeUnused(),
 	}, nil
@@ -52,16 +52,15 @@ func (t *Table) Reopen(transaction *Transaction) {
 type commit struct {
 	base    *graph.Graph
 	reads   *graph.ReadSet
-	changes graph.Changes
-	seen    *graph.Graph // the draft's last version
+	written *graph.Frozen
 	stats   cypher.Stats
 }
 
-// draft replays the changes on the lane's newest version, with all constraints, if nothing that was read has changed (R15).
+// draft applies the changes to the lane's newest version, with all constraints, if nothing that was read has changed (R15).
 // A transaction without changes never conflicts.
 func (c *commit) draft(on *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 	summary := cypher.Summary{Stats: c.stats}
-	if c.changes.Count == 0 {
+	if c.written.Changes.Count == 0 {
 		return summary, nil
 	}
 	if changed := c.reads.Difference(c.base, on); changed != "" {
@@ -69,8 +68,7 @@ func (c *commit) draft(on *graph.Graph, draft *graph.Draft) (cypher.Summary, err
 	}
 	var courtesy exec.Courtesy // a new constraint looks at all data of its label
 	draft.OnLongWork(func() error { courtesy.Offer(); return nil })
-	changes := c.changes
-	if err := draft.Replay(changes); err != nil {
+	if err := draft.Continue(c.written); err != nil {
 		return cypher.Summary{}, conflicting(err)
 	}
 	return summary, nil

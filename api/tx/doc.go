@@ -5,7 +5,7 @@
 //	 ├ Run             runs a statement behind a savepoint; the graph records what it reads
 //	 │  └ runLocking   takes its locks, or undoes it, waits, moves the transaction to a later version, and runs it again
 //	 ├ Commit          freezes the transaction and turns it into a job of the lane
-//	 │  └ draft        checks on the lane's newest version that nothing read has changed, and replays the operations there
+//	 │  └ draft        checks on the lane's newest version that nothing read has changed, and adopts or replays the draft
 //	 └ End             records how the transaction ended, releases its locks, and returns unused ids to the lane
 //	Table.Close        ends all transactions, because leadership moved
 //

@@ -3,6 +3,7 @@ package tx
 import (
 	"errors"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -52,13 +53,13 @@ func TestTable_ChargesTheMemoryOfQueries(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		b, queries := chargedBench(t)
 		large := b.begin(Spec{})
-		b.run(large, "UNWIND range(1, 900) AS i CREATE ()")
+		b.run(large, "UNWIND range(1, 900) AS i CREATE ({text: apoc.text.repeat('x', 480)})")
 		if err := b.table.hold(large, 2<<20); !errors.Is(err, ErrNodeFull) {
 			t.Errorf("beyond the memory of queries: got %v, want ErrNodeFull", err)
 		}
 		b.tenant = tenancy.IDFromNumber(2)
 		small := b.begin(Spec{})
-		b.run(small, "UNWIND range(1, 400) AS i CREATE ()")
+		b.run(small, "UNWIND range(1, 400) AS i CREATE ({text: apoc.text.repeat('x', 480)})")
 		<-time.After(time.Second)
 		if said := b.lostBy(large); said != ErrEvicted.Error() {
 			t.Errorf("the transaction over its tenant's share ended with %q", said)
@@ -88,6 +89,11 @@ func TestTransaction_CountsWhatItKeeps(t *testing.T) {
 		"UNWIND range(1, 2500) AS i CREATE ({text: apoc.text.repeat('x', 1000)})",
 		"UNWIND range(1, 5000) AS i CREATE (:N {i: i})-[:R]->()",
 		"UNWIND range(1, 500) AS i CREATE (:Indexed {text: apoc.text.repeat('x', 4000) + i})",
+		"UNWIND range(1, 50000) AS i CREATE (n:N) SET n.a = i, n.b = i",
+		"UNWIND range(1, 20000) AS i MERGE (n:Indexed {text: i}) SET n.a = i",
+		"MATCH (n:Small) WHERE n.text % 40 = 0 SET n.text = -n.text",
+		"MATCH (n:Small) WHERE n.text % 40 = 0 DETACH DELETE n",
+		"MATCH (n:Small) WHERE n.id < 600 DETACH DELETE n",
 		"MATCH (n:Large) SET n.seen = true",
 		"CREATE ({text: apoc.text.repeat('x', 900000)})",
 		"UNWIND range(1, 250) AS i CREATE ({text: apoc.text.repeat('x', 16000), i: 1 / (250 - i)})", // fails
@@ -95,6 +101,9 @@ func TestTransaction_CountsWhatItKeeps(t *testing.T) {
 		b := newBench(t)
 		b.apply("CREATE INDEX FOR (n:Indexed) ON n.text")
 		b.apply("UNWIND range(1, 200) AS i CREATE (:Large {text: apoc.text.repeat('x', 16000)})")
+		if strings.Contains(text, ":Small") {
+			b.apply("UNWIND range(1, 20000) AS i CREATE (n:Small:Indexed {id: i, text: i * 7919 % 20000})-[:R]->(n)")
+		}
 		q, err := cypher.Prepare(text)
 		if err != nil {
 			t.Fatal(err)

@@ -23,7 +23,7 @@ const (
 	MaxBusy = 60 * time.Second
 	// MaxDefinitions bounds its schema commands, because each may read much data again at the commit.
 	MaxDefinitions = 100
-	// bytesPerOperation is a rough upper bound for the copied pages of an operation.
+	// bytesPerOperation is what an operation counts until its pages are measured, and the most that they count for the limits.
 	bytesPerOperation = 1 << 10
 )
 
@@ -60,6 +60,8 @@ type Spec struct {
 	InParts bool
 	// NoSearch, NoTypedSchema, NoNewAnalyzers and NoLargeSchema are those of its draft.
 	NoSearch, NoTypedSchema, NoNewAnalyzers, NoLargeSchema error
+	// NoPropertyLists is that of its draft.
+	NoPropertyLists bool
 	// Now is when the transaction began, for Cypher's transaction clock.
 	Now time.Time
 	// Locks, if not nil, is the table in which its statements take locks. Newest then returns the applied version of the database,
@@ -134,7 +136,7 @@ func New(s Spec) *Transaction {
 		if s.InParts { // limited by its memory alone
 			limits = graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: MaxTenantBytes, MaxOperationBytes: lane.MaxCommandBytes}
 		}
-		limits.MaxIndexBytes = MaxTenantBytes
+		limits.MaxIndexBytes, limits.NoPropertyLists = MaxTenantBytes, s.NoPropertyLists
 		limits.NoSearch, limits.NoTypedSchema, limits.NoNewAnalyzers = s.NoSearch, s.NoTypedSchema, s.NoNewAnalyzers
 		limits.NoLargeSchema = s.NoLargeSchema
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
@@ -276,16 +278,23 @@ func (t *Transaction) bytes() int {
 	return bytes
 }
 
+// draftBytes is what the draft counts for the limits of transactions: its operations and the pages that they have written.
 func (t *Transaction) draftBytes() int {
-	return max(t.draft.Bytes()+t.draft.Operations()*bytesPerOperation, int(t.draft.IndexBytes()))
+	return max(t.draft.Bytes()+min(t.measurePages(), t.draft.Operations()*bytesPerOperation), int(t.draft.IndexBytes()))
+}
+
+// measurePages returns the memory of the draft's pages. Measuring visits all of them, so it is repeated only when the operations have
+// grown by a sixteenth.
+func (t *Transaction) measurePages() int {
+	n := t.draft.Operations()
+	if n < t.measuredAt || n > t.measuredAt+t.measuredAt/16 {
+		t.measuredAt, t.pageBytes = n, int(t.draft.PageBytes())
+	}
+	return t.pageBytes + (n-t.measuredAt)*bytesPerOperation
 }
 
 // copiedBytes is what large values take beyond draftBytes. They count once for the limits of transactions, but the node holds them
-// in operations, in records and in index entries. A small change also copies its record and its page. Measuring that visits all
-// changed pages, so it is repeated only when the operations have grown by a sixteenth.
+// in operations, in records and in index entries.
 func (t *Transaction) copiedBytes() int {
-	if n := t.draft.Operations(); n < t.measuredAt || n > t.measuredAt+t.measuredAt/16 {
-		t.measuredAt, t.pageBytes = n, int(t.draft.Graph().BytesBeyond(t.base))
-	}
-	return max(0, t.draft.Bytes()+max(t.draft.Bytes(), t.pageBytes)+int(t.draft.IndexBytes())-t.draftBytes())
+	return max(0, t.draft.Bytes()+max(t.draft.Bytes(), t.measurePages())+int(t.draft.IndexBytes())-t.draftBytes())
 }

@@ -73,6 +73,9 @@ func (l Level) FreesNames() bool { return uint32(l) >= command.LevelFreeNames }
 // RaisesIDs reports whether all nodes can apply what graph.DraftLimits.RaisesIDs allows.
 func (l Level) RaisesIDs() bool { return uint32(l) >= command.LevelRaiseIDs }
 
+// SetsPropertyLists reports whether all nodes can apply what graph.DraftLimits.NoPropertyLists forbids.
+func (l Level) SetsPropertyLists() bool { return uint32(l) >= command.LevelLargeBatches }
+
 // Can reports whether the cluster's feature level allows a command.
 func (l Level) Can(c command.Command) bool {
 	return command.Level(c) <= max(uint32(l), command.LevelFirst) // the level is 0 until the cluster is initialised

@@ -87,7 +87,7 @@ func (o *remove) gather(r *run, v value.Value) error {
 }
 
 func (o *remove) finish(r *run) error {
-	g := r.draft.Graph()
+	g := r.draft.Peek()
 	if o.detach {
 		for _, id := range o.nodes.list {
 			e := g.Expand(id, graph.Both, nil)

@@ -25,13 +25,7 @@ type merging struct {
 func (c *compiler) merge(o *plan.Merge) stage {
 	m := &merging{
 		match: c.pipeline(o.Match), maker: c.maker(o.Clause.Create, true),
-		onCreate: c.updater(o.Clause.OnCreate), onMatch: c.updater(o.Clause.OnMatch),
-	}
-	for _, node := range o.Clause.Create.Nodes {
-		m.searches = m.searches || searches(node.Properties)
-	}
-	for _, relationship := range o.Clause.Create.Relationships {
-		m.searches = m.searches || searches(relationship.Properties)
+		onCreate: c.updater(o.Clause.OnCreate), onMatch: c.updater(o.Clause.OnMatch), searches: patternSearches(o.Clause.Create),
 	}
 	for _, node := range o.Clause.Pattern.Nodes {
 		if node.Bound {

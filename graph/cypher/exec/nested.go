@@ -9,17 +9,19 @@ import (
 // foreach runs writing clauses for each element of a list. They see what was written for earlier elements.
 type foreach struct {
 	barrier
-	list eval
-	slot int
-	body pipeline
-	at   ast.Node
+	list         eval
+	slot         int
+	body         pipeline
+	at           ast.Node
+	startsFrozen bool
 }
 
 func (c *compiler) foreach(o *plan.Foreach) stage {
+	frozen := c.writingBody(o.Body)
 	list, body, w := c.expr(o.Clause.List), c.pipeline(o.Body), c.waiting(o, o.Clause.Live, o.Last)
 	slot, at := o.Clause.Out.Slot, o.Clause.List
 	return func(next operator, p *pipe) operator {
-		return &foreach{newBarrier(next, p, w), list, slot, body, at}
+		return &foreach{newBarrier(next, p, w), list, slot, body, at, frozen}
 	}
 }
 
@@ -42,7 +44,7 @@ func (o *foreach) push(r *run) error {
 			return err
 		}
 		r.row[o.slot] = item
-		r.setGraph(r.draft.Graph())
+		r.seeWrites(o.startsFrozen)
 		before := r.built
 		if err := o.body.run(r, tailFunc(nothing)); err != nil {
 			return err
@@ -65,22 +67,25 @@ type subquery struct {
 // writingSubquery is CALL { } with writing clauses. Each run sees what was written for earlier rows.
 type writingSubquery struct {
 	barrier
-	inner   *union
-	returns bool
+	inner        *union
+	returns      bool
+	startsFrozen bool
 }
 
 func (c *compiler) callSubquery(o *plan.CallSubquery) stage {
 	if o.Clause.Transactions != nil {
 		return c.batches(o)
 	}
-	inner, returns := c.union(o.Inner), o.Clause.Returns
+	returns := o.Clause.Returns
 	if !o.Clause.Writes {
+		inner := c.union(o.Inner)
 		return func(next operator, _ *pipe) operator { return &subquery{through{next}, inner, returns} }
 	}
+	inner, frozen := c.writingUnion(o.Inner)
 	w := c.waiting(o, o.Clause.Live, o.Last)
 	w.linear = false // a row may become several
 	return func(next operator, p *pipe) operator {
-		return &writingSubquery{newBarrier(next, p, w), inner, returns}
+		return &writingSubquery{newBarrier(next, p, w), inner, returns, frozen}
 	}
 }
 
@@ -96,7 +101,7 @@ func (o *subquery) push(r *run) error {
 
 func (o *writingSubquery) push(r *run) error {
 	began := r.graph()
-	r.setGraph(r.draft.Graph())
+	r.seeWrites(o.startsFrozen)
 	tail := tailFunc(o.keep)
 	if !o.returns {
 		tail = nothing

@@ -129,6 +129,7 @@ type run struct {
 	types     []int64
 	stats     Stats
 	written   []written       // buffer for the items of SET for one row
+	assigned  []assignment    // properties that the row has yet to write
 	postponed []postponed     // writes of that row that wait for the others
 	doomed    []doomed        // nodes to delete once they have no relationships left
 	counts    []measure       // indexed by program.profile; nil without PROFILE

@@ -36,8 +36,9 @@ const defaultBatchRows = 1000
 
 // batching is the compiled form of CALL { … } IN TRANSACTIONS, which all executions share.
 type batching struct {
-	inner   *union
-	returns bool
+	startsFrozen bool
+	inner        *union
+	returns      bool
 	// before holds the slots that the subquery or a later clause needs, after those that it adds, and later those of both that a
 	// later clause reads. kept is false if no clause follows.
 	before, after, later []int
@@ -65,7 +66,8 @@ type batches struct {
 
 func (c *compiler) batches(o *plan.CallSubquery) stage {
 	t := o.Clause.Transactions
-	shared := &batching{inner: c.union(o.Inner), returns: o.Clause.Returns, kept: !o.Last, eager: t.Eager, at: t.At, onError: t.OnError, status: -1}
+	inner, frozen := c.writingUnion(o.Inner)
+	shared := &batching{inner: inner, startsFrozen: frozen, returns: o.Clause.Returns, kept: !o.Last, eager: t.Eager, at: t.At, onError: t.OnError, status: -1}
 	added := o.Clause.Query.Out
 	if t.Status != nil {
 		shared.status = t.Status.Slot
@@ -266,7 +268,7 @@ func (b *batch) writeRow(r *run) error {
 	if b.shared.kept {
 		keep = b.results.add
 	}
-	r.setGraph(r.draft.Graph())
+	r.seeWrites(b.shared.startsFrozen)
 	if b.shared.returns {
 		return b.shared.inner.run(r, tailFunc(keep))
 	}

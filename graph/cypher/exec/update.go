@@ -23,6 +23,7 @@ type write struct {
 	key    eval // nil for a key that is written out
 	names  writtenLabels
 	value  eval
+	alone  bool // the only item of its clause
 	unseen bool // the query returns nothing
 }
 
@@ -36,7 +37,7 @@ type written struct {
 func (c *compiler) updater(items []bind.Write) *updater {
 	u := &updater{}
 	for _, item := range items {
-		u.writes = append(u.writes, write{item, c.expr(item.Target), c.optionalExpr(item.KeyValue), c.writtenLabels(item.Labels), c.optionalExpr(item.Value), len(c.query.Columns) == 0})
+		u.writes = append(u.writes, write{item, c.expr(item.Target), c.optionalExpr(item.KeyValue), c.writtenLabels(item.Labels), c.optionalExpr(item.Value), len(items) == 1, len(c.query.Columns) == 0})
 		u.searches = u.searches || searches(item.Target) || searches(item.Value)
 	}
 	return u
@@ -58,9 +59,11 @@ func searches(e ast.Expr) (found bool) {
 }
 
 // seeWrites lets expressions read what was written so far. Those that search need a frozen version.
-func (r *run) seeWrites(searches bool) {
-	if r.setGraph(r.draft.Peek()); searches {
+func (r *run) seeWrites(frozen bool) {
+	if frozen {
 		r.setGraph(r.draft.Graph())
+	} else {
+		r.setGraph(r.draft.Peek())
 	}
 }
 
@@ -73,8 +76,11 @@ func (u *updater) apply(r *run) error {
 	began := r.graph()
 	defer r.setGraph(began)
 	r.seeWrites(u.searches)
-	r.postponed = r.postponed[:0]
+	r.postponed, r.assigned = r.postponed[:0], r.assigned[:0]
 	if err := u.write(r); err != nil {
+		return err
+	}
+	if err := r.writeAssigned(); err != nil {
 		return err
 	}
 	return r.writePostponed()
@@ -142,15 +148,19 @@ func (w *write) apply(r *run, one written) error {
 	if target.IsNull() {
 		return nil
 	}
-	var err error
-	switch w.Kind {
-	case bind.SetLabels, bind.RemoveLabels:
+	switch {
+	case w.Kind == bind.SetLabels || w.Kind == bind.RemoveLabels:
 		return w.labels(r, target)
-	case bind.ReplaceProperties, bind.AddProperties:
-		err = w.properties(r, target, v)
-	default:
-		err = w.set(r, target, one.key, v)
+	case w.Kind == bind.ReplaceProperties || w.Kind == bind.AddProperties:
+		return w.properties(r, target, v)
+	case w.alone:
+		return w.set(r, target, one.key, v)
 	}
+	return r.assign(w, target, one.key, v)
+}
+
+// unlessDeleted drops the error of a write to a deleted entity if the query returns nothing.
+func (w *write) unlessDeleted(r *run, target value.Value, err error) error {
 	if err != nil && w.unseen && isDeleted(r.draft.Peek(), target) { // the properties would have gone with it
 		return nil
 	}
@@ -162,6 +172,9 @@ func isDeleted(g *graph.Graph, v value.Value) bool {
 }
 
 func (w *write) labels(r *run, target value.Value) error {
+	if err := r.writeAssigned(); err != nil { // which decide whether a label's constraints hold
+		return err
+	}
 	if target.Kind() != value.KindNode {
 		return fail(w.At, ast.TypeError, "InvalidArgumentType", "only nodes have labels, found %s", target.Kind())
 	}
@@ -184,54 +197,18 @@ func (r *run) addLabels(node value.Value, labels []string) error {
 	return err
 }
 
-// setSteps is what setting a property counts for. It writes the whole record again.
-const setSteps = 16
-
-func (w *write) set(r *run, target value.Value, key string, v value.Value) error {
-	if err := r.steps(setSteps); err != nil {
-		return err
-	}
-	if target.Kind() != value.KindNode && target.Kind() != value.KindRelationship {
-		return fail(w.At, ast.TypeError, "InvalidArgumentType", "properties can only be set on nodes and relationships, found %s", target.Kind())
-	}
-	if len(r.postponed) > 0 {
-		if err := r.supersede(target, func(p *postponed) bool { return p.labels == nil && p.key == key }); err != nil {
-			return err
-		}
-	}
-	err := r.store(target, key, v)
-	if violatesUniqueness(err) {
-		err = r.postpone(postponed{write: w, target: target, key: key, value: v})
-	}
-	return convertError(w.At, err)
-}
-
-// store sets a property of a node or relationship, and counts it.
-func (r *run) store(target value.Value, key string, v value.Value) error {
-	changed, err := r.setProperty(target, key, v)
-	if changed || err == nil && !v.IsNull() {
-		r.noteStored(key, v)
-		r.stats.PropertiesSet++
-	}
-	return err
-}
-
-func (r *run) setProperty(target value.Value, key string, v value.Value) (changed bool, err error) {
-	if target.Kind() == value.KindNode {
-		return r.draft.SetNodeProperty(target.NodeID(), key, v)
-	}
-	return r.draft.SetRelationshipProperty(target.RelationshipID(), key, v)
-}
-
 func (w *write) properties(r *run, target, v value.Value) error {
 	m := v.Map()
 	if w.Kind == bind.ReplaceProperties {
+		if err := r.writeAssigned(); err != nil {
+			return err
+		}
 		if target.Kind() == value.KindMap {
 			return fail(w.At, ast.TypeError, "InvalidArgumentType", "properties can only be set on nodes and relationships, found %s", target.Kind())
 		}
 		now, err := propertiesOf(w.At, r.draft.Peek(), target)
 		if err != nil {
-			return err
+			return w.unlessDeleted(r, target, err)
 		}
 		if err := r.supersede(target, func(p *postponed) bool { return p.labels == nil }); err != nil {
 			return err
@@ -243,14 +220,14 @@ func (w *write) properties(r *run, target, v value.Value) error {
 			}
 		}
 		for _, key := range gone {
-			if err := w.set(r, target, key, value.Null); err != nil {
+			if err := r.assign(w, target, key, value.Null); err != nil {
 				return err
 			}
 		}
 	}
 	for i := range m.Len() {
 		key, v := m.At(i)
-		if err := w.set(r, target, key, v); err != nil {
+		if err := r.assign(w, target, key, v); err != nil {
 			return err
 		}
 	}

@@ -134,6 +134,7 @@ func (g *generator) write() string {
 		"WITH *, coalesce(@E, 7) AS @z MERGE (:New {w: @z})", "MERGE (@z:A {x: @K}) ON CREATE SET @z.w = 1",
 		"WITH * WHERE @a IS NOT NULL AND @b IS NOT NULL MERGE (@a)-[:R]->(@b)", "WITH * WHERE @a IS NOT NULL CREATE (@a)-[:S {x: @E}]->(:New)",
 		"FOREACH (@z IN nodes(@p) | SET @z.w = 3)", "FOREACH (@z IN [@a, @b] | SET @z:C)", "CALL (@a) { MATCH (@a)-[:R]->(@z) SET @z.w = 5 }",
+		"SET @a.w = 4, @r.x = 3, @a.y = null, @r.w = 1", "CALL (@a) { SET @a.w = 6, @a.y = 2 CREATE (:New {w: @a.w}) }",
 		"DELETE @r", "DETACH DELETE @a", "WITH DISTINCT @a DETACH DELETE @a", "WITH @a, count(*) AS @z SET @a.w = @z",
 	)
 	switch {

@@ -1,0 +1,79 @@
+package graph
+
+import "slices"
+
+// Frozen is the immutable result of a draft: its changes, and the version that they have led to.
+type Frozen struct {
+	Changes Changes
+
+	base     *Graph
+	version  *Graph // nil if a replay of the changes on base may give another one
+	suspects suspects
+	cost     indexCost
+	bytes    int
+}
+
+// Freeze returns the draft's result, for another draft's Continue. The draft must not hand out parts.
+func (d *Draft) Freeze() *Frozen {
+	m := d.m
+	f := &Frozen{Changes: d.Changes(), base: d.origin, suspects: m.suspects, cost: m.cost, bytes: d.Bytes()}
+	f.suspects.list, f.cost.reserver = slices.Clone(f.suspects.list), nil
+	version := *d.Graph()
+	if len(m.incomplete.nodes)+len(m.incomplete.relationships) > 0 || version.meta.SchemaVersion != d.origin.meta.SchemaVersion {
+		return f
+	}
+	if d.namesAdjusted {
+		if d.usesNewName() {
+			return f
+		}
+		version.names = d.origin.names
+	}
+	version.reads, f.version = nil, &version
+	return f
+}
+
+// usesNewName reports whether an operation may refer to a name that has no id in the base, or another one.
+func (d *Draft) usesNewName() bool {
+	for kind := range nameKinds {
+		for _, name := range d.table.strings {
+			if id, known := d.m.g.names[kind].id(name); known {
+				if was, existed := d.origin.names[kind].id(name); !existed || was != id {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// Continue has the effect of Replay with the changes of a frozen draft, whose limits must not allow more kinds of operations than
+// this one's. If both have the same base and the changes fit into one part, it adopts the version instead of building it again.
+func (d *Draft) Continue(f *Frozen) error {
+	if !d.canAdopt(f) {
+		return d.Replay(f.Changes)
+	}
+	m, g := d.m, *f.version
+	g.token, g.meta.Stamp, g.namesUsed = max(g.token, m.g.token)+1, m.g.meta.Stamp, false
+	*m.g, d.frozen, d.begun = g, nil, nil
+	m.touched.nodes.reset(g.meta.NextNode)
+	m.touched.relationships.reset(g.meta.NextRelationship)
+	m.suspects = suspects{f.suspects.complete, slices.Clip(f.suspects.list)}
+	m.cost.added, m.cost.changed = f.cost.added, f.cost.changed
+	for _, s := range f.Changes.Strings {
+		d.table.ref(s)
+	}
+	d.ops, d.count = append(d.ops, f.Changes.Ops...), f.Changes.Count
+	return nil
+}
+
+func (d *Draft) canAdopt(f *Frozen) bool {
+	if f.version == nil || d.begun != f.base || d.m.g.reads != nil || d.m.locking.locker != nil {
+		return false
+	}
+	operations, bytes := d.limits.MaxOperations, min(d.limits.MaxBytes, d.limits.MaxOperationBytes)
+	if d.parts != nil {
+		operations, bytes = min(operations, d.parts.limits.MaxOperations), min(bytes, d.parts.limits.MaxBytes)
+	}
+	return f.Changes.Count <= operations && f.bytes <= bytes && f.cost.changed/indexWorkFactor < uint64(bytes) &&
+		(d.limits.MaxIndexBytes == 0 || f.cost.added <= d.limits.MaxIndexBytes)
+}

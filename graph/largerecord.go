@@ -1,0 +1,123 @@
+package graph
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// largeRecord is a record outside its page's arena. A directory before the record leads to a property without passing the others,
+// whose lengths would have to be measured. It exists only in memory.
+//
+// The directory has the lowest byte of each property's key, and then three bytes for each: the offset of its key in the record,
+// and floatListFlag.
+type largeRecord struct {
+	slot       uint8
+	inSlab     bool
+	properties uint32 // entries of the directory
+	data       []byte // directory and record
+	// digest saves hashing the record again when it is replaced or deleted. It is set before the version is frozen.
+	digest Digest
+}
+
+const (
+	directoryEntryBytes = 4
+	// floatListFlag marks a list that has only floats. It is above every offset, as MaxRecordBytes is.
+	floatListFlag = 1 << 23
+	_             = uint(floatListFlag - MaxRecordBytes)
+)
+
+// newLargeRecord copies a well-formed node record, or the properties of a relationship.
+func newLargeRecord(slot uint64, record []byte) largeRecord {
+	properties := record
+	if record[0] == recordFormat { // which begins no map
+		properties = nodeProperties(record)
+	}
+	n, at := readCount(properties, 0x80, 0xde)
+	at += len(record) - len(properties)
+	directory := slices.Grow([]byte(nil), n*directoryEntryBytes+len(record))[:n*directoryEntryBytes]
+	for i := range n {
+		key, width := readUint(record[at:])
+		entry, size := at|floatListFlag, floatListSize(record[at+width:])
+		if size == 0 {
+			if entry = at; i < n-1 {
+				size = sizeOf(record[at+width:])
+			}
+		}
+		directory[i] = byte(key)
+		copy(directory[n+3*i:], []byte{byte(entry), byte(entry >> 8), byte(entry >> 16)})
+		at += width + size
+	}
+	return largeRecord{slot: uint8(slot), properties: uint32(n), data: append(directory, record...)}
+}
+
+func (l *largeRecord) record() []byte { return l.data[l.properties*directoryEntryBytes:] }
+
+func (l *largeRecord) entry(i int) int {
+	b := l.data[int(l.properties)+3*i:]
+	return int(b[2])<<16 | int(b[1])<<8 | int(b[0])
+}
+
+// find returns the encoded value of a property, nil if it is missing, and whether it is a list of floats.
+func (l *largeRecord) find(key PropertyKey) (raw []byte, floats bool) {
+	n, record := int(l.properties), l.record()
+	for i := 0; ; i++ {
+		skipped := bytes.IndexByte(l.data[i:n], byte(key))
+		if skipped < 0 {
+			return nil, false
+		}
+		i += skipped
+		entry := l.entry(i)
+		at, end := entry&^floatListFlag, len(record)
+		if found, width := readUint(record[at:]); found == uint64(key) {
+			if i+1 < n {
+				end = l.entry(i+1) &^ floatListFlag
+			}
+			return record[at+width : end : end], entry&floatListFlag != 0
+		}
+	}
+}
+
+// decodeFound decodes the result of find.
+func decodeFound(raw []byte, floats bool) value.Value {
+	if floats {
+		return value.DecodeTrustedFloats(raw)
+	}
+	return decodeProperty(raw)
+}
+
+// recordsOf returns the records of an entity's page, nil if there are none, and the entity's slot.
+func (g *Graph) recordsOf(entity EntityKind, id uint64) (*packed, uint64) {
+	if entity == NodeEntity {
+		if p := g.nodes.page(id >> pageBits); p != nil {
+			return &p.records, p.slot(id)
+		}
+	} else if p := g.relationships.page(id >> pageBits); p != nil {
+		return p.properties, p.slot(id)
+	}
+	return nil, 0
+}
+
+// findProperty returns the encoded value of an entity's property, nil if either is missing. floats is true only for a list of floats.
+func (g *Graph) findProperty(entity EntityKind, id uint64, key PropertyKey) (raw []byte, floats bool) {
+	p, slot := g.recordsOf(entity, id)
+	switch {
+	case p == nil:
+		return nil, false
+	case p.isLarge(slot):
+		return p.largeAt(slot).find(key)
+	case entity == NodeEntity:
+		return findProperty(nodeProperties(p.at(slot)), key), false
+	}
+	return findProperty(p.at(slot), key), false
+}
+
+// large returns the large record of an entity whose record has a size, or nil if it has none in memory.
+func (e *entities) large(entity EntityKind, id uint64, size int) *largeRecord {
+	if size <= maxInline || e.cold != nil {
+		return nil
+	}
+	p, slot := e.g.recordsOf(entity, id)
+	return p.largeAt(slot)
+}
