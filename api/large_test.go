@@ -15,7 +15,7 @@ import (
 // request that is larger than the leader accepts.
 func TestCypher_ForwardsLargeRequestsAndRows(t *testing.T) {
 	t.Parallel()
-	c := apitest.Start(t, 3)
+	c := apitest.StartWith(t, 3, apitest.Options{MaxBodyBytes: 16 << 20})
 	_, key := c.Tenant(t, "ann")
 	for _, n := range c.Nodes {
 		apitest.Authenticate(t, n, key)

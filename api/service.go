@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/api/internal/top"
@@ -51,6 +52,8 @@ type Config struct {
 	DigestEvery, ScrubEvery time.Duration
 	// Queries limits the queries on this node; zero values stand for the defaults of api/running.
 	Queries running.Config
+	// MessagesByPlan lets a tenant send requests as large as the memory of its queries, where the frontend has the default limit.
+	MessagesByPlan bool
 	// LockWait is transactions.lock_wait: how long a statement waits for locks; 0 = the default, negative = no locks are taken.
 	LockWait time.Duration
 	// Files says what LOAD CSV may read on this node; the zero value allows nothing but uploads.
@@ -83,23 +86,24 @@ type Service struct {
 	*members.Group
 	*query.Engine
 
-	machine *fsm.Machine
-	node    *raft.Node
-	leader  *leader.Leader
-	gate    *admission.Gate
-	lanes   *lane.Lanes
-	txs     *tx.Table // of the term that this node leads
-	reads   *tx.Table // held by connections, and have only read
-	running *running.Table
-	digests *digest.Keeper
-	health  *health.Monitor
-	control *control.Plane  // nil if no hub is configured
-	tokens  *oauth.Verifier // nil if OAuth is off
-	ledger  *meter.Link
-	audit   *audit.Log // nil if nothing is recorded
-	version string
-	logger  *slog.Logger
-	doors   []func() []Figure // their metrics
+	machine  *fsm.Machine
+	node     *raft.Node
+	leader   *leader.Leader
+	gate     *admission.Gate
+	lanes    *lane.Lanes
+	txs      *tx.Table // of the term that this node leads
+	reads    *tx.Table // held by connections, and have only read
+	running  *running.Table
+	messages messagesize.Policy
+	digests  *digest.Keeper
+	health   *health.Monitor
+	control  *control.Plane  // nil if no hub is configured
+	tokens   *oauth.Verifier // nil if OAuth is off
+	ledger   *meter.Link
+	audit    *audit.Log // nil if nothing is recorded
+	version  string
+	logger   *slog.Logger
+	doors    []func() []Figure // their metrics
 
 	cells           *cells.Service
 	pipeline        *lifecycle.Pipeline
@@ -129,6 +133,7 @@ func New(c Config) (*Service, error) {
 		audit: c.Audit, auditHeadsEvery: cmp.Or(c.AuditHeadsEvery, headsEvery),
 		txs: tx.NewTable(), reads: tx.NewTable(), running: running.NewTable(c.Queries), recent: new(recent.Recorder),
 	}
+	s.messages = messagesize.Policy{Machine: c.Machine, Node: messagesize.OfNode(s.running.MemoryLimit()), ByPlan: c.MessagesByPlan}
 	s.running.CountProcessorTime(s.recent)
 	replaced := func(place fsm.Place, g *graph.Graph) uint64 {
 		return fsm.PinnedVersion{Machine: c.Machine, Place: place, Graph: g}.Bytes()

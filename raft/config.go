@@ -70,6 +70,8 @@ type Config struct {
 	NoReadLease bool
 	// MaxRequestBytes is the largest request that another node may send; 0 = peer.DefaultMaxRequestBytes.
 	MaxRequestBytes int64
+	// ReserveRequest is peer.ListenerConfig.Reserve.
+	ReserveRequest func(ctx context.Context, bytes int64) (release func(), err error)
 
 	Snapshots hraft.SnapshotStore
 	// BeforeStart is the check of R24, called before every start of Raft. Both indexes are 0 for an empty log.

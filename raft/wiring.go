@@ -40,7 +40,8 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	n.peers = network.New(network.Config{
 		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, Version: c.Version, PeerListen: c.PeerListen, PeerAdvertise: c.PeerAdvertise,
 		HTTPAddress: c.HTTPAddress, BoltAddress: c.BoltAddress, GossipListen: c.GossipListen, GossipKey: c.GossipKey, TLS: c.TLS,
-		MaxRequestBytes: c.MaxRequestBytes, Dial: c.Dial, Listen: c.Listen, GossipTransport: c.GossipTransport, Logger: c.Logger,
+		MaxRequestBytes: c.MaxRequestBytes, ReserveRequest: c.ReserveRequest,
+		Dial: c.Dial, Listen: c.Listen, GossipTransport: c.GossipTransport, Logger: c.Logger,
 	}, machine, n.engine)
 	n.monitor = survey.New(survey.Config{
 		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, DataDir: c.DataDir, HTTPAddress: c.HTTPAddress, BoltAddress: c.BoltAddress,

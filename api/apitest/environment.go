@@ -41,6 +41,7 @@ func (n *Node) loadSettings() (*config.Config, error) {
 	c.DiskReserve, c.MemoryBudget = reserveBytes, int64(cmp.Or(n.MemoryBudgetBytes, defaultBudgetBytes))
 	c.TimeoutFactor, c.MaxStaleness = cmp.Or(o.TimeoutFactor, c.TimeoutFactor), cmp.Or(o.MaxStaleness, c.MaxStaleness)
 	c.HTTP.MaxBodyBytes = cmp.Or(o.MaxBodyBytes, c.HTTP.MaxBodyBytes)
+	c.HTTP.MaxBodyBytesGiven = c.HTTP.MaxBodyBytesGiven || o.MaxBodyBytes != 0
 	c.Audit.Enabled = c.Audit.Enabled && !o.Unaudited
 	c.AwaitJoin = o.Beside != nil
 	if o.Control != nil {

@@ -45,7 +45,7 @@ func failureOf(err error) *failure {
 	case errors.As(err, &unfit):
 		return &failure{"Neo.ClientError.Statement.TypeError", unfit.What}
 	case errors.Is(err, errTooLong):
-		return &failure{codeInvalid, "The message is larger than this server accepts: send the rows in several statements"}
+		return &failure{codeInvalid, "The message is larger than this server accepts before the login"}
 	case errors.Is(err, running.ErrMemory):
 		return &failure{codeBusy, refusal.Sentence(err.Error())}
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/running"
 )
 
@@ -16,6 +17,8 @@ const (
 	messageTimeout = 60 * time.Second
 	// smallMessage is the size up to which a message counts for its tenant only while it arrives.
 	smallMessage = 64 << 10
+	// messageCopies is how often a larger one counts: its buffer is copied as it grows, and again to decode or relay it.
+	messageCopies = 2
 )
 
 // message is a request as it arrived.
@@ -40,7 +43,7 @@ func (m message) tag() byte {
 	return m.body[1]
 }
 
-// errTooLong says that a message exceeds the limit of the server.
+// errTooLong says that a message exceeds the limit before the login.
 var errTooLong = errors.New("the message is too large")
 
 // read reads one message from the connection.
@@ -94,9 +97,10 @@ func (in *inbox) body(size int) (m message) {
 // admit counts the memory for another chunk of a message.
 func (in *inbox) admit(m *message, size int) error {
 	total := len(m.body) + size
+	if err := in.checkSize(total); err != nil {
+		return err
+	}
 	switch {
-	case total > in.limit():
-		return errTooLong
 	case total <= readerBytes:
 		return nil
 	case total <= smallMessage:
@@ -107,15 +111,25 @@ func (in *inbox) admit(m *message, size int) error {
 		return err
 	case m.load == nil:
 		m.load = in.counter()
-		return m.load.Grow(int64(total))
+		return m.load.Grow(messageCopies * int64(total))
 	}
-	return m.load.Grow(int64(size))
+	return m.load.Grow(messageCopies * int64(size))
 }
 
-func (in *inbox) limit() int {
+func (in *inbox) checkSize(size int) error {
 	in.mu.Lock()
-	defer in.mu.Unlock()
-	return in.most
+	most, raised := in.most, in.raised
+	in.mu.Unlock()
+	switch {
+	case size <= most:
+		return nil
+	case raised == nil:
+		return errTooLong
+	}
+	if limit := raised(); int64(size) > limit.Bytes {
+		return limit.Refusal()
+	}
+	return nil
 }
 
 func (in *inbox) counter() *running.Load {
@@ -128,10 +142,10 @@ func (in *inbox) counter() *running.Load {
 }
 
 // admitted says who counts the memory of large messages from now on, and how large they may be.
-func (in *inbox) admitted(count func() *running.Load, most int) {
+func (in *inbox) admitted(count func() *running.Load, most int, raised func() messagesize.Limit) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.count, in.most = count, most
+	in.count, in.most, in.raised = count, most, raised
 }
 
 // chunk reads the size of the next chunk.

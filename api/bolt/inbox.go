@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/socket"
 )
@@ -38,7 +39,9 @@ type inbox struct {
 	stopped bool
 	closed  bool // the session has ended
 	bytes   uint64
-	most    int // bounds a message
+	most    int // bounds a message, unless raised allows more
+	// raised returns the limit of the tenant; nil before the login.
+	raised func() messagesize.Limit
 	// count returns a counter for the memory of a large message; nil before the login.
 	count func() *running.Load
 }

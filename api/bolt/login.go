@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/refusal"
@@ -61,7 +62,7 @@ func (s *session) logoff([]value.Value) error {
 	s.dropUpstream()
 	s.countTraffic()
 	s.stage, s.parsed, s.principal, s.credential = greeted, tenancy.Credential{}, tenancy.Principal{}, ""
-	s.in.admitted(nil, socket.MaxLoginMessage)
+	s.in.admitted(nil, socket.MaxLoginMessage, nil)
 	s.tenant = tenancy.ID{}
 	s.client.LoggedOut()
 	return s.succeed(&fields{})
@@ -104,7 +105,8 @@ func (s *session) loginWith(credential string) error {
 	credential, s.usage.active = strings.Clone(credential), true // not the white space around it
 	s.stage, s.credential, s.parsed, s.principal = ready, credential, tenancy.ParseCredential(credential), principal
 	s.tenant = tenant
-	s.in.admitted(s.newLoad, s.server.config.MaxMessageBytes)
+	most := s.server.config.MaxMessageBytes
+	s.in.admitted(s.newLoad, most, func() messagesize.Limit { return s.server.config.Service.MessageLimit(tenant, int64(most)) })
 	return nil
 }
 

@@ -174,6 +174,8 @@ func explainTyped(err error) *Error {
 		return New(Overloaded, "disk: %s", disk.Error())
 	case errors.Is(err, running.ErrFull):
 		return New(Overloaded, "queries: %s", running.ErrFull.Error())
+	case errors.Is(err, running.ErrRequestMemory):
+		return New(Overloaded, "memory: %s", running.ErrRequestMemory.Error())
 	case errors.Is(err, running.ErrMemory):
 		return New(Overloaded, "memory: %s", running.ErrMemory.Error())
 	case errors.As(err, &limit):

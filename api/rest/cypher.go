@@ -3,6 +3,7 @@ package rest
 import (
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
@@ -11,7 +12,7 @@ import (
 
 // cypher is POST /cypher: it runs a query and returns its rows as JSON or NDJSON.
 func (s *Server) cypher(c *call) error {
-	input, uploads, err := c.queryBody(s.maxBodyBytes)
+	input, uploads, err := c.queryBody(s.bodyLimit(c.echo))
 	if err != nil {
 		return err
 	}
@@ -55,9 +56,9 @@ func (c *call) idempotencyKey() (string, error) {
 }
 
 // queryBody parses the body of a request that runs a query.
-func (c *call) queryBody(maxBytes int64) (body.Cypher, query.Uploads, error) {
+func (c *call) queryBody(limit messagesize.Limit) (body.Cypher, query.Uploads, error) {
 	if boundary := formBoundary(c.request); boundary != "" {
-		return c.queryForm(boundary, maxBytes)
+		return c.queryForm(boundary, limit)
 	}
 	text, err := c.text()
 	if err != nil {

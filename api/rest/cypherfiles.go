@@ -8,6 +8,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
@@ -30,7 +31,7 @@ func formBoundary(r *http.Request) string {
 }
 
 // queryForm parses the first part of a form. The service reads the files once it has admitted the query.
-func (c *call) queryForm(boundary string, maxBytes int64) (body.Cypher, query.Uploads, error) {
+func (c *call) queryForm(boundary string, limit messagesize.Limit) (body.Cypher, query.Uploads, error) {
 	if c.request.Header.Get(echo.HeaderContentEncoding) != "" {
 		return body.Cypher{}, nil, body.ErrEncoding
 	}
@@ -39,11 +40,11 @@ func (c *call) queryForm(boundary string, maxBytes int64) (body.Cypher, query.Up
 	if err != nil || first.FormName() != requestPart {
 		return body.Cypher{}, nil, refusal.New(refusal.BadRequest, "The first part of the form must have the name %q, and hold the query in JSON", requestPart)
 	}
-	if c.body, err = c.hold(formPart{first}, maxBytes); err != nil {
+	if c.body, err = c.hold(formPart{first}, limit.Bytes); err != nil {
 		return body.Cypher{}, nil, err
 	}
-	if int64(len(c.body)) > maxBytes {
-		return body.Cypher{}, nil, refusal.New(refusal.PayloadTooLarge, "The part %q has more than %d bytes", requestPart, maxBytes)
+	if int64(len(c.body)) > limit.Bytes {
+		return body.Cypher{}, nil, limit.Refusal()
 	}
 	defer func() { c.body = nil }() // its bytes are counted as uploaded
 	if err := c.reserveMemory(); err != nil {

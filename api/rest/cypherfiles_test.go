@@ -30,7 +30,7 @@ func TestCypher_TakesAFormWithFiles(t *testing.T) {
 		{request + end, 400, "load_csv.dir"},
 		{file + request + end, 400, "first part"},
 		{part("request", `{"query":"RETURN 1"}`) + file + end, 400, "does not use LOAD CSV"},
-		{part("request", strings.Repeat(" ", 2000)) + end, 413, "more than 1024 bytes"},
+		{part("request", strings.Repeat(" ", 2000)) + end, 413, "1024 bytes (http.max_body_bytes)"},
 	} {
 		got := w.do("POST", "/cypher", w.keyA, c.form, "Content-Type", "multipart/form-data; boundary=b")
 		if got.Code != c.status || !strings.Contains(got.Body.String(), c.want) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
@@ -195,7 +196,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		}
 		load := s.service.Load(c.Request().Context(), principal)
 		defer load.Release()
-		data, release, err := s.readBody(c.Request(), r, load)
+		data, release, err := s.readBody(c, r, load)
 		if err != nil {
 			return err
 		}
@@ -226,11 +227,26 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 }
 
 // readBody reads the body, unless the route's handler does.
-func (s *Server) readBody(request *http.Request, r route, load *running.Load) (data []byte, release func(), err error) {
+func (s *Server) readBody(c echo.Context, r route, load *running.Load) (data []byte, release func(), err error) {
+	request := c.Request()
 	if r.uploads || r.takesFiles && formBoundary(request) != "" {
 		return nil, func() {}, nil
 	}
-	return body.Read(request, s.maxBodyBytes, load)
+	limit := s.bodyLimit(c)
+	data, release, err = body.Read(request, limit.Bytes, load)
+	if _, tooLarge := errors.AsType[*body.TooLargeError](err); tooLarge {
+		err = limit.Refusal()
+	}
+	return data, release, err
+}
+
+// bodyLimit returns the limit for the body of a request. It looks the tenant's plan up only if the body may need it.
+func (s *Server) bodyLimit(c echo.Context) messagesize.Limit {
+	var tenant tenancy.ID
+	if length := c.Request().ContentLength; length < 0 || length > s.maxBodyBytes {
+		tenant = lifecycleOf(c).Principal.Tenant()
+	}
+	return s.service.MessageLimit(tenant, s.maxBodyBytes)
 }
 
 // reserveMemory reserves the memory that parsing the body takes.

@@ -39,6 +39,6 @@ func (s *Server) linger(c echo.Context, write func() error) error {
 	if err := control.SetReadDeadline(time.Now().Add(lingerTime)); err != nil {
 		return err
 	}
-	_, _ = io.Copy(io.Discard, io.LimitReader(c.Request().Body, lingerBodies*s.maxBodyBytes)) // the response has been sent, errors no longer matter
+	_, _ = io.Copy(io.Discard, io.LimitReader(c.Request().Body, lingerBodies*s.bodyLimit(c).Bytes)) // the response has been sent, errors no longer matter
 	return nil
 }

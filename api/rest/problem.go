@@ -36,7 +36,7 @@ func (s *Server) refusalOf(c echo.Context, err error) *refusal.Error {
 	case errors.As(err, &fault):
 		return refusal.New(refusal.BadRequest, "%s", fault.Detail)
 	case errors.Is(err, running.ErrMemory):
-		return refusal.New(refusal.Overloaded, "memory: %s", running.ErrMemory.Error())
+		return s.service.Explain(err)
 	case errors.As(err, &broken):
 		return refusal.New(refusal.BadRequest, "%s", broken.Error())
 	case errors.Is(err, body.ErrEncoding):

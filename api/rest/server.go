@@ -46,7 +46,7 @@ type Config struct {
 	Insecure                bool
 	// OpenPort opens the port at Listen; nil for TCP.
 	OpenPort func(network, address string) (net.Listener, error)
-	// MaxBodyBytes is the maximum size of a request body; 0 means DefaultMaxBodyBytes.
+	// MaxBodyBytes is the maximum size of a request body; 0 means DefaultMaxBodyBytes, which a tenant's plan may raise.
 	MaxBodyBytes int64
 	// Agents serves /mcp; without it, the path answers 404.
 	Agents Agents

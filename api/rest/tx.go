@@ -40,7 +40,7 @@ func (s *Server) beginTx(c *call) error {
 
 // txStatement is POST /tx/{id}: it runs a statement and returns its rows as JSON or NDJSON.
 func (s *Server) txStatement(c *call) error {
-	input, uploads, err := c.queryBody(s.maxBodyBytes)
+	input, uploads, err := c.queryBody(s.bodyLimit(c.echo))
 	if err != nil {
 		return err
 	}

@@ -83,6 +83,9 @@ func (s *Server) serveCell(ctx context.Context, encoded cells.Message) (cells.Me
 		c.lifecycle.Err = c.refusalOf(err)
 		answer.Code, answer.Detail = c.lifecycle.Err.Code, c.lifecycle.Err.Detail
 	} else {
+		if c.err = s.checkSize(c.lifecycle.Principal.Tenant(), c.size); c.err == nil {
+			c.err = c.load.Grow(3 * int64(len(c.body))) // the call, its body, and the decoded texts
+		}
 		c.respond()
 		answer.Frame, answer.Database, answer.Home = c.out.Bytes, session.database, c.home()
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/api/tagged"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -49,11 +50,11 @@ func (s *session) read() (*call, error) {
 	}
 	_, _ = s.reader.Discard(head.Size) // it is in the buffer
 	c := &call{session: s, service: s.server.config.Service, id: head.ID, name: strings.ToUpper(head.Command), size: size}
-	switch limit := s.server.config.MaxMessageBytes; {
+	switch tooLarge := s.server.checkSize(s.tenant, size); {
 	case !s.loggedIn && size > socket.MaxLoginMessage:
 		c.err = refusal.New(refusal.PayloadTooLarge, "Before AUTH has succeeded, a request may have at most %d bytes", socket.MaxLoginMessage)
-	case int64(size) > limit:
-		c.err = refusal.New(refusal.PayloadTooLarge, "The request is larger than %d bytes", limit)
+	case tooLarge != nil:
+		c.err = tooLarge
 	case s.loggedIn:
 		c.load = c.service.LoadOf(s.context, s.tenant)
 	}
@@ -62,6 +63,17 @@ func (s *session) read() (*call, error) {
 		return nil, err
 	}
 	return c, nil
+}
+
+// checkSize refuses a request that is larger than its tenant may send.
+func (s *Server) checkSize(tenant tenancy.ID, size int) error {
+	if int64(size) <= s.config.MaxMessageBytes {
+		return nil
+	}
+	if limit := s.config.Service.MessageLimit(tenant, s.config.MaxMessageBytes); int64(size) > limit.Bytes {
+		return limit.Refusal()
+	}
+	return nil
 }
 
 // readBody reads the arguments of a request as far as its tenant has memory for them.

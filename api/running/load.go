@@ -2,6 +2,7 @@ package running
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/hivellm/nexus/tenancy"
@@ -14,6 +15,9 @@ const (
 	// copies incoming data outside of any time slice, so a few fast clients could otherwise use all processors.
 	arrivalRate = 64 << 20
 )
+
+// ErrRequestMemory is the ErrMemory of a request that would not fit on this node even if it were the only one.
+var ErrRequestMemory = fmt.Errorf("%w: this request alone needs more than all may hold; send or return fewer rows at once, or have memory.budget raised", ErrMemory)
 
 // Load accounts for the resources that a request uses outside of query evaluation: memory for its body, the decoded
 // body and a buffered response, and processor time for decoding. The memory counts towards the same limit as query
@@ -57,6 +61,9 @@ func (l *Load) Grow(bytes int64) error {
 	t.charge(l.tenant, more)
 	if err := t.overMemory(l.tenant); err != nil {
 		t.charge(l.tenant, -more)
+		if l.wanted+bytes > t.config.MemoryBytes {
+			return ErrRequestMemory
+		}
 		return err
 	}
 	l.wanted += bytes

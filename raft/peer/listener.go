@@ -40,6 +40,8 @@ type ListenerConfig struct {
 	Logger   *slog.Logger
 	// MaxRequestBytes bounds each request, and the total of those larger than a frame; 0 = DefaultMaxRequestBytes.
 	MaxRequestBytes int64
+	// Reserve is asked for the memory of such a request while it arrives; afterwards its handler accounts for it. It may be nil.
+	Reserve func(ctx context.Context, bytes int64) (release func(), err error)
 }
 
 // Listener serves the peer port. All methods may be called from any goroutine.

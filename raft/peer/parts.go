@@ -81,12 +81,20 @@ func (l *Listener) collect(ctx context.Context, stream *ServerStream) (release f
 	}
 	size := binary.BigEndian.Uint64(stream.call.body)
 	if size > uint64(l.config.MaxRequestBytes) {
-		return nil, Refuse(CodeTooLarge, "the request has %d bytes, but this node accepts at most %d", size, l.config.MaxRequestBytes)
+		return nil, Refuse(CodeTooLarge, "the request has %d bytes, but this node accepts at most %d: send the rows in several requests, or have http.max_body_bytes raised on all nodes", size, l.config.MaxRequestBytes)
 	}
 	if err := l.large.Acquire(ctx, int64(size)); err != nil {
 		return nil, Refuse(CodeOverloaded, "too many large requests in progress: %v", err)
 	}
 	release = func() { l.large.Release(int64(size)) }
+	if l.config.Reserve != nil {
+		arrived, err := l.config.Reserve(ctx, int64(size))
+		if err != nil {
+			release()
+			return nil, Refuse(CodeOverloaded, "no memory for a large request: %v", err)
+		}
+		defer arrived()
+	}
 	body := make([]byte, 0, size)
 	for uint64(len(body)) < size {
 		next, err := stream.take(ctx)

@@ -91,6 +91,8 @@ type HTTP struct {
 	TLSCertFile, TLSKeyFile string
 	Insecure                bool
 	MaxBodyBytes            int64
+	// MaxBodyBytesGiven is true if the setting is given, even with its default. No plan then allows more.
+	MaxBodyBytesGiven bool
 }
 
 // Bolt configures the port for Neo4j's drivers.

@@ -46,7 +46,7 @@ var settings = []setting{
 	{"http.tls_key_file", kindText, "private key of http.tls_cert_file", path(func(c *Config) *string { return &c.HTTP.TLSKeyFile })},
 	{"http.insecure", kindBool, "allow HTTP without TLS on addresses other than loopback", boolean(func(c *Config) *bool { return &c.HTTP.Insecure })},
 	{"health.listen", kindText, "host:port for balancers' checks, without a key or TLS (default: none)", address(func(c *Config) *string { return &c.HealthListen })},
-	{"http.max_body_bytes", kindSize, "maximum size of a request body, such as 16MiB", size(func(c *Config) *int64 { return &c.HTTP.MaxBodyBytes })},
+	{"http.max_body_bytes", kindSize, "maximum size of a request body, such as 16MiB", maxBodyBytes},
 	{"bolt.listen", kindText, `host:port for Neo4j's drivers, or "off" (default: the host of http.listen and its port + 4)`, addressOrOff(func(c *Config) *string { return &c.Bolt.Listen })},
 	{"bolt.advertise", kindText, "host:port that drivers connect to", address(func(c *Config) *string { return &c.Bolt.Advertise })},
 	{"rpc.listen", kindText, `host:port for the npm SDK, or "off" (default: loopback, the port of http.listen + 1)`, addressOrOff(func(c *Config) *string { return &c.RPC.Listen })},
@@ -322,6 +322,12 @@ func size(of func(*Config) *int64) func(*Config, string) error {
 		*of(c) = bytes
 		return nil
 	}
+}
+
+// maxBodyBytes sets http.max_body_bytes.
+func maxBodyBytes(c *Config, text string) error {
+	c.HTTP.MaxBodyBytesGiven = true
+	return size(func(c *Config) *int64 { return &c.HTTP.MaxBodyBytes })(c, text)
 }
 
 // MinMemoryBudget is the minimum of memory.budget.

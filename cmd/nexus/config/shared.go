@@ -55,6 +55,9 @@ func (c *Config) SharedChanges() map[string]any {
 	plain.HiveHub.URL, plain.HiveHub.Contract = c.HiveHub.URL, c.HiveHub.Contract
 	values, usual := c.Shared(), plain.Shared()
 	usual["hivehub.url"], usual["hivehub.contract"] = "", hivehub.ContractExtended
+	if c.HTTP.MaxBodyBytesGiven {
+		delete(usual, "http.max_body_bytes")
+	}
 	maps.DeleteFunc(values, func(key string, value any) bool { return reflect.DeepEqual(value, usual[key]) })
 	return values
 }

@@ -1,6 +1,7 @@
 package network
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"net"
@@ -25,6 +26,7 @@ type Config struct {
 	GossipKey                        []byte
 	GossipTransport                  gossip.Transport
 	TLS                              peer.Identity
+	ReserveRequest                   func(ctx context.Context, bytes int64) (release func(), err error)
 	MaxRequestBytes                  int64
 	Dial                             peer.Dial
 	Listen                           peer.Open
@@ -73,7 +75,7 @@ func (n *Network) Listen() error {
 		return nil
 	}
 	listener, err := peer.Listen(peer.ListenerConfig{Address: n.config.PeerListen, Open: n.config.Listen, Identity: n.config.TLS,
-		Gate: n.admit, Member: n.engine.IsMember, Logger: n.config.Logger, MaxRequestBytes: n.config.MaxRequestBytes})
+		Gate: n.admit, Member: n.engine.IsMember, Logger: n.config.Logger, MaxRequestBytes: n.config.MaxRequestBytes, Reserve: n.config.ReserveRequest})
 	if err != nil {
 		return err
 	}

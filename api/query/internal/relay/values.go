@@ -19,12 +19,15 @@ func EncodeParameters(m *value.Map) []byte {
 	return value.AppendEncoded(make([]byte, 0, value.EncodedLen(value.MapOf(m))), value.MapOf(m))
 }
 
-// EncodeCounted is EncodeParameters with accounting. Large parameters add twice their size to load: once for the encoding and
+// EncodeCounted is EncodeParameters with accounting. Large parameters add twice their encoded size to load: once for the encoding and
 // once for its copy in transit.
 func EncodeCounted(parameters *value.Map, load *running.Load) (encoded []byte, err error) {
-	size := value.MapOf(parameters).Spread()
-	if size < largeParameters {
+	if value.MapOf(parameters).Spread() < largeParameters {
 		return EncodeParameters(parameters), nil
+	}
+	var size int64
+	if err := load.RunUninterrupted(func() { size = int64(value.EncodedLen(value.MapOf(parameters))) }); err != nil {
+		return nil, err
 	}
 	if err := load.Grow(2 * size); err != nil {
 		return nil, err

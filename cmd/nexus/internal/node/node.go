@@ -44,8 +44,10 @@ type Node struct {
 	raft    *raft.Node
 	audit   *audit.Log // nil if disabled
 	service *api.Service
-	http    *rest.Server
-	gateway *rest.Gateway // nil if none is configured
+	// peerService is service for the requests of other nodes, which may arrive while it is being made.
+	peerService atomic.Pointer[api.Service]
+	http        *rest.Server
+	gateway     *rest.Gateway // nil if none is configured
 	// boltListener is nil if Bolt is not served, and bolt until the service is open.
 	boltListener net.Listener
 	bolt         *bolt.Server

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // openRaft starts consensus.
@@ -60,8 +62,8 @@ func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
 		TermStart: func(term uint64) []byte {
 			return mustEncode(&fsm.TermStart{Header: n.systemHeader(term), NodeID: files.identity.NodeID})
 		},
-		MaxRequestBytes: max(peer.DefaultMaxRequestBytes, peerEncodingFactor*c.HTTP.MaxBodyBytes),
-		Logger:          n.logger, Level: fsm.FeatureLevel,
+		MaxRequestBytes: maxPeerRequest(c), ReserveRequest: n.reservePeerRequest,
+		Logger: n.logger, Level: fsm.FeatureLevel,
 		Listen: n.env.Listen, Dial: n.env.Dial, GossipTransport: n.env.Gossip, Clock: n.env.Now, Time: timekeeper{machine},
 		Fatal: func(reason string) {
 			n.logger.Error("fatal error, stopping the node", "reason", reason)
@@ -86,6 +88,29 @@ func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
 
 // peerEncodingFactor is how much larger a request may be between nodes than over HTTP: "9e9," becomes nine bytes.
 const peerEncodingFactor = 3
+
+// maxPeerRequest returns the size of the largest request that another node with the same settings may forward.
+func maxPeerRequest(c *config.Config) int64 {
+	largest := c.HTTP.MaxBodyBytes
+	if !c.HTTP.MaxBodyBytesGiven {
+		largest = max(largest, api.LargestMessage(int64(queryMemory(memoryBudget(c)))))
+	}
+	return max(peer.DefaultMaxRequestBytes, peerEncodingFactor*largest)
+}
+
+// reservePeerRequest counts a forwarded request as memory of queries while its tenant is still unknown.
+func (n *Node) reservePeerRequest(ctx context.Context, bytes int64) (release func(), err error) {
+	service := n.peerService.Load()
+	if service == nil {
+		return nil, errors.New("the node is starting")
+	}
+	load := service.LoadOf(ctx, tenancy.ID{})
+	if err := load.Grow(2 * bytes); err != nil { // decoding copies it
+		load.Release()
+		return nil, err
+	}
+	return load.Release, nil
+}
 
 func (n *Node) systemHeader(term uint64) fsm.Header {
 	return fsm.Header{Term: term, TimeMs: n.env.Now().UnixMilli()}

@@ -140,7 +140,7 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 	loads := c.LoadCSV
 	loads.TempDir = c.DataDir
 	n.service, err = api.New(overridden(api.Config{
-		Control: plane, OAuth: c.OAuthSettings(), Settings: shared, Files: loads, AwaitJoin: c.AwaitJoin,
+		Control: plane, OAuth: c.OAuthSettings(), Settings: shared, Files: loads, AwaitJoin: c.AwaitJoin, MessagesByPlan: !c.HTTP.MaxBodyBytesGiven,
 		Renew: func(certificate, authority []byte) error {
 			return n.loadCertificates(c, map[string][]byte{c.Peer.CertFile: certificate, c.Peer.CAFile: authority})
 		},
@@ -148,6 +148,7 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 		Queries: queryLimits(budget, n.env.Processors(), n.slowLog(c)), Audit: n.audit, Host: hostOf(c, budget),
 		LockWait: c.LockWait, MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, provision.FolderSpending), Version: n.release.Version, Logger: n.logger,
 	}, n.env.Overrides.Service))
+	n.peerService.Store(n.service)
 	return err
 }
 
