@@ -7,6 +7,7 @@
 //
 //	peers, searches, growth   contests.go; compare.go runs them
 //	shapes                    package shapes
+//	batches                   package batches; batches.go runs them
 //	tenants, hub              tenants.go
 //	cost                      cost.go, with gobench.go for benchmarks in process and quotas.go for many tenants
 //	failures, tck             checks.go, which reads the figures of tests

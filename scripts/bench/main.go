@@ -44,6 +44,7 @@ var suites = []suite{
 	{name: "tenants", measure: adminTenants.measure, runs: 7, flags: "for runs binary tenants", anchor: "many-small-tenants"},
 	{name: "failures", measure: measureFailures, isTest: true, anchor: "failures"},
 	{name: "tck", measure: measureTCK, isTest: true, anchor: "correctness"},
+	{name: "batches", measure: measureBatches, runs: 3, flags: "runs only binary alone falkordb"},
 	{name: "growth", measure: measureGrowth, runs: 3, flags: contestFlags + "people"},
 	{name: "hub", measure: hubTenants.measure, runs: 7, flags: "for runs binary tenants"},
 	{name: "cost", measure: measureCost, runs: 10, flags: "for runs only profile people tenants plans rate-headers reads"},

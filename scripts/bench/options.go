@@ -36,7 +36,7 @@ func parseFlags(arguments []string) (o options, err error) {
 	f.StringVar(&o.only, "only", "", "comma-separated workloads of one suite; for shapes a regular expression; for figures, suites")
 	f.StringVar(&o.profile, "profile", "", "write CPU profiles of the nodes to this directory, from runs that do not count")
 	f.StringVar(&o.binary, "binary", "", "the nexus to measure (default: built from this tree)")
-	f.BoolVar(&o.alone, "alone", false, "peers, searches: measure only Nexus")
+	f.BoolVar(&o.alone, "alone", false, "peers, searches, batches: measure only Nexus")
 	f.StringVar(&o.falkordb, "falkordb", directoryOf("falkordb.so"), "the directory with redis-server and falkordb.so")
 	f.StringVar(&o.postgres, "postgres", directoryOf("/usr/lib/postgresql/15/bin/initdb", "initdb"), "the directory with postgres and initdb")
 	f.StringVar(&o.etcd, "etcd", directoryOf("etcd"), "the directory with etcd")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -98,10 +99,12 @@ func (f FalkorDB) dialect() map[string]string {
 	}
 }
 
+var writingClause = regexp.MustCompile(`\b(CREATE|MERGE|SET|DELETE)\b`)
+
 // command returns a statement with its parameters before it, so that FalkorDB caches its plan.
 func (f FalkorDB) command(s load.Statement) []string {
 	verb, text := "GRAPH.RO_QUERY", cmp.Or(f.dialect()[s.Name], s.Text)
-	if strings.Contains(text, "CREATE") {
+	if writingClause.MatchString(text) {
 		verb = "GRAPH.QUERY"
 	}
 	for name, v := range s.Parameters {
