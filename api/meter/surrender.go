@@ -23,3 +23,19 @@ func (m *Meter) Surrender(id tenancy.ID) (ledger.Final, error) {
 	m.reportNow(t)
 	return ledger.Final{Node: m.header.node, Incarnation: m.header.incarnation, Period: current.period, Spent: current.slot.spent()}, nil
 }
+
+// SpentBefore returns what this process has spent of a tenant's earlier periods, if the state machine may still lack a part of it.
+func (m *Meter) SpentBefore(id tenancy.ID, period ledger.Period) (finals []ledger.Final, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	t, err := m.getOrAdd(id, m.config.View(), m.now())
+	if err != nil {
+		return nil, err
+	}
+	for _, past := range t.control.closing {
+		if past.slot != nil && past.tracker.Period < period {
+			finals = append(finals, ledger.Final{Node: m.header.node, Incarnation: m.header.incarnation, Period: past.tracker.Period, Spent: past.slot.spent()})
+		}
+	}
+	return finals, nil
+}

@@ -52,6 +52,8 @@ type outcome struct {
 	// Busy says that requests of the tenant run.
 	Busy  bool
 	Final ledger.Final
+	// Earlier has the months that have just ended.
+	Earlier []ledger.Final
 	// Oldest is the age of the oldest batched write.
 	Oldest time.Duration
 	Space  space
@@ -119,7 +121,7 @@ func (n *nodes) idle(ctx context.Context, id tenancy.ID) bool {
 func (n *nodes) surrender(ctx context.Context, id tenancy.ID, index uint64) (finals []ledger.Final, all bool) {
 	outcomes, all := n.all(ctx, confirmTimeout, order{Kind: orderSurrender, Tenant: id, Index: index})
 	for _, o := range outcomes {
-		finals = append(finals, o.Final)
+		finals = append(append(finals, o.Earlier...), o.Final)
 	}
 	return finals, all
 }
@@ -183,7 +185,9 @@ func (n *nodes) obey(ctx context.Context, o order) (done outcome, err error) {
 		}
 		n.Running.Batched().Bar(o.Tenant, 0)
 		n.holds.end(o.Tenant) // the fence keeps requests back from now on
-		done.Final, err = n.Meter.Surrender(o.Tenant)
+		if done.Final, err = n.Meter.Surrender(o.Tenant); err == nil {
+			done.Earlier, err = n.Meter.SpentBefore(o.Tenant, done.Final.Period)
+		}
 	default:
 		err = peer.Refuse(peer.CodeRefused, "unknown order %d", o.Kind)
 	}
