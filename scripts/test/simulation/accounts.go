@@ -158,6 +158,7 @@ func changePlan(s step) {
 	}
 	plan.Nodes = choose(s, "nodes", 10, 50, 5000)
 	s.need(plan.Name != model.Free.Name || !lostFreeQuota(s.world, t))
+	t.slowed = t.slowed || plan.Rate < t.Plan.Rate
 	if t.user != "" {
 		t.Plan = plan
 		s.hub.change(t, object{"plan": plan.Name, "quota": object{"max_nodes": plan.Nodes}})

@@ -106,6 +106,10 @@ func exhaustQuota(s step) {
 // exceedRate sends twice a tenant's burst at once, to all nodes.
 func exceedRate(s step) {
 	t := s.working(func(t *tenant) bool { return t.movingTo == nil })
+	if t.slowed { // tokens that were lent at the old rate last for a lease (docs/specs/ledger.md)
+		time.Sleep(10 * time.Second)
+		t.slowed = false
+	}
 	var clients sync.WaitGroup
 	r, began, responses := query(model.DefaultDatabase, "RETURN 1"), time.Now(), make([]site.Response, 2*t.Plan.Burst)
 	for i := range responses {

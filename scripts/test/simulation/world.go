@@ -74,6 +74,8 @@ type tenant struct {
 	// announced says that the hub has a change which the service may not know yet.
 	announced bool
 	deletedAt time.Time
+	// slowed says that its rate was lowered since its last burst.
+	slowed bool
 
 	// meter bounds its usage so far. If unmetered, a documented loss has made the lower bound invalid.
 	meter     model.Meter
