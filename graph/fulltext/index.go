@@ -91,9 +91,10 @@ func (x *Index) Move(id uint64, had, has []Text, token uint64) {
 	if len(has) == 0 && !x.entities.remove(id, token) {
 		panic("fulltext: the index does not have the entity to remove")
 	}
-	before, after := x.read(had), x.read(has)
+	s := splitters.Get().(*[2]splitter)
+	defer splitters.Put(s)
 	for i := range x.fields {
-		x.fields[i].move(id, before[i], after[i], token)
+		x.fields[i].move(id, s[0].split(x.analyzer, i, had), s[1].split(x.analyzer, i, has), token)
 	}
 }
 

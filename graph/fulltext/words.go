@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"math/bits"
 	"slices"
+	"sync"
 )
 
 // textGap is the distance between two texts of a field: a phrase does not reach from one into the next.
@@ -16,23 +17,14 @@ type word struct {
 	positions []uint32
 }
 
-// document has what an index takes from an entity, by field.
-type document []fieldWords
-
 // fieldWords has the different words of a field, in the order of their first positions.
 type fieldWords struct {
 	words  []word
 	length uint32 // the number of words, with repeated ones
 }
 
-// read returns the words of an entity's texts.
-func (x *Index) read(texts []Text) document {
-	d := make(document, len(x.fields))
-	for i := range d {
-		d[i] = new(splitter).split(x.analyzer, i, texts)
-	}
-	return d
-}
+// splitters are for an entity's old and new texts.
+var splitters = sync.Pool{New: func() any { return new([2]splitter) }}
 
 // splitter turns texts into words. It uses its memory again, so a result is valid until the next call.
 type splitter struct {
