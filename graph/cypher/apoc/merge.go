@@ -10,7 +10,7 @@ func mergeProcedures() []*fn.Procedure {
 	node := fn.Procedure{
 		Name: "apoc.merge.node", Description: "`MERGE` of a node with these labels and at least one identifying property. The other maps are added `ON CREATE` and `ON MATCH`",
 		Params:   []fn.Param{{Name: "labels", Types: fn.List}, {Name: "identProps", Types: fn.Map}, {Name: "onCreateProps", Types: fn.Map}, {Name: "onMatchProps", Types: fn.Map}},
-		Optional: 2, Columns: []string{"node"}, Writes: true, Call: mergeNode,
+		Optional: 2, Columns: []string{"node"}, Writes: true, OnlyQueries: true, Call: mergeNode,
 	}
 	relationship := fn.Procedure{
 		Name: "apoc.merge.relationship", Description: "the same for a relationship between two nodes",
@@ -18,7 +18,7 @@ func mergeProcedures() []*fn.Procedure {
 			{Name: "startNode", Types: fn.Node}, {Name: "relType", Types: fn.Text}, {Name: "identProps", Types: fn.Map}, {Name: "onCreateProps", Types: fn.Map},
 			{Name: "endNode", Types: fn.Node}, {Name: "onMatchProps", Types: fn.Map},
 		},
-		Optional: 1, Columns: []string{"rel"}, Writes: true, Call: mergeRelationship,
+		Optional: 1, Columns: []string{"rel"}, Writes: true, OnlyQueries: true, Call: mergeRelationship,
 	}
 	var all []*fn.Procedure
 	for _, plain := range []*fn.Procedure{&node, &relationship} {
@@ -93,13 +93,20 @@ func merge(c *fn.Context, text *fn.TextBuilder, after string, identity, onCreate
 		key, _ := keys.At(i)
 		text.Add(quoted(key) + ": $identity." + quoted(key))
 	}
-	text.Add("}" + after + " ON CREATE SET made += $created ON MATCH SET made += $matched RETURN made")
+	text.Add("}" + after)
 	if given == nil {
 		given = &value.MapBuilder{}
 	}
 	given.Set("identity", value.MapOf(keys))
-	given.Set("created", value.MapOf(mapOrEmpty(onCreate)))
-	given.Set("matched", value.MapOf(mapOrEmpty(onMatch)))
+	if mapOrEmpty(onCreate).Len() > 0 {
+		text.Add(" ON CREATE SET made += $created")
+		given.Set("created", onCreate)
+	}
+	if mapOrEmpty(onMatch).Len() > 0 {
+		text.Add(" ON MATCH SET made += $matched")
+		given.Set("matched", onMatch)
+	}
+	text.Add(" RETURN made")
 	query, err := text.Text()
 	if err != nil {
 		return err

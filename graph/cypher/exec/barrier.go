@@ -51,7 +51,7 @@ func (b *barrier) keep(r *run) error {
 
 // open switches to the new version of the graph and passes the rows on.
 func (b *barrier) open(r *run) error {
-	r.seeWrites(b.frozen || b.kept.count > 1)
+	r.seeWrites((b.frozen || b.kept.count > 1) && !r.endsInPlace)
 	switch {
 	case b.last:
 		return b.next.finish(r)

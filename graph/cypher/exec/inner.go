@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -80,18 +81,17 @@ func refused(detail, format string, args ...any) error {
 }
 
 func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]string, []value.Value) error) error {
-	q, g, in := prepared.Query, r.graph(), *r.inputs
-	if r.draft != nil && (q.Writes || g == r.draft.Peek()) {
-		g = r.draft.Graph()
+	s := statements.Get().(*statement)
+	if s.inputs = *r.inputs; s.inputs.Transactions == nil { // as in RunWith
+		defer s.release()
 	}
+	q, in, inner := prepared.Query, &s.inputs, &s.run
 	in.Parameters = parameters
-	outer := r.program.plan.Basis()
-	compiled, err := prepared.Plans.program(r.ctx, q, g, plan.Basis{Rules: outer.Rules, Level14: outer.Level14, Level19: outer.Level19}, &in)
+	compiled, g, err := r.planInner(prepared, in)
 	if err != nil {
 		return err
 	}
-	inner, err := newRun(r.ctx, compiled, g, r.draft, &in)
-	if err != nil {
+	if err := inner.begin(r.ctx, compiled, g, r.draft, in); err != nil {
 		return innerError(q.Text, err)
 	}
 	for _, symbol := range q.Given {
@@ -100,6 +100,7 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 	inner.fn.Random, inner.fn.Before = r.fn.Random, r.fn.Before
 	inner.depth, inner.rows, inner.memory = r.depth+1, r.rows, r.memory+r.inRow+r.built
 	inner.takeOver(r)
+	inner.endsInPlace = r.callsInPlace && onlyMerges(compiled)
 	tail := &passOut{outer: r, row: make([]value.Value, len(inner.program.out)), yield: row, held: inner.memory}
 	err = inner.program.root.run(inner, tail)
 	if err == nil {
@@ -107,13 +108,49 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 	}
 	r.takeOver(inner)
 	if q.Writes {
-		r.setGraph(r.draft.Graph()) // the procedure sees what it has written
+		r.seeWrites(!inner.endsInPlace) // the procedure sees what it has written
 	}
 	if tail.err != nil {
 		return tail.err
 	}
 	return innerError(q.Text, err)
 }
+
+// planInner returns the program of an inner query, and the version on which it starts. Planning needs a frozen version, so a MERGE
+// that needs none is planned again only when the number of its runs has doubled.
+func (r *run) planInner(p *Prepared, in *Inputs) (*program, *graph.Graph, error) {
+	g, last := r.graph(), r.merges[p]
+	if last != nil && r.callsInPlace {
+		if last.runs++; last.runs&(last.runs-1) != 0 {
+			return last.program, r.draft.Peek(), nil
+		}
+	}
+	if r.draft != nil && (p.Query.Writes || g == r.draft.Peek()) {
+		g = r.draft.Graph()
+	}
+	outer := r.program.plan.Basis()
+	compiled, err := p.Plans.program(r.ctx, p.Query, g, plan.Basis{Rules: outer.Rules, Level14: outer.Level14, Level19: outer.Level19}, in)
+	switch {
+	case err != nil || !r.callsInPlace || !onlyMerges(compiled):
+	case last != nil:
+		last.program = compiled
+	case len(r.merges) < maxInnerMerges && len(p.Query.Text) <= maxInnerMergeText:
+		if r.merges == nil {
+			r.merges = map[*Prepared]*innerMerge{}
+		}
+		r.merges[p] = &innerMerge{compiled, 1}
+	}
+	return compiled, g, err
+}
+
+// innerMerge is the last program of such a MERGE.
+type innerMerge struct {
+	program *program
+	runs    int
+}
+
+// A run keeps up to maxInnerMerges of them, for texts of up to maxInnerMergeText bytes.
+const maxInnerMerges, maxInnerMergeText = 32, 512
 
 // takeOver makes a run continue where another one stopped.
 func (r *run) takeOver(from *run) {

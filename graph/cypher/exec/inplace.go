@@ -84,5 +84,25 @@ func (c *compiler) writingBody(body plan.Pipeline) (frozen bool) {
 	return !c.inPlace() || !readsInPlace(body, false)
 }
 
+// soleProcedure returns the name of the procedure if a subquery only calls one, with arguments that search nothing, or else "".
+func (c *compiler) soleProcedure(u *plan.Union) string {
+	if len(u.Parts) == 1 && len(u.Parts[0]) == 1 && len(u.Bound.When) == 0 && c.inPlace() {
+		if call, ok := u.Parts[0][0].(*plan.Call); ok && !slices.ContainsFunc(call.Clause.Exprs, searches) {
+			return call.Clause.Name
+		}
+	}
+	return ""
+}
+
+// onlyMerges reports whether a program is one MERGE and the expressions that it returns.
+func onlyMerges(p *program) bool {
+	parts := p.plan.Root.Parts
+	if len(parts) != 1 || len(parts[0]) == 0 {
+		return false
+	}
+	_, merges := parts[0][0].(*plan.Merge)
+	return merges && !slices.ContainsFunc(parts[0][1:], func(op plan.Op) bool { return !onlyEvaluates(op) })
+}
+
 // inPlace is false for plans without rewrites, which tests take as their reference.
 func (c *compiler) inPlace() bool { return c.plan.Basis().Rules != 0 }

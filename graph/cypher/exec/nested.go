@@ -70,6 +70,7 @@ type writingSubquery struct {
 	inner        *union
 	returns      bool
 	startsFrozen bool
+	procedure    string // the result of soleProcedure
 }
 
 func (c *compiler) callSubquery(o *plan.CallSubquery) stage {
@@ -82,10 +83,10 @@ func (c *compiler) callSubquery(o *plan.CallSubquery) stage {
 		return func(next operator, _ *pipe) operator { return &subquery{through{next}, inner, returns} }
 	}
 	inner, frozen := c.writingUnion(o.Inner)
-	w := c.waiting(o, o.Clause.Live, o.Last)
+	w, procedure := c.waiting(o, o.Clause.Live, o.Last), c.soleProcedure(o.Inner)
 	w.linear = false // a row may become several
 	return func(next operator, p *pipe) operator {
-		return &writingSubquery{newBarrier(next, p, w), inner, returns, frozen}
+		return &writingSubquery{newBarrier(next, p, w), inner, returns, frozen, procedure}
 	}
 }
 
@@ -101,12 +102,15 @@ func (o *subquery) push(r *run) error {
 
 func (o *writingSubquery) push(r *run) error {
 	began := r.graph()
-	r.seeWrites(o.startsFrozen)
+	p := r.inputs.Procedures[o.procedure]
+	r.callsInPlace = p != nil && p.OnlyQueries
+	r.seeWrites(o.startsFrozen && !r.callsInPlace)
 	tail := tailFunc(o.keep)
 	if !o.returns {
 		tail = nothing
 	}
 	err := o.inner.run(r, tail)
+	r.callsInPlace = false
 	r.setGraph(began)
 	if err == nil && !o.returns {
 		err = o.keep(r)

@@ -158,6 +158,9 @@ type run struct {
 	merged value.Value
 	// granted is true while a procedure runs that may write, and depth is how many queries this one runs in.
 	granted bool
+	// callsInPlace is true while a procedure runs that needs no frozen version, and endsInPlace for its query if that needs none.
+	callsInPlace, endsInPlace bool
+	merges                    map[*Prepared]*innerMerge // looked up only
 	// commits is true while a procedure runs that commits by itself.
 	commits bool
 	// committed is a version with all that the query has committed; nil before its first commit.

@@ -34,6 +34,8 @@ type Procedure struct {
 	// Apart: Call replaces the graph in the Context by one of its own, which has the nodes and relationships of its row.
 	// Nothing else in the query may read the graph.
 	Apart bool
+	// OnlyQueries: Call reads the graph only by the queries that it runs, so it needs no frozen version.
+	OnlyQueries bool
 	// Ranked: the rows come best first, and the condition after YIELD belongs to the search: yield returns ErrLeftOut for a
 	// row that it leaves out, and ErrEnough if it will leave out all that follow.
 	Ranked bool

@@ -67,6 +67,9 @@ func (w *writer) clauses(depth int, reads bool) string {
 			return "FOREACH (" + v + " IN [1, " + w.value() + "] | " + w.clauses(depth-1, false) + ")"
 		case kind == 5 && depth > 0 && reads:
 			return "WITH * CALL (a, b, r, i) { " + w.clauses(depth-1, true) + w.pick("", " RETURN a.p AS "+v) + " }"
+		case kind == 9 && reads:
+			return fmt.Sprintf("WITH * CALL apoc.merge.node(['New'], {p: i}, {q: %s}, {s: %s, q: 2}) YIELD node AS n%s "+
+				"CALL apoc.merge.relationship(a, 'S', {}, {p: n%[3]s.q}, n%[3]s) YIELD rel AS %[3]s SET b.s = %[3]s.p", w.value(), w.value(), v)
 		case kind < 9 && reads:
 			return w.pick("WITH *", "WITH * WHERE a.s IS NULL", "WITH * UNWIND [1, 2] AS k"+v, "WITH * MATCH (a)-->()") +
 				fmt.Sprintf(" WITH *, size(keys(a)) + coalesce(a.n, 0) AS %s SET a.n = %[1]s, %s", v, w.item())
