@@ -55,16 +55,12 @@ func (d *Draft) TrySetProperties(entity EntityKind, id uint64, writes []Property
 // encodeChanged adds to the scratch operation the last write of each key, if it changes the given properties. ok is false if a value
 // cannot be stored, or all of them would not fit into a record.
 func (d *Draft) encodeChanged(had []byte, writes []PropertyWrite) (count int, ok bool) {
-	g, s := d.m.g, scanProperties(had)
-	old, remains := s.next()
+	s := scanProperties(had)
 	for order := d.orderByKey(writes); len(order) > 0; {
 		key, from := writes[order[0]].Key, len(d.values)
-		for remains && g.PropertyKeyName(old.key) < key {
-			old, remains = s.next()
-		}
-		before := []byte{encodedNull}
-		if remains && g.PropertyKeyName(old.key) == key {
-			before = old.value
+		_, before := s.seek(d.m.g, key)
+		if before == nil {
+			before = []byte{encodedNull}
 		}
 		for exists := before[0] != encodedNull; len(order) > 0 && writes[order[0]].Key == key; order = order[1:] {
 			v, err := writes[order[0]].Value, error(nil)

@@ -20,11 +20,10 @@ func (d *Draft) Trim() {
 	m := d.m
 	d.op = op{names: trimmed(d.op.names), properties: trimmed(d.op.properties)}
 	d.values, d.offsets, d.order = trimmed(d.values), trimmed(d.offsets), trimmed(d.order)
-	m.properties, m.resolvedProperties = trimmed(m.properties), trimmed(m.resolvedProperties)
+	m.resolvedProperties = trimmed(m.resolvedProperties)
 	m.labels, m.resolved, m.digests.buffer = trimmed(m.labels), trimmed(m.resolved), trimmed(m.digests.buffer)
 	m.record, m.packed, m.values, m.others = trimmed(m.record), trimmed(m.packed), trimmed(m.values), trimmed(m.others)
 	clear(d.buffers.properties[:])
-	clear(m.buffers.properties[:])
 	clear(m.buffers.resolvedProperties[:])
 	if cap(d.table.strings) > len(d.buffers.strings) {
 		clear(d.buffers.strings[:])

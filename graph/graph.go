@@ -135,11 +135,7 @@ func (g *Graph) NodeProperties(id NodeID) *value.Map {
 	if g.reads != nil {
 		g.reads.nodeProperties(id)
 	}
-	record := g.nodeRecord(id)
-	if record == nil {
-		return nil
-	}
-	return g.propertyMap(nodeProperties(record))
+	return g.propertyMap(NodeEntity, uint64(id))
 }
 
 // VisitNodeProperties calls fn for each property, sorted by name, until it returns false.
@@ -147,16 +143,7 @@ func (g *Graph) VisitNodeProperties(id NodeID, fn func(PropertyKey, value.Value)
 	if g.reads != nil {
 		g.reads.nodeProperties(id)
 	}
-	record := g.nodeRecord(id)
-	if record == nil {
-		return
-	}
-	s := scanProperties(nodeProperties(record))
-	for p, ok := s.next(); ok; p, ok = s.next() {
-		if !fn(p.key, decodeProperty(p.value)) {
-			return
-		}
-	}
+	g.visitProperties(NodeEntity, uint64(id), g.propertiesOf(NodeEntity, uint64(id)), fn)
 }
 
 // Relationship returns a relationship's type, start and end.
@@ -203,7 +190,7 @@ func (g *Graph) RelationshipProperties(id RelationshipID) *value.Map {
 	if g.reads != nil {
 		g.reads.relationshipProperties(id)
 	}
-	return g.propertyMap(g.relationshipProperties(id))
+	return g.propertyMap(RelationshipEntity, uint64(id))
 }
 
 // VisitRelationshipProperties calls fn for each property, sorted by name, until it returns false.
@@ -211,7 +198,20 @@ func (g *Graph) VisitRelationshipProperties(id RelationshipID, fn func(PropertyK
 	if g.reads != nil {
 		g.reads.relationshipProperties(id)
 	}
-	s := scanProperties(g.relationshipProperties(id))
+	g.visitProperties(RelationshipEntity, uint64(id), g.relationshipProperties(id), fn)
+}
+
+// visitProperties decodes the encoded properties of an entity.
+func (g *Graph) visitProperties(entity EntityKind, id uint64, properties []byte, fn func(PropertyKey, value.Value) bool) {
+	if l := (&entities{g: g}).large(entity, id, len(properties)); l != nil {
+		for l, i := *l, 0; i < int(l.properties); i++ { // a copy, since fn may write to a draft's page
+			if p, floats := l.at(i); !fn(p.key, decodeFound(p.value, floats)) {
+				return
+			}
+		}
+		return
+	}
+	s := scanProperties(properties)
 	for p, ok := s.next(); ok; p, ok = s.next() {
 		if !fn(p.key, decodeProperty(p.value)) {
 			return
@@ -219,16 +219,17 @@ func (g *Graph) VisitRelationshipProperties(id RelationshipID, fn func(PropertyK
 	}
 }
 
-func (g *Graph) propertyMap(properties []byte) *value.Map {
-	s := scanProperties(properties)
-	if s.left == 0 {
+func (g *Graph) propertyMap(entity EntityKind, id uint64) *value.Map {
+	properties := g.propertiesOf(entity, id)
+	n := scanProperties(properties).left
+	if n == 0 {
 		return nil
 	}
-	keys, values := make([]string, 0, s.left), make([]value.Value, 0, s.left)
-	for p, ok := s.next(); ok; p, ok = s.next() {
-		keys = append(keys, g.PropertyKeyName(p.key))
-		values = append(values, decodeProperty(p.value))
-	}
+	keys, values := make([]string, 0, n), make([]value.Value, 0, n)
+	g.visitProperties(entity, id, properties, func(key PropertyKey, v value.Value) bool {
+		keys, values = append(keys, g.PropertyKeyName(key)), append(values, v)
+		return true
+	})
 	return value.NewMap(keys, values)
 }
 

@@ -59,7 +59,7 @@ func (m *mutation) reserveEntries(indexes []int, had, has []byte, covers func(x 
 	var added, removed uint64
 	for _, i := range indexes {
 		x := m.g.schema.at(i)
-		if was, is := covers(x); was != is || is && !sameProperties(x.keys, had, has) {
+		if was, is := covers(x); was != is || is && !m.leavesAlone(x) && !sameProperties(x.keys, had, has) {
 			added, removed = added+x.entryMemory(has, is), removed+x.entryMemory(had, was)
 			m.cost.entries++
 		}

@@ -11,10 +11,10 @@ import (
 // covered says whether the index covers the entity. While the index is being built only the size changes, because the
 // build will catch up.
 func (m *mutation) moveEntry(i int, id uint64, had []byte, wasCovered bool, has []byte, covered bool) {
-	if !wasCovered && !covered {
+	x := m.g.schema.at(i)
+	if !wasCovered && !covered || m.leavesAlone(x) {
 		return
 	}
-	x := m.g.schema.at(i)
 	if !x.whole() {
 		before, after := x.coveredBytes(had, wasCovered), x.coveredBytes(has, covered)
 		if before != after {
@@ -75,7 +75,7 @@ func (m *mutation) checkNode(id NodeID, old, record []byte) error {
 		return nil
 	}
 	for _, i := range m.g.schema.onNode(nil, record) {
-		if x := m.g.schema.at(i); x.constraint != "" {
+		if x := m.g.schema.at(i); x.constraint != "" && !(x.whole() && m.leavesAlone(x)) {
 			var had []byte
 			if m.locking.locker != nil && x.coversNode(old) {
 				had = nodeProperties(old)

@@ -39,14 +39,16 @@ func newLargeRecord(slot uint64, record []byte) largeRecord {
 	directory := slices.Grow([]byte(nil), n*directoryEntryBytes+len(record))[:n*directoryEntryBytes]
 	for i := range n {
 		key, width := readUint(record[at:])
-		entry, size := at|floatListFlag, floatListSize(record[at+width:])
+		raw := record[at+width:]
+		entry, size := at, int(fixedSizes[raw[0]])
 		if size == 0 {
-			if entry = at; i < n-1 {
-				size = sizeOf(record[at+width:])
+			if size = floatListSize(raw); size > 0 {
+				entry |= floatListFlag
+			} else if i < n-1 {
+				size = longSize(raw)
 			}
 		}
-		directory[i] = byte(key)
-		copy(directory[n+3*i:], []byte{byte(entry), byte(entry >> 8), byte(entry >> 16)})
+		directory[i], directory[n+3*i], directory[n+3*i+1], directory[n+3*i+2] = byte(key), byte(entry), byte(entry>>8), byte(entry>>16)
 		at += width + size
 	}
 	return largeRecord{slot: uint8(slot), properties: uint32(n), data: append(directory, record...)}
@@ -61,22 +63,27 @@ func (l *largeRecord) entry(i int) int {
 
 // find returns the encoded value of a property, nil if it is missing, and whether it is a list of floats.
 func (l *largeRecord) find(key PropertyKey) (raw []byte, floats bool) {
-	n, record := int(l.properties), l.record()
 	for i := 0; ; i++ {
-		skipped := bytes.IndexByte(l.data[i:n], byte(key))
+		skipped := bytes.IndexByte(l.data[i:l.properties], byte(key))
 		if skipped < 0 {
 			return nil, false
 		}
 		i += skipped
-		entry := l.entry(i)
-		at, end := entry&^floatListFlag, len(record)
-		if found, width := readUint(record[at:]); found == uint64(key) {
-			if i+1 < n {
-				end = l.entry(i+1) &^ floatListFlag
-			}
-			return record[at+width : end : end], entry&floatListFlag != 0
+		if p, floats := l.at(i); p.key == key {
+			return p.value, floats
 		}
 	}
+}
+
+// at returns the property at a position, and whether it is a list of floats.
+func (l *largeRecord) at(i int) (p property, floats bool) {
+	record, entry := l.record(), l.entry(i)
+	from, to := entry&^floatListFlag, len(record)
+	if i+1 < int(l.properties) {
+		to = l.entry(i+1) &^ floatListFlag
+	}
+	key, width := readUint(record[from:])
+	return property{PropertyKey(key), record[from+width : to : to]}, entry&floatListFlag != 0
 }
 
 // decodeFound decodes the result of find.

@@ -24,11 +24,11 @@ type mutation struct {
 	locking    locking      // of a draft
 	suspects   suspects     // of a draft
 	interned   []nameID     // by the current operation
+	written    []property   // by the current operation, if it only sets properties
 	unlinked   []nodeEnd    // wait for link
 	linker     *linker      // lends unlinked its memory, once it has more than one relationship
 	peeked     bool         // the version has been handed out as it is, so nothing may wait
 
-	properties         []property // scratch
 	labels             []Label    // scratch
 	resolved           []Label    // scratch of apply
 	resolvedProperties []property // scratch of apply
@@ -47,12 +47,12 @@ type entities struct {
 
 // mutationBuffers holds the scratch buffers of a small mutation, to allocate them together with the mutation.
 type mutationBuffers struct {
-	properties, resolvedProperties [4]property
-	labels, resolved               [2]Label
-	ids                            [2][2]uint64
-	record, hashed                 [96]byte
-	values, others                 [32]byte
-	ends                           [2]nodeEnd
+	resolvedProperties [4]property
+	labels, resolved   [2]Label
+	ids                [2][2]uint64
+	record, hashed     [96]byte
+	values, others     [32]byte
+	ends               [2]nodeEnd
 }
 
 // touchedIDs lists the entities whose size and digest were subtracted from meta.
@@ -127,7 +127,7 @@ func newIdleMutation() *mutation { return &mutation{digests: newDigester()} }
 func (m *mutation) begin(of entities) *mutation {
 	m.entities = of
 	g, r := of.g, &m.buffers
-	m.properties, m.resolvedProperties = r.properties[:0], r.resolvedProperties[:0]
+	m.resolvedProperties = r.resolvedProperties[:0]
 	m.labels, m.resolved = r.labels[:0], r.resolved[:0]
 	m.record, m.values, m.others = r.record[:0], r.values[:0], r.others[:0]
 	m.digests.buffer, m.unlinked = r.hashed[:0], r.ends[:0]

@@ -1,6 +1,10 @@
 package graph
 
-import "bytes"
+import (
+	"bytes"
+	"slices"
+	"strings"
+)
 
 // applyProperties applies an operation that sets or removes properties. It writes the entity once, and returns 1 if it has changed.
 func (m *mutation) applyProperties(t *stringTable, o *op, entity EntityKind) (int, error) {
@@ -20,41 +24,46 @@ func (m *mutation) applyProperties(t *stringTable, o *op, entity EntityKind) (in
 	if err != nil {
 		return 0, err
 	}
-	merged, err := m.mergeProperties(had, writes)
-	if err != nil || merged.changed == 0 {
-		return 0, err
-	}
 	buffer := recordBuffers.Get().(*[]byte)
 	defer recordBuffers.Put(buffer)
-	var has []byte
-	if entity == NodeEntity {
-		labels := old[:len(old)-len(had)]
-		*buffer = appendProperties(append((*buffer)[:0], labels...), merged.list)
-		has, err = (*buffer)[len(labels):], m.writeNode(NodeID(o.id), old, *buffer)
+	labels := old[:max(len(old)-len(had), 0)]
+	merged, err := m.mergeProperties(append((*buffer)[:0], labels...), had, writes)
+	if *buffer = merged.record; err != nil || merged.changed == 0 {
+		return 0, err
+	}
+	has := merged.record[len(labels):]
+	if m.written = writes; entity == NodeEntity {
+		err = m.writeNode(NodeID(o.id), old, merged.record)
 	} else {
-		if len(merged.list) > 0 {
-			*buffer = appendProperties((*buffer)[:0], merged.list)
-			has = *buffer
+		if len(has) == 1 { // the empty map
+			has = nil
 		}
 		err = m.writeRelationship(RelationshipID(o.id), link, had, has, true, true)
 	}
+	m.written = nil
 	if err == nil && m.cold == nil && merged.added > 0 && merged.added == merged.removed { // which countKeys cannot see
 		m.recountKeys(had, has)
 	}
 	return 1, err
 }
 
-// mergedProperties are an entity's properties after an operation.
+// leavesAlone reports whether the current operation only writes properties that an index does not have.
+func (m *mutation) leavesAlone(x *Index) bool {
+	return m.written != nil && !slices.ContainsFunc(m.written, func(p property) bool { return slices.Contains(x.keys, p.key) })
+}
+
+// mergedProperties is the result of mergeProperties.
 type mergedProperties struct {
-	list                    []property // valid until the next operation
+	record                  []byte
 	changed, added, removed int
 }
 
-// mergeProperties lays writes, which must be sorted by name, over encoded properties. Null removes a property.
-func (m *mutation) mergeProperties(had []byte, writes []property) (mergedProperties, error) {
-	merged, s := mergedProperties{list: m.properties[:0]}, scanProperties(had)
-	old, remains := s.next()
-	previous := ""
+// mergeProperties appends encoded properties to dst, with writes laid over them. The writes must be sorted by name, and null removes
+// a property. What lies between two writes is copied in one piece.
+func (m *mutation) mergeProperties(dst, had []byte, writes []property) (mergedProperties, error) {
+	s, previous := scanProperties(had), ""
+	merged := mergedProperties{record: appendMap(dst, s.left)}
+	count, headerEnd := s.left, len(merged.record)
 	for i, w := range writes {
 		name := m.g.PropertyKeyName(w.key)
 		if i > 0 && name <= previous {
@@ -63,21 +72,32 @@ func (m *mutation) mergeProperties(had []byte, writes []property) (mergedPropert
 		if previous = name; len(w.value) > MaxPropertyBytes {
 			return merged, &LimitError{Limit: "property bytes", Max: MaxPropertyBytes, Found: uint64(len(w.value))}
 		}
-		for ; remains && old.key != w.key && m.g.PropertyKeyName(old.key) < name; old, remains = s.next() {
-			merged.list = append(merged.list, old)
-		}
-		var before []byte
-		if remains && old.key == w.key {
-			before = old.value
-			old, remains = s.next()
-		}
+		passed, before := s.seek(m.g, name)
+		merged.record = append(merged.record, passed...)
 		merged.write(before, w)
 	}
-	for ; remains; old, remains = s.next() {
-		merged.list = append(merged.list, old)
+	if merged.changed > 0 {
+		var header [5]byte
+		merged.record = append(slices.Replace(merged.record, len(dst), headerEnd, appendMap(header[:0], count+merged.added-merged.removed)...), s.rest...)
 	}
-	m.properties = merged.list[:0]
 	return merged, nil
+}
+
+// seek moves past the properties up to a name. It returns the bytes of those before it, and its value, nil if it is missing.
+func (s *propertyScan) seek(g *Graph, name string) (passed, raw []byte) {
+	from := s.rest
+	for s.left > 0 {
+		key, _ := readUint(s.rest)
+		order := strings.Compare(g.PropertyKeyName(PropertyKey(key)), name)
+		if order > 0 {
+			break
+		}
+		passed = from[:len(from)-len(s.rest)]
+		if p, _ := s.next(); order == 0 {
+			return passed, p.value
+		}
+	}
+	return from[:len(from)-len(s.rest)], nil
 }
 
 // write adds the result of one write. before is the property's old value, nil for none.
@@ -88,7 +108,7 @@ func (p *mergedProperties) write(before []byte, w property) {
 		}
 		return
 	}
-	if p.list = append(p.list, w); before == nil {
+	if p.record = append(appendUint(p.record, uint64(w.key)), w.value...); before == nil {
 		p.added++
 	}
 	if !bytes.Equal(before, w.value) {

@@ -20,6 +20,10 @@ func DecodeTrusted(b []byte) (Value, error) {
 		return trustedText(b, 1, int(code&0x1f))
 	case code == 0xd9 && len(b) > 1:
 		return trustedText(b, 2, int(b[1]))
+	case code == 0xda && len(b) > 2:
+		return trustedText(b, 3, int(binary.BigEndian.Uint16(b[1:])))
+	case code == 0xdb && len(b) > 4:
+		return trustedText(b, 5, int(binary.BigEndian.Uint32(b[1:])))
 	case code == 0xcb && len(b) >= 9:
 		return Value{tag: tag{kind: KindFloat}, number: binary.BigEndian.Uint64(b[1:])}, nil
 	case code == 0xcc && len(b) >= 2:

@@ -27,8 +27,8 @@ type waiting struct {
 	last bool
 	// linear is true if all stages before this one pass a single row on unchanged and do not touch it afterwards.
 	linear bool
-	// frozen is true if even a single row needs a frozen version afterwards.
-	frozen bool
+	// unfrozenRows is the most rows that need no frozen version afterwards, or -1.
+	unfrozenRows int
 }
 
 func newBarrier(next operator, p *pipe, w waiting) barrier {
@@ -51,7 +51,7 @@ func (b *barrier) keep(r *run) error {
 
 // open switches to the new version of the graph and passes the rows on.
 func (b *barrier) open(r *run) error {
-	r.seeWrites((b.frozen || b.kept.count > 1) && !r.endsInPlace)
+	r.seeWrites(b.kept.count > b.unfrozenRows && !r.endsInPlace)
 	switch {
 	case b.last:
 		return b.next.finish(r)
@@ -65,7 +65,7 @@ func (b *barrier) open(r *run) error {
 
 // waiting compiles how a writing clause holds rows back.
 func (c *compiler) waiting(op plan.Op, scope []*bind.Symbol, last bool) waiting {
-	w, liveness := waiting{last: last, linear: c.linear, frozen: !c.nextInPlace()}, c.liveness
+	w, liveness := waiting{last: last, linear: c.linear, unfrozenRows: c.unfrozenRows()}, c.liveness
 	if !last {
 		w.slots = sync.OnceValue(func() []int { return liveness().After(op, scope) })
 	}

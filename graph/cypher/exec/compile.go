@@ -21,8 +21,8 @@ type compiler struct {
 	linear bool
 	// following are the operators after the one whose stage is being made. A nested pipeline replaces them.
 	following plan.Pipeline
-	// nextInPlace is the result of readsInPlace for the operators after a writing one whose stage is being made.
-	nextInPlace func() bool
+	// remaining is the operator whose stage is being made, and those after it.
+	remaining plan.Pipeline
 	// bodyEnds has the last operators of the pipelines that were given to writingBody.
 	bodyEnds map[plan.Op]bool
 	// liveness analyzes the plan when it is first called.
@@ -97,12 +97,12 @@ func (c *compiler) union(u *plan.Union) *union {
 
 func (c *compiler) pipeline(p plan.Pipeline) pipeline {
 	var l pipeline
-	linear, nextInPlace := c.linear, c.nextInPlace
-	defer func() { c.linear, c.nextInPlace = linear, nextInPlace }()
+	linear, remaining := c.linear, c.remaining
+	defer func() { c.linear, c.remaining = linear, remaining }()
 	c.linear = true // a pipeline starts with the current row only
 	for i, op := range p {
 		c.following = p[i+1:]
-		c.nextInPlace = func() bool { return c.inPlace() && readsInPlace(p[i+1:], c.bodyEnds[p[len(p)-1]]) }
+		c.remaining = p[i:]
 		s := c.stage(op)
 		c.linear = c.linear && passesAlone(op)
 		if _, hidden := op.(*plan.Recheck); c.program.profile != nil && !hidden { // its hits go to the operator before it

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"math"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -33,6 +34,21 @@ func readsInPlace(ops plan.Pipeline, atEnd bool) bool {
 		}
 	}
 	return atEnd
+}
+
+// unfrozenRows returns how many rows of the current writing operator can go on without a frozen version, or -1.
+func (c *compiler) unfrozenRows() int {
+	next, last := c.remaining[1:], c.remaining[len(c.remaining)-1]
+	if !c.inPlace() || !readsInPlace(next, c.bodyEnds[last]) {
+		return -1
+	}
+	if len(next) > 0 {
+		switch next[0].(type) {
+		case *plan.Update, *plan.Merge: // nothing is read before them
+			return math.MaxInt
+		}
+	}
+	return 1
 }
 
 // onlyEvaluates reports whether an operator passes at most its one row on, and searches nothing.
