@@ -38,12 +38,19 @@ func (c *cluster) login(n *apitest.Node, key string) session {
 }
 
 func (s session) transact(statements ...string) {
+	s.run(statements...)
+	s.commit()
+}
+
+// run begins a transaction with statements.
+func (s session) run(statements ...string) {
 	s.ask("\xb1\x11\xa0") // BEGIN
 	for _, statement := range statements {
 		s.ask("\xb3\x10"+packed(statement)+"\xa0\xa0", "\xb1\x3f\xa1"+packed("n")+"\xff") // RUN, PULL
 	}
-	s.ask("\xb0\x12") // COMMIT
 }
+
+func (s session) commit() { s.ask("\xb0\x12") }
 
 // ask sends requests together, and reads until each has its SUCCESS.
 func (s session) ask(requests ...string) {
