@@ -121,7 +121,7 @@ func (l *load) next(ctx context.Context, w *writer, sequence int) error {
 // response shows whether it was applied twice.
 func (l *load) count(ctx context.Context, w *writer, sequence int) (cluster.Outcome, error) {
 	answer, outcome, err := l.ask(ctx, w.number+sequence, true, cluster.Query{
-		Text:       "MATCH (c:Counter {writer: $writer}) SET c.n = c.n + 1 CREATE (w:Written {writer: $writer, sequence: $sequence}) RETURN c.n, w.sequence",
+		Text:       "MATCH (c:Counter {writer: $writer}) SET c.n = c.n + 1, c.last = $sequence CREATE (w:Written {writer: $writer, sequence: $sequence}) RETURN c.n, w.sequence",
 		Parameters: map[string]any{"writer": w.number, "sequence": sequence},
 		Key:        fmt.Sprintf("count-%d-%d", w.number, sequence),
 	})

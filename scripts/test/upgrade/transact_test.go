@@ -39,7 +39,7 @@ func (l *load) transactOnce(ctx context.Context, w *writer, sequence, turn int) 
 	moved := 0
 	for side, text := range []string{
 		"MATCH (a:Account {writer: $writer, side: 1}) SET a.n = a.n - 1 RETURN -a.n",
-		"MATCH (a:Account {writer: $writer, side: 2}) SET a.n = a.n + 1 CREATE (:Written {writer: $writer, sequence: $sequence}) RETURN a.n",
+		"MATCH (a:Account {writer: $writer, side: 2}) SET a.n = a.n + 1, a.last = $sequence CREATE (:Written {writer: $writer, sequence: $sequence}) RETURN a.n",
 	} {
 		answer, outcome, err := tx.Run(ctx, node(1+side), cluster.Query{Text: text, Parameters: map[string]any{"writer": w.number, "sequence": sequence}})
 		if outcome != cluster.Done {

@@ -37,7 +37,7 @@ func Create(first, count int, text string) Statement {
 
 // Update raises the value of the items whose key is a multiple of every.
 func Update(every int) Statement {
-	return Statement{"MATCH (n:Item) WHERE n.k % $every = 0 SET n.v = n.v + 1", map[string]any{"every": every}, func(d Database) {
+	return Statement{"MATCH (n:Item) WHERE n.k % $every = 0 SET n += {v: n.v + 1, k: n.k, absent: null}", map[string]any{"every": every}, func(d Database) {
 		for key, item := range d.Items {
 			if key%every == 0 {
 				d.Items[key] = Item{item.Value + 1, item.Text}
