@@ -224,6 +224,18 @@ func TestEstimateMemory_IsNeverTooLow(t *testing.T) {
 	}
 }
 
+func TestEstimateMemory_DiscountsOnlyPackedLists(t *testing.T) {
+	for _, items := range []int{minPacked - 1, minPacked, maxPacked, maxPacked + 1} {
+		for _, last := range []string{"0.5", "1", "null", "[0.5]", "{}"} {
+			data := []byte("[" + strings.Repeat("0.25, ", items-1) + last + "]")
+			list, err := value.FromJSON(data)
+			if got := packedFloats(data); err != nil || got != int64(list.Packed().Len()) {
+				t.Errorf("%d items up to %s: %d are discounted and %d packed, %v", items, last, got, list.Packed().Len(), err)
+			}
+		}
+	}
+}
+
 // Separators within strings must not count, whatever quotes are escaped.
 func TestEstimateMemory_IgnoresStrings(t *testing.T) {
 	interrupts := 0

@@ -54,7 +54,7 @@ func estimateBetweenStrings(part []byte) (estimate int64) {
 	const short = 64 // below it, one loop is faster than several counts
 	if len(part) > short {
 		count := func(separator byte) int64 { return int64(bytes.Count(part, []byte{separator})) }
-		return valueBytes*(count(',')+count('[')) + objectBytes*count('{') + nameBytes*count(':')
+		return valueBytes*(count(',')+count('[')) + objectBytes*count('{') + nameBytes*count(':') - (valueBytes-packedBytes)*packedFloats(part)
 	}
 	for _, c := range part {
 		switch c {
@@ -67,6 +67,27 @@ func estimateBetweenStrings(part []byte) (estimate int64) {
 		}
 	}
 	return estimate
+}
+
+// The parser packs a list of minPacked to maxPacked floats. packedBytes is the estimate for each of them.
+const minPacked, maxPacked, packedBytes = 64, 1 << 14, 14
+
+// packedFloats counts the items of the lists that will be packed, in a part without strings. It finds those whose items all have a
+// decimal point; a number with two is a syntax error.
+func packedFloats(part []byte) (count int64) {
+	for {
+		before, after, closed := bytes.Cut(part, []byte{']'})
+		if !closed {
+			return count
+		}
+		part = after
+		if open := bytes.LastIndexByte(before, '['); open >= 0 && len(before)-open > minPacked {
+			items := bytes.Count(before[open:], []byte{','}) + 1
+			if items >= minPacked && items <= maxPacked && bytes.Count(before[open:], []byte{'.'}) == items {
+				count += int64(items)
+			}
+		}
+	}
 }
 
 // stringEnd returns the position after the closing quote of the string whose text begins at a position, len(data) if it
