@@ -39,7 +39,8 @@ func (s Search) NearestAmong(ids []uint64, n Nearest) ([]Hit, error) {
 	hits, err := vector.SearchAmong(v.parts[i].index.Config(), ids, vector.Query{
 		Vector: n.Vector, K: n.K, Charge: n.Charge,
 		Keep: func(id uint64) bool {
-			return s.covers(id) && v.read(&floats, findProperty(s.g.propertiesOf(s.x.definition.Entity, id), s.x.keys[0])) && len(floats) == len(n.Vector)
+			raw, _ := s.g.findProperty(s.x.definition.Entity, id, s.x.keys[0])
+			return s.covers(id) && v.read(&floats, raw) && len(floats) == len(n.Vector)
 		},
 		Fetch: func(uint64, []float32) []float32 { return floats }, // Keep has just read them
 	})

@@ -60,6 +60,8 @@ var table = []row{
 	{"merged-clauses-share-uniqueness", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
 	{"semi-join-repeats-nodes", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
 	{"join-order-starts-at-a-path", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
+	{"merge-table-misses-changes", "planner", "./graph/cypher/internal/differential", "TestChoicesOfTheRun_ChangeNoAnswer"},
+	{"prefilter-ignores-labels", "planner", "./graph/cypher/internal/differential", "TestChoicesOfTheRun_ChangeNoAnswer"},
 	{"hash-join-first-only", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
 	{"filter-of-another-node", "planner", "./graph/cypher/exec", "TestCycles_GiveTheSameRowsWithIntersections"},
 	{"hashed-in-forgets-null", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
