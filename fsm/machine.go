@@ -77,10 +77,11 @@ type Machine struct {
 	handles sync.RWMutex
 	store   *store.Store // nil once closed
 
-	// apply is the apply lock, held while a batch of entries is applied (R21). It guards state and the mutable fields
+	// apply is the apply lock, held while a batch of entries is applied (R21). It guards state, coldSchemas and the mutable fields
 	// of each database.
-	apply sync.Mutex
-	state *state
+	apply       sync.Mutex
+	state       *state
+	coldSchemas coldSchemas
 }
 
 var _ hraft.BatchingFSM = (*Machine)(nil)

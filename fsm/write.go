@@ -173,7 +173,11 @@ func (b *batch) compute(d *database, c *GraphWrite, on writeBase) (out *graph.Ou
 	changes := c.Changes
 	out, err = graph.Apply(graph.Input{
 		Reader: on.records, Meta: on.meta, Graph: on.graph, Changes: changes, Unfinished: c.Part != nil,
+		Cold: b.machine.coldSchemas.take(d.place),
 	})
+	if err == nil {
+		b.machine.coldSchemas.put(d.place, out.Cold)
+	}
 	return out, on.graph != nil, err
 }
 

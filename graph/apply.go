@@ -15,6 +15,8 @@ type Input struct {
 	Graph   *Graph // the version with Meta's stamp; nil if the database is not in memory
 	Built   *Graph // the version that a lane has already built from these changes, or nil
 	Changes Changes
+	// Cold is that of the database's last Output, or nil. It saves reading the names and the schema again.
+	Cold *ColdSchema
 	// Unfinished says that later changes continue the statement. Constraints that are checked at the end of a statement
 	// were then checked by its draft.
 	Unfinished bool
@@ -23,7 +25,8 @@ type Input struct {
 // Output is the result of Apply. Nothing is written before WriteTo, so an Output can simply be dropped.
 type Output struct {
 	Meta  Meta
-	Graph *Graph // nil if the database is not in memory
+	Graph *Graph      // nil if the database is not in memory
+	Cold  *ColdSchema // nil if it is
 
 	made  entities
 	names []nameID // that were added or freed
@@ -69,6 +72,8 @@ func Apply(in Input) (*Output, error) {
 	out.findNames(&before, in.Changes.Strings)
 	if out.Meta = m.g.meta; m.cold == nil {
 		out.Graph = m.g
+	} else {
+		out.Cold = (*ColdSchema)(m.g)
 	}
 	return out, nil
 }
@@ -79,7 +84,7 @@ var idleMutations = sync.Pool{New: func() any { return newIdleMutation() }}
 // entities returns a private successor of the version in memory, or of the stored records.
 func (in *Input) entities() (entities, error) {
 	if in.Graph == nil {
-		g, cold, err := loadCold(in.Reader, in.Meta)
+		g, cold, err := loadCold(in.Reader, in.Meta, in.Cold)
 		return entities{g, cold}, err
 	}
 	g := *in.Graph

@@ -18,17 +18,27 @@ type coldRelationship struct {
 	exists       bool
 }
 
-// loadCold returns a version that has only names and schema.
-func loadCold(r Reader, meta Meta) (*Graph, *coldRecords, error) {
+// ColdSchema is the names and the schema of a database that is not in memory, at one version. It is immutable.
+type ColdSchema Graph
+
+// MemoryBytes estimates the memory that it takes.
+func (s *ColdSchema) MemoryBytes() uint64 { return (*Graph)(s).MemoryBytes() }
+
+// loadCold returns a version that has only names and schema. It reads them, unless known is of the same version.
+func loadCold(r Reader, meta Meta, known *ColdSchema) (*Graph, *coldRecords, error) {
 	g := Empty()
-	g.meta = meta
-	if err := g.loadNames(r); err != nil {
-		return nil, nil, err
+	if g.meta = meta; known != nil && known.meta == meta {
+		g.names, g.schema, g.token = known.names, known.schema, known.token
+	} else {
+		if err := g.loadNames(r); err != nil {
+			return nil, nil, err
+		}
+		if err := g.loadSchema(r); err != nil {
+			return nil, nil, err
+		}
+		g.schema.endLoad()
+		g.compact()
 	}
-	if err := g.loadSchema(r); err != nil {
-		return nil, nil, err
-	}
-	g.compact()
 	g.token++ // Apply compares the names with these
 	return g, &coldRecords{
 		reader: r, nodes: map[NodeID][]byte{}, relationships: map[RelationshipID]coldRelationship{},

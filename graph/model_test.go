@@ -17,6 +17,7 @@ type replicas struct {
 	resident, cold, built *database
 	version               *graph.Graph
 	stamp                 uint64
+	coldSchema            *graph.ColdSchema
 	build                 *graph.Build // of the version's incomplete indexes, started some versions ago
 }
 
@@ -84,7 +85,10 @@ func (r *replicas) apply(t reporter, d *graph.Draft) {
 		return out
 	}
 	resident := output(graph.Input{Graph: r.version})
-	cold := output(graph.Input{Reader: r.cold.space()})
+	cold := output(graph.Input{Reader: r.cold.space(), Cold: r.coldSchema})
+	if r.stamp%4 != 0 { // otherwise the next write gets an outdated one
+		r.coldSchema = cold.Cold
+	}
 	installed := output(graph.Input{Graph: r.version, Built: built})
 	if resident.Graph == nil || cold.Graph != nil || installed.Graph != built {
 		t.Fatal("the outputs hold the wrong versions")

@@ -27,7 +27,7 @@ func NewRecount(r Reader) (*Recount, error) {
 	if err != nil {
 		return nil, err
 	}
-	g, _, err := loadCold(r, Meta{})
+	g, _, err := loadCold(r, Meta{}, nil)
 	if err != nil {
 		return nil, err
 	}
