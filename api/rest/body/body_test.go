@@ -69,7 +69,7 @@ func TestParseCypher_Refuses(t *testing.T) {
 		"utf-8 key":        {"{\"query\":\"RETURN 1\",\"params\":{\"\xc3\":1}}", "UTF-8"},
 		"surrogate":        {`{"query":"RETURN 1","params":{"a":"\ud800"}}`, "surrogate"},
 		"nesting":          {`{"query":"RETURN 1","params":{"a":` + deep + `}}`, "nested deeper"},
-		"long query":       {`{"query":"` + strings.Repeat("x", MaxQueryBytes+1) + `"}`, "larger than 1048576 bytes"},
+		"long query":       {`{"query":"` + strings.Repeat("x", MaxQueryBytes+1) + `"}`, "larger than 2097152 bytes"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := ParseCypher([]byte(c.body), nil)

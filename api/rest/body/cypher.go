@@ -7,7 +7,7 @@ import (
 )
 
 // MaxQueryBytes is the maximum length of a query (R7).
-const MaxQueryBytes = 1 << 20
+const MaxQueryBytes = 2 << 20
 
 // Cypher is the body of POST /cypher. Absent fields have zero values.
 type Cypher struct {

@@ -103,13 +103,36 @@ type Reader struct {
 	lines    *bufio.Scanner
 	splitter Splitter
 	ended    []Statement
+	// unix is true if the first line ends without a carriage return.
+	unix bool
 }
 
 // NewReader returns a reader that holds one line and one statement at a time.
 func NewReader(r io.Reader) *Reader {
 	lines := bufio.NewScanner(r)
 	lines.Buffer(make([]byte, 0, 64<<10), MaxBytes)
-	return &Reader{lines: lines}
+	reader := &Reader{lines: lines}
+	lines.Split(reader.scanLine)
+	return reader
+}
+
+// scanLine is bufio.ScanLines, except that a quoted name keeps a carriage return if the script's lines do not end with one.
+func (r *Reader) scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
+	advance, line, err = bufio.ScanLines(data, atEOF)
+	switch crlf := advance == len(line)+2; {
+	case r.splitter.line == 0:
+		r.unix = !crlf
+	case crlf && r.unix && endsInName(r.splitter.Within(), line):
+		line = data[:advance-1]
+	}
+	return advance, line, err
+}
+
+// endsInName reports whether a line that begins within something, as by Splitter.Within, ends between backticks.
+func endsInName(within byte, line []byte) bool {
+	var trial parse.Statements
+	trial.Add(map[byte]string{'`': "`", '"': `"`, '\'': "'", '*': "/* "}[within] + string(line) + "\n")
+	return trial.Within() == '`'
 }
 
 // Next returns the next statement, or io.EOF. The last one needs no semicolon, unless the stream broke off with an error.

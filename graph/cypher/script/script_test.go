@@ -53,3 +53,12 @@ func TestStatement_UseNeedsAQuery(t *testing.T) {
 		}
 	}
 }
+
+func TestReader_KeepsCarriageReturnsOfNamesUnlessAllLinesHaveThem(t *testing.T) {
+	const text = "RETURN '`\r\n' AS `a\r\n\r\nb`\r\nLIMIT 1"
+	for first, want := range map[string]string{"\n": "RETURN '`\n' AS `a\r\n\r\nb`\nLIMIT 1", "\r\n": strings.ReplaceAll(text, "\r", "")} {
+		if s, err := NewReader(strings.NewReader(first + text)).Next(); err != nil || s.Text != want {
+			t.Errorf("after %q: got %q (%v), want %q", first, s.Text, err, want)
+		}
+	}
+}
