@@ -48,6 +48,7 @@ type Client struct {
 	http      *http.Client
 	transport http.RoundTripper // without a cell
 	cell      string
+	paced     bool
 	roots     *x509.CertPool // nil for those of the system
 }
 
@@ -150,12 +151,16 @@ func (c *Client) Do(ctx context.Context, method, path string, in any) (answer []
 			return nil, fmt.Errorf("encode the request: %w", err)
 		}
 	}
-	if each != nil {
-		answer, err = c.doEvents(ctx, request, each)
-	} else {
-		answer, err = c.api.Do(ctx, request)
+	for began := time.Now(); ; {
+		if each != nil {
+			answer, err = c.doEvents(ctx, request, each)
+		} else {
+			answer, err = c.api.Do(ctx, request)
+		}
+		if !c.paced || !awaitRate(ctx, Adapt(err), began) {
+			return answer, adaptWithin(ctx, err)
+		}
 	}
-	return answer, adaptWithin(ctx, err)
 }
 
 // adaptWithin is Adapt, except that any error after the context has ended becomes the context's cause.

@@ -9,6 +9,7 @@ import (
 	"io"
 
 	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/graph/cypher/script"
@@ -93,6 +94,9 @@ func (s *Session) leave(ctx context.Context) {
 	}
 }
 
+// errNoRate ends a script, so that it never skips a statement for the rate.
+var errNoRate = errors.New("the tenant's rate stays used up")
+
 func (s *Session) script(ctx context.Context, in io.Reader, name string) error {
 	s.reading = append(s.reading, name)
 	defer func() { s.reading = s.reading[:len(s.reading)-1] }()
@@ -110,6 +114,9 @@ func (s *Session) script(ctx context.Context, in io.Reader, name string) error {
 		}
 		if err := s.Execute(ctx, statement); err != nil {
 			s.fail(fmt.Errorf("%s, line %d: %w", name, statement.Line, err))
+			if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Code == refusal.RateLimitExceeded || errors.Is(err, errNoRate) {
+				return fmt.Errorf("%w: the rest of %s was not run", errNoRate, name)
+			}
 		}
 	}
 	return nil

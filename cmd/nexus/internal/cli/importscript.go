@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
@@ -17,9 +15,6 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/shell"
 )
-
-// ratePatience is how long a statement is sent again while the tenant's rate is used up, and ratePause how often.
-const ratePatience, ratePause = 30 * time.Second, 200 * time.Millisecond
 
 // runScripts imports scripts statement by statement, if one of the files needs that. Otherwise handled is false.
 func (r *importRun) runScripts(ctx context.Context, paths []string) (handled bool, err error) {
@@ -166,15 +161,7 @@ func (r *importRun) checkNoScriptJournal(paths []string) error {
 
 // runStatement runs a statement, notes what it has changed, and drops its rows.
 func (r *importRun) runStatement(ctx context.Context, path string, q shell.Query, place string, report *transfer.Report) error {
-	answer, err := postQuery(ctx, r.remote.Client, path, requestOf(q))
-	for until := time.Now().Add(ratePatience); isRateLimit(err) && time.Now().Before(until); {
-		select {
-		case <-time.After(ratePause):
-		case <-ctx.Done():
-			return err
-		}
-		answer, err = postQuery(ctx, r.remote.Client, path, requestOf(q))
-	}
+	answer, err := postQuery(ctx, r.remote.Client.Paced(), path, requestOf(q))
 	if err != nil {
 		return err
 	}
@@ -187,9 +174,4 @@ func (r *importRun) runStatement(ctx context.Context, path string, q shell.Query
 	report.Relationships += result.Stats.RelationshipsCreated
 	fmt.Fprintf(r.notes, "%s: ", place)
 	return noteSummary(&output.Printer{Notes: r.notes}, answer)
-}
-
-func isRateLimit(err error) bool {
-	problem, ok := errors.AsType[*client.Problem](err)
-	return ok && problem.Code == refusal.RateLimitExceeded
 }

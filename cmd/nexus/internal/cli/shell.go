@@ -27,7 +27,7 @@ func (p *program) shellCommand() *cobra.Command {
 			if s.Cluster, err = p.client(); err != nil {
 				return err
 			}
-			if s.Name != "" {
+			if s.Cluster = s.Cluster.Paced(); s.Name != "" {
 				return p.runScriptFile(c.Context(), s)
 			}
 			if !isTerminal(p.in) || !isTerminal(p.out) {

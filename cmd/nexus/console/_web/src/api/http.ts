@@ -22,6 +22,7 @@ export interface Problem {
   hint?: string;
   /** How many steps of an import were written before it failed. */
   committed_batches?: number;
+  retry_after_seconds?: number;
   position?: { line: number; column: number; offset: number } | null;
 }
 
@@ -47,8 +48,26 @@ interface Options {
   signal?: AbortSignal;
 }
 
-/** Sends a request; anything but success is thrown as a Refusal. */
+/** How long a request is sent again while the tenant's rate is used up. */
+const ratePatienceMs = 30_000;
+
+/** Sends a request, and waits for the tenant's rate. Anything but success is thrown as a Refusal. */
 export async function send(path: string, options: Options = {}): Promise<Response> {
+  const until = Date.now() + ratePatienceMs;
+  for (;;) {
+    try {
+      return await sendOnce(path, options);
+    } catch (error) {
+      const { code, committed_batches, retry_after_seconds } = problemOf(error);
+      const waitMs = 1000 * (retry_after_seconds || 1);
+      const limited = code === "RATE_LIMIT_EXCEEDED" || code.endsWith(".RateLimitExceeded");
+      if (!limited || committed_batches || Date.now() + waitMs > until) throw error;
+      await new Promise((resolve) => setTimeout(resolve, waitMs));
+    }
+  }
+}
+
+async function sendOnce(path: string, options: Options): Promise<Response> {
   const { key, method, body, signal, accept = "application/json", token = localStorage.getItem("token") ?? "" } = options;
   const headers = {
     Accept: accept,
