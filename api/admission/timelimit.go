@@ -21,6 +21,21 @@ func (g *Gate) RateQuery(ctx context.Context, p tenancy.Principal, since time.Ti
 	return g.standing(t, t.AdmitWithin(func() (context.Context, context.CancelFunc) { return g.WithTimeLimit(ctx, p, since, timeout()) }))
 }
 
+// RatePaced is RateQuery with meter.Tenant.AdmitPaced. waiting is called only if the request has to wait.
+func (g *Gate) RatePaced(p tenancy.Principal, since time.Time, timeout time.Duration, urgent bool, waiting func() context.Context) error {
+	if p.Tenant().IsZero() {
+		return nil
+	}
+	t, err := g.config.Meter.Tenant(p.Tenant())
+	if err != nil {
+		return g.Explain(err)
+	}
+	if err = t.AdmitPaced(urgent, func() (context.Context, context.CancelFunc) { return g.WithTimeLimit(waiting(), p, since, timeout) }); err != nil {
+		_, err = g.standing(t, err)
+	}
+	return err
+}
+
 // WithTimeLimit returns a context for the waits of a query that has not begun to run. It ends at the client's timeout, 0 for none,
 // or the tenant's max_query_ms, whichever is reached first.
 func (g *Gate) WithTimeLimit(ctx context.Context, p tenancy.Principal, since time.Time, timeout time.Duration) (context.Context, context.CancelFunc) {

@@ -86,25 +86,6 @@ func TestBegin_RefusesLargeOptions(t *testing.T) {
 	c.expect("FAILURE tx_metadata may take at most 64 KiB", "SUCCESS", "FAILURE db is too long")
 }
 
-func TestBegin_CountsAgainstTheRateInPlaceOfTheFirstStatement(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t, 1)
-	w.useTenant("slow", tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(1), Burst: tenancy.LimitOf(3)})
-	c := w.login()
-	for begun := 0; ; begun++ {
-		c.send(tagBegin, options())
-		if answer := c.receive(); strings.Contains(answer, "RateLimitExceeded") && begun > 0 {
-			return
-		} else if !strings.HasPrefix(answer, "SUCCESS") || begun == 1000 {
-			t.Fatalf("BEGIN %d: got %s", begun, answer)
-		}
-		c.run("RETURN 1")
-		c.send(tagPull, options("n", -1))
-		c.send(tagCommit)
-		c.expect("SUCCESS", "RECORD", "SUCCESS", "SUCCESS")
-	}
-}
-
 func TestBegin_CostsOneRequestWithOrWithoutAStatement(t *testing.T) {
 	w := newWorld(t, 1)
 	w.useTenant("small", tenancy.Limits{RequestsPerMonth: tenancy.LimitOf(3)})

@@ -25,12 +25,16 @@ type rawClient struct {
 // dial connects and sends an opening. It returns the four bytes that the server answers.
 func (w *world) dial(offers ...byte) (*rawClient, []byte) {
 	w.t.Helper()
-	conn, err := net.Dial("tcp", w.cluster.Nodes[0].BoltAddress)
+	dial, node, deadline := new(net.Dialer).DialContext, w.cluster.Nodes[0], time.Now().Add(20*time.Second)
+	if w.network != nil {
+		dial, node, deadline = w.network.Dial, w.cluster.Follower(w.t), time.Now().Add(5*time.Minute)
+	}
+	conn, err := dial(w.t.Context(), "tcp", node.BoltAddress)
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	w.t.Cleanup(func() { _ = conn.Close() })
-	if err := conn.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
+	if err := conn.SetDeadline(deadline); err != nil {
 		w.t.Fatal(err)
 	}
 	c := &rawClient{w.t, conn, bufio.NewReader(conn)}

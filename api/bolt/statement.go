@@ -73,7 +73,7 @@ func (s *session) admit(timeout time.Duration) (leave func(), err error) {
 	if leave, err = s.current.Enter(); err != nil || prepaid {
 		return leave, err
 	}
-	if _, err := s.current.RateQuery(s.context, s.current.Started, func() time.Duration { return timeout }); err != nil {
+	if err := s.passRate(timeout); err != nil {
 		leave()
 		return nil, err
 	}

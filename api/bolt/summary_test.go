@@ -1,9 +1,11 @@
 package bolt_test
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -93,15 +95,16 @@ func TestTransaction_SaysThatItsQueryHasCommittedByItself(t *testing.T) {
 	}
 
 	// A driver would repeat the transaction after a refusal by the rate.
-	w.useTenant("slow", tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(1), Burst: tenancy.LimitOf(1)})
+	p, n := w.useTenant("slow", tenancy.Limits{}), w.cluster.Nodes[0]
 	c = w.login()
-	apitest.WaitFor(t, "a BEGIN within the rate", func() bool {
-		c.send(tagReset)
-		c.send(tagBegin, options())
-		c.expect("SUCCESS")
-		return strings.HasPrefix(c.receive(), "SUCCESS")
-	})
+	c.send(tagBegin, options())
+	c.expect("SUCCESS")
 	c.summary(batches)
+	none := tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(0)}
+	if _, err := n.Service.UpdateTenant(w.context, w.cluster.Operator(t, n), api.TenantChange{ID: p.Tenant().String(), Limits: &none}); err != nil {
+		t.Fatal(err)
+	}
+	apitest.WaitFor(t, "the new rate", func() bool { return n.Do("GET", "/stats", w.key, "").Code == http.StatusTooManyRequests })
 	c.run("RETURN 1")
 	if got := c.receive(); strings.Contains(got, "TransientError") || !strings.Contains(got, "those changes are not rolled back") {
 		t.Errorf("got %s, want a failure that drivers do not repeat", got)

@@ -52,7 +52,7 @@ func (s *session) begin(f []value.Value) error {
 	}
 	defer s.countTraffic()
 	service := s.server.config.Service
-	if _, err := s.current.Rate(s.context); err != nil {
+	if err := s.passRate(options.timeout); err != nil {
 		return err
 	}
 	if err := s.client.Reserve(0); err != nil {
@@ -64,7 +64,7 @@ func (s *session) begin(f []value.Value) error {
 	}
 	opened := &transaction{database: s.named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true, epoch: s.epoch}
 	if options.timeout > 0 {
-		opened.ends = time.Now().Add(options.timeout)
+		opened.ends = s.current.Started.Add(options.timeout)
 	}
 	err = s.during(func(ctx context.Context) (err error) {
 		opened.held, err = service.Transactions().Hold(ctx, s.principal, query.TxSpec{

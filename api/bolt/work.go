@@ -73,13 +73,18 @@ const (
 // during runs a query while the connection is watched: a RESET or a lost client ends it, and a waiting client gets what is
 // ready.
 func (s *session) during(run func(context.Context) error) error {
+	defer s.in.work(false)
+	return run(s.watch())
+}
+
+// watch begins to watch the connection, until the caller ends the inbox's work.
+func (s *session) watch() context.Context {
 	ctx := s.work.begin(s.context)
 	s.in.work(true)
-	defer s.in.work(false)
 	if s.looking.CompareAndSwap(false, true) {
 		s.look.Reset(lookEvery)
 	}
-	return run(ctx)
+	return ctx
 }
 
 // lookAround is called by the timer, which runs from a query's start until it finds the session idle: a timer that every query

@@ -15,6 +15,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // world is a cluster that serves Bolt, with one tenant.
 type world struct {
+	network *apitest.Network // nil outside of virtual time
 	t       testing.TB
 	cluster *apitest.Cluster
 	key     string

@@ -62,6 +62,17 @@ func (t *Tenant) Admit(ctx context.Context) error {
 // AdmitWithin is Admit for a request whose deadline takes work to find. It calls within only if the request has to wait, and waits
 // no longer than the context that it returns.
 func (t *Tenant) AdmitWithin(within func() (context.Context, context.CancelFunc)) error {
+	return t.countRefusal(t.admit(within))
+}
+
+func (t *Tenant) countRefusal(err error) error {
+	if err != nil {
+		t.meter.counts.rateRefused.Add(1)
+	}
+	return err
+}
+
+func (t *Tenant) admit(within func() (context.Context, context.CancelFunc)) error {
 	t.ensureSynced()
 	p := t.limiter.Load()
 	if !p.limited {
@@ -97,8 +108,7 @@ func (t *Tenant) AdmitWithin(within func() (context.Context, context.CancelFunc)
 	}
 	err := ErrRate
 	if lends && t.emptyNs.Load()-now > int64(t.meter.maxBucketWait(p.whole, now)) {
-		t.meter.counts.rateRefused.Add(1) // the leader's pool is known to be empty
-		return err
+		return err // the leader's pool is known to be empty
 	}
 	if capacity := headroom(p.whole.Burst); (lends || p.mayGrow) && t.waiters.enter(capacity) {
 		defer t.waiters.leave()
@@ -107,9 +117,6 @@ func (t *Tenant) AdmitWithin(within func() (context.Context, context.CancelFunc)
 		err = t.awaitRate(ctx, capacity)
 	} else {
 		t.starved.Add(1)
-	}
-	if err != nil {
-		t.meter.counts.rateRefused.Add(1)
 	}
 	return err
 }

@@ -58,6 +58,7 @@ type Tenant struct {
 	emptyNs atomic.Int64
 
 	waiters waiters
+	paced   pacedQueue
 	queue   borrowQueue
 	// control is the tenant's state on the control path. Meter.mu guards it.
 	control control

@@ -37,11 +37,13 @@ type Pipeline struct {
 	log     AuditLog
 	metrics *metrics
 	recent  *recent.Recorder
+	// lockWait is how long a statement waits for locks; negative if none are taken.
+	lockWait time.Duration
 }
 
 // New returns a node's pipeline.
-func New(gate *admission.Gate, group *members.Group, log AuditLog, recorder *recent.Recorder) *Pipeline {
-	return &Pipeline{gate: gate, group: group, log: log, metrics: newMetrics(), recent: recorder}
+func New(gate *admission.Gate, group *members.Group, log AuditLog, recorder *recent.Recorder, lockWait time.Duration) *Pipeline {
+	return &Pipeline{gate: gate, group: group, log: log, metrics: newMetrics(), recent: recorder, lockWait: lockWait}
 }
 
 // Begin returns a request that has arrived now. id names it in the audit log.

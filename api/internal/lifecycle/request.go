@@ -89,6 +89,16 @@ func (r *Request) RateQuery(ctx context.Context, since time.Time, timeout func()
 	return r.pipeline.gate.RateQuery(ctx, r.Principal, since, timeout)
 }
 
+// RatePaced is Rate for a client that does not retry: above the rate, the request waits within its time limit, and within the context
+// that waiting then returns. One that may hold locks goes first, and waits much less than others wait for its locks.
+func (r *Request) RatePaced(timeout time.Duration, holdsLocks bool, waiting func() context.Context) error {
+	most := r.pipeline.lockWait / 4
+	if holdsLocks = holdsLocks && most > 0; holdsLocks {
+		timeout = min(cmp.Or(timeout, most), most)
+	}
+	return r.pipeline.gate.RatePaced(r.Principal, r.Started, timeout, holdsLocks, waiting)
+}
+
 // RateUsageQuery is Rate for a request for the tenant's own usage. A few of those pass even when the rate is used up.
 func (r *Request) RateUsageQuery(ctx context.Context) (meter.QuotaStatus, error) {
 	return r.pipeline.gate.Look(ctx, r.Principal)

@@ -75,6 +75,9 @@ var committedOutside = cypher.Notification{
 // transaction ends.
 func (t *HeldTx) Committed() bool { return t.committed }
 
+// Writes reports whether a statement that writes has been submitted, so that the transaction may hold locks.
+func (t *HeldTx) Writes() bool { return t.writes }
+
 // Bytes estimates the memory of the reads that the transaction has recorded for replay on the leader.
 func (t *HeldTx) Bytes() int64 {
 	if t.reading == nil {
