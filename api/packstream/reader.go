@@ -25,6 +25,7 @@ type Reader struct {
 	// look is called for about every 1024 values; an error ends the reading.
 	look func() error
 	seen int
+	rows [maxRowDepth]*rowKeys // by the depth of the maps; nil outside of a list
 	// fault is the first ValueError. Reading goes on after it, so that the message is read whole.
 	fault error
 	// NoVectors: the client's version of Bolt has none.
@@ -157,6 +158,10 @@ func (r *Reader) list(n, depth int) (value.Value, error) {
 		r.bytes = r.bytes[len(floats.Packed()):]
 		return floats, r.count(n / value.PackedPerStep)
 	}
+	if n >= minRows && depth+1 < maxRowDepth && len(r.bytes) > 0 && (r.bytes[0]&0xF0 == tinyMap || r.bytes[0]&^3 == markMap8) {
+		r.rows[depth+1] = new(rowKeys)
+		defer func() { r.rows[depth+1] = nil }()
+	}
 	items := make([]value.Value, 0, min(n, value.LookEvery))
 	for len(items) < n {
 		item, err := r.value(depth + 1)
@@ -176,25 +181,6 @@ func (r *Reader) count(n int) error {
 		}
 	}
 	return nil
-}
-
-func (r *Reader) mapOf(n, depth int) (value.Value, error) {
-	var entries value.MapBuilder
-	for range n {
-		key, err := r.value(depth + 1)
-		if err != nil {
-			return value.Null, err
-		}
-		if key.Kind() != value.KindString {
-			return value.Null, malformed("%s as the key of a map", key.Kind())
-		}
-		item, err := r.value(depth + 1)
-		if err != nil {
-			return value.Null, err
-		}
-		entries.Set(key.Str(), item)
-	}
-	return value.MapOf(entries.Map()), nil
 }
 
 func (r *Reader) structure(n, depth int) (value.Value, error) {
