@@ -246,7 +246,7 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 	}
 	ops := len(d.ops)
 	d.m.interned = d.m.interned[:0]
-	d.ops = appendOp(doubled(d.ops, 256), o)
+	d.ops = appendOp(withRoomFor(d.ops, o), o)
 	if d.partFull() {
 		if err := d.nextPart(o, ops, strings); err != nil {
 			return 0, err
@@ -277,6 +277,18 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 	}
 	d.count++
 	return changed, nil
+}
+
+// withRoomFor is doubled for the bytes of operations, up to the size of a command.
+func withRoomFor(ops []byte, o *op) []byte {
+	room := 256
+	for _, p := range o.properties {
+		room += len(p.value) + 3 // and its key
+	}
+	if n := len(ops); cap(ops)-n < room && n >= 256 && n < DefaultMaxBytes {
+		return append(make([]byte, 0, n+max(n, room)), ops...)
+	}
+	return ops
 }
 
 // begin resets the scratch operation.

@@ -118,8 +118,9 @@ func (s *nameReads) each(fn func(nameRef) bool) bool {
 
 // keyedReads has a set of ids for each property key or type.
 type keyedReads struct {
-	known []*idReads // by id
-	fresh []freshReads
+	known  []*idReads // by id
+	fresh  []freshReads
+	byName map[string]*idReads // those of fresh; looked up only
 }
 
 type freshReads struct {
@@ -130,12 +131,15 @@ type freshReads struct {
 // set returns the set for a name.
 func (k *keyedReads) set(name nameRef) *idReads {
 	if name.name != "" {
-		i := slices.IndexFunc(k.fresh, func(f freshReads) bool { return f.name == name.name })
-		if i < 0 {
-			i = len(k.fresh)
-			k.fresh = append(k.fresh, freshReads{strings.Clone(name.name), &idReads{}})
+		ids := k.byName[name.name]
+		if ids == nil {
+			if k.byName == nil {
+				k.byName = map[string]*idReads{}
+			}
+			added := freshReads{strings.Clone(name.name), &idReads{}}
+			k.fresh, k.byName[added.name], ids = append(k.fresh, added), added.ids, added.ids
 		}
-		return k.fresh[i].ids
+		return ids
 	}
 	if missing := int(name.id) + 1 - len(k.known); missing > 0 {
 		k.known = append(k.known, make([]*idReads, missing)...)

@@ -26,11 +26,11 @@ func (g *Graph) BytesBeyond(other *Graph) (bytes uint64) {
 	return bytes + (g.MemoryBytes()-g.nodes.bytes-g.relationships.bytes)/uint64(max(all, 1))*uint64(own)
 }
 
-// PageBytes estimates the memory of the pages that a draft without parts has written. Each index entry that it has changed may have
-// copied a leaf, however close the entities are to each other.
+// PageBytes estimates the memory of the pages that a draft without parts has written, and its room for more operations. Each index
+// entry that it has changed may have copied a leaf, however close the entities are to each other.
 func (d *Draft) PageBytes() uint64 {
 	const leafBytes = 1 << 10
-	return d.Graph().BytesBeyond(d.origin) + min(d.m.cost.entries*leafBytes, d.origin.schemaBytes())
+	return d.Graph().BytesBeyond(d.origin) + min(d.m.cost.entries*leafBytes, d.origin.schemaBytes()) + uint64(cap(d.ops)-len(d.ops))
 }
 
 // sharedBytes returns the memory of the large records that are the very same in another version.
