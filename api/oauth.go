@@ -1,6 +1,9 @@
 package api
 
-import "github.com/hivellm/nexus/api/internal/oauth"
+import (
+	"github.com/hivellm/nexus/api/internal/oauth"
+	"github.com/hivellm/nexus/tenancy"
+)
 
 // OAuthSettings say which OAuth access tokens are accepted, and how their claims become a tenant and its permissions.
 type OAuthSettings = oauth.Settings
@@ -15,6 +18,9 @@ func (s *Service) OAuth() (OAuthSettings, bool) {
 	}
 	return s.tokens.Settings(), true
 }
+
+// OAuthLacksScope reports whether p stands for an access token to which a further scope would grant f.
+func OAuthLacksScope(p tenancy.Principal, f tenancy.Function) bool { return oauth.LacksScope(p, f) }
 
 func (s *Service) oauthFigures() []Figure {
 	if s.tokens == nil {

@@ -154,7 +154,9 @@ func startConformanceServer(t *testing.T) string {
 	w := newWorldWith(t, apitest.Options{MCP: mcp.AddSuite})
 	handler := w.node.HTTP.Handler()
 	keyed := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
-		r.Header.Set("Authorization", "Bearer "+w.keyA)
+		if strings.HasPrefix(r.Host, "127.0.0.1:") { // a page that uses DNS rebinding has no key
+			r.Header.Set("Authorization", "Bearer "+w.keyA)
+		}
 		handler.ServeHTTP(out, r)
 	}))
 	t.Cleanup(keyed.Close)

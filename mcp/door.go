@@ -89,7 +89,12 @@ func (d *Door) createHandlers(server *mcp.Server) {
 	handler := func(jsonResponse bool) http.Handler {
 		return http.NewCrossOriginProtection().Handler(mcp.NewStreamableHTTPHandler(
 			func(*http.Request) *mcp.Server { return server },
-			&mcp.StreamableHTTPOptions{Stateless: true, JSONResponse: jsonResponse, MaxRequestBodyBytes: -1, PropagateRequestCancellation: true},
+			&mcp.StreamableHTTPOptions{
+				Stateless: true, JSONResponse: jsonResponse, MaxRequestBodyBytes: -1, PropagateRequestCancellation: true,
+				// A proxy on this machine passes on a public Host. api/rest checks the Host of requests without a credential,
+				// which are all that DNS rebinding can make.
+				DisableLocalhostProtection: true,
+			},
 		))
 	}
 	d.jsonHandler, d.streamHandler = handler(true), handler(false)
@@ -120,6 +125,7 @@ type caller struct {
 	request context.Context // ends when the client disconnects
 	profile *profile        // nil for none
 	scope   string          // of the credential or the URL; "" for none
+	answer  *errorWriter
 }
 
 type callerKey struct{}
@@ -139,7 +145,7 @@ var ErrBatch = errors.New("batches are not supported: send each message in a req
 const sdkCopies = 4
 
 // Serve handles a request that was authenticated and admitted. The body was read from r.Body before. If it returns an
-// error, nothing has been sent: the request is invalid, or the error is that of c.Grow.
+// error, nothing has been sent: the request is invalid, its token lacks a scope, or the error is that of c.Grow.
 func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Caller) error {
 	if trimmed := bytes.TrimLeft(body, " \t\r\n"); len(trimmed) > 0 && trimmed[0] == '[' {
 		return ErrBatch
@@ -159,17 +165,20 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	defer cancel()
 	acceptsJSON, acceptsEvents := accepted(r.Header)
 	streamed := acceptsEvents && d.wantsStream(body)
-	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen, scope}))
+	answer := &errorWriter{ResponseWriter: w}
+	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen, scope, answer}))
 	inside.Body = io.NopCloser(bytes.NewReader(body))
 	if acceptsJSON {
 		inside.Header = maps.Clone(r.Header)
 		inside.Header.Set("Accept", acceptBoth)
 	}
-	answer := &errorWriter{ResponseWriter: w}
 	if streamed {
 		d.streamHandler.ServeHTTP(answer, inside)
 	} else {
 		d.jsonHandler.ServeHTTP(answer, inside)
+	}
+	if refused := answer.withheld.Load(); refused != nil {
+		return refused
 	}
 	answer.finish(body)
 	return nil

@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -17,6 +19,8 @@ type errorWriter struct {
 	http.ResponseWriter
 	status int // of a replaced response; 0 for others
 	text   strings.Builder
+	// withheld is set before the SDK responds, if Serve returns this error in place of that response.
+	withheld atomic.Pointer[refusal.Error]
 }
 
 // forbidStoring must be called before the header is sent. A proxy must not transform, and so buffer, an event stream.
@@ -30,6 +34,9 @@ func (s *errorWriter) forbidStoring() {
 
 // WriteHeader implements http.ResponseWriter.
 func (s *errorWriter) WriteHeader(status int) {
+	if s.withheld.Load() != nil {
+		return
+	}
 	s.forbidStoring()
 	if (status == http.StatusBadRequest || status == http.StatusUnsupportedMediaType) && strings.HasPrefix(s.Header().Get("Content-Type"), "text/plain") {
 		s.status = status
@@ -40,11 +47,19 @@ func (s *errorWriter) WriteHeader(status int) {
 
 // Write implements http.ResponseWriter.
 func (s *errorWriter) Write(p []byte) (int, error) {
-	if s.status != 0 {
+	if s.status != 0 || s.withheld.Load() != nil {
 		return s.text.Write(p)
 	}
 	s.forbidStoring()
 	return s.ResponseWriter.Write(p)
+}
+
+// FlushError supports http.ResponseController. A flush would send the header of a withheld response.
+func (s *errorWriter) FlushError() error {
+	if s.withheld.Load() != nil {
+		return nil
+	}
+	return http.NewResponseController(s.ResponseWriter).Flush()
 }
 
 // Unwrap supports http.ResponseController.

@@ -9,12 +9,13 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // gate wraps all methods. A caller lists and calls only what its functions allow; anything else looks as if it did not
-// exist.
+// exist, unless a further OAuth scope would allow it.
 func (d *Door) gate(next mcp.MethodHandler) mcp.MethodHandler {
 	return func(ctx context.Context, method string, request mcp.Request) (answer mcp.Result, err error) {
 		c, err := callerOf(ctx)
@@ -88,6 +89,11 @@ func (d *Door) refuseUnknown(c caller, request mcp.Request) error {
 		return nil
 	}
 	c.Told.Refused = notGranted
+	if !c.outsideScope(what, name) && api.OAuthLacksScope(c.Principal, f) { // clients ask for more only after HTTP's 403
+		refused := refusal.New(refusal.FunctionNotAllowed, "The access token lacks the permission %s", f.Name())
+		refused.Function = f.Name()
+		c.answer.withheld.Store(refused)
+	}
 	if what == resourceItem {
 		return mcp.ResourceNotFoundError(clip(name))
 	}

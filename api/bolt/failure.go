@@ -3,6 +3,7 @@ package bolt
 import (
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/internal/oauth"
@@ -50,6 +51,19 @@ func failureOf(err error) *failure {
 		return &failure{codeBusy, refusal.Sentence(err.Error())}
 	}
 	return &failure{codeInvalid, refusal.Sentence(err.Error())}
+}
+
+// expirySkew is how far ahead the clock of the node that has refused a token may be.
+const expirySkew = 2 * time.Second
+
+// explainExpiry names the cause if the session's token has expired during a query or a transaction. Those check only the principal,
+// whose version is the token's expiry, and report an invalid key.
+func (s *session) explainExpiry(err error) error {
+	if refused, ok := errors.AsType[*refusal.Error](err); ok && refused.Code == refusal.InvalidToken &&
+		oauth.IsKeyID(s.principal.KeyID()) && time.Until(time.UnixMilli(int64(s.principal.AuthVersion()))) < expirySkew {
+		return &failure{neostatus.CodeTokenExpired, "The access token is refused: " + oauth.ErrExpired.Error()}
+	}
+	return err
 }
 
 // afterCommit returns the failure for a transaction whose query has committed by itself. Drivers must not repeat that.

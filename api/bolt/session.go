@@ -219,7 +219,7 @@ func (s *session) ignore() error { return s.send(s.message(tagIgnored, 0)) }
 func (s *session) fail(err error) error {
 	s.failed = true
 	s.dropUpstream() // it knows nothing of this failure
-	told := failureOf(err)
+	told := failureOf(s.explainExpiry(err))
 	if s.tx != nil && s.tx.held.Committed() {
 		told = told.afterCommit()
 	}

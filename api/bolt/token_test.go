@@ -28,7 +28,7 @@ func TestToken_TheDriverRenewsOneThatHasExpired(t *testing.T) {
 		return provider.Token(map[string]any{"org": "acme", "scope": "nexus.write", "exp": time.Now().Add(lifetime).Unix()})
 	}
 	apitest.Authenticate(t, follower, token(time.Hour))
-	brief := token(3 * time.Second)
+	brief := token(5 * time.Second)
 	var issued atomic.Int32
 	driver, err := neo4j.NewDriverWithContext("bolt://"+follower.BoltAddress, auth.BearerTokenManager(func(context.Context) (neo4j.AuthToken, *time.Time, error) {
 		if issued.Add(1) == 1 {
@@ -41,14 +41,26 @@ func TestToken_TheDriverRenewsOneThatHasExpired(t *testing.T) {
 	}
 	defer func() { _ = driver.Close(w.context) }()
 	w.ask(driver, "CREATE (:Before)", nil)
+	w.key = brief
+	session := w.driver("bolt", follower).NewSession(w.context, neo4j.SessionConfig{})
+	defer func() { _ = session.Close(w.context) }()
+	open, err := session.BeginTransaction(w.context)
+	if err == nil {
+		_, err = open.Run(w.context, "CREATE (:Uncommitted)", nil)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 	apitest.WaitFor(t, "the token to expire", func() bool { _, err := follower.Service.Authenticate(brief); return err != nil })
+	if err := open.Commit(w.context); !errors.As(err, new(*neo4j.TokenExpiredError)) {
+		t.Errorf("a commit with the expired token: got %v", err)
+	}
 	w.ask(driver, "CREATE (:After)", nil)
 	user, _ := w.ask(driver, "SHOW CURRENT USER YIELD user", nil).Records[0].Get("user")
 	if count := w.ask(driver, "MATCH (n) RETURN count(n)", nil).Records[0].Values[0]; issued.Load() != 2 || count != int64(2) || user != "oauth:t1:"+oidctest.Subject {
 		t.Errorf("%d tokens were issued, and %v sees %v nodes; want 2 and 2", issued.Load(), user, count)
 	}
 
-	w.key = brief
 	if failed, ok := errors.AsType[*neo4j.TokenExpiredError](w.driver("bolt", follower).VerifyConnectivity(w.context)); !ok || failed.Code != neostatus.CodeTokenExpired {
 		t.Errorf("a login with the expired token: got %v", failed)
 	}

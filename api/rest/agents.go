@@ -23,8 +23,8 @@ type Agent struct {
 	Grow func(bytes int64) error
 }
 
-// Agents handles requests to the MCP endpoint. An error means that nothing was sent yet: it is that of Grow, or the
-// request was invalid.
+// Agents handles requests to the MCP endpoint. An error means that nothing was sent yet: it is that of Grow, a token
+// lacks a scope, or the request was invalid.
 type Agents func(w http.ResponseWriter, r *http.Request, a Agent) error
 
 // agents passes a request to the MCP handler.
@@ -50,15 +50,15 @@ func (s *Server) agents(c *call) error {
 	err = s.config.Agents(c.response, c.request, Agent{
 		Principal: c.principal, RequestID: c.requestID, ArrivedMs: c.arrivedMs, Body: text, Told: &told, Grow: grow,
 	})
+	recorded := lifecycleOf(c.echo)
+	if !told.Function.IsZero() {
+		recorded.OnPlan(told.Function)
+	}
 	if refused, ok := errors.AsType[*refusal.Error](err); ok {
 		return refused
 	} else if err != nil {
 		return refusal.New(refusal.BadRequest, "%s", err)
 	}
-	recorded := lifecycleOf(c.echo)
 	recorded.Rows, recorded.Err = told.Rows, told.Refused
-	if !told.Function.IsZero() {
-		recorded.OnPlan(told.Function)
-	}
 	return nil
 }

@@ -2,14 +2,11 @@ package rest
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
-	"net/netip"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -31,7 +28,6 @@ const (
 	headerMovedTo = headerOfCells + "Moved-To"
 	// The client's address, the one that it has connected to, whether it used TLS, and whether it has proved to be HiveHub's gateway.
 	headerClient  = headerOfCells + "Client"
-	headerEntry   = headerOfCells + "Entry"
 	headerTLS     = headerOfCells + "Tls"
 	headerGateway = headerOfCells + "Gateway"
 )
@@ -69,11 +65,7 @@ func (s *Server) serveCells(w http.ResponseWriter, r *http.Request) {
 	if r.RemoteAddr = r.Header.Get(headerClient); r.Header.Get(headerTLS) != "" {
 		r.TLS = &tls.ConnectionState{}
 	}
-	var entry net.Addr // MCP's guard against DNS rebinding depends on it
-	if address, err := netip.ParseAddrPort(r.Header.Get(headerEntry)); err == nil {
-		entry = net.TCPAddrFromAddrPort(address)
-	}
-	s.echo.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), http.LocalAddrContextKey, entry)))
+	s.echo.ServeHTTP(w, r)
 }
 
 // byGateway reports whether HiveHub's gateway has sent a request, to this cell or to the one that forwards it.
@@ -110,9 +102,6 @@ func (s *Server) newProxied(c echo.Context, byGateway bool, body []byte) *proxie
 	}
 	delete(p.header, hivehub.HeaderGatewaySecret)
 	p.header[headerRequestID], p.header[headerClient] = []string{lifecycleOf(c).ID}, []string{r.RemoteAddr}
-	if entry, known := r.Context().Value(http.LocalAddrContextKey).(net.Addr); known {
-		p.header.Set(headerEntry, entry.String())
-	}
 	if r.TLS != nil {
 		p.header.Set(headerTLS, "1")
 	}

@@ -22,7 +22,7 @@ func (s *Server) challenge(c echo.Context, refused *refusal.Error) string {
 	case refused.Code == refusal.InvalidToken:
 		code = oauth.InvalidToken
 	case errors.Is(refused, oauth.ErrNoPermission), refused.Function != "" && oauth.IsKeyID(lifecycleOf(c).Principal.KeyID()):
-		code = oauth.InsufficientScope
+		code, settings.Scopes = oauth.InsufficientScope, oauth.ScopesFor(settings, refused.Function)
 	default:
 		return ""
 	}

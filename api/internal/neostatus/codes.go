@@ -66,5 +66,5 @@ func CodeOf(code refusal.Code) string { return failureCodes[code] }
 
 // Retried reports whether drivers repeat a transaction that failed with a code.
 func Retried(code string) bool {
-	return strings.HasPrefix(code, "Neo.TransientError.") || code == failureCodes[refusal.NoLeader] || code == CodeAuthExpired
+	return strings.HasPrefix(code, "Neo.TransientError.") || code == failureCodes[refusal.NoLeader] || code == CodeAuthExpired || code == CodeTokenExpired
 }

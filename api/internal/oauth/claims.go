@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -57,16 +58,14 @@ func (s Settings) checkRegistered(payload []byte, now time.Time) (c jwt.Claims, 
 
 // grantOf reads what a payload with a verified signature allows.
 func (s Settings) grantOf(payload []byte, registered jwt.Claims) (Grant, error) {
-	var c claims
-	decoder := json.NewDecoder(bytes.NewReader(payload))
-	decoder.UseNumber()
-	if err := decoder.Decode(&c); err != nil {
-		return Grant{}, errors.New("its claims are malformed")
+	c, err := decodeClaims(payload)
+	if err != nil {
+		return Grant{}, err
 	}
 	if _, bound := c["cnf"]; bound {
 		return Grant{}, errors.New("it is bound to a client's key or certificate (DPoP, mutual TLS), which is not supported")
 	}
-	tenant, err := c.one(s.TenantClaim)
+	tenant, err := c.tenant(s.TenantClaim)
 	if err != nil {
 		return Grant{}, err
 	}
@@ -74,12 +73,11 @@ func (s Settings) grantOf(payload []byte, registered jwt.Claims) (Grant, error) 
 	if err != nil {
 		return Grant{}, err
 	}
-	words := slices.DeleteFunc(c.words(s.PermissionsClaim), func(word string) bool { return permissionsByWord[word] == nil })
+	words, _ := s.permissionWords(c, tenant)
 	if len(words) == 0 {
 		return Grant{}, fmt.Errorf("%w: its claim %s has none of %s, %s, %s and the permissions of tenants", ErrNoPermission, s.PermissionsClaim, bundleRead, bundleWrite, bundleMemory)
 	}
-	slices.Sort(words)
-	return Grant{Tenant: tenant, ExpiresAtMs: min(int64(*registered.Expiry), latestExpiry) * 1000, holder: holderOf(registered.Subject, slices.Compact(words), binding)}, nil
+	return Grant{Tenant: tenant, ExpiresAtMs: min(int64(*registered.Expiry), latestExpiry) * 1000, holder: holderOf(registered.Subject, words, binding)}, nil
 }
 
 // bindingOf refuses a token without a claim that the settings name: it would otherwise reach everything.
@@ -104,6 +102,49 @@ func (s Settings) bindingOf(c claims) (binding tenancy.Binding, err error) {
 
 type claims map[string]any
 
+func decodeClaims(payload []byte) (c claims, err error) {
+	decoder := json.NewDecoder(bytes.NewReader(payload))
+	decoder.UseNumber()
+	if decoder.Decode(&c) != nil {
+		return nil, errors.New("its claims are malformed")
+	}
+	return c, nil
+}
+
+// members returns those of a claim that is an object or a list of objects; nil for any other.
+func (c claims) members(name string) map[string]any {
+	all := map[string]any{}
+	for _, item := range c.items(name) {
+		object, ok := item.(map[string]any)
+		if !ok {
+			return nil
+		}
+		maps.Copy(all, object)
+	}
+	return all
+}
+
+// items returns a claim as a list.
+func (c claims) items(name string) []any {
+	value := c.find(name)
+	if items, isList := value.([]any); isList {
+		return items
+	}
+	return []any{value}
+}
+
+// tenant is one, but also takes an object with a single organization by its name, as Keycloak writes it.
+func (c claims) tenant(name string) (string, error) {
+	if organizations := c.members(name); len(organizations) == 1 {
+		for alias, attributes := range organizations {
+			if _, ok := attributes.(map[string]any); ok && alias != "" {
+				return alias, nil
+			}
+		}
+	}
+	return c.one(name)
+}
+
 // find returns the claim with exactly this name, such as https://example.com/tenant, or else at a path such as realm_access.roles.
 func (c claims) find(name string) any {
 	if value, ok := c[name]; ok {
@@ -119,12 +160,7 @@ func (c claims) find(name string) any {
 
 // texts returns a claim that is a string, a number or a list of those; nil for any other.
 func (c claims) texts(name string) (texts []string) {
-	value := c.find(name)
-	items, isList := value.([]any)
-	if !isList {
-		items = []any{value}
-	}
-	for _, item := range items {
+	for _, item := range c.items(name) {
 		switch item := item.(type) {
 		case string:
 			texts = append(texts, item)

@@ -43,8 +43,9 @@ type issuer struct {
 	fetch   func(context.Context) (*keySet, error)
 	logger  *slog.Logger
 	last    atomic.Pointer[fetched]
-	wake    chan struct{} // capacity 1
-	waiting chan struct{} // one element for each request in await
+	failure atomic.Pointer[error] // of the last fetch; nil before the first
+	wake    chan struct{}         // capacity 1
+	waiting chan struct{}         // one element for each request in await
 
 	mu   sync.Mutex
 	next *attempt // has not begun; guarded by mu
@@ -133,6 +134,7 @@ func (i *issuer) attempt(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	set, err := i.fetch(ctx)
+	i.failure.Store(&err)
 	if err != nil {
 		return err
 	}

@@ -1,25 +1,18 @@
 package oauth
 
 import (
-	"context"
 	"crypto/rsa"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"strings"
 	"sync"
 
 	"github.com/go-jose/go-jose/v4"
-	"github.com/modelcontextprotocol/go-sdk/auth"
 )
 
 const (
-	maxKeySetBytes = 1 << 20
-	maxKeys        = 100
-	maxRedirects   = 5
+	maxKeys = 100
 	// minRSABits is the least that RFC 7518 allows.
 	minRSABits = 2048
 	// maxVerified bounds the tokens whose signatures need no second check.
@@ -104,60 +97,4 @@ func (s *keySet) remember(token [sha256.Size]byte, grant Grant) {
 		}
 	}
 	s.verified[token] = grant
-}
-
-func newClient() *http.Client {
-	return &http.Client{
-		Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true},
-		CheckRedirect: func(next *http.Request, earlier []*http.Request) error {
-			if len(earlier) > maxRedirects {
-				return errors.New("too many redirects")
-			}
-			return checkURL(next.URL.String())
-		},
-	}
-}
-
-// keysURL asks the issuer's metadata for the address of its keys, unless the settings have it.
-func (s Settings) keysURL(ctx context.Context, client *http.Client) (string, error) {
-	if s.KeysURL != "" {
-		return s.KeysURL, nil
-	}
-	metadata, err := auth.GetAuthServerMetadata(ctx, strings.TrimSuffix(s.Issuer, "/"), client)
-	if err == nil && metadata == nil {
-		err = errors.New("none of the well-known paths has it")
-	}
-	if err == nil {
-		err = checkURL(metadata.JWKSURI)
-	}
-	if err != nil {
-		return "", fmt.Errorf("find jwks_uri in the issuer's metadata (oauth.jwks_url can name it instead): %w", err)
-	}
-	return metadata.JWKSURI, nil
-}
-
-func (s Settings) fetchKeySet(ctx context.Context, client *http.Client) (*keySet, error) {
-	address, err := s.keysURL(ctx, client)
-	if err != nil {
-		return nil, err
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
-	if err != nil {
-		return nil, err
-	}
-	response, err := client.Do(request)
-	if err != nil {
-		return nil, err
-	}
-	defer response.Body.Close()
-	document, err := io.ReadAll(io.LimitReader(response.Body, maxKeySetBytes+1))
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("read %s: %w", address, err)
-	case response.StatusCode != http.StatusOK:
-		return nil, fmt.Errorf("%s answers with status %d", address, response.StatusCode)
-	case len(document) > maxKeySetBytes:
-		return nil, fmt.Errorf("%s answers with more than %d bytes", address, maxKeySetBytes)
-	}
-	return parseKeySet(document)
 }

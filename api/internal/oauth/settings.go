@@ -31,7 +31,8 @@ type Settings struct {
 	Scopes []string
 	// TenantClaim names the tenant, in the way that TenantBy says.
 	TenantClaim, TenantBy string
-	PermissionsClaim      string
+	// PermissionsClaim may name several claims, separated by commas.
+	PermissionsClaim string
 	// DatabasesClaim and MemoryScopeClaim, if set, bind every token.
 	DatabasesClaim, MemoryScopeClaim string
 }

@@ -16,6 +16,8 @@ import (
 // MaxTokenBytes is the longest token. It fits into the login message of every protocol.
 const MaxTokenBytes = 15 << 10
 
+var errTooLong = fmt.Errorf("it has more than %d bytes", MaxTokenBytes)
+
 // IsToken reports whether a credential has the form of a signed or an encrypted JWT, valid or not.
 func IsToken(credential string) bool {
 	if dots := strings.Count(credential, "."); dots != 2 && dots != 4 || len(credential) < 4 {
@@ -55,11 +57,36 @@ func (v *Verifier) KeysAge() (time.Duration, bool) {
 	return 0, false
 }
 
+// IssuerStatus is what a node knows of the issuer.
+type IssuerStatus struct {
+	URL string
+	// Keys counts the signing keys in use. Age is the time since they were fetched, 0 if they never were.
+	Keys int
+	Age  time.Duration
+	// Error is why the last fetch failed.
+	Error string
+}
+
+// IssuerStatus returns the outcome of the last fetch. It sends no request.
+func (v *Verifier) IssuerStatus() IssuerStatus {
+	status := IssuerStatus{URL: v.settings.Issuer}
+	if age, fetched := v.KeysAge(); fetched {
+		status.Age = max(age, time.Second)
+	}
+	if set := v.issuer.current(time.Now()); set != nil {
+		status.Keys = len(set.keys)
+	}
+	if err := v.issuer.failure.Load(); err != nil && *err != nil {
+		status.Error = (*err).Error()
+	}
+	return status
+}
+
 // Verify returns what a token allows now. The error is ErrIssuerDown, or else says for the client what is wrong with "it", the
 // token; it may wrap ErrExpired or ErrNoPermission.
 func (v *Verifier) Verify(token string) (Grant, error) {
 	if len(token) > MaxTokenBytes {
-		return Grant{}, fmt.Errorf("it has more than %d bytes", MaxTokenBytes)
+		return Grant{}, errTooLong
 	}
 	now, hash := time.Now(), sha256.Sum256([]byte(token))
 	set := v.issuer.current(now)

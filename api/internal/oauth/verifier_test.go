@@ -134,6 +134,9 @@ func TestVerify_WhileTheIssuerIsDown(t *testing.T) {
 	want("down, with a known key", "ben", nil)
 	p.AddKey(jose.PS256)
 	want("down, with a new key", "ben", ErrIssuerDown)
+	if status := v.IssuerStatus(); status.Keys != 1 || status.Error == "" {
+		t.Errorf("got the status %+v", status)
+	}
 	p.Down.Store(false)
 	want("back, with that key", "ben", nil)
 }
@@ -201,7 +204,7 @@ func TestFetchKeySet_NamesWhatIsWrong(t *testing.T) {
 		case "/page":
 			_, _ = w.Write([]byte("<html>"))
 		case "/large":
-			_, _ = w.Write(make([]byte, maxKeySetBytes+1))
+			_, _ = w.Write(make([]byte, maxDocumentBytes+1))
 		case "/loop":
 			http.Redirect(w, r, "/loop", http.StatusFound)
 		case "/odd": // an unknown type, a shared secret, a key for encryption, a short RSA key, and a usable one

@@ -100,3 +100,25 @@ func TestOAuth_TheSDKsClientFindsTheIssuerSignsInAndCallsATool(t *testing.T) {
 		}
 	}
 }
+
+func TestOAuth_AToolBeyondTheScopeGetsAChallenge(t *testing.T) {
+	provider := oidctest.Start(t, nil)
+	public, _ := serveBehindProxy(t, provider.URL)
+	token := provider.Token(map[string]any{"org": StandaloneTenant, "scope": "nexus.read", "aud": public + "/mcp"})
+	for tool, status := range map[string]int{"read_cypher": 200, "write_cypher": 403, "no_such_tool": 200} {
+		for _, meta := range []string{`{}`, `{"progressToken":1}`} {
+			body := `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"` + tool + `","arguments":{"query":"RETURN 1"},"_meta":` + meta + `}}`
+			request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, public+"/mcp", strings.NewReader(body))
+			if err != nil {
+				t.Fatal(err)
+			}
+			request.Host = "nexus.example"
+			request.Header = http.Header{"Authorization": {"Bearer " + token}, "Content-Type": {"application/json"}, "Accept": {"application/json, text/event-stream"}}
+			response, err := http.DefaultClient.Do(request)
+			if err != nil || response.Body.Close() != nil || response.StatusCode != status ||
+				strings.Contains(response.Header.Get("WWW-Authenticate"), "insufficient_scope") != (status == 403) {
+				t.Errorf("%s with %s: got %v and error %v, want %d", tool, meta, response, err, status)
+			}
+		}
+	}
+}

@@ -112,6 +112,7 @@ var examples = map[string][]string{
 		"nexus key derive --name report --databases sales --allow cypher.read --key-file shop.key",
 	},
 	"nexus oauth":          {"nexus oauth metadata --config nexus.toml"},
+	"nexus oauth explain":  {"nexus oauth explain --config nexus.toml < token.txt"},
 	"nexus oauth metadata": {"nexus oauth metadata --config nexus.toml > oauth-protected-resource.json"},
 	"nexus key revoke":     {"nexus key revoke KEY_ID"},
 	"nexus key rotate":     {"nexus key rotate KEY_ID --grace-seconds 3600"},
