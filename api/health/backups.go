@@ -101,7 +101,7 @@ func checkBackups(e examination) Finding {
 	case !b.Known:
 		return Warning.Because("%s", state).Next("wait for the first one, which begins at once")
 	case b.PruneError != "":
-		return Warning.Because("old backups are not deleted: %s; %s", b.PruneError, state).Next("let the nodes list and delete in backup.target")
+		return Warning.Because("old backups are not deleted: %s; %s", b.PruneError, state).Next("let the nodes list and delete in backup.target, and keep backup.retention above the bucket's own")
 	}
 	return OK.Because("%s", state)
 }

@@ -35,6 +35,16 @@ func backupEndpoint(c *Config, text string) error {
 	return storage.CheckEndpoint(text)
 }
 
+func backupAddressing(c *Config, text string) error {
+	c.Backup.S3Addressing = text
+	return storage.Options{Addressing: text}.Check()
+}
+
+func backupEncryption(c *Config, text string) error {
+	c.Backup.S3Encryption = text
+	return storage.Options{Encryption: text}.Check()
+}
+
 // check refuses settings that would let an operator believe in backups, or in their place or encryption, by mistake.
 func (b Backup) check(where string) error {
 	switch {
@@ -42,6 +52,8 @@ func (b Backup) check(where string) error {
 		return &Error{where, "backup.schedule, backup.secret_file and backup.recipients require backup.target"}
 	case b.Target != "" && b.S3Endpoint != "" && !storage.IsURL(b.Target):
 		return &Error{where, "backup.s3_endpoint requires a backup.target of the form s3://BUCKET/PREFIX"}
+	case b.Target != "" && b.S3Addressing+b.S3Encryption != "" && !storage.IsURL(b.Target):
+		return &Error{where, "backup.s3_addressing and backup.s3_encryption require a backup.target of the form s3://BUCKET/PREFIX"}
 	}
 	return nil
 }

@@ -176,8 +176,9 @@ type Backup struct {
 	Archive    bool
 	SecretFile string
 	// Recipients are public keys of age, separated by spaces.
-	Recipients           string
-	S3Endpoint, S3Region string
+	Recipients                 string
+	S3Endpoint, S3Region       string
+	S3Addressing, S3Encryption string
 
 	ArchiveDir       string
 	ArchiveRetention time.Duration

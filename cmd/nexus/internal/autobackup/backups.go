@@ -157,7 +157,7 @@ func (s *scheduler) list(ctx context.Context) error {
 
 func (s *scheduler) claimedByOther(ctx context.Context) (bool, error) {
 	claim, err := s.log.Claim(ctx)
-	return claim.Node != s.config.Node.ID() && recent(claim.Time, claimLifetime), err
+	return claim.Node != "" && claim.Node != s.config.Node.ID() && recent(claim.Time, claimLifetime), err
 }
 
 // takeUnlessPreceded claims the backup and looks again, since another node may have claimed or finished it meanwhile.

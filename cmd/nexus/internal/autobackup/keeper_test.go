@@ -265,3 +265,29 @@ func TestParseSchedule(t *testing.T) {
 		}
 	}
 }
+
+func TestKeeper_WorksUnderARetentionPolicy(t *testing.T) {
+	often := func(c *Config) {
+		c.Schedule, c.Retention = func(last time.Time) time.Time { return last.Add(5 * time.Minute) }, time.Minute
+	}
+	inWorld(t, often, func(w *world) {
+		w.set(func() { w.protection = 18 * time.Minute })
+		w.write(12 * time.Minute)
+		w.wantLogAfter(w.wantBackups(3)[0], w.nodes...)
+		if status := w.nodes[0].keeper.Status(); !strings.Contains(status.PruneError, "retention policy") {
+			w.Errorf("a backup is kept for longer than backup.retention, and the status is %+v", status)
+		}
+		w.nodes[0].kill()
+		w.set(func() { w.nodes[1].leads = true })
+		w.write(20 * time.Minute)
+		w.wantLogAfter(w.wantBackups(4)[0], w.nodes[1:]...)
+		if old, err := w.log().RevisionsBefore(w.Context(), time.Now().Add(-25*time.Minute)); err != nil || len(slices.Concat(old...)) > 0 {
+			w.Errorf("not pruned: %v, %v", old, err)
+		}
+		w.each((*node).kill)
+		time.Sleep(72 * time.Hour)
+		if head, err := w.log().Head(w.Context()); err != nil || head.Index != w.nodes[1].Applied() {
+			w.Errorf("days later the head is %+v, %v", head, err)
+		}
+	})
+}

@@ -32,11 +32,15 @@ func (s *scheduler) prune(ctx context.Context) error {
 	cutoff := s.config.Node.SettledTime().Add(-s.config.Retention)
 	kept, expired := splitByRetention(catalog.Backups(listing), s.log.History, cutoff)
 	bases := possibleBases(listing)
-	for _, b := range expired {
-		if !bases[b.Name()] {
-			if err := s.config.Store.Delete(ctx, b.Name()); err != nil {
-				return err
-			}
+	for i, b := range expired {
+		if bases[b.Name()] {
+			continue
+		}
+		if err = s.config.Store.Delete(ctx, b.Name()); errors.Is(err, storage.ErrRetained) { // and so are the later ones
+			kept = append(kept, expired[i:]...)
+			break
+		} else if err != nil {
+			return err
 		}
 	}
 	for _, entry := range listing {
@@ -107,6 +111,18 @@ func (s *scheduler) pruneLog(ctx context.Context, h catalog.History, kept []cata
 	if ended {
 		names = append(names, log.Records()...)
 	}
+	revisions, err := log.RevisionsBefore(ctx, cutoff)
+	for _, old := range revisions {
+		if !ended && len(old) > 0 { // the last one may be the newest
+			old = old[:len(old)-1]
+		}
+		err = errors.Join(err, s.deleteAll(ctx, old))
+	}
+	return errors.Join(err, s.deleteAll(ctx, names))
+}
+
+// deleteAll deletes files until the bucket's retention policy protects one. The rest are left to a later prune.
+func (s *scheduler) deleteAll(ctx context.Context, names []string) error {
 	deleting, ctx := errgroup.WithContext(ctx)
 	deleting.SetLimit(deletesAtOnce)
 	for _, name := range names {
@@ -114,7 +130,10 @@ func (s *scheduler) pruneLog(ctx context.Context, h catalog.History, kept []cata
 			deleting.Go(func() error { return s.config.Store.Delete(ctx, name) })
 		}
 	}
-	return deleting.Wait()
+	if err := deleting.Wait(); !errors.Is(err, storage.ErrRetained) {
+		return err
+	}
+	return nil
 }
 
 // sweep removes what killed nodes have left unfinished. A backup that began before the newest one is not needed any more,

@@ -39,6 +39,8 @@ type world struct {
 	puts            int
 	oldest, applied uint64
 	founded         int64
+	protection      time.Duration // of the retention policy
+	written         map[string]time.Time
 }
 
 // node is a Node, and its way to the target.
@@ -59,7 +61,7 @@ func inWorld(t *testing.T, change func(*Config), test func(*world)) {
 		t.Fatal(err)
 	}
 	bubble.Test(t, func(t *testing.T) {
-		w := &world{T: t, files: map[string][]byte{}, oldest: 1, applied: 5, founded: 1}
+		w := &world{T: t, files: map[string][]byte{}, written: map[string]time.Time{}, oldest: 1, applied: 5, founded: 1}
 		w.identity, _ = age.GenerateX25519Identity()
 		w.config = Config{
 			Schedule: func(last time.Time) time.Time { return last.Add(time.Hour) }, Retention: 24 * time.Hour, Archive: true,
@@ -224,6 +226,18 @@ func (n *node) reach(ctx context.Context, do func()) error {
 	return nil
 }
 
+// change is reach for an operation that the retention policy may forbid.
+func (n *node) change(ctx context.Context, name string, do func()) (refused error) {
+	err := n.reach(ctx, func() {
+		if n.files[name] != nil && time.Since(n.written[name]) < n.protection {
+			refused = storage.ErrRetained
+		} else {
+			do()
+		}
+	})
+	return errors.Join(err, refused)
+}
+
 func (n *node) Path(name string) string { return "target/" + name }
 
 func (n *node) List(ctx context.Context, dir, after string) (list []storage.Entry, err error) {
@@ -252,11 +266,11 @@ func (n *node) Put(ctx context.Context, name string, write func(io.Writer) error
 	if err := write(&content); err != nil {
 		return err
 	}
-	return n.reach(ctx, func() { n.files[name], n.puts = content.Bytes(), n.puts+1 })
+	return n.change(ctx, name, func() { n.files[name], n.written[name], n.puts = content.Bytes(), time.Now(), n.puts+1 })
 }
 
 func (n *node) Delete(ctx context.Context, name string) error {
-	return n.reach(ctx, func() { delete(n.files, name) })
+	return n.change(ctx, name, func() { delete(n.files, name) })
 }
 
 func (n *node) Sweep(context.Context, string, func(string, time.Time) bool) error { return nil }

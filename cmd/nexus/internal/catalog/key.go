@@ -56,9 +56,9 @@ func (l Log) NewKey(ctx context.Context, recipients []age.Recipient) (Key, error
 func (l Log) Append(ctx context.Context, batch *backup.Batch, key Key) error {
 	file := Segment{batch.First, batch.Last, key.ID}.file()
 	if key.ID == "" {
-		return storage.WriteFile(ctx, l.Store, l.nameOf(file), batch.Bytes())
+		return unlessRetained(storage.WriteFile(ctx, l.Store, l.nameOf(file), batch.Bytes()))
 	}
-	return l.putEncrypted(ctx, file, batch.Bytes(), key.recipient)
+	return unlessRetained(l.putEncrypted(ctx, file, batch.Bytes(), key.recipient))
 }
 
 func (l Log) putEncrypted(ctx context.Context, file string, content []byte, recipients ...age.Recipient) error {

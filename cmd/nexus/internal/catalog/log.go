@@ -50,10 +50,10 @@ type Head struct {
 func (h Head) Continues(index uint64) bool { return h.From <= index+1 }
 
 // Head returns the head, zero if there is none.
-func (l Log) Head(ctx context.Context) (Head, error) { return readRecord[Head](ctx, l, headFile) }
+func (l Log) Head(ctx context.Context) (Head, error) { return readLatest[Head](ctx, l, headFile) }
 
 // SetHead replaces the head.
-func (l Log) SetHead(ctx context.Context, h Head) error { return l.writeRecord(ctx, headFile, h) }
+func (l Log) SetHead(ctx context.Context, h Head) error { return l.replace(ctx, headFile, h) }
 
 // Claim says that a node was taking a backup at a moment. It only saves duplicate work; it is not a lock.
 type Claim struct {
@@ -62,13 +62,19 @@ type Claim struct {
 }
 
 // Claim returns the claim, zero if there is none.
-func (l Log) Claim(ctx context.Context) (Claim, error) { return readRecord[Claim](ctx, l, claimFile) }
+func (l Log) Claim(ctx context.Context) (Claim, error) { return readLatest[Claim](ctx, l, claimFile) }
 
 // SetClaim replaces the claim.
-func (l Log) SetClaim(ctx context.Context, c Claim) error { return l.writeRecord(ctx, claimFile, c) }
+func (l Log) SetClaim(ctx context.Context, c Claim) error { return l.replace(ctx, claimFile, c) }
 
-// DropClaim removes the claim.
-func (l Log) DropClaim(ctx context.Context) error { return l.Store.Delete(ctx, l.nameOf(claimFile)) }
+// DropClaim removes the claim, or else replaces it by one without a node.
+func (l Log) DropClaim(ctx context.Context) error {
+	err := l.Store.Delete(ctx, l.nameOf(claimFile))
+	if errors.Is(err, storage.ErrRetained) {
+		return l.SetClaim(ctx, Claim{Time: time.Now()})
+	}
+	return err
+}
 
 // Owner tells apart clusters with one id: nodes that lose all their data but not their certificates found such a cluster.
 type Owner struct {

@@ -35,15 +35,17 @@ type saveOptions struct {
 func (o *saveOptions) addFlags(command *cobra.Command) {
 	command.Flags().StringVar(&o.secretFile, "secret-file", "", "encrypt with the passphrase or the age key in this file")
 	command.Flags().StringArrayVar(&o.recipients, "recipient", nil, "encrypt to this public age key")
+	command.Flags().StringVar(&o.s3.encryption, "s3-encryption", "", "server-side encryption: AES256, aws:kms or aws:kms=KEY (default: the bucket's)")
 	o.s3.addFlags(command)
 }
 
 // s3Options say where the buckets of s3:// URLs are.
-type s3Options struct{ endpoint, region string }
+type s3Options struct{ endpoint, region, addressing, encryption string }
 
 func (o *s3Options) addFlags(command *cobra.Command) {
 	command.Flags().StringVar(&o.endpoint, "s3-endpoint", "", "`URL` of the server for s3:// (default: $AWS_ENDPOINT_URL_S3, $AWS_ENDPOINT_URL, or AWS)")
 	command.Flags().StringVar(&o.region, "s3-region", "", "region of the bucket (default: $AWS_REGION, or the bucket is asked)")
+	command.Flags().StringVar(&o.addressing, "s3-addressing", "", "where requests name the bucket: auto (default), path or virtual")
 }
 
 func (p *program) backupCreateCommand() *cobra.Command {
@@ -113,6 +115,9 @@ func (p *program) readStopped(ctx context.Context, dir string, read func(io.Read
 }
 
 func openVault(secretFile string, recipients []string, s3 s3Options) (vault restore.Vault, err error) {
+	if err := (storage.Options{Addressing: s3.addressing, Encryption: s3.encryption}).Check(); err != nil {
+		return vault, usage("%s", err)
+	}
 	if err := storage.CheckEndpoint(s3.endpoint); err != nil {
 		return vault, usage("--s3-endpoint: %s", err)
 	}
@@ -126,7 +131,7 @@ func openVault(secretFile string, recipients []string, s3 s3Options) (vault rest
 	if err != nil {
 		return vault, usage("%s", err)
 	}
-	return vault.WithS3(s3.endpoint, s3.region), nil
+	return vault.WithS3(s3.endpoint, s3.region).WithS3Requests(s3.addressing, s3.encryption), nil
 }
 
 // save stores the backup that fetch brings.
@@ -140,6 +145,8 @@ func (p *program) save(ctx context.Context, o saveOptions, fetch func(read func(
 	switch {
 	case o.path == "-" && isTerminal(p.out):
 		return usage("a backup cannot be written to a terminal: redirect the output, or name a file")
+	case o.s3.addressing+o.s3.encryption != "" && !storage.IsURL(o.path):
+		return usage("--s3-addressing and --s3-encryption need a URL to write to, such as s3://BUCKET/PREFIX")
 	case o.s3.endpoint != "" && !storage.IsURL(o.path):
 		return usage("--s3-endpoint needs a URL to write to, such as s3://BUCKET/PREFIX")
 	case o.incremental && !restore.IsFolder(o.path):

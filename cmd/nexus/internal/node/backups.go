@@ -32,7 +32,8 @@ func keeperConfig(settings config.Backup) (c autobackup.Config, err error) {
 	if c.Schedule, err = autobackup.ParseSchedule(settings.Schedule); err != nil {
 		return c, fmt.Errorf("backup.schedule: %w", err)
 	}
-	if c.Store, err = storage.Open(settings.Target, storage.Options{Endpoint: settings.S3Endpoint, Region: settings.S3Region}); err != nil {
+	options := storage.Options{Endpoint: settings.S3Endpoint, Region: settings.S3Region, Addressing: settings.S3Addressing, Encryption: settings.S3Encryption}
+	if c.Store, err = storage.Open(settings.Target, options); err != nil {
 		return c, fmt.Errorf("backup.target: %w", err)
 	}
 	var secret tenancy.Secret

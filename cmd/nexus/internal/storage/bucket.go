@@ -29,7 +29,9 @@ var errNoAnswer = fmt.Errorf("no answer within %v", answerTimeout)
 type bucket struct {
 	core           *minio.Core
 	endpoint, name string
-	prefix         string // "" or with a final slash
+	prefix         string                 // "" or with a final slash
+	putOptions     minio.PutObjectOptions // for the request that begins an object
+	equalParts     bool                   // the server refuses an upload whose parts differ in size
 }
 
 func (b *bucket) Path(name string) string { return scheme + b.name + "/" + b.prefix + name }
@@ -200,7 +202,12 @@ func (b *bucket) explain(ctx context.Context, verb, name string, err error) erro
 
 func (b *bucket) explainResponse(what string, r minio.ErrorResponse) error {
 	said := fmt.Sprintf("%s answered %d %.60s", b.endpoint, r.StatusCode, r.Code)
+	if r.Message != "" {
+		said += fmt.Sprintf(" %.600q", r.Message) // AWS names the missing permission after two long ARNs
+	}
 	switch {
+	case r.Code == "RetentionPolicyNotMet" || r.Code == "ObjectLockedByBucketPolicy": // of Google Cloud Storage and of R2
+		return fmt.Errorf("%s: %s: %w", what, said, ErrRetained)
 	case r.Code == minio.NoSuchKey || r.Code == minio.NoSuchUpload:
 		return fmt.Errorf("%s: %w", what, fs.ErrNotExist)
 	case r.Code == minio.NoSuchBucket:
@@ -214,5 +221,5 @@ func (b *bucket) explainResponse(what string, r minio.ErrorResponse) error {
 	case r.StatusCode >= 500 && r.StatusCode != http.StatusNotImplemented || r.StatusCode == http.StatusTooManyRequests || r.Code == "RequestTimeout":
 		return unavailable{fmt.Errorf("%s: %s", what, said)}
 	}
-	return fmt.Errorf("%s: %s: %.200q", what, said, r.Message)
+	return fmt.Errorf("%s: %s", what, said)
 }

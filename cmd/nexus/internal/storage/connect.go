@@ -49,6 +49,14 @@ func openBucket(location string, options Options) (*bucket, error) {
 	if err != nil {
 		return nil, err
 	}
+	lookup, badAddressing := options.lookup()
+	encryption, badEncryption := options.serverSide()
+	if err := errors.Join(badAddressing, badEncryption); err != nil {
+		return nil, err
+	}
+	if lookup == minio.BucketLookupDNS && net.ParseIP(endpoint.Hostname()) != nil {
+		return nil, errors.New("virtual addressing needs an S3 endpoint with a host name")
+	}
 	secure := endpoint.Scheme == "https"
 	transport, err := newTransport(secure)
 	if err != nil {
@@ -57,11 +65,14 @@ func openBucket(location string, options Options) (*bucket, error) {
 	region := cmp.Or(options.Region, os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")) // without one, the library asks the bucket
 	core, err := minio.NewCore(endpoint.Host, &minio.Options{
 		Creds: credentials.New(&chain{region: region, transport: transport}), Secure: secure, Transport: transport, Region: region, MaxRetries: attempts,
+		BucketLookup: lookup,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("the S3 endpoint %s: %w", endpoint.Host, err)
 	}
 	b := &bucket{core: core, endpoint: endpoint.Scheme + "://" + endpoint.Host}
+	b.putOptions = minio.PutObjectOptions{ContentType: "application/octet-stream", DisableContentSha256: true, ServerSideEncryption: encryption}
+	b.equalParts = strings.HasSuffix(strings.ToLower(endpoint.Hostname()), ".r2.cloudflarestorage.com")
 	if b.name, b.prefix = splitURL(location); b.prefix != "" {
 		b.prefix += "/"
 	}

@@ -44,8 +44,8 @@ type Entry struct {
 	IsDir bool
 }
 
-// Options say where buckets are. Empty fields are taken from the AWS_* variables.
-type Options struct{ Endpoint, Region string }
+// ErrRetained means that a file exists, and that the bucket's retention policy forbids to replace or delete it yet.
+var ErrRetained = errors.New("the bucket's retention policy protects it")
 
 // Open returns the store at a path or an s3:// URL. It sends no request.
 func Open(location string, options Options) (Store, error) {

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"strings"
 	"time"
 
@@ -22,11 +23,22 @@ const (
 	partBytes      = 16 << 20
 	largePartBytes = 256 << 20
 	maxParts       = 10_000
+	// equalPartBytes is the size where it cannot change, which is enough for 625 GiB.
+	equalPartBytes = 64 << 20
 	// abortTimeout bounds the removal of a failed upload. It is short because its caller may be stopping.
 	abortTimeout = 2 * time.Second
 )
 
-var putOptions = minio.PutObjectOptions{ContentType: "application/octet-stream", DisableContentSha256: true}
+// partSize returns the size of the part that follows a number of others.
+func (b *bucket) partSize(sent int) int {
+	switch {
+	case b.equalParts:
+		return equalPartBytes
+	case sent >= maxParts/2:
+		return largePartBytes
+	}
+	return partBytes
+}
 
 // Put sends a small file in one request, and a larger one in parts.
 func (b *bucket) Put(ctx context.Context, name string, write func(io.Writer) error) error {
@@ -50,15 +62,13 @@ type upload struct {
 	name, key string
 	id        string // "" before the first part
 	parts     []minio.CompletePart
+	sums      []string // SHA-256 of each part, in hex
 	buffer    []byte
 }
 
 func (u *upload) Write(p []byte) (int, error) {
 	for rest := p; len(rest) > 0; {
-		size := partBytes
-		if len(u.parts) >= maxParts/2 {
-			size = largePartBytes
-		}
+		size := u.bucket.partSize(len(u.parts))
 		if len(u.buffer) == size {
 			if err := u.sendPart(); err != nil {
 				return len(p) - len(rest), err
@@ -85,12 +95,13 @@ func (u *upload) sendPart() (err error) {
 		return fmt.Errorf("write %s: it needs more than %d parts", b.Path(u.name), maxParts)
 	}
 	if u.id == "" {
-		if u.id, err = b.core.NewMultipartUpload(u.ctx, b.name, u.key, putOptions); err != nil {
+		if u.id, err = b.core.NewMultipartUpload(u.ctx, b.name, u.key, b.putOptions); err != nil {
 			return u.explain(err)
 		}
 	}
 	options := minio.PutObjectPartOptions{DisableContentSha256: true} // the sum is given instead of signing chunks
 	options.Md5Base64, options.Sha256Hex = u.checksums()
+	u.sums = append(u.sums, options.Sha256Hex)
 	return outlast(u.ctx, func() error {
 		number := len(u.parts) + 1
 		part, err := b.core.PutObjectPart(u.ctx, b.name, u.key, u.id, number, bytes.NewReader(u.buffer), int64(len(u.buffer)), options)
@@ -105,16 +116,51 @@ func (u *upload) finish() error {
 	b := u.bucket
 	if u.id == "" {
 		md5Base64, sha256Hex := u.checksums()
-		_, err := b.core.PutObject(u.ctx, b.name, u.key, bytes.NewReader(u.buffer), int64(len(u.buffer)), md5Base64, sha256Hex, putOptions)
-		return u.explain(err)
+		_, err := b.core.PutObject(u.ctx, b.name, u.key, bytes.NewReader(u.buffer), int64(len(u.buffer)), md5Base64, sha256Hex, b.putOptions)
+		u.sums = []string{sha256Hex}
+		return u.unlessStored(u.explain(err))
 	}
 	if err := u.sendPart(); err != nil {
 		return err
 	}
-	return outlast(u.ctx, func() error {
-		_, err := b.core.CompleteMultipartUpload(u.ctx, b.name, u.key, u.id, u.parts, putOptions)
+	return u.unlessStored(outlast(u.ctx, func() error {
+		_, err := b.core.CompleteMultipartUpload(u.ctx, b.name, u.key, u.id, u.parts, minio.PutObjectOptions{ContentType: b.putOptions.ContentType})
 		return u.explain(err)
-	})
+	}))
+}
+
+// unlessStored drops the error of the last request if the object is there nevertheless. When a response is lost the request is
+// repeated, and then finds its upload gone or its object protected.
+func (u *upload) unlessStored(failure error) error {
+	if !errors.Is(failure, fs.ErrNotExist) && !errors.Is(failure, ErrRetained) {
+		return failure
+	}
+	switch same, err := u.compare(); {
+	case unlessMissing(err) != nil:
+		return fmt.Errorf("write %s: it is unknown whether the file was stored: %w", u.bucket.Path(u.name), err)
+	case same:
+		return nil
+	case errors.Is(failure, fs.ErrNotExist):
+		return fmt.Errorf("write %s: the storage has dropped the upload before it was complete", u.bucket.Path(u.name))
+	}
+	return failure
+}
+
+// compare reads the object back. An older one may have the same size, and the meaning of an ETag depends on the server.
+func (u *upload) compare() (same bool, err error) {
+	in, err := u.bucket.Open(u.ctx, u.name)
+	if err != nil {
+		return false, err
+	}
+	defer in.Close()
+	for i, sent := range u.sums {
+		sum := sha256.New()
+		if _, err := io.Copy(sum, io.LimitReader(in, int64(u.bucket.partSize(i)))); err != nil || hex.EncodeToString(sum.Sum(nil)) != sent {
+			return false, err
+		}
+	}
+	surplus, err := io.Copy(io.Discard, io.LimitReader(in, 1))
+	return surplus == 0 && err == nil, err
 }
 
 func (b *bucket) Sweep(ctx context.Context, dir string, abandoned func(string, time.Time) bool) error {
