@@ -204,7 +204,7 @@ func (s *Service) openParts(c Config) (err error) {
 	}
 	s.health = health.New(health.Config{
 		Machine: c.Machine, Node: c.Node, Gate: s.gate, Digests: s.digests, Control: s.control, Audit: c.Audit, Host: c.Host, Logger: c.Logger,
-		Group: s.Group, Cells: s.cells.Admin.Overview,
+		Group: s.Group, Cells: s.cells.Admin.Overview, Tokens: s.tokens,
 	})
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,

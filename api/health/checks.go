@@ -39,6 +39,8 @@ var checks = []struct {
 	{name: "clocks", member: checkClock},
 	{name: "time", cluster: checkTime},
 	{name: "certificates", member: checkCertificates},
+	{name: "secrets", examined: checkSecrets},
+	{name: "issuer", examined: checkIssuer},
 	{name: "snapshots", examined: checkSnapshot},
 	{name: "archive", examined: checkArchiveDir},
 	{name: "backups", examined: checkTarget},

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
@@ -22,7 +23,7 @@ type world struct {
 
 // complaints returns all findings that are not ok after a change.
 func complaints(t *testing.T, change func(*world)) (text string) {
-	w := world{e: examination{Host: Host{MaxFiles: 65536}, Compared: true, Erasure: &types.NodeErasure{}}}
+	w := world{e: examination{Host: Host{MaxFiles: 65536}, Compared: true, AccessChecked: true, Erasure: &types.NodeErasure{}}}
 	w.Leader, w.level, w.hub.State, w.examined = "n1", 7, hivehub.StateFresh, map[string]examination{}
 	for _, id := range []string{"n1", "n2", "n3"} {
 		w.Members = append(w.Members, raft.Member{ID: id, Voter: true, State: raft.StateAlive, Level: 7, Version: "1", DiskFree: 500, DiskTotal: 1000})
@@ -81,6 +82,13 @@ func TestChecks_NameEachFault(t *testing.T) {
 		{"warning erasure n1: it is starting, or runs a release", func(w *world) { w.e.Erasure = nil }},
 		{"warning erasure n1: overdue since 2027-01-31T12:00:00Z: it waits for n2", func(w *world) {
 			w.e.Erasure = &types.NodeErasure{Deadline: &now, Overdue: true, WaitsFor: "n2"}
+		}},
+		{"failure secrets n1: changed", func(w *world) { w.e.SecretsError = "changed" }},
+		{"warning issuer n1: id has not answered yet", func(w *world) { w.e.Issuer.URL = "id" }},
+		{"failure issuer n1: no token is accepted: 404", func(w *world) { w.e.Issuer = oauth.IssuerStatus{URL: "id", Error: "404"} }},
+		{"id publishes no usable signing key", func(w *world) { w.e.Issuer = oauth.IssuerStatus{URL: "id", Age: time.Hour} }},
+		{"warning issuer n1: the signing keys are 1h0m0s old: 404", func(w *world) {
+			w.e.Issuer = oauth.IssuerStatus{URL: "id", Keys: 1, Age: time.Hour, Error: "404"}
 		}},
 		{"warning disks n1", func(w *world) { w.m.DiskFree = 100 }},
 		{"writes that add data are refused\nfailure disks n1", func(w *world) { w.m.Disk = reserve.Low }},

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/api/wire"
@@ -28,12 +29,17 @@ type Host struct {
 	BoundBytes uint64
 	// ClientCertificate is when the certificate that clients see expires, if it is not the node's own.
 	ClientCertificate time.Time
+	// SecretsError says why the node could not start again with the secrets that are in its files now.
+	SecretsError string
 }
 
 // examination is what only a node itself can tell.
 type examination struct {
 	Host
 	Stale, AuditFails bool
+
+	AccessChecked bool // false from a release that sets neither Issuer nor SecretsError
+	Issuer        oauth.IssuerStatus
 
 	SnapshotAge     time.Duration // 0: there is none
 	SnapshotError   string
@@ -98,6 +104,9 @@ func (m *Monitor) serveExamination(ctx context.Context, _ string, _ []byte) ([]b
 func (m *Monitor) examine(ctx context.Context) examined {
 	c := m.config
 	e := examination{Stale: c.Gate.Stale(), AuditFails: c.Audit != nil && c.Audit.Check() != nil, Backups: m.backupFacts(), Erasure: m.erasureStatus()}
+	if e.AccessChecked = true; c.Tokens != nil {
+		e.Issuer = c.Tokens.IssuerStatus()
+	}
 	if c.Host != nil {
 		e.Host = c.Host()
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/digest"
 	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
@@ -33,10 +34,11 @@ type Config struct {
 	Node    *raft.Node
 	Gate    *admission.Gate
 	Digests *digest.Keeper
-	Control *control.Plane // nil if no hub is configured
-	Group   *members.Group // nil if settings are not compared
-	Audit   *audit.Log     // nil if nothing is recorded
-	Host    func() Host    // nil if nothing is known of it
+	Control *control.Plane  // nil if no hub is configured
+	Group   *members.Group  // nil if settings are not compared
+	Audit   *audit.Log      // nil if nothing is recorded
+	Host    func() Host     // nil if nothing is known of it
+	Tokens  *oauth.Verifier // nil if OAuth is off
 	// Cells lists the cells; nil stands for a single cluster.
 	Cells  func(context.Context) cells.Overview
 	Logger *slog.Logger

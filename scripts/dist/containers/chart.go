@@ -34,6 +34,7 @@ func checkChart(h *host, crd string) {
 	step("helm lint, and values that are refused or accepted", checkValues)
 	step("helm install", func() { s.install(crd) })
 	first := s.secrets()
+	require(!strings.Contains(run("helm", "get", "manifest", s.name), "kind: Secret"), "a rollback would write the Secret")
 	step("all pods are deleted", s.restartAll)
 	step("all pods crash, and return at other addresses", s.crashAll)
 	step("scale to five", s.scaleUp)

@@ -31,7 +31,7 @@ var refusedValues = map[string]string{
 
 // acceptedValues turn on what the scenario leaves off. The API server must accept the result without a warning.
 var acceptedValues = []string{
-	"replicas=1,tls.enabled=false,antiAffinity=none,podDisruptionBudget.enabled=false",
+	"replicas=1,tls.enabled=false,antiAffinity=none,podDisruptionBudget.enabled=false,settings.oauth.issuer=https://id.example",
 	"antiAffinity=hard,tls.existingSecret=own,existingSecret=mine,service.type=LoadBalancer,service.httpPort=443," +
 		"persistence.storageClass=fast,image.pullSecrets={pull},serviceAccount.create=false,serviceAccount.name=own," +
 		"nodeSelector.disk=ssd,tolerations[0].operator=Exists,priorityClassName=high,podLabels.team=graph,podAnnotations.a=b",

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -109,7 +110,8 @@ func (p *program) printSurvivors(survivors []*restore.Survivor, best *restore.Su
 	return err
 }
 
-// checkAlone refuses a recovery beside a member that runs: it may know more, or go on as a second cluster.
+// checkAlone refuses a recovery beside a member that runs: it may know more, or go on as a second cluster. It also refuses
+// another cluster's secrets, with which no member would answer and the recovered node would not start.
 func checkAlone(ctx context.Context, c *config.Config, s *restore.Survivor) error {
 	identity, err := peer.LoadIdentity(c.Peer.CertFile, c.Peer.KeyFile, c.Peer.CAFile)
 	if c.Cluster.SecretsDir != "" { // the node's certificate may have ended with its container
@@ -117,6 +119,11 @@ func checkAlone(ctx context.Context, c *config.Config, s *restore.Survivor) erro
 	}
 	if err != nil {
 		return err
+	}
+	if identity.ClusterID != s.ClusterID {
+		return &client.Problem{Code: refusal.Conflict,
+			Detail: fmt.Sprintf("%s is of cluster %s, but %s belongs to cluster %s; nothing was changed", cmp.Or(c.Cluster.SecretsDir, c.Peer.CertFile), identity.ClusterID, s.Dir, s.ClusterID),
+			Hint:   "put the cluster's own secrets back; if they are lost: nexus backup create --data DIR, and restore it with new ones"}
 	}
 	for _, member := range s.Log.Members {
 		if raft.Answers(ctx, identity, member) {

@@ -53,8 +53,8 @@ func (n *Node) slowLog(c *config.Config) *running.SlowLog {
 
 func slowThreshold(c *config.Config) time.Duration { return cmp.Or(c.Log.SlowQuery, running.Never) }
 
-// hostOf returns a function that measures the system's limits. What cannot be read stays zero.
-func hostOf(c *config.Config, budget uint64) func() health.Host {
+// hostOf returns a function that measures the system's limits and checks the secrets. What cannot be read stays zero.
+func hostOf(c *config.Config, files nodeFiles, budget uint64) func() health.Host {
 	return func() health.Host {
 		host := health.Host{MemoryBytes: uint64(machineMemory()), BudgetBytes: budget, BoundBytes: processBound(budget)}
 		var limit unix.Rlimit
@@ -68,6 +68,9 @@ func hostOf(c *config.Config, budget uint64) func() health.Host {
 			if pair, err := tls.LoadX509KeyPair(c.HTTP.TLSCertFile, c.HTTP.TLSKeyFile); err == nil {
 				host.ClientCertificate = pair.Leaf.NotAfter
 			}
+		}
+		if err := files.checkSecrets(c); err != nil {
+			host.SecretsError = err.Error()
 		}
 		return host
 	}

@@ -47,6 +47,7 @@ func (n *Node) manage(ctx context.Context, c *config.Config) {
 	ctx, cancel := context.WithTimeout(ctx, manageTimeout)
 	defer cancel()
 	s := n.self
+	s.report("cluster.secrets_dir is refused: put the cluster's own secrets back before a restart", s.files.checkSecrets(c))
 	s.report("changed certificates are not in use yet", n.followCertificates(c))
 	if !n.service.Ready().Leader {
 		return
@@ -89,6 +90,9 @@ func (n *Node) addSecretsKeys(ctx context.Context, c *config.Config) error {
 	for _, key := range keys {
 		if _, known := n.machine.Registry().Key(key.ID); known {
 			continue
+		}
+		if err := n.self.files.checkSecrets(c); err != nil { // another cluster's operator gets no access
+			return err
 		}
 		key.CreatedAtMs = time.Now().UnixMilli()
 		if err := n.service.AddOfflineKey(ctx, *key); err != nil {

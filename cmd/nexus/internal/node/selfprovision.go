@@ -26,6 +26,7 @@ type selfManaged struct {
 	config *config.Config
 	logger *slog.Logger
 	nodeID string
+	files  nodeFiles           // as read at the start
 	set    *statefulset.Client // nil without cluster.statefulset
 
 	stop    context.CancelFunc // nil until the node is open
@@ -66,6 +67,7 @@ func (n *Node) provisionSelf(c *config.Config) (files nodeFiles, err error) {
 	n.self = s
 	files, err = readFiles(c)
 	files.operator = keys[0]
+	s.files = files
 	return files, err
 }
 
