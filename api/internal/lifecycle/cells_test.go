@@ -4,7 +4,6 @@ import (
 	"context"
 	"net"
 	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/api"
@@ -55,8 +54,8 @@ func TestHubUser_HasOneGraphAtEveryCell(t *testing.T) {
 		for _, n := range []*node{home, east} {
 			proven := n.withHeaders(true, hivehub.HeaderUserID, hubUser, hivehub.HeaderGatewaySecret, gatewaySecret)
 			claimed := n.withHeaders(true, hivehub.HeaderUserID, hubUser, "X-Nexus-Cell-Gateway", "1")
-			if err := try(t, frontends[3], n.atLoopback(), hubKey, read); err == nil || !strings.Contains(err.Error(), "invalid Host") {
-				t.Errorf("MCP at %s with a name that was rebound to its loopback address: got %v", n.Name, err)
+			if err := try(t, frontends[3], n.atLoopback(), hubKey, read); err != nil {
+				t.Errorf("MCP at %s with a key and a public name at its loopback address, as behind a proxy: got %v", n.Name, err)
 			}
 			for i, f := range frontends {
 				if written++; try(t, f, n, hubKey, write) != nil {
