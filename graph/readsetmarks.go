@@ -13,11 +13,21 @@ type idReads struct {
 	few    [3]uint64
 	listed int
 	set    idSet
+	last   *bitPage // of the id that was last added to set; a scan adds its neighbours next
 }
 
 // mark adds an id and returns how many bytes that took.
 func (s *idReads) mark(id uint64) int {
-	if s.set.has(id) || slices.Contains(s.few[:s.listed], id) {
+	if slices.Contains(s.few[:s.listed], id) {
+		return 0
+	}
+	if p := s.last; p != nil && id-p.first < setSize && p.dense() {
+		word := &p.words[(id-p.first)>>6]
+		s.set.count += ^*word >> (id & 63) & 1
+		*word |= 1 << (id & 63)
+		return 0
+	}
+	if s.set.has(id) {
 		return 0
 	}
 	if s.listed < len(s.few) {
@@ -27,6 +37,7 @@ func (s *idReads) mark(id uint64) int {
 	}
 	before := s.set.pages.bytes
 	s.set.add(id, readToken)
+	s.last = s.set.pages.page(id >> setBits)
 	return int(s.set.pages.bytes - before)
 }
 

@@ -28,12 +28,12 @@ func (o *soughtScan) push(r *run) error {
 		return nil
 	}
 	g := r.graph().Look(label, key, span)
-	cursor := g.NodesWithLabel(label)
+	cursor, nodes := g.NodesWithLabel(label), graph.NewNodeReader(g) // a version is not written while it is scanned
 	for id, ok := cursor.Next(); ok; id, ok = cursor.Next() {
 		if err := r.visit(); err != nil {
 			return err
 		}
-		if !span.Has(g.NodeProperty(id, key)) {
+		if !span.Has(nodes.Property(id, key)) {
 			continue
 		}
 		r.row[o.slot] = value.Node(id)
