@@ -2,23 +2,29 @@ package value
 
 import "math/big"
 
-// Component returns a component of a temporal value, duration or point: d.year, t.offset, p.x. It returns false if the
-// kind has no such component.
+// Component returns a component of a temporal value, duration or point: d.year, t.offset, p.x. The name may be in any
+// case. It returns false if the kind has no such component.
 func Component(v Value, name string) (Value, bool) {
-	switch {
-	case v.kind == KindDuration:
-		return durationComponent(v.Duration(), name)
-	case v.kind == KindPoint:
-		return pointComponent(v.Point(), name)
-	case isTemporal(v.kind):
-		return TemporalComponent(v, name)
+	if c, ok := exactComponent(v, name); ok {
+		return c, true
 	}
-	return Null, false
+	return exactComponent(v, componentName(name))
 }
 
 // TemporalComponent is Component for dates and times.
 func TemporalComponent(v Value, name string) (Value, bool) {
+	if !isTemporal(v.kind) {
+		return Null, false
+	}
+	return Component(v, name)
+}
+
+func exactComponent(v Value, name string) (Value, bool) {
 	switch v.kind {
+	case KindDuration:
+		return durationComponent(v.Duration(), name)
+	case KindPoint:
+		return pointComponent(v.Point(), name)
 	case KindDate:
 		return dateComponent(v.Date().EpochDays, name)
 	case KindLocalTime:

@@ -53,7 +53,7 @@ func DurationFromMap(m *Map) (Value, error) {
 	e := newExactDuration()
 	for i := range m.Len() {
 		key, v := m.At(i)
-		unit := unitNamed(key)
+		unit := unitNamed(componentName(key))
 		if unit < 0 {
 			return Null, temporalFault("a duration has no component %q", clip(key))
 		}

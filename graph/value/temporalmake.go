@@ -111,7 +111,7 @@ func readComponents(k Kind, m *Map) (components, error) {
 	c := components{base: parts{offset: noPreference}}
 	for i := range m.Len() {
 		key, v := m.At(i)
-		if err := c.read(k, key, v); err != nil {
+		if err := c.read(k, componentName(key), v); err != nil {
 			return c, err
 		}
 	}

@@ -1,6 +1,7 @@
 package fn
 
 import (
+	"cmp"
 	"math"
 	"strings"
 
@@ -28,7 +29,7 @@ func invalidPoint(format string, args ...any) error {
 // makePoint creates a point from {x, y[, z]} or {longitude, latitude[, height]}, with an optional crs or srid. If a
 // coordinate or the system is null, so is the point. Other keys are ignored.
 func makePoint(c *Context, args []value.Value) (value.Value, error) {
-	m, err := PropertiesOf(c, args[0])
+	m, err := pointComponents(c, args[0])
 	if err != nil {
 		return value.Null, err
 	}
@@ -66,6 +67,33 @@ func makePoint(c *Context, args []value.Value) (value.Value, error) {
 		p.X = math.Remainder(p.X, 360)
 	}
 	return value.PointOf(p), nil
+}
+
+var pointKeys = [...]string{"x", "y", "z", "longitude", "latitude", "height", "crs", "srid"}
+
+// pointComponents returns a map with the components of a point in lower case. Of two spellings, that in lower case counts.
+func pointComponents(c *Context, v value.Value) (*value.Map, error) {
+	m, err := PropertiesOf(c, v)
+	var spelled [len(pointKeys)]string
+	for i := 0; err == nil && i < m.Len(); i++ {
+		key, _ := m.At(i)
+		for k, name := range pointKeys {
+			if len(key) == len(name) && key != name && strings.EqualFold(key, name) && !has(m, name) {
+				spelled[k] = key
+			}
+		}
+		err = c.Poll(i)
+	}
+	if err != nil || spelled == [len(pointKeys)]string{} {
+		return m, err
+	}
+	var b value.MapBuilder
+	for k, name := range pointKeys {
+		if component, ok := m.Lookup(cmp.Or(spelled[k], name)); ok {
+			b.Set(name, component)
+		}
+	}
+	return b.Map(), nil
 }
 
 func has(m *value.Map, key string) bool {

@@ -1,6 +1,10 @@
 package fn
 
-import "github.com/hivellm/nexus/graph/value"
+import (
+	"strings"
+
+	"github.com/hivellm/nexus/graph/value"
+)
 
 // temporalKind is a temporal type and the name of its functions.
 type temporalKind struct {
@@ -64,12 +68,12 @@ func zoneName(args []value.Value) (string, error) {
 	case args[0].Kind() == value.KindString:
 		return args[0].Str(), nil
 	}
-	m := args[0].Map()
-	zone, ok := m.Lookup("timezone")
-	if !ok || m.Len() != 1 || zone.Kind() != value.KindString {
-		return "", fault(ArgumentError, InvalidArgumentValue, "expected the name of a time zone, or {timezone: name}")
+	if m := args[0].Map(); m.Len() == 1 {
+		if key, zone := m.At(0); strings.EqualFold(key, "timezone") && zone.Kind() == value.KindString {
+			return zone.Str(), nil
+		}
 	}
-	return zone.Str(), nil
+	return "", fault(ArgumentError, InvalidArgumentValue, "expected the name of a time zone, or {timezone: name}")
 }
 
 // temporal converts an error of a temporal value into an *Error.
