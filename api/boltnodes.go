@@ -2,22 +2,14 @@ package api
 
 import (
 	"context"
+
+	"github.com/hivellm/nexus/api/internal/routing"
 )
 
 // BoltAddresses returns the addresses at which clients reach the live nodes over Bolt, and that of the leader by itself. Both
 // may be empty.
 func (s *Service) BoltAddresses(ctx context.Context) (all, leader []string) {
-	leads, known := s.node.Leader()
-	for _, node := range s.node.Live(ctx) {
-		if node.Bolt == "" || s.machine.DrainingMember(node.ID) {
-			continue
-		}
-		all = append(all, node.Bolt)
-		if known && node.ID == leads.ID {
-			leader = []string{node.Bolt}
-		}
-	}
-	return all, leader
+	return routing.BoltAddresses(ctx, s.node, s.machine)
 }
 
 // CheckSearch returns an error unless all nodes know vectors as values, and so the versions of Bolt that have them.

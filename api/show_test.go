@@ -19,6 +19,8 @@ var aboutTheServer = []struct{ command, own string }{
 	{"SHOW TRANSACTIONS WHERE database = 'neo4j'", "secret of NAME"},
 	{"SHOW SETTINGS YIELD *", "dbms.security.auth_enabled"},
 	{"SHOW CURRENT USER YIELD *", "NAME"},
+	{"SHOW USER PRIVILEGES", `"write","graph","db-NAME"`},
+	{"CALL dbms.info()", `"system"`},
 	{"SHOW PROCEDURES YIELD *", "db.labels"},
 	{"SHOW FUNCTIONS YIELD *", "toLower"},
 	{"CALL dbms.showCurrentUser()", "NAME"},

@@ -33,9 +33,10 @@ const (
 	generic
 	performance
 	unrecognized
+	deprecation
 )
 
-var categoryNames = map[categories]string{generic: "GENERIC", performance: "PERFORMANCE", unrecognized: "UNRECOGNIZED"}
+var categoryNames = map[categories]string{generic: "GENERIC", performance: "PERFORMANCE", unrecognized: "UNRECOGNIZED", deprecation: "DEPRECATION"}
 
 // hide reports whether these disabled categories include one. GENERIC also covers PERFORMANCE, for the clients of releases
 // that had no other category.

@@ -29,6 +29,7 @@ func TestPermissions_AreThoseOfTheKey(t *testing.T) {
 		{tenancy.FunctionCypherWrite, "CALL { CREATE (n) DELETE n }"},
 		{tenancy.FunctionSchemaRead, "SHOW INDEXES"},
 		{tenancy.FunctionSchemaWrite, "DROP INDEX none IF EXISTS"},
+		{tenancy.FunctionSchemaWrite, "EXPLAIN CALL db.index.vector.createNodeIndex('v', 'N', 'v', 2, 'cosine')"},
 		{tenancy.FunctionDatabaseWrite, "DROP DATABASE none IF EXISTS"},
 	}
 	for _, granted := range []tenancy.Function{

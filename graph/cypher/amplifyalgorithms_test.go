@@ -32,7 +32,7 @@ func project(t *testing.T, g *graph.Graph, text string) {
 
 // isAlgorithm reports whether a procedure is one that only takes options which the general test would not guess.
 func isAlgorithm(name string) bool {
-	return strings.HasPrefix(name, "gds.") && !strings.HasPrefix(name, "gds.graph.") && !cypher.Builtins[name].Server
+	return strings.HasPrefix(name, "gds.") && !strings.Contains(name, ".graph.") && !cypher.Builtins[name].Server
 }
 
 // Every algorithm runs in every mode on graphs with many nodes or many edges, and on a small one with each option that could amplify
@@ -44,19 +44,32 @@ func TestAmplifyingAlgorithms_AreCharged(t *testing.T) {
 	project(t, g, "UNWIND range(0, 1000000) AS i RETURN gds.graph.project('edges', i % 1000, i / 1000"+rest)
 	project(t, g, "UNWIND range(0, 1000000) AS i RETURN gds.graph.project('nodes', CASE i % 2 WHEN 0 THEN 0 ELSE i - 1 END, i"+rest)
 	project(t, g, "UNWIND range(0, 9999) AS i RETURN gds.graph.project('small', i % 100, i / 100"+rest)
+	for _, text := range []string{
+		"CALL gds.graph.filter('part', 'nodes', 'n:A OR n.x = 1', '*')",
+		"CALL gds.graph.filter('part', 'edges', '*', 'r:R" + strings.Repeat(" AND r.w > 0", 100) + "')",
+		"CALL gds.graph.project.cypher('part', 'UNWIND range(0, 999999) AS id RETURN id, range(0, id % 100) AS x', 'RETURN 0 AS source, 0 AS target')",
+		"CALL gds.graph.project.cypher('part', 'RETURN 0 AS id', 'UNWIND range(0, 9999999) AS w RETURN 0 AS source, 0 AS target, w')",
+	} {
+		if fault, err := overrun(g, mustPrepare(t, text), nil); fault != "" || err != nil && !errors.As(err, new(*cypher.LimitError)) {
+			t.Errorf("%.100s %s (%v)", text, fault, err)
+		}
+	}
 	one, huge, x := value.Int(1), value.Int(math.MaxInt32), value.String("x")
 	required := map[string]value.Value{
 		"sourceNode": value.Int(0), "targetNode": value.Int(98), "latitudeProperty": x, "longitudeProperty": x, "embeddingDimension": one,
-		"mutateProperty": value.String("y"), "mutateRelationshipType": x, "writeProperty": x, "writeRelationshipType": x,
+		"nodeProperties": x, "mutateProperty": value.String("y"), "mutateRelationshipType": x, "writeProperty": x, "writeRelationshipType": x,
 	}
 	amplifying := []map[string]value.Value{
 		{}, {"relationshipTypes": value.String("R")}, {"relationshipTypes": value.String("R"), "relationshipWeightProperty": value.String("w")},
 		{"nodeLabels": value.String("A")}, {"relationshipTypes": value.String("R"), "seedProperty": x},
 		{"maxIterations": huge, "tolerance": value.Int(0)}, {"maxLevels": huge, "includeIntermediateCommunities": value.Bool(true)}, {"k": huge},
 		{"topK": huge, "similarityCutoff": value.Int(0)}, {"bottomK": huge, "bottomN": huge}, {"embeddingDimension": value.Int(1 << 16)},
+		{"randomJoins": huge, "sampleRate": one, "topK": value.Int(100), "initialSampler": value.String("randomWalk")},
 		{"iterationWeights": value.List(slices.Repeat([]value.Value{one}, 1024))}, {"sourceNodes": value.List(slices.Repeat([]value.Value{one}, 1<<20))},
 	}
-	algorithms := slices.DeleteFunc(slices.Sorted(maps.Keys(cypher.Builtins)), func(name string) bool { return !isAlgorithm(name) })
+	algorithms := slices.DeleteFunc(slices.Sorted(maps.Keys(cypher.Builtins)), func(name string) bool {
+		return !isAlgorithm(name) || cypher.Builtins[name].DeprecatedBy != "" // the same code under another name
+	})
 	for sample := range slices.Chunk(algorithms, stride) {
 		name := sample[0]
 		q, ran := mustPrepare(t, fmt.Sprintf("CALL %s($graph, $options)", name)), 0

@@ -10,7 +10,7 @@ import (
 )
 
 // builtins holds the procedures that are available unless the caller provides others.
-var builtins = fn.NewProcedures(slices.Concat(apoc.Procedures(), gds.Procedures(), nameProcedures(), indexProcedures(), searchProcedures(), embeddingProcedures(), schemaProcedures(), serverProcedures())...)
+var builtins = fn.NewProcedures(slices.Concat(apoc.Procedures(), gds.Procedures(), nameProcedures(), indexProcedures(), searchProcedures(), embeddingProcedures(), schemaProcedures(), serverProcedures(), clusterProcedures())...)
 
 // nameProcedures list the names in the database.
 func nameProcedures() []*fn.Procedure {

@@ -16,10 +16,18 @@ const (
 	lookAtIndexes = 200 * time.Millisecond
 )
 
-// indexProcedures wait for indexes that are being built.
+// indexProcedures create indexes, and wait for those that are being built.
 func indexProcedures() []*fn.Procedure {
 	seconds := fn.Param{Name: "timeOutSeconds", Types: fn.Integer}
 	return []*fn.Procedure{
+		{
+			Name: "db.index.vector.createNodeIndex", Description: "no rows; does what `CREATE VECTOR INDEX` does", Writes: true, Defines: true,
+			Params: []fn.Param{
+				{Name: "indexName", Types: fn.Text}, {Name: "label", Types: fn.Text}, {Name: "propertyKey", Types: fn.Text},
+				{Name: "vectorDimension", Types: fn.Integer}, {Name: "vectorSimilarityFunction", Types: fn.Text},
+			},
+			Call: createVectorIndex, DeprecatedBy: "CREATE VECTOR INDEX",
+		},
 		{
 			Name: "db.awaitIndexes", Description: "no rows, once this node has built all indexes",
 			Params: []fn.Param{seconds}, Optional: 1,
@@ -51,6 +59,16 @@ func indexProcedures() []*fn.Procedure {
 			Call: func(*fn.Context, []value.Value, func([]value.Value) error) error { return nil },
 		},
 	}
+}
+
+func createVectorIndex(c *fn.Context, args []value.Value, _ func([]value.Value) error) error {
+	if slices.ContainsFunc(args, func(v value.Value) bool { return v.IsNull() || v.Kind() == value.KindString && v.Str() == "" }) {
+		return invalid("no argument of db.index.vector.createNodeIndex can be null or empty")
+	}
+	return c.Schema.CreateIndex(graph.IndexDefinition{
+		Name: args[0].Str(), Kind: graph.VectorIndex, Entity: graph.NodeEntity, LabelsOrTypes: []string{args[1].Str()}, Properties: []string{args[2].Str()},
+		Settings: value.NewMap([]string{"vector.dimensions", "vector.similarity_function"}, slices.Clone(args[3:])),
+	})
 }
 
 // indexNamed returns the test for the index with a name, which must exist.

@@ -154,7 +154,7 @@ func queryTexts(entity graph.EntityKind) func(*fn.Context, []value.Value, func([
 		if args[1].IsNull() {
 			return invalid("the query of a full-text search cannot be null")
 		}
-		w, err := textOptions(args[2])
+		w, err := textOptions(c, args[2])
 		if err != nil {
 			return err
 		}
@@ -169,12 +169,16 @@ func queryTexts(entity graph.EntityKind) func(*fn.Context, []value.Value, func([
 }
 
 // textOptions reads the options of a full-text search. Null is none.
-func textOptions(options value.Value) (w graph.Words, err error) {
+func textOptions(c *fn.Context, options value.Value) (w graph.Words, err error) {
 	if options.IsNull() {
 		return w, nil
 	}
 	for i := range options.Map().Len() {
-		switch name, v := options.Map().At(i); {
+		name, v := options.Map().At(i)
+		if v, err = c.Convert(v, fn.Integer); err != nil {
+			return w, err
+		}
+		switch {
 		case v.IsNull():
 		case name == "analyzer" && v.Kind() == value.KindString:
 			w.Analyzer = v.Str()

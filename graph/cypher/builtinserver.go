@@ -15,6 +15,8 @@ const (
 	neo4jEdition = "enterprise"
 )
 
+const creationLayout = "2006-01-02T15:04:05.000Z07:00"
+
 // serverProcedures tell about the server and the user.
 func serverProcedures() []*fn.Procedure {
 	setting := []string{
@@ -64,7 +66,7 @@ func databaseInfo(c *fn.Context) []value.Value {
 	}
 	for _, d := range c.Server.Databases() {
 		if d.Current {
-			return []value.Value{value.String(d.ID), value.String(d.Name), value.String(d.Created.UTC().Format("2006-01-02T15:04:05.000Z07:00"))}
+			return []value.Value{value.String(d.ID), value.String(d.Name), value.String(d.Created.UTC().Format(creationLayout))}
 		}
 	}
 	return nil

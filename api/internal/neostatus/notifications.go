@@ -14,6 +14,7 @@ var notificationKinds = map[string]NotificationKind{
 	cypher.NotificationUnknownLabel:       {"UNRECOGNIZED", "01N50", "warn: label does not exist. "},
 	cypher.NotificationUnknownType:        {"UNRECOGNIZED", "01N51", "warn: relationship type does not exist. "},
 	cypher.NotificationUnknownPropertyKey: {"UNRECOGNIZED", "01N52", "warn: property key does not exist. "},
+	"FEATURE_DEPRECATION_WARNING":         {"DEPRECATION", "01N01", "warn: feature deprecated with replacement. "},
 	"CARTESIAN_PRODUCT":                   {"PERFORMANCE", "03N90", "info: cartesian product. "},
 }
 

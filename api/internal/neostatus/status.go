@@ -41,7 +41,7 @@ const (
 var statuses = map[subject]status{
 	condition(ast.ConditionUndefinedVariable): {"", "Variable `{0}` not defined"},
 	condition(ast.ConditionUnknownFunction):   {"", "Unknown function '{0}'"},
-	condition(ast.ConditionUnknownProcedure):  {codeNoCall, "There is no procedure with the name `{0}` registered for this database instance."},
+	condition(ast.ConditionUnknownProcedure):  {codeNoCall, "There is no procedure with the name `{0}` registered for this database instance. {message}"},
 	condition(ast.ConditionMissingParameter):  {"", "Expected parameter(s): {0}"},
 	condition(ast.ConditionCallFailed):        {codeCallFailed, "Failed to invoke {0} `{1}`: Caused by: {message}"},
 	condition(ast.ConditionValidationFailed):  {codeCallFailed, "Failed to invoke {0} `{1}`: Caused by: java.lang.RuntimeException: {message}"},

@@ -116,14 +116,12 @@ func eachEntity(kind value.Kind) func(c *fn.Context, args []value.Value, yield f
 
 // entity returns a node or relationship given by itself, its id or its element id.
 func entity(c *fn.Context, kind value.Kind, v value.Value) (value.Value, error) {
-	id, known := int64(0), v.Kind() == value.KindInt
+	id, known := v.Whole()
 	switch {
 	case v.Kind() == kind:
 		return v, nil
 	case c.Queries == nil: // it must not find nodes where a query could not
 		return value.Null, noQueries()
-	case known:
-		id = v.Int()
 	case v.Kind() == value.KindString:
 		prefix := map[value.Kind]string{value.KindNode: "n:", value.KindRelationship: "r:"}[kind]
 		digits, found := strings.CutPrefix(v.Str(), prefix)

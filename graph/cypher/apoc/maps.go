@@ -104,6 +104,10 @@ func mergeMapList(c *fn.Context, args []value.Value) (value.Value, error) {
 		if m.IsNull() {
 			continue
 		}
+		m, err := c.Convert(m, fn.Map)
+		if err != nil {
+			return value.Null, err
+		}
 		if m.Kind() != value.KindMap {
 			return value.Null, invalid("expected a list of maps, found %s", m.Kind())
 		}

@@ -22,6 +22,9 @@ func metaProcedures() []*fn.Procedure {
 			Name: "apoc.meta.graph", Description: "a node for each label, with its `name` and `count`, and the relationships between them, with `type`, `count`, `out` and `in`", Params: config, Optional: 1,
 			Columns: []string{"nodes", "relationships"}, Apart: true, Call: metaGraph,
 		}, {
+			Name: "apoc.meta.graphSample", Description: "the same; APOC's may also have relationships that do not exist", Params: config, Optional: 1,
+			Columns: []string{"nodes", "relationships"}, Apart: true, Call: metaGraph,
+		}, {
 			Name: "apoc.meta.subGraph", Description: "the same for some `labels` and `rels`", Params: config,
 			Columns: []string{"nodes", "relationships"}, Apart: true, Call: metaGraph,
 		}, {

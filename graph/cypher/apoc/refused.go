@@ -26,7 +26,6 @@ var refused = []struct{ prefix, instead string }{
 	{"apoc.cypher.runtimeboxed", "give the query a timeout"},
 	{"apoc.example.", "create the data with a query"},
 	{"apoc.meta.graph.of", "use apoc.meta.subGraph"},
-	{"apoc.meta.graphsample", "use apoc.meta.graph"},
 	{"apoc.nodes.collapse", "return maps: there are no virtual nodes and relationships"},
 	{"apoc.nodes.group", "return maps: there are no virtual nodes and relationships"},
 	{"apoc.periodic.cancel", "there are no background jobs"},

@@ -11,12 +11,15 @@ import (
 func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 	name := c.FullName()
 	p, ok := b.procedures[name]
-	if instead, refused := insteadOf(name); !ok && refused {
-		return nil, b.unsupported(c, name, instead)
-	}
 	if !ok {
 		err := b.fail(c, ast.ProcedureError, "ProcedureNotFound", "unknown procedure %s", name)
+		if instead, refused := insteadOf(name); refused {
+			err = b.unsupported(c, name, instead)
+		}
 		return nil, ast.WithCondition(err, ast.NewCondition(ast.ConditionUnknownProcedure, name))
+	}
+	if p.DeprecatedBy != "" {
+		b.query.Warnings.Add(Warning{"FEATURE_DEPRECATION_WARNING", "The procedure is deprecated", name + " is deprecated. It is replaced by " + p.DeprecatedBy})
 	}
 	args, err := b.arguments(c, p, s)
 	switch {
@@ -112,15 +115,20 @@ func (b *binder) arguments(c *ast.Call, p *fn.Procedure, s *scope) (Arguments, e
 		if err != nil {
 			return args, err
 		}
-		allowed := p.Params[i].Types
-		if allowed.Has(value.KindFloat) {
-			allowed |= fn.Integer
-		}
-		if err := b.requireType(arg, t, allowed, "the argument "+p.Params[i].Name); err != nil {
+		if err := b.requireArgument(arg, t, p.Params[i].Types, "the argument "+p.Params[i].Name); err != nil {
 			return args, err
 		}
 	}
 	return args, nil
+}
+
+// requireArgument is requireType for an argument, which fn.Context.Convert may convert. As in Neo4j, a float is no integer and a path
+// no list if the query itself shows their types.
+func (b *binder) requireArgument(e ast.Expr, t Type, want fn.Types, what string) error {
+	if want.Has(value.KindFloat) && t.can(fn.Integer) || want.Has(value.KindMap) && t.can(fn.Entity) {
+		return nil
+	}
+	return b.requireType(e, t, want, what)
 }
 
 // implicit returns the arguments of a call without parentheses: the query parameters with the names of the procedure's.

@@ -53,7 +53,7 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 			continue
 		}
 		p := f.Param(i)
-		if err := b.requireType(arg, t, p.Types, "the argument "+p.Name+" of "+f.Name+"()"); err != nil {
+		if err := b.requireArgument(arg, t, p.Types, "the argument "+p.Name+" of "+f.Name+"()"); err != nil {
 			return AnyType, err
 		}
 	}

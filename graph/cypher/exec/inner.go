@@ -17,12 +17,17 @@ const maxDepth = 10
 
 // Run implements fn.Queries: it runs a query inside this one, with its limits, clock and draft.
 func (r *run) Run(text string, parameters *value.Map, row func(columns []string, row []value.Value) error) error {
+	return r.RunWith(text, parameters, parameters, row)
+}
+
+// RunWith is Run in which only some of the parameters are also variables.
+func (r *run) RunWith(text string, parameters, variables *value.Map, row func(columns []string, row []value.Value) error) error {
 	if r.depth >= maxDepth {
 		return refused("LimitExceeded", "queries run inside each other more than %d levels deep", maxDepth)
 	}
 	before := r.built
 	defer func() { r.built = before }()
-	prepared, err := r.prepareInner(text, parameters)
+	prepared, err := r.prepareInner(text, variables)
 	if err != nil {
 		return err
 	}

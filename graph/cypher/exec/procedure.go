@@ -36,11 +36,11 @@ func (a *arguments) evaluate(r *run) (*fn.Procedure, []value.Value, error) {
 		return nil, nil, fail(a.At, ast.SyntaxError, "InvalidNumberOfArguments", "wrong number of arguments for %s: got %d, expected %d", p.Signature(), len(args), len(p.Params))
 	}
 	for i, arg := range args {
-		if !p.Accepts(i, arg.Kind()) {
-			return nil, nil, fail(a.At, ast.TypeError, "InvalidArgumentType", "the argument %s of %s cannot be %s", p.Params[i].Name, p.Name, arg.Kind())
+		if args[i], err = r.fn.Convert(arg, p.Params[i].Types); err != nil {
+			return nil, nil, convertError(a.At, err)
 		}
-		if arg.Kind() == value.KindInt && !p.Params[i].Types.Has(value.KindInt) {
-			args[i] = value.Float(float64(arg.Int()))
+		if !p.Accepts(i, args[i].Kind()) {
+			return nil, nil, fail(a.At, ast.TypeError, "InvalidArgumentType", "the argument %s of %s cannot be %s", p.Params[i].Name, p.Name, arg.Kind())
 		}
 	}
 	return p, args, nil

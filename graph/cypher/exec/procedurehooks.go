@@ -22,3 +22,6 @@ func (r *run) Lock(entity value.Value) {
 
 // Condition lets a procedure that catches the error of an inner query describe it.
 func (e *innerFailure) Condition() *ast.Condition { return e.condition }
+
+// MemoryLimit returns the most bytes that the statement may hold, 0 for no limit, for procedures that estimate.
+func (r *run) MemoryLimit() int64 { return int64(r.inputs.MaxMemoryBytes) }

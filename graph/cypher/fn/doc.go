@@ -3,7 +3,7 @@
 // A walk: the binder looks up a name with Lookup or LookupAggregate, checks the number of arguments with Accepts, and
 // compares the types it knows with Params. The executor calls Eval with evaluated arguments and a Context, or passes
 // the rows of a group to an Accumulator. Eval is self-contained: it returns null for null arguments where Cypher does
-// and checks the type of every argument before it runs the function's body. Errors are *Error with openCypher's types
+// and converts (Context.Convert) and checks every argument before the body. Errors are *Error with openCypher's types
 // and details; the executor adds the position. Context holds what a function needs from its environment: the version of
 // the graph, the clock, random numbers and the memory budget. The rules for temporal and numeric values are in
 // graph/value.

@@ -1,6 +1,7 @@
 package fn
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/value"
@@ -24,7 +25,7 @@ type Function struct {
 	Description string
 	// Volatile: two calls with equal arguments in the same statement may return different results.
 	Volatile bool
-	// TypesAtRuntime: an argument of a wrong type is always a runtime error, even if the binder could find it.
+	// TypesAtRuntime: an argument of a wrong type is not converted, and is a runtime error even if the binder could find it.
 	TypesAtRuntime bool
 	// TakesNull: the body handles null arguments. Otherwise a null argument makes the result null.
 	TakesNull bool
@@ -78,8 +79,8 @@ func define(name string, result Types, params []Param, run Body, options ...opti
 	return New(f, run)
 }
 
-// New returns a function with everything but Eval as in f. Its Eval handles null and checks types before it runs the
-// body.
+// New returns a function with everything but Eval as in f. Its Eval handles null, and converts and checks the
+// arguments, before it runs the body.
 func New(f Function, run Body) *Function {
 	f.Eval = func(c *Context, args []value.Value) (value.Value, error) {
 		for i, v := range args {
@@ -90,7 +91,15 @@ func New(f Function, run Body) *Function {
 				return value.Null, nil
 			}
 			if p := f.Param(i); !p.Types.Has(v.Kind()) {
-				return value.Null, wrongType(&f, p, v)
+				converted, err := c.Convert(v, p.Types)
+				if err != nil {
+					return value.Null, err
+				}
+				if f.TypesAtRuntime || !p.Types.Has(converted.Kind()) {
+					return value.Null, wrongType(&f, p, v)
+				}
+				args = slices.Clone(args)
+				args[i] = converted
 			}
 		}
 		return run(c, args)

@@ -13,6 +13,8 @@ type Procedure struct {
 	Name string
 	// Description says in a few words what the procedure does.
 	Description string
+	// DeprecatedBy names what replaces the procedure, if anything does. A call then gets a warning.
+	DeprecatedBy string
 	// Params are the parameters in order. A standalone CALL without parentheses takes its arguments from the query
 	// parameters of the same names. Every argument may be null.
 	Params []Param

@@ -25,6 +25,17 @@ type Server interface {
 	Metadata() *value.Map
 }
 
+// Deployment is a Server that also tells where its user is, and what the user may do.
+type Deployment interface {
+	Server
+	// Permits reports whether the user has a permission, such as "cypher.write".
+	Permits(permission string) bool
+	// BoltAddresses returns those of the live nodes, and that of the leader by itself. Both may be empty.
+	BoltAddresses() (all, leader []string)
+	// Tenant describes the user's tenant.
+	Tenant() (id string, created time.Time)
+}
+
 // Database is a database that the user can query.
 type Database struct {
 	// ID never belongs to another database of the user.

@@ -30,7 +30,7 @@ var shownNames = map[string]shownName{
 	"INDEX": shownIndexes, "INDEXES": shownIndexes, "CONSTRAINT": shownConstraints, "CONSTRAINTS": shownConstraints,
 	"FUNCTION": shownFunctions, "FUNCTIONS": shownFunctions, "PROCEDURE": shownProcedures, "PROCEDURES": shownProcedures,
 	"DATABASE": shownDatabases, "DATABASES": shownDatabases, "TRANSACTION": shownTransactions, "TRANSACTIONS": shownTransactions,
-	"SETTING": shownSettings, "SETTINGS": shownSettings,
+	"SETTING": shownSettings, "SETTINGS": shownSettings, "SERVER": {plural: "SERVERS"}, "SERVERS": {plural: "SERVERS"},
 }
 
 // maxShownWords is how many words the name of a listing can have.
@@ -44,7 +44,7 @@ func (p *parser) showClause(first bool) *ast.Show {
 	if terminates && !p.isText("TRANSACTION") && !p.isText("TRANSACTIONS") {
 		p.unexpected("TRANSACTIONS", keywordTransactions)
 	}
-	if !p.listing(c, first) && !p.refuseSchema("SHOW", 0) {
+	if !p.ownPrivileges(c) && !p.listing(c, first) && !p.refuseSchema("SHOW", 0) {
 		p.unexpected("INDEXES, CONSTRAINTS, FUNCTIONS, PROCEDURES, DATABASES, TRANSACTIONS, SETTINGS or CURRENT USER",
 			keywordIndexes, keywordConstraints, keywordDatabases, keywordTransactions)
 	}
@@ -91,6 +91,20 @@ func (p *parser) show(start int) ast.Statement {
 	query.Span = p.span(start)
 	p.refuseGraph(query)
 	return &ast.RegularQuery{Span: query.Span, Parts: []*ast.SingleQuery{query}}
+}
+
+// ownPrivileges reads USER PRIVILEGES, and reports whether that is next.
+func (p *parser) ownPrivileges(c *ast.Show) bool {
+	for n, word := range [...]string{"USER", "PRIVILEGE"} {
+		if t := p.peekAt(n); t.kind != kindName || strings.TrimSuffix(p.textOf(t), "S") != word {
+			return false
+		}
+	}
+	p.at += 2
+	if c.Listing = "USER PRIVILEGES"; p.isKeyword(keywordAs) {
+		p.unsupported("SHOW USER PRIVILEGES AS COMMANDS", "leave out AS COMMANDS: there is no GRANT")
+	}
+	return true
 }
 
 // listing reads the name of a listing and what can follow it, and reports whether there is one.

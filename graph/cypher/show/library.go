@@ -78,6 +78,8 @@ func functionListings() []*Listing {
 	}
 }
 
+func isDeprecated(p *fn.Procedure) value.Value { return value.Bool(p.DeprecatedBy != "") }
+
 var procedures = source[*fn.Procedure]{
 	schema: true, rows: allProcedures,
 	columns: []column[*fn.Procedure]{
@@ -93,9 +95,11 @@ var procedures = source[*fn.Procedure]{
 		{"admin", false, constant[*fn.Procedure](value.Bool(false))},
 		{"rolesExecution", false, nil},
 		{"rolesBoostedExecution", false, nil},
-		{"isDeprecated", false, constant[*fn.Procedure](value.Bool(false))},
-		{"deprecatedBy", false, nil},
-		{"option", false, constant[*fn.Procedure](value.MapOf(value.NewMap([]string{"deprecated"}, []value.Value{value.Bool(false)})))},
+		{"isDeprecated", false, isDeprecated},
+		{"deprecatedBy", false, func(p *fn.Procedure) value.Value { return textOrNull(p.DeprecatedBy) }},
+		{"option", false, func(p *fn.Procedure) value.Value {
+			return value.MapOf(value.NewMap([]string{"deprecated"}, []value.Value{isDeprecated(p)}))
+		}},
 	},
 }
 

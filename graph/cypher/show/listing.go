@@ -98,6 +98,8 @@ var listings = index(slices.Concat(indexListings(), constraintListings(), functi
 	settings.listing("SETTINGS", nil),
 	{Name: ast.Terminate, Columns: []string{"transactionId", "username", "message"}, Brief: []int{0, 1, 2}, Rows: terminate},
 	users.listing("CURRENT USER", nil),
+	privileges.listing("USER PRIVILEGES", nil),
+	servers.listing("SERVERS", nil),
 }))
 
 func index(all []*Listing) map[string]*Listing {

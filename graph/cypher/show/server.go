@@ -9,12 +9,12 @@ import (
 )
 
 // served returns the rows that a server tells of; none without a server.
-func served[T any](rows func(fn.Server) []T) func(c *fn.Context) []T {
+func served[S fn.Server, T any](rows func(S) []T) func(c *fn.Context) []T {
 	return func(c *fn.Context) []T {
-		if c.Server == nil {
-			return nil
+		if server, ok := c.Server.(S); ok {
+			return rows(server)
 		}
-		return rows(c.Server)
+		return nil
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/oauth"
+	"github.com/hivellm/nexus/api/internal/routing"
 	"github.com/hivellm/nexus/api/query/internal/activity"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -26,13 +27,32 @@ type serverInfo struct {
 }
 
 var (
-	_ fn.Server      = (*serverInfo)(nil)
+	_ fn.Deployment  = (*serverInfo)(nil)
 	_ fn.SchemaGuard = (*serverInfo)(nil)
 )
 
 // CheckSchemaAccess implements fn.SchemaGuard.
 func (s *serverInfo) CheckSchemaAccess() error {
 	return s.preparer.gate.Allow(s.principal, tenancy.FunctionSchemaRead)
+}
+
+// Permits implements fn.Deployment.
+func (s *serverInfo) Permits(permission string) bool {
+	function, known := tenancy.LookupFunction(permission)
+	return known && s.preparer.gate.Check(s.principal, function) == nil
+}
+
+// BoltAddresses implements fn.Deployment.
+func (s *serverInfo) BoltAddresses() (all, leader []string) {
+	return routing.BoltAddresses(s.ctx, s.preparer.node, s.preparer.machine)
+}
+
+// Tenant implements fn.Deployment.
+func (s *serverInfo) Tenant() (id string, created time.Time) {
+	if account, ok := s.preparer.machine.Registry().Account(s.principal.Tenant()); ok {
+		created = time.UnixMilli(account.CreatedAtMs)
+	}
+	return s.principal.Tenant().String(), created
 }
 
 // User returns the name of the key, or its id if it has no name.

@@ -27,6 +27,9 @@ func variants(g *Graph, exhaustive bool) (all []variant) {
 	add("Reverse", func(r Runner) (any, error) { return Reverse(r, g) })
 	add("PageRank", func(r Runner) (any, error) { return PageRank(r, g, PageRankOptions{0.85, 4, 1e-7, nil}) })
 	add("ArticleRank", func(r Runner) (any, error) { return ArticleRank(r, g, PageRankOptions{0.85, 3, 1e-7, nil}) })
+	add("Eigenvector", func(r Runner) (any, error) { return Eigenvector(r, g, PageRankOptions{0, 3, 1e-7, nil}) })
+	nearest := KNNOptions{[]Feature{randomVectors(Pearson, n, 3)}, 2, 0, 1, 1, 0.01, 0, 0.5, true, 7}
+	add("KNN", func(r Runner) (any, error) { return KNN(r, g, nearest) })
 	add("Degree", func(r Runner) (any, error) { return Degree(r, g, DegreeOptions{OrientationUndirected}) })
 	add("Betweenness sampled", func(r Runner) (any, error) { return Betweenness(r, g, BetweennessOptions{4, 9}) })
 	add("WCC", func(r Runner) (any, error) { return WCC(r, g, WCCOptions{seeds, 0.5, true}) })
@@ -49,6 +52,9 @@ func variants(g *Graph, exhaustive bool) (all []variant) {
 	}
 	if exhaustive {
 		add("Betweenness", func(r Runner) (any, error) { return Betweenness(r, g, BetweennessOptions{SamplingSize: math.MaxInt}) })
+		everyPair := knnOf(math.MaxInt32, neighbourSets(g), randomVectors(Euclidean, n, 2))
+		add("KNN of all", func(r Runner) (any, error) { return KNN(r, g, everyPair) })
+		add("AllDistances", func(r Runner) (any, error) { return farness(r, g) })
 		add("Closeness", func(r Runner) (any, error) { return Closeness(r, g, ClosenessOptions{true}) })
 		add("NodeSimilarity of all", similar(func(o *NodeSimilarityOptions) { o.Metric, o.TopK, o.SimilarityCutoff = Cosine, math.MaxInt, 0 }))
 		add("Louvain unlimited", func(r Runner) (any, error) {
@@ -70,6 +76,12 @@ func variants(g *Graph, exhaustive bool) (all []variant) {
 		add("Yen of many", sumOfCosts(Yen, g, YenOptions{0, target, 60}))
 	}
 	return all
+}
+
+// farness sums all distances, each multiplied by a number for its pair.
+func farness(r Runner, g *Graph) (sum float64, err error) {
+	err = AllDistances(r, g, func(u, v uint32, cost float64) error { sum += cost * float64(1+u+2*v); return nil })
+	return sum, err
 }
 
 func sumOfCosts[O any](find func(Runner, *Graph, O, func(Path) error) error, g *Graph, o O) func(r Runner) (any, error) {

@@ -2,7 +2,7 @@
 //
 // Each algorithm takes a Runner, a Graph and complete, valid options: nodes in them are nodes of the graph, and slices with a
 // value for each node have that length. Only the data is checked here. Definitions follow the manual of Neo4j's Graph Data
-// Science library (GDS). Centralities other than degree, triangles, similarity and FastRP run in parallel; the others are sequential.
+// Science library (GDS). Centralities other than degree, triangles, similarity, KNN and FastRP run in parallel; the others are sequential.
 //
 // Invariants: every loop reports its work to a Worker, which may delay or end the run; an algorithm reserves all its memory before
 // it begins; and its result depends only on the graph, the options and the seed, not on the number of workers or their timing.

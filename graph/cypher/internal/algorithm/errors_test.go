@@ -9,8 +9,8 @@ import (
 )
 
 func TestAlgorithms_RejectWeightsOutsideTheirRange(t *testing.T) {
-	const notNegative = "Betweenness Louvain Leiden NodeSimilarity Dijkstra AStar Yen"
-	const all = notNegative + " PageRank ArticleRank LabelPropagation FastRP"
+	const notNegative = "Betweenness Louvain Leiden NodeSimilarity Dijkstra AStar Yen AllDistances"
+	const all = notNegative + " PageRank ArticleRank Eigenvector LabelPropagation FastRP"
 	for weight, rejecting := range map[string]string{"0": "Betweenness", "-1": notNegative, "NaN": all, "Inf": all} {
 		for _, v := range variants(parse("abcd", "ab bd:"+weight+" cd", undirected|weighted), true) {
 			_, err := v.run(serial)

@@ -44,6 +44,18 @@ var igraphMeasures = map[string]func(g *Graph) []float64{
 		}
 		return costs
 	},
+	"farness": func(g *Graph) []float64 { return []float64{must(farness(serial, g))} },
+	"eigenvector": func(g *Graph) []float64 {
+		return must(Eigenvector(serial, g, PageRankOptions{0, 100_000, 1e-14, nil})).Scores
+	},
+	"knn": func(g *Graph) (scores []float64) {
+		for _, p := range must(KNN(serial, g, knnOf(igraphK, neighbourSets(g)))).Pairs {
+			if slices.Contains(igraphSources, p.Node1) {
+				scores = append(scores, p.Similarity)
+			}
+		}
+		return scores
+	},
 	"yen": func(g *Graph) (costs []float64) {
 		for _, target := range []uint32{0, 1, 5} {
 			for _, p := range must(collect(Yen, serial, g, YenOptions{igraphSources[0], target, igraphK})) {
@@ -58,7 +70,7 @@ var igraphMeasures = map[string]func(g *Graph) []float64{
 			scores[i*g.Nodes()+int(u)] = 1
 		}
 		o := with(defaultSimilarity, func(o *NodeSimilarityOptions) { o.TopK = math.MaxInt32 })
-		for _, p := range must(NodeSimilarity(serial, withoutLoops(g), o)).Pairs {
+		for _, p := range must(NodeSimilarity(serial, g, o)).Pairs {
 			if i := slices.Index(igraphSources, p.Node1); i >= 0 {
 				scores[i*g.Nodes()+int(p.Node2)] = p.Similarity
 			}
@@ -127,19 +139,6 @@ func normalisedRanks(g *Graph, sources []uint32) []float64 {
 		scores[u] /= sum
 	}
 	return scores
-}
-
-// withoutLoops is needed because igraph's similarity does not count a node as its own neighbour.
-func withoutLoops(g *Graph) *Graph {
-	var edges []edge
-	for u := range uint32(g.Nodes()) {
-		for _, v := range g.Neighbours(u) {
-			if v != u {
-				edges = append(edges, edge{u, v, 1})
-			}
-		}
-	}
-	return build(g.Nodes(), edges, directed)
 }
 
 func floats[T int64 | uint32 | float32](values []T) []float64 {

@@ -28,7 +28,7 @@ func newNeighbourIndex(m *meter, g *Graph, o NodeSimilarityOptions, compared int
 	offsets := make([]uint32, n+2)
 	cursor := offsets[1:]
 	for u := uint32(0); int(u) < n && !m.spend(1); u++ {
-		if o.compares(g, u) {
+		if o.compares(m, g, u) {
 			x.nodes = append(x.nodes, u)
 			eachNeighbour(m, g, u, func(v uint32, _ float64) { cursor[v]++ })
 		}
@@ -59,13 +59,15 @@ func newNeighbourIndex(m *meter, g *Graph, o NodeSimilarityOptions, compared int
 }
 
 // eachNeighbour calls visit for each distinct target of a node's edges, with the sum of their weights, or 1 without weights.
-// It leaves out targets whose weight is 0.
+// It leaves out the node itself, and targets whose weight is 0.
 func eachNeighbour(m *meter, g *Graph, u uint32, visit func(v uint32, weight float64)) {
 	weight := 0.0
 	for e, end := g.Offsets[u], g.Offsets[u+1]; e < end && !m.spend(2); e++ {
-		if g.Weights == nil {
+		switch {
+		case g.Targets[e] == u:
+		case g.Weights == nil:
 			weight = 1
-		} else {
+		default:
 			weight += g.Weights[e]
 		}
 		if weight > 0 && (e+1 == end || g.Targets[e+1] != g.Targets[e]) {

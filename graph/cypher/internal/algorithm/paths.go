@@ -50,6 +50,27 @@ func Dijkstra(r Runner, g *Graph, o DijkstraOptions, visit func(Path) error) err
 	return m.flush()
 }
 
+// AllDistances calls visit, as Dijkstra does, with the cost of a cheapest path from each node to each that it reaches, itself included.
+func AllDistances(r Runner, g *Graph, visit func(source, target uint32, cost float64) error) error {
+	n, m := g.Nodes(), newMeter(r)
+	if err := reserve(r, searchBytes*n); err != nil {
+		return err
+	}
+	if err := nonNegativeWeights.check(m, g); err != nil {
+		return err
+	}
+	s := newSearch(m, g)
+	for source := uint32(0); int(source) < n && m.err == nil; source++ {
+		s.start(source, 0)
+		for u := s.settle(); u != none; u = s.settle() {
+			if err := visit(source, u, s.cost[u]); err != nil {
+				return err
+			}
+		}
+	}
+	return m.flush()
+}
+
 // markNodes returns a set of nodes and its size. The empty set is nil.
 func markNodes(m *meter, n int, nodes []uint32) (marked []bool, count int) {
 	if len(nodes) == 0 {

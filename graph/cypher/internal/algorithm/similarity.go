@@ -10,6 +10,9 @@ const (
 	Jaccard Metric = iota // JACCARD: Σ min(a, b) / Σ max(a, b)
 	Overlap               // OVERLAP: Σ min(a, b) / min(Σ a, Σ b)
 	Cosine                // COSINE: Σ a × b / √(Σ a² × Σ b²)
+	// These two are for KNN only.
+	Euclidean
+	Pearson
 )
 
 // NodeSimilarityOptions configures NodeSimilarity.
@@ -23,7 +26,7 @@ type NodeSimilarityOptions struct {
 	// SimilarityCutoff is similarityCutoff, the least similarity of a pair. At 0, pairs without a common neighbour count too.
 	// GDS's default is 1e-42.
 	SimilarityCutoff float64
-	// DegreeCutoff and UpperDegreeCutoff are degreeCutoff and upperDegreeCutoff, the least and most edges of a node that is
+	// DegreeCutoff and UpperDegreeCutoff are degreeCutoff and upperDegreeCutoff, the least and most neighbours of a node that is
 	// compared. GDS's defaults are 1 and math.MaxInt32.
 	DegreeCutoff, UpperDegreeCutoff int
 }
@@ -44,13 +47,13 @@ type NodeSimilarityResult struct {
 }
 
 // NodeSimilarity compares nodes by the targets of their edges. Parallel edges count as one, with the sum of their weights.
-// Weights must not be negative. Pairs beyond 16 for each node are reserved as they are found.
+// Loops do not count. Weights must not be negative. Pairs beyond 16 for each node are reserved as they are found.
 func NodeSimilarity(r Runner, g *Graph, o NodeSimilarityOptions) (NodeSimilarityResult, error) {
 	n, m := g.Nodes(), newMeter(r)
 	s := &similarity{o: o, k: min(max(o.TopK, o.BottomK), n), limit: max(o.TopN, o.BottomN)}
 	compared := 0
 	for u := uint32(0); int(u) < n && !m.spend(1); u++ {
-		if o.compares(g, u) {
+		if o.compares(m, g, u) {
 			compared++
 		}
 	}
@@ -86,8 +89,10 @@ func NodeSimilarity(r Runner, g *Graph, o NodeSimilarityOptions) (NodeSimilarity
 	return finish(m, NodeSimilarityResult{s.result.items, compared})
 }
 
-func (o *NodeSimilarityOptions) compares(g *Graph, u uint32) bool {
-	return g.degree(u) >= max(o.DegreeCutoff, 1) && g.degree(u) <= o.UpperDegreeCutoff
+func (o *NodeSimilarityOptions) compares(m *meter, g *Graph, u uint32) bool {
+	neighbours := 0
+	eachNeighbour(m, &Graph{Offsets: g.Offsets, Targets: g.Targets}, u, func(uint32, float64) { neighbours++ })
+	return neighbours >= max(o.DegreeCutoff, 1) && neighbours <= o.UpperDegreeCutoff
 }
 
 // Nodes are compared in batches, between which the result can grow: a batch has room for about this many pairs, and has at

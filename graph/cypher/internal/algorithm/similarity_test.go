@@ -15,6 +15,7 @@ func similarityByDefinition(g *Graph, metric Metric, u, v uint32) float64 {
 				weights[g.Targets[e]] = 1
 			}
 		}
+		weights[u] = 0
 		return weights
 	}
 	var least, most, sumA, sumB, dot, squaresA, squaresB float64
@@ -46,11 +47,14 @@ func TestNodeSimilarity_AgreesWithAllPairs(t *testing.T) {
 		if rng.below(2) == 0 {
 			o.TopK, o.BottomK, o.TopN, o.BottomN = 0, o.TopK, 0, o.TopN
 		}
+		degree := func(u uint32) int {
+			return len(slices.DeleteFunc(slices.Compact(slices.Clone(g.Neighbours(u))), func(v uint32) bool { return v == u }))
+		}
 		var want []SimilarPair
 		for u := range uint32(g.Nodes()) {
 			var pairs []SimilarPair
 			for v := range uint32(g.Nodes()) {
-				if u == v || min(g.degree(u), g.degree(v)) < o.DegreeCutoff || max(g.degree(u), g.degree(v)) > o.UpperDegreeCutoff {
+				if u == v || min(degree(u), degree(v)) < o.DegreeCutoff || max(degree(u), degree(v)) > o.UpperDegreeCutoff {
 					continue
 				}
 				if score := similarityByDefinition(g, o.Metric, u, v); score >= o.SimilarityCutoff {

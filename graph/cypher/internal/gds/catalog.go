@@ -1,7 +1,6 @@
 package gds
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -19,6 +18,22 @@ var catalogProcedures = []*fn.Procedure{{
 	Name: "gds.graph.project", Description: "projects the nodes with some labels and the relationships of some types", Optional: 1, Call: projectNative,
 	Params:  []fn.Param{graphName, {Name: "nodeProjection", Types: fn.Any}, {Name: "relationshipProjection", Types: fn.Any}, configuration},
 	Columns: strings.Fields("graphName nodeProjection nodeCount relationshipProjection relationshipCount projectMillis"),
+}, {
+	Name: "gds.graph.project.estimate", Description: "the memory of that projection", Optional: 1, Columns: estimateColumns, Call: estimateNative,
+	Params: []fn.Param{{Name: "nodeProjection", Types: fn.Any}, {Name: "relationshipProjection", Types: fn.Any}, configuration},
+}, {
+	Name: "gds.graph.project.cypher", Description: "projects the nodes of one query and the relationships of another", Optional: 1, Call: projectQueries,
+	Params: []fn.Param{graphName, nodeQuery, relationshipQuery, configuration}, DeprecatedBy: "the function gds.graph.project",
+	Columns: strings.Fields("nodeQuery relationshipQuery graphName nodeCount relationshipCount projectMillis"),
+}, {
+	Name: "gds.graph.project.cypher.estimate", Description: "the memory of that projection", Optional: 1, Columns: estimateColumns, Call: estimateQueries,
+	Params: []fn.Param{nodeQuery, relationshipQuery, configuration}, DeprecatedBy: "gds.graph.project.estimate",
+}, {
+	Name: "gds.graph.filter", Description: "projects the part of a projection that meets two conditions", Optional: 1, Call: filter,
+	Params: []fn.Param{
+		graphName, {Name: "fromGraphName", Types: fn.Text}, {Name: "nodeFilter", Types: fn.Text}, {Name: "relationshipFilter", Types: fn.Text}, configuration,
+	},
+	Columns: strings.Fields("fromGraphName nodeFilter relationshipFilter graphName nodeCount relationshipCount projectMillis"),
 }, {
 	Name: "gds.graph.exists", Description: "whether a projection exists", Params: []fn.Param{graphName}, Columns: []string{"graphName", "exists"},
 	Call: func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
@@ -86,7 +101,7 @@ func drop(c *fn.Context, args []value.Value, yield func([]value.Value) error) er
 	}
 	for _, name := range names {
 		if all.Use(name) == nil && (args[1].IsNull() || args[1].Bool()) {
-			return invalid("the graph %q does not exist; gds.graph.drop(name, false) accepts that", name)
+			return missing(c, name, "gds.graph.drop(name, false) accepts that")
 		}
 	}
 	var rows [][]value.Value
@@ -155,7 +170,7 @@ func describe(c *fn.Context, name string, p *projection, columns []string, yield
 		case "sizeInBytes":
 			*v = value.Int(p.Bytes())
 		case "memoryUsage":
-			*v = value.String(fmt.Sprint((p.Bytes()+1023)/1024, " KiB"))
+			*v = value.String(sizeText(p.Bytes()))
 		}
 	}
 	return row, err

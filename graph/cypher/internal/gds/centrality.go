@@ -15,8 +15,9 @@ const (
 )
 
 var centralities = []*definition{
-	{name: "pageRank", description: "PageRank", streamed: scoreColumns, written: rankColumns, weighted: true, configure: ranks(algorithm.PageRank)},
-	{name: "articleRank", description: "ArticleRank", streamed: scoreColumns, written: rankColumns, weighted: true, configure: ranks(algorithm.ArticleRank)},
+	{name: "pageRank", description: "PageRank", streamed: scoreColumns, written: rankColumns, weighted: true, configure: ranks(algorithm.PageRank, true)},
+	{name: "articleRank", description: "ArticleRank", streamed: scoreColumns, written: rankColumns, weighted: true, configure: ranks(algorithm.ArticleRank, true)},
+	{name: "eigenvector", description: "eigenvector centrality", streamed: scoreColumns, written: rankColumns, weighted: true, configure: ranks(algorithm.Eigenvector, false)},
 	{name: "degree", description: "the number or weight of each node's relationships", streamed: scoreColumns, written: centralityColumns, weighted: true, configure: degree},
 	{name: "betweenness", description: "betweenness centrality", streamed: scoreColumns, written: centralityColumns, weighted: true, configure: betweenness},
 	{
@@ -33,11 +34,11 @@ func scored(v *view, scores []float64) *outcome {
 
 type rankFunc func(algorithm.Runner, *algorithm.Graph, algorithm.PageRankOptions) (algorithm.PageRankResult, error)
 
-func ranks(rank rankFunc) func(*fn.Context, *options, mode) func(*view) (*outcome, error) {
+func ranks(rank rankFunc, damped bool) func(*fn.Context, *options, mode) func(*view) (*outcome, error) {
 	return func(_ *fn.Context, o *options, _ mode) func(*view) (*outcome, error) {
-		settings := algorithm.PageRankOptions{
-			DampingFactor: o.number("dampingFactor", 0.85, 0, math.Nextafter(1, 0)), MaxIterations: o.count("maxIterations", 20, 1),
-			Tolerance: o.number("tolerance", 1e-7, 0, math.Inf(1)),
+		settings := algorithm.PageRankOptions{MaxIterations: o.count("maxIterations", 20, 1), Tolerance: o.number("tolerance", 1e-7, 0, math.Inf(1))}
+		if damped {
+			settings.DampingFactor = o.number("dampingFactor", 0.85, 0, math.Nextafter(1, 0))
 		}
 		sources, scale := o.get("sourceNodes", fn.List|fn.Node|fn.Integer, value.List(nil)), readScaler(o)
 		return func(v *view) (_ *outcome, err error) {

@@ -61,6 +61,8 @@ func readGrouping(o *options, m mode, kind, minSize string) grouping {
 	}
 	if m == modeStream || m == modeWrite {
 		g.minSize = o.integer(minSize, 0, 0, math.MaxInt64)
+	} else {
+		o.only(minSize, value.Int(0), "use the mode stream or write")
 	}
 	g.incremental = m == modeWrite && value.Equivalent(o.used["writeProperty"], o.used["seedProperty"])
 	return g
@@ -123,8 +125,8 @@ func (g grouping) outcome(v *view, ids []int64) (*outcome, error) {
 
 func weakComponents(_ *fn.Context, o *options, m mode) func(*view) (*outcome, error) {
 	g, settings := readGrouping(o, m, "component", "minComponentSize"), algorithm.WCCOptions{}
-	settings.Threshold, settings.HasThreshold = o.get("threshold", fn.Number, value.Null).Number()
-	if settings.HasThreshold && o.used["relationshipWeightProperty"].IsNull() {
+	settings.Threshold, _ = o.get("threshold", fn.Number, value.Float(0)).Number()
+	if settings.HasThreshold = settings.Threshold != 0; settings.HasThreshold && o.used["relationshipWeightProperty"].IsNull() {
 		o.fail("threshold needs relationshipWeightProperty")
 	}
 	return func(v *view) (_ *outcome, err error) {
@@ -192,6 +194,7 @@ func (h hierarchy) run(find func(v *view, seeds []int64) (algorithm.HierarchyRes
 		if err != nil {
 			return nil, err
 		}
+		v.growth = float64(min(h.maxLevels, len(v.ids))) * float64(len(v.ids)) * levelNodeBytes
 		result, err := find(v, seeds)
 		if err != nil {
 			return nil, err

@@ -25,7 +25,8 @@ var contentProcedures = []*fn.Procedure{{
 	Params: []fn.Param{graphName, someProperties, someLabels, configuration}, Columns: []string{"nodeId", "nodeProperty", "propertyValue", "nodeLabels"},
 }, {
 	Name: "gds.graph.nodeProperties.write", Description: "writes properties of the nodes of a projection to the database", Optional: 2, Writes: true, Call: writeNodes,
-	Params: []fn.Param{graphName, someProperties, someLabels, configuration}, Columns: strings.Fields("writeMillis graphName nodeProperties propertiesWritten configuration"),
+	Params:  []fn.Param{graphName, {Name: "nodeProperties", Types: fn.Text | fn.List | fn.Map}, someLabels, configuration},
+	Columns: strings.Fields("writeMillis graphName nodeProperties propertiesWritten configuration"),
 }, {
 	Name: "gds.graph.relationships.stream", Description: "the relationships of a projection", Optional: 2,
 	Params: []fn.Param{graphName, someTypes, configuration}, Columns: []string{"sourceNodeId", "targetNodeId", "relationshipType"},
@@ -72,6 +73,19 @@ func (v *view) properties(given value.Value) ([]property, error) {
 		all[i].at = func(u uint32) value.Value { return at(v.outer(u)) }
 		err = cmp.Or(err, v.Reserve(all[i].rowBytes))
 	}
+	return all, err
+}
+
+// renamed is properties for a list that can also have maps from their names to new ones.
+func (v *view) renamed(given value.Value) (all []property, err error) {
+	if !slices.ContainsFunc(itemsOf(given), func(item value.Value) bool { return item.Kind() == value.KindMap }) {
+		return v.properties(given)
+	}
+	err = eachEntry(v.Context, "nodeProperties", "name", given, func(name string, o *options) error {
+		one, err := v.properties(value.String(name))
+		all = append(all, property{cmp.Or(o.name("name"), name), one[0].column})
+		return cmp.Or(err, o.check())
+	})
 	return all, err
 }
 
@@ -124,12 +138,12 @@ func streamNodes(several bool) func(*fn.Context, []value.Value, func([]value.Val
 
 func writeNodes(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	o := newOptions("gds.graph.nodeProperties.write", args[3])
-	o.count("writeConcurrency", 1, 1)
+	o.writing()
 	v, err := chosen(c, args[0], args[2], value.Null, o)
 	if err != nil {
 		return err
 	}
-	properties, err := v.properties(args[1])
+	properties, err := v.renamed(args[1])
 	began, total := v.nowMs(), 0
 	for i, written := 0, 0; i < len(properties) && err == nil; i++ {
 		written, err = (&nodeValues{stored: properties[i].column}).write(v, properties[i].name)

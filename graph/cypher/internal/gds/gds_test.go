@@ -39,9 +39,25 @@ func TestStatements(t *testing.T) {
 		"MATCH (n {name: 'b'}) DETACH DELETE n; CALL gds.degree.write('g', {writeProperty: 'a b`'}) YIELD nodePropertiesWritten AS w MATCH (n) RETURN w, sum(n.`a b```)": "3 4.0",
 		"CALL gds.degree.mutate('g', {nodeLabels: 'Port', mutateProperty: 'd'}); RETURN [i IN range(0, 3) | gds.util.nodeProperty('g', i, 'd')]":                         "[null,null,1.0,1.0]",
 		"CALL gds.degree.mutate('g', {mutateProperty: 'd'}); CALL gds.graph.nodeProperties.write('g', ['d', 'size'], 'Port'); MATCH (n) RETURN collect(n.d)":             "[1.0,1.0]",
+		"CALL gds.graph.nodeProperties.write('g', {size: 's'}); MATCH (n) RETURN collect(n.s)":                                                                           "[1.0,2.5]",
 		"CALL gds.scc.stream('g', {consecutiveIds: true, nodeLabels: 'Port'})":                                                                                           "2 0; 3 1",
 		"CALL gds.wcc.stream('g', {relationshipTypes: 'FERRY', minComponentSize: 2})":                                                                                    "2 2; 3 2",
 		"CALL gds.wcc.stats('g', {relationshipTypes: 'FERRY'}) YIELD componentDistribution AS d RETURN d.min, d.p50, d.p75, d.max":                                       "1 1 2 2",
+
+		"CALL gds.allShortestPaths.stream('g', {nodeLabels: 'Town'})":                                                                                        "0 1 1.0; 0 2 2.0; 1 2 1.0",
+		"CALL gds.alpha.allShortestPaths.stream('g', {relationshipTypes: 'ROAD', relationshipWeightProperty: 'km'}) YIELD distance RETURN collect(distance)": "[0.0,2.0,5.0,0.0,3.0,0.0,0.0]",
+		"CALL gds.nodeSimilarity.stats('g') YIELD nodesCompared, similarityPairs":                                                                            "3 0",
+		"CALL gds.knn.stream('g', {nodeProperties: 'size', similarityCutoff: 0.1})":                                                                          "0 1 0.4; 1 0 0.4",
+		"RETURN gds.graph.project('k', 0, 1, {sourceNodeProperties: {s: [3, 1, 2], v: [3.0, 4.0]}, targetNodeProperties: {s: [2, 5], v: [4.0, 3.0]}}); " +
+			"UNWIND ['s', {s: 'overlap'}, 'v', {v: 'PEARSON'}, {v: 'EUCLIDEAN'}, ['s', {v: 'COSINE'}]] AS p " +
+			"CALL gds.knn.stream('k', {nodeProperties: p}) YIELD node1, similarity WHERE node1 = 0 RETURN round(similarity, 3)": "0.25; 0.5; 0.98; 0.0; 0.414; 0.615",
+		"WITH [3, 4, null] AS a, [4.0, 3, 0] AS b RETURN gds.similarity.cosine(a, b), round(gds.similarity.pearson(a, b), 3), gds.similarity.euclidean([1], [4])":      "0.96 0.885 0.25",
+		"WITH [1, 1, 2, null] AS a, [1.0, 1, 3.5, 4] AS b RETURN gds.similarity.jaccard(a, b), round(gds.similarity.overlap(a, b), 2), gds.similarity.jaccard([], [])": "0.4 0.33 1.0",
+
+		"CALL gds.graph.filter('f', 'g', 'n:Port OR -1 < n.size <= $most', 'NOT r.km > 3', {parameters: {most: 2.5}}); CALL gds.graph.relationships.stream('f')": "2 3 FERRY; 3 3 FERRY; 0 1 ROAD; 1 2 ROAD",
+		"CALL gds.graph.filter('f', 'g', 'n.size > 1 XOR n:Town:Port', 'r:FERRY'); CALL gds.graph.drop('g'); CALL gds.graph.streamNodeProperty('f', 'size')":     "1 2.5 []; 2 null []",
+		"CALL gds.graph.project.estimate('*', '*', {nodeCount: 1000000, relationshipCount: 5000000}) YIELD bytesMin RETURN bytesMin / 1000000":                   "32",
+		"CALL gds.wcc.stats.estimate({nodeProjection: 'Town', relationshipProjection: '*'}, {}) YIELD nodeCount, relationshipCount":                              "3 3",
 
 		// A path has the parallel relationship that was taken, and none that has been deleted.
 		"CALL gds.shortestPath.yens.stream('g', {sourceNode: 0, targetNode: 2, k: 2, relationshipTypes: 'ROAD', relationshipWeightProperty: 'km'}) " +
@@ -67,32 +83,48 @@ func TestStatements(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	base := newTowns(t)
 	for text, want := range map[string]string{
-		"CALL gds.wcc.stream('none')":                                                         "project it again",
-		"CALL gds.wcc.stream(null)":                                                           "graphName must be a name",
-		"CALL gds.wcc.stream('g', {sudo: true})":                                              `does not support the option "sudo"`,
-		"CALL gds.wcc.stats('g', {minComponentSize: 2})":                                      `does not support the option "minComponentSize"`,
-		"CALL gds.closeness.stream('g', {relationshipWeightProperty: 'km'})":                  `does not support the option "relationshipWeightProperty"`,
-		"CALL gds.wcc.write('g')":                                                             "needs the option writeProperty",
-		"CALL gds.pageRank.stream('g', {dampingFactor: 1})":                                   "dampingFactor",
-		"CALL gds.pageRank.stream('g', {maxIterations: '9'})":                                 "must be INTEGER",
-		"CALL gds.pageRank.stream('g', {scaler: 'L9'})":                                       "must be one of",
-		"CALL gds.pageRank.stream('g', {sourceNodes: [7]})":                                   "no node with the id 7",
-		"CALL gds.pageRank.stream('g', {relationshipWeightProperty: 'km'})":                   `type FERRY have no property "km"`,
-		"CALL gds.wcc.stream('g', {nodeLabels: 'City'})":                                      "it has [Port, Town]",
-		"CALL gds.wcc.stream('g', {seedProperty: 'size'})":                                    "whole numbers",
-		"CALL gds.leiden.stream('g')":                                                         "needs undirected relationships",
-		"CALL gds.degree.mutate('g', {mutateProperty: 'size'})":                               "already has",
-		"CALL gds.fastRP.stream('g', {embeddingDimension: 2, featureProperties: 'size'})":     "node 2 lacks the feature",
-		"CALL gds.knn.stream('g')":                                                            "gds.knn.stream is not supported",
-		"CALL gds.graph.project('g', '*', '*')":                                               "already exists",
-		"CALL gds.graph.project('n', 'City', '*')":                                            `no label "City"`,
-		"CALL gds.graph.project('n', '*', '*', {nodeProperties: 'name'})":                     "must be a number or a list of numbers",
-		"CALL gds.graph.project('n', '*', {ROAD: {direction: 'IN'}})":                         `does not support the option "direction"`,
-		"CALL gds.graph.project('n', 'Town', '*', {validateRelationships: true})":             "node 3",
-		"CALL gds.graph.drop('none')":                                                         "does not exist",
-		"MATCH (n) RETURN gds.graph.project(n.name, n)":                                       "the same graphName",
-		"MATCH (n) RETURN gds.graph.project('n', null, n)":                                    "sourceNode must be a node",
-		"MATCH (n) RETURN gds.graph.project('n', n, n, {undirectedRelationshipTypes: ['*']})": "fifth argument",
+		"CALL gds.wcc.stream('none')":                                                             "project it again",
+		"CALL gds.wcc.stream(null)":                                                               "graphName must be a name",
+		"CALL gds.wcc.stream('g', {sudo: true})":                                                  `does not support the option "sudo"`,
+		"CALL gds.wcc.stats('g', {minComponentSize: 2})":                                          `does not support the option "minComponentSize"`,
+		"CALL gds.closeness.stream('g', {relationshipWeightProperty: 'km'})":                      `does not support the option "relationshipWeightProperty"`,
+		"CALL gds.wcc.write('g')":                                                                 "needs the option writeProperty",
+		"CALL gds.pageRank.stream('g', {dampingFactor: 1})":                                       "dampingFactor",
+		"CALL gds.pageRank.stream('g', {maxIterations: '9'})":                                     "must be INTEGER",
+		"CALL gds.pageRank.stream('g', {scaler: 'L9'})":                                           "must be one of",
+		"CALL gds.pageRank.stream('g', {sourceNodes: [7]})":                                       "no node with the id 7",
+		"CALL gds.pageRank.stream('g', {relationshipWeightProperty: 'km'})":                       `type FERRY have no property "km"`,
+		"CALL gds.wcc.stream('g', {nodeLabels: 'City'})":                                          "it has [Port, Town]",
+		"CALL gds.wcc.stream('g', {seedProperty: 'size'})":                                        "whole numbers",
+		"CALL gds.leiden.stream('g')":                                                             "needs undirected relationships",
+		"CALL gds.degree.mutate('g', {mutateProperty: 'size'})":                                   "already has",
+		"CALL gds.fastRP.stream('g', {embeddingDimension: 2, featureProperties: 'size'})":         "node 2 lacks the feature",
+		"CALL gds.node2vec.stream('g')":                                                           "gds.node2vec.stream is not supported",
+		"CALL gds.knn.stream('g', {nodeProperties: {size: 'JACCARD'}})":                           "need lists of integers",
+		"CALL gds.pageRank.stream('g', {maxIterations: 2.5})":                                     "must be INTEGER",
+		"CALL gds.nodeSimilarity.stream('g', {topK: 1, bottomK: 2})":                              "exclude each other",
+		"CALL gds.wcc.stats.estimate({nodeCount: 9}, {})":                                         `does not support the option "nodeCount"`,
+		"CALL gds.graph.filter('f', 'g', 'n:City', '*')":                                          `no label "City"`,
+		"CALL gds.graph.filter('f', 'g', '*', 'r.miles > 1')":                                     `no relationship property "miles"`,
+		"CALL gds.graph.filter('f', 'g', 'n.size + 1 > 2', '*')":                                  `does not support "`,
+		"CALL gds.graph.filter('f', 'g', 'n:!Port', '*')":                                         `does not support "`,
+		"CALL gds.graph.filter('f', 'g', 'true CREATE ()', '*')":                                  `does not support "`,
+		"CALL gds.graph.filter('f', 'g', 'n.size > $least', '*')":                                 "option parameters",
+		"CALL gds.graph.project.cypher('c', 'CREATE (n) RETURN id(n) AS id', '')":                 "only reads",
+		"CALL gds.graph.project.cypher('c', 'RETURN 1 AS id', 'RETURN 1 AS source')":              "the column target",
+		"CALL gds.graph.project.cypher('c', 'RETURN 1 AS id', 'RETURN 1 AS source, 2 AS target')": "has the node 2",
+		"CALL gds.listProgress('j')":                                                              "No task with job id `j` was found",
+		"RETURN gds.similarity.cosine([1], [1, 2])":                                               "of the same size",
+		"RETURN gds.similarity.jaccard([1], ['a'])":                                               "lists of numbers",
+		"CALL gds.graph.project('g', '*', '*')":                                                   "already exists",
+		"CALL gds.graph.project('n', 'City', '*')":                                                `no label "City"`,
+		"CALL gds.graph.project('n', '*', '*', {nodeProperties: 'name'})":                         "must be a number or a list of numbers",
+		"CALL gds.graph.project('n', '*', {ROAD: {direction: 'IN'}})":                             `does not support the option "direction"`,
+		"CALL gds.graph.project('n', 'Town', '*', {validateRelationships: true})":                 "node 3",
+		"CALL gds.graph.drop('none')":                                                             "does not exist",
+		"MATCH (n) RETURN gds.graph.project(n.name, n)":                                           "the same graphName",
+		"MATCH (n) RETURN gds.graph.project('n', null, n)":                                        "sourceNode must be a node",
+		"MATCH (n) RETURN gds.graph.project('n', n, n, {undirectedRelationshipTypes: ['*']})":     "fifth argument",
 		"CALL gds.graph.project('n', '*', '*', {relationshipProperties: 'km'}) YIELD graphName AS g " +
 			"CALL gds.allShortestPaths.dijkstra.stream(g, {sourceNode: 0, relationshipWeightProperty: 'km'}) YIELD index RETURN index": "from node 2 to node 3 is NaN",
 	} {
@@ -102,7 +134,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Both kinds of projection, and a view of a larger one, have the edges that Cypher finds.
+// All kinds of projection, and a view of a larger one, have the edges that Cypher finds.
 func TestProjections_HaveTheEdgesThatMatch(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		d, nodes := newDatabase(t, "CREATE (:A {i: -1})-[:R {w: 0}]->(:B {i: -2})-[:S {w: 0}]->()"), rapid.IntRange(1, 9).Draw(r, "nodes")
@@ -125,13 +157,16 @@ func TestProjections_HaveTheEdgesThatMatch(t *testing.T) {
 		d.must("CALL { " + edges + "RETURN a, b, w UNION ALL MATCH (n:A) RETURN id(n) AS a, null AS b, 0 AS w } " +
 			"RETURN gds.graph.project('rows', a, b, {relationshipType: 'R', relationshipProperties: {w: w}})")
 		d.must("CALL gds.graph.project('whole', ['A', 'B', '*'], {R: " + part + "})")
+		d.must("CALL gds.graph.filter('filtered', 'larger', 'n:A', 'r:R')")
+		d.must("CALL gds.graph.project.cypher('queries', 'MATCH (n:$($n)) RETURN id(n) AS id, labels(n) AS labels', '" + strings.ReplaceAll(edges, ":A", "") +
+			`RETURN a AS source, b AS target, w, "R" AS type', {parameters: {n: 'A'}, validateRelationships: false})`)
 		want := d.must(edges + "RETURN a, b, toFloat(w) AS w ORDER BY a, b, w").String()
 		const ranks = "CALL gds.pageRank.stream('%s', {nodeLabels: '%s', relationshipTypes: 'R', relationshipWeightProperty: 'w'}) YIELD nodeId, score RETURN nodeId, round(score, 9)"
 		wantRanks := d.must(fmt.Sprintf(ranks, "larger", "A")).String()
 		if got := d.must(fmt.Sprintf(ranks, "whole", "A")).String(); got != wantRanks {
 			r.Fatalf("the view of all nodes ranks %s, want %s", got, wantRanks)
 		}
-		for _, name := range []string{"native", "rows"}[:1+min(1, len(want))] {
+		for _, name := range []string{"native", "rows", "filtered", "queries"}[:1+3*min(1, len(want))] {
 			got := d.must("CALL gds.graph.relationshipProperty.stream('" + name + "', 'w') YIELD sourceNodeId AS a, targetNodeId AS b, propertyValue AS w RETURN a, b, w ORDER BY a, b, w")
 			if got.String() != want {
 				r.Fatalf("%s has %s, want %s", name, got, want)
@@ -189,17 +224,21 @@ func TestManual_HasEveryProcedureAndOption(t *testing.T) {
 		t.Fatal(err)
 	}
 	base := newDatabase(t, "CREATE ({x: 1})", "CALL gds.graph.project('g', '*', {r: {type: '*', orientation: 'UNDIRECTED'}}, {nodeProperties: 'x'})")
-	required := map[string]string{"sourceNode": "0", "targetNode": "0", "embeddingDimension": "1", "latitudeProperty": "'x'", "longitudeProperty": "'x'"}
+	required := map[string]string{"sourceNode": "0", "targetNode": "0", "embeddingDimension": "1", "latitudeProperty": "'x'", "longitudeProperty": "'x'", "nodeProperties": "'x'"}
 	var names []string
 	for _, f := range gds.Functions() {
 		names = append(names, f.Name)
 	}
 	for _, p := range gds.Procedures() {
+		if p.DeprecatedBy != "" {
+			continue
+		}
 		if strings.HasPrefix(p.Name, "gds.graph.") || p.Server {
 			names = append(names, p.Name)
 			continue
 		}
-		names = append(names, p.Name[:strings.LastIndex(p.Name, ".")])
+		name, estimates := strings.CutSuffix(p.Name, ".estimate")
+		names = append(names, name[:strings.LastIndex(name, ".")])
 		for options := "jobId: 'j'"; ; {
 			result, err := base.fork(t).run(fmt.Sprintf("CALL %s('g', {%s})", p.Name, options))
 			if _, key, needs := strings.Cut(strings.Replace(fmt.Sprint(err), "either", "the option", 1), "needs the option "); needs {
@@ -208,6 +247,10 @@ func TestManual_HasEveryProcedureAndOption(t *testing.T) {
 				continue
 			} else if err != nil {
 				t.Errorf("%s: %v", p.Name, err)
+			} else if estimates {
+				if row := result.rows[0]; row[3].Int() <= 0 || row[4].Int() < row[3].Int() {
+					t.Errorf("%s returns %s", p.Name, result)
+				}
 			} else if !strings.HasSuffix(p.Name, ".stream") {
 				for i, v := range result.rows[0] {
 					if v.IsNull() {

@@ -15,15 +15,10 @@ const version = "2.13.0"
 
 // Procedures returns all procedures.
 func Procedures() []*fn.Procedure {
-	all := []*fn.Procedure{{
-		Name: "gds.version", Description: "the release of GDS whose names these are", Columns: []string{"gdsVersion"}, Server: true,
-		Call: func(_ *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
-			return yield([]value.Value{value.String(version)})
-		},
-	}, {
+	all := append(systemProcedures(), &fn.Procedure{
 		Name: "gds.list", Description: "the procedures and functions of GDS, or those whose names contain a text", Server: true, Call: listLibrary,
 		Params: []fn.Param{{Name: "name", Types: fn.Text}}, Optional: 1, Columns: []string{"name", "description", "signature", "type"},
-	}}
+	})
 	for _, p := range slices.Concat(catalogProcedures, contentProcedures) {
 		marked := *p
 		marked.Volatile, marked.Projections = true, true
@@ -32,7 +27,31 @@ func Procedures() []*fn.Procedure {
 	for _, d := range slices.Concat(centralities, communities, searches, similarities) {
 		all = append(all, d.procedures()...)
 	}
+	for _, p := range all {
+		for _, spelling := range deprecated {
+			if rest, ok := strings.CutPrefix(p.Name, spelling.now); ok {
+				twin := *p
+				twin.Name, twin.Description, twin.DeprecatedBy = spelling.old+rest, "the same as "+p.Name, p.Name
+				all = append(all, &twin)
+			}
+		}
+	}
 	return all
+}
+
+// deprecated has the beginnings of names that GDS still accepts, and what replaces them.
+var deprecated = []struct{ old, now string }{
+	{"gds.alpha.allShortestPaths.stream", "gds.allShortestPaths.stream"},
+	{"gds.alpha.scc.stream", "gds.scc.stream"},
+	{"gds.beta.closeness.", "gds.closeness."},
+	{"gds.beta.leiden.", "gds.leiden."},
+	{"gds.beta.listProgress", "gds.listProgress"},
+	{"gds.beta.graph.project.subgraph", "gds.graph.filter"},
+	{"gds.beta.graph.relationships.stream", "gds.graph.relationships.stream"},
+	{"gds.graph.streamNodeProperty", "gds.graph.nodeProperty.stream"},
+	{"gds.graph.streamNodeProperties", "gds.graph.nodeProperties.stream"},
+	{"gds.graph.streamRelationshipProperty", "gds.graph.relationshipProperty.stream"},
+	{"gds.graph.writeNodeProperties", "gds.graph.nodeProperties.write"},
 }
 
 func listLibrary(_ *fn.Context, args []value.Value, yield func([]value.Value) error) error {
@@ -70,21 +89,6 @@ func Lookup(name string) (*fn.Function, bool) {
 	return nil, false
 }
 
-// Instead returns what to do instead of a procedure or function of GDS that is not supported.
-func Instead(name string) (string, bool) {
-	switch lower := strings.ToLower(name); {
-	case !strings.HasPrefix(lower, "gds."):
-		return "", false
-	case strings.HasSuffix(lower, ".estimate"):
-		return "run it: a call that needs more memory than your plan allows is refused before it begins", true
-	case lower == "gds.graph.project.cypher":
-		return "use the aggregate function: MATCH (a)-->(b) RETURN gds.graph.project('name', a, b)", true
-	case strings.HasPrefix(lower, "gds.similarity."):
-		return "use vector.similarity.cosine() or vector.similarity.euclidean()", true
-	}
-	return "CALL gds.list() lists those that are", true
-}
-
 func function(f fn.Function, body fn.Body, params ...fn.Param) *fn.Function {
 	f.Params, f.MaxArgs, f.MinArgs = params, len(params), len(params)
 	return fn.New(f, body)
@@ -103,7 +107,10 @@ func finite(want bool) fn.Body {
 
 var aNumber = fn.Param{Name: "value", Types: fn.Number}
 
-var functions = []*fn.Function{
+var functions = slices.Concat(utilityFunctions, similarityFunctions)
+
+var utilityFunctions = []*fn.Function{
+	function(fn.Function{Name: "gds.isLicensed", Description: "false: the features of GDS's enterprise edition are missing", Result: fn.Boolean}, always(value.Bool(false))),
 	function(fn.Function{Name: "gds.version", Description: "the release of GDS whose names these are", Result: fn.Text}, always(value.String(version))),
 	function(fn.Function{Name: "gds.graph.exists", Description: "whether a projection exists", Result: fn.Boolean, Volatile: true, Projections: true}, exists, graphName),
 	function(fn.Function{Name: "gds.util.asNode", Description: "the node with an id, or null", Result: fn.Node, Reads: true},

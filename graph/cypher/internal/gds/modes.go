@@ -42,8 +42,8 @@ type definition struct {
 	streamed, written string
 	product           product
 	weighted          bool
-	// readOnly says that there is no mode write.
-	readOnly bool
+	// lacks has the modes that it does not have.
+	lacks []mode
 	// configure reads the algorithm's own options, and returns the function that runs it.
 	configure func(c *fn.Context, o *options, m mode) func(*view) (*outcome, error)
 }
@@ -79,7 +79,7 @@ func (d *definition) columns(m mode) []string {
 
 func (d *definition) procedures() (all []*fn.Procedure) {
 	for _, m := range []mode{modeStream, modeStats, modeMutate, modeWrite} {
-		if m == modeWrite && d.readOnly {
+		if slices.Contains(d.lacks, m) {
 			continue
 		}
 		p := &fn.Procedure{
@@ -90,7 +90,7 @@ func (d *definition) procedures() (all []*fn.Procedure) {
 			k := &call{definition: d, Procedure: p, mode: m, graphName: args[0], options: newOptions(p.Name, args[1]), yielded: c.Yielded}
 			return k.run(c, yield)
 		}
-		all = append(all, p)
+		all = append(all, p, d.estimator(p, m))
 	}
 	return all
 }
@@ -107,29 +107,35 @@ type call struct {
 	property, relationshipType string
 }
 
-func (k *call) run(c *fn.Context, yield func([]value.Value) error) error {
+// prepare reads the options, and returns the view that they choose of a projection, and the function that runs the algorithm.
+func (k *call) prepare(r *runner, source func() (*projection, error)) (*view, func(*view) (*outcome, error), error) {
 	o := k.options
-	r := newRunner(c, o.threads("concurrency"))
-	began := r.nowMs()
 	labels, types, weight := o.names("nodeLabels", everything), o.names("relationshipTypes", everything), ""
 	if k.weighted {
 		weight = o.name("relationshipWeightProperty")
 	}
 	k.readTarget()
-	compute := k.configure(c, o, k.mode)
+	compute := k.configure(r.Context, o, k.mode)
 	if err := o.check(); err != nil {
-		return err
+		return nil, nil, err
 	}
-	p, err := find(c, k.graphName)
+	p, err := source()
 	if err != nil {
-		return err
-	}
-	if err := k.checkTarget(p); err != nil {
-		return err
+		return nil, nil, err
 	}
 	v, err := newView(r, p, labels, types)
 	if err == nil {
 		err = v.connect(weight)
+	}
+	return v, compute, err
+}
+
+func (k *call) run(c *fn.Context, yield func([]value.Value) error) error {
+	r := newRunner(c, k.options.threads("concurrency"))
+	began := r.nowMs()
+	v, compute, err := k.prepare(r, func() (*projection, error) { return find(c, k.graphName) })
+	if err == nil {
+		err = k.checkTarget(v.of)
 	}
 	if err != nil {
 		return err
@@ -139,7 +145,7 @@ func (k *call) run(c *fn.Context, yield func([]value.Value) error) error {
 	switch {
 	case err != nil:
 	case k.mode != modeStream:
-		return k.summarize(v, out, prepared-began, r.nowMs()-prepared, yield)
+		return k.summarize(v, out, prepared-began, max(1, r.nowMs()-prepared), yield) // part of a millisecond counts as one
 	case out.nodes != nil:
 		err = out.nodes.stream(v, yield)
 	default:
@@ -154,7 +160,7 @@ func (k *call) readTarget() {
 		return
 	}
 	if k.mode == modeWrite {
-		k.options.count("writeConcurrency", 1, 1) // at most so many; one writes
+		k.options.writing()
 	}
 	if k.product != fixedRelationships {
 		k.property = k.options.requiredName(string(k.mode) + "Property")

@@ -17,12 +17,11 @@ func projectNative(c *fn.Context, args []value.Value, yield func([]value.Value) 
 	if err != nil {
 		return err
 	}
-	spec, err := readNativeSpec(c, args[1], args[2], args[3])
+	spec, err := readNativeSpec(c, args[1], args[2], projectionOptions("gds.graph.project", args[3]))
 	if err = cmp.Or(err, checkFree(c, name)); err != nil {
 		return err
 	}
-	// A projection is no part of a transaction, so what it reads causes no conflicts.
-	b := &nativeBuilder{runner: newRunner(c, 1), nativeSpec: spec, g: c.Graph.Untracked(), p: &projection{configuration: mapOf(spec.shown)}}
+	b := newNativeBuilder(newRunner(c, 1), spec)
 	began := b.nowMs()
 	if err := b.build(); err != nil {
 		return err
@@ -43,6 +42,11 @@ type nativeBuilder struct {
 	p       *projection
 	numbers numbering
 	columns []*storedValues
+}
+
+func newNativeBuilder(r *runner, spec *nativeSpec) *nativeBuilder {
+	// A projection is no part of a transaction, so what it reads causes no conflicts.
+	return &nativeBuilder{runner: r, nativeSpec: spec, g: r.Graph.Untracked(), p: &projection{configuration: mapOf(spec.shown)}}
 }
 
 func (b *nativeBuilder) build() (err error) {

@@ -51,8 +51,7 @@ type nativeSpec struct {
 	shown map[string]value.Value
 }
 
-func readNativeSpec(c *fn.Context, nodes, relationships, configuration value.Value) (*nativeSpec, error) {
-	o := newOptions("gds.graph.project", configuration)
+func readNativeSpec(c *fn.Context, nodes, relationships value.Value, o *options) (*nativeSpec, error) {
 	o.threads("readConcurrency")
 	s := &nativeSpec{validate: o.flag("validateRelationships"), shown: o.used}
 	ofNodes, ofRelationships := o.get("nodeProperties", fn.Any, value.Null), o.get("relationshipProperties", fn.Any, value.Null)

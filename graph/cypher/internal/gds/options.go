@@ -48,6 +48,15 @@ func newOptions(of string, given value.Value) *options {
 	return o
 }
 
+// projectionOptions is newOptions for a projection of real data.
+func projectionOptions(of string, given value.Value) *options {
+	o := newOptions(of, given)
+	for _, key := range []string{"nodeCount", "relationshipCount"} {
+		o.only(key, value.Int(-1), "only gds.graph.project.estimate takes the counts of a graph that does not exist")
+	}
+	return o
+}
+
 func (o *options) fail(format string, args ...any) { o.keep(invalid(format, args...)) }
 
 func (o *options) keep(err error) {
@@ -60,10 +69,13 @@ func (o *options) keep(err error) {
 func (o *options) get(key string, types fn.Types, otherwise value.Value) value.Value {
 	v := otherwise
 	for i := range o.given.Len() {
-		switch name, found := o.given.At(i); {
+		name, found := o.given.At(i)
+		switch n, whole := found.Whole(); {
 		case !strings.EqualFold(name, key) || found.IsNull():
 		case types.Has(found.Kind()):
 			v = found
+		case whole && types.Has(value.KindInt): // JavaScript sends every number as a float
+			v = value.Int(n)
 		default:
 			o.fail("the option %s of %s must be %s, found %s", key, o.of, types, found.Kind())
 		}
@@ -148,18 +160,33 @@ func (o *options) choice(key string, words ...string) int {
 	return at
 }
 
-// threads returns the most goroutines to use. The options that only concern GDS's log of progress are accepted with it.
+// only accepts an option at its default, and refuses any other value.
+func (o *options) only(key string, accepted value.Value, instead string) {
+	if !value.Equivalent(o.get(key, fn.Any, accepted), accepted) {
+		o.fail("%s does not support the option %q except at its default: %s", o.of, key, instead)
+	}
+}
+
+// threads returns the most goroutines to use. The options that every procedure of GDS has are read with it.
 func (o *options) threads(key string) int {
+	o.only("sudo", value.Bool(false), "the memory limit of your plan always applies")
+	o.only("username", value.String(""), "all keys of a database share its projections")
 	o.name("jobId")
 	o.get("logProgress", fn.Boolean, value.Bool(false))
 	return o.count(key, 4, 1)
 }
 
-// check returns the first error, and refuses the options that nobody has asked for.
+// writing reads the options of every procedure that writes to the database.
+func (o *options) writing() {
+	o.count("writeConcurrency", 1, 1) // at most so many; one writes
+	o.only("writeToResultStore", value.Bool(false), "write to the database")
+}
+
+// check returns the first error, and refuses the options that nobody has asked for, unless they are null.
 func (o *options) check() error {
 	known := slices.Sorted(maps.Keys(o.used))
 	for i := range o.given.Len() {
-		if key, _ := o.given.At(i); !slices.ContainsFunc(known, func(k string) bool { return strings.EqualFold(k, key) }) {
+		if key, v := o.given.At(i); !v.IsNull() && !slices.ContainsFunc(known, func(k string) bool { return strings.EqualFold(k, key) }) {
 			return invalid("%s does not support the option %.80q; it has %s", o.of, key, strings.Join(known, ", "))
 		}
 	}

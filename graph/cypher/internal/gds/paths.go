@@ -27,7 +27,11 @@ var searches = []*definition{
 	}),
 	pathSearch("shortestPath.astar", "a cheapest path, guided by coordinates", aStar),
 	pathSearch("shortestPath.yens", "the k cheapest paths", yen),
-	{name: "bfs", description: "the nodes in breadth-first order", streamed: "sourceNode nodeIds path", written: searchColumns, product: fixedRelationships, readOnly: true, configure: breadthFirst},
+	{name: "bfs", description: "the nodes in breadth-first order", streamed: "sourceNode nodeIds path", written: searchColumns, product: fixedRelationships, lacks: []mode{modeWrite}, configure: breadthFirst},
+	{
+		name: "allShortestPaths", description: "the distances between all nodes", streamed: "sourceNodeId targetNodeId distance", weighted: true,
+		lacks: []mode{modeStats, modeMutate, modeWrite}, configure: allDistances,
+	},
 }
 
 // search finds paths from a source.
@@ -43,7 +47,7 @@ func dijkstra(o *options) search {
 	if one.IsNull() == (len(itemsOf(several)) == 0) {
 		o.fail("%s needs either targetNode or targetNodes", o.of)
 	}
-	if several.IsNull() {
+	if !one.IsNull() {
 		several = one
 	}
 	return func(v *view, source uint32, visit func(algorithm.Path) error) error {
@@ -77,6 +81,7 @@ func yen(o *options) search {
 		if err != nil {
 			return err
 		}
+		v.growth += float64(k) * pathBytes(v)
 		return algorithm.Yen(v, v.graph, algorithm.YenOptions{Source: source, Target: target, K: k}, visit)
 	}
 }
@@ -92,6 +97,9 @@ func pathSearch(name, description string, configure func(*options) search) *defi
 			source, err := v.node("sourceNode", given)
 			if rows.view = v; err != nil {
 				return nil, err
+			}
+			if v.growth = float64(len(v.ids)) * pairBytes; m != modeStream && (rows.ids || rows.costs) {
+				v.growth += float64(len(v.ids)) * pathBytes(v)
 			}
 			each := func(visit func(algorithm.Path) error) error { return find(v, source, visit) }
 			if m == modeStream {
@@ -234,5 +242,21 @@ func breadthFirst(c *fn.Context, o *options, m mode) func(*view) (*outcome, erro
 				return yield([]value.Value{v.id(settings.Source), listOf(nodes, v.id), value.Null})
 			},
 		}}, err
+	}
+}
+
+// allDistances has a row from each node to itself only with weights, as GDS does.
+func allDistances(*fn.Context, *options, mode) func(*view) (*outcome, error) {
+	return func(v *view) (*outcome, error) {
+		return &outcome{pairs: &pairs{stream: func(yield func([]value.Value) error) error {
+			var row [3]value.Value
+			return algorithm.AllDistances(v, v.graph, func(source, target uint32, cost float64) error {
+				if source == target && v.weight == "" {
+					return nil
+				}
+				row = [...]value.Value{v.id(source), v.id(target), value.Float(cost)}
+				return yield(row[:])
+			})
+		}}}, nil
 	}
 }

@@ -133,11 +133,12 @@ func find(c *fn.Context, given value.Value) (*projection, error) {
 	if p, ok := all.Use(name).(*projection); ok {
 		return p, nil
 	}
-	return nil, missing(name)
+	return nil, missing(c, name, "A projection ends when it is not used for an hour, when its memory is needed, and when the leader changes: project it again")
 }
 
-func missing(name string) error {
-	return invalid("the graph %q does not exist: project it again. A projection ends when it is not used for an hour, when its memory is needed, and when the leader changes", name)
+// missing begins with the words that GDS's clients match.
+func missing(c *fn.Context, name, advice string) error {
+	return invalid("Graph with name `%s` does not exist on database `%s`. %s", name, database(c), advice)
 }
 
 // checkFree fails early if a name is taken.

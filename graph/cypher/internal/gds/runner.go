@@ -44,6 +44,7 @@ type runner struct {
 	*fn.Context
 	scheduler fn.Scheduler // nil if there is none
 	workers   int
+	reserved  int64 // bytes so far
 }
 
 func newRunner(c *fn.Context, concurrency int) *runner {
@@ -57,7 +58,7 @@ func newRunner(c *fn.Context, concurrency int) *runner {
 
 // Reserve implements algorithm.Runner.
 func (r *runner) Reserve(bytes int64) error {
-	if r.Budget != nil {
+	if r.reserved += min(bytes, maxReserved); r.Budget != nil {
 		if err := r.Budget.Charge(min(bytes, maxReserved)); err != nil {
 			return err
 		}

@@ -13,6 +13,9 @@ var similarities = []*definition{{
 	written: timeColumns + "nodesCompared relationshipsWritten similarityDistribution configuration",
 	product: weightedRelationships, weighted: true, configure: nodeSimilarity,
 }, {
+	name: "knn", description: "pairs of nodes with similar properties", streamed: "node1 node2 similarity", product: weightedRelationships, configure: knn,
+	written: timeColumns + "nodesCompared ranIterations didConverge nodePairsConsidered relationshipsWritten similarityDistribution configuration",
+}, {
 	name: "fastRP", description: "an embedding of each node by fast random projection", streamed: "nodeId embedding",
 	written: "nodeCount nodePropertiesWritten preProcessingMillis computeMillis writeMillis configuration", weighted: true, configure: fastRP,
 }}
@@ -23,9 +26,10 @@ func readSimilarity(o *options) algorithm.NodeSimilarityOptions {
 		DegreeCutoff: o.count("degreeCutoff", 1, 1), UpperDegreeCutoff: o.count("upperDegreeCutoff", maxCount, 1),
 		BottomK: o.count("bottomK", 0, 0), TopN: o.count("topN", 0, 0), BottomN: o.count("bottomN", 0, 0),
 	}
-	if s.BottomK == 0 {
-		s.TopK = o.count("topK", 10, 1)
-	} else if o.count("topK", 0, 0) > 0 {
+	const defaultK = 10 // of both options: where both are given, the one at its default does not count
+	if s.BottomK == 0 || s.BottomK == defaultK && o.count("topK", 0, 0) > 0 {
+		s.BottomK, s.TopK = 0, o.count("topK", defaultK, 1)
+	} else if top := o.count("topK", 0, 0); top > 0 && top != defaultK {
 		o.fail("topK and bottomK exclude each other")
 	}
 	if s.TopN > 0 && s.BottomN > 0 {
@@ -40,32 +44,37 @@ func readSimilarity(o *options) algorithm.NodeSimilarityOptions {
 func nodeSimilarity(_ *fn.Context, o *options, _ mode) func(*view) (*outcome, error) {
 	settings := readSimilarity(o)
 	return func(v *view) (*outcome, error) {
+		v.expectPairs(max(settings.TopK, settings.BottomK))
 		result, err := algorithm.NodeSimilarity(v, v.graph, settings)
-		found := result.Pairs
-		similarity := func(i uint32) float64 { return found[i].Similarity }
-		p := &pairs{count: len(found), at: func(i uint32) pair {
-			return pair{source: found[i].Node1, target: found[i].Node2, weight: similarity(i)}
-		}}
-		p.stream = func(yield func([]value.Value) error) error {
-			var row [3]value.Value
-			return v.each(len(found), 4, func(i uint32) error {
-				row = [...]value.Value{v.id(found[i].Node1), v.id(found[i].Node2), value.Float(similarity(i))}
-				return yield(row[:])
-			})
-		}
-		return &outcome{pairs: p, figures: map[string]func() (value.Value, error){
-			"nodesCompared": constant(integer(result.NodesCompared)), "similarityPairs": constant(integer(len(found))),
-			"similarityDistribution": func() (value.Value, error) {
-				figures, err := distribution(v.runner, len(found), similarity, similarityPercentiles, value.Float)
-				if err != nil {
-					return value.Null, err
-				}
-				m, err := momentsOf(v.runner, len(found), similarity)
-				figures["stdDev"] = value.Float(m.deviation)
-				return mapOf(figures), err
-			},
-		}}, err
+		return similar(v, result.Pairs, result.NodesCompared), err
 	}
+}
+
+// similar returns the outcome of an algorithm that has compared some nodes.
+func similar(v *view, found []algorithm.SimilarPair, compared int) *outcome {
+	similarity := func(i uint32) float64 { return found[i].Similarity }
+	p := &pairs{count: len(found), at: func(i uint32) pair {
+		return pair{source: found[i].Node1, target: found[i].Node2, weight: similarity(i)}
+	}}
+	p.stream = func(yield func([]value.Value) error) error {
+		var row [3]value.Value
+		return v.each(len(found), 4, func(i uint32) error {
+			row = [...]value.Value{v.id(found[i].Node1), v.id(found[i].Node2), value.Float(similarity(i))}
+			return yield(row[:])
+		})
+	}
+	return &outcome{pairs: p, figures: map[string]func() (value.Value, error){
+		"nodesCompared": constant(integer(compared)), "similarityPairs": constant(integer(len(found))),
+		"similarityDistribution": func() (value.Value, error) {
+			figures, err := distribution(v.runner, len(found), similarity, similarityPercentiles, value.Float)
+			if err != nil {
+				return value.Null, err
+			}
+			m, err := momentsOf(v.runner, len(found), similarity)
+			figures["stdDev"] = value.Float(m.deviation)
+			return mapOf(figures), err
+		},
+	}}
 }
 
 // maxDimensions bounds an embedding, far above what a vector index takes.

@@ -21,6 +21,10 @@ type view struct {
 	// weight is the relationship property that graph has as weights, or "".
 	weight string
 	graph  *algorithm.Graph
+	// estimating says that the algorithm is to stop at its first reservation. growth bounds the memory that it takes after that
+	// for pairs, paths or levels.
+	estimating bool
+	growth     float64
 }
 
 // newView chooses the nodes with any of some labels, and some types. It has no graph yet.
@@ -140,11 +144,11 @@ func (v *view) collectEdges(weights [][]float64) (*edgeList, error) {
 
 // idOf returns the id of a node, or an id itself.
 func idOf(what string, v value.Value) (uint64, error) {
-	switch {
+	switch id, whole := v.Whole(); {
 	case v.Kind() == value.KindNode:
 		return uint64(v.NodeID()), nil
-	case v.Kind() == value.KindInt && v.Int() >= 0:
-		return uint64(v.Int()), nil
+	case whole && id >= 0:
+		return uint64(id), nil
 	}
 	return 0, invalid("%s must be a node or its id, which is not negative; found %s", what, v.Kind())
 }

@@ -1,4 +1,4 @@
-"""Writes igraph's results on seeded random graphs. It needs python-igraph: python generate.py > igraph.json"""
+"""Writes igraph's results on seeded random graphs. It needs python-igraph and NetworkX: python generate.py > igraph.json"""
 import json
 import math
 import random
@@ -6,6 +6,7 @@ import statistics
 import warnings
 
 import igraph
+import networkx
 
 MASK = 2**64 - 1
 SOURCES, K, RUNS = [3, 8, 21], 12, 9
@@ -48,6 +49,15 @@ def smallest(clustering):
     return [clustering.membership.index(c) for c in clustering.membership]
 
 
+def eigenvector(g, w):
+    """NetworkX's is also defined where the graph is not connected. As in GDS, a weight is a share of its source's."""
+    h, strength = networkx.empty_graph(g.vcount(), networkx.DiGraph), g.strength(mode="out", weights=w)
+    for e in g.es:
+        for a, b in [e.tuple] if g.is_directed() else [e.tuple, e.tuple[::-1]]:
+            h.add_edge(a, b, w=h.get_edge_data(a, b, {"w": 0})["w"] + (w[e.index] / strength[a] if w else 1))
+    return [round(x, 12) for x in networkx.eigenvector_centrality(h, 100000, 1e-16, weight="w").values()]
+
+
 def exact(g, w):
     def costs(paths):
         return [sum(w[e] if w else 1 for e in path) for path in paths]
@@ -59,6 +69,8 @@ def exact(g, w):
         "inDegree": g.strength(mode="in", weights=w),
         "betweenness": g.betweenness(weights=w),
         "distances": g.distances(SOURCES[0], weights=w)[0],
+        "farness": [sum(d * (1 + u + 2 * v) for u, row in enumerate(g.distances(weights=w)) for v, d in enumerate(row) if d < math.inf)],
+        "eigenvector": eigenvector(g, w),
         "yen": [c for to in (0, 1, 5) for c in costs(g.get_k_shortest_paths(SOURCES[0], to, K, weights=w, output="epath"))],
     }
     if w:
@@ -71,6 +83,8 @@ def exact(g, w):
         "weak": smallest(g.connected_components("weak")),
         "strong": smallest(g.connected_components("strong")),
         "bfs": g.bfs(SOURCES[0])[0],
+        "knn": [s for a in SOURCES for s in sorted(
+            g.similarity_jaccard(pairs=[(a, b) for b in range(g.vcount()) if b != a], mode="out", loops=False), reverse=True)[:K]],
         "jaccard": g.similarity_jaccard(pairs=[(a, b) for a in SOURCES for b in range(g.vcount())], mode="out", loops=False),
     }
     if not g.is_directed():

@@ -1,0 +1,24 @@
+// Package routing tells where clients reach the nodes of a cluster, for Bolt's routing table and for the queries that describe the cluster.
+package routing
+
+import (
+	"context"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+)
+
+// BoltAddresses returns the addresses of the live nodes that are not draining, and that of the leader by itself. Both may be empty.
+func BoltAddresses(ctx context.Context, self *raft.Node, machine *fsm.Machine) (all, leader []string) {
+	leads, known := self.Leader()
+	for _, node := range self.Live(ctx) {
+		if node.Bolt == "" || machine.DrainingMember(node.ID) {
+			continue
+		}
+		all = append(all, node.Bolt)
+		if known && node.ID == leads.ID {
+			leader = []string{node.Bolt}
+		}
+	}
+	return all, leader
+}
