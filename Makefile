@@ -132,11 +132,18 @@ mcp-conformance: ## the public conformance suite for MCP against our endpoint, b
 
 .PHONY: clients manual
 CLIENTS ?= $(CURDIR)/bin/clients
-CLIENTS_PACKAGES := @hivehub/nexus-sdk@2.1.0 openapi-typescript@7 openapi-fetch@0 typescript@5 @types/node@20 @seriousme/openapi-schema-validator@2
-clients: ## the npm SDK in both modes, and a client generated from /openapi.json, against a follower
+CLIENTS_PACKAGES := @hivehub/nexus-sdk@2.1.0 openapi-typescript@7 openapi-fetch@0 typescript@5 @types/node@20 @seriousme/openapi-schema-validator@2 \
+	neo4j-driver@6.3.2 @neo4j/graphql@7.6.8 graphql@16.16.0 @langchain/community@1.1.27 @langchain/core@1.5.1
+PYTHON_DRIVER := 6.1.0
+CLIENTS_PYTHON := $(CLIENTS)/python-$(PYTHON_DRIVER)
+$(CLIENTS_PYTHON):
+	if command -v micromamba >/dev/null; then micromamba create -y -p $@ -c conda-forge python=3.12 neo4j-python-driver=$(PYTHON_DRIVER); \
+	else python3 -m venv $@ && $@/bin/pip install neo4j==$(PYTHON_DRIVER); fi || { rm -rf $@; exit 1; }
+
+clients: $(CLIENTS_PYTHON) ## the npm SDK, a client generated from /openapi.json, and Neo4j's drivers and libraries, against a follower
 	mkdir -p $(CLIENTS)
-	npm install --prefix $(CLIENTS) --ignore-scripts --no-audit --no-fund --loglevel=error $(CLIENTS_PACKAGES)
-	NEXUS_CLIENTS=$(CLIENTS) $(GO) test -tags system ./scripts/test/clients -count=1 -v
+	npm install --prefix $(CLIENTS) --legacy-peer-deps --ignore-scripts --no-audit --no-fund --loglevel=error $(CLIENTS_PACKAGES)
+	NEXUS_CLIENTS=$(CLIENTS) PATH="$(CLIENTS_PYTHON)/bin:$$PATH" $(GO) test -tags system ./scripts/test/clients -count=1 -v
 
 MCP_CLIENTS ?= $(CURDIR)/bin/mcp-clients
 mcp-clients: ## the programs of docs/MEMORY.md with their libraries from npm and a scripted model

@@ -34,27 +34,38 @@ func TestClients(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, program := range []struct{ name, script string }{
-		{"SDK/binary", "node sdk.mjs nexus"},
-		{"SDK/HTTP", "node sdk.mjs http"},
-		{"Generated", `validate-api openapi.json && openapi-typescript openapi.json -o nexus.d.mts &&
+	for _, program := range []struct{ name, plan, script string }{
+		{"SDK/binary", "unlimited", "node sdk.mjs nexus"},
+		{"SDK/HTTP", "unlimited", "node sdk.mjs http"},
+		{"Generated", "unlimited", `validate-api openapi.json && openapi-typescript openapi.json -o nexus.d.mts &&
 			tsc --strict --skipLibCheck --module nodenext --target es2022 generated.mts && node generated.mjs`},
+		{"Driver/JavaScript", "pro", "node driver.mjs"},
+		{"Driver/Python", "pro", "python driver.py"},
+		{"LangChain", "pro", "LANGSMITH_TRACING=false LANGCHAIN_TRACING_V2=false node langchain.mjs"},
+		{"GraphQL", "pro", "node graphql.mjs"},
 	} {
 		t.Run(program.name, func(t *testing.T) {
-			tenant, err := c.Tenant(ctx, program.name, nil)
+			tenant, err := c.TenantOn(ctx, program.name, program.plan, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
 			command := exec.CommandContext(ctx, "sh", "-c", program.script)
 			command.Dir = dir
 			command.Env = append(os.Environ(), "PATH="+filepath.Join(modules, ".bin")+":"+os.Getenv("PATH"), "no_proxy=127.0.0.1",
-				"NEXUS_ADDR="+follower.HTTP, "NEXUS_API_KEY="+tenant.Key(), "NEXUS_OPERATOR_KEY="+c.Operator)
+				"NEXUS_ADDR="+follower.HTTP, "NEXUS_BOLT=bolt://"+follower.Bolt(), "NEXUS_API_KEY="+tenant.Key(), "NEXUS_OPERATOR_KEY="+c.Operator)
 			out, err := command.CombinedOutput()
 			if t.Logf("%s", out); err != nil {
 				t.Error(err)
 			}
 		})
 	}
+	t.Run("Driver/Go", func(t *testing.T) {
+		tenant, err := c.TenantOn(ctx, "go", "pro", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		useGoDriver(ctx, t, follower.Bolt(), tenant.Key())
+	})
 	if c.Leads(ctx, follower) {
 		t.Error("the node that was asked has become the leader")
 	}

@@ -1,3 +1,4 @@
-// Package clients runs programs from npm against a follower of a cluster of real processes: the package @hivehub/nexus-sdk
-// in both of its modes, and a client that is generated from /openapi.json. `make clients` installs them and runs the test.
+// Package clients runs short programs on published packages against a follower of a cluster of real processes: @hivehub/nexus-sdk
+// in both of its modes, a client that is generated from /openapi.json, Neo4j's drivers, LangChain.js and @neo4j/graphql.
+// `make clients` installs them and runs the test.
 package clients
