@@ -76,8 +76,8 @@ func (v *view) feature(p comparedProperty) (f algorithm.Feature, err error) {
 	scalar, sets := c.typeName == typeInteger || c.typeName == typeFloat, f.Metric < algorithm.Cosine
 	err = v.each(len(v.ids), c.units(), func(u uint32) error {
 		x, size := c.at(v.outer(u)), 1
-		if !scalar {
-			size = len(itemsOf(x))
+		if x.Kind() == value.KindList {
+			size = x.Len()
 		}
 		if f.Offsets[u+1] = f.Offsets[u] + size; !scalar && x.IsNull() || !sets && size != f.Offsets[1] {
 			return invalid("node %d lacks the property %q, or has another number of values than others: use nodeLabels, or a defaultValue", v.ids[u], p.name)
@@ -103,8 +103,9 @@ func flattened[T any](v *view, c column, offsets []int, convert func(value.Value
 		return nil, err
 	}
 	return all, v.each(len(v.ids), c.units(), func(u uint32) error {
-		for i, item := range c.at(v.outer(u)).List() {
-			all[offsets[u]+i], _ = convert(item)
+		list := c.at(v.outer(u))
+		for i := range list.Len() {
+			all[offsets[u]+i], _ = convert(list.Item(i))
 		}
 		return v.Step(offsets[u+1] - offsets[u])
 	})

@@ -44,9 +44,9 @@ type pairSums struct {
 }
 
 // eachNumber visits the elements of a list that are not null.
-func eachNumber(c *fn.Context, list []value.Value, visit func(value.Value)) error {
-	for i, item := range list {
-		if fn.Number.Has(item.Kind()) {
+func eachNumber(c *fn.Context, list value.Value, visit func(value.Value)) error {
+	for i := range list.Len() {
+		if item := list.Item(i); fn.Number.Has(item.Kind()) {
 			visit(item)
 		} else if !item.IsNull() {
 			return invalid("a similarity needs lists of numbers, found %s", item.Kind())
@@ -66,15 +66,15 @@ func coordinate(v value.Value) float64 {
 
 func ofVectors(name, description string, result func(*pairSums) float64) *fn.Function {
 	return function(fn.Function{Name: "gds.similarity." + name, Description: description, Result: fn.Float}, func(c *fn.Context, args []value.Value) (value.Value, error) {
-		a, b := args[0].List(), args[1].List()
-		if len(a) != len(b) || len(a) == 0 {
-			return value.Null, invalid("the vectors must be non-empty and of the same size, found %d and %d numbers", len(a), len(b))
+		a, b := args[0], args[1]
+		if a.Len() != b.Len() || a.Len() == 0 {
+			return value.Null, invalid("the vectors must be non-empty and of the same size, found %d and %d numbers", a.Len(), b.Len())
 		}
 		var sumA, sumB float64
 		err := cmp.Or(eachNumber(c, a, func(v value.Value) { sumA += coordinate(v) }), eachNumber(c, b, func(v value.Value) { sumB += coordinate(v) }))
-		s, meanA, meanB := pairSums{}, sumA/float64(len(a)), sumB/float64(len(a))
-		for i := 0; i < len(a) && err == nil; i++ {
-			x, y := coordinate(a[i]), coordinate(b[i])
+		s, meanA, meanB := pairSums{}, sumA/float64(a.Len()), sumB/float64(a.Len())
+		for i := 0; i < a.Len() && err == nil; i++ {
+			x, y := coordinate(a.Item(i)), coordinate(b.Item(i))
 			s.plain.add(x, y)
 			s.centred.add(x-meanA, y-meanB)
 			s.squaredDistance += float64((x - y) * (x - y))
@@ -109,8 +109,8 @@ func ofItems(name, description string, result func(itemCounts) float64) *fn.Func
 		if args[0].IsNull() || args[1].IsNull() {
 			return value.Float(0), nil
 		}
-		a, b := args[0].List(), args[1].List()
-		if err := c.Charge(len(a) * countedItemBytes); err != nil {
+		a, b := args[0], args[1]
+		if err := c.Charge(a.Len() * countedItemBytes); err != nil {
 			return value.Null, err
 		}
 		type occurrences struct{ inA, matched uint32 }
