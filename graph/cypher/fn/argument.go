@@ -17,7 +17,11 @@ func (c *Context) Convert(v value.Value, want Types) (value.Value, error) {
 		return value.Int(saturated(v.Float())), nil
 	case c.Graph == nil: // nodes and relationships cannot be read
 	case Entity.Has(kind) && want&Map != 0:
-		return properties(c, []value.Value{v})
+		m, err := properties(c, []value.Value{v})
+		if err != nil {
+			return value.Null, err
+		}
+		return m, c.Charge(int(m.Spread()))
 	case kind == value.KindPath && want == List:
 		return c.pathElements(v.Path())
 	}
