@@ -73,7 +73,7 @@ func list(c *fn.Context, args []value.Value, yield func([]value.Value) error) er
 	}
 	all, columns, yielded := projections.All(), strings.Fields(listColumns), c.Yielded
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if !args[0].IsNull() && args[0].Str() != name {
+		if !args[0].IsNull() && args[0].Str() != name && args[0].Str() != "__NO_VALUE" { // the default in GDS's signature
 			continue
 		}
 		row, err := describe(c, name, all[name].(*projection), columns, yielded)
