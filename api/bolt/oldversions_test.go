@@ -19,3 +19,20 @@ func TestSession_OfBolt44GetsThePatchAndNotifications(t *testing.T) {
 		t.Errorf("got %s, want a notification in place of the statuses of Bolt 5.6", got)
 	}
 }
+
+// py2neo offers no later version.
+func TestSession_OfBolt43RoutesByName(t *testing.T) {
+	w := newWorld(t, 1)
+	c, _ := w.dial(0, 3, 3, 4)
+	c.send(tagHello, options("scheme", "basic", "principal", "neo4j", "credentials", w.key))
+	c.expect("SUCCESS")
+	c.run("RETURN 43")
+	c.send(tagPull, options("n", -1))
+	c.expect("SUCCESS")
+	c.expect("RECORD 43")
+	c.expect("SUCCESS")
+	c.send(tagRoute, options(), value.List(nil), value.Null)
+	c.expect("SUCCESS WRITE")
+	c.send(tagRoute, options(), value.List(nil), value.String("missing"))
+	c.expect("FAILURE DatabaseNotFound")
+}

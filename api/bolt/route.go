@@ -17,7 +17,11 @@ func (s *session) route(f []value.Value) error {
 	if f[0].Kind() != value.KindMap || f[1].Kind() != value.KindList {
 		return broken(codeInvalid, "ROUTE needs a map and a list of bookmarks")
 	}
-	e := extraOf(f[2])
+	options := f[2]
+	if !s.version.atLeast(4, 4) { // the field is the name of the database, or null
+		options = value.MapOf(value.NewMap([]string{"db"}, []value.Value{f[2]}))
+	}
+	e := extraOf(options)
 	database := strings.ToLower(e.text("db"))
 	if e.err != nil {
 		return e.err
