@@ -72,31 +72,33 @@ func TestAmplifyingAlgorithms_AreCharged(t *testing.T) {
 	})
 	for sample := range slices.Chunk(algorithms, stride) {
 		name := sample[0]
-		q, ran := mustPrepare(t, fmt.Sprintf("CALL %s($graph, $options)", name)), 0
-		for _, graphName := range []string{"small", "edges", "nodes"} {
-			for _, given := range amplifying {
-				for options := maps.Clone(given); ; {
-					fault, err := overrun(g, q, named(map[string]value.Value{"graph": value.String(graphName), "options": value.MapOf(named(options))}))
-					if fault != "" {
-						t.Errorf("%s on %s with %v %s", name, graphName, slices.Collect(maps.Keys(options)), fault)
-					}
-					if err == nil || errors.As(err, new(*cypher.LimitError)) {
-						ran++
-					}
-					needed := len(options)
-					for key, v := range required {
-						if text := fmt.Sprint(err); strings.Contains(text, "needs the option "+key) || strings.Contains(text, "needs either "+key) {
-							options[key] = v
+		t.Run(name, func(t *testing.T) {
+			q, ran := mustPrepare(t, fmt.Sprintf("CALL %s($graph, $options)", name)), 0
+			for _, graphName := range []string{"small", "edges", "nodes"} {
+				for _, given := range amplifying {
+					for options := maps.Clone(given); ; {
+						fault, err := overrun(g, q, named(map[string]value.Value{"graph": value.String(graphName), "options": value.MapOf(named(options))}))
+						if fault != "" {
+							t.Errorf("%s on %s with %v %s", name, graphName, slices.Collect(maps.Keys(options)), fault)
 						}
-					}
-					if len(options) == needed {
-						break
+						if err == nil || errors.As(err, new(*cypher.LimitError)) {
+							ran++
+						}
+						needed := len(options)
+						for key, v := range required {
+							if text := fmt.Sprint(err); strings.Contains(text, "needs the option "+key) || strings.Contains(text, "needs either "+key) {
+								options[key] = v
+							}
+						}
+						if len(options) == needed {
+							break
+						}
 					}
 				}
 			}
-		}
-		if ran < 9 {
-			t.Errorf("%s took its options only %d times", name, ran)
-		}
+			if ran < 9 {
+				t.Errorf("%s took its options only %d times", name, ran)
+			}
+		})
 	}
 }
