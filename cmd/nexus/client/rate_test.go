@@ -5,8 +5,9 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // limitedTransport refuses a number of requests for the rate.
@@ -33,7 +34,7 @@ func TestPaced_WaitsForTheRate(t *testing.T) {
 		{limitedTransport{refusals: 1000}, false, ratePatience},
 		{limitedTransport{1, `,"committed_batches":1`}, false, 0},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			c, err := (&Client{http: &http.Client{Transport: &test.transport}}).connect([]string{"127.0.0.1:1"})
 			if err != nil {
 				t.Fatal(err)
