@@ -18,6 +18,7 @@ func TestIngest(t *testing.T) {
 	server := node.HTTP
 	for name, test := range map[string]func(*testing.T, *world){
 		"Merge": testMerge, "MergeResumes": testMergeResumes, "EdgeList": testEdgeList, "CutExport": testCutExport, "Use": testIngestUse,
+		"FailedDryRun": testFailedDryRun,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, newWorld(t, cluster, server)) })
 	}
@@ -92,4 +93,14 @@ func testCutExport(t *testing.T, w *world) {
 			}
 		}
 	}
+}
+
+func testFailedDryRun(_ *testing.T, w *world) {
+	const table, samples = "a,b\nx,\nx,1\ny,2\n", `"samples":[["x","y"],["1","2"]]`
+	for _, options := range []string{"", "label=A&id=c", "from=a:A", "to=a:A", "label=A&column=c:long", "label=A&link=a"} {
+		wantIn(w, w.want(w.ingest("dry_run&"+options, table), 400), samples)
+	}
+	wantIn(w, w.want(w.ingest("dry_run&label=A", "day\n01/02/2024\n"), 400), `"samples":[["01/02/2024"]]`)
+	w.want(w.do("PATCH", "/admin/tenants/"+w.tenantA, w.operator, `{"limits":{"max_nodes":2}}`), 200)
+	wantIn(w, w.want(w.ingest("dry_run&label=A", table), 403), samples)
 }

@@ -20,6 +20,7 @@ type table struct {
 	*input
 	layout  sheet.Layout
 	columns []*column
+	preview preview
 	// plain is set unless the header has neo4j-admin's words; exported, if it is one of nexus export.
 	plain, exported bool
 	nulls           []string

@@ -138,10 +138,10 @@ func NewPlanWithin(files []File, given Given, grow func(bytes int64) error) (*Pl
 		return nil, fmt.Errorf("none of the files can be imported: %.500s", strings.Join(p.Notes, "; "))
 	}
 	if err := p.addTables(); err != nil {
-		return nil, err
+		return nil, p.withDraft(err)
 	}
 	if err := p.checkUsed(given); err != nil {
-		return nil, err
+		return nil, p.withDraft(err)
 	}
 	slices.SortStableFunc(p.Parts, func(a, b Part) int { return cmp.Compare(a.phase, b.phase) })
 	return p, nil

@@ -101,6 +101,7 @@ func (t *table) tally(each func(rowFunc) error) error {
 	}
 	types, first, last, matrix := t.column("type"), "", 0, 0
 	err := each(func(line int, cells []sheet.Cell) error {
+		t.sample(cells)
 		if t.rows++; len(open) == 0 && !t.plain {
 			return io.EOF
 		}
