@@ -224,6 +224,9 @@ func (r *importRun) write(ctx context.Context, job *transfer.Import) error {
 	r.bar.end()
 	if err != nil && (report.Steps > 0 || r.journal.Unfinished || r.remote.InDoubt) {
 		r.printError(importError(err))
+		if report.Steps == 0 && !r.remote.InDoubt {
+			return &partlyDone{"this run wrote nothing, and the earlier import stays unfinished"}
+		}
 		return &partlyDone{fmt.Sprintf("the import stopped at record %d of %d. What it wrote stays; once the cause is gone, the same command goes on", report.Records, r.records)}
 	}
 	if err == nil && r.whenWritten != nil {
