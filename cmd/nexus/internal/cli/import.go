@@ -37,7 +37,7 @@ type importRun struct {
 
 	scope   localfiles.Scope // of LOAD CSV in scripts
 	remote  importer.Remote
-	target  *importDatabase // nil before findTarget
+	target  *importer.Target // nil before findTarget
 	journal *importer.Journal
 	bar     *progress
 	records uint64    // of the whole import
