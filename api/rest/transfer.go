@@ -46,7 +46,7 @@ func describeExport() openapi.Operation {
 
 // transfer reads what all routes of this file have in common.
 func (c *call) transfer() (query.Transfer, error) {
-	database, err := c.query("database")
+	database, err := c.database()
 	key, keyErr := c.idempotencyKey()
 	return query.Transfer{Principal: c.principal, Database: database, IdempotencyKey: key, Charge: &c.charge}, cmp.Or(err, keyErr)
 }
