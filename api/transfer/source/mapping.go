@@ -25,8 +25,10 @@ func (p *Plan) addTables() (first error) {
 		first = cmp.Or(first, t.preview.problem)
 	}
 	p.tables = slices.DeleteFunc(slices.Clone(all), func(t *table) bool { return t.preview.problem != nil })
+	first = cmp.Or(first, p.findNodeKeys(), p.weighEnds())
 	for _, stage := range []func(*table) error{
-		(*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).settle, (*table).findTargets,
+		(*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).settleValues,
+		(*table).settle, (*table).findTargets,
 	} {
 		for _, t := range p.tables {
 			if t.preview.problem == nil {
@@ -38,6 +40,7 @@ func (p *Plan) addTables() (first error) {
 	if p.tables = all; first != nil {
 		return first
 	}
+	p.alignKeys()
 	for _, t := range p.tables {
 		t.addParts()
 	}

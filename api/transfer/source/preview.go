@@ -30,7 +30,7 @@ func (t *table) sample(cells []sheet.Cell) {
 		}
 		whole := cells[at].Text
 		if t.typed != nil {
-			whole = cellText(t.values[at])
+			whole = t.cells[at].written()
 		}
 		text := fmt.Sprintf("%.*s", sampleLength, whole) // a copy, which does not keep the row in memory
 		if len(text) < len(whole) {
