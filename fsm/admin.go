@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"slices"
-	"strings"
 
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
@@ -13,13 +12,8 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// setTenant writes a tenant's account to the store and sets its entry in the state. The account takes the limits of its plan,
-// so it must not have been published.
+// setTenant writes a tenant's account to the store and sets its entry in the state.
 func (b *batch) setTenant(t *tenant) error {
-	if limits := b.state.plans.LimitsOf(t.account); limits != t.account.Limits {
-		t.account.Limits = limits
-		t.account.LimitVersion++
-	}
 	encoded, err := tenancy.EncodeAccount(t.account)
 	if err != nil {
 		return &InvalidError{Err: err}
@@ -161,11 +155,7 @@ func (b *batch) changeTenant(c *ChangeTenant) Result {
 	if !ok {
 		return Result{Err: ErrTenantUnknown}
 	}
-	next := c.Apply(*t.account)
-	if c.Reset != nil && !strings.EqualFold(c.Reset.Plan.Name, next.Plan) { // a change of plan came first
-		return Result{Err: ErrConflict}
-	}
-	return b.replaceAccount(t, next)
+	return b.replaceAccount(t, c.Apply(*t.account))
 }
 
 // deleteTenant keeps the account as a tombstone and deletes everything else at once (R20).

@@ -71,9 +71,7 @@ func (st *state) putTenant(t *tenant) {
 func (st *state) putKey(record *tenancy.KeyRecord) {
 	if old, replaced := st.keys.Set(record.ID, record); replaced {
 		st.tenantKeys.Delete(indexEntry[uint64, string]{old.Tenant.Number(), old.ID})
-		st.derived.remove(old)
 	}
-	st.derived.add(record)
 	st.tenantKeys.Set(indexEntry[uint64, string]{record.Tenant.Number(), record.ID})
 }
 
@@ -87,9 +85,7 @@ func (st *state) deleteKeys(tenant tenancy.ID) []string {
 }
 
 func (st *state) deleteKey(tenant tenancy.ID, id string) {
-	if old, found := st.keys.Delete(id); found {
-		st.derived.remove(old)
-	}
+	st.keys.Delete(id)
 	st.tenantKeys.Delete(indexEntry[uint64, string]{tenant.Number(), id})
 }
 

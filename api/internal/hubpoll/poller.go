@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -42,7 +43,7 @@ type Config struct {
 	Rate int
 	// Route is where limits are read; Plan fills in those that the hub omits.
 	Route string
-	Plan  string
+	Plan  tenancy.Plan
 	// Schedule has the intervals. Its Poll is the age from which an active user's limits are read again.
 	Schedule *hivehub.Schedule
 	// KeyLifetime is 0 if the hub's keys are not validated.
@@ -109,8 +110,6 @@ type term struct {
 	knownKeys, unknownKeys *flights
 	unknownBudget          *hivehub.Questions
 	renewed, rejected      holds // by the id of a key
-
-	planMissing sync.Once
 
 	faultsMu sync.Mutex
 	faults   Faults // guarded by faultsMu; without Limits

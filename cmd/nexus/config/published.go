@@ -37,8 +37,9 @@ func callRate(c *Config, text string) error {
 }
 
 func hubPlan(c *Config, text string) error {
-	c.HiveHub.Published.Plan = text
-	return tenancy.CheckPlanName(text)
+	plan, err := tenancy.LookupPlan(text)
+	c.HiveHub.Published.Plan = plan.Name
+	return err
 }
 
 func hubAllow(c *Config, text string) (err error) {

@@ -15,8 +15,6 @@ const importSteps, importStepRows = 6, 5
 // unfinishedImport is an import into the default database that was interrupted.
 type unfinishedImport struct {
 	arguments []string
-	// written has the keys of the items that it has written.
-	written []int
 	// rest is the effect of the rows that it has not written.
 	rest func(model.Database)
 }
@@ -64,22 +62,13 @@ func beginImport(s step) {
 	}
 	time.Sleep(time.Second)
 	compare(s.world, "data", t, s.next(s.hosts()))
-	var written []int
-	for i := range t.Content.Nodes() - before.Nodes() {
-		written = append(written, s.firstKey()+i)
-	}
-	t.importing = &unfinishedImport{arguments, written, importRows(s, len(written), rows)}
+	t.importing = &unfinishedImport{arguments, importRows(s, t.Content.Nodes()-before.Nodes(), rows)}
 }
 
 func resumeImport(s step) {
 	t := s.working(hasRoom(importSteps*importStepRows), func(t *tenant) bool { return t.importing != nil })
 	unfinished := t.importing
-	for _, key := range unfinished.written {
-		if _, kept := t.Content[model.DefaultDatabase].Items[key]; !kept {
-			resumeAfterDeletion(s, t)
-			return
-		}
-	}
+	s.need(len(t.Content[model.DefaultDatabase].Items) > 0) // a database that was emptied is refused
 	if s.disturbed() {
 		t.meter.Count(model.Usage{Requests: 100, Writes: 100}, false) // it repeats steps for some seconds
 	}
@@ -89,15 +78,4 @@ func resumeImport(s step) {
 	if !s.disturbed() {
 		compare(s.world, "import", t, s.next(s.hosts()))
 	}
-}
-
-// resumeAfterDeletion expects a refusal that writes nothing.
-func resumeAfterDeletion(s step, t *tenant) {
-	s.need(!s.disturbed())
-	if result := s.at().as(t.Keys[0].Text).try(t.importing.arguments...); result.Exit == 0 {
-		s.fail("import", "it was resumed although some of its items had been deleted: %s", result)
-	}
-	t.meter.Count(importCost, false)
-	t.importing = nil
-	compare(s.world, "import", t, s.next(s.hosts()))
 }

@@ -67,10 +67,7 @@ type stepResponse struct {
 	Summary statement.Summary
 	Commit  TxCommit
 
-	More struct {
-		Locks    bool   // Info.Locks
-		Database string // of a statement
-	} `msgpack:"-"`
+	More struct{ Locks bool } `msgpack:"-"` // Info.Locks
 }
 
 // Extension implements wire.Extended.

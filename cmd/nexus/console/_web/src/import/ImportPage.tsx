@@ -1,21 +1,37 @@
 // Importing files that are dropped anywhere on the console.
-import { Check, FileUp } from "lucide-preact";
-import { useState } from "preact/hooks";
+import { Check, FileUp, X } from "lucide-preact";
+import { useLayoutEffect, useState } from "preact/hooks";
 import type { Target } from "../api/query";
 import { OVERVIEW } from "../graph/Welcome";
-import { Button, Card, FileButton, Text } from "../ui/controls";
-import { count, number } from "../ui/format";
+import { Badge, Button, Card, FileButton, Text } from "../ui/controls";
+import { bytes, clip, count, number } from "../ui/format";
 import { useCounter } from "../ui/hooks";
 import { Notice, ProblemNotice, Progress, State } from "../ui/states";
 import { Table } from "../ui/Table";
-import { useDroppedFiles } from "./dropped";
-import { Files } from "./Files";
 import { Job } from "./job";
 import type { Report } from "./mapping";
-import { inPageWords, problemInPageWords } from "./wording";
+import { summaryOf, TableEditor } from "./TableEditor";
 
 const MAX_NOTES = 200;
-const CONNECTED = "MATCH (n)-[r]->(m)\nRETURN n, r, m LIMIT 300";
+
+/** Takes files that are dropped on the window, before the editor or the browser does. Returns whether some are above it. */
+function useDroppedFiles(onFiles: (files: File[]) => void) {
+  const [above, setAbove] = useState(false);
+  useLayoutEffect(() => {
+    function handle(event: DragEvent) {
+      if (!event.dataTransfer?.types.includes("Files")) return;
+      event.preventDefault();
+      event.stopPropagation();
+      setAbove(event.type === "dragover" || (event.type === "dragleave" && !!event.relatedTarget));
+      if (event.type === "drop") onFiles([...event.dataTransfer.files]);
+    }
+    const listening = new AbortController();
+    for (const name of ["dragover", "dragleave", "drop"] as const)
+      addEventListener(name, handle, { capture: true, signal: listening.signal });
+    return () => listening.abort();
+  }, [onFiles]);
+  return above;
+}
 
 const show = (page: string) => location.assign("#/" + page);
 
@@ -31,7 +47,7 @@ export function ImportPage({ hidden, target }: { hidden: boolean; target: Target
   const add = (files: File[]) => job.add(files, target);
   const above = useDroppedFiles((files) => {
     show("import");
-    return files.then(add, (error) => job.fail(error));
+    return add(files);
   });
   const { files, finished, problem } = job;
   const choose = (text: string, kind?: "primary") => (
@@ -47,9 +63,9 @@ export function ImportPage({ hidden, target }: { hidden: boolean; target: Target
           {files.length ? (
             <>
               <Summary job={job} target={target} />
-              {job.findings && <Findings report={job.findings} />}
+              {job.checked && <Findings report={job.checked.report} />}
               <Card title="Files" tools={choose("Add files…")}>
-                <Files job={job} target={target} />
+                <Files job={job} />
               </Card>
               <Options job={job} />
             </>
@@ -69,13 +85,7 @@ export function ImportPage({ hidden, target }: { hidden: boolean; target: Target
                       <Button
                         kind="primary"
                         onClick={() =>
-                          show(
-                            "graph?" +
-                              new URLSearchParams({
-                                database: finished.target.database,
-                                query: finished.report.relationships ? CONNECTED : OVERVIEW,
-                              }),
-                          )
+                          show("graph?" + new URLSearchParams({ database: finished.target.database, query: OVERVIEW }))
                         }
                       >
                         Query the graph
@@ -86,10 +96,13 @@ export function ImportPage({ hidden, target }: { hidden: boolean; target: Target
                 ) : (
                   <State icon={FileUp} title="Drop files here">
                     <p>
-                      CSV, xlsx, Parquet, edge lists, JSON, GraphML or Cypher scripts, also zipped or in a directory. You see what
-                      they would become, and can change that, before anything is written.
+                      CSV, edge lists, JSON, GraphML or Cypher scripts. You see what they would become, and can change that,
+                      before anything is written.
                     </p>
                     {choose("Choose files…", "primary")}
+                    <small>
+                      For large files, Parquet, xlsx and archives, use <code>nexus import</code>.
+                    </small>
                   </State>
                 )}
               </section>
@@ -110,8 +123,6 @@ function Summary({ job, target }: { job: Job; target: Target }) {
   function outlook() {
     if (busy) return busy === "checking" ? "Nothing is written." : "It goes on while you look at other pages.";
     if (checked?.attempted) return "The import has not finished. Trying again writes nothing twice.";
-    if (problem?.code === "STORAGE_QUOTA_EXCEEDED" && job.findings)
-      return `As they are mapped, they would become ${totalsOf(job.findings)}. If that is not what you meant, change the mapping.`;
     if (blocked) return "Correct the bad lines or the mapping, or choose to leave them out.";
     return checked ? "Nothing has been written yet." : "Check the files and the mapping to see what they would become.";
   }
@@ -138,11 +149,49 @@ function Summary({ job, target }: { job: Job; target: Target }) {
           </Button>
         </div>
       </header>
-      <ProblemNotice problem={problem && problemInPageWords(problem)}>
+      <ProblemNotice problem={problem}>
         {!!problem?.committed_batches &&
           `${count(problem.committed_batches, "step")} had been written, and a new check forgets that.`}
       </ProblemNotice>
     </section>
+  );
+}
+
+function Files({ job }: { job: Job }) {
+  const [opened, open] = useState<string>();
+  return (
+    <fieldset disabled={job.busy === "importing"}>
+      {job.files.map((file) => {
+        const table = job.tables.find(({ file: name }) => name === file.name);
+        return (
+          <section key={file.name} class="file" aria-label={clip(file.name)}>
+            <header class="line">
+              <div class="row grow">
+                <strong>
+                  <Text of={file.name} />
+                </strong>
+                <small>{bytes(file.size)}</small>
+                {table ? (
+                  <code class="wrap">
+                    <Text of={summaryOf(table)} length={300} />
+                  </code>
+                ) : (
+                  job.checked && <small>says itself what it becomes</small>
+                )}
+                {table?.edited && <Badge tone="accent">edited</Badge>}
+              </div>
+              {table && (
+                <Button aria-expanded={opened === file.name} onClick={() => open(opened === file.name ? undefined : file.name)}>
+                  Mapping
+                </Button>
+              )}
+              <Button icon={X} label="Remove this file" onClick={() => job.remove((other) => other === file)} />
+            </header>
+            {table && opened === file.name && <TableEditor table={table} onChange={(next) => job.edit(next)} />}
+          </section>
+        );
+      })}
+    </fieldset>
   );
 }
 
@@ -164,7 +213,7 @@ function Options({ job }: { job: Job }) {
           <textarea
             rows={2}
             spellcheck={false}
-            placeholder={"--step-size 1000"}
+            placeholder={"--dates dmy\n--delimiter orders.csv=;"}
             value={more}
             onInput={(event) => job.configure({ more: event.currentTarget.value })}
           />
@@ -189,7 +238,7 @@ function Findings({ report: { errors = [], bad_lines: bad, notes = [] } }: { rep
               Line: ({ line }) => number(line),
               Problem: ({ message }) => (
                 <span class="wrap">
-                  <Text of={inPageWords(message)} length={400} />
+                  <Text of={message} length={400} />
                 </span>
               ),
             }}
@@ -202,7 +251,7 @@ function Findings({ report: { errors = [], bad_lines: bad, notes = [] } }: { rep
           <ul>
             {notes.slice(0, MAX_NOTES).map((note, i) => (
               <li key={i}>
-                <Text of={inPageWords(note)} length={400} />
+                <Text of={note} length={400} />
               </li>
             ))}
             {notes.length > MAX_NOTES && <li>and {number(notes.length - MAX_NOTES)} more</li>}
