@@ -17,6 +17,9 @@ type auditAnswers struct {
 	Missing []string
 }
 
+// Extension implements wire.Extended.
+func (a *auditAnswers) Extension() any { return &auditDatabases{a.Answers} }
+
 // collectAudit asks the nodes of this cluster, and for one tenant's records also those of its former cells.
 func (s *Service) collectAudit(ctx context.Context, request auditRequest, encoded []byte) auditAnswers {
 	all := s.collectOwnAudit(ctx, request, encoded)

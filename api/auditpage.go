@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmihailenco/msgpack/v5"
+
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
@@ -74,6 +76,35 @@ type auditRequest struct {
 type auditAnswer struct {
 	NodeID string
 	Page   audit.Page
+}
+
+// Extension implements wire.Extended.
+func (a *auditAnswer) Extension() any { return &auditDatabases{[]auditAnswer{*a}} }
+
+// auditDatabases encodes the databases of the entries of answers, and decodes them into those entries.
+type auditDatabases struct{ answers []auditAnswer }
+
+type auditExtension struct{ Databases []string }
+
+func (d *auditDatabases) EncodeMsgpack(encoder *msgpack.Encoder) error {
+	var more auditExtension
+	for _, answer := range d.answers {
+		for _, entry := range answer.Page.Entries {
+			more.Databases = append(more.Databases, entry.Database)
+		}
+	}
+	return encoder.Encode(&more)
+}
+
+func (d *auditDatabases) DecodeMsgpack(decoder *msgpack.Decoder) error {
+	var more auditExtension
+	err := decoder.Decode(&more)
+	for _, answer := range d.answers {
+		for i := range min(len(answer.Page.Entries), len(more.Databases)) {
+			answer.Page.Entries[i].Database, more.Databases = more.Databases[0], more.Databases[1:]
+		}
+	}
+	return err
 }
 
 func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error) {

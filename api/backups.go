@@ -78,6 +78,9 @@ func (s *Service) adoptTenant(ctx context.Context, _ tenancy.Principal, encoded 
 	if err != nil {
 		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "The body is not a valid tenant record: %s", err)
 	}
+	if plan, err := s.catalog.Table().Resolve(account.Plan, account.Explicit); err == nil { // it may have other limits here
+		account.Limits = plan.Limits
+	}
 	if err := s.cells.Placer.Reserve(ctx, cells.Newcomer{Name: account.Name, Plan: account.Plan, Tenant: account.ID}); err != nil {
 		return tenancy.Account{}, 0, err
 	}

@@ -145,6 +145,9 @@ func (s *Service) PlaceTenant(ctx context.Context, p tenancy.Principal, spec Ten
 		return tenancy.Location{}, false, err
 	}
 	if id.IsZero() && s.cells.Router.Active() { // a tenant that cannot be created must not hold its name
+		if err := s.leader.CatchUp(ctx); err != nil { // its plan may be new
+			return tenancy.Location{}, false, s.Explain(err)
+		}
 		if err := s.checkTenantSpec(spec); err != nil {
 			return tenancy.Location{}, false, s.Explain(err)
 		}
@@ -173,7 +176,7 @@ func (s *Service) checkTenantSpec(spec TenantSpec) error {
 	if spec.UserID != "" && s.control != nil && s.control.Polls() {
 		return checkHubTenantSpec(spec)
 	}
-	if _, _, err := tenancy.ResolveLimits(spec.Plan, spec.Limits); err != nil {
+	if _, err := s.catalog.Table().Resolve(spec.Plan, spec.Limits); err != nil {
 		return err
 	}
 	if err := s.checkNewTenant(spec.UserID); err != nil {

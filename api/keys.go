@@ -146,11 +146,10 @@ func (s *Service) rotateKey(ctx context.Context, _ tenancy.Principal, rotation K
 
 // proposeKey gives a record its id and secret and proposes it. With a rotation, the same command ends the old key.
 func (s *Service) proposeKey(ctx context.Context, record tenancy.KeyRecord, rotation *fsm.Rotation) (NewKey, uint64, error) {
-	key, part, err := tenancy.GenerateKey(record.Kind, rand.Reader)
+	key, err := record.Generate(rand.Reader)
 	if err != nil {
 		return NewKey{}, 0, fmt.Errorf("generate a key: %w", err)
 	}
-	record.ID, record.SecretSHA256 = part.ID, part.SecretHash
 	if err := record.Check(); err != nil {
 		return NewKey{}, 0, refusal.New(refusal.BadRequest, "%s", err)
 	}

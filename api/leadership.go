@@ -108,6 +108,7 @@ func (s *Service) followLeadership() {
 			s.owned.Go(func() { s.Group.WatchSettings(term) })
 			s.owned.Go(func() { s.noteHeads(term) })
 			s.owned.Go(func() { s.cells.Lead(term) })
+			s.owned.Go(func() { s.catalog.Lead(term) })
 			if s.control != nil {
 				s.owned.Go(func() { s.control.Lead(term) })
 			}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/tenancy"
@@ -36,6 +37,7 @@ func (s *Service) addOperations() {
 		Node: s.node, Leader: s.leader, Gate: s.gate, Begin: s.Group.Begin, Steers: members.Steers,
 	})
 	s.Group.Register(t)
+	s.plans = plans.NewAdmin(s.catalog, s.cells.Admin, s.gate, t, s.node.NowMs)
 	s.operations = operations{
 		createTenant:     operation.Add(t, "tenant.create", tenancy.FunctionTenantWrite, published(s, s.createTenant)),
 		updateTenant:     operation.Add(t, "tenant.update", tenancy.FunctionTenantWrite, published(s, s.updateTenant)),

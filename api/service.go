@@ -18,6 +18,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/internal/oauth"
+	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/api/internal/top"
 	"github.com/hivellm/nexus/api/internal/txnumber"
@@ -106,6 +107,8 @@ type Service struct {
 	doors    []func() []Figure // their metrics
 
 	cells           *cells.Service
+	catalog         *plans.Catalog
+	plans           *plans.Admin
 	pipeline        *lifecycle.Pipeline
 	recent          *recent.Recorder
 	top             *top.View
@@ -172,9 +175,10 @@ func (s *Service) openParts(c Config) (err error) {
 	if err != nil {
 		return err
 	}
+	s.catalog = plans.NewCatalog(c.Machine, s.leader.Command, c.Logger)
 	s.cells = cells.New(cells.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Lanes: s.lanes, Meter: s.ledger.Meter, Running: s.running, Hub: s.hubOfCells, Tokens: s.tokens,
-		MaxStaleness: c.MaxStaleness, AwaitJoin: c.AwaitJoin, Version: c.Version, Explainer: s.Explainer, Logger: c.Logger,
+		Plans: s.catalog, MaxStaleness: c.MaxStaleness, AwaitJoin: c.AwaitJoin, Version: c.Version, Explainer: s.Explainer, Logger: c.Logger,
 	})
 	if c.Control != nil {
 		s.control, err = control.New(control.Config{

@@ -1,14 +1,17 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -25,15 +28,42 @@ type TenantChange struct {
 	Plan   *string
 	Status *tenancy.AccountStatus
 	Limits *tenancy.Limits
+	// ResetLimits names the limits that go back to the plan.
+	ResetLimits *[]string `msgpack:"-"`
 }
+
+// Extension implements wire.Extended.
+func (c *TenantChange) Extension() any { return (*tenantChangeExtension)(c) }
+
+type tenantChangeExtension struct {
+	ID          string                 `msgpack:"-"`
+	Name        *string                `msgpack:"-"`
+	Plan        *string                `msgpack:"-"`
+	Status      *tenancy.AccountStatus `msgpack:"-"`
+	Limits      *tenancy.Limits        `msgpack:"-"`
+	ResetLimits *[]string
+}
+
+// TenantPlans returns the operations on plans.
+func (s *Service) TenantPlans() *plans.Admin { return s.plans }
 
 // CreateTenant creates a tenant and its database "default".
 func (s *Service) CreateTenant(ctx context.Context, p tenancy.Principal, spec TenantSpec) (tenancy.Account, error) {
+	if !spec.Limits.MaxDerivedKeys.Absent() {
+		if err := s.plans.CheckLevel(ctx, p); err != nil {
+			return tenancy.Account{}, err
+		}
+	}
 	return s.operations.createTenant.Do(ctx, p, spec)
 }
 
 // UpdateTenant changes a tenant: its name, plan, limits or status.
 func (s *Service) UpdateTenant(ctx context.Context, p tenancy.Principal, change TenantChange) (tenancy.Account, error) {
+	if change.ResetLimits != nil || change.Limits != nil && !change.Limits.MaxDerivedKeys.Absent() {
+		if err := s.plans.CheckLevel(ctx, p); err != nil {
+			return tenancy.Account{}, err
+		}
+	}
 	return s.operations.updateTenant.Do(ctx, p, change)
 }
 
@@ -87,12 +117,12 @@ func (s *Service) createTenant(ctx context.Context, _ tenancy.Principal, spec Te
 	if spec.UserID != "" && s.control != nil && s.control.Polls() {
 		return s.createHubTenant(ctx, spec)
 	}
-	plan, limits, err := tenancy.ResolveLimits(spec.Plan, spec.Limits)
+	plan, err := s.catalog.Table().Resolve(spec.Plan, spec.Limits)
 	if err != nil {
 		return tenancy.Account{}, 0, err
 	}
 	return operation.Made[tenancy.Account](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.CreateTenant{Header: h, Name: spec.Name, UserID: spec.UserID, Plan: plan, Explicit: spec.Limits, Limits: limits}
+		return &fsm.CreateTenant{Header: h, Name: spec.Name, UserID: spec.UserID, Plan: plan.Name, Explicit: spec.Limits, Limits: plan.Limits}
 	}))
 }
 
@@ -101,7 +131,7 @@ func (s *Service) updateTenant(ctx context.Context, _ tenancy.Principal, change 
 	if err != nil {
 		return tenancy.Account{}, 0, err
 	}
-	if change.Plan != nil || change.Limits != nil {
+	if change.Plan != nil || change.Limits != nil || change.ResetLimits != nil {
 		if err := s.checkNotHubs(account, "change its plan and limits"); err != nil {
 			return tenancy.Account{}, 0, err
 		}
@@ -120,15 +150,36 @@ func (s *Service) updateTenant(ctx context.Context, _ tenancy.Principal, change 
 			return tenancy.Account{}, 0, err
 		}
 	}
-	command := &fsm.ChangeTenant{Tenant: account.ID, Name: change.Name, Status: change.Status, Limits: change.Limits}
-	if change.Plan != nil {
-		name, limits, err := tenancy.ResolveLimits(*change.Plan, tenancy.Limits{})
-		if err != nil {
-			return tenancy.Account{}, 0, err
-		}
-		command.Plan = &fsm.PlanLimits{Name: name, Limits: limits}
+	c, err := change.command(account, s.catalog.Table())
+	if err != nil {
+		return tenancy.Account{}, 0, err
 	}
-	return s.changeTenant(ctx, command)
+	return s.changeTenant(ctx, c)
+}
+
+// command resolves the plan that a change needs.
+func (c *TenantChange) command(account *tenancy.Account, table tenancy.PlanTable) (*fsm.ChangeTenant, error) {
+	change := &fsm.ChangeTenant{Tenant: account.ID, Name: c.Name, Status: c.Status, Limits: c.Limits}
+	if c.Plan == nil && c.ResetLimits == nil {
+		return change, nil
+	}
+	plan, err := table.Resolve(*cmp.Or(c.Plan, &account.Plan), tenancy.Limits{})
+	if err != nil {
+		return nil, err
+	}
+	if c.Plan != nil {
+		change.Plan = (*fsm.PlanLimits)(&plan)
+	}
+	if c.ResetLimits != nil {
+		set := *cmp.Or(c.Limits, &tenancy.Limits{})
+		if rest, err := set.Without(*c.ResetLimits); err != nil {
+			return nil, refusal.New(refusal.BadRequest, "reset_limits: %s", err)
+		} else if rest != set {
+			return nil, refusal.New(refusal.BadRequest, "A limit cannot be both in limits and in reset_limits")
+		}
+		change.Reset = &command.LimitReset{Names: slices.Compact(slices.Sorted(slices.Values(*c.ResetLimits))), Plan: fsm.PlanLimits(plan)}
+	}
+	return change, nil
 }
 
 // changeTenant proposes the changes of a tenant. Below the feature level that supports this, it proposes the whole account,

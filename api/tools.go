@@ -25,6 +25,8 @@ type Told struct {
 	Rows int64
 	// Refused is nil if the request succeeded.
 	Refused *refusal.Error
+	// Database is the canonical name of the database that the request asked for, if any.
+	Database string
 }
 
 // ToolSchema describes a database for mcp.get_schema: exact counts, and the properties and patterns in a sample.

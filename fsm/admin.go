@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"slices"
+	"strings"
 
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
@@ -12,8 +13,13 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// setTenant writes a tenant's account to the store and sets its entry in the state.
+// setTenant writes a tenant's account to the store and sets its entry in the state. The account takes the limits of its plan,
+// so it must not have been published.
 func (b *batch) setTenant(t *tenant) error {
+	if limits := b.state.plans.LimitsOf(t.account); limits != t.account.Limits {
+		t.account.Limits = limits
+		t.account.LimitVersion++
+	}
 	encoded, err := tenancy.EncodeAccount(t.account)
 	if err != nil {
 		return &InvalidError{Err: err}
@@ -155,7 +161,11 @@ func (b *batch) changeTenant(c *ChangeTenant) Result {
 	if !ok {
 		return Result{Err: ErrTenantUnknown}
 	}
-	return b.replaceAccount(t, c.Apply(*t.account))
+	next := c.Apply(*t.account)
+	if c.Reset != nil && !strings.EqualFold(c.Reset.Plan.Name, next.Plan) { // a change of plan came first
+		return Result{Err: ErrConflict}
+	}
+	return b.replaceAccount(t, next)
 }
 
 // deleteTenant keeps the account as a tombstone and deletes everything else at once (R20).

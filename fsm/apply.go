@@ -182,6 +182,10 @@ func (b *batch) command(c Command) Result {
 		return b.changeTenant(c)
 	case *DeleteTenant:
 		return b.deleteTenant(c)
+	case *command.SetPlans:
+		return b.setPlans(c)
+	case *command.ApplyPlans:
+		return b.applyPlans(c)
 	case *CreateKey:
 		return b.createKey(c)
 	case *RevokeKey:

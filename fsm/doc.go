@@ -10,6 +10,7 @@
 //	 ├ GraphWrite         checks tenant, database, idempotency key, term, base version and quotas, then writes records
 //	 │  └ writePart       stages one part of a large write, invisible until the last (multipart.go, layers.go)
 //	 ├ CreateTenant, …    update the registry of tenants, keys and databases, and the cluster's members
+//	 ├ SetPlans, …        replace the table of plans, and give tenants its limits (plans.go)
 //	 ├ SwapRestore, …     prepare databases that their tenant does not see, and swap them in (restoreinplace.go)
 //	 ├ MoveTenant, …      cells: their records, the home's directory, and moves (cells.go, directory.go, residence.go, arrival.go)
 //	 ├ LedgerTick         updates the usage ledger by the rules of tenancy/ledger (Machine.Ledger)

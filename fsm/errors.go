@@ -32,8 +32,8 @@ var (
 	ErrKeyUnknown = errors.New("there is no such key")
 	// ErrKeyExists says that a key with that id already exists.
 	ErrKeyExists = errors.New("a key with that id already exists")
-	// ErrTooManyDerivedKeys says that the tenant has tenancy.MaxDerivedKeys derived keys that have not ended.
-	ErrTooManyDerivedKeys = fmt.Errorf("the tenant has %d derived keys, which is the limit: revoke some, or wait until they expire", tenancy.MaxDerivedKeys)
+	// ErrTooManyDerivedKeys refuses a derived key beyond the limit.
+	ErrTooManyDerivedKeys = errors.New("the tenant has as many derived keys as max_derived_keys allows: revoke some, wait until they expire, or change the plan")
 	// ErrClusterExists says that the cluster was already created, with another id.
 	ErrClusterExists = errors.New("the cluster already exists")
 	// ErrMemberRemoved says that the node was permanently removed from the cluster.

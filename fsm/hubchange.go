@@ -111,6 +111,7 @@ func (b *batch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) erro
 func (b *batch) syncAccount(u *hubUser, t *tenant, statusChanged bool, out *HubOutcome) error {
 	account := *t.account
 	account.Plan, account.Explicit, account.Limits = u.row.Plan, u.row.Explicit, u.row.Limits
+	account.Limits = b.state.plans.LimitsOf(&account)
 	if statusChanged {
 		account.Status = u.row.Status
 	}

@@ -1,8 +1,6 @@
 package fsm
 
 import (
-	"errors"
-
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -14,7 +12,7 @@ func (b *batch) setKey(record *tenancy.KeyRecord) error {
 		return &InvalidError{Err: err}
 	}
 	b.records.System().Set(store.Keys, []byte(record.ID), encoded)
-	if _, known := b.state.keys.Get(record.ID); !known {
+	if _, known := b.state.keys.Get(record.ID); !known && !b.state.routedByFamily(record) {
 		b.markUnpublished(record.Tenant)
 	}
 	b.state.putKey(record)
@@ -54,40 +52,6 @@ func (b *batch) createKey(c *CreateKey) Result {
 		b.state.deleteKey(record.Tenant, id)
 	}
 	return Result{Value: &record}
-}
-
-// checkDerived checks the parent of a new derived key and the number of its tenant's derived keys. It returns those that have
-// ended, which the new one displaces, so that no tenant stores more than tenancy.MaxDerivedKeys.
-func (b *batch) checkDerived(record *tenancy.KeyRecord) (ended []string, err error) {
-	if record.Narrowing.Parent == "" {
-		return nil, nil
-	}
-	ahead := record.CreatedAtMs - b.notAhead(record.CreatedAtMs) // a jump was withdrawn while the command waited
-	record.CreatedAtMs, record.ExpiresAtMs = record.CreatedAtMs-ahead, record.ExpiresAtMs-ahead
-	parent, ok := b.state.keys.Get(record.Narrowing.Parent)
-	if !ok || parent.Tenant != record.Tenant || parent.Narrowing.Parent != "" || !parent.Live(b.nowMs) {
-		return nil, ErrKeyUnknown
-	}
-	if narrowed, err := parent.Narrowing.Binding.Narrow(record.Narrowing.Binding); err != nil || narrowed != record.Narrowing.Binding {
-		return nil, &InvalidError{Err: errors.New("the derived key reaches past its parent's binding")}
-	}
-	live := 0
-	for _, id := range valuesOf(b.state.tenantKeys, record.Tenant.Number()) {
-		key, _ := b.state.keys.Get(id)
-		if key.Narrowing.Parent == "" {
-			continue
-		}
-		now := b.state.clock.settledSince(key.CreatedAtMs)
-		if above, ok := b.state.keys.Get(key.Narrowing.Parent); ok && above.Live(now) && key.Live(now) {
-			live++
-		} else {
-			ended = append(ended, id)
-		}
-	}
-	if live >= tenancy.MaxDerivedKeys {
-		return nil, ErrTooManyDerivedKeys
-	}
-	return ended, nil
 }
 
 func (b *batch) revokeKey(c *RevokeKey) Result {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -17,6 +19,7 @@ func (r *rig) derive(id string, parent tenancy.KeyRecord, lifetimeMs int64) *Cre
 func TestDerivedKeys_AreBoundedAndDisplaceThoseThatEnded(t *testing.T) {
 	r := newRig(t)
 	tenant := r.tenant("acme")
+	r.must(&ChangeTenant{Header: r.header(), Tenant: tenant, Plan: &PlanLimits{Name: "free", Limits: noLimits()}})
 	first, second, neighbour := tenantKey("first", tenant), tenantKey("second", tenant), tenantKey("other", r.tenant("other"))
 	for _, key := range []tenancy.KeyRecord{first, second, neighbour} {
 		r.must(&CreateKey{Header: r.header(), Record: key})
@@ -63,4 +66,43 @@ func TestDerivedKeys_NeedALiveParentThatIsNoNarrower(t *testing.T) {
 	}
 	r.must(&RevokeKey{Header: r.header(), KeyID: parent.ID})
 	r.refuse(r.derive("late", parent, 1000), ErrKeyUnknown)
+}
+
+// TestDerivedKeys_AreRefusedExactlyAtTheLimit compares Apply, which uses an index, with a count of all keys.
+func TestDerivedKeys_AreRefusedExactlyAtTheLimit(t *testing.T) {
+	r, serial := newRig(t), 0
+	next := func() string { serial++; return fmt.Sprint(serial, "x") }
+	rapid.Check(t, func(t *rapid.T) {
+		tenant, limit := r.tenant(next()), 0
+		for step := range 40 {
+			registry, live := r.m.Registry(), 0
+			keys := registry.KeysOf(tenant)
+			var parents []tenancy.KeyRecord
+			for _, key := range keys {
+				if parent, derived := registry.Key(key.Narrowing.Parent); !derived && key.Live(r.timeMs) {
+					parents = append(parents, key)
+				} else if derived && key.Live(r.timeMs) && parent.Live(r.timeMs) {
+					live++
+				}
+			}
+			switch action, ms := rapid.IntRange(0, 9).Draw(t, "action"), rapid.Int64Range(1, 5).Draw(t, "ms"); {
+			case step == 0 || action == 9:
+				limit = rapid.IntRange(0, 6).Draw(t, "limit")
+				r.must(&ChangeTenant{Header: r.header(), Tenant: tenant, Limits: &tenancy.Limits{MaxDerivedKeys: tenancy.LimitOf(uint64(limit))}})
+			case len(parents) < 2:
+				r.must(&CreateKey{Header: r.header(), Record: tenantKey(next(), tenant)})
+			case action == 8:
+				r.must(&RevokeKey{Header: r.header(), KeyID: rapid.SampledFrom(keys).Draw(t, "key").ID})
+			case action == 7:
+				r.must(&CreateKey{Header: r.header(), Record: tenantKey(next(), tenant), Rotation: &Rotation{KeyID: parents[0].ID, GraceMs: ms}})
+			case action >= 5:
+				r.timeMs++
+			default:
+				err := r.apply(r.derive(next(), rapid.SampledFrom(parents).Draw(t, "parent"), ms))[0].Err
+				if (err == nil) != (live < limit) || err == nil && r.m.state.derived.counts[tenant] != live+1 {
+					t.Fatalf("%d of %d keys are live: got %v, and %d are stored", live, limit, err, r.m.state.derived.counts[tenant])
+				}
+			}
+		}
+	})
 }

@@ -71,7 +71,9 @@ func (st *state) putTenant(t *tenant) {
 func (st *state) putKey(record *tenancy.KeyRecord) {
 	if old, replaced := st.keys.Set(record.ID, record); replaced {
 		st.tenantKeys.Delete(indexEntry[uint64, string]{old.Tenant.Number(), old.ID})
+		st.derived.remove(old)
 	}
+	st.derived.add(record)
 	st.tenantKeys.Set(indexEntry[uint64, string]{record.Tenant.Number(), record.ID})
 }
 
@@ -85,7 +87,9 @@ func (st *state) deleteKeys(tenant tenancy.ID) []string {
 }
 
 func (st *state) deleteKey(tenant tenancy.ID, id string) {
-	st.keys.Delete(id)
+	if old, found := st.keys.Delete(id); found {
+		st.derived.remove(old)
+	}
 	st.tenantKeys.Delete(indexEntry[uint64, string]{tenant.Number(), id})
 }
 

@@ -118,11 +118,8 @@ func (r *Registry) Publication(id tenancy.ID, logTimeMs int64) Publication {
 	if t.account.UserID != "" {
 		p.Routes = append(p.Routes, tenancy.RouteOfUser(t.account.UserID))
 	}
-	for _, key := range valuesOf(r.tenantKeys, id.Number()) {
-		if len(p.Routes) < command.MaxRoutes {
-			p.Routes = append(p.Routes, tenancy.RouteOfKey(key))
-		}
-	}
+	p.Routes = append(p.Routes, r.keyRoutes(id)...)
+	p.Routes = p.Routes[:min(len(p.Routes), command.MaxRoutes)]
 	return p
 }
 

@@ -61,6 +61,8 @@ type state struct {
 	// userTenants has the numbers of all tenants that each hub user has or had, tenantKeys the ids of each tenant's keys.
 	userTenants ordered.Set[indexEntry[string, uint64]]
 	tenantKeys  ordered.Set[indexEntry[uint64, string]]
+	derived     derivedIndex
+	plans       tenancy.PlanTable
 
 	members ordered.Map[string, memberMark]
 	ledger  ledgerState
@@ -109,6 +111,7 @@ func beginState(s *store.Store) (*state, error) {
 		keys:        ordered.NewMap[string, *tenancy.KeyRecord](),
 		userTenants: newMultimap[string, uint64](),
 		tenantKeys:  newMultimap[uint64, string](),
+		derived:     newDerivedIndex(),
 		members:     ordered.NewMap[string, memberMark](),
 		ledger:      ledgerState{books: ordered.NewMap[uint64, *ledger.Book]()},
 		expiry:      idempotency.NewExpiry(),
@@ -126,7 +129,7 @@ func (st *state) load(s *store.Store) error {
 	applied, _ := s.Applied()
 	var parts errgroup.Group // independent parts are read concurrently
 	parts.Go(func() error {
-		return loadSystem(s.System(), st.loadKeys, st.loadLedger, st.loadAudit, st.loadUnreadable, st.expiry.Load)
+		return loadSystem(s.System(), st.loadKeys, st.loadPlans, st.loadLedger, st.loadAudit, st.loadUnreadable, st.expiry.Load)
 	})
 	parts.Go(func() error {
 		if err := st.loadTenants(s, applied); err != nil {
@@ -145,7 +148,7 @@ func (st *state) load(s *store.Store) error {
 func (st *state) registry() *Registry {
 	return &Registry{
 		ready: st.cluster.id != "", living: st.living, tenants: st.tenants.Copy(), keys: st.keys.Copy(), tenantKeys: st.tenantKeys.Copy(),
-		names: st.names.Copy(), users: st.users.Copy(), cells: st.cells.snapshot(),
+		names: st.names.Copy(), users: st.users.Copy(), cells: st.cells.snapshot(), plans: st.plans,
 	}
 }
 

@@ -25,12 +25,18 @@ var (
 	fieldTimeout  = field{name: "timeout_ms", kind: integer(1, 3_600_000), description: "Time limit in milliseconds; by default the tenant's limit."}
 )
 
+// database returns the argument that names the call's database, and notes that for the audit record.
+func (w *work) database(a arguments) string {
+	w.Told.Database = w.Principal.Binding().Resolve(a.text("database"))
+	return a.text("database")
+}
+
 // request returns the next request of a call, with the tool's function. Only the first one is charged.
 func (w *work) request(a arguments) query.Request {
 	w.requests++
 	return query.Request{
 		Principal: w.Principal, Function: w.function, ReadOnly: w.reads,
-		Database: a.text("database"), Bookmark: a.text("bookmark"),
+		Database: w.database(a), Target: &w.Told.Database, Bookmark: a.text("bookmark"),
 		Timeout: time.Duration(a.integer("timeout_ms", 0)) * time.Millisecond,
 		Route:   route, ArrivedMs: w.ArrivedMs, Charge: w.Told.Charge, Paid: w.requests > 1,
 	}

@@ -33,7 +33,7 @@ const (
 // Account is a tenant in the registry. An account in a [Directory] is immutable. Its fields are encoded in this order, which
 // is sorted by their tags.
 //
-// Limits is complete: whoever proposes a tenant resolves its plan first (see [ResolveLimits]), so Apply never depends on the
+// Limits is complete: whoever proposes a tenant resolves its plan first (see [PlanTable.Resolve]), so Apply never depends on the
 // plans of the running program.
 type Account struct {
 	// CreatedAtMs is when the tenant was created, in Unix milliseconds of log time.

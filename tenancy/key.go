@@ -114,6 +114,10 @@ type KeyRecordPart struct {
 
 // NewKeySecret returns the key for a kind and KeyIDBytes and KeySecretBytes random bytes. It is deterministic.
 func NewKeySecret(kind KeyKind, idRandom, secretRandom []byte) (KeyText, KeyRecordPart, error) {
+	return newKey(kind, "", idRandom, secretRandom)
+}
+
+func newKey(kind KeyKind, idPrefix string, idRandom, secretRandom []byte) (KeyText, KeyRecordPart, error) {
 	if !kind.Known() {
 		return KeyText{}, KeyRecordPart{}, fmt.Errorf("unknown key kind %q", clip(string(kind)))
 	}
@@ -124,6 +128,7 @@ func NewKeySecret(kind KeyKind, idRandom, secretRandom []byte) (KeyText, KeyReco
 	var id [KeyIDLength]byte
 	var secret [KeySecretLength]byte
 	writeBase62(id[:], words(idRandom))
+	copy(id[:], idPrefix)
 	writeBase62(secret[:], words(secretRandom))
 
 	text := keyPrefix + string(kind) + "_" + string(id[:]) + "_" + string(secret[:])
@@ -134,11 +139,15 @@ func NewKeySecret(kind KeyKind, idRandom, secretRandom []byte) (KeyText, KeyReco
 
 // GenerateKey creates a key from the randomness that it reads.
 func GenerateKey(kind KeyKind, random io.Reader) (KeyText, KeyRecordPart, error) {
+	return generateKey(kind, "", random)
+}
+
+func generateKey(kind KeyKind, idPrefix string, random io.Reader) (KeyText, KeyRecordPart, error) {
 	var bytes [KeyIDBytes + KeySecretBytes]byte
 	if _, err := io.ReadFull(random, bytes[:]); err != nil {
 		return KeyText{}, KeyRecordPart{}, fmt.Errorf("read randomness for a key: %w", err)
 	}
-	return NewKeySecret(kind, bytes[:KeyIDBytes], bytes[KeyIDBytes:])
+	return newKey(kind, idPrefix, bytes[:KeyIDBytes], bytes[KeyIDBytes:])
 }
 
 // ErrKeySyntax means that a string is not a key: its shape, a character or its checksum is wrong. It never contains the

@@ -52,8 +52,8 @@ type KeyRecord struct {
 	Narrowing Narrowing `msgpack:"-"`
 }
 
-// MaxDerivedKeys is the most derived keys that a tenant has at a time. Apply decides by it, so it changes only with a
-// feature level.
+// MaxDerivedKeys limits the derived keys of a tenant whose plan has no such limit, and of all tenants below feature level 21.
+// Apply decides by it, so it changes only with a feature level.
 const MaxDerivedKeys = 1000
 
 // Narrowing is what makes a tenant's key narrower than its functions say. It never changes.

@@ -39,6 +39,9 @@ func TestLimitFields_AreAllOfLimits(t *testing.T) {
 	previous := ""
 	for i := range kind.NumField() {
 		tag := kind.Field(i).Tag.Get("msgpack")
+		if tag == "-" { // EncodeMsgpack adds the field
+			tag = "max_derived_keys"
+		}
 		if tag <= previous || kind.Field(i).Tag.Get("json") != tag+",omitzero" {
 			t.Errorf("field %s: its tags are not sorted, or differ", kind.Field(i).Name)
 		}

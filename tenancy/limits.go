@@ -1,5 +1,13 @@
 package tenancy
 
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmihailenco/msgpack/v5"
+	"github.com/vmihailenco/msgpack/v5/msgpcode"
+)
+
 // Limits are a tenant's limits. In a request, a missing field is absent (the plan's limit applies) and null is none
 // (unlimited).
 type Limits struct {
@@ -7,6 +15,8 @@ type Limits struct {
 	Burst Limit `json:"burst,omitzero" msgpack:"burst"`
 	// MaxDatabases limits the tenant's databases, including "default".
 	MaxDatabases Limit `json:"max_databases,omitzero" msgpack:"max_databases"`
+	// MaxDerivedKeys limits the derived keys that have not ended. It may be absent even in resolved limits: see [Plan.DerivedKeys].
+	MaxDerivedKeys Limit `json:"max_derived_keys,omitzero" msgpack:"-"`
 	// MaxNodes limits the nodes of all its databases together.
 	MaxNodes Limit `json:"max_nodes,omitzero" msgpack:"max_nodes"`
 	// MaxQueryMemoryBytes limits the memory of one query.
@@ -46,7 +56,11 @@ var limitFields = [...]limitField{
 	{"max_query_ms", func(l *Limits) *Limit { return &l.MaxQueryMs }},
 	{"max_result_rows", func(l *Limits) *Limit { return &l.MaxResultRows }},
 	{"max_query_memory_bytes", func(l *Limits) *Limit { return &l.MaxQueryMemoryBytes }},
+	{"max_derived_keys", func(l *Limits) *Limit { return &l.MaxDerivedKeys }},
 }
+
+// requiredLimits are those that every plan and account states.
+var requiredLimits = limitFields[:len(limitFields)-1]
 
 // Over returns the limits, with absent ones taken from the plan.
 func (l Limits) Over(plan Limits) Limits {
@@ -57,12 +71,46 @@ func (l Limits) Over(plan Limits) Limits {
 	return l
 }
 
-// Resolved reports whether no limit is absent.
+// Resolved reports whether no limit but MaxDerivedKeys is absent.
 func (l Limits) Resolved() bool {
-	for _, field := range limitFields {
+	for _, field := range requiredLimits {
 		if field.of(&l).Absent() {
 			return false
 		}
 	}
 	return true
+}
+
+// Without returns the limits with the named ones absent. An unknown name is an error.
+func (l Limits) Without(names []string) (Limits, error) {
+	for _, name := range names {
+		at := slices.IndexFunc(limitFields[:], func(field limitField) bool { return field.name == name })
+		if at < 0 {
+			return Limits{}, fmt.Errorf("%q is not the name of a limit, such as max_nodes", clip(name))
+		}
+		*limitFields[at].of(&l) = Limit{}
+	}
+	return l, nil
+}
+
+// taggedLimits is encoded by its tags, as every release reads it.
+type taggedLimits Limits
+
+// EncodeMsgpack encodes the tagged fields or, if MaxDerivedKeys is not absent, an array of those and that limit.
+func (l Limits) EncodeMsgpack(encoder *msgpack.Encoder) error {
+	if l.MaxDerivedKeys.Absent() {
+		return encoder.Encode((*taggedLimits)(&l))
+	}
+	return encoder.Encode([]any{(*taggedLimits)(&l), l.MaxDerivedKeys})
+}
+
+// DecodeMsgpack decodes what EncodeMsgpack wrote.
+func (l *Limits) DecodeMsgpack(decoder *msgpack.Decoder) error {
+	if code, err := decoder.PeekCode(); err != nil || code != msgpcode.FixedArrayLow|2 {
+		return decoder.Decode((*taggedLimits)(l))
+	}
+	if _, err := decoder.DecodeArrayLen(); err != nil {
+		return err
+	}
+	return decoder.DecodeMulti((*taggedLimits)(l), &l.MaxDerivedKeys)
 }

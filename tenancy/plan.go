@@ -1,6 +1,7 @@
 package tenancy
 
 import (
+	"cmp"
 	_ "embed" // plans.toml
 	"fmt"
 	"slices"
@@ -47,32 +48,24 @@ func LookupPlan(name string) (Plan, error) {
 	return Plan{}, &UnknownPlanError{Plan: clip(name)}
 }
 
-// ResolveLimits completes explicit limits with those of a plan, PlanUnlimited if the name is "". It returns the plan's name
+// ResolveLimits completes explicit limits with those of an embedded plan, PlanUnlimited if the name is "". It returns the plan's name
 // and the complete limits.
 func ResolveLimits(planName string, explicit Limits) (string, Limits, error) {
-	if planName == "" {
-		planName = PlanUnlimited
-	}
-	plan, err := LookupPlan(planName)
-	if err != nil {
-		return "", Limits{}, err
-	}
-	return plan.Name, explicit.Over(plan.Limits), nil
+	plan, err := PlanTable{}.Resolve(planName, explicit)
+	return plan.Name, plan.Limits, err
 }
 
 // UnknownPlanError means that there is no plan with the name.
 type UnknownPlanError struct {
 	// Plan is the given name, shortened if it is long.
 	Plan string
+	// known lists the plans; "" for the embedded ones.
+	known string
 }
 
 // Error implements error.
 func (e *UnknownPlanError) Error() string {
-	names := make([]string, 0, len(plansTable()))
-	for _, plan := range plansTable() {
-		names = append(names, plan.Name)
-	}
-	return fmt.Sprintf("unknown plan %q: expected one of %s", e.Plan, strings.Join(names, ", "))
+	return fmt.Sprintf("unknown plan %q: expected one of %s", e.Plan, cmp.Or(e.known, planNames(plansTable())))
 }
 
 // ParsePlans parses a table of plans: [[plan]] with a name and every limit, each a non-negative integer or "none". Missing,
@@ -105,14 +98,14 @@ func parsePlan(fields map[string]any) (Plan, error) {
 		return Plan{}, fmt.Errorf("plans: a plan has no valid name")
 	}
 	plan := Plan{Name: name}
-	for _, field := range limitFields {
+	for _, field := range requiredLimits {
 		limit, err := parsePlanLimit(fields[field.name])
 		if err != nil {
 			return Plan{}, fmt.Errorf("plans: %s: %s: %w", name, field.name, err)
 		}
 		*field.of(&plan.Limits) = limit
 	}
-	if len(fields) != len(limitFields)+1 {
+	if len(fields) != len(requiredLimits)+1 {
 		return Plan{}, fmt.Errorf("plans: %s: unknown field", name)
 	}
 	return plan, nil

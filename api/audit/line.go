@@ -24,6 +24,7 @@ type stored struct {
 	Outcome    Outcome `json:"outcome"`
 	Code       string  `json:"code"`
 	Object     string  `json:"object"`
+	Database   string  `json:"database"`
 	Rows       *int64  `json:"rows"`
 	DurationMs int64   `json:"duration_ms"`
 	RequestID  string  `json:"request_id"`
@@ -48,7 +49,7 @@ func parseLine(line []byte) (Entry, error) {
 	entry := Entry{
 		Record: Record{
 			Time: at, TenantID: s.TenantID, KeyID: s.KeyID, Function: s.Function, Outcome: s.Outcome, Code: s.Code,
-			Object: s.Object, Rows: -1, Duration: time.Duration(s.DurationMs) * time.Millisecond, RequestID: s.RequestID,
+			Object: s.Object, Database: s.Database, Rows: -1, Duration: time.Duration(s.DurationMs) * time.Millisecond, RequestID: s.RequestID,
 		},
 		Seq: s.Seq, Node: s.Node, Prev: s.Prev, Hash: s.Hash,
 	}

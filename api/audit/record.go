@@ -39,6 +39,8 @@ type Record struct {
 	Rows      int64
 	Duration  time.Duration
 	RequestID string
+	// Database is the one that a query, tool or transfer asked for. Between nodes it travels in an extension.
+	Database string `msgpack:"-"`
 }
 
 // Entry is a record with its place in the chain.
@@ -97,6 +99,9 @@ func appendLine(dst []byte, r *Record, node string, seq uint64, prev string) (li
 	}
 	if r.Object != "" {
 		dst = appendText(dst, "object", r.Object)
+	}
+	if r.Database != "" {
+		dst = appendText(dst, "database", r.Database)
 	}
 	if r.Rows >= 0 {
 		dst = append(dst, `,"rows":`...)

@@ -53,7 +53,7 @@ func (s *session) execute(r *result, request query.Request, bookmarks []string) 
 		return err
 	}
 	request.Principal, request.Load, request.Charge = s.principal, r.load, &r.charge
-	request.OnPlan = s.current.OnPlan
+	request.OnPlan, request.Target = s.current.OnPlan, &s.current.Database
 	return s.during(func(ctx context.Context) error {
 		summary, err := s.evaluate(ctx, r, request, bookmarks)
 		s.current.Rows = int64(summary.Rows)

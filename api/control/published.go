@@ -9,7 +9,6 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/hubpoll"
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -49,17 +48,14 @@ func (s Published) WithDefaults() Published {
 
 func newPoller(c Config, schedule *hivehub.Schedule) (*hubpoll.Poller, error) {
 	s := c.Published.WithDefaults()
-	plan, err := tenancy.LookupPlan(s.Plan)
 	switch {
-	case err != nil:
-		return nil, fmt.Errorf("%w: %w", hivehub.ErrConfiguration, err)
 	case s.Rate < 1 || s.Rate > MaxCallRate || s.KeyLifetime < 0 || s.Route != hivehub.RouteDatabases && s.Route != hivehub.RouteQuota:
 		return nil, fmt.Errorf("%w: the rate, the route or the lifetime of keys is invalid", hivehub.ErrConfiguration)
 	case c.Verifier != nil:
 		return nil, fmt.Errorf("%w: the published contract has no events", hivehub.ErrConfiguration)
 	}
 	config := hubpoll.Config{
-		Client: c.Client, Machine: c.Machine, Command: c.Command, Placer: c.Placer, Logger: c.Logger, Rate: s.Rate, Route: s.Route, Plan: plan,
+		Client: c.Client, Machine: c.Machine, Command: c.Command, Placer: c.Placer, Logger: c.Logger, Rate: s.Rate, Route: s.Route, Plan: s.Plan,
 		Schedule: schedule,
 	}
 	if s.ValidateKeys {

@@ -59,6 +59,6 @@ func (s *Server) agents(c *call) error {
 	} else if err != nil {
 		return refusal.New(refusal.BadRequest, "%s", err)
 	}
-	recorded.Rows, recorded.Err = told.Rows, told.Refused
+	recorded.Rows, recorded.Err, recorded.Database = told.Rows, told.Refused, told.Database
 	return nil
 }

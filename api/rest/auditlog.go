@@ -13,7 +13,7 @@ import (
 func auditRowOf(e *audit.Entry, chained bool) types.Audit {
 	row := types.Audit{
 		Time: e.Time.UTC().Format("2006-01-02T15:04:05.000Z"), Node: e.Node, TenantID: orNull(e.TenantID), KeyID: orNull(e.KeyID),
-		Function: e.Function, Outcome: string(e.Outcome), Code: e.Code, Object: e.Object,
+		Function: e.Function, Outcome: string(e.Outcome), Code: e.Code, Object: e.Object, Database: e.Database,
 		DurationMs: e.Duration.Milliseconds(), RequestID: orNull(e.RequestID),
 	}
 	if e.Rows >= 0 {

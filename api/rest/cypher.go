@@ -19,6 +19,7 @@ func (s *Server) cypher(c *call) error {
 	request := query.Request{
 		Principal:    c.principal,
 		OnPlan:       lifecycleOf(c.echo).OnPlan,
+		Target:       &lifecycleOf(c.echo).Database,
 		Query:        input.Query,
 		Parameters:   input.Parameters,
 		Database:     input.Database,

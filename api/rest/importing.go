@@ -22,7 +22,7 @@ func (s *Server) importTenant(c *call) (err error) {
 
 // importPiece returns the database that a request names, and the piece in its body, nil if that is empty.
 func (c *call) importPiece() (database string, piece *api.ImportPiece, err error) {
-	if database, err = c.query("database"); err == nil && len(c.body) > 0 {
+	if database, err = c.database(); err == nil && len(c.body) > 0 {
 		piece, err = api.DecodeImportPiece(c.body)
 	}
 	return database, piece, err

@@ -18,6 +18,7 @@ func TestIngest(t *testing.T) {
 	server := node.HTTP
 	for name, test := range map[string]func(*testing.T, *world){
 		"Merge": testMerge, "MergeResumes": testMergeResumes, "EdgeList": testEdgeList, "CutExport": testCutExport, "Use": testIngestUse,
+		"FailedDryRun": testFailedDryRun, "MergeAcrossTypes": testMergeAcrossTypes,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, newWorld(t, cluster, server)) })
 	}
@@ -92,4 +93,36 @@ func testCutExport(t *testing.T, w *world) {
 			}
 		}
 	}
+}
+
+func testFailedDryRun(_ *testing.T, w *world) {
+	const table, samples = "a,b\nx,\nx,1\ny,2\n", `"samples":[["x","y"],["1","2"]]`
+	for _, options := range []string{"", "label=A&id=c", "from=a:A", "to=a:A", "label=A&column=c:long", "label=A&link=a"} {
+		wantIn(w, w.want(w.ingest("dry_run&"+options, table), 400), samples)
+	}
+	wantIn(w, w.want(w.ingest("dry_run&label=A", "day\n01/02/2024\n"), 400), `"samples":[["01/02/2024"]]`)
+	w.want(w.do("PATCH", "/admin/tenants/"+w.tenantA, w.operator, `{"limits":{"max_nodes":2}}`), 200)
+	wantIn(w, w.want(w.ingest("dry_run&label=A", table), 403), samples)
+}
+
+func testMergeAcrossTypes(_ *testing.T, w *world) {
+	w.want(w.do("PATCH", "/admin/tenants/"+w.tenantA, w.operator, `{"plan":"pro"}`), 200)
+	for kind, key := range map[string]string{"long": "-4711", "double": "3.1", "boolean": "true", "date": "2024-01-31"} {
+		for _, types := range [][2]string{{kind, "string"}, {"string", kind}} {
+			options := "merge=k&label=" + types[0] + types[1] + "&column=k:"
+			wantIn(w, w.want(w.ingest(options+types[0], "k,v\n"+key+",1\n"), 200), `"nodes":1`)
+			wantIn(w, w.want(w.ingest(options+types[1], "k,v\n"+key+",2\n"), 200), `"merged":1`)
+		}
+		w.wantRows("MATCH (a:string"+kind+"), (b:"+kind+"string) RETURN a.k IS :: STRING, b.k IS :: STRING, a.v, b.v", "[[true,false,2,2]]")
+	}
+
+	const graph = `{"nodes":[{"id":'1'},{"id":'2'}],"links":[{"source":'1',"target":'2',"id":'7'}]}`
+	w.want(w.ingest("merge=id&label=N&type=T", strings.ReplaceAll(graph, "'", "")), 200)
+	wantIn(w, w.want(w.ingest("merge=id&label=N&type=T", strings.ReplaceAll(graph, "'", `"`)), 200), `"merged":3`)
+	wantIn(w, w.want(w.ingest("merge&label=N&column=id:string", "id,v\n01,x\n1.0,x\n+1,x\n"), 200), `"nodes":3`)
+
+	w.cypher(w.keyA, "CREATE (:Both {id: 1}), (:Both {id: '1'})")
+	w.want(w.ingest("merge&label=Both", "id,v\n1,x\n"), 200)
+	w.wantRows("MATCH (n:Both {v: 'x'}) RETURN n.id", "[[1]]")
+	wantIn(w, w.want(w.ingest("merge=k&label=M", `[{"id":1,"k":5},{"id":2,"k":"5"}]`), 400), "an earlier M has the same k")
 }

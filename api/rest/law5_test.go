@@ -2,6 +2,7 @@ package rest_test
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"hash/crc32"
 	"net/http/httptest"
@@ -125,6 +126,8 @@ func samples(w *world, method, path string) (sample, bool) {
 		return memberSample(w, method, path), true
 	case "GET /admin/tenants", "GET /admin/tenants/:id":
 		return sample{strings.ReplaceAll(path, ":id", w.tenantB), "", 200, func(w *world, a answer) { wantIn(w, a, `"name":"`+w.nameB+`"`) }}, true
+	case "GET /admin/plans", "POST /admin/plans", "PATCH /admin/plans/:name", "DELETE /admin/plans/:name":
+		return planSample(w, method), true
 	case "GET /admin/top":
 		return sample{path + "?limit=10000", "", 200, func(w *world, a answer) { wantIn(w, a, `"name":"`+w.nameB+`"`) }}, true
 	case "GET /admin/tenants/:id/usage":
@@ -332,6 +335,23 @@ type cell struct {
 	name, key string
 	status    int
 	code      string
+}
+
+func planSample(w *world, method string) sample {
+	const plans = "/admin/plans"
+	name := rand.Text()
+	create, named := `{"name":"`+name+`"}`, func(w *world, a answer) { wantIn(w, a, name) }
+	if method == "POST" {
+		return sample{plans, create, 201, named}
+	}
+	w.want(w.do("POST", plans, w.operator, create), 201)
+	switch method {
+	case "PATCH":
+		return sample{plans + "/" + name, `{"limits":{"burst":7}}`, 200, func(w *world, a answer) { wantIn(w, a, `"burst":7`) }}
+	case "DELETE":
+		return sample{plans + "/" + name, "", 204, func(w *world, _ answer) { w.want(w.do("DELETE", plans+"/"+name, w.operator, ""), 404) }}
+	}
+	return sample{plans, "", 200, named}
 }
 
 // testLaw5 sends a request of every kind of caller to every route that echo serves, and compares with the table.

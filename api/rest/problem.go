@@ -101,6 +101,9 @@ func (s *Server) refuse(c echo.Context, err error) {
 		s.logger.Error("request failed with an internal error", "request_id", requestID, "error", errors.Unwrap(refused))
 	}
 	p := problemOf(refused, requestID)
+	if dryRun, ok := errors.AsType[*dryRunError](err); ok {
+		p.Tables = dryRun.tables
+	}
 	header := c.Response().Header()
 	if p.RetryAfterSeconds > 0 {
 		header.Set("Retry-After", strconv.Itoa(p.RetryAfterSeconds))

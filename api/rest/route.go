@@ -201,6 +201,15 @@ var routes = []route{
 	{method: http.MethodGet, path: "/admin/moves", function: tenancy.FunctionTenantRead, handle: (*Server).listMoves,
 		doc: openapi.Describe("listMoves", "List the moves out of a cell, and what blocks them").Returns(200, types.MoveList{})},
 
+	{method: http.MethodGet, path: "/admin/plans", function: tenancy.FunctionTenantRead, handle: (*Server).listPlans,
+		doc: openapi.Describe("listPlans", "List the plans").Returns(200, types.PlanList{})},
+	{method: http.MethodPost, path: "/admin/plans", function: tenancy.FunctionTenantWrite, handle: (*Server).createPlan, about: aboutCells,
+		doc: openapi.Describe("createPlan", "Create a plan").Takes(types.PlanRequest{}).Returns(201, types.TenantPlan{})},
+	{method: http.MethodPatch, path: "/admin/plans/:name", function: tenancy.FunctionTenantWrite, handle: (*Server).changePlan, about: aboutCells,
+		doc: openapi.Describe("updatePlan", "Change limits of a plan").Takes(types.PlanChange{}).Returns(200, types.TenantPlan{})},
+	{method: http.MethodDelete, path: "/admin/plans/:name", function: tenancy.FunctionTenantWrite, handle: (*Server).removePlan, about: aboutCells,
+		doc: openapi.Describe("deletePlan", "Remove a plan that no tenant has").Returns(204, nil)},
+
 	{method: http.MethodGet, path: "/admin/cells", function: tenancy.FunctionClusterRead, handle: (*Server).listCells,
 		doc: openapi.Describe("listCells", "List the cells").Returns(200, types.CellList{})},
 	{method: http.MethodPost, path: "/admin/cells", function: tenancy.FunctionClusterWrite, handle: (*Server).inviteCell, about: aboutCells,

@@ -13,7 +13,7 @@ func (s *Server) readSchema(c *call) (api.Schema, error) {
 	if err := c.noBody(); err != nil {
 		return api.Schema{}, err
 	}
-	database, err := c.query("database")
+	database, err := c.database()
 	if err != nil {
 		return api.Schema{}, err
 	}
@@ -60,7 +60,7 @@ func (s *Server) stats(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	database, err := c.query("database")
+	database, err := c.database()
 	if err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ func limitPairs(s *tenancy.Limits, w *types.Limits) []limitPair {
 	return []limitPair{
 		{&s.Burst, &w.Burst},
 		{&s.MaxDatabases, &w.MaxDatabases},
+		{&s.MaxDerivedKeys, &w.MaxDerivedKeys},
 		{&s.MaxNodes, &w.MaxNodes},
 		{&s.MaxQueryMemoryBytes, &w.MaxQueryMemoryBytes},
 		{&s.MaxQueryMs, &w.MaxQueryMs},

@@ -11,7 +11,8 @@ import (
 func (s *Server) tenantRowOf(a tenancy.Account) types.Tenant {
 	return types.Tenant{
 		ID: a.ID.String(), Name: a.Name, UserID: orNull(a.UserID), Status: string(a.Status), Plan: a.Plan,
-		Limits: limitsToWire(a.Limits), LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs), Cell: s.cellName(),
+		Limits: limitsToWire(s.service.TenantPlans().LimitsOf(&a)), Overrides: limitsToWire(a.Explicit),
+		LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs), Cell: s.cellName(),
 	}
 }
 
@@ -77,7 +78,7 @@ func (s *Server) updateTenant(c *call) error {
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	change := api.TenantChange{ID: c.parameter("id"), Name: request.Name, Plan: request.Plan, Status: (*tenancy.AccountStatus)(request.Status)}
+	change := api.TenantChange{ID: c.parameter("id"), Name: request.Name, Plan: request.Plan, Status: (*tenancy.AccountStatus)(request.Status), ResetLimits: request.ResetLimits}
 	if request.Limits != nil {
 		change.Limits = new(limitsFromWire(*request.Limits))
 	}

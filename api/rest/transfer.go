@@ -46,7 +46,7 @@ func describeExport() openapi.Operation {
 
 // transfer reads what all routes of this file have in common.
 func (c *call) transfer() (query.Transfer, error) {
-	database, err := c.query("database")
+	database, err := c.database()
 	key, keyErr := c.idempotencyKey()
 	return query.Transfer{Principal: c.principal, Database: database, IdempotencyKey: key, Charge: &c.charge}, cmp.Or(err, keyErr)
 }
@@ -84,11 +84,22 @@ func (s *Server) ingest(c *call) error {
 		return err
 	}
 	report, err := s.service.Transfers().Ingest(c.context, t, in)
-	if err != nil {
+	if err != nil && in.DryRun && report.Tables != nil {
+		return &dryRunError{err, report.Tables}
+	} else if err != nil {
 		return err
 	}
 	return c.answerInTime(report)
 }
+
+// dryRunError is the error of a dry run, whose response shows the tables so that their mapping can be corrected.
+type dryRunError struct {
+	error
+	tables []source.TableMapping
+}
+
+// Unwrap returns the cause.
+func (e *dryRunError) Unwrap() error { return e.error }
 
 // answerInTime answers on a route that has no write deadline of its own.
 func (c *call) answerInTime(answer any) error {

@@ -31,6 +31,7 @@ func (s *Server) beginTx(c *call) error {
 	if err != nil {
 		return err
 	}
+	lifecycleOf(c.echo).SetDatabase(spec.Database)
 	begun, err := s.service.Transactions().Begin(c.context, c.principal, spec)
 	if err != nil {
 		return err
@@ -53,6 +54,7 @@ func (s *Server) txStatement(c *call) error {
 	request := query.Request{
 		Principal:   c.principal,
 		OnPlan:      lifecycleOf(c.echo).OnPlan,
+		Target:      &lifecycleOf(c.echo).Database,
 		Query:       input.Query,
 		Parameters:  input.Parameters,
 		Database:    input.Database,

@@ -36,7 +36,7 @@ func usageRowOf(found api.TenantUsage) types.Usage {
 	limits, state, running := found.Account.Limits, found.Usage, found.Running()
 	units := running.Used()
 	return types.Usage{
-		TenantID: found.Account.ID.String(), Plan: found.Account.Plan, Status: string(found.Account.Status),
+		TenantID: found.Account.ID.String(), TenantName: found.Account.Name, Plan: found.Account.Plan, Status: string(found.Account.Status),
 		Storage: types.Storage{
 			Used: state.Bytes, Limit: limitToWire(limits.MaxStorageBytes), Remaining: remaining(state.Bytes, limits.MaxStorageBytes),
 		},

@@ -14,6 +14,9 @@ import (
 // An import that merges sends each node and relationship as a MERGE statement with parameters. What the database holds is looked
 // at only on the leader, when the step is written, so the same files give the same steps whatever an earlier attempt wrote. An
 // index on each label and key makes a statement's cost independent of the number of nodes.
+//
+// A key that the database lacks also finds its twin (twin.go), which then stays as it is stored. Each statement returns what it has
+// merged, so that a resumed import can tell whether that is still there.
 
 // mergeKey is the label and the property by which nodes are found.
 type mergeKey struct{ label, property string }
@@ -68,6 +71,9 @@ func (m *merger) check(e *entry) *record.Fault {
 	case len(m.keys) == maxMergeKeys && m.keys[mergeKey{e.Names[0], e.MergeKey}] == nil:
 		return record.Faultf(e.Line, 0, "an import merges nodes of at most %d labels: give all one with --label", maxMergeKeys)
 	}
+	if key.Kind() != value.KindString && !twinOf(key).IsNull() {
+		key = twinOf(key)
+	}
 	m.encoded = fmt.Appendf(m.encoded[:0], "%d %d %d ", e.Kind, e.ends[0], e.ends[1])
 	m.encoded = value.AppendEncoded(value.AppendEncodedString(value.AppendEncodedString(m.encoded, e.Names[0]), e.MergeKey), key)
 	hash := [2]uint64{maphash.Bytes(m.seeds[0], m.encoded), maphash.Bytes(m.seeds[1], m.encoded)}
@@ -95,27 +101,48 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 		}
 		m.nodes, bytes = append(m.nodes, mergedNode{by, key}), mergedNodeBytes+value.EncodedLen(key)
 		s.Reset(record.Statement, e.Line)
-		text = "MERGE (x" + by.pattern("key") + ") SET x += $properties"
+		text = m.mergeClauses("(", by, ")", key)
 		for _, label := range e.Names[1:] {
 			text += ", x:" + ast.QuoteName(label)
 		}
 	} else {
 		s.Reset(record.Statement, e.Line)
 		// An end that is missing fails the MERGE, where MATCH would leave the relationship out without a word.
-		text, bytes = m.matchEnd("a", e.ends[0])+m.matchEnd("b", e.ends[1])+"MERGE (a)-[x:"+ast.QuoteName(e.Names[0]), mergedRelationshipBytes
-		if !key.IsNull() {
-			text += " {" + ast.QuoteName(e.MergeKey) + ": $key}"
-		}
-		text += "]->(b) SET x += $properties"
+		text, bytes = m.matchEnd("a", e.ends[0])+m.matchEnd("b", e.ends[1]), mergedRelationshipBytes
+		text += m.mergeClauses("(a)-[", &mergeKey{e.Names[0], e.MergeKey}, "]->(b)", key)
 	}
-	s.Set("key", key)
-	s.Set("properties", value.MapOf(value.SortedMap(e.Keys, e.Values)))
-	s.Names = append(s.Names, text)
+	keys, values := e.Keys, e.Values
+	if at, found := slices.BinarySearch(keys, e.MergeKey); found {
+		keys, values = slices.Concat(keys[:at], keys[at+1:]), slices.Concat(values[:at], values[at+1:])
+	}
+	s.Set("properties", value.MapOf(value.SortedMap(keys, values)))
+	s.Names = append(s.Names, text+" RETURN x")
 	return bytes, good(entry{Record: s, file: e.file, merges: e.Record})
 }
 
-func (k *mergeKey) pattern(parameter string) string {
-	return ":" + ast.QuoteName(k.label) + " {" + ast.QuoteName(k.property) + ": $" + parameter + "}"
+func (k *mergeKey) pattern(expression string) string {
+	return ":" + ast.QuoteName(k.label) + " {" + ast.QuoteName(k.property) + ": " + expression + "}"
+}
+
+// mergeClauses returns the clauses that merge x, whose pattern stands between two texts, and sets the parameters of its key.
+func (m *merger) mergeClauses(before string, by *mergeKey, after string, key value.Value) string {
+	const set = " SET x += $properties"
+	if key.IsNull() {
+		return "MERGE " + before + "x:" + ast.QuoteName(by.label) + after + set
+	}
+	return "MERGE " + before + "x" + by.pattern(m.storedKey("key", before, by, after, key)) + after + set
+}
+
+// storedKey sets the parameters for a key, and returns the expression that gives it as the database has it.
+func (m *merger) storedKey(name, before string, by *mergeKey, after string, key value.Value) string {
+	m.statement.Set(name, key)
+	own, other, twin := "$"+name, "$"+name+"2", twinOf(key)
+	if twin.IsNull() {
+		return own
+	}
+	m.statement.Set(name+"2", twin)
+	exists := func(parameter string) string { return "EXISTS {" + before + by.pattern(parameter) + after + "}" }
+	return "CASE WHEN " + exists(other) + " AND NOT " + exists(own) + " THEN " + other + " ELSE " + own + " END"
 }
 
 // matchEnd returns the clause that binds a variable to a node, and sets the parameter of that name.
@@ -124,8 +151,8 @@ func (m *merger) matchEnd(variable string, n node) string {
 		m.statement.Set(variable, value.Int(int64(n&^stored)))
 		return "OPTIONAL MATCH (" + variable + ") WHERE id(" + variable + ") = $" + variable + " "
 	}
-	m.statement.Set(variable, m.nodes[n].value)
-	return "OPTIONAL MATCH (" + variable + m.nodes[n].key.pattern(variable) + ") "
+	by := m.nodes[n].key
+	return "OPTIONAL MATCH (" + variable + by.pattern(m.storedKey(variable, "(", by, ")", m.nodes[n].value)) + ") "
 }
 
 // index returns a node's key. For the first node with it, it passes on the statements that create its index and wait for it.

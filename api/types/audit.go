@@ -11,6 +11,7 @@ type Audit struct {
 	Outcome    string  `json:"outcome"`
 	Code       string  `json:"code,omitempty"`
 	Object     string  `json:"object,omitempty"`
+	Database   string  `json:"database,omitempty"`
 	Rows       *int64  `json:"rows,omitempty"`
 	DurationMs int64   `json:"duration_ms"`
 	RequestID  *string `json:"request_id"`

@@ -98,4 +98,7 @@ type ImportTarget struct {
 	Lineage  string `json:"lineage,omitempty" doc:"Unlike the identity, it stays when the database is moved, restored or recovered."`
 	Origin   uint32 `json:"origin,omitempty" doc:"It changes with a restore in place, and not with a move."`
 	Epoch    uint64 `json:"epoch,omitempty" doc:"It grows with each move of the tenant."`
+	// NextNode and NextRelationship are above all ids that the database has given.
+	NextNode         uint64 `json:"next_node,omitempty"`
+	NextRelationship uint64 `json:"next_relationship,omitempty"`
 }

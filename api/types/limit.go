@@ -63,6 +63,7 @@ func (l *Limit) UnmarshalJSON(data []byte) error {
 type Limits struct {
 	Burst               Limit `json:"burst,omitzero"` // requests that may arrive at once
 	MaxDatabases        Limit `json:"max_databases,omitzero"`
+	MaxDerivedKeys      Limit `json:"max_derived_keys,omitzero"`
 	MaxNodes            Limit `json:"max_nodes,omitzero"`
 	MaxQueryMemoryBytes Limit `json:"max_query_memory_bytes,omitzero"`
 	MaxQueryMs          Limit `json:"max_query_ms,omitzero"`

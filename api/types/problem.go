@@ -62,6 +62,7 @@ type Problem struct {
 	Bookmark string      `json:"bookmark,omitempty"`
 	// Batches is how many batches of the query were committed before the error.
 	Batches uint64 `json:"committed_batches,omitempty"`
+	Tables  any    `json:"tables,omitempty" doc:"Of a failed dry run of POST /ingest: the tables, as in its report."`
 }
 
 // ProblemCypher classifies an error in a query as openCypher's TCK does.

@@ -4,17 +4,18 @@ package types
 type TenantRequest struct {
 	Name   string `json:"name"`
 	UserID string `json:"user_id,omitempty"`
-	Plan   string `json:"plan,omitempty" doc:"free, pro, enterprise or, by default, unlimited."`
+	Plan   string `json:"plan,omitempty" doc:"The name of a plan, by default unlimited."`
 	Limits Limits `json:"limits,omitzero" doc:"Those that are given replace the plan's."`
 	Cell   string `json:"cell,omitempty" doc:"The name or a label of a cell. By default the cell with the most room."`
 }
 
 // TenantChange is the body of PATCH /admin/tenants/{id}. Nil fields stay unchanged.
 type TenantChange struct {
-	Name   *string `json:"name,omitempty"`
-	Plan   *string `json:"plan,omitempty"`
-	Status *string `json:"status,omitempty" enum:"active,suspended"`
-	Limits *Limits `json:"limits,omitzero"`
+	Name        *string   `json:"name,omitempty"`
+	Plan        *string   `json:"plan,omitempty"`
+	Status      *string   `json:"status,omitempty" enum:"active,suspended"`
+	Limits      *Limits   `json:"limits,omitzero"`
+	ResetLimits *[]string `json:"reset_limits,omitempty" doc:"The names of limits whose overrides end, such as max_nodes."`
 }
 
 // Tenant is an account with its effective limits. UserID is its user at HiveHub.
@@ -28,6 +29,7 @@ type Tenant struct {
 	LimitVersion uint64  `json:"limit_version"`
 	CreatedAt    *string `json:"created_at"`
 	Cell         string  `json:"cell,omitempty"` // "" in a single cluster
+	Overrides    Limits  `json:"overrides,omitzero" doc:"The limits that an operator or HiveHub has set apart from the plan."`
 }
 
 // TenantList is the response to GET /admin/tenants.

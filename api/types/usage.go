@@ -3,6 +3,7 @@ package types
 // Usage is the response to GET /cluster/stats/self: a tenant's usage and limits.
 type Usage struct {
 	TenantID      string  `json:"tenant_id"`
+	TenantName    string  `json:"tenant_name,omitempty"`
 	Plan          string  `json:"plan"`
 	Status        string  `json:"status"`
 	Storage       Storage `json:"storage"`

@@ -51,7 +51,9 @@ const (
 	LevelOneService = 19
 	// LevelLargeBatches raises the limits on indexes and on the size of a message (docs/specs/commands.md).
 	LevelLargeBatches = 20
+	// LevelPlans adds plans that operators define, and a plan's limit on derived keys (docs/specs/commands.md).
+	LevelPlans = 21
 
 	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelLargeBatches
+	FeatureLevel = LevelPlans
 )

@@ -128,6 +128,13 @@ func samples() []struct {
 			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.Stamp{Term: 3, Sequence: 4}, 5, 6}},
 			User: &ArrivingUser{userRow("u-1", 4, tenancy.StatusActive), testTimeMs}, Usage: ledger.Carry{Period: 202701, Lost: ledger.Units{Requests: 2, Writes: 1}},
 		}},
+		{"set-plans", &SetPlans{Header: h, Base: 3, Table: tenancy.PlanTable{Revision: 4, Stored: []tenancy.Plan{
+			{Name: "team", Limits: tenancy.Limits{MaxNodes: tenancy.NoLimit(), MaxDerivedKeys: tenancy.LimitOf(5000)}},
+		}}}},
+		{"apply-plans", &ApplyPlans{Header: h, Tenants: []tenancy.ID{tenancy.IDFromNumber(7), tenancy.IDFromNumber(300)}}},
+		{"reset-limits", &ChangeTenant{Header: h, Tenant: tenancy.IDFromNumber(7), Reset: &LimitReset{
+			Names: []string{"burst"}, Plan: PlanLimits{Name: "team", Limits: tenancy.Limits{Burst: tenancy.LimitOf(9)}},
+		}}},
 		{"add-arriving-history", &AddArrivingHistory{
 			Header: h, Tenant: account.ID, Epoch: 5, Origins: []uint32{0, 3}, NextDatabase: 4, Cells: []tenancy.CellID{1, 3}, DeletedMs: testTimeMs,
 			Usage: ledger.Book{Tenant: account.ID, Months: []ledger.Month{{Period: 202612, Totals: ledger.Totals{Requests: 2, Writes: 1}}, {Period: 202701}}},

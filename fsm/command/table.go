@@ -42,6 +42,9 @@ const (
 	kindAddArrivingRecords kind = 36
 	kindSealArrival        kind = 37
 	kindAddArrivingHistory kind = 38
+	kindSetPlans           kind = 39
+	kindApplyPlans         kind = 40
+	kindResetLimits        kind = 41
 )
 
 // row holds the properties of one kind of command.
@@ -93,6 +96,9 @@ var table = [...]row{
 	kindAddArrivingRecords: {make: func() Command { return &AddArrivingRecords{} }, level: LevelCells},
 	kindSealArrival:        {make: func() Command { return &SealArrival{} }, level: LevelCells, administrative: true},
 	kindAddArrivingHistory: {make: func() Command { return &AddArrivingHistory{} }, level: LevelOneService},
+	kindSetPlans:           {make: func() Command { return &SetPlans{} }, level: LevelPlans, administrative: true},
+	kindApplyPlans:         {make: func() Command { return &ApplyPlans{} }, level: LevelPlans},
+	kindResetLimits:        {make: func() Command { return &ChangeTenant{Reset: &LimitReset{}} }, level: LevelPlans, administrative: true},
 }
 
 // known returns the row of a kind.
@@ -118,6 +124,9 @@ func Administrative(c Command) bool { return table[c.kind()].administrative }
 func Level(c Command) uint32 {
 	if key, ok := c.(*CreateKey); ok && !key.Record.Narrowing.IsZero() {
 		return LevelNarrowKeys
+	}
+	if limitsDerivedKeys(c) {
+		return LevelPlans
 	}
 	return table[c.kind()].level
 }

@@ -62,7 +62,18 @@ type ChangeTenant struct {
 	Plan *PlanLimits
 	// Limits are merged into the explicit ones. Absent limits stay unchanged.
 	Limits *tenancy.Limits
+	// Reset hands explicit limits back to the plan, after the other changes.
+	Reset *LimitReset
 }
+
+// LimitReset names limits, and the plan that the tenant is expected to have.
+type LimitReset struct {
+	Names []string
+	Plan  PlanLimits
+}
+
+// maxLimitNames is more than there are limits.
+const maxLimitNames = 64
 
 // Apply returns the account after the change.
 func (c *ChangeTenant) Apply(account tenancy.Account) tenancy.Account {
@@ -78,7 +89,12 @@ func (c *ChangeTenant) Apply(account tenancy.Account) tenancy.Account {
 	if c.Plan != nil {
 		account.Plan, account.Limits = c.Plan.Name, account.Explicit.Over(c.Plan.Limits)
 	}
-	if c.Limits != nil || c.Plan != nil {
+	if c.Reset != nil {
+		if explicit, err := account.Explicit.Without(c.Reset.Names); err == nil { // the proposer has checked the names
+			account.Explicit, account.Limits = explicit, explicit.Over(c.Reset.Plan.Limits)
+		}
+	}
+	if c.Limits != nil || c.Plan != nil || c.Reset != nil {
 		account.LimitVersion++
 	}
 	return account
@@ -90,17 +106,23 @@ type PlanLimits struct {
 	Limits tenancy.Limits
 }
 
-func (*ChangeTenant) kind() kind { return kindChangeTenant }
+func (c *ChangeTenant) kind() kind {
+	if c.Reset != nil {
+		return kindResetLimits
+	}
+	return kindChangeTenant
+}
 
 func (c *ChangeTenant) fields(f *fields.Codec) {
 	TenantNumber(f, &c.Tenant)
 	fields.Optional(f, &c.Name, func(f *fields.Codec, name *string) { fields.Text(f, name, tenancy.MaxAccountName) })
 	fields.Optional(f, &c.Status, func(f *fields.Codec, s *tenancy.AccountStatus) { fields.Text(f, s, maxWordBytes) })
-	fields.Optional(f, &c.Plan, func(f *fields.Codec, p *PlanLimits) {
-		fields.Text(f, &p.Name, tenancy.MaxPlanName)
-		fields.Value(f, &p.Limits)
-	})
+	fields.Optional(f, &c.Plan, planLimits)
 	fields.Optional(f, &c.Limits, fields.Value[tenancy.Limits])
+	if c.Reset != nil {
+		fields.List(f, &c.Reset.Names, maxLimitNames, func(f *fields.Codec, name *string) { fields.Text(f, name, maxWordBytes) })
+		planLimits(f, &c.Reset.Plan)
+	}
 }
 
 // maxWordBytes limits the length of an enumerated string, such as a status or a role.

@@ -159,6 +159,9 @@ func (h *Hub) upgrade(q *request) (int, any, error) {
 	if err := q.decode(&body); err != nil {
 		return 0, nil, err
 	}
+	if _, err := tenancy.LookupPlan(body.Plan); err != nil {
+		return 0, nil, refuse(http.StatusBadRequest, "unknown plan").with(err.Error())
+	}
 	user, err := h.changeUser(q.user, patch{Plan: &body.Plan})
 	if err != nil {
 		return 0, nil, err

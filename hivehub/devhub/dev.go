@@ -31,8 +31,8 @@ func (p *patch) check() error {
 		return refuse(http.StatusBadRequest, "status must be active, suspended or deleted")
 	}
 	if p.Plan != nil {
-		if _, err := tenancy.LookupPlan(*p.Plan); err != nil {
-			return refuse(http.StatusBadRequest, "unknown plan").with(err.Error())
+		if err := tenancy.CheckPlanName(*p.Plan); err != nil {
+			return refuse(http.StatusBadRequest, "plan is invalid").with(err.Error())
 		}
 	}
 	if p.Quota != nil && p.Quota.Period != "" {

@@ -115,7 +115,7 @@ func TestRoutes_Errors(t *testing.T) {
 		{400, "POST", "/v1/access-keys", token, `{"name":"x","environment":"live","expires_at":"2001-01-01T00:00:00Z"}`, nil},
 		{404, "DELETE", "/v1/access-keys/" + key, otherToken, "", nil}, {404, "DELETE", "/v1/access-keys/none", token, "", nil},
 		{400, "PATCH", "/dev/users/" + user, serviceKey, `{}`, nil}, {400, "PATCH", "/dev/users/" + user, serviceKey, `{"status":"frozen"}`, nil},
-		{400, "PATCH", "/dev/users/" + user, serviceKey, `{"plan":"golden"}`, nil}, {400, "PATCH", "/dev/users/" + user, serviceKey, `{"quota":{"max_nodes":-1}}`, nil},
+		{400, "PATCH", "/dev/users/" + user, serviceKey, `{"plan":"a/b"}`, nil}, {400, "PATCH", "/dev/users/" + user, serviceKey, `{"quota":{"max_nodes":-1}}`, nil},
 		{400, "PATCH", "/dev/users/" + user, serviceKey, `{"quota":{"max_noodles":1}}`, nil}, {400, "PATCH", "/dev/users/" + user, serviceKey, `{"quota":{"period":"now"}}`, nil},
 		{404, "PATCH", "/dev/users/nobody", serviceKey, `{"status":"active"}`, nil},
 		{400, "POST", "/dev/faults", serviceKey, `{"drop":2}`, nil}, {400, "POST", "/dev/faults", serviceKey, `{"status":99}`, nil}, {400, "POST", "/dev/faults", serviceKey, `{"hurt":1}`, nil},
@@ -175,11 +175,10 @@ func TestRoutes_Dev(t *testing.T) {
 	}
 }
 
-// If a user's plan no longer exists, everything is refused, not allowed.
-func TestPlan_UnknownPlanAllowsNothing(t *testing.T) {
+func TestPlan_OtherPlansLeaveTheirLimitsToTheCluster(t *testing.T) {
 	quota := newState().quota(&userRow{ID: "u", Plan: "gone"}, time.Now())
-	if limits := quota.Limits(); !limits.Resolved() || limits.MaxNodes.Allows(1) || limits.RequestsPerMonth.Allows(1) {
-		t.Errorf("limits are %+v, want zeros", limits)
+	if limits := quota.Limits(); !limits.MaxNodes.Absent() || !limits.RequestsPerMonth.Absent() {
+		t.Errorf("limits are %+v, want them absent", limits)
 	}
 	for _, kept := range []string{"", "$argon2i$v=19$m=1,t=1,p=1$YQ$YQ", "$argon2id$v=19$m=1,t=1,p=1$YQ$YQ", "$argon2id$v=x$m=1,t=1,p=1$YQ$YQ"} {
 		if passwordMatches("password", kept) {

@@ -10,16 +10,11 @@ const (
 	defaultPlan = "free"
 )
 
-// planLimits returns a plan's limits with the contract's names. An unknown plan allows nothing.
+// planLimits returns a plan's limits with the contract's names. Those of any but the default plans are left to the cluster.
 func planLimits(name string) overrides {
 	plan, err := tenancy.LookupPlan(name)
 	if err != nil {
-		nothing := tenancy.LimitOf(0)
-		return overrides{
-			MaxNodes: nothing, MaxRelationships: nothing, MaxGraphStorageMB: nothing, RequestsPerSecond: nothing, Burst: nothing,
-			RequestsPerMonth: nothing, WritesPerMonth: nothing, MaxDatabases: nothing, MaxQueryMs: nothing, MaxResultRows: nothing,
-			MaxQueryMemoryBytes: nothing,
-		}
+		return overrides{}
 	}
 	limits := plan.Limits
 	return overrides{

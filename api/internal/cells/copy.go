@@ -39,6 +39,8 @@ type attempt struct {
 	databases   []fsm.Database
 	// sent describes each database as the target has it.
 	sent []graph.Meta
+	// sentKeys are those that were sent before the fence.
+	sentKeys []tenancy.KeyRecord
 }
 
 func (a *attempt) logStep(step string, more ...any) {
@@ -68,6 +70,9 @@ func (a *attempt) run(ctx context.Context) error {
 	a.tap = a.Machine.Tap(a.to.Tenant)
 	defer a.tap.Close()
 	if err := a.begin(ctx); err != nil {
+		return err
+	}
+	if err := a.copyDerivedKeys(ctx); err != nil {
 		return err
 	}
 	for i := range a.databases {

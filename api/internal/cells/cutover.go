@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -79,19 +78,14 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 		}
 		c.Databases = append(c.Databases, fsm.SealedDatabase{Digest: meta.Digest, NextNode: meta.NextNode, NextRelationship: meta.NextRelationship})
 	}
-	var lists []*fsm.AddArrivingRecords
-	for keys := range slices.Chunk(registry.KeysOf(id), command.MaxArrivingRecords/4) {
-		lists = append(lists, &fsm.AddArrivingRecords{Keys: keys})
+	if err := a.sendKeys(ctx, changedKeys(a.sentKeys, registry.KeysOf(id), a.Node.NowMs())); err != nil {
+		return err
 	}
 	if h.User != nil {
-		for keys := range slices.Chunk(hub.KeysOfUser(h.Account.UserID), command.MaxArrivingRecords/4) {
-			lists = append(lists, &fsm.AddArrivingRecords{HubKeys: keys})
-		}
-	}
-	for _, list := range lists {
-		list.Tenant, list.Epoch = id, a.to.Epoch
-		if err := sendCommand(ctx, a, records, list); err != nil {
-			return err
+		for keys := range slices.Chunk(hub.KeysOfUser(h.Account.UserID), keysTogether) {
+			if err := sendCommand(ctx, a, records, &fsm.AddArrivingRecords{Tenant: id, Epoch: a.to.Epoch, HubKeys: keys}); err != nil {
+				return err
+			}
 		}
 	}
 	return sendCommand(ctx, a, seal, c)

@@ -83,6 +83,9 @@ func (d *directory) find(name Name) (tenancy.Location, error) {
 	if id.IsZero() {
 		id, err = d.machine.Directory().Tenant(name.route())
 	}
+	if id.IsZero() && err == nil && name.Key != "" {
+		id, err = d.machine.Directory().Tenant(tenancy.RouteOfKey(tenancy.KeyFamily(name.Key)))
+	}
 	if id.IsZero() || err != nil {
 		return tenancy.Location{}, err
 	}

@@ -53,10 +53,11 @@ func (r *Report) ofEarlierRelease() bool { return r.OAuth == "" }
 
 // news is the home's answer to a report.
 type news struct {
-	Generation  string
-	Unconfirmed bool
-	Operators   [sha256.Size]byte
-	Update      packed[*fsm.SetCells] // nil if the cell has everything
+	Generation   string
+	Unconfirmed  bool
+	Operators    [sha256.Size]byte
+	PlanRevision uint64
+	Update       packed[*fsm.SetCells] // nil if the cell has everything
 }
 
 var (
@@ -124,7 +125,7 @@ func (h *home) serveHeartbeat(ctx context.Context, from tenancy.CellID, r Report
 	}
 	registry := h.Machine.Registry()
 	cells := registry.Cells()
-	n = news{Generation: h.generation(), Unconfirmed: cells.Unconfirmed}
+	n = news{Generation: h.generation(), Unconfirmed: cells.Unconfirmed, PlanRevision: registry.Plans().Revision}
 	if from == tenancy.HomeCell {
 		n.Unconfirmed = slices.ContainsFunc(h.statuses(), func(s Status) bool { return s.Report == nil || s.Report.Generation != n.Generation })
 		return n, nil

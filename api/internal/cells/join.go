@@ -182,6 +182,9 @@ func (a *Admin) Join(ctx context.Context, text string) (Status, error) {
 	if was.Self == 0 && a.Machine.NextTenant() > 1 {
 		return Status{}, fsm.ErrNotEmpty
 	}
+	if was.Self == 0 && a.Plans.Table().Revision != 0 {
+		return Status{}, refusal.New(refusal.Conflict, "This cluster has plans of its own, but a cell gets the home's: start a new one with cell.await_join = true")
+	}
 	record, _ := a.cells().Cell(was.Self)
 	request, err := msgpack.Marshal(&application{Ticket: t.Ticket, Authority: a.Node.Identity().Authority(), Report: report, Hub: a.hubIdentity(), Was: was, Record: record})
 	if err != nil {
@@ -203,6 +206,7 @@ func (a *Admin) Join(ctx context.Context, text string) (Status, error) {
 	if _, err := a.propose(ctx, c); err != nil {
 		return Status{}, err
 	}
+	_ = a.member.fetchPlans(ctx) // heartbeats try again
 	signal(a.member.wakeup)
 	self, _ := a.cells().Cell(c.Membership.Self)
 	return Status{Cell: *self}, nil
@@ -251,6 +255,9 @@ func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application)
 	}
 	if level := h.Machine.FeatureLevel(); level < command.LevelOneService && app.Was.Self != 0 && cell.Revision == 0 && !h.cells().Unconfirmed {
 		return nil, &fsm.LevelError{What: "at the home, cells that are newer than its backup", Needs: command.LevelOneService, Has: level}
+	}
+	if fresh && h.Plans.Table().Revision != 0 && app.Report.Level < command.LevelPlans {
+		return nil, errNoPlans("This cluster")
 	}
 	cursors := h.Machine.Hub().Cursors() // before the cell can get a user
 	if _, err := h.propose(ctx, &fsm.SetCells{Cells: []tenancy.Cell{cell}}); err != nil {

@@ -27,8 +27,8 @@ type member struct {
 	wakeup, changed chan struct{}
 	// away is set while the home does not answer, and inStep while it has all of this cell's publications of earlier histories.
 	away, inStep atomic.Bool
-	// unreconciled and unshared hold the last errors that only an operator can end.
-	unreconciled, unshared atomic.Pointer[string]
+	// unreconciled, unshared and planFault hold the last errors that only an operator can end.
+	unreconciled, unshared, planFault atomic.Pointer[string]
 	// publishing is held while tenants are published, which keeps their order.
 	publishing gate
 
@@ -96,7 +96,7 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	report.Tenants, report.Moving = registry.TenantCount(), len(cells.Moving())
 	report.Lost, report.LostCount = cells.Lost(namedTenants)
 	report.Diverged, report.DivergedCount = cells.Diverged(namedTenants)
-	report.ActiveUsers, report.Disagreement = m.activeUsers(), *cmp.Or(m.unreconciled.Load(), m.unshared.Load(), new(""))
+	report.ActiveUsers, report.Disagreement = m.activeUsers(), *cmp.Or(m.unreconciled.Load(), m.unshared.Load(), m.planFault.Load(), new(""))
 	m.reportMoves(&report)
 	n, err := heartbeat.call(ctx, m.links, tenancy.HomeCell, report)
 	if err == nil && n.Update != nil {
@@ -145,6 +145,9 @@ func (m *member) catchUpWith(ctx context.Context, n news) error {
 	membership := cells.Membership
 	if cells.Removed() {
 		return nil
+	}
+	if err := m.syncPlans(ctx, n.PlanRevision); err != nil && transient(err) { // the next report has any other error
+		return err
 	}
 	switch {
 	case membership.Generation != n.Generation:

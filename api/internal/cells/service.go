@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/oauth"
+	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/meter"
@@ -40,6 +41,7 @@ type Config struct {
 	Lanes   *lane.Lanes
 	Meter   *meter.Meter
 	Running *running.Table
+	Plans   *plans.Catalog
 	// Hub returns nil if none is configured.
 	Hub    func() Hub
 	Tokens *oauth.Verifier
@@ -99,6 +101,7 @@ func New(config Config) *Service {
 	link := celllink.New(c.Node, c.cells)
 	calls := newLinks(c, link)
 	s := &Service{Link: link, home: newHome(c, calls), member: newMember(c, calls)}
+	exchangePlans.serve(calls, c.servePlans)
 	s.Placer = &Placer{Config: c, links: calls, member: s.member}
 	s.Router = newRouter(c, calls, s.Placer)
 	s.mover = newMover(c, calls, s.Router.holds)

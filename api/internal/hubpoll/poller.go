@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -43,7 +42,7 @@ type Config struct {
 	Rate int
 	// Route is where limits are read; Plan fills in those that the hub omits.
 	Route string
-	Plan  tenancy.Plan
+	Plan  string
 	// Schedule has the intervals. Its Poll is the age from which an active user's limits are read again.
 	Schedule *hivehub.Schedule
 	// KeyLifetime is 0 if the hub's keys are not validated.
@@ -110,6 +109,8 @@ type term struct {
 	knownKeys, unknownKeys *flights
 	unknownBudget          *hivehub.Questions
 	renewed, rejected      holds // by the id of a key
+
+	planMissing sync.Once
 
 	faultsMu sync.Mutex
 	faults   Faults // guarded by faultsMu; without Limits

@@ -79,7 +79,7 @@ func (p *Poller) Confirm(ctx context.Context, userID string) (row hivehub.UserRo
 	if err != nil {
 		return row, nil, err
 	}
-	row = hivehub.PublishedRow(&quota, t.Plan)
+	row = hivehub.PublishedRow(&quota, t.fallbackPlan())
 	return row, func() error { return t.recordUser(row, asked).wait(ctx) }, nil
 }
 
@@ -189,7 +189,7 @@ func (t *term) readUser(ctx context.Context, c class, userID string) (hivehub.Us
 	ended := errors.Is(err, hivehub.ErrNotFound) || errors.Is(err, hivehub.ErrNoLimits) && quota.Status != "" && quota.Status != tenancy.StatusActive
 	switch {
 	case err == nil:
-		row := hivehub.PublishedRow(&quota, t.Plan)
+		row := hivehub.PublishedRow(&quota, t.fallbackPlan())
 		if known.Status == tenancy.StatusDeleted && row.Status != tenancy.StatusActive { // by the extended contract
 			return row, ErrUnknownUser
 		}
@@ -279,4 +279,18 @@ func (t *term) beginMonths(ctx context.Context) {
 			after = over[len(over)-1]
 		}
 	}
+}
+
+// fallbackPlan returns the plan of hivehub.plan. That can be created only in a running cluster, and has the limits of the smallest
+// plan until then.
+func (t *term) fallbackPlan() tenancy.Plan {
+	plan, err := t.Machine.Registry().Plans().Lookup(t.Plan)
+	if err != nil {
+		t.planMissing.Do(func() {
+			t.Logger.Error(`hivehub.plan is not defined: its tenants have the limits of free until "nexus plan create"`, "error", err)
+		})
+		plan, _ = tenancy.LookupPlan(hivehub.FallbackPlan)
+		plan.Name = t.Plan
+	}
+	return plan
 }

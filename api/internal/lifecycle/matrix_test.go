@@ -135,7 +135,11 @@ func runMatrix(t *testing.T, n *node, rows []row, newAccount func(*testing.T, *n
 					t.Errorf("got the error %v, want the outcome %s", err, row.outcome)
 				}
 				want := fmt.Sprintf("%s %s: %s", row.outcome, row.code, cmp.Or(row.records[f.column], permission.Name()+", key, tenant"))
-				if got := a.describe(log.next(t)); got != want {
+				record := log.next(t)
+				if (row.outcome != audit.Denied || row.caller == elsewhere) && record.Database != tenancy.DefaultDatabase {
+					t.Errorf("audited with the database %q", record.Database)
+				}
+				if got := a.describe(record); got != want {
 					t.Errorf("audited as %q, want %q", got, want)
 				}
 				if got := a.charged(); got != row.charge {

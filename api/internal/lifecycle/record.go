@@ -35,7 +35,7 @@ func (r *Request) name() string {
 func (r *Request) audit(took time.Duration) {
 	record := audit.Record{
 		Time: r.Started, Duration: took, RequestID: r.ID, KeyID: r.KeyID, TenantID: r.TenantID,
-		Function: r.name(), Object: r.Object, Rows: r.Rows,
+		Function: r.name(), Object: r.Object, Database: r.Database, Rows: r.Rows,
 	}
 	if record.Function == "" {
 		return

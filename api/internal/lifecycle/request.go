@@ -26,6 +26,8 @@ type Request struct {
 	KeyID, TenantID string
 	// Object is what an administrative request is about.
 	Object string
+	// Database is the canonical name of the database that the request asks for, if any.
+	Database string
 	// Rows is the number of rows returned; -1 for none.
 	Rows int64
 	// Err is nil if the request succeeded. It is also set for an error within a response that reports success.
@@ -45,6 +47,9 @@ func (r *Request) RejectCredential(credential string) {
 
 // OnPlan sets the permission that the request's query plan needs.
 func (r *Request) OnPlan(permission tenancy.Function) { r.Permission = permission }
+
+// SetDatabase sets Database from a name as the caller gave it.
+func (r *Request) SetDatabase(name string) { r.Database = r.Principal.Binding().Resolve(name) }
 
 // Admit is Enter and Rate, for a request that has been read completely. Without an error, leave must be called when it has
 // run.

@@ -36,6 +36,22 @@ type sampled struct {
 	line, width, filled int
 	header, indexed     bool
 	comment             bool // it begins with #
+	reach               int  // the number of its last filled cell
+	// data is set if a cell has a number other than a year, or a date; caption, if one ends with a colon.
+	data, caption bool
+}
+
+var year = regexp.MustCompile(`^(?:19|20)\d\d$`)
+
+func shapeOf(line int, cells []Cell) sampled {
+	s := sampled{line: line, filled: filled(cells), indexed: indexed(cells)}
+	for at, cell := range cells {
+		if text := cell.Text; text != "" {
+			s.reach, s.caption = at+1, s.caption || strings.HasSuffix(text, ":")
+			s.data = s.data || digits(strings.TrimPrefix(text, "-")) > 0 && strings.Trim(text, "0123456789.,-/:T") == "" && !year.MatchString(text)
+		}
+	}
+	return s
 }
 
 // separatorLine tells Excel the separator.
@@ -113,7 +129,7 @@ func FindHeader(rows [][]string) int {
 		for at, text := range row {
 			cells[at].Text = text
 		}
-		shapes[i] = sampled{line: i + 1, filled: filled(cells), indexed: indexed(cells)}
+		shapes[i] = shapeOf(i+1, cells)
 	}
 	return findHeader(shapes) - 1
 }
@@ -149,7 +165,9 @@ func (l Layout) sample(head []byte, separator byte) (rows []sampled) {
 		if r.Line >= l.HeaderLine {
 			header := len(rows) < titleRows && slices.ContainsFunc(joinOptions(r.cells), func(c Cell) bool { return l.IsHeader(c.Text) })
 			comment := len(r.cells) > 0 && !r.cells[0].Quoted && strings.HasPrefix(r.cells[0].Text, "#")
-			rows = append(rows, sampled{r.Line, len(r.cells), filled(r.cells), header, indexed(r.cells), comment})
+			shape := shapeOf(r.Line, r.cells)
+			shape.width, shape.header, shape.comment = len(r.cells), header, comment
+			rows = append(rows, shape)
 		}
 	}
 	return rows
@@ -212,12 +230,48 @@ func findHeader(rows []sampled) int {
 	}
 	first := slices.IndexFunc(rows, func(r sampled) bool { return r.header || r.filled >= full })
 	if first >= 0 && (rows[first].header || first > 0 && rows[first-1].filled == 0) {
-		return rows[first].line
+		return rows[headerAbove(rows, first)].line
 	}
-	for _, row := range rows[:min(len(rows), titleRows)] {
+	for i, row := range rows[:min(len(rows), titleRows)] {
 		if 2*row.filled > full || row.indexed && row.width == width && 2*row.filled == full {
-			return row.line
+			return rows[headerAbove(rows, i)].line
 		}
 	}
 	return 1
+}
+
+// headerAbove returns the header of the table that a wide row belongs to, or that row if only a title is above it. A row of data
+// is wider than its header if it has a remark beside it, or if the header lacks a name.
+func headerAbove(rows []sampled, wide int) int {
+	if rows[wide].header {
+		return wide
+	}
+	for at, row := range rows[:wide] {
+		if row.filled < 2 || row.data || row.caption || row.comment {
+			continue
+		}
+		_, between := countWithin(rows[at+1:wide], row)
+		fitting, below := countWithin(rows[wide+1:], row)
+		nearlyFull := 2*row.filled > rows[wide].filled
+		switch {
+		case (between > 0 || rows[wide].data) && 2*fitting >= below: // the table goes on below the wide row
+			return at
+		case nearlyFull && (rows[wide].data || row.filled > 2 && at+1 < wide && rows[at+1].filled >= row.filled):
+			return at
+		}
+	}
+	return wide
+}
+
+// countWithin counts the rows that stay within the columns of a header, and all that are not empty.
+func countWithin(rows []sampled, header sampled) (fitting, all int) {
+	for _, row := range rows {
+		if row.filled == 0 {
+			continue
+		}
+		if all++; row.reach <= header.reach && row.filled <= header.filled {
+			fitting++
+		}
+	}
+	return fitting, all
 }

@@ -60,7 +60,8 @@ const (
 
 // binaryFormats are matched against a file's first bytes, of which each stands for the character with its number.
 var binaryFormats = []foreign{
-	{regexp.MustCompile(`^PAR[1E][\x00-\x1f]`), "a Parquet file", byCommand},
+	{regexp.MustCompile(`^PAR1[\x00-\x1f]`), "a Parquet file", byCommand},
+	{regexp.MustCompile(`(?s)^PARE(\x15|...\x00)`), "an encrypted Parquet file", "save it without encryption"},
 	{regexp.MustCompile(`^PK(\x03\x04|\x05\x06)`), "a ZIP archive or an xlsx workbook", byCommand},
 	{regexp.MustCompile(`^\x1f\x8b`), "compressed with gzip", unpack},
 	{regexp.MustCompile(`^BZh[1-9](1AY&SY|\x17|[\x00-\x1f])`), "compressed with bzip2", unpack},
@@ -113,7 +114,6 @@ var textFormats = []foreign{
 	{regexp.MustCompile(`^\|.*\|\s*\n\|[ :]*-[-|: ]*\r?\n`), "a Markdown table", asCSV},
 	{regexp.MustCompile(`^[\[\s]*\{\s*"@context"`), "RDF (JSON-LD)", asCSV},
 	{regexp.MustCompile(`^[^\n]*(?:"@type"\s*:\s*"(?:g|tinker):|"(?:out|in)E"\s*:\s*\{)`), "GraphSON", "write the graph as GraphML with g.io()"},
-	{regexp.MustCompile(`^\{(?s:.*?)"elements"\s*:\s*\{\s*"(?:nodes|edges)"`), "Cytoscape's JSON", "export it as GraphML"},
 }
 
 var (

@@ -38,12 +38,15 @@ func (t *table) guessNodes() {
 		t.labels, t.plan.Guessed = []string{named}, true
 	}
 	if t.given.one("id") == "" && t.labels != nil && from == nil {
-		t.key = t.column(t.labels[0]+"id", named+"id", "id")
+		t.key = t.likelyKey()
 	}
 }
 
 // endColumns returns the columns that are named like the ends of relationships, or nil.
 func (t *table) endColumns() (from, to *column) {
+	if t.notEdges {
+		return nil, nil
+	}
 	if t.edgeListed && len(t.columns) > 1 {
 		return t.columns[0], t.columns[1]
 	}
@@ -61,6 +64,9 @@ func (t *table) endColumns() (from, to *column) {
 
 // holdsKeys reports whether a column can name nodes, unlike the dates of a period from and to.
 func (c *column) holdsKeys() bool {
+	if c.kinds.counts[value.KindDate]+c.kinds.counts[value.KindLocalDateTime]+c.kinds.counts[value.KindLocalTime] > 0 {
+		return false
+	}
 	return c.typ.Kind == value.KindString || c.typ.Kind == value.KindInt || c.typ.Kind == value.KindFloat && c.tally.AllWhole()
 }
 
@@ -105,7 +111,7 @@ func (t *table) guessRelationships() error {
 		t.note("each row is a node; with --type it is a relationship from %s to %s", from.name, to.name)
 	}
 	if t.from == nil || t.to == nil {
-		return nil
+		return t.refuseLinksAsNodes()
 	}
 	guessedEnds := t.from.target == "" || t.to.target == ""
 	if t.relationshipType == "" && t.typeColumn == nil {
@@ -117,13 +123,17 @@ func (t *table) guessRelationships() error {
 	return nil
 }
 
-// guessEnds decides which nodes an edge list refers to: those of the only table with ids or, if no file has nodes, new ones.
+// guessEnds decides which nodes an edge list refers to: those of the only table with ids, or with its values among them; or, if
+// no file has nodes, new ones.
 func (t *table) guessEnds(keyed []*table) error {
 	hasNodes := t.plan.graphs > 0 || slices.ContainsFunc(t.plan.tables, func(o *table) bool { return !o.listsEdges() })
 	label := defaultLabel
+	from, to := cmp.Or(t.from.target, t.from.foundLabel(keyed)), cmp.Or(t.to.target, t.to.foundLabel(keyed))
 	switch {
 	case len(keyed) > 0 && !slices.ContainsFunc(keyed, func(o *table) bool { return o.labels[0] != keyed[0].labels[0] }):
 		label = keyed[0].labels[0]
+	case from != "" && to != "":
+		t.from.target, t.to.target, t.plan.Guessed = from, to, true
 	case hasNodes:
 		return fmt.Errorf("%s and %s seem to name nodes, but not which: say --from %[1]s:LABEL --to %[2]s:LABEL, with --id for their table; "+
 			"or, if the rows are nodes, --label %[3]s=LABEL", t.from.name, t.to.name, filepath.Base(t.Name))
@@ -142,8 +152,11 @@ func (t *table) guessEnds(keyed []*table) error {
 }
 
 func (t *table) guessLinks(keyed []*table) {
-	for _, other := range keyed {
+	for i, other := range keyed {
 		label := other.labels[0]
+		if i > 0 && keyed[i-1].labels[0] == label && keyed[i-1].key.name == other.key.name { // another part of the same table
+			continue
+		}
 		c := t.column(label + "id")
 		if c == nil && sheet.Fold(other.key.name) != "id" {
 			c = t.column(other.key.name)
@@ -172,7 +185,7 @@ func (t *table) guessType(edgeList bool) {
 
 // stem returns the words of the file's name, without a number at its end.
 func (t *table) stem() []string {
-	stem, _, _ := strings.Cut(filepath.Base(t.Name), ".")
+	stem, _, _ := strings.Cut(t.tableName(), ".")
 	return strings.FieldsFunc(strings.TrimRight(t.text(stem), "0123456789-_ ()"), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 

@@ -20,6 +20,7 @@ type table struct {
 	*input
 	layout  sheet.Layout
 	columns []*column
+	preview preview
 	// plain is set unless the header has neo4j-admin's words; exported, if it is one of nexus export.
 	plain, exported bool
 	nulls           []string
@@ -30,11 +31,19 @@ type table struct {
 	// edgeListed is set for the format edgelist. names stand for the header of such a file, and of one with typed rows.
 	edgeListed bool
 	names      []string
-	// typed reads the rows unless they are CSV; values then has those of the current row.
+	// typed reads the rows unless they are CSV; cells then has those of the current row.
 	typed     typedRows
-	values    []value.Value
+	cells     []Cell
 	worksheet bool
 	rows      int // as far as the survey has counted them
+	// partition has the cells that the file's directories add to each row, after those of names.
+	partition []sheet.Cell
+	// notEdges is set if the values show that the columns that are named like ends are none.
+	notEdges bool
+	// nodeKey is the id of the nodes in a node-link document that have no field id.
+	nodeKey *column
+	// numbered is set if the last of names is no field, but the position of each record.
+	numbered bool
 
 	labels           []string
 	relationshipType string
@@ -59,11 +68,19 @@ type column struct {
 	spelled  bool // an option has spelled the property
 	unnamed  bool // the header has no name for it
 	nested   bool // a note has told of its objects
+	// asWritten is set if numbers are kept as the text that the file shows; byValue, if as keys they are still compared as numbers.
+	asWritten, byValue bool
+	// identifier is set if the numbers must not be rewritten; uniform, if a typed cell that is not of typ is a mistake.
+	identifier, uniform bool
 	findings
-	tally sheet.Tally
-	plain func(value.Kind, string) string
+	kinds     kindTally
+	spellings spellings
+	tally     sheet.Tally
+	plain     func(value.Kind, string) string
 	// Of a column with keys: their space, the nodes that they name as LABEL[.KEY], and the type of a link's relationships.
 	space, target, linkType string
+	// foundIn has the tables among whose keys values of the column were found, if that was looked for.
+	foundIn map[*table]bool
 	// implied is set if the nodes that it names are created where no file has them.
 	implied *impliedNode
 }
@@ -124,6 +141,8 @@ func (t *table) readHeader(header []string, quoted []bool) error {
 	if t.dialect == apocCSV {
 		t.id = t.key
 	}
+	t.addPartition()
+	t.hidePosition()
 	return t.declareColumns()
 }
 
@@ -247,7 +266,7 @@ func (t *table) spell(name string) *column {
 // settleProperties lists the columns that are stored.
 func (t *table) settleProperties() error {
 	t.properties = slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.property == "" })
-	if !t.exported && (t.typed == nil || t.worksheet) && !slices.ContainsFunc(t.columns, func(c *column) bool { return !c.unnamed && c.name != strings.ToUpper(c.name) }) {
+	if !t.exported && (t.typed == nil || t.worksheet) && !slices.ContainsFunc(t.columns, func(c *column) bool { return !c.unnamed && c.at < len(t.names) && c.name != strings.ToUpper(c.name) }) {
 		for _, c := range t.properties {
 			if lower := strings.ToLower(c.property); !c.spelled && lower != c.property {
 				c.property = lower

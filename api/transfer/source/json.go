@@ -2,12 +2,14 @@ package source
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/value"
@@ -28,6 +30,9 @@ type jsonShape struct {
 	// collections are the members of an object that hold records; others are the rest, of which scalars hold one value.
 	collections, others []string
 	scalars             int
+	// within is the member that has the nodes and edges, as Cytoscape's elements do; inner is its shape.
+	within string
+	inner  *jsonShape
 }
 
 func (in *input) jsonShape(text io.Reader) (shape jsonShape, err error) {
@@ -38,27 +43,8 @@ func (in *input) jsonShape(text io.Reader) (shape jsonShape, err error) {
 	}
 	began := s.line
 	err = s.children(func(name string) error {
-		if len(shape.collections)+len(shape.others) == maxFields {
-			return fmt.Errorf("line %d: the object has more than %d members: use an array of records", s.line, maxFields)
-		}
 		shape.multiline = shape.multiline || s.line > began
-		kind, err := s.peek()
-		if err != nil {
-			return s.within(err)
-		}
-		ahead, _ := s.in.Peek(256) // an error comes again below
-		inner := bytes.TrimLeft(ahead[1:], " \t\r\n")
-		switch {
-		case kind == '[' && bytes.HasPrefix(inner, []byte("{")), kind == '{' && (name == "nodes" || name == "rels") && keyedRecords.Match(inner):
-			shape.collections = append(shape.collections, name)
-		case kind != '[' && kind != '{':
-			shape.scalars++
-			fallthrough
-		default:
-			shape.others = append(shape.others, name)
-		}
-		_, err = s.value(false)
-		return err
+		return shape.addMember(s, name, true)
 	})
 	if err != nil {
 		return shape, err
@@ -70,6 +56,44 @@ func (in *input) jsonShape(text io.Reader) (shape jsonShape, err error) {
 	return shape, err
 }
 
+// addMember reads a member of an object.
+func (shape *jsonShape) addMember(s *jsonScanner, name string, outer bool) error {
+	if len(shape.collections)+len(shape.others) == maxFields {
+		return fmt.Errorf("line %d: the object has more than %d members: use an array of records", s.line, maxFields)
+	}
+	kind, err := s.peek()
+	if err != nil {
+		return s.within(err)
+	}
+	ahead, _ := s.in.Peek(256) // an error comes again below
+	inner := bytes.TrimLeft(ahead[1:], " \t\r\n")
+	switch {
+	case kind == '[' && bytes.HasPrefix(inner, []byte("{")), kind == '{' && (name == "nodes" || name == "rels") && keyedRecords.Match(inner):
+		shape.collections = append(shape.collections, name)
+	case kind == '{' && outer && shape.inner == nil && (name == "elements" || name == "graph"):
+		return shape.addGraph(s, name)
+	case kind != '[' && kind != '{':
+		shape.scalars++
+		fallthrough
+	default:
+		shape.others = append(shape.others, name)
+	}
+	_, err = s.value(false)
+	return err
+}
+
+// addGraph reads an object that may have nodes and edges.
+func (shape *jsonShape) addGraph(s *jsonScanner, name string) error {
+	inner := &jsonShape{}
+	err := s.children(func(name string) error { return inner.addMember(s, name, false) })
+	if slices.Contains(inner.collections, "nodes") || name == "elements" && slices.Contains(inner.collections, "edges") {
+		shape.within, shape.inner = name, inner
+	} else {
+		shape.others = append(shape.others, name)
+	}
+	return err
+}
+
 // addJSON adds the parts and tables of a file in JSON.
 func (in *input) addJSON() error {
 	var shape jsonShape
@@ -79,6 +103,11 @@ func (in *input) addJSON() error {
 		return nil
 	})
 	p, inLines := in.plan, slices.Contains([]string{".jsonl", ".ndjson"}, extension(in.Name))
+	if shape.inner != nil {
+		shape.others, shape.collections = slices.Concat(shape.others, shape.collections, shape.inner.others), shape.inner.collections
+	} else if len(shape.collections) == 2 && slices.Contains(shape.collections, "elements") && slices.Contains(shape.collections, "style") { // of Cytoscape
+		shape.others, shape.collections = append(shape.others, "style"), []string{"elements"}
+	}
 	switch {
 	case err != nil:
 		return err
@@ -108,15 +137,27 @@ func (in *input) addDocument(shape jsonShape) error {
 		if slices.Contains(shape.collections[:i], name) {
 			return in.named(fmt.Errorf("the JSON object has the member %.40q twice", name))
 		}
-		member := *in
-		if len(shape.collections) > 1 {
-			member.Name, member.member = path.Join(in.Name, name), true
+		member, err := in.member(name)
+		if err != nil {
+			return err
 		}
-		if err := member.addCollection(in.plan.jsonMember(name)); err != nil {
+		if len(shape.collections) == 1 { // the file's name is the better label
+			member.Name, member.document = in.Name, nil
+		}
+		if err := member.addCollection(in.plan.jsonMember(shape.within, name)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// member returns a part of a document, which options can name like a file in a directory.
+func (in *input) member(name string) (_ *input, err error) {
+	member := *in
+	member.Name, member.document, member.array = path.Join(in.Name, name), in, name
+	member.given, member.written, err = in.plan.given.of(member.File)
+	in.plan.named = append(in.plan.named, member.File)
+	return &member, err
 }
 
 // maxCollections bounds the arrays of a document, each of which takes passes over the whole file.
@@ -126,6 +167,7 @@ const maxCollections = 64
 func (in *input) addCollection(items jsonItems) error {
 	positions, seen, entities := map[string]int{}, 0, false
 	var names []string
+	var elements elementTally
 	err := in.look(func(text io.Reader) error {
 		return items(text, func(line int, text []byte) error {
 			object, fault := parseJSON(line, text)
@@ -135,6 +177,7 @@ func (in *input) addCollection(items jsonItems) error {
 			if entities = names == nil && isEntity(object); entities {
 				return io.EOF
 			}
+			elements.add(object)
 			for i := range object.Map().Len() {
 				name, _ := object.Map().At(i)
 				if _, known := positions[name]; !known {
@@ -158,8 +201,13 @@ func (in *input) addCollection(items jsonItems) error {
 		in.useAll()
 	case entities, names == nil:
 		return in.addEntities(items)
+	case elements.areCytoscapes(in, names):
+		return in.addElements(items, elements, names)
 	default:
-		in.plan.tables = append(in.plan.tables, &table{input: in, names: names, typed: plainRecords(items, positions)})
+		t := &table{input: in, names: names}
+		t.typed = t.plainRecords(items, positions)
+		t.numberNodes()
+		in.plan.tables = append(in.plan.tables, t)
 	}
 	return nil
 }
@@ -168,9 +216,9 @@ func (in *input) addCollection(items jsonItems) error {
 const columnBytes = 1 << 10
 
 // plainRecords reads objects as rows, given the position of each field.
-func plainRecords(items jsonItems, positions map[string]int) typedRows {
-	return func(text io.Reader, row func(int, []value.Value) error, bad func(*record.Fault) error) error {
-		cells := make([]value.Value, len(positions))
+func (t *table) plainRecords(items jsonItems, positions map[string]int) typedRows {
+	return func(text io.Reader, row func(int, []Cell) error, bad func(*record.Fault) error) error {
+		cells, identifiers := make([]Cell, len(positions)), t.likelyIdentifiers()
 		return items(text, func(line int, text []byte) error {
 			object, fault := parseJSON(line, text)
 			if fault == nil && object.Kind() != value.KindMap {
@@ -186,9 +234,35 @@ func plainRecords(items jsonItems, positions map[string]int) typedRows {
 				if !known {
 					return bad(record.Faultf(line, 0, "no record at the beginning of the stream has the field %.40q: use nexus import", name))
 				}
-				cells[at] = v
+				cells[at].Value = v
 			}
+			addSpellings(cells, identifiers, text)
 			return row(line, cells)
 		})
+	}
+}
+
+// likelyIdentifiers returns the columns in which the spelling of a number may matter, by their names and by the options.
+func (t *table) likelyIdentifiers() []*column {
+	named := map[*column]bool{}
+	for _, text := range slices.Concat(t.given["id"], t.given["merge"], t.given["link"], t.given["from"], t.given["to"]) {
+		name, _, _ := strings.Cut(text, ":")
+		named[t.column(name)] = true
+	}
+	return slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool {
+		isEnd := slices.ContainsFunc(endNames, func(names [2]string) bool {
+			return strings.EqualFold(c.name, names[0]) || strings.EqualFold(c.name, names[1])
+		})
+		return !named[c] && !isEnd && !(c.declared && c.typ == stringType) && !namedLike(c.name, identifierWords) && !namedLike(c.name, referenceWords)
+	})
+}
+
+// addSpellings gives the floats in some columns the text that their record has for them.
+func addSpellings(cells []Cell, columns []*column, object []byte) {
+	var fields map[string]json.RawMessage
+	for _, c := range columns {
+		if c.at < len(cells) && cells[c.at].Value.Kind() == value.KindFloat && (fields != nil || json.Unmarshal(object, &fields) == nil) {
+			cells[c.at].Text = string(fields[c.name])
+		}
 	}
 }

@@ -185,16 +185,27 @@ func (p *Plan) jsonSequence(text io.Reader, item func(int, []byte) error) error 
 	}
 }
 
-// jsonMember returns the jsonItems of the records in a member of the only object of a text.
-func (p *Plan) jsonMember(member string) jsonItems {
+// jsonMember returns the jsonItems of the records in a member of the only object of a text, or of the object within it.
+func (p *Plan) jsonMember(within, member string) jsonItems {
 	return func(text io.Reader, item func(int, []byte) error) error {
 		s := p.scanJSON(text)
-		return s.children(func(name string) error {
-			if name != member {
-				_, err := s.value(false)
-				return err
-			}
-			return s.children(func(string) error { return s.item(item) })
-		})
+		records := func() error {
+			return s.member(member, func() error { return s.children(func(string) error { return s.item(item) }) })
+		}
+		if within == "" {
+			return records()
+		}
+		return s.member(within, records)
 	}
+}
+
+// member reads an object, and leaves the value of one member to read.
+func (s *jsonScanner) member(wanted string, read func() error) error {
+	return s.children(func(name string) error {
+		if name == wanted {
+			return read()
+		}
+		_, err := s.value(false)
+		return err
+	})
 }

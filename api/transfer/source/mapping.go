@@ -16,22 +16,31 @@ import (
 // none turns a guess off.
 const none = "none"
 
-// addTables decides what the tables become. Each stage needs the one before it of all tables.
-func (p *Plan) addTables() error {
-	for _, t := range p.tables {
-		if err := t.survey(); err != nil {
-			return err
-		}
+// addTables decides what the tables become. Each stage needs the one before it of all tables. A table that fails a stage takes
+// no part in the later ones; the others go on, so that all can be shown with the first error.
+func (p *Plan) addTables() (first error) {
+	all := p.tables
+	for _, t := range all {
+		t.preview.problem = t.survey()
+		first = cmp.Or(first, t.preview.problem)
 	}
+	p.tables = slices.DeleteFunc(slices.Clone(all), func(t *table) bool { return t.preview.problem != nil })
+	first = cmp.Or(first, p.findNodeKeys(), p.weighEnds())
 	for _, stage := range []func(*table) error{
-		(*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).settle, (*table).findTargets,
+		(*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).settleValues,
+		(*table).settle, (*table).findTargets,
 	} {
 		for _, t := range p.tables {
-			if err := stage(t); err != nil {
-				return t.named(err)
+			if t.preview.problem == nil {
+				t.preview.problem = t.named(stage(t))
+				first = cmp.Or(first, t.preview.problem)
 			}
 		}
 	}
+	if p.tables = all; first != nil {
+		return first
+	}
+	p.alignKeys()
 	for _, t := range p.tables {
 		t.addParts()
 	}

@@ -58,19 +58,16 @@ type OptionError struct{ Name, Value, Why string }
 func (e *OptionError) Error() string { return fmt.Sprintf("--%s %s: %s", e.Name, e.Value, e.Why) }
 
 // of returns the options that concern one of the files: first those for all, then its own. written has them with their FILE=.
-func (g Given) of(file File, files []File) (found, written Given, err error) {
+func (g Given) of(file File) (found, written Given, err error) {
 	found, written = Given{}, Given{}
 	for _, option := range Options {
 		var all, own, scopedTexts []string
 		for _, text := range g[option.Name] {
-			name, rest, scoped := strings.Cut(text, "=")
-			switch {
-			case !scoped:
+			switch rest, named := file.scope(text); {
+			case !strings.Contains(text, "="):
 				all = append(all, text)
-			case file.called(name):
+			case named:
 				own, scopedTexts = append(own, rest), append(scopedTexts, text)
-			case !slices.ContainsFunc(files, func(f File) bool { return f.called(name) }):
-				return nil, nil, &OptionError{option.Name, text, fmt.Sprintf("%q is none of the files", name)}
 			}
 		}
 		found[option.Name], written[option.Name] = slices.Concat(all, own), slices.Concat(all, scopedTexts)
@@ -84,6 +81,29 @@ func (g Given) of(file File, files []File) (found, written Given, err error) {
 		}
 	}
 	return found, written, nil
+}
+
+// checkScopes refuses a FILE= that names none of the files.
+func (g Given) checkScopes(files []File) error {
+	for _, option := range Options {
+		for _, text := range g[option.Name] {
+			name, _, scoped := strings.Cut(text, "=")
+			if scoped && !slices.ContainsFunc(files, func(f File) bool { _, own := f.scope(text); return own }) {
+				return &OptionError{option.Name, text, fmt.Sprintf("%q is none of the files", name)}
+			}
+		}
+	}
+	return nil
+}
+
+// scope returns the value after a FILE= that names the file. The path of a partition has that sign too.
+func (f File) scope(text string) (rest string, own bool) {
+	for at := range len(text) {
+		if text[at] == '=' && at <= len(f.Name)+2 && f.called(text[:at]) {
+			return text[at+1:], true
+		}
+	}
+	return "", false
 }
 
 // called reports whether a name is that of the file, or of a folder, archive or workbook that contains it.
@@ -152,7 +172,10 @@ func (in *input) givenLabels() []string {
 
 // ownOption reports whether an option was given for this table alone.
 func (in *input) ownOption(name string) bool {
-	return in.given.one(name) != "" && !in.member && (len(in.plan.tables) == 1 || in.given.one(name) != in.written.one(name))
+	if in.document != nil {
+		return in.given.one(name) != "" && !slices.Contains(in.document.written[name], in.written.one(name))
+	}
+	return in.given.one(name) != "" && (len(in.plan.tables) == 1 || in.given.one(name) != in.written.one(name))
 }
 
 // one returns the last value of an option, "" if it has none.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/sheet"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // File is something to import.
@@ -63,6 +64,10 @@ type Plan struct {
 	leftOut       int // files
 	mappedColumns int // in Tables
 	used          map[givenValue]bool
+	given         Given
+	// named has all that FILE= can name: the files, and the arrays of documents.
+	named      []File
+	partitions map[partitionColumn]value.Kind
 }
 
 // Lookup asks for the keys of nodes in the database.
@@ -112,8 +117,11 @@ type input struct {
 	// written has the values of given as the user wrote them, with their FILE=.
 	written Given
 	plan    *Plan
-	// member is set for one of several tables in a file.
-	member           bool
+	// document is set for one of several tables in a file.
+	document *input
+	// array is the member of a document in JSON that has the records; unwrapped is set if they are the data of elements.
+	array            string
+	unwrapped        bool
 	declaredEncoding string
 }
 
@@ -124,24 +132,28 @@ func NewPlan(files []File, given Given) (*Plan, error) { return NewPlanWithin(fi
 // time, grow is asked for the memory of a record before it is parsed. Its error ends the reading.
 func NewPlanWithin(files []File, given Given, grow func(bytes int64) error) (*Plan, error) {
 	p := &Plan{memory: newRecordMemory(grow), files: len(files), used: map[givenValue]bool{}, Merge: given.merges()}
+	p.given, p.named, p.partitions = given, slices.Clone(files), partitionKinds(files)
 	for _, file := range files {
 		in := &input{File: file, plan: p}
 		var err error
-		if in.given, in.written, err = given.of(file, files); err != nil {
+		if in.given, in.written, err = given.of(file); err != nil {
 			return nil, err
 		}
 		if err := in.add(); err != nil {
 			return nil, err
 		}
 	}
+	if err := given.checkScopes(p.named); err != nil {
+		return nil, err
+	}
 	if p.leftOut > 0 && p.leftOut == len(files) {
 		return nil, fmt.Errorf("none of the files can be imported: %.500s", strings.Join(p.Notes, "; "))
 	}
 	if err := p.addTables(); err != nil {
-		return nil, err
+		return nil, p.withDraft(err)
 	}
 	if err := p.checkUsed(given); err != nil {
-		return nil, err
+		return nil, p.withDraft(err)
 	}
 	slices.SortStableFunc(p.Parts, func(a, b Part) int { return cmp.Compare(a.phase, b.phase) })
 	return p, nil

@@ -24,10 +24,15 @@ func (t *table) each(text io.Reader, row func(line int, cells []sheet.Cell) erro
 	if err != nil {
 		return err
 	}
-	if len(r.Header) != len(t.columns) {
+	if len(r.Header) != len(t.names) {
 		return fmt.Errorf("the header in line %d has changed while the file was read", r.Line)
 	}
 	return t.eachOf(r, row, bad)
+}
+
+// scan reads the good rows of the table, or of a stream's head, while the plan is made. io.EOF ends it early.
+func (t *table) scan(row rowFunc) error {
+	return t.look(func(text io.Reader) error { return t.each(text, row, ignoreFault) })
 }
 
 func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) error, bad func(*record.Fault) error) (err error) {
@@ -40,7 +45,7 @@ func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) e
 					return bad(record.Faultf(r.Line, 0, "the export is incomplete: its last line has no end"))
 				}
 			}
-			err = row(r.Line, cells)
+			err = row(r.Line, append(cells, t.partition...))
 		} else if fault, ok := err.(*record.Fault); ok {
 			err = bad(fault)
 		}
@@ -72,28 +77,6 @@ func (t *table) readRows(text io.Reader, sink Sink) error {
 		}
 		return sink.Record(&r)
 	}, sink.Fault)
-}
-
-// readLinks gives the relationships of each row's node. readRows has told of the bad lines.
-func (t *table) readLinks(text io.Reader, sink Sink) error {
-	var r, end record.Record
-	name, row := t.linkSpace(), 0
-	return t.each(text, func(line int, cells []sheet.Cell) error {
-		row++
-		for _, c := range t.links {
-			r.Reset(record.Relationship, line)
-			if r.Table, r.Row, r.To, r.Names = name, row, t.keyIn(c, cells), append(r.Names, c.linkType); r.To.Text == "" {
-				continue
-			}
-			if err := c.implied.give(sink, &end, line, r.To); err != nil {
-				return err
-			}
-			if err := sink.Record(&r); err != nil {
-				return err
-			}
-		}
-		return nil
-	}, func(*record.Fault) error { return nil })
 }
 
 // impliedNode describes the nodes that a column names and no file has.
@@ -140,6 +123,9 @@ func (t *table) convert(r *record.Record, cells []sheet.Cell) *record.Fault {
 			return record.Faultf(r.Line, c.at+1, "%.40q is in a column that has no name in line %d: say --column %s:auto:NAME or --column %[3]s:ignore",
 				cells[c.at].Text, t.layout.HeaderLine, c.name)
 		}
+	}
+	if fault := cmp.Or(t.checkCells(r.Line), t.checkLinks(r.Line, cells)); fault != nil {
+		return fault
 	}
 	take := t.takeNode
 	if t.from != nil && (t.key == nil || cells[t.from.at].Text != "" || cells[t.to.at].Text != "") {
@@ -191,6 +177,9 @@ func (t *table) takeRelationship(r *record.Record, cells []sheet.Cell) *record.F
 	if r.Names = append(r.Names, cmp.Or(t.cell(t.typeColumn, cells), t.relationshipType)); r.Names[0] == "" {
 		return record.Faultf(r.Line, t.typeColumn.at+1, "the relationship has no type")
 	}
+	if t.typed != nil && t.createsEnds {
+		return t.checkEnds(r.Line)
+	}
 	return nil
 }
 
@@ -205,6 +194,8 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 			return record.Faultf(r.Line, c.at+1, "%s: %v", c.name, err)
 		case err != nil:
 			return record.Faultf(r.Line, c.at+1, "%s: %v like the rest of the column: correct it, or say --null TEXT or --column %[1]s:string", c.name, err)
+		case c.identifier && t.Head != nil && v.Kind() == value.KindFloat && isPadded(cells[c.at].Text): // the head had no such value
+			return record.Faultf(r.Line, c.at+1, "%s: %.40s would lose its last digit as a number: say --column %[1]s:string or --column %[1]s:double", c.name, cells[c.at].Text)
 		case len(r.Keys) > 0 && r.Keys[len(r.Keys)-1] == c.property:
 			return record.Faultf(r.Line, c.at+1, "%s has a value in two columns", c.name)
 		}
@@ -216,10 +207,8 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 // parse returns the value of a cell that is not null.
 func (t *table) parse(c *column, text string) (value.Value, error) {
 	switch {
-	case t.typed != nil && !c.declared:
-		return t.typedProperty(c, t.values[c.at]), nil
-	case t.typed != nil && t.values[c.at].Kind() == value.KindList:
-		return c.typ.Parse(text, itemSeparator, c.plain)
+	case t.typed != nil:
+		return t.parseTyped(c, text)
 	case t.dialect == neptune && c.typ.List && strings.Contains(text, `\`):
 		return t.parseNeptuneList(c, text)
 	case t.dialect == apocCSV && c.json > 0 && c.json == c.tally.Cells() && !c.spelled:
@@ -228,10 +217,26 @@ func (t *table) parse(c *column, text string) (value.Value, error) {
 	return c.typ.Parse(t.text(text), t.separator, c.plain)
 }
 
+func (t *table) parseTyped(c *column, text string) (value.Value, error) {
+	switch v := t.cells[c.at].Value; {
+	case c.asWritten && isNumber(v.Kind()):
+		return value.String(text), nil
+	case !c.declared && t.worksheet && !c.asWritten:
+		return c.worksheetValue(v)
+	case !c.declared:
+		return t.typedProperty(c, v), nil
+	case v.Kind() == value.KindList:
+		return c.typ.Parse(text, itemSeparator, c.plain)
+	case v.Kind() != value.KindString: // the style of the column's texts is not that of its numbers
+		return c.typ.Parse(text, t.separator, sheet.Style{Decimal: '.'}.Plain)
+	}
+	return c.typ.Parse(t.text(text), t.separator, c.plain)
+}
+
 // isNull reports whether a cell has no value. As for neo4j-admin, "" and NULL are texts in a column of strings under its header.
 func (t *table) isNull(c *column, cell sheet.Cell) bool {
 	if t.typed != nil && !c.declared && c.property != "" {
-		return t.values[c.at].IsNull() || slices.Contains(t.nulls, cell.Text)
+		return t.cells[c.at].Value.IsNull() || slices.Contains(t.nulls, cell.Text)
 	}
 	if t.quotesText && !cell.Quoted && cell.Text == missingInR && t.given["null"] == nil {
 		return true
@@ -259,7 +264,14 @@ func (t *table) cell(c *column, cells []sheet.Cell) string {
 
 func (t *table) keyIn(c *column, cells []sheet.Cell) record.Key {
 	text := t.cell(c, cells)
-	if c.typ.Kind == value.KindInt || c.typ.Kind == value.KindFloat {
+	if text != "" && t.columns[c.at].byValue {
+		text = cellText(t.cells[c.at].Value)
+	}
+	return c.key(text)
+}
+
+func (c *column) key(text string) record.Key {
+	if isNumber(c.typ.Kind) {
 		text = c.plain(value.KindInt, text)
 	}
 	return record.Key{Space: c.space, Text: text, Column: c.at + 1}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/bits"
 	"regexp"
 	"slices"
 	"strings"
@@ -27,8 +26,7 @@ var directions = []string{"directed", "undirected", "mixed", "mutual"}
 // findings count what the cells of a column show beside their type.
 type findings struct {
 	empty, nullTexts, directions, json int
-	echoes                             int    // of the column's name
-	kinds                              uint32 // of typed cells, a bit for each
+	echoes                             int // of the column's name
 }
 
 // survey reads the header, and all rows if the type or the style of a column depends on them.
@@ -99,13 +97,18 @@ func (t *table) tally(each func(rowFunc) error) error {
 			Given: t.given.style(), CommaSeparated: t.layout.Separator == ',',
 		}
 	}
-	types, first, last, matrix := t.column("type"), "", 0, 0
+	types, first, last, matrix, repeated := t.column("type"), "", 0, 0, false
 	err := each(func(line int, cells []sheet.Cell) error {
+		t.sample(cells)
 		if t.rows++; len(open) == 0 && !t.plain {
 			return io.EOF
 		}
-		if first, last = cells[0].Text, line; t.rows < len(t.names) && first == t.names[t.rows] {
+		if first, last = firstText(cells), line; t.rows < len(t.names) && cells[0].Text == t.names[t.rows] {
 			matrix++
+		}
+		if !repeated && len(t.names) > 1 && slices.EqualFunc(cells[:len(t.names)], t.names, func(c sheet.Cell, name string) bool { return c.Text == name }) {
+			repeated = true
+			t.note("line %d repeats the header, and is read like any other: delete it", line)
 		}
 		for _, c := range open {
 			if t.tallyCell(c, line, cells[c.at]); cells[c.at].Text == c.name {
@@ -126,6 +129,15 @@ func (t *table) tally(each func(rowFunc) error) error {
 	return err
 }
 
+func firstText(cells []sheet.Cell) string {
+	for _, cell := range cells {
+		if cell.Text != "" {
+			return cell.Text
+		}
+	}
+	return ""
+}
+
 func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
 	switch text := strings.TrimSpace(cell.Text); {
 	case text == "":
@@ -133,7 +145,8 @@ func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
 	case slices.Contains(t.nulls, text), t.quotesText && text == missingInR && t.isNull(c, cell):
 		c.nullTexts++
 	case t.typed != nil && !c.declared:
-		c.kinds |= 1 << t.values[c.at].Kind()
+		t.tallyTyped(c, line)
+	case t.typed != nil && t.cells[c.at].Value.Kind() != value.KindString && t.cells[c.at].Value.Kind() != value.KindList: // it has no style
 	case t.dialect == apocCSV && isAPOCValue(text):
 		c.json++
 		c.tally.Add(line, text)
@@ -143,6 +156,7 @@ func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
 		}
 	default:
 		c.tally.Add(line, text)
+		c.spellings.add(text)
 	}
 }
 
@@ -192,20 +206,10 @@ func (c *column) fits(text string) bool {
 	var alone sheet.Tally
 	alone.Add(1, text)
 	own, kind := alone.Kind(sheet.Style{}), c.tally.Kind(c.tally.Evidence())
-	if c.kinds != 0 {
-		kind = c.typedKind()
+	if c.kinds.all > 0 {
+		kind = c.kinds.common(true)
 	}
-	isNumber := func(k value.Kind) bool { return k == value.KindInt || k == value.KindFloat }
 	return own != value.KindString && (own == kind || isNumber(own) && isNumber(kind))
-}
-
-// typedKind returns the kind of all typed cells; that of strings if they differ, or are lists or objects.
-func (c *column) typedKind() value.Kind {
-	kind := value.Kind(bits.TrailingZeros32(c.kinds))
-	if bits.OnesCount32(c.kinds) != 1 || kind == value.KindList || kind == value.KindMap {
-		return value.KindString
-	}
-	return kind
 }
 
 // settleTypes gives each column its type and its style: the one that was given, else its own. No column depends on another.
@@ -220,7 +224,7 @@ func (t *table) settleTypes() error {
 		style := t.given.style().Or(c.tally.Evidence())
 		switch c.plain = style.Plain; {
 		case t.typed != nil && !c.declared:
-			c.typ, c.plain = record.Type{Kind: c.typedKind()}, sheet.Style{Decimal: '.'}.Plain
+			c.typ, c.plain = record.Type{Kind: c.kinds.common(t.worksheet)}, sheet.Style{Decimal: '.'}.Plain
 			continue
 		case t.typed != nil && slices.Contains(styled, c.typ.Kind):
 			t.use("decimal")
@@ -244,8 +248,6 @@ func (t *table) noteType(c *column, style sheet.Style) {
 	switch likely, why := c.tally.Withheld(style); {
 	case why != "":
 		t.note("%s is text, because %s; --column %[1]s:%[3]s converts it", c.name, why, record.Type{Kind: likely})
-	case c.typ.Kind == value.KindFloat && c.tally.AllWhole():
-		t.note("%s is a double, because its whole numbers are written like 12.0; --column %[1]s:long reads them as integers", c.name)
 	case c.typ.Kind == value.KindString && c.tally.WhyText() != "":
 		t.note("%s is text, because %s", c.name, c.tally.WhyText())
 	}

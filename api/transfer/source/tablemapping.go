@@ -1,6 +1,9 @@
 package source
 
-import "path/filepath"
+import (
+	"path/filepath"
+	"strings"
+)
 
 // maxMappedColumns bounds the columns in the Tables of a plan. A table that would exceed it lists none.
 const maxMappedColumns = 4096
@@ -21,6 +24,15 @@ type TableMapping struct {
 	// CreatesEnds is --ends create.
 	CreatesEnds bool            `json:"creates_ends,omitempty"`
 	Columns     []ColumnMapping `json:"columns,omitempty"`
+	// Samples has for each of Columns its first values that differ, as the file has them.
+	Samples [][]string `json:"samples,omitempty"`
+	// Path is File with the directory, archive or workbook that contains it.
+	Path string `json:"path,omitempty"`
+	// Format is csv, edgelist, json, parquet or xlsx. Of a stream, Rows counts only the head.
+	Format string `json:"format"`
+	Rows   int    `json:"rows"`
+	// Problem says why the table cannot be imported as it is. The other fields then have what had been decided.
+	Problem string `json:"problem,omitempty"`
 }
 
 // Link is a column that names nodes, which Target describes as LABEL or LABEL.KEY. The ends of a relationship have no Type.
@@ -39,7 +51,10 @@ type ColumnMapping struct {
 
 // mapping has the facts of describe, and all columns.
 func (t *table) mapping() TableMapping {
-	m := TableMapping{CreatesEnds: t.createsEnds && (t.from != nil || t.links != nil)}
+	m := TableMapping{Path: t.Name, Format: t.formatName(), Rows: t.rows, CreatesEnds: t.createsEnds && (t.from != nil || t.links != nil)}
+	if err := t.preview.problem; err != nil {
+		m.Problem = strings.TrimLeft(strings.TrimPrefix(err.Error(), t.Name), ":, ")
+	}
 	if t.Name != "" {
 		m.File = filepath.Base(t.Name)
 	}
@@ -49,7 +64,7 @@ func (t *table) mapping() TableMapping {
 	if t.from == nil && t.labelColumns != nil {
 		m.LabelColumn = t.labelColumns[0].name
 	}
-	if t.from != nil {
+	if t.from != nil && t.to != nil {
 		m.From, m.To = &Link{Column: t.from.name, Target: t.from.target}, &Link{Column: t.to.name, Target: t.to.target}
 		if m.Type = t.relationshipType; t.typeColumn != nil {
 			m.TypeColumn = t.typeColumn.name
@@ -61,11 +76,23 @@ func (t *table) mapping() TableMapping {
 	for _, c := range t.links {
 		m.Links = append(m.Links, Link{c.name, c.linkType, c.target})
 	}
-	if t.plan.mappedColumns+len(t.columns) <= maxMappedColumns {
-		t.plan.mappedColumns += len(t.columns)
+	if t.listsColumns() {
+		m.Samples = t.preview.samples
 		for _, c := range t.columns {
 			m.Columns = append(m.Columns, ColumnMapping{c.name, c.typ.String(), c.property})
 		}
 	}
 	return m
+}
+
+func (t *table) formatName() string {
+	switch {
+	case t.Table != nil:
+		return t.Table.Format
+	case t.typed != nil:
+		return "json"
+	case t.edgeListed:
+		return "edgelist"
+	}
+	return "csv"
 }

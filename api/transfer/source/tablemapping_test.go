@@ -27,10 +27,13 @@ func TestPlan_TablesSayWhatWasGuessedAndGiven(t *testing.T) {
 	got, err := json.Marshal(tablesOf(t, Given{"column": {"note:ignore"}, "type": {"visits.csv=SAW"}, "from": {"visits.csv=who:Person"}, "to": {"visits.csv=what:City"}},
 		"in/people.csv", "id,cityID,note\n1,7,x\n", "cities.csv", "cityID\n7\n", "visits.csv", "who,what\n1,7\n", "typed.csv", ":ID,:LABEL\n1,A\n"))
 	const want = `[{"file":"people.csv","labels":["Person"],"id":"id","links":[{"column":"cityID","type":"HAS_CITY","target":"City"}],"columns":[` +
-		`{"name":"id","type":"long","property":"id"},{"name":"cityID","type":"long","property":"cityID"},{"name":"note","type":"string","property":""}]},` +
-		`{"file":"cities.csv","labels":["City"],"id":"cityID","columns":[{"name":"cityID","type":"long","property":"cityID"}]},` +
+		`{"name":"id","type":"long","property":"id"},{"name":"cityID","type":"long","property":"cityID"},{"name":"note","type":"string","property":""}],` +
+		`"samples":[["1"],["7"],["x"]],"path":"in/people.csv","format":"csv","rows":1},` +
+		`{"file":"cities.csv","labels":["City"],"id":"cityID","columns":[{"name":"cityID","type":"long","property":"cityID"}],` +
+		`"samples":[["7"]],"path":"cities.csv","format":"csv","rows":1},` +
 		`{"file":"visits.csv","from":{"column":"who","target":"Person"},"to":{"column":"what","target":"City"},"type":"SAW","columns":[` +
-		`{"name":"who","type":"long","property":""},{"name":"what","type":"long","property":""}]}]`
+		`{"name":"who","type":"long","property":""},{"name":"what","type":"long","property":""}],` +
+		`"samples":[["1"],["7"]],"path":"visits.csv","format":"csv","rows":1}]`
 	if err != nil || string(got) != want {
 		t.Errorf("got %s, %v\nwant %s", got, err, want)
 	}

@@ -2,7 +2,6 @@ package source
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -24,16 +23,48 @@ type Table struct {
 	// Read calls row for each row in order, with its number from 1. Cells are valid during the call; missing ones are null.
 	// After the last row it returns nil or io.EOF.
 	Read func(row func(line int, cells []value.Value) error) error
+	// ReadCells is Read with all that the file says about its cells. If it is set, Read is not called.
+	ReadCells func(row func(line int, cells []Cell) error) error
+}
+
+// Cell is a value with what its file says about it. A reader decides nothing: what becomes of a cell depends on its column.
+type Cell struct {
+	Value value.Value
+	// Text is how the file shows a number, such as 01581 or 3.10; "" if it says nothing about that.
+	Text string
+	// Error is set if the cell has no value that can be read. Value is then a string that says what it has, such as #N/A.
+	Error bool
+	// FromAbove and FromLeft mark the parts of a merged cell that repeat its value.
+	FromAbove, FromLeft bool
+}
+
+// written returns the cell as its file shows it.
+func (c Cell) written() string {
+	if c.Text != "" {
+		return c.Text
+	}
+	return cellText(c.Value)
+}
+
+func (t *Table) read(row func(int, []Cell) error) error {
+	if t.ReadCells != nil {
+		return t.ReadCells(row)
+	}
+	var cells []Cell
+	return t.Read(func(line int, values []value.Value) error {
+		cells = cells[:0]
+		for _, v := range values {
+			cells = append(cells, Cell{Value: v})
+		}
+		return row(line, cells)
+	})
 }
 
 // typedRows reads the rows of a Table, or the records of a text in JSON.
-type typedRows func(text io.Reader, row func(line int, cells []value.Value) error, bad func(*record.Fault) error) error
+type typedRows func(text io.Reader, row func(line int, cells []Cell) error, bad func(*record.Fault) error) error
 
 // errEnough ends a reading early.
 var errEnough = errors.New("enough has been read")
-
-// headerRows is how many rows of a worksheet show where its header is.
-const headerRows = 200
 
 // typedTable returns the table of a file that the caller has decoded.
 func (in *input) typedTable() (*table, error) {
@@ -44,63 +75,14 @@ func (in *input) typedTable() (*table, error) {
 		in.note("%s", note)
 	}
 	t := &table{input: in, names: in.Table.Columns}
-	t.typed = func(_ io.Reader, row func(int, []value.Value) error, _ func(*record.Fault) error) error {
-		return in.Table.Read(func(line int, cells []value.Value) error {
-			if line <= t.layout.HeaderLine {
-				return nil
-			}
-			return row(line, cells)
-		})
+	if t.names == nil {
+		t.typed = t.worksheetRows
+		return t, in.named(t.findWorksheetHeader())
 	}
-	if t.names != nil {
-		return t, nil
+	t.typed = func(_ io.Reader, row func(int, []Cell) error, _ func(*record.Fault) error) error {
+		return in.Table.read(row)
 	}
-	return t, in.named(t.findWorksheetHeader())
-}
-
-func (t *table) findWorksheetHeader() error {
-	given, err := t.given.layout()
-	if err != nil {
-		return err
-	}
-	t.use("header-line")
-	t.use("names")
-	t.worksheet, t.layout.HeaderLine, t.names = true, given.HeaderLine, make([]string, max(t.Table.Width, len(given.Names)))
-	if given.Names != nil {
-		copy(t.names, given.Names)
-		return nil
-	}
-	var rows [][]string
-	first := 0
-	err = t.Table.Read(func(line int, cells []value.Value) error {
-		if first == 0 && line < given.HeaderLine {
-			return nil
-		} else if first == 0 {
-			first = line
-		}
-		if line-first >= headerRows {
-			return errEnough
-		}
-		rows = append(rows, make([][]string, line-first+1-len(rows))...)
-		for _, v := range cells {
-			text := cellText(v)
-			if v.Kind() == value.KindFloat { // a year above a column of fractions
-				text = sheet.Whole(text)
-			}
-			rows[line-first] = append(rows[line-first], text)
-		}
-		return nil
-	})
-	switch {
-	case err != nil && err != errEnough && err != io.EOF:
-		return err
-	case rows == nil, given.HeaderLine > 0 && first != given.HeaderLine:
-		return fmt.Errorf("line %d has no header", given.HeaderLine)
-	case given.HeaderLine == 0:
-		t.layout.HeaderLine = first + sheet.FindHeader(rows)
-	}
-	copy(t.names, rows[t.layout.HeaderLine-first])
-	return nil
+	return t, nil
 }
 
 // cellText returns a value as a cell of CSV would have it.
@@ -118,24 +100,45 @@ func cellText(v value.Value) string {
 	return record.Type{Kind: v.Kind()}.Format(v)
 }
 
-// eachTyped reads typed rows as cells, whose text serves for keys, labels and declared types. t.values has the values.
-func (t *table) eachTyped(text io.Reader, row func(line int, cells []sheet.Cell) error, bad func(*record.Fault) error) error {
+// eachTyped reads typed rows as cells, whose text serves for keys, labels and declared types. t.cells has them as they were read.
+func (t *table) eachTyped(text io.Reader, row rowFunc, bad func(*record.Fault) error) error {
 	cells := make([]sheet.Cell, len(t.columns))
-	t.values = make([]value.Value, len(t.columns))
-	return t.typed(text, func(line int, values []value.Value) error {
-		clear(t.values[copy(t.values, values):])
-		for at, v := range t.values {
-			switch c := t.columns[at]; {
+	t.cells = make([]Cell, len(t.columns))
+	return t.typed(text, func(line int, read []Cell) error {
+		clear(t.cells[copy(t.cells, read):])
+		for i, cell := range t.partition {
+			if cell.Text != "" {
+				t.cells[len(t.names)+i].Value = value.String(cell.Text)
+			}
+		}
+		for at, cell := range t.cells {
+			switch c, v := t.columns[at], cell.Value; {
 			case v.Kind() == value.KindList && c.declared && (c.typ.List || c.typ.Kind == value.KindVector):
 				cells[at] = sheet.Cell{Text: t.joinItems(v.List())}
-			case v.Kind() == value.KindList && !c.declared && c.property != "": // its text is long, and never read
+			case v.Kind() == value.KindList && !c.declared && c.property != "" && c != t.key: // its text is long, and never read
 				cells[at] = sheet.Cell{Text: "[]"}
+			case cell.Text != "" && (c.asWritten || c.declared && c.typ.Kind == value.KindString):
+				cells[at] = sheet.Cell{Text: cell.Text}
 			default:
 				cells[at] = sheet.Cell{Text: cellText(v), Quoted: v.Kind() == value.KindString}
 			}
 		}
 		return row(line, cells)
 	}, bad)
+}
+
+// checkCells refuses a typed row with an error in a column that is imported.
+func (t *table) checkCells(line int) *record.Fault {
+	for at, cell := range t.cells {
+		c := t.columns[at]
+		if !cell.Error || slices.Contains(t.nulls, cell.Value.Str()) || t.worksheet && t.plain && c.declared && c.typ == stringType {
+			continue
+		}
+		if c.property != "" || t.hasKeys(c) || c == t.typeColumn || slices.Contains(t.labelColumns, c) {
+			return record.Faultf(line, at+1, "%s has no value but %.80s: correct it, or say --null '%.80[2]s' or --column %[1]s:ignore", c.name, cell.Value.Str())
+		}
+	}
+	return nil
 }
 
 // itemSeparator stands between the items of a typed list while they get a declared type.

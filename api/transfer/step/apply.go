@@ -31,6 +31,8 @@ type Lane struct {
 	Pace func() error
 	// PartsSent counts the parts of the draft that have gone to the log. No savepoint reaches back over one.
 	PartsSent func() int
+	// Created, if not nil, is told of the ids that a record has taken: from the first up to, but without, the second.
+	Created func(kind graph.EntityKind, from, to uint64)
 }
 
 // writer is a step that is being written.
@@ -122,7 +124,14 @@ func (w *writer) take(kind graph.EntityKind, own record.ID) uint64 {
 	id := own.Or(w.Free[kind])
 	w.Draft.UseIDs(id, id)
 	w.Free[kind] = id + 1
+	w.took(kind, id, id+1)
 	return id
+}
+
+func (w *writer) took(kind graph.EntityKind, from, to uint64) {
+	if w.Created != nil && from < to {
+		w.Created(kind, from, to)
+	}
 }
 
 // created counts an entity, or takes it back if it lacks what a constraint requires.
@@ -153,7 +162,8 @@ func (w *writer) node(end End) graph.NodeID {
 // statement runs a statement. One that fails is taken back, if the step is to go on and that is still possible.
 func (w *writer) statement(r *record.Record, parameters *value.Map) error {
 	before, sent := w.Draft.Savepoint(), w.PartsSent()
-	if err := w.chooseIDs(r); err != nil {
+	node, relationship, err := w.chooseIDs(r)
+	if err != nil {
 		return err
 	}
 	stats, err := w.Run(r.Names[0], parameters)
@@ -168,26 +178,29 @@ func (w *writer) statement(r *record.Record, parameters *value.Map) error {
 		}
 		return err
 	}
+	meta := w.Draft.Graph().Meta()
+	w.took(graph.NodeEntity, node, meta.NextNode)
+	w.took(graph.RelationshipEntity, relationship, meta.NextRelationship)
 	w.receipt.Statements++
 	w.receipt.Nodes += stats.NodesCreated
 	w.receipt.Relationships += stats.RelationshipsCreated
 	return nil
 }
 
-// chooseIDs lets what a statement creates have the ids that it had.
-func (w *writer) chooseIDs(r *record.Record) error {
+// chooseIDs lets what a statement creates have the ids that it had, and returns the first ones.
+func (w *writer) chooseIDs(r *record.Record) (node, relationship uint64, err error) {
 	meta := w.Draft.Graph().Meta()
-	node, relationship := max(w.Free[graph.NodeEntity], meta.NextNode), max(w.Free[graph.RelationshipEntity], meta.NextRelationship)
+	node, relationship = max(w.Free[graph.NodeEntity], meta.NextNode), max(w.Free[graph.RelationshipEntity], meta.NextRelationship)
 	switch {
 	case r.Kind == record.Schema:
-		return w.useUpSchemaIDs(r.ID.Or(meta.NextSchema) - meta.NextSchema)
+		return node, relationship, w.useUpSchemaIDs(r.ID.Or(meta.NextSchema) - meta.NextSchema)
 	case r.Creates == record.Node:
 		node = r.ID.Or(node)
 	default:
 		relationship = r.ID.Or(relationship)
 	}
 	w.Draft.UseIDs(node, relationship)
-	return nil
+	return node, relationship, nil
 }
 
 // useUpSchemaIDs creates and drops indexes: the log gives their ids in order.

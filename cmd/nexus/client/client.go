@@ -97,6 +97,13 @@ func (c *Client) API() *apiclient.Client { return c.api }
 // Key returns the key that the client sends.
 func (c *Client) Key() tenancy.Secret { return c.key }
 
+// WithKey returns a client that sends another key, or none for the zero value.
+func (c *Client) WithKey(key tenancy.Secret) (*Client, error) {
+	copied := *c
+	copied.key = key
+	return copied.connect(c.Addresses())
+}
+
 // Addresses returns the base URLs of the client's nodes.
 func (c *Client) Addresses() []string { return c.api.Endpoints() }
 

@@ -37,9 +37,8 @@ func callRate(c *Config, text string) error {
 }
 
 func hubPlan(c *Config, text string) error {
-	plan, err := tenancy.LookupPlan(text)
-	c.HiveHub.Published.Plan = plan.Name
-	return err
+	c.HiveHub.Published.Plan = text
+	return tenancy.CheckPlanName(text)
 }
 
 func hubAllow(c *Config, text string) (err error) {

@@ -36,7 +36,7 @@ func TestContract_RefusesSettingsWithoutEffectByName(t *testing.T) {
 		"hivehub.allow requires":                                {published, "hivehub.allow=none"},
 		`"key.write" is not a permission of tenants`:            {published, "hivehub.allow=cypher.read,k1=key.write"},
 		"must name its user":                                    {published, "hivehub.usage_fields=nodes=n"},
-		`unknown plan "gold"`:                                   {published, "hivehub.plan=gold"},
+		`not a valid plan name`:                                 {published, "hivehub.plan=a/b"},
 	} {
 		if _, err := loadHub(settings...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: got %v, want %q", settings, err, want)

@@ -6,7 +6,6 @@ import (
 	"log"
 	"net/http"
 	"net/http/httputil"
-	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/api/types"
@@ -24,14 +23,12 @@ const (
 // the node, and only the media type comes back: a node never sees the session's token, and cannot redirect the browser.
 func (s *Server) proxy(w http.ResponseWriter, r *http.Request, current *session) {
 	header := passedHeaders(r.Header)
-	if id := r.Header.Get(headerKey); id != "" {
-		keys := current.list()
-		i := slices.IndexFunc(keys, func(k Key) bool { return k.ID == id })
-		if i < 0 {
-			refuse(w, http.StatusUnauthorized, "INVALID_TOKEN", "This session does not have the key", "Add it again.")
-			return
-		}
-		header.Set("Authorization", "Bearer "+keys[i].secret.Reveal())
+	secret, ok := current.secretFor(w, r)
+	if !ok {
+		return
+	}
+	if !secret.IsZero() {
+		header.Set("Authorization", "Bearer "+secret.Reveal())
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, maxBodyBytes)
 	proxy := httputil.ReverseProxy{

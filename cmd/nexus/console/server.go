@@ -54,6 +54,7 @@ type Server struct {
 	relay    *client.Relay
 	http     *http.Server
 	done     chan error
+	imports  chan struct{} // has an element for each running import
 }
 
 // Start serves a console until Close.
@@ -71,7 +72,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	}
 	s := &Server{
 		options: o, address: listener.Addr().String(), sessions: newSessions(o.Keys),
-		relay: &client.Relay{Client: o.Cluster}, done: make(chan error, 1),
+		relay: &client.Relay{Client: o.Cluster}, done: make(chan error, 1), imports: make(chan struct{}, maxImports),
 	}
 	s.http = &http.Server{Handler: guard(s.routes()), ReadHeaderTimeout: headerTimeout, BaseContext: func(net.Listener) context.Context { return ctx }}
 	go func() { s.done <- s.http.Serve(listener) }()
@@ -84,6 +85,10 @@ func (s *Server) Link() string { return "http://" + s.address + "/#ticket=" + s.
 // Close ends all sessions and their requests.
 func (s *Server) Close() error {
 	err := s.http.Close()
+	for range maxImports { // waits until they have removed their files
+		s.imports <- struct{}{}
+		defer func() { <-s.imports }()
+	}
 	if served := <-s.done; !errors.Is(served, http.ErrServerClosed) {
 		return fmt.Errorf("serve the console: %w", served)
 	}
@@ -98,6 +103,7 @@ func (s *Server) routes() http.Handler {
 	mux.Handle("GET /session", s.inSession(s.showSession))
 	mux.Handle("DELETE /session", s.inSession(s.endSession))
 	mux.Handle("POST /session/keys", s.inSession(s.addKey))
+	mux.Handle("POST /import", s.inSession(s.importFiles))
 	mux.Handle("/api/", http.StripPrefix("/api", s.inSession(s.proxy)))
 	return mux
 }

@@ -32,7 +32,7 @@ type Key struct {
 	secret   tenancy.Secret
 }
 
-// NewKey checks the form of a key. Without a name, it is shown by its id.
+// NewKey checks the form of a key. Without a name, it has its id for one, which the page replaces by the tenant's name.
 func NewKey(name, text string) (Key, error) {
 	parsed, err := tenancy.ParseKey(text)
 	if key, ok := hivehub.ParseAccessKey(text); ok { // only a cluster can tell whether HiveHub issued it
@@ -59,6 +59,20 @@ func (s *session) list() []Key {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return append([]Key{}, s.keys...)
+}
+
+// secretFor returns the key that a request names, which is zero if it names none. It refuses a request for an unknown key.
+func (s *session) secretFor(w http.ResponseWriter, r *http.Request) (_ tenancy.Secret, ok bool) {
+	id := r.Header.Get(headerKey)
+	for _, key := range s.list() {
+		if key.ID == id {
+			return key.secret, true
+		}
+	}
+	if id != "" {
+		refuse(w, http.StatusUnauthorized, "INVALID_TOKEN", "This session does not have the key", "Add it again.")
+	}
+	return tenancy.Secret{}, id == ""
 }
 
 // add adds or replaces a key, and reports whether there was room.

@@ -133,6 +133,9 @@ func (f *Files) addZIP(file source.File, content *io.SectionReader, named bool) 
 }
 
 func (f *Files) addMember(file source.File, member *zip.File) error {
+	if err := refuseVersioned(member.Name); err != nil {
+		return err
+	}
 	if slices.ContainsFunc(strings.Split(member.Name, "/"), isHidden) {
 		f.leaveOut(file.Name, hiddenReason)
 		return nil

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -89,7 +90,9 @@ func (f *Files) addFolder(folder string) error {
 func (f *Files) addEntries(folder string) error {
 	entries, err := os.ReadDir(folder)
 	for i := 0; err == nil && i < len(entries); i++ {
-		switch path := filepath.Join(folder, entries[i].Name()); {
+		path := filepath.Join(folder, entries[i].Name())
+		switch err = refuseVersioned(path); {
+		case err != nil:
 		case len(f.List) >= maxFiles:
 			return fmt.Errorf("%s: an import has at most %d files", folder, maxFiles)
 		case isHidden(entries[i].Name()):
@@ -105,9 +108,22 @@ func (f *Files) addEntries(folder string) error {
 
 const hiddenReason = "it is hidden, or a program's own"
 
+// jobFile matches what Spark, Hadoop and Dask leave beside the part files of a table.
+var jobFile = regexp.MustCompile(`^_(?:SUCCESS|temporary|(?:common_|spark_)?metadata|(?:started|committed)_\w+)$`)
+
+// refuseVersioned refuses the log of a table whose directory also has the files of its earlier versions.
+func refuseVersioned(path string) error {
+	for name, format := range map[string]string{"/_delta_log/": "Delta Lake", "/.hoodie/": "Hudi", "/metadata/snap-": "Iceberg"} {
+		if strings.Contains("/"+filepath.ToSlash(path)+"/", name) {
+			return fmt.Errorf("%s: this is a table of %s, whose files also hold deleted rows: save it as plain Parquet", path, format)
+		}
+	}
+	return nil
+}
+
 // isHidden also knows what macOS adds to an archive, and Excel beside an open workbook.
 func isHidden(name string) bool {
-	return strings.HasPrefix(name, ".") && name != "." && name != ".." || name == "__MACOSX" || strings.HasPrefix(name, "~$")
+	return jobFile.MatchString(name) || strings.HasPrefix(name, ".") && name != "." && name != ".." || name == "__MACOSX" || strings.HasPrefix(name, "~$")
 }
 
 func (f *Files) leaveOut(name, why string) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // Level is the feature level of a cluster. It is 0 until the cluster is initialised.
@@ -107,4 +108,21 @@ func (l Level) CheckCells() error {
 		return &LevelError{What: "cells", Needs: command.LevelCells, Has: has}
 	}
 	return nil
+}
+
+// CheckPlans returns a *LevelError unless all nodes support the operators' plans.
+func (l Level) CheckPlans() error {
+	if has := uint32(l); has < command.LevelPlans {
+		return &LevelError{What: "changes of plans, max_derived_keys and reset_limits", Needs: command.LevelPlans, Has: has}
+	}
+	return nil
+}
+
+// Limits completes the limits of a plan, or of one of its tenants, with that on derived keys.
+func (l Level) Limits(plan string, limits tenancy.Limits) tenancy.Limits {
+	if uint32(l) < command.LevelPlans {
+		plan = ""
+	}
+	limits.MaxDerivedKeys = tenancy.Plan{Name: plan, Limits: limits}.DerivedKeys()
+	return limits
 }

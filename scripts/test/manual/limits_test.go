@@ -13,6 +13,7 @@ import (
 	gfm "github.com/yuin/goldmark/extension/ast"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // limitOf converts a cell such as "10 000", "50 MiB" or "none" to the value that tenancy/plans.toml would have.
@@ -38,8 +39,11 @@ func TestPlans_PageHasTheLimitsOfTheCode(t *testing.T) {
 	if err := toml.Unmarshal(source, &want); err != nil {
 		t.Fatal(err)
 	}
+	for i, plan := range tenancy.Plans() {
+		want.Plan[i]["max_derived_keys"] = limitOf(plan.DerivedKeys().String())
+	}
 	page := load(t, "docs/PLANS.md")
-	table := page.table(t, "the-plans")
+	table := page.table(t, "the-default-plans")
 	var got []map[string]any
 	for i, name := range page.cells(table.FirstChild())[1:] {
 		plan := map[string]any{"name": name}

@@ -58,6 +58,8 @@ var actions = []action{
 	{"status", "accounts", 5, 0, deactivate},
 	{"reactivate", "accounts", 4, 0, reactivate},
 	{"plan", "accounts", 3, 0, changePlan},
+	{"plan-define", "accounts", 4, command.LevelPlans, definePlan},
+	{"plan-take", "accounts", 4, command.LevelPlans, takePlan},
 	{"exhaust", "accounts", 2, 0, exhaustQuota},
 	{"burst", "accounts", 1, 0, exceedRate},
 	{"kill-query", "accounts", 1, 0, killQuery},

@@ -24,6 +24,7 @@ type backup struct {
 
 	moves        map[*tenant]int
 	level        uint32
+	ownNodes     int
 	member       bool
 	cells        []*cell
 	operatorKeys model.Keys
@@ -44,7 +45,7 @@ func takeBackup(s step) {
 func createBackup(s step, c *cell, kind string) *backup {
 	b := &backup{
 		name: s.name("b"), kind: kind, cell: c, source: []string{s.path(s.unique("backup") + ".nxb")}, accounts: map[*tenant]model.Account{},
-		level: s.level, member: c.member, cells: s.cells, operatorKeys: s.operatorKeys, complete: kind != "export", moves: map[*tenant]int{},
+		level: s.level, ownNodes: s.ownNodes, member: c.member, cells: s.cells, operatorKeys: s.operatorKeys, complete: kind != "export", moves: map[*tenant]int{},
 	}
 	tenants := s.tenants
 	switch kind {
@@ -116,7 +117,7 @@ func (b *backup) active(w *world) []*tenant {
 func (b *backup) copyable(w *world) []*tenant {
 	return filter(b.active(w), func(t *tenant) bool {
 		a := b.accounts[t]
-		return w.level >= command.LevelOperations && a.Content.Nodes() <= a.Plan.Nodes && len(a.Content) <= a.Plan.Databases
+		return w.level >= command.LevelOperations && a.Content.Nodes() <= w.current(a.Plan).Nodes && len(a.Content) <= a.Plan.Databases
 	})
 }
 

@@ -177,6 +177,7 @@ func loseCell(s step) {
 	c := choose(s, "cell", s.cells...)
 	s.repair()
 	checkUsage(s.world)
+	checkPlans(s.world)
 	s.check(s.site.Crash(true, c.hosts...))
 	if c == s.cells[0] {
 		goOnAlone(s.world, s.cells[1])

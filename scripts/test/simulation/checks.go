@@ -121,6 +121,7 @@ func checkService(s step) {
 	s.repair()
 	checkOwners(s.world)
 	checkKeys(s.world)
+	checkPlans(s.world)
 	for _, t := range filter(s.tenants, (*tenant).works) {
 		compare(s.world, "data", t, s.hosts()...)
 	}

@@ -15,6 +15,8 @@ const importSteps, importStepRows = 6, 5
 // unfinishedImport is an import into the default database that was interrupted.
 type unfinishedImport struct {
 	arguments []string
+	// written has the keys of the items that it has written.
+	written []int
 	// rest is the effect of the rows that it has not written.
 	rest func(model.Database)
 }
@@ -62,13 +64,22 @@ func beginImport(s step) {
 	}
 	time.Sleep(time.Second)
 	compare(s.world, "data", t, s.next(s.hosts()))
-	t.importing = &unfinishedImport{arguments, importRows(s, t.Content.Nodes()-before.Nodes(), rows)}
+	var written []int
+	for i := range t.Content.Nodes() - before.Nodes() {
+		written = append(written, s.firstKey()+i)
+	}
+	t.importing = &unfinishedImport{arguments, written, importRows(s, len(written), rows)}
 }
 
 func resumeImport(s step) {
 	t := s.working(hasRoom(importSteps*importStepRows), func(t *tenant) bool { return t.importing != nil })
 	unfinished := t.importing
-	s.need(len(t.Content[model.DefaultDatabase].Items) > 0) // a database that was emptied is refused
+	for _, key := range unfinished.written {
+		if _, kept := t.Content[model.DefaultDatabase].Items[key]; !kept {
+			resumeAfterDeletion(s, t)
+			return
+		}
+	}
 	if s.disturbed() {
 		t.meter.Count(model.Usage{Requests: 100, Writes: 100}, false) // it repeats steps for some seconds
 	}
@@ -78,4 +89,15 @@ func resumeImport(s step) {
 	if !s.disturbed() {
 		compare(s.world, "import", t, s.next(s.hosts()))
 	}
+}
+
+// resumeAfterDeletion expects a refusal that writes nothing.
+func resumeAfterDeletion(s step, t *tenant) {
+	s.need(!s.disturbed())
+	if result := s.at().as(t.Keys[0].Text).try(t.importing.arguments...); result.Exit == 0 {
+		s.fail("import", "it was resumed although some of its items had been deleted: %s", result)
+	}
+	t.meter.Count(importCost, false)
+	t.importing = nil
+	compare(s.world, "import", t, s.next(s.hosts()))
 }

@@ -15,7 +15,7 @@ import (
 func copyTenant(s step, b *backup, t *tenant, name string) *tenant {
 	s.must(b.restoreCommand("--tenant", t.argument(), "--name", name)...)
 	copied, then := newTenant(name), b.accounts[t]
-	copied.Plan, copied.Content, copied.Possible = then.Plan, then.Content, then.Possible
+	copied.Plan, copied.Content, copied.Possible = s.current(then.Plan), then.Content, then.Possible
 	copied.copied = t.copied || t.user != ""
 	adopt(s.world, copied)
 	if t.cell == b.cell && t.cell.dedicated && !copied.cell.dedicated {
@@ -88,6 +88,7 @@ func restoreCell(s step) {
 		s.need(!slices.ContainsFunc(s.tenants, suspended) || slices.ContainsFunc(s.tenants, confirms))
 	}
 	checkUsage(s.world)
+	checkPlans(s.world)
 	c.destroy()
 	restored := createCluster(s, c.name, choose(s, "nodes", 1, 1, 3), b.restoreCommand()...)
 	restored.member, restored.dedicated = b.member, c.dedicated
@@ -97,6 +98,9 @@ func restoreCell(s step) {
 	s.backups = filter(s.backups, func(other *backup) bool { return other.cell != c })
 	if isHome {
 		s.level, s.operatorKeys = b.level, unchanged(s.operatorKeys, b.operatorKeys)
+		if len(s.cells) == 1 { // other cells have the newer plans
+			s.ownNodes = b.ownNodes
+		}
 		rejoinHome(s.world, b)
 	} else {
 		joinCell(s.world, c, "--replace")
@@ -147,7 +151,7 @@ func rollBack(w *world, b *backup, t *tenant) {
 
 func rollBackTo(w *world, t *tenant, then model.Account) {
 	if t.user == "" {
-		t.Status, t.Plan = then.Status, then.Plan
+		t.Status, t.Plan = then.Status, w.current(then.Plan)
 	}
 	t.Content, t.Keys = then.Content, unchanged(t.Keys, then.Keys)
 	t.announced, t.unmetered, t.open, t.importing, t.undo = true, t.user == "" || w.hub.published, nil, nil, nil

@@ -39,6 +39,7 @@ type world struct {
 	tenants      []*tenant
 	operatorKeys model.Keys
 	backups      []*backup
+	ownNodes     int // the limit of ownPlan; 0 if there is no such plan
 
 	faults     map[string]bool // the kinds of those that have not been repaired
 	crashes    sync.WaitGroup  // those that are about to happen

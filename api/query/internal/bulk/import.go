@@ -5,8 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
-	"errors"
 	"fmt"
 
 	"github.com/hivellm/nexus/api/leader"
@@ -39,12 +37,17 @@ func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy
 	}
 	id := t.Principal.Tenant()
 	account, _ := registry.Account(id) // checkQuota has found it
+	meta, err := x.machine.Meta(id, database.Number)
+	if err != nil {
+		return types.ImportTarget{}, x.explainer.Explain(err)
+	}
 	lineage := sha256.Sum256(fmt.Appendf(nil, "%s %d %q %d", id, account.CreatedAtMs, database.Name, database.CreatedAtMs))
 	return types.ImportTarget{
 		Identity: x.activity.Fingerprint(id, fmt.Sprintf("database %d, epoch %d", database.Number, x.machine.Epoch())),
 		Lineage:  hex.EncodeToString(lineage[:16]),
 		Origin:   registry.Origin(fsm.Place{Tenant: id, Database: database.Number}),
 		Epoch:    registry.Location(id).Epoch,
+		NextNode: meta.NextNode, NextRelationship: meta.NextRelationship,
 	}, nil
 }
 
@@ -73,26 +76,10 @@ func (x *Transfers) ImportStep(ctx context.Context, t Transfer, s step.Step) (st
 		return step.Receipt{}, err
 	}
 	receipt, err := x.sendStep(ctx, t, s)
-	if err == nil && receipt.Replayed && receipt.Nodes > 0 && receipt.Statements == 0 {
-		err = x.checkNotEmptied(ctx, t)
-	}
 	if err != nil {
 		return receipt, x.explainer.Explain(err)
 	}
 	return receipt, nil
-}
-
-// checkNotEmptied prevents an import from being resumed after its earlier steps were deleted.
-func (x *Transfers) checkNotEmptied(ctx context.Context, t Transfer) error {
-	_, database, err := x.findDatabase(ctx, t, tenancy.FunctionDataImport)
-	if err != nil {
-		return err
-	}
-	meta, err := x.machine.Meta(t.Principal.Tenant(), database.Number)
-	if err == nil && meta.Nodes == 0 {
-		return &refusal.Error{Code: refusal.BadRequest, Detail: "The database was emptied after this step had been written", Hint: "use --restart"}
-	}
-	return err
 }
 
 // sendStep submits a step as a write, and returns its receipt.
@@ -116,9 +103,16 @@ func (x *Transfers) sendStep(ctx context.Context, t Transfer, s step.Step) (rece
 	if err != nil {
 		return receipt, r.EndCause(ctx, err)
 	}
-	if len(summary.Notifications) != 1 || json.Unmarshal([]byte(summary.Notifications[0].Description), &receipt) != nil {
-		return receipt, errors.Join(leader.ErrUnknownOutcome, errors.New("the import step returned no receipt"))
+	written, err := stepRecordOf(summary.Notifications)
+	if err != nil {
+		return receipt, err
 	}
+	if summary.Replayed && s.Number == 0 {
+		if err := x.checkResumable(ctx, t, r); err != nil {
+			return receipt, r.EndCause(ctx, err)
+		}
+	}
+	receipt = written.Receipt
 	receipt.Replayed, receipt.Bookmark = summary.Replayed, summary.Bookmark
 	return receipt, nil
 }

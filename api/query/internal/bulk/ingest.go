@@ -28,7 +28,7 @@ type Ingestion struct {
 }
 
 // Ingest imports files, and charges one write. Errors are *refusal.Error. Once a step has been written, the error says so and
-// is not retryable (R10).
+// is not retryable (R10). The report of a dry run has its Tables also with an error.
 func (x *Transfers) Ingest(ctx context.Context, t Transfer, in Ingestion) (transfer.Report, error) {
 	end, ok := x.running.Batched().Begin(t.Principal.Tenant())
 	if !ok {
@@ -77,11 +77,11 @@ func (x *Transfers) ingest(ctx context.Context, t Transfer, in Ingestion) (repor
 	}
 	plan, err := source.NewPlanWithin(in.Files, in.Options, in.Load.Grow)
 	if in.Load.Yield(); err != nil {
-		return report, err
+		return transfer.Report{Tables: source.DraftOf(err).Tables}, err
 	}
 	job, err := transfer.New(ctx, plan, transfer.Config{Target: ingestTarget{x, t}, Skip: in.Skip, StepSize: in.StepSize, Grow: in.Load.Grow, Rest: in.Load.Yield})
 	if err != nil {
-		return report, err
+		return transfer.Report{Tables: plan.Tables}, err
 	}
 	if report, err = job.Check(ctx, in.DryRun); err != nil {
 		return report, err

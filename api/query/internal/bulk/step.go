@@ -62,12 +62,14 @@ func NewStepWriter(machine *fsm.Machine, lanes *lane.Lanes, preparer *statement.
 	return &StepWriter{machine: machine, lanes: lanes, preparer: preparer}
 }
 
-// Write applies the step that r carries, in this node's lane for term. The result's only notification is the receipt.
+// Write applies the step that r carries, in this node's lane for term. The result's only notification is the stepRecord.
 func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.RequestID, term uint64) (lane.Result, error) {
 	s, sent, compute := stepOf(r), 0, time.Duration(0)
 	in := step.Lane{Pace: func() error { return r.Running.Pace(0, 0) }, PartsSent: func() int { return sent }}
+	var ids footprinter
+	in.Created = ids.create
 	in.Run = func(text string, parameters *value.Map) (cypher.Stats, error) {
-		return w.runStatement(ctx, r, in.Draft, text, parameters)
+		return w.runStatement(ctx, r, in.Draft, text, parameters, &mergedRow{ids: &ids})
 	}
 	key := IdempotencyKey(r, w.machine.Registry().Origin(r.Place()))
 	job := &lane.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: relay.OutcomeWait}
@@ -75,7 +77,7 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 		sent++
 		r.Running.Wrote(operations)
 	}
-	job.Draft = func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
+	job.Draft = func(before *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 		defer r.Running.Over()
 		if begun, ended := importProgress(w.machine, r.Input.Principal, r.Input.IdempotencyKey); ended || begun && s.Number == 0 {
 			return cypher.Summary{}, fsm.ErrIdempotencyMismatch // an identical step would have been replayed instead
@@ -83,13 +85,18 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 		if w.restoredMeanwhile(r) {
 			return cypher.Summary{}, errImportRestored
 		}
-		in.Draft = draft
+		in.Draft, ids = draft, footprinter{} // the lane may run a job again
 		began := time.Now()
 		receipt, err := step.Apply(s, in)
 		if compute = time.Since(began); err != nil {
 			return cypher.Summary{}, err
 		}
-		text, err := json.Marshal(receipt)
+		after := &counter{graph: draft.Graph(), pace: in.Pace}
+		written := stepRecord{receipt, ids.finish(before, after)}
+		if after.err != nil {
+			return cypher.Summary{}, after.err
+		}
+		text, err := json.Marshal(written)
 		return cypher.Summary{Notifications: []cypher.Notification{{Code: "RECEIPT", Description: string(text)}}}, err
 	}
 	result, err := w.lanes.Run(ctx, term, r.Place(), job)
@@ -124,7 +131,7 @@ func (w *StepWriter) restoredMeanwhile(r *statement.Run) bool {
 
 // runStatement runs a statement of an imported script. A statement can do more than add data, so it also needs the permission
 // of its plan.
-func (w *StepWriter) runStatement(ctx context.Context, r *statement.Run, draft *graph.Draft, text string, parameters *value.Map) (cypher.Stats, error) {
+func (w *StepWriter) runStatement(ctx context.Context, r *statement.Run, draft *graph.Draft, text string, parameters *value.Map, rows cypher.Sink) (cypher.Stats, error) {
 	if err := r.Running.Pace(0, 0); err != nil {
 		return cypher.Stats{}, err
 	}
@@ -135,15 +142,29 @@ func (w *StepWriter) runStatement(ctx context.Context, r *statement.Run, draft *
 	r.Options.Seed++ // or every statement would draw the same random numbers
 	options := r.Options
 	options.Parameters, options.Projections = parameters, nil // a resumed import would lack the projections of its earlier steps
-	summary, err := cypher.Write(ctx, query, draft, options, discardRows{})
+	summary, err := cypher.Write(ctx, query, draft, options, rows)
 	return summary.Stats, err
 }
 
-// discardRows drops the rows that the statements of a script return.
-type discardRows struct{}
+// mergedRow drops the rows of a statement, but notes a node or relationship with which they begin: the statements of an import
+// that merges return what they have found.
+type mergedRow struct {
+	ids  *footprinter
+	seen bool
+}
 
 // Columns implements cypher.Sink.
-func (discardRows) Columns([]string) error { return nil }
+func (*mergedRow) Columns([]string) error { return nil }
 
 // Row implements cypher.Sink.
-func (discardRows) Row(*graph.Graph, []value.Value) error { return nil }
+func (m *mergedRow) Row(_ *graph.Graph, row []value.Value) error {
+	switch {
+	case m.seen || len(row) == 0:
+	case row[0].Kind() == value.KindNode:
+		m.ids.merge(graph.NodeEntity, uint64(row[0].NodeID()))
+	case row[0].Kind() == value.KindRelationship:
+		m.ids.merge(graph.RelationshipEntity, uint64(row[0].RelationshipID()))
+	}
+	m.seen = true
+	return nil
+}

@@ -74,6 +74,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if request.IdempotencyKey != "" && !request.Forwarded {
 		r.Input.ArrivedMs = pr.machine.Time().Arrival(request.ArrivedMs, time.Now().UnixMilli())
 	}
+	NoteDatabase(&request.Request, request.Database)
 	query, err := pr.parseRequest(request.Request)
 	if err != nil {
 		return nil, nil, err
@@ -119,6 +120,7 @@ func (pr *Preparer) route(request Request, query *cypher.Query) (database string
 	if database, err = query.Database(request.Database, request.Parameters); err != nil {
 		return "", err
 	}
+	NoteDatabase(&request, database)
 	return database, pr.checkPlan(request, query)
 }
 

@@ -64,11 +64,20 @@ type Request struct {
 
 	// OnPlan is called with the permission that the plan needs, before it is checked; may be nil.
 	OnPlan func(tenancy.Function)
+	// Target receives the name of the database that the request turns out to ask for; may be nil.
+	Target *string
 
 	// Charge receives the request's cost before the request runs; may be nil.
 	Charge *admission.Charge
 	// Paid marks a further step of a call that has already been charged.
 	Paid bool
+}
+
+// NoteDatabase stores the canonical form of a database's name in the Target of a request.
+func NoteDatabase(r *Request, name string) {
+	if r.Target != nil {
+		*r.Target = r.Principal.Binding().Resolve(name)
+	}
 }
 
 // Input is a Request together with the fields that nodes set and clients cannot.

@@ -71,6 +71,9 @@ func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input,
 	}
 	step.ID = id.Text
 	response, err := c.send(ctx, id.Node, step, request.Principal, sink)
+	if response.More.Database != "" {
+		statement.NoteDatabase(&request.Request, response.More.Database)
+	}
 	var refused *refusal.Error
 	switch {
 	case err == nil, errors.As(err, &refused), errors.As(err, new(*statement.EnoughError)):

@@ -92,6 +92,7 @@ func (t *HeldTx) prepare(request *statement.Request) (*cypher.Query, error) {
 		return nil, err
 	}
 	request.Principal = t.principal
+	statement.NoteDatabase(request, t.spec.Database)
 	query, err := t.coordinator.validator.checkStatement(*request)
 	if err == nil {
 		err = t.accepts(query)
@@ -118,6 +119,7 @@ func (t *HeldTx) use(query *cypher.Query, request *statement.Request) error {
 	if err != nil {
 		return err
 	}
+	statement.NoteDatabase(request, database)
 	if t.began.IsZero() {
 		t.spec.Database = database
 	}

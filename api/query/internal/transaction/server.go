@@ -69,7 +69,7 @@ func (s *server) dispatch(ctx context.Context, step TxHop, sink statement.Sink) 
 	case StepFirst:
 		return s.runFirst(ctx, p, step, sink)
 	case StepStatement:
-		response.Summary, err = s.execute(ctx, p, step, sink)
+		response.Summary, err = s.execute(ctx, p, step, sink, &response.More.Database)
 		return response, err
 	}
 	id, err := s.validator.openID(p, step.ID)
@@ -96,7 +96,7 @@ func (s *server) begin(ctx context.Context, p tenancy.Principal, step TxHop) (Tx
 	return infoOf(begun), err
 }
 
-func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, sink statement.Sink) (statement.Summary, error) {
+func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, sink statement.Sink, database *string) (statement.Summary, error) {
 	load := s.running.Load(ctx, p.Tenant())
 	defer load.Release()
 	request, err := s.decodeStatement(p, step, load)
@@ -108,6 +108,7 @@ func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, s
 	if err != nil {
 		return statement.Summary{}, err
 	}
+	request.Target = database
 	return s.host.execute(ctx, id, request, sink)
 }
 

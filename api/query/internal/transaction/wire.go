@@ -67,7 +67,10 @@ type stepResponse struct {
 	Summary statement.Summary
 	Commit  TxCommit
 
-	More struct{ Locks bool } `msgpack:"-"` // Info.Locks
+	More struct {
+		Locks    bool   // Info.Locks
+		Database string // of a statement
+	} `msgpack:"-"`
 }
 
 // Extension implements wire.Extended.

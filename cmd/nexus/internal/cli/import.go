@@ -37,7 +37,7 @@ type importRun struct {
 
 	scope   localfiles.Scope // of LOAD CSV in scripts
 	remote  importer.Remote
-	target  *importDatabase // nil before findTarget
+	target  *importer.Target // nil before findTarget
 	journal *importer.Journal
 	bar     *progress
 	records uint64    // of the whole import
@@ -65,7 +65,7 @@ In place of files, neo4j://user@host:7687/database or bolt://... copies a runnin
 	}
 	flags := command.Flags()
 	flags.StringVar(&r.remote.Database, "database", "", "database (default: default)")
-	flags.BoolVar(&r.dryRun, "dry-run", false, "check the files and the quotas, and write nothing")
+	flags.BoolVar(&r.dryRun, "dry-run", false, "show what each column would become, check the files and the quotas, and write nothing")
 	flags.StringVar(&r.onError, "on-error", "stop", "what to do about a bad line: stop or skip")
 	flags.BoolVarP(&r.yes, "yes", "y", false, "on a terminal, do not ask whether a guessed mapping is right")
 	flags.BoolVar(&r.resume, "resume", false, "fail unless there is an unfinished import of these files to resume")
@@ -120,6 +120,7 @@ func (r *importRun) run(ctx context.Context, paths []string) error {
 	}
 	plan, err := sources.NewPlan(files.List, r.options)
 	if err != nil {
+		r.showPlan(sources.DraftOf(err), true)
 		return err
 	}
 	config := transfer.Config{Target: r.target, Skip: skip, StepSize: size, Written: r.written, Skipped: r.skipped}
@@ -132,12 +133,13 @@ func (r *importRun) run(ctx context.Context, paths []string) error {
 	}
 	job, err := transfer.New(ctx, plan, config)
 	if err != nil {
+		r.showPlan(plan, r.dryRun)
 		return err
 	}
-	if err := r.check(ctx, job, skip); err != nil || r.dryRun {
+	if err := r.check(ctx, plan, job, skip); err != nil || r.dryRun {
 		return err
 	}
-	if plan.Guessed && !r.yes && !r.journal.Unfinished && isTerminal(r.in) && isTerminal(r.notes) && !r.agreed(ctx) {
+	if r.asks(plan) && !r.agreed(ctx) {
 		return errors.New("nothing was written")
 	}
 	return r.write(ctx, job)
@@ -172,14 +174,9 @@ func (r *importRun) connect(ctx context.Context, files *importer.Files) (err err
 }
 
 // check shows what will be written, and refuses bad lines and what the quotas have no room for.
-func (r *importRun) check(ctx context.Context, job *transfer.Import, skip bool) error {
+func (r *importRun) check(ctx context.Context, plan *sources.Plan, job *transfer.Import, skip bool) error {
 	report, err := job.Check(ctx, r.dryRun)
-	for _, line := range report.Mapping {
-		fmt.Fprintln(r.notes, "mapping:", line)
-	}
-	for _, line := range report.Notes {
-		fmt.Fprintln(r.notes, "note:", line)
-	}
+	r.showPlan(plan, r.dryRun || r.asks(plan))
 	if r.records = report.Records; r.dryRun || !skip {
 		for _, fault := range report.Faults {
 			fmt.Fprintln(r.notes, fault)
@@ -196,6 +193,11 @@ func (r *importRun) check(ctx context.Context, job *transfer.Import, skip bool) 
 		_, err = r.remote.Check(ctx, report.Growth())
 	}
 	return err
+}
+
+// asks reports whether the user must confirm a plan.
+func (r *importRun) asks(plan *sources.Plan) bool {
+	return plan.Guessed && !r.yes && !r.journal.Unfinished && isTerminal(r.in) && isTerminal(r.notes)
 }
 
 func (r *importRun) agreed(ctx context.Context) bool {
@@ -222,6 +224,9 @@ func (r *importRun) write(ctx context.Context, job *transfer.Import) error {
 	r.bar.end()
 	if err != nil && (report.Steps > 0 || r.journal.Unfinished || r.remote.InDoubt) {
 		r.printError(importError(err))
+		if report.Steps == 0 && !r.remote.InDoubt {
+			return &partlyDone{"this run wrote nothing, and the earlier import stays unfinished"}
+		}
 		return &partlyDone{fmt.Sprintf("the import stopped at record %d of %d. What it wrote stays; once the cause is gone, the same command goes on", report.Records, r.records)}
 	}
 	if err == nil && r.whenWritten != nil {

@@ -177,7 +177,7 @@ func (r *importRun) openDownload(ctx context.Context, address boltcopy.Address) 
 		name := sha256.Sum256(fmt.Appendf(nil, "%q %q", database, address))
 		return filepath.Join(folder, fmt.Sprintf("copy-%x.jsonl", name[:8]))
 	}
-	database := r.target.stateName(func(name string) bool {
+	database := stateName(r.target, func(name string) bool {
 		_, err := os.Stat(pathOf(name))
 		return err == nil
 	})

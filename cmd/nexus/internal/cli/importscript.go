@@ -75,7 +75,7 @@ func (r *importRun) checkScripts(paths []string, skip bool, isTarget scriptimpor
 }
 
 func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool) error {
-	job, report := &scriptimport.Import{Repeat: r.resume}, &transfer.Report{}
+	job, report := &scriptimport.Import{Repeat: r.resume, Query: r.remote.Query}, &transfer.Report{}
 	if err := r.connectScripts(ctx, paths, job); err != nil {
 		return err
 	}

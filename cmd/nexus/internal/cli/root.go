@@ -121,7 +121,7 @@ func (p *program) root() *cobra.Command {
 	flags.StringVar(&p.caFile, "ca-file", "", "CA certificate of the nodes' HTTP certificates (default: $"+environmentCA+" or the system's)")
 	flags.StringVar(&p.cell, "cell", "", "cell in which an operator's command runs, or a new tenant is created (default: that of the tenant, else of the node)")
 	root.AddCommand(p.serveCommand(), p.devCommand(), p.queryCommand(), p.shellCommand(), p.mcpCommand(), p.clusterCommand(), p.upgradeCommand(),
-		p.tenantCommand(), p.keyCommand(), p.oauthCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
+		p.tenantCommand(), p.planCommand(), p.keyCommand(), p.oauthCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
 	root.AddCommand(p.importCommand(), p.exportCommand())
 	root.AddCommand(p.doctorCommand(), p.debugCommand())
 	root.AddCommand(p.backupCommand(), p.cellCommand())

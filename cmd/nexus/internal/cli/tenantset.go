@@ -34,8 +34,12 @@ func limitFlags(l *types.Limits) []limitFlag {
 		{"max-query-ms", "time of one query, in milliseconds", &l.MaxQueryMs},
 		{"max-result-rows", "rows that one query returns", &l.MaxResultRows},
 		{"max-query-memory-bytes", "memory of one query, such as 256MiB", &l.MaxQueryMemoryBytes},
+		{"max-derived-keys", "derived keys at a time", &l.MaxDerivedKeys},
 	}
 }
+
+// field returns the name of the limit in JSON.
+func (f limitFlag) field() string { return strings.ReplaceAll(f.name, "-", "_") }
 
 func (f limitFlag) Type() string {
 	if strings.HasSuffix(f.name, "-bytes") {
@@ -69,13 +73,29 @@ func (f limitFlag) Set(text string) error {
 	return nil
 }
 
+// overrideFlag is the flag of a tenant's limit, which can also be handed back to the plan.
+type overrideFlag struct {
+	limitFlag
+	reset *[]string
+}
+
+func (f overrideFlag) Set(text string) error {
+	if text != "plan" {
+		return f.limitFlag.Set(text)
+	}
+	*f.reset = append(*f.reset, f.field())
+	return nil
+}
+
 func (p *program) tenantSetCommand() *cobra.Command {
 	var name, plan string
 	var limits types.Limits
+	var reset []string
 	command := &cobra.Command{
 		Use: "set TENANT", Short: "Change a tenant's plan, limits or name", Args: cobra.ExactArgs(1),
-		Long: "A limit is a number, or none. It overrides the plan's, also after a change of plan. The change applies on all nodes at\n" +
-			"once. A tenant above a lowered limit keeps its data and stops growing. The plan and limits of a HiveHub user are set at the hub.",
+		Long: "A limit is a number, or none. It overrides the plan's, also after a change of plan, until it is given as the word plan.\n" +
+			"The change applies on all nodes at once. A tenant above a lowered limit keeps its data and stops growing. The plan and limits\n" +
+			"of a HiveHub user are set at the hub.",
 		RunE: func(c *cobra.Command, arguments []string) error {
 			var change types.TenantChange
 			if c.Flags().Changed("name") {
@@ -86,6 +106,9 @@ func (p *program) tenantSetCommand() *cobra.Command {
 			}
 			if limits != (types.Limits{}) {
 				change.Limits = &limits
+			}
+			if reset != nil {
+				change.ResetLimits = &reset
 			}
 			switch {
 			case change == types.TenantChange{}:
@@ -105,10 +128,10 @@ func (p *program) tenantSetCommand() *cobra.Command {
 		},
 	}
 	flags := command.Flags()
-	flags.StringVar(&plan, "plan", "", "free, pro, enterprise or unlimited")
+	flags.StringVar(&plan, "plan", "", `name of a plan (see "nexus plan ls")`)
 	flags.StringVar(&name, "name", "", "new name of the tenant")
 	for _, f := range limitFlags(&limits) {
-		flags.Var(f, f.name, f.help)
+		flags.Var(overrideFlag{f, &reset}, f.name, f.help)
 	}
 	return command
 }
@@ -119,7 +142,7 @@ func tenantSettingsTable(answer []byte) (output.Table, error) {
 	err := json.Unmarshal(answer, &tenant)
 	table := output.Table{Columns: []string{"setting", "value"}, Rows: [][]string{{"id", tenant.ID}, {"name", tenant.Name}, {"plan", tenant.Plan}}}
 	for _, f := range limitFlags(&tenant.Limits) {
-		table.Rows = append(table.Rows, []string{strings.ReplaceAll(f.name, "-", "_"), f.String()})
+		table.Rows = append(table.Rows, []string{f.field(), f.String()})
 	}
 	return table, err
 }

@@ -138,7 +138,7 @@ func tells(q *hivehub.Quota) int {
 func describeQuota(q *hivehub.Quota) string {
 	parts, rest := []string{"no plan", "no status: active"}, "hivehub.plan"
 	if q.Plan != "" {
-		parts[0] = "unknown plan " + q.Plan
+		parts[0], rest = "plan "+q.Plan+" (not a default plan)", "that plan if the cluster has it, or hivehub.plan"
 	}
 	if knownPlan(q) {
 		parts[0], rest = "plan "+q.Plan, "the plan"

@@ -23,6 +23,9 @@ type Journal struct {
 	InDoubt string `json:"in_doubt,omitempty"`
 	// Database is the target as the last run found it.
 	Database types.ImportTarget `json:"database,omitzero"`
+	// FirstIDs are the lowest ids that the import's nodes and relationships can have. Written is set by a run that stops.
+	FirstIDs [2]uint64   `json:"first_ids"`
+	Written  *[2]Written `json:"written,omitempty"`
 	// Unfinished is set if an earlier run has left the journal.
 	Unfinished bool `json:"-"`
 	path       string
@@ -64,7 +67,9 @@ func (j *Journal) Follow(now types.ImportTarget) error {
 		return fmt.Errorf("the database was restored or recovered since an import of these scripts stopped after %d statements and commands: "+
 			"check what it holds, then use --restart", j.Done)
 	}
-	j.Database = now
+	if j.Database = now; !j.Unfinished {
+		j.FirstIDs = [2]uint64{now.NextNode, now.NextRelationship}
+	}
 	return nil
 }
 

@@ -22,6 +22,8 @@ type Import struct {
 	// Session runs the statements. Its Files is the scope in which the user has named the scripts.
 	Session *shell.Session
 	Journal *Journal
+	// Query runs a read on the import's database, and returns its only row as JSON.
+	Query func(ctx context.Context, text string) ([]byte, error)
 	// Repeat lets a statement run again that may have had an effect.
 	Repeat bool
 	// Skipped, if not nil, is told of a statement that has failed, and the import goes on.
@@ -29,7 +31,7 @@ type Import struct {
 
 	// Place is the file and line of the running statement.
 	Place string
-	// Wrote is true once the database may have changed, also by an earlier run.
+	// Wrote is true once the database may have changed, also by an earlier run whose data is still there.
 	Wrote bool
 
 	count int
@@ -45,6 +47,11 @@ func (i *Import) Run(ctx context.Context, paths []string) error {
 		return fmt.Errorf("an earlier import stopped in the statement at %s, which may be partly or fully applied. "+
 			"--resume runs it again from its first row, which is safe for MERGE but repeats CREATE; --restart runs the script from its start", i.Journal.InDoubt)
 	}
+	if err := i.checkWritten(ctx); err != nil {
+		i.Wrote = false
+		return err
+	}
+	i.Journal.Written = nil // the next statement outdates it
 	named := i.Session.Files
 	for _, path := range paths {
 		i.Session.Files = named.Script(path)
@@ -53,7 +60,7 @@ func (i *Import) Run(ctx context.Context, paths []string) error {
 			return i.next(ctx, s)
 		})
 		if err = errors.Join(err, i.Session.Leave(ctx)); err != nil {
-			return errors.Join(err, i.stop())
+			return errors.Join(err, i.stop(ctx))
 		}
 	}
 	if i.count < i.Journal.Done {
@@ -63,10 +70,11 @@ func (i *Import) Run(ctx context.Context, paths []string) error {
 }
 
 // stop leaves the journal for the next run, unless nothing was written.
-func (i *Import) stop() error {
+func (i *Import) stop(ctx context.Context) error {
 	if !i.Wrote {
 		return i.Journal.Remove()
 	}
+	i.Journal.Written = i.measure(ctx)
 	return i.Journal.save()
 }
 

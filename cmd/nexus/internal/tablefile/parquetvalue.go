@@ -2,7 +2,6 @@ package tablefile
 
 import (
 	"encoding/binary"
-	"encoding/json"
 	"fmt"
 	"math"
 	"math/big"
@@ -17,54 +16,18 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// leafType says what the values of a leaf column mean.
-type leafType struct {
-	logical format.LogicalTypeValue
-	// unit is set for a duration of pandas, which Parquet has no type for.
-	unit time.Duration
-}
-
-// pandasUnits has the units of durations by their names in pandas' metadata.
-var pandasUnits = map[string]time.Duration{
-	"timedelta64[s]": time.Second, "timedelta64[ms]": time.Millisecond, "timedelta64[us]": time.Microsecond, "timedelta64[ns]": time.Nanosecond,
-}
-
-func leafTypes(file *parquet.File) []leafType {
-	var pandas struct {
-		Columns []struct {
-			Name string `json:"field_name"`
-			Type string `json:"numpy_type"`
-		}
-	}
-	metadata, _ := file.Lookup("pandas")
-	_ = json.Unmarshal([]byte(metadata), &pandas) // other writers have none
-	var types []leafType
-	var visit func(c *parquet.Column)
-	elements := file.Metadata().Schema // the same columns, depth first
-	visit = func(c *parquet.Column) {
-		t := leafType{logical: elements[0].LogicalType.Value}
-		if elements = elements[1:]; c.Leaf() {
-			if converted := c.Type().LogicalType(); t.logical == nil && converted != nil { // the annotation of old writers
-				t.logical = converted.Value
-			}
-			types = append(types, t)
-		}
-		for _, child := range c.Columns() {
-			visit(child)
-		}
-	}
-	visit(file.Root())
-	for _, described := range pandas.Columns {
-		if c := file.Root().Column(described.Name); c != nil && c.Leaf() && c.Type().Kind() == parquet.Int64 {
-			types[c.Index()].unit = pandasUnits[described.Type]
-		}
-	}
-	return types
-}
-
 // value converts a value. A number that is not exact as a long or a double is returned as text.
-func (l leafType) value(v parquet.Value) (_ value.Value, exact bool) {
-	if l.unit != 0 {
+func (l *leafType) value(v parquet.Value) (_ value.Value, exact bool) {
+	switch {
+	case v.IsNull():
+		return value.Null, true
+	case l.period != nil:
+		return value.String(l.period(v.Int64())), true
+	case l.boolean:
+		return value.Bool(integer(v) != 0), true
+	case l.interval:
+		return interval(v.ByteArray()), true
+	case l.unit != 0:
 		span := timestamp(v.Int64(), l.unit, false).LocalDateTime()
 		return value.DurationOf(value.Duration{Seconds: span.EpochSeconds, Nanos: span.Nano}), true
 	}
@@ -97,6 +60,12 @@ func (l leafType) value(v parquet.Value) (_ value.Value, exact bool) {
 	return physicalValue(v), true
 }
 
+// interval converts months, days and milliseconds.
+func interval(b []byte) value.Value {
+	months, days, millis := binary.LittleEndian.Uint32(b), binary.LittleEndian.Uint32(b[4:]), binary.LittleEndian.Uint32(b[8:])
+	return value.DurationOf(value.Duration{Months: int64(months), Days: int64(days), Seconds: int64(millis / 1000), Nanos: int32(millis % 1000 * 1e6)})
+}
+
 // unixJulianDay is the Julian day of 1970-01-01.
 const unixJulianDay = 2440588
 
@@ -109,7 +78,8 @@ func physicalValue(v parquet.Value) value.Value {
 	case parquet.Int96: // a timestamp of Spark and Impala: the nanoseconds of a Julian day
 		words := v.Int96()
 		nanos := int64(words[1])<<32 | int64(words[0])
-		return value.LocalDateTimeOf(value.LocalDateTime{EpochSeconds: (int64(words[2])-unixJulianDay)*86400 + nanos/1e9, Nano: int32(nanos % 1e9)})
+		at := time.Unix((int64(int32(words[2]))-unixJulianDay)*secondsPerDay, nanos)
+		return value.LocalDateTimeOf(value.LocalDateTime{EpochSeconds: at.Unix(), Nano: int32(at.Nanosecond())})
 	case parquet.Float:
 		return value.Float(float64(v.Float()))
 	case parquet.Double:

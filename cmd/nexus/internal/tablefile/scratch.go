@@ -8,6 +8,7 @@ import (
 	"os"
 
 	"github.com/hivellm/nexus/api/transfer/sheet"
+	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -25,36 +26,102 @@ func NewScratch(file *os.File, limit int64) *Scratch {
 	return &Scratch{out: bufio.NewWriter(file), file: file, limit: limit}
 }
 
-// add writes a row: its line, its size, and its cells.
-func (s *Scratch) add(line int, cells []value.Value) error {
-	row := s.encoded[:0]
-	for _, cell := range cells {
-		row = value.AppendEncoded(row, cell)
+// write appends bytes. They can be read after a flush.
+func (s *Scratch) write(data []byte) error {
+	if s.size += int64(len(data)); s.size > s.limit {
+		return s.tooLarge()
 	}
-	head := binary.AppendUvarint(binary.AppendUvarint(nil, uint64(line)), uint64(len(row)))
-	switch s.encoded, s.size = row, s.size+int64(len(head)+len(row)); {
-	case len(row) > sheet.MaxRowBytes:
-		return fmt.Errorf("row %d has more than %d MiB", line, sheet.MaxRowBytes>>20)
-	case s.size > s.limit:
-		return fmt.Errorf("it expands to more than %d MiB: divide it, or save it as CSV", s.limit>>20)
-	}
-	s.out.Write(head) // Flush returns the error
-	s.out.Write(row)
-	return nil
+	_, err := s.out.Write(data)
+	return err
 }
 
-// rows returns the reader of the rows that were added since the size was from. adjust may change each cell.
-func (s *Scratch) rows(from int64, adjust func(column int, v value.Value) value.Value) (func(func(int, []value.Value) error) error, error) {
+func (s *Scratch) tooLarge() error {
+	return fmt.Errorf("it expands to more than %d MiB: divide it, or save it as CSV", s.limit>>20)
+}
+
+// keep copies a file, for random access.
+func (s *Scratch) keep(in io.Reader) (*io.SectionReader, error) {
+	size, err := io.Copy(s.out, io.LimitReader(in, s.limit-s.size+1))
+	if err != nil {
+		return nil, err
+	}
+	if s.size += size; s.size > s.limit {
+		return nil, s.tooLarge()
+	}
+	return io.NewSectionReader(s.file, s.size-size, size), s.out.Flush()
+}
+
+// The flags in the first byte of a cell. Its value and its text follow, if it has them.
+const (
+	hasValue byte = 1 << iota
+	hasText
+	isError
+)
+
+func appendCell(row []byte, cell source.Cell) []byte {
+	flags := len(row)
+	if row = append(row, 0); cell.Error {
+		row[flags] |= isError
+	}
+	if !cell.Value.IsNull() {
+		row[flags] |= hasValue
+		row = value.AppendEncoded(row, cell.Value)
+	}
+	if cell.Text != "" {
+		row[flags] |= hasText
+		row = value.AppendEncoded(row, value.String(cell.Text))
+	}
+	return row
+}
+
+func decodeCell(row []byte) (cell source.Cell, rest []byte, err error) {
+	flags, rest := row[0], row[1:]
+	if cell.Error = flags&isError != 0; flags&hasValue != 0 {
+		cell.Value, rest, err = value.DecodeAliasing(rest)
+	}
+	if flags&hasText != 0 && err == nil {
+		var text value.Value
+		if text, rest, err = value.DecodeAliasing(rest); err == nil {
+			cell.Text = text.Str()
+		}
+	}
+	return cell, rest, err
+}
+
+// add writes a row: its line, its size, and its cells.
+func (s *Scratch) add(line int, cells []source.Cell) error {
+	row := s.encoded[:0]
+	for _, cell := range cells {
+		if row = appendCell(row, cell); len(row) > sheet.MaxRowBytes {
+			return rowTooLarge(line)
+		}
+	}
+	s.encoded = row
+	if err := s.write(binary.AppendUvarint(binary.AppendUvarint(nil, uint64(line)), uint64(len(row)))); err != nil {
+		return err
+	}
+	return s.write(row)
+}
+
+func rowTooLarge(line int) error {
+	return fmt.Errorf("row %d has more than %d MiB", line, sheet.MaxRowBytes>>20)
+}
+
+// rowFunc takes a row. It may change the cells.
+type rowFunc = func(line int, cells []source.Cell) error
+
+// rows returns the reader of the rows that were added since the size was from.
+func (s *Scratch) rows(from int64) (func(rowFunc) error, error) {
 	size := s.size - from
-	return func(visit func(int, []value.Value) error) error {
+	return func(visit rowFunc) error {
 		in := bufio.NewReaderSize(io.NewSectionReader(s.file, from, size), 64<<10)
-		var cells []value.Value
+		var cells []source.Cell
 		for {
 			line, row, err := readRow(in)
 			for cells = cells[:0]; err == nil && len(row) > 0; {
-				var cell value.Value
-				cell, row, err = value.DecodeAliasing(row)
-				cells = append(cells, adjust(len(cells), cell))
+				var cell source.Cell
+				cell, row, err = decodeCell(row)
+				cells = append(cells, cell)
 			}
 			if err == nil {
 				err = visit(line, cells)
@@ -64,6 +131,21 @@ func (s *Scratch) rows(from int64, adjust func(column int, v value.Value) value.
 			}
 		}
 	}, s.out.Flush()
+}
+
+// setReader gives a table both of its readers.
+func setReader(table *source.Table, read func(rowFunc) error) {
+	table.ReadCells = read
+	table.Read = func(visit func(int, []value.Value) error) error {
+		var values []value.Value
+		return read(func(line int, cells []source.Cell) error {
+			values = values[:0]
+			for _, cell := range cells {
+				values = append(values, cell.Value)
+			}
+			return visit(line, values)
+		})
+	}
 }
 
 // readRow returns io.EOF after the last row.

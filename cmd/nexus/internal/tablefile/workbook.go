@@ -1,25 +1,16 @@
 package tablefile
 
 import (
+	"archive/zip"
+	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
-	"math"
-	"regexp"
-	"strconv"
+	"path"
 	"strings"
 	"time"
 
-	"github.com/xuri/excelize/v2"
-
 	"github.com/hivellm/nexus/api/transfer/source"
-	"github.com/hivellm/nexus/graph/value"
-)
-
-// The library holds a whole sheet in memory, so its XML and its cells, with the gaps between them, are bounded.
-const (
-	maxWorkbookBytes = 512 << 20
-	maxSheetCells    = 10_000_000
 )
 
 // Sheet is a sheet of a workbook: its table, or why it is left out.
@@ -38,43 +29,45 @@ func Workbook(in io.Reader, scratch *Scratch) ([]Sheet, error) {
 	return sheets, nil
 }
 
+// maxListed bounds the sheets, the parts and the styles of a workbook. Excel has at most 65 490 styles.
+const maxListed = 1 << 20
+
 // workbook is a file that is being decoded.
 type workbook struct {
-	file    *excelize.File
+	parts   map[string]*zip.File // by their names in lower case
+	room    uint64               // for the XML that is still to be read
 	scratch *Scratch
 	epoch   time.Time
-	formats map[int]value.Kind // by style
+	formats []*numberFormat // by style
+	strings sharedStrings
 }
 
-func decodeWorkbook(in io.Reader, scratch *Scratch) (sheets []Sheet, err error) {
-	defer recovered(&err)
-	file, err := excelize.OpenReader(in, excelize.Options{RawCellValue: true, UnzipSizeLimit: maxWorkbookBytes, UnzipXMLSizeLimit: maxWorkbookBytes})
+// relationship leads from the workbook to one of its parts.
+type relationship struct{ kind, part string }
+
+func decodeWorkbook(in io.Reader, scratch *Scratch) ([]Sheet, error) {
+	w, err := openWorkbook(in, scratch)
 	if err != nil {
 		return nil, err
 	}
-	defer file.Close()
-	w := &workbook{file: file, scratch: scratch, epoch: time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC), formats: map[int]value.Kind{}}
-	properties, err := file.GetWorkbookProps()
+	related, err := w.readRelated()
 	if err != nil {
 		return nil, err
 	}
-	if properties.Date1904 != nil && *properties.Date1904 {
-		w.epoch = time.Date(1904, 1, 1, 0, 0, 0, 0, time.UTC)
+	sheets, ids, err := w.listSheets()
+	if err != nil {
+		return nil, err
 	}
-	for _, name := range file.GetSheetList() {
-		sheet := Sheet{Name: name, LeftOut: "the sheet is hidden"}
-		visible, err := file.GetSheetVisible(name)
-		if visible {
-			if sheet.Table, err = w.table(name); sheet.Table != nil {
-				sheet.LeftOut = ""
-			} else {
-				sheet.LeftOut = "the sheet has no cells"
+	for i := range sheets {
+		switch sheet, r := &sheets[i], related[ids[i]]; {
+		case sheet.LeftOut != "":
+		case r.kind != "worksheet" && r.kind != "":
+			sheet.LeftOut = "the sheet is a chart, a dialog or a macro"
+		default:
+			if sheet.Table, sheet.LeftOut, err = w.table(r.part); err != nil {
+				return nil, fmt.Errorf("sheet %s: %w", sheet.Name, err)
 			}
 		}
-		if err != nil {
-			return nil, fmt.Errorf("sheet %s: %w", name, err)
-		}
-		sheets = append(sheets, sheet)
 	}
 	if sheets == nil {
 		return nil, errors.New("it has no sheets")
@@ -82,183 +75,96 @@ func decodeWorkbook(in io.Reader, scratch *Scratch) (sheets []Sheet, err error) 
 	return sheets, nil
 }
 
-// texts returns the cells of a sheet as they are stored.
-func (w *workbook) texts(name string) (texts [][]string, err error) {
-	rows, err := w.file.Rows(name)
+func openWorkbook(in io.Reader, scratch *Scratch) (*workbook, error) {
+	content, err := scratch.keep(in)
 	if err != nil {
 		return nil, err
 	}
-	defer rows.Close()
-	for cells := 0; rows.Next(); {
-		row, err := rows.Columns(excelize.Options{RawCellValue: true})
-		if err != nil {
-			return nil, err
-		}
-		if texts, cells = append(texts, row), cells+len(row)+1; cells > maxSheetCells {
-			return nil, fmt.Errorf("it has more than %d cells: save it as CSV", maxSheetCells)
-		}
+	archive, err := zip.NewReader(content, content.Size())
+	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // no part is written under its name
+		return nil, err
 	}
-	return texts, rows.Error()
+	w := &workbook{parts: map[string]*zip.File{}, room: uint64(scratch.limit), scratch: scratch, epoch: time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC)}
+	for _, file := range archive.File {
+		w.parts[partName(file.Name)] = file
+	}
+	return w, nil
 }
 
-// table decodes a sheet, and returns nil if it is empty. A workbook knows neither integers nor dates without a time, so a column
-// has those only if all its numbers, or dates, are.
-func (w *workbook) table(name string) (*source.Table, error) {
-	texts, err := w.texts(name)
-	if err != nil {
-		return nil, err
-	}
-	if len(texts) > 0 {
-		if _, err := w.file.GetCellType(name, "A1"); err != nil { // it parses the sheet, and unlike Rows reports damage
-			return nil, err
+func partName(name string) string {
+	return strings.ToLower(strings.TrimPrefix(strings.ReplaceAll(name, `\`, "/"), "/"))
+}
+
+// readRelated reads the styles and the strings, and returns all relationships by their ids.
+func (w *workbook) readRelated() (map[string]relationship, error) {
+	related, styles, texts := map[string]relationship{}, "xl/styles.xml", "xl/sharedstrings.xml"
+	err := w.readPart("xl/_rels/workbook.xml.rels", func(_ *xmlReader, e xml.StartElement) error {
+		r := relationship{path.Base(attribute(e, "Type")), attribute(e, "Target")}
+		if !strings.HasPrefix(r.part, "/") {
+			r.part = path.Join("xl", r.part)
 		}
-	}
-	table, from, uncomputed := &source.Table{Format: "xlsx"}, w.scratch.size, ""
-	fractions, times := map[int]bool{}, map[int]bool{}
-	for i, row := range texts {
-		cells, filled := make([]value.Value, len(row)), false
-		for at, text := range row {
-			reference, _ := excelize.CoordinatesToCellName(at+1, i+1) // a wrong one fails below
-			if cells[at], err = w.cell(name, reference, text); errors.Is(err, errUncomputed) {
-				uncomputed = reference
-			} else if err != nil {
-				return nil, fmt.Errorf("cell %s: %w", reference, err)
-			}
-			fractions[at] = fractions[at] || cells[at].Kind() == value.KindFloat
-			times[at] = times[at] || cells[at].Kind() == value.KindLocalDateTime
-			filled = filled || !cells[at].IsNull()
+		switch r.part = partName(r.part); r.kind {
+		case "styles":
+			styles = r.part
+		case "sharedStrings":
+			texts = r.part
 		}
-		if filled {
-			table.Width = max(table.Width, len(row))
-			if err := w.scratch.add(i+1, cells); err != nil {
-				return nil, err
-			}
-		}
-	}
-	if table.Width == 0 {
-		return nil, nil
-	}
-	if uncomputed != "" {
-		table.Notes = append(table.Notes, "left out: formulas without a stored result, as in "+uncomputed+"; a spreadsheet program stores them when it saves")
-	}
-	table.Read, err = w.scratch.rows(from, func(at int, v value.Value) value.Value {
-		switch {
-		case v.Kind() == value.KindInt && fractions[at] && int64(float64(v.Int())) == v.Int():
-			return value.Float(float64(v.Int()))
-		case v.Kind() == value.KindDate && times[at]:
-			return value.LocalDateTimeOf(value.LocalDateTime{EpochSeconds: v.Date().EpochDays * secondsPerDay})
-		}
-		return v
+		related[attribute(e, "Id")] = r
+		return checkListed(len(related), "parts")
 	})
-	return table, err
+	if err == nil && w.parts[styles] != nil {
+		err = w.readStyles(styles)
+	}
+	if err == nil && w.parts[texts] != nil {
+		err = w.readStrings(texts)
+	}
+	return related, err
 }
 
-var errUncomputed = errors.New("the formula has no result")
-
-func (w *workbook) cell(sheet, reference, text string) (value.Value, error) {
-	if text != "" && text[0] > '9' && text != "true" && text != "false" { // the most common text, whose type is slow to look up
-		return value.String(text), nil
+func checkListed(count int, what string) error {
+	if count > maxListed {
+		return fmt.Errorf("it has more than %d %s", maxListed, what)
 	}
-	kind, err := w.file.GetCellType(sheet, reference)
-	switch {
-	case err != nil:
-		return value.Null, err
-	case text == "":
-		if formula, _ := w.file.GetCellFormula(sheet, reference); formula != "" && kind != excelize.CellTypeFormula { // which has a text, here ""
-			return value.Null, errUncomputed
+	return nil
+}
+
+// listSheets returns the sheets with the ids of their relationships, and finds the epoch.
+func (w *workbook) listSheets() (sheets []Sheet, ids []string, err error) {
+	err = w.readPart("xl/workbook.xml", func(x *xmlReader, e xml.StartElement) error {
+		if e.Name.Local == "workbookPr" && isTrue(attribute(e, "date1904")) {
+			w.epoch = time.Date(1904, 1, 1, 0, 0, 0, 0, time.UTC)
 		}
-		return value.Null, nil
-	case kind == excelize.CellTypeBool:
-		return value.Bool(text == "1" || text == "true"), nil
-	case kind == excelize.CellTypeDate:
-		return isoValue(text), nil
-	case kind != excelize.CellTypeNumber && kind != excelize.CellTypeUnset:
-		return value.String(text), nil
-	}
-	x, err := strconv.ParseFloat(text, 64)
-	if err != nil {
-		return value.String(text), nil
-	}
-	shown, err := w.format(sheet, reference)
-	if shown != value.KindFloat && x >= 0 && x <= lastDay {
-		return w.temporal(shown, x), err
-	}
-	if n, notInteger := strconv.ParseInt(text, 10, 64); notInteger == nil {
-		return value.Int(n), err
-	}
-	if x == math.Trunc(x) && math.Abs(x) <= 1<<53 {
-		return value.Int(int64(x)), err
-	}
-	return value.Float(x), err
+		return x.each("sheet", func(e xml.StartElement) error {
+			sheet := Sheet{Name: unescaped(attribute(e, "name"))}
+			if state := attribute(e, "state"); state != "" && state != "visible" {
+				sheet.LeftOut = "the sheet is hidden"
+			}
+			sheets, ids = append(sheets, sheet), append(ids, attribute(e, "id"))
+			return checkListed(len(sheets), "sheets")
+		})
+	})
+	return sheets, ids, err
 }
 
-// isoValue reads a date or a time that a workbook has in ISO 8601.
-func isoValue(text string) value.Value {
-	for _, kind := range []value.Kind{value.KindDate, value.KindLocalDateTime, value.KindDateTime, value.KindLocalTime} {
-		if v, err := value.ParseTemporal(kind, text); err == nil {
-			return v
+func (w *workbook) readStyles(part string) error {
+	formats := map[string]*numberFormat{}
+	return w.readPart(part, func(x *xmlReader, e xml.StartElement) error {
+		switch e.Name.Local {
+		case "numFmts":
+			return x.each("numFmt", func(e xml.StartElement) error {
+				formats[attribute(e, "numFmtId")] = parseFormat(attribute(e, "formatCode"))
+				return checkListed(len(formats), "number formats")
+			})
+		case "cellXfs":
+			return x.each("xf", func(e xml.StartElement) error {
+				id := attribute(e, "numFmtId")
+				if formats[id] == nil {
+					formats[id] = builtinFormat(id)
+				}
+				w.formats = append(w.formats, formats[id])
+				return checkListed(len(w.formats), "styles")
+			})
 		}
-	}
-	return value.String(text)
-}
-
-const (
-	secondsPerDay = 86400
-	// lastDay is the number of 9999-12-31.
-	lastDay = 2958465
-)
-
-// temporal converts a number of days, to the millisecond as spreadsheets do.
-func (w *workbook) temporal(kind value.Kind, days float64) value.Value {
-	millis := int64(math.Round(days * secondsPerDay * 1000))
-	seconds, nanos := millis/1000, int32(millis%1000*1e6)
-	switch {
-	case kind == value.KindDuration:
-		return value.DurationOf(value.Duration{Seconds: seconds, Nanos: nanos})
-	case kind == value.KindLocalTime && seconds < secondsPerDay:
-		return value.LocalTimeOf(value.LocalTime{NanoOfDay: millis * 1e6})
-	case w.epoch.Year() == 1899 && days < 60: // Excel counts a 29 February 1900
-		seconds += secondsPerDay
-	}
-	if seconds += w.epoch.Unix(); millis%(secondsPerDay*1000) == 0 {
-		return value.DateOf(value.Date{EpochDays: seconds / secondsPerDay})
-	}
-	return value.LocalDateTimeOf(value.LocalDateTime{EpochSeconds: seconds, Nano: nanos})
-}
-
-// literals are the parts of a number format that show nothing of the value: texts, colors, locales, and padding.
-var literals = regexp.MustCompile(`"[^"]*"|[\\_*].|\[[^\]]*\]|general|e[+-]`)
-
-// elapsed shows hours, minutes or seconds without an upper bound.
-var elapsed = regexp.MustCompile(`\[(?:h+|m+|s+)\]`)
-
-// format returns what a cell's number format shows: a date, a time of day, a duration or a float.
-func (w *workbook) format(sheet, reference string) (value.Kind, error) {
-	id, err := w.file.GetCellStyle(sheet, reference)
-	if kind, known := w.formats[id]; known || err != nil {
-		return kind, err
-	}
-	kind := value.KindFloat
-	if style, err := w.file.GetStyle(id); err == nil { // a workbook need not have styles
-		kind = formatKind(style)
-	}
-	w.formats[id] = kind
-	return kind, nil
-}
-
-// formatKind knows the built-in formats by their numbers in ECMA-376, part 1, 18.8.30.
-func formatKind(style *excelize.Style) value.Kind {
-	n, code := style.NumFmt, ""
-	if style.CustomNumFmt != nil {
-		n, code = 0, strings.ToLower(*style.CustomNumFmt)
-	}
-	switch parts := literals.ReplaceAllString(code, ""); {
-	case n == 46, elapsed.MatchString(code):
-		return value.KindDuration
-	case n >= 14 && n <= 17, n == 22, n >= 27 && n <= 31, n >= 34 && n <= 36, n >= 50 && n <= 58, strings.ContainsAny(parts, "yd"), strings.Contains(parts, "mmm"):
-		return value.KindDate
-	case n >= 18 && n <= 21, n == 32, n == 33, n == 45, n == 47, strings.ContainsAny(parts, "hs"):
-		return value.KindLocalTime
-	}
-	return value.KindFloat
+		return nil
+	})
 }

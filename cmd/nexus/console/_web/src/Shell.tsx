@@ -2,6 +2,7 @@
 import { Building2, Database, FileUp, Gauge, KeyRound, LogOut, Server, Shapes, SunMoon, Waypoints } from "lucide-preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { get, type Key, send, type Session, signOut } from "./api/http";
+import { useTenantNames } from "./api/names";
 import type { Schema } from "./api/shapes";
 import { BrowsePage } from "./browse/BrowsePage";
 import { ClusterPage } from "./cluster/ClusterPage";
@@ -24,7 +25,7 @@ const NO_KEY: Key = { id: "", name: "no key", operator: false };
 export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded(): void }) {
   const [place, setPlace] = useState(route);
   const [dialog, setDialog] = useState<"key" | "sign out">();
-  const tenants = session.keys.filter((key) => !key.operator);
+  const tenants = useTenantNames(session.keys).filter((key) => !key.operator);
   const operator = session.keys.findLast((key) => key.operator);
   const keyOf = (wanted: string) => tenants.find(({ id }) => id === wanted) ?? tenants[0] ?? NO_KEY;
   const [chosen, setChosen] = useState(() => {
@@ -34,7 +35,7 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
   });
   const key = keyOf(chosen.key);
   const database = key.id === chosen.key ? chosen.database : "default";
-  const target = useMemo(() => ({ key, database }), [key.id, database]);
+  const target = useMemo(() => ({ key, database }), [key.id, key.name, database]);
   const choose = (id: string, database = "default") => setChosen({ key: id, database });
   const setDatabase = (name: string) => choose(key.id, name);
   const page = Object.hasOwn(PAGES, place.page) ? place.page : operator && !tenants.length ? "cluster" : "graph";
@@ -44,7 +45,7 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
       assignColors(loaded.labels.map(({ name }) => name));
       return loaded;
     },
-    [target],
+    [key.id, database],
   );
   const refused = ["AUTHENTICATION_REQUIRED", "INVALID_TOKEN"].includes(schema.problem?.code ?? "");
 
@@ -139,7 +140,7 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
           </label>
           <label class="field">
             Name to show
-            <input name="name" maxLength={60} autocomplete="off" placeholder="optional" />
+            <input name="name" maxLength={60} autocomplete="off" placeholder="the tenant’s name" />
           </label>
         </Dialog>
       )}

@@ -1,7 +1,12 @@
 // Importing files that are dropped on the page.
 import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import type { Locator } from "playwright-core";
+import { inPageWords } from "../src/import/wording";
 import {
+  addKey,
   button,
   click,
   fitsNarrowWindow,
@@ -78,7 +83,7 @@ step("dropped files show their mapping, which is edited before anything is writt
   await useDatabase("shop");
 
   // The response is lost, so the user tries again.
-  await page.route(/\/api\/ingest/, (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await page.route(/\/import\?/, (route) => route.fetch().then(() => route.abort()), { times: 1 });
   await click("Import");
   await click("Try again");
   await see("Imported 2 nodes, 2 relationships");
@@ -90,12 +95,14 @@ step("dropped files show their mapping, which is edited before anything is writt
 
 step("what cannot be guessed is asked for, and bad lines hold the import back", async (page) => {
   await drop(page.locator("main"), { "<b>=.csv": "day,n\n01/02/2024,1\n" });
-  await says("--dates");
+  await says("Under Mapping, see “Order of dates”.");
   await page.getByLabel("Further options").fill("--dry-run false");
   await click("Check");
   await says("--dry-run is chosen elsewhere");
-  await page.getByLabel("Further options").fill("--dates dmy");
-  await click("Check");
+  await page.getByLabel("Further options").fill("");
+  await click("Mapping");
+  await see("01/02/2024", page.getByRole("table"));
+  await select("Order of dates", "day first");
   await says("1 node");
   await see("<b>_.csv");
   await click("Discard");
@@ -129,6 +136,69 @@ step("rows become relationships against the guess", async (page) => {
   await click("Import");
   await see("Imported 0 nodes, 1 relationship");
   assert.deepEqual(await rows("MATCH (a)-[:CITES]->(b) RETURN a.id, b.id"), [[3, 4]]);
+});
+
+step("messages name fields instead of options, and keep the values that they quote", async () => {
+  for (const [message, want] of [
+    [
+      'n: "a: --id; b" is not a long: correct it, or say --null TEXT or --column n:string',
+      'n: "a: --id; b" is not a long. Under Mapping, see “Text for no value” and “Columns”.',
+    ],
+    [
+      "a.csv: --label-column a.csv=x: no such column; FILE= before the value limits it",
+      "a.csv: “More labels from” is x: no such column",
+    ],
+    ["my--id.csv: the table has no rows", "my--id.csv: the table has no rows"],
+  ])
+    assert.equal(inPageWords(message), want);
+});
+
+step("a directory with a gzipped file and without headers is mapped, and becomes a picture", async (page) => {
+  const directory = join(world.folder, "rail");
+  mkdirSync(directory);
+  writeFileSync(join(directory, "stations.csv.gz"), gzipSync("1,Graz\n2,Linz\n3,Wien\n"));
+  writeFileSync(join(directory, "trains.csv"), "1,2,IC\n2,3,RJ\n");
+  await world.cypher("CREATE DATABASE rail");
+  await useDatabase("rail");
+  await world.drop([directory]);
+  const [stations, trains] = [region("rail/stations.csv.gz"), region("rail/trains.csv")];
+  await see("“Column names”", trains);
+  assert.doesNotMatch(await page.locator(".import").innerText(), /--/);
+  await click("Mapping", stations);
+  await stations.getByLabel("The first row is data").check();
+  await see("3 rows", stations);
+  await see("Graz", stations);
+  await select("Found by", "column1");
+  await fill("Property of column2", "name", stations);
+  await fitsNarrowWindow("headerless");
+  await click("Mapping", trains);
+  await fill("Column names", "from,to,kind", trains);
+  await says("3 nodes, 2 relationships");
+  await click("Import");
+  await click("Query the graph");
+  await click("Run");
+  await picture(3, 2);
+  assert.deepEqual(await world.cypher("USE rail MATCH (a)-[{kind: 'RJ'}]->(b) RETURN a.name, b.name"), [["Linz", "Wien"]]);
+});
+
+step("a key is shown by its tenant's name, and a guess beyond the quota can be corrected", async (page) => {
+  const { id } = await world.ask("/admin/tenants", { name: "small", plan: "free", limits: { max_nodes: 3 } });
+  await addKey((await world.ask("/admin/keys", { tenant_id: id, name: "app" })).key, "");
+  await page.getByRole("option", { name: "small", selected: true }).waitFor({ state: "attached" });
+  await drop(page.locator("main"), { "follows.csv": "fan,idol\na,b\nb,a\na,c\nc,b\n" });
+  await says("they would become 4 nodes");
+  const follows = region("follows.csv");
+  await click("Mapping", follows);
+  await fitsNarrowWindow("quota");
+  await click("Relationships", follows);
+  for (const [label, text] of Object.entries({ Type: "FOLLOWS", "Start label": "User", "End label": "User" }))
+    await fill(label, text, follows);
+  await page.getByLabel("Create the nodes").check();
+  await click("Check");
+  await says("3 nodes, 4 relationships for small / default");
+  await click("Import");
+  await see("Imported 3 nodes, 4 relationships");
+  await select("Tenant’s key", "acme");
 });
 
 northwindStep("Northwind is chosen and imported", async (page) => {

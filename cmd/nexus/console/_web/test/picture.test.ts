@@ -134,6 +134,20 @@ step("trees put parents before their children, wherever the arrows point", async
   });
 });
 
+step("some hundred nodes have few captions, and a search shows any other", async (page) => {
+  await world.cypher(`UNWIND range(0, 9) AS h CREATE (hub:Halt {name: 'Hub ' + h}) WITH hub, h UNWIND range(1, 29) AS i
+    CREATE (hub)-[:LINE]->(:Halt {name: 'Halt' + (100 + 30 * h + i)})`);
+  await world.run("MATCH p = (:Halt)-->() RETURN p");
+  await picture(300, 290);
+  const shown = await painting();
+  assert(shown.texts.length >= 10 && shown.texts.length <= 40, wordsOf(shown));
+  assert.doesNotMatch(wordsOf(shown), /LINE|…/);
+  const hidden = Array.from({ length: 29 }, (_, i) => `Halt${101 + i}`).find((name) => !wordsOf(shown).includes(name))!;
+  await page.getByRole("searchbox").filter({ visible: true }).fill(hidden);
+  await page.keyboard.press("Enter");
+  await shows((found) => assert(wordsOf(found).includes(hidden)));
+});
+
 northwindStep("default captions tell the nodes of a label apart", async () => {
   await useDatabase("northwind");
   await world.run(`MATCH p = (:Customer)<--(o:Order {orderID: 10248})-->(:Employee)-->(:Territory {territoryID: "02903"})-->(:Region),

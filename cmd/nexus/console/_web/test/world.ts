@@ -62,7 +62,7 @@ export class World {
   private killed = new Set<string>();
   private browser?: Browser;
   private processes: { child: ChildProcess; exited: Promise<unknown[]> }[] = [];
-  private folder = mkdtempSync(join(tmpdir(), "nexus-console-"));
+  readonly folder = mkdtempSync(join(tmpdir(), "nexus-console-"));
 
   constructor(private options: Options = {}) {}
 
@@ -160,6 +160,13 @@ export class World {
     for (const path of northwind) form.append("file", new Blob([readFileSync(path)]), path.slice(NORTHWIND.length + 1));
     await this.cypher("CREATE DATABASE northwind");
     await this.ask("/ingest?database=northwind&link=employees.csv=reportsTo:REPORTS_TO:Employee", form, this.dev.tenants[0].key);
+  }
+
+  /** Drops files and directories of this machine on the page. */
+  async drop(files: string[]) {
+    const session = await this.page.context().newCDPSession(this.page);
+    for (const type of ["dragEnter", "dragOver", "drop"] as const)
+      await session.send("Input.dispatchDragEvent", { type, x: 300, y: 400, data: { items: [], files, dragOperationsMask: 1 } });
   }
 
   async write(query: string) {

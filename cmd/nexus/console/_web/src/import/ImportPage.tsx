@@ -1,37 +1,21 @@
 // Importing files that are dropped anywhere on the console.
-import { Check, FileUp, X } from "lucide-preact";
-import { useLayoutEffect, useState } from "preact/hooks";
+import { Check, FileUp } from "lucide-preact";
+import { useState } from "preact/hooks";
 import type { Target } from "../api/query";
 import { OVERVIEW } from "../graph/Welcome";
-import { Badge, Button, Card, FileButton, Text } from "../ui/controls";
-import { bytes, clip, count, number } from "../ui/format";
+import { Button, Card, FileButton, Text } from "../ui/controls";
+import { count, number } from "../ui/format";
 import { useCounter } from "../ui/hooks";
 import { Notice, ProblemNotice, Progress, State } from "../ui/states";
 import { Table } from "../ui/Table";
+import { useDroppedFiles } from "./dropped";
+import { Files } from "./Files";
 import { Job } from "./job";
 import type { Report } from "./mapping";
-import { summaryOf, TableEditor } from "./TableEditor";
+import { inPageWords, problemInPageWords } from "./wording";
 
 const MAX_NOTES = 200;
-
-/** Takes files that are dropped on the window, before the editor or the browser does. Returns whether some are above it. */
-function useDroppedFiles(onFiles: (files: File[]) => void) {
-  const [above, setAbove] = useState(false);
-  useLayoutEffect(() => {
-    function handle(event: DragEvent) {
-      if (!event.dataTransfer?.types.includes("Files")) return;
-      event.preventDefault();
-      event.stopPropagation();
-      setAbove(event.type === "dragover" || (event.type === "dragleave" && !!event.relatedTarget));
-      if (event.type === "drop") onFiles([...event.dataTransfer.files]);
-    }
-    const listening = new AbortController();
-    for (const name of ["dragover", "dragleave", "drop"] as const)
-      addEventListener(name, handle, { capture: true, signal: listening.signal });
-    return () => listening.abort();
-  }, [onFiles]);
-  return above;
-}
+const CONNECTED = "MATCH (n)-[r]->(m)\nRETURN n, r, m LIMIT 300";
 
 const show = (page: string) => location.assign("#/" + page);
 
@@ -47,7 +31,7 @@ export function ImportPage({ hidden, target }: { hidden: boolean; target: Target
   const add = (files: File[]) => job.add(files, target);
   const above = useDroppedFiles((files) => {
     show("import");
-    return add(files);
+    return files.then(add, (error) => job.fail(error));
   });
   const { files, finished, problem } = job;
   const choose = (text: string, kind?: "primary") => (
@@ -63,9 +47,9 @@ export function ImportPage({ hidden, target }: { hidden: boolean; target: Target
           {files.length ? (
             <>
               <Summary job={job} target={target} />
-              {job.checked && <Findings report={job.checked.report} />}
+              {job.findings && <Findings report={job.findings} />}
               <Card title="Files" tools={choose("Add files…")}>
-                <Files job={job} />
+                <Files job={job} target={target} />
               </Card>
               <Options job={job} />
             </>
@@ -85,7 +69,13 @@ export function ImportPage({ hidden, target }: { hidden: boolean; target: Target
                       <Button
                         kind="primary"
                         onClick={() =>
-                          show("graph?" + new URLSearchParams({ database: finished.target.database, query: OVERVIEW }))
+                          show(
+                            "graph?" +
+                              new URLSearchParams({
+                                database: finished.target.database,
+                                query: finished.report.relationships ? CONNECTED : OVERVIEW,
+                              }),
+                          )
                         }
                       >
                         Query the graph
@@ -96,13 +86,10 @@ export function ImportPage({ hidden, target }: { hidden: boolean; target: Target
                 ) : (
                   <State icon={FileUp} title="Drop files here">
                     <p>
-                      CSV, edge lists, JSON, GraphML or Cypher scripts. You see what they would become, and can change that,
-                      before anything is written.
+                      CSV, xlsx, Parquet, edge lists, JSON, GraphML or Cypher scripts, also zipped or in a directory. You see what
+                      they would become, and can change that, before anything is written.
                     </p>
                     {choose("Choose files…", "primary")}
-                    <small>
-                      For large files, Parquet, xlsx and archives, use <code>nexus import</code>.
-                    </small>
                   </State>
                 )}
               </section>
@@ -123,6 +110,8 @@ function Summary({ job, target }: { job: Job; target: Target }) {
   function outlook() {
     if (busy) return busy === "checking" ? "Nothing is written." : "It goes on while you look at other pages.";
     if (checked?.attempted) return "The import has not finished. Trying again writes nothing twice.";
+    if (problem?.code === "STORAGE_QUOTA_EXCEEDED" && job.findings)
+      return `As they are mapped, they would become ${totalsOf(job.findings)}. If that is not what you meant, change the mapping.`;
     if (blocked) return "Correct the bad lines or the mapping, or choose to leave them out.";
     return checked ? "Nothing has been written yet." : "Check the files and the mapping to see what they would become.";
   }
@@ -149,49 +138,11 @@ function Summary({ job, target }: { job: Job; target: Target }) {
           </Button>
         </div>
       </header>
-      <ProblemNotice problem={problem}>
+      <ProblemNotice problem={problem && problemInPageWords(problem)}>
         {!!problem?.committed_batches &&
           `${count(problem.committed_batches, "step")} had been written, and a new check forgets that.`}
       </ProblemNotice>
     </section>
-  );
-}
-
-function Files({ job }: { job: Job }) {
-  const [opened, open] = useState<string>();
-  return (
-    <fieldset disabled={job.busy === "importing"}>
-      {job.files.map((file) => {
-        const table = job.tables.find(({ file: name }) => name === file.name);
-        return (
-          <section key={file.name} class="file" aria-label={clip(file.name)}>
-            <header class="line">
-              <div class="row grow">
-                <strong>
-                  <Text of={file.name} />
-                </strong>
-                <small>{bytes(file.size)}</small>
-                {table ? (
-                  <code class="wrap">
-                    <Text of={summaryOf(table)} length={300} />
-                  </code>
-                ) : (
-                  job.checked && <small>says itself what it becomes</small>
-                )}
-                {table?.edited && <Badge tone="accent">edited</Badge>}
-              </div>
-              {table && (
-                <Button aria-expanded={opened === file.name} onClick={() => open(opened === file.name ? undefined : file.name)}>
-                  Mapping
-                </Button>
-              )}
-              <Button icon={X} label="Remove this file" onClick={() => job.remove((other) => other === file)} />
-            </header>
-            {table && opened === file.name && <TableEditor table={table} onChange={(next) => job.edit(next)} />}
-          </section>
-        );
-      })}
-    </fieldset>
   );
 }
 
@@ -213,7 +164,7 @@ function Options({ job }: { job: Job }) {
           <textarea
             rows={2}
             spellcheck={false}
-            placeholder={"--dates dmy\n--delimiter orders.csv=;"}
+            placeholder={"--step-size 1000"}
             value={more}
             onInput={(event) => job.configure({ more: event.currentTarget.value })}
           />
@@ -238,7 +189,7 @@ function Findings({ report: { errors = [], bad_lines: bad, notes = [] } }: { rep
               Line: ({ line }) => number(line),
               Problem: ({ message }) => (
                 <span class="wrap">
-                  <Text of={message} length={400} />
+                  <Text of={inPageWords(message)} length={400} />
                 </span>
               ),
             }}
@@ -251,7 +202,7 @@ function Findings({ report: { errors = [], bad_lines: bad, notes = [] } }: { rep
           <ul>
             {notes.slice(0, MAX_NOTES).map((note, i) => (
               <li key={i}>
-                <Text of={note} length={400} />
+                <Text of={inPageWords(note)} length={400} />
               </li>
             ))}
             {notes.length > MAX_NOTES && <li>and {number(notes.length - MAX_NOTES)} more</li>}

@@ -29,14 +29,22 @@ interface Props {
   onChange(table: Table): void;
 }
 
+interface FieldProps {
+  label: string;
+  value?: string;
+  placeholder?: string;
+  onChange(value: string): void;
+}
+
 /** It reports a value when it is complete, so that a label that is being retyped keeps what refers to it. */
-function Field({ label, value = "", onChange }: { label: string; value?: string; onChange(value: string): void }) {
+export function Field({ label, value = "", placeholder, onChange }: FieldProps) {
   return (
     <label class="field">
       {label}
       <input
         key={value}
         defaultValue={value}
+        placeholder={placeholder}
         autocomplete="off"
         spellcheck={false}
         onChange={(event) => onChange(event.currentTarget.value)}
@@ -79,12 +87,13 @@ export function summaryOf({ labels, label_column, links = [], from, to, type, ty
 }
 
 export function TableEditor({ table, onChange }: Props) {
-  const { file, columns = [], links = [] } = table;
+  const { file, path, format, rows, samples, problem, columns = [], links = [] } = table;
   function become(kind: string) {
     if ((kind === "Nodes") === !table.from) return;
     const end = (i: number) => ({ column: (links[i]?.column ?? columns[i]?.name) || "", target: links[i]?.target ?? "" });
     const stored = columns.map((column) => ({ ...column, property: column.property || column.name }));
-    onChange(kind === "Nodes" ? { file, columns: stored } : { file, columns: stored, from: end(0), to: end(1) });
+    const plain = { file, path, format, rows, samples, problem, columns: stored };
+    onChange(kind === "Nodes" ? plain : { ...plain, from: end(0), to: end(1) });
   }
   return (
     <div class="mapping">
@@ -225,7 +234,14 @@ function Columns({ table, onChange }: Props) {
         size={20}
         empty=""
         columns={{
-          Column: ({ name }) => <Text of={name} length={40} />,
+          Columns: ({ name }) => <Text of={name} length={40} />,
+          Values: (column) => (
+            <span class="samples">
+              {table.samples?.[columns.indexOf(column)]?.map((sample) => (
+                <Text key={sample} of={sample} length={22} />
+              ))}
+            </span>
+          ),
           Type: (column) =>
             roles.has(column.name) ? (
               <Badge>{roles.get(column.name)}</Badge>

@@ -2,15 +2,26 @@
 import { type Problem, problemOf, send } from "../api/http";
 import type { Target } from "../api/query";
 import { bytes } from "../ui/format";
-import { optionsOf, refreshed, replaced, type Report, type Settings, type Table } from "./mapping";
+import { MAX_FILES } from "./dropped";
+import { optionsOf, type Reading, refreshed, replaced, type Report, type Settings, type Table } from "./mapping";
+import type { Option } from "./wording";
 
-/** Those of a form at a node, and of a request at the console. A node's http.max_body_bytes is lower by default. */
-const MAX_FILES = 256;
-const MAX_BYTES = 60 << 20;
+/** That of the console's server. */
+const MAX_BYTES = 1 << 30;
+
+/** After a change of one of these, a table has other columns. */
+const SHAPING: Option[] = ["format", "encoding", "delimiter", "header_line", "names"];
+
+/** The dropped file or directory that a path is in. */
+export const topOf = (path: string) => path.split("/")[0];
 
 export class Job {
   files: File[] = [];
   tables: Table[] = [];
+  /** By the path of a file or table. */
+  readings = new Map<string, Reading>();
+  /** The report of the last dry run, also of one that failed. */
+  findings?: Report;
   settings: Settings = { merge: false, skip: false, more: "" };
   busy?: "checking" | "importing";
   problem?: Problem;
@@ -23,25 +34,42 @@ export class Job {
 
   /** Adds files, which replace those of the same name, and checks all. */
   async add(files: File[], target: Target) {
-    // In an option, "=" ends the name of a file.
-    const added = files.map((file) => new File([file], file.name.replaceAll("=", "_")));
-    const all = [...new Map([...this.files, ...added].map((file) => [file.name, file])).values()];
+    // In an option, "=" ends the name of a file. Within a directory it marks a partition.
+    const added = files.map(
+      (file) =>
+        new File(
+          [file],
+          file.name.replace(/^[^/]*/, (top) => top.replaceAll("=", "_")),
+        ),
+    );
+    const tops = new Set(added.map(({ name }) => topOf(name)));
+    const kept = (path: string) => !tops.has(topOf(path));
+    const others = this.files.filter(({ name }) => kept(name) || tops.has(name)); // a file keeps its place
+    const all = [...new Map([...others, ...added].map((file) => [file.name, file])).values()];
     if (this.busy === "importing") return this.fail(new Error("An import is running. Add the files when it has ended."));
     if (all.length > MAX_FILES || all.reduce((sum, { size }) => sum + size, 0) > MAX_BYTES)
       return this.fail(new Error(`The page takes ${MAX_FILES} files and ${bytes(MAX_BYTES)} at most. nexus import takes more.`));
-    this.keep(all, (table) => !added.some(({ name }) => name === table.file));
+    this.keep(all, kept);
     await this.check(target);
   }
 
   remove(removed: (file: File) => boolean) {
     const files = this.files.filter((file) => !removed(file));
-    this.keep(files, (table) => files.some(({ name }) => name === table.file));
+    this.keep(files, (path) => files.some(({ name }) => topOf(name) === topOf(path)));
     if (!files.length) this.settings = { merge: false, skip: false, more: "" };
   }
 
   edit(table: Table) {
     this.tables = replaced(this.tables, table);
     this.outdate();
+  }
+
+  /** Changes how a file is read, and checks all. */
+  async read(path: string, values: Reading, target: Target) {
+    this.readings.set(path, { ...this.readings.get(path), ...values });
+    if (SHAPING.some((option) => option in values))
+      this.tables = this.tables.map((table) => (table.path === path ? { ...table, edited: false } : table));
+    await this.check(target);
   }
 
   configure(settings: Partial<Settings>) {
@@ -54,14 +82,17 @@ export class Job {
     const { signal } = (this.checking = new AbortController());
     this.busy = "checking";
     try {
-      const query = optionsOf(target.database, this.tables, this.settings);
+      const query = optionsOf(target.database, this.tables, this.readings, this.settings);
       const report = await this.post(target, `${query}&dry_run=true`, { signal });
       if (signal.aborted) return;
       this.tables = refreshed(this.tables, report.tables ?? []);
+      this.findings = report;
       this.checked = { report, target, query, idempotencyKey: crypto.randomUUID(), attempted: false };
     } catch (error) {
       if (signal.aborted) return;
-      this.problem = problemOf(error);
+      const problem: Problem & { report?: Report } = problemOf(error);
+      [this.problem, this.findings] = [problem, problem.report];
+      if (problem.report?.tables) this.tables = refreshed(this.tables, problem.report.tables);
     }
     this.busy = undefined;
     this.changed();
@@ -92,17 +123,22 @@ export class Job {
   ): Promise<Report> {
     const body = new FormData();
     for (const file of this.files) {
-      // Read first: a directory, or a file that has changed since it was chosen, would otherwise look like a lost connection.
-      const content = await file.arrayBuffer().catch(() => {
-        throw new Error(`${file.name} cannot be read: it is a directory, or has changed. Remove it, or add it again.`);
-      });
-      body.append("file", new Blob([content]), file.name);
+      // Read first: a file that has changed since it was chosen would otherwise look like a lost connection.
+      await file
+        .slice(0, 1)
+        .arrayBuffer()
+        .catch(() => {
+          throw new Error(`${file.name} cannot be read: it has changed. Remove it, or add it again.`);
+        });
+      body.append(encodeURIComponent(file.name), file);
     }
-    return (await send(`/api/ingest?${query}`, { key, method: "POST", body, ...options })).json();
+    return (await send(`/import?${query}`, { key, method: "POST", body, ...options })).json();
   }
 
-  private keep(files: File[], kept: (table: Table) => boolean) {
-    [this.files, this.tables, this.finished] = [files, this.tables.filter(kept), undefined];
+  private keep(files: File[], kept: (path: string) => boolean) {
+    this.readings = new Map([...this.readings].filter(([path]) => kept(path)));
+    this.findings = undefined;
+    [this.files, this.tables, this.finished] = [files, this.tables.filter(({ path }) => kept(path)), undefined];
     this.outdate();
   }
 
@@ -112,7 +148,7 @@ export class Job {
     this.changed();
   }
 
-  private fail(error: Error) {
+  fail(error: unknown) {
     this.problem = problemOf(error);
     this.changed();
   }

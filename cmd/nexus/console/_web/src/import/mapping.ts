@@ -1,5 +1,6 @@
-// What files become, as a dry run of POST /ingest reports it (docs/IMPORT.md), and the user's changes as its options.
+// What files become, as a dry run reports it (docs/IMPORT.md), and the user's changes as its options.
 import { clip } from "../ui/format";
+import type { Option } from "./wording";
 
 export interface Link {
   column: string;
@@ -19,6 +20,14 @@ export interface Column {
 
 export interface Table {
   file: string;
+  /** With the directory, archive or workbook that contains it. */
+  path: string;
+  format: string;
+  rows: number;
+  /** Some values of each column. */
+  samples?: string[][];
+  /** Why it cannot be imported as it is. */
+  problem?: string;
   labels?: string[];
   label_column?: string;
   id?: string;
@@ -43,6 +52,9 @@ export interface Report {
   notes?: string[];
   tables?: Table[];
 }
+
+/** The options that say how one file is read. */
+export type Reading = Partial<Record<Option, string>>;
 
 export interface Settings {
   merge: boolean;
@@ -81,11 +93,17 @@ function* optionsOfTable(table: Table): Generator<[string, string]> {
   }
 }
 
-/** The query of POST /ingest. */
-export function optionsOf(database: string, tables: Table[], { merge, skip, more }: Settings) {
+/** An option for one file, which is named by as much of its path as has no "=". */
+const scoped = (path: string, value: string) => `${path.replace(/^.*=[^/]*\//, "")}=${value}`;
+
+/** The query of POST /import. */
+export function optionsOf(database: string, tables: Table[], readings: Map<string, Reading>, { merge, skip, more }: Settings) {
   const query = new URLSearchParams({ database, on_error: skip ? "skip" : "stop", ...(merge && { merge: "true" }) });
   for (const table of tables.filter(({ edited }) => edited))
-    for (const [name, value] of optionsOfTable(table)) query.append(name, `${table.file}=${value}`);
+    for (const [name, value] of optionsOfTable(table)) query.append(name, scoped(table.path, value));
+  for (const [path, reading] of readings)
+    for (const [name, value] of Object.entries(reading))
+      if (value && (merge || name !== "merge")) query.append(name, scoped(path, value));
   for (const line of more.split("\n").filter((text) => text.trim())) {
     const [, name, value] = /^\s*--([a-z-]+)(?:=|\s+)(.*?)\s*$/.exec(line) ?? [];
     if (!name) throw new Error(`Write each further option as --NAME VALUE, not as ${clip(line)}.`);
@@ -97,12 +115,12 @@ export function optionsOf(database: string, tables: Table[], { merge, skip, more
 
 /** Replaces a table. What referred to its label follows a new one. */
 export function replaced(tables: Table[], next: Table): Table[] {
-  const before = tables.find(({ file }) => file === next.file)?.labels?.[0];
+  const before = tables.find(({ path }) => path === next.path)?.labels?.[0];
   const after = next.labels?.[0];
   const refers = (link?: Link) => !!link && !!before && !!after && before !== after && link.target.split(".")[0] === before;
   const follow = (link: Link) => (refers(link) ? { ...link, target: after + link.target.slice(before!.length) } : link);
   return tables.map((old) => {
-    const table = old.file === next.file ? { ...next, edited: true } : old;
+    const table = old.path === next.path ? { ...next, edited: true } : old;
     const { from, to, links = [] } = table;
     if (![from, to, ...links].some(refers)) return table;
     return { ...table, edited: true, from: from && follow(from), to: to && follow(to), links: links.map(follow) };
@@ -112,8 +130,9 @@ export function replaced(tables: Table[], next: Table): Table[] {
 /** The tables of a new report, which stay edited where they were. */
 export function refreshed(tables: Table[], reported: Table[]): Table[] {
   return reported.map((table) => {
-    const old = tables.find(({ file, edited }) => edited && file === table.file);
+    const old = tables.find(({ path, edited }) => edited && path === table.path);
     if (!old) return table;
+    if (table.problem) return { ...old, problem: table.problem }; // the report may lack some of the edits
     const declared = new Map(old.columns?.map((column) => [column.name, column.declared]));
     return {
       ...table,

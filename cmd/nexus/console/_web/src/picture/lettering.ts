@@ -12,6 +12,7 @@ const SPECKS = { nodes: 200, radius: 3 };
 const MIN_EDGE_SCALE = 0.5;
 /** A caption that finds no room is tried again with this many characters. */
 const SHORT = 13;
+const SPARSE_GAP = 22;
 /** Where a caption may stand beside its node, the best first. */
 const SIDES = [
   [0, 1],
@@ -117,19 +118,22 @@ export class Lettering {
     });
   }
 
-  /** Writes a text next to its node: whole, in two lines, or shortened. */
-  beside(vertex: Vertex, text: string, color: string) {
+  /** Writes a text next to its node: whole, in two lines, or shortened. A sparse one keeps later ones at a distance. */
+  beside(vertex: Vertex, text: string, color: string, sparse: boolean) {
     this.font(Math.max(10.5, 11 * this.camera.k));
     const centre = this.onScreen(vertex);
     const reach = radiusOf(vertex) * this.camera.k + 2;
     const forms = [[text], text.length > SHORT ? halves(text) : undefined];
-    return [...(text.length > 20 ? forms.reverse() : forms), [shorten(text, SHORT)], [shorten(text, SHORT / 2)]].some((lines) => {
+    const shortened = (sparse ? [SHORT] : [SHORT, SHORT / 2]).map((length) => [shorten(text, length)]);
+    return [...(text.length > 20 ? forms.reverse() : forms), ...shortened].some((lines) => {
       if (!lines) return false;
       const box = this.boxOf(lines, centre);
       return SIDES.some(([across, down]) => {
         const away = across && down ? reach * Math.SQRT1_2 : reach;
         const placed = { ...box, x: centre.x + across * (away + box.halfWidth), y: centre.y + down * (away + box.halfHeight) };
-        return this.space.claim([placed]) && this.write(lines, placed, color, true);
+        if (!this.space.claim([placed])) return false;
+        if (sparse) this.space.add({ ...placed, radius: SPARSE_GAP });
+        return this.write(lines, placed, color, true);
       });
     });
   }

@@ -6,9 +6,12 @@ import { Lettering } from "./lettering";
 import type { Edge, Item, Point, Scene, Vertex } from "./scene";
 
 const MAX_DETAILED_EDGES = 800;
-/** How many nodes may get a caption: all of a small picture, the best connected of a large one. */
+/** For how many nodes a caption is tried. */
 const MAX_CAPTIONS = 400;
-const MAX_CAPTIONS_IN_A_CROWD = 12;
+/** Up to so many in view, all get a caption that finds room. With more, ever fewer do, so that the graph stays visible. */
+const ALL_CAPTIONED = { nodes: 100, edges: 150 };
+const MIN_CAPTIONS = 12;
+/** Among more nodes, only MIN_CAPTIONS are tried. */
 const CROWD = 1000;
 
 /** Paints what the camera sees, and returns how many items that is. */
@@ -110,15 +113,21 @@ class Painter {
     const named = vertices
       .filter((vertex) => vertex.caption)
       .sort((a, b) => first(b) - first(a) || b.size - a.size || b.degree - a.degree)
-      .slice(0, vertices.length > CROWD ? MAX_CAPTIONS_IN_A_CROWD : MAX_CAPTIONS);
+      .slice(0, vertices.length > CROWD ? MIN_CAPTIONS : MAX_CAPTIONS);
+    const thinned = vertices.length > ALL_CAPTIONED.nodes;
+    let left = Math.max(MIN_CAPTIONS, ALL_CAPTIONED.nodes * (ALL_CAPTIONED.nodes / vertices.length) ** 1.5);
     lettering.avoid(vertices);
     for (const vertex of named) {
       this.dim(vertex);
       const note = scene.note?.(vertex.entity);
       const inside = lettering.within(vertex, note ?? vertex.caption);
-      if (note || !inside) lettering.beside(vertex, vertex.caption + (note && !inside ? ` · ${note}` : ""), colors.text);
+      if ((inside && !note) || (left < 1 && !first(vertex))) continue;
+      const text = vertex.caption + (note && !inside ? ` · ${note}` : "");
+      if (lettering.beside(vertex, text, colors.text, thinned && !first(vertex))) left--;
     }
-    for (const edge of edges.filter(({ caption }) => caption).sort((a, b) => +!!this.stressed(b) - +!!this.stressed(a))) {
+    const few = !thinned && edges.length <= ALL_CAPTIONED.edges;
+    const captioned = edges.filter((edge) => edge.caption && (few || this.stressed(edge)));
+    for (const edge of captioned.sort((a, b) => +!!this.stressed(b) - +!!this.stressed(a))) {
       this.dim(edge);
       lettering.alongside(edge, edge.caption, this.stressed(edge) ? colors.accent : colors.muted);
     }

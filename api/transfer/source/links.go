@@ -1,0 +1,123 @@
+package source
+
+import (
+	"errors"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/sheet"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// readLinks gives the relationships of each row's node. readRows has told of the bad lines.
+func (t *table) readLinks(text io.Reader, sink Sink) error {
+	var r, end record.Record
+	var keys []record.Key
+	name, row := t.linkSpace(), 0
+	return t.each(text, func(line int, cells []sheet.Cell) error {
+		if row++; t.checkCells(line) != nil {
+			return nil
+		}
+		for _, c := range t.links {
+			keys, _ = t.appendLinked(keys[:0], c, cells) // a bad line has none
+			for _, key := range keys {
+				r.Reset(record.Relationship, line)
+				r.Table, r.Row, r.To, r.Names = name, row, key, append(r.Names, c.linkType)
+				if err := c.implied.give(sink, &end, line, key); err != nil {
+					return err
+				}
+				if err := sink.Record(&r); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	}, ignoreFault)
+}
+
+// typeLinks gives each link the type of its keys: that of its column, or of the items of its lists.
+func (t *table) typeLinks() {
+	for _, link := range t.links {
+		c := t.columns[link.at]
+		link.typ = record.Type{Kind: c.typ.Kind}
+		if k := &c.kinds; k.counts[value.KindList] > 0 && !k.otherItems && k.counts[value.KindList]+k.counts[value.KindInt] == k.all {
+			link.typ.Kind = value.KindInt
+		}
+	}
+}
+
+// appendLinked appends the keys of the nodes that a link leads to from a row: one for each item of a list.
+func (t *table) appendLinked(keys []record.Key, link *column, cells []sheet.Cell) ([]record.Key, error) {
+	items, isList, err := t.linkedItems(link, cells)
+	if !isList && err == nil {
+		keys = append(keys, t.keyIn(link, cells))
+	}
+	for _, item := range items {
+		text := cellText(item)
+		if item.Kind() == value.KindFloat {
+			text = sheet.Whole(text)
+		}
+		if !slices.Contains(t.nulls, text) {
+			keys = append(keys, link.key(text))
+		}
+	}
+	return slices.DeleteFunc(keys, func(key record.Key) bool { return key.Text == "" }), err
+}
+
+var (
+	errNoKey      = errors.New("an object, or a list within a list, names no node")
+	errPythonList = errors.New("the list is not written in JSON: write it so, or with semicolons and the type string[]")
+)
+
+// linkedItems returns the items of a link's cell if that is a list: by its type, by its declaration, or as a text in JSON.
+func (t *table) linkedItems(link *column, cells []sheet.Cell) (items []value.Value, isList bool, err error) {
+	var v value.Value
+	if t.typed != nil {
+		v = t.cells[link.at].Value
+	}
+	switch c, text := t.columns[link.at], cells[link.at].Text; {
+	case isCollection(v):
+	case c.typ.List:
+		for item := range strings.SplitSeq(t.cell(link, cells), t.separator) {
+			items = append(items, value.String(strings.TrimSpace(item)))
+		}
+		return items, true, nil
+	case c.declared && c.typ == stringType, !strings.HasPrefix(text, "["), !strings.HasSuffix(text, "]"):
+	case strings.HasPrefix(text, "['"):
+		return nil, false, errPythonList
+	default:
+		v, _ = value.FromJSON([]byte(text)) // any other text is a key
+	}
+	switch {
+	case !isCollection(v):
+		return nil, false, nil
+	case v.Kind() == value.KindMap, slices.ContainsFunc(v.List(), isCollection):
+		return nil, false, errNoKey
+	}
+	return v.List(), true, nil
+}
+
+func isCollection(v value.Value) bool { return v.Kind() == value.KindList || v.Kind() == value.KindMap }
+
+func (t *table) checkLinks(line int, cells []sheet.Cell) *record.Fault {
+	for _, c := range t.links {
+		if _, _, err := t.linkedItems(c, cells); err != nil {
+			return record.Faultf(line, c.at+1, "%s: %v", c.name, err)
+		}
+	}
+	return nil
+}
+
+// checkEnds refuses to create a node for a list of ends. If both are lists, they are keys of several parts, as NetworkX has them.
+func (t *table) checkEnds(line int) *record.Fault {
+	from, to, c := t.cells[t.from.at].Value, t.cells[t.to.at].Value, t.to
+	if isCollection(from) {
+		c = t.from
+	}
+	if !isCollection(from) && !isCollection(to) || from.Kind() == value.KindList && to.Kind() == value.KindList {
+		return nil
+	}
+	return record.Faultf(line, c.at+1, "%s has a list or an object, and a relationship has one node at each end: --label and --link make one for each item of a list", c.name)
+}

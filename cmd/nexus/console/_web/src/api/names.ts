@@ -1,0 +1,21 @@
+// A key that the user has not named is shown by the name of its tenant.
+import { useEffect, useState } from "preact/hooks";
+import { get, type Key } from "./http";
+
+/** A key that may not read its tenant's usage keeps its id. Keys of the same name are told apart by their ids. */
+export function useTenantNames(keys: Key[]): Key[] {
+  const [names, setNames] = useState<Record<string, string | undefined>>({});
+  useEffect(() => {
+    for (const key of keys.filter(({ id, name, operator }) => name === id && !operator))
+      get<{ tenant_name?: string }>(key, "/cluster/stats/self").then(
+        ({ tenant_name }) => setNames((known) => ({ ...known, [key.id]: tenant_name })),
+        () => {}, // the pages report a key that does not work
+      );
+  }, [keys]);
+  const nameOf = ({ id, name }: Key) => (name === id && names[id]) || name;
+  return keys.map((key) => {
+    const name = nameOf(key);
+    const shared = name !== key.name && keys.some((other) => other !== key && nameOf(other) === name);
+    return { ...key, name: shared ? `${name} (${key.id})` : name };
+  });
+}

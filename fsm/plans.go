@@ -1,0 +1,76 @@
+package fsm
+
+import (
+	"iter"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// An account holds its effective limits, so a request never looks at its plan. Whenever an account is stored it takes the limits
+// of the current table. After a change of the table, the leader has the others stored again, a few in each command.
+
+var plansSuffix = []byte("plans")
+
+const planTableFields = 2
+
+func (st *state) planFields(f *fields.Codec) { command.PlanTable(f, &st.plans) }
+
+func (st *state) loadPlans(sys store.System) error {
+	raw, found, err := sys.Read(store.Cluster, plansSuffix)
+	if err != nil || !found {
+		return err
+	}
+	return sysrecord.Decode(raw, planTableFields, st.planFields)
+}
+
+func (b *batch) setPlans(c *command.SetPlans) Result {
+	if c.Base != b.state.plans.Revision {
+		return Result{Err: ErrConflict}
+	}
+	if err := c.Table.Check(); err != nil {
+		return Result{Err: &InvalidError{Err: err}}
+	}
+	b.state.plans, b.registryChanged = c.Table, true
+	b.records.System().Set(store.Cluster, plansSuffix, sysrecord.Encode(planTableFields, b.state.planFields))
+	return Result{}
+}
+
+func (b *batch) applyPlans(c *command.ApplyPlans) Result {
+	for _, id := range c.Tenants {
+		if t, ok := b.state.tenants.Get(id.Number()); ok && t.behind(b.state.plans) {
+			b.must(b.setTenant(t.with(func(t *tenant) { t.account = new(*t.account) })))
+		}
+	}
+	return Result{}
+}
+
+// behind reports whether the tenant's limits are not yet those of its plan.
+func (t *tenant) behind(plans tenancy.PlanTable) bool {
+	return !t.dropped() && plans.LimitsOf(t.account) != t.account.Limits
+}
+
+// Plans returns the table of plans.
+func (r *Registry) Plans() tenancy.PlanTable { return r.plans }
+
+// BehindPlans yields the tenants whose limits are not yet those of their plans. It visits all tenants.
+func (r *Registry) BehindPlans() iter.Seq[tenancy.ID] {
+	return func(yield func(tenancy.ID) bool) {
+		r.tenants.Scan(func(_ uint64, t *tenant) bool { return !t.behind(r.plans) || yield(t.account.ID) })
+	}
+}
+
+// TenantsByPlan counts the listed tenants by the names of their plans. It visits all tenants.
+func (r *Registry) TenantsByPlan() map[string]int {
+	counts := map[string]int{}
+	r.tenants.Scan(func(_ uint64, t *tenant) bool {
+		if t.listed() {
+			counts[t.account.Plan]++
+		}
+		return true
+	})
+	return counts
+}
