@@ -151,7 +151,22 @@ export interface Tenant {
   status: string;
   plan: string;
   limits: Record<string, Limit>;
+  overrides?: Record<string, Limit>;
   cell?: string;
+}
+
+export interface TenantPlan {
+  name: string;
+  limits: Record<string, Limit>;
+  default: boolean;
+  tenants: number;
+}
+
+export interface PlanList {
+  plans: TenantPlan[];
+  unknown_plans?: { name: string }[];
+  pending_tenants: number;
+  missing_cells?: string[];
 }
 
 export interface RankedTenant extends Pick<Tenant, "id" | "name" | "status" | "plan"> {

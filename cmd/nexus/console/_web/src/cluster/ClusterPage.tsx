@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import type { Key } from "../api/http";
 import type { Cell, CellList, Status } from "../api/shapes";
 import { Audit } from "../audit/Audit";
+import { Plans } from "../tenants/Plans";
 import { Tenants } from "../tenants/Tenants";
 import { Badge, Text, type Tone } from "../ui/controls";
 import { clip, count, moment, number, sentence } from "../ui/format";
@@ -85,6 +86,7 @@ function Cluster({ operator, status, cells, cell, leaderless }: Props) {
       </OutageReported.Provider>
       <Queries operator={operator} />
       <Tenants operator={operator} cells={cells} cell={cell} disabled={down} />
+      <Plans operator={{ ...operator, cell: undefined }} disabled={down} />
       {status.data && <Backups state={status.data.backups} />}
       <Audit reader={operator} />
     </>

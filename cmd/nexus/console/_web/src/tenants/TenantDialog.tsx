@@ -1,15 +1,14 @@
 // Creating a tenant, and changing one: its status, plan and limits, keys and cell.
 import { useEffect, useState } from "preact/hooks";
 import { change, type Key } from "../api/http";
-import type { Cell, Move, Tenant } from "../api/shapes";
+import type { Cell, Move, PlanList, Tenant } from "../api/shapes";
 import { Badge, Button, Segments, Text } from "../ui/controls";
 import { Dialog } from "../ui/Dialog";
-import { clip, count, sentence } from "../ui/format";
+import { clip, count } from "../ui/format";
 import { useGet } from "../ui/hooks";
 import { Await, Notice, ProblemNotice } from "../ui/states";
+import { changedLimits, LimitField } from "./limits";
 import { TenantKeys } from "./TenantKeys";
-
-const PLANS = ["free", "pro", "enterprise", "unlimited"];
 
 type Part = "Limits" | "Keys" | "Cell";
 
@@ -53,7 +52,7 @@ export function NewTenant({
         Name
         <input name="name" required maxLength={128} autocomplete="off" />
       </label>
-      <Choice label="Plan" name="plan" options={PLANS} />
+      <PlanChoice operator={operator} first="free" />
       {cells.length > 0 && <Choice label="Cell" name="cell" first="the one with the most room" options={openCells(cells)} />}
     </Dialog>
   );
@@ -69,11 +68,12 @@ export function TenantDialog({ operator, id, cells, onClose }: { operator: Key; 
 
   // Only changed limits are sent: one that is sent no longer follows the plan.
   async function save(form: FormData) {
-    const { plan, ...texts } = Object.fromEntries(form);
-    const limits = Object.entries(texts)
-      .map(([name, text]) => [name, text === "" ? null : Number(text)] as const)
-      .filter(([name, limit]) => limit !== tenant!.limits[name]);
-    const body = { ...(plan !== tenant!.plan && { plan }), ...(limits.length > 0 && { limits: Object.fromEntries(limits) }) };
+    const [plan, limits, reset] = [form.get("plan"), changedLimits(form, tenant!.limits), form.getAll("reset")];
+    const body = {
+      ...(plan !== tenant!.plan && { plan }),
+      ...(Object.keys(limits).length > 0 && { limits }),
+      ...(reset.length > 0 && { reset_limits: reset }),
+    };
     if (Object.keys(body).length) await change(operator, "PATCH", path, body);
   }
 
@@ -105,7 +105,7 @@ export function TenantDialog({ operator, id, cells, onClose }: { operator: Key; 
               <span class="grow" />
               <Button onClick={() => setSuspending(true)}>{active ? "Suspend…" : "Resume…"}</Button>
             </div>
-            {part === "Limits" && <Limits tenant={data} />}
+            {part === "Limits" && <Limits operator={operator} tenant={data} />}
             {part === "Keys" && <TenantKeys operator={operator} tenant={data} />}
             {part === "Cell" && <Residence operator={operator} tenant={data} cells={cells} onMoved={loaded.reload} />}
           </>
@@ -131,24 +131,40 @@ export function TenantDialog({ operator, id, cells, onClose }: { operator: Key; 
   );
 }
 
-function Limits({ tenant: { user_id: ofHub, plan, limits } }: { tenant: Tenant }) {
+function PlanChoice({ operator, first }: { operator: Key; first: string }) {
+  const { data, problem } = useGet<PlanList>(operator, "/admin/plans");
+  return (
+    <div>
+      <Choice label="Plan" name="plan" options={[...new Set([first, ...(data?.plans ?? []).map(({ name }) => name)])]} />
+      <ProblemNotice problem={problem}>The plans are not listed.</ProblemNotice>
+    </div>
+  );
+}
+
+function TenantLimit({ name, limit, overridden }: { name: string; limit: number | null; overridden: boolean }) {
+  const [reset, setReset] = useState(false);
+  return (
+    <div>
+      <LimitField name={name} limit={limit} disabled={reset} />
+      {overridden && (
+        <label class="row">
+          <Badge tone="accent">override</Badge>
+          <input type="checkbox" name="reset" value={name} checked={reset} onChange={() => setReset(!reset)} />
+          <small>Hand back to the plan</small>
+        </label>
+      )}
+    </div>
+  );
+}
+
+function Limits({ operator, tenant: { user_id: ofHub, plan, limits, overrides = {} } }: { operator: Key; tenant: Tenant }) {
   return (
     <>
       {ofHub && <Notice>This tenant is a user of HiveHub, which decides on its plan and limits.</Notice>}
       <fieldset class="fields" disabled={!!ofHub}>
-        <Choice label="Plan" name="plan" options={[...new Set([plan, ...PLANS])]} />
+        <PlanChoice operator={operator} first={plan} />
         {Object.entries(limits).map(([name, limit]) => (
-          <label key={name} class="field">
-            {sentence(name.replaceAll("_", " "))}
-            <input
-              name={name}
-              type="number"
-              min={0}
-              max={Number.MAX_SAFE_INTEGER}
-              placeholder="no limit"
-              defaultValue={String(limit ?? "")}
-            />
-          </label>
+          <TenantLimit key={name} name={name} limit={limit} overridden={name in overrides} />
         ))}
       </fieldset>
       {!ofHub && <small>A limit that you change no longer follows the plan. The others follow a new plan when you save.</small>}
