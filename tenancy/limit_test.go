@@ -84,8 +84,9 @@ func TestLimits_OverlayAsObjectsMerge(t *testing.T) {
 		if string(have) != string(want) {
 			t.Fatalf("got %s, want %s", have, want)
 		}
-		if got.Resolved() != (len(model) == len(limitFields)) {
-			t.Fatalf("got resolved %v with %d of %d fields set", got.Resolved(), len(model), len(limitFields))
+		delete(model, "max_derived_keys") // the one limit that a plan may leave out
+		if got.Resolved() != (len(model) == len(limitFields)-1) {
+			t.Fatalf("got resolved %v with %d of %d fields set", got.Resolved(), len(model), len(limitFields)-1)
 		}
 	})
 }

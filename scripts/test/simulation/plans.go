@@ -38,7 +38,7 @@ func removePlan(s step) {
 	if !slices.ContainsFunc(decode[types.TenantList](s.world, s.must("tenant", "ls")).Tenants, func(t types.Tenant) bool { return t.Plan == ownPlan }) {
 		s.must("plan", "rm", ownPlan)
 		s.ownNodes = 0
-	} else if result := s.at().try("plan", "rm", ownPlan); result.Code != refusal.ExitConflict {
+	} else if result := s.at().try("plan", "rm", ownPlan); result.Exit != refusal.ExitConflict {
 		s.fail("command", "a plan has tenants, and its removal gives %s", result)
 	}
 }
