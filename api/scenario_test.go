@@ -18,7 +18,7 @@ import (
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
-// In these scenarios a violation of a replication rule would do harm. docs/PLANTED.md lists the rule for each.
+// In these scenarios a violation of a replication rule would do harm. scripts/test/planted/run lists the rule for each.
 
 // scene is a cluster of three nodes with a tenant that all nodes know.
 type scene struct {

@@ -11,7 +11,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Each scenario is an interleaving that loses or duplicates data if one rule of replication is broken. docs/PLANTED.md
+// Each scenario is an interleaving that loses or duplicates data if one rule of replication is broken. scripts/test/planted/run
 // lists the rule for each.
 
 // limitNodes sets the tenant's node quota.

@@ -15,23 +15,23 @@ import (
 )
 
 // outside lists the planted bugs that whole-product checks catch over HTTP, each with the scenario that fails. The
-// tests that catch every bug from inside are listed in scripts/test/planted/run; docs/PLANTED.md describes both.
+// tests that catch every bug from inside are listed in scripts/test/planted/run. The comments say what a client sees.
 var outside = []struct{ plant, scenario string }{
-	{"op-less-forgotten", "KeyOfNothing"},
-	{"kept-lookup-off", "KeyAnswered"},
-	{"in-flight-off", "KeyInFlight"},
-	{"ddl-beside-lane", "ConstraintAmongWrites"},
-	{"one-global-lane", "LanesApart"},
-	{"forget-prefix", "AllRestarted"},
-	{"skipped-record", "AllRestarted"},
-	{"rerun-on-unknown", "LeaderStalled"},
-	{"503-by-raft-term", "LeaderStalled"},
-	{"forward-again", "LeaderKilled"},
-	{"answered-early", "BatchLost"},
-	{"read-set-unchecked", "Transactions"},
-	{"absent-reads-untracked", "Transactions"},
-	{"ranges-untracked", "Transactions"},
-	{"tx-commit-409-though-applied", "Transactions"},
+	{"op-less-forgotten", "KeyOfNothing"},            // a key that was answered has an effect later
+	{"kept-lookup-off", "KeyAnswered"},               // an answered key asked again runs again, and fails
+	{"in-flight-off", "KeyInFlight"},                 // of two requests with one key, one fails or both have effect
+	{"ddl-beside-lane", "ConstraintAmongWrites"},     // a unique constraint is online over values that double, or nodes stop at an entry that cannot be applied
+	{"one-global-lane", "LanesApart"},                // a single create stands behind another tenant's long write
+	{"forget-prefix", "AllRestarted"},                // after a start a tenant has lost its nodes or has another's
+	{"skipped-record", "AllRestarted"},               // after a start a change is gone, or the database cannot be read
+	{"rerun-on-unknown", "LeaderStalled"},            // a write is there twice
+	{"503-by-raft-term", "LeaderStalled"},            // a write that was refused is there
+	{"forward-again", "LeaderKilled"},                // a write is there twice
+	{"answered-early", "BatchLost"},                  // what MERGE found, and was answered, is not there
+	{"read-set-unchecked", "Transactions"},           // two transactions replaced the same version, or no order fits
+	{"absent-reads-untracked", "Transactions"},       // a slot is taken twice
+	{"ranges-untracked", "Transactions"},             // a room for two is booked thrice
+	{"tx-commit-409-though-applied", "Transactions"}, // a transaction did not happen, and is there
 }
 
 // envPlanted runs scenarios on clusters with planted bugs: all of them if "1", or a list of names.
@@ -92,16 +92,8 @@ func runUntilCaught(t *testing.T, c *cluster.Cluster, name string) error {
 	return nil
 }
 
-// TestPlanted_NamesExist checks that every scenario of the table exists and that docs/PLANTED.md has the same table.
+// TestPlanted_NamesExist checks that every scenario of the table exists.
 func TestPlanted_NamesExist(t *testing.T) {
-	root, err := cluster.Root()
-	if err != nil {
-		t.Fatal(err)
-	}
-	document, err := os.ReadFile(root + "/docs/PLANTED.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	known := map[string]bool{}
 	for _, s := range scenarios {
 		known[s.name] = true
@@ -109,9 +101,6 @@ func TestPlanted_NamesExist(t *testing.T) {
 	for _, o := range outside {
 		if !known[o.scenario] {
 			t.Errorf("%s: there is no scenario %s", o.plant, o.scenario)
-		}
-		if !strings.Contains(string(document), "| `"+o.plant+"` | `"+o.scenario+"` |") {
-			t.Errorf("docs/PLANTED.md does not list %s as the scenario that catches %s", o.scenario, o.plant)
 		}
 	}
 }

@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// Each scenario is an interleaving that loses or duplicates data if one rule of replication is broken. docs/PLANTED.md
+// Each scenario is an interleaving that loses or duplicates data if one rule of replication is broken. scripts/test/planted/run
 // lists the rule for each.
 
 // rig is a test cluster with a second set of lanes on its leader, separate from those that the service uses.
