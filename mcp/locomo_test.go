@@ -20,7 +20,7 @@ func BenchmarkLoCoMo(b *testing.B) {
 	if len(files) == 0 {
 		b.Skip("NEXUS_LOCOMO does not name the conversations of LoCoMo")
 	}
-	for _, stored := range []string{"observations", "turns"} {
+	for _, stored := range []string{"observations", "turns", "messages"} {
 		b.Run(stored, func(b *testing.B) {
 			w := newWorld(b)
 			var found, bytes, questions float64
@@ -77,19 +77,23 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// rememberLoCoMo stores each session as an episode: its turns, or the observations that the data set's authors drew from them. It
-// returns the ids of the turns behind each speaker and text.
+// rememberLoCoMo stores each session as an episode: its turns as messages or as observations, or the observations that the data
+// set's authors drew from them. It returns the ids of the turns behind each speaker and text.
 func (w *world) rememberLoCoMo(key string, conversation map[string]json.RawMessage, stored string) map[string][]string {
 	turnsOf := map[string][]string{}
 	for n := 1; conversation[fmt.Sprint("session_", n)] != nil; n++ {
 		session := fmt.Sprint("session_", n)
-		var entities []any
+		lists := map[string][]any{}
 		add := func(speaker, text string, ids any) {
 			text = strings.TrimSpace(text)
-			entities = append(entities, map[string]any{"name": speaker, "observations": []string{text}})
+			if stored == "messages" {
+				lists["messages"] = append(lists["messages"], map[string]any{"speaker": speaker, "text": text})
+			} else {
+				lists["entities"] = append(lists["entities"], map[string]any{"name": speaker, "observations": []string{text}})
+			}
 			turnsOf[speaker+text] = append(turnsOf[speaker+text], turnID.FindAllString(fmt.Sprint(ids), -1)...)
 		}
-		if stored == "turns" {
+		if stored != "observations" {
 			for _, turn := range readJSON[[]map[string]any](w.t, conversation[session]) {
 				add(turn["speaker"].(string), turn["text"].(string), turn["dia_id"])
 			}
@@ -103,7 +107,7 @@ func (w *world) rememberLoCoMo(key string, conversation map[string]json.RawMessa
 			}
 		}
 		said := must(time.Parse("3:04 pm on 2 January, 2006", readJSON[string](w.t, conversation[session+"_date_time"])))
-		w.works(key, "remember", string(must(json.Marshal(map[string]any{"entities": entities, "episode": session, "said_at": said}))))
+		w.works(key, "remember", string(must(json.Marshal(map[string]any{"entities": lists["entities"], "messages": lists["messages"], "episode": session, "said_at": said}))))
 	}
 	return turnsOf
 }

@@ -107,6 +107,9 @@ func mergeEntities(w *work, a arguments) (*result, error) {
 	if err := w.service.CheckMemory(); err != nil {
 		return nil, err
 	}
+	if a.flag("undo") {
+		return answered(w.memory(a).Unmerge(w.context, a.text("into"), a.texts("names"), a.limit(reportLines)))
+	}
 	return answered(w.memory(a).Merge(w.context, a.text("into"), a.texts("names"), a.limit(reportLines)))
 }
 

@@ -123,6 +123,7 @@ var memoryTools = []tool{
 		replacing, []field{
 			{name: "into", kind: memoryName, required: true, description: "The entity that stays."},
 			{name: "names", kind: listUpTo(100, memoryName), required: true, description: "The others."},
+			{name: "undo", kind: boolean, description: "Separate them again."},
 			fieldLines, fieldScope, fieldDatabase,
 		}, []field{{name: "merged", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, mergeEntities,
 	},

@@ -89,7 +89,7 @@ func TestRemember_AtOnce(t *testing.T) {
 			`{"entities":[{"name":"hub","properties":{"Last_user":"%[1]s"}}]}`,
 		} {
 			var agents sync.WaitGroup
-			for agent, name := range []string{"Jürgen %d", "JURGEN %d", "jurgen-%d"} {
+			for agent, name := range []string{"Jürgen %d", "JÜRGEN %d", "juergen-%d"} {
 				agents.Go(func() {
 					if got := doors[agent].call(w.keyA, "remember", fmt.Sprintf(lesson, fmt.Sprintf(name, i))); got.failed {
 						t.Error(got.text)

@@ -26,7 +26,7 @@ var factID = regexp.MustCompile(`\b[fro]\d+\b`)
 func TestScope_AnswersAsADatabaseOfItsOwn(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	for _, file := range []string{"remember.txt", "recall.txt", "forget.txt", "statements.txt"} {
+	for _, file := range []string{"remember.txt", "recall.txt", "forget.txt", "statements.txt", "turns.txt", "names.txt"} {
 		_, alone := w.tenant(file + " alone")
 		_, shared := w.tenant(file + " shared")
 		w.works(shared, "remember", `{"scope":"noise","entities":[{"name":"Mia","observations":["zeppelin tea chess"]}],`+

@@ -26,11 +26,12 @@ const (
 	scopeGrew   check = "MATCH (n:Entity {" + propertyScope + ": row.scope}) WHERE id(n) > row.newest"
 	entityGone  check = "WITH row WHERE NOT EXISTS { MATCH (n) WHERE id(n) = row }"
 	slotFilled  check = "MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) WHERE id(r) > row.newest AND (row.whole OR id(o) IN row.others OR " +
-		"toLower(trim(toStringOrNull(o.text), ' ')) IN row.names OR " +
+		"trim(toStringOrNull(o.text), ' ') IN row.names OR " +
 		"replace(replace(toLower(CASE WHEN o:MemoryFact THEN toStringOrNull(o.topic) ELSE type(r) END), ' ', ''), '_', '') IN row.names)"
 	statementsChanged check = "WITH row WHERE size(keys(row.facts)) <> COUNT { MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) " +
 		"WITH row, CASE WHEN o:MemoryFact THEN ['f' + id(o), o." + propertyStatements + "] ELSE ['r' + id(r), r." + propertyStatements + "] END AS f " +
 		"WHERE row.facts[f[0]] = CASE WHEN f[1] IS :: STRING NOT NULL THEN f[1] ELSE '' END RETURN 1 }"
+	turnsChanged        check = "WITH row WHERE row.count <> COUNT { MATCH (f:MemoryFact) WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
 	entityChanged       check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
 	nodeChanged         check = "WITH row WHERE NOT EXISTS { MATCH (f) WHERE id(f) = row.id AND properties(f) = row.properties }"
 	relationshipChanged check = "WITH row WHERE NOT EXISTS { " + matchRelationship + "AND properties(f) = row.properties }"
@@ -61,7 +62,7 @@ const (
 
 // The order in an update.
 var (
-	allChecks = []check{nameTaken, nameClaimed, scopeGrew, entityGone, slotFilled, statementsChanged, entityChanged, nodeChanged, relationshipChanged}
+	allChecks = []check{nameTaken, nameClaimed, scopeGrew, entityGone, slotFilled, statementsChanged, turnsChanged, entityChanged, nodeChanged, relationshipChanged}
 	allSteps  = []step{
 		deleteRelationship, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createRelationship, setRelationship, deleteUnmentioned,
 	}
@@ -119,6 +120,7 @@ func (e *entity) reference() value.Value {
 func (p *plan) update() update {
 	s := update{map[check][]value.Value{}, map[step][]value.Value{}}
 	p.guardNames(s)
+	p.guardTurns(s)
 	for _, r := range p.touched {
 		if r.fresh {
 			p.writeEntity(s, r)

@@ -6,7 +6,9 @@
 //	Memory     one call's access to a database: it reads versions and runs statements
 //	view       reads entities and facts from one version
 //	names      finds an entity by name, alias or another spelling, and similar ones
-//	plan       the changes that a call wants, made on a view: remember, plain, forget, merge
+//	spelling   says which names are the same; mentions finds them in texts
+//	turns      keeps messages in the order of their conversation; replies pairs them with what they answer
+//	plan       the changes that a call wants, made on a view: remember, plain, forget, merge, unmerge
 //	statement  one occasion on which a fact was said; timeline derives from all of them when facts held;
 //	           revision loads the statements that a change concerns, and makes the stored facts match
 //	update     writes a plan with one query, which first checks that nobody has changed what the plan relies on
@@ -17,6 +19,7 @@
 //
 // Invariants: a fact is stored in one place. A call changes all or nothing. Only forgetting erases. What is not stored as
 // it was given is reported. A timeline depends only on the set of its statements. A view sees one scope.
+// An inexact match may rank and suggest, but never merges, discards or erases.
 // No caller's text becomes a part of a query.
 //
 // It must never know tenants, keys or the protocol.

@@ -98,7 +98,8 @@ type fact struct {
 	text            string // for a relation its type
 	topic           string
 	properties      Properties
-	entry           string // shared by a relation and its node with labelEntry
+	entry           string   // shared by a relation and its node with labelEntry
+	turn            position // "" unless it is a turn of a conversation
 	embedding       value.Value
 	Source
 	Span
@@ -191,6 +192,9 @@ func (f *fact) stored() Properties {
 	}
 	if f.form == asNode {
 		p["text"], p["topic"], p["about"] = value.String(f.text), optional(f.topic), value.String(f.subject.name)
+		if f.turn != "" {
+			p[propertyTurn] = value.String(string(f.turn))
+		}
 		if !f.embedding.IsNull() {
 			p["embedding"] = f.embedding
 		}

@@ -123,20 +123,22 @@ func (f *forgetting) choose() error {
 }
 
 func (f *forgetting) findTargets() error {
-	f.mentions = mentions{names: map[string][]spelling{}, parts: map[string]bool{}}
+	f.mentions = newMentions()
 	for _, name := range f.Entities {
 		found := f.called(name)
 		switch {
 		case len(found) == 0:
 			f.lacks(func() Missing { return f.missing(name) })
-			f.mentions.add(name, perhaps)
+			f.mentions.addName(name, perhaps)
 		case len(found) > 1 && found[0].name != name:
 			return ambiguous(name, found)
 		}
 		for _, e := range found {
 			if !slices.Contains(f.targets, e) {
 				f.targets = append(f.targets, e)
-				f.mentions.addEntity(e)
+				for _, own := range e.names() {
+					f.mentions.addName(own, surely)
+				}
 			}
 		}
 	}
@@ -151,8 +153,7 @@ func (f *forgetting) findTargets() error {
 					namesakes = append(namesakes, name)
 				}
 			}
-			// The article keeps the first name from counting as the start of a sentence.
-			if !f.narrows() && f.mentions.in("the "+strings.Join(e.names(), ", ")+", "+f.extras(e).String()) == surely {
+			if !f.narrows() && f.mentions.wholeIn(strings.Join(e.names(), "; ")+"; "+f.extras(e).String()) {
 				f.told.Kept = append(f.told.Kept, "the entity "+shorten(e.name, maxLine))
 			}
 		}
@@ -173,7 +174,7 @@ func (f *forgetting) consider(c *fact) {
 	}
 	certainty := surely
 	if len(f.Entities) > 0 && !slices.Contains(f.targets, c.subject) && !slices.Contains(f.targets, c.object) {
-		certainty = f.mentions.in(c.text + ", " + c.topic + ", " + c.properties.String())
+		certainty = f.mentions.in(c.text + "; " + c.topic + "; " + c.properties.String())
 	}
 	switch certainty {
 	case surely:

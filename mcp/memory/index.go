@@ -13,10 +13,31 @@ func (v *view) hasIndex(name string) bool {
 	return slices.ContainsFunc(v.g.Indexes(), func(d graph.IndexDefinition) bool { return d.Name == name })
 }
 
-func (v *view) hasNameIndex() bool {
-	return slices.ContainsFunc(v.g.Indexes(), func(d graph.IndexDefinition) bool {
-		return d.Kind == graph.RangeIndex && slices.Equal(d.LabelsOrTypes, []string{labelEntity}) && slices.Equal(d.Properties, []string{"name"})
+// indexName returns the name that an index of the default memory has for the view's memory.
+func (v *view) indexName(name string) string {
+	if v.scope == "" {
+		return name
+	}
+	return name + "_scoped"
+}
+
+func (v *view) hasRangeIndex(label, property string) bool {
+	return slices.ContainsFunc(v.g.IndexesOver(graph.NodeEntity, label), func(d graph.IndexDefinition) bool {
+		return d.Kind == graph.RangeIndex && slices.Equal(d.Properties, []string{property})
 	})
+}
+
+// rangeIndex returns nil if there is no such index. If it is still being built, the view fails, and is shown again after that.
+func (v *view) rangeIndex(label, property string) *graph.Index {
+	l, hasLabel := v.g.Label(label)
+	key, hasKey := v.g.PropertyKey(property)
+	if index, ready := v.g.NodeIndex(l, []graph.PropertyKey{key}); hasLabel && hasKey && ready {
+		return index
+	}
+	if v.hasRangeIndex(label, property) {
+		v.fail(graph.ErrBuilding)
+	}
+	return nil
 }
 
 // named returns the entities with exactly this name. Only Cypher can make several.
@@ -34,7 +55,7 @@ func (v *view) named(name string) (found []*entity) {
 		return found
 	}
 	if v.byName == nil {
-		if v.scope == "" && v.hasNameIndex() { // the checks of an update need it too
+		if v.scope == "" && v.hasRangeIndex(labelEntity, "name") { // the checks of an update need it too
 			v.fail(graph.ErrBuilding)
 		}
 		v.byName = map[string][]*entity{}

@@ -15,11 +15,16 @@ func (r *ranking) preferLater() {
 	best := first(r.candidates, maxCompeting)
 	for i := range best {
 		for j := i + 1; j < len(best); j++ {
-			if a, b := best[i], best[j]; a.own == b.own && a.meaning == b.meaning && b.newerThan(a.fact, r.now) && a.competesWith(b.fact) {
+			if a, b := best[i], best[j]; a.matchesLike(b) && b.newerThan(a.fact, r.now) && a.competesWith(b.fact) {
 				a.score, b.score, best[i], best[j] = b.score, a.score, b, a
 			}
 		}
 	}
+}
+
+// matchesLike reports whether two facts match by the same words. For a turn, those of its surroundings count too.
+func (c *candidate) matchesLike(o *candidate) bool {
+	return c.own == o.own && c.meaning == o.meaning && (c.turn+o.turn == "" || c.beside == o.beside && c.besideMeaning == o.besideMeaning)
 }
 
 // newerThan reports whether a fact began after another one, as far as their statements until now tell.

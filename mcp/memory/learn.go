@@ -2,27 +2,56 @@ package memory
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
 )
 
-// observe adds the statement of an observation.
-func (l *learner) observe(e *entity, o Observation) error {
-	s := &statement{Source: l.source, Span: o.Span, topic: o.Topic}
-	if o.Replaces != "" {
-		text := o.Replaces
-		if old := l.byHandle(text); old != nil && old.subject == e {
-			text = old.text
+// meant returns an observation like the one that a statement ends: that with the id or the text, or else the last turn with the
+// text, or else the only text that differs in letter case.
+func (l *learner) meant(e *entity, text string) *fact {
+	if old := l.byHandle(text); old != nil && old.subject == e {
+		return &fact{subject: e, text: old.text, turn: old.turn}
+	}
+	like := l.observationOrTurn(e, text)
+	near := l.peek(e, wording(text))
+	if l.byKey[place{e, like.identity()}] == nil && len(near) > 0 && near[0].text != text &&
+		!slices.ContainsFunc(near, func(f *fact) bool { return f.text != near[0].text }) {
+		return l.observationOrTurn(e, near[0].text)
+	}
+	return like
+}
+
+// observationOrTurn returns an observation like that with a text; if the entity has none, like its last turn with the text.
+func (l *learner) observationOrTurn(e *entity, text string) *fact {
+	like := &fact{subject: e, text: text}
+	if len(l.peek(e, like.identity())) == 0 {
+		for _, f := range l.peek(e, wording(text)) {
+			if f.text == text && !f.SaidAt.Before(like.SaidAt) {
+				like.turn, like.SaidAt = f.turn, f.SaidAt
+			}
 		}
-		s.replaced = fingerprint(textKey(text))
-		replaced := l.claimOf(&fact{subject: e, text: text})
+	}
+	return like
+}
+
+// observe adds the statement of an observation, which was made under one of the entity's names.
+func (l *learner) observe(e *entity, name string, o Observation) error {
+	s := &statement{Source: l.source, Span: o.Span, topic: o.Topic, names: [2]string{e.otherName(name)}}
+	if o.Replaces != "" {
+		old := l.meant(e, o.Replaces)
+		s.replaced = old.identity().fingerprint()
+		replaced := l.claimOf(old)
 		topic, saidBefore := l.topics[replaced]
 		if len(replaced.stored) == 0 && !saidBefore {
-			return refusal.New(refusal.NotFound, "%s has no observation %s to replace. Nothing was changed", shorten(e.name, maxLine), missingFact(text, l.facts(e)))
+			return refusal.New(refusal.NotFound, "%s has no observation %s to replace. Nothing was changed", shorten(e.name, maxLine), missingFact(old.text, l.facts(e)))
 		}
 		s.topic = cmp.Or(s.topic, topicOf(replaced), topic)
 	}
 	like := &fact{subject: e, text: o.Text}
+	if s.onlyEnds() {
+		like = l.observationOrTurn(e, o.Text)
+	}
 	c := l.claimOf(like)
 	l.topics[c] = cmp.Or(l.topics[c], s.topic)
 	if c.like.form == asItem && o.Embedding.IsNull() && s.repeats(&statement{Source: Source{SaidAt: l.now}}) {
@@ -36,6 +65,7 @@ func (l *learner) observe(e *entity, o Observation) error {
 // relate adds the statement of a relation.
 func (l *learner) relate(subject, object *entity, r Relation) {
 	s := &statement{Source: l.source, Span: r.Span, properties: r.Properties, replaces: r.Replaces, takesOver: r.TakesOver}
+	s.names = [2]string{subject.otherName(r.Subject), object.otherName(r.Object)}
 	l.say(&fact{subject: subject, object: object, text: r.Type}, s, r.Embedding)
 }
 

@@ -37,6 +37,7 @@ type Memory struct {
 const (
 	nameIndex    = "nexus_memory_names"
 	wordIndex    = "nexus_memory_words"
+	turnIndex    = "nexus_memory_turns"
 	meaningIndex = "nexus_memory_meaning"
 )
 
@@ -90,25 +91,31 @@ func worthRepeating(err error) bool {
 	return errors.As(err, &e) && (strings.Contains(e.Detail, outdated) || strings.Contains(e.Detail, graph.ErrBuilding.Error()))
 }
 
+// needs says what a write is about to store.
+type needs struct{ embeddings, turns bool }
+
 // createIndexes creates the indexes that are missing.
-func (m Memory) createIndexes(embeddings bool) error {
+func (m Memory) createIndexes(n needs) error {
 	const searched = " IF NOT EXISTS FOR (n:" + labelEntity + "|" + labelFact + "|" + labelEntry + ") ON "
 	var missing []string
 	err := m.read(func(v *view) error {
+		if label := v.label(labelFact); n.turns && !v.hasRangeIndex(label, propertyTurn) {
+			missing = append(missing, "CREATE INDEX "+v.indexName(turnIndex)+" IF NOT EXISTS FOR (n:"+label+") ON (n."+propertyTurn+")")
+		}
 		if m.Scope != "" {
 			if !v.hasIndex(scopeIndex) {
 				missing = append(missing, "CREATE INDEX "+scopeIndex+" IF NOT EXISTS FOR (n:"+labelScoped+") ON (n."+propertyScope+")")
 			}
 			return nil
 		}
-		if !v.hasNameIndex() {
+		if !v.hasRangeIndex(labelEntity, "name") {
 			missing = append(missing, "CREATE INDEX "+nameIndex+" IF NOT EXISTS FOR (n:Entity) ON (n.name)")
 		}
 		if m.Upgraded && !v.hasIndex(wordIndex) {
 			missing = append(missing, "CREATE FULLTEXT INDEX "+wordIndex+searched+"EACH [n."+strings.Join(wordFields, ", n.")+
 				"] OPTIONS {indexConfig: {`fulltext.analyzer`: '"+fulltext.FoldingAnalyzer+"'}}")
 		}
-		if embeddings && !v.hasIndex(meaningIndex) {
+		if n.embeddings && !v.hasIndex(meaningIndex) {
 			missing = append(missing, "CREATE VECTOR INDEX "+meaningIndex+searched+"n.embedding")
 		}
 		return nil

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/fulltext"
 	"github.com/hivellm/nexus/mcp/memory/lexicon"
@@ -18,77 +19,147 @@ const (
 	surely
 )
 
-// mentions recognises some entities in texts. A whole name or alias counts surely; a capitalised part of one, perhaps.
+// mentions recognises some entities in texts. A whole name or alias that stands by itself counts surely. A part of one, or one with
+// an ending, with other accents or within a longer word, counts perhaps.
 type mentions struct {
-	names map[string][]spelling // by their first words, the longest first
-	parts map[string]bool
+	names map[string][]spelling // by the keys of their first words, the longest first
+	parts map[string]bool       // the keys of the words of names
+	roots map[string]bool       // and their roots
+	// inner are the words of names in scripts without capitals, many of which attach particles on either side.
+	inner []string
+}
+
+func newMentions() mentions {
+	return mentions{names: map[string][]spelling{}, parts: map[string]bool{}, roots: map[string]bool{}}
 }
 
 // spelling is one way to write a name.
 type spelling struct {
-	words   []string
-	means   certainty
-	capital bool // a single word that is another one in lower case, as Will and will
+	words     []token
+	legalForm string
+	means     certainty
 	// common is a single word that is also an ordinary one, so a capital at the start of a sentence does not make it a name.
 	// calendar is a month or weekday, which always has a capital.
 	common, calendar bool
-	signs            string // the whole name if its words do not tell it from others, as C++
 }
 
-func capitalised(word string) bool { return strings.IndexFunc(word, unicode.IsUpper) == 0 }
-
-func (m *mentions) addEntity(e *entity) {
-	for _, name := range e.names() {
-		m.add(name, surely)
-		for word := range fulltext.Split(name) {
-			if part := fulltext.Fold(word); capitalised(word) && len(part) > 2 && !titles[part] && !legalForms[part] {
-				m.parts[part] = true
-			}
+// addName adds a name that is looked for, with its parts.
+func (m *mentions) addName(name string, means certainty) {
+	m.add(name, means)
+	words := tokensOf(name)
+	for _, t := range words {
+		distinct := capitalised(t.written) && len(t.key) > 2 && !titles[t.key] && !legalForms[t.key]
+		if unicode.IsLetter(t.initial()) && !t.uncased() && (distinct || len(words) == 1) {
+			m.parts[t.key] = true
+			m.roots[t.root()] = true
+		}
+	}
+	fields := strings.Fields(spaced(name))
+	for _, field := range fields {
+		if (token{written: field}).uncased() && (len(fields) == 1 || utf8.RuneCountInString(field) > 1) {
+			m.inner = append(m.inner, unpointed(field))
 		}
 	}
 }
 
+// unpointed folds a text, and also drops the marks that Arabic and Hebrew mostly leave out.
+func unpointed(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r >= 0x590 && r <= 0x6ff && unicode.IsMark(r) {
+			return -1
+		}
+		return r
+	}, fulltext.Fold(text))
+}
+
 // addNamesake adds the name of another entity, so that Ada Smith is no mention of Ada.
 func (m *mentions) addNamesake(name string) {
-	if m.in(name) == surely || m.inSource(name) == surely {
+	if len(tokensOf(name)) == 1 || m.wholeIn(name) { // a single word may also be an inflected form
 		m.add(name, perhaps)
 	} else {
 		m.add(name, never)
 	}
 }
 
-func (m *mentions) add(name string, means certainty) {
-	for _, key := range slices.Compact([]string{core(nameKey(name)), core(spelledOut(name))}) {
-		s := spelling{words: wordsOf(key), means: means}
-		if len(s.words) == 0 {
-			continue
+// wholeIn reports whether a text has all words of a name that is looked for, whatever they mean there.
+func (m *mentions) wholeIn(text string) bool {
+	words := tokensOf(text)
+	for at, t := range words {
+		if slices.ContainsFunc(m.names[t.key], func(s spelling) bool { return s.means == surely && s.resembles(words[at:]) }) {
+			return true
 		}
-		if s.capital = len(s.words) == 1 && capitalised(name); len(s.words) == 1 && s.words[0] != key {
-			s.signs = key
-		} else if len(s.words) == 1 {
-			s.common, s.calendar = stopWords[key] || lexicon.Common(fulltext.Stem(key)), slices.Contains(months, key) || slices.Contains(weekdays, key)
-		}
-		list := m.names[s.words[0]]
-		at, _ := slices.BinarySearchFunc(list, s, func(a, b spelling) int { return len(b.words) - len(a.words) })
-		m.names[s.words[0]] = slices.Insert(list, at, s)
 	}
+	return false
 }
 
-// sentenceWords splits a text into words, and tells which of them begin a sentence.
-func sentenceWords(text string) (words []string, opens []bool) {
-	rest := text
-	for word := range fulltext.Split(text) {
-		before, after, _ := strings.Cut(rest, word)
-		words, opens, rest = append(words, word), append(opens, len(words) == 0 || strings.ContainsAny(before, ".!?\n")), after
+func (m *mentions) add(name string, means certainty) {
+	name, form := cutLegalForm(name)
+	if means != surely { // the legal form may be all that tells it from the name that is looked for
+		name, form = name+" "+form, ""
 	}
-	return words, opens
+	s := spelling{words: tokensOf(name), legalForm: form, means: means}
+	if len(s.words) == 0 {
+		return
+	}
+	if key := caseless(strings.TrimSpace(name)); len(s.words) == 1 {
+		s.common, s.calendar = stopWords[key] || lexicon.Common(fulltext.Stem(key)), slices.Contains(months, key) || slices.Contains(weekdays, key)
+	}
+	list := m.names[s.words[0].key]
+	at, _ := slices.BinarySearchFunc(list, s, func(a, b spelling) int { return len(b.words) - len(a.words) })
+	m.names[s.words[0].key] = slices.Insert(list, at, s)
+}
+
+// resembles reports whether a text begins with the name, perhaps with other accents and endings.
+func (s spelling) resembles(text []token) bool {
+	return slices.EqualFunc(s.words, first(text, len(s.words)), func(own, t token) bool {
+		return own.key == t.key || unicode.IsLetter(own.initial()) && strings.HasPrefix(t.key, own.root())
+	}) && strings.HasSuffix(text[0].before, s.words[0].before) && // .NET
+		strings.HasPrefix(text[len(s.words)-1].after, strings.TrimSpace(s.words[len(s.words)-1].after)) // C++
+}
+
+// spells reports whether a text begins with exactly the name.
+func (s spelling) spells(text []token) bool {
+	if !s.resembles(text) {
+		return false
+	}
+	for i, own := range s.words {
+		if !sameSpelling(own.written, text[i].written) || i > 0 && signsOf(own.before) != signsOf(text[i].before) {
+			return false
+		}
+	}
+	next := text[len(s.words):]
+	if s.legalForm == "" || len(next) == 0 {
+		return true
+	}
+	_, form := cutLegalForm("x " + next[0].written)
+	return form == "" || form == s.legalForm
+}
+
+// signsOf returns what lies between two words besides separators.
+func signsOf(gap string) string { return caseless(strings.Trim(gap, " \t\r\n_-.,‐・·")) }
+
+// doubtful reports whether the name, spelled at a place of a text, may be something else there.
+func (s spelling) doubtful(text []token, at int) bool {
+	end, single := at+len(s.words), len(s.words) == 1
+	head, tail := text[at], text[end-1]
+	if at > 0 && continues(head, text[at-1], head.before, single) || end < len(text) && continues(tail, text[end], tail.after, single) {
+		return true
+	}
+	if !single || s.legalForm != "" && end < len(text) && legalForms[text[end].key] {
+		return false
+	}
+	titled := at > 0 && titles[text[at-1].key] && text[at-1].key != "the" && capitalised(text[at-1].written)
+	opens := at == 0 || strings.ContainsAny(head.before, ".!?\n")
+	signed := strings.IndexAny(strings.TrimPrefix(tail.after, s.words[0].after), "+#") == 0
+	return titled || signed || s.calendar || s.common && opens || capitalised(s.words[0].written) && !capitalised(head.written)
 }
 
 // inSource is like in for a speaker or an episode, which can be nothing but a name.
 func (m *mentions) inSource(text string) certainty {
-	if words := wordsOf(text); len(words) == 1 {
-		if i := slices.IndexFunc(m.names[words[0]], func(s spelling) bool { return s.common || s.calendar }); i >= 0 {
-			return m.names[words[0]][i].means
+	words := tokensOf(text)
+	if len(words) == 1 {
+		if i := slices.IndexFunc(m.names[words[0].key], func(s spelling) bool { return s.spells(words) }); i >= 0 {
+			return m.names[words[0].key][i].means
 		}
 	}
 	return m.in(text)
@@ -96,23 +167,48 @@ func (m *mentions) inSource(text string) certainty {
 
 // in returns how surely a text mentions one of the entities.
 func (m *mentions) in(text string) (most certainty) {
-	written, opens := sentenceWords(text)
-	words := each(written, fulltext.Fold)
-	for at := 0; at < len(words); at++ {
-		candidates := m.names[words[at]]
-		i := slices.IndexFunc(candidates, func(s spelling) bool {
-			return slices.Equal(first(words[at:], len(s.words)), s.words) && (s.signs == "" || strings.Contains(fulltext.Fold(text), s.signs))
-		})
-		switch {
-		case i < 0 && m.parts[words[at]] && capitalised(written[at]):
-			most = max(most, perhaps)
-		case i < 0:
-		case candidates[i].capital && !capitalised(written[at]), candidates[i].calendar, candidates[i].common && opens[at]:
-			most = max(most, min(perhaps, candidates[i].means))
-		default:
-			most = max(most, candidates[i].means)
-			at += len(candidates[i].words) - 1
+	if len(m.inner) > 0 {
+		if plain := unpointed(text); slices.ContainsFunc(m.inner, func(word string) bool { return strings.Contains(plain, word) }) {
+			most = perhaps
 		}
 	}
+	words := tokensOf(text)
+	for at := 0; at < len(words); {
+		found, length := m.at(words, at)
+		most, at = max(most, found), at+length
+	}
 	return most
+}
+
+// at returns how surely a mention begins at a word of a text, and how many words that settles. The longest name counts.
+func (m *mentions) at(text []token, at int) (found certainty, length int) {
+	shielded := 0 // the length of a namesake's name that may stand here, inflected
+	for _, s := range m.names[text[at].key] {
+		switch {
+		case len(s.words) < shielded || !s.resembles(text[at:]):
+		case !s.spells(text[at:]):
+			if found = perhaps; s.means != surely {
+				shielded = len(s.words)
+			}
+		case s.doubtful(text, at):
+			return perhaps, len(s.words)
+		default:
+			return s.means, len(s.words)
+		}
+	}
+	if m.hasPart(text[at]) {
+		found = perhaps
+	}
+	return found, max(1, shielded)
+}
+
+// hasPart reports whether a word may be one of a name, with or without an ending.
+func (m *mentions) hasPart(t token) bool {
+	found := m.parts[t.key]
+	for root, cut := t.key, 0; !found && cut <= maxEnding && len(root) > 1; cut++ {
+		_, size := utf8.DecodeLastRuneInString(root)
+		found, root = m.roots[root], root[:len(root)-size]
+	}
+	word := strings.ToLower(t.written)
+	return found && (capitalised(t.written) || !stopWords[word] && !lexicon.Common(fulltext.Stem(word)))
 }

@@ -1,7 +1,6 @@
 package memory
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -27,7 +26,7 @@ func (m Memory) Merge(ctx context.Context, into string, names []string, limit in
 		if err != nil {
 			return err
 		}
-		g := merger{plan: p, target: target, report: Merged{Into: shorten(target.name, maxLine)}}
+		g := newMerger(p, target)
 		for _, name := range names {
 			if _, err := p.only(name); err != nil {
 				return err
@@ -48,9 +47,15 @@ func (m Memory) Merge(ctx context.Context, into string, names []string, limit in
 
 type merger struct {
 	*plan
-	target  *entity
-	sources []*entity
-	report  Merged
+	target    *entity
+	sources   []*entity
+	merged    []mergedEntity           // the value of the target's propertyMerged
+	takenFrom map[*entity]mergedEntity // the entries of the sources in merged
+	report    Merged
+}
+
+func newMerger(p *plan, target *entity) merger {
+	return merger{plan: p, target: target, merged: p.mergedInto(target), takenFrom: map[*entity]mergedEntity{}, report: Merged{Into: shorten(target.name, maxLine)}}
 }
 
 func (g *merger) note(format string, arguments ...any) {
@@ -64,23 +69,37 @@ func (g *merger) merge() {
 	}
 	g.confirm(g.target)
 	g.namedIn(g.target, "")
+	g.record(g.target).whole = true
 	for _, e := range g.sources {
 		g.record(e).whole = true
+		g.takeNames(e)
+	}
+	g.moveFacts()
+	for _, e := range g.sources {
 		g.eraseEntity(e)
 		g.takeNode(e)
 		g.takeForeignLinks(e)
 	}
-	for _, f := range slices.Clone(g.erased) {
-		g.move(f)
-	}
+	g.record(g.target).set[propertyMerged] = mergedValue(g.merged)
 }
 
-// takeNode gives the target the names and properties of a node. A value that it has no place for becomes an observation.
-func (g *merger) takeNode(e *entity) {
+// takeNames gives the target the names of an entity.
+func (g *merger) takeNames(e *entity) {
+	was := mergedEntity{Name: e.name, Type: e.kind, Items: map[string]bool{}, Properties: map[string]bool{}}
 	for _, name := range e.names() {
-		g.alias(g.target, name)
+		if g.alias(g.target, name) && name != e.name {
+			was.Aliases = append(was.Aliases, name)
+		}
 	}
+	g.merged = append(append(g.merged, g.mergedInto(e)...), was)
+	g.takenFrom[e] = was
+}
+
+// takeNode gives the target the properties of a node. A value that it has no place for becomes an observation.
+func (g *merger) takeNode(e *entity) {
+	was := g.takenFrom[e]
 	if g.target.kind == "" {
+		was.Properties["entityType"] = true
 		g.setKind(g.target, e.kind)
 	} else if e.kind != "" && typeKey(e.kind) != typeKey(g.target.kind) {
 		g.note("%s had the type %s; %s stays %s", e.name, e.kind, g.target.name, g.target.kind)
@@ -88,15 +107,18 @@ func (g *merger) takeNode(e *entity) {
 	r := g.record(g.target)
 	r.newLabels = append(r.newLabels, slices.DeleteFunc(g.g.LabelStrings(e.id), func(l string) bool { return l == labelMentioned || l == g.label(labelEntity) })...)
 	if embedding := g.property(e.id, "embedding"); !embedding.IsNull() && g.property(r.id, "embedding").IsNull() {
-		r.set["embedding"] = embedding
+		r.set["embedding"], was.Properties["embedding"] = embedding, true
 	}
 	own := g.extras(g.target).with(r.set)
 	for name, v := range g.extras(e) {
 		if adds, contradicts := own.compare(Properties{name: v}); adds {
-			r.set[name] = v
+			r.set[name], was.Properties[name] = v, true
 		} else if contradicts {
-			g.addItems(g.target, []Observation{{Text: Properties{name: v}.String()}})
+			text := Properties{name: v}.String()
+			was.Items[fingerprint(text)] = len(g.addItems(g.target, []Observation{{Text: text}})) > 0
 			g.note("%s had another %s, which is an observation now", e.name, name)
+		} else {
+			was.Properties[name] = false
 		}
 	}
 }
@@ -120,43 +142,42 @@ func (g *merger) takeForeignLinks(e *entity) {
 	}
 }
 
-func (g *merger) move(old *fact) {
-	f := *old
-	f.embedding, f.entry = g.embeddingOf(old), ""
-	for _, end := range []**entity{&f.subject, &f.object} {
-		if slices.Contains(g.sources, *end) {
-			*end = g.target
+// moveFacts says again of the target what was said of the sources. Each statement keeps the name under which it was made.
+func (g *merger) moveFacts() {
+	r, facts := newRevision(g.plan), g.factsOf(g.sources...)
+	moved := r.reassign(facts, func(e *entity, name string) (*entity, string) {
+		was, isSource := g.takenFrom[e]
+		if !isSource {
+			return e, name
+		}
+		// An alias that the target has too could not tell the two apart.
+		if !slices.ContainsFunc(was.Aliases, func(alias string) bool { return sameName(alias, name) }) {
+			name = e.name
+		}
+		return g.target, g.target.otherName(name)
+	})
+	added := 0
+	for _, o := range r.apply() {
+		if o.before == nil {
+			added++
+			g.report.Moved.count(o.fact)
+		}
+		held := o.before != nil && o.before.To.IsZero() ||
+			slices.ContainsFunc(o.period.events, func(e *event) bool { return e.movedFrom != nil && e.movedFrom.home.To.IsZero() })
+		if held && !o.To.IsZero() {
+			g.note("%s holds only until %s: remember it again if that is wrong", o.line(), timeText(o.To))
 		}
 	}
-	for _, known := range g.relyOn(f.subject, f.identity()) {
-		if _, contradicts := known.properties.compare(f.properties); !contradicts && f.To.Equal(known.To) {
-			g.absorb(known, &f)
-			return
+	g.report.Duplicates += max(0, len(moved)-added)
+	for _, f := range facts {
+		if f.form == asItem {
+			g.moveItem(f.subject, f.text)
 		}
 	}
-	for _, rival := range g.peek(f.subject, slot{by: byTopic, name: typeKey(f.topic)}) {
-		if rival.has(g.now) && f.has(g.now) {
-			g.note("%s and %s both hold: remember the right one again to end the other", rival.line(), f.line())
-		}
-	}
-	g.add(&f)
-	g.report.Moved.count(&f)
 }
 
-// absorb adds to a fact what only its duplicate has.
-func (g *merger) absorb(known, f *fact) {
-	if g.report.Duplicates++; f.form == asItem || known.form == asItem && known.fresh {
-		return
-	}
-	g.change(known)
-	known.said = slices.Concat(known.statements(), f.statements())
-	slices.SortStableFunc(known.said, func(a, b *statement) int { return a.start().Compare(b.start()) })
-	known.properties, known.topic = known.properties.with(f.properties), cmp.Or(known.topic, f.topic)
-	known.Source = cmp.Or(known.Source, f.Source)
-	if !f.From.IsZero() && (known.From.IsZero() || f.From.Before(known.From)) {
-		known.From = f.From
-	}
-	if g.embeddingOf(known).IsNull() {
-		known.embedding = f.embedding
-	}
+func (g *merger) moveItem(from *entity, text string) {
+	added := len(g.addItems(g.target, []Observation{{Text: text}}))
+	g.takenFrom[from].Items[fingerprint(text)] = added > 0
+	g.report.Moved.Observations, g.report.Duplicates = g.report.Moved.Observations+added, g.report.Duplicates+1-added
 }

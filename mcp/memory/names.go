@@ -18,15 +18,6 @@ const (
 	maxSimilar    = 3
 )
 
-var (
-	// A name may be written with or without one of these.
-	titles     = setOf("the dr prof mr mrs ms sir")
-	legalForms = setOf("inc corp corporation ltd limited llc plc gmbh ag")
-
-	spellUmlauts = strings.NewReplacer("ä", "ae", "ö", "oe", "ü", "ue", "ø", "oe", "å", "aa")
-	dropUmlauts  = strings.NewReplacer("ae", "a", "oe", "o", "ue", "u", "aa", "a")
-)
-
 func setOf(words string) map[string]bool {
 	set := map[string]bool{}
 	for word := range strings.FieldsSeq(words) {
@@ -37,48 +28,10 @@ func setOf(words string) map[string]bool {
 
 func wordsOf(text string) []string { return slices.Collect(fulltext.Split(fulltext.Fold(text))) }
 
-// nameKey is a name without letter case, accents and the differences between separators. Other signs count: C is not C++.
-func nameKey(name string) string {
-	name = fulltext.Fold(strings.TrimSpace(name))
-	separates := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune("_-.,", r) }
-	inner := strings.TrimLeftFunc(name, separates)
-	key := name[:len(name)-len(inner)] + strings.Join(strings.FieldsFunc(inner, separates), " ") // .NET is not net
-	if strings.HasSuffix(inner, "-") {
-		key += "-"
-	}
-	return key
-}
-
-// core returns a key without title and legal form.
-func core(key string) string {
-	if title, rest, found := strings.Cut(key, " "); found && titles[title] {
-		key = rest
-	}
-	if at := strings.LastIndexByte(key, ' '); at > 0 && legalForms[key[at+1:]] {
-		key = key[:at]
-	}
-	return key
-}
-
-func spelledOut(name string) string { return nameKey(spellUmlauts.Replace(strings.ToLower(name))) }
-
-// sameName reports whether two names are spellings of one. Mr Lee is Lee, but not Mrs Lee.
-func sameName(a, b string) bool {
-	same := func(a, b string) bool { return a == b || core(a) == b || a == core(b) }
-	return same(nameKey(a), nameKey(b)) || same(spelledOut(a), spelledOut(b))
-}
-
-// looseKey is equal for the spellings of a name, and for a few other names.
-func looseKey(name string) string { return dropUmlauts.Replace(core(nameKey(name))) }
-
-func (e *entity) answersTo(name string) bool {
-	return slices.ContainsFunc(e.names(), func(own string) bool { return sameName(own, name) })
-}
-
 // nameQuery finds the entities that may answer to a name.
 func nameQuery(name string) string {
 	var parts []string
-	for _, key := range []string{core(nameKey(name)), core(spelledOut(name)), looseKey(name)} {
+	for _, key := range []string{core(name), core(spellUmlauts.Replace(caseless(name))), looseKey(name)} {
 		phrase := strings.Join(each(first(wordsOf(key), maxCandidates), fulltext.Stem), " ")
 		if part := `name:"` + phrase + `" aliases:"` + phrase + `"`; phrase != "" && !slices.Contains(parts, part) {
 			parts = append(parts, part)
@@ -152,7 +105,7 @@ func typos(word string) int {
 
 // similar returns entities with another name that may mean the same.
 func (v *view) similar(name string) (found []*entity) {
-	words := first(wordsOf(core(nameKey(name))), maxNameWords)
+	words := first(wordsOf(core(name)), maxNameWords)
 	if len(words) == 0 {
 		return nil
 	}

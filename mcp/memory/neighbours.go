@@ -9,6 +9,9 @@ import (
 const (
 	// neighbourShare is how much a match in the next or previous observation of an episode counts. The one beyond counts half.
 	neighbourShare = 0.5
+	maxNeighbours  = 2
+	// replyShare is the same for a reply, outside of the questions that it answers.
+	replyShare = 0.6
 	// neighbourWindow is how many nodes are tried on each side: other calls may have written in between.
 	neighbourWindow = 32
 )
@@ -16,24 +19,57 @@ const (
 // addNeighbours lets the best observations pass what they match to those beside them in their episode. In a conversation, an
 // answer often lacks the words of its question.
 func (r *ranking) addNeighbours(depth int) {
-	for _, c := range first(r.candidates, depth) {
-		if c.form != asNode || c.Episode == "" || c.worded == (cover{}) {
+	for _, c := range slices.Concat(first(r.candidates, depth), first(r.filtered, depth)) {
+		if c.form == asNode && (c.worded != (cover{}) || c.turn != "" && c.meaning > 0) {
+			r.passOn(c, true)
+			r.passOn(c, false)
+		}
+	}
+}
+
+// passOn shares the matches of an observation with its neighbours on one side. A reply counts as if it had the words of the question
+// that it answers. A terse reply to something else gets nothing: that "No" would be read as the answer.
+func (r *ranking) passOn(c *candidate, before bool) {
+	asked, _ := r.match(questionsIn(c.text))
+	for i := range asked {
+		asked[i] = min(asked[i], c.worded[i])
+	}
+	asks := asked != cover{}
+	neighbours := r.neighboursOf(c.fact, before)
+	for i, f := range neighbours {
+		reply := !before && (c.turn != "" || asks && i == 0) && answers(c.fact, neighbours[:i+1])
+		if !reply && (i >= maxNeighbours || f.terse() && (c.turn == "" && asks || len(r.answeredBy(f)) > 0)) {
 			continue
 		}
-		for _, direction := range []int{-1, 1} {
-			share := float32(neighbourShare)
-			for distance := 1; distance <= neighbourWindow && share >= neighbourShare/2 && r.step(); distance++ {
-				id, found := r.observationBeside(graph.NodeID(c.id), direction*distance)
-				if !found || r.text(id, "episode") != c.Episode {
-					continue
-				}
-				if neighbour := r.consider(r.factAt(id)); neighbour != nil {
-					neighbour.beside.raise(&c.worded, share)
-				}
-				share /= 2
+		switch n := r.consider(f); {
+		case n == nil:
+		case reply:
+			n.beside.raise(&c.worded, replyShare)
+			n.beside.raise(&asked, 1)
+			n.replies, n.besideMeaning = true, max(n.besideMeaning, replyShare*c.meaning)
+		default:
+			n.beside.raise(&c.worded, neighbourShare/float32(i+1))
+		}
+	}
+}
+
+// neighboursOf returns the observations before or after one in its conversation or episode, the nearest first.
+func (v *view) neighboursOf(f *fact, before bool) (list []*fact) {
+	if f.turn != "" {
+		return v.turnsBeside(f, before, maxExchange)
+	}
+	direction := 1
+	if before {
+		direction = -1
+	}
+	for distance := 1; f.Episode != "" && distance <= neighbourWindow && len(list) < maxNeighbours && v.step(); distance++ {
+		if id, found := v.observationBeside(graph.NodeID(f.id), direction*distance); found && v.text(id, "episode") == f.Episode {
+			if other := v.factAt(id); other != nil && other.turn == "" {
+				list = append(list, other)
 			}
 		}
 	}
+	return list
 }
 
 // observationBeside returns the node that was created some steps after an observation, if it is one too. In a scope, only the

@@ -16,6 +16,9 @@ func (l *learner) noteEpisode() {
 	for _, e := range l.news {
 		withFacts[e.claim.like.subject], withFacts[e.claim.like.object] = true, true
 	}
+	for _, f := range l.added {
+		withFacts[f.subject] = true
+	}
 	for _, r := range l.touched {
 		if r.fresh && l.source.Episode != "" {
 			r.set[propertyEpisodes] = listOf(nil)

@@ -20,7 +20,7 @@ type Written struct {
 
 // CreateEntities creates entities, and adds to those that exist.
 func (m Memory) CreateEntities(ctx context.Context, entities []Entity) (written []Written, err error) {
-	if err := m.createIndexes(false); err != nil {
+	if err := m.createIndexes(needs{}); err != nil {
 		return nil, err
 	}
 	err = m.write(ctx, func(p *plan) error {
@@ -55,7 +55,7 @@ func (p *plan) createEntity(given Entity) Written {
 	for name, v := range given.Extras {
 		switch name {
 		case "aliases":
-		case "name", "entityType", "observations", propertyScope, propertyEpisodes: // the memory gives those a meaning
+		case "name", "entityType", "observations", propertyScope, propertyEpisodes, propertyMerged: // the memory gives those a meaning
 			extras["properties."+name] = v
 		default:
 			extras[name] = v
@@ -80,7 +80,11 @@ func (p *plan) mention(name string) *entity {
 
 // current returns the facts that hold now and are written exactly like one.
 func (p *plan) current(like *fact) (found []*fact) {
-	for _, f := range p.peek(like.subject, like.identity()) {
+	at := like.identity()
+	if like.object == nil {
+		at = wording(like.text)
+	}
+	for _, f := range p.peek(like.subject, at) {
 		if f.text == like.text && !f.endedBy(p.now) {
 			found = append(found, f)
 		}
@@ -102,7 +106,7 @@ func (p *plan) addItems(e *entity, observations []Observation) []string {
 
 // CreateRelations creates relations, and sets the properties of those that exist. It returns what it changed.
 func (m Memory) CreateRelations(ctx context.Context, relations []Relation) (written []Link, err error) {
-	if err := m.createIndexes(false); err != nil {
+	if err := m.createIndexes(needs{}); err != nil {
 		return nil, err
 	}
 	err = m.write(ctx, func(p *plan) error {

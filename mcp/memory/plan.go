@@ -11,11 +11,12 @@ import (
 // plan is the changes that one call wants to make to a version. What it reads through a record includes them.
 type plan struct {
 	*view
-	records  map[*entity]*record
-	touched  []*record // in order
-	created  int
-	newNames map[string][]*entity // new names and aliases, by looseKey
-	claimed  []string             // names to which no further entity may answer
+	records    map[*entity]*record
+	touched    []*record // in order
+	created    int
+	newNames   map[string][]*entity // new names and aliases, by looseKey
+	claimed    []string             // names to which no further entity may answer
+	turnsAfter position             // after which its conversation must get no other turns
 
 	added   []*fact
 	changed []*fact
@@ -52,6 +53,7 @@ type grouping uint8
 
 const (
 	byText     grouping = iota // the same observation
+	byWording                  // observations and turns that differ at most in letter case
 	byTopic                    // observations of a topic
 	byReplaced                 // observations that replace one
 	byEnds                     // the same relation
@@ -59,16 +61,29 @@ const (
 	byIncoming                 // and to it
 )
 
-// textKey is equal for texts that say the same. The checks of an update compute it too.
-func textKey(text string) string { return strings.ToLower(strings.Trim(text, " ")) }
+// textKey is equal for texts that say the same. Letter case counts, as it does in a path or a password.
+func textKey(text string) string { return strings.Trim(text, " ") }
+
+func wording(text string) slot { return slot{by: byWording, name: strings.ToLower(textKey(text))} }
+
+// fingerprint returns how a statement names the observations of a slot that it replaces. Earlier releases named them byWording.
+func (s slot) fingerprint() string {
+	if s.by == byWording {
+		return fingerprint(s.name)
+	}
+	return fingerprint("EXACT " + s.name)
+}
 
 // typeKey is equal for WORKS_AT, worksAt and "works at". The checks of an update compute it too.
 func typeKey(name string) string { return withoutSeparators.Replace(strings.ToLower(name)) }
 
 var withoutSeparators = strings.NewReplacer(" ", "", "_", "")
 
-// identity is the slot of its subject in which a fact is with its repetitions.
+// identity is the slot of its subject in which a fact is with its repetitions. A turn has none.
 func (f *fact) identity() slot {
+	if f.turn != "" {
+		return slot{by: byText, name: " " + string(f.turn)} // no textKey begins with a space
+	}
 	if f.object == nil {
 		return slot{by: byText, name: textKey(f.text)}
 	}
@@ -102,6 +117,7 @@ func (r *record) file(f *fact) {
 	own := f.identity()
 	put(f.subject == r.entity, own)
 	if f.object == nil {
+		put(true, wording(f.text))
 		filed := map[slot]bool{}
 		for _, s := range f.statements() {
 			for _, at := range declaredIn(f, s) {

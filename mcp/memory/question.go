@@ -95,6 +95,7 @@ func (c *cover) raise(other *cover, share float32) {
 // question is a question as it is compared with texts.
 type question struct {
 	terms       []term
+	written     []token
 	ofDate      []*fact                  // those whose times match the term that is a date
 	occurrences func(stem string) uint64 // in the memory
 	typeWords   []string                 // those of the relationship types, which no index has
@@ -126,7 +127,7 @@ func (v *view) relationTypes() map[graph.Type]string {
 
 // understand finds the terms of a question.
 func (v *view) understand(asked inquiry, types map[graph.Type]string) *question {
-	q := &question{words: map[string]*cover{}}
+	q := &question{words: map[string]*cover{}, written: first(tokensOf(asked.text), maxKeywords)}
 	if v.words() == nil {
 		return q
 	}
@@ -289,6 +290,14 @@ func (q *question) matchWord(word string) *cover {
 		return nil
 	}
 	return new(c)
+}
+
+// accentsDiffer reports whether the question has a word of a name only with other accents. It may mean somebody else then.
+func (q *question) accentsDiffer(name string) bool {
+	return slices.ContainsFunc(first(tokensOf(name), maxNameWords), func(own token) bool {
+		return slices.ContainsFunc(q.written, func(t token) bool { return t.key == own.key }) &&
+			!slices.ContainsFunc(q.written, func(t token) bool { return t.key == own.key && sameSpelling(t.written, own.written) })
+	})
 }
 
 // score adds up a cover, from 0 to 1.

@@ -36,6 +36,9 @@ type candidate struct {
 	words   int
 	meaning float32 // from 0 to 1
 	score   float32
+	// replies says that it answers a turn that matches, from whose meaning it has besideMeaning.
+	replies       bool
+	besideMeaning float32
 }
 
 // standing is how an entity relates to the question.
@@ -62,6 +65,7 @@ type ranking struct {
 	seen       map[factKey]*candidate // nil for one that does not hold at the time
 	standings  map[*entity]*standing
 	outside    []*candidate // facts that match, but at another time
+	filtered   []*candidate // turns that do not pass the filter, though their replies may
 	compared   bool         // the memory has embeddings like that of the question
 }
 
@@ -135,7 +139,11 @@ func (r *ranking) standing(e *entity) *standing {
 	s = &standing{share: contextShare / float32(1+math.Log10(1+degree/50))}
 	for _, name := range e.names() {
 		c, words := r.match(name)
-		s.own.raise(&c, 1)
+		if c != (cover{}) && r.accentsDiffer(name) {
+			s.own.raise(&c, guessedWeight)
+		} else {
+			s.own.raise(&c, 1)
+		}
 		var matched float32
 		for _, share := range c {
 			matched += share
@@ -159,6 +167,9 @@ func (r *ranking) consider(f *fact) *candidate {
 	}
 	if r.filter != (Filter{}) {
 		if _, passes := r.filter.newest(f); !passes {
+			if r.seen[f.key()] = nil; f.turn != "" && len(r.filtered) < minDepth {
+				r.filtered = append(r.filtered, r.assess(f))
+			}
 			return nil
 		}
 	}
@@ -222,7 +233,7 @@ func (r *ranking) assess(f *fact) *candidate {
 // order scores the candidates and sorts them.
 func (r *ranking) order() {
 	for _, c := range r.candidates {
-		all, meaning, exact := c.own, c.meaning, float32(0)
+		all, meaning, exact := c.own, max(c.meaning, c.besideMeaning), float32(0)
 		for _, e := range c.ends() {
 			s := r.standing(e)
 			all.raise(&s.context, s.share)
@@ -232,7 +243,7 @@ func (r *ranking) order() {
 			all[i] += (1 - all[i]) * c.beside[i]
 		}
 		c.score = r.score(&all)*(1+0.1*exact+0.2/float32(4+c.words)) + meaning
-		if c.own == (cover{}) && c.meaning == 0 || c.form == asEntity {
+		if c.own == (cover{}) && c.meaning == 0 && !c.replies || c.form == asEntity {
 			c.score *= 0.8
 		}
 		if r.uncertain(c.fact) {

@@ -41,6 +41,8 @@ type Fact struct {
 	Episode   string `json:"episode,omitempty"`
 	Speaker   string `json:"speaker,omitempty"`
 	SaidAt    string `json:"said_at,omitempty"`
+	// InReplyTo quotes the turns that a turn answers, each on a line with its speaker.
+	InReplyTo string `json:"in_reply_to,omitempty"`
 	// Uncertain says that nothing tells whether it held already at the time in question.
 	Uncertain bool `json:"may_have_begun_later,omitempty"`
 	// Upcoming says that it begins in the future.
@@ -124,7 +126,18 @@ func (m Memory) answer(r *ranking, q Question) Recalled {
 	if len(a.Facts) == 0 && len(facts) > 0 { // the beginning of the best one is better than nothing
 		best := facts[0]
 		for length := room; length > 0 && len(a.Facts) == 0; length = length * 3 / 4 {
-			a.Facts = fitting(m, []Fact{{ID: best.ID, Entity: shorten(best.Entity, length), Text: shorten(best.Text, length), ValidTo: best.ValidTo}}, room)
+			a.Facts = fitting(m, []Fact{{
+				ID: best.ID, Entity: shorten(best.Entity, length), Text: shorten(best.Text, length), ValidTo: best.ValidTo, InReplyTo: shorten(best.InReplyTo, length),
+			}}, room)
+		}
+	}
+	room = q.Budget - m.Size(a)
+	for i, f := range a.Facts { // the replies that can be understood alone
+		if f.InReplyTo == "" && worthy[i].turn != "" {
+			f.InReplyTo = r.inReplyTo(worthy[i].fact)
+			if more := m.Size(f) - m.Size(a.Facts[i]); more <= room {
+				a.Facts[i], room = f, room-more
+			}
 		}
 	}
 	a.Entities = fitting(m, r.settings(len(a.Facts)), q.Budget-m.Size(a)-len(`,"entities":[]`))
@@ -138,13 +151,17 @@ func (r *ranking) worthy() []*candidate {
 		return nil
 	}
 	best := r.candidates[0]
-	least, answered := leastShare*best.score, !r.onlyNamed(best, best) && r.score(&best.own) >= answeredShare
+	matched := best.own
+	if best.replies {
+		matched.raise(&best.beside, 1)
+	}
+	least, answered := leastShare*best.score, !r.onlyNamed(best, best) && r.score(&matched) >= answeredShare
 	for _, c := range r.outside {
 		least = max(least, leastShare*r.score(&c.own))
 	}
 	var worthy, others []*candidate
 	for _, c := range r.candidates {
-		if c.score < least || r.onlyOfYear(c) || answered && r.onlyNamed(c, best) {
+		if c.score < least || r.onlyOfYear(c) || answered && r.onlyNamed(c, best) || r.strayReply(c, best) {
 			others = append(others, c)
 		} else {
 			worthy = append(worthy, c)
@@ -152,6 +169,12 @@ func (r *ranking) worthy() []*candidate {
 	}
 	r.candidates = slices.Concat(worthy, others)
 	return worthy
+}
+
+// strayReply reports whether a terse turn has only its speaker in common with a question to which more is known.
+func (r *ranking) strayReply(c, best *candidate) bool {
+	known := best.worded != cover{} || best.beside != cover{} || best.meaning > 0
+	return known && c.turn != "" && c.terse() && c.worded == (cover{}) && r.onlyNamed(c, best)
 }
 
 // onlyOfYear reports whether a fact has nothing in common with a question of several words but a year, as in "the 2026 World Cup".
@@ -171,7 +194,7 @@ func (r *ranking) onlyNamed(c, best *candidate) bool {
 		return slices.Contains(best.ends(), e) && r.standing(e).own == (cover{})
 	})
 	ofDate := slices.ContainsFunc(r.terms, func(t term) bool { return t.date != nil && t.date.coversFact(c.fact) > 0 })
-	return slices.Max(c.worded[:]) < relatedWeight && c.beside == (cover{}) && c.meaning == 0 && !leadsOn && !ofDate
+	return slices.Max(c.worded[:]) < relatedWeight && c.beside == (cover{}) && c.meaning+c.besideMeaning == 0 && !leadsOn && !ofDate
 }
 
 // repeatsOf returns the statements of a fact besides the one that its own fields show.
@@ -204,6 +227,9 @@ func (r *ranking) show(c *candidate) Fact {
 	if !strings.HasPrefix(c.text, c.topic+": ") {
 		f.Topic = c.topic
 	}
+	if c.terse() || c.replies && c.worded == (cover{}) {
+		f.InReplyTo = r.inReplyTo(c.fact)
+	}
 	if c.object != nil {
 		f.To = c.object.name
 	}
@@ -225,7 +251,7 @@ func (r *ranking) settings(shown int) []Setting {
 		s := Setting{Name: e.name, Type: e.kind, Aliases: first(e.aliases, maxAliases)}
 		for _, c := range r.candidates[shown:] {
 			needsTimes := r.when.open() && !c.has(r.now) || r.uncertain(c.fact) || r.upcoming(c.fact)
-			if len(s.Also) < maxAlso && (c.subject == e || c.object == e) && c.form != asEntity && !needsTimes && !told[c] {
+			if len(s.Also) < maxAlso && (c.subject == e || c.object == e) && c.form != asEntity && c.turn == "" && !needsTimes && !told[c] {
 				s.Also, told[c] = append(s.Also, shorten(c.sentence(), maxLine)), true
 			}
 		}

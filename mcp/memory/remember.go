@@ -42,7 +42,8 @@ type Relation struct {
 	Span
 }
 
-// Message is a turn of a conversation. It is stored word for word, as an observation about its speaker.
+// Message is a turn of a conversation. It is stored word for word, as an observation about its speaker that is never
+// merged with another.
 type Message struct {
 	Speaker, Text string
 	// SaidAt is zero for the time of the lesson.
@@ -111,7 +112,7 @@ type wordedEntity struct {
 func (m Memory) Remember(ctx context.Context, lesson Lesson, limit int) (Remembered, error) {
 	embeddings := false
 	lesson.Embeddings(func(_ string, e *value.Value) { embeddings = embeddings || !e.IsNull() })
-	if err := m.createIndexes(embeddings); err != nil {
+	if err := m.createIndexes(needs{embeddings: embeddings, turns: len(lesson.Messages) > 0}); err != nil {
 		return Remembered{}, err
 	}
 	var r Remembered
@@ -158,7 +159,7 @@ func (l *learner) learn(lesson Lesson) error {
 		l.describe(e, given)
 		l.listed = append(l.listed, e)
 		for _, o := range given.Observations {
-			if err := l.observe(e, o); err != nil {
+			if err := l.observe(e, given.Name, o); err != nil {
 				return err
 			}
 		}
@@ -174,15 +175,10 @@ func (l *learner) learn(lesson Lesson) error {
 		}
 		l.relate(subject, object, r)
 	}
-	for _, m := range lesson.Messages {
-		speaker, err := l.resolve(Entity{Name: m.Speaker})
-		if err != nil {
-			return err
-		}
-		source := Source{Episode: l.source.Episode, Speaker: m.Speaker, SaidAt: cmp.Or(m.SaidAt, l.source.SaidAt)}
-		l.say(&fact{subject: speaker, text: m.Text}, &statement{Source: source}, m.Embedding)
-	}
 	l.tell(l.apply())
+	if err := l.converse(lesson); err != nil {
+		return err
+	}
 	l.noteEpisode()
 	return nil
 }
@@ -210,6 +206,9 @@ func (l *learner) resolve(given Entity) (*entity, error) {
 		if e = found[0]; l.resolved[given.Name] != e {
 			l.resolved[given.Name] = e
 			l.report.Merged = append(l.report.Merged, fmt.Sprintf("%s → %s", shorten(given.Name, maxLine), shorten(e.name, maxLine)))
+		}
+		if rest, form := cutLegalForm(given.Name); form != "" && len(e.legalFormsOf(rest)) == 0 {
+			l.alias(e, given.Name)
 		}
 	}
 	l.confirm(e)
@@ -241,7 +240,7 @@ func (l *learner) introduce(given Entity) *entity {
 	if l.report.EntitiesCreated > maxCompared {
 		return e
 	}
-	similar, words := l.similar(e.name), first(wordsOf(e.name), maxNameWords)
+	similar, words := l.similar(e.name), first(wordsOf(core(e.name)), maxNameWords)
 	for _, other := range l.fresh {
 		if l.step() && resemble(words, other.words) {
 			similar = append(similar, other.entity)
@@ -249,7 +248,7 @@ func (l *learner) introduce(given Entity) *entity {
 	}
 	l.fresh = append(l.fresh, wordedEntity{e, words})
 	similar = slices.DeleteFunc(similar, func(o *entity) bool {
-		return given.Type != "" && o.kind != "" && typeKey(given.Type) != typeKey(o.kind) && !o.answersTo(e.name)
+		return given.Type != "" && o.kind != "" && typeKey(given.Type) != typeKey(o.kind) && !o.mayAnswerTo(e.name)
 	})
 	if len(similar) > 0 {
 		line := fmt.Sprintf("%s was stored as new; if it is %s, call merge_entities", shorten(e.name, maxLine), strings.Join(namesOf(first(similar, maxSimilar)), " or "))

@@ -138,7 +138,9 @@ func declaredIn(f *fact, s *statement) (places []place) {
 // exposedIn returns the slots in which another claim's statement can end a fact that has no topic.
 func exposedIn(f *fact) []place {
 	if f.object == nil {
-		return []place{{f.subject, slot{by: byReplaced, name: fingerprint(textKey(f.text))}}}
+		return []place{
+			{f.subject, slot{by: byReplaced, name: f.identity().fingerprint()}}, {f.subject, slot{by: byReplaced, name: wording(f.text).fingerprint()}},
+		}
 	}
 	name := typeKey(f.text)
 	return []place{{f.subject, slot{by: byOutgoing, name: name}}, {f.object, slot{by: byIncoming, name: name}}}
@@ -190,8 +192,8 @@ func (r *revision) slotWith(e *entity, wanted string) (slot, bool) {
 	if r.fingerprints[e] == nil {
 		r.fingerprints[e] = map[string]slot{}
 		for s := range r.record(e).slots {
-			if s.by == byText && r.step() {
-				r.fingerprints[e][fingerprint(s.name)] = s
+			if (s.by == byText || s.by == byWording) && r.step() {
+				r.fingerprints[e][s.fingerprint()] = s
 			}
 		}
 	}
@@ -246,8 +248,11 @@ func (r *revision) editStatements() {
 		}
 	}
 	for i, e := range r.news {
+		if e.movedFrom != nil { // keepEdits may have changed it
+			e.Span, e.bounded = e.movedFrom.Span, e.movedFrom.bounded
+		}
 		at := occasion{e.claim, e.Source, e.Span}
-		if same := slices.IndexFunc(known[at], func(o *event) bool { return o.repeats(e.statement) }); same >= 0 {
+		if same := slices.IndexFunc(known[at], func(o *event) bool { return !e.foreign() && o.repeats(e.statement) }); same >= 0 {
 			r.news[i] = known[at][same]
 			if given := r.embeddings[e]; !given.IsNull() {
 				r.embeddings[r.news[i]] = given
@@ -283,7 +288,7 @@ func (r *revision) store(c *claim, periods []*period) (outcomes []outcome) {
 		}
 		o := outcome{fact: home, period: p}
 		if home == nil {
-			o.fact = &fact{form: asNode, subject: c.like.subject, object: c.like.object, text: c.like.text}
+			o.fact = &fact{form: asNode, subject: c.like.subject, object: c.like.object, text: c.like.text, turn: c.like.turn}
 			if o.object != nil {
 				o.form = asRelationship
 			}

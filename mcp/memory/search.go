@@ -45,10 +45,13 @@ func (m Memory) Search(text string, embedding []float32, paging Paging) (Page, e
 			}
 			p.Note, p.room = onlySimilar, p.room-len(`,"note":""`+onlySimilar)
 		}
+		exact := 0
 		for _, e := range r.subjects(loose) {
 			switch {
 			case e.answersTo(text):
-				best = slices.Insert(best, 0, e.entity)
+				best, exact = slices.Insert(best, 0, e.entity), exact+1
+			case e.mayAnswerTo(text):
+				best = slices.Insert(best, exact, e.entity)
 			case contains[e.entity] || loose && len(best) < maxPartial && e.score >= leastShare*r.candidates[0].score:
 				best = append(best, e.entity)
 			case complete(e):

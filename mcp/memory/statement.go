@@ -19,6 +19,8 @@ type statement struct {
 	Span
 	topic      string
 	properties Properties
+	// names are those under which it spoke of its subject and object; "" for the entity's own.
+	names [2]string
 	// replaced is the fingerprint of the observation that it ends.
 	replaced string
 	// replaces and takesOver are the flags of a relation.
@@ -29,7 +31,7 @@ type statement struct {
 	sequence int
 }
 
-// fingerprint identifies an observation by its textKey. A statement holds that in place of the text, which forget must be able to erase.
+// fingerprint identifies a text. A statement holds that in place of the text, which forget must be able to erase.
 func fingerprint(key string) string {
 	sum := sha256.Sum256([]byte(key))
 	return hex.EncodeToString(sum[:12])
@@ -55,7 +57,7 @@ func (s *statement) start() time.Time {
 func (s *statement) repeats(o *statement) bool {
 	adds, contradicts := s.properties.compare(o.properties)
 	return s.Source == o.Source && s.Span == o.Span && s.topic == o.topic && s.replaced == o.replaced && s.replaces == o.replaces &&
-		s.takesOver == o.takesOver && s.bounded == o.bounded && len(s.properties) == len(o.properties) && !adds && !contradicts
+		s.names == o.names && s.takesOver == o.takesOver && s.bounded == o.bounded && len(s.properties) == len(o.properties) && !adds && !contradicts
 }
 
 // propertyStatements is the property of a fact's node or relationship that holds its statements, as storedStatements in JSON. It is
@@ -75,6 +77,8 @@ type storedStatement struct {
 	From    string `json:"valid_from,omitempty"`
 	To      string `json:"valid_to,omitempty"`
 	Topic   string `json:"topic,omitempty"`
+	Subject string `json:"subject,omitempty"`
+	Object  string `json:"object,omitempty"`
 	// Properties are names. The values are the relation's, since its statements never contradict each other.
 	Properties []string `json:"properties,omitempty"`
 	Replaced   string   `json:"replaced,omitempty"`
@@ -126,6 +130,7 @@ func (f *fact) statements() []*statement {
 		f.said = append(f.said, &statement{
 			Source: Source{s.Episode, s.Speaker, at(s.SaidAt)}, Span: Span{at(s.From), at(s.To)}, topic: s.Topic, properties: properties,
 			replaced: s.Replaced, replaces: s.Replaces, takesOver: s.TakesOver, bounded: s.Bounded, sequence: s.Sequence,
+			names: [2]string{s.Subject, s.Object},
 		})
 	}
 	return f.said
@@ -143,8 +148,8 @@ func (f *fact) encodeStatements() string {
 	for _, s := range f.said {
 		stored.Statements = append(stored.Statements, storedStatement{
 			Episode: s.Episode, Speaker: s.Speaker, SaidAt: timeText(s.SaidAt), From: timeText(s.From), To: timeText(s.To), Topic: s.topic,
-			Properties: slices.Sorted(maps.Keys(s.properties)),
-			Replaced:   s.replaced, Replaces: s.replaces, TakesOver: s.takesOver, Bounded: s.bounded, Sequence: s.sequence,
+			Subject: s.names[0], Object: s.names[1], Properties: slices.Sorted(maps.Keys(s.properties)),
+			Replaced: s.replaced, Replaces: s.replaces, TakesOver: s.takesOver, Bounded: s.bounded, Sequence: s.sequence,
 		})
 	}
 	encoded, _ := json.Marshal(stored) // it has only strings, numbers and booleans

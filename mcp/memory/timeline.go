@@ -23,6 +23,8 @@ type event struct {
 	claim *claim
 	// home is the stored fact that has the statement; nil for a new one.
 	home *fact
+	// movedFrom is the statement about another entity of which it is a copy; nil for none.
+	movedFrom *event
 
 	at       time.Time
 	rank     rank
@@ -210,6 +212,11 @@ func (p *period) add(e *event) {
 	}
 }
 
+// duplicatedBy reports whether a foreign statement says the same under other names. Such facts are joined only then, by a merge.
+func (p *period) duplicatedBy(e *event) bool {
+	return !slices.ContainsFunc(p.events, func(o *event) bool { return o.foreign() && (o.names == e.names || !o.To.Equal(e.To)) })
+}
+
 func (p *period) interruptedBefore(e *event) bool {
 	return p.endedAt != nil && compareEvents(p.endedAt, e) <= 0
 }
@@ -237,7 +244,7 @@ func periodsOf(events []*event) (periods []*period) {
 		}
 		_, contradicts := current.inherited.with(current.properties).compare(e.properties)
 		switch {
-		case e.foreign() && current.hasForeign: // such facts are never joined
+		case e.foreign() && current.hasForeign && (contradicts || !current.duplicatedBy(e)):
 			current = begin(e, e.From)
 		case e.onlyEnds() && contradicts:
 			begin(e, time.Time{})

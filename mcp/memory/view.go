@@ -28,6 +28,7 @@ type view struct {
 	namesOnly     bool
 	members       map[string][]graph.NodeID             // see scopeNodes
 	relationships map[graph.Type][]graph.RelationshipID // see ownRelationships
+	turns         []graph.NodeID                        // see scanTurns
 	byName        map[string][]*entity                  // instead of a missing index; nil until it is needed
 }
 
@@ -112,7 +113,7 @@ func (v *view) entity(id graph.NodeID) *entity {
 }
 
 // ownProperties are those of an entity's node that the memory gives a meaning.
-var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes, propertyScope}
+var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes, propertyScope, propertyMerged}
 
 // extras returns the other properties of an entity's node.
 func (v *view) extras(e *entity) Properties {
@@ -181,7 +182,7 @@ func (v *view) allFacts() iter.Seq[*fact] {
 }
 
 func (v *view) observation(e *entity, id graph.NodeID) *fact {
-	f := &fact{form: asNode, id: uint64(id), subject: e, text: v.text(id, "text"), topic: v.text(id, "topic")}
+	f := &fact{form: asNode, id: uint64(id), subject: e, text: v.text(id, "text"), topic: v.text(id, "topic"), turn: v.positionOf(id)}
 	for _, name := range [...]string{"episode", "speaker", "said_at", "valid_from", "valid_to", propertyStatements} {
 		f.load(name, v.property(id, name))
 	}

@@ -1,0 +1,187 @@
+package memory
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// propertyMerged lists, each in JSON, the entities that were merged into one.
+const propertyMerged = "memory_merged"
+
+// mergedEntity is what a merge took from an entity besides facts with statements, which know their names themselves.
+type mergedEntity struct {
+	Name    string   `json:"name"`
+	Type    string   `json:"type,omitempty"`
+	Aliases []string `json:"aliases,omitempty"`
+	// Items and Properties have the fingerprints of the observations in its list, and the names of its properties. Each is true
+	// if the target did not have it too.
+	Items      map[string]bool `json:"items,omitempty"`
+	Properties map[string]bool `json:"properties,omitempty"`
+}
+
+func (v *view) mergedInto(e *entity) (list []mergedEntity) {
+	for _, text := range textsOf(v.property(e.id, propertyMerged)) {
+		var m mergedEntity
+		if json.Unmarshal([]byte(text), &m) == nil {
+			list = append(list, m)
+		}
+	}
+	return list
+}
+
+func mergedValue(list []mergedEntity) value.Value {
+	if len(list) == 0 {
+		return value.Null
+	}
+	return listOf(each(list, func(m mergedEntity) string {
+		encoded, _ := json.Marshal(m) // it has only strings and booleans
+		return string(encoded)
+	}))
+}
+
+// Unmerge makes names of an entity entities of their own, with what was said under them.
+func (m Memory) Unmerge(ctx context.Context, from string, names []string, limit int) (report Merged, err error) {
+	err = m.write(ctx, func(p *plan) error {
+		target, err := p.only(from)
+		if err != nil {
+			return err
+		}
+		s := separation{merger: newMerger(p, target), owners: map[string]*entity{}}
+		err = s.separate(names)
+		report = s.report
+		return err
+	})
+	report.Omitted = m.trim(limit, &report.Notes)
+	return report, err
+}
+
+// separation undoes a merge. Its sources are the entities that it takes out of the target.
+type separation struct {
+	merger
+	facts  []*fact            // of the target
+	owners map[string]*entity // the sources, by their names and aliases
+}
+
+func (s *separation) separate(names []string) error {
+	s.record(s.target).whole = true
+	s.facts = s.factsOf(s.target)
+	for _, name := range names {
+		if err := s.restore(name); err != nil {
+			return err
+		}
+	}
+	revised := newRevision(s.plan)
+	for _, f := range revised.reassign(s.facts, s.ownerOf) {
+		s.report.Moved.count(f)
+	}
+	revised.apply()
+	for _, e := range s.sources {
+		s.giveBack(e, s.takenFrom[e])
+	}
+	r := s.record(s.target)
+	r.set["aliases"], r.set[propertyMerged] = listOf(s.target.aliases), mergedValue(s.merged)
+	if s.report.Moved.Entities = len(s.sources); s.report.Moved.Observations+s.report.Moved.Relations == 0 {
+		s.note("no fact is recorded under these names, so all stay with %s", s.target.name)
+	}
+	return nil
+}
+
+// knownAs returns the stored spelling of a name that the target has besides its own; "" if it has none such.
+func (s *separation) knownAs(name string) string {
+	used := slices.ContainsFunc(s.facts, func(f *fact) bool {
+		return s.step() && slices.ContainsFunc(f.statements(), func(said *statement) bool {
+			return f.subject == s.target && said.names[0] == name || f.object == s.target && said.names[1] == name
+		})
+	})
+	if used || slices.Contains(s.target.names(), name) {
+		return s.target.otherName(name)
+	}
+	return cmp.Or(slices.DeleteFunc(slices.Clone(s.target.aliases), func(alias string) bool { return !sameName(alias, name) })...)
+}
+
+// restore makes an entity of a name, with the type, aliases, properties and list that it had before a merge.
+func (s *separation) restore(given string) error {
+	if s.owners[given] != nil {
+		return nil
+	}
+	was := mergedEntity{Name: s.knownAs(given), Type: s.target.kind}
+	if was.Name == "" {
+		return refusal.New(refusal.NotFound, "%q was not merged into %s, whose aliases are %q. Nothing was changed",
+			shorten(given, maxLine), s.report.Into, first(s.target.aliases, maxCandidates))
+	}
+	if i := slices.IndexFunc(s.merged, func(m mergedEntity) bool { return m.Name == was.Name }); i >= 0 {
+		was = s.merged[i]
+		s.merged = slices.Delete(s.merged, i, i+1)
+	}
+	e := s.exactly(was.Name)
+	var inner []mergedEntity
+	if e == nil {
+		e = s.create(was.Name)
+		s.setKind(e, was.Type)
+	} else if !e.fresh {
+		inner, s.record(e).whole = s.mergedInto(e), true
+	}
+	s.sources, s.owners[e.name] = append(s.sources, e), e
+	for _, alias := range was.Aliases {
+		if slices.Contains(s.target.aliases, alias) {
+			s.alias(e, alias)
+			s.owners[alias] = e
+		}
+	}
+	s.target.aliases = slices.DeleteFunc(s.target.aliases, func(alias string) bool { return s.owners[alias] == e })
+	s.merged = slices.DeleteFunc(s.merged, func(m mergedEntity) bool {
+		if s.owners[m.Name] == e {
+			inner = append(inner, m)
+		}
+		return s.owners[m.Name] == e
+	})
+	s.record(e).set[propertyMerged] = mergedValue(inner)
+	s.takenFrom[e] = was
+	return nil
+}
+
+// giveBack returns to an entity its properties and the observations of its list.
+func (s *separation) giveBack(e *entity, was mergedEntity) {
+	for name, alone := range was.Properties {
+		if s.record(e).set[name] = s.property(s.target.id, name); alone {
+			s.record(s.target).set[name] = value.Null
+		}
+	}
+	for _, f := range s.facts {
+		if alone, had := was.Items[fingerprint(f.text)]; had && f.object == nil {
+			s.report.Moved.Observations += len(s.addItems(e, []Observation{{Text: f.text}}))
+			if alone && f.form == asItem && !s.passOn(fingerprint(f.text)) {
+				s.erase(f)
+			}
+		}
+	}
+}
+
+// passOn reports whether an entity that stays merged had an item too, and makes that one its only owner.
+func (s *separation) passOn(item string) bool {
+	for _, m := range s.merged {
+		if alone, had := m.Items[item]; had && !alone {
+			m.Items[item] = true
+			return true
+		}
+	}
+	return false
+}
+
+// ownerOf returns the entity to which a statement belongs that was made of one under a name, and the name that it keeps.
+func (s *separation) ownerOf(e *entity, name string) (*entity, string) {
+	if e != s.target || name == "" {
+		return e, name
+	}
+	if owner := s.owners[name]; owner != nil {
+		e = owner
+	} else if i := slices.IndexFunc(s.sources, func(o *entity) bool { return o.answersTo(name) }); i >= 0 && !e.answersTo(name) {
+		e = s.sources[i]
+	}
+	return e, e.otherName(name)
+}

@@ -1,0 +1,191 @@
+package mcp_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"golang.org/x/text/unicode/norm"
+	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/mcp/memory"
+)
+
+// languages has model-labelled names of different people that are easily confused. Each is followed by sentences about that person.
+var languages = [][]string{
+	{"Patel|Met Patel's dog", "Mr Patel|Called Mr. Patel", "Mrs Patel|Mrs Patel is pregnant", "Brien|Saw Brien", "O'Brien|Saw O'Brien"},
+	{"Hùng|Đã gặp Hùng", "Hưng|Nợ Hưng tiền", "Hung|Gọi cho Hung", "Lê Văn Hùng|Ăn với Lê Văn Hùng"},
+	{"林|林さんに会った", "小林|小林さんは上司", "林檎|林檎アレルギーがある", "マリ|マリと話した", "マリー|マリーと話した", "ゆき|ゆきがきた", "みゆき|みゆきがきた"},
+	{"王伟|昨天见了王伟", "王伟明|王伟明是老板", "李明|欠李明钱", "明|明来了"},
+	{"김민수|김민수에게 돈을 빌렸다", "김민|김민은 의사다", "민수|민수가 왔다"},
+	{"Иван|Дал Ивану книгу", "Иванов|Звонил Иванову", "Иван Петров|Говорил с Иваном Петровым|Пришёл Иван Петров", "Оля|Писал Оле", "Павел|Видел Павла"},
+	{"Müller|Das ist Müllers Hund|Traf Mueller", "Muller|Traf Muller", "Anna|Das ist Annas Rad", "Anna Schön|Das ist Anna Schöns Rad", "Anna-Lena|Traf Anna-Lena"},
+	{"حسن|قلت لحسن", "محسن|جاء محسن", "حسني|جاء حسني"},
+	{"דן|אמרתי לדן", "דנה|פגשתי את דנה", "ירדן|פגשתי את ירדן"},
+	{"राम|राम से मिला", "रमा|रमा से मिला", "रामू|रामू आया"},
+	{"สม|ไปหาสมมา", "สมชาย|ไปหาสมชายมา", "ส้ม|ไปหาส้มมา"},
+	{"Sıla|Dün Sıla'ya yazdım", "Sila|Dün Sila geldi", "Gül|Dün Gül'ü gördüm", "Gülşen|Dün Gülşen geldi"},
+	{"Νίκος|Το σπίτι του Νίκου", "Νίκη|Είδα τη Νίκη"},
+	{"René|Vu René", "Renée|Vu Renée", "Rene|Vu Rene", "Jean|Vu Jean", "Jean-Luc|Vu Jean-Luc"},
+}
+
+type object = map[string]any
+
+// freshScopes returns a function that starts an empty memory, and returns how to call its tools.
+func (w *world) freshScopes() func(*rapid.T) func(string, object) called {
+	count := 0
+	return func(t *rapid.T) func(string, object) called {
+		count++
+		return func(tool string, arguments object) called {
+			arguments["scope"] = fmt.Sprint("case ", count)
+			c := w.call(w.keyA, tool, string(must(json.Marshal(arguments))))
+			if c.failed || c.protocol != "" {
+				t.Fatalf("%s %v: %s", tool, arguments, c.raw)
+			}
+			return c
+		}
+	}
+}
+
+func allFacts() object { return object{"history": true, "limit": 500, "max_characters": 50_000} }
+
+func TestForget_ChangesNoFactOfAnother(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	start := w.freshScopes()
+	rapid.Check(t, func(r *rapid.T) {
+		call, about := start(r), map[string]string{}
+		var targets []string
+		var messages []object
+		for _, language := range languages {
+			people := rapid.SliceOfNDistinct(rapid.SampledFrom(language), 2, len(language), rapid.ID).Draw(r, "people")
+			form := rapid.SampledFrom([]norm.Form{norm.NFC, norm.NFD}).Draw(r, "form")
+			for i, person := range people {
+				fields := strings.Split(person, "|")
+				own := fmt.Sprint("#", len(about))
+				messages, about[own] = append(messages, object{"speaker": fields[0], "text": own}), fields[0]
+				for _, sentence := range fields[1:] {
+					messages, about[form.String(sentence)] = append(messages, object{"speaker": "me", "text": form.String(sentence)}), fields[0]
+				}
+				if i == 0 {
+					targets = append(targets, fields[0])
+				}
+			}
+		}
+		call("remember", object{"messages": messages})
+		facts := func() []memory.Fact {
+			list := decoded[memory.Recalled](t, call("recall", allFacts())).Facts
+			for i := range list {
+				list[i].InReplyTo = ""
+			}
+			return list
+		}
+		before := facts()
+		told := decoded[memory.Forgotten](t, call("forget", object{"entities": targets, "limit": 500}))
+		after := facts()
+		if len(before) != len(messages) || told.Counts.Entities != len(targets) {
+			r.Fatalf("%d of %d facts were stored, and %d of %d entities erased", len(before), len(messages), told.Counts.Entities, len(targets))
+		}
+		for _, f := range before {
+			switch forgotten, kept := slices.Contains(targets, about[f.Text]), slices.Contains(after, f); {
+			case !forgotten && !kept:
+				r.Errorf("forgetting %v changed %+v", targets, f)
+			case forgotten && kept && !strings.Contains(fmt.Sprint(told.Kept), "["+f.ID+"]"):
+				r.Errorf("forgetting %v neither erased nor listed %+v (%d lines omitted)", targets, f, told.Omitted)
+			}
+		}
+	})
+}
+
+func TestMerge_UndoRestoresEveryFact(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	start := w.freshScopes()
+	rapid.Check(t, func(r *rapid.T) {
+		call := start(r)
+		pick := func(among ...string) string { return rapid.SampledFrom(among).Draw(r, "") }
+		call("create_entities", object{"entities": []object{
+			{"name": "A", "entityType": "a", "observations": []string{pick("x", "y")}},
+			{"name": "B", "entityType": "b", "observations": []string{pick("x", "y")}, "aliases": []string{"Bee"}, "size": 3},
+			{"name": "C", "entityType": "c", "observations": []string{pick("x", "y")}},
+		}})
+		for i := range rapid.IntRange(1, 6).Draw(r, "lessons") {
+			who := func() string { return pick("A", "B", "Bee", "C", "D") }
+			call("remember", object{
+				"said_at": fmt.Sprint(2000 + i), "episode": "talk",
+				"entities":  []object{{"name": who(), "observations": []string{pick("p", "q")}, "properties": object{"city": pick("Oslo", "Bonn")}}},
+				"relations": []object{{"from": who(), "relationType": "likes", "to": who(), "replaces": rapid.Bool().Draw(r, "replaces")}},
+				"messages":  []object{{"speaker": who(), "text": pick("Yes", "No")}},
+			})
+		}
+		for range rapid.IntRange(0, 3).Draw(r, "plain relations") {
+			call("create_relations", object{"relations": []object{{"from": pick("A", "B", "C"), "relationType": "owes", "to": pick("A", "B"), "sum": pick("1", "2")}}})
+		}
+		state := func() string {
+			var lines []string
+			for _, f := range decoded[memory.Recalled](t, call("recall", allFacts())).Facts {
+				f.ID = ""
+				lines = append(lines, string(must(json.Marshal(f))))
+			}
+			for _, e := range decoded[struct{ Entities []object }](t, call("read_graph", object{})).Entities {
+				delete(e, "observations")
+				lines = append(lines, fmt.Sprint(e))
+			}
+			slices.Sort(lines)
+			return strings.Join(lines, "\n")
+		}
+		want := state()
+		call("merge_entities", object{"into": "A", "names": []string{"B", "C"}})
+		for _, name := range rapid.Permutation([]string{"B", "C"}).Draw(r, "order") {
+			call("merge_entities", object{"into": "A", "names": []string{name}, "undo": true})
+		}
+		if got := state(); got != want {
+			r.Fatalf("got\n%s\nwant\n%s", got, want)
+		}
+	})
+}
+
+// However a conversation is cut into calls, and with or without question marks and times, a question finds only its own reply.
+func TestRecall_GivesAQuestionItsOwnReply(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	start := w.freshScopes()
+	rapid.Check(t, func(r *rapid.T) {
+		call := start(r)
+		topics := rapid.Permutation([]string{"penicillin", "Führerschein", "курите", "喫煙", "보험", "سيارة"}).Draw(r, "topics")
+		mark, at := rapid.SampledFrom([]string{"?", "？", ""}).Draw(r, "mark"), rapid.SampledFrom([]any{nil, "2024-03-01"}).Draw(r, "time")
+		replies := rapid.SliceOfN(rapid.SampledFrom([]string{"Yes", "No", "はい"}), len(topics), len(topics)).Draw(r, "replies")
+		var messages []object
+		for i, topic := range topics {
+			messages = append(messages, object{"speaker": "bot", "text": topic + mark}, object{"speaker": "user", "text": replies[i]})
+		}
+		for part := range slices.Chunk(messages, rapid.IntRange(1, len(messages)).Draw(r, "turns in a call")) {
+			call("remember", object{"episode": "call", "messages": part, "said_at": at})
+		}
+		for i, topic := range topics {
+			facts := slices.DeleteFunc(decoded[memory.Recalled](t, call("recall", object{"query": topic})).Facts, func(f memory.Fact) bool { return f.Entity == "bot" })
+			if len(facts) != 1 || facts[0].Text != replies[i] || facts[0].InReplyTo != "bot: "+topic+mark {
+				r.Fatalf("%s: got %+v, want only %s", topic, facts, replies[i])
+			}
+		}
+	})
+}
+
+func TestRemember_TurnsAtOnceDoNotMingle(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	const exchange = `{"episode":"e","said_at":"2024","messages":[{"speaker":"bot","text":"%[1]d?"},{"speaker":"user","text":"%[1]d"}]}`
+	w.works(w.keyA, "remember", fmt.Sprintf(exchange, 8))
+	var agents sync.WaitGroup
+	for i := range 8 {
+		agents.Go(func() { w.call(w.keyA, "remember", fmt.Sprintf(exchange, i)) })
+	}
+	agents.Wait()
+	facts := decoded[memory.Recalled](t, w.works(w.keyA, "recall", `{"speaker":"user"}`)).Facts
+	if len(facts) != 9 || slices.ContainsFunc(facts, func(f memory.Fact) bool { return f.InReplyTo != "bot: "+f.Text+"?" }) {
+		t.Errorf("got %+v, want nine replies, each to its question", facts)
+	}
+}
