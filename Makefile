@@ -69,7 +69,7 @@ differential: ## generated queries under every kind of plan, and against the bin
 
 .PHONY: simulate
 MINUTES ?= 10
-simulate: ## the simulation with new seeds, for MINUTES; docs/SIMULATION.md has the FLAGS
+simulate: ## the simulation with new seeds, for MINUTES; docs/CONTRIBUTING.md has the FLAGS
 	$(GO) test -c -o bin/simulate ./scripts/test/simulation
 	bin/simulate -minutes $(MINUTES) $(FLAGS)
 

@@ -1,4 +1,4 @@
-// Package client is the Go client for Nexus's HTTP interface. docs/GO_CLIENT.md is its guide.
+// Package client is the Go client for Nexus's HTTP interface. docs/CLIENTS.md is its guide.
 //
 //	c, err := client.New(client.Config{Endpoints: []string{"127.0.0.1:15474"}, APIKey: key})
 //	...

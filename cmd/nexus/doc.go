@@ -1,6 +1,6 @@
 // Command nexus is the database server, its administration tool and its shell in one binary.
 //
-// Package internal/cli has the flags and output; docs/COMMANDS.md lists the commands. The work is done in subpackages:
+// Package internal/cli has the flags and output of the commands. The work is done in subpackages:
 //
 //	server, config         a running node, and its settings
 //	provision              the files of a cluster and its nodes: certificates, secrets, tokens

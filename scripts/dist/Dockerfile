@@ -1,4 +1,4 @@
-# Built from the root of the repository: see docs/PACKAGES.md.
+# Built from the root of the repository: see docs/DEPLOYMENT_GUIDE.md.
 FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS build
 WORKDIR /src
 COPY go.mod go.sum ./

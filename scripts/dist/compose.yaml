@@ -1,4 +1,4 @@
-# Three nodes on one machine, for trying Nexus: see docs/PACKAGES.md. Clients connect without TLS, on the host's loopback.
+# Three nodes on one machine, for trying Nexus: see docs/DEPLOYMENT_GUIDE.md. Clients connect without TLS, on the host's loopback.
 name: nexus
 
 x-container: &container

@@ -1,4 +1,4 @@
-// Command dist makes the files of a release (docs/PACKAGES.md). It runs in the root of a git checkout.
+// Command dist makes the files of a release (docs/DEPLOYMENT_GUIDE.md). It runs in the root of a git checkout.
 //
 //	main.go      a static binary for each target, and the checksums of all that was made
 //	contents.go  what goes with a binary: manual pages, completion, documents, licences

@@ -154,7 +154,7 @@ func (p *project) down() {
 	p.stops = nil
 }
 
-// standalone runs the image's own command with the variables of docs/PACKAGES.md, and with those of a Service named nexus.
+// standalone runs the image's own command with the variables of docs/DEPLOYMENT_GUIDE.md, and with those of a Service named nexus.
 func (p *project) standalone() {
 	p.Services = map[string]composeService{"single": {
 		ReadOnly: true, Volumes: []composeVolume{{Source: "single", Target: "/data"}},

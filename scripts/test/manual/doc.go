@@ -10,6 +10,6 @@
 //	testdata/reader.sh  runs one command after another, and names those that it cannot run
 //	testdata/pages.sh   what a page asks of its reader in prose, such as "start the three nodes"
 //
-// A page that is not in pages.sh finds `nexus dev` running and a tenant's key set. Package runbook runs the pages that need a
+// A page that is not in pages.sh finds `nexus dev` running and a tenant's key set. Package runbook runs the sections that need a
 // broken cluster.
 package manual

@@ -16,16 +16,17 @@ import (
 
 const root = "../../.."
 
-// inRunbook are the pages that package runbook runs.
-var inRunbook = []string{"BACKUP", "RECOVERY", "CERTIFICATES"}
+// inRunbook matches the sections that package runbook runs, as PAGE#HEADING.
+var inRunbook = regexp.MustCompile(`^(BACKUP#.*|CLUSTER#(Renew certificates|Renew by hand|Join with a token))$`)
 
 var (
 	block       = regexp.MustCompile("(?ms)^ *```(\\w*)\n(.*?)^ *```")
 	likeCommand = regexp.MustCompile(`(?m)^(\$ )?(nexus|curl|make|go) `)
 )
 
-// pages returns the commands of each page that has some, by its path without docs/ and .md.
-func pages(t *testing.T) map[string][]string {
+// pages returns the commands of each page that has some, by its path without docs/ and .md. It leaves out the sections
+// for which skip returns true.
+func pages(t *testing.T, skip func(section string) bool) map[string][]string {
 	found := map[string][]string{}
 	read := func(file string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(file) != ".md" {
@@ -33,7 +34,11 @@ func pages(t *testing.T) map[string][]string {
 		}
 		text, err := os.ReadFile(filepath.Join(root, file))
 		name := strings.TrimSuffix(strings.TrimPrefix(file, "docs/"), ".md")
-		for _, b := range block.FindAllStringSubmatch(string(text), -1) {
+		sections := slices.DeleteFunc(strings.Split(string(text), "\n## "), func(section string) bool {
+			heading, _, _ := strings.Cut(section, "\n")
+			return skip(name + "#" + heading)
+		})
+		for _, b := range block.FindAllStringSubmatch(strings.Join(sections, "\n"), -1) {
 			if b[1] == "sh" {
 				found[name] = append(found[name], commands(t, file, b[2])...)
 			} else if likeCommand.MatchString(b[2]) {
@@ -74,7 +79,7 @@ func TestPages_HaveWholeCommands(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("SKIPPED: needs bash")
 	}
-	for name, list := range pages(t) {
+	for name, list := range pages(t, func(string) bool { return false }) {
 		for _, command := range list {
 			if code, _, _ := strings.Cut(command, " # "); strings.Contains(code, " …") || strings.Contains(code, "=…") {
 				t.Errorf("%s leaves out a part of a command: %s", name, command)
@@ -102,10 +107,7 @@ func TestPages_RunAsWritten(t *testing.T) {
 		t.Skip("SKIPPED: takes minutes, and needs unshare, ip, curl and jq; run make manual")
 	}
 	var ran, left int
-	for name, list := range pages(t) {
-		if slices.Contains(inRunbook, name) {
-			continue
-		}
+	for name, list := range pages(t, inRunbook.MatchString) {
 		t.Run(name, func(t *testing.T) {
 			out, err := follow(t, name, list)
 			ran, left = ran+strings.Count(out, "RAN "), left+strings.Count(out, "NOT RUN ")

@@ -45,7 +45,7 @@ func TestBackup(t *testing.T) {
 	o.wantNodes(o.Client(restored.Keys[0].Key), 2001)
 	o.wantCode(o.Client(restored.Keys[0].Key), cluster.Query{Text: "CREATE (:Order {id: 0})"}, "CONSTRAINT_VIOLATION")
 	o.refused("nexus tenant import early.nxb --into neighbour", 7, "not from this source")
-	o.follow("BACKUP.md", "Move a tenant")
+	o.follow("BACKUP.md", "Export a tenant")
 
 	before = o.archived()
 	o.follow("BACKUP.md", "Restore a cluster")

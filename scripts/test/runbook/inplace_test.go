@@ -13,9 +13,9 @@ import (
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
-// TestRestoreInPlace follows RESTORE_IN_PLACE.md, and then restores across its swaps.
+// TestRestoreInPlace follows BACKUP.md, and then restores across its swaps.
 func TestRestoreInPlace(t *testing.T) {
-	const page = "RESTORE_IN_PLACE.md"
+	const page = "BACKUP.md"
 	o := newOperator(t, cluster.Options{Nodes: 1})
 	shop, spare := o.tenant("shop"), o.tenant("spare")
 	o.write(shop.Client, "CREATE CONSTRAINT one FOR (o:Order) REQUIRE o.id IS UNIQUE")
@@ -28,13 +28,13 @@ func TestRestoreInPlace(t *testing.T) {
 	o.must(o.CreateDatabase(o.ctx, shop, "later"))
 	o.archived()
 
-	o.follow(page, "Restore")
+	o.follow(page, "Restore in place")
 	o.wantNodes(shop.Client, 100)
 	o.wantCode(shop.Client, cluster.Query{Text: "CREATE (:Order {id: 70})"}, "CONSTRAINT_VIOLATION")
 	o.wantCode(shop.Client, cluster.Query{Text: "RETURN 1", Database: "later"}, "NOT_FOUND")
 	o.must(o.ask(shop.Client, cluster.Query{Text: "RETURN 1", Database: "archive"}).Err())
 	o.run("nexus tenant export shop restored.nxb")
-	o.follow(page, "Undo")
+	o.follow(page, "Undo a restore")
 	o.wantNodes(shop.Client, 40)
 
 	o.run("nexus tenant import restored.nxb --replace --database archive")

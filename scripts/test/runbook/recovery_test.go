@@ -32,12 +32,12 @@ func (o *operator) replaceOperatorKey() {
 	o.refused("nexus key revoke "+id, 7, "--force")
 	o.run("nexus key revoke --force " + id)
 	o.refused("nexus key ls", 4, "INVALID_TOKEN")
-	o.Operator = o.read(o.follow("RECOVERY.md", "Replace a lost operator key")).Key
+	o.Operator = o.read(o.follow("BACKUP.md", "Replace a lost operator key")).Key
 	o.must(o.Ready(o.ctx))
 }
 
 func (o *operator) renewCertificates() {
-	o.follow("CERTIFICATES.md", "Renew")
+	o.follow("CLUSTER.md", "Renew certificates")
 	for _, n := range o.Nodes {
 		o.logs(n, "node_days_left=729 authority_days_left=729")
 	}
@@ -48,7 +48,7 @@ func (o *operator) renewCertificates() {
 	o.logs(o.on, "certificates were not reloaded")
 	o.must(o.Nodes[2].Kill())
 	o.refusesToStart(o.Nodes[2], "cluster renew --offline")
-	o.follow("CERTIFICATES.md", "Renew by hand")
+	o.follow("CLUSTER.md", "Renew by hand")
 }
 
 func (o *operator) refusesToStart(n *cluster.Node, saying string) {
@@ -85,11 +85,11 @@ func (o *operator) loseMajority(shop *cluster.Tenant) {
 	o.refused(recoverIt, 7, "is running")
 	o.must(o.Nodes[2].Kill())
 	o.refused(recoverIt, 2, "nothing was changed")
-	o.follow("RECOVERY.md", "Read a survivor first")
+	o.follow("BACKUP.md", "Read a survivor first")
 
 	o.typed = o.read(o.run(recoverIt + " --data acme/n2 --dry-run")).ClusterID
 	began := time.Now()
-	o.follow("RECOVERY.md", "Recover from a survivor")
+	o.follow("BACKUP.md", "Recover from a survivor")
 	o.write(shop.Client, "CREATE ()")
 	o.Logf("from the first command to a write: %s", time.Since(began))
 	o.must(o.ask(shop.Client, once).Err()) // replayed
@@ -102,7 +102,7 @@ func (o *operator) loseMajority(shop *cluster.Tenant) {
 func (o *operator) joinWithToken() {
 	o.on = o.NodeIn(o.path("n4"), 4)
 	o.Nodes = []*cluster.Node{o.Nodes[0], o.on}
-	o.follow("CERTIFICATES.md", "Join with a token")
+	o.follow("CLUSTER.md", "Join with a token")
 	o.refused("nexus cluster join --data again < token", 1, "the token was used")
 	o.refused("cut -c1-60 token | nexus cluster join --data again", 2, "not a whole token")
 	o.run("test ! -e n4/ca.key")

@@ -1,5 +1,5 @@
 // Package neo4jhttp answers the requests of Neo4j's two HTTP interfaces, the transactional HTTP API and the Query API, once
-// package rest has admitted them (docs/NEO4J_HTTP.md).
+// package rest has admitted them (docs/NEO4J.md).
 //
 //	Exchange.Serve      reads a request, runs its statements and writes the response (exchange.go)
 //	 ├ dialect          what differs between the two: transactional.go, query.go, with typed parameters in typed.go

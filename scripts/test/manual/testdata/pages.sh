@@ -23,7 +23,7 @@ members() { acme cluster members | jq -e "$1"; }
 
 before_page() {
 	case $page in
-	README | BENCHMARKS | BOLT | CELLS | CLUSTER | CLUSTER_MODE | CONSOLE | CYPHER | DEPLOYMENT_GUIDE | HIVEHUB_INTEGRATION | KUBERNETES | PACKAGES | PLANTED | CONTRIBUTING | TUTORIAL) ;;
+	README | BENCHMARKS | NEO4J | CELLS | CLUSTER | CLUSTER_MODE | CONSOLE | CYPHER | HIVEHUB_INTEGRATION | KUBERNETES | CONTRIBUTING | TUTORIAL) ;;
 	CONFIGURATION) awk '/^```$/ { exit } inside; /^```toml/ { inside = 1 }' "$repository/docs/$page.md" >nexus.toml ;;
 	AUTHENTICATION | PLANS | observability/*) dev && as_operator ;;
 	MCP)
@@ -38,11 +38,10 @@ before_page() {
 		export NEXUS_ADDR=https://10.0.0.1:15474,https://10.0.0.2:15474,https://10.0.0.3:15474
 		export NEXUS_CA_FILE=acme/ca.crt NEXUS_API_KEY=$(cat acme/operator.key)
 		;;
-	MIGRATION)
+	DEPLOYMENT_GUIDE) # the standalone node that it migrates
 		start "nexus serve --mode standalone --data_dir alone"
 		await nexus query 'MERGE (:Order)'
 		stop $server
-		dev && cp dev/operator.key .
 		;;
 	*) dev ;;
 	esac

@@ -1,6 +1,6 @@
 // Asks the server what is wrong with a statement, without running it.
 //
-// Only Neo4j's Query API (docs/NEO4J_HTTP.md) warns of unknown names and suggests the nearest, and only for a statement that
+// Only Neo4j's Query API (docs/NEO4J.md) warns of unknown names and suggests the nearest, and only for a statement that
 // does not write. So of one that writes, the clauses before its first write are checked as well.
 import { problemOf, send } from "../api/http";
 import type { Target } from "../api/query";
