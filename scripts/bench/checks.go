@@ -51,7 +51,6 @@ func measureFailures(ctx context.Context, _ options, r *report.Report) error {
 	r.Results.Row(checkColumns, what+", "+report.Count(writes)+" acknowledged writes", test, "0 lost, 0 doubled")
 	r.Results.Row(checkColumns, "first acknowledged write after the leader was killed", test, "median "+report.Time(float64(median))+", at most "+most)
 	r.Headline(what, "0 writes lost, 0 doubled", "")
-	r.Headline("first write after the leader is killed", "within "+most, "")
 	return errors.Join(longestErr, medianErr)
 }
 

@@ -187,11 +187,8 @@ func (x outcome) reportSearch(r *report.Report) {
 	r.Results.Row(searchColumns, what, own, other, report.Number(x.ratio.Median)+" ×")
 	ownBuild, otherBuild := float64(x.own.indexTime), float64(x.other.indexTime)
 	r.Results.Row(searchColumns, "building that index", report.Time(ownBuild), report.Time(otherBuild), report.Number(otherBuild/ownBuild)+" ×")
-	switch x.name {
-	case "vectors-long":
+	if x.name == "vectors-long" {
 		x.headline(r, fmt.Sprintf("vector search, %d dimensions", x.size.Dimensions), x.other.side.String())
-	case "words":
-		x.headline(r, "full-text search", x.other.side.String())
 	}
 }
 

@@ -146,12 +146,9 @@ var peerHeadlines = []struct {
 	own, other           side
 	against              string
 }{
-	{"2-hop reads, one node, Bolt", "reads-hop2", singleBolt, postgres, ""},
 	{"point reads, one node, Bolt", "reads-point", singleBolt, postgres, ""},
 	{"point reads, three nodes, HTTP, `local`", "reads-point", spreadLocal, falkor, ""},
 	{"durable creates, three nodes, 64 clients", "creates-64", spread, etcdMembers, ""},
-	{"the same with 256 clients", "creates-256", spread, etcdMembers, ""},
-	{"durable creates, one node, 16 clients", "creates-16", single, postgres, ""},
 	{"bulk creates by `UNWIND`, three nodes", "unwind-rows", spread, postgres, "a single PostgreSQL"},
 	{"memory of a node with a small graph", "memory", spreadLocal, falkor, ""},
 }

@@ -85,12 +85,15 @@ func (p population) run(ctx context.Context, o options) (_ []benchtest.Result, e
 }
 
 func reportTenants(r *report.Report, reads, creates benchtest.Result) {
-	access, what, against := "in turn", report.Count(reads.Tenants)+" tenants with limits, in rotation", " one tenant without limits"
+	access := "in turn"
 	if reads.Access == benchtest.Zipf {
-		access, what, against = "Zipf", "the same with skewed access, beyond the busiest tenants' rates", ""
+		access = "Zipf"
 	}
 	readRatio, createRatio := report.Number(reads.Ratio), report.Number(creates.Ratio)
 	r.Results.Row(tenantColumns, report.Count(reads.Tenants), report.Count(reads.Active), "`"+reads.Plan+"`", access,
 		report.Number(reads.PerSecond), readRatio, report.Number(creates.PerSecond), createRatio)
-	r.Headline(what, fmt.Sprintf("reads %s ×, creates %s ×%s", readRatio, createRatio, against), report.Speed(reads.Ratio, creates.Ratio))
+	if reads.Access != benchtest.Zipf { // under Zipf's law, the busiest tenants' rate limits decide the figure
+		r.Headline(report.Count(reads.Tenants)+" tenants with limits, in rotation",
+			fmt.Sprintf("reads %s ×, creates %s × one tenant without limits", readRatio, createRatio), report.Speed(reads.Ratio, creates.Ratio))
+	}
 }
