@@ -16,8 +16,8 @@ var builtins = fn.NewProcedures(slices.Concat(apoc.Procedures(), gds.Procedures(
 func nameProcedures() []*fn.Procedure {
 	return []*fn.Procedure{
 		nameProcedure("db.labels", "label", "the labels in the database", func(c *fn.Context) []string { return c.Graph.LabelNames() }),
-		nameProcedure("db.relationshipTypes", "relationshipType", "its relationship types", func(c *fn.Context) []string { return c.Graph.TypeNames() }),
-		nameProcedure("db.propertyKeys", "propertyKey", "its property keys", func(c *fn.Context) []string { return c.Graph.PropertyKeyNames() }),
+		nameProcedure("db.relationshipTypes", "relationshipType", "the relationship types in the database", func(c *fn.Context) []string { return c.Graph.TypeNames() }),
+		nameProcedure("db.propertyKeys", "propertyKey", "the property keys in the database", func(c *fn.Context) []string { return c.Graph.PropertyKeyNames() }),
 	}
 }
 

@@ -32,11 +32,11 @@ func searchProcedures() []*fn.Procedure {
 	}{{graph.NodeEntity, "Nodes", "node"}, {graph.RelationshipEntity, "Relationships", "relationship"}} {
 		list = append(list, &fn.Procedure{
 			Name: "db.index.vector.query" + of.name, Ranked: true,
-			Description: "the nearest by a vector index, the best first",
+			Description: "the entities in a vector index that are nearest to a vector, the best first",
 			Params:      []fn.Param{index, count, query}, Columns: []string{of.column, "score"}, Call: queryVectors(of.entity),
 		}, &fn.Procedure{
 			Name: "db.index.fulltext.query" + of.name, Ranked: true,
-			Description: "those that match a query in Lucene's syntax, the best first",
+			Description: "the entities in a full-text index that match a query in Lucene's syntax, the best first",
 			Params:      []fn.Param{index, words, options}, Optional: 1, Columns: []string{of.column, "score"}, Call: queryTexts(of.entity),
 		})
 	}

@@ -65,6 +65,24 @@ func TestManual_HasEveryProcedure(t *testing.T) {
 	}
 }
 
+// TestDescriptions_StandAlone looks for references to a neighbouring row or to a page. Listings are sorted and filtered, so a
+// description must name what it refers to.
+func TestDescriptions_StandAlone(t *testing.T) {
+	named := regexp.MustCompile("the same as (`|gds\\.)")
+	dangling := regexp.MustCompile("^(the same|its|their|those|such|that)\\b|the same (way|`)|these are$|\\]\\(#")
+	for _, listing := range []string{"FUNCTIONS", "PROCEDURES"} {
+		_, answer, err := ask(t, graph.Empty(), "SHOW "+listing+" YIELD name, description")
+		if err != nil || !strings.Contains(answer, "\napoc.") || !strings.Contains(answer, "\ngds.") {
+			t.Fatalf("SHOW %s lacks APOC or GDS (%v)", listing, err)
+		}
+		for row := range strings.SplitSeq(answer, "\n") {
+			if name, description, _ := strings.Cut(row, " "); dangling.MatchString(named.ReplaceAllString(description, "")) {
+				t.Errorf("%s does not name what it refers to: %s", name, description)
+			}
+		}
+	}
+}
+
 // TestManual_ExamplesRun runs each example on the sample graph. A text block after an example is the result of its last
 // query.
 func TestManual_ExamplesRun(t *testing.T) {

@@ -31,7 +31,7 @@ func algorithmProcedures() []*fn.Procedure {
 			return lightestPaths(c, args, args[3], value.Null, 1, yield)
 		},
 	}, {
-		Name: "apoc.algo.aStarConfig", Description: "the same with `{weight: 'distance', default: 1.0}`", Params: between(config),
+		Name: "apoc.algo.aStarConfig", Description: "the path with the lowest sum of weights, with a `config` such as `{weight: 'distance', default: 1.0}`", Params: between(config),
 		Columns: weighted, Call: func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 			s := settings{m: mapOrEmpty(args[3])}
 			key, otherwise := cmp.Or(s.text("weight"), "distance"), s.get("default", fn.Number)

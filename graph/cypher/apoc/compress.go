@@ -28,7 +28,7 @@ func compressionFunctions() []*fn.Function {
 	return []*fn.Function{
 		define("apoc.util.compress", "the text as compressed bytes. `compression` can be `'GZIP'`, `'DEFLATE'`, `'BLOCK_LZ4'`, `'FRAMED_SNAPPY'` or `'NONE'`, and `charset` "+
 			"`'UTF-8'`, `'UTF-16'`, `'UTF-16BE'`, `'UTF-16LE'`, `'ISO-8859-1'` or `'US-ASCII'`; the first ones are the defaults", fn.Bytes, compress, need("data", fn.Text), config),
-		define("apoc.util.decompress", "the text in compressed bytes, with the same `config`. It also reads `'BZIP2'`", fn.Text, decompress, need("data", fn.Bytes|fn.List), config),
+		define("apoc.util.decompress", "the text in compressed bytes, with the `config` of `apoc.util.compress()`. It also reads `'BZIP2'`", fn.Text, decompress, need("data", fn.Bytes|fn.List), config),
 	}
 }
 

@@ -27,7 +27,7 @@ func createProcedures() []*fn.Procedure {
 			Name: "apoc.nodes.get", Description: "the nodes in a list of nodes, ids and element ids, or the only one",
 			Params: []fn.Param{manyNodes}, Columns: node, Call: eachEntity(value.KindNode),
 		}, {
-			Name: "apoc.nodes.rels", Description: "the same for relationships",
+			Name: "apoc.nodes.rels", Description: "the relationships in a list of relationships, ids and element ids, or the only one",
 			Params: []fn.Param{manyRels}, Columns: rel, Call: eachEntity(value.KindRelationship),
 		}, {
 			Name: "apoc.create.node", Description: "creates a node", Writes: true,

@@ -17,12 +17,12 @@ func exactFunctions() []*fn.Function {
 	precision, mode := or("precision", fn.Integer, value.Int(0)), or("roundingMode", fn.Text, value.String("HALF_UP"))
 	return []*fn.Function{
 		define("apoc.number.exact.add", "the exact sum of two decimal numbers of up to 1000 digits", fn.Text, exactly(2, exactSum(1)), a, b),
-		define("apoc.number.exact.sub", "their difference", fn.Text, exactly(2, exactSum(-1)), a, b),
-		define("apoc.number.exact.mul", "their product, with `precision` significant digits; 0 means all", fn.Text, exactly(2, exactProduct), a, b, precision, mode),
-		define("apoc.number.exact.div", "their quotient. One that does not end needs a `precision`", fn.Text, exactly(2, exactQuotient), a, b, precision, mode),
+		define("apoc.number.exact.sub", "the exact difference of two decimal numbers", fn.Text, exactly(2, exactSum(-1)), a, b),
+		define("apoc.number.exact.mul", "the product of two decimal numbers, with `precision` significant digits; 0 means all", fn.Text, exactly(2, exactProduct), a, b, precision, mode),
+		define("apoc.number.exact.div", "the quotient of two decimal numbers. One that does not end needs a `precision`", fn.Text, exactly(2, exactQuotient), a, b, precision, mode),
 		define("apoc.number.exact.toFloat", "the number as a float", fn.Float, exactly(1, exactFloat), text, precision, mode),
 		define("apoc.number.exact.toInteger", "the number without its fraction", fn.Integer, exactly(1, exactInteger), text, precision, mode),
-		define("apoc.number.exact.toExact", "the same integer", fn.Integer, func(_ *fn.Context, args []value.Value) (value.Value, error) { return args[0], nil },
+		define("apoc.number.exact.toExact", "the integer, unchanged", fn.Integer, func(_ *fn.Context, args []value.Value) (value.Value, error) { return args[0], nil },
 			need("number", fn.Integer)),
 	}
 }

@@ -56,7 +56,7 @@ func exportProcedures() []*fn.Procedure {
 
 func (f *exportFormat) procedure(source exportSource) *fn.Procedure {
 	p := &fn.Procedure{
-		Name: "apoc.export." + f.name + "." + source.name, Description: source.what + " as text, see [Export](#export)",
+		Name: "apoc.export." + f.name + "." + source.name, Description: source.what + " as text in the result. No file is written: pass `null` as the file",
 		Params:  append(slices.Clone(source.params), fn.Param{Name: "file", Types: fn.Text}, fn.Param{Name: "config", Types: fn.Map}),
 		Columns: progressColumns, Optional: 1, Volatile: true,
 	}

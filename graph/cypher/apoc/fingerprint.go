@@ -23,7 +23,7 @@ func fingerprintFunctions() []*fn.Function {
 			fn.Text, func(c *fn.Context, args []value.Value) (value.Value, error) {
 				return fingerprintWith(c, []value.Value{args[0], excluding(args[1])})
 			}, object, or("excludedPropertyKeys", fn.List, empty))),
-		reads(define("apoc.hashing.fingerprinting", "the same with `digestAlgorithm`, and lists of properties: `nodeAllowMap` and `relAllowMap` by label and type, "+
+		reads(define("apoc.hashing.fingerprinting", "a hash like that of `apoc.hashing.fingerprint()`, with `digestAlgorithm`, and lists of properties: `nodeAllowMap` and `relAllowMap` by label and type, "+
 			"`allNodesAllowList`, `allRelsAllowList`, `mapAllowList`, and each with `Disallow`. Unless `strategy` is `'EAGER'`, only labels, types and properties "+
 			"for which there is a list count", fn.Text, fingerprintWith, object, or("config", fn.Map, noEntries))),
 		reads(define("apoc.hashing.fingerprintGraph", "an MD5 hash of all nodes and relationships", fn.Text, fingerprintGraph, or("propertyExcludes", fn.List, empty))),

@@ -25,15 +25,15 @@ func graphProcedures() []*fn.Procedure {
 		}
 	}
 	inArguments := func(s *entitySet, args []value.Value, _ *entries) error { return s.add(value.List(args)) }
-	query := from("apoc.graph.fromCypher", "the same for the result of a reading query. Its other columns become properties", inResult,
+	query := from("apoc.graph.fromCypher", "a map of `name`, `properties`, and the `nodes` and `relationships` of the result of a reading query. Its other columns become properties", inResult,
 		fn.Param{Name: "statement", Types: fn.Text}, fn.Param{Name: "params", Types: fn.Map})
 	query.Volatile = true
 	return []*fn.Procedure{
 		from("apoc.graph.from", "a map of `name`, `properties`, and the `nodes` and `relationships` in a value", inArguments, fn.Param{Name: "data", Types: fn.Any}),
-		from("apoc.graph.fromData", "the same for two lists", inArguments, fn.Param{Name: "nodes", Types: fn.List}, fn.Param{Name: "rels", Types: fn.List}),
-		from("apoc.graph.fromPath", "the same for a path", inArguments, fn.Param{Name: "path", Types: fn.Path}),
-		from("apoc.graph.fromPaths", "the same for paths", inArguments, fn.Param{Name: "paths", Types: fn.List}),
-		from("apoc.graph.fromDB", "the same for the database", func(s *entitySet, _ []value.Value, _ *entries) error {
+		from("apoc.graph.fromData", "a map of `name`, `properties`, and the `nodes` and `relationships` of two lists", inArguments, fn.Param{Name: "nodes", Types: fn.List}, fn.Param{Name: "rels", Types: fn.List}),
+		from("apoc.graph.fromPath", "a map of `name`, `properties`, and the `nodes` and `relationships` of a path", inArguments, fn.Param{Name: "path", Types: fn.Path}),
+		from("apoc.graph.fromPaths", "a map of `name`, `properties`, and the `nodes` and `relationships` of paths", inArguments, fn.Param{Name: "paths", Types: fn.List}),
+		from("apoc.graph.fromDB", "a map of `name`, `properties`, and the `nodes` and `relationships` of the database", func(s *entitySet, _ []value.Value, _ *entries) error {
 			all := wholeGraph(s.context)
 			return cmp.Or(all.nodes.each(s.add), all.relationships.each(s.add))
 		}),

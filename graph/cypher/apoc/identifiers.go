@@ -17,7 +17,7 @@ func identifierFunctions() []*fn.Function {
 	text := need("text", fn.Text)
 	return []*fn.Function{
 		volatile(define("apoc.create.uuidBase64", "a random UUID in 22 characters of Base64", fn.Text, randomBase64UUID)),
-		define("apoc.create.uuidBase64ToHex", "such a UUID in its usual form", fn.Text, uuidToHex, need("base64Uuid", fn.Text)),
+		define("apoc.create.uuidBase64ToHex", "the usual form of a UUID that is given in Base64", fn.Text, uuidToHex, need("base64Uuid", fn.Text)),
 		define("apoc.create.uuidHexToBase64", "a UUID in Base64", fn.Text, uuidToBase64, need("uuid", fn.Text)),
 		define("apoc.data.url", "a map of a URL's `protocol`, `user`, `host`, `port`, `path`, `file`, `query` and `anchor`; `null` if it is none", fn.Map, urlParts, need("url", fn.Text)),
 		define("apoc.text.bytes", "the bytes of the text in a `charset` of `apoc.util.compress()`", fn.List, textAsBytes, text, or("charset", fn.Text, value.String("UTF-8"))),

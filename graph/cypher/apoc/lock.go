@@ -14,7 +14,7 @@ func lockProcedures() []*fn.Procedure {
 	return []*fn.Procedure{
 		{Name: "apoc.lock.nodes", Description: "takes for nodes" + description, Params: []fn.Param{nodes}, Writes: true, Call: locking(value.KindNode)},
 		{Name: "apoc.lock.rels", Description: "takes for relationships" + description, Params: []fn.Param{rels}, Writes: true, Call: locking(value.KindRelationship)},
-		{Name: "apoc.lock.all", Description: "takes for both" + description, Params: []fn.Param{nodes, rels}, Writes: true, Call: locking(value.KindNode, value.KindRelationship)},
+		{Name: "apoc.lock.all", Description: "takes for nodes and relationships" + description, Params: []fn.Param{nodes, rels}, Writes: true, Call: locking(value.KindNode, value.KindRelationship)},
 	}
 }
 

@@ -1,11 +1,11 @@
 package apoc
 
 import (
+	"maps"
 	"os"
+	"slices"
 	"strings"
 	"testing"
-
-	"github.com/hivellm/nexus/graph/cypher/fn"
 )
 
 // manual is the page that documents the library. Its tables are made from those of the package.
@@ -18,7 +18,7 @@ func TestManual_HasTheTables(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := string(page)
-	for title, rows := range map[string]string{"Functions": functionRows(), "Procedures": procedureRows(), "Refused": refusedRows()} {
+	for title, rows := range map[string]string{"Functions and procedures": nameRows(), "Refused": refusedRows()} {
 		before, after, found := strings.Cut(want, "\n## "+title+"\n")
 		begin := strings.Index(after, "|---|---|\n")
 		if !found || begin < 0 {
@@ -44,50 +44,37 @@ func TestManual_HasTheTables(t *testing.T) {
 	}
 }
 
-// tableRow formats a row of the page. It escapes bars, because Markdown ends a cell at a bar even inside a code span.
-func tableRow(code, description string) string {
-	escape := strings.NewReplacer("|", `\|`)
-	return "| `" + escape.Replace(code) + "` | " + escape.Replace(description) + " |\n"
-}
-
-func functionRows() string {
-	var b strings.Builder
+// nameRows returns a row for each namespace, with its functions and then its procedures.
+func nameRows() (rows string) {
+	members := map[string][]string{}
+	add := func(name string) {
+		end := len("apoc.") + strings.Index(name[len("apoc."):], ".") + 1
+		members[name[:end]] = append(members[name[:end]], name[end:])
+	}
 	for _, f := range Functions() {
-		names := make([]string, len(f.Params))
-		for i, p := range f.Params {
-			names[i] = p.Name
-			if i >= f.MinArgs {
-				names[i] = "[" + p.Name + "]"
-			}
-		}
-		b.WriteString(tableRow(f.Name+"("+strings.Join(names, ", ")+") :: "+f.Result.String(), f.Description))
+		add(f.Name + "()")
 	}
-	return b.String()
-}
-
-func procedureRows() string {
-	var b strings.Builder
 	for _, p := range Procedures() {
-		b.WriteString(tableRow(shortSignature(p), p.Description))
+		add(p.Name)
 	}
-	return b.String()
+	for _, namespace := range slices.Sorted(maps.Keys(members)) {
+		rows += "| `" + namespace + "` | " + codeSpans(members[namespace]) + " |\n"
+	}
+	return rows
 }
 
-func shortSignature(p *fn.Procedure) string {
-	names := make([]string, len(p.Params))
-	for i, param := range p.Params {
-		names[i] = param.Name
-		if i >= len(p.Params)-p.Optional {
-			names[i] = "[" + param.Name + "]"
+// refusedRows returns a row for each piece of advice, with the prefixes that get it.
+func refusedRows() (rows string) {
+	prefixes := map[string][]string{}
+	for _, r := range refused {
+		prefixes[r.instead] = append(prefixes[r.instead], r.prefix)
+	}
+	for _, r := range refused {
+		if all := prefixes[r.instead]; all[0] == r.prefix {
+			rows += "| " + codeSpans(all) + " | " + r.instead + " |\n"
 		}
 	}
-	return p.Name + "(" + strings.Join(names, ", ") + ") :: (" + strings.Join(p.Columns, ", ") + ")"
+	return rows
 }
 
-func refusedRows() string {
-	var b strings.Builder
-	for _, r := range refused {
-		b.WriteString(tableRow(r.prefix, r.instead))
-	}
-	return b.String()
-}
+func codeSpans(names []string) string { return "`" + strings.Join(names, "`, `") + "`" }

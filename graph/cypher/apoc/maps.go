@@ -29,7 +29,7 @@ func mapFunctions() []*fn.Function {
 		define("apoc.map.clean", "the map without these keys, these values and `null`", fn.Map, clean, m, fill("keys", fn.List, empty), values),
 		define("apoc.map.dropNullValues", "the map without entries that are `null`", fn.Map, dropNullValues, m),
 		define("apoc.map.get", "the value of the key, or the default. If there is none, an error, or `null` without `fail`", fn.Any, getKey, m, key, opt("value", fn.Any), fail),
-		define("apoc.map.mget", "the same for a list of keys and one of defaults", fn.List, getKeys, m, keys, or("values", fn.List, empty), fail),
+		define("apoc.map.mget", "the values of a list of keys, or their defaults. For a key with neither, an error, or `null` without `fail`", fn.List, getKeys, m, keys, or("values", fn.List, empty), fail),
 		define("apoc.map.submap", "a map of the given keys, with defaults as for `apoc.map.mget()`", fn.Map, submap, m, keys, or("values", fn.List, empty), fail),
 		define("apoc.map.values", "the values of the keys. Missing ones are left out, or `null` with `addNullsForMissing`", fn.List, mapValues,
 			m, or("keys", fn.List, empty), or("addNullsForMissing", fn.Boolean, value.Bool(false))),
@@ -39,7 +39,7 @@ func mapFunctions() []*fn.Function {
 			need("tree", fn.Map), need("key", fn.Text), need("data", fn.List)),
 		define("apoc.map.unflatten", "the reverse of `apoc.map.flatten()`", fn.Map, unflattenMap, m, delimiter),
 		reads(define("apoc.map.groupBy", "a map from the value of the key to the node, relationship or map that has it", fn.Map, groupBy(false), holders, key)),
-		reads(define("apoc.map.groupByMulti", "the same with lists of all that have the value", fn.Map, groupBy(true), holders, key)),
+		reads(define("apoc.map.groupByMulti", "a map from each value of the key to a list of the nodes, relationships or maps that have it", fn.Map, groupBy(true), holders, key)),
 	}
 }
 

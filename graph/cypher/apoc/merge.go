@@ -13,7 +13,7 @@ func mergeProcedures() []*fn.Procedure {
 		Optional: 2, Columns: []string{"node"}, Writes: true, OnlyQueries: true, Call: mergeNode,
 	}
 	relationship := fn.Procedure{
-		Name: "apoc.merge.relationship", Description: "the same for a relationship between two nodes",
+		Name: "apoc.merge.relationship", Description: "`MERGE` of a relationship between two nodes, by its type and `identProps`. The other maps are added `ON CREATE` and `ON MATCH`",
 		Params: []fn.Param{
 			{Name: "startNode", Types: fn.Node}, {Name: "relType", Types: fn.Text}, {Name: "identProps", Types: fn.Map}, {Name: "onCreateProps", Types: fn.Map},
 			{Name: "endNode", Types: fn.Node}, {Name: "onMatchProps", Types: fn.Map},

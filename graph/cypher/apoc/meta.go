@@ -13,7 +13,7 @@ func metaProcedures() []*fn.Procedure {
 			Params: config, Optional: 1,
 			Columns: dataColumns, Call: metaData,
 		}, {
-			Name: "apoc.meta.data.of", Description: "the same for the nodes of a query's result, or of a map of `nodes` and `relationships`", Optional: 1,
+			Name: "apoc.meta.data.of", Description: "what `apoc.meta.data` finds, for the nodes of a query's result, or of a map of `nodes` and `relationships`", Optional: 1,
 			Params: []fn.Param{{Name: "graph", Types: fn.Text | fn.Map}, config[0]}, Columns: dataColumns, Volatile: true, Call: metaDataOf,
 		}, {
 			Name: "apoc.meta.schema", Description: "what `apoc.meta.data` finds, as a map from each label and type to a description", Params: config, Optional: 1,
@@ -22,10 +22,10 @@ func metaProcedures() []*fn.Procedure {
 			Name: "apoc.meta.graph", Description: "a node for each label, with its `name` and `count`, and the relationships between them, with `type`, `count`, `out` and `in`", Params: config, Optional: 1,
 			Columns: []string{"nodes", "relationships"}, Apart: true, Call: metaGraph,
 		}, {
-			Name: "apoc.meta.graphSample", Description: "the same; APOC's may also have relationships that do not exist", Params: config, Optional: 1,
+			Name: "apoc.meta.graphSample", Description: "the same as `apoc.meta.graph`; APOC's may also have relationships that do not exist", Params: config, Optional: 1,
 			Columns: []string{"nodes", "relationships"}, Apart: true, Call: metaGraph,
 		}, {
-			Name: "apoc.meta.subGraph", Description: "the same for some `labels` and `rels`", Params: config,
+			Name: "apoc.meta.subGraph", Description: "the result of `apoc.meta.graph` for some `labels` and `rels`", Params: config,
 			Columns: []string{"nodes", "relationships"}, Apart: true, Call: metaGraph,
 		}, {
 			Name: "apoc.meta.stats", Description: "exact counts of nodes, relationships, labels and types. For `relTypes` and `stats` it reads all relationships",

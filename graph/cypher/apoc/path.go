@@ -88,10 +88,10 @@ func pathProcedures() []*fn.Procedure {
 				"`terminatorNodes`, `allowlistNodes` and `denylistNodes`. A path must pass both the labels and the lists of nodes",
 			Call: eachPath(relationshipPath, func(b *branch) value.Value { return b.path() }),
 		}, {
-			Name: "apoc.path.spanningTree", Description: "one path to each node that can be reached, with the same `config`", Params: []fn.Param{start, config}, Columns: path,
+			Name: "apoc.path.spanningTree", Description: "one path to each node that can be reached, with the `config` of `apoc.path.expandConfig`", Params: []fn.Param{start, config}, Columns: path,
 			Call: eachPath(nodeGlobal, func(b *branch) value.Value { return b.path() }),
 		}, {
-			Name: "apoc.path.subgraphNodes", Description: "the nodes that can be reached, with the same `config`", Params: []fn.Param{start, config}, Columns: []string{"node"},
+			Name: "apoc.path.subgraphNodes", Description: "the nodes that can be reached, with the `config` of `apoc.path.expandConfig`", Params: []fn.Param{start, config}, Columns: []string{"node"},
 			Call: eachPath(nodeGlobal, func(b *branch) value.Value { return value.Node(b.node) }),
 		}, {
 			Name: "apoc.path.subgraphAll", Description: "the nodes that can be reached, and all relationships between them", Params: []fn.Param{start, config},

@@ -18,7 +18,7 @@ func refactorProcedures() []*fn.Procedure {
 				"`config` can also have `produceSelfRel`, `preserveExistingSelfRels` and `singleElementAsArray`",
 		}, {
 			Name: "apoc.refactor.mergeRelationships", Writes: true, Params: []fn.Param{rels, config}, Optional: 1, Columns: []string{"rel"}, Call: mergeRelationships,
-			Description: "merges relationships between the same nodes into the first one, with the same `properties`",
+			Description: "merges relationships between the same nodes into the first one, with `properties` as for `apoc.refactor.mergeNodes`",
 		}, {
 			Name: "apoc.refactor.setType", Writes: true, Params: []fn.Param{rel, {Name: "newType", Types: fn.Text}}, Columns: changed,
 			Description: "replaces a relationship by one of another type",

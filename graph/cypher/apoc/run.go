@@ -62,7 +62,7 @@ func queryProcedures() []*fn.Procedure {
 			Name: "apoc.cypher.run", Description: "runs a reading query. Each row is a map. The parameters are also variables",
 			Params: run, Columns: []string{"value"}, Volatile: true, Call: runText,
 		}, {
-			Name: "apoc.cypher.doIt", Description: "runs a reading or writing query in the same way",
+			Name: "apoc.cypher.doIt", Description: "runs a reading or writing query. Each row is a map. The parameters are also variables",
 			Params: run, Columns: []string{"value"}, Writes: true, Call: runText,
 		}, {
 			Name: "apoc.cypher.runWrite", Description: "the same as `apoc.cypher.doIt`",
@@ -71,13 +71,13 @@ func queryProcedures() []*fn.Procedure {
 			Name: "apoc.when", Description: "runs one of two reading queries. Without the second one, a false condition gives an empty map",
 			Params: when, Optional: 2, Columns: []string{"value"}, Volatile: true, Call: runWhen,
 		}, {
-			Name: "apoc.do.when", Description: "the same for queries that may write",
+			Name: "apoc.do.when", Description: "runs one of two queries, as `apoc.when` does, but the query may write",
 			Params: when, Optional: 2, Columns: []string{"value"}, Writes: true, Call: runWhen,
 		}, {
 			Name: "apoc.case", Description: "runs the reading query after the first condition that is true, from a list such as `[a > 1, 'RETURN 1', a > 0, 'RETURN 2']`",
 			Params: choose, Optional: 2, Columns: []string{"value"}, Volatile: true, Call: runCase,
 		}, {
-			Name: "apoc.do.case", Description: "the same for queries that may write",
+			Name: "apoc.do.case", Description: "runs the query after the first condition that is true, as `apoc.case` does, but the query may write",
 			Params: choose, Optional: 2, Columns: []string{"value"}, Writes: true, Call: runCase,
 		},
 	}

@@ -16,7 +16,7 @@ func scriptProcedures() []*fn.Procedure {
 		Description: "runs queries that end with a semicolon at the end of a line, all in one transaction. After the rows of each comes the row -1 with its counts, " +
 			"unless `statistics` is false",
 	}, {
-		Name: "apoc.cypher.runManyReadOnly", Description: "the same for reading queries", Params: params, Optional: 1, Columns: columns, Volatile: true, Call: runMany,
+		Name: "apoc.cypher.runManyReadOnly", Description: "`apoc.cypher.runMany` for queries that only read", Params: params, Optional: 1, Columns: columns, Volatile: true, Call: runMany,
 	}}
 }
 

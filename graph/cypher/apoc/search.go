@@ -19,12 +19,12 @@ func searchProcedures() []*fn.Procedure {
 		Description: "a node for each property in a map such as `{Person: ['name', 'city']}` that compares to the value. Operators: `exact`, `starts with`, " +
 			"`ends with`, `contains`, `=`, `<>`, `<`, `<=`, `>`, `>=`, `=~`",
 	}, {
-		Name: "apoc.search.node", Description: "the same with each node once", Params: params, Columns: node,
+		Name: "apoc.search.node", Description: "the nodes that `apoc.search.nodeAll` finds, each once", Params: params, Columns: node,
 		Query: `CALL apoc.search.nodeAll(labelPropertyMap, operator, value) YIELD node RETURN DISTINCT node`,
 	}, {
 		Name: "apoc.search.nodeAllReduced", Description: "the same as `apoc.search.nodeAll`, with only the id, label and property", Params: params, Columns: reduced, Call: search(true),
 	}, {
-		Name: "apoc.search.nodeReduced", Description: "the same with each node once", Params: params, Columns: reduced, Query: merged,
+		Name: "apoc.search.nodeReduced", Description: "the result of `apoc.search.nodeAllReduced`, with each node once", Params: params, Columns: reduced, Query: merged,
 	}, {
 		Name: "apoc.search.multiSearchReduced", Description: "the same as `apoc.search.nodeReduced`", Params: params, Columns: reduced, Query: merged,
 	}}

@@ -18,7 +18,7 @@ func subgraphProcedures() []*fn.Procedure {
 		Description: "copies nodes, and the given or else all relationships between them. `config` can have `skipProperties`, and `standinNodes`: pairs of a node and " +
 			"the one to use instead of a copy. It is one transaction, also with `createNodesInNewTransactions`",
 	}, {
-		Name: "apoc.refactor.cloneSubgraphFromPaths", Description: "the same for the nodes and relationships of paths", Writes: true,
+		Name: "apoc.refactor.cloneSubgraphFromPaths", Description: "copies the nodes and relationships of paths, with the `config` of `apoc.refactor.cloneSubgraph`", Writes: true,
 		Params: []fn.Param{{Name: "paths", Types: fn.List}, config}, Optional: 1, Columns: cloned,
 		Call: func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 			s := &entitySet{context: c}

@@ -37,7 +37,7 @@ func typePropertyProcedures() []*fn.Procedure {
 				propertyObservations, totalObservations
 			ORDER BY nodeType, propertyName`,
 	}, {
-		Name: "apoc.meta.relTypeProperties", Description: "the properties of each type between two combinations of labels, from the first 100 000 relationships, with the same `config`", Params: config, Optional: 1,
+		Name: "apoc.meta.relTypeProperties", Description: "the properties of each type between two combinations of labels, from the first 100 000 relationships, with the `config` of `apoc.meta.nodeTypeProperties`", Params: config, Optional: 1,
 		Columns: []string{"relType", "sourceNodeLabels", "targetNodeLabels", "propertyName", "propertyTypes", "mandatory", "propertyObservations", "totalObservations"},
 		Query: filters + `MATCH (n)-[r]->() WHERE ` + wantedLabel + ` AND ` + wantedType + ` WITH r LIMIT 100000
 			WITH type(r) AS name, labels(startNode(r)) AS sourceNodeLabels, labels(endNode(r)) AS targetNodeLabels, collect(r) AS things` + observed + `

@@ -18,7 +18,7 @@ const Version = "5.26.0"
 func utilityFunctions() []*fn.Function {
 	values := fill("values", fn.List, empty)
 	return []*fn.Function{
-		define("apoc.version", "the version of APOC whose functions these are", fn.Text, func(*fn.Context, []value.Value) (value.Value, error) {
+		define("apoc.version", "the version of APOC that Nexus follows", fn.Text, func(*fn.Context, []value.Value) (value.Value, error) {
 			return value.String(Version), nil
 		}),
 		define("apoc.util.md5", "the MD5 hash of all values, as texts in a row", fn.Text, digest(md5.New), values),

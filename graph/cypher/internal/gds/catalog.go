@@ -19,14 +19,14 @@ var catalogProcedures = []*fn.Procedure{{
 	Params:  []fn.Param{graphName, {Name: "nodeProjection", Types: fn.Any}, {Name: "relationshipProjection", Types: fn.Any}, configuration},
 	Columns: strings.Fields("graphName nodeProjection nodeCount relationshipProjection relationshipCount projectMillis"),
 }, {
-	Name: "gds.graph.project.estimate", Description: "the memory of that projection", Optional: 1, Columns: estimateColumns, Call: estimateNative,
+	Name: "gds.graph.project.estimate", Description: "the memory of gds.graph.project", Optional: 1, Columns: estimateColumns, Call: estimateNative,
 	Params: []fn.Param{{Name: "nodeProjection", Types: fn.Any}, {Name: "relationshipProjection", Types: fn.Any}, configuration},
 }, {
 	Name: "gds.graph.project.cypher", Description: "projects the nodes of one query and the relationships of another", Optional: 1, Call: projectQueries,
 	Params: []fn.Param{graphName, nodeQuery, relationshipQuery, configuration}, DeprecatedBy: "the function gds.graph.project",
 	Columns: strings.Fields("nodeQuery relationshipQuery graphName nodeCount relationshipCount projectMillis"),
 }, {
-	Name: "gds.graph.project.cypher.estimate", Description: "the memory of that projection", Optional: 1, Columns: estimateColumns, Call: estimateQueries,
+	Name: "gds.graph.project.cypher.estimate", Description: "the memory of gds.graph.project.cypher", Optional: 1, Columns: estimateColumns, Call: estimateQueries,
 	Params: []fn.Param{nodeQuery, relationshipQuery, configuration}, DeprecatedBy: "gds.graph.project.estimate",
 }, {
 	Name: "gds.graph.filter", Description: "projects the part of a projection that meets two conditions", Optional: 1, Call: filter,

@@ -21,7 +21,7 @@ var contentProcedures = []*fn.Procedure{{
 	Name: "gds.graph.nodeProperty.stream", Description: "a property of the nodes of a projection", Optional: 2, Call: streamNodes(false),
 	Params: []fn.Param{graphName, {Name: "nodeProperties", Types: fn.Text}, someLabels, configuration}, Columns: []string{"nodeId", "propertyValue", "nodeLabels"},
 }, {
-	Name: "gds.graph.nodeProperties.stream", Description: "the same for several properties", Optional: 2, Call: streamNodes(true),
+	Name: "gds.graph.nodeProperties.stream", Description: "several properties of the nodes of a projection", Optional: 2, Call: streamNodes(true),
 	Params: []fn.Param{graphName, someProperties, someLabels, configuration}, Columns: []string{"nodeId", "nodeProperty", "propertyValue", "nodeLabels"},
 }, {
 	Name: "gds.graph.nodeProperties.write", Description: "writes properties of the nodes of a projection to the database", Optional: 2, Writes: true, Call: writeNodes,
@@ -34,7 +34,7 @@ var contentProcedures = []*fn.Procedure{{
 		return streamRelationships(c, args[0], "", args[1], args[2], yield)
 	},
 }, {
-	Name: "gds.graph.relationshipProperty.stream", Description: "the same with a property", Optional: 2,
+	Name: "gds.graph.relationshipProperty.stream", Description: "the relationships of a projection, with a property", Optional: 2,
 	Params:  []fn.Param{graphName, {Name: "relationshipProperty", Types: fn.Text}, someTypes, configuration},
 	Columns: []string{"sourceNodeId", "targetNodeId", "relationshipType", "propertyValue"},
 	Call: func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {

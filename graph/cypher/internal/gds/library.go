@@ -111,7 +111,7 @@ var functions = slices.Concat(utilityFunctions, similarityFunctions)
 
 var utilityFunctions = []*fn.Function{
 	function(fn.Function{Name: "gds.isLicensed", Description: "false: the features of GDS's enterprise edition are missing", Result: fn.Boolean}, always(value.Bool(false))),
-	function(fn.Function{Name: "gds.version", Description: "the release of GDS whose names these are", Result: fn.Text}, always(value.String(version))),
+	function(fn.Function{Name: "gds.version", Description: "the release of GDS that Nexus follows", Result: fn.Text}, always(value.String(version))),
 	function(fn.Function{Name: "gds.graph.exists", Description: "whether a projection exists", Result: fn.Boolean, Volatile: true, Projections: true}, exists, graphName),
 	function(fn.Function{Name: "gds.util.asNode", Description: "the node with an id, or null", Result: fn.Node, Reads: true},
 		func(c *fn.Context, args []value.Value) (value.Value, error) { return asNode(c, args[0]) }, fn.Param{Name: "nodeId", Types: fn.Integer | fn.Node}),

@@ -19,12 +19,12 @@ func systemProcedures() []*fn.Procedure {
 		return invalid("No task with job id `%.80s` was found: there is no log of progress", args[0].Str()) // clients match these words
 	}
 	return []*fn.Procedure{
-		facts("gds.version", "the release of GDS whose names these are", "gdsVersion", []value.Value{value.String(version)}),
+		facts("gds.version", "the release of GDS that Nexus follows", "gdsVersion", []value.Value{value.String(version)}),
 		facts("gds.debug.sysInfo", "the release and the edition", "key value",
 			texts([]string{"gdsVersion", version}).List(), texts([]string{"gdsEdition", "Unlicensed"}).List()),
-		facts("gds.debug.arrow", "that there is no Arrow server", "running enabled listenAddress batchSize abortionTimeout advertisedListenAddress serverLocation versions",
+		facts("gds.debug.arrow", "says that there is no Arrow server", "running enabled listenAddress batchSize abortionTimeout advertisedListenAddress serverLocation versions",
 			[]value.Value{no, no, empty, value.Null, value.Null, empty, value.Null, value.List(nil)}),
-		facts("gds.license.state", "that the features of GDS's enterprise edition are missing", "isLicensed details",
+		facts("gds.license.state", "says that the features of GDS's enterprise edition are missing", "isLicensed details",
 			[]value.Value{no, value.String("The graph algorithms of Nexus need no licence.")}),
 		progress,
 		selecting("pipelineName", facts("gds.pipeline.list", "no rows: there are no pipelines", "pipelineInfo pipelineName pipelineType creationTime")),
