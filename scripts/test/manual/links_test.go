@@ -145,3 +145,18 @@ func TestReadme_ListsEveryPage(t *testing.T) {
 		}
 	}
 }
+
+func TestContents_LinkToEachSection(t *testing.T) {
+	for _, name := range filesWith(t, ".md") {
+		page := load(t, name)
+		if !strings.Contains(string(page.source), "\n**Contents:** ") {
+			continue
+		}
+		introduction, _, _ := strings.Cut(string(page.source), "\n## ")
+		for anchor, heading := range page.anchors() {
+			if heading.Level == 2 && !strings.Contains(introduction, "](#"+anchor+")") {
+				t.Errorf("%s lacks [%s](#%s) in its table of contents", name, page.text(heading), anchor)
+			}
+		}
+	}
+}
