@@ -100,3 +100,20 @@ func TestHeld_KeepsTheJoinOrdersOfItsLevel(t *testing.T) {
 	after.mustRun("CREATE (:Seen)", "")
 	after.mustCommit()
 }
+
+func TestHeld_KeepsTheScansOfLevel20(t *testing.T) {
+	c := apitest.StartWith(t, 3, apitest.Options{Born: command.LevelLargeBatches})
+	_, key := c.Tenant(t, "ann")
+	client := connection{t, c.Follower(t), key}
+	must(t, client.at, key, "CREATE INDEX FOR (p:Page) ON (p.n)")
+	must(t, client.at, key, "UNWIND [3, 2, 1] AS n CREATE (:Page {n: n})")
+	awaitIndexes(t, c, key)
+	const chain, byIndex, byScan = "MATCH (p:Page) WHERE 0 < p.n < 9 RETURN p.n LIMIT 1", "[1]", "[3]"
+	if got := must(t, client.at, key, chain).text(); got != byIndex {
+		t.Errorf("outside of a transaction: got %s, want %s", got, byIndex)
+	}
+	held := client.readAt("MATCH (p:Page) RETURN count(p)", "[3]")
+	held.mustRun(chain, byScan)
+	held.mustRun("CREATE (:Seen)", "")
+	held.mustCommit()
+}

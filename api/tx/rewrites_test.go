@@ -9,11 +9,20 @@ import (
 
 // TestCommit_RewrittenReadsConflict: the planner's operators read less than rows would, and still all that decides their answer.
 func TestCommit_RewrittenReadsConflict(t *testing.T) {
+	const shelved, merged = "MATCH (p:P {shelf: 1}) WHERE p.row < 50 RETURN count(*)", "FOREACH (n IN [1, 2, 3, 4] | MERGE (:P {phone: n}))"
 	const join = "UNWIND [1, 2, 3, 4, 9000] AS n MATCH (p:P) WHERE p.phone = n RETURN count(*)"
 	for _, c := range []struct {
 		read, change string
 		conflicts    bool
 	}{
+		{shelved, "CREATE (:P {shelf: 1, row: 2})", true},
+		{shelved, "MATCH (p:P {id: 901}) SET p.row = 2 REMOVE p.place", true},
+		{shelved, "CREATE (:P {shelf: 2, row: 2})", false},
+		{merged, "CREATE (:P {phone: 4})", true},
+		{merged, "CREATE (:P {phone: 8000})", false},
+		{"MATCH (a)-[:R]->(p:P) RETURN a.id ORDER BY p.id, a.id LIMIT 3", "MATCH (p:P {id: 0}) CREATE ()-[:R]->(p)", true},
+		{"MATCH (p:P)-[:R]->(a) RETURN a.id ORDER BY p.phone LIMIT 3", "MATCH (p:P {id: 900}) SET p.phone = 0", true},
+		{"MATCH (p) WHERE p:New RETURN count(*)", "CREATE (:New)", true},
 		{join, "CREATE (:P {phone: 9000})", true},
 		{join, "MATCH (p:P {id: 4}) SET p.phone = 8000", true},
 		{join, "MATCH (p:P {id: 50}) SET p.phone = 8000", false},
@@ -29,7 +38,8 @@ func TestCommit_RewrittenReadsConflict(t *testing.T) {
 	} {
 		b := newBench(t)
 		b.apply("CREATE CONSTRAINT FOR (p:P) REQUIRE p.id IS UNIQUE")
-		b.apply("UNWIND range(0, 1499) AS i CREATE (:P {id: i, phone: i})")
+		b.apply("CREATE INDEX FOR (p:P) ON (p.shelf, p.row, p.place)")
+		b.apply("UNWIND range(0, 1499) AS i CREATE (:P {id: i, phone: i, shelf: i % 10, row: i, place: 1})")
 		b.apply("MATCH (p:P) MATCH (q:P {id: p.id + 1}) CREATE (p)-[:R]->(q), (q)-[:S]->(p)")
 		reader := b.begin(Spec{})
 		b.run(reader, c.read)

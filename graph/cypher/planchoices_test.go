@@ -15,7 +15,7 @@ func (ignoredRows) Columns([]string) error                { return nil }
 func (ignoredRows) Row(*graph.Graph, []value.Value) error { return nil }
 
 // profiledHits returns how often a statement looks at the graph, within the memory of the smallest plan.
-func profiledHits(t *testing.T, g *graph.Graph, text string, basis *plan.Basis) (hits uint64) {
+func profiledHits(t *testing.T, g *graph.Graph, text string, basis *plan.Basis) uint64 {
 	t.Helper()
 	q, err := cypher.Prepare("PROFILE " + text)
 	if err != nil {
@@ -26,10 +26,7 @@ func profiledHits(t *testing.T, g *graph.Graph, text string, basis *plan.Basis) 
 	if err != nil {
 		t.Fatalf("%s: %v", text, err)
 	}
-	for nodes := []*plan.Node{summary.Plan}; len(nodes) > 0; nodes = append(nodes[1:], nodes[0].Children...) {
-		hits += nodes[0].Hits
-	}
-	return hits
+	return hitsOf(summary.Plan)
 }
 
 func TestFirstBatch_IsLinear(t *testing.T) {
@@ -44,6 +41,8 @@ func TestFirstBatch_IsLinear(t *testing.T) {
 		"MERGE (:Pair {tenant: 'a', uid: i})", "MERGE (:Base:Plain {uid: i})", "MERGE (:Owned:Base {tenant: 'a', uid: i})",
 		"MERGE (:$('Two') {tenant: 'a', uid: i})", "MERGE (n:Plain {tenant: 'a', uid: i}) ON CREATE SET n.seen = 1",
 		"MERGE (:Base {uid: i})-[:NEW]->(:Plain)", "MERGE ()-[:TWO {tenant: 'a', uid: i}]->()",
+		"FOREACH (j IN [i] | MERGE (a:Plain {uid: j}) MERGE (b:Plain {uid: j + 1}))", "CALL (i) { MERGE (n:Plain {uid: i}) SET n.seen = 1 }",
+		"MERGE (:Plain {uid: i})-[:NEW]->()", "CREATE (a) MERGE (:Plain {uid: i}) ON CREATE SET a.first = true",
 		"FOREACH (j IN [i] | MERGE (:Two {tenant: 'a', uid: j}))",
 		"CREATE (:Plain {uid: i}) WITH i MATCH (n:Plain {uid: i - 1}) RETURN count(n)",
 		"CREATE (n:Base {uid: i}) SET n:Plain WITH i RETURN EXISTS { (:Plain:Base {uid: i}) }",

@@ -170,6 +170,12 @@ func runWith(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, in e
 	for _, n := range slices.Concat(q.bound.Warnings, result.Warnings) {
 		summary.Notifications = append(summary.Notifications, Notification{Code: n.Code, Severity: "WARNING", Title: n.Title, Description: n.Description})
 	}
+	for _, statement := range result.MissingIndexes {
+		summary.Notifications = append(summary.Notifications, Notification{
+			Code: "MISSING_INDEX", Severity: "INFORMATION", Title: "The query scans a large label or type for want of an index",
+			Description: "If it runs often, create one: " + statement,
+		})
+	}
 	if summary.Profile != "" {
 		summary.Notifications = append(summary.Notifications, Notification{
 			Code: "PROFILE", Severity: "INFORMATION", Title: "The plan with the rows and hits of each operator", Description: summary.Profile,

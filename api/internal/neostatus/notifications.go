@@ -16,6 +16,7 @@ var notificationKinds = map[string]NotificationKind{
 	cypher.NotificationUnknownPropertyKey: {"UNRECOGNIZED", "01N52", "warn: property key does not exist. "},
 	"FEATURE_DEPRECATION_WARNING":         {"DEPRECATION", "01N01", "warn: feature deprecated with replacement. "},
 	"CARTESIAN_PRODUCT":                   {"PERFORMANCE", "03N90", "info: cartesian product. "},
+	"MISSING_INDEX":                       {"PERFORMANCE", "03N93", "info: no applicable index. "},
 }
 
 // KindOf returns the kind of a notification.

@@ -72,7 +72,7 @@ func (b *binder) returns(c *ast.Return, s *scope) (Clause, *scope, error) {
 
 // projection binds the part that WITH and RETURN have in common.
 func (b *binder) projection(c *ast.Projection, s *scope, returns bool, at ast.Node) (*Project, afterItems, error) {
-	p := &Project{Distinct: c.Distinct, Skip: c.Skip, Limit: c.Limit, Returns: returns}
+	p := &Project{Distinct: c.Distinct, Skip: c.Skip, Limit: c.Limit, Returns: returns, FirstSlot: b.query.Width}
 	g := grouping{binder: b, parent: b.grouping, project: p, rows: s, enclosing: b.enclosing, slots: b.query.Width}
 	if err := b.star(p, c, s, returns, at); err != nil {
 		return nil, afterItems{}, err

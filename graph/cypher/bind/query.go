@@ -149,6 +149,8 @@ type Project struct {
 	Kept []*Symbol
 	// Returns is true for RETURN.
 	Returns bool
+	// FirstSlot is the first slot of what the clause declares, including the variables inside its expressions.
+	FirstSlot int
 }
 
 // Item is an expression and the symbol that its value is assigned to.

@@ -75,6 +75,7 @@ func (a *assignment) writeTogether(r *run) (bool, error) {
 		return false, err
 	}
 	entity, id, _ := kindAndID(a.target)
+	r.noteWritten(a.target)
 	count, done, err := r.draft.TrySetProperties(entity, id, a.writes)
 	if !done {
 		return false, convertError(a.items[0].At, err)
@@ -131,6 +132,7 @@ func (r *run) store(target value.Value, key string, v value.Value) error {
 
 func (r *run) setProperty(target value.Value, key string, v value.Value) (changed bool, err error) {
 	if target.Kind() == value.KindNode {
+		r.noteWritten(target)
 		return r.draft.SetNodeProperty(target.NodeID(), key, v)
 	}
 	return r.draft.SetRelationshipProperty(target.RelationshipID(), key, v)

@@ -21,7 +21,7 @@ type cache struct {
 	counts countTable
 	hashed hashIndex
 	nodes  []graph.NodeID
-	merged *mergeTable
+	later  *laterNodes
 	// hasNull is true if list has a null.
 	hasNull bool
 }
@@ -69,12 +69,18 @@ func (r *run) enlarge(c *cache, bytes int64) bool {
 
 // dropCaches frees the memory of all caches, and turns those that had any off. It reports whether there was any.
 func (r *run) dropCaches() (freed bool) {
-	for i := range r.caches {
-		if c := &r.caches[i]; c.bytes > 0 {
+	drop := func(c *cache) {
+		if c.bytes > 0 {
 			version, list := c.version, c.list
 			r.empty(c)
 			c.version, c.list, c.off, freed = version, list, true, true
 		}
+	}
+	for i := range r.caches {
+		drop(&r.caches[i])
+	}
+	for _, t := range r.mergeTables {
+		drop(&t.cache)
 	}
 	return freed
 }

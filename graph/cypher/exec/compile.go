@@ -49,7 +49,7 @@ func compile(q *bind.Query, p *plan.Plan) *program {
 	if q.Mode == ast.ModeProfile {
 		c.program.profile = map[plan.Op]int{}
 	}
-	c.program.root, c.program.probes = c.union(p.Root), c.probes()
+	c.program.root, c.program.probes, c.program.switches = c.union(p.Root), c.probes(), c.switches()
 	for _, out := range p.Root.Bound.Out {
 		c.program.out = append(c.program.out, out.Slot)
 	}
@@ -146,6 +146,8 @@ func (c *compiler) stage(op plan.Op) stage {
 		return c.hashJoin(o)
 	case *plan.DistinctNodes:
 		return c.distinctNodes(o)
+	case *plan.Choose:
+		return c.choose(o)
 	case *plan.PrunedExpand:
 		return c.prunedExpand(o)
 	case *plan.CountBranches:
@@ -193,6 +195,8 @@ func (c *compiler) clauseStage(op plan.Op) stage {
 		return c.readColumns(o)
 	case *plan.SkipWorse:
 		return c.skipWorse(o)
+	case *plan.Cutoff:
+		return c.cutoff(o)
 	case *plan.CountPaths:
 		return c.countPaths(o)
 	case *plan.CountDegree:

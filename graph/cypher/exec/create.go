@@ -183,6 +183,7 @@ func (m *maker) node(r *run, n *madeNode, properties *value.Map) error {
 	if err != nil {
 		return convertError(n.at, err)
 	}
+	r.noteWritten(value.Node(id))
 	r.noteAllStored(properties)
 	r.stats.NodesCreated++
 	r.stats.LabelsAdded += uint64(distinctCount(labels))

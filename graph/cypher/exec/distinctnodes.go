@@ -58,7 +58,7 @@ func (m *nodeMarks) release(r *run) {
 }
 
 func (c *compiler) distinctNodes(o *plan.DistinctNodes) stage {
-	slot := o.Node.Symbol.Slot
+	slot := o.Symbol().Slot
 	var parts []pipeline
 	for _, part := range o.Parts {
 		parts = append(parts, c.pipeline(part))
@@ -66,7 +66,8 @@ func (c *compiler) distinctNodes(o *plan.DistinctNodes) stage {
 	return func(next operator, p *pipe) operator {
 		var seen nodeMarks
 		tail := tailFunc(func(r *run) error {
-			if _, fresh, err := seen.add(r, r.row[slot].NodeID(), 0); !fresh {
+			_, id, _ := kindAndID(r.row[slot])
+			if _, fresh, err := seen.add(r, graph.NodeID(id), 0); !fresh {
 				return err
 			}
 			return next.push(r)

@@ -19,11 +19,18 @@ type indexing struct {
 	from, to     func(r *run) (bound *graph.Bound, empty bool, err error)
 	order        plan.Order
 	nulls        bool
+	// looseOrder is true if the order only serves a cutoff, so that a scan without the index need not sort.
+	looseOrder bool
+	// temporal is false in the plans of earlier feature levels, which scan everything for a range of dates or times.
+	temporal bool
 }
 
 func (c *compiler) indexScan(o *plan.IndexScan) stage {
 	if o.Rivals != nil {
 		return c.rivalSeeks(o)
+	}
+	if o.IfComplete {
+		return c.seekIfComplete(o)
 	}
 	x := c.indexing(o)
 	return func(next operator, _ *pipe) operator { return &indexScan{through{next}, x} }
@@ -31,6 +38,8 @@ func (c *compiler) indexScan(o *plan.IndexScan) stage {
 
 func (c *compiler) indexing(o *plan.IndexScan) *indexing {
 	x := &indexing{relationship: o.Relationship != nil, order: o.Order, nulls: o.Nulls, from: c.bound(o.From), to: c.bound(o.To)}
+	basis := c.plan.Basis()
+	x.temporal = !basis.Level14 && !basis.Level19 && !basis.Level20
 	if x.relationship {
 		x.slot, x.over = o.Relationship.Symbol.Slot, c.typ(o.Over)
 	} else {
@@ -39,7 +48,7 @@ func (c *compiler) indexing(o *plan.IndexScan) *indexing {
 	for _, key := range o.Keys {
 		x.keys = append(x.keys, c.key(key))
 	}
-	x.equal = c.exprs(o.Equal)
+	x.equal, x.looseOrder = c.exprs(o.Equal), o.In != nil || o.IfComplete
 	if o.In != nil {
 		x.in = c.expr(o.In)
 	}
@@ -56,7 +65,9 @@ type indexScan struct {
 	shared *indexing
 }
 
-func (o *indexScan) push(r *run) error {
+func (o *indexScan) push(r *run) error { return unlessCutOff(o.scan(r)) }
+
+func (o *indexScan) scan(r *run) error {
 	r.hit()
 	x := o.shared
 	index, ok := x.find(r)
@@ -170,18 +181,20 @@ func (x *indexing) bounded(r *run, p part) (part, error) {
 		return p, err
 	}
 	p.empty = low || high
-	p.all = !ranged(p.from) || !ranged(p.to)
+	p.all = !x.ranged(p.from) || !x.ranged(p.to)
 	return p, nil
 }
 
 // ranged reports whether the index sorts values of the bound's kind as < does.
-func ranged(b *graph.Bound) bool {
+func (x *indexing) ranged(b *graph.Bound) bool {
 	if b == nil {
 		return true
 	}
 	switch b.Value.Kind() {
 	case value.KindInt, value.KindFloat, value.KindString, value.KindBool:
 		return true
+	case value.KindDate, value.KindLocalTime, value.KindTime, value.KindLocalDateTime, value.KindDateTime:
+		return x.temporal
 	}
 	return false
 }
@@ -204,7 +217,7 @@ func (o *indexScan) each(r *run, index *graph.Index, p part) error {
 		if i > 0 && value.Equivalent(item, p.list[i-1]) {
 			continue
 		}
-		if err := o.walk(r, index, part{equal: append(p.equal[:len(p.equal):len(p.equal)], item)}); err != nil {
+		if err := o.walk(r, index, part{equal: append(p.equal[:len(p.equal):len(p.equal)], item)}); unlessCutOff(err) != nil {
 			return err
 		}
 	}
@@ -289,13 +302,13 @@ func (x *indexing) covered(r *run, visit func(v value.Value) error) error {
 	return nil
 }
 
-// property returns one of the indexed properties.
-func (x *indexing) property(r *run, v value.Value, key int) value.Value {
+// storedProperty returns a property of a node or relationship that exists.
+func storedProperty(r *run, v value.Value, key int) value.Value {
 	k, ok := r.key(key)
 	switch {
 	case !ok:
 		return value.Null
-	case x.relationship:
+	case v.Kind() == value.KindRelationship:
 		return r.graph().RelationshipProperty(v.RelationshipID(), k)
 	}
 	return r.graph().NodeProperty(v.NodeID(), k)
@@ -321,7 +334,7 @@ func (o *indexScan) lacking(r *run, index *graph.Index) error {
 		return nil
 	}
 	return x.covered(r, func(v value.Value) error {
-		if !x.property(r, v, x.keys[0]).IsNull() {
+		if !storedProperty(r, v, x.keys[0]).IsNull() {
 			return r.step()
 		}
 		return o.pass(r, v)
@@ -331,8 +344,8 @@ func (o *indexScan) lacking(r *run, index *graph.Index) error {
 // everything scans the whole label or type, in the order of ids or in the requested one.
 func (o *indexScan) everything(r *run) error {
 	x := o.shared
-	if x.order == plan.Unordered {
-		return x.covered(r, func(v value.Value) error { return o.pass(r, v) })
+	if x.order == plan.Unordered || x.looseOrder {
+		return x.covered(r, func(v value.Value) error { return unlessCutOff(o.pass(r, v)) })
 	}
 	rows, held, err := x.inOrder(r)
 	defer r.release(held)
@@ -354,7 +367,7 @@ func (x *indexing) inOrder(r *run) (rows [][]value.Value, held int64, err error)
 		row := append(make([]value.Value, 0, 1+len(keys)), v)
 		size := int64(rowOverhead) + weight(v)
 		for _, key := range keys {
-			p := x.property(r, v, key)
+			p := storedProperty(r, v, key)
 			if p.IsNull() && !x.nulls {
 				return r.step()
 			}

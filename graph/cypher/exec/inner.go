@@ -8,7 +8,6 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -104,6 +103,7 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 	}
 	inner.fn.Random, inner.fn.Before = r.fn.Random, r.fn.Before
 	inner.depth, inner.rows, inner.memory = r.depth+1, r.rows, r.memory+r.inRow+r.built
+	inner.outer = r
 	inner.takeOver(r)
 	inner.endsInPlace = r.callsInPlace && onlyMerges(compiled)
 	tail := &passOut{outer: r, row: make([]value.Value, len(inner.program.out)), yield: row, held: inner.memory}
@@ -133,10 +133,11 @@ func (r *run) planInner(p *Prepared, in *Inputs) (*program, *graph.Graph, error)
 	if r.draft != nil && (p.Query.Writes || g == r.draft.Peek()) {
 		g = r.draft.Graph()
 	}
-	outer := r.program.plan.Basis()
-	compiled, err := p.Plans.program(r.ctx, p.Query, g, plan.Basis{Rules: outer.Rules, Level14: outer.Level14, Level19: outer.Level19}, in)
+	basis := *r.program.plan.Basis()
+	basis.Facts = nil
+	compiled, err := p.Plans.program(r.ctx, p.Query, g, basis, in)
 	switch {
-	case err != nil || !r.callsInPlace || !onlyMerges(compiled):
+	case err != nil || !r.callsInPlace || !onlyMerges(compiled) || len(compiled.switches) > 0:
 	case last != nil:
 		last.program = compiled
 	case len(r.merges) < maxInnerMerges && len(p.Query.Text) <= maxInnerMergeText:

@@ -113,7 +113,6 @@ func (o *merge) made(r *run) (err error) {
 	if err != nil {
 		return err
 	}
-	r.merged = r.row[o.shared.found[0]]
 	o.shared.lock(r)
 	if err := o.shared.onCreate.apply(r); err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 // Plans caches the most recently used programs of a query. The zero Plans is empty. It is safe for concurrent use.
 type Plans struct{ kept atomic.Pointer[[]kept] }
 
-// maxKept is how many programs of a query are cached, for use with different graphs.
+// maxKept is how many programs of a query are cached, for use with different graphs and settings.
 const maxKept = 8
 
 // kept is a program with the digest of the graph for which it was made, since equal data has equal digests. unbuilt
@@ -30,7 +30,16 @@ type kept struct {
 // not cached. What the planner reads does not affect the result, so it is not part of a transaction's read set.
 func (p *Plans) program(ctx context.Context, q *bind.Query, g *graph.Graph, basis plan.Basis, in *Inputs) (_ *program, err error) {
 	g = g.Untracked()
-	own := p.cached(q, g, plan.Basis{Rules: basis.Rules, Level14: basis.Level14, Level19: basis.Level19})
+	given := basis.Facts
+	basis.Facts, basis.Settings = nil, nil
+	own := p.cached(q, g, basis)
+	if len(own.switches) > 0 {
+		if basis.Settings, err = own.settings(ctx, g, in); err != nil {
+			return nil, err
+		}
+		own = p.cached(q, g, basis)
+	}
+	basis.Facts = given
 	switch {
 	case len(basis.Facts) > 0 && !own.plan.Follows(g, basis):
 		return compile(q, plan.MakeFrom(q, g, basis)), nil
@@ -62,6 +71,6 @@ func (p *Plans) cached(q *bind.Query, g *graph.Graph, basis plan.Basis) *program
 }
 
 func (k *kept) has(basis plan.Basis) bool {
-	return k.basis.Rules == basis.Rules && k.basis.Level14 == basis.Level14 && k.basis.Level19 == basis.Level19 &&
+	return k.basis.SameButForFacts(&basis) &&
 		slices.EqualFunc(k.basis.Facts, basis.Facts, func(a, b plan.Fact) bool { return a.Name == b.Name })
 }

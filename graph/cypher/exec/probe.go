@@ -2,7 +2,7 @@ package exec
 
 import (
 	"context"
-	"errors"
+	"math"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
@@ -13,6 +13,9 @@ type probe struct {
 	plan.Probe
 	start  stage
 	checks pipeline
+	// The rest is that of Page.
+	window *sorting
+	rival  stage
 }
 
 // probedRows is how many rows of a sample must pass to stand for many.
@@ -20,7 +23,14 @@ const probedRows = 16
 
 func (c *compiler) probes() (list []probe) {
 	for _, p := range c.plan.Probes {
-		list = append(list, probe{p, c.stage(p.Start), c.pipeline(p.Checks)})
+		o := probe{Probe: p, start: c.stage(p.Start), checks: c.pipeline(p.Checks)}
+		if page := p.Page; page != nil {
+			o.window = &sorting{skip: c.optionalExpr(page.Skip), limit: c.expr(page.Limit), skipAt: page.Skip, limAt: page.Limit}
+			if page.Rival != nil {
+				o.rival = c.stage(page.Rival)
+			}
+		}
+		list = append(list, o)
 	}
 	return list
 }
@@ -33,7 +43,7 @@ func (p *program) measure(ctx context.Context, g *graph.Graph, in *Inputs) (fact
 	}
 	for i := range p.probes {
 		before := r.charges()
-		many, err := p.probes[i].findsMany(r)
+		many, err := p.probes[i].holds(r)
 		if err != nil && !r.recovers(err, before) {
 			return nil, err
 		}
@@ -44,25 +54,46 @@ func (p *program) measure(ctx context.Context, g *graph.Graph, in *Inputs) (fact
 	return facts, nil
 }
 
-// findsMany checks a sample of the candidates, until the answer is known.
-func (o *probe) findsMany(r *run) (bool, error) {
+// holds answers the question of a probe.
+func (o *probe) holds(r *run) (bool, error) {
+	if o.Page == nil {
+		enough, exceeded, err := sample(r, o.start, o.checks, o.Rows, o.Candidates)
+		return enough || exceeded, err
+	}
+	page := sorted{shared: o.window}
+	if err := page.evaluateLimit(r); err != nil || page.most < 0 {
+		return false, err
+	}
+	forPage := func(each float64) uint64 { return uint64(min(each*float64(max(page.most, 1)), 1<<60)) }
+	if least := forPage(o.Page.RivalCandidates); least > 0 {
+		if _, exceeded, err := sample(r, o.rival, nil, math.MaxUint64, least); !exceeded {
+			return false, err
+		}
+	}
+	enough, _, err := sample(r, o.start, o.checks, uint64(page.most), min(o.Candidates, forPage(o.Page.Candidates)))
+	return enough, err
+}
+
+// sample checks some of the candidates of a start, until they stand for enough rows or have exceeded their bound.
+func sample(r *run, start stage, checks pipeline, wanted, most uint64) (enough, exceeded bool, err error) {
 	var candidates, rows uint64
-	many, weight := &pipe{}, max(1, o.Rows/probedRows)
-	checks := o.checks.open(tailFunc(func(*run) error {
-		if rows += weight; rows >= o.Rows {
-			return many
+	done, weight := &pipe{}, max(1, wanted/probedRows)
+	checking := checks.open(tailFunc(func(*run) error {
+		if rows += weight; rows >= wanted {
+			enough = true
+			return done
 		}
 		return nil
-	}), many)
+	}), done)
 	r.seed = 0 // the same data give the same answer
-	err := o.start(tailFunc(func(r *run) error {
-		if candidates++; candidates > o.Candidates {
-			return many
+	err = start(tailFunc(func(r *run) error {
+		if candidates++; candidates > most {
+			return done
 		}
 		if r.random()%weight != 0 {
 			return nil
 		}
-		return checks.push(r)
-	}), many).push(r)
-	return errors.Is(err, many), many.absorb(err)
+		return checking.push(r)
+	}), done).push(r)
+	return enough, candidates > most, done.absorb(err)
 }

@@ -15,22 +15,23 @@ import (
 
 // program is a compiled plan. It is immutable.
 type program struct {
-	text    string
-	width   int
-	root    *union
-	columns []string
-	out     []int
-	writes  bool
-	deletes bool
-	params  []string
-	paramAt []int
-	keys    []string
-	labels  []string
-	types   []string
-	plan    *plan.Plan
-	probes  []probe
-	tallies int // number of pipelines in expressions that count rows
-	caches  int
+	text     string
+	width    int
+	root     *union
+	columns  []string
+	out      []int
+	writes   bool
+	deletes  bool
+	params   []string
+	paramAt  []int
+	keys     []string
+	labels   []string
+	types    []string
+	plan     *plan.Plan
+	probes   []probe
+	switches []eval
+	tallies  int // number of pipelines in expressions that count rows
+	caches   int
 	// profile maps operators to the indexes of their counters; nil without PROFILE.
 	profile map[plan.Op]int
 	// regexBytes is the memory of the regular expressions that it holds.
@@ -128,7 +129,7 @@ func RunWith(
 		}
 	}
 	r.auditEnd(0)
-	result := Result{Stats: r.stats, Rows: out.count, Warnings: r.warnings()}
+	result := Result{Stats: r.stats, Rows: out.count, Warnings: r.warnings(), MissingIndexes: compiled.plan.MissingIndexes}
 	if r.program.profile != nil {
 		result.Profile, result.Plan = r.profiled()
 	}
@@ -138,7 +139,7 @@ func RunWith(
 // explainPlan returns a plan as a tree, and as rows of text unless only that is wanted.
 func explainPlan(p *plan.Plan, g *graph.Graph, in *Inputs, sink Sink) (Result, error) {
 	if in.PlanOnly {
-		return Result{Plan: p.Tree(g, nil), Warnings: p.Warnings}, sink.Columns(nil)
+		return Result{Plan: p.Tree(g, nil), Warnings: p.Warnings, MissingIndexes: p.MissingIndexes}, sink.Columns(nil)
 	}
 	if err := sink.Columns(slices.Clone(bind.ExplainColumns)); err != nil {
 		return Result{}, err
@@ -150,7 +151,7 @@ func explainPlan(p *plan.Plan, g *graph.Graph, in *Inputs, sink Sink) (Result, e
 		}
 		rows++
 	}
-	return Result{Rows: rows, Plan: p.Tree(g, nil), Warnings: p.Warnings}, nil
+	return Result{Rows: rows, Plan: p.Tree(g, nil), Warnings: p.Warnings, MissingIndexes: p.MissingIndexes}, nil
 }
 
 // holds reports whether rows must be held back because a later part of a UNION may still write.

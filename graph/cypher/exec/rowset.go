@@ -10,6 +10,13 @@ type rowSet struct {
 	values []value.Value
 	held   int64
 	sizes  holdings
+	// last has, for each column, its latest large value. A collected list comes with many rows in turn, and is hashed only once.
+	last []hashedValue
+}
+
+type hashedValue struct {
+	value value.Value
+	hash  uint64
 }
 
 func newRowSet(width int) *rowSet { return &rowSet{width: width} }
@@ -31,8 +38,12 @@ func (s *rowSet) at(row, i int) value.Value { return s.values[row*s.width+i] }
 // find returns the index of the current row, or -1, and its hash.
 func (s *rowSet) find(r *run, slots []int) (int32, uint64) {
 	hash := uint64(hashSeed)
-	for _, slot := range slots {
-		hash = value.Hash(r.row[slot], hash)
+	for i, slot := range slots {
+		v := r.row[slot]
+		if kind := v.Kind(); kind == value.KindList || kind == value.KindMap || kind == value.KindString && len(v.Str()) >= minShared {
+			v = value.Int(int64(s.hashOfLarge(i, v)))
+		}
+		hash = value.Hash(v, hash)
 	}
 	if len(s.places) == 0 {
 		return -1, hash
@@ -47,6 +58,17 @@ func (s *rowSet) find(r *run, slots []int) (int32, uint64) {
 			return row, hash
 		}
 	}
+}
+
+func (s *rowSet) hashOfLarge(column int, v value.Value) uint64 {
+	if s.last == nil {
+		s.last = make([]hashedValue, s.width)
+	}
+	last := &s.last[column]
+	if last.value != v { // not the same memory
+		*last = hashedValue{v, value.Hash(v, hashSeed)}
+	}
+	return last.hash
 }
 
 func (s *rowSet) equal(r *run, slots []int, row int32) bool {

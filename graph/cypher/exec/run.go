@@ -88,6 +88,8 @@ type Result struct {
 	Plan *plan.Node
 	// Warnings are those of the plan and of the run.
 	Warnings bind.Warnings
+	// MissingIndexes are those of the plan.
+	MissingIndexes []string
 }
 
 // LimitError is the error of a run that reached a limit: "time", "rows", "memory", or a limit for a single value
@@ -154,8 +156,9 @@ type run struct {
 	suppressed error
 	// prefilter is that of the procedure whose code is running, or nil.
 	prefilter *prefilter
-	// merged is the first entity of the pattern that a MERGE has created last, for a mergeScan.
-	merged value.Value
+	// outer is the run that this one is inside of, on the same draft. Only the outermost has mergeTables.
+	outer       *run
+	mergeTables []*mergeTable
 	// granted is true while a procedure runs that may write, and depth is how many queries this one runs in.
 	granted bool
 	// callsInPlace is true while a procedure runs that needs no frozen version, and endsInPlace for its query if that needs none.

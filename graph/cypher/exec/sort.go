@@ -35,6 +35,8 @@ type sorted struct {
 	// full is true once rows were cut. From then on, a new row must sort before the last one kept.
 	full    bool
 	scratch []value.Value
+	// received counts all rows, for a cutoff.
+	received int
 }
 
 // topSlack is how many rows more than twice the limit are kept before they are cut.
@@ -94,6 +96,7 @@ func (o *sorted) push(r *run) error {
 	if err := o.evaluateLimit(r); err != nil {
 		return err
 	}
+	o.received++
 	began := r.built
 	o.scratch = o.scratch[:0]
 	for i := range o.shared.keys {

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -59,5 +60,31 @@ func (x *indexing) span(r *run) (graph.Span, bool) {
 		return graph.SpanStartingWith(p.text), true
 	default:
 		return graph.SpanBetween(p.from, p.to), true
+	}
+}
+
+// seekIfComplete is a plan.IndexScan with IfComplete. A transaction reads all nodes with the first value, in the index or not,
+// since one can become a match without entering the part that is scanned.
+func (c *compiler) seekIfComplete(o *plan.IndexScan) stage {
+	sought := &plan.IndexScan{Node: o.Node, Over: o.Over, Keys: o.Keys[:1], Equal: o.Equal[:1]}
+	whole, first, scan := c.indexing(o), c.indexing(sought), c.labelScan(&plan.LabelScan{Node: o.Node, Label: o.Over, Sought: sought})
+	return func(next operator, p *pipe) operator {
+		seek := &indexScan{through{next}, whole}
+		return &pushFunc{through{next}, func(r *run) error {
+			index, found := whole.find(r)
+			leading, err := first.part(r, nil)
+			if err != nil {
+				return err
+			}
+			label, _ := r.label(whole.over)
+			if !found || leading.all || index.Len() != r.graph().Untracked().LabelCount(label) {
+				return scan(tailFunc(func(r *run) error { return unlessCutOff(next.push(r)) }), p).push(r)
+			}
+			if key, _ := r.key(whole.keys[0]); r.graph().Tracked() {
+				r.graph().Look(label, key, graph.SpanOf(leading.equal[0]))
+				index.Seek(leading.equal)
+			}
+			return seek.push(r)
+		}}
 	}
 }

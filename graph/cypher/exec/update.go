@@ -192,6 +192,7 @@ func (w *write) labels(r *run, target value.Value) error {
 }
 
 func (r *run) addLabels(node value.Value, labels []string) error {
+	r.noteWritten(node)
 	n, err := r.draft.AddLabels(node.NodeID(), labels)
 	r.stats.LabelsAdded += uint64(n)
 	return err

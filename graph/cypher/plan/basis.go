@@ -7,7 +7,7 @@ import (
 )
 
 // Basis is all that a plan depends on besides its query and the constraints. With it another node makes the same plan, and so
-// gives rows in the same order. Any Basis gives a correct plan. It is immutable.
+// gives rows in the same order. Any rules and facts give a correct plan. It is immutable.
 type Basis struct {
 	Rules Rules
 	// Facts replace those of the graph.
@@ -16,6 +16,16 @@ type Basis struct {
 	Level14 bool `msgpack:"-"`
 	// Level19 asks for the plans of the levels up to 19, likewise. Level14 implies it.
 	Level19 bool `msgpack:"-"`
+	// Level20 asks for the plans of level 20, likewise. The other two imply it.
+	Level20 bool `msgpack:"-"`
+	// Settings make a plan that is only correct for parameters that give them, so each run replaces them with its own.
+	Settings []Setting `msgpack:"-"`
+}
+
+// SameButForFacts reports whether two bases differ at most in their facts.
+func (b *Basis) SameButForFacts(other *Basis) bool {
+	return b.Rules == other.Rules && b.Level14 == other.Level14 && b.Level19 == other.Level19 && b.Level20 == other.Level20 &&
+		slices.EqualFunc(b.Settings, other.Settings, sameSetting)
 }
 
 // Fact is one statistic. Its kinds are sent between nodes, and keep their numbers.
@@ -34,8 +44,7 @@ func (p *Plan) Basis() *Basis { return &p.basis }
 
 // Follows reports whether MakeFrom would give this plan.
 func (p *Plan) Follows(g *graph.Graph, basis Basis) bool {
-	return p.Rules == basis.Rules && p.basis.Level14 == basis.Level14 && p.basis.Level19 == basis.Level19 &&
-		p.holds(&statistics{graph: g, given: basis.Facts})
+	return p.basis.SameButForFacts(&basis) && p.holds(&statistics{graph: g, given: basis.Facts})
 }
 
 // fromSchema reports whether a fact is the same on every node, and so no part of a basis. A plan is wrong without its constraints.
@@ -44,7 +53,8 @@ func (k factKind) fromSchema() bool {
 }
 
 func basisOf(given Basis, facts []fact) Basis {
-	basis := Basis{Rules: given.Rules, Level14: given.Level14, Level19: given.Level19, Facts: make([]Fact, 0, len(facts))}
+	basis := given
+	basis.Facts = make([]Fact, 0, len(facts))
 	for _, f := range facts {
 		if f.kind.fromSchema() {
 			continue

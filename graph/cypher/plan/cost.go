@@ -47,6 +47,7 @@ type step struct {
 type partial struct {
 	known      elements
 	rows, cost float64
+	tried      float64 // candidates of the last step, for each row
 	last       step
 	before     *partial
 }
@@ -306,6 +307,7 @@ func (m *costModel) extend(from *partial, s step) *partial {
 		cost = seekCost + tried*scanCost
 	}
 	next.rows = min(max(1, from.rows*min(tried, unfiltered*share)), maxEstimate)
+	next.tried = tried
 	next.cost = from.cost + once + from.rows*(cost+tried*checking)
 	return next
 }

@@ -6,12 +6,12 @@ import (
 )
 
 // count returns the plan of a query such as `MATCH (n:Label) RETURN count(*)`, or nil for any other.
-func (p *planner) count(part *bind.Part) Pipeline {
-	if !p.rules.has(RuleCount) || len(part.Clauses) != 2 {
+func (p *planner) count(clauses []bind.Clause) Pipeline {
+	if !p.rules.has(RuleCount) || len(clauses) != 2 {
 		return nil
 	}
-	m, ok := part.Clauses[0].(*bind.Match)
-	project, projects := part.Clauses[1].(*bind.Project)
+	m, ok := clauses[0].(*bind.Match)
+	project, projects := clauses[1].(*bind.Project)
 	if !ok || !projects || m.Optional || m.Where != nil || !p.countOnly(project, m.Pattern) {
 		return nil
 	}
@@ -22,7 +22,7 @@ func (p *planner) count(part *bind.Part) Pipeline {
 	store.Slot = project.Aggregates[0].Slot
 	rest := *project
 	rest.Aggregating, rest.Items = false, project.After
-	return p.project(Pipeline{store}, &rest)
+	return p.project(Pipeline{store}, &rest, nil)
 }
 
 // countOnly reports whether a projection only counts what the pattern matches.

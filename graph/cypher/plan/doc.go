@@ -2,17 +2,19 @@
 //
 // make.go turns clauses into a pipeline of operators (op.go). Each rewrite is a rule (rules.go) that can be switched off. For MATCH:
 //
-//  1. normalize.go makes one query graph of consecutive clauses, and moves conditions into it.
+//  1. normalform.go gives conditions one shape, with the help of the parameters (parameters.go), and labeltests.go moves labels
+//     into the pattern. normalize.go makes one query graph of consecutive clauses, and moves conditions into it.
 //  2. match.go plans it in the order of its text. start.go chooses how a node is found: by index.go, sieve.go, union.go, or a
 //     scan that hashjoin.go may replace. filter.go checks each condition as early as possible, path.go builds the paths that
 //     they read, and recheck.go keeps their errors where they are written.
 //  3. joinorder.go searches for a cheaper order, which may begin with a semi-join (semijoin.go) and end by counting branches
 //     (branches.go). cost.go prices its steps, cardinality.go estimates their rows from statistics.go, and risk.go rejects
-//     an order that would cost much if they were wrong.
-//  4. The next projection may prune variable-length searches (prune.go), read an index in order (sorted.go), or add a shortcut
-//     (shortcut.go).
+//     an order that would cost much if they were wrong. orderedstart.go may begin at the index of a later ORDER BY (wanted.go).
+//  4. The next projection (project.go) may prune variable-length searches (prune.go), read an index in order (sorted.go), drop
+//     rows that LIMIT will not need (cutoff.go), compute its items late (late.go), or add a shortcut (shortcut.go).
 //
 // filled.go corrects the statistics for what the statement itself writes. prefilter.go lets a vector search begin with its conditions.
+// advice.go names missing indexes.
 // hint.go follows USING; repeat.go plans quantified paths and selected.go path selectors; text.go and tree.go show plans; basis.go
 // lets another node make the same plan. docs/specs/planner.md has the conditions of each rewrite.
 //

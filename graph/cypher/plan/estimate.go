@@ -27,7 +27,12 @@ func (t *treeBuilder) estimate(op Op, rows, inner float64) float64 {
 			return t.estimate(o.Scan, rows, inner) * equalShare
 		}
 		return t.estimate(o.Scan, rows, inner) * t.equalShareOf(o.Node, o.Property)
+	case *Choose:
+		return rows * inner
 	case *DistinctNodes:
+		if o.Node == nil {
+			return rows * inner
+		}
 		return rows * min(inner, t.population(side{node: o.Node}))
 	case *DynamicScan:
 		return rows * t.stats.nodes() * dynamicShare

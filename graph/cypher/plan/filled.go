@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 )
 
@@ -127,26 +126,16 @@ func (o *ordering) safestSeek(chosen Op, x indexed, over ...string) Op {
 // seeksAllKeys reports whether there is a value for each property of the index. o may be nil.
 func (o *IndexScan) seeksAllKeys() bool { return o != nil && len(o.Equal) == len(o.Keys) }
 
-// hashMerges sets LabelScan.Hashed where it can. The pipeline must run only once, so that no other clause writes between two rows
-// of a MERGE.
-func (p *planner) hashMerges(ops Pipeline) {
-	for i, op := range ops {
-		m, ok := op.(*Merge)
-		if !ok || i == 0 || len(m.Clause.Pattern.Relationships) > 0 || len(m.Match) == 0 || !p.rules.has(RuleHashJoin) {
-			continue
-		}
-		scan, ok := m.Match[0].(*LabelScan)
-		if !ok || len(scan.Node.Properties) == 0 {
-			continue
-		}
-		unknown := func(t bind.PropertyTest) bool {
-			return p.draws(t.Value) || searches(t.Value) || slices.Contains(p.used(t.Value, nil), scan.Node.Symbol)
-		}
-		elsewhere := func(w bind.Write) bool {
-			v, ok := w.Target.(*ast.Variable)
-			return !ok || p.ref(v) != scan.Node.Symbol
-		}
-		scan.Hashed = !slices.ContainsFunc(scan.Node.Properties, unknown) &&
-			!slices.ContainsFunc(m.Clause.OnCreate, elsewhere) && !slices.ContainsFunc(m.Clause.OnMatch, elsewhere)
+// hashScans sets LabelScan.Hashed in the pipeline of a MERGE, for the nodes whose properties are known before the pattern.
+func (p *planner) hashScans(ops Pipeline, q *queryGraph) Pipeline {
+	unknown := func(t bind.PropertyTest) bool {
+		own := func(s *bind.Symbol) bool { _, has := q.owned()[s]; return has }
+		return p.draws(t.Value) || searches(t.Value) || slices.ContainsFunc(p.used(t.Value, nil), own)
 	}
+	for _, op := range ops {
+		if scan, ok := op.(*LabelScan); ok && p.rules.has(RuleHashJoin) {
+			scan.Hashed = len(scan.Node.Properties) > 0 && !slices.ContainsFunc(scan.Node.Properties, unknown)
+		}
+	}
+	return ops
 }

@@ -37,6 +37,9 @@ type IndexScan struct {
 	Order      Order
 	// Nulls also returns those without the property, at their place in the order. The index then has a single property.
 	Nulls bool
+	// IfComplete is true if a match may lack one of the later properties. The run uses the index only if it has all nodes with the
+	// label, and otherwise scans them, in no order. Equal is not empty.
+	IfComplete bool
 	// Rivals are seeks that may replace this one. The run takes the most selective for each row, since the statement fills the indexes.
 	Rivals []*IndexScan
 }
@@ -157,8 +160,11 @@ func (o *ordering) indexUse(x indexed, d graph.IndexDefinition) (*IndexScan, flo
 	}
 	for _, key := range op.Keys[used:] {
 		if !o.surelyHas(x, op.Over, key) {
-			return nil, 0
+			op.IfComplete = true
 		}
+	}
+	if op.IfComplete && (x.node == nil || len(op.Equal) == 0 || o.level20 || o.draws(op.Equal[0]) || !o.stats.isComplete(d)) {
+		return nil, 0
 	}
 	return op, o.found(op, d)
 }
@@ -225,46 +231,6 @@ func (o *ordering) operand(symbol *bind.Symbol, key string, operator ast.Operato
 		}
 	}
 	return nil
-}
-
-// bounds returns the range that comparisons with known values give for a property.
-func (o *ordering) bounds(symbol *bind.Symbol, key string) (from, to *Bound) {
-	for _, c := range o.filters {
-		b, ok := c.expr.(*ast.Binary)
-		if !ok || !b.Operator.Compares() {
-			continue
-		}
-		operator, value := b.Operator, b.Right
-		if o.isProperty(b.Right, symbol, key) {
-			operator, value = mirror(operator), b.Left
-		} else if !o.isProperty(b.Left, symbol, key) {
-			continue
-		}
-		if !o.computable(value) {
-			continue
-		}
-		switch operator {
-		case ast.OpLess, ast.OpLessEqual:
-			to = &Bound{value, operator == ast.OpLessEqual}
-		case ast.OpGreater, ast.OpGreaterEqual:
-			from = &Bound{value, operator == ast.OpGreaterEqual}
-		}
-	}
-	return from, to
-}
-
-func mirror(o ast.Operator) ast.Operator {
-	switch o {
-	case ast.OpLess:
-		return ast.OpGreater
-	case ast.OpLessEqual:
-		return ast.OpGreaterEqual
-	case ast.OpGreater:
-		return ast.OpLess
-	case ast.OpGreaterEqual:
-		return ast.OpLessEqual
-	}
-	return o
 }
 
 func (o *ordering) isProperty(e ast.Expr, symbol *bind.Symbol, key string) bool {

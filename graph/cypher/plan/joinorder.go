@@ -6,7 +6,6 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 )
 
@@ -31,6 +30,8 @@ const (
 type planned struct {
 	ops        Pipeline
 	rows, cost float64
+	// starts is the number of candidates of the first step.
+	starts float64
 }
 
 // candidate is a whole join order: the steps that list matches, and the branches that are counted afterwards.
@@ -40,20 +41,18 @@ type candidate struct {
 	total   float64
 }
 
-func (p *planner) match(pattern *bind.Pattern, where []ast.Expr) Pipeline {
-	return p.planGraph(single(pattern, where)).ops
+// planGraph plans a query graph.
+func (p *planner) planGraph(q *queryGraph) Pipeline {
+	p.aliases = q.renamed
+	defer func() { p.aliases = nil }()
+	ops := p.planInOrder(q)
+	p.advise(q, ops)
+	return ops
 }
 
-// planGraph plans a query graph in the order of its text, each clause from its cheapest start, and then looks for a cheaper order.
-func (p *planner) planGraph(q *queryGraph) planned { return p.planEstimated(q, false) }
-
-// planEstimated is planGraph, and with always it estimates even where there is no choice.
+// planEstimated plans a query graph in the order of its text, each clause from its cheapest start, and then looks for a cheaper
+// order. With always it estimates even where there is no choice.
 func (p *planner) planEstimated(q *queryGraph, always bool) planned {
-	outer := p.aliases
-	defer func() { p.aliases = outer }()
-	if q.renamed != nil {
-		p.aliases = q.renamed
-	}
 	written := p.orderingOf(q)
 	result := planned{ops: written.asWritten()}
 	size := len(q.pattern.Nodes) + len(q.pattern.Relationships)
@@ -68,7 +67,7 @@ func (p *planner) planEstimated(q *queryGraph, always bool) planned {
 	for _, s := range written.steps {
 		first = m.extend(first, s)
 	}
-	result.rows, result.cost = first.rows, first.cost
+	result.rows, result.cost, result.starts = first.rows, first.cost, first.first().tried
 	total := first.cost + first.rows*m.consuming()
 	if total < smallGraphCost && p.isSmall() {
 		return result
@@ -77,7 +76,7 @@ func (p *planner) planEstimated(q *queryGraph, always bool) planned {
 	if best.total >= margin*total || best.total >= margin*total*written.readShare(first.rows) {
 		return result
 	}
-	return planned{p.orderingOf(q).inOrder(m, best), best.rows, best.cost}
+	return planned{p.orderingOf(q).inOrder(m, best), best.rows, best.cost, best.first().tried}
 }
 
 func (p *planner) isSmall() bool { return p.stats.nodes()+p.stats.relationships() < smallGraph }
@@ -110,7 +109,7 @@ func (o *ordering) readShare(rows float64) float64 {
 	if ops := slices.Clone(o.ops); len(o.minOrMax(ops, c)) > len(ops) {
 		return 1 / rows
 	}
-	if c.Limit == nil || !o.sortByIndex(append(slices.Clone(o.ops), &Project{c.Items}), c) {
+	if c.Limit == nil || !o.sortByIndex(append(slices.Clone(o.ops), &Project{Items: c.Items}), c, true) {
 		return 1
 	}
 	wanted := literal(c.Limit, assumedLimit, func(_, n float64) float64 { return n })

@@ -14,8 +14,9 @@ type planner struct {
 	stats *statistics
 	rules Rules
 	plan  *Plan
-	// level14 and level19 are those of the Basis.
-	level14, level19 bool
+	// The levels and settings are those of the Basis.
+	level14, level19, level20 bool
+	settings                  []Setting
 	// present holds the properties that every match has because of the pattern's own conditions.
 	present   map[property]bool
 	estimates cardinality
@@ -39,6 +40,7 @@ func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 	stats, rules := &statistics{graph: g, given: basis.Facts}, basis.Rules
 	p := &planner{
 		query: q, stats: stats, rules: rules, level14: basis.Level14, level19: basis.Level14 || basis.Level19,
+		level20: basis.Level14 || basis.Level19 || basis.Level20, settings: basis.Settings,
 		present: map[property]bool{}, weights: map[*bind.Project][]Weight{}, estimates: cardinality{query: q, stats: stats},
 		plan: &Plan{Query: q, Rules: rules, Patterns: map[ast.Expr]Pipeline{}, Subqueries: map[*ast.Subquery]*Union{}},
 	}
@@ -47,7 +49,8 @@ func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 	}
 	for _, e := range inTextOrder(q.Patterns) {
 		use := q.Patterns[e]
-		ops := p.match(use.Pattern, conjuncts(use.Where))
+		m := p.normalMatch(&bind.Match{Pattern: use.Pattern, Where: use.Where})
+		ops := p.planGraph(single(m.Pattern, conjuncts(m.Where)))
 		if _, exists := e.(*ast.PatternExpr); exists && use.Path == nil {
 			p.prune(ops, nil)
 		}
@@ -64,9 +67,6 @@ func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 	}
 	clear(stats.filled[:])
 	p.plan.Root = p.union(q.Root)
-	for _, part := range p.plan.Root.Parts {
-		p.hashMerges(part)
-	}
 	p.plan.facts, p.plan.basis = stats.facts, basisOf(basis, stats.facts)
 	return p.plan
 }
@@ -89,10 +89,11 @@ func (p *planner) union(u *bind.Union) *Union {
 }
 
 func (p *planner) part(part *bind.Part) Pipeline {
-	if counted := p.count(part); counted != nil {
+	clauses := p.normalClauses(part.Clauses)
+	if counted := p.count(clauses); counted != nil {
 		return counted
 	}
-	return p.clauses(part.Clauses, p.countPaths(part.Clauses))
+	return p.clauses(clauses, p.countPaths(clauses))
 }
 
 func (p *planner) clauses(clauses []bind.Clause, ops Pipeline) Pipeline {
@@ -101,14 +102,15 @@ func (p *planner) clauses(clauses []bind.Clause, ops Pipeline) Pipeline {
 		if m, ok := clauses[0].(*bind.Match); ok && !m.Optional && m.Search == nil {
 			ops, taken = p.matches(ops, clauses)
 		} else {
-			ops = p.otherClause(ops, clauses[0], len(clauses) == 1)
+			ops = p.otherClause(ops, clauses[0], clauses[1:])
 		}
 		clauses = clauses[taken:]
 	}
 	return ops
 }
 
-func (p *planner) otherClause(ops Pipeline, clause bind.Clause, last bool) Pipeline {
+func (p *planner) otherClause(ops Pipeline, clause bind.Clause, later []bind.Clause) Pipeline {
+	last := len(later) == 0
 	p.stats.noteFills(clause)
 	switch c := clause.(type) {
 	case *bind.Match:
@@ -118,13 +120,13 @@ func (p *planner) otherClause(ops Pipeline, clause bind.Clause, last bool) Pipel
 	case *bind.LoadCSV:
 		return append(ops, &LoadCSV{c})
 	case *bind.Project:
-		return p.project(ops, c)
+		return p.project(ops, c, later)
 	case *bind.Create:
 		return append(ops, &Create{c, last})
 	case *bind.Merge:
 		q := single(c.Pattern, nil)
 		q.merging = true
-		return append(ops, &Merge{c, p.planGraph(q).ops, last})
+		return append(ops, &Merge{c, p.hashScans(p.planGraph(q), q), last})
 	case *bind.Update:
 		return append(ops, &Update{c, last})
 	case *bind.Delete:
@@ -142,7 +144,7 @@ func (p *planner) otherClause(ops Pipeline, clause bind.Clause, last bool) Pipel
 		}
 		return filtered(append(ops, &CallSubquery{c, p.union(c.Query), last && len(c.Yields) == 0}), c.Where)
 	case *bind.Show:
-		return p.project(append(ops, &Show{c}), c.Yield)
+		return p.project(append(ops, &Show{c}), c.Yield, nil)
 	}
 	return ops
 }
@@ -158,7 +160,7 @@ func filtered(ops Pipeline, where ast.Expr) Pipeline {
 func (p *planner) matchClause(ops Pipeline, c *bind.Match) Pipeline {
 	q := single(c.Pattern, conjuncts(c.Where))
 	q.preceded = len(ops) > 0
-	inner := p.planGraph(q).ops
+	inner := p.planGraph(q)
 	if c.Search != nil {
 		inner = append(p.searchFirst(c.Search), inner...)
 	}
@@ -188,51 +190,6 @@ func (p *planner) matchClause(ops Pipeline, c *bind.Match) Pipeline {
 		}
 	}
 	return append(ops, optional)
-}
-
-func (p *planner) project(ops Pipeline, c *bind.Project) Pipeline {
-	if ignoresDuplicates(c) {
-		p.prune(ops, c.Aggregates)
-	}
-	if c.Aggregating {
-		ops = p.minOrMax(ops, c)
-		ops = p.readColumns(ops, c)
-		ops = p.countDegree(ops, c)
-		ops = p.countEnds(ops, c)
-		ops = append(ops, &Aggregate{c.Items, c.Aggregates, p.weights[c]})
-		if len(c.After) > 0 {
-			ops = append(ops, &Project{c.After})
-		}
-	} else if len(c.Items) > 0 {
-		ops = append(ops, &Project{c.Items})
-	}
-	if c.Distinct {
-		ops = append(ops, &Distinct{c.Out})
-	}
-	if len(c.OrderBy) > 0 && !p.sortByIndex(ops, c) {
-		s := &Sort{Keys: c.OrderBy, Out: slices.Concat(c.Out, c.Kept)}
-		if p.rules.has(RuleTopK) && c.Limit != nil {
-			s.Skip, s.Limit = c.Skip, c.Limit
-			ops = p.skipWorse(ops, c.OrderBy[0])
-		}
-		if c.Where != nil {
-			s.Out = append(s.Out, p.used(c.Where, c.Out)...)
-			for _, a := range c.Aggregates { // WHERE may repeat one that is only a part of an item
-				s.Out = append(s.Out, &bind.Symbol{Slot: a.Slot})
-			}
-		}
-		ops = append(ops, s)
-	}
-	if c.Skip != nil {
-		ops = append(ops, &Skip{c.Skip})
-	}
-	if c.Limit != nil {
-		ops = append(ops, &Limit{c.Limit})
-	}
-	if c.Where != nil {
-		ops = append(ops, &Filter{Expr: c.Where})
-	}
-	return ops
 }
 
 // used returns the symbols that an expression reads, except for the given ones.

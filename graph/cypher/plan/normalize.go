@@ -17,6 +17,8 @@ type queryGraph struct {
 	renamed map[int]*bind.Symbol
 	// consumer is the projection that gets the matches, if it follows at once.
 	consumer *bind.Project
+	// wanted is nil unless only the first matches in some order are needed.
+	wanted *wantedOrder
 	// preceded is true if operators come before the first one of the graph; merging, in MERGE.
 	preceded, merging bool
 }
@@ -64,6 +66,7 @@ func (p *planner) matches(ops Pipeline, clauses []bind.Clause) (Pipeline, int) {
 		for ; taken < min(len(clauses), maxSearched) && p.merge(q, clauses[taken], &projections); taken++ {
 		}
 		p.pullConditions(q, clauses[taken:])
+		p.absorbLaterLabels(q)
 		q.combine(p)
 		p.aliases = nil
 	}
@@ -71,7 +74,10 @@ func (p *planner) matches(ops Pipeline, clauses []bind.Clause) (Pipeline, int) {
 		q.consumer, _ = clauses[taken].(*bind.Project)
 	}
 	q.preceded = len(ops) > 0
-	return append(append(ops, p.planGraph(q).ops...), projections...), taken
+	if w := p.orderWanted(projections, clauses[taken:]); w != nil && w.symbol != nil && (!w.grouped || p.firstScan(ops) < 0) {
+		q.wanted = w
+	}
+	return append(append(ops, p.planGraph(q)...), projections...), taken
 }
 
 // mergeable reports whether a MATCH can be planned with others. A condition such as rand() < 0.5 must be evaluated once for each
@@ -118,7 +124,7 @@ func (p *planner) merge(q *queryGraph, clause bind.Clause, projections *Pipeline
 		p.addAliases(c.Items, func(*bind.Symbol) bool { return true })
 		q.parts = append(q.parts, queryPart{where: conjuncts(c.Where)})
 		if len(c.Items) > 0 {
-			*projections = append(*projections, &Project{c.Items})
+			*projections = append(*projections, &Project{Items: c.Items})
 		}
 	default:
 		return false

@@ -18,6 +18,10 @@ type Plan struct {
 	Warnings bind.Warnings
 	// Probes are what a run should measure, to see whether another plan is cheaper.
 	Probes []Probe
+	// Switches are what a run should evaluate, to get a plan for its parameters.
+	Switches []Switch
+	// MissingIndexes are the statements that create indexes which would replace large scans.
+	MissingIndexes []string
 	// facts are the statistics that the plan is based on.
 	facts []fact
 	basis Basis
@@ -47,8 +51,7 @@ type LabelScan struct {
 	Sought *IndexScan
 	// Hinted is true if the query asks for this scan.
 	Hinted bool
-	// Hashed lets the run keep a hash table of the nodes by the properties in their pattern. The scan is that of a MERGE which
-	// changes no other node than the one that it finds or creates.
+	// Hashed lets the run keep a hash table of the nodes by the properties in their pattern. The scan is that of a MERGE.
 	Hashed bool
 }
 
@@ -151,7 +154,11 @@ type Unwind struct{ Clause *bind.Unwind }
 type LoadCSV struct{ Clause *bind.LoadCSV }
 
 // Project computes new columns.
-type Project struct{ Items []bind.Item }
+type Project struct {
+	Items []bind.Item
+	// partial is true if these are only some items of their clause, and late if they wait until rows are grouped or dropped.
+	partial, late bool
+}
 
 // Aggregate groups rows.
 type Aggregate struct {

@@ -9,7 +9,7 @@ import (
 // their scores are no higher.
 func (p *planner) rankedCall(c *bind.Call) *Call {
 	o := &Call{Clause: c}
-	for _, e := range conjuncts(c.Where) {
+	for _, e := range conjuncts(conjunction(p.normalConjuncts(c.Where))) {
 		if isFloor(e, c) {
 			o.Floors = append(o.Floors, e)
 		} else {

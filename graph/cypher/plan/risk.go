@@ -31,6 +31,8 @@ type Probe struct {
 	// The rows are many from Rows on, or once Start has found Candidates.
 	Rows, Candidates uint64
 	Fact             Fact
+	// Page, if not nil, asks another question. Candidates then bounds its work.
+	Page *Page
 }
 
 // scenario replaces the shares of some conditions, given by their indexes.
@@ -148,21 +150,25 @@ func (m *costModel) probedConditions(start *partial) (list []int) {
 	if !scannable || semiJoin || m.query.Volatile || len(m.plan.Probes) == maxProbes {
 		return nil
 	}
-	firstSlot := m.query.Width
-	for symbol := range m.owned {
-		firstSlot = min(firstSlot, symbol.Slot)
-	}
-	incoming := func(s *bind.Symbol) bool { return s.Slot < firstSlot }
 	for i, w := range m.weighed {
 		switch e := w.reads(); {
 		case w.needs == 0 || !start.known.has(w.needs) || searches(e):
-		case w.needs&m.bound != 0 || m.readsSlots(e) || slices.ContainsFunc(m.used(e, nil), incoming):
+		case w.needs&m.bound != 0 || m.readsIncoming(e):
 			return nil
 		default:
 			list = append(list, i)
 		}
 	}
 	return list
+}
+
+// readsIncoming reports whether an expression reads the row that the query graph gets.
+func (o *ordering) readsIncoming(e ast.Expr) bool {
+	firstSlot := o.query.Width
+	for symbol := range o.owned {
+		firstSlot = min(firstSlot, symbol.Slot)
+	}
+	return o.readsSlots(e) || slices.ContainsFunc(o.used(e, nil), func(s *bind.Symbol) bool { return s.Slot < firstSlot })
 }
 
 // probe plans a start alone, with some of the conditions.

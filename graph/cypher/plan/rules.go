@@ -18,7 +18,7 @@ const (
 	RuleExpandInto
 	// RulePushFilters checks each condition as early as possible.
 	RulePushFilters
-	// RuleTopK keeps no more sorted rows than LIMIT needs.
+	// RuleTopK keeps no more sorted rows than LIMIT needs, and spares the others what work it can.
 	RuleTopK
 	// RuleCount reads the count of all nodes, of a label or of a type from the graph's statistics.
 	RuleCount
@@ -51,7 +51,7 @@ const (
 	// RuleIndexText and RuleIndexPoint use text and point indexes.
 	RuleIndexText
 	RuleIndexPoint
-	// RuleMergeClauses plans consecutive MATCH clauses as one query graph, and moves conditions through WITH.
+	// RuleMergeClauses plans consecutive MATCH clauses as one query graph, moves conditions through WITH, and gives them a normal form.
 	RuleMergeClauses
 	// RuleSemiJoin starts a pattern inside an EXISTS or a pattern predicate.
 	RuleSemiJoin
@@ -85,3 +85,6 @@ var RuleNames = []string{
 }
 
 func (r Rules) has(rule Rules) bool { return r&rule != 0 }
+
+// since21 reports whether the rewrites are on that feature level 21 has added to a rule.
+func (p *planner) since21(rule Rules) bool { return !p.level20 && p.rules.has(rule) }

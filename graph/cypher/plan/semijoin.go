@@ -33,7 +33,7 @@ func (o *ordering) existence(c *condition) *bind.Match {
 		slices.ContainsFunc(m.Pattern.Relationships, func(r *bind.Relationship) bool { return r.Variable && len(r.Properties) > 0 }) {
 		return nil
 	}
-	return m
+	return o.normalMatch(m)
 }
 
 // semiJoins returns a start for each existence condition on a single node.

@@ -10,7 +10,7 @@ import (
 
 // sortByIndex makes the pipeline return rows in the order that the projection needs, by scanning an index in order, so
 // that no Sort is needed and LIMIT can end the scan early. It returns false if that is not possible.
-func (p *planner) sortByIndex(ops Pipeline, c *bind.Project) bool {
+func (p *planner) sortByIndex(ops Pipeline, c *bind.Project, limited bool) bool {
 	if !p.rules.has(RuleIndexOrder) || c.Aggregating || len(c.OrderBy) == 0 {
 		return false
 	}
@@ -23,7 +23,7 @@ func (p *planner) sortByIndex(ops Pipeline, c *bind.Project) bool {
 		}
 		keys = append(keys, of)
 	}
-	return p.scanInOrder(ops, keys, orderedScan{order: order(descending), nulls: true, partly: c.Limit != nil})
+	return p.scanInOrder(ops, keys, orderedScan{order: order(descending), nulls: true, partly: limited})
 }
 
 func order(descending bool) Order {
@@ -39,15 +39,36 @@ func (p *planner) minOrMax(ops Pipeline, c *bind.Project) Pipeline {
 	if !p.rules.has(RuleIndexEdge) || !c.Aggregating || len(c.Items) > 0 || len(c.Aggregates) != 1 {
 		return ops
 	}
-	a := c.Aggregates[0]
-	if len(a.Args) != 1 || a.Function.Name != "min" && a.Function.Name != "max" {
-		return ops
-	}
-	of := p.origin(a.Args[0], ops)
-	if of.symbol == nil || !p.scanInOrder(ops, []property{of}, orderedScan{order: order(a.Function.Name == "max"), partly: true}) {
+	of, order := p.extremeOf(c.Aggregates[0], ops)
+	if of.symbol == nil || !p.scanInOrder(ops, []property{of}, orderedScan{order: order, partly: true}) {
 		return ops
 	}
 	return append(ops, &Limit{Count: &ast.IntegerLiteral{Value: 1}})
+}
+
+// extremeOf returns the property of which an aggregate is the min or max, if any, and the order in which that comes first.
+func (p *planner) extremeOf(a bind.Aggregate, ops Pipeline) (property, Order) {
+	if len(a.Args) != 1 || a.Function.Name != "min" && a.Function.Name != "max" {
+		return property{}, Unordered
+	}
+	return p.origin(a.Args[0], ops), order(a.Function.Name == "max")
+}
+
+// extremes is minOrMax for several such aggregates over one scan. It replaces the scan with a subquery that finds the row of each.
+func (p *planner) extremes(ops Pipeline, c *bind.Project) Pipeline {
+	if !p.mayOmitWork(RuleIndexEdge) || len(c.Items) > 0 || len(c.Aggregates) < 2 || len(c.Aggregates) > maxAlternatives || len(ops) != 1 || !is[*LabelScan](ops[0]) {
+		return ops
+	}
+	out := []*bind.Symbol{startSymbol(ops[0])}
+	u := &Union{Bound: &bind.Union{All: true, Out: out}}
+	for i := range c.Aggregates {
+		part := p.minOrMax(slices.Clone(ops), &bind.Project{Aggregating: true, Aggregates: c.Aggregates[i : i+1]})
+		if len(part) == len(ops) {
+			return ops
+		}
+		u.Parts, u.Bound.Parts = append(u.Parts, part), append(u.Bound.Parts, &bind.Part{Out: out})
+	}
+	return Pipeline{&CallSubquery{Clause: &bind.CallSubquery{Query: u.Bound, Returns: true}, Inner: u}}
 }
 
 // origin returns the property of a pattern's symbol that an expression after the pipeline refers to, or a property
@@ -55,9 +76,7 @@ func (p *planner) minOrMax(ops Pipeline, c *bind.Project) Pipeline {
 func (p *planner) origin(e ast.Expr, ops Pipeline) property {
 	at := p.read(e, ops)
 	for i := len(ops) - 1; i >= 0 && at.symbol != nil; i-- {
-		if project, ok := ops[i].(*Project); ok {
-			at = p.before(at, project.Items)
-		}
+		at = p.before(at, itemsOf(ops[i]))
 	}
 	if at.key == "" {
 		return property{}
@@ -65,15 +84,24 @@ func (p *planner) origin(e ast.Expr, ops Pipeline) property {
 	return at
 }
 
+// itemsOf returns the items of a Project or the keys of an Aggregate.
+func itemsOf(op Op) []bind.Item {
+	switch o := op.(type) {
+	case *Project:
+		return o.Items
+	case *Aggregate:
+		return o.Keys
+	}
+	return nil
+}
+
 // read returns what an expression after the pipeline reads: a property, or the symbol itself, without a key.
 func (p *planner) read(e ast.Expr, ops Pipeline) property {
 	if slot, shared := p.query.Slots[e]; shared { // already computed by a projection
 		for i := len(ops) - 1; i >= 0; i-- {
-			if project, ok := ops[i].(*Project); ok {
-				for _, item := range project.Items {
-					if item.Out.Slot == slot {
-						return property{symbol: item.Out}
-					}
+			for _, item := range itemsOf(ops[i]) {
+				if item.Out.Slot == slot {
+					return property{symbol: item.Out}
 				}
 			}
 		}
@@ -114,8 +142,8 @@ type orderedScan struct {
 // scanInOrder makes the pipeline start with an index scan in the order of the given properties, all of the same symbol.
 // It returns false if that is not possible, or if the rows would not keep this order.
 func (p *planner) scanInOrder(ops Pipeline, keys []property, how orderedScan) bool {
-	at := slices.IndexFunc(ops, func(op Op) bool { _, filter := op.(*Filter); return !filter })
-	if at < 0 || slices.ContainsFunc(ops[at+1:], reorders) {
+	at := p.firstScan(ops)
+	if at < 0 || slices.ContainsFunc(ops[at+1:], func(op Op) bool { return reorders(op) && !(p.mayOmitWork(RuleIndexOrder) && streams(op)) }) {
 		return false
 	}
 	var names []string
@@ -128,7 +156,7 @@ func (p *planner) scanInOrder(ops Pipeline, keys []property, how orderedScan) bo
 	var whole *IndexScan
 	switch first := ops[at].(type) {
 	case *IndexScan:
-		if first.symbol() != keys[0].symbol || first.In != nil || !slices.Equal(first.Keys[len(first.Equal):], without(names, first.Keys[:len(first.Equal)])) {
+		if first.symbol() != keys[0].symbol || !first.ordersAll() || !slices.Equal(first.Keys[len(first.Equal):], without(names, first.Keys[:len(first.Equal)])) {
 			return false
 		}
 		first.Order, first.Nulls = how.order, first.Nulls && how.nulls // an earlier ORDER BY may have asked for them
@@ -156,6 +184,11 @@ func (p *planner) scanInOrder(ops Pipeline, keys []property, how orderedScan) bo
 	whole.Order = how.order
 	ops[at] = whole
 	return true
+}
+
+// firstScan returns the place of the first operator that may make several rows of one, or -1.
+func (p *planner) firstScan(ops Pipeline) int {
+	return slices.IndexFunc(ops, func(op Op) bool { return !is[*Filter](op) && (p.level20 || !is[*Project](op)) })
 }
 
 // followed returns the relationship pattern that the pipeline starts with if it scans all nodes first, or nil.
@@ -215,7 +248,7 @@ func reorders(op Op) bool {
 	switch op.(type) {
 	case *AllNodes, *LabelScan, *NodeByID, *RelationshipByID, *TypeScan, *IndexScan, *CheckNode, *NodeFilter, *PropertyFilter, *Filter,
 		*TakeRelationship, *Expand, *VarExpand, *TakeList, *ShortestPath, *BuildPath, *Optional, *Unwind, *Project, *Distinct,
-		*Recheck, *HashJoin, *DistinctNodes, *PrunedExpand:
+		*Recheck, *HashJoin, *DistinctNodes, *PrunedExpand, *Choose, *Cutoff:
 		return false
 	}
 	return true

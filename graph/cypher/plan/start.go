@@ -71,6 +71,9 @@ func (o *ordering) startAt(node *bind.Node, op Op) {
 	if join := o.hashJoin(node, op); join != nil && (len(o.ops) > 0 || o.preceded || o.varies(join.Probe)) && !hinted(op) {
 		op = join
 	}
+	if op = o.guardedSeeks(node, op); is[*Choose](op) {
+		label = "" // its seeks may use another
+	}
 	o.ops, o.steps = append(o.ops, op), append(o.steps, step{node: node})
 	o.bindNodeBy(node, label)
 }
@@ -115,10 +118,8 @@ func (o *ordering) relationshipStart(nodeCost float64) (Op, *bind.Relationship) 
 		if o.rules.has(RuleTypeScan) {
 			try(r, scan, count, nodeCost)
 		}
-		if len(scan.Types) == 1 && o.rules.has(RuleRelationshipIndex) {
-			if op, rows := o.index(ofRelationship(r), scan.Types[0], count); op != nil {
-				try(r, op, rows, nodeCost*(1+count/max(1, o.stats.nodes())))
-			}
+		if op, rows := o.relationshipSeek(scan, count); op != nil {
+			try(r, op, rows, nodeCost*(1+count/max(1, o.stats.nodes())))
 		}
 	}
 	return best, of
@@ -137,10 +138,8 @@ func (o *ordering) cheapestRelationshipAccess(r *bind.Relationship) (Op, float64
 		return &RelationshipByID{Relationship: r, Value: list, Element: element, List: true}, lengthOf(list)
 	}
 	scan, count := o.typeScan(r)
-	if scan != nil && len(scan.Types) == 1 && o.rules.has(RuleRelationshipIndex) {
-		if op, rows := o.index(ofRelationship(r), scan.Types[0], count); op != nil {
-			return op, rows
-		}
+	if op, rows := o.relationshipSeek(scan, count); op != nil {
+		return op, rows
 	}
 	if scan == nil || !o.rules.has(RuleTypeScan) {
 		return nil, 0

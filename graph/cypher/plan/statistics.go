@@ -56,6 +56,7 @@ const (
 	factManyStarts
 	factVectorLabels // the labels of the vector index with the name, or of all
 	factVectorTypes  // the same for types
+	factComplete     // 1 if the index has an entry for each node with the label
 )
 
 // sharedBy is the number that stands for a share of 1.
@@ -142,6 +143,12 @@ func (s *statistics) distinct(index string) float64 {
 	return float64(s.fact(factDistinct, index).number)
 }
 
+// isComplete reports whether an index has all nodes of a label that is worth a seek, and that the statement does not fill.
+func (s *statistics) isComplete(d graph.IndexDefinition) bool {
+	label := d.LabelsOrTypes[0]
+	return !s.filled[graph.NodeEntity].has(label) && s.label(label) >= minHashed && s.keyed(factKey{kind: factComplete, name: d.Name, with: label}).number > 0
+}
+
 // exactBits is the number of significant bits that the planner uses: numbers below 64 are exact, larger ones to about 3
 // %. This way a cached plan survives most writes, and still depends only on the graph.
 const exactBits = 6
@@ -186,6 +193,10 @@ func readFact(g *graph.Graph, key factKey) fact {
 	case factEntries:
 		if x, ok := g.Index(name); ok {
 			l.number = x.Len()
+		}
+	case factComplete:
+		if readFact(g, factKey{kind: factEntries, name: name}).number == readFact(g, factKey{kind: factLabel, name: key.with}).number {
+			l.number = 1
 		}
 	case factDistinct:
 		if x, ok := g.Index(name); ok {

@@ -141,6 +141,9 @@ func (o *IndexScan) line() string {
 	if o.Nulls {
 		text += " with nulls"
 	}
+	if o.IfComplete {
+		text += " if complete"
+	}
 	for _, rival := range o.Rivals {
 		text += " or" + strings.TrimPrefix(rival.line(), rival.word())
 	}
@@ -228,7 +231,9 @@ func (o *Unwind) line() string {
 func (o *LoadCSV) line() string {
 	return "LoadCSV " + ast.String(o.Clause.URL) + " AS " + name(o.Clause.Out)
 }
-func (o *Project) line() string { return "Project " + items(o.Items) }
+func (o *Project) line() string {
+	return map[bool]string{true: "LateProject ", false: "Project "}[o.late] + items(o.Items)
+}
 
 func (o *Aggregate) line() string {
 	calls := make([]string, len(o.Aggregates))

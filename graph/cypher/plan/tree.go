@@ -188,7 +188,9 @@ func innerPlans(op Op) []*Union {
 		if len(o.Parts) == 1 {
 			return one(o.Parts[0])
 		}
-		return []*Union{{Bound: &bind.Union{Out: []*bind.Symbol{o.Node.Symbol}}, Parts: o.Parts}}
+		return []*Union{{Bound: &bind.Union{Out: []*bind.Symbol{o.Symbol()}}, Parts: o.Parts}}
+	case *Choose:
+		return append(one(Pipeline{o.Scan}), one(Pipeline{o.Seek})...)
 	case *CallSubquery:
 		return []*Union{o.Inner}
 	}
@@ -242,7 +244,9 @@ func identifiers(op, last Op, before []string) []string {
 	switch o := op.(type) {
 	case *Project:
 		out = itemNames(o.Items)
-		if a, ok := last.(*Aggregate); ok { // it only adds what is computed from the aggregates to the keys
+		if o.partial {
+			out = append(out, before...)
+		} else if a, ok := last.(*Aggregate); ok { // it only adds what is computed from the aggregates to the keys
 			out = append(out, itemNames(a.Keys)...)
 		}
 	case *Aggregate:
@@ -257,32 +261,44 @@ func identifiers(op, last Op, before []string) []string {
 	return slices.Compact(out)
 }
 
+// startSymbol returns the symbol that a scan or a look-up binds, or nil for any other operator.
+func startSymbol(op Op) *bind.Symbol {
+	switch o := op.(type) {
+	case *AllNodes:
+		return o.Node.Symbol
+	case *LabelScan:
+		return o.Node.Symbol
+	case *DynamicScan:
+		return o.Node.Symbol
+	case *HashJoin:
+		return o.Node.Symbol
+	case *NodeByID:
+		return o.Node.Symbol
+	case *Choose:
+		return o.Node.Symbol
+	case *DistinctNodes:
+		return o.Symbol()
+	case *IndexSieve:
+		return o.Scan.symbol()
+	case *IndexScan:
+		return o.symbol()
+	case *RelationshipByID:
+		return o.Relationship.Symbol
+	case *TypeScan:
+		return o.Relationship.Symbol
+	}
+	return nil
+}
+
 // boundNames returns the names that an operator binds.
 func boundNames(op Op) []string {
 	one := func(s *bind.Symbol) []string { return []string{name(s)} }
+	if symbol := startSymbol(op); symbol != nil {
+		return one(symbol)
+	}
 	switch o := op.(type) {
-	case *AllNodes:
-		return one(o.Node.Symbol)
-	case *LabelScan:
-		return one(o.Node.Symbol)
-	case *DynamicScan:
-		return one(o.Node.Symbol)
-	case *HashJoin:
-		return one(o.Node.Symbol)
-	case *DistinctNodes:
-		return one(o.Node.Symbol)
 	case *PrunedExpand:
 		return one(o.To.Symbol)
-	case *NodeByID:
-		return one(o.Node.Symbol)
-	case *IndexSieve:
-		return one(o.Scan.symbol())
-	case *IndexScan:
-		return one(o.symbol())
-	case *RelationshipByID:
-		return one(o.Relationship.Symbol)
-	case *TypeScan:
-		return one(o.Relationship.Symbol)
 	case *TakeRelationship:
 		return []string{name(o.Relationship.Left.Symbol), name(o.Relationship.Symbol), name(o.Relationship.Right.Symbol)}
 	case *Expand:

@@ -53,6 +53,7 @@ var writtenOrder = &cypher.PlanBasis{Rules: plan.WrittenOrderRules, Level14: tru
 func (h *host) commonBasis(basis cypher.PlanBasis) *cypher.PlanBasis {
 	basis.Level14 = basis.Level14 || h.machine.FeatureLevel() < command.LevelProbes
 	basis.Level19 = h.machine.FeatureLevel() < command.LevelLargeBatches
+	basis.Level20 = h.machine.FeatureLevel() < command.LevelPlans
 	return &basis
 }
 

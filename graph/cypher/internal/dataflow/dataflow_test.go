@@ -40,3 +40,30 @@ func TestVerify_FindsAReadWithoutItsWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestVerify_FindsAMissingNeighbour(t *testing.T) {
+	tree, err := parse.Parse("MATCH (a)-->(b) WITH a, sum(b.x) AS n ORDER BY a.x LIMIT 1 RETURN n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	q, err := bind.Bind(tree, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, damage := range []func(plan.Pipeline){
+		func(ops plan.Pipeline) { ops[1].(*plan.Cutoff).Ends = true },
+		func(ops plan.Pipeline) { ops[1].(*plan.Cutoff).Grouped = false },
+		func(ops plan.Pipeline) { ops[1].(*plan.Cutoff).Descending = true },
+		func(ops plan.Pipeline) { ops[3].(*plan.Aggregate).Weights = []plan.Weight{plan.WeightRepeat} },
+		func(ops plan.Pipeline) { ops[5].(*plan.Sort).Limit = nil },
+		func(ops plan.Pipeline) { slices.Reverse(ops[5:7]) },
+	} {
+		p := plan.Make(q, graph.Empty(), plan.AllRules)
+		if err := dataflow.Verify(p); err != nil {
+			t.Fatal(err)
+		}
+		if damage(p.Root.Parts[0]); dataflow.Verify(p) == nil {
+			t.Errorf("damage %d passes:\n%s", i, p)
+		}
+	}
+}

@@ -12,6 +12,9 @@ func (w *walker) operator(op plan.Op) {
 	case *plan.AllNodes:
 		w.write(o.Node.Symbol)
 	case *plan.LabelScan:
+		for i := 0; o.Hashed && i < len(o.Node.Properties); i++ {
+			w.expr(o.Node.Properties[i].Value)
+		}
 		if o.Sought != nil {
 			w.indexScan(o.Sought)
 		}
@@ -41,9 +44,16 @@ func (w *walker) operator(op plan.Op) {
 		w.exprs(o.Key)
 	case *plan.DistinctNodes:
 		for _, part := range o.Parts {
-			w.inner(part, o.Node.Symbol)
+			w.inner(part, o.Symbol())
 		}
+		w.write(o.Symbol())
+	case *plan.Choose:
+		w.exprs(o.Guards...)
+		w.inner(plan.Pipeline{o.Scan}, o.Node.Symbol)
+		w.inner(plan.Pipeline{o.Seek}, o.Node.Symbol)
 		w.write(o.Node.Symbol)
+	case *plan.Cutoff:
+		w.read(o.Symbol)
 	case *plan.CountStore:
 		w.writeSlot(o.Slot)
 	case *plan.ReadColumns, *plan.SkipWorse, *plan.CountPaths, *plan.CountDegree, *plan.CountEnds:

@@ -41,7 +41,8 @@ func (l Liveness) readAfter(reads int, symbols []*bind.Symbol) (slots []int) {
 	return slices.Compact(slots)
 }
 
-// Verify returns an error if an operator may read a slot that has no value, or one left over from another row.
+// Verify returns an error if an operator may read a slot that has no value, or one left over from another row, or if it
+// lacks an operator that it relies on.
 func Verify(p *plan.Plan) error { return walk(p, true).err }
 
 type walker struct {
@@ -63,6 +64,12 @@ func walk(p *plan.Plan, verifying bool) *walker {
 	w.lastRead, w.spans = make([]int, p.Query.Width), map[plan.Op]span{}
 	for _, probe := range p.Probes {
 		w.inner(append(plan.Pipeline{probe.Start}, probe.Checks...))
+		if probe.Page != nil && probe.Page.Rival != nil {
+			w.inner(plan.Pipeline{probe.Page.Rival})
+		}
+	}
+	for _, s := range p.Switches {
+		w.expr(s.Expr)
 	}
 	w.write(p.Query.Given...)
 	w.union(p.Root)
@@ -155,7 +162,12 @@ func (w *walker) inner(ops plan.Pipeline, results ...*bind.Symbol) {
 
 func (w *walker) pipeline(ops plan.Pipeline) {
 	outer := w.current
-	for _, op := range ops {
+	for i, op := range ops {
+		if w.verifying && w.err == nil {
+			if err := checkNeighbours(ops, i); err != nil {
+				w.err = fmt.Errorf("%w, in the plan\n%s", err, w.plan)
+			}
+		}
 		begin := w.reads
 		w.current = op
 		w.operator(op)

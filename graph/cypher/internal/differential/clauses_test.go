@@ -6,7 +6,12 @@ import (
 )
 
 // next draws a query for the last graph.
-func (g *generator) next() query { return g.nextWith(g.body) }
+func (g *generator) next() query {
+	if g.oneIn(6) {
+		return g.nextWith(g.page)
+	}
+	return g.nextWith(g.body)
+}
 
 // nextWith draws a query whose clauses before RETURN come from a function.
 func (g *generator) nextWith(body func() string) query {

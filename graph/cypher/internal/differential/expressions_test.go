@@ -50,12 +50,15 @@ func (g *generator) anyCondition() string {
 		return g.fill(
 			"@E <> 0 AND @a.x <= "+quotient, "@E > 0 AND @a.id = "+quotient, "@C AND "+quotient+" > 0", "@E > 0 AND id(@a) = "+quotient,
 			"(@E = 0 AND @a.x = 1 OR @E > 0 AND @a.y = "+quotient+")", "@a.s ENDS WITH toString("+quotient+")",
+			"(@C OR "+failing("1 / $zero = 1", "null")+")", "("+quotient+" = 1 OR @P IS NULL)",
 			failing("@a.m * 2 < 4", "CASE WHEN @a.m <> 'u' THEN @a.m * 2 < 4 END"),
 			failing("apoc.util.validatePredicate("+holds+", 'Forbidden', [0])", "NOT "+holds),
 			failing("apoc.util.validatePredicate(@a.x = 0, 'Forbidden', [0])", "NOT coalesce(@a.x = 0, false)"),
 		)
 	case g.oneIn(7) && g.pick(node) != "":
 		return g.existence()
+	case g.oneIn(6):
+		return g.respelled()
 	case g.oneIn(8):
 		return g.fill("(@C OR @D)", "NOT @C", "(@C XOR @D)")
 	}

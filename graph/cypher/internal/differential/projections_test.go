@@ -152,7 +152,7 @@ func (p *projection) columns() (list []variable) {
 func (g *generator) returns() string {
 	p, sorting := &projection{}, ""
 	shown := map[kind]string{node: "#.id", relationship: "#.id", path: "[e IN nodes(#) | e.id]", relationships: "[e IN # | e.id]", nodes: "size(#)", integer: "#", row: "#", opaque: "#"}
-	if g.oneIn(5) {
+	if g.oneIn(5) || g.showAll {
 		for _, v := range g.scope {
 			p.items = append(p.items, item{variable: variable{g.name(), integer}, expr: strings.ReplaceAll(shown[v.kind], "#", v.name)})
 		}

@@ -16,6 +16,8 @@ type query struct {
 	// sorted are the columns of the last ORDER BY.
 	sorted []int
 	writes bool
+	// showAll makes RETURN show all variables.
+	showAll bool
 	// corrections names what the query has that 6e0b9c8 gets wrong.
 	corrections []string
 }
@@ -46,7 +48,10 @@ func spelling(text, which string) string {
 }
 
 // parameters are those of every query.
-var parameters = map[string]any{"zero": 0, "one": 1, "two": 2, "ids": []any{1, 2, 2, 5}, "text": "p1", "label": "A", "type": "R"}
+var parameters = map[string]any{
+	"zero": 0, "one": 1, "two": 2, "ids": []any{1, 2, 2, 5}, "text": "p1", "label": "A", "type": "R",
+	"none": nil, "labels": []any{"B", "C"}, "types": []any{"S", "R", "S"}, "filter": map[string]any{"x": 1},
+}
 
 type kind uint8
 
@@ -126,7 +131,8 @@ var (
 )
 
 // fill draws one of the templates whose variables are in scope (kindsOf). @E and @F stand for integers, @C and @D for conditions,
-// @K for a small constant, @I for the id of a node and @z for a new name. A placeholder means the same throughout a template.
+// @K for a small constant, @P for one that may be null, @I for the id of a node and @z for a new name.
+// A placeholder means the same throughout a template.
 func (g *generator) fill(templates ...string) string {
 	template := g.of(templates...)
 	for slices.ContainsFunc(placeholder.FindAllString(template, -1), g.lacks) {
@@ -154,6 +160,8 @@ func (g *generator) draw(key string) string {
 		return "(" + g.inner(g.condition) + ")"
 	case "@K":
 		return g.of("0", "1", "1", "2", "$zero", "$one", "$two")
+	case "@P":
+		return g.of("$none", "$none", "$zero", "$one", "$two", "$filter.x", "$filter.y")
 	case "@I":
 		return strconv.Itoa(g.IntN(g.size))
 	case "@z":

@@ -127,7 +127,8 @@ func (r *report) requireCoverage() {
 		}
 	}
 	for name := range strings.FieldsSeq(`DistinctNodes HashJoin PrunedExpand PrunedExpandInto CountBranches ExistsBranches NodeByID RelationshipByID
-		DynamicScan TakeList Repeat CheckRepetitions SelectPaths ShortestPathInto BuildPath SkipWorse Optional CallSubquery Create Merge Update Delete Foreach`) {
+		DynamicScan TakeList Repeat CheckRepetitions SelectPaths ShortestPathInto BuildPath SkipWorse Optional CallSubquery Create Merge Update Delete Foreach
+		Cutoff LateProject Choose DistinctRelationships`) {
 		if r.operators[name] == 0 {
 			r.t.Errorf("no plan has had %s", name)
 		}

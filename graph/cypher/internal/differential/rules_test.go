@@ -13,7 +13,7 @@ import (
 
 var (
 	allRules     = plan.Basis{Rules: plan.AllRules}
-	writtenOrder = plan.Basis{Rules: plan.WrittenOrderRules}
+	writtenOrder = plan.Basis{Rules: plan.WrittenOrderRules, Level20: true}
 )
 
 // The budgets of a reference run in a small and in a large graph. The run under test has slack times as much.
@@ -89,7 +89,12 @@ func comparePlans(r *report, seed int, d *database, q query, random *rand.Rand) 
 	if len(want.rows) == 0 && q.total == q.plain { // it shows less
 		rounds = 2
 	}
-	for basis := allRules; rounds > 0 && !want.tooLarge; rounds, basis = rounds-1, invent(random, basis) {
+	first := allRules
+	if len(planFor(first).Switches) > 0 {
+		first.Settings = d.run("EXPLAIN "+q.written, first, smallBudget).basis.Settings
+		r.outcomes["queries with settings"] += min(1, len(first.Settings))
+	}
+	for basis := first; rounds > 0 && !want.tooLarge; rounds, basis = rounds-1, invent(random, basis) {
 		planned := planFor(basis)
 		text := planned.String()
 		if basis = *planned.Basis(); seen[text] {

@@ -93,6 +93,8 @@ func (*budget) Over() {}
 
 func valueOf(x any) value.Value {
 	switch x := x.(type) {
+	case nil:
+		return value.Null
 	case int:
 		return value.Int(int64(x))
 	case string:

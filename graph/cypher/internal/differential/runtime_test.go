@@ -2,6 +2,8 @@ package differential
 
 import (
 	"math/rand/v2"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
@@ -28,12 +30,28 @@ func (g *generator) search() string {
 		g.of("", "", " AND score > 0.9", g.fill(" AND score < @a.x"))
 }
 
-// batch draws many rows for a MERGE. Their values repeat, and the clause may change what it merges by.
+// batch draws many rows for a MERGE. Their values repeat, and the clause or its neighbours may change what it merges by.
 func (g *generator) batch() string {
 	g.writes = true
-	return "UNWIND range(1, 30) AS " + g.declare(integer) + " MERGE (" + g.declare(node) + g.of(":A ", ":C ", ":New ", ":A:C ", ":New:A ", ":$($label) ") +
-		g.fill("{x: 1, y: @i % 13}", "{x: @i % 11, y: @i % 2}", "{y: @i / 2}", "{y: 1, m: [@i % 7, 1.0 * (@i % 7)][@i % 2]}") + ")" +
-		g.fill("", " ON CREATE SET @a.y = @a.y + 1", " ON MATCH SET @a.y = @a.y + 1", " ON MATCH SET @a.w = @i, @a:C")
+	i, label := g.declare(integer), g.of(":A ", ":C ", ":New ", ":A:C ", ":New:A ", ":$($label) ")
+	properties := func() string {
+		return g.fill("{x: 1, y: @i % 13}", "{x: @i % 11, y: @i % 2}", "{y: @i / 2}", "{y: @i % 5}", "{y: 1, m: [@i % 7, 1.0 * (@i % 7)][@i % 2]}")
+	}
+	merge := func() string {
+		text := " MERGE (" + g.declare(node) + label + properties() + ")"
+		return text + strings.ReplaceAll(g.fill("", "-[:T]->(:New {y: @i % 3})", " ON CREATE SET #.y = #.y + 1", " ON MATCH SET #.y = @i + 1", " ON MATCH SET #.w = @i, #:C"),
+			"#", g.scope[len(g.scope)-1].name)
+	}
+	rows := "UNWIND range(1, 30) AS " + i
+	if g.oneIn(3) {
+		return rows + merge()
+	}
+	body := g.inner(func() string {
+		return merge() + g.fill("", " SET @a.y = @i % 4", " SET @a += {x: 1, y: @i % 6}", " REMOVE @a:A:New", " DETACH DELETE @a",
+			" CREATE (@z {x: 1, y: @i % 9}) SET @z:A:C:New") + g.of("", merge())
+	})
+	return g.of("WITH 1 AS "+i+" FOREACH (j IN range(1, 30) |"+regexp.MustCompile(i+`\b`).ReplaceAllString(body, "j")+")", rows+" CALL (*) {"+body+" }",
+		rows+" CALL (*) { CALL apoc.merge.node(['New', 'A'], "+properties()+", {}, {y: 3}) YIELD node WITH DISTINCT "+i+body+" }")
 }
 
 // TestChoicesOfTheRun_ChangeNoAnswer is TestRewrites_ChangeNoAnswer for prefilters, rival seeks and the hash table of a MERGE.

@@ -129,6 +129,16 @@ var table = []row{
 	{"prefilter-ignores-labels", "planner", "./graph/cypher/internal/differential", "TestChoicesOfTheRun_ChangeNoAnswer"},
 	// A hash join finds one node for a value. Trigger: random graphs and queries, planned for invented statistics and without any rule.
 	{"hash-join-first-only", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
+	// A Cutoff drops rows that only a later sort key tells apart.
+	{"cutoff-drops-ties", "planner", "./graph/cypher/internal/differential", "TestPages_ChangeNoAnswer"},
+	// The range for a page's cursor leaves out its own value.
+	{"cursor-skips-ties", "planner", "./graph/cypher/internal/differential", "TestPages_ChangeNoAnswer"},
+	// A projection waits for the sort that reads it.
+	{"sort-key-postponed", "planner", "./graph/cypher/internal/differential", "TestPages_ChangeNoAnswer"},
+	// A plan relies on an index that no longer has all nodes.
+	{"incomplete-index-used", "planner", "./graph/cypher/internal/differential", "TestPages_ChangeNoAnswer"},
+	// A parameter switches off a condition that is written before it and fails.
+	{"folding-loses-an-error", "planner", "./graph/cypher", "TestSettings_KeepTheErrorsBeforeThem"},
 	// The neighbours of one node are intersected in the place of the next one's. Trigger: cycles on a graph with hubs.
 	{"filter-of-another-node", "planner", "./graph/cypher/exec", "TestCycles_GiveTheSameRowsWithIntersections"},
 	// A hashed IN is false where its list has a null. Trigger: random graphs and queries, planned for invented statistics and without
