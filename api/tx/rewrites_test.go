@@ -29,6 +29,8 @@ func TestCommit_RewrittenReadsConflict(t *testing.T) {
 		{"UNWIND [1, 2, 3, 9000] AS n MATCH (p:P) WHERE p.phone + 0 = n RETURN count(*)", "MATCH (p:P {id: 50}) SET p.phone = 9000", true},
 		{"MATCH (:P {id: 1400})-[:R*]->(b) RETURN count(DISTINCT b)", "MATCH (p:P {id: 1499}) CREATE (p)-[:R]->()", true},
 		{"MATCH (:P {id: 1400})-[:R*]->(b) RETURN count(DISTINCT b)", "MATCH (p:P {id: 7}) CREATE (p)-[:R]->()", false},
+		{"MATCH (:P {id: 100})-[:R*]->(:P {id: 2}) RETURN count(*)", "MATCH (p:P {id: 900}), (q:P {id: 1}) CREATE (p)-[:R]->(q)", true},
+		{"MATCH w = (:P {id: 1})-[:R*]->() WHERE all(n IN nodes(w) WHERE n.phone < 5) RETURN count(*)", "MATCH (p:P {id: 5}) SET p.phone = 0", true},
 		{"MATCH (a:P)-[:R]->(b)-[:S]->(c) WHERE c.phone > 9 RETURN count(*)", "MATCH (p:P {id: 20}) SET p.phone = 0", true},
 		{"MATCH (a:P)-[:R]->(b:P) RETURN a.id % 2, count(*) LIMIT 1", "MATCH (p:P {id: 21}) REMOVE p:P", true},
 		{"MATCH (p:P) WHERE (p)-[:R]->(:P {id: 7}) RETURN count(*)", "MATCH (p:P {id: 7}) CREATE (:P)-[:R]->(p)", true},

@@ -22,6 +22,8 @@ type cache struct {
 	hashed hashIndex
 	nodes  []graph.NodeID
 	later  *laterNodes
+	// anchors has the most recently used one last.
+	anchors []*anchor
 	// hasNull is true if list has a null.
 	hasNull bool
 }
@@ -66,6 +68,9 @@ func (r *run) enlarge(c *cache, bytes int64) bool {
 	}
 	return !c.off
 }
+
+// shrink gives back a part of a cache's memory.
+func (r *run) shrink(c *cache, bytes int64) { c.bytes, r.inRow = c.bytes-bytes, r.inRow-bytes }
 
 // dropCaches frees the memory of all caches, and turns those that had any off. It reports whether there was any.
 func (r *run) dropCaches() (freed bool) {

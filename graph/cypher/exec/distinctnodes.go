@@ -13,6 +13,8 @@ type nodeMarks struct {
 	nodes  []graph.NodeID
 	places []int32 // 1 + a number, or 0
 	held   int64
+	// cache, if set, holds the memory instead.
+	cache *cache
 }
 
 const (
@@ -35,8 +37,8 @@ func (m *nodeMarks) add(r *run, id graph.NodeID, more int64) (number int, fresh 
 	if 2*len(m.nodes) >= len(m.places) {
 		size := max(leastMarks, 2*len(m.places), min(4*len(m.places), quickMarks))
 		bytes := int64(size-len(m.places)) / 2 * (markBytes + more)
-		if m.held += bytes; r.hold(bytes) != nil {
-			return 0, false, r.checkMemory(0)
+		if err := m.charge(r, bytes); err != nil {
+			return 0, false, err
 		}
 		m.places, m.nodes = make([]int32, size), append(make([]graph.NodeID, 0, size/2), m.nodes...)
 		for i, node := range m.nodes {
@@ -49,6 +51,26 @@ func (m *nodeMarks) add(r *run, id graph.NodeID, more int64) (number int, fresh 
 		*at = int32(len(m.nodes))
 	}
 	return int(*at) - 1, fresh, nil
+}
+
+// number returns the number of a node, or -1.
+func (m *nodeMarks) number(id graph.NodeID) int {
+	if m.places == nil {
+		return -1
+	}
+	return int(*m.place(id)) - 1
+}
+
+func (m *nodeMarks) charge(r *run, bytes int64) error {
+	if m.cache == nil {
+		m.held += bytes
+		return r.hold(bytes)
+	}
+	if !r.enlarge(m.cache, bytes) {
+		return errUndecided
+	}
+	m.held += bytes
+	return nil
 }
 
 // release empties the table.

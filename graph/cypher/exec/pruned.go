@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
@@ -8,40 +9,23 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// prunedExpand passes on each end of a variable-length pattern once.
+// prunedExpand passes on each end of a variable-length pattern once, unless a condition fails.
 //
 // A breadth-first search finds the ends of all matches with at least one relationship: a shortest path repeats none, and only the
 // way back to the start needs care. For a higher lower bound, the beginnings of matches are listed until one relationship is
 // missing, and a search that avoids their relationships starts from each.
 type prunedExpand struct {
 	through
-	expansion
-	min, max           int64
-	reversed, unlisted bool
-	tests              propertyTests
-
-	// The rest is the state for one row.
-	types  []graph.Type
-	want   []value.Value
-	prefix []graph.RelationshipID
-	// passed has the ends so far, if there are several searches. done is true once a known end was reached.
+	pathSearch
+	unlisted bool
+	// oneWay is true for a pattern without a direction whose conditions may allow a step but not its reverse.
+	oneWay bool
+	// passed has the ends of the current row, if there are several searches.
 	passed nodeMarks
-	done   bool
-	// reached and arrivals are the nodes of one search in the order of their distance, and how it came to each.
-	reached  nodeMarks
-	arrivals []arrival
+	rest   []graph.RelationshipID // buffer
 }
 
-// arrival is the last relationship of a shortest path from the start.
-type arrival struct {
-	over graph.RelationshipID
-	// from is the number of the node before, and first that of the node after the start.
-	from, first, depth int32
-}
-
-const arrivalBytes = 24
-
-// cycle is a way back to the start: along a relationship between the nodes with two numbers.
+// cycle is a way back to the root of a tree: along a relationship between the nodes with two numbers.
 type cycle struct {
 	length   int64
 	from, to int
@@ -49,8 +33,7 @@ type cycle struct {
 }
 
 func (c *compiler) prunedExpand(o *plan.PrunedExpand) stage {
-	p := o.Relationship
-	made := prunedExpand{expansion: c.expansion(&o.Expand), min: p.Min, max: p.Max, reversed: o.Reversed, unlisted: o.Unlisted, tests: c.propertyTests(p.Properties)}
+	made := prunedExpand{pathSearch: c.pathSearch(&o.Expand, &o.Search), unlisted: o.Unlisted, oneWay: o.Search.Step != nil && o.Direction == graph.Both}
 	return func(next operator, _ *pipe) operator {
 		v := made
 		v.through = through{next}
@@ -58,160 +41,103 @@ func (c *compiler) prunedExpand(o *plan.PrunedExpand) stage {
 	}
 }
 
-func (o *prunedExpand) push(r *run) (err error) {
-	from := r.row[o.from]
-	if from.Kind() != value.KindNode || o.into && r.row[o.to].Kind() != value.KindNode {
-		return nil
-	}
-	if o.want, err = o.tests.evaluate(r); err != nil {
+func (o *prunedExpand) push(r *run) error {
+	if possible, err := o.begin(r); !possible {
 		return err
 	}
 	defer o.passed.release(r)
-	o.done, o.prefix = false, o.prefix[:0]
+	o.speculative = true
+	err := o.walk(r, r.row[o.from].NodeID(), func(at graph.NodeID, length int64) (bool, error) {
+		if length+1 < o.min {
+			return true, nil
+		}
+		return false, o.search(r, at)
+	})
+	if o.speculative = false; errors.Is(err, errUndecided) {
+		return o.every(r, o.unlisted, false, o.next) // a bound would leave an anchor in the middle of a layer
+	}
+	return unlessFound(err)
+}
+
+// search passes on the ends of the matches that begin with the current path, which ends at start.
+func (o *prunedExpand) search(r *run, start graph.NodeID) (err error) {
 	if o.min == 0 {
-		if err := o.emit(r, from.NodeID(), cycle{}); err != nil {
-			return err
-		}
+		err = o.emit(r, start, nil)
 	}
-	var any bool
-	if o.types, any = o.choice.types(r, o.types[:0]); !any {
-		return nil
-	}
-	return o.begin(r, from.NodeID())
-}
-
-func (o *prunedExpand) takes(r *run, e *graph.Expansion) bool {
-	id := e.Relationship()
-	return o.choice.allows(r, e.Type()) && !slices.Contains(o.prefix, id) && !o.unique.used(r, id) && o.tests.hold(r, id, o.want)
-}
-
-// begin lists the beginnings of matches.
-func (o *prunedExpand) begin(r *run, at graph.NodeID) error {
-	if int64(len(o.prefix))+1 >= o.min {
-		return o.search(r, at)
-	}
-	r.hit()
-	e := r.graph().Expand(at, o.direction, o.types)
-	for e.Next() && !o.done {
-		if err := r.visit(); err != nil {
-			return err
-		}
-		if !o.takes(r, &e) {
-			continue
-		}
-		o.prefix = append(o.prefix, e.Relationship())
-		if err := o.begin(r, e.Other()); err != nil {
-			return err
-		}
-		o.prefix = o.prefix[:len(o.prefix)-1]
-	}
-	return nil
-}
-
-func (o *prunedExpand) search(r *run, start graph.NodeID) error {
-	defer func() {
-		o.reached.release(r)
-		o.arrivals = nil
-	}()
-	if _, _, err := o.reached.add(r, start, arrivalBytes); err != nil {
+	if err != nil || !o.any {
 		return err
 	}
-	o.arrivals = append(o.arrivals, arrival{})
+	if end := r.row[o.to]; o.bothEnds && !isNode(end, start) {
+		return o.connect(r, start, end.NodeID(), false, func(rest []graph.RelationshipID) error { return o.emit(r, end.NodeID(), rest) })
+	}
+	if err := o.spread(r, start, o.min > 0 && !o.oneWay); err != nil || o.min == 0 || !o.oneWay || o.passed.number(start) >= 0 {
+		return err
+	}
+	return o.cycles(r, start, false, func(rest []graph.RelationshipID) error { return o.emit(r, start, rest) })
+}
+
+// spread passes on the nodes of a tree. If it seeks a cycle, the root is among them, at the length of the shortest.
+func (o *prunedExpand) spread(r *run, root graph.NodeID, seeksCycle bool) error {
+	var t pathTree
 	var back cycle
-	closed := o.min == 0 // the start has been passed on
-	for at := 0; at < len(o.arrivals) && !o.done && o.within(int64(o.arrivals[at].depth)+1); at++ {
-		if !closed && back.length > 0 && back.length <= int64(o.arrivals[at].depth)+1 { // no later cycle is shorter
-			closed = true
-			if err := o.emit(r, start, back); err != nil {
-				return err
-			}
-		}
-		if err := o.extend(r, at, &back); err != nil {
-			return err
-		}
-	}
-	if !closed && back.length > 0 {
-		return o.emit(r, start, back)
-	}
-	return nil
-}
-
-// within reports whether a search may go so far.
-func (o *prunedExpand) within(length int64) bool {
-	return o.max < 0 || int64(len(o.prefix))+length <= o.max
-}
-
-// extend follows the relationships of the node with a number, and notes the shortest way back to the start.
-func (o *prunedExpand) extend(r *run, at int, back *cycle) error {
-	here := o.arrivals[at]
-	r.hit()
-	e := r.graph().Expand(o.reached.nodes[at], o.direction, o.types)
-	for e.Next() && !o.done {
-		if err := r.visit(); err != nil {
-			return err
-		}
-		if !o.takes(r, &e) || at > 0 && e.Relationship() == here.over {
-			continue
-		}
-		to, fresh, err := o.reached.add(r, e.Other(), arrivalBytes)
-		if err != nil {
-			return err
-		}
+	defer t.release(r)
+	begun := int64(len(o.path.ids))
+	reached := func(from, to int, over graph.RelationshipID, fresh bool) error {
 		if fresh {
-			next := arrival{e.Relationship(), int32(at), here.first, here.depth + 1}
-			if at == 0 {
-				next.first = int32(to)
-			}
-			o.arrivals = append(slices.Grow(o.arrivals, cap(o.reached.nodes)-len(o.arrivals)), next)
-			if err := o.emit(r, e.Other(), cycle{from: to}); err != nil {
-				return err
-			}
-			continue
+			return o.emit(r, t.nodes[to], o.trace(&t, cycle{from: to}))
 		}
-		// Without a direction, two paths that leave the start differently and meet are a cycle.
-		there := o.arrivals[to]
-		closes := to == 0 || o.direction == graph.Both && there.first != here.first && there.over != e.Relationship()
-		if length := int64(here.depth+there.depth) + 1; closes && o.within(length) && (back.length == 0 || length < back.length) {
-			*back = cycle{length, at, to, e.Relationship()}
+		if !seeksCycle || to > 0 && o.direction != graph.Both {
+			return nil
 		}
-	}
-	return nil
-}
-
-// emit passes on an end. Its path leads to the node with the number path.from and, if it has a length, on round the cycle.
-func (o *prunedExpand) emit(r *run, end graph.NodeID, path cycle) error {
-	if o.into && (o.done || !isNode(r.row[o.to], end)) {
+		// Without a direction, two paths that leave the root differently and meet are a cycle.
+		here, there := &t.arrivals[from], &t.arrivals[to]
+		closes := to == 0 || there.first != here.first && there.over != over
+		if length := int64(here.depth+there.depth) + 1; closes && o.within(begun+length) && (back.length == 0 || length < back.length) {
+			back = cycle{length, from, to, over}
+		}
 		return nil
 	}
-	if o.done = o.into; o.min > 1 {
+	err := t.plant(r, root)
+	for err == nil {
+		switch done := t.exhausted() || !o.within(begun+t.radius()+1); {
+		case seeksCycle && back.length > 0 && (done || back.length <= t.radius()+1): // no later cycle is shorter
+			seeksCycle, err = false, o.emit(r, root, o.trace(&t, back))
+		case done:
+			return nil
+		default:
+			r.hit()
+			err = t.extend(r, &o.pathSearch, reached)
+		}
+	}
+	return err
+}
+
+// trace returns the relationships up to the node with the number c.from and, if c has a length, on round the cycle.
+func (o *prunedExpand) trace(t *pathTree, c cycle) []graph.RelationshipID {
+	if o.unlisted {
+		return nil
+	}
+	o.rest = t.toRoot(o.rest[:0], c.from)
+	if slices.Reverse(o.rest); c.length > 0 {
+		o.rest = t.toRoot(append(o.rest, c.over), c.to)
+	}
+	return o.rest
+}
+
+func (o *prunedExpand) emit(r *run, end graph.NodeID, rest []graph.RelationshipID) error {
+	if o.into && !isNode(r.row[o.to], end) {
+		return nil
+	}
+	if o.min > 1 {
 		if _, fresh, err := o.passed.add(r, end, 0); !fresh {
 			return err
 		}
 	}
-	if !o.unlisted {
-		r.row[o.rel] = o.list(path)
+	if r.row[o.to] = value.Node(end); !o.unlisted {
+		o.list(r, rest)
 	}
-	r.row[o.to] = value.Node(end)
-	return r.pass(o.next)
-}
-
-func (o *prunedExpand) list(path cycle) value.Value {
-	if path == (cycle{}) {
-		return value.List(nil)
+	if err := r.pass(o.next); err != nil || !o.into {
+		return err
 	}
-	list := make([]value.Value, 0, max(path.length, int64(o.arrivals[path.from].depth)))
-	towardsStart := func(at int) {
-		for ; at > 0; at = int(o.arrivals[at].from) {
-			list = append(list, value.Relationship(o.arrivals[at].over))
-		}
-	}
-	towardsStart(path.from)
-	if slices.Reverse(list); path.length > 0 {
-		list = append(list, value.Relationship(path.over))
-		towardsStart(path.to)
-	}
-	if o.reversed {
-		slices.Reverse(list)
-	}
-	return value.List(list)
+	return errFound
 }

@@ -78,30 +78,44 @@ func relationshipsOf(moves []trail.Move, reversed bool) []value.Value {
 	return list
 }
 
-// repeat follows a quantified path.
+// repeat follows a quantified path that a pathSearch cannot.
 type repeat struct {
 	through
 	searching
-	plan  *plan.Repeat
-	body  *repeater
-	route *trail.Route
+	plan              *plan.Repeat
+	tests             *elementTests
+	forward, backward *repeater
+	route             *trail.Route
 }
 
 func (c *compiler) repeat(o *plan.Repeat) stage {
-	body, others := c.repetition(o.Body), uniqueOf(o.Unique)
-	unused := func(r *run) (bool, error) {
-		return !slices.ContainsFunc(body.over, func(slot int) bool { return others.used(r, r.row[slot].RelationshipID()) }), nil
+	forward, others, tests := c.repetition(o.Body), c.expansion(&o.Expand).unique, c.elementTests(o.Search.Elements)
+	var backward *repetition
+	if o.Pruned {
+		backward = c.repetition(o.Backward)
+	}
+	allows := func(r *run) (bool, error) {
+		if slices.ContainsFunc(forward.over, func(slot int) bool { return others.used(r, r.row[slot].RelationshipID()) }) {
+			return false, nil
+		}
+		return tests.allow(r, o.Relationship.Body, o.Reversed)
 	}
 	return func(next operator, _ *pipe) operator {
-		made := &repeat{through: through{next}, plan: o, body: body.open(unused)}
+		made := &repeat{through: through{next}, plan: o, tests: &tests, forward: forward.open(allows)}
+		if o.Pruned {
+			made.backward = backward.open(allows)
+		}
 		made.route = trail.NewRoute(made, []trail.Leg{legOf(o.Relationship)}, o.Relationship.Body.Repeatable)
 		return made
 	}
 }
 
 // Repetitions implements trail.Graph.
-func (o *repeat) Repetitions(_ int, at graph.NodeID, _ bool, visit func([]graph.RelationshipID, graph.NodeID) error) error {
-	return o.body.each(o.run, at, visit)
+func (o *repeat) Repetitions(_ int, at graph.NodeID, backward bool, visit func([]graph.RelationshipID, graph.NodeID) error) error {
+	if backward {
+		return o.backward.each(o.run, at, visit)
+	}
+	return o.forward.each(o.run, at, visit)
 }
 
 // Ends implements trail.Graph.
@@ -112,7 +126,10 @@ func (o *repeat) Ends(_ int, at graph.NodeID) (bool, error) {
 func (o *repeat) push(r *run) error {
 	o.run = r
 	from := r.row[o.plan.From.Symbol.Slot].NodeID()
-	return o.route.Every(from, func(path []trail.Move) error {
+	if ok, err := holdAll(r, o.tests.nodes, value.Node(from), false); !ok {
+		return err
+	}
+	emit := func(path []trail.Move) error {
 		to := from
 		if len(path) > 0 {
 			to = path[len(path)-1].To()
@@ -120,7 +137,19 @@ func (o *repeat) push(r *run) error {
 		r.row[o.plan.To.Symbol.Slot] = value.Node(to)
 		r.row[o.plan.Relationship.Symbol.Slot] = value.List(relationshipsOf(path, o.plan.Reversed))
 		return r.pass(o.next)
-	})
+	}
+	if !o.plan.Pruned {
+		return o.route.Every(from, emit)
+	}
+	one := trail.Selection{Route: o.route, From: from, Count: 1, Targets: o.target, Offer: func(path []trail.Move) (bool, error) { return true, emit(path) }}
+	return one.Run()
+}
+
+func (o *repeat) target() (nodes []graph.NodeID, known bool, err error) {
+	if o.plan.Into {
+		nodes = append(nodes, o.run.row[o.plan.To.Symbol.Slot].NodeID())
+	}
+	return nodes, o.plan.Into, nil
 }
 
 // replay puts the repetitions of a matched quantified path into the row, one after another, as long as visit returns true.

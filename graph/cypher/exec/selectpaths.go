@@ -2,7 +2,6 @@ package exec
 
 import (
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/cypher/trail"
 	"github.com/hivellm/nexus/graph/value"
@@ -21,7 +20,7 @@ type selectPaths struct {
 	plan    *plan.SelectPaths
 	count   eval
 	targets pipeline
-	judge   judge
+	tests   elementTests
 	accept  func(r *run) (bool, error)
 	route   *trail.Route
 	// These have an entry for each leg.
@@ -30,7 +29,7 @@ type selectPaths struct {
 }
 
 func (c *compiler) selectPaths(o *plan.SelectPaths) stage {
-	shared := selectPaths{plan: o, count: c.expr(o.Pattern.Selector.Count), targets: c.pipeline(o.Targets), judge: c.judge(o.Judge), accept: c.passes(o.Accept)}
+	shared := selectPaths{plan: o, count: c.expr(o.Pattern.Selector.Count), targets: c.pipeline(o.Targets), tests: c.elementTests(o.Judge.Elements), accept: c.passes(o.Accept)}
 	var legs []trail.Leg
 	var forward, backward []*repetition
 	for _, leg := range o.Legs {
@@ -41,25 +40,11 @@ func (c *compiler) selectPaths(o *plan.SelectPaths) stage {
 		s := shared
 		s.through, s.route = through{next}, trail.NewRoute(&s, legs, o.Pattern.Repeatable)
 		for i, leg := range o.Legs {
-			allows := func(r *run) (bool, error) { return s.allows(r, leg.Relationship.Body) }
+			allows := func(r *run) (bool, error) { return s.tests.allow(r, leg.Relationship.Body, o.Reversed) }
 			s.forward, s.backward = append(s.forward, forward[i].open(allows)), append(s.backward, backward[i].open(allows))
 		}
 		return &s
 	}
-}
-
-// allows checks the conditions for every node and relationship on the repetition in the row.
-func (o *selectPaths) allows(r *run, body *bind.Pattern) (bool, error) {
-	for _, step := range body.Relationships {
-		to := step.Right
-		if o.plan.Reversed {
-			to = step.Left
-		}
-		if ok, err := o.judge.step(r, r.row[step.Symbol.Slot], r.row[to.Symbol.Slot]); !ok || err != nil {
-			return false, err
-		}
-	}
-	return true, nil
 }
 
 // Repetitions implements trail.Graph.
@@ -90,7 +75,7 @@ func (o *selectPaths) push(r *run) error {
 	if count.Kind() != value.KindInt || count.Int() < 1 {
 		return fail(selector.Count, "ArgumentError", "InvalidArgumentValue", "the number of paths or groups must be a positive integer")
 	}
-	if ok, err := o.judge.ends(r, from, from); !ok || err != nil {
+	if ok, err := holdAll(r, o.tests.nodes, from, false); !ok || err != nil {
 		return err
 	}
 	selection := trail.Selection{

@@ -42,112 +42,20 @@ func (p *propertyTests) hold(r *run, id graph.RelationshipID, want []value.Value
 
 type varExpand struct {
 	through
-	expansion
-	min, max int64
-	reversed bool
+	pathSearch
 	unlisted bool
-	tests    propertyTests
-	// Buffers for the current walk.
-	ids  []graph.Type
-	path []value.Value
 }
 
 func (c *compiler) varExpand(o *plan.VarExpand) stage {
-	p := o.Relationship
-	made := varExpand{
-		expansion: c.expansion(&o.Expand), min: p.Min, max: p.Max, reversed: o.Reversed, unlisted: o.Unlisted,
-		tests: c.propertyTests(p.Properties),
-	}
-	return func(next operator, _ *pipe) operator {
-		v := made
-		v.through = through{next}
-		return &v
-	}
-}
-
-// walk is one depth-first search.
-type walk struct {
-	*varExpand
-	types []graph.Type
-	any   bool
-	want  []value.Value
-	path  []value.Value
-	goal  graph.NodeID
+	search := c.pathSearch(&o.Expand, &o.Search)
+	return func(next operator, _ *pipe) operator { return &varExpand{through{next}, search, o.Unlisted} }
 }
 
 func (o *varExpand) push(r *run) error {
-	from := r.row[o.from]
-	if from.Kind() != value.KindNode {
-		return nil
-	}
-	w := walk{varExpand: o}
-	if o.into {
-		to := r.row[o.to]
-		if to.Kind() != value.KindNode {
-			return nil
-		}
-		w.goal = to.NodeID()
-	}
-	var err error
-	if w.want, err = o.tests.evaluate(r); err != nil {
+	if possible, err := o.begin(r); !possible {
 		return err
 	}
-	w.types, w.any = o.choice.types(r, o.ids[:0])
-	w.path = o.path[:0]
-	err = w.visit(r, from.NodeID(), 0)
-	o.ids, o.path = w.types, w.path
-	return err
-}
-
-func (w *walk) visit(r *run, at graph.NodeID, depth int64) error {
-	if depth >= w.min && (!w.into || at == w.goal) {
-		if err := w.emit(r, at); err != nil {
-			return err
-		}
-	}
-	if w.max >= 0 && depth >= w.max || !w.any {
-		return nil
-	}
-	r.hit()
-	e := r.graph().Expand(at, w.direction, w.types)
-	for e.Next() {
-		if err := r.visit(); err != nil {
-			return err
-		}
-		id := e.Relationship()
-		if !w.choice.allows(r, e.Type()) || listed(w.path, id) || w.unique.used(r, id) || !w.tests.hold(r, id, w.want) {
-			continue
-		}
-		w.path = append(w.path, value.Relationship(id))
-		if err := w.visit(r, e.Other(), depth+1); err != nil {
-			return err
-		}
-		w.path = w.path[:len(w.path)-1]
-	}
-	return nil
-}
-
-func (w *walk) emit(r *run, at graph.NodeID) error {
-	if !w.unlisted {
-		w.list(r)
-	}
-	if !w.into {
-		r.row[w.to] = value.Node(at)
-	}
-	return r.pass(w.next)
-}
-
-// list puts the relationships of the path in the row.
-func (w *walk) list(r *run) {
-	list := make([]value.Value, len(w.path))
-	for i, v := range w.path {
-		if w.reversed {
-			list[len(list)-1-i] = v
-		} else {
-			list[i] = v
-		}
-	}
-	r.row[w.rel] = value.List(list)
+	return o.every(r, o.unlisted, o.bothEnds, o.next)
 }
 
 // takeList follows a known list of relationships from its left end.

@@ -15,6 +15,7 @@
 //
 // filled.go corrects the statistics for what the statement itself writes. prefilter.go lets a vector search begin with its conditions.
 // advice.go names missing indexes.
+// search.go moves the conditions that elements.go recognizes into searches for paths.
 // hint.go follows USING; repeat.go plans quantified paths and selected.go path selectors; text.go and tree.go show plans; basis.go
 // lets another node make the same plan. docs/specs/planner.md has the conditions of each rewrite.
 //

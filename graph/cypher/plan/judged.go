@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
-	"github.com/hivellm/nexus/graph/cypher/fn"
 )
 
 // Judge holds the conditions of a MATCH on its own shortest path. They are a part of the search, which finds the shortest
@@ -16,14 +15,6 @@ type Judge struct {
 	// Elements must hold for each node or relationship, and Whole for the path.
 	Elements []ElementTest
 	Whole    []ast.Expr
-}
-
-// ElementTest is `all(x IN nodes(p) WHERE …)`, or the same with none() or relationships(p).
-type ElementTest struct {
-	Expr     *ast.Quantifier
-	Variable *bind.Symbol
-	// Nodes is true if the test is for nodes.
-	Nodes bool
 }
 
 // findJudged notes the shortest paths with conditions on them. These are searched last, when all else is known.
@@ -73,30 +64,26 @@ func (o *ordering) judge(path *bind.PathUse) *Judge {
 
 // elementTest recognizes a condition that is decided for each node or relationship alone.
 func (o *ordering) elementTest(e ast.Expr, path *bind.PathUse) (ElementTest, bool) {
-	q, ok := e.(*ast.Quantifier)
-	if !ok || q.Where == nil || q.Kind != ast.QuantifierAll && q.Kind != ast.QuantifierNone {
-		return ElementTest{}, false
+	test, list := o.testOfElements(e, path, path.Relationships[0])
+	if list.symbol == nil || list.interior || list.of != nil && !o.searchesInside() {
+		return test, false
 	}
-	if inner := (&condition{expr: q.Where, needs: o.needs(q.Where)}); inner.judges(path) {
-		return ElementTest{}, false
-	}
-	test := ElementTest{Expr: q, Variable: o.query.Refs[q.Variable]}
-	switch list := q.List.(type) {
-	case *ast.Variable:
-		return test, path.Relationships[0].Variable && o.query.Refs[list] == path.Relationships[0].Symbol
-	case *ast.FunctionCall:
-		if len(list.Args) != 1 {
-			return test, false
+	inner := &condition{expr: test.Expr.Where, needs: o.needs(test.Expr.Where)}
+	return test, !inner.judges(path)
+}
+
+func (o *ordering) shortestPath(e Expand, j *Judge, step *Step) *ShortestPath {
+	s := &ShortestPath{Expand: e, Judge: j, Search: Search{Step: step}, Selector: o.pattern.Selector}
+	if j != nil {
+		s.Search.Elements = j.Elements
+		for _, whole := range j.Whole {
+			if bound, list := o.lengthBound(whole, j.Path, e.Relationship); list.symbol != nil && o.searchesInside() {
+				s.Search.Lengths = append(s.Search.Lengths, bound)
+			}
 		}
-		of, ok := list.Args[0].(*ast.Variable)
-		f, known := fn.Lookup(list.FullName())
-		if !ok || !known || path.Symbol == nil || o.query.Refs[of] != path.Symbol {
-			return test, false
-		}
-		test.Nodes = f.Name == "nodes"
-		return test, test.Nodes || f.Name == "relationships"
 	}
-	return test, false
+	o.chooseEnds(&s.Search, &e)
+	return s
 }
 
 // text returns the conditions as they follow the operator in the text of a plan.

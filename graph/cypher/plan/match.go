@@ -90,6 +90,7 @@ func (o *ordering) end(counts ...Op) Pipeline {
 		o.take(path.Relationships[0], o.judge(path))
 	}
 	o.placeFilters(true)
+	o.dropUnreadPaths()
 	o.dropUnusedLists()
 	o.ops = append(o.ops, counts...)
 	o.recheck(len(o.parts))
@@ -100,15 +101,8 @@ func (o *ordering) end(counts ...Op) Pipeline {
 // that they need not be built.
 func (o *ordering) dropUnusedLists() {
 	needed := map[*bind.Relationship]bool{}
-	for _, path := range o.pattern.Paths {
-		if path.Symbol != nil {
-			for _, r := range path.Relationships {
-				needed[r] = true
-			}
-		}
-	}
 	for _, op := range o.ops {
-		for _, r := range uniqueOf(op) {
+		for _, r := range slices.Concat(uniqueOf(op), listsRead(op)) {
 			needed[r] = true
 		}
 	}
@@ -117,6 +111,19 @@ func (o *ordering) dropUnusedLists() {
 			v.Unlisted = v.Relationship.Symbol.Name == "" && !needed[v.Relationship]
 		}
 	}
+}
+
+// listsRead returns the relationship patterns whose matches an operator goes through again.
+func listsRead(op Op) []*bind.Relationship {
+	switch o := op.(type) {
+	case *BuildPath:
+		return o.Path.Relationships
+	case *ListGroups:
+		return []*bind.Relationship{o.Relationship}
+	case *CheckRepetitions:
+		return []*bind.Relationship{o.Relationship}
+	}
+	return nil
 }
 
 // uniqueOf returns the relationships that an operator must not match again.
@@ -245,6 +252,7 @@ func (o *ordering) take(r *bind.Relationship, judge *Judge) {
 	if r.Body != nil {
 		o.startAtMentioned(r, o.pattern.Nodes)
 	}
+	o.seekOtherEnd(r)
 	unique := o.distinctFrom(r)
 	o.steps = append(o.steps, step{relationship: r})
 	if r.Bound && !r.Variable {
@@ -261,7 +269,7 @@ func (o *ordering) take(r *bind.Relationship, judge *Judge) {
 		o.repeat(e)
 		return
 	}
-	o.ops = append(o.ops, expansion(e, judge))
+	o.ops = append(o.ops, o.expansion(e, judge))
 	o.bindRelationship(r)
 	o.bindNodeOnce(e.To)
 }
@@ -284,14 +292,14 @@ func (o *ordering) takeEnds(r *bind.Relationship, unique []*bind.Relationship) {
 	o.bindNodeOnce(r.Right)
 }
 
-func expansion(e Expand, judge *Judge) Op {
+func (o *ordering) expansion(e Expand, judge *Judge) Op {
 	switch {
 	case e.Relationship.Shortest != ast.ShortestNone:
-		return &ShortestPath{e, judge}
+		return o.shortestPath(e, judge, nil)
 	case e.Relationship.Bound:
 		return &TakeList{e}
 	case e.Relationship.Variable:
-		return &VarExpand{Expand: e}
+		return o.varExpand(e, nil)
 	}
 	return &e
 }

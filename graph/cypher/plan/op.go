@@ -120,6 +120,7 @@ type Expand struct {
 type VarExpand struct {
 	Expand
 	Unlisted bool
+	Search   Search
 }
 
 // TakeList follows a known list of relationships.
@@ -129,6 +130,9 @@ type TakeList struct{ Expand }
 type ShortestPath struct {
 	Expand
 	Judge *Judge
+	// Search has the Elements of Judge too. Selector is nil for shortestPath() and allShortestPaths().
+	Search   Search
+	Selector *ast.Selector
 }
 
 // BuildPath builds a path from its nodes and relationships.

@@ -8,10 +8,10 @@ import (
 )
 
 // PrunedExpand is a VarExpand that passes on each end once. It searches breadth first. Unless it is Unlisted, it lists the
-// relationships of a shortest match, and the least length is at most 1.
+// relationships of a shortest match.
 type PrunedExpand struct{ VarExpand }
 
-func (o *PrunedExpand) line() string { return o.text("PrunedExpand") }
+func (o *PrunedExpand) line() string { return o.text("PrunedExpand") + o.Search.conditions() }
 
 // ignoresDuplicates reports whether a projection gives the same if rows come more often.
 func ignoresDuplicates(c *bind.Project) bool {
@@ -38,8 +38,19 @@ func (p *planner) pruneBackwards(ops Pipeline, aggregates []bind.Aggregate) bool
 	for i, op := range slices.Backward(ops) {
 		switch o := op.(type) {
 		case *VarExpand:
-			if pruned := p.pruned(o, ops[i+1:], aggregates); pruned != nil {
-				ops[i] = pruned
+			if prunable, listed := p.prunable(&o.Search, o.Relationship, ops[i+1:], aggregates); prunable {
+				ops[i] = &PrunedExpand{VarExpand{Expand: o.Expand, Unlisted: !listed, Search: o.Search}}
+			}
+		case *Repeat:
+			if !p.searchesInside() {
+				return false
+			}
+			if r := o.Relationship; o.Backward.Ops != nil && (r.Max < 0 || r.Max > r.Min+1) {
+				o.Pruned, _ = p.prunable(&o.Search, r, ops[i+1:], aggregates)
+			}
+		case *ListGroups:
+			if !p.searchesInside() {
+				return false
 			}
 		case *Optional:
 			p.pruneBackwards(o.Inner, aggregates)
@@ -57,26 +68,24 @@ func (p *planner) pruneBackwards(ops Pipeline, aggregates []bind.Aggregate) bool
 	return true
 }
 
-// pruned returns the pruned form of a VarExpand, or nil if more than its ends and its least length matter.
-func (p *planner) pruned(v *VarExpand, later Pipeline, aggregates []bind.Aggregate) *PrunedExpand {
-	r, built := v.Relationship, false
-	if r.Max >= 0 && r.Max <= max(r.Min, 1) || p.uses(r.Symbol) > 0 {
-		return nil
+// prunable reports whether no more than the ends and the least length of a search matter, and whether it must still list a path.
+func (p *planner) prunable(s *Search, r *bind.Relationship, later Pipeline, aggregates []bind.Aggregate) (prunable, listed bool) {
+	if r.Max >= 0 && r.Max <= max(r.Min, 1) || p.usesBeyond(s, r.Symbol) > 0 || p.readsGroups(s, r) {
+		return false, false
 	}
 	for _, op := range later {
 		if slices.Contains(uniqueOf(op), r) && (patternOf(op) == nil || Overlap(r, patternOf(op))) {
-			return nil
+			return false, false
 		}
+		listed = listed || slices.Contains(listsRead(op), r)
 		if b, ok := op.(*BuildPath); ok && slices.Contains(b.Path.Relationships, r) {
 			least := p.leastLengths(b.Path.Symbol, aggregates)
-			if built = true; p.uses(b.Path.Symbol) > least || r.Min > 1 {
-				return nil
+			if p.usesBeyond(s, b.Path.Symbol) > least || r.Min > 1 && (least > 0 || !p.searchesInside()) {
+				return false, false
 			}
 		}
 	}
-	pruned := &PrunedExpand{*v}
-	pruned.Unlisted = !built
-	return pruned
+	return true, listed || s.rechecked
 }
 
 // patternOf returns the relationship pattern that an expansion follows, or nil for any other operator.
@@ -94,8 +103,11 @@ func patternOf(op Op) *bind.Relationship {
 
 // Overlap reports whether two relationship patterns may match the same relationship.
 func Overlap(a, b *bind.Relationship) bool {
-	if a.Body != nil || b.Body != nil {
-		return true
+	if b.Body != nil {
+		a, b = b, a
+	}
+	if a.Body != nil {
+		return slices.ContainsFunc(a.Body.Relationships, func(step *bind.Relationship) bool { return Overlap(step, b) })
 	}
 	first, second := typeNames(a), typeNames(b)
 	return first == nil || second == nil || slices.ContainsFunc(first, func(name string) bool { return slices.Contains(second, name) })

@@ -20,6 +20,11 @@ type Repetition struct {
 type Repeat struct {
 	Expand
 	Body Repetition
+	// Search has only Elements.
+	Search Search
+	// Pruned asks for one shortest path to each end. That needs Backward: Body from its other end, if no condition can fail.
+	Pruned   bool
+	Backward Repetition
 }
 
 // ListGroups gives the variables of a matched quantified path their lists.
@@ -32,7 +37,11 @@ type CheckRepetitions struct {
 }
 
 func (o *Repeat) line() string {
-	return "Repeat (" + name(o.From.Symbol) + ")" + quantifierText(o.Relationship) + "(" + name(o.To.Symbol) + ")"
+	text := "Repeat (" + name(o.From.Symbol) + ")" + quantifierText(o.Relationship) + "(" + name(o.To.Symbol) + ")" + o.Search.conditions()
+	if o.Pruned {
+		return "Pruned" + text
+	}
+	return text
 }
 func (o *ListGroups) line() string       { return "ListGroups " + symbols(o.lists()) }
 func (o *CheckRepetitions) line() string { return "CheckRepetitions " + name(o.Relationship.Symbol) }
@@ -54,7 +63,7 @@ func quantifierText(r *bind.Relationship) string {
 func (o *ordering) repeat(e Expand) {
 	r := e.Relationship
 	body, waiting := o.repetition(r, e.Reversed)
-	o.ops, o.filters = append(o.ops, &Repeat{e, body}), append(o.filters, waiting...)
+	o.ops, o.filters = append(o.ops, o.repeating(e, body)), append(o.filters, waiting...)
 	o.bindNodeOnce(e.To)
 	o.bindRelationship(r)
 	if len(r.Groups) > 0 {
@@ -63,6 +72,21 @@ func (o *ordering) repeat(e Expand) {
 	for _, group := range r.Groups {
 		o.markKnown(group.List)
 	}
+}
+
+// repeating returns the operator for a quantified path.
+func (o *ordering) repeating(e Expand, body Repetition) Op {
+	r := e.Relationship
+	if o.searchesInside() && isStep(r) {
+		step := stepOf(body, &e)
+		return o.varExpand(e, step)
+	}
+	op := &Repeat{Expand: e, Body: body}
+	o.moveInside(&op.Search, r)
+	if o.searchesInside() && !slices.ContainsFunc(o.ordering(r.Body, nil).filters, o.mayRaise) {
+		op.Backward, _ = o.repetition(r, !e.Reversed)
+	}
+	return op
 }
 
 // repetition plans the body of a relationship pattern, from its right end if reversed. It leaves out the conditions that

@@ -44,17 +44,12 @@ func (o *SelectPaths) line() string {
 }
 
 // inner returns the pipelines that the search runs.
-func (o *SelectPaths) inner() (list []*Union) {
+func (o *SelectPaths) inner() []*Union {
 	all := []Pipeline{o.Targets}
 	for _, leg := range o.Legs {
 		all = append(all, leg.Forward.Ops, leg.Backward.Ops, leg.Check)
 	}
-	for _, p := range append(all, o.Accept) {
-		if len(p) > 0 {
-			list = append(list, &Union{Parts: []Pipeline{p}})
-		}
-	}
-	return list
+	return nonEmpty(append(all, o.Accept)...)
 }
 
 // selected plans a pattern with a selector. Conditions in the pattern hold before paths are selected and those of WHERE
@@ -75,6 +70,9 @@ func (o *ordering) selected() Pipeline {
 	for _, r := range steps {
 		o.startAtMentioned(r, []*bind.Node{to})
 	}
+	if o.selectsShortest() {
+		o.seekOtherEnd(steps[0])
+	}
 	o.ops = append(o.ops, o.conditionsOn(nil, true)...)
 	if !o.visited[to] && o.rules.has(RuleBothEnds) {
 		op, cost := o.access(to)
@@ -92,10 +90,28 @@ func (o *ordering) selected() Pipeline {
 	}
 	s.Judge = o.elementTests()
 	s.Accept = o.accept()
-	o.ops = append(o.ops, s)
+	o.ops = append(o.ops, o.simplified(s)...)
 	o.placeFilters(true)
 	o.recheck(0)
 	return o.ops
+}
+
+// selectsShortest reports whether a selector asks only for shortest paths along one repeated relationship.
+func (o *ordering) selectsShortest() bool {
+	count, literal := o.pattern.Selector.Count.(*ast.IntegerLiteral)
+	steps := o.pattern.Relationships
+	return o.searchesInside() && literal && count.Value == 1 && len(steps) == 1 && isStep(steps[0]) && steps[0].Min <= 1
+}
+
+// simplified replaces a selection between two known nodes with a ShortestPath, if no condition needs a whole path.
+func (o *ordering) simplified(s *SelectPaths) Pipeline {
+	leg, checks := s.Legs[0], func(op Op) bool { return !is[*BuildPath](op) && !is[*ListGroups](op) }
+	if !o.selectsShortest() || !leg.Known || len(leg.Check) > 0 || slices.ContainsFunc(s.Accept, checks) {
+		return Pipeline{s}
+	}
+	e := Expand{Relationship: leg.Relationship, From: s.From, To: leg.To, Into: true, Reversed: s.Reversed}
+	step := stepOf(leg.Forward, &e)
+	return append(Pipeline{o.shortestPath(e, s.Judge, step)}, slices.DeleteFunc(s.Accept, is[*BuildPath])...)
 }
 
 func (o *ordering) leg(r *bind.Relationship, reversed bool, checks map[*bind.Node]Pipeline) Leg {

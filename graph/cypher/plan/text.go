@@ -203,9 +203,12 @@ func (o *Expand) text(word string) string {
 	case graph.Incoming:
 		left = "<-"
 	}
-	types := ""
-	if o.Relationship.Types != nil {
-		types = ":" + ast.String(o.Relationship.Types)
+	types, step := "", o.Relationship
+	if step.Body != nil {
+		step = step.Body.Relationships[0]
+	}
+	if step.Types != nil {
+		types = ":" + ast.String(step.Types)
 	}
 	length := ""
 	if o.Relationship.Variable {
@@ -214,12 +217,12 @@ func (o *Expand) text(word string) string {
 			length += fmt.Sprint(o.Relationship.Max)
 		}
 	}
-	return word + " (" + name(o.From.Symbol) + ")" + left + "[" + name(o.Relationship.Symbol) + types + length + "]" + right +
+	return word + " (" + name(o.From.Symbol) + ")" + left + "[" + name(step.Symbol) + types + length + "]" + right +
 		"(" + name(o.To.Symbol) + ")"
 }
 
 func (o *Expand) line() string       { return o.text("Expand") }
-func (o *VarExpand) line() string    { return o.text("VarExpand") }
+func (o *VarExpand) line() string    { return o.text("VarExpand") + o.Search.conditions() }
 func (o *TakeList) line() string     { return o.text("TakeList") }
 func (o *ShortestPath) line() string { return o.text("ShortestPath") + o.Judge.text() }
 func (o *BuildPath) line() string    { return "BuildPath " + name(o.Path.Symbol) }

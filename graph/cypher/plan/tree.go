@@ -169,7 +169,16 @@ func innerPlans(op Op) []*Union {
 	case *Optional:
 		return one(o.Inner)
 	case *Repeat:
+		if o.Pruned {
+			return nonEmpty(o.Body.Ops, o.Backward.Ops)
+		}
 		return one(o.Body.Ops)
+	case *VarExpand:
+		return o.Search.inner()
+	case *PrunedExpand:
+		return o.Search.inner()
+	case *ShortestPath:
+		return o.Search.inner()
 	case *CheckRepetitions:
 		return one(o.Check)
 	case *SelectPaths:
@@ -204,6 +213,11 @@ func expressions(op Op) []ast.Node {
 	case *NameLabels:
 		for _, label := range o.Labels {
 			list = append(list, label.Value)
+		}
+	case *VarExpand, *PrunedExpand, *Repeat:
+		search, _ := searchOf(op)
+		for _, test := range search.Elements {
+			list = append(list, test.Expr)
 		}
 	case *ShortestPath:
 		for _, e := range o.Judge.exprs() {

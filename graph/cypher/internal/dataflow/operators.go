@@ -90,15 +90,17 @@ func (w *walker) patternStep(op plan.Op) {
 	case *plan.Expand:
 		w.expand(o, true)
 	case *plan.VarExpand:
+		w.search(&o.Search)
 		w.expand(&o.Expand, !o.Unlisted)
 	case *plan.PrunedExpand:
+		w.search(&o.Search)
 		w.expand(&o.Expand, !o.Unlisted)
 	case *plan.TakeList:
 		w.expand(&o.Expand, true)
 	case *plan.ShortestPath:
+		w.search(&o.Search)
 		w.expand(&o.Expand, true)
 		if o.Judge != nil {
-			w.elementTests(o.Judge)
 			w.path(o.Judge.Path)
 			w.exprs(o.Judge.Whole...)
 		}
@@ -107,7 +109,10 @@ func (w *walker) patternStep(op plan.Op) {
 	case *plan.CountBranches:
 		w.branches(o.Branches)
 	case *plan.Repeat:
-		w.repetition(o.Body)
+		w.search(&o.Search)
+		if w.repetition(o.Body); o.Pruned {
+			w.repetition(o.Backward)
+		}
 		w.expand(&o.Expand, true)
 	case *plan.ListGroups:
 		w.eachRepetition(o.Relationship, nil)
@@ -189,8 +194,25 @@ func (w *walker) path(path *bind.PathUse) {
 	w.write(path.Symbol)
 }
 
-func (w *walker) elementTests(j *plan.Judge) {
-	for _, test := range j.Elements {
+// search visits the conditions inside a search for paths, which read nothing that the search gives.
+func (w *walker) search(s *plan.Search) {
+	w.elementTests(s.Elements)
+	for _, bound := range s.Lengths {
+		w.expr(bound.Value)
+	}
+	if step := s.Step; step != nil {
+		w.labels(step.Over.Types)
+		w.nested(func() {
+			w.write(step.From)
+			w.pipeline(step.Before)
+			w.write(step.Over.Symbol, step.To)
+			w.pipeline(step.After)
+		})
+	}
+}
+
+func (w *walker) elementTests(tests []plan.ElementTest) {
+	for _, test := range tests {
 		w.write(test.Variable)
 		w.expr(test.Expr.Where)
 	}
@@ -231,7 +253,7 @@ func (w *walker) selectPaths(o *plan.SelectPaths) {
 	w.read(o.From.Symbol)
 	w.exprs(o.Pattern.Selector.Count)
 	w.inner(o.Targets)
-	w.elementTests(o.Judge)
+	w.elementTests(o.Judge.Elements)
 	for _, leg := range o.Legs {
 		w.repetition(leg.Forward)
 		w.repetition(leg.Backward)

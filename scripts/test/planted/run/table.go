@@ -150,6 +150,10 @@ var table = []row{
 	// A pruned search comes back to its start along the relationship that it left by. Trigger: random graphs and queries, planned for
 	// invented statistics and without any rule.
 	{"prune-returns-over-one-relationship", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
+	// Rows share a search for paths although its conditions read the row. Trigger: generated searches for paths.
+	{"path-tree-shared-across-conditions", "planner", "./graph/cypher/internal/differential", "TestPathSearches_ChangeNoAnswer"},
+	// A walk towards a known end gives up the paths of the greatest length. Trigger: generated searches for paths.
+	{"path-bound-too-tight", "planner", "./graph/cypher/internal/differential", "TestPathSearches_ChangeNoAnswer"},
 	// A counted branch uses a relationship of the row again. Trigger: random graphs and queries, planned for invented statistics and
 	// without any rule.
 	{"branch-takes-known-relationship", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
