@@ -159,10 +159,14 @@ func plainSize(b []byte) int {
 	if n := value.EncodedScalar(b); n > 0 {
 		return n
 	}
-	if n := value.EncodedFloats(b); n <= value.MaxPropertyBytes {
-		return n
+	n := value.EncodedFloats(b)
+	if n == 0 {
+		n = value.EncodedList(b)
 	}
-	return 0
+	if n > value.MaxPropertyBytes {
+		return 0
+	}
+	return n
 }
 
 // byte reads one plain byte.

@@ -47,6 +47,8 @@ func SkipEncoded(b []byte) (rest []byte, err error) {
 type decoder struct {
 	bytes []byte
 	alias bool
+	// trusted is true if the bytes were accepted before.
+	trusted bool
 	pace
 }
 
@@ -179,7 +181,11 @@ func (d *decoder) list(n, depth int) (Value, error) {
 		raw, err := d.take(n * floatBytes)
 		return PackedFloats(raw).list(), err
 	}
-	items := make([]Value, 0, min(n, mostAtOnce))
+	room := min(n, mostAtOnce)
+	if d.trusted && depth == 0 {
+		room = n
+	}
+	items := make([]Value, 0, room)
 	for len(items) < n {
 		item, err := d.value(depth + 1)
 		if err != nil {
@@ -220,7 +226,7 @@ func (d *decoder) text(n int) (Value, error) {
 	if err != nil {
 		return Null, err
 	}
-	if !utf8.Valid(raw) {
+	if !d.trusted && !utf8.Valid(raw) {
 		return Null, fault("a string is not valid UTF-8")
 	}
 	return String(unsafe.String(unsafe.SliceData(raw), len(raw))), nil

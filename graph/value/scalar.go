@@ -24,3 +24,23 @@ func EncodedScalar(b []byte) int {
 	}
 	return 0
 }
+
+// EncodedList returns the length of the list that b begins with if Decode accepts it, and a property can hold each of its items.
+// Otherwise it returns 0. It does not build the list.
+func EncodedList(b []byte) int {
+	n, items, ok := floatItems(b)
+	if !ok || len(b)-len(items) != countSize(n) {
+		return 0
+	}
+	for range n {
+		if size := EncodedScalar(items); size > 0 {
+			items = items[size:]
+			continue
+		}
+		item, rest, err := DecodeAliasing(items)
+		if items = rest; err != nil || item.kind == KindVector || !scalar(item.kind) {
+			return 0
+		}
+	}
+	return len(b) - len(items)
+}

@@ -33,3 +33,22 @@ func TestAppendStoredFloats_EncodesWhatIsStored(t *testing.T) {
 		}
 	}
 }
+
+func TestEncodedList_AcceptsTheStorableListsThatDecodeDoes(t *testing.T) {
+	for _, length := range []int{1, 15, 16, 40} {
+		for _, last := range []Value{Int(-300), String("é"), String(string(make([]byte, 40))), Float(1), DateOf(Date{}), Null, List(nil), Node(1)} {
+			encoded := AppendEncoded(nil, List(append(slices.Repeat([]Value{String("a")}, length-1), last)))
+			for at := range encoded {
+				for _, code := range []byte{encoded[at], 0, 0x0f, 0x90, 0xc0, 0xcc, 0xdc, 0xff} {
+					b, want := slices.Concat(encoded[:at], []byte{code}, encoded[at+1:]), 0
+					if v, rest, err := Decode(b); err == nil && v.Kind() == KindList && Storable(v) == nil {
+						want = len(b) - len(rest)
+					}
+					if got := EncodedList(b); got != want {
+						t.Fatalf("%x: got %d bytes, want %d", b, got, want)
+					}
+				}
+			}
+		}
+	}
+}

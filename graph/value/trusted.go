@@ -40,8 +40,8 @@ func DecodeTrusted(b []byte) (Value, error) {
 	if IsEncodedVector(b) {
 		return VectorOf(&Vector{b[vectorHeader:], CoordinateType(b[6])}), nil
 	}
-	v, _, err := DecodeAliasing(b)
-	return v, err
+	d := decoder{bytes: b, alias: true, trusted: true}
+	return d.value(0)
 }
 
 func trustedText(b []byte, from, length int) (Value, error) {
