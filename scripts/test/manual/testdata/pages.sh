@@ -85,6 +85,8 @@ after_command() {
 		await nexus cluster limits --key-file $name/operator.key --addr "$(grep -o '127.0.0.1:160.0' $name/n1/nexus.toml)"
 		;;
 	CELLS:*"count(o)"*) eval "$command" | jq -e '.rows == [[2]]' ;;
+	CLUSTER_MODE:*"echo refused") grep -q STORAGE_QUOTA_EXCEEDED "$scratch/out" ;;
+	CLUSTER_MODE:*"AS orders"*) eval "$command" | jq -e '.rows == [[91]]' ;;
 	MCP:*"key create"*) NEXUS_API_KEY=$(grep -o 'nx_live_\w*' "$scratch/out" | tail -n 1) ;;
 	esac
 }
