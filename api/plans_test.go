@@ -146,6 +146,26 @@ func TestPlans_AreEqualInAllCells(t *testing.T) {
 	})
 }
 
+func TestPlans_WaitForEveryCellsFeatureLevel(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}, Born: command.LevelPlans - 1})
+		home := httpCaller{t, c.Nodes[0], c.OperatorKey}
+		east := httpCaller{t, c.AddCell(t, 1, "east").Nodes[0], c.OperatorKey}
+		home.want("POST /cluster/upgrade", "", 200)
+		home.want("POST /admin/plans", `{"name":"team"}`, 409, "Cell east needs feature level")
+
+		east.node.Stop(t) // the home's next leader has no report of its level
+		home.node.Stop(t)
+		home.node.Restart(t)
+		c.Leader(t)
+		home.want("POST /admin/plans", `{"name":"team"}`, 409, "Cell east")
+		east.node.Restart(t)
+		apitest.WaitFor(t, "the cell upgraded", func() bool { return east.node.Do("POST", "/cluster/upgrade", east.key, "").Code == 200 })
+		apitest.WaitFor(t, "the plan created", func() bool { return home.node.Do("POST", "/admin/plans", home.key, `{"name":"team"}`).Code == 201 })
+		home.tenant(`{"name":"ann","plan":"team","cell":"east"}`)
+	})
+}
+
 func TestDerivedKeys_BeyondAThousandWorkThroughAnyCellAndMove(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})

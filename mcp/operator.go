@@ -44,8 +44,8 @@ type tenantRow struct {
 	Limits tenancy.Limits `json:"limits"`
 }
 
-func tenantRowOf(a *tenancy.Account) tenantRow {
-	return tenantRow{a.ID.String(), a.Name, string(a.Status), a.Plan, a.Limits}
+func tenantRowOf(w *work, a *tenancy.Account) tenantRow {
+	return tenantRow{a.ID.String(), a.Name, string(a.Status), a.Plan, w.service.TenantPlans().LimitsOf(a)}
 }
 
 func listTenants(w *work, a arguments) (*result, error) {
@@ -57,7 +57,7 @@ func listTenants(w *work, a arguments) (*result, error) {
 	last := min(first+int(a.integer("limit", defaultRows)), len(accounts))
 	list := make([]tenantRow, 0, last-first)
 	for i := first; i < last; i++ {
-		list = append(list, tenantRowOf(&accounts[i]))
+		list = append(list, tenantRowOf(w, &accounts[i]))
 	}
 	return resultOf(struct {
 		Tenants   []tenantRow `json:"tenants"`
@@ -75,5 +75,5 @@ func tenantUsage(w *work, a arguments) (*result, error) {
 	return resultOf(struct {
 		tenantRow
 		Usage tenancy.Usage `json:"usage"`
-	}{tenantRowOf(&found.Account), found.Usage})
+	}{tenantRowOf(w, &found.Account), found.Usage})
 }

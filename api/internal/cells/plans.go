@@ -86,8 +86,12 @@ func (a *Admin) CheckPlanChange() error {
 		return errIncomplete
 	}
 	for _, cell := range a.home.statuses() {
-		if cell.ID != tenancy.HomeCell && cell.Report != nil && cell.Report.Level < command.LevelPlans {
+		switch {
+		case cell.ID == tenancy.HomeCell:
+		case cell.Report != nil && cell.Report.Level < command.LevelPlans:
 			return errNoPlans("Cell " + cell.Name)
+		case cell.Report == nil && a.Plans.Table().Revision == 0: // the first change has proved the level of all cells
+			return refusal.New(refusal.Conflict, "Cell %s has not reported its feature level, which the first change of the plans needs: start it, and try again", cell.Name)
 		}
 	}
 	return nil
