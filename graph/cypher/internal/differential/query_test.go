@@ -27,6 +27,7 @@ const (
 	repeatedAggregate = "WHERE repeats an aggregate"
 	repeatedAfterSort = "WHERE repeats a grouping key after ORDER BY"
 	starInExists      = "WITH * in EXISTS"
+	inSingleValue     = "IN has a single value"
 	redefinedName     = "a column redefines a name"
 )
 

@@ -47,6 +47,16 @@ func (g *generator) respelled() string {
 	)
 }
 
+// lookup draws a short match whose start such a condition decides.
+func (g *generator) lookup() string {
+	g.showAll = true
+	text := "UNWIND [1, null] AS " + g.declare(integer) + g.of(" ", " ", " OPTIONAL ") + "MATCH (" + g.declare(node) + g.of(":A)", ":A)", ":A|B)", ")")
+	if g.oneIn(3) {
+		text += g.arrow(g.declare(relationship)+g.of(":R", ":R|S", "")) + "()"
+	}
+	return text + g.of("", "", " WITH *") + " WHERE " + g.respelled()
+}
+
 // page draws the clauses that ask for the first rows by a property.
 func (g *generator) page() string {
 	g.ordinary = true
@@ -59,7 +69,11 @@ func (g *generator) page() string {
 	for range [...]int{0, 0, 1, 1, 1, 2}[g.IntN(6)] {
 		text += g.arrow(g.declare(relationship)+g.of(":R", ":R", ":R|S", "")) + "(" + g.declare(node) + labels()
 	}
-	text += g.of("", g.where(), " WHERE "+g.respelled(), g.fill(" WHERE @a.x IN [2, 1, 0] AND @a.y IS NOT NULL", " WHERE @a.x IN $one AND @a.y < 9", " WHERE @a.x = 1"))
+	single := spelled("$one", "[$one]") // for which a seek falls back on a scan
+	text += g.of("", g.where(), " WHERE "+g.respelled(), g.fill(" WHERE @a.x IN [2, 1, 0] AND @a.y IS NOT NULL", " WHERE @a.x IN "+single+" AND @a.y < 9", " WHERE @a.x = 1"))
+	if strings.Contains(text, single) {
+		g.corrections = append(g.corrections, inSingleValue)
+	}
 	entity := variable{g.pick(node), node}
 	if g.oneIn(3) && g.pick(relationship) != "" {
 		entity = variable{g.pick(relationship), relationship}
@@ -159,7 +173,7 @@ func (g *generator) computedPage() string {
 	return text
 }
 
-// TestPages_ChangeNoAnswer is TestRewrites_ChangeNoAnswer for what a LIMIT saves, in graphs with enough rows to drop.
+// TestPages_ChangeNoAnswer is TestRewrites_ChangeNoAnswer for the normal form and for what a LIMIT saves, in graphs with enough rows to drop.
 func TestPages_ChangeNoAnswer(t *testing.T) {
 	r, first := newReport(t), setting(t, "NEXUS_SEED", 0)
 	for seed := first; seed < first+setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Of(10, 50), 1000)); seed++ {
@@ -170,7 +184,7 @@ func TestPages_ChangeNoAnswer(t *testing.T) {
 		}
 		d := load(t, statements)
 		for range 10 {
-			for _, body := range []func() string{g.page, g.page, g.page, g.computedPage} {
+			for _, body := range []func() string{g.page, g.page, g.computedPage, g.lookup, g.lookup} {
 				comparePlans(r, seed, d, g.nextWith(body), rand.New(rand.NewPCG(g.Uint64(), 0)))
 			}
 		}
