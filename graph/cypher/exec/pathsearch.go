@@ -28,7 +28,7 @@ type pathSearch struct {
 	// left is the node that was last checked by leaves, or null, and mayLeave the result.
 	left     value.Value
 	mayLeave bool
-	frames   []walkFrame
+	frames   []*walkFrame
 }
 
 // pathRules is the part of a search that all executions share.

@@ -52,23 +52,25 @@ type walkFrame struct {
 // The memory of a frame, and of a relationship in a long path.
 const frameBytes, pathIDBytes = int64(unsafe.Sizeof(walkFrame{})), 32
 
+// walkPiece is the least memory that a walk charges at a time.
+const walkPiece = 2048
+
 // pathVisitor is called with the last node of the search's path, and says whether to extend the path.
 type pathVisitor func(at graph.NodeID, length int64) (extend bool, err error)
 
 // walk visits the paths from a node depth first, beginning with the empty one.
 func (s *pathSearch) walk(r *run, from graph.NodeID, visit pathVisitor) error {
 	s.path.cut(0)
-	s.frames = s.frames[:0]
 	extend, err := visit(from, 0)
 	if !extend || !s.any || err != nil {
 		return err
 	}
-	held, top := int64(0), walkFrame{}
-	defer func() { r.release(held) }()
-	more, err := s.enter(r, &top, from)
-	for err == nil && (more || len(s.frames) > 0) {
-		if last := len(s.frames) - 1; !more {
-			top, s.frames = s.frames[last], s.frames[:last]
+	held, last, top := int64(0), 0, s.frame(0)
+	more, err := s.enter(r, top, from)
+	for err == nil && (more || last > 0) {
+		if !more {
+			last--
+			top = s.frames[last]
 		}
 		s.path.cut(top.depth)
 		id, to, taken := top.edges.Relationship(), top.edges.Other(), false
@@ -85,16 +87,28 @@ func (s *pathSearch) walk(r *run, from graph.NodeID, visit pathVisitor) error {
 			continue
 		}
 		if more {
-			s.frames = append(s.frames, top)
+			last++
+			top = s.frame(last)
 		}
-		if bytes := int64(len(s.frames))*frameBytes + int64(top.depth)*pathIDBytes - held; bytes > 0 {
+		if bytes := int64(last)*frameBytes + int64(len(s.path.ids))*pathIDBytes - held; bytes > walkPiece {
 			held, err = held+bytes, r.hold(bytes)
 		}
 		if err == nil {
-			more, err = s.enter(r, &top, to)
+			more, err = s.enter(r, top, to)
 		}
 	}
+	if r.release(held); held > 0 {
+		s.frames = nil
+	}
 	return err
+}
+
+// frame returns the frame at a place of the stack. Later rows use it again.
+func (s *pathSearch) frame(place int) *walkFrame {
+	if place == len(s.frames) {
+		s.frames = append(s.frames, &walkFrame{})
+	}
+	return s.frames[place]
 }
 
 // enter sets a frame to the first relationship of the path's last node, and reports whether there is one to try.
