@@ -127,7 +127,7 @@ func (pr *Preparer) route(request Request, query *cypher.Query) (database string
 // PrepareImported parses, authorizes and routes a statement within the run of an import step. A step is one write to one
 // database, so a statement for another database, or one that commits by itself, is rejected.
 func (pr *Preparer) PrepareImported(step *Run, text string, parameters *value.Map) (*cypher.Query, error) {
-	query, err := cypher.Prepare(text) // bypasses the plan cache, which a dump would flush
+	query, err := step.parseImported(text)
 	if err != nil {
 		return nil, err
 	}
@@ -148,6 +148,24 @@ func (pr *Preparer) PrepareImported(step *Run, text string, parameters *value.Ma
 		return nil, err
 	}
 	return nil, refusal.New(refusal.BadRequest, "USE names the database %.64q, but this import writes to %q", database, own)
+}
+
+// A step keeps up to maxImported statements of up to maxImportedBytes each.
+const maxImported, maxImportedBytes = 8, 1 << 10
+
+// parseImported bypasses the node's plan cache, which a dump would flush. An import that merges repeats a few texts throughout a step.
+func (r *Run) parseImported(text string) (*cypher.Query, error) {
+	if query := r.imported[text]; query != nil {
+		return query, nil
+	}
+	query, err := cypher.Prepare(text)
+	if err == nil && len(text) <= maxImportedBytes {
+		if r.imported == nil || len(r.imported) == maxImported {
+			r.imported = map[string]*cypher.Query{}
+		}
+		r.imported[text] = query
+	}
+	return query, err
 }
 
 // longQueryBytes is the length from which parsing a query takes so long that it must be scheduled like execution.

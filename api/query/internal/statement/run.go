@@ -35,6 +35,8 @@ type Run struct {
 	// registry is no newer than the one in which Database was looked up.
 	registry *fsm.Registry
 	limit    *refusal.TimeLimitError // nil if the time is unlimited
+	// imported has recent statements of an import step, by their text.
+	imported map[string]*cypher.Query
 }
 
 // End releases the run's execution slot.
