@@ -2,6 +2,7 @@ package bulk
 
 import (
 	"encoding/binary"
+	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
@@ -10,6 +11,8 @@ import (
 const (
 	// maxSpanBytes bounds the spans of one kind in a step's idempotency record.
 	maxSpanBytes = 6 << 10
+	// maxLabelBytes bounds the names of the labels there.
+	maxLabelBytes = 256
 	// paceEvery is the number of ids that are looked up between two checkpoints.
 	paceEvery = 4096
 )
@@ -18,6 +21,9 @@ const (
 // that is still there. It relies on ids never being given twice.
 type footprint struct {
 	Entities [2]entityFootprint `json:"entities"` // by graph.EntityKind
+	// Labels counts the step's nodes by label. Relabels is set if the step removed a label from any node.
+	Labels   map[string]uint64 `json:"labels,omitempty"`
+	Relabels bool              `json:"relabels,omitempty"`
 	// Added and Dropped name indexes and constraints.
 	Added   []string `json:"added,omitempty"`
 	Dropped []string `json:"dropped,omitempty"`
@@ -55,6 +61,7 @@ type span [2]uint64
 // footprinter collects the ids of a step while it is written.
 type footprinter struct {
 	created, merged [2][]span // by graph.EntityKind
+	relabels        bool
 }
 
 func extend(spans []span, from, to uint64) []span {
@@ -87,6 +94,13 @@ func (f *footprinter) finish(before *graph.Graph, after *counter) *footprint {
 		}
 		if len(e.Spans) > maxSpanBytes {
 			e.Spans, e.Count, e.Scattered = nil, 0, true
+		}
+	}
+	made.Labels, made.Relabels = after.labelled(made.Entities[graph.NodeEntity].Spans), f.relabels
+	room := maxLabelBytes
+	for _, label := range slices.Sorted(maps.Keys(made.Labels)) {
+		if room -= len(label); room < 0 {
+			delete(made.Labels, label)
 		}
 	}
 	if before.Meta().SchemaVersion != after.graph.Meta().SchemaVersion {
@@ -144,8 +158,8 @@ func (c *counter) goesOn() bool {
 	return c.err == nil
 }
 
-// within counts the entities in encoded spans.
-func (c *counter) within(kind graph.EntityKind, spans []byte) (count uint64) {
+// ids visits the ids in encoded spans.
+func (c *counter) ids(spans []byte, visit func(id uint64)) {
 	next := func() uint64 {
 		n, size := binary.Uvarint(spans)
 		spans = spans[min(max(size, 1), len(spans)):]
@@ -154,12 +168,35 @@ func (c *counter) within(kind graph.EntityKind, spans []byte) (count uint64) {
 	for id := uint64(0); len(spans) > 0; {
 		id += next()
 		for end := id + next(); id < end && c.goesOn(); id++ {
-			if c.has(kind, id) {
-				count++
-			}
+			visit(id)
 		}
 	}
+}
+
+// within counts the entities in encoded spans.
+func (c *counter) within(kind graph.EntityKind, spans []byte) (count uint64) {
+	c.ids(spans, func(id uint64) {
+		if c.has(kind, id) {
+			count++
+		}
+	})
 	return count
+}
+
+// labelled counts the nodes in encoded spans by their labels.
+func (c *counter) labelled(spans []byte) map[string]uint64 {
+	counts := map[string]uint64{}
+	var labels []graph.Label
+	c.ids(spans, func(id uint64) {
+		if !c.has(graph.NodeEntity, id) {
+			return
+		}
+		labels = c.graph.NodeLabels(graph.NodeID(id), labels[:0])
+		for _, label := range labels {
+			counts[c.graph.LabelName(label)]++
+		}
+	})
+	return counts
 }
 
 func (c *counter) has(kind graph.EntityKind, id uint64) bool {

@@ -89,6 +89,8 @@ type inventory struct {
 	counter
 	kinds  [2]entityInventory // by graph.EntityKind
 	schema []string
+	// lostLabel is one that nodes lack although no later step may have removed it.
+	lostLabel string
 }
 
 type entityInventory struct {
@@ -101,6 +103,7 @@ type entityInventory struct {
 }
 
 func (v *inventory) add(s stepRecord) {
+	v.checkLabels(s.Footprint)
 	if s.Footprint == nil {
 		v.kinds[graph.NodeEntity].unlisted += s.Nodes
 		v.kinds[graph.RelationshipEntity].unlisted += s.Relationships
@@ -121,6 +124,21 @@ func (v *inventory) add(s stepRecord) {
 	}
 }
 
+func (v *inventory) checkLabels(f *footprint) {
+	if f == nil || f.Relabels || f.Entities[graph.NodeEntity].Deletes {
+		v.lostLabel = ""
+	}
+	if f == nil {
+		return
+	}
+	found := v.labelled(f.Entities[graph.NodeEntity].Spans)
+	for label, count := range f.Labels {
+		if found[label] < count {
+			v.lostLabel = max(v.lostLabel, label)
+		}
+	}
+}
+
 // loss says what is gone; "" if nothing is.
 func (v *inventory) loss() string {
 	for i, name := range [...]string{graph.NodeEntity: "nodes", graph.RelationshipEntity: "relationships"} {
@@ -134,6 +152,9 @@ func (v *inventory) loss() string {
 		default:
 			return name + " have been deleted that its earlier steps may have written"
 		}
+	}
+	if v.lostLabel != "" {
+		return fmt.Sprintf("nodes that its earlier steps wrote have lost the label %q", v.lostLabel)
 	}
 	if dropped := without(v.schema, schemaNames(v.graph)); len(dropped) > 0 {
 		return fmt.Sprintf("the index or constraint %q, which it created, has been dropped", dropped[0])

@@ -69,7 +69,9 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 	var ids footprinter
 	in.Created = ids.create
 	in.Run = func(text string, parameters *value.Map) (cypher.Stats, error) {
-		return w.runStatement(ctx, r, in.Draft, text, parameters, &mergedRow{ids: &ids})
+		stats, err := w.runStatement(ctx, r, in.Draft, text, parameters, &mergedRow{ids: &ids})
+		ids.relabels = ids.relabels || stats.LabelsRemoved > 0
+		return stats, err
 	}
 	key := IdempotencyKey(r, w.machine.Registry().Origin(r.Place()))
 	job := &lane.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: relay.OutcomeWait}
