@@ -108,11 +108,21 @@ func (s *Service) checkExistence(ctx context.Context, p tenancy.Principal, name 
 
 // Databases lists the principal's databases by name, as a strong read sees them.
 func (s *Service) Databases(ctx context.Context, p tenancy.Principal) ([]DatabaseInfo, error) {
+	_, list, err := s.TenantDatabases(ctx, p)
+	return list, err
+}
+
+// TenantDatabases is Databases, and also returns the name of their tenant.
+func (s *Service) TenantDatabases(ctx context.Context, p tenancy.Principal) (tenant string, list []DatabaseInfo, err error) {
 	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionDatabaseRead)
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
-	return s.databasesOf(registry, p)
+	if account, known := registry.Account(p.Tenant()); known {
+		tenant = account.Name
+	}
+	list, err = s.databasesOf(registry, p)
+	return tenant, list, err
 }
 
 func (s *Service) databasesOf(registry *fsm.Registry, p tenancy.Principal) ([]DatabaseInfo, error) {

@@ -10,7 +10,7 @@ func (s *Server) listDatabases(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	databases, err := s.service.Databases(c.context, c.principal)
+	tenant, databases, err := s.service.TenantDatabases(c.context, c.principal)
 	if err != nil {
 		return err
 	}
@@ -20,7 +20,7 @@ func (s *Server) listDatabases(c *call) error {
 			Name: d.Name, CreatedAt: timestamp(d.CreatedAtMs), Nodes: d.Nodes, Relationships: d.Relationships, Bytes: d.Bytes,
 		})
 	}
-	return c.answer(http.StatusOK, types.DatabaseList{Databases: rows})
+	return c.answer(http.StatusOK, types.DatabaseList{Databases: rows, TenantName: tenant})
 }
 
 func (s *Server) createDatabase(c *call) error {

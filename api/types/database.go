@@ -22,7 +22,8 @@ type Database struct {
 
 // DatabaseList is the response to GET /databases.
 type DatabaseList struct {
-	Databases []Database `json:"databases"`
+	Databases  []Database `json:"databases"`
+	TenantName string     `json:"tenant_name,omitempty"`
 }
 
 // DatabaseStats is the response to GET /stats.

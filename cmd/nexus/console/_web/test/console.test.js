@@ -253,10 +253,17 @@ step("a key that is bound to a database opens that database", async (page) => {
   await world.cypher("CREATE DATABASE sales", {}, owner);
   const { key } = await world.ask("/keys/derived", { name: "sales", databases: ["sales"] }, owner);
   await world.cypher("CREATE (:Invoice)", {}, key);
-  await addKey(key, "sales");
+  await addKey(key, "");
   await visit("Browse");
   await see("Invoice");
   assert.equal(await page.getByLabel("Database").inputValue(), "sales");
+  const chosen = page.getByLabel("Tenant’s key").locator("option:checked");
+  await until(async () => (await chosen.textContent()).startsWith(world.dev.tenants[1].name));
+  await visit("Cluster");
+  await page.getByLabel("Search the audit log").fill("cypher.write sales");
+  const log = region("Requests and audit log");
+  await log.getByRole("cell", { name: "key.write" }).first().waitFor({ state: "detached" });
+  await log.getByRole("cell", { name: "sales", exact: true }).first().waitFor();
 });
 
 step("nexus console: transfer leadership, lose a node, drain it", async (page) => {

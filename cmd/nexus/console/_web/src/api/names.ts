@@ -2,12 +2,16 @@
 import { useEffect, useState } from "preact/hooks";
 import { get, type Key } from "./http";
 
-/** A key that may not read its tenant's usage keeps its id. Keys of the same name are told apart by their ids. */
+type Named = { tenant_name?: string };
+
+const askName = (key: Key) => get<Named>(key, "/databases").catch(() => get<Named>(key, "/cluster/stats/self"));
+
+/** A key that may read neither databases nor usage keeps its id. Keys of the same name are told apart by their ids. */
 export function useTenantNames(keys: Key[]): Key[] {
   const [names, setNames] = useState<Record<string, string | undefined>>({});
   useEffect(() => {
     for (const key of keys.filter(({ id, name, operator }) => name === id && !operator))
-      get<{ tenant_name?: string }>(key, "/cluster/stats/self").then(
+      askName(key).then(
         ({ tenant_name }) => setNames((known) => ({ ...known, [key.id]: tenant_name })),
         () => {}, // the pages report a key that does not work
       );

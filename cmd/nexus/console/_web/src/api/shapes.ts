@@ -61,6 +61,7 @@ export interface AuditRecord {
   outcome: "ok" | "denied" | "failed";
   code?: string;
   object?: string;
+  database?: string;
   rows?: number;
   duration_ms: number;
   request_id: string | null;

@@ -51,6 +51,7 @@ export function Audit({ reader }: { reader: Key }) {
                     <Text of={`${r.function} ${r.object ?? ""}`} />
                   </code>
                 ),
+                Database: (r) => r.database && <Text of={r.database} />,
                 Outcome: (r) => <Badge tone={r.outcome === "ok" ? "good" : "bad"}>{r.code ?? r.outcome}</Badge>,
                 ...(reader.operator && { Tenant: (r: AuditRecord) => r.tenant_id }),
                 Key: (r) => <code>{r.key_id}</code>,

@@ -59,7 +59,9 @@ export class Scan {
       return (
         this.monitoring || r.outcome !== "ok" || !MONITORING.test(r.function) || (r.function === "query.admin" && !!r.object)
       );
-    const text = [r.node, r.tenant_id, r.key_id, r.function, r.outcome, r.code, r.object, r.request_id].join(" ").toLowerCase();
+    const text = [r.node, r.tenant_id, r.key_id, r.function, r.outcome, r.code, r.object, r.database, r.request_id]
+      .join(" ")
+      .toLowerCase();
     return this.words.every((word) => text.includes(word));
   }
 
