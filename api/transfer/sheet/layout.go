@@ -31,29 +31,6 @@ type Layout struct {
 	IsHeader func(cell string) bool
 }
 
-// sampled is the shape of a row.
-type sampled struct {
-	line, width, filled int
-	header, indexed     bool
-	comment             bool // it begins with #
-	reach               int  // the number of its last filled cell
-	// data is set if a cell has a number other than a year, or a date; caption, if one ends with a colon.
-	data, caption bool
-}
-
-var year = regexp.MustCompile(`^(?:19|20)\d\d$`)
-
-func shapeOf(line int, cells []Cell) sampled {
-	s := sampled{line: line, filled: filled(cells), indexed: indexed(cells)}
-	for at, cell := range cells {
-		if text := cell.Text; text != "" {
-			s.reach, s.caption = at+1, s.caption || strings.HasSuffix(text, ":")
-			s.data = s.data || digits(strings.TrimPrefix(text, "-")) > 0 && strings.Trim(text, "0123456789.,-/:T") == "" && !year.MatchString(text)
-		}
-	}
-	return s
-}
-
 // separatorLine tells Excel the separator.
 var separatorLine = regexp.MustCompile(`^"?(?i:sep)=([[:ascii:]])"?[\r\n]`)
 
@@ -119,25 +96,6 @@ func SplitNames(header string) ([]string, error) {
 		return nil, err
 	}
 	return r.Header, nil
-}
-
-// FindHeader returns the position of the first row that is no title, among the first rows of a worksheet. Empty rows count.
-func FindHeader(rows [][]string) int {
-	shapes := make([]sampled, len(rows))
-	for i, row := range rows {
-		cells := make([]Cell, len(row))
-		for at, text := range row {
-			cells[at].Text = text
-		}
-		shapes[i] = shapeOf(i+1, cells)
-	}
-	return findHeader(shapes) - 1
-}
-
-// indexed reports whether only the first cells of a row are empty, as in the header that pandas and R write above row names.
-func indexed(cells []Cell) bool {
-	first := slices.IndexFunc(cells, func(c Cell) bool { return c.Text != "" })
-	return first > 0 && filled(cells) == len(cells)-first
 }
 
 // openOptions is the beginning of a name such as id:ID{label:A,id-type:long}, which is written without quotes.
@@ -212,66 +170,4 @@ func usualWidth(rows []sampled) (width, count int) {
 		}
 	}
 	return width, count
-}
-
-// findHeader returns the line of the first row that is no title. A title fills at most half of the columns, or not all of them
-// if an empty row sets it apart.
-func findHeader(rows []sampled) int {
-	width, _ := usualWidth(rows)
-	// Several lines that begin with # are comments. One may be a header, as "#,name" is.
-	if first := slices.IndexFunc(rows, func(r sampled) bool { return !r.comment }); first > 1 || first == 1 && rows[0].width != width {
-		rows = rows[first:]
-	}
-	full := 1
-	for _, row := range rows {
-		if row.width == width {
-			full = max(full, row.filled)
-		}
-	}
-	first := slices.IndexFunc(rows, func(r sampled) bool { return r.header || r.filled >= full })
-	if first >= 0 && (rows[first].header || first > 0 && rows[first-1].filled == 0) {
-		return rows[headerAbove(rows, first)].line
-	}
-	for i, row := range rows[:min(len(rows), titleRows)] {
-		if 2*row.filled > full || row.indexed && row.width == width && 2*row.filled == full {
-			return rows[headerAbove(rows, i)].line
-		}
-	}
-	return 1
-}
-
-// headerAbove returns the header of the table that a wide row belongs to, or that row if only a title is above it. A row of data
-// is wider than its header if it has a remark beside it, or if the header lacks a name.
-func headerAbove(rows []sampled, wide int) int {
-	if rows[wide].header {
-		return wide
-	}
-	for at, row := range rows[:wide] {
-		if row.filled < 2 || row.data || row.caption || row.comment {
-			continue
-		}
-		_, between := countWithin(rows[at+1:wide], row)
-		fitting, below := countWithin(rows[wide+1:], row)
-		nearlyFull := 2*row.filled > rows[wide].filled
-		switch {
-		case (between > 0 || rows[wide].data) && 2*fitting >= below: // the table goes on below the wide row
-			return at
-		case nearlyFull && (rows[wide].data || row.filled > 2 && at+1 < wide && rows[at+1].filled >= row.filled):
-			return at
-		}
-	}
-	return wide
-}
-
-// countWithin counts the rows that stay within the columns of a header, and all that are not empty.
-func countWithin(rows []sampled, header sampled) (fitting, all int) {
-	for _, row := range rows {
-		if row.filled == 0 {
-			continue
-		}
-		if all++; row.reach <= header.reach && row.filled <= header.filled {
-			fitting++
-		}
-	}
-	return fitting, all
 }

@@ -59,11 +59,17 @@ func unescapePath(text string) string {
 	return strings.ToValidUTF8(text, "\uFFFD")
 }
 
+// partOf returns the directory of the file's table, and whether the file is named like one of its parts.
+func (f File) partOf() (directory string, isPart bool) {
+	base := filepath.Base(f.Name)
+	directory, values := f.partitions()
+	return directory, partFile.MatchString(base) || numberedFile.MatchString(base) && (f.isParquet() || values != nil) || values != nil && strings.HasPrefix(base, "data.")
+}
+
 // tableName returns the name from which a label or a type is guessed: the file's, or for a part file its table's.
 func (f File) tableName() string {
 	base := filepath.Base(f.Name)
-	directory, values := f.partitions()
-	isPart := partFile.MatchString(base) || numberedFile.MatchString(base) && (f.isParquet() || values != nil) || values != nil && strings.HasPrefix(base, "data.")
+	directory, isPart := f.partOf()
 	switch name := strings.Trim(filepath.Base(directory), "./"); {
 	case !isPart:
 		return shardSuffix.ReplaceAllString(base, "")
@@ -117,4 +123,28 @@ func (t *table) addPartition() {
 		t.columns, t.partition = append(t.columns, c), append(t.partition, sheet.Cell{Text: v.text})
 		t.plan.addNote(filepath.Base(directory) + ": the column " + v.name + " is read from the names of the directories")
 	}
+}
+
+// listTextColumns and adoptTextColumns make a column text in all parts of a table in CSV if it is in one: which part has 01581 is chance.
+func (t *table) listTextColumns() error {
+	if directory, isPart := t.partOf(); isPart && t.typed == nil {
+		for _, c := range t.columns {
+			if !c.declared && c.typ == stringType && c.tally.Cells() > 0 {
+				t.plan.textColumns[partitionColumn{directory, c.name}] = true
+			}
+		}
+	}
+	return nil
+}
+
+func (t *table) adoptTextColumns() error {
+	if directory, isPart := t.partOf(); isPart && t.typed == nil {
+		for _, c := range t.columns {
+			if !c.declared && isNumber(c.typ.Kind) && t.plan.textColumns[partitionColumn{directory, c.name}] {
+				t.keepAsWritten(c, "it is in another part of the table")
+			}
+		}
+		t.typeLinks()
+	}
+	return nil
 }

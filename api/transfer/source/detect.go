@@ -61,7 +61,7 @@ const (
 // binaryFormats are matched against a file's first bytes, of which each stands for the character with its number.
 var binaryFormats = []foreign{
 	{regexp.MustCompile(`^PAR1[\x00-\x1f]`), "a Parquet file", byCommand},
-	{regexp.MustCompile(`(?s)^PARE(\x15|...\x00)`), "an encrypted Parquet file", "save it without encryption"},
+	{regexp.MustCompile(`(?s)^PAR[1E](\x15|...\x00)`), "an encrypted Parquet file", "save it without encryption"},
 	{regexp.MustCompile(`^PK(\x03\x04|\x05\x06)`), "a ZIP archive or an xlsx workbook", byCommand},
 	{regexp.MustCompile(`^\x1f\x8b`), "compressed with gzip", unpack},
 	{regexp.MustCompile(`^BZh[1-9](1AY&SY|\x17|[\x00-\x1f])`), "compressed with bzip2", unpack},

@@ -96,5 +96,6 @@ func positionName(at int) string { return "column" + strconv.Itoa(at+1) }
 var endNames = [][2]string{
 	{"source", "target"}, {"sourceid", "targetid"}, {"src", "dst"}, {"from", "to"}, {"fromid", "toid"}, {"startid", "endid"},
 	{"fromnodeid", "tonodeid"}, {"fromnode", "tonode"}, {"sourcenode", "targetnode"}, {"startnode", "endnode"}, {"source", "destination"},
+	{"source", "dest"}, {"src", "destination"},
 	{"src", "dest"}, {"src", "tgt"}, {"src", "target"}, {"node1", "node2"}, {"id1", "id2"}, {"numericid1", "numericid2"},
 }

@@ -109,22 +109,24 @@ func (s endSamples) findAmongKeys(t *table) error {
 }
 
 // looksLikeNodes reports whether the columns around the ends speak against edges: the ends are no pair, or the rows have an id
-// and something that describes them comes first.
+// and a text that describes them.
 func (t *table) looksLikeNodes() bool {
 	from, to := t.endColumns()
 	key, ordered := t.likelyKey(), t.typed == nil || t.Table != nil // the fields of JSON are sorted
+	first, named := t.columns[0], t.column("name", "title") != nil
+	kind := t.column("type", "label", "kind", "relation", "relationship", "interaction")
+	describes := func(c *column) bool {
+		return c != key && c != from && c != to && c != kind && c.typ.Kind == value.KindString
+	}
 	switch {
-	case !namesEnds(from.name, to.name) && (key != nil || ordered && to.at < from.at):
-		return true
+	case !namesEnds(from.name, to.name):
+		return key != nil || named || ordered && (to.at < from.at || first != from && namedLike(first.name, identifierWords))
 	case key == nil:
 		return false
-	case t.column("name", "title") != nil, isNumber(from.typ.Kind) != isNumber(to.typ.Kind):
-		return true
+	case isNumber(from.typ.Kind) != isNumber(to.typ.Kind):
+		return slices.ContainsFunc(t.columns, describes)
 	}
-	kind := t.column("type", "label", "kind", "relation", "relationship", "interaction")
-	return ordered && slices.ContainsFunc(t.columns[:max(from.at, to.at)], func(c *column) bool {
-		return c != key && c != from && c != to && c != kind && c.typ.Kind == value.KindString
-	})
+	return named || ordered && slices.ContainsFunc(t.columns[:max(from.at, to.at)], describes)
 }
 
 // saidToBeEdges reports whether the format, the name or the options of a table say that it lists edges.
@@ -165,9 +167,9 @@ func (t *table) doubtEdges(samples endSamples, othersHaveKeys bool) error {
 }
 
 // foundLabel returns the label of the tables that have values of an end among their keys; "" if there are several, or none.
-func (c *column) foundLabel(keyed []*table) (label string) {
-	for _, t := range keyed {
-		if !c.foundIn[t] {
+func (c *column) foundLabel() (label string) {
+	for t := range c.foundIn {
+		if t.key == nil || t.labels == nil {
 			continue
 		}
 		if label != "" && label != t.labels[0] {

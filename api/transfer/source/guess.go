@@ -90,7 +90,7 @@ func (t *table) guessRelationships() error {
 	if !t.plain {
 		return nil
 	}
-	keyed := slices.DeleteFunc(slices.Clone(t.plan.tables), func(o *table) bool { return o == t || o.key == nil || o.labels == nil })
+	keyed := t.plan.keyedBeside(t)
 	if t.from == nil && t.to == nil && !slices.Contains(t.given["link"], none) {
 		given := len(t.links)
 		t.guessLinks(keyed)
@@ -126,15 +126,14 @@ func (t *table) guessRelationships() error {
 // guessEnds decides which nodes an edge list refers to: those of the only table with ids, or with its values among them; or, if
 // no file has nodes, new ones.
 func (t *table) guessEnds(keyed []*table) error {
-	hasNodes := t.plan.graphs > 0 || slices.ContainsFunc(t.plan.tables, func(o *table) bool { return !o.listsEdges() })
 	label := defaultLabel
-	from, to := cmp.Or(t.from.target, t.from.foundLabel(keyed)), cmp.Or(t.to.target, t.to.foundLabel(keyed))
+	from, to := cmp.Or(t.from.target, t.from.foundLabel()), cmp.Or(t.to.target, t.to.foundLabel())
 	switch {
 	case len(keyed) > 0 && !slices.ContainsFunc(keyed, func(o *table) bool { return o.labels[0] != keyed[0].labels[0] }):
 		label = keyed[0].labels[0]
 	case from != "" && to != "":
 		t.from.target, t.to.target, t.plan.Guessed = from, to, true
-	case hasNodes:
+	case t.plan.hasNodes():
 		return fmt.Errorf("%s and %s seem to name nodes, but not which: say --from %[1]s:LABEL --to %[2]s:LABEL, with --id for their table; "+
 			"or, if the rows are nodes, --label %[3]s=LABEL", t.from.name, t.to.name, filepath.Base(t.Name))
 	default:
@@ -152,11 +151,8 @@ func (t *table) guessEnds(keyed []*table) error {
 }
 
 func (t *table) guessLinks(keyed []*table) {
-	for i, other := range keyed {
+	for _, other := range keyed {
 		label := other.labels[0]
-		if i > 0 && keyed[i-1].labels[0] == label && keyed[i-1].key.name == other.key.name { // another part of the same table
-			continue
-		}
 		c := t.column(label + "id")
 		if c == nil && sheet.Fold(other.key.name) != "id" {
 			c = t.column(other.key.name)

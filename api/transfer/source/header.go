@@ -70,8 +70,8 @@ type column struct {
 	nested   bool // a note has told of its objects
 	// asWritten is set if numbers are kept as the text that the file shows; byValue, if as keys they are still compared as numbers.
 	asWritten, byValue bool
-	// identifier is set if the numbers must not be rewritten; uniform, if a typed cell that is not of typ is a mistake.
-	identifier, uniform bool
+	// identifier is set if the numbers must not be rewritten.
+	identifier bool
 	findings
 	kinds     kindTally
 	spellings spellings
@@ -280,7 +280,10 @@ func (t *table) settleProperties() error {
 	slices.SortStableFunc(t.properties, func(a, b *column) int { return strings.Compare(a.property, b.property) })
 	for i := 1; i < len(t.properties); i++ {
 		if a, b := t.properties[i-1], t.properties[i]; a.property == b.property && (t.plain || a.typ == b.typ) && t.dialect != apocCSV {
-			return record.Faultf(t.layout.HeaderLine, b.at+1, "column %d is called %.40q too: rename one, or name the header with --header-line", a.at+1, a.property)
+			if t.typed != nil && !t.worksheet {
+				return fmt.Errorf("the columns %d and %d are both called %.40q: rename one", a.at+1, b.at+1, a.property)
+			}
+			return record.Faultf(t.layout.HeaderLine, b.at+1, "column %d is called %.40q too: rename one, or name the header with --header-line; --names replaces its names", a.at+1, a.property)
 		}
 	}
 	return nil

@@ -16,17 +16,21 @@ import (
 // would lose that difference. Any other column stays numeric, with a note.
 
 // Words with which the name of a column ends. identifierWords name nothing else; referenceWords may also name a quantity, and
-// count only if two values would become equal.
+// count only if two values would become equal. numberingWords name an identifier if they are the whole name.
 var (
+	numberingWords  = strings.Fields("release build rev section chapter clause paragraph edition wbs icd")
 	identifierWords = strings.Fields("id ids uid identifier key code version versions ver semver revision sku firmware")
-	referenceWords  = strings.Fields("release build rev v no nr num number ref reference section chapter clause paragraph article item part tag model " +
+	referenceWords  = strings.Fields("release build rev no nr num number ref reference section chapter clause paragraph article item part tag model " +
 		"name label edition wbs icd isbn zip postcode serial nummer")
 	nameWord = regexp.MustCompile(`\p{Lu}?\p{Ll}+|\p{Lu}+`)
 )
 
-// namedLike reports whether a name ends with one of the words, or begins with "version".
+// namedLike reports whether a name ends with one of the words, or begins with "version". A price per item is no item.
 func namedLike(name string, words []string) bool {
 	found := nameWord.FindAllString(name, -1)
+	if slices.ContainsFunc(found, func(word string) bool { return strings.EqualFold(word, "per") }) && !strings.EqualFold(found[0], "per") {
+		return false
+	}
 	return found != nil && (slices.Contains(words, strings.ToLower(found[len(found)-1])) || strings.EqualFold(found[0], "version"))
 }
 
@@ -95,10 +99,10 @@ func (t *table) settleValues() error {
 		if c.declared || c.property == "" {
 			continue
 		}
-		c.identifier = t.hasKeys(c) || c == mergeKey || namedLike(c.name, identifierWords)
+		c.identifier = t.hasKeys(c) || c == mergeKey || namedLike(c.name, identifierWords) || slices.Contains(numberingWords, sheet.Fold(c.name))
 		distinct := c.identifier || namedLike(c.name, referenceWords)
 		if t.typed != nil {
-			t.settleKinds(c, distinct)
+			t.settleKinds(c)
 		}
 		if t.refers(c) && c != t.key && !t.createsEnds { // 1 and 1.0 name one node, unless the keys say otherwise
 			distinct = false

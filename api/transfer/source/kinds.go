@@ -1,12 +1,11 @@
 package source
 
 import (
-	"fmt"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/sheet"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -15,16 +14,16 @@ type kindTally struct {
 	all    int
 	counts [value.KindVector + 1]int
 	lines  [value.KindVector + 1]int // of the first cell of each kind
-	// numerals counts the strings that are plainly numbers, and fractions those of them that are not whole.
-	numerals, fractions int
 	// code is the first cell that a worksheet shows with a leading zero, and masked the first number with marks between its digits.
 	code, masked string
+	// texts tells what the strings of a worksheet would be in CSV; nil if there are none.
+	texts *sheet.Tally
 	// otherItems is set if a list has something else than integers.
 	otherItems bool
 }
 
 var (
-	leadingZero = regexp.MustCompile(`^[^\d.]*0[^\d.]*\d`)
+	leadingZero = regexp.MustCompile(`^(?:\D*[^\d.]|\D*\pL\.)?0[-/() ]*\d`)
 	maskedCode  = regexp.MustCompile(`\d[-/)] ?\d|^\pL+[-/]?\d`)
 )
 
@@ -43,24 +42,15 @@ func (t *table) tallyTyped(c *column, line int) {
 			k.otherItems = k.otherItems || item.Kind() != value.KindInt && !item.IsNull()
 		}
 	case kind == value.KindString && t.worksheet:
-		k.addString(cell.Value.Str())
+		if k.texts == nil {
+			k.texts = new(sheet.Tally)
+		}
+		k.texts.Add(line, strings.TrimSpace(cell.Value.Str()))
 	case isNumber(kind) && (t.worksheet || t.Table == nil):
 		c.spellings.add(cell.written())
 		if t.worksheet && cell.Text != "" && k.code == "" {
 			k.addShown(cell.Text)
 		}
-	}
-}
-
-func (k *kindTally) addString(text string) {
-	switch v := numeral(text); {
-	case v.Kind() == value.KindFloat:
-		k.fractions++
-		fallthrough
-	case v.Kind() == value.KindInt:
-		k.numerals++
-	case k.code == "" && len(text) > 1 && strings.Trim(text[1:], "0123456789") == "" && strings.Contains("+0123456789", text[:1]):
-		k.code = fmt.Sprintf("%.40s", text)
 	}
 }
 
@@ -70,21 +60,6 @@ func (k *kindTally) addShown(text string) {
 	} else if k.masked == "" && maskedCode.MatchString(text) {
 		k.masked = strings.Clone(text)
 	}
-}
-
-// numeral returns the number that is written exactly as a text, or null. 1.234 is none, for it may be a thousand.
-func numeral(text string) value.Value {
-	if text == "" || text[0] > '9' {
-		return value.Null
-	}
-	if n, err := strconv.ParseInt(text, 10, 64); err == nil && strconv.FormatInt(n, 10) == text {
-		return value.Int(n)
-	}
-	_, fraction, found := strings.Cut(text, ".")
-	if x, err := strconv.ParseFloat(text, 64); err == nil && found && len(fraction) != 3 && strconv.FormatFloat(x, 'f', -1, 64) == text {
-		return value.Float(x)
-	}
-	return value.Null
 }
 
 func isNumber(k value.Kind) bool { return k == value.KindInt || k == value.KindFloat }
@@ -123,34 +98,21 @@ func (k *kindTally) common(widen bool) value.Kind {
 
 func (k *kindTally) numbers() int { return k.counts[value.KindInt] + k.counts[value.KindFloat] }
 
-// settleKinds decides about a typed column whose cells differ in kind, or are shown as codes. A worksheet is typed by hand, so
-// as in CSV the few cells that differ from nine of ten, or from all others, are mistakes.
-func (t *table) settleKinds(c *column, identifier bool) {
+// settleKinds decides about a typed column whose cells differ in kind, or are shown as codes.
+func (t *table) settleKinds(c *column) {
 	k := &c.kinds
-	if k.code != "" && k.numbers() > 0 {
+	if k.code != "" {
 		t.keepAsWritten(c, "the sheet shows "+k.code)
 		return
 	}
 	if k.masked != "" {
 		t.note("%s has numbers that the sheet shows like %s; --column %[1]s:string keeps them so", c.name, k.masked)
 	}
-	kind, cells := k.usual()
-	if cells == k.all {
-		c.uniform = t.worksheet && c.typ.Kind != value.KindString // cells of spaces are empty
-		return
-	}
-	if isNumber(kind) {
-		cells += k.numerals
-	}
-	mostly := 10*cells >= 9*k.all || cells >= 3 && cells == k.all-1
-	if c.uniform = t.worksheet && kind != value.KindString && (cells == k.all || mostly && !identifier); !c.uniform {
+	if kind, cells := k.usual(); cells < k.all {
 		t.noteMixed(c, kind)
-		return
-	}
-	if c.typ.Kind = kind; isNumber(kind) && k.numerals > 0 {
-		t.note("%s has %d numbers that are stored as text, which are read as numbers like the others", c.name, k.numerals)
-		if k.fractions > 0 {
-			c.typ.Kind = value.KindFloat
+	} else if k.texts != nil {
+		if likely := k.texts.Kind(k.texts.Evidence()); likely != value.KindString {
+			t.note("%s is text, because the sheet stores it so; --column %[1]s:%s converts it", c.name, record.Type{Kind: likely})
 		}
 	}
 }
@@ -165,40 +127,19 @@ func (t *table) noteMixed(c *column, usual value.Kind) {
 	}
 }
 
-// worksheetValue gives a value the type of its column.
-func (c *column) worksheetValue(v value.Value) (value.Value, error) {
-	kind := c.kinds.widened(v.Kind())
-	if c.uniform {
-		if kind = c.typ.Kind; v.Kind() == value.KindString {
-			v = converted(v, kind)
-		}
-	}
-	switch {
-	case v.Kind() == kind, v.IsNull():
-		return v, nil
-	case wider[v.Kind()] != kind:
-		return v, fmt.Errorf("%.60q is not a %s", cellText(v), c.typ)
+// worksheetValue widens a value like the others of its column. Spaces in a column without texts are an empty cell.
+func (c *column) worksheetValue(v value.Value) value.Value {
+	switch kind := c.kinds.widened(v.Kind()); {
+	case kind == value.KindString && c.typ.Kind != kind && strings.TrimSpace(v.Str()) == "":
+		return value.Null
+	case kind == v.Kind():
 	case kind == value.KindLocalDateTime:
-		return value.LocalDateTimeOf(value.LocalDateTime{EpochSeconds: v.Date().EpochDays * 86400}), nil
+		return value.LocalDateTimeOf(value.LocalDateTime{EpochSeconds: v.Date().EpochDays * 86400})
 	case kind == value.KindDuration:
 		nanos := v.LocalTime().NanoOfDay
-		return value.DurationOf(value.Duration{Seconds: nanos / 1e9, Nanos: int32(nanos % 1e9)}), nil
+		return value.DurationOf(value.Duration{Seconds: nanos / 1e9, Nanos: int32(nanos % 1e9)})
 	case int64(float64(v.Int())) == v.Int():
-		return value.Float(float64(v.Int())), nil
-	}
-	return v, nil
-}
-
-// converted returns a string as a value of a kind if it is written exactly so, null if it is blank, and otherwise unchanged.
-func converted(v value.Value, kind value.Kind) value.Value {
-	if strings.TrimSpace(v.Str()) == "" {
-		return value.Null
-	}
-	if number := numeral(v.Str()); isNumber(kind) && !number.IsNull() {
-		return number
-	}
-	if parsed, err := (record.Type{Kind: kind}).Parse(v.Str(), "", nil); err == nil && !isNumber(kind) && strings.EqualFold(cellText(parsed), v.Str()) {
-		return parsed
+		return value.Float(float64(v.Int()))
 	}
 	return v
 }

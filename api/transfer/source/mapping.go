@@ -28,7 +28,7 @@ func (p *Plan) addTables() (first error) {
 	first = cmp.Or(first, p.findNodeKeys(), p.weighEnds())
 	for _, stage := range []func(*table) error{
 		(*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).settleValues,
-		(*table).settle, (*table).findTargets,
+		(*table).listTextColumns, (*table).adoptTextColumns, (*table).settle, (*table).findTargets,
 	} {
 		for _, t := range p.tables {
 			if t.preview.problem == nil {
@@ -243,7 +243,6 @@ func (t *table) settleMerge() error {
 
 // findTargets finds the nodes that the table's relationships refer to: among those of the import, else in the database.
 func (t *table) findTargets() error {
-	tables := t.plan.tables
 	for _, c := range append([]*column{t.from, t.to}, t.links...) {
 		if c == nil {
 			continue
@@ -252,14 +251,10 @@ func (t *table) findTargets() error {
 		if c.target != "" {
 			label, property, _ = strings.Cut(c.target, ".")
 		}
-		at := slices.IndexFunc(tables, func(o *table) bool {
-			return o.key != nil && strings.EqualFold(o.key.space, label) || o.from == nil && slices.Contains(o.labels, label)
-		})
-		switch {
-		case at >= 0 && (tables[at].key == nil || property != "" && sheet.Fold(property) != sheet.Fold(tables[at].key.property)):
-			return fmt.Errorf("%s refers to %s, but that is not the id of %s: name the column there with --id", c.name, cmp.Or(c.target, label), tables[at].Name)
-		case at >= 0:
-			other := tables[at]
+		switch other := t.plan.tableOf(label); {
+		case other != nil && (other.key == nil || property != "" && sheet.Fold(property) != sheet.Fold(other.key.property)):
+			return fmt.Errorf("%s refers to %s, but that is not the id of %s: name the column there with --id", c.name, cmp.Or(c.target, label), other.Name)
+		case other != nil:
 			if c.space = other.key.space; t.createsEnds {
 				c.implied = &impliedNode{other.labels, other.key.property, other.key.typ.Kind == value.KindInt}
 			}
@@ -274,16 +269,9 @@ func (t *table) findTargets() error {
 
 // imply makes a column create the nodes that it names. Their keys are integers if all columns that name them have integers.
 func (t *table) imply(c *column, label, property string) {
-	c.space, c.implied = label+"."+property, &impliedNode{labels: []string{label}, property: property, integer: true}
+	c.space, c.implied = label+"."+property, &impliedNode{labels: []string{label}, property: property, integer: t.plan.namedByIntegers(c.target)}
 	if t.endLabels != nil && t.endLabels[0] == label {
 		c.implied.labels = t.endLabels
-	}
-	for _, o := range t.plan.tables {
-		for _, end := range append([]*column{o.from, o.to}, o.links...) {
-			if end != nil && end.target == c.target && end.typ.Kind != value.KindInt {
-				c.implied.integer = false
-			}
-		}
 	}
 }
 

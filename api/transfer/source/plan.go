@@ -59,6 +59,7 @@ type Plan struct {
 
 	memory *recordMemory
 	tables []*table
+	index  tableIndex
 	// files counts all of them, graphs those of GraphML and of APOC's JSON.
 	files, graphs int
 	leftOut       int // files
@@ -66,8 +67,9 @@ type Plan struct {
 	used          map[givenValue]bool
 	given         Given
 	// named has all that FILE= can name: the files, and the arrays of documents.
-	named      []File
-	partitions map[partitionColumn]value.Kind
+	named       []File
+	partitions  map[partitionColumn]value.Kind
+	textColumns map[partitionColumn]bool
 }
 
 // Lookup asks for the keys of nodes in the database.
@@ -131,7 +133,7 @@ func NewPlan(files []File, given Given) (*Plan, error) { return NewPlanWithin(fi
 // NewPlanWithin reads the files as far as is needed to know how to import them. Now and when its parts are read, one at a
 // time, grow is asked for the memory of a record before it is parsed. Its error ends the reading.
 func NewPlanWithin(files []File, given Given, grow func(bytes int64) error) (*Plan, error) {
-	p := &Plan{memory: newRecordMemory(grow), files: len(files), used: map[givenValue]bool{}, Merge: given.merges()}
+	p := &Plan{memory: newRecordMemory(grow), files: len(files), used: map[givenValue]bool{}, textColumns: map[partitionColumn]bool{}, Merge: given.merges()}
 	p.given, p.named, p.partitions = given, slices.Clone(files), partitionKinds(files)
 	for _, file := range files {
 		in := &input{File: file, plan: p}

@@ -14,3 +14,29 @@ func TestTable_ValuesDecideTypesAndRoles(t *testing.T) {
 		one("g.json", `{"elements":{"nodes":[{"data":{"id":"a"}}],"edges":[{"data":{"source":"a","target":"a"}}]}}`, "", "[Node]a id:string=a\n[EDGES]a>a"),
 	)
 }
+
+func TestTable_QuantitiesAreNoIdentifiers(t *testing.T) {
+	checkAll(t,
+		one("a.csv", "k,price_per_item,costPerSku,v\na,2.5,2.50,1\nb,2.50,3.25,1.0\n", "", "costPerSku:double=2.5 k:string=a price_per_item:double=2.5 v:double=1.0"),
+		one("a.csv", "k,release,heat release\na,1.10,1.10\nb,1.2,1.2\n", "", "heat release:double=1.1 k:string=a release:string=1.10"),
+	)
+}
+
+func TestTable_TellsNodesFromEdgesBetweenTwoSets(t *testing.T) {
+	checkAll(t,
+		one("bought.csv", "id,source,target,stars\n1,7,x,5\n2,8,y,4\n", "", "[BOUGHT]7>x"),
+		one("sent.csv", "id,source,dest\n1,a,x\n2,b,y\n", "", "[SENT]a>x"),
+		one("sent.csv", "protocol,source,dst\ntcp,a,x\nudp,b,y\n", "", "[SENT]a>x"),
+		one("ports.csv", "iata,name,Source,DST\nFRA,Frankfurt,survey,E\n", "", "[Port] "),
+		one("ports.csv", "code,Source,DST\nFRA,survey,E\n", "", "[Port] "),
+		one("ads.csv", "id,source,target,owner\n1,web,500,Ada\n", "", "[Ad]1"),
+	)
+}
+
+func TestTable_PartFilesAgreeOnText(t *testing.T) {
+	checkAll(t, reading{[]string{
+		"found/sites/part-00000.csv", "id,n,version,zip\n1,5,3.1,90210\n",
+		"found/sites/part-00001.csv", "id,n,version,zip\n2,,3.10,01581\n",
+		"found/towns/part-00000.csv", "id,zip\n3,90210\n",
+	}, "", []string{"id:long=1 n:long=5 version:string=3.1 zip:string=90210", "id:long=3 zip:long=90210"}})
+}

@@ -120,7 +120,7 @@ func (t *table) convert(r *record.Record, cells []sheet.Cell) *record.Fault {
 	}
 	for _, c := range t.columns {
 		if c.unnamed && c.property == "" && cells[c.at].Text != "" {
-			return record.Faultf(r.Line, c.at+1, "%.40q is in a column that has no name in line %d: say --column %s:auto:NAME or --column %[3]s:ignore",
+			return record.Faultf(r.Line, c.at+1, "%.40q is in a column that has no name in line %d: say --column %s:auto:NAME or --column %[3]s:ignore; --header-line names another header",
 				cells[c.at].Text, t.layout.HeaderLine, c.name)
 		}
 	}
@@ -222,7 +222,7 @@ func (t *table) parseTyped(c *column, text string) (value.Value, error) {
 	case c.asWritten && isNumber(v.Kind()):
 		return value.String(text), nil
 	case !c.declared && t.worksheet && !c.asWritten:
-		return c.worksheetValue(v)
+		return c.worksheetValue(v), nil
 	case !c.declared:
 		return t.typedProperty(c, v), nil
 	case v.Kind() == value.KindList:

@@ -18,7 +18,7 @@ import (
 var styled = []value.Kind{value.KindInt, value.KindFloat, value.KindDate, value.KindLocalDateTime, value.KindDateTime}
 
 // totals are the words with which a row of totals begins.
-var totals = []string{"total", "totals", "grandtotal", "sum", "summe", "gesamt"}
+var totals = []string{"total", "totals", "subtotal", "grandtotal", "sum", "summe", "gesamt"}
 
 // directions are the values of the column Type in Gephi's tables of edges.
 var directions = []string{"directed", "undirected", "mixed", "mutual"}
@@ -97,7 +97,7 @@ func (t *table) tally(each func(rowFunc) error) error {
 			Given: t.given.style(), CommaSeparated: t.layout.Separator == ',',
 		}
 	}
-	types, first, last, matrix, repeated := t.column("type"), "", 0, 0, false
+	types, first, last, matrix, repeated, totalled := t.column("type"), "", 0, 0, false, false
 	err := each(func(line int, cells []sheet.Cell) error {
 		t.sample(cells)
 		if t.rows++; len(open) == 0 && !t.plain {
@@ -106,6 +106,7 @@ func (t *table) tally(each func(rowFunc) error) error {
 		if first, last = firstText(cells), line; t.rows < len(t.names) && cells[0].Text == t.names[t.rows] {
 			matrix++
 		}
+		totalled = totalled || t.worksheet && t.noteTotals(line, first) // a sheet may have subtotals, or remarks below its totals
 		if !repeated && len(t.names) > 1 && slices.EqualFunc(cells[:len(t.names)], t.names, func(c sheet.Cell, name string) bool { return c.Text == name }) {
 			repeated = true
 			t.note("line %d repeats the header, and is read like any other: delete it", line)
@@ -120,13 +121,22 @@ func (t *table) tally(each func(rowFunc) error) error {
 		}
 		return nil
 	})
-	if slices.Contains(totals, sheet.Fold(first)) {
-		t.note("line %d begins with %q, and is read like any other: delete it if it holds totals", last, first)
+	if !totalled {
+		t.noteTotals(last, first)
 	}
 	if matrix > 1 && matrix == t.rows && matrix == len(t.names)-1 && t.names[0] == "" && t.names[1] != "0" && t.given.one("label") == "" {
 		return errors.New("this is an adjacency matrix, which is not read: save it as a list of edges, or say --label to get a node for each row")
 	}
 	return err
+}
+
+// noteTotals tells of a row whose first text suggests totals, and reports whether it is one.
+func (t *table) noteTotals(line int, first string) bool {
+	found := slices.Contains(totals, sheet.Fold(first))
+	if found {
+		t.note("line %d begins with %q, and is read like any other: delete it if it holds totals", line, first)
+	}
+	return found
 }
 
 func firstText(cells []sheet.Cell) string {

@@ -37,7 +37,23 @@ func (t *table) findWorksheetHeader() error {
 		}
 	}
 	copy(t.names, top.rows[t.layout.HeaderLine-top.first])
+	t.noteGap(top.rows[t.layout.HeaderLine-top.first:])
 	return nil
+}
+
+// noteGap tells of an empty column between two names.
+func (t *table) noteGap(rows [][]string) {
+	previous := -1
+	for at, name := range t.names {
+		if name == "" {
+			continue
+		}
+		if previous >= 0 && at > previous+1 && !slices.ContainsFunc(rows, func(row []string) bool { return at <= len(row) && row[at-1] != "" }) {
+			t.note("column %d is empty, and both sides of it are read as one table: give a second table a sheet of its own", at)
+			return
+		}
+		previous = at
+	}
 }
 
 // sheetTop has the texts of a worksheet from the line first on.
@@ -93,7 +109,9 @@ func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, _ func(*
 		if line <= t.layout.HeaderLine {
 			return nil
 		}
-		if previous > 0 && line > previous+1 {
+		if previous == 0 && line > t.layout.HeaderLine+1 && t.given.one("header-line")+t.given.one("names") == "" {
+			tell("an empty row follows the header, which may be a title: then say --header-line %d", line)
+		} else if previous > 0 && line > previous+1 {
 			tell("line %d follows an empty row, and is read like any other: delete it if it begins a remark or another table", line)
 		}
 		previous = line

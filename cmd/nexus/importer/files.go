@@ -111,10 +111,17 @@ const hiddenReason = "it is hidden, or a program's own"
 // jobFile matches what Spark, Hadoop and Dask leave beside the part files of a table.
 var jobFile = regexp.MustCompile(`^_(?:SUCCESS|temporary|(?:common_|spark_)?metadata|(?:started|committed)_\w+)$`)
 
+// versionLogs match the paths of the logs of table formats.
+var versionLogs = map[string]*regexp.Regexp{
+	"Delta Lake": regexp.MustCompile(`/_delta_log/`),
+	"Hudi":       regexp.MustCompile(`/\.hoodie/`),
+	"Iceberg":    regexp.MustCompile(`/metadata/snap-[^/]*\.avro/`),
+}
+
 // refuseVersioned refuses the log of a table whose directory also has the files of its earlier versions.
 func refuseVersioned(path string) error {
-	for name, format := range map[string]string{"/_delta_log/": "Delta Lake", "/.hoodie/": "Hudi", "/metadata/snap-": "Iceberg"} {
-		if strings.Contains("/"+filepath.ToSlash(path)+"/", name) {
+	for format, log := range versionLogs {
+		if log.MatchString("/" + filepath.ToSlash(path) + "/") {
 			return fmt.Errorf("%s: this is a table of %s, whose files also hold deleted rows: save it as plain Parquet", path, format)
 		}
 	}

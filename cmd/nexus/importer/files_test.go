@@ -141,3 +141,18 @@ func TestFiles_RefusesAnArchiveThatExpandsTooFar(t *testing.T) {
 	check(t, archive.Close())
 	wantListed(t, map[string][]byte{"a.zip": file.Bytes()}, "a.zip", "expands to more than 1024 MiB")
 }
+
+func TestFiles_RefusesTablesWithVersions(t *testing.T) {
+	for log, want := range map[string]string{
+		"_delta_log/0.json": "Delta Lake", ".hoodie/hoodie.properties": "Hudi", "metadata/snap-1-0-a.avro": "Iceberg",
+		"metadata/snap-shots.csv": "[Order] ", "_SUCCESS": "[Order] ",
+	} {
+		wantListed(t, map[string][]byte{"orders/part-00000.parquet": parquetFile(t), "orders/" + log: []byte("a\nb\n")}, "orders", want)
+	}
+}
+
+func TestFiles_NamesEncryptedParquet(t *testing.T) {
+	for _, start := range []string{"PARE\x15", "PARE\x80\x00\x00\x00", "PAR1\x80\x00\x00\x00"} {
+		wantListed(t, map[string][]byte{"a.parquet": []byte(start + "\x01\x02")}, "a.parquet", "an encrypted Parquet file")
+	}
+}

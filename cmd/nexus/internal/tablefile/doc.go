@@ -3,7 +3,7 @@
 // An import reads its files several times, and both formats are slow to decode. So each table is decoded once, into a scratch file
 // of encoded values, from which its source.Table reads.
 //
-// Parquet's pages are decoded by a library, and checked (parquetcheck.go); what Parquet has no type for is read from the metadata of
+// Parquet's pages are decoded by a library, and checked (parquetopen.go, parquetcheck.go); what Parquet has no type for is read from the metadata of
 // Arrow and pandas (arrow.go, pandas.go). A workbook's XML is read as a stream (worksheet.go). testdata/generate.py writes files with
 // other programs, and what those read from them.
 //

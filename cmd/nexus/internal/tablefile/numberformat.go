@@ -62,7 +62,7 @@ func parseFormat(code string) *numberFormat {
 		return &numberFormat{kind: value.KindDuration}
 	case currency.MatchString(parts), len(code) > maxFormatBytes:
 		return general
-	case strings.ContainsAny(parts, "yd"), strings.Contains(parts, "mmm"), parts == "m", parts == "mm":
+	case strings.ContainsAny(parts, "yd"), strings.Contains(parts, "mmm"), strings.Contains(parts, "ge"), parts == "m", parts == "mm":
 		return &numberFormat{kind: value.KindDate}
 	case strings.ContainsAny(parts, "hs"):
 		return &numberFormat{kind: value.KindLocalTime}
@@ -89,6 +89,8 @@ func parseMasks(code string) (masks []mask) {
 			m.comparison = parts[1]
 			m.bound, _ = strconv.ParseFloat(parts[2], 64) // a spreadsheet would not have saved a wrong one
 		case strings.ContainsAny(token[:1], "[_*"): // a color, a locale, or padding
+		case m.whole != nil && strings.EqualFold(token, "general"):
+			m.whole = append(m.whole, "0")
 		case m.decimals > 0, strings.Contains(",.%?@", token), len(token) > 1 && strings.ContainsAny(token[:1], "gGeE"):
 			return masks
 		case token[0] == '.':

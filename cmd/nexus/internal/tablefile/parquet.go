@@ -24,10 +24,7 @@ func Parquet(in io.ReaderAt, size int64, scratch *Scratch) (*source.Table, error
 
 func decodeParquet(in io.ReaderAt, size int64, scratch *Scratch) (_ *source.Table, err error) {
 	defer recovered(&err)
-	file, err := parquet.OpenFile(in, size, parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true), checkedCodecs())
-	if err == nil {
-		err = checkReadable(file.Metadata())
-	}
+	file, err := openParquet(in, size)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +40,7 @@ func decodeParquet(in io.ReaderAt, size int64, scratch *Scratch) (_ *source.Tabl
 	for i, group := range file.RowGroups() {
 		check := newGroupCheck(&file.Metadata().RowGroups[i], a.types)
 		if err := a.readGroup(group, check, scratch); err != nil {
-			return nil, err
+			return nil, fmt.Errorf("row group %d: %w", i+1, err)
 		}
 		if err := check.finish(); err != nil {
 			return nil, fmt.Errorf("it is damaged: row group %d: %w", i+1, err)
@@ -53,12 +50,12 @@ func decodeParquet(in io.ReaderAt, size int64, scratch *Scratch) (_ *source.Tabl
 		return nil, fmt.Errorf("it is damaged: it has %d of its %d rows", a.rows, file.NumRows())
 	}
 	a.describe(table)
-	index := pandas.addIndex(table, a.rows)
+	index, texts := pandas.addIndex(table, a.rows), a.texts // the reader must not keep a, and with it the footer
 	read, err := scratch.rows(from)
 	setReader(table, func(visit rowFunc) error {
 		return read(func(line int, cells []source.Cell) error {
 			for at, cell := range cells {
-				if _, isNumber := cell.Value.Number(); isNumber && a.texts[at] {
+				if _, isNumber := cell.Value.Number(); isNumber && texts[at] {
 					cells[at].Value = value.String(string(value.AppendJSON(nil, cell.Value)))
 				}
 			}

@@ -6,62 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"strings"
 
 	"github.com/parquet-go/parquet-go"
-	"github.com/parquet-go/parquet-go/compress"
 	"github.com/parquet-go/parquet-go/format"
 )
 
-// The library verifies the checksums of data pages, but few files have them. So what it decodes is also compared with the counts and the
+// Few files have checksums. So what the library decodes is also compared with the counts and the
 // statistics in the footer.
-
-// checkReadable refuses what the library would misread, or fail on without saying why.
-func checkReadable(file *format.FileMetaData) error {
-	if file.EncryptionAlgorithm.Value != nil {
-		return errors.New("it is encrypted: save it without encryption")
-	}
-	for _, group := range file.RowGroups {
-		for i, chunk := range group.Columns {
-			switch first := file.RowGroups[0].Columns[i].MetaData.Codec; {
-			case chunk.FilePath != "":
-				return fmt.Errorf("it only describes other files, such as %.80s: import those", chunk.FilePath)
-			case chunk.MetaData.Codec != first:
-				return fmt.Errorf("the column %s is compressed with both %s and %s: write the file again", strings.Join(chunk.MetaData.PathInSchema, "."), first, chunk.MetaData.Codec)
-			}
-		}
-	}
-	return nil
-}
-
-// maxPageBytes bounds what a compressed page declares to expand to. Most writers aim at 1 MiB, but some write a page for a row group.
-const maxPageBytes = 1 << 30
-
-// checkedCodec leaves its result in the buffer that it is given: the library reads that buffer even if the codec returns another.
-type checkedCodec struct{ compress.Codec }
-
-// Decode implements compress.Codec.
-func (c checkedCodec) Decode(page, packed []byte) ([]byte, error) {
-	if len(page) > maxPageBytes {
-		return nil, fmt.Errorf("a page has more than %d MiB", maxPageBytes>>20)
-	}
-	if len(packed) == 0 { // a page of nulls
-		return page[:0], nil
-	}
-	decoded, err := c.Codec.Decode(page, packed)
-	if err != nil || len(decoded) > len(page) {
-		return decoded, err
-	}
-	return page[:copy(page, decoded)], nil
-}
-
-func checkedCodecs() parquet.FileOption {
-	var codecs []compress.Codec
-	for _, code := range []format.CompressionCodec{format.Snappy, format.Gzip, format.Brotli, format.Lz4, format.Zstd, format.Lz4Raw} {
-		codecs = append(codecs, checkedCodec{parquet.LookupCompressionCodec(code)})
-	}
-	return parquet.FileCompressionCodecs(codecs...)
-}
 
 // groupCheck compares a row group with what the footer says about it.
 type groupCheck struct {

@@ -112,9 +112,9 @@ type rowFunc = func(line int, cells []source.Cell) error
 
 // rows returns the reader of the rows that were added since the size was from.
 func (s *Scratch) rows(from int64) (func(rowFunc) error, error) {
-	size := s.size - from
+	file, size := s.file, s.size-from
 	return func(visit rowFunc) error {
-		in := bufio.NewReaderSize(io.NewSectionReader(s.file, from, size), 64<<10)
+		in := bufio.NewReaderSize(io.NewSectionReader(file, from, size), int(min(size, 64<<10)))
 		var cells []source.Cell
 		for {
 			line, row, err := readRow(in)
