@@ -153,7 +153,7 @@ func (s *session) get(ctx context.Context, node *cluster.Node, path string) ([]b
 		return nil, err
 	}
 	// Usage is counted once a second, so it also depends on timing.
-	return without(content, "instance", "tenant_id", "created_at", "usage", "requests_used", "writes_used")
+	return without(content, "instance", "tenant_id", "tenant_name", "created_at", "usage", "requests_used", "writes_used")
 }
 
 // without removes fields from an object at any depth, and keeps numbers as they were written.
