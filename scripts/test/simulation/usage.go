@@ -99,7 +99,7 @@ func exhaustQuota(s step) {
 	if (admitted > left || admitted+lost < left) && after.Period.Name == before.Period.Name {
 		s.fail("limits", "%s had %d writes left, and was admitted %d", t, left, admitted)
 	}
-	s.must("tenant", "set", t.argument(), "--writes-per-month", "20000")
+	s.must("tenant", "set", t.argument(), "--writes-per-month", strconv.Itoa(int(after.Period.WritesUsed)+20_000)) // lost units count as used
 	time.Sleep(spreadTime)
 }
 
