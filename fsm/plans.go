@@ -27,6 +27,13 @@ func (st *state) loadPlans(sys store.System) error {
 	return sysrecord.Decode(raw, planTableFields, st.planFields)
 }
 
+func (st *state) sharedPlans() *tenancy.PlanTable {
+	if st.plans.Revision == 0 {
+		return nil
+	}
+	return new(st.plans)
+}
+
 func (b *batch) setPlans(c *command.SetPlans) Result {
 	if c.Base != b.state.plans.Revision {
 		return Result{Err: ErrConflict}
@@ -54,12 +61,17 @@ func (t *tenant) behind(plans tenancy.PlanTable) bool {
 }
 
 // Plans returns the table of plans.
-func (r *Registry) Plans() tenancy.PlanTable { return r.plans }
+func (r *Registry) Plans() tenancy.PlanTable {
+	if r.plans == nil {
+		return tenancy.PlanTable{}
+	}
+	return *r.plans
+}
 
 // BehindPlans yields the tenants whose limits are not yet those of their plans. It visits all tenants.
 func (r *Registry) BehindPlans() iter.Seq[tenancy.ID] {
 	return func(yield func(tenancy.ID) bool) {
-		r.tenants.Scan(func(_ uint64, t *tenant) bool { return !t.behind(r.plans) || yield(t.account.ID) })
+		r.tenants.Scan(func(_ uint64, t *tenant) bool { return !t.behind(r.Plans()) || yield(t.account.ID) })
 	}
 }
 

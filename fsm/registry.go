@@ -17,7 +17,7 @@ type Registry struct {
 	names   ordered.Map[string, uint64] // tenant numbers by name; unset unless ready
 	users   ordered.Map[string, uint64] // tenant numbers by HiveHub user id
 	cells   Cells
-	plans   tenancy.PlanTable
+	plans   *tenancy.PlanTable // a pointer, so that a Registry is comparable; nil for the zero table
 	// living counts the tenants that are listed. tenantKeys indexes key ids by tenant number.
 	living     int
 	tenantKeys ordered.Set[indexEntry[uint64, string]]

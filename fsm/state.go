@@ -148,7 +148,7 @@ func (st *state) load(s *store.Store) error {
 func (st *state) registry() *Registry {
 	return &Registry{
 		ready: st.cluster.id != "", living: st.living, tenants: st.tenants.Copy(), keys: st.keys.Copy(), tenantKeys: st.tenantKeys.Copy(),
-		names: st.names.Copy(), users: st.users.Copy(), cells: st.cells.snapshot(), plans: st.plans,
+		names: st.names.Copy(), users: st.users.Copy(), cells: st.cells.snapshot(), plans: st.sharedPlans(),
 	}
 }
 
