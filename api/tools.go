@@ -112,6 +112,14 @@ func (s *Service) CheckMemory() error {
 	return nil
 }
 
+// CheckScopes returns an error unless all nodes keep the indexes of the memory's scopes, and enforce their limits.
+func (s *Service) CheckScopes() error {
+	if err := s.machine.Features().CheckPartitions(); err != nil {
+		return s.Explain(err)
+	}
+	return nil
+}
+
 // beginTool authorizes a tenant's call, and charges it after all checks that could refuse it.
 func (s *Service) beginTool(ctx context.Context, p tenancy.Principal, f tenancy.Function, database string, charged *admission.Charge) error {
 	if err := s.gate.Check(p, f); err != nil {

@@ -32,6 +32,8 @@ type DraftLimits struct {
 	NoNewAnalyzers error
 	// NoLargeSchema is the same for exceeding MaxSchema.
 	NoLargeSchema error
+	// NoPartitions is the same for creating a full-text index with the setting for partitions or terms.
+	NoPartitions error
 	// RaisesIDs allows the operation with which a Copy skips the ids of what was deleted.
 	RaisesIDs bool
 	// NoPropertyLists forbids the operations that set several properties.

@@ -23,6 +23,9 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if err := definition.settle(); err != nil {
 		return IndexDefinition{}, err
 	}
+	if d.limits.NoPartitions != nil && (definition.enables(settingPartitioned) || definition.enables(settingTerms)) {
+		return IndexDefinition{}, d.limits.NoPartitions
+	}
 	if definition.Name == "" {
 		definition.Name = generatedName(indexWords[definition.Kind], definition.Entity, definition.LabelsOrTypes, definition.Properties)
 	}

@@ -17,8 +17,9 @@ type Hit struct {
 
 // Search is a vector or full-text index of one version, for searches.
 type Search struct {
-	g *Graph
-	x *Index
+	g       *Graph
+	x       *Index
+	content searched // that of x, or of one of its partitions
 }
 
 // Search returns the vector or full-text index with this name. A search counts as having read the whole index. The error
@@ -41,7 +42,7 @@ func (g *Graph) Search(name string, kind IndexKind) (Search, error) {
 	if g.reads != nil {
 		g.reads.span(x, "", "\xff")
 	}
-	return Search{g, x}, nil
+	return Search{g, x, x.searched}, nil
 }
 
 // SearchKindError says that an index is of another kind than the search needs.
@@ -110,22 +111,30 @@ type Words struct {
 // Words returns the entities whose texts match the query, the best first, equal scores by id. A *fulltext.QueryError says
 // where the query is wrong.
 func (s Search) Words(w Words) ([]Hit, error) {
-	t := s.x.searched.(*texts)
-	if t.unknown != nil {
-		return nil, t.unknown
-	}
-	q, err := t.index.ParseQueryWithin(w.Query, w.Analyzer, w.Charge)
+	index, err := s.Texts()
 	if err != nil {
 		return nil, err
 	}
-	hits, err := t.index.Search(q, w.Skip, w.Limit, w.Charge)
+	q, err := index.ParseQueryWithin(w.Query, w.Analyzer, w.Charge)
+	if err != nil {
+		return nil, err
+	}
+	hits, err := index.Search(q, w.Skip, w.Limit, w.Charge)
 	return hitsOf(hits, func(h fulltext.Hit) Hit { return Hit(h) }), err
 }
 
 // Texts returns the version's full-text index itself, to be read only.
 func (s Search) Texts() (*fulltext.Index, error) {
-	t := s.x.searched.(*texts)
+	t, ok := s.content.(*texts)
+	if !ok {
+		return nil, s.unsupported("words")
+	}
 	return &t.index, t.unknown
+}
+
+// unsupported is the error for a search that does not fit the settings of a full-text index.
+func (s Search) unsupported(what string) error {
+	return &UnsupportedError{Feature: fmt.Sprintf("with its settings `%s` and `%s`, searching the index `%s` for %s", settingPartitioned, settingTerms, s.x.definition.Name, what)}
 }
 
 func hitsOf[H any](found []H, hit func(H) Hit) []Hit {

@@ -40,7 +40,10 @@ func newSearched(d *IndexDefinition) searched {
 	case VectorIndex:
 		return newVectors(d.Settings)
 	case FulltextIndex:
-		return newTexts(d)
+		if d.enables(settingPartitioned) {
+			return &partitions{empty: newFulltext(d, d.Properties[:len(d.Properties)-1])}
+		}
+		return newFulltext(d, d.Properties)
 	}
 	return nil
 }

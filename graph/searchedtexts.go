@@ -8,24 +8,30 @@ import (
 // texts is the content of a full-text index.
 type texts struct {
 	index    fulltext.Index
+	fields   int             // how many of the properties it has
 	unknown  error           // a newer release made the index with an analyser that this one lacks
 	had, has []fulltext.Text // scratch of move
 }
 
-func newTexts(d *IndexDefinition) *texts {
-	index, err := fulltext.New(fulltext.Config{Analyzer: wordOf(d.Settings, settingAnalyzer), Fields: d.Properties, Legacy: d.analyzerVersion == 0})
-	return &texts{index: index, unknown: err}
+// newFulltext returns an empty index of the first properties of a definition.
+func newFulltext(d *IndexDefinition, fields []string) searched {
+	if d.enables(settingTerms) {
+		return &terms{fields: fields}
+	}
+	index, err := fulltext.New(fulltext.Config{Analyzer: wordOf(d.Settings, settingAnalyzer), Fields: fields, Legacy: d.analyzerVersion == 0})
+	return &texts{index: index, fields: len(fields), unknown: err}
 }
 
 // clone implements searched.
-func (t *texts) clone() searched { return &texts{index: t.index, unknown: t.unknown} }
+func (t *texts) clone() searched { return &texts{index: t.index, fields: t.fields, unknown: t.unknown} }
 
 // move implements searched.
 func (t *texts) move(in searchedIn, id uint64, had, has []byte, token uint64) {
 	if t.unknown != nil {
 		return
 	}
-	t.had, t.has = appendTextsOf(t.had[:0], in.x.keys, had), appendTextsOf(t.has[:0], in.x.keys, has)
+	keys := in.x.keys[:t.fields]
+	t.had, t.has = appendTextsOf(t.had[:0], keys, had), appendTextsOf(t.has[:0], keys, has)
 	t.index.Move(id, t.had, t.has, token)
 	clear(t.had) // their strings belong to records
 	clear(t.has)

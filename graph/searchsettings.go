@@ -19,6 +19,16 @@ const (
 	settingAnalyzer   = "fulltext.analyzer"
 )
 
+// Our own settings of a full-text index: see the types partitions and terms.
+const (
+	settingPartitioned = "fulltext.partitioned"
+	settingTerms       = "fulltext.terms"
+)
+
+func (d *IndexDefinition) enables(setting string) bool {
+	return value.Equivalent(settingOf(d.Settings, setting), value.Bool(true))
+}
+
 // setting is one setting of a kind of index.
 type setting struct {
 	name     string
@@ -40,6 +50,8 @@ var searchSettings = [...][]setting{
 	FulltextIndex: {
 		{settingAnalyzer, value.String("standard-no-stop-words"), analyzer},
 		{"fulltext.eventually_consistent", value.Bool(false), yesOrNo},
+		{settingPartitioned, value.Null, yesOrNo},
+		{settingTerms, value.Null, yesOrNo},
 	},
 	PointIndex:  slices.Concat(extent("cartesian", 2), extent("cartesian-3d", 3), extent("wgs-84", 2), extent("wgs-84-3d", 3)),
 	LookupIndex: nil,
@@ -130,6 +142,9 @@ func (d *IndexDefinition) settle() error {
 		if !slices.ContainsFunc(searchSettings[d.Kind], func(s setting) bool { return s.name == name }) {
 			return &SettingError{Name: name, Allowed: "left out: an index of type " + d.Kind.String() + " has no such setting"}
 		}
+	}
+	if d.enables(settingPartitioned) && len(d.Properties) < 2 {
+		return &SettingError{Name: settingPartitioned, Allowed: "left out of an index with one property"}
 	}
 	d.Settings = value.NewMap(keys, values)
 	return nil

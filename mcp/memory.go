@@ -33,7 +33,10 @@ func (d database) Run(statement string, parameters *value.Map) error {
 }
 
 func (w *work) memory(a arguments) memory.Memory {
-	return memory.Memory{Database: database{w, a}, Scope: w.scope, Upgraded: w.service.CheckMemory() == nil, Size: sizeOf}
+	return memory.Memory{
+		Database: database{w, a}, Scope: w.scope, Size: sizeOf,
+		Upgraded: w.service.CheckMemory() == nil, Partitioned: w.service.CheckScopes() == nil,
+	}
 }
 
 func (a arguments) limit(otherwise int64) int { return int(a.integer("limit", otherwise)) }

@@ -172,7 +172,7 @@ func BenchmarkMemory(b *testing.B) {
 		known++
 		return fmt.Sprintf(`{"entities":[{"name":"Sensor","properties":{"state":%d}}]}`, known)
 	})
-	measure("recall/date", w.keyA, "recall", func() string { return ask(words(3) + " in May 2023") })
+	measure("recall/date", w.keyA, "recall", func() string { return ask(words(3) + " today") }) // on which all facts were said
 	measure("create5000", w.keyB, "create_entities", func() string {
 		known += 5000
 		return `{"entities":[` + repeated(known, known+5000, `{"name":"entity %d","entityType":"thing","observations":["is there"]}`) + `]}`

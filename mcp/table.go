@@ -1,6 +1,10 @@
 package mcp
 
-import "github.com/hivellm/nexus/tenancy"
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/tenancy"
+)
 
 // Arguments and fields that several tools share.
 var (
@@ -30,7 +34,7 @@ var (
 )
 
 // table lists all tools.
-var table = append([]tool{
+var table = slices.Concat([]tool{
 	{
 		tenancy.FunctionMCPReadCypher, "Read with Cypher",
 		"Run a Cypher query that only reads, and return its rows. A query that writes is rejected.",
@@ -217,4 +221,4 @@ var table = append([]tool{
 		"Return what a tenant stores, and its limits. For operators.",
 		reading, []field{{name: "tenant_id", kind: text, required: true, description: "The tenant's id."}}, answerUsage, tenantUsage,
 	},
-}, memoryTools...)
+}, memoryTools, scopeTools)

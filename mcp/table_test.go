@@ -86,6 +86,8 @@ var exercises = map[string]exercise{
 	"forget":              {prepare: "CREATE (:Entity {name: 'a'})", arguments: fixed(`{"entities":["a"]}`), contains: `"entities":1`, query: "MATCH (n) RETURN count(n)", want: "0"},
 	"merge_entities":      {prepare: "CREATE (:Entity {name: 'a'}), (:Entity {name: 'b'})", arguments: fixed(`{"into":"a","names":["b"]}`), contains: `"entities":1`, query: "MATCH (n) RETURN n.aliases[0]", want: "b"},
 	"connect":             {prepare: "CREATE (:Entity {name: 'a'})<-[:r]-(:Entity {name: 'b'})", arguments: fixed(`{"a":"a","b":"b"}`), contains: `[["b r a"]]`},
+	"list_scopes":         {prepare: "CREATE (:ScopedEntity {name: 'a', memory_scope: 'ann'})", arguments: fixed(`{}`), contains: `{"scope":"ann","bytes":34,"entities":1,`},
+	"limit_scopes":        {arguments: fixed(`{"max_facts":7}`), contains: `{"max_facts":7}`, query: "MATCH (n:MemoryLimits) RETURN n.max_facts", want: "7"},
 	"cluster_status":      {arguments: fixed(`{}`), contains: `"role":"leader"`},
 	"list_tenants":        {arguments: fixed(`{}`), contains: `"name":"two"`},
 	"tenant_usage":        {arguments: func(id func(string) string) string { return `{"tenant_id":"` + id("") + `"}` }, contains: `"usage":{`},

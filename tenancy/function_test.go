@@ -18,7 +18,7 @@ const (
 	promisedTools = `read_cypher write_cypher execute_cypher get_schema explain_cypher get_stats create_node
 		create_relationship update_node delete_node find_nodes get_neighbors find_path upsert_graph list_databases
 		create_entities create_relations add_observations delete_entities delete_observations delete_relations
-		read_graph search_nodes open_nodes remember recall forget merge_entities connect`
+		read_graph search_nodes open_nodes remember recall forget merge_entities connect list_scopes limit_scopes`
 	promisedAdministrative = `metrics.read cluster.read cluster.write tenant.read tenant.write key.read key.write
 		backup query.admin audit.admin mcp.cluster_status mcp.list_tenants mcp.tenant_usage`
 )

@@ -61,43 +61,45 @@ var (
 	FunctionMCPForget             = Function{40} // mcp.forget
 	FunctionMCPMergeEntities      = Function{41} // mcp.merge_entities
 	FunctionMCPConnect            = Function{42} // mcp.connect
+	FunctionMCPListScopes         = Function{43} // mcp.list_scopes
+	FunctionMCPLimitScopes        = Function{44} // mcp.limit_scopes
 )
 
 // The administrative functions, the operator's tools last. Operators have no tenant, so none is charged.
 var (
-	FunctionMetricsRead      = Function{43} // metrics.read
-	FunctionClusterRead      = Function{44} // cluster.read
-	FunctionClusterWrite     = Function{45} // cluster.write
-	FunctionTenantRead       = Function{46} // tenant.read
-	FunctionTenantWrite      = Function{47} // tenant.write
-	FunctionKeyRead          = Function{48} // key.read
-	FunctionKeyWrite         = Function{49} // key.write
-	FunctionBackup           = Function{50} // backup
-	FunctionQueryAdmin       = Function{51} // query.admin
-	FunctionAuditAdmin       = Function{52} // audit.admin
-	FunctionMCPClusterStatus = Function{53} // mcp.cluster_status
-	FunctionMCPListTenants   = Function{54} // mcp.list_tenants
-	FunctionMCPTenantUsage   = Function{55} // mcp.tenant_usage
+	FunctionMetricsRead      = Function{45} // metrics.read
+	FunctionClusterRead      = Function{46} // cluster.read
+	FunctionClusterWrite     = Function{47} // cluster.write
+	FunctionTenantRead       = Function{48} // tenant.read
+	FunctionTenantWrite      = Function{49} // tenant.write
+	FunctionKeyRead          = Function{50} // key.read
+	FunctionKeyWrite         = Function{51} // key.write
+	FunctionBackup           = Function{52} // backup
+	FunctionQueryAdmin       = Function{53} // query.admin
+	FunctionAuditAdmin       = Function{54} // audit.admin
+	FunctionMCPClusterStatus = Function{55} // mcp.cluster_status
+	FunctionMCPListTenants   = Function{56} // mcp.list_tenants
+	FunctionMCPTenantUsage   = Function{57} // mcp.tenant_usage
 )
 
 // Functions that keys cannot have: for the hub's events, and for calls between nodes.
 var (
-	FunctionHiveHubEvents = Function{56} // hivehub.events
-	FunctionPeerRaft      = Function{57} // peer.raft
-	FunctionPeerBootstrap = Function{58} // peer.bootstrap
-	FunctionPeerRound     = Function{59} // peer.round
-	FunctionPeerReadIndex = Function{60} // peer.read_index
-	FunctionPeerForward   = Function{61} // peer.forward
-	FunctionPeerStatus    = Function{62} // peer.status
-	FunctionPeerDigest    = Function{63} // peer.digest
-	FunctionPeerAudit     = Function{64} // peer.audit
-	FunctionPeerQuery     = Function{65} // peer.query
-	FunctionPeerDrain     = Function{66} // peer.drain
-	FunctionPeerJoin      = Function{67} // peer.join
+	FunctionHiveHubEvents = Function{58} // hivehub.events
+	FunctionPeerRaft      = Function{59} // peer.raft
+	FunctionPeerBootstrap = Function{60} // peer.bootstrap
+	FunctionPeerRound     = Function{61} // peer.round
+	FunctionPeerReadIndex = Function{62} // peer.read_index
+	FunctionPeerForward   = Function{63} // peer.forward
+	FunctionPeerStatus    = Function{64} // peer.status
+	FunctionPeerDigest    = Function{65} // peer.digest
+	FunctionPeerAudit     = Function{66} // peer.audit
+	FunctionPeerQuery     = Function{67} // peer.query
+	FunctionPeerDrain     = Function{68} // peer.drain
+	FunctionPeerJoin      = Function{69} // peer.join
 )
 
 // lastListed is the number of the last function; the markers follow it.
-const lastListed = 67
+const lastListed = 69
 
 // Markers for routes that require a key but no fixed function. They cannot be granted.
 var (
@@ -154,6 +156,8 @@ var functionTable = [...]functionRow{
 	{name: "mcp.forget", authenticator: ByKey, charged: true, writes: true, memory: true},
 	{name: "mcp.merge_entities", authenticator: ByKey, charged: true, writes: true, memory: true},
 	{name: "mcp.connect", authenticator: ByKey, charged: true, memory: true},
+	{name: "mcp.list_scopes", authenticator: ByKey, charged: true},
+	{name: "mcp.limit_scopes", authenticator: ByKey, charged: true, writes: true},
 	{name: "metrics.read", authenticator: ByKey, administrative: true},
 	{name: "cluster.read", authenticator: ByKey, administrative: true},
 	{name: "cluster.write", authenticator: ByKey, administrative: true},

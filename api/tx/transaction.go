@@ -58,8 +58,8 @@ type Spec struct {
 	GiveBack func(unused [2]graph.Block)
 	// InParts means that a commit may be larger than one command.
 	InParts bool
-	// NoSearch, NoTypedSchema, NoNewAnalyzers and NoLargeSchema are those of its draft.
-	NoSearch, NoTypedSchema, NoNewAnalyzers, NoLargeSchema error
+	// NoSearch, NoTypedSchema, NoNewAnalyzers, NoLargeSchema and NoPartitions are those of its draft.
+	NoSearch, NoTypedSchema, NoNewAnalyzers, NoLargeSchema, NoPartitions error
 	// NoPropertyLists is that of its draft.
 	NoPropertyLists bool
 	// Now is when the transaction began, for Cypher's transaction clock.
@@ -138,7 +138,7 @@ func New(s Spec) *Transaction {
 		}
 		limits.MaxIndexBytes, limits.NoPropertyLists = MaxTenantBytes, s.NoPropertyLists
 		limits.NoSearch, limits.NoTypedSchema, limits.NoNewAnalyzers = s.NoSearch, s.NoTypedSchema, s.NoNewAnalyzers
-		limits.NoLargeSchema = s.NoLargeSchema
+		limits.NoLargeSchema, limits.NoPartitions = s.NoLargeSchema, s.NoPartitions
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)
 		t.reads = t.draft.Track()

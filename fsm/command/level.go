@@ -52,6 +52,7 @@ const (
 	// LevelLargeBatches raises the limits on indexes and on the size of a message (docs/specs/commands.md).
 	LevelLargeBatches = 20
 	// LevelPlans adds plans that operators define, and a plan's limit on derived keys (docs/specs/commands.md).
+	// It also adds full-text indexes with partitions or terms, and limits for the scopes of the agents' memory.
 	LevelPlans = 21
 
 	// FeatureLevel is the highest level that this program can apply.

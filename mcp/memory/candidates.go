@@ -32,8 +32,10 @@ func (r *ranking) byWords(depth int) {
 				held++
 			}
 		}
+		r.crowdedOut = hits == maxDepth && 2*held < depth
 		return hits, held
 	})
+	r.byWordsOfDate(anywhere, depth)
 }
 
 // byMeaning adds the nearest by their embeddings. Models differ in how similar unrelated texts are, so a hit counts by its
@@ -82,12 +84,15 @@ func (r *ranking) byTypes(depth int) {
 	}
 }
 
-// bySource adds the facts that no index finds: those of the question's date, and the latest ones that pass the filter.
-func (r *ranking) bySource() {
+// bySource adds the facts that no word may find: those of the question's date, and the latest ones that pass the filter.
+func (r *ranking) bySource(depth int) {
 	facts := r.ofDate
 	if r.filter != (Filter{}) {
-		passing, _ := r.latest(r.filter, r.when, maxDepth, anyFact)
-		facts = slices.Concat(facts, passing)
+		limit := max(depth, maxUnworded)
+		if r.crowdedOut {
+			limit = maxDepth
+		}
+		facts = slices.Concat(facts, r.latest(r.filter, r.when, limit))
 	}
 	for _, f := range facts {
 		r.consider(f)

@@ -21,11 +21,12 @@ const matchRelationship = "MATCH (n) WHERE id(n) = row.near MATCH (n)-[f]-() WHE
 type check string
 
 const (
-	nameTaken   check = "MATCH (:Entity {name: row})"
-	nameClaimed check = "CALL db.index.fulltext.queryNodes('" + wordIndex + "', row.query, row.options) YIELD node WITH row, node WHERE NOT id(node) IN row.seen"
-	scopeGrew   check = "MATCH (n:Entity {" + propertyScope + ": row.scope}) WHERE id(n) > row.newest"
-	entityGone  check = "WITH row WHERE NOT EXISTS { MATCH (n) WHERE id(n) = row }"
-	slotFilled  check = "MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) WHERE id(r) > row.newest AND (row.whole OR id(o) IN row.others OR " +
+	nameTaken    check = "MATCH (:Entity {name: row})"
+	nameClaimed  check = "CALL db.index.fulltext.queryNodes('" + wordIndex + "', row.query, row.options) YIELD node WITH row, node WHERE NOT id(node) IN row.seen"
+	scopeGrew    check = "MATCH (n:Entity {" + propertyScope + ": row.scope}) WHERE id(n) > row.newest"
+	scopeWritten check = "WITH row WHERE NOT EXISTS { MATCH (n) WHERE id(n) = row.id AND coalesce(n." + propertyWrites + ", '') = coalesce(row.was, '') }"
+	entityGone   check = "WITH row WHERE NOT EXISTS { MATCH (n) WHERE id(n) = row }"
+	slotFilled   check = "MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) WHERE id(r) > row.newest AND (row.whole OR id(o) IN row.others OR " +
 		"trim(toStringOrNull(o.text), ' ') IN row.names OR " +
 		"replace(replace(toLower(CASE WHEN o:MemoryFact THEN toStringOrNull(o.topic) ELSE type(r) END), ' ', ''), '_', '') IN row.names)"
 	statementsChanged check = "WITH row WHERE size(keys(row.facts)) <> COUNT { MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) " +
@@ -62,7 +63,7 @@ const (
 
 // The order in an update.
 var (
-	allChecks = []check{nameTaken, nameClaimed, scopeGrew, entityGone, slotFilled, statementsChanged, turnsChanged, entityChanged, nodeChanged, relationshipChanged}
+	allChecks = []check{nameTaken, nameClaimed, scopeGrew, scopeWritten, entityGone, slotFilled, statementsChanged, turnsChanged, entityChanged, nodeChanged, relationshipChanged}
 	allSteps  = []step{
 		deleteRelationship, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createRelationship, setRelationship, deleteUnmentioned,
 	}
@@ -141,7 +142,7 @@ func (p *plan) update() update {
 	return s
 }
 
-// guardNames adds the checks that nobody else has taken the names of the new entities. A scope has no index of names, so there any
+// guardNames adds the checks that nobody else has taken the names of the new entities. Cypher cannot search the index of a scope, so there any
 // new entity makes the plan outdated.
 func (p *plan) guardNames(s update) {
 	if p.scope != "" {
@@ -169,9 +170,6 @@ func (p *plan) guardNames(s update) {
 
 func (p *plan) writeEntity(s update, r *record) {
 	labels := []string{p.label(labelEntity)}
-	if p.scope != "" {
-		r.set[propertyScope] = value.String(p.scope)
-	}
 	if r.mentioned {
 		labels = append(labels, labelMentioned)
 	} else {
@@ -180,7 +178,7 @@ func (p *plan) writeEntity(s update, r *record) {
 	if len(r.aliases) > 0 {
 		r.set["aliases"] = listOf(r.aliases)
 	}
-	s.do(createEntity, Properties{"labels": listOf(labels), "set": r.set.value()}.value())
+	s.do(createEntity, Properties{"labels": listOf(labels), "set": p.marked(r.set)}.value())
 }
 
 func (s update) edit(r *record) {
@@ -262,7 +260,7 @@ func (p *plan) guardFact(s update, f *fact) {
 func (p *plan) writeNew(s update, f *fact) {
 	row := Properties{"from": f.subject.reference()}
 	if f.form == asNode {
-		row["label"], row["set"] = value.String(p.label(labelFact)), f.stored().value()
+		row["label"], row["set"] = value.String(p.label(labelFact)), p.marked(f.stored())
 		s.do(createNode, row.value())
 		return
 	}
@@ -293,7 +291,7 @@ func (p *plan) writeEntry(s update, f *fact) {
 	} else if !f.embedding.IsNull() || len(f.properties) > 0 && !f.SaidAt.IsZero() {
 		f.entry = rand.Text()
 		set["memory_entry"] = value.String(f.entry)
-		s.do(createNode, Properties{"from": f.subject.reference(), "label": value.String(p.label(labelEntry)), "set": set.value()}.value())
+		s.do(createNode, Properties{"from": f.subject.reference(), "label": value.String(p.label(labelEntry)), "set": p.marked(set)}.value())
 	}
 }
 

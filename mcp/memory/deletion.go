@@ -40,6 +40,7 @@ type deletion struct {
 func (m Memory) delete(ctx context.Context, limit int, choose func(*deletion)) (report Deleted, err error) {
 	err = m.write(ctx, func(p *plan) error {
 		d := &deletion{plan: p, limit: limit}
+		p.erases = true
 		choose(d)
 		report = d.finish(m)
 		return nil

@@ -14,13 +14,14 @@
 //	update     writes a plan with one query, which first checks that nobody has changed what the plan relies on
 //	question   turns a question into weighted terms, which guess and associate widen;
 //	           rank scores facts by them; recall fits the best into a budget
-//	scope      a separate memory within the database
+//	scope      a separate memory within the database; usage measures it, and limits bounds it
+//	schema     creates the indexes; sources reads those of episodes, speakers and times, for filter and dated
 //	pages      entities with their relations, for the tools of the public memory server
 //
 // Invariants: a fact is stored in one place. A call changes all or nothing. Only forgetting erases. What is not stored as
 // it was given is reported. A timeline depends only on the set of its statements. A view sees one scope.
 // An inexact match may rank and suggest, but never merges, discards or erases.
-// No caller's text becomes a part of a query.
+// No caller's text becomes a part of a query, except a plain type of relations in the definition of its index.
 //
 // It must never know tenants, keys or the protocol.
 package memory

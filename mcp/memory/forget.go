@@ -59,6 +59,7 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 	}
 	choose := func(p *plan) error {
 		f := &forgetting{deletion: deletion{plan: p, limit: s.Limit}, revision: newRevision(p), Selection: s, wanted: map[string][]*fact{}}
+		p.erases = true
 		err := f.choose()
 		report = f.told
 		report.Deleted, report.Preview = f.finish(m), s.Preview

@@ -2,6 +2,7 @@ package memory
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph"
@@ -9,8 +10,16 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
+// indexes returns those that have one of the memory's names.
+func (v *view) indexes() []graph.IndexDefinition {
+	if v.definitions == nil {
+		v.definitions = slices.DeleteFunc(v.g.Indexes(), func(d graph.IndexDefinition) bool { return !strings.HasPrefix(d.Name, "nexus_memory_") })
+	}
+	return v.definitions
+}
+
 func (v *view) hasIndex(name string) bool {
-	return slices.ContainsFunc(v.g.Indexes(), func(d graph.IndexDefinition) bool { return d.Name == name })
+	return slices.ContainsFunc(v.indexes(), func(d graph.IndexDefinition) bool { return d.Name == name })
 }
 
 // indexName returns the name that an index of the default memory has for the view's memory.
@@ -19,6 +28,14 @@ func (v *view) indexName(name string) string {
 		return name
 	}
 	return name + "_scoped"
+}
+
+// indexFields is indexName for the properties of a full-text index.
+func (v *view) indexFields(fields []string) []string {
+	if v.scope == "" {
+		return fields
+	}
+	return append(slices.Clip(fields), propertyScope)
 }
 
 func (v *view) hasRangeIndex(label, property string) bool {
@@ -67,12 +84,12 @@ func (v *view) named(name string) (found []*entity) {
 	return v.byName[name]
 }
 
-// words returns the index of words; nil after an error. For a scope, and a memory that has none yet, it builds one for this view.
+// words returns the index of words; nil after an error. For a memory that has none yet, it builds one for this view.
 func (v *view) words() *fulltext.Index {
 	if v.index == nil && v.err == nil {
 		open := v.buildWords
-		if v.scope == "" && v.hasIndex(wordIndex) {
-			open = v.openWords
+		if search, found := v.ownIndex(wordIndex, wordFields); found {
+			open = search.Texts
 		}
 		index, err := open()
 		if v.fail(err); err == nil {
@@ -82,18 +99,29 @@ func (v *view) words() *fulltext.Index {
 	return v.index
 }
 
-func (v *view) openWords() (*fulltext.Index, error) {
-	s, err := v.search(wordIndex, graph.FulltextIndex, wordFields)
-	if err != nil {
-		return nil, err
+// ownIndex returns a full-text index of the view's memory, if there is one that has all of it.
+func (v *view) ownIndex(name string, fields []string) (graph.Search, bool) {
+	search, found := v.partition(name, fields)
+	return search, found && len(v.unmarked()) == 0
+}
+
+// partition returns a full-text index, narrowed to the view's scope.
+func (v *view) partition(name string, fields []string) (graph.Search, bool) {
+	if name = v.indexName(name); !v.hasIndex(name) {
+		return graph.Search{}, false
 	}
-	return s.Texts()
+	search, err := v.search(name, graph.FulltextIndex, v.indexFields(fields))
+	if err == nil && v.scope != "" {
+		search, err = search.Partition(v.scope)
+	}
+	v.fail(err)
+	return search, err == nil
 }
 
 // search returns one of the memory's indexes, and refuses another one that has its name.
 func (v *view) search(name string, kind graph.IndexKind, properties []string) (graph.Search, error) {
-	for _, d := range v.g.Indexes() {
-		if d.Name == name && (d.Kind != kind || !slices.Equal(d.Properties, properties) || !slices.Contains(d.LabelsOrTypes, labelFact)) {
+	for _, d := range v.indexes() {
+		if d.Name == name && (d.Kind != kind || !slices.Equal(d.Properties, properties) || !slices.Contains(d.LabelsOrTypes, v.label(labelFact))) {
 			return graph.Search{}, refusal.New(refusal.Conflict, "The memory needs the index name %s, which another index has: create that one under another name", name)
 		}
 	}

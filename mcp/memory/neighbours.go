@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
@@ -58,18 +59,43 @@ func (v *view) neighboursOf(f *fact, before bool) (list []*fact) {
 	if f.turn != "" {
 		return v.turnsBeside(f, before, maxExchange)
 	}
-	direction := 1
-	if before {
-		direction = -1
+	if f.Episode == "" {
+		return nil
 	}
-	for distance := 1; f.Episode != "" && distance <= neighbourWindow && len(list) < maxNeighbours && v.step(); distance++ {
-		if id, found := v.observationBeside(graph.NodeID(f.id), direction*distance); found && v.text(id, "episode") == f.Episode {
+	tried := 0
+	for id := range v.nodesBeside(f, before) {
+		if v.text(id, "episode") == f.Episode {
 			if other := v.factAt(id); other != nil && other.turn == "" {
 				list = append(list, other)
 			}
 		}
+		if tried++; tried == neighbourWindow || len(list) == maxNeighbours {
+			break
+		}
 	}
 	return list
+}
+
+// nodesBeside returns observations that were created before or after one, the nearest first; with an index, those of its episode.
+func (v *view) nodesBeside(f *fact, before bool) iter.Seq[graph.NodeID] {
+	low, high := termsOf(f.Episode)
+	direction := 1
+	if before {
+		direction, high.ID = -1, f.id
+	} else {
+		low.ID = f.id + 1
+	}
+	return func(yield func(graph.NodeID) bool) {
+		if x := v.observationSources(); x != nil {
+			x.between("episode", low, high, before)(func(t graph.Term) bool { return yield(graph.NodeID(t.ID)) })
+			return
+		}
+		for distance := 1; distance <= neighbourWindow && v.step(); distance++ {
+			if id, found := v.observationBeside(graph.NodeID(f.id), direction*distance); found && !yield(id) {
+				return
+			}
+		}
+	}
 }
 
 // observationBeside returns the node that was created some steps after an observation, if it is one too. In a scope, only the

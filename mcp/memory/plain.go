@@ -20,7 +20,7 @@ type Written struct {
 
 // CreateEntities creates entities, and adds to those that exist.
 func (m Memory) CreateEntities(ctx context.Context, entities []Entity) (written []Written, err error) {
-	if err := m.createIndexes(needs{}); err != nil {
+	if _, err := m.createIndexes(needs{}); err != nil {
 		return nil, err
 	}
 	err = m.write(ctx, func(p *plan) error {
@@ -55,7 +55,7 @@ func (p *plan) createEntity(given Entity) Written {
 	for name, v := range given.Extras {
 		switch name {
 		case "aliases":
-		case "name", "entityType", "observations", propertyScope, propertyEpisodes, propertyMerged: // the memory gives those a meaning
+		case "name", "entityType", "observations", propertyScope, propertyEpisodes, propertyMerged, propertyWrites: // the memory gives those a meaning
 			extras["properties."+name] = v
 		default:
 			extras[name] = v
@@ -106,7 +106,7 @@ func (p *plan) addItems(e *entity, observations []Observation) []string {
 
 // CreateRelations creates relations, and sets the properties of those that exist. It returns what it changed.
 func (m Memory) CreateRelations(ctx context.Context, relations []Relation) (written []Link, err error) {
-	if err := m.createIndexes(needs{}); err != nil {
+	if _, err := m.createIndexes(needs{}); err != nil {
 		return nil, err
 	}
 	err = m.write(ctx, func(p *plan) error {

@@ -17,6 +17,7 @@ type plan struct {
 	newNames   map[string][]*entity // new names and aliases, by looseKey
 	claimed    []string             // names to which no further entity may answer
 	turnsAfter position             // after which its conversation must get no other turns
+	erases     bool                 // it is there to erase, which no limit prevents
 
 	added   []*fact
 	changed []*fact

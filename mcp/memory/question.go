@@ -97,6 +97,7 @@ type question struct {
 	terms       []term
 	written     []token
 	ofDate      []*fact                  // those whose times match the term that is a date
+	commonDate  *date                    // that date, if ofDate has only some of its facts
 	occurrences func(stem string) uint64 // in the memory
 	typeWords   []string                 // those of the relationship types, which no index has
 	initials    [256]bool                // the first bytes of the words that can match
@@ -111,15 +112,9 @@ func typeText(name string) string { return innerCapital.ReplaceAllString(name, "
 // relationTypes returns the relationship types that relations can have, with their words.
 func (v *view) relationTypes() map[graph.Type]string {
 	types := map[graph.Type]string{}
-	if own := v.ownRelationships(); own != nil {
-		for t := range own {
+	for _, t := range v.ownTypes() {
+		if v.step() {
 			types[t] = typeText(v.g.TypeName(t))
-		}
-		return types
-	}
-	for _, name := range v.g.TypeNames() {
-		if t, _ := v.g.Type(name); v.step() {
-			types[t] = typeText(name)
 		}
 	}
 	return types
@@ -157,7 +152,9 @@ func (v *view) understand(asked inquiry, types map[graph.Type]string) *question 
 	q.terms = first(q.terms, maxTerms)
 	if named != nil {
 		var count int
-		q.ofDate, count = v.latest(asked.filter, asked.when, maxDepth, func(f *fact) bool { return named.coversFact(f) > 0 })
+		if q.ofDate, count = v.factsOfDate(asked); count > len(q.ofDate) {
+			q.commonDate = named
+		}
 		q.terms = append(first(q.terms, maxTerms-1), term{word: named.text, date: named, weight: rarity(float64(count), all)})
 	}
 	q.balance()

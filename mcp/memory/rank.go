@@ -66,6 +66,7 @@ type ranking struct {
 	standings  map[*entity]*standing
 	outside    []*candidate // facts that match, but at another time
 	filtered   []*candidate // turns that do not pass the filter, though their replies may
+	crowdedOut bool         // the hits of the words ended before enough of them had passed the filter
 	compared   bool         // the memory has embeddings like that of the question
 }
 
@@ -85,6 +86,8 @@ type inquiry struct {
 	// when and filter say which facts count.
 	when   Span
 	filter Filter
+	// limit is the most facts that are asked for.
+	limit int
 }
 
 // rank returns about depth or more facts, the best first.
@@ -111,7 +114,7 @@ func (v *view) rank(asked inquiry, depth int) *ranking {
 	r.byWords(depth)
 	r.byMeaning(asked.embedding, depth)
 	r.byTypes(depth)
-	r.bySource()
+	r.bySource(depth)
 	for range rounds {
 		r.order()
 		r.expandBest(depth)

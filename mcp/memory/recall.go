@@ -96,13 +96,13 @@ func (m Memory) Recall(q Question) (answer Recalled, err error) {
 			when = Span{}
 		}
 		if q.Text != "" || q.Embedding != nil {
-			asked := inquiry{embedding: q.Embedding, when: when, filter: q.Filter}
+			asked := inquiry{embedding: q.Embedding, when: when, filter: q.Filter, limit: q.Limit}
 			asked.date, asked.text = findDate(q.Text, v.now)
 			answer = m.answer(v.rank(asked, q.Limit+1), q)
 			return nil
 		}
 		r := newRanking(v, &question{}, when, q.Filter)
-		latest, _ := v.latest(q.Filter, when, q.Limit+1, anyFact)
+		latest := v.latest(q.Filter, when, q.Limit+1)
 		r.candidates = each(latest, func(f *fact) *candidate { return &candidate{fact: f} })
 		answer = m.answer(r, q)
 		return nil

@@ -110,16 +110,23 @@ type wordedEntity struct {
 
 // Remember merges a lesson with what is known. Each list of the report has at most limit lines.
 func (m Memory) Remember(ctx context.Context, lesson Lesson, limit int) (Remembered, error) {
-	embeddings := false
-	lesson.Embeddings(func(_ string, e *value.Value) { embeddings = embeddings || !e.IsNull() })
-	if err := m.createIndexes(needs{embeddings: embeddings, turns: len(lesson.Messages) > 0}); err != nil {
+	n := needs{turns: len(lesson.Messages) > 0, sources: true, relations: map[string]uint64{}}
+	lesson.Embeddings(func(_ string, e *value.Value) { n.embeddings = n.embeddings || !e.IsNull() })
+	for _, r := range lesson.Relations {
+		n.relations[r.Type]++
+	}
+	crowded, err := m.createIndexes(n)
+	if err != nil {
 		return Remembered{}, err
 	}
 	var r Remembered
-	err := m.write(ctx, func(p *plan) error {
+	err = m.write(ctx, func(p *plan) error {
 		p.namesOnly = true
 		l := learner{revision: newRevision(p), topics: map[*claim]string{}, source: lesson.Source, resolved: map[string]*entity{}}
 		l.source.SaidAt = cmp.Or(l.source.SaidAt, p.now)
+		if crowded {
+			l.note("the storage quota has no room for an index of the memory, so recall is slower")
+		}
 		err := l.learn(lesson)
 		r = l.report
 		return err

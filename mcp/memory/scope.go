@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"maps"
 	"math"
 	"slices"
 
@@ -13,8 +14,8 @@ import (
 )
 
 // A scope is a memory of its own within a database. Its nodes have other labels than those of the default memory, so they are in
-// none of that one's indexes, and its entities have propertyScope. One index finds the entities of any scope. A call reads its
-// whole scope, and indexes the words for itself, so no statistic includes another scope.
+// none of that one's indexes, and they have propertyScope. The full-text indexes of the scopes are partitioned by that, so no
+// statistic includes another scope.
 const (
 	propertyScope = "memory_scope"
 	scopeIndex    = "nexus_memory_scopes"
@@ -39,7 +40,7 @@ func (v *view) scopeNodes(label string) []graph.NodeID {
 	}
 	var ids []graph.NodeID
 	if label == labelEntity {
-		ids = slices.Collect(v.scopeEntities())
+		ids = slices.Collect(v.withScope(labelScoped, v.scope))
 	} else {
 		for _, id := range v.scopeNodes(labelEntity) {
 			for x := range v.links(v.entity(id), graph.Incoming) {
@@ -54,31 +55,73 @@ func (v *view) scopeNodes(label string) []graph.NodeID {
 	return v.members[label]
 }
 
-func (v *view) scopeEntities() iter.Seq[graph.NodeID] {
+// marked returns the properties of a new node, with its scope.
+func (v *view) marked(p Properties) value.Value {
+	if v.scope != "" {
+		p[propertyScope] = value.String(v.scope)
+	}
+	return p.value()
+}
+
+// unmarked returns the scope's nodes that lack its propertyScope, and so are not in its partitions: an earlier release or Cypher
+// has made them. They are looked for only if the index of words does not have as many nodes as the scope.
+func (v *view) unmarked() []graph.NodeID {
+	if v.scope == "" || v.outsiders != nil {
+		return v.outsiders
+	}
+	v.outsiders = []graph.NodeID{}
+	if search, found := v.partition(wordIndex, wordFields); found {
+		count := uint64(0)
+		for id := range v.nodes(labelEntity) {
+			count += 1 + v.aboutDegree(id)
+		}
+		index, err := search.Texts()
+		if v.fail(err); err != nil || index.Len() == count {
+			return nil
+		}
+	}
+	for _, id := range slices.Concat(v.scopeNodes(labelFact), v.scopeNodes(labelEntry)) {
+		if v.step() && v.text(id, propertyScope) != v.scope {
+			v.outsiders = append(v.outsiders, id)
+		}
+	}
+	return v.outsiders
+}
+
+// aboutDegree returns how many nodes are about an entity.
+func (v *view) aboutDegree(id graph.NodeID) uint64 {
+	if t, known := v.g.Type(typeAbout); known {
+		return v.g.Degree(id, graph.Incoming, []graph.Type{t})
+	}
+	return 0
+}
+
+// withScope returns the nodes that have a label and a value of propertyScope.
+func (v *view) withScope(name, scope string) iter.Seq[graph.NodeID] {
 	return func(yield func(graph.NodeID) bool) {
-		label, hasLabel := v.g.Label(labelScoped)
+		label, hasLabel := v.g.Label(name)
 		key, hasKey := v.g.PropertyKey(propertyScope)
 		if !hasLabel || !hasKey {
 			return
 		}
 		var next func() (graph.NodeID, bool)
 		if index, ready := v.g.NodeIndex(label, []graph.PropertyKey{key}); ready {
-			cursor := index.Seek([]value.Value{value.String(v.scope)})
+			cursor := index.Seek([]value.Value{value.String(scope)})
 			next = cursor.Next
 		} else {
 			cursor := v.g.NodesWithLabel(label)
 			next = cursor.Next
 		}
 		for id, more := next(); more && v.step(); id, more = next() {
-			if v.is(id, labelEntity) && !yield(id) {
+			if v.text(id, propertyScope) == scope && !yield(id) {
 				return
 			}
 		}
 	}
 }
 
-// ownRelationships returns the relationships of the view's memory by type, each in the order of their ids. It is nil if the database
-// has no scopes: its own counts and lists serve then.
+// ownRelationships returns the relationships that leave the memory's entities by type, each in the order of their ids. It is nil if
+// the database has no scopes: its own counts and lists serve then.
 func (v *view) ownRelationships() map[graph.Type][]graph.RelationshipID {
 	if v.relationships != nil {
 		return v.relationships
@@ -94,11 +137,13 @@ func (v *view) ownRelationships() map[graph.Type][]graph.RelationshipID {
 	}
 	v.relationships = map[graph.Type][]graph.RelationshipID{}
 	for id := range v.nodes(labelEntity) {
-		for x := range v.links(&entity{id: id}, graph.Both) {
-			if x.Outgoing() || !v.is(x.Other(), labelEntity) {
-				v.relationships[x.Type()], v.bytes = append(v.relationships[x.Type()], x.Relationship()), v.bytes+8
-			}
+		v.aboutCount += v.aboutDegree(id)
+		for x := v.g.Expand(id, graph.Outgoing, nil); v.step() && x.Next(); {
+			v.relationships[x.Type()], v.bytes = append(v.relationships[x.Type()], x.Relationship()), v.bytes+8
 		}
+	}
+	if t, _ := v.g.Type(typeAbout); v.aboutCount > 0 && v.relationships[t] == nil {
+		v.relationships[t] = []graph.RelationshipID{}
 	}
 	for _, ids := range v.relationships {
 		slices.Sort(ids)
@@ -106,9 +151,23 @@ func (v *view) ownRelationships() map[graph.Type][]graph.RelationshipID {
 	return v.relationships
 }
 
+// ownTypes returns the types that the memory's relationships can have.
+func (v *view) ownTypes() []graph.Type {
+	if own := v.ownRelationships(); own != nil {
+		return slices.Sorted(maps.Keys(own))
+	}
+	return each(v.g.TypeNames(), func(name string) graph.Type {
+		t, _ := v.g.Type(name)
+		return t
+	})
+}
+
 // typeCount returns how many of the memory's relationships have a type.
 func (v *view) typeCount(t graph.Type) uint64 {
 	if own := v.ownRelationships(); own != nil {
+		if v.g.TypeName(t) == typeAbout {
+			return v.aboutCount
+		}
 		return uint64(len(own[t]))
 	}
 	return v.g.TypeCount(t)

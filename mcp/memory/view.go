@@ -29,6 +29,9 @@ type view struct {
 	members       map[string][]graph.NodeID             // see scopeNodes
 	relationships map[graph.Type][]graph.RelationshipID // see ownRelationships
 	turns         []graph.NodeID                        // see scanTurns
+	aboutCount    uint64                                // of the relationships with typeAbout, set with relationships
+	definitions   []graph.IndexDefinition               // see indexes
+	outsiders     []graph.NodeID                        // see unmarked
 	byName        map[string][]*entity                  // instead of a missing index; nil until it is needed
 }
 
@@ -113,7 +116,7 @@ func (v *view) entity(id graph.NodeID) *entity {
 }
 
 // ownProperties are those of an entity's node that the memory gives a meaning.
-var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes, propertyScope, propertyMerged}
+var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes, propertyScope, propertyMerged, propertyWrites}
 
 // extras returns the other properties of an entity's node.
 func (v *view) extras(e *entity) Properties {

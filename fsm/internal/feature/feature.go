@@ -68,6 +68,15 @@ func (l Level) CheckLargeSchema() error {
 	return nil
 }
 
+// CheckPartitions returns a *LevelError unless all nodes support what the scopes of the agents' memory need. Pass the result as
+// graph.DraftLimits.NoPartitions.
+func (l Level) CheckPartitions() error {
+	if has := uint32(l); has < command.LevelPlans {
+		return &LevelError{What: "limits of scopes, and full-text indexes with partitions or terms", Needs: command.LevelPlans, Has: has}
+	}
+	return nil
+}
+
 // FreesNames reports whether all nodes can apply the operations of graph.Draft.FreeUnusedNames.
 func (l Level) FreesNames() bool { return uint32(l) >= command.LevelFreeNames }
 

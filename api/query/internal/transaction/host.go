@@ -72,6 +72,7 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: start.at,
 		InParts: h.machine.Features().Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: h.machine.Features().CheckSearch(), NoTypedSchema: h.machine.Features().CheckTypedSchema(),
 		NoNewAnalyzers: h.machine.Features().CheckAnalyzers(), NoLargeSchema: h.machine.Features().CheckLargeSchema(),
+		NoPartitions:    h.machine.Features().CheckPartitions(),
 		NoPropertyLists: !h.machine.Features().SetsPropertyLists(),
 		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
 			return h.lanes.Reserve(ctx, term, place, kind, count)
