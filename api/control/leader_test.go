@@ -111,7 +111,7 @@ func TestNew_RefusesSettingsThatCannotWork(t *testing.T) {
 		t.Errorf("got %v, want ErrConfiguration", err)
 	}
 	settings.Windows = hivehub.Windows{}
-	for want, published := range map[string]control.Published{"gold": {Plan: "gold"}, "the rate": {Rate: -1}, "no events": {}} {
+	for want, published := range map[string]control.Published{"plan name": {Plan: "a/b"}, "the rate": {Rate: -1}, "no events": {}} {
 		settings.Published = &published
 		if _, err := control.New(control.Config{Settings: settings, Machine: n.Machine, Node: n.Raft}); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%+v: got %v, want %q", published, err, want)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/hubpoll"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -48,7 +49,9 @@ func (s Published) WithDefaults() Published {
 
 func newPoller(c Config, schedule *hivehub.Schedule) (*hubpoll.Poller, error) {
 	s := c.Published.WithDefaults()
-	switch {
+	switch err := tenancy.CheckPlanName(s.Plan); { // the plan itself may be created later
+	case err != nil:
+		return nil, fmt.Errorf("%w: %w", hivehub.ErrConfiguration, err)
 	case s.Rate < 1 || s.Rate > MaxCallRate || s.KeyLifetime < 0 || s.Route != hivehub.RouteDatabases && s.Route != hivehub.RouteQuota:
 		return nil, fmt.Errorf("%w: the rate, the route or the lifetime of keys is invalid", hivehub.ErrConfiguration)
 	case c.Verifier != nil:
