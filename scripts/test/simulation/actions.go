@@ -46,6 +46,7 @@ var actions = []action{
 	{"import", "imports", 4, command.LevelOperations, beginImport},
 	{"import-resume", "imports", 3, command.LevelOperations, resumeImport},
 	{"memory", "imports", 3, command.LevelOperations, changeMemory},
+	{"scope-limit", "imports", 2, command.LevelPlans, exceedScopeLimit},
 
 	{"key-create", "keys", 3, 0, createKey},
 	{"key-derive", "keys", 3, command.LevelNarrowKeys, deriveKey},

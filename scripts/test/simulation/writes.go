@@ -95,6 +95,22 @@ func changeMemory(s step) {
 	conclude(s.world, t, callTool(s.world, t, tool, arguments), t.Content.With(model.DefaultDatabase, change))
 }
 
+// exceedScopeLimit writes to a scope that may hold nothing. It sets that limit only if no earlier step has.
+func exceedScopeLimit(s step) {
+	const limits = "MemoryLimits" // the node that holds them, as model.Dump shows it
+	t := s.working(hasRoom(2))
+	if _, set := t.Content[model.DefaultDatabase].Entities[limits]; !set {
+		limited := t.Content.With(model.DefaultDatabase, func(d model.Database) { d.Entities[limits] = "" })
+		if !conclude(s.world, t, callTool(s.world, t, "limit_scopes", object{"only": "full", "max_entities": 0}), limited) {
+			return
+		}
+	}
+	o := callTool(s.world, t, "create_entities", object{"scope": "full", "entities": []object{{"name": "extra", "entityType": "thing", "observations": []string{}}}})
+	if o.OK() || !o.is(types.CodeStorageQuotaExceeded) && !o.excused(s.world) {
+		s.fail("limits", "a write of %s beyond the limit of a scope gives %s", t, o)
+	}
+}
+
 func writeMany(s step) {
 	t, database := inDatabase(s)
 	writeSeries(s, t, database, choose(s, "count", 20, 80))
