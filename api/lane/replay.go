@@ -111,6 +111,7 @@ func forwardedRows(result Result) []byte {
 	if encoded == nil {
 		return nil
 	}
+	//lint:ignore SA1019 nodes of earlier releases read these rows, so the format stays S2
 	return s2.Encode(nil, encoded)
 }
 

@@ -62,6 +62,7 @@ func TestResultFromApply_RowsComeWithTheCommandOrAreLost(t *testing.T) {
 		t.Errorf("rows that are too many take %d bytes", len(passed))
 	}
 	for name, torn := range map[string][]byte{
+		//lint:ignore SA1019 the format is S2
 		"torn": passed[:len(passed)/2], "of another kind": {0xc1}, "of a size that nobody sent": s2.Encode(nil, make([]byte, maxRecordedRows+1)),
 	} {
 		if _, err := ResultFromApply(nil, fsm.Place{}, nil, fsm.Result{Rows: torn}); err == nil {
