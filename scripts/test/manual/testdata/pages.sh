@@ -54,7 +54,7 @@ before_command() {
 	CELLS:*"restore home.nxb"*) stop "${nodes[home]}" ;;
 	CELLS:*"import home.nxb"*) await eval '(nexus doctor || true) | grep "east has lost"' ;;
 	CELLS:*"count(o)"*) await curl -H "Authorization: Bearer $NEXUS_API_KEY" "http://$NEXUS_ADDR/ready" ;;
-	CLUSTER:*--skip-entry*) stop "${nodes[n1]}" && ln -s acme/n1 . && typed="skip entry 81734" ;;
+	CLUSTER:*--skip-entry*) stop "${nodes[n2]}" && ln -s acme/n2 . && typed="skip entry 81734" ;;
 	CLUSTER:*"remove n3"*) stop "${nodes[n3]}" && await members 'any(.members[]; .name == "n3" and .state == "dead")' ;;
 	CONSOLE:"nexus console"*) nexus cluster init --data acme --node n1=10.0.0.1:15476 && cp acme/ca.crt . && echo "$key" >app.key ;;
 	COMMANDS:*schema.cypher*) echo 'CREATE INDEX IF NOT EXISTS FOR (o:Order) ON (o.id);' >schema.cypher ;;
