@@ -35,7 +35,7 @@ func TestManual_ExplainsEveryCode(t *testing.T) {
 		switch explained[code] {
 		case row:
 		case "":
-			t.Errorf("docs/HTTP.md lacks a code. Add it to the table under \"Errors\", with its meaning and what to do:\n%s … | … |", row)
+			t.Errorf("docs/HTTP.md lacks a code. Add it to the table under \"Errors\", with its meaning and what to do:\n%s … |", row)
 		default:
 			t.Errorf("docs/HTTP.md has another status, retry or exit code for %s than api/refusal/code.go. Correct the row:\n%s", code, row)
 		}

@@ -52,7 +52,7 @@ func TestManual_DescribesEveryRoute(t *testing.T) {
 	found := regexp.MustCompile("(?m)^\\| `[A-Z]+` \\| `/[^`]*` \\|[^|]*\\|").FindAllString(page, -1)
 	for _, row := range rows {
 		if !slices.Contains(found, row) {
-			t.Errorf("docs/HTTP.md lacks a route. Add it to a table under \"Routes\", with its request and answer:\n%s … | … |", row)
+			t.Errorf("docs/HTTP.md lacks a route. Add it to a table under \"Routes\":\n%s", row)
 		}
 	}
 	for i, row := range found {
@@ -75,9 +75,13 @@ func TestManual_DescribesEveryRoute(t *testing.T) {
 // namesInSource matches the names of JSON fields, query parameters and headers in Go code.
 var namesInSource = regexp.MustCompile(`(?:json:|\bo\.[A-Z]\w+\(|c\.query\(|header\w+ += )"([\w-]+)|"([a-z_]+)":`)
 
+// The page leaves the lists of fields to /openapi.json.
 func TestManual_NamesEveryFieldAndHeader(t *testing.T) {
 	page, count := strings.ToLower(manual(t, "HTTP.md")), 0
 	named := func(name string) bool {
+		if strings.Contains(theReference(t).text, `"`+name+`"`) {
+			return true
+		}
 		return regexp.MustCompile(`(?:[^\w-]|^)` + regexp.QuoteMeta(strings.ToLower(name)) + `(?:[^\w-]|$)`).MatchString(page)
 	}
 	check := func(file string, _ fs.DirEntry, err error) error {
@@ -91,7 +95,7 @@ func TestManual_NamesEveryFieldAndHeader(t *testing.T) {
 		for _, found := range namesInSource.FindAllStringSubmatch(string(source), -1) {
 			count++
 			if name := found[1] + found[2]; !named(name) {
-				t.Errorf("docs/HTTP.md does not name %q of api/rest/%s. Add it to its route, or to the table of headers", name, file)
+				t.Errorf("neither docs/HTTP.md nor /openapi.json names %q of api/rest/%s. Add it to its route, or to the table of headers", name, file)
 			}
 		}
 		return err

@@ -46,22 +46,22 @@ func readManual(t *testing.T, name string) string {
 // TestManual_HasEveryProcedure compares the procedures on the page with the built-in ones, in both directions.
 func TestManual_HasEveryProcedure(t *testing.T) {
 	_, section, _ := strings.Cut(readManual(t, manual), "\n## Procedures\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	documented := map[string]string{}
-	for _, row := range regexp.MustCompile("(?m)^\\| `(.+?)` \\| (.+?) \\| ").FindAllStringSubmatch(section, -1) {
-		documented[row[1]] = row[2]
+	section, _, _ = strings.Cut(section, "\n- ")
+	documented := map[string]bool{}
+	for _, name := range regexp.MustCompile("`([\\w.]+)`").FindAllStringSubmatch(section, -1) {
+		documented[name[1]] = true
 	}
 	for _, p := range builtins {
 		if strings.HasPrefix(p.Name, "apoc.") || strings.HasPrefix(p.Name, "gds.") {
 			continue // on pages of their own
 		}
-		if got := documented[p.Signature()]; got != p.Description {
-			t.Errorf("%s documents %s as %q, want %q", manual, p.Signature(), got, p.Description)
+		if !documented[p.Name] {
+			t.Errorf("%s does not list %s", manual, p.Name)
 		}
-		delete(documented, p.Signature())
+		delete(documented, p.Name)
 	}
-	for signature := range documented {
-		t.Errorf("%s documents %s, which does not exist", manual, signature)
+	for name := range documented {
+		t.Errorf("%s lists %s, which does not exist", manual, name)
 	}
 }
 
@@ -86,7 +86,11 @@ func TestDescriptions_StandAlone(t *testing.T) {
 // TestManual_ExamplesRun runs each example on the sample graph. A text block after an example is the result of its last
 // query.
 func TestManual_ExamplesRun(t *testing.T) {
-	examples := regexp.MustCompile("(?s)```cypher\n(.*?)```\n(?:\n```text\n(.*?)```\n)?").FindAllStringSubmatch(readManual(t, manual)+readManual(t, apocManual)+readManual(t, searchManual)+readManual(t, gdsManual), -1)
+	var pages string
+	for _, name := range []string{manual, apocManual, searchManual, gdsManual, "testdata/examples.md"} {
+		pages += readManual(t, name)
+	}
+	examples := regexp.MustCompile("(?s)```cypher\n(.*?)```\n(?:\n```text\n(.*?)```\n)?").FindAllStringSubmatch(pages, -1)
 	if len(examples) == 0 {
 		t.Fatalf("%s has no examples", manual)
 	}
@@ -113,38 +117,32 @@ func TestManual_ExamplesRun(t *testing.T) {
 	}
 }
 
-// beforeExpression makes a query of an example in a table that is an expression.
+// beforeExpression makes a query of an example that is an expression.
 const beforeExpression = "MATCH path = (p:Person {name: 'Ada'})-[r:KNOWS]->(q) RETURN "
 
-// TestManual_TablesHaveExamples runs the last column of the tables, which must call each function or procedure of its row.
+// TestManual_TablesHaveExamples runs testdata/examples.list, which must call each function and procedure in the page's tables.
+// The file has statements that prepare the graph, an empty line, and an example on each line. A result follows "→".
 func TestManual_TablesHaveExamples(t *testing.T) {
 	page, g := readManual(t, manual), graph.Empty()
-	_, indexes, _ := strings.Cut(page, "The searches above use these indexes:\n\n```cypher\n")
-	indexes, _, _ = strings.Cut(indexes, "```")
+	indexes, examples, _ := strings.Cut(readManual(t, "testdata/examples.list"), "\n\n")
 	for _, text := range append([]string{manualGraph}, strings.Split(indexes, ";")...) {
 		var err error
 		if g, _, err = ask(t, g, text); err != nil {
 			t.Fatal(err)
 		}
 	}
-	signature, example := regexp.MustCompile("`([\\w.]+\\()[^`]*\\) :: "), regexp.MustCompile("^`([^`]+)`(?: → `([^`]*)`)?$")
-	for _, heading := range []string{"Clauses", "Expressions", "Functions", "Procedures"} {
+	for _, heading := range []string{"Functions", "Procedures"} {
 		_, section, _ := strings.Cut(page, "\n## "+heading+"\n")
-		section, _, _ = strings.Cut(section, "\n## ")
-		for _, row := range regexp.MustCompile("(?m)^\\| (`.+) \\| (.+) \\|$").FindAllStringSubmatch(section, -1) {
-			for _, name := range signature.FindAllStringSubmatch(row[1], -1) {
-				if !strings.Contains(row[2], name[1]) {
-					t.Errorf("%s) has no example", name[1])
-				}
-			}
-			for text := range strings.SplitSeq(strings.ReplaceAll(row[2], `\|`, "|"), "<br>") {
-				parts := example.FindStringSubmatch(text)
-				if parts == nil {
-					t.Fatalf("%s has no example", row[1])
-				}
-				checkExample(t, g, parts[1], parts[2])
+		section, _, _ = strings.Cut(section, "\n- ")
+		for _, name := range regexp.MustCompile("`([\\w.]+)`").FindAllStringSubmatch(section, -1) {
+			if !regexp.MustCompile(`[^\w.]` + regexp.QuoteMeta(name[1]+"(")).MatchString(examples) {
+				t.Errorf("%s() has no example in testdata/examples.list", name[1])
 			}
 		}
+	}
+	for line := range strings.Lines(examples) {
+		text, want, _ := strings.Cut(strings.TrimSpace(line), " → ")
+		checkExample(t, g, text, want)
 	}
 }
 

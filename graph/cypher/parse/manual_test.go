@@ -28,7 +28,8 @@ func manualSection(t *testing.T, heading string) string {
 // TestManual_HasEveryClause compares the clauses on the page with the keywords that start one, in both directions.
 func TestManual_HasEveryClause(t *testing.T) {
 	documented := map[string]bool{}
-	for _, row := range regexp.MustCompile("(?m)^\\| `([A-Z]+)").FindAllStringSubmatch(manualSection(t, "Clauses"), -1) {
+	list, _, _ := strings.Cut(manualSection(t, "Clauses"), "\n\n")
+	for _, row := range regexp.MustCompile("`([A-Z]+)").FindAllStringSubmatch(list, -1) {
 		documented[row[1]] = true
 	}
 	for k, word := range keywordWords {
