@@ -1,39 +1,35 @@
 package tx
 
 import (
-	"crypto/cipher"
-	"crypto/hkdf"
-	"crypto/rand"
 	"crypto/sha256"
-	"encoding/base64"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 
-	"golang.org/x/crypto/chacha20poly1305"
-
+	"github.com/hivellm/nexus/api/internal/seal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
 	idPrefix   = "nxt_"
-	idOfClient = 1 // the first byte of what is sealed
+	idOfClient = 1 // the first byte of the payload
 	idHeld     = 2
 	idFixed    = 1 + 8 + 8
 	maxNodeID  = 100 // so that the text fits an idempotency key (fsm.MaxIdempotencyKey)
-	maxIDBytes = chacha20poly1305.NonceSizeX + idFixed + maxNodeID + chacha20poly1305.Overhead
 )
 
-// ErrUnknown means that a text is not the id of a transaction of this tenant on this cluster.
+var idFormat = seal.Format{Prefix: idPrefix, Purpose: "nexus transaction v1", MinPayload: idFixed + 1, MaxToken: fsm.MaxIdempotencyKey}
+
+// ErrUnknown means that a string is not the id of a transaction of this tenant on this cluster.
 var ErrUnknown = errors.New("there is no such transaction")
 
 // ErrMoved means that a transaction was open when its tenant moved to another cell.
 var ErrMoved = errors.New("the tenant has moved to another cell, which ended the transaction without an effect; run it again")
 
-// IsID reports whether a text has the form of an id, of whichever cluster.
+// IsID reports whether a string has the form of an id, of whichever cluster.
 func IsID(text string) bool {
 	return strings.HasPrefix(text, idPrefix) && len(text) <= fsm.MaxIdempotencyKey
 }
@@ -45,7 +41,7 @@ type ID struct {
 	// Node is the id of the node that holds the transaction, and Term the term that it leads.
 	Node string
 	Term uint64
-	// BegunMs is when it began, as fsm.Time.ElapsedMs.
+	// BegunMs is when the transaction began, as fsm.Time.ElapsedMs.
 	BegunMs int64
 	// Held means that a client's connection holds the transaction, so only nodes know the id. Such a client sends a commit
 	// once, and its outcome is not recorded.
@@ -76,19 +72,15 @@ func (id ID) IdempotencyKey(arrivedMs int64) *fsm.IdempotencyKey {
 }
 
 // Sealer creates and decodes the transaction ids of one cluster. It is safe for concurrent use.
-type Sealer struct{ aead cipher.AEAD }
+type Sealer struct{ key *seal.Key }
 
 // NewSealer derives the cluster's key for transaction ids.
 func NewSealer(clusterSecret []byte, clusterID string) (*Sealer, error) {
-	var aead cipher.AEAD
-	key, err := hkdf.Key(sha256.New, clusterSecret, []byte(clusterID), "nexus transaction v1", chacha20poly1305.KeySize)
-	if err == nil {
-		aead, err = chacha20poly1305.NewX(key)
-	}
+	key, err := idFormat.NewKey(clusterSecret, clusterID)
 	if err != nil {
-		return nil, fmt.Errorf("create the cipher for transaction ids: %w", err)
+		return nil, err
 	}
-	return &Sealer{aead: aead}, nil
+	return &Sealer{key}, nil
 }
 
 // Seal returns id with a new text, for a tenant's transaction. A node's id may have at most 100 bytes.
@@ -102,17 +94,15 @@ func (s *Sealer) seal(owner []byte, id ID) (ID, error) {
 	if len(id.Node) == 0 || len(id.Node) > maxNodeID {
 		return ID{}, fmt.Errorf("a node id of %d bytes does not fit into a transaction id", len(id.Node))
 	}
-	nonce := make([]byte, chacha20poly1305.NonceSizeX, maxIDBytes)
-	rand.Read(nonce) // never fails
 	kind := byte(idOfClient)
 	if id.Held {
 		kind = idHeld
 	}
-	plain := append(make([]byte, 0, idFixed+len(id.Node)), kind)
+	plain := append(make([]byte, 0, idFixed+maxNodeID), kind)
 	plain = binary.BigEndian.AppendUint64(plain, id.Term)
 	plain = binary.BigEndian.AppendUint64(plain, uint64(id.BegunMs))
 	plain = append(plain, id.Node...)
-	id.Text = idPrefix + base64.RawURLEncoding.EncodeToString(s.aead.Seal(nonce, nonce, plain, owner))
+	id.Text = s.key.Seal(owner, plain)
 	return id, nil
 }
 
@@ -127,17 +117,8 @@ func (s *Sealer) OpenFor(p tenancy.Principal, text string) (ID, error) {
 }
 
 func (s *Sealer) open(owner []byte, text string) (ID, error) {
-	body, ok := strings.CutPrefix(text, idPrefix)
-	if !ok || len(text) > fsm.MaxIdempotencyKey {
-		return ID{}, ErrUnknown
-	}
-	sealed, err := base64.RawURLEncoding.Strict().DecodeString(body)
-	if err != nil || len(sealed) < chacha20poly1305.NonceSizeX {
-		return ID{}, ErrUnknown
-	}
-	nonce, rest := sealed[:chacha20poly1305.NonceSizeX], sealed[chacha20poly1305.NonceSizeX:]
-	plain, err := s.aead.Open(nil, nonce, rest, owner)
-	if err != nil || len(plain) <= idFixed || plain[0] != idOfClient && plain[0] != idHeld {
+	plain, ok := s.key.Open(owner, text)
+	if !ok || plain[0] != idOfClient && plain[0] != idHeld {
 		return ID{}, ErrUnknown
 	}
 	return ID{
