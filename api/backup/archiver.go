@@ -114,7 +114,7 @@ func (a *Archiver) checkedStep() error {
 	}
 	a.failure.Store(&err)
 	a.closeFile()
-	a.archived.Store(0) // the files say how far it came
+	a.archived.Store(0) // the files say how far the archive reaches
 	return err
 }
 
@@ -144,14 +144,13 @@ func (a *Archiver) step() error {
 	if err != nil || first == 0 || first > last {
 		return err
 	}
-	var pairs []byte
+	var batch Batch
 	synced := time.Now()
 	return a.config.Log.Entries(first, last, func(entry *fsm.Entry) error {
-		if pairs = appendEntry(pairs, entry); len(pairs) < maxChunkBytes && entry.Index < last {
+		if batch.Add(entry); batch.inFrame() && entry.Index < last {
 			return nil
 		}
-		err := a.append(archive, first, pairs)
-		pairs, first = pairs[:0], entry.Index+1
+		err := a.append(archive, &batch)
 		if err == nil && (entry.Index == last || time.Since(synced) >= archiveEvery) {
 			err = a.commit(entry.Index)
 			synced = time.Now()
@@ -216,20 +215,21 @@ func (a *Archiver) resume(archive Archive) error {
 	return err
 }
 
-func (a *Archiver) append(archive Archive, first uint64, pairs []byte) error {
-	var data []byte
-	if a.file == nil {
-		if err := a.openFile(archive, first); err != nil {
-			return err
-		}
-		data = []byte(archiveMagic)
+// append moves the entries of a batch to the end of the open file, or into a new file.
+func (a *Archiver) append(archive Archive, batch *Batch) error {
+	defer batch.reset()
+	data := batch.Bytes()
+	if a.file != nil {
+		data = data[len(archiveMagic):]
+	} else if err := a.openFile(archive, batch.First); err != nil {
+		return err
 	}
-	n, err := a.file.Write(appendFrame(data, frameEntries, compressor().EncodeAll(pairs, nil)))
+	n, err := a.file.Write(data)
 	a.written += n
 	return err
 }
 
-// openFile begins a file. One of the same name holds no readable entry.
+// openFile begins a file. An existing file of the same name holds no readable entry.
 func (a *Archiver) openFile(archive Archive, first uint64) (err error) {
 	if err := a.prune(archive); err != nil {
 		return err

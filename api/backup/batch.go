@@ -7,7 +7,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 )
 
-// Batch builds a file of the log archive in memory, for storage that cannot append. The zero value is empty.
+// Batch builds a file of the log archive in memory, for an Archiver or a backup target. The zero value is empty.
 type Batch struct {
 	// First and Last are the indexes of its entries; zero while it is empty.
 	First, Last uint64
@@ -26,8 +26,13 @@ func (b *Batch) Add(entry *fsm.Entry) {
 	}
 }
 
+// inFrame reports whether the last frame is incomplete.
+func (b *Batch) inFrame() bool { return len(b.pairs) > 0 }
+
+func (b *Batch) reset() { *b = Batch{pairs: b.pairs[:0]} }
+
 func (b *Batch) endFrame() {
-	if len(b.pairs) > 0 {
+	if b.inFrame() {
 		b.file, b.pairs = appendFrame(b.file, frameEntries, compressor().EncodeAll(b.pairs, nil)), b.pairs[:0]
 	}
 }

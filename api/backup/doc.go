@@ -5,7 +5,7 @@
 //	Restore   the records of a backup, and those that it refers to from the backups before it
 //	Archiver  appends what a node has applied to files, so that a restore can go on from a backup
 //	Archive   reads the files of any nodes as one log, and compares them where they overlap
-//	Batch     a file of the archive that is built in memory, for a backup target
+//	Batch     encodes the archive's entries in memory, for the Archiver and for a backup target
 //
 // A chunk ends where its keys say, so the same records make the same chunks on every node and in every backup.
 //

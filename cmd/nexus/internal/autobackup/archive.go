@@ -17,7 +17,8 @@ const (
 	auditEvery = 10 * time.Minute
 )
 
-// archiver uploads the log while that falls to its node, and otherwise follows the head.
+// archiver uploads the log while its node is the cluster's one uploader, and otherwise follows the head. A target cannot
+// append, so each backup.Batch becomes an object; backup.Archiver appends the same batches to files, on every node.
 type archiver struct {
 	*Keeper
 	log catalog.Log
@@ -71,7 +72,7 @@ func (a *archiver) run(ctx context.Context) {
 	}
 }
 
-// round reads the head, and brings the archive up to date if that falls to this node.
+// round reads the head, and brings the archive up to date if this node is the uploader.
 func (a *archiver) round(ctx context.Context) error {
 	head, err := a.log.Head(ctx)
 	if err != nil {
