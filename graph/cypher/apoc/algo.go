@@ -2,12 +2,12 @@ package apoc
 
 import (
 	"cmp"
-	"container/heap"
 	"math"
 	"strconv"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/algorithm"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -69,41 +69,31 @@ func textOrEmpty(v value.Value) string {
 	return v.Str()
 }
 
-// weightedBranch is a path with the sum of its weights. Of equal ones, that with the lower serial was found first.
+// weightedBranch is a path with the sum of its weights. serial numbers the paths in the order of their discovery.
 type weightedBranch struct {
 	*branch
 	weight float64
 	serial int
 }
 
-// frontier is a heap of paths, the lightest first and those with an unknown weight last.
-type frontier []weightedBranch
-
-func (f frontier) Len() int      { return len(f) }
-func (f frontier) Swap(i, j int) { f[i], f[j] = f[j], f[i] }
-func (f *frontier) Push(x any)   { *f = value.Append(*f, x.(weightedBranch)) }
-
-func (f frontier) Less(i, j int) bool {
-	return cmp.Or(cmp.Compare(-f[j].weight, -f[i].weight), f[i].serial-f[j].serial) < 0 // Compare puts NaN first
+// heavier orders paths by weight, then by serial. An unknown weight (NaN) is the highest.
+func (a weightedBranch) heavier(b weightedBranch) bool {
+	return cmp.Or(cmp.Compare(-a.weight, -b.weight), b.serial-a.serial) < 0 // Compare puts NaN first
 }
 
-func (f *frontier) Pop() any {
-	last := (*f)[len(*f)-1]
-	*f = (*f)[:len(*f)-1]
-	return last
-}
-
-// lightestPaths is Dijkstra's search, in which each node is left by as many paths as are wanted.
+// lightestPaths is Dijkstra's search, in which each node is left by as many paths as are wanted. Unlike algorithm.Dijkstra it
+// needs no projection: it reads, checks and charges only the relationships that it reaches.
 func lightestPaths(c *fn.Context, args []value.Value, name, otherwise value.Value, wanted int64, yield func([]value.Value) error) error {
 	from, to, steps, err := route(c, args)
 	if err != nil {
 		return err
 	}
 	key, known := c.Graph.PropertyKey(textOrEmpty(name))
-	open, visits, serial := frontier{{branch: &branch{node: from}}}, map[graph.NodeID]int64{}, 0
+	open := algorithm.Heap[weightedBranch]{Items: []weightedBranch{{branch: &branch{node: from}}}, Before: weightedBranch.heavier}
+	visits, serial := map[graph.NodeID]int64{}, 0
 	simple := walk{unique: nodePath}
-	for len(open) > 0 && visits[to] < wanted && err == nil {
-		b := heap.Pop(&open).(weightedBranch)
+	for len(open.Items) > 0 && visits[to] < wanted && err == nil {
+		b := open.Pop()
 		switch visits[b.node]++; {
 		case visits[b.node] > wanted:
 			err = c.Charge(0)
@@ -122,7 +112,8 @@ func lightestPaths(c *fn.Context, args []value.Value, name, otherwise value.Valu
 				weight, err := weightOf(when(stored.IsNull(), otherwise, stored))
 				if err = cmp.Or(err, c.Charge(2*branchBytes+seenBytes)); err == nil {
 					serial++
-					heap.Push(&open, weightedBranch{&longer, b.weight + weight, serial})
+					open.Items = value.Append(open.Items, weightedBranch{})[:len(open.Items)] // a long array grows in steps
+					open.Push(weightedBranch{&longer, b.weight + weight, serial})
 				}
 				return err
 			})

@@ -58,7 +58,7 @@ func Betweenness(r Runner, g *Graph, o BetweennessOptions) (CentralityResult, er
 // sampleByDegree lets each node draw an exponential waiting time at the rate of its degree, and takes the earliest
 // (Efraimidis and Spirakis, 2006).
 func sampleByDegree(m *meter, g *Graph, count int, seed int64) []queueEntry {
-	earliest := heap[queueEntry]{make([]queueEntry, 0, count), queueEntry.before}
+	earliest := Heap[queueEntry]{make([]queueEntry, 0, count), queueEntry.before}
 	rng := newRandom(seed, 0)
 	for u := uint32(0); int(u) < g.Nodes() && !m.spend(heapCost(count)); u++ {
 		wait := math.Inf(1)
@@ -67,7 +67,7 @@ func sampleByDegree(m *meter, g *Graph, count int, seed int64) []queueEntry {
 		}
 		earliest.offer(queueEntry{wait, u}, count)
 	}
-	return earliest.items
+	return earliest.Items
 }
 
 func sumDependencies(m *meter, g *Graph, workers []*brandes) []float64 {

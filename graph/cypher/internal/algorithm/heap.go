@@ -5,67 +5,68 @@ import "math/bits"
 // heapCost is the work of one operation on a heap, in units.
 func heapCost(size int) int { return 2*bits.Len(uint(size)) + 1 }
 
-// heap is a binary heap whose root is the element that sorts last. The caller provides the capacity.
-type heap[T any] struct {
-	items  []T
-	before func(a, b T) bool
+// Heap is a binary heap whose root is the element that sorts last. The caller provides the capacity.
+type Heap[T any] struct {
+	Items  []T
+	Before func(a, b T) bool
 }
 
-func (h *heap[T]) push(item T) {
-	h.items = append(h.items, item)
-	i := len(h.items) - 1
-	for ; i > 0 && h.before(h.items[(i-1)/2], item); i = (i - 1) / 2 {
-		h.items[i] = h.items[(i-1)/2]
+// Push adds an element.
+func (h *Heap[T]) Push(item T) {
+	h.Items = append(h.Items, item)
+	i := len(h.Items) - 1
+	for ; i > 0 && h.Before(h.Items[(i-1)/2], item); i = (i - 1) / 2 {
+		h.Items[i] = h.Items[(i-1)/2]
 	}
-	h.items[i] = item
+	h.Items[i] = item
 }
 
-// pop moves the root to the place just beyond the shortened heap, and returns it.
-func (h *heap[T]) pop() T {
-	last := len(h.items) - 1
-	root, item := h.items[0], h.items[last]
-	h.items[last] = root
-	if h.items = h.items[:last]; last > 0 {
+// Pop moves the root to the place just beyond the shortened heap, and returns it.
+func (h *Heap[T]) Pop() T {
+	last := len(h.Items) - 1
+	root, item := h.Items[0], h.Items[last]
+	h.Items[last] = root
+	if h.Items = h.Items[:last]; last > 0 {
 		h.sink(0, item)
 	}
 	return root
 }
 
 // sink replaces the element at i, and restores the order below it.
-func (h *heap[T]) sink(i int, item T) {
-	for child := 2*i + 1; child < len(h.items); child = 2*i + 1 {
-		if child+1 < len(h.items) && h.before(h.items[child], h.items[child+1]) {
+func (h *Heap[T]) sink(i int, item T) {
+	for child := 2*i + 1; child < len(h.Items); child = 2*i + 1 {
+		if child+1 < len(h.Items) && h.Before(h.Items[child], h.Items[child+1]) {
 			child++
 		}
-		if !h.before(item, h.items[child]) {
+		if !h.Before(item, h.Items[child]) {
 			break
 		}
-		h.items[i], i = h.items[child], child
+		h.Items[i], i = h.Items[child], child
 	}
-	h.items[i] = item
+	h.Items[i] = item
 }
 
 // offer keeps the limit elements that sort first.
-func (h *heap[T]) offer(item T, limit int) {
-	if len(h.items) < limit {
-		h.push(item)
-	} else if limit > 0 && h.before(item, h.items[0]) {
+func (h *Heap[T]) offer(item T, limit int) {
+	if len(h.Items) < limit {
+		h.Push(item)
+	} else if limit > 0 && h.Before(item, h.Items[0]) {
 		h.sink(0, item)
 	}
 }
 
 // drain empties the heap, and returns its elements in order, in the same array.
-func (h *heap[T]) drain(m *meter) []T {
-	sorted := h.items
-	for len(h.items) > 0 && !m.spend(heapCost(len(h.items))) {
-		h.pop()
+func (h *Heap[T]) drain(m *meter) []T {
+	sorted := h.Items
+	for len(h.Items) > 0 && !m.spend(heapCost(len(h.Items))) {
+		h.Pop()
 	}
 	return sorted
 }
 
 // sortAll is a heapsort: unlike the sorts of the standard library it can be interrupted, and it needs no memory.
 func sortAll[T any](m *meter, items []T, before func(a, b T) bool) {
-	h := heap[T]{items, before}
+	h := Heap[T]{items, before}
 	for i := len(items)/2 - 1; i >= 0 && !m.spend(heapCost(len(items))); i-- {
 		h.sink(i, items[i])
 	}

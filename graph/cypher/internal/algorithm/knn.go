@@ -71,7 +71,7 @@ func KNN(r Runner, g *Graph, o KNNOptions) (KNNResult, error) {
 		d.sampleLinks(m)
 	}
 	for u := uint32(0); int(u) < n && !m.spend(1); u++ {
-		for _, one := range (&heap[near]{d.bestOf(u), nearer}).drain(m)[:k] {
+		for _, one := range (&Heap[near]{d.bestOf(u), nearer}).drain(m)[:k] {
 			if one.similarity >= o.SimilarityCutoff {
 				result.Pairs = append(result.Pairs, SimilarPair{u, one.node, one.similarity})
 			}
@@ -152,7 +152,7 @@ func (d *descent) improve(m *meter, worker, task int) error {
 	c := candidates{d: d, m: m, seen: d.seen[worker]}
 	for c.node = uint32(task * knnTaskNodes); int(c.node) < min(n, (task+1)*knnTaskNodes) && !m.spend(1); c.node++ {
 		c.stamp = uint64(d.iteration+1)<<32 | uint64(c.node)
-		c.rng, c.seen[c.node], c.best = newRandom(d.RandomSeed, c.stamp), c.stamp, heap[near]{d.bestOf(c.node), nearer}
+		c.rng, c.seen[c.node], c.best = newRandom(d.RandomSeed, c.stamp), c.stamp, Heap[near]{d.bestOf(c.node), nearer}
 		if d.iteration == 0 {
 			c.initial()
 		} else {
@@ -169,7 +169,7 @@ type candidates struct {
 	d                   *descent
 	m                   *meter
 	node                uint32
-	best                heap[near]
+	best                Heap[near]
 	rng                 random
 	seen                []uint64
 	stamp               uint64
@@ -178,7 +178,7 @@ type candidates struct {
 
 func (c *candidates) initial() {
 	d := c.d
-	c.best.items = c.best.items[:0]
+	c.best.Items = c.best.Items[:0]
 	for v := 0; d.exact && v < len(c.seen) && !c.m.spend(1); v++ {
 		c.offer(uint32(v))
 	}
@@ -186,14 +186,14 @@ func (c *candidates) initial() {
 		v = d.g.Neighbours(v)[c.rng.below(d.g.degree(v))]
 		c.offer(v)
 	}
-	for len(c.best.items) < d.width && !c.m.spend(1) {
+	for len(c.best.Items) < d.width && !c.m.spend(1) {
 		c.offer(uint32(c.rng.below(len(c.seen))))
 	}
 }
 
 // joined offers the nodes within two links, unless both links were there before.
 func (c *candidates) joined() {
-	for _, known := range c.best.items {
+	for _, known := range c.best.Items {
 		c.seen[known.node] = c.stamp
 	}
 	for _, first := range c.d.linksOf(c.node) {
@@ -225,12 +225,12 @@ func (c *candidates) offer(v uint32) {
 		one.similarity += d.measures[i].similarity(c.m, c.node, v)
 	}
 	switch one.similarity /= float64(len(d.measures)); {
-	case len(c.best.items) < d.width:
-		c.best.push(one)
-	case one.similarity > c.best.items[0].similarity:
+	case len(c.best.Items) < d.width:
+		c.best.Push(one)
+	case one.similarity > c.best.Items[0].similarity:
 		c.best.sink(0, one)
 		c.updates++
-	case one.similarity == c.best.items[0].similarity && !d.exact && c.rng.unit() <= d.PerturbationRate:
+	case one.similarity == c.best.Items[0].similarity && !d.exact && c.rng.unit() <= d.PerturbationRate:
 		c.best.sink(0, one)
 	}
 }

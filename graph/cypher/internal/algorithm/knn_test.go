@@ -39,13 +39,13 @@ func TestKNN_FindsNearlyAllNeighboursWithoutComparingAllPairs(t *testing.T) {
 		o.RandomWalk = metric == Euclidean
 		got, x, found := must(KNN(serial, g, o)), newMeasure(m, o.Features[0]), 0
 		for u := uint32(0); u < n; u += every {
-			best := heap[SimilarPair]{before: pairOrder(false)}
+			best := Heap[SimilarPair]{Before: pairOrder(false)}
 			for v := range uint32(n) {
 				if v != u {
 					best.offer(SimilarPair{u, v, x.similarity(m, u, v)}, k)
 				}
 			}
-			for _, want := range best.items {
+			for _, want := range best.Items {
 				if slices.Contains(got.Pairs[u*k:][:k], want) {
 					found++
 				}

@@ -82,13 +82,13 @@ type comparer struct {
 	// common has the numerator of the metric for each compared node, and touched lists those for which it is not 0.
 	common  []float64
 	touched []uint32
-	best    heap[SimilarPair]
+	best    Heap[SimilarPair]
 }
 
 const comparerBytes = 8 + 4 // for each compared node
 
 func newComparer(compared int, before func(a, b SimilarPair) bool) *comparer {
-	return &comparer{make([]float64, compared), make([]uint32, 0, compared+1), heap[SimilarPair]{before: before}}
+	return &comparer{make([]float64, compared), make([]uint32, 0, compared+1), Heap[SimilarPair]{Before: before}}
 }
 
 // intersect sums what a compared node has in common with each of the others, and with itself.

@@ -72,7 +72,7 @@ func NodeSimilarity(r Runner, g *Graph, o NodeSimilarityOptions) (NodeSimilarity
 		return NodeSimilarityResult{}, err
 	}
 	s.rows, s.counts, s.workers = make([]SimilarPair, batch*s.k), make([]uint32, batch), make([]*comparer, r.Workers())
-	s.result = heap[SimilarPair]{make([]SimilarPair, 0, expected), pairOrder(o.BottomN > 0)}
+	s.result = Heap[SimilarPair]{make([]SimilarPair, 0, expected), pairOrder(o.BottomN > 0)}
 	compare := newJob(r, s.compare)
 	for ; s.first < compared && s.k > 0; s.first += batch {
 		size := min(batch, compared-s.first)
@@ -86,7 +86,7 @@ func NodeSimilarity(r Runner, g *Graph, o NodeSimilarityOptions) (NodeSimilarity
 	if s.limit > 0 {
 		return finish(m, NodeSimilarityResult{s.result.drain(m), compared})
 	}
-	return finish(m, NodeSimilarityResult{s.result.items, compared})
+	return finish(m, NodeSimilarityResult{s.result.Items, compared})
 }
 
 func (o *NodeSimilarityOptions) compares(m *meter, g *Graph, u uint32) bool {
@@ -112,7 +112,7 @@ type similarity struct {
 	rows   []SimilarPair
 	counts []uint32
 	// result is a heap only if there is a limit.
-	result heap[SimilarPair]
+	result Heap[SimilarPair]
 }
 
 func pairOrder(ascending bool) func(a, b SimilarPair) bool {
@@ -132,7 +132,7 @@ func (s *similarity) compare(m *meter, worker, task int) error {
 	}
 	c := s.workers[worker]
 	c.intersect(m, s.index, a)
-	c.best.items = s.rows[task*s.k : task*s.k : (task+1)*s.k]
+	c.best.Items = s.rows[task*s.k : task*s.k : (task+1)*s.k]
 	// Of the nodes with nothing in common, only the first k can be among the best.
 	for b, zeros := 0, 0; s.o.SimilarityCutoff <= 0 && b < len(nodes) && zeros < s.k && !m.spend(heapCost(s.k)); b++ {
 		if c.common[b] == 0 && uint32(b) != a {
@@ -159,10 +159,10 @@ func (s *similarity) offerTouched(m *meter, c *comparer, a uint32) {
 			if c.best.offer(SimilarPair{nodes[a], nodes[b], score}, s.k); m.spend(heapCost(s.k)) {
 				return
 			}
-			if len(c.best.items) == s.k && s.o.BottomK > 0 {
-				most = c.best.items[0].Similarity
-			} else if len(c.best.items) == s.k {
-				least = c.best.items[0].Similarity
+			if len(c.best.Items) == s.k && s.o.BottomK > 0 {
+				most = c.best.Items[0].Similarity
+			} else if len(c.best.Items) == s.k {
+				least = c.best.Items[0].Similarity
 			}
 		}
 	}
@@ -191,13 +191,13 @@ func (metric Metric) score(common, a, b float64) float64 {
 func (s *similarity) collect(r Runner, m *meter, size int) (err error) {
 	for task := range size {
 		for _, pair := range s.rows[task*s.k:][:s.counts[task]] {
-			if s.limit == 0 || len(s.result.items) < s.limit {
-				if s.result.items, err = grow(r, m, s.result.items); err != nil {
+			if s.limit == 0 || len(s.result.Items) < s.limit {
+				if s.result.Items, err = grow(r, m, s.result.Items); err != nil {
 					return err
 				}
 			}
 			if s.limit == 0 {
-				s.result.items = append(s.result.items, pair)
+				s.result.Items = append(s.result.Items, pair)
 			} else {
 				s.result.offer(pair, s.limit)
 			}

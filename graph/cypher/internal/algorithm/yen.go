@@ -21,14 +21,14 @@ func Yen(r Runner, g *Graph, o YenOptions, visit func(Path) error) error {
 		return err
 	}
 	y := yen{search: newSearch(m, g), runner: r, target: o.Target}
-	y.banned, y.candidates.before = make([]uint64, words), (*candidate).dearer
+	y.banned, y.candidates.Before = make([]uint64, words), (*candidate).dearer
 	if err := y.deviate(nil, 0, o.Source, 0); err != nil {
 		return err
 	}
-	for found := 1; len(y.candidates.items) > 0; found++ {
-		best := y.candidates.pop()
+	for found := 1; len(y.candidates.Items) > 0; found++ {
+		best := y.candidates.Pop()
 		path := y.describe(o.Source, best.edges)
-		if m.spend(heapCost(len(y.candidates.items))) {
+		if m.spend(heapCost(len(y.candidates.Items))) {
 			break
 		}
 		if err := visit(path); err != nil {
@@ -71,7 +71,7 @@ type yen struct {
 	*search
 	runner     Runner
 	target     uint32
-	candidates heap[*candidate]
+	candidates Heap[*candidate]
 	serial     int
 }
 
@@ -112,7 +112,7 @@ func (y *yen) deviate(parent *candidate, fork int, spur uint32, cost float64) (e
 	if err := reserve(y.runner, candidateBytes, rounded(4*(fork+len(rest)))); err != nil {
 		return err
 	}
-	if y.candidates.items, err = grow(y.runner, y.m, y.candidates.items); err != nil {
+	if y.candidates.Items, err = grow(y.runner, y.m, y.candidates.Items); err != nil {
 		return err
 	}
 	y.serial++
@@ -121,6 +121,6 @@ func (y *yen) deviate(parent *candidate, fork int, spur uint32, cost float64) (e
 		copyAll(y.m, c.edges, parent.edges[:fork])
 	}
 	copyAll(y.m, c.edges[fork:], rest)
-	y.candidates.push(c)
+	y.candidates.Push(c)
 	return y.m.err
 }
