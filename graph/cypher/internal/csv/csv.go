@@ -5,7 +5,10 @@
 // backslashes are text. Nothing is trimmed. An empty field is null, unless it has quotes. The text is UTF-8 without a byte
 // order mark.
 //
-// It must not depend on where the bytes come from.
+// Imports use api/transfer/sheet, which holds whole lines, trims cells, has no backslash escapes and continues after a bad row.
+// This reader streams, and charges each field before allocating it.
+//
+// The package must not depend on where the bytes come from.
 package csv
 
 import (
