@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/editdistance"
 )
 
 // The codes of the warnings of Options.WarnOfUnknownNames.
@@ -90,6 +91,7 @@ func nearestName(g *graph.Graph, use bind.NameUse, steps *int) (nearest string) 
 		return ""
 	}
 	within := min(len(name)/3, 3)
+	lowered, buffer := appendLower(make([]byte, 0, maxNearestBytes), name), make([]byte, 0, maxNearestBytes)
 	var names [len(nameKinds)]iter.Seq2[string, bool]
 	names[bind.LabelName], names[bind.TypeName], names[bind.KeyName] = g.Names()
 	for known, used := range names[use.Kind] {
@@ -99,47 +101,21 @@ func nearestName(g *graph.Graph, use bind.NameUse, steps *int) (nearest string) 
 		if !used || len(known) > min(len(name)+within, maxNearestBytes) || len(known) < len(name)-within {
 			continue
 		}
-		if d := editDistance(name, known, within, steps); d <= within {
+		d, compared := editdistance.Bytes(lowered, appendLower(buffer, known), within)
+		if *steps -= compared; d <= within {
 			nearest, within = known, d-1
 		}
 	}
 	return nearest
 }
 
-// editDistance counts the insertions, deletions, replacements and swaps of neighbours between two names, without regard
-// to the case of ASCII letters. It returns early with a larger number once the distance must exceed within.
-func editDistance(a, b string, within int, steps *int) int {
-	var rows [3][maxNearestBytes + 1]uint8
-	older, last, row := &rows[0], &rows[1], &rows[2]
-	for j := range len(b) + 1 {
-		last[j] = uint8(j)
-	}
-	for i := range len(a) {
-		row[0] = uint8(i + 1)
-		least := row[0]
-		for j := range len(b) {
-			cost := uint8(1)
-			if lower(a[i]) == lower(b[j]) {
-				cost = 0
-			}
-			d := min(last[j]+cost, last[j+1]+1, row[j]+1)
-			if i > 0 && j > 0 && lower(a[i]) == lower(b[j-1]) && lower(a[i-1]) == lower(b[j]) {
-				d = min(d, older[j-1]+1)
-			}
-			row[j+1], least = d, min(least, d)
+// appendLower appends a name with its ASCII letters in lower case.
+func appendLower(to []byte, name string) []byte {
+	for _, c := range []byte(name) {
+		if 'A' <= c && c <= 'Z' {
+			c += 'a' - 'A'
 		}
-		*steps -= len(b)
-		if int(least) > within {
-			return int(least)
-		}
-		older, last, row = last, row, older
+		to = append(to, c)
 	}
-	return int(last[len(b)])
-}
-
-func lower(c byte) byte {
-	if 'A' <= c && c <= 'Z' {
-		return c + 'a' - 'A'
-	}
-	return c
+	return to
 }

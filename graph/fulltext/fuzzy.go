@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/hivellm/nexus/graph/editdistance"
 )
 
 const (
@@ -84,29 +86,24 @@ type distance struct {
 	word []rune
 	most int
 	last []rune
-	// rows has a row for each character of last, after that for none: the edits to the beginnings of word. Row n has only the
-	// beginnings of n-most to n+most characters, because the others need more edits.
-	rows []int
+	// rows has a row for each prefix of last, with the edits to the prefixes of word. Row n has only the prefixes of n-most to
+	// n+most characters, because the others need more edits. One cell of most+1 between two rows stands for the others.
+	rows []int32
 }
 
 func newDistance(word []rune, most int) *distance {
-	d := &distance{word: word, most: most, rows: make([]int, 2*most+1)}
-	for i := range most + 1 {
-		d.rows[most+i] = i
+	d := &distance{word: word, most: most, rows: make([]int32, 2*most+2)}
+	for i := range most + 2 {
+		d.rows[most+i] = int32(i)
 	}
 	return d
 }
 
-// at returns the edits between the first n characters of last and the first i of word, or more than most.
-func (d *distance) at(n, i int) int {
-	if i < max(0, n-d.most) || i > n+d.most {
-		return d.most + 1
-	}
-	return d.rows[n*2*d.most+i+d.most]
-}
+// row returns row n, indexed by the length of the prefix of word.
+func (d *distance) row(n int) []int32 { return d.rows[n*(2*d.most+1)+d.most:] }
 
-// to returns the number of edits to a text. If more than the most that are allowed are needed for all texts that begin like
-// this one, it returns how many bytes of it that takes.
+// to returns the number of edits to a text, or a number above most. If every text with one of this text's prefixes needs
+// more than most edits, far is the length of that prefix in bytes.
 func (d *distance) to(text []byte) (edits, far int) {
 	at, read := 0, 0
 	for read < len(text) {
@@ -123,35 +120,24 @@ func (d *distance) to(text []byte) (edits, far int) {
 	for read < len(text) {
 		r, size := utf8.DecodeRune(text[read:])
 		d.last, read = append(d.last, r), read+size
-		if d.row() > d.most {
+		if d.fillRow() > d.most {
 			return d.most + 1, read
 		}
 	}
-	return d.at(len(d.last), len(d.word)), 0
+	if len(d.word) > len(d.last)+d.most || len(d.word) < len(d.last)-d.most {
+		return d.most + 1, 0
+	}
+	return int(d.row(len(d.last))[len(d.word)]), 0
 }
 
-// row sets the row of the last character and returns its lowest number.
-func (d *distance) row() int {
+// fillRow computes the row for all of last, and returns the row's least value.
+func (d *distance) fillRow() int {
 	n := len(d.last)
-	if size := (n + 1) * (2*d.most + 1); size > len(d.rows) {
-		d.rows = append(d.rows, make([]int, size-len(d.rows))...)
+	if size := (n + 1) * (2*d.most + 2); size > len(d.rows) {
+		d.rows = append(d.rows, make([]int32, size-len(d.rows))...)
+		d.rows[size-1] = int32(d.most + 1)
 	}
-	r, least := d.last[n-1], d.most+1
-	for i := max(0, n-d.most); i <= min(len(d.word), n+d.most); i++ {
-		edits := n
-		if i > 0 {
-			edits = d.at(n-1, i-1)
-		}
-		if i > 0 && d.word[i-1] != r {
-			edits = 1 + min(edits, d.at(n-1, i), d.at(n, i-1))
-			if i > 1 && n > 1 && d.word[i-1] == d.last[n-2] && d.word[i-2] == r {
-				edits = min(edits, d.at(n-2, i-2)+1)
-			}
-		}
-		d.rows[n*2*d.most+i+d.most] = edits
-		least = min(least, edits)
-	}
-	return least
+	return editdistance.FillRow(d.row(n), d.row(n-1), d.row(max(0, n-2)), d.last, d.word[:min(len(d.word), n+d.most)], max(0, n-d.most))
 }
 
 // Within reports whether at most some edits turn one text into the other.

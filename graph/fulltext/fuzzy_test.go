@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/graph/editdistance"
 )
 
 // plainDistance is the number of edits from the whole table (optimal string alignment).
@@ -49,6 +51,17 @@ func TestDistance_EqualsTheWholeTable(t *testing.T) {
 					rt.Fatalf("%s is near %s, but not after %d bytes of %s", string(more), string(word), far, string(other))
 				}
 			}
+		}
+	})
+}
+
+func TestDistance_OfBytesEqualsTheWholeTable(t *testing.T) {
+	letters := rapid.StringMatching(`[abc]{0,7}|[ab]{62,67}`)
+	rapid.Check(t, func(rt *rapid.T) {
+		a, b, limit := letters.Draw(rt, "a"), letters.Draw(rt, "b"), rapid.IntRange(0, 70).Draw(rt, "limit")
+		got, _ := editdistance.Bytes([]byte(a), []byte(b), limit)
+		if want := plainDistance([]rune(a), []rune(b)); min(got, limit+1) != min(want, limit+1) {
+			rt.Fatalf("got %d, want %d", got, want)
 		}
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/editdistance"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -43,20 +44,18 @@ func distance(c *fn.Context, args []value.Value) (steps, longer int, err error) 
 	if err := c.Charge((len(b) + 1) * 8); err != nil {
 		return 0, 0, err
 	}
-	row := make([]int, len(b)+1)
+	cells := make([]int32, 2*(len(b)+1))
+	row, above := cells[:len(b)+1], cells[len(b)+1:]
 	for j := range row {
-		row[j] = j
+		row[j] = int32(j)
 	}
-	for i, r := range a {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j, s := range b {
-			cost := diagonal
-			if r != s {
-				cost = 1 + min(diagonal, row[j], row[j+1])
-			}
-			diagonal, row[j+1] = row[j+1], cost
-			if err := c.Poll(j); err != nil {
+	const stride = 1024 // the interval of Poll
+	for i := range a {
+		row, above = above, row
+		for first, last := 0, 0; first <= len(b); first = last + 1 {
+			last = min(last+stride, len(b))
+			editdistance.FillRow(row, above, nil, a[:i+1], b[:last], first)
+			if err := c.Poll(last - 1); err != nil {
 				return 0, 0, err
 			}
 		}
@@ -64,7 +63,7 @@ func distance(c *fn.Context, args []value.Value) (steps, longer int, err error) 
 			return 0, 0, err
 		}
 	}
-	return row[len(b)], max(len(a), len(b)), nil
+	return int(row[len(b)]), max(len(a), len(b)), nil
 }
 
 func levenshtein(c *fn.Context, args []value.Value) (value.Value, error) {

@@ -1,6 +1,10 @@
 package parse
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/hivellm/nexus/graph/editdistance"
+)
 
 // clauseWords are the keywords that can start or continue a clause; a misspelt name is compared with them.
 var clauseWords = []keyword{
@@ -27,7 +31,7 @@ func (p *parser) hint(t token, candidates []keyword) string {
 	}
 	best, distance := notKeyword, 3
 	for _, candidate := range candidates {
-		if d := editDistance(word, keywordWords[candidate]); d < distance {
+		if d, _ := editdistance.Bytes([]byte(word), []byte(keywordWords[candidate]), distance-1); d < distance {
 			best, distance = candidate, d
 		}
 	}
@@ -35,31 +39,4 @@ func (p *parser) hint(t token, candidates []keyword) string {
 		return ""
 	}
 	return "did you mean " + keywordWords[best] + "?"
-}
-
-// editDistance counts the insertions, deletions, substitutions and transpositions between two words of at most
-// longestKeyword characters.
-func editDistance(a, b string) int {
-	var rows [3][longestKeyword + 1]int
-	if len(a) > longestKeyword || len(b) > longestKeyword {
-		return longestKeyword
-	}
-	for j := range len(b) + 1 {
-		rows[0][j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		before, last, row := &rows[(i+1)%3], &rows[(i+2)%3], &rows[i%3]
-		row[0] = i
-		for j := 1; j <= len(b); j++ {
-			cost := 1
-			if a[i-1] == b[j-1] {
-				cost = 0
-			}
-			row[j] = min(last[j]+1, row[j-1]+1, last[j-1]+cost)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				row[j] = min(row[j], before[j-2]+1)
-			}
-		}
-	}
-	return rows[len(a)%3][len(b)]
 }

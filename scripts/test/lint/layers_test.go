@@ -31,6 +31,8 @@ var layers = map[string]int{
 	"hivehub":      1,
 	"graph/value":  0,
 	"tenancy":      0,
+
+	"graph/editdistance": 0,
 }
 
 // free lists folders outside the layers: tools that use the product. The product never imports them.

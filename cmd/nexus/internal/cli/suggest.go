@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/hivellm/nexus/graph/editdistance"
 )
 
 // maxSuggestions bounds the alternatives in one error message.
@@ -111,7 +113,7 @@ func closest(word string, names []string) (matches []string) {
 	word = strings.ToLower(word)
 	best := min(2, (len(word)+1)/3)
 	for _, name := range names {
-		switch distance := editDistance(word, name); {
+		switch distance, _ := editdistance.Bytes([]byte(word), []byte(name), best); {
 		case distance < best:
 			best, matches = distance, []string{name}
 		case distance == best:
@@ -124,25 +126,4 @@ func closest(word string, names []string) (matches []string) {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return !strings.HasPrefix(name, word) && !strings.HasPrefix(word, name)
 	})
-}
-
-// editDistance counts the insertions, deletions, substitutions and swaps of adjacent bytes that turn a into b.
-func editDistance(a, b string) int {
-	d := make([][]int, len(a)+1)
-	for i := range d {
-		d[i] = make([]int, len(b)+1)
-		for j := range d[i] {
-			switch {
-			case i == 0 || j == 0:
-				d[i][j] = i + j
-			case a[i-1] == b[j-1]:
-				d[i][j] = d[i-1][j-1]
-			case i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1]:
-				d[i][j] = 1 + min(d[i-2][j-2], d[i-1][j], d[i][j-1])
-			default:
-				d[i][j] = 1 + min(d[i-1][j-1], d[i-1][j], d[i][j-1])
-			}
-		}
-	}
-	return d[len(a)][len(b)]
 }
