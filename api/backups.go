@@ -8,8 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher/exec"
@@ -66,40 +64,4 @@ func (b *backupStream) Write(chunk []byte) (int, error) {
 		b.courtesy.Offer()
 	}
 	return b.out.Write(chunk)
-}
-
-// AdoptTenant creates an empty tenant from an account as a backup has it (tenancy.EncodeAccount).
-func (s *Service) AdoptTenant(ctx context.Context, p tenancy.Principal, encoded []byte) (tenancy.Account, error) {
-	return s.operations.adoptTenant.Do(ctx, p, encoded)
-}
-
-func (s *Service) adoptTenant(ctx context.Context, _ tenancy.Principal, encoded []byte) (tenancy.Account, uint64, error) {
-	account, err := tenancy.DecodeAccount(encoded)
-	if err != nil {
-		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "The body is not a valid tenant record: %s", err)
-	}
-	if plan, err := s.catalog.Table().Resolve(account.Plan, account.Explicit); err == nil { // it may have other limits here
-		account.Limits = plan.Limits
-	}
-	if err := s.cells.Placer.Reserve(ctx, cells.Newcomer{Name: account.Name, Plan: account.Plan, Tenant: account.ID}); err != nil {
-		return tenancy.Account{}, 0, err
-	}
-	return operation.Made[tenancy.Account](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.AdoptTenant{Header: h, Account: *account}
-	}))
-}
-
-// AdoptKey adds a tenant's key as a backup has it (tenancy.EncodeKeyRecord), so that its text works here too.
-func (s *Service) AdoptKey(ctx context.Context, p tenancy.Principal, encoded []byte) (tenancy.KeyRecord, error) {
-	return s.operations.adoptKey.Do(ctx, p, encoded)
-}
-
-func (s *Service) adoptKey(ctx context.Context, _ tenancy.Principal, encoded []byte) (tenancy.KeyRecord, uint64, error) {
-	record, err := tenancy.DecodeKeyRecord(encoded)
-	if err != nil || record.Role != tenancy.RoleTenant {
-		return tenancy.KeyRecord{}, 0, refusal.New(refusal.BadRequest, "The body is not a valid record of a tenant's API key")
-	}
-	return operation.Made[tenancy.KeyRecord](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.CreateKey{Header: h, Record: *record}
-	}))
 }

@@ -148,15 +148,10 @@ func (s *Service) createDatabase(ctx context.Context, p tenancy.Principal, name 
 	if err := p.Binding().CheckDatabase(name); err != nil {
 		return DatabaseInfo{}, 0, err
 	}
-	database, index, err := s.addDatabase(ctx, p.Tenant(), name)
-	return DatabaseInfo{Name: database.Name, CreatedAtMs: database.CreatedAtMs}, index, err
-}
-
-// addDatabase creates an empty database in the term that this node leads.
-func (s *Service) addDatabase(ctx context.Context, tenant tenancy.ID, name string) (fsm.Database, uint64, error) {
-	return operation.Made[fsm.Database](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.CreateDatabase{Header: h, Tenant: tenant, Name: name}
+	database, index, err := operation.Made[fsm.Database](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
+		return &fsm.CreateDatabase{Header: h, Tenant: p.Tenant(), Name: name}
 	}))
+	return DatabaseInfo{Name: database.Name, CreatedAtMs: database.CreatedAtMs}, index, err
 }
 
 func (s *Service) dropDatabase(ctx context.Context, p tenancy.Principal, name string) (struct{}, uint64, error) {

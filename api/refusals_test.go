@@ -45,8 +45,8 @@ func digests(n *apitest.Node) string {
 // exists only for tests.
 var ungranted = []string{"Allow", "Rate", "Load", "Look", "Count", "Charge"}
 
-// mayNothing calls every method of the service that takes a principal, as nobody and with keys without functions. It finds
-// methods that forget to check the permission (LAW 5).
+// mayNothing calls every method of the service and its components that takes a principal, as nobody and with keys without
+// functions. It finds methods that forget to check the permission (LAW 5).
 func mayNothing(t *testing.T, c *apitest.Cluster, account tenancy.Account) {
 	n := c.Follower(t)
 	callers := map[string]tenancy.Principal{"nobody": {}}
@@ -59,7 +59,14 @@ func mayNothing(t *testing.T, c *apitest.Cluster, account tenancy.Account) {
 		}
 		callers[name] = apitest.Authenticate(t, n, made.Text)
 	}
-	service, asked := reflect.ValueOf(n.Service), 0
+	refusesAll(t, reflect.ValueOf(n.Service), callers)
+	for _, component := range reflect.ValueOf(n.Service.Components()).Fields() {
+		refusesAll(t, component, callers)
+	}
+}
+
+func refusesAll(t *testing.T, service reflect.Value, callers map[string]tenancy.Principal) {
+	asked := 0
 	for i := range service.NumMethod() {
 		method := service.Type().Method(i)
 		for name, p := range callers {
@@ -71,11 +78,11 @@ func mayNothing(t *testing.T, c *apitest.Cluster, account tenancy.Account) {
 			results := service.Method(i).Call(arguments)
 			err, _ := results[len(results)-1].Interface().(error)
 			if code(err) != refusal.FunctionNotAllowed {
-				t.Errorf("%s as %s: got %v, want FUNCTION_NOT_ALLOWED", method.Name, name, err)
+				t.Errorf("%s.%s as %s: got %v, want FUNCTION_NOT_ALLOWED", service.Type(), method.Name, name, err)
 			}
 		}
 	}
-	t.Logf("%d calls", asked)
+	t.Logf("%s: %d calls", service.Type(), asked)
 }
 
 // argumentsOf returns arguments for a method: the principal, and otherwise small valid values. takes reports whether it

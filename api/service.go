@@ -108,7 +108,7 @@ type Service struct {
 
 	cells           *cells.Service
 	catalog         *plans.Catalog
-	plans           *plans.Admin
+	components      Components
 	pipeline        *lifecycle.Pipeline
 	recent          *recent.Recorder
 	top             *top.View
@@ -117,10 +117,6 @@ type Service struct {
 	residents       residents
 	auditHeadsEvery time.Duration
 	authFailures    authFailures
-	// accounts is held while an account is read and replaced, below the feature level that changes accounts in place.
-	accounts sync.Mutex
-	// operatorKeys is held while an operator's key is revoked, so that two cannot each count on the other.
-	operatorKeys sync.Mutex
 
 	stop  func()
 	owned sync.WaitGroup

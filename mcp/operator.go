@@ -45,7 +45,7 @@ type tenantRow struct {
 }
 
 func tenantRowOf(w *work, a *tenancy.Account) tenantRow {
-	return tenantRow{a.ID.String(), a.Name, string(a.Status), a.Plan, w.service.TenantPlans().LimitsOf(a)}
+	return tenantRow{a.ID.String(), a.Name, string(a.Status), a.Plan, w.service.Components().Plans.LimitsOf(a)}
 }
 
 func listTenants(w *work, a arguments) (*result, error) {

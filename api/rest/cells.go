@@ -110,7 +110,7 @@ func (s *Server) resolveTenant(c *call) error {
 	if err != nil {
 		return refusal.New(refusal.BadRequest, "The account is not in hexadecimal")
 	}
-	if err := s.service.ResolveTenant(c.context, c.principal, cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force}); err != nil {
+	if err := s.service.Components().Cells.Resolve(c.context, c.principal, cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force}); err != nil {
 		return err
 	}
 	return c.done()
@@ -166,7 +166,7 @@ func (s *Server) cancelMove(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	w, err := s.service.CancelMove(c.context, c.principal, c.parameter("id"))
+	w, err := s.service.Components().Cells.CancelMove(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
 	}
@@ -177,7 +177,7 @@ func (s *Server) listMoves(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	moves, err := s.service.Moves(c.context, c.principal)
+	moves, err := s.service.Components().Cells.Moves(c.context, c.principal)
 	if err != nil {
 		return err
 	}

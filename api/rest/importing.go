@@ -31,6 +31,6 @@ func (c *call) importPiece() (database string, piece *api.ImportPiece, err error
 func (s *Server) copyRowOf(state api.ImportState) types.Copy {
 	return types.Copy{
 		Digest: state.Digest.String(), Nodes: state.Nodes, Relationships: state.Relationships, Bytes: state.Bytes, UsedSchemaIDs: state.UsedSchemaIDs,
-		FeatureLevel: s.service.FeatureLevel(),
+		FeatureLevel: s.service.Components().Restores.FeatureLevel(),
 	}
 }

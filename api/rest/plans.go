@@ -15,7 +15,7 @@ func (s *Server) listPlans(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	overview, err := s.service.TenantPlans().List(c.context, c.principal)
+	overview, err := s.service.Components().Plans.List(c.context, c.principal)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func (s *Server) createPlan(c *call) error {
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	row, err := s.service.TenantPlans().Create(c.context, c.principal, plans.Request{Name: request.Name, From: request.From, Limits: limitsFromWire(request.Limits)})
+	row, err := s.service.Components().Plans.Create(c.context, c.principal, plans.Request{Name: request.Name, From: request.From, Limits: limitsFromWire(request.Limits)})
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (s *Server) changePlan(c *call) error {
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	row, err := s.service.TenantPlans().Change(c.context, c.principal, plans.Request{Name: c.parameter("name"), Limits: limitsFromWire(request.Limits)})
+	row, err := s.service.Components().Plans.Change(c.context, c.principal, plans.Request{Name: c.parameter("name"), Limits: limitsFromWire(request.Limits)})
 	if err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func (s *Server) removePlan(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	if err := s.service.TenantPlans().Remove(c.context, c.principal, c.parameter("name")); err != nil {
+	if err := s.service.Components().Plans.Remove(c.context, c.principal, c.parameter("name")); err != nil {
 		return err
 	}
 	return c.done()

@@ -11,7 +11,7 @@ import (
 func (s *Server) tenantRowOf(a tenancy.Account) types.Tenant {
 	return types.Tenant{
 		ID: a.ID.String(), Name: a.Name, UserID: orNull(a.UserID), Status: string(a.Status), Plan: a.Plan,
-		Limits: limitsToWire(s.service.TenantPlans().LimitsOf(&a)), Overrides: limitsToWire(a.Explicit),
+		Limits: limitsToWire(s.service.Components().Plans.LimitsOf(&a)), Overrides: limitsToWire(a.Explicit),
 		LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs), Cell: s.cellName(),
 	}
 }

@@ -3,6 +3,7 @@
 //
 //	Router     on every node: where a request runs, and holding it during a move (router.go, lookup.go, cache.go, holds.go)
 //	Placer     gives new tenants their cells, through the home (placer.go)
+//	Operations on every node: checks an operator's permission, and calls the leader's Admin (operations.go)
 //	Admin      what operators do: invite, join, change, remove, move (admin.go, join.go)
 //	home       on the home's leader: the records of cells (home.go), the directory (directory.go), the choice of a cell (choose.go)
 //	member     on each cell's leader: heartbeats (member.go), publishing (publish.go), operator keys (operators.go), plans (plans.go),

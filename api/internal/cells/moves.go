@@ -81,7 +81,7 @@ func (m *mover) cancel(ctx context.Context, id tenancy.ID) (err error) {
 type Whereabouts struct {
 	tenancy.Residence
 	Tenant tenancy.ID
-	// Cell is the owner's name. Target is that of the running attempt's target, or "".
+	// Cell names the cell that owns the tenant. TargetName names the cell to which the running attempt copies, or is "".
 	Cell, TargetName string
 	Progress         Progress
 }

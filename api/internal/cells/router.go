@@ -25,7 +25,7 @@ type Request struct {
 	Name       Name
 	// Sent is where another cell has found the tenant; zero for the request of a client. Such a request is never passed on again.
 	Sent tenancy.Location
-	// Urgent lets a request pass until the fence. It is for those in a transaction, for whose locks others may wait.
+	// Urgent lets a request pass until the fence. It is for requests in a transaction, whose locks may block other writers.
 	Urgent bool
 	// Vouched says that HiveHub's gateway has named the user, who therefore gets a cell.
 	Vouched bool
@@ -41,7 +41,7 @@ func (r *Request) byOperator() bool {
 
 // Pass says where a request runs. The zero value lets it run here.
 type Pass struct {
-	// Location is that of the tenant, if it is known. Elsewhere says that it is another cell's.
+	// Location is where the tenant is, if known. Elsewhere says that another cell owns the tenant.
 	tenancy.Location
 	Elsewhere bool
 

@@ -1,4 +1,4 @@
-package api
+package restores
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/copypiece"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
@@ -54,16 +55,16 @@ type ImportState struct {
 	UsedSchemaIDs uint64 `msgpack:"-"`
 }
 
-// ImportTenant adds a piece of a copy to a tenant's database, within the tenant's storage quotas, and returns what the
-// database holds. If it holds anything but the previous pieces, it is left alone: ALREADY_EXISTS.
-func (s *Service) ImportTenant(ctx context.Context, p tenancy.Principal, in Import) (ImportState, error) {
-	state, err := s.operations.importTenant.Do(ctx, p, in)
+// Import adds a piece of a copy to a tenant's database, within the tenant's storage quotas, and returns what the
+// database holds. A database with anything but the previous pieces is left alone: ALREADY_EXISTS.
+func (a *Admin) Import(ctx context.Context, p tenancy.Principal, in Import) (ImportState, error) {
+	state, err := a.importInto.Do(ctx, p, in)
 	if err != nil {
 		return state, err
 	}
 	if tenant, err := tenancy.ParseID(in.Tenant); err == nil { // Do has waited until this node has applied what the leader saw
-		if database, ok := s.machine.Registry().Database(tenant, in.Database); ok {
-			meta, _ := s.machine.Meta(tenant, database.Number) // a database that was dropped meanwhile has used none
+		if database, ok := a.config.Machine.Registry().Database(tenant, in.Database); ok {
+			meta, _ := a.config.Machine.Meta(tenant, database.Number) // a database that was dropped meanwhile has used none
 			state.UsedSchemaIDs = meta.NextSchema
 		}
 	}
@@ -71,25 +72,25 @@ func (s *Service) ImportTenant(ctx context.Context, p tenancy.Principal, in Impo
 }
 
 // FeatureLevel returns the cluster's feature level as this node has applied it. It decides what operations a piece may have.
-func (s *Service) FeatureLevel() uint32 { return s.machine.FeatureLevel() }
+func (a *Admin) FeatureLevel() uint32 { return a.config.Machine.FeatureLevel() }
 
-func (s *Service) importTenant(ctx context.Context, _ tenancy.Principal, in Import) (ImportState, uint64, error) {
-	account, err := admission.FindTenant(s.machine.Registry(), in.Tenant)
+func (a *Admin) importTenant(ctx context.Context, _ tenancy.Principal, in Import) (ImportState, uint64, error) {
+	account, err := admission.FindTenant(a.config.Machine.Registry(), in.Tenant)
 	if err != nil {
 		return ImportState{}, 0, err
 	}
 	if in.Piece == nil {
-		return s.importedSoFar(ctx, account.ID, in.Database)
+		return a.importedSoFar(ctx, account.ID, in.Database)
 	}
-	place, err := s.importPlace(ctx, account.ID, in.Database)
+	place, err := a.importPlace(ctx, account.ID, in.Database)
 	if err != nil {
 		return ImportState{}, 0, err
 	}
-	return s.writePiece(ctx, place, false, func(on *graph.Graph, draft *graph.Draft) error { return importPiece(on, draft, in.Piece) })
+	return a.writePiece(ctx, place, false, func(on *graph.Graph, draft *graph.Draft) error { return importPiece(on, draft, in.Piece) })
 }
 
 // writePiece runs the write of a piece in the database's lane, and returns what the database holds after it.
-func (s *Service) writePiece(ctx context.Context, place fsm.Place, background bool, write func(*graph.Graph, *graph.Draft) error) (ImportState, uint64, error) {
+func (a *Admin) writePiece(ctx context.Context, place fsm.Place, background bool, write func(*graph.Graph, *graph.Draft) error) (ImportState, uint64, error) {
 	var made graph.Meta
 	job := &lane.Job{
 		Request: leader.NewRequestID(), Background: background,
@@ -101,7 +102,7 @@ func (s *Service) writePiece(ctx context.Context, place fsm.Place, background bo
 			return cypher.Summary{}, nil
 		},
 	}
-	result, err := s.lanes.Run(ctx, s.leader.Term(), place, job)
+	result, err := a.config.Lanes.Run(ctx, a.config.Leader.Term(), place, job)
 	if err != nil {
 		return ImportState{}, 0, err
 	}
@@ -113,27 +114,29 @@ func importStateOf(m graph.Meta) ImportState {
 }
 
 // importedSoFar returns what the database holds, as a strong read sees it; nothing if it does not exist.
-func (s *Service) importedSoFar(ctx context.Context, tenant tenancy.ID, name string) (ImportState, uint64, error) {
-	if err := s.leader.CatchUp(ctx); err != nil {
+func (a *Admin) importedSoFar(ctx context.Context, tenant tenancy.ID, name string) (ImportState, uint64, error) {
+	if err := a.config.Leader.CatchUp(ctx); err != nil {
 		return ImportState{}, 0, err
 	}
-	index := s.machine.Applied()
-	database, err := admission.FindDatabase(s.machine.Registry(), tenant, name)
+	index := a.config.Machine.Applied()
+	database, err := admission.FindDatabase(a.config.Machine.Registry(), tenant, name)
 	if admission.IsNotFound(err) {
 		return ImportState{}, index, nil
 	}
 	if err != nil {
 		return ImportState{}, 0, err
 	}
-	meta, err := s.machine.Meta(tenant, database.Number)
+	meta, err := a.config.Machine.Meta(tenant, database.Number)
 	return importStateOf(meta), index, err
 }
 
 // importPlace finds the database, or creates it.
-func (s *Service) importPlace(ctx context.Context, tenant tenancy.ID, name string) (fsm.Place, error) {
-	database, err := admission.FindDatabase(s.machine.Registry(), tenant, name)
+func (a *Admin) importPlace(ctx context.Context, tenant tenancy.ID, name string) (fsm.Place, error) {
+	database, err := admission.FindDatabase(a.config.Machine.Registry(), tenant, name)
 	if admission.IsNotFound(err) {
-		database, _, err = s.addDatabase(ctx, tenant, name)
+		database, _, err = operation.Made[fsm.Database](a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
+			return &fsm.CreateDatabase{Header: h, Tenant: tenant, Name: name}
+		}))
 	}
 	return fsm.Place{Tenant: tenant, Database: database.Number}, err
 }

@@ -1,4 +1,4 @@
-package api
+package keys
 
 import (
 	"context"
@@ -17,8 +17,8 @@ const (
 	MaxDerivedLifetime     = 90 * 24 * time.Hour
 )
 
-// DerivedKeySpec describes a key that a tenant's key derives. What it leaves open is inherited.
-type DerivedKeySpec struct {
+// DerivedSpec describes a key that a tenant's key derives. What it leaves open is inherited.
+type DerivedSpec struct {
 	Name      string
 	Functions tenancy.FunctionSet
 	Binding   tenancy.Binding
@@ -26,45 +26,45 @@ type DerivedKeySpec struct {
 	Lifetime time.Duration
 }
 
-// DeriveKey creates an expiring key with a part of the principal's rights. It costs a write, which is stored in charged, which
+// Derive creates an expiring key with a part of the principal's rights. It costs a write, which is stored in charged, which
 // may be nil. Errors are *refusal.Error.
-func (s *Service) DeriveKey(ctx context.Context, p tenancy.Principal, spec DerivedKeySpec, charged *admission.Charge) (NewKey, error) {
-	if err := s.gate.Allow(p, tenancy.FunctionKeyDerive); err != nil {
-		return NewKey{}, err
+func (a *Admin) Derive(ctx context.Context, p tenancy.Principal, spec DerivedSpec, charged *admission.Charge) (Issued, error) {
+	if err := a.config.Gate.Allow(p, tenancy.FunctionKeyDerive); err != nil {
+		return Issued{}, err
 	}
-	if _, err := s.derivedRecord(p, spec); err != nil {
-		return NewKey{}, s.Explain(err)
+	if _, err := a.derivedRecord(p, spec); err != nil {
+		return Issued{}, a.config.Gate.Explain(err)
 	}
-	if err := s.gate.Charge(ctx, p, true, charged); err != nil {
-		return NewKey{}, s.Explain(err)
+	if err := a.config.Gate.Charge(ctx, p, true, charged); err != nil {
+		return Issued{}, a.config.Gate.Explain(err)
 	}
-	return s.operations.deriveKey.Do(ctx, p, spec)
+	return a.derive.Do(ctx, p, spec)
 }
 
-// DerivedKeys lists the keys that the principal's key has derived and that have not ended, as a strong read sees them.
-func (s *Service) DerivedKeys(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
-	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionKeyDerive)
+// ListDerived lists the keys that the principal's key has derived and that have not ended, as a strong read sees them.
+func (a *Admin) ListDerived(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionKeyDerive)
 	if err != nil {
 		return nil, err
 	}
-	now := s.node.NowMs()
+	now := a.config.Node.NowMs()
 	return slices.DeleteFunc(registry.KeysOf(p.Tenant()), func(r tenancy.KeyRecord) bool { return r.Narrowing.Parent != p.KeyID() || !r.Live(now) }), nil
 }
 
-// RevokeDerivedKey revokes a key that the principal's key has derived. It is free, so that it works with an exhausted quota.
-func (s *Service) RevokeDerivedKey(ctx context.Context, p tenancy.Principal, id string) (tenancy.KeyRecord, error) {
-	if err := s.machine.Features().CheckNarrowKeys(); err != nil {
-		return tenancy.KeyRecord{}, s.Explain(err)
+// RevokeDerived revokes a key that the principal's key has derived. It is free, so that it works with an exhausted quota.
+func (a *Admin) RevokeDerived(ctx context.Context, p tenancy.Principal, id string) (tenancy.KeyRecord, error) {
+	if err := a.config.Machine.Features().CheckNarrowKeys(); err != nil {
+		return tenancy.KeyRecord{}, a.config.Gate.Explain(err)
 	}
-	return s.operations.revokeDerivedKey.Do(ctx, p, id)
+	return a.revokeDerived.Do(ctx, p, id)
 }
 
 // derivedRecord checks a request, and returns the record of its key without an id and a secret.
-func (s *Service) derivedRecord(p tenancy.Principal, spec DerivedKeySpec) (none tenancy.KeyRecord, err error) {
-	if err := s.machine.Features().CheckNarrowKeys(); err != nil {
+func (a *Admin) derivedRecord(p tenancy.Principal, spec DerivedSpec) (none tenancy.KeyRecord, err error) {
+	if err := a.config.Machine.Features().CheckNarrowKeys(); err != nil {
 		return none, err
 	}
-	parent, stored := s.machine.Registry().Key(p.KeyID())
+	parent, stored := a.config.Machine.Registry().Key(p.KeyID())
 	if !stored {
 		return none, refusal.New(refusal.BadRequest, "Only a key that begins with nx_ can derive keys: this cluster would not learn when any other credential ends")
 	}
@@ -83,7 +83,7 @@ func (s *Service) derivedRecord(p tenancy.Principal, spec DerivedKeySpec) (none 
 	}
 	record := tenancy.KeyRecord{
 		Name: spec.Name, Role: tenancy.RoleTenant, Kind: parent.Kind, Tenant: parent.Tenant, AuthVersion: 1, AllowedFunctions: spec.Functions,
-		ExpiresAtMs: s.node.NowMs() + spec.Lifetime.Milliseconds(), Narrowing: tenancy.Narrowing{Binding: binding, Parent: parent.ID},
+		ExpiresAtMs: a.config.Node.NowMs() + spec.Lifetime.Milliseconds(), Narrowing: tenancy.Narrowing{Binding: binding, Parent: parent.ID},
 	}
 	if parent.ExpiresAtMs != 0 {
 		record.ExpiresAtMs = min(record.ExpiresAtMs, parent.ExpiresAtMs)
@@ -110,21 +110,21 @@ func checkDerivedFunctions(parent tenancy.Principal, binding tenancy.Binding, se
 	return nil
 }
 
-func (s *Service) deriveKey(ctx context.Context, p tenancy.Principal, spec DerivedKeySpec) (NewKey, uint64, error) {
-	record, err := s.derivedRecord(p, spec)
+func (a *Admin) deriveKey(ctx context.Context, p tenancy.Principal, spec DerivedSpec) (Issued, uint64, error) {
+	record, err := a.derivedRecord(p, spec)
 	if err != nil {
-		return NewKey{}, 0, err
+		return Issued{}, 0, err
 	}
-	return s.proposeKey(ctx, record, nil)
+	return a.proposeKey(ctx, record, nil)
 }
 
-func (s *Service) revokeDerivedKey(ctx context.Context, p tenancy.Principal, id string) (tenancy.KeyRecord, uint64, error) {
-	record, known := s.machine.Registry().Key(id)
+func (a *Admin) revokeDerivedKey(ctx context.Context, p tenancy.Principal, id string) (tenancy.KeyRecord, uint64, error) {
+	record, known := a.config.Machine.Registry().Key(id)
 	switch {
 	case !known || record.Narrowing.Parent != p.KeyID():
 		return tenancy.KeyRecord{}, 0, fsm.ErrKeyUnknown
 	case record.RevokedAtMs != 0 && record.GraceUntilMs == 0: // a free request must not be a way to fill the log
 		return *record, 0, nil
 	}
-	return s.revokeKey(ctx, p, id)
+	return a.revokeKey(ctx, p, id)
 }

@@ -1,4 +1,4 @@
-package api
+package tenants
 
 import (
 	"context"
@@ -9,8 +9,8 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-// TenantUsage holds a tenant's limits and usage.
-type TenantUsage struct {
+// Usage holds a tenant's limits and usage.
+type Usage struct {
 	Account tenancy.Account
 	Usage   tenancy.Usage
 	// Months lists the periods, the current one last. It is never empty.
@@ -20,7 +20,7 @@ type TenantUsage struct {
 // MonthUsage is a tenant's usage in one period.
 type MonthUsage struct {
 	Period ledger.Period
-	// Totals are settled. Those of the current period include what this node has spent since.
+	// Totals are settled. The current period's totals include what this node has spent since.
 	Totals ledger.Totals
 	// Unknown may have been spent: it counts against the limits and is never billed.
 	Unknown ledger.Units
@@ -28,7 +28,7 @@ type MonthUsage struct {
 	PeakBytes, MeanBytes uint64
 	// ResetsAtMs is the end of the period in Unix milliseconds.
 	ResetsAtMs int64
-	// Seq is the number of the period's latest usage report, Acked that of the latest one that the hub has acknowledged.
+	// Seq is the number of the period's latest usage report, Acked the highest number that the hub has acknowledged.
 	Seq, Acked uint64
 }
 
@@ -38,36 +38,36 @@ func (m MonthUsage) Used() ledger.Units {
 }
 
 // Running returns the current period.
-func (u TenantUsage) Running() MonthUsage { return u.Months[len(u.Months)-1] }
+func (u Usage) Running() MonthUsage { return u.Months[len(u.Months)-1] }
 
-// UsageOf returns the principal's own account and usage, as a strong read sees them.
-func (s *Service) UsageOf(ctx context.Context, p tenancy.Principal) (TenantUsage, error) {
+// OwnUsage returns the principal's own account and usage, as a strong read sees them.
+func (a *Admin) OwnUsage(ctx context.Context, p tenancy.Principal) (Usage, error) {
 	if binding := p.Binding(); !binding.IsZero() {
-		return TenantUsage{}, s.Explain(&tenancy.BindingError{Wanted: "the figures of the whole tenant", Binding: binding})
+		return Usage{}, a.config.Gate.Explain(&tenancy.BindingError{Wanted: "the figures of the whole tenant", Binding: binding})
 	}
-	return s.strongUsage(ctx, p, tenancy.FunctionStatsRead, p.Tenant().String())
+	return a.strongUsage(ctx, p, tenancy.FunctionStatsRead, p.Tenant().String())
 }
 
-// TenantUsage returns any tenant's usage, for operators, as a strong read sees it.
-func (s *Service) TenantUsage(ctx context.Context, p tenancy.Principal, id string) (TenantUsage, error) {
-	return s.strongUsage(ctx, p, tenancy.FunctionTenantRead, id)
+// Usage returns any tenant's usage, for operators, as a strong read sees it.
+func (a *Admin) Usage(ctx context.Context, p tenancy.Principal, id string) (Usage, error) {
+	return a.strongUsage(ctx, p, tenancy.FunctionTenantRead, id)
 }
 
-func (s *Service) strongUsage(ctx context.Context, p tenancy.Principal, function tenancy.Function, id string) (TenantUsage, error) {
-	registry, err := s.gate.Registry(ctx, p, function)
+func (a *Admin) strongUsage(ctx context.Context, p tenancy.Principal, function tenancy.Function, id string) (Usage, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, function)
 	if err != nil {
-		return TenantUsage{}, err
+		return Usage{}, err
 	}
 	account, err := admission.FindTenant(registry, id)
 	if err != nil {
-		return TenantUsage{}, s.Explain(err)
+		return Usage{}, a.config.Gate.Explain(err)
 	}
-	return s.usage(registry, account), nil
+	return a.usage(registry, account), nil
 }
 
-func (s *Service) usage(registry *fsm.Registry, account *tenancy.Account) TenantUsage {
-	view := s.machine.Ledger()
-	found := TenantUsage{Account: *account, Usage: registry.Usage(account.ID)}
+func (a *Admin) usage(registry *fsm.Registry, account *tenancy.Account) Usage {
+	view := a.config.Machine.Ledger()
+	found := Usage{Account: *account, Usage: registry.Usage(account.ID)}
 	book := view.Book(account.ID)
 	if book == nil {
 		book = ledger.NewBook(account)
@@ -83,7 +83,7 @@ func (s *Service) usage(registry *fsm.Registry, account *tenancy.Account) Tenant
 		last.PeakBytes = found.Usage.Bytes
 		return found
 	}
-	last.Totals = last.Totals.Plus(s.ledger.Meter.Unreported(account.ID))
+	last.Totals = last.Totals.Plus(a.config.Meter.Unreported(account.ID))
 	last.PeakBytes = max(last.PeakBytes, found.Usage.Bytes)
 	if m := book.Months[len(book.Months)-1]; m.Storage.SinceMs != 0 {
 		last.MeanBytes = m.Storage.MeanBytes(view.LogTimeMs())

@@ -1,0 +1,60 @@
+package api
+
+import (
+	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/keys"
+	"github.com/hivellm/nexus/api/internal/plans"
+	"github.com/hivellm/nexus/api/internal/restores"
+	"github.com/hivellm/nexus/api/internal/tenants"
+	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Components serve one subject each, and check permissions themselves. They are for the frontends of this module.
+type Components struct {
+	Tenants  *tenants.Admin
+	Plans    *plans.Admin
+	Keys     *keys.Admin
+	Restores *restores.Admin
+	Cells    *cells.Operations
+}
+
+// Components returns the service's components.
+func (s *Service) Components() Components { return s.components }
+
+// operations are the operations on the leader that belong to no component.
+type operations struct {
+	createDatabase   operation.Operation[string, DatabaseInfo]
+	dropDatabase     operation.Operation[string, struct{}]
+	setDatabaseLimit operation.Operation[uint64, struct{}]
+	repairTime       operation.Operation[struct{}, timeChange]
+}
+
+// addOperations creates the components, and fills the table of operations. It follows openParts, whose results the components copy.
+func (s *Service) addOperations() {
+	t := operation.NewTable(operation.Config{
+		Node: s.node, Leader: s.leader, Gate: s.gate, Begin: s.Group.Begin, Steers: members.Steers,
+	})
+	s.Group.Register(t)
+	planAdmin := plans.NewAdmin(s.catalog, s.cells.Admin, s.gate, t, s.node.NowMs)
+	s.components = Components{
+		Plans: planAdmin,
+		Tenants: tenants.NewAdmin(tenants.Config{
+			Machine: s.machine, Leader: s.leader, Gate: s.gate, Meter: s.ledger.Meter, Control: s.control,
+			Catalog: s.catalog, Plans: planAdmin, Placer: s.cells.Placer, Router: s.cells.Router, Logger: s.logger,
+		}, t),
+		Keys: keys.NewAdmin(keys.Config{
+			Machine: s.machine, Node: s.node, Leader: s.leader, Gate: s.gate,
+			Cells: s.cells.Admin, Placer: s.cells.Placer, Audited: s.Audited, Record: s.recordEvent,
+		}, t),
+		Restores: restores.NewAdmin(restores.Config{Machine: s.machine, Node: s.node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes}, t),
+		Cells:    cells.NewOperations(s.cells.Admin, s.gate, t),
+	}
+	s.operations = operations{
+		createDatabase:   operation.Add(t, "database.create", tenancy.FunctionDatabaseWrite, s.createDatabase),
+		dropDatabase:     operation.Add(t, "database.drop", tenancy.FunctionDatabaseWrite, s.dropDatabase),
+		setDatabaseLimit: operation.Add(t, "cluster.database_limit", tenancy.FunctionClusterWrite, s.setDatabaseLimit),
+		repairTime:       operation.Add(t, "cluster.repair_time", tenancy.FunctionClusterWrite, s.repairTime),
+	}
+}

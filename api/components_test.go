@@ -1,0 +1,33 @@
+package api_test
+
+import (
+	"reflect"
+	"sync"
+	"testing"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+)
+
+// A dependency that is left out, or copied before it is created, would fail only the rare request that needs it.
+func TestComponents_HaveEveryDependency(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		network := &apitest.Network{}
+		c := apitest.StartWith(t, 1, apitest.Options{Network: network, Control: apitest.StartHubOn(t, network).Settings(nil)})
+		for _, component := range reflect.ValueOf(c.Nodes[0].Service.Components()).Fields() {
+			wantFieldsSet(t, component.Elem())
+		}
+	})
+}
+
+func wantFieldsSet(t *testing.T, structure reflect.Value) {
+	for field, value := range structure.Fields() {
+		switch {
+		case field.Type == reflect.TypeFor[sync.Mutex]():
+		case value.IsZero():
+			t.Errorf("%s.%s is not set", structure.Type(), field.Name)
+		case value.Kind() == reflect.Struct:
+			wantFieldsSet(t, value)
+		}
+	}
+}

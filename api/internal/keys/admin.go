@@ -1,0 +1,86 @@
+package keys
+
+import (
+	"context"
+	"sync"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Config holds what an Admin depends on. All fields are required.
+type Config struct {
+	Machine *fsm.Machine
+	Node    *raft.Node
+	Leader  *leader.Leader
+	Gate    *admission.Gate
+	Cells   *cells.Admin
+	Placer  *cells.Placer
+	// Audited returns an error while the use of a permission cannot be recorded. Record writes to the audit log.
+	Audited func(tenancy.Function) error
+	Record  func(audit.Record)
+}
+
+// Admin serves requests about API keys on any node. It is safe for concurrent use.
+type Admin struct {
+	config Config
+	// operatorKeys is held while an operator's key is revoked, so that two revocations cannot each count on the other's key.
+	operatorKeys sync.Mutex
+
+	create operation.Operation[Spec, Issued]
+	adopt  operation.Operation[[]byte, tenancy.KeyRecord]
+	rotate operation.Operation[Rotation, Issued]
+	derive operation.Operation[DerivedSpec, Issued]
+
+	revoke, forceRevoke, revokeDerived operation.Operation[string, tenancy.KeyRecord]
+}
+
+// NewAdmin adds the operations on keys to a table.
+func NewAdmin(c Config, t *operation.Table) *Admin {
+	a := &Admin{config: c}
+	a.create = operation.Add(t, "key.create", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.createKey))
+	a.revoke = operation.Add(t, "key.revoke", tenancy.FunctionKeyWrite, a.revokeSpareKey)
+	a.forceRevoke = operation.Add(t, "key.force_revoke", tenancy.FunctionKeyWrite, a.revokeKey)
+	a.adopt = operation.Add(t, "key.adopt", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.adoptKey))
+	a.rotate = operation.Add(t, "key.rotate", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.rotateKey))
+	a.derive = operation.Add(t, "key.derive", tenancy.FunctionKeyDerive, cells.Published(c.Placer, a.deriveKey))
+	a.revokeDerived = operation.Add(t, "key.revoke_derived", tenancy.FunctionKeyDerive, a.revokeDerivedKey)
+	return a
+}
+
+// List lists the records of all keys by id, as a strong read sees them. They contain no secrets.
+func (a *Admin) List(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionKeyRead)
+	if err != nil {
+		return nil, err
+	}
+	return registry.Keys(), nil
+}
+
+// ListOfTenant is like List, for one tenant. Its cost does not depend on the number of tenants.
+func (a *Admin) ListOfTenant(ctx context.Context, p tenancy.Principal, id string) ([]tenancy.KeyRecord, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionKeyRead)
+	if err != nil {
+		return nil, err
+	}
+	account, err := admission.FindTenant(registry, id)
+	if err != nil {
+		return nil, err
+	}
+	return registry.KeysOf(account.ID), nil
+}
+
+// ListOwn lists the keys of the principal's tenant. It needs the permission of the audit log, whose records name keys.
+func (a *Admin) ListOwn(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionAuditRead)
+	if err != nil {
+		return nil, err
+	}
+	return registry.KeysOf(p.Tenant()), nil
+}

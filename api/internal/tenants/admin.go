@@ -1,0 +1,107 @@
+package tenants
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/plans"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/meter"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Config holds what an Admin depends on. All fields but Control are required.
+type Config struct {
+	Machine *fsm.Machine
+	Leader  *leader.Leader
+	Gate    *admission.Gate
+	Meter   *meter.Meter
+	Control *control.Plane // nil if no hub is configured
+	Catalog *plans.Catalog
+	Plans   *plans.Admin
+	Placer  *cells.Placer
+	Router  *cells.Router
+	Logger  *slog.Logger
+}
+
+// Admin serves requests about tenants on any node. It is safe for concurrent use, and its errors are *refusal.Error.
+type Admin struct {
+	config Config
+	// accounts is held while an account is read and replaced, below the feature level that changes accounts in place.
+	accounts sync.Mutex
+
+	create operation.Operation[Spec, tenancy.Account]
+	adopt  operation.Operation[[]byte, tenancy.Account]
+	update operation.Operation[Change, tenancy.Account]
+	remove operation.Operation[string, struct{}]
+}
+
+// NewAdmin adds the operations on tenants to a table.
+func NewAdmin(c Config, t *operation.Table) *Admin {
+	a := &Admin{config: c}
+	a.create = operation.Add(t, "tenant.create", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.createTenant))
+	a.adopt = operation.Add(t, "tenant.adopt", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.adoptTenant))
+	a.update = operation.Add(t, "tenant.update", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.updateTenant))
+	a.remove = operation.Add(t, "tenant.delete", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.deleteTenant))
+	return a
+}
+
+// List lists the accounts by number, as a strong read sees them.
+func (a *Admin) List(ctx context.Context, p tenancy.Principal) ([]tenancy.Account, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return nil, err
+	}
+	return registry.Tenants(), nil
+}
+
+// ListNamed is like List, but lists only the account with a name, if there is one.
+func (a *Admin) ListNamed(ctx context.Context, p tenancy.Principal, name string) ([]tenancy.Account, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return nil, err
+	}
+	if account, found := registry.AccountNamed(name); found {
+		return []tenancy.Account{*account}, nil
+	}
+	return nil, nil
+}
+
+// Get returns one account, as a strong read sees it.
+func (a *Admin) Get(ctx context.Context, p tenancy.Principal, id string) (tenancy.Account, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return tenancy.Account{}, err
+	}
+	account, err := admission.FindTenant(registry, id)
+	if err != nil {
+		return tenancy.Account{}, a.config.Gate.Explain(err)
+	}
+	return *account, nil
+}
+
+// Delete deletes a tenant and all its data. Its keys stop working at once.
+func (a *Admin) Delete(ctx context.Context, p tenancy.Principal, id string) error {
+	_, err := a.remove.Do(ctx, p, id)
+	return err
+}
+
+func (a *Admin) deleteTenant(ctx context.Context, _ tenancy.Principal, id string) (struct{}, uint64, error) {
+	account, err := admission.FindTenant(a.config.Machine.Registry(), id)
+	if err != nil {
+		return struct{}{}, 0, err
+	}
+	if err := a.checkNotHubs(account, "delete it"); err != nil {
+		return struct{}{}, 0, err
+	}
+	result, err := a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
+		return &fsm.DeleteTenant{Header: h, Tenant: account.ID}
+	})
+	return struct{}{}, result.Index, err
+}

@@ -1,0 +1,124 @@
+package tenants
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Change holds the changes of a tenant; nil fields stay as they are.
+type Change struct {
+	ID     string
+	Name   *string
+	Plan   *string
+	Status *tenancy.AccountStatus
+	Limits *tenancy.Limits
+	// ResetLimits names the limits that go back to the plan.
+	ResetLimits *[]string `msgpack:"-"`
+}
+
+// Extension implements wire.Extended.
+func (c *Change) Extension() any { return (*changeExtension)(c) }
+
+type changeExtension struct {
+	ID          string                 `msgpack:"-"`
+	Name        *string                `msgpack:"-"`
+	Plan        *string                `msgpack:"-"`
+	Status      *tenancy.AccountStatus `msgpack:"-"`
+	Limits      *tenancy.Limits        `msgpack:"-"`
+	ResetLimits *[]string
+}
+
+// Update changes a tenant: its name, plan, limits or status.
+func (a *Admin) Update(ctx context.Context, p tenancy.Principal, change Change) (tenancy.Account, error) {
+	if change.ResetLimits != nil || change.Limits != nil && !change.Limits.MaxDerivedKeys.Absent() {
+		if err := a.config.Plans.CheckLevel(ctx, p); err != nil {
+			return tenancy.Account{}, err
+		}
+	}
+	return a.update.Do(ctx, p, change)
+}
+
+func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Change) (tenancy.Account, uint64, error) {
+	account, err := admission.FindTenant(a.config.Machine.Registry(), change.ID)
+	if err != nil {
+		return tenancy.Account{}, 0, err
+	}
+	if change.Plan != nil || change.Limits != nil || change.ResetLimits != nil {
+		if err := a.checkNotHubs(account, "change its plan and limits"); err != nil {
+			return tenancy.Account{}, 0, err
+		}
+	}
+	if change.Status != nil && *change.Status == tenancy.StatusActive && !a.hubAllowsActive(account) {
+		return tenancy.Account{}, 0, refusal.New(refusal.Conflict, "Tenant %s is suspended by HiveHub: resume it there", account.ID)
+	}
+	if change.Status != nil && !slices.Contains([]tenancy.AccountStatus{tenancy.StatusActive, tenancy.StatusSuspended}, *change.Status) {
+		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "status must be active or suspended, not %q", string(*change.Status))
+	}
+	if change.Name != nil {
+		if err := tenancy.CheckAccountName(*change.Name); err != nil {
+			return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "%s", err)
+		}
+		if err := a.config.Placer.CheckName(ctx, account.ID, *change.Name); err != nil {
+			return tenancy.Account{}, 0, err
+		}
+	}
+	c, err := change.command(account, a.config.Catalog.Table())
+	if err != nil {
+		return tenancy.Account{}, 0, err
+	}
+	return a.changeTenant(ctx, c)
+}
+
+// command resolves the plan that a change needs.
+func (c *Change) command(account *tenancy.Account, table tenancy.PlanTable) (*fsm.ChangeTenant, error) {
+	change := &fsm.ChangeTenant{Tenant: account.ID, Name: c.Name, Status: c.Status, Limits: c.Limits}
+	if c.Plan == nil && c.ResetLimits == nil {
+		return change, nil
+	}
+	plan, err := table.Resolve(*cmp.Or(c.Plan, &account.Plan), tenancy.Limits{})
+	if err != nil {
+		return nil, err
+	}
+	if c.Plan != nil {
+		change.Plan = (*fsm.PlanLimits)(&plan)
+	}
+	if c.ResetLimits != nil {
+		set := *cmp.Or(c.Limits, &tenancy.Limits{})
+		if rest, err := set.Without(*c.ResetLimits); err != nil {
+			return nil, refusal.New(refusal.BadRequest, "reset_limits: %s", err)
+		} else if rest != set {
+			return nil, refusal.New(refusal.BadRequest, "A limit cannot be both in limits and in reset_limits")
+		}
+		change.Reset = &command.LimitReset{Names: slices.Compact(slices.Sorted(slices.Values(*c.ResetLimits))), Plan: fsm.PlanLimits(plan)}
+	}
+	return change, nil
+}
+
+// changeTenant proposes the changes of a tenant. Below the feature level of ChangeTenant, it proposes the whole account,
+// one at a time, so that concurrent changes do not undo each other.
+func (a *Admin) changeTenant(ctx context.Context, change *fsm.ChangeTenant) (tenancy.Account, uint64, error) {
+	if a.config.Machine.Features().Can(change) {
+		return operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
+			change.Header = h
+			return change
+		}))
+	}
+	a.accounts.Lock()
+	defer a.accounts.Unlock()
+	account, err := admission.FindTenant(a.config.Machine.Registry(), change.Tenant.String())
+	if err != nil {
+		return tenancy.Account{}, 0, err
+	}
+	next := change.Apply(*account)
+	return operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
+		return &fsm.UpdateTenant{Header: h, Account: next}
+	}))
+}
