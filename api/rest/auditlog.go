@@ -10,6 +10,11 @@ import (
 	"github.com/hivellm/nexus/api/types"
 )
 
+// auditHandlers serves the audit log.
+type auditHandlers struct{ service *api.Service }
+
+func (auditHandlers) From(s *Server) auditHandlers { return auditHandlers{s.service} }
+
 func auditRowOf(e *audit.Entry, chained bool) types.Audit {
 	row := types.Audit{
 		Time: e.Time.UTC().Format("2006-01-02T15:04:05.000Z"), Node: e.Node, TenantID: orNull(e.TenantID), KeyID: orNull(e.KeyID),
@@ -25,21 +30,21 @@ func auditRowOf(e *audit.Entry, chained bool) types.Audit {
 	return row
 }
 
-// ownAudit is GET /audit: the tenant's own records from all nodes.
-func (s *Server) ownAudit(c *call) error {
+// listOwn is GET /audit: the tenant's own records from all nodes.
+func (h auditHandlers) listOwn(c *call) error {
 	q, err := c.auditQuery()
 	if err != nil {
 		return err
 	}
-	page, err := s.service.Audit(c.context, c.principal, q)
+	page, err := h.service.Audit(c.context, c.principal, q)
 	if err != nil {
 		return err
 	}
 	return c.answerAudit(page, false)
 }
 
-// allAudit is GET /admin/audit: all records, or those of the tenant in tenant_id.
-func (s *Server) allAudit(c *call) error {
+// listAll is GET /admin/audit: all records, or those of the tenant in tenant_id.
+func (h auditHandlers) listAll(c *call) error {
 	q, err := c.auditQuery()
 	if err == nil {
 		q.Tenant, err = c.query("tenant_id")
@@ -47,7 +52,7 @@ func (s *Server) allAudit(c *call) error {
 	if err != nil {
 		return err
 	}
-	page, err := s.service.AuditAll(c.context, c.principal, q)
+	page, err := h.service.AuditAll(c.context, c.principal, q)
 	if err != nil {
 		return err
 	}
@@ -73,18 +78,18 @@ func (c *call) answerAudit(page api.AuditPage, chained bool) error {
 	return c.answer(http.StatusOK, types.AuditPage{Records: rows, Next: page.Next, Missing: orEmpty(page.Missing), Stale: c.stale()})
 }
 
-// auditHeads is GET /admin/audit/heads: what "nexus audit verify" compares a node's files with.
-func (s *Server) auditHeads(c *call) error {
+// heads is GET /admin/audit/heads: what "nexus audit verify" compares a node's files with.
+func (h auditHandlers) heads(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	heads, seq, chain, err := s.service.AuditHeads(c.principal)
+	heads, seq, chain, err := h.service.AuditHeads(c.principal)
 	if err != nil {
 		return err
 	}
 	rows := make([]types.AuditHead, 0, len(heads))
-	for _, h := range heads {
-		rows = append(rows, types.AuditHead{NodeID: h.NodeID, Seq: h.Seq, Hash: hex.EncodeToString(h.Hash[:]), NotedAt: timestamp(h.NotedMs)})
+	for _, head := range heads {
+		rows = append(rows, types.AuditHead{NodeID: head.NodeID, Seq: head.Seq, Hash: hex.EncodeToString(head.Hash[:]), NotedAt: timestamp(head.NotedMs)})
 	}
 	return c.answer(http.StatusOK, types.AuditHeadList{
 		Heads: rows, AdminSeq: seq,

@@ -44,21 +44,3 @@ func (r binaryResponse) Write(data []byte) (int, error) {
 	}
 	return n, nil
 }
-
-func (s *Server) adoptTenant(c *call) error {
-	account, err := s.service.AdoptTenant(c.context, c.principal, c.body)
-	if err != nil {
-		return err
-	}
-	lifecycleOf(c.echo).Object = account.ID.String()
-	return c.answer(http.StatusCreated, s.tenantRowOf(account))
-}
-
-func (s *Server) adoptKey(c *call) error {
-	record, err := s.service.AdoptKey(c.context, c.principal, c.body)
-	if err != nil {
-		return err
-	}
-	lifecycleOf(c.echo).Object = record.ID
-	return c.answer(http.StatusCreated, keyRowOf(record))
-}

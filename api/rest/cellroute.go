@@ -6,9 +6,10 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/keys"
+	"github.com/hivellm/nexus/api/internal/tenants"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
@@ -109,7 +110,7 @@ func aboutQueried(_ *Server, c *call) (cells.Name, tenancy.Location, error) {
 }
 
 func aboutNewKey(_ *Server, c *call) (cells.Name, tenancy.Location, error) {
-	var spec api.KeySpec
+	var spec keys.Spec
 	if err := c.fields(func(o *body.Object) { spec = readKeySpec(o) }); err != nil {
 		return cells.Name{}, tenancy.Location{}, err
 	}
@@ -141,11 +142,11 @@ func aboutAdoptedTenant(s *Server, c *call) (cells.Name, tenancy.Location, error
 	if err != nil {
 		return cells.Name{}, tenancy.Location{}, nil // the route refuses it
 	}
-	return s.place(c, api.TenantSpec{Name: account.Name, Plan: account.Plan}, c.request.Header.Get(types.HeaderCell), account.ID)
+	return s.place(c, tenants.Spec{Name: account.Name, Plan: account.Plan}, c.request.Header.Get(types.HeaderCell), account.ID)
 }
 
-func (s *Server) place(c *call, spec api.TenantSpec, label string, id tenancy.ID) (cells.Name, tenancy.Location, error) {
-	to, elsewhere, err := s.service.PlaceTenant(c.context, c.principal, spec, label, id)
+func (s *Server) place(c *call, spec tenants.Spec, label string, id tenancy.ID) (cells.Name, tenancy.Location, error) {
+	to, elsewhere, err := s.service.Components().Tenants.Place(c.context, c.principal, spec, label, id)
 	if !elsewhere {
 		to = tenancy.Location{}
 	}

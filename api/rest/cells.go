@@ -12,6 +12,16 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
+// cellHandlers serves cells, and moves between them.
+type cellHandlers struct {
+	cells  *cells.Operations
+	router *cells.Router
+}
+
+func (cellHandlers) From(s *Server) cellHandlers {
+	return cellHandlers{s.service.Components().Cells, s.cells}
+}
+
 func cellRowOf(s cells.Status, self tenancy.CellID) types.Cell {
 	row := types.Cell{
 		Name: s.Name, Self: s.ID == self, State: string(s.State), Labels: listOf(s.Labels), Dedicated: s.Dedicated, ClusterID: s.ClusterID,
@@ -27,11 +37,11 @@ func cellRowOf(s cells.Status, self tenancy.CellID) types.Cell {
 	return row
 }
 
-func (s *Server) listCells(c *call) error {
+func (h cellHandlers) list(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	overview, err := s.service.Cells(c.context, c.principal)
+	overview, err := h.cells.List(c.context, c.principal)
 	if err != nil {
 		return err
 	}
@@ -46,36 +56,36 @@ func (s *Server) listCells(c *call) error {
 	return c.answer(http.StatusOK, list)
 }
 
-func (s *Server) inviteCell(c *call) error {
+func (h cellHandlers) invite(c *call) error {
 	var r types.CellRequest
 	if err := c.decode(&r); err != nil {
 		return err
 	}
 	lifecycleOf(c.echo).Object = fmt.Sprintf("%.64s", r.Name)
-	token, err := s.service.InviteCell(c.context, c.principal, cells.Invitation(r))
+	token, err := h.cells.Invite(c.context, c.principal, cells.Invitation(r))
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusCreated, types.CellToken{Token: token.Text, ExpiresAt: timestamp(token.ExpiresMs)})
 }
 
-func (s *Server) changeCell(c *call) error {
+func (h cellHandlers) change(c *call) error {
 	var r types.CellChange
 	if err := c.decode(&r); err != nil {
 		return err
 	}
 	change := cells.Change{Name: c.parameter("name"), Draining: r.Draining, Labels: r.Labels, Dedicated: r.Dedicated, CapacityBytes: r.CapacityBytes}
-	status, err := s.service.ChangeCell(c.context, c.principal, change)
+	status, err := h.cells.Change(c.context, c.principal, change)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, cellRowOf(status, tenancy.HomeCell))
 }
 
-func (s *Server) removeCell(c *call) error {
+func (h cellHandlers) remove(c *call) error {
 	force, err := c.force()
 	if err == nil {
-		err = s.service.RemoveCell(c.context, c.principal, cells.Removal{Name: c.parameter("name"), Force: force})
+		err = h.cells.Remove(c.context, c.principal, cells.Removal{Name: c.parameter("name"), Force: force})
 	}
 	if err != nil {
 		return err
@@ -83,12 +93,12 @@ func (s *Server) removeCell(c *call) error {
 	return c.done()
 }
 
-func (s *Server) joinCells(c *call) error {
+func (h cellHandlers) join(c *call) error {
 	var r types.CellToken
 	if err := c.decode(&r); err != nil {
 		return err
 	}
-	status, err := s.service.JoinCells(c.context, c.principal, r.Token)
+	status, err := h.cells.Join(c.context, c.principal, r.Token)
 	if err != nil {
 		return err
 	}
@@ -97,7 +107,7 @@ func (s *Server) joinCells(c *call) error {
 	return c.answer(http.StatusOK, row)
 }
 
-func (s *Server) resolveTenant(c *call) error {
+func (h cellHandlers) resolveTenant(c *call) error {
 	var r types.Resolution
 	if err := c.decode(&r); err != nil {
 		return err
@@ -110,16 +120,16 @@ func (s *Server) resolveTenant(c *call) error {
 	if err != nil {
 		return refusal.New(refusal.BadRequest, "The account is not in hexadecimal")
 	}
-	if err := s.service.Components().Cells.Resolve(c.context, c.principal, cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force}); err != nil {
+	if err := h.cells.Resolve(c.context, c.principal, cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force}); err != nil {
 		return err
 	}
 	return c.done()
 }
 
-func (s *Server) leaveCells(c *call) error {
+func (h cellHandlers) leave(c *call) error {
 	force, err := c.force()
 	if err == nil {
-		err = s.service.LeaveCells(c.context, c.principal, force)
+		err = h.cells.Leave(c.context, c.principal, force)
 	}
 	if err != nil {
 		return err
@@ -139,49 +149,49 @@ func moveRowOf(w cells.Whereabouts) types.Move {
 	return row
 }
 
-func (s *Server) moveTenant(c *call) error {
+func (h cellHandlers) moveTenant(c *call) error {
 	var r types.MoveRequest
 	if err := c.decodeOptional(&r); err != nil {
 		return err
 	}
-	w, err := s.service.MoveTenant(c.context, c.principal, c.parameter("id"), r.To)
+	w, err := h.cells.Move(c.context, c.principal, c.parameter("id"), r.To)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusAccepted, moveRowOf(w))
 }
 
-func (s *Server) showMove(c *call) error {
+func (h cellHandlers) showMove(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	w, err := s.service.Whereabouts(c.context, c.principal, c.parameter("id"))
+	w, err := h.cells.Whereabouts(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, moveRowOf(w))
 }
 
-func (s *Server) cancelMove(c *call) error {
+func (h cellHandlers) cancelMove(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	w, err := s.service.Components().Cells.CancelMove(c.context, c.principal, c.parameter("id"))
+	w, err := h.cells.CancelMove(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, moveRowOf(w))
 }
 
-func (s *Server) listMoves(c *call) error {
+func (h cellHandlers) listMoves(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	moves, err := s.service.Components().Cells.Moves(c.context, c.principal)
+	moves, err := h.cells.Moves(c.context, c.principal)
 	if err != nil {
 		return err
 	}
-	list := types.MoveList{Moves: []types.Move{}, OtherCells: s.cells.Others()}
+	list := types.MoveList{Moves: []types.Move{}, OtherCells: h.router.Others()}
 	for _, w := range moves {
 		list.Moves = append(list.Moves, moveRowOf(w))
 	}
@@ -189,8 +199,8 @@ func (s *Server) listMoves(c *call) error {
 }
 
 // cellName returns "" in a single cluster.
-func (s *Server) cellName() string {
-	if self := s.cells.Self(); self != nil {
+func cellName(router *cells.Router) string {
+	if self := router.Self(); self != nil {
 		return self.Name
 	}
 	return ""

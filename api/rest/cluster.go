@@ -7,13 +7,26 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/digest"
 	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/raft"
 )
+
+// clusterHandlers serves the state and the settings of the cluster.
+type clusterHandlers struct {
+	service *api.Service
+	router  *cells.Router
+	nodeID  string
+}
+
+func (clusterHandlers) From(s *Server) clusterHandlers {
+	return clusterHandlers{s.service, s.cells, s.nodeID}
+}
 
 func progressRowOf(p *raft.Progress) *types.Progress {
 	if p == nil {
@@ -63,26 +76,26 @@ func hubRowOf(s control.Status) types.Hub {
 	return row
 }
 
-func (s *Server) clusterStatus(c *call) error {
+func (h clusterHandlers) status(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	status, err := s.service.ClusterStatus(c.context, c.principal)
+	status, err := h.service.ClusterStatus(c.context, c.principal)
 	if err != nil {
 		return err
 	}
-	hub, err := s.service.ControlStatus(c.context, c.principal)
+	hub, err := h.service.ControlStatus(c.context, c.principal)
 	if err != nil {
 		return err
 	}
-	features, words := s.service.FeaturesOf(status), health.Summarize(status)
+	features, words := h.service.FeaturesOf(status), health.Summarize(status)
 	return c.answer(http.StatusOK, types.Cluster{
 		Condition: string(words.Condition), Summary: words.Text, Next: words.Next, Stale: c.stale(),
 		ClusterID: status.ClusterID, Leader: orNull(status.Leader), Term: status.Term, CommitIndex: status.CommitIndex,
 		Quorum: status.Quorum, FailuresTolerated: status.FailuresTolerated,
 		Nodes: memberRows(status.Members), HiveHub: hubRowOf(hub),
 		FeatureLevel: features.Level, PossibleLevel: features.Possible, Unreadable: unreadableRowsOf(features),
-		Backups: s.service.Health().Backups(), Cell: s.cellName(),
+		Backups: h.service.Health().Backups(), Cell: cellName(h.router),
 	})
 }
 
@@ -94,11 +107,11 @@ func unreadableRowsOf(f members.Features) types.UnreadableRows {
 	return rows
 }
 
-func (s *Server) repairTime(c *call) error {
+func (h clusterHandlers) repairTime(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	done, err := s.service.RepairTime(c.context, c.principal)
+	done, err := h.service.RepairTime(c.context, c.principal)
 	if err != nil {
 		return err
 	}
@@ -106,22 +119,22 @@ func (s *Server) repairTime(c *call) error {
 }
 
 // finalizeUpgrade is POST /cluster/upgrade: it raises the cluster's feature level to what all members support.
-func (s *Server) finalizeUpgrade(c *call) error {
+func (h clusterHandlers) finalizeUpgrade(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	level, err := s.service.FinalizeUpgrade(c.context, c.principal)
+	level, err := h.service.FinalizeUpgrade(c.context, c.principal)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, types.Upgrade{FeatureLevel: level})
 }
 
-func (s *Server) clusterMembers(c *call) error {
+func (h clusterHandlers) members(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	status, err := s.service.ClusterStatus(c.context, c.principal)
+	status, err := h.service.ClusterStatus(c.context, c.principal)
 	if err != nil {
 		return err
 	}
@@ -138,15 +151,15 @@ func differenceRows(list []digest.Difference) []types.Difference {
 	return rows
 }
 
-func (s *Server) clusterDigest(c *call) error {
+func (h clusterHandlers) digest(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	applied, list, err := s.service.ClusterDigest(c.context, c.principal)
+	applied, list, err := h.service.ClusterDigest(c.context, c.principal)
 	if err != nil {
 		return err
 	}
-	differences, err := s.service.ClusterDifferences(c.principal)
+	differences, err := h.service.ClusterDifferences(c.principal)
 	if err != nil {
 		return err
 	}
@@ -160,17 +173,75 @@ func (s *Server) clusterDigest(c *call) error {
 			Damaged: d.Damaged, ReadOnly: d.ReadOnly,
 		})
 	}
-	return c.answer(http.StatusOK, types.DigestList{Node: s.nodeID, AppliedIndex: applied, Databases: rows, Differences: differenceRows(differences)})
+	return c.answer(http.StatusOK, types.DigestList{Node: h.nodeID, AppliedIndex: applied, Databases: rows, Differences: differenceRows(differences)})
 }
 
 // transferLeadership is POST /cluster/leader {"node"?}. Without a node, the cluster chooses one.
-func (s *Server) transferLeadership(c *call) error {
+func (h clusterHandlers) transferLeadership(c *call) error {
 	var request types.LeaderRequest
 	if err := c.decodeOptional(&request); err != nil {
 		return err
 	}
-	if err := s.service.TransferLeadership(c.context, c.principal, request.Node); err != nil {
+	if err := h.service.TransferLeadership(c.context, c.principal, request.Node); err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, types.Leader{Node: orNull(request.Node)})
+}
+
+// doctor is GET /cluster/doctor: all checks, on all nodes.
+func (h clusterHandlers) doctor(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	diagnosis, err := h.service.Health().Diagnose(c.context, c.principal)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, diagnosis)
+}
+
+func (h clusterHandlers) limits(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	limit, err := h.service.DatabaseLimit(c.context, c.principal)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, types.ClusterLimits{MaxDatabaseBytes: limitToWire(limit)})
+}
+
+func (h clusterHandlers) changeLimits(c *call) error {
+	var request types.ClusterLimits
+	if err := c.decode(&request); err != nil {
+		return err
+	}
+	limit := limitFromWire(request.MaxDatabaseBytes)
+	if err := h.service.SetDatabaseLimit(c.context, c.principal, limit); err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, types.ClusterLimits{MaxDatabaseBytes: limitToWire(limit)})
+}
+
+func (h clusterHandlers) erasure(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	state, err := h.service.Health().Erasure(c.context, c.principal)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, state)
+}
+
+func (h clusterHandlers) erase(c *call) error {
+	var request types.ErasureRequest
+	if err := c.decodeOptional(&request); err != nil {
+		return err
+	}
+	state, err := h.service.Health().Erase(c.context, c.principal, request.Index)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, state)
 }

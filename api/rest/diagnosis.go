@@ -34,18 +34,6 @@ func (s *Server) authenticate(c echo.Context, credential string) (tenancy.Princi
 // stale reports whether the request was admitted by keys that may be out of date.
 func (c *call) stale() bool { return c.response.Header().Get(headerStale) != "" }
 
-// doctor is GET /cluster/doctor: all checks, on all nodes.
-func (s *Server) doctor(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
-	diagnosis, err := s.service.Health().Diagnose(c.context, c.principal)
-	if err != nil {
-		return err
-	}
-	return c.answer(http.StatusOK, diagnosis)
-}
-
 // debug is GET /cluster/debug: this node's files for a maintainer.
 func (s *Server) debug(c *call) (err error) {
 	if err := c.noBody(); err != nil {

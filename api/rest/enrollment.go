@@ -13,14 +13,14 @@ import (
 	"github.com/hivellm/nexus/raft/peer"
 )
 
-func (s *Server) listCertificates(c *call) error {
+func (h memberHandlers) listCertificates(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	return s.answerCertificates(c, members.Renewal{})
+	return h.answerCertificates(c, members.Renewal{})
 }
 
-func (s *Server) renewCertificates(c *call) error {
+func (h memberHandlers) renewCertificates(c *call) error {
 	renewal := members.Renewal{Certificates: map[string]string{}}
 	err := c.fields(func(o *body.Object) {
 		var request types.RenewalRequest
@@ -37,11 +37,11 @@ func (s *Server) renewCertificates(c *call) error {
 	if err != nil {
 		return err
 	}
-	return s.answerCertificates(c, renewal)
+	return h.answerCertificates(c, renewal)
 }
 
-func (s *Server) answerCertificates(c *call, renewal members.Renewal) error {
-	found, missing, err := s.service.Certificates(c.context, c.principal, renewal)
+func (h memberHandlers) answerCertificates(c *call, renewal members.Renewal) error {
+	found, missing, err := h.group.Certificates(c.context, c.principal, renewal)
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (s *Server) answerCertificates(c *call, renewal members.Renewal) error {
 	return c.answer(http.StatusOK, list)
 }
 
-func (s *Server) invite(c *call) error {
+func (h memberHandlers) invite(c *call) error {
 	var invitation peer.Invitation
 	err := c.fields(func(o *body.Object) {
 		var request types.InvitationRequest
@@ -72,15 +72,15 @@ func (s *Server) invite(c *call) error {
 	if err != nil {
 		return err
 	}
-	address, err := s.service.Invite(c.principal, invitation)
+	address, err := h.group.Invite(c.principal, invitation)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusCreated, types.Invitation{Peer: address, ExpiresAt: timestamp(invitation.Expires.UnixMilli())})
 }
 
-func (s *Server) invitationSettings(c *call) error {
-	found, err := s.service.InvitationSettings(c.context, c.principal)
+func (h memberHandlers) invitationSettings(c *call) error {
+	found, err := h.group.InvitationSettings(c.context, c.principal)
 	if err != nil {
 		return err
 	}

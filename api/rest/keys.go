@@ -5,12 +5,23 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/keys"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
+
+// keyHandlers serves API keys.
+type keyHandlers struct {
+	keys   *keys.Admin
+	router *cells.Router
+}
+
+func (keyHandlers) From(s *Server) keyHandlers {
+	return keyHandlers{s.service.Components().Keys, s.cells}
+}
 
 func keyRowOf(r tenancy.KeyRecord) types.Key {
 	return types.Key{
@@ -29,21 +40,21 @@ func permissionsOf(set tenancy.FunctionSet) types.Permissions {
 	return listOf(set.Names())
 }
 
-func newKeyRow(made api.NewKey) types.Key {
+func newKeyRow(made keys.Issued) types.Key {
 	row := keyRowOf(made.Record)
 	row.Key = made.Text
 	return row
 }
 
-func (s *Server) listKeys(c *call) error { return c.answerKeys(s.service.Keys, s.cells.Others()) }
+func (h keyHandlers) list(c *call) error { return c.answerKeys(h.keys.List, h.router.Others()) }
 
-// ownKeys is GET /keys.
-func (s *Server) ownKeys(c *call) error { return c.answerKeys(s.service.OwnKeys, nil) }
+// listOwn is GET /keys.
+func (h keyHandlers) listOwn(c *call) error { return c.answerKeys(h.keys.ListOwn, nil) }
 
-// tenantKeys is GET /admin/tenants/{id}/keys.
-func (s *Server) tenantKeys(c *call) error {
+// listOfTenant is GET /admin/tenants/{id}/keys.
+func (h keyHandlers) listOfTenant(c *call) error {
 	return c.answerKeys(func(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
-		return s.service.TenantKeys(ctx, p, c.parameter("id"))
+		return h.keys.ListOfTenant(ctx, p, c.parameter("id"))
 	}, nil)
 }
 
@@ -62,11 +73,11 @@ func (c *call) answerKeys(list func(context.Context, tenancy.Principal) ([]tenan
 	return c.answer(http.StatusOK, types.KeyList{Keys: rows, OtherCells: otherCells})
 }
 
-func (s *Server) showKey(c *call) error {
+func (h keyHandlers) show(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	records, err := s.service.Keys(c.context, c.principal)
+	records, err := h.keys.List(c.context, c.principal)
 	if err != nil {
 		return err
 	}
@@ -78,14 +89,14 @@ func (s *Server) showKey(c *call) error {
 	return refusal.New(refusal.NotFound, "There is no key with this id")
 }
 
-// createKey is POST /admin/keys. The default role is tenant.
-func (s *Server) createKey(c *call) error {
-	var spec api.KeySpec
+// create is POST /admin/keys. The default role is tenant.
+func (h keyHandlers) create(c *call) error {
+	var spec keys.Spec
 	err := c.fields(func(o *body.Object) { spec = readKeySpec(o) })
 	if err != nil {
 		return err
 	}
-	made, err := s.service.CreateKey(c.context, c.principal, spec)
+	made, err := h.keys.Create(c.context, c.principal, spec)
 	if err != nil {
 		return err
 	}
@@ -93,10 +104,10 @@ func (s *Server) createKey(c *call) error {
 	return c.answer(http.StatusCreated, newKeyRow(made))
 }
 
-func readKeySpec(o *body.Object) api.KeySpec {
+func readKeySpec(o *body.Object) keys.Spec {
 	var request types.KeyRequest
 	o.Decode(&request)
-	spec := api.KeySpec{Tenant: request.TenantID, Name: request.Name, ExpiresAtMs: parseTime(o, "expires_at", request.ExpiresAt)}
+	spec := keys.Spec{Tenant: request.TenantID, Name: request.Name, ExpiresAtMs: parseTime(o, "expires_at", request.ExpiresAt)}
 	role := tenancy.Role(request.Role)
 	spec.Operator = role == tenancy.RoleOperator
 	switch {
@@ -171,15 +182,15 @@ func parseTime(o *body.Object, field, text string) int64 {
 	return at.UnixMilli()
 }
 
-func (s *Server) revokeKey(c *call) error {
+func (h keyHandlers) revoke(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	revoke := s.service.RevokeKey
+	revoke := h.keys.Revoke
 	if force, err := c.query("force"); err != nil {
 		return err
 	} else if force == "true" {
-		revoke = s.service.ForceRevokeKey
+		revoke = h.keys.ForceRevoke
 	}
 	record, err := revoke(c.context, c.principal, c.parameter("id"))
 	if err != nil {
@@ -188,17 +199,63 @@ func (s *Server) revokeKey(c *call) error {
 	return c.answer(http.StatusOK, keyRowOf(record))
 }
 
-// rotateKey is POST /admin/keys/{id}/rotate {"grace_seconds"}. Without a grace period the old key is revoked
+// rotate is POST /admin/keys/{id}/rotate {"grace_seconds"}. Without a grace period the old key is revoked
 // immediately.
-func (s *Server) rotateKey(c *call) error {
+func (h keyHandlers) rotate(c *call) error {
 	var request types.RotateRequest
 	if err := c.decodeOptional(&request); err != nil {
 		return err
 	}
-	rotation := api.KeyRotation{ID: c.parameter("id"), GraceMs: 1000 * request.GraceSeconds}
-	made, err := s.service.RotateKey(c.context, c.principal, rotation)
+	rotation := keys.Rotation{ID: c.parameter("id"), GraceMs: 1000 * request.GraceSeconds}
+	made, err := h.keys.Rotate(c.context, c.principal, rotation)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusCreated, newKeyRow(made))
+}
+
+func (h keyHandlers) adopt(c *call) error {
+	record, err := h.keys.Adopt(c.context, c.principal, c.body)
+	if err != nil {
+		return err
+	}
+	lifecycleOf(c.echo).Object = record.ID
+	return c.answer(http.StatusCreated, keyRowOf(record))
+}
+
+// derive is POST /keys/derived.
+func (h keyHandlers) derive(c *call) error {
+	var spec keys.DerivedSpec
+	err := c.fields(func(o *body.Object) {
+		var request types.DerivedKeyRequest
+		o.Decode(&request)
+		spec = keys.DerivedSpec{
+			Name: request.Name, Lifetime: time.Duration(request.LifetimeSeconds) * time.Second,
+			Functions: readFunctions(o, request.AllowedFunctions, tenancy.RoleTenant), Binding: readBinding(o, request.Databases, request.Scope),
+		}
+	})
+	if err != nil {
+		return err
+	}
+	made, err := h.keys.Derive(c.context, c.principal, spec, &c.charge)
+	if err != nil {
+		return err
+	}
+	lifecycleOf(c.echo).Object = made.Record.ID
+	return c.answer(http.StatusCreated, newKeyRow(made))
+}
+
+// listDerived is GET /keys/derived.
+func (h keyHandlers) listDerived(c *call) error { return c.answerKeys(h.keys.ListDerived, nil) }
+
+// revokeDerived is DELETE /keys/derived/{id}.
+func (h keyHandlers) revokeDerived(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	record, err := h.keys.RevokeDerived(c.context, c.principal, c.parameter("id"))
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, keyRowOf(record))
 }

@@ -9,25 +9,30 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
+// memberHandlers serves drains, removals, invitations and certificates of members.
+type memberHandlers struct{ group *members.Group }
+
+func (memberHandlers) From(s *Server) memberHandlers { return memberHandlers{s.service.Group} }
+
 // drainOf is GET /cluster/members/{id}/drain.
-func (s *Server) drainOf(c *call) error { return s.memberStep(c, http.StatusOK, s.service.DrainOf) }
+func (h memberHandlers) drainOf(c *call) error { return h.step(c, http.StatusOK, h.group.DrainOf) }
 
-// drainMember is POST /cluster/members/{id}/drain: it starts a drain, or reports the progress of one.
-func (s *Server) drainMember(c *call) error {
-	return s.memberStep(c, http.StatusAccepted, s.service.DrainMember)
+// drain is POST /cluster/members/{id}/drain: it starts a drain, or reports the progress of one.
+func (h memberHandlers) drain(c *call) error {
+	return h.step(c, http.StatusAccepted, h.group.DrainMember)
 }
 
-// undrainMember is DELETE /cluster/members/{id}/drain: it cancels a drain.
-func (s *Server) undrainMember(c *call) error {
-	return s.memberStep(c, http.StatusOK, s.service.UndrainMember)
+// undrain is DELETE /cluster/members/{id}/drain: it cancels a drain.
+func (h memberHandlers) undrain(c *call) error {
+	return h.step(c, http.StatusOK, h.group.UndrainMember)
 }
 
-// removeMember is DELETE /cluster/members/{id}: it removes a dead node for good.
-func (s *Server) removeMember(c *call) error {
-	return s.memberStep(c, http.StatusOK, s.service.RemoveMember)
+// remove is DELETE /cluster/members/{id}: it removes a dead node for good.
+func (h memberHandlers) remove(c *call) error {
+	return h.step(c, http.StatusOK, h.group.RemoveMember)
 }
 
-func (s *Server) memberStep(c *call, status int, step func(context.Context, tenancy.Principal, string) (members.Drain, error)) error {
+func (h memberHandlers) step(c *call, status int, step func(context.Context, tenancy.Principal, string) (members.Drain, error)) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // createNode is POST /data/nodes.
-func (s *Server) createNode(c *call) error {
+func (h databaseHandlers) createNode(c *call) error {
 	var node value.Value
 	if err := c.fields(func(o *body.Object) { node = o.Whole() }); err != nil {
 		return err
@@ -19,7 +19,7 @@ func (s *Server) createNode(c *call) error {
 	if err != nil {
 		return err
 	}
-	made, err := sdk.CreateNode(c.context, s.service, request, node)
+	made, err := sdk.CreateNode(c.context, h.service, request, node)
 	if err != nil {
 		return err
 	}
@@ -28,7 +28,7 @@ func (s *Server) createNode(c *call) error {
 }
 
 // findNode is GET /data/nodes/by-external-id.
-func (s *Server) findNode(c *call) error {
+func (h databaseHandlers) findNode(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
@@ -40,7 +40,7 @@ func (s *Server) findNode(c *call) error {
 	if err != nil {
 		return err
 	}
-	found, err := sdk.FindNode(c.context, s.service, request, id)
+	found, err := sdk.FindNode(c.context, h.service, request, id)
 	if err != nil {
 		return err
 	}

@@ -7,15 +7,20 @@ import (
 	"github.com/hivellm/nexus/api/types"
 )
 
+// planHandlers serves plans.
+type planHandlers struct{ plans *plans.Admin }
+
+func (planHandlers) From(s *Server) planHandlers { return planHandlers{s.service.Components().Plans} }
+
 func planRowOf(r plans.Row) types.TenantPlan {
 	return types.TenantPlan{Name: r.Name, Limits: limitsToWire(r.Limits), Default: r.Default, Tenants: r.Tenants}
 }
 
-func (s *Server) listPlans(c *call) error {
+func (h planHandlers) list(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	overview, err := s.service.Components().Plans.List(c.context, c.principal)
+	overview, err := h.plans.List(c.context, c.principal)
 	if err != nil {
 		return err
 	}
@@ -29,12 +34,12 @@ func (s *Server) listPlans(c *call) error {
 	return c.answer(http.StatusOK, list)
 }
 
-func (s *Server) createPlan(c *call) error {
+func (h planHandlers) create(c *call) error {
 	var request types.PlanRequest
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	row, err := s.service.Components().Plans.Create(c.context, c.principal, plans.Request{Name: request.Name, From: request.From, Limits: limitsFromWire(request.Limits)})
+	row, err := h.plans.Create(c.context, c.principal, plans.Request{Name: request.Name, From: request.From, Limits: limitsFromWire(request.Limits)})
 	if err != nil {
 		return err
 	}
@@ -42,23 +47,23 @@ func (s *Server) createPlan(c *call) error {
 	return c.answer(http.StatusCreated, planRowOf(row))
 }
 
-func (s *Server) changePlan(c *call) error {
+func (h planHandlers) change(c *call) error {
 	var request types.PlanChange
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	row, err := s.service.Components().Plans.Change(c.context, c.principal, plans.Request{Name: c.parameter("name"), Limits: limitsFromWire(request.Limits)})
+	row, err := h.plans.Change(c.context, c.principal, plans.Request{Name: c.parameter("name"), Limits: limitsFromWire(request.Limits)})
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, planRowOf(row))
 }
 
-func (s *Server) removePlan(c *call) error {
+func (h planHandlers) remove(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	if err := s.service.Components().Plans.Remove(c.context, c.principal, c.parameter("name")); err != nil {
+	if err := h.plans.Remove(c.context, c.principal, c.parameter("name")); err != nil {
 		return err
 	}
 	return c.done()

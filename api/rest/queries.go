@@ -7,6 +7,11 @@ import (
 	"github.com/hivellm/nexus/api/types"
 )
 
+// queryHandlers serves the list of running queries.
+type queryHandlers struct{ activity *query.Activity }
+
+func (queryHandlers) From(s *Server) queryHandlers { return queryHandlers{s.service.Activity()} }
+
 func rowOfQuery(q query.RunningQuery) types.Query {
 	return types.Query{
 		ID: q.ID, Node: q.Node, TenantID: q.Tenant, KeyID: q.KeyID, Function: q.Function, Database: q.Database,
@@ -15,12 +20,12 @@ func rowOfQuery(q query.RunningQuery) types.Query {
 	}
 }
 
-// listQueries is GET /admin/queries: the running queries of all nodes.
-func (s *Server) listQueries(c *call) error {
+// list is GET /admin/queries: the running queries of all nodes.
+func (h queryHandlers) list(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	list, missing, err := s.service.Activity().List(c.context, c.principal)
+	list, missing, err := h.activity.List(c.context, c.principal)
 	if err != nil {
 		return err
 	}
@@ -31,24 +36,24 @@ func (s *Server) listQueries(c *call) error {
 	return c.answer(http.StatusOK, types.QueryList{Queries: rows, Missing: orEmpty(missing)})
 }
 
-// showQuery is GET /admin/queries/{id}.
-func (s *Server) showQuery(c *call) error {
+// show is GET /admin/queries/{id}.
+func (h queryHandlers) show(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	q, err := s.service.Activity().Get(c.context, c.principal, c.parameter("id"))
+	q, err := h.activity.Get(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, rowOfQuery(q))
 }
 
-// killQuery is DELETE /admin/queries/{id}.
-func (s *Server) killQuery(c *call) error {
+// kill is DELETE /admin/queries/{id}.
+func (h queryHandlers) kill(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	if err := s.service.Activity().Kill(c.context, c.principal, c.parameter("id")); err != nil {
+	if err := h.activity.Kill(c.context, c.principal, c.parameter("id")); err != nil {
 		return err
 	}
 	return c.done()

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/internal/restores"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
@@ -18,7 +18,14 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func restoreRowOf(info api.RestoreInfo) types.Restore {
+// restoreHandlers serves restores in place, and imports of copies.
+type restoreHandlers struct{ restores *restores.Admin }
+
+func (restoreHandlers) From(s *Server) restoreHandlers {
+	return restoreHandlers{s.service.Components().Restores}
+}
+
+func restoreRowOf(info restores.Info) types.Restore {
 	row := types.Restore{
 		ID: info.Set.ID, State: types.RestorePrepared, Database: orNull(info.Set.Only), AsOf: timestamp(info.Set.AsOfMs),
 		ExpiresAt: timestamp(info.Set.ExpiresAtMs), Databases: make([]types.RestoreDatabase, 0, len(info.Databases)),
@@ -40,20 +47,20 @@ func (c *call) auditRestore(id uint32, action string) {
 }
 
 // restoreID returns the restore that the path names.
-func (c *call) restoreID(action string) (api.RestoreID, error) {
+func (c *call) restoreID(action string) (restores.ID, error) {
 	set, err := strconv.ParseUint(c.parameter("restore"), 10, 32)
 	if err != nil {
-		return api.RestoreID{}, refusal.New(refusal.NotFound, "There is no restore %q", c.parameter("restore"))
+		return restores.ID{}, refusal.New(refusal.NotFound, "There is no restore %q", c.parameter("restore"))
 	}
 	c.auditRestore(uint32(set), action)
-	return api.RestoreID{Tenant: c.parameter("id"), Set: uint32(set)}, nil
+	return restores.ID{Tenant: c.parameter("id"), Set: uint32(set)}, nil
 }
 
-func (s *Server) listRestores(c *call) error {
+func (h restoreHandlers) list(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	list, err := s.service.Restores(c.context, c.principal, c.parameter("id"))
+	list, err := h.restores.List(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
 	}
@@ -64,9 +71,9 @@ func (s *Server) listRestores(c *call) error {
 	return c.answer(http.StatusOK, types.RestoreList{Restores: rows})
 }
 
-func (s *Server) prepareRestore(c *call) error {
+func (h restoreHandlers) prepare(c *call) error {
 	var request types.RestoreRequest
-	plan := api.RestorePlan{Tenant: c.parameter("id")}
+	plan := restores.Plan{Tenant: c.parameter("id")}
 	err := c.fields(func(o *body.Object) {
 		o.Decode(&request)
 		plan.AsOfMs = parseTime(o, "as_of", request.AsOf)
@@ -83,7 +90,7 @@ func (s *Server) prepareRestore(c *call) error {
 	if err != nil {
 		return err
 	}
-	info, err := s.service.PrepareRestore(c.context, c.principal, plan)
+	info, err := h.restores.Prepare(c.context, c.principal, plan)
 	if err != nil {
 		return err
 	}
@@ -92,7 +99,7 @@ func (s *Server) prepareRestore(c *call) error {
 }
 
 // completePlan checks the names of a request, and adds its scope and digests to the plan.
-func completePlan(plan *api.RestorePlan, request types.RestoreRequest) error {
+func completePlan(plan *restores.Plan, request types.RestoreRequest) error {
 	if len(request.Databases) > command.MaxRestoreDatabases {
 		return refusal.New(refusal.BadRequest, "A restore may have at most %d databases", command.MaxRestoreDatabases)
 	}
@@ -115,23 +122,23 @@ func completePlan(plan *api.RestorePlan, request types.RestoreRequest) error {
 	return nil
 }
 
-// fillRestore is importTenant for a prepared database.
-func (s *Server) fillRestore(c *call) (err error) {
-	var in api.RestorePiece
+// fill is importTenant for a prepared database.
+func (h restoreHandlers) fill(c *call) (err error) {
+	var in restores.Piece
 	if in.Restore, err = c.restoreID("import"); err != nil {
 		return err
 	}
 	if in.Database, in.Piece, err = c.importPiece(); err != nil {
 		return err
 	}
-	state, err := s.service.FillRestore(c.context, c.principal, in)
+	state, err := h.restores.Fill(c.context, c.principal, in)
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, s.copyRowOf(state))
+	return c.answer(http.StatusOK, h.copyRowOf(state))
 }
 
-func (s *Server) swapRestore(c *call) error {
+func (h restoreHandlers) swap(c *call) error {
 	var request types.SwapRequest
 	if err := c.decodeOptional(&request); err != nil {
 		return err
@@ -140,16 +147,16 @@ func (s *Server) swapRestore(c *call) error {
 	if err != nil {
 		return err
 	}
-	keep := cmp.Or(time.Duration(request.KeepSeconds)*time.Second, api.DefaultRestoreRetention)
-	swap := api.RestoreSwap{Restore: id, Keep: keep, IgnoreLimits: request.IgnoreLimits}
-	info, err := s.service.SwapRestore(c.context, c.principal, swap)
+	keep := cmp.Or(time.Duration(request.KeepSeconds)*time.Second, restores.DefaultRetention)
+	swap := restores.Swap{Restore: id, Keep: keep, IgnoreLimits: request.IgnoreLimits}
+	info, err := h.restores.Swap(c.context, c.principal, swap)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, restoreRowOf(info))
 }
 
-func (s *Server) discardRestore(c *call) error {
+func (h restoreHandlers) discard(c *call) error {
 	id, err := c.restoreID("discard")
 	if err != nil {
 		return err
@@ -157,8 +164,36 @@ func (s *Server) discardRestore(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	if err := s.service.DiscardRestore(c.context, c.principal, id); err != nil {
+	if err := h.restores.Discard(c.context, c.principal, id); err != nil {
 		return err
 	}
 	return c.done()
+}
+
+// importTenant imports a piece of a copy. An empty body only returns the state of the import.
+func (h restoreHandlers) importTenant(c *call) (err error) {
+	in := restores.Import{Tenant: c.parameter("id")}
+	if in.Database, in.Piece, err = c.importPiece(); err != nil {
+		return err
+	}
+	state, err := h.restores.Import(c.context, c.principal, in)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, h.copyRowOf(state))
+}
+
+// importPiece returns the database that a request names, and the piece in its body, nil if that is empty.
+func (c *call) importPiece() (database string, piece *restores.ImportPiece, err error) {
+	if database, err = c.database(); err == nil && len(c.body) > 0 {
+		piece, err = restores.DecodeImportPiece(c.body)
+	}
+	return database, piece, err
+}
+
+func (h restoreHandlers) copyRowOf(state restores.ImportState) types.Copy {
+	return types.Copy{
+		Digest: state.Digest.String(), Nodes: state.Nodes, Relationships: state.Relationships, Bytes: state.Bytes, UsedSchemaIDs: state.UsedSchemaIDs,
+		FeatureLevel: h.restores.FeatureLevel(),
+	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // readSchema reads the schema of the database in the query parameter.
-func (s *Server) readSchema(c *call) (api.Schema, error) {
+func (h databaseHandlers) readSchema(c *call) (api.Schema, error) {
 	if err := c.noBody(); err != nil {
 		return api.Schema{}, err
 	}
@@ -17,11 +17,11 @@ func (s *Server) readSchema(c *call) (api.Schema, error) {
 	if err != nil {
 		return api.Schema{}, err
 	}
-	return s.service.Schema(c.context, c.principal, database)
+	return h.service.Schema(c.context, c.principal, database)
 }
 
-func (s *Server) schema(c *call) error {
-	schema, err := s.readSchema(c)
+func (h databaseHandlers) schema(c *call) error {
+	schema, err := h.readSchema(c)
 	if err != nil {
 		return err
 	}
@@ -31,24 +31,24 @@ func (s *Server) schema(c *call) error {
 	})
 }
 
-func (s *Server) schemaLabels(c *call) error {
-	schema, err := s.readSchema(c)
+func (h databaseHandlers) schemaLabels(c *call) error {
+	schema, err := h.readSchema(c)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, types.LabelList{Labels: nameCounts(schema.Labels)})
 }
 
-func (s *Server) schemaTypes(c *call) error {
-	schema, err := s.readSchema(c)
+func (h databaseHandlers) schemaTypes(c *call) error {
+	schema, err := h.readSchema(c)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, types.TypeList{RelationshipTypes: nameCounts(schema.RelationshipTypes)})
 }
 
-func (s *Server) schemaIndexes(c *call) error {
-	schema, err := s.readSchema(c)
+func (h databaseHandlers) schemaIndexes(c *call) error {
+	schema, err := h.readSchema(c)
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (s *Server) schemaIndexes(c *call) error {
 }
 
 // stats is GET /stats. Its objects are sorted by name.
-func (s *Server) stats(c *call) error {
+func (h databaseHandlers) stats(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (s *Server) stats(c *call) error {
 	if err != nil {
 		return err
 	}
-	stats, err := s.service.Stats(c.context, c.principal, database)
+	stats, err := h.service.Stats(c.context, c.principal, database)
 	if err != nil {
 		return err
 	}

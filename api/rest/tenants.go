@@ -3,20 +3,33 @@ package rest
 import (
 	"net/http"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/plans"
+	"github.com/hivellm/nexus/api/internal/tenants"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func (s *Server) tenantRowOf(a tenancy.Account) types.Tenant {
+// tenantHandlers serves tenants and their usage.
+type tenantHandlers struct {
+	tenants *tenants.Admin
+	plans   *plans.Admin
+	router  *cells.Router
+}
+
+func (tenantHandlers) From(s *Server) tenantHandlers {
+	return tenantHandlers{s.service.Components().Tenants, s.service.Components().Plans, s.cells}
+}
+
+func (h tenantHandlers) rowOf(a tenancy.Account) types.Tenant {
 	return types.Tenant{
 		ID: a.ID.String(), Name: a.Name, UserID: orNull(a.UserID), Status: string(a.Status), Plan: a.Plan,
-		Limits: limitsToWire(s.service.Components().Plans.LimitsOf(&a)), Overrides: limitsToWire(a.Explicit),
-		LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs), Cell: s.cellName(),
+		Limits: limitsToWire(h.plans.LimitsOf(&a)), Overrides: limitsToWire(a.Explicit),
+		LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs), Cell: cellName(h.router),
 	}
 }
 
-func (s *Server) listTenants(c *call) error {
+func (h tenantHandlers) list(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
@@ -26,90 +39,99 @@ func (s *Server) listTenants(c *call) error {
 	}
 	var accounts []tenancy.Account
 	if name == "" {
-		accounts, err = s.service.Tenants(c.context, c.principal)
+		accounts, err = h.tenants.List(c.context, c.principal)
 	} else {
-		accounts, err = s.service.TenantsNamed(c.context, c.principal, name)
+		accounts, err = h.tenants.ListNamed(c.context, c.principal, name)
 	}
 	if err != nil {
 		return err
 	}
 	rows := make([]types.Tenant, 0, len(accounts))
 	for _, a := range accounts {
-		rows = append(rows, s.tenantRowOf(a))
+		rows = append(rows, h.rowOf(a))
 	}
 	list := types.TenantList{Tenants: rows}
 	if name == "" {
-		list.OtherCells = s.cells.Others()
+		list.OtherCells = h.router.Others()
 	}
 	return c.answer(http.StatusOK, list)
 }
 
-func tenantSpecOf(r types.TenantRequest) api.TenantSpec {
-	return api.TenantSpec{Name: r.Name, UserID: r.UserID, Plan: r.Plan, Limits: limitsFromWire(r.Limits)}
+func tenantSpecOf(r types.TenantRequest) tenants.Spec {
+	return tenants.Spec{Name: r.Name, UserID: r.UserID, Plan: r.Plan, Limits: limitsFromWire(r.Limits)}
 }
 
-func (s *Server) createTenant(c *call) error {
+func (h tenantHandlers) create(c *call) error {
 	var request types.TenantRequest
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	account, err := s.service.CreateTenant(c.context, c.principal, tenantSpecOf(request))
+	account, err := h.tenants.Create(c.context, c.principal, tenantSpecOf(request))
 	if err != nil {
 		return err
 	}
 	a := lifecycleOf(c.echo)
 	a.Object, a.TenantID = account.ID.String(), account.ID.String()
-	return c.answer(http.StatusCreated, s.tenantRowOf(account))
+	return c.answer(http.StatusCreated, h.rowOf(account))
 }
 
-func (s *Server) showTenant(c *call) error {
+func (h tenantHandlers) show(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	account, err := s.service.Tenant(c.context, c.principal, c.parameter("id"))
+	account, err := h.tenants.Get(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, s.tenantRowOf(account))
+	return c.answer(http.StatusOK, h.rowOf(account))
 }
 
-func (s *Server) updateTenant(c *call) error {
+func (h tenantHandlers) update(c *call) error {
 	var request types.TenantChange
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	change := api.TenantChange{ID: c.parameter("id"), Name: request.Name, Plan: request.Plan, Status: (*tenancy.AccountStatus)(request.Status), ResetLimits: request.ResetLimits}
+	change := tenants.Change{ID: c.parameter("id"), Name: request.Name, Plan: request.Plan, Status: (*tenancy.AccountStatus)(request.Status), ResetLimits: request.ResetLimits}
 	if request.Limits != nil {
 		change.Limits = new(limitsFromWire(*request.Limits))
 	}
-	return s.changeTenant(c, change)
+	return h.change(c, change)
 }
 
-func (s *Server) changeTenant(c *call, change api.TenantChange) error {
-	account, err := s.service.UpdateTenant(c.context, c.principal, change)
+func (h tenantHandlers) change(c *call, change tenants.Change) error {
+	account, err := h.tenants.Update(c.context, c.principal, change)
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, s.tenantRowOf(account))
+	return c.answer(http.StatusOK, h.rowOf(account))
 }
 
-func (s *Server) suspendTenant(c *call) error { return s.setStatus(c, tenancy.StatusSuspended) }
+func (h tenantHandlers) suspend(c *call) error { return h.setStatus(c, tenancy.StatusSuspended) }
 
-func (s *Server) resumeTenant(c *call) error { return s.setStatus(c, tenancy.StatusActive) }
+func (h tenantHandlers) resume(c *call) error { return h.setStatus(c, tenancy.StatusActive) }
 
-func (s *Server) setStatus(c *call, status tenancy.AccountStatus) error {
+func (h tenantHandlers) setStatus(c *call, status tenancy.AccountStatus) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	return s.changeTenant(c, api.TenantChange{ID: c.parameter("id"), Status: &status})
+	return h.change(c, tenants.Change{ID: c.parameter("id"), Status: &status})
 }
 
-func (s *Server) deleteTenant(c *call) error {
+func (h tenantHandlers) remove(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	if err := s.service.DeleteTenant(c.context, c.principal, c.parameter("id")); err != nil {
+	if err := h.tenants.Delete(c.context, c.principal, c.parameter("id")); err != nil {
 		return err
 	}
 	return c.done()
+}
+
+func (h tenantHandlers) adopt(c *call) error {
+	account, err := h.tenants.Adopt(c.context, c.principal, c.body)
+	if err != nil {
+		return err
+	}
+	lifecycleOf(c.echo).Object = account.ID.String()
+	return c.answer(http.StatusCreated, h.rowOf(account))
 }

@@ -11,8 +11,13 @@ import (
 	"github.com/hivellm/nexus/api/types"
 )
 
-// topTenants is GET /admin/top.
-func (s *Server) topTenants(c *call) (err error) {
+// topHandlers serves the rankings of tenants.
+type topHandlers struct{ view *top.View }
+
+func (topHandlers) From(s *Server) topHandlers { return topHandlers{s.service.Top()} }
+
+// page is GET /admin/top.
+func (h topHandlers) page(c *call) (err error) {
 	if err := c.noBody(); err != nil {
 		return err
 	}
@@ -29,15 +34,15 @@ func (s *Server) topTenants(c *call) (err error) {
 	if request.Limit, err = c.limit(); err != nil {
 		return err
 	}
-	page, err := s.service.Top().Page(c.context, c.principal, request)
+	page, err := h.view.Page(c.context, c.principal, request)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, page)
 }
 
-// tenantMetrics is GET /metrics/tenants, in Prometheus's text format.
-func (s *Server) tenantMetrics(c *call) error {
+// metrics is GET /metrics/tenants, in Prometheus's text format.
+func (h topHandlers) metrics(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
@@ -51,7 +56,7 @@ func (s *Server) tenantMetrics(c *call) error {
 		count = top.DefaultBusiest
 	}
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(uncheckedCollector{s.service.Top().Busiest(count)})
+	registry.MustRegister(uncheckedCollector{h.view.Busiest(count)})
 	serveMetrics(c, registry)
 	return nil
 }

@@ -20,6 +20,16 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
+// transferHandlers serves imports and exports of files.
+type transferHandlers struct {
+	transfers    *query.Transfers
+	maxBodyBytes int64
+}
+
+func (transferHandlers) From(s *Server) transferHandlers {
+	return transferHandlers{s.service.Transfers(), s.maxBodyBytes}
+}
+
 // ingestParameters are those of POST /ingest beside source.Options.
 var ingestParameters = []string{"database", "dry_run", "on_error", "step_size"}
 
@@ -64,7 +74,7 @@ func parsed[T any](c *call, name string, into *T, parse func(string) (T, error))
 }
 
 // ingest is POST /ingest.
-func (s *Server) ingest(c *call) error {
+func (h transferHandlers) ingest(c *call) error {
 	in := query.Ingestion{Load: c.load, Options: source.Given{}}
 	t, err := c.transfer()
 	err = cmp.Or(err, parsed(c, "dry_run", &in.DryRun, func(text string) (bool, error) { return strconv.ParseBool(cmp.Or(text, "true")) }),
@@ -80,10 +90,10 @@ func (s *Server) ingest(c *call) error {
 			in.Options[strings.ReplaceAll(name, "_", "-")] = values
 		}
 	}
-	if in.Files, err = c.files(s.maxBodyBytes, in.Options); err != nil {
+	if in.Files, err = c.files(h.maxBodyBytes, in.Options); err != nil {
 		return err
 	}
-	report, err := s.service.Transfers().Ingest(c.context, t, in)
+	report, err := h.transfers.Ingest(c.context, t, in)
 	if err != nil && in.DryRun && report.Tables != nil {
 		return &dryRunError{err, report.Tables}
 	} else if err != nil {
@@ -112,7 +122,7 @@ func (c *call) allowDelivery() {
 }
 
 // checkImport is POST /ingest/check.
-func (s *Server) checkImport(c *call) error {
+func (h transferHandlers) checkImport(c *call) error {
 	var growth tenancy.Usage
 	count := func(text string) (uint64, error) { return strconv.ParseUint(text, 10, 60) }
 	t, err := c.transfer()
@@ -120,7 +130,7 @@ func (s *Server) checkImport(c *call) error {
 	if err != nil {
 		return err
 	}
-	target, err := s.service.Transfers().ImportTarget(c.context, t, growth)
+	target, err := h.transfers.ImportTarget(c.context, t, growth)
 	if err != nil {
 		return err
 	}
@@ -128,7 +138,7 @@ func (s *Server) checkImport(c *call) error {
 }
 
 // importStep is POST /ingest/steps.
-func (s *Server) importStep(c *call) error {
+func (h transferHandlers) importStep(c *call) error {
 	var one step.Step
 	t, err := c.transfer()
 	err = cmp.Or(err, parsed(c, "on_error", &one.Skip, transfer.ParseOnError), parsed(c, "number", &one.Number, func(text string) (uint32, error) {
@@ -144,7 +154,7 @@ func (s *Server) importStep(c *call) error {
 	if len(one.Data) > step.MaxBytes {
 		return refusal.New(refusal.PayloadTooLarge, "A step has at most %d bytes", step.MaxBytes)
 	}
-	receipt, err := s.service.Transfers().ImportStep(c.context, t, one)
+	receipt, err := h.transfers.ImportStep(c.context, t, one)
 	if err != nil {
 		return err
 	}
@@ -152,7 +162,7 @@ func (s *Server) importStep(c *call) error {
 }
 
 // export is GET /export. An error after the first bytes closes the connection.
-func (s *Server) export(c *call) error {
+func (h transferHandlers) export(c *call) error {
 	t, err := c.transfer()
 	format, formatErr := c.query("format")
 	only, onlyErr := c.query("only")
@@ -165,7 +175,7 @@ func (s *Server) export(c *call) error {
 			return refusal.New(refusal.BadRequest, "An export has the query parameters %s, not %.40q", strings.Join(exportParameters, ", "), name)
 		}
 	}
-	items, err := s.service.Transfers().Export(c.context, t, what, download{c, what.Format})
+	items, err := h.transfers.Export(c.context, t, what, download{c, what.Format})
 	lifecycleOf(c.echo).Rows = int64(items)
 	return err
 }

@@ -3,7 +3,7 @@ package rest
 import (
 	"net/http"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/internal/tenants"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -22,7 +22,7 @@ func remaining(used uint64, limit tenancy.Limit) *uint64 {
 	return &left
 }
 
-func totalsRowOf(m api.MonthUsage) types.Totals {
+func totalsRowOf(m tenants.MonthUsage) types.Totals {
 	return types.Totals{
 		Period: m.Period.String(), Requests: m.Totals.Requests, Reads: m.Totals.Reads, Writes: m.Totals.Writes,
 		RowsOut: m.Totals.RowsOut, BytesIn: m.Totals.BytesIn, BytesOut: m.Totals.BytesOut,
@@ -32,7 +32,7 @@ func totalsRowOf(m api.MonthUsage) types.Totals {
 	}
 }
 
-func usageRowOf(found api.TenantUsage) types.Usage {
+func usageRowOf(found tenants.Usage) types.Usage {
 	limits, state, running := found.Account.Limits, found.Usage, found.Running()
 	units := running.Used()
 	return types.Usage{
@@ -54,24 +54,24 @@ func usageRowOf(found api.TenantUsage) types.Usage {
 	}
 }
 
-// usage is GET /cluster/stats/self.
-func (s *Server) usage(c *call) error {
+// ownUsage is GET /cluster/stats/self.
+func (h tenantHandlers) ownUsage(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	found, err := s.service.UsageOf(c.context, c.principal)
+	found, err := h.tenants.OwnUsage(c.context, c.principal)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, usageRowOf(found))
 }
 
-// tenantUsage is GET /admin/tenants/{id}/usage: the same for an operator, with the usage of earlier months.
-func (s *Server) tenantUsage(c *call) error {
+// usage is GET /admin/tenants/{id}/usage: any tenant's usage, with earlier months, for operators.
+func (h tenantHandlers) usage(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	found, err := s.service.TenantUsage(c.context, c.principal, c.parameter("id"))
+	found, err := h.tenants.Usage(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
 	}
