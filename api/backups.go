@@ -54,7 +54,7 @@ type backupStream struct {
 // Write implements io.Writer.
 func (b *backupStream) Write(chunk []byte) (int, error) {
 	s := b.service
-	if err := s.gate.Still(s.machine.Registry(), b.principal.KeyID(), b.principal.AuthVersion(), tenancy.FunctionBackup); err != nil {
+	if err := s.gate.Recheck(s.machine.Registry(), b.principal.KeyID(), b.principal.AuthVersion(), tenancy.FunctionBackup); err != nil {
 		return 0, err
 	}
 	if applied := s.machine.Applied(); applied != b.applied || s.Requests() > 1 {

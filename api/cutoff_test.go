@@ -235,7 +235,7 @@ func TestCypher_AppliesAWriteWhoseAnswerIsNotRead(t *testing.T) {
 // anyway, before the others are back, and the client must not be told that the write failed.
 func TestService_StopsWithoutAMajority(t *testing.T) {
 	for what, stop := range map[string]func(*api.Service){
-		"at its end": (*api.Service).Close, "while requests are under way": func(s *api.Service) { s.LetGo(context.Background()) },
+		"at its end": (*api.Service).Close, "while requests are under way": func(s *api.Service) { s.AbandonWritesWithoutLeader(context.Background()) },
 	} {
 		t.Run(what, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {

@@ -32,7 +32,7 @@ func (s *Service) Rate(ctx context.Context, p tenancy.Principal) (meter.QuotaSta
 //
 // Deprecated: Package rest admits its requests itself.
 func (s *Service) Look(ctx context.Context, p tenancy.Principal) (meter.QuotaStatus, error) {
-	return s.gate.Look(ctx, p)
+	return s.gate.RateUsageQuery(ctx, p)
 }
 
 // Count records the traffic of a request, whatever its outcome.
@@ -53,3 +53,13 @@ func Denial(credential string) audit.Record {
 //
 // Deprecated: Packages rest, bolt and rpc audit their requests themselves.
 func OutcomeOf(err *refusal.Error) (audit.Outcome, string) { return lifecycle.OutcomeOf(err) }
+
+// Told is the former name of ToolReport.
+//
+// Deprecated: Use ToolReport.
+type Told = ToolReport
+
+// LetGo is the former name of AbandonWritesWithoutLeader.
+//
+// Deprecated: Use AbandonWritesWithoutLeader.
+func (s *Service) LetGo(ctx context.Context) { s.AbandonWritesWithoutLeader(ctx) }

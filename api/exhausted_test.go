@@ -14,9 +14,9 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// TestService_RefusesAtEveryDoorWhenTheMonthIsUsedUp: every request with a cost is refused with the same quota, and free
+// TestService_RefusesEveryRequestWhenTheMonthIsUsedUp: every request with a cost is refused with the same quota, and free
 // ones still work.
-func TestService_RefusesAtEveryDoorWhenTheMonthIsUsedUp(t *testing.T) {
+func TestService_RefusesEveryRequestWhenTheMonthIsUsedUp(t *testing.T) {
 	t.Parallel()
 	c := apitest.Start(t, 1)
 	account, key := c.Tenant(t, "ann")

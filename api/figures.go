@@ -19,14 +19,14 @@ type Figure struct {
 // Figures returns this node's metrics. They come from its memory: no other node is asked, no disk is read and nothing is
 // loaded.
 func (s *Service) Figures() []Figure {
-	return slices.Concat(s.groupFigures(), s.queryFigures(), s.lockFigures(), s.memoryFigures(), s.auditFigures(), s.controlFigures(), s.oauthFigures(), s.cellFigures(), s.doorFigures())
+	return slices.Concat(s.groupFigures(), s.queryFigures(), s.lockFigures(), s.memoryFigures(), s.auditFigures(), s.controlFigures(), s.oauthFigures(), s.cellFigures(), s.frontendFigures())
 }
 
-// AddFigures adds metrics of a door. It must be called before the node serves requests.
-func (s *Service) AddFigures(figures func() []Figure) { s.doors = append(s.doors, figures) }
+// AddFigures adds metrics of a frontend. It must be called before the node serves requests.
+func (s *Service) AddFigures(figures func() []Figure) { s.frontends = append(s.frontends, figures) }
 
-func (s *Service) doorFigures() (all []Figure) {
-	for _, figures := range s.doors {
+func (s *Service) frontendFigures() (all []Figure) {
+	for _, figures := range s.frontends {
 		all = append(all, figures()...)
 	}
 	return all

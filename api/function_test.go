@@ -11,8 +11,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// A door may require its own function instead of the plan's, and may allow only reads. The leader applies the same rules.
-func TestCypher_AsksForTheDoorsOwnFunction(t *testing.T) {
+// A frontend may require its own function instead of the plan's, and may allow only reads. The leader applies the same rules.
+func TestCypher_AsksForTheFrontendsOwnFunction(t *testing.T) {
 	t.Parallel()
 	c := apitest.Start(t, 3)
 	account, _ := c.Tenant(t, "ann")

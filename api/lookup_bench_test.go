@@ -10,7 +10,7 @@ import (
 )
 
 // BenchmarkWarmRead measures how long it takes to get from a tenant to its graph in memory ("look-up"), and a whole point
-// read without door and network ("read").
+// read without frontend and network ("read").
 func BenchmarkWarmRead(b *testing.B) {
 	c := apitest.Start(b, 1)
 	_, key := c.Tenant(b, "ann")

@@ -17,14 +17,14 @@ import (
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
-// door asks one node over HTTP.
-type door struct {
+// httpProbe asks one node over HTTP.
+type httpProbe struct {
 	*testing.T
 	server *rest.Server
 }
 
 // want matches "STATUS STALE BODY" of an answer against a pattern.
-func (d door) want(key, request, body, pattern string) string {
+func (d httpProbe) want(key, request, body, pattern string) string {
 	d.Helper()
 	method, path, _ := strings.Cut(request, " ")
 	r, w := httptest.NewRequest(method, path, strings.NewReader(body)), httptest.NewRecorder()
@@ -47,7 +47,7 @@ func TestOutage_IsSeenAtEachStep(t *testing.T) {
 		time.Sleep(time.Second) // for the first pull
 		_, ann := c.Tenant(t, "ann")
 		leader, follower, operator := c.Leader(t), c.Follower(t), c.OperatorKey
-		d, create := door{t, leader.HTTP}, `{"query":"CREATE (:A)"}`
+		d, create := httpProbe{t, leader.HTTP}, `{"query":"CREATE (:A)"}`
 		d.want(ann, "POST /cypher", create, `^200`)
 		time.Sleep(3 * time.Second)
 		d.want(operator, "GET /cluster/status", "", `^200  .*"3 of 3 voters, tolerates 1 failure".*"certificate_days_left":36`)
@@ -79,7 +79,7 @@ func TestOutage_IsSeenAtEachStep(t *testing.T) {
 	})
 }
 
-func (d door) checkStale(operator, tenant string) {
+func (d httpProbe) checkStale(operator, tenant string) {
 	d.want(operator, "GET /cluster/status", "", `^200 true .*"down".*nexus cluster recover.*"stale":true`)
 	d.want(operator, "GET /cluster/doctor", "", `^200 true .*"quorum","result":"failure"`)
 	d.want(operator, "GET /metrics", "", `^200 true .*\nnexus_cluster_quorum 0.*\nnexus_stale 1`)

@@ -178,13 +178,13 @@ func queryIn(t *testing.T, n *apitest.Node, operator tenancy.Principal, state st
 	return ""
 }
 
-// A time limit is named in the same way at every door: the request's or the tenant's, on any node, for reads and writes, and
+// A time limit is named in the same way at every frontend: the request's or the tenant's, on any node, for reads and writes, and
 // in a transaction. A write that it ends during evaluation is not applied.
 func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 	c := apitest.Start(t, 3)
 	leader, follower := c.Leader(t), c.Follower(t)
 	operator := c.Operator(t, leader)
-	doors := []*apitest.Node{leader, follower}
+	nodes := []*apitest.Node{leader, follower}
 	limited := func(name string, change func(*tenancy.Limits)) (key string) {
 		account, key := c.Tenant(t, name)
 		limits := account.Limits
@@ -192,7 +192,7 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 		if _, err := leader.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: account.ID.String(), Limits: &limits}); err != nil {
 			t.Fatal(err)
 		}
-		for _, n := range doors {
+		for _, n := range nodes {
 			apitest.WaitFor(t, "the limits known", func() bool {
 				known, err := n.Service.Tenant(t.Context(), c.Operator(t, n), account.ID.String())
 				return err == nil && known.Limits == limits
@@ -205,7 +205,7 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 	small := limited("bob", func(l *tenancy.Limits) {
 		l.MaxResultRows, l.MaxQueryMemoryBytes = tenancy.LimitOf(50), tenancy.LimitOf(1<<20)
 	})
-	for _, n := range doors {
+	for _, n := range nodes {
 		for _, one := range []struct {
 			key, what, query string
 			timeout          time.Duration

@@ -87,24 +87,24 @@ type Service struct {
 	*members.Group
 	*query.Engine
 
-	machine  *fsm.Machine
-	node     *raft.Node
-	leader   *leader.Leader
-	gate     *admission.Gate
-	lanes    *lane.Lanes
-	txs      *tx.Table // of the term that this node leads
-	reads    *tx.Table // held by connections, and have only read
-	running  *running.Table
-	messages messagesize.Policy
-	digests  *digest.Keeper
-	health   *health.Monitor
-	control  *control.Plane  // nil if no hub is configured
-	tokens   *oauth.Verifier // nil if OAuth is off
-	ledger   *meter.Link
-	audit    *audit.Log // nil if nothing is recorded
-	version  string
-	logger   *slog.Logger
-	doors    []func() []Figure // their metrics
+	machine   *fsm.Machine
+	node      *raft.Node
+	leader    *leader.Leader
+	gate      *admission.Gate
+	lanes     *lane.Lanes
+	txs       *tx.Table // of the term that this node leads
+	reads     *tx.Table // held by connections, and have only read
+	running   *running.Table
+	messages  messagesize.Policy
+	digests   *digest.Keeper
+	health    *health.Monitor
+	control   *control.Plane  // nil if no hub is configured
+	tokens    *oauth.Verifier // nil if OAuth is off
+	ledger    *meter.Link
+	audit     *audit.Log // nil if nothing is recorded
+	version   string
+	logger    *slog.Logger
+	frontends []func() []Figure // the metrics of each frontend
 
 	cells           *cells.Service
 	catalog         *plans.Catalog
@@ -246,14 +246,14 @@ func (s *Service) Close() {
 	}
 }
 
-// LetGo helps a node to stop while requests are in progress. Once no leader has been known for stopPatience, requests that
-// wait for a majority end with an unknown outcome. It returns then, or when the context ends.
-func (s *Service) LetGo(ctx context.Context) {
-	look := time.NewTicker(stopPatience / 10)
-	defer look.Stop()
+// AbandonWritesWithoutLeader helps a node to stop while requests are in progress. Once no leader has been known for
+// stopPatience, requests that wait for a majority end with an unknown outcome. It returns then, or when the context ends.
+func (s *Service) AbandonWritesWithoutLeader(ctx context.Context) {
+	tick := time.NewTicker(stopPatience / 10)
+	defer tick.Stop()
 	for known := time.Now(); time.Since(known) < stopPatience; {
 		select {
-		case <-look.C:
+		case <-tick.C:
 		case <-ctx.Done():
 			return
 		}

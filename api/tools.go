@@ -15,8 +15,8 @@ import (
 // Methods for the tools of agents. Each requires its tool's own function and charges a tenant one request. The cost is
 // stored in charged, which may be nil. Errors are *refusal.Error.
 
-// Told is what the agents' door reports about a finished request, for the records of the door that received it.
-type Told struct {
+// ToolReport is what the MCP frontend reports about a finished request, for the records of the HTTP server that received it.
+type ToolReport struct {
 	// Charge is set before the tool runs.
 	Charge *admission.Charge
 	// Function is the requested function; zero if the request was for no tool, resource or prompt.

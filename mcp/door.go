@@ -106,7 +106,7 @@ type Caller struct {
 	RequestID string
 	// ArrivedMs is when the request arrived, in Unix milliseconds.
 	ArrivedMs int64
-	Told      *api.Told
+	Told      *api.ToolReport
 	// Grow reserves memory beyond that of the body; its errors are the service's. Nil means no limit.
 	Grow func(bytes int64) error
 }

@@ -30,7 +30,7 @@ func (c *Charge) Cost() Cost {
 	return Cost{}
 }
 
-// Traffic is the size of a request and its answer, as a door measures them.
+// Traffic is the size of a request and its answer, as a frontend measures them.
 type Traffic struct{ BytesIn, BytesOut uint64 }
 
 // Rate admits a request under its tenant's rate, or refuses it with RATE_LIMIT_EXCEEDED. Either way it returns where the
@@ -40,8 +40,8 @@ func (g *Gate) Rate(ctx context.Context, p tenancy.Principal) (meter.QuotaStatus
 	return g.rate(ctx, p, (*meter.Tenant).Admit)
 }
 
-// Look is Rate for a request for the tenant's own figures, which a few requests may see even when the rate is used up.
-func (g *Gate) Look(ctx context.Context, p tenancy.Principal) (meter.QuotaStatus, error) {
+// RateUsageQuery is Rate for a request for the tenant's own usage. A few such requests pass even when the rate is used up.
+func (g *Gate) RateUsageQuery(ctx context.Context, p tenancy.Principal) (meter.QuotaStatus, error) {
 	return g.rate(ctx, p, (*meter.Tenant).AdmitUsageQuery)
 }
 

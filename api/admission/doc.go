@@ -5,7 +5,7 @@
 //	Gate.Check          the only place that checks a function: the key must have it, and the control plane must allow it
 //	Gate.Forwarded      the leader's own check of a request that another node authenticated
 //	Gate.Reauthorize    the principal, as it is now, of a key that this node admitted earlier
-//	Gate.Still          checks an admitted principal again, with a newer registry
+//	Gate.Recheck        checks an admitted principal again, with a newer registry
 //	Gate.Rate           counts a request against its tenant's rate
 //	Gate.Charge         charges a request to its tenant's monthly quota, after every check that could refuse it unrun
 //	FindDatabaseFor     the database of a request, within its principal's binding

@@ -198,9 +198,9 @@ func (g *Gate) principalAgain(registry *fsm.Registry, keyID string, authVersion 
 	return principal, err
 }
 
-// Still checks again, with a newer registry, a principal that was admitted earlier. A strong read calls it once this node
+// Recheck checks again, with a newer registry, a principal that was admitted earlier. A strong read calls it once this node
 // has caught up, so a revoked key reads nothing on any node, however late the node hears of the revocation.
-func (g *Gate) Still(registry *fsm.Registry, keyID string, authVersion uint64, function tenancy.Function) error {
+func (g *Gate) Recheck(registry *fsm.Registry, keyID string, authVersion uint64, function tenancy.Function) error {
 	principal, err := g.principalAgain(registry, keyID, authVersion)
 	if err != nil {
 		return err
@@ -217,7 +217,7 @@ func (g *Gate) Registry(ctx context.Context, p tenancy.Principal, function tenan
 		return nil, g.Explain(err)
 	}
 	registry := g.config.Machine.Registry()
-	if err := g.Still(registry, p.KeyID(), p.AuthVersion(), function); err != nil {
+	if err := g.Recheck(registry, p.KeyID(), p.AuthVersion(), function); err != nil {
 		return nil, g.Explain(err)
 	}
 	return registry, nil

@@ -5,7 +5,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// Format is the form of a row. The door that a request came through chooses it, and the node that computes a row writes it:
+// Format is the form of a row. The frontend that a request came through chooses it, and the node that computes a row writes it:
 // nodes in between pass on the bytes. The numbers are sent between nodes.
 type Format uint8
 

@@ -1,4 +1,4 @@
-// Package bolt is the door for Neo4j's drivers and the programs written for them.
+// Package bolt is the frontend for Neo4j's drivers and the programs written for them.
 //
 //	Server.Serve       accepts connections through package socket, with TLS and over WebSocket
 //	 ├ handshake       chooses a version of the protocol (version.go)
@@ -17,5 +17,5 @@
 // goroutine, and a second one only while a query takes long. What it keeps between requests is small and bounded, or counts
 // for its tenant (idle.go).
 //
-// It knows no rule of permissions, quotas or transactions: package api has them for all doors.
+// It knows no rule of permissions, quotas or transactions: package api has them for all frontends.
 package bolt

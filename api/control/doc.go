@@ -17,5 +17,5 @@
 // at most hivehub.LearnWait or AdmitWait; a caller whom the hub identifies never has an operator's permissions; two nodes with the
 // same state and time decide alike, whoever leads.
 //
-// It knows nothing of doors, queries, or how a command becomes a log entry.
+// It knows nothing of frontends, queries, or how a command becomes a log entry.
 package control

@@ -1,4 +1,4 @@
-// Package damping delays the answers to invalid credentials, for all doors together.
+// Package damping delays the answers to invalid credentials, for all frontends together.
 package damping
 
 import (

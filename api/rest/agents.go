@@ -18,7 +18,7 @@ type Agent struct {
 	RequestID string
 	ArrivedMs int64
 	Body      []byte
-	Told      *api.Told
+	Told      *api.ToolReport
 	// Grow reserves memory beyond that of the body. Its errors are [*api.Error].
 	Grow func(bytes int64) error
 }
@@ -46,19 +46,19 @@ func (s *Server) agents(c *call) error {
 		}
 		return nil
 	}
-	told := api.Told{Charge: &c.charge, Rows: -1}
+	report := api.ToolReport{Charge: &c.charge, Rows: -1}
 	err = s.config.Agents(c.response, c.request, Agent{
-		Principal: c.principal, RequestID: c.requestID, ArrivedMs: c.arrivedMs, Body: text, Told: &told, Grow: grow,
+		Principal: c.principal, RequestID: c.requestID, ArrivedMs: c.arrivedMs, Body: text, Told: &report, Grow: grow,
 	})
 	recorded := lifecycleOf(c.echo)
-	if !told.Function.IsZero() {
-		recorded.OnPlan(told.Function)
+	if !report.Function.IsZero() {
+		recorded.OnPlan(report.Function)
 	}
 	if refused, ok := errors.AsType[*refusal.Error](err); ok {
 		return refused
 	} else if err != nil {
 		return refusal.New(refusal.BadRequest, "%s", err)
 	}
-	recorded.Rows, recorded.Err, recorded.Database = told.Rows, told.Refused, told.Database
+	recorded.Rows, recorded.Err, recorded.Database = report.Rows, report.Refused, report.Database
 	return nil
 }

@@ -8,13 +8,13 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 )
 
-// BenchmarkDoor_LocalRead measures a point read through the HTTP handler, without a network.
-func BenchmarkDoor_LocalRead(b *testing.B) {
+// BenchmarkServer_LocalRead measures a point read through the HTTP handler, without a network.
+func BenchmarkServer_LocalRead(b *testing.B) {
 	benchmarkCypher(b, `{"query":"RETURN $x AS x","params":{"x":1},"consistency":"local"}`)
 }
 
-// BenchmarkDoor_Create measures a durable create on a single node with one client.
-func BenchmarkDoor_Create(b *testing.B) {
+// BenchmarkServer_Create measures a durable create on a single node with one client.
+func BenchmarkServer_Create(b *testing.B) {
 	benchmarkCypher(b, `{"query":"CREATE (p:Person) RETURN 1 AS x"}`)
 }
 

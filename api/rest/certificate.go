@@ -19,7 +19,7 @@ func (s *Server) LoadCertificate() error {
 	return nil
 }
 
-// TLSConfig returns, after Listen, a configuration that follows LoadCertificate, for other doors too; nil without TLS.
+// TLSConfig returns, after Listen, a configuration that follows LoadCertificate, for other frontends too; nil without TLS.
 func (s *Server) TLSConfig() *tls.Config {
 	if s.certificate.Load() == nil {
 		return nil

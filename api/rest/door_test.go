@@ -36,12 +36,12 @@ func TestDoor(t *testing.T) {
 		{"Canaries", testCanaries},
 		{"Import", testImport},
 		{"ImportOverQuota", testImportOverQuota},
-		{"Door/OneOrderOfRefusals", testDoorOneOrderOfRefusals},
-		{"Door/HeadIsGetWithoutItsBody", testDoorHeadIsGetWithoutItsBody},
-		{"Door/AcceptsByteOrderMarks", testDoorAcceptsByteOrderMarks},
-		{"Door/Credentials", testDoorCredentials},
-		{"Door/RequestID", testDoorRequestID},
-		{"Door/BoundsRequestsInFlight", testDoorBoundsRequestsInFlight},
+		{"Door/OneOrderOfRefusals", testServerOneOrderOfRefusals},
+		{"Door/HeadIsGetWithoutItsBody", testServerHeadIsGetWithoutItsBody},
+		{"Door/AcceptsByteOrderMarks", testServerAcceptsByteOrderMarks},
+		{"Door/Credentials", testServerCredentials},
+		{"Door/RequestID", testServerRequestID},
+		{"Door/BoundsRequestsInFlight", testServerBoundsRequestsInFlight},
 		{"Cypher/FunctionsByPlan", testCypherFunctionsByPlan},
 		{"Cypher/Answer", testCypherAnswer},
 		{"Cypher/ErrorHasPosition", testCypherErrorHasPosition},
@@ -58,7 +58,7 @@ func TestDoor(t *testing.T) {
 		{"Listen/OffLoopbackNeedsTLSOrAWord", testListenOffLoopbackNeedsTLSOrAWord},
 		{"Listen/InvalidAddresses", testListenInvalidAddresses},
 		{"Keys/InvalidRequests", testKeysInvalidRequests},
-		{"Door/PanicIsHidden", testDoorPanicIsHidden},
+		{"Door/PanicIsHidden", testServerPanicIsHidden},
 		{"Server/ServesAndShutsDown", testServerServesAndShutsDown},
 		{"Server/SpeaksTLS", testServerSpeaksTLS},
 		{"Limits/AreSentOnce", testLimitsAreSentOnce},
@@ -68,7 +68,7 @@ func TestDoor(t *testing.T) {
 	}
 }
 
-func testDoorOneOrderOfRefusals(t *testing.T, w *world) {
+func testServerOneOrderOfRefusals(t *testing.T, w *world) {
 	none := w.key(`{"tenant_id":"` + w.tenantA + `","name":"none","allowed_functions":[]}`).text("key")
 	huge := `{"query":"` + strings.Repeat("x", 3<<20) + `"}`
 	w.refused(w.do("POST", "/nowhere", "", huge), 401, "AUTHENTICATION_REQUIRED")
@@ -92,9 +92,9 @@ func testDoorOneOrderOfRefusals(t *testing.T, w *world) {
 	w.refused(w.do("GET", "/stats", w.keyA, `{"x":1}`), 400, "BAD_REQUEST")
 }
 
-// testDoorHeadIsGetWithoutItsBody uses a real connection, on which an unexpected body would be read as the next
+// testServerHeadIsGetWithoutItsBody uses a real connection, on which an unexpected body would be read as the next
 // response.
-func testDoorHeadIsGetWithoutItsBody(t *testing.T, w *world) {
+func testServerHeadIsGetWithoutItsBody(t *testing.T, w *world) {
 	server := httptest.NewServer(w.server.Handler())
 	defer server.Close()
 	ask := func(method, path, key string) *http.Response {
@@ -130,7 +130,7 @@ func testDoorHeadIsGetWithoutItsBody(t *testing.T, w *world) {
 	}
 }
 
-func testDoorAcceptsByteOrderMarks(t *testing.T, w *world) {
+func testServerAcceptsByteOrderMarks(t *testing.T, w *world) {
 	const mark = "\ufeff"
 	w.want(w.do("POST", "/cypher", w.keyA, mark+`{"query":"RETURN 1 AS x"}`), 200)
 	w.want(w.do("POST", "/databases", w.keyA, mark+`{"name":"marked"}`), 201)
@@ -145,7 +145,7 @@ func testDoorAcceptsByteOrderMarks(t *testing.T, w *world) {
 	}
 }
 
-func testDoorCredentials(t *testing.T, w *world) {
+func testServerCredentials(t *testing.T, w *world) {
 	for name, c := range map[string]struct {
 		headers []string
 		status  int
@@ -168,7 +168,7 @@ func testDoorCredentials(t *testing.T, w *world) {
 	}
 }
 
-func testDoorRequestID(t *testing.T, w *world) {
+func testServerRequestID(t *testing.T, w *world) {
 	if got := w.do("GET", "/health", w.keyA, "", headerRequestID, "mine-1").Header().Get(headerRequestID); got != "mine-1" {
 		t.Errorf("the request id mine-1 became %q", got)
 	}
@@ -183,7 +183,7 @@ func testDoorRequestID(t *testing.T, w *world) {
 	}
 }
 
-func testDoorBoundsRequestsInFlight(t *testing.T, w *world) {
+func testServerBoundsRequestsInFlight(t *testing.T, w *world) {
 	for range rest.MaxInFlight {
 		w.server.InFlight() <- struct{}{}
 	}

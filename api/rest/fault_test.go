@@ -10,8 +10,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// testDoorPanicIsHidden: the client learns only the request's id, and the node keeps running.
-func testDoorPanicIsHidden(t *testing.T, w *world) {
+// testServerPanicIsHidden: the client learns only the request's id, and the node keeps running.
+func testServerPanicIsHidden(t *testing.T, w *world) {
 	thrown := any("canary of a panic")
 	server, err := rest.New(rest.Config{Service: w.cluster.Nodes[0].Service, Agents: func(http.ResponseWriter, *http.Request, rest.Agent) error { panic(thrown) }})
 	if err != nil {

@@ -56,7 +56,7 @@ type Config struct {
 	Open Open
 	// Gateway recognizes HiveHub's gateway; nil for none, and then its headers have no effect.
 	Gateway *Gateway
-	// Damping is shared with other doors; nil = one of its own.
+	// Damping is shared with other frontends; nil = one of its own.
 	Damping *damping.Damping
 	Logger  *slog.Logger
 }

@@ -1,4 +1,4 @@
-// Package rpc is the door for the binary mode of the npm package @hivehub/nexus-sdk (docs/CLIENTS.md).
+// Package rpc is the frontend for the binary mode of the npm package @hivehub/nexus-sdk (docs/CLIENTS.md).
 //
 //	Server            accepts connections through package socket
 //	 └ session.serve  reads requests (frame.go), checks the key of each, and lets up to maxCalls run at once
@@ -12,5 +12,5 @@
 // and time. A request whose id can be read gets exactly one response. It runs with the key and the database that the
 // connection had when it began. A lost connection ends its queries.
 //
-// It knows no rule of permissions or quotas: package api has them for all doors.
+// It knows no rule of permissions or quotas: package api has them for all frontends.
 package rpc

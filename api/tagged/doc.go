@@ -1,4 +1,4 @@
-// Package tagged reads and writes the messages of the RPC door: MessagePack in which each value names its type, as
+// Package tagged reads and writes the messages of the RPC frontend: MessagePack in which each value names its type, as
 // {"Int": 1} (docs/CLIENTS.md).
 //
 // Invariants: no length in a message is believed beyond the bytes that are there, nesting is bounded, and a decoded value

@@ -106,7 +106,7 @@ func (r *Request) RatePaced(timeout time.Duration, holdsLocks bool, waiting func
 
 // RateUsageQuery is Rate for a request for the tenant's own usage. A few of those pass even when the rate is used up.
 func (r *Request) RateUsageQuery(ctx context.Context) (meter.QuotaStatus, error) {
-	return r.pipeline.gate.Look(ctx, r.Principal)
+	return r.pipeline.gate.RateUsageQuery(ctx, r.Principal)
 }
 
 // Finish counts, times and audits a request that has been answered or cut off.

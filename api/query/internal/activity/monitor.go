@@ -77,7 +77,7 @@ func (m *Monitor) Recheck(q running.Spec) error {
 	if !registry.Has(q.Tenant, q.Database) && !registry.Restored(q.Tenant, q.DatabaseName) {
 		return fsm.ErrDatabaseUnknown
 	}
-	return m.gate.Still(registry, q.KeyID, q.AuthVersion, q.Function)
+	return m.gate.Recheck(registry, q.KeyID, q.AuthVersion, q.Function)
 }
 
 // fingerprintBytes is the length of a fingerprint before hex encoding.

@@ -58,7 +58,7 @@ func (n *Node) closeFrontends() {
 	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 	var frontends, others sync.WaitGroup
 	if n.http != nil {
-		others.Go(func() { n.service.LetGo(ctx) })
+		others.Go(func() { n.service.AbandonWritesWithoutLeader(ctx) })
 		frontends.Go(func() {
 			if err := n.http.Shutdown(ctx); err != nil {
 				n.logger.Warn("running requests were interrupted", "error", err)
