@@ -1,0 +1,60 @@
+package lint
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// maxMethods is how many methods a type may declare, including forwarders and deprecated names.
+const maxMethods = 60
+
+// largeTypes has the limits of the types that exceed maxMethods. Lower a limit when its type is divided; never raise one.
+var largeTypes = map[string]int{
+	"api.Service":                    145,
+	"api/meter.Meter":                70,
+	"api/transfer/source.table":      110,
+	"cmd/nexus/internal/cli.program": 170,
+	"fsm.Machine":                    135,
+	"fsm.batch":                      185,
+	"graph.Draft":                    80,
+	"graph.Graph":                    135,
+	"graph.mutation":                 85,
+	"graph/cypher/ast.printer":       75,
+	"graph/cypher/bind.binder":       120,
+	"graph/cypher/exec.compiler":     160,
+	"graph/cypher/exec.run":          90,
+	"graph/cypher/parse.parser":      250,
+	"graph/cypher/plan.ordering":     130,
+	"graph/cypher/plan.planner":      125,
+	"mcp/memory.view":                90,
+}
+
+// receiverType matches the declaration of a method as gofmt writes it.
+var receiverType = regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)`)
+
+func TestLaws_MethodsPerType(t *testing.T) {
+	methods := map[string]int{}
+	for _, p := range listPackages(t) {
+		for _, file := range p.GoFiles {
+			source, err := os.ReadFile(filepath.Join(p.Dir, file))
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, match := range receiverType.FindAllSubmatch(source, -1) {
+				methods[strings.TrimPrefix(p.ImportPath, module+"/")+"."+string(match[1])]++
+			}
+		}
+	}
+	if methods["api.Service"] == 0 {
+		t.Fatal("found no method of api.Service: the limits were not checked")
+	}
+	for name, count := range methods {
+		if limit := cmp.Or(largeTypes[name], maxMethods); count > limit {
+			t.Errorf("%s has %d methods, want at most %d: give one of its subjects a type of its own", name, count, limit)
+		}
+	}
+}
