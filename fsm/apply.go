@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -10,41 +9,11 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/watch"
-	"github.com/hivellm/nexus/graph/store"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 // maxBatchBytes is the size at which a store batch is committed. The check is made between entries, so an entry is
 // never split.
 const maxBatchBytes = 4 << 20
-
-// batch applies consecutive log entries and collects their effects in one store batch. The apply lock is held for its
-// whole life.
-type batch struct {
-	machine *Machine
-	state   *state
-	records *store.Batch
-
-	// entry and term are the index and term of the log entry that is being applied.
-	entry, term uint64
-	// clocksAgree says that the entry has the time of a majority. nowMs dates the records of the current command.
-	clocksAgree bool
-	nowMs       int64
-
-	touched []*database
-	used    []*usageCell
-	events  []watch.Event
-	// changedTenants lists the tenants whose account or ledger book has changed.
-	changedTenants []tenancy.ID
-	// These flags addEvents commit which parts of the state it must store or publish again.
-	registryChanged, membersChanged bool
-	clusterChanged, hubChanged      bool
-	ledgerChanged, auditChanged     bool
-	unreadableChanged               bool
-	// overwrites says that a write has done more than create, and deleted which entries have left dead data.
-	overwrites bool
-	deleted    Deletions
-}
 
 // Apply implements hraft.FSM.
 func (m *Machine) Apply(entry *hraft.Log) any { return m.ApplyBatch([]*hraft.Log{entry})[0] }
@@ -61,6 +30,7 @@ func (m *Machine) ApplyBatch(entries []*hraft.Log) (answers []any) {
 	defer m.recoverCorruption(entries, &answers)
 	answers = make([]any, len(entries))
 	b := m.begin()
+	defer b.release()
 	for i, entry := range entries {
 		if entry.Index <= b.entry {
 			continue
@@ -69,9 +39,9 @@ func (m *Machine) ApplyBatch(entries []*hraft.Log) (answers []any) {
 		switch {
 		case entry.Type != hraft.LogCommand:
 		case m.config.skips(entry.Index):
-			b.skip()
+			b.skipped.byOperator()
 		default:
-			answers[i] = b.apply(entry)
+			answers[i] = b.applyEntry(entry)
 		}
 		if b.records.Len() >= maxBatchBytes {
 			b.commit()
@@ -86,42 +56,27 @@ func (m *Machine) ApplyBatch(entries []*hraft.Log) (answers []any) {
 	return answers
 }
 
-func (m *Machine) begin() *batch {
-	return &batch{machine: m, state: m.state, records: m.store.NewBatch(), entry: m.Applied()}
-}
-
-// must aborts the batch if err is not nil. Store corruption puts the machine into the unreadable state; any other error
-// stops the node.
-func (b *batch) must(err error) {
-	if errors.Is(err, store.ErrCorrupt) {
-		panic(&fatalError{b.entry, err}) // recovered by recoverCorruption
-	}
-	if err != nil {
-		b.machine.fail(b.entry, err)
-	}
-}
-
-// apply decodes and applies the commands of one log entry, and returns a Result for each.
-func (b *batch) apply(entry *hraft.Log) []any {
+// applyEntry decodes and applies the commands of one log entry, and returns a Result for each.
+func (b *batch) applyEntry(entry *hraft.Log) []any {
 	defer b.failOnPanic()
 	commands, err := command.Unpack(entry.Data)
 	if err != nil {
-		b.unreadable(Unreadable{Index: b.entry, Whole: true}, err)
+		b.skipped.malformed(Unreadable{Index: b.entry, Whole: true}, err)
 		return nil
 	}
-	b.readClocks(entry.Data)
+	b.clock.read(entry.Data)
 	results := make([]any, len(commands))
 	b.events = slices.Grow(b.events, len(commands))
 	for i, raw := range commands {
 		c, err := command.Decode(raw)
 		if err != nil {
-			results[i] = b.unreadable(Unreadable{Index: b.entry, Position: uint32(i), Kind: command.KindOf(raw)}, err)
+			results[i] = b.skipped.malformed(Unreadable{Index: b.entry, Position: uint32(i), Kind: command.KindOf(raw)}, err)
 			continue
 		}
-		result := b.command(c)
+		result := b.applyCommand(c)
 		result.Index = entry.Index
-		b.noteDeletions(c, result)
-		b.chain(c, raw, result)
+		b.writes.noteDeletions(c, result)
+		b.audit.chain(c, raw, result)
 		b.addEvents(c, result)
 		results[i] = result
 	}
@@ -149,160 +104,97 @@ func (b *batch) addEvents(c Command, result Result) {
 	}
 }
 
-// command applies one command, with its checks in the order that R8 prescribes. A rejected command only advances log
+// applyCommand applies one command, with its checks in the order that R8 prescribes. A rejected command only advances log
 // time.
-func (b *batch) command(c Command) Result {
+func (b *batch) applyCommand(c Command) Result {
 	h := c.Head()
-	b.advance(h.TimeMs)
-	b.expire()
-	b.expireSets()
+	b.clock.advance(h.TimeMs)
+	b.idempotency.expire()
+	b.restores.expire()
 	if write, ok := c.(*GraphWrite); ok {
-		return b.graphWrite(write)
+		return b.writes.apply(write)
 	}
 	if h.Term != b.term {
 		return Result{Err: ErrConflict}
 	}
-	if b.fenced(c) {
+	if b.moves.fenced(c) {
 		return Result{Err: ErrTenantMoving}
 	}
 	switch c := c.(type) {
 	case *TermStart:
-		return b.termStart(c)
+		return b.cluster.startTerm(c)
 	case *GiveUpWrite:
-		return b.giveUpWrite(c)
+		return b.parts.giveUp(c)
 	case *ClusterInit:
-		return b.clusterInit(c)
+		return b.cluster.initialize(c)
 	case *CreateTenant:
-		return b.createTenant(c)
+		return b.tenants.create(c)
 	case *AdoptTenant:
-		return b.adoptTenant(c)
+		return b.tenants.adopt(c)
 	case *UpdateTenant:
-		return b.updateTenant(c)
+		return b.tenants.update(c)
 	case *ChangeTenant:
-		return b.changeTenant(c)
+		return b.tenants.change(c)
 	case *DeleteTenant:
-		return b.deleteTenant(c)
+		return b.tenants.delete(c)
 	case *command.SetPlans:
-		return b.setPlans(c)
+		return b.tenants.setPlans(c)
 	case *command.ApplyPlans:
-		return b.applyPlans(c)
+		return b.tenants.applyPlans(c)
 	case *CreateKey:
-		return b.createKey(c)
+		return b.keys.create(c)
 	case *RevokeKey:
-		return b.revokeKey(c)
+		return b.keys.revoke(c)
 	case *CreateDatabase:
-		return b.createDatabase(c)
+		return b.databases.create(c)
 	case *DropDatabase:
-		return b.dropDatabase(c)
+		return b.databases.drop(c)
 	case *PrepareRestore:
-		return b.prepareRestore(c)
+		return b.restores.prepare(c)
 	case *SwapRestore:
-		return b.swapRestore(c)
+		return b.restores.swap(c)
 	case *DiscardRestore:
-		return b.discardRestore(c)
+		return b.restores.discard(c)
 	case *RaiseFeatureLevel:
-		return b.raiseFeatureLevel(c)
+		return b.cluster.raiseFeatureLevel(c)
 	case *SetDatabaseLimit:
-		return b.setDatabaseLimit(c)
+		return b.quotas.setDatabaseLimit(c)
 	case *DigestMark:
-		return b.digestMark(c)
+		return b.cluster.digestMark(c)
 	case *SetClock:
-		return b.setClock(c)
+		return b.clock.set(c)
 	case *RemoveMember:
-		return b.removeMember(c)
+		return b.members.remove(c)
 	case *MarkMember:
-		return b.markMember(c)
+		return b.members.mark(c)
 	case *LedgerTick:
-		return b.ledgerTick(c)
+		return b.ledger.apply(c)
 	case *HubChange:
-		return b.hubChange(c)
+		return b.hub.applyChange(c)
 	case *HubPoll:
-		return b.hubPoll(c)
+		return b.hub.applyPoll(c)
 	case *AuditHeads:
-		return b.auditHeads(c)
+		return b.audit.setHeads(c)
 	case *SetCells:
-		return b.setCells(c)
+		return b.cells.set(c)
 	case *PlaceTenants:
-		return b.placeTenants(c)
+		return b.directory.placeTenants(c)
 	case *PublishTenants:
-		return b.publishTenants(c)
+		return b.directory.publishTenants(c)
 	case *GrantMove:
-		return b.grantMove(c)
+		return b.directory.grantMove(c)
 	case *NoteDirectory:
-		return b.noteDirectory(c)
+		return b.cells.noteDirectory(c)
 	case *MoveTenant:
-		return b.moveTenant(c)
+		return b.moves.step(c)
 	case *BeginArrival:
-		return b.beginArrival(c)
+		return b.moves.beginArrival(c)
 	case *AddArrivingRecords:
-		return b.addArrivingRecords(c)
+		return b.moves.addArrivingRecords(c)
 	case *command.AddArrivingHistory:
-		return b.addArrivingHistory(c)
+		return b.moves.addArrivingHistory(c)
 	case *SealArrival:
-		return b.sealArrival(c)
+		return b.moves.sealArrival(c)
 	}
 	panic(fmt.Sprintf("fsm: no apply for %T", c))
-}
-
-// commit writes the batch to the store and then makes it visible in this order: database versions, watch outcomes,
-// applied index (R10). Finally it evicts tenants if the memory budget is exceeded.
-func (b *batch) commit() {
-	m := b.machine
-	sys := b.records.System()
-	sys.Set(store.Cluster, clockSuffix, encodeClock(b.state.clock))
-	if b.state.clock.time.Begun() {
-		sys.Set(store.Cluster, timeSuffix, b.state.clock.time.Encode())
-	}
-	if b.clusterChanged {
-		sys.Set(store.Cluster, clusterSuffix, encodeCluster(b.state.cluster))
-	}
-	if b.unreadableChanged {
-		sys.Set(store.Cluster, unreadableSuffix, encodeUnreadable(b.state.unreadable))
-	}
-	if b.auditChanged {
-		sys.Set(store.Cluster, auditSuffix, encodeAudit(b.state.audit))
-	}
-	b.updateOutbox()
-	b.must(b.records.Commit(b.entry, b.term))
-	for _, d := range b.touched {
-		b.show(d)
-	}
-	for _, c := range b.used {
-		c.publish()
-	}
-	m.events.Notify(b.events)
-	now := m.published.Load()
-	registry, members, hub := now.registry, now.members, now.hub
-	if b.registryChanged || b.clusterChanged {
-		registry = b.state.registry()
-	}
-	if b.membersChanged {
-		members = b.state.members.Copy()
-	}
-	books := now.ledger
-	if b.ledgerChanged {
-		books = m.state.ledger.snapshot()
-	}
-	if b.hubChanged {
-		hub = b.state.hub.snapshot()
-	}
-	if b.deleted.Last != 0 {
-		m.reclaimer.note(b.deleted)
-	}
-	m.ledgerFeed.record(b.changedTenants, false, func() { m.publish(b.entry, registry, members, books, hub) })
-	if b.ledgerChanged || b.registryChanged || b.clusterChanged {
-		m.ledgerFeed.signal()
-	}
-	m.residency.unloadDue(b.state.clock.elapsedMs())
-	m.residency.makeRoom(0)
-}
-
-// show publishes the database version that the batch produced, if any.
-func (b *batch) show(d *database) {
-	if d.pending == nil {
-		return
-	}
-	b.machine.residency.setVersion(d, d.pending)
-	b.machine.unbuilt.queueIndexBuild(d, d.pending.graph)
-	d.pending = nil
 }

@@ -6,17 +6,15 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
-	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // A tenant that moves in is filled like a restore in place: its databases are a prepared set, which the seal makes live. They get
 // new numbers, so nothing that a node remembers of an earlier stay can be taken for them.
 
-func (b *batch) beginArrival(c *BeginArrival) Result {
+func (b *moveBatch) beginArrival(c *BeginArrival) Result {
 	id := c.From.Tenant
 	old, known := b.state.tenants.Get(id.Number())
 	before := tenancy.Residence{Phase: tenancy.PhaseGone}
@@ -37,21 +35,21 @@ func (b *batch) beginArrival(c *BeginArrival) Result {
 		b.purge(old)
 	}
 	account := c.Account
-	t, err := b.insertTenant(&account, &next)
+	t, err := b.tenants.insert(&account, &next)
 	if err != nil {
 		return Result{Err: err}
 	}
 	set := DatabaseSet{ExpiresAtMs: math.MaxInt64}
 	for _, d := range c.Databases {
 		set.Members = append(set.Members, SetMember{Number: tenancy.DatabaseID(t.nextDatabase), Bytes: math.MaxUint64})
-		t = b.newDatabase(t, d.Name, d.CreatedAtMs)
+		t = b.databases.add(t, d.Name, d.CreatedAtMs)
 	}
-	t, set.ID = b.takeSetID(t)
-	b.putRestores(t, []DatabaseSet{set}, nil)
+	t, set.ID = b.restores.takeSetID(t)
+	b.restores.put(t, []DatabaseSet{set}, nil)
 	return Result{}
 }
 
-func (b *batch) checkArrival(c *BeginArrival) error {
+func (b *moveBatch) checkArrival(c *BeginArrival) error {
 	names := &PrepareRestore{}
 	for _, d := range c.Databases {
 		names.Databases = append(names.Databases, RestoreDatabase{Name: d.Name})
@@ -66,7 +64,7 @@ func (b *batch) checkArrival(c *BeginArrival) error {
 }
 
 // checkArrivingAccount returns an error if another tenant of this cell has an account's name or user.
-func (b *batch) checkArrivingAccount(account *tenancy.Account) error {
+func (b *moveBatch) checkArrivingAccount(account *tenancy.Account) error {
 	if account.Status == tenancy.StatusDeleted {
 		return ErrTenantUnknown
 	}
@@ -80,12 +78,12 @@ func (b *batch) checkArrivingAccount(account *tenancy.Account) error {
 }
 
 // arriving returns the tenant of an attempt that has not been sealed.
-func (b *batch) arriving(id tenancy.ID, epoch uint64) (*tenant, bool) {
+func (b *moveBatch) arriving(id tenancy.ID, epoch uint64) (*tenant, bool) {
 	t, ok := b.state.tenants.Get(id.Number())
 	return t, ok && t.phase() == tenancy.PhaseArriving && t.residence.Move == epoch
 }
 
-func (b *batch) addArrivingRecords(c *AddArrivingRecords) Result {
+func (b *moveBatch) addArrivingRecords(c *AddArrivingRecords) Result {
 	t, ok := b.arriving(c.Tenant, c.Epoch)
 	if !ok {
 		return Result{Err: tenancy.ErrStep}
@@ -106,24 +104,24 @@ func (b *batch) addArrivingRecords(c *AddArrivingRecords) Result {
 		}
 	}
 	for _, key := range c.Keys {
-		b.must(b.setKey(&key))
+		b.must(b.keys.set(&key))
 	}
 	for _, key := range c.HubKeys {
 		if key.UserID == t.account.UserID && key.ID != "" {
-			b.storeValidatedKey(key)
+			b.hub.storeValidatedKey(key)
 		}
 	}
 	for i, key := range keys {
 		known, err := idempotency.Get(b.records.System().System, c.Tenant, key)
-		if b.must(err); known == nil { // it gets a whole lifetime: the source's order of expiry is not by tenant
+		if b.must(err); known == nil { // the record gets a full lifetime: the source's order of expiry is not by tenant
 			records[i].Index, records[i].Stamp = b.entry, graph.Stamp{}
-			b.storeIdempotency(t, &GraphWrite{Header: c.Header, Tenant: c.Tenant, Idempotency: key}, *records[i])
+			b.idempotency.put(t, &GraphWrite{Header: c.Header, Tenant: c.Tenant, Idempotency: key}, *records[i])
 		}
 	}
 	return Result{}
 }
 
-func (b *batch) sealArrival(c *SealArrival) Result {
+func (b *moveBatch) sealArrival(c *SealArrival) Result {
 	account := c.Account
 	t, ok := b.arriving(account.ID, c.Epoch)
 	if !ok {
@@ -143,55 +141,30 @@ func (b *batch) sealArrival(c *SealArrival) Result {
 	if err := b.checkArrivingAccount(&account); err != nil {
 		return Result{Err: err}
 	}
-	if replaced := b.replaceAccount(t, account); replaced.Err != nil {
+	if replaced := b.tenants.replaceAccount(t, account); replaced.Err != nil {
 		return replaced
 	}
 	t, _ = b.state.tenants.Get(account.ID.Number())
 	var usage tenancy.Usage
 	for i, d := range t.databases {
-		b.makeLive(d, graph.Meta{NextNode: c.Databases[i].NextNode, NextRelationship: c.Databases[i].NextRelationship})
+		b.restores.makeLive(d, graph.Meta{NextNode: c.Databases[i].NextNode, NextRelationship: c.Databases[i].NextRelationship})
 		usage = usage.Plus(usageOf(d.current().meta))
 		usage.Databases++
 	}
-	t.usage.working, b.used = usage, append(b.used, t.usage)
-	t = b.putRestores(t, nil, nil)
+	b.tenants.setUsage(t, usage)
+	t = b.restores.put(t, nil, nil)
 	if c.User != nil {
-		b.setHubUser(&hubUser{row: c.User.Row, tenant: account.ID, checkedMs: c.User.CheckedMs})
+		b.hub.setUser(&hubUser{row: c.User.Row, tenant: account.ID, checkedMs: c.User.CheckedMs})
 		b.records.System().Set(store.Hub, []byte(hubCheckPrefix+account.UserID), encodeTime(c.User.CheckedMs))
 	}
 	if retained {
 		t = b.retain(t)
 	}
-	b.carryUsage(&account, c.Usage)
+	b.billing.carryUsage(&account, c.Usage)
 	sealed, err := t.residence.After(tenancy.Step{Kind: tenancy.StepSeal, Epoch: c.Epoch})
 	b.must(err)
 	b.setResidence(t, &sealed)
 	return Result{}
-}
-
-// carryUsage makes a month's usage in other cells count against the limits. For HiveHub it is like a closed series that was
-// acknowledged, so this cell reports only what comes on top.
-func (b *batch) carryUsage(account *tenancy.Account, carry ledger.Carry) {
-	book, ok := b.state.ledger.books.Get(account.ID.Number())
-	if !ok {
-		book = ledger.NewBook(account)
-	}
-	book, elsewhere := book.Carried(carry)
-	b.setBook(book)
-	if account.UserID == "" {
-		return
-	}
-	month := tenantMonth{account.ID.Number(), carry.Period}
-	list, _ := b.state.hub.closed.Get(month.key())
-	if list = slices.Clone(list); len(list) == 0 || list[0].seq > 0 {
-		list = slices.Insert(list, 0, closedSeries{tenantMonth: month})
-	}
-	for i := range list {
-		list[i].totals = list[i].totals.Plus(elsewhere)
-		b.records.System().Set(store.Hub, list[i].suffix(), sysrecord.Encode(closedSeriesFields, list[i].fields))
-	}
-	b.state.hub.closed.Set(month.key(), list)
-	b.hubChanged = true
 }
 
 // ArrivingDatabases returns the databases of an attempt that has not been sealed, in the order of its BeginArrival.

@@ -24,9 +24,15 @@ type auditState struct {
 
 var auditSuffix = []byte("audit")
 
+// auditBatch extends the chain of administrative commands, and records the heads of the nodes' audit logs.
+type auditBatch struct {
+	*batch
+	changed bool
+}
+
 // chain adds an applied administrative command to the chain. Its hash is the SHA-256 of the previous hash, the index of
 // the entry in big endian, and the command's bytes.
-func (b *batch) chain(c Command, raw []byte, result Result) {
+func (b *auditBatch) chain(c Command, raw []byte, result Result) {
 	if result.Err != nil || !command.Administrative(c) {
 		return
 	}
@@ -36,10 +42,10 @@ func (b *batch) chain(c Command, raw []byte, result Result) {
 	h.Write(raw)
 	b.state.audit.seq++
 	b.state.audit.hash = AuditHash(h.Sum(nil))
-	b.auditChanged = true
+	b.changed = true
 }
 
-func (b *batch) auditHeads(c *AuditHeads) Result {
+func (b *auditBatch) setHeads(c *AuditHeads) Result {
 	if slices.ContainsFunc(c.Heads, func(h AuditHead) bool { return h.NodeID == "" }) {
 		return Result{Err: &InvalidError{Err: errors.New("an audit head has no node id")}}
 	}
@@ -59,7 +65,7 @@ func (b *batch) auditHeads(c *AuditHeads) Result {
 		heads = slices.DeleteFunc(heads, func(h AuditHead) bool { return h.NodeID == oldest.NodeID })
 	}
 	b.state.audit.heads = heads
-	b.auditChanged = true
+	b.changed = true
 	return Result{}
 }
 

@@ -34,7 +34,7 @@ const (
 	lostTenantPrefix  = "l"
 )
 
-// Cells is what a cluster knows of the service that it is a cell of (docs/specs/cells.md). The one of a Registry is immutable.
+// Cells is what a cluster knows of the service that it is a cell of (docs/specs/cells.md). A Registry's Cells is immutable.
 type Cells struct {
 	Membership
 	// Revision is the home's log index up to which the records are complete.
@@ -99,7 +99,10 @@ func (c *Cells) IsPublished(id tenancy.ID) bool {
 	return !waits
 }
 
-func (b *batch) setCells(c *SetCells) Result {
+// cellBatch keeps the cluster's membership of a service, and the tenant numbers that the home has reserved for this cell.
+type cellBatch struct{ *batch }
+
+func (b *cellBatch) set(c *SetCells) Result {
 	cells, sys := &b.state.cells, b.records.System()
 	switch m := c.Membership; {
 	case m == nil && !cells.Member():
@@ -131,12 +134,12 @@ func (b *batch) setCells(c *SetCells) Result {
 	for _, key := range c.Operators {
 		known, found := b.state.keys.Get(key.ID)
 		if key.Role == tenancy.RoleOperator && (!found || known.Role == tenancy.RoleOperator && known.RevokedAtMs == 0) {
-			b.must(b.setKey(&key))
+			b.must(b.keys.set(&key))
 		}
 	}
 	if c.Cursors != nil {
-		b.state.hub.cursors, b.hubChanged = *c.Cursors, true
-		sys.Set(store.Hub, []byte(hubPulledSuffix), encodeHubPulled(b.state.hub))
+		b.state.hub.cursors = *c.Cursors
+		b.hub.storeCursors()
 	}
 	b.storeMembership()
 	return Result{}
@@ -149,21 +152,21 @@ func (c *Cells) fields(f *fields.Codec) {
 	f.Uint(&c.Revision)
 }
 
-func (b *batch) storeMembership() {
+func (b *cellBatch) storeMembership() {
 	b.records.System().Set(store.Cells, []byte(membershipSuffix), sysrecord.Encode(membershipFields, b.state.cells.fields))
 	b.registryChanged = true
 }
 
 // leaveService makes the cluster independent. It keeps the tenants that it owns or that have diverged, and deletes the copies of all others.
-func (b *batch) leaveService() {
+func (b *cellBatch) leaveService() {
 	for _, t := range b.state.tenants.Values() {
 		if t.residence == nil {
 			continue
 		}
 		if !t.phase().Owns() && t.phase() != tenancy.PhaseDiverged && !t.dropped() {
-			t = b.purge(t)
+			t = b.moves.purge(t)
 		}
-		b.setResidence(t, nil)
+		b.moves.setResidence(t, nil)
 	}
 	b.records.System().DropPrefix(store.Cells, nil)
 	b.records.System().DropPrefix(store.Directory, nil)
@@ -171,7 +174,7 @@ func (b *batch) leaveService() {
 }
 
 // unconfirm follows a restore or a recovery: tenants may have moved away since the state was saved.
-func (b *batch) unconfirm() {
+func (b *cellBatch) unconfirm() {
 	if cells := &b.state.cells; cells.Member() {
 		cells.Unconfirmed, cells.Generation = true, ""
 		b.storeMembership()
@@ -183,7 +186,7 @@ func tenantKeyed(prefix string, id tenancy.ID) []byte {
 }
 
 // markUnpublished notes that a tenant's routes or location have changed. The home finds its first tenants without the directory.
-func (b *batch) markUnpublished(id tenancy.ID) {
+func (b *cellBatch) markUnpublished(id tenancy.ID) {
 	if t, ok := b.state.tenants.Get(id.Number()); ok && t.published(b.state.cells.Self) {
 		b.state.cells.unpublished.Set(id.Number(), b.entry)
 		b.records.System().Set(store.Cells, tenantKeyed(unpublishedPrefix, id), binary.BigEndian.AppendUint64(nil, b.entry))
@@ -191,7 +194,7 @@ func (b *batch) markUnpublished(id tenancy.ID) {
 	}
 }
 
-func (b *batch) noteDirectory(c *NoteDirectory) Result {
+func (b *cellBatch) noteDirectory(c *NoteDirectory) Result {
 	sys := b.records.System()
 	if !b.state.cells.Member() {
 		return Result{Err: ErrNotPlaced}
@@ -215,8 +218,8 @@ func locationCodec(l *tenancy.Location) func(*fields.Codec) {
 	return func(f *fields.Codec) { command.Location(f, l) }
 }
 
-// reservation returns where the home has placed a new tenant. It is void if the cell has since had or lost that tenant.
-func (b *batch) reservation(route tenancy.Route) (at tenancy.Location, found bool) {
+// reservation returns where the home has placed a new tenant. A reservation is void if the cell has since had or lost that tenant.
+func (b *cellBatch) reservation(route tenancy.Route) (at tenancy.Location, found bool) {
 	raw, found, err := b.records.System().Read(store.Cells, append([]byte(reservationPrefix), route[:]...))
 	if b.must(err); !found {
 		return at, false
@@ -227,7 +230,7 @@ func (b *batch) reservation(route tenancy.Route) (at tenancy.Location, found boo
 }
 
 // takeReservation gives the account of a cell's new tenant its number, and returns its residence.
-func (b *batch) takeReservation(account *tenancy.Account) (*tenancy.Residence, error) {
+func (b *cellBatch) takeReservation(account *tenancy.Account) (*tenancy.Residence, error) {
 	route := tenancy.RouteOfName(account.Name)
 	if account.UserID != "" {
 		route = tenancy.RouteOfUser(account.UserID)
@@ -242,7 +245,7 @@ func (b *batch) takeReservation(account *tenancy.Account) (*tenancy.Residence, e
 }
 
 // hostsUser reports whether this cluster applies HiveHub's rows about a user. Every cell reads all of them.
-func (b *batch) hostsUser(id string) bool {
+func (b *cellBatch) hostsUser(id string) bool {
 	if _, known := b.state.hub.users.Get(id); known || !b.state.cells.Member() {
 		return true
 	}

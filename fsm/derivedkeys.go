@@ -58,15 +58,15 @@ func (d derivedIndex) remove(key *tenancy.KeyRecord) {
 
 // checkDerived checks the parent of a new derived key and its tenant's limit. It returns keys that have ended, which the new one
 // displaces.
-func (b *batch) checkDerived(record *tenancy.KeyRecord) (ended []string, err error) {
+func (b *keyBatch) checkDerived(record *tenancy.KeyRecord) (ended []string, err error) {
 	if record.Narrowing.Parent == "" {
 		return nil, nil
 	}
-	ahead := record.CreatedAtMs - b.notAhead(record.CreatedAtMs) // a jump was withdrawn while the command waited
+	ahead := record.CreatedAtMs - b.clock.notAhead(record.CreatedAtMs) // a jump was withdrawn while the command waited
 	record.CreatedAtMs, record.ExpiresAtMs = record.CreatedAtMs-ahead, record.ExpiresAtMs-ahead
 	parent, ok := b.state.keys.Get(record.Narrowing.Parent)
-	t, living := b.living(record.Tenant)
-	if !ok || !living || parent.Tenant != record.Tenant || parent.Narrowing.Parent != "" || !parent.Live(b.nowMs) {
+	t, living := b.tenants.find(record.Tenant)
+	if !ok || !living || parent.Tenant != record.Tenant || parent.Narrowing.Parent != "" || !parent.Live(b.clock.nowMs) {
 		return nil, ErrKeyUnknown
 	}
 	if narrowed, err := parent.Narrowing.Binding.Narrow(record.Narrowing.Binding); err != nil || narrowed != record.Narrowing.Binding {

@@ -44,9 +44,9 @@ type markedVotes struct {
 
 // marks retains this node's votes at the most recent DigestMark commands.
 type marks struct {
-	mu     sync.Mutex
-	last   []markedVotes // guarded by mu
-	judged uint64        // guarded by mu: the log index of the newest mark that has a verdict
+	mu      sync.Mutex
+	last    []markedVotes // guarded by mu
+	decided uint64        // guarded by mu: the log index of the newest mark that has a verdict
 }
 
 // NextMark returns a DigestMark command for the leader to propose, with the digests of up to MaxMarkDigests databases.
@@ -64,11 +64,11 @@ func (d *database) vote(meta graph.Meta) Vote {
 // digestMark records this node's digests of the databases that the command lists. All nodes do so at the same log
 // index, so their digests are comparable. A difference from the leader's digest of the same version is logged
 // immediately. Nothing is written to the store.
-func (b *batch) digestMark(c *DigestMark) Result {
+func (b *clusterBatch) digestMark(c *DigestMark) Result {
 	votes := make([]Vote, 0, len(c.Digests))
 	for i := range c.Digests {
 		mark := &c.Digests[i]
-		t, ok := b.living(mark.Tenant)
+		t, ok := b.tenants.find(mark.Tenant)
 		if !ok {
 			continue
 		}
@@ -116,16 +116,16 @@ func (k *marks) find(index uint64) ([]Vote, bool) {
 	return nil, false
 }
 
-// judge returns the votes at a mark and records that it has a verdict. It returns false if the mark is unknown or a
+// decide returns the votes at a mark and records that it has a verdict. It returns false if the mark is unknown or a
 // later one already has a verdict.
-func (k *marks) judge(index uint64) ([]Vote, bool) {
+func (k *marks) decide(index uint64) ([]Vote, bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	votes, known := k.find(index)
-	if !known || index < k.judged {
+	if !known || index < k.decided {
 		return nil, false
 	}
-	k.judged = index
+	k.decided = index
 	return votes, true
 }
 
@@ -143,7 +143,7 @@ func (k *marks) forget() {
 func (n *Integrity) Judge(j Judgement) bool {
 	n.env.apply.Lock()
 	defer n.env.apply.Unlock()
-	votes, known := n.voted.judge(j.Index)
+	votes, known := n.voted.decide(j.Index)
 	if !known {
 		return false
 	}
@@ -188,4 +188,35 @@ func (n *Integrity) CheckWritable(t tenancy.ID, db tenancy.DatabaseID) error {
 		return ErrReadOnly
 	}
 	return nil
+}
+
+// maxDisagreements is the number of recent digest mismatches that a node remembers.
+const maxDisagreements = 64
+
+// Disagreement records that this node's digest of a database differs from the leader's digest of the same version
+// (R18).
+type Disagreement struct {
+	Tenant       tenancy.ID
+	Database     tenancy.DatabaseID
+	Stamp        graph.Stamp
+	Ours, Theirs graph.Digest
+	// Index is the log index of the DigestMark command that revealed the mismatch.
+	Index uint64
+}
+
+// recordMismatch logs and records a digest mismatch. The caller holds apply.
+func (n *Integrity) recordMismatch(d Disagreement) {
+	n.env.logger.Error("digest differs from the leader's", "tenant", d.Tenant.String(), "database", uint32(d.Database),
+		"stamp", d.Stamp.String(), "ours", d.Ours.String(), "leaders", d.Theirs.String())
+	if len(n.disagreements) == maxDisagreements {
+		n.disagreements = append(n.disagreements[:0], n.disagreements[1:]...)
+	}
+	n.disagreements = append(n.disagreements, d)
+}
+
+// Disagreements returns the most recent digest mismatches between this node and the leader.
+func (n *Integrity) Disagreements() []Disagreement {
+	n.env.apply.Lock()
+	defer n.env.apply.Unlock()
+	return append([]Disagreement(nil), n.disagreements...)
 }

@@ -26,7 +26,7 @@ const maxAliases = 64
 // ErrNotOwner says that the directory has a newer owner of a tenant than the cell that wants to move it.
 var ErrNotOwner = errors.New("the directory has a newer owner of the tenant")
 
-// Placement is the directory's record of a tenant. That of a deleted one stays, without routes.
+// Placement is the directory's record of a tenant. A deleted tenant's record stays, without routes.
 type Placement struct {
 	Publication
 	// Move is the last epoch that was given out, and Target where that attempt was to go.
@@ -111,14 +111,17 @@ func (d Directory) Scan(after uint64, visit func(*Placement) bool) error {
 	return err
 }
 
-func (b *batch) placement(id tenancy.ID) Placement {
+// directoryBatch changes the home's directory.
+type directoryBatch struct{ *batch }
+
+func (b *directoryBatch) placement(id tenancy.ID) Placement {
 	p, err := readPlacement(b.records.System().System, id)
 	b.must(err)
 	return p
 }
 
 // placementOf returns the record that a route names; zero if there is none, or if its cell was removed with the tenant.
-func (b *batch) placementOf(route tenancy.Route) Placement {
+func (b *directoryBatch) placementOf(route tenancy.Route) Placement {
 	id, err := readRoute(b.records.System().System, route)
 	if b.must(err); id.IsZero() {
 		return Placement{}
@@ -129,22 +132,22 @@ func (b *batch) placementOf(route tenancy.Route) Placement {
 	return Placement{}
 }
 
-func (b *batch) cellExists(id tenancy.CellID) bool {
+func (b *directoryBatch) cellExists(id tenancy.CellID) bool {
 	cell, ok := b.state.cells.Cell(id)
 	return ok && cell.State != tenancy.CellRemoved
 }
 
-func (b *batch) setPlacement(p *Placement) {
+func (b *directoryBatch) setPlacement(p *Placement) {
 	b.records.System().Set(store.Directory, tenantKeyed(placementPrefix, p.Tenant), sysrecord.Encode(placementFields, p.fields))
 	b.state.clock.nextTenant = max(b.state.clock.nextTenant, p.Tenant.Number()+1)
 }
 
-func (b *batch) setRoute(route tenancy.Route, id tenancy.ID) {
+func (b *directoryBatch) setRoute(route tenancy.Route, id tenancy.ID) {
 	b.records.System().Set(store.Directory, routeSuffix(route), sysrecord.TenantSuffix(id))
 }
 
 // deleteRoute deletes a route unless it names another tenant by now.
-func (b *batch) deleteRoute(route tenancy.Route, id tenancy.ID) {
+func (b *directoryBatch) deleteRoute(route tenancy.Route, id tenancy.ID) {
 	holder, err := readRoute(b.records.System().System, route)
 	if b.must(err); holder == id {
 		b.records.System().Delete(store.Directory, routeSuffix(route))
@@ -153,7 +156,7 @@ func (b *batch) deleteRoute(route tenancy.Route, id tenancy.ID) {
 
 var errNotHome = &InvalidError{Err: errors.New("only the home cell keeps the directory")}
 
-func (b *batch) placeTenants(c *PlaceTenants) Result {
+func (b *directoryBatch) placeTenants(c *PlaceTenants) Result {
 	if b.state.cells.Self != tenancy.HomeCell {
 		return Result{Err: errNotHome}
 	}
@@ -165,7 +168,7 @@ func (b *batch) placeTenants(c *PlaceTenants) Result {
 }
 
 // place returns the zero location if the cell takes no tenants.
-func (b *batch) place(n *NewPlacement) tenancy.Location {
+func (b *directoryBatch) place(n *NewPlacement) tenancy.Location {
 	for _, route := range n.Routes {
 		if p := b.placementOf(route); p.Cell != 0 {
 			return p.Location
@@ -186,7 +189,7 @@ func (b *batch) place(n *NewPlacement) tenancy.Location {
 	return p.Location
 }
 
-func (b *batch) publishTenants(c *PublishTenants) Result {
+func (b *directoryBatch) publishTenants(c *PublishTenants) Result {
 	if b.state.cells.Self != tenancy.HomeCell {
 		return Result{Err: errNotHome}
 	}
@@ -200,7 +203,7 @@ func (b *batch) publishTenants(c *PublishTenants) Result {
 	return Result{}
 }
 
-func (b *batch) publishTenant(news *Publication) {
+func (b *directoryBatch) publishTenant(news *Publication) {
 	p := b.placement(news.Tenant)
 	if news.Tenant.IsZero() || news.Epoch < p.Epoch || news.Epoch == p.Epoch && news.RevisionMs < p.RevisionMs {
 		return
@@ -232,7 +235,7 @@ func (b *batch) publishTenant(news *Publication) {
 
 // mayTake reports whether a publication gets a route from its holder: if there is none, or if a restored home has created the holder
 // because it did not know of the tenant. before is the tenant's record so far.
-func (b *batch) mayTake(before *Placement, news *Publication, holder Placement) bool {
+func (b *directoryBatch) mayTake(before *Placement, news *Publication, holder Placement) bool {
 	return holder.Cell == 0 || b.atLevel(command.LevelOneService) && before.RevisionMs == 0 && b.state.cluster.history.Precedes(news.Tenant, holder.Tenant)
 }
 
@@ -244,7 +247,7 @@ func routeSet(routes []tenancy.Route) map[tenancy.Route]bool {
 	return set
 }
 
-func (b *batch) addAlias(alias Alias) {
+func (b *directoryBatch) addAlias(alias Alias) {
 	p := b.placement(alias.Tenant)
 	if len(p.Routes) == 0 || b.placementOf(alias.Route).Cell != 0 {
 		return
@@ -258,7 +261,7 @@ func (b *batch) addAlias(alias Alias) {
 	b.setPlacement(&p)
 }
 
-func (b *batch) grantMove(c *GrantMove) Result {
+func (b *directoryBatch) grantMove(c *GrantMove) Result {
 	if b.state.cells.Self != tenancy.HomeCell {
 		return Result{Err: errNotHome}
 	}
@@ -266,7 +269,7 @@ func (b *batch) grantMove(c *GrantMove) Result {
 	if c.From.Tenant.IsZero() || c.From.Epoch < p.Epoch {
 		return Result{Err: ErrNotOwner}
 	}
-	if c.From.Epoch > p.Epoch || p.Cell == 0 { // its publication is yet to come
+	if c.From.Epoch > p.Epoch || p.Cell == 0 { // the owner's publication is yet to come
 		p.Location, p.RevisionMs = c.From, 0
 	}
 	if b.atLevel(command.LevelOneService) {

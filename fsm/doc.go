@@ -6,15 +6,14 @@
 //	Open, Load            open the store; tenants, keys and databases are read while Raft elects a leader
 //	Machine.DryRun        applies a write in memory before it is proposed; a panic becomes the query's error (R12)
 //	Machine.Encode, Pack  encode commands for proposing, within the cluster's feature level (package command)
-//	Machine.ApplyBatch    skips entries that are already applied; decodes and applies the others in order
-//	 ├ GraphWrite         checks tenant, database, idempotency key, term, base version and quotas, then writes records
-//	 │  └ writePart       stages one part of a large write, invisible until the last (multipart.go, layers.go)
-//	 ├ CreateTenant, …    update the registry of tenants, keys and databases, and the cluster's members
-//	 ├ SetPlans, …        replace the table of plans, and give tenants its limits (plans.go)
-//	 ├ SwapRestore, …     prepare databases that their tenant does not see, and swap them in (restoreinplace.go)
-//	 ├ MoveTenant, …      cells: their records, the home's directory, and moves (cells.go, directory.go, residence.go, arrival.go)
-//	 ├ LedgerTick         updates the usage ledger by the rules of tenancy/ledger (Machine.Ledger)
-//	 ├ HubChange          turns HiveHub's users and keys into tenants and API keys (hub.go, hubchange.go)
+//	Machine.ApplyBatch    skips entries that are already applied; passes each command to a component of batch (apply.go)
+//	 ├ writes             checks tenant, database, idempotency key, term, base version and quotas, then writes records
+//	 ├ parts              stages one part of a large write, invisible until the last (multipart.go, layers.go)
+//	 ├ tenants, keys, …   update the registry and the cluster (tenants.go, keys.go, databases.go, members.go, cluster.go)
+//	 ├ restores           prepares databases that their tenant does not see, and swaps them in (restores.go)
+//	 ├ cells, moves, …    keep the service's cells, a tenant's moves, and the home's directory (cells.go, moves.go, directory.go)
+//	 ├ ledger             updates the usage ledger by the rules of tenancy/ledger (Machine.Ledger)
+//	 ├ hub, billing       turn HiveHub's users and keys into tenants and API keys, and usage into reports (hub*.go)
 //	 └ commit             stores data, index and term atomically; then publishes versions, watch outcomes and the index
 //	Machine.Pin           returns a database's applied version, loading it on first use and preventing its eviction
 //	Machine.Writable      is like Pin, but also waits for the indexes that constraints need

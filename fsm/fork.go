@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
@@ -20,7 +21,7 @@ type History struct {
 	FirstTenant, FirstEpoch uint64
 }
 
-// History returns the cluster's.
+// History returns where the cluster's last restore or recovery began.
 func (m *Machine) History() History { return m.published.Load().cluster.history }
 
 // Precedes reports whether the first tenant was created before the fork, and the second one after it.
@@ -43,7 +44,7 @@ func (h *History) fields(f *fields.Codec) {
 }
 
 // beginHistory is the part of a fork that lets cells be reconciled with the cluster, also if it was not their home yet.
-func (b *batch) beginHistory(nowMs int64) {
+func (b *clusterBatch) beginHistory(nowMs int64) {
 	clock, h := &b.state.clock, &b.state.cluster.history
 	if nowMs > 0 && b.state.cells.Self <= tenancy.HomeCell {
 		next := clock.nextTenant + leastSkipped + uint64(min(max(0, nowMs-clock.settledMs())/skipEveryMs, mostSkipped))
@@ -71,4 +72,52 @@ func (r *Registry) WrittenAfter(id tenancy.ID, term uint64) bool {
 		}
 	}
 	return false
+}
+
+func (b *clusterBatch) fork(f Fork) {
+	b.parts.abortAll()
+	b.ledger.dropLeases()
+	if f.Standalone && b.state.cells.Member() {
+		b.cells.leaveService()
+	}
+	b.beginHistory(f.NowMs)
+	b.cells.unconfirm()
+	if b.atLevel(command.LevelBounds) {
+		series := f.ClusterID
+		if series == b.state.cluster.id {
+			series = seriesID(fmt.Sprint(series, " ", b.state.cluster.epoch, " ", b.entry, " ", f.Nonce))
+		}
+		b.billing.beginSeries(series)
+	}
+	if f.ClusterID != b.state.cluster.id {
+		b.changeID(f.ClusterID)
+	}
+	b.state.cluster.epoch++
+	b.changed = true
+	for _, id := range b.machine.Members().DrainingMembers() {
+		b.members.mark(&MarkMember{NodeID: id})
+	}
+	for _, id := range f.Lost {
+		b.members.set(id, memberRemoved)
+	}
+	for _, id := range f.Withdrawn.Keys {
+		b.keys.revoke(&RevokeKey{KeyID: id}) // fails harmlessly if the key was created after the backup
+	}
+	for _, id := range f.Withdrawn.Tenants {
+		b.tenants.delete(&DeleteTenant{Tenant: id})
+	}
+	if f.Operator != nil {
+		b.must(b.keys.set(f.Operator))
+	}
+}
+
+// changeID changes the cluster id, and deletes the old cluster's idempotency records and audit log heads.
+func (b *clusterBatch) changeID(id string) {
+	sys := b.records.System()
+	b.state.cluster.origin = b.state.cluster.billedAs()
+	sys.Set(store.Cluster, originSuffix, []byte(b.state.cluster.origin))
+	b.state.cluster.id = id
+	sys.DropPrefix(store.IdempotencyRecords, nil)
+	sys.DropPrefix(store.IdempotencyExpiry, nil)
+	b.state.audit.heads, b.audit.changed = nil, true
 }

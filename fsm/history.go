@@ -35,7 +35,7 @@ func (h *history) fields(f *fields.Codec) {
 	f.Int(&h.deletedMs)
 }
 
-func (b *batch) addArrivingHistory(c *command.AddArrivingHistory) Result {
+func (b *moveBatch) addArrivingHistory(c *command.AddArrivingHistory) Result {
 	t, ok := b.arriving(c.Tenant, c.Epoch)
 	if !ok {
 		return Result{Err: tenancy.ErrStep}
@@ -55,7 +55,7 @@ func (b *batch) addArrivingHistory(c *command.AddArrivingHistory) Result {
 }
 
 // carryMonths makes a tenant's book show the months of its former cell, which reports them to HiveHub itself.
-func (b *batch) carryMonths(account *tenancy.Account, months []ledger.Month) {
+func (b *moveBatch) carryMonths(account *tenancy.Account, months []ledger.Month) {
 	book, past := ledger.Book{Tenant: account.ID}, months[:len(months)-1]
 	if own, returns := b.state.ledger.books.Get(account.ID.Number()); returns {
 		book = *own
@@ -73,22 +73,22 @@ func (b *batch) carryMonths(account *tenancy.Account, months []ledger.Month) {
 		}
 	}
 	book.Months = book.Months[max(0, len(book.Months)-ledger.MaxMonths):]
-	b.setBook(&book)
+	b.ledger.setBook(&book)
 	for _, m := range past {
-		b.carryUsage(account, ledger.Carry{Period: m.Period, Totals: m.Totals, Lost: m.Lost})
+		b.billing.carryUsage(account, ledger.Carry{Period: m.Period, Totals: m.Totals, Lost: m.Lost})
 	}
 }
 
 // retain turns a sealed copy into the retained data of a deleted user, whose retention goes on from where it began.
-func (b *batch) retain(t *tenant) *tenant {
+func (b *moveBatch) retain(t *tenant) *tenant {
 	account := *t.account
 	account.Status = tenancy.StatusDeleted
 	t = t.with(func(t *tenant) { t.account = &account })
-	b.must(b.setTenant(t))
+	b.must(b.tenants.set(t))
 	known, _ := b.state.hub.users.Get(account.UserID)
 	user := *known
-	user.deletedMs = max(1, min(t.history.deletedMs, b.nowMs))
-	b.setHubUser(&user)
+	user.deletedMs = max(1, min(t.history.deletedMs, b.clock.nowMs))
+	b.hub.setUser(&user)
 	return t
 }
 

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -42,11 +41,6 @@ func (h Hub) Retained() int { return h.now().hub.deleted.Len() }
 
 // MaxTenantBytes returns the size in memory to which one tenant may grow on this node.
 func (r *Residency) MaxTenantBytes() uint64 { return r.budgetBytes / 8 * growthShare }
-
-// mayLeave reports whether a tenant has data that a move can take.
-func (b *batch) mayLeave(t *tenant) bool {
-	return t.listed() || b.atLevel(command.LevelOneService) && t.phase().Owns() && !t.dropped()
-}
 
 // readable reports whether a tenant's databases can be looked up. Those of a deleted user can only while a move copies them.
 func (t *tenant) readable() bool {

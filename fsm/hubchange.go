@@ -9,26 +9,32 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// hubChange applies what the hub reported: first users, then keys, since a key may belong to a user of the same change.
-func (b *batch) hubChange(c *HubChange) Result {
+// hubBatch turns HiveHub's users and keys into tenants and API keys, under either contract.
+type hubBatch struct {
+	*batch
+	changed bool
+}
+
+// applyChange applies what the hub reported: first users, then keys, since a key may belong to a user of the same change.
+func (b *hubBatch) applyChange(c *HubChange) Result {
 	out := &HubOutcome{}
 	for i := range c.Change.Users {
-		b.hubUser(&c.Change.Users[i], out)
+		b.applyUser(&c.Change.Users[i], out)
 	}
 	for i := range c.Change.Keys {
-		b.hubKey(&c.Change.Keys[i], out)
+		b.applyKey(&c.Change.Keys[i], out)
 	}
 	for _, id := range c.Drops {
 		b.dropOverdue(id, c.RetentionMs, out)
 	}
-	b.hubLedger(&c.Change)
-	b.hubPulled(&c.Change)
+	b.billing.apply(&c.Change)
+	b.advanceCursors(&c.Change)
 	return Result{Value: out}
 }
 
-// hubPulled advances each sync cursor if it still has the value that the proposer read, and records the time of the
+// advanceCursors advances each sync cursor if it still has the value that the proposer read, and records the time of the
 // last full pull.
-func (b *batch) hubPulled(c *hivehub.Change) {
+func (b *hubBatch) advanceCursors(c *hivehub.Change) {
 	hub := &b.state.hub
 	before := hub.cursors
 	pulled := hub.pulledMs
@@ -39,17 +45,22 @@ func (b *batch) hubPulled(c *hivehub.Change) {
 		hub.cursors.Keys = move.To
 	}
 	if !c.PulledAt.IsZero() {
-		hub.pulledMs = max(hub.pulledMs, b.notAhead(c.PulledAt.UnixMilli()))
+		hub.pulledMs = max(hub.pulledMs, b.clock.notAhead(c.PulledAt.UnixMilli()))
 	}
 	if hub.cursors != before || hub.pulledMs != pulled {
-		b.records.System().Set(store.Hub, []byte(hubPulledSuffix), encodeHubPulled(*hub))
-		b.hubChanged = true
+		b.storeCursors()
 	}
 }
 
-// hubUser applies a user's row if it is newer, and updates the user's tenant.
-func (b *batch) hubUser(row *hivehub.UserRow, out *HubOutcome) {
-	if !b.hostsUser(row.UserID) {
+// storeCursors stores the sync cursors and the time of the last full pull.
+func (b *hubBatch) storeCursors() {
+	b.records.System().Set(store.Hub, []byte(hubPulledSuffix), encodeHubPulled(b.state.hub))
+	b.changed = true
+}
+
+// applyUser applies a user's row if it is newer, and updates the user's tenant.
+func (b *hubBatch) applyUser(row *hivehub.UserRow, out *HubOutcome) {
+	if !b.cells.hostsUser(row.UserID) {
 		return
 	}
 	next, statusChanged := hubUser{row: *row}, true
@@ -69,18 +80,18 @@ func (b *batch) hubUser(row *hivehub.UserRow, out *HubOutcome) {
 		out.Refused++
 		return
 	}
-	b.setHubUser(&next)
+	b.setUser(&next)
 }
 
-func (b *batch) setHubUser(u *hubUser) {
+func (b *hubBatch) setUser(u *hubUser) {
 	b.records.System().Set(store.Hub, []byte(hubUserPrefix+u.row.UserID), encodeHubUser(u))
 	b.state.hub.putUser(u)
-	b.hubChanged = true
+	b.changed = true
 }
 
 // syncTenant updates a HiveHub user's tenant to match the user's row, and creates the tenant if there is none. A tenant
 // that an operator created with this user id is adopted. statusChanged says that HiveHub reported a new status.
-func (b *batch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) error {
+func (b *hubBatch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) error {
 	if u.tenant.IsZero() {
 		if number, ok := b.state.users.Get(u.row.UserID); ok {
 			u.tenant = tenancy.IDFromNumber(number)
@@ -93,7 +104,7 @@ func (b *batch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) erro
 	case u.row.Status == tenancy.StatusDeleted, u.droppedPeriod != "" && u.row.Period <= u.droppedPeriod:
 		return nil // the user is deleted, or its tenant was dropped in this billing period and still holds the period's usage
 	}
-	made, err := b.addTenant(&tenancy.Account{
+	made, err := b.tenants.add(&tenancy.Account{
 		Name: b.freeName(u.row.UserID), UserID: u.row.UserID, Plan: u.row.Plan, Status: u.row.Status,
 		Explicit: u.row.Explicit, Limits: u.row.Limits, LimitVersion: max(1, u.row.LimitVersion),
 	})
@@ -108,7 +119,7 @@ func (b *batch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) erro
 // syncAccount updates a tenant's account from the user's row. When the hub reports a user as deleted, requests are
 // refused at once, but the data stays for a while. A tenant that the operator suspended stays suspended until the hub
 // reports a new status.
-func (b *batch) syncAccount(u *hubUser, t *tenant, statusChanged bool, out *HubOutcome) error {
+func (b *hubBatch) syncAccount(u *hubUser, t *tenant, statusChanged bool, out *HubOutcome) error {
 	account := *t.account
 	account.Plan, account.Explicit, account.Limits = u.row.Plan, u.row.Explicit, u.row.Limits
 	account.Limits = b.state.plans.LimitsOf(&account)
@@ -123,12 +134,12 @@ func (b *batch) syncAccount(u *hubUser, t *tenant, statusChanged bool, out *HubO
 	case u.row.Status != tenancy.StatusDeleted:
 		u.deletedMs = 0
 	case u.deletedMs == 0:
-		u.deletedMs = max(1, b.nowMs)
+		u.deletedMs = max(1, b.clock.nowMs)
 	}
 	if account == *t.account {
 		return nil
 	}
-	if err := b.setTenant(t.with(func(t *tenant) { t.account = &account })); err != nil {
+	if err := b.tenants.set(t.with(func(t *tenant) { t.account = &account })); err != nil {
 		return err
 	}
 	out.Tenants = append(out.Tenants, account.ID)
@@ -136,7 +147,7 @@ func (b *batch) syncAccount(u *hubUser, t *tenant, statusChanged bool, out *HubO
 }
 
 // freeName returns an unused name for a user's tenant: the user's id, with a number if that is taken.
-func (b *batch) freeName(userID string) string {
+func (b *hubBatch) freeName(userID string) string {
 	name := userID
 	for n := 2; ; n++ {
 		if _, taken := b.state.names.Get(name); !taken {
@@ -147,8 +158,8 @@ func (b *batch) freeName(userID string) string {
 	}
 }
 
-// hubKey applies a key's row. A key never changes its owner, and the key of a user without a tenant is refused.
-func (b *batch) hubKey(row *hivehub.KeyRow, out *HubOutcome) {
+// applyKey applies a key's row. A key never changes its owner, and the key of a user without a tenant is refused.
+func (b *hubBatch) applyKey(row *hivehub.KeyRow, out *HubOutcome) {
 	user, ok := b.state.hub.users.Get(row.UserID)
 	if !ok && b.state.cells.Member() {
 		return // the user has left this cell
@@ -175,7 +186,7 @@ func (b *batch) hubKey(row *hivehub.KeyRow, out *HubOutcome) {
 		Role: tenancy.RoleTenant, Tenant: user.tenant, SecretSHA256: next.SecretSHA256, AllowedFunctions: next.Functions,
 		CreatedAtMs: next.CreatedAtMs, ExpiresAtMs: next.ExpiresAtMs, RevokedAtMs: next.RevokedAtMs, Narrowing: record.Narrowing,
 	}
-	if err := b.setKey(&record); err != nil {
+	if err := b.keys.set(&record); err != nil {
 		out.Refused++
 		return
 	}
@@ -183,7 +194,7 @@ func (b *batch) hubKey(row *hivehub.KeyRow, out *HubOutcome) {
 }
 
 // dropOverdue drops the data of a deleted user's tenant once its retention has passed.
-func (b *batch) dropOverdue(id tenancy.ID, retentionMs int64, out *HubOutcome) {
+func (b *hubBatch) dropOverdue(id tenancy.ID, retentionMs int64, out *HubOutcome) {
 	t, ok := b.state.tenants.Get(id.Number())
 	if !ok {
 		return
@@ -192,13 +203,13 @@ func (b *batch) dropOverdue(id tenancy.ID, retentionMs int64, out *HubOutcome) {
 	if !ok || user.tenant != id || !user.overdue(&b.state.clock, retentionMs) {
 		return
 	}
-	if result := b.drop(t); result.Err == nil {
+	if result := b.tenants.drop(t); result.Err == nil {
 		out.Tenants = append(out.Tenants, id)
 	}
 }
 
-// detachHubUser records that a user's tenant was dropped.
-func (b *batch) detachHubUser(account *tenancy.Account) {
+// detachUser records that a user's tenant was dropped.
+func (b *hubBatch) detachUser(account *tenancy.Account) {
 	b.state.users.Delete(account.UserID)
 	user, ok := b.state.hub.users.Get(account.UserID)
 	if !ok || user.tenant != account.ID {
@@ -206,5 +217,15 @@ func (b *batch) detachHubUser(account *tenancy.Account) {
 	}
 	next := *user
 	next.tenant, next.deletedMs, next.droppedPeriod = tenancy.ID{}, 0, max(user.row.Period, "-")
-	b.setHubUser(&next)
+	b.setUser(&next)
+}
+
+// forgetUser deletes the record of a tenant's HiveHub user, which another cell follows from now on.
+func (b *hubBatch) forgetUser(account *tenancy.Account) {
+	if user, ok := b.state.hub.users.Get(account.UserID); ok && user.tenant == account.ID {
+		b.records.System().Delete(store.Hub, []byte(hubUserPrefix+account.UserID))
+		b.records.System().Delete(store.Hub, []byte(hubCheckPrefix+account.UserID))
+		b.state.hub.deleteUser(account.UserID)
+		b.changed = true
+	}
 }

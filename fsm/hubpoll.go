@@ -45,48 +45,48 @@ func (p pollState) snapshot() pollState {
 	return p
 }
 
-// hubPoll applies the results of polling HiveHub. Users come first, because checks and keys may refer to a user in the
+// applyPoll applies the results of polling HiveHub. Users come first, because checks and keys may refer to a user in the
 // same command.
-func (b *batch) hubPoll(c *HubPoll) Result {
+func (b *hubBatch) applyPoll(c *HubPoll) Result {
 	poll, out := &c.Poll, &HubOutcome{}
 	var changed []hivehub.UserRow
 	for _, row := range poll.Users {
-		changed = append(changed, b.polledUser(row, out))
+		changed = append(changed, b.applyPolledUser(row, out))
 	}
 	for _, id := range poll.NewMonth {
 		if user, ok := b.state.hub.users.Get(id); ok {
 			next := *user
 			next.row = b.inCurrentMonth(user.row)
-			b.setHubUser(&next)
+			b.setUser(&next)
 			changed = append(changed, next.row)
 		}
 	}
-	b.hubLedger(&hivehub.Change{Users: changed})
+	b.billing.apply(&hivehub.Change{Users: changed})
 	for _, check := range poll.Checks {
-		b.checkedUser(check)
+		b.recordCheck(check)
 	}
 	for i := range poll.Keys {
-		b.validatedKey(poll.Keys[i], out)
+		b.applyValidatedKey(poll.Keys[i], out)
 	}
 	for _, id := range poll.RejectedKeys {
 		b.forgetKey(id)
 	}
 	b.forgetOldKeys(poll.ForgetKeysBeforeMs)
 	if poll.ContactMs > 0 {
-		b.setHubContact(b.notAhead(poll.ContactMs))
+		b.setContact(b.clock.notAhead(poll.ContactMs))
 	}
 	return Result{Value: out}
 }
 
-func (b *batch) setHubContact(ms int64) {
-	b.state.hub.polls.contactMs, b.hubChanged = ms, true
+func (b *hubBatch) setContact(ms int64) {
+	b.state.hub.polls.contactMs, b.changed = ms, true
 	b.records.System().Set(store.Hub, []byte(hubContactSuffix), encodeTime(ms))
 }
 
-// polledUser stores a polled user row and updates the user's tenant, whose limit version rises with each change of
+// applyPolledUser stores a polled user row and updates the user's tenant, whose limit version rises with each change of
 // limits. The row is stored with version 0, so that any versioned row (from HiveHub's extended contract) supersedes it.
-func (b *batch) polledUser(row hivehub.UserRow, out *HubOutcome) hivehub.UserRow {
-	if !b.hostsUser(row.UserID) {
+func (b *hubBatch) applyPolledUser(row hivehub.UserRow, out *HubOutcome) hivehub.UserRow {
+	if !b.cells.hostsUser(row.UserID) {
 		return row
 	}
 	var next hubUser
@@ -100,13 +100,13 @@ func (b *batch) polledUser(row hivehub.UserRow, out *HubOutcome) hivehub.UserRow
 		out.Refused++
 		return row
 	}
-	b.setHubUser(&next)
+	b.setUser(&next)
 	return next.row
 }
 
 // inCurrentMonth returns the row with its billing period set to the month of settled time, unless it already has a later
 // period.
-func (b *batch) inCurrentMonth(row hivehub.UserRow) hivehub.UserRow {
+func (b *hubBatch) inCurrentMonth(row hivehub.UserRow) hivehub.UserRow {
 	period := ledger.PeriodOf(b.state.clock.settledMs())
 	if known, err := ledger.ParsePeriod(row.Period); err == nil {
 		period = max(period, known)
@@ -115,31 +115,31 @@ func (b *batch) inCurrentMonth(row hivehub.UserRow) hivehub.UserRow {
 	return row
 }
 
-func (b *batch) checkedUser(check hivehub.UserCheck) {
+func (b *hubBatch) recordCheck(check hivehub.UserCheck) {
 	user, ok := b.state.hub.users.Get(check.UserID)
 	if !ok || check.AtMs <= 0 {
 		return
 	}
 	next := *user
-	next.checkedMs = b.notAhead(check.AtMs)
+	next.checkedMs = b.clock.notAhead(check.AtMs)
 	b.records.System().Set(store.Hub, []byte(hubCheckPrefix+check.UserID), encodeTime(next.checkedMs))
 	b.state.hub.putUser(&next)
-	b.hubChanged = true
+	b.changed = true
 }
 
-func (b *batch) validatedKey(key hivehub.ValidatedKey, out *HubOutcome) {
+func (b *hubBatch) applyValidatedKey(key hivehub.ValidatedKey, out *HubOutcome) {
 	if _, ok := b.state.hub.users.Get(key.UserID); !ok || key.ID == "" {
 		out.Refused++
 		return
 	}
-	key.ValidatedAtMs = b.notAhead(key.ValidatedAtMs)
+	key.ValidatedAtMs = b.clock.notAhead(key.ValidatedAtMs)
 	b.storeValidatedKey(key)
 }
 
-func (b *batch) storeValidatedKey(key hivehub.ValidatedKey) {
+func (b *hubBatch) storeValidatedKey(key hivehub.ValidatedKey) {
 	b.records.System().Set(store.Hub, []byte(hubKeyPrefix+key.ID), sysrecord.Encode(validatedKeyFields, func(f *fields.Codec) { command.ValidatedKey(f, &key) }))
 	b.state.hub.polls.putKey(&key)
-	b.hubChanged = true
+	b.changed = true
 }
 
 func (p *pollState) putKey(key *hivehub.ValidatedKey) {
@@ -149,16 +149,16 @@ func (p *pollState) putKey(key *hivehub.ValidatedKey) {
 	p.keysByAge.Set(indexEntry[int64, string]{key.ValidatedAtMs, key.ID})
 }
 
-func (b *batch) forgetKey(id string) {
+func (b *hubBatch) forgetKey(id string) {
 	polls := &b.state.hub.polls
 	if old, found := polls.keys.Delete(id); found {
 		polls.keysByAge.Delete(indexEntry[int64, string]{old.ValidatedAtMs, id})
 		b.records.System().Delete(store.Hub, []byte(hubKeyPrefix+id))
-		b.hubChanged = true
+		b.changed = true
 	}
 }
 
-func (b *batch) forgetOldKeys(beforeMs int64) {
+func (b *hubBatch) forgetOldKeys(beforeMs int64) {
 	polls := &b.state.hub.polls
 	for range maxKeysForgotten {
 		oldest, found := polls.keysByAge.Min()

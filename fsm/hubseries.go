@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
@@ -40,7 +41,7 @@ type closedSeries struct {
 }
 
 // beginSeries closes the series of all months that the hub bills, and reports later usage under id.
-func (b *batch) beginSeries(id string) {
+func (b *billingBatch) beginSeries(id string) {
 	sys, closed := b.records.System(), ordered.NewMap[string, []closedSeries]()
 	sys.DropPrefix(store.Hub, []byte(hubSeriesPrefix)) // series of months that no longer exist are not rewritten
 	b.state.ledger.books.Scan(func(number uint64, book *ledger.Book) bool {
@@ -63,15 +64,15 @@ func (b *batch) beginSeries(id string) {
 		}
 		return true
 	})
-	b.state.hub.closed, b.hubChanged = closed, true
-	b.state.cluster.origin, b.clusterChanged = id, true
+	b.state.hub.closed, b.changed = closed, true
+	b.state.cluster.origin, b.cluster.changed = id, true
 	sys.Set(store.Cluster, originSuffix, []byte(id))
 }
 
 // leaveInheritedSeries starts a new report series if the cluster was restored or recovered below LevelBounds. Such a
 // cluster kept using its old series, and HiveHub rejects its reports while their totals are lower than those sent
 // before the restore.
-func (b *batch) leaveInheritedSeries() {
+func (b *billingBatch) leaveInheritedSeries() {
 	if c := b.state.cluster; c.epoch > 0 {
 		b.beginSeries(seriesID(fmt.Sprint(c.id, " ", c.epoch, " ", b.entry, " ", b.state.clock.logTimeMs)))
 	}
@@ -123,4 +124,67 @@ func (h *hubState) loadSeries(raw []byte) error {
 	list, _ := h.closed.Get(s.key())
 	h.closed.Set(s.key(), append(list, s))
 	return nil
+}
+
+// carryUsage makes a month's usage in other cells count against the limits. For HiveHub that usage is like a closed series that was
+// acknowledged, so this cell reports only what comes on top.
+func (b *billingBatch) carryUsage(account *tenancy.Account, carry ledger.Carry) {
+	book, ok := b.state.ledger.books.Get(account.ID.Number())
+	if !ok {
+		book = ledger.NewBook(account)
+	}
+	book, elsewhere := book.Carried(carry)
+	b.ledger.setBook(book)
+	if account.UserID == "" {
+		return
+	}
+	month := tenantMonth{account.ID.Number(), carry.Period}
+	list, _ := b.state.hub.closed.Get(month.key())
+	if list = slices.Clone(list); len(list) == 0 || list[0].seq > 0 {
+		list = slices.Insert(list, 0, closedSeries{tenantMonth: month})
+	}
+	for i := range list {
+		list[i].totals = list[i].totals.Plus(elsewhere)
+		b.records.System().Set(store.Hub, list[i].suffix(), sysrecord.Encode(closedSeriesFields, list[i].fields))
+	}
+	b.state.hub.closed.Set(month.key(), list)
+	b.changed = true
+}
+
+// inheritUsage gives a new tenant the book of its user's earlier tenant, which has left this cell. HiveHub has one cumulative
+// series for a cluster, user and month.
+func (b *billingBatch) inheritUsage(account *tenancy.Account) {
+	if _, has := b.state.ledger.books.Get(account.ID.Number()); has || !b.atLevel(command.LevelOneService) {
+		return
+	}
+	for _, number := range slices.Backward(valuesOf(b.state.userTenants, account.UserID)) {
+		old, _ := b.state.tenants.Get(number)
+		book, has := b.state.ledger.books.Get(number)
+		if !has || old.phase() != tenancy.PhaseGone {
+			continue
+		}
+		book = book.WithoutLeases()
+		book.Tenant = account.ID
+		b.ledger.dropBook(old.account.ID)
+		b.ledger.putBook(book)
+		for _, m := range book.Months {
+			b.moveSeries(tenantMonth{number, m.Period}, tenantMonth{account.ID.Number(), m.Period})
+		}
+		return
+	}
+}
+
+func (b *billingBatch) moveSeries(from, to tenantMonth) {
+	list, found := b.state.hub.closed.Delete(from.key())
+	if !found {
+		return
+	}
+	list = slices.Clone(list)
+	for i := range list {
+		b.records.System().Delete(store.Hub, list[i].suffix())
+		list[i].tenantMonth = to
+		b.records.System().Set(store.Hub, list[i].suffix(), sysrecord.Encode(closedSeriesFields, list[i].fields))
+	}
+	b.state.hub.closed.Set(to.key(), list)
+	b.changed = true
 }

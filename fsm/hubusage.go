@@ -27,58 +27,64 @@ func usageReport(t *tenant, period ledger.Period, billedAs string, seq uint64, t
 	}
 }
 
-// hubLedger passes on to the ledger what the hub reported: new periods, and acknowledged usage.
-func (b *batch) hubLedger(c *hivehub.Change) {
+// billingBatch keeps the periods, report series and outbox by which HiveHub bills usage.
+type billingBatch struct {
+	*batch
+	changed bool // the series or the outbox have changed
+}
+
+// apply passes on to the ledger what the hub reported: new periods, and acknowledged usage.
+func (b *billingBatch) apply(c *hivehub.Change) {
 	tick := &ledger.Tick{Turns: b.periodChanges(c.Users), Acks: b.acks(c.Acks)}
 	if !tick.Empty() {
-		b.tick(tick)
+		b.ledger.tick(tick)
 	}
 }
 
 // retryPeriods begins the months that HiveHub had named while log time was too far behind for them.
-func (b *batch) retryPeriods() {
+func (b *billingBatch) retryPeriods() {
 	for users := range slices.Chunk(b.state.hub.users.Values(), hivehub.MaxChangeRows) {
 		rows := make([]hivehub.UserRow, len(users))
 		for i, user := range users {
 			rows[i] = user.row
 		}
-		b.hubLedger(&hivehub.Change{Users: rows})
+		b.apply(&hivehub.Change{Users: rows})
 	}
 }
 
 // periodChanges returns the billing period changes that the users' rows cause for their tenants, sorted by tenant.
-func (b *batch) periodChanges(rows []hivehub.UserRow) []ledger.Rollover {
-	var turns []ledger.Rollover
+func (b *billingBatch) periodChanges(rows []hivehub.UserRow) []ledger.Rollover {
+	var rollovers []ledger.Rollover
 	for i := range rows {
 		user, ok := b.state.hub.users.Get(rows[i].UserID)
 		if !ok || user.tenant.IsZero() {
 			continue
 		}
 		period, err := ledger.ParsePeriod(user.row.Period)
-		if err != nil || period <= b.currentPeriod(user.tenant) {
+		if err != nil || period <= b.state.currentPeriod(user.tenant) {
 			continue // no valid period, or it has already started
 		}
-		turns = append(turns, ledger.Rollover{Tenant: user.tenant, Period: period})
+		rollovers = append(rollovers, ledger.Rollover{Tenant: user.tenant, Period: period})
 	}
-	slices.SortFunc(turns, func(x, y ledger.Rollover) int { return x.Tenant.Compare(y.Tenant) })
-	return slices.CompactFunc(turns, func(x, y ledger.Rollover) bool { return x.Tenant == y.Tenant })
+	slices.SortFunc(rollovers, func(x, y ledger.Rollover) int { return x.Tenant.Compare(y.Tenant) })
+	return slices.CompactFunc(rollovers, func(x, y ledger.Rollover) bool { return x.Tenant == y.Tenant })
 }
 
 // currentPeriod returns the current billing period of a HiveHub user's tenant.
-func (b *batch) currentPeriod(id tenancy.ID) ledger.Period {
-	t, ok := b.state.tenants.Get(id.Number())
+func (st *state) currentPeriod(id tenancy.ID) ledger.Period {
+	t, ok := st.tenants.Get(id.Number())
 	if !ok {
 		return 0
 	}
-	book, ok := b.state.ledger.books.Get(id.Number())
+	book, ok := st.ledger.books.Get(id.Number())
 	if !ok {
 		book = ledger.NewBook(t.account)
 	}
-	return book.CurrentPeriod(b.state.ledger.cluster, t.account)
+	return book.CurrentPeriod(st.ledger.cluster, t.account)
 }
 
 // acks converts the hub's acknowledgements, by tenant and period. Those for months that no longer exist are left out.
-func (b *batch) acks(list []hivehub.UsageAck) []ledger.Ack {
+func (b *billingBatch) acks(list []hivehub.UsageAck) []ledger.Ack {
 	var acks []ledger.Ack
 	for i := range list {
 		period, err := ledger.ParsePeriod(list[i].Period)
@@ -97,7 +103,7 @@ func (b *batch) acks(list []hivehub.UsageAck) []ledger.Ack {
 
 // tenantOf returns the user's tenant, current or dropped, that has usage in a billing period. At most one has; if none,
 // it returns the zero ID.
-func (b *batch) tenantOf(userID string, period ledger.Period) tenancy.ID {
+func (b *billingBatch) tenantOf(userID string, period ledger.Period) tenancy.ID {
 	if user, ok := b.state.hub.users.Get(userID); ok {
 		if book, ok := b.state.ledger.books.Get(user.tenant.Number()); ok {
 			if _, ok := book.Month(period); ok {

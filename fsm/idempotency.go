@@ -8,9 +8,12 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// checkIdempotency checks a write's idempotency key. It returns nil if the write should be applied, and otherwise the replayed
+// idempotencyBatch checks, stores and expires idempotency records.
+type idempotencyBatch struct{ *batch }
+
+// check checks a write's idempotency key. It returns nil if the write should be applied, and otherwise the replayed
 // result or an error.
-func (b *batch) checkIdempotency(t *tenant, c *GraphWrite) *Result {
+func (b *idempotencyBatch) check(t *tenant, c *GraphWrite) *Result {
 	if err := idempotency.CheckKey(c.Idempotency.Key); err != nil {
 		return &Result{Err: err}
 	}
@@ -31,9 +34,9 @@ func (b *batch) checkIdempotency(t *tenant, c *GraphWrite) *Result {
 	return nil
 }
 
-// idempotencyExpiry returns the elapsed time at which a write's idempotency record expires. Until cluster time begins, that
+// expiry returns the elapsed time at which a write's idempotency record expires. Until cluster time begins, that
 // may lag by hours and catch up within seconds, so the command's timestamp is used if it is later.
-func (b *batch) idempotencyExpiry(c *GraphWrite) int64 {
+func (b *idempotencyBatch) expiry(c *GraphWrite) int64 {
 	from := b.state.clock.elapsedMs()
 	if b.atLevel(command.LevelSizedWrites) && !b.state.clock.time.Begun() {
 		from = max(from, c.TimeMs)
@@ -46,7 +49,7 @@ func (b *batch) idempotencyExpiry(c *GraphWrite) int64 {
 
 // resumable reports whether a write with an idempotency key is an intermediate step of an import, which a client may
 // retry days later.
-func (b *batch) resumable(c *GraphWrite) bool {
+func (b *idempotencyBatch) resumable(c *GraphWrite) bool {
 	return !c.Idempotency.Last && b.atLevel(command.LevelOperations)
 }
 
@@ -78,14 +81,14 @@ func (m *Machine) PartRecord(t tenancy.ID, key *IdempotencyKey) (*IdempotencyRec
 // ImportLifeMs is how long the idempotency records of an import's steps are kept.
 const ImportLifeMs = idempotency.ImportLifeMs
 
-// storeIdempotency stores the outcome of a write under its idempotency key.
-func (b *batch) storeIdempotency(t *tenant, c *GraphWrite, record IdempotencyRecord) {
-	b.state.expiry.Put(b.records.System(), c.Tenant, t.idempotency, c.Idempotency, record, b.idempotencyExpiry(c))
-	b.tapOutcome(c, &record)
+// put stores the outcome of a write under its idempotency key.
+func (b *idempotencyBatch) put(t *tenant, c *GraphWrite, record IdempotencyRecord) {
+	b.state.expiry.Put(b.records.System(), c.Tenant, t.idempotency, c.Idempotency, record, b.expiry(c))
+	b.tap(c, &record)
 }
 
 // expire deletes expired idempotency records, a bounded number per command.
-func (b *batch) expire() {
+func (b *idempotencyBatch) expire() {
 	if nowMs := b.state.clock.elapsedMs(); b.state.expiry.Due(nowMs) {
 		b.must(b.state.expiry.Expire(b.records.System(), nowMs, b.state.totalsOf))
 	}

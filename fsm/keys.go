@@ -5,24 +5,27 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// setKey writes a key's record to the store and the state.
-func (b *batch) setKey(record *tenancy.KeyRecord) error {
+// keyBatch creates, rotates and revokes API keys.
+type keyBatch struct{ *batch }
+
+// set writes a key's record to the store and the state.
+func (b *keyBatch) set(record *tenancy.KeyRecord) error {
 	encoded, err := tenancy.EncodeKeyRecord(record)
 	if err != nil {
 		return &InvalidError{Err: err}
 	}
 	b.records.System().Set(store.Keys, []byte(record.ID), encoded)
 	if _, known := b.state.keys.Get(record.ID); !known && !b.state.routedByFamily(record) {
-		b.markUnpublished(record.Tenant)
+		b.cells.markUnpublished(record.Tenant)
 	}
 	b.state.putKey(record)
 	b.registryChanged = true
 	return nil
 }
 
-func (b *batch) createKey(c *CreateKey) Result {
+func (b *keyBatch) create(c *CreateKey) Result {
 	record := c.Record
-	if _, ok := b.living(record.Tenant); !record.Tenant.IsZero() && !ok {
+	if _, ok := b.tenants.find(record.Tenant); !record.Tenant.IsZero() && !ok {
 		return Result{Err: ErrTenantUnknown}
 	}
 	if _, taken := b.state.keys.Get(record.ID); taken {
@@ -34,18 +37,18 @@ func (b *batch) createKey(c *CreateKey) Result {
 		if !ok || found.Tenant != record.Tenant {
 			return Result{Err: ErrKeyUnknown}
 		}
-		rotated := found.Rotated(b.nowMs, c.Rotation.GraceMs)
+		rotated := found.Rotated(b.clock.nowMs, c.Rotation.GraceMs)
 		old = &rotated
 	}
 	ended, err := b.checkDerived(&record)
 	if err != nil {
 		return Result{Err: err}
 	}
-	if err := b.setKey(&record); err != nil {
+	if err := b.set(&record); err != nil {
 		return Result{Err: err}
 	}
 	if old != nil {
-		b.must(b.setKey(old))
+		b.must(b.set(old))
 	}
 	for _, id := range ended {
 		b.records.System().Delete(store.Keys, []byte(id))
@@ -54,12 +57,18 @@ func (b *batch) createKey(c *CreateKey) Result {
 	return Result{Value: &record}
 }
 
-func (b *batch) revokeKey(c *RevokeKey) Result {
+func (b *keyBatch) revoke(c *RevokeKey) Result {
 	found, ok := b.state.keys.Get(c.KeyID)
 	if !ok {
 		return Result{Err: ErrKeyUnknown}
 	}
 	revoked := found.Revoked(b.state.clock.logTimeMs)
-	b.must(b.setKey(&revoked))
+	b.must(b.set(&revoked))
 	return Result{Value: &revoked}
+}
+
+func (b *keyBatch) deleteAll(tenant tenancy.ID) {
+	for _, id := range b.state.deleteKeys(tenant) {
+		b.records.System().Delete(store.Keys, []byte(id))
+	}
 }

@@ -54,11 +54,6 @@ func (st *state) view(at place) *store.View {
 	return nil
 }
 
-// space returns the key space through which the batch reads and writes a database's newest version.
-func (b *batch) space(d *database) store.BatchSpace {
-	return b.records.Space(d.place.tenant, d.place.database).Seen(d.view())
-}
-
 // fields defines the encoding of a database's layer record. The metadata of a staged write is stored in that write's
 // layer instead.
 func (l *layers) fields(f *fields.Codec) {

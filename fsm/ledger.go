@@ -91,11 +91,11 @@ func ledgerAccount(tenants ordered.Map[uint64, *tenant], books ordered.Map[uint6
 		return nil, false
 	}
 	if t.phase() == tenancy.PhaseGone && t.account.UserID != "" && level >= command.LevelOneService {
-		if _, kept := books.Get(id.Number()); !kept { // the user's next tenant has it, so nodes must not report that usage again
+		if _, kept := books.Get(id.Number()); !kept { // the user's next tenant has the book, so nodes must not report that usage again
 			return nil, false
 		}
 	}
-	if !t.phase().Serves() { // it gets no units, and what nodes report late is still billed
+	if !t.phase().Serves() { // the tenant gets no units, and what nodes report late is still billed
 		return suspended(*t.account), true
 	}
 	if t.account.Status == tenancy.StatusDeleted {
@@ -132,34 +132,40 @@ func (v ledgerView) LogTimeMs() int64 { return v.clock.settledMs() }
 
 func (v ledgerView) ProvisionalTimeMs() int64 { return v.clock.logTimeMs }
 
-func (b *batch) ledgerTick(c *LedgerTick) Result {
+// ledgerBatch applies ticks, and stores the ledger's records.
+type ledgerBatch struct {
+	*batch
+	changed bool
+}
+
+func (b *ledgerBatch) apply(c *LedgerTick) Result {
 	b.machine.residency.requestPreload(c.Resident)
 	return Result{Value: b.tick(c.Tick)}
 }
 
 // tick applies one ledger update and returns the items that the ledger rejected. A malformed tick cannot reach it,
 // because decoding the command would have failed.
-func (b *batch) tick(tick *ledger.Tick) []*ledger.RefusedError {
+func (b *ledgerBatch) tick(tick *ledger.Tick) []*ledger.RefusedError {
 	change, err := ledger.Apply(ledgerView{b.state}, tick)
 	b.must(err)
-	b.setLedgerCluster(change.Cluster)
+	b.setCluster(change.Cluster)
 	for _, book := range change.Books {
 		b.setBook(book)
 	}
 	return change.Refused
 }
 
-func (b *batch) setLedgerCluster(c *ledger.Cluster) {
+func (b *ledgerBatch) setCluster(c *ledger.Cluster) {
 	encoded, err := ledger.EncodeCluster(c)
 	b.must(err)
 	b.records.System().Set(store.Ledger, ledgerClusterSuffix, encoded)
 	b.state.ledger.cluster = c
-	b.ledgerChanged = true
+	b.changed = true
 }
 
 // setBook writes a tenant's ledger book to the store and the state. If the tenant was dropped and the book is fully
 // settled, it deletes the book instead.
-func (b *batch) setBook(book *ledger.Book) {
+func (b *ledgerBatch) setBook(book *ledger.Book) {
 	if t, found := b.state.tenants.Get(book.Tenant.Number()); found && t.dropped() && t.phase().Owns() && fullySettled(book) {
 		b.dropBook(book.Tenant)
 		return
@@ -167,18 +173,20 @@ func (b *batch) setBook(book *ledger.Book) {
 	b.putBook(book)
 }
 
-func (b *batch) putBook(book *ledger.Book) {
+func (b *ledgerBatch) putBook(book *ledger.Book) {
 	encoded, err := ledger.EncodeBook(book)
 	b.must(err)
 	b.records.System().Set(store.Ledger, sysrecord.TenantSuffix(book.Tenant), encoded)
 	b.state.ledger.books.Set(book.Tenant.Number(), book)
-	b.ledgerChanged, b.changedTenants = true, append(b.changedTenants, book.Tenant)
+	b.changed = true
+	b.tenants.markChanged(book.Tenant)
 }
 
-func (b *batch) dropBook(id tenancy.ID) {
+func (b *ledgerBatch) dropBook(id tenancy.ID) {
 	b.records.System().Delete(store.Ledger, sysrecord.TenantSuffix(id))
 	b.state.ledger.books.Delete(id.Number())
-	b.ledgerChanged, b.changedTenants = true, append(b.changedTenants, id)
+	b.changed = true
+	b.tenants.markChanged(id)
 }
 
 // fullySettled reports whether all leases in a ledger book are settled and HiveHub has acknowledged all of its usage.
@@ -193,7 +201,7 @@ func fullySettled(book *ledger.Book) bool {
 
 // closeBook closes the book of a deleted tenant (R20). If a hub bills the tenant, the book stays until the hub has
 // acknowledged it; otherwise it is deleted at once.
-func (b *batch) closeBook(account *tenancy.Account) {
+func (b *ledgerBatch) closeBook(account *tenancy.Account) {
 	switch book, found := b.state.ledger.books.Get(account.ID.Number()); {
 	case !found:
 	case account.UserID == "":
@@ -203,10 +211,10 @@ func (b *batch) closeBook(account *tenancy.Account) {
 	}
 }
 
-// removeLedgerNode tells the ledger that a member was removed. The open part of its leases counts as spent.
-func (b *batch) removeLedgerNode(nodeID string) {
+// removeNode tells the ledger that a member was removed. The open part of its leases counts as spent.
+func (b *ledgerBatch) removeNode(nodeID string) {
 	if next := b.state.ledger.cluster.Remove(nodeID); next != b.state.ledger.cluster {
-		b.setLedgerCluster(next)
+		b.setCluster(next)
 	}
 }
 
@@ -226,5 +234,27 @@ func (st *state) loadLedger(sys store.System) error {
 		}
 		st.ledger.books.Set(book.Tenant.Number(), book)
 		return nil
+	})
+}
+
+// resample samples the storage of a tenant that has arrived or left, for the next report to HiveHub.
+func (b *ledgerBatch) resample(t *tenant) {
+	if book, ok := b.state.ledger.books.Get(t.account.ID.Number()); ok {
+		b.setBook(book.Resampled(t.ownUsage(t.usage.working).Bytes, b.state.clock.settledMs()))
+	}
+}
+
+// dropLeases removes all nodes and their leases from the ledger, and keeps the tenants' recorded usage.
+func (b *ledgerBatch) dropLeases() {
+	if b.state.ledger.cluster != nil {
+		b.setCluster(b.state.ledger.cluster.Forked())
+	}
+	b.state.ledger.books.Copy().Scan(func(_ uint64, book *ledger.Book) bool {
+		if b.atLevel(command.LevelBounds) {
+			b.setBook(book.WithoutLeases())
+		} else {
+			b.setBook(book.Forked())
+		}
+		return true
 	})
 }

@@ -21,7 +21,7 @@ import (
 
 // markLost marks a cold database as lost if err shows that one of its records is corrupt. It returns false for any other
 // error, which the caller must treat as fatal.
-func (b *batch) markLost(d *database, err error) bool {
+func (b *writeBatch) markLost(d *database, err error) bool {
 	found := damageOf(err)
 	if found == nil || d.current().graph != nil {
 		return false
@@ -41,15 +41,15 @@ func statedOutcome(meta graph.Meta, c *GraphWrite) outcome {
 }
 
 // installLost stores and publishes new metadata for a lost database without changing its records.
-func (b *batch) installLost(d *database, meta graph.Meta) {
+func (b *writeBatch) installLost(d *database, meta graph.Meta) {
 	b.machine.offers.take(d.place, meta.Stamp)
-	graph.WriteMeta(b.space(d), meta)
-	b.setPending(d, &version{meta: meta, index: b.entry})
+	graph.WriteMeta(b.databases.space(d), meta)
+	b.databases.setPending(d, &version{meta: meta, index: b.entry})
 }
 
-// skipLostWrite skips a write to a lost database whose command does not state the resulting size. Only the version stamp
+// skipLost skips a write to a lost database whose command does not state the resulting size. Only the version stamp
 // advances.
-func (b *batch) skipLostWrite(d *database, c *GraphWrite) Result {
+func (b *writeBatch) skipLost(d *database, c *GraphWrite) Result {
 	if meta := d.current().meta; after(c.Changes.Stamp, meta.Stamp) {
 		meta.Stamp = c.Changes.Stamp
 		b.installLost(d, meta)

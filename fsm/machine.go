@@ -77,10 +77,11 @@ type Machine struct {
 	handles sync.RWMutex
 	store   *store.Store // nil once closed
 
-	// apply is the apply lock, held while a batch of entries is applied (R21). It guards state, coldSchemas and the mutable fields
-	// of each database.
+	// apply is the apply lock, held while a batch of entries is applied (R21). It guards state, batch, coldSchemas and the
+	// mutable fields of each database.
 	apply       sync.Mutex
 	state       *state
+	batch       batch // reused, so that applying an entry allocates no batch
 	coldSchemas coldSchemas
 }
 

@@ -13,38 +13,41 @@ import (
 // any part is rejected, the whole write is. The database is unchanged until the last part is applied. The write is
 // aborted by a new term, another write to the database, or a GiveUpWrite command.
 
-// writePart applies one part of a multi-part write, and commits the write if the part is the last.
-func (b *batch) writePart(t *tenant, d *database, c *GraphWrite) Result {
+// partBatch stages, commits and aborts multi-part writes.
+type partBatch struct{ *batch }
+
+// apply applies one part of a multi-part write, and commits the write if the part is the last.
+func (b *partBatch) apply(t *tenant, d *database, c *GraphWrite) Result {
 	if c.Part.Number == 0 {
 		if c.Idempotency != nil {
-			if answer := b.checkIdempotency(t, c); answer != nil {
+			if answer := b.idempotency.check(t, c); answer != nil {
 				return *answer
 			}
 		}
-		if err := b.checkBase(c, d); err != nil {
+		if err := b.writes.checkBase(c, d); err != nil {
 			b.machine.offers.take(d.place, c.Changes.Stamp)
 			return Result{Err: err}
 		}
-		b.beginParts(d)
+		b.begin(d)
 	}
 	if d.layers == nil || d.layers.staged == nil || !d.layers.staged.expects(c) {
 		b.machine.offers.take(d.place, c.Changes.Stamp)
 		return Result{Err: ErrConflict}
 	}
 	s := d.layers.staged
-	if refused := b.checkStatedSize(t, d, c); refused != nil {
-		b.abortParts(d)
-		return b.rejectByQuota(t, c, refused)
+	if refused := b.writes.checkStatedSize(t, d, c); refused != nil {
+		b.abort(d)
+		return b.quotas.reject(t, c, refused)
 	}
-	made, err := b.evaluate(d, c, b.stagedBase(d))
+	made, err := b.writes.evaluate(d, c, b.stagedBase(d))
 	if err != nil {
-		b.abortParts(d)
+		b.abort(d)
 		return Result{Err: err}
 	}
-	next, refused := b.usageAfterWrite(t, d, made.meta)
+	next, refused := b.quotas.usageAfterWrite(t, d, made.meta)
 	if refused != nil {
-		b.abortParts(d)
-		return b.rejectByQuota(t, c, refused)
+		b.abort(d)
+		return b.quotas.reject(t, c, refused)
 	}
 	if made.out != nil {
 		b.must(made.out.WriteTo(b.records.Space(d.place.tenant, d.place.database).Layer(s.layer, s.from)))
@@ -54,13 +57,13 @@ func (b *batch) writePart(t *tenant, d *database, c *GraphWrite) Result {
 		s.graph = made.out.Graph
 		b.machine.residency.accountStaged(d)
 	}
-	b.tapWrite(c, made.meta)
+	b.writes.tap(c, made.meta)
 	if !c.Part.Last {
 		d.storeLayers(b.records.System())
 		return Result{Stamp: made.meta.Stamp, Usage: t.usage.working}
 	}
-	b.finishParts(d)
-	return b.finishWrite(t, c, made.meta, next)
+	b.finish(d)
+	return b.writes.finish(t, c, made.meta, next)
 }
 
 // expects reports whether a command is the next part of this staged write.
@@ -68,9 +71,9 @@ func (s *staged) expects(c *GraphWrite) bool {
 	return s.term == c.Term && s.next == c.Part.Number && (s.next == 0 || s.meta.Stamp == c.Changes.Base)
 }
 
-// beginParts starts a multi-part write in a new store layer, and aborts any that is in progress on the database.
-func (b *batch) beginParts(d *database) {
-	b.abortParts(d)
+// begin starts a multi-part write in a new store layer, and aborts any that is in progress on the database.
+func (b *partBatch) begin(d *database) {
+	b.abort(d)
 	if d.layers == nil {
 		d.layers = &layers{}
 		b.state.layered = append(b.state.layered, d)
@@ -84,28 +87,28 @@ func (b *batch) beginParts(d *database) {
 }
 
 // stagedBase returns the state to which the next part of a multi-part write is applied.
-func (b *batch) stagedBase(d *database) writeBase {
+func (b *partBatch) stagedBase(d *database) writeBase {
 	s := d.layers.staged
 	view := &store.View{Layers: append(slices.Clone(d.layers.over), s.layer)}
 	return writeBase{meta: s.meta, graph: s.graph, records: b.records.Space(d.place.tenant, d.place.database).Seen(view)}
 }
 
-// finishParts commits a multi-part write: its layer becomes visible and its result becomes the database's newest
+// finish commits a multi-part write: its layer becomes visible and its result becomes the database's newest
 // version.
-func (b *batch) finishParts(d *database) {
+func (b *partBatch) finish(d *database) {
 	s := d.layers.staged
 	d.layers.over, d.layers.staged = append(slices.Clone(d.layers.over), s.layer), nil
-	graph.WriteMeta(b.space(d), s.meta)
+	graph.WriteMeta(b.databases.space(d), s.meta)
 	d.storeLayers(b.records.System())
-	b.setPending(d, &version{meta: s.meta, index: b.entry, graph: s.graph})
+	b.databases.setPending(d, &version{meta: s.meta, index: b.entry, graph: s.graph})
 	if d.loading != nil {
 		d.loading.overflow()
 	}
 	b.machine.merger.signal()
 }
 
-// abortParts aborts the database's multi-part write, if one is in progress, and deletes its staged records.
-func (b *batch) abortParts(d *database) {
+// abort aborts the database's multi-part write, if one is in progress, and deletes its staged records.
+func (b *partBatch) abort(d *database) {
 	if d.layers == nil || d.layers.staged == nil {
 		return
 	}
@@ -118,19 +121,19 @@ func (b *batch) abortParts(d *database) {
 	}
 }
 
-// abortAllParts aborts all multi-part writes. It is called when a term ends, because their remaining parts can no longer be
+// abortAll aborts all multi-part writes. It is called when a term ends, because their remaining parts can no longer be
 // applied.
-func (b *batch) abortAllParts() {
+func (b *partBatch) abortAll() {
 	for _, d := range slices.Clone(b.state.layered) {
-		b.abortParts(d)
+		b.abort(d)
 	}
 	b.state.layered = slices.DeleteFunc(b.state.layered, func(d *database) bool { return d.layers == nil })
 }
 
-func (b *batch) giveUpWrite(c *GiveUpWrite) Result {
-	_, d, err := b.find(c.Tenant, c.Database)
+func (b *partBatch) giveUp(c *GiveUpWrite) Result {
+	_, d, err := b.databases.find(c.Tenant, c.Database)
 	if err == nil {
-		b.abortParts(d)
+		b.abort(d)
 	}
 	return Result{Err: err}
 }

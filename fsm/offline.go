@@ -9,9 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
-	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // Entry is a Raft log entry. The alias lets other packages handle entries without importing the Raft library (LAW 3).
@@ -152,71 +150,9 @@ func (o *Offline) Fork(f Fork) (term uint64, err error) {
 	term = max(term, f.AfterTerm) + 1
 	return term, catchFatal(func() {
 		b := o.begin()
+		defer b.release()
 		b.entry, b.term = b.entry+1, term
-		b.fork(f)
+		b.cluster.fork(f)
 		b.commit()
 	})
-}
-
-func (b *batch) fork(f Fork) {
-	b.abortAllParts()
-	b.dropLeases()
-	if f.Standalone && b.state.cells.Member() {
-		b.leaveService()
-	}
-	b.beginHistory(f.NowMs)
-	b.unconfirm()
-	if b.atLevel(command.LevelBounds) {
-		series := f.ClusterID
-		if series == b.state.cluster.id {
-			series = seriesID(fmt.Sprint(series, " ", b.state.cluster.epoch, " ", b.entry, " ", f.Nonce))
-		}
-		b.beginSeries(series)
-	}
-	if f.ClusterID != b.state.cluster.id {
-		b.changeClusterID(f.ClusterID)
-	}
-	b.state.cluster.epoch++
-	b.clusterChanged = true
-	for _, id := range b.machine.Members().DrainingMembers() {
-		b.markMember(&MarkMember{NodeID: id})
-	}
-	for _, id := range f.Lost {
-		b.setMember(id, memberRemoved)
-	}
-	for _, id := range f.Withdrawn.Keys {
-		b.revokeKey(&RevokeKey{KeyID: id}) // fails harmlessly if the key was created after the backup
-	}
-	for _, id := range f.Withdrawn.Tenants {
-		b.deleteTenant(&DeleteTenant{Tenant: id})
-	}
-	if f.Operator != nil {
-		b.must(b.setKey(f.Operator))
-	}
-}
-
-// dropLeases removes all nodes and their leases from the ledger, and keeps the tenants' recorded usage.
-func (b *batch) dropLeases() {
-	if b.state.ledger.cluster != nil {
-		b.setLedgerCluster(b.state.ledger.cluster.Forked())
-	}
-	b.state.ledger.books.Copy().Scan(func(_ uint64, book *ledger.Book) bool {
-		if b.atLevel(command.LevelBounds) {
-			b.setBook(book.WithoutLeases())
-		} else {
-			b.setBook(book.Forked())
-		}
-		return true
-	})
-}
-
-// changeClusterID changes the cluster id, and deletes the old cluster's idempotency records and audit log heads.
-func (b *batch) changeClusterID(id string) {
-	sys := b.records.System()
-	b.state.cluster.origin = b.state.cluster.billedAs()
-	sys.Set(store.Cluster, originSuffix, []byte(b.state.cluster.origin))
-	b.state.cluster.id = id
-	sys.DropPrefix(store.IdempotencyRecords, nil)
-	sys.DropPrefix(store.IdempotencyExpiry, nil)
-	b.state.audit.heads, b.auditChanged = nil, true
 }

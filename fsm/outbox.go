@@ -52,10 +52,10 @@ func (h Hub) outbox(after hivehub.OutboxPlace, limit int, reportOf func(*publish
 func (h Hub) Waiting() (count int) { return h.now().hub.outbox.Len() }
 
 // updateOutbox updates the outbox of usage reports for the ledger books that the batch has written or deleted.
-func (b *batch) updateOutbox() {
-	for _, id := range b.changedTenants {
+func (b *billingBatch) updateOutbox() {
+	for _, id := range b.tenants.changed {
 		if b.state.indexBook(id.Number()) {
-			b.hubChanged = true
+			b.changed = true
 		}
 	}
 }

@@ -34,7 +34,7 @@ func (st *state) sharedPlans() *tenancy.PlanTable {
 	return new(st.plans)
 }
 
-func (b *batch) setPlans(c *command.SetPlans) Result {
+func (b *tenantBatch) setPlans(c *command.SetPlans) Result {
 	if c.Base != b.state.plans.Revision {
 		return Result{Err: ErrConflict}
 	}
@@ -46,10 +46,10 @@ func (b *batch) setPlans(c *command.SetPlans) Result {
 	return Result{}
 }
 
-func (b *batch) applyPlans(c *command.ApplyPlans) Result {
+func (b *tenantBatch) applyPlans(c *command.ApplyPlans) Result {
 	for _, id := range c.Tenants {
 		if t, ok := b.state.tenants.Get(id.Number()); ok && t.behind(b.state.plans) {
-			b.must(b.setTenant(t.with(func(t *tenant) { t.account = new(*t.account) })))
+			b.must(b.set(t.with(func(t *tenant) { t.account = new(*t.account) })))
 		}
 	}
 	return Result{}

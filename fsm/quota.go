@@ -8,18 +8,21 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
+// quotaBatch enforces the limits on stored data.
+type quotaBatch struct{ *batch }
+
 // usageAfterWrite returns the tenant's usage once a database has the given size, and an error if it may not grow to that.
-func (b *batch) usageAfterWrite(t *tenant, d *database, after graph.Meta) (tenancy.Usage, error) {
+func (b *quotaBatch) usageAfterWrite(t *tenant, d *database, after graph.Meta) (tenancy.Usage, error) {
 	before, used := d.current().meta, t.usage.working
 	if set := t.setOf(d.Number); set != nil {
 		return used, checkPreparedSize(set.member(d.Number), after.Bytes)
 	}
 	next := replaced(used, usageOf(before), usageOf(after))
-	return next, b.checkQuota(t, used, next, before.Bytes, after.Bytes)
+	return next, b.check(t, used, next, before.Bytes, after.Bytes)
 }
 
-// checkQuota returns an error if a write would exceed the tenant's quotas or the size limit of one database.
-func (b *batch) checkQuota(t *tenant, used, next tenancy.Usage, bytes, nextBytes uint64) error {
+// check returns an error if a write would exceed the tenant's quotas or the size limit of one database.
+func (b *quotaBatch) check(t *tenant, used, next tenancy.Usage, bytes, nextBytes uint64) error {
 	if refused := tenancy.CheckGrowth(t.account.Limits, used, next); refused != nil {
 		return refused
 	}
@@ -30,7 +33,7 @@ func (b *batch) checkQuota(t *tenant, used, next tenancy.Usage, bytes, nextBytes
 	return nil
 }
 
-func (b *batch) maxDatabaseBytes() uint64 {
+func (b *quotaBatch) maxDatabaseBytes() uint64 {
 	if b.state.cluster.maxDatabaseBytes == 0 {
 		return DefaultMaxDatabaseBytes
 	}
@@ -39,27 +42,27 @@ func (b *batch) maxDatabaseBytes() uint64 {
 
 // defaultDatabaseLimit is the limit of a database until an operator sets one. From LevelBounds on there is none: the tenant's
 // quota and the memory budget bound a database.
-func (b *batch) defaultDatabaseLimit() uint64 {
+func (b *quotaBatch) defaultDatabaseLimit() uint64 {
 	if b.atLevel(command.LevelBounds) {
 		return tenancy.MaxLimit
 	}
 	return DefaultMaxDatabaseBytes
 }
 
-func (b *batch) setDatabaseLimit(c *SetDatabaseLimit) Result {
+func (b *quotaBatch) setDatabaseLimit(c *SetDatabaseLimit) Result {
 	if c.MaxBytes == 0 || c.MaxBytes > tenancy.MaxLimit {
 		return Result{Err: &InvalidError{Err: fmt.Errorf("max_database_bytes must be from 1 to %d", tenancy.MaxLimit)}}
 	}
 	b.state.cluster.maxDatabaseBytes = c.MaxBytes
-	b.clusterChanged = true
+	b.cluster.changed = true
 	return Result{}
 }
 
-// rejectByQuota returns the result of a write that a quota rejected, and stores it under the write's idempotency key,
+// reject returns the result of a write that a quota rejected, and stores it under the write's idempotency key,
 // if any.
-func (b *batch) rejectByQuota(t *tenant, c *GraphWrite, refused error) Result {
-	if c.Idempotency != nil && !b.resumable(c) { // an import step is not recorded, so that it can be retried later
-		b.storeIdempotency(t, c, IdempotencyRecord{Hash: c.Idempotency.Hash, Index: b.entry, ArrivedMs: c.Idempotency.ArrivedMs, Err: refused})
+func (b *quotaBatch) reject(t *tenant, c *GraphWrite, refused error) Result {
+	if c.Idempotency != nil && !b.idempotency.resumable(c) { // an import step is not recorded, so that it can be retried later
+		b.idempotency.put(t, c, IdempotencyRecord{Hash: c.Idempotency.Hash, Index: b.entry, ArrivedMs: c.Idempotency.ArrivedMs, Err: refused})
 	}
 	return Result{Err: refused, Usage: t.usage.working}
 }

@@ -15,7 +15,7 @@ import (
 // that is replicated, and its caller decides when. It is safe for concurrent use.
 type Reclaimer struct {
 	machine *Machine
-	// live is the machine's store, for those who must not wait for the machine's locks.
+	// live is the machine's store, for callers that must not wait for the machine's locks.
 	live     atomic.Pointer[store.Store]
 	measured atomic.Pointer[measurement]
 
@@ -35,7 +35,7 @@ type Deletions struct {
 // Reclaimer returns the component that removes deleted data from the disk.
 func (m *Machine) Reclaimer() *Reclaimer { return m.reclaimer }
 
-// TakeDeletions returns those since the last call. It includes every entry up to the applied index.
+// TakeDeletions returns the deletions since the last call. It includes every entry up to the applied index.
 func (r *Reclaimer) TakeDeletions() (taken Deletions) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -57,8 +57,8 @@ func onlyCreates(c *GraphWrite, before, after graph.Meta) bool {
 	return before.Nodes+before.Relationships+uint64(c.Changes.Count) == after.Nodes+after.Relationships
 }
 
-// noteDeletions records whether a command has left dead data. That of a rejected write is in the log.
-func (b *batch) noteDeletions(c Command, result Result) {
+// noteDeletions records whether a command has left dead data. A rejected write leaves its data in the log.
+func (b *writeBatch) noteDeletions(c Command, result Result) {
 	_, write := c.(*GraphWrite)
 	if b.overwrites || b.records.Drops() || write && result.Err != nil {
 		if b.deleted.Last == 0 {

@@ -3,11 +3,8 @@ package fsm
 import (
 	"encoding/binary"
 	"errors"
-	"slices"
 
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -46,8 +43,8 @@ func firstTenants[V any](m ordered.Map[uint64, V], limit int) (ids []tenancy.ID,
 	return ids, m.Len()
 }
 
-// markLostTenant applies StepLose and StepFind, which need no record of the tenant.
-func (b *batch) markLostTenant(id tenancy.ID, s tenancy.Step) Result {
+// markLost applies StepLose and StepFind, which need no record of the tenant.
+func (b *cellBatch) markLost(id tenancy.ID, s tenancy.Step) Result {
 	cells, sys := &b.state.cells, b.records.System()
 	t, known := b.state.tenants.Get(id.Number())
 	switch {
@@ -68,77 +65,37 @@ func (b *batch) markLostTenant(id tenancy.ID, s tenancy.Step) Result {
 }
 
 // recreateLost creates a lost tenant under its id and user. It stays lost until its data is back.
-func (b *batch) recreateLost(account *tenancy.Account) Result {
+func (b *cellBatch) recreateLost(account *tenancy.Account) Result {
 	if t, known := b.state.tenants.Get(account.ID.Number()); known && t.phase() == tenancy.PhaseDiverged {
 		return Result{Err: &InvalidError{Err: errors.New("the cell also keeps a diverged copy of the tenant: export and discard that first")}}
 	} else if known && !t.dropped() {
 		return Result{Value: t.account} // an import is resumed
 	}
 	account.Status = tenancy.StatusActive
-	if err := b.checkArrivingAccount(account); err != nil {
+	if err := b.moves.checkArrivingAccount(account); err != nil {
 		return Result{Err: err}
 	}
 	epoch := b.state.cells.LostAt(account.ID)
-	t, err := b.insertTenant(account, &tenancy.Residence{Epoch: epoch, Move: epoch})
+	t, err := b.tenants.insert(account, &tenancy.Residence{Epoch: epoch, Move: epoch})
 	if err != nil {
 		return Result{Err: err}
 	}
-	b.addDatabase(t, tenancy.DefaultDatabase)
+	b.databases.addLive(t, tenancy.DefaultDatabase)
 	return Result{Value: account}
 }
 
-// setAside takes the keys and the HiveHub user from a diverged copy, so that they lead to the tenant that is served.
-func (b *batch) setAside(t *tenant) *tenant {
+// isolateDiverged takes the keys and the HiveHub user from a diverged copy, so that they lead to the tenant that is served.
+func (b *moveBatch) isolateDiverged(t *tenant) *tenant {
 	for _, d := range t.databases {
-		b.abortParts(d)
+		b.parts.abort(d)
 	}
-	b.forgetHubUser(t.account)
-	for _, id := range b.state.deleteKeys(t.account.ID) {
-		b.records.System().Delete(store.Keys, []byte(id))
-	}
+	b.hub.forgetUser(t.account)
+	b.keys.deleteAll(t.account.ID)
 	if t.account.Status == tenancy.StatusDeleted && !t.dropped() { // a deleted user's data could not be exported
 		account := *t.account
 		account.Status = tenancy.StatusSuspended
 		t = t.with(func(t *tenant) { t.account = &account })
-		b.must(b.setTenant(t))
+		b.must(b.tenants.set(t))
 	}
 	return t
-}
-
-// inheritUsage gives a new tenant the book of its user's earlier tenant, which has left this cell. HiveHub has one cumulative
-// series for a cluster, user and month.
-func (b *batch) inheritUsage(account *tenancy.Account) {
-	if _, has := b.state.ledger.books.Get(account.ID.Number()); has || !b.atLevel(command.LevelOneService) {
-		return
-	}
-	for _, number := range slices.Backward(valuesOf(b.state.userTenants, account.UserID)) {
-		old, _ := b.state.tenants.Get(number)
-		book, has := b.state.ledger.books.Get(number)
-		if !has || old.phase() != tenancy.PhaseGone {
-			continue
-		}
-		book = book.WithoutLeases()
-		book.Tenant = account.ID
-		b.dropBook(old.account.ID)
-		b.putBook(book)
-		for _, m := range book.Months {
-			b.moveSeries(tenantMonth{number, m.Period}, tenantMonth{account.ID.Number(), m.Period})
-		}
-		return
-	}
-}
-
-func (b *batch) moveSeries(from, to tenantMonth) {
-	list, found := b.state.hub.closed.Delete(from.key())
-	if !found {
-		return
-	}
-	list = slices.Clone(list)
-	for i := range list {
-		b.records.System().Delete(store.Hub, list[i].suffix())
-		list[i].tenantMonth = to
-		b.records.System().Set(store.Hub, list[i].suffix(), sysrecord.Encode(closedSeriesFields, list[i].fields))
-	}
-	b.state.hub.closed.Set(to.key(), list)
-	b.hubChanged = true
 }

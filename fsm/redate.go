@@ -7,17 +7,16 @@ import (
 
 	"github.com/hivellm/nexus/fsm/internal/clustertime"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // redate corrects the records that a wrong time has dated, after cluster time went back. In doubt, access ends earlier and data
 // stays longer.
-func (b *batch) redate(back clustertime.Rewind) {
+func (b *clockBatch) redate(back clustertime.Rewind) {
 	b.state.keys.Copy().Scan(func(_ string, key *tenancy.KeyRecord) bool {
 		if next, changed := redatedKey(*key, back); changed {
-			b.must(b.setKey(new(next)))
+			b.must(b.keys.set(new(next)))
 		}
 		return true
 	})
@@ -25,7 +24,7 @@ func (b *batch) redate(back clustertime.Rewind) {
 		t, _ := b.state.tenants.Get(number)
 		sets := slices.Clone(t.sets())
 		for i := range sets {
-			if sets[i].ExpiresAtMs == math.MaxInt64 { // that of an arrival
+			if sets[i].ExpiresAtMs == math.MaxInt64 { // an arrival's set never expires
 				continue
 			}
 			ahead := max(0, sets[i].sinceMs()-back.ToMs)
@@ -33,9 +32,9 @@ func (b *batch) redate(back clustertime.Rewind) {
 				sets[i].AsOfMs -= ahead
 			}
 		}
-		b.putRestores(t, sets, t.swaps())
+		b.restores.put(t, sets, t.swaps())
 	}
-	b.redateHub(back)
+	b.hub.redate(back)
 }
 
 // redatedKey returns a key with what was left of its grace period or, if it is derived, of its lifetime.
@@ -59,29 +58,29 @@ func redatedKey(key tenancy.KeyRecord, back clustertime.Rewind) (_ tenancy.KeyRe
 	return key, changed
 }
 
-// redateHub restarts the retention of users who were deleted in the future, and lets HiveHub's answers keep their age.
-func (b *batch) redateHub(back clustertime.Rewind) {
+// redate restarts the retention of users who were deleted in the future, and lets HiveHub's answers keep their age.
+func (b *hubBatch) redate(back clustertime.Rewind) {
 	hub := &b.state.hub
 	moved := func(ms int64) int64 { return max(1, back.ToMs-max(0, back.FromMs-ms)) }
 	for _, id := range datedAfter(hub.deleted, back.ToMs) {
 		user, _ := hub.users.Get(id)
 		next := *user
 		next.deletedMs = back.ToMs
-		b.setHubUser(&next)
+		b.setUser(&next)
 	}
 	for _, id := range datedAfter(hub.polls.checks, back.ToMs) {
 		user, _ := hub.users.Get(id)
-		b.checkedUser(hivehub.UserCheck{UserID: id, AtMs: moved(user.checkedMs)})
+		b.recordCheck(hivehub.UserCheck{UserID: id, AtMs: moved(user.checkedMs)})
 	}
 	for _, id := range datedAfter(hub.polls.keysByAge, back.ToMs) {
 		b.forgetKey(id)
 	}
 	if hub.polls.contactMs > back.ToMs {
-		b.setHubContact(moved(hub.polls.contactMs))
+		b.setContact(moved(hub.polls.contactMs))
 	}
 	if hub.pulledMs > back.ToMs {
-		hub.pulledMs, b.hubChanged = moved(hub.pulledMs), true
-		b.records.System().Set(store.Hub, []byte(hubPulledSuffix), encodeHubPulled(*hub))
+		hub.pulledMs = moved(hub.pulledMs)
+		b.storeCursors()
 	}
 }
 

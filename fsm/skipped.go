@@ -36,29 +36,35 @@ type unreadableState struct {
 
 var unreadableSuffix = []byte("unreadable")
 
-// unreadable records and skips a malformed command, as every node does. A command from a newer release is fatal
+// skipBatch records the commands and entries that are skipped.
+type skipBatch struct {
+	*batch
+	changed bool
+}
+
+// malformed records and skips a malformed command, as every node does. A command from a newer release is fatal
 // instead, because other nodes do apply it.
-func (b *batch) unreadable(found Unreadable, err error) Result {
+func (b *skipBatch) malformed(found Unreadable, err error) Result {
 	if errors.Is(err, command.ErrUnknown) {
 		b.must(err)
 	}
 	b.machine.config.Logger.Error("the log contains a malformed command: every node skips it",
 		"index", found.Index, "position", found.Position, "kind", found.Kind, "whole", found.Whole, "error", err.Error())
-	b.recordSkipped(found)
+	b.record(found)
 	return Result{Err: ErrUnreadable, Index: b.entry}
 }
 
-// skip skips an entry because the operator asked for it.
-func (b *batch) skip() {
+// byOperator skips an entry because the operator asked for it.
+func (b *skipBatch) byOperator() {
 	b.machine.config.Logger.Error("skipping an entry as configured: all nodes must skip it", "index", b.entry)
-	b.recordSkipped(Unreadable{Index: b.entry, Whole: true, Skipped: true})
+	b.record(Unreadable{Index: b.entry, Whole: true, Skipped: true})
 }
 
-func (b *batch) recordSkipped(found Unreadable) {
+func (b *skipBatch) record(found Unreadable) {
 	passed := &b.state.unreadable
 	passed.count++
 	passed.last = append(slices.Clone(passed.last[max(0, len(passed.last)-maxUnreadable+1):]), found)
-	b.unreadableChanged = true
+	b.changed = true
 }
 
 func (c *Config) skips(index uint64) bool { return slices.Contains(c.SkipEntries, index) }

@@ -90,8 +90,8 @@ func (t *Tap) add(sizeBytes int, add func(*Tapped)) {
 	add(&t.tapped)
 }
 
-// tapWrite passes on a write, or a part of one, that has been applied. after is the database with it.
-func (b *batch) tapWrite(c *GraphWrite, after graph.Meta) {
+// tap passes on a write, or a part of one, that has been applied. after is the resulting metadata.
+func (b *writeBatch) tap(c *GraphWrite, after graph.Meta) {
 	t := b.state.taps[c.Tenant]
 	if t == nil {
 		return
@@ -118,7 +118,7 @@ func (b *batch) tapWrite(c *GraphWrite, after graph.Meta) {
 	}
 }
 
-func (b *batch) tapOutcome(c *GraphWrite, record *IdempotencyRecord) {
+func (b *idempotencyBatch) tap(c *GraphWrite, record *IdempotencyRecord) {
 	if t := b.state.taps[c.Tenant]; t != nil {
 		o := StoredOutcome{Name: idempotency.Name(c.Idempotency), Record: idempotency.Encode(record)}
 		t.add(len(o.Name)+len(o.Record), func(to *Tapped) { to.Outcomes = append(to.Outcomes, o) })

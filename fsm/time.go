@@ -77,32 +77,39 @@ func (c *clockRecord) settledSince(startMs int64) int64 {
 	return c.time.SettledSince(startMs)
 }
 
-// readClocks advances cluster time by the reading of an entry, before its commands.
-func (b *batch) readClocks(entry []byte) {
+// clockBatch advances cluster time, and dates commands.
+type clockBatch struct {
+	*batch
+	agreed bool  // the current entry has the time of a majority
+	nowMs  int64 // dates the records of the current command
+}
+
+// read advances cluster time by the reading of an entry, before its commands.
+func (b *clockBatch) read(entry []byte) {
 	r, timed := command.ReadingOf(entry)
-	b.clocksAgree = r.ClockMs != 0
+	b.agreed = r.ClockMs != 0
 	switch clock := &b.state.clock; {
 	case timed && clock.time.Begun():
 		b.timeMoved(clock.time.Advance(b.term, r))
-	case b.clocksAgree && b.atLevel(command.LevelClusterTime):
+	case b.agreed && b.atLevel(command.LevelClusterTime):
 		clock.time = clustertime.Begin(clock.logTimeMs, b.term, r)
 		b.timeMoved(clustertime.Rewind{})
 	}
 }
 
-func (b *batch) timeMoved(back clustertime.Rewind) {
+func (b *clockBatch) timeMoved(back clustertime.Rewind) {
 	before := b.state.clock.logTimeMs
 	b.state.clock.logTimeMs = b.state.clock.time.NowMs
 	if b.nowMs = b.state.clock.logTimeMs; back.ToMs != 0 {
 		b.redate(back)
 	}
 	if b.nowMs-before > clustertime.ProvisionalMs && ledger.PeriodOf(b.nowMs) > ledger.PeriodOf(before) {
-		b.retryPeriods()
+		b.billing.retryPeriods()
 	}
 }
 
 // advance sets the time of a command. Until cluster time begins, the command's timestamp moves log time forward.
-func (b *batch) advance(timeMs int64) {
+func (b *clockBatch) advance(timeMs int64) {
 	clock := &b.state.clock
 	if !clock.time.Begun() {
 		if clock.logTimeMs != 0 {
@@ -110,13 +117,13 @@ func (b *batch) advance(timeMs int64) {
 		}
 		clock.logTimeMs = max(clock.logTimeMs, timeMs)
 	}
-	if b.nowMs = clock.logTimeMs; clock.time.Begun() && !b.clocksAgree { // it may have missed an outage
+	if b.nowMs = clock.logTimeMs; clock.time.Begun() && !b.agreed { // cluster time may have missed an outage
 		b.nowMs = max(b.nowMs, timeMs)
 	}
 }
 
 // timeOf returns the time from which the retention of a set counts. Log time may lag by hours until cluster time begins.
-func (b *batch) timeOf(h *Header) int64 {
+func (b *clockBatch) timeOf(h *Header) int64 {
 	if b.state.clock.time.Begun() {
 		return b.nowMs
 	}
@@ -124,14 +131,14 @@ func (b *batch) timeOf(h *Header) int64 {
 }
 
 // notAhead returns a time that the leader took from its own clock, or the command's if that clock is ahead.
-func (b *batch) notAhead(ms int64) int64 {
+func (b *clockBatch) notAhead(ms int64) int64 {
 	if b.state.clock.time.Begun() && ms > b.nowMs+clustertime.ToleranceMs {
 		return b.nowMs
 	}
 	return ms
 }
 
-func (b *batch) setClock(c *SetClock) Result {
+func (b *clockBatch) set(c *SetClock) Result {
 	switch clock := &b.state.clock; {
 	case c.NowMs <= 0:
 		return Result{Err: &InvalidError{Err: errors.New("the time must be after 1970")}}

@@ -77,7 +77,7 @@ func TestTime_AWithdrawnJumpLeavesEveryPeriodItsLength(t *testing.T) {
 		r.wantLeft(during, period, true, false)
 		r.pass(2*minuteMs, 0)
 		r.wantLeft(during, period, false, false)
-		if got := (&batch{state: r.m.state}).currentPeriod(during.tenant); got != ledger.PeriodOf(r.timeMs) {
+		if got := r.m.state.currentPeriod(during.tenant); got != ledger.PeriodOf(r.timeMs) {
 			t.Errorf("a tenant from during the jump is in the month %s", got)
 		}
 		r.wantSameElsewhere(t, during.tenant, "[default:4]")
@@ -145,7 +145,7 @@ func TestTime_OnlyTheHubEndsAMonthDuringAJump(t *testing.T) {
 	r.poll(hivehub.Poll{NewMonth: []string{"polled"}})
 	for user, atMs := range map[string]int64{"named": r.timeMs, "polled": testTimeMs} {
 		account, _ := r.account(user)
-		if got := (&batch{state: r.m.state}).currentPeriod(account.ID); got != ledger.PeriodOf(atMs) {
+		if got := r.m.state.currentPeriod(account.ID); got != ledger.PeriodOf(atMs) {
 			t.Errorf("%s is in %s, want %s", user, got, ledger.PeriodOf(atMs))
 		}
 	}
@@ -159,7 +159,7 @@ func TestTime_BeginsAMonthThatLogTimeHadRefused(t *testing.T) {
 	row.Period = ledger.PeriodOf(r.timeMs).String()
 	r.hub(users(row))
 	for _, atMs := range []int64{testTimeMs, r.timeMs} {
-		if got := (&batch{state: r.m.state}).currentPeriod(account.ID); got != ledger.PeriodOf(atMs) {
+		if got := r.m.state.currentPeriod(account.ID); got != ledger.PeriodOf(atMs) {
 			t.Errorf("the month is %s, want %s", got, ledger.PeriodOf(atMs))
 		}
 		r.pass(0, 0)

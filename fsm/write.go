@@ -8,10 +8,17 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// graphWrite applies a GraphWrite. It checks, in the order of R8: tenant, database, idempotency key, term and base
+// writeBatch applies writes to graphs.
+type writeBatch struct {
+	*batch
+	overwrites bool      // a write has done more than create
+	deleted    Deletions // the entries that have left dead data
+}
+
+// apply applies a GraphWrite. It checks, in the order of R8: tenant, database, idempotency key, term and base
 // version, quotas.
-func (b *batch) graphWrite(c *GraphWrite) Result {
-	t, d, err := b.find(c.Tenant, c.Database)
+func (b *writeBatch) apply(c *GraphWrite) Result {
+	t, d, err := b.databases.find(c.Tenant, c.Database)
 	if err != nil {
 		return Result{Err: err}
 	}
@@ -20,13 +27,13 @@ func (b *batch) graphWrite(c *GraphWrite) Result {
 		return Result{Err: ErrConflict}
 	}
 	if c.Part != nil {
-		return b.writePart(t, d, c)
+		return b.parts.apply(t, d, c)
 	}
 	if d.lost && c.Size == nil {
-		return b.skipLostWrite(d, c)
+		return b.skipLost(d, c)
 	}
 	if c.Idempotency != nil {
-		if answer := b.checkIdempotency(t, c); answer != nil {
+		if answer := b.idempotency.check(t, c); answer != nil {
 			return *answer
 		}
 	}
@@ -37,28 +44,9 @@ func (b *batch) graphWrite(c *GraphWrite) Result {
 	return b.write(t, d, c)
 }
 
-// find returns an active tenant and one of its databases, or the error with which to reject the command. The prepared
-// databases of a suspended tenant are found too.
-func (b *batch) find(id tenancy.ID, number tenancy.DatabaseID) (*tenant, *database, error) {
-	t, ok := b.state.tenants.Get(id.Number())
-	switch {
-	case !ok || t.account.Status == tenancy.StatusDeleted:
-		return nil, nil, ErrTenantUnknown
-	case !t.phase().Serves() && t.phase() != tenancy.PhaseArriving: // an arriving tenant has only prepared databases
-		return nil, nil, ErrTenantMoving
-	case t.account.Status == tenancy.StatusSuspended && !t.isPrepared(number):
-		return nil, nil, ErrTenantSuspended
-	}
-	d := t.byNumber(number)
-	if d == nil {
-		return nil, nil, ErrDatabaseUnknown
-	}
-	return t, d, nil
-}
-
 // checkBase returns ErrConflict unless a write was created in its entry's term and against the database's current
 // version.
-func (b *batch) checkBase(c *GraphWrite, d *database) error {
+func (b *writeBatch) checkBase(c *GraphWrite, d *database) error {
 	current := d.current().meta.Stamp
 	switch {
 	case c.Term != b.term:
@@ -76,45 +64,44 @@ func after(a, b graph.Stamp) bool {
 }
 
 // write computes the database's next version, checks quotas against its exact size, and adds its records to the batch.
-func (b *batch) write(t *tenant, d *database, c *GraphWrite) Result {
-	b.abortParts(d)
+func (b *writeBatch) write(t *tenant, d *database, c *GraphWrite) Result {
+	b.parts.abort(d)
 	now := d.current()
 	if refused := b.checkStatedSize(t, d, c); refused != nil {
-		return b.rejectByQuota(t, c, refused)
+		return b.quotas.reject(t, c, refused)
 	}
-	made, err := b.evaluate(d, c, writeBase{now.meta, now.graph, b.space(d)})
+	made, err := b.evaluate(d, c, writeBase{now.meta, now.graph, b.databases.space(d)})
 	if err != nil {
 		return Result{Err: err}
 	}
-	next, refused := b.usageAfterWrite(t, d, made.meta)
+	next, refused := b.quotas.usageAfterWrite(t, d, made.meta)
 	if refused != nil {
-		return b.rejectByQuota(t, c, refused)
+		return b.quotas.reject(t, c, refused)
 	}
 	b.install(d, c, made)
-	b.tapWrite(c, made.meta)
-	return b.finishWrite(t, c, made.meta, next)
+	b.tap(c, made.meta)
+	return b.finish(t, c, made.meta, next)
 }
 
 // checkStatedSize checks quotas against the resulting size that the command states, so that no node computes a write
 // that will be rejected. The decision is the same as with the computed size.
-func (b *batch) checkStatedSize(t *tenant, d *database, c *GraphWrite) error {
+func (b *writeBatch) checkStatedSize(t *tenant, d *database, c *GraphWrite) error {
 	if c.Size == nil {
 		return nil
 	}
-	_, refused := b.usageAfterWrite(t, d, statedOutcome(d.current().meta, c).meta)
+	_, refused := b.quotas.usageAfterWrite(t, d, statedOutcome(d.current().meta, c).meta)
 	if refused != nil {
 		b.machine.offers.take(d.place, c.Changes.Stamp)
 	}
 	return refused
 }
 
-// finishWrite updates the tenant's usage after a successful write, stores the idempotency record if there is a key, and
+// finish updates the tenant's usage after a successful write, stores the idempotency record if there is a key, and
 // returns the result.
-func (b *batch) finishWrite(t *tenant, c *GraphWrite, made graph.Meta, next tenancy.Usage) Result {
-	t.usage.working = next
-	b.used = append(b.used, t.usage)
+func (b *writeBatch) finish(t *tenant, c *GraphWrite, made graph.Meta, next tenancy.Usage) Result {
+	b.tenants.setUsage(t, next)
 	if c.Idempotency != nil {
-		b.storeIdempotency(t, c, IdempotencyRecord{
+		b.idempotency.put(t, c, IdempotencyRecord{
 			Hash: c.Idempotency.Hash, Index: b.entry, Stamp: made.Stamp, ArrivedMs: c.Idempotency.ArrivedMs,
 			Stats: c.Stats, Rows: c.Rows, Refusal: c.Refusal,
 		})
@@ -140,7 +127,7 @@ type outcome struct {
 
 // evaluate computes the result of a write. For a lost database it uses the size stated in the command, because the tenant's
 // other databases share its quotas.
-func (b *batch) evaluate(d *database, c *GraphWrite, on writeBase) (outcome, error) {
+func (b *writeBatch) evaluate(d *database, c *GraphWrite, on writeBase) (outcome, error) {
 	if d.lost {
 		b.overwrites = true
 		return statedOutcome(on.meta, c), nil
@@ -156,7 +143,7 @@ func (b *batch) evaluate(d *database, c *GraphWrite, on writeBase) (outcome, err
 	case !b.markLost(d, err):
 		b.must(err)
 	case c.Size == nil:
-		return outcome{}, b.skipLostWrite(d, c).Err
+		return outcome{}, b.skipLost(d, c).Err
 	}
 	return statedOutcome(on.meta, c), nil
 }
@@ -164,7 +151,7 @@ func (b *batch) evaluate(d *database, c *GraphWrite, on writeBase) (outcome, err
 // compute returns the cached dry-run result of a write if there is one. Otherwise it applies the changes to the
 // in-memory version, or to the stored records of a cold database. resident reports whether the new version may stay in
 // memory.
-func (b *batch) compute(d *database, c *GraphWrite, on writeBase) (out *graph.Output, resident bool, err error) {
+func (b *writeBatch) compute(d *database, c *GraphWrite, on writeBase) (out *graph.Output, resident bool, err error) {
 	if offer := b.machine.offers.take(d.place, c.Changes.Stamp); offer != nil {
 		if offer.base == on.meta.Stamp {
 			return offer.out, on.graph != nil, nil
@@ -182,12 +169,12 @@ func (b *batch) compute(d *database, c *GraphWrite, on writeBase) (out *graph.Ou
 }
 
 // install adds a write's records to the batch and makes its result the database's pending version.
-func (b *batch) install(d *database, c *GraphWrite, made outcome) {
+func (b *writeBatch) install(d *database, c *GraphWrite, made outcome) {
 	if made.out == nil {
 		b.installLost(d, made.meta)
 		return
 	}
-	b.must(made.out.WriteTo(b.space(d)))
+	b.must(made.out.WriteTo(b.databases.space(d)))
 	built := d.current().graph
 	next := &version{meta: made.meta, index: b.entry}
 	if made.resident {
@@ -196,16 +183,8 @@ func (b *batch) install(d *database, c *GraphWrite, made outcome) {
 	if next.graph != nil && built != nil {
 		next.graph = graph.CarryIndexes(built, next.graph)
 	}
-	b.setPending(d, next)
+	b.databases.setPending(d, next)
 	if d.loading != nil {
 		d.loading.add(c.Changes)
 	}
-}
-
-// setPending sets a database's pending version, which is published when the batch commits.
-func (b *batch) setPending(d *database, next *version) {
-	if d.pending == nil {
-		b.touched = append(b.touched, d)
-	}
-	d.pending = next
 }

@@ -239,3 +239,60 @@ func TestRate_RareRequestsAreNeverRefused(t *testing.T) {
 		}
 	})
 }
+
+var lendingRigs = map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"level 7": newLevel7Rig, "level 8": newLendingRig}
+
+// A leader may reach its nodes in time for the log, but too slowly for their consent. Shares must then keep the rate usable.
+func TestRate_IsUsableWhileTheLeaderCannotLend(t *testing.T) {
+	for level, start := range lendingRigs {
+		for _, pattern := range []pattern{patterns[0], patterns[2], mostlyOneNode} {
+			t.Run(level+"/"+pattern.name, func(t *testing.T) {
+				bubble.Test(t, func(t *testing.T) {
+					limit := plan{10, 20}
+					r := start(t, 3, planned(1, limit))
+					defer r.close()
+					time.Sleep(5 * time.Second)
+					r.dropConsents(true)
+					time.Sleep(2*ledger.ConsentWait + ledger.LeaseWait)
+					admitted, asked := r.sendSteadily(limit, pattern, time.Minute)
+					t.Logf("%.2f %% of %d requests were admitted", 100*float64(admitted)/float64(asked), asked)
+					if admitted*100 < asked*90 {
+						t.Error("want at least 90 %")
+					}
+				})
+			})
+		}
+	}
+}
+
+var mostlyOneNode = pattern{"eight in ten to one node", 1, func(_, i int, _ time.Duration) int { return max(0, i%10-7) }}
+
+// A tenant that is too busy for local tokens must be admitted from advances, without waiting for a call to the leader.
+func TestRate_ABusyTenantRarelyWaitsForTheLeader(t *testing.T) {
+	for level, start := range lendingRigs {
+		t.Run(level, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				r := start(t, 3, planned(1, plan{1000, 2000}))
+				defer r.close()
+				time.Sleep(2 * ledger.LeaseWait)
+				const requests = 5000
+				waited := 0
+				for range requests {
+					began := time.Now()
+					if err := r.nodes[1].rate(first); err != nil {
+						t.Fatal(err)
+					}
+					if time.Since(began) > 0 {
+						waited++
+					}
+					time.Sleep(2 * time.Millisecond)
+				}
+				calls := r.borrowed.Load()
+				t.Logf("%d of %d requests waited, and there were %d calls", waited, requests, calls)
+				if waited > requests/100 || calls > requests/20 {
+					t.Error("want at most 1 % to wait, and 5 calls for 100 requests")
+				}
+			})
+		})
+	}
+}

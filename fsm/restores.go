@@ -35,8 +35,11 @@ var (
 	ErrTooManySets = fmt.Errorf("the tenant already has %d replaced states: discard one with `nexus tenant restores discard`", MaxRetainedSets)
 )
 
-func (b *batch) prepareRestore(c *PrepareRestore) Result {
-	t, ok := b.living(c.Tenant)
+// restoreBatch prepares, swaps and discards the database sets of restores in place.
+type restoreBatch struct{ *batch }
+
+func (b *restoreBatch) prepare(c *PrepareRestore) Result {
+	t, ok := b.tenants.find(c.Tenant)
 	if !ok {
 		return Result{Err: ErrTenantUnknown}
 	}
@@ -47,7 +50,7 @@ func (b *batch) prepareRestore(c *PrepareRestore) Result {
 	if earlier == nil && len(t.sets()) >= MaxRetainedSets {
 		return Result{Err: ErrTooManySets}
 	}
-	set := DatabaseSet{Only: c.Only, AsOfMs: c.AsOfMs, ExpiresAtMs: b.timeOf(&c.Header) + PreparedLifeMs}
+	set := DatabaseSet{Only: c.Only, AsOfMs: c.AsOfMs, ExpiresAtMs: b.clock.timeOf(&c.Header) + PreparedLifeMs}
 	sizes := make([]tenancy.Usage, len(c.Databases))
 	for i, d := range c.Databases {
 		sizes[i] = tenancy.Usage{Nodes: d.Size.Nodes, Relationships: d.Size.Relationships, Bytes: d.Size.Bytes}
@@ -57,7 +60,7 @@ func (b *batch) prepareRestore(c *PrepareRestore) Result {
 	}
 	if earlier != nil && t.preparesSame(earlier, c) {
 		set.ID, set.Members = earlier.ID, earlier.Members
-		b.putRestores(t, append(t.setsWithout(set.ID), set), t.swaps())
+		b.put(t, append(t.setsWithout(set.ID), set), t.swaps())
 		return Result{Value: &set}
 	}
 	if earlier != nil {
@@ -66,9 +69,9 @@ func (b *batch) prepareRestore(c *PrepareRestore) Result {
 	t, set.ID = b.takeSetID(t)
 	for _, d := range c.Databases {
 		set.Members = append(set.Members, SetMember{Number: tenancy.DatabaseID(t.nextDatabase), Digest: d.Digest, Bytes: d.Size.Bytes})
-		t = b.newDatabase(t, d.Name, d.CreatedAtMs)
+		t = b.databases.add(t, d.Name, d.CreatedAtMs)
 	}
-	b.putRestores(t, append(slices.Clone(t.sets()), set), t.swaps())
+	b.put(t, append(slices.Clone(t.sets()), set), t.swaps())
 	return Result{Value: &set}
 }
 
@@ -113,9 +116,9 @@ func checkPreparedSize(m *SetMember, bytes uint64) error {
 	return nil
 }
 
-// usageAfterSwap returns what a tenant uses once databases of the given sizes have replaced those that a set covers. The
-// error is that of a write which grows the tenant by as much.
-func (b *batch) usageAfterSwap(t *tenant, s *DatabaseSet, sizes []tenancy.Usage) (tenancy.Usage, error) {
+// usageAfterSwap returns what a tenant uses once databases of the given sizes have replaced those that a set covers. It
+// returns a quota error if a write could not grow the tenant by as much.
+func (b *restoreBatch) usageAfterSwap(t *tenant, s *DatabaseSet, sizes []tenancy.Usage) (tenancy.Usage, error) {
 	next, largestBefore, largest := t.usage.working, uint64(0), uint64(0)
 	for _, d := range t.replacedBy(s) {
 		before := usageOf(d.current().meta)
@@ -126,11 +129,11 @@ func (b *batch) usageAfterSwap(t *tenant, s *DatabaseSet, sizes []tenancy.Usage)
 		size.Databases = 1
 		next, largest = next.Plus(size), max(largest, size.Bytes)
 	}
-	return next, b.checkQuota(t, t.usage.working, next, largestBefore, largest)
+	return next, b.quotas.check(t, t.usage.working, next, largestBefore, largest)
 }
 
-func (b *batch) swapRestore(c *SwapRestore) Result {
-	t, ok := b.living(c.Tenant)
+func (b *restoreBatch) swap(c *SwapRestore) Result {
+	t, ok := b.tenants.find(c.Tenant)
 	if !ok {
 		return Result{Err: ErrTenantUnknown}
 	}
@@ -157,7 +160,7 @@ func (b *batch) swapRestore(c *SwapRestore) Result {
 	if refused != nil && !c.IgnoreLimits {
 		return Result{Err: refused}
 	}
-	now := b.timeOf(&c.Header)
+	now := b.clock.timeOf(&c.Header)
 	retained := DatabaseSet{Only: set.Only, ReplacedBy: set.ID, AsOfMs: now, ExpiresAtMs: now + c.KeepMs}
 	retained.Members = b.exchange(incoming, outgoing)
 	t, retained.ID = b.takeSetID(t)
@@ -167,20 +170,19 @@ func (b *batch) swapRestore(c *SwapRestore) Result {
 	for _, d := range incoming {
 		swaps = append(swaps, swapMark{d.Number, b.entry})
 	}
-	b.putRestores(t, append(t.setsWithout(set.ID), retained), swaps)
-	t.usage.working = usage
-	b.used = append(b.used, t.usage)
+	b.put(t, append(t.setsWithout(set.ID), retained), swaps)
+	b.tenants.setUsage(t, usage)
 	if book, ok := b.state.ledger.books.Get(c.Tenant.Number()); ok {
-		b.setBook(book.Resampled(usage.Bytes, b.state.clock.settledMs()))
+		b.ledger.setBook(book.Resampled(usage.Bytes, b.state.clock.settledMs()))
 	}
 	return Result{Value: &retained}
 }
 
 // exchange readies the databases of both sides for a swap, and returns the outgoing ones as the members of a set.
-func (b *batch) exchange(incoming, outgoing []*database) (members []SetMember) {
+func (b *restoreBatch) exchange(incoming, outgoing []*database) (members []SetMember) {
 	before := make(map[string]graph.Meta, len(outgoing))
 	for _, d := range outgoing {
-		b.abortParts(d)
+		b.parts.abort(d)
 		b.machine.residency.unloadLater(d)
 		before[d.Name] = d.current().meta
 		members = append(members, SetMember{Number: d.Number})
@@ -198,8 +200,8 @@ const swapSequenceGap = 1 << 32
 // makeLive gives an incoming database a new version with the same contents. Its stamp rejects all writes that were
 // computed before the swap, its log index makes bookmarks include the swap, and its next ids are above all that the
 // replaced database has handed out.
-func (b *batch) makeLive(d *database, replaced graph.Meta) {
-	b.abortParts(d)
+func (b *restoreBatch) makeLive(d *database, replaced graph.Meta) {
+	b.parts.abort(d)
 	now := d.current()
 	next := &version{meta: now.meta, index: b.entry}
 	next.meta.Stamp = graph.Stamp{Term: b.term, Sequence: now.meta.Stamp.Sequence + swapSequenceGap}
@@ -208,17 +210,17 @@ func (b *batch) makeLive(d *database, replaced graph.Meta) {
 	if now.graph != nil {
 		next.graph = now.graph.Advanced(next.meta.Stamp, next.meta.NextNode, next.meta.NextRelationship)
 	}
-	graph.WriteMeta(b.space(d), next.meta)
-	b.setPending(d, next)
+	graph.WriteMeta(b.databases.space(d), next.meta)
+	b.databases.setPending(d, next)
 	if d.loading != nil {
 		d.loading.overflow()
 	}
-	d.refusedBytes = 0 // it and its indexes no longer have to fit beside the replaced databases
+	d.refusedBytes = 0 // the database and its indexes no longer have to fit beside the replaced databases
 	d.unbuildable.Store(nil)
 }
 
-func (b *batch) discardRestore(c *DiscardRestore) Result {
-	t, ok := b.living(c.Tenant)
+func (b *restoreBatch) discard(c *DiscardRestore) Result {
+	t, ok := b.tenants.find(c.Tenant)
 	if !ok {
 		return Result{Err: ErrTenantUnknown}
 	}
@@ -230,8 +232,8 @@ func (b *batch) discardRestore(c *DiscardRestore) Result {
 	return Result{}
 }
 
-// expireSets deletes at most one set whose time has passed.
-func (b *batch) expireSets() {
+// expire deletes at most one set whose time has passed.
+func (b *restoreBatch) expire() {
 	first, ok := b.state.setExpiry.Min()
 	if !ok || first.key > b.state.clock.logTimeMs {
 		return
@@ -243,14 +245,14 @@ func (b *batch) expireSets() {
 }
 
 // deleteSet deletes a set with its databases, and returns the tenant without it.
-func (b *batch) deleteSet(t *tenant, s *DatabaseSet) *tenant {
+func (b *restoreBatch) deleteSet(t *tenant, s *DatabaseSet) *tenant {
 	for _, d := range t.membersOf(s) {
-		b.deleteDatabase(d)
+		b.databases.delete(d)
 	}
 	t = t.with(func(t *tenant) {
 		t.databases = slices.DeleteFunc(t.databases, func(d *database) bool { return s.member(d.Number) != nil })
 	})
-	return b.putRestores(t, t.setsWithout(s.ID), t.swaps())
+	return b.put(t, t.setsWithout(s.ID), t.swaps())
 }
 
 func (t *tenant) setsWithout(id uint32) []DatabaseSet {
@@ -258,14 +260,14 @@ func (t *tenant) setsWithout(id uint32) []DatabaseSet {
 }
 
 // takeSetID uses up one of a tenant's database numbers. The caller puts the returned tenant into the state.
-func (b *batch) takeSetID(t *tenant) (*tenant, uint32) {
+func (b *restoreBatch) takeSetID(t *tenant) (*tenant, uint32) {
 	b.records.System().Set(store.Databases, sysrecord.TenantSuffix(t.account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase+1))
 	return t.with(func(t *tenant) { t.nextDatabase++ }), t.nextDatabase
 }
 
-// putRestores writes a tenant's sets and swap marks to the store and the state, and returns the changed tenant. It takes
+// put writes a tenant's sets and swap marks to the store and the state, and returns the changed tenant. It takes
 // ownership of sets.
-func (b *batch) putRestores(t *tenant, sets []DatabaseSet, swaps []swapMark) *tenant {
+func (b *restoreBatch) put(t *tenant, sets []DatabaseSet, swaps []swapMark) *tenant {
 	slices.SortFunc(sets, func(a, b DatabaseSet) int { return cmp.Compare(a.ID, b.ID) })
 	t = t.with(func(t *tenant) { t.restores = &restores{sets: sets, swaps: swaps} })
 	if suffix := restoresSuffix(t.account.ID); len(sets)+len(swaps) == 0 {

@@ -21,8 +21,14 @@ const (
 
 var errMemberUnnamed = errors.New("the member's node id is missing")
 
-// markMember marks a node as draining, or removes the mark. It is idempotent.
-func (b *batch) markMember(c *MarkMember) Result {
+// memberBatch marks members as draining or removed.
+type memberBatch struct {
+	*batch
+	changed bool
+}
+
+// mark marks a node as draining, or removes the mark. It is idempotent.
+func (b *memberBatch) mark(c *MarkMember) Result {
 	if c.NodeID == "" {
 		return Result{Err: &InvalidError{Err: errMemberUnnamed}}
 	}
@@ -30,28 +36,28 @@ func (b *batch) markMember(c *MarkMember) Result {
 	case marked && mark == memberRemoved:
 		return Result{Err: ErrMemberRemoved}
 	case c.Draining && !marked:
-		b.setMember(c.NodeID, memberDraining)
+		b.set(c.NodeID, memberDraining)
 	case !c.Draining && marked:
 		b.records.System().Delete(store.Members, []byte(c.NodeID))
 		b.state.members.Delete(c.NodeID)
-		b.membersChanged = true
+		b.changed = true
 	}
 	return Result{}
 }
 
-func (b *batch) removeMember(c *RemoveMember) Result {
+func (b *memberBatch) remove(c *RemoveMember) Result {
 	if c.NodeID == "" {
 		return Result{Err: &InvalidError{Err: errMemberUnnamed}}
 	}
-	b.setMember(c.NodeID, memberRemoved)
-	b.removeLedgerNode(c.NodeID)
+	b.set(c.NodeID, memberRemoved)
+	b.ledger.removeNode(c.NodeID)
 	return Result{}
 }
 
-func (b *batch) setMember(id string, mark memberMark) {
+func (b *memberBatch) set(id string, mark memberMark) {
 	b.records.System().Set(store.Members, []byte(id), encodeMember(mark))
 	b.state.members.Set(id, mark)
-	b.membersChanged = true
+	b.changed = true
 }
 
 // encodeMember encodes a member's status. A removed member is encoded as the format byte alone, for compatibility with

@@ -1,0 +1,71 @@
+package fsm
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/hivellm/nexus/fsm/command"
+)
+
+// clusterBatch applies the commands that concern the whole cluster, and forks its history.
+type clusterBatch struct {
+	*batch
+	changed bool
+}
+
+func (b *clusterBatch) startTerm(c *TermStart) Result {
+	b.state.clock.term, b.state.clock.termIndex = c.Term, b.entry
+	b.machine.offers.drop()
+	b.parts.abortAll()
+	return Result{}
+}
+
+func (b *clusterBatch) initialize(c *ClusterInit) Result {
+	switch {
+	case c.ClusterID == "":
+		return Result{Err: &InvalidError{Err: errors.New("the cluster id is missing")}}
+	case b.state.cluster.id == c.ClusterID:
+		return Result{} // a duplicate, from a leader that had not yet applied the first one
+	case b.state.cluster.id != "":
+		return Result{Err: ErrClusterExists}
+	}
+	b.must(checkLevel(c.FeatureLevel))
+	key := c.OperatorKey
+	if err := b.keys.set(&key); err != nil {
+		return Result{Err: err}
+	}
+	b.state.cluster = clusterRecord{
+		id: c.ClusterID, epoch: c.Epoch, featureLevel: c.FeatureLevel, maxDatabaseBytes: c.MaxDatabaseBytes,
+	}
+	if c.MaxDatabaseBytes == 0 {
+		b.state.cluster.maxDatabaseBytes = b.quotas.defaultDatabaseLimit()
+	}
+	b.changed = true
+	return Result{}
+}
+
+func (b *clusterBatch) raiseFeatureLevel(c *RaiseFeatureLevel) Result {
+	if c.Level <= b.state.cluster.featureLevel {
+		return Result{}
+	}
+	b.must(checkLevel(c.Level))
+	wasDefault := !b.atLevel(command.LevelBounds) && b.quotas.maxDatabaseBytes() == DefaultMaxDatabaseBytes
+	if !b.atLevel(command.LevelBounds) && c.Level >= command.LevelBounds {
+		b.billing.leaveInheritedSeries()
+	}
+	b.state.cluster.featureLevel = c.Level
+	if wasDefault && b.atLevel(command.LevelBounds) {
+		b.state.cluster.maxDatabaseBytes = b.quotas.defaultDatabaseLimit()
+	}
+	b.changed = true
+	return Result{}
+}
+
+// checkLevel returns an error for a feature level that only a newer release supports, because this release would apply
+// its commands differently.
+func checkLevel(level uint32) error {
+	if level > FeatureLevel {
+		return fmt.Errorf("the cluster is at feature level %d, but this release supports only up to %d: %w", level, FeatureLevel, command.ErrUnknown)
+	}
+	return nil
+}

@@ -1,0 +1,119 @@
+package fsm
+
+import (
+	"errors"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// moveBatch applies the steps of a tenant's move between cells. The steps that carry data are in arrival.go.
+type moveBatch struct{ *batch }
+
+// fenced reports whether a command would change a tenant that this cell does not serve. Writes are checked by databaseBatch.find.
+func (b *moveBatch) fenced(c Command) bool {
+	if !b.state.cells.Member() {
+		return false
+	}
+	var id tenancy.ID
+	switch c := c.(type) {
+	case *UpdateTenant:
+		id = c.Account.ID
+	case *ChangeTenant:
+		id = c.Tenant
+	case *DeleteTenant:
+		id = c.Tenant
+	case *CreateKey:
+		id = c.Record.Tenant
+	case *RevokeKey:
+		if key, ok := b.state.keys.Get(c.KeyID); ok {
+			id = key.Tenant
+		}
+	case *CreateDatabase:
+		id = c.Tenant
+	case *DropDatabase:
+		id = c.Tenant
+	case *PrepareRestore:
+		id = c.Tenant
+	case *SwapRestore:
+		id = c.Tenant
+	case *DiscardRestore:
+		id = c.Tenant
+	}
+	t, ok := b.state.tenants.Get(id.Number())
+	return ok && !t.phase().Serves()
+}
+
+func (b *moveBatch) step(c *MoveTenant) Result {
+	t, ok := b.state.tenants.Get(c.Tenant.Number())
+	kind := c.Step.Kind
+	switch {
+	case kind == tenancy.StepArrive, kind == tenancy.StepSeal, !b.state.cells.Member():
+		return Result{Err: &InvalidError{Err: errors.New("this step of a move needs another command, or a cell")}}
+	case kind >= tenancy.StepDiverge && !b.atLevel(command.LevelOneService):
+		return Result{Err: tenancy.ErrStep}
+	case kind == tenancy.StepLose, kind == tenancy.StepFind:
+		return b.cells.markLost(c.Tenant, c.Step)
+	case kind == tenancy.StepLeave && b.state.cells.LostAt(c.Tenant) != 0:
+		return Result{Err: ErrTenantLost}
+	case !ok, kind == tenancy.StepLeave && !b.mayLeave(t):
+		return Result{Err: ErrTenantUnknown}
+	}
+	before := t.phase()
+	next, err := t.residenceOrZero().After(c.Step)
+	if err != nil {
+		return Result{Err: err}
+	}
+	switch {
+	case next.Phase == tenancy.PhaseFenced:
+		for _, d := range t.databases {
+			b.parts.abort(d)
+		}
+	case next.Phase == tenancy.PhaseDiverged:
+		t = b.isolateDiverged(t)
+	case next.Phase == tenancy.PhaseDeparted:
+		b.hub.forgetUser(t.account)
+	case next.Phase == tenancy.PhaseGone && !t.dropped():
+		// One of the home's first tenants has no residence yet, without which its next database number would not be stored.
+		t = b.purge(t.with(func(t *tenant) { t.residence = &next }))
+	case next.Phase.Owns() && !before.Owns():
+		next.ArrivedMs = b.state.clock.elapsedMs()
+	}
+	t = b.setResidence(t, &next)
+	if next.Phase.Owns() != before.Owns() {
+		b.ledger.resample(t)
+	}
+	if next.Phase.Owns() != before.Owns() || kind == tenancy.StepRelocate {
+		b.cells.markUnpublished(c.Tenant)
+	}
+	return Result{}
+}
+
+// mayLeave reports whether a tenant has data that a move can take.
+func (b *moveBatch) mayLeave(t *tenant) bool {
+	return t.listed() || b.atLevel(command.LevelOneService) && t.phase().Owns() && !t.dropped()
+}
+
+// purge deletes the copy of a tenant that lives on in another cell. Its book stays: HiveHub's series of this cell is cumulative,
+// and goes on if the tenant returns.
+func (b *moveBatch) purge(t *tenant) *tenant {
+	b.hub.forgetUser(t.account)
+	b.state.users.Delete(t.account.UserID)
+	return b.tenants.dropData(t)
+}
+
+// setResidence stores a tenant's residence, and returns the changed tenant.
+func (b *moveBatch) setResidence(t *tenant, r *tenancy.Residence) *tenant {
+	t = t.with(func(t *tenant) { t.residence = r })
+	if suffix := tenantKeyed(residencePrefix, t.account.ID); r == nil {
+		b.records.System().Delete(store.Cells, suffix)
+	} else {
+		b.records.System().Set(store.Cells, suffix, sysrecord.Encode(residenceFields, residenceCodec(r)))
+	}
+	b.state.putTenant(t)
+	b.registryChanged = true
+	b.tenants.markChanged(t.account.ID)
+	return t
+}
