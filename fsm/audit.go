@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
@@ -93,16 +92,6 @@ func (a *auditState) fields(f *fields.Codec) {
 
 func encodeAudit(a auditState) []byte { return sysrecord.Encode(3, a.fields) }
 
-func decodeAudit(raw []byte) (a auditState, err error) {
-	err = sysrecord.Decode(raw, 3, a.fields)
-	return a, err
-}
-
 func (st *state) loadAudit(sys store.System) error {
-	raw, found, err := sys.Read(store.Cluster, auditSuffix)
-	if err != nil || !found {
-		return err
-	}
-	st.audit, err = decodeAudit(bytes.Clone(raw))
-	return err
+	return sysrecord.Load(sys, auditSuffix, 3, st.audit.fields)
 }

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/hivellm/nexus/graph"
@@ -149,7 +150,7 @@ func (n *Integrity) Judge(j Judgement) bool {
 	}
 	for _, vote := range votes {
 		if d := n.env.registry().find(place{vote.Tenant, vote.Database}); d != nil {
-			n.setVerdict(d, containsPlace(j.Minority, vote.Place), containsPlace(j.ReadOnly, vote.Place))
+			n.setVerdict(d, slices.Contains(j.Minority, vote.Place), slices.Contains(j.ReadOnly, vote.Place))
 		}
 	}
 	return true
@@ -164,15 +165,6 @@ func (n *Integrity) setVerdict(d *database, halted, readOnly bool) {
 	n.env.logger.Error("database health changed", "tenant", d.place.tenant.String(), "database", d.Name,
 		"reads stopped", halted || before.damage != nil, "read-only", readOnly)
 	n.setHealth(d, &health{damage: before.damage, halted: halted, readOnly: readOnly})
-}
-
-func containsPlace(list []Place, p Place) bool {
-	for _, one := range list {
-		if one == p {
-			return true
-		}
-	}
-	return false
 }
 
 // CheckWritable returns ErrDamaged or ErrReadOnly if a database does not accept writes on this node, and nil otherwise.

@@ -55,11 +55,7 @@ func (b *clusterBatch) beginHistory(nowMs int64) {
 }
 
 func (st *state) loadHistory(sys store.System) error {
-	raw, found, err := sys.Read(store.Cluster, forkSuffix)
-	if err != nil || !found {
-		return err
-	}
-	return sysrecord.Decode(raw, forkFields, st.cluster.history.fields)
+	return sysrecord.Load(sys, forkSuffix, forkFields, st.cluster.history.fields)
 }
 
 // WrittenAfter reports whether any database of a tenant was written, or has arrived, after a term.

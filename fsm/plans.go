@@ -20,11 +20,7 @@ const planTableFields = 2
 func (st *state) planFields(f *fields.Codec) { command.PlanTable(f, &st.plans) }
 
 func (st *state) loadPlans(sys store.System) error {
-	raw, found, err := sys.Read(store.Cluster, plansSuffix)
-	if err != nil || !found {
-		return err
-	}
-	return sysrecord.Decode(raw, planTableFields, st.planFields)
+	return sysrecord.Load(sys, plansSuffix, planTableFields, st.planFields)
 }
 
 func (st *state) sharedPlans() *tenancy.PlanTable {

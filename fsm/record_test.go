@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -20,11 +21,11 @@ func FuzzDecodeRecords(f *testing.F) {
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		_, kept := idempotency.Decode(raw)
 		_, clock := decodeClock(raw)
-		_, cluster := decodeCluster(raw)
+		cluster := sysrecord.Decode(raw, 4, new(clusterRecord).fields)
 		_, database := decodeDatabase(0, raw)
 		_, user := decodeHubUser("u", raw)
 		pulled := (&hubState{}).decodePulled(raw)
-		_, unreadable := decodeUnreadable(raw)
+		unreadable := sysrecord.Decode(raw, 2, new(unreadableState).fields)
 		for _, err := range []error{kept, clock, cluster, database, user, pulled, unreadable} {
 			if err != nil && !errors.Is(err, ErrMalformed) {
 				t.Fatal(err)

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"bytes"
 	"errors"
 	"slices"
 
@@ -91,16 +90,6 @@ func (u *unreadableState) fields(f *fields.Codec) {
 
 func encodeUnreadable(u unreadableState) []byte { return sysrecord.Encode(2, u.fields) }
 
-func decodeUnreadable(raw []byte) (u unreadableState, err error) {
-	err = sysrecord.Decode(raw, 2, u.fields)
-	return u, err
-}
-
 func (st *state) loadUnreadable(sys store.System) error {
-	raw, found, err := sys.Read(store.Cluster, unreadableSuffix)
-	if err != nil || !found {
-		return err
-	}
-	st.unreadable, err = decodeUnreadable(bytes.Clone(raw))
-	return err
+	return sysrecord.Load(sys, unreadableSuffix, 2, st.unreadable.fields)
 }

@@ -162,20 +162,15 @@ func loadSystem(sys store.System, loads ...func(store.System) error) error {
 }
 
 func (st *state) loadCluster(sys store.System) error {
-	raw, found, err := sys.Read(store.Cluster, clusterSuffix)
+	if err := sysrecord.Load(sys, clusterSuffix, 4, st.cluster.fields); err != nil {
+		return err
+	}
+	raw, _, err := sys.Read(store.Cluster, originSuffix)
 	if err != nil {
 		return err
 	}
-	if found {
-		if st.cluster, err = decodeCluster(raw); err != nil {
-			return err
-		}
-	}
-	if raw, _, err = sys.Read(store.Cluster, originSuffix); err != nil {
-		return err
-	}
 	st.cluster.origin = string(raw)
-	raw, found, err = sys.Read(store.Cluster, clockSuffix)
+	raw, found, err := sys.Read(store.Cluster, clockSuffix)
 	if err != nil || !found {
 		return err
 	}
@@ -208,11 +203,6 @@ func (c *clusterRecord) fields(f *fields.Codec) {
 }
 
 func encodeCluster(c clusterRecord) []byte { return sysrecord.Encode(4, c.fields) }
-
-func decodeCluster(raw []byte) (c clusterRecord, err error) {
-	err = sysrecord.Decode(raw, 4, c.fields)
-	return c, err
-}
 
 func (c *clockRecord) fields(f *fields.Codec) {
 	f.Int(&c.logTimeMs)

@@ -44,6 +44,15 @@ func Decode(raw []byte, count int, describe func(*fields.Codec)) error {
 	})
 }
 
+// Load decodes a record of kind store.Cluster. If there is no such record, describe is not called.
+func Load(sys store.System, suffix []byte, count int, describe func(*fields.Codec)) error {
+	raw, found, err := sys.Read(store.Cluster, suffix)
+	if err != nil || !found {
+		return err
+	}
+	return Decode(bytes.Clone(raw), count, describe)
+}
+
 // ErrStop ends a scan early.
 var ErrStop = errors.New("scan stopped early")
 
