@@ -58,7 +58,7 @@ var disruptions = []disruption{
 	{"the leader does not answer", 16, 50 * time.Millisecond, 100 * time.Millisecond, during(1500*time.Millisecond, cutOff)},
 	{"a new lender has just begun", 16, 50 * time.Millisecond, -consentRetryDelay, election(0)},
 	{"a leader is elected", 16, 50 * time.Millisecond, 100 * time.Millisecond, election(1500 * time.Millisecond)},
-	{"consent lapses until there are shares", 16, 50 * time.Millisecond, 0, during(6*time.Second, (*rig).dropConsents)},
+	{"consent lapses for six seconds", 16, 50 * time.Millisecond, 0, during(6*time.Second, (*rig).dropConsents)},
 	{"one node consents a round after the others", 16, 50 * time.Millisecond, 0, lateConsent},
 }
 

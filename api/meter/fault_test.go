@@ -18,9 +18,7 @@ import (
 
 // rated returns a tenant with 100 requests per second and a burst of 200.
 func rated(number uint64) *tenancy.Account {
-	return account(number, func(l *tenancy.Limits) {
-		l.RequestsPerSecond, l.Burst = tenancy.LimitOf(100), tenancy.LimitOf(200)
-	})
+	return planned(number, plan{100, 200})
 }
 
 // Without a leader, each node must still admit its minimum share of the rate limit. With a new leader, the full rate
@@ -103,7 +101,7 @@ func TestMeter_ShareExpiresWithItsLease(t *testing.T) {
 // for a second.
 func TestMeter_RejectsImmediatelyIfTheWaitIsTooLong(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		r := newRig(t, 3, account(1, func(l *tenancy.Limits) { l.RequestsPerSecond, l.Burst = tenancy.LimitOf(1), tenancy.LimitOf(3) }))
+		r := newRig(t, 3, planned(1, plan{1, 3}))
 		defer r.close()
 		id, admitted, atOnce := tenancy.IDFromNumber(1), 0, 0
 		const seconds = 60
@@ -131,7 +129,7 @@ func TestMeter_RejectsImmediatelyIfTheWaitIsTooLong(t *testing.T) {
 func TestMeter_AdmitsAClientThatAlternatesBetweenNodes(t *testing.T) {
 	for _, rate := range []uint64{1, 2} { // the burst equals the rate
 		bubble.Test(t, func(t *testing.T) {
-			r := newRig(t, 3, account(1, func(l *tenancy.Limits) { l.RequestsPerSecond, l.Burst = tenancy.LimitOf(rate), tenancy.LimitOf(rate) }))
+			r := newRig(t, 3, planned(1, plan{rate, rate}))
 			defer r.close()
 			admitted := uint64(0)
 			for began := time.Now(); time.Since(began) < time.Minute; time.Sleep(100 * time.Millisecond) {

@@ -20,7 +20,7 @@ type LeaderConfig struct {
 	// has definitely failed.
 	Propose func(ctx context.Context, tick *ledger.Tick) error
 	// Words is the transport for asking nodes for their consent to lending. If Words.Ask is nil, the leader never lends
-	// tokens.
+	// tokens, and divides each rate into shares.
 	Words   ConsentTransport
 	Recalls RecallTransport
 	// MaxStaleness is the setting auth.max_staleness: how long a node that has lost contact with the leader keeps

@@ -138,9 +138,7 @@ func TestMeter_KillsLoseNothing(t *testing.T) {
 
 func TestMeter_RateHoldsInEveryWindow(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		r := newRig(t, 3, account(1, func(l *tenancy.Limits) {
-			l.RequestsPerSecond, l.Burst = tenancy.LimitOf(100), tenancy.LimitOf(200)
-		}))
+		r := newRig(t, 3, planned(1, plan{100, 200}))
 		defer r.close()
 		id := tenancy.IDFromNumber(1)
 		var mu sync.Mutex
@@ -196,9 +194,7 @@ func TestMeter_RateHoldsInEveryWindow(t *testing.T) {
 // that the node released its share.
 func TestMeter_RequestsWaitForANewShareAfterIdling(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		r := newRig(t, 3, account(1, func(l *tenancy.Limits) {
-			l.RequestsPerSecond, l.Burst = tenancy.LimitOf(100), tenancy.LimitOf(200)
-		}))
+		r := newRig(t, 3, planned(1, plan{100, 200}))
 		defer r.close()
 		time.Sleep(5 * time.Second)
 		for round := range 3 {
@@ -214,9 +210,7 @@ func TestMeter_RequestsWaitForANewShareAfterIdling(t *testing.T) {
 
 func TestMeter_IdleCausesNoTicks(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		r := newRig(t, 3, monthly(1, 1000), account(2, func(l *tenancy.Limits) {
-			l.RequestsPerSecond, l.Burst = tenancy.LimitOf(10), tenancy.LimitOf(20)
-		}))
+		r := newRig(t, 3, monthly(1, 1000), planned(2, plan{10, 20}))
 		defer r.close()
 		time.Sleep(5 * time.Second) // wait until all nodes have joined the ledger
 		for _, n := range r.nodes {
