@@ -167,7 +167,7 @@ func Seed(ctx context.Context, c *config.Config, logger *slog.Logger, restore fu
 	if err := checkMode(c); err != nil {
 		return "", err
 	}
-	n := &Node{env: processEnvironment(), logger: logger}
+	n := newNode(c, processEnvironment(), logger)
 	defer func() { err = errors.Join(err, n.close()) }()
 	files, err := n.provisionSelf(c)
 	if err != nil {

@@ -129,7 +129,8 @@ func standaloneAccount(ctx context.Context, service *api.Service, operator tenan
 
 // ReadStandalone opens a standalone node without serving clients, which applies the end of its log, for the time of read.
 func ReadStandalone(ctx context.Context, dir string, read func(*fsm.Machine, tenancy.ID) error) (err error) {
-	settings, n := config.Standalone(dir), &Node{env: processEnvironment(), logger: slog.New(slog.DiscardHandler)}
+	settings := config.Standalone(dir)
+	n := newNode(settings, processEnvironment(), slog.New(slog.DiscardHandler))
 	defer func() { err = errors.Join(err, n.close()) }()
 	if err := n.openService(ctx, settings); err != nil {
 		return explainStart(err, settings)

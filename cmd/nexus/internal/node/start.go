@@ -22,11 +22,17 @@ import (
 	"github.com/hivellm/nexus/raft/reserve"
 )
 
+// newNode returns a node with what every component may rely on. Nothing is open yet.
+func newNode(c *config.Config, env Environment, logger *slog.Logger) *Node {
+	n := &Node{env: env, logger: logger}
+	n.settings.Store(c)
+	return n
+}
+
 // open opens all components. After an error, those that were opened are closed again.
 func open(ctx context.Context, c *config.Config, release Release, logger *slog.Logger, env Environment) (n *Node, err error) {
-	n = &Node{env: env, release: release}
-	n.settings.Store(c)
-	n.logger = n.journal.Beside(logger)
+	n = newNode(c, env, logger)
+	n.release, n.logger = release, n.journal.Beside(logger)
 	if err := checkBackups(c.Backup); err != nil {
 		return n, err
 	}

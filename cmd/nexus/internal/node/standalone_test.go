@@ -1,0 +1,26 @@
+package node
+
+import (
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A migration takes long enough for the periodic work of every component to run.
+func TestReadStandalone_OutlastsPeriodicWork(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		err := ReadStandalone(t.Context(), t.TempDir(), func(machine *fsm.Machine, tenant tenancy.ID) error {
+			time.Sleep(15 * time.Minute)
+			if databases := machine.Registry().Databases(tenant); len(databases) != 1 {
+				t.Errorf("got the databases %v, want the default one", databases)
+			}
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	})
+}
