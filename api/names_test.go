@@ -7,14 +7,18 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 func createKeys(prefix string, count int) string {
 	return fmt.Sprintf("UNWIND range(1, %d) AS i CREATE (d) SET d['%s' + i] = 1", count, prefix)
 }
 
-func TestNames_OfAnEarlierLevelMakeRoom(t *testing.T) {
-	c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelProbes})
+// In virtual time, as the race detector makes 65 536 names outlast a query's time limit.
+func TestNames_OfAnEarlierLevelMakeRoom(t *testing.T) { bubble.Test(t, namesOfAnEarlierLevelMakeRoom) }
+
+func namesOfAnEarlierLevelMakeRoom(t *testing.T) {
+	c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}, Born: command.LevelProbes})
 	at := c.Leader(t)
 	_, key := c.Tenant(t, "ann")
 	must(t, at, key, createKeys("old", 65_536))
