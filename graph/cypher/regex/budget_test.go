@@ -49,3 +49,16 @@ func TestBacktracking_GrowsWithinTheBudget(t *testing.T) {
 		t.Errorf("got %v, want the budget's error", err)
 	}
 }
+
+// A query counts each check as one short step, so a larger expression must check more often.
+func TestMatch_ChecksInProportionToItsWork(t *testing.T) {
+	const length, size = 1000, 4000
+	pattern, err := Compile("(?:.?.?){1000}b")
+	if err != nil {
+		t.Fatal(err)
+	}
+	checks := 0
+	if _, err := pattern.Match(strings.Repeat("a", length), func() error { checks++; return nil }); err != nil || checks < length*size/1024 {
+		t.Errorf("got %d checks and the error %v, want one for each 1 024 steps", checks, err)
+	}
+}

@@ -93,8 +93,9 @@ func sizeOf(e *syntax.Regexp) int {
 	return size
 }
 
-// stepsPerCheck is how many steps of matching, a few nanoseconds each, lie between two checks.
-const stepsPerCheck = 1 << 16
+// stepsPerCheck is how many steps of matching, some nanoseconds each, count as one check. A query gives way to others only after
+// up to a thousand checks, so each must stand for little work.
+const stepsPerCheck = 1 << 10
 
 // maxQuickSteps is the most that a match may take without checks, which lets the engine use its faster methods.
 const maxQuickSteps = 1 << 21
@@ -133,8 +134,8 @@ type reader struct {
 
 // ReadRune implements io.RuneReader.
 func (r *reader) ReadRune() (char rune, size int, err error) {
-	if r.steps += max(r.weight, stepsPerCheck/256); r.err == nil && r.steps >= stepsPerCheck {
-		r.steps, r.err = 0, r.charge(0)
+	for r.steps += r.weight; r.err == nil && r.steps >= stepsPerCheck; r.steps -= stepsPerCheck {
+		r.err = r.charge(0)
 	}
 	if r.err != nil || r.text == "" {
 		return 0, 0, io.EOF
