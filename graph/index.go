@@ -46,6 +46,21 @@ func (x *Index) Len() uint64 { return x.entries.Len() }
 // DistinctEstimate returns the number of different combinations of values. It is currently exact.
 func (x *Index) DistinctEstimate() uint64 { return x.distinct }
 
+// IndexSubset returns an empty index like a range index of this version, and a function that copies the entry of an existing entity
+// into it and returns the memory for that. Reads of the subset are not tracked.
+func (g *Graph) IndexSubset(x *Index) (subset *Index, add func(id uint64) (bytes int64)) {
+	subset = &Index{definition: x.definition, names: x.names, keys: x.keys}
+	return subset, func(id uint64) int64 {
+		var buffer [64]byte
+		values, _, ok := x.appendEntry(buffer[:0], g.propertiesOf(x.definition.Entity, id))
+		if !ok {
+			return 0
+		}
+		subset.add(values, id, g.token)
+		return int64(len(values)) + entryOverheadBytes
+	}
+}
+
 // appendEntry appends the values of an entity's properties to dst. It returns false if one of them is missing. size is
 // the storage size of the entry.
 func (x *Index) appendEntry(dst []byte, properties []byte) (key []byte, size uint64, ok bool) {

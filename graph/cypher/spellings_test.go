@@ -73,6 +73,9 @@ func TestSpellings_CostWhatTheyMust(t *testing.T) {
 			placed + "RETURN max(s.day)",
 		},
 		400: {
+			"MATCH (s:Sale) WHERE s.id < $k AND s.id <= 7000.5 RETURN s.id",
+			"MATCH (s:Sale) WHERE s.id < $k AND s.day > 0 MATCH (t:Sale) WHERE s.id = 1 AND t.id > s.id AND t.day < s.id RETURN t.id",
+			"MATCH (s:Sale {state: 1}) WHERE s.id > 8000 - $k RETURN s.id",
 			"MATCH (s:Sale) RETURN s.id" + newest,
 			"MATCH (s:Sale {state: 1}) RETURN s.id" + newest,
 			"MATCH (s:Sale) WHERE s.day < 900 OR s.day = 900 AND s.id > $k RETURN s.id" + newest,

@@ -22,7 +22,8 @@ type indexing struct {
 	// looseOrder is true if the order only serves a cutoff, so that a scan without the index need not sort.
 	looseOrder bool
 	// temporal is false in the plans of earlier feature levels, which scan everything for a range of dates or times.
-	temporal bool
+	temporal  bool
+	narrowers []*indexing
 }
 
 func (c *compiler) indexScan(o *plan.IndexScan) stage {
@@ -37,7 +38,7 @@ func (c *compiler) indexScan(o *plan.IndexScan) stage {
 }
 
 func (c *compiler) indexing(o *plan.IndexScan) *indexing {
-	x := &indexing{relationship: o.Relationship != nil, order: o.Order, nulls: o.Nulls, from: c.bound(o.From), to: c.bound(o.To)}
+	x := &indexing{relationship: o.Relationship != nil, order: o.Order, nulls: o.Nulls, from: c.bound(o.From, 1), to: c.bound(o.To, -1)}
 	basis := c.plan.Basis()
 	x.temporal = !basis.Level14 && !basis.Level19 && !basis.Level20
 	if x.relationship {
@@ -47,6 +48,9 @@ func (c *compiler) indexing(o *plan.IndexScan) *indexing {
 	}
 	for _, key := range o.Keys {
 		x.keys = append(x.keys, c.key(key))
+	}
+	for _, narrower := range o.Narrowers {
+		x.narrowers = append(x.narrowers, c.indexing(narrower))
 	}
 	x.equal, x.looseOrder = c.exprs(o.Equal), o.In != nil || o.IfComplete
 	if o.In != nil {
@@ -199,14 +203,24 @@ func (x *indexing) ranged(b *graph.Bound) bool {
 	return false
 }
 
-// bound compiles a bound of a range. A null bound makes the range empty.
-func (c *compiler) bound(b *plan.Bound) func(r *run) (bound *graph.Bound, empty bool, err error) {
+// bound compiles a bound of a range. A null bound makes the range empty. tighter is 1 if a greater value excludes more, else -1.
+func (c *compiler) bound(b *plan.Bound, tighter int) func(r *run) (bound *graph.Bound, empty bool, err error) {
 	if b == nil {
 		return func(*run) (*graph.Bound, bool, error) { return nil, false, nil }
 	}
-	e := c.expr(b.Value)
+	e, also := c.expr(b.Value), c.bound(b.Also, tighter)
 	return func(r *run) (*graph.Bound, bool, error) {
 		v, err := e(r)
+		if err == nil && b.Also != nil {
+			before := r.charges()
+			if other, _, err := also(r); err == nil {
+				if order, known := value.Less(other.Value, v); known == value.True && (order == tighter || order == 0 && b.Inclusive) {
+					return other, false, nil
+				}
+			} else if !r.recovers(err, before) {
+				return nil, false, err
+			}
+		}
 		return &graph.Bound{Value: v, Inclusive: b.Inclusive}, v.IsNull(), err
 	}
 }
@@ -226,30 +240,36 @@ func (o *indexScan) each(r *run, index *graph.Index, p part) error {
 
 // walk passes on what a part of the index contains.
 func (o *indexScan) walk(r *run, index *graph.Index, p part) error {
+	if o.shared.narrowers != nil && !r.graph().Tracked() { // a transaction would conflict over what was only counted
+		return o.walkNarrowing(r, index, p)
+	}
 	descending := o.shared.order == plan.Descending
-	simple := !descending && !p.texts && p.from == nil && p.to == nil
 	if o.shared.relationship {
-		var cursor graph.RelationshipCursor
-		switch {
-		case p.texts:
-			cursor = index.StartsWithRelationships(p.equal, p.text, descending)
-		case simple:
-			cursor = index.SeekRelationships(p.equal)
-		default:
-			cursor = index.RangeRelationships(p.equal, p.from, p.to, descending)
-		}
+		cursor := p.relationships(index, descending)
 		return o.relationships(r, &cursor)
 	}
-	var cursor graph.NodeCursor
+	cursor := p.nodes(index, descending)
+	return o.nodes(r, &cursor)
+}
+
+func (p *part) nodes(index *graph.Index, descending bool) graph.NodeCursor {
 	switch {
 	case p.texts:
-		cursor = index.StartsWith(p.equal, p.text, descending)
-	case simple:
-		cursor = index.Seek(p.equal)
-	default:
-		cursor = index.Range(p.equal, p.from, p.to, descending)
+		return index.StartsWith(p.equal, p.text, descending)
+	case !descending && p.from == nil && p.to == nil:
+		return index.Seek(p.equal)
 	}
-	return o.nodes(r, &cursor)
+	return index.Range(p.equal, p.from, p.to, descending)
+}
+
+func (p *part) relationships(index *graph.Index, descending bool) graph.RelationshipCursor {
+	switch {
+	case p.texts:
+		return index.StartsWithRelationships(p.equal, p.text, descending)
+	case !descending && p.from == nil && p.to == nil:
+		return index.SeekRelationships(p.equal)
+	}
+	return index.RangeRelationships(p.equal, p.from, p.to, descending)
 }
 
 func (o *indexScan) nodes(r *run, cursor *graph.NodeCursor) error {

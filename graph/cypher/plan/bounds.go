@@ -13,10 +13,18 @@ func (o *ordering) bounds(symbol *bind.Symbol, key string) (from, to *Bound) {
 	for _, c := range o.filters {
 		if b, ok := c.expr.(*ast.Binary); ok && b.Operator != ast.OpEqual {
 			low, high := o.boundsIn(b, property{symbol, key}, o.normalizes() && !c.drawn)
-			from, to = cmp.Or(low, from), cmp.Or(high, to)
+			from, to = o.bothBounds(low, from), o.bothBounds(high, to)
 		}
 	}
 	return from, to
+}
+
+// bothBounds joins two bounds on one side, of which either may be nil.
+func (p *planner) bothBounds(later, earlier *Bound) *Bound {
+	if later == nil || earlier == nil || !p.mayOmitWork(RuleIndexRange) {
+		return cmp.Or(later, earlier)
+	}
+	return &Bound{Value: later.Value, Inclusive: later.Inclusive, Also: earlier}
 }
 
 // boundsIn returns the range of one comparison with a known value. With implied it also finds that of a page's cursor:
@@ -45,7 +53,7 @@ func (o *ordering) boundsIn(e ast.Expr, of property, implied bool) (from, to *Bo
 	if !o.isProperty(left, of.symbol, of.key) || !o.computable(value) {
 		return nil, nil
 	}
-	bound := &Bound{value, lists || operator != ast.OpLess && operator != ast.OpGreater}
+	bound := &Bound{Value: value, Inclusive: lists || operator != ast.OpLess && operator != ast.OpGreater}
 	switch operator {
 	case ast.OpLess, ast.OpLessEqual:
 		return nil, bound
@@ -62,7 +70,7 @@ func (p *planner) commonBound(a, b *Bound) *Bound {
 	if a == nil || b == nil || ast.String(a.Value) != ast.String(b.Value) || !slices.Equal(p.used(a.Value, nil), p.used(b.Value, nil)) {
 		return nil
 	}
-	return &Bound{a.Value, a.Inclusive || b.Inclusive}
+	return &Bound{Value: a.Value, Inclusive: a.Inclusive || b.Inclusive}
 }
 
 func firstItem(e ast.Expr) ast.Expr {

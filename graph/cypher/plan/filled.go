@@ -90,7 +90,7 @@ func (s *statistics) noteSetLabels(writes []bind.Write) {
 	}
 }
 
-// maxRivals bounds IndexScan.Rivals.
+// maxRivals bounds IndexScan.Rivals and Narrowers.
 const maxRivals = 7
 
 // safestSeek reconsiders the access that the estimates have chosen among some labels or types. A unique index finds at most one

@@ -42,12 +42,16 @@ type IndexScan struct {
 	IfComplete bool
 	// Rivals are seeks that may replace this one. The run takes the most selective for each row, since the statement fills the indexes.
 	Rivals []*IndexScan
+	// Narrowers are scans of other indexes, without In, that also find every match. If one finds far less, the run skips all else.
+	Narrowers []*IndexScan
 }
 
 // Bound is the lower or upper bound of a range.
 type Bound struct {
 	Value     ast.Expr
 	Inclusive bool
+	// Also is another bound on the same side, or nil. The run takes the tighter one.
+	Also *Bound
 }
 
 // symbol returns the symbol that the scan binds.
@@ -101,10 +105,13 @@ const smallCost = 0.5
 // of nodes or relationships with the label or type.
 func (o *ordering) index(x indexed, over string, count float64) (Op, float64) {
 	var best Op
-	cost := 0.0
+	cost, usable := 0.0, 0
 	all := o.stats.indexes(x.entity(), over)
 	for _, d := range all {
 		op, rows := o.use(x, d)
+		if op != nil {
+			usable++
+		}
 		switch {
 		case op == nil || outdone(op, all):
 		case scansWhole(op) && existsFactor*rows >= count:
@@ -115,10 +122,30 @@ func (o *ordering) index(x indexed, over string, count float64) (Op, float64) {
 	if best == nil {
 		return nil, 0
 	}
+	if scan, ok := best.(*IndexScan); ok && usable > 1 {
+		scan.Narrowers = o.narrowers(x, scan, all)
+	}
 	if x.relationship != nil { // a node's labels are considered together
 		best = o.safestSeek(best, x, over)
 	}
 	return best, min(cost, max(count-smallCost, 0)-smallCost)
+}
+
+// narrowers returns the IndexScan.Narrowers of a scan. A query that writes has none, as its indexes may change during the scan.
+func (o *ordering) narrowers(x indexed, scan *IndexScan, all []graph.IndexDefinition) (list []*IndexScan) {
+	if o.query.Writes || !o.mayOmitWork(RuleIndexRange) {
+		return nil
+	}
+	unused := func(key string) bool { return !slices.Contains(scan.used(), key) }
+	for _, d := range all {
+		if d.Kind != graph.RangeIndex || len(list) == maxRivals {
+			continue
+		}
+		if other, _ := o.indexUse(x, d); other != nil && other.In == nil && !other.IfComplete && slices.ContainsFunc(other.used(), unused) {
+			list = append(list, other)
+		}
+	}
+	return list
 }
 
 // use returns how one index finds the candidates, and about how many; nil if it cannot.

@@ -131,11 +131,11 @@ func (o *IndexScan) line() string {
 	if len(values) > 0 {
 		text += " " + texts(values)
 	}
-	if o.From != nil {
-		text += map[bool]string{true: " >= ", false: " > "}[o.From.Inclusive] + ast.String(o.From.Value)
+	for b := o.From; b != nil; b = b.Also {
+		text += map[bool]string{true: " >= ", false: " > "}[b.Inclusive] + ast.String(b.Value)
 	}
-	if o.To != nil {
-		text += map[bool]string{true: " <= ", false: " < "}[o.To.Inclusive] + ast.String(o.To.Value)
+	for b := o.To; b != nil; b = b.Also {
+		text += map[bool]string{true: " <= ", false: " < "}[b.Inclusive] + ast.String(b.Value)
 	}
 	text += [...]string{Unordered: "", Ascending: " ascending", Descending: " descending"}[o.Order]
 	if o.Nulls {
@@ -143,6 +143,9 @@ func (o *IndexScan) line() string {
 	}
 	if o.IfComplete {
 		text += " if complete"
+	}
+	for _, narrower := range o.Narrowers {
+		text += " narrowed by" + strings.TrimPrefix(narrower.line(), narrower.word())
 	}
 	for _, rival := range o.Rivals {
 		text += " or" + strings.TrimPrefix(rival.line(), rival.word())

@@ -1,6 +1,8 @@
 package dataflow
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/plan"
@@ -128,17 +130,22 @@ func (w *walker) patternStep(op plan.Op) {
 	}
 }
 
-func (w *walker) indexScan(o *plan.IndexScan) {
+// soughtValues reads the expressions of a scan, and of those that may replace or narrow it.
+func (w *walker) soughtValues(o *plan.IndexScan) {
 	w.exprs(o.Equal...)
-	for _, rival := range o.Rivals {
-		w.exprs(rival.Equal...)
-	}
 	w.exprs(o.In, o.StartsWith)
 	for _, bound := range [...]*plan.Bound{o.From, o.To} {
-		if bound != nil {
+		for ; bound != nil; bound = bound.Also {
 			w.expr(bound.Value)
 		}
 	}
+	for _, other := range slices.Concat(o.Rivals, o.Narrowers) {
+		w.soughtValues(other)
+	}
+}
+
+func (w *walker) indexScan(o *plan.IndexScan) {
+	w.soughtValues(o)
 	if o.Node != nil {
 		w.write(o.Node.Symbol)
 	} else {

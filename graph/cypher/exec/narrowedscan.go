@@ -1,0 +1,123 @@
+package exec
+
+import (
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// No statistics tell the size of a range, or of a frequent value. So a scan that turns out long counts what its plan.IndexScan.Narrowers
+// find. If one finds far less, the scan skips all other entities. Its rows and their order do not depend on that.
+
+const (
+	// firstNarrowing is the number of entries after which a scan first counts. It counts again whenever that number has doubled.
+	firstNarrowing = 32
+	// narrowingGain is how many times as many entries the scan must have read as a narrower finds, since those are sorted.
+	narrowingGain = 4
+)
+
+// indexCursor iterates over a part of an index of nodes, or of relationships.
+type indexCursor struct {
+	nodes         graph.NodeCursor
+	relationships graph.RelationshipCursor
+}
+
+func (x *indexing) cursor(index *graph.Index, p part) indexCursor {
+	if x.relationship {
+		return indexCursor{relationships: p.relationships(index, x.order == plan.Descending)}
+	}
+	return indexCursor{nodes: p.nodes(index, x.order == plan.Descending)}
+}
+
+func (x *indexing) next(c *indexCursor) (id uint64, entity value.Value, ok bool) {
+	if x.relationship {
+		id, ok := c.relationships.Next()
+		return uint64(id), value.Relationship(id), ok
+	}
+	node, ok := c.nodes.Next()
+	return uint64(node), value.Node(node), ok
+}
+
+// walkNarrowing is walk for a scan with narrowers.
+func (o *indexScan) walkNarrowing(r *run, index *graph.Index, p part) error {
+	x := o.shared
+	cursor := x.cursor(index, p)
+	for read, due := 1, firstNarrowing; ; read++ {
+		id, entity, ok := x.next(&cursor)
+		if !ok {
+			return nil
+		}
+		if read == due {
+			subset, held, err := x.narrowed(r, index, id, read/narrowingGain)
+			if err != nil {
+				return err
+			}
+			if due *= 2; subset != nil {
+				defer r.release(held)
+				return o.walkFrom(r, x.cursor(subset, p), id)
+			}
+		}
+		if err := o.pass(r, entity); err != nil {
+			return err
+		}
+	}
+}
+
+// walkFrom passes on what a cursor finds, from an entity on.
+func (o *indexScan) walkFrom(r *run, cursor indexCursor, first uint64) error {
+	for reached := false; ; {
+		id, entity, ok := o.shared.next(&cursor)
+		if !ok {
+			return nil
+		}
+		if reached = reached || id == first; reached {
+			if err := o.pass(r, entity); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// narrowed returns the entries of an index for the current entity and for those of a narrower, and the memory that it holds for them.
+// The index is nil if each narrower finds more than most, or if memory is short.
+func (x *indexing) narrowed(r *run, index *graph.Index, current uint64, most int) (subset *graph.Index, held int64, err error) {
+	for _, narrower := range x.narrowers {
+		cursor, few, err := narrower.ifFew(r, most)
+		if err != nil {
+			return nil, 0, err
+		}
+		if !few {
+			continue
+		}
+		subset, add := r.graph().IndexSubset(index)
+		for id, ok := current, true; ok; id, _, ok = x.next(&cursor) {
+			size := add(id)
+			if err := r.visit(); err != nil || r.checkMemory(3*held) != nil || !r.tryHold(size) {
+				r.release(held)
+				return nil, 0, err
+			}
+			held += size
+		}
+		return subset, held, nil
+	}
+	return nil, 0, nil
+}
+
+// ifFew returns the cursor of a scan, and whether it finds at most so many entities.
+func (x *indexing) ifFew(r *run, most int) (_ indexCursor, few bool, _ error) {
+	index, ok := x.find(r)
+	p, err := x.part(r, nil)
+	if err != nil || !ok || p.all || p.empty {
+		return indexCursor{}, p.empty, err
+	}
+	cursor := x.cursor(index, p)
+	for range most + 1 {
+		if _, _, ok := x.next(&cursor); !ok {
+			return x.cursor(index, p), true, nil
+		}
+		if err := r.step(); err != nil {
+			return indexCursor{}, false, err
+		}
+	}
+	return indexCursor{}, false, nil
+}
