@@ -29,7 +29,7 @@ func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string
 		}
 		only = account.ID
 	}
-	switch err := backup.Write(&backupStream{service: s, principal: p, out: out, courtesy: exec.Background()}, s.machine, only, time.Now); {
+	switch err := backup.Write(&backupStream{service: s, principal: p, out: out, throttle: exec.Background()}, s.machine, only, time.Now); {
 	case errors.Is(err, fsm.ErrBusy):
 		return refusal.New(refusal.Overloaded, "backups: this node is already sending two backups")
 	case err != nil:
@@ -46,7 +46,7 @@ type backupStream struct {
 	service   *Service
 	principal tenancy.Principal
 	out       io.Writer
-	courtesy  exec.Courtesy
+	throttle  exec.Throttle
 	applied   uint64
 	busyAt    time.Time
 }
@@ -61,7 +61,7 @@ func (b *backupStream) Write(chunk []byte) (int, error) {
 		b.applied, b.busyAt = applied, time.Now()
 	}
 	if time.Since(b.busyAt) < busyFor {
-		b.courtesy.Offer()
+		b.throttle.Offer()
 	}
 	return b.out.Write(chunk)
 }

@@ -19,7 +19,7 @@ func (s *Service) buildIndexes(ctx context.Context) {
 			return
 		case <-s.machine.Indexer().IndexWork():
 		}
-		background, awaited := exec.Background(), exec.Courtesy{}
+		background, awaited := exec.Background(), exec.Throttle{}
 		err := s.machine.Indexer().BuildIndexes(func(hurried bool) error {
 			if hurried {
 				awaited.Offer()

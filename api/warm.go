@@ -56,9 +56,9 @@ func (s *Service) warm(ctx context.Context) {
 		if !s.follows(ctx) {
 			continue
 		}
-		courtesy := exec.Background()
+		throttle := exec.Background()
 		if err := s.machine.Residency().Warm(wanted, func() error {
-			courtesy.Offer()
+			throttle.Offer()
 			return ctx.Err()
 		}); err != nil {
 			return

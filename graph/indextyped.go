@@ -20,43 +20,43 @@ func (x *Index) holds(raw []byte) bool {
 	return true
 }
 
-// Sieve yields the id of each entry that it looks at and whether the entry passes, so that its user can pause between any
+// EntryScan yields the id of each entry that it looks at and whether the entry passes, so that its user can pause between any
 // two. It compares keys alone, and reads no entity.
-type Sieve = iter.Seq2[uint64, bool]
+type EntryScan = iter.Seq2[uint64, bool]
 
-// Equal sieves for the entries of a text or point index with a value.
-func (x *Index) Equal(v value.Value) Sieve {
+// Equal scans for the entries of a text or point index with a value.
+func (x *Index) Equal(v value.Value) EntryScan {
 	key := string(value.AppendOrdered(nil, v))
-	return x.sieve(key, key+"\xff", nil)
+	return x.scanEntries(key, key+"\xff", nil)
 }
 
-// Beginning sieves a text index for the strings that begin with a text.
-func (x *Index) Beginning(text string) Sieve {
+// Beginning scans a text index for the strings that begin with a text.
+func (x *Index) Beginning(text string) EntryScan {
 	low, high := prefixBounds(nil, text)
-	return x.sieve(low, high, nil)
+	return x.scanEntries(low, high, nil)
 }
 
-// Containing sieves a text index for the strings that contain a text, or end with it.
-func (x *Index) Containing(text string, atEnd bool) Sieve {
+// Containing scans a text index for the strings that contain a text, or end with it.
+func (x *Index) Containing(text string, atEnd bool) EntryScan {
 	inside := func(key string) string { return key[1 : len(key)-orderedEnd] }
 	part, has := inside(string(value.AppendOrdered(nil, value.String(text)))), strings.Contains
 	if atEnd {
 		has = strings.HasSuffix
 	}
-	return x.sieve("", "\xff", func(key string) bool { return has(inside(key), part) })
+	return x.scanEntries("", "\xff", func(key string) bool { return has(inside(key), part) })
 }
 
-// Within sieves a point index for the points whose x and y are between those of two corners, in the system of the first.
-func (x *Index) Within(low, high value.Point) Sieve {
+// Within scans a point index for the points whose x and y are between those of two corners, in the system of the first.
+func (x *Index) Within(low, high value.Point) EntryScan {
 	high.SRID = low.SRID
 	from, to := string(value.AppendOrdered(nil, value.PointOf(low))), string(value.AppendOrdered(nil, value.PointOf(high)))
 	coordinate := len(value.AppendOrdered(nil, value.Float(0))) - 1
 	y, z := len(from)-2*coordinate, len(from)-coordinate
-	return x.sieve(from[:y], successor([]byte(to[:y])), func(key string) bool { return from[y:z] <= key[y:z] && key[y:z] <= to[y:z] })
+	return x.scanEntries(from[:y], successor([]byte(to[:y])), func(key string) bool { return from[y:z] <= key[y:z] && key[y:z] <= to[y:z] })
 }
 
-// sieve looks at the keys in [low, high). Without a test all pass.
-func (x *Index) sieve(low, high string, test func(values string) bool) Sieve {
+// scanEntries looks at the keys in [low, high). Without a test all pass.
+func (x *Index) scanEntries(low, high string, test func(values string) bool) EntryScan {
 	if x.reads != nil && low < high {
 		x.reads.span(x, low, high)
 	}

@@ -66,8 +66,8 @@ func (c *commit) draft(on *graph.Graph, draft *graph.Draft) (cypher.Summary, err
 	if changed := c.reads.Difference(c.base, on); changed != "" {
 		return cypher.Summary{}, &lane.ConflictError{About: changed}
 	}
-	var courtesy exec.Courtesy // a new constraint looks at all data of its label
-	draft.OnLongWork(func() error { courtesy.Offer(); return nil })
+	var throttle exec.Throttle // a new constraint looks at all data of its label
+	draft.OnLongWork(func() error { throttle.Offer(); return nil })
 	if err := draft.Continue(c.written); err != nil {
 		return cypher.Summary{}, conflicting(err)
 	}

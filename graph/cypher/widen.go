@@ -12,14 +12,14 @@ const widening = 4
 // widen yields the best hits until yield has taken most of them, all if most is 0, and searches deeper while it leaves out too many. find
 // returns the best hits down to a depth, the best first, and whether there may be more.
 func widen[H any](most, depth int, find func(depth int) ([]H, bool, error), id func(H) uint64, yield func(H) error) error {
-	var judged map[uint64]struct{} // looked up only
+	var tested map[uint64]struct{} // looked up only
 	for taken := 0; ; depth *= widening {
 		hits, more, err := find(depth)
 		if err != nil {
 			return err
 		}
 		for _, h := range hits {
-			if _, again := judged[id(h)]; again {
+			if _, again := tested[id(h)]; again {
 				continue
 			}
 			switch err := yield(h); {
@@ -37,11 +37,11 @@ func widen[H any](most, depth int, find func(depth int) ([]H, bool, error), id f
 		if !more {
 			return nil
 		}
-		if judged == nil {
-			judged = make(map[uint64]struct{}, len(hits))
+		if tested == nil {
+			tested = make(map[uint64]struct{}, len(hits))
 		}
 		for _, h := range hits {
-			judged[id(h)] = struct{}{}
+			tested[id(h)] = struct{}{}
 		}
 	}
 }

@@ -134,8 +134,8 @@ func (c *compiler) stage(op plan.Op) stage {
 		return c.dynamicScan(o)
 	case *plan.IndexScan:
 		return c.indexScan(o)
-	case *plan.IndexSieve:
-		return c.indexSieve(o)
+	case *plan.TypedIndexScan:
+		return c.typedIndexScan(o)
 	case *plan.CheckNode:
 		return c.checkNode(o)
 	case *plan.NodeFilter, *plan.PropertyFilter, *plan.Filter:

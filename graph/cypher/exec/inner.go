@@ -160,8 +160,8 @@ const maxInnerMerges, maxInnerMergeText = 32, 512
 
 // takeOver makes a run continue where another one stopped.
 func (r *run) takeOver(from *run) {
-	r.stride, r.courtesy, r.stats, r.doomed = from.stride, from.courtesy, from.stats, from.doomed
-	r.remarks, r.made, r.slept = from.remarks, from.made, from.slept
+	r.stride, r.throttle, r.stats, r.doomed = from.stride, from.throttle, from.stats, from.doomed
+	r.warningCauses, r.made, r.slept = from.warningCauses, from.made, from.slept
 }
 
 // passOut passes the rows of an inner query to the outer one.

@@ -14,11 +14,11 @@ type Pacer interface {
 }
 
 // checkpoint checks whether a run may continue, and makes a long one pause.
-func checkpoint(ctx context.Context, now time.Time, courtesy *Courtesy, pacer Pacer, rows uint64, memory int64) error {
+func checkpoint(ctx context.Context, now time.Time, throttle *Throttle, pacer Pacer, rows uint64, memory int64) error {
 	if ctx.Err() != nil {
 		return &LimitError{Limit: "time", Cause: context.Cause(ctx)}
 	}
-	courtesy.offer(now)
+	throttle.offer(now)
 	if pacer == nil {
 		return nil
 	}

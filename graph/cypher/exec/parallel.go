@@ -30,9 +30,9 @@ func (r *run) Processors() int {
 // Assist implements fn.Scheduler. It must only be called if there are several processors.
 func (r *run) Assist() (func() error, func()) {
 	pace, over := r.inputs.Pacer.(ParallelPacer).Assist()
-	courtesy := r.courtesy
+	throttle := r.throttle
 	return func() error {
-		if err := checkpoint(r.ctx, time.Now(), &courtesy, nil, 0, 0); err != nil {
+		if err := checkpoint(r.ctx, time.Now(), &throttle, nil, 0, 0); err != nil {
 			return err
 		}
 		if err := pace(); err != nil {

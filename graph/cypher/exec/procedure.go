@@ -77,8 +77,8 @@ func (c *compiler) conditions(list []ast.Expr) []condition {
 	return all
 }
 
-// judge returns what a ranked procedure learns of the current row.
-func (o *procedureCall) judge(r *run) error {
+// verdict returns what a ranked procedure learns of the current row.
+func (o *procedureCall) verdict(r *run) error {
 	for _, holds := range o.floors {
 		if ok, err := holds(r); err != nil || !ok {
 			return cmp.Or(err, fn.ErrEnough)
@@ -112,7 +112,7 @@ func (o *procedureCall) push(r *run) error {
 		for i, field := range o.clause.Fields {
 			r.row[o.clause.Out[i].Slot] = row[field]
 		}
-		if err := o.judge(r); err != nil {
+		if err := o.verdict(r); err != nil {
 			return err
 		}
 		return r.pass(o.next)

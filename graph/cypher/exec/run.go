@@ -149,9 +149,9 @@ type run struct {
 	inRow    int64   // by expressions whose values are in the row's slots, and by caches
 	bySlot   []int64 // inRow for each slot; nil while it is 0
 	seed     uint64
-	courtesy Courtesy
+	throttle Throttle
 	slept    time.Duration // while it had a draft
-	remarks
+	warningCauses
 	// suppressed is the last error of a moved condition, or nil. It is never reset, as remembered counts may rest on it.
 	suppressed error
 	// prefilter is that of the procedure whose code is running, or nil.
@@ -271,7 +271,7 @@ func (r *run) steps(n int) error {
 func (r *run) checkpoint() error {
 	now := time.Now()
 	r.stride.next(now)
-	return checkpoint(r.ctx, now, &r.courtesy, r.inputs.Pacer, r.rows, r.memory+r.inRow+r.built)
+	return checkpoint(r.ctx, now, &r.throttle, r.inputs.Pacer, r.rows, r.memory+r.inRow+r.built)
 }
 
 // hold accounts for memory that is kept until release.

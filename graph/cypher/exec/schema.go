@@ -20,8 +20,8 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 		return Result{}, err
 	}
 	if d != nil {
-		var courtesy Courtesy
-		d.OnLongWork(func() error { return checkpoint(ctx, time.Now(), &courtesy, in.Pacer, 0, 0) })
+		var throttle Throttle
+		d.OnLongWork(func() error { return checkpoint(ctx, time.Now(), &throttle, in.Pacer, 0, 0) })
 	}
 	var result Result
 	if q.Mode == ast.ModeProfile {

@@ -56,7 +56,7 @@ func keepsNothing(p plan.Pipeline) bool {
 		switch o := op.(type) {
 		case *plan.AllNodes, *plan.TypeScan, *plan.NodeByID, *plan.RelationshipByID, *plan.LabelScan, *plan.NameLabels, *plan.DynamicScan, *plan.IndexScan, *plan.CheckNode,
 			*plan.NodeFilter, *plan.PropertyFilter, *plan.TakeRelationship, *plan.Expand, *plan.VarExpand, *plan.TakeList,
-			*plan.IndexSieve, *plan.Repeat, *plan.ListGroups, *plan.CheckRepetitions, *plan.SelectPaths, *plan.BuildPath, *plan.Filter, *plan.Unwind, *plan.Project,
+			*plan.TypedIndexScan, *plan.Repeat, *plan.ListGroups, *plan.CheckRepetitions, *plan.SelectPaths, *plan.BuildPath, *plan.Filter, *plan.Unwind, *plan.Project,
 			*plan.Recheck, *plan.HashJoin, *plan.DistinctNodes, *plan.PrunedExpand, *plan.CountBranches, *plan.Choose:
 		case *plan.Optional:
 			if !keepsNothing(o.Inner) {

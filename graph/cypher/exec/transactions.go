@@ -147,7 +147,7 @@ func (o *batches) flush(r *run) error {
 		return err
 	}
 	r.stats.Add(b.stats)
-	r.remarks.include(b.remarks)
+	r.warningCauses.include(b.warningCauses)
 	r.seed, r.committed = b.seed, g
 	if err := r.hold(b.results.held); err != nil {
 		return err
@@ -216,10 +216,10 @@ type batch struct {
 	rows   *buffer
 
 	// Set by write:
-	results buffer
-	stats   Stats
-	seed    uint64
-	remarks remarks
+	results       buffer
+	stats         Stats
+	seed          uint64
+	warningCauses warningCauses
 }
 
 // write runs the subquery for the rows of the batch, one after another. It can run again, on another draft.
@@ -235,7 +235,7 @@ func (b *batch) write(d *graph.Draft) error {
 		return nil
 	})
 	if b.err = err; err == nil {
-		b.stats, b.seed, b.remarks = r.stats, r.seed, r.remarks
+		b.stats, b.seed, b.warningCauses = r.stats, r.seed, r.warningCauses
 	}
 	return err
 }

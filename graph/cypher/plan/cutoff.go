@@ -33,7 +33,7 @@ func (p *planner) mayOmitWork(rule Rules) bool {
 // keeps the order of its rows.
 func streams(op Op) bool {
 	switch o := op.(type) {
-	case *IndexSieve, *Repeat, *ListGroups, *CheckRepetitions, *SelectPaths, *CountBranches, *CountDegree, *CountEnds:
+	case *TypedIndexScan, *Repeat, *ListGroups, *CheckRepetitions, *SelectPaths, *CountBranches, *CountDegree, *CountEnds:
 		return true
 	case *CallSubquery:
 		return !o.Clause.Writes && o.Clause.Transactions == nil

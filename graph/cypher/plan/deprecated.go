@@ -11,3 +11,26 @@ type Copy struct {
 }
 
 func (o *Copy) line() string { return "Copy " + name(o.From) }
+
+// Judge holds the conditions on a path.
+//
+// Deprecated: Use [PathConditions].
+type Judge = PathConditions
+
+// IndexSieve scans a text or point index.
+//
+// Deprecated: Use [TypedIndexScan].
+type IndexSieve = TypedIndexScan
+
+// SieveTest is what a scan asks of a text or point index.
+//
+// Deprecated: Use [TypedTest].
+type SieveTest = TypedTest
+
+// The tests of a text or point index.
+//
+// Deprecated: Use the constants of [TypedTest].
+const (
+	SieveSeek, SieveIn, SieveBox, SieveDistance = TypedSeek, TypedIn, TypedBox, TypedDistance
+	SievePrefix, SieveSuffix, SieveContains     = TypedPrefix, TypedSuffix, TypedContains
+)

@@ -4,7 +4,7 @@
 //
 //  1. normalform.go gives conditions one shape, with the help of the parameters (parameters.go), and labeltests.go moves labels
 //     into the pattern. normalize.go makes one query graph of consecutive clauses, and moves conditions into it.
-//  2. match.go plans it in the order of its text. start.go chooses how a node is found: by index.go, sieve.go, union.go, or a
+//  2. match.go plans it in the order of its text. start.go chooses how a node is found: by index.go, typedindex.go, union.go, or a
 //     scan that hashjoin.go may replace. filter.go checks each condition as early as possible, path.go builds the paths that
 //     they read, and recheck.go keeps their errors where they are written.
 //  3. joinorder.go searches for a cheaper order, which may begin with a semi-join (semijoin.go) and end by counting branches

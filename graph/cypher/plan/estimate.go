@@ -40,7 +40,7 @@ func (t *treeBuilder) estimate(op Op, rows, inner float64) float64 {
 		return rows * sought(o.Value, o.List)
 	case *RelationshipByID:
 		return rows * sought(o.Value, o.List)
-	case *IndexSieve:
+	case *TypedIndexScan:
 		return rows * o.rows
 	case *IndexScan:
 		return rows * t.indexed(o)

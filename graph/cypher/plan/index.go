@@ -151,7 +151,7 @@ func (o *ordering) narrowers(x indexed, scan *IndexScan, all []graph.IndexDefini
 // use returns how one index finds the candidates, and about how many; nil if it cannot.
 func (o *ordering) use(x indexed, d graph.IndexDefinition) (Op, float64) {
 	if d.Kind != graph.RangeIndex {
-		return o.sieve(x, d)
+		return o.typedIndexUse(x, d)
 	}
 	if op, rows := o.indexUse(x, d); op != nil {
 		return op, rows

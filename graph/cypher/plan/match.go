@@ -20,8 +20,8 @@ type ordering struct {
 	done    map[*bind.Relationship]bool
 	visited map[*bind.Node]bool
 	taken   []*bind.Relationship
-	// judged holds the shortest paths with conditions on them.
-	judged []*bind.PathUse
+	// constrained holds the shortest paths with conditions on them.
+	constrained []*bind.PathUse
 	// steps are the decisions so far. Only elements of the parts up to lastPart are chosen.
 	steps    []step
 	lastPart int
@@ -69,7 +69,7 @@ func (o *ordering) begin() {
 	if len(o.pattern.Dynamic) > 0 {
 		o.ops = append(o.ops, &NameLabels{o.pattern.Dynamic})
 	}
-	o.findJudged()
+	o.findConstrained()
 	o.placeFilters(false)
 	for _, node := range o.pattern.Nodes {
 		if node.Bound {
@@ -86,8 +86,8 @@ func (o *ordering) end(counts ...Op) Pipeline {
 			o.buildPath(path)
 		}
 	}
-	for _, path := range o.judged {
-		o.take(path.Relationships[0], o.judge(path))
+	for _, path := range o.constrained {
+		o.take(path.Relationships[0], o.pathConditions(path))
 	}
 	o.placeFilters(true)
 	o.dropUnreadPaths()
@@ -214,7 +214,7 @@ func (o *ordering) nextRelationship() *bind.Relationship {
 	var best *bind.Relationship
 	rank := 100
 	for _, r := range o.pattern.Relationships {
-		if o.done[r] || o.isJudged(r) || o.clause[r.Symbol] > o.lastPart {
+		if o.done[r] || o.isConstrained(r) || o.clause[r.Symbol] > o.lastPart {
 			continue
 		}
 		at := o.rank(r)
@@ -247,8 +247,8 @@ func (o *ordering) rank(r *bind.Relationship) int {
 	return 5
 }
 
-// take follows a relationship from a known node; judge holds the conditions on a shortest path.
-func (o *ordering) take(r *bind.Relationship, judge *Judge) {
+// take follows a relationship from a known node; conditions are those on a shortest path.
+func (o *ordering) take(r *bind.Relationship, conditions *PathConditions) {
 	if r.Body != nil {
 		o.startAtMentioned(r, o.pattern.Nodes)
 	}
@@ -269,7 +269,7 @@ func (o *ordering) take(r *bind.Relationship, judge *Judge) {
 		o.repeat(e)
 		return
 	}
-	o.ops = append(o.ops, o.expansion(e, judge))
+	o.ops = append(o.ops, o.expansion(e, conditions))
 	o.bindRelationship(r)
 	o.bindNodeOnce(e.To)
 }
@@ -292,10 +292,10 @@ func (o *ordering) takeEnds(r *bind.Relationship, unique []*bind.Relationship) {
 	o.bindNodeOnce(r.Right)
 }
 
-func (o *ordering) expansion(e Expand, judge *Judge) Op {
+func (o *ordering) expansion(e Expand, conditions *PathConditions) Op {
 	switch {
 	case e.Relationship.Shortest != ast.ShortestNone:
-		return o.shortestPath(e, judge, nil)
+		return o.shortestPath(e, conditions, nil)
 	case e.Relationship.Bound:
 		return &TakeList{e}
 	case e.Relationship.Variable:

@@ -129,7 +129,7 @@ type TakeList struct{ Expand }
 // ShortestPath finds shortest paths between two known nodes. Judge is nil if the MATCH has no conditions on the path.
 type ShortestPath struct {
 	Expand
-	Judge *Judge
+	Judge *PathConditions
 	// Search has the Elements of Judge too. Selector is nil for shortestPath() and allShortestPaths().
 	Search   Search
 	Selector *ast.Selector

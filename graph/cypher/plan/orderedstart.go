@@ -176,7 +176,7 @@ func (o *ordering) prefersOrdered(start orderedStart, other planned, total float
 		Page: &Page{Skip: w.skip, Limit: w.limit, Candidates: probeSlack * max(1, start.rows/other.rows)},
 		Fact: Fact{Kind: uint8(key.kind), Name: key.name, Number: 1},
 	}
-	if is[*IndexScan](rival) || is[*IndexSieve](rival) {
+	if is[*IndexScan](rival) || is[*TypedIndexScan](rival) {
 		probe.Page.Rival, probe.Page.RivalCandidates = rival, other.starts*whole/other.rows/total
 	}
 	o.plan.Probes = append(o.plan.Probes, probe)

@@ -17,7 +17,7 @@ func symbolsOf(path *bind.PathUse) []*bind.Symbol {
 
 // lacksPath reports whether a path has a name and is still to be built. A search builds a shortest path that has conditions.
 func (o *ordering) lacksPath(path *bind.PathUse) bool {
-	return path.Symbol != nil && !o.known[path.Symbol] && !slices.Contains(o.judged, path)
+	return path.Symbol != nil && !o.known[path.Symbol] && !slices.Contains(o.constrained, path)
 }
 
 func (o *ordering) buildPath(path *bind.PathUse) {

@@ -58,7 +58,7 @@ func (p *planner) pruneBackwards(ops Pipeline, aggregates []bind.Aggregate) bool
 			if o.Limit != nil {
 				return false
 			}
-		case *CountBranches, *IndexSieve:
+		case *CountBranches, *TypedIndexScan:
 		default:
 			if reorders(op) {
 				return false

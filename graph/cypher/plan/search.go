@@ -183,7 +183,7 @@ func (o *ordering) dropUnreadPaths() {
 
 // conditions returns the conditions as they follow the operator in the text of a plan.
 func (s *Search) conditions() string {
-	text := (&Judge{Elements: s.Elements}).text()
+	text := (&PathConditions{Elements: s.Elements}).text()
 	for _, bound := range s.Lengths {
 		text += map[bool]string{true: ", length <= ", false: ", length < "}[bound.Inclusive] + ast.String(bound.Value)
 	}

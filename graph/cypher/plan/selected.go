@@ -20,7 +20,7 @@ type SelectPaths struct {
 	Targets    Pipeline
 	TargetCost float64
 	// Judge holds conditions for every node or relationship.
-	Judge *Judge
+	Judge *PathConditions
 	// Accept completes the row of a path, and checks the conditions that the search could not.
 	Accept Pipeline
 }
@@ -147,8 +147,8 @@ func (o *ordering) conditionsOn(symbol *bind.Symbol, after bool) (ops Pipeline) 
 }
 
 // elementTests takes the conditions in the pattern that are about each of nodes(p) or relationships(p).
-func (o *ordering) elementTests() *Judge {
-	j := &Judge{Path: o.pattern.Paths[0]}
+func (o *ordering) elementTests() *PathConditions {
+	j := &PathConditions{Path: o.pattern.Paths[0]}
 	for _, c := range o.filters {
 		test, ok := o.elementTest(c.expr, j.Path)
 		if !ok || c.placed || c.after || c.drawn || !o.computable(test.Expr.Where) {

@@ -293,7 +293,7 @@ func scanned(op Op) string {
 	switch o := op.(type) {
 	case *LabelScan:
 		return o.Label
-	case *IndexSieve:
+	case *TypedIndexScan:
 		return o.Scan.Over
 	case *IndexScan:
 		return o.Over

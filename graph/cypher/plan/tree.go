@@ -292,7 +292,7 @@ func startSymbol(op Op) *bind.Symbol {
 		return o.Node.Symbol
 	case *DistinctNodes:
 		return o.Symbol()
-	case *IndexSieve:
+	case *TypedIndexScan:
 		return o.Scan.symbol()
 	case *IndexScan:
 		return o.symbol()

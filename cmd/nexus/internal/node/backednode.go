@@ -78,7 +78,7 @@ func (b backedNode) Backup(ctx context.Context, store func(backup.Header, func(i
 	defer dumping.Wait()
 	defer in.Close()
 	dumping.Go(func() {
-		paced := &pacedWriter{ctx: ctx, node: b.node, out: out, courtesy: exec.Background()}
+		paced := &pacedWriter{ctx: ctx, node: b.node, out: out, throttle: exec.Background()}
 		out.CloseWithError(backup.Write(paced, b.node.machine, tenancy.ID{}, b.node.env.Now))
 	})
 	r, err := backup.NewReader(in)
@@ -96,7 +96,7 @@ type pacedWriter struct {
 	ctx      context.Context
 	node     *Node
 	out      io.Writer
-	courtesy exec.Courtesy
+	throttle exec.Throttle
 	applied  uint64
 	busyAt   time.Time
 }
@@ -109,7 +109,7 @@ func (w *pacedWriter) Write(chunk []byte) (int, error) {
 		w.applied, w.busyAt = applied, time.Now()
 	}
 	if time.Since(w.busyAt) < busyFor {
-		w.courtesy.Offer()
+		w.throttle.Offer()
 	}
 	return w.out.Write(chunk)
 }

@@ -31,7 +31,7 @@ func (w *walker) operator(op plan.Op) {
 		w.write(o.Relationship.Symbol)
 	case *plan.IndexScan:
 		w.indexScan(o)
-	case *plan.IndexSieve:
+	case *plan.TypedIndexScan:
 		w.exprs(o.Args...)
 		w.indexScan(o.Scan)
 	case *plan.NameLabels:

@@ -8,55 +8,55 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
-// IndexSieve finds nodes or relationships by a text or point index.
-type IndexSieve struct {
+// TypedIndexScan finds nodes or relationships by a text or point index.
+type TypedIndexScan struct {
 	// Scan says what the index is on. If the graph lacks the index, all of that is scanned.
 	Scan  *IndexScan
 	Index string
 	Kind  graph.IndexKind
-	Test  SieveTest
+	Test  TypedTest
 	Args  []ast.Expr
 	rows  float64
 }
 
-// SieveTest is what an IndexSieve asks of its index. Earlier ones pass fewer entries.
-type SieveTest uint8
+// TypedTest is what a TypedIndexScan asks of its index. Earlier ones pass fewer entries.
+type TypedTest uint8
 
 // The tests, with their arguments.
 const (
-	SieveSeek     SieveTest = iota // a value
-	SieveIn                        // a list of values
-	SieveBox                       // two corners
-	SieveDistance                  // a centre and a distance
-	SievePrefix                    // a text
-	SieveSuffix                    // a text
-	SieveContains                  // a text
+	TypedSeek     TypedTest = iota // a value
+	TypedIn                        // a list of values
+	TypedBox                       // two corners
+	TypedDistance                  // a centre and a distance
+	TypedPrefix                    // a text
+	TypedSuffix                    // a text
+	TypedContains                  // a text
 )
 
-var sieveWords = [...]string{"Seek", "In", "Box", "Distance", "Prefix", "Suffix", "Contains"}
+var typedTestWords = [...]string{"Seek", "In", "Box", "Distance", "Prefix", "Suffix", "Contains"}
 
-func (o *IndexSieve) line() string {
-	word := map[graph.IndexKind]string{graph.TextIndex: "TextIndex", graph.PointIndex: "PointIndex"}[o.Kind] + sieveWords[o.Test]
+func (o *TypedIndexScan) line() string {
+	word := map[graph.IndexKind]string{graph.TextIndex: "TextIndex", graph.PointIndex: "PointIndex"}[o.Kind] + typedTestWords[o.Test]
 	if o.Scan.Relationship != nil {
 		word = "Relationship" + word
 	}
 	return word + " " + name(o.Scan.symbol()) + ":" + o.Scan.Over + "(" + o.Scan.Keys[0] + ") " + texts(o.Args)
 }
 
-// sieve returns the use of a text or point index, or nil.
-func (o *ordering) sieve(x indexed, d graph.IndexDefinition) (Op, float64) {
+// typedIndexUse returns the use of a text or point index, or nil.
+func (o *ordering) typedIndexUse(x indexed, d graph.IndexDefinition) (Op, float64) {
 	rule, find := RuleIndexText, o.textTest
 	if d.Kind == graph.PointIndex {
 		rule, find = RuleIndexPoint, o.pointTest
 	}
 	of := property{x.symbol, d.Properties[0]}
-	op := &IndexSieve{Scan: &IndexScan{Node: x.node, Relationship: x.relationship, Over: d.LabelsOrTypes[0], Keys: d.Properties}, Index: d.Name, Kind: d.Kind}
+	op := &TypedIndexScan{Scan: &IndexScan{Node: x.node, Relationship: x.relationship, Over: d.LabelsOrTypes[0], Keys: d.Properties}, Index: d.Name, Kind: d.Kind}
 	entries, distinct := o.stats.indexSize(d)
 	each := entries / distinct
 	if value := o.equal(of.symbol, of.key); value != nil {
-		op.Test, op.Args, op.rows = SieveSeek, []ast.Expr{value}, each
+		op.Test, op.Args, op.rows = TypedSeek, []ast.Expr{value}, each
 	} else if list := o.in(of.symbol, of.key); list != nil {
-		op.Test, op.Args, op.rows = SieveIn, []ast.Expr{list}, inFactor*each
+		op.Test, op.Args, op.rows = TypedIn, []ast.Expr{list}, inFactor*each
 	} else {
 		op.Test, op.Args = find(of)
 		op.rows = entries * prefixShare
@@ -67,41 +67,41 @@ func (o *ordering) sieve(x indexed, d graph.IndexDefinition) (Op, float64) {
 	return op, op.rows
 }
 
-// outdone reports whether a range index answers the same as a sieve, and for values of any type.
+// outdone reports whether a range index answers the same as a text or point index, and for values of any type.
 func outdone(op Op, all []graph.IndexDefinition) bool {
-	s, ok := op.(*IndexSieve)
-	return ok && s.Test <= SieveIn && slices.ContainsFunc(all, func(d graph.IndexDefinition) bool {
+	s, ok := op.(*TypedIndexScan)
+	return ok && s.Test <= TypedIn && slices.ContainsFunc(all, func(d graph.IndexDefinition) bool {
 		return d.Kind == graph.RangeIndex && slices.Equal(d.Properties, s.Scan.Keys)
 	})
 }
 
-func (o *ordering) textTest(of property) (SieveTest, []ast.Expr) {
+func (o *ordering) textTest(of property) (TypedTest, []ast.Expr) {
 	for i, operator := range [...]ast.Operator{ast.OpStartsWith, ast.OpEndsWith, ast.OpContains} {
 		if text := o.operand(of.symbol, of.key, operator); text != nil {
-			return SievePrefix + SieveTest(i), []ast.Expr{text}
+			return TypedPrefix + TypedTest(i), []ast.Expr{text}
 		}
 	}
 	for _, c := range o.filters {
 		if t, ok := c.expr.(*ast.TypeTest); ok && !t.Negated && o.isProperty(t.Operand, of.symbol, of.key) && ast.TypesText(t.Types) == "STRING NOT NULL" {
-			return SievePrefix, []ast.Expr{&ast.StringLiteral{}}
+			return TypedPrefix, []ast.Expr{&ast.StringLiteral{}}
 		}
 	}
 	return 0, nil
 }
 
-func (o *ordering) pointTest(of property) (SieveTest, []ast.Expr) {
+func (o *ordering) pointTest(of property) (TypedTest, []ast.Expr) {
 	fits := func(point, a, b ast.Expr) bool {
 		return o.isProperty(point, of.symbol, of.key) && o.computable(a) && o.computable(b)
 	}
 	for _, c := range o.filters {
 		if args := argumentsOf(c.expr, "point.withinbbox"); args != nil && fits(args[0], args[1], args[2]) {
-			return SieveBox, args[1:]
+			return TypedBox, args[1:]
 		}
 		distance, most := lesserAndGreater(c.expr)
 		args := argumentsOf(distance, "point.distance", "distance")
 		for i, point := range args {
 			if centre := args[1-i]; fits(point, centre, most) {
-				return SieveDistance, []ast.Expr{centre, most}
+				return TypedDistance, []ast.Expr{centre, most}
 			}
 		}
 	}

@@ -7,9 +7,9 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/bind"
 )
 
-// Judge holds the conditions of a MATCH on its own shortest path. They are a part of the search, which finds the shortest
+// PathConditions holds the conditions of a MATCH on its own shortest path. They are a part of the search, which finds the shortest
 // path that meets them.
-type Judge struct {
+type PathConditions struct {
 	// Path has the symbols from which the path is built.
 	Path *bind.PathUse
 	// Elements must hold for each node or relationship, and Whole for the path.
@@ -17,8 +17,8 @@ type Judge struct {
 	Whole    []ast.Expr
 }
 
-// findJudged notes the shortest paths with conditions on them. These are searched last, when all else is known.
-func (o *ordering) findJudged() {
+// findConstrained notes the shortest paths with conditions on them. These are searched last, when all else is known.
+func (o *ordering) findConstrained() {
 	for _, path := range o.pattern.Paths {
 		if len(path.Relationships) != 1 {
 			continue
@@ -26,30 +26,30 @@ func (o *ordering) findJudged() {
 		if r := path.Relationships[0]; r.Shortest == ast.ShortestNone || r.Bound && !r.Variable {
 			continue
 		}
-		if slices.ContainsFunc(o.filters, func(c *condition) bool { return c.judges(path) }) {
-			o.judged = append(o.judged, path)
+		if slices.ContainsFunc(o.filters, func(c *condition) bool { return c.constrains(path) }) {
+			o.constrained = append(o.constrained, path)
 		}
 	}
 }
 
-func (o *ordering) isJudged(r *bind.Relationship) bool {
-	return slices.ContainsFunc(o.judged, func(path *bind.PathUse) bool { return path.Relationships[0] == r })
+func (o *ordering) isConstrained(r *bind.Relationship) bool {
+	return slices.ContainsFunc(o.constrained, func(path *bind.PathUse) bool { return path.Relationships[0] == r })
 }
 
-// judges reports whether a condition depends on the path or on the list of its relationships.
-func (c *condition) judges(path *bind.PathUse) bool {
+// constrains reports whether a condition depends on the path or on the list of its relationships.
+func (c *condition) constrains(path *bind.PathUse) bool {
 	return c.expr != nil && (slices.Contains(c.needs, path.Relationships[0].Symbol) || path.Symbol != nil && slices.Contains(c.needs, path.Symbol))
 }
 
-// judge returns the conditions that can be decided with this path, and marks them as placed.
-func (o *ordering) judge(path *bind.PathUse) *Judge {
+// pathConditions returns the conditions that can be decided with this path, and marks them as placed.
+func (o *ordering) pathConditions(path *bind.PathUse) *PathConditions {
 	o.known[path.Relationships[0].Symbol] = true
 	if path.Symbol != nil {
 		o.known[path.Symbol] = true
 	}
-	j := &Judge{Path: path}
+	j := &PathConditions{Path: path}
 	for _, c := range o.filters {
-		if c.placed || !c.judges(path) || !o.ready(c) {
+		if c.placed || !c.constrains(path) || !o.ready(c) {
 			continue
 		}
 		c.placed = true
@@ -69,10 +69,10 @@ func (o *ordering) elementTest(e ast.Expr, path *bind.PathUse) (ElementTest, boo
 		return test, false
 	}
 	inner := &condition{expr: test.Expr.Where, needs: o.needs(test.Expr.Where)}
-	return test, !inner.judges(path)
+	return test, !inner.constrains(path)
 }
 
-func (o *ordering) shortestPath(e Expand, j *Judge, step *Step) *ShortestPath {
+func (o *ordering) shortestPath(e Expand, j *PathConditions, step *Step) *ShortestPath {
 	s := &ShortestPath{Expand: e, Judge: j, Search: Search{Step: step}, Selector: o.pattern.Selector}
 	if j != nil {
 		s.Search.Elements = j.Elements
@@ -87,7 +87,7 @@ func (o *ordering) shortestPath(e Expand, j *Judge, step *Step) *ShortestPath {
 }
 
 // text returns the conditions as they follow the operator in the text of a plan.
-func (j *Judge) text() string {
+func (j *PathConditions) text() string {
 	text := ""
 	for i, e := range j.exprs() {
 		text += map[bool]string{true: " WHERE ", false: " AND "}[i == 0] + ast.String(e)
@@ -95,7 +95,7 @@ func (j *Judge) text() string {
 	return text
 }
 
-func (j *Judge) exprs() []ast.Expr {
+func (j *PathConditions) exprs() []ast.Expr {
 	if j == nil {
 		return nil
 	}

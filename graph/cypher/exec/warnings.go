@@ -9,8 +9,8 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// remarks is what a run did that Neo4j refuses, or that its user may not expect.
-type remarks struct {
+// warningCauses is what a run did that Neo4j refuses, or that its user may not expect.
+type warningCauses struct {
 	// mixedList is the key of the first list of mixed types that was stored, or "".
 	mixedList string
 	// projectedDeleted: `.*` was applied to a deleted node or relationship.
@@ -19,7 +19,7 @@ type remarks struct {
 	longRow string
 }
 
-func (m *remarks) include(later remarks) {
+func (m *warningCauses) include(later warningCauses) {
 	m.mixedList = cmp.Or(m.mixedList, later.mixedList)
 	m.longRow = cmp.Or(m.longRow, later.longRow)
 	m.projectedDeleted = m.projectedDeleted || later.projectedDeleted

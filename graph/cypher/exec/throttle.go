@@ -15,22 +15,22 @@ const (
 	backgroundRest = 5500 * time.Microsecond
 )
 
-// Courtesy makes a long run pause regularly, so that it does not monopolize a core. Otherwise a goroutine or thread
+// Throttle makes a long run pause regularly, so that it does not monopolize a core. Otherwise a goroutine or thread
 // that becomes ready on that core waits for the end of a time slice of about 10 ms, many times what a single write
-// takes. A run shorter than longAfter does not pause. The zero Courtesy is for the start of a run. It is not safe for
+// takes. A run shorter than longAfter does not pause. The zero Throttle is for the start of a run. It is not safe for
 // concurrent use.
-type Courtesy struct {
+type Throttle struct {
 	next       time.Time // the time of the next pause; zero before the first call
 	background bool
 }
 
-// Background returns the Courtesy of work that nobody waits for, such as building an index.
-func Background() Courtesy { return Courtesy{background: true} }
+// Background returns the Throttle of work that nobody waits for, such as building an index.
+func Background() Throttle { return Throttle{background: true} }
 
 // Offer pauses if it is time to.
-func (c *Courtesy) Offer() { c.offer(time.Now()) }
+func (c *Throttle) Offer() { c.offer(time.Now()) }
 
-func (c *Courtesy) offer(now time.Time) {
+func (c *Throttle) offer(now time.Time) {
 	switch {
 	case c.next.IsZero() && c.background:
 		c.next = now.Add(backgroundTurn)

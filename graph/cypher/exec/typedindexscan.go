@@ -10,20 +10,20 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// indexSieve finds nodes or relationships by a text or point index. For a value of another type, which the index does not
+// typedIndexScan finds nodes or relationships by a text or point index. For a value of another type, which the index does not
 // have, it scans the whole label or type.
-type indexSieve struct {
+type typedIndexScan struct {
 	indexScan
-	plan *plan.IndexSieve
+	plan *plan.TypedIndexScan
 	args []eval
 }
 
-func (c *compiler) indexSieve(o *plan.IndexSieve) stage {
+func (c *compiler) typedIndexScan(o *plan.TypedIndexScan) stage {
 	x, args := c.indexing(o.Scan), c.exprs(o.Args)
-	return func(next operator, _ *pipe) operator { return &indexSieve{indexScan{through{next}, x}, o, args} }
+	return func(next operator, _ *pipe) operator { return &typedIndexScan{indexScan{through{next}, x}, o, args} }
 }
 
-func (o *indexSieve) push(r *run) error {
+func (o *typedIndexScan) push(r *run) error {
 	r.hit()
 	before := r.charges()
 	args, err := evaluate(r, o.args)
@@ -37,8 +37,8 @@ func (o *indexSieve) push(r *run) error {
 	if !ok || !o.planned(index.Definition()) || !o.answers(args) {
 		return o.everything(r)
 	}
-	for _, sieve := range o.sieves(index, args) {
-		for id, passes := range sieve {
+	for _, scan := range o.scans(index, args) {
+		for id, passes := range scan {
 			switch {
 			case !passes:
 				err = r.step()
@@ -56,44 +56,44 @@ func (o *indexSieve) push(r *run) error {
 }
 
 // planned reports whether the name still stands for the same index: a query in batches outlives versions of the schema.
-func (o *indexSieve) planned(d graph.IndexDefinition) bool {
+func (o *typedIndexScan) planned(d graph.IndexDefinition) bool {
 	return d.Kind == o.plan.Kind && (d.Entity == graph.RelationshipEntity) == o.shared.relationship &&
 		d.LabelsOrTypes[0] == o.plan.Scan.Over && d.Properties[0] == o.plan.Scan.Keys[0]
 }
 
 // answers reports whether the arguments have the types that the index can look for.
-func (o *indexSieve) answers(args []value.Value) bool {
+func (o *typedIndexScan) answers(args []value.Value) bool {
 	kind := value.KindString
 	if o.plan.Kind == graph.PointIndex {
 		kind = value.KindPoint
 	}
 	other := func(v value.Value) bool { return v.Kind() != kind }
 	switch o.plan.Test {
-	case plan.SieveIn:
+	case plan.TypedIn:
 		return args[0].Kind() == value.KindList && !slices.ContainsFunc(args[0].List(), other)
-	case plan.SieveDistance:
+	case plan.TypedDistance:
 		distance, ok := args[1].Number()
 		return ok && !math.IsInf(distance, 0) && !other(args[0])
 	}
 	return !slices.ContainsFunc(args, other)
 }
 
-func (o *indexSieve) sieves(index *graph.Index, args []value.Value) (list []graph.Sieve) {
+func (o *typedIndexScan) scans(index *graph.Index, args []value.Value) (list []graph.EntryScan) {
 	var boxes []fn.Box
 	switch o.plan.Test {
-	case plan.SieveSeek:
+	case plan.TypedSeek:
 		list = append(list, index.Equal(args[0]))
-	case plan.SieveIn:
+	case plan.TypedIn:
 		for _, v := range slices.CompactFunc(slices.SortedFunc(slices.Values(args[0].List()), value.Compare), value.Equivalent) {
 			list = append(list, index.Equal(v))
 		}
-	case plan.SievePrefix:
+	case plan.TypedPrefix:
 		list = append(list, index.Beginning(args[0].Str()))
-	case plan.SieveSuffix, plan.SieveContains:
-		list = append(list, index.Containing(args[0].Str(), o.plan.Test == plan.SieveSuffix))
-	case plan.SieveBox:
+	case plan.TypedSuffix, plan.TypedContains:
+		list = append(list, index.Containing(args[0].Str(), o.plan.Test == plan.TypedSuffix))
+	case plan.TypedBox:
 		boxes = fn.BoxesBetween(args[0].Point(), args[1].Point())
-	case plan.SieveDistance:
+	case plan.TypedDistance:
 		distance, _ := args[1].Number()
 		boxes = fn.BoxesAround(args[0].Point(), distance)
 	}

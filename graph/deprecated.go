@@ -1,0 +1,6 @@
+package graph
+
+// Sieve yields the entries of a text or point index.
+//
+// Deprecated: Use [EntryScan].
+type Sieve = EntryScan
