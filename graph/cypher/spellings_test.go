@@ -87,6 +87,7 @@ func TestSpellings_CostWhatTheyMust(t *testing.T) {
 			"MATCH (s:Sale) RETURN s {.day, .id} AS s" + newest,
 			"MATCH (s:Sale|Customer) RETURN s.id ORDER BY s.id LIMIT 10",
 			placed + "RETURN s.id, c.name" + newest,
+			placed + "UNWIND [c.name, c.age] AS x RETURN s.id, x" + newest,
 			placed + "WHERE c.age > 20 RETURN s.id, c.name" + newest,
 			placed + "WHERE s.state = 1 RETURN s.id, c.name" + newest,
 			placed + "RETURN s.id, s.day, collect(c.name)" + newest,

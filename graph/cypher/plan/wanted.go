@@ -69,7 +69,7 @@ func (p *planner) orderWanted(projections Pipeline, later []bind.Clause) *wanted
 	var groupings [][]bind.Item
 	for i, clause := range later[:min(len(later), maxPulled)] {
 		c, projects := clause.(*bind.Project)
-		if !projects && keepsEachRow(clause) {
+		if _, unwinds := clause.(*bind.Unwind); unwinds && groupings == nil || keepsEachRow(clause) { // most lists are not empty
 			continue
 		}
 		if !projects || c.Distinct && (c.Aggregating || groupings != nil) || c.Returns && !c.Aggregating && len(c.OrderBy) == 0 {
