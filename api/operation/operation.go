@@ -30,7 +30,7 @@ type Config struct {
 	Steers func(f tenancy.Function) bool
 }
 
-// Table holds the operations of a node. It must be complete before the node serves.
+// Table holds the operations of a node. It must be complete before the node leads.
 type Table struct {
 	config Config
 	rows   map[string]row
@@ -164,13 +164,13 @@ func (t *Table) serve(ctx context.Context, _ string, encoded []byte) ([]byte, er
 	if err := wire.Unmarshal(encoded, &request); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed operation: %v", err)
 	}
-	r, known := t.rows[request.Name]
-	if !known {
-		return nil, peer.Refuse(peer.CodeRefused, "unknown operation %q", request.Name)
-	}
 	term := t.config.Leader.Term()
 	if term == 0 {
 		return nil, leader.NotHere("this node is not the leader")
+	}
+	r, known := t.rows[request.Name] // only after the term: a node that is starting still adds rows
+	if !known {
+		return nil, peer.Refuse(peer.CodeRefused, "unknown operation %q", request.Name)
 	}
 	if !t.config.Steers(r.function) {
 		defer t.config.Begin()()
