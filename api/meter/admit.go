@@ -86,7 +86,7 @@ func (t *Tenant) admit(within func() (context.Context, context.CancelFunc)) erro
 	}
 	t.arrived.Add(1)
 	if now >= t.meter.consentEndsNs.Load() {
-		defer t.markDirty() // the leader divides the rate among the nodes that report requests
+		defer t.markDirty() // report the demand, by which the leader divides the rate
 	}
 	taken, ask := t.advance.take(now)
 	if taken {

@@ -242,10 +242,10 @@ func TestRate_RareRequestsAreNeverRefused(t *testing.T) {
 
 var lendingRigs = map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"level 7": newLevel7Rig, "level 8": newLendingRig}
 
-// While a leader can commit but gets no consent, each node with requests must get an equal part of the rate.
+// A leader may reach its nodes in time for the log, but too slowly for their consent. Shares must then keep the rate usable.
 func TestRate_IsUsableWhileTheLeaderCannotLend(t *testing.T) {
 	for level, start := range lendingRigs {
-		for i, pattern := range []pattern{patterns[0], patterns[2], mostlyOneNode} {
+		for _, pattern := range []pattern{patterns[0], patterns[2], mostlyOneNode} {
 			t.Run(level+"/"+pattern.name, func(t *testing.T) {
 				bubble.Test(t, func(t *testing.T) {
 					limit := plan{10, 20}
@@ -256,8 +256,8 @@ func TestRate_IsUsableWhileTheLeaderCannotLend(t *testing.T) {
 					time.Sleep(2*ledger.ConsentWait + ledger.LeaseWait)
 					admitted, asked := r.sendSteadily(limit, pattern, time.Minute)
 					t.Logf("%.2f %% of %d requests were admitted", 100*float64(admitted)/float64(asked), asked)
-					if want := []int{90, 90, 50}[i]; admitted*100 < asked*want {
-						t.Errorf("want at least %d %%", want)
+					if admitted*100 < asked*90 {
+						t.Error("want at least 90 %")
 					}
 				})
 			})

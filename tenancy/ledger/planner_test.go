@@ -77,17 +77,14 @@ func TestPlanner_PoolsStartEmptyWhenTheTableIsFull(t *testing.T) {
 	}
 }
 
+// The demands include math.MaxInt64, to check that dividing a rate by demand does not overflow.
 func TestShareSplit_SmallBurstGoesToTheGreatestDemand(t *testing.T) {
 	c := &Cluster{Seq: 1, LastNode: 3, Nodes: []Node{{Number: 1, FlooredSeq: 1}, {Number: 2, FlooredSeq: 1}, {Number: 3, FlooredSeq: 1}}}
-	x := &rateState{}
-	for i, demand := range []uint64{5, math.MaxInt64, 7} {
-		x.record(reportedEntry{Entry: Entry{Demand: demand}, node: NodeNumber(i + 1)}, true, 0)
-	}
+	x := &rateState{nodes: []nodeDemand{{node: 1, demand: 5}, {node: 2, demand: math.MaxInt64}, {node: 3, demand: 7}}}
 	d := shareSplit{cluster: c, book: &Book{Tenant: sampleTenant}, bucket: Rate{10 * Micro, 2}, demand: x}
-	for i, want := range []Rate{{}, {5 * Micro, 1}, {5 * Micro, 1}} {
-		if got := d.target(NodeNumber(i+1), Rate{Micro, 1}, d.bucket); got != want {
-			t.Errorf("node %d: got the share %v, want %v", i+1, got, want)
-		}
+	bursts, rates := d.parts(d.bucket)
+	if bursts[0] != 0 || rates[0] != 0 || bursts[1]+bursts[2] != 2 || rates[1] < 9*Micro || rates[1]+rates[2] > 10*Micro {
+		t.Errorf("got bursts %v and rates %v, want them for the two greatest demands", bursts, rates)
 	}
 }
 

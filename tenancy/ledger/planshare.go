@@ -14,6 +14,9 @@ const (
 	maxRateStates = 1 << 16
 	// sweepBatch is the number of tenants that one sweep examines for eviction from the planner's memory.
 	sweepBatch = 64
+	// minChangeDivisor suppresses small adjustments: a share is changed only if it is off by more than 1/50 of the rate
+	// being divided.
+	minChangeDivisor = 50
 	// idleGrace is how long an idle node keeps its part of the burst when the tenant's burst is smaller than the number
 	// of nodes. Burst that moves to another node starts without tokens, so if it moved immediately, a client that
 	// alternates between nodes would never be admitted.
@@ -30,7 +33,7 @@ type rateTable struct {
 
 // rateState is the leader's in-memory state of one tenant's rate limit.
 type rateState struct {
-	nodes []nodeDemand // the nodes that have requests, the busiest first
+	nodes []nodeDemand
 	// pool is the token bucket for the part of the limit that no node holds, and pace its parameters.
 	pool Bucket
 	pace Pace
@@ -130,7 +133,7 @@ func (x *rateState) record(e reportedEntry, scarce bool, now int64) {
 	if e.Demand > 0 || e.Starved {
 		x.nodes = append(x.nodes, nodeDemand{e.node, max(1, e.Demand), e.Starved, now})
 	}
-	slices.SortFunc(x.nodes, func(a, b nodeDemand) int { return cmp.Or(cmp.Compare(b.demand, a.demand), cmp.Compare(a.node, b.node)) })
+	slices.SortFunc(x.nodes, func(a, b nodeDemand) int { return cmp.Compare(a.node, b.node) })
 }
 
 // shares adds to a tick the changes of per-node rate shares for the tenants named in the usage reports.
@@ -210,6 +213,7 @@ func (d shareSplit) changes(now int64) (changes []SetShare, moved Rate) {
 		return nil, Rate{}
 	}
 	minShare := d.cluster.effectiveMinShare(d.book, d.bucket)
+	nodes := d.cluster.Size()
 	shared := d.bucket.minus(d.cluster.totalMinShares(d.bucket, minShare))
 	free := d.bucket.minus(d.cluster.reserved(d.book, d.bucket, minShare))
 	free.Burst = minus(free.Burst, d.demand.advanced(now))
@@ -219,8 +223,8 @@ func (d shareSplit) changes(now int64) (changes []SetShare, moved Rate) {
 			continue
 		}
 		have := d.share(n.Number)
-		target := d.target(n.Number, have, shared)
-		if have == target {
+		target := d.capFirstShare(d.target(n.Number, shared), have, shared, nodes)
+		if d.closeEnough(have, target, shared) {
 			continue
 		}
 		set := d.adjust(n.Number, have, target, &free, now)
@@ -259,18 +263,75 @@ func (d shareSplit) adjust(node NodeNumber, have, target Rate, free *Rate, now i
 	return set
 }
 
-// target returns the share that a node should have: an equal part for each node that has requests. If the burst is too
-// small for all of these nodes, the busiest get one token each.
-func (d shareSplit) target(node NodeNumber, have, shared Rate) Rate {
-	rank := slices.IndexFunc(d.demand.nodes, func(n nodeDemand) bool { return n.node == node })
-	parts := min(uint64(len(d.demand.nodes)), shared.Burst)
-	if rank < 0 || uint64(rank) >= parts {
+// capFirstShare caps a node's first share at an equal part of the rate, so that some is left for nodes that ask shortly
+// afterwards.
+func (d shareSplit) capFirstShare(target, have, shared Rate, nodes uint64) Rate {
+	if have != (Rate{}) {
+		return target
+	}
+	return target.min(Rate{shared.PerSecond / nodes, max(1, shared.Burst/nodes)})
+}
+
+// closeEnough reports whether a share is so close to its target that changing it is not worthwhile.
+func (d shareSplit) closeEnough(have, target, shared Rate) bool {
+	if have == (Rate{}) || target == (Rate{}) || have.Burst != target.Burst && shared.Burst < minChangeDivisor {
+		return have == target
+	}
+	far := func(a, b, whole uint64) bool { return max(a, b)-min(a, b) > whole/minChangeDivisor }
+	return !far(have.PerSecond, target.PerSecond, shared.PerSecond) && !far(have.Burst, target.Burst, shared.Burst)
+}
+
+// target returns the share that a node should have, in proportion to its demand. If the burst is smaller than the
+// number of nodes with demand, it goes to the nodes with the greatest demand.
+func (d shareSplit) target(node NodeNumber, shared Rate) Rate {
+	i := slices.IndexFunc(d.demand.nodes, func(n nodeDemand) bool { return n.node == node })
+	if i < 0 {
 		return Rate{}
 	}
-	if have == (Rate{}) { // a first share leaves room for the nodes that ask shortly afterwards
-		parts = d.cluster.Size()
+	bursts, rates := d.parts(shared)
+	return Rate{rates[i], bursts[i]}
+}
+
+// parts divides a rate and its burst among the nodes in proportion to their demand. The results are in the order of
+// d.demand.nodes.
+func (d shareSplit) parts(shared Rate) (bursts, rates []uint64) {
+	asking := d.demand.nodes
+	var whole uint64
+	for _, n := range asking {
+		whole = plus(whole, n.demand)
 	}
-	return Rate{shared.PerSecond / parts, max(1, shared.Burst/parts)}
+	bursts, rates = make([]uint64, len(asking)), make([]uint64, len(asking))
+	rest := shared.Burst
+	for i, n := range asking {
+		bursts[i] = mulDiv(shared.Burst, n.demand, whole)
+		rest -= bursts[i]
+	}
+	order := make([]int, len(asking))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int {
+		return cmp.Or(cmp.Compare(min(bursts[a], 1), min(bursts[b], 1)), -cmp.Compare(asking[a].demand, asking[b].demand))
+	})
+	for _, i := range order {
+		if rest > 0 {
+			bursts[i]++
+			rest--
+		}
+	}
+	hasMinShare := d.bucket.Burst >= 2*d.cluster.Size()
+	var served uint64
+	for i, n := range asking {
+		if bursts[i] > 0 || hasMinShare {
+			served = plus(served, n.demand)
+		}
+	}
+	for i, n := range asking {
+		if bursts[i] > 0 || hasMinShare {
+			rates[i] = mulDiv(shared.PerSecond, n.demand, served)
+		}
+	}
+	return bursts, rates
 }
 
 // rateStates is a B-tree by tenant number. The interface keeps it from being compiled again in every package above this one.
