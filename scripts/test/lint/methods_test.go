@@ -19,7 +19,6 @@ var largeTypes = map[string]int{
 	"api/transfer/source.table":      110,
 	"cmd/nexus/internal/cli.program": 170,
 	"fsm.Machine":                    135,
-	"fsm.batch":                      185,
 	"graph.Draft":                    80,
 	"graph.Graph":                    135,
 	"graph.mutation":                 85,
