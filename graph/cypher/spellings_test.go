@@ -206,3 +206,12 @@ func TestSettings_KeepTheErrorsBeforeThem(t *testing.T) {
 		}
 	}
 }
+
+func TestCursor_DoesNotDisplaceASelectiveStart(t *testing.T) {
+	g := write(t, shop(t), nil, "UNWIND range(2000, 3999) AS i CREATE (:Customer {id: i})")
+	q := mustPrepare(t, `PROFILE MATCH (c:Customer)-[*1..3]-(s:Sale) WHERE c.name STARTS WITH 'n1381' AND (s.day > $k OR s.day = $k AND s.id > 0)
+		RETURN count(*)`)
+	if _, got := readFor(t, g, q, value.Int(7), nil); hitsOf(got.Plan) > 10_000 {
+		t.Errorf("got %d hits, want about two for each customer\n%s", hitsOf(got.Plan), got.Profile)
+	}
+}

@@ -56,6 +56,9 @@ func (o *ordering) cheapest(nodes []*bind.Node) (best *bind.Node, bestOp Op, cos
 		if _, scans := op.(*LabelScan); searches && (scans || isAll(op)) && o.sought(node, "") != nil {
 			c *= equalShare
 		}
+		if scan, ok := op.(*IndexScan); ok && !o.level20 && !o.rejectsNull(node.Symbol, scan.Keys[0]) {
+			c /= spanShare // a page's cursor only implies this range, which may hold everything
+		}
 		if best == nil || o.rules.has(RuleStartByCounts) && c < cost {
 			best, bestOp, cost = node, op, c
 		}
