@@ -33,7 +33,9 @@ func TestNode_UsesTheClockOfItsEnvironment(t *testing.T) {
 		if after := create(brief.Text); before != http.StatusOK || after != http.StatusUnauthorized {
 			t.Errorf("a key gets %d before the clock passes its end and %d after, want 200 and 401", before, after)
 		}
-		if status := create(lasting); status != http.StatusOK || n.Machine.LogTimeMs() <= expiry {
+		status := create(lasting)
+		synctest.Wait() // a write is answered before the machine publishes its time
+		if status != http.StatusOK || n.Machine.LogTimeMs() <= expiry {
 			t.Errorf("a write gets %d and the log time %d, want 200 and more than %d", status, n.Machine.LogTimeMs(), expiry)
 		}
 	})
