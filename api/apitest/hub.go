@@ -91,7 +91,8 @@ func (s *HubSettings) configure(c *config.Config) (err error) {
 	return err
 }
 
-// User registers a user with a plan, and returns the user's id and token.
+// User registers a user with a plan, and returns the user's id and token. That takes two requests, between which a node that
+// polls would see the default plan. They bypass the network, so after synctest.Wait no node runs between them.
 func (h *Hub) User(email, plan string) (id, token string) {
 	h.t.Helper()
 	var made struct {
@@ -100,8 +101,8 @@ func (h *Hub) User(email, plan string) (id, token string) {
 		} `json:"user"`
 		Token string `json:"access_token"`
 	}
-	h.call("POST", "/api/auth/register", "", `{"email":"`+email+`","password":"correct horse","full_name":"T"}`, &made)
-	h.call("POST", "/api/subscriptions/upgrade", made.Token, `{"plan":"`+plan+`"}`, nil)
+	h.send(h.inProcess, "POST", "/api/auth/register", "", `{"email":"`+email+`","password":"correct horse","full_name":"T"}`, &made)
+	h.send(h.inProcess, "POST", "/api/subscriptions/upgrade", made.Token, `{"plan":"`+plan+`"}`, nil)
 	return made.User.ID, made.Token
 }
 
@@ -166,6 +167,17 @@ func (h *Hub) Event() hivehub.SignedEvent {
 
 func (h *Hub) call(method, path, token, body string, into any) {
 	h.t.Helper()
+	h.send(h.server.Client().Do, method, path, token, body, into)
+}
+
+func (h *Hub) inProcess(request *http.Request) (*http.Response, error) {
+	response := httptest.NewRecorder()
+	h.server.Config.Handler.ServeHTTP(response, request)
+	return response.Result(), nil
+}
+
+func (h *Hub) send(do func(*http.Request) (*http.Response, error), method, path, token, body string, into any) {
+	h.t.Helper()
 	request, err := http.NewRequestWithContext(context.Background(), method, h.server.URL+path, bytes.NewReader([]byte(body)))
 	if err != nil {
 		h.t.Fatal(err)
@@ -173,7 +185,7 @@ func (h *Hub) call(method, path, token, body string, into any) {
 	if token != "" {
 		request.Header.Set("Authorization", "Bearer "+token)
 	}
-	answer, err := h.server.Client().Do(request)
+	answer, err := do(request)
 	if err != nil {
 		h.t.Fatal(err)
 	}

@@ -193,6 +193,7 @@ type customer struct{ id, token, keyID, key, tenant string }
 func (s *service) register(name, plan string) *customer {
 	s.t.Helper()
 	u := &customer{}
+	synctest.Wait() // the plan may decide the cell
 	u.id, u.token = s.hub.User(name+"@example.org", plan)
 	u.keyID, u.key = s.hub.Key(u.token, "")
 	time.Sleep(3 * time.Second)
