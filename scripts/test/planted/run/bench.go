@@ -19,6 +19,7 @@ type bench struct {
 	overlay   string            // the file for go test -overlay
 	builds    map[string]*build // by package; complete before the first is begun
 	building  sync.WaitGroup
+	healthy   map[[2]string]trial // the run without a bug, by package and test
 }
 
 // build is one package's test binary.
@@ -30,7 +31,7 @@ type build struct {
 
 // newBench begins to build the packages of the rows, in their order. The caller waits for building at last.
 func newBench(ctx context.Context, root, bin, overlay string, rows []row) *bench {
-	b := &bench{root: root, bin: bin, overlay: overlay, builds: map[string]*build{}}
+	b := &bench{root: root, bin: bin, overlay: overlay, builds: map[string]*build{}, healthy: map[[2]string]trial{}}
 	var packages []string
 	for _, r := range rows {
 		if b.builds[r.pkg] == nil {
@@ -77,7 +78,11 @@ func (b *bench) judge(ctx context.Context, r row) verdict {
 		return v
 	}
 	started := time.Now()
-	healthy := b.try(ctx, made.binary, r, "")
+	healthy, known := b.healthy[[2]string{r.pkg, r.test}]
+	if !known {
+		healthy = b.try(ctx, made.binary, r, "")
+		b.healthy[[2]string{r.pkg, r.test}] = healthy
+	}
 	if healthy.passed {
 		sick := b.try(ctx, made.binary, r, r.plant)
 		v.caught, v.said = sick.ran && !sick.passed, sick.said

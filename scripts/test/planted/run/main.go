@@ -18,7 +18,7 @@ import (
 )
 
 // testTimeout bounds one run of one test.
-const testTimeout = 60 * time.Second
+const testTimeout = 3 * time.Minute
 
 func main() {
 	only := flag.String("only", "", "run only rows whose bug contains this text, or whose rule it is")
