@@ -262,3 +262,31 @@ func TestService_StopsWithoutAMajority(t *testing.T) {
 		})
 	}
 }
+
+// TestService_AnswersWritesThatNoLeaderCanSettle: a write without a time limit must not wait for the end of a partition.
+func TestService_AnswersWritesThatNoLeaderCanSettle(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newScene(t)
+		p := apitest.Authenticate(t, s.leader, s.key)
+		write := func(ctx context.Context, n *apitest.Node) error {
+			_, err := n.Service.Cypher(ctx, query.Request{Principal: p, Query: "CREATE (:A)"}, &answer{})
+			return err
+		}
+		if err := write(t.Context(), s.leader); err != nil {
+			t.Fatal(err)
+		}
+		s.Links.Isolate(s.leader.Name)
+		ctx, cancel := context.WithTimeout(t.Context(), 45*time.Second)
+		defer cancel()
+		if wantCode(t, "a write in the log of a former leader", write(ctx, s.leader), refusal.UnknownOutcome); ctx.Err() != nil {
+			t.Error("the write ended only when its client gave up")
+		}
+		s.Links.Heal(s.leader.Name)
+		if got := s.count(t, s.leader, "A"); got != "[1]" {
+			t.Errorf("got %s nodes, want 1", got)
+		}
+		if err := write(t.Context(), s.leader); err != nil {
+			t.Errorf("a write after the partition: %v", err)
+		}
+	})
+}

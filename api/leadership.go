@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher/exec"
+	"github.com/hivellm/nexus/raft"
 )
 
 // markTimeout bounds the wait until a mark is in the log.
@@ -84,6 +85,11 @@ func (s *Service) followLeadership() {
 	s.owned.Go(func() { s.ledger.Follow(ctx) })
 	s.owned.Go(func() { s.keepAuthFailures(ctx) })
 	s.owned.Go(func() { s.cells.Follow(ctx) })
+	s.owned.Go(func() {
+		for awaitNoLeader(ctx, s.node, outcomeTimeout) {
+			s.machine.Watches().Abandon()
+		}
+	})
 	if s.tokens != nil {
 		s.owned.Go(func() { s.tokens.Run(ctx) })
 	}
@@ -135,4 +141,24 @@ func (s *Service) markPlaces(ctx context.Context, places []fsm.Place) (index uin
 	defer cancel()
 	result, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command { return s.machine.Integrity().MarkOf(h, places) })
 	return result.Index, err
+}
+
+// outcomeTimeout is how long a node without a leader waits for the outcome of writes, whatever their time limits (R10).
+const outcomeTimeout = 30 * time.Second
+
+// awaitNoLeader returns true once the node has known no leader for a span, and false when the context ends.
+func awaitNoLeader(ctx context.Context, node *raft.Node, span time.Duration) bool {
+	tick := time.NewTicker(span / 10)
+	defer tick.Stop()
+	for known := time.Now(); time.Since(known) < span; {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return false
+		}
+		if _, led := node.Leader(); led {
+			known = time.Now()
+		}
+	}
+	return true
 }

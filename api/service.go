@@ -249,19 +249,9 @@ func (s *Service) Close() {
 // AbandonWritesWithoutLeader helps a node to stop while requests are in progress. Once no leader has been known for
 // stopPatience, requests that wait for a majority end with an unknown outcome. It returns then, or when the context ends.
 func (s *Service) AbandonWritesWithoutLeader(ctx context.Context) {
-	tick := time.NewTicker(stopPatience / 10)
-	defer tick.Stop()
-	for known := time.Now(); time.Since(known) < stopPatience; {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
-		if _, led := s.node.Leader(); led {
-			known = time.Now()
-		}
+	if awaitNoLeader(ctx, s.node, stopPatience) {
+		s.machine.Watches().Close()
 	}
-	s.machine.Watches().Close()
 }
 
 // Self returns this node's id, name and version.

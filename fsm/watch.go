@@ -21,7 +21,7 @@ const (
 	OutcomeLaterTerm = watch.OutcomeLaterTerm
 	// OutcomeSnapshot: a snapshot replaced entries that may have contained the command. The outcome is unknown.
 	OutcomeSnapshot = watch.OutcomeSnapshot
-	// OutcomeClosed: the machine was closed, or has too many watches. The outcome is unknown.
+	// OutcomeClosed: the machine was closed, has too many watches, or has long had no leader. The outcome is unknown.
 	OutcomeClosed = watch.OutcomeClosed
 	// OutcomeDamaged: this node skipped the command, because its copy of the database is damaged. The outcome is
 	// unknown.

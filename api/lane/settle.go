@@ -85,7 +85,7 @@ func (l *lane) outcome(m *member, outcome fsm.WatchOutcome) (again bool) {
 		return l.applied(m, outcome.Result)
 	case fsm.OutcomeLaterTerm:
 		m.ticket.answer(Result{}, leader.ErrNotTaken)
-	default: // a snapshot replaced the log entries, or the node is stopping
+	default: // a snapshot replaced the log entries, or the node is stopping or cut off
 		m.ticket.answer(l.recorded(m.ticket.job.Idempotency))
 	}
 	return false

@@ -22,7 +22,7 @@ const (
 	OutcomeLaterTerm
 	// OutcomeSnapshot: a snapshot replaced entries that may have contained the command. The outcome is unknown.
 	OutcomeSnapshot
-	// OutcomeClosed: the machine was closed, or has too many watches. The outcome is unknown.
+	// OutcomeClosed: the machine was closed, has too many watches, or has long had no leader. The outcome is unknown.
 	OutcomeClosed
 	// OutcomeDamaged: this node skipped the command, because its copy of the database is damaged. The outcome is
 	// unknown.
@@ -219,3 +219,10 @@ func (t *Table) AddForwarded(request command.RequestID, term uint64) *Watch {
 // Close ends all watches when the node shuts down. Otherwise a request would wait indefinitely for a write that
 // cannot reach a quorum.
 func (t *Table) Close() { t.EndAll(OutcomeClosed, 0) }
+
+// Abandon ends the current watches as Close does, and accepts new ones.
+func (t *Table) Abandon() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.endWhere(func(*Watch) bool { return true }, OutcomeClosed)
+}
