@@ -83,8 +83,8 @@ planted: ## every planted bug, and the test that catches it
 cells: ## cells in full size: moves under load, and with a fault at every step; what requests cost; a simulation of 1 000 cells
 	NEXUS_FULL=1 $(GO) test -tags system -count=1 -p 1 -timeout 60m -v ./tenancy ./scripts/test/virtual ./scripts/test/chaos ./api/internal/cells -run '^TestCells|^TestResidence'
 
-chaos: ## whole-product checks in full size: kills, histories, isolation, lanes; then planted bugs caught from outside
-	NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -tags system -count=1 -timeout 90m -v ./scripts/test/chaos ./scripts/test/isolation
+chaos: ## whole-product checks in full size: kills, histories, isolation, lanes; then planted bugs caught from outside; not those of cells and faults
+	NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -tags system -count=1 -p 1 -timeout 90m -v ./scripts/test/chaos ./scripts/test/isolation -skip '^TestCells|^TestHosts_'
 
 .PHONY: amplify
 amplify: ## every function and procedure with all pairs of amplifying arguments, against its charges
