@@ -92,6 +92,9 @@ func (b *batch) commit() {
 	b.billing.updateOutbox()
 	b.must(b.records.Commit(b.entry, b.term))
 	b.databases.publish()
+	if b.writes.deleted.Last != 0 { // before the write is answered, as its client may ask about erasure next
+		m.reclaimer.note(b.writes.deleted)
+	}
 	b.tenants.publishUsage()
 	m.events.Notify(b.events)
 	now := m.published.Load()
@@ -108,9 +111,6 @@ func (b *batch) commit() {
 	}
 	if b.hub.changed || b.billing.changed {
 		hub = b.state.hub.snapshot()
-	}
-	if b.writes.deleted.Last != 0 {
-		m.reclaimer.note(b.writes.deleted)
 	}
 	m.ledgerFeed.record(b.tenants.changed, false, func() { m.publish(b.entry, registry, members, books, hub) })
 	if b.ledger.changed || b.registryChanged || b.cluster.changed {
