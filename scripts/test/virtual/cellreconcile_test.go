@@ -128,6 +128,25 @@ func TestCells_ALostTenantIsEmptyOnlyOnTheOperatorsWord(t *testing.T) {
 	}
 }
 
+func TestCells_ARecoveredCellTakesBackWhatARemovedCellHad(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		west := s.addCell("west")
+		shop, key := s.tenantIn(home, "shop", "eu")
+		east.must(t, key.Key, "CREATE ()")
+		earlier := east.copyOf(t)
+		s.move(shop.ID, west)
+		s.wantNodes(key.Key, 1)
+		west.Links.Isolate(west.Nodes[0].Name)
+		s.says(home, "DELETE /admin/cells/west?force=true", "", `^204`)
+		s.cells = s.cells[:2]
+		east.recoverFrom(t, earlier)
+		home.must(t, key.Key, "CREATE ()")
+		s.wantNodes(key.Key, 2)
+		s.move(shop.ID, home)
+		s.wantNodes(key.Key, 2)
+	})
+}
+
 func TestCells_AReplacedClusterStopsServing(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		shop, key := s.tenantIn(home, "shop", "eu")
@@ -137,6 +156,7 @@ func TestCells_AReplacedClusterStopsServing(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		expect(t, "the replaced cluster", east.query(0, key.Key, "CREATE ()"), refusal.NotReady)
 		s.says(home, "GET /cluster/doctor", "", "east has lost 1 tenant: "+shop.ID)
+		s.says(home, "DELETE /admin/cells/east", "", `^409.*has lost tenants`)
 		s.says(home, "POST /admin/tenants", `{"name":"shop"}`, `^409.*lost`)
 	})
 }
