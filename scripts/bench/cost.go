@@ -40,6 +40,7 @@ var costParts = []costPart{
 	{"tenant", measureTenantKeys},
 	{"mode", served("cluster mode and standalone", 15, side{system: standalone}, single, "point", "hop2", "create")},
 	{"quotas", measureQuotas},
+	{"instructions", countInstructions},
 	{"busy", measureBusyTenant},
 	{"audit", served("audit on and off", 0, side{system: unaudited}, single, "point", "create")},
 	{"bolt", served("over HTTP and over Bolt", 0, single, singleBolt, "point", "hop2", "create")},

@@ -43,7 +43,9 @@ type cluster struct {
 	storeSyncs       atomic.Int64
 }
 
-func start(t *testing.T, tenants int) *cluster {
+func start(t *testing.T, tenants int) *cluster { return startOn(t, "pro", tenants) }
+
+func startOn(t *testing.T, plan string, tenants int) *cluster {
 	c := &cluster{t: t, network: &apitest.Network{Delay: func() time.Duration { return latency }}}
 	disk := errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData {
@@ -54,7 +56,7 @@ func start(t *testing.T, tenants int) *cluster {
 	c.Cluster = apitest.StartWith(t, 3, apitest.Options{Network: c.network, Store: fsm.StoreOptions{}.WithFS(disk)})
 	c.leader, c.follower = c.Leader(t), c.Follower(t)
 	for i := range tenants {
-		account, key := c.TenantWith(t, api.TenantSpec{Name: fmt.Sprint("tenant-", i), Plan: "pro"})
+		account, key := c.TenantWith(t, api.TenantSpec{Name: fmt.Sprint("tenant-", i), Plan: plan})
 		c.tenants, c.keys = append(c.tenants, account.ID), append(c.keys, key)
 	}
 	time.Sleep(time.Second)

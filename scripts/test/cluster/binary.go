@@ -118,7 +118,7 @@ func build(ctx context.Context, v Variant, root, dir string) (string, error) {
 		env = append(os.Environ(), "CGO_ENABLED=1")
 	}
 	if v.Profile || v.Planted || v.Clock || v.NoRateHeaders {
-		overlay, err := v.overlay(root, dir)
+		overlay, err := v.Overlay(root, dir)
 		if err != nil {
 			return "", err
 		}
@@ -132,8 +132,8 @@ func build(ctx context.Context, v Variant, root, dir string) (string, error) {
 	return path, nil
 }
 
-// overlay writes the overlay of a variant.
-func (v Variant) overlay(root, dir string) (file string, err error) {
+// Overlay writes the file for "go build -overlay" into dir.
+func (v Variant) Overlay(root, dir string) (file string, err error) {
 	replace := map[string]string{}
 	if v.Planted {
 		if replace, err = patch.Overlay(root, dir); err != nil {

@@ -1,0 +1,44 @@
+package budget
+
+import (
+	"flag"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/scripts/test/bubble"
+)
+
+// The benchmark "cost -only instructions" sets these flags of TestSteadyLoad.
+var (
+	steadyPlan    = flag.String("plan", "free", "the tenants' plan")
+	steadyTenants = flag.Int("tenants", 6, "how many tenants exist")
+	steadyReaders = flag.Int("readers", 6, "how many of them read once a second")
+	steadyWriters = flag.Int("writers", 3, "how many of them create a node once a second")
+	steadySeconds = flag.Int("seconds", 20, "for how long")
+)
+
+// TestSteadyLoad sends each tenant's requests to all nodes in rotation, below its limits. None may be refused.
+func TestSteadyLoad(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := startOn(t, *steadyPlan, *steadyTenants)
+		for _, key := range c.keys {
+			c.cypher(c.leader, key, `{"query":"CREATE INDEX FOR (p:Person) ON (p.id)"}`, `"indexes_added":1`)
+			c.cypher(c.leader, key, fmt.Sprintf(batch, 10), `"nodes_created":10`)
+		}
+		began, localRead := time.Now(), fmt.Sprintf(read, "local")
+		for second := 1; second <= *steadySeconds; second++ {
+			time.Sleep(time.Duration(second)*time.Second - time.Since(began))
+			for i, key := range c.keys {
+				n := c.Nodes[(second+i)%len(c.Nodes)]
+				if i < *steadyReaders {
+					c.cypher(n, key, localRead, `["Ann"]`)
+				}
+				if i < *steadyWriters {
+					c.cypher(n, key, create, `"nodes_created":1`)
+				}
+			}
+		}
+		time.Sleep(quiet) // usage is reported, and leases end
+	})
+}
