@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/hivellm/nexus/api/apitest"
@@ -33,6 +34,7 @@ type smallDisk struct {
 	dir               string
 	sizeBytes, credit atomic.Int64 // credit may be written before the directory is measured again
 	refused           atomic.Bool
+	noCompactions     atomic.Bool
 }
 
 func (d *smallDisk) usedBytes() (sum int64) {
@@ -59,6 +61,9 @@ func (d *smallDisk) leave(freeBytes int64) {
 }
 
 func (d *smallDisk) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if category == "pebble-compaction" && d.noCompactions.Load() {
+		return nil, pebble.ErrCancelledCompaction
+	}
 	file, err := d.FS.Create(name, category)
 	return smallDiskFile{file, d}, err
 }
@@ -168,6 +173,8 @@ func TestSpace_ANodeStartsOnAFullDisk(t *testing.T) {
 	for _, filler := range []string{"pinned tables", "an unfinished compaction"} {
 		t.Run(filler, func(t *testing.T) {
 			s, n, disk := startFilled(t)
+			// After a compaction that finishes, the start frees so much that the node need not purge what is left.
+			disk.noCompactions.Store(filler == "an unfinished compaction")
 			if s.run(deleteAThird); filler == "pinned tables" {
 				must(t, n.Machine.Reclaimer().PurgeStore(t.Context(), hurry))
 				n.Stop(t)
@@ -175,6 +182,7 @@ func TestSpace_ANodeStartsOnAFullDisk(t *testing.T) {
 				n.Stop(t)
 				must(t, os.WriteFile(filepath.Join(n.MachineDir(), "store-1", "009999.sst"), make([]byte, 8*mib), 0o600))
 			}
+			disk.noCompactions.Store(false)
 			disk.leave(0)
 			n.Restart(t)
 			s.wantRecovery(n, disk)
