@@ -3,10 +3,14 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"net/http"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -21,8 +25,8 @@ const (
 	coldMemory, coldDisk = 16 << 10, 16 << 10
 	// A start with many empty tenants may take coldPercent longer than with few, and coldStart for each.
 	coldPercent, coldStart = 20, 10 * time.Microsecond
-	// coldLog is the maximum number of log entries that a node keeps after a snapshot.
-	coldLog = 1 << 16
+	// coldLog is the number of log entries before each timed start. A start reads the log's last segment, so all must have as many.
+	coldLog = 1 << 14
 )
 
 // TestColdTenants measures from outside what empty tenants cost a node: memory and disk per tenant, and the time of a
@@ -35,19 +39,22 @@ func TestColdTenants(t *testing.T) {
 	}
 	c := cluster.New(t, cluster.Options{Nodes: 1})
 	ctx := cluster.Within(t, 5*time.Minute)
+	n := c.Nodes[0]
 	var all []startFigures
 	for i, count := range counts {
 		k := createTenants(t, ctx, c, append([]int{0}, counts...)[i], count)
-		if cluster.Full() {
-			if i == 0 {
-				fillLog(t, ctx, c, k)
-			}
+		all = append(all, startFigures{dir: fmt.Sprint(n.Dir, "-with-", count)})
+		shortLog := n.Dir + "-next"
+		must(t, errors.Join(n.Stop(ctx), exec.CommandContext(ctx, "cp", "-a", n.Dir, shortLog).Run(), n.Start(), c.ReadyNode(ctx, n)))
+		for cluster.Full() && applied(t, ctx, c) < coldLog {
 			compactLog(t, ctx, c, k)
 		}
-		s := measureStarts(t, ctx, c, cluster.Size(3, 15))
-		t.Logf("%6d tenants: ready after %v, %d KiB of memory, %d KiB on disk", count, s.took.Round(time.Millisecond), s.memory>>10, s.disk>>10)
-		all = append(all, s)
 		checkStaysCold(t, ctx, c, k)
+		must(t, errors.Join(n.Stop(ctx), os.Rename(n.Dir, all[i].dir), os.Rename(shortLog, n.Dir), n.Start(), c.ReadyNode(ctx, n)))
+	}
+	measureStarts(t, ctx, c, all, cluster.Size(2, 15))
+	for i, s := range all {
+		t.Logf("%6d tenants: ready after %v, %d KiB of memory, %d KiB on disk", counts[i], s.took.Round(time.Millisecond), s.memory>>10, s.disk>>10)
 	}
 	first, last, more := all[0], all[len(all)-1], int64(counts[len(counts)-1]-counts[0])
 	memory, disk := (int64(last.memory)-int64(first.memory))/more, (last.disk-first.disk)/more
@@ -91,44 +98,26 @@ func createTenants(t *testing.T, ctx context.Context, c *cluster.Cluster, from, 
 	return k
 }
 
-// startFigures are the figures of several starts. The time is the shortest one, as election timeouts are random.
+// startFigures are the figures of several starts from one data directory. The time is the shortest one.
 type startFigures struct {
+	dir    string
 	took   time.Duration
 	memory uint64
 	disk   int64
 }
 
-func measureStarts(t *testing.T, ctx context.Context, c *cluster.Cluster, times int) (s startFigures) {
+// measureStarts starts the node from each directory in rotation, so that a change of the machine's speed affects all alike.
+func measureStarts(t *testing.T, ctx context.Context, c *cluster.Cluster, all []startFigures, rounds int) {
 	t.Helper()
 	n := c.Nodes[0]
-	var took []time.Duration
-	for range times {
-		if err := n.Stop(ctx); err != nil {
-			t.Fatal(err)
-		}
+	must(t, errors.Join(n.Stop(ctx), os.RemoveAll(n.Dir)))
+	for i := range rounds * len(all) {
+		s := &all[i%len(all)]
+		must(t, os.Rename(s.dir, n.Dir))
 		s.disk = diskUse(t, filepath.Join(n.Dir, "machine"))
 		r := startTimed(t, ctx, c, n)
-		took, s.memory = append(took, r.took), r.memory
-	}
-	s.took = slices.Min(took)
-	return s
-}
-
-// fillLog changes a tenant until the log has its usual length, so that the time of a start depends on the number of
-// tenants and not on the log of their creation.
-func fillLog(t *testing.T, ctx context.Context, c *cluster.Cluster, k *cluster.Tenant) {
-	t.Helper()
-	err := parallel(ctx, coldClients, func(ctx context.Context, client int) error {
-		for i := client; i < coldLog; i += coldClients {
-			change := map[string]any{"name": fmt.Sprint(k.Name, "-of-", i)}
-			if err := c.Client(c.Operator).Call(ctx, http.MethodPatch, c.Nodes[0], "/admin/tenants/"+k.ID, change, nil); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
+		s.took, s.memory = min(cmp.Or(s.took, r.took), r.took), r.memory
+		must(t, errors.Join(n.Stop(ctx), os.Rename(n.Dir, s.dir)))
 	}
 }
 
