@@ -20,8 +20,8 @@ type object = map[string]any
 var oneRead, oneWrite = model.Usage{Requests: 1}, model.Usage{Requests: 1, Writes: 1}
 
 const (
-	// queryTimeoutMs is the timeout_ms of queries.
-	queryTimeoutMs = 5000
+	// queryTimeoutMs is the timeout_ms of queries. It exceeds transactions.lock_wait, for which an abandoned transaction delays a write.
+	queryTimeoutMs = 6000
 	// retryTime is how long a client repeats a request, and disturbedRetryTime that under faults.
 	retryTime, disturbedRetryTime = 10 * time.Second, 2 * time.Second
 )
