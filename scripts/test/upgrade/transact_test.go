@@ -15,7 +15,7 @@ import (
 func (l *load) transact(ctx context.Context, w *writer, sequence int) (cluster.Outcome, error) {
 	began := time.Now()
 	for attempt := 0; ; attempt++ {
-		outcome, err := l.transactOnce(ctx, w, sequence, w.number+sequence+attempt)
+		outcome, err := l.transactOnce(ctx, w, sequence, attempt)
 		switch {
 		case err != nil || outcome == cluster.Unknown:
 			return outcome, err
@@ -30,8 +30,10 @@ func (l *load) transact(ctx context.Context, w *writer, sequence int) (cluster.O
 }
 
 // transactOnce runs the transaction once. If the outcome is Refused, it had no effect and may be retried.
-func (l *load) transactOnce(ctx context.Context, w *writer, sequence, turn int) (cluster.Outcome, error) {
-	node := func(step int) *cluster.Node { return l.c.Nodes[(turn+step)%len(l.c.Nodes)] }
+func (l *load) transactOnce(ctx context.Context, w *writer, sequence, attempt int) (cluster.Outcome, error) {
+	// Every second attempt stays with one node: the others cannot succeed while a node is down.
+	turn, stride := w.number+sequence+attempt, 1-attempt%2
+	node := func(step int) *cluster.Node { return l.c.Nodes[(turn+step*stride)%len(l.c.Nodes)] }
 	tx, answer, err := l.k.Begin(ctx, node(0), cluster.TxSpec{TimeoutMs: queryTimeoutMs})
 	if tx == nil {
 		return cluster.Refused, unexpected(answer, err)
