@@ -65,7 +65,9 @@ func (o outcome) temporary() bool {
 
 // excused reports whether faults explain the error.
 func (o outcome) excused(w *world) bool {
-	return w.disturbed() && (o.unknown || o.temporary() || o.is(types.CodeQueryLimitExceeded) || o.is(types.CodeControlPlaneExpired) && w.faults["clock"])
+	// After an outage, log time follows a clock back. The hub's answers then look old to time.Now, which no step of a clock moves.
+	aged := o.is(types.CodeControlPlaneExpired) || o.is(types.CodeInvalidToken) && w.hub != nil && w.hub.published && w.report.Stopped > 0
+	return w.disturbed() && (o.unknown || o.temporary() || o.is(types.CodeQueryLimitExceeded) || aged && w.faults["clock"])
 }
 
 // call sends a request once.
