@@ -108,7 +108,7 @@ func fuzzChecks(span time.Duration) (checks []check, err error) {
 			target, folder := string(found[1]), "./"+filepath.ToSlash(filepath.Dir(path))
 			checks = append(checks, check{
 				name:    "fuzz " + strings.TrimPrefix(folder, "./") + " " + target,
-				command: []string{"go", "test", "-run", "^$", "-fuzz", "^" + target + "$", "-fuzztime", span.String(), "-parallel", "1", folder},
+				command: []string{"go", "test", "-run", "^$", "-fuzz", "^" + target + "$", "-fuzztime", span.String(), "-fuzzminimizetime", "20x", "-parallel", "1", folder},
 				says:    regexp.MustCompile(`execs: \d+`),
 				nothing: fuzzEnded,
 				shares:  true,
