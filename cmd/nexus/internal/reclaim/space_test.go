@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/hivellm/nexus/api/apitest"
@@ -62,7 +61,7 @@ func (d *smallDisk) leave(freeBytes int64) {
 
 func (d *smallDisk) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	if category == "pebble-compaction" && d.noCompactions.Load() {
-		return nil, pebble.ErrCancelledCompaction
+		return nil, syscall.ENOSPC
 	}
 	file, err := d.FS.Create(name, category)
 	return smallDiskFile{file, d}, err
