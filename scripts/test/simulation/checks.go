@@ -56,6 +56,8 @@ func awaitSound(w *world) {
 			if w.report.Stopped > longestJump && strings.Contains(found, "does not follow so far by itself") {
 				w.at(c.hosts...).try("cluster", "repair-time", "--yes")
 				loseUsage(w, c) // of the months that are not kept
+			} else if w.wrongStart && strings.Contains(found, "it slows down if they stay behind") {
+				w.at(c.hosts...).try("cluster", "repair-time", "--yes")
 			}
 			return found
 		})

@@ -96,7 +96,7 @@ func (c *cell) destroy() {
 func finalize(s step) {
 	s.need(s.level < newest)
 	s.must("upgrade", "finalize")
-	s.level = newest
+	s.level, s.wrongStart = newest, s.faults["clock"] && s.level < command.LevelClusterTime
 	time.Sleep(time.Second)
 }
 

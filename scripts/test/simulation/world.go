@@ -44,6 +44,7 @@ type world struct {
 	faults     map[string]bool // the kinds of those that have not been repaired
 	crashes    sync.WaitGroup  // those that are about to happen
 	wrongClock bool            // a clock was stepped at some time
+	wrongStart bool            // cluster time began while a clock was wrong
 	churned    bool            // much data was deleted at some time
 	erased     []string        // the texts of that data
 	turn       int             // clients ask the nodes in turn
