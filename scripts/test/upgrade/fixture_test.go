@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
@@ -21,6 +22,7 @@ type recordedResponse struct {
 	k             *cluster.Tenant
 	question      cluster.Query
 	columns, rows string
+	sent          time.Time
 }
 
 // fixtureWrites fill each database. The last one is retried with its key in every mix of releases; it returns few rows,
@@ -63,37 +65,40 @@ func createFixture(t *testing.T, ctx context.Context, c *cluster.Cluster) *fixtu
 		for _, database := range []string{"default", "more"} {
 			for i, text := range fixtureWrites {
 				q := cluster.Query{Text: text, Database: database, Key: fmt.Sprintf("%s-%d", database, i), Parameters: map[string]any{"n": cluster.Size(1_000, 20_000)}}
-				answer := ask(t, ctx, k, c.Nodes[i%len(c.Nodes)], q)
-				if i == len(fixtureWrites)-1 {
-					data.note(k, q, answer)
+				if answer := recordResponse(t, ctx, k, c.Nodes[i%len(c.Nodes)], q); i == len(fixtureWrites)-1 {
+					data.answers = append(data.answers, answer)
 				}
 			}
 			for _, text := range fixtureQueries {
-				q := cluster.Query{Text: text, Database: database}
-				data.note(k, q, ask(t, ctx, k, c.Nodes[0], q))
+				data.answers = append(data.answers, recordResponse(t, ctx, k, c.Nodes[0], cluster.Query{Text: text, Database: database}))
 			}
 		}
 	}
 	return data
 }
 
-func (d *fixture) note(k *cluster.Tenant, q cluster.Query, a *cluster.Answer) {
-	d.answers = append(d.answers, recordedResponse{k, q, string(a.Columns), string(a.RawRows)})
+func recordResponse(t *testing.T, ctx context.Context, k *cluster.Tenant, n *cluster.Node, q cluster.Query) recordedResponse {
+	sent, a := time.Now(), ask(t, ctx, k, n, q)
+	return recordedResponse{k, q, string(a.Columns), string(a.RawRows), sent}
 }
 
 // check runs every query on every node: each response must be the recorded one, byte for byte, and writes with a key
-// must be replayed. Then it compares the nodes' data.
+// must be replayed for the 20 minutes that a key is kept. Then it compares the nodes' data.
 func (d *fixture) check(t *testing.T, ctx context.Context, c *cluster.Cluster) {
 	t.Helper()
 	defer d.agree(t, ctx, c)
-	for _, want := range d.answers {
+	for i := range d.answers {
+		want := &d.answers[i]
 		for _, n := range c.Nodes {
-			got := ask(t, ctx, want.k, n, want.question)
+			sent, got := time.Now(), ask(t, ctx, want.k, n, want.question)
 			if string(got.Columns) != want.columns || string(got.RawRows) != want.rows {
 				t.Errorf("%s, %s, %s: %s: got\n%.500s%.500s, want\n%.500s%.500s", n.Name, want.k.Name, want.question.Database, want.question.Text,
 					got.Columns, got.RawRows, want.columns, want.rows)
 			}
-			if keyed := want.question.Key != ""; got.Replayed != keyed {
+			if keyed := want.question.Key != ""; keyed && !got.Replayed && time.Since(want.sent) >= 20*time.Minute {
+				t.Logf("%s: a key had expired after %v, and is kept anew", want.k.Name, time.Since(want.sent))
+				want.sent = sent
+			} else if got.Replayed != keyed {
 				t.Errorf("%s: %s: replayed: got %v, want %v", n.Name, want.question.Text, got.Replayed, keyed)
 			}
 		}
