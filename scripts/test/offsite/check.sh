@@ -126,7 +126,7 @@ s3 POST "backups/prod/foreign.bin?uploads=" >/dev/null
 
 step "the node that is taking a backup is killed"
 backing() {
-	for victim in n1 n2 n3; do [[ $(grep -Eo 'backup (started|finished)' $victim.log | tail -1) == *started ]] && return; done
+	for victim in n1 n2 n3; do [[ $(grep -Eo 'backup (started|finished)|backups are failing' $victim.log | tail -1) == *started ]] && return; done
 	return 1
 }
 await eval '! backing'
