@@ -62,9 +62,16 @@ type Move struct {
 	Failure string `json:"failure"`
 }
 
-// BeginMove asks for a tenant to be moved to a cell.
+// BeginMove asks for a tenant to be moved to a cell. It asks again while the node is stale, as after an election.
 func (c *Cluster) BeginMove(ctx context.Context, tenantID, to string) error {
-	return c.Client(c.Operator).Call(ctx, http.MethodPost, c.up(), "/admin/tenants/"+tenantID+"/move", map[string]string{"to": to}, nil)
+	n := c.up()
+	return Until(ctx, n.Name+" to accept a move", func() (bool, error) {
+		err := c.Client(c.Operator).Call(ctx, http.MethodPost, n, "/admin/tenants/"+tenantID+"/move", map[string]string{"to": to}, nil)
+		if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == "AUTH_STALE" {
+			return false, nil
+		}
+		return true, err
+	})
 }
 
 // AwaitMove waits until a tenant does not move, and returns where it is.
