@@ -218,6 +218,8 @@ func TestSession_RefusesBadMessages(t *testing.T) {
 		"no result":       {func(c *rawClient) { c.send(tagPull, options("n", 1)) }, "FAILURE no open result"},
 		"not PackStream":  {func(c *rawClient) { c.write([]byte{0, 2, 0xB3, tagRun, 0, 0}) }, "FAILURE ends within a value"},
 		"wrong option":    {func(c *rawClient) { c.send(tagBegin, options("db", 1)) }, "FAILURE option db"},
+		"wrong bookmark":  {func(c *rawClient) { c.send(tagBegin, options("bookmarks", value.List([]value.Value{value.Int(1)}))) }, "FAILURE list of strings"},
+		"wrong ROUTE":     {func(c *rawClient) { c.send(tagRoute, options(), options(), options()) }, "FAILURE ROUTE needs a map and a list"},
 		"an HTTP request": {func(c *rawClient) { c.write([]byte("GET / HTTP/1.1\r\n\r\n")) }, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

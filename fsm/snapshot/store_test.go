@@ -281,6 +281,25 @@ func TestHeader_Golden(t *testing.T) {
 	}
 }
 
+func TestReadHeader_NamesTheDamage(t *testing.T) {
+	const start = magic + "\x01\x00\x00\x00" // up to the last byte of the length
+	whole := func(body string) string {
+		return start + string([]byte{byte(len(body))}) + body + string(crcOf([]byte(body)))
+	}
+	for raw, want := range map[string]string{
+		start:                          "unexpected EOF",
+		start + "\x09\x97":             "unexpected EOF",
+		magic + "\x01\xff\xff\xff\xff": "a header of 4294967295 bytes",
+		whole("\xc1"):                  "msgpack",
+		whole("\x97\x00\x00\x00\x00\xa0\x00\x90\x00"):                                 "1 unexpected bytes",
+		whole("\x97\x00\x00\x00\x00\xd9\x81" + strings.Repeat("c", 129) + "\x00\x90"): "a cluster id of 129 bytes",
+	} {
+		if _, err := ReadHeader(strings.NewReader(raw)); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: error %v, want ErrCorrupt with %q", raw, err, want)
+		}
+	}
+}
+
 func TestHeader_RefusesNamesThatLeaveTheDirectory(t *testing.T) {
 	for _, names := range [][]string{{"../x"}, {"a/b"}, {""}, {".."}, {`a\b`}, {"b", "a"}, {"a", "a"}, nil} {
 		h := Header{}

@@ -156,7 +156,7 @@ func (c coverage) conclude(out io.Writer) error {
 	}
 	row("total", total)
 	if total.percent() < floor {
-		return fmt.Errorf("tests cover %.1f %% of the statements, less than the minimum of %d %%", total.percent(), floor)
+		return fmt.Errorf("tests cover %.3f %% of the statements, less than the minimum of %d %%", total.percent(), floor)
 	}
 	return nil
 }
