@@ -23,6 +23,8 @@ const (
 	timeSlice = 20 * time.Millisecond
 	// warmUp is how long a side runs before it is measured. patience bounds retries during a preparation.
 	warmUp, patience = time.Second, 30 * time.Second
+	// quotasTarget is the most that limits should cost, in percent.
+	quotasTarget = 2
 
 	costColumns = "what | without: | with: | more time: | more processor time:"
 )
@@ -39,7 +41,6 @@ var costParts = []costPart{
 	{"admission", measureAdmission},
 	{"tenant", measureTenantKeys},
 	{"mode", served("cluster mode and standalone", 15, side{system: standalone}, single, "point", "hop2", "create")},
-	{"quotas", measureQuotas},
 	{"instructions", countInstructions},
 	{"busy", measureBusyTenant},
 	{"audit", served("audit on and off", 0, side{system: unaudited}, single, "point", "create")},

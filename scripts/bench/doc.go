@@ -9,7 +9,7 @@
 //	shapes                    package shapes
 //	batches                   package batches; batches.go runs them
 //	tenants, hub              tenants.go
-//	cost                      cost.go, with gobench.go for benchmarks in process and quotas.go for many tenants
+//	cost                      cost.go, with gobench.go for benchmarks in process and instructions.go for quotas
 //	failures, tck             checks.go, which reads the figures of tests
 //
 // The suites share stage.go and nexus.go, which start and fill servers; measure.go, which measures one side;

@@ -47,7 +47,7 @@ var suites = []suite{
 	{name: "batches", measure: measureBatches, runs: 3, flags: "runs only binary alone falkordb"},
 	{name: "growth", measure: measureGrowth, runs: 3, flags: contestFlags + "people"},
 	{name: "hub", measure: hubTenants.measure, runs: 7, flags: "for runs binary tenants"},
-	{name: "cost", measure: measureCost, runs: 10, flags: "for runs only profile people tenants plans rate-headers reads"},
+	{name: "cost", measure: measureCost, runs: 10, flags: "for runs only profile people plans rate-headers reads"},
 }
 
 func (s suite) String() string { return s.name }

@@ -47,7 +47,7 @@ func parseFlags(arguments []string) (o options, err error) {
 	f.IntVar(&o.candidates, "candidates", 0, "searches: FalkorDB's efRuntime (default: by workload, for about Nexus's recall)")
 	f.Float64Var(&o.scale, "scale", 1, "shapes: the size of the graphs")
 	f.DurationVar(&o.limit, "limit", 8*time.Second, "shapes: the time limit of a query")
-	f.IntVar(&o.tenants, "tenants", 10_000, "tenants, hub, cost of quotas: number of tenants that get requests")
+	f.IntVar(&o.tenants, "tenants", 10_000, "tenants, hub: number of tenants that get requests")
 	f.StringVar(&o.plans, "plans", "pro", "cost of quotas: comma-separated plans to compare with no limits; unlimited shows the noise")
 	f.BoolVar(&o.rateHeaders, "rate-headers", false, "cost of quotas: include the rate limit headers, which only tenants with limits get")
 	f.BoolVar(&o.reads, "reads", false, "cost of quotas: measure only reads")

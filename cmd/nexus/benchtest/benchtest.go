@@ -6,19 +6,14 @@ import "github.com/hivellm/nexus/cmd/nexus/internal/tenantbench"
 
 // The types are documented in package tenantbench.
 type (
-	Access     = tenantbench.Access
-	Driver     = tenantbench.Driver
-	Group      = tenantbench.Group
-	GroupSpec  = tenantbench.GroupSpec
-	Options    = tenantbench.Options
-	Population = tenantbench.Population
-	Result     = tenantbench.Result
-	Tally      = tenantbench.Tally
-	Workload   = tenantbench.Workload
+	Access    = tenantbench.Access
+	GroupSpec = tenantbench.GroupSpec
+	Options   = tenantbench.Options
+	Result    = tenantbench.Result
 )
 
 // The ways to choose a tenant.
 const Uniform, Zipf = tenantbench.Uniform, tenantbench.Zipf
 
 // The functions of package tenantbench.
-var NewPopulation, Run, Workloads = tenantbench.NewPopulation, tenantbench.Run, tenantbench.Workloads
+var Run, Workloads = tenantbench.Run, tenantbench.Workloads

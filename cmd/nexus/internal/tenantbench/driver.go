@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -89,13 +88,6 @@ func (d *Driver) Close() { d.clients.close() }
 func (d *Driver) RunFor(ctx context.Context, span time.Duration) (*Tally, error) {
 	end := time.Now().Add(span)
 	return d.round(ctx, span, func(answered time.Time) bool { return answered.Before(end) })
-}
-
-// RunCount sends a number of requests, and at least one from each client.
-func (d *Driver) RunCount(ctx context.Context, requests int) (*Tally, error) {
-	var left atomic.Int64
-	left.Store(int64(requests - len(d.clients)))
-	return d.round(ctx, 0, func(time.Time) bool { return left.Add(-1) >= 0 })
 }
 
 // round lets each client send requests for as long as more, which is called after each answer, returns true.

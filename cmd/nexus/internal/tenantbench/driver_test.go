@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/cmd/nexus/workload"
@@ -49,7 +50,8 @@ func TestDriver_AsksEachTenantInTurnAndTellsRefusalsApart(t *testing.T) {
 	d, err := g.Connect(Workloads()[0], Uniform, 1)
 	must(t, err)
 	defer d.Close()
-	tally, err := d.RunCount(t.Context(), 90)
+	left := 90
+	tally, err := d.round(t.Context(), 0, func(time.Time) bool { left--; return left > 0 })
 	must(t, err)
 	mu.Lock()
 	defer mu.Unlock()

@@ -38,15 +38,6 @@ type Group struct {
 	endpoints []load.Endpoint
 }
 
-// Rate returns how many requests a second the limits of all tenants allow together, and false if there is no limit.
-func (g *Group) Rate() (perSecond float64, limited bool) {
-	each, limited := g.limits.RequestsPerSecond.Number()
-	return float64(each) * float64(len(g.tenants)), limited
-}
-
-// FirstKey returns the key of the first tenant.
-func (g *Group) FirstKey() tenancy.Secret { return tenancy.NewSecret(g.tenants[0].key) }
-
 // Fill stores the data of every tenant. Call it once, before anything else.
 func (g *Group) Fill(ctx context.Context) error {
 	for _, w := range []Workload{indexPeople, fillPeople} {

@@ -143,24 +143,6 @@ func (p *Population) readLimits(ctx context.Context, g *Group) error {
 	return nil
 }
 
-// ChangePlan moves a group that was created through /admin to another plan.
-func (p *Population) ChangePlan(ctx context.Context, g *Group, plan string) error {
-	if plan == g.plan {
-		return nil
-	}
-	err := forEach(ctx, len(g.tenants), func(ctx context.Context, i int) error {
-		return retry(ctx, outcomeUnknown, func() error {
-			_, err := p.operator.Do(ctx, http.MethodPatch, "/admin/tenants/"+g.tenants[i].tenantID, types.TenantChange{Plan: &plan})
-			return err
-		})
-	})
-	if err != nil {
-		return fmt.Errorf("change the plan to %s: %w", plan, err)
-	}
-	g.plan = plan
-	return p.readLimits(ctx, g)
-}
-
 // Remove removes all tenants that Add has created, also if the context has ended.
 func (p *Population) Remove(ctx context.Context) error {
 	if err := p.provider.remove(context.WithoutCancel(ctx), p.prefix); err != nil {
