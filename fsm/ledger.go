@@ -132,6 +132,8 @@ func (v ledgerView) LogTimeMs() int64 { return v.clock.settledMs() }
 
 func (v ledgerView) ProvisionalTimeMs() int64 { return v.clock.logTimeMs }
 
+func (v ledgerView) KeepsPreviousMonth() bool { return v.cluster.featureLevel >= command.LevelPlans }
+
 // ledgerBatch applies ticks, and stores the ledger's records.
 type ledgerBatch struct {
 	*batch

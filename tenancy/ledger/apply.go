@@ -31,6 +31,12 @@ func provisionalTimeMs(view View) int64 {
 	return view.LogTimeMs()
 }
 
+// keepsPreviousMonth reports whether a view's feature level keeps a tenant's previous month when months were skipped.
+func keepsPreviousMonth(view View) bool {
+	v, ok := view.(interface{ KeepsPreviousMonth() bool })
+	return ok && v.KeepsPreviousMonth()
+}
+
 // Change is the result of applying a tick. The caller stores its records in place of the previous ones.
 type Change struct {
 	Cluster *Cluster

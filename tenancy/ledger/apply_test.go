@@ -208,6 +208,34 @@ func TestApply_UsageReportedAfterMonthEndIsBilled(t *testing.T) {
 	}
 }
 
+func TestApply_ThePreviousMonthOutlastsSkippedMonths(t *testing.T) {
+	first, late := settleOf(1, 1, 5), settleOf(2, 1, 7)
+	first.Closed, late.Closed = true, true
+	skip, ack := &Tick{Turns: []Rollover{{sampleTenant, 202701}}}, &Tick{Acks: []Ack{{sampleTenant, sampleMonth, 1}}}
+	for name, ticks := range map[string][]*Tick{"acknowledged before": {ack, skip}, "acknowledged after": {skip, ack}} {
+		t.Run(name, func(t *testing.T) {
+			prepare := func(oldLevel bool) *steps {
+				s := newSteps(t, limitsOf(none, none, none, none))
+				s.state.timeMs, s.state.oldLevel = Period(202701).EndsAtMs(), oldLevel
+				s.apply(&Tick{Settles: []Settle{first}})
+				s.apply(ticks[0])
+				s.apply(ticks[1])
+				return s
+			}
+			prepare(true).apply(&Tick{Settles: []Settle{late}}, ErrPeriod) // as older releases apply it
+			s := prepare(false)
+			s.apply(&Tick{Settles: []Settle{late}})
+			if m, _ := s.state.books[sampleTenant].Month(sampleMonth); m.Totals.Requests != 12 {
+				t.Errorf("got %+v, want the 12 requests of both nodes", m)
+			}
+			s.apply(&Tick{Turns: []Rollover{{sampleTenant, 202702}}, Acks: []Ack{{sampleTenant, sampleMonth, 2}}})
+			if _, kept := s.state.books[sampleTenant].Month(sampleMonth); kept {
+				t.Error("the month is kept after the next one has ended")
+			}
+		})
+	}
+}
+
 func TestApply_RefusesUnknownNodesAndTenants(t *testing.T) {
 	s := newSteps(t, limitsOf(of(10), of(10), of(100), none))
 	s.state.cluster = s.state.cluster.Remove("b")

@@ -30,17 +30,21 @@ func (s *applier) startPeriod(b *Book, period Period) {
 		old.Storage = old.Storage.withSample(bytes, s.view.LogTimeMs())
 	}
 	b.Months = append(b.Months, Month{Period: period})
-	b.dropFinishedMonths()
+	b.dropFinishedMonths(keepsPreviousMonth(s.view))
 	if extra := len(b.Months) - MaxMonths; extra > 0 {
 		b.Months = slices.Delete(b.Months, 0, extra)
 	}
 }
 
 // dropFinishedMonths deletes past months that are settled and acknowledged by HiveHub. The month before the current one
-// is always kept, because a partitioned node may still report usage for it.
-func (b *Book) dropFinishedMonths() {
-	current := b.last().Period
-	b.Months = slices.DeleteFunc(b.Months, func(m Month) bool { return m.Period != current && m.Period.Next() != current && m.finished() })
+// is always kept, because a partitioned node may still report usage for it. That is the book's previous month if
+// keepPrevious is set, and otherwise only the calendar's.
+func (b *Book) dropFinishedMonths(keepPrevious bool) {
+	keepFrom := b.last().Period
+	if previous := b.Months[max(0, len(b.Months)-2)].Period; keepPrevious || previous.Next() == keepFrom {
+		keepFrom = previous
+	}
+	b.Months = slices.DeleteFunc(b.Months, func(m Month) bool { return m.Period < keepFrom && m.finished() })
 }
 
 // reportedMonth returns the month that a usage report refers to, or nil if it has been deleted. The month before the
@@ -193,5 +197,5 @@ func (s *applier) ack(a Ack) {
 		return
 	}
 	m.Acked = max(m.Acked, a.Seq)
-	b.dropFinishedMonths()
+	b.dropFinishedMonths(keepsPreviousMonth(s.view))
 }

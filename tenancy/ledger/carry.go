@@ -46,7 +46,7 @@ func (b *Book) Carried(c Carry) (next *Book, elsewhere Totals) {
 	next = b.clone()
 	if c.Period > next.last().Period {
 		next.Months = append(next.Months, Month{Period: c.Period})
-		next.dropFinishedMonths()
+		next.dropFinishedMonths(false) // the tenant spent its previous month in another cell
 		next.Months = next.Months[max(0, len(next.Months)-MaxMonths):]
 	}
 	if m := next.month(c.Period); m != nil {

@@ -37,7 +37,10 @@ type machineState struct {
 	books    map[tenancy.ID]*Book
 	accounts map[tenancy.ID]*tenancy.Account
 	timeMs   int64
+	oldLevel bool // below feature level 21
 }
+
+func (m *machineState) KeepsPreviousMonth() bool { return !m.oldLevel }
 
 func (m *machineState) Cluster() *Cluster                 { return m.cluster }
 func (m *machineState) Book(id tenancy.ID) *Book          { return m.books[id] }
