@@ -105,8 +105,12 @@ func passDays(s step) {
 	time.Sleep(days)
 	s.report.Stopped += days
 	for _, t := range s.tenants {
-		if t.announced = true; days > 6*24*time.Hour {
-			t.importing, t.undo = nil, nil
+		t.announced = true
+		if t.importing != nil && time.Since(t.importing.began) > 6*24*time.Hour {
+			t.importing = nil
+		}
+		if time.Since(t.undoSince) > 7*24*time.Hour {
+			t.undo = nil
 		}
 	}
 	s.faults["crash"] = true

@@ -15,6 +15,7 @@ const importSteps, importStepRows = 6, 5
 // unfinishedImport is an import into the default database that was interrupted.
 type unfinishedImport struct {
 	arguments []string
+	began     time.Time
 	// written has the keys of the items that it has written.
 	written []int
 	// rest is the effect of the rows that it has not written.
@@ -68,7 +69,7 @@ func beginImport(s step) {
 	for i := range t.Content.Nodes() - before.Nodes() {
 		written = append(written, s.firstKey()+i)
 	}
-	t.importing = &unfinishedImport{arguments, written, importRows(s, len(written), rows)}
+	t.importing = &unfinishedImport{arguments, time.Now(), written, importRows(s, len(written), rows)}
 }
 
 func resumeImport(s step) {

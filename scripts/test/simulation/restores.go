@@ -49,7 +49,7 @@ func restoreInPlace(s step) {
 		compare(s.world, "data", t, s.next(s.hosts()))
 		s.must(arguments...)
 	}
-	t.undo, t.Content, t.importing = t.Content, next, nil
+	t.undo, t.undoSince, t.Content, t.importing = t.Content, time.Now(), next, nil
 	if t.restores++; slices.Contains(arguments, "--database") {
 		t.undo = nil
 	}
@@ -60,7 +60,7 @@ func undoRestore(s step) {
 	t := s.working(func(t *tenant) bool { return t.undo != nil })
 	s.repair()
 	s.must("tenant", "restores", "undo", t.argument(), "--ignore-limits")
-	t.undo, t.Content, t.importing = t.Content, t.undo, nil
+	t.undo, t.undoSince, t.Content, t.importing = t.Content, time.Now(), t.undo, nil
 }
 
 func discardRestore(s step) {

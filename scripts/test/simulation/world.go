@@ -87,8 +87,9 @@ type tenant struct {
 	open      *openTransaction
 	importing *unfinishedImport
 	// restores bounds the number of its restores in place; undo is what the last one replaced, or nil.
-	restores int
-	undo     model.Content
+	restores  int
+	undo      model.Content
+	undoSince time.Time
 }
 
 func (t *tenant) String() string { return t.name }
