@@ -91,3 +91,12 @@ func (c *cache) put(name Name, at tenancy.Location) tenancy.Location {
 	c.locations.put(at.Tenant, dated[tenancy.Location]{at, time.Now()})
 	return at
 }
+
+// forget deletes a location that its own cell does not know, so that one with a lower epoch can take its place.
+func (c *cache) forget(at tenancy.Location) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if known, _ := c.locations.get(at.Tenant); known.value == at {
+		c.locations.delete(at.Tenant)
+	}
+}

@@ -43,6 +43,7 @@ func (r *Router) RouteTo(ctx context.Context, to tenancy.Location, request Reque
 			return Pass{Location: to, Elsewhere: true}, err
 		}
 		if moved.Epoch <= to.Epoch {
+			r.cache.forget(to)
 			pause(ctx, redirectPause, nil)
 		}
 		pass, err := r.enterAt(ctx, r.Machine.Registry(), r.cache.put(Name{Tenant: moved.Tenant}, moved), &request)

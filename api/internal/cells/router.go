@@ -241,13 +241,17 @@ func (r *Router) await(ctx context.Context, at tenancy.Location, request *Reques
 }
 
 // enterAbsent decides a request for a stay of which this cell has no record. Either the home has placed the tenant here, and its
-// first request creates it, or the stay is not in the cell's backup.
+// first request creates it, or the stay is not in the cell's backup. If the home's backup lacks it too, the directory has a lower epoch.
 func (r *Router) enterAbsent(ctx context.Context, at tenancy.Location) (Pass, error) {
+	moved := at.Epoch > 1
+	if moved {
+		r.cache.forget(at)
+	}
 	now, err := r.ask(ctx, Name{Tenant: at.Tenant})
 	switch {
-	case err != nil && at.Epoch > 1:
+	case err != nil && moved:
 		return Pass{}, errNoHome(err)
-	case now.Epoch > at.Epoch && now.Cell != at.Cell:
+	case now.Cell != 0 && now.Cell != at.Cell && (moved || now.Epoch > at.Epoch):
 		return Pass{Location: now, Elsewhere: true}, nil
 	}
 	return Pass{Location: at}, nil

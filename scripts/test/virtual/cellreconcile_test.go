@@ -174,6 +174,25 @@ func TestCells_ARecoveredCellPassesOnATenantThatCameAndWent(t *testing.T) {
 	})
 }
 
+// No cell has a record of the move any more, but caches have its epoch, which is higher than the directory's.
+func TestCells_ARecoveredHomeBringsBackADiscardedTenant(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		west := s.addCell("west")
+		shop, key := s.tenantIn(home, "shop", "home")
+		home.must(t, key.Key, "CREATE ()")
+		earlierHome, earlierEast := home.copyOf(t), east.copyOf(t)
+		s.move(shop.ID, east)
+		east.recoverFrom(t, earlierEast)
+		for _, via := range s.cells {
+			expect(t, "the lost tenant", via.query(0, key.Key, "RETURN 1"), refusal.NotReady)
+		}
+		s.says(home, "POST /admin/tenants/"+shop.ID+"/resolve", `{"action":"discard"}`, `^204`)
+		home.recoverFrom(t, earlierHome)
+		west.must(t, key.Key, "CREATE ()")
+		s.wantNodes(key.Key, 2)
+	})
+}
+
 func TestCells_TheSourceKeepsTheLastCopy(t *testing.T) {
 	startCompressors(t)
 	for _, fate := range []string{"recovered", "removed"} {
