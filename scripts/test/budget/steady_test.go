@@ -26,9 +26,9 @@ func TestSteadyLoad(t *testing.T) {
 			c.cypher(c.leader, key, `{"query":"CREATE INDEX FOR (p:Person) ON (p.id)"}`, `"indexes_added":1`)
 			c.cypher(c.leader, key, fmt.Sprintf(batch, 10), `"nodes_created":10`)
 		}
-		began, localRead := time.Now(), fmt.Sprintf(read, "local")
+		end, localRead := time.After(time.Duration(*steadySeconds)*time.Second+2*quiet), fmt.Sprintf(read, "local")
 		for second := 1; second <= *steadySeconds; second++ {
-			time.Sleep(time.Duration(second)*time.Second - time.Since(began))
+			next := time.After(time.Second) // a round that waits for the first grants is not made up for in a burst
 			for i, key := range c.keys {
 				n := c.Nodes[(second+i)%len(c.Nodes)]
 				if i < *steadyReaders {
@@ -38,7 +38,8 @@ func TestSteadyLoad(t *testing.T) {
 					c.cypher(n, key, create, `"nodes_created":1`)
 				}
 			}
+			<-next
 		}
-		time.Sleep(quiet) // usage is reported, and leases end
+		<-end // usage is reported and leases end; the run is equally long on every plan
 	})
 }
