@@ -26,6 +26,7 @@ func TestSteadyLoad(t *testing.T) {
 			c.cypher(c.leader, key, `{"query":"CREATE INDEX FOR (p:Person) ON (p.id)"}`, `"indexes_added":1`)
 			c.cypher(c.leader, key, fmt.Sprintf(batch, 10), `"nodes_created":10`)
 		}
+		time.Sleep(time.Second) // the followers apply the last batch
 		end, localRead := time.After(time.Duration(*steadySeconds)*time.Second+2*quiet), fmt.Sprintf(read, "local")
 		for second := 1; second <= *steadySeconds; second++ {
 			next := time.After(time.Second) // a round that waits for the first grants is not made up for in a burst
