@@ -142,6 +142,21 @@ func TestJoin_RefusesANodeThatLostItsData(t *testing.T) {
 	}
 }
 
+// A learner gets entries before the one that adds it is committed, and a new leader may discard that one.
+func TestJoin_IsRepeatedIfItsEntryWasLost(t *testing.T) {
+	t.Parallel()
+	c := startAll(t, 1)
+	leader, learner := c.leader(), c.add("node-9")
+	learner.config.Join = []string{leader.config.PeerListen}
+	defer learner.machine.holdApply()() // so it is not recorded as holding data
+	c.start(learner)
+	wait(t, "the learner to get entries", func() bool { return learner.engine.IsMember("node-9") })
+	if err := leader.Membership().Expel(testContext(t), "node-9"); err != nil {
+		t.Fatal(err)
+	}
+	wait(t, "the learner to be added again", func() bool { return leader.engine.IsMember("node-9") })
+}
+
 func TestOpen_RefusesForeignAndIncompleteLogs(t *testing.T) {
 	t.Parallel()
 	c := startAll(t, 1)

@@ -113,6 +113,7 @@ func (a *Agent) Run() {
 				pause = time.Second
 				a.joinGossip(a.probeAll(addresses))
 			}
+			a.repeatJoin()
 		}
 		if !a.life.Pause(pause) {
 			return

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/vmihailenco/msgpack/v5"
@@ -33,6 +34,17 @@ func (a *Agent) askToJoin() error {
 		}
 	}
 	return failed
+}
+
+// repeatJoin asks again for a node that has entries, but neither a vote nor a leader: a new leader may have discarded the entry
+// that added it. A learner that merely waits for an election is refused, so a refusal is no obstacle.
+func (a *Agent) repeatJoin() {
+	if a.engine.LeaderID() != "" || slices.Contains(a.engine.Voters(), a.config.NodeID) {
+		return
+	}
+	if err := a.askToJoin(); err != nil {
+		a.config.Logger.Debug("could not join again", "error", err.Error())
+	}
 }
 
 func (a *Agent) requestJoin(address string) (protocol.JoinResponse, error) {

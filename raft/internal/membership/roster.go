@@ -90,7 +90,7 @@ func (r *Roster) ServeJoin(ctx context.Context, from string, request []byte) ([]
 	if len(request) == 0 || len(request) > 256 {
 		return nil, peer.Refuse(protocol.CodeBadRequest, "a join request must contain the peer address of the new node")
 	}
-	if r.holders.Has(from) { // only an empty node asks to join, so this one has lost its data
+	if r.holders.Has(from) { // it may have lost its data, and with it its votes
 		return nil, peer.Refuse(protocol.CodeForgot, "node %s has recorded that node %s held data: a node that lost its data must join under a new id", r.config.NodeID, from)
 	}
 	if _, leading := r.leadership.Leadership(); !leading {
