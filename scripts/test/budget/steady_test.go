@@ -3,6 +3,7 @@ package budget
 import (
 	"flag"
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
@@ -26,10 +27,23 @@ func TestSteadyLoad(t *testing.T) {
 			c.cypher(c.leader, key, `{"query":"CREATE INDEX FOR (p:Person) ON (p.id)"}`, `"indexes_added":1`)
 			c.cypher(c.leader, key, fmt.Sprintf(batch, 10), `"nodes_created":10`)
 		}
-		time.Sleep(time.Second) // the followers apply the last batch
-		end, localRead := time.After(time.Duration(*steadySeconds)*time.Second+2*quiet), fmt.Sprintf(read, "local")
+		// Only tenants with limits wait for their first grants. Within the load, that would give it another rhythm on each plan.
+		var clients sync.WaitGroup
+		for _, key := range c.keys {
+			clients.Go(func() {
+				for _, n := range c.Nodes {
+					c.cypher(n, key, create, `"nodes_created":1`)
+				}
+			})
+		}
+		clients.Wait()
+		time.Sleep(quiet)
+		began, localRead := time.Now(), fmt.Sprintf(read, "local")
 		for second := 1; second <= *steadySeconds; second++ {
-			next := time.After(time.Second) // a round that waits for the first grants is not made up for in a burst
+			due := time.Duration(second)*time.Second - time.Since(began)
+			if time.Sleep(due); due < 0 {
+				t.Fatalf("round %d begins %v late, so the load is not steady", second, -due)
+			}
 			for i, key := range c.keys {
 				n := c.Nodes[(second+i)%len(c.Nodes)]
 				if i < *steadyReaders {
@@ -39,8 +53,7 @@ func TestSteadyLoad(t *testing.T) {
 					c.cypher(n, key, create, `"nodes_created":1`)
 				}
 			}
-			<-next
 		}
-		<-end // usage is reported and leases end; the run is equally long on every plan
+		time.Sleep(quiet) // usage is reported, and leases end
 	})
 }
