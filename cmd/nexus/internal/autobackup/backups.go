@@ -169,6 +169,10 @@ func (s *scheduler) takeUnlessPreceded(ctx context.Context) (taken bool, err err
 	if err := s.renewClaim(ctx); err != nil {
 		return false, err
 	}
+	// Nodes that claim at once may each read their own claim back, so a follower waits until the leader would have renewed one.
+	if s.config.Node.Rank() != 0 && !sleep(ctx, pollEvery+tick) {
+		return false, ctx.Err()
+	}
 	if claimed, err := s.claimedByOther(ctx); claimed || err != nil {
 		return false, err
 	}
