@@ -22,7 +22,11 @@ var (
 // TestSteadyLoad sends each tenant's requests to all nodes in rotation, below its limits. None may be refused.
 func TestSteadyLoad(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
+		// The nodes report usage just after each full second. Requests between their reports would share ledger updates with later ones.
+		setup := time.Now().Add(3250 * time.Millisecond)
+		began := setup.Add(quiet)
 		c := startOn(t, *steadyPlan, *steadyTenants)
+		time.Sleep(time.Until(setup))
 		for _, key := range c.keys {
 			c.cypher(c.leader, key, `{"query":"CREATE INDEX FOR (p:Person) ON (p.id)"}`, `"indexes_added":1`)
 			c.cypher(c.leader, key, fmt.Sprintf(batch, 10), `"nodes_created":10`)
@@ -37,8 +41,7 @@ func TestSteadyLoad(t *testing.T) {
 			})
 		}
 		clients.Wait()
-		time.Sleep(quiet)
-		began, localRead := time.Now(), fmt.Sprintf(read, "local")
+		localRead := fmt.Sprintf(read, "local")
 		for second := 1; second <= *steadySeconds; second++ {
 			due := time.Duration(second)*time.Second - time.Since(began)
 			if time.Sleep(due); due < 0 {
