@@ -1,7 +1,6 @@
 package bolt_test
 
 import (
-	"bufio"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -56,18 +55,15 @@ func TestPrograms(t *testing.T) {
 
 func readProgram(t *testing.T, path string) (all []programStatement) {
 	t.Helper()
-	file, err := os.Open(path)
+	file, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = file.Close() }()
-	lines := bufio.NewScanner(file)
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		if len(strings.TrimSpace(lines.Text())) == 0 {
+	for line := range strings.Lines(string(file)) {
+		if len(strings.TrimSpace(line)) == 0 {
 			continue
 		}
-		decoder := json.NewDecoder(strings.NewReader(lines.Text()))
+		decoder := json.NewDecoder(strings.NewReader(line))
 		decoder.UseNumber()
 		var s programStatement
 		if err := decoder.Decode(&s); err != nil {
