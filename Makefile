@@ -27,7 +27,7 @@ test: ## the README's test command
 SYSTEM_TEST = $(GO) test -tags system -count=1 -p 1 -timeout 30m
 SYSTEM_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' -e '^//go:build system' -e 'size\.Long' .)))
 system: ## the suites with processes, which have the build tag "system", and the long tests in their normal size; then the upgrade from 6e0b9c8
-	$(SYSTEM_TEST) -skip '^TestSmoke$$' $(SYSTEM_PACKAGES)
+	$(SYSTEM_TEST) -skip '^TestSmoke$$|^TestSimulation$$' $(SYSTEM_PACKAGES)
 	NEXUS_NEIGHBOUR=6e0b9c8bf14b $(SYSTEM_TEST) -run '^TestUpgrade$$|^TestCompat$$/6e0b9c8' ./scripts/test/upgrade
 
 .PHONY: quick
@@ -42,7 +42,8 @@ lint: ## layering rules, format, vet, staticcheck, the Go API
 	$(GO) test ./scripts/test/lint
 
 check: lint planted system ## everything but benches and chaos
-	$(GO) test -race ./...
+	$(GO) test -race -timeout 30m ./...
+	NEXUS_FULL=1 $(GO) test -race -timeout 60m ./scripts/test/simulation
 	$(GO) test ./...
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 30m -v ./scripts/test/virtual
 

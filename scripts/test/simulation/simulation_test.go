@@ -12,6 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/scripts/test/simulation"
 	"github.com/hivellm/nexus/scripts/test/simulation/history"
 	"github.com/hivellm/nexus/scripts/test/simulation/search"
@@ -76,6 +77,9 @@ func TestSimulation(t *testing.T) {
 	var used []string
 	ran := 0
 	for _, source := range sources {
+		if size.RaceDetector && !cluster.Full() && !strings.Contains(source, "tour_") {
+			continue // "make check" runs these under the detector too
+		}
 		t.Run(strings.TrimSuffix(filepath.Base(source), ".txt"), func(t *testing.T) {
 			r := run(t, source)
 			used, ran = slices.Concat(used, r.Seen, r.Completed), ran+1
