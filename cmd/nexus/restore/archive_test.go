@@ -161,6 +161,16 @@ func TestBase_IsNeverAScheduledBackup(t *testing.T) {
 	}
 }
 
+// A node without a leader uploads its last entries, but cannot advance the head's time.
+func TestOpen_TellsAnUnconfirmedHeadFromAWrongClock(t *testing.T) {
+	g := newTestTarget(t)
+	mustSucceed(t, g.log.SetHead(t.Context(), catalog.Head{From: 1, Index: 5, Time: g.second(0), Written: g.second(9)}))
+	g.want(3, 2, func(s *Source) { s.Moment = g.second(2) })
+	g.refused("the archive ends at", func(s *Source) { s.Moment = g.second(5) })
+	mustSucceed(t, g.log.SetHead(t.Context(), catalog.Head{From: 1, Index: 5, Time: g.second(0), Written: g.second(0)}))
+	g.refused("is ambiguous", func(s *Source) { s.Moment = g.second(2) })
+}
+
 func TestOpen_IsNotCutShortByAWrongClock(t *testing.T) {
 	g := newTestTarget(t)
 	for _, second := range []time.Duration{3610, 20, 21, 40} { // entries 6 to 9

@@ -98,7 +98,7 @@ func (i *Image) lastEntry(ctx context.Context, source Source, archive archivedLo
 		return 0, 0, err
 	}
 	if target, ok := archive.(*catalog.Reader); ok && target.Head.Index == read && !target.Head.Time.IsZero() {
-		line.add(point{read, target.Head.Time})
+		line.addHead(target.Head)
 	}
 	last, warning, err := line.end()
 	if warning != "" {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
 )
 
 // Entries have the time of their leader's clock, which may have been wrong for a while. That shows as a step back: either the
@@ -55,6 +57,16 @@ func (t *timeline) add(p point) {
 		if s.passes, s.until = true, previous.index; !previous.time.After(t.moment) {
 			t.crossings = append(t.crossings, previous)
 		}
+	}
+}
+
+// addHead adds the head that follows the last entry. An older time is a step back only if the head was also written earlier.
+func (t *timeline) addHead(head catalog.Head) {
+	switch last := t.stretches[len(t.stretches)-1].last.time; {
+	case head.Written.IsZero() || head.Time.After(last):
+		t.add(point{head.Index, head.Time})
+	case head.Written.Before(last):
+		t.add(point{head.Index, head.Written})
 	}
 }
 

@@ -155,7 +155,7 @@ func (a *archiver) publish(ctx context.Context, patience time.Duration) error {
 	if err := a.upload(ctx); err != nil {
 		return err
 	}
-	head := catalog.Head{Node: a.config.Node.ID(), From: a.from, Index: a.stored, Time: now.UTC().Truncate(time.Millisecond)}
+	head := catalog.Head{Node: a.config.Node.ID(), From: a.from, Index: a.stored, Time: now.UTC().Truncate(time.Millisecond), Written: time.Now().UTC()}
 	if !confirmed || a.stored < applied { // there may be later writes than these, so the time must not advance
 		if a.stored <= before.Index {
 			return nil

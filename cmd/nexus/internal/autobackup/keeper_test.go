@@ -86,7 +86,10 @@ func TestKeeper_NodeWithOldDataAdvancesNothing(t *testing.T) {
 		time.Sleep(58 * time.Minute)
 		cut := time.Now()
 		w.set(func() { w.each(func(n *node) { n.stale = true }) })
-		time.Sleep(5 * time.Minute)
+		w.write(5 * time.Minute)
+		if head, _ := w.log().Head(w.Context()); time.Since(head.Written) > headLifetime {
+			w.Errorf("at %v the head is %+v", time.Now(), head)
+		}
 		w.wantBackups(1)
 		if status := w.nodes[0].keeper.Status(); status.Restorable.After(cut) || !strings.Contains(status.Error, "no leader") {
 			w.Errorf("cut off at %v, it says %+v", cut, status)

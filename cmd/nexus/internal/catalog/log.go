@@ -44,6 +44,8 @@ type Head struct {
 	Index uint64 `json:"index"`
 	// Every write that was acknowledged before Time is in an entry up to Index. Time advances in an idle cluster too.
 	Time time.Time `json:"time"`
+	// Written is the node's clock after it had the entry Index, while Time may be older than that entry. Old heads lack it.
+	Written time.Time `json:"written,omitzero"`
 }
 
 // Continues reports whether the archive has all entries after an index.
