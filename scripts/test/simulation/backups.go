@@ -66,6 +66,9 @@ func createBackup(s step, c *cell, kind string) *backup {
 		if s.faults["clock"] {
 			s.repair()
 		}
+		if s.wrongClock {
+			time.Sleep(slightlyAhead) // such a clock may leave no step back in the log (docs/specs/backup.md)
+		}
 		time.Sleep(5 * time.Millisecond)
 		b.time = time.Now()
 		b.source = []string{c.settings["backup.target"], "--to", b.time.UTC().Format("2006-01-02T15:04:05.000Z")}

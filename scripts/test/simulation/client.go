@@ -86,8 +86,15 @@ func (w *world) call(h *site.Host, key, route string, body any, headers ...strin
 
 // send sends a tenant's request, and repeats it as docs/HTTP.md advises.
 func (w *world) send(t *tenant, r request) (o outcome) {
-	for began := time.Now(); ; time.Sleep(300 * time.Millisecond) {
+	for began, lapsed := time.Now(), false; ; time.Sleep(300 * time.Millisecond) {
+		sent := time.Now()
 		o.Response = w.call(cmp.Or(r.at, w.next(w.hosts())), cmp.Or(r.key, t.Keys[0].Text), r.route, r.body, r.headers...)
+		// A request that waits during a fault ends with hivehub.key_lifetime. The next one must not be told that the key is invalid.
+		if !lapsed && o.is(types.CodeInvalidToken) && w.hub != nil && w.hub.published && w.disturbed() && time.Since(sent) > time.Second {
+			t.meter.Count(r.cost, false)
+			lapsed = true
+			continue
+		}
 		unadmitted := o.is(site.Unsent, types.CodeRateLimitExceeded, types.CodeQuotaExceeded, types.CodeInvalidToken, types.CodeTenantSuspended, types.CodeFunctionNotAllowed)
 		if !unadmitted {
 			t.meter.Count(r.cost, o.OK() && !o.unknown)

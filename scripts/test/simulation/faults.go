@@ -84,9 +84,11 @@ func disturbDisk(s step) {
 	s.faults["disk"] = true
 }
 
+const slightlyAhead = 3 * time.Second
+
 func stepClock(s step) {
 	const decade = 3650 * 24 * time.Hour
-	hosts, ahead := victims(s), choose(s, "by", -decade, -24*time.Hour, -time.Minute, 3*time.Second, time.Minute, time.Hour, 24*time.Hour, decade)
+	hosts, ahead := victims(s), choose(s, "by", -decade, -24*time.Hour, -time.Minute, slightlyAhead, time.Minute, time.Hour, 24*time.Hour, decade)
 	s.need(ahead.Abs() < time.Hour || s.level >= command.LevelClusterTime)
 	for _, h := range hosts {
 		h.SetClock(ahead)
