@@ -27,7 +27,7 @@ func restoreSample(w *world, method, path string) sample {
 	}
 	w.refused(w.do("POST", one+"/swap", w.operator, ""), 400, "BAD_REQUEST") // it is still empty
 	w.want(w.do("POST", one+"/import", w.operator, piece), 200)
-	return sample{one + "/swap", `{"keep_seconds":60}`, 200, func(w *world, a answer) {
+	return sample{one + "/swap", `{"keep_seconds":86400}`, 200, func(w *world, a answer) {
 		wantIn(w, a, `"state":"replaced"`)
 		wantIn(w, w.want(w.do("GET", "/admin/tenants/"+tenant+"/usage", w.operator, ""), 200), `"nodes":{"used":2,`)
 	}}
