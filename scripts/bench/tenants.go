@@ -53,7 +53,7 @@ func (all populations) measure(ctx context.Context, o options, r *report.Report)
 			refused += int(result.BelowLimit)
 		}
 	}
-	r.Results.Note("%s requests were refused below their limits.", report.Count(refused))
+	r.Results.Note("Requests refused below their limits: %s.", report.Count(refused))
 	return nil
 }
 
