@@ -27,7 +27,7 @@ test: ## the README's test command
 SYSTEM_TEST = $(GO) test -tags system -count=1 -p 1 -timeout 30m
 SYSTEM_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' -e '^//go:build system' -e 'size\.Long' .)))
 system: ## the suites with processes, which have the build tag "system", and the long tests in their normal size; then the upgrade from 6e0b9c8
-	$(SYSTEM_TEST) -skip '^TestSmoke$$|^TestSimulation$$' $(SYSTEM_PACKAGES)
+	$(SYSTEM_TEST) -skip '^TestSmoke$$' $(SYSTEM_PACKAGES)
 	NEXUS_NEIGHBOUR=6e0b9c8bf14b $(SYSTEM_TEST) -run '^TestUpgrade$$|^TestCompat$$/6e0b9c8' ./scripts/test/upgrade
 
 .PHONY: quick

@@ -10,13 +10,11 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/test/simulation"
 	"github.com/hivellm/nexus/scripts/test/simulation/history"
 	"github.com/hivellm/nexus/scripts/test/simulation/search"
 )
@@ -29,7 +27,6 @@ var (
 	replay  = flag.String("replay", "", "run only this seed, or the history in this file")
 	reduce  = flag.String("reduce", "", "shorten this seed, or the history in this file, instead of running the tests")
 	shorten = flag.Duration("shorten", time.Minute, "the time for shortening a failure")
-	seek    = flag.String("seek", "", "the known faults that are not avoided, with commas, or all")
 	out     = flag.String("out", "", "the directory for steps and logs (default: a new temporary one)")
 )
 
@@ -61,14 +58,10 @@ func runTool() error {
 	if err != nil {
 		return err
 	}
-	names, err := sought()
-	if err != nil {
-		return err
-	}
 	if *reduce == "" {
 		duration := time.Duration(*minutes * float64(time.Minute))
 		return search.Search(search.Options{
-			FirstSeed: *first, With: listOf(*with), Duration: duration, Workers: *workers, Seek: names, Shorten: *shorten, Dir: dir, Out: os.Stdout,
+			FirstSeed: *first, With: listOf(*with), Duration: duration, Workers: *workers, Shorten: *shorten, Dir: dir, Out: os.Stdout,
 		})
 	}
 	h, err := load(*reduce)
@@ -76,11 +69,11 @@ func runTool() error {
 		return err
 	}
 	dir = filepath.Join(dir, "reduced")
-	r, err := search.Run(h, names, dir)
+	r, err := search.Run(h, dir)
 	if err != nil || r.Failure == "" {
 		return cmp.Or(err, errors.New("the history does not fail"))
 	}
-	r, err = search.Shorten(r, names, dir, *shorten)
+	r, err = search.Shorten(r, dir, *shorten)
 	fmt.Printf("# %s\n%s", r.Failure, r.History)
 	return err
 }
@@ -95,19 +88,6 @@ func outputDir() (string, error) {
 
 func listOf(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' })
-}
-
-func sought() (names []string, err error) {
-	asked := listOf(*seek)
-	for _, f := range simulation.Known {
-		if *seek == "all" || slices.Contains(asked, f.Name) {
-			names = append(names, f.Name)
-		}
-	}
-	if *seek != "all" && len(names) != len(asked) {
-		err = fmt.Errorf("-seek: of %v, only %v are known faults", asked, names)
-	}
-	return names, err
 }
 
 // load returns the history of a seed or a file.

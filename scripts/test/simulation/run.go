@@ -20,8 +20,6 @@ const lastStep = 9999
 type Options struct {
 	// History has the seed, and the steps unless they are to be drawn.
 	History history.History
-	// Seek names the known faults that are not avoided.
-	Seek []string
 	// Dir is an empty directory, for the nodes' data and the files of package history.
 	Dir string
 }

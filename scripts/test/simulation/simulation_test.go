@@ -32,13 +32,13 @@ func run(t *testing.T, source string) history.Report {
 	check(t, err)
 	dir, err := os.MkdirTemp(*out, "nexus-simulation-")
 	check(t, err)
-	r, err := search.Run(h, nil, dir)
+	r, err := search.Run(h, dir)
 	if check(t, err); r.Failure == "" {
 		check(t, os.RemoveAll(dir))
 		return r
 	}
 	if len(h.Steps) == 0 {
-		r, err = search.Shorten(r, nil, dir, *shorten)
+		r, err = search.Shorten(r, dir, *shorten)
 		check(t, err)
 	}
 	t.Errorf("%s\n%sThe log is in %s.", r.Failure, r.History, dir)
@@ -50,12 +50,10 @@ func run(t *testing.T, source string) history.Report {
 func runHere(t *testing.T) {
 	h, err := load(*replay)
 	check(t, err)
-	names, err := sought()
-	check(t, err)
 	dir, err := outputDir()
 	check(t, err)
 	bubble.Test(t, func(t *testing.T) {
-		r, err := simulation.Run(simulation.Options{History: h, Seek: names, Dir: dir})
+		r, err := simulation.Run(simulation.Options{History: h, Dir: dir})
 		if check(t, err); r.Failure != "" {
 			t.Error(r.Failure)
 		}

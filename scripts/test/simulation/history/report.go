@@ -19,8 +19,6 @@ type Report struct {
 	History History
 	// Failure is "CHECK: what is wrong", or "".
 	Failure string
-	// Risked names the known faults whose circumstances have come about.
-	Risked []string
 	// Completed has the actions of the steps that ran to their end, in order.
 	Completed []string
 	// Seen has the log commands and routes that were used.

@@ -2,7 +2,6 @@
 package search
 
 import (
-	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -13,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/test/simulation"
 	"github.com/hivellm/nexus/scripts/test/simulation/history"
 )
 
@@ -21,12 +19,12 @@ import (
 const runTimeout = 3 * time.Minute
 
 // Run runs a history in another process of this test binary. The directory is replaced by the files of package history.
-func Run(h history.History, seek []string, dir string) (history.Report, error) {
+func Run(h history.History, dir string) (history.Report, error) {
 	input := filepath.Join(dir, "input.txt")
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700), os.WriteFile(input, []byte(h.String()), 0o600)); err != nil {
 		return history.Report{}, err
 	}
-	process := exec.Command(os.Args[0], "-test.run=^TestSimulation$", "-test.timeout="+runTimeout.String(), "-replay="+input, "-out="+dir, "-seek="+strings.Join(seek, ","))
+	process := exec.Command(os.Args[0], "-test.run=^TestSimulation$", "-test.timeout="+runTimeout.String(), "-replay="+input, "-out="+dir)
 	if coverage := flag.Lookup("test.gocoverdir").Value.String(); coverage != "" {
 		process.Args = append(process.Args, "-test.gocoverdir="+coverage)
 	}
@@ -59,18 +57,18 @@ var (
 
 // kindOf returns what failures with the same cause are likely to share.
 func kindOf(r history.Report) string {
-	return cmp.Or(simulation.Recognize(r), fmt.Sprintf("%.70s", particulars.ReplaceAllString(r.Failure, "")))
+	return fmt.Sprintf("%.70s", particulars.ReplaceAllString(r.Failure, ""))
 }
 
 // Shorten returns the shortest run with the same kind of failure that it finds within a time. Its files replace those in dir.
-func Shorten(failed history.Report, seek []string, dir string, within time.Duration) (_ history.Report, err error) {
+func Shorten(failed history.Report, dir string, within time.Duration) (_ history.Report, err error) {
 	deadline, trial := time.Now().Add(within), dir+"-trial"
 	history.Shorten(failed.History, func(h history.History) (history.History, bool) {
 		if err != nil || time.Now().After(deadline) {
 			return h, false
 		}
 		var r history.Report
-		if r, err = Run(h, seek, trial); err != nil || kindOf(r) != kindOf(failed) {
+		if r, err = Run(h, trial); err != nil || kindOf(r) != kindOf(failed) {
 			return h, false
 		}
 		failed, err = r, errors.Join(os.RemoveAll(dir), os.Rename(trial, dir))

@@ -1,14 +1,12 @@
 package search
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -23,8 +21,6 @@ type Options struct {
 	Workers   int
 	// With names actions. Seeds that do not draw them all are left out.
 	With []string
-	// Seek names known faults to look for. Each is avoided once it has been found.
-	Seek []string
 	// Shorten is the time for shortening the first failure of each kind.
 	Shorten time.Duration
 	// Dir gets a directory for each failure.
@@ -34,17 +30,17 @@ type Options struct {
 
 type search struct {
 	Options
-	mu          sync.Mutex // guards all below, Seek and Out
+	mu          sync.Mutex // guards all below and Out
 	next        uint64
 	runs, steps int
 	running     time.Duration
 	stoppedDays float64
 	met         map[[2]string]bool
 	failures    map[string]int // by kind
-	unknown     int
+	failed      int
 }
 
-// Search runs one seed after another. It fails if a run does, other than by a fault that is sought.
+// Search runs one seed after another. It fails if a run does.
 func Search(o Options) error {
 	for _, name := range o.With {
 		if !slices.Contains(simulation.Actions(), name) {
@@ -65,25 +61,22 @@ func Search(o Options) error {
 	actions := len(simulation.Actions())
 	fmt.Fprintf(o.Out, "\n%d seeds from %d: %d steps, %.1f hours with running nodes and %.0f days without; %d of %d ordered pairs of actions met\n",
 		s.runs, o.FirstSeed, s.steps, s.running.Hours(), s.stoppedDays, len(s.met), actions*actions)
-	if len(s.Seek) > 0 {
-		fmt.Fprintln(o.Out, "not found:", strings.Join(s.Seek, ","))
-	}
-	if s.unknown > 0 {
-		errs = append(errs, fmt.Errorf("%d runs failed; their steps and logs are in %s", s.unknown, o.Dir))
+	if s.failed > 0 {
+		errs = append(errs, fmt.Errorf("%d runs failed; their steps and logs are in %s", s.failed, o.Dir))
 	}
 	return errors.Join(errs...)
 }
 
 func (s *search) runNext() error {
 	s.mu.Lock()
-	seed, seek := s.next, slices.Clone(s.Seek)
+	seed := s.next
 	s.next++
 	s.mu.Unlock()
 	if !simulation.Draws(seed, s.With) {
 		return nil
 	}
 	dir := filepath.Join(s.Dir, fmt.Sprint(seed))
-	r, err := Run(history.History{Seed: seed}, seek, dir)
+	r, err := Run(history.History{Seed: seed}, dir)
 	if err != nil {
 		return err
 	}
@@ -92,7 +85,7 @@ func (s *search) runNext() error {
 	} else if !first || s.Shorten == 0 {
 		return nil
 	}
-	r, err = Shorten(r, seek, dir, s.Shorten)
+	r, err = Shorten(r, dir, s.Shorten)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	fmt.Fprintf(s.Out, "\n# %s\n%s\n", r.Failure, r.History)
@@ -114,11 +107,8 @@ func (s *search) count(r history.Report) bool {
 	if r.Failure == "" {
 		return false
 	}
-	name := simulation.Recognize(r)
-	if s.Seek = slices.DeleteFunc(s.Seek, func(sought string) bool { return sought == name }); name == "" {
-		s.unknown++
-	}
-	fmt.Fprintf(s.Out, "seed %d, %d steps, %s: %s\n", r.History.Seed, len(r.History.Steps), cmp.Or(name, "FAILED"), r.Failure)
+	s.failed++
+	fmt.Fprintf(s.Out, "seed %d, %d steps, FAILED: %s\n", r.History.Seed, len(r.History.Steps), r.Failure)
 	s.failures[kindOf(r)]++
 	return s.failures[kindOf(r)] == 1
 }
