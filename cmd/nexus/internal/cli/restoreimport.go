@@ -250,7 +250,8 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant) ([]importe
 			continue
 		}
 		at := slices.IndexFunc(t.keys, func(k types.Key) bool { return k.KeyID == record.ID })
-		if at >= 0 && (t.keys[at].RevokedAt != nil || t.keys[at].TenantID != nil && *t.keys[at].TenantID == to.ID) {
+		// A lost tenant's key may still be listed by the cell that it moved from.
+		if at >= 0 && (t.keys[at].RevokedAt != nil || !t.lost && t.keys[at].TenantID != nil && *t.keys[at].TenantID == to.ID) {
 			continue
 		}
 		key, err := t.copyKey(ctx, record, to, !t.lost && (at >= 0 || t.clusterID == t.image.ClusterID() || t.account.UserID != ""))
