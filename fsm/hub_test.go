@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -221,7 +222,7 @@ func TestHub_PeriodsOver(t *testing.T) {
 // TestHub_AnyOrderTwice: pages may be lost, repeated or out of order, but each user's newest row must win. A restarted
 // machine must hold the same bytes.
 func TestHub_AnyOrderTwice(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		fs := vfs.NewMem()
 		r := &rig{t: rt, m: openMachine(rt, fs), term: 1, timeMs: testTimeMs}
 		defer func() { _ = r.m.Close() }()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -95,7 +96,7 @@ func (b *billing) billed() (requests uint64) {
 // TestSeries_EachRequestIsBilledOnce holds over any restores and recoveries, whatever the lost histories have reported and
 // whatever had not been reported yet.
 func TestSeries_EachRequestIsBilledOnce(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		b := newBilling(t, FeatureLevel)
 		defer func() { _ = b.m.Close() }()
 		b.t = rt

@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -72,7 +73,7 @@ func TestDerivedKeys_NeedALiveParentThatIsNoNarrower(t *testing.T) {
 func TestDerivedKeys_AreRefusedExactlyAtTheLimit(t *testing.T) {
 	r, serial := newRig(t), 0
 	next := func() string { serial++; return fmt.Sprint(serial, "x") }
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		tenant, limit := r.tenant(next()), 0
 		for step := range 40 {
 			registry, live := r.m.Registry(), 0

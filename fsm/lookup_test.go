@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -70,7 +71,7 @@ func TestLookup_IdleTenantsAreNotVisited(t *testing.T) {
 
 // TestLookup_IndexesEqualScans holds for any history, and after a restart.
 func TestLookup_IndexesEqualScans(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		fs := vfs.NewMem()
 		r := newRigOn(t, fs)
 		defer func() { _ = r.m.Close() }()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -56,7 +57,7 @@ func foldAll(t rapid.TB, m *Machine) {
 // visible before the last. Another machine ends with identical bytes, even if it restarts, evicts or restores a
 // snapshot between parts.
 func TestParts_AreOneWrite(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		r := newRapidRig(t)
 		defer r.m.Close()
 		id := r.tenant("a")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -91,7 +92,7 @@ func mutate(t *rapid.T, d *graph.Draft) {
 // TestReplay_AnyBatchingGivesTheSameBytes: one log, cut anywhere into batches, on machines that are resident, cold,
 // restarted, or restored from a snapshot in between.
 func TestReplay_AnyBatchingGivesTheSameBytes(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		r := newRapidRig(t)
 		defer r.m.Close()
 		ids := []tenancy.ID{r.tenant("a"), r.tenant("b")}
@@ -157,7 +158,7 @@ func loadAll(t rapid.TB, m *Machine) {
 
 // TestReplay_TenantsInterleavedAsEachAlone: a tenant's stored data does not depend on the writes of other tenants.
 func TestReplay_TenantsInterleavedAsEachAlone(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		both := newRapidRig(t)
 		defer both.m.Close()
 		a, b := both.tenant("a"), both.tenant("b")

@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // TestDigest_Vector uses the vector in docs/specs/digest.md, which was also computed with another implementation.
@@ -26,7 +27,7 @@ func TestDigest_Vector(t *testing.T) {
 func TestDigest_SumsModulo(t *testing.T) {
 	modulus := new(big.Int).Lsh(big.NewInt(1), 128)
 	number := func(d Digest) *big.Int { return new(big.Int).SetBytes(d[:]) }
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		var a, b Digest
 		copy(a[:], rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(rt, "a"))
 		copy(b[:], rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(rt, "b"))

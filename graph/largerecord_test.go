@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // recordOfSize returns bytes that a page can store: well-formed properties, if they are too long for its arena.
@@ -31,7 +32,7 @@ func TestLargeRecord_FindsWhatAScanFinds(t *testing.T) {
 			values = append(values, value.List(slices.Insert(slices.Clone(floats), at, other)))
 		}
 	}
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		var list []property
 		want := map[PropertyKey][]byte{}
 		for _, n := range rapid.SliceOfDistinct(rapid.IntRange(0, 40), rapid.ID).Draw(rt, "keys") {

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/scripts/test/size"
 )
 
@@ -178,7 +179,7 @@ func (r *replicas) rearrange(t reporter, choose func(int) int) {
 // from its records or its image.
 func TestGraph_MatchesItsModel(t *testing.T) {
 	d := openDisk(t)
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		choose := func(n int) int { return rapid.IntRange(0, n-1).Draw(rt, "choice") }
 		p := &program{choose: choose, model: newModel(), schema: true}
 		r := newReplicas(d)
@@ -257,7 +258,7 @@ func TestDigest_AfterManyOperations(t *testing.T) {
 
 // TestDigest_DoesNotDependOnTransactions splits one program into transactions in two ways.
 func TestDigest_DoesNotDependOnTransactions(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		seed := rapid.Uint64().Draw(rt, "seed")
 		run := func(cut func(step int) bool) graph.Meta {
 			random := rand.New(rand.NewPCG(seed, 3))

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // TestSpine_FindsPages uses ids that are far apart, up to the highest, on pages of their own and then merged.
@@ -31,7 +33,7 @@ func TestSpine_FindsPages(t *testing.T) {
 
 // TestPacked_KeepsRecords replaces records of every size, inline and large, in an order that makes the arena compact.
 func TestPacked_KeepsRecords(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		var p packed
 		var model [pageSize][]byte
 		for range rapid.IntRange(1, 120).Draw(rt, "steps") {

@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/graph/vector"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 func nextDraft(g *graph.Graph, limits graph.DraftLimits) *graph.Draft {
@@ -49,7 +50,7 @@ func TestVectorIndex_TakesAboutItsStorageSizeWithVectorsOfManyLengths(t *testing
 
 // Parts grow and shrink past the sizes at which they get and lose an index, in drafts and while a build catches up.
 func TestVectorIndex_FindsAllWhilePartsChangeTheirForm(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		d := nextDraft(graph.Empty(), graph.DraftLimits{})
 		var ids []graph.NodeID
 		for range 100 {

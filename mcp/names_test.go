@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/mcp/memory"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // languages has model-labelled names of different people that are easily confused. Each is followed by sentences about that person.
@@ -56,7 +57,7 @@ func TestForget_ChangesNoFactOfAnother(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	start := w.freshScopes()
-	rapid.Check(t, func(r *rapid.T) {
+	seed.Check(t, func(r *rapid.T) {
 		call, about := start(r), map[string]string{}
 		var targets []string
 		var messages []object
@@ -104,7 +105,7 @@ func TestMerge_UndoRestoresEveryFact(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	start := w.freshScopes()
-	rapid.Check(t, func(r *rapid.T) {
+	seed.Check(t, func(r *rapid.T) {
 		call := start(r)
 		pick := func(among ...string) string { return rapid.SampledFrom(among).Draw(r, "") }
 		call("create_entities", object{"entities": []object{
@@ -153,7 +154,7 @@ func TestRecall_GivesAQuestionItsOwnReply(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	start := w.freshScopes()
-	rapid.Check(t, func(r *rapid.T) {
+	seed.Check(t, func(r *rapid.T) {
 		call := start(r)
 		topics := rapid.Permutation([]string{"penicillin", "Führerschein", "курите", "喫煙", "보험", "سيارة"}).Draw(r, "topics")
 		mark, at := rapid.SampledFrom([]string{"?", "？", ""}).Draw(r, "mark"), rapid.SampledFrom([]any{nil, "2024-03-01"}).Draw(r, "time")

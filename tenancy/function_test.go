@@ -9,6 +9,8 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // The names of all functions, repeated here so that a change of the table is noticed.
@@ -128,7 +130,7 @@ func drawList(t *rapid.T) *[]string {
 }
 
 func TestFunctionSet_AllowsAsTheRuleSays(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		list := drawList(t)
 		set, err := FunctionSetOf(list)
 		if err != nil {

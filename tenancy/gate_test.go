@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // registry stands in for the machine's snapshot, and counts look-ups.
@@ -285,7 +287,7 @@ func TestGate_CheckFreshness(t *testing.T) {
 
 // Whatever a record contains, its principal is either a tenant's or an operator's.
 func TestPrincipal_IsATenantsOrAnOperators(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		record := drawKeyRecord(t)
 		principal, err := PrincipalOf(record, &Account{ID: record.Tenant, Status: StatusActive}, rapid.Int64().Draw(t, "now"))
 		if err != nil {

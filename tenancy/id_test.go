@@ -9,10 +9,12 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 func TestID_EveryFormReadsBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		id := IDFromNumber(rapid.Uint64().Draw(t, "number"))
 		if !id.IsZero() {
 			if parsed, err := ParseID(id.String()); err != nil || parsed != id {

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 type keyVector struct {
@@ -67,7 +69,7 @@ func TestKey_GoldenVectors(t *testing.T) {
 }
 
 func TestGenerateKey_ReadsItsRandomnessAndParsesBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		kind := rapid.SampledFrom([]KeyKind{KeyLive, KeyTest, KeyOperator}).Draw(t, "kind")
 		random := rapid.SliceOfN(rapid.Byte(), 48, 48).Draw(t, "random")
 		text, part, err := GenerateKey(kind, bytes.NewReader(random))
@@ -116,7 +118,7 @@ func TestParseKey_CatchesAnySingleCharacterChange(t *testing.T) {
 }
 
 func TestParseKey_CatchesSwapsCutsAndAdditions(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		random := rapid.SliceOfN(rapid.Byte(), 48, 48).Draw(t, "random")
 		text, _, err := GenerateKey(KeyTest, bytes.NewReader(random))
 		if err != nil {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 func drawLimit(t *rapid.T, label string) Limit {
@@ -58,7 +60,7 @@ func TestLimitFields_AreAllOfLimits(t *testing.T) {
 
 // Over is compared with merged JSON objects: fields that are present count, even null, others come from the plan.
 func TestLimits_OverlayAsObjectsMerge(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		explicit, plan := drawLimits(t, "explicit"), drawLimits(t, "plan")
 		model := map[string]any{}
 		for _, layer := range []Limits{plan, explicit} {
@@ -92,7 +94,7 @@ func TestLimits_OverlayAsObjectsMerge(t *testing.T) {
 }
 
 func TestLimits_EveryFormReadsBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		limits := drawLimits(t, "limits")
 		var fromJSON, fromMsgpack Limits
 		data, err := json.Marshal(limits)
@@ -144,7 +146,7 @@ func TestLimit_Allows(t *testing.T) {
 
 func TestCheckGrowth_RefusesGrowthAlone(t *testing.T) {
 	amounts := rapid.Uint64Range(0, 12)
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		draw := func(label string) Usage {
 			return Usage{amounts.Draw(t, label+" nodes"), amounts.Draw(t, label+" relationships"), amounts.Draw(t, label+" bytes"), amounts.Draw(t, label+" databases")}
 		}

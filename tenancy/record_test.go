@@ -13,6 +13,8 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write golden files that do not exist yet")
@@ -149,7 +151,7 @@ func drawKeyRecord(t *rapid.T) *KeyRecord {
 }
 
 func TestKeyRecord_ReadsBackAndIsStable(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		record := drawKeyRecord(t)
 		data, err := EncodeKeyRecord(record)
 		if err != nil {

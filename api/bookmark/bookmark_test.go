@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -21,7 +22,7 @@ func sealer(t *testing.T, secret, cluster string) *Sealer {
 
 func TestSealer_OpensWhatItSealed(t *testing.T) {
 	s := sealer(t, "secret", "cluster")
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		p := Position{Epoch: rapid.Uint32().Draw(t, "epoch"), Index: rapid.Uint64().Draw(t, "index")}
 		tenant := tenancy.IDFromNumber(rapid.Uint64Min(1).Draw(t, "tenant"))
 		got, err := s.Open(tenant, s.Seal(tenant, p))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/scripts/test/size"
 )
 
@@ -73,20 +74,22 @@ func TestRate_TheWholeBurstIsUsableAnywhere(t *testing.T) {
 				r := startedRig(t, planned(1, p))
 				defer r.close()
 				var c traffic
+				random := seed.Rand(t)
+				pause := func() time.Duration { return time.Duration(random.Int64N(2) * random.Int64N(int64(12*time.Second))) }
 				refill := time.Duration(p.burst)*time.Second/time.Duration(p.rate) + 10*time.Millisecond
 				time.Sleep(2 * refill) // wait for the new leader's empty pool to fill
 				for range size.Of(8, 40) {
-					for range rand.Uint64N(p.burst + 1) {
-						c.send(r.nodes[rand.IntN(3)])
+					for range random.Uint64N(p.burst + 1) {
+						c.send(r.nodes[random.IntN(3)])
 					}
 					c.requests.Wait()
-					time.Sleep(refill + rand.N[time.Duration](2)*rand.N(12*time.Second))
-					n := r.nodes[rand.IntN(3)]
+					time.Sleep(refill + pause())
+					n := r.nodes[random.IntN(3)]
 					for range p.burst {
 						c.send(n)
 					}
 					c.requests.Wait()
-					time.Sleep(refill + rand.N[time.Duration](2)*rand.N(12*time.Second))
+					time.Sleep(refill + pause())
 				}
 				c.check(t, p)
 				t.Logf("%d admitted, the slowest after %v", len(c.admitted), c.longest)

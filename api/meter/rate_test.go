@@ -40,7 +40,7 @@ var patterns = []pattern{
 	{"all in turn", 1, func(_, i int, _ time.Duration) int { return i % 3 }},
 	{"one after the other, 2 s each", 1, func(_, _ int, since time.Duration) int { return int(since/(2*time.Second)) % 3 }},
 	{"one after the other, 20 s each", 1, func(_, _ int, since time.Duration) int { return int(since/(20*time.Second)) % 3 }},
-	{"any", 1, func(int, int, time.Duration) int { return rand.IntN(3) }},
+	{"any", 1, func(_, i int, _ time.Duration) int { return rand.New(rand.NewPCG(uint64(i), 0)).IntN(3) }},
 	{"two clients, two nodes", 2, func(client, _ int, _ time.Duration) int { return 1 + client }},
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -158,10 +159,11 @@ func TestStandby_TheLastUnitIsUsableAnywhere(t *testing.T) {
 					defer r.close()
 					r.useAll([]*tenancy.Account{a})
 					var admitted atomic.Uint64
+					random := seed.Rand(t)
 					for _, write := range []bool{true, false} {
 						var group sync.WaitGroup
 						for range clients {
-							group.Go(func() { r.exhaust(where == "any node", write, &admitted) })
+							group.Go(func() { r.exhaust(random, where == "any node", write, &admitted) })
 						}
 						group.Wait()
 						if want := map[bool]uint64{true: writes, false: requests}[write]; admitted.Load()+1 != want {
@@ -179,11 +181,11 @@ func TestStandby_TheLastUnitIsUsableAnywhere(t *testing.T) {
 }
 
 // exhaust sends requests until one is rejected, and checks that the reason is an exhausted monthly quota.
-func (r *rig) exhaust(anyNode, write bool, admitted *atomic.Uint64) {
+func (r *rig) exhaust(random *rand.Rand, anyNode, write bool, admitted *atomic.Uint64) {
 	for {
 		n := r.nodes[2]
 		if anyNode {
-			n = r.nodes[rand.IntN(3)]
+			n = r.nodes[random.IntN(3)]
 		}
 		err := n.request(first, write)
 		if err != nil {

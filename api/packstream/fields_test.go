@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 func TestFields_ReadAlikeWhateverCameBefore(t *testing.T) {
@@ -20,7 +21,7 @@ func TestFields_ReadAlikeWhateverCameBefore(t *testing.T) {
 		values, err := f.Read(NewReader(message, nil), 2)
 		return fmt.Sprintf("%s, %v", value.AppendJSON(nil, value.List(values)), err)
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		var used Fields
 		for range 50 {
 			message := slices.Concat(pieces.Draw(t, "first"), pieces.Draw(t, "second"))

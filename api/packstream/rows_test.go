@@ -6,11 +6,12 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 func TestReader_ReadsRowsWithAnyKeys(t *testing.T) {
 	keys := rapid.SliceOfN(rapid.SampledFrom([]string{"b", "a", "ab", "", "z"}), 0, 3)
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		usual, want := keys.Draw(rt, "usual keys"), make([]value.Value, 2*minRows)
 		message := AppendListSize(nil, len(want))
 		for i := range want {

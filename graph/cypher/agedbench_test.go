@@ -56,10 +56,11 @@ func agedPeople(b *testing.B, h history) *graph.Graph {
 // BenchmarkAged reports the processor time of scans after churn, as a multiple of that on a fresh copy. They take turns.
 func BenchmarkAged(b *testing.B) {
 	inTurn := func(step, places int) int { return step % places }
+	random := rand.New(rand.NewPCG(1, 0))
 	fresh := agedPeople(b, history{"fresh", 1, inTurn})
 	for _, h := range []history{
 		{"queue", 100, inTurn},
-		{"random", 100, func(_, places int) int { return rand.IntN(places) }},
+		{"random", 100, func(_, places int) int { return random.IntN(places) }},
 		{"one_in_32", 32, func(step, _ int) int { return step / 32 }},
 		{"one_in_100", 100, func(step, _ int) int { return step / 100 }},
 	} {

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // plainScores computes BM25 from the texts: for each entity the sum over all fields and words.
@@ -66,7 +68,7 @@ func drawWord(t *rapid.T, vocabulary int) string {
 
 // TestSearch_RanksByBM25 adds, changes and removes random documents, freezes versions, and compares each with plain BM25.
 func TestSearch_RanksByBM25(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		type version struct {
 			index     Index
 			documents map[uint64][]Text

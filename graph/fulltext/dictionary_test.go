@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 type dictionaryModel map[string]map[uint64]posting
@@ -22,7 +24,7 @@ func (m dictionaryModel) copy() dictionaryModel {
 
 // TestDictionary_MatchesItsModel adds and removes postings in rising and random order, freezes versions, and compares them.
 func TestDictionary_MatchesItsModel(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		type version struct {
 			dictionary
 			model dictionaryModel

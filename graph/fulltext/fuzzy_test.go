@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/graph/editdistance"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // plainDistance is the number of edits from the whole table (optimal string alignment).
@@ -36,7 +37,7 @@ func plainDistance(a, b []rune) int {
 
 func TestDistance_EqualsTheWholeTable(t *testing.T) {
 	letters := rapid.SliceOfN(rapid.SampledFrom([]rune("abcé")), 1, 7)
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		word, most := letters.Draw(rt, "word"), rapid.IntRange(0, maxEdits).Draw(rt, "most")
 		others := rapid.SliceOfN(letters, 1, 60).Draw(rt, "others")
 		slices.SortFunc(others, slices.Compare)
@@ -57,7 +58,7 @@ func TestDistance_EqualsTheWholeTable(t *testing.T) {
 
 func TestDistance_OfBytesEqualsTheWholeTable(t *testing.T) {
 	letters := rapid.StringMatching(`[abc]{0,7}|[ab]{62,67}`)
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		a, b, limit := letters.Draw(rt, "a"), letters.Draw(rt, "b"), rapid.IntRange(0, 70).Draw(rt, "limit")
 		got, _ := editdistance.Bytes([]byte(a), []byte(b), limit)
 		if want := plainDistance([]rune(a), []rune(b)); min(got, limit+1) != min(want, limit+1) {

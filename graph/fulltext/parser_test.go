@@ -9,6 +9,8 @@ import (
 	"unicode/utf8"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 func TestParseQuery_SaysWhatIsWrongAndWhere(t *testing.T) {
@@ -127,7 +129,7 @@ var letterWords = []string{"kx", "ky", "mx", "my", "px", "py"}
 
 // TestSearch_MatchesAsTheSyntaxSays compares random queries with their meaning for random documents.
 func TestSearch_MatchesAsTheSyntaxSays(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		x := newIndex("", fieldNames...)
 		documents := make([][][]string, rapid.IntRange(1, 12).Draw(rt, "documents"))
 		for id := range documents {

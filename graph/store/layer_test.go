@@ -10,13 +10,14 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // TestLayer_IsSeenWhenItTakesEffect compares a database with layers against maps of its content before and after each
 // write. It uses Read and Scan through the view while layers are created, abandoned, merged and overwritten.
 func TestLayer_IsSeenWhenItTakesEffect(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		s, err := Open("/s", Options{}.WithFS(vfs.NewMem()))
 		if err != nil {
 			t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -151,7 +152,7 @@ func TestSpace_BoundsAtTheEdges(t *testing.T) {
 
 // TestSpace_InterleavedSpacesAreIndependent: two spaces in one store behave like two separate maps.
 func TestSpace_InterleavedSpacesAreIndependent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		s := openOn(t, vfs.NewMem(), "/s")
 		defer s.Close()
 		type spaceID struct {
@@ -239,7 +240,7 @@ func TestSnapshot_DoesNotChange(t *testing.T) {
 
 // TestCrash_LeavesAnOrderedPrefix: after a crash the store is exactly what it was at its applied index.
 func TestCrash_LeavesAnOrderedPrefix(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		fs := vfs.NewCrashableMem()
 		s := openOn(t, fs, "/s")
 		syncRoot(t, fs)

@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // TestEncodedFloats_AcceptsWhatDecodeAccepts, and nothing else: it stands in for Decode where records and operations are read.
 func TestEncodedFloats_AcceptsWhatDecodeAccepts(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		items := make([]Value, rapid.SampledFrom([]int{0, 1, 2, 15, 16, 17, 300}).Draw(rt, "length"))
 		for i := range items {
 			items[i] = Float(rapid.SampledFrom([]float64{0, -1.5, math.Inf(1), math.Inf(-1), math.NaN(), math.MaxFloat64}).Draw(rt, "item"))

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // observed is all that tells two lists apart.
@@ -18,7 +20,7 @@ func observed(v Value) string {
 
 func TestPacked_IsLikeAnyList(t *testing.T) {
 	float := rapid.OneOf(rapid.Float64(), rapid.SampledFrom([]float64{math.NaN(), math.Inf(-1), math.Copysign(0, -1), 1}))
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		plain := List(rapid.SliceOfN(rapid.Map(float, Float), minPacked, 3*minPacked).Draw(rt, "floats"))
 		packed, _, err := Decode(AppendEncoded(nil, plain))
 		if err != nil || packed.Packed() == nil || Compare(packed, plain) != 0 {

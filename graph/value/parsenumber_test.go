@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 func TestParseNumber_AgreesWithTheLibrary(t *testing.T) {
 	texts := rapid.SliceOfN(rapid.StringMatching(`-?(0|[1-9][0-9]{0,9})\.[0-9]{1,14}(e-?[0-9])?`), 100, 100)
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		for _, text := range texts.Draw(t, "texts") {
 			want, _ := strconv.ParseFloat(text, 64)
 			if got, err := (&jsonParser{text: []byte(text)}).number(); err != nil || math.Float64bits(got.Float()) != math.Float64bits(want) {
@@ -29,7 +31,7 @@ func TestParseNumber_InListsAsAlone(t *testing.T) {
 		rapid.StringMatching(` {0,2}-?[1-9][0-9]?(\.[0-9]{1,16})?([eE]-?[0-9])? ?`), rapid.Just("null"),
 	)
 	odd := rapid.OneOf(item, rapid.StringMatching(`[-+ ]?[0-9:/]?\.[0-9]{0,9}[-.:/eé]?[0-9]{0,2}`))
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		texts := rapid.SliceOfN(item, 20, 60).Draw(t, "texts")
 		texts[rapid.IntRange(0, len(texts)-1).Draw(t, "at")] = odd.Draw(t, "odd")
 		var want []Value

@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 func TestEncoding_DecodesToTheSame(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		v := anyValue(2).Draw(t, "value")
 		encoded := AppendEncoded([]byte("x"), v)[1:]
 		if n := EncodedLen(v); n != len(encoded) {
@@ -32,7 +34,7 @@ func TestEncoding_DecodesToTheSame(t *testing.T) {
 }
 
 func TestDecode_RefusesIncompleteBytes(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		encoded := AppendEncoded(nil, anyValue(1).Draw(t, "value"))
 		cut := rapid.IntRange(0, len(encoded)-1).Draw(t, "cut")
 		if _, _, err := Decode(encoded[:cut]); err == nil {
@@ -72,7 +74,7 @@ func TestDecode_ClaimedCountsCostNothing(t *testing.T) {
 }
 
 func TestCompare_IsATotalOrder(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		g := anyValue(1)
 		a, b, c := g.Draw(t, "a"), g.Draw(t, "b"), g.Draw(t, "c")
 		if Compare(a, a) != 0 {
@@ -88,7 +90,7 @@ func TestCompare_IsATotalOrder(t *testing.T) {
 }
 
 func TestCompare_NumbersAreATotalOrder(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		a, b, c := anyNumber().Draw(t, "a"), anyNumber().Draw(t, "b"), anyNumber().Draw(t, "c")
 		if Compare(a, b) != -Compare(b, a) || Compare(a, b) <= 0 && Compare(b, c) <= 0 && Compare(a, c) > 0 {
 			t.Fatalf("not a total order: %s, %s and %s", AppendJSON(nil, a), AppendJSON(nil, b), AppendJSON(nil, c))
@@ -97,7 +99,7 @@ func TestCompare_NumbersAreATotalOrder(t *testing.T) {
 }
 
 func TestHash_AgreesWithEquivalent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		seed := rapid.Uint64().Draw(t, "seed")
 		for _, g := range []*rapid.Generator[Value]{anyNumber(), anyValue(1)} {
 			a, b := g.Draw(t, "a"), g.Draw(t, "b")
@@ -116,7 +118,7 @@ func TestHash_AgreesWithEquivalent(t *testing.T) {
 }
 
 func TestAppendOrdered_AgreesWithCompare(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		for _, g := range []*rapid.Generator[Value]{anyNumber(), anyText(), anyScalar(), rapid.Map(rapid.SliceOfN(anyScalar(), 0, 3), List)} {
 			a, b := g.Draw(t, "a"), g.Draw(t, "b")
 			x, y := AppendOrdered(nil, a), AppendOrdered(nil, b)
@@ -131,7 +133,7 @@ func TestAppendOrdered_AgreesWithCompare(t *testing.T) {
 }
 
 func TestJSON_ReadsBackWhatItWrites(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		v := rapid.OneOf(rapid.Map(anyInt(), Int), rapid.Map(rapid.Float64(), Float), anyText(),
 			rapid.Map(rapid.SliceOfN(anyText(), 0, 4), List)).Draw(t, "value")
 		text := AppendJSON(nil, v)
@@ -143,7 +145,7 @@ func TestJSON_ReadsBackWhatItWrites(t *testing.T) {
 }
 
 func TestTemporal_TextsReadBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		v := anyTemporal().Draw(t, "value")
 		text := FormatTemporal(v)
 		back, err := ParseTemporal(v.Kind(), text)
@@ -157,7 +159,7 @@ func TestTemporal_TextsReadBack(t *testing.T) {
 }
 
 func TestDuration_BetweenCanBeAdded(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		day := rapid.Int64Range(-200_000, 200_000)
 		second := rapid.Int64Range(0, SecondsPerDay-1)
 		a := LocalDateTimeOf(LocalDateTime{day.Draw(t, "a")*SecondsPerDay + second.Draw(t, "as"), rapid.Int32Range(0, 999_999_999).Draw(t, "an")})
@@ -180,7 +182,7 @@ func TestCalendar_CountsDays(t *testing.T) {
 	if got := daysOf(MaxYear, 12, 31); got != lastDay {
 		t.Errorf("the last day is %d, want %d", got, lastDay)
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		days := rapid.Int64Range(firstDay, lastDay).Draw(t, "days")
 		year, month, day := civil(days)
 		if daysOf(year, month, day) != days || day > daysInMonth(year, month) {

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // TestDecodeTrusted_AgreesWithDecode compares both decoders. Incomplete bytes may give an error or another value, but
@@ -22,8 +24,8 @@ func TestDecodeTrusted_AgreesWithDecode(t *testing.T) {
 			_, _ = DecodeTrusted(encoded[:n])
 		}
 	}
-	rapid.Check(t, func(t *rapid.T) { same(t, AppendEncoded(nil, anyValue(3).Draw(t, "value"))) })
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) { same(t, AppendEncoded(nil, anyValue(3).Draw(t, "value"))) })
+	seed.Check(t, func(t *rapid.T) {
 		for _, n := range []int64{0, 127, 128, 255, 256, 65535, 65536, 1<<32 - 1, 1 << 32, 1<<63 - 1, -1, -32, -33, -1 << 63} {
 			same(t, AppendEncoded(nil, Int(n)))
 		}

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 func TestMakeVector_ConvertsNumbers(t *testing.T) {
@@ -62,7 +64,7 @@ func TestDecode_RefusesVectorsThatCannotBe(t *testing.T) {
 
 // TestAppendFloats_IsWhatTheValuesGive compares it with decoding each value first.
 func TestAppendFloats_IsWhatTheValuesGive(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		v := rapid.OneOf(rapid.Map(rapid.SliceOfN(anyNumber(), 0, 20), List), anyVector(), anyValue(1)).Draw(t, "value")
 		var want []float32
 		usable := v.Kind() == KindList || v.Kind() == KindVector

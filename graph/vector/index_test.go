@@ -10,13 +10,14 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // TestIndex_MatchesItsModel sets and removes vectors of all kinds, keeps versions, and holds the answers of each against the
 // exact ones.
 func TestIndex_MatchesItsModel(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		type version struct {
 			index Index
 			model records

@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // TestPlaces_MatchTheirModel sets and removes ids that are dense, sparse, ascending, descending and at the ends of their
 // range, keeps versions, and checks all of them.
 func TestPlaces_MatchTheirModel(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		type version struct {
 			places places
 			model  map[uint64]uint32

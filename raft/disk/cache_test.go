@@ -7,12 +7,14 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // TestCache_AgreesWithTheLog compares a cache with its log over random operations.
 func TestCache_AgreesWithTheLog(t *testing.T) {
 	blank := make([]byte, 200_000)
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		log := Watch(hraft.NewInmemStore(), time.Minute, func(string) {})
 		cache := NewCache(log)
 		next, first := uint64(1), uint64(1)

@@ -5,6 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -243,7 +244,7 @@ func (w *world) checkSettled() {
 
 func model(t *testing.T, o options) {
 	admitted, lent, local, recalled := 0, 0, 0, 0
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		w := drive(t, o)
 		defer func() { lent, local, recalled = lent+w.lent, local+w.local, recalled+w.recalled }()
 		w.heal()

@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -89,7 +90,7 @@ func TestMinShareOf(t *testing.T) {
 // A token bucket never admits more than burst + rate·w requests in a window of length w, even if it is switched among
 // lower rates and bursts.
 func TestBucket_Window(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		most := Rate{rapid.Uint64Range(1, 1_000_000_000).Draw(t, "rate"), rapid.Uint64Range(1, 1000).Draw(t, "burst")}
 		draw := func() Pace {
 			return PaceOf(Rate{rapid.Uint64Range(0, most.PerSecond).Draw(t, "r"), rapid.Uint64Range(0, most.Burst).Draw(t, "b")})

@@ -5,11 +5,12 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 func TestChangedKeys_LeaveTheTargetWithTheKeysThatWork(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		var sent, current []tenancy.KeyRecord
 		target, fates := map[string]bool{}, map[string]string{}
 		for _, id := range []string{"a", "b", "c", "d", "e"} {

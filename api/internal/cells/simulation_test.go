@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	mathrand "math/rand/v2"
 	"os"
 	"runtime"
 	"slices"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -133,10 +133,11 @@ func TestCells_Simulation(t *testing.T) {
 	}
 	t.Logf("one at a time: %.0f a second, %d entries and %d bytes of log each", float64(samples)/time.Since(began).Seconds(), h.entries/samples, h.logBytes/samples)
 
+	random := seed.Fixed()
 	lookUp := func(what string, name func(i int) Name, exists bool) {
 		began := time.Now()
 		for range samples {
-			i := mathrand.IntN(tenants)
+			i := random.IntN(tenants)
 			found, err := h.locate(t.Context(), 0, []Name{name(i)})
 			if h.check(err); exists && found[0].Tenant.Number() != uint64(i+1) || !exists && found[0].Cell != 0 {
 				t.Fatalf("%+v is at %+v", name(i), found[0])

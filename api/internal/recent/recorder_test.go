@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -14,7 +15,7 @@ var start = time.Date(2027, 1, 31, 12, 0, 0, 0, time.UTC)
 
 // TestRecorder_AgreesWithAListOfAllEvents reads windows of every permitted age after random requests and pauses.
 func TestRecorder_AgreesWithAListOfAllEvents(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		type event struct {
 			at time.Time
 			Entry

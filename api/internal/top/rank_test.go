@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -18,7 +19,7 @@ var now = time.Date(2027, 1, 31, 12, 0, 3, 0, time.UTC)
 
 // TestPage_AllPagesTogetherAreTheSortedList uses few distinct values, so that pages end within runs of equal ones.
 func TestPage_AllPagesTogetherAreTheSortedList(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		var tenants []*figures
 		for i := range rapid.IntRange(0, 60).Draw(t, "tenants") {
 			_, limits, _ := tenancy.ResolveLimits(rapid.SampledFrom([]string{"free", "pro", "unlimited"}).Draw(t, "plan"), tenancy.Limits{})

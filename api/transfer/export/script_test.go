@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // decodeAsNeo4j replaces the Unicode escapes of a query as Neo4j does before it splits it into tokens: once, everywhere, and not
@@ -50,7 +51,7 @@ func scriptOf(label, key string, v value.Value) string {
 
 func TestScript_NamesAndStringsAreTheSameInNeo4jAndNexus(t *testing.T) {
 	piece := rapid.SampledFrom([]string{`\`, `\\`, "u", "u0060", `\u0060`, `\u005C`, `\u005c`, `\u0022`, "`", `"`, "C:", ")"})
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		name := " " + strings.Join(rapid.SliceOfN(piece, 1, 6).Draw(t, "name"), "")
 		text := scriptOf(name, name, value.String(name))
 		plain := "`" + strings.ReplaceAll(name, "`", "``") + "`"

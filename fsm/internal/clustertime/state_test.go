@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 const (
@@ -71,7 +72,7 @@ func TestAdvance_SettlesNothingWithoutAMajority(t *testing.T) {
 
 // Clocks that are wrong for less than an hour at a time leave no trace, whatever else happens.
 func TestAdvance_Model(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		c, wrongFor := newCluster(), int64(0)
 		pick := func(from ...int64) int64 { return rapid.SampledFrom(from).Draw(t, "") }
 		for range 200 {

@@ -17,6 +17,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/parse"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // rows is a sink that keeps rows as text.
@@ -238,7 +239,7 @@ const queriesPerGraph = 25
 
 func TestQuery_SameAnswerUnderEveryRule(t *testing.T) {
 	sameWithAbsentProperties(t)
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		plain := randomGraph(t)
 		indexed := withIndexes(t, plain)
 		for range queriesPerGraph {

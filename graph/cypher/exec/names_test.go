@@ -13,6 +13,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // A template is a query in which «n» stands for its variable number n, so that it can be written with any names.
@@ -193,7 +194,7 @@ func written(template string, name func(variable int) string) string {
 
 // checkNames draws a graph and a pair of templates, from which queries makes two queries that must have the same rows.
 func checkNames(t *testing.T, queries func(g *templates, inside, after string) (first, second string)) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		data := write(t, randomGraph(t), "MATCH (n) WHERE id(n) % 3 > 0 SET n.n = id(n) % 4")
 		for range 2 {
 			g := &templates{t: t, apart: map[[2]string]bool{}, inPattern: map[string]bool{}}

@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // orderedValues has values of all kinds that a property may have, including equal ones of different kinds.
@@ -88,7 +89,7 @@ func sameRow(a, b string) bool {
 // including ties.
 func TestQuery_OrderByIndexIsASort(t *testing.T) {
 	walked := 0
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		plain := orderedGraph(t)
 		indexed := withIndexes(t, plain)
 		indexed = write(t, indexed, "CREATE INDEX cx FOR (n:C) ON (n.x)")

@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // agree runs two queries that mean the same: the first without any rule, the second with random ones.
@@ -42,7 +43,7 @@ func listableGraph(t *rapid.T) *graph.Graph {
 }
 
 func TestQuantifiedPath_IsTheUnionOfItsRepetitions(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		g := listableGraph(t)
 		between := oneOf(t, "-[r#]->", "-[r#]-", "<-[r#:R]-", "-[r#]->()<--", "-[r#]-(:!A)-[:R|S]->", "-[r# {x: 0}]-")
 		condition := oneOf(t, "true", "u#.x <= v#.x", "v#:!B", "r#.x <> a.x", "u#.x <= b.x", "u# <> b", "EXISTS { (v#)-->+() }")
@@ -84,7 +85,7 @@ func selectable(t *rapid.T, bounded bool) string {
 }
 
 func TestSelector_KeepsTheShortestOfAllMatches(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		g, k, mode := listableGraph(t), rapid.IntRange(1, 4).Draw(t, "k"), oneOf(t, "", "", "", "REPEATABLE ELEMENTS ")
 		match, path := oneOf(t, "", "MATCH (b) ", "MATCH (a), (b) ")+"MATCH "+mode, selectable(t, mode != "")
 		after := " WHERE " + oneOf(t, "true", "length(p) > 1", "a <> b")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // asked is a random MATCH in the forms that the relations need: as written, with the pattern written from its other
@@ -198,7 +199,7 @@ func relations() []relation {
 // without one of them.
 func TestQuery_RelationsHold(t *testing.T) {
 	asked, late := 0, 0
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		g := randomGraph(t)
 		if rapid.Bool().Draw(t, "indexed") {
 			g = withIndexes(t, g)

@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/scripts/test/size"
 )
 
@@ -34,7 +35,7 @@ func relationshipQuery(t *rapid.T) string {
 // TestQuery_RelationshipIndexes compares results with and without indexes on relationships.
 func TestQuery_RelationshipIndexes(t *testing.T) {
 	used := 0
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		plain := randomGraph(t)
 		indexed := withIndexes(t, plain)
 		for range queriesPerGraph {

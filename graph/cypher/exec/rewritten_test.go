@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // rewritten holds pairs of what follows `MATCH (a)` and means the same.
@@ -28,7 +29,7 @@ var rewritten = [][2]string{
 }
 
 func TestQuery_SameAnswerWrittenAnotherWay(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		plain := randomGraph(t)
 		indexed := withIndexes(t, plain)
 		for _, pair := range rewritten {
@@ -38,7 +39,7 @@ func TestQuery_SameAnswerWrittenAnotherWay(t *testing.T) {
 }
 
 func TestTextAndPointIndexes_ChangeNoAnswer(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		kind, system := oneOf(t, "Text", "Point"), oneOf(t, "crs: 'wgs-84'", "crs: 'cartesian'", "z: -9000, crs: 'wgs-84-3d'")
 		draw := func() string {
 			if kind == "Text" {

@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 const shortcuts = plan.RuleColumns | plan.RulePathCount | plan.RuleDegreeCount | plan.RuleEndCount
@@ -124,7 +125,7 @@ func counting(random *rand.Rand, most int) string {
 }
 
 func TestCountPaths_AnswersAsRowsDo(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		g, random := randomGraph(t), rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0))
 		for range 20 {
 			sameWithoutShortcuts(t, g, counting(random, 3), plan.AllRules, plan.AllRules&^plan.RulePathCount)

@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // conditions are conditions on a path p.
@@ -21,7 +22,7 @@ var conditions = []string{
 
 // TestShortestPath_AgreesWithAllPaths compares the results with the shortest of all paths that meet a condition.
 func TestShortestPath_AgreesWithAllPaths(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		g := sparseGraph(t)
 		relationship := rapid.SampledFrom([]string{
 			"-[:R*]->", "<-[:R*]-", "-[:R*]-", "-[*..2]-", "-[*0..3]->", "-[:R|S*1..4]->", "-[{x: 1}]-", "-[:R {x: 1}]->", "-[* {x: 1}]-",

@@ -7,12 +7,14 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // TestTree_MatchesItsModel builds a tree, sets and removes keys, freezes it at times, and iterates in both directions from
 // every position.
 func TestTree_MatchesItsModel(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seed.Check(t, func(rt *rapid.T) {
 		type version struct {
 			tree  Tree[uint64, uint64]
 			model map[uint64]uint64

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 const (
@@ -53,7 +54,7 @@ func TestOverBudget(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Logf("%d tenants of %d KiB each: %.1f times the budget", budgetTenants, size>>10, float64(size*budgetTenants)/budgetBytes)
-	zipf := rand.NewZipf(cluster.Random(t), 1.05, 1, budgetTenants-1)
+	zipf := rand.NewZipf(seed.Rand(t), 1.05, 1, budgetTenants-1)
 	l := startLoad(ctx, c.Nodes, budgetPerSecond, func(int) *cluster.Client { return clients[zipf.Uint64()] })
 	defer l.end()
 	for _, what := range []string{"the first 20 s", "the next 20 s"} {

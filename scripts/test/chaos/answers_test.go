@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 const (
@@ -67,7 +68,7 @@ func checkAnswers(t *testing.T, c *cluster.Cluster) {
 			return err
 		})
 	}
-	n := &nemesis{c: c, random: cluster.Random(t), faults: &tally{}}
+	n := &nemesis{c: c, random: seed.Rand(t), faults: &tally{}}
 	for round := range 3 * times {
 		if err := disturbLeader(ctx, n, round); err != nil {
 			t.Error(err)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // moveFault hits the leader of a cell, or all its nodes, when the source has logged a step.
@@ -23,7 +24,7 @@ type moveFault struct {
 // checkMoveFaults moves a tenant back and forth, each time with a fault, and checks the histories of clients at all nodes. A pause
 // stands for a cut. Package scripts/test/virtual has real cuts, and hits each step exactly; here a fault comes within a millisecond or so.
 func (s *service) checkMoveFaults(t *testing.T) {
-	random := cluster.Random(t)
+	random := seed.Rand(t)
 	var faults []moveFault
 	for _, step := range []string{"begun", "copied", "fenced", "sealed", "departed", "activated"} {
 		for _, cell := range []string{"source", "target", "home"} {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/scripts/test/cluster/hosts"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 const (
@@ -90,7 +91,7 @@ func (h hostFault) count(t *testing.T) int {
 }
 
 func newFaulted(t *testing.T, c *cluster.Cluster) *faulted {
-	return &faulted{recorder: &recorder{c: c}, t: t, ctx: cluster.Within(t, faultTimeout), random: cluster.Random(t), took: map[string]time.Duration{}}
+	return &faulted{recorder: &recorder{c: c}, t: t, ctx: cluster.Within(t, faultTimeout), random: seed.Rand(t), took: map[string]time.Duration{}}
 }
 
 func (f *faulted) must(err error) {

@@ -18,6 +18,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 const (
@@ -31,7 +32,7 @@ const (
 
 // checkHistories records histories under faults and checks that each is linearizable.
 func checkHistories(t *testing.T, c *cluster.Cluster) {
-	random := cluster.Random(t)
+	random := seed.Rand(t)
 	histories := cluster.Size(1, 24)
 	k := tenant(t, cluster.Within(t, time.Minute), c, "histories")
 	var total, unknown int

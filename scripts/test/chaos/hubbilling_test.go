@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 const (
@@ -40,7 +41,7 @@ var hubFaults = []map[string]any{
 // response, while the hub and the nodes fail.
 func TestHubBilling(t *testing.T) {
 	c := cluster.New(t, cluster.Options{Hub: true, Env: []string{"NEXUS_HIVEHUB_POLL=1s", "NEXUS_HIVEHUB_USAGE_EVERY=1s"}})
-	b := &billing{c: c, random: cluster.Random(t)}
+	b := &billing{c: c, random: seed.Rand(t)}
 	ctx := cluster.Within(t, 5*time.Minute)
 	var err error
 	if b.user, err = c.Hub.Register(ctx, "bill", "enterprise"); err != nil {

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 const (
@@ -80,7 +81,7 @@ func (r *recorder) killed() {
 // checkKills kills nodes under writers, every third time the leader and twice all nodes, and then looks for every
 // write.
 func checkKills(t *testing.T, c *cluster.Cluster) {
-	random := cluster.Random(t)
+	random := seed.Rand(t)
 	rounds := cluster.Size(3, 20)
 	ctx := cluster.Within(t, time.Duration(rounds)*15*time.Second+time.Minute)
 	k := tenant(t, ctx, c, "kills")

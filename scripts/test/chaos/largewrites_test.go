@@ -11,13 +11,14 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // checkLargeWrites creates and deletes more nodes in one statement than fit into one log entry, and kills the leader,
 // another node or all nodes meanwhile. With its key, the write must be applied once and completely, with the same
 // result on every node.
 func checkLargeWrites(t *testing.T, c *cluster.Cluster) {
-	random, count := cluster.Random(t), cluster.Size(60_000, 400_000)
+	random, count := seed.Rand(t), cluster.Size(60_000, 400_000)
 	rounds := cluster.Size(3, 20)
 	ctx := cluster.Within(t, time.Duration(rounds)*time.Minute)
 	k := tenant(t, ctx, c, "large writes")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 const (
@@ -24,7 +25,7 @@ type fact struct{ From, To, Kind int }
 // checkMerge has many clients merge the same entities, with and without a unique constraint: there are no duplicates,
 // and no client has to retry.
 func checkMerge(t *testing.T, c *cluster.Cluster) {
-	random := cluster.Random(t)
+	random := seed.Rand(t)
 	for _, constrained := range []bool{false, true} {
 		ctx := cluster.Within(t, 2*time.Minute)
 		k := tenant(t, ctx, c, fmt.Sprintf("merge-%t", constrained))

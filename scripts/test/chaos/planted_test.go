@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // outside lists the planted bugs that whole-product checks catch over HTTP, each with the scenario that fails. The
@@ -70,7 +71,7 @@ func TestPlanted_CaughtFromOutside(t *testing.T) {
 // for other reasons do not count.
 func runUntilCaught(t *testing.T, c *cluster.Cluster, name string) error {
 	t.Helper()
-	random := cluster.Random(t)
+	random := seed.Rand(t)
 	ctx, cancel := context.WithTimeout(t.Context(), plantedPatience)
 	defer cancel()
 	for _, s := range scenarios {

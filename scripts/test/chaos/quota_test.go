@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // usage is a tenant's own usage report.
@@ -102,7 +103,7 @@ func checkMonth(t *testing.T, c *cluster.Cluster) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	random := cluster.Random(t)
+	random := seed.Rand(t)
 	seen := quotaClients{pace: time.Duration(cluster.Size(40, 400)) * time.Millisecond}
 	done := make(chan error, 1)
 	go func() {
@@ -195,7 +196,7 @@ func checkStorage(t *testing.T, c *cluster.Cluster) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	random := cluster.Random(t)
+	random := seed.Rand(t)
 	var refused atomic.Int64
 	done := make(chan error, 1)
 	go func() {

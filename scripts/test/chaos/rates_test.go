@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // plan is a rate limit with its burst.
@@ -168,7 +169,7 @@ var routes = map[string]func(i int, since time.Duration) int{
 	"one node":        func(int, time.Duration) int { return 1 },
 	"all in turn":     func(i int, _ time.Duration) int { return i % 3 },
 	"node after node": func(_ int, since time.Duration) int { return int(since/(2*time.Second)) % 3 },
-	"any":             func(int, time.Duration) int { return rand.IntN(3) },
+	"any":             func(i int, _ time.Duration) int { return rand.New(rand.NewPCG(uint64(i), 0)).IntN(3) },
 }
 
 // checkRateAnywhere checks that requests below the rate are admitted and that nobody exceeds it, whichever nodes they
@@ -244,7 +245,7 @@ func checkAboveTheRate(t *testing.T, c *cluster.Cluster) {
 			}
 		}
 	}
-	random := cluster.Random(t)
+	random := seed.Rand(t)
 	for _, change := range []func() error{
 		func() error {
 			leader, err := c.Leader(ctx)

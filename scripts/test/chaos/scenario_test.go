@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // errViolation says that the product broke a guarantee, as opposed to a scenario that could not run.
@@ -52,7 +53,7 @@ var scenarios = []scenario{
 
 // checkScenarios runs every scenario: none may find a violation.
 func checkScenarios(t *testing.T, c *cluster.Cluster) {
-	random := cluster.Random(t)
+	random := seed.Rand(t)
 	for _, s := range scenarios {
 		if s.name == "LanesApart" {
 			continue // the check Lanes does the same, and measures it

@@ -2,20 +2,15 @@ package cluster
 
 import (
 	"context"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"runtime"
-	"strconv"
 	"testing"
 	"time"
 )
 
 // EnvFull set to "1" runs the checks in full size (`make chaos`). Otherwise they are quick.
 const EnvFull = "NEXUS_FULL"
-
-// EnvSeed is the random seed. Every check prints it, so that a run can be repeated.
-const EnvSeed = "NEXUS_SEED"
 
 // EnvKeep is a folder in which to create and keep the clusters.
 const EnvKeep = "NEXUS_KEEP"
@@ -29,16 +24,6 @@ func Size(quick, full int) int {
 		return full
 	}
 	return quick
-}
-
-// Random returns a generator with the seed EnvSeed or the current time, and logs the seed.
-func Random(t testing.TB) *rand.Rand {
-	seed, err := strconv.ParseUint(os.Getenv(EnvSeed), 10, 64)
-	if err != nil {
-		seed = uint64(time.Now().UnixNano())
-	}
-	t.Logf("%s=%d", EnvSeed, seed)
-	return rand.New(rand.NewPCG(seed, 0))
 }
 
 // NeedsLinux skips a test that measures the memory or processor time of a node, unless it runs on Linux.

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // marks are texts that each tenant writes into its data. Neither may see the other's.
@@ -24,13 +25,13 @@ var marks = [2]string{"alpha", "beta"}
 // TestIsolation_InterleavedIsAsAlone runs two tenants' programs one after the other and then at once.
 func TestIsolation_InterleavedIsAsAlone(t *testing.T) {
 	c := cluster.New(t, cluster.Options{})
-	seed := cluster.Random(t).Uint64()
+	first := seed.Rand(t).Uint64()
 	length := cluster.Size(300, 5_000) // steps of each tenant
 	ctx := cluster.Within(t, 10*time.Minute)
 	var programs [2][]step
 	var alone, together [2]*session
 	for i, mark := range marks {
-		programs[i] = program(seed+uint64(i), mark, length, len(c.Nodes))
+		programs[i] = program(first+uint64(i), mark, length, len(c.Nodes))
 		alone[i] = begin(t, ctx, c, mark+"-alone")
 		together[i] = begin(t, ctx, c, mark+"-together")
 	}

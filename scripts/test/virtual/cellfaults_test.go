@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/scripts/test/size"
 )
 
@@ -48,14 +49,14 @@ func moveFaults() (list []moveFault) {
 // TestCells_MovesUnderFaults moves a tenant of the hub back and forth under clients at all nodes of three cells. At one step of each
 // move, nodes of the source, the target or the home are killed or cut off. With NEXUS_FULL=1 all 108 combinations run.
 func TestCells_MovesUnderFaults(t *testing.T) {
-	random, faults := cluster.Random(t), moveFaults()
+	random, faults := seed.Rand(t), moveFaults()
 	random.Shuffle(len(faults), func(i, k int) { faults[i], faults[k] = faults[k], faults[i] })
 	runMoveFaults(t, random, 0, faults[:cluster.Size(size.Long(3, 8), len(faults))])
 }
 
 // TestCells_Fencing has the faults in which a mistake in the fencing would show.
 func TestCells_Fencing(t *testing.T) {
-	runMoveFaults(t, cluster.Random(t), cellStaleness, []moveFault{{"copied", "source", "follower", false}, {"sealed", "source", "leader", true}, {"departed", "source", "all", true}})
+	runMoveFaults(t, seed.Rand(t), cellStaleness, []moveFault{{"copied", "source", "follower", false}, {"sealed", "source", "leader", true}, {"departed", "source", "all", true}})
 }
 
 func runMoveFaults(t *testing.T, random *rand.Rand, shortest time.Duration, faults []moveFault) {

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -19,6 +18,7 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // cellStaleness is auth.max_staleness in the tests of cells.
@@ -40,7 +40,8 @@ type cell struct {
 
 // newService starts a home with a number of nodes. Its hub is read every second.
 func newService(t *testing.T, nodes int, adjust ...func(*apitest.Options)) *service {
-	network := &apitest.Network{Delay: func() time.Duration { return rand.N(time.Millisecond) }}
+	delays := seed.Fixed()
+	network := &apitest.Network{Delay: func() time.Duration { return randomDuration(delays, time.Millisecond) }}
 	s := &service{t: t, hub: apitest.StartHubOn(t, network)}
 	options := apitest.Options{
 		Network: network, MaxStaleness: cellStaleness, Logger: slog.New(&s.steps), Unaudited: true,

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/scripts/test/size"
 )
 
@@ -57,7 +58,7 @@ type halfUp struct {
 // apply, requests of known tenants get the same responses as if it were always up, and every admitted request is billed
 // once.
 func TestHub_UpHalfOfTheTime(t *testing.T) {
-	length, random := time.Duration(cluster.Size(size.Long(6, 30), 24*60))*time.Minute, cluster.Random(t)
+	length, random := time.Duration(cluster.Size(size.Long(6, 30), 24*60))*time.Minute, seed.Rand(t)
 	bubble.Test(t, func(t *testing.T) {
 		turn := time.Now().UTC().AddDate(0, 1, 0) // a bubble begins with a month; half of the time is in the next one
 		time.Sleep(time.Until(turn.Add(-length / 2)))

@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -46,7 +47,7 @@ type span struct{ asked, answered time.Time }
 // with wrong clocks. The limits are never exceeded, the rate limit in no time window. After the faults, the rest of the
 // month can be used up, and all of it is billed.
 func TestLimits_UnderFaults(t *testing.T) {
-	length, random := time.Duration(cluster.Size(size.Long(1, 3), 30))*time.Minute, cluster.Random(t)
+	length, random := time.Duration(cluster.Size(size.Long(1, 3), 30))*time.Minute, seed.Rand(t)
 	bubble.Test(t, func(t *testing.T) {
 		w := newLimited(t, random)
 		monthID, monthKey := w.tenant("month", tenancy.Limits{RequestsPerMonth: tenancy.LimitOf(month)})
@@ -75,7 +76,8 @@ func TestLimits_UnderFaults(t *testing.T) {
 func newLimited(t *testing.T, random *rand.Rand) *limited {
 	w := &limited{t: t, random: newRandom(random)}
 	w.late.Store(int64(time.Millisecond))
-	network := &apitest.Network{Delay: func() time.Duration { return rand.N(time.Duration(w.late.Load())) }}
+	delays := seed.Rand(t)
+	network := &apitest.Network{Delay: func() time.Duration { return randomDuration(delays, time.Duration(w.late.Load())) }}
 	w.cluster = apitest.StartWith(t, len(w.endpoints), apitest.Options{Network: network})
 	for i, n := range w.cluster.Nodes {
 		w.endpoints[i].Store(newEndpoint(t, n))

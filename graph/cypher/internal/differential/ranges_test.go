@@ -19,7 +19,7 @@ func TestRanges_AreNarrowedWithoutChangingRows(t *testing.T) {
 	for _, keys := range []string{"e.id", "e.x", "e.y", "e.z", "e.z, e.x"} {
 		statements = append(statements, "CREATE INDEX FOR (e:A) ON ("+keys+")", "CREATE INDEX FOR ()-[e:R]-() ON ("+keys+")")
 	}
-	d, random := load(t, statements), rand.New(rand.NewPCG(uint64(setting(t, "NEXUS_SEED", 0)), 0))
+	d, random := load(t, statements), rand.New(rand.NewPCG(uint64(firstSeed(t)), 0))
 	pick := func(among ...string) string { return among[random.IntN(len(among))] }
 	queries, cheaper, level20 := cluster.Size(400, 5000), 0, plan.Basis{Rules: plan.AllRules, Level20: true}
 	for range queries {

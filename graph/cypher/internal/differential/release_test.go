@@ -88,7 +88,7 @@ func TestPreviousRelease_GivesTheSameAnswers(t *testing.T) {
 	c := cluster.New(t, cluster.Options{Nodes: 1, Binary: binary})
 	compare := func(name string, graphs, queries int, nodes func(*generator) int) {
 		t.Run(name, func(t *testing.T) {
-			r, first := newReport(t), setting(t, "NEXUS_SEED", 0)
+			r, first := newReport(t), firstSeed(t)
 			for seed := first; seed < first+graphs; seed++ {
 				g := newGenerator(uint64(seed))
 				statements := g.graph(nodes(g))

@@ -69,7 +69,7 @@ func invent(random *rand.Rand, basis plan.Basis) plan.Basis {
 // own, from NEXUS_SEED on.
 func TestRewrites_ChangeNoAnswer(t *testing.T) {
 	const normal = 200
-	r, first, graphs := newReport(t), setting(t, "NEXUS_SEED", 0), setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Of(10, size.Long(50, normal)), 2700))
+	r, first, graphs := newReport(t), firstSeed(t), setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Of(10, size.Long(50, normal)), 2700))
 	for seed := first; seed < first+graphs; seed++ {
 		g := newGenerator(uint64(seed))
 		d := load(t, g.graph(g.fewNodes()))
@@ -119,7 +119,7 @@ func comparePlans(r *report, seed int, d *database, q query, random *rand.Rand) 
 
 // TestJoinOrders_AreNotFarWorseThanTheWrittenOne compares results and hits in skewed graphs, with their real statistics.
 func TestJoinOrders_AreNotFarWorseThanTheWrittenOne(t *testing.T) {
-	r, first := newReport(t), setting(t, "NEXUS_SEED", 0)
+	r, first := newReport(t), firstSeed(t)
 	for seed := first; seed < first+setting(t, "NEXUS_LARGE_GRAPHS", cluster.Size(size.Long(1, 2), 10)); seed++ {
 		g := newGenerator(uint64(seed))
 		d := load(t, g.graph(g.manyNodes()))

@@ -15,6 +15,7 @@ import (
 	_ "github.com/hivellm/nexus/graph/cypher/internal/plantest"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 // setting returns the number in an environment variable, or a default.
@@ -28,6 +29,9 @@ func setting(t *testing.T, name string, otherwise int) int {
 	}
 	return n
 }
+
+// firstSeed returns the seed of a test's first graph.
+func firstSeed(t *testing.T) int { return int(seed.Value(t)) }
 
 // table is rows of values in JSON.
 type table [][]string

@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/internal/gds"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 const towns = `CREATE (a:Town {name: 'a', size: 1}), (b:Town {name: 'b', size: 2.5}), (c:Town:Port {name: 'c'}), (d:Port {name: 'd'}),
@@ -136,7 +137,7 @@ func TestRefusals(t *testing.T) {
 
 // All kinds of projection, and a view of a larger one, have the edges that Cypher finds.
 func TestProjections_HaveTheEdgesThatMatch(t *testing.T) {
-	rapid.Check(t, func(r *rapid.T) {
+	seed.Check(t, func(r *rapid.T) {
 		d, nodes := newDatabase(t, "CREATE (:A {i: -1})-[:R {w: 0}]->(:B {i: -2})-[:S {w: 0}]->()"), rapid.IntRange(1, 9).Draw(r, "nodes")
 		for i := range nodes {
 			d.must(fmt.Sprintf("CREATE (:%s {i: %d})", rapid.SampledFrom([]string{"A", "A", "B", "A:B"}).Draw(r, "labels"), i))
