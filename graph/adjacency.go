@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/hivellm/nexus/graph/internal/btree"
 	"github.com/hivellm/nexus/graph/internal/heapsize"
 )
 
@@ -37,7 +38,7 @@ type adjacency struct {
 }
 
 func (g *Graph) adjacencyOf(id NodeID) adjacency {
-	if p := g.edges.page(uint64(id) >> pageBits); p != nil {
+	if p := pageAt(&g.edges, uint64(id)>>pageBits); p != nil {
 		if slot := p.slot(uint64(id)); slot < pageSize {
 			return p.at(uint(slot))
 		}
@@ -239,7 +240,7 @@ func (a adjacency) same(b adjacency) bool { return a.hub == b.hub && bytes.Equal
 // degree counts the edges of one direction and type.
 func (a adjacency) degree(d Direction, t Type) uint64 {
 	if a.hub != nil {
-		n, _ := a.hub.counts.Get(groupOf(d, t))
+		n, _ := btree.Get(&a.hub.counts, groupOf(d, t))
 		return n
 	}
 	_, from, to := a.list.find(groupOf(d, t))

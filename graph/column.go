@@ -166,14 +166,14 @@ func (c *Column) forget(all *columns, first uint64) {
 // prune removes the cells of segments that a version does not have, once the column has too many or has run out of room.
 func (c *Column) prune(g *Graph) {
 	var pages spine[bitPage]
-	if set := g.labelSets.at(uint64(c.name.label)); set != nil {
+	if set := itemAt(&g.labelSets, uint64(c.name.label)); set != nil {
 		pages = set.pages
 	}
 	if len(c.cells) <= int(pages.pages+pages.pages/8) && g.ColumnBytes() < g.columnLimit() {
 		return
 	}
 	for first := range c.cells {
-		if p := pages.page(first >> setBits); p == nil || p.first != first {
+		if p := pageAt(&pages, first>>setBits); p == nil || p.first != first {
 			c.forget(g.columns, first)
 		}
 	}

@@ -18,10 +18,10 @@ func (g *Graph) compact() {
 		sparseNodes = true
 		for live := p.live; live != 0; live &= live - 1 {
 			slot := uint64(bits.TrailingZeros32(live))
-			g.edges.touch(p.id(slot)>>pageBits, g.token)
+			touchBlock(&g.edges.radix, p.id(slot)>>pageBits, g.token)
 			labels := scanLabels(p.records.at(slot))
 			for l, ok := labels.next(); ok; l, ok = labels.next() {
-				ownItem(&g.labelSets, uint64(l), g.token).pages.touch(p.id(slot)>>setBits, g.token)
+				touchBlock(&ownItem(&g.labelSets, uint64(l), g.token).pages.radix, p.id(slot)>>setBits, g.token)
 			}
 		}
 	}
@@ -29,7 +29,7 @@ func (g *Graph) compact() {
 		sparseRelationships = true
 		for live := p.live; live != 0; live &= live - 1 {
 			slot := uint64(bits.TrailingZeros32(live))
-			ownItem(&g.typeSets, uint64(p.link(slot).Type), g.token).pages.touch(p.id(slot)>>setBits, g.token)
+			touchBlock(&ownItem(&g.typeSets, uint64(p.link(slot).Type), g.token).pages.radix, p.id(slot)>>setBits, g.token)
 		}
 	}
 	compactSpine(&g.edges, g.token, sparseNodes)
@@ -74,7 +74,7 @@ func compactSpine[P any, Page idPage[P]](s *spine[P], token uint64, merge bool) 
 		return nil
 	}
 	c := compaction[P, Page]{token: token, merges: merge}
-	if c.branch(s, s.top()); s.pages == 0 {
+	if c.branch(s, rootOf(&s.radix)); s.pages == 0 {
 		*s = spine[P]{}
 	}
 	return c.merged
@@ -85,7 +85,7 @@ func (c *compaction[P, Page]) branch(s *spine[P], at position) {
 		i := uint64(bits.TrailingZeros16(dirty))
 		if below := at.below(i); below.branch != nil {
 			if c.branch(s, below); !below.covers(s.tail) {
-				s.collapse(at, i)
+				collapse(&s.radix, at, i)
 			}
 		} else if at.entries[i] != nil {
 			c.page(s, at, i)
@@ -157,7 +157,7 @@ func (c *compaction[P, Page]) merge(s *spine[P], at position, around int) {
 }
 
 // collapse replaces the branch in an entry by its content, if that is one page or nothing.
-func (r *radix) collapse(at position, i uint64) {
+func collapse(r *radix, at position, i uint64) {
 	b := at.child(i)
 	if b.inner != 0 {
 		return

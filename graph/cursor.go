@@ -39,11 +39,11 @@ func (c *idCursor) next() (uint64, bool) {
 func (c *idCursor) nextPage() bool {
 	from := c.after << pageBits
 	if c.page = nil; c.nodes != nil {
-		if p, after := c.nodes.next(c.after); p != nil {
+		if p, after := pageFrom(c.nodes, c.after); p != nil {
 			c.page, c.after = &p.entityPage, after
 		}
 	} else if c.relationships != nil {
-		if p, after := c.relationships.next(c.after); p != nil {
+		if p, after := pageFrom(c.relationships, c.after); p != nil {
 			c.page, c.after = &p.entityPage, after
 		}
 	}
@@ -90,7 +90,7 @@ func (g *Graph) NodesWithLabel(l Label) NodeCursor {
 	if g.reads != nil {
 		g.reads.scan(g, labelNames, uint32(l))
 	}
-	return NodeCursor{idCursor{set: setCursor{set: g.labelSets.at(uint64(l))}}}
+	return NodeCursor{idCursor{set: setCursor{set: itemAt(&g.labelSets, uint64(l))}}}
 }
 
 // Relationships returns a cursor over all relationships.
@@ -106,7 +106,7 @@ func (g *Graph) RelationshipsOfType(t Type) RelationshipCursor {
 	if g.reads != nil {
 		g.reads.scan(g, typeNames, uint32(t))
 	}
-	return RelationshipCursor{idCursor{set: setCursor{set: g.typeSets.at(uint64(t))}}}
+	return RelationshipCursor{idCursor{set: setCursor{set: itemAt(&g.typeSets, uint64(t))}}}
 }
 
 // entryCursor iterates over the entries of an index whose keys are in [from, to), or begin with prefix.
@@ -124,10 +124,10 @@ func (c *entryCursor) next() (uint64, bool) {
 	if c.descending {
 		return c.previous()
 	}
-	key, _, ok := c.walk.Next()
+	key, _, ok := btree.Next(&c.walk)
 	ok = ok && (c.prefix == "" || strings.HasPrefix(key, c.prefix)) && (c.to == "" || key < c.to)
 	if !ok {
-		c.walk.End()
+		btree.End(&c.walk)
 		return 0, false
 	}
 	return entryID(key), true
@@ -136,22 +136,22 @@ func (c *entryCursor) next() (uint64, bool) {
 // previous goes backwards by values, but upwards by id among entities with equal values.
 func (c *entryCursor) previous() (uint64, bool) {
 	if c.group != "" {
-		if key, _, ok := c.equal.Next(); ok && entryValues(key) == c.group {
+		if key, _, ok := btree.Next(&c.equal); ok && entryValues(key) == c.group {
 			return entryID(key), true
 		}
-		c.walk, c.group = c.walk.Tree().Below(c.group), ""
+		c.walk, c.group = btree.Below(btree.TreeOf(&c.walk), c.group), ""
 	}
-	key, _, ok := c.walk.Previous()
+	key, _, ok := btree.Previous(&c.walk)
 	if !ok || key < c.from {
-		c.walk.End()
+		btree.End(&c.walk)
 		return 0, false
 	}
 	values := entryValues(key)
-	if next, ok := c.walk.Peek(); !ok || entryValues(next) != values {
+	if next, ok := btree.Peek(&c.walk); !ok || entryValues(next) != values {
 		return entryID(key), true // the only entry with these values
 	}
-	c.group, c.equal = values, c.walk.Tree().From(values)
-	key, _, _ = c.equal.Next()
+	c.group, c.equal = values, btree.From(btree.TreeOf(&c.walk), values)
+	key, _, _ = btree.Next(&c.equal)
 	return entryID(key), true
 }
 

@@ -82,7 +82,7 @@ func (e *Expansion) nextSpan() bool {
 				e.open(g, from, end)
 				return true
 			}
-		} else if _, leaf, ok := e.leaves.Next(); ok {
+		} else if _, leaf, ok := btree.Next(&e.leaves); ok {
 			e.list, e.span, e.passed = leaf, 0, 0
 			continue
 		}
@@ -107,7 +107,7 @@ func (e *Expansion) beginGroups() {
 	e.nextType++
 	e.low, e.high, e.span, e.passed = groupOf(e.d, first), groupOf(e.d, last)+1, 0, 0
 	if e.hub != nil {
-		e.list, e.leaves = nil, e.hub.leaves[e.d].From(leafKey(first, 0))
+		e.list, e.leaves = nil, btree.From(&e.hub.leaves[e.d], leafKey(first, 0))
 	}
 }
 

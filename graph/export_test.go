@@ -32,7 +32,7 @@ func (g *Graph) RecountMemory() (kept, counted uint64) {
 
 func recountSpine[P any](s *spine[P], bytes func(*P) uint64) uint64 {
 	total := recountBranch(s.root)
-	for p, after := s.next(0); p != nil; p, after = s.next(after) {
+	for p, after := pageFrom(s, 0); p != nil; p, after = pageFrom(s, after) {
 		total += bytes(p)
 	}
 	return total
@@ -56,7 +56,7 @@ func recountBranch(b *branch) uint64 {
 func (g *Graph) Merged(choose func() bool) *Graph {
 	next := *g
 	next.token++
-	for p, after := g.edges.next(0); p != nil; p, after = g.edges.next(after) {
+	for p, after := pageFrom(&g.edges, 0); p != nil; p, after = pageFrom(&g.edges, after) {
 		if choose() {
 			owned, _, _ := ownPage(&next.edges, p.first, next.token)
 			next.edges.bytes -= owned.memory()

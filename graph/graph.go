@@ -55,13 +55,13 @@ func (g *Graph) HasNode(id NodeID) bool {
 }
 
 func (g *Graph) hasNode(id NodeID) bool {
-	p := g.nodes.page(uint64(id) >> pageBits)
+	p := pageAt(&g.nodes, uint64(id)>>pageBits)
 	return p != nil && p.uses(p.slot(uint64(id)))
 }
 
 // nodeRecord returns a node's record, or nil if it does not exist.
 func (g *Graph) nodeRecord(id NodeID) []byte {
-	p := g.nodes.page(uint64(id) >> pageBits)
+	p := pageAt(&g.nodes, uint64(id)>>pageBits)
 	if p == nil {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (g *Graph) HasLabel(id NodeID, l Label) bool {
 	if g.reads != nil {
 		g.reads.nodeLabels(id)
 	}
-	return g.labelSets.at(uint64(l)).has(uint64(id))
+	return itemAt(&g.labelSets, uint64(l)).has(uint64(id))
 }
 
 func recordHasLabel(record []byte, l Label) bool {
@@ -155,7 +155,7 @@ func (g *Graph) Relationship(id RelationshipID) (Relationship, bool) {
 }
 
 func (g *Graph) relationshipAt(id RelationshipID) (Relationship, bool) {
-	if p := g.relationships.page(uint64(id) >> pageBits); p != nil {
+	if p := pageAt(&g.relationships, uint64(id)>>pageBits); p != nil {
 		if slot := p.slot(uint64(id)); p.uses(slot) {
 			return p.link(slot), true
 		}
@@ -170,7 +170,7 @@ func (g *Graph) hasRelationship(id RelationshipID) bool {
 
 // relationshipProperties returns the encoded properties of a relationship, or nil if there are none.
 func (g *Graph) relationshipProperties(id RelationshipID) []byte {
-	p := g.relationships.page(uint64(id) >> pageBits)
+	p := pageAt(&g.relationships, uint64(id)>>pageBits)
 	if p == nil {
 		return nil
 	}
@@ -261,7 +261,7 @@ func (g *Graph) TypesCount(types []Type) (n uint64) {
 }
 
 func setCount(sets *table[idSet], id uint64) uint64 {
-	if s := sets.at(id); s != nil {
+	if s := itemAt(sets, id); s != nil {
 		return s.count
 	}
 	return 0

@@ -71,7 +71,7 @@ func (h *hub) replace(d Direction, key uint64, old, leaf edgeList) {
 func (h *hub) count(g group, edges, loops int64) {
 	change := func(g group, by int64) {
 		h.totals[g.direction()] += uint64(by)
-		if n, _ := h.counts.Get(g); n+uint64(by) == 0 {
+		if n, _ := btree.Get(&h.counts, g); n+uint64(by) == 0 {
 			btree.Remove(&h.counts, g, h.token)
 		} else {
 			btree.Set(&h.counts, g, n+uint64(by), h.token)
@@ -84,7 +84,7 @@ func (h *hub) count(g group, edges, loops int64) {
 
 // leafOf returns the leaf that has an edge or would get it, which may be a new, empty one.
 func (h *hub) leafOf(e edge) (uint64, edgeList) {
-	if key, leaf, ok := h.leaves[e.group.direction()].AtLeast(e.leafKey()); ok {
+	if key, leaf, ok := btree.AtLeast(&h.leaves[e.group.direction()], e.leafKey()); ok {
 		return key, leaf
 	}
 	return math.MaxUint64, nil
@@ -122,8 +122,8 @@ func (h *hub) remove(e edge, self NodeID) {
 	key, old := h.leafOf(e)
 	d, leaf := e.group.direction(), old.without(e)
 	if h.replace(d, key, old, leaf); leaf.len() > 0 && leaf.len() < maxLeafEdges/2 {
-		before, hasBefore := h.leaves[d].Before(key)
-		if after, ok := h.leaves[d].After(key); !(ok && h.join(d, key, after, self)) && hasBefore {
+		before, hasBefore := btree.Before(&h.leaves[d], key)
+		if after, ok := btree.After(&h.leaves[d], key); !(ok && h.join(d, key, after, self)) && hasBefore {
 			h.join(d, before, key, self)
 		}
 	}
@@ -132,8 +132,8 @@ func (h *hub) remove(e edge, self NodeID) {
 
 // join merges the leaves with two consecutive keys, and reports whether they were small enough.
 func (h *hub) join(d Direction, first, second uint64, self NodeID) bool {
-	a, _ := h.leaves[d].Get(first)
-	b, _ := h.leaves[d].Get(second)
+	a, _ := btree.Get(&h.leaves[d], first)
+	b, _ := btree.Get(&h.leaves[d], second)
 	if a.len()+b.len() > maxLeafEdges*3/4 {
 		return false
 	}
@@ -148,8 +148,8 @@ func (h *hub) len() uint64 { return h.totals[Outgoing] + h.totals[Incoming] }
 // eachLeaf visits the leaves in their order.
 func (h *hub) eachLeaf(visit func(key uint64, leaf edgeList)) {
 	for d := range h.leaves {
-		c := h.leaves[d].From(0)
-		for key, leaf, ok := c.Next(); ok; key, leaf, ok = c.Next() {
+		c := btree.From(&h.leaves[d], 0)
+		for key, leaf, ok := btree.Next(&c); ok; key, leaf, ok = btree.Next(&c) {
 			visit(key, leaf)
 		}
 	}

@@ -70,7 +70,7 @@ func (s *idSet) has(id uint64) bool {
 	if s == nil {
 		return false
 	}
-	p := s.pages.page(id >> setBits)
+	p := pageAt(&s.pages, id>>setBits)
 	if p == nil {
 		return false
 	}
@@ -94,7 +94,7 @@ func (s *idSet) remove(id, token uint64) {
 
 // pageFrom is spine.next for a scan, which sees no id twice although the set of a draft may be compacted between two pages.
 func (s *idSet) pageFrom(block uint64) (*bitPage, uint64) {
-	p, after := s.pages.next(block)
+	p, after := pageFrom(&s.pages, block)
 	if p == nil || p.first>>setBits >= block {
 		return p, after
 	}
@@ -102,7 +102,7 @@ func (s *idSet) pageFrom(block uint64) (*bitPage, uint64) {
 	if seen, _ := slices.BinarySearch(ids, block<<setBits); seen < len(ids) {
 		return repacked(ids[seen:], 0, p), after
 	}
-	return s.pages.next(after)
+	return pageFrom(&s.pages, after)
 }
 
 // setCursor iterates over an idSet in ascending order.

@@ -7,6 +7,8 @@ import (
 	"math/bits"
 
 	"github.com/cespare/xxhash/v2"
+
+	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // An image is a version's pages and range indexes as they are in memory, so that it loads at the speed of copying
@@ -50,7 +52,7 @@ func (g *Graph) WriteImage(to io.Writer) error {
 	w.sets(&g.typeSets, &g.names[typeNames])
 	for key := range g.names[keyNames].ids {
 		var uses uint64
-		if at := g.keyUses.at(key); at != nil {
+		if at := itemAt(&g.keyUses, key); at != nil {
 			uses = *at
 		}
 		w.number(uses)
@@ -63,7 +65,7 @@ func (g *Graph) WriteImage(to io.Writer) error {
 
 // writePages writes each page after its first id plus one and its offsets, and then a zero.
 func writePages[P any, Page idPage[P]](w *imageWriter, s *spine[P], write func(*P)) {
-	for p, after := s.next(0); p != nil && !w.failed(); p, after = s.next(after) {
+	for p, after := pageFrom(s, 0); p != nil && !w.failed(); p, after = pageFrom(s, after) {
 		l, _ := Page(p).header()
 		w.number(l.first + 1)
 		w.scratch = append(w.scratch[:0], l.offsets...)
@@ -123,7 +125,7 @@ func (w *imageWriter) edges(p *edgePage) {
 	w.sized(base)
 	w.number(uint64(p.inHubs))
 	for _, h := range p.hubs {
-		w.number(h.leaves[Outgoing].Len() + h.leaves[Incoming].Len())
+		w.number(btree.Len(&h.leaves[Outgoing]) + btree.Len(&h.leaves[Incoming]))
 		h.eachLeaf(func(key uint64, leaf edgeList) {
 			w.number(key)
 			w.sized(leaf)
@@ -133,7 +135,7 @@ func (w *imageWriter) edges(p *edgePage) {
 
 func (w *imageWriter) sets(sets *table[idSet], of *names) {
 	for id := range of.ids {
-		set := sets.at(id)
+		set := itemAt(sets, id)
 		if set == nil {
 			set = &idSet{}
 		}
@@ -153,9 +155,9 @@ func (w *imageWriter) index(x *Index) {
 		return
 	}
 	w.number(x.distinct)
-	c := x.entries.From("")
+	c := btree.From(&x.entries, "")
 	eachLeaf(func() (string, bool) {
-		key, _, ok := c.Next()
+		key, _, ok := btree.Next(&c)
 		return key, ok
 	}, func(keys []byte, lengths []int) {
 		w.number(uint64(len(lengths)))

@@ -41,7 +41,7 @@ func (x *Index) Definition() IndexDefinition { return x.definition }
 func (x *Index) IsUnique() bool { return x.constraint != "" }
 
 // Len returns the number of entries.
-func (x *Index) Len() uint64 { return x.entries.Len() }
+func (x *Index) Len() uint64 { return btree.Len(&x.entries) }
 
 // DistinctEstimate returns the number of different combinations of values. It is currently exact.
 func (x *Index) DistinctEstimate() uint64 { return x.distinct }
@@ -95,8 +95,8 @@ func (x *Index) entryBytes(properties []byte) uint64 {
 // holder returns an entity other than id with the same values.
 func (x *Index) holder(values []byte, id uint64) (uint64, bool) {
 	prefix := string(values)
-	walk := x.entries.From(prefix)
-	for key, _, ok := walk.Next(); ok && strings.HasPrefix(key, prefix); key, _, ok = walk.Next() {
+	walk := btree.From(&x.entries, prefix)
+	for key, _, ok := btree.Next(&walk); ok && strings.HasPrefix(key, prefix); key, _, ok = btree.Next(&walk) {
 		if found := entryID(key); found != id {
 			return found, true
 		}
@@ -140,7 +140,7 @@ func (x *Index) remove(values []byte, id, token uint64) {
 	if !btree.Remove(&x.entries, key, token) {
 		panic("graph: an index does not have the entity to remove")
 	}
-	if before, after := x.entries.Around(key); !sharesValues(key, before, after) {
+	if before, after := btree.Around(&x.entries, key); !sharesValues(key, before, after) {
 		x.distinct--
 	}
 }

@@ -49,7 +49,7 @@ func (g *Graph) covered(entity EntityKind) *table[idSet] {
 
 // eachCovered calls fn for all entities in memory with a label or type, given by its interned id, and their properties.
 func (m *mutation) eachCovered(entity EntityKind, name uint32, fn func(id uint64, properties []byte) error) error {
-	c, n, size := setCursor{set: m.g.covered(entity).at(uint64(name))}, uint64(0), 0
+	c, n, size := setCursor{set: itemAt(m.g.covered(entity), uint64(name))}, uint64(0), 0
 	for id, ok := c.next(); ok; id, ok = c.next() {
 		properties := m.g.propertiesOf(entity, id)
 		if n, size = n+1, size+len(properties); m.pause != nil && (n >= entitiesPerPause || size >= bytesPerPause) {

@@ -3,6 +3,7 @@ package graph
 import (
 	"strings"
 
+	"github.com/hivellm/nexus/graph/internal/btree"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -62,8 +63,8 @@ func (x *Index) seek(values []value.Value) idCursor {
 		return idCursor{}
 	}
 	prefix := string(key)
-	walk := x.entries.From(prefix)
-	first, found := walk.Peek()
+	walk := btree.From(&x.entries, prefix)
+	first, found := btree.Peek(&walk)
 	found = found && strings.HasPrefix(first, prefix)
 	if x.reads != nil {
 		x.reads.span(x, prefix, prefix+"\xff")
@@ -123,9 +124,9 @@ func (x *Index) between(low, high string, descending bool) idCursor {
 	}
 	c := &entryCursor{from: low, to: high, descending: descending}
 	if descending {
-		c.walk = x.entries.Below(high)
+		c.walk = btree.Below(&x.entries, high)
 	} else {
-		c.walk = x.entries.From(low)
+		c.walk = btree.From(&x.entries, low)
 	}
 	return idCursor{entries: c}
 }

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"strings"
 
+	"github.com/hivellm/nexus/graph/internal/btree"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -61,8 +62,8 @@ func (x *Index) scanEntries(low, high string, test func(values string) bool) Ent
 		x.reads.span(x, low, high)
 	}
 	return func(yield func(uint64, bool) bool) {
-		walk := x.entries.From(low)
-		for key, _, ok := walk.Next(); ok && key < high; key, _, ok = walk.Next() {
+		walk := btree.From(&x.entries, low)
+		for key, _, ok := btree.Next(&walk); ok && key < high; key, _, ok = btree.Next(&walk) {
 			if !yield(entryID(key), test == nil || test(entryValues(key))) {
 				return
 			}

@@ -97,10 +97,10 @@ func decodeFound(raw []byte, floats bool) value.Value {
 // recordsOf returns the records of an entity's page, nil if there are none, and the entity's slot.
 func (g *Graph) recordsOf(entity EntityKind, id uint64) (*packed, uint64) {
 	if entity == NodeEntity {
-		if p := g.nodes.page(id >> pageBits); p != nil {
+		if p := pageAt(&g.nodes, id>>pageBits); p != nil {
 			return &p.records, p.slot(id)
 		}
-	} else if p := g.relationships.page(id >> pageBits); p != nil {
+	} else if p := pageAt(&g.relationships, id>>pageBits); p != nil {
 		return p.properties, p.slot(id)
 	}
 	return nil, 0

@@ -48,7 +48,7 @@ func (g *Graph) usedParts() []pagePart {
 
 // nextPages returns up to partPages pages from a block on, and moves the block past them.
 func nextPages[P any](s *spine[P], block *uint64) (pages []*P) {
-	for p, after := s.next(*block); p != nil && len(pages) < partPages; p, after = s.next(after) {
+	for p, after := pageFrom(s, *block); p != nil && len(pages) < partPages; p, after = pageFrom(s, after) {
 		pages, *block = append(pages, p), after
 	}
 	return pages

@@ -68,13 +68,13 @@ func (g *Graph) buildEdges() (spine[edgePage], error) {
 	b := pageBuilder{graph: g, format: g.endFormat()}
 	g.eachEnd(func(node NodeID, _ edge) { ownItem(&buckets, uint64(node)>>bucketBits, g.token).count++ })
 	g.eachEnd(func(node NodeID, e edge) {
-		k := buckets.at(uint64(node) >> bucketBits)
+		k := itemAt(&buckets, uint64(node)>>bucketBits)
 		if k.ends == nil {
 			k.ends = make([]byte, 0, k.count*b.format.size()+endPadding)
 		}
 		k.ends = b.format.append(k.ends, node, e)
 	})
-	for part, after := buckets.pages.next(0); part != nil; part, after = buckets.pages.next(after) {
+	for part, after := pageFrom(&buckets.pages, 0); part != nil; part, after = pageFrom(&buckets.pages, after) {
 		for i, k := range part.items {
 			if k.count == 0 {
 				continue
@@ -92,7 +92,7 @@ func (g *Graph) buildEdges() (spine[edgePage], error) {
 // eachEnd visits both ends of the relationships, by type and then by id.
 func (g *Graph) eachEnd(visit func(node NodeID, e edge)) {
 	for t := range g.names[typeNames].ids {
-		c := setCursor{set: g.typeSets.at(t)}
+		c := setCursor{set: itemAt(&g.typeSets, t)}
 		for id, ok := c.next(); ok; id, ok = c.next() {
 			r, _ := g.relationshipAt(RelationshipID(id))
 			visit(r.Start, edge{groupOf(Outgoing, r.Type), RelationshipID(id), r.End})

@@ -19,7 +19,7 @@ func (g *Graph) MemoryBytes() uint64 {
 		g.labelSets.pages.bytes + g.typeSets.pages.bytes + g.keyUses.pages.bytes
 	for i := range g.names {
 		n := &g.names[i]
-		total += n.byID.pages.bytes + n.byName.Bytes(sizeOfKey)
+		total += n.byID.pages.bytes + btree.Bytes(&n.byName, sizeOfKey)
 	}
 	return total + g.schemaBytes()
 }
@@ -67,7 +67,7 @@ func (p *packed) memory() uint64 {
 func (l edgeList) memory() uint64 { return heapsize.Of(uint64(cap(l))) }
 
 func (h *hub) memory() uint64 {
-	return heapsize.For[hub]() + h.leafBytes + h.leaves[Outgoing].Bytes(nil) + h.leaves[Incoming].Bytes(nil) + h.counts.Bytes(nil)
+	return heapsize.For[hub]() + h.leafBytes + btree.Bytes(&h.leaves[Outgoing], nil) + btree.Bytes(&h.leaves[Incoming], nil) + btree.Bytes(&h.counts, nil)
 }
 
 // memory returns what the page holds besides itself.

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // mutation changes a private version. It is the only place where entities, derived structures, counts, size and digest
@@ -269,7 +271,7 @@ func (m *mutation) intern(kind nameKind, name string) (uint32, error) {
 	if id, ok := n.id(name); ok {
 		return id, nil
 	}
-	if n.byName.Len() >= MaxNames {
+	if btree.Len(&n.byName) >= MaxNames {
 		return 0, &LimitError{Limit: limitWords[kind], Max: MaxNames, Found: MaxNames + 1}
 	}
 	if len(name) > MaxNameBytes {

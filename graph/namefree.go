@@ -1,6 +1,10 @@
 package graph
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/graph/internal/btree"
+)
 
 // The write that ends the last use of a name also frees it, with an operation, since a database that is not in memory cannot count
 // uses (docs/specs/reclaiming.md).
@@ -130,7 +134,7 @@ func (d *Draft) adjustNames() {
 	for kind := range g.names {
 		n := &g.names[kind]
 		for _, name := range n.recent() {
-			if _, known := n.id(name); !known && n.byName.Len() < MaxNames/2 {
+			if _, known := n.id(name); !known && btree.Len(&n.byName) < MaxNames/2 {
 				n.add(name, g.token)
 				d.namesAdjusted = true
 			}

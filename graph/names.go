@@ -43,7 +43,7 @@ func (n *names) ownFreed() *freedNames {
 	return n.freed
 }
 
-func (n *names) hasGaps() bool { return n.end != n.byName.Len() }
+func (n *names) hasGaps() bool { return n.end != btree.Len(&n.byName) }
 
 func (n *names) has(id uint32) bool {
 	return uint64(id) < n.end && !(n.hasGaps() && n.freed.gaps.has(uint64(id)))
@@ -54,11 +54,11 @@ func (n *names) agree(later *names, id uint32) bool {
 	return n.has(id) && (n.freed == later.freed || later.has(id) && n.name(id) == later.name(id))
 }
 
-func (n *names) id(name string) (uint32, bool) { return n.byName.Get(name) }
+func (n *names) id(name string) (uint32, bool) { return btree.Get(&n.byName, name) }
 
 // name returns the name of an id, or "" if the id is unknown.
 func (n *names) name(id uint32) string {
-	if at := n.byID.at(uint64(id)); at != nil {
+	if at := itemAt(&n.byID, uint64(id)); at != nil {
 		return *at
 	}
 	return ""
@@ -176,9 +176,9 @@ func (g *Graph) Names() (labels, types, keys iter.Seq2[string, bool]) {
 
 func (g *Graph) allNames(kind nameKind) iter.Seq2[string, bool] {
 	return func(yield func(string, bool) bool) {
-		c := g.names[kind].byName.From("")
-		for name, id, ok := c.Next(); ok && yield(name, g.usesName(kind, id)); {
-			name, id, ok = c.Next()
+		c := btree.From(&g.names[kind].byName, "")
+		for name, id, ok := btree.Next(&c); ok && yield(name, g.usesName(kind, id)); {
+			name, id, ok = btree.Next(&c)
 		}
 	}
 }
@@ -191,6 +191,6 @@ func (g *Graph) usesName(kind nameKind, id uint32) bool {
 	case typeNames:
 		return setCount(&g.typeSets, uint64(id)) > 0
 	}
-	at := g.keyUses.at(uint64(id))
+	at := itemAt(&g.keyUses, uint64(id))
 	return at != nil && *at > 0
 }

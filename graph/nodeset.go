@@ -11,7 +11,7 @@ type nodeSet struct {
 
 func (g *Graph) nodesWith(labels []Label) (s nodeSet) {
 	for _, l := range labels {
-		if set := g.labelSets.at(uint64(l)); set == nil {
+		if set := itemAt(&g.labelSets, uint64(l)); set == nil {
 			s.sets = append(s.sets, &idSet{})
 		} else if set.count != g.meta.Nodes && !slices.Contains(s.sets, set) {
 			s.sets = append(s.sets, set)
@@ -62,7 +62,7 @@ const maxFlatWordsPerNode = 2
 
 // flatWords returns the range of words that a flat set of the version's nodes needs. It is empty if their ids are too sparse for one.
 func (g *Graph) flatWords() (skipped, words uint64) {
-	p, _ := g.nodes.next(0)
+	p, _ := pageFrom(&g.nodes, 0)
 	if p == nil {
 		return 0, 0
 	}
@@ -92,7 +92,7 @@ func (s *nodeSet) flatten(skipped, words uint64) {
 // flatten sets the bit of each member in words that are zero, and returns them.
 func (s *idSet) flatten(flat []uint64, skipped uint64) []uint64 {
 	var ids [setSize]uint64
-	for p, after := s.pages.next(0); p != nil; p, after = s.pages.next(after) {
+	for p, after := pageFrom(&s.pages, 0); p != nil; p, after = pageFrom(&s.pages, after) {
 		if p.dense() && !p.empty() {
 			copy(flat[p.first>>6-skipped:], p.words[:])
 			continue

@@ -244,7 +244,7 @@ func (p *pathCounter) eachNode(labels []Label, visit func(adjacency, NodeID) err
 // eachPage visits the pages of edges, each with a bit for every slot whose node has the labels. It pauses for each.
 func (p *pathCounter) eachPage(labels []Label, visit func(page *edgePage, slots uint32) error) error {
 	set, nodes := p.flattened(p.graph.nodesWith(labels)), &p.graph.edges
-	for page, after := nodes.next(0); page != nil; page, after = nodes.next(after) {
+	for page, after := pageFrom(nodes, 0); page != nil; page, after = pageFrom(nodes, after) {
 		if err := p.pause(); err != nil {
 			return err
 		}

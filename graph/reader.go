@@ -42,7 +42,7 @@ func (r *NodeReader) Property(id NodeID, key PropertyKey) value.Value {
 func (r *NodeReader) move(id NodeID) {
 	r.id, r.properties = id, nil
 	if !r.findOnPage(uint64(id)) {
-		if r.page = r.graph.nodes.page(uint64(id) >> pageBits); r.page == nil {
+		if r.page = pageAt(&r.graph.nodes, uint64(id)>>pageBits); r.page == nil {
 			return
 		}
 		r.slot = r.page.slot(uint64(id))

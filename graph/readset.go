@@ -195,8 +195,8 @@ func (r *ReadSet) addSpan(s indexSpan) {
 	if len(r.spans.list) >= maxReadSpans {
 		s.from, s.to = "", "\xff"
 	}
-	if !r.spans.has(s) {
-		r.spans.add(s)
+	if !hasDistinct(&r.spans, s) {
+		addDistinct(&r.spans, s)
 		r.bytes += spanBytes + len(s.from) + len(s.to)
 	}
 }

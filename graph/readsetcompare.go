@@ -164,14 +164,16 @@ func (c *comparison) property(name nameRef) func(a, b []byte) bool {
 
 // eachNode compares the records of nodes, except those on a page that both versions share. what names a part of a node.
 func (c *comparison) eachNode(what string, ids *idReads, same func(a, b []byte) bool) bool {
-	return eachUnshared(ids, func(page uint64) bool { return c.base.nodes.page(page) == c.current.nodes.page(page) },
+	return eachUnshared(ids, func(page uint64) bool { return pageAt(&c.base.nodes, page) == pageAt(&c.current.nodes, page) },
 		func(id uint64) bool {
 			return same(c.base.nodeRecord(NodeID(id)), c.current.nodeRecord(NodeID(id))) || c.differs(what, id)
 		})
 }
 
 func (c *comparison) eachRelationship(what string, ids *idReads, same func(id RelationshipID) bool) bool {
-	return eachUnshared(ids, func(page uint64) bool { return c.base.relationships.page(page) == c.current.relationships.page(page) },
+	return eachUnshared(ids, func(page uint64) bool {
+		return pageAt(&c.base.relationships, page) == pageAt(&c.current.relationships, page)
+	},
 		func(id uint64) bool { return same(RelationshipID(id)) || c.differs(what, id) })
 }
 
@@ -194,7 +196,7 @@ func (c *comparison) expansions(r *ReadSet) bool {
 
 // eachExpansion compares one direction of nodes' relationships. If both ids are unknownName, all types are compared.
 func (c *comparison) eachExpansion(ids *idReads, d Direction, inBase, inCurrent uint32) bool {
-	return eachUnshared(ids, func(page uint64) bool { return c.base.edges.page(page) == c.current.edges.page(page) },
+	return eachUnshared(ids, func(page uint64) bool { return pageAt(&c.base.edges, page) == pageAt(&c.current.edges, page) },
 		func(id uint64) bool {
 			a, b := c.base.adjacencyOf(NodeID(id)), c.current.adjacencyOf(NodeID(id))
 			return a.same(b) || sameExpansion(a, b, d, inBase, inCurrent) || c.differs("the relationships of node %d", id)
@@ -228,7 +230,7 @@ func (c *comparison) members(r *ReadSet) bool {
 func (c *comparison) named(what string, r *ReadSet, kind nameKind, base, current *table[idSet]) bool {
 	return r.scans[kind].each(func(name nameRef) bool {
 		inBase, inCurrent := c.resolve(kind, name)
-		return sameSet(base.at(uint64(inBase)), current.at(uint64(inCurrent))) || c.differs("the set of %s %s", what, c.text(kind, name))
+		return sameSet(itemAt(base, uint64(inBase)), itemAt(current, uint64(inCurrent))) || c.differs("the set of %s %s", what, c.text(kind, name))
 	}) && r.counts[kind].each(func(name nameRef) bool {
 		inBase, inCurrent := c.resolve(kind, name)
 		return setCount(base, uint64(inBase)) == setCount(current, uint64(inCurrent)) || c.differs("the number of %s %s", what, c.text(kind, name))

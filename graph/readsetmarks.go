@@ -37,7 +37,7 @@ func (s *idReads) mark(id uint64) int {
 	}
 	before := s.set.pages.bytes
 	s.set.add(id, readToken)
-	s.last = s.set.pages.page(id >> setBits)
+	s.last = pageAt(&s.set.pages, id>>setBits)
 	return int(s.set.pages.bytes - before)
 }
 
@@ -69,7 +69,7 @@ type distinct[T comparable] struct {
 // shortList is the length up to which a distinct is searched.
 const shortList = 12
 
-func (d *distinct[T]) has(item T) bool {
+func hasDistinct[T comparable](d *distinct[T], item T) bool {
 	if d.seen == nil {
 		return slices.Contains(d.list, item)
 	}
@@ -77,8 +77,8 @@ func (d *distinct[T]) has(item T) bool {
 	return found
 }
 
-// add adds an item that the list does not have.
-func (d *distinct[T]) add(item T) {
+// addDistinct adds an item that the list does not have.
+func addDistinct[T comparable](d *distinct[T], item T) {
 	if len(d.list) == shortList {
 		d.seen = map[T]struct{}{}
 		for _, old := range d.list {

@@ -47,9 +47,9 @@ const maxReadPairs = 1 << 12
 
 func (r *ReadSet) addPair(p pairRead) {
 	switch {
-	case r.pairs.has(p):
+	case hasDistinct(&r.pairs, p):
 	case len(r.pairs.list) < maxReadPairs:
-		r.pairs.add(p)
+		addDistinct(&r.pairs, p)
 		r.bytes += pairBytes
 	case p.anyType:
 		r.bytes += r.expanded[Outgoing].mark(uint64(p.start))

@@ -80,7 +80,7 @@ func (s *idSet) sample(visit func(id uint64)) (n uint64) {
 		return from + (part+1)*0x9e3779b97f4a7c15>>20%(to-from)
 	}
 	wanted, before := rank(0), uint64(0)
-	for p, after := s.pages.next(0); p != nil; p, after = s.pages.next(after) {
+	for p, after := pageFrom(&s.pages, 0); p != nil; p, after = pageFrom(&s.pages, after) {
 		for i, word := range p.words {
 			inWord := uint64(bits.OnesCount64(word))
 			for wanted < before+inWord {
@@ -103,7 +103,7 @@ func (s *idSet) sample(visit func(id uint64)) (n uint64) {
 // meanOverEnds returns the mean of a measure over the nodes from which sampled relationships of a type go in a direction.
 func (g *Graph) meanOverEnds(t Type, d Direction, measure func(NodeID) float64) float64 {
 	sum := 0.0
-	n := g.typeSets.at(uint64(t)).sample(func(id uint64) {
+	n := itemAt(&g.typeSets, uint64(t)).sample(func(id uint64) {
 		r, _ := g.relationshipAt(RelationshipID(id))
 		if d == Outgoing {
 			sum += measure(r.Start)
@@ -159,12 +159,12 @@ func (g *Graph) EstimateEndDegree(t Type, d Direction) float64 {
 // those that have it.
 func (g *Graph) EstimateEqualShare(l Label, k PropertyKey) float64 {
 	count, uses := setCount(&g.labelSets, uint64(l)), uint64(0)
-	if at := g.keyUses.at(uint64(k)); at != nil {
+	if at := itemAt(&g.keyUses, uint64(k)); at != nil {
 		uses = *at
 	}
 	return g.sampled(sampleKey{kind: sampleValues, of: xxhash.Sum64String(g.LabelName(l)), with: xxhash.Sum64String(g.PropertyKeyName(k))}, count, uses, func() float64 {
 		seen, present, pairs := map[uint64]uint64{}, uint64(0), uint64(0)
-		n := g.labelSets.at(uint64(l)).sample(func(id uint64) {
+		n := itemAt(&g.labelSets, uint64(l)).sample(func(id uint64) {
 			if v := decodeFound(g.findProperty(NodeEntity, uint64(id), k)); !v.IsNull() {
 				hash := value.Hash(v, 0)
 				pairs, present = pairs+seen[hash], present+1

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sort"
 	"unsafe"
+
+	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // headIndexes is how many indexes a schema keeps in a plain slice, which a write copies and MemoryBytes visits as a whole.
@@ -38,7 +40,7 @@ func (s *schema) at(i int) *Index {
 	if i < len(s.head) {
 		return s.head[i]
 	}
-	return *s.tail.indexes.at(uint64(i))
+	return *itemAt(&s.tail.indexes, uint64(i))
 }
 
 // indexes visits all indexes with their positions.
@@ -81,7 +83,7 @@ func (s *schema) closeTail() {
 func (t *schemaTail) builtBytes() uint64 {
 	total := t.closedBytes
 	for _, i := range t.open {
-		total += (*t.indexes.at(uint64(i))).builtBytes()
+		total += (*itemAt(&t.indexes, uint64(i))).builtBytes()
 	}
 	return total
 }
@@ -175,7 +177,7 @@ func (x *Index) builtBytes() uint64 {
 	case x.searched != nil:
 		return x.searched.memory()
 	}
-	return x.entries.Bytes(sizeOfKey)
+	return btree.Bytes(&x.entries, sizeOfKey)
 }
 
 // definitionBytes estimates the names of an index or constraint, and its share of the catalog.

@@ -26,7 +26,7 @@ func (p *partitions) move(in searchedIn, id uint64, had, has []byte, token uint6
 			return
 		}
 		name := strings.Clone(partition.Str())
-		part, found := p.parts.Get(name)
+		part, found := btree.Get(&p.parts, name)
 		if found {
 			p.count, p.bytes = p.count-part.entries(), p.bytes-part.memory()-uint64(len(name))
 		} else {
@@ -58,7 +58,7 @@ func (p *partitions) same(other searched) bool {
 func (p *partitions) entries() uint64 { return p.count }
 
 // memory implements searched.
-func (p *partitions) memory() uint64 { return p.bytes + p.parts.Bytes(nil) }
+func (p *partitions) memory() uint64 { return p.bytes + btree.Bytes(&p.parts, nil) }
 
 // Partition narrows a partitioned full-text index to one of its partitions, which may be empty.
 func (s Search) Partition(name string) (Search, error) {
@@ -66,7 +66,7 @@ func (s Search) Partition(name string) (Search, error) {
 	if !ok {
 		return Search{}, s.unsupported("a partition")
 	}
-	if s.content, ok = p.parts.Get(name); !ok {
+	if s.content, ok = btree.Get(&p.parts, name); !ok {
 		s.content = p.empty
 	}
 	return s, nil

@@ -115,10 +115,10 @@ func (t *terms) same(other searched) bool {
 }
 
 // entries implements searched.
-func (t *terms) entries() uint64 { return t.keys.Len() }
+func (t *terms) entries() uint64 { return btree.Len(&t.keys) }
 
 // memory implements searched.
-func (t *terms) memory() uint64 { return t.keyBytes + t.keys.Bytes(nil) }
+func (t *terms) memory() uint64 { return t.keyBytes + btree.Bytes(&t.keys, nil) }
 
 // Terms returns the entries that an index of terms has for a property, from low up to, but without, high.
 func (s Search) Terms(property string, low, high Term, descending bool) (iter.Seq[Term], error) {
@@ -129,12 +129,12 @@ func (s Search) Terms(property string, low, high Term, descending bool) (iter.Se
 	field := slices.Index(t.fields, property)
 	from, to, start := low.key(field), high.key(field), len(binary.AppendUvarint(nil, uint64(field)))
 	return func(yield func(Term) bool) {
-		walk := t.keys.From(from)
-		next := walk.Next
+		walk := btree.From(&t.keys, from)
+		next := btree.Next[string, struct{}]
 		if descending {
-			walk, next = t.keys.Below(to), walk.Previous
+			walk, next = btree.Below(&t.keys, to), btree.Previous[string, struct{}]
 		}
-		for key, _, ok := next(); ok && from <= key && key < to; key, _, ok = next() {
+		for key, _, ok := next(&walk); ok && from <= key && key < to; key, _, ok = next(&walk) {
 			if !yield(Term{key[start : len(key)-entryIDBytes-1], entryID(key)}) {
 				return
 			}

@@ -21,7 +21,7 @@ type Segments struct {
 // must not be tracked.
 func (g *Graph) Segments(l Label) Segments {
 	g.mustBeUntracked()
-	return Segments{graph: g, set: g.labelSets.at(uint64(l))}
+	return Segments{graph: g, set: itemAt(&g.labelSets, uint64(l))}
 }
 
 func (g *Graph) mustBeUntracked() {
@@ -72,7 +72,7 @@ type segmentEdition struct{ last, written uint64 }
 
 func (s *Segments) edition() segmentEdition {
 	last := s.page.last(setBits)
-	return segmentEdition{last, s.graph.nodes.top().latestEdition(s.first()>>pageBits, last>>pageBits)}
+	return segmentEdition{last, rootOf(&s.graph.nodes.radix).latestEdition(s.first()>>pageBits, last>>pageBits)}
 }
 
 // encoded fills values with one property of each row, nil where it is missing. It calls pause for each.

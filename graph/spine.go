@@ -11,8 +11,8 @@ import (
 // sparse, a page stands in several consecutive entries of one branch, on any level (docs/specs/reclaiming.md).
 //
 // Branches and pages have the token of the mutation that created them. A mutation changes those with its own token in place and
-// copies all others. Tokens increase from version to version, so no other version can reach one with the same token. Writes are
-// functions, for the reason that package btree gives.
+// copies all others. Tokens increase from version to version, so no other version can reach one with the same token. Spines and
+// tables have no methods, also no promoted ones, for the reason that package btree gives.
 
 const (
 	fanBits = 4
@@ -66,18 +66,18 @@ type radix struct {
 // spine is a persistent map from blocks to pages. The zero spine is empty.
 type spine[P any] struct{ radix }
 
-// page returns the page that has whatever exists of a block, or nil.
-func (s *spine[P]) page(block uint64) *P { return (*P)(s.find(block)) }
+// pageAt returns the page that has whatever exists of a block, or nil.
+func pageAt[P any](s *spine[P], block uint64) *P { return (*P)(findPage(&s.radix, block)) }
 
-// next returns the first page from a block on, or nil, and the block at which to continue.
-func (s *spine[P]) next(block uint64) (*P, uint64) {
-	p, after := s.top().next(block)
+// pageFrom returns the first page from a block on, or nil, and the block at which to continue.
+func pageFrom[P any](s *spine[P], block uint64) (*P, uint64) {
+	p, after := rootOf(&s.radix).next(block)
 	return (*P)(p), after
 }
 
-func (r *radix) top() position { return position{r.root, 0, r.shift} }
+func rootOf(r *radix) position { return position{r.root, 0, r.shift} }
 
-func (r *radix) find(block uint64) unsafe.Pointer {
+func findPage(r *radix, block uint64) unsafe.Pointer {
 	b, shift := r.root, r.shift&63
 	for i := block >> shift; b != nil && i < fan; i = block >> shift & (fan - 1) {
 		if shift == 0 || b.inner>>i&1 == 0 {
@@ -127,8 +127,8 @@ func ownBranch(b *branch, token uint64) *branch {
 	return b
 }
 
-// own makes the existing path to a block writable, marks it dirty, and returns its last branch.
-func (r *radix) own(block, token uint64) position {
+// ownPath makes the existing path to a block writable, marks it dirty, and returns its last branch.
+func ownPath(r *radix, block, token uint64) position {
 	if r.root == nil {
 		r.root = &branch{token: token}
 		r.bytes += heapsize.For[branch]()
@@ -140,7 +140,7 @@ func (r *radix) own(block, token uint64) position {
 		r.root = &branch{token: token, inner: 1, dirty: 1, entries: [fan]unsafe.Pointer{unsafe.Pointer(r.root)}}
 		r.bytes += heapsize.For[branch]()
 	}
-	for at := r.top(); ; {
+	for at := rootOf(r); ; {
 		i := at.entry(block)
 		at.dirty |= 1 << i
 		below := at.below(i)
@@ -155,9 +155,9 @@ func (r *radix) own(block, token uint64) position {
 	}
 }
 
-// extend is own for blocks that no page covers. It adds branches for as long as first and last are in one entry.
-func (r *radix) extend(first, last, token uint64) position {
-	at := r.own(last, token)
+// extendPath is own for blocks that no page covers. It adds branches for as long as first and last are in one entry.
+func extendPath(r *radix, first, last, token uint64) position {
+	at := ownPath(r, last, token)
 	for at.shift > 0 && at.entry(first) == at.entry(last) {
 		i := at.entry(last)
 		at.entries[i], at.inner = unsafe.Pointer(&branch{token: token, edition: at.edition}), at.inner|1<<i
@@ -168,10 +168,10 @@ func (r *radix) extend(first, last, token uint64) position {
 	return at
 }
 
-// touch makes the next compaction look at the page of a block, if there is one.
-func (r *radix) touch(block, token uint64) {
-	if r.find(block) != nil {
-		r.own(block, token)
+// touchBlock makes the next compaction look at the page of a block, if there is one.
+func touchBlock(r *radix, block, token uint64) {
+	if findPage(r, block) != nil {
+		ownPath(r, block, token)
 	}
 }
 
@@ -186,9 +186,9 @@ func (b *branch) replace(i uint64, p unsafe.Pointer) {
 	}
 }
 
-// peer returns the tree's branch at the position of another tree's, or nil.
-func (r *radix) peer(of position) *branch {
-	at := r.top()
+// peerBranch returns the tree's branch at the position of another tree's, or nil.
+func peerBranch(r *radix, of position) *branch {
+	at := rootOf(r)
 	if at.shift < of.shift || !at.covers(of.first) {
 		return nil
 	}
@@ -201,7 +201,7 @@ func (r *radix) peer(of position) *branch {
 // eachUnshared visits the pages that another tree does not have in the same place, until visit returns false. It returns whether
 // all calls returned true.
 func (at position) eachUnshared(other *radix, visit func(unsafe.Pointer) bool) bool {
-	peer := other.peer(at)
+	peer := peerBranch(other, at)
 	if at.branch == nil || at.branch == peer {
 		return true
 	}

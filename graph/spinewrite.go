@@ -40,7 +40,7 @@ func pageBytes[P any, Page idPage[P]](p Page) uint64 {
 func ownPage[P any, Page idPage[P]](s *spine[P], id, token uint64) (Page, uint64, *branch) {
 	blockBits := Page(nil).blockBits()
 	for block := id >> blockBits; ; {
-		at := s.own(block, token)
+		at := ownPath(&s.radix, block, token)
 		p := Page((*P)(at.entries[at.entry(block)]))
 		if p == nil {
 			addPage(s, newPage[P, Page](layout{first: block << blockBits}, nil, nil, token))
@@ -90,11 +90,11 @@ func addPage[P any, Page idPage[P]](s *spine[P], p Page) *branch {
 	l, token := p.header()
 	if l.dense() && first > s.tail {
 		if s.root != nil {
-			s.own(s.tail, *token) // compaction has spared it so far
+			ownPath(&s.radix, s.tail, *token) // compaction has spared it so far
 		}
 		s.tail = first
 	}
-	at := s.extend(first, last, *token)
+	at := extendPath(&s.radix, first, last, *token)
 	putPage(s, at, p)
 	return at.branch
 }

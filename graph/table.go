@@ -22,8 +22,8 @@ type tablePage[T any] struct {
 // table is a persistent vector of small items. Missing items are zero. All its pages are on the lowest level.
 type table[T any] struct{ pages spine[tablePage[T]] }
 
-func (t *table[T]) at(i uint64) *T {
-	p := t.pages.page(i >> tableBits)
+func itemAt[T any](t *table[T], i uint64) *T {
+	p := pageAt(&t.pages, i>>tableBits)
 	if p == nil {
 		return nil
 	}
@@ -33,7 +33,7 @@ func (t *table[T]) at(i uint64) *T {
 // ownItem returns an item for writing. It must not be used after the next freeze.
 func ownItem[T any](t *table[T], i, token uint64) *T {
 	block := i >> tableBits
-	entry := &t.pages.extend(block, block, token).entries[block%fan]
+	entry := &extendPath(&t.pages.radix, block, block, token).entries[block%fan]
 	p := (*tablePage[T])(*entry)
 	switch {
 	case p == nil:

@@ -51,9 +51,9 @@ func (p *packed) sharedBytes(other func(slot uint64) []byte) (bytes uint64) {
 // eachPageBeyond visits the pages that another spine does not have, until visit returns false. It returns whether all calls
 // returned true.
 func eachPageBeyond[P any, Page idPage[P]](s, other *spine[P], visit func(*P) bool) bool {
-	return s.top().eachUnshared(&other.radix, func(p unsafe.Pointer) bool {
+	return rootOf(&s.radix).eachUnshared(&other.radix, func(p unsafe.Pointer) bool {
 		first, _ := blocksOf(Page((*P)(p)))
-		return other.find(first) == p || visit((*P)(p))
+		return findPage(&other.radix, first) == p || visit((*P)(p))
 	})
 }
 

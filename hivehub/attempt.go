@@ -50,8 +50,20 @@ func (c *Client) Breaker() BreakerState {
 // attempts combines retries and the circuit breaker. Only transient failures are retried, and each failed try counts
 // for the breaker.
 type attempts struct {
-	retry   failsafe.Executor[[]byte]
-	breaker circuitbreaker.CircuitBreaker[[]byte]
+	// retry is not the failsafe.Executor itself, whose generic types every importer would compile again.
+	retry   func(ctx context.Context, try func() ([]byte, error)) ([]byte, error)
+	breaker breaker
+}
+
+// breaker is the part of circuitbreaker.CircuitBreaker that is not generic.
+type breaker interface {
+	TryAcquirePermit() bool
+	RecordSuccess()
+	RecordFailure()
+	IsClosed() bool
+	IsOpen() bool
+	IsHalfOpen() bool
+	RemainingDelay() time.Duration
 }
 
 func newAttempts() *attempts {
@@ -62,8 +74,11 @@ func newAttempts() *attempts {
 		WithJitterFactor(pauseJitter).
 		ReturnLastFailure().
 		Build()
+	executor := failsafe.With[[]byte](retry)
 	return &attempts{
-		retry:   failsafe.With[[]byte](retry),
+		retry: func(ctx context.Context, try func() ([]byte, error)) ([]byte, error) {
+			return executor.WithContext(ctx).Get(try)
+		},
 		breaker: circuitbreaker.NewBuilder[[]byte]().WithFailureThreshold(BreakerAfter).WithSuccessThreshold(1).WithDelay(BreakerDelay).Build(),
 	}
 }
@@ -76,7 +91,7 @@ func isTransient(err error) bool {
 // run tries until there is a response, a permanent error, MaxTries failures, or ctx ends.
 func (a *attempts) run(ctx context.Context, what call, try func(context.Context) ([]byte, error)) ([]byte, error) {
 	tries := 0
-	data, err := a.retry.WithContext(ctx).Get(func() ([]byte, error) {
+	data, err := a.retry(ctx, func() ([]byte, error) {
 		if err := a.pace(ctx, what); err != nil {
 			return nil, err
 		}

@@ -94,14 +94,17 @@ func Add[In, Out any](t *Table, name string, f tenancy.Function, run func(ctx co
 // Do runs the operation on the leader, and returns once this node's machine has applied it. Errors are *refusal.Error.
 func (o Operation[In, Out]) Do(ctx context.Context, p tenancy.Principal, in In) (Out, error) {
 	var out Out
-	if err := o.table.do(ctx, p, o.name, &in, &out); err != nil {
-		return out, o.table.config.Gate.Explain(err)
-	}
-	return out, nil
+	err := o.table.do(ctx, p, o.name, &in, &out)
+	return out, err
 }
 
 // do takes pointers to the input and the output. It is not generic, or every importer would compile it for every operation.
-func (t *Table) do(ctx context.Context, p tenancy.Principal, name string, in, out any) error {
+func (t *Table) do(ctx context.Context, p tenancy.Principal, name string, in, out any) (err error) {
+	defer func() {
+		if err != nil {
+			err = t.config.Gate.Explain(err)
+		}
+	}()
 	body, err := wire.Marshal(in)
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", name, err)

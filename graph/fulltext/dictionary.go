@@ -22,8 +22,8 @@ type postings struct {
 
 // page returns the page that would have a word, and its key.
 func (d *dictionary) page(text string) (string, *page) {
-	cursor := d.pages.Below(text)
-	key, p, _ := cursor.Previous()
+	cursor := btree.Below(&d.pages, text)
+	key, p, _ := btree.Previous(&cursor)
 	return key, p
 }
 
@@ -195,9 +195,9 @@ func (d *dictionary) shrink(key string, p *page, token uint64) {
 		d.merge(previous, left, key, p, token)
 		return
 	}
-	after := d.pages.From(key)
-	after.Next()
-	if next, right, ok := after.Next(); ok && p.fits(right) {
+	after := btree.From(&d.pages, key)
+	btree.Next(&after)
+	if next, right, ok := btree.Next(&after); ok && p.fits(right) {
 		d.merge(key, p, next, right, token)
 	}
 }
@@ -227,5 +227,5 @@ func (d *dictionary) get(text string) (postings, bool) {
 
 // size returns the memory of the dictionary.
 func (d *dictionary) size() uint64 {
-	return d.bytes + d.writer.size() + d.pages.Bytes(func(key string) uint64 { return heapsize.Of(uint64(len(key))) })
+	return d.bytes + d.writer.size() + btree.Bytes(&d.pages, func(key string) uint64 { return heapsize.Of(uint64(len(key))) })
 }

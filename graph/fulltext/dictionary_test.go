@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/graph/internal/btree"
 	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
@@ -53,8 +54,8 @@ func TestDictionary_MatchesItsModel(t *testing.T) {
 				d.remove(&word{text: []byte(text), hash: hashOf([]byte(text))}, id, token)
 			}
 		}
-		if d.words != 0 || d.pages.Len() > 0 || d.bytes != 0 {
-			rt.Fatalf("%d words, %d pages and %d bytes are left", d.words, d.pages.Len(), d.bytes)
+		if d.words != 0 || btree.Len(&d.pages) > 0 || d.bytes != 0 {
+			rt.Fatalf("%d words, %d pages and %d bytes are left", d.words, btree.Len(&d.pages), d.bytes)
 		}
 	})
 }
@@ -131,13 +132,13 @@ func checkPostings(t *rapid.T, p postings, want map[uint64]posting) {
 
 // recount adds up the memory of the pages and lists.
 func recount(d *dictionary) (size uint64) {
-	pages := d.pages.From("")
-	for _, p, ok := pages.Next(); ok; _, p, ok = pages.Next() {
+	pages := btree.From(&d.pages, "")
+	for _, p, ok := btree.Next(&pages); ok; _, p, ok = btree.Next(&pages) {
 		size += p.size()
 		for _, l := range p.lists {
 			size += l.size() - l.bytes + l.tail.size()
-			blocks := l.blocks.From(0)
-			for _, b, ok := blocks.Next(); ok; _, b, ok = blocks.Next() {
+			blocks := btree.From(&l.blocks, 0)
+			for _, b, ok := btree.Next(&blocks); ok; _, b, ok = btree.Next(&blocks) {
 				size += b.size()
 			}
 		}

@@ -40,15 +40,15 @@ func (l *list) postings() postings { return postings{count: l.count, list: l} }
 // size returns the memory of the list.
 func (l *list) size() uint64 {
 	size := heapsize.For[list]() + l.bytes
-	if l.blocks.Len() > 0 {
-		size += btree.BytesOf[uint64, *block](l.blocks.Len())
+	if btree.Len(&l.blocks) > 0 {
+		size += btree.BytesOf[uint64, *block](btree.Len(&l.blocks))
 	}
 	return size
 }
 
 // pack appends the postings as in a page. It returns false if they take more than limit bytes.
 func (l *list) pack(dst []byte, limit int) ([]byte, bool) {
-	if l.blocks.Len() > 0 {
+	if btree.Len(&l.blocks) > 0 {
 		return dst, false
 	}
 	return l.tail.pack(dst, limit)
@@ -68,8 +68,8 @@ func (l *list) at(id uint64) (uint64, *block) {
 	if id >= l.from {
 		return l.from, l.tail
 	}
-	cursor := l.blocks.Below(id + 1)
-	from, b, _ := cursor.Previous()
+	cursor := btree.Below(&l.blocks, id+1)
+	from, b, _ := btree.Previous(&cursor)
 	return from, b
 }
 
@@ -86,8 +86,8 @@ func (l *list) ends() (first, last uint64) {
 // lastOfBlocks returns the highest id in n blocks, from the one that contains id.
 func (l *list) lastOfBlocks(id uint64, n int) uint64 {
 	from, _ := l.at(id)
-	blocks := l.blocks.From(from)
-	for _, b, ok := blocks.Next(); ok; _, b, ok = blocks.Next() {
+	blocks := btree.From(&l.blocks, from)
+	for _, b, ok := btree.Next(&blocks); ok; _, b, ok = btree.Next(&blocks) {
 		if n--; n == 0 {
 			return b.last
 		}
@@ -173,10 +173,10 @@ func (l *list) remove(id, token uint64) bool {
 	if b != found {
 		l.set(from, b, token)
 	}
-	if b.count < fewest && l.blocks.Len() > 0 {
+	if b.count < fewest && btree.Len(&l.blocks) > 0 {
 		l.shrink(from, b, token)
 	}
-	if l.removals++; uint64(l.removals) > l.blocks.Len() {
+	if l.removals++; uint64(l.removals) > btree.Len(&l.blocks) {
 		l.limit()
 	}
 	return true
@@ -186,11 +186,11 @@ func (l *list) remove(id, token uint64) bool {
 // one removal pays for.
 func (l *list) limit() {
 	l.bound, l.removals = l.tail.bound, 0
-	if l.blocks.Len() == 0 {
+	if btree.Len(&l.blocks) == 0 {
 		return
 	}
-	blocks := l.blocks.From(0)
-	for _, b, ok := blocks.Next(); ok; _, b, ok = blocks.Next() {
+	blocks := btree.From(&l.blocks, 0)
+	for _, b, ok := btree.Next(&blocks); ok; _, b, ok = btree.Next(&blocks) {
 		l.bound.include(b.bound)
 	}
 }
@@ -198,12 +198,12 @@ func (l *list) limit() {
 // shrink merges a block that has few postings, or none, with a neighbour.
 func (l *list) shrink(from uint64, b *block, token uint64) {
 	next, right := l.from, l.tail
-	if after, ok := l.blocks.After(from); ok {
+	if after, ok := btree.After(&l.blocks, from); ok {
 		next = after
-		right, _ = l.blocks.Get(after)
+		right, _ = btree.Get(&l.blocks, after)
 	}
-	before := l.blocks.Below(from)
-	previous, left, hasPrevious := before.Previous()
+	before := btree.Below(&l.blocks, from)
+	previous, left, hasPrevious := btree.Previous(&before)
 	switch {
 	case from != l.from && (b.count == 0 || b.count+right.count <= mostMerged):
 		l.merge(from, b, next, right, token)

@@ -46,7 +46,7 @@ func (r *reader) open(p postings, m *meter) {
 		return
 	}
 	r.blocks, r.tail, r.limit = p.list.blocks, p.list.tail, &p.list.bound
-	r.next = r.blocks.From(0)
+	r.next = btree.From(&r.blocks, 0)
 }
 
 // started reports whether the reader is at an entity, or at the end.
@@ -76,15 +76,15 @@ func (r *reader) find(id uint64) bool {
 	if r.block == r.tail {
 		return false
 	}
-	if _, b, ok := r.next.Next(); ok {
+	if _, b, ok := btree.Next(&r.next); ok {
 		if b.last < id {
-			before := r.blocks.Below(id + 1)
+			before := btree.Below(&r.blocks, id+1)
 			var from uint64
-			from, b, _ = before.Previous()
-			r.next = r.blocks.From(from + 1)
+			from, b, _ = btree.Previous(&before)
+			r.next = btree.From(&r.blocks, from+1)
 		}
 		if b.last < id {
-			_, b, ok = r.next.Next()
+			_, b, ok = btree.Next(&r.next)
 		}
 		if ok {
 			r.block = b

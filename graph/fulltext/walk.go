@@ -18,9 +18,9 @@ type walk struct {
 func (d *dictionary) from(text []byte) walk {
 	key, p := d.page(string(text))
 	if p == nil {
-		p, _ = d.pages.Get("")
+		p, _ = btree.Get(&d.pages, "")
 	}
-	w := walk{dictionary: d, page: p, pages: d.pages.From(key + "\x00")}
+	w := walk{dictionary: d, page: p, pages: btree.From(&d.pages, key+"\x00")}
 	if p != nil {
 		w.at, _ = p.find(text)
 	}
@@ -30,7 +30,7 @@ func (d *dictionary) from(text []byte) walk {
 // next moves to the next word. The text is that of the dictionary.
 func (w *walk) next() (text []byte, ok bool) {
 	for w.page != nil && w.at >= len(w.page.starts) {
-		_, w.page, _ = w.pages.Next()
+		_, w.page, _ = btree.Next(&w.pages)
 		w.at = 0
 	}
 	if w.page == nil {

@@ -17,8 +17,8 @@ type places struct {
 
 // at returns the run that would hold an id, or nil.
 func (p *places) at(id uint64) (base uint64, r *run) {
-	walk := p.runs.From(^id)
-	key, r, found := walk.Next()
+	walk := btree.From(&p.runs, ^id)
+	key, r, found := btree.Next(&walk)
 	if base = ^key; !found || id-base > maxOffset {
 		return 0, nil
 	}
@@ -93,8 +93,8 @@ func (p *places) drop(base uint64, r *run, token uint64) {
 // extend lets the run after an id, if it has room and is near enough, begin with that id, so that descending ids fill runs
 // too.
 func (p *places) extend(id, token uint64) (base uint64, r *run) {
-	walk := p.runs.Below(^id)
-	key, r, found := walk.Previous()
+	walk := btree.Below(&p.runs, ^id)
+	key, r, found := btree.Previous(&walk)
 	base = ^key
 	if !found || r.len() == 0 || r.len() == maxRun || base-id > maxOffset-r.offset(r.len()-1) {
 		return 0, nil
@@ -134,8 +134,8 @@ func (p *places) merge(base uint64, r *run, token uint64) {
 			return
 		}
 	}
-	walk := p.runs.Below(^base)
-	if after, right, found := walk.Previous(); found {
+	walk := btree.Below(&p.runs, ^base)
+	if after, right, found := btree.Previous(&walk); found {
 		p.join(base, r, ^after, right, token)
 	}
 }
@@ -158,5 +158,5 @@ func (p *places) Len() uint64 { return p.size }
 
 // bytes returns the memory of the places.
 func (p *places) bytes() uint64 {
-	return p.runs.Bytes(nil) + p.runs.Len()*heapsize.For[run]() + p.highBytes
+	return btree.Bytes(&p.runs, nil) + btree.Len(&p.runs)*heapsize.For[run]() + p.highBytes
 }

@@ -48,7 +48,10 @@ func opt(name string, types fn.Types) param {
 	return param{Param: fn.Param{Name: name, Types: types}, optional: true, takesNull: true}
 }
 
-// define returns a function. Its body gets a value for every parameter.
+// define returns a function. Its body gets a value for every parameter. Inlined, its closures would be compiled again
+// for each of several hundred functions.
+//
+//go:noinline
 func define(name, description string, result fn.Types, run fn.Body, params ...param) *fn.Function {
 	f := fn.Function{Name: name, Description: description, Result: result, MaxArgs: len(params), TakesNull: true}
 	for _, p := range params {

@@ -11,7 +11,7 @@ const fill = fan * 3 / 4
 
 // Bytes estimates the memory of the tree from the number of its entries. keyBytes returns the size of what a key points
 // to; it is called only for the keys of the root, as a sample, and may be nil.
-func (t *Tree[K, V]) Bytes(keyBytes func(K) uint64) uint64 {
+func Bytes[K cmp.Ordered, V any](t *Tree[K, V], keyBytes func(K) uint64) uint64 {
 	if t.root == nil {
 		return 0
 	}

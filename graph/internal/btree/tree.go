@@ -30,7 +30,7 @@ type Tree[K cmp.Ordered, V any] struct {
 }
 
 // lower returns the first position with a key of at least key.
-func (n *node[K, V]) lower(key K) int {
+func lower[K cmp.Ordered, V any](n *node[K, V], key K) int {
 	low, high := 0, n.n
 	for low < high {
 		if mid := int(uint(low+high) >> 1); n.keys[mid] < key {
@@ -43,8 +43,8 @@ func (n *node[K, V]) lower(key K) int {
 }
 
 // child returns the position of the child that would contain key.
-func (n *node[K, V]) child(key K) int {
-	i := n.lower(key)
+func child[K cmp.Ordered, V any](n *node[K, V], key K) int {
+	i := lower(n, key)
 	if i < n.n && n.keys[i] == key {
 		return i
 	}
@@ -52,16 +52,16 @@ func (n *node[K, V]) child(key K) int {
 }
 
 // Len returns the number of entries.
-func (t *Tree[K, V]) Len() uint64 { return t.size }
+func Len[K cmp.Ordered, V any](t *Tree[K, V]) uint64 { return t.size }
 
 // Get returns the value of key.
-func (t *Tree[K, V]) Get(key K) (V, bool) {
+func Get[K cmp.Ordered, V any](t *Tree[K, V], key K) (V, bool) {
 	n := t.root
 	if n != nil {
 		for n.kids != nil {
-			n = n.kids[n.child(key)]
+			n = n.kids[child(n, key)]
 		}
-		if i := n.lower(key); i < n.n && n.keys[i] == key {
+		if i := lower(n, key); i < n.n && n.keys[i] == key {
 			return n.values[i], true
 		}
 	}
@@ -90,10 +90,10 @@ func Set[K cmp.Ordered, V any](t *Tree[K, V], key K, v V, token uint64) { set(t,
 func SetBetween[K cmp.Ordered, V any](t *Tree[K, V], key K, v V, token uint64) (before, after K) {
 	var near neighbours[K]
 	if set(t, key, v, token, &near); !near.hasBefore {
-		near.before, _ = t.Before(key)
+		near.before, _ = Before(t, key)
 	}
 	if !near.hasAfter {
-		near.after, _ = t.After(key)
+		near.after, _ = After(t, key)
 	}
 	return near.before, near.after
 }
@@ -128,7 +128,7 @@ func insert[K cmp.Ordered, V any](n *node[K, V], key K, v V, token uint64, last 
 	if n.kids == nil {
 		i := n.n
 		if !rising {
-			i = n.lower(key)
+			i = lower(n, key)
 		}
 		if i < n.n && n.keys[i] == key {
 			n.values[i] = v
@@ -146,7 +146,7 @@ func insert[K cmp.Ordered, V any](n *node[K, V], key K, v V, token uint64, last 
 	}
 	i := n.n - 1
 	if !rising {
-		if i = n.child(key); key < n.keys[i] {
+		if i = child(n, key); key < n.keys[i] {
 			n.keys[i] = key
 		}
 	}
@@ -220,7 +220,7 @@ func move[K cmp.Ordered, V any](n *node[K, V], at int, to *node[K, V]) {
 
 // Remove removes key and reports whether it was there.
 func Remove[K cmp.Ordered, V any](t *Tree[K, V], key K, token uint64) bool {
-	if _, found := t.Get(key); !found {
+	if _, found := Get(t, key); !found {
 		return false
 	}
 	t.root = own(t.root, token)
@@ -238,11 +238,11 @@ func Remove[K cmp.Ordered, V any](t *Tree[K, V], key K, token uint64) bool {
 // remove removes an existing key from below an owned node.
 func remove[K cmp.Ordered, V any](n *node[K, V], key K, token uint64) {
 	if n.kids == nil {
-		drop(n, n.lower(key))
+		drop(n, lower(n, key))
 		detach(n)
 		return
 	}
-	i := n.child(key)
+	i := child(n, key)
 	kid := own(n.kids[i], token)
 	n.kids[i] = kid
 	remove(kid, key, token)

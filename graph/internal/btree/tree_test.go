@@ -63,11 +63,11 @@ func TestTree_MatchesItsModel(t *testing.T) {
 
 func checkTree(t *rapid.T, tr *Tree[uint64, uint64], model map[uint64]uint64) {
 	keys := slices.Sorted(maps.Keys(model))
-	if tr.Len() != uint64(len(keys)) {
-		t.Fatalf("size %d, want %d", tr.Len(), len(keys))
+	if Len(tr) != uint64(len(keys)) {
+		t.Fatalf("size %d, want %d", Len(tr), len(keys))
 	}
 	for key, want := range model {
-		if got, ok := tr.Get(key); !ok || got != want {
+		if got, ok := Get(tr, key); !ok || got != want {
 			t.Fatalf("key %d: got %d, want %d", key, got, want)
 		}
 	}
@@ -78,25 +78,25 @@ func checkTree(t *rapid.T, tr *Tree[uint64, uint64], model map[uint64]uint64) {
 	for _, start := range starts {
 		at, _ := slices.BinarySearch(keys, start)
 		var up, down []uint64
-		c := tr.From(start)
-		for key, _, ok := c.Next(); ok; key, _, ok = c.Next() {
+		c := From(tr, start)
+		for key, _, ok := Next(&c); ok; key, _, ok = Next(&c) {
 			up = append(up, key)
 		}
-		c = tr.Below(start)
-		for key, _, ok := c.Previous(); ok; key, _, ok = c.Previous() {
+		c = Below(tr, start)
+		for key, _, ok := Previous(&c); ok; key, _, ok = Previous(&c) {
 			down = append(down, key)
 		}
 		slices.Reverse(down)
-		if key, v, ok := tr.AtLeast(start); ok != (len(up) > 0) || ok && (key != up[0] || v != model[key]) {
+		if key, v, ok := AtLeast(tr, start); ok != (len(up) > 0) || ok && (key != up[0] || v != model[key]) {
 			t.Fatalf("at least %d: got %d, %v of %v", start, key, ok, keys)
 		}
 		if _, found := model[start]; !found {
-			if before, after := tr.Around(start); before != append([]uint64{0}, down...)[len(down)] || after != append(up, 0)[0] {
+			if before, after := Around(tr, start); before != append([]uint64{0}, down...)[len(down)] || after != append(up, 0)[0] {
 				t.Fatalf("around %d: got %d and %d of %v", start, before, after, keys)
 			}
 			grown := *tr
-			wantBefore, wantAfter := tr.Around(start)
-			if before, after := SetBetween(&grown, start, 0, math.MaxUint64); before != wantBefore || after != wantAfter || grown.Len() != tr.Len()+1 {
+			wantBefore, wantAfter := Around(tr, start)
+			if before, after := SetBetween(&grown, start, 0, math.MaxUint64); before != wantBefore || after != wantAfter || Len(&grown) != Len(tr)+1 {
 				t.Fatalf("set %d: between %d and %d of %v", start, before, after, keys)
 			}
 		}

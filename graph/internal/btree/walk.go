@@ -3,20 +3,20 @@ package btree
 import "cmp"
 
 // seek returns the position of the first entry with at least key (above key, if strict), or nil.
-func (t *Tree[K, V]) seek(key K, strict bool) (*node[K, V], int) {
+func seek[K cmp.Ordered, V any](t *Tree[K, V], key K, strict bool) (*node[K, V], int) {
 	n := t.root
 	if n == nil {
 		return nil, 0
 	}
 	var after *node[K, V]
 	for n.kids != nil {
-		i := n.child(key)
+		i := child(n, key)
 		if i+1 < n.n {
 			after = n.kids[i+1]
 		}
 		n = n.kids[i]
 	}
-	i := n.lower(key)
+	i := lower(n, key)
 	if strict && i < n.n && n.keys[i] == key {
 		i++
 	}
@@ -33,20 +33,20 @@ func (t *Tree[K, V]) seek(key K, strict bool) (*node[K, V], int) {
 }
 
 // seekBelow returns the position of the last entry below key, or nil.
-func (t *Tree[K, V]) seekBelow(key K) (*node[K, V], int) {
+func seekBelow[K cmp.Ordered, V any](t *Tree[K, V], key K) (*node[K, V], int) {
 	n := t.root
 	if n == nil {
 		return nil, 0
 	}
 	var before *node[K, V]
 	for n.kids != nil {
-		i := n.child(key)
+		i := child(n, key)
 		if i > 0 {
 			before = n.kids[i-1]
 		}
 		n = n.kids[i]
 	}
-	if i := n.lower(key); i > 0 {
+	if i := lower(n, key); i > 0 {
 		return n, i - 1
 	}
 	if before == nil {
@@ -67,43 +67,43 @@ type Cursor[K cmp.Ordered, V any] struct {
 }
 
 // From returns a cursor before the first entry with at least key.
-func (t *Tree[K, V]) From(key K) Cursor[K, V] {
-	leaf, at := t.seek(key, false)
+func From[K cmp.Ordered, V any](t *Tree[K, V], key K) Cursor[K, V] {
+	leaf, at := seek(t, key, false)
 	return Cursor[K, V]{tree: *t, leaf: leaf, at: at}
 }
 
 // Below returns a cursor after the last entry below key, for iterating backwards.
-func (t *Tree[K, V]) Below(key K) Cursor[K, V] {
-	leaf, at := t.seekBelow(key)
+func Below[K cmp.Ordered, V any](t *Tree[K, V], key K) Cursor[K, V] {
+	leaf, at := seekBelow(t, key)
 	return Cursor[K, V]{tree: *t, leaf: leaf, at: at}
 }
 
 // Next returns the entry after the cursor and moves past it.
-func (c *Cursor[K, V]) Next() (key K, v V, ok bool) {
+func Next[K cmp.Ordered, V any](c *Cursor[K, V]) (key K, v V, ok bool) {
 	if c.leaf == nil {
 		return key, v, false
 	}
 	key, v = c.leaf.keys[c.at], c.leaf.values[c.at]
 	if c.at++; c.at >= c.leaf.n {
-		c.leaf, c.at = c.tree.seek(key, true)
+		c.leaf, c.at = seek(&c.tree, key, true)
 	}
 	return key, v, true
 }
 
 // Previous returns the entry before the cursor of Below, and moves past it.
-func (c *Cursor[K, V]) Previous() (key K, v V, ok bool) {
+func Previous[K cmp.Ordered, V any](c *Cursor[K, V]) (key K, v V, ok bool) {
 	if c.leaf == nil {
 		return key, v, false
 	}
 	key, v = c.leaf.keys[c.at], c.leaf.values[c.at]
 	if c.at--; c.at < 0 {
-		c.leaf, c.at = c.tree.seekBelow(key)
+		c.leaf, c.at = seekBelow(&c.tree, key)
 	}
 	return key, v, true
 }
 
 // Peek returns the key that Next or Previous will return.
-func (c *Cursor[K, V]) Peek() (key K, ok bool) {
+func Peek[K cmp.Ordered, V any](c *Cursor[K, V]) (key K, ok bool) {
 	if c.leaf == nil {
 		return key, false
 	}
@@ -111,42 +111,42 @@ func (c *Cursor[K, V]) Peek() (key K, ok bool) {
 }
 
 // End moves the cursor to the end.
-func (c *Cursor[K, V]) End() { c.leaf = nil }
+func End[K cmp.Ordered, V any](c *Cursor[K, V]) { c.leaf = nil }
 
-// Tree returns the version that the cursor iterates over.
-func (c *Cursor[K, V]) Tree() *Tree[K, V] { return &c.tree }
+// TreeOf returns the version that the cursor iterates over.
+func TreeOf[K cmp.Ordered, V any](c *Cursor[K, V]) *Tree[K, V] { return &c.tree }
 
 // AtLeast returns the first entry with at least key.
-func (t *Tree[K, V]) AtLeast(key K) (found K, v V, ok bool) {
-	if n, i := t.seek(key, false); n != nil {
+func AtLeast[K cmp.Ordered, V any](t *Tree[K, V], key K) (found K, v V, ok bool) {
+	if n, i := seek(t, key, false); n != nil {
 		return n.keys[i], n.values[i], true
 	}
 	return found, v, false
 }
 
 // Around returns the keys next to one that the tree does not have; the zero key where there is none.
-func (t *Tree[K, V]) Around(key K) (before, after K) {
-	n, i := t.seek(key, false)
+func Around[K cmp.Ordered, V any](t *Tree[K, V], key K) (before, after K) {
+	n, i := seek(t, key, false)
 	if n != nil {
 		if after = n.keys[i]; i > 0 {
 			return n.keys[i-1], after
 		}
 	}
-	before, _ = t.Before(key)
+	before, _ = Before(t, key)
 	return before, after
 }
 
 // After returns the first key above key.
-func (t *Tree[K, V]) After(key K) (after K, ok bool) {
-	if n, i := t.seek(key, true); n != nil {
+func After[K cmp.Ordered, V any](t *Tree[K, V], key K) (after K, ok bool) {
+	if n, i := seek(t, key, true); n != nil {
 		return n.keys[i], true
 	}
 	return after, false
 }
 
 // Before returns the last key below key.
-func (t *Tree[K, V]) Before(key K) (before K, ok bool) {
-	if n, i := t.seekBelow(key); n != nil {
+func Before[K cmp.Ordered, V any](t *Tree[K, V], key K) (before K, ok bool) {
+	if n, i := seekBelow(t, key); n != nil {
 		return n.keys[i], true
 	}
 	return before, false
@@ -157,11 +157,11 @@ func SameSpan[K cmp.Ordered, V comparable](a, b *Tree[K, V], from, to K) bool {
 	if a.root == b.root {
 		return true
 	}
-	p, q := a.From(from), b.From(from)
+	p, q := From(a, from), From(b, from)
 	for {
 		skipShared(&p, &q)
-		k, v, more := p.Next()
-		l, w, others := q.Next()
+		k, v, more := Next(&p)
+		l, w, others := Next(&q)
 		more, others = more && k < to, others && l < to
 		switch {
 		case more != others:
@@ -178,7 +178,7 @@ func SameSpan[K cmp.Ordered, V comparable](a, b *Tree[K, V], from, to K) bool {
 func skipShared[K cmp.Ordered, V any](c *Cursor[K, V], other *Cursor[K, V]) {
 	for c.leaf != nil && c.leaf == other.leaf && c.at == other.at {
 		last := c.leaf.keys[c.leaf.n-1]
-		c.leaf, c.at = c.tree.seek(last, true)
-		other.leaf, other.at = other.tree.seek(last, true)
+		c.leaf, c.at = seek(&c.tree, last, true)
+		other.leaf, other.at = seek(&other.tree, last, true)
 	}
 }

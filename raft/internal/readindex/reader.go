@@ -40,6 +40,12 @@ type Leadership interface {
 	Leadership() (term uint64, leading bool)
 }
 
+// group is a *round.Group, whose methods every importer would compile again.
+type group[T any] interface {
+	Do(ctx context.Context) (T, error)
+	Close()
+}
+
 // Reader serves the read indexes of one node. It is safe for concurrent use.
 type Reader struct {
 	config     Config
@@ -51,8 +57,8 @@ type Reader struct {
 
 	promises    *round.Promises // shared with the engine, which delays a new term until they expire
 	round       *round.Round
-	leaderReads *round.Group[Confirmed]
-	remoteReads *round.Group[uint64]
+	leaderReads group[Confirmed]
+	remoteReads group[uint64]
 	fresh       freshness
 	askCount    atomic.Pointer[atomic.Int64]
 }
