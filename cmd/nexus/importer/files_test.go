@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/parquet-go/parquet-go"
-	"github.com/xuri/excelize/v2"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/source"
@@ -92,24 +91,9 @@ func TestFiles_ParquetKeepsItsTypes(t *testing.T) {
 	wantListed(t, map[string][]byte{"a": file[:len(file)/2]}, "a", "refused: a: read the Parquet file")
 }
 
+// The workbook has the sheets Sheet1, which is empty, People, with a title above its table, Knows, and Secret, which is hidden.
 func TestFiles_WorkbookHasATableInEachSheet(t *testing.T) {
-	book := excelize.NewFile()
-	defer book.Close()
-	for name, rows := range map[string][][]any{
-		"People": {{"Staff"}, {}, {"id", "zip", "pay", "born"}, {1, "01581", 1, time.Date(1990, 2, 3, 0, 0, 0, 0, time.UTC)}, {2, "20095", 2.5}},
-		"Knows":  {{"source", "target", "well"}, {1, 2, true}},
-		"Secret": {{"a"}, {1}},
-	} {
-		_, err := book.NewSheet(name)
-		for i := 0; err == nil && i < len(rows); i++ {
-			err = book.SetSheetRow(name, fmt.Sprint("A", i+1), &rows[i])
-		}
-		check(t, err)
-	}
-	check(t, book.SetSheetVisible("Secret", false))
-	file, err := book.WriteToBuffer()
-	check(t, err)
-	wantListed(t, map[string][]byte{"b.xlsx": file.Bytes()}, "b.xlsx",
+	wantListed(t, workbook(t, "sheets"), "b.xlsx",
 		"[Person] born:date=1990-02-03 id:long=1 pay:double=1.0 zip:string=01581\n[Person] id:long=2 pay:double=2.5 zip:string=20095\n[KNOWS] well:boolean=true\n",
 		"left out: b.xlsx/Secret: the sheet is hidden", "left out: b.xlsx/Sheet1", "line 3 is taken for the header")
 }
