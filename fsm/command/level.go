@@ -55,6 +55,6 @@ const (
 	// It also adds full-text indexes with partitions or terms, and limits for the scopes of the agents' memory.
 	LevelPlans = 21
 
-	// FeatureLevel is the highest level that this program can apply.
-	FeatureLevel = LevelPlans
+	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
+	FeatureLevel = 22
 )

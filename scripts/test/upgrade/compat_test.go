@@ -30,7 +30,7 @@ type expected struct {
 // TestCompat opens the data folder of killed nodes of each earlier release and finds all data. After changes, stopped
 // or killed, the previous release opens its own again.
 func TestCompat(t *testing.T) {
-	for _, commit := range []string{"a90bc24", "6e0b9c8", "c4860037"} {
+	for _, commit := range []string{"a90bc24", "6e0b9c8", "c4860037", "85245b78"} {
 		t.Run(commit, func(t *testing.T) { checkCompat(t, commit) })
 	}
 }
