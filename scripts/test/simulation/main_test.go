@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/scripts/test/simulation"
 	"github.com/hivellm/nexus/scripts/test/simulation/history"
 	"github.com/hivellm/nexus/scripts/test/simulation/search"
 )
@@ -61,6 +62,7 @@ func runTool() error {
 	if *reduce == "" {
 		duration := time.Duration(*minutes * float64(time.Minute))
 		return search.Search(search.Options{
+			Actions: simulation.Actions(), Draws: simulation.Draws,
 			FirstSeed: *first, With: listOf(*with), Duration: duration, Workers: *workers, Shorten: *shorten, Dir: dir, Out: os.Stdout,
 		})
 	}

@@ -5,10 +5,14 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -61,7 +65,7 @@ func runHere(t *testing.T) {
 	t.Logf("The steps and the log are in %s.", dir)
 }
 
-// TestSimulation runs the saved histories and some fixed seeds. Together they must use every action, command and route.
+// TestSimulation runs the saved histories, and in its long size ten seeds. Together they must use every action, command and route.
 func TestSimulation(t *testing.T) {
 	if *replay != "" {
 		runHere(t)
@@ -69,20 +73,31 @@ func TestSimulation(t *testing.T) {
 	}
 	sources, err := filepath.Glob("testdata/histories/*.txt")
 	check(t, err)
-	for seed := range size.Of(0, 10) {
+	for seed := range size.Long(0, 10) {
 		sources = append(sources, strconv.Itoa(seed+1))
 	}
-	var used []string
-	ran := 0
+	var (
+		runs errgroup.Group
+		mu   sync.Mutex // guards used and ran
+		used []string
+		ran  int
+	)
+	runs.SetLimit(runtime.GOMAXPROCS(0)) // each run is a process with one thread
 	for _, source := range sources {
 		if size.RaceDetector && !cluster.Full() && !strings.Contains(source, "tour_") {
-			continue // "make check" runs these under the detector too
+			continue // the tours use every feature
 		}
-		t.Run(strings.TrimSuffix(filepath.Base(source), ".txt"), func(t *testing.T) {
-			r := run(t, source)
-			used, ran = slices.Concat(used, r.Seen, r.Completed), ran+1
+		runs.Go(func() error {
+			t.Run(strings.TrimSuffix(filepath.Base(source), ".txt"), func(t *testing.T) {
+				r := run(t, source)
+				mu.Lock()
+				defer mu.Unlock()
+				used, ran = slices.Concat(used, r.Seen, r.Completed), ran+1
+			})
+			return nil
 		})
 	}
+	check(t, runs.Wait())
 	if ran < len(sources) || t.Failed() {
 		return
 	}

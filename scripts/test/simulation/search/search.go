@@ -10,12 +10,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/scripts/test/simulation"
 	"github.com/hivellm/nexus/scripts/test/simulation/history"
 )
 
 // Options configure a search.
 type Options struct {
+	// Actions and Draws are those of package simulation, which this package does not import: its tests would link a whole node.
+	Actions []string
+	Draws   func(seed uint64, actions []string) bool
+
 	FirstSeed uint64
 	Duration  time.Duration
 	Workers   int
@@ -43,7 +46,7 @@ type search struct {
 // Search runs one seed after another. It fails if a run does.
 func Search(o Options) error {
 	for _, name := range o.With {
-		if !slices.Contains(simulation.Actions(), name) {
+		if !slices.Contains(o.Actions, name) {
 			return fmt.Errorf("there is no action %q", name)
 		}
 	}
@@ -58,7 +61,7 @@ func Search(o Options) error {
 		})
 	}
 	workers.Wait()
-	actions := len(simulation.Actions())
+	actions := len(s.Actions)
 	fmt.Fprintf(o.Out, "\n%d seeds from %d: %d steps, %.1f hours with running nodes and %.0f days without; %d of %d ordered pairs of actions met\n",
 		s.runs, o.FirstSeed, s.steps, s.running.Hours(), s.stoppedDays, len(s.met), actions*actions)
 	if s.failed > 0 {
@@ -72,7 +75,7 @@ func (s *search) runNext() error {
 	seed := s.next
 	s.next++
 	s.mu.Unlock()
-	if !simulation.Draws(seed, s.With) {
+	if !s.Draws(seed, s.With) {
 		return nil
 	}
 	dir := filepath.Join(s.Dir, fmt.Sprint(seed))
@@ -97,7 +100,7 @@ func (s *search) count(r history.Report) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.runs++
-	drawn := slices.DeleteFunc(slices.Clone(r.Completed), func(name string) bool { return !slices.Contains(simulation.Actions(), name) })
+	drawn := slices.DeleteFunc(slices.Clone(r.Completed), func(name string) bool { return !slices.Contains(s.Actions, name) })
 	s.steps, s.running, s.stoppedDays = s.steps+len(drawn), s.running+r.Running, s.stoppedDays+r.Stopped.Hours()/24
 	for i, earlier := range drawn {
 		for _, later := range drawn[i+1:] {
