@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -97,7 +98,7 @@ func Build(ctx context.Context, v Variant) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dir := harnessDir()
+	dir := filepath.Join(harnessDir(), fmt.Sprintf("checkout-%.6x", sha256.Sum256([]byte(root)))) // each has its own binaries
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", fmt.Errorf("create a folder for binaries: %w", err)
 	}
@@ -111,7 +112,7 @@ func Build(ctx context.Context, v Variant) (string, error) {
 
 func build(ctx context.Context, v Variant, root, dir string) (string, error) {
 	path := filepath.Join(dir, v.name())
-	args := []string{"build", "-buildvcs=false", "-o", path}
+	args := []string{"build", "-trimpath", "-buildvcs=false", "-o", path} // as in BuildNeighbour, so that both share the libraries
 	env := append(os.Environ(), "CGO_ENABLED=0")
 	if v.Race {
 		args = append(args, "-race")
