@@ -1,4 +1,4 @@
-# Nexus: the project's targets. `make check` is what must hold before a change lands.
+# Nexus: the project's targets. `make check` is the gate, which must pass before a change lands; .ci/long has the longer tests.
 GO ?= go
 # A recipe fails if any command of a pipeline does. The make of macOS does not know .SHELLFLAGS.
 SHELL := /usr/bin/env bash -o pipefail
@@ -6,7 +6,7 @@ SHELL := /usr/bin/env bash -o pipefail
 .PHONY: build test check lint bench cells chaos planted kit fuzz audit cover mcp-conformance mcp-clients cost upgrade
 
 build: ## the one binary
-	CGO_ENABLED=0 $(GO) build -o bin/nexus ./cmd/nexus
+	CGO_ENABLED=0 $(GO) build -trimpath -o bin/nexus ./cmd/nexus
 
 .PHONY: dist dist-check
 dist: ## archives, Debian packages, bills of materials and checksums in bin/dist; TARGETS=linux/amd64,… VERSION=1.2.3
@@ -22,30 +22,28 @@ containers: build ## as root: the Helm chart against a real API server and compo
 test: ## the README's test command
 	$(GO) test ./...
 
-# The suites take turns, as clusters side by side would distort each other's timing. The limit allows for cold builds of releases.
+.PHONY: inputs
+inputs: ## fetches the openCypher TCK and the other public inputs of the tests into ../shared
+	scripts/test/inputs.sh
+
 .PHONY: system
-SYSTEM_TEST = $(GO) test -tags system -count=1 -p 1 -timeout 30m
-SYSTEM_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' -e '^//go:build system' -e 'size\.Long' .)))
-system: ## the suites with processes, which have the build tag "system", and the long tests in their normal size; then the upgrade from 6e0b9c8
-	$(SYSTEM_TEST) -skip '^TestSmoke$$' $(SYSTEM_PACKAGES)
-	NEXUS_NEIGHBOUR=6e0b9c8bf14b $(SYSTEM_TEST) -run '^TestUpgrade$$|^TestCompat$$/6e0b9c8' ./scripts/test/upgrade
+system: ## the suites with processes, which have the build tag "system"
+	.ci/long system
 
 .PHONY: quick
 quick: ## the product's packages and the checks of structure, with tests in their small sizes
 	GOGC=400 $(GO) test -short -vet=off -p 6 -exec 'env -u GOGC' $$($(GO) list ./... | grep -v /scripts/) ./scripts/test/lint ./scripts/test/manual
 
-lint: ## layering rules, format, vet, staticcheck, the Go API
-	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { gofmt -l $$(git ls-files '*.go'); exit 1; }
-	$(GO) vet -tags system ./...
-	$(GO) tool staticcheck -tags system ./...
-	.ci/apidiff
-	$(GO) test ./scripts/test/lint
+lint: ## the static checks of the gate
+	.ci/run static
 
-check: lint planted system ## everything but benches and chaos
-	$(GO) test -race -timeout 30m ./...
-	NEXUS_FULL=1 $(GO) test -race -timeout 60m ./scripts/test/simulation
-	$(GO) test ./...
+check: ## the gate, as CI runs it
+	.ci/run
+
+.PHONY: virtual
+virtual: ## the scenarios in virtual time in full size, and the whole simulation under the race detector
 	NEXUS_FULL=1 $(GO) test -count=1 -timeout 30m -v ./scripts/test/virtual
+	NEXUS_FULL=1 $(GO) test -race -timeout 60m ./scripts/test/simulation
 
 WEB := cmd/nexus/console/_web
 .PHONY: console console-check console-screenshots console-bench
@@ -54,14 +52,15 @@ console: ## the console's embedded files, from their sources; needs npm
 
 console-check: build ## the embedded files against their sources, and the console in Chromium
 	$(WEB)/check.sh
+	cd $(WEB) && test/run.sh test/*.test.*
 
-console-screenshots: build ## the same, and it renews the pictures in docs/console
-	SCREENSHOTS=$(CURDIR)/docs/console $(WEB)/check.sh
+console-screenshots: ## the same, and it renews the pictures in docs/console
+	SCREENSHOTS=$(CURDIR)/docs/console $(MAKE) console-check
 
 console-bench: build ## the console's frame rates with 5 000 nodes, a million rows and 100 000 tenants
 	cd $(WEB) && npm ci --prefer-offline && test/run.sh test/measure.js
 
-kit: ## the openCypher TCK, totals by category
+kit: ## the openCypher TCK, totals by category; needs "make inputs"
 	$(GO) test ./graph/cypher/tck -run 'TestKit' -v | tail -60
 
 .PHONY: differential
@@ -79,7 +78,7 @@ budgets: ## rewrites the counts in scripts/test/budget/budgets.txt that have lef
 	NEXUS_BUDGETS=$(CURDIR)/scripts/test/budget/budgets.txt $(GO) test -count=1 -p 1 -run '^TestBudgets_' ./scripts/test/budget ./scripts/bench/shapes
 
 planted: ## every planted bug, and the test that catches it
-	$(GO) run ./scripts/test/planted/run
+	.ci/long planted
 
 cells: ## cells in full size: moves under load, and with a fault at every step; what requests cost; a simulation of 1 000 cells
 	NEXUS_FULL=1 $(GO) test -tags system -count=1 -p 1 -timeout 60m -v ./tenancy ./scripts/test/virtual ./scripts/test/chaos ./api/internal/cells -run '^TestCells|^TestResidence'
@@ -89,7 +88,7 @@ chaos: ## whole-product checks in full size: kills, histories, isolation, lanes;
 
 .PHONY: amplify
 amplify: ## every function and procedure with all pairs of amplifying arguments, against its charges
-	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 60m ./graph/cypher -run '^TestAmplifying'
+	NEXUS_FULL=1 $(GO) test -count=1 -timeout 60m ./graph/cypher -run '^TestAmplifying'
 
 .PHONY: faults
 faults: ## as root: nodes in network namespaces under kills, full disks, cuts and wrong clocks; the alerts in Prometheus
@@ -114,6 +113,7 @@ import: ## an import of IMPORT_SIZE relationships is killed and resumed twice; t
 
 upgrade: ## a cluster goes from the release before to this one and back, under load, in full size; then from each older release
 	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
+	NEXUS_FULL=1 NEXUS_NEIGHBOUR=c4860037e585 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
 	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
 	NEXUS_NEIGHBOUR=a90bc24b8ea8 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
 

@@ -58,7 +58,7 @@ func TestSupernode_MatchesItsModel(t *testing.T) {
 // into hubs, fill and split leaves, and take their ids from blocks that interleave, so that they fall between older edges.
 func TestBursts_MatchTheirModel(t *testing.T) {
 	const nodes, rounds = 300, 8
-	for seed, blockIDs := range size.Of([]int{1, 5000}, []int{1, 3, 10, 30, 100, 5000}) {
+	for seed, blockIDs := range size.Long([]int{1, 5000}, []int{1, 3, 10, 30, 100, 5000}) {
 		random := rand.New(rand.NewPCG(uint64(seed), 9))
 		p := &program{choose: random.IntN, model: newModel()}
 		draft := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{MaxBytes: 64 << 20})

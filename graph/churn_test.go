@@ -141,7 +141,7 @@ const runtimeNoiseBytes = 64 << 10
 
 func TestChurn_LeavesLittleMoreThanAFreshCopy(t *testing.T) {
 	items := size.Long(500, 2000)
-	for _, shape := range size.Of(itemShapes[:1], itemShapes) {
+	for _, shape := range size.Long(itemShapes[:1], itemShapes) {
 		costs := func(c churn) [2]float64 {
 			g := c.run(shape, items)
 			if g.Meta().Nodes != uint64(items+anchorNodes) {

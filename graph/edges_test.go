@@ -27,7 +27,7 @@ func TestEdges_KeepTheirOrderInEveryLayout(t *testing.T) {
 				return graph.NodeID(first + uint64(random.IntN(1+random.IntN(1+random.IntN(nodes)))))
 			}
 			versions := map[*graph.Graph]*model{}
-			for round := range size.Of(rounds, 4*rounds) {
+			for round := range size.Long(rounds, 4*rounds) {
 				r.rearrange(t, p.choose)
 				d := r.draft(t)
 				for len(p.model.nodes) < nodes {

@@ -42,7 +42,7 @@ func TestDriver_ReadsInParts(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 1)
 	driver := w.driver("bolt", w.cluster.Nodes[0])
-	rows := size.Of[int64](10_000, 200_000)
+	rows := size.Long[int64](10_000, 200_000)
 	session := driver.NewSession(w.context, neo4j.SessionConfig{FetchSize: 1000})
 	defer func() { _ = session.Close(w.context) }()
 	result, err := session.Run(w.context, "UNWIND range(1, $rows) AS i RETURN i, 'some text that takes space' AS text", map[string]any{"rows": rows})

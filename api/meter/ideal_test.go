@@ -128,7 +128,7 @@ func TestRate_HugeLimitsRefuseNothing(t *testing.T) {
 // idle periods and floods.
 func TestRate_HoldsWhileTheLevelIsRaised(t *testing.T) {
 	for _, p := range []plan{{10, 20}, {100, 200}, {3, 60}} {
-		for seed := range size.Of[uint64](1, 3) {
+		for seed := range size.Long[uint64](1, 3) {
 			t.Run(fmt.Sprint(p, "/", seed), func(t *testing.T) {
 				bubble.Test(t, func(t *testing.T) {
 					r := newLevel7Rig(t, 3, planned(1, p))

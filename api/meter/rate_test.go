@@ -53,7 +53,7 @@ func TestRate_AdmitsClientsBelowTheLimit(t *testing.T) {
 					r := newLendingRig(t, 3, planned(1, plan))
 					defer r.close()
 					time.Sleep(5 * time.Second) // wait until all nodes have joined the ledger
-					length := min(size.Of(5*time.Minute, time.Hour), time.Duration(size.Of[uint64](1_000, 20_000)/plan.rate)*time.Second)
+					length := min(size.Long(5*time.Minute, time.Hour), time.Duration(size.Long[uint64](1_000, 20_000)/plan.rate)*time.Second)
 					admitted, asked := r.sendSteadily(plan, pattern, length)
 					t.Logf("%.2f %% of %d requests were admitted in %v", 100*float64(admitted)/float64(asked), asked, length)
 					if admitted*100 < asked*99 {

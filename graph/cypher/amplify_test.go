@@ -18,10 +18,11 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/library"
 	"github.com/hivellm/nexus/graph/fulltext"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
-// stride is how many functions, algorithms or forms of a search share one that is tried. `make system` tries them all.
-var stride = 16
+// stride returns how many functions, algorithms or forms of a search share one that is tried.
+func stride() int { return size.Long(16, 1) }
 
 // callable is a query that calls one function, procedure or operator with the parameters $p0, $p1 and so on.
 type callable struct {
@@ -181,7 +182,7 @@ func TestAmplifyingArguments_AreCharged(t *testing.T) {
 		limit = len(heavy) * len(heavy)
 	}
 	ran, refusing := 0, []string(nil)
-	for sample := range slices.Chunk(callables(), stride) {
+	for sample := range slices.Chunk(callables(), stride()) {
 		c := sample[0]
 		t.Run(c.name, func(t *testing.T) {
 			ran++
@@ -221,7 +222,7 @@ func TestAmplifyingSearches_AreCharged(t *testing.T) {
 			t.Errorf("%s under %s %s", name, analyzer, fault)
 		}
 	}
-	for sample := range slices.Chunk(forms, stride) {
+	for sample := range slices.Chunk(forms, stride()) {
 		form := sample[0]
 		for _, unit := range []string{"a", "a ", "é", "*a", "(", "+ ", "漢"} {
 			for _, size := range []int{1, 240, 3000, 15_000, 1 << 20} {

@@ -70,7 +70,7 @@ func TestAmplifyingAlgorithms_AreCharged(t *testing.T) {
 	algorithms := slices.DeleteFunc(slices.Sorted(maps.Keys(cypher.Builtins)), func(name string) bool {
 		return !isAlgorithm(name) || cypher.Builtins[name].DeprecatedBy != "" // the same code under another name
 	})
-	for sample := range slices.Chunk(algorithms, stride) {
+	for sample := range slices.Chunk(algorithms, stride()) {
 		name := sample[0]
 		t.Run(name, func(t *testing.T) {
 			q, ran := mustPrepare(t, fmt.Sprintf("CALL %s($graph, $options)", name)), 0

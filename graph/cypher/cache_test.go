@@ -60,7 +60,7 @@ func denseQueries(n int) []string {
 func TestCache_CountsWhatItKeeps(t *testing.T) {
 	const noiseBytes = 8 << 10
 	g, texts := smallGraph(t), slices.Concat(denseQueries(3), denseQueries(size.Long(60, 150))[1:])
-	for sample := range slices.Chunk(callables(), 4*stride) {
+	for sample := range slices.Chunk(callables(), 4*stride()) {
 		if _, err := cypher.Prepare(sample[0].text); err == nil { // else its arguments are syntax
 			texts = append(texts, sample[0].text)
 		}

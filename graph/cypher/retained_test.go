@@ -76,7 +76,7 @@ func TestArguments_AreNotRetained(t *testing.T) {
 		{}, {"new": "new"}, {"new": ["new"]}, {"timezone": "Africa/Lome"}, {"jobId": "new"}, [{"new": 1}]]`).List(),
 		[]value.Value{value.Node(node), value.Relationship(relationship), value.List([]value.Value{value.Node(node)})}))
 	all, accepted := callables(), 0
-	for group := range slices.Chunk(all, stride) {
+	for group := range slices.Chunk(all, stride()) {
 		source, random := fntest.NewSource(), rand.New(rand.NewPCG(1, 3))
 		var left []survivors
 		var texts []string

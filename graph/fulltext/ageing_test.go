@@ -74,7 +74,7 @@ func (p *agedPair) checkHits(t *testing.T) {
 }
 
 func TestIndex_MemoryFollowsLiveTexts(t *testing.T) {
-	for _, history := range size.Of(turnover.Patterns[:1], turnover.Patterns) {
+	for _, history := range size.Long(turnover.Patterns[:1], turnover.Patterns) {
 		for name, shape := range map[string]struct{ words, batch uint64 }{"few_words": {60, 500}, "one_write": {20_000, 1 << 30}} {
 			t.Run(history.Name+"/"+name, func(t *testing.T) {
 				p := age(history, size.Long[uint64](300, 2000), shape.words, shape.batch)

@@ -31,7 +31,7 @@ func TestRoutes_LifeOfAUser(t *testing.T) {
 		t.Fatalf("after the upgrade: got %+v, %v, want plan pro, version 2", quota, err)
 	}
 	all, _ := r.makeKey(token, `{"name":"all","environment":"test"}`)
-	none, _ := r.makeKey(token, `{"name":"none","environment":"live","allowed_functions":[],"expires_at":"2099-01-01T00:00:00Z"}`)
+	none, _ := r.makeKey(token, `{"name":"none","environment":"live","allowed_functions":[],"expires_at":"9999-01-01T00:00:00Z"}`)
 	key, err := r.client.Key(t.Context(), none)
 	if err != nil || key.AllowedFunctions == nil || len(*key.AllowedFunctions) != 0 || key.ExpiresAt == nil {
 		t.Fatalf("got %+v, %v, want a key without functions that expires", key, err)

@@ -178,6 +178,7 @@ func TestLog_SurvivesAFullDiskAtEveryCall(t *testing.T) {
 		"for one call, which may be a sync":   {briefly: true, syncs: true},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			calls := map[string]int{}
 			for at := 1; ; at++ {
 				run := fullDiskRun{t: t, disk: &fullDisk{fullAt: at, briefly: kind.briefly, syncs: kind.syncs}, directory: t.TempDir(),

@@ -206,7 +206,7 @@ func TestSegments_AFlippedByteIsDetectedOrHarmless(t *testing.T) {
 	}
 	outcomes := map[string]int{}
 	for path, whole := range wholes {
-		for at := 0; at < len(whole); at += size.Of(3, 1) {
+		for at := 0; at < len(whole); at += size.Long(3, 1) {
 			flip := []byte{0x01, 0xff, 0x02, 0x80, 0x10}[at%5]
 			whole[at] ^= flip
 			for path, content := range wholes {

@@ -64,7 +64,7 @@ func measureTCK(ctx context.Context, _ options, r *report.Report) error {
 		return err
 	}
 	figure := report.Count(passed) + " of " + report.Count(all) + " scenarios"
-	r.Results.Row(checkColumns, "openCypher TCK", "`make kit`", figure)
-	r.Headline("openCypher TCK", figure, "")
+	r.Results.Row(checkColumns, "openCypher TCK", "`make inputs kit`", figure)
+	r.Headline("openCypher TCK, after `make inputs` has fetched it", figure, "")
 	return nil
 }

@@ -77,7 +77,7 @@ func checkInputs(o options, chosen []suite) error {
 		errs = append(errs, errors.New("node is missing: install Node.js, which runs Kuzu"))
 	}
 	if path, found := cluster.Shared("tck", "features"); !found && slices.ContainsFunc(chosen, func(s suite) bool { return s.name == "tck" }) {
-		errs = append(errs, fmt.Errorf("the openCypher TCK is missing in %s: see docs/CONTRIBUTING.md", path))
+		errs = append(errs, fmt.Errorf("the openCypher TCK is missing in %s: \"make inputs\" fetches it", path))
 	}
 	return errors.Join(errs...)
 }

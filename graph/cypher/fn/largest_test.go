@@ -14,7 +14,7 @@ import (
 // Nothing here runs at once, and the race detector would take long; .ci/run has a step without it.
 func TestFunctions_CheckTheirBudget(t *testing.T) {
 	fntest.Budgets{
-		Stride: size.Of(8, 1),
+		Stride: size.Long(8, 1),
 		OnePass: map[string]bool{
 			"replace": true, "toBoolean": true, "toInteger": true, "toFloat": true, "toBooleanOrNull": true, "toIntegerOrNull": true, "toFloatOrNull": true,
 		},

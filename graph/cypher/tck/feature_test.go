@@ -36,8 +36,7 @@ func kitFolder(t testing.TB) string {
 	}
 	folder := filepath.Join(shared, "tck")
 	if _, err := os.Stat(filepath.Join(folder, "features")); err != nil {
-		t.Skipf("SKIPPED: no openCypher TCK in %s. Copy tck/features and tck/graphs from github.com/opencypher/openCypher "+
-			"at commit 677cbafabb8c3c5eed458fd3b1ec0daec8d67d23, and set NEXUS_SHARED to the folder that contains tck.", folder)
+		t.Skipf(`SKIPPED: no openCypher TCK in %s: "make inputs" fetches it`, folder)
 	}
 	return folder
 }

@@ -3,97 +3,154 @@ package main
 import (
 	"fmt"
 	"go/types"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 )
 
+// comparedAsText begins a statement with a type that another module cannot write.
+const comparedAsText = "// "
+
 // generator collects statements that compile only while each export keeps its type.
 type generator struct {
-	imports         []string // package number i is imported as "p<i>"
-	body, unchecked strings.Builder
+	imports    map[string]bool // the import declarations that the statements need
+	statements []string
 }
 
-// source returns the Go file. The statements are in a blank function, which is type-checked but not compiled.
-func (g *generator) source() string {
-	var file strings.Builder
-	file.WriteString("package use\n\n")
-	for i, path := range g.imports {
-		fmt.Fprintf(&file, "import p%d %q\n", i, path)
+// describe returns the imports and statements that use all exports of the packages, one in each line.
+func describe(public []*types.Package) []string {
+	g := generator{imports: map[string]bool{}}
+	for _, p := range public {
+		g.usePackage(p)
 	}
-	return file.String() + "\nfunc _() {\n" + g.body.String() + "}\n"
+	return append(slices.Sorted(maps.Keys(g.imports)), g.statements...)
 }
 
-func (g *generator) qualifier(p *types.Package) string {
-	if !slices.Contains(g.imports, p.Path()) {
-		g.imports = append(g.imports, p.Path())
-	}
-	return fmt.Sprint("p", slices.Index(g.imports, p.Path()))
+var notInName = regexp.MustCompile(`\W`)
+
+// nameOf returns the name under which a package is imported. It depends only on the path, so that releases share lines.
+func nameOf(p *types.Package) string {
+	return notInName.ReplaceAllString(strings.TrimPrefix(p.Path(), module+"/"), "_")
 }
 
-// emit writes a statement in which each %s is one of the types. If one cannot be written, it lists the export as unchecked.
-func (g *generator) emit(export, format string, used ...types.Type) {
+// imported is nameOf for a statement that is compiled.
+func (g *generator) imported(p *types.Package) string {
+	g.imports[fmt.Sprintf("import %s %q", nameOf(p), p.Path())] = true
+	return nameOf(p)
+}
+
+// emit adds a statement in which each %s is one of the types.
+func (g *generator) emit(format string, used ...types.Type) {
+	qualifier := g.imported
 	if slices.ContainsFunc(used, isPrivate) {
-		fmt.Fprintf(&g.unchecked, "%s:\n", export)
-		return
+		format, qualifier = comparedAsText+format, nameOf
 	}
 	names := make([]any, len(used))
 	for i, t := range used {
-		names[i] = strings.ReplaceAll(types.TypeString(t, g.qualifier), "#rv", "rv") // the compiler names some results #rv1, #rv2
+		names[i] = strings.ReplaceAll(types.TypeString(withoutParameterNames(t), qualifier), "#rv", "rv") // the compiler names some results #rv1, #rv2
 	}
-	fmt.Fprintf(&g.body, "\t"+format+" // %s\n", append(names, export)...)
+	g.statements = append(g.statements, fmt.Sprintf(format, names...))
 }
 
-// usePackage uses all exports of a package, whose directory in the module is dir.
-func (g *generator) usePackage(p *types.Package, dir string) {
+// withoutParameterNames leaves out what may change freely in the type of a function that is not generic.
+func withoutParameterNames(t types.Type) types.Type {
+	f, ok := t.(*types.Signature)
+	if !ok || f.TypeParams().Len() > 0 {
+		return t
+	}
+	unnamed := func(list *types.Tuple) *types.Tuple {
+		var variables []*types.Var
+		for v := range list.Variables() {
+			variables = append(variables, types.NewParam(v.Pos(), v.Pkg(), "", withoutParameterNames(v.Type())))
+		}
+		return types.NewTuple(variables...)
+	}
+	return types.NewSignatureType(nil, nil, nil, unnamed(f.Params()), unnamed(f.Results()), f.Variadic())
+}
+
+// usePackage uses all exports of a package.
+func (g *generator) usePackage(p *types.Package) {
 	for _, name := range p.Scope().Names() {
 		object := p.Scope().Lookup(name)
 		if !object.Exported() {
 			continue
 		}
-		export, reference := dir+"."+name, g.qualifier(p)+"."+name
+		reference := g.imported(p) + "." + name
 		t, arguments := instantiate(object.Type())
 		switch object.(type) {
 		case *types.Const:
-			g.emit(export, "const _ = "+reference)
-			g.emit(export, "var _ *%s = new("+reference+")", types.Default(t))
+			g.emit("const _ = " + reference)
+			g.emit("var _ *%s = new("+reference+")", types.Default(t))
 		case *types.Var:
-			g.emit(export, "var _ *%s = &"+reference, t)
+			g.emit("var _ *%s = &"+reference, t)
 		case *types.Func:
-			g.emit(export, "var _ %s = "+reference+arguments, t)
+			g.emit("var _ %s = "+reference+arguments, t)
 		case *types.TypeName:
-			g.useType(dir, name, t)
+			g.useDefinition(p, t)
+			g.useMethods(t)
 		}
 	}
 }
 
-// useType uses a type's definition, fields and methods.
-func (g *generator) useType(dir, name string, t types.Type) {
-	export := dir + "." + name
-	g.emit(export, "var _ %s", t)
-	if alias, ok := t.(*types.Alias); ok {
-		g.emit(export, "var _ *%s = new(%s)", alias.Rhs(), t)
+// useDefinition uses a type of package p, and its fields or its underlying type.
+func (g *generator) useDefinition(p *types.Package, t types.Type) {
+	g.emit("var _ %s", t)
+	if alias, ok := t.(*types.Alias); ok && !isPrivate(alias.Rhs()) {
+		g.emit("var _ *%s = new(%s)", alias.Rhs(), t)
 	}
 	if types.Comparable(t) {
-		g.emit(export, "var _ map[%s]bool", t)
+		g.emit("var _ map[%s]bool", t)
 	}
-	if structure, ok := t.Underlying().(*types.Struct); ok {
-		for field := range structure.Fields() {
+	switch underlying := t.Underlying().(type) {
+	case *types.Struct:
+		for field := range underlying.Fields() {
 			if field.Exported() {
-				g.emit(export+"."+field.Name(), "var _ *%s = &new(%s)."+field.Name(), field.Type(), t)
+				g.emit("var _ *%s = &new(%s)."+field.Name(), field.Type(), t)
 			}
 		}
-	} else { // for an interface, this also rejects a new method
-		g.emit(export, "_ = (*%s)(new(%s))", t.Underlying(), t)
+	case *types.Interface:
+		if isSealed(underlying) {
+			g.useImplementations(p, t, underlying)
+		} else {
+			g.emit("_ = (*%s)(new(%s))", underlying, t) // this also rejects a new method
+		}
+	default:
+		g.emit("_ = (*%s)(new(%s))", underlying, t)
 	}
+}
+
+// isSealed reports whether only the types of its own package can implement an interface. Such an interface may get new methods.
+func isSealed(i *types.Interface) bool {
+	return slices.ContainsFunc(slices.Collect(i.Methods()), func(m *types.Func) bool { return !m.Exported() })
+}
+
+// useImplementations assigns the exported types of package p to a sealed interface that they implement.
+func (g *generator) useImplementations(p *types.Package, sealed types.Type, methods *types.Interface) {
+	for _, name := range p.Scope().Names() {
+		object, isType := p.Scope().Lookup(name).(*types.TypeName)
+		if !isType || !object.Exported() || isPrivate(object.Type()) {
+			continue
+		}
+		if t := object.Type(); types.Implements(t, methods) {
+			g.emit("var _ %s = *new(%s)", sealed, t)
+		} else if types.Implements(types.NewPointer(t), methods) {
+			g.emit("var _ %s = new(%s)", sealed, t)
+		}
+	}
+}
+
+// useMethods uses the methods of a type's values, and those that only its pointers have.
+func (g *generator) useMethods(t types.Type) {
 	byValue := types.NewMethodSet(t)
 	for method := range byValue.Methods() {
 		if m := method.Obj(); m.Exported() {
-			g.emit(export+"."+m.Name(), "var _ %s = func() (v %s) { return }()."+m.Name(), method.Type(), t)
+			g.emit("var _ %s = any(nil).(%s)."+m.Name(), method.Type(), t) // unlike a variable, the operand has no address
 		}
 	}
 	for method := range types.NewMethodSet(types.NewPointer(t)).Methods() {
 		if m := method.Obj(); m.Exported() && byValue.Lookup(m.Pkg(), m.Name()) == nil {
-			g.emit(dir+".(*"+name+")."+m.Name(), "var _ %s = new(%s)."+m.Name(), method.Type(), t)
+			g.emit("var _ %s = new(%s)."+m.Name(), method.Type(), t)
 		}
 	}
 }

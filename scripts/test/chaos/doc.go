@@ -40,7 +40,7 @@
 //	                     damaged disks, one-way cuts and delay; Outage tries the alerts in Prometheus; Clocks; RollingRestart
 //	TestPlanted_…        the list of planted bugs, and the scenario that catches each
 //
-// `make system` runs quick sizes, NEXUS_FULL=1 (`make chaos`) the full ones, and -short skips all of it. NEXUS_SEED
+// `.ci/long system` runs quick sizes, NEXUS_FULL=1 (`make chaos`) the full ones, and -short skips all of it. NEXUS_SEED
 // repeats random choices.
 //
 // Packages of the product are imported only to put load on nodes, to damage files and to list Cypher's functions.

@@ -21,7 +21,7 @@ var excluded = []string{
 }
 
 // callers holds the subtrees whose tests count although their own code does not: the simulations of cells and of HiveHub, and the
-// commands, with their scripts of `make system`.
+// commands, with their scripts of `.ci/long system`.
 var callers = []string{"scripts/test/simulation", "scripts/test/virtual", "cmd"}
 
 // counts reports whether a file, relative to the repository's root, is measured.

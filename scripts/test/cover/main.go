@@ -24,6 +24,8 @@ import (
 	"text/tabwriter"
 
 	"golang.org/x/tools/cover"
+
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 const module = "github.com/hivellm/nexus/"
@@ -67,6 +69,7 @@ func measure(ctx context.Context, profile string) error {
 	list := patterns(slices.Concat(callers, counted))
 	command := exec.CommandContext(ctx, "go", append([]string{"test", "-tags=system", "-timeout", "30m",
 		"-coverpkg=" + strings.Join(patterns(counted), ","), "-coverprofile=" + profile}, list...)...)
+	command.Env = append(os.Environ(), size.EnvLong+"=1")
 	command.Stdout, command.Stderr = os.Stderr, os.Stderr
 	if err := command.Run(); err != nil {
 		return fmt.Errorf("tests failed: %w", err)

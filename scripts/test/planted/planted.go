@@ -2,7 +2,7 @@
 //
 //	patches/…      one patch for each file of the product that gets bugs: the bugs stand there and nowhere else
 //	patch          applies them to copies of the files, for go build -overlay
-//	run            shows that every bug is caught (make planted)
+//	run            shows that every bug is caught (.ci/long planted)
 //
 // A patched file asks [On]; the environment variable NEXUS_PLANT names the bugs that are on, with commas between them. The
 // product itself never imports this package (scripts/test/lint).

@@ -4,7 +4,10 @@
 // same code. So a test whose size matters runs small under the detector and with -short, and in its normal size otherwise.
 package size
 
-import "testing"
+import (
+	"os"
+	"testing"
+)
 
 // Of returns small under the race detector and with -short, and normal otherwise. Call it from a running test.
 func Of[T any](small, normal T) T {
@@ -14,9 +17,12 @@ func Of[T any](small, normal T) T {
 	return normal
 }
 
-// Long is Of for a test that takes many seconds: "go test ./..." runs it small too, and "make system" in its normal size.
+// EnvLong set to "1" gives the tests that call Long their normal size. So does NEXUS_FULL=1.
+const EnvLong = "NEXUS_LONG"
+
+// Long is Of for a test that takes many seconds: "go test ./..." runs it small too, and ".ci/long models" in its normal size.
 func Long[T any](small, normal T) T {
-	if !system {
+	if os.Getenv(EnvLong) != "1" && os.Getenv("NEXUS_FULL") != "1" {
 		return small
 	}
 	return Of(small, normal)

@@ -7,7 +7,7 @@
 //	             response is checked, operators can use every node, and monthly limits are exact, in every mix of releases
 //	TestCompat   the data folders of killed nodes of earlier releases open without loss; that of the previous one in both
 //
-// `make system` runs quick sizes, NEXUS_FULL=1 (`make upgrade`) larger ones, and -short skips all of it. Both tests are
+// `.ci/long upgrade` runs quick sizes, NEXUS_FULL=1 (`make upgrade`) larger ones, and -short skips all of it. Both tests are
 // skipped if the repository's history does not contain the previous release.
 //
 // It must not import packages of the product.

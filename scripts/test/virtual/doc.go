@@ -17,6 +17,6 @@
 // would, so the nodes communicate through apitest.Network. Code that sleeps while it holds a contended mutex stops the
 // clock, and the test hangs until its timeout shows where.
 //
-// `go test` runs 6 minutes of the hub and 1 of faults, `make system` 30 and 3, NEXUS_FULL=1 (`make check`) a day and 30 minutes.
+// `go test` runs 6 minutes of the hub and 1 of faults, `.ci/long models` 30 and 3, NEXUS_FULL=1 (`make virtual`) a day and 30 minutes.
 // NEXUS_SEED repeats random choices, but not the order in which goroutines run.
 package virtual

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the types, lints all but the files in unlinted.txt, compares ../dist with what the sources give, and drives bin/nexus in Chromium.
+# Checks the types, lints all but the files in unlinted.txt, and compares ../dist with what the sources give.
 set -euo pipefail
 cd "$(dirname "$0")"
 built=$(mktemp -d)
@@ -11,4 +11,3 @@ npx tsc -p test
 npx oxlint --deny-warnings --no-error-on-unmatched-pattern --ignore-path unlinted.txt .
 node build.js "$built"
 diff -rq "$built" ../dist || { echo 'the embedded console differs from its sources: run "make console"'; exit 1; }
-test/run.sh test/*.test.*

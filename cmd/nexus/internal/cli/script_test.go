@@ -20,7 +20,7 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"nexus": Main})
 }
 
-// TestSmoke is the one test outside `make system` whose nodes are processes. They run the test binary, so nothing is built.
+// TestSmoke is the one test outside `.ci/long` whose nodes are processes. They run the test binary, so nothing is built.
 func TestSmoke(t *testing.T) { runScripts(t, "testdata/smoke") }
 
 // runScripts runs the scripts in a directory, which use the command line as users do.

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // bench builds tests and runs them: while the tests of one package run, those of the next are built.
@@ -32,12 +34,9 @@ type build struct {
 // newBench begins to build the packages of the rows, in their order. The caller waits for building at last.
 func newBench(ctx context.Context, root, bin, overlay string, rows []row) *bench {
 	b := &bench{root: root, bin: bin, overlay: overlay, builds: map[string]*build{}, healthy: map[[2]string]trial{}}
-	var packages []string
-	for _, r := range rows {
-		if b.builds[r.pkg] == nil {
-			b.builds[r.pkg] = &build{done: make(chan struct{})}
-			packages = append(packages, r.pkg)
-		}
+	packages := packagesOf(rows)
+	for _, pkg := range packages {
+		b.builds[pkg] = &build{done: make(chan struct{})}
 	}
 	b.building.Go(func() {
 		for _, pkg := range packages {
@@ -52,7 +51,7 @@ func newBench(ctx context.Context, root, bin, overlay string, rows []row) *bench
 // compile makes the test binary of a package.
 func (b *bench) compile(ctx context.Context, pkg string) (string, error) {
 	binary := filepath.Join(b.bin, strings.ReplaceAll(strings.TrimPrefix(pkg, "./"), "/", "-")+".test")
-	command := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-tags=system", "-overlay", b.overlay, "-o", binary, pkg)
+	command := exec.CommandContext(ctx, "go", "test", "-c", "-ldflags=-w", "-vet=off", "-tags=system", "-overlay", b.overlay, "-o", binary, pkg)
 	command.Dir, command.Stderr = b.root, os.Stderr
 	if err := command.Run(); err != nil {
 		return "", fmt.Errorf("the tests of %s do not build", pkg)
@@ -103,7 +102,7 @@ func (b *bench) try(ctx context.Context, binary string, r row, plant string) tri
 	command := exec.CommandContext(ctx, binary, "-test.v", "-test.count=1",
 		"-test.run", "^"+regexp.QuoteMeta(r.test)+"$", "-test.timeout", testTimeout.String())
 	command.Dir = filepath.Join(b.root, r.pkg)
-	command.Env = append(os.Environ(), "NEXUS_PLANT="+plant)
+	command.Env = append(os.Environ(), "NEXUS_PLANT="+plant, size.EnvLong+"=1")
 	command.WaitDelay = time.Second
 	output, err := command.CombinedOutput()
 	return trial{

@@ -1,4 +1,5 @@
-// Command run shows that every planted bug is caught: `make planted`.
+// Command run shows that every planted bug is caught: `.ci/long planted`. Arguments limit it to the bugs that the tests
+// of those packages catch.
 //
 // A walk:
 //

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -22,17 +23,45 @@ const testTimeout = 3 * time.Minute
 
 func main() {
 	only := flag.String("only", "", "run only rows whose bug contains this text, or whose rule it is")
+	list := flag.Bool("packages", false, "print the packages of the rows' tests, and run nothing")
 	flag.Parse()
+	if *list {
+		fmt.Println(strings.Join(packagesOf(table), "\n"))
+		return
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	if err := run(ctx, os.Stdout, *only); err != nil {
+	if err := run(ctx, os.Stdout, selectRows(*only, flag.Args())); err != nil {
 		fmt.Fprintln(os.Stderr, "planted:", err)
 		stop()
 		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context, out io.Writer, only string) error {
+// selectRows returns the rows that -only names and whose tests are in one of the packages, if there are any.
+func selectRows(only string, packages []string) (rows []row) {
+	for _, r := range table {
+		if (strings.Contains(r.plant, only) || r.rule == only) && (len(packages) == 0 || slices.Contains(packages, r.pkg)) {
+			rows = append(rows, r)
+		}
+	}
+	return rows
+}
+
+// packagesOf returns the packages of the rows' tests, in the order of the rows.
+func packagesOf(rows []row) (packages []string) {
+	for _, r := range rows {
+		if !slices.Contains(packages, r.pkg) {
+			packages = append(packages, r.pkg)
+		}
+	}
+	return packages
+}
+
+func run(ctx context.Context, out io.Writer, rows []row) error {
+	if len(rows) == 0 {
+		return errors.New("no planted bug is selected")
+	}
 	root, err := moduleRoot(ctx)
 	if err != nil {
 		return err
@@ -53,12 +82,6 @@ func run(ctx context.Context, out io.Writer, only string) error {
 	overlay := filepath.Join(bin, "overlay.json")
 	if err := patch.WriteOverlay(overlay, replace); err != nil {
 		return err
-	}
-	var rows []row
-	for _, r := range table {
-		if strings.Contains(r.plant, only) || r.rule == only {
-			rows = append(rows, r)
-		}
 	}
 	b := newBench(ctx, root, bin, overlay, rows)
 	defer b.building.Wait()

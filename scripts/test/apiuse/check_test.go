@@ -9,12 +9,8 @@ import (
 	"testing"
 )
 
-type packages map[string]*types.Package
-
-func (p packages) Import(path string) (*types.Package, error) { return p[path], nil }
-
-// add type-checks a package of one file.
-func (p packages) add(path, source string) error {
+// compile type-checks a package of one file.
+func (p importer) compile(path, source string) error {
 	files := token.NewFileSet()
 	file, err := parser.ParseFile(files, path+".go", source, 0)
 	if err == nil {
@@ -23,7 +19,7 @@ func (p packages) add(path, source string) error {
 	return err
 }
 
-func TestGenerator_AcceptsMovedTypesAndRejectsChanges(t *testing.T) {
+func TestCheck_AcceptsMovedTypesAndRejectsChanges(t *testing.T) {
 	const (
 		moved = `
 			type Kind uint8
@@ -36,18 +32,17 @@ func TestGenerator_AcceptsMovedTypesAndRejectsChanges(t *testing.T) {
 			var Default Request
 			func Run[T any](Request, ...Sink) (r T) { return }
 			func Hidden(hidden) {}
-			type hidden int`
+			type hidden int
+			type Node interface{ node() }
+			type Leaf struct{}
+			func (Leaf) node() {}`
 		aliases = `import "b"; type (Kind = b.Kind; Request = b.Request; Sink = b.Sink)`
 	)
-	before := packages{}
-	if err := before.add("a", "package a"+moved+stays); err != nil {
+	before := importer{}
+	if err := before.compile("a", "package a"+moved+stays); err != nil {
 		t.Fatal(err)
 	}
-	var g generator
-	g.usePackage(before["a"], "./a")
-	if got := g.unchecked.String(); got != "./a.Hidden:\n" {
-		t.Errorf("unchecked: %q, want only Hidden", got)
-	}
+	released := describe([]*types.Package{before["a"]})
 	for _, c := range []struct {
 		from, to string
 		breaks   bool
@@ -63,15 +58,20 @@ func TestGenerator_AcceptsMovedTypesAndRejectsChanges(t *testing.T) {
 		{"First Kind", "First", true},
 		{"var Default Request", "var Default *Request", true},
 		{"...Sink", "[]Sink", true},
+		{"Hidden(hidden)", "Hidden(named hidden)", false},
+		{"Hidden(hidden)", "Hidden(*hidden)", true},
+		{"func Hidden", "func Other", true},
+		{"{ node() }", "{ node(); More() }; func (Leaf) More() {}", false},
+		{"(Leaf) node", "(*Leaf) node", true},
 	} {
-		after := packages{}
+		after := importer{}
 		for _, p := range [][2]string{{"b", moved}, {"a", aliases + stays}} {
-			if err := after.add(p[0], "package "+p[0]+"\n"+strings.Replace(p[1], c.from, c.to, 1)); err != nil {
+			if err := after.compile(p[0], "package "+p[0]+"\n"+strings.Replace(p[1], c.from, c.to, 1)); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if err := after.add("use", g.source()); (err != nil) != c.breaks {
-			t.Errorf("%q became %q: got the error %v", c.from, c.to, err)
+		if broken := check(released, describe([]*types.Package{after["a"]}), after); (len(broken) > 0) != c.breaks {
+			t.Errorf("%q became %q: got the findings %q", c.from, c.to, broken)
 		}
 	}
 }

@@ -1,5 +1,0 @@
-//go:build system && !race
-
-package apoc
-
-func init() { stride = 1 }

@@ -1,5 +1,0 @@
-//go:build !system
-
-package size
-
-const system = false
