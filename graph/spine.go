@@ -155,7 +155,7 @@ func ownPath(r *radix, block, token uint64) position {
 	}
 }
 
-// extendPath is own for blocks that no page covers. It adds branches for as long as first and last are in one entry.
+// extendPath is ownPath for blocks that no page covers. It adds branches for as long as first and last are in one entry.
 func extendPath(r *radix, first, last, token uint64) position {
 	at := ownPath(r, last, token)
 	for at.shift > 0 && at.entry(first) == at.entry(last) {
