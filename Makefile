@@ -3,6 +3,9 @@ GO ?= go
 # A recipe fails if any command of a pipeline does. The make of macOS does not know .SHELLFLAGS.
 SHELL := /usr/bin/env bash -o pipefail
 
+# The suites in full size draw new cases in each run, unless NEXUS_SEED repeats one.
+NEW_SEED = NEXUS_SEED=$${NEXUS_SEED:-$$((RANDOM << 15 | RANDOM))}
+
 .PHONY: build test check lint bench cells chaos planted kit fuzz audit cover mcp-conformance mcp-clients cost upgrade
 
 build: ## the one binary
@@ -42,7 +45,7 @@ check: ## the gate, as CI runs it
 
 .PHONY: virtual
 virtual: ## the scenarios in virtual time in full size, and the whole simulation under the race detector
-	NEXUS_FULL=1 $(GO) test -count=1 -timeout 30m -v ./scripts/test/virtual
+	$(NEW_SEED) NEXUS_FULL=1 $(GO) test -count=1 -timeout 30m -v ./scripts/test/virtual
 	NEXUS_FULL=1 $(GO) test -race -timeout 60m ./scripts/test/simulation
 
 WEB := cmd/nexus/console/_web
@@ -81,10 +84,10 @@ planted: ## every planted bug, and the test that catches it
 	.ci/long planted
 
 cells: ## cells in full size: moves under load, and with a fault at every step; what requests cost; a simulation of 1 000 cells
-	NEXUS_FULL=1 $(GO) test -tags system -count=1 -p 1 -timeout 60m -v ./tenancy ./scripts/test/virtual ./scripts/test/chaos ./api/internal/cells -run '^TestCells|^TestResidence'
+	$(NEW_SEED) NEXUS_FULL=1 $(GO) test -tags system -count=1 -p 1 -timeout 60m -v ./tenancy ./scripts/test/virtual ./scripts/test/chaos ./api/internal/cells -run '^TestCells|^TestResidence'
 
 chaos: ## whole-product checks in full size: kills, histories, isolation, lanes; then planted bugs caught from outside; not those of cells and faults
-	NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -tags system -count=1 -p 1 -timeout 90m -v ./scripts/test/chaos ./scripts/test/isolation -skip '^TestCells|^TestHosts_'
+	$(NEW_SEED) NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -tags system -count=1 -p 1 -timeout 90m -v ./scripts/test/chaos ./scripts/test/isolation -skip '^TestCells|^TestHosts_'
 
 .PHONY: amplify
 amplify: ## every function and procedure with all pairs of amplifying arguments, against its charges
@@ -92,7 +95,7 @@ amplify: ## every function and procedure with all pairs of amplifying arguments,
 
 .PHONY: faults
 faults: ## as root: nodes in network namespaces under kills, full disks, cuts and wrong clocks; the alerts in Prometheus
-	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 0 -v ./scripts/test/chaos -run '^TestHosts_'
+	$(NEW_SEED) NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 0 -v ./scripts/test/chaos -run '^TestHosts_'
 
 .PHONY: offsite
 offsite: build ## scheduled backups into SeaweedFS under kills and an outage, then a restore from the bucket alone; needs weed, rclone, curl and jq
@@ -100,7 +103,7 @@ offsite: build ## scheduled backups into SeaweedFS under kills and an outage, th
 
 .PHONY: scale
 scale: ## many tenants on three nodes: events that concern them all, an idle cluster, more data than memory
-	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 90m -v ./scripts/bench/scale -skip '^TestLargeDatabase$$'
+	$(NEW_SEED) NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 90m -v ./scripts/bench/scale -skip '^TestLargeDatabase$$'
 
 .PHONY: large-database
 large-database: ## a database of 3 GiB is written, loaded cold, read, backed up and sent to a new node; needs 12 GiB of memory and 25 GiB of disk

@@ -41,7 +41,7 @@
 //	TestPlanted_…        the list of planted bugs, and the scenario that catches each
 //
 // `.ci/long system` runs quick sizes, NEXUS_FULL=1 (`make chaos`) the full ones, and -short skips all of it. NEXUS_SEED
-// repeats random choices.
+// draws other random choices, and repeats them.
 //
 // Packages of the product are imported only to put load on nodes, to damage files and to list Cypher's functions.
 package chaos
