@@ -35,12 +35,12 @@ func TestShortestPath_AgreesWithAllPaths(t *testing.T) {
 		if !ok {
 			return
 		}
-		got, _ := read(t, g, ends+"MATCH p = allShortestPaths((a)"+relationship+"(b))"+where+" RETURN p", plan.AllRules)
-		if !slices.Equal(sortedRows(all), sortedRows(got)) {
+		got := rowsOf(t, g, ends+"MATCH p = allShortestPaths((a)"+relationship+"(b))"+where+" RETURN p")
+		if !slices.Equal(sortedRows(all), got) {
 			t.Fatalf("%s%s\nallShortestPaths returns\n  %s\nwant\n  %s", relationship, where, strings.Join(got, "\n  "), strings.Join(all, "\n  "))
 		}
-		one, _ := read(t, g, ends+"MATCH p = shortestPath((a)"+relationship+"(b))"+where+" RETURN p", plan.AllRules)
-		pairs, _ := read(t, g, ends+"MATCH p = allShortestPaths((a)"+relationship+"(b))"+where+" RETURN DISTINCT a, b", plan.AllRules)
+		one := rowsOf(t, g, ends+"MATCH p = shortestPath((a)"+relationship+"(b))"+where+" RETURN p")
+		pairs := rowsOf(t, g, ends+"MATCH p = allShortestPaths((a)"+relationship+"(b))"+where+" RETURN DISTINCT a, b")
 		if len(one) != len(pairs) {
 			t.Fatalf("%s%s: shortestPath returns %d paths for %d connected pairs", relationship, where, len(one), len(pairs))
 		}
