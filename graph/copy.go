@@ -1,6 +1,7 @@
 package graph
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 )
@@ -14,28 +15,38 @@ type Copy struct {
 	made   *Graph // the database after all pieces so far
 	limits DraftLimits
 	phases []copyPhase // the remaining phases
+	// pending are the operations that complete a wide entity (copywide.go). They come before the next item of a phase.
+	pending []copyWrite
 }
+
+// copyWrite records one operation. After an error it has changed nothing.
+type copyWrite func(*Draft) error
 
 // copyPhase copies the next item of its kind, or returns false if there is none. After an error nothing was copied, and
 // the next call tries the same item again.
 type copyPhase func(*Draft) (bool, error)
 
-// NewCopy returns a copy of a version. The limits apply to each piece.
+// NewCopy returns a copy of a version. The limits apply to each piece, which Draft.ReplayCopy repeats at the target.
 func NewCopy(source *Graph, limits DraftLimits) *Copy {
+	limits.MaxBytes = cmp.Or(limits.MaxBytes, DefaultMaxBytes)
 	c := &Copy{source: source.Untracked(), made: Empty(), limits: limits}
 	c.phases = []copyPhase{c.schema(), c.nodes(), c.relationships(), c.lastIDs()}
+	if c.requiresTooMuch() { // no piece could create such a relationship under its constraints
+		c.phases = []copyPhase{c.nodes(), c.relationships(), c.schema(), c.lastIDs()}
+	}
 	return c
 }
 
 // Made returns the Meta of a database that has applied all pieces so far.
 func (c *Copy) Made() Meta { return c.made.Meta() }
 
-// Next returns the next piece, or one without operations when everything is copied. If an entity does not fit into a
-// piece of its own, the error is a *LimitError.
+// Next returns the next piece, or one without operations when everything is copied. If the values of an entity do not
+// fit into half a piece, the error may be a *LimitError.
 func (c *Copy) Next() (Changes, error) {
 	draft := NewDraft(c.made, Stamp{Term: 1, Sequence: c.made.Stamp().Sequence + 1}, c.limits)
+	draft.m.copies = true
 	for len(c.phases) > 0 {
-		more, err := c.phases[0](draft)
+		more, err := c.copyNext(draft)
 		if full := (*LimitError)(nil); errors.As(err, &full) && !draft.Empty() {
 			break
 		}
@@ -50,8 +61,26 @@ func (c *Copy) Next() (Changes, error) {
 	return draft.Changes(), nil
 }
 
-// schema copies indexes and constraints, with their ids, before there is any data. Ids in between belonged to dropped
-// ones.
+func (c *Copy) copyNext(d *Draft) (more bool, err error) {
+	if len(c.pending) == 0 {
+		return c.phases[0](d)
+	}
+	if err = c.pending[0](d); err == nil {
+		c.pending = c.pending[1:]
+	}
+	return true, err
+}
+
+// ReplayCopy is Replay for a piece of a Copy, or for a write that its source has accepted since. The limits on one entity's record
+// and index entries were checked there, and would refuse some entities here: a copy gives names other ids, which may be longer,
+// and creates an entity under indexes that came after it.
+func (d *Draft) ReplayCopy(c Changes) error {
+	d.m.copies, d.m.noCopySlack = true, d.limits.NoCopySlack
+	defer func() { d.m.copies = false }()
+	return d.Replay(c)
+}
+
+// schema copies indexes and constraints, with their ids. Ids in between belonged to dropped ones.
 func (c *Copy) schema() copyPhase {
 	owned := func(x IndexDefinition) bool { return x.OwningConstraint != "" }
 	indexes, constraints := slices.DeleteFunc(c.source.Indexes(), owned), c.source.Constraints()
@@ -99,7 +128,11 @@ func (c *Copy) nodes() copyPhase {
 			return true, c.skipNodeIDs(d, uint64(id))
 		}
 		d.UseIDs(uint64(id), 0)
-		if _, err := d.CreateNode(c.source.LabelStrings(id), c.source.NodeProperties(id)); err != nil {
+		_, err := d.CreateNode(c.source.LabelStrings(id), c.source.NodeProperties(id))
+		if tooWide(d, err) {
+			err = c.createWideNode(d, id)
+		}
+		if err != nil {
 			return true, err
 		}
 		id, ok = ids.Next()
@@ -120,7 +153,11 @@ func (c *Copy) relationships() copyPhase {
 		}
 		r, _ := c.source.Relationship(id)
 		d.UseIDs(0, uint64(id))
-		if _, err := d.CreateRelationship(c.source.TypeName(r.Type), r.Start, r.End, c.source.RelationshipProperties(id)); err != nil {
+		_, err := d.CreateRelationship(c.source.TypeName(r.Type), r.Start, r.End, c.source.RelationshipProperties(id))
+		if tooWide(d, err) {
+			err = c.createWideRelationship(d, id, r)
+		}
+		if err != nil {
 			return true, err
 		}
 		id, ok = ids.Next()

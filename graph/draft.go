@@ -12,6 +12,9 @@ const (
 	DefaultMaxBytes      = 4 << 20
 )
 
+// limitCommandBytes is the Limit of a *LimitError about DraftLimits.MaxBytes or MaxOperationBytes.
+const limitCommandBytes = "command bytes"
+
 // DraftLimits bounds what one draft may record. Zero means the default.
 type DraftLimits struct {
 	MaxOperations int
@@ -34,6 +37,8 @@ type DraftLimits struct {
 	NoLargeSchema error
 	// NoPartitions is the same for creating a full-text index with the setting for partitions or terms.
 	NoPartitions error
+	// NoCopySlack is the same for a record that ReplayCopy makes larger than MaxRecordBytes.
+	NoCopySlack error
 	// RaisesIDs allows the operation with which a Copy skips the ids of what was deleted.
 	RaisesIDs bool
 	// NoPropertyLists forbids the operations that set several properties.
@@ -260,9 +265,9 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 	case d.count >= d.limits.MaxOperations:
 		err = &LimitError{Limit: "operations", Max: uint64(d.limits.MaxOperations), Found: uint64(d.count) + 1}
 	case d.Bytes() > d.limits.MaxBytes:
-		err = &LimitError{Limit: "command bytes", Max: uint64(d.limits.MaxBytes), Found: uint64(d.Bytes())}
+		err = &LimitError{Limit: limitCommandBytes, Max: uint64(d.limits.MaxBytes), Found: uint64(d.Bytes())}
 	case len(d.ops)-ops > d.limits.MaxOperationBytes:
-		err = &LimitError{Limit: "command bytes", Max: uint64(d.limits.MaxOperationBytes), Found: uint64(len(d.ops) - ops)}
+		err = &LimitError{Limit: limitCommandBytes, Max: uint64(d.limits.MaxOperationBytes), Found: uint64(len(d.ops) - ops)}
 	default:
 		d.frozen, d.begun, d.m.g.namesUsed = nil, nil, false
 		changed, err = d.m.apply(&d.table, o)
@@ -319,7 +324,7 @@ func (d *Draft) encodeProperties(props *value.Map) (err error) {
 			return err
 		}
 		if most := d.limits.MaxOperationBytes; len(d.values) > max(most, MaxRecordBytes) { // before a huge map is encoded whole
-			return &LimitError{Limit: "command bytes", Max: uint64(most), Found: uint64(len(d.values))}
+			return &LimitError{Limit: limitCommandBytes, Max: uint64(most), Found: uint64(len(d.values))}
 		}
 		d.offsets = append(d.offsets, len(d.values))
 		d.op.properties = append(d.op.properties, opProperty{key: d.table.ref(key)})

@@ -17,7 +17,7 @@ import (
 var ErrImage = errors.New("the image cannot be used")
 
 // maxImagePieceBytes bounds what is read in one piece: the keys of a leaf, which can be twice as long as their records.
-const maxImagePieceBytes = 2*MaxRecordBytes*btree.LeafEntries + 1<<20
+const maxImagePieceBytes = 2*maxStoredRecordBytes*btree.LeafEntries + 1<<20
 
 // imageReader reads an image. After its first error it returns zeros, which end every list.
 type imageReader struct {
@@ -135,7 +135,7 @@ func (in *imageReader) packed(p *packed) {
 	}
 	for slot := 0; slot < pageSize && len(encoded) > 0; slot++ {
 		n, width := binary.Uvarint(encoded)
-		if width <= 0 || n > MaxRecordBytes {
+		if width <= 0 || n > maxStoredRecordBytes {
 			in.fail(errors.New("the length of a record is malformed"))
 			return
 		}

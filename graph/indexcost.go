@@ -69,7 +69,7 @@ func (m *mutation) reserveEntries(indexes []int, had, has []byte, covers func(x 
 			return err
 		}
 	}
-	if added > MaxEntityIndexBytes {
+	if added > MaxEntityIndexBytes && !m.copies {
 		return &LimitError{Limit: LimitIndexBytes, Max: MaxEntityIndexBytes, Found: added}
 	}
 	m.cost.added += added

@@ -23,9 +23,9 @@ type largeRecord struct {
 
 const (
 	directoryEntryBytes = 4
-	// floatListFlag marks a list that has only floats. It is above every offset, as MaxRecordBytes is.
+	// floatListFlag marks a list that has only floats. It is above every offset, as maxStoredRecordBytes is.
 	floatListFlag = 1 << 23
-	_             = uint(floatListFlag - MaxRecordBytes)
+	_             = uint(floatListFlag - maxStoredRecordBytes)
 )
 
 // newLargeRecord copies a well-formed node record, or the properties of a relationship.

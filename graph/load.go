@@ -121,7 +121,7 @@ func decodeEntityID(suffix, record []byte) (uint64, error) {
 	case id >= maxID:
 		return 0, malformed("the id %d", id)
 	}
-	return id, checkRecordSize(len(record))
+	return id, checkRecordSize(len(record), maxStoredRecordBytes)
 }
 
 // derive makes the edges, the range indexes and the figures of a version whose pages are loaded, side by side. Each task reads

@@ -1,6 +1,7 @@
 package graph
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -15,21 +16,23 @@ import (
 // changed ten times is hashed only twice.
 type mutation struct {
 	entities
-	digests    digester
-	touched    touchedIDs
-	log        *touchedLog  // everything touched, for Output; nil in drafts
-	decides    bool         // a draft, which decides about constraints; for the log they are already decided
-	pause      func() error // called regularly while many entities are visited; may be nil
-	progress   *progress    // counts the entities visited for an index; may be nil
-	incomplete incomplete   // entities that may lack a required property
-	cost       indexCost    // of a draft
-	locking    locking      // of a draft
-	suspects   suspects     // of a draft
-	interned   []nameID     // by the current operation
-	written    []property   // by the current operation, if it only sets properties
-	unlinked   []nodeEnd    // wait for link
-	linker     *linker      // lends unlinked its memory, once it has more than one relationship
-	peeked     bool         // the version has been handed out as it is, so nothing may wait
+	digests     digester
+	touched     touchedIDs
+	log         *touchedLog  // everything touched, for Output; nil in drafts
+	decides     bool         // a draft, which decides about constraints; for the log they are already decided
+	copies      bool         // a draft that repeats what another database has accepted
+	noCopySlack error        // DraftLimits.NoCopySlack, while it copies
+	pause       func() error // called regularly while many entities are visited; may be nil
+	progress    *progress    // counts the entities visited for an index; may be nil
+	incomplete  incomplete   // entities that may lack a required property
+	cost        indexCost    // of a draft
+	locking     locking      // of a draft
+	suspects    suspects     // of a draft
+	interned    []nameID     // by the current operation
+	written     []property   // by the current operation, if it only sets properties
+	unlinked    []nodeEnd    // wait for link
+	linker      *linker      // lends unlinked its memory, once it has more than one relationship
+	peeked      bool         // the version has been handed out as it is, so nothing may wait
 
 	labels             []Label    // scratch
 	resolved           []Label    // scratch of apply
@@ -335,11 +338,23 @@ func (m *mutation) sortProperties(list []property) error {
 // encodedNull is the encoding of null, which is never stored.
 const encodedNull = 0xc0
 
-func checkRecordSize(n int) error {
-	if n > MaxRecordBytes {
+// maxStoredRecordBytes bounds the records of a copy. Its names have other ids, and the 256 lowest of each kind have been one or two
+// bytes shorter in the source.
+const maxStoredRecordBytes = MaxRecordBytes + 1<<10
+
+func checkRecordSize(n, limit int) error {
+	if n > limit {
 		return &LimitError{Limit: "record bytes", Max: MaxRecordBytes, Found: uint64(n)}
 	}
 	return nil
+}
+
+// checkRecordSize checks a record that is about to be written.
+func (m *mutation) checkRecordSize(n int) error {
+	if n <= MaxRecordBytes || m.decides && !m.copies {
+		return checkRecordSize(n, MaxRecordBytes)
+	}
+	return cmp.Or(checkRecordSize(n, maxStoredRecordBytes), m.noCopySlack)
 }
 
 // checkNewID checks whether an id may be used for a new entity.

@@ -87,7 +87,7 @@ func (m *mutation) deleteNode(id NodeID) error {
 // writeNode replaces a node's record. old is nil for a new node, record for a deleted one. One call only adds or only
 // removes labels, so equal counts mean equal sets.
 func (m *mutation) writeNode(id NodeID, old, record []byte) error {
-	if err := checkRecordSize(len(record)); err != nil {
+	if err := m.checkRecordSize(len(record)); err != nil {
 		return err
 	}
 	if m.cold == nil {

@@ -44,7 +44,7 @@ func (m *mutation) deleteRelationship(id RelationshipID) error {
 func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has []byte, existed, exists bool) error {
 	if exists {
 		m.record = appendRelationshipRecord(m.record[:0], r, has)
-		if err := checkRecordSize(len(m.record)); err != nil {
+		if err := m.checkRecordSize(len(m.record)); err != nil {
 			return err
 		}
 		if m.cold == nil {

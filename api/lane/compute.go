@@ -118,6 +118,7 @@ func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *lar
 	limits.NoNewAnalyzers = l.set.config.Machine.Features().CheckAnalyzers()
 	limits.NoLargeSchema = l.set.config.Machine.Features().CheckLargeSchema()
 	limits.NoPartitions = l.set.config.Machine.Features().CheckPartitions()
+	limits.NoCopySlack = l.set.config.Machine.Features().CheckCopySlack()
 	limits.RaisesIDs = l.set.config.Machine.Features().RaisesIDs()
 	if inParts := l.set.config.Machine.Features().Can(anyPart); !first || !inParts {
 		limits.BoundIndexWork = inParts // a job that hits this bound is executed again as the first job of a batch

@@ -54,6 +54,8 @@ const (
 	// LevelPlans adds plans that operators define, and a plan's limit on derived keys (docs/specs/commands.md).
 	// It also adds full-text indexes with partitions or terms, and limits for the scopes of the agents' memory.
 	LevelPlans = 21
+	// LevelRestores lets the directory remember names and revoked keys, and a copy's records be a little larger than their source's.
+	LevelRestores = 22
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 22

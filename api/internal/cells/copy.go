@@ -127,7 +127,10 @@ func (a *attempt) copyDatabase(ctx context.Context, i int) error {
 	}
 	defer pinned.Release()
 	a.sent[i] = pinned.Graph.Meta()
-	pieces := graph.NewCopy(pinned.Graph, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: pieceBytes, RaisesIDs: a.Machine.Features().RaisesIDs()})
+	features := a.Machine.Features()
+	pieces := graph.NewCopy(pinned.Graph, graph.DraftLimits{
+		MaxOperations: pieceOperations, MaxBytes: pieceBytes, RaisesIDs: features.RaisesIDs(), NoPropertyLists: !features.SetsPropertyLists(),
+	})
 	for {
 		began, before := time.Now(), pieces.Made()
 		changes, err := pieces.Next()

@@ -146,7 +146,7 @@ func (p *piece) replay(on *graph.Graph, draft *graph.Draft) error {
 		return refusal.New(refusal.Conflict, "The copy has the digest %s instead of %s", has, p.Before)
 	}
 	for _, changes := range p.Changes {
-		if err := draft.Replay(changes); errors.Is(err, graph.ErrBuilding) || err != nil && draft.HandOutFailed() {
+		if err := draft.ReplayCopy(changes); errors.Is(err, graph.ErrBuilding) || err != nil && draft.HandOutFailed() {
 			return err
 		} else if err != nil {
 			return refusal.New(refusal.Conflict, "The target cannot apply a write: %s", err)

@@ -18,7 +18,7 @@ func Applied(on *graph.Graph, before, after graph.Digest, changes ...graph.Chang
 	}
 	trial := graph.NewDraft(on, meta.Stamp, graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: math.MaxInt, RaisesIDs: true})
 	for _, c := range changes {
-		if trial.Replay(c) != nil {
+		if trial.ReplayCopy(c) != nil {
 			return false // the caller gets the error when it applies the piece
 		}
 	}

@@ -154,7 +154,7 @@ func importPiece(on *graph.Graph, draft *graph.Draft, piece *ImportPiece) error 
 		return refusal.New(refusal.AlreadyExists, "The database contains data that this import did not write (digest %s): import into an empty database", has)
 	}
 	var limit *graph.LimitError
-	switch err := draft.Replay(piece.Changes); {
+	switch err := draft.ReplayCopy(piece.Changes); {
 	case errors.Is(err, graph.ErrBuilding), errors.As(err, &limit), errors.As(err, new(*fsm.LevelError)), err != nil && draft.HandOutFailed():
 		return err
 	case err != nil:

@@ -74,17 +74,20 @@ func Check(ctx context.Context, source *graph.Graph, digest string, usedSchemaID
 		}
 		return nil
 	}
-	_, _, err := remainder(ctx, source, digest, true)
+	_, _, err := remainder(ctx, source, digest, command.FeatureLevel)
 	return err
 }
 
-// remainder returns a copy without the pieces that lead to a digest, and their number. A copy that began without raising ids,
-// and so has other pieces, is continued that way.
-func remainder(ctx context.Context, source *graph.Graph, digest string, raisesIDs bool) (*graph.Copy, int, error) {
-	pieces := graph.NewCopy(source, graph.DraftLimits{MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes, RaisesIDs: raisesIDs})
+// remainder returns a copy without the pieces that lead to a digest, and their number, for a target of a feature level. A copy that
+// began without raising ids, and so has other pieces, is continued that way.
+func remainder(ctx context.Context, source *graph.Graph, digest string, level uint32) (*graph.Copy, int, error) {
+	raisesIDs := level >= command.LevelRaiseIDs
+	pieces := graph.NewCopy(source, graph.DraftLimits{
+		MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes, RaisesIDs: raisesIDs, NoPropertyLists: level < command.LevelLargeBatches,
+	})
 	skipped, err := skip(ctx, pieces, digest)
 	if raisesIDs && errors.Is(err, ErrDiffers) {
-		return remainder(ctx, source, digest, false)
+		return remainder(ctx, source, digest, command.LevelFirst)
 	}
 	return pieces, skipped, err
 }
@@ -109,7 +112,7 @@ func Database(ctx context.Context, source *graph.Graph, target Target, progress 
 		return report, err
 	}
 	var pieces *graph.Copy
-	if pieces, report.Skipped, err = remainder(ctx, source, report.Target.Digest, level >= command.LevelRaiseIDs); err != nil {
+	if pieces, report.Skipped, err = remainder(ctx, source, report.Target.Digest, level); err != nil {
 		return report, err
 	}
 	for {

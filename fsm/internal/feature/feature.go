@@ -77,6 +77,15 @@ func (l Level) CheckPartitions() error {
 	return nil
 }
 
+// CheckCopySlack returns a *LevelError unless all nodes accept the records of any copy. Pass the result as
+// graph.DraftLimits.NoCopySlack.
+func (l Level) CheckCopySlack() error {
+	if has := uint32(l); has < command.LevelRestores {
+		return &LevelError{What: "copies of nodes and relationships at the limit of their size", Needs: command.LevelRestores, Has: has}
+	}
+	return nil
+}
+
 // FreesNames reports whether all nodes can apply the operations of graph.Draft.FreeUnusedNames.
 func (l Level) FreesNames() bool { return uint32(l) >= command.LevelFreeNames }
 
