@@ -68,7 +68,7 @@ func (b *moveBatch) checkArrivingAccount(account *tenancy.Account) error {
 	if account.Status == tenancy.StatusDeleted {
 		return ErrTenantUnknown
 	}
-	if holder, taken := b.state.names.Get(account.Name); taken && holder != account.ID.Number() {
+	if !b.tenants.claimName(account.ID, account.Name) {
 		return ErrTenantExists
 	}
 	if holder, taken := b.state.users.Get(account.UserID); taken && holder != account.ID.Number() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -93,4 +94,38 @@ func TestFork_RepeatsWhatWasWithdrawnSinceTheBackup(t *testing.T) {
 			t.Errorf("the deleted tenant %s is back", account.Name)
 		}
 	}
+}
+
+func TestDirectory_RemembersNamesAndRevocations(t *testing.T) {
+	r := newRig(t)
+	r.must(r.becomeCell(tenancy.HomeCell))
+	at, directory := tenancy.Location{Tenant: tenancy.IDFromNumber(7), Cell: 2, Epoch: 1}, r.m.Directory()
+	lasting, expiring := tenancy.RouteOfKey("lasting"), tenancy.RouteOfKey("expiring")
+	publish := func(revision int64, name string, revoked ...command.Revocation) {
+		news := Publication{Location: at, RevisionMs: revision}
+		if name != "" {
+			news.Routes = []tenancy.Route{tenancy.RouteOfName(name)}
+		}
+		r.must(&PublishTenants{Header: r.header(), Publications: []Publication{news}, Facts: &command.Facts{Tenants: []command.TenantFacts{{Name: name, Revoked: revoked}}}})
+	}
+	want := func(when, name string, key tenancy.Route, revoked, final bool) {
+		t.Helper()
+		facts, _ := directory.Facts(at.Tenant)
+		if isRevoked, isFinal, err := directory.Revocation(key); err != nil || facts.Name != name || isRevoked != revoked || isFinal != final {
+			t.Errorf("%s: the name is %q, and the key revoked %v and final %v (%v)", when, facts.Name, isRevoked, isFinal, err)
+		}
+	}
+	publish(5, "shop", command.Revocation{Key: lasting})
+	want("after a rotation", "shop", lasting, true, false)
+	publish(4, "older", command.Revocation{Key: lasting, Final: true})
+	want("after an older publication", "shop", lasting, true, true)
+	publish(6, "store", command.Revocation{Key: lasting}, command.Revocation{Key: expiring, Final: true, ExpiresAtMs: r.m.LogTimeMs() + 1000})
+	want("after a newer one", "store", lasting, true, true)
+	publish(7, "")
+	want("after the deletion", "", expiring, true, true)
+	r.must(&SetClock{Header: r.header(), NowMs: r.m.LogTimeMs() + 2000})
+	publish(8, "")
+	want("after the expiry", "", expiring, false, false)
+	want("after the expiry", "", lasting, true, true)
+	r.wantRefused("facts without their publication", &PublishTenants{Header: r.header(), Facts: &command.Facts{Tenants: make([]command.TenantFacts, 1)}})
 }

@@ -35,6 +35,14 @@ type Placement struct {
 	aliases []tenancy.Route
 }
 
+// Deleted reports whether the tenant's owner has deleted it.
+func (p *Placement) Deleted() bool { return p.RevisionMs != 0 && len(p.Routes) == 0 }
+
+// Accepts reports whether a publication is not older than the record.
+func (p *Placement) Accepts(news *Publication) bool {
+	return news.Epoch > p.Epoch || news.Epoch == p.Epoch && news.RevisionMs >= p.RevisionMs
+}
+
 const placementFields = 8
 
 func (p *Placement) fields(f *fields.Codec) {
@@ -71,39 +79,43 @@ type Directory struct{ machine *Machine }
 // Directory returns a reader of the directory.
 func (m *Machine) Directory() Directory { return Directory{m} }
 
-// Placement returns a tenant's record; zero if there is none.
-func (d Directory) Placement(id tenancy.ID) (Placement, error) {
-	d.machine.handles.RLock()
-	defer d.machine.handles.RUnlock()
-	if d.machine.store == nil {
-		return Placement{}, errClosed
-	}
-	return readPlacement(d.machine.store.System(), id)
-}
-
-// Tenant returns the tenant that a route names; zero if there is none.
-func (d Directory) Tenant(route tenancy.Route) (tenancy.ID, error) {
-	d.machine.handles.RLock()
-	defer d.machine.handles.RUnlock()
-	if d.machine.store == nil {
-		return tenancy.ID{}, errClosed
-	}
-	return readRoute(d.machine.store.System(), route)
-}
-
-// Scan visits the records of the tenants after a number, until visit returns false.
-func (d Directory) Scan(after uint64, visit func(*Placement) bool) error {
+func (d Directory) read(use func(store.System) error) error {
 	d.machine.handles.RLock()
 	defer d.machine.handles.RUnlock()
 	if d.machine.store == nil {
 		return errClosed
 	}
-	err := d.machine.store.System().Scan(store.Directory, tenantKeyed(placementPrefix, tenancy.IDFromNumber(after+1)), func(_, raw []byte) error {
-		var p Placement // no other prefix sorts after that of placements
-		if err := sysrecord.Decode(raw, placementFields, p.fields); err != nil || visit(&p) {
-			return err
-		}
-		return sysrecord.ErrStop
+	return use(d.machine.store.System())
+}
+
+// Placement returns a tenant's record; zero if there is none.
+func (d Directory) Placement(id tenancy.ID) (p Placement, err error) {
+	err = d.read(func(sys store.System) error {
+		p, err = readPlacement(sys, id)
+		return err
+	})
+	return p, err
+}
+
+// Tenant returns the tenant that a route names; zero if there is none.
+func (d Directory) Tenant(route tenancy.Route) (id tenancy.ID, err error) {
+	err = d.read(func(sys store.System) error {
+		id, err = readRoute(sys, route)
+		return err
+	})
+	return id, err
+}
+
+// Scan visits the records of the tenants after a number, until visit returns false.
+func (d Directory) Scan(after uint64, visit func(*Placement) bool) error {
+	err := d.read(func(sys store.System) error {
+		return sys.Scan(store.Directory, tenantKeyed(placementPrefix, tenancy.IDFromNumber(after+1)), func(_, raw []byte) error {
+			var p Placement // no other prefix sorts after that of placements
+			if err := sysrecord.Decode(raw, placementFields, p.fields); err != nil || visit(&p) {
+				return err
+			}
+			return sysrecord.ErrStop
+		})
 	})
 	if errors.Is(err, sysrecord.ErrStop) {
 		return nil
@@ -193,8 +205,18 @@ func (b *directoryBatch) publishTenants(c *PublishTenants) Result {
 	if b.state.cells.Self != tenancy.HomeCell {
 		return Result{Err: errNotHome}
 	}
+	facts := make([]command.TenantFacts, len(c.Publications))
+	if c.Facts != nil {
+		if facts = c.Facts.Tenants; len(facts) != len(c.Publications) {
+			return Result{Err: &InvalidError{Err: errors.New("the facts do not match the publications")}}
+		}
+		b.forgetExpired()
+	}
 	for i := range c.Publications {
-		b.publishTenant(&c.Publications[i])
+		b.publishTenant(&c.Publications[i], &facts[i])
+		for _, revocation := range facts[i].Revoked {
+			b.addRevocation(revocation)
+		}
 	}
 	for _, alias := range c.Aliases {
 		b.addAlias(alias)
@@ -203,9 +225,9 @@ func (b *directoryBatch) publishTenants(c *PublishTenants) Result {
 	return Result{}
 }
 
-func (b *directoryBatch) publishTenant(news *Publication) {
+func (b *directoryBatch) publishTenant(news *Publication, facts *command.TenantFacts) {
 	p := b.placement(news.Tenant)
-	if news.Tenant.IsZero() || news.Epoch < p.Epoch || news.Epoch == p.Epoch && news.RevisionMs < p.RevisionMs {
+	if news.Tenant.IsZero() || !p.Accepts(news) {
 		return
 	}
 	deleted := news.RevisionMs != 0 && len(news.Routes) == 0
@@ -231,6 +253,11 @@ func (b *directoryBatch) publishTenant(news *Publication) {
 	})
 	p.Publication, p.Move = *news, max(p.Move, news.Epoch)
 	b.setPlacement(&p)
+	if deleted && b.atLevel(command.LevelRestores) {
+		b.records.System().Delete(store.Directory, tenantKeyed(factsPrefix, p.Tenant))
+	} else if facts.Name != "" {
+		b.setFacts(p.Tenant, facts)
+	}
 }
 
 // mayTake reports whether a publication gets a route from its holder: if there is none, or if a restored home has created the holder

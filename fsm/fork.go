@@ -19,6 +19,8 @@ type History struct {
 	Term uint64
 	// FirstTenant and FirstEpoch are above the tenant numbers and the epochs of moves that the lost history has given out.
 	FirstTenant, FirstEpoch uint64
+	// RevisionMs is the Time.RevisionMs of the state from which a cell was restored; 0 if an earlier release has restored it.
+	RevisionMs int64
 }
 
 // History returns where the cluster's last restore or recovery began.
@@ -34,7 +36,10 @@ const leastSkipped, skipEveryMs, mostSkipped = 10_000, 10, 1 << 38
 
 const forkFields = 4
 
-var forkSuffix = []byte("history")
+// The revision has a record of its own, which earlier releases ignore.
+var forkSuffix, forkRevisionSuffix = []byte("history"), []byte("history-revision")
+
+func (h *History) revisionField(f *fields.Codec) { f.Int(&h.RevisionMs) }
 
 func (h *History) fields(f *fields.Codec) {
 	fields.Text(f, &h.Root, command.MaxClusterID)
@@ -50,12 +55,17 @@ func (b *clusterBatch) beginHistory(nowMs int64) {
 		next := clock.nextTenant + leastSkipped + uint64(min(max(0, nowMs-clock.settledMs())/skipEveryMs, mostSkipped))
 		clock.nextTenant = next/1000*1000 + 1001
 	}
-	*h = History{Root: cmp.Or(h.Root, b.state.cluster.id), Term: b.term, FirstTenant: clock.nextTenant, FirstEpoch: uint64(max(nowMs, clock.logTimeMs))}
+	h.Root, h.Term, h.FirstTenant, h.FirstEpoch = cmp.Or(h.Root, b.state.cluster.id), b.term, clock.nextTenant, uint64(max(nowMs, clock.logTimeMs))
+	if cells := &b.state.cells; cells.Member() && !cells.Unconfirmed { // otherwise its tenants are still those of the restore before
+		h.RevisionMs = max(clock.time.RevisionMs, clock.logTimeMs)
+		b.records.System().Set(store.Cluster, forkRevisionSuffix, sysrecord.Encode(1, h.revisionField))
+	}
 	b.records.System().Set(store.Cluster, forkSuffix, sysrecord.Encode(forkFields, h.fields))
 }
 
 func (st *state) loadHistory(sys store.System) error {
-	return sysrecord.Load(sys, forkSuffix, forkFields, st.cluster.history.fields)
+	h := &st.cluster.history
+	return cmp.Or(sysrecord.Load(sys, forkSuffix, forkFields, h.fields), sysrecord.Load(sys, forkRevisionSuffix, 1, h.revisionField))
 }
 
 // WrittenAfter reports whether any database of a tenant was written, or has arrived, after a term.
@@ -96,12 +106,7 @@ func (b *clusterBatch) fork(f Fork) {
 	for _, id := range f.Lost {
 		b.members.set(id, memberRemoved)
 	}
-	for _, id := range f.Withdrawn.Keys {
-		b.keys.revoke(&RevokeKey{KeyID: id}) // fails harmlessly if the key was created after the backup
-	}
-	for _, id := range f.Withdrawn.Tenants {
-		b.tenants.delete(&DeleteTenant{Tenant: id})
-	}
+	b.withdraw(&f.Withdrawn)
 	if f.Operator != nil {
 		b.must(b.keys.set(f.Operator))
 	}

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -15,7 +16,9 @@ func (b *keyBatch) set(record *tenancy.KeyRecord) error {
 		return &InvalidError{Err: err}
 	}
 	b.records.System().Set(store.Keys, []byte(record.ID), encoded)
-	if _, known := b.state.keys.Get(record.ID); !known && !b.state.routedByFamily(record) {
+	before, known := b.state.keys.Get(record.ID)
+	revoked := record.RevokedAtMs != 0 && (!known || before.RevokedAtMs == 0 || before.GraceUntilMs != record.GraceUntilMs)
+	if !known && !b.state.routedByFamily(record) || revoked && b.atLevel(command.LevelRestores) {
 		b.cells.markUnpublished(record.Tenant)
 	}
 	b.state.putKey(record)

@@ -18,6 +18,9 @@ type Entry = hraft.Log
 // EntryKind distinguishes command entries from Raft's internal entries.
 type EntryKind = hraft.LogType
 
+// CommandEntry is the kind of the entries that have commands.
+const CommandEntry = hraft.LogCommand
+
 // Offline is a machine that is not attached to Raft, used for restore and recovery. Only an offline machine can be
 // modified outside the log. Errors that would stop a running node are returned instead; after one, the machine can only
 // be closed.
@@ -91,34 +94,6 @@ func CommandsOf(entry *Entry) (commands []Command) {
 		}
 	}
 	return commands
-}
-
-// Withdrawals lists the keys that were revoked and the tenants that were deleted after a backup was taken, so that a
-// restore does not revive them.
-type Withdrawals struct {
-	Keys    []string
-	Tenants []tenancy.ID
-}
-
-// Note adds the keys that a command revokes or rotates, and the tenant that it deletes.
-func (w *Withdrawals) Note(c Command) {
-	switch c := c.(type) {
-	case *RevokeKey:
-		w.Keys = append(w.Keys, c.KeyID)
-	case *CreateKey:
-		if c.Rotation != nil {
-			w.Keys = append(w.Keys, c.Rotation.KeyID)
-		}
-	case *DeleteTenant:
-		w.Tenants = append(w.Tenants, c.Tenant)
-	case *HubChange:
-		// Deleted users need no entry: HiveHub reports them again when it is read from the backup's cursor.
-		for _, row := range c.Change.Keys {
-			if row.RevokedAtMs != 0 {
-				w.Keys = append(w.Keys, row.KeyID)
-			}
-		}
-	}
 }
 
 // Fork holds the parameters for starting a new cluster history after a restore or a recovery (R27).

@@ -57,14 +57,16 @@ func (r *Registry) Account(id tenancy.ID) (*tenancy.Account, bool) {
 	return t.account, true
 }
 
-// AccountNamed returns the account with a name; a deleted tenant is not found.
+// AccountNamed returns the account with a name. A deleted tenant is not found, nor is a copy that has diverged, or of whose
+// departure the directory knows: the tenant may have another name by now.
 func (r *Registry) AccountNamed(name string) (*tenancy.Account, bool) {
 	if !r.ready {
 		return nil, false
 	}
 	number, _ := r.names.Get(name) // no tenant has the number 0
 	t, ok := r.tenants.Get(number)
-	if !ok || t.account.Status == tenancy.StatusDeleted {
+	if !ok || t.account.Status == tenancy.StatusDeleted || t.phase() == tenancy.PhaseDiverged ||
+		t.phase() == tenancy.PhaseDeparted && r.cells.IsPublished(t.account.ID) {
 		return nil, false
 	}
 	return t.account, true

@@ -38,7 +38,7 @@ func (b *tenantBatch) set(t *tenant) error {
 }
 
 func (b *tenantBatch) create(c *CreateTenant) Result {
-	if _, taken := b.state.names.Get(c.Name); taken {
+	if !b.claimName(tenancy.ID{}, c.Name) {
 		return Result{Err: ErrTenantExists}
 	}
 	if b.userTaken(c.UserID) {
@@ -65,7 +65,7 @@ func (b *tenantBatch) adopt(c *AdoptTenant) Result {
 			return b.cells.recreateLost(&account)
 		}
 	}
-	if _, taken := b.state.names.Get(account.Name); taken {
+	if !b.claimName(tenancy.ID{}, account.Name) {
 		return Result{Err: ErrTenantExists}
 	}
 	if _, used := b.state.tenants.Get(account.ID.Number()); used || account.ID.Number() > maxAdoptedNumber {
@@ -144,10 +144,10 @@ func (b *tenantBatch) update(c *UpdateTenant) Result {
 // replaceAccount replaces the account of a tenant with a changed one.
 func (b *tenantBatch) replaceAccount(t *tenant, next tenancy.Account) Result {
 	old := t.account
-	switch holder, taken := b.state.names.Get(next.Name); {
+	switch {
 	case next.Status == tenancy.StatusDeleted:
 		return Result{Err: &InvalidError{Err: errDeletedByUpdate}}
-	case taken && holder != next.ID.Number():
+	case !b.claimName(next.ID, next.Name):
 		return Result{Err: ErrTenantExists}
 	}
 	if err := b.set(t.with(func(t *tenant) { t.account = &next })); err != nil {

@@ -8,6 +8,8 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
+const rename = "nexus tenant set id:ID --name NAME"
+
 // differences returns how a cell differs from the directory and from the home, which is the first cell.
 func differences(o *cells.Overview, cell *cells.Status) (found []Finding) {
 	r, home, grave := cell.Report, o.Cells[0].Report, Warning
@@ -23,8 +25,15 @@ func differences(o *cells.Overview, cell *cells.Status) (found []Finding) {
 			Next("nexus tenant import BACKUP --tenant id:ID, with a backup of any cell that had it; to give one up: "+discard))
 	}
 	if r.DivergedCount > 0 {
-		found = append(found, Warning.Because("%s keeps diverged copies, with writes that are not served, of %s", cell.Name, listTenants(r.Diverged, r.DivergedCount)).
+		found = append(found, Warning.Because("%s keeps diverged copies, which have unserved writes or were deleted since its backup, of %s", cell.Name, listTenants(r.Diverged, r.DivergedCount)).
 			Next("nexus tenant export id:ID FILE --cell "+cell.Name+", which nexus tenant import can put beside the tenant or in its place; then "+discard))
+	}
+	if len(r.Unnamed) > 0 {
+		found = append(found, Warning.Because("a restore of %s has left tenants without their names: %s", cell.Name, strings.Trim(fmt.Sprint(r.Unnamed), "[]")).Next(rename))
+	}
+	for _, pair := range r.Namesakes {
+		found = append(found, Failure.Because("%s in %s has the name of %s, so each may get the other's tokens and commands", pair[0], cell.Name, pair[1]).
+			Next(rename+"; delete one that a restore has revived"))
 	}
 	if r.Disagreement != "" {
 		found = append(found, grave.Because("%s does not agree with the home: %s", cell.Name, r.Disagreement).Next("do that, then: nexus doctor"))

@@ -8,6 +8,7 @@ type CellList struct {
 	Cells []Cell `json:"cells"`
 	// HomeError says why the cells have no figures.
 	HomeError string `json:"home_error,omitempty"`
+	Service   string `json:"service,omitempty" doc:"The id that the home's cluster had at first. Restores do not change it."`
 }
 
 // Cell is one of the clusters of a service. The figures are those of its last report to the home.

@@ -144,6 +144,38 @@ type PublishTenants struct {
 	Aliases []Alias
 	// NextTenant is above all numbers that the publishing cell has seen.
 	NextTenant uint64
+	// Facts is nil below LevelRestores.
+	Facts *Facts
+}
+
+// Facts is what the directory remembers besides routes, so that the restore of a cell does not undo it.
+type Facts struct {
+	// Tenants has an element for each publication.
+	Tenants []TenantFacts
+}
+
+// TenantFacts is zero unless the tenant's owner publishes it.
+type TenantFacts struct {
+	Name    string
+	Revoked []Revocation
+}
+
+// Revocation says that a key was revoked or rotated.
+type Revocation struct {
+	Key tenancy.Route
+	// Final says that the key has no grace period.
+	Final bool
+	// ExpiresAtMs is the key's own expiry, after which the directory forgets it; 0 for never.
+	ExpiresAtMs int64
+}
+
+func tenantFacts(f *fields.Codec, t *TenantFacts) {
+	fields.Text(f, &t.Name, tenancy.MaxAccountName)
+	fields.List(f, &t.Revoked, MaxRoutes, func(f *fields.Codec, r *Revocation) {
+		f.Fixed(r.Key[:])
+		f.Bool(&r.Final)
+		f.Int(&r.ExpiresAtMs)
+	})
 }
 
 // Alias is a route to a tenant.
@@ -152,7 +184,12 @@ type Alias struct {
 	Tenant tenancy.ID
 }
 
-func (*PublishTenants) kind() kind { return kindPublishTenants }
+func (c *PublishTenants) kind() kind {
+	if c.Facts != nil {
+		return kindPublishFacts
+	}
+	return kindPublishTenants
+}
 
 func (c *PublishTenants) fields(f *fields.Codec) {
 	fields.List(f, &c.Publications, MaxPlacements, func(f *fields.Codec, p *Publication) { p.Fields(f) })
@@ -161,6 +198,9 @@ func (c *PublishTenants) fields(f *fields.Codec) {
 		TenantNumber(f, &a.Tenant)
 	})
 	f.Uint(&c.NextTenant)
+	if c.Facts != nil {
+		fields.List(f, &c.Facts.Tenants, MaxPlacements, tenantFacts)
+	}
 }
 
 // GrantMove gives an attempt to move a tenant its epoch, at the home, and notes its target. The result is the epoch, a uint64.

@@ -117,6 +117,10 @@ func samples() []struct {
 		{"publish-tenants", &PublishTenants{
 			Header: h, Publications: []Publication{{Location: at, RevisionMs: testTimeMs, Routes: routes}}, Aliases: []Alias{{routes[0], account.ID}}, NextTenant: 300,
 		}},
+		{"publish-facts", &PublishTenants{
+			Header: h, Publications: []Publication{{Location: at, RevisionMs: testTimeMs, Routes: routes}}, NextTenant: 300,
+			Facts: &Facts{Tenants: []TenantFacts{{Name: "shop", Revoked: []Revocation{{routes[1], true, testTimeMs}}}}},
+		}},
 		{"grant-move", &GrantMove{Header: h, From: at, After: 4, Target: 3}},
 		{"note-directory", &NoteDirectory{Header: h, Reservations: []Reservation{{routes[1], at}}, Published: []PublishedMark{{account.ID, 300}}}},
 		{"move-tenant", &MoveTenant{Header: h, Tenant: account.ID, Step: tenancy.Step{Kind: tenancy.StepRetry, Epoch: 5, Cell: 3, Text: "why"}}},

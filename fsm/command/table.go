@@ -45,6 +45,7 @@ const (
 	kindSetPlans           kind = 39
 	kindApplyPlans         kind = 40
 	kindResetLimits        kind = 41
+	kindPublishFacts       kind = 42
 )
 
 // row holds the properties of one kind of command.
@@ -99,6 +100,7 @@ var table = [...]row{
 	kindSetPlans:           {make: func() Command { return &SetPlans{} }, level: LevelPlans, administrative: true},
 	kindApplyPlans:         {make: func() Command { return &ApplyPlans{} }, level: LevelPlans},
 	kindResetLimits:        {make: func() Command { return &ChangeTenant{Reset: &LimitReset{}} }, level: LevelPlans, administrative: true},
+	kindPublishFacts:       {make: func() Command { return &PublishTenants{Facts: &Facts{}} }, level: LevelRestores},
 }
 
 // known returns the row of a kind.

@@ -22,8 +22,9 @@ type Admin struct {
 
 // Overview describes the cells as one of them sees them.
 type Overview struct {
-	Self  tenancy.CellID
-	Cells []Status
+	Service string
+	Self    tenancy.CellID
+	Cells   []Status
 	// HomeError says why the cells have no reports; "" if the home has answered.
 	HomeError string
 	// Unconfirmed says that this cell was restored, and serves no tenant yet.
@@ -34,7 +35,7 @@ type Overview struct {
 // Overview lists the cells; none in a single cluster. Any node answers, also without the home.
 func (a *Admin) Overview(ctx context.Context) Overview {
 	cells := a.cells()
-	o := Overview{Self: cells.Self, Unconfirmed: cells.Unconfirmed, Removed: cells.Member() && cells.Removed()}
+	o := Overview{Service: cells.Service, Self: cells.Self, Unconfirmed: cells.Unconfirmed, Removed: cells.Member() && cells.Removed()}
 	if !cells.Member() {
 		return o
 	}

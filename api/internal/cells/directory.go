@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
@@ -35,7 +37,11 @@ type placement struct {
 	RevisionMs  int64
 	// Named says that it has routes, and Superseded that its user's route leads to another tenant.
 	Named, Superseded bool
+	// Naming is nil unless the call has named the tenant, and the home's release compares names.
+	Naming *naming
 }
+
+func (p *placement) deleted() bool { return p.RevisionMs != 0 && !p.Named }
 
 // directory serves the directory, at the home.
 type directory struct {
@@ -44,12 +50,16 @@ type directory struct {
 	propose func(context.Context, fsm.Command) (fsm.Result, error)
 	// catchUp waits until this node has applied all that was acknowledged.
 	catchUp func(context.Context) error
+	// naming is shared while routes are given out, and held whole while one of the home's first tenants is renamed.
+	naming *semaphore.Weighted
 }
 
 func (d *directory) serve(l *links) {
 	locate.serve(l, d.locate)
 	place.serve(l, d.place)
 	publish.serve(l, d.publish)
+	announce.serve(l, d.announce)
+	revoked.serve(l, d.revoked)
 	grant.serve(l, d.grant)
 	placements.serve(l, d.placements)
 	examine.serve(l, d.examine)
@@ -132,6 +142,11 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 		return nil, err
 	}
 	d.rooms.awaitReports(ctx, cells)
+	release, err := d.shareNames(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
 	found, chooser, c := make([]tenancy.Location, len(newcomers)), d.rooms.chooser(cells), &fsm.PlaceTenants{}
 	var positions []int
 	for i, n := range newcomers {
@@ -174,17 +189,21 @@ func (d *directory) publish(ctx context.Context, _ tenancy.CellID, request packe
 	if err != nil {
 		return none, err
 	}
+	return none, d.proposePublications(ctx, c)
+}
+
+func (d *directory) proposePublications(ctx context.Context, c *fsm.PublishTenants) error {
 	for i, news := range c.Publications {
 		if news.RevisionMs == 0 && len(news.Routes) == 1 { // a former owner's one route must not replace all
 			if p, err := d.machine.Directory().Placement(news.Tenant); err != nil {
-				return none, err
+				return err
 			} else if len(p.Routes) > 0 || p.RevisionMs != 0 {
 				c.Publications[i].Routes = nil
 			}
 		}
 	}
-	_, err = d.propose(ctx, c)
-	return none, err
+	_, err := d.propose(ctx, c)
+	return err
 }
 
 func (d *directory) grant(ctx context.Context, from tenancy.CellID, r moveRequest) (to tenancy.Location, err error) {

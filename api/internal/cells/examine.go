@@ -1,7 +1,9 @@
 package cells
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/fsm"
@@ -11,7 +13,7 @@ import (
 
 // The calls by which a cell compares itself with the directory.
 var (
-	// examine is placements, and also says whose user has another tenant.
+	// examine is placements, and also says whose user has another tenant, and compares names.
 	examine = method[[]ownCopy, []placement]{name: "examine"}
 	// holdings lists the tenants with data that the directory has in the calling cell, after a number.
 	holdings = method[uint64, holdingsPage]{name: "holdings"}
@@ -26,6 +28,31 @@ const holdingsScanned = 32_768
 type ownCopy struct {
 	Tenant tenancy.ID
 	User   string
+	// Name is "" if the cell has no account of it. Routes and Revoked count what the cell would publish.
+	Name            string
+	Routes, Revoked int
+}
+
+// naming compares the name of a copy with the directory.
+type naming struct {
+	// Rival is another tenant that has the name.
+	Rival tenancy.ID
+	// Changed says that the tenant's record lacks the name. Newest is then the one that it has instead, if the home knows it.
+	Changed bool
+	Newest  string
+	// Outdated says that the record is not what the cell would publish.
+	Outdated bool
+}
+
+// nameFor returns the name that a tenant from a backup must have.
+func (p *placement) nameFor(id tenancy.ID, name string) string {
+	switch n := p.Naming; {
+	case n == nil, !n.Changed && n.Rival.IsZero():
+		return name
+	case n.Newest != "":
+		return n.Newest
+	}
+	return fsm.Unnamed(id, name)
 }
 
 type holdingsPage struct {
@@ -39,9 +66,8 @@ func placementOf(p *fsm.Placement) placement {
 }
 
 func hasData(p *fsm.Placement) bool {
-	deleted := p.RevisionMs != 0 && len(p.Routes) == 0
 	onlyPlaced := p.RevisionMs == 0 && len(p.Routes) > 0 && p.Epoch == 1 && p.Target == 0
-	return !deleted && !onlyPlaced
+	return !p.Deleted() && !onlyPlaced
 }
 
 // checkFor is check, except that a restored home may ask itself as soon as all cells have published.
@@ -74,8 +100,60 @@ func (d *directory) examine(_ context.Context, from tenancy.CellID, copies []own
 		if list[i].Superseded, err = d.superseded(c); err != nil {
 			return nil, err
 		}
+		if c.Name != "" {
+			if list[i].Naming, err = d.compareName(c, &p); err != nil {
+				return nil, err
+			}
+		}
 	}
 	return list, nil
+}
+
+func (d *directory) compareName(c ownCopy, p *fsm.Placement) (*naming, error) {
+	route, directory := tenancy.RouteOfName(c.Name), d.machine.Directory()
+	rivals, badRivals := d.rivals(c.Tenant, c.Name)
+	holder, badHolder := directory.Tenant(route)
+	facts, badFacts := directory.Facts(c.Tenant)
+	n := &naming{Rival: cmp.Or(rivals...), Changed: p.RevisionMs != 0 && !slices.Contains(p.Routes, route)}
+	n.Outdated = len(p.Routes) != c.Routes || holder != c.Tenant && n.Rival.IsZero() ||
+		d.machine.FeatureLevel() >= command.LevelRestores && (facts.Name != c.Name || facts.Revoked != uint64(c.Revoked))
+	if err := cmp.Or(badRivals, badHolder, badFacts); err != nil || !n.Changed || facts.Name == "" {
+		return n, err
+	}
+	holder, err := directory.Tenant(tenancy.RouteOfName(facts.Name))
+	if holder == c.Tenant {
+		n.Newest = facts.Name
+	}
+	return n, err
+}
+
+// examine asks the home about copies. Of their names, a home of an earlier release tells only who has them.
+func (m *member) examine(ctx context.Context, copies []ownCopy) ([]placement, error) {
+	found, err := examine.call(ctx, m.links, tenancy.HomeCell, copies)
+	if isUnknownCall(err) {
+		ids := make([]tenancy.ID, len(copies))
+		for i, c := range copies {
+			ids[i] = c.Tenant
+		}
+		found, err = placements.call(ctx, m.links, tenancy.HomeCell, ids)
+	}
+	var names []Name
+	var positions []int
+	for i := range found {
+		if copies[i].Name != "" && found[i].Naming == nil {
+			names, positions = append(names, Name{Account: copies[i].Name}), append(positions, i)
+		}
+	}
+	if err != nil || len(names) == 0 {
+		return found, err
+	}
+	holders, err := locate.call(ctx, m.links, tenancy.HomeCell, names)
+	for k, holder := range holders {
+		if i := positions[k]; holder.Tenant != copies[i].Tenant {
+			found[i].Naming = &naming{Rival: holder.Tenant}
+		}
+	}
+	return found, err
 }
 
 // superseded reports whether the user of a copy has another tenant, which may be lost.

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
@@ -32,6 +34,9 @@ type Report struct {
 	// Lost and Diverged have up to namedTenants ids.
 	Lost, Diverged           []tenancy.ID
 	LostCount, DivergedCount int
+	// Unnamed has tenants that a restore has left without their names, and Namesakes pairs of tenants with one name.
+	Unnamed   []tenancy.ID
+	Namesakes [][2]tenancy.ID
 	// Disagreement says what keeps the cell from agreeing with the home until an operator acts.
 	Disagreement string
 	ActiveUsers  []string
@@ -57,6 +62,7 @@ type news struct {
 	Unconfirmed  bool
 	Operators    [sha256.Size]byte
 	PlanRevision uint64
+	Level        uint32                // 0 from an earlier release
 	Update       packed[*fsm.SetCells] // nil if the cell has everything
 }
 
@@ -77,8 +83,9 @@ type Status struct {
 type home struct {
 	*Config
 	// changing is held while a record of a cell is read and replaced.
-	changing gate
-	rooms    rooms
+	changing  gate
+	rooms     rooms
+	directory *directory
 
 	mu          sync.Mutex
 	invitations map[[sha256.Size]byte]invitation // guarded by mu; by the hash of their tickets
@@ -92,7 +99,8 @@ func newHome(c *Config, l *links) *home {
 	recall.serve(l, h.serveRecall)
 	shareKeys.serve(l, h.serveKeys)
 	witnesses.serve(l, h.serveWitnesses)
-	(&directory{machine: c.Machine, rooms: &h.rooms, propose: c.propose, catchUp: c.Leader.CatchUp}).serve(l)
+	h.directory = &directory{machine: c.Machine, rooms: &h.rooms, propose: c.propose, catchUp: c.Leader.CatchUp, naming: semaphore.NewWeighted(allNames)}
+	h.directory.serve(l)
 	return h
 }
 
@@ -125,7 +133,7 @@ func (h *home) serveHeartbeat(ctx context.Context, from tenancy.CellID, r Report
 	}
 	registry := h.Machine.Registry()
 	cells := registry.Cells()
-	n = news{Generation: h.generation(), Unconfirmed: cells.Unconfirmed, PlanRevision: registry.Plans().Revision}
+	n = news{Generation: h.generation(), Unconfirmed: cells.Unconfirmed, PlanRevision: registry.Plans().Revision, Level: h.Machine.FeatureLevel()}
 	if from == tenancy.HomeCell {
 		n.Unconfirmed = slices.ContainsFunc(h.statuses(), func(s Status) bool { return s.Report == nil || s.Report.Generation != n.Generation })
 		return n, nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/vmihailenco/msgpack/v5"
@@ -30,6 +31,9 @@ type method[In, Out any] struct {
 	name string
 	// anyNode says that the call does not need the leader. The leader has otherwise applied all that was acknowledged.
 	anyNode bool
+	// remembers says that the call needs a home whose leader knows command.LevelRestores. A newer node of that home would pass it on
+	// in vain.
+	remembers bool
 }
 
 type handler struct {
@@ -42,6 +46,8 @@ type links struct {
 	*Config
 	link     *celllink.Link
 	handlers map[string]handler // complete before the link serves
+	// oldHome is set if the last answer of the home's leader came from an earlier release.
+	oldHome atomic.Bool
 }
 
 // answer is the result of a call, or its refusal.
@@ -83,6 +89,9 @@ func (m method[In, Out]) call(ctx context.Context, l *links, to tenancy.CellID, 
 }
 
 func (m method[In, Out]) callWithin(ctx context.Context, limit time.Duration, l *links, to tenancy.CellID, in In) (out Out, err error) {
+	if m.remembers && l.oldHome.Load() {
+		return out, errUnknownCall(m.name)
+	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	encoded, err := msgpack.Marshal(&in)
@@ -130,11 +139,15 @@ func transient(err error) bool {
 	return !ok || refused.Traits().Status >= 500 || refused.Code == refusal.UnknownOutcome
 }
 
+func errUnknownCall(name string) error {
+	return refusal.New(refusal.NotFound, "This cell's release does not know the call %q: upgrade it", name)
+}
+
 // serveCell implements celllink.Handler.
 func (l *links) serveCell(ctx context.Context, from tenancy.CellID, name string, request []byte) []byte {
 	h, known := l.handlers[name]
 	if !known {
-		return l.encodeAnswer(nil, refusal.New(refusal.NotFound, "This cell's release does not know the call %q: upgrade it", name))
+		return l.encodeAnswer(nil, errUnknownCall(name))
 	}
 	if cell, known := l.cells().Cell(from); known && cell.State == tenancy.CellRemoved && name != heartbeat.name {
 		return l.encodeAnswer(nil, refusal.New(refusal.Conflict, "Cell %s was removed from the service", cell.Name))

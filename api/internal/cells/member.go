@@ -27,6 +27,11 @@ type member struct {
 	wakeup, changed chan struct{}
 	// away is set while the home does not answer, and inStep while it has all of this cell's publications of earlier histories.
 	away, inStep atomic.Bool
+	// outdated is set if the directory may have a claim that was given up.
+	outdated atomic.Bool
+	// homeLevel is the home's feature level, and namesakes has tenants of this cell with others that have their names.
+	homeLevel atomic.Uint32
+	namesakes atomic.Pointer[[][2]tenancy.ID]
 	// unreconciled, unshared and planFault hold the last errors that only an operator can end.
 	unreconciled, unshared, planFault atomic.Pointer[string]
 	// publishing is held while tenants are published, which keeps their order.
@@ -40,8 +45,9 @@ type member struct {
 
 func newMember(c *Config, l *links) *member {
 	m := &member{Config: c, links: l, wakeup: make(chan struct{}, 1), changed: make(chan struct{}, 1), publishing: newGate(), syncing: newGate()}
+	m.namesakes.Store(new([][2]tenancy.ID))
 	recheck.serve(l, func(ctx context.Context, _ tenancy.CellID, at tenancy.Location) (struct{}, error) {
-		return struct{}{}, m.compare(ctx, []tenancy.Location{at})
+		return struct{}{}, m.compare(ctx, []tenancy.Location{at}, &differences{})
 	})
 	return m
 }
@@ -96,9 +102,14 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	report.Tenants, report.Moving = registry.TenantCount(), len(cells.Moving())
 	report.Lost, report.LostCount = cells.Lost(namedTenants)
 	report.Diverged, report.DivergedCount = cells.Diverged(namedTenants)
+	report.Unnamed, report.Namesakes = registry.UnnamedTenants(namedTenants), *m.namesakes.Load()
 	report.ActiveUsers, report.Disagreement = m.activeUsers(), *cmp.Or(m.unreconciled.Load(), m.unshared.Load(), m.planFault.Load(), new(""))
 	m.reportMoves(&report)
 	n, err := heartbeat.call(ctx, m.links, tenancy.HomeCell, report)
+	if err == nil {
+		m.homeLevel.Store(n.Level)
+		m.links.oldHome.Store(n.Level == 0)
+	}
 	if err == nil && n.Update != nil {
 		err = m.applyNews(ctx, n)
 	}

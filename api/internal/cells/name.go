@@ -43,9 +43,7 @@ func (n Name) local(registry *fsm.Registry, hub fsm.Hub) tenancy.ID {
 		return registry.TenantOfUser(n.User)
 	case n.Account != "":
 		if account, ok := registry.AccountNamed(n.Account); ok {
-			if residence, _ := registry.Residence(account.ID); residence.Phase != tenancy.PhaseDiverged {
-				return account.ID
-			}
+			return account.ID
 		}
 	default:
 		if _, known := registry.Residence(n.Tenant); known {

@@ -18,8 +18,9 @@ const userLabel, planLabel = "user:", "plan:"
 // Placer gives new tenants their cells. It is safe for concurrent use.
 type Placer struct {
 	*Config
-	links  *links
-	member *member
+	links     *links
+	member    *member
+	directory *directory
 }
 
 var _ hivehub.Placer = (*Placer)(nil)
@@ -82,19 +83,7 @@ func (p *Placer) Reserve(ctx context.Context, n Newcomer) error {
 	return err
 }
 
-// CheckName returns an error if a tenant of another cell has a name. Errors are *refusal.Error.
-func (p *Placer) CheckName(ctx context.Context, id tenancy.ID, name string) error {
-	if !p.cells().Member() {
-		return nil
-	}
-	found, err := locate.call(ctx, p.links, tenancy.HomeCell, []Name{{Account: name}})
-	if err == nil && found[0].Cell != 0 && found[0].Tenant != id {
-		return p.Explainer.Explain(fsm.ErrTenantExists)
-	}
-	return err
-}
-
-// Publish tells the home of new keys and names now, on the leader, so that they work through every cell at once. If the home is
+// Publish tells the home of new keys, names and revocations now, on the leader, so that they work through every cell at once. If the home is
 // away, it hears of them later.
 func (p *Placer) Publish(ctx context.Context) { p.member.publishSoon(ctx) }
 
@@ -119,7 +108,7 @@ func (p *Placer) placeUser(ctx context.Context, userID string, name Name) (tenan
 		}
 	}
 	if name.User == "" {
-		_ = p.member.send(ctx, &fsm.PublishTenants{Aliases: []fsm.Alias{{Route: name.route(), Tenant: at.Tenant}}}) // other nodes ask the hub then
+		_ = p.links.publish(ctx, &fsm.PublishTenants{Aliases: []fsm.Alias{{Route: name.route(), Tenant: at.Tenant}}}) // other nodes ask the hub then
 	}
 	return at, nil
 }

@@ -40,7 +40,7 @@ func (m *member) publishSoon(ctx context.Context) {
 
 // publishSome publishes tenants that have changed, and reports whether it has left some for another call.
 func (m *member) publishSome(ctx context.Context) (more bool) {
-	if !m.cells().Member() {
+	if cells := m.cells(); !cells.Member() || cells.Unconfirmed { // the directory may know better
 		return false
 	}
 	if m.publishing.enter(ctx) != nil {
@@ -58,7 +58,7 @@ func (m *member) publishSome(ctx context.Context) (more bool) {
 	if len(done.Published) == 0 {
 		return false
 	}
-	err := m.send(ctx, &b.PublishTenants)
+	err := b.send(ctx, m.links, false)
 	if err == nil {
 		_, err = m.propose(ctx, done)
 	}
@@ -70,25 +70,45 @@ func (m *member) publishSome(ctx context.Context) (more bool) {
 
 // publishAll tells a home that may have lost entries about every tenant that this cell has, or has passed on.
 func (m *member) publishAll(ctx context.Context) error {
-	b := m.newBatch()
-	for id, residence := range b.registry.Residences() {
-		if residence.Epoch == 0 {
-			continue
+	var ids []tenancy.ID
+	for id, residence := range m.Machine.Registry().Residences() {
+		if residence.Epoch != 0 {
+			ids = append(ids, id)
 		}
+	}
+	if err := m.publishing.enter(ctx); err != nil {
+		return err
+	}
+	defer m.publishing.leave()
+	return m.publishEach(ctx, ids, true)
+}
+
+// republish publishes tenants that have no mark, as they are after all that this leader has proposed. The caller holds publishing.
+func (m *member) republish(ctx context.Context, ids ...tenancy.ID) error {
+	if _, err := m.propose(ctx, &fsm.NoteDirectory{}); err != nil { // a rename with an unknown outcome is decided before this
+		return err
+	}
+	return m.publishEach(ctx, ids, false)
+}
+
+func (m *member) publishEach(ctx context.Context, ids []tenancy.ID, complete bool) error {
+	b := m.newBatch()
+	for _, id := range ids {
 		if b.add(id); b.full() {
-			if err := m.send(ctx, &b.PublishTenants); err != nil {
+			if err := b.send(ctx, m.links, complete); err != nil {
 				return err
 			}
 			b = m.newBatch()
 		}
 	}
-	return m.send(ctx, &b.PublishTenants)
+	return b.send(ctx, m.links, complete)
 }
 
-func (m *member) send(ctx context.Context, c *fsm.PublishTenants) error {
+// publish publishes without facts.
+func (l *links) publish(ctx context.Context, c *fsm.PublishTenants) error {
 	request, err := pack(c)
 	if err == nil {
-		_, err = publish.call(ctx, m.links, tenancy.HomeCell, request)
+		_, err = publish.call(ctx, l, tenancy.HomeCell, request)
 	}
 	return err
 }
@@ -96,26 +116,53 @@ func (m *member) send(ctx context.Context, c *fsm.PublishTenants) error {
 // batch collects the publications of one call.
 type batch struct {
 	fsm.PublishTenants
-	registry   *fsm.Registry
-	revisionMs int64
-	routes     int
+	registry              *fsm.Registry
+	revisionMs, settledMs int64
+	routes                int
+}
+
+// revisionMs returns the revision of what the cell knows now.
+func (m *member) revisionMs() int64 {
+	now := m.Machine.Time()
+	if !now.Trusted { // log time lags after a restore, and the clock takes its place
+		return max(now.RevisionMs, m.Node.NowMs()-clockSlack.Milliseconds())
+	}
+	return now.RevisionMs
 }
 
 func (m *member) newBatch() *batch {
-	now := m.Machine.Time()
-	b := &batch{revisionMs: now.RevisionMs}
-	if !now.Trusted { // log time lags after a restore, and the clock takes its place
-		b.revisionMs = max(b.revisionMs, m.Node.NowMs()-clockSlack.Milliseconds())
+	b := &batch{revisionMs: m.revisionMs(), settledMs: m.Machine.Time().SettledMs}
+	b.registry, b.NextTenant, b.Facts = m.Machine.Registry(), m.Machine.NextTenant(), &command.Facts{}
+	// A restored cell knows only what its backup knew. Whatever it has published in that millisecond or later is newer.
+	if b.registry.Cells().Unconfirmed {
+		b.revisionMs = max(1, m.Machine.History().RevisionMs-1)
 	}
-	b.registry, b.NextTenant = m.Machine.Registry(), m.Machine.NextTenant()
 	return b
 }
 
 func (b *batch) add(id tenancy.ID) {
-	p := b.registry.Publication(id, b.revisionMs)
-	b.Publications, b.routes = append(b.Publications, p), b.routes+len(p.Routes)
+	p, facts := b.registry.Publication(id, b.revisionMs), b.registry.Facts(id, b.settledMs)
+	b.Publications, b.Facts.Tenants = append(b.Publications, p), append(b.Facts.Tenants, facts)
+	b.routes += len(p.Routes) + len(facts.Revoked)
 }
 
 func (b *batch) full() bool {
 	return len(b.Publications) == command.MaxPlacements || b.routes >= routesTogether
+}
+
+func (b *batch) send(ctx context.Context, l *links, complete bool) error {
+	err := b.announce(ctx, l, announcement{Complete: complete})
+	if isUnknownCall(err) {
+		b.Facts = nil
+		return l.publish(ctx, &b.PublishTenants)
+	}
+	return err
+}
+
+func (b *batch) announce(ctx context.Context, l *links, a announcement) (err error) {
+	a.Restored = b.registry.Cells().Unconfirmed
+	if a.Command, err = pack(&b.PublishTenants); err == nil {
+		_, err = announce.call(ctx, l, tenancy.HomeCell, a)
+	}
+	return err
 }

@@ -20,11 +20,12 @@ var recheck = method[tenancy.Location, struct{}]{name: "recheck"}
 type correction uint8
 
 const (
-	keep     correction = iota
-	relocate            // take the directory's location, which deletes the copy unless that is this cell
-	takeBack            // keep serving, under a new epoch
-	diverge             // stop serving, and keep the copy if it was written
-	purge               // delete a departed copy, which leaves the tenant lost
+	keep         correction = iota
+	relocate                // take the directory's location, which deletes the copy unless that is this cell
+	takeBack                // keep serving, under a new epoch
+	diverge                 // stop serving, and keep the copy if it was written
+	purge                   // delete a departed copy, which leaves the tenant lost
+	fenceDeleted            // keep the copy of a deleted tenant for the operator
 )
 
 // copyState is what a correction depends on, besides the directory.
@@ -32,7 +33,9 @@ type copyState struct {
 	tenancy.Residence
 	self tenancy.CellID
 	// restored says that the copy is as a restore has left it, and is not served.
-	restored     bool
+	restored bool
+	// revived says that the cell is unconfirmed, and has the tenant's data.
+	revived      bool
 	ownerRemoved bool // the directory's
 	revisionMs   int64
 }
@@ -49,6 +52,8 @@ func (c copyState) correction(p placement) correction {
 		return relocate
 	case p.Superseded:
 		return diverge
+	case c.revived && p.deleted() && p.At.Epoch >= c.Epoch && (p.At.Cell == c.self || c.ownerRemoved):
+		return fenceDeleted
 	case !newer && c.restored && p.At.Epoch == c.Epoch && p.RevisionMs > c.revisionMs: // its publications would be ignored
 		return takeBack
 	case !newer:
@@ -61,19 +66,31 @@ func (c copyState) correction(p placement) correction {
 	return diverge
 }
 
-// reconcile compares the tenants with the directory in each term, and whenever the records of the cells change, until ctx ends.
-// Every join, removal and restore changes them.
+// basis is what a comparison of all tenants depends on. Every join, removal and restore changes the records of the cells, and a
+// higher feature level makes the directory remember more.
+type basis struct {
+	revision         uint64
+	level, homeLevel uint32
+}
+
+// reconcile compares the tenants with the directory in each term, and whenever the basis changes, until ctx ends.
 func (m *member) reconcile(ctx context.Context) {
-	for compared := uint64(0); pause(ctx, publishEvery, nil); {
+	for compared := (basis{}); pause(ctx, publishEvery, nil); {
 		cells := m.cells()
-		if !cells.Member() || cells.Unconfirmed || cells.Removed() || !m.inStep.Load() || cells.Revision == compared {
+		if !cells.Member() || cells.Unconfirmed || cells.Removed() || !m.inStep.Load() {
 			continue
 		}
-		if err := m.compareAll(ctx, cells.Self == tenancy.HomeCell && m.Machine.Epoch() > 0); err != nil {
+		now := basis{cells.Revision, m.Machine.FeatureLevel(), m.homeLevel.Load()}
+		if m.outdated.Swap(false) {
+			compared = basis{}
+		}
+		if now == compared {
+			m.recheckNamesakes(ctx)
+		} else if m.compareAll(ctx, cells.Self == tenancy.HomeCell && m.Machine.Epoch() > 0) == nil {
+			compared = now
+		} else {
 			pause(ctx, beatEvery, nil)
-			continue
 		}
-		compared = cells.Revision
 	}
 }
 
@@ -90,10 +107,14 @@ func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
 	for _, id := range lost {
 		known = append(known, tenancy.Location{Tenant: id})
 	}
+	var found differences
 	for some := range slices.Chunk(known, command.MaxPlacements) {
-		if err := m.compare(ctx, some); err != nil {
+		if err := m.compare(ctx, some, &found); err != nil {
 			return err
 		}
+	}
+	if err := m.settleDifferences(ctx, &found); err != nil {
+		return err
 	}
 	for page := (holdingsPage{More: findLost}); page.More; {
 		if page, err = holdings.call(ctx, m.links, tenancy.HomeCell, page.Last); isUnknownCall(err) {
@@ -110,29 +131,36 @@ func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
 	return nil
 }
 
-// compare corrects tenants by the directory, or by the given locations where those are newer.
-func (m *member) compare(ctx context.Context, tenants []tenancy.Location) error {
-	ids, copies := make([]tenancy.ID, len(tenants)), make([]ownCopy, len(tenants))
+// compare corrects the locations of tenants by the directory, or by the given ones where those are newer. It adds what else
+// differs to found.
+func (m *member) compare(ctx context.Context, tenants []tenancy.Location, found *differences) error {
+	copies := make([]ownCopy, len(tenants))
 	for i, t := range tenants {
-		ids[i], copies[i].Tenant = t.Tenant, t.Tenant
-		if h, ok := m.Machine.Holding(t.Tenant); ok {
-			copies[i].User = h.Account.UserID
-		}
+		copies[i] = m.describeCopy(t.Tenant)
 	}
-	found, err := examine.call(ctx, m.links, tenancy.HomeCell, copies)
-	if isUnknownCall(err) {
-		found, err = placements.call(ctx, m.links, tenancy.HomeCell, ids)
-	}
+	records, err := m.examine(ctx, copies)
 	if err != nil {
 		return err
 	}
-	for i, p := range found {
+	for i, p := range records {
 		if tenants[i].Epoch > p.At.Epoch {
 			p.At = tenants[i]
 		}
-		err = cmp.Or(err, m.correct(ctx, ids[i], p))
+		err = cmp.Or(err, m.correct(ctx, copies[i].Tenant, p))
+		found.add(m.Machine, copies[i], &p)
 	}
 	return err
+}
+
+func (m *member) describeCopy(id tenancy.ID) ownCopy {
+	registry := m.Machine.Registry()
+	c := ownCopy{Tenant: id, Routes: len(registry.Publication(id, 0).Routes), Revoked: len(registry.Facts(id, m.Machine.Time().SettledMs).Revoked)}
+	if h, owned := m.Machine.Holding(id); owned {
+		c.User, c.Name = h.Account.UserID, h.Account.Name
+	} else if account, exists := registry.Account(id); exists { // a copy that was arriving may turn out to be the tenant
+		c.Name = account.Name
+	}
+	return c
 }
 
 func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err error) {
@@ -143,7 +171,8 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 			return err
 		}
 	}
-	c := copyState{self: cells.Self, revisionMs: m.newBatch().revisionMs}
+	holding, owned := m.Machine.Holding(id)
+	c := copyState{self: cells.Self, revisionMs: m.revisionMs(), revived: cells.Unconfirmed && owned}
 	c.Residence, _ = registry.Residence(id)
 	// An earlier release's restore has noted no term.
 	c.restored = cells.Unconfirmed && (history.Term == 0 && m.Machine.Epoch() > 0 || !registry.WrittenAfter(id, history.Term))
@@ -168,6 +197,16 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 		}
 		if _, err = m.step(ctx, id, step); errors.Is(err, tenancy.ErrStep) { // the backup has only a part of a tenant that arrived later
 			_, err = m.step(ctx, id, tenancy.Step{Kind: tenancy.StepDiscard, Epoch: c.Move})
+		} else if err == nil && step.Cell == 0 { // now that it is the tenant, it may have been deleted
+			return m.correct(ctx, id, p)
+		}
+	case fenceDeleted:
+		step.Kind = tenancy.StepDiverge
+		if err = m.setName(ctx, id, fsm.DeletedName(id, holding.Account.Name)); err == nil {
+			err = m.newStep(ctx, id, step)
+		}
+		if err == nil {
+			m.Logger.Warn("a restored tenant was deleted since the backup, so this copy is fenced", "tenant", id)
 		}
 	case purge:
 		_, err = m.step(ctx, id, tenancy.Step{Kind: tenancy.StepPurge, Epoch: c.Move})
@@ -178,6 +217,9 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 		if err = m.newStep(ctx, id, step); err == nil {
 			m.Logger.Warn("another cell serves this tenant or its user, so this copy is fenced", "tenant", id)
 		}
+	}
+	if p.deleted() && !p.Superseded { // the operator may have restored the cell to get it back
+		return err
 	}
 	return cmp.Or(err, m.discardUnwritten(ctx, id))
 }

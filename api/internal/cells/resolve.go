@@ -58,7 +58,7 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 	return none, err
 }
 
-// recreate creates a lost tenant from an account, unless that is of another tenant with the same id.
+// recreate creates a lost tenant from an account, unless that is of another tenant with the same id. It gets its newest name.
 func (a *Admin) recreate(ctx context.Context, r Resolution) error {
 	account, err := tenancy.DecodeAccount(r.Account)
 	if err != nil || account.ID != r.Tenant {
@@ -68,7 +68,7 @@ func (a *Admin) recreate(ctx context.Context, r Resolution) error {
 	if account.UserID != "" {
 		name = Name{User: account.UserID}
 	}
-	record, err := placements.call(ctx, a.links, tenancy.HomeCell, []tenancy.ID{r.Tenant})
+	record, err := a.member.examine(ctx, []ownCopy{{Tenant: r.Tenant, Name: account.Name}})
 	if err != nil {
 		return err
 	}
@@ -79,6 +79,7 @@ func (a *Admin) recreate(ctx context.Context, r Resolution) error {
 	if record[0].Named && !r.Force && !slices.Contains(named, record[0].At) {
 		return refusal.New(refusal.Conflict, "The lost tenant %s had another name or user: --into id:%[1]s restores it all the same, and --name makes a copy", r.Tenant)
 	}
+	account.Name = record[0].nameFor(r.Tenant, account.Name)
 	_, err = a.propose(ctx, &fsm.AdoptTenant{Account: *account})
 	return err
 }
@@ -101,5 +102,5 @@ func (a *Admin) publishDeleted(ctx context.Context, at tenancy.Location) error {
 	if err != nil {
 		return err
 	}
-	return a.member.send(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{{Location: at, RevisionMs: record[0].RevisionMs + 1}}})
+	return a.links.publish(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{{Location: at, RevisionMs: record[0].RevisionMs + 1}}})
 }

@@ -102,7 +102,7 @@ func New(config Config) *Service {
 	calls := newLinks(c, link)
 	s := &Service{Link: link, home: newHome(c, calls), member: newMember(c, calls)}
 	exchangePlans.serve(calls, c.servePlans)
-	s.Placer = &Placer{Config: c, links: calls, member: s.member}
+	s.Placer = &Placer{Config: c, links: calls, member: s.member, directory: s.home.directory}
 	s.Router = newRouter(c, calls, s.Placer)
 	s.mover = newMover(c, calls, s.Router.holds)
 	s.receiver = newReceiver(c, calls, s.member, s.mover.nodes)

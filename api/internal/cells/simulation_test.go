@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/seed"
@@ -28,7 +30,7 @@ type simulatedHome struct {
 func newSimulatedHome(t *testing.T, cells int) *simulatedHome {
 	const id = "6f1d8f3e-0000-4000-8000-000000000001"
 	h := &simulatedHome{t: t, config: fsm.Config{Dir: t.TempDir(), ClusterID: id}, reports: make([]Report, cells+1)}
-	h.directory = directory{rooms: &rooms{}, propose: h.apply, catchUp: func(context.Context) error { return nil }}
+	h.directory = directory{rooms: &rooms{}, propose: h.apply, catchUp: func(context.Context) error { return nil }, naming: semaphore.NewWeighted(allNames)}
 	h.open()
 	t.Cleanup(func() { h.check(h.machine.Close()) })
 	_, key, err := tenancy.GenerateKey(tenancy.KeyOperator, rand.Reader)

@@ -45,12 +45,12 @@ type Admin struct {
 func NewAdmin(c Config, t *operation.Table) *Admin {
 	a := &Admin{config: c}
 	a.create = operation.Add(t, "key.create", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.createKey))
-	a.revoke = operation.Add(t, "key.revoke", tenancy.FunctionKeyWrite, a.revokeSpareKey)
-	a.forceRevoke = operation.Add(t, "key.force_revoke", tenancy.FunctionKeyWrite, a.revokeKey)
+	a.revoke = operation.Add(t, "key.revoke", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.revokeSpareKey))
+	a.forceRevoke = operation.Add(t, "key.force_revoke", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.revokeKey))
 	a.adopt = operation.Add(t, "key.adopt", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.adoptKey))
 	a.rotate = operation.Add(t, "key.rotate", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.rotateKey))
 	a.derive = operation.Add(t, "key.derive", tenancy.FunctionKeyDerive, cells.Published(c.Placer, a.deriveKey))
-	a.revokeDerived = operation.Add(t, "key.revoke_derived", tenancy.FunctionKeyDerive, a.revokeDerivedKey)
+	a.revokeDerived = operation.Add(t, "key.revoke_derived", tenancy.FunctionKeyDerive, cells.Published(c.Placer, a.revokeDerivedKey))
 	return a
 }
 

@@ -46,7 +46,7 @@ func (a *Admin) Update(ctx context.Context, p tenancy.Principal, change Change) 
 	return a.update.Do(ctx, p, change)
 }
 
-func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Change) (tenancy.Account, uint64, error) {
+func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Change) (changed tenancy.Account, index uint64, err error) {
 	account, err := admission.FindTenant(a.config.Machine.Registry(), change.ID)
 	if err != nil {
 		return tenancy.Account{}, 0, err
@@ -66,15 +66,19 @@ func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Ch
 		if err := tenancy.CheckAccountName(*change.Name); err != nil {
 			return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "%s", err)
 		}
-		if err := a.config.Placer.CheckName(ctx, account.ID, *change.Name); err != nil {
-			return tenancy.Account{}, 0, err
-		}
 	}
 	c, err := change.command(account, a.config.Catalog.Table())
 	if err != nil {
 		return tenancy.Account{}, 0, err
 	}
-	return a.changeTenant(ctx, c)
+	if change.Name == nil {
+		return a.changeTenant(ctx, c)
+	}
+	err = a.config.Placer.Rename(ctx, account.ID, *change.Name, func() (err error) {
+		changed, index, err = a.changeTenant(ctx, c)
+		return err
+	})
+	return changed, index, err
 }
 
 // command resolves the plan that a change needs.

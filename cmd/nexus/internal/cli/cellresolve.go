@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -36,7 +37,7 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || !slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.Lost > 0 }) {
 		return false, err
 	}
-	err = resolve(ctx, t.cluster, id, types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(account), Force: o.into != ""})
+	err = resolve(ctx, t.cluster, id, types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(account), Force: o.into != "" || t.isOfService(cells)})
 	if apiclient.ErrorCode(err) == types.CodeNotFound {
 		return false, nil
 	} else if err != nil {
@@ -45,12 +46,18 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	t.lost = true
 	to, err := t.cluster.API().Admin().Tenant(ctx, id)
 	if err == nil {
-		err = t.fill(ctx, to)
+		err = t.fill(ctx, to, o)
 	}
 	if err != nil {
 		return true, &partlyDone{fmt.Sprintf("tenant %s is still lost: %v\n  resume with the same command", id, err)}
 	}
 	return true, nil
+}
+
+// isOfService reports whether the image is known to be of these cells, in which an id has only ever meant one tenant.
+func (t *tenantImport) isOfService(cells types.CellList) bool {
+	return cmp.Or(t.image.Registry().Cells().Service, t.image.History().Root, t.image.ClusterID()) == cells.Service ||
+		slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.ClusterID == t.image.ClusterID() })
 }
 
 // placing returns the client that creates a copy. Unless --cell says otherwise, that of a tenant in a cell with labels, or in a

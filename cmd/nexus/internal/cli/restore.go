@@ -144,6 +144,9 @@ func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir stri
 		} else if member {
 			state += "\nit was a cell, and serves no tenant until it has joined again with \"nexus cell add NAME --replace\", or run \"nexus cell leave --force\""
 		}
+		for _, r := range image.Withdrawn.Renames(image.Registry()) {
+			state += fmt.Sprintf("\ntenant %s is named %q, since another tenant has taken its name after that moment", r.Tenant, r.Name)
+		}
 		if len(nodes) == 0 {
 			if err := image.SeedStandalone(dir); err != nil {
 				return err

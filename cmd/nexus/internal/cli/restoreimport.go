@@ -42,8 +42,8 @@ func (o *tenantOptions) check() error {
 	switch {
 	case o.replace && o.name != "":
 		return usage("--name is for a new tenant, and cannot be used with --replace")
-	case !o.replace && (o.database != "" || o.swap != swapOptions{}):
-		return usage("--database, --keep and --ignore-limits need --replace")
+	case !o.replace && (o.database != "" || o.swap.keep != 0):
+		return usage("--database and --keep need --replace")
 	}
 	return nil
 }
@@ -97,8 +97,12 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		if err != nil {
 			return err
 		}
-		if err = t.fill(ctx, to); err != nil && o.into == "" {
-			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  resume with the same command and --into %[1]s, or delete it", to.ID, err)}
+		if err = t.fill(ctx, to, o); err != nil && o.into == "" {
+			resume := "--into " + to.ID
+			if t.aboveLimits || exceedsLimits(err) {
+				resume += " --ignore-limits"
+			}
+			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  resume with the same command and %s, or delete it", to.ID, err, resume)}
 		}
 		return err
 	})
@@ -107,22 +111,24 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 // tenantImport copies one tenant of an image into a running cluster.
 type tenantImport struct {
 	*program
-	cluster   *client.Client
-	clusterID string
-	askedCell string // "" in a single cluster
-	lost      bool   // the tenant is restored under its id and keys
-	features  fsm.Features
-	keys      []types.Key // of the running cluster
-	image     *restore.Image
-	account   tenancy.Account
+	cluster     *client.Client
+	clusterID   string
+	askedCell   string // "" in a single cluster
+	lost        bool   // the tenant is restored under its id and keys
+	aboveLimits bool   // its data exceeds them
+	features    fsm.Features
+	keys        []types.Key // of the running cluster
+	image       *restore.Image
+	account     tenancy.Account
 }
 
 // importedKey is a key in the command's output.
 type importedKey struct {
-	ID     string `json:"key_id"`
-	Name   string `json:"name"`
-	Tenant string `json:"tenant_id"`
-	Text   string `json:"key,omitempty"` // of a new key
+	ID        string `json:"key_id"`
+	Name      string `json:"name"`
+	Tenant    string `json:"tenant_id"`
+	Text      string `json:"key,omitempty"` // of a new key
+	RevokedAt any    `json:"revoked_at,omitempty"`
 }
 
 func (t *tenantImport) readCluster(ctx context.Context) error {
@@ -219,8 +225,11 @@ func (t *tenantImport) checkNotBilled(ctx context.Context, o tenantOptions) erro
 }
 
 // fill copies the databases, and then the keys: nobody can write before all is there.
-func (t *tenantImport) fill(ctx context.Context, to types.Tenant) error {
+func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOptions) error {
 	databases, err := sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
+	if exceedsLimits(err) && t.mayExceedLimits(to, o) {
+		databases, err = t.fillAboveLimits(ctx, to)
+	}
 	if err != nil {
 		return err
 	}
@@ -259,6 +268,10 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant) ([]importe
 			continue
 		} else if err != nil {
 			return nil, fmt.Errorf("key %s: %w", record.ID, err)
+		}
+		if key.RevokedAt != nil {
+			t.printer().Note("key %s was revoked after the backup, and stays revoked", key.ID)
+			continue
 		}
 		keys = append(keys, key)
 	}

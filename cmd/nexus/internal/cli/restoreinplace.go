@@ -53,7 +53,48 @@ func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 		"databases", []string{"database", "nodes", "relationships", "bytes", "digest"})
 }
 
-// replaceTarget returns the tenant that --into names, or else the one with the id of the backup's tenant. In another cluster
+func exceedsLimits(err error) bool {
+	problem, refused := errors.AsType[*client.Problem](err)
+	return refused && problem.Code == refusal.StorageQuotaExceeded || apiclient.ErrorCode(err) == types.CodeStorageQuotaExceeded
+}
+
+// mayExceedLimits reports whether the tenant may hold more than its limits allow. A new one may if they are those of the
+// backup: the original was above them too, as after a change of its plan.
+func (t *tenantImport) mayExceedLimits(to types.Tenant, o tenantOptions) bool {
+	limits, err := client.TenancyLimits(to.Limits)
+	own := t.account.Limits
+	same := err == nil && limits.MaxNodes == own.MaxNodes && limits.MaxRelationships == own.MaxRelationships &&
+		limits.MaxStorageBytes == own.MaxStorageBytes && limits.MaxDatabases == own.MaxDatabases
+	return t.features.CheckRestoreInPlace() == nil && (t.lost || o.swap.ignoreLimits || o.into == "" && same)
+}
+
+// fillAboveLimits fills a tenant by restores in place, whose swap can ignore the limits. Each replaces one database, which holds
+// at most a part of the same data, so the tenant's other databases stay.
+func (t *tenantImport) fillAboveLimits(ctx context.Context, to types.Tenant) (all []migratedDatabase, err error) {
+	t.aboveLimits = true
+	from := sourceOf(t.image.Machine, t.account.ID)
+	for _, d := range slices.Clone(from.databases) {
+		from.databases = []fsm.Database{d}
+		request := types.RestoreRequest{AsOf: t.image.Time.UTC().Format(time.RFC3339Nano), Database: d.Name, IgnoreLimits: true}
+		id, filled, err := t.prepare(ctx, from, to, request)
+		if err != nil {
+			return nil, err
+		}
+		// What it replaces expires by itself if the command is interrupted.
+		replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, swapOptions{keep: retention(time.Minute), ignoreLimits: true})
+		if err == nil {
+			_, err = t.cluster.Do(ctx, http.MethodDelete, fmt.Sprintf("%s/%d", restoresPath(to.ID), replaced.ID), nil)
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, filled...)
+	}
+	t.printer().Note("tenant %s is above its limits: it can read and delete, but not add", to.ID)
+	return all, nil
+}
+
+// replaceTarget returns the tenant that --into names, or else the one with the id of the backup's tenant. In an unrelated cluster
 // that id may belong to a stranger, so the name or the hub user must then be the same too.
 func (t *tenantImport) replaceTarget(ctx context.Context, into string) (types.Tenant, error) {
 	if into != "" {
@@ -68,10 +109,16 @@ func (t *tenantImport) replaceTarget(ctx context.Context, into string) (types.Te
 		return to, err
 	}
 	sameUser := to.UserID != nil && *to.UserID == t.account.UserID
-	if t.clusterID != t.image.ClusterID() && to.Name != t.account.Name && !sameUser {
-		return to, usage("the backup is of another cluster, where %s is %q; here it is %q: name the tenant to replace with --into", to.ID, t.account.Name, to.Name)
+	if t.clusterID == t.image.ClusterID() || to.Name == t.account.Name || sameUser {
+		return to, nil
 	}
-	return to, nil
+	if t.askedCell != "" {
+		var cells types.CellList
+		if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || t.isOfService(cells) {
+			return to, err
+		}
+	}
+	return to, usage("the backup is of another cluster, where %s is %q; here it is %q: name the tenant to replace with --into", to.ID, t.account.Name, to.Name)
 }
 
 // prepare copies the source's databases to hidden ones of a tenant, and returns the id of that restore. It continues an

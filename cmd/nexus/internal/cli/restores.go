@@ -26,7 +26,7 @@ type swapOptions struct {
 
 func (o *swapOptions) addFlags(command *cobra.Command) {
 	command.Flags().Var(&o.keep, "keep", "how long what is replaced can be brought back, from 1s to 2160h (default 168h)")
-	command.Flags().BoolVar(&o.ignoreLimits, "ignore-limits", false, "replace even if the data exceeds the tenant's limits")
+	command.Flags().BoolVar(&o.ignoreLimits, "ignore-limits", false, "restore even if the data exceeds the tenant's limits")
 }
 
 // retention is the value of --keep; 0 if the flag is absent.

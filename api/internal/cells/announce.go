@@ -1,0 +1,211 @@
+package cells
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// How the home takes the publications of its cells, and decides who has a name
+// (docs/specs/cells.md#names-deletions-and-revocations). Apply gives a route to the first tenant that asks for it.
+
+// announce is publish with facts. A home of an earlier release does not know it.
+var announce = method[announcement, struct{}]{name: "announce", remembers: true}
+
+type announcement struct {
+	Command packed[*fsm.PublishTenants]
+	// Restored says that the tenants are as a backup has them, and Complete that the cell publishes all of them to this history.
+	Restored, Complete bool
+	// Claim is a name that the one tenant is about to take. The tenant keeps its route until its next publication.
+	Claim string
+}
+
+// allNames is the weight of the whole of directory.naming.
+const allNames = 1 << 30
+
+// shareNames keeps the home's first tenants from being renamed, until release is called. Their names are in no route, so only the
+// leader can see that one of them is taken.
+func (d *directory) shareNames(ctx context.Context) (release func(), err error) {
+	if err := d.naming.Acquire(ctx, 1); err != nil {
+		return nil, err
+	}
+	return func() { d.naming.Release(1) }, nil
+}
+
+// renameFirst runs rename, which renames one of the home's first tenants, unless another tenant has the name.
+func (d *directory) renameFirst(ctx context.Context, id tenancy.ID, name string, rename func() error) error {
+	if err := d.naming.Acquire(ctx, allNames); err != nil {
+		return err
+	}
+	defer d.naming.Release(allNames)
+	if err := d.checkFree(id, name); err != nil {
+		return err
+	}
+	return rename()
+}
+
+func (d *directory) checkFree(id tenancy.ID, name string) error {
+	if _, err := d.check(1); err != nil {
+		return err
+	}
+	rivals, err := d.rivals(id, name)
+	if err == nil && len(rivals) > 0 {
+		return fsm.ErrTenantExists
+	}
+	return err
+}
+
+// rivals returns the other tenants that have a name: the one to which its route leads, and one in the home's own registry.
+func (d *directory) rivals(id tenancy.ID, name string) (rivals []tenancy.ID, err error) {
+	registry := d.machine.Registry()
+	routed, err := d.machine.Directory().Tenant(tenancy.RouteOfName(name))
+	if err == nil && !routed.IsZero() && routed != id {
+		var p fsm.Placement
+		if p, err = d.machine.Directory().Placement(routed); !isRemoved(registry.Cells(), p.Cell) {
+			rivals = append(rivals, routed)
+		}
+	}
+	if own, named := registry.AccountNamed(name); named && own.ID != id && own.ID != routed && registry.CheckOwned(own.ID) == nil {
+		rivals = append(rivals, own.ID)
+	}
+	return rivals, err
+}
+
+func (d *directory) announce(ctx context.Context, _ tenancy.CellID, a announcement) (none struct{}, err error) {
+	c, err := a.Command.unpack()
+	switch {
+	case err != nil:
+		return none, err
+	case c.Facts == nil || len(c.Facts.Tenants) != len(c.Publications) || a.Claim != "" && len(c.Publications) != 1:
+		return none, refusal.New(refusal.BadRequest, "The facts or the claim of another cell do not match its publications")
+	case a.Claim != "":
+		return none, d.claim(ctx, &a, c)
+	}
+	return none, d.record(ctx, &a, c)
+}
+
+// claim publishes a tenant with one more name, unless another tenant has that.
+func (d *directory) claim(ctx context.Context, a *announcement, c *fsm.PublishTenants) error {
+	release, err := d.shareNames(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+	news, route := &c.Publications[0], tenancy.RouteOfName(a.Claim)
+	if err := d.checkFree(news.Tenant, a.Claim); err != nil {
+		return err
+	}
+	news.Routes = append(news.Routes[:min(len(news.Routes), command.MaxRoutes-1)], route)
+	if err := d.record(ctx, a, c); err != nil {
+		return err
+	}
+	switch holder, err := d.machine.Directory().Tenant(route); {
+	case err != nil, holder == news.Tenant:
+		return err
+	case holder.IsZero():
+		return refusal.New(refusal.NotReady, "The directory has newer news of tenant %s than its cell: try again", news.Tenant)
+	}
+	return fsm.ErrTenantExists
+}
+
+// record proposes publications, after it has freed the names that they are to get.
+func (d *directory) record(ctx context.Context, a *announcement, c *fsm.PublishTenants) error {
+	for i := range c.Publications {
+		news := &c.Publications[i]
+		p, err := d.machine.Directory().Placement(news.Tenant)
+		if err != nil {
+			return err
+		}
+		if a.Restored && p.Deleted() && news.Epoch == p.Epoch { // a deletion is final, whatever the clocks have said
+			news.RevisionMs = min(news.RevisionMs, p.RevisionMs-1)
+		}
+		for _, name := range []string{c.Facts.Tenants[i].Name, a.Claim} {
+			if name != "" && p.Accepts(news) {
+				if err := d.freeName(ctx, a, news, &p, name); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	if d.machine.FeatureLevel() < command.LevelRestores {
+		c.Facts = nil
+	}
+	return d.proposePublications(ctx, c)
+}
+
+// freeName takes a name from the tenants that must give way to a publication. before is the record of the publication's tenant.
+func (d *directory) freeName(ctx context.Context, a *announcement, news *fsm.Publication, before *fsm.Placement, name string) error {
+	rivals, err := d.rivals(news.Tenant, name)
+	if err != nil {
+		return err
+	}
+	for _, rival := range rivals {
+		if yields, err := d.yields(rival, a, news, before, name); err != nil || !yields {
+			return err
+		}
+		if err := d.displace(ctx, rival, name); err != nil {
+			return err
+		}
+	}
+	// Apply does not look again at a route that it has once refused.
+	if holder, err := d.machine.Directory().Tenant(tenancy.RouteOfName(name)); err != nil || holder == news.Tenant {
+		return err
+	}
+	return d.withdrawRoute(ctx, before, name)
+}
+
+// yields reports whether a publication's right to a name is newer than a rival's. That can only be so after a restore of the home,
+// since a tenant takes a name at the directory.
+func (d *directory) yields(rival tenancy.ID, a *announcement, news *fsm.Publication, before *fsm.Placement, name string) (bool, error) {
+	switch {
+	case !a.Complete || d.machine.Epoch() == 0:
+		return false, nil
+	case !a.Restored: // the cell has never gone back in time
+		return true, nil
+	case slices.Contains(before.Routes, tenancy.RouteOfName(name)), slices.Contains(before.Routes, tenancy.RouteOfName(fsm.Unnamed(news.Tenant, name))):
+		return false, nil // the tenant did not take the name after the home's backup
+	}
+	p, err := d.machine.Directory().Placement(rival)
+	if err != nil {
+		return false, err
+	}
+	if report, _ := d.rooms.last(p.Cell); p.Cell > tenancy.HomeCell && report != nil && !report.Unconfirmed {
+		return false, nil
+	}
+	facts, err := d.machine.Directory().Facts(rival)
+	return facts.Term <= d.machine.History().Term || p.RevisionMs < news.RevisionMs, err // only clocks order two backups that are both newer
+}
+
+// displace takes a name from a tenant. The tenant of another cell, or one that is fenced, loses it when its cell compares.
+func (d *directory) displace(ctx context.Context, id tenancy.ID, name string) error {
+	registry := d.machine.Registry()
+	if own, named := registry.AccountNamed(name); named && own.ID == id {
+		if residence, _ := registry.Residence(id); residence.Phase.Serves() {
+			if _, err := d.propose(ctx, &fsm.ChangeTenant{Tenant: id, Name: new(fsm.Unnamed(id, name))}); err != nil {
+				return err
+			}
+		}
+	}
+	p, err := d.machine.Directory().Placement(id)
+	if err != nil {
+		return err
+	}
+	return d.withdrawRoute(ctx, &p, name)
+}
+
+// withdrawRoute replaces a name in a record by the tenant's substitute. A record without routes would stand for a deletion.
+func (d *directory) withdrawRoute(ctx context.Context, p *fsm.Placement, name string) error {
+	at := slices.Index(p.Routes, tenancy.RouteOfName(name))
+	if at < 0 {
+		return nil
+	}
+	news := p.Publication
+	news.Routes = slices.Clone(p.Routes)
+	news.Routes[at] = tenancy.RouteOfName(fsm.Unnamed(p.Tenant, name))
+	_, err := d.propose(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{news}})
+	return err
+}

@@ -1,0 +1,113 @@
+package fsm
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Withdrawals lists the keys that were revoked and the tenants that were deleted after a backup was taken, so that a
+// restore does not revive them. It also follows the names of tenants, so that none leads back to its former owner.
+type Withdrawals struct {
+	Keys    []string
+	Tenants []tenancy.ID
+
+	names []Rename // in the order of the log. A new tenant has no id, and a deleted one no name
+}
+
+// Rename gives a tenant a name.
+type Rename struct {
+	Tenant tenancy.ID
+	Name   string
+}
+
+// Note adds the keys that a command revokes or rotates, and the tenant that it creates, renames or deletes.
+func (w *Withdrawals) Note(c Command) {
+	switch c := c.(type) {
+	case *RevokeKey:
+		w.Keys = append(w.Keys, c.KeyID)
+	case *CreateKey:
+		if c.Rotation != nil {
+			w.Keys = append(w.Keys, c.Rotation.KeyID)
+		}
+	case *DeleteTenant:
+		w.Tenants, w.names = append(w.Tenants, c.Tenant), append(w.names, Rename{Tenant: c.Tenant})
+	case *CreateTenant:
+		w.names = append(w.names, Rename{Name: c.Name})
+	case *AdoptTenant:
+		w.names = append(w.names, Rename{Name: c.Account.Name})
+	case *UpdateTenant:
+		w.names = append(w.names, Rename{c.Account.ID, c.Account.Name})
+	case *ChangeTenant:
+		if c.Name != nil {
+			w.names = append(w.names, Rename{c.Tenant, *c.Name})
+		}
+	case *HubChange:
+		// Deleted users need no entry: HiveHub reports them again when it is read from the backup's cursor.
+		for _, row := range c.Change.Keys {
+			if row.RevokedAtMs != 0 {
+				w.Keys = append(w.Keys, row.KeyID)
+			}
+		}
+	}
+}
+
+// Renames returns the tenants of a restored state whose names have since gone to others, each with its newest name. OAuth tokens and
+// commands find a tenant by its name, so the old one would show its data to another customer.
+//
+// The log has refused commands too, and not the ids of new tenants. So a name that a new tenant has had may or may not have become
+// free again, and a tenant that has asked for it gets its Unnamed name.
+func (w *Withdrawals) Renames(restored *Registry) (list []Rename) {
+	holders, names, displaced := map[string]tenancy.ID{}, map[tenancy.ID]string{}, map[tenancy.ID]bool{}
+	for _, account := range restored.Tenants() {
+		holders[account.Name], names[account.ID] = account.ID, account.Name
+	}
+	for _, change := range w.names {
+		holder, taken := holders[change.Name]
+		if !holder.IsZero() {
+			continue // refused, or no change
+		}
+		if former, had := restored.AccountNamed(change.Name); had && former.ID != change.Tenant {
+			displaced[former.ID] = true
+		}
+		before, known := names[change.Tenant]
+		if known {
+			delete(holders, before)
+		}
+		switch {
+		case change.Name == "":
+			delete(names, change.Tenant)
+		case !known:
+			holders[change.Name] = tenancy.ID{}
+		case taken:
+			names[change.Tenant] = Unnamed(change.Tenant, change.Name)
+		default:
+			holders[change.Name], names[change.Tenant] = change.Tenant, change.Name
+		}
+	}
+	for _, id := range slices.SortedFunc(maps.Keys(displaced), func(a, b tenancy.ID) int { return cmp.Compare(a.Number(), b.Number()) }) {
+		if name, exists := names[id]; exists {
+			list = append(list, Rename{id, name})
+		}
+	}
+	return list
+}
+
+// withdraw repeats the withdrawals in a fork. Those that concern later keys and tenants fail harmlessly.
+func (b *clusterBatch) withdraw(w *Withdrawals) {
+	for _, id := range w.Keys {
+		b.keys.revoke(&RevokeKey{KeyID: id})
+	}
+	for _, id := range w.Tenants {
+		b.tenants.delete(&DeleteTenant{Tenant: id})
+	}
+	renames := w.Renames(b.machine.Registry())
+	for _, r := range renames { // first all give up their names, since they may have swapped them
+		b.tenants.change(&ChangeTenant{Tenant: r.Tenant, Name: new(Unnamed(r.Tenant, r.Name))})
+	}
+	for _, r := range renames {
+		b.tenants.change(&ChangeTenant{Tenant: r.Tenant, Name: &r.Name})
+	}
+}

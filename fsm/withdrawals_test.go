@@ -1,0 +1,47 @@
+package fsm
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/tenancy"
+)
+
+func TestFork_LeavesNoNameWithItsFormerTenant(t *testing.T) {
+	// The backup has the tenants a and b. "a>c" renames one, "+a" creates a tenant, and "-a" deletes one.
+	for later, want := range map[string]string{
+		"a>c":            "a b",
+		"a>c +a":         "c b",
+		"+a a>b":         "a b", // both were refused
+		"a>c b>a a>b":    "b a",
+		"-a b>a":         "b",
+		"a>c +a a>d":     "d b",
+		"a>c +a a>a":     "unnamed-t1-a b",
+		"+c a>c +a":      "unnamed-t1-c b",
+		"a>c +d b>e b>b": "a b",
+	} {
+		r := newRig(t)
+		ids := map[string]tenancy.ID{"a": r.tenant("a"), "b": r.tenant("b")}
+		var withdrawn Withdrawals
+		for change := range strings.FieldsSeq(later) {
+			switch name := change[len(change)-1:]; change[0] {
+			case '+':
+				withdrawn.Note(&CreateTenant{Name: name})
+			case '-':
+				withdrawn.Note(&DeleteTenant{Tenant: ids[name]})
+			default:
+				withdrawn.Note(&ChangeTenant{Tenant: ids[change[:1]], Name: &name})
+			}
+		}
+		if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, account := range r.m.Registry().Tenants() {
+			got = append(got, account.Name)
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("after %q the tenants are named %q, want %q", later, got, want)
+		}
+	}
+}

@@ -1,0 +1,124 @@
+package virtual
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// createIn creates a tenant of the operator, with a key.
+func (s *service) createIn(c *cell, name string) (tenant types.Tenant, key types.Key) {
+	s.t.Helper()
+	s.operate(c, http.MethodPost, "/admin/tenants", map[string]any{"name": name, "plan": "pro", "cell": c.name}).into(s.t, &tenant)
+	s.operate(c, http.MethodPost, "/admin/keys", map[string]any{"name": "app", "tenant_id": tenant.ID}).into(s.t, &key)
+	return tenant, key
+}
+
+func (s *service) rename(via *cell, tenant, name string) response {
+	return s.operate(via, http.MethodPatch, "/admin/tenants/"+tenant, map[string]any{"name": name})
+}
+
+func (s *service) wantDoctor(text string, found bool) {
+	s.t.Helper()
+	time.Sleep(5 * time.Second)
+	if got := s.operate(s.cells[0], http.MethodGet, "/cluster/doctor", nil); strings.Contains(string(got.body), text) != found {
+		s.t.Errorf("the doctor says %s; want %q: %v", got, text, found)
+	}
+}
+
+func TestCells_OnlyTakingANameNeedsTheHome(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home, east := s.cells[0], s.addCell("east")
+		shop, key := s.createIn(east, "shop")
+		blog, _ := s.createIn(east, "blog")
+		backup := east.copyOf(t)
+		home.kill(t, 0)
+		if got := s.rename(east, shop.ID, "store"); got.code != refusal.NotReady {
+			t.Errorf("a rename without the home: %s", got)
+		}
+		if got := s.operate(east, http.MethodPost, "/admin/keys/"+key.KeyID+"/revoke", nil); !got.ok() || east.query(0, key.Key, "RETURN 1").code != refusal.InvalidToken {
+			t.Errorf("a revocation without the home: %s", got)
+		}
+		if got := s.operate(east, http.MethodDelete, "/admin/tenants/"+blog.ID, nil); !got.ok() {
+			t.Errorf("a deletion without the home: %s", got)
+		}
+		home.restart(t, 0)
+		time.Sleep(5 * time.Second)
+		east.recoverFrom(t, backup)
+		if got := east.query(0, key.Key, "RETURN 1"); got.code != refusal.InvalidToken {
+			t.Errorf("after the restore, the key gets %s", got)
+		}
+		s.wantDoctor("were deleted since its backup, of 1 tenant: "+blog.ID, true)
+		if got := s.operate(home, http.MethodGet, "/admin/tenants/"+blog.ID+"/export", nil, types.HeaderCell, "east"); !got.ok() {
+			t.Errorf("the export of the fenced copy: %.200s", got)
+		}
+	})
+}
+
+// The home stores the claim to a name after the cell has given up waiting for it.
+func TestCells_ARenameThatFailsFreesItsName(t *testing.T) {
+	for _, crashes := range []bool{false, true} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newService(t, 1)
+			home, east := s.cells[0], s.addCell("east")
+			shop, _ := s.createIn(east, "shop")
+			blog, _ := s.createIn(home, "blog")
+			release := home.Nodes[0].Gate.Hold()
+			if got := s.rename(east, shop.ID, "store"); got.code != refusal.NotReady {
+				t.Errorf("a rename that the home does not answer: %s", got)
+			}
+			if crashes {
+				east.kill(t, 0)
+			}
+			release()
+			if crashes {
+				time.Sleep(time.Second)
+				if got := s.rename(home, blog.ID, "store"); got.code != refusal.AlreadyExists {
+					t.Errorf("while nobody knows whether the name was taken: %s", got)
+				}
+				east.restart(t, 0)
+			}
+			time.Sleep(10 * time.Second)
+			s.rename(home, blog.ID, "store").into(t, new(types.Tenant))
+		})
+	}
+}
+
+// renameUnchecked renames a tenant without the directory, as a restore by 0.21.0 could.
+func renameUnchecked(t *testing.T, c *cell, tenant, name string) {
+	id, err := tenancy.ParseID(tenant)
+	check(t, err)
+	node := c.Leader(t)
+	term, _ := node.Raft.Leadership()
+	encoded, err := fsm.Encode(&fsm.ChangeTenant{Header: fsm.Header{Term: term, TimeMs: time.Now().UnixMilli()}, Tenant: id, Name: &name})
+	check(t, err)
+	node.Raft.Propose(t.Context(), encoded, term).Wait(t.Context())
+}
+
+func TestCells_TheDoctorFindsTwoTenantsWithOneName(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home, east := s.cells[0], s.addCell("east")
+		shop, _ := s.createIn(home, "shop")
+		revived, key := s.createIn(east, "former")
+		renameUnchecked(t, east, revived.ID, "shop")
+		east.kill(t, 0) // as for its upgrade
+		east.restart(t, 0)
+		s.wantDoctor(revived.ID+" in east has the name of "+shop.ID, true)
+		east.must(t, key.Key, "RETURN 1")
+		s.rename(east, shop.ID, "store").into(t, new(types.Tenant))
+		s.wantDoctor("has the name of", false)
+		var list types.TenantList
+		if s.operate(home, http.MethodGet, "/admin/tenants?name=shop", nil).into(t, &list); len(list.Tenants) != 1 || list.Tenants[0].ID != revived.ID {
+			t.Errorf("the name leads to %+v, want %s", list.Tenants, revived.ID)
+		}
+	})
+}
