@@ -29,7 +29,8 @@ func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string
 		}
 		only = account.ID
 	}
-	switch err := backup.Write(&backupStream{service: s, principal: p, out: out, throttle: exec.Background()}, s.machine, only, time.Now); {
+	now := func() time.Time { return time.UnixMilli(s.node.Clocks().NowMs) } // as the log's entries are stamped
+	switch err := backup.Write(&backupStream{service: s, principal: p, out: out, throttle: exec.Background()}, s.machine, only, now); {
 	case errors.Is(err, fsm.ErrBusy):
 		return refusal.New(refusal.Overloaded, "backups: this node is already sending two backups")
 	case err != nil:

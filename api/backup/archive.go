@@ -80,6 +80,15 @@ func (a Archive) segments() (list []segment, err error) {
 	return list, err
 }
 
+// Starts returns the first index of each file, in order. Entries can begin there.
+func (a Archive) Starts() (starts []uint64, err error) {
+	list, err := a.segments()
+	for _, s := range list {
+		starts = append(starts, s.first)
+	}
+	return starts, err
+}
+
 // GapError says that an archive has lost entries.
 type GapError struct {
 	// After is the last index before the gap.

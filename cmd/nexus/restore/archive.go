@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hivellm/nexus/api/backup"
 	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
@@ -20,6 +21,24 @@ var ErrNoArchive = errors.New("without the archived log, only the moment of a ba
 // archivedLog is a backup.Archive or a *catalog.Reader.
 type archivedLog interface {
 	Entries(after uint64, visit func(*fsm.Entry) error) error
+	Starts() ([]uint64, error)
+}
+
+// origin is the state that an archive continues.
+type origin struct {
+	catalog.History
+	index uint64
+	time  time.Time
+	// tenant is set for an export.
+	tenant string
+}
+
+func originOf(h backup.Header) origin {
+	return origin{catalog.History{ClusterID: h.ClusterID, Epoch: h.Epoch}, h.Index, h.Time, h.Tenant}
+}
+
+func (i *Image) origin() origin {
+	return origin{catalog.History{ClusterID: i.ClusterID(), Epoch: i.Epoch()}, i.Applied(), i.Time, i.Tenant}
 }
 
 // bounded reports whether the archive is to be applied only up to some point.
@@ -46,18 +65,18 @@ func isHistory(entry storage.Entry) bool {
 	return ok && entry.IsDir
 }
 
-// findArchive returns the log to apply to the image, nil for none.
-func (i *Image) findArchive(source Source) (archivedLog, error) {
+// findArchive returns the log that a source names, nil for none. It can read the entries after an index.
+func (o origin) findArchive(source Source, after uint64) (archivedLog, error) {
 	if source.Archive != "" {
-		return i.namedArchive(source)
+		return o.namedArchive(source, after)
 	}
 	stopped, _ := provision.ReadNodeID(source.Path)
-	if source.Path != "-" && stopped == "" && i.Tenant == "" && (IsFolder(source.Path) || source.bounded()) {
+	if source.Path != "-" && stopped == "" && o.tenant == "" && (IsFolder(source.Path) || source.bounded()) {
 		f, _, err := source.Vault.locate(source.Path)
 		if err != nil {
 			return nil, err
 		}
-		if archive, err := i.targetArchive(f); archive != nil || err != nil {
+		if archive, err := o.targetArchive(f, after); archive != nil || err != nil {
 			return archive, err
 		}
 	}
@@ -68,32 +87,28 @@ func (i *Image) findArchive(source Source) (archivedLog, error) {
 }
 
 // namedArchive opens a backup.archive_dir or, if it has none of the files of one, a backup.target.
-func (i *Image) namedArchive(source Source) (archivedLog, error) {
+func (o origin) namedArchive(source Source, after uint64) (archivedLog, error) {
 	f, err := source.Vault.folder(source.Archive)
 	if err != nil {
 		return nil, err
 	}
-	names, err := f.Names(i.history().Dir())
+	names, err := f.Names(o.Dir())
 	if !slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(name, ".nxl") }) && err == nil {
-		if archive, err := i.targetArchive(f); archive != nil || err != nil {
+		if archive, err := o.targetArchive(f, after); archive != nil || err != nil {
 			return archive, err
 		}
 	}
 	if !storage.IsURL(source.Archive) {
-		return backup.ArchiveOf(source.Archive, i.ClusterID(), i.Epoch()), nil
+		return backup.ArchiveOf(source.Archive, o.ClusterID, o.Epoch), nil
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	return backup.ArchiveIn(f, i.ClusterID(), i.Epoch()), nil
+	return backup.ArchiveIn(f, o.ClusterID, o.Epoch), nil
 }
 
-func (i *Image) history() catalog.History {
-	return catalog.History{ClusterID: i.ClusterID(), Epoch: i.Epoch()}
-}
-
-func (i *Image) targetArchive(f folder) (archivedLog, error) {
-	reader, err := catalog.Log{Store: f.store, History: i.history()}.NewReader(f.ctx, i.Applied()-1, f.vault.identities)
+func (o origin) targetArchive(f folder, after uint64) (archivedLog, error) {
+	reader, err := catalog.Log{Store: f.store, History: o.History}.NewReader(f.ctx, after, f.vault.identities)
 	if reader == nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@
 //	Vault.List     the backups of a folder, and how far each can be carried forward
 //	Open           an Image: a machine in a temporary folder, from a backup with its bases or from a stopped node,
 //	               carried forward through the log archive, and recounted
+//	findEnding     the last entry up to a moment (moment.go), from the entries' times (wallclock.go, timeline.go)
 //	Image.Seed     the image as the first state of a new cluster's nodes
 //	Survivor       a stopped node: where its log ends, and Recover, which makes it a cluster of one
 //

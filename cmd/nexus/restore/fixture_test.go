@@ -28,11 +28,14 @@ func mustSucceed(t *testing.T, err error) {
 	}
 }
 
-func newTestCluster(t *testing.T) *testCluster {
+func newTestCluster(t *testing.T) *testCluster { return newTestClusterAhead(t, 0) }
+
+// newTestClusterAhead founds a cluster under a clock that is ahead.
+func newTestClusterAhead(t *testing.T, ahead time.Duration) *testCluster {
 	machine, err := fsm.OpenOffline(fsm.Config{Dir: filepath.Join(t.TempDir(), "machine")})
 	mustSucceed(t, err)
 	t.Cleanup(func() { mustSucceed(t, machine.Close()) })
-	c := &testCluster{t: t, machine: machine, now: time.UnixMilli(1_800_000_000_000)}
+	c := &testCluster{t: t, machine: machine, now: time.UnixMilli(1_800_000_000_000).Add(ahead)}
 	_, key, err := tenancy.GenerateKey(tenancy.KeyOperator, rand.Reader)
 	mustSucceed(t, err)
 	c.apply(&fsm.TermStart{Header: c.header(), NodeID: "n1"}, &fsm.ClusterInit{
@@ -40,6 +43,7 @@ func newTestCluster(t *testing.T) *testCluster {
 		OperatorKey: tenancy.KeyRecord{ID: key.ID, SecretSHA256: key.SecretHash, Name: "operator", Role: tenancy.RoleOperator,
 			Kind: tenancy.KeyOperator, AllowedFunctions: tenancy.EveryFunction(), AuthVersion: 1},
 	})
+	c.now = c.now.Add(-ahead)
 	return c
 }
 

@@ -1,18 +1,14 @@
 package restore
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/internal/catalog"
-	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
 	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
@@ -58,6 +54,8 @@ type Image struct {
 	// Unarchived bounds the loss if the cluster could write to its target until it stopped; zero if nothing does.
 	Unarchived time.Duration
 
+	// ending is set if the backup was chosen by it.
+	ending     *ending
 	config     fsm.Config
 	supervisor *supervise.Supervisor
 }
@@ -76,7 +74,7 @@ func Open(ctx context.Context, source Source, work string) (*Image, error) {
 			return err
 		}
 		now := time.Now()
-		archive, err := i.findArchive(source)
+		archive, err := i.origin().findArchive(source, i.Applied()-1)
 		if archive != nil {
 			err = i.replayArchive(ctx, source, archive)
 		}
@@ -127,77 +125,10 @@ func (i *Image) read(ctx context.Context, source Source) (err error) {
 	i.Offline, err = fsm.Rebuild(i.config, func(put fsm.VisitRecord) error {
 		c := chain{ctx: ctx, source: source, records: backup.Restore{Put: put}}
 		err := c.read()
-		i.Time, i.Tenant = c.newest.Time, c.newest.Tenant
+		i.Time, i.Tenant, i.ending = c.newest.Time, c.newest.Tenant, c.ending
 		return err
 	})
 	return err
-}
-
-// chain reads a backup and the bases that it needs.
-type chain struct {
-	ctx     context.Context
-	source  Source
-	records backup.Restore
-	newest  backup.Header
-}
-
-func (c *chain) read() error {
-	s := c.source
-	f, name, err := s.Vault.locate(s.Path)
-	switch {
-	case err != nil:
-	case s.Path == "-":
-		err = s.Vault.read(s.Input, c.take)
-	case name == "":
-		err = c.readNewest(f)
-	default:
-		err = f.readFile(name, c.take)
-	}
-	if err != nil {
-		return err
-	}
-	if s.ClusterID != "" && c.newest.ClusterID != s.ClusterID {
-		return fmt.Errorf("the backup is of cluster %s, not of %s", c.newest.ClusterID, s.ClusterID)
-	}
-	return f.readBases(c.newest.Base, &c.records, c.take)
-}
-
-func (c *chain) readNewest(f folder) error {
-	s := c.source
-	fits := func(clusterID string, made time.Time, index uint64) bool {
-		return (s.ClusterID == "" || clusterID == s.ClusterID) && (s.Moment.IsZero() || !made.After(s.Moment)) && (s.Index == 0 || index <= s.Index)
-	}
-	mayFit := func(b catalog.Backup) bool { return fits(b.ClusterID, b.Time, b.Index) }
-	if err := f.checkOneCluster(mayFit); err != nil {
-		return err
-	}
-	err := f.newest(mayFit, func(h backup.Header) bool { return h.Tenant == "" && fits(h.ClusterID, h.Time, h.Index) }, c.take)
-	if !errors.Is(err, errNoBackup) {
-		return err
-	}
-	if _, err := os.Stat(f.path); err != nil && !storage.IsURL(f.path) {
-		return err
-	}
-	of := "a cluster"
-	if s.ClusterID != "" {
-		of = "cluster " + s.ClusterID
-	}
-	if s.Index != 0 {
-		return fmt.Errorf("%s holds no backup of %s from before entry %d", f.path, of, s.Index)
-	}
-	if s.Moment.IsZero() {
-		return fmt.Errorf("%s holds no backup of %s (*%s)", f.path, of, suffix)
-	}
-	return fmt.Errorf("%s holds no backup of %s from before %s", f.path, of, Format(s.Moment))
-}
-
-func (c *chain) take(r *backup.Reader) error {
-	c.newest = cmp.Or(c.newest, r.Header)
-	r.Progress = func() error {
-		c.source.Progress(min(r.Records, r.Header.Entities), r.Header.Entities)
-		return context.Cause(c.ctx)
-	}
-	return c.records.Read(r)
 }
 
 // Format returns a moment as the API writes times.

@@ -19,25 +19,25 @@ func (i *Image) replayArchive(ctx context.Context, source Source, archive archiv
 	switch {
 	case i.Tenant != "":
 		return errors.New("the archive continues a backup of the cluster, not the export of a tenant")
-	case !source.Moment.IsZero() && source.Moment.Before(i.Time):
-		return fmt.Errorf("the backup was made at %s, after %s: name an earlier one, or their directory", Format(i.Time), Format(source.Moment))
 	case source.Index != 0 && source.Index < i.Applied():
 		return fmt.Errorf("the backup has the entries up to %d, after %d: name an earlier one, or their directory", i.Applied(), source.Index)
 	}
 	if err := i.checkContinuedBy(archive); err != nil {
 		return err
 	}
-	last, judged, err := i.lastEntry(ctx, source, archive)
+	end, err := i.findEnding(ctx, source, archive)
 	if err != nil {
 		return err
 	}
+	last, clock := end.last, wallClock{}
 	err = archive.Entries(i.Applied(), func(entry *fsm.Entry) error {
 		commands := fsm.CommandsOf(entry)
-		if entry.Index > judged && timeOf(commands).After(source.Moment) { // the archive has grown meanwhile
+		at := clock.read(entry, commands).time
+		if entry.Index > end.judged && at.After(source.Moment) { // the archive has grown meanwhile
 			last = min(last, i.Applied())
 		}
 		if entry.Index <= last {
-			return i.replay(ctx, entry, commands)
+			return i.replay(ctx, entry, at)
 		}
 		for _, c := range commands {
 			i.Withdrawn.Note(c)
@@ -67,11 +67,6 @@ func (i *Image) replayArchive(ctx context.Context, source Source, archive archiv
 	return nil
 }
 
-// incomplete reports whether an error of an archive leaves the entries before it usable.
-func incomplete(err error) bool {
-	return errors.As(err, new(*backup.GapError)) || errors.As(err, new(*backup.ConflictError))
-}
-
 func (i *Image) warn(format string, args ...any) {
 	if i.Warning != "" {
 		i.Warning += "; "
@@ -79,32 +74,23 @@ func (i *Image) warn(format string, args ...any) {
 	i.Warning += fmt.Sprintf(format, args...)
 }
 
-// lastEntry returns the index up to which the archive is applied, math.MaxUint64 for all of it. For a moment it reads the whole
-// archive, since only later entries can show that a time was wrong. judged is the last entry for which the result holds.
-func (i *Image) lastEntry(ctx context.Context, source Source, archive archivedLog) (last, judged uint64, err error) {
-	if source.Moment.IsZero() {
-		return cmp.Or(source.Index, math.MaxUint64), math.MaxUint64, nil
+// findEnding returns the entry up to which the archive is applied.
+func (i *Image) findEnding(ctx context.Context, source Source, archive archivedLog) (end ending, err error) {
+	switch {
+	case source.Moment.IsZero():
+		return ending{last: cmp.Or(source.Index, math.MaxUint64), judged: math.MaxUint64}, nil
+	case i.ending != nil:
+		end = *i.ending
+	default:
+		end, err = findEnding(ctx, source, i.origin(), archive, false)
 	}
-	line, read := timeline{moment: source.Moment}, i.Applied()
-	line.add(point{read, i.Time})
-	err = archive.Entries(read, func(entry *fsm.Entry) error {
-		if at := timeOf(fsm.CommandsOf(entry)); !at.IsZero() {
-			line.add(point{entry.Index, at})
-		}
-		read = entry.Index
-		return context.Cause(ctx)
-	})
-	if err != nil && !incomplete(err) {
-		return 0, 0, err
+	if errors.Is(err, errTooEarly) || err == nil && end.last < i.Applied() {
+		return end, fmt.Errorf("the backup was made at %s, after %s: name an earlier one, or their directory", Format(i.Time), Format(source.Moment))
 	}
-	if target, ok := archive.(*catalog.Reader); ok && target.Head.Index == read && !target.Head.Time.IsZero() {
-		line.addHead(target.Head)
+	if end.warning != "" {
+		i.warn("%s", end.warning)
 	}
-	last, warning, err := line.end()
-	if warning != "" {
-		i.warn("%s", warning)
-	}
-	return cmp.Or(last, math.MaxUint64), read, err
+	return end, err
 }
 
 // advanceTo moves the time of an image that has all of a target's archive to that of the head: nothing happened in between.
@@ -137,21 +123,11 @@ func (i *Image) checkContinuedBy(archive archivedLog) error {
 	return nil // the archive may begin after it
 }
 
-func (i *Image) replay(ctx context.Context, entry *fsm.Entry, commands []fsm.Command) error {
-	if at := timeOf(commands); !at.IsZero() {
+func (i *Image) replay(ctx context.Context, entry *fsm.Entry, at time.Time) error {
+	if !at.IsZero() {
 		if i.EntryTime = at; at.After(i.Time) || i.Time.Sub(at) > clockTolerance {
 			i.Time = at
 		}
 	}
 	return cmp.Or(context.Cause(ctx), i.Replay(entry))
-}
-
-// timeOf returns when the leader made the last of some commands, zero for none.
-func timeOf(commands []fsm.Command) (latest time.Time) {
-	for _, c := range commands {
-		if at := time.UnixMilli(c.Head().TimeMs); c.Head().TimeMs > 0 && at.After(latest) {
-			latest = at
-		}
-	}
-	return latest
 }

@@ -21,7 +21,7 @@ import (
 type Survivor struct {
 	Dir, NodeID, ClusterID string
 	Epoch                  uint32
-	// Time is that of the last command in the log.
+	// Time is that of the last entry in the log.
 	Time time.Time
 	Log  *raft.StoppedLog
 
@@ -92,7 +92,7 @@ func (s *Survivor) describe() error {
 			return err
 		}
 		commands := fsm.CommandsOf(entry)
-		s.Time = cmp.Or(s.Time, timeOf(commands))
+		s.Time = cmp.Or(s.Time, new(wallClock).read(entry, commands).time)
 		for _, c := range commands {
 			if first, ok := c.(*fsm.ClusterInit); ok {
 				s.ClusterID = first.ClusterID
@@ -120,7 +120,7 @@ func (s *Survivor) copyTo(ctx context.Context, i *Image) (err error) {
 	for index := i.Applied() + 1; index <= s.Log.Last; index++ {
 		entry, err := s.Log.Entry(index)
 		if err == nil {
-			err = i.replay(ctx, entry, nil)
+			err = i.replay(ctx, entry, time.Time{})
 		}
 		if err != nil {
 			return fmt.Errorf("apply entry %d of %s: %w", index, s.Dir, err)

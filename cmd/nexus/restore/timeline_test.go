@@ -28,9 +28,10 @@ func TestTimeline_FindsTheTrueEndOrOffersIt(t *testing.T) {
 			if first <= i && i <= last {
 				times[i] = times[i].Add(wrongBy)
 			}
-			line.add(point{uint64(i), times[i]})
+			line.add(point{index: uint64(i), time: times[i], changes: uint64(i)})
 		}
-		got, _, err := line.end()
+		v, err := line.end()
+		got := v.last
 		inDoubt := wrongBy != 0 && (first-1 <= want && want <= last || 10*pause > wrongBy.Abs())
 		if err != nil && !inDoubt || err == nil && got != uint64(want) {
 			t.Fatalf("seed %d, entries %d to %d wrong by %v: got entry %d and %v, want %d", seed, first, last, wrongBy, got, err, want)
@@ -59,10 +60,10 @@ func TestTimeline_RefusesTimesThatOccurTwice(t *testing.T) {
 		for moment, want := range c.ends {
 			line := timeline{moment: time.Unix(60*moment, 0)}
 			for i, minute := range c.minutes {
-				line.add(point{uint64(i + 1), time.Unix(60*minute, 0)})
+				line.add(point{index: uint64(i + 1), time: time.Unix(60*minute, 0), changes: uint64(i)})
 			}
-			if got, _, err := line.end(); got != want || (err != nil) != (want == 0) {
-				t.Errorf("%s, minute %d: got entry %d and %v, want %d", c.what, moment, got, err, want)
+			if got, err := line.end(); got.last != want || (err != nil) != (want == 0) {
+				t.Errorf("%s, minute %d: got entry %d and %v, want %d", c.what, moment, got.last, err, want)
 			}
 		}
 	}

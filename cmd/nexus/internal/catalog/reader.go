@@ -55,6 +55,14 @@ func (l Log) NewReader(ctx context.Context, after uint64, identities []age.Ident
 	return &Reader{Head: head, ctx: ctx, log: l, segments: listing.Segments, identities: identities, keys: map[string]openedKey{}}, nil
 }
 
+// Starts returns the first index of each segment, in order. Entries can begin there.
+func (r *Reader) Starts() (starts []uint64, _ error) {
+	for _, s := range r.segments {
+		starts = append(starts, s.First)
+	}
+	return starts, nil
+}
+
 // fetched is a segment that is being downloaded.
 type fetched struct {
 	content []byte
