@@ -16,7 +16,7 @@ import (
 const spreadTime = 2 * time.Second
 
 func newTenant(name string) *tenant {
-	return &tenant{name: name, Account: model.Account{Status: model.Active, Plan: model.Pro, Content: model.Empty()}, months: map[string]model.Usage{}}
+	return &tenant{name: name, serviceName: name, Account: model.Account{Status: model.Active, Plan: model.Pro, Content: model.Empty()}, months: map[string]model.Usage{}}
 }
 
 // populate gives a new tenant some data to lose.
@@ -28,8 +28,13 @@ func populate(s step, t *tenant) {
 
 func createTenant(s step) {
 	s.need(len(s.tenants) < maxTenants)
-	t, c := newTenant(s.name("o")), choose(s, "cell", s.cells...)
-	arguments := []string{"tenant", "create", t.name, "--plan", t.Plan.Name}
+	createNamed(s, choose(s, "cell", s.cells...), s.name("o"))
+}
+
+func createNamed(s step, c *cell, name string) {
+	t := newTenant(s.name("o"))
+	s.setName(t, name)
+	arguments := []string{"tenant", "create", name, "--plan", t.Plan.Name}
 	if c.member {
 		arguments = append(arguments, "--cell", c.name)
 	}
@@ -43,7 +48,7 @@ func createTenant(s step) {
 
 // adopt finds a tenant that the operator has created, and gives it its first key.
 func adopt(w *world, t *tenant) {
-	locate(w, t, t.name)
+	locate(w, t, t.serviceName)
 	t.Keys = model.Keys{issuedKey(w, "first", w.must("key", "create", "--name", "first", "--tenant", t.argument()))}
 	if t.announced = true; !w.disturbed() {
 		awaitAccount(w, t)
@@ -58,7 +63,7 @@ func locate(w *world, t *tenant, argument string) {
 		w.fail("owner", "%s is in the unknown cell %s", t, shown.Cell)
 	}
 	if t.cell != nil && t.cell != w.cells[at] {
-		t.moves++
+		t.moves, w.moveCount = t.moves+1, w.moveCount+1
 	}
 	t.ID, t.cell = shown.ID, w.cells[at]
 }

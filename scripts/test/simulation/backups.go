@@ -22,6 +22,14 @@ type backup struct {
 	accounts map[*tenant]model.Account
 	complete bool
 
+	// facts has all tenants of the service. The home's backup knows them if it is quiet: made without faults.
+	facts map[*tenant]facts
+	quiet bool
+	// timeAhead says that cluster time was ahead of the clocks.
+	timeAhead bool
+	// number orders the backups, and moveCount is the world's at that time.
+	number, moveCount int
+
 	moves        map[*tenant]int
 	level        uint32
 	ownNodes     int
@@ -63,28 +71,54 @@ func createBackup(s step, c *cell, kind string) *backup {
 		tenants = []*tenant{s.working(func(t *tenant) bool { return t.cell == c })}
 		s.must("tenant", "export", tenants[0].argument(), b.source[0])
 	case "moment":
-		if s.faults["clock"] {
-			s.repair()
-		}
-		if s.wrongClock {
-			time.Sleep(slightlyAhead) // such a clock may leave no step back in the log (docs/specs/backup.md)
-		}
-		time.Sleep(5 * time.Millisecond)
-		b.time = time.Now()
-		b.source = []string{c.settings["backup.target"], "--to", b.time.UTC().Format("2006-01-02T15:04:05.000Z")}
-		time.Sleep(5 * time.Millisecond)
+		takeMoment(s, b)
 	}
+	b.facts, b.quiet, b.number, b.moveCount = map[*tenant]facts{}, !s.disturbed(), s.Number, s.moveCount
 	for _, t := range tenants {
+		b.facts[t] = factsOf(t)
 		b.complete = b.complete && t.certain() && t.movingTo == nil
 		if t.cell == c && t.movingTo == nil && !t.announced {
 			b.accounts[t], b.moves[t] = t.Account, t.moves
 		}
 	}
+	if kind == "moment" {
+		markTime(s.world, c)
+	}
 	return b
 }
 
-// advertised reports whether a backup must restore: a file always, a moment if "backup list" includes it and no wrong clock has made
-// it ambiguous. It ends all faults.
+// takeMoment notes the true time, also while the cell's clocks are wrong.
+func takeMoment(s step, b *backup) {
+	if s.stepIsUnmeasured() {
+		s.repair()
+	}
+	// An archive cannot show that a clock was wrong by less than the pause after its correction (docs/specs/backup.md).
+	s.need(!s.unmeasuredStep || time.Since(s.wrongUntil) > slightlyAhead)
+	markTime(s.world, b.cell)
+	time.Sleep(5 * time.Millisecond)
+	b.time = time.Now()
+	b.source = []string{b.cell.settings["backup.target"], "--to", b.moment()}
+	time.Sleep(5 * time.Millisecond)
+}
+
+func (b *backup) moment() string { return b.time.UTC().Format("2006-01-02T15:04:05.000Z") }
+
+// markTime writes in a cell, so that a restore which ends before or after this gives other data.
+func markTime(w *world, c *cell) {
+	if tenants := filter(w.tenantsIn(c), (*tenant).works); len(tenants) > 0 && (!w.disturbed() || w.faults["clock"] && len(w.faults) == 1) {
+		apply(w, tenants[0], model.DefaultDatabase, model.Update(1), true)
+	}
+}
+
+// checkMoment checks the time that the restore of a tenant reports.
+func (b *backup) checkMoment(w *world, output []byte) {
+	if reported := decode[struct{ Time string }](w, output).Time; b.kind == "moment" && reported != b.moment() {
+		w.fail("backup", "the restore of %s reports the moment %s, want %s", b, reported, b.moment())
+	}
+}
+
+// advertised reports whether a backup must restore: a file always, a moment if "backup list" includes it. Only an unmeasured
+// step of a clock may make it ambiguous. It ends all faults.
 func (b *backup) advertised(w *world) bool {
 	if w.repair(); b.kind != "moment" {
 		return true
@@ -99,7 +133,7 @@ func (b *backup) advertised(w *world) bool {
 	}
 	list := decode[struct{ Backups []listed }](w, w.offline("", "backup", "list", b.source[0]))
 	return slices.ContainsFunc(list.Backups, func(l listed) bool { return l.Time.Before(b.time) && l.Until.After(b.time) }) &&
-		!(w.wrongClock && strings.Contains(terminal{w: w}.try(append([]string{"backup", "verify"}, b.source...)...).String(), "is ambiguous"))
+		!(w.unmeasuredStep && strings.Contains(terminal{w: w}.try(append([]string{"backup", "verify"}, b.source...)...).String(), "is ambiguous"))
 }
 
 func (b *backup) restoreCommand(arguments ...string) []string {
@@ -116,11 +150,12 @@ func (b *backup) active(w *world) []*tenant {
 	})
 }
 
-// copyable returns those of them that were within their limits.
+// copyable returns those of them that the cluster's feature level can copy.
 func (b *backup) copyable(w *world) []*tenant {
 	return filter(b.active(w), func(t *tenant) bool {
 		a := b.accounts[t]
-		return w.level >= command.LevelOperations && a.Content.Nodes() <= w.current(a.Plan).Nodes && len(a.Content) <= a.Plan.Databases
+		withinLimits := a.Content.Nodes() <= w.current(a.Plan).Nodes && len(a.Content) <= a.Plan.Databases
+		return w.level >= command.LevelRestoreInPlace || w.level >= command.LevelOperations && withinLimits
 	})
 }
 

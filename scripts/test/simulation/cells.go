@@ -89,7 +89,7 @@ func locateRetained(w *world, t *tenant) {
 		if at < 0 {
 			w.fail("command", "the data of %s is in %s after the drain of %s", t, name, t.cell)
 		}
-		t.cell, t.moves = w.cells[at], t.moves+1
+		t.cell, t.moves, w.moveCount = w.cells[at], t.moves+1, w.moveCount+1
 	}
 }
 

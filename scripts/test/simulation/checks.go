@@ -122,6 +122,7 @@ func checkMonth(w *world) {
 func checkService(s step) {
 	s.repair()
 	checkOwners(s.world)
+	checkNames(s.world)
 	checkKeys(s.world)
 	checkPlans(s.world)
 	for _, t := range filter(s.tenants, (*tenant).works) {

@@ -22,7 +22,7 @@ func start(s step) {
 	s.check(os.Mkdir(s.path(""), 0o700))
 	// Virtual time begins on 1 January.
 	time.Sleep(31*24*time.Hour - choose(s, "month_left", 20*time.Second, time.Minute, 240*time.Hour))
-	s.began, s.faults = time.Now(), map[string]bool{}
+	s.began, s.faults, s.bearers = time.Now(), map[string]bool{}, map[string][]*tenant{}
 	s.latency = choose(s, "latency", time.Millisecond, 4*time.Millisecond)
 	s.site.SetLatency(s.latency)
 	levels := []uint32{0, 0, 0, 0, 0, command.LevelCells, command.LevelOperations, command.LevelFirst}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
 
@@ -94,6 +95,42 @@ func stepClock(s step) {
 		h.SetClock(ahead)
 	}
 	s.faults["clock"], s.wrongClock = true, true
+	whole := slices.ContainsFunc(s.cells, func(c *cell) bool { return len(c.hosts) == len(hosts) && c.hosts[0] == hosts[0] })
+	s.unmeasuredStep = s.unmeasuredStep || !whole || s.stepIsUnmeasured()
+}
+
+// stepIsUnmeasured reports whether a clock is wrong while entries have no readings, or while another fault may end a term.
+func (w *world) stepIsUnmeasured() bool {
+	return w.faults["clock"] && (len(w.faults) > 1 || w.level < command.LevelClusterTime || w.unmeasuredStep)
+}
+
+// correctClock lets a cell believe fast clocks, as after an hour or from its first start on, and then corrects them. Cluster time
+// stays ahead, while the cell writes and a moment is noted.
+func correctClock(s step) {
+	const ahead = 3 * time.Minute
+	c := choose(s, "cell", s.cells...)
+	s.repair()
+	soon := time.Now().Add(10 * time.Minute) // keys and months would end early
+	endsSoon := func(k model.Key) bool { return !k.Ended(time.Now()) && !k.Works(soon) }
+	s.need(s.scheduled && len(s.backups) < maxBackups && soon.Month() == time.Now().Month() && !slices.ContainsFunc(s.operatorKeys, endsSoon) &&
+		!slices.ContainsFunc(s.tenants, func(t *tenant) bool { return slices.ContainsFunc(t.Keys, endsSoon) }))
+	for _, h := range c.hosts {
+		h.SetClock(ahead)
+	}
+	s.wrongClock = true
+	time.Sleep(2 * spreadTime)
+	s.at(c.hosts...).must("cluster", "repair-time", "--yes")
+	for _, h := range c.hosts {
+		h.SetClock(0)
+	}
+	defer s.at(c.hosts...).must("cluster", "repair-time", "--yes")
+	time.Sleep(2 * spreadTime)
+	if s.flag("restart") {
+		s.check(s.site.Crash(false, c.hosts...))
+		startCluster(s.world, c)
+	}
+	b := createBackup(s, c, "moment")
+	b.timeAhead, s.backups = true, append(s.backups, b)
 }
 
 // passDays stops the whole service for days or months.
@@ -155,6 +192,9 @@ func (w *world) repair() {
 		}
 		for _, h := range w.hosts() {
 			w.check(h.Start())
+		}
+		if w.faults["clock"] {
+			w.unmeasuredStep, w.wrongUntil = w.stepIsUnmeasured(), time.Now()
 		}
 		clear(w.faults)
 		time.Sleep(spreadTime)

@@ -10,12 +10,23 @@ import (
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
-var lostTenants = regexp.MustCompile(`has lost \d+ tenants?: ([t0-9 ]+)`)
+var (
+	lostTenants    = regexp.MustCompile(`has lost \d+ tenants?: ([t0-9 ]+)`)
+	divergedCopies = regexp.MustCompile(`keeps diverged copies.* of \d+ tenants?: ([t0-9 ]+)`)
+)
 
-// resolveLosses checks which tenants a restored cell has lost. It restores those that another backup has, gives up the others, and
-// returns the tenants that were not lost.
-func resolveLosses(w *world, restored *backup) (others []*tenant) {
-	c := restored.cell
+// namedByDoctor returns the ids in a finding about a cell.
+func namedByDoctor(w *world, c *cell, finding *regexp.Regexp) []string {
+	for _, complaint := range complaints(w, c, w.next(c.hosts)) {
+		if match := finding.FindStringSubmatch(complaint); match != nil && strings.Contains(complaint, ": "+c.name+" ") {
+			return strings.Fields(match[1])
+		}
+	}
+	return nil
+}
+
+// awaitCells waits until every cell has compared its tenants with the directory.
+func awaitCells(w *world) {
 	w.eventually("progress", recoveryTime, func() string {
 		for _, listed := range decode[types.CellList](w, w.at(w.cells[0].hosts...).must("cell", "ls")).Cells {
 			if listed.Condition != "ready" {
@@ -25,20 +36,34 @@ func resolveLosses(w *world, restored *backup) (others []*tenant) {
 		return ""
 	})
 	time.Sleep(5 * hubPoll)
-	var lost []string
-	if match := lostTenants.FindStringSubmatch(strings.Join(complaints(w, c, w.next(c.hosts)), ";")); match != nil {
-		lost = strings.Fields(match[1])
+}
+
+// discardDeleted gives up the copies that a restored cell has fenced. None may be that of a tenant which exists.
+func discardDeleted(w *world, c *cell) {
+	for _, id := range namedByDoctor(w, c, divergedCopies) {
+		if slices.ContainsFunc(w.tenants, func(t *tenant) bool { return t.ID == id && t.Status != model.Deleted }) {
+			w.fail("fence", "the restored cell %s has fenced the tenant %s, which was not deleted", c, id)
+		}
+		w.must("cell", "discard", c.name, "--yes", id)
 	}
+}
+
+// resolveLosses checks which tenants a restored cell has lost. It restores those that another backup has, gives up the others, and
+// returns the tenants that were not lost.
+func resolveLosses(w *world, r restoration, restored *backup) (others []*tenant) {
+	c := restored.cell
+	lost := namedByDoctor(w, c, lostTenants)
 	for _, t := range w.tenants {
 		_, held := restored.accounts[t]
 		missing, marked := t.cell == c && !held, slices.Contains(lost, t.ID)
 		// The home's own losses are known only to the cells from which they came.
-		if marked && !missing || missing && !marked && t.works() && c != w.cells[0] {
+		newest, since := r.newestFacts(t)
+		if marked && !missing || missing && !marked && t.works() && c != w.cells[0] && since != 0 {
 			w.fail("lost", "%s (%s) is in %s, and the restored cell %s has lost %v", t, t.ID, t.cell, c, lost)
 		}
 		if !marked {
 			others = append(others, t)
-		} else if t.works() && restoreLost(w, t) {
+		} else if t.works() && restoreLost(w, t, newest) {
 			lost = without(lost, t.ID)
 		} else {
 			w.forget(t)
@@ -50,7 +75,7 @@ func resolveLosses(w *world, restored *backup) (others []*tenant) {
 	return others
 }
 
-func restoreLost(w *world, t *tenant) bool {
+func restoreLost(w *world, t *tenant, newest facts) bool {
 	if lines, o := readLines(w, t, w.next(w.hosts())); o.OK() {
 		w.fail("lost", "%s is lost, and is served as %q", t, lines)
 	}
@@ -60,7 +85,9 @@ func restoreLost(w *world, t *tenant) bool {
 	})
 	if at >= 0 {
 		w.must(w.backups[at].restoreCommand("--tenant", t.argument())...)
-		rollBackTo(w, t, w.backups[at].accounts[t])
+		then := w.backups[at].accounts[t]
+		then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" }) // their parents derive new ones
+		rollBackTo(w, t, then, newest)
 		time.Sleep(spreadTime)
 		compare(w, "lost", t, w.hosts()...)
 	}

@@ -39,16 +39,22 @@ type world struct {
 	tenants      []*tenant
 	operatorKeys model.Keys
 	backups      []*backup
-	ownNodes     int // the limit of ownPlan; 0 if there is no such plan
+	bearers      map[string][]*tenant // those that have ever had a name
+	moveCount    int                  // changes with the cell of any tenant
+	ownNodes     int                  // the limit of ownPlan; 0 if there is no such plan
 
 	faults     map[string]bool // the kinds of those that have not been repaired
 	crashes    sync.WaitGroup  // those that are about to happen
 	wrongClock bool            // a clock was stepped at some time
-	wrongStart bool            // cluster time began while a clock was wrong
-	churned    bool            // much data was deleted at some time
-	erased     []string        // the texts of that data
-	turn       int             // clients ask the nodes in turn
-	serial     int             // numbers files and requests
+	// unmeasuredStep says that a clock was stepped while no monotonic clock in the log could show by how much. wrongUntil is when
+	// the last wrong clock was corrected.
+	unmeasuredStep bool
+	wrongUntil     time.Time
+	wrongStart     bool     // cluster time began while a clock was wrong
+	churned        bool     // much data was deleted at some time
+	erased         []string // the texts of that data
+	turn           int      // clients ask the nodes in turn
+	serial         int      // numbers files and requests
 }
 
 // cell is a cluster, also if it is the only one.
@@ -66,8 +72,9 @@ func (c *cell) String() string { return c.name }
 // tenant is an account, and what its users and the operator are doing with it.
 type tenant struct {
 	model.Account
-	name string
-	user string // its id at the hub, or ""
+	// name is the one in histories, and serviceName the one that the service has, unless it is a user's.
+	name, serviceName string
+	user              string // its id at the hub, or ""
 	// cell is where it was last seen, and movingTo where it may be instead. moves counts its changes of cell.
 	cell, movingTo *cell
 	moves          int

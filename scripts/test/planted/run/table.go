@@ -328,6 +328,12 @@ var table = []row{
 	{"snapshot-not-synced", "durability", "./scripts/test/simulation", "TestSimulation/power_loss_after_snapshots"},
 	// The files of a received snapshot are not synced. Trigger: a node loses power after it has joined.
 	{"received-snapshot-not-synced", "durability", "./scripts/test/simulation", "TestSimulation/power_loss_after_snapshots"},
+	// A restored cell publishes its tenants as if it knew them best. Trigger: a tenant was deleted or renamed since the backup.
+	{"restored-cell-taken-for-current", "restores", "./scripts/test/simulation", "TestSimulation/restored_cell_revives_names"},
+	// A rename only asks whether the name is free. Trigger: two cells ask at once.
+	{"name-not-claimed", "restores", "./scripts/test/simulation", "TestSimulation/restored_cell_revives_names"},
+	// A restore to a moment goes by the times of commands. Trigger: a fast clock was corrected, and cluster time is still ahead.
+	{"moment-by-cluster-time", "restores", "./scripts/test/simulation", "TestSimulation/moment_after_corrected_clock"},
 	// Standby units keep the feature level of the node's start. Trigger: a quiet tenant's read in a new cluster waits for the log.
 	{"standby-level-of-start", "budgets", "./scripts/test/budget", "TestBudgets_Requests"},
 	// Every query is parsed and planned again. Trigger: the allocations of a read.
