@@ -124,8 +124,9 @@ func (c *Copy) requiredKeys() map[string]map[string]bool {
 
 // requiresTooMuch reports whether the required keys of a type of relationships exceed one share.
 func (c *Copy) requiresTooMuch() bool {
-	for _, keys := range c.requiredKeys() {
-		if len(c.splitNames(slices.Collect(maps.Keys(keys)))) > 1 {
+	required := c.requiredKeys()
+	for _, over := range slices.Sorted(maps.Keys(required)) {
+		if len(c.splitNames(slices.Sorted(maps.Keys(required[over])))) > 1 {
 			return true
 		}
 	}

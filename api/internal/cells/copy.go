@@ -127,9 +127,9 @@ func (a *attempt) copyDatabase(ctx context.Context, i int) error {
 	}
 	defer pinned.Release()
 	a.sent[i] = pinned.Graph.Meta()
-	features := a.Machine.Features()
 	pieces := graph.NewCopy(pinned.Graph, graph.DraftLimits{
-		MaxOperations: pieceOperations, MaxBytes: pieceBytes, RaisesIDs: features.RaisesIDs(), NoPropertyLists: !features.SetsPropertyLists(),
+		MaxOperations: pieceOperations, MaxBytes: pieceBytes,
+		RaisesIDs: a.Machine.Features().RaisesIDs(), NoPropertyLists: !a.Machine.Features().SetsPropertyLists(),
 	})
 	for {
 		began, before := time.Now(), pieces.Made()
