@@ -5,15 +5,20 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // A dependency that is left out, or copied before it is created, would fail only the rare request that needs it.
 func TestComponents_HaveEveryDependency(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		network := &apitest.Network{}
-		c := apitest.StartWith(t, 1, apitest.Options{Network: network, Control: apitest.StartHubOn(t, network).Settings(nil)})
+		c := apitest.StartWith(t, 1, apitest.Options{
+			Network: network, Control: apitest.StartHubOn(t, network).Settings(nil),
+			Configure: func(_ string, c *api.Config) { c.Cypher = tenancy.CypherNeo4j }, // the default is the zero value
+		})
 		for _, component := range reflect.ValueOf(c.Nodes[0].Service.Components()).Fields() {
 			wantFieldsSet(t, component.Elem())
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -13,11 +14,14 @@ import (
 type hubBatch struct {
 	*batch
 	changed bool
+	// cypher is the setting for the tenants that the current command creates.
+	cypher tenancy.Cypher
 }
 
 // applyChange applies what the hub reported: first users, then keys, since a key may belong to a user of the same change.
 func (b *hubBatch) applyChange(c *HubChange) Result {
 	out := &HubOutcome{}
+	b.cypher = command.CypherOr(c.Cypher)
 	for i := range c.Change.Users {
 		b.applyUser(&c.Change.Users[i], out)
 	}
@@ -106,7 +110,7 @@ func (b *hubBatch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) e
 	}
 	made, err := b.tenants.add(&tenancy.Account{
 		Name: b.freeName(u.row.UserID), UserID: u.row.UserID, Plan: u.row.Plan, Status: u.row.Status,
-		Explicit: u.row.Explicit, Limits: u.row.Limits, LimitVersion: max(1, u.row.LimitVersion),
+		Explicit: u.row.Explicit, Limits: u.row.Limits, LimitVersion: max(1, u.row.LimitVersion), Cypher: b.cypher,
 	})
 	if err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -46,7 +47,7 @@ func (b *tenantBatch) create(c *CreateTenant) Result {
 	}
 	account, err := b.add(&tenancy.Account{
 		Name: c.Name, UserID: c.UserID, Plan: c.Plan, Status: tenancy.StatusActive,
-		Explicit: c.Explicit, Limits: c.Limits, LimitVersion: 1,
+		Explicit: c.Explicit, Limits: c.Limits, LimitVersion: 1, Cypher: command.CypherOr(c.Cypher),
 	})
 	if err != nil {
 		return Result{Err: err}

@@ -33,6 +33,8 @@ type DraftLimits struct {
 	// NoNewAnalyzers is the same for copying a full-text index with version 2 of the analysers. While it is set, new indexes
 	// get the legacy ones.
 	NoNewAnalyzers error
+	// NoThirdAnalyzers is the same for version 3, and for the analysers that only it has. While it is set, new indexes get version 2.
+	NoThirdAnalyzers error
 	// NoLargeSchema is the same for exceeding MaxSchema.
 	NoLargeSchema error
 	// NoPartitions is the same for creating a full-text index with the setting for partitions or terms.

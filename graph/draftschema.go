@@ -3,6 +3,8 @@ package graph
 import (
 	"cmp"
 	"slices"
+
+	"github.com/hivellm/nexus/graph/fulltext"
 )
 
 // CreateIndex creates an index. Without a name it gets one derived from its definition. The result includes id,
@@ -10,7 +12,9 @@ import (
 func (d *Draft) CreateIndex(definition IndexDefinition) (IndexDefinition, error) {
 	definition.analyzerVersion = 0
 	if definition.Kind == FulltextIndex && d.limits.NoNewAnalyzers == nil {
-		definition.analyzerVersion = analyzerVersion
+		if definition.analyzerVersion = analyzerVersion; d.limits.NoThirdAnalyzers != nil {
+			definition.analyzerVersion = 2
+		}
 	}
 	return d.copyIndex(definition)
 }
@@ -22,6 +26,10 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	}
 	if err := definition.settle(); err != nil {
 		return IndexDefinition{}, err
+	}
+	if definition.Kind == FulltextIndex && d.limits.NoThirdAnalyzers != nil &&
+		(definition.analyzerVersion > 2 || fulltext.NeedsVersion3(wordOf(definition.Settings, settingAnalyzer))) {
+		return IndexDefinition{}, d.limits.NoThirdAnalyzers
 	}
 	if d.limits.NoPartitions != nil && (definition.enables(settingPartitioned) || definition.enables(settingTerms)) {
 		return IndexDefinition{}, d.limits.NoPartitions

@@ -18,7 +18,9 @@ func newFulltext(d *IndexDefinition, fields []string) searched {
 	if d.enables(settingTerms) {
 		return &terms{fields: fields}
 	}
-	index, err := fulltext.New(fulltext.Config{Analyzer: wordOf(d.Settings, settingAnalyzer), Fields: fields, Legacy: d.analyzerVersion == 0})
+	index, err := fulltext.New(fulltext.Config{
+		Analyzer: wordOf(d.Settings, settingAnalyzer), Fields: fields, Legacy: d.analyzerVersion == 0, Version3: d.analyzerVersion > 2,
+	})
 	return &texts{index: index, fields: len(fields), unknown: err}
 }
 

@@ -100,9 +100,12 @@ func oneOf(words ...string) func(value.Value) (value.Value, string) {
 }
 
 func analyzer(v value.Value) (value.Value, string) {
-	known := slices.ContainsFunc(fulltext.Analyzers(), func(a fulltext.AnalyzerInfo) bool { return v.Kind() == value.KindString && a.Name == v.Str() })
-	if !known {
-		return v, "an analyser that CALL db.index.fulltext.listAvailableAnalyzers() lists"
+	const allowed = "an analyser that CALL db.index.fulltext.listAvailableAnalyzers() lists"
+	switch {
+	case v.Kind() != value.KindString:
+		return v, allowed
+	case !fulltext.HasAnalyzer(v.Str()):
+		return v, fmt.Sprintf("%s, and not %.64q", allowed, v.Str())
 	}
 	return v, ""
 }
@@ -153,7 +156,7 @@ func (d *IndexDefinition) settle() error {
 // The version of a full-text index's analyser is stored after its settings. Users neither see nor give it.
 const (
 	settingVersion  = "fulltext.version"
-	analyzerVersion = 2
+	analyzerVersion = 3
 )
 
 // storedSettings returns the settings as operations and records hold them.

@@ -38,6 +38,8 @@ const (
 type Account struct {
 	// CreatedAtMs is when the tenant was created, in Unix milliseconds of log time.
 	CreatedAtMs int64 `msgpack:"created_at_ms"`
+	// Cypher is the dialect of the tenant's queries. Any but the default needs feature level 22.
+	Cypher Cypher `msgpack:"cypher,omitempty"`
 	// Explicit holds the limits that were set apart from the plan. They are kept for a later change of plan.
 	Explicit Limits `msgpack:"explicit"`
 	// ID identifies the tenant.
@@ -82,6 +84,9 @@ func (a *Account) Check() error {
 	}
 	if len(a.UserID) > MaxUserID || !printable(a.UserID) {
 		return fmt.Errorf("tenant %s: the user id is longer than %d bytes or not printable", a.ID, MaxUserID)
+	}
+	if a.Cypher != CypherNexus && a.Cypher != CypherNeo4j {
+		return fmt.Errorf("tenant %s: unknown cypher %q", a.ID, clip(string(a.Cypher)))
 	}
 	if a.CreatedAtMs < 0 {
 		return fmt.Errorf("tenant %s: a time is negative", a.ID)

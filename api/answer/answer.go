@@ -19,6 +19,10 @@ const MaxRowBytes = 64 << 20
 // AppendRow appends one row as a JSON array. Entities are read in g, the version the row was computed on. The error is a
 // [*cypher.LimitError].
 func AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
+	return JSON.AppendRow(dst, g, row)
+}
+
+func appendJSONRow(dst []byte, g source, row []value.Value) ([]byte, error) {
 	w := &writer{dst: dst, graph: g, end: len(dst) + MaxRowBytes}
 	w.list(row)
 	if w.full() {
@@ -30,7 +34,7 @@ func AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
 // writer appends values. It stops at its end, so that a row that will be refused costs little.
 type writer struct {
 	dst   []byte
-	graph *graph.Graph
+	graph source
 	end   int
 	short bool // a text did not fit
 }
@@ -76,7 +80,7 @@ func (w *writer) text(s string) {
 func (w *writer) node(id value.NodeID) {
 	w.identity('n', uint64(id))
 	w.dst = append(w.dst, `,"labels":[`...)
-	for i, label := range w.graph.LabelStrings(id) {
+	for i, label := range w.graph.labels(id) {
 		w.comma(i)
 		w.text(label)
 	}
@@ -89,7 +93,7 @@ func (w *writer) relationship(id value.RelationshipID) {
 	r, _ := w.graph.Relationship(id)
 	w.identity('r', uint64(id))
 	w.dst = append(w.dst, `,"type":`...)
-	w.text(w.graph.TypeName(r.Type))
+	w.text(w.graph.typeOf(id))
 	w.dst = append(w.dst, `,"startNodeId":`...)
 	w.dst = strconv.AppendUint(w.dst, uint64(r.Start), 10)
 	w.dst = append(w.dst, `,"endNodeId":`...)
@@ -103,9 +107,7 @@ func (w *writer) identity(kind byte, id uint64) {
 	w.dst = append(w.dst, `{"id":`...)
 	w.dst = strconv.AppendUint(w.dst, id, 10)
 	w.dst = append(w.dst, `,"elementId":"`...)
-	w.dst = append(w.dst, kind, ':')
-	w.dst = strconv.AppendUint(w.dst, id, 10)
-	w.dst = append(w.dst, '"')
+	w.dst = append(w.graph.appendElementID(w.dst, kind, id), '"')
 }
 
 func (w *writer) path(p *value.Path) {

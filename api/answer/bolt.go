@@ -1,16 +1,13 @@
 package answer
 
 import (
-	"strconv"
-
 	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // appendBoltRow appends a row as a PackStream list.
-func (f Format) appendBoltRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
+func (f Format) appendBoltRow(dst []byte, g source, row []value.Value) ([]byte, error) {
 	w := &boltWriter{dst: dst, graph: g, end: len(dst) + MaxRowBytes, elementIDs: f == Bolt5 || f == Bolt6, form: packstream.Form{LocalSeconds: f == Bolt4Zone, NoVectors: f != Bolt6}}
 	w.list(row)
 	if w.full() {
@@ -22,7 +19,7 @@ func (f Format) appendBoltRow(dst []byte, g *graph.Graph, row []value.Value) ([]
 // boltWriter appends values in PackStream. It stops at its end, so that a row that will be refused costs little.
 type boltWriter struct {
 	dst        []byte
-	graph      *graph.Graph
+	graph      source
 	end        int
 	elementIDs bool
 	form       packstream.Form
@@ -87,14 +84,14 @@ func (w *boltWriter) elementID(kind byte, id uint64) {
 	if !w.elementIDs {
 		return
 	}
-	text := strconv.AppendUint(append(make([]byte, 0, 24), kind, ':'), id, 10)
+	text := w.graph.appendElementID(make([]byte, 0, 32), kind, id)
 	w.dst = packstream.AppendString(w.dst, string(text))
 }
 
 func (w *boltWriter) node(id value.NodeID) {
 	w.entity(packstream.TagNode, 3, 1)
 	w.id(uint64(id))
-	labels := w.graph.LabelStrings(id)
+	labels := w.graph.labels(id)
 	w.dst = packstream.AppendListSize(w.dst, len(labels))
 	for _, label := range labels {
 		w.dst = packstream.AppendString(w.dst, label)
@@ -109,7 +106,7 @@ func (w *boltWriter) relationship(id value.RelationshipID) {
 	w.id(uint64(id))
 	w.id(uint64(r.Start))
 	w.id(uint64(r.End))
-	w.dst = packstream.AppendString(w.dst, w.graph.TypeName(r.Type))
+	w.dst = packstream.AppendString(w.dst, w.graph.typeOf(id))
 	w.properties(w.graph.RelationshipProperties(id))
 	w.elementID('r', uint64(id))
 	w.elementID('n', uint64(r.Start))
@@ -154,10 +151,9 @@ func (w *boltWriter) path(p *value.Path) {
 
 // unbound appends a relationship of a path, whose ends are the path's nodes.
 func (w *boltWriter) unbound(id value.RelationshipID) {
-	r, _ := w.graph.Relationship(id)
 	w.entity(packstream.TagUnboundRelationship, 3, 1)
 	w.id(uint64(id))
-	w.dst = packstream.AppendString(w.dst, w.graph.TypeName(r.Type))
+	w.dst = packstream.AppendString(w.dst, w.graph.typeOf(id))
 	w.properties(w.graph.RelationshipProperties(id))
 	w.elementID('r', uint64(id))
 }

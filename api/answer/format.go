@@ -2,6 +2,8 @@ package answer
 
 import (
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -26,19 +28,54 @@ const (
 // Known reports whether this node can write the format.
 func (f Format) Known() bool { return f <= allContents.Format() }
 
+// AppendRow is Encoder.AppendRow in Nexus's dialect.
+func (f Format) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
+	return Encoder{Format: f}.AppendRow(dst, g, row)
+}
+
+// Encoder encodes rows. The dialect decides the form of element ids and the order of labels.
+type Encoder struct {
+	Format  Format
+	Dialect cypher.Dialect
+}
+
 // AppendRow appends one row. Entities are read in g, the version the row was computed on. The error is a
 // [*cypher.LimitError].
-func (f Format) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
-	switch f {
-	case JSON:
-		return AppendRow(dst, g, row)
-	case RPC:
-		return appendRPCRow(dst, g, row)
-	case QueryPlain, QueryTyped:
-		return appendQueryRow(dst, g, row, f == QueryTyped)
+func (e Encoder) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
+	from := source{g, e.Dialect}
+	switch f := e.Format; {
+	case f == JSON:
+		return appendJSONRow(dst, from, row)
+	case f == RPC:
+		return appendRPCRow(dst, from, row)
+	case f == QueryPlain || f == QueryTyped:
+		return appendQueryRow(dst, from, row, f == QueryTyped)
+	case f > QueryTyped:
+		return Contents(f-QueryTyped).appendRow(dst, from, row)
 	}
-	if f > QueryTyped {
-		return Contents(f-QueryTyped).appendRow(dst, g, row)
+	return e.Format.appendBoltRow(dst, from, row)
+}
+
+// source is the version from which a row's nodes and relationships are read.
+type source struct {
+	*graph.Graph
+	dialect cypher.Dialect
+}
+
+func (g source) labels(id value.NodeID) []string { return fn.Labels(g.Graph, g.dialect, id) }
+
+// appendElementID appends that of a node ('n') or a relationship ('r').
+func (g source) appendElementID(dst []byte, kind byte, id uint64) []byte {
+	if kind == 'n' {
+		return fn.AppendElementID(dst, g.dialect, value.KindNode, id)
 	}
-	return f.appendBoltRow(dst, g, row)
+	return fn.AppendElementID(dst, g.dialect, value.KindRelationship, id)
+}
+
+// typeOf returns the type of a relationship, which is empty if that does not exist any more.
+func (g source) typeOf(id value.RelationshipID) string {
+	if r, exists := g.Relationship(id); exists {
+		return g.TypeName(r.Type)
+	}
+	return ""
 }

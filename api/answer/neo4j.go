@@ -11,7 +11,7 @@ import (
 // neo4jWriter has what the rows of Neo4j's two HTTP interfaces share.
 type neo4jWriter struct{ writer }
 
-func newNeo4jWriter(dst []byte, g *graph.Graph) neo4jWriter {
+func newNeo4jWriter(dst []byte, g source) neo4jWriter {
 	return neo4jWriter{writer{dst: dst, graph: g, end: len(dst) + MaxRowBytes}}
 }
 
@@ -32,8 +32,8 @@ func (w *neo4jWriter) number(before string, n uint64) {
 
 // elementID appends JSON, and the element id of a node ('n') or a relationship ('r') after it.
 func (w *neo4jWriter) elementID(before string, kind byte, id uint64) {
-	w.dst = append(append(w.dst, before...), '"', kind, ':')
-	w.dst = append(strconv.AppendUint(w.dst, id, 10), '"')
+	w.dst = append(append(w.dst, before...), '"')
+	w.dst = append(w.graph.appendElementID(w.dst, kind, id), '"')
 }
 
 // array appends an array of n items.
@@ -72,7 +72,7 @@ func (w *neo4jWriter) steps(p *value.Path, write func(value.Value)) {
 }
 
 func (w *neo4jWriter) labels(id value.NodeID) {
-	labels := w.graph.LabelStrings(id)
+	labels := w.graph.labels(id)
 	w.array(len(labels), func(i int) { w.text(labels[i]) })
 }
 

@@ -4,12 +4,11 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // appendQueryRow appends a row of Neo4j's Query API: an array of values.
-func appendQueryRow(dst []byte, g *graph.Graph, row []value.Value, typed bool) ([]byte, error) {
+func appendQueryRow(dst []byte, g source, row []value.Value, typed bool) ([]byte, error) {
 	w := &queryWriter{newNeo4jWriter(dst, g), typed, &plainMembers}
 	if typed {
 		w.members = &typedMembers

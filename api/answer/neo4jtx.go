@@ -4,7 +4,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -27,7 +26,7 @@ const LinkBase = 0x01
 // Format returns the format whose rows are objects with these contents. The set must not be empty.
 func (c Contents) Format() Format { return QueryTyped + Format(c) }
 
-func (c Contents) appendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
+func (c Contents) appendRow(dst []byte, g source, row []value.Value) ([]byte, error) {
 	w := &contentsWriter{newNeo4jWriter(dst, g)}
 	before := "{"
 	if c&ContentRow != 0 {
@@ -154,7 +153,7 @@ func (w *contentsWriter) meta(v value.Value) {
 
 // entities collects the different nodes and relationships within values, and the nodes of those relationships.
 type entities struct {
-	graph         *graph.Graph
+	graph         source
 	nodes         positions[value.NodeID]
 	relationships positions[value.RelationshipID]
 	// left is how many more values may be visited. A row can hold the same long list many times.

@@ -1,10 +1,7 @@
 package answer
 
 import (
-	"strconv"
-
 	"github.com/hivellm/nexus/api/tagged"
-	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -17,7 +14,7 @@ var (
 )
 
 // appendRPCRow appends one row as a tagged list.
-func appendRPCRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
+func appendRPCRow(dst []byte, g source, row []value.Value) ([]byte, error) {
 	w := tagged.Writer{Bytes: dst, End: len(dst) + MaxRowBytes, Entity: func(v value.Value) value.Value { return value.MapOf(fieldsOf(g, v)) }}
 	if w.List(row); w.Full() {
 		return dst, &cypher.LimitError{Limit: "row bytes", Value: MaxRowBytes}
@@ -26,20 +23,20 @@ func appendRPCRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error)
 }
 
 // fieldsOf returns a node, relationship or path as a map.
-func fieldsOf(g *graph.Graph, v value.Value) *value.Map {
+func fieldsOf(g source, v value.Value) *value.Map {
 	switch v.Kind() {
 	case value.KindNode:
 		id := v.NodeID()
 		return value.SortedMap(nodeFields, []value.Value{
-			value.String("n:" + strconv.FormatUint(uint64(id), 10)), value.Int(int64(id)),
-			ListOf(g.LabelStrings(id), value.String), value.MapOf(g.NodeProperties(id)),
+			value.String(string(g.appendElementID(nil, 'n', uint64(id)))), value.Int(int64(id)),
+			ListOf(g.labels(id), value.String), value.MapOf(g.NodeProperties(id)),
 		})
 	case value.KindRelationship:
 		id := v.RelationshipID()
 		r, _ := g.Relationship(id)
 		return value.SortedMap(relationshipFields, []value.Value{
-			value.String("r:" + strconv.FormatUint(uint64(id), 10)), value.Int(int64(r.End)), value.Int(int64(id)),
-			value.MapOf(g.RelationshipProperties(id)), value.Int(int64(r.Start)), value.String(g.TypeName(r.Type)),
+			value.String(string(g.appendElementID(nil, 'r', uint64(id)))), value.Int(int64(r.End)), value.Int(int64(id)),
+			value.MapOf(g.RelationshipProperties(id)), value.Int(int64(r.Start)), value.String(g.typeOf(id)),
 		})
 	}
 	return value.SortedMap(pathFields, []value.Value{ListOf(v.Path().Nodes, value.Node), ListOf(v.Path().Relationships, value.Relationship)})

@@ -31,7 +31,7 @@ func TestDriver_SeesTheWordsThatProgramsMatch(t *testing.T) {
 	for _, c := range []struct{ query, code, says string }{
 		{"RETURN 1 1", "Statement.SyntaxError", "Invalid input"},
 		{"UNWIND [1] AS x RETURN 9223372036854775807 + x", "Statement.ArithmeticError", "long overflow"},
-		{"UNWIND [9223372036854775807, 1] AS x RETURN sum(x)", "Statement.ArithmeticError", "long overflow"},
+		{"UNWIND [9223372036854775807, 1] AS x RETURN x + 1", "Statement.ArithmeticError", "long overflow"},
 		{"CREATE ({p: {}})", "Statement.TypeError", "primitive types or arrays thereof. Encountered: Map{}."},
 		{"CREATE (n) SET n.p = [{a: 1}]", "Statement.TypeError", "primitive types or arrays thereof. Encountered: Map{...}"},
 		{"CREATE ({p: [1, null]})", "Statement.TypeError", "Collections containing null values can not be stored"},

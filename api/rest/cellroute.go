@@ -134,7 +134,11 @@ func aboutNewTenant(s *Server, c *call) (cells.Name, tenancy.Location, error) {
 	} else if wanted != "" && wanted != request.Cell {
 		return cells.Name{}, tenancy.Location{}, refusal.New(refusal.BadRequest, "The field cell and the header %s differ", types.HeaderCell)
 	}
-	return s.place(c, tenantSpecOf(request), request.Cell, tenancy.ID{})
+	spec, err := tenantSpecOf(request)
+	if err != nil {
+		return cells.Name{}, tenancy.Location{}, err
+	}
+	return s.place(c, spec, request.Cell, tenancy.ID{})
 }
 
 func aboutAdoptedTenant(s *Server, c *call) (cells.Name, tenancy.Location, error) {

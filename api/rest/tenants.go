@@ -6,6 +6,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/internal/tenants"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -25,7 +26,7 @@ func (h tenantHandlers) rowOf(a tenancy.Account) types.Tenant {
 	return types.Tenant{
 		ID: a.ID.String(), Name: a.Name, UserID: orNull(a.UserID), Status: string(a.Status), Plan: a.Plan,
 		Limits: limitsToWire(h.plans.LimitsOf(&a)), Overrides: limitsToWire(a.Explicit),
-		LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs), Cell: cellName(h.router),
+		LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs), Cell: cellName(h.router), Cypher: a.Cypher.String(),
 	}
 }
 
@@ -57,8 +58,20 @@ func (h tenantHandlers) list(c *call) error {
 	return c.answer(http.StatusOK, list)
 }
 
-func tenantSpecOf(r types.TenantRequest) tenants.Spec {
-	return tenants.Spec{Name: r.Name, UserID: r.UserID, Plan: r.Plan, Limits: limitsFromWire(r.Limits)}
+func tenantSpecOf(r types.TenantRequest) (tenants.Spec, error) {
+	cypher, err := cypherFromWire(orNull(r.Cypher))
+	return tenants.Spec{Name: r.Name, UserID: r.UserID, Plan: r.Plan, Limits: limitsFromWire(r.Limits), Cypher: cypher}, err
+}
+
+func cypherFromWire(text *string) (*tenancy.Cypher, error) {
+	if text == nil {
+		return nil, nil
+	}
+	cypher, err := tenancy.ParseCypher(*text)
+	if err != nil {
+		return nil, refusal.New(refusal.BadRequest, "%s", err)
+	}
+	return &cypher, nil
 }
 
 func (h tenantHandlers) create(c *call) error {
@@ -66,7 +79,11 @@ func (h tenantHandlers) create(c *call) error {
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	account, err := h.tenants.Create(c.context, c.principal, tenantSpecOf(request))
+	spec, err := tenantSpecOf(request)
+	if err != nil {
+		return err
+	}
+	account, err := h.tenants.Create(c.context, c.principal, spec)
 	if err != nil {
 		return err
 	}
@@ -91,7 +108,13 @@ func (h tenantHandlers) update(c *call) error {
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	change := tenants.Change{ID: c.parameter("id"), Name: request.Name, Plan: request.Plan, Status: (*tenancy.AccountStatus)(request.Status), ResetLimits: request.ResetLimits}
+	cypher, err := cypherFromWire(request.Cypher)
+	if err != nil {
+		return err
+	}
+	change := tenants.Change{
+		ID: c.parameter("id"), Name: request.Name, Plan: request.Plan, Status: (*tenancy.AccountStatus)(request.Status), ResetLimits: request.ResetLimits, Cypher: cypher,
+	}
 	if request.Limits != nil {
 		change.Limits = new(limitsFromWire(*request.Limits))
 	}

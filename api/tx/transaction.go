@@ -58,8 +58,8 @@ type Spec struct {
 	GiveBack func(unused [2]graph.Block)
 	// InParts means that a commit may be larger than one command.
 	InParts bool
-	// NoSearch, NoTypedSchema, NoNewAnalyzers, NoLargeSchema and NoPartitions are those of its draft.
-	NoSearch, NoTypedSchema, NoNewAnalyzers, NoLargeSchema, NoPartitions error
+	// NoSearch, NoTypedSchema, NoNewAnalyzers, NoThirdAnalyzers, NoLargeSchema and NoPartitions are those of its draft.
+	NoSearch, NoTypedSchema, NoNewAnalyzers, NoThirdAnalyzers, NoLargeSchema, NoPartitions error
 	// NoPropertyLists is that of its draft.
 	NoPropertyLists bool
 	// Now is when the transaction began, for Cypher's transaction clock.
@@ -137,6 +137,7 @@ func New(s Spec) *Transaction {
 			limits = graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: MaxTenantBytes, MaxOperationBytes: lane.MaxCommandBytes}
 		}
 		limits.MaxIndexBytes, limits.NoPropertyLists = MaxTenantBytes, s.NoPropertyLists
+		limits.NoThirdAnalyzers = s.NoThirdAnalyzers
 		limits.NoSearch, limits.NoTypedSchema, limits.NoNewAnalyzers = s.NoSearch, s.NoTypedSchema, s.NoNewAnalyzers
 		limits.NoLargeSchema, limits.NoPartitions = s.NoLargeSchema, s.NoPartitions
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)

@@ -7,6 +7,7 @@ type TenantRequest struct {
 	Plan   string `json:"plan,omitempty" doc:"The name of a plan, by default unlimited."`
 	Limits Limits `json:"limits,omitzero" doc:"Those that are given replace the plan's."`
 	Cell   string `json:"cell,omitempty" doc:"The name or a label of a cell. By default the cell with the most room."`
+	Cypher string `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"Whose rules the tenant's queries follow where the two differ. By default the node's compatibility.cypher."`
 }
 
 // TenantChange is the body of PATCH /admin/tenants/{id}. Nil fields stay unchanged.
@@ -16,6 +17,7 @@ type TenantChange struct {
 	Status      *string   `json:"status,omitempty" enum:"active,suspended"`
 	Limits      *Limits   `json:"limits,omitzero"`
 	ResetLimits *[]string `json:"reset_limits,omitempty" doc:"The names of limits whose overrides end, such as max_nodes."`
+	Cypher      *string   `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"Whose rules the tenant's queries follow where the two differ."`
 }
 
 // Tenant is an account with its effective limits. UserID is its user at HiveHub.
@@ -30,6 +32,7 @@ type Tenant struct {
 	CreatedAt    *string `json:"created_at"`
 	Cell         string  `json:"cell,omitempty"` // "" in a single cluster
 	Overrides    Limits  `json:"overrides,omitzero" doc:"The limits that an operator or HiveHub has set apart from the plan."`
+	Cypher       string  `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"Whose rules the tenant's queries follow where the two differ."`
 }
 
 // TenantList is the response to GET /admin/tenants.

@@ -17,12 +17,16 @@ type HubChange struct {
 	// dropped. At most MaxHubDrops; a tenant that does not qualify is left alone.
 	Drops       []tenancy.ID
 	RetentionMs int64
+	// Cypher is the setting of the tenants that the command creates; nil for the default.
+	Cypher *tenancy.Cypher
 }
 
 // maxHubRows bounds the rows of each kind in one command. Proposers use fewer.
 const maxHubRows = 2 * hivehub.MaxChangeRows
 
-func (*HubChange) kind() kind { return kindHubChange }
+func (c *HubChange) kind() kind {
+	return kindWithCypher(c.Cypher, kindHubChange, kindHubChangeWithCypher)
+}
 
 func (c *HubChange) fields(f *fields.Codec) {
 	fields.List(f, &c.Change.Users, maxHubRows, UserRow)
@@ -38,6 +42,7 @@ func (c *HubChange) fields(f *fields.Codec) {
 	})
 	fields.List(f, &c.Drops, MaxHubDrops, TenantNumber)
 	f.Int(&c.RetentionMs)
+	cypherField(f, c.Cypher)
 }
 
 // pulledAt encodes or decodes a time in Unix milliseconds; 0 means none.

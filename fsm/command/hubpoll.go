@@ -3,6 +3,7 @@ package command
 import (
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // HubPoll carries the results of polling HiveHub's published API. Those results have no version numbers, so the one
@@ -10,9 +11,11 @@ import (
 type HubPoll struct {
 	Header
 	Poll hivehub.Poll
+	// Cypher is the setting of the tenants that the command creates; nil for the default.
+	Cypher *tenancy.Cypher
 }
 
-func (*HubPoll) kind() kind { return kindHubPoll }
+func (c *HubPoll) kind() kind { return kindWithCypher(c.Cypher, kindHubPoll, kindHubPollWithCypher) }
 
 func (c *HubPoll) fields(f *fields.Codec) {
 	text := func(f *fields.Codec, s *string) { fields.Text(f, s, MaxTextBytes) }
@@ -26,6 +29,7 @@ func (c *HubPoll) fields(f *fields.Codec) {
 	fields.List(f, &c.Poll.RejectedKeys, maxHubRows, text)
 	f.Int(&c.Poll.ForgetKeysBeforeMs)
 	f.Int(&c.Poll.ContactMs)
+	cypherField(f, c.Cypher)
 }
 
 // ValidatedKey encodes or decodes an API key that HiveHub accepted. Commands and the store use the same encoding.

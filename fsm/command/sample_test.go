@@ -121,6 +121,12 @@ func samples() []struct {
 			Header: h, Publications: []Publication{{Location: at, RevisionMs: testTimeMs, Routes: routes}}, NextTenant: 300,
 			Facts: &Facts{Tenants: []TenantFacts{{Name: "shop", Revoked: []Revocation{{routes[1], true, testTimeMs}}}}},
 		}},
+		{"create-with-cypher", &CreateTenant{Header: h, Name: "shop", Plan: "pro", Limits: noLimits(), Cypher: new(tenancy.CypherNeo4j)}},
+		{"change-with-cypher", &ChangeTenant{Header: h, Tenant: account.ID, Cypher: new(tenancy.CypherNexus)}},
+		{"hub-change-with-cypher", &HubChange{
+			Header: h, Change: hivehub.Change{Users: []hivehub.UserRow{userRow("u-1", 4, tenancy.StatusActive)}}, Cypher: new(tenancy.CypherNeo4j),
+		}},
+		{"hub-poll-with-cypher", &HubPoll{Header: h, Cypher: new(tenancy.CypherNeo4j)}},
 		{"grant-move", &GrantMove{Header: h, From: at, After: 4, Target: 3}},
 		{"note-directory", &NoteDirectory{Header: h, Reservations: []Reservation{{routes[1], at}}, Published: []PublishedMark{{account.ID, 300}}}},
 		{"move-tenant", &MoveTenant{Header: h, Tenant: account.ID, Step: tenancy.Step{Kind: tenancy.StepRetry, Epoch: 5, Cell: 3, Text: "why"}}},

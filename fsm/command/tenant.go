@@ -12,9 +12,13 @@ type CreateTenant struct {
 	Name, UserID, Plan string
 	// Explicit has only the limits that were requested; Limits is complete, with the plan's values for the rest.
 	Explicit, Limits tenancy.Limits
+	// Cypher is nil for the default.
+	Cypher *tenancy.Cypher
 }
 
-func (*CreateTenant) kind() kind { return kindCreateTenant }
+func (c *CreateTenant) kind() kind {
+	return kindWithCypher(c.Cypher, kindCreateTenant, kindCreateWithCypher)
+}
 
 func (c *CreateTenant) fields(f *fields.Codec) {
 	fields.Text(f, &c.Name, MaxTextBytes)
@@ -22,6 +26,7 @@ func (c *CreateTenant) fields(f *fields.Codec) {
 	fields.Text(f, &c.Plan, MaxTextBytes)
 	fields.Value(f, &c.Explicit)
 	fields.Value(f, &c.Limits)
+	cypherField(f, c.Cypher)
 }
 
 // AdoptTenant creates an active tenant without a hub user from the account in a backup. It keeps the account's number unless
@@ -63,7 +68,8 @@ type ChangeTenant struct {
 	// Limits are merged into the explicit ones. Absent limits stay unchanged.
 	Limits *tenancy.Limits
 	// Reset hands explicit limits back to the plan, after the other changes.
-	Reset *LimitReset
+	Reset  *LimitReset
+	Cypher *tenancy.Cypher
 }
 
 // LimitReset names limits, and the plan that the tenant is expected to have.
@@ -79,6 +85,9 @@ const maxLimitNames = 64
 func (c *ChangeTenant) Apply(account tenancy.Account) tenancy.Account {
 	if c.Name != nil {
 		account.Name = *c.Name
+	}
+	if c.Cypher != nil {
+		account.Cypher = *c.Cypher
 	}
 	if c.Status != nil {
 		account.Status = *c.Status
@@ -108,9 +117,9 @@ type PlanLimits struct {
 
 func (c *ChangeTenant) kind() kind {
 	if c.Reset != nil {
-		return kindResetLimits
+		return kindWithCypher(c.Cypher, kindResetLimits, kindChangeWithCypher)
 	}
-	return kindChangeTenant
+	return kindWithCypher(c.Cypher, kindChangeTenant, kindChangeWithCypher)
 }
 
 func (c *ChangeTenant) fields(f *fields.Codec) {
@@ -119,10 +128,18 @@ func (c *ChangeTenant) fields(f *fields.Codec) {
 	fields.Optional(f, &c.Status, func(f *fields.Codec, s *tenancy.AccountStatus) { fields.Text(f, s, maxWordBytes) })
 	fields.Optional(f, &c.Plan, planLimits)
 	fields.Optional(f, &c.Limits, fields.Value[tenancy.Limits])
-	if c.Reset != nil {
-		fields.List(f, &c.Reset.Names, maxLimitNames, func(f *fields.Codec, name *string) { fields.Text(f, name, maxWordBytes) })
-		planLimits(f, &c.Reset.Plan)
+	switch {
+	case c.Cypher != nil:
+		fields.Optional(f, &c.Reset, limitReset)
+		cypherField(f, c.Cypher)
+	case c.Reset != nil:
+		limitReset(f, c.Reset)
 	}
+}
+
+func limitReset(f *fields.Codec, r *LimitReset) {
+	fields.List(f, &r.Names, maxLimitNames, func(f *fields.Codec, name *string) { fields.Text(f, name, maxWordBytes) })
+	planLimits(f, &r.Plan)
 }
 
 // maxWordBytes limits the length of an enumerated string, such as a status or a role.

@@ -3,6 +3,7 @@ package cypher
 import (
 	"slices"
 
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/apoc"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/internal/gds"
@@ -15,10 +16,33 @@ var builtins = fn.NewProcedures(slices.Concat(apoc.Procedures(), gds.Procedures(
 // nameProcedures list the names in the database.
 func nameProcedures() []*fn.Procedure {
 	return []*fn.Procedure{
-		nameProcedure("db.labels", "label", "the labels in the database", func(c *fn.Context) []string { return c.Graph.LabelNames() }),
-		nameProcedure("db.relationshipTypes", "relationshipType", "the relationship types in the database", func(c *fn.Context) []string { return c.Graph.TypeNames() }),
+		nameProcedure("db.labels", "label", "the labels in the database", func(c *fn.Context) []string {
+			return withSchemaNames(c, graph.NodeEntity, c.Graph.LabelNames())
+		}),
+		nameProcedure("db.relationshipTypes", "relationshipType", "the relationship types in the database", func(c *fn.Context) []string {
+			return withSchemaNames(c, graph.RelationshipEntity, c.Graph.TypeNames())
+		}),
 		nameProcedure("db.propertyKeys", "propertyKey", "the property keys in the database", func(c *fn.Context) []string { return c.Graph.PropertyKeyNames() }),
 	}
+}
+
+// withSchemaNames adds the labels or types that indexes and constraints name, for a caller who may read the schema.
+func withSchemaNames(c *fn.Context, entity graph.EntityKind, names []string) []string {
+	if c.CheckSchemaAccess() != nil {
+		return names
+	}
+	for _, x := range c.Graph.Indexes() {
+		if x.Entity == entity {
+			names = append(names, x.LabelsOrTypes...)
+		}
+	}
+	for _, d := range c.Graph.Constraints() {
+		if d.Entity == entity {
+			names = append(names, d.LabelOrType)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // nameProcedure returns a procedure without arguments that yields one name per row.

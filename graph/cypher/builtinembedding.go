@@ -1,6 +1,12 @@
 package cypher
 
-import "github.com/hivellm/nexus/graph/cypher/fn"
+import (
+	"math"
+
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
+	"github.com/hivellm/nexus/graph/value"
+)
 
 // embeddingProcedures store vectors. They do what SET does; programs for Neo4j call them.
 func embeddingProcedures() []*fn.Procedure {
@@ -9,13 +15,30 @@ func embeddingProcedures() []*fn.Procedure {
 	return []*fn.Procedure{
 		{
 			Name: "db.create.setNodeVectorProperty", Description: "sets a property of a node to a list of floats", Writes: true,
-			Params: []fn.Param{node, key, vector}, Query: `SET node[key] = toFloatList(vector)`,
+			Params: []fn.Param{node, key, vector}, Check: checkEmbedding, Query: `SET node[key] = toFloatList(vector)`,
 		}, {
 			Name: "db.create.setRelationshipVectorProperty", Description: "sets a property of a relationship to a list of floats", Writes: true,
-			Params: []fn.Param{relationship, key, vector}, Query: `SET relationship[key] = toFloatList(vector)`,
+			Params: []fn.Param{relationship, key, vector}, Check: checkEmbedding, Query: `SET relationship[key] = toFloatList(vector)`,
 		}, {
 			Name: "db.create.setVectorProperty", Description: "sets a property of a node to a list of floats, and returns the node", Writes: true,
-			Params: []fn.Param{node, key, vector}, Columns: []string{"node"}, Query: `SET node[key] = toFloatList(vector) RETURN node`,
+			Params: []fn.Param{node, key, vector}, Columns: []string{"node"}, Check: checkEmbedding, Query: `SET node[key] = toFloatList(vector) RETURN node`,
 		},
 	}
+}
+
+// checkEmbedding refuses what is no vector, if the dialect does.
+func checkEmbedding(c *fn.Context, args []value.Value) error {
+	v := args[2]
+	if !c.Dialect.Has(dialect.EmbeddingChecks) || v.Kind() == value.KindVector {
+		return nil
+	}
+	valid := !args[0].IsNull() && !v.IsNull() && v.Len() > 0
+	for i := 0; valid && i < v.Len(); i++ {
+		x, isNumber := v.Item(i).Number()
+		valid = isNumber && !math.IsNaN(x) && !math.IsInf(x, 0)
+	}
+	if valid {
+		return nil
+	}
+	return &fn.Error{Type: fn.ArgumentError, Detail: fn.InvalidArgumentValue, Message: "it needs an entity, and a vector of finite numbers"}
 }

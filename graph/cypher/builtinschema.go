@@ -102,7 +102,8 @@ var vectorTypes = [...]string{
 	value.Float32: "Float32Vector", value.Float64: "Float64Vector",
 }
 
-// javaType returns the type of a property. A list has the type of its elements, or Any if they differ or there are none.
+// javaType returns the type of a property. A list has the type of its elements, or Any if they differ. An empty one counts as
+// a list of strings.
 func javaType(v value.Value) string {
 	switch v.Kind() {
 	case value.KindVector:
@@ -112,7 +113,10 @@ func javaType(v value.Value) string {
 		return javaTypes[v.Kind()]
 	}
 	list := v.List()
-	if len(list) == 0 || slices.ContainsFunc(list, func(one value.Value) bool { return one.Kind() != list[0].Kind() }) {
+	if len(list) == 0 {
+		return "StringArray"
+	}
+	if slices.ContainsFunc(list, func(one value.Value) bool { return one.Kind() != list[0].Kind() }) {
 		return "AnyArray"
 	}
 	return javaTypes[list[0].Kind()] + "Array"

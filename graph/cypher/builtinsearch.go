@@ -29,15 +29,17 @@ func searchProcedures() []*fn.Procedure {
 	for _, of := range [...]struct {
 		entity       graph.EntityKind
 		name, column string
-	}{{graph.NodeEntity, "Nodes", "node"}, {graph.RelationshipEntity, "Relationships", "relationship"}} {
+		yields       fn.Types
+	}{{graph.NodeEntity, "Nodes", "node", fn.Node}, {graph.RelationshipEntity, "Relationships", "relationship", fn.Relationship}} {
+		yields := []fn.Types{of.yields, fn.Float}
 		list = append(list, &fn.Procedure{
 			Name: "db.index.vector.query" + of.name, Ranked: true,
 			Description: "the entities in a vector index that are nearest to a vector, the best first",
-			Params:      []fn.Param{index, count, query}, Columns: []string{of.column, "score"}, Call: queryVectors(of.entity),
+			Params:      []fn.Param{index, count, query}, Columns: []string{of.column, "score"}, Yields: yields, Call: queryVectors(of.entity),
 		}, &fn.Procedure{
 			Name: "db.index.fulltext.query" + of.name, Ranked: true,
 			Description: "the entities in a full-text index that match a query in Lucene's syntax, the best first",
-			Params:      []fn.Param{index, words, options}, Optional: 1, Columns: []string{of.column, "score"}, Call: queryTexts(of.entity),
+			Params:      []fn.Param{index, words, options}, Optional: 1, Columns: []string{of.column, "score"}, Yields: yields, Call: queryTexts(of.entity),
 		})
 	}
 	return list
@@ -158,6 +160,9 @@ func queryTexts(entity graph.EntityKind) func(*fn.Context, []value.Value, func([
 		if err != nil {
 			return err
 		}
+		if w.Limit == noHits {
+			return nil
+		}
 		w.Query, w.Charge = args[1].Str(), c.Charge
 		find := func(depth int) ([]graph.Hit, bool, error) {
 			w.Limit = depth
@@ -167,6 +172,9 @@ func queryTexts(entity graph.EntityKind) func(*fn.Context, []value.Value, func([
 		return widen(w.Limit, w.Limit, find, func(h graph.Hit) uint64 { return h.ID }, hitRows(entity, yield))
 	}
 }
+
+// noHits stands for the limit 0, which to a search means none.
+const noHits = -1
 
 // textOptions reads the options of a full-text search. Null is none.
 func textOptions(c *fn.Context, options value.Value) (w graph.Words, err error) {
@@ -181,13 +189,15 @@ func textOptions(c *fn.Context, options value.Value) (w graph.Words, err error) 
 		switch {
 		case v.IsNull():
 		case name == "analyzer" && v.Kind() == value.KindString:
-			w.Analyzer = v.Str()
+			if w.Analyzer = v.Str(); w.Analyzer != "" && !fulltext.HasAnalyzer(w.Analyzer) {
+				return w, invalid("there is no analyzer %.64q: db.index.fulltext.listAvailableAnalyzers lists all", w.Analyzer)
+			}
 		case name == "skip" && v.Kind() == value.KindInt && v.Int() >= 0:
 			w.Skip = int(v.Int())
 		case name == "limit" && v.Kind() == value.KindInt && v.Int() > 0:
 			w.Limit = int(v.Int())
 		case name == "limit" && v.Kind() == value.KindInt && v.Int() == 0:
-			return w, invalid("the option `limit` must be above 0")
+			w.Limit = noHits
 		default:
 			return w, invalid("the options of a full-text search are `skip` and `limit`, which are integers, and `analyzer`, a string, not `%s`: %s", name, v.Kind())
 		}

@@ -13,21 +13,31 @@ type Cache struct {
 
 	mu      sync.Mutex // guards the fields below
 	bytes   int64
-	entries map[string]*list.Element
+	entries map[cacheKey]*list.Element
 	order   *list.List // most recently used first; elements are *Query
 }
 
+type cacheKey struct {
+	dialect Dialect
+	text    string
+}
+
+func (q *Query) key() cacheKey { return cacheKey{q.Dialect(), q.Text()} }
+
 // NewCache returns a cache of about maxBytes. With 0 or less, it caches nothing.
 func NewCache(maxBytes int64) *Cache {
-	return &Cache{maxBytes: maxBytes, entries: map[string]*list.Element{}, order: list.New()}
+	return &Cache{maxBytes: maxBytes, entries: map[cacheKey]*list.Element{}, order: list.New()}
 }
 
 // Prepare is the package's Prepare with caching. Queries with errors are not cached.
-func (c *Cache) Prepare(text string) (*Query, error) {
-	if q := c.find(text); q != nil {
+func (c *Cache) Prepare(text string) (*Query, error) { return c.PrepareIn(Nexus, text) }
+
+// PrepareIn is Prepare for a dialect.
+func (c *Cache) PrepareIn(d Dialect, text string) (*Query, error) {
+	if q := c.find(cacheKey{d, text}); q != nil {
 		return q, nil
 	}
-	q, err := Prepare(strings.Clone(text)) // the text may be a part of a script
+	q, err := PrepareIn(d, strings.Clone(text)) // the text may be a part of a script
 	if err != nil {
 		return nil, err
 	}
@@ -42,10 +52,10 @@ func (c *Cache) Len() int {
 	return c.order.Len()
 }
 
-func (c *Cache) find(text string) *Query {
+func (c *Cache) find(key cacheKey) *Query {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	element, ok := c.entries[text]
+	element, ok := c.entries[key]
 	if !ok {
 		return nil
 	}
@@ -56,8 +66,8 @@ func (c *Cache) find(text string) *Query {
 func (c *Cache) keep(q *Query) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, ok := c.entries[q.Text()]; !ok {
-		q.cache, c.entries[q.Text()] = c, c.order.PushFront(q)
+	if _, ok := c.entries[q.key()]; !ok {
+		q.cache, c.entries[q.key()] = c, c.order.PushFront(q)
 		c.count(q)
 	}
 }
@@ -73,7 +83,7 @@ func (c *Cache) recount(q *Query) {
 func (c *Cache) count(q *Query) {
 	weight := q.weight()
 	more := weight - q.counted.Swap(weight)
-	element := c.entries[q.Text()]
+	element := c.entries[q.key()]
 	if element == nil || element.Value != q { // evicted while it ran
 		return
 	}
@@ -87,6 +97,6 @@ func (c *Cache) count(q *Query) {
 
 func (c *Cache) evict(element *list.Element) {
 	q := c.order.Remove(element).(*Query)
-	delete(c.entries, q.Text())
+	delete(c.entries, q.key())
 	c.bytes -= q.counted.Load()
 }

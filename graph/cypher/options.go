@@ -84,7 +84,7 @@ type Summary struct {
 	Plan *PlanNode `msgpack:"-"`
 }
 
-func (o *Options) inputs() exec.Inputs {
+func (o *Options) inputs(d Dialect) exec.Inputs {
 	in := exec.Inputs{
 		Parameters: o.Parameters, Procedures: o.Procedures, Clock: o.Clock, Random: o.Random,
 		Seed: o.Seed, MaxRows: o.Limits.MaxRows, MaxMemoryBytes: o.Limits.MaxMemoryBytes, Pacer: o.Pacer, Server: o.Server, PlanOnly: o.PlanOnly,
@@ -94,7 +94,7 @@ func (o *Options) inputs() exec.Inputs {
 	if in.Procedures == nil {
 		in.Procedures = builtins
 	}
-	in.Prepare = (&innerQueries{procedures: in.Procedures}).prepare
+	in.Prepare = (&innerQueries{dialect: d, procedures: in.Procedures}).prepare
 	if !o.Now.IsZero() {
 		now := value.Instant{EpochSeconds: o.Now.Unix(), Nano: int32(o.Now.Nanosecond())}
 		if in.Clock.Statement == (value.Instant{}) {

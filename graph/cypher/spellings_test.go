@@ -194,11 +194,12 @@ func TestMissingIndex_IsNamedUntilItExists(t *testing.T) {
 	}
 }
 
-func TestSettings_KeepTheErrorsBeforeThem(t *testing.T) {
+func TestConditions_FailOnlyIfNoOperandDecides(t *testing.T) {
 	g := write(t, graph.Empty(), nil, "CREATE ({x: 0})")
 	options := cypher.Options{Parameters: value.NewMap([]string{"k"}, []value.Value{value.Int(0)})}
 	for where, fails := range map[string]bool{
-		"1 / n.x = 1 OR $k = 0": true, "NOT (1 / n.x = 1 AND $k = 1)": true, "1 / $k = 1 OR n.x = 0": true,
+		"1 / n.x = 1 OR $k = 1": true, "NOT (1 / n.x = 1 AND $k = 0)": true, "1 / $k = 1 OR n.x = 1": true, "$k = 1 OR 1 / n.x = 1": true,
+		"1 / n.x = 1 OR $k = 0": false, "NOT (1 / n.x = 1 AND $k = 1)": false, "1 / $k = 1 OR n.x = 0": false,
 		"$k = 0 OR 1 / n.x = 1": false, "n.x = 0 OR 1 / $k = 1": false,
 	} {
 		if _, err := cypher.Read(t.Context(), mustPrepare(t, "MATCH (n) WHERE "+where+" RETURN n"), g, options, ignoredRows{}); (err != nil) != fails {

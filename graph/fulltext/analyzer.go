@@ -31,8 +31,8 @@ type analyzer struct {
 
 // Analyzers returns all analysers, sorted by name.
 func Analyzers() []AnalyzerInfo {
-	all := make([]AnalyzerInfo, 0, len(analyzers))
-	for _, entry := range analyzers {
+	all := make([]AnalyzerInfo, 0, len(thirdAnalyzers))
+	for _, entry := range thirdAnalyzers {
 		info := entry.load().info
 		info.StopWords = slices.Clone(info.StopWords)
 		all = append(all, info)
@@ -41,13 +41,25 @@ func Analyzers() []AnalyzerInfo {
 	return all
 }
 
-func findAnalyzer(name string, legacy bool) (*analyzer, error) {
+// analyzerTable returns the analysers of an index's version.
+func (c *Config) analyzerTable() []analyzerEntry {
+	switch {
+	case c.Legacy:
+		return slices.Concat(legacyAnalyzers, analyzers)
+	case c.Version3:
+		return thirdAnalyzers
+	}
+	return analyzers
+}
+
+// HasAnalyzer reports whether the newest version has an analyser.
+func HasAnalyzer(name string) bool {
+	return slices.ContainsFunc(thirdAnalyzers, func(e analyzerEntry) bool { return e.name == name })
+}
+
+func findAnalyzer(name string, table []analyzerEntry) (*analyzer, error) {
 	if name == "" {
 		name = DefaultAnalyzer
-	}
-	table := analyzers
-	if legacy {
-		table = slices.Concat(legacyAnalyzers, analyzers)
 	}
 	for _, entry := range table {
 		if entry.name == name {

@@ -46,7 +46,7 @@ var analyzerCases = []struct{ name, text, words string }{
 // The words of existing indexes must not change.
 func TestAnalyzers_FindWords(t *testing.T) {
 	for _, c := range analyzerCases {
-		a, err := findAnalyzer(c.name, true)
+		a, err := findAnalyzer(c.name, slices.Concat(legacyAnalyzers, analyzers))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -70,6 +70,9 @@ func TestAnalyzers_AreAllListed(t *testing.T) {
 	}
 	for _, c := range analyzerCases {
 		tested = append(tested, c.name)
+	}
+	for _, language := range newLanguages {
+		tested = append(tested, language.name)
 	}
 	slices.Sort(tested)
 	if !slices.Equal(listed, tested) {

@@ -1,13 +1,22 @@
 package fulltext
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
 
 func wordsOfVersion(t *testing.T, name string, legacy bool, text string) string {
 	t.Helper()
-	a, err := findAnalyzer(name, legacy)
+	if legacy {
+		return wordsOf(t, name, slices.Concat(legacyAnalyzers, analyzers), text)
+	}
+	return wordsOf(t, name, analyzers, text)
+}
+
+func wordsOf(t *testing.T, name string, version []analyzerEntry, text string) string {
+	t.Helper()
+	a, err := findAnalyzer(name, version)
 	if err != nil {
 		t.Fatal(err)
 	}

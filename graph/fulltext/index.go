@@ -14,6 +14,8 @@ type Config struct {
 	Fields   []string // the names of the fields, as queries write them
 	// Legacy selects the first version of the analysers, in which emoji are no words and some keep other stop words.
 	Legacy bool
+	// Version3 selects the third version instead of the second. It keeps Thai and its neighbours, and has more languages.
+	Version3 bool
 }
 
 // Text is a text of an entity. A field can have several, as from a list of strings.
@@ -27,8 +29,8 @@ type Text struct {
 type Index struct {
 	names    []string
 	analyzer *analyzer
-	legacy   bool   // Config.Legacy
-	token    uint64 // that of fields
+	table    []analyzerEntry // the analysers of its version
+	token    uint64          // that of fields
 	fields   []field
 	// entities has all entities, also those with texts without words.
 	entities list
@@ -45,7 +47,7 @@ type field struct {
 
 // New returns an empty index.
 func New(c Config) (Index, error) {
-	a, err := findAnalyzer(c.Analyzer, c.Legacy)
+	a, err := findAnalyzer(c.Analyzer, c.analyzerTable())
 	if err != nil {
 		return Index{}, err
 	}
@@ -57,7 +59,7 @@ func New(c Config) (Index, error) {
 			return Index{}, fmt.Errorf("the field %q is there twice", name)
 		}
 	}
-	return Index{names: slices.Clone(c.Fields), analyzer: a, legacy: c.Legacy, fields: make([]field, len(c.Fields))}, nil
+	return Index{names: slices.Clone(c.Fields), analyzer: a, table: c.analyzerTable(), fields: make([]field, len(c.Fields))}, nil
 }
 
 // Len returns the number of entities.

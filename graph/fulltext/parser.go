@@ -55,7 +55,7 @@ func (x *Index) ParseQueryWithin(text, analyzer string, charge func(bytes int) e
 	}
 	p := parser{index: x, analyzer: x.analyzer, charge: charge}
 	if analyzer != "" {
-		other, err := findAnalyzer(analyzer, x.legacy)
+		other, err := findAnalyzer(analyzer, x.table)
 		if err != nil {
 			return nil, err
 		}

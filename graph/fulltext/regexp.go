@@ -15,6 +15,7 @@ const maxRegexpSize = 50_000
 // regexpPattern returns the pattern of a regular expression. Go's expressions run in linear time; what Lucene writes
 // otherwise is translated or refused.
 func (p *parser) regexpPattern(t token) (pattern, error) {
+	t.text = p.analyzer.form(t.text) // as Lucene does, even to the letters of escapes
 	text, err := translateRegexp(t)
 	if err != nil {
 		return pattern{}, err

@@ -64,9 +64,9 @@ func addTexts(a, b string) (Value, error) {
 	return String(concat(a, b)), nil
 }
 
-// joinsText reports whether + can append the value to a string: a number, a boolean, a temporal value or a duration.
+// joinsText reports whether + can append the value to a string: a number, a boolean, a temporal value, a duration or a point.
 func (v Value) joinsText() bool {
-	return v.isNumber() || v.kind == KindBool || v.kind >= KindDate && v.kind <= KindDuration
+	return v.isNumber() || v.kind == KindBool || v.kind == KindPoint || v.kind >= KindDate && v.kind <= KindDuration
 }
 
 func plainText(v Value) string {
@@ -79,6 +79,8 @@ func plainText(v Value) string {
 		return FormatFloat(v.Float())
 	case KindBool:
 		return strconv.FormatBool(v.Bool())
+	case KindPoint:
+		return v.Point().Cypher()
 	}
 	return FormatTemporal(v)
 }

@@ -175,7 +175,7 @@ func (d Duration) meanSeconds() float64 {
 }
 
 // Less compares two values for <, <=, > and >=. The result is known only for two numbers, or two strings, booleans,
-// lists or temporal values of the same kind. If one of two numbers is NaN, cmp is Incomparable.
+// lists, nodes, relationships, paths or temporal values of the same kind. If one of two numbers is NaN, cmp is Incomparable.
 func Less(a, b Value) (cmp int, known Ternary) {
 	switch {
 	case a.kind == KindNull || b.kind == KindNull:
@@ -189,7 +189,7 @@ func Less(a, b Value) (cmp int, known Ternary) {
 		return 0, Unknown
 	}
 	switch a.kind {
-	case KindString, KindBool, KindBytes, KindDate, KindLocalTime, KindTime, KindLocalDateTime, KindDateTime:
+	case KindString, KindBool, KindBytes, KindDate, KindLocalTime, KindTime, KindLocalDateTime, KindDateTime, KindNode, KindRelationship, KindPath:
 		return compareSameKind(a, b), True
 	case KindList:
 		return lessLists(a.List(), b.List())

@@ -99,6 +99,8 @@ func (f *dateFields) ofMonth(base field) (int64, error) {
 	return daysOf(year, int(m), int(d)), err
 }
 
+const maxWeek = 53
+
 func (f *dateFields) ofWeek(base field) (int64, error) {
 	year, week, day := int64(0), 1, 1
 	if base.given {
@@ -110,7 +112,7 @@ func (f *dateFields) ofWeek(base field) (int64, error) {
 	if !f.week.given {
 		week = min(week, int(weeks))
 	}
-	w, err := within("week", f.week.or(int64(week)), 1, weeks)
+	w, err := within("week", f.week.or(int64(week)), 1, maxWeek) // in a year with 52, the last is the first of the next
 	if err != nil {
 		return 0, err
 	}

@@ -87,9 +87,12 @@ func (e exactDuration) value() (Value, error) {
 }
 
 // ParseDuration parses P1Y2M3W4DT5H6M7.8S, in which each component is optional and may be negative or have a fraction,
-// or the form of a date and time, P2012-02-02T14:37:21.545.
+// or the form of a date and time, P2012-02-02T14:37:21.545 or PT14:37. Letters may have any case.
 func ParseDuration(s string) (Value, error) {
-	body, negative := s, false
+	if len(s) > maxDurationBytes {
+		return Null, unreadable(KindDuration, s)
+	}
+	body, negative := strings.ToUpper(s), false
 	if strings.HasPrefix(body, "-") || strings.HasPrefix(body, "+") {
 		negative, body = body[0] == '-', body[1:]
 	}
@@ -99,6 +102,8 @@ func ParseDuration(s string) (Value, error) {
 	e, ok := newExactDuration(), false
 	if body = body[1:]; len(body) > 4 && digitRun(body) >= 4 && body[4] == '-' {
 		ok = e.scanDateForm(body)
+	} else if body[0] == 'T' && (strings.Contains(body, ":") || digitRun(body[1:]) == len(body)-1) {
+		ok = e.scanDateForm("0000-00-00" + body)
 	} else {
 		ok = e.scanUnits(body)
 	}
@@ -141,8 +146,8 @@ func (e exactDuration) scanUnits(s string) bool {
 	return true
 }
 
-// maxDecimal is the maximum length of a number in a duration.
-const maxDecimal = 40
+// maxDecimal is the maximum length of a number in a duration, and maxDurationBytes that of the whole.
+const maxDecimal, maxDurationBytes = 40, 512
 
 // scanDecimal parses a number with a sign and a fraction, exactly.
 func scanDecimal(s string) (*big.Rat, string, bool) {

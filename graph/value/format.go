@@ -66,3 +66,12 @@ func appendShortExponent(dst, exponent []byte) []byte {
 
 // FormatFloat returns a float as Cypher prints it.
 func FormatFloat(f float64) string { return string(AppendFloat(nil, f)) }
+
+// Cypher returns a point as toString() shows it.
+func (p Point) Cypher() string {
+	text := "point({x: " + FormatFloat(p.X) + ", y: " + FormatFloat(p.Y)
+	if p.ThreeDimensional() {
+		text += ", z: " + FormatFloat(p.Z)
+	}
+	return text + ", crs: '" + p.CRS() + "'})"
+}

@@ -1,6 +1,7 @@
 package value
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"strconv"
@@ -20,21 +21,30 @@ func FromJSON(text []byte) (Value, error) { return FromJSONWith(text, nil) }
 // FromJSONWith is FromJSON for texts that may be long. It calls look regularly, unless that is nil, and stops if it
 // returns an error.
 func FromJSONWith(text []byte, look func() error) (Value, error) {
-	p := jsonParser{text: text, pace: pace{look: look}}
+	return (&jsonParser{text: text, pace: pace{look: look}}).whole()
+}
+
+// FromLenientJSON is FromJSONWith, but reads NaN and Infinity too, and keeps the last of duplicate keys.
+func FromLenientJSON(text []byte, look func() error) (Value, error) {
+	return (&jsonParser{text: text, lenient: true, pace: pace{look: look}}).whole()
+}
+
+func (p *jsonParser) whole() (Value, error) {
 	v, err := p.value(0)
 	if err != nil {
 		return Null, err
 	}
-	if p.space(); p.at < len(text) {
+	if p.space(); p.at < len(p.text) {
 		return Null, p.fault("something after the value")
 	}
 	return v, nil
 }
 
 type jsonParser struct {
-	text  []byte
-	at    int
-	spare []Value // the memory of the last list that was packed
+	text    []byte
+	at      int
+	lenient bool
+	spare   []Value // the memory of the last list that was packed
 	pace
 }
 
@@ -95,6 +105,13 @@ func (p *jsonParser) value(depth int) (Value, error) {
 		return Null, err
 	}
 	p.space()
+	for i := 0; p.lenient && i < len(jsonFloats); i++ {
+		if w := jsonFloats[i]; bytes.HasPrefix(p.text[p.at:], []byte(w)) {
+			p.at += len(w)
+			f, err := strconv.ParseFloat(w, 64)
+			return Float(f), err
+		}
+	}
 	switch c := p.peek(); {
 	case c == '{':
 		return p.object(depth)
@@ -114,6 +131,8 @@ func (p *jsonParser) value(depth int) (Value, error) {
 	}
 	return Null, p.fault("expected a value")
 }
+
+var jsonFloats = [...]string{"NaN", "Infinity", "-Infinity"}
 
 var jsonWords = [...]struct {
 	text  string
@@ -154,7 +173,7 @@ func (p *jsonParser) object(depth int) (Value, error) {
 		return MapOf(noEntries), nil
 	}
 	m := b.Map()
-	if m.Len() != entries {
+	if m.Len() != entries && !p.lenient {
 		return Null, p.fault("an object has a duplicate key")
 	}
 	return MapOf(m), nil

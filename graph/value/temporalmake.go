@@ -1,5 +1,9 @@
 package value
 
+import (
+	"cmp"
+)
+
 // MakeTemporal is date(), localtime(), time(), localdatetime() or datetime(), depending on the kind, with a string, a
 // map of components, or another temporal value. For null it returns null. now is the time of the statement, for maps
 // that have only a time zone.
@@ -80,14 +84,14 @@ func (c *components) assemble(k Kind) (parts, error) {
 	return p, nil
 }
 
+// ofEpoch returns an instant in its zone. Fractions of a second are added to it, and the other components replace its own.
 func (c *components) ofEpoch() (Value, error) {
 	nanos, err := c.clock.fraction()
 	if err != nil {
 		return Null, err
 	}
-	if c.date.any() || c.bases || c.epochSeconds.given == c.epochMillis.given ||
-		c.clock.hour.given || c.clock.minute.given || c.clock.second.given {
-		return Null, temporalFault("epochSeconds and epochMillis can only be combined with fractions of a second and a timezone")
+	if c.bases || c.epochSeconds.given == c.epochMillis.given {
+		return Null, temporalFault("epochSeconds and epochMillis cannot be combined with each other, or with date, time or datetime")
 	}
 	seconds := c.epochSeconds.value
 	if c.epochMillis.given {
@@ -95,15 +99,20 @@ func (c *components) ofEpoch() (Value, error) {
 		nanos += floorMod(c.epochMillis.value, 1000) * 1_000_000
 	}
 	v, err := DateTimeFromEpoch(seconds, nanos)
-	if err != nil || c.zoneText == "" {
+	c.clock = clockFields{hour: c.clock.hour, minute: c.clock.minute, second: c.clock.second}
+	if err != nil || c.zoneText == "" && !c.date.any() && !c.clock.any() {
 		return v, err
 	}
-	z, err := parseZone(c.zoneText)
+	z, err := parseZone(cmp.Or(c.zoneText, "Z"))
 	if err != nil {
 		return Null, err
 	}
-	t := v.DateTime()
-	return DateTimeOf(z.ofInstant(t.EpochSeconds, t.Nano)), nil
+	c.base = partsOfInstant(v.DateTime().Instant(), z)
+	p, err := c.assemble(KindDateTime)
+	if err != nil {
+		return Null, err
+	}
+	return p.to(KindDateTime)
 }
 
 // readComponents reads a map's entries. A key that the kind does not have is an error.
@@ -146,6 +155,9 @@ func (c *components) read(k Kind, key string, v Value) error {
 	if f == nil {
 		return temporalFault("a %s has no component %q", k, clip(key))
 	}
+	if v.kind == KindNull {
+		return nil
+	}
 	if v.kind != KindInt {
 		return temporalFault("%s must be an INTEGER, not a %s", key, v.kind)
 	}
@@ -185,11 +197,11 @@ func (f *dateFields) named(key string) *field {
 		return &f.day
 	case "week":
 		return &f.week
-	case "dayOfWeek":
+	case "dayOfWeek", "weekDay":
 		return &f.dayOfWeek
 	case "quarter":
 		return &f.quarter
-	case "dayOfQuarter":
+	case "dayOfQuarter", "quarterDay":
 		return &f.dayOfQuarter
 	case "ordinalDay":
 		return &f.ordinalDay

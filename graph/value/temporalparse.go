@@ -13,6 +13,11 @@ func ParseTemporal(k Kind, s string) (Value, error) {
 	if k == KindDuration {
 		return ParseDuration(s)
 	}
+	if iso, zone, named := strings.Cut(s, "["); len(iso) <= maxISOBytes && strings.ContainsAny(iso, "tzwq") {
+		if s = strings.ToUpper(iso); named {
+			s += "[" + zone
+		}
+	}
 	p := parts{offset: noPreference}
 	dateText, clockText, hasClock := s, "", false
 	switch k {
@@ -39,6 +44,9 @@ func ParseTemporal(k Kind, s string) (Value, error) {
 	}
 	return p.to(k)
 }
+
+// maxISOBytes is longer than any date with a time and an offset.
+const maxISOBytes = 64
 
 func unreadable(k Kind, s string) error {
 	return temporalFault("%q cannot be read as a %s", clip(s), k)

@@ -80,7 +80,7 @@ type zone struct {
 	offset   int32
 }
 
-// parseZone parses an offset such as Z, +01 or -02:05:07, or looks up a time zone by its name.
+// parseZone parses an offset such as Z, +01, -02:05:07 or GMT+08:00, or looks up a time zone by its name, in any case.
 func parseZone(text string) (zone, error) {
 	if offset, rest, ok := scanOffset(text); ok && rest == "" {
 		return zone{offset: offset}, nil
@@ -89,10 +89,23 @@ func parseZone(text string) (zone, error) {
 		text = strings.ReplaceAll(text, " ", "_")
 	}
 	location, err := loadZone(text)
-	if err != nil {
-		return zone{}, err
+	if err == nil {
+		return zone{location: location, name: text}, nil
 	}
-	return zone{location: location, name: text}, nil
+	for _, prefix := range []string{"UTC", "GMT", "UT"} {
+		if len(text) > len(prefix) && strings.EqualFold(text[:len(prefix)], prefix) {
+			if offset, rest, ok := scanOffset(text[len(prefix):]); ok && rest == "" {
+				return zone{offset: offset}, nil
+			}
+		}
+	}
+	for i := range zoneCount() {
+		if name := zoneName(i); strings.EqualFold(name, text) {
+			location, err := loadZone(name)
+			return zone{location: location, name: name}, err
+		}
+	}
+	return zone{}, err
 }
 
 func (t DateTime) zone() (zone, error) {

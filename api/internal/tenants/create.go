@@ -1,6 +1,7 @@
 package tenants
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/hivellm/nexus/api/internal/cells"
@@ -14,6 +15,17 @@ import (
 type Spec struct {
 	Name, UserID, Plan string
 	Limits             tenancy.Limits
+	// Cypher is nil for the node's setting compatibility.cypher.
+	Cypher *tenancy.Cypher `msgpack:"-"`
+}
+
+// Extension implements wire.Extended.
+func (s *Spec) Extension() any { return (*specExtension)(s) }
+
+type specExtension struct {
+	Name, UserID, Plan string         `msgpack:"-"`
+	Limits             tenancy.Limits `msgpack:"-"`
+	Cypher             *tenancy.Cypher
 }
 
 // Place returns the cell in which a tenant is to be created, and whether that cell is a remote one. label may be "".
@@ -57,6 +69,11 @@ func (a *Admin) Create(ctx context.Context, p tenancy.Principal, spec Spec) (ten
 			return tenancy.Account{}, err
 		}
 	}
+	if spec.Cypher = unlessDefault(*cmp.Or(spec.Cypher, &a.config.Cypher)); spec.Cypher != nil {
+		if err := a.checkCypherLevel(ctx, p); err != nil {
+			return tenancy.Account{}, err
+		}
+	}
 	return a.create.Do(ctx, p, spec)
 }
 
@@ -75,7 +92,7 @@ func (a *Admin) createTenant(ctx context.Context, _ tenancy.Principal, spec Spec
 		return tenancy.Account{}, 0, err
 	}
 	return operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.CreateTenant{Header: h, Name: spec.Name, UserID: spec.UserID, Plan: plan.Name, Explicit: spec.Limits, Limits: plan.Limits}
+		return &fsm.CreateTenant{Header: h, Name: spec.Name, UserID: spec.UserID, Plan: plan.Name, Explicit: spec.Limits, Limits: plan.Limits, Cypher: spec.Cypher}
 	}))
 }
 

@@ -50,6 +50,8 @@ type Config struct {
 	AwaitJoin bool
 	// MaxStaleness is how long a node that lost contact with the leader keeps authorizing requests (R5).
 	MaxStaleness time.Duration
+	// Cypher is compatibility.cypher; "" = nexus.
+	Cypher string
 	// LockWait is how long a statement waits for locks; 0 = the default, negative = no locks are taken.
 	LockWait time.Duration
 	// AuthRequired reports whether a request requires a key. It is always true in a cluster.
@@ -229,6 +231,7 @@ func defaults() *Config {
 		TimeoutFactor:   DefaultTimeoutFactor,
 		Backup:          Backup{Retention: 7 * 24 * time.Hour, Archive: true, ArchiveRetention: 7 * 24 * time.Hour},
 		ReadLease:       true,
+		Cypher:          tenancy.CypherNexus.String(),
 		LoadCSV:         query.FileSettings{MaxBytes: query.DefaultFileBytes, Timeout: query.DefaultFileTimeout},
 		MaxStaleness:    DefaultMaxStaleness,
 		ErasureDeadline: DefaultErasureDeadline,

@@ -9,10 +9,19 @@ import (
 
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // sharedFile, in the data directory, has the settings of an invitation. Package provision writes it.
 const sharedFile = "cluster.toml"
+
+// TenantCypher returns compatibility.cypher as a tenant has it.
+func (c *Config) TenantCypher() tenancy.Cypher {
+	if c.Cypher == string(tenancy.CypherNeo4j) {
+		return tenancy.CypherNeo4j
+	}
+	return tenancy.CypherNexus
+}
 
 // Shared returns the effective values of the settings that must be equal on all nodes, by key: each a string, a bool or a
 // list of strings, as a file may have it. "" means not set. The hub's secrets are not among them.
@@ -27,6 +36,9 @@ func (c *Config) Shared() map[string]any {
 		"raft.timeout_factor": strconv.FormatFloat(c.TimeoutFactor, 'g', -1, 64),
 		"hivehub.url":         strings.TrimRight(hub.URL, "/"),
 		"oauth.issuer":        c.OAuth.Issuer,
+	}
+	if c.TenantCypher() != tenancy.CypherNexus { // earlier releases do not know the key
+		values["compatibility.cypher"] = c.Cypher
 	}
 	if c.OAuth.Issuer != "" {
 		maps.Copy(values, c.sharedOAuth())

@@ -59,6 +59,14 @@ func (l Level) CheckAnalyzers() error {
 	return nil
 }
 
+// CheckThirdAnalyzers is CheckAnalyzers for version 3, and graph.DraftLimits.NoThirdAnalyzers.
+func (l Level) CheckThirdAnalyzers() error {
+	if has := uint32(l); has < command.LevelCypher {
+		return &LevelError{What: "full-text indexes with version 3 of the analysers", Needs: command.LevelCypher, Has: has}
+	}
+	return nil
+}
+
 // CheckLargeSchema returns a *LevelError unless all nodes accept more than graph.MaxSchema indexes and constraints. Pass the
 // result as graph.DraftLimits.NoLargeSchema.
 func (l Level) CheckLargeSchema() error {
@@ -132,6 +140,14 @@ func (l Level) CheckCells() error {
 func (l Level) CheckPlans() error {
 	if has := uint32(l); has < command.LevelPlans {
 		return &LevelError{What: "changes of plans, max_derived_keys and reset_limits", Needs: command.LevelPlans, Has: has}
+	}
+	return nil
+}
+
+// CheckCypher returns an error if tenants cannot have the setting cypher yet.
+func (l Level) CheckCypher() error {
+	if has := uint32(l); has < command.LevelCypher {
+		return &LevelError{What: "tenants with the setting cypher", Needs: command.LevelCypher, Has: has}
 	}
 	return nil
 }

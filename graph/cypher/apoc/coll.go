@@ -2,6 +2,7 @@ package apoc
 
 import (
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -40,7 +41,15 @@ func indexOf(c *fn.Context, args []value.Value) (value.Value, error) {
 	return value.Int(int64(at)), err
 }
 
+// equalsNothing reports whether a value is null, and no list contains that.
+func equalsNothing(c *fn.Context, v value.Value) bool {
+	return v.IsNull() && c.Dialect.Has(dialect.APOC)
+}
+
 func position(c *fn.Context, list []value.Value, v value.Value) (int, error) {
+	if equalsNothing(c, v) {
+		return -1, nil
+	}
 	for i, item := range list {
 		if value.Equivalent(item, v) {
 			return i, nil

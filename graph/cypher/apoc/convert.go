@@ -100,7 +100,7 @@ func fromJSON(want fn.Types) fn.Body {
 // parseJSON reads JSON, or failing that what APOC takes for it.
 func parseJSON(c *fn.Context, text string) (value.Value, error) {
 	pause := func() error { return c.Charge(0) }
-	v, err := value.FromJSONWith([]byte(text), pause)
+	v, err := value.FromLenientJSON([]byte(text), pause)
 	if !errors.Is(err, value.ErrJSON) {
 		return v, err
 	}
@@ -111,7 +111,7 @@ func parseJSON(c *fn.Context, text string) (value.Value, error) {
 	if err := c.Charge(jsonBytes * len(strict)); err != nil {
 		return value.Null, err
 	}
-	return value.FromJSONWith([]byte(strict), pause)
+	return value.FromLenientJSON([]byte(strict), pause)
 }
 
 // jsonBytes is the estimated size of a value for each byte of its text.

@@ -1,9 +1,6 @@
 package apoc
 
 import (
-	"strconv"
-	"strings"
-
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -20,6 +17,9 @@ var (
 	valueList = fn.Param{Name: "values", Types: fn.List}
 )
 
+// givenLabels is the argument labels without nulls.
+const givenLabels = `[given IN coalesce(labels, []) WHERE given IS NOT NULL]`
+
 func createProcedures() []*fn.Procedure {
 	node, rel := []string{"node"}, []string{"rel"}
 	return []*fn.Procedure{
@@ -32,11 +32,11 @@ func createProcedures() []*fn.Procedure {
 		}, {
 			Name: "apoc.create.node", Description: "creates a node", Writes: true,
 			Params: []fn.Param{labelList, propMap}, Columns: node,
-			Query: `CREATE (node:$(coalesce(labels, []))) SET node += coalesce(props, {}) RETURN node`,
+			Query: `CREATE (node:$(` + givenLabels + `)) SET node += coalesce(props, {}) RETURN node`,
 		}, {
 			Name: "apoc.create.nodes", Description: "creates a node for each map of properties", Writes: true,
-			Params: []fn.Param{labelList, {Name: "props", Types: fn.List}}, Columns: node,
-			Query: `UNWIND props AS one CREATE (node:$(coalesce(labels, []))) SET node += coalesce(one, {}) RETURN node`,
+			Params: []fn.Param{labelList, {Name: "props", Types: fn.List | fn.Map}}, Columns: node,
+			Query: `UNWIND props AS one CREATE (node:$(` + givenLabels + `)) SET node += coalesce(one, {}) RETURN node`,
 		}, {
 			Name: "apoc.create.relationship", Description: "creates a relationship", Writes: true,
 			Params: []fn.Param{{Name: "from", Types: fn.Node}, {Name: "relType", Types: fn.Text}, propMap, {Name: "to", Types: fn.Node}}, Columns: rel,
@@ -44,16 +44,16 @@ func createProcedures() []*fn.Procedure {
 		}, {
 			Name: "apoc.create.addLabels", Description: "adds labels to nodes", Writes: true,
 			Params: []fn.Param{manyNodes, labelList}, Columns: node,
-			Query: `CALL apoc.nodes.get(nodes) YIELD node SET node:$(labels) RETURN node`,
+			Query: `CALL apoc.nodes.get(nodes) YIELD node SET node:$(` + givenLabels + `) RETURN node`,
 		}, {
 			Name: "apoc.create.removeLabels", Description: "removes labels from nodes", Writes: true,
 			Params: []fn.Param{manyNodes, labelList}, Columns: node,
-			Query: `CALL apoc.nodes.get(nodes) YIELD node REMOVE node:$(labels) RETURN node`,
+			Query: `CALL apoc.nodes.get(nodes) YIELD node REMOVE node:$(` + givenLabels + `) RETURN node`,
 		}, {
 			Name: "apoc.create.setLabels", Description: "replaces the labels of nodes", Writes: true,
 			Params: []fn.Param{manyNodes, labelList}, Columns: node,
-			Query: `CALL apoc.nodes.get(nodes) YIELD node WITH node, labels, [old IN labels(node) WHERE NOT old IN labels] AS gone
-				REMOVE node:$(gone) SET node:$(labels) RETURN node`,
+			Query: `CALL apoc.nodes.get(nodes) YIELD node WITH node, labels, [old IN labels(node) WHERE NOT old IN ` + givenLabels + `] AS gone
+				REMOVE node:$(gone) SET node:$(` + givenLabels + `) RETURN node`,
 		}, {
 			Name: "apoc.create.setProperty", Description: "sets a property of nodes", Writes: true,
 			Params: []fn.Param{manyNodes, keyText, anyValue}, Columns: node,
@@ -123,10 +123,8 @@ func entity(c *fn.Context, kind value.Kind, v value.Value) (value.Value, error) 
 	case c.Queries == nil: // it must not find nodes where a query could not
 		return value.Null, noQueries()
 	case v.Kind() == value.KindString:
-		prefix := map[value.Kind]string{value.KindNode: "n:", value.KindRelationship: "r:"}[kind]
-		digits, found := strings.CutPrefix(v.Str(), prefix)
-		n, err := strconv.ParseInt(digits[:min(len(digits), maxDigits+1)], 10, 64)
-		id, known = n, found && err == nil
+		of, n := fn.ParseElementID(v.Str())
+		id, known = int64(n), of == kind
 	}
 	found := value.Node(value.NodeID(max(id, 0)))
 	if kind == value.KindRelationship {

@@ -162,7 +162,7 @@ func (e dateElement) calendarField(day time.Time) string {
 	case 'W':
 		n = (day.Day() - weekday + 12) / 7
 	case 'F':
-		n = (day.Day() + 6) / 7
+		n = day.Day()
 	default:
 		if n = weekday + 1; e.count > 2 {
 			return e.shortened(day.Weekday().String())

@@ -134,7 +134,7 @@ func parseDate(c *fn.Context, args []value.Value) (value.Value, error) {
 	if strings.TrimSpace(args[0].Str()) == "" {
 		return value.Null, nil
 	}
-	r, err := readParts(args[0].Str(), args[2].Str(), args[3].Str(), true, true)
+	r, err := readParts(strings.TrimLeft(args[0].Str(), " \t"), args[2].Str(), args[3].Str(), true, true)
 	if err != nil {
 		return value.Null, err
 	}
@@ -248,6 +248,10 @@ func convertFormat(_ *fn.Context, args []value.Value) (value.Value, error) {
 func formatTemporal(c *fn.Context, args []value.Value) (value.Value, error) {
 	if args[0].Kind() == value.KindDuration {
 		return formatDurationComponents(c, args)
+	}
+	if args[0].Kind() == value.KindDateTime && formatName(args[1].Str()) == "iso_instant" {
+		t := args[0].DateTime()
+		return value.String(value.FormatTemporal(value.DateTimeOf(value.DateTime{EpochSeconds: t.EpochSeconds, Nano: t.Nano}))), nil
 	}
 	return written(args[0], args[1].Str())
 }

@@ -109,7 +109,7 @@ func (r *dateReader) read(e dateElement, exact bool) bool {
 		}
 	case 'z', 'V', letterZoneName, 'X', 'x', 'Z', 'O':
 		return r.zoneText(e)
-	case 'Q':
+	case 'Q', 'G', 'W', 'F', 'e', 'c':
 		return false // only for writing
 	}
 	return r.numberOf(e, exact)

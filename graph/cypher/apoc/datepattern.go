@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -37,7 +38,7 @@ var isoPatterns = map[string]string{
 
 const (
 	// patternLetters are the letters with a meaning. Others are refused, as Java does.
-	patternLetters = "yuMLdDHhkKmsSnaEQwYzVXxZO"
+	patternLetters = "yuMLdDHhkKmsSnaEQwYzVXxZOecGWF"
 	// maxPattern is the maximum length of a pattern, and maxDigits that of a number in it.
 	maxPattern, maxDigits = 1 << 10, 19
 )
@@ -125,12 +126,13 @@ var (
 // numericComponents maps letters to the components that they write as numbers.
 var numericComponents = map[rune]string{
 	'y': "year", 'u': "year", 'M': "month", 'L': "month", 'd': "day", 'D': "ordinalDay", 'Q': "quarter", 'w': "week", 'Y': "weekYear",
+	'e': "dayOfWeek", 'c': "dayOfWeek", 'W': "day", 'F': "day",
 	'H': "hour", 'h': "hour", 'k': "hour", 'K': "hour", 'm': "minute", 's': "second", 'n': "nanosecond", letterMillis: "millisecond", letterWeekday: "dayOfWeek",
 }
 
 // otherComponents maps the other letters to the components that they write.
 var otherComponents = map[rune]string{
-	'S': "nanosecond", letterFraction: "nanosecond", 'a': "hour", 'E': "dayOfWeek", 'z': "timezone", 'V': "timezone", letterZoneName: "timezone",
+	'G': "year", 'S': "nanosecond", letterFraction: "nanosecond", 'a': "hour", 'E': "dayOfWeek", 'z': "timezone", 'V': "timezone", letterZoneName: "timezone",
 	'X': "offsetSeconds", 'x': "offsetSeconds", 'Z': "offsetSeconds", 'O': "offsetSeconds",
 }
 
@@ -170,8 +172,31 @@ func (e dateElement) format(v value.Value) (string, error) {
 		return e.zone(part.Str()), nil
 	case 'X', 'x', 'Z', 'O':
 		return e.offset(part.Int()), nil
+	case 'G':
+		return when(part.Int() > 0, "AD", "BC"), nil
+	case 'w', 'Y', 'W', 'e', 'c':
+		return e.inWeeks(v), nil
 	}
 	return e.number(part.Int()), nil
+}
+
+// inWeeks writes what depends on the first day of the week. As in Java's default locale that is Sunday, and the first week of a year
+// or month is the one with its first day.
+func (e dateElement) inWeeks(v value.Value) string {
+	part := func(name string) int64 { n, _ := value.Component(v, name); return n.Int() }
+	sinceSunday := part("dayOfWeek") % 7
+	saturday := time.Date(int(part("year")), time.January, int(part("ordinalDay")+6-sinceSunday), 0, 0, 0, 0, time.UTC)
+	switch {
+	case e.letter == 'w':
+		return e.number(int64(saturday.YearDay()+6) / 7)
+	case e.letter == 'Y':
+		return e.number(int64(saturday.Year()))
+	case e.letter == 'W':
+		return e.number((part("day") + 12 - sinceSunday) / 7)
+	case e.count > 2:
+		return e.shortened(dayNames[part("dayOfWeek")-1])
+	}
+	return e.number(sinceSunday + 1)
 }
 
 func (e dateElement) number(n int64) string {
@@ -180,6 +205,12 @@ func (e dateElement) number(n int64) string {
 		return e.shortened(monthNames[n-1])
 	case (e.letter == 'y' || e.letter == 'u' || e.letter == 'Y') && e.count == 2:
 		n = (n%100 + 100) % 100
+	case e.letter == 'Q' && e.count == 3:
+		return "Q" + strconv.FormatInt(n, 10)
+	case e.letter == 'Q' && e.count == 4:
+		return []string{"1st", "2nd", "3rd", "4th"}[n-1] + " quarter"
+	case e.letter == 'F':
+		n = (n + 6) / 7
 	case e.letter == 'h':
 		n = (n+11)%12 + 1
 	case e.letter == 'K':

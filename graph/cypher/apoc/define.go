@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -17,6 +18,8 @@ type param struct {
 	otherwise value.Value
 	// strict: the default stands only for an argument that is left out, and null gives a null result.
 	strict bool
+	// inAPOC is the result for null under the rule dialect.APOC.
+	inAPOC value.Value
 }
 
 // need is a required parameter. If it is null, so is the result.
@@ -40,6 +43,12 @@ func or(name string, types fn.Types, otherwise value.Value) param {
 // strictly makes null give a null result, although the parameter has a default.
 func strictly(p param) param {
 	p.strict = true
+	return p
+}
+
+// giving names APOC's result if a required parameter is null.
+func giving(result value.Value, p param) param {
+	p.inAPOC = result
 	return p
 }
 
@@ -67,7 +76,7 @@ func define(name, description string, result fn.Types, run fn.Body, params ...pa
 			switch {
 			case !all[i].IsNull() || p.takesNull:
 			case p.otherwise.IsNull() || p.strict && i < len(args):
-				return value.Null, nil
+				return when(c.Dialect.Has(dialect.APOC), p.inAPOC, value.Null), nil
 			default:
 				all[i] = p.otherwise
 			}

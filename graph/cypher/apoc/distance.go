@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -174,26 +175,29 @@ func sorensenDice(c *fn.Context, args []value.Value) (value.Value, error) {
 	if language == "lt" {
 		return value.Null, invalid("the languageTag %q is not supported: its letters have other cases", args[2].Str())
 	}
-	var bags [2]*bag
-	var sizes [2]int
-	var words [2][]string
-	for i := range bags {
-		bags[i] = &bag{context: c, newest: map[uint64]int32{}}
-		err := eachRun(c, args[i].Str(), func(r rune) bool { return !strings.ContainsRune(" \t\n\v\f\r", r) }, func(word string) error {
-			if err := c.Charge(runeBytes*len(word)*3 + grownBytes); err != nil {
-				return err
-			}
-			upper := strings.ToUpperSpecial(cases, word)
-			words[i] = value.Append(words[i], upper)
-			letters := []rune(upper)
-			for at := range max(0, len(letters)-1) {
-				sizes[i]++
-				if _, err := bags[i].add(value.String(string(letters[at : at+2]))); err != nil {
-					return err
+	var pairs [2][]uint64
+	var words [2][]rune // in upper case, each with a space after it
+	for i := range pairs {
+		text := args[i].Str()
+		if err := c.Charge((runeBytes + 8) * (len(text) + 1)); err != nil {
+			return value.Null, err
+		}
+		pairs[i], words[i] = make([]uint64, 0, len(text)), make([]rune, 0, len(text)+1)
+		err := eachRun(c, text, func(r rune) bool { return r != ' ' && (r < '\t' || r > '\r') }, func(word string) error {
+			for at, r := range word {
+				if r = cases.ToUpper(r); at > 0 {
+					pairs[i] = append(pairs[i], uint64(words[i][len(words[i])-1])<<32|uint64(r))
 				}
+				words[i] = append(words[i], r)
 			}
+			words[i] = append(words[i], ' ')
 			return nil
 		})
+		if err == nil && len(text) > workText {
+			err = fn.Sort(pairs[i], cmp.Compare, func() error { return c.Charge(0) })
+		} else {
+			slices.Sort(pairs[i])
+		}
 		if err != nil {
 			return value.Null, err
 		}
@@ -201,15 +205,22 @@ func sorensenDice(c *fn.Context, args []value.Value) (value.Value, error) {
 	if slices.Equal(words[0], words[1]) { // even without a pair
 		return value.Float(1), nil
 	}
-	shared := int64(0)
-	for i, e := range bags[0].entries {
-		shared += min(e.count, bags[1].count(e.item))
-		if err := c.Poll(i); err != nil {
-			return value.Null, err
+	shared := 0
+	for a, b := pairs[0], pairs[1]; len(a) > 0 && len(b) > 0; {
+		switch cmp.Compare(a[0], b[0]) {
+		case 0:
+			shared, a, b = shared+1, a[1:], b[1:]
+		case -1:
+			a = a[1:]
+		default:
+			b = b[1:]
 		}
 	}
-	return value.Float(2 * float64(shared) / float64(max(1, sizes[0]+sizes[1]))), nil
+	return value.Float(2 * float64(shared) / float64(max(1, len(pairs[0])+len(pairs[1])))), nil
 }
+
+// workText is the length of a text whose letters can be sorted without a check of the deadline.
+const workText = 1 << 12
 
 // eachRun calls visit for each run of the characters that belong to words.
 func eachRun(c *fn.Context, text string, belongs func(rune) bool, visit func(word string) error) error {

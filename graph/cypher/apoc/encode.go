@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"net/url"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -15,10 +16,10 @@ func encodingFunctions() []*fn.Function {
 	text := need("text", fn.Text)
 	return []*fn.Function{
 		define("apoc.text.base64Encode", "the text in base64", fn.Text, encode(base64.StdEncoding.EncodeToString), text),
-		define("apoc.text.base64Decode", "the text that was encoded in base64", fn.Text, decode(base64.StdEncoding.DecodeString), text),
+		define("apoc.text.base64Decode", "the text that was encoded in base64", fn.Text, decode(unpadded(base64.RawStdEncoding)), text),
 		define("apoc.text.base64UrlEncode", "the text in the base64 of URLs", fn.Text, encode(base64.URLEncoding.EncodeToString), text),
-		define("apoc.text.base64UrlDecode", "the text that was encoded in the base64 of URLs", fn.Text, decode(base64.URLEncoding.DecodeString), text),
-		define("apoc.text.urlencode", "the text as a part of a URL", fn.Text, encode(func(b []byte) string { return url.QueryEscape(string(b)) }), text),
+		define("apoc.text.base64UrlDecode", "the text that was encoded in the base64 of URLs", fn.Text, decode(unpadded(base64.RawURLEncoding)), text),
+		define("apoc.text.urlencode", "the text as a part of a URL", fn.Text, encode(func(b []byte) string { return asJavaEncodes.Replace(url.QueryEscape(string(b))) }), text),
 		define("apoc.text.urldecode", "the text that was a part of a URL", fn.Text, decode(func(s string) ([]byte, error) {
 			plain, err := url.QueryUnescape(s)
 			return []byte(plain), err
@@ -34,6 +35,13 @@ func encodingFunctions() []*fn.Function {
 			}
 		}, need("value", fn.Integer)),
 	}
+}
+
+var asJavaEncodes = strings.NewReplacer("~", "%7E", "%2A", "*")
+
+// unpadded returns a decoder for which the padding is optional.
+func unpadded(e *base64.Encoding) func(string) ([]byte, error) {
+	return func(text string) ([]byte, error) { return e.DecodeString(strings.TrimRight(text, "=\r\n")) }
 }
 
 // encode returns the body of a function that writes a text in another form.

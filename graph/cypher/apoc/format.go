@@ -3,6 +3,7 @@ package apoc
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -108,6 +109,9 @@ func (d shape) write(c *fn.Context, v value.Value) (string, error) {
 	}, d.flags)
 	switch verb := strings.ToLower(d.verb); {
 	case verb == "s" || verb == "b":
+		if verb == "b" && v.Kind() != value.KindBool {
+			v = value.Bool(!v.IsNull())
+		}
 		written, err := textOf(c, v)
 		if err != nil {
 			return "", err
@@ -118,7 +122,15 @@ func (d shape) write(c *fn.Context, v value.Value) (string, error) {
 	case (verb == "d" || verb == "x" || verb == "o" || verb == "c") && v.Kind() == value.KindInt:
 		return d.grouped(fmt.Sprintf("%"+flags+d.width+verb, v.Int())), nil
 	case (verb == "f" || verb == "e" || verb == "g") && v.Kind() == value.KindFloat:
-		return d.grouped(fmt.Sprintf("%"+flags+d.width+d.precision+verb, v.Float())), nil
+		x := v.Float()
+		if places, _ := strconv.Atoi(cmp.Or(strings.TrimPrefix(d.precision, "."), "6")); verb == "f" && x != 0 { // Java rounds the digits that it shows
+			rounded, err := round.Eval(c, []value.Value{v, value.Int(int64(places)), value.String("HALF_UP")})
+			if err != nil {
+				return "", err
+			}
+			x = math.Copysign(rounded.Float(), x)
+		}
+		return d.grouped(fmt.Sprintf("%"+flags+d.width+d.precision+verb, x)), nil
 	}
 	return "", invalid("%%%s cannot format %s", d.verb, v.Kind())
 }
@@ -142,19 +154,7 @@ func (d shape) grouped(number string) string {
 		return number
 	}
 	end := start + len(number[start:]) - len(strings.TrimLeft(number[start:], "0123456789"))
-	return number[:start] + thousands(number[start:end], ",") + number[end:]
-}
-
-// thousands separates the groups of three digits of a whole number.
-func thousands(digits, separator string) string {
-	var b strings.Builder
-	for i, digit := range digits {
-		if i > 0 && (len(digits)-i)%3 == 0 {
-			b.WriteString(separator)
-		}
-		b.WriteRune(digit)
-	}
-	return b.String()
+	return number[:start] + inGroups(number[start:end], 3) + number[end:]
 }
 
 // textBytes is the estimated size of a short text.
@@ -172,4 +172,7 @@ func textOf(c *fn.Context, v value.Value) (string, error) {
 	return written.Str(), err
 }
 
-var toString, _ = fn.Lookup("toString")
+var (
+	toString, _ = fn.Lookup("toString")
+	round, _    = fn.Lookup("round")
+)

@@ -2,6 +2,8 @@ package apoc
 
 import (
 	"cmp"
+	"math"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -14,6 +16,10 @@ type jsonStep struct {
 	key                string
 	index              int
 	indexed, all, deep bool
+	// keys and indexes are those of ['a','b'] and [0,2]. slice has the bounds of [0:2].
+	keys    []string
+	indexes []int
+	slice   *[2]int
 }
 
 // jsonSearch follows a path through a value.
@@ -48,8 +54,9 @@ func followJSON(c *fn.Context, v value.Value, path string, options value.Value) 
 		}
 	}
 	definite := true
-	for _, step := range steps {
-		definite = definite && !step.all && !step.deep
+	for i, step := range steps {
+		definite = definite && (step.keys == nil || i == len(steps)-1)
+		definite = definite && !step.all && !step.deep && step.indexes == nil && step.slice == nil
 	}
 	switch err := s.follow(v, steps, "$"); {
 	case err != nil:
@@ -64,7 +71,7 @@ func followJSON(c *fn.Context, v value.Value, path string, options value.Value) 
 
 // parseJSONPath reads a path such as $.a['b'][0][*]..c
 func parseJSONPath(path string) (steps []jsonStep, err error) {
-	bad := invalid("the path %q is not supported: it can have keys, indexes, * and .., as in $.a[0]..b", path)
+	bad := invalid("the path %q is not supported: it can have keys, indexes, slices, * and .., as in $.a[0]..b", path)
 	for rest := strings.TrimPrefix(strings.TrimSpace(path), "$"); rest != ""; {
 		var s jsonStep
 		if rest, s.deep = strings.CutPrefix(rest, ".."); !s.deep {
@@ -73,12 +80,15 @@ func parseJSONPath(path string) (steps []jsonStep, err error) {
 		ok := false
 		switch {
 		case strings.HasPrefix(rest, "['") || strings.HasPrefix(rest, `["`):
-			s.key, rest, ok = strings.Cut(rest[2:], rest[1:2]+"]")
+			quote := rest[1:2]
+			s.key, rest, ok = strings.Cut(rest[2:], quote+"]")
+			if keys := keySeparator.Split(s.key, maxSelected+1); len(keys) > 1 {
+				s.keys, ok = keys, ok && len(keys) <= maxSelected
+			}
 		case strings.HasPrefix(rest, "["):
 			s.key, rest, ok = strings.Cut(rest[1:], "]")
 			if s.all = s.key == "*"; !s.all {
-				s.index, err = strconv.Atoi(s.key[:min(len(s.key), maxDigits+2)])
-				s.indexed, ok = true, ok && err == nil
+				ok = ok && s.readIndexes()
 			}
 		default:
 			end := strings.IndexAny(rest, ".[")
@@ -96,6 +106,67 @@ func parseJSONPath(path string) (steps []jsonStep, err error) {
 	return steps, nil
 }
 
+var keySeparator = regexp.MustCompile(`['"] *, *['"]`)
+
+// maxSelected is how many keys or indexes a step can have.
+const maxSelected = 100
+
+// readIndexes reads the step's key as an index, several, or a slice.
+func (s *jsonStep) readIndexes() bool {
+	valid := true
+	number := func(text string) int {
+		n, err := strconv.Atoi(strings.TrimSpace(text[:min(len(text), maxDigits+2)]))
+		valid = valid && err == nil
+		return n
+	}
+	if from, to, sliced := strings.Cut(s.key, ":"); sliced {
+		s.slice = &[2]int{number(cmp.Or(from, "0")), number(cmp.Or(to, strconv.Itoa(math.MaxInt32)))}
+	} else if parts := strings.SplitN(s.key, ",", maxSelected); len(parts) > 1 {
+		for _, part := range parts {
+			s.indexes = append(s.indexes, number(part))
+		}
+	} else {
+		s.index = number(s.key)
+	}
+	s.indexed = true
+	return valid
+}
+
+// enterItems goes on at the items of a list that a step selects. A negative index counts from the end.
+func (s *jsonSearch) enterItems(list []value.Value, steps []jsonStep, at string) (err error) {
+	place := func(i int) int { return when(i < 0, i+len(list), i) }
+	if bounds := steps[0].slice; bounds != nil {
+		for i := max(place(bounds[0]), 0); i < min(place(bounds[1]), len(list)) && err == nil; i++ {
+			err = s.enter(list[i], steps[1:], at, "", i)
+		}
+		return err
+	}
+	for _, index := range when(steps[0].indexes == nil, []int{steps[0].index}, steps[0].indexes) {
+		if i := place(index); i >= 0 && i < len(list) && err == nil {
+			err = s.enter(list[i], steps[1:], at, "", i)
+		}
+	}
+	return err
+}
+
+// enterKeys goes on at the entries that a step selects. As the last step, several keys give one map.
+func (s *jsonSearch) enterKeys(m *value.Map, steps []jsonStep, at string) (err error) {
+	selected, joins := entries{context: s.context}, steps[0].keys != nil && len(steps) == 1 && !s.asPaths
+	for _, key := range when(steps[0].keys == nil, []string{steps[0].key}, steps[0].keys) {
+		switch child, ok := m.Lookup(key); {
+		case err != nil || !ok && !(s.leafToNull && len(steps) == 1):
+		case joins:
+			err = selected.set(key, child)
+		default:
+			err = s.enter(child, steps[1:], at, key, -1)
+		}
+	}
+	if joins && err == nil {
+		err = s.found.add(selected.value())
+	}
+	return err
+}
+
 func (s *jsonSearch) follow(v value.Value, steps []jsonStep, at string) (err error) {
 	if len(steps) == 0 {
 		return s.found.add(when(s.asPaths, value.String(at), v))
@@ -104,13 +175,9 @@ func (s *jsonSearch) follow(v value.Value, steps []jsonStep, at string) (err err
 	case step.all:
 		err = s.eachChild(v, steps[1:], at)
 	case step.indexed && v.Kind() == value.KindList:
-		if i := when(step.index < 0, step.index+len(v.List()), step.index); i >= 0 && i < len(v.List()) {
-			err = s.enter(v.List()[i], steps[1:], at, "", i)
-		}
+		err = s.enterItems(v.List(), steps, at)
 	case !step.indexed && v.Kind() == value.KindMap:
-		if child, ok := v.Map().Lookup(step.key); ok || s.leafToNull && len(steps) == 1 {
-			err = s.enter(child, steps[1:], at, step.key, -1)
-		}
+		err = s.enterKeys(v.Map(), steps, at)
 	}
 	if err != nil || !steps[0].deep {
 		return err

@@ -19,8 +19,8 @@ func mapFunctions() []*fn.Function {
 		define("apoc.map.fromValues", "a map from `[key, value, key, value, …]`", fn.Map, fromValues, need("values", fn.List)),
 		define("apoc.map.merge", "the entries of both maps. The second one wins", fn.Map, mergeMaps, fill("first", fn.Map, noEntries), fill("second", fn.Map, noEntries)),
 		define("apoc.map.mergeList", "the entries of all maps. The last one wins", fn.Map, mergeMapList, need("maps", fn.List)),
-		define("apoc.map.setKey", "the map with another value for the key", fn.Map, setKey, none, key, may("value", fn.Any)),
-		define("apoc.map.setEntry", "the map with another value for the key", fn.Map, setKey, none, key, may("value", fn.Any)),
+		define("apoc.map.setKey", "the map with another value for the key", fn.Map, setKey, none, may("key", fn.Text), may("value", fn.Any)),
+		define("apoc.map.setEntry", "the map with another value for the key", fn.Map, setKey, none, may("key", fn.Text), may("value", fn.Any)),
 		define("apoc.map.setPairs", "the map with the entries `[[key, value], …]`", fn.Map, setEntries(fromPairs), none, need("pairs", fn.List)),
 		define("apoc.map.setLists", "the map with the keys and values of two lists", fn.Map, setEntries(fromLists), none, keys, values),
 		define("apoc.map.setValues", "the map with the entries `[key, value, key, value, …]`", fn.Map, setEntries(fromValues), none, need("pairs", fn.List)),
@@ -28,11 +28,11 @@ func mapFunctions() []*fn.Function {
 		define("apoc.map.removeKeys", "the map without the keys", fn.Map, removeKeys, m, keys, config),
 		define("apoc.map.clean", "the map without these keys, these values and `null`", fn.Map, clean, m, fill("keys", fn.List, empty), values),
 		define("apoc.map.dropNullValues", "the map without entries that are `null`", fn.Map, dropNullValues, m),
-		define("apoc.map.get", "the value of the key, or the default. If there is none, an error, or `null` without `fail`", fn.Any, getKey, m, key, opt("value", fn.Any), fail),
+		define("apoc.map.get", "the value of the key, or the default. If there is none, an error, or `null` without `fail`", fn.Any, getKey, m, may("key", fn.Text), opt("value", fn.Any), fail),
 		define("apoc.map.mget", "the values of a list of keys, or their defaults. For a key with neither, an error, or `null` without `fail`", fn.List, getKeys, m, keys, or("values", fn.List, empty), fail),
 		define("apoc.map.submap", "a map of the given keys, with defaults as for `apoc.map.mget()`", fn.Map, submap, m, keys, or("values", fn.List, empty), fail),
 		define("apoc.map.values", "the values of the keys. Missing ones are left out, or `null` with `addNullsForMissing`", fn.List, mapValues,
-			m, or("keys", fn.List, empty), or("addNullsForMissing", fn.Boolean, value.Bool(false))),
+			giving(empty, m), or("keys", fn.List, empty), or("addNullsForMissing", fn.Boolean, value.Bool(false))),
 		define("apoc.map.sortedProperties", "the entries as `[key, value]`, sorted by key", fn.List, sortedProperties, m, or("ignoreCase", fn.Boolean, value.Bool(true))),
 		define("apoc.map.flatten", "the map without inner maps: `{a: {b: 1}}` becomes `{'a.b': 1}`", fn.Map, flattenMap, m, delimiter),
 		define("apoc.map.updateTree", "nested maps, each with the entries added that a list of `[value, map]` has for its value of the key", fn.Map, updateTree,
@@ -119,6 +119,9 @@ func mergeMapList(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func setKey(c *fn.Context, args []value.Value) (value.Value, error) {
+	if args[1].IsNull() {
+		return args[0], nil
+	}
 	out := entries{context: c}
 	if err := out.setAll(args[0].Map()); err != nil {
 		return value.Null, err
@@ -232,6 +235,9 @@ func dropNullValues(c *fn.Context, args []value.Value) (value.Value, error) {
 
 // entryOr returns the value of a key or its default, or an error if there is neither and fail is set.
 func entryOr(m *value.Map, key, otherwise value.Value, fail bool) (value.Value, error) {
+	if key.IsNull() {
+		return otherwise, nil
+	}
 	if key.Kind() != value.KindString {
 		return value.Null, invalid("a key must be STRING, found %s", key.Kind())
 	}
@@ -369,7 +375,7 @@ func groupBy(all bool) fn.Body {
 		groups, order := map[string]*items{}, []string{}
 		for _, v := range args[0].List() {
 			if !holder.Has(v.Kind()) {
-				return value.Null, invalid("expected nodes, relationships and maps, found %s", v.Kind())
+				continue
 			}
 			properties, err := fn.PropertiesOf(c, v)
 			if err != nil {

@@ -144,7 +144,11 @@ func describeConnections(leaving, reaching []*connection, properties map[*profil
 		if _, known := first[one.typ]; !known {
 			first[one.typ] = i
 		}
-		labels[one.typ] = append(labels[one.typ], when(i < len(leaving), one.others, []string{one.label})...)
+		for _, label := range when(i < len(leaving), one.others, []string{one.label}) {
+			if !slices.Contains(labels[one.typ], label) {
+				labels[one.typ] = append(labels[one.typ], label)
+			}
+		}
 	}
 	var b value.MapBuilder
 	for typ, i := range first {

@@ -56,43 +56,6 @@ func numberFunctions() []*fn.Function {
 
 func sigmoid(x float64) float64 { return 1 / (1 + math.Exp(-x)) }
 
-// decimalPattern is a pattern of Java's DecimalFormat.
-type decimalPattern struct {
-	prefix, suffix string
-	// minusPrefix and minusSuffix stand around a negative number.
-	minusPrefix, minusSuffix          string
-	grouped                           bool
-	leastWhole, leastParts, mostParts int
-}
-
-func parseDecimalPattern(text string) (decimalPattern, error) {
-	if text == "" {
-		text = "#,##0.###"
-	}
-	positive, negative, _ := strings.Cut(text, ";")
-	prefix, digits, suffix := splitDecimalPattern(positive)
-	if digits == "" || len(text) > maxPattern || strings.ContainsAny(text, "E%") {
-		return decimalPattern{}, invalid("the number format %q is not supported: it can have #, 0, a comma, a point and a semicolon", text)
-	}
-	whole, parts, _ := strings.Cut(digits, ".")
-	p := decimalPattern{
-		prefix: prefix, suffix: suffix, minusPrefix: "-" + prefix, minusSuffix: suffix, grouped: strings.Contains(whole, ","), leastWhole: strings.Count(whole, "0"),
-		leastParts: strings.Count(parts, "0"), mostParts: len(parts),
-	}
-	if before, digits, after := splitDecimalPattern(negative); digits != "" && (before != prefix || after != suffix) {
-		p.minusPrefix, p.minusSuffix = before, after
-	}
-	return p, nil
-}
-
-func splitDecimalPattern(text string) (prefix, digits, suffix string) {
-	start, end := strings.IndexAny(text, "#0"), strings.LastIndexAny(text, "#0.")
-	if start < 0 {
-		return text, "", ""
-	}
-	return text[:start], text[start : end+1], text[end+1:]
-}
-
 // isLanguage reports whether a code is empty or begins with that of a language.
 func isLanguage(code string) bool {
 	base, _, _ := strings.Cut(strings.Replace(code[:min(len(code), maxShown)], "_", "-", 1), "-")
@@ -108,32 +71,8 @@ func formatNumber(_ *fn.Context, args []value.Value) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
-	number := ""
-	if args[0].Kind() == value.KindInt {
-		number = strconv.FormatInt(args[0].Int(), 10)
-	} else {
-		number = strconv.FormatFloat(args[0].Float(), 'f', p.mostParts, 64)
-	}
-	number, negative := strings.CutPrefix(number, "-")
-	whole, parts, _ := strings.Cut(number, ".")
-	if strings.Trim(number, "0123456789.") != "" { // NaN and Infinity
-		return value.String(number), nil
-	}
-	whole = strings.Repeat("0", max(0, p.leastWhole-len(whole))) + whole
-	if p.grouped {
-		whole = thousands(whole, ",")
-	}
-	for len(parts) > p.leastParts && strings.HasSuffix(parts, "0") {
-		parts = parts[:len(parts)-1]
-	}
-	if parts += strings.Repeat("0", max(0, p.leastParts-len(parts))); parts != "" {
-		whole += "." + parts
-	}
-	if negative {
-		p.prefix, p.suffix = p.minusPrefix, p.minusSuffix
-	}
-	whole, err = localized(whole, args[2].Str())
-	return value.String(p.prefix + whole + p.suffix), err
+	text, err := p.format(args[0], args[2].Str())
+	return value.String(text), err
 }
 
 // numberIn returns the number that a text begins with, in English and without separators of thousands. It returns "" if the text
@@ -180,10 +119,14 @@ func parseNumber(whole bool) fn.Body {
 		if err != nil {
 			return value.Null, nil
 		}
+		if p, _ := parseDecimalPattern(args[1].Str()); p.factor > 1 { // numberIn has checked it
+			f, text = f/p.factor, ""
+		}
 		if !whole {
 			return value.Float(f), nil
 		}
-		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+		digits, fraction, _ := strings.Cut(text, ".")
+		if n, err := strconv.ParseInt(digits, 10, 64); err == nil && !strings.ContainsAny(fraction, "eE") {
 			return value.Int(n), nil
 		}
 		if math.Abs(f) >= 1<<63 || math.IsNaN(f) {

@@ -39,8 +39,8 @@ func newPathConfig(c *fn.Context, config value.Value, unique uniqueness) (*pathC
 	p.filterStart = r.flag("filterStartNode", false)
 	if name := r.word("uniqueness"); name != "" && unique != nodeGlobal {
 		p.unique = uniqueness(name)
-		if !slices.Contains([]uniqueness{nodeGlobal, relationshipGlobal, nodePath, relationshipPath, unlimited}, p.unique) {
-			return nil, invalid("the uniqueness %q is not supported: use NODE_GLOBAL, RELATIONSHIP_GLOBAL, NODE_PATH, RELATIONSHIP_PATH or NONE", name)
+		if !slices.Contains([]uniqueness{nodeGlobal, relationshipGlobal, nodePath, relationshipPath, nodeLevel, relationshipLevel, unlimited}, p.unique) {
+			return nil, invalid("the uniqueness %q is not supported: use NODE_GLOBAL, RELATIONSHIP_GLOBAL, NODE_PATH, RELATIONSHIP_PATH, NODE_LEVEL, RELATIONSHIP_LEVEL or NONE", name)
 		}
 	}
 	if err := p.readFilters(&r); err != nil {

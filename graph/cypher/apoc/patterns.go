@@ -115,7 +115,7 @@ func splitMatches(c *fn.Context, args []value.Value) (value.Value, error) {
 	text, limit, end := args[0].Str(), args[2].Int(), 0
 	out := items{context: c}
 	err := eachMatch(c, text, args[1].Str(), func(m regex.Match, _ []string) error {
-		if m.End == 0 || m.Start == m.End && m.Start == len(text) || limit > 0 && int64(len(out.list)) >= limit-1 {
+		if m.End == 0 || limit > 0 && int64(len(out.list)) >= limit-1 {
 			return nil
 		}
 		part := text[end:m.Start]
@@ -125,7 +125,7 @@ func splitMatches(c *fn.Context, args []value.Value) (value.Value, error) {
 	if err == nil {
 		err = out.add(value.String(text[end:]))
 	}
-	for last := len(out.list) - 1; limit == 0 && last > 0 && out.list[last].Str() == ""; last-- {
+	for last := len(out.list) - 1; limit == 0 && text != "" && last >= 0 && out.list[last].Str() == ""; last-- {
 		out.list = out.list[:last]
 	}
 	return out.value(), err

@@ -24,11 +24,10 @@ func Procedures() []*fn.Procedure {
 
 func utilityProcedures() []*fn.Procedure {
 	return []*fn.Procedure{{
-		Name: "apoc.util.validate", Description: "ends the query with the message if the predicate is true",
+		Name: "apoc.util.validate", Description: "ends the query with the message unless the predicate is false",
 		Params: []fn.Param{{Name: "predicate", Types: fn.Boolean}, {Name: "message", Types: fn.Text}, {Name: "params", Types: fn.List}},
 		Call: func(c *fn.Context, args []value.Value, _ func([]value.Value) error) error {
-			_, err := validatePredicate(c, []value.Value{args[0], args[1], args[2]})
-			return err
+			return validate(c, args[0], args[1], args[2])
 		},
 	}, {
 		Name: "apoc.util.sleep", Description: "waits for some milliseconds, within the time limit. A write, or a batch, can sleep for 1000 ms in all",

@@ -13,7 +13,7 @@ import (
 )
 
 func schemaFunctions() []*fn.Function {
-	label, typ, properties := need("labelName", fn.Text), need("type", fn.Text), need("propertyNames", fn.List)
+	label, typ, properties := need("labelName", fn.Text), need("type", fn.Text), giving(value.Bool(false), need("propertyNames", fn.List))
 	return []*fn.Function{
 		reads(define("apoc.schema.node.indexExists", "whether the label has an index of these properties", fn.Boolean, indexExists(graph.NodeEntity), label, properties)),
 		reads(define("apoc.schema.node.constraintExists", "whether the label has a constraint on these properties", fn.Boolean, constraintExists(graph.NodeEntity), label, properties)),

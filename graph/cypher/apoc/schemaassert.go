@@ -73,7 +73,7 @@ func assertSchema(c *fn.Context, args []value.Value, yield func([]value.Value) e
 	}
 	a := assertion{context: c, dropExisting: args[2].IsNull() || args[2].Bool(), yield: yield}
 	for _, x := range c.Graph.Indexes() {
-		if x.Kind == graph.LookupIndex || x.OwningConstraint != "" || len(x.LabelsOrTypes) != 1 {
+		if x.Kind == graph.LookupIndex || x.Kind == graph.VectorIndex || x.OwningConstraint != "" || len(x.LabelsOrTypes) != 1 {
 			continue
 		}
 		if err := a.existing(&indexes, x.LabelsOrTypes[0], x.Properties, false, func() error { return c.Schema.DropIndex(x.Name) }); err != nil {

@@ -13,7 +13,7 @@ import (
 // Letters of our own for what S and u mean there: the milliseconds as a number, and the day of the week from 1.
 const (
 	letterMillis  = 'A'
-	letterWeekday = 'e'
+	letterWeekday = 'U'
 )
 
 // simplified returns an element with its meaning in SimpleDateFormat.
@@ -60,7 +60,7 @@ func inCentury(parts map[string]int64, now value.Instant) {
 	}
 }
 
-// weekDate is a day in a week of ISO 8601, both counted from 1.
+// weekDate is a week, counted from 1, and a day of it, counted from Sunday as 0.
 type weekDate struct{ week, day int64 }
 
 // takeWeek removes the components of a week, and reports whether they determine the date. As in Java, the year of a week
@@ -77,14 +77,14 @@ func takeWeek(parts map[string]int64) (w weekDate, decides bool) {
 	delete(parts, "week")
 	delete(parts, "dayOfWeek")
 	bounded := func(n int64) int64 { return min(max(n, -1e10), 1e10) } // still out of range, but without overflow
-	return weekDate{when(hasWeek, bounded(week), 1), when(hasWeekday, bounded(day), 1)}, hasYear || hasWeek && !hasDay
+	return weekDate{when(hasWeek, bounded(week), 1), when(hasWeekday, bounded(day)%7, 0)}, hasYear || hasWeek && !hasDay
 }
 
-// setDay sets the date as a day of January, for rolledOver to carry over. The first week is the one with January 4.
+// setDay sets the date as a day of January, for rolledOver to carry over. The first week is the one with January 1.
 func (w weekDate) setDay(parts map[string]int64) {
-	sinceMonday := (int64(time.Date(int(parts["year"]), time.January, 4, 0, 0, 0, 0, time.UTC).Weekday()) + 6) % 7
+	sinceSunday := int64(time.Date(int(parts["year"]), time.January, 1, 0, 0, 0, 0, time.UTC).Weekday())
 	delete(parts, "ordinalDay")
-	parts["month"], parts["day"] = 1, 4-sinceMonday+7*(w.week-1)+w.day-1
+	parts["month"], parts["day"] = 1, 1-sinceSunday+7*(w.week-1)+w.day
 }
 
 // zoneAbbreviations are the offsets of the common abbreviations in a date, and the time zones that Java takes them for.

@@ -16,7 +16,7 @@ func typeFunctions() []*fn.Function {
 		define("apoc.meta.cypher.isType", "whether the value has this type", fn.Boolean, isType, v, need("type", fn.Text)),
 		reads(define("apoc.meta.nodes.count", "the sum of the numbers of nodes of some labels, or of all. With `{includeRels: ['KNOWS>']}`, how many of them have such a relationship",
 			fn.Integer, countNodes, or("nodes", fn.List, empty), or("config", fn.Map, noEntries))),
-		reads(define("apoc.meta.cypher.types", "a map from each property key to the type of its value", fn.Map, typesOf, need("properties", holder))),
+		reads(define("apoc.meta.cypher.types", "a map from each property key to the type of its value", fn.Map, typesOf, giving(noEntries, need("properties", holder)))),
 	}
 }
 

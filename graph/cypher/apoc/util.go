@@ -26,8 +26,8 @@ func utilityFunctions() []*fn.Function {
 		define("apoc.util.sha256", "the SHA-256 hash of all values, as texts in a row", fn.Text, digest(sha256.New), values),
 		define("apoc.util.sha384", "the SHA-384 hash of all values, as texts in a row", fn.Text, digest(sha512.New384), values),
 		define("apoc.util.sha512", "the SHA-512 hash of all values, as texts in a row", fn.Text, digest(sha512.New), values),
-		define("apoc.util.validatePredicate", "`true`, or an error with the message if the predicate is true", fn.Boolean, validatePredicate,
-			fill("predicate", fn.Boolean, value.Bool(false)), need("message", fn.Text), fill("params", fn.List, empty)),
+		define("apoc.util.validatePredicate", "`true`, or an error with the message if the predicate is true or `null`", fn.Boolean, validatePredicate,
+			may("predicate", fn.Boolean), may("message", fn.Text), fill("params", fn.List, empty)),
 		same("apoc.create.uuid", "a random UUID, version 4", "randomUUID"),
 	}
 }
@@ -54,15 +54,24 @@ func digest(algorithm func() hash.Hash) fn.Body {
 }
 
 func validatePredicate(c *fn.Context, args []value.Value) (value.Value, error) {
-	if !args[0].Bool() {
-		return value.Bool(true), nil
+	return value.Bool(true), validate(c, args[0], args[1], args[2])
+}
+
+// validate fails unless the predicate is false. Programs check permissions with it, so null does not pass.
+func validate(c *fn.Context, predicate, format, params value.Value) error {
+	switch {
+	case predicate.IsNull():
+		return rejected("the predicate is null")
+	case !predicate.Bool():
+		return nil
+	case format.IsNull() || format.Str() == "":
+		return rejected("the predicate is true")
+	case params.IsNull() || params.Len() == 0:
+		return rejected(format.Str())
 	}
-	message, err := formatText(c, args[1].Str(), args[2].List())
+	message, err := formatText(c, format.Str(), params.List())
 	if err != nil {
-		return value.Null, err
+		return rejected(format.Str())
 	}
-	if message == "" {
-		message = "the predicate is true"
-	}
-	return value.Null, rejected(message)
+	return rejected(message)
 }

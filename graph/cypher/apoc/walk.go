@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -43,6 +44,8 @@ const (
 	relationshipGlobal uniqueness = "RELATIONSHIP_GLOBAL"
 	nodePath           uniqueness = "NODE_PATH"
 	relationshipPath   uniqueness = "RELATIONSHIP_PATH"
+	nodeLevel          uniqueness = "NODE_LEVEL"
+	relationshipLevel  uniqueness = "RELATIONSHIP_LEVEL"
 	unlimited          uniqueness = "NONE"
 )
 
@@ -138,6 +141,14 @@ func (w *walk) expand(b *branch) error {
 		if w.repeats(longer) {
 			return nil
 		}
+		if w.unique == nodeLevel || w.unique == relationshipLevel { // its set grows with each level
+			if longer.depth >= 1<<(64-idBits) {
+				return invalid("a walk with the uniqueness %s needs a maxLevel", string(w.unique))
+			}
+			if err := w.context.Charge(seenBytes); err != nil {
+				return err
+			}
+		}
 		return w.push(longer)
 	})
 	if w.deep {
@@ -146,16 +157,27 @@ func (w *walk) expand(b *branch) error {
 	return err
 }
 
+// idBits is enough for any id.
+const idBits = 48
+
 // seenBytes is the size of an entry in the set of what was visited.
 const seenBytes = 24
 
 // repeats reports whether a branch visits something again that it must not.
 func (w *walk) repeats(b *branch) bool {
 	switch w.unique {
-	case nodeGlobal, relationshipGlobal:
+	case unlimited: // Neo4j never turns back along the last relationship
+		return w.context.Dialect.Has(dialect.APOC) && b.before.before != nil && b.before.via == b.via
+	case nodeGlobal, relationshipGlobal, nodeLevel, relationshipLevel:
 		id := uint64(b.node)
-		if w.unique == relationshipGlobal {
+		if w.unique == relationshipGlobal || w.unique == relationshipLevel {
 			id = uint64(b.via)
+		}
+		if w.unique == nodeLevel || w.unique == relationshipLevel {
+			if w.unique == nodeLevel && b.before.before != nil && b.before.via == b.via {
+				return true
+			}
+			id |= uint64(b.depth) << idBits
 		}
 		known := w.seen[id]
 		w.seen[id] = true

@@ -27,6 +27,15 @@ const (
 	ConditionFileFailed        = "FileFailed"
 	ConditionNoIndex           = "NoIndex"
 
+	ConditionTypeMismatch   = "TypeMismatch" // found before the query runs
+	ConditionWrongType      = "WrongType"
+	ConditionWrongArgument  = "WrongArgument"
+	ConditionInvalidRegex   = "InvalidRegex"
+	ConditionUnreadableText = "UnreadableText" // of a temporal value
+	ConditionEmptyName      = "EmptyName"
+	ConditionRepeatedKey    = "RepeatedKey"
+	ConditionRepeatedLabel  = "RepeatedLabel"
+
 	ConditionOverflow       = "Overflow"
 	ConditionNotStorable    = "NotStorable"    // what was found, as Neo4j writes it
 	ConditionUnstorableItem = "UnstorableItem" // "null values" or "collections"

@@ -6,6 +6,8 @@ type Merge struct {
 	Path     *PathPattern
 	OnCreate []SetItem
 	OnMatch  []SetItem
+	// LaterParts has the first item of each part that follows another of its kind.
+	LaterParts []SetItem
 }
 
 func (*Merge) clause() {}

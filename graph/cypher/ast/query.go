@@ -1,5 +1,9 @@
 package ast
 
+import (
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
+)
+
 // Mode says whether a query is run, explained or profiled.
 type Mode uint8
 
@@ -21,6 +25,8 @@ type Query struct {
 	Statement Statement
 	// Unbatched is true if USING PERIODIC COMMIT is written, but could not become CALL { … } IN TRANSACTIONS.
 	Unbatched bool
+	// Dialect is the one in which the text was read.
+	Dialect dialect.Dialect
 }
 
 // RegularQuery is one or more single queries joined by UNION. The parser rejects a mix of UNION and UNION ALL.

@@ -1,5 +1,9 @@
 package ast
 
+import (
+	"slices"
+)
+
 func (p *printer) query(q *Query) {
 	switch q.Mode {
 	case ModeExplain:
@@ -109,8 +113,8 @@ func (p *printer) updating(clause Clause) {
 	case *Merge:
 		p.write("MERGE ")
 		p.path(c.Path)
-		p.on(" ON CREATE SET ", c.OnCreate)
-		p.on(" ON MATCH SET ", c.OnMatch)
+		p.on(" ON CREATE SET ", c.OnCreate, c.LaterParts)
+		p.on(" ON MATCH SET ", c.OnMatch, c.LaterParts)
 	case *Set:
 		p.write("SET ")
 		p.setItems(c.Items)
@@ -138,10 +142,14 @@ func (p *printer) updating(clause Clause) {
 	}
 }
 
-func (p *printer) on(keyword string, items []SetItem) {
-	if len(items) > 0 {
-		p.write(keyword)
-		p.setItems(items)
+func (p *printer) on(keyword string, items, laterParts []SetItem) {
+	for i, item := range items {
+		if i == 0 || slices.Contains(laterParts, item) {
+			p.write(keyword)
+		} else {
+			p.comma(i)
+		}
+		p.setItem(item)
 	}
 }
 

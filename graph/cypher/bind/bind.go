@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -20,6 +21,10 @@ type binder struct {
 	grouping *grouping
 	// enclosing describes the query around the clauses that are being bound.
 	enclosing enclosing
+	// correlated is true in EXISTS, COUNT or COLLECT that uses an outer variable, if the dialect cares.
+	correlated bool
+	// shows is true after SHOW.
+	shows bool
 	// inAggregate is true in the arguments of an aggregate.
 	inAggregate bool
 	// inProcedure is true in the query of a procedure, which is not the user's text.
@@ -54,7 +59,7 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	b := &binder{
 		text: tree.Text, procedures: procedures, firstAt: map[string]int{},
 		query: &Query{
-			Text: tree.Text, Mode: tree.Mode, Use: tree.Use, Refs: map[*ast.Variable]*Symbol{}, Slots: map[ast.Expr]int{},
+			Text: tree.Text, Dialect: tree.Dialect, Mode: tree.Mode, Use: tree.Use, Refs: map[*ast.Variable]*Symbol{}, Slots: map[ast.Expr]int{},
 			Patterns: map[ast.Expr]*PatternUse{}, Subqueries: map[*ast.Subquery]*Union{}, Dynamic: map[*ast.LabelDynamic]int{},
 		},
 	}
@@ -93,6 +98,7 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	b.setParameters()
 	b.query.Columns, b.query.Updates = union.Parts[0].Columns, b.query.Writes
 	if tree.Mode == ast.ModeExplain {
+		b.query.Explained = b.query.Columns
 		b.query.Columns, b.query.Writes, b.query.InTransactions = slices.Clone(ExplainColumns), false, false
 		b.query.LoadsFiles = false
 	}
@@ -153,9 +159,9 @@ func (b *binder) schema(tree *ast.Query) (*Query, error) {
 	var err error
 	switch s := tree.Statement.(type) {
 	case *ast.CreateIndex:
-		err = b.exprs(&scope{}, s.Options)
+		err = cmp.Or(b.exprs(&scope{}, s.Options), b.checkRepetitions(&s.Target))
 	case *ast.CreateConstraint:
-		err = b.exprs(&scope{}, s.Options)
+		err = cmp.Or(b.exprs(&scope{}, s.Options), b.checkRepetitions(&s.Target))
 	case *ast.CreateDatabase, *ast.DropDatabase:
 		if tree.Mode != ast.ModeRun {
 			err = b.unsupported(tree, "EXPLAIN and PROFILE of a database command", "")
@@ -181,7 +187,9 @@ var ExplainColumns = []string{"plan"}
 
 func (b *binder) fail(at ast.Node, typ, detail, format string, args ...any) error {
 	e := ast.NewError(b.text, at.Pos().Start, detail, fmt.Sprintf(format, args...))
-	e.Type = typ
+	if e.Type = typ; typ == ast.TypeError {
+		e.Condition = ast.NewCondition(ast.ConditionTypeMismatch)
+	}
 	return e
 }
 
@@ -312,14 +320,16 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 			return nil, b.fail(clause, ast.SyntaxError, "InvalidClauseComposition", "a subquery expression cannot write")
 		}
 		if bound != nil {
-			part.Clauses = append(part.Clauses, bound)
+			part.Clauses = appendClause(part.Clauses, bound)
 		}
 		if i == len(clauses)-1 {
 			b.columns(part, bound)
 		}
 		s = next
 		if p, ok := bound.(*Project); ok && (at == placeExpression || at == placeScoped) {
-			b.warnOfShadows(p, outer)
+			if err := b.checkShadows(p, clause, outer); err != nil {
+				return nil, err
+			}
 			s = &scope{symbols: s.symbols, parent: outer}
 			if at == placeScoped {
 				s.imported = outer

@@ -31,11 +31,12 @@ func (b *binder) unwind(c *ast.Unwind, s *scope) (Clause, error) {
 }
 
 func (b *binder) set(c *ast.Set, s *scope) (Clause, error) {
-	items, err := b.setItems(c.Items, s)
+	items, err := b.setItems(c.Items, nil, s)
 	return &Update{Writes: items, Live: s.all()}, err
 }
 
-func (b *binder) setItems(items []ast.SetItem, s *scope) ([]Write, error) {
+// setItems binds the items of SET, or of some parts of MERGE. laterParts has the items with which a later part begins.
+func (b *binder) setItems(items []ast.SetItem, laterParts map[ast.SetItem]bool, s *scope) ([]Write, error) {
 	var writes []Write
 	for _, item := range items {
 		var w Write
@@ -52,7 +53,9 @@ func (b *binder) setItems(items []ast.SetItem, s *scope) ([]Write, error) {
 		case *ast.SetLabels:
 			w = Write{Kind: SetLabels, Target: i.Variable, Labels: labelsOf(i.Labels)}
 		}
-		w.At = item
+		if w.At = item; laterParts[item] {
+			w.Order = AfterItems
+		}
 		if err = b.target(&w, s); err != nil {
 			return nil, err
 		}
@@ -61,6 +64,7 @@ func (b *binder) setItems(items []ast.SetItem, s *scope) ([]Write, error) {
 		}
 		writes = append(writes, w)
 	}
+	b.orderWrites(writes)
 	return writes, nil
 }
 
@@ -134,17 +138,18 @@ func (b *binder) delete(c *ast.Delete, s *scope) (Clause, error) {
 
 func (b *binder) foreach(c *ast.Foreach, s *scope) (Clause, error) {
 	f := &Foreach{List: c.List, Live: s.all()}
-	inner, err := b.iterate(c.List, c.Variable, s)
+	t, err := b.expr(c.List, s)
 	if err != nil {
 		return nil, err
 	}
-	f.Out = b.query.Refs[c.Variable]
+	inner := s.inner()
+	f.Out = b.declare(inner, c.Variable, t.element())
 	for _, clause := range c.Clauses {
 		bound, next, err := b.clause(clause, inner)
 		if err != nil {
 			return nil, err
 		}
-		f.Body = append(f.Body, bound)
+		f.Body = appendClause(f.Body, bound)
 		inner = next
 	}
 	return f, nil

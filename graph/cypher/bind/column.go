@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // projected returns the map projection that names an item after its subject, or nil.
@@ -28,7 +29,7 @@ type columnNames struct {
 // or if the query uses that text as a variable.
 func (c *columnNames) name(item *ast.ReturnItem) string {
 	name := item.Column(c.text)
-	if !c.returns || projected(item) == nil {
+	if !c.returns || projected(item) == nil || c.query.Dialect.Has(dialect.ProjectionColumns) {
 		return name
 	}
 	if c.uses == nil {
@@ -46,7 +47,7 @@ func (c *columnNames) name(item *ast.ReturnItem) string {
 // renameProjections names the map projections that a subquery returns by their text, if the outer query has their subjects.
 func (b *binder) renameProjections(part *ast.SingleQuery, columns []*Symbol, outer *scope) {
 	last, ok := part.Clauses[len(part.Clauses)-1].(*ast.Return)
-	if !ok || len(last.Items) != len(columns) {
+	if !ok || len(last.Items) != len(columns) || b.query.Dialect.Has(dialect.ProjectionColumns) {
 		return
 	}
 	for i, item := range last.Items {

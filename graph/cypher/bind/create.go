@@ -155,11 +155,15 @@ func (b *binder) merge(c *ast.Merge, s *scope) (Clause, error) {
 		return nil, err
 	}
 	m := &Merge{Create: k.create, Live: s.all(), At: c, Pattern: b.mergePattern(c.Path, k.create)}
+	laterParts := map[ast.SetItem]bool{}
+	for _, item := range c.LaterParts {
+		laterParts[item] = true
+	}
 	var err error
-	if m.OnCreate, err = b.setItems(c.OnCreate, s); err != nil {
+	if m.OnCreate, err = b.setItems(c.OnCreate, laterParts, s); err != nil {
 		return nil, err
 	}
-	m.OnMatch, err = b.setItems(c.OnMatch, s)
+	m.OnMatch, err = b.setItems(c.OnMatch, laterParts, s)
 	return m, err
 }
 
@@ -216,14 +220,21 @@ func (b *binder) mergePattern(path *ast.PathPattern, create *Create) *Pattern {
 	return p
 }
 
+// tests returns the properties that MERGE looks for. Of two with the same key it would create the last.
 func tests(e ast.Expr) []PropertyTest {
 	literal, ok := e.(*ast.MapLiteral)
 	if !ok {
 		return nil
 	}
 	var list []PropertyTest
-	for _, entry := range literal.Entries {
-		list = append(list, PropertyTest{Key: entry.Key.Text, Value: entry.Value})
+	last := make(map[string]int, len(literal.Entries))
+	for i, entry := range literal.Entries {
+		last[entry.Key.Text] = i
+	}
+	for i, entry := range literal.Entries {
+		if last[entry.Key.Text] == i {
+			list = append(list, PropertyTest{Key: entry.Key.Text, Value: entry.Value})
+		}
 	}
 	return list
 }

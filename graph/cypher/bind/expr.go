@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"math"
 	"strings"
 
@@ -99,8 +100,7 @@ func (b *binder) expr(e ast.Expr, s *scope) (Type, error) {
 	case *ast.IsNull:
 		return kinds(fn.Boolean), b.exprs(s, x.Operand)
 	case *ast.TypeTest:
-		b.warnOfMixedUnion(x.Types)
-		return kinds(fn.Boolean), b.exprs(s, x.Operand)
+		return kinds(fn.Boolean), cmp.Or(b.checkUnion(x), b.exprs(s, x.Operand))
 	default:
 		return b.compound(e, s)
 	}
@@ -164,7 +164,7 @@ func (b *binder) property(x *ast.Property, s *scope) (Type, error) {
 	if t.Kinds != 0 && t.is(fn.Entity) {
 		b.noteName(KeyName, &x.Key)
 	}
-	if t.can(fn.Entity | fn.Map | fn.Temporal | fn.Duration | fn.Point) {
+	if t.can(fn.Keyed) {
 		return AnyType, nil
 	}
 	typ := ast.TypeError
@@ -183,7 +183,7 @@ func (b *binder) index(x *ast.Index, s *scope) (Type, error) {
 	if err != nil {
 		return AnyType, err
 	}
-	if !t.can(fn.List | fn.Map | fn.Entity) {
+	if !t.can(fn.List | fn.Bytes | fn.Keyed) {
 		return AnyType, b.fail(x, ast.TypeError, "InvalidArgumentType", "%s cannot be indexed", t.Kinds)
 	}
 	if t.Kinds == fn.List && !at.can(fn.Integer) {
@@ -199,6 +199,9 @@ func (b *binder) slice(x *ast.Slice, s *scope) (Type, error) {
 	}
 	if err := b.exprs(s, x.From, x.To); err != nil {
 		return AnyType, err
+	}
+	if t.Kinds != fn.List && t.Kinds != 0 && t.can(fn.List) { // a single value becomes a list
+		t = kinds(fn.List)
 	}
 	return t, b.requireType(x.Target, t, fn.List, "the expression before [..]")
 }
@@ -241,7 +244,7 @@ func (b *binder) mapProjection(x *ast.MapProjection, s *scope) (Type, error) {
 	if err != nil {
 		return AnyType, err
 	}
-	if err := b.requireType(x.Subject, subject.Type, fn.Entity|fn.Map, "the subject of a map projection"); err != nil {
+	if err := b.requireType(x.Subject, subject.Type, fn.Keyed, "the subject of a map projection"); err != nil {
 		return AnyType, err
 	}
 	for i := range x.Items {

@@ -18,7 +18,7 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 			return AnyType, b.unsupported(x, "DISTINCT in "+f.Name+"()", "use WITH DISTINCT before it")
 		}
 		b.query.Volatile, b.query.Projections = b.query.Volatile || f.Projections, b.query.Projections || f.Projections
-		return b.aggregate(x, f, x.Distinct, x.Args, s)
+		return b.aggregate(x, f.In(b.query.Dialect), x.Distinct, x.Args, s)
 	}
 	if strings.EqualFold(name, "exists") && len(x.Args) == 1 {
 		_, err := b.expr(x.Args[0], s)
@@ -82,4 +82,17 @@ func resultOf(f *fn.Function) Type {
 
 func (b *binder) wrongArguments(x *ast.FunctionCall, name string) error {
 	return b.fail(x, ast.SyntaxError, "InvalidNumberOfArguments", "wrong number of arguments for %s(): got %d", name, len(x.Args))
+}
+
+// HasGuard reports whether an expression calls the function with which programs check permissions. It may be nil.
+func HasGuard(e ast.Expr) (found bool) {
+	if e == nil {
+		return false
+	}
+	ast.WalkExpr(e, func(x ast.Expr) bool {
+		call, ok := x.(*ast.FunctionCall)
+		found = found || ok && strings.EqualFold(call.Name.Text, "validatePredicate")
+		return !found && !searches(x)
+	})
+	return found
 }

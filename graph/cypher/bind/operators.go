@@ -2,9 +2,11 @@ package bind
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 func (b *binder) unary(x *ast.Unary, s *scope) (Type, error) {
@@ -34,9 +36,13 @@ func (b *binder) binary(x *ast.Binary, s *scope) (Type, error) {
 	if err != nil {
 		return AnyType, err
 	}
+	if x.Operator == ast.OpIn || x.Operator == ast.OpEqual || x.Operator == ast.OpNotEqual {
+		b.noteElementIDs(x.Left, x.Right)
+		b.noteElementIDs(x.Right, x.Left)
+	}
 	switch x.Operator {
 	case ast.OpIn:
-		if !isLiteral(x.Right) { // any other single value counts as a list of one
+		if !isLiteral(x.Right) && !b.query.Dialect.Has(dialect.StaticTypes) { // any other single value counts as a list of one
 			return kinds(fn.Boolean), nil
 		}
 		return kinds(fn.Boolean), b.requireType(x.Right, right, fn.List, "the expression after IN")
@@ -49,6 +55,23 @@ func (b *binder) binary(x *ast.Binary, s *scope) (Type, error) {
 		return b.arithmetic(x, left, right)
 	}
 	return kinds(fn.Boolean), nil
+}
+
+// noteElementIDs notes the other operand of a comparison with elementId(). A property of a node or relationship is compared as it is
+// stored, since an index may answer for it.
+func (b *binder) noteElementIDs(call, other ast.Expr) {
+	if f, ok := call.(*ast.FunctionCall); !ok || !strings.EqualFold(f.FullName(), "elementId") {
+		return
+	}
+	if p, ok := other.(*ast.Property); ok {
+		if of := b.symbolAt(p.Target); of != nil && of.Type.is(fn.Entity) {
+			return
+		}
+	}
+	if b.query.ElementIDs == nil {
+		b.query.ElementIDs = map[ast.Expr]bool{}
+	}
+	b.query.ElementIDs[other] = true
 }
 
 func isLiteral(e ast.Expr) bool {

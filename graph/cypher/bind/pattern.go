@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // allHint is how to put a condition on the relationships of a variable-length one.
@@ -77,6 +78,10 @@ func (m *matcher) path(path *ast.PathPattern) error {
 		use.Nodes = append(use.Nodes, node.Symbol)
 	}
 	for i, r := range path.Relationships {
+		if path.Shortest != ast.ShortestNone && r.Length == nil && r.Where == nil && m.query.Dialect.Has(dialect.ShortestList) {
+			once := *r
+			once.Length, r = &ast.Length{Min: new(int64(1)), Max: new(int64(1))}, &once
+		}
 		relationship, err := m.relationship(r, nodes[i], nodes[i+1])
 		if err != nil {
 			return err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 func (b *binder) with(c *ast.With, s *scope) (Clause, *scope, error) {
@@ -126,6 +127,9 @@ func (b *binder) items(g grouping, c *ast.Projection) error {
 	if !p.Aggregating {
 		return nil
 	}
+	if b.correlated && !p.Returns && len(p.Items) == 0 { // Neo4j groups by the outer variables, which are constant
+		p.Items = []Item{{Expr: &ast.BooleanLiteral{Value: true}, Out: b.symbol("", kinds(fn.Boolean))}}
+	}
 	return g.aggregatingItems(c.Items, p.Out[first:])
 }
 
@@ -153,7 +157,11 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 	for _, item := range c.Items {
 		replaced[names.name(item)] = true
 	}
-	for _, symbol := range sortedByName(s.all()) {
+	symbols := s.all()
+	if !b.shows || !b.query.Dialect.Has(dialect.ShowOrder) {
+		symbols = sortedByName(symbols)
+	}
+	for _, symbol := range symbols {
 		if symbol.Name == "" || replaced[symbol.Name] || returns && s.imported.lookup(symbol.Name) != nil || b.ungrouped(symbol) {
 			continue
 		}
@@ -188,7 +196,7 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 		sorted.grouping, sorted.parent = g.forSorting()
 	}
 	var subjects []projectedColumn
-	if p.Returns && !grouped {
+	if p.Returns && !grouped && !b.query.Dialect.Has(dialect.ProjectionColumns) {
 		subjects = b.sortedBySubject(c, p.Out[len(p.Out)-len(c.Items):])
 	}
 	for _, out := range p.Out {
@@ -220,24 +228,30 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 	return sorted, nil
 }
 
-// redefinitions maps the structure of the items that compute a column from the variable of the same name to their columns.
-// A sort key that repeats one, as in `RETURN n.name AS n ORDER BY n.name`, means that column.
+// redefinitions maps the structure of the items that read a variable which a column hides to their columns. A sort key that repeats
+// one, as in `RETURN n.name AS n, n.year AS year ORDER BY n.year`, means that column.
 type redefinitions map[string]*Symbol
 
 func (b *binder) redefinitions(c *ast.Projection, rows *scope) (found redefinitions) {
 	if len(c.OrderBy) == 0 {
 		return nil
 	}
+	hidden := map[*Symbol]bool{}
 	for _, item := range c.Items {
-		if item.Alias == nil || rows.lookup(item.Alias.Name) == nil {
+		if item.Alias == nil {
 			continue
 		}
-		old, reads := rows.lookup(item.Alias.Name), false
+		if old := rows.lookup(item.Alias.Name); old != nil && b.symbolAt(item.Expr) != old {
+			hidden[old] = true
+		}
+	}
+	for _, item := range c.Items {
+		reads := false
 		ast.Walk(item.Expr, func(n ast.Node) bool {
-			reads = reads || b.symbolAt(n) == old
-			return !reads
+			reads = reads || hidden[b.symbolAt(n)]
+			return !reads && len(hidden) > 0
 		})
-		if _, plain := item.Expr.(*ast.Variable); reads && !plain {
+		if _, plain := item.Expr.(*ast.Variable); reads && !plain && item.Alias != nil {
 			if found == nil {
 				found = redefinitions{}
 			}

@@ -3,6 +3,7 @@ package bind
 import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/show"
 )
 
@@ -20,8 +21,9 @@ type Symbol struct {
 
 // Query is a bound query.
 type Query struct {
-	Text string
-	Mode ast.Mode
+	Text    string
+	Dialect dialect.Dialect
+	Mode    ast.Mode
 	// Use is the database that the query names, or nil.
 	Use      *ast.SchemaName
 	Warnings Warnings
@@ -36,6 +38,8 @@ type Query struct {
 	Width      int
 	Columns    []string
 	Parameters []string
+	// Explained are the columns of the query after EXPLAIN.
+	Explained []string
 	// ParameterAt holds the byte offset of each parameter's first use.
 	ParameterAt []int
 	// Omissible holds the parameters that count as null if they are missing: optional arguments of an implicit call.
@@ -76,6 +80,8 @@ type Query struct {
 	// Repeated holds the parts of ORDER BY and WHERE that repeat an item with a redefined name. If the new value of that name has
 	// the wrong type for such a part, it means the column of the item.
 	Repeated map[ast.Expr]*Symbol
+	// ElementIDs holds the expressions that are compared with elementId(), and may have ids in the other dialect's form.
+	ElementIDs map[ast.Expr]bool
 	// Patterns and Subqueries hold the bound form of patterns and subqueries in expressions.
 	Patterns   map[ast.Expr]*PatternUse
 	Subqueries map[*ast.Subquery]*Union
@@ -233,6 +239,8 @@ type Write struct {
 	Labels   Labels
 	Value    ast.Expr
 	At       ast.Node
+	// Order says what the item sees of those before it.
+	Order WriteOrder
 }
 
 // WriteKind says what a Write does.

@@ -14,6 +14,7 @@ func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 		return nil, nil, b.unsupported(c, "SHOW "+c.Listing, "")
 	}
 	b.query.ReadsSchema, b.query.ReadsGraph, b.query.Volatile = listing.Schema, listing.Graph, true
+	b.shows = true
 	bound, rows := &Show{Listing: listing, Names: c.Names}, s.inner()
 	if c.Names != nil {
 		t, err := b.expr(c.Names, s)

@@ -3,6 +3,7 @@ package bind
 import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // patternExpr binds a pattern that declares no variables: as a predicate, or in a shortest-path function.
@@ -42,10 +43,10 @@ func (b *binder) patternComprehension(x *ast.PatternComprehension, s *scope) (Ty
 
 func (b *binder) subquery(x *ast.Subquery, s *scope) (Type, error) {
 	defer b.forbidAggregates()()
-	inAggregate := b.inAggregate
-	b.inAggregate = false
+	inAggregate, correlated := b.inAggregate, b.correlated
+	b.inAggregate, b.correlated = false, b.query.Dialect.Has(dialect.SubqueryAggregates) && usesAny(x.Query, s)
 	union, err := b.union(x.Query, b.patternScope(x, s), placeExpression)
-	b.inAggregate = inAggregate
+	b.inAggregate, b.correlated = inAggregate, correlated
 	if err != nil {
 		return AnyType, err
 	}
@@ -60,4 +61,17 @@ func (b *binder) subquery(x *ast.Subquery, s *scope) (Type, error) {
 		return AnyType, b.fail(x, ast.SyntaxError, "InvalidClauseComposition", "COLLECT { } must return exactly one column")
 	}
 	return listOf(union.Out[0].Type), nil
+}
+
+// usesAny reports whether a query has a name of a scope.
+func usesAny(query ast.Node, s *scope) (found bool) {
+	ast.Walk(query, func(n ast.Node) bool {
+		v, ok := n.(*ast.Variable)
+		if !ok {
+			v = ast.PatternVariable(n)
+		}
+		found = found || v != nil && s.lookup(v.Name) != nil
+		return !found
+	})
+	return found
 }

@@ -1,8 +1,11 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -67,12 +70,16 @@ func (c *compiler) propertyOf(x *ast.Property) func(r *run, v value.Value) (valu
 			found, _ := v.Map().Lookup(name)
 			return found, nil
 		}
-		found, ok := value.Component(v, name)
-		if !ok {
-			return value.Null, fail(x, ast.TypeError, "InvalidArgumentType", "%s has no property `%s`", v.Kind(), name)
-		}
-		return found, nil
+		return component(x, v, name)
 	}
+}
+
+func component(at ast.Node, v value.Value, name string) (value.Value, error) {
+	found, ok := value.Component(v, name)
+	if !ok {
+		return value.Null, fail(at, ast.TypeError, "InvalidArgumentType", "%s has no property `%s`", v.Kind(), name)
+	}
+	return found, nil
 }
 
 func hasRelationship(g *graph.Graph, v value.Value) bool {
@@ -97,6 +104,15 @@ func (c *compiler) index(x *ast.Index) eval {
 			return element(x, v, i)
 		case value.KindMap, value.KindNode, value.KindRelationship:
 			return entry(r, x, v, i)
+		}
+		if i.Kind() == value.KindString && fn.Keyed.Has(v.Kind()) {
+			return component(x, v, i.Str())
+		}
+		if v.Kind() == value.KindBytes {
+			if v, err = r.fn.List(v); err != nil {
+				return value.Null, err
+			}
+			return element(x, v, i)
 		}
 		return value.Null, fail(x, ast.TypeError, "InvalidArgumentType", "%s cannot be indexed", v.Kind())
 	}
@@ -153,8 +169,8 @@ func (c *compiler) slice(x *ast.Slice) eval {
 		if err != nil || v.IsNull() {
 			return value.Null, err
 		}
-		if v.Kind() != value.KindList {
-			return value.Null, fail(x, ast.TypeError, "InvalidArgumentType", "only a list can be sliced, found %s", v.Kind())
+		if v, err = r.fn.List(v); err != nil {
+			return value.Null, err
 		}
 		low, known, err := sliceEnd(r, from, x.From, 0, v.Len())
 		if err != nil || !known {
@@ -178,6 +194,9 @@ func sliceEnd(r *run, e eval, at ast.Node, absent, length int) (int, bool, error
 	}
 	v, err := e(r)
 	if err != nil || v.IsNull() {
+		return 0, false, err
+	}
+	if v, err = r.fn.Convert(v, fn.Integer); err != nil {
 		return 0, false, err
 	}
 	if v.Kind() != value.KindInt {
@@ -230,8 +249,11 @@ func (c *compiler) mapProjection(x *ast.MapProjection) eval {
 	subject := c.slot(x.Subject)
 	var items []item
 	for i := range x.Items {
+		if x.Items[i].All && len(items) > 0 && items[0].all {
+			continue
+		}
 		if x.Items[i].All {
-			items = append(items, item{all: true})
+			items = slices.Insert(items, 0, item{all: true}) // a written entry wins, wherever .* stands
 		} else {
 			items = append(items, item{key: x.Items[i].Key.Text, e: c.expr(x.Items[i].Value)})
 		}

@@ -5,6 +5,8 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -27,6 +29,9 @@ func (r *run) assign(w *write, target value.Value, key string, v value.Value) er
 	entity, id, isEntity := kindAndID(target)
 	if !isEntity {
 		return w.set(r, target, key, v) // which fails
+	}
+	if v.IsNull() && r.fn.Dialect.Has(dialect.NullCounts) && w.Kind != bind.RemoveProperty && !hasProperty(r.draft.Peek(), target, key) {
+		r.stats.PropertiesSet++
 	}
 	i := slices.IndexFunc(r.assigned, func(a assignment) bool { return a.target == target })
 	if i < 0 && len(r.assigned) == maxAssigned || i >= 0 && len(r.assigned[i].writes) == maxAssignedWrites {
@@ -82,9 +87,19 @@ func (a *assignment) writeTogether(r *run) (bool, error) {
 	}
 	r.stats.PropertiesSet += uint64(count)
 	for i := range a.writes {
-		r.noteStored(a.writes[i].Key, a.writes[i].Value)
+		if err := r.checkStored(a.writes[i].Key, a.writes[i].Value); err != nil {
+			return false, convertError(a.items[i].At, err)
+		}
 	}
 	return true, nil
+}
+
+func hasProperty(g *graph.Graph, entity value.Value, name string) bool {
+	key, known := g.PropertyKey(name)
+	if entity.Kind() == value.KindNode {
+		return known && !g.NodeProperty(entity.NodeID(), key).IsNull()
+	}
+	return known && !g.RelationshipProperty(entity.RelationshipID(), key).IsNull()
 }
 
 func kindAndID(v value.Value) (kind graph.EntityKind, id uint64, ok bool) {
@@ -117,15 +132,21 @@ func (w *write) set(r *run, target value.Value, key string, v value.Value) error
 	if violatesUniqueness(err) {
 		err = r.postpone(postponed{write: w, target: target, key: key, value: v})
 	}
-	return w.unlessDeleted(r, target, convertError(w.At, err))
+	if err == nil {
+		return nil
+	}
+	if err = unlessDeleted(r, target, convertError(w.At, err)); err == nil && !v.IsNull() {
+		r.stats.PropertiesSet++
+	}
+	return err
 }
 
 // store sets a property of a node or relationship, and counts it.
 func (r *run) store(target value.Value, key string, v value.Value) error {
 	changed, err := r.setProperty(target, key, v)
 	if changed || err == nil && !v.IsNull() {
-		r.noteStored(key, v)
 		r.stats.PropertiesSet++
+		return r.checkStored(key, v)
 	}
 	return err
 }

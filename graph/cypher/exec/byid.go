@@ -2,8 +2,6 @@ package exec
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -14,14 +12,14 @@ import (
 
 func (c *compiler) nodeByID(o *plan.NodeByID) stage {
 	return c.byID(o.Node.Symbol.Slot, o.Value, o.List, c.allNodes(&plan.AllNodes{Node: o.Node}), func(g *graph.Graph, v value.Value) (value.Value, bool) {
-		id, ok := entityID(v, o.Element, "n:")
+		id, ok := entityID(v, o.Element, value.KindNode)
 		return value.Node(graph.NodeID(id)), ok && g.HasNode(graph.NodeID(id))
 	})
 }
 
 func (c *compiler) relationshipByID(o *plan.RelationshipByID) stage {
 	return c.byID(o.Relationship.Symbol.Slot, o.Value, o.List, allRelationships(o.Relationship.Symbol.Slot), func(g *graph.Graph, v value.Value) (value.Value, bool) {
-		id, ok := entityID(v, o.Element, "r:")
+		id, ok := entityID(v, o.Element, value.KindRelationship)
 		if ok {
 			_, ok = g.Relationship(graph.RelationshipID(id))
 		}
@@ -97,14 +95,13 @@ func eachByID(r *run, ids []value.Value, slot int, find func(*graph.Graph, value
 const maxID = 1 << 48
 
 // entityID converts a value to an id: an integer, a float without a fraction, or the text of an element id.
-func entityID(v value.Value, element bool, prefix string) (uint64, bool) {
+func entityID(v value.Value, element bool, of value.Kind) (uint64, bool) {
 	if element {
 		if v.Kind() != value.KindString {
 			return 0, false
 		}
-		digits, ok := strings.CutPrefix(v.Str(), prefix)
-		n, err := strconv.ParseUint(digits, 10, 64)
-		return n, ok && err == nil && n < maxID
+		kind, n := fn.ParseElementID(v.Str())
+		return n, kind == of && n < maxID
 	}
 	switch v.Kind() {
 	case value.KindInt:
@@ -114,4 +111,15 @@ func entityID(v value.Value, element bool, prefix string) (uint64, bool) {
 		return uint64(f), f >= 0 && f < maxID && f == float64(uint64(f))
 	}
 	return 0, false
+}
+
+// inOwnForm converts an element id, or those in a list, to the form that elementId() has in the dialect.
+func inOwnForm(e eval) eval {
+	return func(r *run) (value.Value, error) {
+		v, err := e(r)
+		if err != nil {
+			return v, err
+		}
+		return r.fn.OwnElementIDs(v)
+	}
 }

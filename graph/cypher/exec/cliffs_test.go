@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -57,6 +58,9 @@ func TestRewrites_RemoveCliffs(t *testing.T) {
 		{"MATCH (:P {id: 0})-[:KNOWS*3..]-(b) RETURN count(DISTINCT b)", "2000", 500_000},
 		{"MATCH (a:P {id: 0}), (v:Visitor {phone: 'p0'}) RETURN EXISTS { (a)-[:KNOWS*]-(v) }", "false", 20_000},
 		{"MATCH w = (:P {id: 0})-[:KNOWS*]->(b) WHERE b.phone = 'p0' RETURN min(length(w))", "667", 15_000},
+		{"MATCH w = shortestPath((a:P {id: 0})-[:KNOWS*..2]->(b:P)) RETURN count(*), sum(length(w))", "6 | 9", 100},
+		{"MATCH w = allShortestPaths((b:P)<-[:KNOWS*0..2]-(a:P {id: 0})) RETURN count(*), sum(length(w))", "10 | 15", 100},
+		{"MATCH w = SHORTEST 2 (:P {id: 0})-[:IN]-+(b) RETURN count(w)", "2000", 60_000},
 		{"MATCH (v:Visitor) MATCH (p:P) WHERE p.phone = v.phone RETURN count(*)", "667", 25_000},
 		{"MATCH (v:Visitor) WHERE NOT EXISTS { MATCH (p:P) WHERE toUpper(p.phone) = toUpper(v.phone) } RETURN count(*)", "333", 25_000},
 		{"MATCH (p:P) MATCH (p)-[:KNOWS]->(:P {id: 7}) RETURN sum(p.id)", "15", 30},
@@ -70,6 +74,23 @@ func TestRewrites_RemoveCliffs(t *testing.T) {
 	} {
 		if got, looked := hits(t, g, c.query); got != c.want || looked > c.most {
 			t.Errorf("%s: got %s after %d hits, want %s after at most %d\n%s", c.query, got, looked, c.want, c.most, plan.Make(prepare(t, c.query), g, plan.AllRules))
+		}
+	}
+}
+
+func TestPages_WithTiesHaveEachRowOnce(t *testing.T) {
+	g := write(t, graph.Empty(), "UNWIND range(0, 2999) AS i CREATE (:Post {id: i, stars: i * 13 % 7, public: i % 11 > 0})")
+	g = write(t, g, "UNWIND range(0, 19) AS k CREATE (t:Topic {id: k}) WITH t MATCH (p:Post) WHERE p.id % 20 = t.id CREATE (p)-[:ABOUT]->(t)")
+	for where, index := range map[string]string{"": "p.stars", " WHERE p.public": "p.stars", " WHERE p.stars > 0": "p.stars, p.public"} {
+		g := write(t, g, "CREATE INDEX FOR (p:Post) ON ("+index+")")
+		list := "MATCH (p:Post)-[:ABOUT]->(t:Topic)" + where + " RETURN p.id ORDER BY p.stars DESC"
+		all := rowsOf(t, g, list)
+		paged := rowsOf(t, g, list+" LIMIT 100")
+		for skip := 100; skip < len(all); skip += 100 {
+			paged = append(paged, rowsOf(t, g, list+" SKIP "+strconv.Itoa(skip)+" LIMIT 100")...)
+		}
+		if slices.Sort(paged); !slices.Equal(paged, all) {
+			t.Errorf("%s: the pages have %d different rows of %d", list, len(slices.Compact(paged)), len(all))
 		}
 	}
 }

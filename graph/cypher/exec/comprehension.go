@@ -8,16 +8,13 @@ import (
 
 // each puts each element of a list in a slot and calls visit, until visit returns false. It returns false if the list
 // is null.
-func each(r *run, list eval, at ast.Node, slot int, visit func(r *run) (more bool, err error)) (bool, error) {
+func each(r *run, list eval, slot int, visit func(r *run) (more bool, err error)) (bool, error) {
 	v, err := list(r)
 	if err != nil || v.IsNull() {
 		return false, err
 	}
-	if v.Kind() != value.KindList {
-		if !storable.Has(v.Kind()) {
-			return false, fail(at, ast.TypeError, "InvalidArgumentType", "the expression after IN must be LIST, found %s", v.Kind())
-		}
-		v = value.List([]value.Value{v}) // a property may hold one value or several
+	if v, err = r.fn.List(v); err != nil { // a property may hold one value or several
+		return false, err
 	}
 	for _, item := range v.List() {
 		if err := r.step(); err != nil {
@@ -48,7 +45,7 @@ func (c *compiler) comprehension(x *ast.ListComprehension) eval {
 	return func(r *run) (value.Value, error) {
 		var out []value.Value
 		before := r.built
-		known, err := each(r, list, x.List, slot, func(r *run) (bool, error) {
+		known, err := each(r, list, slot, func(r *run) (bool, error) {
 			if where != nil {
 				if t, err := truth(r, where, x.Where); err != nil || t != value.True {
 					return true, err
@@ -79,7 +76,7 @@ func (c *compiler) quantifier(x *ast.Quantifier) eval {
 		var yes, no, unknown int
 		before := r.built
 		defer func() { r.built = before }()
-		known, err := each(r, list, x.List, slot, func(r *run) (bool, error) {
+		known, err := each(r, list, slot, func(r *run) (bool, error) {
 			began := r.built
 			defer func() { r.built = began }()
 			t := value.Unknown
@@ -160,7 +157,7 @@ func (c *compiler) allReduce(x *ast.Reduce) eval {
 		}
 		r.row[accumulator] = v
 		result, before := value.True, int64(-1)
-		known, err := each(r, list, x.List, slot, func(r *run) (bool, error) {
+		known, err := each(r, list, slot, func(r *run) (bool, error) {
 			if before < 0 {
 				before = r.built // with the list
 			}
@@ -196,7 +193,7 @@ func (c *compiler) reduce(x *ast.Reduce) eval {
 		}
 		r.row[accumulator] = v
 		before := r.built
-		known, err := each(r, list, x.List, slot, func(r *run) (bool, error) {
+		known, err := each(r, list, slot, func(r *run) (bool, error) {
 			v, err := step(r)
 			r.retain(before, v)
 			r.row[accumulator] = v

@@ -52,13 +52,15 @@ func callCondition(at ast.Node, e *fn.Error, err error) *ast.Condition {
 	}
 	_, unparsed := errors.AsType[*fulltext.QueryError](err)
 	switch {
-	case e.Detail == fn.IntegerOverflow:
+	case e.Detail == fn.IntegerOverflow && e.Condition == "":
 		return ast.NewCondition(ast.ConditionOverflow)
+	case e.Condition != "":
+		return ast.NewCondition(e.Condition)
 	case e.Type != fn.ArgumentError:
 		return nil
 	case unparsed && kind != "":
 		return ast.NewCondition(ast.ConditionSearchSyntax, name)
-	case strings.HasPrefix(name, "db.index."):
+	case strings.HasPrefix(name, "db.index.") || strings.HasPrefix(name, "db.create."):
 		return ast.NewCondition(ast.ConditionSearchFailed, name)
 	case (name == "db.awaitIndex" || name == "db.resampleIndex") && e.Detail == fn.InvalidArgumentValue:
 		return ast.NewCondition(ast.ConditionNoIndex)

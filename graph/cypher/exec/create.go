@@ -1,11 +1,13 @@
 package exec
 
 import (
+	"math"
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -107,8 +109,11 @@ func (m *maker) properties(r *run, e eval, at ast.Node) (*value.Map, error) {
 		return v.Map(), nil
 	}
 	for i := range v.Map().Len() {
-		if key, property := v.Map().At(i); property.IsNull() {
+		switch key, property := v.Map().At(i); {
+		case property.IsNull():
 			return nil, fail(at, ast.SemanticError, "MergeReadOwnWrites", "MERGE cannot use a property that is null: `%s`", key)
+		case property.Kind() == value.KindFloat && math.IsNaN(property.Float()) && r.fn.Dialect.Has(dialect.MergeNaN):
+			return nil, fail(at, ast.SemanticError, "MergeReadOwnWrites", "MERGE cannot use a property that is NaN: `%s`", key)
 		}
 	}
 	return v.Map(), nil
@@ -184,12 +189,11 @@ func (m *maker) node(r *run, n *madeNode, properties *value.Map) error {
 		return convertError(n.at, err)
 	}
 	r.noteWritten(value.Node(id))
-	r.noteAllStored(properties)
 	r.stats.NodesCreated++
 	r.stats.LabelsAdded += uint64(distinctCount(labels))
 	r.stats.PropertiesSet += uint64(present(properties))
 	r.row[n.slot] = value.Node(id)
-	return nil
+	return convertError(n.at, r.checkAllStored(properties))
 }
 
 func (m *maker) relationship(r *run, made *madeRelationship, properties *value.Map) error {
@@ -209,17 +213,16 @@ func (m *maker) relationship(r *run, made *madeRelationship, properties *value.M
 	if err != nil {
 		return convertError(made.at, err)
 	}
-	r.noteAllStored(properties)
 	r.stats.RelationshipsCreated++
 	r.stats.PropertiesSet += uint64(present(properties))
 	r.row[made.slot] = value.Relationship(id)
-	return nil
+	return convertError(made.at, r.checkAllStored(properties))
 }
 
 func endOf(r *run, slot int, at ast.Node) (graph.NodeID, error) {
 	v := r.row[slot]
 	if v.Kind() != value.KindNode {
-		return 0, fail(at, ast.SemanticError, "InvalidArgumentValue", "a relationship must connect two nodes, found %s", v.Kind())
+		return 0, wrongArgument(fail(at, ast.SemanticError, "InvalidArgumentValue", "a relationship must connect two nodes, found %s", v.Kind()))
 	}
 	return v.NodeID(), nil
 }

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -155,4 +156,11 @@ func (r *run) deleteDoomed(end bool) error {
 	}
 	r.doomed = left
 	return nil
+}
+
+// hasDoomed reports whether one of some slots has a doomed node.
+func (r *run) hasDoomed(slots []int) bool {
+	return slices.ContainsFunc(r.doomed, func(d doomed) bool {
+		return slices.ContainsFunc(slots, func(slot int) bool { return r.row[slot] == value.Node(d.node) })
+	})
 }

@@ -19,6 +19,11 @@ func fail(at ast.Node, typ, detail, format string, args ...any) error {
 	return e
 }
 
+// wrongArgument marks an error that Neo4j reports as an ArgumentError.
+func wrongArgument(err error) error {
+	return ast.WithCondition(err, ast.NewCondition(ast.ConditionWrongArgument))
+}
+
 func missingParameter(name string, offset int) error {
 	return &ast.Error{
 		Type: "ParameterMissing", Phase: ast.PhaseCompile, Detail: "MissingParameter", Offset: offset,

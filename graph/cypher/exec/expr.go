@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/library"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -56,6 +57,9 @@ func (c *compiler) expr(e ast.Expr) eval {
 	compiled := c.exprOf(e)
 	if item := c.query.Repeated[e]; item != nil {
 		compiled = orItem(compiled, item.Slot)
+	}
+	if c.query.ElementIDs[e] {
+		compiled = inOwnForm(compiled)
 	}
 	if !c.nests(e) {
 		return compiled
@@ -262,7 +266,18 @@ func (c *compiler) caseOf(x *ast.Case) eval {
 			if err != nil {
 				return value.Null, err
 			}
-			if b.test && v.Kind() == value.KindBool && v.Bool() || !b.test && value.Equal(of, v) == value.True {
+			var holds bool
+			switch {
+			case !b.test:
+				holds = value.Equal(of, v) == value.True
+			case v.Kind() == value.KindBool:
+				holds = v.Bool()
+			case !v.IsNull():
+				if holds, err = coerced(x, v); err != nil && r.fn.Dialect.Has(dialect.Conditions) {
+					return value.Null, err
+				}
+			}
+			if holds {
 				return b.then(r)
 			}
 		}
@@ -349,12 +364,8 @@ func (c *compiler) condition(e ast.Expr) func(r *run) (bool, error) {
 			return false, err
 		}
 		if v.Kind() != value.KindBool {
-			return false, notBoolean(e, v)
+			return coerced(e, v)
 		}
 		return v.Bool(), nil
 	}
-}
-
-func notBoolean(at ast.Node, v value.Value) error {
-	return fail(at, ast.TypeError, "InvalidArgumentType", "a condition must be BOOLEAN, found %s", v.Kind())
 }

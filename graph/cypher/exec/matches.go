@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/regex"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -21,7 +22,7 @@ func (c *compiler) heldPattern(e ast.Expr) *regex.Pattern {
 		return nil
 	}
 	before := c.regexBytes
-	pattern, err := regex.CompileWithin(literal.Value, func(bytes int) error {
+	pattern, err := regex.CompileWithin(fn.Regex(c.query.Dialect, literal.Value), func(bytes int) error {
 		if c.regexBytes += bytes; c.regexBytes > heldRegexBytes+heldRegexBytesPerByte*min(len(c.query.Text), regex.MaxExpression/8) {
 			return errNotHeld
 		}
@@ -65,7 +66,7 @@ func (c *compiler) matches(x *ast.Binary) eval {
 func regexError(at ast.Node, err error) error {
 	switch {
 	case errors.As(err, new(*regex.SyntaxError)):
-		return fail(at, "ArgumentError", "InvalidArgumentValue", "invalid regular expression: %v", err)
+		return ast.WithCondition(fail(at, "ArgumentError", "InvalidArgumentValue", "invalid regular expression: %v", err), ast.NewCondition(ast.ConditionInvalidRegex))
 	case errors.Is(err, regex.ErrTime):
 		return fail(at, "ArgumentError", "InvalidArgumentValue", "%v", err)
 	}

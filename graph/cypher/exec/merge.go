@@ -16,7 +16,7 @@ type merge struct {
 type merging struct {
 	match             pipeline
 	maker             *maker
-	onCreate, onMatch *updater
+	onCreate, onMatch updaters
 	found             []int // slots that a match sets
 	bound             []int // slots that must already contain a node
 	searches          bool  // a property matches a pattern or runs a subquery
@@ -25,7 +25,7 @@ type merging struct {
 func (c *compiler) merge(o *plan.Merge) stage {
 	m := &merging{
 		match: c.pipeline(o.Match), maker: c.maker(o.Clause.Create, true),
-		onCreate: c.updater(o.Clause.OnCreate), onMatch: c.updater(o.Clause.OnMatch), searches: patternSearches(o.Clause.Create),
+		onCreate: c.updaters(o.Clause.OnCreate), onMatch: c.updaters(o.Clause.OnMatch), searches: patternSearches(o.Clause.Create),
 	}
 	for _, node := range o.Clause.Pattern.Nodes {
 		if node.Bound {
@@ -62,7 +62,16 @@ func (o *merge) push(r *run) error {
 	r.seeWrites(m.searches)
 	err := o.evaluate(r)
 	if err == nil {
-		err = m.match.run(r, tailFunc(matches.add))
+		tail := matches.add
+		if len(r.doomed) > 0 {
+			tail = func(r *run) error {
+				if r.hasDoomed(m.found) {
+					return nil
+				}
+				return matches.add(r)
+			}
+		}
+		err = m.match.run(r, tailFunc(tail))
 	}
 	r.setGraph(began)
 	if err != nil {

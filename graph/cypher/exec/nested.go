@@ -1,44 +1,44 @@
 package exec
 
 import (
-	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/plan"
-	"github.com/hivellm/nexus/graph/value"
 )
 
-// foreach runs writing clauses for each element of a list. They see what was written for earlier elements.
+// foreach runs writing clauses for each element of a list. They see what was written for earlier elements, and the list sees
+// what was written for earlier rows.
 type foreach struct {
 	barrier
 	list         eval
 	slot         int
 	body         pipeline
-	at           ast.Node
+	listSearches bool
 	startsFrozen bool
 }
 
 func (c *compiler) foreach(o *plan.Foreach) stage {
 	frozen := c.writingBody(o.Body)
 	list, body, w := c.expr(o.Clause.List), c.pipeline(o.Body), c.waiting(o, o.Clause.Live, o.Last)
-	slot, at := o.Clause.Out.Slot, o.Clause.List
+	slot, listSearches := o.Clause.Out.Slot, searches(o.Clause.List)
 	return func(next operator, p *pipe) operator {
-		return &foreach{newBarrier(next, p, w), list, slot, body, at, frozen}
+		return &foreach{newBarrier(next, p, w), list, slot, body, listSearches, frozen}
 	}
 }
 
 func nothing(*run) error { return nil }
 
 func (o *foreach) push(r *run) error {
+	began := r.graph()
+	r.seeWrites(o.listSearches)
 	v, err := o.list(r)
-	if err != nil {
+	if r.setGraph(began); err != nil {
 		return err
 	}
 	if v.IsNull() {
 		return o.keep(r)
 	}
-	if v.Kind() != value.KindList {
-		return fail(o.at, ast.TypeError, "InvalidArgumentType", "FOREACH expects a list, found %s", v.Kind())
+	if v, err = r.fn.List(v); err != nil {
+		return err
 	}
-	began := r.graph()
 	for _, item := range v.List() {
 		if err := r.step(); err != nil {
 			return err

@@ -1,10 +1,12 @@
 package exec
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -43,9 +45,23 @@ func truth(r *run, e eval, at ast.Node) (value.Ternary, error) {
 		return value.Unknown, err
 	}
 	if v.Kind() != value.KindBool {
-		return value.Unknown, notBoolean(at, v)
+		holds, err := coerced(at, v)
+		return value.TernaryOf(holds), err
 	}
 	return value.TernaryOf(v.Bool()), nil
+}
+
+// coerced returns the truth of a value that is neither a boolean nor null: a list is true if it has items.
+func coerced(at ast.Node, v value.Value) (bool, error) {
+	switch v.Kind() {
+	case value.KindList:
+		return v.Len() > 0, nil
+	case value.KindBytes:
+		return len(v.Bytes()) > 0, nil
+	case value.KindMap:
+		return true, nil
+	}
+	return false, fail(at, ast.TypeError, "InvalidArgumentType", "a condition must be BOOLEAN, found %s", v.Kind())
 }
 
 func (c *compiler) binary(x *ast.Binary) eval {
@@ -62,7 +78,7 @@ func (c *compiler) binary(x *ast.Binary) eval {
 		}
 	}
 	left, right := c.expr(x.Left), c.expr(x.Right)
-	compute, joins := operation(x), x.Operator == ast.OpAdd || x.Operator == ast.OpConcat
+	compute, joins := operation(x, c.query.Dialect), x.Operator == ast.OpAdd || x.Operator == ast.OpConcat
 	return func(r *run) (value.Value, error) {
 		before := r.built
 		a, err := left(r)
@@ -97,8 +113,15 @@ func (c *compiler) logic(x *ast.Binary) eval {
 		decided, join = value.Unknown, value.Ternary.Xor
 	}
 	return func(r *run) (value.Value, error) {
+		before := r.charges()
 		a, err := truth(r, left, x.Left)
-		if err != nil {
+		if err != nil { // the other operand may still decide, but never lets a row pass a guard
+			if _, limited := errors.AsType[*LimitError](err); limited || decided == value.Unknown || decided == value.True && isRejection(err) || !r.recovers(err, before) {
+				return value.Null, err
+			}
+			if b, other := truth(r, right, x.Right); other == nil && b == decided {
+				return b.Value(), nil
+			}
 			return value.Null, err
 		}
 		if a == decided && decided != value.Unknown {
@@ -109,10 +132,19 @@ func (c *compiler) logic(x *ast.Binary) eval {
 	}
 }
 
+// isRejection reports whether an error is that of apoc.util.validatePredicate.
+func isRejection(err error) bool {
+	e, ok := errors.AsType[*ast.Error](err)
+	return ok && e.Detail == "ValidationFailed"
+}
+
 // operation returns the function of a binary operator.
-func operation(x *ast.Binary) func(a, b value.Value) (value.Value, error) {
+func operation(x *ast.Binary, d dialect.Dialect) func(a, b value.Value) (value.Value, error) {
 	switch x.Operator {
 	case ast.OpAdd:
+		if d.Has(dialect.Fractions) {
+			return addWithShortFractions
+		}
 		return value.Add
 	case ast.OpConcat:
 		return func(a, b value.Value) (value.Value, error) { return concat(x, a, b) }
@@ -121,6 +153,9 @@ func operation(x *ast.Binary) func(a, b value.Value) (value.Value, error) {
 	case ast.OpMultiply:
 		return value.Mul
 	case ast.OpDivide:
+		if d.Has(dialect.FloatByZero) {
+			return divideStrictly
+		}
 		return value.Div
 	case ast.OpModulo:
 		return value.Mod
@@ -136,7 +171,24 @@ func operation(x *ast.Binary) func(a, b value.Value) (value.Value, error) {
 		return texts(strings.Contains)
 	}
 	operator := x.Operator
-	return func(a, b value.Value) (value.Value, error) { return compare(operator, a, b).Value(), nil }
+	return func(a, b value.Value) (value.Value, error) { return compare(operator, a, b, d).Value(), nil }
+}
+
+func addWithShortFractions(a, b value.Value) (value.Value, error) {
+	switch {
+	case a.Kind() == value.KindString && fn.Temporal.Has(b.Kind()):
+		b = value.String(fn.ShortTemporal(b))
+	case b.Kind() == value.KindString && fn.Temporal.Has(a.Kind()):
+		a = value.String(fn.ShortTemporal(a))
+	}
+	return value.Add(a, b)
+}
+
+func divideStrictly(a, b value.Value) (value.Value, error) {
+	if a.Kind() == value.KindFloat && b.Kind() == value.KindInt && b.Int() == 0 {
+		return value.Null, value.ErrDivisionByZero
+	}
+	return value.Div(a, b)
 }
 
 func texts(test func(s, t string) bool) func(a, b value.Value) (value.Value, error) {
@@ -149,7 +201,7 @@ func texts(test func(s, t string) bool) func(a, b value.Value) (value.Value, err
 }
 
 // compare evaluates = <> < <= > >=.
-func compare(operator ast.Operator, a, b value.Value) value.Ternary {
+func compare(operator ast.Operator, a, b value.Value, d dialect.Dialect) value.Ternary {
 	switch operator {
 	case ast.OpEqual:
 		return value.Equal(a, b)
@@ -157,7 +209,12 @@ func compare(operator ast.Operator, a, b value.Value) value.Ternary {
 		return value.Equal(a, b).Not()
 	}
 	c, known := value.Less(a, b)
+	if known != value.True && d.Has(dialect.MapOrder) {
+		c, known = fn.LessWithMaps(a, b)
+	}
 	switch {
+	case known != value.True && (operator == ast.OpLessEqual || operator == ast.OpGreaterEqual) && value.Equal(a, b) == value.True:
+		return value.True
 	case known != value.True:
 		return value.Unknown
 	case c == value.Incomparable:
@@ -174,6 +231,9 @@ func compare(operator ast.Operator, a, b value.Value) value.Ternary {
 
 // in reports, in three-valued logic, whether a list contains a value. A single value counts as a list of one.
 func in(a, list value.Value) value.Value {
+	if list.Kind() == value.KindBytes {
+		list = fn.AsList(list)
+	}
 	if list.Kind() != value.KindList {
 		return value.Equal(a, list).Value()
 	}
@@ -199,7 +259,7 @@ func (c *compiler) chain(x *ast.Chain) eval {
 			if err != nil {
 				return value.Null, err
 			}
-			all = all.And(compare(operator, left, right))
+			all = all.And(compare(operator, left, right, r.fn.Dialect))
 			left = right
 		}
 		return all.Value(), nil

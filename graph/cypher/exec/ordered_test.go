@@ -2,6 +2,7 @@ package exec_test
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -85,6 +86,8 @@ func sameRow(a, b string) bool {
 	return a == b || strings.ReplaceAll(a, "1.0", "1") == strings.ReplaceAll(b, "1.0", "1")
 }
 
+var topOfOneKey = regexp.MustCompile(`(?m)^TopK [^,\n]*$`)
+
 // TestQuery_OrderByIndexIsASort compares sorted results with and without indexes: they must be the same row by row,
 // including ties.
 func TestQuery_OrderByIndexIsASort(t *testing.T) {
@@ -100,6 +103,8 @@ func TestQuery_OrderByIndexIsASort(t *testing.T) {
 				got, also := read(t, indexed, text, rules)
 				how := plan.Make(prepare(t, text), indexed, rules).String()
 				inOrder := strings.Contains(how, " ascending") || strings.Contains(how, " descending")
+				// An index that goes on after the sort keys has their ties in the order of its other property.
+				inOrder = inOrder && !(strings.Contains(how, "(x, y)") && topOfOneKey.MatchString(how))
 				switch {
 				case inOrder:
 					walked++

@@ -25,7 +25,7 @@ func (c *compiler) probes() (list []probe) {
 	for _, p := range c.plan.Probes {
 		o := probe{Probe: p, start: c.stage(p.Start), checks: c.pipeline(p.Checks)}
 		if page := p.Page; page != nil {
-			o.window = &sorting{skip: c.optionalExpr(page.Skip), limit: c.expr(page.Limit), skipAt: page.Skip, limAt: page.Limit}
+			o.window = &sorting{limit: c.expr(page.Limit), limAt: page.Limit}
 			if page.Rival != nil {
 				o.rival = c.stage(page.Rival)
 			}

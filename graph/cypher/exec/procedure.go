@@ -43,7 +43,10 @@ func (a *arguments) evaluate(r *run) (*fn.Procedure, []value.Value, error) {
 			return nil, nil, fail(a.At, ast.TypeError, "InvalidArgumentType", "the argument %s of %s cannot be %s", p.Params[i].Name, p.Name, arg.Kind())
 		}
 	}
-	return p, args, nil
+	if p.Check != nil {
+		err = convertError(a.At, p.Check(&r.fn, args))
+	}
+	return p, args, err
 }
 
 // procedureCall is CALL of a procedure.

@@ -139,7 +139,7 @@ func RunWith(
 // explainPlan returns a plan as a tree, and as rows of text unless only that is wanted.
 func explainPlan(p *plan.Plan, g *graph.Graph, in *Inputs, sink Sink) (Result, error) {
 	if in.PlanOnly {
-		return Result{Plan: p.Tree(g, nil), Warnings: p.Warnings, MissingIndexes: p.MissingIndexes}, sink.Columns(nil)
+		return Result{Plan: p.Tree(g, nil), Warnings: p.Warnings, MissingIndexes: p.MissingIndexes}, sink.Columns(p.Query.Explained)
 	}
 	if err := sink.Columns(slices.Clone(bind.ExplainColumns)); err != nil {
 		return Result{}, err

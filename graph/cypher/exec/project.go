@@ -196,10 +196,10 @@ func rowCount(r *run, e eval, at ast.Node) (int64, error) {
 		return 0, err
 	}
 	if v.Kind() != value.KindInt {
-		return 0, fail(at, ast.SyntaxError, "InvalidArgumentType", "SKIP and LIMIT must be INTEGER, found %s", v.Kind())
+		return 0, wrongArgument(fail(at, ast.SyntaxError, "InvalidArgumentType", "SKIP and LIMIT must be INTEGER, found %s", v.Kind()))
 	}
 	if v.Int() < 0 {
-		return 0, fail(at, ast.SyntaxError, "NegativeIntegerArgument", "SKIP and LIMIT must not be negative")
+		return 0, wrongArgument(fail(at, ast.SyntaxError, "NegativeIntegerArgument", "SKIP and LIMIT must not be negative"))
 	}
 	return v.Int(), nil
 }

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -79,11 +80,26 @@ func (c *compiler) recheck(o *plan.Recheck) stage {
 
 func (o *recheck) push(r *run) error {
 	if r.suppressed != nil {
-		if ok, err := allHold(r, o.conditions); !ok {
+		if ok, err := decide(r, o.conditions); !ok {
 			return err
 		}
 	}
 	return o.next.push(r)
+}
+
+// decide is allHold, but raises the first error only if no other condition drops the row.
+func decide(r *run, conditions []condition) (bool, error) {
+	var first error
+	for _, holds := range conditions {
+		before := r.charges()
+		switch ok, err := holds(r); {
+		case err != nil && r.recovers(err, before):
+			first = cmp.Or(first, err)
+		case !ok:
+			return false, err
+		}
+	}
+	return first == nil, first
 }
 
 func (b *branch) hasMoved() bool {
@@ -114,7 +130,7 @@ func (o *countBranches) recheckBeyond(r *run, b *branch, e *graph.Expansion) err
 		return err
 	}
 	r.row[b.rel], r.row[b.to] = value.Relationship(e.Relationship()), value.Node(e.Other())
-	switch ok, err := allHold(r, b.recheck); {
+	switch ok, err := decide(r, b.recheck); {
 	case err != nil:
 		return err
 	case !ok: // it was counted because it had reached a limit

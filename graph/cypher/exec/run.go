@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -188,7 +189,11 @@ func (r *run) begin(ctx context.Context, p *program, g *graph.Graph, d *graph.Dr
 		r.counts = make([]measure, len(p.profile)+1)
 		r.current = len(p.profile)
 	}
-	r.fn = fn.Context{Graph: g, Before: g, Clock: in.Clock, Random: in.Random, Budget: r, Server: in.Server, Projections: in.Projections, Procedures: in.Procedures}
+	r.fn = fn.Context{Dialect: p.plan.Query.Dialect, Graph: g, Before: g, Clock: in.Clock, Random: in.Random, Budget: r, Server: in.Server, Projections: in.Projections, Procedures: in.Procedures}
+	if clock := &r.fn.Clock; r.fn.Dialect.Has(dialect.Milliseconds) {
+		clock.Statement.Nano -= clock.Statement.Nano % 1e6
+		clock.Transaction.Nano -= clock.Transaction.Nano % 1e6
+	}
 	if r.fn.Random == nil {
 		r.fn.Random = r.random
 	}
@@ -212,6 +217,12 @@ func (r *run) bindParameters(p *program, in *Inputs) error {
 			return missingParameter(name, p.paramAt[i])
 		}
 		r.params[i] = v
+		if r.fn.Dialect.Has(dialect.Points) {
+			var err error
+			if r.params[i], _, err = fn.CheckPoints(v); err != nil {
+				return convertError(nil, err)
+			}
+		}
 	}
 	return nil
 }

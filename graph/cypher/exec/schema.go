@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/hivellm/nexus/graph"
@@ -172,7 +173,8 @@ func createConstraint(ctx context.Context, q *bind.Query, s *ast.CreateConstrain
 		Name: name, Kind: kind, Entity: entity(&s.Target), LabelOrType: s.Target.Labels[0].Text, Properties: textsOf(s.Target.Properties),
 		PropertyType: allowed,
 	})
-	return counted(s, err, s.IfNotExists, &stats.ConstraintsAdded)
+	exists, _ := errors.AsType[*graph.AlreadyExistsError](err)
+	return counted(s, err, s.IfNotExists && exists != nil && exists.What != "index", &stats.ConstraintsAdded) // an index enforces nothing
 }
 
 func dropIndex(s *ast.DropIndex, d *graph.Draft, in *Inputs, stats *Stats) error {

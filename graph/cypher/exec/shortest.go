@@ -1,13 +1,15 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// shortest finds the shortest paths between two known nodes that meet the conditions of their MATCH.
+// shortest finds the shortest paths between two known nodes that meet the conditions of their MATCH, or those from one node to all others.
 type shortest struct {
 	through
 	pathSearch
@@ -50,6 +52,9 @@ func (o *shortest) push(r *run) error {
 	if possible, err := o.begin(r); !possible {
 		return err
 	}
+	if !o.into {
+		return o.spread(r, r.row[o.from].NodeID())
+	}
 	from, to, least := r.row[o.from].NodeID(), r.row[o.to].NodeID(), 0
 	emit := func(rest []graph.RelationshipID) error {
 		least = len(rest)
@@ -62,10 +67,37 @@ func (o *shortest) push(r *run) error {
 		return unlessFound(o.cycles(r, from, o.all, emit))
 	}
 	err := o.connect(r, from, to, o.all || len(o.whole) > 0, emit)
-	if err == nil && least > 0 && !o.accepted {
+	if err == nil && (least > 0 || from == to) && !o.accepted {
 		err = o.longer(r, from, to, int64(least))
 	}
 	return unlessFound(err)
+}
+
+// spread passes on the shortest paths to each node within reach, layer by layer.
+func (o *shortest) spread(r *run, from graph.NodeID) error {
+	t := pathTree{keepsTies: o.all}
+	defer t.release(r)
+	var forward []graph.RelationshipID
+	emit := func(backward []graph.RelationshipID) error {
+		forward = append(forward[:0], backward...)
+		slices.Reverse(forward)
+		return o.emit(r, forward)
+	}
+	err := t.plant(r, from)
+	for next := int(o.min); err == nil; {
+		switch {
+		case next < len(t.arrivals):
+			r.row[o.to] = value.Node(t.nodes[next])
+			err = unlessFound(t.eachToRoot(r, nil, int32(next), emit))
+			next++
+		case o.any && !t.exhausted() && o.within(t.radius()+1):
+			r.hit()
+			err = t.grow(r, &o.pathSearch)
+		default:
+			return nil
+		}
+	}
+	return err
 }
 
 // longer looks for the shortest path that meets the conditions among those beyond a length, one length after another.

@@ -52,6 +52,30 @@ func TestShortestPath_AgreesWithAllPaths(t *testing.T) {
 	})
 }
 
+func TestShortestPath_FindsItsOtherEnd(t *testing.T) {
+	spread := 0
+	seed.Check(t, func(t *rapid.T) {
+		g := write(t, sparseGraph(t), "UNWIND range(1, 30) AS i CREATE ()")
+		relationship := rapid.SampledFrom([]string{"-[:R*..3]->", "<-[*0..2]-", "-[*..4]-", "-[]-", "-[*..3 {x: 1}]-", "-[:None*0..2]-"}).Draw(t, "relationship")
+		pattern := rapid.SampledFrom([]string{"((a)" + relationship + "(b))", "((b {x: 2})" + relationship + "(a))"}).Draw(t, "pattern")
+		for _, text := range []string{
+			"MATCH (a {x: 1}) WITH a SKIP 0 MATCH p = allShortestPaths" + pattern + " RETURN a, b, p",
+			"MATCH (a {x: 1}) WITH a SKIP 0 MATCH p = shortestPath" + pattern + " RETURN a, b, length(p)",
+		} {
+			want, _ := read(t, g, text, plan.AllRules&^plan.RulePrune)
+			if got := rowsOf(t, g, text); !slices.Equal(got, sortedRows(want)) {
+				t.Fatalf("%s\ngot  %v\nwant %v", text, got, sortedRows(want))
+			}
+			if !strings.Contains(plan.Make(prepare(t, text), g, plan.AllRules).String(), "ShortestPathInto") {
+				spread++
+			}
+		}
+	})
+	if spread == 0 {
+		t.Error("every plan has scanned for the other end")
+	}
+}
+
 // sparseGraph is a graph small enough to list all its paths.
 func sparseGraph(t *rapid.T) *graph.Graph {
 	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})

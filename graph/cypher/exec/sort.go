@@ -3,6 +3,7 @@ package exec
 import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -19,6 +20,7 @@ type sorting struct {
 	skip, limit   eval
 	skipAt, limAt ast.Node
 	width         int // keys, then slots
+	mapsBySize    bool
 }
 
 // sorted keeps rows with their sort keys. With a limit, it keeps at most about twice as many as needed.
@@ -46,7 +48,7 @@ const topSlack = 1024
 const sortedRowOverhead = rowOverhead + 24
 
 func (c *compiler) sort(o *plan.Sort) stage {
-	s := &sorting{slots: c.liveness().After(o, o.Out), skipAt: o.Skip, limAt: o.Limit}
+	s := &sorting{slots: c.liveness().After(o, o.Out), skipAt: o.Skip, limAt: o.Limit, mapsBySize: c.query.Dialect.Has(dialect.MapOrder)}
 	for _, key := range o.Keys {
 		s.keys = append(s.keys, sortKey{c.expr(key.Expr), key.Descending})
 	}
@@ -161,7 +163,12 @@ func (o *sorted) order(r *run) error {
 // compare orders two rows by their keys.
 func (o *sorted) compare(a, b []value.Value) int {
 	for i := range o.shared.keys {
-		c := value.Compare(a[i], b[i])
+		var c int
+		if o.shared.mapsBySize && (fn.Map | fn.List).Has(a[i].Kind()) {
+			c = fn.CompareWithMaps(a[i], b[i])
+		} else {
+			c = value.Compare(a[i], b[i])
+		}
 		if o.shared.keys[i].descending {
 			c = -c
 		}

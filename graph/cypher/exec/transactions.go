@@ -122,7 +122,7 @@ func (o *batches) setSize(r *run) error {
 		return err
 	}
 	if v.Kind() != value.KindInt || v.Int() <= 0 {
-		return fail(o.shared.at, ast.TypeError, "InvalidArgumentValue", "the number of rows in a transaction must be a positive INTEGER")
+		return wrongArgument(fail(o.shared.at, ast.TypeError, "InvalidArgumentValue", "the number of rows in a transaction must be a positive INTEGER"))
 	}
 	o.size = v.Int()
 	return nil

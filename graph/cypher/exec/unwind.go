@@ -27,7 +27,7 @@ func (c *compiler) unwind(o *plan.Unwind) stage {
 	return func(next operator, _ *pipe) operator { return &unwind{through{next}, list, bounds, slot} }
 }
 
-// rangeBounds compiles the arguments of range(). A float without a fraction counts as an integer, as JavaScript sends all
+// rangeBounds compiles the arguments of range(). A float loses its fraction, as JavaScript sends all
 // numbers so, unless it is a literal, which openCypher refuses.
 func (c *compiler) rangeBounds(args []ast.Expr) []eval {
 	bounds := c.exprs(args)
@@ -38,7 +38,7 @@ func (c *compiler) rangeBounds(args []ast.Expr) []eval {
 		}
 		bounds[i] = func(r *run) (value.Value, error) {
 			v, err := bound(r)
-			if v.Kind() == value.KindFloat && v.Float() == math.Trunc(v.Float()) && math.Abs(v.Float()) < 1<<63 {
+			if v.Kind() == value.KindFloat && math.Abs(v.Float()) < 1<<63 {
 				v = value.Int(int64(v.Float()))
 			}
 			return v, err
@@ -57,9 +57,8 @@ func (o *unwind) push(r *run) error {
 	if err != nil || v.IsNull() {
 		return err
 	}
-	if v.Kind() != value.KindList {
-		r.row[o.slot] = v
-		return o.next.push(r)
+	if v, err = r.fn.List(v); err != nil {
+		return err
 	}
 	for _, item := range v.List() {
 		if err := o.item(r, item); err != nil {

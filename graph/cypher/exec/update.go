@@ -10,7 +10,10 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// updater is the compiled form of the items of SET or REMOVE.
+// updaters are the compiled form of the items of SET or REMOVE, in groups that see each other's writes.
+type updaters []updater
+
+// updater is a group of items that are computed before the first is written.
 type updater struct {
 	writes []write
 	// searches is true if an item matches a pattern or runs a subquery.
@@ -23,8 +26,7 @@ type write struct {
 	key    eval // nil for a key that is written out
 	names  writtenLabels
 	value  eval
-	alone  bool // the only item of its clause
-	unseen bool // the query returns nothing
+	alone  bool // the only item of its group
 }
 
 // written is the target, the key and the value of an item. All of them are evaluated before the first one is written.
@@ -32,15 +34,21 @@ type written struct {
 	target value.Value
 	key    string
 	value  value.Value
+	// unnamed is true if the dynamic labels could not be computed before the other items were written.
+	unnamed bool
 }
 
-func (c *compiler) updater(items []bind.Write) *updater {
-	u := &updater{}
-	for _, item := range items {
-		u.writes = append(u.writes, write{item, c.expr(item.Target), c.optionalExpr(item.KeyValue), c.writtenLabels(item.Labels), c.optionalExpr(item.Value), len(items) == 1, len(c.query.Columns) == 0})
-		u.searches = u.searches || searches(item.Target) || searches(item.Value)
+func (c *compiler) updaters(items []bind.Write) (groups updaters) {
+	for i, item := range items {
+		begins := i == 0 || item.Order != bind.Together
+		if begins {
+			groups = append(groups, updater{})
+		}
+		u, alone := &groups[len(groups)-1], begins && (i == len(items)-1 || items[i+1].Order != bind.Together)
+		u.writes = append(u.writes, write{item, c.expr(item.Target), c.optionalExpr(item.KeyValue), c.writtenLabels(item.Labels), c.optionalExpr(item.Value), alone})
+		u.searches = u.searches || searches(item.Target) || searches(item.Value) || searches(item.KeyValue) || labelsSearch(item.Labels)
 	}
-	return u
+	return groups
 }
 
 // searches reports whether an expression matches a pattern or runs a subquery.
@@ -67,14 +75,20 @@ func (r *run) seeWrites(frozen bool) {
 	}
 }
 
-// apply runs the items for one row. They see what the clause wrote for earlier rows, but not what the others write:
-// `SET n.x = n.y, n.y = n.x` swaps the properties.
-func (u *updater) apply(r *run) error {
-	if len(u.writes) == 0 {
-		return nil
-	}
+// apply runs the items for one row. They see what the clause wrote for earlier rows.
+func (groups updaters) apply(r *run) error {
 	began := r.graph()
 	defer r.setGraph(began)
+	for i := range groups {
+		if err := groups[i].apply(r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// apply runs a group, whose items do not see what the others write: `SET n.x = n.y, n.y = n.x` swaps the properties.
+func (u *updater) apply(r *run) error {
 	r.seeWrites(u.searches)
 	r.postponed, r.assigned = r.postponed[:0], r.assigned[:0]
 	if err := u.write(r); err != nil {
@@ -118,7 +132,11 @@ func (w *write) evaluate(r *run) (one written, err error) {
 	if one.key, err = w.keyOf(r); err != nil {
 		return one, err
 	}
-	if err = r.name(w.names.dynamic); err != nil || w.value == nil {
+	before := r.charges()
+	if err = r.name(w.names.dynamic); err != nil && !w.alone && r.recovers(err, before) {
+		one.unnamed, err = true, nil
+	}
+	if err != nil || w.value == nil {
 		return one, err
 	}
 	if one.value, err = w.value(r); err != nil || w.Kind != bind.ReplaceProperties && w.Kind != bind.AddProperties {
@@ -150,7 +168,7 @@ func (w *write) apply(r *run, one written) error {
 	}
 	switch {
 	case w.Kind == bind.SetLabels || w.Kind == bind.RemoveLabels:
-		return w.labels(r, target)
+		return w.labels(r, target, one.unnamed)
 	case w.Kind == bind.ReplaceProperties || w.Kind == bind.AddProperties:
 		return w.properties(r, target, v)
 	case w.alone:
@@ -159,9 +177,9 @@ func (w *write) apply(r *run, one written) error {
 	return r.assign(w, target, one.key, v)
 }
 
-// unlessDeleted drops the error of a write to a deleted entity if the query returns nothing.
-func (w *write) unlessDeleted(r *run, target value.Value, err error) error {
-	if err != nil && w.unseen && isDeleted(r.draft.Peek(), target) { // the properties would have gone with it
+// unlessDeleted drops the error of setting a property of a deleted entity: it would have gone with that.
+func unlessDeleted(r *run, target value.Value, err error) error {
+	if err != nil && isDeleted(r.draft.Peek(), target) {
 		return nil
 	}
 	return err
@@ -171,9 +189,15 @@ func isDeleted(g *graph.Graph, v value.Value) bool {
 	return v.Kind() == value.KindNode && !g.HasNode(v.NodeID()) || v.Kind() == value.KindRelationship && !hasRelationship(g, v)
 }
 
-func (w *write) labels(r *run, target value.Value) error {
+func (w *write) labels(r *run, target value.Value, unnamed bool) error {
 	if err := r.writeAssigned(); err != nil { // which decide whether a label's constraints hold
 		return err
+	}
+	if unnamed {
+		r.seeWrites(true)
+		if err := r.name(w.names.dynamic); err != nil {
+			return err
+		}
 	}
 	if target.Kind() != value.KindNode {
 		return fail(w.At, ast.TypeError, "InvalidArgumentType", "only nodes have labels, found %s", target.Kind())
@@ -209,7 +233,7 @@ func (w *write) properties(r *run, target, v value.Value) error {
 		}
 		now, err := propertiesOf(w.At, r.draft.Peek(), target)
 		if err != nil {
-			return w.unlessDeleted(r, target, err)
+			return unlessDeleted(r, target, err)
 		}
 		if err := r.supersede(target, func(p *postponed) bool { return p.labels == nil }); err != nil {
 			return err
@@ -261,16 +285,16 @@ func propertiesOf(at ast.Node, g *graph.Graph, v value.Value) (*value.Map, error
 
 type update struct {
 	barrier
-	updater *updater
+	updaters updaters
 }
 
 func (c *compiler) update(o *plan.Update) stage {
-	u, w := c.updater(o.Clause.Writes), c.waiting(o, o.Clause.Live, o.Last)
+	u, w := c.updaters(o.Clause.Writes), c.waiting(o, o.Clause.Live, o.Last)
 	return func(next operator, p *pipe) operator { return &update{newBarrier(next, p, w), u} }
 }
 
 func (o *update) push(r *run) error {
-	if err := o.updater.apply(r); err != nil {
+	if err := o.updaters.apply(r); err != nil {
 		return err
 	}
 	return o.keep(r)

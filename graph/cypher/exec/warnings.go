@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -25,24 +27,34 @@ func (m *warningCauses) include(later warningCauses) {
 	m.projectedDeleted = m.projectedDeleted || later.projectedDeleted
 }
 
-// noteStored looks whether a stored value is a list of mixed types. Integers among floats become floats.
-func (r *run) noteStored(key string, v value.Value) {
+// checkStored notes a stored list of mixed types. Integers among floats become floats. It fails for what the dialect does not store.
+func (r *run) checkStored(key string, v value.Value) error {
+	if key == "" && !v.IsNull() && r.fn.Dialect.Has(dialect.EmptyNames) {
+		return &fn.Error{Type: ast.SemanticError, Detail: fn.InvalidArgumentValue, Message: "a property needs a name", Condition: ast.ConditionEmptyName}
+	}
 	if v.Kind() != value.KindList || v.Packed() != nil || r.mixedList != "" {
-		return
+		return nil
 	}
 	list := v.List()
 	for i := range list {
 		if a, b := list[0].Kind(), list[i].Kind(); a != b && !(fn.Number.Has(a) && fn.Number.Has(b)) {
+			if r.fn.Dialect.Has(dialect.MixedLists) {
+				return &fn.Error{Type: fn.TypeError, Detail: "InvalidPropertyType", Message: "the list in `" + key + "` has items of several types"}
+			}
 			r.mixedList = key
-			return
+			break
 		}
 	}
+	return nil
 }
 
-func (r *run) noteAllStored(properties *value.Map) {
+func (r *run) checkAllStored(properties *value.Map) error {
 	for i := range properties.Len() {
-		r.noteStored(properties.At(i))
+		if err := r.checkStored(properties.At(i)); err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
 // warnings returns those of the plan and of the run.

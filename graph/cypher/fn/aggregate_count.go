@@ -29,13 +29,17 @@ func (c *collect) Size() int64 { return c.bytes }
 
 // extreme keeps the smallest (sign -1) or largest (sign 1) value in Cypher's sort order.
 type extreme struct {
-	sign int
-	any  bool
-	best value.Value
+	sign            int
+	any, mapsBySize bool
+	best            value.Value
 }
 
 func (e *extreme) Add(args []value.Value) error {
-	if !e.any || value.Compare(args[0], e.best)*e.sign > 0 {
+	compare := value.Compare
+	if e.mapsBySize {
+		compare = CompareWithMaps
+	}
+	if !e.any || compare(args[0], e.best)*e.sign > 0 {
 		e.any, e.best = true, args[0]
 	}
 	return nil

@@ -51,7 +51,10 @@ func (p *percentile) sorted() []value.Value {
 }
 
 // percentileCont interpolates between the two nearest numbers.
-type percentileCont struct{ percentile }
+type percentileCont struct {
+	percentile
+	keepsIntegers bool
+}
 
 func (p *percentileCont) Result() (value.Value, error) {
 	n := len(p.numbers)
@@ -61,6 +64,9 @@ func (p *percentileCont) Result() (value.Value, error) {
 	numbers := p.sorted()
 	at := p.place * float64(n-1)
 	below := int(math.Floor(at))
+	if p.keepsIntegers && at == float64(below) {
+		return numbers[below], nil
+	}
 	low, _ := numbers[below].Number()
 	if below+1 == n {
 		return value.Float(low), nil

@@ -6,7 +6,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// sum adds numbers or durations. The sum of integers is an integer until a float is added.
+// sum adds numbers or durations. The sum of integers is an integer until a float is added, or it overflows.
 type sum struct {
 	total value.Value /* null before the first */
 }
@@ -38,6 +38,9 @@ func addTo(total, v value.Value, name string) (value.Value, error) {
 		return value.Null, fault(TypeError, InvalidArgumentValue, "%s() cannot mix numbers and durations", name)
 	}
 	result, err := value.Add(total, v)
+	if err != nil && total.Kind() == value.KindInt {
+		return value.Add(value.Float(float64(total.Int())), v)
+	}
 	if err != nil {
 		return value.Null, arithmetic(name, err)
 	}
@@ -53,6 +56,8 @@ type average struct {
 	floats   float64
 	scaled   float64 // the sum divided by meanScale, for sums beyond the largest float
 	duration value.Value
+	// carriesDays makes a day of each 24 hours in a mean of durations.
+	carriesDays bool
 }
 
 func (a *average) Add(args []value.Value) error {
@@ -114,7 +119,12 @@ func (a *average) durationMean() (value.Value, error) {
 	if err != nil {
 		return value.Null, arithmetic("avg", err)
 	}
-	return mean, nil
+	if !a.carriesDays {
+		return mean, nil
+	}
+	d := mean.Duration()
+	d.Days, d.Seconds = d.Days+d.Seconds/value.SecondsPerDay, d.Seconds%value.SecondsPerDay
+	return value.DurationOf(d), nil
 }
 
 func (a *average) Size() int64 { return 2 * valueBytes }
@@ -122,8 +132,9 @@ func (a *average) Size() int64 { return 2 * valueBytes }
 // deviation is a standard deviation in one pass (Welford 1962). sample is 1 for that of a sample, 0 for that of a
 // population.
 type deviation struct {
-	sample, n int64
-	mean, m2  float64
+	sample, n   int64
+	mean, m2    float64
+	nullIfEmpty bool
 }
 
 func (d *deviation) Add(args []value.Value) error {
@@ -136,6 +147,9 @@ func (d *deviation) Add(args []value.Value) error {
 }
 
 func (d *deviation) Result() (value.Value, error) {
+	if d.n == 0 && d.nullIfEmpty {
+		return value.Null, nil
+	}
 	if d.n < 2 {
 		return value.Float(0), nil
 	}

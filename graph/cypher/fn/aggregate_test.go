@@ -106,6 +106,13 @@ func TestAggregates_Percentiles(t *testing.T) {
 	}
 }
 
+func TestSum_BecomesAFloatWhenItOverflows(t *testing.T) {
+	got, err := gather(t, "sum", false, column(value.Int(math.MaxInt64), value.Int(1))...)
+	if err != nil || got.Kind() != value.KindFloat || got.Float() != 1<<63 {
+		t.Errorf("got %s, %v", show(got), err)
+	}
+}
+
 func TestAggregates_Errors(t *testing.T) {
 	hour, _ := value.ParseDuration("PT1H")
 	cases := []struct {
@@ -113,7 +120,6 @@ func TestAggregates_Errors(t *testing.T) {
 		rows [][]value.Value
 		want string
 	}{
-		{"sum", column(value.Int(math.MaxInt64), value.Int(1)), IntegerOverflow},
 		{"sum", column(value.Int(1), hour), InvalidArgumentValue},
 		{"avg", column(hour, value.Int(1)), InvalidArgumentValue},
 		{"avg", column(value.String("a")), InvalidArgumentValue},

@@ -7,7 +7,7 @@ import (
 )
 
 // Convert returns an argument as one of the types that its parameter declares, by Neo4j's rules: a number as the other kind of
-// number, a node or relationship as its properties, and a path as the list of its elements. It returns any other value as it is.
+// number, a node or relationship as its properties, and bytes or a path as the list of their elements. It returns any other value as it is.
 func (c *Context) Convert(v value.Value, want Types) (value.Value, error) {
 	switch kind := v.Kind(); {
 	case want.Has(kind):
@@ -15,6 +15,8 @@ func (c *Context) Convert(v value.Value, want Types) (value.Value, error) {
 		return value.Float(float64(v.Int())), nil
 	case kind == value.KindFloat && want&^(Entity|List) == Integer: // a count or an id; toBoolean() tells the kinds of numbers apart
 		return value.Int(saturated(v.Float())), nil
+	case kind == value.KindBytes && want&List != 0:
+		return AsList(v), c.Charge(len(v.Bytes()) * valueBytes)
 	case c.Graph == nil: // nodes and relationships cannot be read
 	case Entity.Has(kind) && want&Map != 0:
 		m, err := properties(c, []value.Value{v})
@@ -26,6 +28,29 @@ func (c *Context) Convert(v value.Value, want Types) (value.Value, error) {
 		return c.pathElements(v.Path())
 	}
 	return v, nil
+}
+
+// AsList returns a list as it is, bytes as signed integers, and any other value as a list of one.
+func AsList(v value.Value) value.Value {
+	switch v.Kind() {
+	case value.KindList:
+		return v
+	case value.KindBytes:
+		items := make([]value.Value, len(v.Bytes()))
+		for i, b := range v.Bytes() {
+			items[i] = value.Int(int64(int8(b)))
+		}
+		return value.List(items)
+	}
+	return value.List([]value.Value{v})
+}
+
+// List is AsList within the budget.
+func (c *Context) List(v value.Value) (value.Value, error) {
+	if v.Kind() == value.KindBytes {
+		return c.Convert(v, List)
+	}
+	return AsList(v), nil
 }
 
 // saturated drops the fraction of a number. As in Java, NaN is 0, and a number out of range is the nearest integer.

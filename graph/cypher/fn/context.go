@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/regex"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -31,6 +32,8 @@ type Context struct {
 	// Before is the version that the statement began with, or nil. type(r) finds the type of a deleted relationship
 	// there.
 	Before *graph.Graph
+	// Dialect is that of the query.
+	Dialect dialect.Dialect
 	// Clock holds the times of the statement.
 	Clock Clock
 	// Random returns 64 random bits; rand() and randomUUID() fail without it.
@@ -51,6 +54,8 @@ type Context struct {
 	Yielded  []int
 	finders  regexCache[regex.Finder]
 	patterns regexCache[regex.Pattern]
+	// lastIDs are the last argument and result of OwnElementIDs for a list.
+	lastIDs [2]value.Value
 	// vectors and short are scratch for the coordinates of two vectors.
 	vectors [2][]float64
 	short   [2][]float32

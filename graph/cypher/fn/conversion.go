@@ -3,9 +3,14 @@ package fn
 import (
 	"errors"
 	"math"
+	"math/big"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -18,7 +23,7 @@ type conversion struct {
 	takes  Types
 	result Types
 	// convert converts a value of a kind in takes, or returns null if its text or number has no equivalent.
-	convert func(v value.Value) (value.Value, error)
+	convert func(d dialect.Dialect, v value.Value) (value.Value, error)
 }
 
 func conversions() []conversion {
@@ -49,7 +54,7 @@ func (k conversion) one(c *Context, args []value.Value) (value.Value, error) {
 	if err := k.reads(c, args[0]); err != nil {
 		return value.Null, err
 	}
-	return k.convert(args[0])
+	return k.convert(c.Dialect, args[0])
 }
 
 // reads charges for a long text that is about to be parsed: strconv copies invalid numbers into its error.
@@ -68,7 +73,7 @@ func (k conversion) orNull(c *Context, args []value.Value) (value.Value, error) 
 	if err := k.reads(c, args[0]); err != nil {
 		return value.Null, err
 	}
-	v, err := k.convert(args[0])
+	v, err := k.convert(c.Dialect, args[0])
 	if err != nil {
 		return value.Null, nil
 	}
@@ -78,7 +83,7 @@ func (k conversion) orNull(c *Context, args []value.Value) (value.Value, error) 
 func (k conversion) list(c *Context, args []value.Value) (value.Value, error) {
 	if args[0].Kind() == value.KindVector {
 		v := args[0].Vector()
-		return c.ListOf(v.Len(), func(i int) (value.Value, error) { return k.convert(v.Number(i)) })
+		return c.ListOf(v.Len(), func(i int) (value.Value, error) { return k.convert(c.Dialect, v.Number(i)) })
 	}
 	if args[0].Packed() != nil {
 		if first, _ := k.orNull(c, []value.Value{args[0].Item(0)}); first.Kind() == value.KindFloat {
@@ -89,7 +94,7 @@ func (k conversion) list(c *Context, args []value.Value) (value.Value, error) {
 	return c.ListOf(len(from), func(i int) (value.Value, error) { return k.orNull(c, from[i:i+1]) })
 }
 
-func toBoolean(v value.Value) (value.Value, error) {
+func toBoolean(_ dialect.Dialect, v value.Value) (value.Value, error) {
 	switch v.Kind() {
 	case value.KindInt:
 		return value.Bool(v.Int() != 0), nil
@@ -105,7 +110,7 @@ func toBoolean(v value.Value) (value.Value, error) {
 	return v, nil
 }
 
-func toInteger(v value.Value) (value.Value, error) {
+func toInteger(d dialect.Dialect, v value.Value) (value.Value, error) {
 	switch v.Kind() {
 	case value.KindBool:
 		if v.Bool() {
@@ -113,8 +118,14 @@ func toInteger(v value.Value) (value.Value, error) {
 		}
 		return value.Int(0), nil
 	case value.KindFloat:
+		if math.IsNaN(v.Float()) && d.Has(dialect.IntegerConversion) {
+			return value.Int(0), nil
+		}
 		return truncated(v.Float())
 	case value.KindString:
+		if d.Has(dialect.IntegerConversion) {
+			return parseInteger(strings.Map(asciiDigit, v.Str()))
+		}
 		return parseInteger(v.Str())
 	}
 	return v, nil
@@ -131,22 +142,47 @@ func truncated(f float64) (value.Value, error) {
 	return value.Null, overflow("toInteger")
 }
 
-func parseInteger(text string) (value.Value, error) {
-	n, err := strconv.ParseInt(text, 10, 64)
-	if err == nil {
-		return value.Int(n), nil
+// asciiDigit maps a decimal digit of any script to that of ASCII. Each script has its ten in a row.
+func asciiDigit(r rune) rune {
+	if r < utf8.RuneSelf || !unicode.IsDigit(r) {
+		return r
 	}
-	if errors.Is(err, strconv.ErrRange) {
-		return value.Null, overflow("toInteger")
+	zero := r
+	for unicode.IsDigit(zero - 1) {
+		zero--
 	}
-	f, ok := parseFloat(text)
-	if !ok {
-		return value.Null, nil
-	}
-	return truncated(f)
+	return '0' + (r-zero)%10
 }
 
-func toFloat(v value.Value) (value.Value, error) {
+// parseInteger reads a decimal number, and drops its fraction.
+func parseInteger(text string) (value.Value, error) {
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return value.Int(n), nil
+	}
+	f, ok := parseFloat(text)
+	switch {
+	case !ok || math.IsNaN(f) || strings.HasSuffix(text, "Infinity"):
+		return value.Null, nil
+	case math.Abs(f) < 1:
+		return value.Int(0), nil
+	case math.Abs(f) <= 1<<63 && len(text) <= maxNumberBytes: // a float would lose digits
+		if exact, ok := new(big.Rat).SetString(text); ok {
+			if whole := new(big.Int).Quo(exact.Num(), exact.Denom()); whole.IsInt64() {
+				return value.Int(whole.Int64()), nil
+			}
+		}
+	case math.Abs(f) < 1<<63:
+		return truncated(f)
+	}
+	return value.Null, &Error{
+		Type: ArithmeticError, Detail: IntegerOverflow, Message: "the result of toInteger() does not fit in a 64-bit integer", Condition: ast.ConditionWrongType,
+	}
+}
+
+// maxNumberBytes is the length up to which a number is read exactly.
+const maxNumberBytes = 400
+
+func toFloat(_ dialect.Dialect, v value.Value) (value.Value, error) {
 	switch v.Kind() {
 	case value.KindInt:
 		return value.Float(float64(v.Int())), nil
@@ -182,7 +218,7 @@ func parseFloat(text string) (float64, bool) {
 }
 
 // toText implements toString().
-func toText(v value.Value) (value.Value, error) {
+func toText(d dialect.Dialect, v value.Value) (value.Value, error) {
 	switch v.Kind() {
 	case value.KindString:
 		return v, nil
@@ -193,8 +229,21 @@ func toText(v value.Value) (value.Value, error) {
 	case value.KindFloat:
 		return value.String(value.FormatFloat(v.Float())), nil
 	case value.KindPoint:
-		return value.String(formatPoint(v.Point())), nil
-	default:
-		return value.String(value.FormatTemporal(v)), nil
+		return value.String(v.Point().Cypher()), nil
 	}
+	if d.Has(dialect.Fractions) {
+		return value.String(ShortTemporal(v)), nil
+	}
+	return value.String(value.FormatTemporal(v)), nil
+}
+
+// ShortTemporal is value.FormatTemporal without zeros at the end of a fraction.
+func ShortTemporal(v value.Value) string {
+	text := value.FormatTemporal(v)
+	whole, rest, found := strings.Cut(text, ".")
+	if !found {
+		return text
+	}
+	after := strings.TrimLeft(rest, "0123456789")
+	return whole + "." + strings.TrimRight(rest[:len(rest)-len(after)], "0") + after
 }

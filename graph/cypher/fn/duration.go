@@ -19,5 +19,5 @@ func durationFunctions() []*Function {
 }
 
 func makeDuration(_ *Context, args []value.Value) (value.Value, error) {
-	return temporal(value.MakeDuration(args[0]))
+	return temporalFrom(args[0])(value.MakeDuration(args[0]))
 }

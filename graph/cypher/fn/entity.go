@@ -1,8 +1,6 @@
 package fn
 
 import (
-	"strconv"
-
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -17,8 +15,8 @@ func entityFunctions() []*Function {
 		define("elementId", Text, entity, elementID),
 		define("labels", List, node, labels, reads),
 		define("type", Text, relationship, typeName, reads),
-		define("properties", Map, holder, properties, reads),
-		define("keys", List, holder, keys, reads),
+		define("properties", Map, holder, unlessDeleted(properties, value.MapOf(nil)), reads),
+		define("keys", List, holder, unlessDeleted(keys, value.List(nil)), reads),
 		define("startNode", Node, relationship, startNode, reads),
 		define("endNode", Node, relationship, endNode, reads),
 		define("nodes", List, path, nodes),
@@ -34,11 +32,9 @@ func id(_ *Context, args []value.Value) (value.Value, error) {
 	return value.Int(int64(args[0].RelationshipID())), nil
 }
 
-func elementID(_ *Context, args []value.Value) (value.Value, error) {
-	if args[0].Kind() == value.KindNode {
-		return value.String("n:" + strconv.FormatUint(uint64(args[0].NodeID()), 10)), nil
-	}
-	return value.String("r:" + strconv.FormatUint(uint64(args[0].RelationshipID()), 10)), nil
+func elementID(c *Context, args []value.Value) (value.Value, error) {
+	number, err := id(c, args)
+	return c.elementID(args[0].Kind(), uint64(number.Int())), err
 }
 
 func labels(c *Context, args []value.Value) (value.Value, error) {
@@ -46,7 +42,7 @@ func labels(c *Context, args []value.Value) (value.Value, error) {
 	if !c.Graph.HasNode(node) {
 		return value.Null, Deleted(args[0])
 	}
-	names := c.Graph.LabelStrings(node)
+	names := Labels(c.Graph, c.Dialect, node)
 	return c.ListOf(len(names), func(i int) (value.Value, error) { return value.String(names[i]), nil })
 }
 
@@ -62,6 +58,17 @@ func typeName(c *Context, args []value.Value) (value.Value, error) {
 		}
 	}
 	return value.Null, Deleted(args[0])
+}
+
+// unlessDeleted returns a body that gives none for a node or relationship that the statement has deleted.
+func unlessDeleted(run Body, none value.Value) Body {
+	return func(c *Context, args []value.Value) (value.Value, error) {
+		v, err := run(c, args)
+		if e, ok := err.(*Error); ok && e.Detail == DeletedEntityAccess {
+			return none, nil
+		}
+		return v, err
+	}
 }
 
 func properties(c *Context, args []value.Value) (value.Value, error) {

@@ -30,6 +30,8 @@ type Error struct {
 	Type, Detail string
 	// Message is for people.
 	Message string
+	// Condition is the name of an ast.Condition without arguments, or "".
+	Condition string
 }
 
 // Error returns type, detail and message in one line.

@@ -1,6 +1,9 @@
 package fn
 
-import "github.com/hivellm/nexus/graph/cypher/regex"
+import (
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
+	"github.com/hivellm/nexus/graph/cypher/regex"
+)
 
 // maxKeptRegexBytes bounds the compiled regular expressions that are kept for the next call, besides the last one.
 const maxKeptRegexBytes = 1 << 20
@@ -16,7 +19,7 @@ func (k *regexCache[T]) get(c *Context, expression string, compile func(string, 
 		return known, nil
 	}
 	size := grownBytes
-	made, err := compile(expression, func(bytes int) error {
+	made, err := compile(Regex(c.Dialect, expression), func(bytes int) error {
 		size += bytes
 		return c.Charge(bytes)
 	})
@@ -38,4 +41,12 @@ func (c *Context) Finder(expression string) (*regex.Finder, error) {
 // Pattern is Finder for an expression that must match a whole string.
 func (c *Context) Pattern(expression string) (*regex.Pattern, error) {
 	return c.patterns.get(c, expression, regex.CompileWithin)
+}
+
+// Regex returns a regular expression with the flags that a dialect implies.
+func Regex(d dialect.Dialect, expression string) string {
+	if d.Has(dialect.CaseFolding) {
+		return expression
+	}
+	return regex.UnicodeCase + expression
 }

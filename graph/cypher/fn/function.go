@@ -29,6 +29,10 @@ type Function struct {
 	TypesAtRuntime bool
 	// TakesNull: the body handles null arguments. Otherwise a null argument makes the result null.
 	TakesNull bool
+	// takesSingles: at run time, a single value is converted to a list of one.
+	takesSingles bool
+	// nullForOtherTypes: at run time, an argument of a wrong type makes the result null.
+	nullForOtherTypes bool
 	// Reads: the function reads the graph (Context.Graph).
 	Reads bool
 	// Projections: the function uses Context.Projections.
@@ -61,11 +65,13 @@ type Body func(c *Context, args []value.Value) (value.Value, error)
 // option configures a function that is being defined.
 type option func(*Function)
 
-func volatile(f *Function)       { f.Volatile = true }
-func typesAtRuntime(f *Function) { f.TypesAtRuntime = true }
-func takesNull(f *Function)      { f.TakesNull = true }
-func reads(f *Function)          { f.Reads = true }
-func variadic(f *Function)       { f.MaxArgs = Variadic }
+func volatile(f *Function)          { f.Volatile = true }
+func typesAtRuntime(f *Function)    { f.TypesAtRuntime = true }
+func takesNull(f *Function)         { f.TakesNull = true }
+func takesSingles(f *Function)      { f.takesSingles = true }
+func nullForOtherTypes(f *Function) { f.nullForOtherTypes = true }
+func reads(f *Function)             { f.Reads = true }
+func variadic(f *Function)          { f.MaxArgs = Variadic }
 
 // optional makes the last n parameters optional.
 func optional(n int) option { return func(f *Function) { f.MinArgs -= n } }
@@ -94,6 +100,12 @@ func New(f Function, run Body) *Function {
 				converted, err := c.Convert(v, p.Types)
 				if err != nil {
 					return value.Null, err
+				}
+				if f.takesSingles {
+					converted = AsList(converted)
+				}
+				if f.nullForOtherTypes && !p.Types.Has(converted.Kind()) {
+					return value.Null, nil
 				}
 				if f.TypesAtRuntime || !p.Types.Has(converted.Kind()) {
 					return value.Null, wrongType(&f, p, v)

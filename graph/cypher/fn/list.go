@@ -19,7 +19,7 @@ func listFunctions() []*Function {
 		define("isEmpty", Boolean, params(Param{"value", List | Text | Map}), isEmpty),
 		define("head", Any, list, head),
 		define("last", Any, list, last),
-		define("tail", List, list, tail),
+		define("tail", List, list, tail, takesSingles),
 		define("reverse", List|Text, sequence, reverse),
 		define("range", List, bounds, rangeList, optional(1), typesAtRuntime),
 	}

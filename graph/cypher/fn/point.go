@@ -5,6 +5,7 @@ import (
 	"math"
 	"strings"
 
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -13,7 +14,7 @@ const earthRadiusMeters = 6_378_140.0
 
 func pointFunctions() []*Function {
 	two := params(Param{"from", Point}, Param{"to", Point})
-	distance := define("point.distance", Float, two, pointDistance)
+	distance := define("point.distance", Float, two, pointDistance, nullForOtherTypes)
 	return []*Function{
 		define("point", Point, params(Param{"coordinates", Map | Node | Relationship}), makePoint, reads),
 		distance, alias(distance, "distance"),
@@ -32,6 +33,15 @@ func makePoint(c *Context, args []value.Value) (value.Value, error) {
 	m, err := pointComponents(c, args[0])
 	if err != nil {
 		return value.Null, err
+	}
+	strict := c.Dialect.Has(dialect.Points)
+	if strict {
+		all, err := PropertiesOf(c, args[0])
+		for i := 0; err == nil && i < all.Len(); i++ {
+			if _, v := all.At(i); v.IsNull() {
+				return value.Null, nil
+			}
+		}
 	}
 	geographic := has(m, "longitude") || has(m, "latitude")
 	names := [3]string{"x", "y"}
@@ -59,14 +69,58 @@ func makePoint(c *Context, args []value.Value) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
-	p := value.Point{SRID: srid, X: at[0], Y: at[1], Z: at[2]}
-	if isGeographic(srid) && !(math.Abs(p.Y) <= 90) {
+	return checkedPoint(value.Point{SRID: srid, X: at[0], Y: at[1], Z: at[2]}, strict)
+}
+
+// checkedPoint refuses a latitude out of range, and wraps a longitude around. With finite, it refuses infinity and NaN too.
+func checkedPoint(p value.Point, finite bool) (value.Value, error) {
+	if finite && math.IsNaN(0*p.X+0*p.Y+0*p.Z) {
+		return value.Null, invalidPoint("the coordinates must be finite")
+	}
+	if isGeographic(p.SRID) && !(math.Abs(p.Y) <= 90) {
 		return value.Null, invalidPoint("latitude must be between -90 and 90, found %g", p.Y)
 	}
-	if isGeographic(srid) && math.Abs(p.X) > 180 && !math.IsInf(p.X, 0) {
+	if isGeographic(p.SRID) && math.Abs(p.X) > 180 && !math.IsInf(p.X, 0) {
 		p.X = math.Remainder(p.X, 360)
 	}
 	return value.PointOf(p), nil
+}
+
+// CheckPoints treats the points in a parameter as point() treats coordinates. It copies only what it changes.
+func CheckPoints(v value.Value) (checked value.Value, changed bool, err error) {
+	var items []value.Value // nil until one changes
+	each := func(count int, item func(i int) value.Value) {
+		for i := 0; i < count && err == nil; i++ {
+			if !(Point | List | Map).Has(item(i).Kind()) {
+				continue
+			}
+			if checked, changed, err = CheckPoints(item(i)); changed {
+				for len(items) < count {
+					items = append(items, item(len(items)))
+				}
+				items[i] = checked
+			}
+		}
+	}
+	switch {
+	case v.Kind() == value.KindPoint:
+		checked, err = checkedPoint(v.Point(), true)
+		return checked, err == nil && checked.Point() != v.Point(), err
+	case v.Kind() == value.KindList && v.Packed() == nil:
+		if each(v.Len(), v.Item); items != nil {
+			return value.List(items), true, err
+		}
+	case v.Kind() == value.KindMap:
+		if each(v.Map().Len(), func(i int) value.Value { _, entry := v.Map().At(i); return entry }); items != nil {
+			var b value.MapBuilder
+			for i, item := range items {
+				key, _ := v.Map().At(i)
+				b.Set(key, item)
+			}
+			return value.MapOf(b.Map()), true, err
+		}
+	}
+	return v, false, err
 }
 
 var pointKeys = [...]string{"x", "y", "z", "longitude", "latitude", "height", "crs", "srid"}
@@ -230,12 +284,3 @@ func withinBox(_ *Context, args []value.Value) (value.Value, error) {
 }
 
 func between(x, low, high float64) bool { return low <= x && x <= high }
-
-// formatPoint returns a point as toString() shows it.
-func formatPoint(p value.Point) string {
-	text := "point({x: " + value.FormatFloat(p.X) + ", y: " + value.FormatFloat(p.Y)
-	if p.ThreeDimensional() {
-		text += ", z: " + value.FormatFloat(p.Z)
-	}
-	return text + ", crs: '" + p.CRS() + "'})"
-}

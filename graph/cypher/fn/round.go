@@ -88,6 +88,9 @@ func roundDecimal(x float64, precision int, up func(digits) bool) float64 {
 	if err != nil {
 		return x
 	}
+	if rounded == 0 {
+		return 0
+	}
 	return math.Copysign(rounded, x)
 }
 

@@ -3,6 +3,8 @@ package fn
 import (
 	"strings"
 
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -44,7 +46,22 @@ func (k temporalKind) construct(c *Context, args []value.Value) (value.Value, er
 	if len(args) == 0 {
 		return temporal(value.Now(k.kind, c.Clock.Statement, ""))
 	}
-	return temporal(value.MakeTemporal(k.kind, args[0], c.Clock.Statement))
+	if k.types()&(Time|DateTime) == 0 && args[0].Kind() == value.KindMap && c.Dialect.Has(dialect.ZoneBesideParts) {
+		if m := args[0].Map(); m.Len() > 1 && has(m, "timezone") {
+			return value.Null, fault(TypeError, InvalidArgumentValue, "%s() takes a timezone only without other components", k.name)
+		}
+	}
+	return temporalFrom(args[0])(value.MakeTemporal(k.kind, args[0], c.Clock.Statement))
+}
+
+// temporalFrom is temporal for a constructor. Neo4j has a code of its own for a text that it cannot read.
+func temporalFrom(argument value.Value) func(value.Value, error) (value.Value, error) {
+	return func(v value.Value, err error) (value.Value, error) {
+		if err != nil && argument.Kind() == value.KindString {
+			return value.Null, &Error{Type: ArgumentError, Detail: InvalidArgumentValue, Message: err.Error(), Condition: ast.ConditionUnreadableText}
+		}
+		return temporal(v, err)
+	}
 }
 
 // clock defines a function that reads one of the clocks, in UTC or in the time zone given as its argument.
@@ -102,13 +119,16 @@ func truncateFunctions() []*Function {
 	var all []*Function
 	for _, k := range temporalKinds {
 		input := params(Param{"unit", Text}, Param{"value", Temporal}, Param{"components", Map})
-		all = append(all, define(k.name+".truncate", k.types(), input, k.truncate, optional(2)))
+		all = append(all, define(k.name+".truncate", k.types(), input, k.truncate, optional(2), takesNull))
 	}
 	return all
 }
 
 // truncate truncates a value, by default the time of the statement, to a unit and then sets components.
 func (k temporalKind) truncate(c *Context, args []value.Value) (value.Value, error) {
+	if args[0].IsNull() {
+		return value.Null, nil
+	}
 	unit := args[0].Str()
 	if len(args) == 1 {
 		now, err := value.Now(k.kind, c.Clock.Statement, "")
@@ -118,7 +138,7 @@ func (k temporalKind) truncate(c *Context, args []value.Value) (value.Value, err
 		return temporal(value.Truncate(k.kind, unit, now, nil))
 	}
 	var components *value.Map
-	if len(args) == 3 {
+	if len(args) == 3 && !args[2].IsNull() {
 		components = args[2].Map()
 	}
 	return temporal(value.Truncate(k.kind, unit, args[1], components))

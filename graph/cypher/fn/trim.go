@@ -5,6 +5,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -22,6 +23,9 @@ func trimFunctions() []*Function {
 func trimmer(begin, end bool) Body {
 	return func(c *Context, args []value.Value) (value.Value, error) {
 		text, drop := args[0].Str(), unicode.IsSpace
+		if c.Dialect.Has(dialect.WhiteSpace) {
+			drop = isJavaSpace
+		}
 		if len(args) == 2 {
 			among, err := c.among(args[1].Str())
 			if err != nil {
@@ -51,6 +55,11 @@ func trimmer(begin, end bool) Body {
 		}
 		return value.String(text), nil
 	}
+}
+
+// isJavaSpace is white space for Java: no-break spaces are not, and the separators of ASCII are.
+func isJavaSpace(r rune) bool {
+	return r >= 0x1c && r <= 0x1f || unicode.IsSpace(r) && !strings.ContainsRune("\u0085\u00a0\u2007\u202f", r)
 }
 
 // fewCharacters is up to how many bytes the given characters are searched one by one instead of in a set.

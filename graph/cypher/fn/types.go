@@ -33,6 +33,8 @@ const (
 	Point         Types = 1 << value.KindPoint
 	Vector        Types = 1 << value.KindVector
 	Any           Types = 1<<(value.KindVector+1) - 2
+	// Keyed are the values that have properties or components.
+	Keyed = Map | Entity | Temporal | Duration | Point
 )
 
 // Has reports whether kind k is in the set. Null is in none: each function handles it in its own way.

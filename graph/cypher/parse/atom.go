@@ -91,7 +91,7 @@ func (p *parser) keywordAtom(t token) ast.Expr {
 		}
 		return p.caseExpr()
 	case keywordExists, keywordCount, keywordCollect:
-		if next == '{' {
+		if next == '{' && !p.projectionFollows() {
 			return p.subquery(t.keyword)
 		}
 	}
@@ -223,8 +223,10 @@ func (p *parser) caseExpr() ast.Expr {
 	defer p.leave(outer)
 	start := p.start()
 	p.step()
+	p.cases++
+	defer func() { p.cases-- }()
 	c := &ast.Case{}
-	if !p.isKeyword(keywordWhen) {
+	if !p.isKeyword(keywordWhen) || p.peekAt(1).kind == '.' {
 		c.Subject = p.expr()
 	}
 	for p.acceptKeyword(keywordWhen) {

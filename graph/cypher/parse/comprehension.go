@@ -9,7 +9,7 @@ func (p *parser) bracket() ast.Expr {
 	start := p.start()
 	p.step()
 	switch {
-	case p.declares(0, isIn) && isIn(p.peekAt(1)):
+	case p.declares(0, isIn) && isIn(p.peekAt(1)) && !p.itemEnds():
 		return p.listComprehension(start)
 	case p.patternFollows(0), p.namedPatternFollows():
 		return p.patternComprehension(start)
@@ -17,6 +17,20 @@ func (p *parser) bracket() ast.Expr {
 	list := &ast.ListLiteral{Items: p.arguments(']')}
 	list.Span = p.span(start)
 	return list
+}
+
+// itemEnds reports whether `x IN …` is the first of several items of a list, and no comprehension.
+func (p *parser) itemEnds() bool {
+	for at := p.at + 2; ; at++ {
+		switch t := p.tokenAt(at); {
+		case t.kind == ',':
+			return true
+		case t.kind == '(' || t.kind == '[' || t.kind == '{':
+			at = p.skipBrackets(at) - 1
+		case t.kind == kindEnd || t.kind == ']' || t.kind == '|' || t.keyword == keywordWhere || t.keyword == keywordWhen:
+			return false
+		}
+	}
 }
 
 func (p *parser) namedPatternFollows() bool {

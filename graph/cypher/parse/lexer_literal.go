@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // number reads an integer or a float. Letters directly after it make it invalid.
@@ -104,24 +106,15 @@ func (l *lexer) escape(start, at int) int {
 	if at+1 >= len(l.text) {
 		return 1
 	}
-	switch c := l.text[at+1]; c {
-	case 'u', 'U':
-		_, size := unicodeEscape(l.text[at:])
-		if size == 0 {
-			l.badUnicode(start, at, c)
-		}
-		return size
-	default:
+	if l.text[at+1] != 'u' {
 		return 2
 	}
-}
-
-func (l *lexer) badUnicode(start, at int, c byte) {
-	want := `\u takes four hexadecimal digits; for a character above U+FFFF, use \U with eight digits or a surrogate pair`
-	if c == 'U' {
-		want = `\U takes eight hexadecimal digits, at most 0010FFFF`
+	_, size := unicodeEscape(l.text[at:])
+	if size == 0 {
+		l.badAt(at, start, at+2, detailUnicodeLiteral, "invalid Unicode escape sequence "+quoteText(l.text[at:min(at+10, l.wordEnd(at))]),
+			`\u takes four hexadecimal digits; for a character above U+FFFF, use a surrogate pair`)
 	}
-	l.badAt(at, start, at+2, detailUnicodeLiteral, "invalid Unicode escape sequence "+quoteText(l.text[at:min(at+10, l.wordEnd(at))]), want)
+	return size
 }
 
 // wordEnd returns the end of the word at offset, so that an error message quotes no more than that.
@@ -166,7 +159,7 @@ func hexRune(s string, size int) (rune, int) {
 }
 
 // unescape returns the value of a string token, quotes included, that the lexer has checked.
-func unescape(token string) string {
+func unescape(token string, d dialect.Dialect) string {
 	body := token[1 : len(token)-1]
 	at := strings.IndexByte(body, '\\')
 	if at < 0 {
@@ -177,16 +170,22 @@ func unescape(token string) string {
 		value = append(value, body[:at]...)
 		body = body[at:]
 		size := 2
-		switch body[1] {
-		case 'b', 'B':
+		escape := body[1]
+		if escape == '`' || escape == 'U' {
+			if _, valid := hexRune(body, 10); d.Has(dialect.Escapes) || escape == 'U' && valid == 0 {
+				escape = 0
+			}
+		}
+		switch escape {
+		case 'b':
 			value = append(value, '\b')
-		case 'f', 'F':
+		case 'f':
 			value = append(value, '\f')
-		case 'n', 'N':
+		case 'n':
 			value = append(value, '\n')
-		case 'r', 'R':
+		case 'r':
 			value = append(value, '\r')
-		case 't', 'T':
+		case 't':
 			value = append(value, '\t')
 		case 'u', 'U':
 			var r rune

@@ -11,14 +11,21 @@ func (p *parser) merge() ast.Clause {
 		switch {
 		case p.acceptKeyword(keywordCreate):
 			p.expectKeyword(keywordSet)
-			c.OnCreate = append(c.OnCreate, p.setItems()...)
+			c.OnCreate = appendPart(c, c.OnCreate, p.setItems())
 		case p.acceptKeyword(keywordMatch):
 			p.expectKeyword(keywordSet)
-			c.OnMatch = append(c.OnMatch, p.setItems()...)
+			c.OnMatch = appendPart(c, c.OnMatch, p.setItems())
 		default:
 			p.unexpected("CREATE or MATCH", keywordCreate, keywordMatch)
 		}
 	}
 	c.Span = p.span(start)
 	return c
+}
+
+func appendPart(c *ast.Merge, earlier, items []ast.SetItem) []ast.SetItem {
+	if len(earlier) > 0 {
+		c.LaterParts = append(c.LaterParts, items[0])
+	}
+	return append(earlier, items...)
 }

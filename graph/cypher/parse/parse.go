@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // Limits of a query.
@@ -22,13 +23,17 @@ type Error = ast.Error
 
 // Parse returns the syntax tree of a query, or an error of type *Error. It is safe for concurrent use, its memory use
 // is a small multiple of the length of the text, and it never panics.
-func Parse(text string) (*ast.Query, error) {
-	p := parser{text: text}
+func Parse(text string) (*ast.Query, error) { return ParseIn(dialect.Nexus, text) }
+
+// ParseIn is Parse for a dialect.
+func ParseIn(d dialect.Dialect, text string) (*ast.Query, error) {
+	p := parser{text: text, dialect: d}
 	p.begin()
 	query := p.query()
 	if p.finish(); p.err != nil {
 		return nil, p.err
 	}
+	query.Dialect = d
 	return query, nil
 }
 
@@ -58,6 +63,7 @@ func (p *parser) begin() {
 		return
 	}
 	p.tokens, p.lexError = lex(p.text)
+	p.noteDeclaredWords()
 }
 
 func invalidOffset(text string) int {

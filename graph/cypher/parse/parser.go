@@ -6,11 +6,13 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // parser reads tokens from left to right. After an error, err is set and the next token is the end.
 type parser struct {
 	text     string
+	dialect  dialect.Dialect
 	tokens   []token
 	at       int
 	err      *ast.Error
@@ -23,6 +25,9 @@ type parser struct {
 	height int
 	// pipeEnds is true where a `|` ends the expression and cannot be part of a label expression.
 	pipeEnds bool
+	// declared has the keywords that the query seems to declare as variables. cases is how many CASE are open.
+	declared [len(keywordWords)]bool
+	cases    int
 	// readOnly is true in a subquery expression, where writing clauses are not allowed.
 	readOnly bool
 	// database is the one after USE at the start of the query, nil without.

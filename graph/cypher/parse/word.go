@@ -1,7 +1,23 @@
 package parse
 
-// A reserved word in the place of an operand is a variable unless its own syntax could continue with the next token:
-// `order` is one in `RETURN order.id`, but in `RETURN ORDER BY x` an operand is missing.
+// Any keyword can be a variable. In the place of an operand, a reserved word is one if what follows could follow a variable: `order`
+// is one in `RETURN order.id`, but in `RETURN ORDER BY x` an operand is missing. NOT, CASE and DISTINCT can be followed by an
+// operand, and so by the same tokens. They are then variables only in a query that declares them.
+
+// noteDeclaredWords finds the keywords that stand where a variable is declared.
+func (p *parser) noteDeclaredWords() {
+	for i := 1; i < len(p.tokens)-1; i++ {
+		before, word, after := p.tokens[i-1], p.tokens[i].keyword, p.tokens[i+1]
+		if word == notKeyword {
+			continue
+		}
+		opened := before.kind == '(' || before.kind == '['
+		p.declared[word] = p.declared[word] || before.keyword == keywordAs || before.keyword == keywordYield || isEqualSign(after) && before.kind != '.' ||
+			opened && (after.kind == ')' || after.kind == ']' || after.kind == ':' || isIn(after) && !endsItem(p.tokens[min(i+2, len(p.tokens)-1)]))
+	}
+}
+
+func endsItem(t token) bool { return t.kind == ')' || t.kind == ',' || t.kind == '.' }
 
 // wordIsVariable reports whether the next token, a reserved word in the place of an operand, is a variable.
 func (p *parser) wordIsVariable() bool {
@@ -9,14 +25,55 @@ func (p *parser) wordIsVariable() bool {
 	if !canBeVariable(t) {
 		return false
 	}
+	prefix := t.keyword == keywordNot || t.keyword == keywordCase || t.keyword == keywordDistinct
 	switch next.kind {
 	case kindEnd, '.', ',', ')', ']', '}', ':', ';', '|', '=', '<', '>', '/', '%', '^',
 		kindNotEqual, kindLessEqual, kindGreaterEqual, kindMatches, kindConcat, kindPlusEqual, kindDotDot:
 		return true
-	case '+', '-', '*', '[':
-		return t.keyword != keywordNot && t.keyword != keywordCase // NOT and CASE can be followed by a sign or a list
+	case '+', '-', '*', '[', '{':
+		return !prefix || next.kind == '{' && p.peekAt(2).kind == '.' || t.keyword == keywordCase && p.declared[keywordCase] && !p.caseFollows()
 	}
-	return afterOperand[next.keyword]
+	switch {
+	case t.keyword == keywordCase && p.declared[keywordCase]:
+		return (afterOperand[next.keyword] || next.keyword == keywordWhen) && !p.caseFollows()
+	case prefix:
+		isOperand := p.declared[next.keyword] && !p.declared[t.keyword] || p.peekAt(2).kind == '.'
+		return afterOperand[next.keyword] && !isOperand || next.keyword == keywordWhen && t.keyword != keywordCase && !isOperand
+	}
+	return afterOperand[next.keyword] || next.keyword == keywordWhen || p.declared[t.keyword] && next.kind == kindName
+}
+
+// maxCaseLookahead is how many tokens are looked at to tell the variable `case` from the keyword, which it is if they do not suffice.
+const maxCaseLookahead = 256
+
+// caseFollows reports whether the next token, CASE, has a WHEN and an END of its own.
+func (p *parser) caseFollows() bool {
+	brackets, ends, when := 0, 0, false
+	for n := 1; n <= maxCaseLookahead; n++ {
+		switch t := p.peekAt(n); {
+		case t.kind == '(' || t.kind == '[' || t.kind == '{':
+			brackets++
+		case t.kind == ')' || t.kind == ']' || t.kind == '}':
+			if brackets--; brackets < 0 {
+				return false
+			}
+		case t.kind == kindEnd, brackets == 0 && !when && (t.kind == ',' || t.keyword == keywordAs || t.keyword == keywordThen || t.keyword == keywordElse):
+			return false
+		case brackets == 0 && t.keyword == keywordWhen:
+			when = true
+		case brackets == 0 && t.keyword == keywordEnd && p.peekAt(n-1).kind != '.':
+			if ends++; when && ends > p.cases {
+				return true
+			}
+		}
+	}
+	return true
+}
+
+// projectionFollows reports whether the brace after the next token opens a map projection, and not a subquery.
+func (p *parser) projectionFollows() bool {
+	first, second := p.peekAt(2), p.peekAt(3)
+	return first.kind == '.' || isName(first) && (second.kind == ':' || second.kind == ',' || second.kind == '}' && first.keyword != keywordFinish)
 }
 
 // afterOperand holds the words that can follow an operand: operators, the next part of a clause, the next clause.
@@ -37,7 +94,7 @@ func wordSet(words ...keyword) (set [len(keywordWords)]bool) {
 // distinct reads DISTINCT or ALL, if one comes before an operand, and reports whether it was DISTINCT.
 func (p *parser) distinct() bool {
 	if !p.isKeyword(keywordAll) {
-		return p.acceptKeyword(keywordDistinct)
+		return p.isKeyword(keywordDistinct) && !(p.declared[keywordDistinct] && p.wordIsVariable()) && p.acceptKeyword(keywordDistinct)
 	}
 	switch next := p.peekAt(1); next.kind {
 	case kindName, kindQuoted, kindInteger, kindFloat, kindString, kindParameter:

@@ -70,6 +70,7 @@ func (o *ordering) begin() {
 		o.ops = append(o.ops, &NameLabels{o.pattern.Dynamic})
 	}
 	o.findConstrained()
+	o.placeGuards()
 	o.placeFilters(false)
 	for _, node := range o.pattern.Nodes {
 		if node.Bound {
@@ -234,6 +235,9 @@ func (o *ordering) rank(r *bind.Relationship) int {
 	case !left && !right:
 		return 100
 	case r.Shortest != ast.ShortestNone && !(left && right):
+		if o.spreads(r) {
+			return 6
+		}
 		return 100
 	case !o.rules.has(RuleExpandInto):
 		return 3
@@ -276,9 +280,11 @@ func (o *ordering) take(r *bind.Relationship, conditions *PathConditions) {
 
 // distinctFrom notes that a relationship is matched now, and returns those that it must differ from.
 func (o *ordering) distinctFrom(r *bind.Relationship) []*bind.Relationship {
-	o.done[r] = true
+	if o.done[r] = true; r.Shortest != ast.ShortestNone { // it takes no part in the uniqueness of relationships
+		return nil
+	}
 	unique := slices.DeleteFunc(slices.Clone(o.taken), func(other *bind.Relationship) bool { return o.clause[other.Symbol] != o.clause[r.Symbol] })
-	if r.Shortest == ast.ShortestNone && !o.pattern.Repeatable {
+	if !o.pattern.Repeatable {
 		o.taken = append(o.taken, r)
 	}
 	return unique

@@ -126,7 +126,8 @@ type VarExpand struct {
 // TakeList follows a known list of relationships.
 type TakeList struct{ Expand }
 
-// ShortestPath finds shortest paths between two known nodes. Judge is nil if the MATCH has no conditions on the path.
+// ShortestPath finds shortest paths from a known node: to another if Into, or else to each node within reach.
+// Judge is nil if the MATCH has no conditions on the path.
 type ShortestPath struct {
 	Expand
 	Judge *PathConditions

@@ -10,7 +10,8 @@ import (
 )
 
 // An ordered start begins a query graph at the index that has the order of ORDER BY, so that LIMIT ends it early. If few entries
-// lead to a match it reads the whole index, so wherever other conditions decide that, a probe tries it first.
+// lead to a match it reads the whole index, so wherever other conditions decide that, a probe tries it first. The choice ignores SKIP:
+// two plans order ties differently, so pages from both would repeat some rows and lose others.
 
 const (
 	// sortCost is that of a row in a TopK, and minOrderedGain the least cost of a plan that an ordered start replaces.
@@ -23,9 +24,11 @@ const (
 	probeSlack, probeShare = 8, 0.5
 )
 
-// Page makes a Probe ask whether an ordered start soon finds the rows for Skip and Limit.
+// Page makes a Probe ask whether an ordered start soon finds the rows for Limit.
 type Page struct {
-	Skip, Limit ast.Expr
+	// Deprecated: it is nil, since all pages get one plan.
+	Skip  ast.Expr
+	Limit ast.Expr
 	// Candidates is how many the start may take for each row.
 	Candidates float64
 	// Rival is the seek with which the other plan starts, or nil. That plan is cheaper if it finds fewer than RivalCandidates for
@@ -150,8 +153,7 @@ func (p *planner) planInOrder(q *queryGraph) Pipeline {
 // prefersOrdered reports whether the ordering, which is planned from an ordered start, replaces another plan with a total cost.
 func (o *ordering) prefersOrdered(start orderedStart, other planned, total float64) bool {
 	w, whole := o.wanted, o.wholeCost(start)
-	page := literal(w.limit, assumedPage, func(_, n float64) float64 { return n })
-	share := literal(w.skip, page, func(rows, n float64) float64 { return rows + n }) / other.rows
+	share := literal(w.limit, assumedPage, func(_, n float64) float64 { return n }) / other.rows
 	if w.ties {
 		share += start.ties / start.rows
 	}
@@ -173,7 +175,7 @@ func (o *ordering) prefersOrdered(start orderedStart, other planned, total float
 	ops := o.orderingOf(o.queryGraph).from(start)
 	probe := Probe{
 		Start: start.scan, Checks: ops[o.firstScan(ops)+1:], Candidates: uint64(min(start.rows*probeShare*total/whole, maxEstimate)),
-		Page: &Page{Skip: w.skip, Limit: w.limit, Candidates: probeSlack * max(1, start.rows/other.rows)},
+		Page: &Page{Limit: w.limit, Candidates: probeSlack * max(1, start.rows/other.rows)},
 		Fact: Fact{Kind: uint8(key.kind), Name: key.name, Number: 1},
 	}
 	if is[*IndexScan](rival) || is[*TypedIndexScan](rival) {

@@ -72,6 +72,21 @@ func (o *ordering) elementTest(e ast.Expr, path *bind.PathUse) (ElementTest, boo
 	return test, !inner.constrains(path)
 }
 
+// spreads reports whether a shortest path with one known end should find the other itself: if that would be scanned for, and far
+// fewer nodes are within reach.
+func (o *ordering) spreads(r *bind.Relationship) bool {
+	end := r.Right
+	if o.visited[end] {
+		end = r.Left
+	}
+	joins := func(other *bind.Relationship) bool { return other != r && (other.Left == end || other.Right == end) }
+	if !o.searchesInside() || !o.pattern.Plain() || r.Bound || r.Min > 1 || r.Max < 0 || r.Max > r.Min+assumedSteps || slices.ContainsFunc(o.pattern.Relationships, joins) {
+		return false
+	}
+	scan, rows := o.access(end)
+	return isScan(scan) && 2*paths(r, o.estimates.degree(sideOf(r, end == r.Left))) < rows
+}
+
 func (o *ordering) shortestPath(e Expand, j *PathConditions, step *Step) *ShortestPath {
 	s := &ShortestPath{Expand: e, Judge: j, Search: Search{Step: step}, Selector: o.pattern.Selector}
 	if j != nil {

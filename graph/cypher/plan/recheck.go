@@ -9,7 +9,7 @@ import (
 )
 
 // A moved condition may drop a row but never raises an error: the row may be one that the pattern or another condition
-// excludes. It lets the row pass, and the place where it was written decides.
+// excludes. It lets the row pass, and the end of its clause decides.
 
 // Recheck evaluates moved conditions again once their clause has matched, and raises their errors. It does nothing until a
 // moved condition of the run has failed, and EXPLAIN does not show it.
@@ -30,6 +30,22 @@ func (o *ordering) place(c *condition) Op {
 	return c.op()
 }
 
+// placeGuards places the checks of permissions that need nothing of the pattern, and the conditions before them that need nothing
+// either. Such a check fails the query even if the pattern matches nothing.
+func (o *ordering) placeGuards() {
+	for i, c := range o.filters {
+		if c.part > 0 || len(c.needs) > 0 || c.drawn || c.placed || !bind.HasGuard(c.expr) || o.parts[0].copied {
+			continue
+		}
+		for _, before := range o.filters[:i] {
+			if !before.placed && len(before.needs) == 0 && !before.drawn {
+				o.ops = append(o.ops, o.place(before))
+			}
+		}
+		c.placed, o.ops = true, append(o.ops, c.op())
+	}
+}
+
 func (c *condition) markMoved() {
 	switch op := c.op().(type) {
 	case *Filter:
@@ -47,7 +63,7 @@ func (o *ordering) recheck(lastPart int) {
 			c.undecided, due = false, append(due, c)
 		}
 	}
-	if len(due) == 0 || o.areInPlace(due) {
+	if len(due) == 0 || len(due) == 1 && o.ops[len(o.ops)-1] == due[0].op() { // nothing else can drop the row
 		return
 	}
 	op := &Recheck{}
@@ -56,25 +72,6 @@ func (o *ordering) recheck(lastPart int) {
 		op.Conditions = append(op.Conditions, c.op())
 	}
 	o.ops = append(o.ops, op)
-}
-
-// areInPlace reports whether conditions can raise their errors at once: nothing follows them but conditions that are written
-// later, and that no other plan would check first.
-func (o *ordering) areInPlace(due []*condition) bool {
-	fixedOrder := !o.rules.has(RulePushFilters) || len(o.pattern.Nodes)+len(o.pattern.Relationships) == 1 && slices.ContainsFunc(o.ops, isScan)
-	last, found := len(o.ops)-1, 0
-	for _, c := range slices.Backward(o.filters) {
-		if last < 0 || o.ops[last] != c.op() {
-			continue
-		}
-		if last--; found < len(due) && c == due[len(due)-1-found] {
-			found++
-		}
-		if !fixedOrder {
-			break
-		}
-	}
-	return found == len(due)
 }
 
 func (p *planner) mayRaise(c *condition) bool {

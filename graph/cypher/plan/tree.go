@@ -328,6 +328,9 @@ func boundNames(op Op) []string {
 	case *TakeList:
 		return one(o.To.Symbol)
 	case *ShortestPath:
+		if !o.Into {
+			return []string{name(o.Relationship.Symbol), name(o.To.Symbol)}
+		}
 		return one(o.Relationship.Symbol)
 	case *BuildPath:
 		return one(o.Path.Symbol)

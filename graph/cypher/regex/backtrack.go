@@ -89,7 +89,11 @@ func (b *backtracker) each(text string, charge func(int) error, visit func(m Mat
 			start, length := m.ByteRange()
 			found := Match{Start: start, End: start + length}
 			for _, g := range m.Groups() {
-				found.Groups = append(found.Groups, Group{Text: g.String(), Found: len(g.Captures) > 0})
+				group := Group{Found: len(g.Captures) > 0}
+				if group.Found { // otherwise its position is left over from an attempt, and may lie outside the text
+					group.Text = g.String()
+				}
+				found.Groups = append(found.Groups, group)
 			}
 			if err := visit(found); err != nil {
 				return err

@@ -19,7 +19,7 @@ func budgetOf(bytes int) func(int) error {
 
 func TestCompileWithin_RefusesWhatIsShortAndExpensive(t *testing.T) {
 	for _, expression := range []string{
-		"(" + strings.Repeat("a", 3000) + "){1000}", "(?i)" + strings.Repeat("[B-\U0001e942]", 100),
+		"(" + strings.Repeat("a", 3000) + "){1000}", "(?iu)" + strings.Repeat("[B-\U0001e942]", 100),
 		strings.Repeat("(", 2000) + strings.Repeat(")", 2000), strings.Repeat("[", 200) + "a" + strings.Repeat("]", 200),
 	} {
 		if _, err := Compile(expression); !errors.As(err, new(*SyntaxError)) {

@@ -22,15 +22,15 @@ func (c class) group() string {
 	if len(c.plain) > 0 {
 		any = append([]string{"[" + string(c.plain) + "]"}, any...)
 	}
-	if len(c.also) == 0 && len(any) == 1 && len(c.plain) > 0 {
-		if c.negated {
-			return "[^" + string(c.plain) + "]"
-		}
+	if len(c.also) == 0 && len(any) == 1 && !c.negated {
 		return any[0]
+	}
+	if len(c.also) == 0 && len(c.pieces) == 0 && len(c.plain) > 0 {
+		return "[^" + string(c.plain) + "]"
 	}
 	found := "(?:" + strings.Join(any, "|") + ")"
 	if len(any) == 0 {
-		found = `[\s\S]`
+		found = anyCharacter
 	}
 	var conditions strings.Builder
 	for _, also := range c.also {
@@ -38,87 +38,101 @@ func (c class) group() string {
 	}
 	all := conditions.String() + found
 	if c.negated {
-		return "(?:(?!" + all + `)[\s\S])`
+		return "(?:(?!" + all + ")" + anyCharacter + ")"
 	}
 	return "(?:" + all + ")"
 }
 
-// class reads a class from its opening bracket, which is at t.at.
-func (t *translator) class() (class, error) {
-	t.at++
-	c := class{}
+const anyCharacter = `[\s\S]`
+
+// class reads a class after its opening bracket.
+func (t *translator) class() (c class, err error) {
 	if t.classes++; t.classes > maxClassDepth {
 		return c, fmt.Errorf("classes are nested deeper than %d", maxClassDepth)
 	}
 	defer func() { t.classes-- }()
-	if strings.HasPrefix(t.in[t.at:], "^") {
-		c.negated = true
-		t.at++
-	}
-	first := true
-	for ; ; first = false {
-		if t.at >= len(t.in) {
+	c.negated = t.accept("^")
+	for first, into := true, &c; err == nil; first = false {
+		switch t.skipComments(); {
+		case t.at >= len(t.in):
 			return c, errors.New("missing ]")
-		}
-		switch {
-		case t.in[t.at] == ']' && !first:
-			t.at++
+		case !first && t.accept("]"):
 			return c, nil
-		case strings.HasPrefix(t.in[t.at:], "&&"):
-			t.at += 2
-			t.java = true
-			also, err := t.right()
-			if err != nil {
-				return c, err
+		case t.accept("&&"):
+			c.also = append(c.also, class{})
+			into = &c.also[len(c.also)-1]
+		case t.accept("["):
+			var inner class
+			inner, err = t.class()
+			into.pieces = append(into.pieces, inner.group())
+		case t.accept(`\Q`):
+			for _, char := range t.quoted() {
+				t.addRange(into, char, char)
 			}
-			c.also = append(c.also, also)
-		case t.in[t.at] == '[':
-			t.java = true
-			inner, err := t.class()
-			if err != nil {
-				return c, err
-			}
-			c.pieces = append(c.pieces, inner.group())
 		default:
-			if err := t.member(&c); err != nil {
-				return c, err
-			}
+			err = t.member(into)
 		}
 	}
+	return c, err
 }
 
-// right reads the class after &&, up to the next && or the closing bracket.
-func (t *translator) right() (class, error) {
-	c := class{}
-	for t.at < len(t.in) && t.in[t.at] != ']' && !strings.HasPrefix(t.in[t.at:], "&&") {
-		if t.in[t.at] != '[' {
-			if err := t.member(&c); err != nil {
-				return c, err
-			}
-			continue
-		}
-		inner, err := t.class()
-		if err != nil {
-			return c, err
-		}
-		c.pieces = append(c.pieces, inner.group())
-	}
-	return c, nil
-}
-
-// member reads a character, one end of a range or an escape sequence.
+// member reads a character, a range or a named class.
 func (t *translator) member(c *class) error {
-	if t.in[t.at] != '\\' {
-		_, size := utf8.DecodeRuneInString(t.in[t.at:])
-		c.plain = append(c.plain, t.in[t.at:t.at+size]...)
-		t.at += size
-		return nil
-	}
-	inside, negated, err := t.escaped()
-	if negated {
-		c.pieces = append(c.pieces, "[^"+inside+"]")
+	low, single, err := t.element(c)
+	if !single {
 		return err
 	}
-	c.plain = append(c.plain, inside...)
-	return err
+	high := low
+	if rest := t.in[t.at:]; len(rest) > 1 && rest[0] == '-' && rest[1] != ']' && rest[1] != '[' {
+		t.at++
+		if high, single, err = t.element(c); err != nil {
+			return err
+		}
+		if !single || high < low {
+			return errors.New("a range must end with a character that is not before its first")
+		}
+	}
+	t.addRange(c, low, high)
+	return nil
+}
+
+// element returns a single character, or adds a named class to c.
+func (t *translator) element(c *class) (char rune, single bool, err error) {
+	if t.accept(`\`) {
+		return t.escaped(c)
+	}
+	return t.rune(), true, nil
+}
+
+// addRange adds characters to a class, and with the flag i the other case of its ASCII letters.
+func (t *translator) addRange(c *class, low, high rune) {
+	c.plain = appendRange(c.plain, low, high)
+	if !t.foldsASCII() {
+		return
+	}
+	for _, first := range "Aa" {
+		if from, to := max(low, first), min(high, first+'z'-'a'); from <= to {
+			c.plain = appendRange(c.plain, from^0x20, to^0x20)
+		}
+	}
+}
+
+func isLetter(char rune) bool { return char|0x20 >= 'a' && char|0x20 <= 'z' }
+
+func appendRange(dst []byte, low, high rune) []byte {
+	if dst = appendCharacter(dst, low); high != low {
+		dst = appendCharacter(append(dst, '-'), high)
+	}
+	return dst
+}
+
+// appendCharacter appends a character so that it means itself, in brackets and outside.
+func appendCharacter(dst []byte, char rune) []byte {
+	switch {
+	case !utf8.ValidRune(char):
+		return fmt.Appendf(dst, `\x{%x}`, char)
+	case strings.ContainsRune(`\.+*?()|[]{}^$-`, char):
+		dst = append(dst, '\\')
+	}
+	return utf8.AppendRune(dst, char)
 }

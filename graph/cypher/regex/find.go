@@ -16,7 +16,7 @@ type Finder struct {
 	// next finds the next match in a text that begins with the character before the place to search from. So ^ and \b see
 	// what is before that place.
 	next *regexcost.Program
-	back *backtracker
+	back *backtracker // nil if those serve all texts
 }
 
 // Match is a match: its place in the text, in bytes, and its groups. Group 0 is the whole match.
@@ -41,27 +41,23 @@ const groupBytes = 16
 
 // CompileFinderWithin compiles an expression, with errors and charges like CompileWithin.
 func CompileFinderWithin(expression string, charge func(bytes int) error) (*Finder, error) {
-	translated, java, err := prepare(expression, charge)
+	t, err := prepare(expression, false, charge)
 	if err != nil {
 		return nil, err
 	}
-	if !java {
-		first, err := compileLinear(`(`+expression+`)`, charge)
-		if err != nil {
-			return nil, err
-		}
-		if first != nil {
-			return linearFinder(expression, first, charge)
+	f := &Finder{}
+	if !t.backtracks {
+		if f.first, err = compileLinear(`(`+t.oneLine+`)`, charge); f.first != nil && err == nil {
+			f, err = linearFinder(t.oneLine, f.first, charge)
 		}
 	}
-	back, err := compileBacktracker(translated, charge)
-	if err != nil {
-		return nil, err
+	if err != nil || f.first != nil && t.oneLine == t.exact {
+		return f, err
 	}
-	if len(back.first.GetGroupNumbers()) > maxGroups {
+	if f.back, err = compileBacktracker(t.exact, charge); err == nil && len(f.back.first.GetGroupNumbers()) > maxGroups {
 		return nil, errGroups
 	}
-	return &Finder{back: back}, nil
+	return f, err
 }
 
 func linearFinder(expression string, first *regexcost.Program, charge func(int) error) (*Finder, error) {
@@ -83,7 +79,7 @@ func (f *Finder) Each(text string, check func() error, visit func(m Match) error
 // EachWithin calls visit for each match, from left to right, until it or charge returns an error. charge is told of memory
 // before it is taken, and is called with 0 regularly.
 func (f *Finder) EachWithin(text string, charge func(bytes int) error, visit func(m Match) error) error {
-	if f.back != nil {
+	if f.back != nil && (f.first == nil || !isOneLine(text)) {
 		return f.back.each(text, charge, visit)
 	}
 	for from := 0; from <= len(text); {

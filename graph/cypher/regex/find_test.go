@@ -16,6 +16,8 @@ func TestFinder_FindsWhatJavaFinds(t *testing.T) {
 		{`\ba`, "aa a", "0-1 3-4"},
 		{`(\w)(x)?`, "éa", "2-3[a -]"},
 		{`(\p{L})(x)?(?<!y)`, "éa", "0-2[é -] 2-3[a -]"},
+		{`[a-z](?=\p{L}*?(a)\1)?`, "a\u2028b", "0-1[-] 4-5[-]"},
+		{`[a-z](?=\p{L}*?(a)\1)?`, "café", "0-1[-] 1-2[-] 2-3[-]"},
 		{`a|b`, "", ""},
 		{`$`, "é", "2-2"},
 		{`\bz$`, long + "zz z", fmt.Sprintf("%d-%d", len(long)+3, len(long)+4)},

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp/syntax"
+	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/graph/internal/regexcost"
@@ -33,8 +34,14 @@ func (e *SyntaxError) Unwrap() error { return e.Err }
 // Pattern is a compiled expression. It is safe for concurrent use.
 type Pattern struct {
 	linear *regexcost.Program // nil if the expression needs backtracking
-	back   *backtracker       // nil if linear is set
+	back   *backtracker       // nil if linear serves all texts
 }
+
+// UnicodeCase before an expression makes the flag i ignore the case of all letters. It does not count towards MaxExpression.
+const UnicodeCase = "(?u)"
+
+// isOneLine reports whether translation.oneLine serves a text.
+func isOneLine(text string) bool { return text != "" && !strings.ContainsAny(text, lineEnds) }
 
 // Compile is CompileWithin without a budget.
 func Compile(expression string) (*Pattern, error) { return CompileWithin(expression, free) }
@@ -44,32 +51,37 @@ func free(int) error { return nil }
 // CompileWithin compiles an expression. charge is told of memory before it is taken. Errors are *SyntaxError, or come from
 // charge.
 func CompileWithin(expression string, charge func(bytes int) error) (*Pattern, error) {
-	translated, java, err := prepare(expression, charge)
+	t, err := prepare(expression, true, charge)
 	if err != nil {
 		return nil, err
 	}
-	if !java {
-		if linear, err := compileLinear(`^(?:`+expression+`)$`, charge); linear != nil || err != nil {
-			return &Pattern{linear: linear}, err
-		}
+	p := &Pattern{}
+	if !t.backtracks {
+		p.linear, err = compileLinear(`^(?:`+t.oneLine+`)$`, charge)
 	}
-	back, err := compileBacktracker(`\A(?:`+translated+`)\z`, charge)
-	return &Pattern{back: back}, err
+	if err == nil && (p.linear == nil || t.oneLine != t.exact) {
+		p.back, err = compileBacktracker(`\A(?:`+t.exact+`)\z`, charge)
+	}
+	return p, err
 }
 
-// prepare charges for parsing an expression, and translates it.
-func prepare(expression string, charge func(int) error) (translated string, java bool, err error) {
+// prepare translates an expression, and charges for that and for parsing the translation.
+func prepare(expression string, whole bool, charge func(int) error) (t translation, err error) {
+	expression, unicodeCase := strings.CutPrefix(expression, UnicodeCase)
 	if len(expression) > MaxExpression {
-		return "", false, &SyntaxError{fmt.Errorf("longer than %d bytes", MaxExpression)}
+		return t, &SyntaxError{fmt.Errorf("longer than %d bytes", MaxExpression)}
 	}
-	if err := regexcost.ReserveParse(expression, charge); err != nil {
-		return "", false, invalidIfComplex(err)
+	if err := charge(translationBytes * len(expression)); err != nil {
+		return t, err
 	}
-	if translated, java, err = translate(expression); err != nil {
-		return "", false, &SyntaxError{err}
+	if t, err = translate(expression, flags{unicodeCase: unicodeCase}, whole); err != nil {
+		return t, &SyntaxError{err}
 	}
-	return translated, java, nil
+	return t, invalidIfComplex(regexcost.ReserveParse(t.oneLine, charge))
 }
+
+// translationBytes is the memory of translating one byte.
+const translationBytes = 64
 
 // compileLinear returns nil without an error if Go's engine cannot read the expression.
 func compileLinear(expression string, charge func(int) error) (*regexcost.Program, error) {
@@ -95,7 +107,7 @@ func (p *Pattern) Match(text string, check func() error) (bool, error) {
 // MatchWithin reports whether the whole text matches. charge is told of memory before it is taken, and is called with 0
 // during a long match; its error ends the match.
 func (p *Pattern) MatchWithin(text string, charge func(bytes int) error) (matched bool, err error) {
-	if p.back != nil {
+	if p.back != nil && (p.linear == nil || !isOneLine(text)) {
 		return p.back.matches(text, charge)
 	}
 	return p.linear.Matches(text, charge)

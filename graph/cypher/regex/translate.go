@@ -4,24 +4,50 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/dlclark/regexp2/v2"
 )
 
-// translator translates Java's syntax to that of regexp2. It copies what is the same in both.
+// flags are those of Java that are in force at a place.
+type flags struct {
+	ignoreCase, unicodeCase, unicodeClasses bool // i, u, U
+	dotAll, multiline, unixLines, comments  bool // s, m, d, x
+}
+
+// foldsAll reports whether the engine ignores case. For ASCII alone, the translation has both cases of each letter.
+func (f flags) foldsAll() bool   { return f.ignoreCase && (f.unicodeCase || f.unicodeClasses) }
+func (f flags) foldsASCII() bool { return f.ignoreCase && !f.foldsAll() }
+
+// lineEnds are the characters that end a line.
+const lineEnds = "\n\r\u0085\u2028\u2029"
+
+// translation is an expression in a syntax that Go's engine and regexp2 both read as Java reads the original, if they read it.
+type translation struct {
+	exact string
+	// oneLine means the same for a text of one line that is not empty. It has no look-around in the place of anchors.
+	oneLine string
+	// backtracks is true if Go's engine would misread it.
+	backtracks bool
+}
+
+type openGroup struct {
+	start int // in out
+	outer flags
+}
+
+// translator translates Java's syntax.
 type translator struct {
 	in  string
 	at  int
 	out bytes.Buffer
+	flags
 	// atom is the start of the last operand in out, or -1.
-	atom int
-	// groups holds the start of each open group in out.
-	groups []int
-	// java is true if the expression contains something that Go's engine reads differently or not at all.
-	java bool
+	atom   int
+	groups []openGroup
+	// whole is true if the expression must match the whole text, and oneLine for that form of the translation.
+	whole, oneLine bool
+	// anchors is true once the two forms differ.
+	anchors, backtracks bool
 	// classes is the number of open brackets.
 	classes int
 }
@@ -29,19 +55,65 @@ type translator struct {
 // maxGroupDepth and maxClassDepth bound nesting. The translation copies what is nested for each level.
 const maxGroupDepth, maxClassDepth = 1000, 100
 
-// translate returns the expression for regexp2, and whether only regexp2 reads it as Java does.
-func translate(expression string) (translated string, java bool, err error) {
-	t := &translator{in: expression, atom: -1}
-	for t.at < len(t.in) {
+// maxTranslation bounds the length of a translation.
+const maxTranslation = 32 * MaxExpression
+
+func translate(expression string, start flags, whole bool) (translation, error) {
+	exact := &translator{in: expression, flags: start, atom: -1, whole: whole}
+	if err := exact.run(); err != nil || !exact.anchors {
+		return translation{exact.out.String(), exact.out.String(), exact.backtracks}, err
+	}
+	simple := &translator{in: expression, flags: start, atom: -1, whole: whole, oneLine: true}
+	err := simple.run()
+	return translation{exact.out.String(), simple.out.String(), exact.backtracks}, err
+}
+
+func (t *translator) run() error {
+	for t.skipComments(); t.at < len(t.in); t.skipComments() {
 		if err := t.next(); err != nil {
-			return "", false, err
+			return err
+		}
+		if t.out.Len() > maxTranslation {
+			return errors.New("it has too many classes and anchors")
 		}
 	}
-	return t.out.String(), t.java, nil
+	if len(t.groups) > 0 {
+		return errors.New("missing )")
+	}
+	return nil
+}
+
+// skipComments steps over white space and comments, with the flag x.
+func (t *translator) skipComments() {
+	for t.comments && t.at < len(t.in) {
+		switch c := t.in[t.at]; {
+		case c == '#':
+			comment, _, _ := strings.Cut(t.in[t.at:], "\n")
+			t.at += len(comment)
+		case c == ' ' || c >= '\t' && c <= '\r':
+			t.at++
+		default:
+			return
+		}
+	}
+}
+
+func (t *translator) accept(prefix string) bool {
+	found := strings.HasPrefix(t.in[t.at:], prefix)
+	if found {
+		t.at += len(prefix)
+	}
+	return found
+}
+
+func (t *translator) rune() rune {
+	char, size := utf8.DecodeRuneInString(t.in[t.at:])
+	t.at += size
+	return char
 }
 
 func (t *translator) next() error {
-	switch c := t.in[t.at]; c {
+	switch c := t.rune(); c {
 	case '\\':
 		return t.escape()
 	case '[':
@@ -51,35 +123,36 @@ func (t *translator) next() error {
 		}
 		t.operand(class.group())
 	case '(':
-		if len(t.groups) >= maxGroupDepth {
-			return fmt.Errorf("groups are nested deeper than %d", maxGroupDepth)
-		}
-		t.groups = append(t.groups, t.out.Len())
-		t.out.WriteByte(c)
-		t.atom = -1
-		t.at++
+		return t.openGroup()
 	case ')':
-		t.out.WriteByte(c)
-		if n := len(t.groups); n > 0 {
-			t.atom, t.groups = t.groups[n-1], t.groups[:n-1]
+		if len(t.groups) == 0 {
+			return errors.New("unexpected )")
 		}
-		t.at++
+		t.out.WriteByte(')')
+		last := t.groups[len(t.groups)-1]
+		t.atom, t.flags, t.groups = last.start, last.outer, t.groups[:len(t.groups)-1]
 	case '|':
-		t.out.WriteByte(c)
+		t.out.WriteByte('|')
 		t.atom = -1
-		t.at++
+	case '.':
+		t.dot()
+	case '^':
+		t.lineStart()
+	case '$':
+		t.lineEnd(t.multiline)
 	case '*', '+', '?':
-		t.quantifier(t.in[t.at : t.at+1])
+		return t.quantifier(string(c))
 	case '{':
-		end := strings.IndexByte(t.in[t.at:], '}')
-		if end < 0 || strings.Trim(t.in[t.at+1:t.at+end], "0123456789,") != "" {
-			return fmt.Errorf("the { at position %d does not start a quantifier: write \\{", t.at)
+		counts, _, closed := strings.Cut(t.in[t.at:], "}")
+		if !closed || strings.Trim(counts, "0123456789,") != "" {
+			return fmt.Errorf("the { at position %d does not start a quantifier: write \\{", t.at-1)
 		}
-		t.quantifier(t.in[t.at : t.at+end+1])
+		if t.at += len(counts) + 1; t.atom < 0 { // Java repeats nothing
+			t.operand("(?:)")
+		}
+		return t.quantifier("{" + counts + "}")
 	default:
-		_, size := utf8.DecodeRuneInString(t.in[t.at:])
-		t.operand(t.in[t.at : t.at+size])
-		t.at += size
+		t.literal(c)
 	}
 	return nil
 }
@@ -89,185 +162,185 @@ func (t *translator) operand(text string) {
 	t.out.WriteString(text)
 }
 
-// quantifier copies a quantifier. A possessive one becomes an atomic group.
-func (t *translator) quantifier(text string) {
-	t.at += len(text)
-	possessive := t.at < len(t.in) && t.in[t.at] == '+' && t.atom >= 0 && !(len(t.groups) > 0 && t.out.Len() == t.groups[len(t.groups)-1]+1)
-	if !possessive {
-		t.out.WriteString(text)
-		return
+func (t *translator) literal(char rune) {
+	var c class
+	if t.addRange(&c, char, char); t.foldsASCII() && isLetter(char) {
+		t.operand(c.group())
+	} else {
+		t.operand(string(c.plain))
 	}
-	t.at++
-	t.java = true
-	operand := string(t.out.Bytes()[t.atom:])
-	t.out.Truncate(t.atom)
-	t.out.WriteString("(?>" + operand + text + ")")
-	t.atom = -1
 }
 
-// classNames holds the classes that Java has and regexp2 lacks, as they are written in brackets.
-var classNames = map[string]string{
-	"Lower": "a-z", "Upper": "A-Z", "ASCII": `\x00-\x7f`, "Alpha": "a-zA-Z", "Digit": "0-9", "Alnum": "a-zA-Z0-9",
-	"Punct": "!-/:-@\\[-`{-~", "Graph": "!-~", "Print": " -~", "Blank": ` \t`, "Cntrl": `\x00-\x1f\x7f`, "XDigit": "0-9a-fA-F",
-	"Space": ` \t\n\x0b\f\r`, "javaLowerCase": `\p{Ll}`, "javaUpperCase": `\p{Lu}`, "javaWhitespace": `\s`,
-	"IsAlphabetic": `\p{L}\p{Nl}`, "IsLetter": `\p{L}`, "IsDigit": `\p{Nd}`, "IsLowercase": `\p{Ll}`, "IsUppercase": `\p{Lu}`,
-	"IsPunctuation": `\p{P}`, "IsWhite_Space": `\s\x85\p{Z}`,
-}
-
-// shorthands holds the classes with a single letter. The upper-case letter negates them.
-var shorthands = map[byte]string{
-	'd': "0-9", 's': ` \t\n\x0b\f\r`, 'w': "a-zA-Z_0-9", 'v': `\n-\r\u0085\u2028\u2029`,
-	'h': `\t \u00a0\u1680\u180e\u2000-\u200a\u202f\u205f\u3000`,
-}
-
-// escape translates an escape sequence outside of brackets.
-func (t *translator) escape() error {
-	if t.at+1 >= len(t.in) {
-		return errBackslash
+func (t *translator) dot() {
+	switch {
+	case t.dotAll:
+		t.operand(anyCharacter)
+	case t.unixLines:
+		t.operand(".")
+	default:
+		t.operand("[^" + lineEnds + "]")
 	}
-	switch c := t.in[t.at+1]; {
-	case c == 'Q':
-		t.at += 2
-		for _, char := range t.quoted() {
-			t.operand(regexp2.Escape(string(char)))
+}
+
+// anchor writes one of two forms.
+func (t *translator) anchor(exact, oneLine string) {
+	if t.anchors = true; t.oneLine {
+		exact = oneLine
+	}
+	t.operand("(?:" + exact + ")")
+}
+
+func (t *translator) lineStart() {
+	switch {
+	case !t.multiline:
+		t.operand(`(?:\A)`)
+	case t.unixLines:
+		t.anchor(`(?:\A|(?<=\n))(?!\z)`, `\A`)
+	default:
+		t.anchor(`(?:\A|(?<=[`+lineEnds+`])(?!(?<=\r)\n))(?!\z)`, `\A`)
+	}
+}
+
+// lineEnd matches at the end of the text and before the end of a line: of any line, or of the last. \r\n is one end.
+func (t *translator) lineEnd(anyLine bool) {
+	ends, last := `(?!(?<=\r)\n)(?=(?:\r\n|[`+lineEnds+`])`, `\z)`
+	if t.unixLines {
+		ends = `(?=\n`
+	}
+	if anyLine {
+		last = ")"
+	}
+	if t.whole && t.at == len(t.in) {
+		t.operand(`\z`)
+	} else {
+		t.anchor(`\z|`+ends+last, `\z`)
+	}
+}
+
+// openGroup reads what follows an opening parenthesis.
+func (t *translator) openGroup() error {
+	if len(t.groups) >= maxGroupDepth {
+		return fmt.Errorf("groups are nested deeper than %d", maxGroupDepth)
+	}
+	group, opening := openGroup{t.out.Len(), t.flags}, t.at-1
+	switch t.atom = -1; {
+	case !t.accept("?"), t.accept(":"), t.accept("="), t.accept("!"), t.accept(">"), t.accept("<="), t.accept("<!"):
+		t.out.WriteString(t.in[opening:t.at])
+	case t.accept("<"), t.accept("P<"):
+		name, _, closed := strings.Cut(t.in[t.at:], ">")
+		if !closed {
+			return errors.New("missing > after the name of a group")
 		}
-		return nil
-	case c == 'R':
-		t.at += 2
-		t.java = true
-		t.operand(`(?:\r\n|[\n-\r\u0085\u2028\u2029])`)
-		return nil
-	case c == 'k':
-		end := strings.IndexByte(t.in[t.at:], '>')
-		if end < 0 {
+		t.at += len(name) + 1
+		t.out.WriteString("(?<" + name + ">")
+	default:
+		scoped, err := t.readFlags()
+		folding := map[bool]string{true: "(?i", false: "(?-i"}[t.foldsAll()]
+		switch {
+		case scoped:
+			t.out.WriteString(folding + ":")
+		case t.foldsAll() != group.outer.foldsAll():
+			t.out.WriteString(folding + ")")
+		}
+		if err != nil || !scoped {
+			return err
+		}
+	}
+	t.groups = append(t.groups, group)
+	return nil
+}
+
+// readFlags reads flags up to a closing parenthesis, or to a colon, after which they hold for a group only.
+func (t *translator) readFlags() (scoped bool, err error) {
+	named := map[rune]*bool{
+		'i': &t.ignoreCase, 'u': &t.unicodeCase, 'U': &t.unicodeClasses, 's': &t.dotAll, 'm': &t.multiline, 'd': &t.unixLines, 'x': &t.comments,
+	}
+	for on := true; t.at < len(t.in); {
+		switch c := t.rune(); {
+		case c == ':' || c == ')':
+			return c == ':', nil
+		case c == '-':
+			on = false
+		case c == '#': // no comment in Java, but in earlier releases
+			comment, _, _ := strings.Cut(t.in[t.at:], ")")
+			t.at += len(comment)
+		case named[c] == nil:
+			return false, fmt.Errorf("unknown flag %q", c)
+		default:
+			*named[c] = on
+		}
+	}
+	return false, errors.New("missing )")
+}
+
+// quantifier copies a quantifier. A possessive one becomes an atomic group.
+func (t *translator) quantifier(text string) error {
+	if t.atom < 0 {
+		return fmt.Errorf("nothing precedes %s", text)
+	}
+	switch t.skipComments(); {
+	case t.accept("?"):
+		t.out.WriteString(text + "?")
+	case t.accept("+"):
+		operand := string(t.out.Bytes()[t.atom:])
+		t.out.Truncate(t.atom)
+		t.out.WriteString("(?>" + operand + text + ")")
+	default:
+		t.out.WriteString(text)
+	}
+	t.atom = -1
+	return nil
+}
+
+// escape translates what follows a backslash outside of brackets.
+func (t *translator) escape() error {
+	start := t.at - 1
+	switch {
+	case t.accept("Q"):
+		for _, char := range t.quoted() {
+			t.literal(char)
+		}
+	case t.accept("R"):
+		t.operand(`(?:\r\n|[\v\f` + lineEnds + `])`)
+	case t.accept("Z"):
+		t.lineEnd(false)
+	case t.accept("k<"):
+		name, _, closed := strings.Cut(t.in[t.at:], ">")
+		if !closed {
 			return errors.New(`\k must be followed by <name>`)
 		}
-		t.operand(t.in[t.at : t.at+end+1])
-		t.at += end + 1
-		t.java = true
-		return nil
-	case strings.IndexByte("123456789AzZbBG", c) >= 0: // back references and boundaries
-		t.java = t.java || c <= '9' || c == 'Z' || c == 'G'
-		t.operand(`\` + string(c))
-		t.at += 2
-		return nil
-	}
-	inside, negated, err := t.escaped()
-	if err != nil {
+		t.at += len(name) + 1
+		t.backReference(t.in[start:t.at])
+	case t.at < len(t.in) && t.in[t.at] >= '1' && t.in[t.at] <= '9':
+		t.at++
+		t.backReference(t.in[start:t.at])
+	case t.accept("A"), t.accept("z"), t.accept("G"), t.accept("b"), t.accept("B"):
+		t.backtracks = t.backtracks || t.unicodeClasses && t.in[t.at-1]|0x20 == 'b' // regexp2 knows all letters
+		t.operand("(?:" + t.in[start:t.at] + ")")
+	default:
+		var c class
+		char, single, err := t.escaped(&c)
+		if single {
+			t.literal(char)
+		} else {
+			t.operand(c.group())
+		}
 		return err
-	}
-	if negated {
-		t.operand("[^" + inside + "]")
-	} else {
-		t.operand("[" + inside + "]")
 	}
 	return nil
 }
 
-// escaped reads an escape sequence and returns it as it is written in brackets; negated is true if it stands for all
-// other characters.
-func (t *translator) escaped() (inside string, negated bool, err error) {
-	if t.at+1 >= len(t.in) {
-		return "", false, errBackslash
+func (t *translator) backReference(text string) {
+	if t.backtracks = true; t.foldsASCII() {
+		t.operand("(?i:" + text + ")")
+	} else {
+		t.operand("(?:" + text + ")")
 	}
-	c := t.in[t.at+1]
-	t.at += 2
-	t.java = t.java || c == 'h' || c == 'H' || c == 'V'
-	if inside, known := shorthands[c]; known {
-		return inside, false, nil
-	}
-	if inside, known := shorthands[c|0x20]; known && c < 'a' {
-		return inside, true, nil
-	}
-	switch c {
-	case 'Q':
-		return inBrackets(t.quoted()), false, nil
-	case 't', 'n', 'r', 'f', 'a', 'e':
-		t.java = t.java || c == 'e'
-		return `\` + string(c), false, nil
-	case 'x':
-		return t.hexadecimal(2)
-	case 'u':
-		t.java = true
-		return t.hexadecimal(4)
-	case 'p', 'P':
-		return t.property(c == 'P')
-	}
-	if c < utf8.RuneSelf && (c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9') {
-		return "", false, fmt.Errorf(`unknown escape sequence \%c`, c)
-	}
-	char, size := utf8.DecodeRuneInString(t.in[t.at-1:])
-	t.at += size - 1
-	return inBrackets(string(char)), false, nil
 }
-
-var errBackslash = errors.New("trailing backslash")
 
 // quoted reads literal text up to \E.
 func (t *translator) quoted() string {
 	text, _, _ := strings.Cut(t.in[t.at:], `\E`)
 	t.at = min(len(t.in), t.at+len(text)+len(`\E`))
 	return text
-}
-
-// inBrackets escapes characters that have a special meaning in brackets.
-func inBrackets(text string) string {
-	var out strings.Builder
-	for _, char := range text {
-		if strings.ContainsRune(`\]^-[`, char) {
-			out.WriteByte('\\')
-		}
-		out.WriteRune(char)
-	}
-	return out.String()
-}
-
-// hexadecimal reads a code point: the given number of digits, or any number in braces.
-func (t *translator) hexadecimal(length int) (string, bool, error) {
-	digits, size := "", 0
-	switch {
-	case strings.HasPrefix(t.in[t.at:], "{"):
-		end := strings.IndexByte(t.in[t.at:], '}')
-		if end < 0 {
-			return "", false, errors.New(`missing } after a code point`)
-		}
-		digits, size = t.in[t.at+1:t.at+end], end+1
-	case t.at+length <= len(t.in):
-		digits, size = t.in[t.at:t.at+length], length
-	}
-	n, err := strconv.ParseUint(digits, 16, 32)
-	if err != nil || n > utf8.MaxRune {
-		return "", false, errors.New(`\x and \u must be followed by a hexadecimal code point`)
-	}
-	t.at += size
-	return inBrackets(string(rune(n))), false, nil
-}
-
-// property reads \p{Name}, \pL and their negations.
-func (t *translator) property(negated bool) (string, bool, error) {
-	name, size := "", 0
-	switch {
-	case strings.HasPrefix(t.in[t.at:], "{"):
-		end := strings.IndexByte(t.in[t.at:], '}')
-		if end < 0 {
-			return "", false, errors.New(`missing } after \p{`)
-		}
-		name, size = t.in[t.at+1:t.at+end], end+1
-	case t.at < len(t.in):
-		name, size = t.in[t.at:t.at+1], 1
-	}
-	t.at += size
-	if inside, known := classNames[name]; known {
-		t.java = true
-		return inside, negated, nil
-	}
-	for _, prefix := range []string{"Is", "script=", "sc=", "general_category=", "gc="} {
-		if rest, found := strings.CutPrefix(name, prefix); found {
-			t.java, name = true, rest
-		}
-	}
-	if negated {
-		return `\P{` + name + `}`, false, nil
-	}
-	return `\p{` + name + `}`, false, nil
 }

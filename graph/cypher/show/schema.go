@@ -7,6 +7,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -65,6 +66,17 @@ func allIndexes(c *fn.Context) []shownIndex {
 	for _, x := range c.Graph.Indexes() {
 		all = append(all, shownIndex{x, owners[x.OwningConstraint]})
 	}
+	if c.Dialect.Has(dialect.ShowOrder) {
+		slices.SortFunc(all, func(a, b shownIndex) int { return strings.Compare(a.Name, b.Name) })
+	}
+	return all
+}
+
+func allConstraints(c *fn.Context) []graph.ConstraintDefinition {
+	all := slices.Clone(c.Graph.Constraints())
+	if c.Dialect.Has(dialect.ShowOrder) {
+		slices.SortFunc(all, func(a, b graph.ConstraintDefinition) int { return strings.Compare(a.Name, b.Name) })
+	}
 	return all
 }
 
@@ -81,7 +93,7 @@ func indexListings() []*Listing {
 }
 
 var constraints = source[graph.ConstraintDefinition]{
-	schema: true, graph: true, rows: func(c *fn.Context) []graph.ConstraintDefinition { return c.Graph.Constraints() },
+	schema: true, graph: true, rows: allConstraints,
 	columns: []column[graph.ConstraintDefinition]{
 		{"id", true, func(d graph.ConstraintDefinition) value.Value { return value.Int(int64(d.ID)) }},
 		{"name", true, func(d graph.ConstraintDefinition) value.Value { return value.String(d.Name) }},

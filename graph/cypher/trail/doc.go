@@ -2,8 +2,8 @@
 //
 // A walk: route.go describes the pattern, and reads it as an automaton whose states are paired with nodes; every.go lists
 // all matches of one repeated pattern, depth first; frontier.go finds the shortest walks, from one end or from both;
-// select.go keeps those that repeat no relationship and that the caller accepts; longer.go goes on to longer paths where
-// these were too few, and corridor.go narrows its searches.
+// select.go keeps those that repeat no relationship and that the caller accepts; where these were too few, remaining.go
+// lists all paths if there are not many, and otherwise longer.go searches those of each end, which corridor.go narrows.
 //
 // Invariants: each match is passed on once, and those between two nodes in the order of their lengths; nothing recurses
 // along a path; all work and memory are reported to the Graph, whose error ends a search.

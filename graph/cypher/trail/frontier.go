@@ -35,6 +35,8 @@ type frontier struct {
 	met   []state
 	// shortest is the length of the shortest walk through one of met.
 	shortest int
+	// moves counts those that were tried.
+	moves int
 }
 
 func (r *Route) frontier(backward bool, avoid taken) *frontier {
@@ -82,6 +84,7 @@ func (f *frontier) leave(from state, except []Move) error {
 
 // reach notes a move from a mark.
 func (f *frontier) reach(from *mark, m Move) error {
+	f.moves++
 	distance, bytes := from.distance+len(m.Over), m.bytes()
 	to := f.marks[m.to]
 	if to != nil && to.distance < distance || f.avoid.blocks(m) || f.admits != nil && !f.admits(m.to, distance) {

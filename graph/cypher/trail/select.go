@@ -2,6 +2,7 @@ package trail
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/hivellm/nexus/graph"
 )
@@ -76,11 +77,15 @@ func (s *Selection) Run() error {
 	if err := w.shortestPaths(); err != nil {
 		return err
 	}
-	for _, p := range w.order {
-		if p.open() {
-			if err := unlessEnough(p.longer()); err != nil {
-				return err
-			}
+	open := slices.DeleteFunc(w.order, func(p *partition) bool { return !p.open() })
+	if len(open) > 1 {
+		if done, err := w.offerRemaining(); done {
+			return err
+		}
+	}
+	for _, p := range open {
+		if err := unlessEnough(p.longer()); err != nil {
+			return err
 		}
 	}
 	return nil

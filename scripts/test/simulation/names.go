@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
@@ -41,10 +42,14 @@ func (w *world) freedNames() []string {
 
 func canBeRenamed(t *tenant) bool { return t.hasName() && t.movingTo == nil }
 
-// rename gives a tenant a new name, or one that another has had.
+// rename gives a tenant a new name, or one that another has had. It also sets its dialect of Cypher.
 func rename(s step) {
 	t, name := s.working(canBeRenamed), choose(s, "to", append(s.freedNames(), s.name("r"))...)
-	s.must("tenant", "set", t.argument(), "--name", name)
+	arguments := []string{"tenant", "set", t.argument(), "--name", name}
+	if s.level >= command.LevelCypher { // the model holds with either value
+		arguments = append(arguments, "--cypher", choose(s, "cypher", "neo4j", "neo4j", "nexus"))
+	}
+	s.must(arguments...)
 	s.setName(t, name)
 }
 

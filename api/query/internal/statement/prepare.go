@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // planCacheBytes bounds the cache of prepared queries, which holds query texts and plans but no data.
@@ -60,8 +61,17 @@ func NewPreparer(c Config) *Preparer {
 // CachedPlans returns the number of prepared queries in the cache.
 func (pr *Preparer) CachedPlans() int { return pr.plans.Len() }
 
-// Parse returns the prepared query for a text, from the cache if possible. It authorizes nothing.
-func (pr *Preparer) Parse(text string) (*cypher.Query, error) { return pr.plans.Prepare(text) }
+// Parse returns the prepared query of a request in its tenant's dialect, from the cache if possible. It authorizes nothing.
+func (pr *Preparer) Parse(request Request) (*cypher.Query, error) {
+	d := cypher.Nexus
+	if account, ok := pr.machine.Registry().Account(request.Principal.Tenant()); ok && account.Cypher == tenancy.CypherNeo4j {
+		d = cypher.Neo4j
+	}
+	if request.IsImportStep() {
+		return pr.plans.PrepareIn(d, importStepQuery)
+	}
+	return pr.plans.PrepareIn(d, request.Query)
+}
 
 // Prepare parses the query, authorizes its plan, finds the database, sets the limits and waits for an execution slot. The
 // returned context ends at the time limit or when the query is killed. The caller must end the run. The leader repeats all of
@@ -158,7 +168,7 @@ func (r *Run) parseImported(text string) (*cypher.Query, error) {
 	if query := r.imported[text]; query != nil {
 		return query, nil
 	}
-	query, err := cypher.Prepare(text)
+	query, err := cypher.PrepareIn(r.Query.Dialect(), text)
 	if err == nil && len(text) <= maxImportedBytes {
 		if r.imported == nil || len(r.imported) == maxImported {
 			r.imported = map[string]*cypher.Query{}
@@ -176,11 +186,11 @@ const importStepQuery = "CREATE ()"
 
 func (pr *Preparer) parseRequest(request Request) (query *cypher.Query, err error) {
 	if request.IsImportStep() {
-		return pr.plans.Prepare(importStepQuery)
+		return pr.Parse(request)
 	}
 	if len(request.Query) < longQueryBytes {
-		query, err = pr.plans.Prepare(request.Query)
-	} else if rejected := request.Load.RunUninterrupted(func() { query, err = pr.plans.Prepare(request.Query) }); rejected != nil {
+		query, err = pr.Parse(request)
+	} else if rejected := request.Load.RunUninterrupted(func() { query, err = pr.Parse(request) }); rejected != nil {
 		return nil, rejected
 	}
 	if err != nil || !request.expectsNeo4j() {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
@@ -44,6 +45,11 @@ func (r *Run) End() {
 	if r.Running != nil {
 		r.Running.End()
 	}
+}
+
+// Encoder returns what encodes the rows of the run.
+func (r *Run) Encoder() answer.Encoder {
+	return answer.Encoder{Format: r.Input.Format, Dialect: r.Query.Dialect()}
 }
 
 // Place returns the tenant and the database of the run.

@@ -44,7 +44,7 @@ type RowSink struct {
 	Digest *RowDigest
 
 	sink        Sink
-	format      answer.Format
+	format      answer.Encoder
 	direct      DirectSink // sink, if it is a DirectSink
 	buffer      []byte
 	bytes       int // encoded so far
@@ -56,7 +56,7 @@ type RowSink struct {
 }
 
 // NewRowSink returns a RowSink that encodes rows in format and passes them to sink.
-func NewRowSink(sink Sink, format answer.Format) *RowSink {
+func NewRowSink(sink Sink, format answer.Encoder) *RowSink {
 	direct, _ := sink.(DirectSink)
 	return &RowSink{sink: sink, format: format, direct: direct}
 }

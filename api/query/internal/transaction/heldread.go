@@ -93,7 +93,7 @@ func (t *HeldTx) read(ctx context.Context, request statement.Input, sink stateme
 		return statement.Summary{}, r.EndCause(ctx, err)
 	}
 	defer h.reads.Release(transaction)
-	rows := statement.NewRowSink(sink, request.Format)
+	rows := statement.NewRowSink(sink, r.Encoder())
 	var result *readResult
 	if !t.spec.ReadOnly {
 		recorded := &readResult{RowDigest: *statement.NewRowDigest()}

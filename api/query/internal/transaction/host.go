@@ -71,7 +71,8 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 		ID: id, Place: place, Database: database.Name, ReadOnly: start.ReadOnly, Idle: start.Idle,
 		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: start.at,
 		InParts: h.machine.Features().Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: h.machine.Features().CheckSearch(), NoTypedSchema: h.machine.Features().CheckTypedSchema(),
-		NoNewAnalyzers: h.machine.Features().CheckAnalyzers(), NoLargeSchema: h.machine.Features().CheckLargeSchema(),
+		NoThirdAnalyzers: h.machine.Features().CheckThirdAnalyzers(),
+		NoNewAnalyzers:   h.machine.Features().CheckAnalyzers(), NoLargeSchema: h.machine.Features().CheckLargeSchema(),
 		NoPartitions:    h.machine.Features().CheckPartitions(),
 		NoPropertyLists: !h.machine.Features().SetsPropertyLists(),
 		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
@@ -146,7 +147,7 @@ func (h *host) runStatement(ctx context.Context, transaction *tx.Transaction, re
 	if err := checkDatabase(r.Input.Database, transaction.Database()); err != nil { // a USE clause may have changed it
 		return statement.Summary{}, err
 	}
-	return h.runPrepared(ctx, r, transaction, statement.NewRowSink(sink, request.Format))
+	return h.runPrepared(ctx, r, transaction, statement.NewRowSink(sink, r.Encoder()))
 }
 
 // stayOnSnapshot handles a statement whose database is no longer the one on which its transaction began. After a restore, a

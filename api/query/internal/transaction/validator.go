@@ -56,7 +56,7 @@ func (v *validator) checkSpec(p tenancy.Principal, spec *TxSpec) error {
 
 // checkStatement parses and authorizes a statement. It runs before the transaction is looked up.
 func (v *validator) checkStatement(request statement.Request) (*cypher.Query, error) {
-	query, err := v.preparer.Parse(request.Query)
+	query, err := v.preparer.Parse(request)
 	if err != nil {
 		return nil, err
 	}

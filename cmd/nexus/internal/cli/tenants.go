@@ -37,15 +37,16 @@ func (p *program) tenantCommand() *cobra.Command {
 }
 
 func (p *program) tenantCreateCommand() *cobra.Command {
-	var plan, user string
+	var plan, user, cypher string
 	command := &cobra.Command{
 		Use: "create NAME", Short: "Create a tenant", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
-			body := types.TenantRequest{Name: arguments[0], Plan: plan, UserID: user}
+			body := types.TenantRequest{Name: arguments[0], Plan: plan, UserID: user, Cypher: cypher}
 			return p.printObject(c.Context(), http.MethodPost, "/admin/tenants", body, tenantColumns)
 		},
 	}
 	command.Flags().StringVar(&plan, "plan", "", "plan with the tenant's limits (default: unlimited)")
+	command.Flags().StringVar(&cypher, "cypher", "", cypherHelp+" (default: the node's compatibility.cypher)")
 	command.Flags().StringVar(&user, "user-id", "", "id of the tenant's user at HiveHub (default: none)")
 	return command
 }

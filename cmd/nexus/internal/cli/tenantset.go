@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -87,12 +88,14 @@ func (f overrideFlag) Set(text string) error {
 	return nil
 }
 
+const cypherHelp = `"nexus" or "neo4j": whose rules queries follow where the two differ`
+
 func (p *program) tenantSetCommand() *cobra.Command {
-	var name, plan string
+	var name, plan, cypher string
 	var limits types.Limits
 	var reset []string
 	command := &cobra.Command{
-		Use: "set TENANT", Short: "Change a tenant's plan, limits or name", Args: cobra.ExactArgs(1),
+		Use: "set TENANT", Short: "Change a tenant's plan, limits, name or dialect of Cypher", Args: cobra.ExactArgs(1),
 		Long: "A limit is a number, or none. It overrides the plan's, also after a change of plan, until it is given as the word plan.\n" +
 			"The change applies on all nodes at once. A tenant above a lowered limit keeps its data and stops growing. The plan and limits\n" +
 			"of a HiveHub user are set at the hub.",
@@ -104,6 +107,9 @@ func (p *program) tenantSetCommand() *cobra.Command {
 			if c.Flags().Changed("plan") {
 				change.Plan = &plan
 			}
+			if c.Flags().Changed("cypher") {
+				change.Cypher = &cypher
+			}
 			if limits != (types.Limits{}) {
 				change.Limits = &limits
 			}
@@ -112,7 +118,7 @@ func (p *program) tenantSetCommand() *cobra.Command {
 			}
 			switch {
 			case change == types.TenantChange{}:
-				return usage("name what to change: --plan, --name, or a limit such as --max-nodes")
+				return usage("name what to change: --plan, --name, --cypher, or a limit such as --max-nodes")
 			case change.Plan != nil && plan == "": // the route would take it for unlimited
 				return usage("--plan must not be empty")
 			}
@@ -130,6 +136,7 @@ func (p *program) tenantSetCommand() *cobra.Command {
 	flags := command.Flags()
 	flags.StringVar(&plan, "plan", "", `name of a plan (see "nexus plan ls")`)
 	flags.StringVar(&name, "name", "", "new name of the tenant")
+	flags.StringVar(&cypher, "cypher", "", cypherHelp)
 	for _, f := range limitFlags(&limits) {
 		flags.Var(overrideFlag{f, &reset}, f.name, f.help)
 	}
@@ -144,5 +151,6 @@ func tenantSettingsTable(answer []byte) (output.Table, error) {
 	for _, f := range limitFlags(&tenant.Limits) {
 		table.Rows = append(table.Rows, []string{f.field(), f.String()})
 	}
+	table.Rows = append(table.Rows, []string{"cypher", cmp.Or(tenant.Cypher, "nexus")}) // an earlier release sends none
 	return table, err
 }

@@ -44,7 +44,7 @@ func Yield(c *fn.Context, found *describe.Description, counts Counts, yield func
 		if !known || !both {
 			continue
 		}
-		var properties *value.Map
+		properties := value.NewMap([]string{"name"}, []value.Value{value.String(p.Type)})
 		if counts != nil {
 			properties = counts(p)
 		}

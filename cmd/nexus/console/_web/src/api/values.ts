@@ -38,17 +38,22 @@ export function parseExact(text: string): unknown {
 
 const isObject = (value: unknown): value is Properties => typeof value === "object" && value !== null;
 
-function isEntity(value: unknown, prefix: string): value is Properties {
-  return isObject(value) && typeof value.id === "number" && value.elementId === prefix + value.id && isObject(value.properties);
+/** The prefixes are those of an element id with the settings `nexus` and `neo4j`. */
+function isEntity(value: unknown, prefixes: string[]): value is Properties {
+  if (!isObject(value) || typeof value.id !== "number") return false;
+  const { id, elementId } = value;
+  return prefixes.some((prefix) => elementId === prefix + id) && isObject(value.properties);
 }
 
 export function isNode(value: unknown): value is GraphNode {
-  return isEntity(value, "n:") && Array.isArray(value.labels) && value.labels.every((label) => typeof label === "string");
+  return (
+    isEntity(value, ["n:", "4:nexus:"]) && Array.isArray(value.labels) && value.labels.every((label) => typeof label === "string")
+  );
 }
 
 export function isRelationship(value: unknown): value is Relationship {
   return (
-    isEntity(value, "r:") &&
+    isEntity(value, ["r:", "5:nexus:"]) &&
     typeof value.type === "string" &&
     typeof value.startNodeId === "number" &&
     typeof value.endNodeId === "number"

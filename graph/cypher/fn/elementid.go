@@ -1,0 +1,85 @@
+package fn
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// elementPrefixes has what precedes the id of a node and of a relationship, in Nexus's dialect and in Neo4j's. The middle part names
+// no database, so that an id survives a move and a restore.
+var elementPrefixes = [2][2]string{{"n:", "r:"}, {"4:nexus:", "5:nexus:"}}
+
+// AppendElementID appends the element id of a node or a relationship.
+func AppendElementID(dst []byte, d dialect.Dialect, kind value.Kind, id uint64) []byte {
+	prefix := elementPrefixes[btoi(d.Has(dialect.ElementIDs))][btoi(kind == value.KindRelationship)]
+	return strconv.AppendUint(append(dst, prefix...), id, 10)
+}
+
+// ParseElementID reads an element id of either dialect. The kind is KindNull for any other text.
+func ParseElementID(text string) (kind value.Kind, id uint64) {
+	for _, prefixes := range elementPrefixes {
+		for i, kind := range [...]value.Kind{value.KindNode, value.KindRelationship} {
+			if digits, ok := strings.CutPrefix(text, prefixes[i]); ok && len(digits) <= 20 && (digits == "0" || !strings.HasPrefix(digits, "0")) {
+				if id, err := strconv.ParseUint(digits, 10, 64); err == nil {
+					return kind, id
+				}
+			}
+		}
+	}
+	return value.KindNull, 0
+}
+
+func (c *Context) elementID(kind value.Kind, id uint64) value.Value {
+	return value.String(string(AppendElementID(make([]byte, 0, 32), c.Dialect, kind, id)))
+}
+
+// isForeignID reports whether a value begins like an element id of the other dialect.
+func (c *Context) isForeignID(v value.Value) bool {
+	other := &elementPrefixes[1-btoi(c.Dialect.Has(dialect.ElementIDs))]
+	return v.Kind() == value.KindString && (strings.HasPrefix(v.Str(), other[0]) || strings.HasPrefix(v.Str(), other[1]))
+}
+
+// OwnElementIDs converts an element id of the other dialect, or those in a list. It returns any other value as it is.
+func (c *Context) OwnElementIDs(v value.Value) (value.Value, error) {
+	own := func(v value.Value) value.Value {
+		if c.isForeignID(v) {
+			if kind, id := ParseElementID(v.Str()); kind != value.KindNull {
+				return c.elementID(kind, id)
+			}
+		}
+		return v
+	}
+	if v.Kind() != value.KindList || v.Packed() != nil {
+		return own(v), nil
+	}
+	if v != c.lastIDs[0] { // each row often has the same list
+		converted, items := v, v.List()
+		if slices.ContainsFunc(items, c.isForeignID) {
+			var err error
+			if converted, err = c.ListOf(len(items), func(i int) (value.Value, error) { return own(items[i]), nil }); err != nil {
+				return v, err
+			}
+		}
+		c.lastIDs = [2]value.Value{v, converted}
+	}
+	return c.lastIDs[1], nil
+}
+
+// Labels returns the labels of a node in the order of a dialect.
+func Labels(g *graph.Graph, d dialect.Dialect, id value.NodeID) []string {
+	if !d.Has(dialect.LabelOrder) {
+		return g.LabelStrings(id)
+	}
+	ids := g.NodeLabels(id, make([]graph.Label, 0, 8))
+	slices.Sort(ids)
+	names := make([]string, len(ids))
+	for i, label := range ids {
+		names[i] = g.LabelName(label)
+	}
+	return names
+}
