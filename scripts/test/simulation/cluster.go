@@ -37,6 +37,7 @@ func start(s step) {
 	}
 	s.level, s.scheduled = cmp.Or(s.scale.Level, newest), s.flag("scheduled")
 	s.pruning = s.scheduled && s.flag("pruning")
+	s.neo4j = s.level >= command.LevelCypher && s.flag("neo4j")
 	home := createCluster(s, "home", choose(s, "nodes", 1, 1, 3), "cluster", "init")
 	startCluster(s.world, home)
 	s.cells, s.operator, s.scale.Level = []*cell{home}, home.ownKey, 0
@@ -48,6 +49,9 @@ func createCluster(s step, name string, nodes int, command ...string) *cell {
 	c := &cell{name: name, dir: s.path(s.unique(name)), settings: s.hub.settings()}
 	if s.scheduled {
 		c.settings["backup.target"] = c.dir + "-target"
+	}
+	if s.neo4j {
+		c.settings["compatibility.cypher"] = "neo4j"
 	}
 	if s.pruning {
 		c.settings["backup.schedule"], c.settings["backup.retention"] = "30s", "2m"

@@ -52,8 +52,6 @@ func TestCypher_TheSettingFollowsItsTenant(t *testing.T) {
 		home.wantCypher(t, neighbour.Key, tenancy.CypherNexus)
 		s.move(shop.ID, east)
 		east.wantCypher(t, key.Key, tenancy.CypherNeo4j)
-		east.recoverFrom(t, east.copyOf(t))
-		east.wantCypher(t, key.Key, tenancy.CypherNeo4j)
 		set("nexus").into(t, &shop)
 		east.wantCypher(t, key.Key, tenancy.CypherNexus)
 	})
@@ -65,12 +63,15 @@ func TestCypher_NewTenantsTakeTheNodesSetting(t *testing.T) {
 			o.Configure = func(_ string, c *api.Config) { c.Cypher = tenancy.CypherNeo4j }
 		})
 		home := s.cells[0]
+		s.addCell("east")
 		_, key := s.createIn(home, "shop")
 		customer := s.register("ada", "pro")
 		for _, key := range []string{key.Key, customer.key} {
 			home.must(t, key, "CREATE ()")
 			home.wantCypher(t, key, tenancy.CypherNeo4j)
 		}
+		home.recoverFrom(t, home.copyOf(t))
+		home.wantCypher(t, key.Key, tenancy.CypherNeo4j)
 		var old types.Tenant
 		if s.operate(home, http.MethodPost, "/admin/tenants", map[string]any{"name": "old", "cypher": "nexus"}).into(t, &old); old.Cypher != "nexus" {
 			t.Errorf("a tenant that asks for nexus has %q", old.Cypher)
