@@ -1,0 +1,49 @@
+package tenancy
+
+import (
+	"github.com/vmihailenco/msgpack/v5"
+	"github.com/vmihailenco/msgpack/v5/msgpcode"
+)
+
+// Between nodes a struct is an array of its fields, and a release refuses an array of another length. So an account has the field
+// Cypher only if that is set, which needs feature level 22.
+
+// wholeAccount is Account without its methods.
+type wholeAccount Account
+
+// shortAccount is Account as the releases below feature level 22 have it.
+type shortAccount struct {
+	CreatedAtMs      int64         `msgpack:"created_at_ms"`
+	Cypher           Cypher        `msgpack:"-"`
+	Explicit         Limits        `msgpack:"explicit"`
+	ID               ID            `msgpack:"id"`
+	LimitVersion     uint64        `msgpack:"limit_version"`
+	Limits           Limits        `msgpack:"limits"`
+	MaxDatabaseBytes Limit         `msgpack:"max_database_bytes"`
+	Name             string        `msgpack:"name"`
+	Plan             string        `msgpack:"plan"`
+	Status           AccountStatus `msgpack:"status"`
+	UserID           string        `msgpack:"user_id"`
+}
+
+const shortAccountFields = 10
+
+// EncodeMsgpack implements msgpack.CustomEncoder.
+func (a Account) EncodeMsgpack(encoder *msgpack.Encoder) error {
+	if a.Cypher == CypherNexus {
+		return encoder.Encode((*shortAccount)(&a))
+	}
+	return encoder.Encode((*wholeAccount)(&a))
+}
+
+// DecodeMsgpack implements msgpack.CustomDecoder.
+func (a *Account) DecodeMsgpack(decoder *msgpack.Decoder) error {
+	code, err := decoder.PeekCode()
+	if err != nil {
+		return err
+	}
+	if a.Cypher = CypherNexus; code == msgpcode.FixedArrayLow|shortAccountFields {
+		return decoder.Decode((*shortAccount)(a))
+	}
+	return decoder.Decode((*wholeAccount)(a))
+}
