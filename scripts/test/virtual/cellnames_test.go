@@ -63,6 +63,25 @@ func TestCells_OnlyTakingANameNeedsTheHome(t *testing.T) {
 	})
 }
 
+// Both cells ask the home before either can store its new name.
+func TestCells_TwoRenamesAtOnceGiveTheNameToOne(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		cells := []*cell{s.addCell("east"), s.addCell("west")}
+		first, _ := s.createIn(cells[0], "shop")
+		second, _ := s.createIn(cells[1], "blog")
+		time.Sleep(5 * time.Second)
+		renamed := make(chan response)
+		for i, tenant := range []string{first.ID, second.ID} {
+			time.AfterFunc(200*time.Millisecond, cells[i].Nodes[0].Gate.Hold())
+			go func() { renamed <- s.rename(cells[i], tenant, "store") }()
+		}
+		if a, b := <-renamed, <-renamed; a.ok() == b.ok() {
+			t.Errorf("the renames got %s and %s, want one to succeed", a, b)
+		}
+	})
+}
+
 // The home stores the claim to a name after the cell has given up waiting for it.
 func TestCells_ARenameThatFailsFreesItsName(t *testing.T) {
 	for _, crashes := range []bool{false, true} {

@@ -331,7 +331,7 @@ var table = []row{
 	// A restored cell publishes its tenants as if it knew them best. Trigger: a tenant was deleted or renamed since the backup.
 	{"restored-cell-taken-for-current", "restores", "./scripts/test/simulation", "TestSimulation/restored_cell_revives_names"},
 	// A rename only asks whether the name is free. Trigger: two cells ask at once.
-	{"name-not-claimed", "restores", "./scripts/test/simulation", "TestSimulation/restored_cell_revives_names"},
+	{"name-not-claimed", "restores", "./scripts/test/virtual", "TestCells_TwoRenamesAtOnceGiveTheNameToOne"},
 	// A restore to a moment goes by the times of commands. Trigger: a fast clock was corrected, and cluster time is still ahead.
 	{"moment-by-cluster-time", "restores", "./scripts/test/simulation", "TestSimulation/moment_after_corrected_clock"},
 	// Standby units keep the feature level of the node's start. Trigger: a quiet tenant's read in a new cluster waits for the log.
