@@ -54,7 +54,8 @@ var separators = strings.NewReplacer(" ", "", "_", "", "-", "")
 
 // addNamed adds the class of \p{name} or \P{name}.
 func (t *translator) addNamed(c *class, name string, negated bool) error {
-	inside := t.named(name)
+	name, inverted := strings.CutPrefix(name, "^") // as in Go
+	inside, negated := t.named(name), negated != inverted
 	if t.ignoreCase {
 		switch inside {
 		case "a-z", "A-Z":

@@ -32,7 +32,10 @@ func (t *translator) escaped(c *class) (char rune, single bool, err error) {
 	case char == 'u':
 		char, err = t.utf16Escape()
 	case char == '0':
-		char, err = t.octal()
+		char = t.octal()
+	case char <= '7' && t.digit(-1) > 0 && t.digit(0) >= 0 && t.digit(0) <= 7: // as in Go
+		t.at--
+		char = t.octal()
 	case char == 'c' && t.at < len(t.in):
 		char = t.rune() ^ 0x40
 	case isLetter(char) || char >= '0' && char <= '9':
@@ -78,14 +81,31 @@ func (t *translator) utf16Escape() (rune, error) {
 	return high, err
 }
 
-// octal reads one to three digits, up to 0377.
-func (t *translator) octal() (char rune, err error) {
-	start := t.at
-	for ; t.at < min(len(t.in), start+3) && t.in[t.at] >= '0' && t.in[t.at] <= '7' && char < 0o40; t.at++ {
-		char = char<<3 | rune(t.in[t.at]-'0')
+// digit returns the value of the digit at an offset from the current position, or -1.
+func (t *translator) digit(offset int) int {
+	if at := t.at + offset; at < len(t.in) && t.in[at] >= '0' && t.in[at] <= '9' {
+		return int(t.in[at] - '0')
 	}
-	if t.at == start {
-		return 0, errors.New(`\0 must be followed by an octal number`)
+	return -1
+}
+
+// groupNumber reads the number of a back reference: one digit, and more as long as such a group was opened. It leaves digits that
+// name no group and can be an octal number.
+func (t *translator) groupNumber() bool {
+	number := t.digit(0)
+	if number < 1 || number > t.captures && number <= 7 && t.digit(1) >= 0 && t.digit(1) <= 7 {
+		return false
 	}
-	return char, nil
+	for t.at++; t.digit(0) >= 0 && 10*number+t.digit(0) <= t.captures; t.at++ {
+		number = 10*number + t.digit(0)
+	}
+	return true
+}
+
+// octal reads up to three digits, up to 0377.
+func (t *translator) octal() (char rune) {
+	for end := t.at + 3; t.at < end && t.digit(0) >= 0 && t.digit(0) <= 7 && char < 0o40; t.at++ {
+		char = char<<3 | rune(t.digit(0))
+	}
+	return char
 }

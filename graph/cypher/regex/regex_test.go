@@ -20,6 +20,11 @@ func TestMatch(t *testing.T) {
 		{`.*(?<!\.old)`, "a.new", "a.old"},
 		{`(\w)\w*\1`, "abba|noon", "abbc"},
 		{`(?<first>.)\k<first>`, "aa", "ab"},
+		{`(a)(b)(c)(d)(e)(f)(g)(h)(i)(?<last>j)\10`, "abcdefghijj", "abcdefghija0"},
+		{`(a)\101`, "aa01", "aA"},
+		// Go's syntax, which Java lacks.
+		{`\101[\102-\103]\0?`, "AB|AC", "AD|101"},
+		{`\p{^Greek}[\P{^Greek}]`, "aα", "αα|aa"},
 		{`[a-z&&[^aeiou]]+`, "xyz|bcd", "abc|X"},
 		{`[a-c[x-z]]+`, "abxz", "abd"},
 		{`[^a-c[x-z]]+`, "def", "dex"},

@@ -44,6 +44,8 @@ type translator struct {
 	// atom is the start of the last operand in out, or -1.
 	atom   int
 	groups []openGroup
+	// captures is the number of capturing groups that were opened.
+	captures int
 	// whole is true if the expression must match the whole text, and oneLine for that form of the translation.
 	whole, oneLine bool
 	// anchors is true once the two forms differ.
@@ -224,7 +226,10 @@ func (t *translator) openGroup() error {
 	}
 	group, opening := openGroup{t.out.Len(), t.flags}, t.at-1
 	switch t.atom = -1; {
-	case !t.accept("?"), t.accept(":"), t.accept("="), t.accept("!"), t.accept(">"), t.accept("<="), t.accept("<!"):
+	case !t.accept("?"):
+		t.captures++
+		t.out.WriteByte('(')
+	case t.accept(":"), t.accept("="), t.accept("!"), t.accept(">"), t.accept("<="), t.accept("<!"):
 		t.out.WriteString(t.in[opening:t.at])
 	case t.accept("<"), t.accept("P<"):
 		name, _, closed := strings.Cut(t.in[t.at:], ">")
@@ -232,6 +237,7 @@ func (t *translator) openGroup() error {
 			return errors.New("missing > after the name of a group")
 		}
 		t.at += len(name) + 1
+		t.captures++
 		t.out.WriteString("(?<" + name + ">")
 	default:
 		scoped, err := t.readFlags()
@@ -311,8 +317,7 @@ func (t *translator) escape() error {
 		}
 		t.at += len(name) + 1
 		t.backReference(t.in[start:t.at])
-	case t.at < len(t.in) && t.in[t.at] >= '1' && t.in[t.at] <= '9':
-		t.at++
+	case t.groupNumber():
 		t.backReference(t.in[start:t.at])
 	case t.accept("A"), t.accept("z"), t.accept("G"), t.accept("b"), t.accept("B"):
 		t.backtracks = t.backtracks || t.unicodeClasses && t.in[t.at-1]|0x20 == 'b' // regexp2 knows all letters
