@@ -50,7 +50,7 @@ var allowances = slices.Concat(cypherAllowances, apocAllowances)
 var cypherAllowances = []allowance{
 	allow("ids", `id|elementId|apoc\.((node|rel)\.id|convert\.to(Json|Tree)|paths\.toJsonTree)`, rows, mentions(`\(\[?[abcrspq]\b`)),
 	allow("`keys()`", `keys`, rows, inAnotherOrder),
-	allow("names that are no longer used", `db\.propertyKeys|apoc\.meta\.stats`, rows),
+	allow("unused names", `db\.propertyKeys|apoc\.meta\.stats`, rows),
 	allow("characters above U+FFFF", `replace|split|apoc\.text\..*`, rowsOrRefused, mentions("😀")),
 	allow("characters above U+FFFF", `regular expression`, rows, onlyForText("😀")),
 	allow("regular expressions", `regular expression`, rows, mentions(`\\R[{*+]|\\R.*\\p\{Space\}|\(\?<?!.*\([^?]`)),
