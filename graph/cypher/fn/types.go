@@ -40,6 +40,20 @@ const (
 // Has reports whether kind k is in the set. Null is in none: each function handles it in its own way.
 func (t Types) Has(k value.Kind) bool { return t>>k&1 != 0 }
 
+// Declared returns the types as Neo4j writes them in a signature: "INTEGER | FLOAT".
+func (t Types) Declared() string {
+	if t == Any {
+		return "ANY"
+	}
+	var names []string
+	for k := value.KindBool; k <= value.KindVector; k++ {
+		if t.Has(k) {
+			names = append(names, k.String())
+		}
+	}
+	return strings.Join(names, " | ")
+}
+
 // String returns a description such as "INTEGER or FLOAT", "STRING, LIST or MAP" or "any value".
 func (t Types) String() string {
 	if t == Any {

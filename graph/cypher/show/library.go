@@ -30,11 +30,11 @@ var functions = source[shownFunction]{
 		{"category", true, func(f shownFunction) value.Value { return value.String(f.category) }},
 		{"description", true, func(f shownFunction) value.Value { return value.String(f.text) }},
 		{"signature", false, func(f shownFunction) value.Value {
-			return value.String(f.name + "(" + declared(f.params) + ") :: " + typeNames(f.result))
+			return value.String(f.name + "(" + declared(f.params) + ") :: " + f.result.Declared())
 		}},
 		{"isBuiltIn", false, func(f shownFunction) value.Value { return value.Bool(f.own) }},
 		{"argumentDescription", false, func(f shownFunction) value.Value { return described(f.params, f.needed) }},
-		{"returnDescription", false, func(f shownFunction) value.Value { return value.String(typeNames(f.result)) }},
+		{"returnDescription", false, func(f shownFunction) value.Value { return value.String(f.result.Declared()) }},
 		{"aggregating", false, func(f shownFunction) value.Value { return value.Bool(f.aggregating) }},
 		{"rolesExecution", false, nil},
 		{"rolesBoostedExecution", false, nil},
@@ -131,7 +131,7 @@ func yielded(p *fn.Procedure) []fn.Param {
 func declared(params []fn.Param) string {
 	list := make([]string, len(params))
 	for i, p := range params {
-		list[i] = p.Name + " :: " + typeNames(p.Types)
+		list[i] = p.Name + " :: " + p.Types.Declared()
 	}
 	return strings.Join(list, ", ")
 }
@@ -142,8 +142,8 @@ func described(params []fn.Param, needed int) value.Value {
 	for i, p := range params {
 		var m value.MapBuilder
 		m.Set("name", value.String(p.Name))
-		m.Set("type", value.String(typeNames(p.Types)))
-		m.Set("description", value.String(p.Name+" :: "+typeNames(p.Types)))
+		m.Set("type", value.String(p.Types.Declared()))
+		m.Set("description", value.String(p.Name+" :: "+p.Types.Declared()))
 		m.Set("isDeprecated", value.Bool(false))
 		if i >= needed {
 			m.Set("default", value.String("null"))
@@ -151,18 +151,4 @@ func described(params []fn.Param, needed int) value.Value {
 		list[i] = value.MapOf(m.Map())
 	}
 	return value.List(list)
-}
-
-// typeNames returns a set of types as Neo4j writes it: "INTEGER | FLOAT".
-func typeNames(t fn.Types) string {
-	if t == fn.Any {
-		return "ANY"
-	}
-	var names []string
-	for k := value.KindBool; k <= value.KindVector; k++ {
-		if t.Has(k) {
-			names = append(names, k.String())
-		}
-	}
-	return strings.Join(names, " | ")
 }

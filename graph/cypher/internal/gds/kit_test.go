@@ -2,12 +2,14 @@ package gds_test
 
 import (
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/fn/fntest"
+	"github.com/hivellm/nexus/graph/cypher/internal/gds"
 	_ "github.com/hivellm/nexus/graph/cypher/internal/plantest" // all queries run under a plan's limits
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -84,5 +86,24 @@ func (d *database) must(text string) *table {
 	if err != nil {
 		d.Fatalf("%s\n%v", text, err)
 	}
+	d.checkTypes(text, result)
 	return result
+}
+
+// checkTypes compares the columns that a query returns under the names of a procedure's with their declared types.
+func (d *database) checkTypes(text string, result *table) {
+	d.Helper()
+	for _, p := range gds.Procedures() {
+		if !strings.HasPrefix(text, "CALL "+p.Name+"(") || strings.Contains(text, " AS ") {
+			continue
+		}
+		for at, name := range result.columns {
+			declared := slices.Index(p.Columns, name)
+			for _, row := range result.rows {
+				if v := row[at]; declared >= 0 && !v.IsNull() && !p.Yields[declared].Has(v.Kind()) {
+					d.Errorf("%s: the column %s has a %s, but is declared as %s", text, name, v.Kind(), p.Yields[declared])
+				}
+			}
+		}
+	}
 }

@@ -28,6 +28,7 @@ func Procedures() []*fn.Procedure {
 		all = append(all, d.procedures()...)
 	}
 	for _, p := range all {
+		declareColumns(p)
 		for _, spelling := range deprecated {
 			if rest, ok := strings.CutPrefix(p.Name, spelling.now); ok {
 				twin := *p
@@ -55,12 +56,12 @@ var deprecated = []struct{ old, now string }{
 }
 
 func listLibrary(_ *fn.Context, args []value.Value, yield func([]value.Value) error) error {
-	rows := [][]string{{Project.Name, Project.Description, signature(Project.Name, Project.Params, Project.Result), "function"}}
+	rows := [][]string{{Project.Name, Project.Description, signature(Project.Name, Project.Params, Project.Optional) + Project.Result.Declared(), "function"}}
 	for _, p := range Procedures() {
-		rows = append(rows, []string{p.Name, p.Description, p.Signature(), "procedure"})
+		rows = append(rows, []string{p.Name, p.Description, procedureSignature(p), "procedure"})
 	}
 	for _, f := range functions {
-		rows = append(rows, []string{f.Name, f.Description, signature(f.Name, f.Params, f.Result), "function"})
+		rows = append(rows, []string{f.Name, f.Description, signature(f.Name, f.Params, len(f.Params)-f.MinArgs) + f.Result.Declared(), "function"})
 	}
 	slices.SortFunc(rows, slices.Compare)
 	for _, row := range rows {
@@ -72,10 +73,6 @@ func listLibrary(_ *fn.Context, args []value.Value, yield func([]value.Value) er
 		}
 	}
 	return nil
-}
-
-func signature(name string, params []fn.Param, result fn.Types) string {
-	return (&fn.Procedure{Name: name, Params: params, Columns: []string{result.String()}}).Signature()
 }
 
 // Functions returns all scalar functions. The caller may change the slice, but not the functions.
